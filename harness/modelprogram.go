@@ -7,7 +7,6 @@ import (
 	"errors"
 	"io"
 	"os"
-	"runtime"
 	"sync"
 	"time"
 
@@ -63,7 +62,7 @@ func (m *ModelProgram) Close() error { return m.close() }
 // startPiped starts a command with pipes for its three standard streams. Its standard error is copied to log, unless
 // that is nil.
 func startPiped(command []string, log io.Writer) (modelprogram.Process, error) {
-	stdout, theirStdout, errStdout := os.Pipe()
+	stdout, theirStdout, errStdout := process.ReplyPipe()
 	stderr, theirStderr, errStderr := os.Pipe()
 	defer theirStdout.Close()
 	defer theirStderr.Close()
@@ -76,11 +75,6 @@ func startPiped(command []string, log io.Writer) (modelprogram.Process, error) {
 		stdout.Close()
 		stderr.Close()
 		return modelprogram.Process{}, err
-	}
-	if runtime.GOOS == "linux" {
-		// Fd makes reads block, which saves several system calls for each reply. Close then cannot end a read, but
-		// the supervisor can.
-		stdout.Fd()
 	}
 	tail := &modelprogram.Tail{}
 	copied := make(chan struct{})

@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"pinyon/cmd/internal/cli"
 )
 
 // Each flag, set by itself, changes the harness's configuration, the choice of the store or the options of the check,
@@ -18,7 +20,7 @@ func TestEveryFlagHasAnEffect(t *testing.T) {
 	actLater := strings.Fields("repeat shrink out keep-data expect json verbose")
 	samples := map[string]string{"mix": "get=1", "faults": "kill", "model": "kv", "level": "sequential",
 		"oracle": "etcd", "max-staleness": "1s", "network": "private", "max-history": "1MiB",
-		"require": "ok(put) > 1"}
+		"require": "ok(put) > 1", "model-command": "./no-such-program"}
 	samplesByType := map[string]string{"bool": "true", "int": "7", "uint64": "7", "float64": "7", "duration": "7s"}
 	effect := func(name, value string) ([]any, error) {
 		f := &Flags{}
@@ -30,6 +32,9 @@ func TestEveryFlagHasAnEffect(t *testing.T) {
 			}
 		}
 		f.givenFlags = flagsToRecord(cmd)
+		if err := f.startModel(&cli.Console{}); err != nil {
+			return nil, err
+		}
 		config, err := f.config()
 		options, _ := f.checkOptions()
 		return []any{config, f.Selection, options}, err

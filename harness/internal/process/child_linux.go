@@ -2,7 +2,20 @@ package process
 
 // On Linux a Child has a supervisor, so it ends with Pinyon however Pinyon ends.
 
-import "os"
+import (
+	"os"
+	"syscall"
+)
+
+// ReplyPipe is os.Pipe for the many short replies of a Child. Its reads block in the kernel. Go's poller would wake a
+// second thread for each reply, which takes about as long as a Python program does to write one.
+func ReplyPipe() (r, w *os.File, err error) {
+	var ends [2]int
+	if err := syscall.Pipe2(ends[:], syscall.O_CLOEXEC); err != nil {
+		return nil, nil, os.NewSyscallError("pipe2", err)
+	}
+	return os.NewFile(uintptr(ends[0]), "replies"), os.NewFile(uintptr(ends[1]), "replies"), nil
+}
 
 // StartChild starts a command, which is a program and its arguments, with the given standard output and standard error.
 func StartChild(command []string, out, log *os.File) (*Child, error) {

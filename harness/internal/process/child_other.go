@@ -10,6 +10,9 @@ import (
 	"os/exec"
 )
 
+// ReplyPipe is os.Pipe. Only Linux has a faster one.
+func ReplyPipe() (r, w *os.File, err error) { return os.Pipe() }
+
 // StartChild starts a command, which is a program and its arguments, with the given standard output and standard error.
 func StartChild(command []string, out, log *os.File) (*Child, error) {
 	cmd := InOwnGroup(exec.Command(command[0], command[1:]...))
