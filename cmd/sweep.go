@@ -93,8 +93,8 @@ func (a *app) sweepCommand() *cobra.Command {
 		Target: &f.Target, Workload: &f.Workload, Nodes: &f.Nodes, Clients: &f.Clients, Keys: &f.Keys,
 		Duration: &f.Duration, Timeout: &f.Timeout, Rate: &f.Rate, Mix: &f.Mix, StrictFsync: &f.StrictFsync,
 		AllowCrashes: &f.AllowCrashes, Recovery: &f.RecoveryFlags, Model: &f.Model, Level: &f.Level,
-		ModelCommand: &f.ModelCommand,
-		Oracles:      &f.Oracles, MaxStaleness: &f.MaxStaleness, Require: &f.Require, Online: &f.Online, Budget: &f.Budget,
+		ModelCommand: &f.ModelCommand, Oracles: &f.Oracles,
+		MaxStaleness: &f.MaxStaleness, Require: &f.Require, Online: &f.Online, Budget: &f.Budget,
 	}.Add(fs)
 	run.ExtendHelp(fs, "level", "; it turns off the claim's oracles")
 	fs.StringVar(&f.Seeds, "seeds", "", "range of seeds, `FROM-TO` (default: 1-10, or 1-300 with swarm)")

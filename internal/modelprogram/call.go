@@ -11,7 +11,7 @@ import (
 )
 
 // call is the input of the model. It has only what the program is told, so operations with equal calls are
-// interchangeable. It includes the result. The model's output type is empty, and only says that the operation completed.
+// interchangeable. It includes the result, so the model's output type only says that the operation completed.
 type call struct {
 	F                string
 	key, in, process history.Value

@@ -118,7 +118,8 @@ func (c *connection) exchange(request []byte) ([]byte, error) {
 	case c.timedOut.Load() && len(reply) > 0:
 		// The end of its input made the program write out what it had held back.
 		return nil, fmt.Errorf("wrote %s, but no complete line within %v; end each reply with a newline, and flush "+
-			"standard output after it", excerpt(string(reply)), c.timeout)
+			"standard output after it. If it is only slow, set %s=1m",
+			excerpt(string(reply)), c.timeout, TimeoutVariable)
 	case c.timedOut.Load():
 		return nil, fmt.Errorf("did not reply within %v. It hangs, or does not flush standard output after each "+
 			"reply. If it is only slow, set %s=1m", c.timeout, TimeoutVariable)

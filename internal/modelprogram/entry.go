@@ -116,7 +116,7 @@ func (p *Program) settleKeys(h *history.Raw, v *history.View) (notices []string,
 	hasSeveralKeys := len(v.KeyName) > 1
 	if p.keys == "shared" {
 		v.Key = make([]int32, v.N)
-		v.KeyName = []string{""}[:min(1, len(v.KeyName))]
+		v.KeyName = make([]string, min(1, len(v.KeyName))) // an empty history has no key at all
 		if hasSeveralKeys && len(v.Hints) > 0 {
 			notices = append(notices, "model "+p.Name()+" makes one object of all keys, "+
 				"so an oracle compares the hints of different keys too")

@@ -184,12 +184,12 @@ func (p *Program) Settle() error {
 	}
 	reply, err := p.connection.exchange([]byte(describeRequest))
 	if err != nil {
-		return p.fail(describeRequest, err)
+		return p.fail(describeRequest, fmt.Errorf("%w\n  Pinyon repeats the call describe before each verdict", err))
 	}
 	if _, err := parseDescription(reply); err != nil {
 		return p.fail(p.unsettled[len(p.unsettled)-1], fmt.Errorf("gave more replies than it got requests: "+
-			"%s is left over after the request below. Write exactly one line for each request",
-			excerpt(string(reply))))
+			"%s is left over after the request below. Write exactly one line for each request, and answer "+
+			"describe whenever it is asked", excerpt(string(reply))))
 	}
 	if p.debug {
 		p.askAgain()

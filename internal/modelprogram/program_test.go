@@ -189,6 +189,18 @@ func TestMissingResultIsPointedOut(t *testing.T) {
 	}
 }
 
+// The explanation of a violation tries other initial values on other models.
+func TestNoStateIsMadeUp(t *testing.T) {
+	f := fake{description: `{"name":"m","initial":[],"reads":["get"]}`, step: replies(`{"next":[]}` + "\n")}
+	r, err := f.check(t, oneGet, pipeline.Options{})
+	if err != nil || r.Kind != spec.Violation {
+		t.Fatal(r.Kind, err)
+	}
+	if r.Report.Recording.Restart != nil {
+		t.Error("the explanation may try another initial value")
+	}
+}
+
 // An error in a guessed step is survived, but a crash is not.
 func TestFailureInAGuess(t *testing.T) {
 	for reply, isFatal := range map[string]bool{`{"error":"empty"}` + "\n": false, crash: true} {

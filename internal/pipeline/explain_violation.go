@@ -58,6 +58,9 @@ func (r *Result) recheckFromInitial(input *Input, o Options) func(context.Contex
 	if o.Init != history.Absent || input.Claim.Initial != history.Absent || o.NoAdvice {
 		return nil
 	}
+	if r.Definitions.Model.Traits.IsProgram() {
+		return nil
+	}
 	return func(ctx context.Context, initial history.Value) (flag string, passes, checked bool) {
 		if strings.Contains(initial.Text(), `{"$sym"`) { // the JSON of an EDN symbol, which --init does not take
 			return "", false, false

@@ -80,6 +80,9 @@ func prepare(h *history.Raw, imported *importers.Report, o *Options) (*Input, er
 // the header, which overrides the format's defaults d.
 func (o *Options) chooseReadingRules(h *history.About, d importers.Defaults) report.Rules {
 	head := &h.Header
+	if o.Definitions.Model.Traits.IsProgram() {
+		d.Initial = history.Absent
+	}
 	if o.InitUnknown {
 		head.Initial = history.Absent
 		head.InitialUnknown = true

@@ -54,6 +54,10 @@ type Of struct {
 	Inference Inference
 }
 
+// IsProgram reports whether the model is a program. Only the program knows what its states look like, so Pinyon must
+// not make one up, as by guessing an initial value.
+func (t Of) IsProgram() bool { return t.Settle != nil }
+
 // Relaxation is a model that drops one assumption of another, which some correct stores do not meet.
 type Relaxation struct {
 	Model  string // its name; "" if there is none

@@ -59,6 +59,14 @@ func (c *Console) SettleModel(result *report.Input) error {
 		return nil
 	}
 	result.Anomaly(result.FirstViolation()) // the result keeps the explanation, if there is a violation
+	return c.ModelErr()
+}
+
+// ModelErr returns an error if there is a model program, and it has broken the protocol.
+func (c *Console) ModelErr() error {
+	if c.model == nil {
+		return nil
+	}
 	return c.model.Err()
 }
 

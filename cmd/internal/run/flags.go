@@ -78,8 +78,8 @@ func (f *Flags) Add(cmd *cobra.Command) {
 		Target: &f.Adapter, Workload: &f.Workload, Nodes: &f.nodes, Clients: &f.clients, Keys: &f.keys,
 		Duration: &f.duration, Timeout: &f.timeout, Rate: &f.rate, Mix: &f.mix, StrictFsync: &f.strictFsync,
 		AllowCrashes: &f.allowCrashes, Recovery: &f.RecoveryFlags, Model: &f.model, Level: &f.level,
-		ModelCommand: &f.modelCommand,
-		Oracles:      &f.oracles, MaxStaleness: &f.maxStaleness, Require: &f.require, Online: &f.online, Budget: &f.budget,
+		ModelCommand: &f.modelCommand, Oracles: &f.oracles,
+		MaxStaleness: &f.maxStaleness, Require: &f.require, Online: &f.online, Budget: &f.budget,
 	}.Add(fs)
 	ExtendHelp(fs, "duration", "; 0 runs until Ctrl-C, and a long --schedule lengthens the default")
 	ExtendHelp(fs, "online", "; the nodes are frozen so that you can inspect them")

@@ -122,6 +122,9 @@ func recordOnce(
 	if err := f.fits(&config); err != nil {
 		return err
 	}
+	if err := console.ModelErr(); err != nil { // fits has tried some operations on the model
+		return err
+	}
 	if f.verbose {
 		f.saySettings(console, config, beforeFitting.given)
 		config.Revised = func(setting harness.Setting) { saySetting(console, setting) }

@@ -82,7 +82,12 @@ func sweepHere(
 	}
 	dataKept := keptData{}
 	pace := pace{began: time.Now(), reused: finished, parallel: opts.Parallel, limit: opts.TimeLimit}
+	runCtx, stopRuns := context.WithCancel(ctx)
+	defer stopRuns()
 	campaign.Done = func(r harness.CaseResult) { // called after each new run
+		if console.ModelErr() != nil { // no further run could be checked
+			stopRuns()
+		}
 		finished++
 		if r.Bundle != "" {
 			saveRunYAML(console, opts, r)
@@ -92,7 +97,8 @@ func sweepHere(
 		}
 		sayResult(console, finished, total, r, pace.remaining(time.Now(), finished, len(cases)))
 	}
-	results, err := campaign.Run(ctx, cases)
+	results, err := campaign.Run(runCtx, cases)
+	err = cmp.Or(console.ModelErr(), err)
 	if opts.TimeLimit > 0 {
 		reached, planErr := dropUnreached(console, opts.Out, results, err != nil || ctx.Err() != nil)
 		if planErr == nil {

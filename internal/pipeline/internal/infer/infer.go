@@ -53,8 +53,8 @@ func Complete(h *history.Raw, path string, o Given) (notices, rivals []string, e
 		rivals = inf.alternatives
 		notices = []string{inf.notice(model.Name)}
 	}
-	// What follows is only for a built-in model: not for an analysis, nor for a model from a YAML file.
-	if model.Bind == nil || model.Text != "" {
+	// What follows is only for a built-in model: not for an analysis, a model from a YAML file or a program.
+	if model.Bind == nil || model.Text != "" || model.Traits.IsProgram() {
 		return notices, rivals, nil
 	}
 	// The log of the Jepsen run may give an initial value. InitialUnknown says that the history may start with

@@ -1,0 +1,21 @@
+package main
+
+const (
+	programPackage = "internal/modelprogram"
+	programGo      = programPackage + "/program.go"
+)
+
+// The rules of models that are programs.
+var _ = add([]mutation{
+	by(programPackage, "TestBrokenProgramsGetNoVerdict", "A reply that is left over voids the verdict.", programGo,
+		`if p.failure != nil || len(p.unsettled) == 0 {`, `if true {`),
+	by(programPackage, "TestBrokenProgramsGetNoVerdict", "A read must not change the state.", programGo,
+		`if !sameValue(next, state) {`, `if false {`),
+	by(programPackage, "TestRequests", "With shared keys, all keys are one object.", programPackage+"/entry.go",
+		`v.Key = make([]int32, v.N)
+		v.KeyName = make([]string, min(1, len(v.KeyName)))`, ``),
+	by(programPackage, "TestRequests", "A pending operation has no time of return.", programPackage+"/call.go",
+		`if d.needsTimes && completed {`, `if d.needsTimes {`),
+	by(programPackage, "TestNoStateIsMadeUp", "A program gets no guessed initial value.",
+		"internal/pipeline/explain_violation.go", `if r.Definitions.Model.Traits.IsProgram() {`, `if false {`),
+})
