@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"pinyon/internal/testkit/effort"
@@ -21,6 +22,18 @@ var update = flag.Bool("update", false, "rewrite the generated parts of the manu
 // elsewhere are commands that a console block may show and no test runs here.
 var elsewhere = []string{"go test ./...", "go install ./cmd/pinyon"}
 
+// commandDir is a temporary directory, which TestMain makes and removes.
+var commandDir string
+
+// buildCommand builds pinyon in commandDir, once for all tests.
+var buildCommand = sync.OnceValue(func() error {
+	out, err := exec.Command("go", "build", "-ldflags=-s", "-o", commandDir, "./cmd/pinyon").CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("go build: %w\n%s", err, out)
+	}
+	return nil
+})
+
 // Every command of a console block runs, and what it prints on stdout is what
 // the page shows. With -update the page is rewritten.
 func TestCommandsOfTheDocs(t *testing.T) {
@@ -29,13 +42,12 @@ func TestCommandsOfTheDocs(t *testing.T) {
 	if _, err := exec.LookPath("sh"); err != nil {
 		t.Skip("no sh:", err)
 	}
-	bin := t.TempDir()
-	if out, err := exec.Command("go", "build", "-ldflags=-s", "-o", bin, "./cmd/pinyon").CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v\n%s", err, out)
+	if err := buildCommand(); err != nil {
+		t.Fatal(err)
 	}
 	eachPage(t, func(t *testing.T, page, text string) {
 		t.Parallel()
-		s := newShell(t, bin)
+		s := newShell(t, commandDir)
 		got := blocks("console").ReplaceAllStringFunc(text, func(block string) string {
 			block, err := s.console(block)
 			if err != nil {

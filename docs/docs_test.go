@@ -28,6 +28,11 @@ func TestMain(m *testing.M) {
 		more, _ := fs.Glob(os.DirFS("."), pattern) // the patterns are valid
 		pages = append(pages, more...)
 	}
+	var err error
+	if commandDir, err = os.MkdirTemp("", "pinyon-docs-"); err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(commandDir)
 	m.Run()
 }
 
@@ -62,6 +67,7 @@ func TestCodeOfTheDocs(t *testing.T) {
 		"csv":  glob(t, "testdata/examples/*.csv"),
 	}
 	sources["yaml"] = append(sources["yaml"], "kvstores/hashiraft/checksum-model.yaml")
+	sources["yaml"] = append(sources["yaml"], glob(t, "docs/examples/*.yaml")...)
 	code := map[string]string{}
 	for language, files := range sources {
 		for _, f := range files {

@@ -80,7 +80,7 @@ func documents(tree string) (files []file) {
 	names := licenses(tree)
 	for _, pattern := range []string{
 		"README.md", "CHANGELOG.md", "CONTRIBUTING.md", "docs/*.md", "docs/*/*.md", "docs/*/*.svg", "docs/*/*.png",
-		"testdata/examples/*.*", "testdata/oracles-docs/*.*", "testdata/recorders/*/*.*",
+		"testdata/examples/*.*", "testdata/oracles-docs/*.*", "docs/examples/*.*", "docs/examples/*/*.*",
 	} {
 		names = append(names, orFail(fs.Glob(os.DirFS(tree), pattern))...)
 	}

@@ -1,0 +1,48 @@
+import java.io.*;
+import java.util.regex.Pattern;
+
+/** A model program for a stock of items. The state is the number of items. */
+public class Model {
+    /**
+     * Returns the JSON text of a field, or null if the request lacks it. That is enough for numbers and plain words.
+     * If your states or inputs are lists, objects or free text, use a JSON library such as Jackson.
+     */
+    static String field(String request, String name) {
+        var match = Pattern.compile("\"" + name + "\":([^,}]*)").matcher(request);
+        return match.find() ? match.group(1).strip() : null;
+    }
+
+    static String answer(String request) {
+        if (field(request, "call").equals("\"describe\"")) {
+            return """
+                {"name":"stock","initial":0,"keys":"separate","reads":["count",{"f":"take","out":false}]}""";
+        }
+        long items = Long.parseLong(field(request, "state"));
+        long after = items;
+        Object result = null;
+        switch (field(request, "f")) {
+            case "\"add\"" -> after += Long.parseLong(field(request, "in"));
+            case "\"take\"" -> {
+                long amount = Long.parseLong(field(request, "in"));
+                result = amount <= items;
+                if (amount <= items) after -= amount;
+            }
+            case "\"count\"" -> result = items;
+            default -> {
+                return "{\"error\":\"unknown operation\"}";
+            }
+        }
+        String out = field(request, "out");
+        if (out != null && !out.equals(String.valueOf(result))) { // A pending operation has no "out".
+            return "{\"next\":[],\"why\":\"the stock is " + items + "\"}";
+        }
+        return "{\"next\":[" + after + "]}";
+    }
+
+    public static void main(String[] args) {
+        new BufferedReader(new InputStreamReader(System.in)).lines().forEach(request -> {
+            System.out.println(answer(request));
+            System.out.flush();
+        });
+    }
+}

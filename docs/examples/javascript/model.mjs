@@ -1,0 +1,36 @@
+// A model program for a stock of items. The state is the number of items.
+
+import { createInterface } from "node:readline";
+
+/** @typedef {{call: "describe"} | {call: "step", state: number, f: string, in: number, out?: unknown}} Request */
+
+/** @param {Request} request */
+function answer(request) {
+  if (request.call === "describe") {
+    return { name: "stock", initial: 0, keys: "separate", reads: ["count", { f: "take", out: false }] };
+  }
+  if (["add", "take"].includes(request.f) && !Number.isSafeInteger(request.in)) {
+    return { error: '"in" must be an integer' };
+  }
+  const items = request.state;
+  let after = items;
+  let result = null;
+  if (request.f === "add") {
+    after += request.in;
+  } else if (request.f === "take") {
+    result = request.in <= items;
+    if (result) after -= request.in;
+  } else if (request.f === "count") {
+    result = items;
+  } else {
+    return { error: "unknown operation" };
+  }
+  if ("out" in request && request.out !== result) { // A pending operation has no "out".
+    return { next: [], why: `the stock is ${items}` };
+  }
+  return { next: [after] };
+}
+
+for await (const line of createInterface({ input: process.stdin })) {
+  console.log(JSON.stringify(answer(JSON.parse(line))));
+}

@@ -1,0 +1,26 @@
+"""A model program for a stock of items. The state is the number of items."""
+
+import json
+import sys
+from typing import Any
+
+
+def answer(request: dict[str, Any]) -> dict[str, object]:
+    if request["call"] == "describe":
+        return {"name": "stock", "initial": 0, "keys": "separate", "reads": ["count", {"f": "take", "out": False}]}
+    items = request["state"]
+    if request["f"] == "add":
+        after, result = items + request["in"], None
+    elif request["f"] == "take":
+        after, result = (items - request["in"], True) if request["in"] <= items else (items, False)
+    elif request["f"] == "count":
+        after, result = items, items
+    else:
+        return {"error": "unknown operation"}
+    if "out" in request and request["out"] != result:  # A pending operation has no "out".
+        return {"next": [], "why": f"the stock is {items}"}
+    return {"next": [after]}
+
+
+for line in sys.stdin:
+    print(json.dumps(answer(json.loads(line))), flush=True)

@@ -1,0 +1,79 @@
+"""Records the calls of a test as a history for Pinyon, from threads or from asyncio tasks."""
+
+from __future__ import annotations
+
+import json
+import threading
+import time
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from typing import TypeVar
+
+T = TypeVar("T")
+
+
+class Recorder:
+    """Writes one history. All clients share it."""
+
+    def __init__(self, path: str, model: str) -> None:
+        self.file = open(path, "w", encoding="utf-8")
+        self.lock = threading.Lock()
+        self.start = time.perf_counter_ns()
+        self.last = 0
+        self._write({"pinyon": "history", "version": 1, "model": model})
+
+    def client(self, name: str) -> Client:
+        return Client(self, name)
+
+    def _write(self, line: Mapping[str, object]) -> None:
+        self.file.write(json.dumps(line, allow_nan=False) + "\n")
+        self.file.flush()
+
+    def _event(self, **fields: object) -> int:
+        """Writes an event, and returns its time. Times are unique, so a call's time is also its id."""
+        with self.lock:
+            self.last = max(self.last + 1, time.perf_counter_ns() - self.start)
+            self._write({"id": self.last, "time": self.last, **fields})
+            return self.last
+
+
+@dataclass
+class Call:
+    """The result and the hints of one call, which the caller fills in."""
+
+    out: object = None
+    hints: dict[str, object] = field(default_factory=dict)
+
+
+class Client:
+    """Makes one call at a time."""
+
+    def __init__(self, recorder: Recorder, name: str) -> None:
+        self.recorder = recorder
+        self.name = name
+        self.errors = 0  # After a pending operation, the client continues as a new process.
+
+    def __call__(self, op: Mapping[str, object], action: Callable[[], T]) -> T:
+        """Records a call without hints. The action must block until it has the result."""
+        with self.operation(op) as call:
+            out = action()
+            call.out = out
+        return out
+
+    @contextmanager
+    def operation(self, op: Mapping[str, object]) -> Iterator[Call]:
+        """Records the body of a `with` statement, which may await, as one call.
+
+        If an exception leaves the body, the operation is pending, and keeps the hints that it has by then.
+        """
+        record = self.recorder._event
+        call_id = record(event="invoke", client=self.name, process=f"{self.name}.{self.errors}", **op)
+        call = Call()
+        try:
+            yield call
+            record(event="complete", id=call_id, outcome="ok", out=call.out, hints=dict(call.hints))
+        except BaseException as error:  # asyncio.CancelledError is not an Exception.
+            self.errors += 1
+            record(event="complete", id=call_id, outcome="info", error=repr(error), hints=dict(call.hints))
+            raise

@@ -1,0 +1,40 @@
+//! A model program for a stock of items. The state is the number of items.
+
+/// Returns the JSON text of a field, if the request has it. That is enough for numbers and plain words.
+/// If your states or inputs are lists, objects or free text, use a JSON library such as serde_json.
+fn field<'a>(request: &'a str, name: &str) -> Option<&'a str> {
+    let (_, rest) = request.split_once(&format!("\"{name}\":"))?;
+    rest.split([',', '}']).next().map(str::trim)
+}
+
+fn integer(request: &str, name: &str) -> i64 {
+    let value = field(request, name).and_then(|text| text.parse().ok());
+    value.unwrap_or_else(|| panic!("{name:?} must be an integer"))
+}
+
+fn answer(request: &str) -> String {
+    if field(request, "call") == Some(r#""describe""#) {
+        return r#"{"name":"stock","initial":0,"keys":"separate","reads":["count",{"f":"take","out":false}]}"#.into();
+    }
+    let items = integer(request, "state");
+    let (after, result) = match field(request, "f") {
+        Some(r#""add""#) => (items + integer(request, "in"), "null".into()),
+        Some(r#""take""#) => match integer(request, "in") {
+            amount if amount <= items => (items - amount, "true".into()),
+            _ => (items, "false".into()),
+        },
+        Some(r#""count""#) => (items, items.to_string()),
+        _ => return r#"{"error":"unknown operation"}"#.into(),
+    };
+    match field(request, "out") {
+        Some(out) if out != result => format!(r#"{{"next":[],"why":"the stock is {items}"}}"#),
+        _ => format!(r#"{{"next":[{after}]}}"#), // A pending operation has no "out".
+    }
+}
+
+fn main() -> std::io::Result<()> {
+    for request in std::io::stdin().lines() {
+        println!("{}", answer(&request?)); // Rust flushes standard output at the end of each line.
+    }
+    Ok(())
+}

@@ -1,0 +1,84 @@
+//! Records the calls of a test as a history for Pinyon.
+#![allow(dead_code)] // A test may need only one of `call` and `hinted`.
+
+use std::{collections::BTreeMap, fmt::Display, fs::File, io::Write, sync::Mutex, time::Instant};
+
+/// Writes one history. All clients share it.
+pub struct Recorder {
+    log: Mutex<(File, u128)>, // The number is the time of the last event.
+    start: Instant,
+}
+
+/// Makes one call at a time.
+pub struct Client<'a> {
+    recorder: &'a Recorder,
+    name: String,
+    errors: u64, // After a pending operation, the client continues as a new process.
+}
+
+/// The hints of one call.
+#[derive(Default)]
+pub struct Hints(BTreeMap<String, String>);
+
+impl Hints {
+    /// The value must display as JSON, as integers and `serde_json::Value` do.
+    pub fn set(&mut self, name: &str, value: impl Display) {
+        self.0.insert(name.into(), format!("{name:?}:{value}"));
+    }
+}
+
+impl Recorder {
+    pub fn new(path: &str, model: &str) -> std::io::Result<Self> {
+        let mut file = File::create(path)?;
+        let header = format!(r#"{{"pinyon":"history","version":1,"model":{model:?}}}"#);
+        file.write_all((header + "\n").as_bytes())?;
+        Ok(Self { log: Mutex::new((file, 0)), start: Instant::now() })
+    }
+
+    pub fn client(&self, name: &str) -> Client<'_> {
+        Client { recorder: self, name: name.into(), errors: 0 }
+    }
+
+    /// Writes an event, and returns its id. Times are unique, so a call's time is also its id.
+    fn event(&self, kind: &str, id: Option<u128>, fields: &str) -> u128 {
+        let (file, last) = &mut *self.log.lock().unwrap();
+        *last = self.start.elapsed().as_nanos().max(*last + 1);
+        let id = id.unwrap_or(*last);
+        let line = format!(r#"{{"event":"{kind}","id":{id},"time":{last},{fields}}}"#);
+        file.write_all((line + "\n").as_bytes()).expect("cannot write the history");
+        id
+    }
+}
+
+impl Client<'_> {
+    /// Records a call without hints. `op` is a string of JSON fields, and the result must display as JSON.
+    pub fn call<T: Display, E>(
+        &mut self, op: &str, action: impl FnOnce() -> Result<Option<T>, E>,
+    ) -> Result<Option<T>, E> {
+        self.hinted(op, |_| action())
+    }
+
+    /// If the action returns an error, the operation is pending, and keeps the hints that the action has set.
+    /// If the action panics, the operation is pending without hints.
+    pub fn hinted<T: Display, E>(
+        &mut self, op: &str, action: impl FnOnce(&mut Hints) -> Result<Option<T>, E>,
+    ) -> Result<Option<T>, E> {
+        let process = format!("{}.{}", self.name, self.errors);
+        let fields = format!(r#""client":{:?},"process":{process:?},{op}"#, self.name);
+        let id = self.recorder.event("invoke", None, &fields);
+        self.errors += 1; // This is undone on success, so that a panic counts too.
+        let mut hints = Hints::default();
+        let result = action(&mut hints);
+        let outcome = match &result {
+            Ok(out) => {
+                let out = out.as_ref().map_or("null".into(), T::to_string);
+                self.errors -= 1;
+                format!(r#""outcome":"ok","out":{out}"#)
+            }
+            Err(_) => r#""outcome":"info""#.into(),
+        };
+        let hints = Vec::from_iter(hints.0.into_values()).join(",");
+        self.recorder.event("complete", Some(id), &format!(r#"{outcome},"hints":{{{hints}}}"#));
+        result
+    }
+}

@@ -1,0 +1,17 @@
+// Sets a hint after its call has timed out. TestHintsOfTheRecorders has the operations that must result.
+
+import { rejects } from "node:assert/strict";
+import { recorder } from "./recorder.mjs";
+
+const client = recorder("history.jsonl", "kv").client("c");
+/** @type {Record<string, unknown>} */
+let earlier = {};
+await rejects(client.hinted({ f: "timed-out" }, async (hints) => {
+  earlier = hints;
+  hints.index = 2;
+  throw new Error("timeout");
+}));
+await client.hinted({ f: "next" }, async (hints) => {
+  earlier.late = 3;
+  hints.index = 2n ** 53n + 1n;
+});

@@ -1,0 +1,41 @@
+"""Ends calls in each way that asyncio can. TestHintsOfTheRecorders has the operations that must result."""
+
+import asyncio
+from contextlib import suppress
+
+from recorder import Recorder
+
+client = Recorder("history.jsonl", "kv").client("c")
+
+
+async def hang(f: str, started: asyncio.Event) -> None:
+    with client.operation({"f": f}) as call:
+        call.hints["index"] = 1
+        started.set()
+        await asyncio.Event().wait()
+
+
+async def main() -> None:
+    started = asyncio.Event()
+    task = asyncio.create_task(hang("canceled", started))
+    await started.wait()
+    task.cancel()
+    with suppress(asyncio.CancelledError):
+        await task
+    assert task.cancelled()
+
+    with suppress(asyncio.TimeoutError), client.operation({"f": "timed-out"}) as earlier:
+        earlier.hints["index"] = 2
+        await asyncio.wait_for(asyncio.Event().wait(), timeout=0.001)
+    with client.operation({"f": "next"}) as call:
+        earlier.hints["late"] = 3
+        call.hints["index"] = 2**53 + 1
+
+    # A result that nobody awaited must not be recorded as a success.
+    result = asyncio.sleep(0)
+    with suppress(TypeError):
+        client({"f": "not-awaited"}, lambda: result)  # type: ignore[unused-coroutine]
+    await result
+
+
+asyncio.run(main())
