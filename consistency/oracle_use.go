@@ -31,6 +31,7 @@ type oracleUse struct {
 	// made none. A rule is defined on a pair if the two have the hints that it takes to say whether the rule holds.
 	defined    *bool
 	gaps       []order.Gap // the kinds of operation of which it orders none
+	omissions  []string
 	numberings []order.Numbering
 }
 
@@ -39,6 +40,7 @@ func applyOracle(o *order.Oracle, r *order.Rules) (oracleUse, error) {
 	hard := len(r.Hard)
 	soft := len(r.Soft)
 	gaps := len(r.Gaps)
+	omissions := len(r.Omissions)
 	numberings := len(r.Numberings)
 	err := o.Apply(r)
 	u := oracleUse{
@@ -48,6 +50,7 @@ func applyOracle(o *order.Oracle, r *order.Rules) (oracleUse, error) {
 		onlySoft:   len(r.Hard) == hard && len(r.Soft) > soft,
 		defined:    r.Defined,
 		gaps:       slices.Clone(r.Gaps[gaps:]),
+		omissions:  slices.Clone(r.Omissions[omissions:]),
 		numberings: slices.Clone(r.Numberings[numberings:]),
 	}
 	for _, s := range slices.Concat(r.Hard[hard:], r.Soft[soft:]) {
@@ -240,8 +243,13 @@ func whyUnusable(value history.Value) string {
 	return "is " + describe(value)
 }
 
-// gapWarnings returns a warning if the oracle orders no read, and one if it orders no write.
+// gapWarnings returns a warning if the oracle orders no read, one if it orders no write, and one for each omission.
 func (u oracleUse) gapWarnings() (warnings []spec.Warning) {
+	for _, omission := range u.omissions {
+		brief := fmt.Sprintf("oracle %s was not applied in full", u.Name)
+		text := fmt.Sprintf("%s: %s. The check may therefore have missed a violation", brief, omission)
+		warnings = append(warnings, spec.Warning{Brief: brief, Text: text})
+	}
 	for _, gap := range u.gaps {
 		kind := "write"
 		if gap.Reads {

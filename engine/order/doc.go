@@ -37,6 +37,7 @@
 // # Files
 //
 // Start with order.go, then clocks.go for sessions and real time. forms.go and dependencies*.go have the other
-// relations. graph.go, cover.go, index.go and frontier.go serve the search, and cycle.go, line.go and intervals.go
+// relations, and comparison*.go derive relations from a function of two operations ([Comparison]).
+// graph.go, cover.go, index.go and frontier.go serve the search, and cycle.go, line.go and intervals.go
 // answer questions about the order as a whole.
 package order

@@ -94,6 +94,8 @@ type Rules struct {
 	Notices []string
 	// Gaps say that the oracle orders no read, or no write, for lack of hints. A pass repeats them as warnings.
 	Gaps []Gap
+	// Omissions are clauses that say what else an oracle has left unordered. A pass repeats them as warnings.
+	Omissions []string
 	// Findings are hints that contradict each other, or what they name, without
 	// any order: each is a violation by itself.
 	Findings []Finding
@@ -107,6 +109,8 @@ type Rules struct {
 	// operations. If they are not, a pass is vacuous. Where it is nil, the check
 	// judges by which operations have the oracle's hints.
 	Defined *bool
+
+	isPerKey bool // the rules are those of an oracle of which only pairs of one key will be kept
 }
 
 // Finding is a contradiction between the hints of a few operations.
@@ -199,12 +203,14 @@ type Oracle struct {
 // of one key unless o.AllKeys. To o, a pending operation that cannot write is a read.
 func (o *Oracle) Apply(r *Rules) error {
 	sub := NewRules(withPendingReads(r.View))
+	sub.isPerKey = !o.AllKeys
 	sub.LevelOrder = slices.DeleteFunc(slices.Clone(r.Hard), func(s Source) bool { return s.Hint })
 	if err := o.Order(sub.View, sub); err != nil {
 		return fmt.Errorf("oracle %s: %w", o.Name, err)
 	}
 	r.Defined = sub.Defined
 	r.Gaps = append(r.Gaps, sub.Gaps...)
+	r.Omissions = append(r.Omissions, sub.Omissions...)
 	r.Hard = append(r.Hard, o.adopt(sub.Hard, r.View)...)
 	r.Soft = append(r.Soft, o.adopt(sub.Soft, r.View)...)
 	for _, f := range sub.Findings {
