@@ -9,7 +9,8 @@ package porcupine
 //     cases. The engine continues the search of stage 1 among them.
 //  3. If the model panicked in stage 2, decideInCallOrder falls back on the call-order search alone.
 //
-// The state of the call-order search passes from stage to stage inside a context.Context.
+// The state of the call-order search passes from stage to stage inside a context.Context. A model
+// with an Order skips these stages; see order.go.
 
 import (
 	"cmp"
@@ -125,6 +126,9 @@ func validateModel(m Model) {
 // decide sets p.result and, for a verbose check, p.longest. An error means that the model failed.
 func (p *partition) decide(b budget.Budget, m *Model, verbose bool) (err error) {
 	defer p.recoverModelPanic(&err)
+	if m.Order != nil {
+		return p.decideWithOrder(b.Context(), m, verbose)
+	}
 	ctx := p.firstTry(b, m, verbose)
 	// A fast path finds the few operations that show a violation, so it is worth asking even if the verdict is known.
 	explain := verbose && m.Like != ""
@@ -229,11 +233,21 @@ func (p *partition) setResult(r engine.Result) {
 // some, the check is repeated with these as completed operations; pending.go explains why the verdict is the same.
 func (p *partition) decideWithEngine(ctx context.Context, m *Model, explain bool) error {
 	h, _ := newHistory([]partition{*p})
-	markPending(ctx, m, h)
+	markPending(ctx, m, h, func(int32) bool { return true })
+	return p.checkUntilComplete(ctx, m, h, explain)
+}
+
+// checkUntilComplete is the loop of decideWithEngine, for the history h of p.
+func (p *partition) checkUntilComplete(ctx context.Context, m *Model, h *engineHistory, explain bool) error {
 	for {
 		err := p.checkWithEngine(ctx, m, h, explain)
 		if err != nil || p.result.Kind == spec.Violation || p.result.Kind == spec.Unknown {
 			return err
+		}
+		if m.Order != nil {
+			if all := withEarlyTimeouts(ctx, m, h, p.result.Witness); all != nil {
+				p.result.Witness = all
+			}
 		}
 		witness, complete := completeWitness(ctx, m, h, p.result.Witness)
 		p.result.Witness = witness
@@ -255,12 +269,19 @@ func (p *partition) checkWithEngine(ctx context.Context, m *Model, h *engineHist
 		Timeout:   -1, // none, apart from the deadline of ctx
 		MaxMemory: maxMemory,
 		Mute:      !explain,
+		Oracles:   p.oracles,
+		Engine:    p.engine,
 	}
 	verdict, err := consistency.CheckSubject(ctx, s, linearizable, options)
-	if err == nil {
-		p.result = verdict.Parts[0] // h has one key
+	if err != nil {
+		return err
 	}
-	return err
+	p.result = verdict.Parts[0] // h has one key
+	if p.oracles != nil {
+		p.notices = verdict.Notices
+		p.warnings = verdict.Warnings
+	}
+	return nil
 }
 
 // decideInCallOrder decides a partition on which the engine failed with engineErr, usually because

@@ -27,6 +27,8 @@
 //     search. It must still be legal somewhere in the order.
 //   - A [Model] also has Like and Items, which enable a polynomial algorithm for a queue, stack, log
 //     or counter. With them, every operation that timed out must return after all calls.
+//   - A model may have an Order, which passes on what the store said about the order of operations. For events, it
+//     gets operations whose Call and Return are indexes into the partition's events.
 //
 // bench/rivals/dropin runs Porcupine's own tests against this package, and lists those that
 // depend on its private fields.
@@ -36,7 +38,8 @@
 // porcupine.go, model.go, nondeterministic.go and info.go have the API. A check goes through
 // partitions.go, which validates and splits the history, and check.go, which decides each partition;
 // read that one first. history.go, subject.go, states.go and contents.go translate a partition and
-// its model for the engine, and pending.go handles operations that timed out. They use these terms:
+// its model for the engine, pending.go handles operations that timed out, and order.go a model
+// that has an Order. They use these terms:
 //
 //   - The call-order search is the engine's version of Porcupine's algorithm: a depth-first search
 //     that tries operations in the order of their calls. The first try is a short run of it.

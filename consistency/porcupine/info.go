@@ -19,6 +19,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
 	"pinyon/engine/history"
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
 
@@ -54,12 +55,24 @@ func newInfo(m Model, parts []partition, timeout time.Duration) LinearizationInf
 		part.Translate(func(op int32) int32 { return op + int32(opsSoFar) }) // to indexes in the joined history
 		v.Parts = append(v.Parts, part)
 		v.Kind = spec.Worse(v.Kind, part.Kind)
+		v.Notices = appendNew(v.Notices, p.notices)
+		v.Warnings = appendNew(v.Warnings, p.warnings)
 		opsSoFar += len(p.ops)
 	}
 	// In Porcupine, every operation has completed (OK) and has an output that is checked (Constrained).
 	v.Counts = spec.Counts{OK: opsSoFar, Constrained: opsSoFar, Keys: len(v.Parts)}
 	v.Split = true // the keys were checked separately
 	return li
+}
+
+// appendNew appends to list the elements of more that it lacks.
+func appendNew[T comparable](list, more []T) []T {
+	for _, element := range more {
+		if !slices.Contains(list, element) {
+			list = append(list, element)
+		}
+	}
+	return list
 }
 
 // longestOrder returns the longest legal order of p's operations that any search has found.
@@ -103,7 +116,8 @@ func mapSlice[A, B any](list []A, f func(A) B) []B {
 // PartialLinearizations returns at most one legal order for each partition, as
 // indexes of its operations: a complete one if the partition is linearizable, and
 // otherwise the longest that was found. That is as long as Porcupine's longest,
-// unless the timeout expires or the search for it takes over two million further steps.
+// unless the timeout expires or the search for it takes over two million further steps. With
+// [Model.Order], an illegal partition may have a shorter order, or none.
 func (li *LinearizationInfo) PartialLinearizations() [][][]int { return li.orders }
 
 // PartialLinearizationsOperations is PartialLinearizations with the operations
@@ -166,6 +180,15 @@ func (li *LinearizationInfo) reportInput(h *engineHistory) (*report.Input, error
 	}
 	// Path is what the report calls the history. CheckedLevel is the definition of the level that Level names.
 	in := &report.Input{Path: "history", Level: v.Level, CheckedLevel: linearizable, Subject: s, Verdict: &v}
+	if li.model.Order != nil {
+		var ops []Operation
+		for _, p := range li.parts {
+			ops = append(ops, p.ops...)
+		}
+		v.Oracles = []string{oracleName}
+		in.Oracles = v.Oracles
+		in.CheckedOracles = []order.Oracle{newOracle(&li.model, ops)}
+	}
 	in.Budget.Time = li.timeout   // also limits the time for explanations
 	in.Recording.About = &h.About // has the names of the processes, and the notes that Visualize adds
 	return in, nil

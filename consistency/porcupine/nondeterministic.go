@@ -30,6 +30,8 @@ type NondeterministicModel struct {
 	DescribeState             func(state any) string
 	DescribeOperationMetadata func(info any) string
 
+	Order func(a, b Operation) Ordering // not in Porcupine; see [Model.Order]
+
 	_ struct{} // forces keyed literals, so that fields can be added
 }
 
@@ -47,6 +49,7 @@ func (nm *NondeterministicModel) ToModel() Model {
 		PartitionEvent:            p.PartitionEvent,
 		StepContext:               p.step,
 		Equal:                     p.equal,
+		Order:                     p.Order,
 		DescribeOperation:         p.DescribeOperation,
 		DescribeState:             p.DescribeState,
 		DescribeOperationMetadata: p.DescribeOperationMetadata,

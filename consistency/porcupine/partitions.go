@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
 
@@ -20,7 +21,14 @@ type partition struct {
 	// can draw all partitions on one time axis. It is nil if the times in ops are global already.
 	globalPosition []int64
 
+	// oracles has Model.Order, if that is set, and engine is the engine's option of that name.
+	oracles []order.Oracle
+	engine  string
+
 	result spec.Part
+	// notices and warnings are those of the engine's verdict. They are kept only if there are oracles.
+	notices  []string
+	warnings []spec.Warning
 	// longest is the longest legal order that the call-order search found, as indexes into ops. It is
 	// only meaningful if there is no legal order of all operations.
 	longest []int32

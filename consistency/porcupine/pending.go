@@ -20,7 +20,7 @@ import (
 	"pinyon/engine/history"
 )
 
-// markPending marks as pending the operations of h that look like timeouts. Such an operation
+// markPending marks as pending the eligible operations of h that look like timeouts. Such an operation
 //
 //   - returns after the last call, so it precedes no other operation;
 //   - is slow: while it runs, another operation is called and returns, and then a third is called;
@@ -28,7 +28,7 @@ import (
 //
 // If the model has Like, and so gets a fast path, the operation need not be slow. A fast path does not consult
 // Step, so it would take the output of an unmarked timeout for a real result.
-func markPending(ctx context.Context, m *Model, h *engineHistory) {
+func markPending(ctx context.Context, m *Model, h *engineHistory, eligible func(op int32) bool) {
 	lastCall := int64(0)
 	for _, op := range h.Ops {
 		lastCall = max(lastCall, op.Invoke)
@@ -46,7 +46,7 @@ func markPending(ctx context.Context, m *Model, h *engineHistory) {
 			return ok
 		}
 		slow := op.Invoke < lastEarlierCall
-		if op.Return > lastCall && (slow || m.Like != "") && falseIfPanics(legalInitially) {
+		if op.Return > lastCall && (slow || m.Like != "") && falseIfPanics(legalInitially) && eligible(int32(i)) {
 			op.Outcome = history.Info
 		}
 	}

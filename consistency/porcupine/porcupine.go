@@ -13,7 +13,7 @@ type Operation struct {
 	Call     int64
 	Output   any
 	Return   int64
-	Metadata any // for display only
+	Metadata any // for display, and for Model.Order
 
 	_ struct{} // forces keyed literals, so that fields can be added
 }
@@ -34,7 +34,7 @@ type Event struct {
 	Kind     EventKind
 	Value    any // the input or the output
 	Id       int // pairs a call with its return
-	Metadata any // for display only; the return's overrides the call's
+	Metadata any // for display, and for Model.Order; the return's overrides the call's
 
 	_ struct{} // forces keyed literals, so that fields can be added
 }

@@ -45,6 +45,7 @@ type stateTable struct {
 
 	states           []state          // by number
 	byValue          map[any]int32    // from a state's value to its number
+	byContent        map[uint64]int32 // by contentHash: the newest state with that hash; see findByContent
 	lastInBucket     map[uint64]int32 // by hash: the newest state with that hash, plus one
 	previousInBucket []int32          // by number: the next older state with the same hash, plus one
 	initialPlusOne   int32            // the number of the initial state, plus one
@@ -108,6 +109,9 @@ func (t *stateTable) lookUpOrAdd(s state) int32 {
 		hash += contentHash(s.value)
 		n, _ = t.findInBucket(hash, s, equal)
 	}
+	if n < 0 && t.model.Order != nil && t.model.Hash == nil {
+		n = t.findByContent(s, equal)
+	}
 	if n >= 0 {
 		return n
 	}
@@ -122,6 +126,23 @@ func (t *stateTable) lookUpOrAdd(s state) int32 {
 	t.previousInBucket = append(t.previousInBucket, t.lastInBucket[hash])
 	t.lastInBucket[hash] = newNumber + 1
 	return newNumber
+}
+
+// findByContent returns the number of a state that equals s, whichever operations led to it. If it finds none, it
+// returns -1, and expects s to get the next number.
+//
+// With an Order, the search has to guess which timeouts took effect. It can drop most wrong guesses only if it sees
+// that different ones lead to the same state.
+func (t *stateTable) findByContent(s state, equal func(a, b any) bool) int32 {
+	hash := contentHash(s.value)
+	if n, ok := t.byContent[hash]; ok && equalStates(s, t.states[n], equal) {
+		return n
+	}
+	if t.byContent == nil {
+		t.byContent = map[uint64]int32{}
+	}
+	t.byContent[hash] = int32(len(t.states))
+	return -1
 }
 
 // maxBucketSize is the number of states with one path hash beyond which further states are also hashed
