@@ -49,12 +49,14 @@
 // [Follow] checks a file as it grows. [Result.Proof] returns evidence for a verdict,
 // which [VerifyFile] checks independently. [RegisterModel], [RegisterLevel] and
 // [RegisterOracle] make your own definitions available by name. An oracle derives the order of
-// operations from hints, which are numbers such as revisions that the store returned.
+// operations from hints, which are numbers such as revisions that the store returned. [NewOracle] makes one from
+// a function of two operations, and [NewValidity] makes the rule of a level from a function of the earlier states.
 //
 // # Reading the source
 //
 // This package is a thin layer. Start with check.go, which wraps internal/pipeline; its options are in
-// options.go and definitions.go. The other files wrap internal/recorder: record.go and stress.go for
+// options.go, definitions.go and oracle.go.
+// The other files wrap internal/recorder: record.go and stress.go for
 // a model of your own, record_models.go and stress_models.go for the built-in models, and store.go for
 // transactions.
 //

@@ -31,7 +31,7 @@ func TestOracleProgramOfTheDocs(t *testing.T) {
 		status  int
 		want    []string
 	}{
-		{history: "colors.jsonl", status: 1, want: []string{"tally-go", "stale read", "position [1 7 0] < [2 1 0]"}},
+		{history: "colors.jsonl", status: 1, want: []string{"tally-go", "stale read", "slot=7 comes before"}},
 		{history: "tally-run.jsonl", status: 0, want: []string{"tally-go", "consistent"}},
 	} {
 		cmd := exec.CommandContext(t.Context(), binary, filepath.Join("testdata", "oracles-docs", c.history))
