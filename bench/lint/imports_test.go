@@ -19,7 +19,7 @@ import (
 var layers = [][]string{
 	{"internal/algo", "internal/faultkind", "internal/phrase", "internal/lazyregexp", "internal/opname",
 		"internal/yamlkey"},
-	{"engine/history", "internal/logtext", "internal/formatrules", "internal/reading"},
+	{"engine/history", "internal/logtext", "internal/formatrules", "internal/notation", "internal/reading"},
 	{"engine/spec", "engine/order", "internal/govalue", "internal/traits", "oracles/rule"},
 	{"engine/budget", "engine/plan", "engine/verify", "internal/leveldef"},
 	{"engine", "internal/taxonomy"},

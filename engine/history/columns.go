@@ -8,8 +8,9 @@ import (
 	"pinyon/internal/algo"
 )
 
-// Column holds one hint of all operations of a View, by type. A null hint counts as missing. So does a value that
-// fits none of the types, such as a decimal, but Unusable returns it. A nil Column has no hint for any operation.
+// Column holds one hint of all operations of a View, by type. A null hint counts as missing. Unusable returns a
+// value that fits none of the types. If that is a decimal or an integer beyond 64 bits, Text returns it too. A nil
+// Column has no hint for any operation.
 type Column struct {
 	Name    string
 	kind    []Kind  // KindAbsent, KindInt, KindString, KindArray, KindObject or kindUnusable
@@ -19,6 +20,7 @@ type Column struct {
 	objects []map[string]int64
 
 	unusable []Value
+	recorded *Column // the column from which WithInts or WithStrings made this one, or nil
 }
 
 // kindUnusable marks an operation whose hint was recorded, but fits none of the types of a Column. No Value has this
@@ -153,7 +155,12 @@ func (c *Column) Text(i int32) (string, bool) {
 	if !c.Has(i) {
 		return "", false
 	}
+	if c.recorded != nil {
+		return c.recorded.Text(i)
+	}
 	switch c.kind[i] {
+	case kindUnusable:
+		return c.unusable[c.num[i]].Text(), true
 	case KindInt:
 		return strconv.FormatInt(c.num[i], 10), true
 	case KindString:
@@ -170,11 +177,14 @@ func (c *Column) Text(i int32) (string, bool) {
 
 // Has reports whether operation i holds anything that an oracle can use.
 func (c *Column) Has(i int32) bool {
-	return c != nil && c.kind[i] != KindAbsent && c.kind[i] != kindUnusable
+	if value, unusable := c.Unusable(i); unusable {
+		return value.Kind() == KindBigInt || value.Kind() == KindDecimal
+	}
+	return c != nil && c.kind[i] != KindAbsent
 }
 
-// Unusable returns the value that was recorded for operation i, if no oracle can use it. Examples are a decimal, a
-// Boolean, an integer beyond 64 bits, and a list that contains one of these.
+// Unusable returns the value that was recorded for operation i, if none of Int, Str, List and Object does. Examples are
+// a decimal, a Boolean, an integer beyond 64 bits, and a list that contains one of these.
 func (c *Column) Unusable(i int32) (Value, bool) {
 	if c == nil || c.kind[i] != kindUnusable {
 		return Absent, false
@@ -188,6 +198,9 @@ func (c *Column) slice(keep []int32) *Column {
 	d.kind, d.num = make([]Kind, len(keep)), make([]int64, len(keep))
 	for j, i := range keep {
 		d.kind[j], d.num[j] = c.kind[i], c.num[i]
+	}
+	if c.recorded != nil {
+		d.recorded = c.recorded.slice(keep)
 	}
 	return &d
 }

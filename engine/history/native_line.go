@@ -261,7 +261,7 @@ func ParseHints(text string) ([]Hint, error) {
 }
 
 // readHints reads the object of hints, in order. Any value may stand there:
-// Column.Unusable reports one that no oracle can use.
+// Column.Unusable reports one that fits none of its types.
 func readHints(s string, at int) (hints []Hint, next int, err error) {
 	if at < len(s) && s[at] != '{' {
 		v, next, err := parseValue(s, at, 1)
