@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/notation"
 	"pinyon/models/internal/decode"
 )
 
@@ -47,6 +48,9 @@ type scanner struct {
 	setup map[int]int
 	// The first operations that have each kind of offset, or nil; see stream_ids.go.
 	firstWithInteger, firstWithID *int
+	// ids is nil unless an earlier scan has found an id. If this one finds the first, it sets firstID and stops.
+	ids     *offsetIDs
+	firstID *notation.Notation
 }
 
 func newScanner(h *history.Raw, model string) scanner {
@@ -83,6 +87,9 @@ func scan[S any](sc *scanner, o decode.Options, state S, handlers []handler[S]) 
 		}
 		if err := handlers[k].handle(state, i); err != nil {
 			return err
+		}
+		if sc.firstID != nil {
+			return nil
 		}
 		countOp(&sc.counts, h.Outcome(i), h.NoOut(i))
 	}

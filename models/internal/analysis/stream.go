@@ -39,21 +39,12 @@ func stream() Analysis {
 		Ops:  decode.OpDocs(decodersOf(streamOps())),
 		Text: streamText,
 		Run: func(h *history.Raw, o decode.Options) (*Result, error) {
-			s := &streams{
-				scanner:       newScanner(h, "stream"),
-				byName:        map[string]*partition{},
-				byKey:         map[string]*partition{},
-				consumers:     map[history.Value]*consumer{},
-				jumps:         map[membership]*jumps{},
-				commitProofs:  map[int][]int{},
-				sendsAndPolls: map[int]bool{},
-			}
-			s.repeated = s.findRepeatedValues(decode.AsRecorded(h, "stream", decodersOf(streamOps())).Canonical)
-			if err := scan(&s.scanner, o, s, streamOps()); err != nil {
+			s, err := scanStreams(h, o)
+			if err != nil {
 				return nil, err
 			}
 			// Fail if what was taken for an offset may be something else.
-			err := cmp.Or(s.checkOneKindOfOffset(), s.checkRecordsAreNotLists(), s.checkOffsetsAreNotValues())
+			err = cmp.Or(s.checkOneKindOfOffset(), s.checkRecordsAreNotLists(), s.checkOffsetsAreNotValues())
 			if err != nil {
 				return nil, err
 			}
@@ -62,6 +53,22 @@ func stream() Analysis {
 			return result, nil
 		},
 	}
+}
+
+// newStreams returns the state before the first operation of h. ids is nil unless its offsets are known to be ids.
+func newStreams(h *history.Raw, ids *offsetIDs) *streams {
+	s := &streams{
+		scanner:       newScanner(h, "stream"),
+		byName:        map[string]*partition{},
+		byKey:         map[string]*partition{},
+		consumers:     map[history.Value]*consumer{},
+		jumps:         map[membership]*jumps{},
+		commitProofs:  map[int][]int{},
+		sendsAndPolls: map[int]bool{},
+	}
+	s.ids = ids
+	s.repeated = s.findRepeatedValues(decode.AsRecorded(h, "stream", decodersOf(streamOps())).Canonical)
+	return s
 }
 
 // streams is the state of the analysis for one history.

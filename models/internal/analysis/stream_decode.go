@@ -579,7 +579,7 @@ func (s *streams) moveTo(i int, offsets history.Literal) (named []*partition, er
 	err = s.byPartition(i, offsets, offsetsWant, func(p *partition, l history.Literal) bool {
 		from, ok := s.offsetIn(i, l)
 		// XREAD of Redis starts after the given id, and XRANGE at it. So the record with that id may come, but need not.
-		_, isID := packedID(l)
+		isID := s.isID(l)
 		if isID {
 			from++
 		}

@@ -1,6 +1,9 @@
 package analysis_test
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestCommittedOffsets(t *testing.T) {
 	const twoPolled = "p send 1 0; p send 2 1; p send 3 2; c poll - [[0,1],[1,2]]; "
@@ -30,8 +33,31 @@ func TestIDsAsOffsets(t *testing.T) {
 		{"stream", sent + `c xread "17-10" ["17-9",1]`, "already past offset 17-10"},
 		{"stream", sent + `c xread "$" []; p xadd 4 "19-0"; c xread "18-0" [["19-0",4]]`, "consistent"},
 		{"stream", sent + `c xread 17 [["18-0",3]]`, "write every offset as an id"},
-		{"stream", `p xadd 1 "17-1048576"`, "error"},
+		{"stream", `p xadd 1 "17-1048576"; p xadd 2 "17-1048575"`, "violation"},
+		{"stream", `p xadd 1 "17-9"; p xadd 2 "17:10"`, "error"},
+		{"stream", `p xadd 1 "17-9"; c poll - [["17-9",1]]; c committed - "17-10"`, "consistent; unrecorded commit"},
+		{"stream", `p xadd 1 "17-9"; c poll - [["17-9",1]]; c committed - "17-11"`, "violation; unexpected offset"},
 	})
+}
+
+func TestOffsetsInOtherNotations(t *testing.T) {
+	for _, ids := range [][3]string{
+		{`"12:9"`, `"12:10"`, `"100:0"`},
+		{`"12:9:-1"`, `"12:10:-1:0"`, `"12:10:-1:1"`},
+		{`"0/FFF8"`, `"0/16B3748"`, `"1/0"`},
+		{`"00000000000000090000"`, `"000000000000000a0000"`, `"00000000000000100000"`},
+		{`"9223372036854775807"`, `9223372036854775808`, `"49590338271490256608559692538361571095921575989136588898"`},
+	} {
+		fill := strings.NewReplacer("A", ids[0], "B", ids[1], "C", ids[2]).Replace
+		sent := fill("p send 1 A; p send 2 B; p send 3 C; ")
+		lost := "sent 2 at offset " + strings.Trim(ids[1], `"`) + ", but nobody received it"
+		checkFindings(t, "", [][3]string{
+			{"stream", sent + fill("c poll - [[A,1],[B,2],[C,3]]"), "consistent$"},
+			{"stream", sent + fill("c poll - [[A,1],[C,3]]"), lost},
+			{"stream", sent + fill("c poll - [[A,1],[C,3],[B,2]]"), "reordered"},
+			{"stream", fill("p send 1 B; p send 2 A"), "violation"},
+		})
+	}
 }
 
 func TestValuesInTheColumnOfOffsets(t *testing.T) {
