@@ -121,6 +121,7 @@ func (c *checker) check() (*spec.Verdict, error) {
 	for _, use := range c.oracleUses {
 		if v.Kind == spec.Consistent {
 			v.Warnings = append(v.Warnings, use.gapWarnings()...)
+			v.Warnings = append(v.Warnings, use.unusedRuleWarnings()...)
 		}
 	}
 	return v, nil
@@ -260,7 +261,7 @@ func newChecker(s *spec.Subject, level Level, o Options) (*checker, error) {
 	for i := range o.Oracles {
 		use, err := applyOracle(level.adapt(&o.Oracles[i]), c.rules)
 		if err != nil {
-			return nil, err
+			return nil, withLineOfHint(s, &o.Oracles[i], err)
 		}
 		c.oracleUses = append(c.oracleUses, use)
 	}

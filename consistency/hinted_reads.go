@@ -135,6 +135,8 @@ func (l Level) adapt(o *order.Oracle) *order.Oracle {
 		err := o.Order(&limited, r)
 		r.Notices = recorded.Notices
 		r.Gaps = recorded.Gaps
+		r.Unreadable = recorded.Unreadable
+		r.Unused = recorded.Unused
 		use := oracleUse{Oracle: o, view: v, defined: recorded.Defined}
 		for _, source := range slices.Concat(recorded.Hard, recorded.Soft) {
 			use.relations = append(use.relations, source.Relation)

@@ -3,9 +3,10 @@ package consistency
 // This file tells whether an oracle had anything to work with. If a user names an oracle but the history lacks its
 // hints, perhaps because of a typo, the oracle orders nothing and the check would pass without having tested the
 // hints. markVacuous uses the functions here to detect that, and to tell the user which hints the history has
-// instead. The same goes for hints that were recorded in a form that no oracle can use, such as decimals.
+// instead. The same goes for hints that were recorded in a form that the oracle cannot read.
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -33,6 +34,8 @@ type oracleUse struct {
 	gaps       []order.Gap // the kinds of operation of which it orders none
 	omissions  []string
 	numberings []order.Numbering
+	unreadable []order.UnreadableHint
+	unused     []order.UnusedRule
 }
 
 // applyOracle adds the order of o to r, and records what was added.
@@ -42,6 +45,8 @@ func applyOracle(o *order.Oracle, r *order.Rules) (oracleUse, error) {
 	gaps := len(r.Gaps)
 	omissions := len(r.Omissions)
 	numberings := len(r.Numberings)
+	unreadable := len(r.Unreadable)
+	unused := len(r.Unused)
 	err := o.Apply(r)
 	u := oracleUse{
 		Oracle:     o,
@@ -52,6 +57,8 @@ func applyOracle(o *order.Oracle, r *order.Rules) (oracleUse, error) {
 		gaps:       slices.Clone(r.Gaps[gaps:]),
 		omissions:  slices.Clone(r.Omissions[omissions:]),
 		numberings: slices.Clone(r.Numberings[numberings:]),
+		unreadable: slices.Clone(r.Unreadable[unreadable:]),
+		unused:     slices.Clone(r.Unused[unused:]),
 	}
 	for _, s := range slices.Concat(r.Hard[hard:], r.Soft[soft:]) {
 		// An oracle's sources are named "ORACLE: RULE". One that only repeats real time says nothing of the hints.
@@ -79,7 +86,10 @@ func (u oracleUse) applies(x int32) bool {
 // hasHint reports whether x has one of the hints that the oracle reads. It is true if the oracle does not name its
 // hints.
 func (u oracleUse) hasHint(x int32) bool {
-	return len(u.Hints) == 0 || slices.ContainsFunc(u.Hints, func(name string) bool { return u.view.Hints[name].Has(x) })
+	return len(u.Hints) == 0 || slices.ContainsFunc(u.Hints, func(name string) bool {
+		_, unusable := u.view.Hints[name].Unusable(x)
+		return u.view.Hints[name].Has(x) && (u.ChecksHints || !unusable)
+	})
 }
 
 // couldContradict reports whether the oracle compared the hints of two operations of a subhistory, so that they
@@ -175,8 +185,11 @@ func (u oracleUse) describeUnused(ops []int32) (notice string, unused bool) {
 }
 
 // unusableHintWarnings returns a warning for each hint that the oracle reads, and that some of ops have in a form that
-// no oracle can use. The warning shows the first such value.
+// it cannot use. The warning shows the first such value.
 func (u oracleUse) unusableHintWarnings(s *spec.Subject, ops []int32) (warnings []spec.Warning) {
+	if u.ChecksHints {
+		return u.unreadableHintWarnings(s)
+	}
 	for _, name := range u.Hints {
 		column := u.view.Hints[name]
 		first := slices.IndexFunc(ops, func(x int32) bool {
@@ -195,6 +208,39 @@ func (u oracleUse) unusableHintWarnings(s *spec.Subject, ops []int32) (warnings 
 			"may miss a violation. Record numbers as integers that fit in 64 bits",
 			whereHintsAre(s, ops[first]), name, hintText(value, 80), whyUnusable(value), u.Name)
 		warnings = append(warnings, spec.Warning{Brief: brief, Text: text})
+	}
+	return warnings
+}
+
+// unreadableHintWarnings is unusableHintWarnings for an oracle that has checked its hints itself.
+func (u oracleUse) unreadableHintWarnings(s *spec.Subject) (warnings []spec.Warning) {
+	for _, hint := range u.unreadable {
+		warnings = append(warnings, spec.Warning{
+			Brief: fmt.Sprintf("oracle %s cannot use some values of the hint %s", u.Name, hint.Name),
+			Text: fmt.Sprintf("%s. Oracle %s may take such a value of %s for missing, and so miss a violation. %s",
+				hint.At(whereHintsAre(s, hint.Op)), u.Name, hint.Name, hint.Advice),
+		})
+	}
+	return warnings
+}
+
+// withLineOfHint adds the place in the file to an error of the oracle o, if that is about an unreadable hint.
+func withLineOfHint(s *spec.Subject, o *order.Oracle, err error) error {
+	var hint *order.UnreadableHint
+	if !errors.As(err, &hint) {
+		return err
+	}
+	return &history.Error{Msg: fmt.Sprintf("oracle %s: %s. %s", o.Name, hint.At(whereHintsAre(s, hint.Op)), hint.Advice)}
+}
+
+// unusedRuleWarnings returns a warning for each rule of the oracle that never applies.
+func (u oracleUse) unusedRuleWarnings() (warnings []spec.Warning) {
+	for _, unused := range u.unused {
+		brief := fmt.Sprintf("%s of oracle %s%s", unused.Rule, u.Name, order.NeverApplies)
+		warnings = append(warnings, spec.Warning{
+			Brief: brief,
+			Text:  fmt.Sprintf("%s, because %s, so the check has not tested it", brief, unused.Why),
+		})
 	}
 	return warnings
 }

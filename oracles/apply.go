@@ -12,14 +12,19 @@ import (
 )
 
 // order is the Order function of the oracle: it adds the relations and findings of all parts to r.
-func (d *document) order(v *history.View, r *order.Rules) error {
-	if v.Read == nil && d.asksReads() {
+func (d *document) order(recorded *history.View, r *order.Rules) error {
+	if recorded.Read == nil && d.asksReads() {
 		return ErrCannotTell
 	}
+	if err := d.checkHints(recorded, r); err != nil {
+		return err
+	}
+	v, ranked := d.readHints(recorded)
 	n := &numberedView{
 		View:    v,
 		design:  d.design,
-		allKeys: d.allKeys,
+		scope:   d.scopeIn(v, r),
+		ranked:  ranked,
 		except:  d.except,
 		effects: sync.OnceValue(func() *writeEffects { return effectsOfWrites(v) }),
 	}
@@ -35,15 +40,19 @@ func (d *document) order(v *history.View, r *order.Rules) error {
 			return err
 		}
 	}
+	forRules := *seen
+	forRules.Hints = recorded.Hints
 	for _, p := range d.rules {
-		rel, err := p.relation(seen, d.allKeys, r)
+		relations, err := p.relations(&forRules, n.scope, r)
 		if err != nil {
 			return err
 		}
-		add(r, p.soft, cmp.Or(p.name, d.label(p.place)), rel)
+		for _, rel := range relations {
+			add(r, p.soft, cmp.Or(p.name, d.label(p.place)), rel)
+		}
 	}
 	if d.unique != nil {
-		findDuplicates(n.forUnique(), r, d.allKeys, d.except, partNames(d.unique))
+		findDuplicates(n.forUnique(), r, n.scope, d.except, partNames(d.unique))
 	}
 	if d.readsFrom != nil {
 		if err := d.readsFrom.apply(n, byHints, r); err != nil {
@@ -51,12 +60,14 @@ func (d *document) order(v *history.View, r *order.Rules) error {
 		}
 	}
 	if d.staleness != nil {
-		if err := d.staleness.order(d.allKeys)(seen, r); err != nil {
+		bound := *d.staleness
+		bound.hasNoDistance = slices.Contains(ranked, bound.write) || !d.counts(bound.write)
+		if err := bound.apply(seen, n.scope, r); err != nil {
 			return err
 		}
 	}
 	if !d.inGo {
-		sayDefined(v, r, d.allKeys, d.domains(v)...)
+		sayDefined(v, r, n.scope, d.domains(v, recorded)...)
 	}
 	return nil
 }
@@ -83,9 +94,9 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 	case !d.design.hasIdleWrites():
 	case d.writeNumbers != nil && !d.sortsBy(d.changes):
 		counted := newPlaces(d.writeNumbers, n.View).clock(order.NewRules(n.View))
-		n.findIdleWrites(counted.In, d.isUnique(d.writeNumbers))
+		n.findIdleWrites(n.comparableByKey(n.View, counted.In), d.isUnique(d.writeNumbers))
 	case d.hasHardOrderBy():
-		n.findIdleWrites(c.In, d.isUnique(d.orderBy))
+		n.findIdleWrites(n.comparableByKey(n.View, c.In), d.isUnique(d.orderBy))
 	default: // nothing tells which write came before another
 		n.findIdleWrites(slices.Repeat([]int64{order.InNever}, n.N), false)
 	}
@@ -95,7 +106,7 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 	if d.inGo {
 		c.Name = d.orderBy.write[0].name
 	}
-	if !d.orderBy.soft {
+	if !d.orderBy.soft && d.whyNoGaps() == "" {
 		n.addLog(p, c, d.isUnique(d.orderBy), r)
 	}
 	withReads := c
@@ -109,8 +120,10 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 		r.AddHard(readsFromRule, withReads)
 	}
 	if !d.orderBy.soft {
-		n.weaken(c, p, d.allKeys, d.isUnique(d.orderBy), r)
+		// An order.Numbering has one sequence for all keys, or one for each. A shard's is at least one for each.
+		n.weaken(c, p, d.allKeys && n.shard == nil, d.isUnique(d.orderBy), r)
 	}
+	c.Within = n.limit(n.View, c.Within)
 	add(r, d.orderBy.soft, d.label("order_by"), c)
 	return withReads
 }

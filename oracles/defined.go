@@ -43,14 +43,13 @@ func always(int32) bool { return true }
 var errDecided = errors.New("a pair is decided")
 
 // sayDefined sets r.Defined from the domains of an oracle's parts. It is false if no part decides any pair, and
-// some part lacked a hint for one. It stays nil if there are no pairs. allKeys says that the oracle also orders
-// operations on different keys.
-func sayDefined(v *history.View, r *order.Rules, allKeys bool, parts ...domain) {
+// some part lacked a hint for one. It stays nil if there are no pairs. s says which operations the oracle compares.
+func sayDefined(v *history.View, r *order.Rules, s scope, parts ...domain) {
 	var anyPair, lackedHint bool
 	look := func(a, b int32) error {
 		for _, part := range parts {
 			anyPair = true
-			switch max(part(a, b), part(b, a)) {
+			switch min(s.sameShard(a, b), max(part(a, b), part(b, a))) {
 			case rule.True:
 				return errDecided
 			case rule.Unknown:
@@ -59,7 +58,7 @@ func sayDefined(v *history.View, r *order.Rules, allKeys bool, parts ...domain) 
 		}
 		return nil
 	}
-	all := orderedGroups(v, allKeys) // the operations of each key, or all together
+	all := orderedGroups(v, s.allKeys) // the operations of each key, or all together
 	// eachPair calls look for the pairs within each group, and returns the error at which it stopped.
 	sawAllPairs, decided := eachPair(all, look)
 	// If there are too many pairs, eachPair takes a sample. That may miss the operations with hints, if they are few,
@@ -83,8 +82,8 @@ func sayDefined(v *history.View, r *order.Rules, allKeys bool, parts ...domain) 
 }
 
 // domains returns the domains of the parts of d that can cause a violation, or those of its soft parts if it has no
-// others. The parts must have been applied to v without an error.
-func (d *document) domains(v *history.View) []domain {
+// others. The parts must have been applied to v without an error. v is what readHints made of recorded.
+func (d *document) domains(v, recorded *history.View) []domain {
 	bySoft := map[bool][]domain{}
 	if o := d.orderBy; o != nil {
 		// p.about selects the operations that order_by sorts, and p.has those that have its hints.
@@ -92,7 +91,7 @@ func (d *document) domains(v *history.View) []domain {
 		bySoft[o.soft] = append(bySoft[o.soft], needing(p.about, p.about, p.has, p.has))
 	}
 	for _, p := range d.rules {
-		bySoft[p.soft] = append(bySoft[p.soft], p.domain(v))
+		bySoft[p.soft] = append(bySoft[p.soft], p.domain(recorded))
 	}
 	if hard := append(bySoft[false], d.factDomains(v)...); hard != nil {
 		return hard
@@ -172,7 +171,6 @@ func (d *depsNames) domain(v *history.View) domain {
 
 // defined sets r.Defined for a built-in oracle whose only hard order is the dependency graph.
 func (d *depsNames) defined(v *history.View, r *order.Rules) error {
-	// false: it orders within each key
-	sayDefined(v, r, false, d.domain(v))
+	sayDefined(v, r, scope{allKeys: false}, d.domain(v))
 	return nil
 }

@@ -74,6 +74,8 @@ func (d *document) choices(setting string) []string {
 		return []string{deletesContinue}
 	case setting == deletes:
 		return []string{deletesContinue, deletesRestart}
+	case setting == positions && d.whyNoGaps() != "":
+		return []string{positionsShared}
 	case setting == positions:
 		return []string{positionsOwn, positionsShared}
 	}

@@ -45,8 +45,9 @@ func effectsOfWrites(v *history.View) *writeEffects {
 // numberedView is a history as one oracle sees it under one design.
 type numberedView struct {
 	*history.View
-	design  design
-	allKeys bool
+	design design
+	scope
+	ranked  []string // the hints whose integers are only ranks
 	except  []string // the operations to which the store gives no number of their own, by their recorded names
 	effects func() *writeEffects
 	// mayBeIdle marks the writes that may have no number of their own. It is nil if there are none.
@@ -199,7 +200,7 @@ func (n *numberedView) weaken(c *order.Clock, p *places, allKeys, unique bool, r
 		return
 	}
 	numbering := order.Numbering{
-		Place:               c.In,
+		Place:               n.comparableByKey(n.View, c.In),
 		MayBeIdle:           n.mayBeIdle,
 		CountsAsIdle:        n.countsAsIdle,
 		Unique:              unique,
@@ -209,30 +210,32 @@ func (n *numberedView) weaken(c *order.Clock, p *places, allKeys, unique bool, r
 		Describe:            p.describe,
 	}
 	r.Numberings = append(r.Numberings, numbering)
+	place := c.In
 	c.In = slices.Clone(c.In)
 	c.Out = slices.Clone(c.Out)
 	if epochs != nil {
 		n.limitToEpochs(c, epochs)
 	}
 	if n.mayBeIdle != nil {
-		n.loosenIdleWrites(c, numbering, p.o.ties)
+		n.loosenIdleWrites(c, place, numbering, p.o.ties)
 	}
 	if n.mayBeIdle != nil && numbering.IdleWritesAreUnseen {
 		n.loosenReads(c, numbering.Place)
 	}
 }
 
-// loosenIdleWrites lets a write that may be idle come after the reads of its number.
-func (n *numberedView) loosenIdleWrites(c *order.Clock, numbering order.Numbering, ties Ties) {
+// loosenIdleWrites lets a write that may be idle come after the reads of its number. places are those that c
+// had at first.
+func (n *numberedView) loosenIdleWrites(c *order.Clock, places []int64, numbering order.Numbering, ties Ties) {
 	mustFollow := n.cannotBeFirst(numbering)
-	for op, place := range numbering.Place {
+	for op, place := range places {
 		if !n.mayBeIdle[op] || place == order.InNever {
 			continue
 		}
 		c.Out[op] = place | 1
 		// Such a write is ordered just like a read. That hardly adds to hard order, but the strategies that sort by the
 		// clock then find a legal order at once.
-		if ties == WriteBeforeRead && !numbering.Restarts && mustFollow(int32(op)) {
+		if ties == WriteBeforeRead && !numbering.Restarts && !n.keyMoves(n.Key[op]) && mustFollow(int32(op)) {
 			c.In[op] = place | 1
 		}
 	}

@@ -42,6 +42,7 @@
 // rules is a pairRule, with a condition on two operations in the language of package rule, unique is as above,
 // readsFrom names the write that a read saw, deps is a graph of dependencies as in EPaxos, and staleness bounds how far
 // reads may lag. document.order (apply.go) applies them all, and document.plan describes each in a PlanLine.
+// Before that, hints.go reads the hints by their declared types, and scope.go finds the shards.
 // Conditions have three truth values (rule.Tri), ordered False < Unknown < True, where Unknown means that a hint is
 // missing.
 package oracles

@@ -96,7 +96,7 @@ func epaxosByPairs(v *history.View, r *order.Rules) error {
 	}}
 	r.AddHard("one-way", oneWay)
 	r.AddHard("both-ways", bothWays)
-	sayDefined(v, r, false, func(a, b int32) rule.Tri {
+	sayDefined(v, r, scope{allKeys: false}, func(a, b int32) rule.Tri {
 		if _, known := depends(b, a); known {
 			return rule.True
 		}

@@ -10,16 +10,17 @@ import (
 )
 
 // findDuplicates applies unique, which says that a store gives out each value of the named hints once. Two acknowledged
-// writes with the same one are a finding; within a key, unless allKeys. except names the operations to which the store
+// writes with the same one are a finding; within the scope s. except names the operations to which the store
 // gives no value of their own.
-func findDuplicates(v *history.View, r *order.Rules, allKeys bool, except, names []string) {
-	if allDiffer(v, allKeys, names) {
+func findDuplicates(v *history.View, r *order.Rules, s scope, except, names []string) {
+	if allDiffer(v, s.allKeys, names) {
 		return
 	}
+	groups := s.within(v)
 	type value struct {
-		key  int32
-		num  int64  // of one hint that is an integer
-		text string // of anything else
+		group int32
+		num   int64  // of one hint that is an integer
+		text  string // of anything else
 	}
 	first := make(map[value]int32, v.N/2)
 	for i := range int32(v.N) {
@@ -29,14 +30,17 @@ func findDuplicates(v *history.View, r *order.Rules, allKeys bool, except, names
 		at := value{}
 		n, number := v.Hints[names[0]].Int(i)
 		if at.num = n; !number || len(names) > 1 {
-			values, ok := hintTexts(v, i, names)
+			text, ok := identity(v, i, names)
 			if !ok {
 				continue
 			}
-			at = value{text: strings.Join(values, "\x00") + "\x00"}
+			at = value{text: text}
 		}
-		if !allKeys {
-			at.key = v.Key[i]
+		if groups != nil {
+			at.group = groups[i]
+		}
+		if at.group < 0 {
+			continue
 		}
 		if j, twice := first[at]; !twice {
 			first[at] = i

@@ -10,14 +10,15 @@ var documentKeys = yamlkey.List{
 	{Name: "version", Doc: "Always 1."},
 	{
 		Name: "fields",
-		Doc: "The hints that the oracle uses, each with its type: `int`, `string`, `[int]` (an array) or " +
-			"`{string: int}` (an object).",
+		Doc: "The hints that the oracle uses, each with its [type](#types-of-hints), such as `int`, `time` or " +
+			"`hex/hex`.",
 	},
 	{Name: "lists", Doc: "Named lists of integers, for use in quantifiers."},
 	{
 		Name: "scope",
 		Doc: "`key` (the default) orders only operations on the same key. `all` also orders operations on " +
-			"different keys, so Pinyon may have to check all keys together.",
+			"different keys, so Pinyon may have to check all keys together. `{same: shard}` is like `all`, but " +
+			"only within each [shard](#shards).",
 	},
 	{
 		Name: "hard",
@@ -39,8 +40,8 @@ var documentKeys = yamlkey.List{
 	{Name: "only", Doc: "The operations to which `order_by` applies, such as `[append, put]`."},
 	{
 		Name: "unique",
-		Doc: "A field, or a list of fields, that must differ between any two acknowledged writes to one key, " +
-			"or to any keys with `scope: all`. To exempt some operations, write `{of: f, except: [compact]}`.",
+		Doc: "A field, or a list of fields, that must differ between any two acknowledged writes within the " +
+			"`scope`. To exempt some operations, write `{of: f, except: [compact]}`.",
 	},
 	{
 		Name: "reads_from",
@@ -58,10 +59,9 @@ var documentKeys = yamlkey.List{
 	},
 	{
 		Name: "staleness",
-		Doc: "`{write: f, read: g, entries: 3, time: 100ms}` limits replica lag on each key, " +
-			"or across all keys with `scope: all`. Take the " +
+		Doc: "`{write: f, read: g, entries: 3, time: 100ms}` limits replica lag within the `scope`. Take the " +
 			"highest log position `f` that was acknowledged more than 100 ms before a read started. The read's " +
-			"position `g` must be at most 3 below it.",
+			"position `g` must be at most 3 below it. You may leave out `entries` or `time`, which then is 0.",
 	},
 	{
 		Name: "counts_changes",

@@ -13,12 +13,13 @@ import (
 
 // document is an oracle as its file says it.
 type document struct {
-	name    string
-	fields  rule.Fields
-	lists   map[string][]int64
-	allKeys bool
-	orderBy *orderBy // nil: none
-	rules   []*pairRule
+	name     string
+	declared rule.Declarations
+	allKeys  bool
+	// shardHints are the hints in which two operations must agree to be compared. If there are any, allKeys is set.
+	shardHints []string
+	orderBy    *orderBy // nil: none
+	rules      []*pairRule
 
 	unique    []part   // nil: none
 	except    []string // operations that unique is not about
@@ -41,9 +42,10 @@ type document struct {
 //
 //	oracle: name            the name that stands in every reason
 //	version: 1
-//	fields: {f: int, g: string, h: [int], v: {string: int}}   the hints that are used
+//	fields: {f: int, g: string, h: [int], v: {string: int}}   the hints that are used; a type may
+//	                        also be hex, decimal, time, or a pattern such as hex/hex
 //	lists: {xs: [0, 1, 2]}  what quantifiers range over
-//	scope: key | all        which pairs are ordered (default key)
+//	scope: key | all        which pairs are ordered (default key); or {same: f}, those of one shard
 //	hard: [rule, ...]       a comes before b where a rule is true
 //	soft: [rule, ...]       what to try first; never decides a verdict
 //	order_by: f             or [f, g], lexicographic, or {write: f, read: g},
@@ -78,7 +80,8 @@ func Load(path string, data []byte) (order.Oracle, error) {
 	if err != nil {
 		return order.Oracle{}, err
 	}
-	return d.oracle(order.Oracle{Name: d.name, Text: string(data), Hints: algo.SortedKeys(d.fields)}), nil
+	hints := algo.SortedKeys(d.declared.Fields)
+	return d.oracle(order.Oracle{Name: d.name, Text: string(data), Hints: hints, ChecksHints: true}), nil
 }
 
 func parse(path string, data []byte) (*document, error) {
@@ -161,7 +164,7 @@ func isName(s string) bool {
 }
 
 func (l *loader) fields(root *strictyaml.Node) (err error) {
-	l.doc.fields, err = rule.ReadFields(&l.File, root.Get("fields"))
+	l.doc.declared, err = rule.ReadDeclarations(&l.File, root.Get("fields"))
 	return err
 }
 
@@ -173,7 +176,7 @@ func (l *loader) lists(root *strictyaml.Node) error {
 	if n.Form != strictyaml.Table {
 		return l.At(n, "lists must map names to lists, e.g. {replicas: [0, 1, 2]}, got %s", n.Form)
 	}
-	l.doc.lists = map[string][]int64{}
+	l.doc.declared.Lists = map[string][]int64{}
 	for i, k := range n.Keys {
 		v := n.Items[i]
 		if v.Form != strictyaml.List || len(v.Items) == 0 {
@@ -184,16 +187,10 @@ func (l *loader) lists(root *strictyaml.Node) error {
 			if e.Form != strictyaml.Scalar || e.Tag != "!!int" || err != nil {
 				return l.At(e, "list %s must contain only integers", k.Text)
 			}
-			l.doc.lists[k.Text] = append(l.doc.lists[k.Text], num)
+			l.doc.declared.Lists[k.Text] = append(l.doc.declared.Lists[k.Text], num)
 		}
 	}
 	return nil
-}
-
-func (l *loader) scope(root *strictyaml.Node) error {
-	i, err := l.choice(root, "scope", "key", "all")
-	l.doc.allKeys = i == 1
-	return err
 }
 
 // rules reads the lists hard and soft.
@@ -258,6 +255,6 @@ func (l *loader) rule(n *strictyaml.Node) (*pairRule, error) {
 
 // condition compiles the text of a rule.
 func (l *loader) condition(n *strictyaml.Node) (*pairRule, error) {
-	r, err := rule.ReadRule(&l.File, n, "a rule", l.doc.fields, l.doc.lists)
+	r, err := l.doc.declared.ReadRule(&l.File, n, "a rule")
 	return &pairRule{rule: r}, err
 }

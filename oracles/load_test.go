@@ -11,6 +11,9 @@ import (
 	"pinyon/engine/history/strictyaml"
 )
 
+const types = "a type must be int, hex, decimal, time, a pattern of these such as hex/hex or int-int, " +
+	"string, [int] or {string: int}"
+
 const head = "oracle: x\nversion: 1\nfields: {rev: int, idx: int, seq: [int], who: string}\n"
 
 // Every error of the loader, with its place.
@@ -40,7 +43,7 @@ var loadErrors = []struct{ name, text, want string }{
 	{"deps half", head + "deps: {inst: rev}\n", "o.yaml:4:7: deps must have the form {replica: replica, inst: inst, deps: deps, seq: seq}; replica is missing"},
 	{"deps type", head + "deps: {replica: rev, inst: idx, deps: idx, seq: rev}\n", "o.yaml:4:39: deps needs an array of integers here, but idx is an integer"},
 	{"deps undeclared", head + "deps: {replica: rev, inst: idx, deps: seqs, seq: rev}\n", "o.yaml:4:39: undeclared field seqs (did you mean seq?); declare it under fields, e.g. {seqs: int}"},
-	{"staleness half", head + "staleness: {write: rev, read: idx, entries: 3}\n", "o.yaml:4:12: staleness must have the form {write: index, read: applied, entries: 3, time: 100ms}; time is missing"},
+	{"staleness half", head + "staleness: {write: rev, read: idx}\n", "o.yaml:4:12: staleness must have the form {write: index, read: applied, entries: 3, time: 100ms}; time is missing"},
 	{"staleness entries", head + "staleness: {write: rev, read: idx, entries: -3, time: 0s}\n", "o.yaml:4:45: entries must be a non-negative integer: how many log entries a read may lag"},
 	{"staleness time", head + "staleness: {write: rev, read: idx, entries: 3, time: 100}\n", "o.yaml:4:54: time must be a duration, e.g. 100ms or 0s: how long a read may miss an acknowledged write"},
 	{"quantifier of no list", head + "lists: {xs: [0, 1]}\nhard:\n  - \"at least 2 of s in ys: a.seq[s] < b.seq[s]\"\n", "o.yaml:6:25: unknown list ys (did you mean xs?); declare it under lists, e.g. {ys: [0, 1, 2]}\n  at least 2 of s in ys: a.seq[s] < b.seq[s]\n                     ^"},
@@ -73,9 +76,9 @@ var loadErrors = []struct{ name, text, want string }{
 	{"no when", head + "hard: [{name: x}]\n", "o.yaml:4:8: missing key when (the rule's condition)"},
 	{"same name", head + "hard: [{name: r, when: a.rev < b.rev}]\nsoft: [{name: r, when: a.rev < b.rev}]\n", "o.yaml:5:8: duplicate rule name r; first used on line 4"},
 	{"builtin field", "oracle: x\nversion: 1\nfields: {key: int}\n", "o.yaml:3:10: key is built in and cannot be declared as a hint"},
-	{"field type", "oracle: x\nversion: 1\nfields: {rev: itn}\n", "o.yaml:3:15: a type must be int, string, [int] or {string: int}, not itn (did you mean int?)"},
-	{"field list type", "oracle: x\nversion: 1\nfields: {rev: [string]}\n", "o.yaml:3:16: a type must be int, string, [int] or {string: int}, not string"},
-	{"field null", "oracle: x\nversion: 1\nfields: {rev: }\n", "o.yaml:3:15: a type must be int, string, [int] or {string: int}"},
+	{"field type", "oracle: x\nversion: 1\nfields: {rev: itn}\n", "o.yaml:3:15: " + types + ", not itn (did you mean int?)"},
+	{"field list type", "oracle: x\nversion: 1\nfields: {rev: [string]}\n", "o.yaml:3:16: " + types + ", not string"},
+	{"field null", "oracle: x\nversion: 1\nfields: {rev: }\n", "o.yaml:3:15: " + types},
 	{"fields list", "oracle: x\nversion: 1\nfields: [rev]\n", "o.yaml:3:9: fields must map names to types, e.g. {revision: int}, got a list"},
 	{"lists", head + "lists: {xs: [0, a]}\n", "o.yaml:4:17: list xs must contain only integers"},
 	{"lists not a list", head + "lists: {xs: 0}\n", "o.yaml:4:13: list xs must contain integers, e.g. [0, 1, 2]"},
@@ -85,7 +88,7 @@ var loadErrors = []struct{ name, text, want string }{
 	{"ties alone", head + "ties: concurrent\n", "o.yaml:4:7: ties requires order_by"},
 	{"only", head + "order_by: rev\nonly: put\n", "o.yaml:5:7: only must be a list of operation names, e.g. [append, put]"},
 	{"undeclared", head + "order_by: rve\n", "o.yaml:4:11: undeclared field rve (did you mean rev?); declare it under fields, e.g. {rve: int}"},
-	{"order by text", head + "order_by: [rev, who]\n", "o.yaml:4:17: order_by needs integers or arrays of integers, but who is a string"},
+	{"order by text", head + "order_by: [rev, who]\n", "o.yaml:4:17: order_by needs integers or arrays of integers, but who is a string; declare how its numbers are written, such as time, hex/hex or int-int"},
 	{"order by nothing", head + "order_by: []\n", "o.yaml:4:11: order_by takes a field, a list of fields, or {write: field, read: field}"},
 	{"half by kind", head + "order_by: {read: rev}\n", "o.yaml:4:11: order_by needs write, and read too if it orders reads"},
 	{"kind typo", head + "order_by: {wirte: rev, read: idx}\n", "o.yaml:4:12: order_by has no key wirte (did you mean write?); its keys are write, read"},

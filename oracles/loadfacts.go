@@ -52,6 +52,9 @@ func (l *loader) design(root *strictyaml.Node) (err error) {
 	if d.design.deletes, err = l.setting(root, deletes, d.design.deletes); err != nil {
 		return err
 	}
+	if n := root.Get("positions"); n != nil && n.Text == positionsOwn && d.whyNoGaps() != "" {
+		return l.At(n, "positions cannot be own, because %s", d.whyNoGaps())
+	}
 	d.design.positions, err = l.setting(root, positions, "")
 	return err
 }
@@ -127,9 +130,9 @@ func (l *loader) field(n *strictyaml.Node, what string, types ...rule.Type) (str
 	if err != nil {
 		return "", 0, err
 	}
-	typ, ok := l.doc.fields[name]
+	typ, ok := l.doc.declared.Fields[name]
 	if !ok {
-		known := slices.Collect(maps.Keys(l.doc.fields))
+		known := slices.Collect(maps.Keys(l.doc.declared.Fields))
 		return "", 0, l.At(n, "undeclared field %s%s; declare it under fields, e.g. {%s: int}", name, rule.DidYouMean(name, known), name)
 	}
 	if len(types) > 0 && !slices.Contains(types, typ) {
@@ -147,16 +150,33 @@ func (l *loader) readsFrom(root *strictyaml.Node) (err error) {
 		return err
 	}
 	f := &readsFrom{}
-	if f.read, _, err = l.field(n.Get("read"), "reads_from", rule.Int); err != nil {
-		return err
-	}
-	if f.write, _, err = l.field(n.Get("write"), "reads_from", rule.Int); err != nil {
+	if f.write, f.read, err = l.writeAndRead(n, "reads_from"); err != nil {
 		return err
 	}
 	o := l.doc.orderBy
 	f.grows = o != nil && !o.soft && len(o.write) == 1 && o.write[0].name == f.write && o.only == nil
 	l.doc.readsFrom = f
 	return nil
+}
+
+// writeAndRead reads the keys write and read of n, which name two hints that are compared with each other.
+func (l *loader) writeAndRead(n *strictyaml.Node, what string) (write, read string, err error) {
+	if read, _, err = l.field(n.Get("read"), what, rule.Int, rule.Position); err != nil {
+		return "", "", err
+	}
+	if write, _, err = l.field(n.Get("write"), what, rule.Int, rule.Position); err != nil {
+		return "", "", err
+	}
+	if !l.sameType(write, read) {
+		return "", "", l.At(n.Get("read"), "the write and read fields of %s must have the same type", what)
+	}
+	return write, read, nil
+}
+
+// sameType reports whether two fields are declared alike.
+func (l *loader) sameType(a, b string) bool {
+	d := l.doc.declared
+	return d.Fields[a] == d.Fields[b] && d.Notations[a] == d.Notations[b]
 }
 
 func (l *loader) deps(root *strictyaml.Node) (err error) {
@@ -206,23 +226,41 @@ func (l *loader) staleness(root *strictyaml.Node) (err error) {
 		return nil
 	}
 	const example = "{write: index, read: applied, entries: 3, time: 100ms}"
-	if err = l.table(n, "staleness", example, "write", "read", "entries", "time"); err != nil {
+	keys := []string{"write", "read"}
+	if n.Form == strictyaml.Table {
+		if err = l.KnownKeys(n, "staleness", "write", "read", "entries", "time"); err != nil {
+			return err
+		}
+		// One of the two bounds is enough.
+		if n.Get("entries") != nil {
+			keys = append(keys, "entries")
+		}
+		if n.Get("time") != nil || n.Get("entries") == nil {
+			keys = append(keys, "time")
+		}
+	}
+	if err = l.table(n, "staleness", example, keys...); err != nil {
 		return err
 	}
 	s := &staleness{}
-	if s.write, _, err = l.field(n.Get("write"), "staleness", rule.Int); err != nil {
+	if s.write, s.read, err = l.writeAndRead(n, "staleness"); err != nil {
 		return err
 	}
-	if s.read, _, err = l.field(n.Get("read"), "staleness", rule.Int); err != nil {
-		return err
+	if entries := n.Get("entries"); entries != nil {
+		s.entries, err = strconv.ParseInt(entries.Text, 10, 64)
+		if entries.Form != strictyaml.Scalar || entries.Tag != "!!int" || err != nil || s.entries < 0 {
+			return l.At(entries, "entries must be a non-negative integer: how many log entries a read may lag")
+		}
+		if s.entries > 0 && !l.doc.counts(s.write) {
+			return l.At(entries, "%s is written as %s, which does not count entries; give only time",
+				s.write, l.doc.notationOf(s.write))
+		}
 	}
-	entries, bound := n.Get("entries"), n.Get("time")
-	s.entries, err = strconv.ParseInt(entries.Text, 10, 64)
-	if entries.Form != strictyaml.Scalar || entries.Tag != "!!int" || err != nil || s.entries < 0 {
-		return l.At(entries, "entries must be a non-negative integer: how many log entries a read may lag")
-	}
-	if s.time, err = time.ParseDuration(bound.Text); bound.Form != strictyaml.Scalar || err != nil || s.time < 0 {
-		return l.At(bound, "time must be a duration, e.g. 100ms or 0s: how long a read may miss an acknowledged write")
+	if bound := n.Get("time"); bound != nil {
+		if s.time, err = time.ParseDuration(bound.Text); bound.Form != strictyaml.Scalar || err != nil || s.time < 0 {
+			return l.At(bound, "time must be a duration, e.g. 100ms or 0s: "+
+				"how long a read may miss an acknowledged write")
+		}
 	}
 	l.doc.staleness = s
 	return nil

@@ -77,7 +77,7 @@ func (l *loader) orderByKind(n *strictyaml.Node, o *orderBy) (err error) {
 	if o.read, err = l.parts(read); err != nil {
 		return err
 	}
-	same := slices.EqualFunc(o.write, o.read, func(a, b part) bool { return a.typ == b.typ })
+	same := slices.EqualFunc(o.write, o.read, func(a, b part) bool { return l.sameType(a.name, b.name) })
 	if !same {
 		return l.At(read, "the write and read fields of order_by must have the same types")
 	}
@@ -100,10 +100,14 @@ func (l *loader) parts(n *strictyaml.Node) ([]part, error) {
 			return nil, err
 		}
 		if typ == rule.Str {
-			return nil, l.At(f, "order_by needs integers or arrays of integers, but %s is a string", name)
+			return nil, l.At(f, "order_by needs integers or arrays of integers, but %s is a string; "+
+				"declare how its numbers are written, such as time, hex/hex or int-int", name)
 		}
 		if typ == rule.Object {
 			return nil, l.At(f, "order_by needs integers or arrays of integers, but %s is an object; for a vector clock, write the rule a.%[1]s < b.%[1]s", name)
+		}
+		if typ == rule.Position { // the sort gets its rank
+			typ = rule.Int
 		}
 		parts = append(parts, part{name, typ})
 	}
@@ -403,10 +407,13 @@ func (p *places) why(a, b int32) string {
 		hintA := partsA[k].name + " " + valueA
 		hintB := partsB[k].name + " " + valueB
 		sameName := partsA[k].name == partsB[k].name
+		var bufferA, bufferB [1]int64
+		// The texts of equal positions may differ, as those of one time in two zones do.
+		equal := slices.Equal(numbers(columnsA[k], a, &bufferA), numbers(columnsB[k], b, &bufferB))
 		switch {
 		case valueA == valueB && sameName:
 			clauses = append(clauses, "both have "+hintA)
-		case valueA == valueB:
+		case equal:
 			clauses = append(clauses, hintA+" equals "+hintB)
 		case sameName:
 			return joinClauses(clauses, hintA+" < "+valueB)

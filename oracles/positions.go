@@ -4,12 +4,27 @@ package oracles
 // effect.
 
 import (
+	"fmt"
 	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/internal/algo"
 )
+
+// whyNoGaps says why the gaps between the hints of order_by cannot be counted in any history, or returns "".
+func (d *document) whyNoGaps() string {
+	if d.shardHints != nil {
+		return "the gaps in a log for each shard are not supported"
+	}
+	if d.orderBy == nil {
+		return ""
+	}
+	if last := d.orderBy.write[len(d.orderBy.write)-1].name; !d.counts(last) {
+		return fmt.Sprintf("%s is written as %s, which does not count the entries of a log", last, d.notationOf(last))
+	}
+	return ""
+}
 
 // addLog adds the log to r if some write is pending. clock is the order of p. The position of an operation is the last
 // of its hints, such as the index that follows a term. unique says that no two writes that need a place have the same.
@@ -21,11 +36,17 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 		return
 	}
 	own := n.design.positions == positionsOwn
+	last := p.o.write[len(p.o.write)-1].name
+	if slices.Contains(n.ranked, last) {
+		if own {
+			r.Notice("some hints do not fit in 64 bits, so the gaps of %s are not used", last)
+		}
+		return
+	}
 	position := p.lastNumbers(clock)
 	if position == nil || len(p.o.write) > 1 && !n.growsAlong(clock, position) {
 		if own {
-			r.Notice("%s does not count the entries of one log, so its gaps are not used",
-				p.o.write[len(p.o.write)-1].name)
+			r.Notice("%s does not count the entries of one log, so its gaps are not used", last)
 		}
 		return
 	}

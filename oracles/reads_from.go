@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // readsFromRule is the name of the rule in explanations.
@@ -67,9 +68,13 @@ func (f *readsFrom) apply(n *numberedView, byHints *order.Clock, r *order.Rules)
 		w.named = slices.Repeat([]int32{-1}, n.N)
 	}
 	ambiguous := w.keysWithRestarts()
+	if moved := slices.Index(n.moves, true); moved >= 0 {
+		r.Notice("reads_from leaves out the keys whose hints are not all from one shard, such as %s",
+			phrase.Printable(n.KeyName[moved]))
+	}
 	for read := range int32(n.N) {
 		number, ok := hint.Int(read)
-		if ok && n.Read[read] && !n.Info[read] && !ambiguous[n.Key[read]] {
+		if ok && n.Read[read] && !n.Info[read] && !ambiguous[n.Key[read]] && !n.keyMoves(n.Key[read]) {
 			w.follow(read, number, byHints)
 		}
 	}
@@ -159,9 +164,9 @@ func (w *namedWrites) follow(read int32, number int64, byHints *order.Clock) {
 		w.named[read] = named[0]
 	}
 	if len(named) > 0 {
-		w.compareValues(read, number, found, named)
+		w.compareValues(read, found, named)
 	} else if isAmongWrites {
-		w.findTrueWrite(read, number, found)
+		w.findTrueWrite(read, found)
 	}
 	if next >= 0 {
 		w.edges = append(w.edges, [2]int32{read, next})
@@ -195,17 +200,17 @@ func valueFound(v *history.View, read int32) (found history.Value, seesWhole boo
 }
 
 // compareValues adds a finding if the read found a value that none of the writes with its number stored.
-func (w *namedWrites) compareValues(read int32, number int64, found history.Value, named []int32) {
+func (w *namedWrites) compareValues(read int32, found history.Value, named []int32) {
 	mayHaveStored := func(write int32) bool { return !differ(w.stores[write], found) }
 	if len(named) > 0 && !slices.ContainsFunc(named, mayHaveStored) {
 		w.addWrongValue(named[0], read, fmt.Sprintf(
-			"the read's %s %d names the write with %s %d, but it returned a different value",
-			w.read, number, w.write, number))
+			"the read's %s names the write with %s, but it returned a different value",
+			w.hintOf(w.read, read), w.hintOf(w.write, named[0])))
 	}
 }
 
 // findTrueWrite adds a finding if the read names no acknowledged write, although only such writes stored its value.
-func (w *namedWrites) findTrueWrite(read int32, number int64, found history.Value) {
+func (w *namedWrites) findTrueWrite(read int32, found history.Value) {
 	k := &w.keys[w.Key[read]]
 	if found == history.Absent || found == history.Null || k.unhinted[found] || k.unhinted[history.Absent] {
 		return
@@ -228,9 +233,15 @@ func (w *namedWrites) findTrueWrite(read int32, number int64, found history.Valu
 	if !wasWritten || someAreUnknown || k.unhinted[found] {
 		return
 	}
-	trueNumber, _ := w.Hints[w.write].Int(write)
+	named, _ := w.Hints[w.read].Text(read)
 	w.addWrongValue(write, read, fmt.Sprintf(
-		"the read returned the value written with %s %d, but its %s is %d", w.write, trueNumber, w.read, number))
+		"the read returned the value written with %s, but its %s is %s", w.hintOf(w.write, write), w.read, named))
+}
+
+// hintOf returns the name of a hint, and its value on op as it was recorded.
+func (w *namedWrites) hintOf(name string, op int32) string {
+	text, _ := w.Hints[name].Text(op)
+	return name + " " + text
 }
 
 // recentOps is how many operations before a read are searched first for a rewrite of its value.
@@ -258,14 +269,12 @@ func (w *namedWrites) addWrongValue(write, read int32, words string) {
 // why says why reads_from puts a before b, one of which is a read.
 func (w *namedWrites) why(a, b int32) string {
 	if w.Read[b] {
-		number, _ := w.Hints[w.read].Int(b)
-		return fmt.Sprintf("%s %d names the write with that %s", w.read, number, w.write)
+		return fmt.Sprintf("%s names the write with that %s", w.hintOf(w.read, b), w.write)
 	}
-	number, _ := w.Hints[w.read].Int(a)
-	if later, ok := w.Hints[w.write].Int(b); ok {
-		return fmt.Sprintf("%s %d names a write before the one with %s %d", w.read, number, w.write, later)
+	if _, ok := w.Hints[w.write].Int(b); ok {
+		return fmt.Sprintf("%s names a write before the one with %s", w.hintOf(w.read, a), w.hintOf(w.write, b))
 	}
-	return fmt.Sprintf("%s %d names an earlier write", w.read, number)
+	return w.hintOf(w.read, a) + " names an earlier write"
 }
 
 // addOrderOfNamedWrites is for names that say nothing about order. It puts each read before the writes of its key that
@@ -349,12 +358,13 @@ func (f *readsFrom) placeReads(n *numberedView, unique bool, r *order.Rules) *or
 			return n.Read[op] && !triedToWrite(n.View, op)
 		}
 		_, seesWhole := valueFound(n.View, op)
-		return !seesWhole
+		return !seesWhole || n.keyMoves(n.Key[op]) // it may name a write in another shard
 	})
 	byName := numberLine(f.write, f.read)
 	p := newPlaces(byName, &v)
 	c := p.clock(order.NewRules(&v)) // order_by has given the notices about missing hints
 	c.Within = n.Key
 	n.weaken(c, p, false, unique, r)
+	c.Within = n.limit(n.View, c.Within)
 	return c
 }

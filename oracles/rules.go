@@ -7,6 +7,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -25,55 +26,65 @@ type pairRule struct {
 // label names the rule in messages.
 func (p *pairRule) label() string { return cmp.Or(p.name, p.place) }
 
-// relation plans the rule: what comes apart into comparisons of a with b
-// becomes a clock or a dominance, and the rest is asked pair by pair.
-func (p *pairRule) relation(v *history.View, allKeys bool, r *order.Rules) (order.Relation, error) {
+// relations plans the rule. If it comes apart into comparisons of a with b, each of its cases, which || joins, becomes
+// a clock or a dominance. Otherwise it is asked pair by pair.
+func (p *pairRule) relations(v *history.View, in scope, r *order.Rules) ([]order.Relation, error) {
 	b, err := p.rule.Bind(v)
 	if err != nil {
 		return nil, fmt.Errorf("rule %s: %w", p.label(), err)
 	}
-	if parts, ok := b.Parts(); ok {
-		return p.apart(v, b, parts, allKeys, r)
+	if reasons, whole := b.Unmet(); reasons != nil && v.N > 0 {
+		unused := order.UnusedRule{Rule: "rule " + p.label(), Why: strings.Join(reasons, ", and ")}
+		if !whole {
+			unused.Rule = "a part of " + unused.Rule
+		}
+		r.Unused = append(r.Unused, unused)
 	}
-	return p.pairs(v, b, allKeys, r)
+	if cases, ok := b.CaseParts(); ok {
+		return p.apart(v, b, cases, in, r)
+	}
+	rel, err := p.pairs(v, b, in, r)
+	return []order.Relation{rel}, err
 }
 
-// apart is the relation of a rule that comes apart.
-func (p *pairRule) apart(v *history.View, b *rule.Bound, parts rule.Parts, allKeys bool, r *order.Rules) (order.Relation, error) {
-	s := newSplitter(v, parts, b.Why)
-	for _, c := range parts.Must {
-		s.must = append(s.must, s.clocks(c, nil, 0)...)
+// apart returns a relation for each case of a rule that comes apart.
+func (p *pairRule) apart(
+	v *history.View, b *rule.Bound, cases []rule.Parts, in scope, r *order.Rules,
+) (relations []order.Relation, err error) {
+	splitters := algo.Map(cases, func(parts rule.Parts) *splitter { return newSplitter(v, parts, in, b.Why) })
+	relations = algo.Map(splitters, func(s *splitter) order.Relation { return s.relation(p.label()) })
+	precedes := func(i, j int32) bool {
+		return slices.ContainsFunc(relations, func(rel order.Relation) bool { return rel.Precedes(i, j) })
 	}
-	for k, each := range parts.Each {
-		for _, c := range each {
-			s.each = append(s.each, s.clocks(c, parts.Counts, k)...)
-		}
-	}
-	if len(s.must)+len(s.each) == 0 { // as 0 <= 0
-		zero := func(int32) (int64, bool) { return 0, true }
-		s.must = append(s.must, s.clocks(rule.Compare{Out: zero, In: zero, Op: token.LEQ}, nil, 0)...)
-	}
-	rel := s.relation(p.label())
 	for i := range int32(v.N) {
-		if rel.Precedes(i, i) {
+		if precedes(i, i) {
 			return nil, p.selfError(v, b.Why, i)
 		}
 	}
-	if !s.oneWay() {
+	if len(cases) > 1 || !splitters[0].oneWay() {
 		look := func(i, j int32) error {
-			if rel.Precedes(i, j) && rel.Precedes(j, i) {
+			if precedes(i, j) && precedes(j, i) {
 				return p.bothError(v, b.Why, i, j)
 			}
 			return nil
 		}
-		if _, err := eachPair(orderedGroups(v, allKeys), look); err != nil {
+		if _, err := eachPair(in.groups(v), look); err != nil {
 			return nil, err
 		}
 	}
-	if missing := s.lacking(); missing.lacking > 0 {
+	// An operation that can stand on one side lacks nothing: writes may have the hint of a, and reads that of b.
+	var missing lackingCount
+	for i := range int32(v.N) {
+		fits := rule.False
+		for _, s := range splitters {
+			fits = max(fits, s.fitsSomeSide(i))
+		}
+		missing.add(v, i, fits == rule.Unknown)
+	}
+	if missing.lacking > 0 {
 		r.Notice("%v lack a hint that rule %s needs", missing, p.label())
 	}
-	return rel, nil
+	return relations, nil
 }
 
 // splitter makes clocks of the comparisons of one rule.
@@ -86,7 +97,7 @@ type splitter struct {
 	why        func(a, b int32) string
 }
 
-func newSplitter(v *history.View, parts rule.Parts, why func(a, b int32) string) *splitter {
+func newSplitter(v *history.View, parts rule.Parts, in scope, why func(a, b int32) string) *splitter {
 	s := &splitter{v: v, parts: parts, a: make([]rule.Tri, v.N), b: make([]rule.Tri, v.N), why: why}
 	for i := range int32(v.N) {
 		s.a[i], s.b[i] = parts.A(i), parts.B(i)
@@ -111,7 +122,25 @@ func newSplitter(v *history.View, parts rule.Parts, why func(a, b int32) string)
 			s.ask(i, c)
 		}
 	}
+	s.within = in.limit(v, s.within)
+	s.makeClocks()
 	return s
+}
+
+// makeClocks sets must and each.
+func (s *splitter) makeClocks() {
+	for _, c := range s.parts.Must {
+		s.must = append(s.must, s.clocks(c, nil, 0)...)
+	}
+	for k, each := range s.parts.Each {
+		for _, c := range each {
+			s.each = append(s.each, s.clocks(c, s.parts.Counts, k)...)
+		}
+	}
+	if len(s.must)+len(s.each) == 0 { // as 0 <= 0
+		zero := func(int32) (int64, bool) { return 0, true }
+		s.must = append(s.must, s.clocks(rule.Compare{Out: zero, In: zero, Op: token.LEQ}, nil, 0)...)
+	}
 }
 
 // ask notes whether operation i has both sides of a comparison.
@@ -235,20 +264,16 @@ func strict(c *order.Clock) bool {
 	return true
 }
 
-// lacking counts the operations of which it is unknown whether they may stand
-// on a side of the rule.
-func (s *splitter) lacking() (count lackingCount) {
-	for i := range int32(s.v.N) {
-		a, b := s.a[i], s.b[i]
-		if len(s.parts.Each) > 0 && a == rule.True && !s.some(i, func(c rule.Compare) (int64, bool) { return c.Out(i) }) {
-			a = rule.Unknown
-		}
-		if len(s.parts.Each) > 0 && b == rule.True && !s.some(i, func(c rule.Compare) (int64, bool) { return c.In(i) }) {
-			b = rule.Unknown
-		}
-		count.add(s.v, i, a == rule.Unknown || b == rule.Unknown)
+// fitsSomeSide says whether operation i may stand on a side of the rule. That is Unknown if it lacks a hint.
+func (s *splitter) fitsSomeSide(i int32) rule.Tri {
+	a, b := s.a[i], s.b[i]
+	if len(s.parts.Each) > 0 && a == rule.True && !s.some(i, func(c rule.Compare) (int64, bool) { return c.Out(i) }) {
+		a = rule.Unknown
 	}
-	return count
+	if len(s.parts.Each) > 0 && b == rule.True && !s.some(i, func(c rule.Compare) (int64, bool) { return c.In(i) }) {
+		b = rule.Unknown
+	}
+	return max(a, b)
 }
 
 // some reports whether operation i has one side of some instance.
@@ -275,13 +300,22 @@ const (
 // pairs is the relation of a rule that is asked pair by pair. It is checked
 // first: over every operation, and over all pairs or a sample of them that is
 // the same in every run.
-func (p *pairRule) pairs(v *history.View, b *rule.Bound, allKeys bool, r *order.Rules) (order.Relation, error) {
+func (p *pairRule) pairs(v *history.View, b *rule.Bound, in scope, r *order.Rules) (order.Relation, error) {
 	for i := range int32(v.N) {
 		if b.Eval(i, i) == rule.True {
 			return nil, p.selfError(v, b.Why, i)
 		}
 	}
 	unknown, asked := 0, 0
+	hinted := b.Hinted()
+	asA, asB := b.HintedAs()
+	// A rule with one hint for a and another for b is not about the pairs that have them the other way round.
+	count := func(i, j int32, t rule.Tri) {
+		asked++
+		if t == rule.Unknown && (!hinted(i) || !hinted(j) || asA(i) && asB(j)) {
+			unknown++
+		}
+	}
 	look := func(i, j int32) error {
 		x, y := b.Eval(i, j), b.Eval(j, i)
 		if x == rule.True && y == rule.True {
@@ -290,14 +324,11 @@ func (p *pairRule) pairs(v *history.View, b *rule.Bound, allKeys bool, r *order.
 		if v.Info[i] || v.Info[j] { // a pending operation is expected to lack hints
 			return nil
 		}
-		for _, t := range []rule.Tri{x, y} {
-			if asked++; t == rule.Unknown {
-				unknown++
-			}
-		}
+		count(i, j, x)
+		count(j, i, y)
 		return nil
 	}
-	gs := orderedGroups(v, allKeys)
+	gs := in.groups(v)
 	whole, err := eachPair(gs, look)
 	if err != nil {
 		return nil, err
@@ -314,7 +345,8 @@ func (p *pairRule) pairs(v *history.View, b *rule.Bound, allKeys bool, r *order.
 		r.Notice("rule %s is evaluated pair by pair, for up to %d pairs, "+
 			"because %s (see pinyon oracles FILE --explain-plan)", p.label(), n, why)
 	}
-	return &order.Pair{Before: func(x, y int32) bool { return b.Eval(x, y) == rule.True }, Reason: b.Why}, nil
+	before := func(x, y int32) bool { return in.sameShard(x, y) == rule.True && b.Eval(x, y) == rule.True }
+	return &order.Pair{Before: before, Reason: b.Why}, nil
 }
 
 // orderedGroups are the operations among which an oracle orders.

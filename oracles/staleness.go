@@ -22,42 +22,39 @@ type staleness struct {
 	write, read string
 	entries     int64
 	time        time.Duration
+	// hasNoDistance says that the difference of two hints is no number of entries, as with ranks and times.
+	hasNoDistance bool
 }
 
-// order decides it in O(n log n).
-//
-//go:noinline
-func (s *staleness) order(allKeys bool) func(*history.View, *order.Rules) error {
-	return func(v *history.View, r *order.Rules) error {
-		if v.Read == nil {
-			return ErrCannotTell
-		}
-		if v.Untimed && s.time > 0 {
-			return &history.Error{Msg: "the oracle has a time bound, but some events have no timestamp"}
-		}
-		write := func(i int32) bool { return !v.Read[i] }
-		read := func(i int32) bool { return v.Read[i] }
-		into, seen := order.Span{To: write}, order.Span{From: write, To: read}
-		seen.Early = func(i int32) (int64, bool) { return int64(s.time), v.Read[i] }
-		if s.time == 0 {
-			seen.Early = nil
-		}
-		if !allKeys {
-			into.Within, seen.Within = v.Key, v.Key
-		}
-		for _, source := range order.RealTime(v, into) {
-			r.AddHard(order.RealTimeName, source.Relation)
-		}
-		last := slices.Repeat([]int32{-1}, v.N) // the write of the greatest entry that a read must know, -1: none
-		for _, source := range order.RealTime(v, seen) {
-			s.latest(v, source.Relation.(*order.Clock), last)
-		}
-		seen.Early = nil
-		for i, w := range last {
-			s.judge(v, r, int32(i), w, &seen)
-		}
-		return nil
+// apply decides it in O(n log n).
+func (s *staleness) apply(v *history.View, in scope, r *order.Rules) error {
+	if v.Read == nil {
+		return ErrCannotTell
 	}
+	if v.Untimed && s.time > 0 {
+		return &history.Error{Msg: "the oracle has a time bound, but some events have no timestamp"}
+	}
+	write := func(i int32) bool { return !v.Read[i] }
+	read := func(i int32) bool { return v.Read[i] }
+	into, seen := order.Span{To: write}, order.Span{From: write, To: read}
+	seen.Early = func(i int32) (int64, bool) { return int64(s.time), v.Read[i] }
+	if s.time == 0 {
+		seen.Early = nil
+	}
+	into.Within = in.within(v)
+	seen.Within = into.Within
+	for _, source := range order.RealTime(v, into) {
+		r.AddHard(order.RealTimeName, source.Relation)
+	}
+	last := slices.Repeat([]int32{-1}, v.N) // the write of the greatest entry that a read must know, -1: none
+	for _, source := range order.RealTime(v, seen) {
+		s.latest(v, source.Relation.(*order.Clock), last)
+	}
+	seen.Early = nil
+	for i, w := range last {
+		s.judge(v, r, int32(i), w, &seen)
+	}
+	return nil
 }
 
 // latest raises the last write of each read by those that precede it on a clock.
@@ -120,8 +117,11 @@ func (s *staleness) judge(v *history.View, r *order.Rules, i, w int32, acked *or
 	if s.time > 0 {
 		when = fmt.Sprintf("more than %v before", s.time)
 	}
+	appliedText, _ := v.Hints[s.read].Text(i)
+	entryText, _ := v.Hints[s.write].Text(w)
 	r.Findings = append(r.Findings, order.Finding{Ops: []int32{w, i},
-		Words:   fmt.Sprintf("the read saw the log up to %s %d, but %s %d was acknowledged %s it began", s.read, applied, s.write, entry, when),
+		Words: fmt.Sprintf("the read saw the log up to %s %s, but %s %s was acknowledged %s it began",
+			s.read, appliedText, s.write, entryText, when),
 		Measure: func() (history.Lag, int32) { return s.measure(v, order.RealTime(v, *acked), i, w) }})
 }
 
@@ -134,7 +134,12 @@ func (s *staleness) measure(v *history.View, acked []order.Source, i, w int32) (
 		if !ok || entry <= applied || !slices.ContainsFunc(acked, func(c order.Source) bool { return c.Precedes(u, i) }) {
 			continue
 		}
-		if lag.Versions = max(lag.Versions, int64(min(uint64(entry)-uint64(applied), math.MaxInt64))); v.Ret[u] < v.Ret[first] {
+		if s.hasNoDistance {
+			lag.Versions++
+		} else {
+			lag.Versions = max(lag.Versions, int64(min(uint64(entry)-uint64(applied), math.MaxInt64)))
+		}
+		if v.Ret[u] < v.Ret[first] {
 			first = u
 		}
 	}

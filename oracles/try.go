@@ -67,7 +67,9 @@ func (d *document) singleRules() (each []*document) {
 			return
 		}
 		// These settings apply to all rules: whether keys are ordered together, and how the store numbers its writes.
+		single.declared = d.declared
 		single.allKeys = d.allKeys
+		single.shardHints = d.shardHints
 		single.design = d.design
 		single.writeNumbers = cmp.Or(d.orderBy, d.writeNumbers)
 		each = append(each, &single)
@@ -86,15 +88,16 @@ func (d *document) singleRules() (each []*document) {
 
 // hinted selects the operations that have the hints of d. d must have a single rule, which was applied to v without an
 // error.
-func (d *document) hinted(v *history.View) order.Filter {
+func (d *document) hinted(recorded *history.View) order.Filter {
 	if d.rules != nil {
-		bound, _ := d.rules[0].rule.Bind(v)
+		bound, _ := d.rules[0].rule.Bind(recorded)
 		// an operation must have all hints that the rule reads of a, or all that it reads of b
 		return bound.Hinted()
 	}
+	v, _ := d.readHints(recorded)
 	if d.orderBy != nil || d.deps != nil || d.unique != nil {
 		// A rule's domain is True for a pair that has its hints. These rules need the same of both operations.
-		domain := d.domains(v)[0]
+		domain := d.domains(v, recorded)[0]
 		return func(i int32) bool { return domain(i, i) == rule.True }
 	}
 	// readsFrom and staleness each name one hint for writes and one for reads.

@@ -115,9 +115,11 @@ var _ = add([]mutation{
 `, ``),
 	by("oracles", "TestManyPairsAreSaid", "A rule that tries too many pairs says so.", oracleRulesGo, `n > manyPairs {`, `n > 2*manyPairs {`),
 	by("oracles", "TestUniqueByKey", "Unique is about writes.", factsGo, `if v.Read[i] || v.Info[i] || slices`, `if v.Info[i] || slices`),
-	by("oracles", "TestUniqueByKey", "Unique is per key, unless of all.", factsGo, `if !allKeys {
-			at.key`, `if false {
-			at.key`),
+	by("oracles", "TestUniqueByKey", "Unique is per key, unless of all.", factsGo, `if groups != nil {`, `if false {`),
+	by("oracles", "TestRanksAreNoPositions", "A rank is no position in a log.", "oracles/positions.go",
+		`if slices.Contains(n.ranked, last) {`, `if false && slices.Contains(n.ranked, last) {`),
+	by("oracles", "TestOrderOfSpelledHintsEqualsPairs", "order_by compares only within a shard.", "oracles/apply.go",
+		`c.Within = n.limit(n.View, c.Within)`, ``),
 	often("A read that names a write and returned another value is a finding.", "oracles/reads_from.go",
 		`if len(named) > 0 && !slices.ContainsFunc(`, `if false && !slices.ContainsFunc(`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "A hint older than every write may name the initial value.",

@@ -178,7 +178,10 @@ type stats struct {
 func hintValues(columns history.Columns, i int32) map[string]any {
 	values := map[string]any{}
 	for name, c := range columns {
-		if n, ok := c.Int(i); ok {
+		// Digits with leading zeros stay a string, since they may be hexadecimal.
+		if s, _ := c.Str(i); len(s) > 1 && s[0] == '0' {
+			values[name] = s
+		} else if n, ok := c.Int(i); ok {
 			values[name] = n
 		} else if list, ok := c.List(i); ok {
 			values[name] = list

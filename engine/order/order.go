@@ -96,6 +96,10 @@ type Rules struct {
 	Gaps []Gap
 	// Omissions are clauses that say what else an oracle has left unordered. A pass repeats them as warnings.
 	Omissions []string
+	// Unreadable has the first unreadable value of each hint that the oracle treated as missing, if it ChecksHints.
+	Unreadable []UnreadableHint
+	// Unused are the rules that never apply. A pass repeats them as warnings.
+	Unused []UnusedRule
 	// Findings are hints that contradict each other, or what they name, without
 	// any order: each is a violation by itself.
 	Findings []Finding
@@ -184,6 +188,9 @@ type Oracle struct {
 	// Hints are the names of the hints that Order reads; optional. A check in which
 	// no operation has any of them is vacuous.
 	Hints []string
+	// ChecksHints says that Order reports the hints that it cannot read, each as an UnreadableHint. Otherwise the check
+	// warns of those that Column.Unusable returns.
+	ChecksHints bool
 	// Bound is how far it lets a replica lag behind the log, if it is about that. A read may
 	// miss so many entries of those that are older than the time.
 	Bound *history.Lag
@@ -211,6 +218,8 @@ func (o *Oracle) Apply(r *Rules) error {
 	r.Defined = sub.Defined
 	r.Gaps = append(r.Gaps, sub.Gaps...)
 	r.Omissions = append(r.Omissions, sub.Omissions...)
+	r.Unreadable = append(r.Unreadable, sub.Unreadable...)
+	r.Unused = append(r.Unused, sub.Unused...)
 	r.Hard = append(r.Hard, o.adopt(sub.Hard, r.View)...)
 	r.Soft = append(r.Soft, o.adopt(sub.Soft, r.View)...)
 	for _, f := range sub.Findings {

@@ -96,7 +96,12 @@ func (o *operand) computed(v *history.View, failed onFault) intOf {
 }
 
 // computes reports whether there is arithmetic in o.
-func (o *operand) computes() bool { return o.l != nil || o.index != nil && o.index.computes() }
+func (o *operand) computes() bool {
+	if o.typ == tupleType {
+		return o.l.computes() || o.r.computes()
+	}
+	return o.l != nil || o.index != nil && o.index.computes()
+}
 
 // safety looks for arithmetic that can fail on the history v.
 type safety struct {
@@ -131,8 +136,10 @@ func (s *safety) check(qs []quantifier, root *cond) {
 	}
 	// any visits the operands until the function returns true.
 	root.any(func(o *operand) bool {
-		if o.computes() {
-			s.span(o)
+		for _, item := range o.items() {
+			if item.computes() {
+				s.span(item)
+			}
 		}
 		return s.err != nil
 	})

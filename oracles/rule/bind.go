@@ -88,7 +88,7 @@ func (c *comparison) bind(v *history.View) func(a, b int32) Tri {
 		return bindValues(c.l.values(v), c.r.values(v), mask)
 	case c.l.typ == Object:
 		return bindVectors(v, c)
-	case c.l.typ == Str:
+	case c.l.typ.comparesAsText():
 		l, r := c.l.strings(v), c.r.strings(v)
 		return func(a, b int32) Tri {
 			x, okX := l(a, b)
@@ -231,11 +231,13 @@ func (o *operand) strings(v *history.View) stringOf {
 		return pick(o, func(i int32) (string, bool) { return names[codes[i]], true })
 	}
 	switch {
+	case o.typ == tupleType:
+		return o.tupleKeys(v)
 	case o.konst:
 		s := o.str
 		return func(_, _ int32) (string, bool) { return s, true }
 	case !o.built:
-		return pick(o, v.Hints[o.name].Str)
+		return pick(o, o.column(v).Str)
 	case o.name == "f":
 		return named(v.F, v.FName)
 	case o.name == "key":

@@ -12,7 +12,7 @@
 //	           | !condition | (condition)
 //	comparison = operand (< <= > >= == !=) operand
 //	operand    = a.field | b.field | a.field[operand] | b.field[operand] | s | integer | "text"
-//	           | operand (+ - * / %) operand | -operand | (operand)
+//	           | operand (+ - * / %) operand | -operand | (operand) | (operand, operand, ...)
 //
 // where s is the variable of a quantifier. A supermajority of 2f+1 is
 // f + ceil(f/2) + 1 (Ge, Sahu and Ganesan, "Exploiting nil-externality for fast
@@ -37,6 +37,8 @@
 //     zero, Bind fails.
 //  5. Objects are vector clocks: an entry that one lacks is 0, and a.v < b.v holds
 //     if no entry of a's is greater and some entry is less.
+//  6. Tuples are compared item by item, and are Unknown if any item is missing.
+//  7. A hint that has a notation is compared as the position that it writes, and so is an integer beyond 64 bits.
 //
 // # Reading the source
 //
@@ -58,5 +60,6 @@
 //
 // Evaluating a condition on all pairs takes quadratic time. So split.go tries to take it apart into Compares, each of
 // which compares one number of a (Out) with one number of b (In). Package oracles turns those into relations that need
-// only sorting. Values that are no integers are replaced by their ranks for that (ranked).
+// only sorting. Values that are no integers are replaced by their ranks for that (ranked). Before that,
+// cases.go splits a rule at ||. Positions (positions.go) and tuples (tuple.go) become strings that sort as they do.
 package rule

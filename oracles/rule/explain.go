@@ -5,6 +5,8 @@ import (
 	"go/token"
 	"strconv"
 	"strings"
+
+	"pinyon/internal/phrase"
 )
 
 // negation turns an operator into the one that says the opposite.
@@ -95,6 +97,17 @@ func (b *Bound) values(c *comparison, want bool, x, y int32, parts *[]string) {
 
 // text returns an operand's value as people read it.
 func (b *Bound) text(o *operand, x, y int32) string {
+	if o.typ == tupleType {
+		return "(" + phrase.Join(o.items(), ", ", func(item *operand) string { return b.text(item, x, y) }) + ")"
+	}
+	if o.konst && o.name != "" {
+		return o.name
+	}
+	if o.typ == Position || b.notations[o.name] != nil && o.plain() {
+		if s, ok := pick(o, o.column(b.view).Text)(x, y); ok {
+			return s
+		}
+	}
 	if o.l != nil {
 		inner := func(p *operand) string {
 			if p.l != nil {

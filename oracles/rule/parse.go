@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"pinyon/internal/notation"
 )
 
 // cond is a typed condition.
@@ -17,6 +19,7 @@ type cond struct {
 	op   token.Token // LAND, LOR, NOT, or ILLEGAL for a comparison
 	l, r *cond       // NOT has only l
 	cmp  *comparison
+	text string // as written
 }
 
 type comparison struct {
@@ -33,18 +36,18 @@ const (
 	sideBoth side = sideA | sideB
 )
 
-// operand is a constant, a field of a or b, or arithmetic on two operands.
+// operand is a constant, a field of a or b, arithmetic on two operands, or a tuple.
 type operand struct {
 	typ      Type
 	konst    bool
 	num      int64       // a constant integer
-	str      string      // a constant string
+	str      string      // a constant string, or the key of a constant position
 	b        bool        // of b, else of a
-	name     string      // of a field or variable; the text of arithmetic
+	name     string      // of a field or variable; the text of arithmetic, a tuple or a position
 	built    bool        // a field that every operation has
 	declared Type        // of a hint; typ is that of its element where there is an index
 	index    *operand    // of an element of an array or object
-	op       token.Token // of arithmetic: l op r
+	op       token.Token // of arithmetic: l op r; COMMA for a tuple, whose last item is r
 	l, r     *operand
 	loop     bool // the variable name of a quantifier
 	at       int  // byte offset in the text
@@ -98,6 +101,9 @@ type compiler struct {
 	lists   map[string][]int64
 	quants  []quantifier
 	skip    int // bytes at the beginning that are no expression: quantifiers
+
+	notations map[string]*notation.Notation
+	hasTuples bool // commas within parentheses make tuples
 }
 
 // the is the noun with the definite article.
@@ -113,6 +119,7 @@ func (c *compiler) errorf(at int, format string, args ...any) error {
 func (c *compiler) at(p token.Pos) int { return int(p) - 1 }
 
 func (c *compiler) compile() (*Rule, error) {
+	c.hasTuples = true
 	if len(c.text) <= maxText {
 		if err := c.quantifiers(); err != nil {
 			return nil, err
@@ -126,7 +133,7 @@ func (c *compiler) compile() (*Rule, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Rule{c.text, c.quants, root}, nil
+	return &Rule{Text: c.text, quants: c.quants, root: root, notations: c.notations}, nil
 }
 
 // Parse parses text as a Go expression on however many lines, for other small
@@ -191,6 +198,7 @@ func (c *compiler) goSource() ([]byte, error) {
 		}
 	}, scanner.ScanComments)
 	afterPoint := false
+	depth := 0 // of parentheses
 	for {
 		pos, tok, lit := s.Scan()
 		at := int(pos) - 1
@@ -205,6 +213,12 @@ func (c *compiler) goSource() ([]byte, error) {
 			return nil, c.errorf(at, "a semicolon is not allowed in %s%s", c.noun, c.instead)
 		case tok.IsKeyword() && afterPoint:
 			src[at] -= 'a' - 'A'
+		case tok == token.LPAREN:
+			depth++
+		case tok == token.RPAREN:
+			depth--
+		case tok == token.COMMA && c.hasTuples && depth > 0:
+			src[at] = commaStandIn
 		}
 		afterPoint = tok == token.PERIOD
 	}
@@ -212,6 +226,19 @@ func (c *compiler) goSource() ([]byte, error) {
 
 // cond types an expression that must be true or false.
 func (c *compiler) cond(e ast.Expr) (*cond, error) {
+	typed, err := c.logic(e)
+	if err != nil {
+		return nil, err
+	}
+	typed.text = strings.Join(strings.Fields(c.source(e)), " ")
+	return typed, nil
+}
+
+// logic is cond without the text.
+func (c *compiler) logic(e ast.Expr) (*cond, error) {
+	if c.isComma(e) {
+		return nil, c.errorf(c.at(e.Pos()), "a tuple is not a condition; compare two, as in (a.x, a.y) < (b.x, b.y)")
+	}
 	switch e := e.(type) {
 	case *ast.ParenExpr:
 		return c.cond(e.X)
@@ -272,6 +299,9 @@ func (c *compiler) operand(e ast.Expr) (*operand, error) {
 		}
 		return nil, c.errorf(at, "unknown name %s: an operand is a field of a or b (e.g. a.%s), an integer or a quoted string", e.Name, e.Name)
 	case *ast.BinaryExpr:
+		if c.isComma(e) {
+			return c.tuple(e)
+		}
 		switch e.Op.Precedence() {
 		case token.EQL.Precedence():
 			return nil, c.errorf(c.at(e.OpPos), "the result of a comparison cannot be compared; join comparisons with &&")
@@ -399,6 +429,12 @@ func (c *compiler) comparison(e *ast.BinaryExpr) (*comparison, error) {
 	}
 	cmp, at := &comparison{e.Op, l, r}, c.at(e.OpPos)
 	ls, rs := c.source(e.X), c.source(e.Y)
+	if l.typ == tupleType || r.typ == tupleType {
+		return cmp, c.matchTuples(l, r, at)
+	}
+	if err := c.matchNotations(l, r); err != nil {
+		return nil, err
+	}
 	for _, o := range []*operand{l, r} {
 		if o.typ == Ints {
 			return nil, c.errorf(o.at, "%s is an array; compare its elements, such as %s.%s[0]", o.name, [...]string{"", "a", "b"}[o.own()], o.name)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/internal/notation"
 )
 
 // Tri is a truth value of Kleene's logic. And is the smaller of two, Or the
@@ -29,14 +30,20 @@ const (
 	Str                // a string
 	Ints               // an array of integers
 	Object             // an object of integers, such as a vector clock
+	// Position is a decimal, or several numbers in one string, as in 0/16B3748. Declarations.Notations says how it is
+	// written. It can be compared, but has no arithmetic.
+	Position
 
 	// What only built-in fields have.
 	kindType  // read or write
 	valueType // whatever was recorded
+
+	tupleType // operands in parentheses, with commas between them
 )
 
 func (t Type) String() string {
-	return [...]string{"an integer", "a string", "an array of integers", "an object", "a kind", "a recorded value"}[t]
+	return [...]string{"an integer", "a string", "an array of integers", "an object", "a position", "a kind",
+		"a recorded value", "a tuple"}[t]
 }
 
 // Fields are the declared hints by name.
@@ -61,6 +68,8 @@ type Rule struct {
 	Text   string // as written
 	quants []quantifier
 	root   *cond
+	// notations are those of the hints that have one.
+	notations map[string]*notation.Notation
 }
 
 // Compile parses and types a condition without quantifiers. The error is an
@@ -114,6 +123,7 @@ func (r *Rule) Bind(v *history.View) (*Bound, error) {
 	if v.Read == nil && r.UsesKind() {
 		return nil, ErrCannotTell
 	}
+	r, v = r.readingHints(v)
 	quants, instances := slices.Clone(r.quants), 1
 	for i := range quants {
 		quants[i].bind(v)
@@ -132,26 +142,33 @@ func (r *Rule) Bind(v *history.View) (*Bound, error) {
 // Hinted returns whether an operation has every hint that the rule reads of a, or
 // every one that it reads of b, with the declared type.
 func (b *Bound) Hinted() func(op int32) bool {
-	var hints [2][]*operand
-	var collect func(o *operand) bool
-	collect = func(o *operand) bool {
-		if o == nil {
-			return false
-		}
-		if o.l == nil && !o.konst && !o.loop && !o.built {
-			hints[o.own()-1] = append(hints[o.own()-1], o)
-		}
-		return collect(o.index) || collect(o.l) || collect(o.r)
-	}
-	b.root.any(collect)
-	for _, q := range b.quants {
-		collect(q.over)
-	}
+	hints := b.hintsBySide()
 	return func(op int32) bool {
-		lacks := func(o *operand) bool { return !o.declared.heldBy(b.view.Hints[o.name], op) }
-		has := func(side []*operand) bool { return side != nil && !slices.ContainsFunc(side, lacks) }
+		has := func(side []*operand) bool { return side != nil && b.hasAll(side, op) }
 		return has(hints[0]) || has(hints[1]) || hints[0] == nil && hints[1] == nil
 	}
+}
+
+// HintedAs returns whether an operation has every hint that the rule reads of a, and likewise for b.
+func (b *Bound) HintedAs() (asA, asB func(op int32) bool) {
+	hints := b.hintsBySide()
+	asA = func(op int32) bool { return b.hasAll(hints[0], op) }
+	asB = func(op int32) bool { return b.hasAll(hints[1], op) }
+	return asA, asB
+}
+
+// hintsBySide returns the hints that the rule reads of a, and those that it reads of b.
+func (b *Bound) hintsBySide() (hints [2][]*operand) {
+	add := func(o *operand) { hints[o.own()-1] = append(hints[o.own()-1], o) }
+	b.root.eachHint(add)
+	for _, q := range b.quants {
+		q.over.eachHint(add)
+	}
+	return hints
+}
+
+func (b *Bound) hasAll(hints []*operand, op int32) bool {
+	return !slices.ContainsFunc(hints, func(o *operand) bool { return !o.declared.heldBy(o.column(b.view), op) })
 }
 
 // heldBy reports whether an operation has a hint of type t.
@@ -159,7 +176,7 @@ func (t Type) heldBy(c *history.Column, op int32) (ok bool) {
 	switch t {
 	case Int:
 		_, ok = c.Int(op)
-	case Str:
+	case Str, Position:
 		_, ok = c.Str(op)
 	case Ints:
 		_, ok = c.List(op)

@@ -223,7 +223,7 @@ func (c *comparison) numbered(v *history.View) Compare {
 // operation: integers are themselves, texts and objects their rank, values any number.
 func numbers(l, r *operand, v *history.View) (out, in func(op int32) (int64, bool)) {
 	switch l.typ {
-	case Str:
+	case Str, Position, tupleType:
 		return ranked(one(l.strings(v)), one(r.strings(v)), v.N, cmp.Compare[string])
 	case Object:
 		return vectorRanks(l, r, v)
@@ -297,7 +297,10 @@ func (c Class) String() string { return [...]string{"clock", "dominance", "pairs
 
 // Plan says how the rule will be evaluated, and in words what it rests on.
 func (r *Rule) Plan() (Class, string) {
-	s, ok := r.shape()
+	if cases := r.cases(); len(cases) > 1 {
+		return planOfCases(cases)
+	}
+	s, ok := r.cases()[0].shape()
 	if !ok {
 		return Pairs, r.whyPairs()
 	}
@@ -326,10 +329,10 @@ func (r *Rule) whyPairs() string {
 	case len(r.quants) == 1 && r.quants[0].mode == atMost:
 		return "at most cannot be decomposed"
 	case r.root.op == token.LOR:
-		return "it is a disjunction (||); two separate rules would be faster"
+		return "it is a disjunction (||) that cannot be split into simple rules"
 	case r.root.op == token.NOT:
 		return "it is a negation"
-	case r.root.any(func(o *operand) bool { return o.l != nil && o.sides() == sideBoth }):
+	case r.root.any(func(o *operand) bool { return o.typ == Int && o.l != nil && o.sides() == sideBoth }):
 		return "its arithmetic mixes a and b; with a on one side and b on the other it would be faster"
 	}
 	return "it is not a conjunction of comparisons with a on one side and b on the other"

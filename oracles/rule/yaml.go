@@ -9,6 +9,15 @@ import (
 // ReadFields reads the table that declares fields, such as {revision: int};
 // nil is an empty one. Errors are *history.Error.
 func ReadFields(f *strictyaml.File, n *strictyaml.Node) (Fields, error) {
+	return readFields(f, n, func(_ string, declared *strictyaml.Node) (Type, error) {
+		return fieldType(f, declared, "a type must be int, string, [int] or {string: int}")
+	})
+}
+
+// readFields is ReadFields with a function that reads the type of one field.
+func readFields(
+	f *strictyaml.File, n *strictyaml.Node, typeOf func(name string, declared *strictyaml.Node) (Type, error),
+) (Fields, error) {
 	fields := Fields{}
 	if n == nil {
 		return fields, nil
@@ -20,7 +29,7 @@ func ReadFields(f *strictyaml.File, n *strictyaml.Node) (Fields, error) {
 		if IsBuiltin(k.Text) {
 			return nil, f.At(k, "%s is built in and cannot be declared as a hint", k.Text)
 		}
-		typ, err := fieldType(f, n.Items[i])
+		typ, err := typeOf(k.Text, n.Items[i])
 		if err != nil {
 			return nil, err
 		}
@@ -29,8 +38,8 @@ func ReadFields(f *strictyaml.File, n *strictyaml.Node) (Fields, error) {
 	return fields, nil
 }
 
-func fieldType(f *strictyaml.File, n *strictyaml.Node) (Type, error) {
-	const types = "a type must be int, string, [int] or {string: int}"
+// fieldType reads a type that has no notation. types lists the valid ones, for errors.
+func fieldType(f *strictyaml.File, n *strictyaml.Node, types string) (Type, error) {
 	if entry := n.Get("string"); n.Form == strictyaml.Table && len(n.Keys) == 1 && entry != nil && entry.Text == "int" {
 		return Object, nil
 	}
@@ -39,7 +48,7 @@ func fieldType(f *strictyaml.File, n *strictyaml.Node) (Type, error) {
 		inner = n.Items[0]
 	}
 	if inner.Form != strictyaml.Scalar || inner.Tag != "!!str" {
-		return 0, f.At(n, types)
+		return 0, f.At(n, "%s", types)
 	}
 	switch {
 	case inner.Text == "int" && n.Form == strictyaml.List:

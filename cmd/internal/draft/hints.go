@@ -1,7 +1,7 @@
 package draft
 
 // This file surveys the hints of a history, to find those that could order operations: integers, arrays of
-// integers, and objects of integers (which may be vector clocks).
+// integers, objects of integers (which may be vector clocks), and positions in a well-known notation.
 
 import (
 	"maps"
@@ -9,12 +9,18 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/internal/notation"
 	"pinyon/oracles/rule"
 )
 
 // hint is a recorded hint that could order operations. It is an integer, unless isArray or counterNames is set.
 type hint struct {
 	*history.Column // the hint's Name, and its value for each operation
+
+	// notation is nil unless the values are written as, say, hex/hex, or are integers beyond 64 bits. The Column then
+	// has integers that sort as the values do.
+	notation *notation.Notation
+	isRanked bool // those integers are only ranks
 
 	isArray      bool     // the values are arrays of integers
 	counterNames []string // if the values are objects of integers, the names that occur in them, sorted; else nil
@@ -36,10 +42,60 @@ func (h *hint) numbers(op int32, buffer *[1]int64) (_ []int64, ok bool) {
 	return buffer[:], ok
 }
 
+// comparesWith reports whether an oracle can compare the values of two hints.
+func (h *hint) comparesWith(other *hint) bool {
+	return h.isArray == other.isArray && h.notation == other.notation && h.isRanked == other.isRanked
+}
+
+// readNotations returns the hints of v with integers in place of the values in a well-known notation. It also returns
+// the notation of each such hint, and the names of those whose integers are only ranks.
+func readNotations(v *history.View) (_ history.Columns, notations map[string]*notation.Notation, ranked []string) {
+	columns := maps.Clone(v.Hints)
+	notations = map[string]*notation.Notation{}
+	for _, name := range v.Hints.Names() {
+		column := v.Hints[name]
+		n := notation.Guess(recordedTexts(column)...)
+		switch {
+		case n == nil:
+			continue
+		case n.FirstWide(column) >= 0:
+			ranked = append(ranked, name)
+		case n.String() == "int":
+			continue
+		default:
+			columns[name] = n.Integers(column)
+		}
+		notations[name] = n
+	}
+	notation.Rank(columns, ranked, func(name string) *notation.Notation { return notations[name] })
+	return columns, notations, ranked
+}
+
+// recordedTexts returns the values of a hint as text. It returns nil if all are plain integers, or if one has no text.
+func recordedTexts(column *history.Column) (texts []string) {
+	onlyIntegers := true
+	for op := range int32(column.Len()) {
+		if _, unusable := column.Unusable(op); unusable && !column.Has(op) {
+			return nil
+		}
+		_, isInt := column.Int(op)
+		onlyIntegers = onlyIntegers && (isInt || !column.Has(op))
+	}
+	for op := int32(0); !onlyIntegers && int(op) < column.Len(); op++ {
+		if text, ok := column.Text(op); ok {
+			texts = append(texts, text)
+		}
+	}
+	return texts
+}
+
 // findHints returns the hints that an oracle could use, sorted by name.
 func (s *suggester) findHints() (hints []*hint) {
-	for _, name := range s.view.Hints.Names() {
-		h := &hint{Column: s.view.Hints[name], least: math.MaxInt64, most: math.MinInt64}
+	columns, notations, ranked := readNotations(s.view)
+	for _, name := range columns.Names() {
+		h := &hint{Column: columns[name], least: math.MaxInt64, most: math.MinInt64}
+		h.notation = notations[name]
+		h.isRanked = slices.Contains(ranked, name)
 		// The values of a hint may have mixed types. The most frequent type counts.
 		var integers, arrays, objects int
 		for op := range int32(s.view.N) {

@@ -87,7 +87,7 @@ func (s *suggester) uncertainTimes(ctx context.Context, sorted []candidate) (lis
 	}
 	usable := slices.DeleteFunc(slices.Clone(s.hints), func(h *hint) bool {
 		sumMayOverflow := h.least <= -1<<62 || h.most >= 1<<62
-		return !h.isInteger() || !h.onWrites || !usableInRule(h.Name) || sumMayOverflow
+		return !h.isInteger() || h.isRanked || !h.onWrites || !usableInRule(h.Name) || sumMayOverflow
 	})
 	for _, time := range usable {
 		if !time.varies || isLogPosition[time] {

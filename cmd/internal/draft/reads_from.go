@@ -44,7 +44,7 @@ func (s *suggester) readsFromHints(key *sortKey) (list []readsFrom) {
 			}
 		}
 		for _, r := range s.hints {
-			if !usableOnReads(r) {
+			if !usableOnReads(r) || !r.comparesWith(w) {
 				continue
 			}
 			var sampled, matches int

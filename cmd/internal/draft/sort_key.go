@@ -38,8 +38,7 @@ func (key *sortKey) extensions(hints []*hint) (list []*sortKey) {
 			continue
 		}
 		for _, r := range hints {
-			// A hint whose values are arrays of integers (isArray) can be compared only with another such hint.
-			usable := r.onReads && r.varies && r.isArray == w.isArray && !slices.Contains(key.read, r)
+			usable := r.onReads && r.varies && r.comparesWith(w) && !slices.Contains(key.read, r)
 			if mayPlaceReads && usable && (r == w || !key.differsForReads()) {
 				list = append(list, &sortKey{write: with(key.write, w), read: with(key.read, r)})
 			}
@@ -90,7 +89,7 @@ func (s *suggester) compare(key *sortKey, p pair) (sign int, consecutive, ok boo
 		}
 		if sign == 0 {
 			sign = slices.Compare(x, y)
-			consecutive = len(x) > 0 && len(y) > 0 && x[0]-y[0] == int64(sign)
+			consecutive = !hintsOfA[k].isRanked && len(x) > 0 && len(y) > 0 && x[0]-y[0] == int64(sign)
 		}
 	}
 	return sign, consecutive, true

@@ -250,7 +250,7 @@ func (s *suggester) strongestCandidate(ctx context.Context) (_ candidate, why st
 	names := phrase.Each(s.hints, func(h *hint) string { return yamlName(h.Name) })
 	switch {
 	case names == nil:
-		why = "few or no operations have a hint that is an integer, or an array or object of integers; " +
+		why = "few or no operations have a hint that is a number, a position, or an array or object of integers; " +
 			"see pinyon help formats"
 	case why == "":
 		why = "no useful order was found in the hints (" + strings.Join(names, ", ") + ") at level " +

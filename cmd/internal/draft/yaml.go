@@ -185,6 +185,9 @@ func declaration(h *hint) string {
 	if h.counterNames != nil {
 		return yamlName(h.Name) + ": {string: int}"
 	}
+	if h.notation != nil {
+		return yamlName(h.Name) + ": " + h.notation.String()
+	}
 	if h.isArray {
 		return yamlName(h.Name) + ": [int]"
 	}

@@ -12,6 +12,7 @@ import (
 	"unicode"
 
 	"pinyon/engine/history"
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
 
@@ -40,7 +41,16 @@ func (s *stream) keepWarnings(c *windowCheck) {
 	if c.Guess != nil {
 		aboutGuess = c.Guess.Warnings() // the evidence at the end gives these again
 	}
+	// That a rule never applies is true of the whole history only if it is true of every window.
+	isAboutUnusedRule := func(w spec.Warning) bool { return strings.HasSuffix(w.Brief, order.NeverApplies) }
+	s.remarks.warnings = slices.DeleteFunc(s.remarks.warnings, func(old spec.Warning) bool {
+		return isAboutUnusedRule(old) &&
+			!slices.ContainsFunc(c.Report.Verdict.Warnings, func(w spec.Warning) bool { return w.Brief == old.Brief })
+	})
 	for _, w := range c.Report.Verdict.Warnings {
+		if isAboutUnusedRule(w) && s.totals.Partial {
+			continue
+		}
 		known := slices.ContainsFunc(s.remarks.warnings, func(old spec.Warning) bool {
 			return warningKind(old) == warningKind(w)
 		})

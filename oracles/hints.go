@@ -1,0 +1,206 @@
+package oracles
+
+// This file reads the hints of an oracle file by their declared types, before any part of the oracle is applied.
+//
+// All parts but the rules work on integers of 64 bits. They get a View in which a time or a hexadecimal number is its
+// integer, and in which a position that is no such integer is its rank among the positions of the history. Ranks keep
+// order and equality, but not distance, so whatever counts the entries between two hints must not use them. The rules
+// get the recorded View, and read it themselves (package rule).
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/internal/algo"
+	"pinyon/internal/notation"
+	"pinyon/internal/phrase"
+	"pinyon/oracles/rule"
+)
+
+// notationOf returns the notation of a field of the type Int or Position.
+func (d *document) notationOf(name string) *notation.Notation {
+	if pattern, ok := d.declared.Notations[name]; ok {
+		return notation.Parse(pattern)
+	}
+	return notation.Int
+}
+
+// sortedHints returns the names of the hints that the parts other than the rules read.
+func (d *document) sortedHints() []string {
+	names := slices.Concat(partNames(d.unique), d.shardHints)
+	for _, o := range []*orderBy{d.orderBy, d.writeNumbers} {
+		if o != nil {
+			names = slices.Concat(names, partNames(o.write), partNames(o.read))
+		}
+	}
+	if d.readsFrom != nil {
+		names = append(names, d.readsFrom.write, d.readsFrom.read)
+	}
+	if d.staleness != nil {
+		names = append(names, d.staleness.write, d.staleness.read)
+	}
+	if d.deps != nil {
+		names = append(names, d.deps.replica, d.deps.inst, d.deps.seq, d.deps.pos)
+	}
+	return slices.Compact(algo.Sorted(names))
+}
+
+// counts reports whether the type of a field allows that the difference of two values is a number of entries.
+func (d *document) counts(name string) bool {
+	pattern := d.declared.Notations[name]
+	return pattern == "" || pattern == "hex"
+}
+
+// countsEntries reports whether a part of d other than its gaps depends on the distance between two hints.
+func (d *document) countsEntries() bool {
+	return d.deps != nil || d.design.putsCount || d.staleness != nil && d.staleness.entries > 0
+}
+
+// readHints returns the View for the parts other than the rules, and the names of the hints that are ranks in it.
+func (d *document) readHints(v *history.View) (read *history.View, ranked []string) {
+	if d.declared.Fields == nil {
+		return v, nil
+	}
+	var integers []string
+	for _, name := range d.sortedHints() {
+		switch typ, declared := d.declared.Fields[name]; {
+		case declared && typ == rule.Int:
+			integers = append(integers, name)
+		case typ == rule.Position:
+			ranked = append(ranked, name)
+		}
+	}
+	isWide := func(name string) bool { return d.notationOf(name).FirstWide(v.Hints[name]) >= 0 }
+	// One integer may be compared with another, so either all of them are ranked, or none.
+	if !d.countsEntries() && slices.ContainsFunc(integers, isWide) {
+		ranked = append(ranked, integers...)
+		integers = nil
+	}
+	copied := *v
+	copied.Hints = maps.Clone(v.Hints)
+	for _, name := range integers {
+		if column := v.Hints[name]; column != nil {
+			copied.Hints[name] = d.notationOf(name).Integers(column)
+		}
+	}
+	notation.Rank(copied.Hints, ranked, d.notationOf)
+	return &copied, ranked
+}
+
+// checkHints finds the first unreadable value of each declared hint. It returns it as an error if the hint has a
+// notation. The other types have always taken such a value for a missing one, and files rely on that, so for them it
+// adds the value to r, which makes it a warning.
+func (d *document) checkHints(v *history.View, r *order.Rules) error {
+	var need64Bits []string
+	if d.countsEntries() {
+		need64Bits = d.sortedHints()
+	}
+	for _, p := range d.rules {
+		need64Bits = append(need64Bits, p.rule.Needs64Bits()...)
+	}
+	for _, name := range algo.SortedKeys(d.declared.Fields) {
+		column := v.Hints[name]
+		op, problem, advice := d.firstMisfit(name, column)
+		if op < 0 && d.declared.Fields[name] == rule.Int && slices.Contains(need64Bits, name) {
+			op = d.notationOf(name).FirstWide(column)
+			problem = "does not fit in 64 bits"
+			advice = "Such a number can be compared, but not used in arithmetic, deps, counts_changes or the " +
+				"entries of staleness"
+		}
+		if op < 0 {
+			continue
+		}
+		hint := order.UnreadableHint{Op: op, Index: v.Ops[op], Name: name, Problem: problem, Advice: advice}
+		hint.Value = recordedText(column, op)
+		if _, hasNotation := d.declared.Notations[name]; hasNotation {
+			return &hint
+		}
+		r.Unreadable = append(r.Unreadable, hint)
+	}
+	return nil
+}
+
+// firstMisfit returns the first operation whose hint is not of the declared type, or -1. It also says what is wrong
+// with the value, and what to do.
+func (d *document) firstMisfit(name string, column *history.Column) (op int32, problem, advice string) {
+	typ := d.declared.Fields[name]
+	written := d.notationOf(name)
+	for op := range int32(column.Len()) {
+		_, unusable := column.Unusable(op)
+		if !unusable && !column.Has(op) || fitsType(typ, written, column, op) {
+			continue
+		}
+		problem = "is not " + typ.String()
+		if written != notation.Int {
+			problem = fmt.Sprintf("is not written as %s (such as %q)", written, written.Example())
+		}
+		text, _ := column.Text(op)
+		if guess := notation.Guess(text); guess != nil && guess.String() != written.String() {
+			advice = fmt.Sprintf("If the store writes %s like that, declare it as %s. ", name, guess)
+		} else {
+			advice = "Correct the type under fields, or the recording. "
+		}
+		return op, problem, advice + "For an operation without the hint, record null or leave it out"
+	}
+	return -1, "", ""
+}
+
+// fitsType reports whether the hint of op has the type typ. written is the notation of an integer or a position.
+func fitsType(typ rule.Type, written *notation.Notation, column *history.Column, op int32) (ok bool) {
+	switch typ {
+	case rule.Str:
+		_, ok = column.Str(op)
+	case rule.Ints:
+		_, ok = column.List(op)
+	case rule.Object:
+		_, ok = column.Object(op)
+	default:
+		if written == notation.Int {
+			_, ok = column.Int(op)
+		}
+		if !ok {
+			_, ok = written.KeyOf(column, op)
+		}
+	}
+	return ok
+}
+
+// recordedText returns the hint of op for a message.
+func recordedText(column *history.Column, op int32) string {
+	const maxLength = 80
+	text, _ := column.Text(op)
+	if value, unusable := column.Unusable(op); unusable {
+		text = value.Text()
+	} else if _, isString := column.Str(op); isString {
+		text = strconv.Quote(text)
+	}
+	if runes := []rune(text); len(runes) > maxLength {
+		text = string(runes[:maxLength]) + "..."
+	}
+	return phrase.Printable(text)
+}
+
+// identity returns a text that is equal for two operations exactly if they have the same values of the named hints.
+// ok is false if op lacks one of them.
+func identity(v *history.View, op int32, names []string) (text string, ok bool) {
+	var joined []byte
+	for _, name := range names {
+		column := v.Hints[name]
+		if _, unusable := column.Unusable(op); unusable || !column.Has(op) {
+			return "", false
+		}
+		// Two spellings of one position have the same integer.
+		if n, isInt := column.Int(op); isInt {
+			joined = strconv.AppendInt(joined, n, 10)
+		} else {
+			value, _ := column.Text(op)
+			joined = append(joined, value...)
+		}
+		joined = append(joined, 0)
+	}
+	return string(joined), true
+}
