@@ -145,3 +145,20 @@ func TestStalenessSaysWhichDesignItAssumed(t *testing.T) {
 		}
 	}
 }
+
+func TestEmptyResultDoesNotShowTheFormOfValues(t *testing.T) {
+	const message = `enqueue 3 -; dequeue - [{"id":53,"body":3}]; dequeue - []`
+	const batch = `enqueue 3 -; enqueue 4 -; dequeue - [{"body":3},{"body":4}]; dequeue - []`
+	checkReports(t, []reportCase{
+		{"queue", message, "", "there is no violation: --answer 'dequeue:*=.0.body'"},
+		{"queue", message, "dequeue:*=.0.body", saysPlainPass},
+		{"queue", batch, "", "there is no violation: --answer 'dequeue:*=.*.body'"},
+		{"queue", batch, "dequeue:*=.*.body", saysPlainPass},
+		{"queue", "enqueue 2 -; " + batch, "dequeue:*=.*.body", saysViolation},
+		{"queue", "enqueue 2 -; dequeue - [2]; " + message, "", saysViolation},
+		{"kv", `put "" -; get - ""; put "v1" -; get - "djE="`, "", "No get returned a value that was stored"},
+		{"set", `read - []; add "a" -; read - [{"member":"a"}]`, "", "No read returned a value that was stored"},
+		{"set", `add "a" -; read - ["a"]; read - [{"member":"a"}]`, "", saysViolation},
+		{"set", `add "a" -; read - ["z"]`, "", saysViolation},
+	})
+}

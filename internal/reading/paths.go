@@ -9,11 +9,15 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // Path leads to a part of an array or an object. Each step is a dot and then a position, from 0, or the name of a
 // field, as in .0 or .Ok.value.
 type Path string
+
+// EachElement is the step that applies the rest of a Path to every element of an array, as in .*.body.
+const EachElement = "*"
 
 // isPath reports whether a meaning is a Path.
 func isPath(meaning string) bool {
@@ -51,8 +55,16 @@ func Parts(v history.Value) (parts []Part) {
 
 // Select returns the part of v to which p leads, or null if v has no such part.
 func (p Path) Select(v history.Value) history.Value {
-	for _, step := range strings.Split(string(p), ".")[1:] {
+	return selectSteps(v, strings.Split(string(p), ".")[1:])
+}
+
+func selectSteps(v history.Value, steps []string) history.Value {
+	for n, step := range steps {
 		parts := Parts(v)
+		if step == EachElement && v.Kind() == history.KindArray {
+			selectRest := func(part Part) history.Value { return selectSteps(part.Value, steps[n+1:]) }
+			return history.Array(algo.Map(parts, selectRest)...)
+		}
 		at := slices.IndexFunc(parts, func(part Part) bool { return part.Name == step })
 		if at < 0 {
 			return history.Null
@@ -75,7 +87,11 @@ func IntegersOutside(v history.Value, p Path) string {
 			text.WriteString(string(at) + "=" + v.Text() + " ")
 		}
 		for _, part := range Parts(v) {
-			visit(part.Value, at+"."+Path(part.Name))
+			next := at + "." + Path(part.Name)
+			if each := at + "." + EachElement; strings.HasPrefix(string(p), string(each)) {
+				next = each
+			}
+			visit(part.Value, next)
 		}
 	}
 	visit(v, "")

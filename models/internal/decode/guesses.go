@@ -46,8 +46,8 @@ func (b *Binder) Guesses(violated bool) (guesses []reading.Guess) {
 	} else {
 		add(b.guessNilReads())
 	}
-	isEmpty := func(g reading.Guess) bool { return len(g.Alternatives) == 0 && g.Unchecked == nil }
-	return slices.DeleteFunc(guesses, isEmpty)
+	isNoGuess := func(g reading.Guess) bool { return len(g.Alternatives) == 0 && g.Unchecked == nil }
+	return slices.DeleteFunc(guesses, isNoGuess)
 }
 
 // GuessesAbout is Binder.Guesses for a caller that has run a Prepare hook itself. r was made from the history recorded.
@@ -121,7 +121,8 @@ func (b *Binder) tallyResults(stated reading.Answers, violated bool) (tallies []
 		}
 		// A pass can rest on results that were taken for successes without being understood.
 		mayHide := b.mayIgnoreResults(o) || b.mayBeDeclined(o) && h.Len() <= fewOperations
-		mayBlame := b.mayBeDeclined(o) || o.completion == CompletionMayEcho || o.returnsStoredValue() || o.testsPresence()
+		isRead := o.returnsStoredValue() || o.returnsMembers() || o.testsPresence()
+		mayBlame := b.mayBeDeclined(o) || o.completion == CompletionMayEcho || isRead
 		if mayHide || violated && (mayBlame || b.returnsToken(o)) {
 			byName[f] = &tally{f: f, o: o, stated: stated.About(f)}
 			tallies = append(tallies, byName[f])

@@ -24,6 +24,7 @@ const maxMisses = 32
 type unstored struct {
 	results []result // distinct, in the order of their first calls
 	// alsoPlain says that another call returned a stored value as it is, so the client does not wrap or encode values.
+	// An empty result does not show that, since it looks the same in any form.
 	alsoPlain bool
 	// saysNull says that some call returned null, so the client needs no other way to say that there was nothing.
 	saysNull bool
@@ -35,6 +36,9 @@ type unstored struct {
 // guessesAboutReads returns the other meanings of the results in t, if its operation returns stored values. A client's
 // forms for nothing, for an error and for a value are independent of each other, so each is a guess of its own.
 func (b *Binder) guessesAboutReads(t *tally) []reading.Guess {
+	if t.o.returnsMembers() {
+		return []reading.Guess{b.guessEncodedMembers(t)}
+	}
 	if !t.o.returnsStoredValue() {
 		return nil
 	}
@@ -88,7 +92,7 @@ func (b *Binder) unstoredOf(t *tally) unstored {
 		case IsNil(out) || history.IsEmptyName(out) && t.o.returns.form == ElementOrEmpty.form:
 			u.saysNull = true
 		case u.stored[out] || isBatch || IsInt(out) && computesNumbers && !isErrorNumber(out):
-			u.alsoPlain = true
+			u.alsoPlain = u.alsoPlain || !isEmpty(out)
 		case !isStated:
 			seen[out] = true
 			u.results = append(u.results, result{value: out, first: i})
@@ -138,6 +142,13 @@ func meansNothing(v history.Value) bool {
 func isZeroValue(v history.Value) bool {
 	return v == history.Int(0) || v == history.String("") || v == history.False || v == history.String("0") ||
 		v.Kind() == history.KindDecimal && CompareNumbers(v, history.Int(0)) == 0
+}
+
+// isEmpty reports whether v is a zero value, or a list or an object without parts.
+func isEmpty(v history.Value) bool {
+	elements, isList := v.Elems()
+	fields, isObject := v.Members()
+	return isZeroValue(v) || (isList || isObject) && len(elements)+len(fields) == 0
 }
 
 // isErrorNumber reports whether v may be a negated error number, or an HTTP status that says that there was nothing.
@@ -208,6 +219,35 @@ func (b *Binder) addEncodingAlternative(g *reading.Guess, t *tally, results []re
 		b.otherThanStored(t, values[0], "*="+reading.Ignored, "is a value in an encoding that Pinyon cannot check"))
 	g.Misread = cmp.Or(g.Misread, fmt.Sprintf("No %s returned a value that was stored, so its results are probably "+
 		"misread; record them in the same form as the inputs.", t.f))
+}
+
+// returnsMembers reports whether o reads all elements of a set.
+func (o *Decoder) returnsMembers() bool { return o.nilRead && o.returns.form == OpaqueSet.form }
+
+// guessEncodedMembers is addEncodingAlternative for a read whose result is a list of stored values.
+func (b *Binder) guessEncodedMembers(t *tally) (g reading.Guess) {
+	if b.isJepsen() {
+		return g
+	}
+	h := b.recorded
+	stored := b.storedValues()
+	var members []result
+	for i := range h.Len() {
+		if h.F(i) != t.f || h.Outcome(i) != history.OK || h.NoOut(i) || t.isStated(h.Out(i)) {
+			continue
+		}
+		elements, _ := h.Out(i).Elems()
+		for _, v := range elements {
+			if stored[v] && !isEmpty(v) {
+				return g
+			}
+			if len(members) < maxPathSamples {
+				members = append(members, result{value: v, first: i})
+			}
+		}
+	}
+	b.addEncodingAlternative(&g, t, members, formsOf(stored))
+	return g
 }
 
 // form is what a value looks like at a glance.

@@ -34,6 +34,9 @@ func (b *Binder) addWrapperAlternatives(g *reading.Guess, t *tally, u unstored) 
 	paths := w.paths()
 	for _, path := range paths {
 		at := slices.IndexFunc(w.results, func(r result) bool { return w.stored[path.Select(r.value)] })
+		if whole := w.pathToBatch(path); whole != "" && t.o.F == "dequeue" {
+			offer(w.results[at], []string{"*=" + string(whole)}, "wraps the batch "+Brief(whole.Select(w.results[at].value)))
+		}
 		statements := append(meaningNothing(w.missesBeside(path)), "*="+string(path))
 		offer(w.results[at], statements, "wraps the value "+Brief(path.Select(w.results[at].value)))
 	}
@@ -86,6 +89,19 @@ func (w wrappers) paths() (paths []reading.Path) {
 	}
 	paths = slices.DeleteFunc(paths, func(path reading.Path) bool { return hits[path] < most })
 	return paths[:min(len(paths), maxPaths)]
+}
+
+// pathToBatch is for a path through the first element of a list. If a second element also has a stored value in that
+// place, it returns the path through all elements, and otherwise "".
+func (w wrappers) pathToBatch(path reading.Path) reading.Path {
+	through := func(step string) reading.Path {
+		return reading.Path(strings.Replace(string(path), ".0.", "."+step+".", 1))
+	}
+	second := through("1")
+	if second == path || !slices.ContainsFunc(w.results, func(r result) bool { return w.stored[second.Select(r.value)] }) {
+		return ""
+	}
+	return through(reading.EachElement)
 }
 
 // missesBeside returns the results that have something at path, but whose other parts say that there was nothing, as in
