@@ -305,7 +305,7 @@ func (o *Options) askOnlyForVerdict(maxStates int64) {
 // input.Raw, but copies the operations before it changes them.
 func (input *Input) choose(choices []guessed.Choice, o *Options) error {
 	for _, c := range choices {
-		if c.Flag == guessed.Answer || c.Flag == guessed.Keyed {
+		if c.Flag == guessed.Answer || c.Flag == guessed.Keyed || c.Flag == guessed.Map {
 			input.Raw = input.Raw.Select(algo.Identity(input.Raw.Len()))
 		}
 		h := input.Raw
@@ -325,6 +325,8 @@ func (input *Input) choose(choices []guessed.Choice, o *Options) error {
 			h.Header.InitialUnknown = false
 		case guessed.Keyed:
 			takeKeysFromField(h)
+		case guessed.Map:
+			renameOperation(h, c.Value)
 		case guessed.Model:
 			o.Model = c.Value
 			o.Definitions.Model = models.Entry{}
@@ -339,6 +341,18 @@ func (input *Input) choose(choices []guessed.Choice, o *Options) error {
 		}
 	}
 	return nil
+}
+
+// renameOperation applies a guessed.Renaming to h.
+func renameOperation(h *history.Raw, renaming string) {
+	from, to := guessed.ParseRenaming(renaming)
+	for i := range h.Len() {
+		if h.F(i) == from {
+			op := h.Op(i)
+			op.F = to
+			h.Set(i, &op)
+		}
+	}
 }
 
 // choices returns the flags that state this reading or, if chosen is set, the first one.

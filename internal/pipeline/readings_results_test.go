@@ -162,3 +162,23 @@ func TestEmptyResultDoesNotShowTheFormOfValues(t *testing.T) {
 		{"set", `add "a" -; read - ["z"]`, "", saysViolation},
 	})
 }
+
+func TestPassNeverRestsSilentlyOnAnEcho(t *testing.T) {
+	const removed, strict = `add "a" true; remove "a" "a"; `, "remove:null=refused,*=ok"
+	const lostAdd, sums = removed + `add "b" true; remove "b" null`, "add 3 3; add 2 2; get - 5"
+	checkReports(t, []reportCase{
+		{"set", removed + `remove "a" "a"`, "", "but not with --answer '" + strict},
+		{"set", removed + `remove "a" "a"`, strict, saysViolation},
+		{"set", lostAdd, "", "but not with --answer '" + strict},
+		{"set", lostAdd, strict, saysViolation},
+		{"set", lostAdd, "remove:null=value,*=value", saysPlainPass},
+		{"set", removed + `remove "a" null`, "", saysPlainPass},
+		{"set", `add 1 true; remove 1 1; remove 1 1`, "", "but not with --answer '" + strict},
+		{"set", `add "a" null; add "b" "b"`, "", "results of add were not fully checked"},
+		{"kv", `put "a" null; put "b" "b"`, "", "results of put were not fully checked"},
+		{"kv", `put "a" "a"; put "b" "b"`, "", saysPlainPass},
+		{"counter", sums, "", "but not with --map op.add=add-and-get"},
+		{"counter", sums, "add:*=value", saysPlainPass},
+		{"counter", "add 3 3; get - 3", "", saysPlainPass},
+	})
+}

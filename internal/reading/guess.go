@@ -1,6 +1,10 @@
 package reading
 
-import "pinyon/engine/history"
+import (
+	"strings"
+
+	"pinyon/engine/history"
+)
 
 // Guess is one question that a recording leaves open, and that Pinyon has answered for the user.
 type Guess struct {
@@ -64,10 +68,20 @@ const (
 	Answer  Flag = "answer"
 	Init    Flag = "init"
 	Keyed   Flag = "keyed"
+	Map     Flag = "map" // only with a Renaming
 	Model   Flag = "model"
 	NilRead Flag = "nil-read"
 	Order   Flag = "order"
 )
+
+// Renaming returns the value of the flag Map that gives an operation another name.
+func Renaming(from, to string) string { return "op." + from + "=" + to }
+
+// ParseRenaming is the inverse of Renaming.
+func ParseRenaming(value string) (from, to string) {
+	from, to, _ = strings.Cut(strings.TrimPrefix(value, "op."), "=")
+	return from, to
+}
 
 // Guesser returns the guesses that may have decided a verdict, which is a violation or else a pass. It is a function so
 // that a check pays only for the guesses that can matter.

@@ -34,7 +34,7 @@ func (b *Binder) Guesses(violated bool) (guesses []reading.Guess) {
 			b.addPresenceAlternative(&g, t)
 			add(b.guessesAboutReads(t)...)
 		} else {
-			add(b.guessUnchecked(t))
+			add(b.guessDropped(t))
 		}
 		add(g)
 		add(b.guessInverted(t, violated))
@@ -101,6 +101,10 @@ type tally struct {
 	hasPending   bool // some call has no known outcome
 	// echoes says that some call returned its input, which is neither 0 nor 1. differs says that some did not.
 	echoes, differs bool
+	// echo counts the calls that returned their input, also if that is 0 or 1, but not if it is a boolean or null.
+	echo result
+	// saysMore says that some call returned neither its input nor null, nor a boolean.
+	saysMore bool
 }
 
 // result is one distinct result of an operation.
@@ -161,6 +165,13 @@ func (t *tally) note(i int, in, out history.Value) {
 	if out.Kind() == history.KindBool || t.stated.For(out) != nil {
 		return
 	}
+	if out == in && out != history.Null {
+		if t.echo.calls == 0 {
+			t.echo = result{value: out, first: i}
+		}
+		t.echo.calls++
+	}
+	t.saysMore = t.saysMore || out != in && out != history.Null
 	mayEqualInput := t.o.completion == CompletionMayEcho || t.o.returnsOldValue()
 	if out == in && !IsZeroOrOne(out) && out != history.Null && !mayEqualInput {
 		t.echoes = true

@@ -1,7 +1,8 @@
 package decode
 
 // This file finds the results that decoding takes for a mere success, although they may say more, such as the new
-// length of a queue. No reading checks them, so a pass comes with a warning. See guesses.go.
+// length of a queue. No reading checks them, so a pass comes with a warning. It also has the guesses about
+// results that equal the input, which may be more than an echo. See guesses.go.
 
 import (
 	"slices"
@@ -14,6 +15,60 @@ import (
 // mayIgnoreResults reports whether o is an update of whose result the model may check only that it is a success.
 func (b *Binder) mayIgnoreResults(o *Decoder) bool {
 	return b.dropsResults(o) || o.Out == "" || b.mayBeDeclined(o) && (o.asks == WhetherFound || o.asks == WhetherChanged)
+}
+
+// guessDropped returns the guess about the results in t that decoding has dropped as mere acknowledgements.
+func (b *Binder) guessDropped(t *tally) reading.Guess {
+	if !b.mayIgnoreResults(t.o) || b.isJepsen() {
+		return b.guessUnchecked(t)
+	}
+	// Some formats repeat the input by themselves, but then they do so for every call.
+	onlyEchoes := t.echo.calls > 0 && !t.saysMore && t.booleans == 0 && (!b.mayRepeatInput || t.has(isNull))
+	// An add that returns the element or null may mean either of them for "it was new".
+	isAnswer := t.o.asks == WhetherChanged && (t.o.F == "remove" || !t.has(isNull))
+	switch {
+	case onlyEchoes && isAnswer:
+		return b.guessEchoedElement(t)
+	case onlyEchoes && !t.has(isNull) && b.sumOf(t.o) != nil:
+		return b.guessEchoedSum(t)
+	}
+	g := b.guessUnchecked(t)
+	at := slices.IndexFunc(t.results, func(r result) bool { return r.value == history.Null })
+	if g.Unchecked != nil || at < 0 || t.echo.calls == 0 && t.booleans == 0 && !t.saysMore {
+		return g
+	}
+	// A client that says "done" in two ways probably means something by the difference.
+	if meaning, _ := b.chosenMeaning(t.results[at]); meaning != reading.Refused {
+		g.Unchecked = &reading.Unchecked{Operation: t.f, Example: history.Null, Where: b.recorded.Where(t.results[at].first)}
+	}
+	return g
+}
+
+// guessEchoedElement is for an update of a set that may return the element only if it changed the set, and else null.
+func (b *Binder) guessEchoedElement(t *tally) reading.Guess {
+	a := b.alternative(t, t.echo, "null="+reading.Value+",*="+reading.Value, "only repeats the input",
+		"null="+reading.Refused+",*="+reading.OK, "says that the call changed something, and null that it did not")
+	g := reading.Guess{Basis: reading.Default, Alternatives: []reading.Alternative{a}}
+	if b.recorded.Len() > manyOperations {
+		g.Basis = reading.Costly
+	}
+	return g
+}
+
+// sumOf returns the operation that is like o but returns the new value, or nil.
+func (b *Binder) sumOf(o *Decoder) *Decoder {
+	if sum := b.decoderNamed(o.F + "-and-get"); sum != o {
+		return sum
+	}
+	return nil
+}
+
+// guessEchoedSum is for an add whose results all equal its inputs. So would the sums of a counter that loses updates.
+func (b *Binder) guessEchoedSum(t *tally) reading.Guess {
+	a := b.alternative(t, t.echo, "*="+reading.Value, "only repeats the input", "", "is the new value")
+	a.Other.Flag = reading.Map
+	a.Other.Value = reading.Renaming(t.f, b.sumOf(t.o).F)
+	return reading.Guess{Basis: reading.Default, Alternatives: []reading.Alternative{a}}
 }
 
 // guessUnchecked returns the guess that the successes in t all mean the same, unless that is evident.
