@@ -362,8 +362,8 @@ func TestDecodeErrors(t *testing.T) {
 		{"kv", call{"add", "1.5", "2"}, `h.jsonl:9: op 0: add of model kv: want an integer as input, got 1.5`},
 		{"multi-register", call{"txn", `[["append","x",1]]`, ""}, `h.jsonl:9: op 0: txn of model multi-register: want a list of ["r", key, null], ["w", key, value], ["insert", key, value], ["delete", key, null] or ["scan", range, null] as input, got [["append","x",1]]; step 0 is ["append","x",1]`},
 		{"multi-register", call{"txn", `[["r","x",null]]`, ""}, `h.jsonl:9: op 0: txn of model multi-register: want the steps of the input with the reads filled in as output, got nothing`},
-		{"multi-register", call{"txn", `[["r","x",null]]`, `[["r","y",1]]`}, `h.jsonl:9: op 0: txn of model multi-register: want the steps of the input with the reads filled in as output, got [["r","y",1]]; --answer can say what a result means`},
-		{"multi-register", call{"txn", `[["r","x",2]]`, `[["r","x",1]]`}, `h.jsonl:9: op 0: txn of model multi-register: want the steps of the input with the reads filled in as output, got [["r","x",1]]; --answer can say what a result means`},
+		{"multi-register", call{"txn", `[["r","x",null]]`, `[["r","y",1]]`}, `h.jsonl:9: op 0: txn of model multi-register: want the steps of the input with the reads filled in as output, got [["r","y",1]]; --answer can say what a result means` + partsAdvice},
+		{"multi-register", call{"txn", `[["r","x",2]]`, `[["r","x",1]]`}, `h.jsonl:9: op 0: txn of model multi-register: want the steps of the input with the reads filled in as output, got [["r","x",1]]; --answer can say what a result means` + partsAdvice},
 		{"counter", call{"read", "", "null"}, `h.jsonl:9: op 0: read of model counter: want an integer as output, got null; if the read found nothing, record what a new object would return; only if its result was not recorded, use --nil-read unknown, which skips every such read and so cannot detect lost data`},
 		{"counter", call{"add", `"1"`, ""}, `h.jsonl:9: op 0: add of model counter: want an integer as input, got "1"`},
 		{"queue", call{"enqueue", `"empty"`, ""}, `h.jsonl:9: op 0: enqueue of model queue: want an element (not null, "empty", "EMPTY" or :empty, which mean empty) as input, got "empty"`},
@@ -378,12 +378,12 @@ func TestDecodeErrors(t *testing.T) {
 		{"bank", call{"transfer", `{"from":1,"to":2}`, ""}, `h.jsonl:9: op 0: transfer of model bank: want {from, to, amount} with an integer amount as input, got {"from":1,"to":2}; amount is missing`},
 		{"bank", call{"read", "", "7"}, `h.jsonl:9: op 0: read of model bank: want an object of balances by account, or a list of them as output, got 7; --answer can say what a result means`},
 		{"list-append", call{"txn", `[["w","x",1]]`, ""}, `h.jsonl:9: op 0: txn of model list-append: want a list of ["r", key, null] or ["append", key, value] as input, got [["w","x",1]]; step 0 is ["w","x",1]`},
-		{"list-append", call{"txn", `[["r","x",null]]`, `[["r","y",[]]]`}, `h.jsonl:9: op 0: txn of model list-append: want the steps of the input with the reads filled in as output, got [["r","y",[]]]; --answer can say what a result means`},
+		{"list-append", call{"txn", `[["r","x",null]]`, `[["r","y",[]]]`}, `h.jsonl:9: op 0: txn of model list-append: want the steps of the input with the reads filled in as output, got [["r","y",[]]]; --answer can say what a result means` + partsAdvice},
 		{"versioned-kv", call{"put", `["a",-1]`, ""}, `h.jsonl:9: op 0: put of model versioned-kv: want [value, version] with a non-negative version as input, got ["a",-1]; [1] should be a non-negative version, not -1`},
-		{"versioned-kv", call{"get", "", `["a",0]`}, `h.jsonl:9: op 0: get of model versioned-kv: want [value, version] with a positive version, or null or "no-key" for an absent key as output, got ["a",0]; [1] should be a positive integer, not 0; --answer can say what a result means`},
+		{"versioned-kv", call{"get", "", `["a",0]`}, `h.jsonl:9: op 0: get of model versioned-kv: want [value, version] with a positive version, or null or "no-key" for an absent key as output, got ["a",0]; [1] should be a positive integer, not 0; --answer can say what a result means` + partsAdvice},
 		{"s2", call{"append", `{"num_records":2,"record_hashes":[1]}`, `{"tail":2}`}, `h.jsonl:9: op 0: append of model s2: want {num_records, record_hashes, match_seq_num, fencing_token, set_fencing_token} with an unsigned 64-bit hash for each record as input, got {"num_records":2,"record_hashes":[1]}`},
 		{"s2", call{"append", `{"num_records":0,"fencing_token":""}`, `{"tail":0}`}, `h.jsonl:9: op 0: append of model s2: want {num_records, record_hashes, match_seq_num, fencing_token, set_fencing_token} as input, got {"fencing_token":"","num_records":0}; fencing_token should be a non-empty string, not ""`},
-		{"s2", call{"read", "", `{"tail":1,"stream_hash":-1}`}, `h.jsonl:9: op 0: read of model s2: want {tail, stream_hash} as output, got {"stream_hash":-1,"tail":1}; stream_hash should be an unsigned 64-bit hash, not -1; --answer can say what a result means`},
+		{"s2", call{"read", "", `{"tail":1,"stream_hash":-1}`}, `h.jsonl:9: op 0: read of model s2: want {tail, stream_hash} as output, got {"stream_hash":-1,"tail":1}; stream_hash should be an unsigned 64-bit hash, not -1; --answer can say what a result means` + partsAdvice},
 		{"s2", call{"check-tail", "", `{"tail":1,"stream_hash":1}`}, `h.jsonl:9: op 0: check-tail of model s2: want {tail} as output, got {"stream_hash":1,"tail":1}; it has the unknown field "stream_hash". If that is another name for one of tail, add --map field.stream_hash=NAME; only if it cannot change what the operation did or returned, drop it with --map field.stream_hash=`},
 		{"etcd", call{"put", `{"key":"x"}`, ""}, `h.jsonl:9: op 0: put of model etcd: want {key, value, lease} as input, got {"key":"x"}; value is missing`},
 		{"etcd", call{"delete", `{"key":"x"}`, `{"delted":1}`}, `h.jsonl:9: op 0: delete of model etcd: want {deleted, revision}, or only the number deleted as output, got {"delted":1}; it has the unknown field "delted". If that is another name for one of deleted, revision, add --map field.delted=deleted; only if it cannot change what the operation did or returned, drop it with --map field.delted=`},
@@ -927,3 +927,6 @@ func selfContained() []Entry {
 		return slices.Contains([]string{"block", "extent", "fenced-lease", "generation", "lease", "namespace"}, e.Name)
 	})
 }
+
+// partsAdvice ends the message about an array or an object that does not fit.
+const partsAdvice = ", or select one part of it; to rearrange its parts, see docs/guides/converting-a-log.md"

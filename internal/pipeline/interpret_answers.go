@@ -108,6 +108,9 @@ func applyToOperation(h *history.Raw, i int, about guessed.Answers) (applied *gu
 		op.Out = cmp.Or(s.Replacement, op.Out)
 		if s.Part != "" {
 			op.Out = s.Part.Select(result)
+			if next := about.For(op.Out); next != nil && next.Meaning == guessed.Number {
+				meaning = guessed.Number
+			}
 		}
 		// Messages speak of a stated success as true, so the true=ignored that they offer must cover it.
 		if next := about.For(history.True); meaning == guessed.OK && next != nil && next.Meaning == guessed.Ignored {

@@ -182,3 +182,17 @@ func TestPassNeverRestsSilentlyOnAnEcho(t *testing.T) {
 		{"counter", "add 3 3; get - 3", "", saysPlainPass},
 	})
 }
+
+func TestAdviceAboutAResultLeadsSomewhere(t *testing.T) {
+	const item = `add 4 -; get - {"Item":{"N":"4"}}`
+	checkReports(t, []reportCase{
+		{"counter", item, "get:*=.Item.N", "add --answer 'get:*=number'"},
+		{"counter", item, "get:*=.Item.N,get:*=number", saysPlainPass},
+		{"counter", item, "get:*=number,*=.Item.N", saysPlainPass},
+		{"counter", "add 1 -; " + item, "get:*=.Item.N,*=number", saysViolation},
+		{"counter", "add 3 3; add 2 5", "", "pass --map op.add=add-and-get"},
+		{"counter", "add 1 -; get - 1.0", "", "pass --numeric equal"},
+		{"counter", "add 1 -; get - 1.5", "", "!--numeric"},
+		{"versioned-kv", `put ["a",0] 1; get - ["a",{"version":1}]`, "", "docs/guides/converting-a-log.md"},
+	})
+}

@@ -308,7 +308,7 @@ func (b *Binder) decodeOut(o *Decoder, i int, given history.Value, out any) (kno
 		if o.nilRead && null {
 			hint = b.emptyReadAdvice(o, given, answer)
 		} else if answer != history.Absent && !strings.Contains(complaint, "--map") { // one flag is advice enough
-			hint = AnswerAdvice
+			hint = b.resultAdvice(o, b.History.F(i), given, answer)
 		}
 		return false, b.malformed(i, complaint+hint)
 	}

@@ -8,10 +8,35 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/suggest"
+	"pinyon/internal/reading"
 )
 
 // AnswerAdvice ends the message about a result that the model does not understand.
 const AnswerAdvice = "; --answer can say what a result means"
+
+// resultAdvice ends the message about the result out, which does not fit the operation o. The history calls o f. The
+// advice names the flag that would make the result fit, if there is one.
+func (b *Binder) resultAdvice(o *Decoder, f string, in, out history.Value) string {
+	fits := func(o *Decoder, v history.Value) bool {
+		_, problem := o.out(Recorded{In: in, Out: v}, nil)
+		return problem == nil
+	}
+	whole, _, _ := strings.Cut(out.Text(), ".")
+	integer := reading.AsNumber(history.String(whole))
+	isWhole := out.Kind() == history.KindDecimal && IsInt(integer) && CompareNumbers(out, integer) == 0
+	switch sum := b.sumOf(o); {
+	case sum != nil && IsInt(out) && fits(sum, out):
+		return fmt.Sprintf("; if that is the new value, pass --map %s; otherwise --answer can say what it means",
+			reading.Renaming(f, sum.F))
+	case isWhole && fits(o, integer):
+		return fmt.Sprintf("; to read it as %s, pass --numeric equal", whole)
+	case reading.AsNumber(out) != out && fits(o, reading.AsNumber(out)):
+		return fmt.Sprintf("; to read it as a number, add --answer '%s:*=%s'", reading.Quote(f), reading.Number)
+	case reading.IsCompound(out):
+		return AnswerAdvice + ", or select one part of it; to rearrange its parts, see docs/guides/converting-a-log.md"
+	}
+	return AnswerAdvice
+}
 
 // Brief writes a value for an error message, in at most 60 characters.
 func Brief(v history.Value) string {
