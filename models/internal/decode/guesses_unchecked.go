@@ -39,7 +39,8 @@ func (b *Binder) guessDropped(t *tally) reading.Guess {
 	}
 	// A client that says "done" in two ways probably means something by the difference.
 	if meaning, _ := b.chosenMeaning(t.results[at]); meaning != reading.Refused {
-		g.Unchecked = &reading.Unchecked{Operation: t.f, Example: history.Null, Where: b.recorded.Where(t.results[at].first)}
+		where := b.recorded.Where(t.results[at].first)
+		g.Unchecked = &reading.Unchecked{Operation: t.f, Example: history.Null, Where: where}
 	}
 	return g
 }

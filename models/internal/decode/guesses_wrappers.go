@@ -35,7 +35,8 @@ func (b *Binder) addWrapperAlternatives(g *reading.Guess, t *tally, u unstored) 
 	for _, path := range paths {
 		at := slices.IndexFunc(w.results, func(r result) bool { return w.stored[path.Select(r.value)] })
 		if whole := w.pathToBatch(path); whole != "" && t.o.F == "dequeue" {
-			offer(w.results[at], []string{"*=" + string(whole)}, "wraps the batch "+Brief(whole.Select(w.results[at].value)))
+			batch := whole.Select(w.results[at].value)
+			offer(w.results[at], []string{"*=" + string(whole)}, "wraps the batch "+Brief(batch))
 		}
 		statements := append(meaningNothing(w.missesBeside(path)), "*="+string(path))
 		offer(w.results[at], statements, "wraps the value "+Brief(path.Select(w.results[at].value)))
@@ -98,7 +99,8 @@ func (w wrappers) pathToBatch(path reading.Path) reading.Path {
 		return reading.Path(strings.Replace(string(path), ".0.", "."+step+".", 1))
 	}
 	second := through("1")
-	if second == path || !slices.ContainsFunc(w.results, func(r result) bool { return w.stored[second.Select(r.value)] }) {
+	hasSecond := func(r result) bool { return w.stored[second.Select(r.value)] }
+	if second == path || !slices.ContainsFunc(w.results, hasSecond) {
 		return ""
 	}
 	return through(reading.EachElement)
