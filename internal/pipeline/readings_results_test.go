@@ -174,9 +174,9 @@ func TestPassNeverRestsSilentlyOnAnEcho(t *testing.T) {
 		{"set", lostAdd, "remove:null=value,*=value", saysPlainPass},
 		{"set", removed + `remove "a" null`, "", saysPlainPass},
 		{"set", `add 1 true; remove 1 1; remove 1 1`, "", "but not with --answer '" + strict},
-		{"set", `add "a" null; add "b" "b"`, "", "results of add were not fully checked"},
-		{"kv", `put "a" null; put "b" "b"`, "", "results of put were not fully checked"},
-		{"kv", `put "a" "a"; put "b" "b"`, "", saysPlainPass},
+		{"set", `add "a" null; add "b" "b"; contains "a" true`, "", "results of add were not fully checked"},
+		{"kv", `put "a" null; put "b" "b"; get - "b"`, "", "results of put were not fully checked"},
+		{"kv", `put "a" "a"; put "b" "b"; get - "b"`, "", saysPlainPass},
 		{"counter", sums, "", "but not with --map op.add=add-and-get"},
 		{"counter", sums, "add:*=value", saysPlainPass},
 		{"counter", "add 3 3; get - 3", "", saysPlainPass},
@@ -195,4 +195,19 @@ func TestAdviceAboutAResultLeadsSomewhere(t *testing.T) {
 		{"counter", "add 1 -; get - 1.5", "", "!--numeric"},
 		{"versioned-kv", `put ["a",0] 1; get - ["a",{"version":1}]`, "", "docs/guides/converting-a-log.md"},
 	})
+}
+
+func TestResultsThatContradictTheNameOfTheirOperation(t *testing.T) {
+	const newValues = "fetch-add 2 2; fetch-add 3 5; get - 5"
+	checkReports(t, []reportCase{
+		{"counter", newValues, "", "there is no violation: --map op.fetch-add=increment"},
+		{"counter", newValues, "fetch-add:*=value", saysViolation},
+		{"counter", "add-and-get 2 0; add-and-get 3 2", "", "there is no violation: --map op.add-and-get=get-and-add"},
+		{"counter", "fetch-add 2 0; fetch-add 3 0", "", saysViolation},
+	})
+	text := sequence(`"model":"owner-mutex"`, "lock - true; unlock - false; lock - true")
+	text = strings.Replace(text, `"process":1`, `"process":0`, 1)
+	if got := reportOf(t, text, pinyon.Options{}); !strings.Contains(got, "no violation: --answer unlock:false=ok") {
+		t.Errorf("an unlock that always returns false: want a question, got %s", got)
+	}
 }

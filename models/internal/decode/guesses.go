@@ -29,6 +29,7 @@ func (b *Binder) Guesses(violated bool) (guesses []reading.Guess) {
 		if violated {
 			b.addStatusAlternative(&g, t)
 			b.addOtherValueAlternative(&g, t)
+			b.addOtherCountAlternative(&g, t)
 			b.addInvalidTokenAlternatives(&g, t)
 			b.addOldValueAlternative(&g, t)
 			b.addPresenceAlternative(&g, t)
@@ -126,7 +127,8 @@ func (b *Binder) tallyResults(stated reading.Answers, violated bool) (tallies []
 		// A pass can rest on results that were taken for successes without being understood.
 		mayHide := b.mayIgnoreResults(o) || b.mayBeDeclined(o) && h.Len() <= fewOperations
 		isRead := o.returnsStoredValue() || o.returnsMembers() || o.testsPresence()
-		mayBlame := b.mayBeDeclined(o) || o.completion == CompletionMayEcho || isRead
+		isCount := o.completion == CompletionMayEcho || b.hasOtherCount(o)
+		mayBlame := b.mayBeDeclined(o) || b.releases(o) || isCount || isRead
 		if mayHide || violated && (mayBlame || b.returnsToken(o)) {
 			byName[f] = &tally{f: f, o: o, stated: stated.About(f)}
 			tallies = append(tallies, byName[f])

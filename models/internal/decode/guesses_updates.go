@@ -60,7 +60,9 @@ func (b *Binder) guessInverted(t *tally, violated bool) (g reading.Guess) {
 	isAcquire := b.IsRelease != nil && !b.IsRelease(t.o.F)
 	isTestAndSet := isAcquire && strings.HasSuffix(t.o.F, "acquire") // and not one mode of a read-write lock
 	takesWhatIsFree := isTestAndSet || t.o.F == "put-if-absent" || t.o.asks == WhetherChanged
-	if t.booleans == 0 || t.isStated(history.False) || len(t.results) > 0 || !b.mayBeDeclined(t.o) || b.isJepsen() {
+	neverReleases := b.releases(t.o) && !t.hasSuccess // so false may say that there was no error
+	mayBeInverted := b.mayBeDeclined(t.o) || neverReleases
+	if t.booleans == 0 || t.isStated(history.False) || len(t.results) > 0 || !mayBeInverted || b.isJepsen() {
 		return g
 	}
 	h := b.recorded
@@ -72,6 +74,7 @@ func (b *Binder) guessInverted(t *tally, violated bool) (g reading.Guess) {
 		return g
 	case violated && t.hasRefusal && t.hasSuccess && t.booleans > fewCalls:
 		g.Reverses = t.booleans > h.Len()/10 // so that any long order has many of these results
+	case violated && neverReleases:
 	// Some call must have taken what was free. The true and false of a table may be what its mapping has stated.
 	case violated && takesWhatIsFree && (t.hasRefusal || isAcquire && t.hasPending) && h.Format != "table":
 	// A pass is in doubt only if the clients behave as if false had given them the lock.
@@ -88,6 +91,9 @@ func (b *Binder) guessInverted(t *tally, violated bool) (g reading.Guess) {
 		"false="+reading.OK+",true="+reading.Refused, meaningInWords(!t.hasRefusal))}
 	return g
 }
+
+// releases reports whether o releases a lock.
+func (b *Binder) releases(o *Decoder) bool { return b.IsRelease != nil && b.IsRelease(o.F) }
 
 // addOldValueAlternative is for a compare-and-set that returns the value which it found, as compare-exchange does. Such
 // values may be 0, 1 or null, and so look like answers.
@@ -143,6 +149,38 @@ func (b *Binder) addOtherValueAlternative(g *reading.Guess, t *tally) {
 	case t.o.F == "get-or-put" && b.neverSaysStored(t.f):
 		offer("is the value that the call found", "may be the value that the call stored")
 	}
+}
+
+// otherCount names, for an update of a counter that must return the old or the new value, the one that returns the
+// other.
+var otherCount = map[string]string{
+	"add-and-get": "get-and-add", "get-and-add": "increment", "get-and-decrement": "decrement",
+}
+
+// hasOtherCount reports whether the model has the operation that otherCount names for o.
+func (b *Binder) hasOtherCount(o *Decoder) bool {
+	other, isCount := otherCount[o.F]
+	return isCount && b.decoderNamed(other) != nil
+}
+
+// addOtherCountAlternative is for an update whose name promises the old value of a counter while it returns the new
+// one, or the reverse.
+func (b *Binder) addOtherCountAlternative(g *reading.Guess, t *tally) {
+	if !b.hasOtherCount(t.o) || len(t.results) == 0 && !t.echoes || b.isJepsen() {
+		return
+	}
+	example := t.echo
+	if len(t.results) > 0 {
+		example = t.results[0]
+	}
+	chosenText, otherText := "is the value before the call", "is the value after the call"
+	if b.decoderNamed(otherCount[t.o.F]).completion != CompletionMayEcho {
+		chosenText, otherText = otherText, chosenText
+	}
+	a := b.alternative(t, example, "*="+reading.Value, chosenText, "", otherText)
+	a.Other.Flag = reading.Map
+	a.Other.Value = reading.Renaming(t.f, otherCount[t.o.F])
+	g.Alternatives = append(g.Alternatives, a)
 }
 
 // returnsNewCount reports whether o adds to a number and returns the sum. An append to a log does not.
