@@ -40,10 +40,10 @@ type Model struct {
 	// exposes a store whose results contradict its own order. Return Unordered if either operation timed out.
 	//
 	// Order is called with a pair in both orders, perhaps from several goroutines. If the two answers are not opposite,
-	// or it panics, the check panics. Its hard order is assumed to be transitive, so that few pairs need comparing. That
-	// is tested on a sample, and all pairs are compared if the test fails. If thousands of operations have no hard order
-	// with those around them, not all pairs of these are compared. An answer that is missed in either way can hide a
-	// contradiction with Order, but Ok always means linearizable.
+	// or it panics, the check panics. Its hard order is assumed to be transitive, so that few pairs need comparing.
+	// That is tested on a sample, and all pairs are compared if the test fails. If thousands of operations have no hard
+	// order with those around them, not all pairs of these are compared. An answer that is missed in either way can
+	// hide a contradiction with Order, but Ok always means linearizable.
 	Order func(a, b Operation) Ordering
 
 	// Like and Items are not in Porcupine. Like claims that the object is a "queue", "stack", "log" or

@@ -89,7 +89,8 @@ func (p *partition) decideWithOrder(ctx context.Context, m *Model, verbose bool)
 	markPending(ctx, m, h, func(op int32) bool { return ctx.Err() == nil && !compared.Orders(op) })
 	err = p.checkUntilComplete(ctx, m, h, verbose)
 	if err != nil && m.Like == "" && compared.Err() == nil {
-		// The model has panicked, perhaps in a state that no legal order reaches. The plain search visits no such state.
+		// The model has panicked, perhaps in a state that no legal order reaches. The plain search visits no such
+		// state.
 		h, _ = newHistory([]partition{*p})
 		p.engine = "wing-gong"
 		err = p.checkUntilComplete(ctx, m, h, verbose)

@@ -17,8 +17,9 @@ import (
 type chainCover struct {
 	*derivation
 	ops []int32 // in the order of their calls
-	// chains have at least two completed operations, each of which directly precedes the next. The long ones come first.
-	// Any other operation is single: it is pending, or fits into no chain. newChainCover appends a chain for each.
+	// chains have at least two completed operations, each of which directly precedes the next. The long ones come
+	// first. Any other operation is single: it is pending, or fits into no chain. newChainCover appends a chain for
+	// each.
 	chains [][]int32
 	long   int // how many chains have several operations
 	// links has the order between two chains, by the indexes of the earlier and the later one.

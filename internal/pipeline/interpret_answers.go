@@ -6,6 +6,7 @@ package pipeline
 import (
 	"cmp"
 	"fmt"
+	"math/big"
 	"slices"
 
 	"pinyon/engine/history"
@@ -47,7 +48,10 @@ func applyAnswers(h *history.Raw, text string) (remarks answerRemarks, err error
 			continue
 		}
 		result := h.Out(i)
-		s := applyToOperation(h, i, about)
+		s, err := applyToOperation(h, i, about)
+		if err != nil {
+			return remarks, err
+		}
 		if s != nil {
 			used[[2]string{s.Operation, s.Result}] = true
 		}
@@ -90,7 +94,7 @@ func (r *Result) reportUnknownOperations(input *Input, o *Options, err error) er
 }
 
 // applyToOperation rewrites operation i by the statements about its name. It returns the one that applied, or nil.
-func applyToOperation(h *history.Raw, i int, about guessed.Answers) (applied *guessed.Statement) {
+func applyToOperation(h *history.Raw, i int, about guessed.Answers) (applied *guessed.Statement, err error) {
 	op := h.Op(i)
 	result := op.Out
 	// The importers of Jepsen's formats leave out a result that repeats the input.
@@ -121,7 +125,13 @@ func applyToOperation(h *history.Raw, i int, about guessed.Answers) (applied *gu
 	case guessed.Number:
 		op.Out = guessed.AsNumbers(op.Out)
 	case guessed.Old:
-		op.Out = history.Bool(result == expectedValue(op.F, op.In))
+		expected := expectedValue(op.F, op.In)
+		if expected == history.Absent {
+			return nil, h.Errorf(i, "--answer: the meaning old is for a put-if-absent, a compare-and-delete, or a "+
+				"compare-and-set with the input [expected, new], but this is %s; record true or false instead",
+				phrase.Printable(op.F))
+		}
+		op.Out = history.Bool(result == expected || isSameNumber(result, expected))
 	case guessed.Ignored:
 		op.NoOut = true
 	case guessed.Fail:
@@ -132,20 +142,33 @@ func applyToOperation(h *history.Raw, i int, about guessed.Answers) (applied *gu
 		nameProcesses(h)
 		MakePending(h, i)
 	}
-	return applied
+	return applied, nil
 }
 
 // expectedValue returns the value that the conditional write f must find, to succeed with the input in. A
-// compare-and-set names it first, and a compare-and-delete alone. A put-if-absent must find null.
+// compare-and-set names it first, and a compare-and-delete alone. A put-if-absent must find null. For anything else,
+// the result is Absent.
 func expectedValue(f string, in history.Value) history.Value {
 	pair, _ := in.Elems()
 	switch {
 	case opname.Squeeze(f) == "compareanddelete":
 		return in
-	case len(pair) == 2 && opname.KindOf(f) != opname.PutIfAbsent:
+	case opname.KindOf(f) == opname.PutIfAbsent:
+		return history.Null
+	case opname.KindOf(f) == opname.Cas && len(pair) == 2:
 		return pair[0]
 	}
-	return history.Null
+	return history.Absent
+}
+
+// isSameNumber reports whether a and b are one number, which may be written as 1 and as 1.0.
+func isSameNumber(a, b history.Value) bool {
+	if a.Kind() != history.KindDecimal && b.Kind() != history.KindDecimal {
+		return false
+	}
+	x, isNumber := new(big.Rat).SetString(a.Text())
+	y, alsoNumber := new(big.Rat).SetString(b.Text())
+	return isNumber && alsoNumber && x.Cmp(y) == 0
 }
 
 // nameProcesses makes a list of the names of the processes, if they are only known by their numbers.

@@ -83,7 +83,7 @@ func (r *Result) warnOfUnchecked(all []guessed.Unchecked) {
 		Brief: "results of " + names + " were not fully checked",
 		Text: fmt.Sprintf("results of %s were not fully checked, such as %s at %s. If they say more than success or "+
 			"refusal, such as a length, a version or an old value, a fault may show only there. If they do not, name them "+
-			"in --answer by one value or range, as in %s:200..299=ok",
-			names, anomaly.Clip(example.Example.Text(), 60), example.Where, guessed.Quote(example.Operation)),
+			"in --answer by one value or range, such as 200..299",
+			names, anomaly.Clip(example.Example.Text(), 60), example.Where),
 	})
 }

@@ -65,6 +65,8 @@ func TestAnswersThatMayBeInverted(t *testing.T) {
 		{"cas-register", exchanges, "cas:*=old", saysPlainPass},
 		{"cas-register", exchanges + "; cas [0,1] 7", "cas:*=old", saysViolation},
 		{"kv", "put-if-absent 5 null; put-if-absent 6 5; get - 5", "put-if-absent:*=old", "consistent"},
+		{"cas-register", "write false null; cas [false,true] false; read - true", "cas:*=old", "consistent"},
+		{"kv", "put 1 null; replace 2 1; get - 2", "replace:*=old", "the meaning old is for"},
 		{"kv", "put-if-absent 5 null; put-if-absent 6 null", "put-if-absent:*=old", saysViolation},
 	})
 }

@@ -149,7 +149,7 @@ func (a Answers) About(f string) Answers {
 }
 
 // For returns the statement that says what a result means, or nil. A * leaves true, false and null alone, which the
-// other statements produce. The exception is the meaning Old, for which null is a value like any other.
+// other statements produce. The exception is the meaning Old, for which they are values like any other.
 func (a Answers) For(result history.Value) *Statement {
 	if len(a) == 0 {
 		return nil
@@ -164,7 +164,7 @@ func (a Answers) For(result history.Value) *Statement {
 		case s.Meaning == Number && AsNumbers(result) == result:
 		case s.Part != "" && !IsCompound(result):
 		case s.Result == anyOther:
-			if !isPlain || s.Meaning == Old && result == history.Null {
+			if !isPlain || s.Meaning == Old && result != history.Absent {
 				fallback = cmp.Or(fallback, s)
 			}
 		case s.isRange:

@@ -57,6 +57,7 @@ func (b *Binder) guessesAboutReads(t *tally) []reading.Guess {
 	// Jepsen's format says that the value of a read is what it read, so another form is a bug in the test's client.
 	if b.isJepsen() {
 		value.Basis = reading.Default
+		nothing.Basis = reading.Default
 	}
 	return []reading.Guess{nothing, failure, value}
 }
