@@ -50,7 +50,7 @@ func (f *readFlags) add(cmd *cobra.Command) {
 		"merge the files into one history, as for the logs of several nodes of one run")
 	fs.StringSliceVar(&f.ignore, "ignore", nil, "leave out the operations with these `NAMES`, separated by commas")
 	fs.StringVar(&f.format, "format", "", "file format: a `NAME` from pinyon help formats (default: detected)")
-	fs.StringVar(&f.mapping, "map", "",
+	cli.AddJoined(fs, &f.mapping, "map",
 		"say which columns of a table hold what, as `NAME=COLUMN,...`; in any format, "+
 			"op.OLD=NEW renames an operation (see pinyon help formats)")
 	f.keyed = cli.AddChoice(fs, "keyed", "auto",

@@ -57,6 +57,7 @@ func TestAnswersThatMayBeInverted(t *testing.T) {
 	checkReports(t, []reportCase{
 		{"mutex", testAndSet, "", "there is no violation: --answer try-lock:false=ok,true=refused"},
 		{"mutex", testAndSet, "try-lock:false=value", saysViolation},
+		{"counter", "add 5 null; decrement - 5; decrement - 4; get - 3", "", "--map op.decrement=get-and-decrement"},
 		{"mutex", "try-lock - true; try-lock - true", "", saysViolation},
 		{"mutex", "try-lock - 16; try-lock - 0", "try-lock:0=ok,16=refused", saysViolation},
 		{"cas-register", "write 1 -; cas [1,2] false", "", saysViolation},

@@ -28,8 +28,8 @@ func (b *Binder) Guesses(violated bool) (guesses []reading.Guess) {
 		g := b.guessRefusals(t, violated)
 		if violated {
 			b.addStatusAlternative(&g, t)
-			b.addOtherValueAlternative(&g, t)
 			b.addOtherCountAlternative(&g, t)
+			b.addOtherValueAlternative(&g, t)
 			b.addInvalidTokenAlternatives(&g, t)
 			b.addOldValueAlternative(&g, t)
 			b.addPresenceAlternative(&g, t)

@@ -154,7 +154,8 @@ func (b *Binder) addOtherValueAlternative(g *reading.Guess, t *tally) {
 // otherCount names, for an update of a counter that must return the old or the new value, the one that returns the
 // other.
 var otherCount = map[string]string{
-	"add-and-get": "get-and-add", "get-and-add": "increment", "get-and-decrement": "decrement",
+	"add-and-get": "get-and-add", "get-and-add": "increment", "increment": "get-and-add",
+	"get-and-decrement": "decrement", "decrement": "get-and-decrement",
 }
 
 // hasOtherCount reports whether the model has the operation that otherCount names for o.
