@@ -113,6 +113,9 @@ func (r *replay) oldState() *story {
 	case len(before) == 0:
 		return nil
 	}
+	if e.family == traits.Other && e.registers == nil {
+		newer = r.ruleOutCulprit(newer, len(missed))
+	}
 	u := append(newer, before...)[0]
 	s := r.missing(StaleRead, missed, u, "saw an older state")
 	switch s.nameOldRead([]link{e.hardLink(u, r.x)}); {
@@ -124,6 +127,17 @@ func (r *replay) oldState() *story {
 		s.sayUndrawn(len(without(union(newer), union(s.ops))), inWrites)
 	}
 	return s
+}
+
+// ruleOutCulprit returns those of the writes that each make the culprit impossible, or all if none does so alone. A
+// custom object may have parts that the culprit does not look at. The culprit was last possible before the final
+// operations of the order, of which there are missed.
+func (r *replay) ruleOutCulprit(writes []int32, missed int) []int32 {
+	lastGood := r.states[len(r.order)-missed]
+	if relevant := filter(writes, func(u int32) bool { return !r.fits(lastGood, u) }); len(relevant) > 0 {
+		return relevant
+	}
+	return writes
 }
 
 // added is the element that the update u names last in its input.

@@ -52,6 +52,6 @@ func (d *Set) Settle(err error) error {
 
 // notRunning returns the error for the name of a program that nobody has started.
 func notRunning(name string) error {
-	return fmt.Errorf("the model %q is a program, which a name never starts; give its command line with "+
+	return fmt.Errorf("the model %q is a program, and a file cannot start one; give its command line with "+
 		"--model-command", name)
 }

@@ -1,0 +1,53 @@
+//go:build full
+
+package anomaly_test
+
+import (
+	"strings"
+	"testing"
+
+	"pinyon/consistency"
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// A custom object may have parts. A stale read of one part has not missed the writes to another.
+func TestAStaleReadNamesAWriteThatMatters(t *testing.T) {
+	type pair struct{ x, y int }
+	model := spec.Model[pair, string, int]{
+		Name: "pair",
+		Init: func() pair { return pair{} },
+		Step: func(s pair, in string, out *int) (pair, bool) {
+			switch in {
+			case "raise x":
+				s.x++
+			case "raise y":
+				s.y++
+			default:
+				return s, out == nil || *out == s.x
+			}
+			return s, true
+		},
+		ReadOnly: func(in string, _ *int) bool { return in == "get x" },
+		Text:     func(in string, _ *int) string { return in },
+	}
+	h := &history.Of[string, int]{}
+	for i, in := range []string{"raise x", "raise y", "get x"} {
+		start := int64(10 * i)
+		h.Ops = append(h.Ops, history.Op[string, int]{F: in, In: in, Invoke: start, Return: start + 5, Outcome: history.OK})
+	}
+	subject, err := spec.Erase(h, model)
+	if err != nil {
+		t.Fatal(err)
+	}
+	level, _ := consistency.LookupLevel("linearizable")
+	verdict, err := consistency.CheckSubject(t.Context(), subject, level, consistency.Options{})
+	if err != nil || verdict.Kind != spec.Violation {
+		t.Fatal(verdict, err)
+	}
+	a := (&anomaly.Case{Subject: subject, Level: level}).Explain(t.Context(), &verdict.Parts[0])
+	if !strings.Contains(a.Conclusion, "raise x") || a.Stale == nil || a.Stale.Versions != 1 {
+		t.Errorf("got %q: %s", a.Title, a.Conclusion)
+	}
+}
