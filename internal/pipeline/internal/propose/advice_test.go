@@ -237,3 +237,64 @@ func TestWhatMessagesSay(t *testing.T) {
 		})
 	}
 }
+
+// A verb inside a longer name is a guess, which must not decide the verdict.
+func TestAVerbInsideALongerNameIsAQuestion(t *testing.T) {
+	const head = "start,end,client,op,key,value\n1,2,a,put,k,x\n"
+	for _, c := range []struct{ name, verb, rows string }{
+		{"putobjecttagging", "put", "3,4,a,PutObjectTagging,k,t\n5,6,b,get,k,x\n"},
+		{"set_expiry", "put", "3,4,a,set_expiry,k,100\n5,6,b,get,k,x\n"},
+		{"set_default", "put", "3,4,a,set_default,k,y\n5,6,b,get,k,x\n"},
+		{"delete_expired", "delete", "3,4,a,delete_expired,k,\n5,6,b,get,k,x\n"},
+		{"getobjectattributes", "get", "3,4,a,get,k,x\n5,6,b,GetObjectAttributes,k,17\n"},
+		{"write_failed", "put", "3,4,a,write_failed,k,y\n5,6,b,get,k,y\n"},
+		{"get_size", "get", "3,4,b,get_size,k,1\n"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			e := exampleOf(t, head+c.rows)
+			message := e.ask(t, nil)
+			want := []string{"op." + c.name + "=" + c.verb, "skip=" + c.name, "op." + c.name + "=NAME"}
+			if !slices.Equal(offers(question.FindString(message)), want) {
+				t.Errorf("want the offers %q in\n%s", want, message)
+			}
+			e.tryAnswers(t, nil, nil)
+		})
+	}
+	message := exampleOf(t, head+"3,4,a,get,k,x\n5,6,b,get_cached,k,x\n").ask(t, nil)
+	if !command.MatchString(message) || !strings.Contains(message, "Assumed: yes (op.get_cached=get") {
+		t.Errorf("a guess that does not matter must be proposed and listed, but got\n%s", message)
+	}
+}
+
+// A user keeps a mapping for the next log, where the most lenient meaning of a no would hide a violation.
+func TestAProposedNoIsARefusal(t *testing.T) {
+	const (
+		locks = "start,end,client,op,lock,ok\n1,2,a,lock,l,true\n3,4,b,lock,l,false\n5,6,a,unlock,l,true\n"
+		puts  = "start,end,client,op,key,value,ok\n1,2,a,setnx,k,x,true\n3,4,b,setnx,k,y,false\n5,6,a,get,k,x,true\n"
+	)
+	for log, wrongRefusal := range map[string]string{locks: "7,8,b,lock,l,false\n", puts: "7,8,b,setnx,j,z,false\n"} {
+		flags := command.FindString(exampleOf(t, log).ask(t, nil))
+		r, err := pipeline.File(t.Context(), exampleOf(t, log+wrongRefusal).path, optionsOf(flagsIn(flags)))
+		if err != nil || r.Kind != spec.Violation {
+			t.Errorf("got %v, %v; want a violation with%s", r.Kind, err, flags)
+		}
+	}
+}
+
+func TestAConstantColumnIsAskedAboutOnlyIfItIsAnOption(t *testing.T) {
+	const staleRead = "start,end,client,op,key,value,NAME\n1,2,a,put,k,x,CELL\n3,4,b,put,k,y,CELL\n5,6,a,get,k,x,CELL\n"
+	for _, c := range []struct{ column, cell, want string }{
+		{"run", "r1", "Not used: run."},
+		{"attempt", "1", "Not used: attempt."},
+		{"retries", "0", "Not used: retries."},
+		{"retries", "1", "unused=retries"},
+		{"consistency", "ONE", "unused=consistency"},
+		{"mode", "fast", "unused=mode"},
+	} {
+		log := strings.NewReplacer("NAME", c.column, "CELL", c.cell).Replace(staleRead)
+		message := exampleOf(t, log).ask(t, nil)
+		if !strings.Contains(message, c.want) || strings.Contains(message, "key=key+") {
+			t.Errorf("want %q and no longer key in\n%s", c.want, message)
+		}
+	}
+}

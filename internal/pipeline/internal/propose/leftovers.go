@@ -23,9 +23,10 @@ const (
 		"charge ru capacity consumed lineno line latency duration elapsed took rtt timeout wait deadline term zxid " +
 		"raft activity watermark lag behind thread pid tid client conn connection worker user pod member mount"
 	// optionWords say how an operation was made. It may then do more than the model allows, as a stale read does.
-	optionWords = ttlWords + " consistency consistent cl preference stale serializable quorum isolation attempt " +
-		"attempts retry retries priority pri acks durability durable persistent concern"
-	sizeWords = "size bytes length len nbytes"
+	optionWords = ttlWords + " " + retryWords + " consistency consistent cl preference stale serializable quorum " +
+		"isolation priority pri acks durability durable persistent concern"
+	retryWords = "attempt attempts retry retries"
+	sizeWords  = "size bytes length len nbytes"
 	// reportWords name more that the store has said about a value. That may contradict the values.
 	reportWords = versionWords + " " + digestWords + " " + sizeWords + " " + positionWords + " " + receiptWords +
 		" count redelivered modified upserted created"
@@ -90,7 +91,7 @@ func (t *table) askAbout(op *operation, column string) string {
 	if t.namesOperations(column) && !t.stated.has("f") {
 		answers = append(answers, assignment("f", "", []string{column}))
 	}
-	if !t.stated.has("key") && !t.isSQL && op.sends(column) {
+	if !t.stated.has("key") && !t.isSQL && op.sends(column) && len(texts(t.rows, column)) > 1 {
 		answers = append(answers, assignment("key", "+", append(slices.Clone(op.columns["key"]), column)))
 	}
 	if isFull(t.rows, column) && op.column("process") == "" {
@@ -133,7 +134,7 @@ func (t *table) riskOf(op *operation, column string) risk {
 	role := statusRoleOf(column)
 	switch {
 	case t.repeatsRole(op, column), t.isUsedByOthers(op, column) && t.isZeroField(op, column),
-		all(rows, func(r *row) bool { return r.meaning == "fail" }):
+		all(rows, func(r *row) bool { return r.meaning == "fail" }), isConstant && saysFirstTry(column, rows[0].text(column)):
 		return harmless
 	case named(column, optionWords) && !named(column, "id"):
 		return mayExcuse
@@ -145,11 +146,17 @@ func (t *table) riskOf(op *operation, column string) risk {
 		return harmless
 	case named(column, reportWords) && !isAsked, role == replyRole && op.hasIntegers(column):
 		return mayHide
-	// This is probably a label of the run.
-	case isConstant && isEverywhere && !isFlag && !named(column, "mode flags type kind policy") && !isOperation(own[0]):
+	case !isConstant, !isEverywhere, isFlag, named(column, "mode flags type kind policy"), isOperation(own[0]):
+		return unknown
+	case isAsked: // an option that every request has
 		return mayExcuse
 	}
-	return unknown
+	return harmless // a label of the run
+}
+
+// saysFirstTry reports whether a cell counts the tries of a request, and says that it was not repeated.
+func saysFirstTry(column, text string) bool {
+	return named(column, retryWords) && text == "0" || named(column, "attempt attempts") && text == "1"
 }
 
 func isYesOrNo(text string) bool {

@@ -78,7 +78,7 @@ func (t *table) findOperationColumn() error {
 // hasArguments reports whether the cell that names the operation of a row also has its arguments. Further words may
 // also belong to the name, as in INSERT IF NOT EXISTS.
 func hasArguments(r *row, column string) bool {
-	const nouns = "object item row message if not exists only nx xx lock"
+	const nouns = wholeNouns + " if not exists only nx xx lock"
 	text := r.text(column)
 	isArgument := func(word string) bool { return !slices.Contains(strings.Fields(nouns), strings.ToLower(word)) }
 	words := strings.Fields(text)
@@ -254,6 +254,28 @@ func (t *table) chooseFamily() error {
 			name: "txn", words: "txn tx transaction txid txnid xid trx",
 			must: func(c string) bool { return !named(c, "status state isolation level mode ts") },
 		}))
+	}
+	return nil
+}
+
+// doubtVerbs chooses whether to keep or to skip each operation whose verb is only a part of its name: set_value is a
+// put, but set_expiry is none. It runs once the cells have settled the verbs, so that an answer names the final one.
+func (t *table) doubtVerbs() error {
+	for _, op := range t.checked() {
+		if t.isSQL || t.stated.has("op."+op.name) || t.family.isWholeName(op.rows[0].name) {
+			continue
+		}
+		question := fmt.Sprintf("Does %s on line %d mean %s?", op.name, op.rows[0].line, op.verb)
+		keep := "yes (" + inMap("op."+op.name, op.verb) + ")"
+		skip := "no (" + inMap("skip", op.name) + " leaves it out, and " + inMap("op."+op.name, "NAME") +
+			" says what it is)"
+		if t.choose(question, keep, skip) == 0 {
+			continue
+		}
+		op.verb = "skip"
+		if len(t.checked()) == 0 {
+			return fmt.Errorf("%w: every operation is left out", errImpossible)
+		}
 	}
 	return nil
 }

@@ -114,7 +114,7 @@ func (t *table) draft() error {
 	for _, step := range []func() error{
 		t.takeStatedColumns, t.pairRows, t.findOperationColumn, t.findTimes, t.groupRows, t.setStatedRoles,
 		t.findProcess, t.findKeys, t.findConditions, t.findValues, t.findOtherRoles, t.readStatuses, t.findVersions,
-		t.chooseModel, t.chooseInitialValue, t.accountForLeftovers, t.assignOperations, t.assignStatuses,
+		t.doubtVerbs, t.chooseModel, t.chooseInitialValue, t.accountForLeftovers, t.assignOperations, t.assignStatuses,
 	} {
 		if err := step(); err != nil {
 			return err

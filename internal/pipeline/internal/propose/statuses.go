@@ -217,6 +217,9 @@ func (t *table) possibleSignals(r *row, strongest signal, text string, has func(
 	switch {
 	case op.is("abort") && strongest == failed:
 		return []signal{answered}
+	// The first reading is proposed if all agree. A lenient one would hide violations in the user's next log.
+	case strongest == notOK && op.is(askingVerbs) && !looksLikeError(text):
+		return append([]signal{no}, where(readings, func(s signal) bool { return s != no })...)
 	case strongest == notOK, strongest == unfamiliar && (looksLikeError(text) || has(notOK)):
 		return readings
 	case strongest == unfamiliar:

@@ -112,7 +112,8 @@ const modifiers = "if not and or all multi batch bulk many range prefix unless n
 	"prev children version versions ttl metadata acl tags session count front back first last at shared"
 
 // verbOf returns the verb that a recorded name has in the family, or "". The name may have other words around a known
-// one, if they do not change its meaning: GetObject is a get, but GetAll and GetAndTouch are unknown.
+// one, unless they are known to change its meaning: GetAll and GetAndTouch are unknown. GetSize is taken for a get,
+// which is only a guess, so doubtVerbs asks about it.
 func (f family) verbOf(name string) string {
 	if verb := f.verbNamed(logtext.Words(name)); verb != "" {
 		return verb
@@ -136,6 +137,16 @@ func (f family) verbOf(name string) string {
 		}
 	}
 	return ""
+}
+
+// wholeNouns name the whole of what an operation works on, so PutObject says no more than Put.
+const wholeNouns = "object item row message"
+
+// isWholeName reports whether a name of the family accounts for all words of a recorded name, apart from wholeNouns.
+func (f family) isWholeName(name string) bool {
+	words := logtext.Words(name)
+	telling := where(words, func(word string) bool { return !slices.Contains(strings.Fields(wholeNouns), word) })
+	return f.verbNamed(words) != "" || f.verbNamed(telling) != ""
 }
 
 // isOperation reports whether a text names an operation in some family.
