@@ -162,9 +162,7 @@ func TestEveryAnswerLeadsSomewhere(t *testing.T) {
 func (e example) tryAnswers(t *testing.T, answers, earlier []string) {
 	message := e.ask(t, answers)
 	if flags := command.FindString(message); flags != "" {
-		if _, err := pipeline.File(t.Context(), e.path, optionsOf(flagsIn(flags))); err != nil {
-			t.Errorf("%s fails: %v", flags, err)
-		}
+		e.runProposal(t, flagsIn(flags))
 		return
 	}
 	asked := question.FindString(message)
@@ -175,6 +173,25 @@ func (e example) tryAnswers(t *testing.T, answers, earlier []string) {
 	for _, answer := range slices.DeleteFunc(offers(asked), hasBlank) {
 		if len(answers) < 3 {
 			e.tryAnswers(t, append(slices.Clone(answers), answer), append(slices.Clone(earlier), asked))
+		}
+	}
+}
+
+// runProposal requires a verdict from proposed flags. If the check asks what a result means, each answer must give one.
+func (e example) runProposal(t *testing.T, flags []string) {
+	_, err := pipeline.File(t.Context(), e.path, optionsOf(flags))
+	if err == nil {
+		return
+	}
+	_, readings, _ := strings.Cut(err.Error(), "Say which reading is right:")
+	readings, _, _ = strings.Cut(readings, "Pinyon proposes:")
+	answers := flagsIn(readings)
+	if answers == nil {
+		t.Errorf("%q fails: %v", flags, err)
+	}
+	for _, answer := range answers {
+		if _, err := pipeline.File(t.Context(), e.path, optionsOf(append(slices.Clone(flags), answer))); err != nil {
+			t.Errorf("%q fails with its own advice %s: %v", flags, answer, err)
 		}
 	}
 }
