@@ -134,7 +134,8 @@ func (t *table) riskOf(op *operation, column string) risk {
 	role := statusRoleOf(column)
 	switch {
 	case t.repeatsRole(op, column), t.isUsedByOthers(op, column) && t.isZeroField(op, column),
-		all(rows, func(r *row) bool { return r.meaning == "fail" }), isConstant && saysFirstTry(column, rows[0].text(column)):
+		all(rows, func(r *row) bool { return r.meaning == "fail" }),
+		isConstant && saysFirstTry(column, rows[0].text(column)):
 		return harmless
 	case named(column, optionWords) && !named(column, "id"):
 		return mayExcuse
