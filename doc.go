@@ -55,7 +55,7 @@
 // # Reading the source
 //
 // This package is a thin layer. Start with check.go, which wraps internal/pipeline; its options are in
-// options.go, definitions.go and oracle.go.
+// options.go and definitions.go.
 // The other files wrap internal/recorder: record.go and stress.go for
 // a model of your own, record_models.go and stress_models.go for the built-in models, and store.go for
 // transactions.

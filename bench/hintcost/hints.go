@@ -97,5 +97,17 @@ func allOracles() ([]order.Oracle, error) {
 	i := slices.IndexFunc(list, func(o order.Oracle) bool { return strings.HasPrefix(o.Name, "applied-staleness") })
 	var err error
 	list[i], err = oracles.Lookup("applied-staleness:k=1")
-	return list, err
+	if err != nil {
+		return nil, err
+	}
+	// The samples do not tell where a pending write took effect, so their hints count only the acknowledged writes.
+	for i, oracle := range list {
+		if oracle.WithSettings == nil {
+			continue
+		}
+		if shared, err := oracle.WithSettings([]string{"positions=shared"}); err == nil {
+			list[i] = shared
+		}
+	}
+	return list, nil
 }

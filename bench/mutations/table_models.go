@@ -59,7 +59,7 @@ var _ = add([]mutation{
 		"internal/pipeline/readings.go", `if err := readings[i].disagrees(other); err != nil {`,
 		`if err := readings[i].disagrees(other); false {`),
 	by("internal/pipeline", "TestOtherReadingsOfResults", "A pass is checked under the other readings too.",
-		"models/internal/decode/guesses.go", `if mayHide || violated`, `if violated`),
+		"models/internal/decode/guesses.go", `if mayHide || violated`, `if mayHide && false || violated`),
 	by("internal/pipeline", "TestOtherReadingsOfResults", "A value that was stored is no way to say nothing.",
 		"models/internal/decode/guesses_reads.go", `case u.stored[out] || isBatch ||`, `case isBatch ||`),
 	by("internal/pipeline", "TestReadsOfWhatNobodyStored", "A zero value means nothing only if no read returned null.",

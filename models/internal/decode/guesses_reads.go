@@ -178,8 +178,8 @@ func (b *Binder) addNothingAlternatives(g *reading.Guess, t *tally, u unstored, 
 		}
 	}
 	// A store may also treat an absent key as if it held the zero value, which clients can then write or compare with.
-	// But if the history writes that value, a read of it shows nothing unusual, and the documented default holds.
-	if isKeyed && isOpen && u.zero.value != history.Absent && !u.stored[u.zero.value] && initial == history.Absent {
+	// But once that value has been written, a read of it shows nothing unusual, and the documented default holds.
+	if isKeyed && isOpen && u.zero.value != history.Absent && initial == history.Absent && !b.wasInputBefore(u.zero) {
 		a := b.otherThanStored(t, u.zero, "", "")
 		a.Other = reading.Choice{
 			Flag: reading.Init, Value: u.zero.value.Text(), Text: "whatever nobody has written reads as " + Brief(u.zero.value),
@@ -190,6 +190,16 @@ func (b *Binder) addNothingAlternatives(g *reading.Guess, t *tally, u unstored, 
 		}
 	}
 	g.Alternatives = append(g.Alternatives, alternatives...)
+}
+
+// wasInputBefore reports whether some call before the first that returned r had the value of r as its input.
+func (b *Binder) wasInputBefore(r result) bool {
+	for i := range r.first {
+		if b.recorded.In(i) == r.value {
+			return true
+		}
+	}
+	return false
 }
 
 // addErrorAlternative is for a read that returned an error or a timeout in place of a value.
