@@ -52,7 +52,7 @@ func (d *document) order(recorded *history.View, r *order.Rules) error {
 		}
 	}
 	if d.unique != nil {
-		findDuplicates(n.forUnique(), r, n.scope, d.except, partNames(d.unique))
+		d.findDuplicates(n.forUnique(), r, n.scope)
 	}
 	if d.readsFrom != nil {
 		if err := d.readsFrom.apply(n, byHints, r); err != nil {

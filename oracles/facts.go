@@ -10,9 +10,10 @@ import (
 )
 
 // findDuplicates applies unique, which says that a store gives out each value of the named hints once. Two acknowledged
-// writes with the same one are a finding; within the scope s. except names the operations to which the store
+// writes with the same one are a finding; within the scope s. d.except names the operations to which the store
 // gives no value of their own.
-func findDuplicates(v *history.View, r *order.Rules, s scope, except, names []string) {
+func (d *document) findDuplicates(v *history.View, r *order.Rules, s scope) {
+	names := partNames(d.unique)
 	if allDiffer(v, s.allKeys, names) {
 		return
 	}
@@ -24,13 +25,13 @@ func findDuplicates(v *history.View, r *order.Rules, s scope, except, names []st
 	}
 	first := make(map[value]int32, v.N/2)
 	for i := range int32(v.N) {
-		if v.Read[i] || v.Info[i] || slices.Contains(except, v.FName[v.F[i]]) {
+		if v.Read[i] || v.Info[i] || slices.Contains(d.except, v.FName[v.F[i]]) {
 			continue
 		}
 		at := value{}
-		n, number := v.Hints[names[0]].Int(i)
+		n, number := d.numberOf(v, i, names[0])
 		if at.num = n; !number || len(names) > 1 {
-			text, ok := identity(v, i, names)
+			text, ok := d.identity(v, i, names)
 			if !ok {
 				continue
 			}

@@ -184,17 +184,25 @@ func recordedText(column *history.Column, op int32) string {
 	return phrase.Printable(text)
 }
 
+// numberOf returns the named hint of op as an integer, which two spellings of one position share. ok is false for a
+// field that is declared as something else than a number, since "01" and "1" are different strings.
+func (d *document) numberOf(v *history.View, op int32, name string) (n int64, ok bool) {
+	if typ, declared := d.declared.Fields[name]; declared && typ != rule.Int && typ != rule.Position {
+		return 0, false
+	}
+	return v.Hints[name].Int(op)
+}
+
 // identity returns a text that is equal for two operations exactly if they have the same values of the named hints.
 // ok is false if op lacks one of them.
-func identity(v *history.View, op int32, names []string) (text string, ok bool) {
+func (d *document) identity(v *history.View, op int32, names []string) (text string, ok bool) {
 	var joined []byte
 	for _, name := range names {
 		column := v.Hints[name]
 		if _, unusable := column.Unusable(op); unusable || !column.Has(op) {
 			return "", false
 		}
-		// Two spellings of one position have the same integer.
-		if n, isInt := column.Int(op); isInt {
+		if n, isInt := d.numberOf(v, op, name); isInt {
 			joined = strconv.AppendInt(joined, n, 10)
 		} else {
 			value, _ := column.Text(op)

@@ -374,3 +374,15 @@ func TestRemarksOnRules(t *testing.T) {
 		}
 	}
 }
+
+func TestDigitsInStringsAreNoNumbers(t *testing.T) {
+	v := puts(t, `{"p":"01","n":5}`, `{"p":"1","n":5}`)
+	for typ, want := range map[string]int{"string": 0, "int": 1, "hex": 1, "decimal": 1} {
+		for _, body := range []string{"unique: p", "unique: [p, n]", "unique: n\nscope: {same: p}"} {
+			r, err := apply(loadSpelled(t, spelling{typ: typ}, body), v)
+			if err != nil || len(r.Findings) != want {
+				t.Errorf("%s, %s: got the findings %v and the error %v, want %d", typ, body, r.Findings, err, want)
+			}
+		}
+	}
+}

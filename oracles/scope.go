@@ -71,7 +71,7 @@ func (d *document) scopeIn(v *history.View, r *order.Rules) scope {
 	}
 	codes := map[string]int64{}
 	s.shard = numbered(v, func(op int32) (int64, bool) {
-		text, ok := identity(v, op, d.shardHints)
+		text, ok := d.identity(v, op, d.shardHints)
 		if _, known := codes[text]; !known {
 			codes[text] = int64(len(codes))
 		}
