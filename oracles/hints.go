@@ -31,7 +31,13 @@ func (d *document) notationOf(name string) *notation.Notation {
 
 // sortedHints returns the names of the hints that the parts other than the rules read.
 func (d *document) sortedHints() []string {
-	names := slices.Concat(partNames(d.unique), d.shardHints)
+	return slices.Compact(algo.Sorted(slices.Concat(partNames(d.unique), d.shardHints, d.comparedHints())))
+}
+
+// comparedHints returns those of sortedHints that may be compared with another hint, or by size. Of the others, unique
+// and scope ask only whether two operations have the same.
+func (d *document) comparedHints() []string {
+	var names []string
 	for _, o := range []*orderBy{d.orderBy, d.writeNumbers} {
 		if o != nil {
 			names = slices.Concat(names, partNames(o.write), partNames(o.read))
@@ -60,28 +66,31 @@ func (d *document) countsEntries() bool {
 	return d.deps != nil || d.design.putsCount || d.staleness != nil && d.staleness.entries > 0
 }
 
-// readHints returns the View for the parts other than the rules, and the names of the hints that are ranks in it.
+// readHints returns the View for the parts other than the rules, and the names of the hints that were ranked together.
 func (d *document) readHints(v *history.View) (read *history.View, ranked []string) {
 	if d.declared.Fields == nil {
 		return v, nil
 	}
+	copied := *v
+	copied.Hints = maps.Clone(v.Hints)
+	isWide := func(name string) bool { return d.notationOf(name).FirstWide(v.Hints[name]) >= 0 }
+	compared := d.comparedHints()
 	var integers []string
 	for _, name := range d.sortedHints() {
 		switch typ, declared := d.declared.Fields[name]; {
+		case declared && typ == rule.Int && !slices.Contains(compared, name) && isWide(name):
+			notation.Rank(copied.Hints, []string{name}, d.notationOf) // on its own, so the others keep their distances
 		case declared && typ == rule.Int:
 			integers = append(integers, name)
 		case typ == rule.Position:
 			ranked = append(ranked, name)
 		}
 	}
-	isWide := func(name string) bool { return d.notationOf(name).FirstWide(v.Hints[name]) >= 0 }
 	// One integer may be compared with another, so either all of them are ranked, or none.
 	if !d.countsEntries() && slices.ContainsFunc(integers, isWide) {
 		ranked = append(ranked, integers...)
 		integers = nil
 	}
-	copied := *v
-	copied.Hints = maps.Clone(v.Hints)
 	for _, name := range integers {
 		if column := v.Hints[name]; column != nil {
 			copied.Hints[name] = d.notationOf(name).Integers(column)
@@ -97,7 +106,7 @@ func (d *document) readHints(v *history.View) (read *history.View, ranked []stri
 func (d *document) checkHints(v *history.View, r *order.Rules) error {
 	var need64Bits []string
 	if d.countsEntries() {
-		need64Bits = d.sortedHints()
+		need64Bits = d.comparedHints()
 	}
 	for _, p := range d.rules {
 		need64Bits = append(need64Bits, p.rule.Needs64Bits()...)

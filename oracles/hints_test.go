@@ -386,3 +386,16 @@ func TestDigitsInStringsAreNoNumbers(t *testing.T) {
 		}
 	}
 }
+
+func TestWideIDsLeaveOtherHintsAlone(t *testing.T) {
+	v := puts(t, `{"p":18446744073709551615,"n":5}`, `{"p":18446744073709551615,"n":15}`)
+	r, err := apply(loadSpelled(t, spelling{typ: "int"}, "order_by: n\npositions: own\nunique: p"), v)
+	if err != nil || len(r.Logs) != 1 || !slices.Equal(r.Logs[0].Position, []int64{5, 15, order.InNever}) {
+		t.Errorf("got the logs %v and the error %v", r.Logs, err)
+	}
+	const counting = "staleness: {write: n, read: n, entries: 1}\nscope: {same: p}\nunique: p"
+	r, err = apply(loadSpelled(t, spelling{typ: "int"}, counting), v)
+	if err != nil || r.Unreadable != nil || len(r.Findings) != 1 {
+		t.Errorf("got the findings %v, the unreadable hints %v and the error %v", r.Findings, r.Unreadable, err)
+	}
+}
