@@ -109,8 +109,10 @@ func (d *document) factDomains(v *history.View) (parts []domain) {
 		parts = append(parts, d.deps.domain(v))
 	}
 	if d.unique != nil {
+		names := partNames(d.unique)
 		has := func(i int32) bool {
-			return !slices.ContainsFunc(d.unique, func(p part) bool { return !v.Hints[p.name].Has(i) })
+			_, ok := d.identity(v, i, names)
+			return ok
 		}
 		parts = append(parts, needing(write, write, has, has))
 	}

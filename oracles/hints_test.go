@@ -399,3 +399,13 @@ func TestWideIDsLeaveOtherHintsAlone(t *testing.T) {
 		t.Errorf("got the findings %v, the unreadable hints %v and the error %v", r.Findings, r.Unreadable, err)
 	}
 }
+
+func TestUniqueIsUndefinedOnUnreadableHints(t *testing.T) {
+	v := puts(t, `{"p":1.5}`, `{"p":2.5}`)
+	for typ, want := range map[string]bool{"int": false, "decimal": true} {
+		r, err := apply(loadSpelled(t, spelling{typ: typ}, "unique: p"), v)
+		if err != nil || r.Defined == nil || *r.Defined != want {
+			t.Errorf("%s: Defined should be %v; the error is %v", typ, want, err)
+		}
+	}
+}
