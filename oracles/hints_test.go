@@ -331,6 +331,8 @@ func TestUnreadableHints(t *testing.T) {
 	for _, c := range []struct{ typ, body, good, bad, want string }{
 		{"hex/hex", "order_by: p", `"0/1"`, `"0-1"`, "declare it as int-int"},
 		{"int.int", "order_by: p", `"1.9"`, `1.10`, "is not written as int.int"},
+		{"hex", "order_by: p", `"9"`, `10`, "declare it as int"},
+		{"hex", "hard: [a.p < b.p]", `"9"`, `100000000000000000000`, "is not written as hex"},
 		{"decimal", "unique: p", `1.5`, `true`, "p=true"},
 		{"time", "hard: [a.p + 5 < b.p]", `"2026-01-31T12:00:00Z"`, `"0001-01-01T00:00:00Z"`, "does not fit in 64 bits"},
 		{"int", "order_by: p", `1`, `"0/1"`, "declare it as hex/hex"},

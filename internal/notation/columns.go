@@ -7,12 +7,18 @@ import "pinyon/engine/history"
 
 // KeyOf returns the key of the hint that operation op has in c. ok is false if it has none in this notation.
 func (n *Notation) KeyOf(c *history.Column, op int32) (key string, ok bool) {
-	// 1.10 and 1.1 are one number, so two numbers with a point between them must be recorded as a string.
-	if _, isNumber := c.Unusable(op); isNumber && len(n.numbers) > 1 {
-		return "", false
+	return n.Key(n.textOf(c, op))
+}
+
+// textOf returns the text of the hint that operation op has in c, or "" if it has none that this notation can read.
+// Only int and decimal can read a number. Its digits are not hexadecimal, and 1.10 is the same number as 1.1.
+func (n *Notation) textOf(c *history.Column, op int32) (text string) {
+	if n.pattern == "int" || n.pattern == "decimal" {
+		text, _ = c.Text(op)
+	} else {
+		text, _ = c.Str(op)
 	}
-	text, _ := c.Text(op)
-	return n.Key(text)
+	return text
 }
 
 // Int64Of is Int64 for the hint that operation op has in c.
@@ -20,8 +26,7 @@ func (n *Notation) Int64Of(c *history.Column, op int32) (int64, bool) {
 	if n.pattern == "int" {
 		return c.Int(op)
 	}
-	text, _ := c.Text(op)
-	return n.Int64(text)
+	return n.Int64(n.textOf(c, op))
 }
 
 // FirstWide returns the first operation whose hint in c is in this notation, but is no integer of 64 bits, or -1.
