@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/models/internal/decode"
+	"pinyon/models/internal/yamlmodel"
 )
 
 // keylessByDesign are the operations that span keys. Most are replaced before a history is bound, but a listing whose
@@ -55,16 +56,30 @@ func checkKeyless(h *history.Raw, s *spec.Subject, model string, ops []decode.De
 }
 
 // refuseKeyless returns an error if only some operations of v, the View of h, have a key. It is for a model from a
-// file, whose author may expect an operation without a key to act on all keys.
-func refuseKeyless(h *history.Raw, v *history.View, model string) error {
-	x := slices.IndexFunc(v.Key, func(key int32) bool { return v.KeyName[key] == "" })
-	if x < 0 || len(v.KeyName) < 2 {
+// file, whose author may expect an operation without a key to act on all keys. The key of an operation that neither
+// uses nor changes the state does not matter.
+func refuseKeyless(h *history.Raw, v *history.View, model *yamlmodel.File) error {
+	if len(v.KeyName) < 2 || !slices.Contains(v.KeyName, "") {
 		return nil
 	}
-	i := int(v.Ops[x])
-	return h.Errorf(i, "%s has no key, but other operations do, and model %s checks each key as a separate object. "+
-		"Record its key or, if it acts on several keys, write the model as a program "+
-		"(see docs/guides/writing-a-model-program.md)", h.F(i), model)
+	nameOf := (&decode.Binder{Ops: model.Ops}).Canonical
+	keyless := -1
+	someHaveKeys := false
+	for x, i := range v.Ops {
+		switch {
+		case slices.Contains(model.Stateless, nameOf(h.F(int(i)))):
+		case v.KeyName[v.Key[x]] != "":
+			someHaveKeys = true
+		case keyless < 0:
+			keyless = int(i)
+		}
+	}
+	if keyless < 0 || !someHaveKeys {
+		return nil
+	}
+	return h.Errorf(keyless, "%s has no key, but other operations do, and model %s checks each key as a separate "+
+		"object. Record its key, or leave it out with --ignore if it affects no key. If it acts on several keys, "+
+		"write the model as a program (see docs/guides/writing-a-model-program.md)", h.F(keyless), model.Name)
 }
 
 // namesIn returns the parts of v that may be keys: the names of an object's fields, the strings in a list, and the

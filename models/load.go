@@ -52,7 +52,7 @@ func Load(path string, data []byte) (Entry, error) {
 		if err != nil {
 			return nil, err
 		}
-		return s, refuseKeyless(h, s.View, e.Name)
+		return s, refuseKeyless(h, s.View, &file)
 	}
 	return e, nil
 }

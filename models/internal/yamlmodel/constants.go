@@ -4,11 +4,12 @@ package yamlmodel
 // most likely meant the next state, and would get a false violation. This file refuses such a constant.
 
 import (
+	"go/ast"
 	"slices"
 	"strings"
-	"unicode"
 
 	"pinyon/engine/history/strictyaml"
+	"pinyon/oracles/rule"
 )
 
 // refuseNamesInConstant returns an error if n, a constant in the operation o, has an item without quotes that reads
@@ -27,14 +28,33 @@ func (l *modelLoader) refuseNamesInConstant(n *strictyaml.Node, o *fileOp) error
 	return nil
 }
 
-// readsLikeExpression reports whether text names a value that the expressions of o may use. A hyphen is taken to join
-// words, as in wrong-state, unless what it joins are all such names or numbers.
+// readsLikeExpression reports whether text is an expression over the values that the expressions of o may use. It must
+// name one of them, and no other value. So state-1 is one, but wrong-state and "no such input" are not.
 func readsLikeExpression(text string, o *fileOp) bool {
-	isName := func(word string) bool { return word == "state" || word == "next" || slices.Contains(o.parts, word) }
-	isOtherWord := func(word string) bool { return !isName(word) && strings.Trim(word, "0123456789") != "" }
-	endsWord := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '_' && r != '-' }
-	return slices.ContainsFunc(strings.FieldsFunc(text, endsWord), func(joined string) bool {
-		words := strings.Split(joined, "-")
-		return slices.ContainsFunc(words, isName) && !slices.ContainsFunc(words, isOtherWord)
-	})
+	// YAML splits [append(state, x)] at the comma, so the parentheses of an item may be open.
+	open := max(0, strings.Count(text, "(")-strings.Count(text, ")"))
+	tree, err := rule.Parse(text+strings.Repeat(")", open), "an expression")
+	if err != nil {
+		return false
+	}
+	inScope := append([]string{"state", "next"}, o.parts...)
+	isNoValue := map[ast.Node]bool{} // the names of functions and of fields
+	namesValue := false
+	for node := range ast.Preorder(tree) {
+		switch node := node.(type) {
+		case *ast.CallExpr:
+			isNoValue[node.Fun] = true
+		case *ast.SelectorExpr:
+			isNoValue[node.Sel] = true
+		case *ast.Ident:
+			if isNoValue[node] || slices.Contains([]string{"true", "false", "null"}, node.Name) {
+				continue
+			}
+			if !slices.Contains(inScope, node.Name) {
+				return false
+			}
+			namesValue = true
+		}
+	}
+	return namesValue
 }

@@ -20,6 +20,8 @@ type File struct {
 	Name, Doc string
 	Initial   history.Value // the state before any operation, unless the user gives another
 	Ops       []decode.Decoder
+	// Stateless are the names of the operations that neither use nor change the state.
+	Stateless []string
 	// NewModel returns the model for an initial state, which is Absent for the file's own.
 	NewModel func(initial history.Value) (decode.Eraser, error)
 }
@@ -41,6 +43,9 @@ func Load(path string, data []byte) (f File, err error) {
 	var rows []decode.Operation[fileIn, fileOut]
 	for _, o := range l.ops {
 		rows = append(rows, o.operation())
+		if o.ignoresState() {
+			f.Stateless = append(f.Stateless, o.F)
+		}
 	}
 	f.Initial, f.Ops = l.initial, decode.Decoders(rows)
 	f.NewModel = func(initial history.Value) (decode.Eraser, error) {
