@@ -66,7 +66,7 @@ func (p *Program) bind(h *history.Raw, o models.Options) (*spec.Subject, error) 
 	}
 	s.Traits.Settle = p.Settle
 	s.Notices = notices
-	s.Warnings = p.warnOfMissingResults(h, v, calls.In)
+	s.Warnings = append(p.warnOfMissingResults(h, v, calls.In), p.warnOfDroppedNulls(h, v, calls.In)...)
 	// A growing history is pruned key by key, which would tear shared keys apart.
 	s.Separable = p.keys != "shared"
 	return s, nil
@@ -161,5 +161,28 @@ func (p *Program) warnOfMissingResults(h *history.Raw, v *history.View, calls []
 		Brief: "some results were not recorded",
 		Text: "some calls of " + phrase.Printable(strings.Join(names, ", ")) + " completed without a recorded " +
 			`result, so any result was accepted. If a call returned nothing, record "out": null`,
+	}}
+}
+
+// warnOfDroppedNulls warns if --nil-read unknown has removed results of operations that are not known to be reads.
+func (p *Program) warnOfDroppedNulls(h *history.Raw, v *history.View, calls []call) []spec.Warning {
+	if p.reads != nil {
+		return nil
+	}
+	dropped := map[string]bool{}
+	for x, c := range calls {
+		if !v.Info[x] && c.out == history.Absent && h.Out(int(v.Ops[x])) == history.Null {
+			dropped[c.F] = true
+		}
+	}
+	if len(dropped) == 0 {
+		return nil
+	}
+	names := phrase.Printable(strings.Join(algo.SortedKeys(dropped), ", "))
+	return []spec.Warning{{
+		Brief: "results of null were not checked",
+		Text: "under --nil-read unknown, any result was accepted for the calls of " + names + " that returned null, " +
+			"because model " + p.Name() + ` does not say which operations are reads. Add "reads" to the program's ` +
+			"description",
 	}}
 }

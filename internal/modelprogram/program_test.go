@@ -189,6 +189,24 @@ func TestMissingResultIsPointedOut(t *testing.T) {
 	}
 }
 
+func TestDroppedNullIsPointedOut(t *testing.T) {
+	const take = `{"process":0,"f":"take","out":null,"invoke":2,"return":3,"outcome":"ok"}` + "\n"
+	for description, isDropped := range map[string]bool{plain: true, `{"name":"m","initial":0,"reads":[]}`: false} {
+		f := fake{description: description, step: replies(`{"next":[0]}` + "\n")}
+		r, err := f.check(t, oneGet+take, pipeline.Options{NilRead: "unknown"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		lines := strings.Join(r.Report.WarningLines(), "\n")
+		if strings.Contains(lines, "calls of take that returned null") != isDropped {
+			t.Errorf("%s: got the warnings %q", description, lines)
+		}
+		if strings.Contains(strings.Join(f.requests, ""), `"out":null`) == isDropped {
+			t.Errorf("%s: got the requests %q", description, f.requests)
+		}
+	}
+}
+
 // The explanation of a violation tries other initial values on other models.
 func TestNoStateIsMadeUp(t *testing.T) {
 	f := fake{description: `{"name":"m","initial":[],"reads":["get"]}`, step: replies(`{"next":[]}` + "\n")}
