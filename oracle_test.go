@@ -316,3 +316,20 @@ func TestFaultyValidityFunctionGivesNoVerdict(t *testing.T) {
 		}
 	}
 }
+
+func TestOracleOfOneKeyStaysWithinItAtSafe(t *testing.T) {
+	h, _ := stampedStore{ops: 40, clients: 2, keys: 3}.run(rand.New(rand.NewPCG(1, 2)))
+	var calls, acrossKeys atomic.Int64
+	o := withOracle(pinyon.NewOracle("one-key", func(a, b stampedOp) pinyon.Ordering {
+		calls.Add(1)
+		if a.Key != b.Key {
+			acrossKeys.Add(1)
+		}
+		return pinyon.Unordered
+	}))
+	o.Level = "safe"
+	verdictOf(t, h, o)
+	if calls.Load() == 0 || acrossKeys.Load() > 0 {
+		t.Errorf("%d of %d calls compared different keys", acrossKeys.Load(), calls.Load())
+	}
+}

@@ -124,8 +124,10 @@ func (l Level) adapt(o *order.Oracle) *order.Oracle {
 	}
 	adapted := *o
 	adapted.Order = func(v *history.View, r *order.Rules) error {
-		// The notices must be about the hints that were recorded.
-		recorded := order.NewRules(v)
+		// The notices must be about the hints that were recorded. r is still empty, and a copy of it also knows
+		// whether the oracle compares operations of different keys.
+		recorded := new(*r)
+		recorded.LevelOrder = nil // the notices need no order that is derived from it
 		if err := o.Order(v, recorded); err != nil || v.Read == nil {
 			return err
 		}

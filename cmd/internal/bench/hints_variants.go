@@ -115,8 +115,8 @@ func writeOrderIntoTimes(h *history.Raw, model models.Entry, oracles []order.Ora
 	}
 	v := subject.View // the decoded operations in columns; v.Ops maps their indexes to those in h
 	for _, o := range oracles {
-		rules := &order.Rules{View: v}
-		if err := o.Order(v, rules); err != nil {
+		rules := order.NewRules(v)
+		if err := o.Apply(rules); err != nil {
 			return err
 		}
 		if len(rules.Findings) > 0 {
