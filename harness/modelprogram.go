@@ -35,7 +35,8 @@ func StartModelProgram(command []string, debug io.Writer) (*ModelProgram, error)
 	if err != nil {
 		return nil, errs.Usagef("model program: %w", err)
 	}
-	program, err := modelprogram.Connect(started, "`"+phrase.Join(command, " ", phrase.ShellWord)+"`", debug != nil)
+	shown := phrase.Join(phrase.Each(command, Redact), " ", phrase.ShellWord)
+	program, err := modelprogram.Connect(started, "`"+shown+"`", debug != nil)
 	if err != nil {
 		return nil, err
 	}

@@ -20,6 +20,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history/suggest"
+	"pinyon/harness"
 	"pinyon/internal/phrase"
 )
 
@@ -124,6 +125,8 @@ func FlagsToRepeat(cmd *cobra.Command, except ...string) []string {
 			return
 		}
 		switch {
+		case f.Name == "model-command": // its arguments may be URLs with secrets
+			words = append(words, "--"+f.Name, report.ShellWord(harness.Redact(f.Value.String())))
 		case f.Value.Type() != "bool":
 			words = append(words, "--"+f.Name, report.ShellWord(f.Value.String()))
 		case f.Value.String() == "true":

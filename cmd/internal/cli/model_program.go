@@ -44,12 +44,12 @@ func (c *Console) StartModel(model, command string, debug bool) (name string, er
 }
 
 // ModelFlag returns what to append to a command line so that it uses the same model program, or "" if there is none.
-// The header of a history cannot start one.
+// The header of a history cannot start one. The secrets in URLs are left out.
 func (c *Console) ModelFlag() string {
 	if c.model == nil {
 		return ""
 	}
-	return " --model-command " + report.ShellWord(c.modelCommand)
+	return " --model-command " + report.ShellWord(harness.Redact(c.modelCommand))
 }
 
 // SettleModel returns an error if the model program fails while result is explained. It must come before the verdict

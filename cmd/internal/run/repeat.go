@@ -39,6 +39,7 @@ func (f *Flags) untrustedFlags() (names []string) {
 		"faults":   len(faultFiles) > 0,
 		"option":   f.IsRunningStore() && overridesWritable,
 	}
+	inUse["model-command"] = f.modelHasURL()
 	for name, used := range inUse {
 		if used {
 			names = append(names, name)
@@ -47,6 +48,9 @@ func (f *Flags) untrustedFlags() (names []string) {
 	slices.Sort(names)
 	return names
 }
+
+// modelHasURL reports whether --model-command has a URL. run.yaml may then lack a part of it that was a secret.
+func (f *Flags) modelHasURL() bool { return strings.Contains(f.modelCommand, "://") }
 
 // loadEarlierRun sets the flags that the earlier run recorded, except those that the user typed. earlier is the
 // run's directory or its run.yaml. It is an error if the run needs an untrusted flag that the user did not
@@ -73,7 +77,8 @@ func loadEarlierRun(console *cli.Console, cmd *cobra.Command, f *Flags, earlier 
 	}
 	if missing := slices.DeleteFunc(f.untrustedFlags(), typed.given); len(missing) > 0 {
 		return cli.Usagef("for safety, a rerun does not take the URL of a running store, a cluster file, an upgrade, "+
-			"--option writable or fault commands from the run's directory; to repeat this run, give %s again",
+			"a model program with a URL, --option writable or fault commands from the run's directory; "+
+			"to repeat this run, give %s again",
 			phrase.And(prefixed("--", missing)))
 	}
 	return confirmInheritedFlags(console, cmd, typed.givenFlags, typedOut, earlier)
@@ -108,13 +113,13 @@ func ReplayCommand(dir string) (line, shrunk string) {
 // flagsToRetype returns the untrusted flags of this run as they would stand on a command line, without their
 // secrets. They complete the command that Pinyon prints for repeating the run.
 func (f *Flags) flagsToRetype() (line string) {
-	for _, flag := range f.givenFlags {
+	for _, flag := range withoutModelSecrets(f.givenFlags) {
 		name, value, _ := strings.Cut(flag, "=")
 		if slices.Contains(f.untrustedFlags(), name) {
 			line += " --" + name + " " + report.ShellWord(value)
 		}
 	}
-	if f.urlRedacted { // givenFlags lacks those parts
+	if f.urlRedacted || f.modelHasURL() { // the line lacks those parts
 		line += "\n            (add back the parts of the URL that were left out because they may be secrets)"
 	}
 	return line
