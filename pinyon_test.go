@@ -4,16 +4,21 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"pinyon"
+	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/order"
@@ -189,5 +194,324 @@ func writable(g *histgen.Gen) *histgen.Case {
 		if c := g.Next(); history.WriteNative(io.Discard, history.Pack(c.Raw)) == nil {
 			return c
 		}
+	}
+}
+
+// These tests check oracles and validities that are Go functions, against all pairs and against the built-in level.
+
+// stamp is what the simulated store returns. Seq counts the operations of all shards, and Skewed is a bad clock.
+type stamp struct{ Seq, Shard, Skewed int }
+
+type stampedOp = pinyon.Operation[call, int, stamp]
+
+// stampedStore describes a history of registers.
+type stampedStore struct {
+	ops, clients, keys int
+	// These are the shares of operations that time out, lack hints, have a wrong Seq, and read an old value.
+	pending, unhinted, wrongHints, stale float64
+}
+
+// run returns a history, and the stamp of each operation that has one.
+func (s stampedStore) run(r *rand.Rand) (*history.Of[call, int], map[int32]stamp) {
+	h := &history.Of[call, int]{}
+	stamps := map[int32]stamp{}
+	versions := slices.Repeat([][]int{{0}}, s.keys)
+	for i := range s.ops {
+		// Operation i takes effect at the time 10*i, and overlaps neither neighbor in its process.
+		key, reach := r.IntN(s.keys), int64(5*s.clients-1)
+		op := history.Op[call, int]{Process: i % s.clients, F: "read", Key: fmt.Sprint(key)}
+		op.Invoke = 1000 + int64(10*i) - r.Int64N(reach)
+		op.Return = 1001 + int64(10*i) + r.Int64N(reach)
+		if r.Float64() < s.pending {
+			op.Outcome = history.Info
+			op.Process = s.clients + i
+		}
+		if r.IntN(2) == 0 {
+			op.F = "write"
+			op.In = call{write: true, value: r.IntN(4)}
+			if op.Outcome == history.OK || r.IntN(2) == 0 {
+				versions[key] = append(versions[key], op.In.value)
+			}
+		} else if op.Out = versions[key][len(versions[key])-1]; r.Float64() < s.stale {
+			op.Out = versions[key][max(0, len(versions[key])-1-r.IntN(5))]
+		}
+		if r.Float64() >= s.unhinted && (op.Outcome == history.OK || r.IntN(2) == 0) {
+			st := stamp{Seq: i, Shard: r.IntN(4), Skewed: i + r.IntN(8)}
+			if r.Float64() < s.wrongHints {
+				st.Seq += r.IntN(17) - 8
+			}
+			stamps[int32(i)] = st
+			op.Hints = []history.Hint{
+				{Name: "seq", Value: history.Int(int64(st.Seq))},
+				{Name: "shard", Value: history.Int(int64(st.Shard))},
+				{Name: "skewed", Value: history.Int(int64(st.Skewed))},
+			}
+		}
+		h.Ops = append(h.Ops, op)
+	}
+	return h, stamps
+}
+
+var stampOrders = []struct {
+	name   string
+	before func(a, b stamp) bool
+}{
+	{"one log", func(a, b stamp) bool { return a.Seq < b.Seq }},
+	{"four shards", func(a, b stamp) bool { return a.Shard == b.Shard && a.Seq < b.Seq }},
+	{"ties", func(a, b stamp) bool { return a.Seq/3 < b.Seq/3 }},
+	{"vectors", func(a, b stamp) bool { return a.Seq < b.Seq && a.Skewed < b.Skewed }},
+	{"not transitive", func(a, b stamp) bool { return a.Seq < b.Seq && b.Seq < a.Seq+4 }},
+}
+
+// stampOracle has the hard order before. If soft is set, it suggests the order of the bad clock for other pairs.
+func stampOracle(before func(a, b stamp) bool, soft bool) order.Oracle {
+	return pinyon.NewOracle("stamps", func(a, b stampedOp) pinyon.Ordering {
+		switch {
+		case before(a.Hints, b.Hints):
+			return pinyon.HardBefore
+		case before(b.Hints, a.Hints):
+			return pinyon.HardAfter
+		case soft && a.Hints.Skewed < b.Hints.Skewed:
+			return pinyon.SoftBefore
+		case soft && a.Hints.Skewed > b.Hints.Skewed:
+			return pinyon.SoftAfter
+		}
+		return pinyon.Unordered
+	})
+}
+
+func withOracle(o order.Oracle) pinyon.Options {
+	return pinyon.Options{Definitions: pinyon.Definitions{Oracles: []order.Oracle{o}}, NoAdvice: true}
+}
+
+func verdictOf(t *testing.T, h *history.Of[call, int], o pinyon.Options) pinyon.Kind {
+	t.Helper()
+	result, err := pinyon.Check(t.Context(), h, register, o)
+	if err != nil || result.Kind == pinyon.Unknown {
+		t.Fatalf("%v, %v", result, err)
+	}
+	return result.Kind
+}
+
+func TestOracleFunctionEqualsAllPairs(t *testing.T) {
+	effort.Slow(t)
+	r := rand.New(rand.NewPCG(1, 2))
+	for _, rule := range stampOrders {
+		counts := map[pinyon.Kind]int{}
+		cases := effort.Cases(150, 3000)
+		for i := range cases {
+			n := 10 + r.IntN([]int{15, 15, 150}[i%3])
+			store := stampedStore{ops: n, clients: 2 + r.IntN(4), keys: 1 + r.IntN(2), wrongHints: 3 / float64(n)}
+			store.pending = float64(r.IntN(2)*3) / float64(n)
+			store.unhinted = 0.2 * float64(r.IntN(2))
+			h, stamps := store.run(r)
+			function := stampOracle(rule.before, r.IntN(2) == 0)
+			function.AllKeys = r.IntN(2) == 0
+			pairs := order.Oracle{Name: "pairs", AllKeys: function.AllKeys}
+			pairs.Order = func(v *history.View, rules *order.Rules) error {
+				rules.AddHard("", &order.Pair{Before: func(a, b int32) bool {
+					x, hasX := stamps[v.Ops[a]]
+					y, hasY := stamps[v.Ops[b]]
+					return hasX && hasY && rule.before(x, y)
+				}})
+				return nil
+			}
+			got, want := verdictOf(t, h, withOracle(function)), verdictOf(t, h, withOracle(pairs))
+			if (got == pinyon.Violation) != (want == pinyon.Violation) {
+				t.Fatalf("%s, case %d: got %v, but all pairs give %v", rule.name, i, got, want)
+			}
+			counts[got]++
+		}
+		t.Log(rule.name, counts)
+		if min(counts[pinyon.Consistent], counts[pinyon.Violation]) < cases/10 {
+			t.Errorf("%s: one verdict is rare: %v", rule.name, counts)
+		}
+	}
+}
+
+func TestOracleFunctionIsCalledFewTimes(t *testing.T) {
+	effort.Slow(t)
+	n := effort.Cases(20_000, 200_000)
+	h, _ := stampedStore{ops: n, clients: 16, keys: 1}.run(rand.New(rand.NewPCG(1, 2)))
+	for _, rule := range stampOrders[:3] {
+		var calls atomic.Int64
+		oracle := pinyon.NewOracle("counted", func(a, b stampedOp) pinyon.Ordering {
+			calls.Add(1)
+			switch {
+			case rule.before(a.Hints, b.Hints):
+				return pinyon.HardBefore
+			case rule.before(b.Hints, a.Hints):
+				return pinyon.HardAfter
+			}
+			return pinyon.Unordered
+		})
+		got := verdictOf(t, h, withOracle(oracle))
+		if perOp := calls.Load() / int64(n); got != pinyon.Consistent || perOp > 40 {
+			t.Errorf("%s: %v after %d calls for each operation", rule.name, got, perOp)
+		}
+	}
+}
+
+// unordered returns an oracle that orders nothing, to test how operations are read into these types.
+func unordered[In, Hints any]() order.Oracle {
+	return pinyon.NewOracle("mine", func(_, _ pinyon.Operation[In, int, Hints]) pinyon.Ordering {
+		return pinyon.Unordered
+	})
+}
+
+func TestFaultyOracleFunctionGivesNoVerdict(t *testing.T) {
+	h, _ := stampedStore{ops: 10, clients: 2, keys: 1}.run(rand.New(rand.NewPCG(1, 2)))
+	for _, c := range []struct {
+		want   string
+		oracle order.Oracle
+	}{
+		{"contradicts itself", stampOracle(func(a, b stamp) bool { return a.Seq/2 <= b.Seq/2 }, false)},
+		{"panicked: oops; a is ", stampOracle(func(_, _ stamp) bool { panic("oops") }, false)},
+		{"but the function takes string", unordered[string, stamp]()},
+		{"must be a struct", unordered[call, int]()},
+		{"must be exported", unordered[call, call]()},
+		{"hint seq: cannot read 0 as []int", unordered[call, struct{ Seq []int }]()},
+	} {
+		result, err := pinyon.Check(t.Context(), h, register, withOracle(c.oracle))
+		if result.Kind != pinyon.Unknown || err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("got %v and %v, want an error with %q", result.Kind, err, c.want)
+		}
+	}
+	if got := verdictOf(t, h, withOracle(unordered[call, struct{ Sequence int }]())); got != pinyon.Vacuous {
+		t.Errorf("with a misspelled hint, the verdict is %v", got)
+	}
+}
+
+// The oracle of a file gets decoded values and hints of any type.
+func TestOracleFunctionOnAFile(t *testing.T) {
+	type hints struct {
+		Clock map[string]int `json:"vector-clock"`
+		Time  float64
+		Path  []int
+		Zone  *string
+	}
+	var seen atomic.Value
+	oracle := pinyon.NewOracle("file-function", func(a, b pinyon.Operation[string, string, hints]) pinyon.Ordering {
+		if a.Input == "red" {
+			seen.Store(fmt.Sprintln(a.Name, a.Process, a.Hints, b.Hints.Zone != nil))
+		}
+		switch {
+		case a.Hints.Time < b.Hints.Time:
+			return pinyon.HardBefore
+		case a.Hints.Time > b.Hints.Time:
+			return pinyon.HardAfter
+		}
+		return pinyon.Unordered
+	})
+	const line = `{"process":%q,%s,"invoke":0,"return":9,"outcome":"ok",` +
+		`"hints":{"vector-clock":{"n1":4},"path":[1,2],%s}}` + "\n"
+	file := `{"pinyon":"history","version":1,"model":"register"}` + "\n" +
+		fmt.Sprintf(line, "ann", `"f":"write","in":"red"`, `"time":2.5`) +
+		fmt.Sprintf(line, "bob", `"f":"read","out":"red"`, `"time":1.5,"zone":"west"`)
+	options := withOracle(oracle)
+	options.Stdin = strings.NewReader(file)
+	result, err := pinyon.CheckFile(t.Context(), "-", options)
+	if err != nil || result.Kind != pinyon.Violation {
+		t.Errorf("%v, %v", result, err)
+	}
+	if want := "write ann {map[n1:4] 2.5 [1 2] <nil>} true\n"; seen.Load() != want {
+		t.Errorf("the function saw %q, want %q", seen.Load(), want)
+	}
+}
+
+// The second call has the lower number, although it began after the first had returned.
+func TestOracleFunctionInARecorder(t *testing.T) {
+	type op = pinyon.Operation[call, int, struct{}]
+	byValue := pinyon.NewOracle("by-value", func(a, b op) pinyon.Ordering {
+		if a.Input.value < b.Input.value {
+			return pinyon.HardBefore
+		}
+		return pinyon.HardAfter
+	})
+	recorder := pinyon.Record(t, register, withOracle(byValue))
+	client := recorder.Client()
+	for _, value := range []int{2, 1} {
+		_, _ = client.Do(call{write: true, value: value}, func() (int, error) { return 0, nil })
+	}
+	if result := recorder.Result(); result.Kind != pinyon.Violation {
+		t.Error(result)
+	}
+}
+
+func TestOracleFunctionInARecorderOfABuiltInModel(t *testing.T) {
+	bySeq := pinyon.NewOracle("by-seq", func(a, b pinyon.Operation[any, any, struct{ Seq int }]) pinyon.Ordering {
+		if a.Hints.Seq < b.Hints.Seq {
+			return pinyon.HardBefore
+		}
+		return pinyon.HardAfter
+	})
+	recorder := pinyon.RecordKV[string, int](t, withOracle(bySeq))
+	client := recorder.Client()
+	for _, seq := range []int64{2, 1} {
+		_ = client.Put("k", 1, func() error { return nil })
+		client.Hint("seq", seq)
+	}
+	if result := recorder.Result(); result.Kind != pinyon.Violation {
+		t.Error(result)
+	}
+}
+
+func TestValidityFunctionEqualsBoundedStaleness(t *testing.T) {
+	effort.Slow(t)
+	r := rand.New(rand.NewPCG(1, 2))
+	counts := map[pinyon.Kind]int{}
+	cases := effort.Cases(300, 5000)
+	for i := range cases {
+		k := 1 + r.IntN(3)
+		store := stampedStore{ops: 10 + r.IntN(50), clients: 1 + r.IntN(3), keys: 1 + r.IntN(2), stale: 0.4}
+		store.pending = 0.05 * float64(r.IntN(2))
+		store.unhinted = 1
+		h, _ := store.run(r)
+		got := verdictOf(t, h, pinyon.Options{Definitions: pinyon.Definitions{Level: anyOfTheLast(k)}})
+		if want := verdictOf(t, h, pinyon.Options{Level: fmt.Sprint("bounded-staleness:k=", k)}); got != want {
+			t.Fatalf("case %d, k=%d: got %v, but the built-in level gives %v", i, k, got, want)
+		}
+		counts[got]++
+	}
+	if min(counts[pinyon.Consistent], counts[pinyon.Violation]) < cases/10 {
+		t.Errorf("one verdict is rare: %v", counts)
+	}
+}
+
+func TestFaultyValidityFunctionGivesNoVerdict(t *testing.T) {
+	h, _ := stampedStore{ops: 10, clients: 2, keys: 1}.run(rand.New(rand.NewPCG(1, 2)))
+	otherStates, panics := anyOfTheLast(2), anyOfTheLast(2)
+	otherStates.Validity = pinyon.NewValidity("mine", 2, func([]string, stampedOp) bool { return true })
+	panics.Validity = pinyon.NewValidity("mine", 2, func([]int, stampedOp) bool { panic("oops") })
+	for _, c := range []struct {
+		want  string
+		level consistency.Level
+	}{
+		{"at least 1 state", anyOfTheLast(0)},
+		{"have the type int, but the validity mine takes string", otherStates},
+		{"oops", panics},
+	} {
+		options := pinyon.Options{Definitions: pinyon.Definitions{Level: c.level}}
+		result, err := pinyon.Check(t.Context(), h, register, options)
+		if result.Kind != pinyon.Unknown || err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("got %v and %v, want an error with %q", result.Kind, err, c.want)
+		}
+	}
+}
+
+func TestOracleOfOneKeyStaysWithinItAtSafe(t *testing.T) {
+	h, _ := stampedStore{ops: 40, clients: 2, keys: 3}.run(rand.New(rand.NewPCG(1, 2)))
+	var calls, acrossKeys atomic.Int64
+	o := withOracle(pinyon.NewOracle("one-key", func(a, b stampedOp) pinyon.Ordering {
+		calls.Add(1)
+		if a.Key != b.Key {
+			acrossKeys.Add(1)
+		}
+		return pinyon.Unordered
+	}))
+	o.Level = "safe"
+	verdictOf(t, h, o)
+	if calls.Load() == 0 || acrossKeys.Load() > 0 {
+		t.Errorf("%d of %d calls compared different keys", acrossKeys.Load(), calls.Load())
 	}
 }
