@@ -377,8 +377,10 @@ func (t *trial) check(ctx context.Context, operations []performed, oracles []str
 		recorder.End(history.Ended{ID: id, Time: 2*id + 2, Outcome: history.OK, Out: done.Out, Hints: done.Hints})
 	}
 	// The check is tiny. If it were cut off, it would not find a violation, and so let a mistake through.
-	return pinyon.CheckFile(context.WithoutCancel(ctx), "-",
-		pinyon.Options{Model: t.workload.Model, Oracles: oracles, Stdin: &text, NoAdvice: true, Workers: 1})
+	return pinyon.CheckFile(context.WithoutCancel(ctx), "-", pinyon.Options{
+		Model: t.workload.Model, Oracles: oracles, Stdin: &text, NoAdvice: true, Workers: 1,
+		Answers: "*:*=value", // the adapter protocol defines what results mean
+	})
 }
 
 // String describes the operation, as in "cas [1,2] returned true".

@@ -112,9 +112,11 @@ func (r *Result) guesses(input *Input, o *Options) (guesses []guessed.Guess) {
 	if violated && !o.NoAdvice {
 		guesses = append(guesses, r.guessesOfModel()...)
 	}
-	isOwnRecording := strings.HasPrefix(h.Header.Source, "pinyon run:") || strings.HasPrefix(h.Header.Source, "pinyon probe:")
+	isOwnRecording := slices.ContainsFunc([]string{"pinyon run:", "pinyon probe:", "recorder "}, func(prefix string) bool {
+		return strings.HasPrefix(h.Header.Source, prefix)
+	})
 	isStated := map[guessed.Flag]bool{
-		// SQL's grammar, and the adapter protocol of runs and probes, define what results mean.
+		// SQL's grammar, the adapter protocol of runs and probes, and the Go recorders define what results mean.
 		guessed.Answer:  o.ExactAnswers || input.imported.RowCounts || isOwnRecording,
 		guessed.NilRead: o.NilRead != "" || input.Claim.NilRead != "" && !input.Claim.NilReadAssumed,
 		guessed.Model:   r.Definitions.Model.Rules != nil, // one name cannot stand for a mix of models

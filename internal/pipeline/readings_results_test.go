@@ -203,9 +203,9 @@ func TestAdviceAboutAResultLeadsSomewhere(t *testing.T) {
 func TestResultsThatContradictTheNameOfTheirOperation(t *testing.T) {
 	const newValues = "fetch-add 2 2; fetch-add 3 5; get - 5"
 	checkReports(t, []reportCase{
-		{"counter", newValues, "", "there is no violation: --map op.fetch-add=increment"},
+		{"counter", newValues, "", "--map op.fetch-add=increment"},
 		{"counter", newValues, "fetch-add:*=value", saysViolation},
-		{"counter", "add-and-get 2 0; add-and-get 3 2", "", "there is no violation: --map op.add-and-get=get-and-add"},
+		{"counter", "add-and-get 2 0; add-and-get 3 2", "", "--map op.add-and-get=get-and-add"},
 		{"counter", "fetch-add 2 0; fetch-add 3 0", "", saysViolation},
 	})
 	text := sequence(`"model":"owner-mutex"`, "lock - true; unlock - false; lock - true")

@@ -11,6 +11,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/plan"
 	"pinyon/engine/solver/sums"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/effort"
@@ -99,9 +100,17 @@ func TestImpliedClockFollowsFromHardOrder(t *testing.T) {
 	}
 }
 
+// withoutWalk turns off the walk along the log, which would decide most of these histories before the solver is asked.
+type withoutWalk struct{}
+
+func (withoutWalk) Listed(string, string)           {}
+func (withoutWalk) Enabled(_, strategy string) bool { return strategy != "walk" }
+
 // The reference implementation cannot take so many operations, so the general search, which is tested against it,
 // stands in.
 func TestHintedCountersAgainstSearch(t *testing.T) {
+	plan.ActiveAblation = withoutWalk{}
+	defer func() { plan.ActiveAblation = nil }()
 	decided := map[spec.Kind]int{}
 	for seed := range uint64(effort.Cases(300, 3000)) {
 		subject, level := hintedCounter(t, seed)

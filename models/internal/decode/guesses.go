@@ -28,11 +28,11 @@ func (b *Binder) Guesses(violated bool) (guesses []reading.Guess) {
 		g := b.guessRefusals(t, violated)
 		if violated {
 			b.addStatusAlternative(&g, t)
-			b.addOtherCountAlternative(&g, t)
 			b.addOtherValueAlternative(&g, t)
 			b.addInvalidTokenAlternatives(&g, t)
 			b.addOldValueAlternative(&g, t)
 			b.addPresenceAlternative(&g, t)
+			add(b.guessOtherCount(t))
 			add(b.guessesAboutReads(t)...)
 		} else {
 			add(b.guessDropped(t))

@@ -164,11 +164,12 @@ func (b *Binder) hasOtherCount(o *Decoder) bool {
 	return isCount && b.decoderNamed(other) != nil
 }
 
-// addOtherCountAlternative is for an update whose name promises the old value of a counter while it returns the new
-// one, or the reverse.
-func (b *Binder) addOtherCountAlternative(g *reading.Guess, t *tally) {
+// guessOtherCount is for an update whose name promises the old value of a counter while it returns the new one, or the
+// reverse. The manual says what each name returns, and a short history with a lost update often fits the other name too.
+// So the violation stands, with a warning.
+func (b *Binder) guessOtherCount(t *tally) reading.Guess {
 	if !b.hasOtherCount(t.o) || len(t.results) == 0 && !t.echoes || b.isJepsen() {
-		return
+		return reading.Guess{}
 	}
 	example := t.echo
 	if len(t.results) > 0 {
@@ -181,7 +182,7 @@ func (b *Binder) addOtherCountAlternative(g *reading.Guess, t *tally) {
 	a := b.alternative(t, example, "*="+reading.Value, chosenText, "", otherText)
 	a.Other.Flag = reading.Map
 	a.Other.Value = reading.Renaming(t.f, otherCount[t.o.F])
-	g.Alternatives = append(g.Alternatives, a)
+	return reading.Guess{Basis: reading.Default, Alternatives: []reading.Alternative{a}}
 }
 
 // returnsNewCount reports whether o adds to a number and returns the sum. An append to a log does not.

@@ -10,6 +10,8 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -83,6 +85,12 @@ func startKV(t *testing.T, keys string) pinyon.Definitions {
 	return pinyon.Definitions{Model: p.Entry()}
 }
 
+// swapsAValueForItself reports whether a history has a compare-and-set whose two values are equal.
+func swapsAValueForItself(history string) bool {
+	pairs := regexp.MustCompile(`"in":\[(\w+),(\w+)\]`).FindAllStringSubmatch(history, -1)
+	return slices.ContainsFunc(pairs, func(pair []string) bool { return pair[1] == pair[2] })
+}
+
 // A program gets the verdicts of the built-in model that it imitates, also while the history grows. With shared keys
 // that holds at the levels which mean the same for one object as for several.
 func TestProgramAgreesWithBuiltInModel(t *testing.T) {
@@ -111,6 +119,9 @@ func TestProgramAgreesWithBuiltInModel(t *testing.T) {
 					x.fail(h, "%s keys, level %s: %v", keys, level, err)
 				case want.Kind == pinyon.Unknown || got.Kind == pinyon.Unknown && level != "linearizable":
 					x.count["unknown at "+level]++
+				// Only the built-in model knows that such a pending operation cannot write, and so frees no read.
+				case level == "safe" && passes(got) && swapsAValueForItself(h.String()):
+					x.count["more lenient at "+level]++
 				case passes(got) != passes(want):
 					x.fail(h, "%s keys, level %s: got %v, want %v", keys, level, got, want)
 				default:
