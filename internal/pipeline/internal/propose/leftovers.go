@@ -149,7 +149,7 @@ func (t *table) riskOf(op *operation, column string) risk {
 		return mayHide
 	case !isConstant, !isEverywhere, isFlag, named(column, "mode flags type kind policy"), isOperation(own[0]):
 		return unknown
-	case isAsked: // an option that every request has
+	case isAsked, isNumber(own[0]): // an option or an amount that every request has
 		return mayExcuse
 	}
 	return harmless // a label of the run
