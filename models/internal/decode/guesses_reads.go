@@ -382,11 +382,14 @@ func (b *Binder) guessDigits(stated reading.Answers) reading.Guess {
 	if !computesNumbers && b.isJepsen() {
 		return reading.Guess{}
 	}
-	forms := storedForms{stored: b.storedValues()}
+	// Collecting the stored values takes long for transactions, which have no plain reads and do not need them.
+	var forms storedForms
 	returnsValues := map[string]bool{}
 	for _, f := range h.OperationNames() {
-		o := b.decoderNamed(f)
-		returnsValues[f] = o != nil && (o.nilRead || o.returnsStoredValue())
+		if o := b.decoderNamed(f); o != nil && (o.nilRead || o.returnsStoredValue()) {
+			returnsValues[f] = true
+			forms.stored = b.storedValues()
+		}
 	}
 	for i := range h.Len() {
 		var suspects []history.Value
