@@ -109,9 +109,18 @@ func TestSwitchByOneImportLine(t *testing.T) {
 
 func TestSameExportedNames(t *testing.T) {
 	theirs, ours := exported(source(t, theirPath)), exported(source(t, ourPath))
-	ours = slices.DeleteFunc(ours, func(name string) bool {
-		return name == "LinearizationInfo.String" || name == "Model[Like]" || name == "Model[Items]"
-	})
+	// Pinyon adds these names to Porcupine's, and no others.
+	additions := []string{
+		"LinearizationInfo.String", "Model[Like]", "Model[Items]",
+		"Model[Order]", "NondeterministicModel[Order]", "Ordering",
+		"[HardBefore]", "[HardAfter]", "[SoftBefore]", "[SoftAfter]", "[Unordered]",
+	}
+	for _, name := range additions {
+		if !slices.Contains(ours, name) {
+			t.Errorf("Pinyon lacks its addition %s", name)
+		}
+	}
+	ours = slices.DeleteFunc(ours, func(name string) bool { return slices.Contains(additions, name) })
 	if !slices.Equal(theirs, ours) || len(ours) < 50 {
 		t.Errorf("Porcupine has\n%v\nPinyon has\n%v", theirs, ours)
 	}
