@@ -85,6 +85,14 @@ func (m *gapMonitor) placeAndTell(op int32) (obstacle int32, occupies bool) {
 	return -1, occupies
 }
 
+// placeWithoutRoom places op even if the pending writes before it have no room. It reports whether op may be idle, but
+// needs its position in this order.
+func (m *gapMonitor) placeWithoutRoom(op int32) (occupies bool) {
+	m.cursorOf(op).last = -1 // with no earlier position, there is no gap to overflow
+	_, occupies = m.placeAndTell(op)
+	return occupies
+}
+
 // room returns the number of free positions between two operations. occupies says that the second needs its own.
 func (m *gapMonitor) room(from, to int32, occupies bool) int64 {
 	room := m.log.FreeUpTo(to) - m.log.FreeUpTo(from)

@@ -71,8 +71,7 @@ func (c *checker) lastOverflow(t task, r *order.Rules, ops []int32) *spec.Proof 
 		from = slices.Index(ops, before)
 		to = i
 		room = m.room(before, op, occupies)
-		m.cursorOf(op).last = -1 // so that the monitor takes op, and goes on from there
-		m.placeAndTell(op)
+		m.placeWithoutRoom(op)
 	}
 	writes := slices.DeleteFunc(slices.Clone(ops[from:to]), func(x int32) bool {
 		return log.Need(x) != order.NeedsAny || m.cursorOf(x) != m.cursorOf(ops[to])

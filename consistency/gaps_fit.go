@@ -79,8 +79,7 @@ func (c *checker) handOutPositions(b budget.Budget, r *order.Rules, witness []in
 	var occupying []int32
 	if m := newGapMonitor(log, r, c.subject, c.plainMachines(v)); m.changes != nil {
 		for _, op := range witness {
-			m.cursors[0].last = -1 // so that the monitor refuses nothing
-			if _, occupies := m.placeAndTell(op); occupies {
+			if m.placeWithoutRoom(op) {
 				occupying = append(occupying, op)
 			}
 		}

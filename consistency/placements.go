@@ -164,11 +164,7 @@ func addLogPositions(placed []Placement, s *spec.Subject, parts []spec.Part, lev
 // counts as free.
 func occupationTest(s *spec.Subject, hints *order.Rules, log *order.Log) func(op int32) bool {
 	m := newGapMonitor(log, hints, s, func() spec.Machine { return s.Machine(context.Background(), s.View, false) })
-	return func(op int32) bool {
-		m.cursorOf(op).last = -1 // so that the monitor refuses nothing
-		_, occupies := m.placeAndTell(op)
-		return occupies
-	}
+	return m.placeWithoutRoom
 }
 
 // setPositions gives each write of the gap the range of positions that leaves room for the others.
