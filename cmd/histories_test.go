@@ -248,9 +248,6 @@ func TestFailureIsPinned(t *testing.T) {
 // of the budget, for a model whose states lie behind pointers.
 func TestResidentMemory(t *testing.T) {
 	effort.Slow(t)
-	if testing.Short() {
-		t.Skip("builds the command")
-	}
 	dir := t.TempDir()
 	bin, file := filepath.Join(dir, "pinyon"), filepath.Join(dir, "queue.jsonl")
 	if out, err := exec.Command("go", "build", "-ldflags=-s", "-o", bin, "./pinyon").CombinedOutput(); err != nil {

@@ -4,7 +4,6 @@ import (
 	"compress/gzip"
 	"errors"
 	"flag"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -51,20 +50,11 @@ func runScripts(t *testing.T, pattern string) {
 			e.Setenv("ROOT", root)
 			return err
 		},
-		Condition: scriptCondition,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "gzip": gzipFile, "replace": replace, "dropstats": dropStats,
 			"concealed": concealed, "owneronly": ownerOnly,
 		},
 	})
-}
-
-// scriptCondition defines [quick], by which a slow script skips itself as effort.Slow skips a test.
-func scriptCondition(name string) (bool, error) {
-	if name != "quick" {
-		return false, fmt.Errorf("unknown condition %q", name)
-	}
-	return effort.Quick(), nil
 }
 
 // exits runs a command and pins its exit status: exits 65 pinyon check x.

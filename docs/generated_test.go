@@ -38,7 +38,7 @@ func TestGeneratorsOfTheDocs(t *testing.T) {
 	if *update {
 		runGo(t, "run", "./bench/levels")
 		// The packages take turns, because two of them may rewrite the same page.
-		runGo(t, append([]string{"test", "-tags=full", "-p=1", "-count=1", "-run=^TestManualHas"}, packages...)...)
+		runGo(t, append([]string{"test", "-p=1", "-count=1", "-run=^TestManualHas"}, packages...)...)
 	}
 }
 

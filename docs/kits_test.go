@@ -170,9 +170,6 @@ func TestHintsOfTheRecorders(t *testing.T) {
 func forEachKit(t *testing.T, kits []kit, test func(t *testing.T, k kit, dir string)) {
 	effort.Slow(t)
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("runs compilers")
-	}
 	for _, k := range kits {
 		t.Run(k.name, func(t *testing.T) {
 			t.Parallel()

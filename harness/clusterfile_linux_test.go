@@ -1,5 +1,3 @@
-//go:build full
-
 package harness
 
 // This file tests the commands of cluster files on real private networks, with the store of udpstore_test.go.

@@ -1,5 +1,3 @@
-//go:build full
-
 package harness
 
 // This file tests what a cluster file makes of its URLs and of its adapter's claim.

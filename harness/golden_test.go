@@ -1,5 +1,3 @@
-//go:build full
-
 package harness
 
 // This file pins what users rely on from one release to the next: the operations that a seed generates, and the files

@@ -1,5 +1,3 @@
-//go:build full
-
 package harness
 
 // This file tests whole runs on a private network.

@@ -1,5 +1,3 @@
-//go:build full
-
 package harness
 
 // This file tests what the harness refuses to do to a store or to the machine. No test here starts a node.

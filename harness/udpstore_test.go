@@ -1,5 +1,3 @@
-//go:build full
-
 package harness
 
 // This file is a small store that the TCP proxies cannot test, and its adapter. The test binary plays both.

@@ -1,5 +1,3 @@
-//go:build full
-
 package models
 
 // This file compares the shortcuts for plain transactions with the general parser.

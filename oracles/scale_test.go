@@ -76,9 +76,6 @@ func longHistory(n, keys int) *history.Of[models.KVIn, history.Value] {
 // history does; the log says how long.
 func TestLongHistories(t *testing.T) {
 	effort.Slow(t)
-	if testing.Short() {
-		t.Skip("long histories")
-	}
 	for _, keys := range []int{1, 4} {
 		s, err := spec.Erase(longHistory(*scaleOps, keys), models.KV(history.Int(0)))
 		if err != nil {

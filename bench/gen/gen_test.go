@@ -1,5 +1,3 @@
-//go:build full
-
 package gen_test
 
 import (

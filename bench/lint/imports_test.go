@@ -1,5 +1,3 @@
-//go:build full
-
 package lint
 
 // This file keeps the imports running one way. The rules are about directories: a directory stands for its

@@ -1,5 +1,3 @@
-//go:build full
-
 // Package lint holds the whole repository to its rules: who may import whom, the top
 // level, doc comments, the length of functions, and words that must not appear.
 package lint
@@ -72,7 +70,6 @@ func TestLint(t *testing.T) {
 	t.Run("capabilities", func(t *testing.T) { lintCapabilities(t, fset, files) })
 	t.Run("gofmt", func(t *testing.T) { lintFormat(t, files) })
 	t.Run("words", lintWords)
-	t.Run("test commands", func(t *testing.T) { lintTestCommands(t, files) })
 	t.Run("top", lintTop)
 }
 

@@ -288,7 +288,7 @@ func (r *runner) build(ctx context.Context, files map[string]string, pkg string,
 	if id > 0 {
 		link += fmt.Sprintf(" -X pinyon/%s.linked=%d", selector, id)
 	}
-	if _, err = execute(ctx, r.root, []string{"TMPDIR=" + dir}, "go", "test", "-c", "-tags=full", "-vet=off", link, "-overlay", overlay, "-o", binary, pkg); err != nil {
+	if _, err = execute(ctx, r.root, []string{"TMPDIR=" + dir}, "go", "test", "-c", "-vet=off", link, "-overlay", overlay, "-o", binary, pkg); err != nil {
 		return "", fmt.Errorf("DOES NOT COMPILE: %w", err)
 	}
 	return binary, nil

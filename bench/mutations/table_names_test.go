@@ -1,5 +1,3 @@
-//go:build full
-
 package main
 
 // This file checks the names of the tests that the rows expect to fail. The runner notices a wrong name only when it

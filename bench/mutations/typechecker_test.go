@@ -1,5 +1,3 @@
-//go:build full
-
 package main
 
 // This file checks that mutants still compile, without building them. An edit near a mutation's fragment can

@@ -1,5 +1,3 @@
-//go:build full
-
 package planted
 
 // This file measures the driver on an overloaded machine.

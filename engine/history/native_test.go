@@ -194,9 +194,6 @@ func TestReadNativeNamesBothLinesOfTwoNodes(t *testing.T) {
 
 func TestReadNativeBoundsLines(t *testing.T) {
 	effort.Slow(t)
-	if testing.Short() {
-		t.Skip("reads 64 MiB")
-	}
 	op := `{"process":0,"f":"w","invoke":1,"return":2,"outcome":"ok","error":"`
 	text := header + op + strings.Repeat("x", history.MaxLine-len(op)-2) + `"}` + "\n"
 	if h := read(t, text); h.Len() != 1 {
@@ -383,9 +380,6 @@ func FuzzReadNative(f *testing.F) {
 
 func TestReadNativeIsFast(t *testing.T) {
 	effort.Slow(t)
-	if testing.Short() {
-		t.Skip("reads 300,000 lines")
-	}
 	var b strings.Builder
 	b.WriteString(header)
 	const n = 300_000

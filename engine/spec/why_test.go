@@ -1,5 +1,3 @@
-//go:build full
-
 package spec_test
 
 import (

@@ -1,5 +1,3 @@
-//go:build full
-
 package httpadapter
 
 // This file tests the client of the built-in cluster file "nomad" against a mock. Nomad promises consistency only

@@ -1,5 +1,3 @@
-//go:build full
-
 package govalue
 
 // This file tests the shortcut by which text.go formats long strings.

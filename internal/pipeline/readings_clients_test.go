@@ -1,5 +1,3 @@
-//go:build full
-
 package pipeline_test
 
 // The law of clients: however a real client words the results of a store, a correct store gets no violation, and a

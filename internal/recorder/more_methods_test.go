@@ -1,5 +1,3 @@
-//go:build full
-
 package recorder_test
 
 // These tests cover Len, Compute, SetIfAbsent, Background, locks with handles, and pools.

@@ -1,5 +1,3 @@
-//go:build full
-
 package recorder_test
 
 // These tests are about the line between a test that is too weak and one that only looks so.

@@ -1,5 +1,3 @@
-//go:build full
-
 package recorder_test
 
 // These tests are about stress tests that check less than their authors think.

@@ -1,5 +1,3 @@
-//go:build full
-
 package catalog
 
 // This file tests the recovery step of clusters/galera.yaml against a mock of MariaDB's client. If that step forces a

@@ -1,5 +1,3 @@
-//go:build full
-
 package check
 
 // This file tests that a verdict does not wait for its explanation, and that output which is not shown is not made.

@@ -1,10 +1,8 @@
-//go:build full
-
 package probe
 
 // This file measures how many times longer it takes to check a long history of a file system than to read it:
 //
-//	go test -tags full ./cmd/internal/probe -run '^$' -bench FileHistories -benchtime 3x
+//	go test ./cmd/internal/probe -run '^$' -bench FileHistories -benchtime 3x
 
 import (
 	"bytes"

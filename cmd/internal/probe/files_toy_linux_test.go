@@ -1,5 +1,3 @@
-//go:build full
-
 package probe
 
 // This file is a shared file system in memory, which is mounted twice with FUSE. It keeps every guarantee unless it is

@@ -1,5 +1,3 @@
-//go:build full
-
 package probe
 
 // The questions of S3 are tested with its adapter, in kvstores/adapters/pinyon-s3.

@@ -1,5 +1,3 @@
-//go:build full
-
 package probe
 
 // These tests are about the rule that a probe fails only for what a store promises.

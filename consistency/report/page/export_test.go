@@ -1,5 +1,3 @@
-//go:build full
-
 package page
 
 import "pinyon/consistency/report"

@@ -1,5 +1,3 @@
-//go:build full
-
 package page_test
 
 // These tests use a split brain. Node n2 is cut off from 3 s to 9 s, and serves an old value from 5.5 s until long

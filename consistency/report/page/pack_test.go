@@ -1,5 +1,3 @@
-//go:build full
-
 package page
 
 // This file compares the handwritten JSON of pack.go with that of encoding/json.

@@ -84,9 +84,6 @@ func half(i int) string { return [...]string{"invoke", "ok"}[i%2] }
 // twenty times as much.
 func TestMemoryIsBoundedByTheInput(t *testing.T) {
 	effort.Slow(t)
-	if testing.Short() {
-		t.Skip("takes a while")
-	}
 	defer debug.SetGCPercent(debug.SetGCPercent(50))
 	const size, constant = 1 << 20, 1 << 20
 	for _, c := range megabytes {
@@ -120,9 +117,6 @@ func TestMemoryIsBoundedByTheInput(t *testing.T) {
 // that a format knows, each of a process of its own, or a few that take turns.
 func TestMemoryOfTheSmallestLines(t *testing.T) {
 	effort.Slow(t)
-	if testing.Short() {
-		t.Skip("takes a while")
-	}
 	defer debug.SetGCPercent(debug.SetGCPercent(50))
 	for _, c := range []struct{ name, mapping, head, line string }{
 		{"notes", "", "", "{:type :info}\n"}, {"tuples", "", "", "[%d :invoke :w nil]\n"},

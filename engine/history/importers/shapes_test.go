@@ -102,9 +102,6 @@ var shapes = []struct {
 // TestMemoryOfStrangeFiles: nor do files of other shapes hold more.
 func TestMemoryOfStrangeFiles(t *testing.T) {
 	effort.Slow(t)
-	if testing.Short() {
-		t.Skip("takes a while")
-	}
 	defer debug.SetGCPercent(debug.SetGCPercent(50))
 	const size, constant = 1 << 17, 1 << 19
 	for i, shape := range shapes {

@@ -1,5 +1,3 @@
-//go:build full
-
 package converge_test
 
 // This file has histories of one key in a form that needs no model, and a reference implementation that follows the

@@ -1,5 +1,3 @@
-//go:build full
-
 package guided
 
 // These tests check that the search holds few states, and gets the right ones back after it has dropped them.

@@ -1,5 +1,3 @@
-//go:build full
-
 package paths
 
 // Replayed is for the tests outside.

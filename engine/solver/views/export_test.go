@@ -1,5 +1,3 @@
-//go:build full
-
 package views
 
 // SetPatience lets a test try proofs before searches.

@@ -1,5 +1,3 @@
-//go:build full
-
 package views_test
 
 // This file tests when a missed post is known to break causal convergence, which spares the caller a check of that

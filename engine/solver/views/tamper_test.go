@@ -1,5 +1,3 @@
-//go:build full
-
 package views_test
 
 import (

@@ -1,5 +1,3 @@
-//go:build full
-
 package walk_test
 
 // This file prepares the cases of package loggen for the walk and for the whole check.

@@ -1,5 +1,3 @@
-//go:build full
-
 package checks
 
 // This file has the cluster and the store, both in memory, on which the checks are tested.

@@ -1,5 +1,3 @@
-//go:build full
-
 package checks
 
 // This file tests the checks of recovery and convergence on stores in memory. Each test runs a short load, changes how

@@ -1,5 +1,3 @@
-//go:build full
-
 package disk
 
 // This file tests that the kernel's cache of a file agrees with the file, even if it is read during a write.

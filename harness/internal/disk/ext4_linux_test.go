@@ -1,5 +1,3 @@
-//go:build full
-
 package disk
 
 import (
@@ -27,7 +25,7 @@ import (
 // This file compares power failures of the simulated disk with those of a real ext4 file system on a loop device.
 // It needs root and mkfs.ext4, and runs only on request:
 //
-//	go test -tags full ./harness/internal/disk -run AgainstExt4 -v -ext4-seeds 300
+//	go test ./harness/internal/disk -run AgainstExt4 -v -ext4-seeds 300
 //
 // The claim is that PowerOff leaves a state that ext4 can leave too, so that no store is blamed for a loss that ext4
 // rules out. The test runs a random script on both and requires equal names, modes, owners, attributes and contents.

@@ -1,5 +1,3 @@
-//go:build full
-
 package disk
 
 // This file has one example for each rule of a power failure, with what the disk reports, and tests of how system

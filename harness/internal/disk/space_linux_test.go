@@ -1,5 +1,3 @@
-//go:build full
-
 package disk
 
 import (
@@ -19,7 +17,7 @@ import (
 // This file checks which calls fail when no new blocks can be had. The same cases run on the simulated disk and, on
 // request and as root, on a real ext4 file system that is full:
 //
-//	go test -tags full ./harness/internal/disk -run FullExt4 -ext4-full
+//	go test ./harness/internal/disk -run FullExt4 -ext4-full
 
 var ext4Full = flag.Bool("ext4-full", false, "run the cases of a full disk on real ext4; needs root")
 

@@ -1,5 +1,3 @@
-//go:build full
-
 package nemesis
 
 // This file has the stores of the tests, whose nodes only send back what they get.

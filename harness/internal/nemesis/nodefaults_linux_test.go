@@ -1,5 +1,3 @@
-//go:build full
-
 package nemesis
 
 // This file tests actions, triggers, replacements, upgrades, excused nodes and mixed schedules, on nodes that are

@@ -1,5 +1,3 @@
-//go:build full
-
 package nemesis
 
 // This file tests when the recovery step runs.

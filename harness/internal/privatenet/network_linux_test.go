@@ -1,5 +1,3 @@
-//go:build full
-
 package privatenet
 
 // This file tests real networks, with the kernel's TCP and UDP. The test binary runs on a host as an agent, which

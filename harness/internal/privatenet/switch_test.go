@@ -1,5 +1,3 @@
-//go:build full
-
 package privatenet
 
 // This file tests the switch without namespaces. The cables are slices in memory, and time is that of package

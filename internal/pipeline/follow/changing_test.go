@@ -1,5 +1,3 @@
-//go:build full
-
 package follow
 
 // This file simulates stores whose histories change character midway: a load phase ends, new kinds of

@@ -1,5 +1,3 @@
-//go:build full
-
 package follow
 
 // Histories in which something happens for the first time long after the first windows were discarded.

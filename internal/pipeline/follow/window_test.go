@@ -1,5 +1,3 @@
-//go:build full
-
 package follow
 
 // This file tests sortLines, which must sort any lines although it skips those that seem to be in place.

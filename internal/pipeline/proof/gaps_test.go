@@ -1,5 +1,3 @@
-//go:build full
-
 package proof_test
 
 // This file tests what a user gets for long histories with timeouts in a log: the verdict, its cost and its

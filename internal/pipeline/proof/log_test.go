@@ -1,5 +1,3 @@
-//go:build full
-
 package proof_test
 
 // This file tests the proofs about histories of a replicated log whose clients time out.

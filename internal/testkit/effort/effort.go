@@ -8,9 +8,8 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
-	"slices"
 	"strconv"
-	"strings"
+	"testing"
 )
 
 // Tests of random histories allocate much and keep little. Collecting less often saves
@@ -32,29 +31,11 @@ func Cases(usual, thorough int) int {
 	return usual
 }
 
-// Slow marks a test that takes too long for the quick run. It skips that test, unless the tests were built with the
-// tag full, are thorough, or were chosen with -run.
+// Slow marks a test that go test -short skips.
 func Slow(t interface{ Skip(...any) }) {
-	if Quick() {
-		t.Skip("slow; it runs with -tags full, or if -run names it")
+	if testing.Short() {
+		t.Skip("slow; it runs without -short")
 	}
-}
-
-// Quick reports whether slow tests are skipped.
-func Quick() bool {
-	return !hasFullTag() && !Thorough() && flag.Lookup("test.run").Value.String() == ""
-}
-
-// hasFullTag reports whether the tests were built with the tag full. A constant in a file with that tag would be
-// simpler, but Go would then compile every test that imports this package twice, with the tag and without.
-func hasFullTag() bool {
-	info, ok := debug.ReadBuildInfo()
-	if !ok || len(info.Settings) == 0 {
-		return true // the tags are unknown, and it is safer to skip nothing
-	}
-	return slices.ContainsFunc(info.Settings, func(setting debug.BuildSetting) bool {
-		return setting.Key == "-tags" && slices.Contains(strings.Split(setting.Value, ","), "full")
-	})
 }
 
 // Overlap lets at least n parallel tests run at once, unless go test -parallel says otherwise. It is

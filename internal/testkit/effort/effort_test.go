@@ -1,12 +1,16 @@
-//go:build full
-
 package effort
 
 import "testing"
 
-// If the tag went unnoticed, the full run would skip every slow test and still pass.
+type skipRecorder struct{ skipped bool }
+
+func (r *skipRecorder) Skip(...any) { r.skipped = true }
+
+// If Slow skipped a test without -short, the full run would leave out every slow test and still pass.
 func TestFullRunSkipsNothing(t *testing.T) {
-	if !hasFullTag() || Quick() {
-		t.Error("the tests were built with the tag full, but slow tests are skipped")
+	var recorder skipRecorder
+	Slow(&recorder)
+	if recorder.skipped != testing.Short() {
+		t.Errorf("skipped = %v, but -short = %v", recorder.skipped, testing.Short())
 	}
 }

@@ -1,5 +1,3 @@
-//go:build full
-
 package laws
 
 // This file has the law that neither an alias nor the spelling of an operation's name changes a verdict, in any format.

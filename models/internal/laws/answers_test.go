@@ -1,5 +1,3 @@
-//go:build full
-
 package laws
 
 // This file has the law that the user can state what any result of any operation means, or that it means nothing.

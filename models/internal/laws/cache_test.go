@@ -1,5 +1,3 @@
-//go:build full
-
 package laws
 
 // This file compares the models of caches with a reference that tries every choice.

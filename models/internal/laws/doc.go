@@ -9,5 +9,5 @@
 // Read laws_test.go first. The laws about the command's flags are in package cmd. For a longer run, raise the number of
 // histories:
 //
-//	go test -tags full ./models/internal/laws -timeout 0 -laws.n 100000
+//	go test ./models/internal/laws -timeout 0 -laws.n 100000
 package laws

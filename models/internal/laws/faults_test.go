@@ -1,5 +1,3 @@
-//go:build full
-
 package laws
 
 // This file has the claims that a report makes about faults, and about the extent of an anomaly: how often it showed,

@@ -1,5 +1,3 @@
-//go:build full
-
 package laws
 
 // This file lists the changes to inputs and outputs that TestNoChangeIsSilent makes.

@@ -1,5 +1,3 @@
-//go:build full
-
 package laws
 
 // This file saves a simulated history in the formats that TestNoChangeIsSilent tries. It writes them as other programs

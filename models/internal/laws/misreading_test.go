@@ -1,5 +1,3 @@
-//go:build full
-
 package laws
 
 // This file has the law that no history is misread silently. It takes a passing and a failing history of each store,

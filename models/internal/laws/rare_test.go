@@ -1,5 +1,3 @@
-//go:build full
-
 package laws
 
 // This file has histories that the random ones of TestSentencesAreTrue reach too seldom.

@@ -1,5 +1,3 @@
-//go:build full
-
 package exhaustive_test
 
 import (

@@ -1,5 +1,3 @@
-//go:build full
-
 package exhaustive_test
 
 // The search is compared with the reference implementation, which shares no code with it, and with

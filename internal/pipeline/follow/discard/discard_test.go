@@ -1,5 +1,3 @@
-//go:build full
-
 package discard_test
 
 // The rules are compared with whole histories in internal/pipeline/follow. These cases need a

@@ -1,5 +1,3 @@
-//go:build full
-
 package merge_test
 
 import (

@@ -1,5 +1,3 @@
-//go:build full
-
 package propose_test
 
 // These tests act as a user who does only what Pinyon's messages say.

@@ -1,5 +1,3 @@
-//go:build full
-
 package require_test
 
 import (
