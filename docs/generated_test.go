@@ -36,7 +36,7 @@ func TestGeneratorsOfTheDocs(t *testing.T) {
 		}
 	}
 	if *update {
-		runGo(t, "run", "./bench/levels")
+		runGo(t, "run", "./internal/tools/levels")
 		// The packages take turns, because two of them may rewrite the same page.
 		runGo(t, append([]string{"test", "-p=1", "-count=1", "-run=^TestManualHas"}, packages...)...)
 	}

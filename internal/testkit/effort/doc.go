@@ -2,5 +2,5 @@
 //
 // Plain go test runs every test, and go test -short skips those that call Slow. In both runs, a test of random
 // cases takes only a sample. With PINYON_THOROUGH=1 it takes them all, as it does under the mutation tests
-// (bench/mutations). Go's test cache may not notice the variable, so add -count=1.
+// (internal/tools/mutations). Go's test cache may not notice the variable, so add -count=1.
 package effort

@@ -28,7 +28,7 @@ var layers = [][]string{
 	{"harness", "faultnet", "kvstores"},
 	{"bench/gen", "bench/own", "bench/usage", "docs"}, // the command includes these
 	{"cmd"},
-	{"bench", "internal/testkit"},
+	{"bench", "internal/testkit", "internal/tools"},
 }
 
 // restrictions are stricter than the layers: within Pinyon, these directories import only themselves and those listed.
@@ -122,7 +122,7 @@ func lintImports(t *testing.T, files []source) {
 			continue
 		}
 		if layerOf(f.pkg) < 0 {
-			t.Errorf("%s: add the directory %s to a layer in bench/lint/imports_test.go", f.path, f.pkg)
+			t.Errorf("%s: add the directory %s to a layer in internal/tools/lint/imports_test.go", f.path, f.pkg)
 			continue
 		}
 		for _, spec := range f.file.Imports {

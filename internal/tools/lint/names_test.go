@@ -18,7 +18,7 @@ var modelName = regexp.MustCompile(`(^model|\.Model|\.ModelFor\(.*\)|(^[aem]|^mo
 
 // exempt matches the files that the rule is not for: generators of histories and
 // importers, which choose a model by name, and code in which a Name is something else.
-var exempt = regexp.MustCompile(`^(bench/|cmd/internal/bench/|internal/testkit/|engine/history/|kvstores/|faultnet/|oracles/|models/internal/yamlmodel/expr)`)
+var exempt = regexp.MustCompile(`^(bench/|cmd/internal/bench/|internal/testkit/|internal/tools/|engine/history/|kvstores/|faultnet/|oracles/|models/internal/yamlmodel/expr)`)
 
 // lintModelNames finds code that compares the name of a model with a constant, or keeps a
 // list of such names, where it should ask the model's traits.

@@ -16,13 +16,13 @@ import (
 )
 
 func TestGeneratedFilesAreCurrent(t *testing.T) {
-	files, err := generate("../..")
+	files, err := generate("../../..")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for path, want := range files {
 		if got, err := os.ReadFile(path); err != nil || string(got) != want {
-			t.Errorf("%s is out of date (%v); run: go run ./bench/levels", path, err)
+			t.Errorf("%s is out of date (%v); run: go run ./internal/tools/levels", path, err)
 		}
 	}
 }
@@ -75,14 +75,14 @@ func TestHistoriesOfTheNeighbors(t *testing.T) {
 			t.Errorf("the neighbors of %s are %q", l.Name, text)
 		}
 		for _, path := range regexp.MustCompile(`testdata/\S+`).FindAllString(text, -1) {
-			path = filepath.Join("../..", path)
+			path = filepath.Join("../../..", path)
 			named = append(named, path)
 			if _, err := os.Stat(path); err != nil {
 				t.Error(err)
 			}
 		}
 	}
-	kept, err := filepath.Glob("../../testdata/litmus/*/*.jsonl")
+	kept, err := filepath.Glob("../../../testdata/litmus/*/*.jsonl")
 	if err != nil || len(kept) == 0 {
 		t.Fatal("no kept histories", err)
 	}

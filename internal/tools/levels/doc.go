@@ -1,7 +1,7 @@
 // Command levels generates the documentation of Pinyon's consistency levels from their definitions in package
 // consistency. Run it in the root of the repository:
 //
-//	go run ./bench/levels
+//	go run ./internal/tools/levels
 //
 // It writes docs/reference/levels.md, the charts docs/reference/levels.svg and docs/reference/isolation.svg, and
 // docs/reference/neighbors.txt, from which pinyon levels NAME prints the next stronger and weaker levels. Package

@@ -25,7 +25,7 @@ import (
 
 // selector is the path of a package that says which mutant is active. It exists only in the overlay. Being a
 // package of its own, it is initialized before any code that asks it.
-const selector = "bench/mutations/mutant"
+const selector = "internal/tools/mutations/mutant"
 
 // selectorSource is the code of that package. The runner sets the ID in the environment. If the mutant survives,
 // it tries again with the ID set through the linker, since a test may start its own binary without that

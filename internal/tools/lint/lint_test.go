@@ -58,7 +58,7 @@ type source struct {
 }
 
 func TestLint(t *testing.T) {
-	t.Chdir("../..")
+	t.Chdir("../../..")
 	fset := token.NewFileSet()
 	files := goFiles(t, fset)
 	t.Run("imports", func(t *testing.T) { lintImports(t, files) })

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-const subject = "bench/mutations/testdata/subject"
+const subject = "internal/tools/mutations/testdata/subject"
 
 func subjectRow(name, old, new, test string) mutation {
 	return mutation{Name: name, File: subject + "/subject.go", Old: old, New: new, Package: "./" + subject, Test: test}
@@ -60,7 +60,7 @@ func TestMutantsShareABuild(t *testing.T) {
 	for _, old := range []string{"== x", "*= 2", "3, 5}", "2, 3,", "min(n, limit)"} {
 		ms = append(ms, subjectRow(old, old, " "+old, "TestAll"))
 	}
-	r := &runner{root: "../..", tmp: t.TempDir()}
+	r := &runner{root: "../../..", tmp: t.TempDir()}
 	queue, err := r.queue(ms)
 	if err != nil {
 		t.Fatal(err)
@@ -111,7 +111,7 @@ func TestChanged(t *testing.T) {
 	git("commit", "-m", "base")
 	git("mv", "old.go", "renamed.go")
 	write("committed.go", code("committed", "more()"))
-	write("bench/mutations/table.go", `{"same2"}`)
+	write("internal/tools/mutations/table.go", `{"same2"}`)
 	git("add", ".")
 	git("commit", "-m", "next")
 	write("edited.go", code("edited", "more()"))

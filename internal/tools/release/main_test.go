@@ -70,7 +70,7 @@ var (
 // Somebody with only an archive can follow the README, and run the commands of the manual.
 func TestArchiveHasWhatTheReadmeNames(t *testing.T) {
 	packed := map[string]string{}
-	for _, f := range documents("../..") {
+	for _, f := range documents("../../..") {
 		packed[f.name] = string(f.data)
 	}
 	names := regexp.MustCompile(`\b(testdata|docs)/[\w/-]+\.\w+`).FindAllString(packed["README.md"], -1)
@@ -84,7 +84,7 @@ func TestArchiveHasWhatTheReadmeNames(t *testing.T) {
 	}
 	data := regexp.MustCompile(`\b(bench/)?testdata/[\w/-]+\.\w+`)
 	// pinyon levels prints neighbors.txt.
-	packed["docs/reference/neighbors.txt"] = string(orFail(os.ReadFile("../../docs/reference/neighbors.txt")))
+	packed["docs/reference/neighbors.txt"] = string(orFail(os.ReadFile("../../../docs/reference/neighbors.txt")))
 	for page, text := range packed {
 		for _, name := range data.FindAllString(text, -1) {
 			if strings.HasPrefix(page, "docs/") && packed[name] == "" {
@@ -95,7 +95,7 @@ func TestArchiveHasWhatTheReadmeNames(t *testing.T) {
 }
 
 func TestArchiveHasNoDeadLinks(t *testing.T) {
-	files, links := documents("../.."), 0
+	files, links := documents("../../.."), 0
 	for _, page := range files {
 		if !strings.HasSuffix(page.name, ".md") {
 			continue

@@ -41,7 +41,7 @@ func main() {
 	out := flag.String("out", "", "`directory` to create (default dist/VERSION)")
 	targets := flag.String("targets", allTargets, "`platforms` to build for; empty for none")
 	flag.Usage = func() {
-		fmt.Fprintln(os.Stderr, "usage: go run ./bench/release [flags] VERSION MODULE-PATH")
+		fmt.Fprintln(os.Stderr, "usage: go run ./internal/tools/release [flags] VERSION MODULE-PATH")
 		flag.PrintDefaults()
 	}
 	flag.Parse()

@@ -121,12 +121,12 @@ func host(t *testing.T, r release) {
 
 // checkout reads the files of this repository, including uncommitted changes.
 func checkout(t *testing.T) (files []file) {
-	names, err := run("../..", nil, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
+	names, err := run("../../..", nil, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
 	if err != nil {
 		t.Skip(err)
 	}
 	for name := range strings.SplitSeq(strings.TrimSuffix(names, "\x00"), "\x00") {
-		if data, err := os.ReadFile("../../" + name); err == nil {
+		if data, err := os.ReadFile("../../../" + name); err == nil {
 			files = append(files, file{name: name, data: data})
 		}
 	}

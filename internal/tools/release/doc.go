@@ -2,15 +2,15 @@
 // binaries and a file-system module proxy. It pushes nothing, creates no tags if a
 // build fails, and warns if there is no LICENSE file.
 //
-//	go run ./bench/release [-out DIR] [-targets OS/ARCH,...] VERSION MODULE-PATH
+//	go run ./internal/tools/release [-out DIR] [-targets OS/ARCH,...] VERSION MODULE-PATH
 //
 // # Making a release
 //
 // At the root of a clone with no uncommitted changes, where HOST/PATH is where the
 // repository is hosted:
 //
-//	go test ./bench/release -install
-//	go run ./bench/release v0.3.0 HOST/PATH
+//	go test ./internal/tools/release -install
+//	go run ./internal/tools/release v0.3.0 HOST/PATH
 //	git push origin v0.3.0 v0.3.0-src kvstores/adapters/v0.3.0
 //
 // The test installs a release in every way, which takes too long for .ci/run.

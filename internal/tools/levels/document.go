@@ -14,7 +14,7 @@ import (
 // levelsIntro opens the page, and the part about the levels of single operations.
 const levelsIntro = `# Levels
 
-<!-- Generated: go run ./bench/levels -->
+<!-- Generated: go run ./internal/tools/levels -->
 
 A consistency level says which results a store is allowed to return. This page defines each level that Pinyon can check,
 first those for single operations and then the [isolation levels](#isolation-levels) for transactions. If you are not

@@ -61,7 +61,7 @@ func parseDiff(diff []string) (addedRows string, changedFunctions map[string]str
 		switch {
 		case strings.HasPrefix(line, "+++ "):
 			file = strings.TrimPrefix(line, "+++ ")
-		case strings.HasPrefix(line, "+") && strings.HasPrefix(file, "bench/mutations/"):
+		case strings.HasPrefix(line, "+") && strings.HasPrefix(file, "internal/tools/mutations/"):
 			addedRows += line
 		case strings.HasPrefix(line, "+"), strings.HasPrefix(line, " "): // an added line, or an unchanged one
 			changedFunctions[file] += line[1:] + "\n"

@@ -1,7 +1,7 @@
 // Command mutations tests the tests. It breaks one rule of Pinyon's code at a time, and requires that the test which
 // guards that rule fails.
 //
-//	go run ./bench/mutations [-only REGEXP] [-changed REV] [-part I/N] [-for DURATION] [-list]
+//	go run ./internal/tools/mutations [-only REGEXP] [-changed REV] [-part I/N] [-for DURATION] [-list]
 //
 // A mutation replaces one fragment of one source file, through go test's -overlay flag, so the working tree is never
 // touched. Mutations within functions and composite literals share one build of each test package, and any other
