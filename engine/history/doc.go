@@ -26,6 +26,8 @@
 //   - [View] is what a check sees: read-only columns over the operations that did not fail. An index into these
 //     columns is called a position, and the engine identifies an operation by its position. View.Slice makes a
 //     View of some operations, such as those of one key. View.Hints has one [Column] for each name of a hint.
+//     View.Info marks the pending operations. View.Read marks the completed operations that cannot change the
+//     state, and View.Idle the pending ones that could only have read; both may be nil.
 //
 // Of and Raw embed [About], which has everything but the operations: the header, the notes, the names of the
 // processes, and for each operation its id (IDs), its place in the file (Origins) and the file's own number for it
@@ -44,11 +46,13 @@
 // people, and is how a key is stored. Value.Str returns the name in a string, keyword or symbol, Elems the elements
 // of an array, and Members the members of an object or map. Elems also gives the two parts of an EDN ratio (1/3) or
 // tagged value (#inst "..."). Value.Kind says what a Value holds: KindInt, KindString and so on.
+package history
+
+// Start reading at history.go, then value.go, raw.go and view.go. native.go starts the reader of the native format,
+// and validate.go checks that operations fit together.
 //
-// # Reading the source
-//
-// Start with history.go, then value.go, raw.go and view.go. native.go starts the reader of the native format, and
-// validate.go checks that operations fit together. The source also uses these words:
+// Glossary of names in json.go, canonical.go, native.go, native_line.go, view.go and the files beside them, whose own
+// comments are brief:
 //
 //   - plain: simple enough for a fast parser, which gives up on anything else and leaves it to the general parser.
 //     In all parsers, s is the text and at an offset in it. shortInt parses an integer that fits an int64, and
@@ -60,4 +64,3 @@
 //   - syntax(at, message): a syntax error at an offset in a line.
 //   - pick(column, ops): the entries of a column for the listed operations, or nil for a nil column.
 //   - notice: a sentence that tells the user how the history was interpreted.
-package history

@@ -15,17 +15,16 @@
 // engine, the reference implementation and the verifier) works on numbers, so Go compiles it once and not for
 // every model:
 //
-//   - An operation is an int32: its position in a history.View, which holds the operations as columns. View.Slice
+//   - An operation is an int32: its position in a [history.View], which holds the operations as columns. View.Slice
 //     makes a View of some operations, with positions of its own. View.Info[op] says that op is pending, so that
 //     it may or may not have taken effect. View.Key[op] is the code of its key: an index into View.KeyName.
 //   - A state is an int32. Equal states get the same number, when they are first reached.
 //   - A [Machine] is the step function over these numbers. Subject.Machine(ctx, view, debug) makes one for a View;
-//     debug turns on the checks of debug.go. To place an operation is to append it to the order that a search builds.
+//     debug turns on checks for mistakes in the model, such as a step that changes a state in place.
 //   - A class is a number that operations share if they step alike in every state.
 //   - A token is a number that stands for one value of a register. See [Tokens].
 //
-// A history.Value is a recorded value that == compares. history.Absent means no value, which differs from
-// history.Null. Value.Label is its text for people.
+// To place an operation is to append it to the order that a search builds.
 //
 // # Descriptions and capabilities
 //
@@ -43,27 +42,18 @@
 //
 // In Cells, a cell is one key of a transactional store, which holds a value, a list, a set or a number. A
 // transaction is a list of steps on cells, and a scan is a step that reads a [Range] of keys. [CellUses] has the
-// steps of all operations, each a [CellUse]: Steps lists them by operation, Key and Initial give each cell's name and
-// initial content, and Aborted, Failures and Failed tell what failed operations wrote to a cell.
+// steps of all operations.
+package spec
+
+// Start reading at spec.go, then erase.go and machine.go. verdict.go has the results.
 //
-// # Reading the source
+// Glossary of names in erase.go, tokens.go, container.go, effects.go, replay.go, try.go, numbering.go and validity.go,
+// whose own comments are brief:
 //
-// Start with spec.go, then erase.go and machine.go. verdict.go has the results. The unexported types are:
-//
-//   - untyped: a Model whose functions take and return any. A state is passed as a *S, and an operation as a call,
-//     which holds a *In and a *Out. deref copies the value behind such a pointer.
-//   - source: the operations of the history, which it decodes into the model's types. Its field failed yields the
-//     failed operations, which no View has.
 //   - erased: an untyped (model), a source (from) and the View of the entire history (whole). All machines of a
 //     Subject share it.
-//   - machine: a model's own Machine, with the receiver t. It embeds the erased, and has its own View (view).
-//     baseMachine(m) returns it, or nil if m is a wrapper.
-//     t.call(op) returns an operation, t.load(state) a pointer to a state, and ask(t, op, f) applies a function of
-//     the model to an operation. t.start, if set, replaces the initial state.
-//   - tokened, appending, contained, effective, replaying, trying, branching: types that embed a machine and add
-//     the capabilities of one kind of model.
-//   - cursor: the one variable in which a machine holds a state. load sets it by number, and number numbers it.
+//   - tokened, appending, contained, effective, replaying, trying: types that embed a machine and add the capabilities
+//     of one kind of model. ask(t, op, f) applies a function of the model to an operation.
 //   - numbering: a table that numbers distinct values from 0. Its methods of and ofValue return the number of a value,
 //     and whether it is new, and all returns the values by number.
 //   - sets: the wrapper that Deterministic makes. Each of its states is a set of states (lists) of its base.
-package spec

@@ -58,7 +58,8 @@ func (e *erased) newMachine(ctx context.Context, v *history.View, debug bool) Ma
 	return t
 }
 
-// machine is what the Machines of all models have in common.
+// machine is a model's own Machine, or the part of it that all models have in common. The types for one kind of model,
+// such as tokened and branching, embed it and add their capabilities.
 type machine struct {
 	*erased
 	ctx  context.Context

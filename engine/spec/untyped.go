@@ -337,7 +337,7 @@ func newCursor[S any](customStates func() States[S]) cursor {
 	}}
 }
 
-// source is Operations without its type parameters.
+// source is Operations without its type parameters. It decodes the operations of a history into the model's types.
 type source struct {
 	// in and out are the types In and Out.
 	in, out reflect.Type
@@ -349,7 +349,7 @@ type source struct {
 	copies func(c call) (in, out any)
 	// decoded has the operations if they came in the model's types already, as a Decoded. Otherwise it is nil.
 	decoded *rows
-	// failed yields the key and the input of each failed operation. It may be nil.
+	// failed yields the key and the input of each failed operation, which no View has. It may be nil.
 	failed iter.Seq2[string, call]
 }
 

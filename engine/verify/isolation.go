@@ -1,7 +1,9 @@
 package verify
 
 // This file checks proofs at isolation levels, such as read-committed or snapshot-isolation. An isolation level is
-// a rule for which versions a transaction may read, plus the hard order that the commit order must respect.
+// a rule for which versions a transaction may read, plus the hard order that the commit order must respect. A
+// version is the content of a cell (one key; see spec.CellUses) after one transaction, and a commit order is the order
+// in which transactions take effect.
 //
 // The evidence of a pass is a commit order, which is replayed under the rule. The evidence of a violation is a few
 // transactions, all of whose commit orders are tried and must fail. Both use the type execution

@@ -20,7 +20,7 @@ const (
 )
 
 // statementForms gives each statement's name in this package, and the ways to write it: in lower case, and with
-// single spaces between the words.
+// single spaces between the words. "update-if" and "delete-if" had a condition that the log does not give.
 var statementForms = []struct{ name, pattern string }{
 	{"read", `(select( \*)?( from)?|read|r|get)` + lockClause},
 	{"scan", `scan` + lockClause},
@@ -106,6 +106,7 @@ type commandTag struct {
 	rows uint64
 }
 
+// parseCommandTag splits a result into a verb and a count of rows. ok is false if the result is no command tag.
 func parseCommandTag(result history.Value) (tag commandTag, ok bool) {
 	text, _ := result.Str()
 	verb, count, hasCount := strings.Cut(text, " ")
