@@ -13,10 +13,14 @@
 // and the model accepts it in the state of its key. The search remembers each pair of a set of placed operations
 // and the states reached, and does not explore such a pair twice. There is no other pruning.
 //
-// # Terms
-//
 // This package is the reference implementation: tests compare the engine with it, and --engine brute and
-// pinyon verify use it for small histories. Its files use some words of their own:
+// pinyon verify use it for small histories.
+//
+// Read brute.go first; object.go has the validities that it uses. views.go, choice.go and weak.go decide the levels
+// that have no single order, such as causal. core.go, core_register.go and core_effects.go check a counterexample.
+package brute
+
+// Glossary of words in brute.go and the other files, whose own comments are brief:
 //
 //   - A line is a linearization, and a twin is a reference implementation.
 //   - An answer is an output. An operation without one is pending, and so optional.
@@ -26,12 +30,3 @@
 //   - A validity says which sequences are legal. The plain one is the model's own, and that of bounded staleness
 //     lets a read return one of the last few states.
 //   - The parameter extra is the order that oracles derive from hints, which is added to that of the level.
-//
-// A spec.Subject is a history that its model has decoded. Its history.View numbers the operations, and a position
-// is such a number. A spec.Machine is the model as a step function over numbered states and operations.
-//
-// # Files
-//
-// Read brute.go first; object.go has the validities that it uses. views.go, choice.go and weak.go decide the levels
-// that have no single order, such as causal. core.go, core_register.go and core_effects.go check a counterexample.
-package brute

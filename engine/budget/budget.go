@@ -131,7 +131,7 @@ func (b Budget) Spent(states, bytes int64) bool {
 }
 
 // Why names the limit that ended a piece of work after so many states. Call it only if the work had to end: it
-// answers Memory whenever no other limit explains that.
+// answers Memory whenever no other limit explains that. Given 0 states, it leaves the limit of states aside.
 func (b Budget) Why(states int64) string {
 	switch err := b.Context().Err(); {
 	case errors.Is(err, context.DeadlineExceeded):

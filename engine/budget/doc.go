@@ -10,8 +10,5 @@
 // unit. Unlike time, the count is the same on every machine. A search keeps the nodes that it has visited in a
 // memo, which is what mostly fills the memory. It can drop old entries, at the cost of visiting them again.
 //
-// A heapWatcher measures the live heap of the process on a timer. It sets crowded while the heap is nearly full. When
-// the heap is full, it raises an alarm: it counts that in alarms, and sets full until clearAlarm is called.
-//
 // Read budget.go first. heap.go measures the memory, and grace.go lets work finish after an interrupt.
 package budget

@@ -14,6 +14,8 @@ import (
 type Engine uint8
 
 // The engines. The first four are values of --engine. The last two are used by strategies that run a table again.
+// A fast path is a strategy that decides one kind of object in polynomial time. A solver is also for one kind of
+// object, but may have to search.
 const (
 	Auto     Engine = 1 << iota // whichever strategies are quickest
 	Search                      // the general search, without fast paths and solvers

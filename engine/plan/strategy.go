@@ -8,7 +8,8 @@ import (
 	"pinyon/engine/spec"
 )
 
-// Strategy is one algorithm that may decide problems of type P.
+// Strategy is one entry of a table: an algorithm that may decide problems of type P. In a spec.Attempt, and in
+// messages, it is called a decider.
 type Strategy[P Problem] struct {
 	Name    string // as -v prints it
 	Doc     string // when it applies and what it does, for the table in docs/ARCHITECTURE.md

@@ -7,6 +7,8 @@
 //
 //   - paths has the fast paths. Each decides one kind of object, such as a register or a queue, in
 //     polynomial time, or says that it cannot tell.
+//   - walk decides a history whose hints sort the completed operations, by fitting the pending writes
+//     into that order. It works with any model.
 //   - revisions decides stores that number their writes, such as etcd. The numbers in later results
 //     show which pending writes took effect.
 //   - sums decides counters and bank accounts, where a read is the sum of some of the additions.

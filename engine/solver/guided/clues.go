@@ -20,7 +20,10 @@ import (
 	"pinyon/internal/algo"
 )
 
-// clues are what the values in a history suggest about its order.
+// clues are what the values in a history suggest about its order. A value is an integer or a string,
+// identified by its number in the dictionary. A writer of a value is an update that has the value in
+// its input or, if the model stores values in another form, adds it to the state (stored.go). A
+// reader of a value is a completed operation that shows the value in its output.
 type clues struct {
 	dictionary
 	// written has, by operation, the rarest values that it writes. Common ones, such as the code of
@@ -45,7 +48,8 @@ type clues struct {
 	overtakenAt []int64
 }
 
-// discipline is the order in which values that are in the object at the same time are first shown.
+// discipline is the order in which values that are in the object at the same time are first shown:
+// as from a queue, as from a stack, or in any order.
 type discipline uint8
 
 const (

@@ -26,7 +26,7 @@ import (
 type Problem struct {
 	View *history.View
 	// In and Out are the hard order, by operation: a precedes b if Out[a] < In[b] (see
-	// order.Intervals).
+	// order.Intervals). Comments call In the call and Out the return.
 	In, Out  []int64
 	Machine  spec.Machine
 	Contents *spec.Contents // of the Machine
@@ -112,8 +112,9 @@ type node struct {
 	parent, op, depth int32
 	// state is the state of the machine after the order.
 	state int32
-	// due is the index in Search.byReturn of the first operation that the order lacks. It measures
-	// progress.
+	// due is the index in Search.byReturn of the due operation: the first to return of the completed
+	// operations that the order lacks. Only operations that were called by then can come next. It
+	// measures progress.
 	due int32
 	// setHash is the hash of the operations in the order.
 	setHash uint64

@@ -61,15 +61,20 @@ const (
 	unknownSource = -2 // there are several candidates, or none
 )
 
-// Key is the history of one object, with what has been measured of it.
+// Key is the history of one object, with what has been measured of it. Any operation that is not a
+// read is an update, also called a write. The candidates of a read are the writes that it may have read
+// from, and its source is the one that it did read from.
 type Key struct {
 	// Reads has an entry for every operation; that of an update has the Sight NoRead.
 	Reads []Read
 
-	view       *history.View
-	begin, end []int64 // a is before b in real time if end[a] < begin[b]
+	view *history.View
+	// begin and end are the call and the return of each operation, widened by the clock error. A pending
+	// operation never ends. a is before b in real time if end[a] < begin[b].
+	begin, end []int64
 	// valueRead is, by operation, the value that it requires the object to hold, and valueWritten
-	// the value that it leaves there. Each is -1 if the model does not say.
+	// the value that it leaves there. Each is a token (spec.Tokens), or -1 if the model does not say. A
+	// compare-and-set has both, and a blind write has no value read.
 	valueRead, valueWritten []int32
 	// tokens is nil unless the object is like a register. Held gives the value in a state. Demand gives the value
 	// without which an operation could not have had its result, or -1.
@@ -84,7 +89,8 @@ type Key struct {
 	source []int32
 	// freshest has, by operation, the candidate that ends last, or initialSource.
 	freshest []int32
-	// session and hint are the clocks given to Session and to the first call of Hint, or nil.
+	// session and hint are the clocks given to Session and to the first call of Hint, or nil. An
+	// operation without a hint has order.InNever as In and order.OutNever as Out.
 	session, hint *order.Clock
 	// staleIndexes has each writeIndex by which some read is stale. missedWrites explains a lag from
 	// them.

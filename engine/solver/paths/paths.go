@@ -41,7 +41,9 @@ type Problem struct {
 	looseAccesses *spec.Accesses // by spec.ElementsOf
 }
 
-// Answer is what a path says.
+// Answer is what a path says. Its Core is a counterexample: a few operations that are impossible by themselves,
+// whatever the others did. The engine checks that by a search, if there are at most maxCore. If the counterexample is
+// larger, or not self-contained, Words describes the violation instead.
 type Answer struct {
 	Kind    spec.Kind // Consistent, Violation, or Unknown: it cannot tell
 	Witness []int32   // Consistent
@@ -68,7 +70,9 @@ var (
 	PriorityQueue = container{spec.ByPriority, solvePriority}.path("priority-queue")
 )
 
-// Intervals is order.Intervals of the Rules, asked once.
+// Intervals is order.Intervals of the Rules, computed once. If ok, hard order is one interval order: every operation
+// takes effect at some instant from its in to its out, ends included, and operations at one instant in any order.
+// Comments call these numbers the call and the return, though they need not be times.
 func (p *Problem) Intervals() (in, out []int64, ok bool) {
 	if p.timed == 0 {
 		p.timed = -1
@@ -128,7 +132,8 @@ func General(s order.Source) bool {
 	return true
 }
 
-// Accesses is what the operations do, where the Machine knows; nil otherwise.
+// Accesses describes a container: what each operation does, and with which element. It is nil if the Machine does not
+// know. The result is kept in p.accesses.
 func (p *Problem) Accesses() *spec.Accesses {
 	if c := p.can().Containers; c != nil && p.accesses == nil {
 		p.accesses = c.Accesses()

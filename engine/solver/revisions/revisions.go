@@ -40,7 +40,8 @@ func Decide(p Problem) spec.Part {
 
 // newProof returns the proof of a violation. name is the name of the anomaly, and format says what
 // is wrong. ops are the operations that show it; the list may have repeats and the constant none,
-// which are dropped.
+// which are dropped. The names come from package taxonomy, where Impossible is for a violation with
+// no better name.
 func newProof(name string, ops []int32, format string, args ...any) *spec.Proof {
 	ops = slices.Compact(algo.Sorted(ops))
 	ops = slices.DeleteFunc(ops, func(x int32) bool { return x == none })

@@ -23,7 +23,7 @@ const (
 	value             // the number of the value
 	created           // the revision that created the key
 	version           // how many writes there were since then, counting that one
-	owner             // the number of the owner, or 0
+	owner             // the number of the owner, such as an etcd lease, whose expiry deletes the key; or 0
 	fieldCount        // how many fields there are
 )
 
@@ -34,7 +34,8 @@ type keyState [fieldCount]int64
 // so the pending writes that differ only in them are interchangeable.
 const unseen = 1
 
-// storeHistory is a history as cases of the described store, with the facts derived so far.
+// storeHistory is a history as cases of the described store, with the facts derived so far. Keys,
+// values and owners are numbered.
 type storeHistory struct {
 	Problem
 	// revisionName is what messages call the revision.

@@ -6,50 +6,15 @@
 // needs exactly add(1) and add(4) before it, in either order. Finding such a set is the subset-sum problem, so the
 // worst case is exponential.
 //
-// # Terms
-//
-//   - An operation is one call with its result, identified by an int32 index into a history.View. View.Info marks
-//     the pending operations, whose outcome is unknown, as after a timeout. All others are completed.
-//   - A cell is one number, such as one account. spec.CellUses lists the steps of each operation on cells.
-//   - An addition is an operation that adds amounts, which may be negative, to cells. A transfer adds to two.
-//   - An anchor is an operation that reads or overwrites a number. An overwrite is called a reset.
-//   - Hard order says which operations must precede which. Here it is mostly an interval order, like real time: a
-//     precedes b if out[a] < in[b]. The comments call these two times the call and the return.
-//   - The rank of an operation is its index when all are sorted by return, with the pending ones last.
-//   - A linearization is an order of the completed and some of the pending operations that obeys hard order, and
-//     in which every read sees the right numbers. It is the witness of a pass (spec.Consistent).
-//   - To refute a history is to prove that it has no linearization, which is a violation. A spec.Proof names the
-//     reads that show this.
-//   - Work is counted in operations looked at, and is charged to the budget as states.
-//
-// # Names that many files use
-//
-//   - A problem, p, holds the View (v) and the effects. The effect of an operation has what it reads
-//     and adds, as terms: a cell with an amount, sorted by cell. Operations that add the same have the
-//     same class. p.initial has the initial numbers, unless unknownInitial. p.onlyGrows says that
-//     there is one number, which is never reset or decreased.
-//   - p.byIn has the operations by call, and p.position the index of each in nearly that order.
-//     p.otherOrder has any hard order that in and out do not express. A pending operation is old once
-//     p.oldAfter others have been called after it, and is then unlikely to take effect.
-//   - A node of the search is a prefix of a linearization: that of its parent, then adds, an anchor,
-//     and after. Its depth counts its anchors, and its state has the numbers. The operations
-//     byIn[:entered] may come before the next anchor. Those that are unplaced are in open, by rank, or
-//     in oldPending. search.farthest is the node with the greatest entered, and the search has stalled
-//     there if it gets no deeper. A node with a higher score is tried sooner.
-//   - A cellBounds looks at one cell, with all numbers multiplied by a sign. Its code only checks
-//     whether the pending increases run out, so the sign -1 makes it check the decreases. signedSums
-//     has the sum of some positive amounts in up, and that of the negative ones, itself negative, in
-//     down.
-//   - An arithmeticProof says in words why the numbers of some reads do not add up.
-//   - Budget.Spent(states, bytes) reports whether the work must end. Budget.Check unwinds to Decide
-//     if time or memory has run out.
-//
 // # How it works
+//
+// A cell is one number, such as one account. An addition is an operation that adds amounts, which may be negative, to
+// cells; a transfer adds to two. An anchor is an operation that reads a number, or resets it by overwriting it.
 //
 // A linearization is a sequence of anchors, each preceded by a set of additions that leads to what the anchor
 // read. search.go orders the anchors, and subsets.go finds the sets. If that search stalls, cell_bounds.go and
-// window.go may refute the history, and detour.go may find a way on. Read decide.go first, which calls them, and
-// then problem.go. hints.go derives an interval order from hints.
+// window.go may refute the history, that is, prove that it has no linearization, and detour.go may find a way on.
+// Read decide.go first, which calls them, and then problem.go.
 //
 // All files rely on three facts:
 //

@@ -42,11 +42,13 @@ type problem struct {
 	volume         int64           // the sum of the magnitudes of all initial values and amounts
 	impossibleRead int32           // an operation whose reads no state fits, such as a read of a string; -1: none
 
-	// Hard order: a precedes b if out[a] < in[b], or if a relation in otherOrder says so.
+	// Hard order: a precedes b if out[a] < in[b], or if a relation in otherOrder says so. Comments call in the call
+	// and out the return.
 	in, out    []int64
 	otherOrder []order.Source
 	byIn       []int32 // all operations by call, in an order that obeys hard order
-	// By operation: its rank, and its index in an order that obeys hard order, which mostly is that of the calls.
+	// By operation: rank is its index when all are sorted by return, with the pending ones last. position is its index
+	// in an order that obeys hard order, which mostly is that of the calls.
 	rank, position []int32
 	// A pending operation is old once so many others have been called after it. It is then unlikely to take
 	// effect.

@@ -36,7 +36,7 @@ type Problem struct {
 	OnFracture func(Fracture)
 }
 
-// outcome is the result of one attempt.
+// outcome is the result of one attempt, which is one call of History.decide.
 type outcome struct {
 	kind spec.Kind
 	// commitOrder is the order found or, if there is none, the last one tried.

@@ -287,8 +287,8 @@ func (e *eventGraph) linkVersions(c *Cell) {
 	}
 }
 
-// layerAfter returns the layer of writes that directly follows a version. After the last known
-// version, these are all writes that no read shows.
+// layerAfter returns a layer: the writes that directly follow a version, in no known order. After the
+// last known version, these are all writes that no read shows.
 func (c *Cell) layerAfter(version int32) (layer []*Access) {
 	if int(version) < len(c.Versions) {
 		return c.Versions[version:c.Versions[version].Version]

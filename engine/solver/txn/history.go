@@ -41,7 +41,7 @@ const (
 // Initial stands for the initial state where a transaction is expected.
 const Initial int32 = -1
 
-// Unplaced is the Version of an Access for which the reads show none.
+// Unplaced is the Version of an Access for which the reads show none, as always for a register.
 const Unplaced = -1
 
 // Access is what a transaction found in a cell apart from its own changes (a read),
@@ -61,11 +61,13 @@ type Access struct {
 	// Scan is set if the read is a miss of this scan (scans.go). Its Value is then null.
 	Scan *spec.Scan
 
-	// source is, for a read, the transaction that it read from, or Initial or severalSources.
+	// source is, for a read, the transaction that wrote the version which it saw, or Initial. It is
+	// severalSources if the read is ambiguous, which means that its value fits several versions.
 	source int32
 }
 
-// Cell is a register, a list or a set, with all its accesses.
+// Cell is a register, a list or a set, with all its accesses. A register that holds history.Null has
+// no row. Lists and sets only grow, so their reads show the order of their versions.
 type Cell struct {
 	Key, Initial history.Value
 	// Grows says that the cell is a list or a set, and IsSet which of the two.
@@ -78,7 +80,7 @@ type Cell struct {
 	// Longest is the read of a list or set that shows the most, or nil.
 	Longest *Access
 
-	// isSum says that its writes add to a number (counters.go).
+	// isSum says that its writes add an amount, and that its reads find the total (counters.go).
 	isSum bool
 	// retried has, by transaction, the writes that may come earlier than the end of Versions
 	// although they are not in it. It is used only at ReadUncommitted (uncommitted.go).

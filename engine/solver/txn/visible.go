@@ -1,6 +1,7 @@
 package txn
 
-// This file adds the arcs that make the difference between the levels below Prefix. At these
+// This file adds the arcs that make the difference between the levels below Prefix. A write is
+// visible to a read if the level requires the read to return that version or a later one. At these
 // levels, which writes are visible to a read does not depend on the commit order, but only on who
 // read from whom and on sessions. A write that is visible to a read must commit no later than the
 // read's source. The level holds exactly if these arcs leave the graph without a cycle (Biswas and

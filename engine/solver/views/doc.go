@@ -16,21 +16,15 @@
 // budget of states.
 //
 // All of it ranges over all keys together. A pending operation may have happened; one that nobody
-// saw is left out. Only PRAM checks a result that names no value, such as a refusal (UncheckedResults).
+// saw is left out. Only PRAM checks a result that names no value, such as a refusal
+// ([UncheckedResults]).
 //
-// # Terms from other packages
-//
-// An operation is an int32 index into a history.View, the table of the recorded operations.
-// View.Key and View.Process have the numbers of its key and its client, and View.Info says that it
-// is pending: its outcome is unknown. A session is the operations of one process, in order. A
-// spec.Machine is the model, and its spec.Tokens give the value that each operation reads and
-// writes as a number. Hints are what the store reported about its own order, such as log positions.
-// They arrive as order.Source, whose relation is a list of edges (order.Edges), an order.Clock (a
-// precedes b if Out[a] < In[b] and both are in one group), or an arbitrary test of pairs. A
-// spec.Part is a verdict with its evidence. In it, a spec.SawEdge says that the operation Op read from
-// Write. budget.Check and budget.Reserve(bytes) end the check if time or memory has run out.
-//
-// # This package's own words
+// Start reading at views.go, which has [Problem] and PRAM, and at readsfrom.go, which assigns reads to
+// writes. The other levels are in causal.go, guarantees.go and weak.go.
+package views
+
+// Glossary of names in readsfrom.go, causal.go, guarantees.go, weak.go, impossible.go, trace.go and
+// gathered.go, whose own comments are brief:
 //
 //   - answered, unanswered: completed, pending.
 //   - cell: a number for a pair of a key and a value.
@@ -48,24 +42,13 @@
 //     demand is forced if it has one and certainly happened.
 //   - causality: session order together with "is the source of", transitively. The causal past of
 //     an operation is what precedes it in causality. reader.causalOrder returns an order that obeys
-//     causality, or else a cycle. reader.pasts (past.go) computes all causal pasts along such an
-//     order; the place of an operation is its index there.
+//     causality, or else a cycle.
 //   - trace (trace.go): a graph of steps, each of which says that one node comes before another,
 //     and why. Nodes are operations, or helpers that join many steps into few. A way is a path of
 //     steps. trace.before(a, b, why) adds a step, and trace.into lists the steps into a node.
 //   - gathered (gathered.go): a growing list of operations in a trace, with one helper node that
 //     follows each prefix of the list.
-//   - view (views.go): the operations that one process must be able to order, its members.
 //   - rival: another write to the key of a read than its source. A conflict step puts a rival in
 //     the read's causal past before the source; reader.diverging looks for a cycle of such steps.
 //   - line, circle: an order of operations, and a cycle. thin air, orphan: a read of a value that
 //     nobody wrote. ghost: a read from an operation that is taken not to have happened.
-//
-// # Files
-//
-// Start with views.go (Problem, and PRAM) and readsfrom.go (the assignment). The levels are in
-// causal.go, guarantees.go and weak.go; impossible.go proves that one process has no order. past.go
-// computes causal pasts, hinted.go brings in the hints, and topological.go sorts a graph.
-// convert.go and confirm.go produce and check the evidence of a pass. replies.go finds an anomaly
-// that the session guarantees allow.
-package views

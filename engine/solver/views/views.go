@@ -97,7 +97,7 @@ func pramView(p Problem) view {
 	}
 }
 
-// view says what the order of a process is about.
+// view describes the operations that one process must be able to order, which are called its members.
 type view struct {
 	Problem
 	// members marks the operations in the views of the processes from first to before

@@ -9,14 +9,9 @@
 // position? It is the just-in-time linearization of Lowe ("Testing for linearizability", 2017), with the order of the
 // hints in place of the order of the returns.
 //
-// # Terms
-//
-//   - The backbone is the completed operations that the hints sort, in one order that obeys hard order.
-//   - A configuration is at stage i if backbone[i], its target, is the first of them that it has not placed.
-//   - Each operation is released at the first stage at which hard order may let it be placed. It then waits until it
-//     is placed. An operation that has no hint, or ties with others, may wait for several stages. Pending writes that
-//     precede nothing do not wait: once released they stay available, and a configuration lists those that it has used.
-//   - The cursor of a configuration counts the free positions of the log that it has passed or filled.
+// The backbone is the completed operations that the hints sort, in one order that obeys hard order. A configuration of
+// the walk is at stage i if it has placed the first i of them, but not the next. Start reading at layout.go, which
+// prepares these, and moves.go.
 //
 // # Two searches
 //

@@ -1,7 +1,9 @@
 package walk
 
 // This file prepares a subhistory for the walk: it chooses the backbone, and finds the stage at which each operation is
-// released.
+// released. That is the first stage at which hard order may let it be placed. It then waits until it is placed. An
+// operation that has no hint, or ties with others, may wait for several stages. Pending writes that precede nothing do
+// not wait: once released they stay available, and a configuration lists those that it has used.
 
 import (
 	"slices"

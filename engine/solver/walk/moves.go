@@ -13,7 +13,7 @@ import (
 type configuration struct {
 	stage  int32
 	state  int32 // of all keys, as mover.states numbers them
-	cursor int64
+	cursor int64 // counts the free positions of the log that it has passed or filled
 	// waiting has the released operations that are not placed, sorted by rank. Pending ones come first.
 	waiting []int32
 	placed  int32 // the order, as a list of mover.orders

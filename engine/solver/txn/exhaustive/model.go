@@ -33,8 +33,9 @@ type Key struct {
 	Key    history.Value
 }
 
-// cell is something that has versions. Only its reads and writes know what the state of a
-// version means.
+// cell is something that has versions: a key if the model lists the steps of its operations, and
+// otherwise a whole object. The state of a version is a history.Value, and only the reads and writes
+// of the cell know what it means.
 type cell struct {
 	Key
 	// initial is the state of the initial version.
@@ -46,8 +47,9 @@ type cell struct {
 	isSet bool
 }
 
-// startSet is a set of candidates for the initial value of a cell, with one bit for each.
-// A cell with a known initial value uses only anyStart and noStart.
+// startSet is a set of starts, with one bit for each. A start is a candidate for the unknown initial
+// value of a cell, and each read narrows the set down. A cell with a known initial value uses only
+// anyStart and noStart.
 type startSet [2]uint64
 
 var (
@@ -72,7 +74,8 @@ func anyStartIf(ok bool) startSet {
 	return noStart
 }
 
-// transaction is one operation of the history.
+// transaction is one operation of the history. Failed operations are not among them, but at read
+// uncommitted their writes may be seen.
 type transaction struct {
 	required bool // it completed; a pending transaction may never have committed
 	// variants are the ways in which it may have run, of which the search chooses one.

@@ -26,6 +26,7 @@ type Table struct {
 	// much.
 	indexes []index
 	// indexOf has, by the text of a condition, its entry in indexes. Any other condition gets 0.
+	// Equal conditions have equal texts (spec.Range.Condition).
 	indexOf map[string]int
 	// work is the caller's count of work, in which four tests of a value are one unit.
 	work *int64

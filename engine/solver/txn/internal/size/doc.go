@@ -5,6 +5,4 @@
 // They have a package of their own so that tests can lower them, and so reach that code with small
 // histories. A test file within package txn could do that too, but would make go test, vet and
 // staticcheck compile everything that imports txn a second time.
-//
-// size.go is the only file.
 package size

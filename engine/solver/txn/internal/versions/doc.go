@@ -2,6 +2,4 @@
 // committed. It does the job of a map from a cell and a value to a transaction. But a history may have millions of
 // versions, and most of the time of such a map goes into waiting for memory. Here a new version is appended without a
 // look at the others, and nothing is a pointer.
-//
-// All the code is in table.go.
 package versions
