@@ -51,37 +51,10 @@
 // [RegisterOracle] make your own definitions available by name. An oracle derives the order of
 // operations from hints, which are numbers such as revisions that the store returned. [NewOracle] makes one from
 // a function of two operations, and [NewValidity] makes the rule of a level from a function of the earlier states.
-//
-// # Reading the source
-//
-// This package is a thin layer. Start with check.go, which wraps internal/pipeline; its options are in
-// options.go and definitions.go.
-// The other files wrap internal/recorder: record.go and stress.go for
-// a model of your own, record_models.go and stress_models.go for the built-in models, and store.go for
-// transactions.
-//
-// A stress test generates scenarios, and runs each for several rounds, every time on a fresh object.
-// A scenario gives each goroutine a list of steps. A step (recorder.Step) is one call, or a few that
-// belong together, such as Lock and Unlock. A step kind (recorder.StepKind) generates the steps for one
-// method with a recorder.Generator of random arguments, and a recorder.ObjectSpec holds the step kinds
-// and the model of an object. To shrink a failing scenario is to remove or simplify steps while it
-// still fails. A history.Value is a recorded value, much like JSON, and history.Absent is no value.
-// Its Label is its text for people.
-//
-// An ObjectSpec's New makes the object of a round, and returns it with its Close function. Its StepKinds
-// are given a first object. Its Err, if set, says why the object cannot be tested, and WhyVacuous is the
-// explanation to give if no result could have been wrong. A step kind is used only if the user has
-// Implemented its function, and HasResult marks the kinds that are run after the concurrent steps, to
-// look at the object. A step runs with the recorder.Caller of its goroutine, which records its calls.
-// recorder.Closer returns an object's Close method, or nil.
-//
-// A recorder.Op is an operation as the model knows it: F is its name, In its input, and Key its key.
-// Method is the user's name for the call, if that is not the name of its step kind. A recorder.Site is a
-// place in the user's source, for messages: FuncSite is where a function is written, and CallerSite where
-// the current function was called. A client's log turns a pointer to a Go value into a history.Value by
-// Encode, or by Found(p, ok), which gives null unless ok. recorder.Rows collects the keys and values of
-// a scan into one history.Value.
-//
-// A method internal converts a public type to its counterpart in internal/pipeline, and internalOptions
-// does so for a list of options.
 package pinyon
+
+// For maintainers: this package is a thin layer. Start with check.go, which wraps internal/pipeline; its options are in
+// options.go and definitions.go. The other files wrap internal/recorder.
+//
+// Glossary of names in options.go and definitions.go, whose own comments are brief: a method internal converts a public
+// type to its counterpart in internal/pipeline, and internalOptions does so for a list of options.

@@ -30,7 +30,8 @@
 //     (such operations need no branching: docs/ARCHITECTURE.md, section 6). It is a fact
 //     about the operation, never about one state: a write of the value that is
 //     already there is not read-only.
-//
+package models
+
 // # Reading the source
 //
 // The rest of this comment is for maintainers. Read register.go first: it is one whole model with its entry. Then read
@@ -131,4 +132,3 @@
 //
 // Functions that make closures are marked go:noinline to save build time: inlining would copy the closures into every
 // caller.
-package models

@@ -1,7 +1,7 @@
 // Package oracles turns what a store reports about its own order into facts that a check can use. A store may return a
 // hint with each operation, such as a log index or a revision. An oracle reads the hints, and says which operation came
 // before which. The check then has to find an order that obeys the oracle, which is faster, and tests the hints too. An
-// oracle is a Go function (see the example) or a YAML file (see Load). The built-in ones exist in both forms, and a
+// oracle is a Go function (see the example) or a YAML file (see [Load]). The built-in ones exist in both forms, and a
 // test checks that the two agree.
 //
 // Rules that hold everywhere:
@@ -11,17 +11,16 @@
 //  2. Every edge can say why: the rule and the values behind it.
 //  3. An operation without a hint is not ordered by it, and is counted.
 //  4. An oracle that orders an operation before itself, or two operations both
-//     ways by one rule, is at fault itself: that is an error (ErrOwn), never a
+//     ways by one rule, is at fault itself: that is an error ([ErrOwn]), never a
 //     verdict about the store.
-//  5. A built-in oracle states what it assumes about the hints (assumptions.go). Where real stores differ, the
-//     user can state the design, and a check tries the other designs before it reports a violation (design.go).
+//  5. A built-in oracle states what it assumes about the hints. Where real stores differ, the
+//     user can state the design, and a check tries the other designs before it reports a violation.
 //  6. No oracle knows an operation by its name. The model says what each one does (history.Effect). Only the rules that
 //     users write, such as only, match recorded names.
 //
-// # Reading the source
+// # Writing an oracle in Go
 //
-// The rest of this comment is for maintainers. Read oracles.go first, which is the registry, then etcd.go, which is one
-// built-in oracle, and then load.go.
+// The simplest way is pinyon.NewOracle, which takes a function of two operations. An order.Oracle can say more.
 //
 // An oracle gets a history.View, v. That is a history in columns, in which an operation is an int32 index.
 // v.Hints[name] is the column of one hint, v.Read says which operations are reads, and v.Info which are pending, that
@@ -33,16 +32,21 @@
 // The cheapest relation is a clock (order.Clock): each operation has two numbers, and a precedes b if the first number
 // of a is less than the second of b. Its Within, if set, limits it to operations with equal entries there, and its
 // Reason words why a precedes b. An order.Filter selects operations.
+package oracles
+
+// For maintainers: read oracles.go first, which is the registry, then etcd.go, which is one built-in oracle, and then
+// load.go. Rule 5 is implemented in assumptions.go and design.go.
+//
+// Glossary of names in oracles.go, load.go and plan.go, whose own comments are brief:
 //
 // A built-in oracle is a function that returns a builtin. Its doc is the text that "pinyon oracles" prints, and its
 // hints are the names of the hints that it reads. If the store numbers its operations, the function calls numberedBy
 // with a document, as a file would give. Otherwise it calls native with functions that add relations.
 //
 // An oracle file is parsed into a document. Each of its parts is optional: orderBy sorts by hints (orderby.go), each of
-// rules is a pairRule, with a condition on two operations in the language of package rule, unique is as above,
-// readsFrom names the write that a read saw, deps is a graph of dependencies as in EPaxos, and staleness bounds how far
-// reads may lag. document.order (apply.go) applies them all, and document.plan describes each in a PlanLine.
-// Before that, hints.go reads the hints by their declared types, and scope.go finds the shards.
+// rules is a pairRule, with a condition on two operations in the language of package rule, unique names the hints that
+// no two writes may share, readsFrom names the write that a read saw, deps is a graph of dependencies as in EPaxos, and
+// staleness bounds how far reads may lag. document.order (apply.go) applies them all, and document.plan describes each
+// in a PlanLine. Before that, hints.go reads the hints by their declared types, and scope.go finds the shards.
 // Conditions have three truth values (rule.Tri), ordered False < Unknown < True, where Unknown means that a hint is
 // missing.
-package oracles

@@ -7,20 +7,25 @@
 //
 // # How it works
 //
-// It first reduces the history to a faithful core (closure.go, reduce.go), and then tries patterns on it in a
-// fixed order (explain.go): a value that nobody wrote in time; for registers, paths of hard order and of who saw
-// what; for other models, a replay of the core without its last operation (replay.go). A replayed core may be
-// trimmed further. It is then a violation of the same kind, but only the verdict proves that the whole history is
-// one. Transactions have patterns of their own (transactions.go).
+// It first reduces the history to a faithful core: a small part of it that is a violation only if the whole history is.
+// It then tries patterns on the core in a fixed order: a value that nobody wrote in time; for registers, paths of hard
+// order (the order that the level and the hints require) and of who saw what; for other models, a replay of the core
+// without its last operation. A replayed core may be trimmed further. It is then a violation of the same kind, but only
+// the verdict proves that the whole history is one. Transactions have patterns of their own.
 //
-// Lost writes are a fact about the whole history, so they are looked for after the patterns (lost.go). An initial
-// value is suggested only if the history passes with it (initial.go), and no recorded operation accounts for it
-// (initial_limits.go).
+// Lost writes are a fact about the whole history, so they are looked for after the patterns. An initial value is
+// suggested only if the history passes with it, and no recorded operation accounts for it.
 //
-// An Anomaly is one case. An [Extent] describes all known cases: the first, their number and nodes, and whether they
-// outlasted the fault before them (extent.go).
+// An Anomaly is one case. Its [Name] is defined in docs/reference/glossary.md, and each [Op] is one of its operations.
+// An [Extent] describes all known cases: the first, their number and nodes, and whether they outlasted the fault before
+// them.
+package anomaly
+
+// For maintainers: read explain.go first, and then closure.go and story.go. reduce.go makes the core, replay.go replays
+// it, and transactions.go, lost.go and initial.go start the other steps above.
 //
-// Read explain.go first, and then closure.go and story.go.
+// Glossary of names in explain.go, scope.go, closure.go, story.go, words.go and the files of the patterns, whose own
+// comments are brief, and of what those files use from other packages:
 //
 // # Operations
 //
@@ -28,18 +33,13 @@
 //     (x, y, u, w) is an int32 position in that table. View.Ops maps a position to an index into the whole
 //     history. -1 is no operation. Failed operations are not in the table.
 //   - The columns of a View are Key, Process (the client), Node, F (the operation's name), In and Out (the
-//     recorded input and output; nil in a history of Go types; use the decoded ones of values.go), Call and Ret
-//     (the order of calls and returns),
-//     Invoke and Return (the recorded times), Info (pending: the outcome is unknown) and Read (cannot change the
-//     state). An update is an operation that can change the state. Key, Process and Node hold numbers, which
-//     KeyName and so on turn into names. N is the number of operations, Positions lists them all, and Slice makes a
-//     View of some. Untimed says that no times were recorded. ClockError is how far the recorded times may be off,
-//     as one figure (All) or for each node (ByNode).
+//     recorded input and output; nil in a history of Go types; use the decoded ones of values.go), Call and Ret (the
+//     order of calls and returns), Invoke and Return (the recorded times), Info (pending) and Read (cannot change the
+//     state). An update is an operation that can change the state. Untimed says that no times were recorded.
+//     ClockError is how far the recorded times may be off, as one figure (All) or for each node (ByNode).
 //   - A Subject is Transactional if its operations are transactions, and its Verb is the model's name for an
 //     operation, such as "acquire". A Case is what the caller gives to be explained: the Subject, the Level, the
 //     Oracles, and About, which has the file's format and Header, with the initial value.
-//   - A history.Value is a comparable JSON value. Absent is no value at all, and Null is JSON's null. Label
-//     writes it for people, Text writes it as JSON, and Elems lists the elements of an array.
 //   - Hard order is the order that the level and the hints require: real time, session order (the order of one
 //     client), or what an oracle derives from hints, such as revisions, that the store returned. A linearization
 //     is an order of operations that obeys hard order and the model. An order.Source is one relation of hard order,
@@ -86,16 +86,15 @@
 //     in a story about transactions. e.newStory(name, culprit, ops...) begins a story, whose name may be "" until
 //     it is known. e.tellWords makes one with a given conclusion, and e.unnamed one that fits no pattern.
 //     e.shown(ops) chooses what to draw: the whole core if it is small, and otherwise mainly ops.
-//   - A [Name] is the name of an anomaly; docs/reference/glossary.md defines each. Inversion is a new value and then an
-//     old one, and Disagreement is two reads that differ on which write was last. OrderCycle and Impossible are the
-//     names of last resort, for any cycle and for any violation.
+//   - Among the Names, Inversion is a new value and then an old one, and Disagreement is two reads that differ on which
+//     write was last. OrderCycle and Impossible are the names of last resort, for any cycle and for any violation.
 //   - A link is an arrow in the drawing: from must come before to. Its source is RealTime, Session, Hinted or Value
 //     (what an operation saw). why is its caption, and short is a briefer one. missed marks a link from a reader to
 //     an update that it did not see. A closing link (closes) leads back and makes the contradiction. e.hardLink
 //     makes the link of two operations in hard order, s.linkInOrder adds such links, and sayHidden states the links
 //     that a drawing in time does not show. In why, fromName and toName stand for the two operations
 //     (link_labels.go).
-//   - An [Op] is an operation as a finished Anomaly shows it, and its At is an index into the whole history.
+//   - An Op is an operation as a finished Anomaly shows it, and its At is an index into the whole history.
 //     describe(subject, x, false) makes one, with its result; true would show it as pending.
 //   - A pattern is a method that returns a story if the core has a certain shape, and otherwise nil. Methods named
 //     tell... build a story, and those named say... write its sentences.
@@ -119,25 +118,11 @@
 //     (spec.CellUse) is what an operation did to a cell: CellRead or CellWrite of a Value, CellAdd to a number,
 //     CellAppend to a list, CellInsert into a set, CellReadList or CellReadSet of a List of elements, or CellScan.
 //     A scan reads a range of rows, and a miss is a row that it did not return.
-//   - spec.CellsOf(machine) returns the steps of all operations, or nil if the model does not describe them. The
-//     result (e.uses) has the Steps by operation (e.steps), and the Key and Initial value by cell. Numbers says
-//     that it has counters, and Aborted(cell, value) whether a failed transaction wrote that value.
+//   - e.uses has the steps of all operations (spec.CellsOf), and e.steps lists them by operation.
 //   - e.txns is set for transactions; it is a txn.History, which indexes their reads and writes by cell. e.counters
 //     says that it treats counters as registers. e.isolation, set at an isolation level, is the txn.Problem that
-//     the isolation checker (package txn) decides. A txn.Access is one read or write of a cell by the transaction
-//     Txn, and its Scan is set if it is a miss. The source of a read is the transaction whose write it saw, or
-//     txn.Initial for the initial state.
-//   - A txn.Flaw is a read that is impossible in every order. For example, its value is Unwritten by any
-//     transaction that may have committed, or Intermediate (not its writer's final result), or it contradicts a
-//     write (Internal) or an earlier read (Unrepeatable) of its own transaction.
-//   - A txn.Edge says that one transaction precedes another, by Hard order or because the later Saw or Overwrote a
-//     write of the earlier, or because the earlier Missed a write of the later. Its Read is the read that shows
-//     this, if any. txn.Txns lists the transactions of some edges.
-//   - A txn.Shape summarizes a flaw or a cycle, and package taxonomy names it (e.nameOf). For a cycle, it counts
-//     the Edges in all and by kind, and says whether they concern OneCell, whether the cycle LosesUpdate, and which
-//     hard order it Needs: session order (ByProcess), ByRealTime or ByHints. Phantom says that it rests on a miss.
-//   - A txn.Strength is an isolation level without its demands on session order or real time, which are the
-//     level's Binding. It KeepsUpdates if it forbids lost updates.
+//     the isolation checker decides. Package txn documents its Access, Flaw, Edge, Shape and Strength. The source of a
+//     read is the transaction whose write it saw, or txn.Initial for the initial state.
 //
 // # Words and limits
 //
@@ -153,4 +138,3 @@
 // core above ownCore (200) operations counts as large. quoted (60) is the usual length of recorded text in a
 // sentence. A unit of work is about one operation in a check. Setting up a check costs checkWork units, and merely
 // looking at scansPerUnit operations costs one. A step that must not fail for lack of work first raises e.work.
-package anomaly

@@ -9,8 +9,9 @@ package porcupine
 //     cases. The engine continues the search of stage 1 among them.
 //  3. If the model panicked in stage 2, decideInCallOrder falls back on the call-order search alone.
 //
-// The state of the call-order search passes from stage to stage inside a context.Context. A model
-// with an Order skips these stages; see order.go.
+// The call-order search is the engine's version of Porcupine's algorithm: a depth-first search that tries operations
+// in the order of their calls. Its state passes from stage to stage inside a context.Context. A model with an Order
+// skips these stages; see order.go.
 
 import (
 	"cmp"

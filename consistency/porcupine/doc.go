@@ -29,36 +29,8 @@
 //     or counter. With them, every operation that timed out must return after all calls.
 //   - A model may have an Order, which passes on what the store said about the order of operations. For events, it
 //     gets operations whose Call and Return are indexes into the partition's events.
-//
-// bench/rivals/dropin runs Porcupine's own tests against this package, and lists those that
-// depend on its private fields.
-//
-// # Reading the source
-//
-// porcupine.go, model.go, nondeterministic.go and info.go have the API. A check goes through
-// partitions.go, which validates and splits the history, and check.go, which decides each partition;
-// read that one first. history.go, subject.go, states.go and contents.go translate a partition and
-// its model for the engine, pending.go handles operations that timed out, and order.go a model
-// that has an Order. They use these terms:
-//
-//   - The call-order search is the engine's version of Porcupine's algorithm: a depth-first search
-//     that tries operations in the order of their calls. The first try is a short run of it.
-//   - A subject (spec.Subject) is a history together with its model, in the form that the engine
-//     checks. The engine identifies operations and states by int32 numbers.
-//   - A spec.Part is the engine's result for one partition. Its Kind is Consistent, Violation,
-//     Unknown, or Vacuous if no result could have been wrong. With a pass comes a Witness: a legal
-//     order of the operations.
-//   - A pending operation (outcome history.Info) may take effect at any time after its call, or never.
-//   - A fast path is a polynomial algorithm for one kind of object, such as a queue.
-//   - A budget.Budget holds the limits on the time and memory of a search.
-//   - A partition has its operations (ops), its result, and the longest legal order that was found,
-//     which the engine calls Deepest. spec.Worse combines two verdicts: a violation wins over Unknown,
-//     and Unknown over a pass.
-//   - An engineHistory is a history in the engine's types. An operation's Invoke and Return are the
-//     ranks of its call and its return, and its outcome is history.OK unless it is pending.
-//   - A stateTable gives numbers to the model's states. It finds a state again by its path hash: the sum
-//     of one pseudo-random number (from scramble) for each operation that led to it. So a state is compared
-//     only with those reached by the same set of operations, in any order, and the model needs no Hash.
-//   - canCompare reports whether == works on a value, defaultEqual compares values for which it may not,
-//     and plainText prints any value.
 package porcupine
+
+// For maintainers: a check goes through partitions.go, which validates and splits the history, and check.go, which
+// decides each partition. Read check.go first. bench/rivals/dropin runs Porcupine's own tests against this package, and
+// lists those that depend on its private fields.

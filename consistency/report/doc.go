@@ -32,12 +32,9 @@
 //     or the adapter did). A continuous run has no set end. A [Sweep] is many runs, over stores, fault
 //     profiles and seeds.
 //   - A [Stream] is a history that is checked while it grows, with old operations discarded.
-//
-// # Reading the source
-//
-// Start with report.go, which has Input. explain.go makes the explanations on demand. text.go writes the text,
-// json.go and junit.go the other formats, and sweep.go has sweeps. Most other files each add one topic to the text
-// or, if their names end in _json.go, to the JSON.
+package report
+
+// For maintainers: start with report.go, which has Input. explain.go makes the explanations on demand, and text.go
+// writes the text. Most other files each add one topic to the text or, if their names end in _json.go, to the JSON.
 //
 // A blank field "_ struct{}" forces keyed literals, so that fields can be added.
-package report

@@ -39,10 +39,11 @@
 //     if no entry of a's is greater and some entry is less.
 //  6. Tuples are compared item by item, and are Unknown if any item is missing.
 //  7. A hint that has a notation is compared as the position that it writes, and so is an integer beyond 64 bits.
+package rule
+
+// For maintainers: read rule.go first, then parse.go and bind.go.
 //
-// # Reading the source
-//
-// Read rule.go first, then parse.go and bind.go.
+// Glossary of names in parse.go, quantifier.go, bind.go and split.go, whose own comments are brief:
 //
 // A compiler parses and types the text. A condition becomes a tree of cond, whose leaves are comparisons of two
 // operands, l and r. An operand is a constant (konst, with the value num or str), a field of a or b (name; the flag b
@@ -62,4 +63,3 @@
 // which compares one number of a (Out) with one number of b (In). Package oracles turns those into relations that need
 // only sorting. Values that are no integers are replaced by their ranks for that (ranked). Before that,
 // cases.go splits a rule at ||. Positions (positions.go) and tuples (tuple.go) become strings that sort as they do.
-package rule

@@ -3,7 +3,7 @@
 // harness. Package report has their input, and defines the terms.
 //
 // The words and tables are plain HTML. A script adds the drawings from data packed
-// into the file. The same input gives the same bytes, never more than MaxSize.
+// into the file. The same input gives the same bytes, never more than [MaxSize].
 // Recorded text enters only as text, and a content security policy allows nothing
 // but the page's own script and style. The page follows dark mode, and prints in
 // light colors.
@@ -28,15 +28,15 @@
 //     times contradict the order of the lines.
 //   - Edges by value need a register, queue, stack or log, and a value with one writer.
 //   - The failed operations of a typed Go history appear only in the explanation.
+package page
+
+// For maintainers: start with page.go. A page has two halves. The type document (document.go) has the words and tables,
+// which the templates in assets/*.html print. The type data (data.go) is packed into the page as JSON, and the scripts
+// in assets draw from it. Most other files each add one topic to these two.
 //
-// # Reading the source
+// Glossary of names in run.go, document.go and data.go, whose own comments are brief:
 //
-// Start with page.go. A page has two halves. The type document (document.go) has the words and tables, which the
-// templates in assets/*.html print. The type data (data.go) is packed into the page as JSON, and the scripts in assets
-// draw from it. Most other files each add one topic to these two. index.go and sweep.go write the other two pages.
-//
-//   - A run (run.go) is the checked history, indexed for the page; it need not come from the test harness.
+//   - A run is the checked history, indexed for the page; it need not come from the test harness.
 //   - A builder is a run with limits (limits.go), which bound every list and text. If a page is larger than MaxSize,
 //     it is built again with tighter limits.
 //   - The page explains the verdict of a key by an article, which has the words, and a scene, which has the drawing.
-package page
