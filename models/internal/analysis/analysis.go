@@ -19,7 +19,7 @@ type Analysis struct {
 	Name string
 	Doc  string
 	Ops  []decode.OpDoc
-	// Initial says what the initial value may be; "" where there is none.
+	// Initial is help text on the default initial value and how to change it; "" where there is none.
 	Initial string
 	Traits  traits.Of
 	// Run judges each key of h as an object of its own. What does not decode is a
@@ -29,7 +29,7 @@ type Analysis struct {
 	Text func(f string, in, out history.Literal) string
 
 	Alias       string // another name for it
-	FromUnknown bool   // it can start from an unknown state
+	FromUnknown bool   // it can judge a history that began while the store was in use
 }
 
 // All returns every analysis. Three of them read operations as a sequential model does, and
@@ -150,7 +150,8 @@ type findings struct {
 	part  ResultPart
 }
 
-// report notes a finding about operations.
+// report adds a finding, with the operations that show it. bad is true for a violation, and false for something that
+// is only worth knowing.
 func (b *findings) report(bad bool, name string, ops []int, format string, args ...any) {
 	b.found = append(b.found, Finding{Name: name, Key: b.part.Key, Bad: bad, Ops: ops, Text: fmt.Sprintf(format, args...)})
 	if bad {
@@ -158,7 +159,8 @@ func (b *findings) report(bad bool, name string, ops []int, format string, args 
 	}
 }
 
-// settle gives the verdict where nothing bad was found.
+// settle sets the verdict unless there is a violation: Unknown if the history cannot decide, or Vacuous if it tested
+// nothing.
 func (b *findings) settle(kind spec.Kind, reason string) {
 	if b.part.Kind != spec.Violation {
 		b.part.Kind, b.part.Reason = kind, reason
@@ -171,7 +173,7 @@ func (b *object[In, Out]) known(i int) bool {
 	return b.Ops[i].Outcome == history.OK && !b.Ops[i].NoOut
 }
 
-// perKey completes a from the table of its operations and its judge.
+// perKey completes a from the table of its operations and its judge, which is called with an object for each key.
 func perKey[In, Out any](a Analysis, ops []decode.Operation[In, Out], judge func(b *object[In, Out])) Analysis {
 	table := decode.Decoders(ops)
 	a.Ops = append(a.Ops, decode.OpDocs(table)...)
@@ -234,6 +236,7 @@ func objects[In, Out any](ops []history.Op[In, Out], w when, initial history.Val
 	return all
 }
 
+// add merges the verdict and the findings of one key into the result for all keys.
 func (r *Result) add(p ResultPart, found []Finding) {
 	if r.Kind == spec.Vacuous || spec.Worse(r.Kind, p.Kind) != r.Kind {
 		r.Kind, r.Reason = p.Kind, p.Reason

@@ -26,7 +26,9 @@ import (
 	"pinyon/internal/algo"
 )
 
-// ledger is one numbered sequence, as far as its writers were told and its readers saw.
+// ledger is one numbered sequence, as far as its writers were told and its readers saw. It is one partition of a log,
+// numbered by offsets, or the changes of one key, numbered by revisions. The code says "offset" for both. A variable
+// named at is an index into both offsets and slots.
 type ledger struct {
 	*scanner
 	*findings

@@ -3,6 +3,9 @@ package analysis
 // This file defines the analysis stream, for partitioned logs such as Kafka's, and runs its checks. Offsets reveal the
 // order of the records, so there is nothing to search for. "pinyon models stream" prints the rules.
 //
+// A "send" appends a record, and a "poll" receives records. A transaction sends several records atomically, and may
+// poll. Consumers may form a group, which shares one position in each partition.
+//
 // stream_decode.go reads the history into one ledger for each partition, and divides what each consumer received into
 // runs. judge then checks:
 //

@@ -10,7 +10,8 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// dequeued is what a dequeue or drain took from a queue.
+// dequeued is what a dequeue or drain took from a queue. A drain is a final operation that returns all remaining
+// elements.
 type dequeued struct {
 	elems []history.Value
 	batch bool // a dequeue returned a list of them, or may have

@@ -93,7 +93,8 @@ func (r keyRange) has(key string) bool {
 	return key == r.key || r.prefix && strings.HasPrefix(key, r.key)
 }
 
-// watcher is one subscription, with all that it received.
+// watcher is one subscription to a key or a prefix, with all events that it received. An event is a change of a key,
+// or a bookmark: a promise that all changes up to a revision have been sent.
 type watcher struct {
 	keyRange
 	op     int   // the operation that opened it

@@ -9,7 +9,8 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// when is a decode.Clock that checks the budget of the analysis that asks.
+// when answers questions about time in the history h. It is a decode.Clock that also checks the budget of time and
+// memory: precedes and where unwind the analysis if that has run out.
 type when struct {
 	decode.Clock
 	h      *history.Raw
@@ -23,7 +24,8 @@ func (w when) byReturn(a, b int) int {
 	return cmp.Or(cmp.Compare(w.ReturnTime(a), w.ReturnTime(b)), w.ByCall(a, b))
 }
 
-// precedes reports whether a certainly returned before b was called.
+// precedes reports whether a certainly returned before b was called, given the clock error and the order of each
+// process.
 func (w when) precedes(a, b int) bool {
 	w.budget.Check()
 	return w.Precedes(a, b)
@@ -40,6 +42,7 @@ type horizon struct {
 // tagged is an operation with a number of the caller's choice.
 type tagged struct{ op, tag int }
 
+// add adds the operation op. tag is any number, which after gives back.
 func (z *horizon) add(op, tag int) {
 	if z.byProcess == nil {
 		z.last, z.byProcess = tagged{op, tag}, map[int]tagged{}
@@ -70,7 +73,7 @@ func (w when) where(i int) string {
 }
 
 // lastReturns tells whether all operations added to it precede another. It keeps
-// the last to return, and the last of any other process.
+// only two, ops[:n]: the last to return, and the last of any other process.
 type lastReturns struct {
 	ops [2]int
 	n   int
@@ -91,6 +94,7 @@ func (l *lastReturns) add(w when, op int) {
 	}
 }
 
+// precede reports whether all operations that were added precede op.
 func (l *lastReturns) precede(w when, op int) bool {
 	return !slices.ContainsFunc(l.ops[:l.n], func(x int) bool { return !w.precedes(x, op) })
 }

@@ -10,7 +10,16 @@
 //
 // Read load.go first, which parses the file, and then model.go, which decodes and performs the operations.
 //
-// # Types
+// # Speed
+//
+// The engine can check any model by searching for a legal order of the operations. It is much faster if the model, a
+// spec.Model, also describes its object. A model in Go states such facts by hand; here they are derived from the
+// expressions. derive.go finds which operations are reads, and which values they read and write. counter.go recognizes
+// counters, and collections.go logs and sets, for which the engine has special algorithms. A derived fact must be true,
+// so whatever is not recognized is left to the search.
+package yamlmodel
+
+// Glossary of names in load.go, model.go, expr.go and eval.go, whose own comments are brief:
 //
 // A modelLoader reads one file into a list of fileOp. A fileOp is one operation, with a name for each part of its
 // input, and a list of cases. A fileCase has three optional expressions: when (its condition), next (the new state; nil
@@ -25,14 +34,3 @@
 // A fileIn is the decoded input of one call, and points to its fileOp. A fileOut is the recorded output v; any says
 // that the call completed, but its output is not known. A nil *fileOut means that the call may be pending. fileStep
 // performs one call, and fileCase.fits reports whether a case returns the recorded output.
-//
-// Values are history.Values. history.Absent is the lack of a value, and history.Array() is the empty list.
-//
-// # Speed
-//
-// The engine can check any model by searching for a legal order of the operations. It is much faster if the model, a
-// spec.Model, also describes its object. A model in Go states such facts by hand; here they are derived from the
-// expressions. derive.go finds which operations are reads, and which values they read and write. counter.go recognizes
-// counters, and collections.go logs and sets, for which the engine has special algorithms. A derived fact must be true,
-// so whatever is not recognized is left to the search.
-package yamlmodel
