@@ -3,15 +3,7 @@
 // so most of it works on int32 and int64. Little is generic, because each use of a generic function adds to a
 // user's build time.
 //
-// Each file stands alone, and algo.go is the simplest to start with:
-//
-//   - algo.go: helpers for slices, and a galloping search.
-//   - fenwick.go: sums and maxima of prefixes, under updates.
-//   - heap.go: a priority queue.
-//   - lists.go: many short lists in one allocation, such as the edges of each node of a graph.
-//   - path.go: shortest paths and cycles in a graph.
-//   - shrink.go: making a failing input small.
-//   - sort.go: sorting that is cheap to compile.
+// Each file stands alone, and algo.go is the simplest to start with.
 //
 // The reference implementation and the verifier, which check the engine's results, do not use this package, so
 // that they share no bugs with the engine.

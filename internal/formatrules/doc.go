@@ -3,5 +3,5 @@
 //
 // Package importers, which reads the formats, applies these rules. Package report mentions the
 // rules in force that differ from them. The table is in a package of its own so that a program can
-// write reports without compiling the readers of all formats. It is in formatrules.go.
+// write reports without compiling the readers of all formats.
 package formatrules

@@ -11,7 +11,9 @@
 //
 // Start with definition.go. relation.go turns a definition into a matrix of pairs, free.go finds the
 // reads that the level safe leaves unconstrained, and detailed.go has what only the verifier needs.
+package leveldef
+
+// Glossary of terms in free.go and relation.go, whose own comments are brief:
 //
 // A session is the operations of one process. An operation without an answer is a pending one.
 // "extra" is the order that oracles add to that of the level.
-package leveldef

@@ -8,9 +8,5 @@
 // crashing. Nothing that it said can be trusted then, so every later step fails too, and so does [Program.Settle],
 // which every check calls before it gives a verdict.
 //
-// # Files
-//
-// connection.go exchanges lines with the process, and notices a crash or a hang. program.go asks for steps, and
-// remembers the answers. replies.go reads the replies, with the help of json.go. entry.go joins a history with the
-// program.
+// Read program.go first, which asks for steps and remembers the answers.
 package modelprogram

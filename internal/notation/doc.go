@@ -6,5 +6,5 @@
 // the position does, and that is equal for two spellings of one position. [Ranks] replaces keys by integers, for the
 // code that sorts integers. A rank says nothing about the distance between two positions.
 //
-// notation.go has the patterns, numbers.go the single numbers, and columns.go applies both to the hints of a history.
+// Read notation.go first, which has the patterns.
 package notation

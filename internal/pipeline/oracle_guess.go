@@ -57,7 +57,7 @@ type OracleGuess struct {
 	Candidates []*Candidate // in order of preference
 }
 
-// Candidate is an oracle that fits the names of the hints, with the evidence about it.
+// Candidate is an oracle that nobody named, but that fits the names of the hints, with the evidence about it.
 // No key is in more than one of its sets.
 type Candidate struct {
 	Oracle string

@@ -64,7 +64,8 @@ type Test struct {
 	mu sync.Mutex
 	// notes are the faults that the test has announced; see Fault.
 	notes []history.Note
-	// misuse is the first misuse of the recorder, or nil.
+	// misuse is the first misuse of the recorder, or nil. That is a mistake of the test, such as two goroutines that
+	// share a client. It replaces the verdict by an error.
 	misuse error
 	// reported says that report has run, so it is too late to fail the test in the usual way.
 	reported bool

@@ -133,6 +133,7 @@ func (op loggedOp[In, Out]) String() string { return op.client.describe(op.in, o
 
 // Do runs call, and records it as the operation in on the object with this key. at is the place of the call in the
 // user's code. It returns the results of call, without a mark by NoEffect. After a misuse, call still runs.
+// key is "" if the input has the key.
 func (c *Client[In, Out]) Do(key string, in In, at Site, call func() (Out, error)) (Out, error) {
 	op := c.begin(key, in, at)
 	if op == nil {

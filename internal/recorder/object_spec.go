@@ -140,7 +140,7 @@ func SingleCall(op Op, call func(object any) (history.Value, error)) Step {
 // A Caller records the calls of one lane. Its pace (pace.go) varies their timing by small random delays.
 type Caller struct {
 	log *Client[*Op, result]
-	// step is the position in the script of the step that is running. It is the Site of its calls.
+	// step is the position of the running step, counted through all lanes of the script. It is the Site of its calls.
 	step Site
 	pace
 }

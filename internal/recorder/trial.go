@@ -28,7 +28,8 @@ type progress struct {
 	scripts int
 	// rounds counts all rounds, and overlapping those in which two calls overlapped.
 	rounds, overlapping int
-	// parallel counts the overlapping rounds of the bursts that had two processors at once.
+	// parallel counts the overlapping rounds of the bursts that had two processors at once. Calls can also overlap on
+	// one processor, if one of them blocks.
 	parallel int
 	// usefulRounds is like parallel, but counts at most usefulPerBurst rounds of each burst, since a race also
 	// needs the right script. On a crowded machine, it says whether enough has been tested.

@@ -4,7 +4,8 @@ package follow
 // an oracle that is guessed from the names of its hints (pipeline.OracleGuess). Each oracle that fits the names is
 // a candidate. A key confirms a candidate if a read of that key agrees with the hints. A key contradicts the
 // candidate if it fails with it even when reads may be as stale as they like; the hints of that key are then not
-// used. The guess is doubtful if, for example, several keys contradict it.
+// used. The guess is doubtful if, for example, several keys contradict it. A guessed oracle has nothing to do with a
+// guessed cut.
 //
 // The guess depends on the whole history: the first read that confirms it may come after hours of writes, and the
 // last line may contradict it. So a stream never settles on a guess. It hands the evidence of earlier windows to

@@ -3,6 +3,11 @@ package follow
 // A stream discards the lines of a key, but still has to give a verdict on the whole key, and has to know how the key
 // continues. This file has what the stream remembers of each key for that, and it restarts a key whose past cannot be
 // used any more: after a violation under --keep-going, or after the key was given up as undecided.
+//
+// To restart a key is to skip its operations so far, and to check the later ones from an unknown state. To give up a
+// key is to make its verdict unknown, and to restart it. To abandon it is to stop checking it.
+//
+// A withheld write is a pending write that no read has seen. It is kept outside the window until its key fails.
 
 import (
 	"maps"
@@ -67,7 +72,8 @@ type restart struct {
 	pendingUntil int64
 }
 
-// suspicion is a failure of a key that late lines may still explain.
+// suspicion is a failure of a key that late lines may still explain. The key first waits for them, for a grace period
+// of real time.
 type suspicion struct {
 	since    time.Time // the start of its grace period
 	at       int64     // stream.present when it was found

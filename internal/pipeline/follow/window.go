@@ -33,7 +33,8 @@ func (p linePos) compare(q linePos) int {
 	return cmp.Compare(p.number, q.number)
 }
 
-// line is a line of the window, or one that may return to it.
+// line is a line of the window, or one that may return to it. It is a call, a completion, both at once (a "one-line
+// operation", written only when it has ended), or a note, such as the start of a fault.
 type line struct {
 	text string // with its line feed
 	linePos

@@ -5,11 +5,4 @@
 // A history comes from executing its operations one by one. In half of the histories some reads are then
 // disturbed, and in half the order of execution need not obey real time. So both verdicts are frequent, and
 // the generator does not know which one is right.
-//
-// The result is built from the types of package history. A history.Op has the name F of an operation, its
-// input In and output Out as JSON-like history.Values, and the times Invoke and Return. Its Outcome is
-// history.OK, or history.Info if it is pending: it timed out, and may or may not have taken effect.
-// history.Absent is the lack of a value, which differs from history.Null.
-//
-// All the code is in cellgen.go.
 package cellgen

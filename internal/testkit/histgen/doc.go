@@ -15,10 +15,11 @@
 // With Options.Squeezed, all times fall on two to four instants, there are only two values, and often most
 // operations are pending. Mistakes in the rules for equal times show up in such histories.
 //
-// The files use words of their own. An answer is an output, and an operation without an answer is pending.
-// A circle is a cycle. A lane is the operations of one client. The width of an operation is its duration.
-//
 // Read histgen.go first, which has the options. shape.go draws processes and times, simulate.go and
 // replicate.go give the operations their outputs, object.go implements the objects, and subject.go turns
 // those objects into a model that a checker can use.
 package histgen
+
+// Glossary of terms in the files of this package, whose own comments are brief: An answer is an output, and an
+// operation without an answer is pending. A circle is a cycle. A lane is the operations of one client. The width of an
+// operation is its duration.

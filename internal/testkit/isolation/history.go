@@ -14,7 +14,8 @@ import (
 // MaxTxns is the most transactions that a history may have.
 const MaxTxns = 8
 
-// Status is what the client knows about its transaction.
+// Status is what the client knows about its transaction: it committed (OK), failed, or timed out (Pending) and may
+// commit later or never.
 type Status uint8
 
 // An OK transaction committed, and one with the status Fail did not. A Pending transaction timed out: it may
@@ -39,7 +40,8 @@ const (
 // Nil is the value of a register that is absent. It may also be written.
 const Nil = 0
 
-// Verb distinguishes the steps on a register that are written in different ways in a history.
+// Verb distinguishes the steps on a register that are written in different ways in a history. Insert is a write under
+// another name. Delete is a write of Nil or, if it reports that it found no row, a read of Nil.
 type Verb uint8
 
 // A Plain step is an ordinary read or write. An Insert is a write under another name. A Delete writes Nil or,

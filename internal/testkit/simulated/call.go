@@ -43,7 +43,8 @@ type client struct {
 	final *finalCall
 }
 
-// oneOf draws the name of an operation, unless the call is a final one.
+// oneOf draws the name of an operation, unless the call is a final one. A name that is listed twice is drawn twice as
+// often.
 func (c *client) oneOf(names ...string) string {
 	if c.final != nil {
 		return c.final.f

@@ -63,7 +63,9 @@ type finalCall struct{ f, key string }
 // onBothKeys ends a history with the operation f on each of the two keys that random calls use.
 func onBothKeys(f string) []finalCall { return []finalCall{{f: f, key: keyX}, {f: f, key: keyY}} }
 
-// chooser draws the next call of a client of a store whose state has the type S. See doc.go.
+// chooser draws the next call of a client of a store whose state has the type S. It must not apply the call. The
+// simulation runs call.apply if and when the request reaches the store, and other calls may have changed the state by
+// then. The values that clients write are positive, so states use 0 for "absent".
 type chooser[S any] = func(state *S, c *client) call
 
 // instance is a running store. Its functions hide the type of the state.
@@ -107,7 +109,9 @@ func newKeyedStore[S any](s Store, choose chooser[S]) *Store {
 type scripted = [3]string
 
 // script makes the operations of a Store's violation, all on one key. One client performs them, except
-// that a second client performs those whose name has the prefix +.
+// that a second client performs those whose name has the prefix +. They run one after the other, and have no key if
+// key is "". Where earlier calls could explain the operations, they must use values (901, 902, ...) or a key (keyZ)
+// that random calls do not.
 func script(key string, steps ...scripted) (ops []Op) {
 	for _, step := range steps {
 		f, bySecondClient := strings.CutPrefix(step[0], "+")

@@ -6,6 +6,4 @@
 // either two records, the events "invoke" and "complete", or one record that has both times. Its outcome is
 // "ok", or "info" if it timed out and may or may not have taken effect. A hint is extra information from the
 // store about order: here the number of a put in the store's log.
-//
-// All the code is in soak.go.
 package soak

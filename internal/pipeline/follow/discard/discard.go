@@ -41,7 +41,7 @@ type Window struct {
 	machine      spec.Machine
 	capabilities spec.Capabilities     // what the machine says about its object
 	hintOrder    []order.Source        // the order that the oracles give
-	hintClocks   []*order.Clock        // the clocks among hintOrder
+	hintClocks   []*order.Clock        // the clocks among hintOrder, called hint clocks
 	skew         int64                 // see Skew; operations that are further apart are in real-time order
 	hardOrder    func() []order.Source // hintOrder and the level's own order, computed when first needed
 

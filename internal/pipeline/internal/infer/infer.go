@@ -147,6 +147,7 @@ func (inf *inference) knowsAllOperations(e models.Entry, byAlias bool) bool {
 // normalizedName is a name without its case and punctuation.
 func normalizedName(name string) string { return strings.Join(wordsOf(name), "") }
 
+// wordsOf splits a name at its punctuation, and returns the words in lower case.
 func wordsOf(name string) []string {
 	return strings.FieldsFunc(strings.ToLower(name), func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r)

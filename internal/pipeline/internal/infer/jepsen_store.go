@@ -4,6 +4,9 @@ package infer
 // verdict of its own checker (results.edn). This file searches those for the name of the test, the checker that it
 // used, the level, and the initial value. infer.go and evidence.go use the answers. The files are searched as
 // text, because the description of the test in jepsen.log is not valid EDN, Clojure's data format.
+//
+// Jepsen calls the directory with its runs a store. Its checker of linearizability is Knossos, and that of
+// transactions is Elle. Maelstrom is built on Jepsen.
 
 import (
 	"cmp"

@@ -3,9 +3,7 @@
 // enough operations succeeded. A pass that misses a requirement becomes vacuous, the verdict for "nothing was
 // tested". A violation stays one.
 //
-// Package pipeline calls [Validate] on the options, and [Apply] on the verdict. All of it is in require.go.
+// Package pipeline calls [Validate] on the options, and [Apply] on the verdict.
 //
-// The outcome of an operation is ok (history.OK), fail (history.Fail), or pending (history.Info), which means
-// unknown. A fault (anomaly.Fault) is a period, From and To, in which the test disturbed the store, as the notes
-// of the history record it. history.Never is later than any time.
+// The faults that a condition can refer to are those that the notes of the history record (anomaly.Fault).
 package require
