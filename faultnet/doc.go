@@ -32,6 +32,11 @@
 // "Toward a Generic Fault Tolerance Technique for Partial Network Partitioning",
 // OSDI 2020), processes that stop for a while or die, and clocks that are wrong.
 //
+// Read kinds.go first for the kinds of faults, which internal/faultkind defines. Then read profiles.go,
+// plan_store.go and plan_replication.go for how they are planned, request.go for how plans combine,
+// and network.go for the proxies.
+package faultnet
+
 // Terms:
 //
 //	Link      the connections that a node or client (From) opens to a node (To). In a schedule,
@@ -54,8 +59,3 @@
 //	          on the loopback interface.
 //
 // All planned times are whole milliseconds (ms). mapped(list, f) returns f of each element.
-//
-// Read kinds.go first for the kinds of faults, which internal/faultkind defines. Then read profiles.go,
-// plan_store.go and plan_replication.go for how they are planned, request.go for how plans combine,
-// and network.go for the proxies.
-package faultnet

@@ -2,11 +2,37 @@
 // with clients, injects faults, and records what the clients saw as a history, which is then checked against the
 // level that the store claims.
 //
-// Start reading at [Record], which lists the phases of a run. It takes a [Config] and a [Target], the store under
-// test. A Target comes from [Fixture] (an example store), [Program] (an adapter), [ClusterTarget] (a cluster file) or
-// [Attach] (a store that is already running). A [Campaign] is a sweep of many runs.
+// [Record] takes a [Config] and a [Target], the store under test, through the phases of a run. A Target comes from
+// [Fixture] (an example store), [Program] (an adapter), [ClusterTarget] (a cluster file) or [Attach] (a store that is
+// already running). A [Campaign] is a sweep of many runs.
 //
-// # The parts
+// # Rules that hold everywhere
+//
+//  1. A client knows three outcomes, and never claims more than it can prove: history.OK,
+//     history.Fail (certainly no effect) and history.Info (pending: nobody knows). After a
+//     pending operation it goes on as a new process.
+//  2. What is recorded is written before anything is checked, line by line, as it happens.
+//     Times of type int64 are nanoseconds since the start of the run; the resolution of the
+//     clock is in the header.
+//  3. Where the harness starts the nodes, the addresses that it gives to nodes and clients lead
+//     over links that faults can hit. With proxies, the kernel's table of connections confirms
+//     that no other address is dialed, unless the claim is Direct. On a private network, every
+//     packet between hosts passes the switch. But a client that dials a node's own address, in
+//     place of the one that it was given, is on no link and escapes the faults of links. The
+//     harness itself talks to the nodes as the client "admin", whose links no fault hits.
+//  4. A fault counts only when it was seen to work. A run that asked for faults and shows
+//     none has tested nothing: it is vacuous.
+//  5. Processes, links and ports are released on every way out.
+//  6. A node that exits by itself has crashed. One that the harness ended has not.
+//
+// Each node and adapter runs under a supervisor, which is the importing program executed again. An init function
+// takes it over before main starts, but the init functions of other imported packages may run in it.
+//
+// Some names say "fixture" for an example store, "campaign" for a sweep, "vain" for a run that could test nothing, and
+// "bundle" or "folder" for a run's directory.
+package harness
+
+// Start reading at Record, which lists the phases of a run.
 //
 // This package declares the types that users fill in and read, settles a run's settings, and connects the packages
 // under harness/internal, which do the work. Each takes only its own settings, and none imports this package.
@@ -35,29 +61,3 @@
 //	             sockets       the kernel's view of connections
 //
 // The packages runclock, async and atomicfile are small helpers.
-//
-// # Rules that hold everywhere
-//
-//  1. A client knows three outcomes, and never claims more than it can prove: history.OK,
-//     history.Fail (certainly no effect) and history.Info (pending: nobody knows). After a
-//     pending operation it goes on as a new process.
-//  2. What is recorded is written before anything is checked, line by line, as it happens.
-//     Times of type int64 are nanoseconds since the start of the run; the resolution of the
-//     clock is in the header.
-//  3. Where the harness starts the nodes, the addresses that it gives to nodes and clients lead
-//     over links that faults can hit. With proxies, the kernel's table of connections confirms
-//     that no other address is dialed, unless the claim is Direct. On a private network, every
-//     packet between hosts passes the switch. But a client that dials a node's own address, in
-//     place of the one that it was given, is on no link and escapes the faults of links. The
-//     harness itself talks to the nodes as the client "admin", whose links no fault hits.
-//  4. A fault counts only when it was seen to work. A run that asked for faults and shows
-//     none has tested nothing: it is vacuous.
-//  5. Processes, links and ports are released on every way out.
-//  6. A node that exits by itself has crashed. One that the harness ended has not.
-//
-// Each node and adapter runs under a supervisor, which is the importing program executed again. An init function
-// takes it over before main starts, but the init functions of other imported packages may run in it.
-//
-// Some names say "fixture" for an example store, "campaign" for a sweep, "vain" for a run that could test nothing, and
-// "bundle" or "folder" for a run's directory.
-package harness

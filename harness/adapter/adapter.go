@@ -50,14 +50,14 @@ type Store struct {
 // element is then the default workload.
 type Claim struct {
 	Name      string          `json:"name,omitempty"`
-	Model     string          `json:"model,omitempty"`
-	Level     string          `json:"level,omitempty"`
-	Oracles   []string        `json:"oracles,omitempty"`
+	Model     string          `json:"model,omitempty"`      // the specification of the object, such as "kv"
+	Level     string          `json:"level,omitempty"`      // the consistency level, such as "linearizable"
+	Oracles   []string        `json:"oracles,omitempty"`    // rules that turn hints into an order of operations
 	Ops       []string        `json:"ops,omitempty"`        // the supported operations
-	Read      string          `json:"read,omitempty"`       // the operation for final reads
+	Read      string          `json:"read,omitempty"`       // the operation that reads each key at the end
 	Initial   json.RawMessage `json:"initial,omitempty"`    // the value of an unwritten key
 	Keys      int             `json:"keys,omitempty"`       // the default for --keys
-	Mix       string          `json:"mix,omitempty"`        // the default for --mix
+	Mix       string          `json:"mix,omitempty"`        // the default for --mix, as in "get=50,put=50"
 	Nodes     int             `json:"nodes,omitempty"`      // the default for --nodes
 	Rate      float64         `json:"rate,omitempty"`       // the default for --rate
 	TimeoutMS int64           `json:"timeout_ms,omitempty"` // the default for --timeout

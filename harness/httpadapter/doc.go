@@ -2,9 +2,9 @@
 // cluster file says which request performs each operation, and what each reply means. docs/reference/http-clients.md
 // describes that key.
 //
-// The pinyon command carries this adapter, and starts it as a second process of itself. From then on it is an adapter
-// like any other (see package adapter), which attaches to the nodes of a cluster file or to a running store. It gets
-// the file's text in adapter.Config.File.
+// [Store] returns the adapter. The pinyon command carries it, and starts it as a second process of itself. From then on
+// it is an adapter like any other (see package adapter), which attaches to the nodes of a cluster file or to a running
+// store. It gets the file's text in adapter.Config.File.
 //
 // # How it works
 //
@@ -13,8 +13,8 @@
 // Whatever no rule covers is pending.
 //
 // A namespace is a prefix that all keys get. The load has one, and each attempt of the trial has another, so that the
-// load starts with unwritten keys. The trial (trial.go) performs each operation in sequence before the load, so that a
-// mistake in the file is reported as such, and not as a violation.
-//
-// Start with adapter.go, and then read client.go.
+// load starts with unwritten keys. The trial performs each operation in sequence before the load, so that a mistake
+// in the file is reported as such, and not as a violation.
 package httpadapter
+
+// Start with adapter.go, and then read client.go.

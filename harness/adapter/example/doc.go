@@ -7,5 +7,5 @@
 //	pinyon run --target ./my-etcd --faults halves
 //	pinyon run --target ./my-etcd --faults halves --option reads=local
 //
-// To use --faults isolate-leader, also set Store.Leader. All the code is in main.go.
+// To use --faults isolate-leader, also set Store.Leader.
 package main

@@ -34,6 +34,5 @@
 // reached through descriptors and never through paths, which a concurrent rename could change (inode_linux.go).
 // contents_linux.go and journal_linux.go keep the means to undo changes, and drop them as the changes become durable.
 //
-// Read disk_linux.go first. The requests of the kernel arrive in filesystem_linux.go (lookups), names_linux.go,
-// attributes_linux.go and handle_linux.go (open files). cache_linux.go keeps the kernel's cache correct.
+// Read disk_linux.go first.
 package disk

@@ -25,7 +25,8 @@ type heldPacket struct {
 	due time.Time // when it is delivered; zero if it waits until the rule changes
 }
 
-// channel is one direction of a link.
+// channel is one direction of a link, with its rule. The forward direction carries what the dialing side sends, and
+// the backward direction carries the replies.
 type channel struct {
 	owner   *Switch           // its method deliver writes a packet to the receiving host
 	counter *faultnet.Counter // the statistics of the whole link
@@ -57,7 +58,7 @@ func (c *channel) setRule(rule faultnet.Rule) {
 	}
 }
 
-// carry takes a packet that has just arrived at the switch.
+// carry applies the channel's rule to a packet that has just arrived at the switch.
 func (c *channel) carry(t transit) {
 	if header, isTCP := t.packet.tcp(); isTCP {
 		c.connections.see(t, header)
@@ -116,6 +117,7 @@ func (c *channel) spares(t transit, header segment, isTCP bool) bool {
 	return c.healthy()
 }
 
+// deliver passes a packet on, whatever the rule, and counts its bytes.
 func (c *channel) deliver(t transit) {
 	*c.passed += int64(t.packet.ipLength())
 	c.counter.LastForwarded = time.Now()
