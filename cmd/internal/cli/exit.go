@@ -23,8 +23,7 @@ const (
 	ExitFailure    = 70
 )
 
-// Status is an error with the exit status that it means; Err is nil where
-// everything has been said already.
+// Status is an error with an exit status. If Err is nil, the program exits without a further message.
 type Status struct {
 	Code int
 	Err  error
@@ -39,17 +38,17 @@ func (s *Status) Error() string {
 
 func (s *Status) Unwrap() error { return s.Err }
 
-// Usagef is an error of how the command was called.
+// Usagef returns an error about a wrong command line, with the status ExitUsage.
 func Usagef(format string, args ...any) error {
 	return &Status{ExitUsage, fmt.Errorf(format, args...)}
 }
 
-// Malformedf is an error of what a file holds.
+// Malformedf returns an error about invalid contents of a file, with the status ExitMalformed.
 func Malformedf(format string, args ...any) error {
 	return &Status{ExitMalformed, fmt.Errorf(format, args...)}
 }
 
-// MissingFile is the error of a file that cannot be opened.
+// MissingFile gives the status ExitNoInput to the error of a file that cannot be read.
 func MissingFile(err error) error {
 	if path, ok := errors.AsType[*fs.PathError](err); ok {
 		err = fmt.Errorf("%s: %w", path.Path, path.Err)
@@ -57,7 +56,8 @@ func MissingFile(err error) error {
 	return &Status{ExitNoInput, err}
 }
 
-// Failure is the status of an error of Pinyon or a store, unless an interrupt may have caused it.
+// Failure gives the status ExitFailure to an error of Pinyon or a store. If ctx has ended, an interrupt may have
+// caused the error, so the status is ExitUnknown.
 func Failure(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return &Status{ExitUnknown, fmt.Errorf("interrupted: %w", err)}
@@ -65,7 +65,7 @@ func Failure(ctx context.Context, err error) error {
 	return &Status{ExitFailure, err}
 }
 
-// CodeOf classifies an error.
+// CodeOf returns the exit status of an error.
 func CodeOf(err error) int {
 	var s *Status
 	var malformed *history.Error
@@ -117,7 +117,7 @@ func ExpectedCode(got, expected spec.Kind) int {
 // first of their own that stands here.
 var outranks = []int{ExitFailure, ExitUsage, ExitNoInput, ExitMalformed, ExitViolation, ExitUnknown, ExitVacuous, ExitConsistent}
 
-// Worse returns the status that outranks the other.
+// Worse returns the more severe of two exit statuses.
 func Worse(a, b int) int {
 	for _, code := range outranks {
 		if a == code || b == code {
@@ -127,7 +127,8 @@ func Worse(a, b int) int {
 	return ExitFailure
 }
 
-// Unwritten marks an error of writing, which is no error of what was read.
+// Unwritten gives the status ExitFailure to an error of writing the output, so that CodeOf does not take it for an
+// error of reading. It returns nil if err is nil.
 func Unwritten(err error) error {
 	if err == nil {
 		return nil

@@ -15,7 +15,8 @@ import (
 )
 
 // sortKey is the hints that give operations their places in an order. For an uncertain time or a vector clock,
-// write and read both hold the one hint.
+// write and read both hold the one hint, and the oracle states the order as a hard rule. Comments say "store key"
+// for a key of the store, as opposed to a sortKey.
 type sortKey struct {
 	write       []*hint // the hints that place a write
 	read        []*hint // as many hints that place a read; nil: reads stay unordered

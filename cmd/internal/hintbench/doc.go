@@ -12,16 +12,5 @@
 //     (arXiv 2608.17388);
 //   - Pinyon, without and with hints.
 //
-// A cell holds a time and a verdict: "consistent", "violation", or "unknown" if the check reached its time
-// limit (the budget). An oracle is the rule that derives an order from a store's hints.
-//
-// The variables Porcupine, Baseline, BaselineHints, Pinyon and PinyonHints are those five columns. A Column's
-// Checker and Variant ("no hints" or "hints") are the two lines of its heading. A cell with the verdict "" was not
-// run, and one with "unknown" is unfinished: its Seconds are only a lower bound.
-//
-// The benchmark's own rows, which the output calls cases, form two groups. In UniqueValues each read shows which
-// write it saw; in NeedsSearch it does not. A user's history has the Group "". Rows that differ only in their number
-// of Clients share the name of a Series.
-//
 // Read table.go first.
 package hintbench

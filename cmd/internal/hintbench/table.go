@@ -64,7 +64,7 @@ type Table struct {
 	Notes   []string // footnotes
 }
 
-// Row is one history, or several of one kind.
+// Row is one history, or several of one kind. The output calls the benchmark's own rows cases.
 type Row struct {
 	Group   string // UniqueValues or NeedsSearch; "" for a user's own history
 	Name    string

@@ -14,7 +14,8 @@ type anomalyColumn struct {
 	scenarios []scenario
 }
 
-// scenario is an interleaving of the transactions A, B and C. Before it starts, the key x holds 10, and y holds 20.
+// scenario is a fixed interleaving of the transactions A, B and C, which provokes one anomaly. Before it starts, the
+// key x holds 10, and y holds 20.
 type scenario struct {
 	// moves are the statements in the order in which they are sent, each after the letter of its transaction. "r x"
 	// reads x, "w x 11" writes 11 to x, "append x 11" adds 11 to the list x, "scan" reads all rows, and "scan 3"

@@ -26,7 +26,9 @@ const minChances = 10
 // maxIdleRounds is how many rounds in a row may give no chance before a trial gives up, once its time is over.
 const maxIdleRounds = 25
 
-// A trial records one history.
+// A trial records one history file, with clients and keys of its own. It plays rounds: bursts of operations, after
+// each of which all clients wait for each other. Throughout the package, a variable called "tested" counts the
+// chances that a round gave the guarantee to break, or says whether there was one.
 type trial struct {
 	*probe
 	name        string     // also the prefix of its keys

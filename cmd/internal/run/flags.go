@@ -52,7 +52,7 @@ type Flags struct {
 	repeatedRun string                  // the earlier run that is repeated, or ""
 	sameStore   bool                    // the user has named no store of their own for the repetition
 	continuous  bool                    // --duration is 0
-	definitions pinyon.Definitions      // those that the flags name; the store's claim later supplies the rest
+	definitions pinyon.Definitions      // the model, level and oracles of the flags; the claim later adds the rest
 	printer     *check.ViolationPrinter // prints the violations of a continuous run; else nil
 	violated    bool                    // the check found a violation
 	draws       bool                    // the user typed --faults swarm, so the seed draws the open settings

@@ -16,7 +16,7 @@ import (
 // PageFile is the name of the page in a run's folder.
 const PageFile = "report.html"
 
-// About returns what a run's folder adds to its history; nothing for other paths.
+// About collects the facts of the run in dir for its HTML report. It returns nothing for a path that is no run.
 // flags, each NAME=VALUE, stand in for a missing run.yaml.
 func About(dir string, flags ...string) (o page.Options) {
 	if dir = runDirOf(dir); dir == "" {

@@ -18,8 +18,8 @@ import (
 // What run and sweep refuse before anything is created: a folder without a
 // history would only be in the way.
 
-// numbers refuses what no run can have. The flags whose zero means a default
-// are those whose help says so.
+// numbers refuses numeric flags that are out of range. Zero stands for a default only where the help of the flag
+// says so.
 func (f *Flags) numbers() error {
 	switch {
 	case f.nodes < 1 || f.nodes > 99:
@@ -48,7 +48,7 @@ func (f *Flags) numbers() error {
 	return nil
 }
 
-// fits refuses what the store, or the schedule, does not go with.
+// fits refuses flags that do not suit the opened store or the schedule.
 func (f *Flags) fits(c *harness.Config) error {
 	claim := c.Target.Claim()
 	names, _ := f.faults.parse()

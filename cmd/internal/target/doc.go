@@ -18,24 +18,8 @@
 // For a store that speaks HTTP, or a file system, the adapter of the last two kinds can be the pinyon command itself
 // (builtin_adapters.go).
 //
-// Terms:
+// An adapter is a program that connects the test harness to one kind of store. The adapters of real stores are in a Go
+// module of their own, so that Pinyon does not depend on their client libraries.
 //
-//   - An adapter is a program that connects the test harness to one kind of store. The adapters of real stores
-//     are in a Go module of their own, so that Pinyon does not depend on their client libraries.
-//   - A claim is what a store promises: a consistency level, and oracles, which derive an order of operations
-//     from values that the store returns, such as revision numbers.
-//   - A workload is a kind of load, such as operations on registers or transfers between accounts.
-//   - A store option (--option NAME=VALUE) is a setting that a store or its adapter defines.
-//   - A clone is a copy of Pinyon's source repository.
-//
-// A Selection (target.go) holds the flags: its field Adapter is --target, and Server is --server, the path of a
-// store's server program. An Opener opens the selected store for one run. An adapter.Config holds what an adapter is
-// told: the workload, the store options and the server. A catalog.Store describes a real store; its Schemes are those
-// of the URLs to which its adapter attaches. phrase.Each maps a list to strings, and phrase.Join also joins them.
-// cli.DidYouMean ends an error about an unknown word with a similar known word, or else with the given advice.
-//
-// Errors carry an exit status: cli.Usagef makes one for a wrong command line, and cli.Failure for a store that
-// does not work. Console.Say prints a message to standard error.
-//
-// Read target.go first.
+// Start with [Resolve], in target.go.
 package target
