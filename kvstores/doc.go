@@ -1,6 +1,9 @@
 // Package kvstores holds the example stores, also called fixture stores: small replicated stores that run as real
 // processes, and of which the test harness records histories. Each can be started with one deliberate mistake (a
-// Bug), so every broken store has a correct counterpart. The package shares no code with the checker.
+// [Bug]), so every broken store has a correct counterpart. The package shares no code with the checker.
+//
+// [Stores] lists the stores, and [Lookup] finds one by its name. The function New of a [Store] makes a [Node] from a
+// [Config].
 //
 // # Rules that hold everywhere
 //
@@ -13,15 +16,14 @@
 //  4. A node listens on loopback, ends with its parent (standard input closes) and on
 //     SIGTERM, and speaks to its peers only at the addresses that it was given, so that a
 //     proxy can stand between.
-//
-// # How it works
-//
+package kvstores
+
 // Read kvstores.go first, and then kvsingle.go, the simplest store. Each file kvNAME.go has a function that returns
 // the description of one Store. Its function New makes a Node from a Config, which has the node's own ID, the names
 // of all Nodes, its data directory Dir, and the Bug to commit. server.go serves a Node over HTTP. Node.Do answers a
 // client's Request, whose field F names the operation, and Node.Peer answers a message from another node.
 //
-// # Terms
+// Glossary of names in kvstores.go, protocol.go, journal.go, circle.go and kvsingle.go, whose own comments are brief:
 //
 //	okay, failed, unknown   make a Reply: done, certainly without effect, or of unknown outcome
 //	marshal    encodes a value as JSON
@@ -42,4 +44,3 @@
 // A journal's append returns the offset of the record's end, and sync waits until the file is on disk up to such
 // an offset. openJournal passes each old record to a function, which decoding makes from one that takes the decoded
 // record. A nil journal keeps nothing.
-package kvstores

@@ -17,7 +17,7 @@ type Store struct {
 	Hints   string   // the hints that its adapter returns
 	Servers []string // where to look for the server, in order: names on PATH or absolute glob patterns
 	Install []string // alternative shell commands that install the server
-	Schemes []string // of the URLs to which its adapter attaches
+	Schemes []string // of the URLs that select the store in --url, and to which its adapter attaches
 }
 
 // writableOption overrides an adapter's decision where to write in a store that is already running.

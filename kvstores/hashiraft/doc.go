@@ -4,5 +4,5 @@
 // Every operation, even a read, is an entry of the Raft log, so the store is linearizable if the library is correct.
 // No bug is planted here.
 //
-// main.go starts a node, machine.go is the replicated state, and server.go is the HTTP API.
+// Start with main.go, which starts a node.
 package main

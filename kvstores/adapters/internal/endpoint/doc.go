@@ -8,7 +8,5 @@
 // An adapter also attaches to the nodes of a cluster file. That store is disposable: Pinyon has started it, and
 // nobody else uses it, so its nodes need not prove that they are one cluster.
 //
-// endpoint.go parses an address; read it first. roles.go decides which nodes may be written to. cluster.go sends a
-// request to all nodes or to any, and removal.go confirms the cleanup. adapter.Retry, which several of them use,
-// repeats a function until it succeeds or its context ends.
+// Read endpoint.go first, and then roles.go, which decides which nodes may be written to.
 package endpoint

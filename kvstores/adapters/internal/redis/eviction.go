@@ -45,6 +45,7 @@ const alreadyEvicted = "already"
 // countWithin is how long the nodes may take, after a failover, to give their counts of evictions.
 const countWithin = 500 * time.Millisecond
 
+// errEvicted is the error of an operation that is failed because an eviction may have affected it.
 var errEvicted = errors.New("the key is missing, and the server may have evicted it")
 
 // memoryState is what a server says of its evictions.

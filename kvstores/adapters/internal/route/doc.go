@@ -3,6 +3,5 @@
 //
 // The test harness assigns each client to one node, and records its operations under that node's name. An
 // adapter.Session names this node, and has the addresses of all nodes. The client must still send its writes to the
-// primary, so it may need a connection to any node. A hint is an extra field that the history records with an
-// operation's result. All the code is in route.go.
+// primary, so it may need a connection to any node.
 package route

@@ -80,7 +80,7 @@ type Dialect struct {
 
 // Server is what an endpoint says of itself.
 type Server struct {
-	Product  string // as in the table of claims, or Unknown
+	Product  string // selects what is claimed of each isolation level; Unknown if the manual is not known
 	Version  string // with the name of the product
 	Database string
 	Default  string // its default isolation level, in any spelling
