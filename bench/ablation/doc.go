@@ -17,12 +17,5 @@
 // Every strategy must have a case that needs it, or TestEveryStrategyIsNeeded fails. To add one, write the case in
 // cases.go, and try it with -only NAME -v. If no history needs a strategy, delete the strategy.
 //
-// # Terms
-//
-// A model says which sequences of operations are legal, and a level, such as linearizable, says which operations
-// must precede which. An oracle adds to that order from hints, such as revision numbers that the store reported.
-// A pending operation timed out, and may or may not have taken effect. A *history.Raw is a history as it was
-// recorded, and a *spec.Subject is a history that a model has decoded.
-//
-// Read cases.go first. inputs.go builds the histories and models, measure.go runs one check, and main.go reports.
+// Read cases.go first.
 package main

@@ -11,7 +11,6 @@
 // verified, and reads succeeded after the last fault. A run that shows nothing, because a trigger never fired for
 // example, is listed as undecided, and another seed takes its place.
 //
-// cells.go lists the stores and their faults, run.go makes and judges one run, and main.go repeats the runs and prints
-// the table. The directory stores has the cluster files, and the server for SQLite. The server for bbolt is
-// bench/libraries/boltserver.
+// Read cells.go first, which lists the stores and their faults. The directory stores has the cluster files, and the
+// server for SQLite. The server for bbolt is bench/libraries/boltserver.
 package main

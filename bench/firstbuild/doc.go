@@ -10,5 +10,5 @@
 // versions alternate, so that other load on the machine affects both alike, and the result is
 // the ratio of their median times. Without a commit, only the working tree is measured.
 //
-// Start with main.go, which runs the builds and prints the results. build.go performs one build.
+// Start with main.go, which runs the builds and prints the results.
 package main

@@ -1,12 +1,15 @@
 // Package gen makes the histories on which checkers are measured, by pinyon bench and by tests: what clients
-// would have seen of a correct object, or the same with one planted error. A Shape says what to make, and
+// would have seen of a correct object, or the same with one planted error. A [Shape] says what to make, and
 // equal shapes give equal histories.
 //
 // The generator first draws the times of all operations, and for each a random instant between its call and
 // its return. It then executes the operations in the order of those instants, on an object of this package.
 // The models of the checkers have no part in that.
 //
-// # Types that all files use
+// Read gen.go first, and then objects.go.
+package gen
+
+// Glossary of names in gen.go, objects.go, special.go and stale.go, whose own comments are brief:
 //
 //   - maker holds the history in the making (m.h.Ops), the Shape, whose fields it embeds, and the source of
 //     random numbers (m.rng). m.effect[i] is the instant at which operation i takes effect. m.value(n) is a
@@ -21,21 +24,11 @@
 //   - A transaction is a list of steps [verb, key, value], such as ["w", 3, 17]. In the input, the value of
 //     a read is null. The output has the same steps, with the results of the reads.
 //
-// # The fields of Shape that these files use
-//
-// Keys is the number of keys, or of accounts, and Values the number of different values (0: all differ). Lag is how
-// many commits a snapshot may be behind, and Skewed makes some keys much more popular than others. Scans is about how
-// many rows each transaction scans, and Deletes the share of its writes that delete. Stale plants a stale read, and
-// Lost a lost update instead.
-//
-// # Words
+// In a Shape, Keys is the number of keys, or of accounts, and Values the number of different values (0: all differ).
+// Lag is how many commits a snapshot may be behind, and Skewed makes some keys much more popular than others. Scans is
+// about how many rows each transaction scans, and Deletes the share of its writes that delete. Stale plants a stale
+// read, and Lost a lost update instead.
 //
 // To look is to read, an answer is an output, and an operation without an answer, or a crash, is a pending
 // operation. To spoil a history is to change one output so that no order allows it. A slip is an error that the
 // object makes once. A burst is many writes at the same time. The type line is a queue or a stack.
-//
-// # Files
-//
-// Read gen.go first, and then objects.go. transactions.go, snapshots.go and scans.go have the objects that span
-// several keys, and custom.go those of package own. special.go makes locks and bursts, and stale.go plants errors.
-package gen

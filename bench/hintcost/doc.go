@@ -11,5 +11,5 @@
 // the machine, and makes the command fail. The command also lists the checks that take more than 1.5 times the processor
 // time, plus 10 microseconds for each operation, for reading the hints. A test runs a sample.
 //
-// histories.go makes the histories, hints.go adds the hints, and main.go measures and compares.
+// Start with main.go, which measures and compares.
 package main

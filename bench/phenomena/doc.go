@@ -6,6 +6,9 @@
 // It parses the files itself and shares no code with the oracles. So it shows whether a history contains what an
 // oracle is for, independently of whether the oracle noticed.
 //
-// Its arguments are history files. "The laboratory" is the test harness, which records them. A hint is what a store
-// reports about the order of an operation, and an oracle turns hints into order. All the code is in main.go.
+// Its arguments are history files.
 package main
+
+// Glossary of terms in main.go, whose own comments are brief:
+//
+//	hint  what a store reports about the order of an operation; an oracle turns hints into order

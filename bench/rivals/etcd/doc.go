@@ -10,5 +10,4 @@
 //
 // A report is a directory in which those tests saved the operations of each client. Porcupine is the
 // linearizability checker that etcd uses. The command fails if both checkers reach a verdict, and the two differ.
-// All the code is in main.go.
 package main

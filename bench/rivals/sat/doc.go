@@ -6,8 +6,5 @@
 // has a known source: the transaction that wrote its value. The level is strong-session-serializable, which asks
 // for a serial order that keeps the order of each process. The command prints both verdicts and times.
 //
-// Pinyon's package txn is used only to parse the history into cells. A cell is one key, with its Reads and
-// Writes. A transaction is an int32 index, and txn.Initial stands for the initial state as the source of a read.
-//
-// All the code is in main.go, which explains the encoding.
+// Pinyon's package txn is used only to parse the history. main.go explains the encoding.
 package main
