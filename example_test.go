@@ -154,6 +154,32 @@ func Example_hints() {
 	// Output: violation <nil>
 }
 
+type op = pinyon.Operation[any, any, struct{ Seq int }]
+
+var bySeq = pinyon.NewOracle("my-store", func(a, b op) pinyon.Ordering {
+	switch {
+	case a.Hints.Seq < b.Hints.Seq, a.Hints.Seq == b.Hints.Seq && !a.ReadOnly && b.ReadOnly:
+		return pinyon.HardBefore // a read with seq 7 comes after the write with seq 7
+	case a.Hints.Seq > b.Hints.Seq, a.Hints.Seq == b.Hints.Seq && a.ReadOnly && !b.ReadOnly:
+		return pinyon.HardAfter
+	}
+	return pinyon.Unordered
+})
+
+// Only the hints show that the read in this file is stale.
+func ExampleNewOracle() {
+	const file = "testdata/oracles-docs/seq.jsonl"
+	r, err := pinyon.CheckFile(context.Background(), file, pinyon.Options{})
+	fmt.Println("without the oracle:", r.Kind, err)
+
+	with := pinyon.Definitions{Oracles: []order.Oracle{bySeq}}
+	r, err = pinyon.CheckFile(context.Background(), file, pinyon.Options{Definitions: with})
+	fmt.Println("with the oracle:", r.Kind, err)
+	// Output:
+	// without the oracle: consistent <nil>
+	// with the oracle: violation <nil>
+}
+
 func ExampleCheckFile() {
 	ctx := context.Background()
 	r, err := pinyon.CheckFile(ctx, "testdata/compat/b13883e/histories/jepsen-stale.edn", pinyon.Options{Model: "cas-register"})

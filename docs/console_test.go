@@ -20,7 +20,7 @@ import (
 var update = flag.Bool("update", false, "rewrite the generated parts of the manual, and the output that it shows")
 
 // elsewhere are commands that a console block may show and no test runs here.
-var elsewhere = []string{"go test ./...", "go install ./cmd/pinyon"}
+var elsewhere = []string{"go install ./cmd/pinyon"}
 
 // commandDir is a temporary directory, which TestMain makes and removes.
 var commandDir string

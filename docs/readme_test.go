@@ -1,6 +1,7 @@
 package docs_test
 
-// This file checks the README's claims about Go: the version that Pinyon needs, and the test that the README shows.
+// This file checks the README's claims about Go and Python: the version of Go that Pinyon needs, and the test and the
+// model that the README shows.
 
 import (
 	"os"
@@ -24,14 +25,24 @@ func TestGoVersionOfTheDocs(t *testing.T) {
 	}
 }
 
+// The pages show the whole model that TestPythonModelProgram runs.
+func TestPythonModelOfTheDocs(t *testing.T) {
+	const model = "testdata/programs/permits.py"
+	for _, page := range []string{"README.md", "docs/guides/writing-a-model-program.md"} {
+		if !strings.Contains(readFile(t, page), "```python\n"+readFile(t, model)+"```") {
+			t.Errorf("%s does not show %s as it is", page, model)
+		}
+	}
+}
+
 // The README's Go test is a complete file. It compiles as it stands, and finds the bug in its counter.
 func TestGoTestOfTheReadme(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
 	_, found := parse(readFile(t, "README.md"))
-	i := slices.IndexFunc(found, func(b block) bool { return b.language == "go" })
+	i := slices.IndexFunc(found, func(b block) bool { return b.language == "go" && strings.Contains(b.marker, t.Name()) })
 	if i < 0 {
-		t.Fatal("README.md has no Go code")
+		t.Fatal("README.md has no Go code that is marked as run by this test")
 	}
 	dir := t.TempDir()
 	file := filepath.Join(dir, "counter_test.go")
