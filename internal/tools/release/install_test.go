@@ -4,16 +4,16 @@ package main
 
 import (
 	"crypto/sha256"
-	"flag"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
-)
 
-var tryInstall = flag.Bool("install", false, "run TestInstall, which takes minutes")
+	"pinyon/internal/testkit/effort"
+)
 
 const lostWrite = `{"pinyon":"history","version":1,"model":"register"}
 {"process":0,"f":"write","in":1,"invoke":0,"return":10,"outcome":"ok"}
@@ -43,8 +43,8 @@ func TestLostUpdate(t *testing.T) { count(t, 1, 1) }
 // TestInstall releases a copy of this checkout and uses it in every way that
 // docs/tutorial/installing.md and the package comment describe, without a network.
 func TestInstall(t *testing.T) {
-	if !*tryInstall {
-		t.Skip("compiles Pinyon three times; run it with -install")
+	if !effort.Thorough() {
+		t.Skip("compiles Pinyon three times; it runs with PINYON_THOROUGH=1")
 	}
 	t.Setenv("GOPROXY", "off")
 	if _, err := run(".", nil, "go", "mod", "download"); err != nil {
@@ -74,6 +74,7 @@ func TestInstall(t *testing.T) {
 		t.Setenv("GOBIN", t.TempDir())
 		must(t, t.TempDir(), "go", "install", testModule+"/cmd/pinyon@"+testVersion)
 		useCommand(t, os.Getenv("GOBIN"))
+		doTheJobs(t, os.Getenv("GOBIN"), archiveDir(r))
 		useLibrary(t, hosted, testModule, testModule+"@latest", "")
 		useLibrary(t, replaced, "pinyon", "pinyon", "replace pinyon => "+testModule+" "+r.sourceTag())
 	}
@@ -133,16 +134,22 @@ func checkout(t *testing.T) (files []file) {
 	return files
 }
 
+// archiveDir is the directory into which useArchive unpacks the archive for this system.
+func archiveDir(r release) string {
+	return filepath.Join(r.out, fmt.Sprintf("pinyon_%s_%s_%s", testVersion, runtime.GOOS, runtime.GOARCH))
+}
+
 func useArchive(t *testing.T, r release) {
-	name := fmt.Sprintf("pinyon_%s_%s_%s", testVersion, runtime.GOOS, runtime.GOARCH)
+	dir := archiveDir(r)
+	name := filepath.Base(dir)
 	data, err := os.ReadFile(filepath.Join(r.out, name+".tar.gz"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	contains(t, must(t, r.out, "cat", "SHA256SUMS"), fmt.Sprintf("%x  %s.tar.gz", sha256.Sum256(data), name))
 	must(t, r.out, "tar", "xzf", name+".tar.gz")
-	dir := filepath.Join(r.out, name)
 	useCommand(t, dir)
+	doTheJobs(t, dir, dir)
 	contains(t, must(t, dir, "./pinyon", "version"), must(t, r.repo, "git", "rev-parse", "--short=12", testVersion))
 	contains(t, must(t, dir, "cat", "completions/_pinyon"), "#compdef pinyon")
 }
@@ -155,6 +162,32 @@ func useCommand(t *testing.T, dir string) {
 	_, err := run(dir, nil, "./pinyon", "check", "bad.jsonl", "--html", "page.html")
 	contains(t, err, "exit status 1\n")
 	contains(t, must(t, dir, "cat", "page.html"), "<script")
+}
+
+// doTheJobs has the command in the directory bin do the README's four jobs, and check a history with a model program.
+// The directory examples has the example files of the manual.
+func doTheJobs(t *testing.T, bin, examples string) {
+	pinyon := func(args ...string) string {
+		return must(t, examples, append([]string{filepath.Join(bin, "pinyon")}, args...)...)
+	}
+	violation := func(args ...string) string {
+		return pinyon(append([]string{"check", "--expect", "violation"}, args...)...)
+	}
+	contains(t, violation("testdata/examples/orders.jsonl"), "key k0 is not linearizable")
+	contains(t, violation("testdata/examples/replicas.jsonl", "--max-staleness", "200ms"), "the bound is 200 ms")
+	const oracles = "testdata/oracles-docs/"
+	contains(t, pinyon("bench", "hints", oracles+"queue.jsonl", "--oracle", oracles+"queue.yaml", "--budget", "1s"),
+		"With hints, Pinyon")
+	contains(t, violation(oracles+"seq.jsonl", "--oracle", oracles+"seq.yaml"), "with oracle my-store")
+	t.Run("model program", func(t *testing.T) {
+		if _, err := exec.LookPath("python3"); err != nil {
+			t.Skip("the model is written in Python:", err)
+		}
+		const model = "python3 testdata/programs/permits.py"
+		out := must(t, examples, filepath.Join(bin, "pinyon"), "check", "--expect", "violation",
+			"testdata/programs/permits.jsonl", "--model-command", model)
+		contains(t, out, "acquire cat = true")
+	})
 }
 
 func useLibrary(t *testing.T, dir, importPath, get, replace string) {
