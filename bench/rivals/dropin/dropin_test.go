@@ -1,7 +1,6 @@
 package dropin
 
 import (
-	"flag"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -14,11 +13,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 const theirPath, ourPath = "github.com/anishathalye/porcupine", "pinyon/consistency/porcupine"
-
-var long = flag.Bool("long", false, "compare more histories, and run the two tests that Porcupine skips with -short")
 
 // private lists Porcupine's tests that depend on its internals, and on which.
 var private = map[string]string{
@@ -84,10 +83,10 @@ func TestPorcupinesOwnTests(t *testing.T) {
 	}
 	dir := project(t, files)
 	must(0, os.CopyFS(filepath.Join(dir, "test_data"), os.DirFS(filepath.Join(src, "test_data"))))
-	if !*long {
+	if !effort.Thorough() { // Porcupine skips two long tests with -short
 		want -= 2
 	}
-	out := goTool(t, dir, "test", "-v", "-vet=off", fmt.Sprint("-short=", !*long))
+	out := goTool(t, dir, "test", "-v", "-vet=off", fmt.Sprint("-short=", !effort.Thorough()))
 	if got := strings.Count(out, "\n--- PASS"); got != want || want < 100 {
 		t.Fatalf("%d of %d tests passed:\n%s", got, want, out)
 	}

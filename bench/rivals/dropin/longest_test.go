@@ -11,6 +11,7 @@ import (
 	theirs "github.com/anishathalye/porcupine"
 
 	ours "pinyon/consistency/porcupine"
+	"pinyon/internal/testkit/effort"
 )
 
 // openedStep is a register that is nil until "open", and panics if it is used before.
@@ -73,10 +74,7 @@ func TestLongestOrderIsAsLongAsPorcupines(t *testing.T) {
 		{Init: start, Step: openedStep, Equal: equal, Hash: hash},
 		{Init: func() any { return 0 }, Step: openedStep}, // the engine can infer this register
 	}
-	seeds := uint64(80)
-	if *long {
-		seeds = 3000
-	}
+	seeds := uint64(effort.Cases(80, 3000))
 	illegal := 0
 	for seed := range seeds {
 		history := corruptedHistory(seed)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"encoding/xml"
-	"flag"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -11,9 +10,8 @@ import (
 	"time"
 
 	"pinyon/harness/adapter"
+	"pinyon/internal/testkit/effort"
 )
-
-var probeLimits = flag.Bool("s3.limits", false, "probe mocks that allow one write per second to a key; each takes a minute")
 
 // keyLimit allows one write per second to a key.
 type keyLimit struct {
@@ -55,8 +53,8 @@ func (l *keyLimit) serve(next http.Handler) *httptest.Server {
 
 // Package probe has quick forms of this test, in simulated time.
 func TestOneWritePerSecondLeavesNothingUntested(t *testing.T) {
-	if !*probeLimits {
-		t.Skip("it waits for real seconds, so it runs only with -s3.limits")
+	if !effort.Thorough() {
+		t.Skip("each probe waits for a minute, so it runs only with PINYON_THOROUGH=1")
 	}
 	for name, limit := range map[string]*keyLimit{
 		"429":      {status: 429, code: "TooManyRequests"},
