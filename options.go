@@ -90,7 +90,6 @@ func (o Options) Resolve(h *history.About) (Definitions, error) {
 	return publicDefinitions(d), err
 }
 
-// internal sorts the options by who reads them.
 // Following has the options of Follow. The functions are called by its goroutine.
 type Following struct {
 	// KeepGoing carries on after a violation. The result is then the first one.
@@ -115,6 +114,7 @@ func (f Following) internal(notice func(string)) follow.Options {
 	return o
 }
 
+// internal sorts the options by who reads them.
 func (o Options) internal() pipeline.Options {
 	return pipeline.Options{
 		Model: o.Model, Level: o.Level, Oracles: o.Oracles, Definitions: o.Definitions.internal(), Require: o.Require,
