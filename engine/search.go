@@ -28,7 +28,7 @@ type Result struct {
 	Bytes   int64   // memory held by configurations at the end
 	Witness []int32 // Consistent: the order found
 	Budget  string  // Unknown: "states", "time", "memory" or "cancelled"
-	// Deepest is an order as long as any that was found, and States the object
+	// Deepest is an order as long as any that was found, and DeepestState the object
 	// states after it by key code, when no order was complete.
 	Deepest      []int32
 	DeepestState map[int32]int32

@@ -16,7 +16,7 @@ import (
 //     dequeue, pop and the like) is the output, nil included.
 //   - A dequeue, a pop and an operation called read take nothing. If the invocation
 //     carries a value, the file is an old one that wrote the answer there; it is ignored.
-//     Two exceptions keep it: a list of micro-operations, and a position from
+//     Three exceptions keep it: a read's list of micro-operations, a read's range of bytes, and a position from
 //     which a list was read.
 //   - A read of another name, such as get, may have an input, such as its key. The value
 //     of its invocation is ignored only if it is the answer.
