@@ -919,10 +919,7 @@ func StressIDs[V cmp.Ordered](t TB, fresh func() IDs[V], o ...StressOptions) {
 
 // peekFirstObject makes the first object early, so that the caller can read settings such as Queue.Capacity from
 // it. newObject is for ObjectSpec.New: it returns first when it is first called, and after that a fresh object
-// each time, always with the Close function that closeOf finds. It is not inlined, so that its closure is not
-// compiled again for each caller.
-//
-//go:noinline
+// each time, always with the Close function that closeOf finds.
 func peekFirstObject[T any](fresh func() T,
 	closeOf func(*T) func() error) (first *T, newObject func() (any, func() error)) {
 	first = new(fresh())

@@ -142,9 +142,7 @@ func (p params) lagBound() *history.Lag {
 }
 
 // maxStalenessDecider returns the function with which the engine's strategy "lags" decides one key, or nil if the
-// level is not max-staleness. Inlining would copy the closures into every caller, which slows down the build.
-//
-//go:noinline
+// level is not max-staleness.
 func (c *checker) maxStalenessDecider() func(budget.Budget, *order.Rules) plan.Outcome {
 	if !c.level.isMaxStaleness {
 		return nil

@@ -25,8 +25,6 @@ type staleBy struct {
 // behind it in the order (K-real-time reads in Viotti and Vukolic, 2016).
 // A read that may be placed now may stay there: what follows cannot take back
 // a write that it did not miss.
-//
-//go:noinline
 func (b staleBy) validity(name string) spec.Validity {
 	return spec.Validity{Name: name, EagerReads: true, Over: func(m spec.Machine, v *history.View) (spec.Machine, error) {
 		if v.Read == nil {

@@ -61,10 +61,7 @@ func (set guaranteeBits) name() string {
 }
 
 // sessionLevel returns the function that builds the level with these guarantees. That function ignores its params,
-// the text after the colon in a level's name. Inlining would copy the closures into every caller, which slows down
-// the build.
-//
-//go:noinline
+// the text after the colon in a level's name.
 func sessionLevel(set guaranteeBits) func(params) (Level, error) {
 	g := views.Guarantees{ReadYourWrites: set&readYourWrites != 0, MonotonicReads: set&monotonicReads != 0,
 		MonotonicWrites: set&monotonicWrites != 0, WritesFollowReads: set&writesFollowReads != 0}

@@ -138,9 +138,7 @@ const (
 
 // mergedOutcome returns a pass with a merged linearization as its witness. The linearizations of the keys are
 // known to be legal. So its check only tests that each key keeps its order and that hard order holds, and does not
-// step the model again. Inlining would copy the closure into every caller, which slows down the build.
-//
-//go:noinline
+// step the model again.
 func (c *checker) mergedOutcome(linearization []int32) plan.Outcome {
 	part := spec.Part{Engine: "merge", States: c.keyStates, Witness: linearization}
 	return plan.Outcome{Part: part, Confirm: func(linearization []int32) error {

@@ -24,8 +24,6 @@ const (
 )
 
 // fastPath makes the strategy of a path.
-//
-//go:noinline
 func fastPath(name string, p *paths.Path, doc string) strategy {
 	return strategy{Name: name, Doc: doc, Proves: plan.Both, Engines: plan.Auto | plan.Fast,
 		Applies: func(j *job) (bool, string) { return p.Applies(&j.fast) },

@@ -105,8 +105,6 @@ func publicAnalysis(def analysis.Analysis) Analysis {
 }
 
 // budgeted returns a Run for def that obeys the limits in its Options.
-//
-//go:noinline
 func budgeted(def analysis.Analysis) func(*history.Raw, Options) (*Result, error) {
 	return func(h *history.Raw, o Options) (*Result, error) {
 		const noStateLimit = 0

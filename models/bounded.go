@@ -20,8 +20,6 @@ import (
 // capacityOption returns the option "capacity" for the entry e of a container. ops are its operations, of which the
 // first must be the one that adds an element. model makes the plain model from the initial elements, and size counts
 // the elements in a state.
-//
-//go:noinline
 func capacityOption[S any, In element](
 	e Entry,
 	ops []decode.Operation[In, history.Value],
@@ -57,8 +55,6 @@ func capacityOption[S any, In element](
 // element. Like the plain container's hook, it drops the ids that a broker may return for added elements. It also
 // rejects a dequeue that returned a batch, a list of several elements, which this model would take for one element
 // that was never added.
-//
-//go:noinline
 func prepareBounded(adds string) func(r *decode.Reading, name func(i int) string) error {
 	return func(r *decode.Reading, name func(i int) string) error {
 		batches := decode.FindBatches(r.History, decode.Options{Recording: r.Options.Recording})

@@ -70,8 +70,6 @@ var swapShape = decode.Parts(
 )
 
 // fromPair returns the Input of an operation whose input is a tuple of two parts.
-//
-//go:noinline
 func fromPair[In any](build func(first, second history.Value) In) func(history.Value) (In, string) {
 	return func(pair history.Value) (In, string) { return build(decode.Pair(pair)), "" }
 }

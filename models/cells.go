@@ -60,8 +60,6 @@ func (l lists) cells() *spec.Cells[List[ListStep], List[ListStep]] {
 }
 
 // bankCells describes the model bank, with a cell for each account. first has the initial balances.
-//
-//go:noinline
 func bankCells(first Map) *spec.Cells[BankIn, BankOut] {
 	return &spec.Cells[BankIn, BankOut]{
 		Initial: func(_ string, account history.Value) history.Value {
@@ -112,8 +110,6 @@ func counterCells(initial history.Value) *spec.Cells[CounterIn, history.Value] {
 // kvCells describes one key of the model kv that is used as a number, as a single cell. initial has the initial values
 // by key, and gone is what an absent key reads as: null, or the model's default value. The description does not tell an
 // absent key from 0, and so allows a little more than the model does.
-//
-//go:noinline
 func kvCells(initial []history.Member, gone history.Value) *spec.Cells[KVIn, history.Value] {
 	// number turns null into gone, and into 0 if that is null too.
 	number := func(v history.Value) history.Value { return replaceNull(replaceNull(v, gone), history.Int(0)) }

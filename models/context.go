@@ -86,8 +86,6 @@ const errorAdvice = " (record other errors as fail, or as info if the call may h
 
 // withReasons sets the Step and Why of m from one function, step, which returns the next state, or a refusal if the
 // operation is not possible. The text of a refusal starts with the anomaly's name and ": ".
-//
-//go:noinline
 func withReasons[S, In, Out any](m spec.Model[S, In, Out], step func(S, In, *Out) (S, refusal)) spec.Model[S, In, Out] {
 	m.NamesAnomalies = true
 	m.Step = func(s S, in In, out *Out) (S, bool) {

@@ -129,6 +129,3 @@ package models
 //
 // Helpers for text are in text.go: answered appends an output to an operation, orNull writes a value with a word for
 // null, and listed(open, n, elements, separator, close) writes the first maxShown of n elements.
-//
-// Functions that make closures are marked go:noinline to save build time: inlining would copy the closures into every
-// caller.

@@ -34,8 +34,6 @@ func entry[S, In, Out any](
 }
 
 // bindable is the part of entry that needs no type parameters, so that it is compiled once and not for every model.
-//
-//go:noinline
 func bindable(e Entry, ops []decode.Decoder, model func(initial history.Value) (decode.Eraser, error)) Entry {
 	e.Ops = append(e.Ops, decode.OpDocs(ops)...)
 	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {

@@ -136,8 +136,6 @@ func (w *wholeStore) why(s Map, in *storeIn, out *history.Value) string {
 
 // cells describes each operation as a small transaction, so that the engine's transaction checker can decide the
 // history. That works if there are only gets, puts, deletes, scans with values, and compare-and-sets that succeeded.
-//
-//go:noinline
 func (w *wholeStore) cells() *spec.Cells[*storeIn, history.Value] {
 	return &spec.Cells[*storeIn, history.Value]{
 		Initial: func(_ string, key history.Value) history.Value { return w.first(key) },

@@ -60,8 +60,6 @@ func Mixed(rules ...Rule) Entry {
 
 // OnlyFor returns e for checking one key of a history whose other keys need not
 // suit the model. Their operations keep their order, and are always legal.
-//
-//go:noinline
 func (e Entry) OnlyFor(key string) Entry {
 	only := e
 	only.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {

@@ -16,8 +16,6 @@ import (
 )
 
 // analysisAsModel returns a Bind for e, which stands for an analysis.
-//
-//go:noinline
 func analysisAsModel(e Entry) func(*history.Raw, Options) (*spec.Subject, error) {
 	return func(h *history.Raw, o Options) (*spec.Subject, error) {
 		name := e.Name

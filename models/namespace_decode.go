@@ -161,8 +161,6 @@ func errnoOf(r decode.Recorded) string {
 
 // errnoShape returns the shape of the given errors. Its normal form is the name of the error. declined is the error
 // that a plain "no" or a refusal stands for.
-//
-//go:noinline
 func errnoShape(declined string, errors ...string) decode.Shape {
 	return decode.Custom(`"`+strings.Join(errors, `" or "`)+`"`, func(r decode.Recorded) (history.Value, bool) {
 		errno := errnoOf(r)

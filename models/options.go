@@ -19,15 +19,11 @@ type option struct {
 }
 
 // wordOption returns an option without a value.
-//
-//go:noinline
 func wordOption(word string, with func(name string) Entry) option {
 	return option{form: word, with: func(name, _ string) (Entry, bool) { return with(name), true }}
 }
 
 // ttlOption returns the option that sets a time to live.
-//
-//go:noinline
 func ttlOption(with func(name string, ttl time.Duration) Entry) option {
 	return option{form: "ttl=5s", with: func(name, value string) (Entry, bool) {
 		ttl, ok := parseTTL(value)

@@ -160,8 +160,6 @@ func setText(in SetIn, out *SetOut) string {
 // changeAnswer is the optional answer of an add or remove, which says whether the set changed. saysUnchanged
 // recognizes the operation's "no". Of all successes only a bare yes, such as true or 1, says that it changed. "OK"
 // merely acknowledges, unless the history shows otherwise (decode.WhetherChanged).
-//
-//go:noinline
 func changeAnswer(saysUnchanged func(decode.Recorded) bool) decode.Shape {
 	return decode.Custom("true or false, or 1 or 0", func(r decode.Recorded) (history.Value, bool) {
 		switch {

@@ -47,8 +47,6 @@ type partlyKnown[S, C comparable] struct {
 type learner[S, C comparable, In any, Out comparable] func(clues C, in In, out *Out) (found []S, rest []C)
 
 // learning returns the unknownStart that uses learn, and starts with the zero C as its clues.
-//
-//go:noinline
 func learning[S, C comparable, In any, Out comparable](learn learner[S, C, In, Out]) unknownStart {
 	return learn.erase
 }
@@ -136,8 +134,6 @@ type ownerClues struct {
 
 // learnOwner returns the learner of a lock that knows its owner. heldBy makes the state in which an owner holds it, or
 // in which it is free if the owner is Absent.
-//
-//go:noinline
 func learnOwner[S comparable](heldBy func(owner history.Value) S) learner[S, ownerClues, OwnedIn, history.Value] {
 	return func(clues ownerClues, in OwnedIn, out *history.Value) (found []S, rest []ownerClues) {
 		switch {

@@ -106,8 +106,6 @@ func gappedWhy(s gappedKey, in VersionedIn, out *Versioned) string {
 }
 
 // gapsOption returns the option "gaps" for e, the entry of versioned-kv.
-//
-//go:noinline
 func gapsOption(e Entry) option {
 	return wordOption("gaps", func(name string) Entry {
 		e := e

@@ -26,8 +26,6 @@ type depsNames struct {
 }
 
 // order adds the order of the graph's strongly connected components.
-//
-//go:noinline
 func (d *depsNames) order(name string, allKeys bool) func(*history.View, *order.Rules) error {
 	return func(v *history.View, r *order.Rules) error {
 		h := d.read(v, r)

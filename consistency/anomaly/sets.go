@@ -24,7 +24,6 @@ func without(ops, set []int32) []int32 {
 	return filter(ops, func(x int32) bool { return !has(set, x) })
 }
 
-//go:noinline
 func filter(ops []int32, keep func(x int32) bool) (kept []int32) {
 	for _, x := range ops {
 		if keep(x) {

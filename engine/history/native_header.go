@@ -91,8 +91,6 @@ func flagField(name string, at func(*Header) *bool) headerField {
 
 // textField is a field that holds a string, one of the choices if there are
 // any.
-//
-//go:noinline
 func textField(name string, at func(*Header) *string, choices ...string) headerField {
 	return headerField{name, func(h *Header, v Value) (err error) {
 		*at(h), err = choice(v, choices...)

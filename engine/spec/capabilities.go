@@ -37,7 +37,6 @@ type Capabilities struct {
 
 // CapabilitiesOf returns the capabilities of m. A nil m has none.
 func CapabilitiesOf(m Machine) (can Capabilities) {
-	// Written as plain assignments, these would pass for cheap, and be compiled again into each of the many callers.
 	if c, ok := m.(Nondeterministic); ok {
 		can.Nondeterministic = c
 	}

@@ -2,8 +2,7 @@ package spec
 
 // This file is the part of eraseModel (untyped.go) that uses reflection in place of generics. It wraps those
 // functions of a model that are called seldom, for example only to explain a verdict or once for each key.
-// Reflection is slower, but this code is compiled once and not for every model. The setters must not be inlined,
-// which would copy them into their generic callers.
+// Reflection is slower, but this code is compiled once and not for every model.
 
 import "reflect"
 
@@ -29,8 +28,6 @@ func callByReflection(f, state any, c call) []reflect.Value {
 // which says why an operation is illegal; and Describe, which returns a state as text. Each may be a nil function,
 // and its wrapper is then nil too: provided(ok, f) returns f only if ok is true. The wrapper of Apply returns only
 // the output and ok, for explanations that say what an operation should have returned.
-//
-//go:noinline
 func (u *untyped) setExplainers(apply, why, describe any) {
 	has := func(f any) bool { return !reflect.ValueOf(f).IsNil() }
 	u.apply = provided(has(apply), func(s any, c call) (any, bool) {
@@ -43,8 +40,6 @@ func (u *untyped) setExplainers(apply, why, describe any) {
 
 // setRevisionsStart wraps Revisions.Start, which returns the revision of an initial state, and the keys that exist
 // in it. descriptions is the part of untyped that holds a model's descriptions.
-//
-//go:noinline
 func (d *descriptions) setRevisionsStart(start any) {
 	d.revisions.Start = func(s any) (int64, []Change) {
 		r := callByReflection(start, s, call{})
@@ -54,8 +49,6 @@ func (d *descriptions) setRevisionsStart(start any) {
 
 // setFootprint wraps Footprint.Touches and Footprint.Needs, which list the places of an object, such as ranges of
 // bytes, that an operation touches or depends on.
-//
-//go:noinline
 func (d *descriptions) setFootprint(touches, needs any) {
 	d.touches = func(c call) []Places { return callByReflection(touches, nil, c)[0].Interface().([]Places) }
 	d.needs = func(s any, c call) []Places { return callByReflection(needs, s, c)[0].Interface().([]Places) }

@@ -377,9 +377,7 @@ func eraseSource[In, Out any](from Operations[In, Out], failed iter.Seq2[string,
 }
 
 // rowsOf returns the decoded operations that are stored in these slices, one in each row. known says, by row, that
-// the output is known. Inlining would compile the closure again for each caller.
-//
-//go:noinline
+// the output is known.
 func rowsOf[In, Out any](in []In, out []Out, known []bool) *rows {
 	return &rows{known: known, slots: func(row int32) call { return call{in: &in[row], out: &out[row]} }}
 }

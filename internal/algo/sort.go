@@ -4,7 +4,7 @@ package algo
 // package compiles a dozen large functions for each element type in each package that sorts, which adds up to
 // seconds in every user's first build.
 //
-// The sorts here give the same order. Those for int32 and int64 are compiled once, which go:noinline ensures, and
+// The sorts here give the same order. Those for int32 and int64 are compiled once, and
 // are just as fast. The generic ones go through package sort, so they are small and a little slower. A hot spot
 // with another type therefore keeps using slices.
 
@@ -15,35 +15,23 @@ import (
 )
 
 // Sort32 is slices.Sort.
-//
-//go:noinline
 func Sort32(list []int32) { slices.Sort(list) }
 
 // Sort64 is slices.Sort.
-//
-//go:noinline
 func Sort64(list []int64) { slices.Sort(list) }
 
 // Sort32Func is slices.SortFunc.
-//
-//go:noinline
 func Sort32Func(list []int32, cmp func(a, b int32) int) { slices.SortFunc(list, cmp) }
 
 // Sort32StableFunc is slices.SortStableFunc.
-//
-//go:noinline
 func Sort32StableFunc(list []int32, cmp func(a, b int32) int) { slices.SortStableFunc(list, cmp) }
 
 // SortFunc is slices.SortFunc.
-//
-//go:noinline
 func SortFunc[T any](list []T, cmp func(a, b T) int) {
 	sort.Slice(list, func(i, j int) bool { return cmp(list[i], list[j]) < 0 })
 }
 
 // SortStableFunc is slices.SortStableFunc.
-//
-//go:noinline
 func SortStableFunc[T any](list []T, cmp func(a, b T) int) {
 	sort.SliceStable(list, func(i, j int) bool { return cmp(list[i], list[j]) < 0 })
 }

@@ -35,10 +35,7 @@ func addFastMaps[K cmp.Ordered](key func([]byte, K) []byte) {
 	addFastMap(key, func(b []byte, _ struct{}) []byte { return b })
 }
 
-// addFastMap adds map[K]V. key and value append the bytes of a key and of a value. It is not inlined, to save
-// build time.
-//
-//go:noinline
+// addFastMap adds map[K]V. key and value append the bytes of a key and of a value.
 func addFastMap[K cmp.Ordered, V any](key func([]byte, K) []byte, value func([]byte, V) []byte) {
 	fastMaps[reflect.TypeFor[map[K]V]()] = &fastMap{
 		clone: func(m any) any { return maps.Clone(m.(map[K]V)) },

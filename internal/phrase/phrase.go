@@ -34,10 +34,7 @@ func And(names []string) string {
 	return strings.Join(names, "")
 }
 
-// Each returns the text of each element, or nil for an empty list. It is not inlined, to save build time in its
-// many callers.
-//
-//go:noinline
+// Each returns the text of each element, or nil for an empty list.
 func Each[T any](list []T, text func(T) string) (texts []string) {
 	for _, x := range list {
 		texts = append(texts, text(x))

@@ -124,10 +124,7 @@ type result struct {
 	customOut any // a *Out
 }
 
-// SingleCall returns the step that makes one call. It is not inlined, since each generic caller would then be
-// compiled with a copy of its closures.
-//
-//go:noinline
+// SingleCall returns the step that makes one call.
 func SingleCall(op Op, call func(object any) (history.Value, error)) Step {
 	return Step{Run: func(object any, c *Caller) {
 		_, _ = c.record(&op, func() (result, error) {

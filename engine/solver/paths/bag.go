@@ -151,6 +151,4 @@ func (b *bag) choose(items, empties []int32, keep func(peek int32) bool) *bag {
 }
 
 // filled is a slice of n times x.
-//
-//go:noinline
 func filled(n int, x int32) []int32 { return slices.Repeat([]int32{x}, n) }

@@ -204,8 +204,6 @@ func (c *causal) memory() (spec.Part, error) {
 
 // memoryView is the view of causal memory under the assignment: the completed operations
 // of a process and the updates in their causal past, under causality.
-//
-//go:noinline
 func (r *reader) memoryView(p Problem) view {
 	at := make([]int, r.v.N) // by operation: its index in its session
 	for _, ops := range r.session {

@@ -17,6 +17,3 @@
 //
 // Read analysis.go first, and then unique_ids.go, which is the smallest analysis.
 package analysis
-
-// Functions that make closures are marked go:noinline to save build time: inlining would copy the closures into every
-// caller.

@@ -140,8 +140,6 @@ func offsetOf(l history.Literal) (int64, bool) {
 
 // support returns the function for Result.Support. That adds to the operations of a finding the writes that they read
 // and the operations that set them up, and so on for those, so that the selection makes sense by itself.
-//
-//go:noinline
 func (sc *scanner) support(ledgers []*ledger) func([]int) []int {
 	sc.budget = budget.Budget{} // the function is called after the analysis and its budget have ended
 	var sources map[int][]int   // by operation, those that it depends on; made at the first call

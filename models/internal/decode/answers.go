@@ -60,8 +60,6 @@ var Answer = Custom(AnswerDoc, func(r Recorded) (history.Value, bool) {
 
 // OptionalAnswer is Answer for an operation that has succeeded unless its output says otherwise. refusals are further
 // words that mean a refusal of this operation, such as "full".
-//
-//go:noinline
 func OptionalAnswer(refusals ...string) Shape {
 	acknowledged := Custom("", func(r Recorded) (history.Value, bool) {
 		// An output of false is a refusal, unless it only repeats an input of false.

@@ -176,8 +176,6 @@ func (o *TypedViewOps[In, Out]) Decode(i int32, in *In, out *Out) (known bool, e
 }
 
 // Failed implements spec.Failures.
-//
-//go:noinline
 func (o *TypedViewOps[In, Out]) Failed() iter.Seq2[string, In] {
 	return func(yield func(string, In) bool) {
 		var in In

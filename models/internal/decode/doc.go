@@ -36,6 +36,3 @@
 // be read as the whole would be. So Options.Recording gives access to the whole, and a Reading notes when its
 // interpretation depends on other operations (Rewritten, Contextual) or may be overturned by later ones (Provisional).
 package decode
-
-// Functions that make closures are marked go:noinline to save build time: inlining would copy the closures into every
-// caller.

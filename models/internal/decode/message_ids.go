@@ -14,8 +14,6 @@ import (
 
 // IgnoreMessageIDs returns the Prepare hook of a container. adds are the names of its operations that add an
 // element.
-//
-//go:noinline
 func IgnoreMessageIDs(adds ...string) func(r *Reading, name func(i int) string) error {
 	return func(r *Reading, name func(i int) string) error {
 		r.adds = adds

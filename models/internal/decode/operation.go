@@ -51,22 +51,16 @@ type Recorded struct {
 }
 
 // From returns the Operation.Input that makes the model's input from any value that fits the shape.
-//
-//go:noinline
 func From[In any](build func(normal history.Value) In) func(history.Value) (In, string) {
 	return func(normal history.Value) (In, string) { return build(normal), "" }
 }
 
 // Always returns the Operation.Input of an operation whose input in the model does not depend on the recorded one.
-//
-//go:noinline
 func Always[In any](in In) func(history.Value) (In, string) {
 	return func(history.Value) (In, string) { return in, "" }
 }
 
 // To returns the Operation.Output that makes the model's output from any value that fits the shape.
-//
-//go:noinline
 func To[Out any](build func(normal history.Value) Out) func(Recorded) (Out, bool, string) {
 	return func(r Recorded) (Out, bool, string) { return build(r.Out), true, "" }
 }

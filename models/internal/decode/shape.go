@@ -139,8 +139,6 @@ func (s Shape) Noting(note string) Shape {
 func (s Shape) Unlisted() Shape { return s.Noting(noDoc) }
 
 // Where narrows s to the values whose normal form passes a test. form describes them.
-//
-//go:noinline
 func (s Shape) Where(form string, test func(normal history.Value) bool) Shape {
 	read := s.read
 	s.form = form
@@ -155,8 +153,6 @@ func (s Shape) Where(form string, test func(normal history.Value) bool) Shape {
 }
 
 // Then returns s with one more step, which turns its normal form into another.
-//
-//go:noinline
 func (s Shape) Then(convert func(normal history.Value) history.Value) Shape {
 	read := s.read
 	s.read = func(r Recorded) (history.Value, *mismatch) {
@@ -175,8 +171,6 @@ func (s Shape) Means(normal history.Value) Shape {
 }
 
 // Or returns s for a value that may be missing or null, and then has the normal form fallback.
-//
-//go:noinline
 func (s Shape) Or(fallback history.Value) Shape {
 	read := s.read
 	s.read = func(r Recorded) (history.Value, *mismatch) {
@@ -189,8 +183,6 @@ func (s Shape) Or(fallback history.Value) Shape {
 }
 
 // Whole returns s for a value that the model needs as it was recorded. The shape only checks it.
-//
-//go:noinline
 func (s Shape) Whole() Shape {
 	read := s.read
 	s.read = func(r Recorded) (history.Value, *mismatch) {
@@ -201,8 +193,6 @@ func (s Shape) Whole() Shape {
 }
 
 // NotNull returns s without null, for a shape that would take null for something else, such as an empty list.
-//
-//go:noinline
 func (s Shape) NotNull() Shape {
 	read := s.read
 	s.read = func(r Recorded) (history.Value, *mismatch) {
@@ -216,8 +206,6 @@ func (s Shape) NotNull() Shape {
 
 // Custom returns a shape that a function defines. read returns the normal form of r.Out, and whether r.Out is valid.
 // For an output, r.In is the input as it was recorded. The function must account for every part of the value.
-//
-//go:noinline
 func Custom(form string, read func(r Recorded) (normal history.Value, ok bool)) Shape {
 	return Shape{form: form, read: func(r Recorded) (history.Value, *mismatch) {
 		if normal, ok := read(r); ok {
@@ -232,8 +220,6 @@ func Custom(form string, read func(r Recorded) (normal history.Value, ok bool)) 
 func InText(form string) Shape { return Shape{form: form, read: Irrelevant.read, inText: true} }
 
 // OneOf returns the shape of the values that fit any of several. The first that fits reads the value.
-//
-//go:noinline
 func OneOf(choices ...Shape) Shape {
 	forms := algo.Map(choices, Shape.Form)
 	return Shape{form: strings.Join(forms, ", or "), read: func(r Recorded) (history.Value, *mismatch) {
@@ -255,8 +241,6 @@ func OneOf(choices ...Shape) Shape {
 // Word returns the shape of a string or keyword that is one of the words, in any letter case and with any punctuation
 // between its parts. Its normal form is the string as it is given here. Words for yes, no and nothing are not for this
 // function: they are in the table of answers.
-//
-//go:noinline
 func Word(words ...string) Shape {
 	squeezed := algo.Map(words, opname.Squeeze)
 	return Custom(`"`+strings.Join(words, `" or "`)+`"`, func(r Recorded) (history.Value, bool) {

@@ -21,7 +21,6 @@ func SetOf(element Shape) Shape { return listOf(element, true) }
 
 var emptyList = history.Array()
 
-//go:noinline
 func listOf(element Shape, unordered bool) Shape {
 	return Shape{form: "a list of " + element.form, read: func(r Recorded) (history.Value, *mismatch) {
 		kind := r.Out.Kind()
@@ -50,8 +49,6 @@ var (
 )
 
 // Tuple returns the shape of an array with exactly these parts, such as [from, to]. The names are for messages.
-//
-//go:noinline
 func Tuple(parts ...Field) Shape {
 	form := "[" + strings.Join(algo.Map(parts, func(f Field) string { return f.name }), ", ") + "]"
 	return Shape{form: form, read: func(r Recorded) (history.Value, *mismatch) {
@@ -63,8 +60,6 @@ func Tuple(parts ...Field) Shape {
 }
 
 // Parts is Tuple for parts that may also be recorded as the fields of an object. The normal form is always the array.
-//
-//go:noinline
 func Parts(parts ...Field) Shape {
 	tuple := Tuple(parts...)
 	record := Record(parts...)

@@ -66,7 +66,6 @@ func Record(fields ...Field) Shape { return record(fields, false) }
 // the fields on which a verdict may rest must be Required, so that a misspelled one is still noticed.
 func OpenRecord(fields ...Field) Shape { return record(fields, true) }
 
-//go:noinline
 func record(fields []Field, open bool) Shape {
 	var names []string
 	for _, f := range fields {
@@ -108,8 +107,6 @@ func record(fields []Field, open bool) Shape {
 
 // Arguments is Record for the arguments of a call. They may also be recorded as an array, in the order of the fields,
 // or as the first argument alone.
-//
-//go:noinline
 func Arguments(fields ...Field) Shape {
 	s := Record(fields...)
 	byName := s.read
@@ -137,8 +134,6 @@ func Arguments(fields ...Field) Shape {
 
 // Tagged returns the shape of records of several kinds, whose field tag says which kind each is. The shape of each kind
 // must declare that field too.
-//
-//go:noinline
 func Tagged(tag string, kinds map[string]Shape) Shape {
 	names := slices.Sorted(maps.Keys(kinds))
 	kindName := Word(names...)

@@ -27,8 +27,6 @@ func (k StepKind) form() string {
 
 // Steps returns the shape of a list of steps of these kinds. Its normal form is the list as it was recorded, since the
 // models of transactions work on its text.
-//
-//go:noinline
 func Steps(kinds ...StepKind) Shape {
 	forms := algo.Map(kinds, StepKind.form)
 	last := len(forms) - 1
@@ -86,8 +84,6 @@ func checkStep(kinds []StepKind, step history.Value, index int) *mismatch {
 
 // Checked returns a shape whose normal form is the value itself. check returns "" for a valid value, and otherwise
 // describes what it should be, which may be more exact than form.
-//
-//go:noinline
 func Checked(form string, check func(r Recorded) (want string)) Shape {
 	return Shape{form: form, read: func(r Recorded) (history.Value, *mismatch) { return r.Out, wanting(check(r)) }}
 }
