@@ -176,7 +176,7 @@ func doTheJobs(t *testing.T, bin, examples string) {
 	contains(t, violation("testdata/examples/orders.jsonl"), "key k0 is not linearizable")
 	contains(t, violation("testdata/examples/replicas.jsonl", "--max-staleness", "200ms"), "the bound is 200 ms")
 	const oracles = "testdata/oracles-docs/"
-	contains(t, pinyon("bench", "hints", oracles+"queue.jsonl", "--oracle", oracles+"queue.yaml", "--budget", "1s"),
+	contains(t, pinyon("bench", "hints", oracles+"stack.jsonl", "--oracle", oracles+"stack.yaml", "--budget", "1s"),
 		"With hints, Pinyon")
 	contains(t, violation(oracles+"seq.jsonl", "--oracle", oracles+"seq.yaml"), "with oracle my-store")
 	t.Run("model program", func(t *testing.T) {
