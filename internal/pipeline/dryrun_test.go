@@ -1,4 +1,4 @@
-package pipeline
+package pipeline_test
 
 import (
 	"fmt"
@@ -8,13 +8,14 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history/importers"
+	"pinyon/internal/pipeline"
 	"pinyon/internal/testkit/simulated"
 )
 
-func dryRunOf(t *testing.T, text string, o Options) *report.DryRun {
+func dryRunOf(t *testing.T, text string, o pipeline.Options) *report.DryRun {
 	t.Helper()
 	o.Parse.Stdin = strings.NewReader(text)
-	run, err := DryRun(t.Context(), "-", o)
+	run, err := pipeline.DryRun(t.Context(), "-", o)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
@@ -26,7 +27,7 @@ func TestDryRunExplainsEveryModel(t *testing.T) {
 		h := store.Run(simulated.Shape{Seed: 1, Calls: 40})
 		lines := strings.Split(h.String(), "\n")
 		listed := map[string]bool{}
-		for _, kind := range dryRunOf(t, h.String(), Options{}).Kinds {
+		for _, kind := range dryRunOf(t, h.String(), pipeline.Options{}).Kinds {
 			listed[kind.Name] = true
 			if kind.Meaning == "" || kind.Decoded == "" && kind.Effect != "failed" {
 				t.Errorf("%s: %+v is not explained", store.Name(), kind)
@@ -56,7 +57,7 @@ func TestDryRunSetsARareAnswerApartFromData(t *testing.T) {
 	}
 	parse := importers.Options{Map: "f=op,in=value,out=result,invoke=from,return=to"}
 	var got []string
-	for _, kind := range dryRunOf(t, b.String(), Options{Model: "register", Parse: parse}).Kinds {
+	for _, kind := range dryRunOf(t, b.String(), pipeline.Options{Model: "register", Parse: parse}).Kinds {
 		got = append(got, fmt.Sprint(kind.Count, " ", kind.Name, " ", kind.Answer))
 	}
 	want := []string{"1000 write returned no value", "999 read returned a text", `1 read returned "oops"`}
@@ -68,7 +69,7 @@ func TestDryRunSetsARareAnswerApartFromData(t *testing.T) {
 func TestDryRunListsUnusedFieldsAtAnyDepth(t *testing.T) {
 	const text = `{"op":"write","request":{"value":1,"ttl":5},"from":0,"to":1,"host":"a"}` + "\n"
 	parse := importers.Options{Map: "f=op,in=request.value,invoke=from,return=to"}
-	unused := dryRunOf(t, text, Options{Model: "register", Parse: parse}).Unused
+	unused := dryRunOf(t, text, pipeline.Options{Model: "register", Parse: parse}).Unused
 	if len(unused) != 1 || !slices.Equal(unused[0].Names, []string{"host", "request.ttl"}) {
 		t.Errorf("got %+v", unused)
 	}

@@ -1,17 +1,18 @@
-package pipeline
+package pipeline_test
 
 import (
 	"strings"
 	"testing"
 
 	"pinyon/engine/history/importers"
+	"pinyon/internal/pipeline"
 )
 
 // The notices of a table without times must name one level, and not first the default.
 func TestNoticesNameOneLevel(t *testing.T) {
 	const columns = "process=client,f=op,key=key,in=value,out=reply"
 	table := strings.NewReader("client,op,key,value,reply\na,put,x,1,\nb,get,x,,1\n")
-	r, err := File(t.Context(), "-", Options{Parse: importers.Options{Stdin: table, Map: columns}})
+	r, err := pipeline.File(t.Context(), "-", pipeline.Options{Parse: importers.Options{Stdin: table, Map: columns}})
 	if err != nil {
 		t.Fatal(err)
 	}

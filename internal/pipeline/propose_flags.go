@@ -164,7 +164,7 @@ func chooseDraft(ctx context.Context, path string, o Options, log *propose.Log) 
 	var firstErr, doubt error
 	for i := range drafts {
 		draft := &drafts[i]
-		trial := adoptOptions(draft, o)
+		trial := AdoptOptions(draft, o)
 		if _, err := DryRun(ctx, path, trial); err != nil {
 			// The advice in such an error is about the draft, and could mislead if the draft is wrong.
 			problem, _, _ := strings.Cut(err.Error(), "; ")
@@ -198,8 +198,8 @@ func chooseDraft(ctx context.Context, path string, o Options, log *propose.Log) 
 	return *chosen, doubt
 }
 
-// adoptOptions puts the user's flags into a draft, in place of its own, and returns the options for trying it.
-func adoptOptions(draft *propose.Draft, o Options) Options {
+// AdoptOptions puts the user's flags into a draft, in place of its own, and returns the options for trying it.
+func AdoptOptions(draft *propose.Draft, o Options) Options {
 	draft.Model = cmp.Or(o.Model, draft.Model)
 	draft.Level = cmp.Or(o.Level, draft.Level)
 	draft.Ignore = o.Ignore

@@ -1,4 +1,4 @@
-package pipeline
+package pipeline_test
 
 import (
 	"os"
@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/internal/propose"
 )
 
@@ -21,8 +22,8 @@ func tableFile(t *testing.T, text string) string {
 }
 
 // proposedOptions returns the flags that the error for a file proposes, and the whole message.
-func proposedOptions(t *testing.T, path string) (o Options, message string) {
-	_, err := File(t.Context(), path, Options{})
+func proposedOptions(t *testing.T, path string) (o pipeline.Options, message string) {
+	_, err := pipeline.File(t.Context(), path, pipeline.Options{})
 	if err == nil {
 		t.Fatal("a guess was applied without the user")
 	}
@@ -33,7 +34,7 @@ func proposedOptions(t *testing.T, path string) (o Options, message string) {
 		}
 		return strings.Trim(m[1], "'")
 	}
-	o = Options{Model: flag("model"), Level: flag("level")}
+	o = pipeline.Options{Model: flag("model"), Level: flag("level")}
 	o.Parse.Map = flag("map")
 	o.InitUnknown = flag("init") == "unknown"
 	o.Init, _ = history.ParseValue(flag("init"))
@@ -78,7 +79,7 @@ func TestProposedFlagsGiveTheRightVerdict(t *testing.T) {
 			for cell, want := range map[string]spec.Kind{c.good: spec.Consistent, c.bad: spec.Violation} {
 				path := tableFile(t, strings.Replace(c.log, "@", cell, 1))
 				o, message := proposedOptions(t, path)
-				if r, err := File(t.Context(), path, o); err != nil || r.Kind != want {
+				if r, err := pipeline.File(t.Context(), path, o); err != nil || r.Kind != want {
 					t.Errorf("with %s: got %v, %v; want %v after\n%s", cell, r.Kind, err, want, message)
 				}
 			}
@@ -143,9 +144,9 @@ func TestNoProposalDropsWhatExplainsAViolation(t *testing.T) {
 
 func TestALaterColumnOfOutcomesIsNotCalledMissing(t *testing.T) {
 	path := tableFile(t, `{"s":1,"e":2,"op":"put","v":1,"status":"ok","code":200}`+"\n"+`{"s":3,"e":4,"op":"get","v":1}`)
-	o := Options{Model: "register"}
+	o := pipeline.Options{Model: "register"}
 	o.Parse.Map = "invoke=s,return=e,f=op,in=v,out=v,outcome=status+code"
-	d, err := DryRun(t.Context(), path, o)
+	d, err := pipeline.DryRun(t.Context(), path, o)
 	if text := strings.Join(append(d.Notices, d.Warnings...), "\n"); err != nil || strings.Contains(text, "no row has") {
 		t.Errorf("got %v and\n%s", err, text)
 	}
@@ -154,10 +155,11 @@ func TestALaterColumnOfOutcomesIsNotCalledMissing(t *testing.T) {
 func TestAnUnmappedConditionEarnsAWarning(t *testing.T) {
 	for cell, want := range map[string]bool{"*": true, "": false} {
 		path := tableFile(t, "s,e,p,op,k,v,if_none_match\n1,2,a,put,k,x,"+cell+"\n3,4,a,get,k,x,\n")
-		o := Options{Model: "kv"}
+		o := pipeline.Options{Model: "kv"}
 		o.Parse.Map = "invoke=s,return=e,process=p,f=op,key=k,in=v,out=v"
-		r, err := File(t.Context(), path, o)
-		if text := Explain(&r.Report); err != nil || strings.Contains(text, "if_none_match may hold a condition") != want {
+		r, err := pipeline.File(t.Context(), path, o)
+		text := pipeline.Explain(&r.Report)
+		if err != nil || strings.Contains(text, "if_none_match may hold a condition") != want {
 			t.Errorf("with the cell %q: %v\n%s", cell, err, text)
 		}
 	}
@@ -170,10 +172,10 @@ func TestAssignmentsForAllOperations(t *testing.T) {
 		"get,j,,,Gone": spec.Consistent, "get,k,,,Gone": spec.Violation,
 	} {
 		path := tableFile(t, "s,e,p,op,k,v,none,status\n1,2,a,put,k,x,*,200\n3,4,b,"+last+"\n")
-		o := Options{Model: "kv"}
+		o := pipeline.Options{Model: "kv"}
 		o.Parse.Map = "invoke=s,return=e,process=p,f=op,key=k,in.put=v,out.get=v,if-absent=none,outcome=status," +
 			"ok=200|412,missing=Gone"
-		if r, err := File(t.Context(), path, o); err != nil || r.Kind != want {
+		if r, err := pipeline.File(t.Context(), path, o); err != nil || r.Kind != want {
 			t.Errorf("after %s: got %v, %v; want %v", last, r.Kind, err, want)
 		}
 	}
@@ -181,9 +183,9 @@ func TestAssignmentsForAllOperations(t *testing.T) {
 
 func TestDryRunListsColumnsThatSomeOperationsDrop(t *testing.T) {
 	path := tableFile(t, "s,e,p,op,k,v,applied\n1,2,a,setnx,k,x,true\n3,4,a,put,k,y,false\n5,6,a,get,k,y,\n")
-	o := Options{Model: "kv"}
+	o := pipeline.Options{Model: "kv"}
 	o.Parse.Map = "invoke=s,return=e,process=p,f=op,key=k,in.setnx=v,in.put=v,out.get=v,out.setnx=applied"
-	d, err := DryRun(t.Context(), path, o)
+	d, err := pipeline.DryRun(t.Context(), path, o)
 	if err != nil || len(d.Unused) != 1 || !strings.HasPrefix(d.Unused[0].Text, "applied in the rows of put ") {
 		t.Errorf("got %+v, %v", d.Unused, err)
 	}
@@ -192,9 +194,9 @@ func TestDryRunListsColumnsThatSomeOperationsDrop(t *testing.T) {
 func TestIncrementsWithOneColumn(t *testing.T) {
 	for read, isClear := range map[string]bool{"": true, "5,6,a,get,k,3\n": true, "5,6,a,get,k,2\n": false} {
 		path := tableFile(t, "s,e,p,op,k,v\n1,2,a,incr,k,1\n3,4,a,incr,k,2\n"+read)
-		o := Options{Model: "kv"}
+		o := pipeline.Options{Model: "kv"}
 		o.Parse.Map = "invoke=s,return=e,process=p,f=op,key=k,in=v,out=v"
-		r, err := File(t.Context(), path, o)
+		r, err := pipeline.File(t.Context(), path, o)
 		if isRefused := err != nil && strings.Contains(err.Error(), "amount or the new count"); isRefused == isClear ||
 			isClear && (err != nil || r.Kind == spec.Violation) {
 			t.Errorf("with %q: got %v, %v", read, r.Kind, err)
@@ -211,9 +213,9 @@ func TestAFieldCanBeRenamedOrDropped(t *testing.T) {
 		"field.val=value,field.$x=": "",
 		"field.val=value,field.y=":  "no input or output has a field of that name",
 	} {
-		o := Options{Model: "etcd"}
+		o := pipeline.Options{Model: "etcd"}
 		o.Parse.Map = mapping
-		if _, err := File(t.Context(), path, o); (err == nil) != (want == "") || err != nil &&
+		if _, err := pipeline.File(t.Context(), path, o); (err == nil) != (want == "") || err != nil &&
 			!strings.Contains(err.Error(), want) {
 			t.Errorf("with %s: got %v; want %q", mapping, err, want)
 		}
@@ -223,9 +225,9 @@ func TestAFieldCanBeRenamedOrDropped(t *testing.T) {
 func TestAJepsenKeyFieldEarnsAWarning(t *testing.T) {
 	path := tableFile(t, "{:process 0, :type :invoke, :f :write, :value 1, :key 7}\n"+
 		"{:process 0, :type :ok, :f :write, :value 1, :key 7}\n")
-	o := Options{Model: "register"}
+	o := pipeline.Options{Model: "register"}
 	o.Parse.Format = "jepsen-edn"
-	d, err := DryRun(t.Context(), path, o)
+	d, err := pipeline.DryRun(t.Context(), path, o)
 	if text := strings.Join(append(d.Notices, d.Warnings...), "\n"); err != nil ||
 		!strings.Contains(text, "has the field :key") {
 		t.Errorf("got %v and\n%s", err, text)
@@ -234,12 +236,12 @@ func TestAJepsenKeyFieldEarnsAWarning(t *testing.T) {
 
 func TestAProposalKeepsTheUsersRules(t *testing.T) {
 	path := tableFile(t, "start,end,client,op,key,value\n1,2,a,put,k,x\n3,4,b,get,k,x\n")
-	o := Options{NilRead: "unknown", Numeric: "equal"}
+	o := pipeline.Options{NilRead: "unknown", Numeric: "equal"}
 	const want = " --nil-read unknown --numeric equal "
-	if _, err := File(t.Context(), path, o); err == nil || !strings.Contains(err.Error(), want) {
+	if _, err := pipeline.File(t.Context(), path, o); err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v; want %q", err, want)
 	}
-	if trial := adoptOptions(&propose.Draft{}, o); trial.NilRead != o.NilRead || trial.Numeric != o.Numeric {
+	if trial := pipeline.AdoptOptions(&propose.Draft{}, o); trial.NilRead != o.NilRead || trial.Numeric != o.Numeric {
 		t.Errorf("a draft is tried with --nil-read %q and --numeric %q", trial.NilRead, trial.Numeric)
 	}
 }
@@ -248,7 +250,7 @@ func TestAProposalNamesTheTypeOfResponses(t *testing.T) {
 	path := tableFile(t, "time,dir,id,client,op,key,value\n1,send,1,a,put,k,x\n2,recv,1,a,put,k,\n"+
 		"3,send,2,a,get,k,\n4,recv,2,a,get,k,x\n")
 	o, message := proposedOptions(t, path)
-	if r, err := File(t.Context(), path, o); err != nil || r.Kind != spec.Consistent {
+	if r, err := pipeline.File(t.Context(), path, o); err != nil || r.Kind != spec.Consistent {
 		t.Errorf("got %v, %v after\n%s", r.Kind, err, message)
 	}
 }
@@ -288,16 +290,16 @@ func TestMappedTablesAreNotMisread(t *testing.T) {
 			warning: "is read as its amount"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			o := Options{Model: "kv"}
+			o := pipeline.Options{Model: "kv"}
 			o.Parse.Map = c.mapping
-			r, err := File(t.Context(), tableFile(t, c.log), o)
+			r, err := pipeline.File(t.Context(), tableFile(t, c.log), o)
 			if err != nil || c.refusal != "" {
 				if err == nil || c.refusal == "" || !strings.Contains(err.Error(), c.refusal) {
 					t.Fatalf("got the error %v; want %q", err, c.refusal)
 				}
 				return
 			}
-			text := Explain(&r.Report)
+			text := pipeline.Explain(&r.Report)
 			isWarned := strings.Contains(text, "no row has") || strings.Contains(text, "is read ")
 			if (r.Kind == spec.Violation) != c.violation || isWarned != (c.warning != "") ||
 				!strings.Contains(text, c.warning) {

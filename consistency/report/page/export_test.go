@@ -2,7 +2,8 @@ package page
 
 import "pinyon/consistency/report"
 
-// The tests use package pinyon, which imports this one, so they are outside it.
+// These names are for the tests in package page_test. Those tests check their histories with package pipeline, because
+// package pinyon imports this one, and Go would compile it again for them.
 
 type Step = step
 

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"testing"
 
-	"pinyon"
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
 	"pinyon/engine/history"
+	"pinyon/internal/pipeline"
 )
 
 // splitBrain checks the history in which n2 serves its stale reads at the given times, in milliseconds.
@@ -42,7 +42,7 @@ func splitBrain(t *testing.T, staleAt map[string][]int) *report.Input {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return must(t)(pinyon.CheckRaw(t.Context(), h, pinyon.Options{}))
+	return must(t)(pipeline.Raw(t.Context(), h, pipeline.Options{}))
 }
 
 // The key that reports lead with is not the first to be stale.
@@ -88,7 +88,7 @@ func TestARefusedSwapDoesNotShowThatStaleReadsEnded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := textOf(t, must(t)(pinyon.CheckRaw(t.Context(), h, pinyon.Options{})))
+	got := textOf(t, must(t)(pipeline.Raw(t.Context(), h, pipeline.Options{})))
 	if !strings.Contains(got, "nothing shows that the anomaly ended") {
 		t.Errorf("want no sign of an end, got\n%s", got)
 	}
@@ -143,12 +143,12 @@ func TestLogsOpenAtTheFirstCaseAndItsFault(t *testing.T) {
 }
 
 // checkedLines checks a history of the model kv.
-func checkedLines(t *testing.T, lines string, o pinyon.Options) *report.Input {
+func checkedLines(t *testing.T, lines string, o pipeline.Options) *report.Input {
 	h, err := history.ParseNative(t.Context(), "h.jsonl", `{"pinyon":"history","version":1,"model":"kv"}`+"\n"+lines)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return must(t)(pinyon.CheckRaw(t.Context(), h, o))
+	return must(t)(pipeline.Raw(t.Context(), h, o))
 }
 
 // briefAbsence has a key that reads as absent once, long after its first write.
@@ -164,7 +164,7 @@ func TestFaultOfAKilledNodeIncludesItsRestart(t *testing.T) {
 		`"kill"`: false, `"pause","to":65000`: false, `"slow-write","to":65000`: false,
 	} {
 		lines := briefAbsence + `{"from":9000,"detail":"[n2]","note":` + note + "}\n"
-		got := textOf(t, checkedLines(t, lines, pinyon.Options{}))
+		got := textOf(t, checkedLines(t, lines, pipeline.Options{}))
 		if !strings.Contains(got, `Node n2 served "get = absent", which overlapped a fault`) {
 			t.Errorf("%s: the report does not name the fault:\n%s", note, got)
 		}
@@ -177,7 +177,7 @@ func TestFaultOfAKilledNodeIncludesItsRestart(t *testing.T) {
 }
 
 func TestAbsenceIsNotCalledOutOfDate(t *testing.T) {
-	got := textOf(t, checkedLines(t, briefAbsence, pinyon.Options{Level: "regular-weak"}))
+	got := textOf(t, checkedLines(t, briefAbsence, pipeline.Options{Level: "regular-weak"}))
 	want := "A value had been present for 62 us. This does not say for how long reads found none."
 	if !strings.Contains(got, want) || strings.Contains(got, "out of date") {
 		t.Errorf("the report should say %q:\n%s", want, got)
@@ -193,7 +193,7 @@ func TestTableOfLagsSaysWhyTheTitleIsGreater(t *testing.T) {
 {"process":2,"f":"put","key":"k","in":3,"invoke":60,"return":70,"outcome":"ok"}
 {"process":3,"f":"get","key":"k","out":1,"invoke":200,"return":210,"outcome":"ok"}
 {"process":3,"f":"get","key":"other","out":null,"invoke":220,"return":230,"outcome":"ok"}
-`, pinyon.Options{Staleness: true})
+`, pipeline.Options{Staleness: true})
 		markup := written(t, in, page.Options{})
 		for _, got := range []string{textOf(t, in), markup} {
 			if !strings.Contains(got, "2 versions behind") || !strings.Contains(got, "(lower bounds)") ||

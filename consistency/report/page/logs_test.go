@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"pinyon"
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
+	"pinyon/internal/pipeline"
 )
 
 func TestLogsAreShownAroundTheFailure(t *testing.T) {
@@ -32,7 +32,7 @@ func TestLogsAreShownAroundTheFailure(t *testing.T) {
 		"diverged":    {passing, report.Run{Replicas: &report.Replicas{Diverged: &report.Divergence{At: 1e9}}}},
 		"stuck":       {passing, report.Run{Replicas: &report.Replicas{Stuck: []report.StuckReplica{{Since: 1e9}}}}},
 	} {
-		in := checked(t, pinyon.Options{Model: "register"}, test.history...)
+		in := checked(t, pipeline.Options{Model: "register"}, test.history...)
 		in.Run = &test.run
 		_, logs, _ := strings.Cut(written(t, in, options), `id="logs"`)
 		want := `(?s)pause n2.*&lt;b&gt;quiet.*its earlier lines.*chatter 1000\..*"moment".*chatter 1001\..*its later`
@@ -40,7 +40,7 @@ func TestLogsAreShownAroundTheFailure(t *testing.T) {
 			t.Errorf("%s: got %.2000s", name, logs)
 		}
 	}
-	in := checked(t, pinyon.Options{Model: "register"}, passing...)
+	in := checked(t, pipeline.Options{Model: "register"}, passing...)
 	in.Run = &report.Run{}
 	if strings.Contains(written(t, in, options), "chatter") {
 		t.Error("the page of a pass quotes the logs")
@@ -48,7 +48,7 @@ func TestLogsAreShownAroundTheFailure(t *testing.T) {
 }
 
 func TestPositionsArePlotted(t *testing.T) {
-	in := checked(t, pinyon.Options{Model: "register"}, "0 write 1 _ 1 2", "1 read _ 1 3 4")
+	in := checked(t, pipeline.Options{Model: "register"}, "0 write 1 _ 1 2", "1 read _ 1 3 4")
 	in.Run = &report.Run{
 		Statistics: &report.Statistics{Availability: &report.Availability{To: 10}},
 		Replicas: &report.Replicas{Nodes: []report.ReplicaTrack{{Node: "n1", Samples: []report.ReplicaSample{

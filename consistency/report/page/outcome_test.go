@@ -4,14 +4,14 @@ import (
 	"strings"
 	"testing"
 
-	"pinyon"
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
+	"pinyon/internal/pipeline"
 )
 
 // A continuous run deletes old history, so what remains may pass although the run found a violation.
 func TestEarlierViolationDoesNotLookLikeAPass(t *testing.T) {
-	in := checked(t, pinyon.Options{Model: "register"}, "0 write 1 _ 1 2", "1 read _ 1 3 4")
+	in := checked(t, pipeline.Options{Model: "register"}, "0 write 1 _ 1 2", "1 read _ 1 3 4")
 	in.Run = &report.Run{Violation: "stale read of key k0"}
 	if html := written(t, in, page.Options{}); !strings.Contains(html, "<title>The run found a violation earlier") {
 		t.Errorf("the page does not state the run's verdict:\n%.600s", html)
@@ -19,7 +19,7 @@ func TestEarlierViolationDoesNotLookLikeAPass(t *testing.T) {
 }
 
 func TestDivergenceDoesNotLookLikeAPass(t *testing.T) {
-	in := checked(t, pinyon.Options{Model: "register"}, "0 write 1 _ 1 2", "1 read _ 1 3 4")
+	in := checked(t, pipeline.Options{Model: "register"}, "0 write 1 _ 1 2", "1 read _ 1 3 4")
 	in.Run = &report.Run{Diverged: "n1 holds 1 and n2 holds 2"}
 	if html := written(t, in, page.Options{}); !strings.Contains(html, "<title>The nodes did not converge") {
 		t.Errorf("the page does not state the run's verdict:\n%.600s", html)
@@ -27,7 +27,7 @@ func TestDivergenceDoesNotLookLikeAPass(t *testing.T) {
 }
 
 func TestChangesToFilesAreListedAsText(t *testing.T) {
-	in := checked(t, pinyon.Options{Model: "register"}, "0 write 1 _ 1 2", "1 read _ 1 3 4")
+	in := checked(t, pipeline.Options{Model: "register"}, "0 write 1 _ 1 2", "1 read _ 1 3 4")
 	in.Run = &report.Run{}
 	for range 103 {
 		in.Run.Disk = append(in.Run.Disk, report.DiskChange{

@@ -11,16 +11,17 @@ import (
 	"strings"
 	"testing"
 
-	"pinyon"
+	"pinyon/consistency"
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
 	"pinyon/engine/history"
+	"pinyon/internal/pipeline"
 	"pinyon/models"
 )
 
 // checked checks a history whose operations are "process f in out invoke return",
 // with _ for a missing value.
-func checked(t *testing.T, o pinyon.Options, ops ...string) *report.Input {
+func checked(t *testing.T, o pipeline.Options, ops ...string) *report.Input {
 	t.Helper()
 	h := &history.Records{}
 	for _, line := range ops {
@@ -37,11 +38,11 @@ func checked(t *testing.T, o pinyon.Options, ops ...string) *report.Input {
 		}
 		h.Ops = append(h.Ops, op)
 	}
-	return must(t)(pinyon.CheckRaw(t.Context(), history.Pack(h), o))
+	return must(t)(pipeline.Raw(t.Context(), history.Pack(h), o))
 }
 
-func must(t *testing.T) func(*pinyon.Result, error) *report.Input {
-	return func(r *pinyon.Result, err error) *report.Input {
+func must(t *testing.T) func(*pipeline.Result, error) *report.Input {
+	return func(r *pipeline.Result, err error) *report.Input {
 		if t.Helper(); err != nil {
 			t.Fatal(err)
 		}
@@ -71,7 +72,7 @@ func TestStateOfTheCoreIsLabeled(t *testing.T) {
 		for i := range n {
 			add("1 dequeue _ %d", i^1)
 		}
-		in := checked(t, pinyon.Options{Model: "queue"}, ops...)
+		in := checked(t, pipeline.Options{Model: "queue"}, ops...)
 		var text strings.Builder
 		if err := report.Text(&text, in, report.Options{Verbose: true}); err != nil {
 			t.Fatal(err)
@@ -88,15 +89,15 @@ func TestStateOfTheCoreIsLabeled(t *testing.T) {
 }
 
 func TestEdges(t *testing.T) {
-	register := pinyon.Options{Model: "register"}
+	register := pipeline.Options{Model: "register"}
 	ops := []string{"0 write 1 _ 1 2", "0 write 2 _ 3 4", "1 read _ 2 5 6"}
 	for want, in := range map[string]*report.Input{
 		"0 real time 1, 0 session 1, 1 real time 2, 1 value 2": checked(t, register, ops...),
-		"0 session 1, 1 value 2":                               checked(t, pinyon.Options{Model: "register", Level: "sequential"}, ops...),
-		"0 session 1":                                          checked(t, pinyon.Options{Model: "register", Level: "sequential", Init: history.Int(2)}, ops...),
+		"0 session 1, 1 value 2":                               checked(t, pipeline.Options{Model: "register", Level: "sequential"}, ops...),
+		"0 session 1":                                          checked(t, pipeline.Options{Model: "register", Level: "sequential", Init: history.Int(2)}, ops...),
 		"":                                                     checked(t, register, "0 write 1 _ 1 9", "1 write 1 _ 2 9", "2 read _ 1 3 9"),
-		"0 value 1":                                            checked(t, pinyon.Options{Model: "queue"}, "0 enqueue 1 _ 1 9", "1 dequeue _ 1 2 9"),
-		"0 hint 1, 0 real time 2, 0 value 2, 1 hint 2, 1 real time 2": must(t)(pinyon.CheckFile(t.Context(), "../../../testdata/examples/hidden-by-time.jsonl", pinyon.Options{})),
+		"0 value 1":                                            checked(t, pipeline.Options{Model: "queue"}, "0 enqueue 1 _ 1 9", "1 dequeue _ 1 2 9"),
+		"0 hint 1, 0 real time 2, 0 value 2, 1 hint 2, 1 real time 2": must(t)(pipeline.File(t.Context(), "../../../testdata/examples/hidden-by-time.jsonl", pipeline.Options{})),
 	} {
 		var edges []string
 		for _, e := range page.DataOf(in).Edges {
@@ -110,7 +111,8 @@ func TestEdges(t *testing.T) {
 
 // The cas returns false later, but at the first bad return it may still succeed.
 func TestStepsKnowNoLaterResult(t *testing.T) {
-	in := checked(t, pinyon.Options{Model: "cas-register", Engine: "search"}, "0 write 1 _ 1 2", "1 cas [1,2] false 3 99", "0 read _ 2 5 6", "0 read _ 1 7 8")
+	options := pipeline.Options{Model: "cas-register", Engine: consistency.Options{Engine: "search"}}
+	in := checked(t, options, "0 write 1 _ 1 2", "1 cas [1,2] false 3 99", "0 read _ 2 5 6", "0 read _ 1 7 8")
 	order := page.DataOf(in).Scenes[0].Order
 	if order == nil {
 		t.Fatal("no steps")
@@ -131,7 +133,7 @@ func TestLitmusPages(t *testing.T) {
 	}
 	for _, file := range files {
 		for _, level := range []string{"linearizable", "sequential", "bounded-staleness:k=2", "causal"} {
-			in := must(t)(pinyon.CheckFile(t.Context(), file, pinyon.Options{Level: level}))
+			in := must(t)(pipeline.File(t.Context(), file, pipeline.Options{Level: level}))
 			text := written(t, in, page.Options{})
 			if text != written(t, in, page.Options{}) {
 				t.Errorf("%s, %s: two pages differ", file, level)
@@ -153,7 +155,7 @@ func TestTypedHistory(t *testing.T) {
 		h.Ops = append(h.Ops, history.Op[models.MutexIn, history.Value]{Process: i, In: models.Acquire(), NoOut: outcome == history.OK,
 			Invoke: int64(2*i + 1), Return: int64(2*i + 2), Outcome: outcome})
 	}
-	in := must(t)(pinyon.Check(t.Context(), h, models.Mutex(), pinyon.Options{}))
+	in := must(t)(pipeline.Typed(t.Context(), h, models.Mutex(), pipeline.Options{}))
 	d := page.DataOf(in)
 	if got := d.Ops[d.Scenes[0].Focus].ID; got != 2 || len(d.Faults) != 1 || !strings.Contains(written(t, in, page.Options{}), "n1 paused") {
 		t.Errorf("opens on op %d, with the faults %v", got, d.Faults)
@@ -169,7 +171,7 @@ func TestOpensOnTheTerminalsKey(t *testing.T) {
 		}
 		h.Ops = append(h.Ops, op)
 	}
-	rows := page.KeyRows(must(t)(pinyon.CheckRaw(t.Context(), history.Pack(h), pinyon.Options{Model: "kv"})))
+	rows := page.KeyRows(must(t)(pipeline.Raw(t.Context(), history.Pack(h), pipeline.Options{Model: "kv"})))
 	if rows[0].Key != "b" || rows[0].Stale != 2 || rows[1].Scene != 0 {
 		t.Errorf("want b first in the list and a as the first scene, got %+v", rows)
 	}
@@ -191,7 +193,7 @@ func TestSizeIsBounded(t *testing.T) {
 			Out: history.String(noise()), Invoke: i, Return: i + 5000, Hints: []history.Hint{{Name: "h", Value: history.String(noise())}}})
 		h.Notes = append(h.Notes, history.Note{Name: noise(), From: i, To: i + 5000})
 	}
-	in := must(t)(pinyon.CheckRaw(t.Context(), history.Pack(h), pinyon.Options{Model: "kv"}))
+	in := must(t)(pipeline.Raw(t.Context(), history.Pack(h), pipeline.Options{Model: "kv"}))
 	in.Path, in.Repeat, in.Notices = swelling, swelling, slices.Repeat([]string{swelling}, 200)
 	if n := len(written(t, in, page.Options{Store: swelling, Record: swelling, Facts: slices.Repeat([]page.Fact{{swelling, swelling}}, 200)})); n > page.MaxSize {
 		t.Errorf("the page has %d bytes", n)
@@ -210,7 +212,7 @@ func TestSizeIsBounded(t *testing.T) {
 
 // In the table, a reason does not continue another one.
 func TestReasonsInTheTableStandAlone(t *testing.T) {
-	in := checked(t, pinyon.Options{Model: "register"}, "0 write 1 _ 0 1", "0 write 2 _ 2 3", "1 read _ 1 4 5")
+	in := checked(t, pipeline.Options{Model: "register"}, "0 write 1 _ 0 1", "0 write 2 _ 2 3", "1 read _ 1 4 5")
 	const want = "before #2 (value): read saw the older value"
 	if !strings.Contains(html.UnescapeString(written(t, in, page.Options{})), want) {
 		t.Errorf("the page lacks %q", want)

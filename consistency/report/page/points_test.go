@@ -6,9 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"pinyon"
+	"pinyon/consistency"
 	"pinyon/consistency/report/page"
 	"pinyon/engine/history"
+	"pinyon/internal/pipeline"
 )
 
 // linearizable makes a history of two keys whose operations overlap, and often tie.
@@ -31,7 +32,8 @@ func linearizable(r *rand.Rand, start int64) *history.Raw {
 func TestPointsLieOnTheBars(t *testing.T) {
 	r, marked := rand.New(rand.NewPCG(1, 2)), 0
 	for seed := range 200 {
-		in := must(t)(pinyon.CheckRaw(t.Context(), linearizable(r, int64(seed%2)*1.7e18), pinyon.Options{Model: "kv", NoSplit: seed%3 == 0, Workers: 1}))
+		options := pipeline.Options{Model: "kv", Engine: consistency.Options{NoSplit: seed%3 == 0, Workers: 1}}
+		in := must(t)(pipeline.Raw(t.Context(), linearizable(r, int64(seed%2)*1.7e18), options))
 		ops, at := page.DataOf(in).Ops, map[int64]int{}
 		for i, o := range ops {
 			at[o.ID] = i
@@ -61,14 +63,14 @@ func TestPointsLieOnTheBars(t *testing.T) {
 func TestNoPointsWithoutLinearization(t *testing.T) {
 	stale := []string{"0 write 1 _ 1 2", "1 write 2 _ 3 4", "2 read _ 1 5 6", "0 read _ 2 20 30"}
 	for _, test := range []struct {
-		o      pinyon.Options
+		o      pipeline.Options
 		places int
 		points []bool // nil: the level has none
 	}{
-		{pinyon.Options{Level: "sequential"}, 4, nil},
-		{pinyon.Options{Level: "bounded-staleness:k=2"}, 4, nil},
-		{pinyon.Options{ClockError: new(time.Duration(1))}, 4, []bool{true, false, false, true}},
-		{pinyon.Options{}, 0, nil},
+		{pipeline.Options{Level: "sequential"}, 4, nil},
+		{pipeline.Options{Level: "bounded-staleness:k=2"}, 4, nil},
+		{pipeline.Options{ClockError: new(time.Duration(1))}, 4, []bool{true, false, false, true}},
+		{pipeline.Options{}, 0, nil},
 	} {
 		test.o.Model = "register"
 		var points []bool

@@ -4,13 +4,13 @@ import (
 	"strings"
 	"testing"
 
-	"pinyon"
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
+	"pinyon/internal/pipeline"
 )
 
 func TestStatisticsOfARun(t *testing.T) {
-	in := checked(t, pinyon.Options{Model: "register"}, "0 write 1 _ 1 2", "1 read _ 1 3 4")
+	in := checked(t, pipeline.Options{Model: "register"}, "0 write 1 _ 1 2", "1 read _ 1 3 4")
 	if html := written(t, in, page.Options{}); strings.Contains(html, `id="statistics"`) {
 		t.Error("a history without a run has statistics")
 	}

@@ -119,8 +119,13 @@ func (p *Problem) CheckContainer(linearization []int32) error {
 
 // replayOnPlainContainer is the Replay on a plain queue, stack, priority queue or log, without the model.
 func (p *Problem) replayOnPlainContainer(linearization []int32) int {
-	// replayed performs the accesses on a simple container of tokens.
-	return replayed(p.accesses, linearization)
+	return Replayed(p.accesses, linearization)
+}
+
+// Replayed performs the accesses on a simple container of tokens, in the order of a linearization. It returns how
+// many operations come before the first illegal one.
+func Replayed(accesses *spec.Accesses, linearization []int32) int {
+	return replayed(accesses, linearization)
 }
 
 // Steps is the Replay on the model, for operations of one key. If the budget runs out, it stops and reports the

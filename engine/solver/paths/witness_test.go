@@ -1,4 +1,4 @@
-package paths
+package paths_test
 
 import (
 	"slices"
@@ -6,17 +6,18 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/solver/paths"
 )
 
 // edged is a Problem that is ordered by these edges alone.
-func edged(t *testing.T, v *history.View, pairs ...[2]int32) *Problem {
+func edged(t *testing.T, v *history.View, pairs ...[2]int32) *paths.Problem {
 	t.Helper()
 	edges, err := order.NewEdges(v.N, pairs, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	hard := []order.Source{{Relation: edges}}
-	return &Problem{Rules: &order.Rules{View: v, Hard: hard},
+	return &paths.Problem{Rules: &order.Rules{View: v, Hard: hard},
 		Graph: func() *order.Graph { return order.NewGraph(v.N, hard, v.Info, v.Call, nil) }}
 }
 

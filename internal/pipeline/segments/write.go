@@ -123,6 +123,13 @@ func (w *Writer) Close() error {
 // Dropped reports whether the beginning is gone.
 func (w *Writer) Dropped() bool { return w.head.Segments > 0 }
 
+// DropAll drops what has been written, but for the header. Tests use it to cut a history at a chosen line. It needs
+// a Size so large that no segment has filled up.
+func (w *Writer) DropAll() error {
+	w.sizes = append(w.sizes, 0)
+	return errors.Join(w.Close(), w.dropOldest(), w.startSegment())
+}
+
 // dropOldest removes the oldest segment.
 func (w *Writer) dropOldest() error {
 	path := segmentPath(w.Dir, w.head.Segments+1)

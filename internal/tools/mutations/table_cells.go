@@ -6,11 +6,11 @@ package main
 
 import "strings"
 
-// celled makes a row for a test of package engine. test is TEST, or TEST/MODEL to run it only for the models whose
+// celled makes a row for a test of package txn. test is TEST, or TEST/MODEL to run it only for the models whose
 // names contain MODEL.
 func celled(name, file, from, to, test string) mutation {
 	test, model, _ := strings.Cut(test, "/")
-	return mutation{Name: "Cells: " + name, File: file, Old: from, New: to, Package: "./engine", Test: test, Args: []string{"-cells.model=" + model}}
+	return mutation{Name: "Cells: " + name, File: file, Old: from, New: to, Package: "./engine/solver/txn", Test: test, Args: []string{"-cells.model=" + model}}
 }
 
 // summed makes a row about a step that the solver for sums takes only on large histories. file is in that solver.

@@ -4,22 +4,22 @@ package main
 // violation from misleading. A core is a counterexample: the few operations that an explanation shows. doc.go
 // explains the columns of a row.
 //
-// explained takes (test, name, file, from, to), with a test and a file of that package. plantedTest names the test
-// that plants each kind of anomaly in a history, and checks its explanation.
+// endToEnd takes (test, name, file, from, to), with a file of that package and a test of package pipeline.
+// plantedTest names the test that plants each kind of anomaly in a history, and checks its explanation.
 
 func init() {
 	add([]mutation{
-		explained(plantedTest, "A trimmed core keeps an operation that would excuse it.", "omitted.go",
+		endToEnd(plantedTest, "A trimmed core keeps an operation that would excuse it.", "omitted.go",
 			`if passes(union(e.core.ops, []int32{x})) {`, `if false {`),
-		explained(plantedTest, "A lost lease is shown with its acquire.", "model_named.go",
+		endToEnd(plantedTest, "A lost lease is shown with its acquire.", "model_named.go",
 			`union([]int32{r.x}, e.ownAcquire(r.x))`, `[]int32{r.x}`),
-		explained(plantedTest, "A missed addition is told before a read from the future.", "counters_simplest.go",
+		endToEnd(plantedTest, "A missed addition is told before a read from the future.", "counters_simplest.go",
 			`s.name != FutureRead && s.name != NeverWritten`, `s.name != NeverWritten`),
-		explained("TestInitialValueHidesNoBug", "A value that was written is not suggested as the initial one.", "initial.go",
+		endToEnd("TestInitialValueHidesNoBug", "A value that was written is not suggested as the initial one.", "initial.go",
 			`passes && c.accountedFor(guesses[i])`, `false`),
-		explained(plantedTest, "A core has the operations from which its model read the others.", "limit.go",
+		endToEnd(plantedTest, "A core has the operations from which its model read the others.", "limit.go",
 			`e.addSupport(s)`, ``),
-		explained("TestInitialValueHidesNoBug", "A result that an operation explains suggests no initial value.",
+		endToEnd("TestInitialValueHidesNoBug", "A result that an operation explains suggests no initial value.",
 			"explain.go", ` || s.pointsToRecordedOperation()`, ``),
 	})
 }

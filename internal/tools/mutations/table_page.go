@@ -2,7 +2,7 @@ package main
 
 // faultNote is a rule about how notes become faults.
 func faultNote(test, name, file, from, to string) mutation {
-	return by("consistency/anomaly", test, name, "consistency/anomaly/"+file, from, to)
+	return by("internal/pipeline", test, name, "consistency/anomaly/"+file, from, to)
 }
 
 var _ = add([]mutation{

@@ -10,6 +10,6 @@ func init() {
 			`slices.DeleteFunc(slices.Clone(s.started), afterRead)`, `slices.Clone(s.started)`),
 		by("models", "TestPutIfAbsent", "A SETNX that returned 0 was refused.", "models/internal/decode/answers.go",
 			`return history.Bool(succeeded), succeeded ||`, `return history.True, succeeded ||`),
-		by("engine", "TestCellsFromUnknownBalances", "Any concurrent transfer may precede a bank's first read.", "engine/solver/sums/subsets.go", `e.extend(e.pool)`, `e.extend(nil)`),
+		by("engine/solver/txn", "TestCellsFromUnknownBalances", "Any concurrent transfer may precede a bank's first read.", "engine/solver/sums/subsets.go", `e.extend(e.pool)`, `e.extend(nil)`),
 	})
 }

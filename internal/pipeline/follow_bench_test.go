@@ -1,4 +1,4 @@
-package follow_test
+package pipeline_test
 
 import (
 	"bufio"

@@ -1,4 +1,0 @@
-package paths
-
-// Replayed is for the tests outside.
-var Replayed = replayed
