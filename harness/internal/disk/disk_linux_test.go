@@ -260,7 +260,7 @@ func TestAgainstReference(t *testing.T) {
 			var log bytes.Buffer
 			cmd := &exec.Cmd{Path: "/proc/self/exe", Args: []string{"child", d.dir, fmt.Sprint(life)}, Stdout: &log, Stderr: &log}
 			if err := d.Start(cmd); err != nil && !mayMount() {
-				t.Skip(err)
+				t.Skipf("%s: %v", cannotMount, err)
 			} else if err != nil {
 				t.Fatal(err)
 			}
@@ -288,7 +288,13 @@ func TestAgainstReference(t *testing.T) {
 	}
 }
 
+const cannotMount = "needs /dev/fuse, and either root or unprivileged user namespaces"
+
 // mayMount asks the system rather than the code under test.
 func mayMount() bool {
-	return with("/dev/fuse", os.O_RDWR)() == nil && exec.Command("unshare", "--mount", "true").Run() == nil
+	args := []string{"--mount", "true"}
+	if os.Geteuid() != 0 {
+		args = append([]string{"--map-root-user"}, args...)
+	}
+	return with("/dev/fuse", os.O_RDWR)() == nil && exec.Command("unshare", args...).Run() == nil
 }

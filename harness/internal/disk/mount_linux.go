@@ -144,8 +144,13 @@ func Mount(socket int) error {
 	}
 	if err = mount(socket, string(dir[:n])); err != nil {
 		_, _ = syscall.Write(socket, []byte(err.Error()))
+		return err
 	}
-	return err
+	// Until the kernel has asked for the directory's attributes, it takes the owner to be user 0. The namespace of an
+	// ordinary user has no such user, so a chmod or chown of the directory would fail with EOVERFLOW. A stat makes the
+	// kernel ask. It fails only if the parent cannot serve the mount, which the parent reports.
+	_, _ = os.Stat(string(dir[:n]))
+	return nil
 }
 
 // mount mounts a FUSE file system over dir, gives up the capability to mount, and sends the descriptor of /dev/fuse

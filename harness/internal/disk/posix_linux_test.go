@@ -25,7 +25,7 @@ func TestPOSIX(t *testing.T) {
 		return
 	}
 	if !mayMount() {
-		t.Skip("this user may not mount a FUSE file system")
+		t.Skip(cannotMount)
 	}
 	dir := t.TempDir()
 	d := ok(New(dir))

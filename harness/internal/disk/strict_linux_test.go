@@ -51,7 +51,7 @@ func TestStrictFollowsFsync(t *testing.T) {
 		d.Strict = true
 		cmd := &exec.Cmd{Path: "/proc/self/exe", Args: []string{"shell", dir, script}, Stderr: os.Stderr}
 		if err := d.Start(cmd); err != nil && !mayMount() {
-			t.Skip(err)
+			t.Skipf("%s: %v", cannotMount, err)
 		} else if err != nil || cmd.Wait() != nil {
 			t.Fatalf("%s: %v", script, err)
 		}
@@ -79,7 +79,7 @@ func TestStrictAlwaysRollsBack(t *testing.T) {
 		for life := 4 * seed; life < 4*seed+4; life++ {
 			cmd := &exec.Cmd{Path: "/proc/self/exe", Args: []string{"child", d.dir, fmt.Sprint(life)}}
 			if err := d.Start(cmd); err != nil && !mayMount() {
-				t.Skip(err)
+				t.Skipf("%s: %v", cannotMount, err)
 			} else if err != nil || cmd.Wait() != nil {
 				t.Fatalf("process %d: %v", life, err)
 			}

@@ -42,7 +42,7 @@ func TestSystemCallsMatchRealDirectory(t *testing.T) {
 		return
 	}
 	if !mayMount() {
-		t.Skip("this user may not mount a FUSE file system")
+		t.Skip(cannotMount)
 	}
 	for _, strict := range []bool{false, true} {
 		dir := t.TempDir()

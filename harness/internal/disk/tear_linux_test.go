@@ -39,7 +39,7 @@ func startChild(t *testing.T, d *Disk, args ...string) *exec.Cmd {
 	t.Helper()
 	cmd := &exec.Cmd{Path: "/proc/self/exe", Args: args}
 	if err := d.Start(cmd); err != nil && !mayMount() {
-		t.Skip(err)
+		t.Skipf("%s: %v", cannotMount, err)
 	} else if err != nil {
 		t.Fatal(err)
 	}
