@@ -115,7 +115,7 @@ func TestClientSendsOnce(t *testing.T) {
 	c := NewClient(address)
 	defer c.Close()
 	for seq := int64(1); seq <= 3; seq++ {
-		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
+		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		r := c.Do(ctx, Request{Seq: seq, F: "get"})
 		cancel()
 		if want := map[bool]string{true: Info, false: OK}[seq == 2]; r.Outcome != want {

@@ -28,13 +28,16 @@ func follower(t *testing.T, bug, option, value string) *ring {
 	return r
 }
 
-// lonely cuts off a follower for a while.
+// lonely cuts off a follower until it has been asked for a read that it cannot serve within k=3 or t=200ms.
 func lonely(r *ring) {
-	time.Sleep(300 * time.Millisecond)
+	r.await("a write before the cut", 3, 0, isAcknowledgedWrite)
 	_, others := r.leader(r.names...)
 	r.part(others[:1], without(r.names, others[0]))
-	// Longer than its clients wait for a write that they are stuck with.
-	time.Sleep(raftPatience + 500*time.Millisecond)
+	r.await("a write that the follower misses", 4, r.log.now(), isAcknowledgedWrite)
+	tooStale := r.log.now() + 250*time.Millisecond
+	r.await("a read at the follower", 1, tooStale, func(op recordedOp) bool {
+		return isRead(op.F) && op.Node == others[0]
+	})
 	r.part()
 }
 
@@ -85,7 +88,7 @@ func TestFollowerThatIsCutOff(t *testing.T) {
 			p.must(others[0], "add", "x", "0", "1") // an entry of its own: it has applied the first
 			r.part(others[:1], without(r.names, others[0]))
 			cut := time.Now()
-			soon := p.say(others[0], 3*time.Second, "get", "x", "")
+			soon := p.say(others[0], time.Minute, "get", "x", "")
 			if c.option == "t" && time.Since(cut) < 150*time.Millisecond && string(soon.Out) != "1" {
 				t.Errorf("a read after %v: %+v, want 1", time.Since(cut), soon)
 			}
@@ -93,7 +96,7 @@ func TestFollowerThatIsCutOff(t *testing.T) {
 				p.must(leader, "put", "x", fmt.Sprint(i+2), "")
 			}
 			time.Sleep(time.Until(cut.Add(time.Second))) // the promise is about time
-			if a := p.say(others[0], 3*time.Second, "get", "x", ""); a.Outcome != c.late {
+			if a := p.say(others[0], time.Minute, "get", "x", ""); a.Outcome != c.late {
 				t.Errorf("a read after %v: %+v, want %s", time.Since(cut), a, c.late)
 			}
 			r.part()

@@ -140,39 +140,53 @@ func TestLogServesThroughFailovers(t *testing.T) {
 	}
 	var mutex sync.Mutex
 	var all []done
-	const minAppends = 30
-	began := time.Now()
-	keepAppending := func() bool { // a busy machine needs longer for enough appends
+	stop := startClients(6, func(running context.Context, i int) {
+		c := NewClient(r.address[r.names[i%3]])
+		defer c.Close()
+		for seq := 1; running.Err() == nil; seq++ {
+			value := i*100000 + seq
+			invoke := time.Now()
+			// The node gives up by itself, after logPatience.
+			ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+			a := c.Do(ctx, Request{Client: fmt.Sprint("c", i, "/", seq), Seq: 1, F: "append", In: marshal(value)})
+			cancel()
+			if a.Outcome == OK {
+				mutex.Lock()
+				all = append(all, done{value, invoke, time.Now()})
+				mutex.Unlock()
+			} else {
+				time.Sleep(5 * time.Millisecond)
+			}
+		}
+	})
+	defer stop()
+	acknowledged := func() int {
 		mutex.Lock()
 		defer mutex.Unlock()
-		return time.Since(began) < 3*time.Second || len(all) < minAppends && time.Since(began) < time.Minute
+		return len(all)
 	}
-	var clients sync.WaitGroup
-	for i := range 6 {
-		clients.Go(func() {
-			c := NewClient(r.address[r.names[i%3]])
-			defer c.Close()
-			for seq := 1; keepAppending(); seq++ {
-				ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-				value, invoke := i*100000+seq, time.Now()
-				a := c.Do(ctx, Request{Client: fmt.Sprint("c", i, "/", seq), Seq: 1, F: "append", In: marshal(value)})
-				cancel()
-				if a.Outcome == OK {
-					mutex.Lock()
-					all = append(all, done{value, invoke, time.Now()})
-					mutex.Unlock()
-				} else {
-					time.Sleep(5 * time.Millisecond)
+	// awaitAppends waits for n more appends, however slowly they come. It fails if they stop coming.
+	awaitAppends := func(n int) {
+		before := acknowledged()
+		for i := range n {
+			eventually(t, "another acknowledged append", func() error {
+				if acknowledged() <= before+i {
+					return fmt.Errorf("only %d appends were acknowledged", before+i)
 				}
-			}
-		})
+				return nil
+			})
+		}
 	}
+	awaitAppends(15)
+	began := time.Now()
 	failover(r)
-	clients.Wait()
+	time.Sleep(time.Until(began.Add(3 * time.Second))) // on an idle machine, the restarted node rejoins meanwhile
+	awaitAppends(15)
+	stop()
 	p := &person{r: r, name: "p"}
 	var values []int
 	eventually(t, "a last read", func() error {
-		a := p.say("n2", 2*time.Second, "read", "", "0")
+		a := p.say("n2", time.Minute, "read", "", "0")
 		return json.Unmarshal(a.Out, &values)
 	})
 	place := map[int]int{}
@@ -193,9 +207,6 @@ func TestLogServesThroughFailovers(t *testing.T) {
 		}
 	}
 	t.Logf("%d acknowledged, %d there", len(all), len(values))
-	if len(all) < minAppends {
-		t.Errorf("only %d appends were acknowledged", len(all))
-	}
 }
 
 // TestLogSequencerAfterAKill: what it took it still has, and what it sealed

@@ -234,17 +234,11 @@ func TestABDServesTheMajority(t *testing.T) {
 func TestABDDoesNotFailWhatMayBeSeen(t *testing.T) {
 	t.Parallel()
 	r := newRing(t, "kvabd", 3, "", false)
-	r.delay("n1", "n2", 300*time.Millisecond)
-	r.delay("n1", "n3", 300*time.Millisecond)
-	var put sync.WaitGroup
-	put.Go(func() {
-		if got := r.do("n1", "put", "x", "1"); got.Outcome != Info {
-			t.Errorf("a put that is cut off halfway: %+v, want info", got)
-		}
-	})
-	time.Sleep(100 * time.Millisecond) // its question is on the way; what follows is cut off
-	r.part([]string{"n1"}, []string{"n2", "n3"})
-	put.Wait()
+	r.part([]string{"n1"}, []string{"n3"})
+	r.cutAfterNext("n1", "n2") // its question for the stamp passes, and its write does not
+	if got := r.do("n1", "put", "x", "1"); got.Outcome != Info {
+		t.Errorf("a put that is cut off halfway: %+v, want info", got)
+	}
 	r.part()
 	eventually(t, "it is seen", func() error {
 		if got := r.do("n1", "get", "x", ""); string(got.Out) != "1" {

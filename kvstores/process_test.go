@@ -167,7 +167,7 @@ func (p *child) start() {
 		p.mutex.Lock()
 		p.address = at
 		p.mutex.Unlock()
-	case <-time.After(8 * time.Second):
+	case <-time.After(time.Minute):
 		p.t.Fatalf("%s does not listen", p.id)
 	}
 }
@@ -182,7 +182,7 @@ func (p *child) goes(how string) {
 	p.t.Helper()
 	select {
 	case <-p.ended:
-	case <-time.After(3 * time.Second):
+	case <-time.After(time.Minute):
 		p.t.Errorf("%s was %s and is still there", p.id, how)
 	}
 }

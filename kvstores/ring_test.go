@@ -33,11 +33,13 @@ type ring struct {
 	dirs    map[string]string
 	bug     string
 	offset  map[string]*Clock
+	log     *recorder // of the latest call of record
 
 	mutex sync.Mutex
 	nodes map[string]*ringNode
 	cut   map[string]bool          // "n1>n2": messages from n1 to n2 are not answered
 	slow  map[string]time.Duration // likewise: they arrive late
+	last  map[string]bool          // likewise: the next one passes, and then the link is cut
 }
 
 type ringNode struct {
@@ -60,7 +62,8 @@ func newRing(t *testing.T, name string, n int, bug string, kept bool) *ring {
 func newRingOf(t *testing.T, s Store, n int, bug string, kept bool) *ring {
 	t.Helper()
 	r := &ring{t: t, store: s, address: map[string]string{}, dirs: map[string]string{}, bug: bug, offset: map[string]*Clock{},
-		nodes: map[string]*ringNode{}, cut: map[string]bool{}, slow: map[string]time.Duration{}}
+		nodes: map[string]*ringNode{}, cut: map[string]bool{}, slow: map[string]time.Duration{},
+		last: map[string]bool{}}
 	var listeners []net.Listener
 	for i := range n {
 		id := fmt.Sprintf("n%d", i+1)
@@ -113,6 +116,10 @@ func (r *ring) serve(id string, l net.Listener) {
 func (r *ring) passes(ctx context.Context, link string) bool {
 	r.mutex.Lock()
 	cut, late := r.cut[link], r.slow[link]
+	if r.last[link] {
+		r.cut[link] = true
+		delete(r.last, link)
+	}
 	r.mutex.Unlock()
 	for end := time.Now().Add(2 * time.Second); cut; {
 		select {
@@ -159,6 +166,13 @@ func (r *ring) delay(from, to string, d time.Duration) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	r.slow[from+">"+to] = d
+}
+
+// cutAfterNext lets one more message pass from one node to another, and then cuts that link.
+func (r *ring) cutAfterNext(from, to string) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	r.last[from+">"+to] = true
 }
 
 // kill ends a node without a word.
@@ -226,7 +240,7 @@ func (r *ring) carry(id, f, key, in string, carried json.RawMessage) Reply {
 	r.t.Helper()
 	c := NewClient(r.address[id])
 	defer c.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	q := Request{Client: "test", Seq: 1, F: f, Key: key, Carried: carried}
 	if in != "" {
@@ -245,10 +259,10 @@ func (r *ring) must(id, f, key, in, out string) Reply {
 	return a
 }
 
-// eventually tries until it gives no error, for at most 8 s.
+// eventually tries until it gives no error, for at most a minute.
 func eventually(t *testing.T, what string, try func() error) {
 	t.Helper()
-	end := time.Now().Add(30 * time.Second)
+	end := time.Now().Add(time.Minute)
 	for {
 		err := try()
 		if err == nil {
@@ -272,20 +286,60 @@ type load struct {
 	faults        func(r *ring) // runs beside them
 }
 
-// record runs clients against the ring and returns what they saw.
+// record runs clients against the ring and returns what they saw. They go on for the load's length, and then until
+// the faults are over and some reads and writes have been acknowledged, so that a busy machine tests something too.
 func (r *ring) record(l load) *history.Raw {
 	r.t.Helper()
 	log := &recorder{began: time.Now()}
-	stop := time.Now().Add(l.length)
-	var all sync.WaitGroup
-	for i := range l.clients {
-		all.Go(func() { r.client(i, l, log, stop) })
-	}
+	r.log = log
+	stop := startClients(l.clients, func(running context.Context, i int) { r.client(running, i, l, log) })
+	defer stop()
 	if l.faults != nil {
 		l.faults(r)
 	}
-	all.Wait()
+	time.Sleep(l.length - log.now())
+	r.await("an acknowledged write", 3, 0, isAcknowledgedWrite)
+	r.await("an acknowledged read", 10, 0, isAcknowledgedRead)
+	stop()
 	return history.Pack(&history.Records{About: history.About{Header: history.Header{Nodes: r.names}, Path: r.store.Name}, Ops: log.ops})
+}
+
+// startClients runs n clients, which must return once running has ended. stop ends it, and waits for them.
+func startClients(n int, client func(running context.Context, i int)) (stop func()) {
+	running, cancel := context.WithCancel(context.Background())
+	var all sync.WaitGroup
+	for i := range n {
+		all.Go(func() { client(running, i) })
+	}
+	return func() {
+		cancel()
+		all.Wait()
+	}
+}
+
+type recordedOp = history.Op[history.Value, history.Value]
+
+func isAcknowledgedRead(op recordedOp) bool  { return op.Outcome == history.OK && isRead(op.F) }
+func isAcknowledgedWrite(op recordedOp) bool { return op.Outcome == history.OK && !isRead(op.F) }
+
+// await waits until the clients of record have ended n operations that match, and that were invoked at the time
+// since or later. It fails only if they stop making progress.
+func (r *ring) await(what string, n int, since time.Duration, matches func(recordedOp) bool) {
+	r.t.Helper()
+	seen := 0
+	for range n {
+		eventually(r.t, what, func() error {
+			r.log.mutex.Lock()
+			defer r.log.mutex.Unlock()
+			for _, op := range r.log.ops[seen:] {
+				seen++
+				if op.Invoke >= int64(since) && matches(op) {
+					return nil
+				}
+			}
+			return fmt.Errorf("%d operations have ended", seen)
+		})
+	}
 }
 
 type recorder struct {
@@ -294,6 +348,9 @@ type recorder struct {
 	ops       []history.Op[history.Value, history.Value]
 	processes int
 }
+
+// now returns the time as the history has it.
+func (l *recorder) now() time.Duration { return time.Since(l.began) }
 
 // process is a new one.
 func (l *recorder) process() int {
@@ -305,7 +362,7 @@ func (l *recorder) process() int {
 
 // client does operations one after the other; it goes on as another process
 // after one without an answer.
-func (r *ring) client(i int, l load, log *recorder, stop time.Time) {
+func (r *ring) client(running context.Context, i int, l load, log *recorder) {
 	random := rand.New(rand.NewPCG(uint64(i), 7))
 	var clients []*Client
 	for _, id := range r.names {
@@ -315,7 +372,7 @@ func (r *ring) client(i int, l load, log *recorder, stop time.Time) {
 	at, process := i%len(r.names), log.process()
 	var carried json.RawMessage
 	last := map[string]json.RawMessage{}
-	for seq := int64(1); time.Now().Before(stop); seq++ {
+	for seq := int64(1); running.Err() == nil; seq++ {
 		if l.roam {
 			at = random.IntN(len(clients))
 		}
@@ -342,9 +399,9 @@ func (r *ring) client(i int, l load, log *recorder, stop time.Time) {
 			q.In = marshal("x")
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-		invoke := time.Since(log.began)
+		invoke := log.now()
 		a := clients[at].Do(ctx, q)
-		returned := time.Since(log.began)
+		returned := log.now()
 		cancel()
 		log.note(r.t, r.names[at], process, q, a, invoke, returned)
 		if a.Carried != nil {
@@ -473,16 +530,11 @@ func (r *ring) convicted(l load, level, oracle string, milder ...string) {
 }
 
 // keepsClaim requires that a recording passes at the store's claim, and returns
-// it. On a busy machine a round may test nothing, and is repeated.
-func (r *ring) keepsClaim(l load) (h *history.Raw) {
+// it.
+func (r *ring) keepsClaim(l load) *history.Raw {
 	r.t.Helper()
 	level, oracle := r.store.Claims(nil)
-	for round := range 10 {
-		l.prefix = fmt.Sprint("r", round)
-		if h = r.record(l); judge(r.t, h, level, oracle).Kind != spec.Vacuous {
-			break
-		}
-	}
+	h := r.record(l)
 	holds(r.t, h, level, oracle, spec.Consistent)
 	return h
 }

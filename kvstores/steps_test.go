@@ -211,7 +211,11 @@ func TestZabDoesNotFailWhatMayBeOrdered(t *testing.T) {
 		z := aZab(t)
 		z.Peers = NewPeers("n1", map[string]string{"n2": c.leader})
 		z.leader = "n2"
-		ctx, cancel := context.WithTimeout(context.Background(), 200*time.Millisecond)
+		patience := time.Minute // a busy machine must not turn an answer into a timeout
+		if c.name == "it was ordered and is not known here" {
+			patience = 200 * time.Millisecond
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), patience)
 		got := z.Do(ctx, Request{F: "put", Key: "x", In: json.RawMessage("1")})
 		cancel()
 		if got.Outcome != c.outcome {
