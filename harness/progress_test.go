@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"flag"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,38 +15,30 @@ import (
 	"pinyon/kvstores"
 )
 
-var everyMinority = flag.Bool("minorities.all", false, "TestMinoritiesMayDie kills each pair of five nodes")
-
 // Whichever minority of the nodes of a store with hints is killed in mid-run, the
 // others acknowledge reads and writes before it is back, and the store keeps what
 // it claims: of three nodes each one.
 //
-// A thorough run adds five nodes, and three pairs that hit them all; with
-// -minorities.all, each pair.
+// A thorough run adds five nodes, and kills each pair of them.
 func TestMinoritiesMayDie(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("runs of some seconds")
+	clusters := [][][]string{{{"n1"}, {"n2"}, {"n3"}}}
+	if effort.Thorough() {
+		var pairs [][]string
+		for i := range 5 {
+			for j := range i {
+				pairs = append(pairs, []string{fmt.Sprint("n", j+1), fmt.Sprint("n", i+1)})
+			}
+		}
+		clusters = append(clusters, pairs)
 	}
 	for _, s := range kvstores.Stores() {
 		if s.Oracle == "" && s.ClaimFor == nil || s.Wrong != "" || s.Name == "kvtxn" { // it needs its first node
 			continue
 		}
-		pairs := [][]string{{"n1", "n2"}, {"n3", "n4"}, {"n5", "n1"}}
-		if *everyMinority {
-			pairs = nil
-			for i := range 5 {
-				for j := range i {
-					pairs = append(pairs, []string{fmt.Sprint("n", j+1), fmt.Sprint("n", i+1)})
-				}
-			}
-		}
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
-			clusters := [][][]string{{{"n1"}, {"n2"}, {"n3"}}}
-			if effort.Thorough() || *everyMinority {
-				clusters = append(clusters, pairs)
-			}
 			survives(t, s.Name, clusters...)
 		})
 	}

@@ -2,7 +2,6 @@ package probe
 
 import (
 	"context"
-	"flag"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,10 +16,8 @@ import (
 	"pinyon/harness/adapter"
 	"pinyon/harness/fsadapter"
 	"pinyon/internal/algo"
+	"pinyon/internal/testkit/effort"
 )
-
-var fullProbes = flag.Bool("files.full", false,
-	"give the tests of faulty file systems the time and rate of a default probe, and include the bugs that need luck")
 
 // probeMounts tests the named guarantees and changes, or all if there are no names. It removes the test directory.
 func probeMounts(t testing.TB, mounts []string, names string, adjust ...func(*Config)) (*Report, error) {
@@ -119,6 +116,7 @@ func defaultTimeOf(names string) time.Duration {
 	return 25 * time.Second * named / all
 }
 
+// A thorough run gives each probe the time and rate of a default one, which must be enough to find the bug.
 func TestFaultyFileSystems(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -141,26 +139,37 @@ func TestFaultyFileSystems(t *testing.T) {
 		{"local-fcntl", "fcntl", "two lock holders", "flock", false},
 	} {
 		t.Run(c.bug, func(t *testing.T) {
+			if c.needsLuck {
+				effort.Slow(t)
+			}
 			t.Parallel()
 			names := c.broken + " " + c.held
 			if c.broken == "atomic-append" {
 				names += " delay-of-contents"
 			}
 			load := func(*Config) {}
-			if *fullProbes {
+			maxProbes := 1
+			if effort.Thorough() {
 				load = func(config *Config) {
 					config.Duration = defaultTimeOf(names)
 					config.Rate = 200
 				}
 			} else if c.needsLuck {
-				t.Skip("needs -files.full")
+				maxProbes = 50 // the shortest probe has only about ten races
 			}
-			r, err := probeMounts(t, mountToyFS(t, c.bug), names, load)
-			if err != nil {
-				t.Fatal(err)
+			mounts := mountToyFS(t, c.bug)
+			var r *Report
+			for range maxProbes {
+				var err error
+				if r, err = probeMounts(t, mounts, names, load); err != nil {
+					t.Fatal(err)
+				}
+				wantFinding(t, r, c.held, "held")
+				if r.Verdict() == pinyon.Violation {
+					break
+				}
 			}
 			wantFinding(t, r, c.broken, "broken: "+c.detail)
-			wantFinding(t, r, c.held, "held")
 			if r.Verdict() != pinyon.Violation {
 				t.Errorf("the verdict is %v", r.Verdict())
 			}

@@ -41,18 +41,23 @@ func mountToyFS(t *testing.T, bug string) []string {
 	directories := []string{t.TempDir(), t.TempDir()}
 	server := exec.Command("/proc/self/exe", append([]string{"as-file-system", bug}, directories...)...)
 	server.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS}
+	if os.Geteuid() != 0 { // an ordinary user may mount as the root of a user namespace
+		server.SysProcAttr.Cloneflags = syscall.CLONE_NEWUSER
+		server.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{HostID: os.Geteuid(), Size: 1}}
+		server.SysProcAttr.GidMappings = []syscall.SysProcIDMap{{HostID: os.Getegid(), Size: 1}}
+	}
 	server.Stderr = os.Stderr
 	lifeline, _ := server.StdinPipe()
 	output, _ := server.StdoutPipe()
 	if err := server.Start(); err != nil {
-		t.Skip("no mount namespace:", err)
+		t.Skip("needs root or unprivileged user namespaces:", err)
 	}
 	t.Cleanup(func() {
 		lifeline.Close()
 		server.Wait()
 	})
 	if line, _ := bufio.NewReader(output).ReadString('\n'); line != "mounted\n" {
-		t.Skip("no FUSE:", line)
+		t.Skip("needs /dev/fuse:", line)
 	}
 	for i, directory := range directories {
 		directories[i] = fmt.Sprintf("/proc/%d/root%s", server.Process.Pid, directory)

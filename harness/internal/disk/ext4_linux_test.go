@@ -20,10 +20,12 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // This file compares power failures of the simulated disk with those of a real ext4 file system on a loop device.
-// It needs root and mkfs.ext4, and runs only on request:
+// It needs root and mkfs.ext4. To choose the number of power failures, run:
 //
 //	go test ./harness/internal/disk -run AgainstExt4 -v -ext4-seeds 300
 //
@@ -42,7 +44,7 @@ import (
 //     can write that block back.
 //   - The simulated disk may keep such a write if it followed a flush of the file, with no sync of anything between.
 
-var ext4Seeds = flag.Int("ext4-seeds", 0, "number of random power failures to compare with real ext4; needs root")
+var ext4Seeds = flag.Int("ext4-seeds", effort.Cases(3, 300), "number of random power failures to compare with ext4")
 
 const (
 	ext4BlockSize = 4096
@@ -66,11 +68,29 @@ func init() {
 	syscall.Exit(0)
 }
 
-func TestPowerOffAgainstExt4(t *testing.T) {
-	if *ext4Seeds == 0 {
-		t.Skip("set -ext4-seeds to run this test, as root")
+// needExt4 skips the test unless this user can make an ext4 image and mount it.
+func needExt4(t *testing.T) {
+	t.Helper()
+	if os.Geteuid() != 0 {
+		t.Skip("needs root, to mount an ext4 image")
 	}
+	if _, err := exec.LookPath("mkfs.ext4"); err != nil {
+		t.Skip("needs mkfs.ext4 (apt-get install e2fsprogs):", err)
+	}
+	ext4 := newExt4Image(t.TempDir())
+	mount := exec.Command("unshare", "--mount", "mount", "-t", "ext4", "-o", "loop", ext4.empty, ext4.mountPoint)
+	if output, err := mount.CombinedOutput(); err != nil {
+		t.Skipf("needs a loop device, and the right to mount ext4: %v\n%s", err, output)
+	}
+}
+
+func TestPowerOffAgainstExt4(t *testing.T) {
+	effort.Slow(t)
 	if os.Getenv(ext4NamespaceVariable) == "" {
+		needExt4(t)
+		if !mayMount() {
+			t.Skip(cannotMount)
+		}
 		// The mounts, and with them the loop devices, disappear with the child however it ends.
 		child := exec.Command("/proc/self/exe", "-test.run=^"+t.Name()+"$", "-test.v",
 			fmt.Sprint("-ext4-seeds=", *ext4Seeds))
@@ -79,7 +99,7 @@ func TestPowerOffAgainstExt4(t *testing.T) {
 		child.Stdout = t.Output()
 		child.Stderr = child.Stdout
 		if err := child.Run(); err != nil {
-			t.Fatalf("the comparison, which needs root, failed: %v", err)
+			t.Fatalf("the comparison failed: %v", err)
 		}
 		return
 	}

@@ -2,7 +2,6 @@ package disk
 
 import (
 	"errors"
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -12,14 +11,12 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"pinyon/internal/testkit/effort"
 )
 
-// This file checks which calls fail when no new blocks can be had. The same cases run on the simulated disk and, on
-// request and as root, on a real ext4 file system that is full:
-//
-//	go test ./harness/internal/disk -run FullExt4 -ext4-full
-
-var ext4Full = flag.Bool("ext4-full", false, "run the cases of a full disk on real ext4; needs root")
+// This file checks which calls fail when no new blocks can be had. The same cases run on the simulated disk and, as
+// root, on a real ext4 file system that is full.
 
 // A spaceCase prepares a file with 100 bytes while there is space, and makes one call once there is none.
 type spaceCase struct {
@@ -177,15 +174,14 @@ func TestRefusedAllocations(t *testing.T) {
 }
 
 func TestFullExt4(t *testing.T) {
-	if !*ext4Full {
-		t.Skip("set -ext4-full to run this test, as root")
-	}
+	effort.Slow(t)
+	needExt4(t)
 	report := filepath.Join(t.TempDir(), "wrong")
 	child := &exec.Cmd{Path: "/proc/self/exe", Args: []string{"full-ext4", t.TempDir(), report}}
 	// The mount, and with it the loop device, disappears with the child however it ends.
 	child.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS, Pdeathsig: syscall.SIGKILL}
 	if output, err := child.CombinedOutput(); err != nil {
-		t.Fatalf("the comparison, which needs root, failed: %v\n%s", err, output)
+		t.Fatalf("the comparison failed: %v\n%s", err, output)
 	}
 	if wrong, err := os.ReadFile(report); err == nil {
 		t.Error(string(wrong))
