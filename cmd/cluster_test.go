@@ -17,7 +17,7 @@ func TestScriptsOnAPrivateNetwork(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
 	if err := harness.CanUsePrivateNetwork(); err != nil {
-		t.Skip(err)
+		t.Skip("needs a private network:", err)
 	}
 	runScripts(t, "testdata/cluster/*.txtar")
 }

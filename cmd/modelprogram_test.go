@@ -71,7 +71,7 @@ func registerReply(f string, state, in, out json.RawMessage) string {
 
 func TestPythonModelProgram(t *testing.T) {
 	if _, err := exec.LookPath("python3"); err != nil {
-		t.Skip(err)
+		t.Skip("needs Python 3:", err)
 	}
 	var out bytes.Buffer
 	code := execute([]string{"check", "../testdata/programs/permits.jsonl",

@@ -27,7 +27,7 @@ const serveCorrectly = `"$PINYON_SERVER" udpstore correct`
 // needPrivateNetwork skips the test on a machine that forbids a private network, and otherwise runs it in parallel.
 func needPrivateNetwork(t *testing.T) {
 	if err := CanUsePrivateNetwork(); err != nil {
-		t.Skip(err)
+		t.Skip("needs a private network:", err)
 	}
 	t.Parallel()
 }

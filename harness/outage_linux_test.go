@@ -18,7 +18,7 @@ import (
 
 func needPower(t *testing.T) {
 	if err := cluster.CanCutPower(); err != nil {
-		t.Skip(err)
+		t.Skip("needs a simulated disk:", err)
 	}
 	t.Parallel()
 }

@@ -166,7 +166,7 @@ func TestShrinkActionsAndTriggers(t *testing.T) {
 
 func TestContinuousSwarmGetsDisksFromTheStart(t *testing.T) {
 	if err := cluster.CanCutPower(); err != nil {
-		t.Skip(err)
+		t.Skip("needs a simulated disk:", err)
 	}
 	for seed := range uint64(20) {
 		for _, survives := range [][]faultnet.Kind{nil, {faultnet.Power}} {

@@ -93,7 +93,7 @@ func TestEveryLocation(t *testing.T) {
 	} {
 		t.Run(fmt.Sprintf("%T", test.at), func(t *testing.T) {
 			if err := test.at.Check(&faultnet.Schedule{}); err != nil {
-				t.Skip(err)
+				t.Skip("needs a private network:", err)
 			}
 			c, err := New(t.Context(), store, test.at, testTopology("n1"), t.TempDir())
 			defer func() { harnesstest.Must(t, c.Close()) }()
@@ -171,9 +171,7 @@ func TestInterruptIsNoCrash(t *testing.T) {
 			return Command{Path: "sh", Args: []string{"-c", test.script}}, nil
 		})
 		c, err := oneNode(t, store, t.TempDir())
-		if err != nil {
-			t.Skip(err)
-		}
+		harnesstest.Must(t, err)
 		harnesstest.Must(t, c.Launch(t.Context(), "n1"))
 		harnesstest.Eventually(t, "the exit", func() bool { return !c.Process("n1").Alive() })
 		if list, _ := c.Crashes(time.Now(), new(c.Process("n1").At.Add(test.interrupt))); len(list) != test.crashes {
@@ -206,9 +204,7 @@ func TestTidyKeepsOnlyCrashes(t *testing.T) {
 	})
 	dir := t.TempDir()
 	c, err := oneNode(t, store, dir)
-	if err != nil {
-		t.Skip(err)
-	}
+	harnesstest.Must(t, err)
 	defer c.Close()
 	harnesstest.Must(t, c.Launch(t.Context(), "n1"))
 	harnesstest.Eventually(t, "the exit", func() bool { return !c.Process("n1").Alive() })

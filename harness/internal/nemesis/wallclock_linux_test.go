@@ -21,7 +21,7 @@ import (
 // The server is started by a shell, and has a second process, which writes down what time it sees.
 func TestClockOfARealServer(t *testing.T) {
 	if err := errors.Join(cluster.PrivateNetworkProblem(), CanPatchClocks()); err != nil {
-		t.Skip(err)
+		t.Skip("needs a private network, and clocks that can be changed:", err)
 	}
 	t.Parallel()
 	// Unlike date, bash reads the clock in its own process. It does so for each line that it receives. It must not pause

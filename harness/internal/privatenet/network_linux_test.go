@@ -74,7 +74,7 @@ type testNetwork struct {
 func startTestNetwork(t *testing.T) testNetwork {
 	n, err := Start(testTopology, 1)
 	if errors.Is(err, ErrUnavailable) {
-		t.Skip(err)
+		t.Skip("needs a private network:", err)
 	}
 	must(t, err)
 	t.Cleanup(func() {

@@ -29,7 +29,7 @@ func TestTimelineIsMergedAndReadBack(t *testing.T) {
 	other := t.TempDir()
 	err := os.Symlink(filepath.Join(dir, report.TimelineFile), filepath.Join(other, report.TimelineFile))
 	if err != nil {
-		t.Skip(err)
+		t.Skip("needs symbolic links:", err)
 	}
 	if got := slices.Collect(Read(other)); got != nil {
 		t.Errorf("a link was followed: %v", got)
