@@ -18,7 +18,7 @@ import (
 func init() { helpers["dials"] = runDialer }
 
 // runDialer is an echo node on args[0] that also listens on args[1] and stays
-// connected to args[2], each unless empty. Its connections last args[3] each.
+// connected to each address in args[2], unless these are empty. Its connections last args[3] each.
 func runDialer(args []string) error {
 	l, err := net.Listen("tcp", args[0])
 	if err != nil {
@@ -27,8 +27,8 @@ func runDialer(args []string) error {
 	if args[1] != "" {
 		go func() { exit(harnesstest.RunEcho(args[1])) }()
 	}
-	if args[2] != "" {
-		to := netip.MustParseAddrPort(args[2])
+	for address := range strings.FieldsSeq(args[2]) {
+		to := netip.MustParseAddrPort(address)
 		hold, _ := time.ParseDuration(args[3])
 		fd := connect(to) // before the node responds
 		go func() {
@@ -57,8 +57,8 @@ func connect(to netip.AddrPort) (fd int) {
 	}
 }
 
-// dialers is a store in which n1 also listens on side and node from dials to.
-// PORT in either address is n1's port.
+// dialers is a store in which n1 also listens on side and node from dials the addresses in to.
+// PORT in any address is n1's port.
 func dialers(t *testing.T, side, from, to, hold string) *fakeTarget {
 	port := ""
 	return &fakeTarget{command: func(n NodeSpec) (Command, error) {
@@ -68,7 +68,7 @@ func dialers(t *testing.T, side, from, to, hold string) *fakeTarget {
 			args[2] = strings.Replace(side, "PORT", port, 1)
 		}
 		if n.ID == from {
-			args[3] = strings.Replace(to, "PORT", port, 1)
+			args[3] = strings.ReplaceAll(to, "PORT", port)
 		}
 		return Command{Path: self(t), Args: args}, nil
 	}, connect: func(string, string) (Client, error) {
@@ -76,13 +76,15 @@ func dialers(t *testing.T, side, from, to, hold string) *fakeTarget {
 	}}
 }
 
-// partitioned is a long run that ends with a link fault.
+// partitioned is a run that ends with a link fault. It is so long that in effect it lasts until a bypass stops it.
+// On a busy machine, the readings of the connection table are seconds apart.
 func partitioned(target Target) Config {
+	const duration = time.Minute
 	step := cut
-	step.At = 9 * time.Second
-	plan, _ := faultnet.Plan("none", 1, Topology(2, 4), 10*time.Second)
+	step.At = duration - time.Second
+	plan, _ := faultnet.Plan("none", 1, Topology(2, 4), duration)
 	plan.Steps = []faultnet.Step{step}
-	return Config{Target: target, Nodes: 2, Schedule: &plan, Duration: 10 * time.Second, Rate: 50}
+	return Config{Target: target, Nodes: 2, Schedule: &plan, Duration: duration, Rate: 50}
 }
 
 func TestBypassStopsTheRun(t *testing.T) {
@@ -92,7 +94,8 @@ func TestBypassStopsTheRun(t *testing.T) {
 	defer held.Close()
 	for _, test := range []struct{ name, side, to, hold string }{
 		{"IPv4", "", "127.0.0.1:PORT", "1h"},
-		{"short", "", "127.0.0.1:PORT", "50ms"},
+		// A slow reading of the connection table often misses one short connection at a time, but hardly eight.
+		{"short", "", strings.Repeat("127.0.0.1:PORT ", 8), "50ms"},
 		{"port", other, other, "1h"},
 		{"mapped", "", "[::ffff:127.0.0.1]:PORT", "1h"},
 		{"IPv6", "[::1]:PORT", "[::1]:PORT", "1h"},

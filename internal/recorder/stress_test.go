@@ -77,11 +77,11 @@ func TestStressShrinksAndRepeats(t *testing.T) {
 	hash, _, _ := strings.Cut(giveScenario(t, text), "-")
 	again := failureOf(t, func(t pinyon.TB) { pinyon.StressCounter(t, yielding(true), patient) })
 	wantText(t, again, regexp.QuoteMeta(text[strings.Index(text, "in a scenario"):strings.LastIndex(text, "Load() =")]))
-	fixed := func(t pinyon.TB) { pinyon.StressCounter(t, yielding(false), brief) }
-	got := outcomeOf(t, fixed)
+	got := outcomeOf(t, func(t pinyon.TB) { pinyon.StressCounter(t, yielding(false), brief) })
 	wantText(t, got.errors+got.logs, `^linearizable(?s:.*)only the one scenario`)
 	t.Run("another", func(t *testing.T) {
-		got := outcomeOf(t, fixed)
+		// On one processor, a test stops when its time is up. That may be after one scenario, in which no call yields.
+		got := outcomeOf(t, func(t pinyon.TB) { pinyon.StressCounter(t, yielding(false), varied) })
 		wantText(t, got.errors+got.logs, `^linearizable(?s:.*)is for another test`)
 	})
 	for _, token := range []string{"x", hash + "-1-3-999//", hash + "-1-0-0/", hash + "-1-3-/"} {
