@@ -288,6 +288,7 @@ func TestCompatAdapter(t *testing.T) {
 	skipWithoutLaboratory(t)
 	t.Parallel()
 	eachBaseline(t, "adapter", func(t *testing.T, dir string) {
+		t.Parallel()
 		// The folder of the build decides which module "pinyon" is.
 		for name, module := range map[string]string{"released": dir + "/adapter", "rebuilt": ".."} {
 			t.Run(name, func(t *testing.T) {

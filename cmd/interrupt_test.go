@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"regexp"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -35,10 +36,21 @@ func TestInterruptReportsWhatIsKnown(t *testing.T) {
 	}
 }
 
-// interrupting is the end of an input, shortly after which the user interrupts.
+// interrupting is the end of an input. The user interrupts once the search has begun.
 type interrupting struct{}
 
 func (interrupting) Read([]byte) (int, error) {
-	time.AfterFunc(200*time.Millisecond, func() { syscall.Kill(os.Getpid(), syscall.SIGINT) })
+	go func() {
+		for began := time.Now(); !isSearching() && time.Since(began) < time.Minute; {
+			time.Sleep(10 * time.Millisecond)
+		}
+		syscall.Kill(os.Getpid(), syscall.SIGINT)
+	}()
 	return 0, io.EOF
+}
+
+// isSearching reports whether some goroutine is in the engine's general search.
+func isSearching() bool {
+	stacks := make([]byte, 1<<20)
+	return bytes.Contains(stacks[:runtime.Stack(stacks, true)], []byte("/engine/search.go:"))
 }

@@ -93,7 +93,7 @@ func labPortOfANodeTaken(t *testing.T, program string) {
 	for _, mode := range []string{"silent", "answering"} {
 		l := laboratory(t, program, "--target", strings.Join([]string{name, mode, program}, " "), "--duration", "5s", "--rate", "50")
 		l.says(`node n2 exited: exit status \d+: .*listen tcp 127\.0\.0\.1:\d+: bind: address already in use; see .*node-n2\.log`)
-		if code := l.status(20 * time.Second); code != cli.ExitFailure {
+		if code := l.status(time.Minute); code != cli.ExitFailure {
 			t.Errorf("%s: exit status %d, want %d\n%s", mode, code, cli.ExitFailure, &l.stdout)
 		}
 		l.gone(0)
@@ -109,7 +109,7 @@ func labPortTakenWhileDown(t *testing.T, program string) {
 	l := laboratory(t, program, "--store", "kvabd", "--faults", "kill", "--duration", "4s", "--rate", "100", "--seed", "1")
 	l.says(`kvabd in `)
 	var ports map[string]string
-	for until := time.Now().Add(10 * time.Second); len(ports) < 3 && time.Now().Before(until); time.Sleep(5 * time.Millisecond) {
+	for began := time.Now(); len(ports) < 3 && time.Since(began) < time.Minute; time.Sleep(5 * time.Millisecond) {
 		ports = l.listens()
 	}
 	killed := regexp.MustCompile(`kill (n\d) for`).FindStringSubmatch(l.says(`kill n\d for`))[1]
@@ -127,7 +127,7 @@ func labPortTakenWhileDown(t *testing.T, program string) {
 		}
 	}
 	l.says(`kill ` + killed + `: node ` + killed + ` exited: exit status \d+: .*bind: address already in use; see `)
-	if code := l.status(30 * time.Second); code != cli.ExitConsistent && code != cli.ExitVacuous {
+	if code := l.status(time.Minute); code != cli.ExitConsistent && code != cli.ExitVacuous {
 		t.Errorf("exit status %d, want a verdict\n%s", code, &l.stdout)
 	}
 	if want := "at " + killed + ": "; !strings.Contains(l.stdout.String(), want) {

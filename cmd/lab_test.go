@@ -81,7 +81,7 @@ func laboratory(t *testing.T, program string, args ...string) *lab {
 	}()
 	t.Cleanup(func() {
 		_ = l.cmd.Process.Kill()
-		l.gone(2 * time.Second)
+		l.gone(30 * time.Second)
 	})
 	return l
 }
@@ -89,7 +89,7 @@ func laboratory(t *testing.T, program string, args ...string) *lab {
 // says waits for a line of stderr, which it returns.
 func (l *lab) says(pattern string) string {
 	l.t.Helper()
-	re, limit := regexp.MustCompile(pattern), time.After(20*time.Second)
+	re, limit := regexp.MustCompile(pattern), time.After(time.Minute)
 	var seen []string
 	for {
 		select {
@@ -290,7 +290,7 @@ func labInterruptedTwice(t *testing.T, program string) {
 	if code := l.status(10 * time.Second); code == cli.ExitConsistent {
 		t.Errorf("exit status %d", code)
 	}
-	l.gone(2 * time.Second)
+	l.gone(30 * time.Second)
 }
 
 // When the harness is killed its nodes die too, also those that are stopped.
@@ -302,8 +302,8 @@ func labKilled(t *testing.T, program string) {
 	}
 	ports := l.addresses()
 	l.signal(syscall.SIGKILL)
-	l.status(10 * time.Second)
-	l.gone(2 * time.Second)
+	l.status(time.Minute)
+	l.gone(30 * time.Second)
 	l.closed(ports)
 	report := exec.Command(program, "report", filepath.Join(l.out, "latest"))
 	text, _ := report.CombinedOutput()
@@ -316,7 +316,7 @@ func labKilled(t *testing.T, program string) {
 // A folder that cannot be written is an error and no verdict.
 func labWithoutFolder(t *testing.T, program string) {
 	l := laboratory(t, program, "--store", "kvforward", "--duration", "1s", "--out", os.DevNull)
-	if code := l.status(10 * time.Second); code != cli.ExitFailure && code != cli.ExitNoInput {
+	if code := l.status(time.Minute); code != cli.ExitFailure && code != cli.ExitNoInput {
 		t.Errorf("exit status %d, want that it failed", code)
 	}
 }
@@ -324,7 +324,7 @@ func labWithoutFolder(t *testing.T, program string) {
 // A run directory is what check, run and run --schedule accept.
 func labBundle(t *testing.T, program string) {
 	l := laboratory(t, program, "--store", "kvforward", "--faults", "flaky", "--duration", "1s", "--rate", "100", "--seed", "4")
-	if code := l.status(20 * time.Second); code != cli.ExitConsistent && code != cli.ExitVacuous {
+	if code := l.status(time.Minute); code != cli.ExitConsistent && code != cli.ExitVacuous {
 		t.Fatalf("exit status %d\n%s", code, &l.stdout)
 	}
 	dir, err := filepath.EvalSymlinks(filepath.Join(l.out, "latest"))
@@ -335,11 +335,11 @@ func labBundle(t *testing.T, program string) {
 		t.Errorf("the run has no page that says how to repeat it: %v", err)
 	}
 	again := laboratory(t, program, dir)
-	if code := again.status(20 * time.Second); code != cli.ExitConsistent && code != cli.ExitVacuous {
+	if code := again.status(time.Minute); code != cli.ExitConsistent && code != cli.ExitVacuous {
 		t.Errorf("run RUN: exit status %d", code)
 	}
 	replay := laboratory(t, program, "--store", "kvforward", "--duration", "1s", "--rate", "100", "--schedule", dir)
-	if code := replay.status(20 * time.Second); code != cli.ExitConsistent && code != cli.ExitVacuous {
+	if code := replay.status(time.Minute); code != cli.ExitConsistent && code != cli.ExitVacuous {
 		t.Errorf("run --schedule RUN: exit status %d", code)
 	}
 	first, err := os.ReadFile(filepath.Join(dir, "schedule.jsonl"))
@@ -367,13 +367,13 @@ func labRedis(t *testing.T, program string) {
 		t.Fatalf("go build: %v\n%s", err, out)
 	}
 	l := laboratory(t, program, "--target", adapter, "--faults", "isolate-one", "--duration", "3s", "--rate", "300", "--seed", "4")
-	if code := l.status(30 * time.Second); code != cli.ExitViolation {
+	if code := l.status(time.Minute); code != cli.ExitViolation {
 		t.Fatalf("exit status %d, want a violation\n%s", code, &l.stdout)
 	}
 	if !regexp.MustCompile(`faults +drop: \d+ planned, \d+ applied, [1-9]\d* verified`).MatchString(l.stdout.String()) {
 		t.Errorf("no cut was seen to work:\n%s", &l.stdout)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	path := filepath.Join(l.out, "latest", "history.jsonl")
 	text, _ := exec.CommandContext(ctx, program, "check", "--level", "all", path).Output() // exits by the level that it claims

@@ -208,7 +208,7 @@ func parsed(t testing.TB, text []byte) *history.Raw {
 // eventually waits until what must come has come.
 func eventually(t testing.TB, what string, is func() bool) {
 	t.Helper()
-	for until := time.Now().Add(8 * time.Second); !is(); time.Sleep(2 * time.Millisecond) {
+	for until := time.Now().Add(30 * time.Second); !is(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(until) {
 			t.Fatalf("in vain: %s", what)
 		}

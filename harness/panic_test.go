@@ -51,7 +51,7 @@ func TestPanicLeavesNoProcess(t *testing.T) {
 		t.Run(where, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
-			ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
 			out, err := exec.CommandContext(ctx, self(t), "panics", where, dir).CombinedOutput()
 			if err == nil || !strings.Contains(string(out), "panic: as it was told") {
@@ -64,13 +64,7 @@ func TestPanicLeavesNoProcess(t *testing.T) {
 					}
 				}
 			})
-			until := time.Now().Add(2 * time.Second)
-			for len(processes(t, dir)) > 0 {
-				if time.Now().After(until) {
-					t.Fatalf("after 2 seconds processes are left: %v", processes(t, dir))
-				}
-				time.Sleep(5 * time.Millisecond)
-			}
+			eventually(t, "the end of all processes", func() bool { return len(processes(t, dir)) == 0 })
 		})
 	}
 }

@@ -179,7 +179,8 @@ func TestSavedScheduleIsReplayed(t *testing.T) {
 func TestOnlineStopsWithNodesFrozen(t *testing.T) {
 	t.Parallel()
 	states := map[string]string{}
-	c := Config{Target: fixtureOf(t, "kvquorum", ""), Online: true, Keys: 1, Rate: 300, Duration: 8 * time.Second, Faults: "pause", Seed: 2}
+	c := Config{Target: fixtureOf(t, "kvquorum", ""), Online: true, Keys: 1, Rate: 300, Duration: time.Minute,
+		Faults: "pause", Seed: 2}
 	began := time.Now()
 	c.Hold = func(s *Stop) {
 		for id, pid := range s.Process {

@@ -45,7 +45,7 @@ func TestThroughTheWire(t *testing.T) {
 	must(t, err)
 	for name, target := range map[string]Target{"fixture": fixtureOf(t, "kvsingle", ""), "program": good} {
 		t.Run(name, func(t *testing.T) {
-			ctx, cancel := context.WithTimeout(t.Context(), 8*time.Second)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
 			client, err := target.Connect(ctx, "c1.0", single(t))
 			must(t, err)
@@ -115,7 +115,11 @@ func TestFixtureClientOutcomes(t *testing.T) {
 				defer server.Close()
 				address = server.Listener.Addr().String()
 			}
-			ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+			limit := time.Minute // a busy machine must not turn an answer into a timeout
+			if test.why == "timeout" {
+				limit = 300 * time.Millisecond
+			}
+			ctx, cancel := context.WithTimeout(t.Context(), limit)
 			defer cancel()
 			client, err := fixtureOf(t, "kvsingle", "").Connect(ctx, "c1.0", address)
 			must(t, err)

@@ -105,7 +105,7 @@ func TestProgramThatGoesWrong(t *testing.T) {
 	for mode, want := range map[string]string{"garbage": "expected one JSON object per line", "dies": "the adapter exited", "silent": "deadline"} {
 		p, err := startProgram(t, mode)
 		harnesstest.Must(t, err)
-		limit := 8 * time.Second
+		limit := time.Minute
 		if mode == "silent" {
 			limit = 50 * time.Millisecond
 		}
@@ -144,7 +144,7 @@ func TestProgramAnswersOutOfOrder(t *testing.T) {
 	var wg sync.WaitGroup
 	for _, key := range []string{"a", "b"} {
 		wg.Go(func() {
-			ctx, cancel := context.WithTimeout(t.Context(), 8*time.Second)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
 			r := (&Client{Process: p, Name: key}).Do(ctx, workload.Operation{F: "get", Key: history.String(key)})
 			if r.Outcome != history.OK || r.Out != history.String(key) {

@@ -16,7 +16,7 @@ func Must(t testing.TB, err error) {
 // Eventually waits until what must come has come.
 func Eventually(t testing.TB, what string, is func() bool) {
 	t.Helper()
-	for until := time.Now().Add(8 * time.Second); !is(); time.Sleep(2 * time.Millisecond) {
+	for until := time.Now().Add(30 * time.Second); !is(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(until) {
 			t.Fatalf("in vain: %s", what)
 		}

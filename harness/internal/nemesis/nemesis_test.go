@@ -204,7 +204,7 @@ func TestUndoGoesOnAfterAnError(t *testing.T) {
 func TestKilledNodeRefusesDials(t *testing.T) {
 	e := newEchoes(t, processEchoes(t))
 	kill := faultnet.Step{For: 100 * time.Millisecond, Kind: faultnet.Kill, Nodes: []string{"n1", "n3"}}
-	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	harnesstest.Must(t, e.nemesis.undo(ctx, e.newInjection(&kill))) // the first start
 	before := e.MainPIDs()
@@ -240,7 +240,7 @@ func TestNodesAreHitTogether(t *testing.T) {
 			return errors.New("n3 fails")
 		}
 		arrived <- id
-		for until := time.Now().Add(5 * time.Second); len(arrived) < 2; time.Sleep(time.Millisecond) {
+		for until := time.Now().Add(time.Minute); len(arrived) < 2; time.Sleep(time.Millisecond) {
 			if time.Now().After(until) {
 				return errors.New(id + " is alone")
 			}
