@@ -13,6 +13,7 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/internal/harnesstest"
 	"pinyon/harness/internal/sockets"
+	"pinyon/internal/testkit/effort"
 )
 
 func init() { helpers["dials"] = runDialer }
@@ -88,6 +89,7 @@ func partitioned(target Target) Config {
 }
 
 func TestBypassStopsTheRun(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	held, other, err := sockets.Reserve()
 	must(t, err)
@@ -118,6 +120,7 @@ func TestBypassStopsTheRun(t *testing.T) {
 }
 
 func TestBypassByAClient(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	target := dialers(t, "", "", "", "")
 	listen := ""
@@ -135,6 +138,7 @@ func TestBypassByAClient(t *testing.T) {
 }
 
 func TestBypassWithoutLinkFaultsIsANotice(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	var out strings.Builder
 	recorded(t, Config{Target: dialers(t, "", "n2", "127.0.0.1:PORT", "1h"), Nodes: 2, Ops: 10}).Print(&out)
@@ -144,6 +148,7 @@ func TestBypassWithoutLinkFaultsIsANotice(t *testing.T) {
 }
 
 func TestNodeMayConnectToItself(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, hold := range []string{"1h", "2ms"} {
 		c := partitioned(dialers(t, "", "n1", "127.0.0.1:PORT", hold))

@@ -13,6 +13,7 @@ import (
 	"pinyon"
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
+	"pinyon/internal/testkit/effort"
 )
 
 // quickCases are three runs of one store.
@@ -26,6 +27,7 @@ func quickCases() (cases []Case) {
 // A campaign that was interrupted goes on where it stopped: what has a result
 // is not run again, and a last line that was cut off is.
 func TestCampaignGoesOn(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	var mutex sync.Mutex
 	var ran []string
@@ -62,6 +64,7 @@ func TestCampaignGoesOn(t *testing.T) {
 
 // A run that did not pass keeps its folder, which says the same once more.
 func TestCampaignKeepsWhatDidNotPass(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	c := &Campaign{Dir: t.TempDir(), Program: nodeProgram(t), Duration: 1200 * time.Millisecond, Rate: 300, First: true, Budget: 20 * time.Second}
 	list, err := c.Run(t.Context(), []Case{{Store: "kvquorum", Faults: "halves", Keys: 1, Seed: 1}, {Store: "nobody", Faults: "none", Seed: 1}})
@@ -83,6 +86,7 @@ func TestCampaignKeepsWhatDidNotPass(t *testing.T) {
 
 // What an interrupt leaves out has no result, and the rest is all there.
 func TestCampaignEndsWithItsContext(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	c := &Campaign{Program: nodeProgram(t), Duration: 200 * time.Millisecond, Rate: 50, Done: func(CaseResult) { cancel() }}

@@ -19,6 +19,7 @@ import (
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/process"
+	"pinyon/internal/testkit/effort"
 )
 
 // serveCorrectly is the shell command that runs a node. The tests pass the test binary as --server would.
@@ -134,6 +135,7 @@ func (f failedStartup) explains(err error) bool {
 }
 
 func TestNodeThatDoesNotComeUp(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	for _, f := range failedStartups {
 		t.Run(f.name, func(t *testing.T) {
@@ -158,6 +160,7 @@ func TestNodeThatDoesNotComeUp(t *testing.T) {
 }
 
 func TestWithdrawnWorkloadIsNotBlamedOnANode(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	_, err := startUDPCluster(t, "nodes: 1\nworkload: counter\n"+commandKey("start", serveCorrectly))
 	if !errors.Is(err, ErrWorkload) || strings.Contains(err.Error(), "did not come up") {
@@ -166,6 +169,7 @@ func TestWithdrawnWorkloadIsNotBlamedOnANode(t *testing.T) {
 }
 
 func TestClusterCommandsGetTheirEnvironmentInOrder(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	note := func(key string) string {
 		return `echo "` + key + ` $PINYON_NODE restart=$PINYON_RESTART" >> "$PINYON_FILE_DIR/order"`
@@ -213,6 +217,7 @@ start: exit 3 # the user nobody may be unable to run the test's own program
 }
 
 func TestFaultsReachAForkedServer(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	kinds := []faultnet.Kind{faultnet.Pause, faultnet.Kill, faultnet.Power}
 	if err := cluster.CanCutPower(); err != nil {
@@ -276,6 +281,7 @@ func checkFaultReachesServer(t *testing.T, c *deployment, kind faultnet.Kind) {
 }
 
 func TestLeaderCommand(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	c, err := startUDPCluster(t, commandKey("start", serveCorrectly)+commandKey("leader", "cat opinion"))
 	must(t, err)
@@ -305,6 +311,7 @@ func TestLeaderCommand(t *testing.T) {
 
 // A restarted node may not become ready until the recover command has run, as in Galera after a loss of quorum.
 func TestRecoverCommandRunsBeforeANodeIsReady(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	c, err := startUDPCluster(t, "nodes: 2\n"+commandKey("start", serveCorrectly)+
 		commandKey("ready", "test ! -e stuck")+commandKey("recover", "rm -f stuck; echo done on $PINYON_NODE"))
@@ -327,6 +334,7 @@ func TestRecoverCommandRunsBeforeANodeIsReady(t *testing.T) {
 }
 
 func TestActionsAndSettingsOfAClusterFile(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	c, err := startUDPCluster(t, "nodes: 2\nsettings: {BATCH: [7, 1]}\n"+commandKey("start", serveCorrectly)+`actions:
   compact: echo working; echo "$PINYON_NODE $PINYON_RANDOM $BATCH hunter2"

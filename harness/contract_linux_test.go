@@ -16,6 +16,7 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/harnesstest"
+	"pinyon/internal/testkit/effort"
 )
 
 func init() { helpers["ring"], helpers["chatter"] = runRing, runChatter }
@@ -86,6 +87,7 @@ func ringTarget(t testing.TB, options map[string]string) (Target, error) {
 }
 
 func TestTwoPortsWithSharedAddresses(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	target, err := ringTarget(t, nil)
 	must(t, err)
@@ -127,6 +129,7 @@ func TestTwoPortsWithSharedAddresses(t *testing.T) {
 }
 
 func TestStoreWithoutLinks(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	if _, err := ringTarget(t, map[string]string{"links": "no"}); !errors.Is(err, ErrOption) {
 		t.Errorf("an invalid option: %v", err)
@@ -148,6 +151,7 @@ func TestStoreWithoutLinks(t *testing.T) {
 }
 
 func TestLaunchErrors(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for want, c := range map[string]Command{
 		"setup step sh: exit status 3: no space": {Setup: []adapter.Process{sh("echo no space; exit 3")}},

@@ -4,9 +4,12 @@ import (
 	"errors"
 	"io/fs"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 func TestRecordKeepsYAMLFiles(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	c := Config{Target: fixtureOf(t, "kvraft", ""), Ops: 30, Level: "../testdata/levels/cached-reads.yaml",
 		Oracles: []string{"raft", "../testdata/oracles/raft.yaml"}}

@@ -13,11 +13,13 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/internal/nemesis"
 	"pinyon/harness/internal/online"
+	"pinyon/internal/testkit/effort"
 )
 
 // Faults go on round after round, and the end of the context is the normal end. Meanwhile the
 // check stands still, which neither stops the run nor shows in its history.
 func TestEndlessRunGoesOnInRounds(t *testing.T) {
+	effort.Slow(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("the laboratory requires Linux")
 	}

@@ -7,9 +7,11 @@ import (
 
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
+	"pinyon/internal/testkit/effort"
 )
 
 func TestOnlyAFullDiskExposesItsBug(t *testing.T) {
+	effort.Slow(t)
 	for _, c := range []struct {
 		bug  string
 		kind faultnet.Kind

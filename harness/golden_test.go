@@ -21,6 +21,7 @@ import (
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
+	"pinyon/internal/testkit/effort"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -111,6 +112,7 @@ func generatedOperations(t *testing.T, claim Claim, c Config) (lines []string) {
 
 // The golden file shows the first and last operations of the first seed, and a digest of all operations of each seed.
 func TestGeneratedOperations(t *testing.T) {
+	effort.Slow(t)
 	offers := algo.Map(Workloads(), func(name string) string { return fmt.Sprintf(`"workloads":[%q]`, name) })
 	offers = append(offers,
 		`"workloads":[{"name":"queue","ops":["enqueue","dequeue","ack","nack"]}]`,

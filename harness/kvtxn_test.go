@@ -9,10 +9,12 @@ import (
 
 	"pinyon"
 	"pinyon/consistency"
+	"pinyon/internal/testkit/effort"
 )
 
 // Each bug of kvtxn causes the anomaly that it is named after, and keeps the level below.
 func TestTransactionBugs(t *testing.T) {
+	effort.Slow(t)
 	for _, c := range []struct{ bug, keeps, breaks string }{
 		{"", "strict-serializable", ""},
 		{"write-skew", "strong-snapshot-isolation", "serializable"},

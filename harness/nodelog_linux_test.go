@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"pinyon/faultnet"
+	"pinyon/internal/testkit/effort"
 )
 
 // savedLog returns the file of n1's log, brought up to date.
@@ -18,6 +19,7 @@ func savedLog(c *deployment) string {
 }
 
 func TestNodeLogIsPrivateAndHasNoSecrets(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	c, err := startUDPCluster(t, "nodes: 1\nenv: {API_TOKEN: opensesame}\n"+
 		commandKey("setup", `printf 'setup %s' "$API_TOKEN"`)+
@@ -50,6 +52,7 @@ func init() {
 }
 
 func TestSocketOutsideANodesDirectories(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	dir, err := os.MkdirTemp("", "socket") // t.TempDir may be too long for a socket's path
 	must(t, err)

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/faultnet"
+	"pinyon/internal/testkit/effort"
 )
 
 // panicsOnRestart is a store whose nodes log a panic when they restart, and then carry on.
@@ -23,6 +24,7 @@ func (p panicsOnRestart) Command(node NodeSpec) (Command, error) {
 
 // A store of one node is killed for a second. Then its log gets a panic that no crash explains.
 func TestRunHasStatistics(t *testing.T) {
+	effort.Slow(t)
 	plan, err := faultnet.Plan("none", 1, Topology(1, 2), 2*time.Second)
 	must(t, err)
 	kill := faultnet.Step{At: 300 * time.Millisecond, For: time.Second, Kind: faultnet.Kill, Nodes: []string{"n1"}}
@@ -61,6 +63,7 @@ func TestRunHasStatistics(t *testing.T) {
 
 // The leader of kvforward is fixed, so isolating it tests no failover.
 func TestASavedRunSaysThatNoFailoverWasTested(t *testing.T) {
+	effort.Slow(t)
 	// On a loaded machine, a short run may end before any node has named the leader.
 	for _, duration := range []time.Duration{time.Second, 4 * time.Second, 16 * time.Second} {
 		plan, err := faultnet.Plan("isolate-leader", 1, Topology(2, 4), duration)

@@ -14,6 +14,7 @@ import (
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/disk"
 	"pinyon/harness/internal/process"
+	"pinyon/internal/testkit/effort"
 )
 
 func needPower(t *testing.T) {
@@ -24,6 +25,7 @@ func needPower(t *testing.T) {
 }
 
 func TestPowerFindsUnsyncedLog(t *testing.T) {
+	effort.Slow(t)
 	needPower(t)
 	verdict := func(bug string, d time.Duration) spec.Kind {
 		sum := recorded(t, Config{Target: fixtureOf(t, "kvraft", bug), Nodes: 1, Faults: "power", Duration: d, Rate: 100, Seed: 5})

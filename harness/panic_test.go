@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"pinyon/internal/testkit/effort"
 	"pinyon/kvstores"
 )
 
@@ -44,6 +45,7 @@ func (panicking) Bootstrap(context.Context, map[string]string) error { panic("as
 // A panic, wherever it is, leaves no process: not even one that is stopped, or
 // that heeds no signal and no end of its input.
 func TestPanicLeavesNoProcess(t *testing.T) {
+	effort.Slow(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("the laboratory requires Linux")
 	}

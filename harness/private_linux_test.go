@@ -20,6 +20,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/cluster"
+	"pinyon/internal/testkit/effort"
 )
 
 // runUntil records ever longer runs until one is good enough, since a short run on a busy machine may see too little.
@@ -55,6 +56,7 @@ func mustPass(t *testing.T, c Config) *Summary {
 }
 
 func TestCorrectUDPStorePasses(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	target, err := udpCluster(t.Context(), t.TempDir(), commandKey("start", serveCorrectly))
 	must(t, err)
@@ -72,6 +74,7 @@ func TestCorrectUDPStorePasses(t *testing.T) {
 }
 
 func TestStaleUDPStoreFailsUnderAPartition(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	target, err := udpCluster(t.Context(), t.TempDir(), commandKey("start", `"$PINYON_SERVER" udpstore stale`))
 	must(t, err)
@@ -83,6 +86,7 @@ func TestStaleUDPStoreFailsUnderAPartition(t *testing.T) {
 
 // In the UDP store, n2 and n3 never talk to each other.
 func TestFaultWithoutPacketsIsNotVerified(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	target, err := udpCluster(t.Context(), t.TempDir(), commandKey("start", serveCorrectly))
 	must(t, err)
@@ -103,6 +107,7 @@ func TestFaultWithoutPacketsIsNotVerified(t *testing.T) {
 
 // The oracle is a file beside the cluster file, which the run copies into its own directory.
 func TestContinuousRunOfAClusterFile(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	dir := t.TempDir()
 	oracle := "oracle: mine\nversion: 1\nfields: {index: int}\nscope: all\norder_by: [index]\n"
@@ -116,11 +121,13 @@ func TestContinuousRunOfAClusterFile(t *testing.T) {
 }
 
 func TestExampleStoreOnAPrivateNetwork(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	mustPass(t, Config{Target: fixtureOf(t, "kvraft", ""), Faults: "halves", PrivateNetwork: true})
 }
 
 func TestAdapterOnAPrivateNetworkGetsItsRecoveryStep(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	recovered := filepath.Join(t.TempDir(), "recovered")
 	target, err := Program(t.Context(), []string{self(t), "udpadapter", recovered})
@@ -144,6 +151,7 @@ func init() {
 }
 
 func TestProxiesPointToThePrivateNetwork(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	single := fixtureOf(t, "kvsingle", "")
 	withUDP := wrapped{Target: single, command: func(n NodeSpec) (Command, error) {
@@ -199,6 +207,7 @@ func init() {
 
 // A namespace lasts only while a process or a mount refers to it, so the test looks for those.
 func TestKilledRunsLeaveNothing(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	var startup time.Duration // how long the first run took to begin its history
 	for i := range *killedRuns {

@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/nemesis"
+	"pinyon/internal/testkit/effort"
 	"pinyon/kvstores"
 )
 
@@ -147,6 +148,7 @@ func startProgram(t *testing.T, mode string) (*program, error) {
 
 // A run through a program is one like any other.
 func TestProgramRecordsARun(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	p, err := startProgram(t, "good")
 	must(t, err)
@@ -182,6 +184,7 @@ func TestProgramTakesClockFaultsOnlyByName(t *testing.T) {
 // A program that dies in the middle of a run ends it with an error; what was
 // recorded stays, and so does no process.
 func TestProgramThatDiesInARun(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	p, err := startProgram(t, "dies")
 	must(t, err)

@@ -15,12 +15,14 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/nemesis"
+	"pinyon/internal/testkit/effort"
 )
 
 // A whole run with a real store and real faults: what the clients did stands in
 // the history, the header says how exact its clock is, faults are notes in it,
 // and the folder holds all that a bundle does.
 func TestRecord(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	c := Config{Target: fixtureOf(t, "kvraft", ""), Faults: "isolate-one", Duration: 2 * time.Second, Rate: 300, Keys: 3, Seed: 5}
 	sum := recorded(t, c)
@@ -93,6 +95,7 @@ func checkFaultFiles(t *testing.T, sum *Summary, h *history.Raw) {
 
 // A run whose injectors do nothing is vacuous, in a run and in a campaign.
 func TestDisarmedRunIsVacuous(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	sum := recorded(t, Config{Target: fixtureOf(t, "kvraft", ""), Faults: "halves", Duration: time.Second, Rate: 200, Seed: 1, disarm: true})
 	if len(sum.Faults) != 1 || sum.Faults[0].Applied == 0 || sum.Faults[0].Verified != 0 || sum.Vacuous() == "" {
@@ -110,6 +113,7 @@ func TestDisarmedRunIsVacuous(t *testing.T) {
 // that says otherwise is caught; one that tells the truth is not. Nobody is left
 // without an answer by a node that is known to be dead.
 func TestKillAllFindsWhatWasNotSynced(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for bug, want := range map[string]spec.Kind{"": spec.Consistent, "lose-buffered-log": spec.Violation} {
 		sum := recorded(t, Config{Target: fixtureOf(t, "kvraft", bug), Faults: "kill-all", Duration: 2 * time.Second, Rate: 300, Seed: 5})
@@ -130,6 +134,7 @@ func TestKillAllFindsWhatWasNotSynced(t *testing.T) {
 // What one seed plans is the same bytes every time, and a schedule that was
 // saved is the one that runs.
 func TestSavedScheduleIsReplayed(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	topo := Topology(3, 6)
 	var files [2][]byte
@@ -177,6 +182,7 @@ func TestSavedScheduleIsReplayed(t *testing.T) {
 
 // Online ends at the first impossible return, with every node stopped.
 func TestOnlineStopsWithNodesFrozen(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	states := map[string]string{}
 	c := Config{Target: fixtureOf(t, "kvquorum", ""), Online: true, Keys: 1, Rate: 300, Duration: time.Minute,
@@ -211,6 +217,7 @@ func TestOnlineStopsWithNodesFrozen(t *testing.T) {
 
 // A run leaves no goroutine behind.
 func TestRunLeavesNoGoroutine(t *testing.T) {
+	effort.Slow(t)
 	recorded(t, Config{Target: fixtureOf(t, "kvforward", ""), Faults: "flaky", Duration: 500 * time.Millisecond, Rate: 100})
 	eventually(t, "the end of every goroutine", func() bool { return len(goroutines()) == 0 })
 }
@@ -237,6 +244,7 @@ func TestRecordInAFolderThatIsNotThere(t *testing.T) {
 
 // A store whose nodes end at once says which, and where its log is.
 func TestNodeThatDoesNotStart(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	inner := fixtureOf(t, "kvforward", "")
 	target := wrapped{inner, func(n NodeSpec) (Command, error) {

@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 func TestStateCommandOfAClusterFile(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	c, err := startUDPCluster(t, "nodes: 2\n"+commandKey("start", serveCorrectly)+
 		commandKey("state", "echo denied for hunter2", `test $PINYON_NODE = n1 && echo "1042 of-$PINYON_NODE"`))

@@ -12,6 +12,7 @@ import (
 
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
+	"pinyon/internal/testkit/effort"
 )
 
 // udpProxy returns the keys of a service through which the clients connect. A node of the UDP store that is not n1
@@ -29,6 +30,7 @@ services:
 }
 
 func TestServicesStartInOrderWithTheirVariables(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	noteAs := func(key string) string { return `echo "` + key + ` $PINYON_NODE" >> "$PINYON_FILE_DIR/order"` }
 	const describe = `echo "$PINYON_NODES $PINYON_STORE_NODES $PINYON_STORE_IPS $PINYON_MY_DIRECTORY_NODES ` +
@@ -75,6 +77,7 @@ func TestServiceThatDoesNotComeUp(t *testing.T) {
 }
 
 func TestCrashOfAServiceIsReported(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	// The services exit once the load has begun.
 	const keys = `start: 'until [ -e ../history.jsonl ]; do sleep 0.02; done; echo "panic: lost"; exit 3', ready: true`
@@ -99,6 +102,7 @@ func TestCrashOfAServiceIsReported(t *testing.T) {
 }
 
 func TestClientsConnectThroughAService(t *testing.T) {
+	effort.Slow(t)
 	needPrivateNetwork(t)
 	// run records runs with one fault on proxy-1, as a replay or a shrunk schedule would, until one has the verdict.
 	run := func(t *testing.T, mode string, step faultnet.Step, want spec.Kind) {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"pinyon/harness/internal/process"
+	"pinyon/internal/testkit/effort"
 )
 
 func init() {
@@ -56,6 +57,7 @@ func runHarness(args []string) error {
 }
 
 func TestKill9LeavesNoDescendant(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	dir := t.TempDir()
 	t.Cleanup(func() {

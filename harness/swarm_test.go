@@ -14,6 +14,7 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/cluster"
+	"pinyon/internal/testkit/effort"
 )
 
 // claiming is a Target that has nothing but a claim, which is all that planning needs.
@@ -41,6 +42,7 @@ func storeClaiming(survives []faultnet.Kind, actions ...string) claiming {
 }
 
 func TestSwarmStaysWithinTheClaim(t *testing.T) {
+	effort.Slow(t)
 	target := storeClaiming([]faultnet.Kind{faultnet.Truncate}, "compact", adapter.AddMember)
 	target.claim.Rate = 300
 	labels, mixes, nodes := map[string]bool{}, map[int]bool{}, map[int]bool{}
@@ -181,6 +183,7 @@ func TestContinuousSwarmGetsDisksFromTheStart(t *testing.T) {
 
 // A seed that a user has saved must go on drawing the same settings and the same schedule.
 func TestSeedsKeepTheirSwarms(t *testing.T) {
+	effort.Slow(t)
 	for profile, want := range map[string]string{"swarm-1": "f01e48ac965ccbb8", "swarm": "7ab4742c89cafb24"} {
 		if got := digestOfSwarms(t, profile); got != want {
 			t.Errorf("the runs of %s have changed: their digest is %s", profile, got)

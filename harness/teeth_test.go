@@ -10,6 +10,7 @@ import (
 	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/kvstores"
 )
 
@@ -18,6 +19,7 @@ import (
 // that comes back are each convicted at the level that the store claims, and
 // without its hints: the levels have teeth on what stores really do.
 func TestTeeth(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, s := range kvstores.Stores() {
 		if s.Wrong != "" || s.Model != "kv" {

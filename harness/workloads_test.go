@@ -16,6 +16,7 @@ import (
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/checks"
 	"pinyon/harness/internal/examplestore"
+	"pinyon/internal/testkit/effort"
 	"pinyon/kvstores"
 )
 
@@ -85,6 +86,7 @@ func objectsUnder(t *testing.T, store kvstores.Store, name, bug string) *pinyon.
 
 // Each workload catches its bug, and passes the same store without it, whatever is lost.
 func TestWorkloadsCatchTheirBugs(t *testing.T) {
+	effort.Slow(t)
 	store, err := kvstores.Lookup("kvobjects")
 	must(t, err)
 	found := map[string]string{"set": "lost element", "queue": "duplicate element", "bank": "not linearizable", "lock": "not linearizable",

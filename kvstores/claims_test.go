@@ -4,12 +4,15 @@ import (
 	"encoding/json"
 	"errors"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // What a store says of its leaders and links decides which faults are refused
 // for it, so it must be so: no node of one that is Leaderless ever names a
 // leader, and none of one that is Apart sends its peers anything.
 func TestLeaderlessAndApartAreSo(t *testing.T) {
+	effort.Slow(t)
 	for _, s := range Stores() {
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // ask1 is one put by a client of its own.
@@ -23,6 +25,7 @@ func ask1(t *testing.T, address string, timeout time.Duration) Reply {
 }
 
 func TestClientKnowsThreeOutcomes(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	text := func(status int, body string) string {
 		return answering(t, func(w http.ResponseWriter, _ *http.Request) {
@@ -129,6 +132,7 @@ func TestClientSendsOnce(t *testing.T) {
 
 // What clients send and stores answer stays what it was on the wire.
 func TestThroughTheWire(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for name, n := range map[string]int{"kvsingle": 1, "kvforward": 2, "kvsplit": 2, "kvsync": 2, "kvquorum": 2, "kvabd": 3, "kvgryff": 3, "kvzab": 3} {
 		t.Run(name, func(t *testing.T) {

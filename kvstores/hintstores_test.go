@@ -12,10 +12,12 @@ import (
 	"time"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 )
 
 // The stores whose claim rests on hints keep it, healthy and under faults.
 func TestHintStoresKeepTheirClaims(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, store := range []string{"kvgryff", "kvzab"} {
 		for _, c := range []struct {
@@ -125,6 +127,7 @@ func stampOf(t *testing.T, v history.Value) (s []int64) {
 
 // Compare-and-set counts right under contention: as many succeed as the value moved.
 func TestGryffModifiesOnce(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, f := range []string{"cas", "add"} {
 		t.Run(f, func(t *testing.T) {
@@ -206,6 +209,7 @@ func lostCausality(t *testing.T, bug string) (old int) {
 }
 
 func TestGryffKeepsCausality(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	if old := lostCausality(t, ""); old > 0 {
 		t.Errorf("%d gets lost what their client had seen", old)
@@ -243,6 +247,7 @@ func TestFailuresKeepWhatIsCarried(t *testing.T) {
 
 // The replica that lags behind what a client has seen waits, and with the bug does not.
 func TestZabHeedsSessions(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, bug := range []string{"", "read-backwards-after-reconnect"} {
 		r := newRing(t, "kvzab", 3, bug, true)
@@ -285,6 +290,7 @@ func TestZabWithoutSessionsIsConvicted(t *testing.T) {
 
 // A minority's leader commits nothing, and the majority goes on.
 func TestZabServesTheMajority(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	r := newRing(t, "kvzab", 3, "", true)
 	r.ready()
@@ -328,6 +334,7 @@ func (r *ring) few(ids ...string) {
 // A replica that lacks more than the others have kept is given the state, and
 // what was dropped is neither lost by a restart nor by a change of leaders.
 func TestZabDropsWhatIsOld(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	r := newRing(t, "kvzab", 3, "", true)
 	r.few(r.names...)
@@ -402,6 +409,7 @@ func TestZabDropsWhatIsOld(t *testing.T) {
 // Hints cost no message: as many are sent with them as without, and a local
 // read sends none.
 func TestHintsCostNoMessage(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, store := range []string{"kvabd", "kvgryff"} {
 		on, off := messages(t, store, "on"), messages(t, store, "off")
@@ -449,6 +457,7 @@ func messages(t *testing.T, store, hints string) (all int64) {
 
 // A node that is closed leaves nothing running behind. Not parallel: it counts.
 func TestNothingIsLeftRunning(t *testing.T) {
+	effort.Slow(t)
 	for _, store := range []string{"kvsingle", "kvforward", "kvsplit", "kvsync", "kvquorum", "kvabd", "kvgryff", "kvzab"} {
 		before := runtime.NumGoroutine()
 		r := newRing(t, store, 3, "", true)

@@ -12,12 +12,14 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
 var epaxosLoad = []string{"put", "get", "get", "cas"}
 
 // Both stores keep their claim, healthy and under faults.
 func TestEpaxosKeepsItsClaim(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, c := range []struct {
 		store, name string
@@ -235,6 +237,7 @@ func TestEpaxosServesTheMajority(t *testing.T) {
 
 // A node that is cut off learns what it missed.
 func TestEpaxosCatchesUp(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	r := newRing(t, "kvepaxos", 3, "", false)
 	p := &person{r: r, name: "p"}
@@ -326,6 +329,7 @@ func TestEpaxosDoesNotRepeat(t *testing.T) {
 
 // Mistakes that lie in the order of execution are soon convicted in a healthy run.
 func TestEpaxosBugsAreConvicted(t *testing.T) {
+	effort.Slow(t)
 	for store, bugs := range map[string][]string{"kvepaxos": {noTieBreak, skipCommitted}, "kvepaxos-revisited": {skipCommitted}} {
 		for _, bug := range bugs {
 			t.Run(store+" "+bug, func(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
 // follower starts kvfollower under an option.
@@ -51,6 +52,7 @@ func without(list []string, id string) (rest []string) {
 }
 
 func TestFollowerKeepsItsPromiseAndNoMore(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, c := range []struct{ option, value, bug string }{
 		{"k", "3", ""}, {"k", "3", "unbounded-lag"}, {"t", "200ms", ""}, {"t", "200ms", "unbounded-lag"},
@@ -73,6 +75,7 @@ func TestFollowerKeepsItsPromiseAndNoMore(t *testing.T) {
 }
 
 func TestFollowerThatIsCutOff(t *testing.T) {
+	effort.Slow(t)
 	for _, c := range []struct {
 		option, value, bug string
 		late               string // the outcome of a read after a second

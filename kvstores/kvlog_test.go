@@ -7,6 +7,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // entry asks for a position of the log until it is there.
@@ -131,6 +133,7 @@ func TestLogLateSequencer(t *testing.T) {
 // cut off and killed, and then looks at the log: everything acknowledged is
 // there once, and in the order of time.
 func TestLogServesThroughFailovers(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	r := newRing(t, "kvlog", 3, "", true)
 	r.ready()

@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"testing"
 	"time"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // treeTrial is a tree in a directory, with a value in the table, an overwritten one, and a deleted one.
@@ -131,6 +133,7 @@ func TestWritesOutwaitLeases(t *testing.T) {
 
 // The node starts before it has been added, so that it cannot copy its keys until the test lets it.
 func TestReplacedNodeCopiesItsKeys(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for bug, meanwhile := range map[string]string{"": Fail, "serve-before-copy": OK} {
 		r := newRing(t, "kvlsm", 2, bug, true)

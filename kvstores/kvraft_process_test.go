@@ -18,6 +18,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // TestNodeProcess is no test: it is what a process of the tests below runs.
@@ -164,6 +166,7 @@ func personOf(t *testing.T, list []*process, name string) *person {
 }
 
 func TestRaftKeepsWhatItAcknowledgedOverKill9(t *testing.T) {
+	effort.Slow(t)
 	for _, bug := range []string{"", "lose-unsynced-log", "lose-buffered-log"} {
 		t.Run("bug="+bug, func(t *testing.T) {
 			t.Parallel()
@@ -202,6 +205,7 @@ func TestRaftKeepsWhatItAcknowledgedOverKill9(t *testing.T) {
 // TestRaftThatIsStoppedServesNothingStale stops the leader, writes elsewhere,
 // and lets it go on with reads in its hands.
 func TestRaftThatIsStoppedServesNothingStale(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	list := processes(t, "kvraft", "")
 	p := personOf(t, list, "p")

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // crashSite is a one-node kvraft cluster whose log a test edits after kill -9.
@@ -61,6 +63,7 @@ func (s crashSite) edit(change func(log []byte) []byte) {
 // A snapshot that a kill separated from its hard state is recovered, and so is
 // what the node writes after it before the next kill.
 func TestKilledRaftRecoversItsSnapshot(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for name, padding := range map[string]int{"small": 0, "above 64 MiB": maxBody} {
 		t.Run(name, func(t *testing.T) {

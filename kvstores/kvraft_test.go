@@ -11,6 +11,8 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
+
+	"pinyon/internal/testkit/effort"
 )
 
 var raftMix = []string{"get", "get", "put", "cas", "cas"}
@@ -104,6 +106,7 @@ func failover(r *ring) {
 }
 
 func TestRaftStoresKeepTheirClaims(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, name := range []string{"kvraft", "kvholipaxos", "kvredisraft"} {
 		t.Run(name, func(t *testing.T) {
@@ -116,6 +119,7 @@ func TestRaftStoresKeepTheirClaims(t *testing.T) {
 }
 
 func TestRaftServesOnTheMajoritySide(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	r := newRing(t, "kvraft", 5, "", false)
 	leader, others := r.leader(r.names...)
@@ -141,6 +145,7 @@ func TestRaftServesOnTheMajoritySide(t *testing.T) {
 }
 
 func TestRaftMinorityDoesNotKnow(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	r := newRing(t, "kvraft", 3, "", false)
 	leader, others := r.leader(three(r)...)

@@ -6,9 +6,12 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"pinyon/internal/testkit/effort"
 )
 
 func TestSkyrosKeepsItsClaim(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	r := newRing(t, "kvskyros", 3, "", true)
 	r.ready()

@@ -12,11 +12,14 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // What was forwarded may have been applied: only where nothing was sent, or
 // the leader refused, is it a failure.
 func TestForwarderNeverFailsWhatMayBeApplied(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	closed, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -91,6 +94,7 @@ func TestForwardFollowsItsLeader(t *testing.T) {
 
 // What was acknowledged is there after a kill.
 func TestAcknowledgedWritesSurviveAKill(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for name, n := range map[string]int{"kvsingle": 1, "kvforward": 2, "kvabd": 3, "kvgryff": 3, "kvzab": 3} {
 		t.Run(name, func(t *testing.T) {
@@ -202,6 +206,7 @@ func TestQuorumIsWrong(t *testing.T) {
 }
 
 func TestABDServesTheMajority(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	r := newRing(t, "kvabd", 3, "", true)
 	r.must("n1", "put", "x", "1", "")
@@ -232,6 +237,7 @@ func TestABDServesTheMajority(t *testing.T) {
 
 // A put whose stamp was chosen and that reached no majority may yet be seen.
 func TestABDDoesNotFailWhatMayBeSeen(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	r := newRing(t, "kvabd", 3, "", false)
 	r.part([]string{"n1"}, []string{"n3"})
@@ -273,6 +279,7 @@ func olderAfterNewer(t *testing.T, bug string) (old int) {
 }
 
 func TestABDWritesBack(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	if old := olderAfterNewer(t, ""); old > 0 {
 		t.Errorf("%d gets saw the old value after the new one", old)
@@ -286,6 +293,7 @@ func TestABDWritesBack(t *testing.T) {
 // weakly regular where it has several (a put need not see what an earlier get
 // saw), and soon not linearizable.
 func TestABDWithoutWriteBackIsRegular(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, own := range []bool{true, false} {
 		r := newRing(t, "kvabd", 3, "no-write-back", true)
@@ -301,6 +309,7 @@ func TestABDWithoutWriteBackIsRegular(t *testing.T) {
 
 // The stores without a leader or with one, healthy and broken, keep their claims.
 func TestPlainStoresKeepTheirClaims(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	values := []string{"put", "get", "get", "cas", "delete"}
 	registers := []string{"put", "get", "get"}
@@ -330,6 +339,7 @@ func TestPlainStoresKeepTheirClaims(t *testing.T) {
 
 // The stores that are wrong are found out, kvsplit under a cut only.
 func TestWrongStoresAreConvicted(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for name, faults := range map[string]func(*ring){"kvsync": nil, "kvquorum": nil, "kvsplit": func(r *ring) {
 		r.part([]string{"n1"}, []string{"n2", "n3"})

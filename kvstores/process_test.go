@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
 // childArgs tells a process of this test binary to be a node: the store, the
@@ -199,6 +200,7 @@ func TestChildrenEnd(t *testing.T) {
 
 // What was acknowledged is not lost when processes are killed and started again.
 func TestChildrenSurviveKills(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, store := range []string{"kvforward", "kvabd", "kvgryff", "kvzab"} {
 		t.Run(store, func(t *testing.T) {

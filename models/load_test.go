@@ -185,6 +185,7 @@ func decided(s *spec.Subject, level string) (spec.Kind, error) {
 // TestModelFilesEqualGo: the files say of random histories what the models in
 // Go say.
 func TestModelFilesEqualGo(t *testing.T) {
+	effort.Slow(t)
 	n := effort.Cases(100, 700)
 	levels := []string{"linearizable", "ordered-sequential", "bounded-staleness:k=2", "causal"}
 	for _, m := range fileTwins {

@@ -774,6 +774,7 @@ func TestRefusableAndWhy(t *testing.T) {
 // TestReadOnlyIsExact: an operation is a read if and only if no state is
 // changed by it, over all reachable states of a small world.
 func TestReadOnlyIsExact(t *testing.T) {
+	effort.Slow(t)
 	reads, writes := 0, 0
 	for _, e := range selfContained() {
 		all := everything(t, e)
@@ -825,6 +826,7 @@ func TestReadOnlyIsExact(t *testing.T) {
 // TestEqualOperationsStepAlike walks two machines, whose classes are stood for
 // by different operations, through the same states.
 func TestEqualOperationsStepAlike(t *testing.T) {
+	effort.Slow(t)
 	for _, e := range selfContained() {
 		all := everything(t, e)
 		back := &history.Records{About: history.About{Header: all.Header}, Ops: slices.Clone(all.Ops)}
@@ -858,6 +860,7 @@ func TestEqualOperationsStepAlike(t *testing.T) {
 // TestEngineAgreesOnEveryModel: on small random histories of each model the
 // engine says what trying every order says.
 func TestEngineAgreesOnEveryModel(t *testing.T) {
+	effort.Slow(t)
 	level, err := consistency.LookupLevel("linearizable")
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models/internal/decode"
 )
 
@@ -203,6 +204,7 @@ func TestSortKeyAgainstRationals(t *testing.T) {
 // TestLongHistories: ten thousand operations take memory in proportion to
 // their number, not to its square.
 func TestLongHistories(t *testing.T) {
+	effort.Slow(t)
 	const n = 10_000
 	for _, c := range []struct{ model, add, take string }{
 		{"queue", "enqueue", "dequeue"}, {"deque", "push-back", "pop-front"}, {"priority-queue", "insert", ""}, {"stack", "push", "pop"}, {"log", "append", ""}, {"set", "add", ""},

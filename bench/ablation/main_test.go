@@ -8,11 +8,13 @@ import (
 	"testing"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
 // TestEveryStrategyIsNeeded: each case needs the strategies that it names, and each strategy of both
 // tables is named by a case. Time does not count here, since it depends on the machine.
 func TestEveryStrategyIsNeeded(t *testing.T) {
+	effort.Slow(t)
 	var listed, named []string
 	for _, c := range cases {
 		with, err := measure(c, "", defaultMaxStates)

@@ -9,6 +9,7 @@ import (
 	"pinyon/bench/gen"
 	"pinyon/engine/brute"
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -68,6 +69,7 @@ func verdict(t *testing.T, s gen.Shape, h *history.Raw) bool {
 // What is generated is a valid history; it is possible, and impossible with an
 // answer that was made stale.
 func TestSmall(t *testing.T) {
+	effort.Slow(t)
 	for _, model := range kinds {
 		t.Run(model, func(t *testing.T) {
 			r := rand.New(rand.NewPCG(3, 5))

@@ -6,11 +6,13 @@ import (
 
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
 // TestHintsNeverHurt checks every history with one oracle. The oracles take turns, so that each is used many times.
 func TestHintsNeverHurt(t *testing.T) {
+	effort.Slow(t)
 	oracles, err := allOracles()
 	if err != nil {
 		t.Fatal(err)
@@ -40,6 +42,7 @@ func TestHintsNeverHurt(t *testing.T) {
 // TestCountersWithTimeouts has the histories that the general search cannot decide under any form of hints: it would
 // have to try the subsets of the pending additions.
 func TestCountersWithTimeouts(t *testing.T) {
+	effort.Slow(t)
 	oracles, err := allOracles()
 	if err != nil {
 		t.Fatal(err)

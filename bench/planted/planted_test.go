@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"pinyon"
+	"pinyon/internal/testkit/effort"
 )
 
 var (
@@ -69,6 +70,7 @@ func failureOf(t *testing.T, s stress, buggy bool, o pinyon.StressOptions) strin
 var violation = regexp.MustCompile(`(?m)^This is a violation.* in a scenario of (\d+) calls?:`)
 
 func TestBugsAreCaught(t *testing.T) {
+	effort.Slow(t)
 	t.Setenv("TMPDIR", t.TempDir())
 	for _, p := range planted {
 		t.Run(p.name, func(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 
 	"pinyon/bench/gen"
 	"pinyon/engine/budget"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
 
@@ -37,6 +38,7 @@ func allocatedSoFar() uint64 {
 // Once time or memory has run out, an explanation does little more, measured in the bytes
 // that it allocates. It may then miss the gravest anomaly, or have no name.
 func TestExplanationsStop(t *testing.T) {
+	effort.Slow(t)
 	const memory = 48 << 20
 	shape := gen.Shape{Model: "list-append", Clients: 4, Ops: briefPass + 100, Keys: 200, Reads: 0.5, Stale: true}
 	h, err := shape.History()

@@ -29,6 +29,7 @@ var (
 // The brute-force reference accepts every closure of a consistent history, and
 // rejects the core of every violation.
 func TestCoresAgainstBruteForce(t *testing.T) {
+	effort.Slow(t)
 	gens := []*histgen.Gen{
 		histgen.New(1, histgen.Options{Lines: true, MaxKeys: 2}),
 		histgen.New(2, histgen.Options{Squeezed: true}),

@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/cellgen"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -33,6 +34,7 @@ func checkTransactions(t *testing.T, h *history.Raw, level string) (*Case, *spec
 // A consistent history has no cycle and only consistent cores. The core of a
 // violation is one.
 func TestTransactionCores(t *testing.T) {
+	effort.Slow(t)
 	rng, names := rand.New(rand.NewPCG(1, 1)), map[Name]int{}
 	for n := range *fuzzN / 6 {
 		c, part := checkTransactions(t, cellgen.History(rng, cellgen.Models[n%2], 8), []string{"linearizable", "linearizable", "sequential"}[n%3])
@@ -60,6 +62,7 @@ func TestTransactionCores(t *testing.T) {
 }
 
 func TestPlantedTransactions(t *testing.T) {
+	effort.Slow(t)
 	for _, model := range []string{"rw-register", "list-append"} {
 		for seed := range uint64(6) {
 			s := gen.Shape{Model: model, Clients: 20, Ops: 800, Keys: 10, Crash: .25, Seed: seed, Stale: seed%2 == 0, Lost: seed%2 == 1}
@@ -83,6 +86,7 @@ func TestPlantedTransactions(t *testing.T) {
 }
 
 func TestPlantedSums(t *testing.T) {
+	effort.Slow(t)
 	for want, s := range map[string]gen.Shape{"was found at": {Stale: true}, "add up to -1": {Lost: true}} {
 		s.Model, s.Clients, s.Ops, s.Keys, s.Reads, s.Crash = "bank", 20, 300, 8, .5, .02
 		h, err := s.History()

@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
 
 // A cycle of steps is told as one, and the links that are drawn do close it.
 func TestStepsCloseACycle(t *testing.T) {
+	effort.Slow(t)
 	gen := histgen.New(5, histgen.Options{Models: []string{"kv"}, Weak: true, MaxOps: 10})
 	levels := append([]string{"session"}, viewLevels...)
 	rng, told := rand.New(rand.NewPCG(5, 5)), 0

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"pinyon/harness/adapter"
+	"pinyon/internal/testkit/effort"
 )
 
 const (
@@ -117,6 +118,7 @@ func TestADefaultForAClassSparesAListedStatus(t *testing.T) {
 }
 
 func TestEndlessExpression(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	c := open(t, edited(t, "'{value: $in}'", "until(false; .)")+noTrial, serve(t, newRegisters())...)
 	expect(t, do(c, "put", "1"), failed, "ran out of time")

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"pinyon/harness/adapter"
+	"pinyon/internal/testkit/effort"
 )
 
 // moving answers each request with a redirect, unless it has the query that the redirect adds.
@@ -78,6 +79,7 @@ func TestUnsafeRedirectsAreRefused(t *testing.T) {
 }
 
 func TestEveryReadFollowsRedirects(t *testing.T) {
+	effort.Slow(t)
 	for _, status := range []int{301, 302, 303, 307, 308} {
 		store := &tagged{}
 		urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

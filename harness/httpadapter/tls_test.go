@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"pinyon/harness/adapter"
+	"pinyon/internal/testkit/effort"
 )
 
 // certify makes a certificate for a host name or an address, and writes NAME.pem and NAME.key to the working directory.
@@ -61,6 +62,7 @@ func serveTLS(t *testing.T, handler http.Handler, certificate *tls.Certificate, 
 }
 
 func TestTLS(t *testing.T) {
+	effort.Slow(t)
 	t.Chdir(t.TempDir())
 	authority := certify(t, "ca", nil, time.Hour)
 	certify(t, "stranger", certify(t, "other-ca", nil, time.Hour), time.Hour)

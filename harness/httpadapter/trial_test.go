@@ -11,9 +11,11 @@ import (
 	"testing"
 
 	"pinyon/harness/adapter"
+	"pinyon/internal/testkit/effort"
 )
 
 func TestTrialFindsMistakes(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, c := range [][]string{
 		{".value,", ".valeu,", "f.yaml:7: get returned null", "request:  GET /kv/run_trial", "reply:    200 OK",
@@ -52,6 +54,7 @@ func TestTrialChecksOracles(t *testing.T) {
 }
 
 func TestTrialLetsStoresThrough(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	lagging := newRegisters()
 	lagging.lag = 3

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"pinyon/harness/adapter"
+	"pinyon/internal/testkit/effort"
 )
 
 // without answers the requests that have a header with a status, and passes the others on.
@@ -22,6 +23,7 @@ func without(header string, status int, store http.Handler) http.HandlerFunc {
 }
 
 func TestTrialRefusesACasThatCannotReplace(t *testing.T) {
+	effort.Slow(t)
 	for _, c := range []struct {
 		rule      string
 		store     http.Handler
@@ -60,6 +62,7 @@ func TestTrialLetsConditionalWritesThrough(t *testing.T) {
 }
 
 func TestTrialChecksThatARedirectedWriteWasNotPerformed(t *testing.T) {
+	effort.Slow(t)
 	for _, rule := range []string{"302: redirect", "3xx: redirect"} {
 		text := example + "  trial: 1ms\n  defaults: {responses: {" + rule + "}}"
 		_, err := create(text, disposable, serve(t, moving(302, newRegisters()))...)

@@ -11,6 +11,7 @@ import (
 
 	"pinyon"
 	"pinyon/internal/testkit/dataset"
+	"pinyon/internal/testkit/effort"
 )
 
 var walks = flag.Int("walks", 20_000, "random walks for the rates of violations")
@@ -83,6 +84,7 @@ func TestRedisBreadthFirst(t *testing.T) {
 }
 
 func TestRedisNilUnknown(t *testing.T) {
+	effort.Slow(t)
 	if r := mustRun(t, redisWait(), Options{NilRead: "unknown"}, pinyon.Violation); len(r.Counterexample.Steps) != 11 {
 		t.Error(r)
 	}

@@ -14,6 +14,7 @@ import (
 	"pinyon"
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -76,6 +77,7 @@ func plant(t *testing.T, line string) (*pinyon.Result, *anomaly.Anomaly) {
 // Each planted anomaly gets its name, in the words of planted.golden, and its core
 // is a counterexample.
 func TestPlantedAnomalies(t *testing.T) {
+	effort.Slow(t)
 	table, err := os.ReadFile("testdata/planted.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -108,6 +110,7 @@ func TestPlantedAnomalies(t *testing.T) {
 
 // The same anomalies in the middle of a thousand harmless operations.
 func TestCoresOfLongHistories(t *testing.T) {
+	effort.Slow(t)
 	for _, c := range []struct {
 		model, noise, planted string
 		name                  anomaly.Name

@@ -261,6 +261,7 @@ func followOffers(t *testing.T, text string, offer error) {
 }
 
 func TestClientsNeverDecideTheVerdict(t *testing.T) {
+	effort.Slow(t)
 	for n, c := range clients {
 		t.Run(c.name, func(t *testing.T) {
 			faultsFound := 0

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/internal/testkit/effort"
 )
 
 func aFullMap(bug string) pinyon.Map[int, int] {
@@ -190,6 +191,7 @@ func aPool(bug string) pinyon.Pool[string] {
 }
 
 func TestMoreMethodsPassAndFindBugs(t *testing.T) {
+	effort.Slow(t)
 	type bugs = map[string]string // and what the failure says
 	for name, test := range map[string]struct {
 		run  face

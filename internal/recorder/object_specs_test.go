@@ -13,6 +13,7 @@ import (
 
 	"pinyon"
 	"pinyon/internal/recorder"
+	"pinyon/internal/testkit/effort"
 )
 
 // guard is a lock that yields first, so that calls overlap on any machine.
@@ -236,6 +237,7 @@ func faceOf[T any](stress func(pinyon.TB, func() T, ...pinyon.StressOptions), ob
 }
 
 func TestFacesPassAndFindBugs(t *testing.T) {
+	effort.Slow(t)
 	for name, test := range map[string]struct {
 		run  face
 		bugs map[string]string // and what the failure says

@@ -9,11 +9,14 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // The tests in testdata fail only with BUG set, which the printed command
 // runs without: it can fail only by checking the saved history.
 func TestRecordInGoTest(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("builds programs")

@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/gomodel"
 	"pinyon/internal/recorder"
+	"pinyon/internal/testkit/effort"
 )
 
 // The objects of these tests yield during a call, so that calls overlap on any machine.
@@ -268,6 +269,7 @@ func TestStressHang(t *testing.T) {
 }
 
 func TestStressRefuses(t *testing.T) {
+	effort.Slow(t)
 	counter := func(c pinyon.Counter, o ...pinyon.StressOptions) func(pinyon.TB) {
 		return func(t pinyon.TB) { pinyon.StressCounter(t, func() pinyon.Counter { return c }, o...) }
 	}
@@ -299,6 +301,7 @@ type skippable struct{ pinyon.TB }
 func (t skippable) Skip(args ...any) { t.Logf("skipped: %s", args[0]) }
 
 func TestStressWithoutOverlap(t *testing.T) {
+	effort.Slow(t)
 	// The goroutines take turns, as they do on a machine that never runs two at once.
 	var turn sync.Mutex
 	face := recorder.ObjectSpec{Model: "counter", New: func() (any, func() error) { return nil, nil }, StepKinds: func(any) []recorder.StepKind {

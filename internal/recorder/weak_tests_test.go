@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"pinyon"
+	"pinyon/internal/testkit/effort"
 )
 
 // lockedMap is a correct map with only Load and Store.
@@ -250,6 +251,7 @@ func TestErrorsThatHideAResultOfACustomModel(t *testing.T) {
 }
 
 func TestMinRounds(t *testing.T) {
+	effort.Slow(t)
 	o := brief
 	o.MinRounds = 1000
 	if testing.Short() {

@@ -62,6 +62,7 @@ func TestQuickTable(t *testing.T) {
 
 // Names of cases are different within a suite, and every shape can be made.
 func TestSuites(t *testing.T) {
+	effort.Slow(t)
 	for _, s := range append(suites, struct {
 		name  string
 		cases func() []benchCase
@@ -88,6 +89,7 @@ func TestSuites(t *testing.T) {
 // Small versions of the cases with users' models and whole commands get the verdict that
 // their making implies.
 func TestOwnModelsAndCliffs(t *testing.T) {
+	effort.Slow(t)
 	for _, c := range append(ownCases(), cliffCases()...) {
 		job, s := c.job, *c.job.Shape
 		s.Ops, s.Clients, s.Keys, job.Shape, job.Budget = 40, min(s.Clients, 2), min(s.Keys, 2), &s, 20*time.Second

@@ -14,6 +14,7 @@ import (
 	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/testkit/effort"
 	"pinyon/oracles"
 )
 
@@ -175,6 +176,7 @@ func rulesOf(yaml string) string {
 // The suggestion from one healthy run loads as it is and accepts ten others. It convicts a
 // store whose reads lag where values do not show it.
 func TestSuggestions(t *testing.T) {
+	effort.Slow(t)
 	for _, store := range stores {
 		s := suggest(t, usual.run(0, store.hint))
 		if got := rulesOf(s.YAML); got != store.want {
@@ -199,6 +201,7 @@ func TestSuggestions(t *testing.T) {
 
 // Claims that the history cannot support are left out.
 func TestModestSuggestions(t *testing.T) {
+	effort.Slow(t)
 	for want, hint := range map[string]func(state) hints{
 		"scope: all; order_by: time": func(s state) hints {
 			return hints{"time": 1000*s.at + 2*s.revision + len(byKind(s, nil, hints{"": 0}))}
@@ -217,6 +220,7 @@ func TestModestSuggestions(t *testing.T) {
 // An uncertain clock is drafted with its error, whether the bare time holds for all
 // operations, for writes only, or not at all.
 func TestWindowSuggestions(t *testing.T) {
+	effort.Slow(t)
 	for _, limit := range []int{500, 5000, 20_000} {
 		s := suggest(t, usual.run(0, uncertain(limit)))
 		if want := "scope: all; hard:;   - a.ts + a.err < b.ts - b.err"; rulesOf(s.YAML) != want {
@@ -250,6 +254,7 @@ func TestWeakEvidence(t *testing.T) {
 
 // A draft names the hints that it leaves out. None of these is an error bound or a vector clock.
 func TestUnusedHints(t *testing.T) {
+	effort.Slow(t)
 	s := suggest(t, usual.run(0, func(s state) hints {
 		return hints{"header": hints{"index": s.revision, "term": s.epoch}, "load": hints{"cpu": s.at % 5}, "huge": 1<<63 - 1, "shard": s.at % 3, "via\n": "n1"}
 	}))
@@ -262,6 +267,7 @@ func TestUnusedHints(t *testing.T) {
 }
 
 func TestNothingToSuggest(t *testing.T) {
+	effort.Slow(t)
 	for k, hint := range []func(state) hints{stores[0].hint, stores[1].hint, stores[2].hint, byEpoch, uncertain(5000)} {
 		rng := rand.New(rand.NewPCG(uint64(k), 2))
 		shuffled := func(window int) []line {

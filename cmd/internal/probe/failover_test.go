@@ -8,6 +8,7 @@ import (
 	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/harness"
+	"pinyon/internal/testkit/effort"
 )
 
 // hintingClient adds Redis's hint "replid" to each result.
@@ -23,6 +24,7 @@ func (c hintingClient) Do(ctx context.Context, op harness.Operation) harness.Res
 }
 
 func TestRedisPromisesNothingAcrossAFailover(t *testing.T) {
+	effort.Slow(t)
 	for failovers, want := range []pinyon.Kind{pinyon.Violation, pinyon.Consistent} {
 		store := &memory{lags: true, values: map[history.Value][]history.Value{}}
 		var operations atomic.Int64

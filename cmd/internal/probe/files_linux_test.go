@@ -79,6 +79,7 @@ func wantFinding(t *testing.T, r *Report, name, want string) {
 }
 
 func TestCorrectFileSystems(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, kind := range []string{"local", "shared"} {
 		t.Run(kind, func(t *testing.T) {

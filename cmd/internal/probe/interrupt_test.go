@@ -9,11 +9,13 @@ import (
 
 	"pinyon"
 	"pinyon/engine/budget"
+	"pinyon/internal/testkit/effort"
 )
 
 // The store has stale reads, which a check would find. But one operation outlasts the time that an
 // interrupt leaves for checks, so none may run.
 func TestChecksStopAfterAnInterrupt(t *testing.T) {
+	effort.Slow(t)
 	for _, cause := range []error{budget.ErrTerminated, context.Canceled} {
 		ctx, interrupt := context.WithCancelCause(t.Context())
 		defer interrupt(nil)

@@ -6,9 +6,11 @@ import (
 	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/harness"
+	"pinyon/internal/testkit/effort"
 )
 
 func TestALimitOnEachKeyLeavesNothingUntested(t *testing.T) {
+	effort.Slow(t)
 	for _, limit := range []*harness.Result{&tooManyRequests, &slowDown} {
 		r := (&toyS3{keyLimit: limit}).probe(t)
 		expect(t, r, pinyon.Consistent, allS3(nil))
@@ -18,12 +20,14 @@ func TestALimitOnEachKeyLeavesNothingUntested(t *testing.T) {
 }
 
 func TestALimitOnEachKeyHidesNoFault(t *testing.T) {
+	effort.Slow(t)
 	r := (&toyS3{keyLimit: &tooManyRequests, ignoresIfMatch: true, staleInCrowds: true}).probe(t)
 	broken := map[string]State{ifMatchName: Broken, "multipart-if-match": Broken, "conditional-delete": Broken, readDuringWriteName: Broken}
 	expect(t, r, pinyon.Violation, broken)
 }
 
 func TestAnOverallLimitLowersTheRate(t *testing.T) {
+	effort.Slow(t)
 	r := (&toyS3{overallLimit: 20}).probe(t)
 	expect(t, r, pinyon.Consistent, allS3(nil))
 	expectText(t, r, "lowered its rate")

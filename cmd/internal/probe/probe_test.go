@@ -15,6 +15,7 @@ import (
 	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/harness"
+	"pinyon/internal/testkit/effort"
 )
 
 // memory is a key-value store with the endpoints n1 and n2.
@@ -114,6 +115,7 @@ func TestHealthyStore(t *testing.T) {
 }
 
 func TestOnlyAReplicaMayLag(t *testing.T) {
+	effort.Slow(t)
 	r, _ := (&memory{lags: true}).probe(t.Context(), t, "timeline")
 	expect(t, r, pinyon.Consistent, map[string]State{"linearizable": Broken, "timeline": Held, primary: Held, compareAndSet: Held})
 	if s := r.Staleness; len(s) != 2 || s[0].Stale != 0 || s[1].Stale == 0 {
@@ -132,6 +134,7 @@ func TestOnlyAReplicaMayLag(t *testing.T) {
 }
 
 func TestWhatWasNotExercisedIsNotHeld(t *testing.T) {
+	effort.Slow(t)
 	for _, outcome := range []history.Outcome{history.Fail, history.Info} {
 		r, _ := (&memory{writes: &harness.Result{Outcome: outcome, Error: "full"}}).probe(t.Context(), t, "")
 		expect(t, r, pinyon.Vacuous, map[string]State{"linearizable": Untested, compareAndSet: Untested})
@@ -152,6 +155,7 @@ func TestWhatWasNotExercisedIsNotHeld(t *testing.T) {
 }
 
 func TestAReplicaThatShowsNoWriteIsUntested(t *testing.T) {
+	effort.Slow(t)
 	r, _ := (&memory{cut: true}).probe(t.Context(), t, "timeline")
 	expect(t, r, pinyon.Vacuous, map[string]State{"timeline": Untested, primary: Held})
 }

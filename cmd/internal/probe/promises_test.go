@@ -13,6 +13,7 @@ import (
 	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/harness"
+	"pinyon/internal/testkit/effort"
 )
 
 // allS3 expects every guarantee of S3 to hold, with some exceptions.
@@ -35,6 +36,7 @@ func expectText(t *testing.T, r *Report, want string) {
 }
 
 func TestS3MayInvertReadsDuringAPut(t *testing.T) {
+	effort.Slow(t)
 	r := (&toyS3{inverts: true}).probe(t)
 	expect(t, r, pinyon.Consistent, allS3(map[string]State{"linearizable": Broken}))
 	expectText(t, r, "(not claimed)")
@@ -42,11 +44,13 @@ func TestS3MayInvertReadsDuringAPut(t *testing.T) {
 }
 
 func TestS3MustNotReadStaleDuringAPut(t *testing.T) {
+	effort.Slow(t)
 	r := (&toyS3{staleInCrowds: true}).probe(t)
 	expect(t, r, pinyon.Violation, map[string]State{readAfterOverwriteName: Held, "whole-bodies": Held, readDuringWriteName: Broken})
 }
 
 func TestS3MayLetAPutDuringAnUploadWin(t *testing.T) {
+	effort.Slow(t)
 	expect(t, (&toyS3{earlyPutWins: true}).probe(t), pinyon.Consistent, allS3(nil))
 }
 
@@ -89,6 +93,7 @@ type closing struct {
 func (c closing) Close() { c.closed() }
 
 func TestGaleraIsSerializableOnlyOnOneNode(t *testing.T) {
+	effort.Slow(t)
 	r := probeCluster(t, "Galera", "serial")
 	expect(t, r, pinyon.Consistent, map[string]State{"serializable": Broken, oneNode: Held})
 	if cell := r.Tables[0].Rows[0][1+columnOf("G2-item")]; cell.Text != "allowed" {
@@ -138,6 +143,7 @@ func (c grantsAll) Do(ctx context.Context, op harness.Operation) harness.Result 
 }
 
 func TestTwoWinnersBreakAWeakerPromiseToo(t *testing.T) {
+	effort.Slow(t)
 	m := &memory{values: map[history.Value][]history.Value{}}
 	c := Config{Scheme: "memory", Dir: t.TempDir(), Rate: 1e6, Timeout: time.Minute}
 	c.Claim = harness.Claim{Name: "memory", Level: "ordered-sequential", Ops: []string{"get", "put", "cas"}}
@@ -153,6 +159,7 @@ func TestTwoWinnersBreakAWeakerPromiseToo(t *testing.T) {
 }
 
 func TestADeclaredLevelIsTheClaim(t *testing.T) {
+	effort.Slow(t)
 	for declared, wantLinearizable := range map[string]bool{"": false, "sequential": false, "linearizable": true} {
 		m := &memory{values: map[history.Value][]history.Value{}}
 		c := Config{Scheme: "nats", Dir: t.TempDir(), Rate: 1e6, Timeout: time.Minute, DeclaredLevel: declared}

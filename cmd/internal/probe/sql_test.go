@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/harness"
 	"pinyon/internal/phrase"
+	"pinyon/internal/testkit/effort"
 )
 
 // probeToy probes a server with one isolation level, in simulated time. It returns its rows
@@ -42,6 +43,7 @@ func probeToy(t *testing.T, db *toySQL, mode, claim string, require ...string) (
 const snapshotRow = "aborts no no no aborts aborts aborts aborts allowed allowed: snapshot-isolation"
 
 func TestSQLRows(t *testing.T) {
+	effort.Slow(t)
 	for _, c := range []struct{ mode, claim, want string }{
 		{"dirty", `"level":"read-uncommitted"`, "blocks" + strings.Repeat(" allowed", 9) + ": read-uncommitted"},
 		{"committed", `"level":"monotonic-atomic-view"`, "blocks no no no no" + strings.Repeat(" allowed", 5) + ": monotonic-atomic-view"},
@@ -57,6 +59,7 @@ func TestSQLRows(t *testing.T) {
 }
 
 func TestSQLClaimsThatAreBroken(t *testing.T) {
+	effort.Slow(t)
 	for _, c := range []struct{ mode, claim, want string }{
 		{"snapshot", `"level":"serializable"`, "VIOLATED VIOLATED: snapshot-isolation"},
 		{"committed", `"level":"read-committed","readers":"snapshot-isolation"`, "no VIOLATED allowed VIOLATED allowed allowed"},
@@ -68,6 +71,7 @@ func TestSQLClaimsThatAreBroken(t *testing.T) {
 }
 
 func TestTheLoadShowsWhatNoScenarioDoes(t *testing.T) {
+	effort.Slow(t)
 	r, _ := probeToy(t, &toySQL{loaded: "innodb"}, "snapshot", `"level":"snapshot-isolation"`)
 	row := r.Tables[0].Rows[0][1:]
 	if row[columnOf("G-single")].State != Broken || row[columnOf("G1c")].State != Held || r.Findings[0].State != Broken {
@@ -76,6 +80,7 @@ func TestTheLoadShowsWhatNoScenarioDoes(t *testing.T) {
 }
 
 func TestSQLRequirements(t *testing.T) {
+	effort.Slow(t)
 	want := map[string]State{"repeatable-read=p4": Held, "repeatable-read=G2": Broken, "repeatable-read=read-atomic": Held,
 		"repeatable-read=serializable": Broken, "serializable=G0": Unsupported}
 	var names []string
@@ -102,6 +107,7 @@ func TestSQLRequirements(t *testing.T) {
 
 // A statement that stalls once looks blocked, and spoils its interleaving.
 func TestASlowStatementIsNotBlocked(t *testing.T) {
+	effort.Slow(t)
 	var inserts atomic.Int64
 	db := &toySQL{slow: func(op harness.Operation) time.Duration {
 		if op.F == "step" && strings.HasPrefix(op.In.Text(), `["insert"`) && strings.HasSuffix(op.In.Text(), `/z",30]`) && inserts.Add(1) == 1 {

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/harness"
+	"pinyon/internal/testkit/effort"
 )
 
 // simulatedSweep returns the results of 300 runs with random faults. After each fault, bug is asked for the symptom
@@ -41,6 +42,7 @@ func twoBugs(applied []string, r *rand.Rand) string {
 }
 
 func TestFindingsTellBugsWithOneSymptomApart(t *testing.T) {
+	effort.Slow(t)
 	toldApart := 0
 	for seed := range uint64(20) {
 		findings := findingsOf(simulatedSweep(seed, twoBugs))
@@ -59,6 +61,7 @@ func TestFindingsTellBugsWithOneSymptomApart(t *testing.T) {
 }
 
 func TestFindingsKeepOneBugTogether(t *testing.T) {
+	effort.Slow(t)
 	needsNoFault := func(_ []string, r *rand.Rand) string {
 		if r.IntN(30) == 0 {
 			return "stale read"

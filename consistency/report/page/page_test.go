@@ -16,6 +16,7 @@ import (
 	"pinyon/consistency/report/page"
 	"pinyon/engine/history"
 	"pinyon/internal/pipeline"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -61,6 +62,7 @@ func written(t *testing.T, in *report.Input, o page.Options) string {
 
 // A long history is explained by a search of its core, whose queue is not the real one.
 func TestStateOfTheCoreIsLabeled(t *testing.T) {
+	effort.Slow(t)
 	for n, alone := range map[int]bool{20: false, 26_000: true} {
 		var ops []string
 		add := func(format string, v int) {
@@ -127,6 +129,7 @@ func TestStepsKnowNoLaterResult(t *testing.T) {
 // Every order that a level finds can be stepped through, and every page has the
 // terminal's conclusion and comes out the same twice.
 func TestLitmusPages(t *testing.T) {
+	effort.Slow(t)
 	files, _ := filepath.Glob("../../../testdata/litmus/[a-l]*.jsonl")
 	if len(files) == 0 {
 		t.Fatal("no histories")
@@ -179,6 +182,7 @@ func TestOpensOnTheTerminalsKey(t *testing.T) {
 
 // Texts are long, and either do not compress or grow when they are escaped.
 func TestSizeIsBounded(t *testing.T) {
+	effort.Slow(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	noise := func() string {
 		b := make([]byte, 300)

@@ -10,6 +10,7 @@ import (
 	"pinyon/consistency/report/page"
 	"pinyon/engine/history"
 	"pinyon/internal/pipeline"
+	"pinyon/internal/testkit/effort"
 )
 
 // linearizable makes a history of two keys whose operations overlap, and often tie.
@@ -30,6 +31,7 @@ func linearizable(r *rand.Rand, start int64) *history.Raw {
 // On both scales, each operation of a witness has a point within its bar, and the points
 // ascend in the order of the witness.
 func TestPointsLieOnTheBars(t *testing.T) {
+	effort.Slow(t)
 	r, marked := rand.New(rand.NewPCG(1, 2)), 0
 	for seed := range 200 {
 		options := pipeline.Options{Model: "kv", Engine: consistency.Options{NoSplit: seed%3 == 0, Workers: 1}}

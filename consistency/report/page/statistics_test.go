@@ -7,9 +7,11 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
 	"pinyon/internal/pipeline"
+	"pinyon/internal/testkit/effort"
 )
 
 func TestStatisticsOfARun(t *testing.T) {
+	effort.Slow(t)
 	in := checked(t, pipeline.Options{Model: "register"}, "0 write 1 _ 1 2", "1 read _ 1 3 4")
 	if html := written(t, in, page.Options{}); strings.Contains(html, `id="statistics"`) {
 		t.Error("a history without a run has statistics")

@@ -7,11 +7,13 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
+	"pinyon/internal/testkit/effort"
 )
 
 // However large a sweep is, its page counts every run, and links to one that failed among
 // the many that passed.
 func TestLargeSweeps(t *testing.T) {
+	effort.Slow(t)
 	for _, shape := range []struct {
 		stores, faults, seeds int
 		name                  string

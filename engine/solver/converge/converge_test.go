@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 )
 
 var histories = flag.Int("eventual.n", 800, "random histories for each test and model")
@@ -119,6 +120,7 @@ func randomTrial(r *rand.Rand, model string) *trial {
 }
 
 func TestAgreesWithReference(t *testing.T) {
+	effort.Slow(t)
 	for _, model := range modelNames {
 		verdicts := map[spec.Kind]int{}
 		for seed := range uint64(*histories) {
@@ -205,6 +207,7 @@ func replicatedTrial(r *rand.Rand, model string) *trial {
 
 // The reference shares the definition, so this test is what shows that the definition accuses no correct store.
 func TestCorrectStorePasses(t *testing.T) {
+	effort.Slow(t)
 	for _, model := range modelNames {
 		for seed := range uint64(*histories) {
 			h := replicatedTrial(rand.New(rand.NewPCG(seed, 2)), model)

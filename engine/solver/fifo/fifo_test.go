@@ -186,6 +186,7 @@ func TestEqualsReference(t *testing.T) {
 }
 
 func TestEqualsGeneralSearch(t *testing.T) {
+	effort.Slow(t)
 	compare(t, effort.Cases(1500, 30_000), 12, 28, func(_ *spec.Subject, task engine.Task) bool {
 		task.Engine = plan.Search
 		task.Mute = true

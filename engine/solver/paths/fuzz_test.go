@@ -70,6 +70,7 @@ func (c *tally) compare(t testing.TB, name string, s *spec.Subject, limits budge
 // with ties, instants without width, peeks, observations of emptiness and
 // operations without an answer.
 func TestPathsEqualSearch(t *testing.T) {
+	effort.Slow(t)
 	for k, name := range structures {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -9,6 +9,7 @@ import (
 	"pinyon/engine"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -86,6 +87,7 @@ func simulateTexts(r *rand.Rand, ops []event, in []models.KVIn, out []history.Va
 // TestGrownTextsEqualSearch compares the register path with the search where
 // texts are appended to, at levels of every kind of hard order.
 func TestGrownTextsEqualSearch(t *testing.T) {
+	effort.Slow(t)
 	for k := range 2 {
 		t.Run([]string{"one", "two"}[k], func(t *testing.T) {
 			t.Parallel()

@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -64,6 +65,7 @@ func TestManyKeysGuess(t *testing.T) {
 // TestManyKeysDrift decides consistent histories whose sessions drifted far
 // apart, in which most orders are open and some must be guessed.
 func TestManyKeysDrift(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(7, 0))
 	for range 200 {
 		s := manyKeys(r, manyShape{shape: shape{ops: 150, processes: 12}, keys: 8, sessions: true})

@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -229,6 +230,7 @@ func mapsKeys(m map[string]int) func(yield func(string) bool) {
 // TestManyKeysEqualSearch compares the path with the search on small histories
 // of two and three keys, at levels of every kind of hard order.
 func TestManyKeysEqualSearch(t *testing.T) {
+	effort.Slow(t)
 	for k := range 2 {
 		t.Run(fmt.Sprint(k), func(t *testing.T) {
 			t.Parallel()

@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -235,9 +236,12 @@ func answers[S, In, Out any](r *rand.Rand, h *history.Of[In, Out], state S, perf
 
 // The paths for locks, members and numbers are compared with the search, and
 // every fiftieth history with the twin.
-func TestMutexPathEqualsSearch(t *testing.T)   { effectsEqualSearch(t, "mutex") }
-func TestMembersPathEqualsSearch(t *testing.T) { effectsEqualSearch(t, "members") }
-func TestCountPathEqualsSearch(t *testing.T)   { effectsEqualSearch(t, "counter") }
+func TestMutexPathEqualsSearch(t *testing.T) { effectsEqualSearch(t, "mutex") }
+func TestMembersPathEqualsSearch(t *testing.T) {
+	effort.Slow(t)
+	effectsEqualSearch(t, "members")
+}
+func TestCountPathEqualsSearch(t *testing.T) { effectsEqualSearch(t, "counter") }
 
 func effectsEqualSearch(t *testing.T, path string) {
 	for k, kind := range objectKinds {

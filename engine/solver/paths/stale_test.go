@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -122,6 +123,7 @@ func staleMachine(t testing.TB, s *spec.Subject, k int) spec.Machine {
 // TestStaleEqualsTwin compares the path for stale registers with the twin, which
 // tries every order, by versions and by versions and time.
 func TestStaleEqualsTwin(t *testing.T) {
+	effort.Slow(t)
 	for _, k := range []int{2, 3, 4} {
 		for _, early := range []string{"", ",t=3ns"} {
 			level := fmt.Sprintf("bounded-staleness:k=%d%s", k, early)

@@ -86,7 +86,10 @@ func compareWith(t *testing.T, engine string, count, ops int) {
 	}
 }
 
-func TestAgainstBruteForce(t *testing.T) { compareWith(t, "brute", *histories, 9) }
+func TestAgainstBruteForce(t *testing.T) {
+	effort.Slow(t)
+	compareWith(t, "brute", *histories, 9)
+}
 
 // Dead ends are reused mostly in histories that are too long for brute force.
 func TestAgainstSearch(t *testing.T) { compareWith(t, "search", *histories/20, 20) }

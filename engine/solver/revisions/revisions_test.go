@@ -11,6 +11,7 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
 // These make etcd calls; one with revision 0 is pending.
@@ -113,6 +114,7 @@ func workloads(ops int) map[string]traffic {
 }
 
 func TestLongHistories(t *testing.T) {
+	effort.Slow(t)
 	for name, w := range workloads(1000) {
 		p := check(bind(w.model, w.run(1)), "linearizable", consistency.Options{MaxStates: 3000})
 		if p.Kind != spec.Consistent || p.Engine != "revisions" {

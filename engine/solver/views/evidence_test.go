@@ -138,6 +138,7 @@ func (n *tally) evidence(c *histgen.Case, l level) error {
 // package, accepts what a verdict carries; where values are unique nothing rests
 // on a search.
 func TestEvidence(t *testing.T) {
+	effort.Slow(t)
 	shapes := []histgen.Options{
 		{Lines: true, RegisterLike: true, MaxOps: 7, WriteHeavy: true, ManyKeys: true},
 		{Lines: true, Weak: true, MaxOps: 7},

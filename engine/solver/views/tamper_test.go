@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/brute"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
 
@@ -298,6 +299,7 @@ func eachEvidence(t *testing.T, count int, f func(c *histgen.Case, s *spec.Subje
 
 // TestTamperedEvidence: no change to any piece of what is accepted is accepted.
 func TestTamperedEvidence(t *testing.T) {
+	effort.Slow(t)
 	rng := rand.New(rand.NewPCG(7, 7))
 	times := map[string]int{}
 	eachEvidence(t, 1200, func(c *histgen.Case, s *spec.Subject, l level, f *verify.File) {
@@ -339,6 +341,7 @@ func TestTamperedEvidence(t *testing.T) {
 // TestForeignEvidence: evidence for one history, level and verdict is accepted
 // for another only where that has the verdict, as the twin says.
 func TestForeignEvidence(t *testing.T) {
+	effort.Slow(t)
 	rng := rand.New(rand.NewPCG(8, 8))
 	counts := map[verify.Answer]int{}
 	eachEvidence(t, 3000, func(c *histgen.Case, s *spec.Subject, l level, f *verify.File) {

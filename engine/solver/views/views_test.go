@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
 
@@ -193,6 +194,7 @@ func TestUnneededUpdates(t *testing.T) {
 // TestProofBeforeSearch: a proof that is tried in the place of a long search
 // convicts only what the twin does.
 func TestProofBeforeSearch(t *testing.T) {
+	effort.Slow(t)
 	defer views.SetPatience(0)()
 	g := histgen.New(31, histgen.Options{Weak: true, MaxOps: 8, MaxKeys: 2, Models: []string{"register", "cas-register", "kv"}})
 	var n [2]tally

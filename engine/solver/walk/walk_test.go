@@ -32,6 +32,7 @@ func smallProblem(t *testing.T, r *rand.Rand) (*boundCase, func() walk.Problem) 
 }
 
 func TestWalkEqualsTryingEveryOrder(t *testing.T) {
+	effort.Slow(t)
 	r := newRand(1)
 	var verdicts tally
 	for range effort.Cases(5000, 150_000) {
@@ -68,6 +69,7 @@ func TestWalkCanIgnoreGaps(t *testing.T) {
 }
 
 func TestRelaxedSearchRefutesMostViolationsAndNothingElse(t *testing.T) {
+	effort.Slow(t)
 	r := newRand(3)
 	passes, violations, refuted := 0, 0, 0
 	for range effort.Cases(5000, 150_000) {
@@ -92,6 +94,7 @@ func TestRelaxedSearchRefutesMostViolationsAndNothingElse(t *testing.T) {
 }
 
 func TestRelaxedSearchCanStartInTheMiddle(t *testing.T) {
+	effort.Slow(t)
 	r := newRand(7)
 	passes, refuted := 0, 0
 	cases := effort.Cases(5000, 150_000)
@@ -116,6 +119,7 @@ func TestRelaxedSearchCanStartInTheMiddle(t *testing.T) {
 }
 
 func TestCheckEqualsTryingEveryOrder(t *testing.T) {
+	effort.Slow(t)
 	r := newRand(4)
 	var verdicts tally
 	for i := range effort.Cases(5000, 150_000) {
@@ -155,6 +159,7 @@ func inOrderOfHints(rules *order.Rules) []int32 {
 }
 
 func TestLongHistoriesEqualASimpleWalk(t *testing.T) {
+	effort.Slow(t)
 	r := newRand(5)
 	cases := effort.Cases(100, 3000)
 	verdicts := map[spec.Kind]int{}

@@ -18,6 +18,7 @@ import (
 	"pinyon/harness/internal/process"
 	"pinyon/harness/internal/redact"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/testkit/effort"
 )
 
 // TestMain lets the test binary be an adapter.
@@ -157,6 +158,7 @@ func TestProgramAnswersOutOfOrder(t *testing.T) {
 
 // A program that reads no more holds nobody up.
 func TestProgramThatDoesNotRead(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	p, err := startProgram(t, "deaf")
 	harnesstest.Must(t, err)

@@ -13,11 +13,13 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/testkit/effort"
 )
 
 // At the end every key is read at every node; a read that fails is tried again,
 // more often than a few times, and what cannot be read is named.
 func TestLastReadsReachEveryNode(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel() // waits for what never comes
 	var mutex sync.Mutex
 	tries := map[string]int{}

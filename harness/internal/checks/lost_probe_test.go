@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/testkit/effort"
 )
 
 // weakRegisters returns the end of a run that has only written, at a level that lets every read be empty.
@@ -33,6 +34,7 @@ func forgetting(lost string) answerer {
 
 // The write that tests recovery would go to k0 first.
 func TestRecoveryWriteSparesALostRegister(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	e := weakRegisters(t, true, forgetting("k0"))
 	e.finish(t.Context())
@@ -60,6 +62,7 @@ func TestRecoveryWriteOverTheOnlyRegister(t *testing.T) {
 
 // A transaction that tests recovery must leave alone every register that has been written.
 func TestRecoveryTransactionWritesFreshKeys(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	var mutex sync.Mutex
 	written := map[history.Value]bool{}
@@ -90,6 +93,7 @@ func TestRecoveryTransactionWritesFreshKeys(t *testing.T) {
 
 // A node that stops answering may have caught up since its last answer, so the store cannot be blamed.
 func TestSilentNodeMayHaveTheMissingWrites(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	var finalReadsOfK1 atomic.Int64
 	store := forgetting("k1")

@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/testkit/effort"
 )
 
 // missed lists what was unavailable, as in "write, read n2".
@@ -40,6 +41,7 @@ func refusing(refuses func(node, f string, faulty bool) bool) answerer {
 }
 
 func TestWhatMustRecover(t *testing.T) {
+	effort.Slow(t)
 	n2IsDown := func(node, _ string, faulty bool) bool { return faulty && node == "n2" }
 	allAreDown := func(_, _ string, faulty bool) bool { return faulty }
 	for _, test := range []struct {
@@ -115,6 +117,7 @@ func TestWhatMustRecover(t *testing.T) {
 }
 
 func TestRecoveryDependsOnEveryGroup(t *testing.T) {
+	effort.Slow(t)
 	const everything = "write, read n1, read n2, read n3"
 	allowedCrash := func(nodes ...string) outage { return outage{down: nodes, crashed: true, mayCrash: true} }
 	excused := func(nodes ...string) outage {
@@ -411,6 +414,7 @@ func laggingSet(staleReads int64) answerer {
 }
 
 func TestConvergence(t *testing.T) {
+	effort.Slow(t)
 	const forEver = 1 << 60
 	for _, test := range []struct {
 		name       string

@@ -18,6 +18,7 @@ import (
 	"pinyon/harness/internal/harnesstest"
 	"pinyon/harness/internal/nodelog"
 	"pinyon/harness/internal/privatenet"
+	"pinyon/internal/testkit/effort"
 )
 
 // scriptStore is a store whose nodes run the commands that a function returns. They answer every ping.
@@ -115,6 +116,7 @@ func TestEveryLocation(t *testing.T) {
 }
 
 func TestLongLogKeepsItsBeginningAndEnd(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	line := strings.Repeat("x", 999)
 	const flood = 50_000_000
@@ -157,6 +159,7 @@ func TestLongLogKeepsItsBeginningAndEnd(t *testing.T) {
 
 // An interrupt that is sent to every process may reach a node before the harness.
 func TestInterruptIsNoCrash(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, test := range []struct {
 		script    string
@@ -197,6 +200,7 @@ func TestAllowedCrashOfAServiceEndsNoContinuousRun(t *testing.T) {
 
 // A crash keeps its last words when its log and the processes around it are gone.
 func TestTidyKeepsOnlyCrashes(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	script := fmt.Sprintf("yes | head -c %d; echo 'panic: boom'; exit 2", 3*maxLog)
 	store := scriptStore(func(NodeSpec) (Command, error) {

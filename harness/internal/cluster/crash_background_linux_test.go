@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"pinyon/harness/internal/harnesstest"
+	"pinyon/internal/testkit/effort"
 )
 
 // selfAbort is a command that aborts without leaving a core file.
@@ -39,6 +40,7 @@ func watchesAJob(c *Cluster) bool {
 }
 
 func TestSecondProcessFails(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	const abort = "signal: aborted in its background process sh"
 	for _, test := range []struct{ end, crash, notice string }{
@@ -90,6 +92,7 @@ func TestJobThatTheShellReaps(t *testing.T) {
 
 // The server has helpers that end in harmless ways, and a second process that aborts when it is asked to stop.
 func TestHarmlessExitsAreNoCrash(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	server := `sh -c 'ulimit -c 0; (true &); (sh -c "kill \$\$" &); (yes &) | true; sh -c "sleep 0.1; kill -ABRT \$\$"; ` +
 		`false; touch up; exec sleep 60'`

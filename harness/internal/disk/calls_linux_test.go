@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // In a child process, the test binary mounts the disk and writes to a file, first directly and then through memory.
@@ -107,6 +109,7 @@ func TestPatterns(t *testing.T) {
 
 // The file a starts with the durable contents 0. Each script must see its last call fail.
 func TestFailedCallsHaveNoEffect(t *testing.T) {
+	effort.Slow(t)
 	for op, script := range map[Op]string{
 		Write:  "if echo 1 >>a; then exit 1; fi; sync a",
 		Fsync:  "echo 1 >>a; echo 2 >b; if sync a || sync .; then exit 1; fi",

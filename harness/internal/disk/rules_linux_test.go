@@ -14,10 +14,13 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // Each script starts with the durable files a and b, which hold "old". "sync NAME" is an fsync.
 func TestRulesAndTheirReports(t *testing.T) {
+	effort.Slow(t)
 	for _, test := range []struct {
 		script string
 		strict bool

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // In a child process, the test binary mounts the disk and runs a shell script in it.
@@ -24,6 +26,7 @@ func init() {
 
 // Each script starts with the durable files a, d/a and e/a. "sync NAME" is an fsync.
 func TestStrictFollowsFsync(t *testing.T) {
+	effort.Slow(t)
 	const before = "a=1 d/ d/a=2 e/ e/a=3"
 	for script, want := range map[string]string{
 		"echo 4 >b; sync b":                               before,

@@ -14,6 +14,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // In a child process, the test binary mounts the disk and changes one file at random.
@@ -142,6 +144,7 @@ func (m fileModel) checkOrdered(got []byte) error {
 }
 
 func TestTearAgainstReference(t *testing.T) {
+	effort.Slow(t)
 	t.Run("ext4", func(t *testing.T) { testTear(t, false) })
 	t.Run("strict", func(t *testing.T) { testTear(t, true) })
 }

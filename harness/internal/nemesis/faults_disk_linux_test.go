@@ -11,6 +11,7 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/harnesstest"
+	"pinyon/internal/testkit/effort"
 )
 
 func needPower(t *testing.T) {
@@ -71,6 +72,7 @@ func (s *scriptedDisk) begin(step faultnet.Step) (end func() string) {
 }
 
 func TestFaultsOnAHeldWrite(t *testing.T) {
+	effort.Slow(t)
 	// The second write to the file wal has two sectors.
 	const script = `printf x >other; printf a >wal; sync wal; printf %01000d 0 >>wal`
 	for kind, size := range map[faultnet.Kind]int{
@@ -112,6 +114,7 @@ func TestFaultsOnAHeldWrite(t *testing.T) {
 }
 
 func TestSlowAndFailingCalls(t *testing.T) {
+	effort.Slow(t)
 	const script = `printf a >>wal; printf b >>wal; printf c >other; sync wal other`
 	for _, c := range []struct {
 		kind              faultnet.Kind

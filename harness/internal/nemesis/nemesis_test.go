@@ -16,6 +16,7 @@ import (
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/disk"
 	"pinyon/harness/internal/harnesstest"
+	"pinyon/internal/testkit/effort"
 )
 
 var cut = faultnet.Step{For: 60 * time.Millisecond, Kind: faultnet.Drop, Links: []faultnet.Link{{From: "n1", To: "n2"}, {From: "n2", To: "n1"}}}
@@ -101,6 +102,7 @@ func TestLateFaultsOfLinksTakeTurns(t *testing.T) {
 
 // A link that does not come back may have been dead by itself.
 func TestFaultThatStaysIsNotVerified(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel() // waits for the link as long as any may take
 	e := newEchoes(t, &fakeTarget{})
 	e.talk(t, cut.Links[0])

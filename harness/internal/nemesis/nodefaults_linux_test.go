@@ -23,6 +23,7 @@ import (
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/harnesstest"
 	"pinyon/internal/algo"
+	"pinyon/internal/testkit/effort"
 )
 
 // operated is a running cluster of echoes whose actions are a function. It logs the actions and the starts of nodes.
@@ -197,6 +198,7 @@ func TestTriggerMatchesALineWithASecret(t *testing.T) {
 
 // The run ends, and the node exits, in the middle of the removal. The node's first addition fails.
 func TestReplaceIsCompleted(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	o := newOperated(t)
 	outside := filepath.Join(t.TempDir(), "outside")
@@ -228,6 +230,7 @@ func TestReplaceIsCompleted(t *testing.T) {
 }
 
 func TestReplaceKeepsDataThatIsNeeded(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	o := newOperated(t)
 	pids := o.cluster.MainPIDs()
@@ -353,6 +356,7 @@ func TestAttachedStoreGetsNoBuiltInFault(t *testing.T) {
 }
 
 func TestATriggerFiresAlthoughAnEarlierFaultIsLate(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	o := newOperated(t)
 	n := o.nemesis

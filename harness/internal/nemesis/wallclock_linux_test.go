@@ -16,10 +16,12 @@ import (
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/harnesstest"
 	"pinyon/harness/internal/privatenet"
+	"pinyon/internal/testkit/effort"
 )
 
 // The server is started by a shell, and has a second process, which writes down what time it sees.
 func TestClockOfARealServer(t *testing.T) {
+	effort.Slow(t)
 	if err := errors.Join(cluster.PrivateNetworkProblem(), CanPatchClocks()); err != nil {
 		t.Skip("needs a private network, and clocks that can be changed:", err)
 	}

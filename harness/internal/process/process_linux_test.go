@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"pinyon/harness/internal/harnesstest"
+	"pinyon/internal/testkit/effort"
 )
 
 // TestMain lets the test binary be a server with several threads that leaves its session, and prints its pid.
@@ -42,6 +43,7 @@ func startDaemon(t *testing.T, script string) (p *Process, daemon int) {
 // A process that was paused answers nothing from the moment that Pause returns,
 // and is the same process when it goes on.
 func TestPauseIsComplete(t *testing.T) {
+	effort.Slow(t)
 	p, _ := startDaemon(t, `exec "$0" daemon`)
 	for range 30 {
 		harnesstest.Must(t, p.Pause())

@@ -11,6 +11,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 )
 
 const ms = int64(time.Millisecond)
@@ -166,6 +167,7 @@ var impactCases = []struct {
 }}
 
 func TestImpactOfFaults(t *testing.T) {
+	effort.Slow(t)
 	for _, test := range impactCases {
 		t.Run(test.name, func(t *testing.T) {
 			var faults []report.FaultImpact

@@ -129,6 +129,7 @@ func disagreement(stream followed, finished *pipeline.Result) string {
 // A stream has the verdict of the finished history, or now and then none, however that changes after
 // the first windows.
 func TestAgreesOnHistoriesThatChange(t *testing.T) {
+	effort.Slow(t)
 	const shards = 4
 	var mutex sync.Mutex
 	count := map[string]int{}

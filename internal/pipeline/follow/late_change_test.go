@@ -14,6 +14,7 @@ import (
 
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline"
+	"pinyon/internal/testkit/effort"
 )
 
 // smallWindows make a history of 2,000 operations span about twenty windows.
@@ -288,6 +289,7 @@ var lateResults = []lateChange{
 }
 
 func TestLateChanges(t *testing.T) {
+	effort.Slow(t)
 	for _, c := range slices.Concat(lateHints, lateSpanningOperations, lateLists, lateResults) {
 		t.Run(c.name, func(t *testing.T) {
 			l := newEventLog(c.model)
@@ -428,6 +430,7 @@ func TestClientsKeepTheirNamesAcrossFiles(t *testing.T) {
 // A faulty store may fail on every key before the guess is settled. The user gets one explanation
 // meanwhile, or all of them with KeepGoing.
 func TestOnePossibleViolationIsExplained(t *testing.T) {
+	effort.Slow(t)
 	keys := []string{"a", "b", "c", "d"}
 	l := newEventLog("kv")
 	write := func(i int) { l.put(keys[i%4], i/4%2, i) }

@@ -90,6 +90,7 @@ func eachShape(t *testing.T, n, ops int, try func(t *testing.T, lines []string, 
 // Without a cap or expiry, the window has the verdict of the whole at every prefix. A call
 // changes neither, so they are compared after each completion, once something is forgotten.
 func TestWindowEqualsWhole(t *testing.T) {
+	effort.Slow(t)
 	eachShape(t, *histories, *length, compare, "consistent after forgetting", "violation after forgetting")
 }
 
@@ -148,6 +149,7 @@ func sameTime(a, b string) bool { return timeField.FindString(a) == timeField.Fi
 
 // With guesses, starting over and lines to take back, a verdict may be unknown, but not wrong.
 func TestGuessesAreNeverWrong(t *testing.T) {
+	effort.Slow(t)
 	eachShape(t, *histories/6, 3**length, func(t *testing.T, lines []string, count map[string]int) {
 		s := eager(t, lines[0], Options{KeepGoing: len(strings.Join(lines, ""))%2 == 1}, 4)
 		s.limits.undoLines = len(lines[len(lines)-1]) % 2 * 8

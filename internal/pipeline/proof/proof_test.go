@@ -16,6 +16,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
 
@@ -109,6 +110,7 @@ func everyLevel(t *testing.T) []string {
 }
 
 func TestSmallViolationsAreVerified(t *testing.T) {
+	effort.Slow(t)
 	dir := t.TempDir()
 	for seed, level := range everyLevel(t) {
 		kinds := map[pinyon.Kind]int{}
@@ -152,6 +154,7 @@ const (
 // Eleven concurrent operations have more orders than the verifier's limit on
 // states, so this passes only if it remembers states.
 func TestTwelveConcurrentOperationsAreVerified(t *testing.T) {
+	effort.Slow(t)
 	dir := t.TempDir()
 	for _, ops := range []string{
 		concurrent(0, 11, `"key":"a","f":"write","in":#`),

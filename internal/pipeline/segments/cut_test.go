@@ -174,6 +174,7 @@ func afterCut(t *testing.T, dir string, st *store, cut int) *pinyon.Result {
 
 // What is left of a correct history passes, wherever it was cut; a later violation is still found.
 func TestEveryCut(t *testing.T) {
+	effort.Slow(t)
 	const register = "read write read write read cas"
 	for _, s := range []shape{
 		{model: "cas-register", ops: register}, {model: "cas-register", ops: register, hints: true, expires: true}, {model: "counter", ops: "read add"},

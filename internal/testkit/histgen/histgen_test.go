@@ -28,6 +28,7 @@ var modes = map[string]histgen.Options{
 // TestBothVerdictsAreFrequent holds the generator to its purpose: a fuzz test
 // that meets one verdict only proves nothing.
 func TestBothVerdictsAreFrequent(t *testing.T) {
+	effort.Slow(t)
 	cases := effort.Cases(250, 600)
 	for mode, o := range modes {
 		t.Run(mode, func(t *testing.T) {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // parse reads transactions that run one after another. "0 wx1 ry23" is process 0
@@ -84,6 +86,7 @@ var histories = flag.Int("reference.n", 8000, "random histories of each generato
 
 // A stronger level allows strictly less, and every level gives both verdicts.
 func TestRandomSeparatesLevels(t *testing.T) {
+	effort.Slow(t)
 	separates(t, false, func(seed uint64) ([]Txn, State) {
 		txns, _ := [...]func(uint64, int) ([]Txn, Kind){Forked, Random, Random, Random}[seed%4](seed, 4)
 		return txns, State{}

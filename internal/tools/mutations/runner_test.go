@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"pinyon/internal/testkit/effort"
 )
 
 const subject = "internal/tools/mutations/testdata/subject"
@@ -28,6 +30,7 @@ func runRows(t *testing.T, limit time.Duration, ms ...mutation) (string, error) 
 }
 
 func TestOutcomes(t *testing.T) {
+	effort.Slow(t)
 	var ms []mutation
 	cases := []struct{ name, old, new, test, want string }{
 		{"initialization", "== x", "!= x", "TestAll", "killed"},
@@ -77,6 +80,7 @@ func TestMutantsShareABuild(t *testing.T) {
 }
 
 func TestRunningOutOfTimeIsNoFailure(t *testing.T) {
+	effort.Slow(t)
 	out, err := runRows(t, time.Second, subjectRow("endless", "*= 2", "*= 3", "TestEndless"))
 	if err != nil || !strings.HasPrefix(out, "1 selected: 0 killed, 0 failed, 1 not run") {
 		t.Errorf("error %v after\n%s", err, out)

@@ -3,6 +3,8 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 func TestTypeCheckFindsMutantsThatDoNotCompile(t *testing.T) {
@@ -27,6 +29,7 @@ func TestTypeCheckFindsMutantsThatDoNotCompile(t *testing.T) {
 }
 
 func TestEveryMutantCompiles(t *testing.T) {
+	effort.Slow(t)
 	root, err := moduleRoot()
 	if err != nil {
 		t.Fatal(err)

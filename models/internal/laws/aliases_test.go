@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/opname"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/simulated"
 	"pinyon/models"
 )
@@ -64,6 +65,7 @@ var asOldEDN = &change{name: "save as EDN with answers in the calls", apply: fun
 }}
 
 func TestNoAliasChangesAVerdict(t *testing.T) {
+	effort.Slow(t)
 	asNative := &change{name: "native", apply: func(h *simulated.History) (recording, bool) { return native(h), true }}
 	for _, store := range simulated.All() {
 		t.Run(store.Name(), func(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"pinyon"
 	"pinyon/engine/history"
 	guessed "pinyon/internal/reading"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/simulated"
 )
 
@@ -29,6 +30,7 @@ func withCodes(h *simulated.History) (coded *simulated.History, answers string) 
 }
 
 func TestEveryResultCanBeStated(t *testing.T) {
+	effort.Slow(t)
 	eachStore(t, func(x *trial) {
 		h := x.mixed()
 		want := x.check(h, "")
@@ -44,6 +46,7 @@ func TestEveryResultCanBeStated(t *testing.T) {
 }
 
 func TestEveryResultCanBeIgnored(t *testing.T) {
+	effort.Slow(t)
 	eachStore(t, func(x *trial) {
 		h := x.correct()
 		f := h.Ops[int(x.seed)%len(h.Ops)].F

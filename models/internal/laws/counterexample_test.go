@@ -11,6 +11,7 @@ import (
 	"pinyon"
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/simulated"
 )
 
@@ -18,6 +19,7 @@ import (
 // shows a true reason: leaving operations out can make any history a violation, so no operation
 // that it leaves out may excuse it, or be one without which the whole history passes.
 func TestCounterexampleStandsAlone(t *testing.T) {
+	effort.Slow(t)
 	eachStore(t, func(x *trial) {
 		shape := simulated.Shape{Seed: x.seed, Faulty: true}
 		if x.seed%16 == 3 {

@@ -16,6 +16,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/simulated"
 	"pinyon/models"
 )
@@ -141,6 +142,7 @@ func deciders(v *spec.Verdict) (names []string) {
 }
 
 func TestEveryDoorGivesTheSameVerdict(t *testing.T) {
+	effort.Slow(t)
 	eachStore(t, func(x *trial) { x.agree(x.mixed(), x.level()) }, func(x *trial) {
 		x.often("consistent", 10)
 		long := x.store.Run(simulated.Shape{Calls: 300, Clients: 1, Reliable: true})

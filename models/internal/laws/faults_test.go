@@ -17,6 +17,7 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/simulated"
 )
 
@@ -264,6 +265,7 @@ func missedBy(all []op, x op) int {
 }
 
 func TestExtentOfStaleReadsIsTrue(t *testing.T) {
+	effort.Slow(t)
 	x := &trial{T: t, store: &simulated.Store{Model: "kv"}}
 	tested := map[*claim]int{}
 	for x.seed = range uint64(600) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"pinyon"
+	"pinyon/internal/testkit/effort"
 )
 
 // follow returns what Follow makes of a pipe that stays open after text.
@@ -27,6 +28,7 @@ func follow(t *testing.T, text string, o pinyon.Options) (r *pinyon.Result) {
 
 // Follow can be wrong only about a prefix that is a violation of its own.
 func TestFollowStopsOnlyForWhatTheWholeConfirms(t *testing.T) {
+	effort.Slow(t)
 	eachStore(t, func(x *trial) {
 		h := x.mixed()
 		if whole := x.check(h, ""); whole == nil || whole.Kind == pinyon.Violation {

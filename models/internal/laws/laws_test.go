@@ -136,6 +136,7 @@ func TestEveryModelHasAStore(t *testing.T) {
 }
 
 func TestCorrectStoreIsNeverAccused(t *testing.T) {
+	effort.Slow(t)
 	eachStore(t, func(x *trial) {
 		h, level := x.correct(), x.level()
 		r := x.check(h, level)
@@ -151,6 +152,7 @@ func TestCorrectStoreIsNeverAccused(t *testing.T) {
 
 // The fault follows a random history, whose pending operations must not excuse it.
 func TestPlantedFaultIsFound(t *testing.T) {
+	effort.Slow(t)
 	eachStore(t, func(x *trial) {
 		h := x.correct().WithViolation()
 		if x.seed%2 == 0 {
@@ -163,6 +165,7 @@ func TestPlantedFaultIsFound(t *testing.T) {
 }
 
 func TestBystandersChangeNothing(t *testing.T) {
+	effort.Slow(t)
 	eachStore(t, func(x *trial) {
 		h, level := x.mixed(), x.level()
 		if x.seed%8 == 1 {

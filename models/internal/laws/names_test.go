@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/gomodel"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -83,6 +84,7 @@ func goMutex(name string) models.Entry {
 }
 
 func TestRenamingChangesOnlyNames(t *testing.T) {
+	effort.Slow(t)
 	eachStore(t, func(x *trial) {
 		if model := x.store.Model; x.seed < *firstSeed+uint64(*histories/4) {
 			other := misleading[(int(x.seed)+len(model))%len(misleading)]

@@ -15,6 +15,7 @@ import (
 
 	"pinyon"
 	"pinyon/internal/modelprogram"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/simulated"
 )
 
@@ -92,6 +93,7 @@ func swapsAValueForItself(history string) bool {
 // A program gets the verdicts of the built-in model that it imitates, also while the history grows. With shared keys
 // that holds at the levels which mean the same for one object as for several.
 func TestProgramAgreesWithBuiltInModel(t *testing.T) {
+	effort.Slow(t)
 	var store *simulated.Store
 	for _, s := range simulated.All() {
 		if s.Name() == "kv" {

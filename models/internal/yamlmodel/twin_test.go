@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/brute"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
 
@@ -246,6 +247,7 @@ func loaderOf(t *testing.T, text string) *modelLoader {
 // TestRandomModelFilesEqualTwin: the engine, which leaves dead ends early by
 // what is derived, gives the verdict of the twin that tries every order.
 func TestRandomModelFilesEqualTwin(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(5, 6))
 	var count [2]int
 	failed := 0

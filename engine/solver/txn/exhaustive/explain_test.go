@@ -10,6 +10,7 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/isolation"
 )
 
@@ -123,6 +124,7 @@ func TestWeakPassIsExplained(t *testing.T) {
 // An explanation must rest on transactions that are a violation by themselves. Its name must be that
 // of an anomaly which they have: they break the level that forbids it, and keep a weaker one.
 func TestExplanationsAreTrue(t *testing.T) {
+	effort.Slow(t)
 	levels := map[anomaly.Name]struct{ breaks, keeps string }{
 		"fractured read":        {"read-atomic", "read-committed"},
 		"non-repeatable read":   {"read-atomic", "read-committed"},

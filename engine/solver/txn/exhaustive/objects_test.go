@@ -12,6 +12,7 @@ import (
 	"pinyon"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/isolation"
 )
 
@@ -59,6 +60,7 @@ func asOperation(update string) func(isolation.Txn) string {
 }
 
 func TestSingleOperationsAgainstReference(t *testing.T) {
+	effort.Slow(t)
 	of := func(model, update string, kind isolation.Kind) func(uint64) sample {
 		return func(seed uint64) sample {
 			txns := singleSteps(seed, kind)
@@ -94,6 +96,7 @@ var casOperations = []string{`"f":"write","in":#`, `"f":"read","out":#`, `"f":"c
 // The reference implementation knows none of these models, so this compares the search with the
 // rest of the plan, and the levels with each other.
 func TestOtherModels(t *testing.T) {
+	effort.Slow(t)
 	for _, c := range []struct {
 		model, header string
 		templates     []string
@@ -129,6 +132,7 @@ func TestFailedOperationOnLock(t *testing.T) {
 
 // A history passes from an unknown state exactly if it passes from some known one.
 func TestUnknownStart(t *testing.T) {
+	effort.Slow(t)
 	test := func(t *testing.T, model string, initials []string, generate func(seed uint64) string) {
 		for seed := range uint64(*histories / 10) {
 			h := sample{text: generate(seed), options: pinyon.Options{Model: model, InitUnknown: true}}

@@ -171,6 +171,7 @@ func ofBanks(size int) func(uint64) sample {
 }
 
 func TestAgainstReference(t *testing.T) {
+	effort.Slow(t)
 	for _, size := range []int{5, exhaustive.MaxTransactions} {
 		n := *histories
 		if size == exhaustive.MaxTransactions {

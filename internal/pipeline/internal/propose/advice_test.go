@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/logtext"
 	"pinyon/internal/pipeline"
+	"pinyon/internal/testkit/effort"
 )
 
 // example is a log in a file, its verdict, and the answers that its author knows.
@@ -124,6 +125,7 @@ func (e example) ask(t *testing.T, answers []string) string {
 }
 
 func TestTrueAnswersLeadToTheRightVerdict(t *testing.T) {
+	effort.Slow(t)
 	eachExample(t, func(t *testing.T, e example) {
 		var answers []string
 		message := e.ask(t, answers)
@@ -153,6 +155,7 @@ func TestTrueAnswersLeadToTheRightVerdict(t *testing.T) {
 
 // Whichever answer the user picks, Pinyon accepts it and does not ask the same again. Whatever it proposes can be run.
 func TestEveryAnswerLeadsSomewhere(t *testing.T) {
+	effort.Slow(t)
 	eachExample(t, func(t *testing.T, e example) { e.tryAnswers(t, nil, nil) })
 }
 
