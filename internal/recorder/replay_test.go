@@ -18,9 +18,6 @@ import (
 func TestRecordInGoTest(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("builds programs")
-	}
 	dir := t.TempDir()
 	binary := filepath.Join(dir, "user.test")
 	if out, err := exec.Command("go", "test", "-c", "-ldflags=-s", "-o", binary, "./testdata").CombinedOutput(); err != nil {
