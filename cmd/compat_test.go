@@ -208,8 +208,9 @@ var (
 )
 
 func skipWithoutLaboratory(t *testing.T) {
-	if runtime.GOOS != "linux" || testing.Short() {
-		t.Skip("the rest starts nodes, which takes Linux and some time")
+	effort.Slow(t)
+	if runtime.GOOS != "linux" {
+		t.Skip("the rest starts nodes, which needs Linux")
 	}
 }
 

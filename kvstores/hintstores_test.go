@@ -282,6 +282,7 @@ func TestZabHeedsSessions(t *testing.T) {
 
 // With the bug healthy runs are soon convicted.
 func TestZabWithoutSessionsIsConvicted(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	r := newRing(t, "kvzab", 3, "read-backwards-after-reconnect", true)
 	r.ready()

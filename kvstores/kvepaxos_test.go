@@ -134,6 +134,7 @@ func components(list []hintedNode, sizes map[int]int) {
 // Under load on one key all replicas execute the writes in one order, and
 // requests depend on each other in twos and threes.
 func TestEpaxosExecutesAlike(t *testing.T) {
+	effort.Slow(t)
 	total := map[int]int{}
 	for range 6 {
 		r := newRing(t, "kvepaxos", 3, "", false)
@@ -203,6 +204,7 @@ func TestEpaxosFastPath(t *testing.T) {
 // While any minority is dead the others answer everything, and what the dead
 // left undecided holds up nobody for long.
 func TestEpaxosServesTheMajority(t *testing.T) {
+	effort.Slow(t)
 	for _, n := range []int{3, 5} {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			t.Parallel()

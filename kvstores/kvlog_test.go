@@ -53,6 +53,7 @@ func TestLogKeepsTheOrderOfWhatWasAcknowledged(t *testing.T) {
 // TestLogFailover has two appends, one after the other, in the tail that is not
 // final when the leader is killed.
 func TestLogFailover(t *testing.T) {
+	effort.Slow(t)
 	for bug, want := range map[string]string{"": `["a","b"]`, "reorder-at-failover": `["b","a"]`} {
 		t.Run("bug="+bug, func(t *testing.T) {
 			t.Parallel()

@@ -163,6 +163,7 @@ func TestRaftMinorityDoesNotKnow(t *testing.T) {
 }
 
 func TestRaftProgressWithAMinorityDead(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	r := newRing(t, "kvraft", 3, "", true)
 	p := &person{r: r, name: "p"}

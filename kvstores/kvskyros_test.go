@@ -46,6 +46,7 @@ func ringWithTwoDurableWrites(t *testing.T, bug string) (r *ring, leader string,
 // TestSkyrosFailover has two writes of a key, one after the other, that are
 // durable and not final when the leader is killed.
 func TestSkyrosFailover(t *testing.T) {
+	effort.Slow(t)
 	for bug, want := range map[string]string{"": "2", "forget-durability-order": "1"} {
 		t.Run("bug="+bug, func(t *testing.T) {
 			t.Parallel()

@@ -75,6 +75,7 @@ func TestForwarderNeverFailsWhatMayBeApplied(t *testing.T) {
 }
 
 func TestForwardFollowsItsLeader(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	r := newRing(t, "kvforward", 3, "", true)
 	r.must("n2", "put", "x", "1", "")
@@ -126,6 +127,7 @@ func TestAcknowledgedWritesSurviveAKill(t *testing.T) {
 // kvsplit has one leader while all is well, two under a cut, and afterwards
 // forgets what one of them had answered.
 func TestSplitPromotesItself(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	r := newRing(t, "kvsplit", 3, "", false)
 	r.ready()

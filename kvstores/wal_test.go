@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // recordsOf are the bodies of a log's records, read back after a kill.
@@ -145,6 +147,7 @@ func TestLogsRefuseADamagedLength(t *testing.T) {
 
 // A record may be larger than any request: a snapshot holds the whole store.
 func TestWALKeepsAHugeRecord(t *testing.T) {
+	effort.Slow(t)
 	dir := t.TempDir()
 	w, _, err := openWAL(dir, 0)
 	if err != nil {

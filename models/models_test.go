@@ -754,6 +754,7 @@ func explore(m spec.Machine, ops int, r *rand.Rand) []int32 {
 // TestRefusableAndWhy: an operation that some states allow and others refuse is
 // Refusable, and no refusal makes Why fail.
 func TestRefusableAndWhy(t *testing.T) {
+	effort.Slow(t)
 	for _, e := range selfContained() {
 		s := bindTo(t, e.Name, everything(t, e), Options{Initial: worlds[e.Name].initial(t)})
 		m := s.Machine(context.Background(), s.View, false)

@@ -9,12 +9,14 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
 // A wrong result after many pending additions is decided in few states. A stale read of a
 // bank has an order if there are enough of them.
 func TestLateFaults(t *testing.T) {
+	effort.Slow(t)
 	level, _ := consistency.LookupLevel("linearizable")
 	counter, bank := gen.Shape{Model: "counter", Values: 5}, gen.Shape{Model: "bank", Keys: 8}
 	for _, c := range []struct {

@@ -243,7 +243,7 @@ func TestMoreMethodsRefuseWhatTheyCannotTest(t *testing.T) {
 				s := aStore("")
 				s.Background = func() error { return io.EOF }
 				return s
-			}, varied)
+			}, varied())
 		},
 	} {
 		wantText(t, failureOf(t, test), says)

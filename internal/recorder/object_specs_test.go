@@ -289,6 +289,7 @@ func TestFacesRefuseWhatTheyCannotTest(t *testing.T) {
 }
 
 func TestFacesSayWhatIsAmiss(t *testing.T) {
+	effort.Slow(t)
 	shared := new(sync.Map)
 	for says, test := range map[string]func(pinyon.TB){
 		`new, empty object`: func(t pinyon.TB) {

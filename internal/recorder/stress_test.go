@@ -82,7 +82,7 @@ func TestStressShrinksAndRepeats(t *testing.T) {
 	wantText(t, got.errors+got.logs, `^linearizable(?s:.*)only the one scenario`)
 	t.Run("another", func(t *testing.T) {
 		// On one processor, a test stops when its time is up. That may be after one scenario, in which no call yields.
-		got := outcomeOf(t, func(t pinyon.TB) { pinyon.StressCounter(t, yielding(false), varied) })
+		got := outcomeOf(t, func(t pinyon.TB) { pinyon.StressCounter(t, yielding(false), varied()) })
 		wantText(t, got.errors+got.logs, `^linearizable(?s:.*)is for another test`)
 	})
 	for _, token := range []string{"x", hash + "-1-3-999//", hash + "-1-0-0/", hash + "-1-3-/"} {

@@ -40,7 +40,7 @@ func TestAllowUncheckedTakesTheNameThatTheFailureGives(t *testing.T) {
 		}
 		return 1, nil
 	}
-	o := varied
+	o := varied()
 	test := func(t pinyon.TB) { pinyon.Stress(t, model, newLockedMap, do, input, o) }
 	wantText(t, failureOf(t, test), `AllowUnchecked to "get all, sorted"`)
 	o.AllowUnchecked = "get all, sorted"

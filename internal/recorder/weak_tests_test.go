@@ -145,8 +145,15 @@ func TestMutexOfOtherSignatures(t *testing.T) {
 	}), `is not linearizable`, `TryLock\(\) = true`)
 }
 
-// varied is brief, but runs dozens of scenarios even on a busy machine, so that some have the call in question.
-var varied = pinyon.StressOptions{Duration: brief.Duration, Timeout: brief.Timeout, MinRounds: 1000}
+// varied returns options that are brief, but run dozens of scenarios even on a busy machine, so that some have the call
+// in question.
+func varied() pinyon.StressOptions {
+	o := pinyon.StressOptions{Duration: brief.Duration, Timeout: brief.Timeout, MinRounds: 1000}
+	if testing.Short() {
+		o.MinRounds *= 5 // the stress tester takes a fifth
+	}
+	return o
+}
 
 var errNotFound = errors.New("key not found")
 
@@ -186,13 +193,13 @@ func storeWithTxn(alter func(tx *pinyon.Txn[string, int])) func() pinyon.Store[s
 
 func TestErrorsThatHideAKindOfResult(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // which is quicker, and these objects have no races
-	wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.StressStore(t, lossyStore, varied) }),
+	wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.StressStore(t, lossyStore, varied()) }),
 		`^vacuous in part: Get never had an empty result, .*"key not found".* return a nil error`, `AllowUnchecked to "Get"`)
 	allowing := brief
 	allowing.AllowUnchecked = "Get"
 	wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.StressStore(t, lossyStore, allowing) }), `^$`)
 
-	small := varied
+	small := varied()
 	small.Goroutines = 2
 	small.Calls = 2
 	failingGet := func(fails func(found bool) bool) func(*pinyon.Txn[string, int]) {
@@ -246,12 +253,11 @@ func TestErrorsThatHideAResultOfACustomModel(t *testing.T) {
 			}
 			return 0, whenAbsent
 		}
-		wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.Stress(t, register, newLockedMap, do, input, varied) }), want)
+		wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.Stress(t, register, newLockedMap, do, input, varied()) }), want)
 	}
 }
 
 func TestMinRounds(t *testing.T) {
-	effort.Slow(t)
 	o := brief
 	o.MinRounds = 1000
 	if testing.Short() {

@@ -204,6 +204,7 @@ func TestDelaysOfFiles(t *testing.T) {
 }
 
 func TestUnusableFileSystems(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for bug, want := range map[string]string{
 		"separate":        "may not be the same directory",
@@ -279,6 +280,7 @@ func (c impatientClient) Do(ctx context.Context, op harness.Operation) harness.R
 
 // The second mount stops answering before the first rename. Not even SIGKILL then ends a call on it.
 func TestFileSystemThatHangs(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	mounts := mountToyFS(t, "hangs")
 	r, err := probeMounts(t, mounts, "atomic-rename flock", func(c *Config) {

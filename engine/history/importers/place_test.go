@@ -102,7 +102,7 @@ func TestFoldersWithoutAHistory(t *testing.T) {
 func TestLatestIsALink(t *testing.T) {
 	dir := folder(t, map[string]string{"run/history.edn": oneEDN})
 	if err := os.Symlink("run", filepath.Join(dir, "latest")); err != nil {
-		t.Skip(err)
+		t.Skip("needs symbolic links:", err)
 	}
 	if err := os.Symlink(".", filepath.Join(dir, "run", "latest")); err != nil {
 		t.Fatal(err)

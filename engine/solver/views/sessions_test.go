@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -53,6 +54,7 @@ func shortSessions(t *testing.T, rng *rand.Rand, n int) *spec.Subject {
 // TestManySessions: sessions that share slots, and processes that share an order, change no
 // verdict. The reference decides the small histories, and the verifier checks all evidence.
 func TestManySessions(t *testing.T) {
+	effort.Slow(t)
 	counts := map[string]*[2]int{}
 	for i := range *sessionsN {
 		rng := rand.New(rand.NewPCG(*evidenceSeed, uint64(i)))

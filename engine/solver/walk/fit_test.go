@@ -30,6 +30,7 @@ func sharedLog(t *testing.T, r *rand.Rand) (*boundCase, *order.Rules) {
 }
 
 func TestBoundsEqualThoseOfAllPairs(t *testing.T) {
+	effort.Slow(t)
 	r := newRand(8)
 	bounded := 0
 	cases := effort.Cases(2000, 100_000)

@@ -56,6 +56,7 @@ func TestWalkEqualsTryingEveryOrder(t *testing.T) {
 }
 
 func TestWalkCanIgnoreGaps(t *testing.T) {
+	effort.Slow(t)
 	r := newRand(2)
 	for range effort.Cases(1000, 20_000) {
 		c, problem := smallProblem(t, r)

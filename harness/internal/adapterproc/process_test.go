@@ -102,6 +102,7 @@ func ask(t *testing.T, p *Process, limit time.Duration, key string) workload.Res
 // What a program does not say clearly is not known, and a dead program is an
 // error of the run, not a quiet store.
 func TestProgramThatGoesWrong(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for mode, want := range map[string]string{"garbage": "expected one JSON object per line", "dies": "the adapter exited", "silent": "deadline"} {
 		p, err := startProgram(t, mode)

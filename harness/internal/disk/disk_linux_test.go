@@ -17,6 +17,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"pinyon/internal/testkit/effort"
 )
 
 var seeds = flag.Int("seeds", 15, "number of random directories to compare with the reference")
@@ -251,6 +253,7 @@ func (r *reference) powerOff() {
 // Each directory sees six processes. Some just exit, which must neither lose nor
 // sync anything.
 func TestAgainstReference(t *testing.T) {
+	effort.Slow(t)
 	lossy := 0
 	for seed := range *seeds {
 		d := ok(New(t.TempDir()))

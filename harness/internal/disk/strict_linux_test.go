@@ -76,6 +76,7 @@ func TestStrictFollowsFsync(t *testing.T) {
 
 // Whatever was synced, the rest can be undone.
 func TestStrictAlwaysRollsBack(t *testing.T) {
+	effort.Slow(t)
 	for seed := range *seeds {
 		d := ok(New(t.TempDir()))
 		d.Strict = true

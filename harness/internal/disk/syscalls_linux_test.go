@@ -17,6 +17,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"pinyon/internal/testkit/effort"
 )
 
 var callSeeds = flag.Int("call-seeds", 4, "number of random sequences of calls to compare with a real directory")
@@ -27,6 +29,7 @@ const callsDirVariable = "PINYON_TEST_CALLS_DIR"
 // TestSystemCallsMatchRealDirectory makes the same random calls on the disk and in a real directory, and requires
 // the same results. Only a child process can see the mount, so the test starts itself again.
 func TestSystemCallsMatchRealDirectory(t *testing.T) {
+	effort.Slow(t)
 	if dir := os.Getenv(callsDirVariable); dir != "" {
 		check(Mount(3))
 		for seed := range *callSeeds {

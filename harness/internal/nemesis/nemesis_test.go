@@ -306,6 +306,7 @@ func TestNotesNameWhatWasHit(t *testing.T) {
 
 // A delay counts when an exchange takes that long, and not longer afterwards.
 func TestDelayIsVerified(t *testing.T) {
+	effort.Slow(t)
 	e := newEchoes(t, &fakeTarget{})
 	s := faultnet.Step{For: 300 * time.Millisecond, Kind: faultnet.Delay, Delay: 100 * time.Millisecond, Links: cut.Links[:1]}
 	e.talk(t, s.Links[0])
@@ -377,6 +378,7 @@ func TestAFrozenNodeIsNotDamaged(t *testing.T) {
 }
 
 func TestLoadWaitsForAFirstFaultThatIsLate(t *testing.T) {
+	effort.Slow(t)
 	e := newEchoes(t, &fakeTarget{})
 	n := e.nemesis
 	n.plannedBy = time.Hour

@@ -22,6 +22,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"pinyon/faultnet"
+	"pinyon/internal/testkit/effort"
 )
 
 const (
@@ -260,6 +261,7 @@ func TestOneWayDrop(t *testing.T) {
 }
 
 func TestDelayHoldsEachDirection(t *testing.T) {
+	effort.Slow(t)
 	forBothProtocols(t, func(t *testing.T, n testNetwork, kind string) {
 		const delay = 100 * time.Millisecond
 		atN1, atN2 := n.pair(kind)

@@ -317,6 +317,7 @@ func TestRecentLinesAreReadAnew(t *testing.T) {
 
 // A violation that shows without hints need not wait for the guess.
 func TestOnlyViolationsThatNeedTheGuessWait(t *testing.T) {
+	effort.Slow(t)
 	for _, uniqueValues := range []bool{true, false} {
 		l := newEventLog("kv")
 		value := func(i int) int { return map[bool]int{true: i, false: i % 2}[uniqueValues] }

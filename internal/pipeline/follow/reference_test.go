@@ -165,6 +165,7 @@ func TestGuessesAreNeverWrong(t *testing.T) {
 
 // Whichever model of the registry says that it can forget, can.
 func TestEveryModelThatForgets(t *testing.T) {
+	effort.Slow(t)
 	for _, store := range simulated.All() {
 		t.Run(store.Name(), func(t *testing.T) {
 			t.Parallel()

@@ -18,6 +18,7 @@ import (
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/follow/discard"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/soak"
 )
 
@@ -137,6 +138,7 @@ func except(steps map[int]string, others func(int) string) func(int) string {
 }
 
 func TestLittleIsHeld(t *testing.T) {
+	effort.Slow(t)
 	for name, text := range map[string]string{
 		"timeouts":         soaked(soak.Stream{Keys: 5, Pending: 0.01}),
 		"operation lines":  soaked(soak.Stream{Keys: 5, Pending: 0.01, Whole: true}),
@@ -161,6 +163,7 @@ func TestLittleIsHeld(t *testing.T) {
 }
 
 func TestLateViolationIsExplained(t *testing.T) {
+	effort.Slow(t)
 	for _, c := range []struct {
 		name, text, want string
 		standsAlone      bool
@@ -247,6 +250,7 @@ func byNode(text string) []string {
 }
 
 func TestFilesTogether(t *testing.T) {
+	effort.Slow(t)
 	steps := inTurn("write N", "read = N") // all writes are in one file, and all reads in the other
 	if r := follow(t, pipeline.Options{}, Options{}, byNode(script(`"model":"register"`, 3000, steps))...); r.Kind != spec.Consistent || r.held > 900 {
 		t.Errorf("held %d: %s", r.held, r.text)

@@ -14,10 +14,12 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 	"pinyon/internal/pipeline"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/loggen"
 )
 
 func TestTimeoutsCostFewStates(t *testing.T) {
+	effort.Slow(t)
 	const ops, statesPerOp = 4000, 2
 	for name, change := range map[string]func(*loggen.Shape){
 		"one key":                   func(*loggen.Shape) {},

@@ -104,6 +104,7 @@ func randomRanges(r *rand.Rand) (text string, atoms []atom) {
 }
 
 func TestScansAndListingsOfKV(t *testing.T) {
+	effort.Slow(t)
 	dir, violations := t.TempDir(), map[string]int{}
 	for seed := range *rangesN {
 		text, atoms := randomRanges(rand.New(rand.NewPCG(uint64(seed), 27)))

@@ -59,6 +59,7 @@ func TestOutcomes(t *testing.T) {
 }
 
 func TestMutantsShareABuild(t *testing.T) {
+	effort.Slow(t)
 	var ms []mutation
 	for _, old := range []string{"== x", "*= 2", "3, 5}", "2, 3,", "min(n, limit)"} {
 		ms = append(ms, subjectRow(old, old, " "+old, "TestAll"))
@@ -89,7 +90,7 @@ func TestRunningOutOfTimeIsNoFailure(t *testing.T) {
 
 func TestChanged(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip(err)
+		t.Skip("needs git:", err)
 	}
 	root := t.TempDir()
 	git := func(args ...string) {

@@ -88,6 +88,7 @@ func TestInstall(t *testing.T) {
 // An adapter installs from the proxy and from git, with the same checksum,
 // and builds in a checkout of the tag.
 func TestAdapterModule(t *testing.T) {
+	effort.Slow(t)
 	r := newRelease(t, goMod, file{name: "LICENSE", data: []byte("free")},
 		file{name: "a.go", data: []byte("package pinyon")},
 		file{name: adaptersDir + "/pinyon-x/main.go", data: []byte(`package main; import _ "pinyon"; func main() {}`)})
@@ -124,7 +125,7 @@ func host(t *testing.T, r release) {
 func checkout(t *testing.T) (files []file) {
 	names, err := run("../../..", nil, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
 	if err != nil {
-		t.Skip(err)
+		t.Skip("needs a git clone of Pinyon:", err)
 	}
 	for name := range strings.SplitSeq(strings.TrimSuffix(names, "\x00"), "\x00") {
 		if data, err := os.ReadFile("../../../" + name); err == nil {

@@ -42,7 +42,7 @@ func contains(t *testing.T, got any, want string) {
 // temporary configuration and can reach only local files.
 func newRelease(t *testing.T, files ...file) release {
 	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip(err)
+		t.Skip("needs git:", err)
 	}
 	for name := range strings.FieldsSeq(must(t, ".", "git", "rev-parse", "--local-env-vars")) {
 		t.Setenv(name, "") // in a git hook, these point to the real repository

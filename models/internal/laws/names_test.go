@@ -94,6 +94,7 @@ func TestRenamingChangesOnlyNames(t *testing.T) {
 }
 
 func TestOwnModelsAreNotWhatTheyAreCalled(t *testing.T) {
+	effort.Slow(t)
 	eachStore(t, func(x *trial) {
 		some := misleading[x.seed%3*4:][:4]
 		switch {

@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models/internal/decode"
 )
 
@@ -154,6 +155,7 @@ func FuzzModelFile(f *testing.F) {
 
 // Sums and differences are those of rational numbers, and as exact.
 func TestSumsOfNumbers(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(1, 2))
 	number := func() (history.Value, *big.Rat) {
 		text := big.NewInt(r.Int64N(1 << (1 + r.IntN(62)))).String()
