@@ -161,6 +161,3 @@ func (c *Caller) record(op *Op, call func() (result, error)) (result, error) {
 
 // ID returns the number of the caller's lane, from 1, or 0 for the steps before and after the concurrent ones.
 func (c *Caller) ID() int { return c.log.id }
-
-// Hint is Client.Hint.
-func (c *Caller) Hint(name string, value int64) { c.log.Hint(name, value) }

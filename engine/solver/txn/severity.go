@@ -38,15 +38,9 @@ const oneGraphStates, inferenceStates = 2, 10
 // that takes more counts as a long chain.
 const fewSuspects = 16
 
-// MostSevere returns an anomaly that violates the weakest level, or nil if that is the level of p
+// SeekMostSevere returns an anomaly that violates the weakest level, or nil if that is the level of p
 // or the budget ends. It prefers an anomaly among suspects, the transactions of the violation
-// already found. h is the result of New for p.
-func (p Problem) MostSevere(h *History, suspects []int32) *Anomaly {
-	a, _ := p.SeekMostSevere(h, suspects)
-	return a
-}
-
-// SeekMostSevere is MostSevere, and also reports whether it stopped early: whether some weaker level
+// already found. h is the result of New for p. It also reports whether it stopped early: whether some weaker level
 // was left unchecked for lack of budget, so that the history may have a more severe anomaly.
 func (p Problem) SeekMostSevere(h *History, suspects []int32) (a *Anomaly, stoppedEarly bool) {
 	stoppedEarly = true // in case the budget ends
