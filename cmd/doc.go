@@ -1,6 +1,6 @@
 // Package cmd is the pinyon command as a library. A program that calls [Main] is the pinyon command, and can
 // add its own models, levels, oracles and protocols to it with an [Option]. docs/reference/glossary.md defines
-// these terms.
+// the first three, and package pinyon/harness/simulate the last.
 //
 // # What callers can rely on
 //

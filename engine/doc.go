@@ -14,8 +14,8 @@
 //
 // A linearization is an order that has every completed operation and any of the pending ones, obeys hard order, and
 // is legal. A pending operation that it leaves out constrains nothing. A linearization is the witness of a pass, and a
-// violation says that there is none. The plan checks the witness, so a strategy may guess. To place an operation is to
-// append it to the order under construction.
+// violation says that there is none. The plan checks the witness, so a strategy may guess (docs/ARCHITECTURE.md lists
+// the gaps in that check). To place an operation is to append it to the order under construction.
 //
 // # The general search
 //

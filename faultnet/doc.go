@@ -31,12 +31,12 @@
 // Network-Partitioning Failures in Cloud Systems", OSDI 2018; Alfatafta et al.,
 // "Toward a Generic Fault Tolerance Technique for Partial Network Partitioning",
 // OSDI 2020), processes that stop for a while or die, and clocks that are wrong.
-//
+package faultnet
+
 // Read kinds.go first for the kinds of faults, which internal/faultkind defines. Then read profiles.go,
 // plan_store.go and plan_replication.go for how they are planned, request.go for how plans combine,
 // and network.go for the proxies.
-package faultnet
-
+//
 // Terms:
 //
 //	Link      the connections that a node or client (From) opens to a node (To). In a schedule,

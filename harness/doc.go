@@ -61,3 +61,8 @@ package harness
 //	             sockets       the kernel's view of connections
 //
 // The packages runclock, async and atomicfile are small helpers.
+//
+// Glossary of names in campaign.go, whose own comments are brief:
+//
+//	Case.Bug        an input, not a result: the defect that is switched on in an example store, or ""
+//	CaseResult.Why  the reason for a verdict other than a pass

@@ -26,8 +26,9 @@
 //   - [View] is what a check sees: read-only columns over the operations that did not fail. An index into these
 //     columns is called a position, and the engine identifies an operation by its position. View.Slice makes a
 //     View of some operations, such as those of one key. View.Hints has one [Column] for each name of a hint.
-//     View.Info marks the pending operations. View.Read marks the completed operations that cannot change the
-//     state, and View.Idle the pending ones that could only have read; both may be nil.
+//     View.N is the number of operations, and View.Info marks the pending ones. View.Read marks the completed
+//     operations that cannot change the state, and View.Idle the pending ones that could only have read; both may
+//     be nil.
 //
 // Of and Raw embed [About], which has everything but the operations: the header, the notes, the names of the
 // processes, and for each operation its id (IDs), its place in the file (Origins) and the file's own number for it

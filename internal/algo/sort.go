@@ -4,9 +4,9 @@ package algo
 // package compiles a dozen large functions for each element type in each package that sorts, which adds up to
 // seconds in every user's first build.
 //
-// The sorts here give the same order. Those for int32 and int64 are compiled once, and
-// are just as fast. The generic ones go through package sort, so they are small and a little slower. A hot spot
-// with another type therefore keeps using slices.
+// The sorts here give the same order. Those for int32 and int64 are not generic, and are just as fast. The generic ones
+// go through package sort, so they are small and a little slower. A hot spot with another type therefore keeps using
+// slices.
 
 import (
 	"cmp"
