@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"pinyon"
-	"pinyon/internal/testkit/effort"
 )
 
 // lockedMap is a correct map with only Load and Store.
