@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -126,6 +127,34 @@ func TestBrokenProgramsGetNoVerdict(t *testing.T) {
 				t.Errorf("got the verdict %v", r.Kind)
 			}
 		})
+	}
+}
+
+// An error for each node bounds one clock, and a single error bounds the difference between two. If the intervals grew
+// too little, a model with expiry would report a false violation.
+func TestTimesAllowForTheClockError(t *testing.T) {
+	const lines = `{"process":0,"node":"a","f":"get","out":0,"invoke":1000,"return":1010,"outcome":"ok"}
+{"process":1,"node":"b","f":"get","out":0,"invoke":2000,"return":2010,"outcome":"ok"}
+`
+	for _, c := range []struct {
+		options pipeline.Options
+		want    []string
+	}{
+		{pipeline.Options{ClockError: new(200 * time.Nanosecond)},
+			[]string{`"invoke":900,"return":1110`, `"invoke":1900,"return":2110`}},
+		{pipeline.Options{ClockByNode: map[string]int64{"a": 100, "b": 30}},
+			[]string{`"invoke":900,"return":1110`, `"invoke":1970,"return":2040`}},
+	} {
+		f := fake{description: `{"name":"m","initial":0,"needs":["times"]}`, step: replies(`{"next":[0]}` + "\n")}
+		if _, err := f.check(t, lines, c.options); err != nil {
+			t.Fatal(err)
+		}
+		requests := strings.Join(f.requests, "\n")
+		for _, want := range c.want {
+			if !strings.Contains(requests, want) {
+				t.Errorf("no request has %s:\n%s", want, requests)
+			}
+		}
 	}
 }
 

@@ -17,6 +17,8 @@ var _ = add([]mutation{
 		v.KeyName = make([]string, min(1, len(v.KeyName)))`, ``),
 	by(programPackage, "TestRequests", "A pending operation has no time of return.", programPackage+"/call.go",
 		`if d.needsTimes && completed {`, `if d.needsTimes {`),
+	by(programPackage, "TestTimesAllowForTheClockError", "A node's clock error applies in full to its operations.",
+		programPackage+"/entry.go", `return e.ByNode[node] //`, `return e.ByNode[node] / 2 //`),
 	by(programPackage, "TestNoStateIsMadeUp", "A program gets no guessed initial value.",
 		"internal/pipeline/explain_violation.go", `if r.Definitions.Model.Traits.IsProgram() {`, `if false {`),
 })
