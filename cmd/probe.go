@@ -90,16 +90,18 @@ tested. See docs/guides/probing-a-running-store.md.`,
 	fs.StringVar(&f.Cluster, "cluster", "", target.ClusterHelp)
 	fs.StringVar(&f.Server, "server", "", "`PATH` of the server, for a cluster file that uses $PINYON_SERVER")
 	fs.StringArrayVar(&f.Endpoints, "endpoint", nil,
-		"`URL` of a server for s3://BUCKET/PREFIX; repeatable (default: AWS_ENDPOINT_URL, or Amazon's)")
+		"`URL` of a server for s3://BUCKET/PREFIX; repeatable "+
+			"(default: AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, or Amazon's)")
 	fs.StringArrayVar(&c.Require, "require", nil,
 		"fail unless the guarantees with these `NAMES` hold, even if the store does not claim them; "+
-			"separate the names with commas")
+			"separate the names with commas, but give a level with parameters its own --require")
 	fs.StringArrayVar(&f.StoreOptions, "option", nil, "set an option of the store, as `NAME=VALUE`; repeatable")
 	fs.StringVar(&f.Adapter, "target", "",
 		"test any other key-value store through this adapter `PROGRAM`, which may have arguments")
 	fs.DurationVar(&c.Duration, "duration", 25*time.Second,
 		"apply load for this `TIME` in total; the probe takes longer if its tests need more")
-	fs.Float64Var(&c.Rate, "rate", 200, "send at most `N` operations per second, on average")
+	fs.Float64Var(&c.Rate, "rate", 200,
+		"send at most `N` operations per second, on average, apart from the fixed interleavings of SQL")
 	fs.DurationVar(&c.Timeout, "timeout", 10*time.Second,
 		"give up on an operation after this `TIME`, and treat its outcome as unknown")
 	fs.Uint64Var(&c.Seed, "seed", 1, "random seed `N` for the load")

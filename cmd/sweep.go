@@ -84,8 +84,8 @@ func (a *app) sweepCommand() *cobra.Command {
 	fs.SortFlags = false
 	addSweepStoreFlags(fs, f)
 	fs.StringSliceVar(&f.Faults, "faults", []string{"none"},
-		"the fault `PROFILES` to try, each in its own runs, or all; + combines profiles in one run, "+
-			"as in halves,kill+pause")
+		"the fault `PROFILES` to try, each in its own runs, or all (those that do not depend on the store); "+
+			"+ combines profiles in one run, as in halves,kill+pause")
 	f.Rate = 500
 	f.Duration = 4 * time.Second
 	network = run.SharedFlags{
@@ -99,7 +99,8 @@ func (a *app) sweepCommand() *cobra.Command {
 	run.ExtendHelp(fs, "level", "; it turns off the claim's oracles")
 	fs.StringVar(&f.Seeds, "seeds", "", "range of seeds, `FROM-TO` (default: 1-10, or 1-300 with swarm)")
 	fs.DurationVar(&f.TimeLimit, "time-limit", 0,
-		"start no new run after this `TIME`; without --seeds, keep trying new seeds until then")
+		"start no new run after this `TIME`; without --seeds, keep trying new seeds until then, "+
+			"for up to 20,000 runs")
 	fs.BoolVar(&f.Shrink, "shrink", false,
 		"find fewer faults that reproduce a violation: once for each store and profile, or with swarm for each finding")
 	fs.IntVar(&f.Parallel, "parallel", runtime.GOMAXPROCS(0), "do `N` runs in parallel")

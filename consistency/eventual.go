@@ -34,7 +34,8 @@ var eventualFamily = family{
 		"no write was acknowledged, or if some write restores that value. Each element of a set is treated as such " +
 		"a register. A compare-and-set counts as a write only if the value that it expects was written too. Every " +
 		"count is a sum of some of the adds, and a settled one includes every acknowledged add. This level supports " +
-		"registers, sets, counters, and key-value maps without append and add. No other level implies it.",
+		"registers, key-value maps without append and add, and sets and built-in counters whose initial value is " +
+		"known. No other level implies it.",
 	source:   `Vogels, "Eventually Consistent", CACM 2009; for a finite history, settled reads stand for "eventually"`,
 	whyLocal: "defined per key",
 	build:    buildEventual,

@@ -102,7 +102,8 @@ var isolationDocs = map[string]struct{ definition, source string }{
 		definition: "Like read-committed, but a transaction sees all of another's writes or none. If T2 sees one " +
 			"of T1's writes, then on every key that T1 wrote, T2 sees T1's version or a newer one. " +
 			"A read of a list counts as seeing only its last append. If T2 misses a write of T1 and sees another only " +
-			"as an earlier element of a list, the level holds, and Pinyon warns; consistent-view forbids that.",
+			"as an earlier element of a list, the level holds, and Pinyon warns; consistent-view forbids that. " +
+			"Likewise, a read of a counter counts as seeing only its last addition.",
 		source: `Bailis et al., "Scalable Atomic Visibility with RAMP Transactions", SIGMOD 2014`,
 	},
 	"strong-session-read-committed": {

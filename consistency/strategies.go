@@ -68,8 +68,8 @@ func forViewLevels() []strategy {
 		Name: "linearizable", Proves: plan.Pass,
 		Applies: plan.If((*checker).mayBeLinearizable), Share: (*checker).linearizationShare,
 		Run: (*checker).asLinearizable,
-		Doc: "most levels without a single order, and over 30 operations or a refusal: runs this table for a " +
-			"linearization, and converts it",
+		Doc: "most levels without a single order, recorded times, and over 30 operations or a refusal: runs this " +
+			"table for a linearization, and converts it",
 	}, {
 		Name: "views", Proves: plan.Both, Engines: allButBrute, Final: true,
 		Applies: plan.If(isViewLevel), Share: (*checker).viewsShare, Run: (*checker).byViews,

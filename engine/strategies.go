@@ -99,7 +99,7 @@ func fastPaths() []strategy {
 		fastPath("priority-queue", paths.PriorityQueue,
 			"a priority queue in which few elements repeat, and different elements have different priorities"),
 		fastPath("log", paths.Log, "a log of unique entries that is never trimmed"),
-		fastPath("ordered-log", paths.OrderedLog, "such a log, under any hard order"),
+		fastPath("ordered-log", paths.OrderedLog, "such a log, under any hard order without a bridge (section 5)"),
 		fastPath("register", paths.Register, "a register whose results each identify one write; a string with appends"),
 		fastPath("mutex", paths.Mutex, "a lock with owners, and no refused attempts"),
 		// growingSet marks the path's order as a guess, and spares large sets a slow explanation.

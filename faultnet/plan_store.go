@@ -50,21 +50,27 @@ var storeProfiles = slices.Concat([]storeProfile{
 		plan:     (*planner).lag,
 	},
 	{
-		Profile:      Profile{Name: "kill-on-action", Doc: "kill a node just after it has begun a maintenance action"},
+		Profile: Profile{
+			Name: "kill-on-action",
+			Doc:  "kill a node, or sometimes all, just after it has begun a maintenance action",
+		},
 		needsActions: true,
 		plan:         (*planner).killOnAction,
 	},
 	{
 		Profile: Profile{
 			Name: "kill-on-log",
-			Doc:  "kill a node when its log shows an event that the store marks as critical",
+			Doc:  "kill a node, or sometimes all, when its log shows an event that the store marks as critical",
 		},
 		needsMoments: true,
 		plan:         (*planner).killOnLog,
 	},
 	{
-		Profile: Profile{Name: "kill-on-disk", Doc: "kill a node in the middle of a write, fsync or rename"},
-		plan:    (*planner).killOnDisk,
+		Profile: Profile{
+			Name: "kill-on-disk",
+			Doc:  "kill a node, or sometimes all, in the middle of a write, fsync or rename",
+		},
+		plan: (*planner).killOnDisk,
 	},
 }, diskProfiles(), []storeProfile{
 	{
@@ -85,7 +91,7 @@ var storeProfiles = slices.Concat([]storeProfile{
 	{
 		Profile: Profile{
 			Name: "strand-leader",
-			Doc:  "isolate the leader with uncommitted writes, while the others go on and compact",
+			Doc:  "try to make a node the leader, then isolate it with uncommitted writes while the others compact",
 		},
 		minNodes: 3,
 		plan:     (*planner).strandLeader,

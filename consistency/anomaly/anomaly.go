@@ -59,7 +59,7 @@ type Op struct {
 	// InFlight: it is shown as pending because the violation was certain before it returned.
 	InFlight bool `json:"in_flight,omitempty"`
 	// Invoke and Return are nanoseconds as recorded, or event positions in a history
-	// without times. Return is nil for a pending operation.
+	// without times. Dates and current Unix times count from the first call. Return is nil for a pending operation.
 	Invoke int64  `json:"invoke"`
 	Return *int64 `json:"return"`
 	// From and To place it on the axis to draw: Invoke and Return if Timed, else

@@ -65,7 +65,8 @@ func (s SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
 		"oracle `NAME`, YAML file or none; repeatable (default: the store's claim)")
 	fs.StringArrayVar(s.MaxStaleness, "max-staleness", nil, cli.MaxStalenessHelp)
 	fs.StringArrayVar(s.Require, "require", nil, cli.RequireHelp)
-	fs.BoolVar(s.Online, "online", false, "check a run while it is in progress, and end it at the first violation")
+	fs.BoolVar(s.Online, "online", false,
+		"check a run while it is in progress, and end it at the first violation, unless its model needs the final reads")
 	fs.DurationVar(s.Budget, "budget", time.Minute, "`TIME` limit for the check of a run")
 	return network
 }

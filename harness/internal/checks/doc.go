@@ -12,7 +12,7 @@
 //   - Crashes: no node may exit by itself, unless it is excused or crashes are allowed.
 //
 // Start with checks.go. New makes the checks before the load, and Finish carries them out afterwards. Every check has
-// the same two steps: it waits for the store to come right, within a time limit that all share, and then it concludes.
+// the same two steps: it waits for the store to come right, within a time limit, and then it concludes.
 // All write to one Findings.
 //
 // To add a check, implement the interface check and list it in New. Give its finding a field in report.Run and an

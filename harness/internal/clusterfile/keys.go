@@ -34,7 +34,7 @@ var fileKeys = yamlkey.List{
 	},
 	{
 		Name: "failover",
-		Doc: "How long the store needs to accept writes again after it has lost a node. Pinyon makes the " +
+		Doc: "How long the store needs to accept writes again after it has lost a node. Pinyon makes most " +
 			"faults longer to match.",
 		Default: "the adapter's",
 	},
@@ -83,7 +83,8 @@ var fileKeys = yamlkey.List{
 	},
 	{
 		Name: "durable",
-		Doc: "`true` fails the run if an acknowledged write is missing from all nodes after recovery. " +
+		Doc: "`true` fails the run if an acknowledged write is missing from all nodes after recovery, with " +
+			"[some exceptions](runs.md#lost-writes). " +
 			"`false` makes that a warning, unless the loss [breaks the level](runs.md#lost-writes).",
 		Default: "the adapter's",
 	},
