@@ -51,7 +51,7 @@ func (f *readFlags) add(cmd *cobra.Command) {
 	fs.StringSliceVar(&f.ignore, "ignore", nil, "leave out the operations with these `NAMES`, separated by commas")
 	fs.StringVar(&f.format, "format", "", "file format: a `NAME` from pinyon help formats (default: detected)")
 	cli.AddJoined(fs, &f.mapping, "map",
-		"say which columns of a table hold what, as `NAME=COLUMN,...`; in any format, "+
+		"say which columns of a table hold what, as `NAME=COLUMN,...`; in most formats, "+
 			"op.OLD=NEW renames an operation (see pinyon help formats)")
 	f.keyed = cli.AddChoice(fs, "keyed", "auto",
 		"`WHETHER` the values in an imported history are [key value] pairs, or have their key in the field key",

@@ -105,6 +105,7 @@ With autocommit=off, they belong to the next transaction of their session.
 
 keys=literal says that keys and bounds mean what they say, even if a key looks
 like a range. A mapping with only this, op.x and field.x works with any format.
+In object-log, violin and porcupine-kv, op.x renames only names that they know.
 
 unit is ns (default), us, ms or s; unit.took=us sets it for one column. Times may
 also be durations (12ms), times of day, or dates (2020-05-13 10:57:38.07).`
