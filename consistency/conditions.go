@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
+	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -62,9 +63,10 @@ func (all monitors) place(op int32) bool {
 }
 
 // hasConditions reports whether the order of a pass must meet conditions. They need one legal order of all operations.
-// At other levels, only hard order is checked.
+// At the serializable levels, the commit order is such an order. At other levels, only hard order is checked.
 func (c *checker) hasConditions() bool {
-	return c.oneOrder() && (c.rules.HasConditions() || c.hasWindow())
+	commitsSerially := c.checksIsolation() && c.level.isolation.Strength >= txn.Serializable
+	return (c.oneOrder() || commitsSerially) && (c.rules.HasConditions() || c.hasWindow())
 }
 
 func (c *checker) hasWindow() bool { return c.level.window != nil && c.level.window.fullOrder != nil }

@@ -6,6 +6,8 @@ package main
 const verifyLogGo = "engine/verify/log.go"
 
 var gapRules = []mutation{
+	by("internal/pipeline", "TestGapsBindTransactionsUnderEveryEngine", "A serial commit order must fit the log too.",
+		"consistency/conditions.go", `(c.oneOrder() || commitsSerially)`, `(c.oneOrder() || commitsSerially && false)`),
 	walked("TestWalkEqualsTryingEveryOrder", "A pending write fills a free position.",
 		"engine/solver/walk/moves.go", `		cursor++
 `, ``),

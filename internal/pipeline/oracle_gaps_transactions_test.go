@@ -1,0 +1,89 @@
+package pipeline_test
+
+// This file tests that the gaps in a log also bind transactions, which have strategies of their own.
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"pinyon"
+	"pinyon/internal/testkit/effort"
+)
+
+// loggedTransactions returns a history of a store that gives each writing transaction the next index of its log.
+// Some transactions time out, and most of those take effect. If hidesPending is true, those use up no index, so the log
+// has no room for them.
+func loggedTransactions(random *rand.Rand, keys int, hidesPending bool) string {
+	var text strings.Builder
+	text.WriteString(`{"pinyon":"history","version":1,"model":"rw-register"}` + "\n")
+	stored := map[string]string{}
+	index := 0
+	for i := range 7 {
+		key := fmt.Sprint("k", random.IntN(keys))
+		write := fmt.Sprintf(`[["w",%q,%d]]`, key, i+1)
+		fmt.Fprintf(&text, `{"process":%d,"f":"txn","invoke":%d,`, i, 10*i)
+		completed := fmt.Sprintf(`"return":%d,"outcome":"ok"`, 10*i+5)
+		switch choice := random.IntN(3); {
+		case i == 0 || i == 6 || choice == 0:
+			index++
+			stored[key] = fmt.Sprint(i + 1)
+			fmt.Fprintf(&text, `%s,"in":%s,"out":%[2]s,"hints":{"index":%d}}`, completed, write, index)
+		case choice == 1:
+			if random.IntN(4) > 0 {
+				stored[key] = fmt.Sprint(i + 1)
+				if !hidesPending {
+					index++
+				}
+			}
+			fmt.Fprintf(&text, `"outcome":"info","in":%s}`, write)
+		default:
+			value, exists := stored[key]
+			if !exists {
+				value = "null"
+			}
+			fmt.Fprintf(&text, `%s,"in":[["r",%q,null]],"out":[["r",%[2]q,%s]],"hints":{"applied":%d}}`,
+				completed, key, value, index)
+		}
+		text.WriteString("\n")
+	}
+	return text.String()
+}
+
+// The default engine gives transactions to the isolation checker, and the general search is the reference.
+func TestGapsBindTransactionsUnderEveryEngine(t *testing.T) {
+	random := rand.New(rand.NewPCG(7, 3))
+	violations := 0
+	histories := effort.Cases(120, 3000)
+	for n := range histories {
+		hidesPending := n%4 > 0
+		text := loggedTransactions(random, 1+random.IntN(2), hidesPending)
+		for _, level := range []string{"linearizable", "sequential", "serializable", "strict-serializable"} {
+			check := func(engine string) *pinyon.Result {
+				options := pinyon.Options{
+					Level: level, Oracles: []string{"applied-index"}, Engine: engine, Stdin: strings.NewReader(text),
+				}
+				r, err := pinyon.CheckFile(t.Context(), "-", options)
+				if err != nil {
+					t.Fatalf("%s, engine %s: %v\n%s", level, engine, err, text)
+				}
+				return r
+			}
+			got := check("auto")
+			if want := check("search"); got.Kind != want.Kind {
+				t.Fatalf("%s: the default engine says\n%v\nbut the search says\n%v\n%s", level, got, want, text)
+			}
+			if got.Kind != pinyon.Violation {
+				continue
+			}
+			violations++
+			if !hidesPending || got.String() == "" {
+				t.Fatalf("%s: a correct store is blamed, or a violation is not explained:\n%v\n%s", level, got, text)
+			}
+		}
+	}
+	if violations < histories/2 {
+		t.Errorf("only %d checks of %d histories found a violation", violations, histories)
+	}
+}
