@@ -44,7 +44,7 @@ func (f *readFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.Var(&f.model, "model",
 		"what the operations mean: a `NAME` from pinyon models, or a YAML file; for several models, "+
-			"repeat it as 'KEYS=NAME' or 'op:OPERATIONS=NAME' (default: from the header, otherwise inferred)")
+			"repeat it as 'KEYS=NAME' or 'op:OPERATIONS=NAME' (default: from the header; check can infer it)")
 	fs.StringVar(&f.modelCommand, "model-command", "", cli.ModelCommandHelp)
 	fs.BoolVar(&f.together, "together", false,
 		"merge the files into one history, as for the logs of several nodes of one run")
@@ -67,8 +67,8 @@ func (f *readFlags) add(cmd *cobra.Command) {
 	f.ties = cli.AddChoice(fs, "ties", "",
 		"the `RULE` for a return and a call with the same timestamp (precede puts the return first)",
 		"concurrent", "precede")
-	f.order = cli.AddChoice(fs, "order", "", "the `SOURCE` of the order of events (file is the order of the lines, "+
-		"time is their timestamps)", "file", "time")
+	f.order = cli.AddChoice(fs, "order", "", "the `SOURCE` of the order of events (time is their timestamps; "+
+		"file is the order of the lines, except in the native format)", "file", "time")
 	f.failCas = cli.AddChoice(fs, "fail-cas", "",
 		"the `RULE` for a failed compare-and-set (drop ignores it, observe checks that the value really differed)",
 		"drop", "observe")

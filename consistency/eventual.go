@@ -27,7 +27,7 @@ var eventualFamily = family{
 	doc: "The replicas of each key agree in the end, and reads return only values that were written. Pinyon " +
 		"compares the settled reads of each key. A read is settled if its hint final is 1 or true, " +
 		"or, when you give t, " +
-		"if it started at least t after the key's last write returned. If there are no settled reads, the verdict " +
+		"if it started at least t after the key's last write returned. If there are no settled reads, a pass " +
 		"is vacuous. Settled reads must agree, except about a write that was pending or had not yet returned when " +
 		"the first of them started. A pending write to a register or a set counts as returned once some result has " +
 		"shown it. Any write may win, even over a later one. But a register may end at its initial value only if " +

@@ -55,8 +55,8 @@ var isolationDocs = map[string]struct{ definition, source string }{
 		source:     daudjee,
 	},
 	"snapshot-isolation": {
-		definition: "Each transaction reads from one snapshot, and concurrent transactions never write the same " +
-			"key. A snapshot is a prefix of the commit order. It must include every earlier transaction that wrote " +
+		definition: "Each transaction reads from one snapshot, and of two that write the same key, one sees the " +
+			"other. A snapshot is a prefix of the commit order. It must include every earlier transaction that wrote " +
 			"a key which this transaction writes. Write skew is allowed. PostgreSQL calls this level repeatable " +
 			"read.",
 		source: adya + " (PL-SI)",

@@ -8,8 +8,8 @@ import "pinyon/internal/yamlkey"
 var settingKeys = yamlkey.List{
 	{
 		Name: "defaults",
-		Doc: "`headers`, `query` and `responses` for all requests. A request's own headers and parameters " +
-			"replace those of the same name.",
+		Doc: "`headers`, `query` and `responses` for all requests. A request's own `headers` and `query` " +
+			"replace entries of the same name.",
 	},
 	{Name: "secrets", Doc: "The names of [environment variables with credentials](#credentials-and-tls)."},
 	{Name: "options", Doc: "[Choices for `--option`](#options)."},

@@ -15,8 +15,8 @@ var fileKeys = yamlkey.List{
 	{Name: "endpoint", Doc: "For S3, a node's HTTP address. `url` then names only the bucket."},
 	{
 		Name: "env",
-		Doc: "More variables for all commands and the adapter, such as `{AWS_REGION: us-east-1}`. The values " +
-			"are taken literally.",
+		Doc: "More variables for the nodes' commands and the adapter, such as `{AWS_REGION: us-east-1}`. The " +
+			"values are taken literally.",
 	},
 	{
 		Name:    "start_order",
@@ -29,7 +29,7 @@ var fileKeys = yamlkey.List{
 	{Name: "leader", Doc: "A command that [prints the leader](#leader) as its last line.", Default: "no leader"},
 	{
 		Name:    "start_timeout",
-		Doc:     "The time limit for the whole startup, for a restart, and for `recover`.",
+		Doc:     "The time limit for the whole startup and for `recover`. A restart gets at least as long.",
 		Default: "`1m`",
 	},
 	{
