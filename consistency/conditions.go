@@ -63,10 +63,14 @@ func (all monitors) place(op int32) bool {
 }
 
 // hasConditions reports whether the order of a pass must meet conditions. They need one legal order of all operations.
-// At the serializable levels, the commit order is such an order. At other levels, only hard order is checked.
+// At other levels, only hard order is checked.
 func (c *checker) hasConditions() bool {
-	commitsSerially := c.checksIsolation() && c.level.isolation.Strength >= txn.Serializable
-	return (c.oneOrder() || commitsSerially) && (c.rules.HasConditions() || c.hasWindow())
+	if c.checksIsolation() {
+		// A serial commit order is one legal order too. But the general search is hopeless on transactions, so it must
+		// meet only the condition that the walk along the log can decide.
+		return c.level.isolation.Strength >= txn.Serializable && hasGaps(c.rules)
+	}
+	return c.oneOrder() && (c.rules.HasConditions() || c.hasWindow())
 }
 
 func (c *checker) hasWindow() bool { return c.level.window != nil && c.level.window.fullOrder != nil }
@@ -145,6 +149,9 @@ func (c *checker) meetConditionsIn(p *spec.Part, t task) (err error) {
 	var result spec.Part
 	decide := func() {
 		_, rules := c.viewAndRulesOf(t)
+		if c.checksIsolation() { // see hasConditions
+			rules = withoutNumberings(rules)
+		}
 		result, err = c.decideWithConditions(b, t, rules, p.Witness)
 		if err == nil && result.Budget == budget.States && hasGaps(rules) {
 			result, err = c.decideWithoutGaps(b, t, rules, p.Witness)
@@ -204,7 +211,7 @@ func (c *checker) decideWithConditions(
 			fitted.Translate(func(x int32) int32 { return t.keep[x] })
 			return fitted, err
 		}
-		if view.N > maxOpsToSearchGaps {
+		if view.N > maxOpsToSearchGaps || c.checksIsolation() {
 			return spec.Part{Kind: spec.Unknown, Engine: ConditionsEngine, Budget: budget.States}, nil
 		}
 		b = b.Share(statesToSearchGaps)
@@ -230,6 +237,13 @@ func (c *checker) decideWithConditions(
 	p, err = c.searchWithConditions(b, t, rules, start)
 	p.Translate(func(x int32) int32 { return t.keep[x] })
 	return p, err
+}
+
+// withoutNumberings returns r without its Numberings.
+func withoutNumberings(r *order.Rules) *order.Rules {
+	lenient := *r
+	lenient.Numberings = nil
+	return &lenient
 }
 
 // positionsIn returns the position in keep of each of ops. keep is ascending, and lists some of n operations.

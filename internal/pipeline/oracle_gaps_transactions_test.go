@@ -5,28 +5,31 @@ package pipeline_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"pinyon"
+	"pinyon/engine/verify"
 	"pinyon/internal/testkit/effort"
 )
 
 // loggedTransactions returns a history of a store that gives each writing transaction the next index of its log.
 // Some transactions time out, and most of those take effect. If hidesPending is true, those use up no index, so the log
 // has no room for them.
-func loggedTransactions(random *rand.Rand, keys int, hidesPending bool) string {
+func loggedTransactions(random *rand.Rand, length, keys int, hidesPending bool) string {
 	var text strings.Builder
 	text.WriteString(`{"pinyon":"history","version":1,"model":"rw-register"}` + "\n")
 	stored := map[string]string{}
 	index := 0
-	for i := range 7 {
+	for i := range length {
 		key := fmt.Sprint("k", random.IntN(keys))
 		write := fmt.Sprintf(`[["w",%q,%d]]`, key, i+1)
 		fmt.Fprintf(&text, `{"process":%d,"f":"txn","invoke":%d,`, i, 10*i)
 		completed := fmt.Sprintf(`"return":%d,"outcome":"ok"`, 10*i+5)
 		switch choice := random.IntN(3); {
-		case i == 0 || i == 6 || choice == 0:
+		case i == 0 || i == length-1 || choice == 0:
 			index++
 			stored[key] = fmt.Sprint(i + 1)
 			fmt.Fprintf(&text, `%s,"in":%s,"out":%[2]s,"hints":{"index":%d}}`, completed, write, index)
@@ -58,7 +61,7 @@ func TestGapsBindTransactionsUnderEveryEngine(t *testing.T) {
 	histories := effort.Cases(120, 3000)
 	for n := range histories {
 		hidesPending := n%4 > 0
-		text := loggedTransactions(random, 1+random.IntN(2), hidesPending)
+		text := loggedTransactions(random, 7, 1+random.IntN(2), hidesPending)
 		for _, level := range []string{"linearizable", "sequential", "serializable", "strict-serializable"} {
 			check := func(engine string) *pinyon.Result {
 				options := pinyon.Options{
@@ -85,5 +88,25 @@ func TestGapsBindTransactionsUnderEveryEngine(t *testing.T) {
 	}
 	if violations < histories/2 {
 		t.Errorf("only %d checks of %d histories found a violation", violations, histories)
+	}
+}
+
+// Without real time, the gaps of a long history can be too hard to decide. That must cost a warning, not the verdict,
+// and the verifier must accept the proof either way.
+func TestLongHistoryOfTransactionsKeepsItsPass(t *testing.T) {
+	effort.Slow(t)
+	path := filepath.Join(t.TempDir(), "history.jsonl")
+	text := loggedTransactions(rand.New(rand.NewPCG(1, 1)), 600, 4, false)
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, level := range []string{"serializable", "strict-serializable"} {
+		r, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{Level: level, Oracles: []string{"applied-index"}})
+		if err != nil || r.Kind != pinyon.Consistent {
+			t.Fatalf("%s: %v, error %v", level, r, err)
+		}
+		if answer := verifyProofOf(t, r, path); answer.Answer != verify.Accepted {
+			t.Errorf("%s: the verifier says %v", level, answer)
+		}
 	}
 }

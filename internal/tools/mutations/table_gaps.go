@@ -7,7 +7,7 @@ const verifyLogGo = "engine/verify/log.go"
 
 var gapRules = []mutation{
 	by("internal/pipeline", "TestGapsBindTransactionsUnderEveryEngine", "A serial commit order must fit the log too.",
-		"consistency/conditions.go", `(c.oneOrder() || commitsSerially)`, `(c.oneOrder() || commitsSerially && false)`),
+		"consistency/conditions.go", `txn.Serializable && hasGaps(c.rules)`, `txn.Serializable && false`),
 	walked("TestWalkEqualsTryingEveryOrder", "A pending write fills a free position.",
 		"engine/solver/walk/moves.go", `		cursor++
 `, ``),
