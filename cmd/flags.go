@@ -68,7 +68,7 @@ func (f *readFlags) add(cmd *cobra.Command) {
 		"the `RULE` for a return and a call with the same timestamp (precede puts the return first)",
 		"concurrent", "precede")
 	f.order = cli.AddChoice(fs, "order", "", "the `SOURCE` of the order of events (time is their timestamps; "+
-		"file is the order of the lines, except in the native format)", "file", "time")
+		"file is the order of the lines, which the native format refuses)", "file", "time")
 	f.failCas = cli.AddChoice(fs, "fail-cas", "",
 		"the `RULE` for a failed compare-and-set (drop ignores it, observe checks that the value really differed)",
 		"drop", "observe")

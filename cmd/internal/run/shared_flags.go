@@ -66,7 +66,7 @@ func (s SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
 	fs.StringArrayVar(s.MaxStaleness, "max-staleness", nil, cli.MaxStalenessHelp)
 	fs.StringArrayVar(s.Require, "require", nil, cli.RequireHelp)
 	fs.BoolVar(s.Online, "online", false,
-		"check a run while it is in progress, and end it at the first violation, unless its model needs the final reads")
+		"check the history during a run, and end the run at its first violation, unless the model needs the final reads")
 	fs.DurationVar(s.Budget, "budget", time.Minute, "`TIME` limit for the check of a run")
 	return network
 }
