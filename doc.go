@@ -51,6 +51,9 @@
 // [RegisterOracle] make your own definitions available by name. An oracle derives the order of
 // operations from hints, which are numbers such as revisions that the store returned. [NewOracle] makes one from
 // a function of two operations, and [NewValidity] makes the rule of a level from a function of the earlier states.
+//
+// A model that is a program in another language works only with the command. Package pinyon/cmd builds a command
+// that also has your Go definitions.
 package pinyon
 
 // For maintainers: this package is a thin layer. Start with check.go, which wraps internal/pipeline; its options are in
