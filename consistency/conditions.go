@@ -66,8 +66,8 @@ func (all monitors) place(op int32) bool {
 // At other levels, only hard order is checked.
 func (c *checker) hasConditions() bool {
 	if c.checksIsolation() {
-		// A serial commit order is one legal order too. But the general search is hopeless on transactions, so it must
-		// meet only the condition that the walk along the log can decide.
+		// A serial commit order is one legal order too. But the general search is far too slow on transactions, so a
+		// commit order is checked only against the gaps, which the walk along the log can decide.
 		return c.level.isolation.Strength >= txn.Serializable && hasGaps(c.rules)
 	}
 	return c.oneOrder() && (c.rules.HasConditions() || c.hasWindow())

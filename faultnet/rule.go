@@ -111,8 +111,8 @@ func (r Rule) check() error {
 	case (r.Kind == Reorder || r.Kind == SlowConnection) && (r.Delay == 0 || r.Jitter != 0):
 		return fmt.Errorf("%s: delay %v, jitter %v; expected a positive delay, and no jitter", r.Kind, r.Delay, r.Jitter)
 	case r.Delay != 0 && !r.Kind.takes(faultkind.Delay), r.Jitter != 0 && !r.Kind.takes(faultkind.Jitter):
-		return fmt.Errorf("%s: takes neither delay nor jitter; expected a delay with delay, reorder and "+
-			"slow-connection only, and jitter with delay only", r.Kind)
+		return fmt.Errorf("%s: takes neither delay nor jitter; only the kinds delay, reorder and "+
+			"slow-connection take a delay, and only the kind delay takes jitter", r.Kind)
 	case r.Kind.takes(faultkind.Rate) && r.BytesPerSecond < 1:
 		return fmt.Errorf("throttle: %d bytes per second: expected at least 1", r.BytesPerSecond)
 	case !r.Kind.takes(faultkind.Rate) && r.BytesPerSecond != 0:

@@ -81,8 +81,11 @@ func TestGapsBindTransactionsUnderEveryEngine(t *testing.T) {
 				continue
 			}
 			violations++
-			if !hidesPending || got.String() == "" {
-				t.Fatalf("%s: a correct store is blamed, or a violation is not explained:\n%v\n%s", level, got, text)
+			if !hidesPending {
+				t.Fatalf("%s: a correct store is blamed:\n%v\n%s", level, got, text)
+			}
+			if !strings.Contains(got.String(), "no free position") {
+				t.Fatalf("%s: the explanation does not say that the log lacks room:\n%v\n%s", level, got, text)
 			}
 		}
 	}
