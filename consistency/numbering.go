@@ -196,9 +196,9 @@ func (m *numberingMonitor) step(key *numberedKey, op int32) (outcome writeOutcom
 	}
 	// While the state is unknown, a write may have found any value, including its own.
 	outcome.changes = wasKnown && !spec.MayLeaveUnchanged(m.model, before, op, after)
-	if m.Restarts {
-		// A pending compare-and-delete that changes nothing has been refused. A model that does not say which
-		// operations remove its object shows that by returning to its initial state.
+	if m.Restarts && (m.KeepsKey == nil || !m.KeepsKey[op]) {
+		// A pending compare-and-delete that changes nothing has been refused. If the model does not say whether a
+		// delete removes the whole object, a return to the initial state shows that.
 		outcome.removes = effect.Removal == history.Removes && (after != before || !v.Info[op]) ||
 			effect.Removal == history.MayRemove && after == m.model.Init(v.Key[op])
 	}
@@ -230,7 +230,7 @@ func (m *numberingMonitor) count(key *numberedKey, op int32, needsNumber bool, o
 			return -1 // the number of an absent key says nothing about order
 		case outcome.removes && m.obstacleOnKey(key, op, false) < 0:
 			return -1 // a delete may report the number of what it removed
-		case !isAbsent && key.phase != counting:
+		case !isAbsent && m.mayStartAgain(key, op):
 			key.highest = -1
 			key.lastWrite = -1
 			obstacle = -1
@@ -262,6 +262,11 @@ func (m *numberingMonitor) count(key *numberedKey, op int32, needsNumber bool, o
 		key.highest = op
 	}
 	return -1
+}
+
+// mayStartAgain reports whether op may have the first known number of a key that has been removed and stored again.
+func (m *numberingMonitor) mayStartAgain(key *numberedKey, op int32) bool {
+	return key.phase == recreated || key.phase == absent && (m.CannotStart == nil || !m.CannotStart[op])
 }
 
 // obstacleOnKey returns an earlier operation of the key after which op may not have its number, unless the numbers have

@@ -62,8 +62,9 @@ func (learn learner[S, C, In, Out]) erase(h *history.About, v *history.View, fro
 		}
 	}
 	return spec.EraseOperations(h, v, from.(spec.Operations[In, Out]), spec.Model[partlyKnown[S, C], In, Out]{
-		Name: m.Name, ReadOnly: m.ReadOnly, Refusable: m.Refusable, Effect: m.Effect, Text: m.Text, Learns: true,
-		Init: func() (none partlyKnown[S, C]) { return none },
+		Name: m.Name, ReadOnly: m.ReadOnly, Refusable: m.Refusable, Text: m.Text, Learns: true,
+		Effect: learn.effects(m),
+		Init:   func() (none partlyKnown[S, C]) { return none },
 		Steps: func(p partlyKnown[S, C], in In, out *Out) (all []partlyKnown[S, C]) {
 			found := []S{p.state}
 			rest := []C(nil)
@@ -87,6 +88,23 @@ func (learn learner[S, C, In, Out]) erase(h *history.About, v *history.View, fro
 			return "known only from the earlier results"
 		},
 	})
+}
+
+// effects returns the Effect of the wrapped model. It is that of the plain model m, and also says which results reveal
+// the state. Only after such a result can an oracle tell a change of the object from a change of the clues.
+func (learn learner[S, C, In, Out]) effects(m spec.Model[S, In, Out]) func(In, *Out) history.Effect {
+	plain := spec.EffectsOf(m)
+	if m.Effect != nil || m.Writes != nil { // it names the states itself
+		return plain
+	}
+	return func(in In, out *Out) history.Effect {
+		effect := plain(in, out)
+		var noClues C
+		if found, rest := learn(noClues, in, out); len(found) == 1 && len(rest) == 0 {
+			effect.Finds = history.String(m.Describe(found[0]))
+		}
+		return effect
+	}
 }
 
 // learnCount is the learner of a counter, which needs no clues. Any operation that returns the count reveals it:

@@ -31,7 +31,7 @@ func (d *document) order(recorded *history.View, r *order.Rules) error {
 	byHints := d.sort(n, r)
 	// Under counts_changes, every rule takes a write that may be idle for a read. Any other design says only what the
 	// numbers of order_by mean.
-	seen := v
+	seen := n.View
 	if d.design.putsCount && (d.deps != nil || d.rules != nil || d.staleness != nil) {
 		seen = n.withIdleWritesAsReads()
 	}
@@ -75,7 +75,7 @@ func (d *document) order(recorded *history.View, r *order.Rules) error {
 // asksReads reports whether a part of d other than its rules depends on what a read is.
 func (d *document) asksReads() bool {
 	return d.orderBy != nil && d.orderBy.asksReads() || d.unique != nil || d.readsFrom != nil ||
-		d.design.hasIdleWrites() || d.design.deletes == deletesRestart
+		d.design.hasIdleWrites() || d.design.deletes == deletesRestart || d.design.deletes == deletesZero
 }
 
 // sort finds the writes of n that may be idle, and adds the order of order_by to r. It returns the clock that places
@@ -86,6 +86,12 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 	if d.orderBy != nil {
 		p = newPlaces(d.orderBy, n.View)
 		c = p.clock(r)
+		if d.design.deletes == deletesZero {
+			sayDefined(n.View, r, n.scope, needing(p.about, p.about, p.has, p.has)) // the zeros are hints too
+			n.View = d.keyNumbersIn(n.View, n.effects()).withoutZeros()
+			p = newPlaces(d.orderBy, n.View)
+			c = p.clock(order.NewRules(n.View)) // no notice is to call these hints missing
+		}
 		if d.design.idleWrites == idleUnseen {
 			n.dropRewrites(c)
 		}

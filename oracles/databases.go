@@ -24,7 +24,7 @@ This oracle does not apply to transactions.`
 	return numberedBy("postgres", doc, []string{"lsn"}, document{
 		orderBy: numberLine("lsn", "lsn"),
 		unique:  anyParts([]string{"lsn"}),
-		design:  design{idleWrites: idleNew},
+		design:  storedPositionDesign,
 	})
 }
 
@@ -39,7 +39,7 @@ writes of one key with the same time are a violation.`
 	return numberedBy("mongodb", doc, []string{"cluster_time"}, document{
 		orderBy: tupleLine(WriteBeforeRead, "cluster_time"),
 		unique:  anyParts([]string{"cluster_time"}),
-		design:  design{idleWrites: idleNew},
+		design:  storedPositionDesign,
 	})
 }
 

@@ -25,6 +25,7 @@ const (
 
 	deletes         = "deletes"
 	deletesContinue = "continue" // the numbers of a key go on growing after a delete
+	deletesZero     = "zero"     // they do too, but the key reports 0 while it is absent
 	deletesRestart  = "restart"  // they may start again
 
 	positions       = "positions"
@@ -42,13 +43,20 @@ type design struct {
 	// putsCount qualifies idleSame: a write that stores a value gets a new number even if it is the same value, as in
 	// etcd.
 	putsCount bool
+	// neverRestarts says that the numbers are positions in the log of the whole store, which no delete sets back.
+	neverRestarts bool
+	// expiresTogether says that when a lease or a session ends, the store removes all its keys at one position.
+	expiresTogether bool
 }
 
 // logDesign is the design of a replicated log, in which every write is an entry.
 var logDesign = design{idleWrites: idleNew, deletes: deletesContinue}
 
 // etcdDesign is the design of a counter that grows only when a key is stored or removed.
-var etcdDesign = design{idleWrites: idleSame, deletes: deletesContinue, putsCount: true}
+var etcdDesign = design{idleWrites: idleSame, deletes: deletesContinue, putsCount: true, expiresTogether: true}
+
+// storedPositionDesign is the design of a store that keeps a position of its log with each value.
+var storedPositionDesign = design{idleWrites: idleNew, neverRestarts: true}
 
 // withOwnPositions returns d for a store that never gives two writes one number.
 func (d design) withOwnPositions() design {
@@ -73,7 +81,7 @@ func (d *document) choices(setting string) []string {
 	case setting == deletes && d.allKeys && !d.placesReadsByName():
 		return []string{deletesContinue}
 	case setting == deletes:
-		return []string{deletesContinue, deletesRestart}
+		return []string{deletesContinue, deletesRestart, deletesZero}
 	case setting == positions && d.whyNoGaps() != "":
 		return []string{positionsShared}
 	case setting == positions:
@@ -99,6 +107,9 @@ func (d *document) oracle(base order.Oracle) order.Oracle {
 			switch name {
 			case deletes:
 				stated.design.deletes = value
+				if value == deletesRestart && d.design.neverRestarts { // only the number of an absent key can fall
+					stated.design.deletes = deletesZero
+				}
 			case positions:
 				stated.design.positions = value
 			default:
@@ -161,15 +172,23 @@ func (d *document) openAssumptions() (open []order.Assumption) {
 		open = append(open, idle)
 	}
 	if d.design.deletes == "" && slices.Contains(d.choices(deletes), deletesRestart) {
-		open = append(open, order.Assumption{
+		goesOn := order.Assumption{
 			Text:    "Deleting a key does not reset its " + hint + ".",
 			Setting: deletes + "=" + deletesContinue,
 			Alternatives: []order.Alternative{{
+				Setting: deletes + "=" + deletesZero,
+				Text:    "a deleted key has the " + hint + " 0 until it is stored again",
+				Applies: d.testOfDeletes(keyNumbers.mayReportZero),
+			}},
+		}
+		if !d.design.neverRestarts {
+			goesOn.Alternatives = append(goesOn.Alternatives, order.Alternative{
 				Setting: deletes + "=" + deletesRestart,
 				Text:    "deleting a key resets its " + hint,
-				Applies: hasWrite(func(e history.Effect) bool { return e.Removal != history.Keeps }),
-			}},
-		})
+				Applies: d.testOfDeletes(keyNumbers.mayAlwaysRestart),
+			})
+		}
+		open = append(open, goesOn)
 	}
 	return open
 }

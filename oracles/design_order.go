@@ -20,6 +20,8 @@ type writeEffects struct {
 	stores  []history.Value
 	// incidental is Effect.Incidental.
 	incidental []bool
+	// hasDelete says that the model calls some write a delete. All other writes then keep their keys.
+	hasDelete bool
 }
 
 func effectsOfWrites(v *history.View) *writeEffects {
@@ -38,6 +40,12 @@ func effectsOfWrites(v *history.View) *writeEffects {
 		w.removal[op] = effect.Removal
 		w.stores[op] = effect.Stores
 		w.incidental[op] = effect.Incidental
+		w.hasDelete = w.hasDelete || isDelete(v, op, effect.Removal)
+	}
+	for op := range int32(v.N) {
+		if w.hasDelete && !v.Read[op] && !isDelete(v, op, w.removal[op]) {
+			w.removal[op] = history.Keeps
+		}
 	}
 	return w
 }
@@ -209,6 +217,10 @@ func (n *numberedView) weaken(c *order.Clock, p *places, allKeys, unique bool, r
 		Restarts:            epochs != nil,
 		Describe:            p.describe,
 	}
+	if numbering.Restarts {
+		numbering.CannotStart = keyNumbers{p, n.effects()}.cannotStart()
+		numbering.KeepsKey = algo.Map(n.effects().removal, func(r history.Removal) bool { return r == history.Keeps })
+	}
 	r.Numberings = append(r.Numberings, numbering)
 	place := c.In
 	c.In = slices.Clone(c.In)
@@ -262,7 +274,7 @@ func (n *numberedView) cannotBeFirst(numbering order.Numbering) func(op int32) b
 			knownSince[groupOf(op)] = order.OutNever
 		}
 	}
-	realTime := order.RealTime(n.View, order.Span{})[0].Relation.(*order.Clock)
+	realTime := realTimeOf(n.View)
 	for op, place := range numbering.Place {
 		if place == order.InNever || n.Info[op] || !n.Read[op] && !numbering.Unique {
 			continue
@@ -313,7 +325,7 @@ func (n *numberedView) loosenReads(c *order.Clock, place []int64) {
 // or overlaps one that may, is in no epoch, and gets -1. The result is nil if nothing may have removed a key.
 func (n *numberedView) epochs() []int32 {
 	removal := n.effects().removal
-	realTime := order.RealTime(n.View, order.Span{})[0].Relation.(*order.Clock)
+	realTime := realTimeOf(n.View)
 	epochs := make([]int32, n.N)
 	firstLaterEpoch := len(n.KeyName)
 	for key, ops := range n.Keys() {

@@ -76,7 +76,7 @@ var documentKeys = yamlkey.List{
 	},
 	{
 		Name: "deletes",
-		Doc:  "What the numbers of a key do after a delete: `continue`, `restart` or `unknown` (the default).",
+		Doc:  "What the numbers of a key do after a delete: `continue`, `zero`, `restart` or `unknown` (the default).",
 	},
 	{
 		Name: "positions",

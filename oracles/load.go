@@ -63,7 +63,7 @@ type document struct {
 //	counts_changes: f       f grows only when a key changes; an operation that may
 //	                        have changed nothing counts as a read
 //	idle_writes: new | same | unseen | unknown   the number that a write gets if it changes nothing
-//	deletes: continue | restart | unknown        what a delete does to the numbers of its key
+//	deletes: continue | zero | restart | unknown what a delete does to the numbers of its key
 //	positions: own | shared                      whether each write has a number of its own
 //
 // A rule is a condition over the operations a and b, with quantifiers in front

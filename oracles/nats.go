@@ -13,6 +13,6 @@ Two acknowledged writes of a key with the same sequence are a violation.`
 	return numberedBy("nats", doc, []string{"sequence"}, document{
 		orderBy: numberLine("sequence", "sequence"),
 		unique:  anyParts([]string{"sequence"}),
-		design:  design{idleWrites: idleNew}.withOwnPositions(),
+		design:  storedPositionDesign.withOwnPositions(),
 	})
 }

@@ -181,7 +181,7 @@ func (p *places) findReadsWithWriteHints() {
 // triedToWrite reports whether a read is a write that was refused, or that stored the value that it found.
 func triedToWrite(v *history.View, read int32) bool {
 	effect := v.Effect(read)
-	return effect.Refused || effect.Stores != history.Absent
+	return effect.Refused || rewrites(effect)
 }
 
 func (p *places) usesWriteHints(i int32) bool { return p.byWriteHints != nil && p.byWriteHints[i] }

@@ -54,7 +54,10 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 		n.correctReads(p, position)
 	}
 	isNeverNumbered := n.neverNumbered(position)
-	isExempt := func(op int32) bool { return !p.about(op) || isNeverNumbered[n.F[op]] || n.needsNoPosition(op) }
+	expiries := n.possibleExpiries()
+	isExempt := func(op int32) bool {
+		return !p.about(op) || isNeverNumbered[n.F[op]] || n.needsNoPosition(op) || len(expiries) > 1 && expiries[op]
+	}
 	r.Logs = append(r.Logs, order.Log{
 		Position:     position,
 		OwnPositions: own,
@@ -118,6 +121,25 @@ func (n *numberedView) neverNumbered(position []int64) []bool {
 		hasCompleted[name] = hasCompleted[name] && !hasPosition[name]
 	}
 	return hasCompleted
+}
+
+// possibleExpiries returns the pending writes that may stand for the end of a lease, which no client sees. Any number of
+// them may share one position. A lock or a member of a set may be a key with a lease too.
+func (n *numberedView) possibleExpiries() map[int32]bool {
+	if !n.design.expiresTogether {
+		return nil
+	}
+	expiries := map[int32]bool{}
+	for op := range int32(n.N) {
+		if !n.Info[op] || n.Read[op] {
+			continue
+		}
+		name := n.CanonicalName(op)
+		if name == "delete" || name == "release" || name == "remove" || n.Effect(op).Removal == history.Removes {
+			expiries[op] = true
+		}
+	}
+	return expiries
 }
 
 func (n *numberedView) hasPendingWrite() bool {

@@ -196,7 +196,12 @@ func valueFound(v *history.View, read int32) (found history.Value, seesWhole boo
 	}
 	effect := v.Effect(read)
 	// A compare-and-set from a value to itself counts as a read, but a store may give it a number like any write.
-	return effect.Finds, (effect.SeesWhole || effect.Finds != history.Absent) && effect.Stores == history.Absent
+	return effect.Finds, (effect.SeesWhole || effect.Finds != history.Absent) && !rewrites(effect)
+}
+
+// rewrites reports whether a read with this effect stores the value that it finds.
+func rewrites(effect history.Effect) bool {
+	return effect.Stores != history.Absent || effect.Change == history.Writes
 }
 
 // compareValues adds a finding if the read found a value that none of the writes with its number stored.
@@ -230,7 +235,7 @@ func (w *namedWrites) findTrueWrite(read int32, found history.Value) {
 	}
 	write, wasWritten := k.firstOfValue[found]
 	_, someAreUnknown := k.firstOfValue[history.Absent]
-	if !wasWritten || someAreUnknown || k.unhinted[found] {
+	if !wasWritten || someAreUnknown || k.unhinted[found] || k.unhinted[history.Absent] {
 		return
 	}
 	named, _ := w.Hints[w.read].Text(read)
@@ -254,8 +259,8 @@ func (w *namedWrites) noteRewrites(k *keyWrites, ops []int32) {
 		if !w.Read[op] {
 			continue
 		}
-		if stored := w.Effect(op).Stores; stored != history.Absent {
-			k.unhinted[stored] = true
+		if effect := w.Effect(op); rewrites(effect) {
+			k.unhinted[effect.Stores] = true
 		}
 	}
 }

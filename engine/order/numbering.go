@@ -24,6 +24,11 @@ type Numbering struct {
 	// Restarts says that the numbers of a key may start again once it has been removed. While it is absent, it may have
 	// its lowest number.
 	Restarts bool
+	// CannotStart marks the writes whose number is too high for such a new start. It may be nil.
+	CannotStart []bool
+	// KeepsKey marks the writes that do not remove their key, even if the model returns to its initial state. It may be
+	// nil.
+	KeepsKey []bool
 	// Describe returns the hints of an operation for people, such as "version 5".
 	Describe func(op int32) string
 
@@ -36,6 +41,12 @@ func (n Numbering) slice(keep []int32) Numbering {
 	sliced.Place = pick(n.Place, keep)
 	if n.MayBeIdle != nil {
 		sliced.MayBeIdle = pick(n.MayBeIdle, keep)
+	}
+	if n.CannotStart != nil {
+		sliced.CannotStart = pick(n.CannotStart, keep)
+	}
+	if n.KeepsKey != nil {
+		sliced.KeepsKey = pick(n.KeepsKey, keep)
 	}
 	if n.CountsAsIdle != nil {
 		sliced.CountsAsIdle = func(op int32) bool { return n.CountsAsIdle(keep[op]) }

@@ -57,12 +57,29 @@ func (e *erased) borrow(i int32) (c call, variables *call) {
 	return variables.answered(known), variables
 }
 
+// EffectsOf returns m.Effect or, if that is nil, a function that derives the effects from the other descriptions of m.
+// It is for a model that wraps m, or that knows more than those descriptions show.
+func EffectsOf[S, In, Out any](m Model[S, In, Out]) func(in In, out *Out) history.Effect {
+	if m.Effect != nil {
+		return m.Effect
+	}
+	described := eraseModel(&m)
+	_ = described.describeLike() // a check of m reports the error, and without Like the effects only claim less
+	return func(in In, out *Out) history.Effect {
+		c := call{in: &in}
+		if out != nil {
+			c.out = out
+		}
+		return described.derivedEffect(c)
+	}
+}
+
 // derivedEffect returns what the model's descriptions show of an operation.
 func (m *untyped) derivedEffect(c call) (effect history.Effect) {
 	if m.values != nil || m.demands != nil && m.writes != nil {
 		effect = m.registerEffect(c)
 	}
-	if c.out != nil && m.certainlyChanges(c) {
+	if m.certainlyChanges(c) {
 		effect.Change = history.Changes
 	}
 	if m.cells.Transactions {
@@ -129,16 +146,16 @@ func asValue(what any, ok bool) (history.Value, bool) {
 	return history.String(fmt.Sprintf("%#v", what)), true
 }
 
-// certainlyChanges reports whether the description of a container, a lock, a set or a counter shows that the completed
-// operation c changes it.
+// certainlyChanges reports whether the description of a container, a lock, a set or a counter shows that the
+// operation c changes it. Without its output, an operation on a container or a lock may have been refused.
 func (m *untyped) certainlyChanges(c call) bool {
 	switch {
 	case m.access != nil:
 		kind := m.access(c).Kind
-		return kind == AccessAdd || kind == AccessTake
+		return c.out != nil && (kind == AccessAdd || kind == AccessTake)
 	case m.lockUse != nil:
 		kind := m.lockUse(c).Kind
-		return kind == LockTake || kind == LockGive
+		return c.out != nil && (kind == LockTake || kind == LockGive)
 	case m.memberUse != nil:
 		kind := m.memberUse(c).Kind
 		return kind == MemberEnter || kind == MemberLeave

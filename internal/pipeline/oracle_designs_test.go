@@ -118,7 +118,8 @@ func TestOnlyADeleteInBetweenExplainsARestart(t *testing.T) {
 		{"a second restart has no delete", 0, blamed,
 			plus(explained, `40-41 put a 4 "version":2`, `50-51 put a 5 "version":1`)},
 		{"a key that was deleted only at first keeps its hints", 0, blamedAnyway,
-			plus(explained, "1-2 delete b - -", `3-4 put b 1 "version":5`, `5-6 put b 2 "version":4`)},
+			plus(explained, "1-2 delete b - -", `3-4 put b 3 "version":1`, `5-6 put b 1 "version":5`,
+				`7-8 put b 2 "version":4`)},
 		{"the slower write followed the delete", 0, excused,
 			[]string{`1-30 put a 1 "version":1`, `2-3 put a 2 "version":1`, "10-11 delete a - -", "40-41 get a 1 -"}},
 		{"an absent key has version 0", 0, excused, plus(absent, `13-14 get a null "version":0`)},
@@ -138,6 +139,99 @@ func TestOnlyADeleteInBetweenExplainsARestart(t *testing.T) {
 			plus(explained, `1-2 delete a - "version":0`, `3-4 delete a - "version":0`)},
 		{"that read follows no delete", 0, blamed,
 			plus(restart[:2], "16-17 delete a - -", "30- put a 3 -", restart[3])},
+	})
+}
+
+func TestWholeHistoryMustFitTheDesignOfDeletes(t *testing.T) {
+	restart := []string{`1-2 put a 1 "version":1`, `3-4 put a 2 "version":2`, "5-6 delete a - -", `7-8 put a 3 "version":1`,
+		"9-10 get a 3 -"}
+	goesOn := plus(restart, `1-2 put b 1 "version":1`, "3-4 delete b - -", `5-6 put b 2 "version":2`)
+	high := []string{`3-4 put a 2 "version":504`, "5-6 delete a - -", `7-8 put a 3 "version":503`, "9-10 get a 3 -"}
+	checkBreaches(t, "key-version", []breachCase{
+		{"another key goes on", 0, blamed, goesOn},
+		{"a pending put created that key", 0, excused, plus(goesOn, "1- put b 9 -")},
+		{"but not twice", 0, blamed, plus(goesOn, "1- put b 9 -", "7-8 delete b - -", `9-10 put b 3 "version":3`)},
+		{"an absent key keeps its version", 0, blamed, plus(restart, `1-2 get b null "version":7`)},
+		{"a step back is no start", 0, blamed, high},
+		{"unless the key began there", 0, excused, plus(high, `1-2 put a 1 "version":503`)},
+	})
+	checkBreaches(t, "key-version:deletes=restart", []breachCase{
+		{"stated restarts need not always happen", 0, unremarkable, goesOn},
+		{"but go back to the start", 0, blamed, plus(high, `1-2 put a 1 "version":1`)},
+	})
+	deleted := []string{`1-2 put a 1 "lsn":1`, `3-4 put a 2 "lsn":2`, "5-6 delete a - -", `7-8 get a null "lsn":0`}
+	falls := breachCase{"the log never restarts", 0, blamed, plus(deleted, `9-10 put a 3 "lsn":1`)}
+	checkBreaches(t, "postgres:deletes=restart", []breachCase{falls})
+	checkBreaches(t, "postgres", []breachCase{
+		falls,
+		{"a missing row has 0", 0, excused, plus(deleted, `9-10 put a 3 "lsn":3`)},
+		{"another missing row has not", 0, blamed, plus(deleted, `9-10 get b null "lsn":3`)},
+	})
+}
+
+func TestHintsGoByWhatTheModelSaysOfAnOperation(t *testing.T) {
+	lease := writeTemp(t, "lease.yaml", `model: lease
+version: 1
+initial: null
+operations:
+  - {f: put, input: who, next: who}
+  - {f: renew, input: who, when: state == who, next: who, output: true, else: {output: false}}
+  - {f: touch, next: state}
+  - {f: drop, when: state != null, next: null, output: true, else: {output: false}}
+  - {f: get, output: state}
+`)
+	between := func(row string) []string {
+		return []string{`1-2 put a 1 "revision":5`, row, `5-6 get a 1 "revision":6,"mod_revision":6`}
+	}
+	for name, c := range map[string]struct {
+		model, oracle string
+		want          pinyon.Kind
+		rows          []string
+	}{
+		"a release is no delete": {"mutex", "key-version", pinyon.Violation,
+			[]string{`1-2 acquire a - "version":2`, "3-4 release a - -", `5-6 acquire a - "version":1`}},
+		"next: null is a delete": {lease, "key-version", pinyon.Consistent,
+			[]string{`1-2 put a 1 "version":2`, `3-4 drop a - - "out":true`, `5-6 put a 1 "version":1`}},
+		"a renewal":         {lease, "etcd", pinyon.Consistent, between(`3-4 renew a - "revision":6 "in":1,"out":true`)},
+		"a pending renewal": {lease, "etcd", pinyon.Consistent, between(`3- renew a - - "in":1`)},
+		"a touch":           {lease, "etcd", pinyon.Consistent, between(`3-4 touch a - "revision":6`)},
+		"a refused renewal": {lease, "etcd", pinyon.Violation, between(`3-4 renew a - "revision":6 "in":2,"out":false`)},
+	} {
+		o := withOracle(c.oracle)
+		o.Model = c.model
+		if result := checkText(t, o, timedHistory(c.rows...)); result.Kind != c.want {
+			t.Errorf("%s: want %v, got %s", name, c.want, result)
+		}
+	}
+}
+
+func TestUnknownInitialStateHidesNoRepeatedRevision(t *testing.T) {
+	adds := []string{`3-4 add a - "revision":2 "in":1`, `5-6 add a - "revision":2 "in":2`}
+	for _, c := range []struct {
+		model string
+		want  pinyon.Kind
+		rows  []string
+	}{
+		{"counter", pinyon.Violation, adds},
+		{"mutex", pinyon.Violation, []string{`1-2 acquire a - "revision":2`, `3-4 release a - "revision":2`}},
+		{"set", pinyon.Violation, plus(adds, `1-2 read a - "revision":1 "out":[]`)},
+		{"set", pinyon.Consistent, plus(adds, `7-8 read a - "revision":2 "out":[1,2]`)},
+	} {
+		text := strings.Replace(timedHistory(c.rows...), `"kv"`, fmt.Sprintf(`%q,"initial_unknown":true`, c.model), 1)
+		if result := checkText(t, withOracle("etcd"), text); result.Kind != c.want {
+			t.Errorf("%s: want %v, got %s", c.model, c.want, result)
+		}
+	}
+}
+
+func TestKeysOfALeaseExpireInOneRevision(t *testing.T) {
+	puts := []string{`1-2 put a 1 "revision":2`, `3-4 put b 1 "revision":3`}
+	checkBreaches(t, "etcd", []breachCase{
+		{"two deletes", 0, unremarkable, plus(puts, "5- delete a - -", "5- delete b - -",
+			`6-7 get a null "revision":4`, `6-7 get b null "revision":4`)},
+		{"two puts", 0, blamed, plus(puts, "5- put a 2 -", "5- put b 2 -",
+			`6-7 get a 2 "revision":4`, `6-7 get b 2 "revision":4`)},
+		{"one delete without room", 0, blamed, plus(puts, "5- delete a - -", `6-7 get a null "revision":3`)},
 	})
 }
 

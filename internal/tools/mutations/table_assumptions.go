@@ -8,6 +8,7 @@ const (
 	designOrderGo     = "oracles/design_order.go"
 	designsGo         = "internal/pipeline/oracle_designs.go"
 	restartsTest      = "TestOnlyADeleteInBetweenExplainsARestart"
+	wholeHistoryTest  = "TestWholeHistoryMustFitTheDesignOfDeletes"
 	sharedNumbersTest = "TestOnlyAnIdleWriteExplainsASharedNumber"
 	repeatsTest       = "TestOnlyAStoreThatNeverShowsRepeatsExplainsAnOldVersion"
 	assumptionsTest   = "TestBrokenAssumptionsAreNotBlamedOnTheStore"
@@ -21,7 +22,14 @@ var assumptionRules = []mutation{
 		"A named oracle is not used on keys that break its assumptions.",
 		"internal/pipeline/oracle_assumptions.go", `exempt[key] = true`, `_ = key`),
 	by("internal/pipeline", restartsTest, "A version that restarts is excused only after a delete.", numberingGo,
-		`case !isAbsent && key.phase != counting:`, `case !isAbsent:`),
+		`case !isAbsent && m.mayStartAgain(key, op):`, `case !isAbsent:`),
+	by("internal/pipeline", wholeHistoryTest, "A new start has the lowest number.", numberingGo,
+		`(m.CannotStart == nil || !m.CannotStart[op])`, `true`),
+	by("internal/pipeline", wholeHistoryTest, "A delete after which the numbers go on rules out restarts.",
+		"oracles/design_deletes.go", `if !takeCreator(deleteCall, lastPeriodEnd) {`,
+		`if !takeCreator(deleteCall, lastPeriodEnd) && false {`),
+	by("internal/pipeline", wholeHistoryTest, "A position in the log of a store never restarts.", "oracles/design.go",
+		`idleNew, neverRestarts: true}`, `idleNew}`),
 	by("internal/pipeline", restartsTest, "A delete lets the versions of its key start again.", numberingGo,
 		`case outcome.removes && m.Restarts:`, `case outcome.removes && !m.Restarts:`),
 	by("internal/pipeline", "TestCustomModelIsExcusedOnlyForWritesThatChangeNothing",

@@ -14,6 +14,8 @@ type effect struct {
 	// pinned: the case applies only in the state pin.
 	pinned bool
 	pin    history.Value
+	// assigns is that of the fileCase.
+	assigns bool
 }
 
 // changes reports whether the state may be another afterwards.
@@ -51,6 +53,7 @@ func (in *fileIn) effects(out *fileOut) (list []effect, total bool) {
 		}
 		total = total && free
 		if e, ok := settle(own, c.next, in); fits && ok {
+			e.assigns = c.assigns
 			list = append(list, e)
 		}
 		if last {

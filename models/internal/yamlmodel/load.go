@@ -305,6 +305,7 @@ func (l *modelLoader) cases(n *strictyaml.Node, c *exprCompiler, o *fileOp) (err
 	}
 	c.next = nil
 	if next != nil {
+		k.assigns = true
 		if k.next, err = l.expression(next, o, c.compile); err != nil {
 			return err
 		}

@@ -37,6 +37,8 @@ type fileCase struct {
 	when   *expr // nil: always
 	next   *expr // nil: the state stays
 	output fileOutput
+	// assigns says that the file gives the case a next, even if that leaves the state as it is.
+	assigns bool
 }
 
 // fileOutput is what a case answers: a value, anything, or (neither) nothing.
@@ -215,7 +217,7 @@ func (l *modelLoader) model(name string, initial history.Value) spec.Model[histo
 		initial = asSet(initial)
 		members = fileMembers(initial)
 	}
-	return spec.Model[history.Value, fileIn, fileOut]{
+	return withEffect(spec.Model[history.Value, fileIn, fileOut]{
 		Name:     name,
 		Init:     func() history.Value { return initial },
 		Step:     fileStep,
@@ -234,7 +236,7 @@ func (l *modelLoader) model(name string, initial history.Value) spec.Model[histo
 			return !total
 		},
 		Why: fileWhy,
-	}
+	})
 }
 
 // fileStep panics where a value has the wrong kind; spec turns that into an

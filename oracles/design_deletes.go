@@ -1,0 +1,216 @@
+package oracles
+
+// This file tells from a whole history what its deletes do to the numbers of a key. A store has one design for all its
+// deletes, so a design that the user has not stated is tried only if no delete contradicts it.
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/internal/algo"
+)
+
+// highestUsualStart is the highest number that real stores give to a new key: ZooKeeper gives 0, and etcd gives 1.
+const highestUsualStart = 1
+
+// isDelete reports whether the model calls a write a delete, by its effect or else by its name.
+func isDelete(v *history.View, write int32, removal history.Removal) bool {
+	return removal == history.Removes ||
+		removal == history.MayRemove && strings.EqualFold(v.CanonicalName(write), "delete")
+}
+
+// keyNumbers has the numbers that the operations report for their keys, and what the writes do.
+type keyNumbers struct {
+	*places
+	effects *writeEffects
+}
+
+// keyNumbersIn returns the numbers of v, whose hints have been through readHints.
+func (d *document) keyNumbersIn(v *history.View, effects *writeEffects) keyNumbers {
+	if d.placesReadsByName() {
+		return keyNumbers{newPlaces(numberLine(d.readsFrom.write, d.readsFrom.read), v), effects}
+	}
+	return keyNumbers{newPlaces(d.orderBy, v), effects}
+}
+
+// testOfDeletes returns an order.Alternative.Applies that needs a delete, and numbers that pass the test.
+func (d *document) testOfDeletes(test func(keyNumbers) bool) func(*history.View) bool {
+	return func(recorded *history.View) bool {
+		if recorded.Read == nil {
+			return false
+		}
+		v, _ := d.readHints(recorded)
+		effects := effectsOfWrites(v)
+		return effects.hasDelete && test(d.keyNumbersIn(v, effects))
+	}
+}
+
+// lastHint returns the column of the last hint that places a completed operation, such as the counter that follows a
+// term. It returns nil if the operation has no place.
+func (k keyNumbers) lastHint(op int32) *history.Column {
+	if k.v.Info[op] || !k.about(op) || !k.has(op) {
+		return nil
+	}
+	_, columns := k.at(op)
+	return columns[len(columns)-1]
+}
+
+// counter returns the last integer of the place of a completed operation.
+func (k keyNumbers) counter(op int32) (int64, bool) {
+	hint := k.lastHint(op)
+	if list, _ := hint.List(op); len(list) > 0 {
+		return list[len(list)-1], true
+	}
+	return hint.Int(op)
+}
+
+// isZero reports whether the number of op is one that stands for none, such as 0, -1 or [0, 0]. Of hints that were
+// ranked, the lowest is zero.
+func (k keyNumbers) isZero(op int32) bool {
+	hint := k.lastHint(op)
+	if hint == nil {
+		return false
+	}
+	var one [1]int64
+	return algo.All(numbers(hint, op, &one), func(number int64) bool { return number <= 0 })
+}
+
+// storesValue reports whether op is a write after which its key certainly exists.
+func (k keyNumbers) storesValue(op int32) bool {
+	return k.effects.removal[op] == history.Keeps &&
+		(k.effects.change[op] >= history.Writes || k.effects.stores[op] != history.Absent)
+}
+
+// start returns the lowest number with which any value was stored, or math.MaxInt64. If numbers start again, a new key
+// gets no higher one.
+func (k keyNumbers) start() int64 {
+	start := int64(math.MaxInt64)
+	for op := range int32(k.v.N) {
+		if number, ok := k.counter(op); ok && k.storesValue(op) {
+			start = min(start, number)
+		}
+	}
+	return start
+}
+
+// cannotStart marks the operations whose number is too high for a new key.
+func (k keyNumbers) cannotStart() []bool {
+	start := k.start()
+	return algo.Map(k.v.Positions(), func(op int32) bool {
+		number, ok := k.counter(op)
+		return ok && number > start
+	})
+}
+
+// hasAbsentKeyAbove reports whether a read found no key, and yet reported a number above the limit.
+func (k keyNumbers) hasAbsentKeyAbove(limit int64) bool {
+	return slices.ContainsFunc(k.v.Positions(), func(op int32) bool {
+		number, ok := k.counter(op)
+		return ok && number > limit && k.v.Read[op] && k.v.Effect(op).Finds == history.Null
+	})
+}
+
+// zerosOfDeletedKeys marks the operations that report zero, and whose key may have been deleted at the time.
+func (k keyNumbers) zerosOfDeletedKeys() []bool {
+	v := k.v
+	realTime := realTimeOf(v)
+	mayRemove := func(op int32) bool { return !v.Read[op] && k.effects.removal[op] != history.Keeps }
+	marked := make([]bool, v.N)
+	for _, ops := range v.Keys() {
+		order.SortBy(ops, realTime.In)
+		first := slices.IndexFunc(ops, mayRemove)
+		if first < 0 {
+			continue
+		}
+		firstDelete := ops[first]
+		gone := history.Absent // what a deleted key reads as
+		if k.effects.removal[firstDelete] == history.Removes {
+			gone = k.effects.stores[firstDelete]
+		}
+		for _, op := range ops {
+			if k.isZero(op) && !realTime.Precedes(op, firstDelete) {
+				marked[op] = mayRemove(op) || v.Read[op] && !differ(v.Effect(op).Finds, gone)
+			}
+		}
+	}
+	return marked
+}
+
+// withoutZeros returns the View in which the operations of zerosOfDeletedKeys have no hints.
+func (k keyNumbers) withoutZeros() *history.View {
+	isZero := k.zerosOfDeletedKeys()
+	v := *k.v
+	v.Hints = k.v.Hints.Without(func(op int32) bool { return isZero[op] })
+	return &v
+}
+
+// mayReportZero reports whether the history looks like that of a store in which every deleted key has the number zero.
+func (k keyNumbers) mayReportZero() bool {
+	return slices.Contains(k.zerosOfDeletedKeys(), true) && !k.hasAbsentKeyAbove(0)
+}
+
+// mayAlwaysRestart reports whether the history looks like that of a store in which every delete makes the numbers of
+// its key start again.
+func (k keyNumbers) mayAlwaysRestart() bool {
+	start := k.start()
+	realTime := realTimeOf(k.v)
+	return !k.hasAbsentKeyAbove(start) &&
+		algo.All(k.v.Keys(), func(ops []int32) bool { return k.keyMayAlwaysRestart(ops, start, realTime) })
+}
+
+// keyMayAlwaysRestart is mayAlwaysRestart for the operations of one key. If a write stores a value after a delete, then
+// the key was created between the call of the delete and the return of the write. Each such period needs a creator: a
+// write that has the number start, or none. Periods that do not overlap need different creators.
+func (k keyNumbers) keyMayAlwaysRestart(ops []int32, start int64, realTime *order.Clock) bool {
+	writes := slices.DeleteFunc(ops, func(op int32) bool { return k.v.Read[op] || k.v.Idle != nil && k.v.Idle[op] })
+	order.SortBy(writes, realTime.In)
+	laterCreators := slices.DeleteFunc(slices.Clone(writes), func(op int32) bool {
+		number, ok := k.counter(op)
+		return ok && number > start || k.effects.removal[op] == history.Removes
+	})
+	var returns []int64 // of the unused creators that have been called, in ascending order
+	// takeCreator uses up the creator that returns first, of those that overlap the period.
+	takeCreator := func(from, to int64) bool {
+		for len(laterCreators) > 0 && realTime.In[laterCreators[0]] <= to {
+			returned := realTime.Out[laterCreators[0]]
+			at, _ := slices.BinarySearch(returns, returned)
+			returns = slices.Insert(returns, at, returned)
+			laterCreators = laterCreators[1:]
+		}
+		at, _ := slices.BinarySearch(returns, from)
+		if at == len(returns) {
+			return false
+		}
+		returns = returns[at+1:]
+		return true
+	}
+	// The lowest number of any history looks like a start. So an unusual one counts only if the keys also begin with it.
+	isAbsent := start > highestUsualStart
+	var deleteCall, deleteReturn, lastPeriodEnd int64 = order.InNever, order.InNever, order.InNever
+	for _, op := range writes {
+		// A delete that stores nothing certain may have been refused.
+		removes := k.effects.removal[op] == history.Removes && k.effects.stores[op] != history.Absent
+		switch {
+		case k.v.Info[op]:
+		case removes && !isAbsent && realTime.In[op] > lastPeriodEnd:
+			isAbsent = true
+			deleteCall = realTime.In[op]
+			deleteReturn = realTime.Out[op]
+		case isAbsent && k.storesValue(op) && realTime.In[op] > deleteReturn:
+			isAbsent = false
+			lastPeriodEnd = realTime.Out[op]
+			if !takeCreator(deleteCall, lastPeriodEnd) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// realTimeOf returns the order of real time between any two operations of v, which allows for the clock error.
+func realTimeOf(v *history.View) *order.Clock {
+	return order.RealTime(v, order.Span{})[0].Relation.(*order.Clock)
+}
