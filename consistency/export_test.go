@@ -1,6 +1,9 @@
 package consistency
 
-import "pinyon/engine/plan"
+import (
+	"pinyon/engine/plan"
+	"pinyon/internal/threshold"
+)
 
 // Strategies returns the table of strategies for a whole history.
 func Strategies() []plan.Strategy[*checker] { return strategies }
@@ -11,7 +14,7 @@ func OrderStep() *plan.Strategy[*checker] { return orderStep }
 // SetTiny sets the number of operations above which a level without a single order is first checked for
 // linearizability (stronger.go). Tests lower it, to try that shortcut on small histories.
 func SetTiny(n int) (restore func()) {
-	old := maxOpsWithoutLinearizing
-	maxOpsWithoutLinearizing = n
-	return func() { maxOpsWithoutLinearizing = old }
+	old := threshold.Linearize
+	threshold.Linearize = n
+	return func() { threshold.Linearize = old }
 }

@@ -21,12 +21,12 @@ import (
 	"slices"
 	"time"
 
-	"pinyon/engine"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 	"pinyon/internal/taxonomy"
+	"pinyon/internal/threshold"
 )
 
 // versionWindow describes a level at which a read may see any of the last few versions.
@@ -72,7 +72,7 @@ func (l Level) forHints(v *history.View, oracles []order.Oracle) Level {
 // withoutStaleReads returns a brief check of whether every read of c saw the latest version, or nil if that is not
 // worth trying. Such a history passes whatever the window, and real time then also guides the reads that have no hints.
 func (c *checker) withoutStaleReads() *checker {
-	if !c.hasWindow() || c.engine != plan.Auto || c.view.N <= engine.FewOps || c.opts.HasOnlyKey {
+	if !c.hasWindow() || c.engine != plan.Auto || c.view.N <= threshold.FollowHints || c.opts.HasOnlyKey {
 		return nil
 	}
 	full := order.NewRules(c.view)

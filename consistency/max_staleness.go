@@ -30,6 +30,7 @@ import (
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
+	"pinyon/internal/threshold"
 )
 
 const maxStalenessName = "max-staleness"
@@ -174,7 +175,7 @@ func (c *checker) withinBoundByHints(b budget.Budget, r *order.Rules) plan.Outco
 		}
 		return true
 	}
-	if v.N <= engine.FewOps || !slices.ContainsFunc(r.Hard, placesAll) {
+	if v.N <= threshold.FollowHints || !slices.ContainsFunc(r.Hard, placesAll) {
 		return plan.CannotTell("")
 	}
 	m := c.machineWithoutBound(b, v)

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"pinyon/engine"
 	"pinyon/engine/spec"
+	"pinyon/internal/threshold"
 )
 
 // The shortcut that follows hints applies only to long keys, which the reference cannot decide. So it is compared
@@ -18,7 +18,7 @@ func TestFollowingHintsKeepsTheStalenessBound(t *testing.T) {
 	followed, violations := 0, 0
 	for range 30 {
 		store := replicas{
-			ops: engine.FewOps + 10, keys: 1, clients: 3, hints: true,
+			ops: threshold.FollowHints + 10, keys: 1, clients: 3, hints: true,
 			values: r.IntN(2) * 3, timeouts: r.IntN(3) == 0, lies: r.IntN(4) == 0,
 		}
 		c, _ := store.next(t, r)

@@ -10,11 +10,8 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/threshold"
 )
-
-// maxOpsWithoutLinearizing is the size up to which any level is decided so quickly that the shortcut is not tried.
-// Tests lower it.
-var maxOpsWithoutLinearizing = 30
 
 // mayBeLinearizable reports whether the shortcut is worth trying. Level.evidence is a set of bits that says what a
 // pass at the level comes with, and is 0 if a linearization is not to be converted for it. If the check is part of
@@ -23,7 +20,7 @@ var maxOpsWithoutLinearizing = 30
 func (c *checker) mayBeLinearizable() bool {
 	return c.level.evidence != 0 && !c.view.NoRealTime() &&
 		(c.opts.ladder == nil || c.opts.ladder.verdictAt("linearizable") != spec.Violation) &&
-		(c.view.N > maxOpsWithoutLinearizing || c.uncheckedResults() != nil)
+		(c.view.N > threshold.Linearize || c.uncheckedResults() != nil)
 }
 
 // linearizationShare returns the states that each key gets in the first attempt: enough for most linearizable

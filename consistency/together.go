@@ -24,11 +24,8 @@ import (
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/threshold"
 )
-
-// maxOpsForGraphMerge is the size up to which byMerging is the first attempt to merge. It builds a graph of hard
-// order. For a longer history that takes more time than byInterleaving and byFastPaths, so these come first.
-const maxOpsForGraphMerge = 1000
 
 // checksKeysFirst reports whether the keys are checked alone before they are decided together. That does not apply
 // if each key gets a verdict of its own (decidesKeysApart). Options.NoSplit prevents it, except with the engine
@@ -37,10 +34,10 @@ func (c *checker) checksKeysFirst() bool {
 	return c.oneOrder() && !c.decidesKeysApart() && (c.engine == plan.Auto || !c.opts.NoSplit) && c.severalKeys()
 }
 
-// mayFollowHints reports whether byHints is worth trying. Up to engine.FewOps operations, the other strategies
+// mayFollowHints reports whether byHints is worth trying. Up to threshold.FollowHints operations, the other strategies
 // take no noticeable time. Some operation must have completed.
 func (c *checker) mayFollowHints() bool {
-	return len(c.opts.Oracles) > 0 && c.view.N > engine.FewOps && c.checksKeysFirst() && slices.Contains(c.view.Info, false)
+	return len(c.opts.Oracles) > 0 && c.view.N > threshold.FollowHints && c.checksKeysFirst() && slices.Contains(c.view.Info, false)
 }
 
 // byHints tries the order that the hints suggest for the operations of all keys.
@@ -57,7 +54,7 @@ func (c *checker) byHints() (o plan.Outcome, err error) {
 // have one, byInterleaving succeeds, which is much cheaper than the other ways. That is not tried with hints,
 // which order the keys in their own way, or at a level that changes what is legal (Validity.Over).
 func (c *checker) triesRealTime() bool {
-	return c.view.N > maxOpsForGraphMerge && c.engine == plan.Auto && len(c.opts.Oracles) == 0 &&
+	return c.view.N > threshold.Interleave && c.engine == plan.Auto && len(c.opts.Oracles) == 0 &&
 		c.level.Validity.Over == nil && !c.level.spans
 }
 
@@ -86,7 +83,7 @@ func (c *checker) byEachKey() (plan.Outcome, error) {
 
 // mayMerge reports whether there are linearizations of all keys to merge.
 func (c *checker) mayMerge() bool       { return c.passed != nil && !c.level.spans }
-func (c *checker) tooLongToMerge() bool { return c.mayMerge() && c.view.N > maxOpsForGraphMerge }
+func (c *checker) tooLongToMerge() bool { return c.mayMerge() && c.view.N > threshold.Interleave }
 
 // mayInterleave is false if hard order has a relation that is neither a clock nor a list of edges (paths.General),
 // because checking the merged order would then need the graph after all.

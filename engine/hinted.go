@@ -21,11 +21,8 @@ import (
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/threshold"
 )
-
-// FewOps is the size up to which a subhistory is not checked by following hints, because the other strategies take no
-// noticeable time for so few operations.
-const FewOps = 50
 
 // ByHints runs only the strategies that follow hints. They take any number of keys, so package consistency tries them
 // on a whole history before it looks at single keys.
@@ -40,7 +37,7 @@ func ByHints(t Task) (plan.Outcome, error) {
 // because these strategies run before the order step. The check of their guess does not support a Watcher.
 func (j *job) mayFollowHints() bool {
 	r := j.Rules
-	return (r.View.N > FewOps || j.Engine == plan.Hints) && len(r.Findings) == 0 && j.can.Watcher == nil &&
+	return (r.View.N > threshold.FollowHints || j.Engine == plan.Hints) && len(r.Findings) == 0 && j.can.Watcher == nil &&
 		j.hasHints()
 }
 

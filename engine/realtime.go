@@ -17,13 +17,11 @@ import (
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
+	"pinyon/internal/threshold"
 )
 
 // realTimeShare returns the states for the first attempt: enough for a search that seldom backtracks.
 func (j *job) realTimeShare() int64 { return int64(2*j.Rules.View.N + 100) }
-
-// maxOpsWithoutRealTime is the size up to which a search needs no help from real time. Tests lower it.
-var maxOpsWithoutRealTime = 100
 
 // strategiesFor returns the table of strategies for t. The strategy "linearizable" normally follows the fast
 // paths, which are cheaper without real time than with it. But a fast path returns just any linearization. So if
@@ -50,7 +48,7 @@ func (j *job) shouldTryRealTime() bool { return j.PreferRealTime || j.lacksRealT
 func (j *job) lacksRealTime() bool {
 	v := j.Rules.View
 	hard := j.Rules.Hard
-	if v.N <= maxOpsWithoutRealTime || v.NoRealTime() || slices.ContainsFunc(hard, isHint) {
+	if v.N <= threshold.AddRealTime || v.NoRealTime() || slices.ContainsFunc(hard, isHint) {
 		return false
 	}
 	if _, _, ok := j.fast.Intervals(); ok {

@@ -9,6 +9,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/threshold"
 )
 
 var realTimeN = flag.Int("realtime.n", 2000, "histories for TestRealTimeIsOnlyTried")
@@ -16,8 +17,8 @@ var realTimeN = flag.Int("realtime.n", 2000, "histories for TestRealTimeIsOnlyTr
 // TestRealTimeIsOnlyTried: a look for a linearization decides many sequential histories, and
 // changes no verdict.
 func TestRealTimeIsOnlyTried(t *testing.T) {
-	defer func(n int) { maxOpsWithoutRealTime = n }(maxOpsWithoutRealTime)
-	maxOpsWithoutRealTime = 0
+	defer func(n int) { threshold.AddRealTime = n }(threshold.AddRealTime)
+	threshold.AddRealTime = 0
 	rng, counts := rand.New(rand.NewPCG(1, 2)), map[string]int{}
 	for i := range *realTimeN {
 		ops := randomOps(rng)

@@ -9,6 +9,7 @@ import (
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/walk"
 	"pinyon/engine/spec"
+	"pinyon/internal/threshold"
 )
 
 // WalkEngine is the Engine of a verdict from the walk along the log.
@@ -18,7 +19,7 @@ const WalkEngine = "walk"
 func (j *job) mayWalk() bool {
 	v := j.Rules.View
 	isPendingWrite := func(x int32) bool { return v.Info[x] && (v.Idle == nil || !v.Idle[x]) }
-	return v.N > FewOps && j.hasHints() && slices.ContainsFunc(v.Positions(), isPendingWrite) &&
+	return v.N > threshold.FollowHints && j.hasHints() && slices.ContainsFunc(v.Positions(), isPendingWrite) &&
 		walk.SortingClock(j.Rules) != nil
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/threshold"
 )
 
 // Replay performs the operations of a linearization on some version of the object. It returns the index of the
@@ -98,15 +99,11 @@ func (p *Problem) accept(linearization []int32, replays ...Replay) Answer {
 	return Answer{Kind: spec.Consistent, Witness: linearization, Replays: replays}
 }
 
-// maxReplay is the number of operations up to which acceptPlain has the witness replayed on the model, whose
-// immutable states cost several microseconds a step.
-const maxReplay = 50_000
-
 // acceptPlain is accept for a path that has a plain, mutable version of its object, on which the Replay plain
 // works. A long witness is replayed only on that. But a custom model that merely claims to be like such an object
 // (spec.Claim) is always asked itself.
 func (p *Problem) acceptPlain(linearization []int32, plain Replay) Answer {
-	if like, _ := spec.Claim(p.Machine); len(linearization) > maxReplay && like == "" {
+	if like, _ := spec.Claim(p.Machine); len(linearization) > threshold.PlainReplay && like == "" {
 		return p.accept(linearization, plain)
 	}
 	return p.accept(linearization, plain, p.can().Replayer.Replay)

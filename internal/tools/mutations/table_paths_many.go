@@ -52,7 +52,7 @@ var _ = add([]mutation{
 	many("A core may be of several registers.", coreGo,
 		`if !ok && registerLike(s) {`, `if false {`),
 	by("consistency", "TestManyKeysBeforeMerge", "A path over all keys comes before a merge of many operations.", togetherGo,
-		`c.mayMerge() && c.view.N > maxOpsForGraphMerge`, `false`),
+		`c.mayMerge() && c.view.N > threshold.Interleave`, `false`),
 	by("consistency", "TestManyKeysBeforeMerge", "Keys that are interleaved by time must obey hard order.", togetherGo,
 		`engine.Confirm(engine.Task{Rules: c.rules, Budget: c.budget}, linearization)`, `nil`),
 	by("engine/solver/paths", "TestInterleaveAtATie", "At a tie, what must return is interleaved first.", "engine/solver/paths/interleave.go",
