@@ -64,11 +64,18 @@ func (a *app) answer(path string, p *verify.File, r verify.Result) error {
 	switch r.Answer {
 	case verify.Accepted:
 		a.Print("assumptions  %s\n", proofRules(p))
-		if p.Level == "none" { // an analysis
-			a.Print("accepted: %s is %s according to %s\n", path, verdictWords(p.Verdict), p.Model)
+		analyses := phrase.And(r.Analyses)
+		if r.OnlyAnalyses {
+			a.Print("accepted: %s is %s according to %s\n", path, verdictWords(p.Verdict), analyses)
 			return nil
 		}
-		a.Print("accepted: the evidence shows that %s is %s at level %s%s\n", path, verdictWords(p.Verdict), p.Level, oracleWords(p))
+		claim := verdictWords(p.Verdict) + " at level " + p.Level + oracleWords(p)
+		if len(r.Analyses) > 0 {
+			a.Print("accepted: %s has no violation according to %s, and the evidence shows that its other keys are %s\n",
+				path, analyses, claim)
+			return nil
+		}
+		a.Print("accepted: the evidence shows that %s is %s\n", path, claim)
 		return nil
 	case verify.Refused:
 		a.Print("refused: %s\n", history.Readable(r.Reason))

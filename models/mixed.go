@@ -10,7 +10,6 @@ package models
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -37,13 +36,17 @@ func Mixed(rules ...Rule) Entry {
 		e.joinsKeys = e.joinsKeys || r.Model.joinsKeys
 	}
 	e.Name = strings.Join(ruleTexts, ", ")
+	if slices.ContainsFunc(entries, func(e Entry) bool { return e.spread != nil }) {
+		e.spread = e.spreadSoleModel
+	}
+	if slices.ContainsFunc(entries, func(e Entry) bool { return e.Traits.Unsuited != nil }) {
+		e.Traits.Unsuited = e.unsuitedModels
+	}
 	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
-		ruleOf, err := matchRules(h, e.Rules)
+		ruleOf, groupOf, err := e.assign(h)
 		if err != nil {
 			return nil, err
 		}
-		// Rules with the same model form one group, that of the first of them.
-		groupOf := func(i int) int { return slices.IndexFunc(entries, entries[ruleOf[i]].sameModel) }
 		s, err := bindMixed(e.Name, h, o, entries, groupOf)
 		if err != nil || o.checksOneKey { // if only one key is checked, it is normal that some rules are unused
 			return s, err
@@ -57,6 +60,70 @@ func Mixed(rules ...Rule) Entry {
 	}
 	return e
 }
+
+// assign gives each operation of h its rule and its group, both as indexes into e.Rules. Rules with the same model
+// form one group, that of the first of them.
+func (e Entry) assign(h *history.Raw) (ruleOf []int, groupOf func(i int) int, err error) {
+	ruleOf, err = matchRules(h.Whole(), e.Rules)
+	if err != nil {
+		return nil, nil, err
+	}
+	if h.Parts != nil { // the pieces of an operation stay with the model that took it apart
+		ruleOf = algo.Map(h.Parts.Of, func(whole int32) int { return ruleOf[whole] })
+	}
+	groupOfRule := algo.Map(e.Rules, func(r Rule) int {
+		return slices.IndexFunc(e.Rules, func(first Rule) bool { return first.Model.sameModel(r.Model) })
+	})
+	return ruleOf, func(i int) int { return groupOfRule[ruleOf[i]] }, nil
+}
+
+// spreadSoleModel implements Spread for a mix. An operation that spans keys can be taken apart only if one model has
+// all operations. Otherwise h is left for Bind to refuse.
+func (e Entry) spreadSoleModel(h *history.Raw, o Options) (*history.Raw, error) {
+	_, groupOf, err := e.assign(h)
+	if err != nil || h.Len() == 0 {
+		return h, nil
+	}
+	for i := range h.Len() {
+		if groupOf(i) != groupOf(0) {
+			return h, nil
+		}
+	}
+	return e.Rules[groupOf(0)].Model.Spread(h, o)
+}
+
+// unsuitedModels implements Traits.Unsuited for a mix. The violation stands unless every model that rejected a key
+// finds itself unsuited.
+func (e Entry) unsuitedModels(h *history.Raw, rejected func(key string) bool) (advice error) {
+	_, groupOf, err := e.assign(h)
+	if err != nil {
+		return nil
+	}
+	rejectedOps := make([][]int32, len(e.Rules)) // by group
+	for i := range h.Len() {
+		g := groupOf(i)
+		if rejected(h.Key(i)) || rejected(sharedKeyName(h.Key(i), e.Rules[g].Model.Name)) {
+			rejectedOps[g] = append(rejectedOps[g], int32(i))
+		}
+	}
+	for g, ops := range rejectedOps {
+		if ops == nil {
+			continue
+		}
+		unsuited := e.Rules[g].Model.Traits.Unsuited
+		if unsuited == nil {
+			return nil
+		}
+		advice = unsuited(h.Select(ops), func(string) bool { return true })
+		if advice == nil {
+			return nil
+		}
+	}
+	return advice
+}
+
+// sharedKeyName names the object that one model makes of a key that several models use.
+func sharedKeyName(key, model string) string { return strings.TrimSpace(key + " (" + model + ")") }
 
 // OnlyFor returns e for checking one key of a history whose other keys need not
 // suit the model. Their operations keep their order, and are always legal.
@@ -96,7 +163,7 @@ func bindMixed(
 ) (*spec.Subject, error) {
 	if h.Len() == 0 {
 		// There is no operation to refuse or to count as tested, so no real model is needed.
-		return bindRefusing(name, h, nil, nil)
+		return standIn{name: name, allReads: true}.bind(h)
 	}
 	o.Recording = cmp.Or(o.Recording, h)
 	m := &mixture{
@@ -115,16 +182,15 @@ func bindMixed(
 		if members[g] == nil {
 			continue
 		}
-		if e.Bind == nil {
-			// an Entry without Bind stands for an analysis
-			e.Bind = analysisAsModel(e)
-		}
 		part := h.Select(members[g])
 		// A model may consult o.Recording, the whole history. Tell it which keys there are its own.
 		o.hasKey = new(keysOf(part))
-		s, err := e.Bind(part, o)
+		s, err := e.bindAmongModels(part, o)
 		if err != nil {
 			return nil, err
+		}
+		if part.Len() == h.Len() {
+			return soleSubject(name, s), nil
 		}
 		// Parts and PartOf are set once operations have been replaced by several (Entry.Spread). If this model has
 		// done so only now, m.index does not fit.
@@ -139,6 +205,15 @@ func bindMixed(
 	}
 	m.makeView(h)
 	return m.subject(name), nil
+}
+
+// soleSubject returns the Subject of a mix, called name, in which the group s has all operations.
+func soleSubject(name string, s *spec.Subject) *spec.Subject {
+	sole := *s
+	sole.Model = name
+	sole.ModelOf = s.ModelFor
+	sole.Separable = false // a later operation of another model may share a key, which changes the key's name
+	return &sole
 }
 
 // keysOf returns a test for the keys of h. It collects them at its first call, since few histories need it.
@@ -192,7 +267,7 @@ func (m *mixture) makeView(h *history.Raw) {
 		for _, own := range s.View.KeyName {
 			key := own
 			if users[own] > 1 {
-				key = strings.TrimSpace(fmt.Sprintf("%s (%s)", own, s.Model))
+				key = sharedKeyName(own, s.Model)
 				for users[key] > 0 { // even that name is taken
 					key += "'"
 				}
@@ -276,6 +351,28 @@ func (m *mixture) doubt(x int32) string {
 	return ""
 }
 
+// analysesOf returns the analyses of group g, with positions in m.view. It changes their proofs in place.
+func (m *mixture) analysesOf(g int) []spec.Analysis {
+	s := m.groups[g]
+	if s.Analyses == nil {
+		return nil
+	}
+	isMember := func(x int32) bool { return int(m.group[m.view.Ops[x]]) == g }
+	members := slices.DeleteFunc(slices.Clone(m.view.Positions()), func(x int32) bool { return !isMember(x) })
+	return algo.Map(s.Analyses, func(own spec.Analysis) spec.Analysis {
+		for i := range own.Parts {
+			own.Parts[i].Translate(func(at int32) int32 { return members[at] })
+		}
+		return spec.Analysis{Name: own.Name, Parts: own.Parts, PartOf: func(x int32) *spec.Part {
+			if !isMember(x) {
+				return nil
+			}
+			_, at := m.find(x)
+			return own.PartOf(at)
+		}}
+	})
+}
+
 // guesses implements spec.Subject.Guesses.
 func (m *mixture) guesses(violated bool) (all []reading.Guess) {
 	for _, s := range m.groups {
@@ -318,18 +415,19 @@ func (m *mixture) subject(name string) *spec.Subject {
 	}
 	all.Guesses = m.guesses
 	m.delegateOperations(all)
-	for _, s := range m.groups {
+	for g, s := range m.groups {
 		if s == nil {
 			continue
 		}
+		all.Analyses = append(all.Analyses, m.analysesOf(g)...)
 		if s.Doubt != nil {
 			all.Doubt = m.doubt
 		}
 		if s.Refute != nil {
-			all.Refute = func(v *history.View) *spec.Proof { return m.brokenRule(v, "") }
+			all.Refute = m.refutation(func(s *spec.Subject) refuter { return s.Refute })
 		}
 		if s.RefuteLinearizable != nil {
-			all.RefuteLinearizable = func(v *history.View) *spec.Proof { return m.brokenRule(v, "linearizable") }
+			all.RefuteLinearizable = m.refutation(func(s *spec.Subject) refuter { return s.RefuteLinearizable })
 		}
 		if s.RowClaims != nil {
 			all.RowClaims = m.rowClaims
@@ -415,18 +513,27 @@ func (m *mixture) delegateOperations(all *spec.Subject) {
 	}
 }
 
-// brokenRule applies the rules of the models that no single step can test, at the given level (see
-// spec.Subject.BrokenRule). It asks each group in turn about its operations in v.
-func (m *mixture) brokenRule(v *history.View, level string) *spec.Proof {
-	for _, group := range m.byModel(v) {
-		s, own := m.soleGroup(v.Slice(group.Ops))
-		if proof := s.BrokenRule(own, level); proof != nil {
-			// from positions in the group to positions in v
-			proof.Translate(func(x int32) int32 { return group.Ops[x] })
-			return proof
+// refuter applies a rule of a model that no single step can test; see spec.Subject.Refute.
+type refuter = func(v *history.View) *spec.Proof
+
+// refutation returns a refuter that asks each group in turn about its operations. ruleOf returns that of a group, or
+// nil.
+func (m *mixture) refutation(ruleOf func(*spec.Subject) refuter) refuter {
+	return func(v *history.View) *spec.Proof {
+		for _, group := range m.byModel(v) {
+			s, own := m.soleGroup(v.Slice(group.Ops))
+			refute := ruleOf(s)
+			if refute == nil {
+				continue
+			}
+			if proof := refute(own); proof != nil {
+				// from positions in the group to positions in v
+				proof.Translate(func(x int32) int32 { return group.Ops[x] })
+				return proof
+			}
 		}
+		return nil
 	}
-	return nil
 }
 
 // rowClaims implements spec.Subject.RowClaims, by asking each group about its operations in v.

@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"pinyon/engine/history"
+	"pinyon/internal/phrase"
 )
 
 // Duration writes nanoseconds with two or three digits: "78 us", "5.1 ms".
@@ -41,13 +42,7 @@ func Client(process string) string {
 
 // Clip makes s readable (see history.Readable) and shortens it to n characters, at
 // least 5. It keeps both ends, since long values often differ only in their last element.
-func Clip(s string, n int) string {
-	if s, n = history.Readable(s), max(n, 5); utf8.RuneCountInString(s) <= n {
-		return s
-	}
-	r, tail := []rune(s), (n-3)/2
-	return string(r[:n-3-tail]) + "..." + string(r[len(r)-tail:])
-}
+func Clip(s string, n int) string { return phrase.Clip(history.Readable(s), n) }
 
 // quoted is the length of recorded text in a sentence.
 const quoted = 60

@@ -235,8 +235,11 @@ type Subject struct {
 	// Refusable is Model.Refusable for the completed operation i; see Tests.
 	Refusable func(i int32) bool
 	// Doubt says why the object of operation i is undecided even if the Machine accepts
-	// it, or is "". An analysis among other models sets it; otherwise it is nil.
+	// it, or is "". An analysis that did not pass sets it; otherwise it is nil.
 	Doubt func(i int32) string
+	// Analyses has the answers of each analysis that judges some of the operations. The Machine refuses one
+	// operation of each violation that they found, and accepts the rest of their operations in any order.
+	Analyses []Analysis
 	// Refute applies a rule of the model that holds at every level and that no single step can test, such as that
 	// a row cannot be created twice. It returns the proof that v, the View or a Slice of it, breaks the rule, or
 	// nil. Refute may be nil if no part of the history breaks such a rule.

@@ -29,6 +29,10 @@ type Result struct {
 	Answer Answer
 	Reason string   // why refused or not checkable
 	Notes  []string // what was not checked in full
+	// Analyses names the analyses on whose answers an accepted verdict rests. The level was not confirmed for their
+	// keys. OnlyAnalyses says that it was confirmed for no other key either.
+	Analyses     []string
+	OnlyAnalyses bool
 }
 
 func refuse(format string, args ...any) Result {
@@ -75,6 +79,15 @@ func proofOf(key string) string {
 // Refusals outrank what is not checkable. The error is not about the proof: a
 // model that failed or cannot tell reads from writes.
 func (f *File) Check(s *spec.Subject, extra func(a, b int32) bool) (Result, error) {
+	r, err := f.checkEvidence(s, extra)
+	if err != nil || r.Answer != Accepted {
+		return r, err
+	}
+	return f.checkAnalyses(s, r), nil
+}
+
+// checkEvidence is Check without regard to analyses.
+func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Result, error) {
 	if r := f.belongs(s); r.Answer != Accepted {
 		return r, nil
 	}

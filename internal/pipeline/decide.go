@@ -30,7 +30,7 @@ func (r *Result) Decide(ctx context.Context, input *Input, o *Options) error {
 		return err
 	}
 	if a, ok := r.Definitions.Model.Analysis(); ok {
-		return r.analyse(a, o)
+		return r.analyse(a, input, o)
 	}
 	s, err := r.bind(input, o)
 	if err != nil {
@@ -73,10 +73,6 @@ func (r *Result) define(ctx context.Context, input *Input, o *Options) error {
 	r.Report.Notices = slices.Concat(r.Report.Notices, inferred, input.AdoptHints(r.Definitions.Oracles))
 	r.Report.Notices = append(r.Report.Notices, input.DropRefusals(r.Definitions.Level, o)...)
 	r.Inferred = input.Raw.Header.Model != named
-	if a, ok := r.Definitions.Model.Analysis(); ok {
-		// Some analyses cannot start from an unknown state.
-		return a.CanStart(input.Raw)
-	}
 	return nil
 }
 

@@ -176,7 +176,7 @@ func (d *dryRun) decode(ctx context.Context) error {
 // findings are dropped.
 func (d *dryRun) decodeForAnalysis(a models.Analysis) error {
 	r := &d.result
-	if err := r.analyse(a, d.options); err != nil {
+	if err := r.analyse(a, d.input, d.options); err != nil {
 		return err
 	}
 	d.subject = r.Report.Subject

@@ -109,39 +109,26 @@ func failedAsPending[In, Out any](op history.Op[In, Out]) *history.Op[In, Out] {
 }
 
 // analysisRecording returns the Recording for a history that the analysis a has judged, with the result whole. It
-// lets an explanation run the analysis on a few operations, in search of a small counterexample. It also gives
-// each violated part of v the first bad finding of its key, with the operations of that finding.
-func analysisRecording(
-	h *history.Raw, a models.Analysis, whole *models.Result, s *spec.Subject, v *spec.Verdict,
-) anomaly.Recording {
-	// By key, first has the first bad finding, and bad counts them. known has the texts of all bad findings.
+// lets an explanation run the analysis on a few operations, in search of a small counterexample.
+func analysisRecording(h *history.Raw, a models.Analysis, whole *models.Result) anomaly.Recording {
+	// first has the first bad finding of each key, and known has the texts of all bad findings.
 	first := map[string]models.Finding{}
 	known := map[string]bool{}
-	bad := map[string]int{}
 	for _, f := range slices.Backward(whole.Findings) {
 		if f.Bad {
 			first[f.Key] = f
 			known[f.Text] = true
-			bad[f.Key]++
 		}
 	}
-	for _, p := range v.Parts {
-		f := first[p.Key]
-		if p.Proof != nil {
-			p.Proof.Finding = &spec.Finding{Name: f.Name, Text: f.Text, Others: bad[p.Key] - 1}
-		}
-		for _, i := range f.Ops {
-			// A finding has indexes into the history, and a Proof has indexes into the View.
-			if x, ok := slices.BinarySearch(s.View.Ops, int32(i)); ok {
-				p.Proof.Ops = append(p.Proof.Ops, int32(x))
-			}
-		}
+	// Variants of the history are bound only to name and print their operations, so the analysis need not run.
+	idle := a
+	idle.Run = func(*history.Raw, models.Options) (*models.Result, error) {
+		return &models.Result{Kind: spec.Vacuous}, nil
 	}
-	// The explanation needs the inputs and outputs as they were recorded.
-	s.View.In, s.View.Out = h.Recorded(s.View)
-	// plainSubject gives a history a model that accepts everything, and that prints operations as the analysis
-	// does.
-	bind := func(all *history.Raw, _ models.Options) (*spec.Subject, error) { return plainSubject(all, a), nil }
+	bind := func(variant *history.Raw, o models.Options) (*spec.Subject, error) {
+		s, _, err := idle.Bind(variant, o)
+		return s, err
+	}
 	recording := rawRecording(h, models.Entry{Bind: bind})
 	// The operations that the first finding of a key names, and others that it needs in order to stand alone.
 	recording.Involved = func(key string) (named, support []int) {

@@ -82,19 +82,23 @@ func Load(ctx context.Context, path string, o *Options) (*Input, error) {
 	}
 	how := o.Parse
 	how.Context = ctx
+	model := o.Definitions.Model
+	if len(model.Rules) == 1 { // a list of one model
+		model = model.Rules[0].Model
+	}
 	// The importer needs some facts about the model. The output of etcd's robustness tests has both operations and
 	// watches (subscriptions to changes), and the watches are read only for their own model.
-	how.Watches = o.Definitions.Model.Traits.Watches
+	how.Watches = model.Traits.Watches
 	// A table, such as a CSV file, may be read as SQL statements that form transactions, unless the model takes
 	// only operations on one key. NeverSplit says that an operation may touch several.
-	how.Statements = how.Statements || !o.Definitions.HasModel() || o.Definitions.Model.NeverSplit
-	how.Transactional = takesOnlyTransactions(o.Definitions.Model)
+	how.Statements = how.Statements || !o.Definitions.HasModel() || model.NeverSplit
+	how.Transactional = takesOnlyTransactions(model)
 	// The importer knows some built-in models by name. A model from a YAML file, whose source is Text, may have
 	// any name, so that name is not passed on.
-	if o.Definitions.Model.Text == "" {
-		how.Model = o.Definitions.Model.Name
+	if model.Text == "" {
+		how.Model = model.Name
 	}
-	how.Vocabulary = vocabulary(o.Definitions.Model.Ops)
+	how.Vocabulary = vocabulary(model.Ops)
 	how.RefuseRangeKeys = !o.Verifying
 	how.MeasuresTime = o.measuresTime() && !o.triesUnits
 	if how.Keyed == keyedByField { // the values are no pairs, and prepare moves the field

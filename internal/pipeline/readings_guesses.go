@@ -284,9 +284,7 @@ func (r *Result) checkUnder(ctx context.Context, input *Input, o Options, other 
 		return nil, err
 	}
 	v := again.Report.Verdict
-	// An analysis is undecided if the history ends too early to show a loss, which is no violation either.
-	ranOut := slices.ContainsFunc(v.Parts, func(p spec.Part) bool { return p.Budget != "" })
-	if _, isAnalysis := again.Definitions.Model.Analysis(); v.Kind == spec.Unknown && isAnalysis && !ranOut {
+	if again.endsTooEarly() { // that is no violation either
 		v.Kind = spec.Vacuous
 	}
 	switch {

@@ -35,6 +35,9 @@ func AddProgram(e models.Entry) (remove func(), err error) {
 // Settle ends a check with the model of d. err is the error of the check, or nil. If the model is a program that has
 // broken the protocol, the result is that error, even where a strategy has put up with the failure.
 func (d *Set) Settle(err error) error {
+	for _, rule := range d.Model.Rules { // of a mix
+		err = (&Set{Model: rule.Model}).Settle(err)
+	}
 	settle := d.Model.Traits.Settle
 	if settle == nil {
 		return err

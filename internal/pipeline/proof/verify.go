@@ -117,8 +117,8 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 			return verify.Result{Answer: verify.NotCheckable, Reason: reason}, nil
 		}
 	}
-	// Doubt is set if an analysis is one of several models, and could not decide all of its keys.
-	if s.Doubt != nil && v.proof.Verdict == spec.Consistent.String() {
+	// A custom model may set Doubt by itself. The verifier looks at the answers of real analyses.
+	if s.Doubt != nil && s.Analyses == nil && v.proof.Verdict == spec.Consistent.String() {
 		return verify.Result{Answer: verify.Refused, Reason: "an analysis leaves a part of the history undecided"}, nil
 	}
 	hinted, err := v.hintOrder(ctx, s)
@@ -447,6 +447,8 @@ func (v *verifier) reanalyse(ctx context.Context) (verify.Result, error) {
 		r.Answer = verify.Accepted
 		r.Notes = []string{fmt.Sprintf("not an independent check: the digest matches, "+
 			"and running %s again gave the same verdict for every key", repeated)}
+		r.Analyses = algo.Map(again.Report.Subject.Analyses, func(a spec.Analysis) string { return a.Name })
+		_, r.OnlyAnalyses = again.Definitions.Model.Analysis()
 	}
 	return r, nil
 }
