@@ -67,8 +67,11 @@ func VersionedKV(initial history.Value) spec.Model[Versioned, VersionedIn, Versi
 			return s.Value.Label() + " at version " + s.Version.Label()
 		},
 
-		Refusable: hasOutput[VersionedIn, Versioned],
-		Why:       consecutiveWhy,
+		Refusable: func(in VersionedIn, out *Versioned) bool {
+			// A delete that names no version may succeed in every state, even if the key is absent.
+			return out != nil && (in != VersionedIn{F: "delete"} || out.Answer != history.True)
+		},
+		Why: consecutiveWhy,
 	}.Sealed()
 }
 

@@ -49,6 +49,7 @@ type otherReading struct {
 // tryOtherReadings checks the history again under the alternatives of each guess that may have decided the verdict. It
 // returns an error if an inferred guess did, and otherwise adds warnings.
 func (r *Result) tryOtherReadings(ctx context.Context, input *Input, o *Options) error {
+	r.warnOfUnusedAnswers(input, o)
 	first := r.Report.Verdict
 	isWindow := o.Resume != nil // of a growing history, whose pass is not the last word
 	if first.Kind != spec.Violation && (first.Kind != spec.Consistent || isWindow) {
