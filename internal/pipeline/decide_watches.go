@@ -7,39 +7,56 @@ package pipeline
 import (
 	"context"
 
+	"pinyon/consistency"
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
-	"pinyon/internal/pipeline/definitions"
 )
 
-// checkWatches follows the check of an etcd report's operations with a check of its watches. A violation there
-// replaces r. If the user chose a model, or the operations already fail, it only adds a notice. For a history
-// without watches it does nothing.
+// checkWatches follows the check of an etcd report's operations with a check of its watches. If those fail or stay
+// undecided, and the operations did better, their result replaces r. For a history without watches it does nothing.
 func (r *Result) checkWatches(ctx context.Context, path string, input *Input, o *Options) error {
-	// UnreadWatches counts the files of watches that the importer skipped.
-	if input.imported.UnreadWatches == 0 {
+	const unchecked = "the watches were not checked"
+	operations := r.Report.Verdict
+	switch {
+	case input.imported.UnreadWatches == 0: // the files of watches that the importer skipped
+		return nil
+	case o.Definitions.HasModel(): // that is how a user asks for the operations alone
+		r.Report.Notices = append(r.Report.Notices, unchecked+"; use --model watch")
+		return nil
+	case operations.Kind == spec.Violation:
+		r.warn(spec.Warning{Brief: unchecked, Text: unchecked + ", since the operations already fail; use --model watch"})
 		return nil
 	}
-	notice := "the watches were not checked; use --model watch"
-	if !o.Definitions.HasModel() && r.Report.Verdict.Kind != spec.Violation {
-		// The definitions, the key and the requirements were meant for the operations.
-		watchOptions := *o
-		watchOptions.Model = "watch"
-		watchOptions.Level = ""
-		watchOptions.Oracles = nil
-		watchOptions.Definitions = definitions.Set{}
-		watchOptions.Key = nil
-		watchOptions.Require = nil
-		watches, err := File(ctx, path, watchOptions)
-		if err != nil {
-			return err
-		}
-		notice = "watches: " + report.Summary(watches.Report.Verdict)
-		if watches.Kind == spec.Violation {
-			notice = "operations: " + report.Summary(r.Report.Verdict)
-			*r = *watches
-		}
+	watches, err := File(ctx, path, o.forWatches())
+	if err != nil {
+		return err
 	}
-	r.Report.Notices = append(r.Report.Notices, notice)
+	summary := "watches: " + report.Summary(watches.Report.Verdict)
+	switch {
+	case watches.Kind == spec.Violation, watches.Kind == spec.Unknown && operations.Kind != spec.Unknown:
+		*r = *watches
+		r.Report.Notices = append(r.Report.Notices, "operations: "+report.Summary(operations))
+	case watches.Kind == spec.Consistent:
+		r.Report.Notices = append(r.Report.Notices, summary)
+		r.warn(watches.Report.Verdict.Warnings...)
+	default:
+		r.warn(spec.Warning{Brief: unchecked, Text: summary})
+	}
 	return nil
+}
+
+// forWatches returns the options for the check of the watches. It keeps the budget and what describes the recording.
+// All other options were meant for the operations.
+func (o *Options) forWatches() Options {
+	return Options{
+		Model:       "watch",
+		Parse:       o.Parse,
+		Together:    o.Together,
+		InitUnknown: o.InitUnknown,
+		Numeric:     o.Numeric,
+		Ties:        o.Ties,
+		ClockError:  o.ClockError,
+		Engine:      consistency.Options{Timeout: o.Engine.Timeout, MaxMemory: o.Engine.MaxMemory},
+		NoAdvice:    o.NoAdvice,
+	}
 }
