@@ -5,12 +5,14 @@ package models
 // standIn, which refuses the last completed operation of each violation.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -59,7 +61,7 @@ func (a Analysis) bind(h *history.Raw, o Options, model standIn) (*spec.Subject,
 		return nil, nil, err
 	}
 	v := s.View
-	answers := answersOf(a.Name, r, v)
+	answers := answersOf(a.Name, r, h, v)
 	s.Analyses = []spec.Analysis{answers}
 	s.Traits = a.Traits
 	s.Guesses = r.Guesses
@@ -97,12 +99,17 @@ func refusalsOf(h *history.Raw, findings []Finding) map[int]string {
 	return refused
 }
 
-// answersOf converts r, the result of the named analysis on the history whose View is v.
-func answersOf(name string, r *Result, v *history.View) spec.Analysis {
+// answersOf converts r, the result of the named analysis on the history h, whose View is v.
+func answersOf(name string, r *Result, h *history.Raw, v *history.View) spec.Analysis {
 	violations := map[string][]Finding{} // by key
+	isInvolved := map[string]bool{}      // by the recorded key of an operation
 	for _, f := range r.Findings {
-		if f.Bad {
-			violations[f.Key] = append(violations[f.Key], f)
+		if !f.Bad {
+			continue
+		}
+		violations[f.Key] = append(violations[f.Key], f)
+		for _, i := range f.Ops {
+			isInvolved[h.Key(i)] = true
 		}
 	}
 	results := r.Parts
@@ -131,12 +138,14 @@ func answersOf(name string, r *Result, v *history.View) spec.Analysis {
 			part.Reason = "real time was not tested: the history has no times"
 		}
 	}
-	return spec.Analysis{Name: name, Parts: parts, PartOf: func(x int32) *spec.Part {
-		if part := byKey[v.KeyName[v.Key[x]]]; part != nil {
-			return part
+	bystander := &spec.Part{Kind: spec.Vacuous, Reason: "the analysis found a violation on other keys"}
+	partOfKey := algo.Map(v.KeyName, func(key string) *spec.Part {
+		if r.Kind == spec.Violation && !isInvolved[key] {
+			return cmp.Or(byKey[key], bystander)
 		}
-		return worst
-	}}
+		return cmp.Or(byKey[key], worst)
+	})
+	return spec.Analysis{Name: name, Parts: parts, PartOf: func(x int32) *spec.Part { return partOfKey[v.Key[x]] }}
 }
 
 // proofOfFindings describes the violations of one key. Its operations are those of the first, as positions in v.

@@ -8,7 +8,8 @@ type Analysis struct {
 	// here if the history has none. The operations of a Proof are positions in the View of the Subject.
 	Parts []Part
 	// PartOf returns the answer for the operation at a position of that View, or nil if the operation has another
-	// model. An operation that belongs to no single part, such as a poll of several partitions, gets the worst answer.
+	// model. An operation whose key has no part, such as a poll of several partitions, gets the worst answer, or a
+	// vacuous one in place of a violation that does not involve its key.
 	PartOf func(op int32) *Part
 
 	_ struct{}

@@ -56,3 +56,15 @@ func (f *File) compareWithAnalysis(a spec.Analysis, s *spec.Subject) Result {
 	}
 	return Result{}
 }
+
+// failsAnalysis reports whether an analysis of s has found a violation on the key of one of the operations ops.
+func failsAnalysis(s *spec.Subject, ops []int32) bool {
+	for _, a := range s.Analyses {
+		for _, x := range ops {
+			if p := a.PartOf(x); p != nil && p.Kind == spec.Violation {
+				return true
+			}
+		}
+	}
+	return false
+}

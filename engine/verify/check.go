@@ -286,6 +286,9 @@ func (c *checker) part(p *FilePart, kind spec.Kind, members []int32) (Result, er
 		}
 		return c.order(p, members)
 	}
+	if failsAnalysis(c.subject, members) {
+		return Result{}, nil
+	}
 	if r, done := c.transactions(p, kind, members); done {
 		return r, nil
 	}
