@@ -5,6 +5,7 @@ package leveldef
 
 import (
 	"errors"
+	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -31,6 +32,19 @@ func (d Detailed) SessionClasses() Classes { return d.session }
 // Entitled says what operation x is promised: whether real time and its session order it, and how stale it may be.
 // The Kind of d must be ByOperation, a level that promises different things to different operations.
 func (d Detailed) Entitled(v *history.View, x int32) spec.Entitlement { return d.entitled(v, x) }
+
+// IsLinearizable reports whether the level, whatever its name, orders all operations of v by session and by real time,
+// and lets reads see only the latest version.
+func (d Detailed) IsLinearizable(v *history.View) bool {
+	switch d.level {
+	case StaleByVersions:
+		return d.Versions == 1
+	case ByOperation:
+		isRelaxed := func(x int32) bool { return d.entitled(v, x) != spec.Entitlement{} }
+		return !slices.ContainsFunc(v.Positions(), isRelaxed)
+	}
+	return d.level == Linearizable
+}
 
 // PerKey reports whether the level only orders operations of the same key.
 func (d Detailed) PerKey() bool { return d.perKey() }

@@ -310,6 +310,7 @@ func (v *verifier) defineLevel(ctx context.Context, level consistency.Level, s *
 	// The checks of a counterexample and of a log rely on the model's own steps.
 	v.proof.TryCore = nil
 	v.proof.Logs = nil
+	s.RefuteLinearizable = nil // whatever its order, such a level is not linearizability
 	s.Machine = func(ctx context.Context, v *history.View, debug bool) spec.Machine {
 		m, err := over(plain(ctx, v, debug), v)
 		if err != nil {
