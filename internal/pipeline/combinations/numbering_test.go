@@ -1,0 +1,151 @@
+package combinations
+
+// This file is the part of the reference that follows a store's numbers along an order. It is written from the sections
+// "Store designs" and "Gaps in the log" of docs/reference/oracles.md.
+
+import "math"
+
+// numbering has the rules of a scheme under one reading.
+type numbering struct {
+	scheme
+	isStrict     bool
+	lowestStored int  // the lowest number with which a value was stored
+	deletesShare bool // pending deletes may share one position, as when a lease expires
+	idleUnseen   bool // the number of a write that changes nothing says nothing
+}
+
+// numbers is what the beginning of an order has shown of the store's numbers.
+type numbers struct {
+	last     [maxKeys]int  // for each scope; 0 if any number may follow
+	closed   [maxKeys]bool // no further write may share the last number
+	outdated [maxKeys]bool // a pending write has changed the state without taking a number
+	deleted  [maxKeys]bool // the numbers may start again
+	written  [maxKeys]int  // for each key, the number of its last completed write
+}
+
+func newNumbering(d *draw, ops []operation, how reading) *numbering {
+	n := &numbering{scheme: d.scheme(), isStrict: how == strictly, lowestStored: math.MaxInt}
+	pendingDeletes := 0
+	for _, o := range ops {
+		if o.stores() && o.number != 0 && !o.pending && !o.isRead() {
+			n.lowestStored = min(n.lowestStored, o.number)
+		}
+		if o.pending && o.deletes() && !o.isTransaction && o.number == 0 {
+			pendingDeletes++
+		}
+	}
+	n.deletesShare = !n.isStrict || n.countsChanges && pendingDeletes > 1
+	// Where positions are own only by default, two writes with one position show that the store writes in batches.
+	if n.ownPositions && (n.isStrict || !d.isPlain(design)) {
+		n.unique = true
+	}
+	if n.isStrict {
+		return n
+	}
+	// Only a built-in model can tell a write that stores the old value from one that does nothing.
+	n.idleKeeps = n.idleKeeps || n.countsChanges && !d.isPlain(modelForm)
+	if how == underOtherDesigns && d.isPlain(design) && !n.countsChanges {
+		n.idleKeeps = n.name != "postgres"
+		n.idleUnseen = n.name == "key-version"
+		n.restarts = n.name == "key-version" || !n.allKeys && d[oracleForm] == "YAML"
+	}
+	if n.restarts || !n.unique && n.hasBatch(ops) {
+		n.ownPositions = false
+	}
+	return n
+}
+
+func (n *numbering) hasBatch(ops []operation) bool {
+	seen := map[[2]int]bool{}
+	for _, o := range ops {
+		if o.number == 0 || o.isRead() && !o.stores() {
+			continue
+		}
+		position := [2]int{n.scope(&o), o.number}
+		if seen[position] {
+			return true
+		}
+		seen[position] = true
+	}
+	return false
+}
+
+// admit reports whether an operation may come next, and records it in seen. changed says whether it changes the state.
+func (n *numbering) admit(seen *numbers, o *operation, changed bool) bool {
+	scope := n.scope(o)
+	if seen.deleted[scope] && changed {
+		seen.deleted[scope] = false
+		if n.canStartAgain(o) {
+			seen.last[scope] = 0
+		}
+	}
+	restarts := n.restarts && o.deletes()
+	switch {
+	case o.pending && o.number == 0:
+		// The earliest free number leaves the most room for what follows.
+		if n.ownPositions && seen.last[scope] != 0 && !(o.deletes() && n.deletesShare) {
+			seen.last[scope]++
+			seen.closed[scope] = true
+		} else {
+			seen.outdated[scope] = true
+		}
+	case o.number == 0:
+	case !n.isStrict && (restarts || seen.deleted[scope]): // an absent key may report any number
+	case n.idleUnseen && !changed && (o.stores() || o.deletes()):
+	default:
+		if !n.admitNumber(seen, o, changed) {
+			return false
+		}
+	}
+	if restarts && (changed || !n.isStrict) {
+		seen.deleted[scope] = true
+	}
+	return n.sawHint == "" || n.admitSource(seen, o, changed)
+}
+
+// canStartAgain reports whether a write that creates a deleted key may begin its numbers anew.
+func (n *numbering) canStartAgain(o *operation) bool {
+	if n.isStrict {
+		return o.number == 1
+	}
+	return o.pending || o.number == n.lowestStored
+}
+
+func (n *numbering) admitNumber(seen *numbers, o *operation, changed bool) bool {
+	scope := n.scope(o)
+	// A compare-and-set that replaces a value with itself is a read, but the store may number it as a write.
+	isWrite := !o.isRead() || o.stores() && n.isStrict
+	needsNumber := isWrite && !n.keepsNumber(o, changed) && (!o.pending || n.isStrict)
+	isRepeated := o.number == seen.last[scope]
+	if o.number < seen.last[scope] || isRepeated && needsNumber && (seen.closed[scope] || o.isRead()) {
+		return false
+	}
+	// A unique number need not be allowed to stand for two states.
+	seen.outdated[scope] = seen.outdated[scope] && isRepeated
+	if seen.outdated[scope] && isWrite && n.unique && n.isStrict {
+		return false
+	}
+	closes := o.isRead() || n.unique && needsNumber
+	if n.isStrict {
+		closes = o.isRead() || n.unique || !needsNumber
+	} else if o.isRead() && o.stores() {
+		closes = false
+	}
+	seen.closed[scope] = closes || isRepeated && seen.closed[scope]
+	seen.last[scope] = o.number
+	return true
+}
+
+// admitSource checks that a get names the last write of its key.
+func (n *numbering) admitSource(seen *numbers, o *operation, changed bool) bool {
+	written := &seen.written[o.key()]
+	switch {
+	case o.sawNumber != 0 && n.isStrict:
+		return o.sawNumber == *written
+	case o.sawNumber != 0:
+		return o.sawNumber >= *written
+	case n.isStrict && (changed || o.stores()), !o.pending && !o.isRead() && !n.keepsNumber(o, changed):
+		*written = o.number
+	}
+	return true
+}
