@@ -151,6 +151,8 @@ type Operation[In, Out, Hints any] struct {
 //
 // Use it in [Definitions], or pass it to [RegisterOracle] or cmd.WithOracle. It compares only operations on the same
 // key, unless you set its field AllKeys. It leaves out an operation that lacks a required hint, or has none at all.
+// A pass has a warning if compare orders no pair, or if it needs ReadOnly and the model has none. To find that out,
+// Pinyon repeats some calls with ReadOnly set.
 //
 // compare is called with a pair in both orders, perhaps from several goroutines. If the two answers are not opposite,
 // or it panics, the check returns an error. Its hard order is assumed to be transitive: if a is before b, and b before
@@ -163,9 +165,51 @@ func NewOracle[In, Out, Hints any](name string, compare func(a, b Operation[In, 
 		if err != nil {
 			return err
 		}
-		return addComparison(v, rules, reader, names, func(a, b int32) Ordering { return compare(ops[a], ops[b]) })
+		probe := readOnlyProbe{isOn: v.Read == nil, compare: func(read, other int32) Ordering {
+			asRead := ops[read]
+			asRead.ReadOnly = true
+			return compare(asRead, ops[other])
+		}}
+		err = addComparison(v, rules, reader, names, func(a, b int32) Ordering {
+			answer := compare(ops[a], ops[b])
+			if probe.isOn && !v.Info[a] {
+				probe.try(a, b, answer)
+			}
+			return answer
+		})
+		probe.isOn = false // later calls may be concurrent
+		if probe.matters {
+			rules.Omit("its function depends on ReadOnly, but the model does not say which operations are reads")
+		}
+		return err
 	}
-	return order.Oracle{Name: name, Hints: names, Order: addOrder}
+	return order.Oracle{Name: name, Hints: names, Order: order.ByRecordedKeys(addOrder)}
+}
+
+// readOnlyProbe finds out whether the function of an oracle loses hard order because the model has no ReadOnly, which
+// makes every operation look like a write.
+type readOnlyProbe struct {
+	compare       func(read, other int32) Ordering // asks the function, and tells it that the first operation is a read
+	isOn, matters bool
+	tries         int
+}
+
+// maxReadOnlyTries limits the cost for a function that leaves most pairs unordered.
+const maxReadOnlyTries = 100_000
+
+// try tests whether the answer for a and b would be another if a were a read.
+func (p *readOnlyProbe) try(a, b int32, answer Ordering) {
+	if answer == HardBefore || answer == HardAfter {
+		return
+	}
+	defer func() {
+		if recover() != nil { // it has looked for something that only reads have
+			p.matters = true
+		}
+		p.isOn = !p.matters && p.tries < maxReadOnlyTries
+	}()
+	p.tries++
+	p.matters = p.compare(a, b) != answer
 }
 
 // addComparison adds to rules the order that compare gives to the operations that have the named hints.

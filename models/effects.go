@@ -84,3 +84,23 @@ func etcdEffect(in EtcdIn, out *history.Value) history.Effect {
 	}
 	return effect
 }
+
+// RecordedKey lets an oracle tell the keys of the whole store apart; see order.WithRecordedKeys.
+func (in *storeIn) RecordedKey() (key string, ok bool) { return in.key.Label(), !spansKeys(in.KVIn) }
+
+// EffectOnKey returns what the operation does to its RecordedKey.
+func (in *storeIn) EffectOnKey(out any) history.Effect {
+	if spansKeys(in.KVIn) {
+		return history.Effect{}
+	}
+	answer, _ := out.(*history.Value)
+	return kvEffect(in.KVIn, answer, history.Null)
+}
+
+// RecordedKey lets an oracle tell the directories apart that a rename has joined; see order.WithRecordedKeys.
+func (in *dirIn) RecordedKey() (key string, ok bool) {
+	return in.dir, in.f != "rename" || in.to.dir == in.dir
+}
+
+// EffectOnKey claims nothing, like the model itself.
+func (in *dirIn) EffectOnKey(any) history.Effect { return history.Effect{} }

@@ -12,7 +12,15 @@ import (
 )
 
 // order is the Order function of the oracle: it adds the relations and findings of all parts to r.
-func (d *document) order(recorded *history.View, r *order.Rules) error {
+func (d *document) order(v *history.View, r *order.Rules) error {
+	if d.design.hasOneLog {
+		return d.addParts(v, r)
+	}
+	return order.ByRecordedKeys(d.addParts)(v, r)
+}
+
+// addParts is order for a View that has the keys which the store numbers.
+func (d *document) addParts(recorded *history.View, r *order.Rules) error {
 	if recorded.Read == nil && d.asksReads() {
 		return ErrCannotTell
 	}
@@ -66,6 +74,9 @@ func (d *document) order(recorded *history.View, r *order.Rules) error {
 			return err
 		}
 	}
+	if d.staleness == nil { // a bound that no read comes near orders nothing, and yet has been tested
+		noteIfUnordered(v, n.scope, r)
+	}
 	if !d.inGo {
 		sayDefined(v, r, n.scope, d.domains(v, recorded)...)
 	}
@@ -115,6 +126,9 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 	if !d.orderBy.soft && d.whyNoGaps() == "" {
 		n.addLog(p, c, d.isUnique(d.orderBy), r)
 	}
+	if d.statesOwnPositions() {
+		d.findSharedPositions(n, p, c, r)
+	}
 	withReads := c
 	// The measurement of staleness follows the first clock, so the one that has the reads comes first.
 	if d.placesReadsByName() && n.Hints[d.readsFrom.read] != nil {
@@ -141,9 +155,9 @@ func (d *document) sortsBy(hint string) bool {
 	return d.hasHardOrderBy() && d.orderBy.only == nil && slices.Equal(partNames(d.orderBy.write), []string{hint})
 }
 
-// isUnique reports whether unique gives no two writes the same place in the order o.
+// isUnique reports whether d gives no two writes the same place in the order o.
 func (d *document) isUnique(o *orderBy) bool {
-	return slices.Equal(partNames(d.unique), partNames(o.write))
+	return slices.Equal(partNames(d.unique), partNames(o.write)) || o == d.orderBy && d.statesOwnPositions()
 }
 
 // label returns the name of a part in explanations. The only part that orders operations needs none.

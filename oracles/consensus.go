@@ -8,7 +8,7 @@ in two instances was applied twice, and its response names one of them. The ball
 identifies the proposing leader; it appears in reports, but no rule uses it.`
 	return numberedBy("holipaxos", doc, []string{"instance"}, document{
 		orderBy: tupleLine(Concurrent, "instance"),
-		design:  logDesign,
+		design:  oneLogDesign,
 	})
 }
 

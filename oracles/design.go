@@ -45,12 +45,20 @@ type design struct {
 	putsCount bool
 	// neverRestarts says that the numbers are positions in the log of the whole store, which no delete sets back.
 	neverRestarts bool
+	// positionsAreStated says that positions is not just the default of a built-in oracle, which a batch would refute.
+	positionsAreStated bool
+	// hasOneLog says that the numbers of different keys can be compared, although the oracle lacks allKeys. It then
+	// orders all operations of an object that has several keys, including scans.
+	hasOneLog bool
 	// expiresTogether says that when a lease or a session ends, the store removes all its keys at one position.
 	expiresTogether bool
 }
 
 // logDesign is the design of a replicated log, in which every write is an entry.
 var logDesign = design{idleWrites: idleNew, deletes: deletesContinue}
+
+// oneLogDesign is logDesign for a store whose keys share the log.
+var oneLogDesign = design{idleWrites: idleNew, deletes: deletesContinue, hasOneLog: true}
 
 // etcdDesign is the design of a counter that grows only when a key is stored or removed.
 var etcdDesign = design{idleWrites: idleSame, deletes: deletesContinue, putsCount: true, expiresTogether: true}
@@ -112,6 +120,7 @@ func (d *document) oracle(base order.Oracle) order.Oracle {
 				}
 			case positions:
 				stated.design.positions = value
+				stated.design.positionsAreStated = true
 			default:
 				stated.design.idleWrites = value
 			}
@@ -151,7 +160,8 @@ func (d *document) openAssumptions() (open []order.Assumption) {
 	} else {
 		hint = d.readsFrom.write
 	}
-	needsOwnNumber := d.readsFrom != nil || d.unique != nil || d.orderBy.ties == WriteBeforeRead
+	needsOwnNumber := d.readsFrom != nil || d.unique != nil || d.orderBy.ties == WriteBeforeRead ||
+		d.statesOwnPositions()
 	if d.design.idleWrites == "" && needsOwnNumber {
 		idle := order.Assumption{
 			Text:    "Every write gets a new " + hint + ", even if it changes nothing.",

@@ -42,7 +42,7 @@ func (d *document) testOfDeletes(test func(keyNumbers) bool) func(*history.View)
 		if recorded.Read == nil {
 			return false
 		}
-		v, _ := d.readHints(recorded)
+		v, _ := d.readHints(order.WithRecordedKeys(recorded))
 		effects := effectsOfWrites(v)
 		return effects.hasDelete && test(d.keyNumbersIn(v, effects))
 	}

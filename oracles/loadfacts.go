@@ -56,6 +56,7 @@ func (l *loader) design(root *strictyaml.Node) (err error) {
 		return l.At(n, "positions cannot be own, because %s", d.whyNoGaps())
 	}
 	d.design.positions, err = l.setting(root, positions, "")
+	d.design.positionsAreStated = true
 	return err
 }
 

@@ -169,7 +169,6 @@ func TestReasonsAndNotices(t *testing.T) {
 		{"order_by: rev\nties: read_before_write", 1, 0, "x: both have rev 40, and on a tie the read comes first", "oracle x: 1 of 4 operations lack rev, so the oracle does not order them"},
 		{"order_by: {write: idx, read: rev}", 0, 2, "x: idx -40 < rev 41", "oracle x: 1 of 4 operations lack idx (writes) or rev (reads), so the oracle does not order them"},
 		{"order_by: [rev, idx]", 0, 2, "x: rev 40 < 41", "oracle x: 1 of 4 operations lack rev or idx, so the oracle does not order them"},
-		{"order_by: rev\nonly: [cas]", 0, 2, "unordered", "oracle x: no operation is named cas, so order_by orders nothing"},
 		{"hard: [a.rev < b.rev]", 0, 2, "x: a.rev < b.rev: 40 < 41", "oracle x: 1 of 4 operations lack a hint that rule hard 1 needs"},
 		{"soft: [{name: up, when: a.rev < b.rev}]", 0, 2, "x: up: a.rev < b.rev: 40 < 41", "oracle x: 1 of 4 operations lack a hint that rule up needs"},
 		{"hard: [a.rev == 40 && a.rev < b.rev && a.idx > b.idx]", 0, 2, "x: a.rev == 40 && a.rev < b.rev && a.idx > b.idx: 40 < 41, -40 > -41", "oracle x: 1 of 4 operations lack a hint that rule hard 1 needs"},

@@ -318,14 +318,12 @@ func (p *places) pack(ops []int32, at []int64) bool {
 func (p *places) clock(r *order.Rules) *order.Clock {
 	o, v := p.o, p.v
 	at, placed := make([]int64, v.N), make([]int32, 0, v.N)
-	carriers := 0
 	var missing lackingCount
 	for i := range int32(v.N) {
 		at[i] = order.InNever
 		if !p.about(i) {
 			continue
 		}
-		carriers++
 		hasHints := p.has(i)
 		if hasHints {
 			placed = append(placed, i)
@@ -335,9 +333,7 @@ func (p *places) clock(r *order.Rules) *order.Clock {
 	if missing.lacking > 0 {
 		r.Notice("%v lack %s, so the oracle does not order them", missing, o.names())
 	}
-	if carriers == 0 && v.N > 0 && o.only != nil {
-		r.Notice("no operation is named %s, so order_by orders nothing", strings.Join(o.only, " or "))
-	}
+	p.noteUnusedNames(r)
 	if missing.lacking > 0 && !o.soft {
 		p.noteGaps(r)
 	}
@@ -358,6 +354,20 @@ func (p *places) clock(r *order.Rules) *order.Clock {
 		}
 	}
 	return c
+}
+
+// noteUnusedNames adds an unused rule to r if only lists a name that no operation has.
+func (p *places) noteUnusedNames(r *order.Rules) {
+	isRecorded := func(name string) bool { return slices.Contains(p.v.FName, name) }
+	names := slices.DeleteFunc(slices.Clone(p.o.only), isRecorded)
+	if len(names) == 0 || p.v.N == 0 {
+		return
+	}
+	unused := order.UnusedRule{Rule: "order_by", Why: "no operation is named " + strings.Join(names, " or ")}
+	if len(names) < len(p.o.only) {
+		unused.Rule = "a part of order_by"
+	}
+	r.Unused = append(r.Unused, unused)
 }
 
 // asksReads reports whether the order depends on what a read is.

@@ -26,6 +26,36 @@ func (d *document) whyNoGaps() string {
 	return ""
 }
 
+// statesOwnPositions reports whether the user has said that each write has a position of its own.
+func (d *document) statesOwnPositions() bool {
+	return d.hasHardOrderBy() && d.design.positionsAreStated && d.design.positions == positionsOwn
+}
+
+// findSharedPositions adds a finding for two completed writes that have one position. clock is the order of p.
+func (d *document) findSharedPositions(n *numberedView, p *places, clock *order.Clock, r *order.Rules) {
+	if n.Read == nil {
+		r.Omit("the model does not say which operations are reads, so two writes may share a position")
+		return
+	}
+	byPosition := *d
+	byPosition.unique = p.o.write
+	// The last hint alone is the position, unless it starts again in each term.
+	if last := len(p.o.write) - 1; last > 0 {
+		if position := p.lastNumbers(clock); position != nil && n.growsAlong(clock, position) {
+			byPosition.unique = p.o.write[last:]
+		}
+	}
+	if slices.Equal(partNames(byPosition.unique), partNames(d.unique)) { // then unique finds them
+		return
+	}
+	v := *n.forUnique()
+	if allDiffer(&v, n.allKeys, partNames(byPosition.unique)) { // which is cheaper than to ask the model
+		return
+	}
+	v.Hints = v.Hints.Without(func(op int32) bool { return v.Read[op] || !p.about(op) || n.countsAsIdle(op) })
+	byPosition.findDuplicates(&v, r, n.scope)
+}
+
 // addLog adds the log to r if some write is pending. clock is the order of p. The position of an operation is the last
 // of its hints, such as the index that follows a term. unique says that no two writes that need a place have the same.
 func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *order.Rules) {
@@ -33,20 +63,23 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 		return
 	}
 	if n.design.deletes == deletesRestart && !n.allKeys { // the numbers of a key need not grow along its order
+		if n.design.positionsAreStated && n.design.positions == positionsOwn {
+			r.Omit("the numbers of a key may start again, so their gaps are not used")
+		}
 		return
 	}
 	own := n.design.positions == positionsOwn
 	last := p.o.write[len(p.o.write)-1].name
 	if slices.Contains(n.ranked, last) {
 		if own {
-			r.Notice("some hints do not fit in 64 bits, so the gaps of %s are not used", last)
+			r.Omit("some hints do not fit in 64 bits, so the gaps of %s are not used", last)
 		}
 		return
 	}
 	position := p.lastNumbers(clock)
 	if position == nil || len(p.o.write) > 1 && !n.growsAlong(clock, position) {
 		if own {
-			r.Notice("%s does not count the entries of one log, so its gaps are not used", last)
+			r.Omit("%s does not count the entries of one log, so its gaps are not used", last)
 		}
 		return
 	}

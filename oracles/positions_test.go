@@ -128,9 +128,9 @@ func TestErrorsOfPositions(t *testing.T) {
 }
 
 func TestABatchShowsThatPositionsAreShared(t *testing.T) {
-	o := load(t, "order_by: idx\nties: write_before_read\npositions: own\nscope: all")
-	batch := `{"process":2,"f":"put","key":"other","in":1,"invoke":6,"return":7,"outcome":"ok","hints":{"idx":2}}`
-	if violates(t, o, "kv", withNumbers([]string{"idx"}, 1, 1, 2)+batch) {
+	o := appliedIndex().oracle
+	batch := `{"process":2,"f":"put","key":"other","in":1,"invoke":6,"return":7,"outcome":"ok","hints":{"index":2}}`
+	if violates(t, o, "kv", withNumbers(o.Hints, 1, 1, 2)+batch) {
 		t.Error("the put that timed out may have been in a batch too")
 	}
 }
@@ -138,13 +138,13 @@ func TestABatchShowsThatPositionsAreShared(t *testing.T) {
 func TestACounterThatRestartsInEachTermHasNoGaps(t *testing.T) {
 	o := load(t, "order_by: [rev, idx]\nties: write_before_read\npositions: own")
 	restarts := visibleTimeout(`"rev":1,"idx":5`, `"rev":1,"idx":5`, `"rev":2,"idx":1`)
-	want := "oracle x: idx does not count the entries of one log, so its gaps are not used"
-	if notices := rulesFor(t, o, restarts).Notices; !slices.Contains(notices, want) || violates(t, o, "kv", restarts) {
-		t.Errorf("want a pass with the notice %q; the notices are %q", want, notices)
+	want := "idx does not count the entries of one log, so its gaps are not used"
+	if got := rulesFor(t, o, restarts).Omissions; !slices.Contains(got, want) || violates(t, o, "kv", restarts) {
+		t.Errorf("want a pass with the omission %q; got %q", want, got)
 	}
 	goesOn := visibleTimeout(`"rev":1,"idx":5`, `"rev":1,"idx":5`, `"rev":2,"idx":6`)
-	if notices := rulesFor(t, o, goesOn).Notices; notices != nil || !violates(t, o, "kv", goesOn) {
-		t.Errorf("want a violation without notices; the notices are %q", notices)
+	if got := rulesFor(t, o, goesOn).Omissions; got != nil || !violates(t, o, "kv", goesOn) {
+		t.Errorf("want a violation without omissions; got %q", got)
 	}
 }
 

@@ -68,8 +68,12 @@ func (f *readsFrom) apply(n *numberedView, byHints *order.Clock, r *order.Rules)
 		w.named = slices.Repeat([]int32{-1}, n.N)
 	}
 	ambiguous := w.keysWithRestarts()
+	if key := slices.Index(ambiguous, true); key >= 0 {
+		r.Omit("reads_from compares no values on the keys whose numbers may have started again, such as %s",
+			phrase.Printable(n.KeyName[key]))
+	}
 	if moved := slices.Index(n.moves, true); moved >= 0 {
-		r.Notice("reads_from leaves out the keys whose hints are not all from one shard, such as %s",
+		r.Omit("reads_from leaves out the keys whose hints are not all from one shard, such as %s",
 			phrase.Printable(n.KeyName[moved]))
 	}
 	for read := range int32(n.N) {

@@ -10,6 +10,6 @@ later ones. Two acknowledged writes with the same logidx are a violation.`
 	return numberedBy("redisraft", doc, []string{"logidx", "applied"}, document{
 		orderBy: numberLine("logidx", "applied"),
 		unique:  anyParts([]string{"logidx"}),
-		design:  logDesign.withOwnPositions(),
+		design:  oneLogDesign.withOwnPositions(),
 	})
 }

@@ -30,7 +30,8 @@ type Tuple struct {
 	Ties    Ties
 	AllKeys bool // also order operations on different keys
 	// OwnPositions says that each write has a position of its own in the last hint, as with the index of a log. A
-	// timed-out write can then have taken effect only at a position that no completed write reports.
+	// timed-out write can then have taken effect only at a position that no completed write reports, and two
+	// completed writes with one position are a violation.
 	OwnPositions bool
 
 	_ struct{}
@@ -55,6 +56,7 @@ func OrderBy(name string, t Tuple) order.Oracle {
 		d := &document{inGo: true, allKeys: t.AllKeys, orderBy: o, design: logDesign}
 		if t.OwnPositions {
 			d.design = logDesign.withOwnPositions()
+			d.design.positionsAreStated = true
 		}
 		return d.order(v, r)
 	}

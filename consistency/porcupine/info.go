@@ -59,6 +59,7 @@ func newInfo(m Model, parts []partition, timeout time.Duration) LinearizationInf
 		v.Warnings = appendNew(v.Warnings, p.warnings)
 		opsSoFar += len(p.ops)
 	}
+	warnIfUnordered(v, parts)
 	// In Porcupine, every operation has completed (OK) and has an output that is checked (Constrained).
 	v.Counts = spec.Counts{OK: opsSoFar, Constrained: opsSoFar, Keys: len(v.Parts)}
 	v.Split = true // the keys were checked separately
@@ -158,6 +159,9 @@ func (li LinearizationInfo) String() string {
 	h, _ := newHistory(li.parts)
 	in, err := li.reportInput(h)
 	if err == nil {
+		for _, line := range in.WarningLines() {
+			fmt.Fprintln(&b, line)
+		}
 		err = report.Text(&b, in, report.Options{})
 	}
 	if err != nil {

@@ -73,6 +73,9 @@ func (p *partition) decideWithOrder(ctx context.Context, m *Model, verbose bool)
 	if err != nil {
 		return fmt.Errorf("Model.Order: %w", err)
 	}
+	all := order.NewRules(view)
+	compared.AddTo(all)
+	p.isOrdered = len(all.Hard)+len(all.Soft) > 0
 	// The engine may ask for the oracle several times, but the order of all operations is derived only once.
 	oracle := newOracle(m, p.ops)
 	derive := oracle.Order
@@ -81,6 +84,7 @@ func (p *partition) decideWithOrder(ctx context.Context, m *Model, verbose bool)
 			return derive(v, r)
 		}
 		compared.AddTo(r)
+		r.Unused = nil // only all partitions together can show that; see warnIfUnordered
 		return nil
 	}
 	p.oracles = []order.Oracle{oracle}
@@ -99,6 +103,18 @@ func (p *partition) decideWithOrder(ctx context.Context, m *Model, verbose bool)
 		return fmt.Errorf("Model.Order: %w", failure)
 	}
 	return err
+}
+
+// warnIfUnordered adds a warning to a pass if Model.Order had pairs to compare, and ordered none in any partition.
+func warnIfUnordered(v *spec.Verdict, parts []partition) {
+	hadPairs := slices.ContainsFunc(parts, func(p partition) bool { return p.oracles != nil && len(p.ops) > 1 })
+	isOrdered := slices.ContainsFunc(parts, func(p partition) bool { return p.isOrdered })
+	if v.Kind != spec.Consistent || !hadPairs || isOrdered {
+		return
+	}
+	const brief = "Model.Order puts no operation before another"
+	text := brief + ", so the check has not tested it. Make sure that Metadata has the type that Order expects"
+	v.Warnings = append(v.Warnings, spec.Warning{Brief: brief, Text: text})
 }
 
 // withEarlyTimeouts returns witness with the pending operations of h that it lacks, each as early as real time allows.

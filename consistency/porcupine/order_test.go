@@ -228,3 +228,18 @@ func TestFaultyOrderGivesNoVerdict(t *testing.T) {
 		})
 	}
 }
+
+func TestOrderThatOrdersNothingIsReported(t *testing.T) {
+	m := mixer
+	m.Partition = func(ops []porcupine.Operation) [][]porcupine.Operation { return slices.Collect(slices.Chunk(ops, 2)) }
+	for warns, numbers := range map[bool][]any{false: {1, 2, 3, 3}, true: {int64(1), int64(2), int64(3), int64(3)}} {
+		var ops []porcupine.Operation
+		for i, number := range numbers {
+			ops = append(ops, porcupine.Operation{ClientId: i, Input: 0, Output: 0, Return: 1, Metadata: number})
+		}
+		result, info := porcupine.CheckOperationsVerbose(m, ops, 0)
+		if result != porcupine.Ok || strings.Contains(info.String(), "warning") != warns {
+			t.Errorf("with Metadata of the type %T: %s", numbers[0], info)
+		}
+	}
+}

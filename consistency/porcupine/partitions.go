@@ -24,6 +24,8 @@ type partition struct {
 	// oracles has Model.Order, if that is set, and engine is the engine's option of that name.
 	oracles []order.Oracle
 	engine  string
+	// isOrdered says that Model.Order puts some operation before another.
+	isOrdered bool
 
 	result spec.Part
 	// notices and warnings are those of the engine's verdict. They are kept only if there are oracles.

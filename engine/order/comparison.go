@@ -116,11 +116,7 @@ func newCompared(v *history.View, c Comparison, allKeys bool, limits comparisonL
 	ops := slices.DeleteFunc(byCall(v), compared.isLeftOut)
 	compared.scopes = [][]int32{ops}
 	if !allKeys && len(v.KeyName) > 1 {
-		compared.scopes = nil
-		byKey := algo.Group(len(v.KeyName), ops, func(op int32) int32 { return v.Key[op] })
-		for key := range byKey.Len() {
-			compared.scopes = append(compared.scopes, byKey.Of(key))
-		}
+		compared.scopes = groupByKey(v, ops)
 	}
 	d := &derivation{Compared: compared, limits: limits}
 	err := d.run()
@@ -140,6 +136,15 @@ func newCompared(v *history.View, c Comparison, allKeys bool, limits comparisonL
 		compared.soft = []Relation{compared.pair(SoftBefore, allKeys)}
 	}
 	return compared, nil
+}
+
+// groupByKey returns those of ops that each key has, in their order.
+func groupByKey(v *history.View, ops []int32) (groups [][]int32) {
+	byKey := algo.Group(len(v.KeyName), ops, func(op int32) int32 { return v.Key[op] })
+	for key := range byKey.Len() {
+		groups = append(groups, byKey.Of(key))
+	}
+	return groups
 }
 
 // pair returns the relation of the pairs for which the function gives this answer.
@@ -167,6 +172,9 @@ func (c *Compared) AddTo(r *Rules) {
 	hasPair := slices.ContainsFunc(c.scopes, func(ops []int32) bool { return len(ops) > 1 })
 	if hasPair || slices.ContainsFunc(c.view.Positions(), c.isLeftOut) {
 		r.Defined = &hasPair
+	}
+	if hasPair && len(c.hard)+len(c.soft) == 0 {
+		r.Unused = append(r.Unused, UnusedRule{Rule: "the function", Why: "it puts no operation before another"})
 	}
 }
 
@@ -264,10 +272,30 @@ func (d *derivation) run() (err error) {
 		d.hard = append(d.hard, d.clock)
 	}
 	if len(d.edges) > 0 {
+		d.addEdgesWithinKeys()
 		edges, _ := NewEdges(n, d.edges, d.Reason) // no edge is a loop, so there is no error
 		d.hard = append(d.hard, edges)
 	}
 	return nil
+}
+
+// addEdgesWithinKeys makes the order of each key complete without the operations of other keys. The edges leave out
+// what follows by transitivity, but some levels are checked key by key, and would lose a path through another key.
+func (d *derivation) addEdgesWithinKeys() {
+	if len(d.scopes) > 1 || together(d.view.Key) {
+		return
+	}
+	d.singleWork = 0
+	clear(d.position)
+	for _, ops := range groupByKey(d.view, d.scopes[0]) {
+		newChainCover(d, ops).eachEdge(func(a, b int32) {
+			d.isOrdered[a] = true
+			d.isOrdered[b] = true
+			if !d.clock.Precedes(a, b) {
+				d.edges = append(d.edges, [2]int32{a, b})
+			}
+		})
+	}
 }
 
 // compare is ask, and counts the work.

@@ -23,7 +23,8 @@ type Log struct {
 	// InNever for an operation without one. The positions of pending operations are not used.
 	Position []int64
 	// OwnPositions says that the store gives each write a position of its own. The log may also have entries that
-	// belong to no client. If two completed writes have one position, Oracle.Apply clears OwnPositions.
+	// belong to no client. If two completed writes have one position, Oracle.Apply clears OwnPositions, and adds
+	// an omission.
 	OwnPositions bool
 	// MayBeIdle marks the writes that need no position of their own if they change nothing. It may be nil.
 	MayBeIdle []bool
@@ -92,8 +93,33 @@ func (l *Log) logOf(key int32) int32 {
 	return key
 }
 
+// addLog adds the log of an oracle, if it is of use for v. It adds an omission if the gaps cannot be the condition that
+// the oracle has made them.
+func (r *Rules) addLog(log Log, v *history.View, allKeys bool) {
+	isCondition := log.OwnPositions
+	isOutOfRange := func(position int64) bool { return position != InNever && max(position, -position) > maxPosition }
+	var obstacle string
+	switch {
+	case log.free != nil: // it was sliced from other Rules, which know more of the log
+		r.Logs = append(r.Logs, log)
+	case !slices.Contains(v.Info, true):
+	case v.Read == nil:
+		obstacle = "the model does not say which operations are reads"
+	case slices.ContainsFunc(log.Position, isOutOfRange):
+		obstacle = "some positions do not fit in 60 bits"
+	case log.findFreePositions(v, allKeys):
+		r.Logs = append(r.Logs, log)
+		if !log.OwnPositions {
+			obstacle = "two completed writes share a position"
+		}
+	}
+	if isCondition && obstacle != "" {
+		r.Omit("%s, so the gaps in the log are not used", obstacle)
+	}
+}
+
 // findFreePositions sets the private fields. It reports false if the log is of no use for v, because no write is
-// pending or the positions are out of range.
+// pending.
 func (l *Log) findFreePositions(v *history.View, allKeys bool) bool {
 	l.allKeys = allKeys
 	l.needs = make([]Need, v.N)
@@ -101,8 +127,6 @@ func (l *Log) findFreePositions(v *history.View, allKeys bool) bool {
 	for op := range int32(v.N) {
 		position := l.Position[op]
 		switch {
-		case position != InNever && (position > maxPosition || position < -maxPosition):
-			return false
 		case v.Read[op]:
 		case !v.Info[op] && position != InNever:
 			writes = append(writes, op)

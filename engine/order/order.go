@@ -174,6 +174,11 @@ func (r *Rules) Notice(format string, args ...any) {
 	r.Notices = append(r.Notices, fmt.Sprintf(format, args...))
 }
 
+// Omit adds a clause to the Omissions.
+func (r *Rules) Omit(format string, args ...any) {
+	r.Omissions = append(r.Omissions, fmt.Sprintf(format, args...))
+}
+
 // Oracle yields order between the operations of a View.
 type Oracle struct {
 	Name string
@@ -235,10 +240,7 @@ func (o *Oracle) Apply(r *Rules) error {
 		r.Numberings = append(r.Numberings, n)
 	}
 	for _, log := range sub.Logs {
-		isSliced := log.free != nil // from other Rules, which know more of the log
-		if isSliced || sub.View.Read != nil && log.findFreePositions(sub.View, o.AllKeys) {
-			r.Logs = append(r.Logs, log)
-		}
+		r.addLog(log, sub.View, o.AllKeys)
 	}
 	for _, n := range sub.Notices {
 		r.Notice("oracle %s: %s", o.Name, n)

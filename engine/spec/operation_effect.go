@@ -7,6 +7,7 @@ package spec
 import (
 	"fmt"
 	"slices"
+	"sync"
 
 	"pinyon/engine/history"
 )
@@ -26,6 +27,9 @@ func (e *erased) effectOf(index int32, pending bool) history.Effect {
 		effect = e.model.effect(c)
 	} else {
 		effect = e.model.derivedEffect(c)
+		if e.model.cells.Transactions && effect.Change == history.Writes && e.storesNewValue(i) {
+			effect.Change = history.Changes
+		}
 	}
 	isRead := !pending && e.whole.Read != nil && e.whole.Read[i]
 	effect.Refused = isRead && !e.model.readOnly(call{in: c.in})
@@ -166,15 +170,91 @@ func (m *untyped) certainlyChanges(c call) bool {
 	return false
 }
 
-// transactionEffect is derivedEffect for a transaction. Its object is the whole database, which it never removes. It
-// counts as a change unless it only deletes, because the values that transactions write are meant to be unique.
+// transactionEffect is derivedEffect for a transaction. Its object is the whole database, which it never removes.
 func (m *untyped) transactionEffect(c call) history.Effect {
 	effect := history.Effect{Removal: history.Keeps}
 	steps, _ := m.cellSteps(nil, c)
-	if slices.ContainsFunc(steps, func(s CellStep) bool { return s.Kind.Updates() && s.Value != history.Null }) {
-		effect.Change = history.Changes
+	for _, s := range steps {
+		switch {
+		case !s.Kind.Updates() || s.Value == history.Null:
+		case s.Kind == CellAppend || s.Kind == CellAdd && s.Value != history.Int(0):
+			effect.Change = history.Changes
+		default: // the cell may have had that value already
+			effect.Change = max(effect.Change, history.Writes)
+		}
 	}
 	return effect
+}
+
+// newValues says which transactions of a history store a value that their cell cannot have had before.
+type newValues struct {
+	once     sync.Once
+	isStored []bool // by position in the whole View
+}
+
+// storesNewValue reports whether transaction i leaves a value in a cell that no other transaction writes there, and
+// that is not its initial one. Most workloads write only such values, and their changes are certain in any order.
+func (e *erased) storesNewValue(i int32) bool {
+	found := &e.model.newValues
+	found.once.Do(func() { found.isStored = e.findNewValues() })
+	return found.isStored[i]
+}
+
+// findNewValues returns storesNewValue for each transaction.
+func (e *erased) findNewValues() []bool {
+	type write struct {
+		object      int32
+		cell, value history.Value
+	}
+	const several = -1
+	v := e.whole
+	isStored := make([]bool, v.N)
+	writer := make(map[write]int32, v.N)
+	isWrittenLater := map[history.Value]bool{} // by cell, in one transaction
+	var steps []CellStep
+	for i := range int32(v.N) {
+		c, borrowed := e.borrow(i)
+		var described bool
+		steps, described = e.model.cellSteps(steps[:0], c)
+		if borrowed != nil {
+			e.spareVariables.Put(borrowed)
+		}
+		if !described || e.model.learns { // any value may have been there
+			return isStored
+		}
+		clear(isWrittenLater)
+		for _, s := range slices.Backward(steps) {
+			if isWrittenLater[s.Key] || !s.Kind.Updates() {
+				continue
+			}
+			isWrittenLater[s.Key] = s.Kind == CellWrite
+			w := write{v.Key[i], s.Key, s.Value}
+			if _, isRepeated := writer[w]; isRepeated || !e.model.differsFromInitial(v.KeyName[v.Key[i]], s) {
+				writer[w] = several
+			} else {
+				writer[w] = i
+			}
+		}
+	}
+	for _, i := range writer {
+		if i != several {
+			isStored[i] = true
+		}
+	}
+	return isStored
+}
+
+// differsFromInitial reports whether s writes a value or inserts an element that its cell does not have at first.
+func (m *untyped) differsFromInitial(object string, s CellStep) bool {
+	initial := history.Null
+	if m.cells.Initial != nil {
+		initial = m.cells.Initial(object, s.Key)
+	}
+	if s.Kind == CellInsert {
+		elements, _ := initial.Elems()
+		return !slices.Contains(elements, s.Value)
+	}
+	return s.Kind == CellWrite && s.Value != initial
 }
 
 // MayLeaveUnchanged reports whether the step of op from state to next may have changed nothing. m must come from

@@ -67,6 +67,8 @@ type untyped struct {
 	values                  func(call) ValueUse
 
 	descriptions
+
+	newValues newValues // of the one history for which the model was erased
 }
 
 // descriptions are what a model tells the fast paths about its object. A struct here, such as container, has only
