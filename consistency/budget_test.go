@@ -12,6 +12,7 @@ import (
 
 	"pinyon/bench/gen"
 	"pinyon/consistency"
+	"pinyon/consistency/internal/strategy"
 	"pinyon/engine"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
@@ -357,7 +358,7 @@ func TestEveryStrategyStops(t *testing.T) {
 			longest[row] = s
 		}
 	}
-	rows := append(observe(t, " of a history", consistency.OrderStep(), consistency.Strategies(), polls, saw), observe(t, " of a part", engine.OrderStep, engine.Strategies, polls, saw)...)
+	rows := append(observe(t, " of a history", strategy.OrderStep, strategy.Strategies, polls, saw), observe(t, " of a part", engine.OrderStep, engine.Strategies, polls, saw)...)
 	const manyStates = 10_000
 	inputOf := map[string]busiest{}
 	for _, in := range busyInputs(t) {

@@ -41,27 +41,18 @@
 //
 // A check asks the level and the oracles for hard order, and then tries a table of strategies until one has a verdict.
 // A strategy may answer "cannot tell", and may get only a share of the budget at first. Most strategies cut the history
-// into subhistories, such as the operations of one key, and decide each of these. The order that comes with a pass is
-// checked again (docs/ARCHITECTURE.md lists the gaps in that), and must also meet the rules that hard order cannot
-// express. Last, a pass that tested nothing is marked as vacuous.
+// into subhistories, such as the operations of one key, and decide each of these. The evidence for a pass is then
+// tested against each requirement of the check, and spec.Verdict.Clauses lists these. Last, a pass that tested nothing
+// is marked as vacuous.
 //
 // So a verdict is a pass (spec.Consistent), a violation, unknown, or vacuous. A spec.Verdict has one spec.Part for each
 // key if the history was split, and otherwise one for the whole. A Part holds one verdict with its evidence: a witness,
 // which is the order of a pass, or the proof of a violation.
 package consistency
 
-// For maintainers: read check.go first, and then strategies.go, whose table package plan runs. The kinds of levels
-// are decided in keys.go (each key by itself), together.go (all keys in one order), views.go, isolation.go and
-// eventual.go. conditions.go has the rules that hard order cannot express.
+// For maintainers: this package only offers what four others do. Each of them imports only those before it:
 //
-// Glossary of names in check.go, consistency.go, levels.go and parts.go, whose own comments are brief:
-//
-//   - CheckSubject makes a checker. A strategy is a method of checker that returns a plan.Outcome, and the plan checks
-//     its witness, with Outcome.Confirm if that is set. checker.decide has package engine decide a subhistory.
-//   - A task is a subhistory: the name of its key, and the positions of its operations.
-//   - A family is an entry in the list of built-in levels, from which LookupLevel builds a Level.
-//   - Level.views is the function of package views that decides a level without a single order. Level.isolation is a
-//     txn.Level. That has a Strength, which says what a transaction may read, and a Binding, which gives hard order.
-//   - Soft order says only what to try first. Findings are the contradictions among hints that an oracle noticed.
-//   - A state is the unit of work in a budget.Budget, about one node of a search. Budget.Check panics if time or memory
-//     has run out, and Budget.Run recovers.
+//   - internal/levels defines the levels.
+//   - internal/question builds the question, and has the gate that makes every pass.
+//   - internal/strategy looks for an answer.
+//   - internal/measure has the measurements.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"pinyon/consistency"
+	"pinyon/consistency/internal/strategy"
 	"pinyon/engine"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
@@ -42,6 +42,6 @@ func table[P plan.Problem](t *testing.T, of string, rows []plan.Strategy[P]) str
 
 func TestManualHasStrategies(t *testing.T) {
 	manual.Generated(t, "strategies",
-		table(t, "a history", consistency.Strategies()),
+		table(t, "a history", strategy.Strategies),
 		table(t, "a subhistory", engine.Strategies))
 }

@@ -8,11 +8,13 @@ import (
 	"testing"
 
 	"pinyon/consistency"
+	"pinyon/consistency/internal/strategy"
 	"pinyon/engine/brute"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
+	"pinyon/internal/threshold"
 	"pinyon/models"
 )
 
@@ -20,7 +22,8 @@ import (
 // verifier accepts what it is turned into.
 func TestLinearizationsAreConverted(t *testing.T) {
 	effort.Slow(t)
-	defer consistency.SetTiny(0)()
+	defer func(n int) { threshold.Linearize = n }(threshold.Linearize)
+	threshold.Linearize = 0
 	var converted, all atomic.Int64
 	table := newBreadth(slices.DeleteFunc(slices.Clone(viewLevels), func(l string) bool { return l == "regular-weak" }))
 	for _, o := range []histgen.Options{{Lines: true, RegisterLike: true, MaxOps: 6, WriteHeavy: true, ManyKeys: true}, {Weak: true, Squeezed: true, MaxOps: 6}} {
@@ -49,7 +52,7 @@ func TestLinearizationsAreConverted(t *testing.T) {
 // A level that does not suit the model must be refused before any search. Otherwise a short budget would end the
 // check as unknown, and hide the mistake.
 func TestUnsuitableModelIsRefusedBeforeAnySearch(t *testing.T) {
-	tried := recordAttempts(t, consistency.Strategies())
+	tried := recordAttempts(t, strategy.Strategies)
 	queue := repeated(t, "queue", "enqueue # -", "dequeue - #")
 	_, err := consistency.CheckSubject(t.Context(), queue, must("causal"), consistency.Options{})
 	if want := []string{"linearizable", "views"}; err == nil || !slices.Equal(*tried, want) {
@@ -72,7 +75,7 @@ func recordAttempts[P plan.Problem](t *testing.T, strategies []plan.Strategy[P])
 	return &names
 }
 
-// TestWrongEvidenceIsNoPass spoils what the rows with a check of their own have found.
+// TestWrongEvidenceIsNoPass spoils what the strategies of the weaker levels have found.
 func TestWrongEvidenceIsNoPass(t *testing.T) {
 	for _, c := range []struct {
 		row, model, level string
@@ -83,7 +86,7 @@ func TestWrongEvidenceIsNoPass(t *testing.T) {
 		{"transactions", "rw-register", "snapshot-isolation", []string{`txn [["w",1,#]] [["w",1,#]]`, `txn [["r",1,null]] [["r",1,#]]`}},
 	} {
 		t.Run(c.row, func(t *testing.T) {
-			spoil(t, consistency.Strategies(), c.row)
+			spoil(t, strategy.Strategies, c.row)
 			v, err := consistency.CheckSubject(t.Context(), repeated(t, c.model, c.ops...), must(c.level), consistency.Options{})
 			if err != nil {
 				t.Fatal(err)

@@ -94,7 +94,8 @@ func TestUnusableHints(t *testing.T) {
 		`[1,null]`:             "contains null",
 		`{"n1":"x"}`:           "contains a string",
 	} {
-		want := "op 0 (h:2) has the hint version=" + value + ", which " + why
+		want := "oracle key-version cannot use some values of the hint version, " +
+			"because op 0 (h:2) has the hint version=" + value + ", which " + why
 		for kind, v := range map[spec.Kind]*spec.Verdict{
 			spec.Vacuous:    check(putB+version(value), putA+version(value), getA+version(value)),
 			spec.Consistent: check(putB+version(value), putA+version("1"), getA+version("1")),

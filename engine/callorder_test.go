@@ -58,7 +58,7 @@ func TestCallOrderEqualsBruteForce(t *testing.T) {
 		for got.Kind == spec.Unknown {
 			got = c.run(budget.Budget{}, func(*callOrderSearch) bool { pause = !pause; return pause })
 		}
-		if (got.Kind == spec.Consistent) != want || want && j.Confirm(got.Witness) != nil {
+		if (got.Kind == spec.Consistent) != want || want && Confirm(j.Task, got.Witness) != nil {
 			t.Fatalf("%v with pauses, but consistent is %v: %v", got.Kind, want, texts(s))
 		}
 	}

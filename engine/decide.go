@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/solver/walk"
 	"pinyon/engine/spec"
+	"pinyon/internal/witness"
 )
 
 // Task is one part to decide.
@@ -26,6 +27,8 @@ type Task struct {
 	PreferRealTime bool // a linearization that obeys real time is worth a brief look; see Interleave
 	// ShowsChanges says that a write leads to another state of the Machine only if it changes the object.
 	ShowsChanges bool
+	// Gate tests a witness against the question that was asked. If it is nil, Confirm tests it against the Task.
+	Gate func(b budget.Budget, witness []int32) error
 	// Lags decides one key under a bound on staleness, or is nil. Its witness is a guess.
 	Lags func(b budget.Budget, r *order.Rules) plan.Outcome
 	// Guess is spec.Subject.Guess for this part, or nil.
@@ -50,7 +53,7 @@ func Decide(t Task) (spec.Part, error) {
 func Run(t Task) (plan.Outcome, error) {
 	v := t.Rules.View
 	if !slices.Contains(v.Info, false) {
-		return plan.Outcome{Part: spec.Part{Kind: spec.Vacuous, Ops: v.N, Reason: "no operation completed"}, Confirm: plan.Confirmed}, nil
+		return plan.Outcome{Part: spec.Part{Kind: spec.Vacuous, Ops: v.N, Reason: "no operation completed"}}, nil
 	}
 	j := newJob(t)
 	j.callOrder = takeFirstTry(t.Budget.Context())
@@ -64,15 +67,16 @@ func Run(t Task) (plan.Outcome, error) {
 	return o, err
 }
 
-// Confirm returns nil if witness has every completed operation once, obeys hard order,
+// Confirm returns nil if ops has every completed operation once, obeys hard order,
 // and is legal in the Machine of t, if it has one.
-func Confirm(t Task, witness []int32) error { return newJob(t).Confirm(witness) }
+func Confirm(t Task, ops []int32) error { return witness.Check(t.Budget, t.Rules, t.Machine, ops) }
 
 // job is a Task with what its deciders have found out, so that none repeats the work.
 type job struct {
 	Task
-	can             spec.Capabilities // of the Machine
-	fast            paths.Problem     // also knows the forms of hard order
+	gate            func(budget.Budget, []int32) error // Task.Gate
+	can             spec.Capabilities                  // of the Machine
+	fast            paths.Problem                      // also knows the forms of hard order
 	built           *order.Graph
 	hinted          lazy[[]int32] // see hintedOrder
 	guessed         spec.Machine  // with the likeliest initial values
@@ -93,6 +97,9 @@ type job struct {
 
 func newJob(t Task) *job {
 	j := &job{Task: t, can: spec.CapabilitiesOf(t.Machine), allStates: t.Budget.States}
+	// Strategies copy j.Task to ask easier questions, to which the gate does not apply.
+	j.gate = t.Gate
+	j.Gate = nil
 	j.fast = paths.Problem{Rules: t.Rules, Machine: t.Machine, Budget: t.Budget, Graph: j.graph}
 	return j
 }
@@ -114,33 +121,11 @@ func (l *lazy[T]) get(compute func() T) T {
 func (j *job) SetBudget(b budget.Budget) { j.Budget, j.fast.Budget = b, b }
 
 // Confirm implements plan.Problem.
-func (j *job) Confirm(witness []int32) error {
-	if j.Machine == nil {
-		return j.fast.Check(witness)
+func (j *job) Confirm(o *plan.Outcome) error {
+	if j.gate != nil {
+		return j.gate(j.Budget, o.Witness)
 	}
-	return j.fast.Check(witness, j.replay)
-}
-
-// replay is the paths.Replay for any machine and any number of keys.
-func (j *job) replay(line []int32) int {
-	v, watcher := j.Rules.View, restarted(j.can.Watcher)
-	states, key, state := map[int32]int32{}, int32(-1), int32(0)
-	for i, x := range line {
-		ok := true
-		if v.Key[x] != key {
-			states[key], key = state, v.Key[x]
-			if state, ok = states[key]; !ok {
-				state = j.Machine.Init(key)
-			}
-		}
-		if state, ok = j.Machine.Step(state, x); !ok {
-			return i
-		}
-		if watcher != nil {
-			watcher.Placed(x)
-		}
-	}
-	return len(line)
+	return Confirm(j.Task, o.Witness)
 }
 
 // graph returns the graph of hard order, which few histories need. It does not return

@@ -68,7 +68,7 @@ func afterSearch(path strategy) strategy {
 func (j *job) byPath(p *paths.Path) (o plan.Outcome) {
 	switch a := p.Decide(&j.fast); a.Kind {
 	case spec.Consistent:
-		o.Witness, o.Confirm = a.Witness, func(line []int32) error { return j.fast.Check(line, a.Replays...) }
+		o.Witness = a.Witness
 	case spec.Violation:
 		o = j.convict(a)
 		o.Later.Costly = (a.Words != "" || j.can.Appends != nil) && j.pendingSteps() > mostPendingSteps

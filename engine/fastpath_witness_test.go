@@ -24,7 +24,7 @@ func TestWitnessOfAPathIsChecked(t *testing.T) {
 			Name:    "fixed",
 			Applies: func(*paths.Problem) (bool, string) { return true, "" },
 			Decide: func(p *paths.Problem) paths.Answer {
-				return paths.Answer{Kind: spec.Consistent, Witness: c.witness, Replays: []paths.Replay{p.Steps}}
+				return paths.Answer{Kind: spec.Consistent, Witness: c.witness}
 			},
 		}
 		j := newJob(Task{Rules: rules, Machine: machine(t.Context()), Focus: -1})

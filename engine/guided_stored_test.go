@@ -74,7 +74,7 @@ func TestGuidedFollowsStoredValues(t *testing.T) {
 		got, _ := j.byGuidedSearch()
 		if got.Kind != spec.Consistent || got.States > statesPerOp*ops {
 			t.Errorf("object %d (%s): %v after %d states", i, o.name, got.Kind, got.States)
-		} else if err := j.Confirm(got.Witness); err != nil {
+		} else if err := Confirm(j.Task, got.Witness); err != nil {
 			t.Errorf("object %d (%s): %v", i, o.name, err)
 		}
 	}

@@ -186,7 +186,7 @@ func TestGuidedAgainstReference(t *testing.T) {
 		case (o.Kind == spec.Consistent) != (want == spec.Consistent):
 			return fmt.Errorf("the guided search says %v", o.Kind)
 		case o.Kind == spec.Consistent:
-			return j.Confirm(o.Witness)
+			return Confirm(j.Task, o.Witness)
 		}
 		return err
 	})

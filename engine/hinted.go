@@ -34,7 +34,7 @@ func ByHints(t Task) (plan.Outcome, error) {
 }
 
 // mayFollowHints reports whether there are hints that are worth following. It must be false if there are findings,
-// because these strategies run before the order step. The check of their guess does not support a Watcher.
+// because these strategies run before the order step. The repair of their guess does not support a Watcher.
 func (j *job) mayFollowHints() bool {
 	r := j.Rules
 	return (r.View.N > threshold.FollowHints || j.Engine == plan.Hints) && len(r.Findings) == 0 && j.can.Watcher == nil &&
@@ -153,13 +153,12 @@ func earliestReturns(v *history.View, ops []int32) []int64 {
 }
 
 // propose returns a pass with the guessed order as its witness, or "cannot tell" if guess is nil. The plan will
-// replay the guess on the model, and check it against each relation of hard order by itself (CheckDirectly). That
+// replay the guess on the model, and check it against each relation of hard order by itself. That
 // needs no graph, and also rules out a cycle.
 func (j *job) propose(guess []int32) (o plan.Outcome) {
 	if guess == nil {
 		return plan.CannotTell("")
 	}
 	o.Witness = guess
-	o.Confirm = j.fast.CheckDirectly
 	return o
 }

@@ -71,6 +71,5 @@ func (j *job) runWithoutHints(plain *order.Rules, engine plan.Engine) (plan.Outc
 	t.Lags = nil  // and so has lags, which may depend on the hints
 	o, err := Run(t)
 	o.Reason = "" // its attempts have the reasons
-	o.Confirm = func(line []int32) error { return j.fast.Check(line) }
 	return o, err
 }

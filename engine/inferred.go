@@ -68,7 +68,6 @@ func (j *job) asRegister() (o plan.Outcome, err error) {
 	if o.Kind == spec.Violation && !register.prove(j.Budget) {
 		return plan.CannotTell(""), nil
 	}
-	o.Engine = "search"       // verdicts do not tell the searches apart
-	o.Confirm = j.confirmOnce // replays the witness on the real model
+	o.Engine = "search" // verdicts do not tell the searches apart
 	return o, nil
 }

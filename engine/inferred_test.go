@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/effort"
+	"pinyon/internal/witness"
 )
 
 // guessed is a possible history of a register with few values, as a machine that
@@ -66,7 +67,7 @@ func (f *inferred) stands(line []int32) bool {
 	v := &history.View{N: len(f.info), Info: f.info, Key: make([]int32, len(f.info))}
 	r := &order.Rules{View: v, Hard: []order.Source{{Relation: &order.Clock{In: f.in, Out: f.out}}}}
 	p := &paths.Problem{Rules: r, Machine: f.Machine}
-	return p.Check(line, p.Steps) == nil
+	return witness.Check(p.Budget, p.Rules, p.Machine, line) == nil
 }
 
 // follows is stands by the definition, without what it needs to be fast.

@@ -48,7 +48,7 @@ func (j *job) checkClaim(o *plan.Outcome) {
 	})
 	if ranOut != "" && reliesOnClaim {
 		unknown := spec.Part{Kind: spec.Unknown, Budget: ranOut, Engine: o.Engine, Plan: o.Plan}
-		*o = plan.Outcome{Part: unknown, Confirm: o.Confirm}
+		*o = plan.Outcome{Part: unknown}
 	}
 }
 

@@ -87,7 +87,5 @@ func (j *job) byQueueSearch() (plan.Outcome, error) {
 	case spec.Violation:
 		res.Deepest = found.Order
 	}
-	o := j.outcome(res, func() *spec.Explanation { return j.explainByOrder(res) })
-	o.Confirm = j.fast.CheckContainer
-	return o, nil
+	return j.outcome(res, func() *spec.Explanation { return j.explainByOrder(res) }), nil
 }

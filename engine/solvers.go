@@ -75,7 +75,7 @@ func (j *job) bySums() (plan.Outcome, error) {
 // failsAtZero reports whether the first illegal operation of line only reads the number 0.
 // To its cells, a register that is used as a number holds that while it is absent.
 func (j *job) failsAtZero(line []int32) bool {
-	at := j.fast.Steps(line)
+	at := spec.Trying(j.Machine).Perform(j.Machine.Init(j.Rules.View.Key[0]), line, j.Budget.Stopped)
 	if at == len(line) {
 		return false
 	}
@@ -102,16 +102,12 @@ func (j *job) solved(part spec.Part, retell bool) plan.Outcome {
 	if part.Kind == spec.Unknown && part.Budget == "" && j.Budget.States > 0 && part.States > j.Budget.States {
 		part.Budget = budget.States // if that was only a share, the solver gets another turn
 	}
-	o := plan.Outcome{Part: part, Confirm: j.confirmOnce}
+	o := plan.Outcome{Part: part}
 	if o.Placed = 0; retell && narrow(j.graph()) {
 		o.Proof.Words, o.Proof.Arithmetic, o.Later.Explain = "", false, j.Task.retell
 	}
 	return o
 }
-
-// confirmOnce is Confirm for one key whose steps nobody has taken yet. It leaves no
-// states behind if the machine can avoid that.
-func (j *job) confirmOnce(witness []int32) error { return j.fast.Check(witness, j.fast.Steps) }
 
 // narrow reports whether so few operations can be open at once that a short search
 // has a chance to retell a violation.

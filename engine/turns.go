@@ -119,8 +119,7 @@ func (j *job) inCallOrder(pause func(*callOrderSearch) bool) plan.Outcome {
 	}
 	// The function is called later, and only if a violation is to be explained.
 	o := j.outcome(res, func() *spec.Explanation { return j.explainByOrder(res) })
-	o.Engine = "search"       // verdicts do not tell the searches apart
-	o.Confirm = j.confirmOnce // checks a witness without adding its states to the machine's tables
+	o.Engine = "search" // verdicts do not tell the searches apart
 	return o
 }
 

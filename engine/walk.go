@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/solver/walk"
 	"pinyon/engine/spec"
 	"pinyon/internal/threshold"
+	"pinyon/internal/witness"
 )
 
 // WalkEngine is the Engine of a verdict from the walk along the log.
@@ -46,7 +47,7 @@ func (j *job) byWalk() (plan.Outcome, error) {
 // walkProblem returns the subhistory, whose hard order must have no cycle, as the walk takes it.
 func (j *job) walkProblem() walk.Problem {
 	linear := j.hintedOrder()
-	if linear == nil || !j.fast.Obeys(linear) {
+	if linear == nil || witness.Obeys(j.Budget, j.Rules.View, j.Rules.Hard, linear) != nil {
 		linear, _ = j.graph().Linear()
 	}
 	return walk.Problem{
@@ -62,9 +63,6 @@ func (j *job) walkOutcome(result walk.Result) (o plan.Outcome) {
 	switch result.Kind {
 	case spec.Consistent:
 		o.Witness = result.Order
-		if j.can.Watcher == nil {
-			o.Confirm = j.fast.CheckDirectly
-		}
 	case spec.Violation:
 		o.Proof = &spec.Proof{Kind: spec.ProofExhausted}
 		o.Later = plan.Later{Searched: true, Stuck: []int32{result.Stuck}, Explain: func() *spec.Explanation {

@@ -18,7 +18,7 @@ import (
 
 // tablePrefix maps the package that owns a table of strategies to the start of their names here. The
 // prefix is needed because some names, such as "hints", occur in both tables.
-var tablePrefix = map[string]string{"consistency": "history/", "engine": "subhistory/"}
+var tablePrefix = map[string]string{"strategy": "history/", "engine": "subhistory/"}
 
 // measurement is what one check of a case concluded, and what the check cost.
 type measurement struct {

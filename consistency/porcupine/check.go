@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"pinyon/consistency"
+	"pinyon/consistency/internal/question"
 	"pinyon/engine"
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
@@ -134,8 +135,12 @@ func (p *partition) decide(b budget.Budget, m *Model, verbose bool) (err error) 
 	// A fast path finds the few operations that show a violation, so it is worth asking even if the verdict is known.
 	explain := verbose && m.Like != ""
 	firstResult := p.result
-	if firstResult.Kind == spec.Consistent || firstResult.Kind == spec.Violation && !explain {
+	isFinalPass := firstResult.Kind == spec.Consistent && question.AllowsPlainSearch()
+	if isFinalPass || firstResult.Kind == spec.Violation && !explain {
 		return nil
+	}
+	if firstResult.Kind == spec.Consistent {
+		ctx = b.Context() // a search that has ended cannot be continued
 	}
 	if err := p.decideWithEngine(ctx, m, explain); err != nil {
 		return p.decideInCallOrder(b, m, err)
@@ -143,7 +148,7 @@ func (p *partition) decide(b budget.Budget, m *Model, verbose bool) (err error) 
 	if firstResult.Kind == spec.Violation && p.result.Kind == spec.Unknown {
 		p.result = firstResult // only the explanation ran out of time
 	}
-	if verbose && p.result.Kind != spec.Consistent {
+	if verbose && p.result.Kind != spec.Consistent && firstResult.Kind != spec.Consistent {
 		p.findLongestOrder(ctx, m)
 	}
 	return nil

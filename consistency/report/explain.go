@@ -144,7 +144,7 @@ func (in *Input) anomalies() map[*spec.Part]*anomaly.Anomaly {
 
 // Headline says what a violation breaks: "key k0 is not linearizable".
 func (in *Input) Headline(p *spec.Part) string {
-	c, subject := claimOf(in.Verdict), name(in.Verdict, p)
+	c, subject := claimOfPart(in.Verdict, p), name(in.Verdict, p)
 	if c.synonym = in.levelSynonym(); p.Culprit != "" {
 		subject = "key " + history.Readable(p.Culprit)
 	}

@@ -103,7 +103,7 @@ func suiteOf(in *Input) junitSuite {
 // caseOf is one key.
 func caseOf(in *Input, p *spec.Part, a *anomaly.Anomaly) junitCase {
 	v := in.Verdict
-	c := junitCase{Class: in.Path, Name: claimOf(v).String() + ", " + name(v, p)}
+	c := junitCase{Class: in.Path, Name: claimOfPart(v, p).String() + ", " + name(v, p)}
 	switch {
 	case p.Skipped:
 		c.Skipped = &junitReason{Message: "not checked: stopped at the first violation"}

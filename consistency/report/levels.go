@@ -7,6 +7,7 @@ package report
 
 import (
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -19,14 +20,73 @@ type claim struct {
 	level   string // the level's name, as a sentence shows it
 	synonym string // another name to show in parentheses, such as "strict serializable"; may be ""
 	oracles []string
+	// shares are set for a pass in which analyses checked some keys: what holds, and on how many keys.
+	shares []share
 }
 
-// claimOf returns the claim that v is the verdict on.
+// A share is a claim that holds on some of the keys.
+type share struct {
+	claim
+	keys int
+}
+
+// claimOf returns the claim that v is the verdict on. For a pass, that is what was checked.
 func claimOf(v *spec.Verdict) claim {
+	isMain := func(c spec.Clause) bool { return c.Kind == spec.ClauseOrder || c.Kind == spec.ClauseAnalysis }
+	if v.Kind == spec.Consistent && slices.ContainsFunc(v.Clauses, isMain) {
+		return claimOfClauses(v.Clauses)
+	}
+	return askedClaim(v)
+}
+
+// askedClaim returns the level and the oracles that were asked for.
+func askedClaim(v *spec.Verdict) claim {
 	c := claim{level: v.Level, oracles: v.Oracles}
 	if v.Oracles != nil { // v.Level then begins with their names: "etcd-linearizable"
 		c.level = strings.TrimPrefix(v.Level, strings.Join(v.Oracles, "-")+"-")
 	}
+	return c.inWords()
+}
+
+// claimOfClauses returns the claim that the clauses of a verdict add up to.
+func claimOfClauses(clauses []spec.Clause) claim {
+	var oracles []string
+	for _, clause := range clauses {
+		if clause.Kind == spec.ClauseHints {
+			oracles = append(oracles, clause.Name)
+		}
+	}
+	var shares []share
+	for _, clause := range clauses {
+		switch clause.Kind {
+		case spec.ClauseOrder:
+			shares = append(shares, share{claim{level: clause.Name, oracles: oracles}.inWords(), clause.Keys})
+		case spec.ClauseAnalysis:
+			shares = append(shares, share{claimOfAnalysis(clause.Name), clause.Keys})
+		}
+	}
+	c := shares[0].claim
+	if len(shares) > 1 {
+		c.shares = shares
+	}
+	return c
+}
+
+func claimOfAnalysis(name string) claim { return claim{level: name + " analysis"} }
+
+// claimOfPart returns the claim that p, a part of v, is the verdict on.
+func claimOfPart(v *spec.Verdict, p *spec.Part) claim {
+	switch {
+	case p.Analysis != "":
+		return claimOfAnalysis(p.Analysis)
+	case v.Split:
+		return askedClaim(v)
+	}
+	return claimOf(v)
+}
+
+// inWords returns c with its level as a sentence shows it.
+func (c claim) inWords() claim {
 	// Alone, these would read as everyday words.
 	if c.level == "session" || c.level == "timeline" || c.level == "eventual" {
 		c.level += " consistency"
@@ -93,6 +153,9 @@ func (c claim) violatedText() string {
 // holdsText says that the claim holds on a number of keys: "3 keys, each linearizable", "read-atomic holds
 // on 3 keys". If keys is 0, it says that of the whole history: "linearizable", "read-atomic holds".
 func (c claim) holdsText(keys int) string {
+	if c.shares != nil {
+		return phrase.Join(c.shares, "; ", func(s share) string { return s.holdsText(s.keys) })
+	}
 	s := c.level + " holds"
 	switch adjective := adjectiveLevels.MatchString(c.level); {
 	case c.isAnalysis():
@@ -113,7 +176,7 @@ func (c claim) holdsText(keys int) string {
 // Finding returns the verdict of p, one of in.Verdict.Parts, in a few words:
 // "linearizable", "violates read-atomic".
 func (in *Input) Finding(p *spec.Part) string {
-	switch c := claimOf(in.Verdict); {
+	switch c := claimOfPart(in.Verdict, p); {
 	case p.Skipped: // --fail-fast stopped before this key
 		return "not checked"
 	case p.Kind == spec.Consistent:

@@ -53,7 +53,7 @@ func summary(v *spec.Verdict) string {
 	s, c := v.Kind.String(), claimOf(v)
 	switch {
 	case v.Kind == spec.Violation && n == 1:
-		return fmt.Sprintf("%s: %s %s", s, name(v, &v.Parts[0]), c.violatedText())
+		return fmt.Sprintf("%s: %s %s", s, name(v, &v.Parts[0]), claimOfPart(v, &v.Parts[0]).violatedText())
 	case v.Kind == spec.Violation:
 		s = fmt.Sprintf("%s: %s of %s", s, number(of[spec.Violation]), counted(n, "key", "keys"))
 		if skipped > 0 {

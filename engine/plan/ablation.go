@@ -11,7 +11,7 @@ import (
 )
 
 // Ablation observes the strategies of both tables, and may disable some of them. Its methods
-// identify a table by the package that owns the table: "consistency" or "engine".
+// identify a table by the package that owns the table: "strategy" or "engine".
 type Ablation interface {
 	// Listed is called for every strategy of a table, in order, each time that the table is run.
 	Listed(table, strategy string)

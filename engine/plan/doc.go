@@ -2,7 +2,7 @@
 // suits one kind of history, and is allowed to answer "cannot tell". Run tries an ordered table of strategies until
 // one reaches a verdict.
 //
-// There are two tables. Package consistency has the table for a whole history. Most of its strategies divide the
+// There are two tables. Package strategy has the table for a whole history. Most of its strategies divide the
 // history into subhistories, such as the operations of one key, and give these to the table of package engine.
 //
 // Hard order is all that the level and the store's hints require to come first. The witness of a pass is an order of
@@ -13,7 +13,7 @@
 //
 //  1. Hard order is checked for contradictions before any strategy relies on it. See [OrderStep].
 //  2. A verdict counts only if its strategy declares that it can prove that kind of verdict.
-//  3. A pass counts only if its witness holds. Otherwise the next strategy is tried.
+//  3. A pass counts only if the problem accepts its evidence. Otherwise the next strategy is tried.
 //  4. A strategy with a Share pauses after that many states, and the later strategies get their turn. It then runs
 //     again with four times as many states, or with the whole budget if no other strategy is waiting. Only states
 //     are shared out, never time, so the outcome is deterministic.

@@ -36,7 +36,6 @@ func Run[P Problem](
 	}
 	p.SetBudget(l.budget)
 	l.result.Plan = l.attempts
-	l.result.Confirm = Confirmed // the witness has been checked, so an outer Run need not check it again
 	return l.result, l.err
 }
 
@@ -159,6 +158,9 @@ func isModelPanic(err error) bool {
 // verdict, or if the witness of a pass does not hold.
 func (l *loop[P]) runAndConfirm(strategy *Strategy[P]) (Outcome, error) {
 	o, err := strategy.Run(l.problem)
+	if strategy.Vouches {
+		o.Decider = cmp.Or(o.Decider, strategy.Name)
+	}
 	discarded := CannotTell("")
 	discarded.States = o.States
 	discarded.Plan = o.Plan
@@ -169,11 +171,8 @@ func (l *loop[P]) runAndConfirm(strategy *Strategy[P]) (Outcome, error) {
 		return discarded, nil
 	case o.Kind == spec.Vacuous:
 		return o, nil
-	case o.Confirm != nil:
-		err = o.Confirm(o.Witness)
-	default:
-		err = l.problem.Confirm(o.Witness)
 	}
+	err = l.problem.Confirm(&o)
 	if err == nil {
 		return o, nil
 	}

@@ -25,8 +25,8 @@ var orderStep = plan.OrderStep(
 
 func (p *problem) SetBudget(b budget.Budget) { p.budget = b }
 
-func (p *problem) Confirm(witness []int32) error {
-	if witness[0] != 1 {
+func (p *problem) Confirm(o *plan.Outcome) error {
+	if o.Witness[0] != 1 {
 		return errors.New("wrong")
 	}
 	return nil

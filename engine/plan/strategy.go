@@ -19,6 +19,9 @@ type Strategy[P Problem] struct {
 	// witness of any other strategy is a bug, and Run reports it as the reason of the attempt. A strategy must also
 	// set Guesses if it tries orders that hard order forbids, so that a panic of the model there ends only the attempt.
 	Guesses bool
+	// Vouches says that the strategy decides a level whose passes have no evidence, or too little to show that all of
+	// the level holds. Only such a strategy can pass there, and the verdict names it.
+	Vouches bool
 	// Final says that no later strategy is tried if this one applies.
 	Final bool
 	// ChecksOrderItself says that the strategy never passes a history whose hard order contradicts itself, even if
@@ -58,8 +61,8 @@ func OrderStep[P Problem](mayContradict func(P) bool, findContradiction func(P) 
 type Problem interface {
 	// SetBudget sets the budget of the next attempt.
 	SetBudget(b budget.Budget)
-	// Confirm returns nil if witness obeys hard order and is legal in the model.
-	Confirm(witness []int32) error
+	// Confirm returns nil if the evidence of the pass o holds.
+	Confirm(o *Outcome) error
 }
 
 // Proves says which verdicts of a strategy count.
@@ -75,7 +78,8 @@ const (
 
 func (p Proves) String() string { return [...]string{"nothing", "a pass", "a violation", "both"}[p] }
 
-// Outcome is what a strategy, or a whole table, found.
+// Outcome is what a strategy, or a whole table, found. A pass is only a claim with its evidence, until the gate of
+// package question has tested it.
 type Outcome struct {
 	// Part is the verdict; the zero Kind is a pass. If the verdict is unknown, Part.Budget names the limit that ran
 	// out, or else Part.Reason may say why. Run fills an empty Part.Engine with the strategy's name. If the strategy
@@ -83,15 +87,16 @@ type Outcome struct {
 	spec.Part
 	// Keys are the verdicts of the single keys, if the history was split by key. Part then only combines them.
 	Keys []spec.Part
-	// Confirm, if not nil, checks the witness in place of Problem.Confirm. A strategy sets it if it knows a cheaper
-	// check, or if its level has another kind of witness.
-	Confirm func(witness []int32) error
+	// Commits says that Part.Witness is a commit order of transactions, which need not be legal in the model.
+	Commits bool
+	// Serial is the legal order from which the evidence of a weaker level was derived, or nil.
+	Serial []int32
+	// Decider names the strategy whose word stands for what the evidence does not show, or is "". Run sets it; see
+	// Strategy.Vouches.
+	Decider string
 	// Later lets the caller explain a violation.
 	Later Later
 }
-
-// Confirmed accepts every witness. It is the Outcome.Confirm for a witness that has already been checked.
-func Confirmed([]int32) error { return nil }
 
 // Later holds what is needed to explain a violation after the verdict. Strategies do not explain at once, because
 // that is expensive, and the caller may want no explanation or know a better one.

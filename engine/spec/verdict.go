@@ -60,6 +60,8 @@ type Verdict struct {
 	// seen; otherwise it is "". Package pipeline sets it. A run or a recorder treats
 	// it as an unmet requirement.
 	NoWrites string
+	// Clauses say what was checked of the Parts that pass. They are nil if the verdict is a violation.
+	Clauses []Clause
 	// Warnings are the assumptions on which the verdict rests. Package pipeline adds most of them.
 	Warnings []Warning
 	// ReadsByHints says that each read stands at the version that it saw in the witnesses, although the level, such as
@@ -108,6 +110,8 @@ type Part struct {
 	Placed  int    // unknown: most operations placed
 	Stuck   string // unknown: where to find the operation that the longest order needed next, or ""
 	Culprit string // violation of the whole that one key's operations show alone: the key
+	// Analysis names the analysis that gave this answer in place of the level, or is "".
+	Analysis string
 	// MayRestOnGaps says of a violation that the history may pass if pending writes need no free position in the log.
 	MayRestOnGaps bool
 	Skipped       bool // not checked: --fail-fast stopped before it

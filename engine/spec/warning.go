@@ -10,6 +10,8 @@ type Warning struct {
 	Brief string
 	// Text says what was assumed, what may have been missed, and how to settle the matter.
 	Text string
+	// Unchecked is the kind of the clause, if the warning says that one was not checked in full. Otherwise it is "".
+	Unchecked ClauseKind
 
 	_ struct{}
 }

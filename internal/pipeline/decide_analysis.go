@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline/errs"
@@ -33,7 +34,8 @@ func (r *Result) analyse(a models.Analysis, input *Input, o *Options) error {
 	r.guesser = s.Guesses
 	rep.Subject = s
 	rep.Level = "none"
-	rep.Verdict = verdictOfAnalysis(s, result.Counts)
+	rep.Verdict = consistency.AnalysisVerdict(s)
+	rep.Verdict.Counts = result.Counts
 	rep.Budget.Spent = time.Since(o.started)
 	// This analysis takes a read of nil for the empty set, unless somebody chose otherwise. Report the rule that
 	// it really used.
@@ -47,19 +49,6 @@ func (r *Result) analyse(a models.Analysis, input *Input, o *Options) error {
 	// This lets an explanation run the analysis again, on a few operations.
 	rep.Recording = analysisRecording(rep.Raw, a, result)
 	return nil
-}
-
-// verdictOfAnalysis returns the verdict on s, all of whose operations one analysis has judged and counted.
-func verdictOfAnalysis(s *spec.Subject, counts spec.Counts) *spec.Verdict {
-	a := s.Analyses[0]
-	v := &spec.Verdict{
-		Kind: spec.Vacuous, Model: a.Name, Level: a.Name + " analysis", Parts: a.Parts, Split: len(a.Parts) > 1,
-		Counts: counts, Notices: s.Notices,
-	}
-	for i := range v.Parts {
-		v.Kind = spec.Worse(v.Kind, v.Parts[i].Kind)
-	}
-	return v
 }
 
 // limitToKey returns a variant of a that drops its results for all keys but Options.Key, if that is set.

@@ -69,7 +69,7 @@ func DidYouMean(word string, known []string, otherwise string) string {
 
 // RequireHelp is the help of --require.
 const RequireHelp = "report a pass as vacuous unless this `CONDITION` holds, " +
-	"such as 'ok(put) > 100' or 'ok during faults'; repeatable"
+	"such as 'ok(put) > 100', 'ok during faults', or 'complete' for a pass without any warning; repeatable"
 
 // The help of --max-staleness and --staleness.
 const (

@@ -63,7 +63,7 @@ func (c *container) decideUnique(p *Problem) Answer {
 		switch {
 		case bad == nil:
 			if whole := b.fill(line); whole != nil {
-				return p.acceptPlain(b.translate(whole), p.replayOnPlainContainer)
+				return p.accept(b.translate(whole))
 			}
 			if b.by == nil {
 				b.share(line)

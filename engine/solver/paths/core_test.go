@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/witness"
 )
 
 // all are the paths, the late one last.
@@ -27,7 +28,7 @@ const broken = spec.Vacuous
 // checked checks the witness of an answer, as the plan does.
 func checked(p *paths.Problem, a paths.Answer) paths.Answer {
 	if a.Kind == spec.Consistent {
-		if err := p.Check(a.Witness, a.Replays...); err != nil {
+		if err := witness.Check(p.Budget, p.Rules, p.Machine, a.Witness); err != nil {
 			return paths.Answer{Kind: broken, Reason: err.Error()}
 		}
 	}

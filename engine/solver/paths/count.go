@@ -99,7 +99,7 @@ func decideCounter(p *Problem) Answer {
 	if bad != nil {
 		return c.refute(bad)
 	}
-	return p.acceptPlain(p.withIdle(line, c.idle), c.replay)
+	return p.accept(p.withIdle(line, c.idle))
 }
 
 // clash is a violation in words, of the operations at which it was seen.
@@ -286,20 +286,4 @@ func (c *count) refute(bad *clash) Answer {
 		return Answer{Kind: spec.Violation, Core: algo.SortedSet(core)}
 	}
 	return a
-}
-
-// replay performs a line on a plain number and returns how many operations were
-// legal.
-func (c *count) replay(line []int32) int {
-	n := c.initial
-	for i, x := range line {
-		if c.changes(x) {
-			n += c.uses[x].By
-		}
-		saw := c.uses[x].Kind == spec.CountRead || c.uses[x].Kind == spec.CountAddGet
-		if saw && n != c.uses[x].Sum {
-			return i
-		}
-	}
-	return len(line)
 }

@@ -158,7 +158,7 @@ func decideGrowing(p *Problem) Answer {
 			return convicts(g.deadlock(due), false, words) // not self-contained
 		}
 	}
-	return p.accept(g.linearization, p.can().Replayer.Replay)
+	return p.accept(g.linearization)
 }
 
 // try places x, which hard order allows to come next, or makes it wait for a condition. A pending add of an

@@ -40,7 +40,7 @@ func decideLog(p *Problem) Answer {
 	if l.bad != nil {
 		return l.violation()
 	}
-	return p.acceptPlain(l.line(), p.replayOnPlainContainer)
+	return p.accept(l.line())
 }
 
 // logged is the state of Log. Operations are positions in the View.

@@ -57,7 +57,7 @@ func decideOrderedLog(p *Problem) Answer {
 	if l.bad != nil {
 		return l.violation()
 	}
-	return p.acceptPlain(l.line(), p.replayOnPlainContainer)
+	return p.accept(l.line())
 }
 
 // orderedLog is the state of OrderedLog.

@@ -27,7 +27,6 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
 )
 
 // ManyKeys decides registers of several keys together, if each result identifies the write that it saw.
@@ -166,19 +165,7 @@ func (k *keyed) accept(linearization []int32) Answer {
 	if why != "" {
 		return cannotTell(why)
 	}
-	return k.p.accept(linearization, k.replay)
-}
-
-// replay is the Replay on the model, key by key.
-func (k *keyed) replay(linearization []int32) int {
-	byKey := algo.Group(len(k.initial), linearization, func(x int32) int32 { return k.v.Key[x] })
-	for key := range byKey.Len() {
-		ops := byKey.Of(key)
-		if at := k.p.can().Replayer.Replay(ops); at < len(ops) {
-			return slices.Index(linearization, ops[at])
-		}
-	}
-	return len(linearization)
+	return k.p.accept(linearization)
 }
 
 // refuse returns the violation for a read x that has no possible source. Its counterexample is x with all writes of

@@ -76,7 +76,7 @@ func decideMembers(p *Problem) Answer {
 		}
 	}
 	order.SortBy(m.line, m.slot) // merges the lines of the members
-	return p.acceptPlain(m.line, m.replay)
+	return p.accept(m.line)
 }
 
 // membership is a history of members.
@@ -265,33 +265,4 @@ func (m *membership) change() int32 {
 	x := (*spare)[0]
 	*spare = (*spare)[1:]
 	return x
-}
-
-// replay performs a line on plain members and returns how many operations were
-// legal.
-func (m *membership) replay(line []int32) int {
-	there := slices.Clone(m.start)
-	for i, x := range line {
-		k := m.member[x]
-		if k < 0 {
-			continue
-		}
-		switch m.kind[x] {
-		case spec.MemberEnter, spec.MemberOut:
-			if there[k] {
-				return i
-			}
-		case spec.MemberLeave, spec.MemberIn:
-			if !there[k] {
-				return i
-			}
-		}
-		switch m.kind[x] {
-		case spec.MemberEnter, spec.MemberPut:
-			there[k] = true
-		case spec.MemberLeave, spec.MemberDrop:
-			there[k] = false
-		}
-	}
-	return len(line)
 }

@@ -88,7 +88,7 @@ func decideMutex(p *Problem) Answer {
 	if circle != nil {
 		return m.refuted(circle)
 	}
-	return p.acceptPlain(append(line, m.last...), m.replay)
+	return p.accept(append(line, m.last...))
 }
 
 // byOwner lists the operations of each owner by call.
@@ -224,27 +224,4 @@ func (m *holdings) refuted(ops []int32) Answer {
 
 func (m *holdings) impossible(core []int32) Answer {
 	return convicts(algo.SortedSet(core), true, "these critical sections cannot be ordered without overlapping")
-}
-
-// replay performs a line on a plain lock and returns how many operations were
-// legal.
-func (m *holdings) replay(line []int32) int {
-	holder, depth, token := int32(-1), 0, int64(order.InNever)
-	for i, x := range line {
-		owner := m.locks.Owner[x]
-		switch {
-		case m.locks.Kind[x] == spec.LockGive && (depth == 0 || holder != owner):
-			return i
-		case m.locks.Kind[x] == spec.LockGive:
-			depth--
-		case depth > 0 && (holder != owner || !m.locks.Reentrant):
-			return i
-		case m.locks.Fenced && token >= m.locks.Token[x] && token != order.InNever:
-			return i
-		default:
-			holder, token = owner, m.locks.Token[x]
-			depth++
-		}
-	}
-	return len(line)
 }

@@ -47,7 +47,6 @@ type Problem struct {
 type Answer struct {
 	Kind    spec.Kind // Consistent, Violation, or Unknown: it cannot tell
 	Witness []int32   // Consistent
-	Replays []Replay  // Consistent: what the witness must be legal in; see Problem.Check
 	Core    []int32   // Violation: operations that are impossible by themselves, ascending
 	// Words say what is wrong with the core where it is too large, or not closed
 	// enough, to be looked at alone.

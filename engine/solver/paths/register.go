@@ -249,7 +249,7 @@ func (p *Problem) acceptRegister(r *register, line []int32) Answer {
 	if why != "" {
 		return cannotTell(why)
 	}
-	return p.accept(line, p.can().Replayer.Replay)
+	return p.accept(line)
 }
 
 // withIdle puts the reads of unknown value into the line: where the order is

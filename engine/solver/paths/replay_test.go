@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
+	"pinyon/internal/witness"
 )
 
 // TestReplayEqualsModel: the plain container takes as many operations of a
@@ -32,7 +32,7 @@ func TestReplayEqualsModel(t *testing.T) {
 			if x := r.IntN(len(line)); r.IntN(2) == 0 {
 				line[0], line[x] = line[x], line[0]
 			}
-			got, want := paths.Replayed(m.Accesses(), line), m.Replay(line)
+			got, want := witness.OnContainer(m.Accesses(), line), m.Replay(line)
 			if got != want {
 				t.Fatalf("%s: %d operations of %v, the model takes %d\n%s", name, got, line, want, show(s))
 			}

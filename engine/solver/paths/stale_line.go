@@ -13,7 +13,7 @@ func (s *stale) accept(writes []int32) Answer {
 	if why != "" {
 		return cannotTell(why)
 	}
-	return s.p.accept(line, s.p.Steps)
+	return s.p.accept(line)
 }
 
 // fill gives each write the earliest slot that the order allows, and each read

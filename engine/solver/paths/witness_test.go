@@ -7,6 +7,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/solver/paths"
+	"pinyon/internal/witness"
 )
 
 // edged is a Problem that is ordered by these edges alone.
@@ -32,7 +33,7 @@ func TestCheckBindsPendingOnlyIfPlaced(t *testing.T) {
 			if asPairs { // such a relation is checked on the graph
 				p.Rules.Hard[0].Relation = &order.Pair{Before: p.Rules.Hard[0].Precedes}
 			}
-			if err := p.Check(c.linearization); (err == nil) != c.obeys {
+			if err := witness.Check(p.Budget, p.Rules, nil, c.linearization); (err == nil) != c.obeys {
 				t.Errorf("%v, as pairs %v: got %v", c.linearization, asPairs, err)
 			}
 		}

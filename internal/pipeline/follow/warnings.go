@@ -29,6 +29,9 @@ type remarks struct {
 
 // warningKind is the same for warnings that differ only in their counts, which are in the first sentence.
 func warningKind(w spec.Warning) string {
+	if w.Unchecked != "" {
+		return w.Brief
+	}
 	if _, rest, found := strings.Cut(w.Text, ". "); found {
 		return rest
 	}

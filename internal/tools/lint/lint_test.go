@@ -68,6 +68,7 @@ func TestLint(t *testing.T) {
 	t.Run("length", func(t *testing.T) { lintLength(t, fset, files) })
 	t.Run("models", func(t *testing.T) { lintModelNames(t, fset, files) })
 	t.Run("capabilities", func(t *testing.T) { lintCapabilities(t, fset, files) })
+	t.Run("gate", func(t *testing.T) { lintGate(t, fset, files) })
 	t.Run("gofmt", func(t *testing.T) { lintFormat(t, files) })
 	t.Run("words", lintWords)
 	t.Run("top", lintTop)

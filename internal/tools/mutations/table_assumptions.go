@@ -4,7 +4,7 @@ package main
 // must excuse nothing that it does not explain. doc.go explains the columns of a row.
 
 const (
-	numberingGo       = "consistency/numbering.go"
+	numberingGo       = "consistency/internal/question/numbering.go"
 	designOrderGo     = "oracles/design_order.go"
 	designsGo         = "internal/pipeline/oracle_designs.go"
 	restartsTest      = "TestOnlyADeleteInBetweenExplainsARestart"
@@ -56,9 +56,9 @@ var assumptionRules = []mutation{
 	by("internal/pipeline", "TestTransactionThatRewritesItsValuesMayBeIdle", "A repeated value is no certain change.",
 		"engine/spec/operation_effect.go", `writer[w] = several`, `writer[w] = i`),
 	by("consistency", "TestBothFormsOfAWindowAgree", "A hinted read must see one of the last k versions.",
-		"consistency/hinted_reads.go", `read.writes+added >= limit &&`, `read.writes+added > limit &&`),
+		"consistency/internal/question/hinted_reads.go", `read.writes+added >= limit &&`, `read.writes+added > limit &&`),
 	by("internal/pipeline", chosenVersionTest, "A hinted read need not follow what precedes it in real time.",
-		"consistency/hinted_reads.go", `weaker.In[x] = order.InNever`, `_ = x`),
+		"consistency/internal/question/hinted_reads.go", `weaker.In[x] = order.InNever`, `_ = x`),
 	by("internal/pipeline", "TestEPaxosMayDependOnAnUnrecordedFirstInstance", "A missing first instance is a gap.",
 		"engine/order/dependencies.go", `inst > lastBeforeGap[q]+1`, `inst > insts[0] && inst > lastBeforeGap[q]+1`),
 }

@@ -19,8 +19,8 @@ func summed(name, file, from, to string) mutation {
 }
 
 var _ = add([]mutation{
-	celled("The order that a solver finds is replayed on the model.", "engine/solvers.go",
-		`Check(witness, j.fast.Steps)`, `Check(witness)`, "TestCellsOfOwnModel"),
+	celled("The order that a solver finds is replayed on the model.", "consistency/internal/question/clauses.go",
+		`witness.Legal(b, v, m, ops)`, `witness.Legal(b, v, m, nil)`, "TestCellsOfOwnModel"),
 	celled("A transaction reads its own write.", "engine/solver/txn/history.go",
 		`ownWrite.Value != s.Value`, `false`, "TestCellsAgainstReference/multi-register"),
 	celled("Two reads of one transaction agree.", "engine/solver/txn/history.go",

@@ -24,7 +24,7 @@ var _ = add([]mutation{
 		`s.starts = choice.starts`, `s.starts = earlierStarts`),
 	searched("TestSingleOperationsAgainstReference", "At read uncommitted, a read may see a failed write.", "objects_uncommitted.go",
 		`for _, step := range failed {`, `for _, step := range failed[:0] {`),
-	by("consistency", "TestNoticeOfMissedPost", "The notice needs a violation whichever writes the reads saw.", "consistency/session_replies.go",
+	by("consistency", "TestNoticeOfMissedPost", "The notice needs a violation whichever writes the reads saw.", "consistency/internal/strategy/session_replies.go",
 		`err == nil && stricter.Kind == spec.Violation`, `err == nil && stricter.Kind != spec.Unknown`),
 	by("engine/solver/views", "TestMissedPostInACycleIsCertain", "A cycle is certain only if values are unique.",
 		"engine/solver/views/replies.go", `!restsOnPending && r.valuesAreUnique()`, `!restsOnPending`),

@@ -7,7 +7,7 @@ const verifyLogGo = "engine/verify/log.go"
 
 var gapRules = []mutation{
 	by("internal/pipeline", "TestGapsBindTransactionsUnderEveryEngine", "A serial commit order must fit the log too.",
-		"consistency/conditions.go", `txn.Serializable && hasGaps(c.rules)`, `txn.Serializable && false`),
+		"consistency/internal/strategy/conditions.go", `|| !c.question.NeedsLegalOrder()`, `|| c.checksIsolation()`),
 	walked("TestWalkEqualsTryingEveryOrder", "A pending write fills a free position.",
 		"engine/solver/walk/moves.go", `		cursor++
 `, ``),
@@ -17,9 +17,9 @@ var gapRules = []mutation{
 	walked("TestRelaxedSearchCanStartInTheMiddle", "A write that is not ordered against a read may come after it.",
 		"engine/solver/walk/middle.go", `uncertain = append(uncertain, op)`, `_ = op`),
 	walked("TestCheckEqualsTryingEveryOrder", "The pending writes of a gap may fill it, but not exceed it.",
-		"consistency/gaps.go", `int64(cursor.filled) > m.room(`, `int64(cursor.filled)-1 > m.room(`),
+		"consistency/internal/question/gaps.go", `int64(cursor.filled) > m.room(`, `int64(cursor.filled)-1 > m.room(`),
 	walked("TestCheckEqualsTryingEveryOrder", "A write that may be idle occupies its position if it changes the state.",
-		"consistency/gaps.go", `		room--
+		"consistency/internal/question/gaps.go", `		room--
 `, ``),
 	walked("TestCheckEqualsTryingEveryOrder", "Only a known delete is exempt from the positions of its key.",
 		"oracles/positions.go", `effect.Removal == history.Removes`, `effect.Removal != history.Keeps`),

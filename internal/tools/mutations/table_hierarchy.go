@@ -1,24 +1,24 @@
 package main
 
 const (
-	ladderGo = "consistency/ladder.go"
-	chartGo  = "consistency/chart.go"
+	implicationsGo = "consistency/internal/levels/implications.go"
+	chartGo        = "consistency/internal/levels/chart.go"
 )
 
 // These rules are what is said of the levels: which implies which, and which
 // is local. A wrong row is no error of the checker, but the ladder concludes
 // from it, and a wrong flag splits what must not be split.
 var _ = add([]mutation{
-	onLitmus("Causal does not imply PRAM.", ladderGo, `{"causal", "writes-follow-reads"},`, `{"causal", "writes-follow-reads"}, {"causal", "pram"},`),
-	onLitmus("PRAM does not imply causal.", ladderGo, `{"pram", "monotonic-writes"},`, `{"pram", "monotonic-writes"}, {"pram", "causal"},`),
-	onRandom("Ordered-sequential does not imply regular-sequential.", ladderGo, `{"ordered-sequential", "timeline"},`, `{"ordered-sequential", "timeline"}, {"ordered-sequential", "regular-sequential"},`),
-	onRandom("Regular does not imply sequential.", ladderGo, `{"regular", "safe"},`, `{"regular", "safe"}, {"regular", "sequential"},`),
+	onLitmus("Causal does not imply PRAM.", implicationsGo, `{"causal", "writes-follow-reads"},`, `{"causal", "writes-follow-reads"}, {"causal", "pram"},`),
+	onLitmus("PRAM does not imply causal.", implicationsGo, `{"pram", "monotonic-writes"},`, `{"pram", "monotonic-writes"}, {"pram", "causal"},`),
+	onRandom("Ordered-sequential does not imply regular-sequential.", implicationsGo, `{"ordered-sequential", "timeline"},`, `{"ordered-sequential", "timeline"}, {"ordered-sequential", "regular-sequential"},`),
+	onRandom("Regular does not imply sequential.", implicationsGo, `{"regular", "safe"},`, `{"regular", "safe"}, {"regular", "sequential"},`),
 	onLitmus("Causal memory implies PRAM only without compare-and-sets.", chartGo, `{"causal-memory", "pram", BlindOnly},`, `{"causal-memory", "pram", Stronger},`),
 	onRandom("Prefix-linearizable is prefix-sequential only without compare-and-sets.", chartGo, `{"prefix-sequential", "prefix-linearizable", BlindSame},`, `{"prefix-sequential", "prefix-linearizable", Same},`),
 	onRandom("A greater bound in time allows more, not less.", chartGo, `{"bounded-staleness:t=T", "bounded-staleness:t=T+", Stronger},`, `{"bounded-staleness:t=T+", "bounded-staleness:t=T", Stronger},`),
 	onRandom("Sequential is all four guarantees under one order, not three.", chartGo, `{"sequential", allGuaranteesName, Same},`, `{"sequential", guaranteesName + "read-your-writes+monotonic-reads+monotonic-writes", Same},`),
 	by("consistency", "TestHierarchyIsNeighbours", "The chart leaves out what follows from other rows.", chartGo, `if algo.ShortestPath(`, `if e.Blind && algo.ShortestPath(`),
-	by("consistency", "TestEveryLevelHasAPlace", "Every level has a place in the chart.", ladderGo, `	{"regular", "safe"},
+	by("consistency", "TestEveryLevelHasAPlace", "Every level has a place in the chart.", implicationsGo, `	{"regular", "safe"},
 `, ``),
 	onKeys("TestLocality", "Sequential allows keys apart that it does not allow together.", levelsGo,
 		`How to Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs\", 1979",`, `How to Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs\", 1979", local: true,`),

@@ -6,15 +6,15 @@ package main
 
 func init() {
 	// checked makes a row about the check of a proposed order.
-	checked := func(name, from, to string) mutation {
-		return by("oracles", "TestFollowingHintsEqualsReference", name, "engine/solver/paths/direct.go", from, to)
+	checked := func(name, file, from, to string) mutation {
+		return by("oracles", "TestFollowingHintsEqualsReference", name, "internal/witness/"+file, from, to)
 	}
 	add([]mutation{
-		checked("An order that hints suggest must be legal.", `if !p.legalByKey(linearization) {`, `if false && !p.legalByKey(linearization) {`),
-		checked("It must be legal on every key.", `if !p.legal(keys.Of(k)) {`, `if k == 0 && !p.legal(keys.Of(k)) {`),
-		checked("It must obey the clocks.", `return r.Obeyed(ops)`, `return r.Obeyed(ops) || true`),
-		checked("It must obey explicit edges.", `return r.Obeyed(order.Places(ops, p.Rules.View.N))`, `return r.Obeyed(order.Places(ops, p.Rules.View.N)) || true`),
-		checked("It must obey a relation that has an index.", `last(x, int32(at)+1) >= 0 {`, `last(x, int32(at)+1) >= 0 && false {`),
+		checked("An order that hints suggest must be legal.", "replay.go", `if legal < len(ops) {`, `if legal < 0 {`),
+		checked("It must be legal on every key.", "replay.go", `own)); err != nil {`, `own)); key == 0 && err != nil {`),
+		checked("It must obey the clocks.", "order.go", `return r.Obeyed(ops)`, `return r.Obeyed(ops) || true`),
+		checked("It must obey explicit edges.", "order.go", `return r.Obeyed(order.Places(ops, n))`, `return r.Obeyed(order.Places(ops, n)) || true`),
+		checked("It must obey a relation that has an index.", "order.go", `last(x, int32(at)+1) >= 0 {`, `last(x, int32(at)+1) >= 0 && false {`),
 		by("oracles", "TestFollowingHintsEqualsReference", "Hints that contradict each other are not followed.", "engine/hinted.go", ` && len(r.Findings) == 0`, ``),
 		by("oracles", "TestPlacesAreNumberedInOrder", "Places too far apart for one integer are ranked.", "oracles/orderby.go",
 			`room /= uint64(most[d]-least[d]) + 1`, `room /= 1`),

@@ -18,8 +18,8 @@ var inferRules = []mutation{
 	by("engine", "TestCallOrderEqualsBruteForce", "Call order: a configuration includes its state.", "engine/callorder.go", `s.state, s.rankLimit)`, `0, s.rankLimit)`),
 	by("engine", "TestCallOrderEqualsBruteForce", "Call order: a configuration includes what it leaves open.", "engine/callorder.go", `key = append(key, rank)`, ``),
 	by("consistency/porcupine", "TestLateReturnsMustBeLegal", "Drop-in: an operation that was taken for pending must be legal too.", "consistency/porcupine/pending.go", `falseIfPanics(func() bool { return step(x) })`, `x >= 0`),
-	stands("A linearization is performed on the model.", `at < len(linearization)`, `at < 0`),
-	stands("A linearization obeys the hard order.", `!p.obeyed(linearization)`, `false`),
+	stands("A linearization is performed on the model.", `return Legal(b, r.View, m, ops)`, `return nil`),
+	stands("A linearization obeys the hard order.", `!obeysRelation(b, v.N, ops, source.Relation)`, `source.Relation == nil`),
 	stands("A linearization holds every answered operation.", `!pending && !seen[x]`, `!pending && x < 0`),
 	stands("A linearization holds no operation twice.", `if seen[x] {`, `if false {`),
 	by("internal/algo", "TestShrink", "Delta debugging drops only what it can do without.", "internal/algo/shrink.go",
@@ -38,7 +38,7 @@ var inferRules = []mutation{
 
 // stands is a rule of what is asked of an order that was found by a guess.
 func stands(name, from, to string) mutation {
-	return by("engine", "TestOnlyOrdersStand", name, "engine/solver/paths/witness.go", from, to)
+	return by("engine", "TestOnlyOrdersStand", name, "internal/witness/order.go", from, to)
 }
 
 // guess is a rule of the inference of registers.
@@ -85,6 +85,6 @@ var returnRules = []mutation{
 		`append(lost, k.place[i] >= int32(returned))`, `append(lost, k.view.Info[i])`),
 }
 
-const explainGo = "consistency/explain.go"
+const explainGo = "consistency/internal/strategy/explain.go"
 
 func init() { add(inferRules, growRules, returnRules) }

@@ -11,7 +11,7 @@ package main
 const (
 	lagGo      = "engine/solver/lag/lag.go"
 	lagOrderGo = "engine/solver/lag/arrange.go"
-	maxStaleGo = "consistency/max_staleness.go"
+	maxStaleGo = "consistency/internal/levels/max_staleness.go"
 )
 
 var lagRules = []mutation{
@@ -22,7 +22,7 @@ var lagRules = []mutation{
 	by("consistency", "TestLagsEqualDirectComputation", "The reader that is called last misses the most.", "engine/solver/lag/sources.go", `k.begin[r] > k.begin[s.lastReader[w]]`, `k.begin[r] < k.begin[s.lastReader[w]]`),
 	bounded("The limit is raised only as far as needed.", lagOrderGo, `least == nil || lagIsLess(lag, *least, a.limit)`, `least == nil`),
 	by("consistency", "TestLagsEqualDirectComputation", "A read misses what follows it by its hints.", lagGo, `[2]int32{k.source[r], r}`, `[2]int32{k.source[r], -1}`),
-	by("consistency", "TestLagsEqualDirectComputation", "Fresh reads count in percentiles.", "consistency/lags.go", `quantiles(times, row.Reads)`, `quantiles(times, len(times))`),
+	by("consistency", "TestLagsEqualDirectComputation", "Fresh reads count in percentiles.", "consistency/internal/measure/lags.go", `quantiles(times, row.Reads)`, `quantiles(times, len(times))`),
 	by("consistency", "TestStaleCoresProveNoMore", "A core must miss more writes than the bound.", "engine/verify/stale.go", `s.piece.Missing > 0 && n >= s.piece.Missing`, `s.piece.Missing > 0 && n+1 >= s.piece.Missing`),
 	by("consistency", "TestStaleCoresProveNoMore", "A core must miss a write that is older than the bound.", "internal/leveldef/definition.go", `d.Bound) < v.Call[x]`, `d.Bound) <= v.Call[x]`),
 }

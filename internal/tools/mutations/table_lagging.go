@@ -1,10 +1,10 @@
 package main
 
 const (
-	missingGo = "consistency/missing.go"
-	cosmosGo  = "consistency/cosmos.go"
-	perOpGo   = "consistency/peroperation.go"
-	levelFile = "consistency/levelfile.go"
+	missingGo = "consistency/internal/levels/missing.go"
+	cosmosGo  = "consistency/internal/levels/cosmos.go"
+	perOpGo   = "consistency/internal/levels/peroperation.go"
+	levelFile = "consistency/internal/levels/levelfile.go"
 )
 
 // lagging is a rule of the levels whose reads may miss writes, guarded by the
@@ -44,10 +44,10 @@ var _ = add([]mutation{
 	lagging("A search tells the level what it takes back.", searchGo, `		if s.watcher != nil {
 			s.watcher.Unplaced(last.op)
 		}`, ``),
-	lagging("The window of a log counts writes of all keys.", "consistency/logwindow.go", `version{next, w.length + 1}), w.length+1)`, `version{next, int32(len(list))}), int32(len(list)))`),
-	lagging("The window of a log has k prefixes.", "consistency/logwindow.go", `list[1].since-1 < length-w.k+1`, `list[1].since-1 < length-w.k`),
-	lagging("A version that left the window is gone.", "consistency/logwindow.go", `	for len(list) > 1 && list[1]`, `	for false && list[1]`),
-	lagging("Where entries are counted over all keys, orders of keys do not merge.", togetherGo, `c.passed != nil && !c.level.spans`, `c.passed != nil`),
+	lagging("The window of a log counts writes of all keys.", "consistency/internal/levels/logwindow.go", `version{next, w.length + 1}), w.length+1)`, `version{next, int32(len(list))}), int32(len(list)))`),
+	lagging("The window of a log has k prefixes.", "consistency/internal/levels/logwindow.go", `list[1].since-1 < length-w.k+1`, `list[1].since-1 < length-w.k`),
+	lagging("A version that left the window is gone.", "consistency/internal/levels/logwindow.go", `	for len(list) > 1 && list[1]`, `	for false && list[1]`),
+	lagging("Where entries are counted over all keys, orders of keys do not merge.", togetherGo, `c.passed != nil && !c.level.Spans`, `c.passed != nil`),
 
 	classed("Real time does not bind what is untimed.", perOpGo, `return !list[i].Untimed }`, `return true }`),
 	classed("Session order does not bind what is sessionless.", perOpGo, `return !list[i].Sessionless }`, `return true }`),

@@ -1,9 +1,9 @@
 package main
 
 const (
-	ordersGo   = "consistency/orders.go"
-	togetherGo = "consistency/together.go"
-	levelsGo   = "consistency/levels.go"
+	ordersGo   = "consistency/internal/levels/orders.go"
+	togetherGo = "consistency/internal/strategy/together.go"
+	levelsGo   = "consistency/internal/levels/levels.go"
 )
 
 // These rules are the definitions of the levels and what may be decided key by
@@ -36,27 +36,26 @@ var _ = add([]mutation{
 		`	if v.Read == nil {
 		return spec.ErrCannotTell`, `	if false {
 		return spec.ErrCannotTell`),
-	by("consistency", "TestTimesRunForwards", "A bound in time refuses lines whose times run backwards.", "consistency/check.go",
+	by("consistency", "TestTimesRunForwards", "A bound in time refuses lines whose times run backwards.", "consistency/internal/question/no_times.go",
 		`case s.View.Order == history.ByLine:`, `case false:`),
-	by("consistency", "TestBoundInTimeNeedsTimes", "A bound in time refuses a history without times.", "consistency/check.go",
+	by("consistency", "TestBoundInTimeNeedsTimes", "A bound in time refuses a history without times.", "consistency/internal/question/no_times.go",
 		`case s.View.Untimed:`, `case false:`),
-	by("consistency", "TestOneKeyMayOnlyConvict", "One key alone may only convict at a level that is not local.", "consistency/check.go",
-		`	c.onlyConvicts(v)
-`, ``),
-	by("consistency", "TestNoLevelIsNoPass", "A level without a name or an order is refused.", "consistency/check.go",
-		`if level.Name == "" || level.Order == nil && level.views == nil && level.all == nil && !level.IsEventual() {`, `if false {`),
+	by("consistency", "TestOneKeyMayOnlyConvict", "One key alone may only convict at a level that is not local.", "consistency/internal/question/gate.go",
+		`q.onlyConvicts(v)`, ``),
+	by("consistency", "TestNoLevelIsNoPass", "A level without a name or an order is refused.", "consistency/internal/question/question.go",
+		`l.Name == "" || l.Order == nil && l.Views == nil && l.All == nil && !l.IsEventual()`, `false`),
 	by("consistency", "TestOnlyLocalLevelsAreSplit", "Sequential is not local.", levelsGo,
 		`How to Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs\", 1979",`, `How to Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs\", 1979", local: true,`),
 	by("consistency", "TestOnlyLocalLevelsAreSplit", "Ordered-sequential is not local.", levelsGo, `where A is the set of updates",`, `where A is the set of updates", local: true,`),
 	by("consistency", "TestOnlyLocalLevelsAreSplit", "Real-time-writes is not local.", levelsGo, `"Pine, arXiv 2608.17388, 2026",`, `"Pine, arXiv 2608.17388, 2026", local: true,`),
 	by("consistency", "TestOnlyLocalLevelsAreSplit", "Regular-sequential is not local.", levelsGo, `SOSP 2021",`, `SOSP 2021", local: true,`),
 
-	by("docs", "TestReasons", "Sessions that go beyond real time forbid splitting by key.", "consistency/split.go", `!s.PerKey && !c.sessionInRealTime(s)`, `!s.PerKey && false`),
+	by("docs", "TestReasons", "Sessions that go beyond real time forbid splitting by key.", "consistency/internal/question/split.go", `!s.PerKey && !q.sessionInRealTime(s)`, `!s.PerKey && false`),
 	by("consistency", "TestCulpritAmongKeys", "A key that is vacuous alone convicts nobody.", togetherGo, `return p.Kind == spec.Violation })]`, `return p.Kind != spec.Consistent })]`),
 	twin("The orders of the keys are merged under all hard order.", togetherGo, `slices.Clip(rules.Hard)`, `slices.Clip(rules.Hard[:0])`),
 	twin("The merged order keeps the orders of the keys.", togetherGo, `pairs = append(pairs, [2]int32{ops[lastWrite], op})`, `_ = op`),
 	by("consistency", "TestUnknownKeyIsNoPass", "Orders are merged only when every key has one.", togetherGo, `case spec.Consistent:`, `case spec.Consistent, spec.Unknown:`),
-	by("consistency", "TestKeysOverTheirShareOfMemory", "A key over its share of the memory is decided again with all of it.", "consistency/keys.go",
+	by("consistency", "TestKeysOverTheirShareOfMemory", "A key over its share of the memory is decided again with all of it.", "consistency/internal/strategy/keys.go",
 		`if workers > 1 && parts[i].Budget == budget.Memory {`, `if false {`),
 	by("engine/spec", "TestWorse", "A violation outranks what is unknown.", "engine/spec/verdict.go", `Violation: 3, Unknown: 2`, `Violation: 2, Unknown: 3`),
 	by("engine/spec", "TestWorse", "What is unknown outranks a pass.", "engine/spec/verdict.go", `Consistent: 1, Violation: 3, Unknown: 2`, `Consistent: 2, Violation: 3, Unknown: 1`),

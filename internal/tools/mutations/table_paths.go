@@ -179,9 +179,9 @@ var _ = add([]mutation{
 		`		if used[r] {`, `		if false {`),
 	by("engine/solver/paths", "TestEngineSearchTakesNoPath", "A search that was asked for takes no path.", "engine/fastpath.go",
 		`Engines: plan.Auto | plan.Fast,`, `Engines: plan.Auto | plan.Fast | plan.Search,`),
-	by("engine/solver/paths", "TestReplayEqualsModel", "The plain container gives out the next element.", "engine/solver/paths/replay.go",
+	by("engine/solver/paths", "TestReplayEqualsModel", "The plain container gives out the next element.", "internal/witness/container.go",
 		`return length > 0 && s.next() == a.Value[op]`, `return length > 0`),
-	by("engine/solver/paths", "TestReplayEqualsModel", "The plain container is empty when nothing is in it.", "engine/solver/paths/replay.go",
+	by("engine/solver/paths", "TestReplayEqualsModel", "The plain container is empty when nothing is in it.", "internal/witness/container.go",
 		`return a.Index == nil && length == 0 ||`, `return a.Index == nil ||`),
 
 	by("engine/order", "TestIntervals", "An interval does not end before it begins.", intervalsGo,

@@ -53,8 +53,8 @@ var _ = add([]mutation{
 		`if !ok && registerLike(s) {`, `if false {`),
 	by("consistency", "TestManyKeysBeforeMerge", "A path over all keys comes before a merge of many operations.", togetherGo,
 		`c.mayMerge() && c.view.N > threshold.Interleave`, `false`),
-	by("consistency", "TestManyKeysBeforeMerge", "Keys that are interleaved by time must obey hard order.", togetherGo,
-		`engine.Confirm(engine.Task{Rules: c.rules, Budget: c.budget}, linearization)`, `nil`),
+	by("consistency", "TestManyKeysBeforeMerge", "Keys that are interleaved by time must obey hard order.", "consistency/internal/question/clauses.go",
+		`return source.Hint`, `return true`),
 	by("engine/solver/paths", "TestInterleaveAtATie", "At a tie, what must return is interleaved first.", "engine/solver/paths/interleave.go",
 		`slack := times[i] < due`, `slack := times[i] <= due`),
 	by("consistency", "TestManyKeysBeforeMerge", "A violation of real time says nothing about a weaker level.", "engine/strategies.go",
@@ -63,8 +63,6 @@ var _ = add([]mutation{
 		`preferRealTime = c.triesRealTime()`, `preferRealTime = false`),
 	by("consistency", "TestLinearizableKeysAreInterleaved", "Real time comes before the fast paths for keys that are to be merged.", "engine/realtime.go",
 		`if !t.PreferRealTime {`, `if true {`),
-	by("engine/solver/paths", "TestCheckBindsPendingOnlyIfPlaced", "A pending operation in a linearization obeys hard order.", "engine/solver/paths/witness.go",
-		`if !f.Ready(x) {
-			return false`, `if !f.Ready(x) {
-			return true`),
+	by("engine/solver/paths", "TestCheckBindsPendingOnlyIfPlaced", "A pending operation in a linearization obeys hard order.", "internal/witness/order.go",
+		`return relation.Precedes(y, x)`, `return false && relation.Precedes(y, x)`),
 })

@@ -16,9 +16,9 @@ func init() {
 	add([]mutation{
 		loop("A violation counts only if its strategy can prove one.", `&& strategy.Proves&Violation != 0`, ``),
 		loop("A pass counts only if its strategy can prove one.", ` || strategy.Proves&Pass == 0`, ``),
-		loop("A pass counts only if its witness holds.", `err = l.problem.Confirm(o.Witness)`, `err = nil`),
-		by("consistency", "TestWitnessOfANewStrategyIsChecked", "A history's witness is checked.", "consistency/check.go", `return engine.Confirm(job, witness)`, `_ = job; return nil`),
-		by("consistency", "TestWitnessOfANewStrategyIsChecked", "A witness is replayed on the model.", "engine/decide.go", `return j.fast.Check(witness, j.replay)`, `return j.fast.Check(witness)`),
+		loop("A pass counts only if its witness holds.", `err = l.problem.Confirm(&o)`, `err = nil`),
+		by("consistency/internal/strategy", "TestWitnessOfANewStrategyIsChecked", "A history's witness is checked.", "consistency/internal/strategy/check.go", `return c.question.Test(c.budget, o)`, `return nil`),
+		by("consistency/internal/strategy", "TestWitnessOfANewStrategyIsChecked", "A witness is replayed on the model.", "consistency/internal/question/clauses.go", `witness.Legal(b, v, m, ops)`, `witness.Legal(b, v, m, nil)`),
 		loop("No strategy is asked after a final one.", `if strategy.Final {`, `if false {`),
 		loop("The order step runs before any strategy that relies on it.", `if l.applies(orderStep) {`, `if false {`),
 		commits("A snapshot holds the earlier writers of what its transaction writes.", `max(oldest, replaced+1)`, `max(oldest, min(replaced, 0))`),

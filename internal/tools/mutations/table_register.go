@@ -31,7 +31,7 @@ var _ = add([]mutation{
 	pruned("What an operation that is taken back could have read is free again.", searchGo, `			s.inst.move(last.op, 1)
 `, ``),
 
-	by("engine", "TestWitnessOfAPathIsChecked", "The order that a fast path finds is checked.", "engine/fastpath.go", `return j.fast.Check(line, a.Replays...)`, `return nil`),
+	by("engine", "TestWitnessOfAPathIsChecked", "The order that a fast path finds is checked.", "engine/decide.go", `return Confirm(j.Task, o.Witness)`, `return nil`),
 	{Name: "What was noted of all operations is not what is asked of some.", File: "engine/spec/tokens.go", Old: `k.view == k.whole && k.numbers.count == 0`, New: `k.numbers.count == 0`, Package: "./engine/spec", Test: "TestDecodedOnDemand"},
 	{Name: "What was noted has numbers of its own.", File: "engine/spec/tokens.go", Old: `k.view == k.whole && k.numbers.count == 0`, New: `k.view == k.whole`, Package: "./engine/spec", Test: "TestDecodedOnDemand"},
 	by("consistency", "TestCulpritAmongKeys", "Operations that are grouped by key are looked up by their row.", machineGo, `t.rows[op] = e.row[i]`, `t.rows[op] = i`),

@@ -31,7 +31,7 @@ var _ = add([]mutation{
 	tableRule(rowClaimsTest, "a row may be from before the log.", rowClaimsGo,
 		`isListed || isAssumed`, `isListed`),
 	tableRule(rowClaimsTest, "where updates may be lost, a statement need not count its snapshot.",
-		"consistency/isolation_rows.go", `if !p.Strength.KeepsUpdates() {`, `if false {`),
+		"consistency/internal/strategy/isolation_rows.go", `if !p.Strength.KeepsUpdates() {`, `if false {`),
 	by("engine/solver/txn", "TestRowClaimsAgreeWithSerialOrders", "An update that counted a row found one.", rowClaimsGo,
 		`case verbUpdateExisting, verbDeleteExisting:`, `case verbDeleteExisting:`),
 })

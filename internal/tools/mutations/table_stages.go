@@ -14,6 +14,6 @@ func init() {
 			`ofCell[d.cell[next]].last)`, `ofCell[d.cell[next]].first)`),
 		staged("A read precedes the whole cell of a write that waits for it.", `ofCell[cell].first)`, `ofCell[cell].last)`),
 		by("consistency", "TestFollowingHintsKeepsTheStalenessBound", "The hinted order must keep the bound on versions.",
-			"consistency/max_staleness.go", ` || c.confirmMissedWrites(r, o.Witness) != nil`, ``),
+			"consistency/internal/question/clauses.go", `return level.CheckMissedWrites(s.Rules(), ops)`, `return nil`),
 	})
 }

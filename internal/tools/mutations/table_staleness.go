@@ -1,9 +1,9 @@
 package main
 
 const (
-	stalenessGo = "consistency/staleness.go"
-	readAgesGo  = "consistency/staleness_reads.go"
-	boundsGo    = "consistency/ladder_bounds.go"
+	stalenessGo = "consistency/internal/measure/staleness.go"
+	readAgesGo  = "consistency/internal/measure/staleness_reads.go"
+	boundsGo    = "consistency/internal/measure/ladder_bounds.go"
 )
 
 // stalenessRules are those of how stale reads were, and of the smallest bounds
@@ -41,7 +41,7 @@ var stalenessRules = []mutation{
 	by("consistency", "TestLadderBoundsAreSmallest", "The smallest t is the greatest age.", boundsGo, `t.low = m.Total.MaxTime - 1`, `t.low = m.Total.MaxTime`),
 	by("consistency", "TestLadderBoundsAreSmallest", "A bound that holds is not the smallest while a lesser one may hold.", boundsGo, `!b.found || b.low+1 < b.high`, `!b.found`),
 	by("consistency", "TestLadderBoundsAreSmallest", "As many versions as a key has are enough.", boundsGo, `min(int64(most)+1, maxLadderK)`, `min(int64(most)/2, maxLadderK)`),
-	by("consistency", "TestLadderNamesOracles", "A rung says which oracles it was checked with.", "consistency/ladder.go", `	r.Oracles = oracleNames(o)
+	by("consistency", "TestLadderNamesOracles", "A rung says which oracles it was checked with.", "consistency/internal/measure/ladder.go", `	r.Oracles = oracleNames(o)
 `, ``),
 }
 

@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/errs"
 )
 
@@ -41,7 +42,7 @@ func parseRequirement(text string) (requirement, error) {
 	req := requirement{text: strings.Join(strings.Fields(text), " ")}
 	m := regexp.MustCompile(requirementSyntax).FindStringSubmatch(strings.ToLower(req.text))
 	if m == nil || m[3] != "" && m[7] != "" {
-		return req, errs.Usagef("--require: invalid requirement %q; expected e.g. 'ok(put) > 100', "+
+		return req, errs.Usagef("--require: invalid requirement %q; expected complete, or e.g. 'ok(put) > 100', "+
 			"'pending < 5%%', 'ok during faults', 'ok during each fault' "+
 			"or 'ok(get) after faults'", text)
 	}
@@ -76,8 +77,14 @@ type Calls interface {
 	Return(i int) int64
 }
 
+// IsComplete reports whether text is the requirement that a pass has no warning. It counts no operations.
+func IsComplete(text string) bool { return strings.EqualFold(strings.TrimSpace(text), "complete") }
+
 // Validate returns an error if text is not a requirement.
 func Validate(text string) error {
+	if IsComplete(text) {
+		return nil
+	}
 	_, err := parseRequirement(text)
 	return err
 }
@@ -86,6 +93,13 @@ func Validate(text string) error {
 // those in v.Unmet. The verdicts of single keys stay as they are. about has the notes of the history.
 func Apply(requirements []string, v *spec.Verdict, calls Calls, about *history.About) {
 	for _, text := range requirements {
+		if IsComplete(text) {
+			if v.Kind == spec.Consistent && len(v.Warnings) > 0 {
+				reservations := phrase.Join(v.Warnings, ", and ", func(w spec.Warning) string { return w.Brief })
+				v.Unmet = append(v.Unmet, "required a complete check, but "+reservations)
+			}
+			continue
+		}
 		req, _ := parseRequirement(text)
 		if why := req.whyUnmet(calls, anomaly.Faults(about)); why != "" {
 			v.Unmet = append(v.Unmet, fmt.Sprintf("required %s, but %s", req.text, why))

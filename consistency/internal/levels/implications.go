@@ -1,0 +1,85 @@
+package levels
+
+import (
+	"slices"
+	"strings"
+
+	"pinyon/engine/solver/txn"
+	"pinyon/internal/algo"
+)
+
+// implications are pairs of levels: whatever the first allows, the second
+// allows. A test holds them to random histories.
+var implications = [][2]string{
+	{"linearizable", "regular-sequential"},
+	{"linearizable", "ordered-sequential"},
+	{"linearizable", "regular"},
+	{"regular-sequential", "real-time-writes"},
+	{"ordered-sequential", "real-time-writes"},
+	{"ordered-sequential", "timeline"},
+	{"real-time-writes", "sequential"},
+	{"real-time-writes", "prefix-linearizable"},
+	{"sequential", "prefix-sequential"},
+	{"sequential", "per-key-sequential"},
+	{"sequential", "causal-memory"},
+	{"sequential", "causal-convergence"},
+	{"causal-memory", "causal"},
+	{"sequential", "pram"}, // causal-memory allows two cas from one value, in two views
+	{"causal-convergence", "causal"},
+	{"causal-convergence", sessionName},
+	{sessionName, "read-your-writes+monotonic-writes"},
+	{sessionName, "monotonic-reads"},
+	{sessionName, "writes-follow-reads"},
+	{"read-your-writes+monotonic-writes", "read-your-writes"},
+	{"read-your-writes+monotonic-writes", "monotonic-writes"},
+	{"causal", "writes-follow-reads"},
+	{"pram", "monotonic-writes"},
+	{"per-key-sequential", "read-your-writes"},
+	{"per-key-sequential", "monotonic-reads"},
+	{"writes-follow-reads", "monotonic-writes"},
+	{"regular", "safe"},
+	{"regular", "regular-weak"},
+	{"regular", "timeline"},
+	{"timeline", "prefix-linearizable"},
+}
+
+// Implications lists pairs of levels in which the first implies the second. It leaves out the
+// pairs that follow from others.
+func Implications() [][2]string { return slices.Clone(implications) }
+
+// Implies reports whether the level weaker allows every history that the level stronger allows.
+func Implies(stronger, weaker string) bool {
+	if stronger == weaker {
+		return true
+	}
+	if IsIsolation(stronger) && IsIsolation(weaker) {
+		return txn.LevelNamed(stronger).Implies(*txn.LevelNamed(weaker))
+	}
+	if strings.Contains(stronger+weaker, "+") { // the list has only one conjunction of several
+		if more, fewer := guaranteesOf(stronger), guaranteesOf(weaker); fewer != 0 && fewer&^more == 0 {
+			return true
+		}
+	}
+	return slices.ContainsFunc(implications, func(p [2]string) bool { return p[0] == stronger && Implies(p[1], weaker) })
+}
+
+// WithoutParameters are the levels without parameters, stronger ones first.
+func WithoutParameters() (names []string) {
+	for _, f := range singleFamilies {
+		if f.params == "" {
+			names = append(names, f.name)
+		}
+	}
+	algo.SortStableFunc(names, func(a, b string) int { return reach(b) - reach(a) })
+	return names
+}
+
+// reach counts the levels that a level implies.
+func reach(name string) (n int) {
+	for _, f := range singleFamilies {
+		if Implies(name, f.name) {
+			n++
+		}
+	}
+	return n
+}

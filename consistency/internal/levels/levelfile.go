@@ -1,0 +1,214 @@
+package levels
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+
+	"pinyon/engine/history"
+	"pinyon/engine/history/strictyaml"
+	"pinyon/engine/order"
+	"pinyon/oracles/rule"
+)
+
+// levelFile is a level per operation as its file says it.
+type levelFile struct {
+	strictyaml.File
+	name    string
+	fields  rule.Fields
+	classes []class
+}
+
+// class is one line of operations: whom it is about, and what it promises.
+type class struct {
+	when *rule.Rule
+	what Entitlement
+}
+
+// LoadLevel implements consistency.LoadLevel.
+func LoadLevel(path string, data []byte) (Level, error) {
+	f := &levelFile{File: strictyaml.File{Path: path, Data: data, What: "a level", Has: "the keys level, version and operations"}}
+	root, err := f.Parse()
+	if err != nil {
+		return Level{}, err
+	}
+	if err := f.read(root); err != nil {
+		return Level{}, err
+	}
+	l := PerOperation(f.name, f.classifier())
+	l.Order = f.ordering(l.Order)
+	l.Text = string(data)
+	return l, nil
+}
+
+// ordering is the order of the level, with a look at what the classes ask.
+func (f *levelFile) ordering(inner func(v *history.View, r *order.Rules) error) func(v *history.View, r *order.Rules) error {
+	return func(v *history.View, r *order.Rules) error {
+		for k, c := range f.classes {
+			b, err := c.when.Bind(v)
+			if err != nil {
+				return err
+			}
+			lacking := 0
+			for i := range int32(v.N) {
+				if b.Eval(i, i) == rule.Unknown {
+					lacking++
+				}
+			}
+			if lacking > 0 {
+				r.Notice("%d of %d operations lack a hint that class %d of level %s uses, so they do not match it", lacking, v.N, k+1, f.name)
+			}
+		}
+		return inner(v, r)
+	}
+}
+
+func (f *levelFile) read(root *strictyaml.Node) (err error) {
+	if root.Form != strictyaml.Table {
+		return f.At(root, "a level must be a mapping (level, version, fields, operations), got %s", root.Form)
+	}
+	if err := f.KnownKeys(root, "a level", "level", "version", "fields", "operations"); err != nil {
+		return err
+	}
+	name, version, ops := root.Get("level"), root.Get("version"), root.Get("operations")
+	for _, k := range []struct {
+		n    *strictyaml.Node
+		what string
+	}{{name, "level (the level's name)"}, {version, "version"}, {ops, "operations (the list of classes)"}} {
+		if k.n == nil {
+			return f.At(root, "missing key %s", k.what)
+		}
+	}
+	if f.name, err = f.Word(name, "the level's name"); err != nil {
+		return err
+	}
+	if err := f.ownName(name); err != nil {
+		return err
+	}
+	if version.Form != strictyaml.Scalar || version.Tag != "!!int" || version.Text != "1" {
+		return f.At(version, "the version must be 1")
+	}
+	if f.fields, err = rule.ReadFields(&f.File, root.Get("fields")); err != nil {
+		return err
+	}
+	if ops.Form != strictyaml.List || len(ops.Items) == 0 {
+		return f.At(ops, "operations must be a list of classes, each with the keys when, level and session")
+	}
+	for _, n := range ops.Items {
+		c, err := f.class(n)
+		if err != nil {
+			return err
+		}
+		f.classes = append(f.classes, c)
+	}
+	return nil
+}
+
+// ownName keeps the names of levels apart.
+func (f *levelFile) ownName(n *strictyaml.Node) error {
+	if strings.Trim(f.name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") != "" {
+		return f.At(n, "invalid level name %q: use only letters, digits, - _ and .", f.name)
+	}
+	for _, known := range append(Names(), "all", "osc", "rsc") {
+		if f.name == known && known != sessionName && known != "eventual" { // files may have used these first
+			return f.At(n, "%s is the name of another level", f.name)
+		}
+	}
+	return nil
+}
+
+func (f *levelFile) class(n *strictyaml.Node) (c class, err error) {
+	if n.Form != strictyaml.Table {
+		return c, f.At(n, "a class must be a mapping (when, level, session), got %s", n.Form)
+	}
+	if err := f.KnownKeys(n, "a class", "when", "level", "session"); err != nil {
+		return c, err
+	}
+	when, level := n.Get("when"), n.Get("level")
+	if when == nil || level == nil {
+		return c, f.At(n, "a class needs both when and level")
+	}
+	if c.when, err = f.condition(when); err != nil {
+		return c, err
+	}
+	if c.what, err = f.promise(level); err != nil {
+		return c, err
+	}
+	session := n.Get("session")
+	if session == nil {
+		return c, nil
+	}
+	word, err := f.Word(session, "session")
+	switch {
+	case err != nil:
+		return c, err
+	case word != "keep" && word != "drop":
+		return c, f.At(session, "session must be keep or drop, got %s", word)
+	}
+	c.what.Sessionless = word == "drop"
+	return c, nil
+}
+
+func (f *levelFile) condition(n *strictyaml.Node) (*rule.Rule, error) {
+	r, err := rule.ReadCondition(&f.File, n, "when", f.fields)
+	if err == nil && !r.OnlyA() {
+		return nil, f.At(n, "the condition of a class can only use a, not b")
+	}
+	return r, err
+}
+
+// promise reads the level of a class.
+func (f *levelFile) promise(n *strictyaml.Node) (e Entitlement, err error) {
+	word, err := f.Word(n, "level")
+	if err != nil {
+		return e, err
+	}
+	switch base, rest, _ := strings.Cut(word, ":"); {
+	case word == "linearizable":
+		return e, nil
+	case word == "serializable":
+		return Entitlement{Untimed: true}, nil
+	case base == "bounded-staleness":
+		p, err := parseParams(rest)
+		if err == nil {
+			err = p.only(false, true) // no bound in versions, and one in time
+		}
+		if err != nil {
+			return e, f.At(n, "level %s: %v", word, err)
+		}
+		return Entitlement{Early: p.t}, nil
+	}
+	return e, f.At(n, "the level of a class must be linearizable, serializable or bounded-staleness:t=DURATION, got %s", word)
+}
+
+// classifier binds the conditions to a View when it is first asked about it.
+func (f *levelFile) classifier() func(v *history.View, i int32) Entitlement {
+	var mutex sync.Mutex
+	var bound *history.View
+	var conditions []*rule.Bound
+	bind := func(v *history.View) []*rule.Bound {
+		mutex.Lock()
+		defer mutex.Unlock()
+		if bound == v {
+			return conditions
+		}
+		var fresh []*rule.Bound
+		for _, c := range f.classes {
+			b, err := c.when.Bind(v)
+			if err != nil {
+				panic(fmt.Errorf("a class of %s: %w", f.name, err))
+			}
+			fresh = append(fresh, b)
+		}
+		bound, conditions = v, fresh
+		return fresh
+	}
+	return func(v *history.View, i int32) Entitlement {
+		for k, b := range bind(v) {
+			if b.Eval(i, i) == rule.True {
+				return f.classes[k].what
+			}
+		}
+		return Entitlement{}
+	}
+}

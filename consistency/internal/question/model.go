@@ -1,0 +1,57 @@
+package question
+
+// This file makes the machines that step the model, and applies the model's own rules.
+
+import (
+	"context"
+	"fmt"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// Machine returns a deterministic machine for v under the level's validity. It stops when ctx is done.
+func (q *Question) Machine(ctx context.Context, v *history.View) (spec.Machine, error) {
+	m := spec.Interruptible(q.Subject.Machine(ctx, v, q.Debug))
+	if q.Level.Validity.Over == nil {
+		return spec.Deterministic(m), nil
+	}
+	m, err := q.Level.Validity.Over(m, v)
+	if err != nil {
+		return nil, fmt.Errorf("level %s: %w", q.Level.Name, err)
+	}
+	return spec.Deterministic(m), nil
+}
+
+// PlainMachines returns a function that makes a machine for v, without the level's validity.
+func (q *Question) PlainMachines(ctx context.Context, v *history.View) func() spec.Machine {
+	return func() spec.Machine { return spec.Interruptible(q.Subject.Machine(ctx, v, q.Debug)) }
+}
+
+// InterruptibleSubject returns a copy of the subject whose machines stop when ctx is done.
+func (q *Question) InterruptibleSubject(ctx context.Context) *spec.Subject {
+	s := *q.Subject
+	s.Machine = func(_ context.Context, v *history.View, _ bool) spec.Machine { return q.PlainMachines(ctx, v)() }
+	return &s
+}
+
+// BrokenRule returns the violation of a rule of the model that no single step can test, or nil. For example, two SQL
+// inserts cannot both create the same row, unless a delete can have come between them.
+func (q *Question) BrokenRule() *spec.Part {
+	proof := q.brokenRule()
+	if proof == nil {
+		return nil
+	}
+	return &spec.Part{Kind: spec.Violation, Engine: "model", Proof: proof}
+}
+
+func (q *Question) applyModelRules() *spec.Proof {
+	if q.hasLinearizableRule() {
+		return q.Subject.BrokenRule(q.View, "linearizable")
+	}
+	return q.Subject.BrokenRule(q.View, "")
+}
+
+func (q *Question) hasLinearizableRule() bool {
+	return q.Subject.RefuteLinearizable != nil && q.Level.IsLinearizable(q.View)
+}

@@ -1,0 +1,109 @@
+package question
+
+import (
+	"slices"
+
+	"pinyon/consistency/internal/levels"
+	"pinyon/engine/order"
+)
+
+// splits reports whether the history may be split by key: the level is local,
+// and no hard order between operations of different keys goes beyond real
+// time (docs/ARCHITECTURE.md, section 8).
+func (q *Question) splits() bool {
+	if !q.Level.Local || q.hintsContradictKeys() {
+		return false
+	}
+	if q.Level.IsMaxStaleness { // a promise about each key, whatever hints say across keys
+		return true
+	}
+	for _, s := range q.Rules.Hard {
+		if s.CrossKey {
+			return false
+		}
+		if s.Name == order.SessionName && !s.PerKey && !q.sessionInRealTime(s) {
+			return false
+		}
+	}
+	return true
+}
+
+// sessionInRealTime reports whether every session edge between operations of
+// different keys is a real-time edge too. Where a return and the next call
+// stand at one instant, or within the clock error, it need not be, and then
+// two keys can forbid together what each allows alone.
+func (q *Question) sessionInRealTime(session order.Source) bool {
+	clock, ok := session.Relation.(*order.Clock)
+	if !ok {
+		return false
+	}
+	if len(q.View.KeyName) == 1 {
+		return true
+	}
+	last := q.lastOfOtherKey(clock)
+	for b, a := range last {
+		if a >= 0 && !q.inRealTime(a, int32(b)) {
+			return false
+		}
+	}
+	return true
+}
+
+// lastOfOtherKey finds for each operation the last one of its session before
+// it with another key (-1: none). Earlier ones returned no later.
+func (q *Question) lastOfOtherKey(session *order.Clock) []int32 {
+	v := q.View
+	bySession := levels.SortedBySession(v, session)
+	last := make([]int32, v.N)
+	type pair struct{ a, b int32 } // last operation, and last one of another key than a's
+	latest := make([]pair, len(v.ProcessName))
+	for p := range latest {
+		latest[p] = pair{-1, -1}
+	}
+	before := slices.Clone(latest) // as it was before the siblings of x
+	for _, x := range bySession {
+		p := latest[v.Process[x]]
+		ok := p.a >= 0
+		if !ok || !v.Siblings(p.a, x) {
+			before[v.Process[x]] = p
+		}
+		last[x] = -1
+		if p := before[v.Process[x]]; p.a >= 0 && session.In[x] != order.InNever {
+			if v.Key[p.a] != v.Key[x] {
+				last[x] = p.a
+			} else {
+				last[x] = p.b
+			}
+		}
+		if session.Out[x] == order.OutNever {
+			continue
+		}
+		switch {
+		case !ok:
+			latest[v.Process[x]] = pair{x, -1}
+		case v.Key[p.a] == v.Key[x]:
+			latest[v.Process[x]] = pair{x, p.b}
+		default:
+			latest[v.Process[x]] = pair{x, p.a}
+		}
+	}
+	return last
+}
+
+// inRealTime reports whether a source of real time orders a before b.
+func (q *Question) inRealTime(a, b int32) bool {
+	for i := range q.Rules.Hard {
+		if s := &q.Rules.Hard[i]; s.Name == order.RealTimeName && s.Precedes(a, b) {
+			return true
+		}
+	}
+	return false
+}
+
+// hintsContradictKeys reports whether an oracle has found a contradiction between operations of different keys.
+// The history must then not be split, because no single key would show it.
+func (q *Question) hintsContradictKeys() bool {
+	return slices.ContainsFunc(q.Rules.Findings, func(f order.Finding) bool {
+		return slices.ContainsFunc(f.Ops, func(x int32) bool { return q.View.Key[x] != q.View.Key[f.Ops[0]] })
+	})
+}

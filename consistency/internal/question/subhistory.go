@@ -1,0 +1,97 @@
+package question
+
+import (
+	"context"
+	"slices"
+
+	"pinyon/engine/budget"
+	"pinyon/engine/order"
+	"pinyon/engine/plan"
+	"pinyon/engine/spec"
+)
+
+// Subhistory is some operations of a Question, usually one key or all. It numbers them from 0. It is not safe for
+// concurrent use.
+type Subhistory struct {
+	question *Question
+	ops      []int32 // ascending positions in the question's View
+	rules    *order.Rules
+	machine  spec.Machine
+}
+
+// Subhistory returns the subhistory of the given operations, which must be ascending.
+func (q *Question) Subhistory(ops []int32) *Subhistory { return &Subhistory{question: q, ops: ops} }
+
+// Rules returns the rules of s, with its View.
+func (s *Subhistory) Rules() *order.Rules {
+	switch q := s.question; {
+	case s.rules != nil:
+	case len(s.ops) == q.View.N:
+		s.rules = q.Rules
+	default:
+		s.rules = q.Rules.Slice(s.ops, q.View.Slice(s.ops))
+	}
+	return s.rules
+}
+
+// Machine is Question.Machine for s. Every call returns the same machine, so that a test can reuse the steps that a
+// search has cached.
+func (s *Subhistory) Machine(ctx context.Context) (m spec.Machine, err error) {
+	if s.machine == nil {
+		s.machine, err = s.question.Machine(ctx, s.Rules().View)
+	}
+	return s.machine, err
+}
+
+// Positions returns the position in s of each of some operations of the question. ok is false if one is not in s.
+func (s *Subhistory) Positions(ops []int32) (positions []int32, ok bool) {
+	positions = slices.Clone(ops)
+	for i, op := range ops {
+		if op >= 0 && int(op) < len(s.ops) && s.ops[op] == op {
+			continue
+		}
+		position, found := slices.BinarySearch(s.ops, op)
+		if !found {
+			return nil, false
+		}
+		positions[i] = int32(position)
+	}
+	return positions, true
+}
+
+// TestOrder returns nil if an order of s meets the clauses, apart from the conditions. Call it within b.Run.
+func (s *Subhistory) TestOrder(b budget.Budget, ops []int32) error {
+	return s.newTrial(evidence{order: slices.Clone(ops)}).run(b, s, isNoCondition)
+}
+
+// TestConditions returns nil if p, which is the pass of s in o, meets the conditions. Call it within b.Run.
+func (s *Subhistory) TestConditions(b budget.Budget, o *plan.Outcome, p *spec.Part) error {
+	t, err := s.trialOf(o, p)
+	if err != nil {
+		return err
+	}
+	return t.run(b, s, isCondition)
+}
+
+// Test returns nil if each pass in o meets the clauses, apart from the conditions. Call it within b.Run.
+func (q *Question) Test(b budget.Budget, o *plan.Outcome) error {
+	if !q.allowsShapeOf(o) {
+		return errShape
+	}
+	if o.Keys == nil {
+		_, err := q.tryPart(b, o, &o.Part, q.All(), isNoCondition)
+		return err
+	}
+	for i, key := range q.Keys() {
+		if o.Keys[i].Kind != spec.Consistent {
+			continue
+		}
+		if _, err := q.tryPart(b, o, &o.Keys[i], key.Ops, isNoCondition); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func isCondition(c *clause) bool   { return c.follow != nil }
+func isNoCondition(c *clause) bool { return c.follow == nil }

@@ -1,0 +1,75 @@
+package question
+
+// This file writes the parts of a verdict that say what was asked, and words the reasons of the undecided parts.
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/engine/budget"
+	"pinyon/engine/spec"
+)
+
+// newVerdict returns a verdict on q that has no parts yet, and so is no pass.
+func (q *Question) newVerdict() *spec.Verdict {
+	s := q.Subject
+	v := &spec.Verdict{
+		Kind:         spec.Unknown,
+		Model:        s.Model,
+		Level:        strings.Join(append(oracleNames(q), q.Level.Name), "-"),
+		Oracles:      oracleNames(q),
+		Notices:      slices.Concat(s.Notices, q.Rules.Notices),
+		ReadsByHints: q.HasWindow(),
+		Counts: spec.Counts{
+			OK: s.OK, Fail: s.Failed, Info: s.Unanswered, Constrained: s.Constrained, Keys: len(s.View.KeyName),
+		},
+	}
+	if q.Level.Notice != "" {
+		v.Notices = append(v.Notices, q.Level.Notice)
+	}
+	return v
+}
+
+// WorstVerdict returns the worst verdict among the parts that were not skipped: a violation, else unknown, else a
+// pass, else vacuous.
+func WorstVerdict(parts []spec.Part) spec.Kind {
+	kind := spec.Vacuous
+	for i := range parts {
+		if !parts[i].Skipped {
+			kind = spec.Worse(kind, parts[i].Kind)
+		}
+	}
+	return kind
+}
+
+// finishPart words the reason of an unknown part.
+func finishPart(p *spec.Part) {
+	if p.Kind != spec.Unknown || p.Reason != "" {
+		return
+	}
+	states := fmt.Sprintf("%d states", p.States)
+	if p.States == 1 {
+		states = "1 state"
+	}
+	p.Reason = budget.Reason(p.Budget) + " after " + states
+	if p.Budget != budget.Cancelled && p.Placed > 0 {
+		p.Reason += fmt.Sprintf("; the longest order found has %d of %d operations", p.Placed, p.Ops)
+		if p.Stuck != "" {
+			p.Reason += ", and stops before " + p.Stuck
+		}
+	}
+}
+
+// onlyConvicts takes back what one key alone cannot show: at a level that is
+// not local, the other keys may still forbid what each key allows.
+func (q *Question) onlyConvicts(v *spec.Verdict) {
+	p := &v.Parts
+	if q.OnlyKey == nil || len(q.Subject.View.KeyName) < 2 || q.Split || len(*p) != 1 || (*p)[0].Kind != spec.Consistent {
+		return
+	}
+	(*p)[0].Kind, (*p)[0].Witness = spec.Unknown, nil
+	(*p)[0].Views, (*p)[0].Saw, (*p)[0].Arbitration = nil, nil, nil
+	(*p)[0].Reason = "this key passes on its own, but the level applies to all keys together; " +
+		"check without --key to get a verdict"
+}

@@ -1,0 +1,208 @@
+package strategy
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"pinyon/consistency/internal/levels"
+	"pinyon/consistency/internal/question"
+	"pinyon/engine"
+	"pinyon/engine/budget"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/plan"
+	"pinyon/engine/spec"
+)
+
+// checker is one check on its way, and the problem that the table of strategies decides.
+// All its outcomes have positions in view.
+type checker struct {
+	question *question.Question
+	// These repeat fields of the question; see ask.
+	subject *spec.Subject
+	level   levels.Level
+	view    *history.View
+	whole   []int32
+	rules   *order.Rules
+	split   bool
+
+	budget   budget.Budget // of the row that runs
+	opts     Options
+	engine   plan.Engine
+	serial   bool // look for a serial order, whatever the isolation level
+	progress *progress
+	started  time.Time
+
+	isOneOfSeveralModels bool // byGroups will combine its verdict with those of the other models
+	triesLikeliestStart  bool // byLikeliestStart is running
+
+	// These go to the gate; see question.Answer.
+	warnings     []spec.Warning
+	reservations []question.Reservation
+	gaveUp       bool
+
+	// What rows leave for later ones.
+	acyclic   bool        // hard order has no cycle, and hints do not contradict each other
+	undecided string      // why the isolation checker cannot tell
+	stalled   bool        // the search for a linearization ran out of states
+	unserial  bool        // the history has no serial order
+	passed    []spec.Part // the keys, if each passes alone
+	keyStates int64       // what it took to decide them
+}
+
+// progress counts the parts to decide, and those decided.
+type progress struct{ parts, done atomic.Int64 }
+
+// CheckSubject builds the question, lets the strategies answer it, and returns the verdict of the gate.
+func CheckSubject(ctx context.Context, s *spec.Subject, level levels.Level, o Options) (v *spec.Verdict, err error) {
+	defer func() {
+		if r := recover(); r != nil {
+			v, err = nil, question.PanicError(s, r)
+		}
+	}()
+	c := &checker{opts: WithDefaults(o), started: time.Now(), progress: &progress{}}
+	if c.engine, err = plan.ParseEngine(o.Engine); err != nil {
+		return nil, err
+	}
+	q, b, end, err := Start(ctx, s, level, o)
+	if err != nil {
+		return nil, err
+	}
+	defer end()
+	c.ask(q)
+	c.budget = b
+	defer c.watch()()
+	answer, err := c.answer()
+	if err != nil {
+		return nil, err
+	}
+	if v, err = q.Gate(b, answer); err != nil {
+		return nil, err
+	}
+	for i := 0; o.HasOnlyKey && i < len(v.Parts); i++ {
+		v.Parts[i].Translate(func(x int32) int32 { return c.whole[x] })
+	}
+	if !o.NoAdvice {
+		c.noteSwappedWrites(v)
+		c.noteMissedPost(v)
+	}
+	v.Elapsed = time.Since(c.started)
+	return v, nil
+}
+
+// ask makes q the question that c decides.
+func (c *checker) ask(q *question.Question) {
+	c.question = q
+	c.subject = q.Subject
+	c.level = q.Level
+	c.view = q.View
+	c.whole = q.Whole
+	c.rules = q.Rules
+	c.split = q.Split
+}
+
+// asking returns a copy of c that decides q.
+func (c *checker) asking(q *question.Question) *checker {
+	other := *c
+	other.ask(q)
+	return &other
+}
+
+// answer decides the question, and returns what the gate needs.
+func (c *checker) answer() (a question.Answer, err error) {
+	if broken := c.question.BrokenRule(); broken != nil { // no order can help then
+		a.Part = *broken
+	} else if a.Outcome, err = c.runWithConditions(); err != nil {
+		return a, err
+	}
+	if a.Keys == nil {
+		a.Key = c.opts.OnlyKey
+		a.Ops = c.view.N
+		a.Elapsed = time.Since(c.started)
+	}
+	c.warnOfRowCounts(&a.Outcome)
+	// The isolation checker does not work by key, but its verdict on a single object is reported like any other key's.
+	if a.Keys == nil && c.checksIsolation() && c.split && !c.opts.NoSplit && len(c.view.KeyName) == 1 {
+		a.Keys = []spec.Part{a.Part}
+		a.Keys[0].Key = c.view.KeyName[0]
+		a.Keys[0].Plan = nil
+	}
+	a.GaveUp = c.gaveUp
+	a.Reservations = c.reservations
+	a.Warnings = c.warnings
+	return a, nil
+}
+
+// run runs the table of strategies.
+func (c *checker) run() (plan.Outcome, error) {
+	o, err := plan.Run(OrderStep, Strategies, c.engine, c, c.budget)
+	if errors.Is(err, plan.ErrEngine) {
+		err = fmt.Errorf("%w: level %s is not supported by the %s engine; it needs --engine auto", question.ErrOptions, c.level.Name, c.engine)
+	}
+	return o, err
+}
+
+// SetBudget implements plan.Problem.
+func (c *checker) SetBudget(b budget.Budget) { c.budget = b }
+
+// Confirm implements plan.Problem.
+func (c *checker) Confirm(o *plan.Outcome) error { return c.question.Test(c.budget, o) }
+
+// oneOrder reports whether the check looks for one legal order of all operations.
+func (c *checker) oneOrder() bool { return c.level.HasSingleOrder() && !c.checksIsolation() }
+
+// mayContradict is false where each part will look for a cycle of its own.
+func (c *checker) mayContradict() bool {
+	if c.level.Views != nil {
+		return len(c.rules.Findings) > 0 && slices.Contains(c.view.Info, false)
+	}
+	return !c.acyclic && (c.checksIsolation() || c.checksKeysFirst()) && slices.Contains(c.view.Info, false)
+}
+
+func (c *checker) byOrder() (plan.Outcome, error) {
+	o, err := engine.Contradiction(c.rules, c.budget)
+	c.acyclic = o.Kind == spec.Unknown
+	return o, c.malformed(c.all(), o.Proof, err)
+}
+
+// withoutViolations turns the violations of o into unknown parts, for a reason.
+func withoutViolations(o plan.Outcome, reason string) plan.Outcome {
+	excuse := func(p *spec.Part) {
+		if p.Kind == spec.Violation {
+			*p = spec.Part{Key: p.Key, Ops: p.Ops, Kind: spec.Unknown, Engine: p.Engine, States: p.States, Reason: reason, Plan: p.Plan}
+		}
+	}
+	excuse(&o.Part)
+	for i := range o.Keys {
+		excuse(&o.Keys[i])
+	}
+	return o
+}
+
+// watch calls Options.Progress until the returned function is called.
+func (c *checker) watch() (stop func()) {
+	if c.opts.Progress == nil {
+		return func() {}
+	}
+	done, ended, b := make(chan struct{}), make(chan struct{}), c.budget
+	go func() {
+		defer close(ended)
+		tick := time.NewTicker(200 * time.Millisecond)
+		defer tick.Stop()
+		for {
+			select {
+			case <-done:
+				return
+			case <-tick.C:
+				states, bytes := b.Progress()
+				c.opts.Progress(Progress{PartsDone: int(c.progress.done.Load()), Parts: int(c.progress.parts.Load()),
+					States: states, Memory: bytes, Elapsed: time.Since(c.started)})
+			}
+		}
+	}()
+	return func() { close(done); <-ended }
+}

@@ -1,0 +1,146 @@
+package strategy
+
+// This file looks for an order in which each pending write has a free position in the log. Of the strategies,
+// only the walk along the log knows that rule. The order from another one mostly needs only a small repair, and
+// otherwise the walk decides.
+
+import (
+	"slices"
+
+	"pinyon/consistency/internal/question"
+	"pinyon/engine"
+	"pinyon/engine/budget"
+	"pinyon/engine/order"
+	"pinyon/engine/plan"
+	"pinyon/engine/solver/walk"
+	"pinyon/engine/spec"
+)
+
+// The limits of the general search for an order that fits the gaps. It is far worse at that than the walk, and only
+// settles the short histories whose other conditions the walk does not know.
+const (
+	maxOpsToSearchGaps = 1000
+	statesToSearchGaps = 50_000
+)
+
+// hasGaps reports whether a pending write of r needs a free position.
+func hasGaps(r *order.Rules) bool {
+	log := walk.LogOf(r)
+	return log != nil && log.OwnPositions
+}
+
+// fitIntoLog decides a subhistory that has gaps, or returns unknown. witness is an order that obeys everything but the
+// conditions. The result is a pass once accept has taken a legal order that obeys hard order. Operations are positions
+// in r.View.
+func (c *checker) fitIntoLog(
+	b budget.Budget, r *order.Rules, witness []int32, accept func([]int32) bool,
+) (spec.Part, error) {
+	unknown := spec.Part{Kind: spec.Unknown}
+	keys := slices.DeleteFunc(r.View.Keys(), func(ops []int32) bool { return len(ops) == 0 })
+	sharesLog := len(keys) > 1 && walk.LogOf(r).AllKeys()
+	try := func(candidate []int32) bool {
+		if candidate != nil && sharesLog {
+			candidate = c.handOutPositions(b, r, candidate)
+		}
+		return candidate != nil && c.confirmPart(b, r, candidate) == nil && accept(candidate)
+	}
+	if sharesLog && try(witness) {
+		return spec.Part{}, nil
+	}
+	if !c.engine.Has(plan.Auto) {
+		return unknown, nil
+	}
+	// Where reads count the writes of all keys, a key alone cannot tell what is legal.
+	if len(keys) > 1 && !c.level.Spans {
+		merged, err := c.walkEachKey(b, r, keys)
+		if err != nil || merged.Kind == spec.Violation || merged.Kind == spec.Consistent && try(merged.Witness) {
+			return merged, err
+		}
+	}
+	if len(keys) > 1 && !sharesLog {
+		return unknown, nil
+	}
+	whole, err := c.walk(b, r, r.View.Positions(), func(*walk.Problem) {})
+	if whole.Kind == spec.Consistent && !try(whole.Witness) {
+		return unknown, err
+	}
+	return whole, err
+}
+
+// handOutPositions moves the pending writes of a legal order among the operations of other keys, so that each has a
+// free position in the log that the keys share. The result is a guess, or nil.
+func (c *checker) handOutPositions(b budget.Budget, r *order.Rules, witness []int32) []int32 {
+	v := r.View
+	// The other conditions may need more pending writes, and those need positions too.
+	numberings := question.NumberingMonitors(r, c.subject, c.question.PlainMachines(b.Context(), v))
+	witness = withPendingWrites(v, numberings, witness, b)
+	if witness == nil {
+		return nil
+	}
+	log := walk.LogOf(r)
+	var occupying []int32
+	occupies := question.OccupationTest(c.subject, r, log, c.question.PlainMachines(b.Context(), v))
+	for _, op := range witness {
+		if occupies(op) {
+			occupying = append(occupying, op)
+		}
+	}
+	return walk.Fit(r, log, witness, occupying)
+}
+
+// walkEachKey walks along the log for each key alone. The result is the first violation, or a pass with the merged
+// orders, or unknown. keys are lists of positions in r.View.
+func (c *checker) walkEachKey(b budget.Budget, r *order.Rules, keys [][]int32) (spec.Part, error) {
+	var bounds *walk.Bounds
+	if log := walk.LogOf(r); log.AllKeys() {
+		bounds = walk.BoundsOf(r, log)
+	}
+	var parts []spec.Part
+	for _, ops := range keys {
+		part, err := c.walk(b, r, ops, func(p *walk.Problem) {
+			if bounds != nil {
+				p.Bounds = bounds.Slice(ops)
+			}
+		})
+		if err != nil || part.Kind != spec.Consistent {
+			part.Culprit = r.View.KeyName[r.View.Key[ops[0]]]
+			return part, err
+		}
+		parts = append(parts, part)
+	}
+	merged, err := mergeKeys(b, r, parts, c.readsCommute())
+	if merged == nil {
+		return spec.Part{Kind: spec.Unknown}, err
+	}
+	return spec.Part{Witness: merged}, nil
+}
+
+// walk walks along the log over some operations of r. adjust may change the problem first.
+func (c *checker) walk(b budget.Budget, r *order.Rules, ops []int32, adjust func(*walk.Problem)) (spec.Part, error) {
+	if len(ops) < r.View.N {
+		r = r.Slice(ops, r.View.Slice(ops))
+	}
+	job, err := c.engineTask(b.Share(engine.WalkStates(len(ops))), r)
+	if err != nil {
+		return spec.Part{Kind: spec.Unknown}, err
+	}
+	result := engine.Walk(job, adjust)
+	part := spec.Part{Kind: result.Kind, Engine: engine.WalkEngine, States: result.States}
+	switch result.Kind {
+	case spec.Consistent:
+		part.Witness = result.Order
+	case spec.Violation:
+		part.Proof = &spec.Proof{Kind: spec.ProofExhausted}
+		state := spec.DescribeState(job.Machine, result.State)
+		part.Explain = &spec.Explanation{Prefix: result.Order, Op: result.Stuck, Before: -1, State: state}
+	}
+	part.Translate(func(x int32) int32 { return ops[x] })
+	return part, nil
+}
+
+// withoutGaps returns r without its logs.
+func withoutGaps(r *order.Rules) *order.Rules {
+	lenient := *r
+	lenient.Logs = nil
+	return &lenient
+}

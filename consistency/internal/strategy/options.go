@@ -1,0 +1,98 @@
+package strategy
+
+import (
+	"cmp"
+	"context"
+	"runtime"
+	"time"
+
+	"pinyon/consistency/internal/levels"
+	"pinyon/consistency/internal/question"
+	"pinyon/engine/budget"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+)
+
+// Options tune a check; the zero value uses the defaults.
+type Options struct {
+	Oracles    []order.Oracle
+	Engine     string        // "" or "auto", "search" (or "sweep"), "wing-gong", "brute"
+	MaxStates  int64         // 0: no limit; per key at levels that are split
+	MaxMemory  int64         // bytes; 0: half of what the machine or its cgroup allows
+	Timeout    time.Duration // 0: 60 s; negative: none
+	Workers    int           // 0: GOMAXPROCS
+	NoSplit    bool          // one verdict for all keys, whatever the level; engines but auto then look at no key alone
+	FailFast   bool          // stop at the first violation in key order
+	OnlyKey    string        // check this key only ("" all); see HasOnlyKey
+	HasOnlyKey bool
+	Debug      bool // check that steps leave their argument alone
+	Mute       bool // verdicts and proofs alone, no explanations, which can take longer than the verdict
+	NoAdvice   bool // after a pass, skip the further checks that can only add a notice about a stricter level
+	// Progress, where set, is called now and then from one goroutine.
+	Progress func(Progress)
+	// Known, where set, is a verdict of CheckSubject for the same history and options, at a
+	// built-in level. Climb and CountAnomalies do not repeat that check.
+	Known *spec.Verdict
+	// Stricter, where set, is a verdict of CheckSubject for the same history and level, under oracles that allow no
+	// more than these do. If keys are decided apart, those that passed there are not checked again.
+	Stricter *spec.Verdict
+
+	// See ForLadder.
+	isRung, isNotLinearizable bool
+
+	_ struct{}
+}
+
+// Progress is how far a check has come.
+type Progress struct {
+	PartsDone, Parts int
+	States           int64
+	Memory           int64 // bytes held by searches
+	Elapsed          time.Duration
+}
+
+// DefaultTimeout, 60 seconds, is the time limit of a check whose Options set none.
+const DefaultTimeout = 60 * time.Second
+
+// ForLadder returns o for one of many checks of a history, at different levels, which need no evidence.
+func ForLadder(o Options, isNotLinearizable bool) Options {
+	o.Mute = true
+	o.isRung = true
+	o.isNotLinearizable = isNotLinearizable
+	return o
+}
+
+// WithDefaults returns o with a default in each limit that is not set.
+func WithDefaults(o Options) Options {
+	if !o.HasOnlyKey {
+		o.OnlyKey = ""
+	}
+	if o.Workers <= 0 {
+		o.Workers = runtime.GOMAXPROCS(0)
+	}
+	o.MaxMemory = cmp.Or(o.MaxMemory, budget.DefaultMemory())
+	o.Timeout = cmp.Or(o.Timeout, DefaultTimeout)
+	return o
+}
+
+// Start separates the options that give a check its meaning from its limits. It builds the question from the first,
+// and starts a budget with the second. Unless there is an error, the caller must call end.
+func Start(
+	ctx context.Context, s *spec.Subject, level levels.Level, o Options,
+) (q *question.Question, b budget.Budget, end func(), err error) {
+	started := time.Now()
+	terms := question.Terms{Subject: s, Level: level, Oracles: o.Oracles, Debug: o.Debug}
+	if o.HasOnlyKey {
+		terms.OnlyKey = new(o.OnlyKey)
+	}
+	if q, err = question.New(terms); err != nil {
+		return nil, b, nil, err
+	}
+	o = WithDefaults(o)
+	left := o.Timeout
+	if left > 0 { // the level and the oracles have taken some
+		left = max(left-time.Since(started), time.Nanosecond)
+	}
+	b, end = budget.Start(ctx, left, o.MaxStates, o.MaxMemory)
+	return q, b, end, nil
+}

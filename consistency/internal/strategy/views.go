@@ -1,0 +1,35 @@
+package strategy
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"pinyon/engine/plan"
+	"pinyon/engine/solver/views"
+)
+
+func (c *checker) viewsProblem() views.Problem {
+	p := c.question.ViewsProblem(c.budget)
+	p.Mute = c.opts.Mute
+	p.NoOrders = c.opts.isRung
+	return p
+}
+
+// byViews decides a level without a single order, all keys together.
+func (c *checker) byViews() (o plan.Outcome, err error) {
+	defer c.question.Blame(c.all(), &err)
+	p := c.viewsProblem()
+	part, err := c.level.Views(p)
+	switch {
+	case errors.Is(err, views.ErrHintCycle): // the order step finds that cycle again, and makes it a proof
+		return c.byOrder()
+	case errors.Is(err, views.ErrModel) && c.subject.Transactional && strings.HasPrefix(c.level.Name, "causal"):
+		return o, fmt.Errorf("level %s: %w; for transactions, use transactional-causal", c.level.Name, err)
+	case errors.Is(err, views.ErrModel) && c.subject.Transactional:
+		return o, fmt.Errorf("level %s: %w; for transactions, strong-session-read-atomic and transactional-causal have session guarantees", c.level.Name, err)
+	case err != nil:
+		return o, fmt.Errorf("level %s: %w", c.level.Name, err)
+	}
+	return plan.Outcome{Part: part}, nil
+}

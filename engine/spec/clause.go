@@ -1,0 +1,37 @@
+package spec
+
+import "slices"
+
+// ClauseKind names one kind of requirement that a check makes of a history. More kinds may be added.
+type ClauseKind string
+
+// The kinds of clause.
+const (
+	ClauseOrder     ClauseKind = "order"     // the order that the level requires
+	ClauseHints     ClauseKind = "hints"     // the order that an oracle derives from hints
+	ClauseSteps     ClauseKind = "steps"     // each result fits the model
+	ClauseValidity  ClauseKind = "validity"  // which versions the level lets a read see, if not just the latest
+	ClauseRules     ClauseKind = "rules"     // the rules of the model that no single step can test
+	ClauseNumbering ClauseKind = "numbering" // each write that changes something has a number of its own
+	ClauseGaps      ClauseKind = "gaps"      // each pending write that takes effect has a free position in the log
+	ClauseAnalysis  ClauseKind = "analysis"  // an analysis, such as set-full
+)
+
+// Clause is one requirement of a check, with how it was established.
+type Clause struct {
+	Kind ClauseKind
+	Name string // of the level, model, oracle or analysis that requires it
+	// Keys counts the keys that it covers, if an analysis checks some keys and the level others. Otherwise it is 0.
+	Keys int
+	// Decider names the algorithm whose answer was taken, if the pass has no evidence for all of the clause.
+	Decider string
+	// Unchecked says what part of the clause was not checked, or is "". A pass then has a Warning.
+	Unchecked string
+
+	_ struct{}
+}
+
+// LeavesUnchecked reports whether some clause of this kind was not checked in full.
+func (v *Verdict) LeavesUnchecked(kind ClauseKind) bool {
+	return slices.ContainsFunc(v.Clauses, func(c Clause) bool { return c.Kind == kind && c.Unchecked != "" })
+}
