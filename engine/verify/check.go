@@ -116,6 +116,9 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 		return cannot("an oracle order was provided, but the proof uses no oracle"), nil
 	}
 	d, notes := f.withHints(d, s)
+	if f.IgnoresNumbering {
+		notes = append(notes, "the proof does not claim that each change has a number of its own")
+	}
 	if f.IgnoresGaps {
 		notes = append(notes, "the proof does not claim that the log has room for its pending writes")
 	}

@@ -68,6 +68,9 @@ type File struct {
 	// ExactHints says that the order of a pass claims to follow FitsHints and ReadsByHints. Without it, the order
 	// claims only to obey the pairs of the oracles.
 	ExactHints bool `json:"exact_hints,omitempty"`
+	// IgnoresNumbering says that the order of a pass does not claim that each write which changes something has a
+	// number of its own.
+	IgnoresNumbering bool `json:"ignores_numbering,omitempty"`
 	// IgnoresGaps says that the order of a pass does not claim that each pending write has a free position in the log.
 	IgnoresGaps bool         `json:"ignores_gaps,omitempty"`
 	Oracles     []OracleText `json:"oracles,omitempty"`
@@ -191,6 +194,7 @@ func NewFile(s *spec.Subject, level string, v *spec.Verdict) *File {
 	}
 	f.ReadsByHints = v.ReadsByHints
 	f.ExactHints = len(v.Oracles) > 0
+	f.IgnoresNumbering = v.LeavesUnchecked(spec.ClauseNumbering)
 	f.IgnoresGaps = v.IgnoresGaps && v.Kind != spec.Violation
 	for i := range v.Parts {
 		p := &v.Parts[i]

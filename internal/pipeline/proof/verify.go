@@ -259,6 +259,9 @@ func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b in
 		return nil, err
 	}
 	v.proof.Contradictions = rules.Contradictions
+	if v.proof.IgnoresNumbering {
+		rules.Numberings = nil
+	}
 	if v.proof.IgnoresGaps {
 		rules.Logs = nil
 	}
