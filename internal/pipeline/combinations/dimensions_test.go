@@ -19,6 +19,7 @@ const (
 	level
 	oracle
 	design
+	sources
 	timeouts
 	keys
 	clockError
@@ -43,20 +44,25 @@ const (
 var dimensions = [dimensionCount]struct {
 	name   string
 	values []string // the first is the plain one
+	common []string // those with many rules, which are drawn three times as often
 	plain  int      // the percentage of draws that prefer the plain value
 	// inQuestion says that the dimension may change the verdict. The others choose a phrasing.
 	inQuestion bool
 	// warning is a regular expression that matches a warning that the setting was not used.
 	warning string
 }{
-	object: {name: "object", inQuestion: true, plain: 15,
-		values: []string{"kv", "scans", "transactions", "counter", "mutex", "lease", "none"}},
+	object: {name: "object", inQuestion: true,
+		values: []string{"kv", "scans", "transactions", "counter", "mutex", "lease", "none"},
+		common: []string{"kv", "scans", "transactions"}},
 	analysis: {name: "analysis", inQuestion: true, plain: 85,
 		values: []string{"none", "monotonic-ids", "counter-bounds"}},
-	level:  {name: "level", inQuestion: true, plain: 30, values: levelNames()},
-	oracle: {name: "oracle", inQuestion: true, plain: 15, values: schemeNames(), warning: "oracle|hint|gaps"},
+	level: {name: "level", inQuestion: true, plain: 30, values: levelNames(), common: []string{maxStaleness}},
+	oracle: {name: "oracle", inQuestion: true, plain: 15, values: schemeNames(), warning: "oracle|hint|gaps",
+		common: []string{"key-version", "etcd"}},
 	design: {name: "design", inQuestion: true, plain: 10, warning: "positions=|gaps",
 		values: []string{"unstated", "strictest", "idle-writes=same", "deletes=restart", "positions=shared"}},
+	// A get may have a further hint that names the write that it saw.
+	sources:  {name: "sources", inQuestion: true, values: []string{"unrecorded", "recorded"}},
 	timeouts: {name: "timeouts", inQuestion: true, plain: 20, values: []string{"none", "some", "with hints"}},
 	keys:     {name: "keys", inQuestion: true, values: []string{"1", "2", "3"}},
 	clockError: {name: "clock error", inQuestion: true, plain: 35, warning: "clock.error",
@@ -76,7 +82,7 @@ var dimensions = [dimensionCount]struct {
 	format: {name: "format", plain: 20, values: []string{
 		"native", "events", "two files", "table", "table without times", "Jepsen by time", "Jepsen by lines"}},
 	dialect: {name: "dialect", plain: 60,
-		values: []string{"plain", "other operations", "own answers", "decimals", "failed cas"}},
+		values: []string{"plain", "other operations", "own answers", "guessed answers", "decimals", "failed cas"}},
 	statedIn:   {name: "stated in", values: []string{"options", "header"}},
 	engine:     {name: "engine", plain: 55, values: []string{"auto", "search", "wing-gong", "brute"}},
 	split:      {name: "split", plain: 70, values: []string{"auto", "never"}},
@@ -164,7 +170,7 @@ var needs = [][]condition{
 		not(is(format, "table without times"))},
 	{not(is(object, "kv")), plain(nilRead), not(levelOfViews), is(dialect, "plain", "other operations")},
 	{not(plain(analysis)), plain(initial), not(is(modelForm, "program"))},
-	{weakIsolation, is(object, "transactions")},
+	{weakIsolation, is(object, "transactions"), is(engine, "auto", "search")},
 	{levelOfViews, is(modelForm, "built in", "several", "YAML")},
 	{is(level, "causal"), plain(oracle)},
 
@@ -176,6 +182,7 @@ var needs = [][]condition{
 	{is(oracle, "times"), is(oracleForm, "YAML rules"), not(is(format, "table without times", "Jepsen by lines"))},
 	{is(oracle, "applied-index"), not(is(format, "Jepsen by time", "Jepsen by lines"))}, // :index numbers their lines
 	{is(oracle, "etcd"), is(design, "unstated", "positions=shared")},
+	{not(plain(sources)), is(oracle, "etcd"), is(object, "kv", "scans")},
 	{is(oracle, "postgres"), is(design, "unstated", "strictest")},
 	{is(design, "deletes=restart"), is(oracle, "key-version"), is(object, "kv", "scans"), plain(modelForm)},
 
@@ -184,6 +191,7 @@ var needs = [][]condition{
 	{is(initial, "unknown"), builtInModel},
 	{is(initial, "given"), not(is(modelForm, "several"))},
 	{is(format, "table without times"), plain(ties)},
+	{is(dialect, "guessed answers"), is(modelForm, "built in", "several", "YAML"), plain(nilRead), plain(initial)},
 	{is(clockError, "by node"), nativeFormat},
 	{is(statedIn, "header"), nativeFormat},
 	{is(extra, "anomalies=true"), is(object, "transactions")},
@@ -223,12 +231,13 @@ func (d draw) complete(r *rand.Rand) draw {
 
 // drawValue sets a dimension to a value that goes with the others, and reports whether there is one.
 func (d *draw) drawValue(r *rand.Rand, dim dimension) bool {
-	candidates := r.Perm(len(dimensions[dim].values))
+	values := slices.Concat(dimensions[dim].values, dimensions[dim].common, dimensions[dim].common)
+	candidates := r.Perm(len(values))
 	if r.IntN(100) < dimensions[dim].plain {
 		candidates = slices.Insert(candidates, 0, 0)
 	}
 	for _, i := range candidates {
-		d[dim] = dimensions[dim].values[i]
+		d[dim] = values[i]
 		if d.isPossible() {
 			return true
 		}

@@ -81,6 +81,8 @@ func (d *draw) record(o operation) record {
 		r.out = ""
 	case d[dialect] == "own answers" && r.out == "null":
 		r.out = "77"
+	case d[dialect] == "guessed answers" && r.out == "null":
+		r.out = "-1"
 	case d[dialect] == "decimals" && r.f == "get" && r.out != "null":
 		r.out += ".0"
 	case d[dialect] == "failed cas" && r.out == "false":
@@ -149,7 +151,8 @@ func eventLines(records []record) (text string) {
 			fields = append(r.callFields(), field{"event", `"invoke"`})
 		}
 		if e.isCall || !r.pending || r.hints != nil {
-			text += jsonObject(append(fields, field{"id", fmt.Sprint(e.id)}, field{"time", nanoseconds(e.time)})...) + "\n"
+			fields = append(fields, field{"id", fmt.Sprint(e.id)}, field{"time", nanoseconds(e.time)})
+			text += jsonObject(fields...) + "\n"
 		}
 	}
 	return text
@@ -178,7 +181,8 @@ func tableLines(records []record, withTimes bool) (text, mapping string) {
 	for _, r := range records {
 		fields := append(r.callFields(), field{"out", r.out}, field{"outcome", quoted(r.outcome)})
 		if withTimes {
-			fields = append(fields, field{"invoke", nanoseconds(r.call)}, field{"return", cmp.Or(r.returnText(), "null")})
+			fields = append(fields, field{"invoke", nanoseconds(r.call)})
+			fields = append(fields, field{"return", cmp.Or(r.returnText(), "null")})
 		}
 		for _, f := range fields {
 			if f.value != "" {

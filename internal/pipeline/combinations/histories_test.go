@@ -29,7 +29,7 @@ func (d *draw) keyCount() int { return d.index(keys) + 1 }
 // and that setting. If it finds none, it returns dimensionCount, and a history that passes or fails at random.
 func decisiveHistory(r *rand.Rand, d draw) ([]operation, dimension) {
 	const attempts = 100
-	candidates := []dimension{analysis, level, oracle, oracle, design, clockError, ties, initial, nilRead, onlyKey}
+	candidates := []dimension{analysis, level, oracle, oracle, design, sources, clockError, ties, initial, nilRead, onlyKey}
 	candidates = slices.DeleteFunc(candidates, d.isPlain)
 	// Most settings can change a verdict in only one direction. Some histories are therefore chosen without regard to
 	// them, which shows a setting that has too much effect.
@@ -68,7 +68,7 @@ func randomHistory(r *rand.Rand, d *draw) []operation {
 	if slices.ContainsFunc(ops, writesWhatItRead) {
 		return randomHistory(r, d)
 	}
-	// A get may name only a completed write of its key, since the manual does not say exactly what another number means.
+	// A get may name only a completed write of its key, since the manual leaves open what another number means.
 	for i := range ops {
 		ops[i].sawNumber = namedWrite(ops, &ops[i])
 	}
@@ -214,6 +214,8 @@ func disturb(r *rand.Rand, d *draw, ops []operation) {
 		case "cas":
 			a.result = 1 - a.result
 		}
+	case kind <= 3 && o.sawNumber != 0:
+		o.sawNumber = pick(r, ops...).number
 	case kind <= 2 && !d.isPlain(oracle):
 		change := pick(r, -1, -1, -1, -2, -3, 1, 3)
 		for i := range pick(r, 1, len(ops)-at) {
@@ -221,8 +223,6 @@ func disturb(r *rand.Rand, d *draw, ops []operation) {
 				later.number = max(1, later.number+change)
 			}
 		}
-	case kind == 3 && o.sawNumber != 0:
-		o.sawNumber = pick(r, ops...).number
 	default:
 		shift := time.Duration(r.IntN(37)-16) * ms
 		o.call += shift

@@ -142,8 +142,8 @@ func sayTheSame(a, b draw) bool {
 	if !a.meets(storeOracle) {
 		return true
 	}
-	// The forms of a model differ in what they say of deletes and idle writes. An oracle file states its positions, where
-	// a built-in oracle only assumes them.
+	// The forms of a model differ in what they say of deletes and idle writes. An oracle file states its positions,
+	// where a built-in oracle only assumes them.
 	return a[modelForm] == b[modelForm] && (a[oracleForm] == b[oracleForm] || !a.isPlain(design))
 }
 

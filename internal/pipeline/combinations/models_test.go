@@ -123,7 +123,8 @@ func serveModel(name, needs string, requests io.Reader, replies io.WriteCloser) 
 		}
 		if request.Call == "describe" {
 			const reads = `["get","read","ping",{"f":"cas","out":false}]`
-			fmt.Fprintf(replies, `{"name":%q,"initial":0,"keys":"separate","reads":%s,"needs":%s}`+"\n", name, reads, needs)
+			const description = `{"name":%q,"initial":0,"keys":"separate","reads":%s,"needs":%s}`
+			fmt.Fprintf(replies, description+"\n", name, reads, needs)
 			continue
 		}
 		c := timedCall{Op: request.F, Arg: parseValue(string(request.In))}

@@ -44,6 +44,10 @@ func newNumbering(d *draw, ops []operation, how reading) *numbering {
 	}
 	// Only a built-in model can tell a write that stores the old value from one that does nothing.
 	n.idleKeeps = n.idleKeeps || n.countsChanges && !d.isPlain(modelForm)
+	// The models in Go and the programs do not say that a get finds the whole value of its key.
+	if !d.meets(builtInModel) && d[modelForm] != "YAML" {
+		n.sawHint = ""
+	}
 	if how == underOtherDesigns && d.isPlain(design) && !n.countsChanges {
 		n.idleKeeps = n.name != "postgres"
 		n.idleUnseen = n.name == "key-version"
@@ -91,7 +95,7 @@ func (n *numbering) admit(seen *numbers, o *operation, changed bool) bool {
 		}
 	case o.number == 0:
 	case !n.isStrict && (restarts || seen.deleted[scope]): // an absent key may report any number
-	case n.idleUnseen && !changed && (o.stores() || o.deletes()):
+	case n.idleUnseen && !changed && (!o.isRead() || o.actions[0].f == "cas"):
 	default:
 		if !n.admitNumber(seen, o, changed) {
 			return false

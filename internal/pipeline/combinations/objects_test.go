@@ -87,7 +87,7 @@ func (a action) apply(state int, call, ret time.Duration) (next, result int, pos
 	panic("unknown operation " + a.f)
 }
 
-// isRead reports whether the action cannot have changed the state, given its input and, unless it is pending, its result.
+// isRead reports whether the action cannot have changed the state. The result of a pending one is not known.
 func (a action) isRead(pending bool) bool {
 	switch a.f {
 	case "get", "read", "scan", "ping":

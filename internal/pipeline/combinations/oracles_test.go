@@ -74,6 +74,9 @@ func schemeNames() (names []string) {
 // scheme returns the scheme of the question's oracle under the stated design.
 func (d *draw) scheme() scheme {
 	s := schemes[d.index(oracle)]
+	if d.isPlain(sources) {
+		s.sawHint = ""
+	}
 	s.idleKeeps = d[design] == "idle-writes=same"
 	s.restarts = d[design] == "deletes=restart"
 	s.ownPositions = s.ownPositions && d[design] != "positions=shared"
@@ -118,7 +121,7 @@ func (d *draw) designSettings() []string {
 
 // oracleYAML returns the oracle as a file.
 func (d *draw) oracleYAML() string {
-	s := d.scheme()
+	s := schemes[d.index(oracle)]
 	fields := s.writeHint + ": int"
 	for _, hint := range []string{s.readHint, s.sawHint} {
 		if hint != "" && hint != s.writeHint {

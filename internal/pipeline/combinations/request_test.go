@@ -57,8 +57,8 @@ func newRequest(d draw, ops []operation) *request {
 	if !d.isPlain(nilRead) || strings.HasPrefix(d[format], "Jepsen") {
 		q.state("nil-read", d[nilRead], field{"nil_read", quoted(d[nilRead])})
 	}
-	if !d.isPlain(dialect) {
-		q.flags = append(q.flags, dialectFlags[d[dialect]])
+	if flag, isStated := dialectFlags[d[dialect]]; isStated {
+		q.flags = append(q.flags, flag)
 	}
 	for dim, flag := range (draw{onlyKey: "key", requirement: "require", engine: "engine", split: "split"}) {
 		if flag != "" && !d.isPlain(dimension(dim)) {
@@ -131,7 +131,8 @@ func (q *request) stateModel() {
 		q.state("model", name, field{"model", quoted(name)})
 		return
 	}
-	q.state("model", joinFields("%s=%s", ", ", patterns), field{"model", "{" + joinFields("%q:%q", ",", patterns) + "}"})
+	inHeader := field{"model", "{" + joinFields("%q:%q", ",", patterns) + "}"}
+	q.state("model", joinFields("%s=%s", ", ", patterns), inHeader)
 }
 
 func (q *request) stateInitial() {

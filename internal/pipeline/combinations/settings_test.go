@@ -175,7 +175,8 @@ func TestEverySettingIsKnown(t *testing.T) {
 	var help bytes.Buffer
 	execute([]string{"check", "--help"}, strings.NewReader(""), &help, &help)
 	var flags []string
-	for _, match := range regexp.MustCompile(`(?m)^  (?:-\w,|   ) --([\w-]+)`).FindAllStringSubmatch(help.String(), -1) {
+	flagLine := regexp.MustCompile(`(?m)^  (?:-\w,|   ) --([\w-]+)`)
+	for _, match := range flagLine.FindAllStringSubmatch(help.String(), -1) {
 		flags = append(flags, match[1])
 	}
 	options := append(exportedFields[pinyon.Options](), exportedFields[pinyon.Following]()...)

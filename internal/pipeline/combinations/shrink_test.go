@@ -26,7 +26,7 @@ func (tr trial) simplifications() (trials []trial) {
 		trials = append(trials, trial{tr.seed, tr.ops, slices.Delete(slices.Clone(tr.phrasings), i, i+1)})
 	}
 	// The dimensions in each group depend on each other.
-	groups := [][]dimension{{oracle, oracleForm, design}}
+	groups := [][]dimension{{oracle, oracleForm, design, sources}}
 	for dim := range dimensionCount {
 		if dim != object {
 			groups = append(groups, []dimension{dim})
