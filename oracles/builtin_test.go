@@ -125,6 +125,9 @@ func TestBuiltinsEqualTheirFiles(t *testing.T) {
 		t.Run(info.Name, func(t *testing.T) {
 			r, file := twinRand(uint64(4+k)), fileOf(t, info.Name)
 			native, err := Lookup(info.Name)
+			if err == nil && info.Name == "applied-index" { // the file states what is only a default otherwise
+				native, err = native.WithSettings([]string{"positions=own"})
+			}
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -45,7 +45,8 @@ func (d *document) findSharedPositions(n *numberedView, p *places, clock *order.
 			byPosition.unique = p.o.write[last:]
 		}
 	}
-	if slices.Equal(partNames(byPosition.unique), partNames(d.unique)) { // then unique finds them
+	isInPosition := func(hint part) bool { return slices.Contains(partNames(byPosition.unique), hint.name) }
+	if d.unique != nil && algo.All(d.unique, isInPosition) { // then unique finds them
 		return
 	}
 	v := *n.forUnique()

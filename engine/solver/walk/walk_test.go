@@ -25,6 +25,9 @@ func smallProblem(t *testing.T, r *rand.Rand) (*boundCase, func() walk.Problem) 
 			continue
 		}
 		rules := c.rules()
+		if len(rules.Findings) > 0 { // a check reports these before any strategy runs
+			continue
+		}
 		if completed := linear(r, rules); completed != nil {
 			return c, func() walk.Problem { return c.problem(t, rules, completed) }
 		}

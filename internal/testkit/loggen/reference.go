@@ -94,6 +94,9 @@ type judge struct {
 
 // Allows reports whether the case is consistent under the rule.
 func (c *Case) Allows(rule Rule) bool {
+	if c.OwnPositions && c.hasBatch() {
+		return false
+	}
 	groups := make([][]int, c.Keys)
 	for i, op := range c.ops {
 		group := 0
@@ -122,14 +125,19 @@ func (c *Case) AllowsOrder(order []int32) bool {
 func (c *Case) newJudge(rule Rule, members []int) *judge {
 	j := &judge{Case: c, rule: rule, members: members, seen: map[progress]bool{}}
 	j.gapsBind = c.OwnPositions && rule != NoGaps
+	return j
+}
+
+// hasBatch reports whether two writes certainly occupy one position.
+func (c *Case) hasBatch() bool {
 	for a := range c.ops {
 		for b := range a {
 			if c.certainlyOccupies(&c.ops[a]) && c.certainlyOccupies(&c.ops[b]) && c.tie(&c.ops[a], &c.ops[b]) {
-				j.gapsBind = false
+				return true
 			}
 		}
 	}
-	return j
+	return false
 }
 
 func (op *operation) isNumberedWrite() bool { return op.hinted && !op.pending && !op.isRead() }
@@ -245,6 +253,9 @@ func (j *judge) takePosition(p *progress, op *operation, changes bool) bool {
 	if changes && j.mayBeIdle(op) && j.followsReadOfItsPosition(p, op) {
 		return false
 	}
+	if changes && j.OwnPositions && j.IdleWritesStay && j.rule != Lenient && j.mayFollowWriteOfItsPosition(p, op) {
+		return false
+	}
 	log := j.logOf(op)
 	switch {
 	case !j.gapsBind, op.pending && j.isExempt(op), !op.pending && !op.hinted:
@@ -271,6 +282,19 @@ func (j *judge) followsReadOfItsPosition(p *progress, op *operation) bool {
 		read := &j.ops[k]
 		return p.placed[k] && read.isRead() && j.tie(read, op) && (read.key == op.key || j.rule != Lenient)
 	})
+}
+
+// mayFollowWriteOfItsPosition reports whether another write has reported the position of the write op, and is either
+// placed or outside the order.
+func (j *judge) mayFollowWriteOfItsPosition(p *progress, op *operation) bool {
+	for i := range j.ops {
+		other := &j.ops[i]
+		mayBeEarlier := p.placed[i] || !slices.Contains(j.members, i)
+		if other != op && mayBeEarlier && other.hinted && !other.isRead() && j.tie(other, op) {
+			return true
+		}
+	}
+	return false
 }
 
 func (j *judge) sharesPosition(op *operation) bool {
