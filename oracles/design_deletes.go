@@ -187,7 +187,7 @@ func (k keyNumbers) keyMayAlwaysRestart(ops []int32, start int64, realTime *orde
 		returns = returns[at+1:]
 		return true
 	}
-	// The lowest number of any history looks like a start. So an unusual one counts only if the keys also begin with it.
+	// The lowest number of any history looks like a start. So an unusual one counts only if the keys begin with it.
 	isAbsent := start > highestUsualStart
 	var deleteCall, deleteReturn, lastPeriodEnd int64 = order.InNever, order.InNever, order.InNever
 	for _, op := range writes {

@@ -19,7 +19,8 @@ func noteIfUnordered(v *history.View, s scope, r *order.Rules) {
 	}
 	mayOrder := func(source order.Source) bool { return mayOrderAPair(v, s, source.Relation) }
 	if !slices.ContainsFunc(sources, mayOrder) && pairsOf(s.groups(v)) > 0 {
-		r.Unused = append(r.Unused, order.UnusedRule{Rule: "the order", Why: "the hints put no operation before another"})
+		const why = "the hints put no operation before another"
+		r.Unused = append(r.Unused, order.UnusedRule{Rule: "the order", Why: why})
 	}
 }
 

@@ -14,6 +14,8 @@ and before the next write of its key.`
 		orderBy:   numberLine("zxid", "zxid"),
 		unique:    anyParts([]string{"zxid"}),
 		readsFrom: &readsFrom{read: "mzxid", write: "zxid", grows: true},
-		design:    design{idleWrites: idleNew, deletes: deletesContinue, positions: positionsOwn, expiresTogether: true},
+		design: design{
+			idleWrites: idleNew, deletes: deletesContinue, positions: positionsOwn, expiresTogether: true,
+		},
 	})
 }

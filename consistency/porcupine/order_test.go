@@ -231,7 +231,9 @@ func TestFaultyOrderGivesNoVerdict(t *testing.T) {
 
 func TestOrderThatOrdersNothingIsReported(t *testing.T) {
 	m := mixer
-	m.Partition = func(ops []porcupine.Operation) [][]porcupine.Operation { return slices.Collect(slices.Chunk(ops, 2)) }
+	m.Partition = func(ops []porcupine.Operation) [][]porcupine.Operation {
+		return slices.Collect(slices.Chunk(ops, 2))
+	}
 	for warns, numbers := range map[bool][]any{false: {1, 2, 3, 3}, true: {int64(1), int64(2), int64(3), int64(3)}} {
 		var ops []porcupine.Operation
 		for i, number := range numbers {

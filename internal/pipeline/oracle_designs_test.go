@@ -143,8 +143,8 @@ func TestOnlyADeleteInBetweenExplainsARestart(t *testing.T) {
 }
 
 func TestWholeHistoryMustFitTheDesignOfDeletes(t *testing.T) {
-	restart := []string{`1-2 put a 1 "version":1`, `3-4 put a 2 "version":2`, "5-6 delete a - -", `7-8 put a 3 "version":1`,
-		"9-10 get a 3 -"}
+	restart := []string{`1-2 put a 1 "version":1`, `3-4 put a 2 "version":2`, "5-6 delete a - -",
+		`7-8 put a 3 "version":1`, "9-10 get a 3 -"}
 	goesOn := plus(restart, `1-2 put b 1 "version":1`, "3-4 delete b - -", `5-6 put b 2 "version":2`)
 	high := []string{`3-4 put a 2 "version":504`, "5-6 delete a - -", `7-8 put a 3 "version":503`, "9-10 get a 3 -"}
 	checkBreaches(t, "key-version", []breachCase{
@@ -192,10 +192,12 @@ operations:
 			[]string{`1-2 acquire a - "version":2`, "3-4 release a - -", `5-6 acquire a - "version":1`}},
 		"next: null is a delete": {lease, "key-version", pinyon.Consistent,
 			[]string{`1-2 put a 1 "version":2`, `3-4 drop a - - "out":true`, `5-6 put a 1 "version":1`}},
-		"a renewal":         {lease, "etcd", pinyon.Consistent, between(`3-4 renew a - "revision":6 "in":1,"out":true`)},
+		"a renewal": {lease, "etcd", pinyon.Consistent,
+			between(`3-4 renew a - "revision":6 "in":1,"out":true`)},
 		"a pending renewal": {lease, "etcd", pinyon.Consistent, between(`3- renew a - - "in":1`)},
 		"a touch":           {lease, "etcd", pinyon.Consistent, between(`3-4 touch a - "revision":6`)},
-		"a refused renewal": {lease, "etcd", pinyon.Violation, between(`3-4 renew a - "revision":6 "in":2,"out":false`)},
+		"a refused renewal": {lease, "etcd", pinyon.Violation,
+			between(`3-4 renew a - "revision":6 "in":2,"out":false`)},
 	} {
 		o := withOracle(c.oracle)
 		o.Model = c.model

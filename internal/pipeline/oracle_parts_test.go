@@ -126,7 +126,8 @@ func TestOracleThatOrdersNothingIsReported(t *testing.T) {
 	constant := timedHistory(`1-2 put a 1 "seq":0`, `3-4 put a 2 "seq":0`, `5-6 get a 2 "seq":0`, `7-8 put b 1 "seq":1`)
 	growing := timedHistory(`1-2 put a 1 "seq":1`, `3-4 put a 2 "seq":2`, `5-6 get a 2 "seq":2`)
 	for _, o := range []pinyon.Options{
-		withSeqOracle(false, hasLowerSeq), seqFile(t, "order_by: seq"), seqFile(t, "hard: [a.seq < b.seq && a.seq != b.seq]"),
+		withSeqOracle(false, hasLowerSeq), seqFile(t, "order_by: seq"),
+		seqFile(t, "hard: [a.seq < b.seq && a.seq != b.seq]"),
 	} {
 		wantWarning(t, checkText(t, o, constant), pinyon.Consistent, "no operation before another")
 		wantWarning(t, checkText(t, o, growing), pinyon.Consistent, "")
