@@ -57,7 +57,7 @@ var dimensions = [dimensionCount]struct {
 	analysis: {name: "analysis", inQuestion: true, plain: 85,
 		values: []string{"none", "monotonic-ids", "counter-bounds"}},
 	level: {name: "level", inQuestion: true, plain: 30, values: levelNames(), common: []string{maxStaleness}},
-	oracle: {name: "oracle", inQuestion: true, plain: 15, values: schemeNames(), warning: "oracle|hint|gaps",
+	oracle: {name: "oracle", inQuestion: true, plain: 15, values: schemeNames(), warning: "oracle .* not applied",
 		common: []string{"key-version", "etcd"}},
 	design: {name: "design", inQuestion: true, plain: 10, warning: "positions=|gaps",
 		values: []string{"unstated", "strictest", "idle-writes=same", "deletes=restart", "positions=shared"}},
@@ -72,7 +72,7 @@ var dimensions = [dimensionCount]struct {
 	nilRead: {name: "nil read", inQuestion: true, plain: 80, values: []string{"absent", "unknown"}},
 	onlyKey: {name: "only key", inQuestion: true, plain: 85, values: []string{"all", "a"}},
 	requirement: {name: "requirement", inQuestion: true, plain: 90,
-		values: []string{"none", fmt.Sprint("ok >= ", requiredSuccesses)}},
+		values: []string{"none", fmt.Sprint("ok >= ", requiredSuccesses), "complete"}},
 
 	way: {name: "way in", plain: 30,
 		values: []string{"CheckFile", "command", "CheckRaw", "Follow", "Check", "consistency.Check", "drop-in"}},

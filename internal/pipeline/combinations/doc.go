@@ -10,7 +10,7 @@
 //  1. Each phrasing gets the verdict of the reference, a search that is written from the manual alone. Otherwise the
 //     check is refused, or it warns of the setting that it did not use.
 //  2. Where the manual leaves the verdict open, the phrasings still agree with each other.
-//  3. The verifier accepts the proof of each pass that has no warning, and refuses no proof of a violation.
+//  3. The verifier accepts the proof of each pass that has no warning, and refuses no other proof.
 //  4. The sentence of a pass claims no more than is true.
 //
 // A failure is shrunk, and printed with its seed. To repeat seed 17, or to make a long run, use:

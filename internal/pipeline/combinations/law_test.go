@@ -106,9 +106,9 @@ func (tr trial) run(t *testing.T) ([]answer, *failure) {
 		if kind := q.objection(a); kind != "" {
 			return answers, &failure{kind, fmt.Sprint(q, a)}
 		}
-		if a.isUnreserved() && a.hasProof {
+		if a.isDecided() && a.hasProof {
 			result := q.verifyProof(t.Context())
-			mustAccept := a.verdict == consistent && q.isWithinVerifierLimits()
+			mustAccept := a.verdict == consistent && a.isUnreserved() && q.isWithinVerifierLimits()
 			if result.Answer == verify.Refused || result.Answer != verify.Accepted && mustAccept {
 				kind := fmt.Sprintf("%s, but the proof is %v", a.verdict, result.Answer)
 				return answers, &failure{kind, fmt.Sprint(q, a, "\n", result.Reason)}
@@ -157,12 +157,14 @@ func (q *request) objection(a answer) string {
 		return "the check ends as " + a.verdict
 	case !q.isPlain(foreign) && !a.warnsOf(foreignFlag):
 		return "a setting is ignored in silence"
-	case a.verdict == consistent && !q.meetsRequirement():
+	case a.verdict == consistent && !q.meetsRequirement(a):
 		return "a pass does not meet the requirement"
 	case a.verdict == vacuous && (q.draw[format] == "table without times" || len(a.warnings) > 0):
 		return ""
 	case a.verdict == consistent && q.claimsTooMuch(a):
 		return "a pass claims a level that does not hold"
+	case q.draw[dialect] == "guessed answers" && a.warnsOf("--answer"):
+		return ""
 	case fitsReference(q.draw, q.ops, a):
 		return ""
 	}
@@ -200,7 +202,10 @@ func fitsReference(d draw, ops []operation, a answer) bool {
 	return passes(d, ops, leniently)
 }
 
-func (q *request) meetsRequirement() bool {
+func (q *request) meetsRequirement(a answer) bool {
+	if q.draw[requirement] == "complete" {
+		return a.isUnreserved()
+	}
 	completed := slices.DeleteFunc(slices.Clone(q.ops), func(o operation) bool { return o.pending })
 	return q.isPlain(requirement) || len(completed) >= requiredSuccesses
 }

@@ -120,6 +120,8 @@ func (n *numbering) admitNumber(seen *numbers, o *operation, changed bool) bool 
 	// A compare-and-set that replaces a value with itself is a read, but the store may number it as a write.
 	isWrite := !o.isRead() || o.stores() && n.isStrict
 	needsNumber := isWrite && !n.keepsNumber(o, changed) && (!o.pending || n.isStrict)
+	// The manual warns that a transaction that writes a value may count as a change, even if it makes none.
+	needsNumber = needsNumber && (n.isStrict || changed || !n.idleKeeps)
 	isRepeated := o.number == seen.last[scope]
 	if o.number < seen.last[scope] || isRepeated && needsNumber && (seen.closed[scope] || o.isRead()) {
 		return false

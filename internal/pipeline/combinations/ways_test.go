@@ -101,7 +101,7 @@ func (d *draw) canHaveProof() bool { return d.isPlain(onlyKey) && d[extra] != "f
 
 func (q *request) answerWithProof(r *pinyon.Result, err error) answer {
 	a := answerOf(r, err)
-	if !a.isUnreserved() || !q.canHaveProof() {
+	if !a.isDecided() || !q.canHaveProof() {
 		return a
 	}
 	proof, err := r.Proof()
