@@ -56,7 +56,11 @@ func kvEffect(in KVIn, out *history.Value, gone history.Value) history.Effect {
 
 // effect returns the effect of an operation on the whole store, which is never removed, and has no one value.
 func (w *wholeStore) effect(in *storeIn, out *history.Value) history.Effect {
-	return history.Effect{Change: w.oneKey.Effect(in.KVIn, out).Change, Removal: history.Keeps}
+	onKey := &history.KeyEffect{Key: in.key.Label(), SpansKeys: spansKeys(in.KVIn)}
+	if !onKey.SpansKeys {
+		onKey.Effect = w.oneKey.Effect(in.KVIn, out)
+	}
+	return history.Effect{Change: onKey.Change, Removal: history.Keeps, OnKey: onKey}
 }
 
 // etcdEffect returns the effect of a request on the whole store. Granting or revoking a lease gets a revision only if
@@ -85,22 +89,7 @@ func etcdEffect(in EtcdIn, out *history.Value) history.Effect {
 	return effect
 }
 
-// RecordedKey lets an oracle tell the keys of the whole store apart; see order.WithRecordedKeys.
-func (in *storeIn) RecordedKey() (key string, ok bool) { return in.key.Label(), !spansKeys(in.KVIn) }
-
-// EffectOnKey returns what the operation does to its RecordedKey.
-func (in *storeIn) EffectOnKey(out any) history.Effect {
-	if spansKeys(in.KVIn) {
-		return history.Effect{}
-	}
-	answer, _ := out.(*history.Value)
-	return kvEffect(in.KVIn, answer, history.Null)
+// directoryEffect says only which directory an operation is about, since a rename makes one object of two.
+func directoryEffect(in *dirIn, _ *dirOut) history.Effect {
+	return history.Effect{OnKey: &history.KeyEffect{Key: in.dir, SpansKeys: in.f == "rename" && in.to.dir != in.dir}}
 }
-
-// RecordedKey lets an oracle tell the directories apart that a rename has joined; see order.WithRecordedKeys.
-func (in *dirIn) RecordedKey() (key string, ok bool) {
-	return in.dir, in.f != "rename" || in.to.dir == in.dir
-}
-
-// EffectOnKey claims nothing, like the model itself.
-func (in *dirIn) EffectOnKey(any) history.Effect { return history.Effect{} }

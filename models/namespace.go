@@ -309,7 +309,7 @@ func (n *namespace) model(start directories) spec.Model[directories, *dirIn, dir
 	}
 	return withReasons(spec.Model[directories, *dirIn, dirOut]{
 		Init:   func() directories { return start },
-		Learns: true, Unknown: new(directories), ReadOnly: nameReadOnly, Text: n.text,
+		Learns: true, Unknown: new(directories), ReadOnly: nameReadOnly, Effect: directoryEffect, Text: n.text,
 		Refusable: func(in *dirIn, out *dirOut) bool {
 			return len(in.sightings(out)) > 0 || in.f == "rename" && len(in.toAt) > 1
 		},

@@ -22,6 +22,18 @@ type Effect struct {
 	// Refused says that the operation could have written, but its result shows that it did not, as with a
 	// compare-and-set that returned false. The View sets it; a model need not.
 	Refused bool
+	// OnKey is set for every operation of a model that may make one object of several keys.
+	OnKey *KeyEffect
+
+	_ struct{}
+}
+
+// KeyEffect is what an operation does to the key with which it was recorded, if that is only a part of its object.
+type KeyEffect struct {
+	Effect
+	Key string
+	// SpansKeys says that the operation is about several keys, as a scan is.
+	SpansKeys bool
 
 	_ struct{}
 }

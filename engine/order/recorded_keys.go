@@ -5,28 +5,21 @@ package order
 // were recorded.
 
 import (
-	"reflect"
 	"slices"
 
 	"pinyon/engine/history"
 )
 
-// joinedInput is the input of such a model.
-type joinedInput interface {
-	// RecordedKey returns the key of the operation, or false if it is about several.
-	RecordedKey() (key string, ok bool)
-	// EffectOnKey returns what the operation does to that key. out points to its output, or is nil.
-	EffectOnKey(out any) history.Effect
-}
-
-// joinedCall returns the operation with this index in the history. The input is nil unless the model joins keys.
-func joinedCall(v *history.View, index int32) (in joinedInput, out any) {
-	if v.Typed == nil {
-		return nil, nil
+// mayJoinKeys reports whether some object of v belongs to such a model. It asks about one operation of each.
+func mayJoinKeys(v *history.View) bool {
+	asked := make([]bool, len(v.KeyName))
+	for op, object := range v.Key {
+		if !asked[object] && v.Effect(int32(op)).OnKey != nil {
+			return true
+		}
+		asked[object] = true
 	}
-	pointer, out := v.Typed(index)
-	in, _ = reflect.ValueOf(pointer).Elem().Interface().(joinedInput)
-	return in, out
+	return false
 }
 
 // WithRecordedKeys returns v itself, unless the model has made one object of several keys. It then returns a View with
@@ -38,40 +31,47 @@ func WithRecordedKeys(v *history.View) *history.View {
 
 // withRecordedKeys is WithRecordedKeys, and also returns the operations on several keys.
 func withRecordedKeys(v *history.View) (_ *history.View, spanning []int32) {
+	if v.Effects == nil || !mayJoinKeys(v) {
+		return v, nil
+	}
+	type keyOfObject struct {
+		object int32
+		name   string
+	}
 	recorded := *v
-	recorded.Key = nil
+	recorded.Key = make([]int32, v.N)
 	recorded.KeyName = nil
-	codes := map[string]int32{}
+	codes := map[keyOfObject]int32{}
 	isJoined := false
-	for op, index := range v.Ops {
-		in, _ := joinedCall(v, index)
-		if in == nil {
-			return v, nil
+	for op, object := range v.Key {
+		onKey := v.Effect(int32(op)).OnKey
+		if onKey == nil {
+			onKey = &history.KeyEffect{Key: v.KeyName[object]}
 		}
-		name, hasKey := in.RecordedKey()
-		code, known := codes[name]
-		if !known || !hasKey {
+		key := keyOfObject{object, onKey.Key}
+		code, known := codes[key]
+		if !known || onKey.SpansKeys {
 			code = int32(len(recorded.KeyName))
-			recorded.KeyName = append(recorded.KeyName, name)
+			recorded.KeyName = append(recorded.KeyName, key.name)
 		}
-		recorded.Key = append(recorded.Key, code)
-		if !hasKey {
+		recorded.Key[op] = code
+		if onKey.SpansKeys {
 			spanning = append(spanning, int32(op))
 			continue
 		}
-		codes[name] = code
-		isJoined = isJoined || name != v.KeyName[v.Key[op]]
+		codes[key] = code
+		isJoined = isJoined || key.name != v.KeyName[object]
 	}
 	if !isJoined {
 		return v, nil
 	}
 	recorded.Effects = func(index int32, pending bool) history.Effect {
-		in, out := joinedCall(v, index)
-		if pending {
-			out = nil
+		onObject := v.Effects(index, pending)
+		if onObject.OnKey == nil {
+			return onObject
 		}
-		effect := in.EffectOnKey(out)
-		effect.Refused = v.Effects(index, pending).Refused
+		effect := onObject.OnKey.Effect
+		effect.Refused = onObject.Refused
 		return effect
 	}
 	return &recorded, spanning

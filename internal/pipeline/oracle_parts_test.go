@@ -67,6 +67,10 @@ func TestScanDoesNotJoinTheKeysOfAnOracle(t *testing.T) {
 		hintedScan := strings.Replace(scan, "- -", `- "HINT":2`, 1)
 		wantWarning(t, check(c.o, c.hint, plus(rows, hintedScan)...), pinyon.Consistent, "such as scans")
 	}
+	mixed := withOracle("key-version")
+	mixed.Model = "c=counter,*=kv"
+	withCounter := plus(rows, scan, `1-2 add c - "HINT":7 "in":1`, `3-4 read c - "HINT":7 "out":1`)
+	wantWarning(t, check(mixed, "version", withCounter...), pinyon.Consistent, "")
 	restart := plus(rows[2:3], `1-2 put a 3 "HINT":2`, "3-4 delete a - -", `5-6 put a 1 "HINT":1`, scan)
 	wantWarning(t, check(withOracle("key-version"), "version", restart...), pinyon.Consistent, "deletes=restart")
 	for named, want := range map[int]pinyon.Kind{2: pinyon.Violation, 3: pinyon.Consistent} {
