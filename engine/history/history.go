@@ -116,6 +116,8 @@ type Header struct {
 	NilReadAssumed bool
 	// Answers states what the results of operations mean, as the flag --answer does.
 	Answers string
+	// LiteralKeys says that a key is one key even if it looks like a range, as keys=literal does in --map.
+	LiteralKeys bool
 }
 
 // Note is something that happened around the operations, such as a fault.

@@ -38,6 +38,7 @@ var headerFields = []headerField{
 	flagField("nil_read_assumed", func(h *Header) *bool { return &h.NilReadAssumed }),
 	textField("fail_cas", func(h *Header) *string { return &h.FailCas }, "drop", "observe"),
 	textField("answers", func(h *Header) *string { return &h.Answers }),
+	flagField("literal_keys", func(h *Header) *bool { return &h.LiteralKeys }),
 	textField("completions", func(h *Header) *string { return &h.Completions }, "jepsen"),
 	{"ties", readTies, func(h *Header) string {
 		if !h.HasTies && h.Ties == TiesConcurrent {

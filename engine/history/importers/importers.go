@@ -47,6 +47,8 @@ type Options struct {
 	// Transcript, if set, gets the text of the file, and how the columns of a table were used.
 	Transcript *Transcript
 
+	literalKeys bool // Map has keys=literal
+
 	additions *Mapping // a Map without columns
 	batch     int32    // for tests; 0: batchSize
 	window    int      // for tests; 0: windowSize
@@ -139,6 +141,7 @@ func (o *Options) check() error {
 		if err != nil {
 			return err
 		}
+		o.literalKeys = m.choices["keys"] == "literal"
 		if !m.HasColumns() {
 			o.Map, o.additions = "", m
 		} else if o.Format != "" && o.Format != "table" {
@@ -209,8 +212,9 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	}
 	h.Path, h.Format, h.Order = p.path, name, r.Order
 	src.renameOps(h)
+	h.Header.LiteralKeys = h.Header.LiteralKeys || o.literalKeys
 	// The reader of tables has checked their keys already.
-	if o.RefuseRangeKeys && name != "table" && (o.additions == nil || o.additions.choices["keys"] == "") {
+	if o.RefuseRangeKeys && name != "table" && !h.Header.LiteralKeys {
 		if err := checkKeys(h, keyRules{refuse: h.Errorf}); err != nil {
 			return nil, nil, err
 		}

@@ -210,6 +210,7 @@ func (l nodeLog) addHeader(to *history.About, overridden map[string]bool) error 
 	}
 	all.InitialUnknown = all.InitialUnknown || own.InitialUnknown
 	all.Completions = cmp.Or(all.Completions, own.Completions)
+	all.LiteralKeys = all.LiteralKeys || own.LiteralKeys
 	all.NilReadAssumed = all.NilReadAssumed || own.NilReadAssumed
 	all.Nodes = slices.Compact(algo.Sorted(slices.Concat(all.Nodes, own.Nodes)))
 	for _, field := range []struct {
