@@ -109,6 +109,9 @@ type Header struct {
 	// out if it repeats the call's. The model then decides whether that value is
 	// an output or replaces the input. "": outputs are outputs.
 	Completions string
+	// PendingExpires, if positive, assumes that a pending operation takes effect within so many nanoseconds of its
+	// call, or never.
+	PendingExpires int64
 	// InitialUnknown: the objects existed before the recording, in any state.
 	InitialUnknown bool
 	// NilReadAssumed: NilRead is only the default of a format, and does not apply to

@@ -50,6 +50,10 @@ type View struct {
 	Untimed    bool
 	TimeOrigin int64 // added to Invoke or Return, it gives the recorded time
 
+	// PendingExpires is that of the Header; see Expires.
+	PendingExpires int64
+	outcomes       []Outcome // as they were recorded, by index in the history
+
 	counting []int32 // 0, 1, 2, ...; see complete
 }
 
@@ -69,6 +73,8 @@ func ValidView(h History) (*View, error) {
 func newView(about *About, c *calls) *View {
 	v := &View{Ties: about.Header.Ties, ClockError: about.Header.ClockError, Order: about.Order, Untimed: about.Untimed, Hints: Columns{}}
 	v.TimeOrigin = about.Header.TimeOrigin
+	v.PendingExpires = about.Header.PendingExpires
+	v.outcomes = c.outcome
 	v.Ops = make([]int32, 0, c.n)
 	for i, outcome := range c.outcome {
 		if outcome != Fail {

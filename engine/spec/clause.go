@@ -9,6 +9,7 @@ type ClauseKind string
 const (
 	ClauseOrder     ClauseKind = "order"     // the order that the level requires
 	ClauseHints     ClauseKind = "hints"     // the order that an oracle derives from hints
+	ClauseExpiry    ClauseKind = "expiry"    // a pending operation takes effect within a time limit, or never
 	ClauseSteps     ClauseKind = "steps"     // each result fits the model
 	ClauseValidity  ClauseKind = "validity"  // which versions the level lets a read see, if not just the latest
 	ClauseRules     ClauseKind = "rules"     // the rules of the model that no single step can test

@@ -60,6 +60,8 @@ type Verdict struct {
 	// seen; otherwise it is "". Package pipeline sets it. A run or a recorder treats
 	// it as an unmet requirement.
 	NoWrites string
+	// LateWrite is set for a pass that needs a pending write to take effect unusually late. It is what fails otherwise.
+	LateWrite *Suspect
 	// Clauses say what was checked of the Parts that pass. They are nil if the verdict is a violation.
 	Clauses []Clause
 	// Warnings are the assumptions on which the verdict rests. Package pipeline adds most of them.
@@ -112,6 +114,10 @@ type Part struct {
 	Culprit string // violation of the whole that one key's operations show alone: the key
 	// Analysis names the analysis that gave this answer in place of the level, or is "".
 	Analysis string
+	// NeedsNoExpiry says of a violation that it also holds if pending operations never expire.
+	NeedsNoExpiry bool
+	// Suspects are, for an unknown verdict, what fails under limits on pending operations, from the shortest limit on.
+	Suspects []Suspect
 	// MayRestOnGaps says of a violation that the history may pass if pending writes need no free position in the log.
 	MayRestOnGaps bool
 	Skipped       bool // not checked: --fail-fast stopped before it
@@ -176,6 +182,9 @@ func (p *Part) Translate(to func(x int32) int32) {
 		p.Saw[i] = SawEdge{up(e.Op), up(e.Write)}
 	}
 	list(p.Arbitration)
+	for i := range p.Suspects {
+		p.Suspects[i].Op = up(p.Suspects[i].Op)
+	}
 	if p.Proof != nil {
 		p.Proof.Translate(up)
 	}
@@ -271,6 +280,9 @@ type Explanation struct {
 	// AtReturn: the history up to the return of Op, and no further, is already
 	// impossible, and up to the return before it, it is possible.
 	AtReturn bool
+	// Configurations are the ways in which the history can stand when Op returns, if the decider knows them all and
+	// they are at most a thousand. In none of them can Op come next.
+	Configurations []Configuration
 }
 
 // Translate is Part.Translate for an explanation.
@@ -282,6 +294,11 @@ func (e *Explanation) Translate(to func(x int32) int32) {
 		e.Forced[i].From, e.Forced[i].To = to(f.From), to(f.To)
 	}
 	e.Op, e.Before = to(e.Op), to(e.Before)
+	for _, c := range e.Configurations {
+		for i, x := range c.Placed {
+			c.Placed[i] = to(x)
+		}
+	}
 	for i, r := range e.Refused {
 		e.Refused[i].Op, e.Refused[i].After = to(r.Op), to(r.After)
 		if r.Demander != nil {

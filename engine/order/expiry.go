@@ -1,0 +1,50 @@
+package order
+
+// This file has the order that follows from a limit on how late a pending operation can take effect.
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"pinyon/engine/history"
+)
+
+// ExpiryName is the name of the sources that Expiry returns.
+const ExpiryName = "pending-expires"
+
+// IsExpiry reports whether s comes from Expiry.
+func IsExpiry(s Source) bool { return s.Name == ExpiryName && !s.Hint }
+
+// Expiry returns the real-time order that a level would give the pending writes of v, if each had returned limit after
+// its call. Like all hard order, it binds only the pending writes that take effect. levelOrder is the Order of the
+// level. The result is empty if the level puts nothing after a write in real time.
+func Expiry(v *history.View, limit time.Duration, levelOrder func(*history.View, *Rules) error) ([]Source, error) {
+	r := NewRules(v.WithDeadlines(int64(limit)))
+	if err := levelOrder(r.View, r); err != nil {
+		return nil, err
+	}
+	reason := func(a, b int32) string {
+		return fmt.Sprintf("assumed to take effect by %s, the other invoked at %s", At(r.View.Return[a]), At(v.Invoke[b]))
+	}
+	var sources []Source
+	for _, s := range r.Hard {
+		realTime, isClock := s.Relation.(*Clock)
+		if !isClock || s.Name != RealTimeName {
+			continue
+		}
+		clock := &Clock{Name: ExpiryName, In: realTime.In, Out: make([]int64, v.N), Within: realTime.Within, Reason: reason}
+		for x := range int32(v.N) {
+			clock.Out[x] = OutNever
+			if v.Expires(x) {
+				clock.Out[x] = realTime.Out[x]
+			}
+		}
+		if slices.ContainsFunc(clock.Out, func(out int64) bool { return out != OutNever }) {
+			s.Relation = clock
+			s.Name = ExpiryName
+			sources = append(sources, s)
+		}
+	}
+	return sources, nil
+}
