@@ -37,7 +37,8 @@ type Model[S, In, Out any] = spec.Model[S, In, Out]
 //	}
 //
 // The operation took effect at some moment between them, so allow what any of those
-// moments allows. The Return of a pending operation is over a century away.
+// moments allows. The Return of a pending operation is over a century away. A clock error
+// moves Call back and Return forward, so the model need not allow for it.
 type Times = history.Times
 
 // Definitions are a model, a level and oracles, ready to use. A zero field is
@@ -125,7 +126,8 @@ type Operation[In, Out, Hints any] struct {
 	Hints  Hints
 
 	Name, Key, Process, Node string
-	// Call and Return count from the start of the run. The Return of a pending operation is over a century away.
+	// Call and Return count from the start of the run. The Return of a pending operation is over a century away. A clock error
+	// moves Call back and Return forward, so the model need not allow for it.
 	Call, Return time.Duration
 
 	Pending   bool // it may or may not have taken effect, as after a timeout

@@ -44,7 +44,7 @@ func firstReads(h *history.Raw, isRead func(i int) bool) (firsts map[int]bool, i
 		firsts[i] = true
 		initial = history.Absent
 		balances, ok := balancesIn(h.Out(i))
-		if ok && len(firstOfKey) == 1 && firstTransfer > clock.ReturnTime(i)+clock.Slack && allIntegers(Balances(balances...).Balances) {
+		if ok && len(firstOfKey) == 1 && firstTransfer > clock.ReturnTime(i)+clock.MaxSkew() && allIntegers(Balances(balances...).Balances) {
 			initial = h.Out(i)
 		}
 	}

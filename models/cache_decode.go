@@ -147,12 +147,13 @@ func timeCache(s cacheHistory, w cacheWrites, ttl time.Duration) (timed bool) {
 	for i := range s.Ops {
 		op := &s.Ops[i]
 		in := &s.Ops[i].In
-		in.time = op.Invoke - clock.Slack
+		earliestCall, latestReturn := clock.Interval(i)
+		in.time = earliestCall
 		in.expires = history.Never
-		in.call = clock.CallTime(i) - clock.Slack
+		in.call = clock.CallTime(i) - clock.MaxSkew()
 		in.settled = math.MinInt64
 		if ttl := int64(cmp.Or(in.ttl, ttl)); ttl > 0 && op.Outcome == history.OK {
-			in.expires = min(op.Return, history.Never-ttl) + ttl
+			in.expires = min(latestReturn, history.Never-ttl) + ttl
 			timed = true
 		}
 		if w == putsMayBeLate {

@@ -33,7 +33,7 @@ type crash struct {
 type crashes struct {
 	byName    map[string][]*crash // in the order of time
 	lastAlive map[string]int64    // the last sign of life of each node
-	slack     int64               // the clock error
+	slack     int64               // how far the clock of a note may differ from that of an operation
 }
 
 // NamesNodes reports whether a note with this name says that the nodes in its detail crashed or restarted. The
@@ -59,7 +59,7 @@ func readCrashes(r *decode.Reading, o decode.Options) *crashes {
 	const maxNotices = 3
 	h := cmp.Or(o.Recording, r.History)
 	r.Provisional = "a crash that has not been recorded yet may explain it"
-	c := &crashes{byName: map[string][]*crash{}, lastAlive: map[string]int64{}, slack: decode.NewClock(h).Slack}
+	c := &crashes{byName: map[string][]*crash{}, lastAlive: map[string]int64{}, slack: h.Clock().OutsideSkew()}
 	signsOfLife := map[string][]int64{} // by node
 	for i := range h.Len() {
 		// An operation counts for its node and for its client. NodeOf is h.Node(i), or the client if no node was
@@ -155,7 +155,7 @@ func (c *crashes) nextCrash(h *history.Raw, i int) *crash {
 }
 
 // withClockError returns the earliest time at which operation i may have been called, and the latest at which it may
-// have returned.
+// have returned, by the clock of the notes.
 func withClockError(h *history.Raw, i int, slack int64) (call, ret int64) {
 	return h.Invoke(i) - slack, min(h.Return(i), history.Never-slack) + slack
 }

@@ -91,9 +91,17 @@ func repeatedCompaction(compactions []revisionRequest) *compactionConflict {
 // requestBelowCompaction finds a request that started after a compaction at a later revision had returned. It reorders
 // compactions.
 func requestBelowCompaction(compactions, requests []revisionRequest, clock decode.Clock) *compactionConflict {
-	algo.SortStableFunc(compactions, func(a, b revisionRequest) int {
-		return cmp.Compare(clock.ReturnTime(a.op), clock.ReturnTime(b.op))
-	})
+	algo.SortStableFunc(compactions, func(a, b revisionRequest) int { return clock.ByReturn(a.op, b.op) })
+	for _, group := range decode.GroupsOf(clock, compactions, func(c revisionRequest) int { return clock.Group(c.op) }) {
+		if conflict := requestBelowGroup(group, requests, clock); conflict != nil {
+			return conflict
+		}
+	}
+	return nil
+}
+
+// requestBelowGroup is requestBelowCompaction for the compactions of one group of the clock, sorted by return.
+func requestBelowGroup(compactions, requests []revisionRequest, clock decode.Clock) *compactionConflict {
 	// highest[n] has the highest revision among the first n compactions to return.
 	highest := make([]revisionRequest, len(compactions)+1)
 	for n, c := range compactions {
@@ -104,10 +112,9 @@ func requestBelowCompaction(compactions, requests []revisionRequest, clock decod
 	}
 	for _, r := range requests {
 		returned := sort.Search(len(compactions), func(i int) bool {
-			return !clock.Before(clock.ReturnTime(compactions[i].op), clock.CallTime(r.op))
+			return !clock.ReturnedBefore(compactions[i].op, r.op)
 		})
-		// Precedes also rules out two requests that took no time, at the same instant.
-		if c := highest[returned]; r.revision < c.revision && clock.Precedes(c.op, r.op) {
+		if c := highest[returned]; r.revision < c.revision && returned > 0 {
 			return &compactionConflict{compaction: c, request: r}
 		}
 	}

@@ -349,7 +349,7 @@ func bindLease(
 // timeLeases gives each operation its times and its time to live, whose default is ttl. It fails if the history lacks
 // something that the model, whose name is given, needs.
 func timeLeases(s decodedHistory[leaseIn, history.Value], model string, ttl time.Duration) error {
-	slack := decode.NewClock(s.History).Slack
+	clock := s.History.Clock()
 	// by key and owner, that of the last completed grant
 	grantedTTL := map[lockParty]time.Duration{}
 	// leasesByCall leaves out the failed operations.
@@ -357,15 +357,16 @@ func timeLeases(s decodedHistory[leaseIn, history.Value], model string, ttl time
 		op := &s.Ops[i]
 		in := &op.In
 		owner := lockParty{key: op.Key, who: in.owner}
+		earliestCall, latestReturn := clock.Interval(i)
 		switch in.f {
 		case "acquire":
-			in.call = op.Invoke
+			in.call = earliestCall
 			in.ttl = cmp.Or(in.ttl, ttl)
 			if leaseSucceeded(op) {
 				grantedTTL[owner] = in.ttl
 			}
 		case "renew":
-			in.call = op.Invoke
+			in.call = earliestCall
 			in.shownTTL = cmp.Or(grantedTTL[owner], ttl)
 		}
 		switch {
@@ -375,7 +376,7 @@ func timeLeases(s decodedHistory[leaseIn, history.Value], model string, ttl time
 			return s.History.Errorf(i,
 				`%s has no time to live; record one as its input, such as "5s", or use --model %s:ttl=5s`, op.F, model)
 		}
-		_, in.ret = withClockError(s.History, i, slack)
+		in.ret = latestReturn
 	}
 	return needsTimes(s.History, model)
 }

@@ -76,7 +76,7 @@ func (l recordedLog) firstGap() error {
 	algo.SortFunc(unplaced, clock.ByCall)
 	initial, _ := l.h.Header.Initial.Elems()
 	for k, i := range placed {
-		unplacedBefore := sort.Search(len(unplaced), func(n int) bool { return clock.Precedes(i, unplaced[n]) })
+		unplacedBefore := sort.Search(len(unplaced), func(n int) bool { return clock.PrecedesFrom(i, unplaced[n]) })
 		highest := len(initial) + k + unplacedBefore
 		if position, _ := l.typed[i].Out.Value.Int64(); position > int64(highest) {
 			return l.h.Errorf(i, "%s returned position %d, but in model log positions begin at 0 and have no gaps, "+

@@ -291,7 +291,7 @@ func (row *rowHistory) changes(state rowState, interval func(index, op int) (fro
 // conflictByTime uses the recorded times. If the history has none, all changes overlap, and it only counts them.
 func (row *rowHistory) conflictByTime(state rowState, clock decode.Clock) *rowConflict {
 	changes := row.changes(state, func(_, op int) (from, to int64) {
-		return clock.CallTime(op), min(clock.ReturnTime(op), history.Never-clock.Slack) + clock.Slack
+		return clock.CallTime(op), min(clock.ReturnTime(op), history.Never-clock.MaxSkew()) + clock.MaxSkew()
 	})
 	return row.conflictOf(state, changes, findExcess(changes, 0), "in real time")
 }

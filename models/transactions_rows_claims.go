@@ -49,7 +49,7 @@ func rowClaimsOf(h *history.Raw, v *history.View, initial initials) (claims []sp
 	clock := decode.NewClock(h)
 	for x := range int32(v.N) {
 		op := int(v.Ops[x])
-		start := clock.CallTime(op) - clock.Slack
+		start := clock.CallTime(op) - clock.MaxSkew()
 		end := clock.ReturnTime(op)
 		if v.NoRealTime() { // the order of the file is the best guess
 			start = int64(x)

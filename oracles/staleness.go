@@ -144,7 +144,7 @@ func (s *staleness) measure(v *history.View, acked []order.Source, i, w int32) (
 		}
 	}
 	if !v.Untimed {
-		lag.Time = time.Duration(max(0, v.Invoke[i]-v.Return[first]-v.ClockError.All))
+		lag.Time = time.Duration(max(0, v.Clock().Gap(int(first), int(i))))
 	}
 	return lag, first
 }

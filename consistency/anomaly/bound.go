@@ -146,7 +146,7 @@ func (s *story) mentionBound(first int32) {
 		return
 	}
 	// The measured lag ignores the clock error, so it proves nothing if that error is significant.
-	if bound.Time >= 0 && (s.e.v.ClockError.All > bound.Time.Nanoseconds()/10 || s.e.v.ClockError.ByNode != nil) {
+	if clock := s.e.v.Clock(); bound.Time >= 0 && (clock.MaxSkew() > bound.Time.Nanoseconds()/10 || clock.ByNode()) {
 		return
 	}
 	// A bound in versions is used up by a later write than first, so there is no boundWrite to give.
@@ -279,16 +279,14 @@ func (e *explainer) staleByOrder(x int32, bound history.Lag) *story {
 	realTime := order.RealTime(e.v, order.Span{})[0]
 	missed := e.returns(filter(e.updates[e.v.Key[x]],
 		func(w int32) bool { return realTime.Precedes(w, x) && e.precedes(x, w) }))
-	if len(missed) == 0 || e.v.ClockError.ByNode != nil {
+	clock := e.v.Clock()
+	if len(missed) == 0 || clock.ByNode() {
 		return nil
 	}
 	lag := history.Lag{Versions: int64(len(missed))}
-	// If real-time order comes from the recorded times, the clock error is deducted. If it comes from the order of
-	// the file's lines, the times may disagree with it, and the gap may be negative.
-	if gap := e.v.Invoke[x] - e.v.Return[missed[0]]; e.v.Order == history.ByTime && !e.v.Untimed {
-		lag.Time = time.Duration(gap - e.v.ClockError.All)
-	} else if !e.v.Untimed {
-		lag.Time = time.Duration(max(gap, 0))
+	// If real-time order comes from the file's lines, the times may disagree with it, and the gap may be negative.
+	if !e.v.Untimed {
+		lag.Time = time.Duration(max(0, clock.Gap(int(missed[0]), int(x))))
 	}
 	// Keep only the missed writes that it takes to break the bound.
 	switch {
@@ -388,7 +386,7 @@ func (e *explainer) tellMissed(x int32, source, missed []int32, lag history.Lag,
 	// off is the part of the recorded gap that the lag does not count, because of clock error.
 	off := e.v.Invoke[x] - e.v.Return[missed[0]] - int64(lag.Time)
 	visible := Duration(int64(lag.Time)) != Duration(int64(lag.Time)+off) // in the rounded figures
-	if lag.Time > 0 && off > 0 && visible && (e.v.ClockError.All > 0 || e.v.ClockError.ByNode != nil) {
+	if lag.Time > 0 && off > 0 && visible && e.v.Clock().MaxSkew() > 0 {
 		s.conclusion += " The lag counts as " + Duration(int64(lag.Time)) + ", since the clocks may be off by " +
 			Duration(off) + "."
 	}

@@ -17,7 +17,7 @@
 // result, such as a revision. An oracle (package oracles) derives order between operations from hints.
 //
 // Times are nanoseconds as they were recorded (but see [Rebase] and [AbsorbClockSteps]). Nothing is silently
-// sorted, defaulted or dropped.
+// sorted, defaulted or dropped. A [Clock] says what the times mean, given the clock error and the rule for ties.
 //
 // # Three forms of a history
 //

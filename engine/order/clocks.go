@@ -91,55 +91,47 @@ type Span struct {
 }
 
 // RealTime orders a before b when a returned before b was invoked, under the
-// View's tie rule and clock error (history.Ties, history.ClockError). It is
+// View's tie rule and clock error (see history.Clock). It is
 // one clock, or two where the clock error is given by node: pairs of one node
 // are exact.
 func RealTime(v *history.View, s Span) []Source {
 	if together(s.Within) {
 		s.Within = nil
 	}
-	if v.ClockError.ByNode == nil || v.Order == history.ByLine {
-		return []Source{{Relation: s.clock(v, func(int32) (int64, int64) { return v.ClockError.All, 0 }, s.Within), Name: RealTimeName, PerKey: s.PerKey}}
+	times := v.Clock()
+	if !times.ByNode() {
+		return []Source{{Relation: s.clock(v, times, s.Within), Name: RealTimeName, PerKey: s.PerKey}}
 	}
-	byNode := func(i int32) (out, in int64) {
-		e := v.ClockError.ByNode[v.NodeName[v.Node[i]]]
-		return e, e
-	}
-	exact := func(int32) (out, in int64) { return 0, 0 }
 	within := v.Node
 	if s.Within != nil {
 		within = product(s.Within, v.Node)
 	}
 	return []Source{
-		{Relation: s.clock(v, byNode, s.Within), Name: RealTimeName, PerKey: s.PerKey},
+		{Relation: s.clock(v, times, s.Within), Name: RealTimeName, PerKey: s.PerKey},
 		// Two clocks together are no interval order, so no level is local with them.
-		{Relation: s.clock(v, exact, within), Name: RealTimeName, PerKey: s.PerKey, CrossKey: !s.PerKey},
+		{Relation: s.clock(v, times.Exact(), within), Name: RealTimeName, PerKey: s.PerKey, CrossKey: !s.PerKey},
 	}
 }
 
 // clock encodes real-time order as one clock.
-func (s Span) clock(v *history.View, err func(i int32) (out, in int64), within []int32) *Clock {
+func (s Span) clock(v *history.View, times *history.Clock, within []int32) *Clock {
 	c := &Clock{Name: RealTimeName, Out: make([]int64, v.N), In: make([]int64, v.N), Within: within}
 	var early []int64
 	if s.Early != nil && v.Order == history.ByLine {
-		early = s.earlyLines(v)
+		early = s.earlyLines(v, times)
 	}
 	for i := range int32(v.N) {
-		out, in := err(i)
-		zero := v.Call[i] == v.Ret[i]
-		if v.Order == history.ByLine {
-			out, in = 0, 0
-		} else if s.Early != nil {
-			early, _ := s.Early(i)
-			in = add(in, early)
-			zero = zero && early == 0 // a call moved back gives its operation a width
+		var back int64
+		if s.Early != nil && v.Order != history.ByLine {
+			back, _ = s.Early(i)
 		}
+		call, ret := times.Ranks(int(i), back)
 		c.Out[i], c.In[i] = OutNever, InNever
 		if s.From.has(i) && !v.Info[i] {
-			c.Out[i] = outStep(v, i, add(v.Ret[i], out))
+			c.Out[i] = ret
 		}
 		if s.To.has(i) {
-			c.In[i] = inStep(v, add(v.Call[i], -in), zero)
+			c.In[i] = call
 			if early != nil {
 				c.In[i] = min(c.In[i], early[i])
 			}
@@ -149,44 +141,15 @@ func (s Span) clock(v *history.View, err func(i int32) (out, in int64), within [
 	return c
 }
 
-// outStep and inStep put times on the scale of a clock. Four steps per
-// nanosecond hold the tie rule: under TiesPrecede, at one instant, the returns
-// of operations with a width come first (0), then operations of zero width,
-// unordered among themselves (1), then the calls of operations with a width
-// (2). Under TiesConcurrent nothing at one instant is ordered.
-func outStep(v *history.View, i int32, t int64) int64 {
-	if v.Ties == history.TiesPrecede && v.Call[i] == v.Ret[i] {
-		return scale(t) + 1
-	}
-	return scale(t)
-}
-
-func inStep(v *history.View, t int64, zero bool) int64 {
-	switch {
-	case v.Ties == history.TiesConcurrent:
-		return scale(t)
-	case zero:
-		return scale(t) + 1
-	}
-	return scale(t) + 2
-}
-
-// scale multiplies by four without overflow; what lies so far off is as good
-// as never.
-func scale(t int64) int64 {
-	const far = 1<<61 - 8
-	return 4 * min(max(t, -far), far)
-}
-
 // earlyLines is In for operations that are moved back in time where the order
 // of lines is the clock: the step after the last return whose time lies before
 // the moved call. Times run forwards there, or the level is refused.
-func (s Span) earlyLines(v *history.View) []int64 {
+func (s Span) earlyLines(v *history.View, times *history.Clock) []int64 {
 	byReturn := slices.DeleteFunc(algo.Identity(v.N), func(x int32) bool { return v.Info[x] })
 	SortBy(byReturn, v.Return)
-	last := make([]int64, len(byReturn)) // greatest line among the first k returns
+	last := make([]int64, len(byReturn)) // greatest rank among the first k returns
 	for k, i := range byReturn {
-		last[k] = v.Ret[i]
+		_, last[k] = times.Ranks(int(i), 0)
 		if k > 0 {
 			last[k] = max(last[k], last[k-1])
 		}
@@ -201,7 +164,7 @@ func (s Span) earlyLines(v *history.View) []int64 {
 		at := add(v.Invoke[i], -early)
 		k, _ := slices.BinarySearchFunc(byReturn, at, func(a int32, t int64) int { return cmp.Compare(v.Return[a], t) })
 		if in[i] = InNever; k > 0 {
-			in[i] = scale(last[k-1]) + 1
+			in[i] = last[k-1] + 1
 		}
 	}
 	return in

@@ -358,9 +358,10 @@ func (d *Dependencies) directlyOpen(v *history.View) []bool {
 	if len(first) == 0 {
 		return open
 	}
+	times := v.Clock()
 	for i, has := range d.h.Has {
 		call, some := first[scope(int32(i))]
-		if !has || !some || v.ClockError.ByNode == nil && call > add(v.Ret[i], 2*v.ClockError.All) {
+		if !has || !some || !times.ByNode() && call > add(v.Ret[i], 2*times.MaxSkew()) {
 			continue
 		}
 		// The unrecorded command may be in a recorded batch, where it adds conflicts and leaves no hole.

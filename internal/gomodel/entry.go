@@ -65,9 +65,6 @@ func bindTyped[S, In, Out any](m spec.Model[S, In, Out], h *history.Raw, o model
 		m.Items = nil
 	}
 	typed, err := ConvertOps(h.Records(), d.decode)
-	if err == nil {
-		err = GiveTimes(typed)
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +78,7 @@ func bindTyped[S, In, Out any](m spec.Model[S, In, Out], h *history.Raw, o model
 	// Keep the values as they were recorded, for explanations and for oracles, which derive extra order from them.
 	v.In, v.Out = h.Recorded(v)
 	// Separable says that each operation decodes alike in any part of the history. An input that embeds
-	// history.Times, which GiveTimes filled with its call and return time, does not, since they count from the
+	// history.Times, which EraseView filled with its call and return time, does not, since they count from the
 	// first call.
 	s.Separable = !govalue.MayHaveTimes[In]()
 	if len(d.noResult) > 0 && reflect.TypeFor[Out]().Size() > 0 {

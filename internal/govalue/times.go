@@ -1,7 +1,7 @@
 package govalue
 
 // A model that needs to know when an operation ran, as for a cache entry that expires, embeds history.Times in its
-// input type. This file finds that field and sets it, for package gomodel, which prepares a user's model for the
+// input type. This file finds that field and sets it, for package spec, which prepares a user's model for the
 // checker. The input may be the struct itself, or a pointer to it, or an interface that holds either.
 
 import (

@@ -79,6 +79,7 @@ func (p *Program) callsOf(h *history.Raw, v *history.View, nilIsUnknown bool) *s
 		Out:   make([]completion, v.N),
 		Known: make([]bool, v.N),
 	}
+	clock := v.Clock()
 	for x, index := range v.Ops {
 		i := int(index)
 		c := call{F: h.F(i), in: h.In(i), out: h.Out(i)}
@@ -93,25 +94,16 @@ func (p *Program) callsOf(h *history.Raw, v *history.View, nilIsUnknown bool) *s
 			c.process = h.ClientOf(h.Process(i))
 		}
 		if p.needsTimes {
-			margin := clockMargin(h.Header.ClockError, h.Node(i))
-			c.invoke = v.TimeOrigin + v.Invoke[x] - margin
+			earliestCall, latestReturn := clock.Interval(x)
+			c.invoke = v.TimeOrigin + earliestCall
 			if !v.Info[x] {
-				c.ret = v.TimeOrigin + v.Return[x] + margin
+				c.ret = v.TimeOrigin + latestReturn
 			}
 		}
 		calls.In[x] = c
 		calls.Known[x] = !v.Info[x]
 	}
 	return calls
-}
-
-// clockMargin returns how much the interval of an operation at node must grow at each end, so that the distance between
-// any two intervals allows for the clock error.
-func clockMargin(e history.ClockError, node string) int64 {
-	if e.ByNode != nil {
-		return e.ByNode[node] // the distance of this one clock from true time
-	}
-	return (e.All + 1) / 2 // All is the difference between two clocks, so each interval takes half
 }
 
 // settleKeys makes one object of all keys of v, the View of h, if the program asks for that. Otherwise it refuses a

@@ -58,7 +58,7 @@ func (o *Options) readSegments(
 	if err != nil {
 		return nil, nil, err
 	}
-	skew := h.Header.ClockError.All
+	skew := h.Clock().OutsideSkew()
 	if o.ClockError != nil {
 		// MaxTime, the greatest time in a history, prevents an overflow.
 		skew = min(int64(*o.ClockError), history.MaxTime)

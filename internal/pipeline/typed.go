@@ -47,10 +47,6 @@ func Typed[S, In, Out any](
 		if err != nil {
 			return err
 		}
-		// An input may ask for the times of its own call and return.
-		if err := gomodel.GiveTimes(&copied); err != nil {
-			return err
-		}
 		s, err := spec.EraseView(&copied, view, m)
 		if err != nil {
 			return err

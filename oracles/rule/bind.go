@@ -203,10 +203,8 @@ func (o *operand) checked(v *history.View, failed onFault) intOf {
 	case o.konst:
 		n := o.num
 		return func(_, _ int32) (int64, bool) { return n, true }
-	case o.built && o.name == "invoke":
-		return pick(o, func(i int32) (int64, bool) { return v.TimeOrigin + v.Invoke[i], true })
-	case o.built: // return
-		return pick(o, func(i int32) (int64, bool) { return v.TimeOrigin + v.Return[i], !v.Info[i] })
+	case o.built:
+		return o.times(v)
 	case o.index == nil:
 		return pick(o, v.Hints[o.name].Int)
 	case o.declared == Object:

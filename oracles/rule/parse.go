@@ -51,6 +51,8 @@ type operand struct {
 	l, r     *operand
 	loop     bool // the variable name of a quantifier
 	at       int  // byte offset in the text
+
+	shift *clockShift // of invoke or return; nil for the time as it was recorded
 }
 
 // sides says which operations o mentions, its index included.
@@ -58,6 +60,8 @@ func (o *operand) sides() side {
 	switch {
 	case o.konst, o.loop:
 		return 0
+	case o.shift != nil && o.shift.byPair:
+		return sideBoth
 	case o.l != nil:
 		return o.l.sides() | o.r.sides()
 	case o.index != nil:

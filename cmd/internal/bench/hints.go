@@ -287,17 +287,20 @@ func (h *hintsRun) measureRival(ctx context.Context, scenario *hintScenario, row
 	return nil
 }
 
-// withoutClockError rewrites h for Porcupine, which assumes exact clocks. The header of a history may say, in
-// ClockError.All, by how much any two clocks differ. Delaying every return by that much makes the same operations
-// concurrent. Invoke and Return give an operation's times.
+// withoutClockError rewrites h for Porcupine, which assumes exact clocks. Delaying every return by the greatest
+// difference between two clocks keeps concurrent operations concurrent. Invoke and Return give an operation's times.
 func withoutClockError(h *history.Raw) *history.Raw {
+	clock := h.Clock()
+	if clock.ByNode() { // no times give the same order, so Porcupine will refuse the history
+		return h
+	}
 	for i := range h.Len() {
-		late := h.Return(i) + h.Header.ClockError.All
+		late := h.Return(i) + clock.MaxSkew()
 		if late > h.Return(i) { // the sum overflows for a pending operation, which never returns
 			h.SetTimes(i, h.Invoke(i), late)
 		}
 	}
-	h.Header.ClockError.All = 0
+	h.Header.ClockError = history.ClockError{}
 	return h
 }
 

@@ -248,10 +248,12 @@ func (r *run) lagPlot(s *staleness, nodes plottedNodes, bound history.Lag, inTim
 // the greatest lag. Binary searches in the sorted returns of the writes count a read's pairs in each bin.
 func (r *run) freshness(s *staleness, nodes plottedNodes) [][][2]float64 {
 	v := r.v
+	clock := v.Clock()
 	writeReturns := make([][]int64, len(v.KeyName)) // by key: when its completed writes had certainly returned
 	for op := range v.N {
 		if !v.Read[op] && !v.Info[op] {
-			writeReturns[v.Key[op]] = append(writeReturns[v.Key[op]], v.Return[op]+v.ClockError.All)
+			_, latestReturn := clock.Interval(op)
+			writeReturns[v.Key[op]] = append(writeReturns[v.Key[op]], latestReturn)
 		}
 	}
 	for _, returns := range writeReturns {
@@ -271,9 +273,10 @@ func (r *run) freshness(s *staleness, nodes plottedNodes) [][][2]float64 {
 		if lag.Sight != consistency.Measured || node < 0 {
 			continue
 		}
+		earliestCall, _ := clock.Interval(op)
 		// writesBeyond counts the writes of the key that returned at least distance before the read's call.
 		writesBeyond := func(distance int64) int {
-			count, _ := slices.BinarySearch(writeReturns[v.Key[op]], v.Invoke[op]-distance+1)
+			count, _ := slices.BinarySearch(writeReturns[v.Key[op]], earliestCall-distance+1)
 			return count
 		}
 		for bin := range freshnessBins {

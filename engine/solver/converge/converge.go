@@ -4,6 +4,7 @@ package converge
 
 import (
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -88,11 +89,12 @@ type key struct {
 	view     *history.View // of ops
 	budget   budget.Budget
 	settling Settling
-	slack    int64 // the greatest difference between two clocks
+	clock    *history.Clock // of view
 
 	isQuery      []bool // by position: it only asks for the state, and has a result
 	isSettled    []bool
-	firstSettled int32 // the settled read that was called first, or -1
+	firstSettled int32   // the settled read that was called first, or -1
+	firstOfGroup []int32 // likewise, for each group of the clock that has a settled read
 }
 
 // Check decides the operations ops of s, which are all those of one key. It must run inside b.Run.
@@ -105,21 +107,39 @@ func Check(b budget.Budget, s *spec.Subject, ops []int32, settling Settling) (Re
 		return Result{}, err
 	}
 	k.isQuery = make([]bool, len(ops))
-	if k.view.Order != history.ByLine { // lines have no clock
-		k.slack = k.view.ClockError.All
-		for _, nodeError := range k.view.ClockError.ByNode {
-			k.slack = max(k.slack, leveldef.Plus(nodeError, nodeError))
-		}
-	}
+	k.clock = k.view.Clock()
 	return k.describeAndCheck()
 }
 
 // precedes reports whether a certainly returned before b was called.
-func (k *key) precedes(a, b int32) bool { return k.returnedBefore(a, k.view.Call[b]) }
+func (k *key) precedes(a, b int32) bool {
+	return !k.view.Info[a] && k.clock.ReturnedBefore(int(a), int(b))
+}
 
-// returnedBefore reports whether a certainly returned before a call at the given time.
+// precedesFrom reports whether a precedes first and every operation that was called later, on any node.
+func (k *key) precedesFrom(a, first int32) bool { return k.returnedBefore(a, k.view.Call[first]) }
+
+// returnedBefore reports whether a certainly returned before any call at the given time.
 func (k *key) returnedBefore(a int32, call int64) bool {
-	return !k.view.Info[a] && leveldef.Plus(k.view.Ret[a], k.slack) < call
+	// At a tie, an operation that took no time does not precede another that took none.
+	isInstant := k.view.Call[a] == k.view.Ret[a]
+	if isInstant {
+		return k.view.Ret[a]+k.clock.MaxSkew() < call
+	}
+	return !k.view.Info[a] && k.clock.Before(k.view.Ret[a], call)
+}
+
+// noteNews records in lastNews that the operation x shows a write to have happened, unless x is -1. lastNews has the
+// last such operation to return in each group of the clock.
+func (k *key) noteNews(lastNews map[int]int32, x int32) {
+	if x < 0 {
+		return
+	}
+	group := k.clock.Group(int(x))
+	if last, ok := lastNews[group]; ok {
+		x = k.laterReturn(last, x)
+	}
+	lastNews[group] = x
 }
 
 // laterReturn returns whichever of two completed operations returned last. Either may be -1, for none.
@@ -130,29 +150,39 @@ func (k *key) laterReturn(a, b int32) int32 {
 	return a
 }
 
-// settle finds the settled reads. lastNews is the last operation to return that shows a write to have happened, or -1.
-func (k *key) settle(lastNews int32) {
+// settle finds the settled reads. lastNews is what noteNews has recorded.
+func (k *key) settle(lastNews map[int]int32) {
 	v := k.view
+	lastOfGroups := slices.Collect(maps.Values(lastNews))
 	isLate := func(x int32) bool {
-		if lastNews < 0 {
-			return true
-		}
-		due := leveldef.Plus(leveldef.Plus(v.Return[lastNews], k.slack), int64(k.settling.After))
-		return k.precedes(lastNews, x) && due <= v.Invoke[x]
+		return !slices.ContainsFunc(lastOfGroups, func(news int32) bool {
+			return !k.precedes(news, x) || k.clock.Gap(int(news), int(x)) < int64(k.settling.After)
+		})
 	}
 	k.isSettled = make([]bool, v.N)
 	marks := v.Hints[FinalHint]
 	for x := range int32(v.N) {
 		isFinal, _ := readMark(marks, x) // Check has refused the unknown ones
 		k.isSettled[x] = k.isQuery[x] && (isFinal || k.settling.Timed && isLate(x))
-		if k.isSettled[x] && (k.firstSettled < 0 || v.Call[x] < v.Call[k.firstSettled]) {
+		if !k.isSettled[x] {
+			continue
+		}
+		if k.firstSettled < 0 || v.Call[x] < v.Call[k.firstSettled] {
 			k.firstSettled = x
+		}
+		sameGroup := func(y int32) bool { return k.clock.Group(int(y)) == k.clock.Group(int(x)) }
+		if g := slices.IndexFunc(k.firstOfGroup, sameGroup); g < 0 {
+			k.firstOfGroup = append(k.firstOfGroup, x)
+		} else if v.Call[x] < v.Call[k.firstOfGroup[g]] {
+			k.firstOfGroup[g] = x
 		}
 	}
 }
 
 // closes reports whether a write is closed, given the operation whose return shows that it happened, or -1.
-func (k *key) closes(news int32) bool { return news >= 0 && k.precedes(news, k.firstSettled) }
+func (k *key) closes(news int32) bool {
+	return news >= 0 && !slices.ContainsFunc(k.firstOfGroup, func(read int32) bool { return !k.precedes(news, read) })
+}
 
 // pass returns the result for a key without a violation.
 func (k *key) pass() Result {

@@ -29,7 +29,7 @@ func (k *key) checkCounter(t *spec.Tallies) Result {
 		return tooLarge
 	}
 	var adds []int32
-	lastNews := int32(-1)
+	lastNews := map[int]int32{}
 	for x := range int32(k.view.N) {
 		use := t.Uses[x]
 		if use.Kind == spec.CountOther || !fits(use.By) {
@@ -39,7 +39,7 @@ func (k *key) checkCounter(t *spec.Tallies) Result {
 		if use.By != 0 {
 			adds = append(adds, x)
 			if !k.view.Info[x] {
-				lastNews = k.laterReturn(lastNews, x)
+				k.noteNews(lastNews, x)
 			}
 		}
 	}
@@ -77,7 +77,7 @@ func (k *key) firstImpossibleSum(t *spec.Tallies, adds []int32) (culprit int32, 
 	for _, x := range early {
 		for !counts.has(t.Uses[x].Sum) {
 			k.budget.Check()
-			if included == len(adds) || k.precedes(x, adds[included]) {
+			if included == len(adds) || k.precedesFrom(x, adds[included]) {
 				return x, isExact
 			}
 			allowance -= len(counts.ranges)
@@ -117,7 +117,7 @@ func (k *key) firstOutOfBounds(t *spec.Tallies, adds []int32) int32 {
 	for x := range int32(k.view.N) {
 		k.budget.Check()
 		if use := t.Uses[x]; use.Kind == spec.CountRead || use.Kind == spec.CountAddGet {
-			n := sort.Search(len(adds), func(i int) bool { return k.precedes(x, adds[i]) })
+			n := sort.Search(len(adds), func(i int) bool { return k.precedesFrom(x, adds[i]) })
 			if use.Sum < least[n] || use.Sum > greatest[n] {
 				return x
 			}
@@ -144,7 +144,7 @@ func (k *key) compareCounts(t *spec.Tallies, adds []int32) Result {
 		// Further adds only allow more counts, so they are included only while the read needs them.
 		for !counts.has(t.Uses[x].Sum) {
 			k.budget.Check()
-			if included == len(open) || k.precedes(x, open[included]) {
+			if included == len(open) || k.precedesFrom(x, open[included]) {
 				v := &Violation{Culprit: x, Missed: -1, Needs: adds, OfCounter: true, Expected: expected, OpenAdds: included}
 				k.describeCounts(v, t, settled, open)
 				return violated(v)

@@ -3,7 +3,7 @@
 //
 // # The definition
 //
-// "A precedes b" means that a returned before b was called, by more than the greatest clock error. Failed operations
+// "A precedes b" means that a certainly returned before b was called (see history.Clock). Failed operations
 // do not count. A set is one register for each element, which is present or absent.
 //
 //  1. Every result has a source: the initial value, or another operation that writes that value and that the result
@@ -24,6 +24,9 @@
 // and an observed-remove set ignores a remove that has not seen the add. An update that answers that it changed
 // nothing, such as a delete of an absent key, may still leave a tombstone. So it is a write that may win, but that
 // does not rule out the initial value.
+//
+// If each node has a clock error of its own, two questions are asked with the greatest of those errors, which may
+// miss a violation but invents none: which adds a count precedes, and whether a result precedes the source of its source.
 //
 // # Reading the source
 //

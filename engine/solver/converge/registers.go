@@ -63,7 +63,7 @@ func (r *register) sortWrites() {
 
 // checkRegisters checks the registers of the key. wholeReads are the reads of all elements of a set, by position.
 func (k *key) checkRegisters(registers []*register, wholeReads []int32) Result {
-	lastNews := int32(-1)
+	lastNews := map[int]int32{}
 	for _, r := range registers {
 		r.sortWrites()
 		results := r.results
@@ -74,7 +74,7 @@ func (k *key) checkRegisters(registers []*register, wholeReads []int32) Result {
 			return violated(v)
 		}
 		for _, w := range r.writes {
-			lastNews = k.laterReturn(lastNews, w.news)
+			k.noteNews(lastNews, w.news)
 		}
 	}
 	k.settle(lastNews)
@@ -114,7 +114,7 @@ func (k *key) sources(writes []write, seen result) (found []*write) {
 	for ; i < len(writes) && len(found) < 2; i++ {
 		w := &writes[i]
 		isPossible := seen.fits(w.value) && !k.returnedBefore(seen.op, w.from)
-		if isPossible && w.op != seen.op {
+		if isPossible && w.op != seen.op && !k.precedes(seen.op, w.op) {
 			found = append(found, w)
 		} else if !isPossible && !seen.isOther {
 			break // the remaining writes have other values, or took effect later still

@@ -144,7 +144,7 @@ func newStream(ctx context.Context, f *follower, title string, tails []*tail, he
 		return nil, errors.New("no model is named (try --model)")
 	}
 	s.windowOptions.Definitions = r.Definitions
-	s.skew = discard.Skew(empty.Header.ClockError)
+	s.skew = empty.Clock().OutsideSkew()
 	s.unknownStart = empty.Header.InitialUnknown
 	s.model = r.Definitions.Model
 	if s.model.Bind != nil { // an analysis, which judges a history by rules of its own, has none

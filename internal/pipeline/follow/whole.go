@@ -146,7 +146,7 @@ func whyProvisionalInWhole(r *pipeline.Result) string {
 	// An operation in flight has no hints yet, and they may undo the violation.
 	case len(d.Oracles) > 0:
 		return pendingOpsLackHints
-	case h.Header.ClockError.All != 0 || h.Header.ClockError.ByNode != nil:
+	case h.Clock().OutsideSkew() > 0:
 		return "a later operation may explain it within the clock error"
 	}
 	// If a line is written only when its operation has ended, the operations in flight have no line yet.

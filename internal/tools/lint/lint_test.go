@@ -69,6 +69,7 @@ func TestLint(t *testing.T) {
 	t.Run("models", func(t *testing.T) { lintModelNames(t, fset, files) })
 	t.Run("capabilities", func(t *testing.T) { lintCapabilities(t, fset, files) })
 	t.Run("gate", func(t *testing.T) { lintGate(t, fset, files) })
+	t.Run("clock", func(t *testing.T) { lintClockError(t, fset, files) })
 	t.Run("gofmt", func(t *testing.T) { lintFormat(t, files) })
 	t.Run("words", lintWords)
 	t.Run("top", lintTop)

@@ -18,7 +18,7 @@ var _ = add([]mutation{
 	by(programPackage, "TestRequests", "A pending operation has no time of return.", programPackage+"/call.go",
 		`if d.needsTimes && completed {`, `if d.needsTimes {`),
 	by(programPackage, "TestTimesAllowForTheClockError", "A node's clock error applies in full to its operations.",
-		programPackage+"/entry.go", `return e.ByNode[node] //`, `return e.ByNode[node] / 2 //`),
+		clockGo, `before = c.nodeError[c.Group(i)]`, `before = c.nodeError[c.Group(i)] / 2`),
 	by(programPackage, "TestNoStateIsMadeUp", "A program gets no guessed initial value.",
 		"internal/pipeline/explain_violation.go", `if r.Definitions.Model.Traits.IsProgram() {`, `if false {`),
 })

@@ -23,7 +23,7 @@ var _ = add([]mutation{
 	by("engine/order", "TestDependencies", "An instance that no recorded operation has may be one without hints.", dependenciesGo,
 		`return uint64(to-from) < uint64(known)+1`, `return uint64(to-from) < uint64(known)`),
 	by("engine/order", "TestDependencies", "An operation that was invoked later is no dependency.", dependenciesGo,
-		`v.ClockError.ByNode == nil && call > add(`, `v.ClockError.ByNode != nil && call > add(`),
+		`!times.ByNode() && call > add(`, `times.ByNode() && call > add(`),
 	by("engine/order", "TestDependencies", "An operation depends on what its dependencies reach, not beyond.", dependenciesGo,
 		`awaited[q].first+int32(k)-1`, `awaited[q].first+int32(min(k, len(awaited[q].insts)-1))`),
 	by("engine/order", "TestDependencies", "Groups of operations do not depend on each other.", dependenciesGo,

@@ -1,5 +1,7 @@
 package main
 
+const clockGo = "engine/history/clock.go"
+
 const (
 	graphGo    = "engine/order/graph.go"
 	frontierGo = "engine/order/frontier.go"
@@ -64,31 +66,31 @@ var orderRules = []mutation{
 	by("engine/order", "TestCircleHasNoShortcut", "A circle has no shortcut.", "engine/order/cycle.go",
 		`g.shorten(cycle)`, `cycle`),
 
-	squeezed("At one instant two operations without width are not ordered.", clocksGo,
-		`		return scale(t) + 1
-	}
-	return scale(t)
-}`, `		return scale(t)
-	}
-	return scale(t)
-}`),
-	squeezed("At one instant an operation without width is not called after another.", clocksGo,
-		`	case zero:`, `	case false:`),
-	squeezed("At one instant an operation without width comes before a call.", clocksGo,
-		`return scale(t) + 2`, `return scale(t) + 1`),
-	squeezed("Ties are concurrent where the history says so.", clocksGo,
-		`case v.Ties == history.TiesConcurrent:`, `case false:`),
-	squeezed("At one instant a return of an operation with a width comes before one without.", clocksGo,
-		`v.Ties == history.TiesPrecede && v.Call[i] == v.Ret[i]`, `v.Ties == history.TiesPrecede`),
-	twin("Real time allows for the clock error.", clocksGo, `return v.ClockError.All, 0`, `return 0, 0`),
-	twin("Real time allows for the clock errors of both nodes.", clocksGo, `return e, e`, `return e, 0`),
-	twin("Real time is exact on one node.", clocksGo, `exact := func(int32) (out, in int64) { return 0, 0 }`, `exact := byNode`),
+	squeezed("At one instant two operations without width are not ordered.", clockGo,
+		`return call + 1, ret + 1`, `return call + 1, ret`),
+	squeezed("At one instant an operation without width is not called after another.", clockGo,
+		`return call + 1, ret + 1`, `return call + 2, ret + 1`),
+	squeezed("At one instant an operation without width comes before a call.", clockGo,
+		"return call + 2, ret\n", "return call + 1, ret\n"),
+	squeezed("Ties are concurrent where the history says so.", clockGo, `case c.ties == TiesConcurrent:`, `case false:`),
+	squeezed("At one instant a return of an operation with a width comes before one without.", clockGo,
+		"return call + 2, ret\n", "return call + 2, ret + 1\n"),
+	twin("Real time allows for the clock error.", clockGo, `c.skew = e.All`, `c.skew = 0`),
+	twin("Real time allows for the clock errors of both nodes.", clockGo, `after = before`, `after = 0`),
+	twin("Real time is exact on one node.", clocksGo, `times.Exact()`, `times`),
+	by("internal/pipeline", "TestClockErrorsByNodeEverywhere", "Analyses compare the times of one node exactly.", clockGo,
+		`case c.Group(a) == c.Group(b):`, `case false:`),
+	by("internal/pipeline", "TestFirstCallDoesNotStandForOtherNodes", "A guessed write may be of another node.",
+		"models/internal/decode/clock.go", `(isOwn || c.Before(`, `(isOwn || !isOwn || c.Before(`),
+	by("internal/pipeline", "TestRulesAllowForClockError", "A rule holds only if it does with any error of the clocks.",
+		"oracles/rule/times.go", `both.op = token.LOR`, `both.op = token.LAND`),
+	by("internal/pipeline", "TestEveryCheckGivesTimesWithClockError", "A model's Times allow for the clock error.",
+		"engine/spec/erase_times.go", `v.Clock()`, `v.Clock().Exact()`),
 	twin("Exact order on one node is limited to that node.", clocksGo, `	within := v.Node
 `, `	within := []int32(nil)
 `),
 	by("consistency", "TestClockErrorsByNodeJoinKeys", "Clock errors by node forbid splitting by key.", clocksGo, `CrossKey: !s.PerKey}`, `CrossKey: false}`),
-	twin("Lines have no clock error.", clocksGo, `			out, in = 0, 0
-`, ``),
+	twin("Lines have no clock error.", clockGo, `if order == ByLine {`, `if false {`),
 	by("engine/order", "TestSessionOfUnanswered", "An operation without an answer precedes nothing in its session.", clocksGo,
 		`			case v.Info[i]:`, `			case false:`),
 	by("engine/order", "TestLine", "Only an order that obeys hard order shows that this has no circle.", lineGo, `	if obeyed(r.Hard, calls) {`, `	if true {`),
@@ -102,8 +104,8 @@ var orderRules = []mutation{
 	squeezed("Operations of a process with one call follow each other by return.", lineGo,
 		`		SortBy(ops, v.Ret)
 `, ``),
-	twin("The call of a read is moved back by the bound.", clocksGo, `in = add(in, early)`, `_ = early`),
-	squeezed("A call that is moved gives its operation a width.", clocksGo, `zero = zero && early == 0`, `zero = zero || early != 0`),
+	twin("The call of a read is moved back by the bound.", clocksGo, `back, _ = s.Early(i)`, `back = 0`),
+	squeezed("A call that is moved gives its operation a width.", clockGo, `case early != 0:`, `case false:`),
 	twin("The call of a read is moved back along the lines.", clocksGo, `c.In[i] = min(c.In[i], early[i])`, `c.In[i] = min(c.In[i], c.In[i])`),
 	squeezed("Of the returns before a moved call the last line counts.", clocksGo, `last[k] = max(last[k], last[k-1])`, `last[k] = max(last[k], last[k])`),
 	by("engine/order", "TestTimesSaturate", "Times do not overflow.", clocksGo, `if (c > a) != (b > 0) && b != 0 {`, `if false {`),

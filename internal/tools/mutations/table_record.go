@@ -17,7 +17,7 @@ var _ = add([]mutation{
 	by("internal/recorder", "TestMemoAgreesWithChecks", "Driver: a verdict is reused only for the same overlaps.", "internal/recorder/verdict_cache.go", "uint64(returned), calledBefore(ops, op.retSeq)}", "uint64(returned) & 0, 0}"),
 	by("internal/recorder", "TestStressWithoutOverlap", "Driver: a test without overlap does not pass.", "internal/recorder/trial.go", "p.overlapped > before.overlapped", "p.overlapped >= before.overlapped"),
 	by("internal/recorder", "TestEveryPartGetsTheNumber", "Driver: every field of a value is checked.", "internal/recorder/values.go", "return !holdsNumber(part, int(n))", "return !holdsNumber(part, int(n)) && false"),
-	by("internal/recorder", "TestModelSeesTimes", "Times: a pending operation may take effect at any later time.", "internal/gomodel/times.go", "times.Return = pendingReturn", "times.Return = times.Call"),
+	by("internal/recorder", "TestModelSeesTimes", "Times: a pending operation may take effect at any later time.", "engine/spec/erase_times.go", "times.Return = pendingReturn", "times.Return = times.Call"),
 	by("consistency/porcupine", "TestOnlyTimeOrders", "Drop-in: intervals are closed.", "consistency/porcupine/history.go", "a.isReturn-b.isReturn, a.op-b.op", "a.op-b.op, a.isReturn-b.isReturn"),
 	by("consistency/porcupine", "TestAppendingModel", "Drop-in: states share no spare capacity.", "consistency/porcupine/states.go", "s.value = govalue.Clip", "_ = govalue.Clip"),
 	by("consistency/porcupine", "TestMalformedHistoriesPanic", "Drop-in: an id is used once.", "consistency/porcupine/partitions.go", "case e.Kind == CallEvent && called:", "case false:"),

@@ -22,7 +22,7 @@ func scanned(test, name, file, from, to string) mutation {
 var _ = add([]mutation{
 	scanned("TestStreamReference", "Scan: a failed send explains no record.", "ledger", `l.h.Outcome(m.op) != history.Fail`, `true`),
 	scanned("TestStreamReference", "Scan: a pending send explains one record.", "ledger", `c.used++`, `c.used += 0`),
-	scanned("TestPlantedScans", "Scan: offsets follow real time.", "when", `z.last.tag, z.when.precedes(op, z.last.op)`, `0, false`),
+	scanned("TestPlantedScans", "Scan: offsets follow real time.", "when", `return last.tag, true`, `return last.tag, false`),
 	scanned("TestStreamReference", "Scan: a poll from an offset skips nothing before its first record.", "stream", `(k > 0 || run.from != noOffset)`, `k > 0`),
 	scanned("TestStreamReference", "Scan: a log is drained only after the last send.", "stream_unseen", `everything.precede(s.when, poll)`, `true`),
 	scanned("TestStreamReference", "Scan: a pending poll may move its group.", "stream_groups", ` || !b.toUnknown.precede(w, send)`, ``),

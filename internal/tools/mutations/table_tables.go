@@ -32,5 +32,5 @@ var _ = add([]mutation{
 	tableRule("TestRowsAreCreatedOnce", "a delete that found no row makes no room.", insertRuleGo,
 		` || answered && step.answer == "false"`, ``),
 	tableRule("TestRowsAreCreatedOnce", "the clock error may put a delete between two inserts.", insertRuleGo,
-		`history.Never-clock.Slack) + clock.Slack`, `history.Never-clock.Slack)`),
+		`history.Never-clock.MaxSkew()) + clock.MaxSkew()`, `history.Never-clock.MaxSkew())`),
 })

@@ -7,7 +7,7 @@ func init() {
 	add([]mutation{
 		by("cmd", "TestScripts", "A set that reads as nil is empty by default.", "models/internal/analysis/set_full.go", `if h.Header.NilReadAssumed {`, `if false {`),
 		by("models", "TestCounterFinalAgainstDefinition", "An add called after a final read does not explain it.", "models/internal/analysis/counter_final.go",
-			`slices.DeleteFunc(slices.Clone(s.started), afterRead)`, `slices.Clone(s.started)`),
+			`beforeRead(add) || afterRead(add)`, `beforeRead(add)`),
 		by("models", "TestPutIfAbsent", "A SETNX that returned 0 was refused.", "models/internal/decode/answers.go",
 			`return history.Bool(succeeded), succeeded ||`, `return history.True, succeeded ||`),
 		by("engine/solver/txn", "TestCellsFromUnknownBalances", "Any concurrent transfer may precede a bank's first read.", "engine/solver/sums/subsets.go", `e.extend(e.pool)`, `e.extend(nil)`),

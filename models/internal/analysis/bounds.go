@@ -1,8 +1,6 @@
 package analysis
 
 import (
-	"cmp"
-	"slices"
 	"sort"
 
 	"pinyon/engine/history"
@@ -36,28 +34,35 @@ func boundedOps() []decode.Operation[counterIn, history.Value] {
 	return append(decode.AddAndRead(add, counterIn{F: "read"}), decode.Increments(add)...)
 }
 
-// runningSum is a sum that grows at certain times.
-type runningSum struct {
-	at  []int64
+// runningSum is a sum that grows with each of some operations. It has one series for each group of the clock.
+type runningSum []partialSums
+
+type partialSums struct {
+	ops []int
 	sum []history.Value // before any, after the first, after the second, ...
 }
 
-// runningSumOf sums the numbers of ops in the order of their times.
-func runningSumOf(ops []int, time func(i int) int64, number func(i int) history.Value) (s runningSum) {
-	ops = slices.Clone(ops)
-	algo.SortStableFunc(ops, func(a, b int) int { return cmp.Compare(time(a), time(b)) })
-	s.sum = []history.Value{history.Int(0)}
-	for _, i := range ops {
-		next, _ := decode.Sum(s.sum[len(s.sum)-1], number(i))
-		s.at, s.sum = append(s.at, time(i)), append(s.sum, next)
+// runningSumOf sums the numbers of ops in the given order.
+func (w when) runningSumOf(ops []int, order func(a, b int) int, number func(i int) history.Value) (s runningSum) {
+	for _, group := range w.Groups(algo.SortedFunc(ops, order)) {
+		sum := make([]history.Value, len(group)+1)
+		sum[0] = history.Int(0)
+		for k, i := range group {
+			sum[k+1], _ = decode.Sum(sum[k], number(i))
+		}
+		s = append(s, partialSums{ops: group, sum: sum})
 	}
 	return s
 }
 
-// until returns the sum of the times for which in holds, which must be all up
-// to a certain one.
-func (s runningSum) until(in func(t int64) bool) history.Value {
-	return s.sum[sort.Search(len(s.at), func(i int) bool { return !in(s.at[i]) })]
+// until returns the sum of the operations for which in holds. In each group, they must be all up to a certain one.
+func (s runningSum) until(in func(op int) bool) history.Value {
+	total := history.Int(0)
+	for _, group := range s {
+		n := sort.Search(len(group.ops), func(k int) bool { return !in(group.ops[k]) })
+		total, _ = decode.Sum(total, group.sum[n])
+	}
+	return total
 }
 
 func judgeCounter(b *object[counterIn, history.Value]) {
@@ -87,16 +92,18 @@ func judgeCounter(b *object[counterIn, history.Value]) {
 			return zero
 		}
 	}
-	surelyUp, surelyDown := runningSumOf(acked, b.when.ReturnTime, part(true)), runningSumOf(acked, b.when.ReturnTime, part(false))
-	maybeUp, maybeDown := runningSumOf(adds, b.when.CallTime, part(true)), runningSumOf(adds, b.when.CallTime, part(false))
+	surelyUp := b.when.runningSumOf(acked, b.when.ByReturn, part(true))
+	surelyDown := b.when.runningSumOf(acked, b.when.ByReturn, part(false))
+	maybeUp := b.when.runningSumOf(adds, b.when.ByCall, part(true))
+	maybeDown := b.when.runningSumOf(adds, b.when.ByCall, part(false))
 	start := b.initial
 	if !decode.IsInt(start) {
 		start = zero
 	}
 	for _, i := range reads {
 		b.when.budget.Check()
-		sure := func(ret int64) bool { return b.when.Before(ret, b.when.CallTime(i)) }
-		maybe := func(call int64) bool { return !b.when.Before(b.when.ReturnTime(i), call) }
+		sure := func(add int) bool { return b.when.ReturnedBefore(add, i) }
+		maybe := func(add int) bool { return !b.when.ReturnedBefore(i, add) }
 		low, _ := decode.Sum(surelyUp.until(sure), maybeDown.until(maybe))
 		high, _ := decode.Sum(maybeUp.until(maybe), surelyDown.until(sure))
 		low, _ = decode.Sum(start, low)

@@ -209,7 +209,7 @@ func (f *sharedFile) isPromised(s *fileSession, returned int64) bool {
 
 // meetsWriter reports whether another session may have been dirty between the start of s and the time until.
 func (f *sharedFile) meetsWriter(s *fileSession, until int64) bool {
-	slack := f.b.when.Slack
+	slack := f.b.when.MaxSkew()
 	begun := sort.Search(len(f.dirtyFrom), func(k int) bool { return f.dirtyFrom[k]-slack > until })
 	ended := sort.Search(len(f.dirtyTo), func(k int) bool { return f.dirtyTo[k] >= s.from-slack })
 	if s.dirtyFrom != history.Never && s.dirtyFrom-slack <= until {

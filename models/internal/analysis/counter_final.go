@@ -109,7 +109,7 @@ func judgeCounterFinal(b *object[counterIn, history.Value]) {
 type addSweep struct {
 	b        *object[counterIn, history.Value]
 	returned runningSum // the running total of the adds, by the time of their return
-	future   []int      // the adds that were called after every read so far had returned, by call
+	future   [][]int    // the adds that were called after every read so far had returned, by group and call
 	started  []int      // the other adds, without those that returned before the current read was called
 	// sums are those of the adds in summed. Consecutive reads mostly have the same open adds, and reuse them.
 	summed []int
@@ -118,21 +118,28 @@ type addSweep struct {
 
 func newAddSweep(b *object[counterIn, history.Value], adds []int) *addSweep {
 	algo.SortStableFunc(adds, b.when.ByCall)
-	returned := runningSumOf(adds, b.when.ReturnTime, func(i int) history.Value { return b.Ops[i].In.N })
-	return &addSweep{b: b, returned: returned, future: adds, sums: sumsOf(nil, b.when.budget)}
+	returned := b.when.runningSumOf(adds, b.when.ByReturn, func(i int) history.Value { return b.Ops[i].In.N })
+	return &addSweep{b: b, returned: returned, future: b.when.Groups(adds), sums: sumsOf(nil, b.when.budget)}
 }
 
 // at returns the count that the operation read must include, and the sums that its open adds may contribute on top.
 func (s *addSweep) at(read int) (certain history.Value, possible subsetSums) {
 	b := s.b
-	beforeRead := func(ret int64) bool { return ret != history.Never && b.when.Before(ret, b.when.CallTime(read)) }
-	afterRead := func(add int) bool { return b.when.Before(b.when.ReturnTime(read), b.when.CallTime(add)) }
-	for ; len(s.future) > 0 && !afterRead(s.future[0]); s.future = s.future[1:] {
-		s.started = append(s.started, s.future[0])
+	beforeRead := func(add int) bool { return b.when.ReturnedBefore(add, read) }
+	afterRead := func(add int) bool { return b.when.ReturnedBefore(read, add) }
+	for g, future := range s.future {
+		for ; len(future) > 0 && !afterRead(future[0]); future = future[1:] {
+			s.started = append(s.started, future[0])
+		}
+		s.future[g] = future
 	}
-	s.started = slices.DeleteFunc(s.started, func(add int) bool { return beforeRead(b.when.ReturnTime(add)) })
+	// A later read may be of another node, so an add is dropped only once it precedes the read by every clock.
+	s.started = slices.DeleteFunc(s.started, func(add int) bool {
+		return beforeRead(add) && b.when.Before(b.when.ReturnTime(add), b.when.CallTime(read))
+	})
 	// An earlier read that took longer may have started adds that this read precedes.
-	if open := slices.DeleteFunc(slices.Clone(s.started), afterRead); !slices.Equal(open, s.summed) {
+	isOrdered := func(add int) bool { return beforeRead(add) || afterRead(add) }
+	if open := slices.DeleteFunc(slices.Clone(s.started), isOrdered); !slices.Equal(open, s.summed) {
 		amounts := algo.Map(open, func(add int) history.Value { return b.Ops[add].In.N })
 		s.summed = open
 		s.sums = sumsOf(amounts, b.when.budget)

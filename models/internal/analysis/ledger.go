@@ -219,7 +219,7 @@ func (l *ledger) matchWritesWithoutOffset() (unexplained []int) {
 		case mayBeOld:
 		case c != nil && c.used < len(c.writes):
 			// The match is certain only for a value's first write, if any second one was called after the read.
-			s.guessed = c.used > 0 || len(c.writes) > 1 && !l.precedes(l.reads[s.read].op, l.writes[c.writes[1]].op)
+			s.guessed = c.used > 0 || len(c.writes) > 1 && !l.precedesFrom(l.reads[s.read].op, l.writes[c.writes[1]].op)
 			s.write = c.writes[c.used]
 			c.used++
 			c.seen = true
@@ -232,7 +232,7 @@ func (l *ledger) matchWritesWithoutOffset() (unexplained []int) {
 
 // mayExpire reports whether a lease on the key may have expired, and so deleted it, before op returned.
 func (l *ledger) mayExpire(op int) bool {
-	return l.firstLeased != nil && !l.precedes(op, *l.firstLeased)
+	return l.firstLeased != nil && !l.precedesFrom(op, *l.firstLeased)
 }
 
 // reportUnexplained reports the slots that were read, but that no write accounts for. It names each finding after where
@@ -280,6 +280,7 @@ func (l *ledger) reportUnexplained(slots []int) {
 // before the write of a lower offset was called.
 func (l *ledger) checkTimes() {
 	lowerWrites := horizon{when: l.when} // of the slots so far, each tagged with its slot
+	lowerWrites.isGuess = func(at int) bool { return l.slots[at].guessed }
 	for at, s := range l.slots {
 		if s.write == noIndex {
 			continue
@@ -288,7 +289,7 @@ func (l *ledger) checkTimes() {
 		reported := !s.guessed && l.reportIfReordered(&lowerWrites, at, writer)
 		if !reported && s.read != noIndex {
 			switch read := l.reads[s.read]; {
-			case l.precedes(read.op, writer):
+			case l.precedes(read.op, writer) && (!s.guessed || l.precedesFrom(read.op, writer)):
 				l.report(true, l.entry+" seen before it was "+l.sent, []int{read.op, writer},
 					"%s received %s before it was %s by %s", l.where(read.op), l.show(read), l.sent, l.where(writer))
 				continue

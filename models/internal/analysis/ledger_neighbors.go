@@ -45,7 +45,7 @@ func (p ledgerSlot) reader() int {
 func (w when) neighbors(ops []int, n int, nth func(k int) ledgerSlot) (below, above map[int]int) {
 	latestCallFirst := func(a, b int) int { return w.ByCall(b, a) }
 	follows := func(op, other int) bool { return w.precedes(other, op) }
-	upward := w.newWaitingList(ops, w.byReturn, w.precedes)
+	upward := w.newWaitingList(ops, w.ByReturn, w.precedes)
 	downward := w.newWaitingList(ops, latestCallFirst, follows)
 	for k := range n {
 		upward.offer(nth(k).writer(), k)
@@ -61,20 +61,21 @@ func (w when) neighbors(ops []int, n int, nth func(k int) ledgerSlot) (below, ab
 type waitingList struct {
 	when      when
 	matches   func(op, offered int) bool
-	all       []int         // the queue of all operations
+	byGroup   [][]int       // the queue of each group of the clock
 	byProcess map[int][]int // the queue of each process
 	found     map[int]int   // by operation, the slot that came with its first match
 }
 
 func (w when) newWaitingList(ops []int, order func(a, b int) int, matches func(op, offered int) bool) *waitingList {
+	ops = algo.SortedFunc(ops, order)
 	l := &waitingList{
 		when:      w,
 		matches:   matches,
-		all:       algo.SortedFunc(ops, order),
+		byGroup:   w.Groups(ops),
 		byProcess: map[int][]int{},
 		found:     map[int]int{},
 	}
-	for _, op := range l.all {
+	for _, op := range ops {
 		l.byProcess[w.h.Process(op)] = append(l.byProcess[w.h.Process(op)], op)
 	}
 	return l
@@ -99,7 +100,9 @@ func (l *waitingList) offer(offered, slot int) {
 	if own := l.byProcess[l.when.h.Process(offered)]; len(own) > 0 {
 		l.byProcess[l.when.h.Process(offered)] = removeMatches(own)
 	}
-	l.all = removeMatches(l.all)
+	for g, queue := range l.byGroup {
+		l.byGroup[g] = removeMatches(queue)
+	}
 }
 
 // slotsOfWrites returns, by index in l.writes, the slot that the write certainly has, or noIndex.

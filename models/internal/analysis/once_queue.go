@@ -51,7 +51,7 @@ func passages(b *object[decode.ElementIn, dequeued], f *flow, t *removals, once 
 // ordered reports whether a precedes b, which are operations of the passages x and y. A bound of a copy stands for
 // other operations too, so the order within its process proves nothing, and only the times count.
 func (w when) ordered(a, b int, x, y passage) bool {
-	return w.precedes(a, b) && (!x.isCopy && !y.isCopy || w.ReturnTime(a) < w.CallTime(b)-w.Slack)
+	return w.precedes(a, b) && (!x.isCopy && !y.isCopy || w.ReturnTime(a) < w.CallTime(b)-w.MaxSkew())
 }
 
 // overtakers are passages in the order of the calls of their enqueues, each with the
@@ -74,7 +74,7 @@ func newOvertakers(w when, all []passage) overtakers {
 // first returns the first take of an element that was enqueued after all of ins, or
 // nobody. In a queue that keeps its order, theirs were gone by then.
 func (o overtakers) first(ins []int) int {
-	last := o.when.ReturnTime(slices.MaxFunc(ins, o.when.byReturn))
+	last := o.when.ReturnTime(slices.MaxFunc(ins, o.when.ByReturn))
 	k := sort.Search(len(o.all), func(k int) bool {
 		return o.when.Before(last, o.when.CallTime(o.all[k].in)) && o.when.CallTime(o.all[k].in) > last
 	})
@@ -89,21 +89,28 @@ func queueReordered(b *object[decode.ElementIn, dequeued], all []passage, bad bo
 	algo.SortStableFunc(all, func(x, y passage) int {
 		return cmp.Compare(b.when.ReturnTime(x.inBy), b.when.ReturnTime(y.inBy))
 	})
-	// latest[n] is the one of the first n that came out last.
-	latest := make([]passage, len(all)+1)
-	for n, p := range all {
-		latest[n+1] = p
-		if n > 0 && b.when.CallTime(latest[n].outFrom) > b.when.CallTime(p.outFrom) {
-			latest[n+1] = latest[n]
+	groups := decode.GroupsOf(b.when.Clock, all, func(p passage) [2]int {
+		return [2]int{b.when.Group(p.inBy), b.when.Group(p.outFrom)}
+	})
+	// latest[g][n] is the one of the first n of group g that came out last.
+	latest := make([][]passage, len(groups))
+	for g, group := range groups {
+		latest[g] = make([]passage, len(group)+1)
+		for n, p := range group {
+			latest[g][n+1] = p
+			if n > 0 && b.when.CallTime(latest[g][n].outFrom) > b.when.CallTime(p.outFrom) {
+				latest[g][n+1] = latest[g][n]
+			}
 		}
 	}
 	for _, p := range all {
-		n := sort.Search(len(all), func(i int) bool {
-			return !b.when.Before(b.when.ReturnTime(all[i].inBy), b.when.CallTime(p.in))
-		})
-		earlier := latest[n]
-		if n > 0 && b.when.ordered(earlier.inBy, p.in, earlier, p) && b.when.ordered(p.out, earlier.outFrom, p, earlier) {
-			overtook(b, p, earlier, bad)
+		for g, group := range groups {
+			n := sort.Search(len(group), func(i int) bool { return !b.when.ReturnedBefore(group[i].inBy, p.in) })
+			earlier := latest[g][n]
+			if n > 0 && b.when.ordered(earlier.inBy, p.in, earlier, p) && b.when.ordered(p.out, earlier.outFrom, p, earlier) {
+				overtook(b, p, earlier, bad)
+				break
+			}
 		}
 	}
 	withinDrains(b, all, bad)
@@ -123,15 +130,15 @@ func withinDrains(b *object[decode.ElementIn, dequeued], all []passage, bad bool
 			continue
 		}
 		algo.SortFunc(list, func(x, y passage) int { return cmp.Compare(x.position, y.position) })
-		var first passage // of those further back, the one that went in first
-		for k := len(list) - 1; k >= 0; k-- {
-			p := list[k]
-			if k < len(list)-1 && b.when.ordered(first.inBy, p.in, first, p) {
-				overtook(b, p, first, bad)
+		var firsts firstReturns // of those further back, the ones that went in first, tagged with their index
+		for k, p := range slices.Backward(list) {
+			for _, t := range firsts {
+				if first := list[t.tag]; b.when.ordered(first.inBy, p.in, first, p) {
+					overtook(b, p, first, bad)
+					break
+				}
 			}
-			if k == len(list)-1 || b.when.ReturnTime(p.inBy) < b.when.ReturnTime(first.inBy) {
-				first = p
-			}
+			firsts = firsts.with(b.when, p.inBy, k)
 		}
 	}
 }

@@ -76,10 +76,10 @@ func (w when) notDequeued(enqueues, dequeues []int) (owed []int, missing int) {
 // copies can have been taken by dequeues whose result is not known.
 func copyPassages(b *object[decode.ElementIn, dequeued], enqueues []int, exits []passage, unseen int) []passage {
 	inByCall := algo.SortedFunc(enqueues, b.when.ByCall)
-	inByReturn := algo.SortedFunc(enqueues, b.when.byReturn)
+	inByReturn := algo.SortedFunc(enqueues, b.when.ByReturn)
 	outByCall := algo.SortedFunc(exits, func(x, y passage) int { return b.when.ByCall(x.out, y.out) })
 	algo.SortFunc(exits, func(x, y passage) int {
-		return cmp.Or(b.when.byReturn(x.out, y.out), cmp.Compare(x.position, y.position))
+		return cmp.Or(b.when.ByReturn(x.out, y.out), cmp.Compare(x.position, y.position))
 	})
 	dequeuesOverlap := false
 	for k := 1; k < len(exits); k++ {

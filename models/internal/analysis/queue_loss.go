@@ -86,7 +86,7 @@ func (t *removals) firstAfter(ends []int, ops ...int) int {
 		all.add(t.when, op)
 	}
 	first := noIndex
-	// Skip the ends that were called before all.ops[0], the last of ops to return. Stop at those that are called after
+	// Skip the ends that were called before all.ops[0], which is one of ops. Stop at those that are called after
 	// the best so far has returned.
 	k := sort.Search(len(ends), func(k int) bool { return t.when.ByCall(all.ops[0], ends[k]) < 0 })
 	for ; k < len(ends) && (first == noIndex || t.when.CallTime(ends[k]) <= t.when.ReturnTime(first)); k++ {
@@ -105,7 +105,7 @@ func (t *removals) calledBy(ops []int, end int) int {
 	}
 	n := sort.Search(len(ops), func(k int) bool { return t.when.CallTime(ops[k]) >= t.when.CallTime(end) })
 	for _, op := range ops[n:] {
-		if t.when.CallTime(op)-t.when.Slack > t.when.ReturnTime(end) {
+		if t.when.CallTime(op)-t.when.MaxSkew() > t.when.ReturnTime(end) {
 			break
 		}
 		if !t.when.precedes(end, op) {
@@ -148,7 +148,7 @@ func (t *removals) separateLost(
 		if a.end == noIndex || b.end == noIndex {
 			return b.end - a.end // noIndex, which is -1, comes last
 		}
-		return t.when.byReturn(a.end, b.end)
+		return t.when.ByReturn(a.end, b.end)
 	})
 	var missing, explained, lostCount int
 	for k, e := range elements {

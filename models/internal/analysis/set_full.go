@@ -89,7 +89,7 @@ func (s setHistory) unexpected(b *object[decode.ElementIn, taken], v history.Val
 		b.when.budget.Check()
 		early := true
 		for _, a := range s.added.by[v] {
-			early = early && b.when.Before(b.when.ReturnTime(r), b.when.CallTime(a))
+			early = early && b.when.ReturnedBefore(r, a)
 		}
 		if early {
 			b.report(true, "unexpected", []int{r, s.added.by[v][0]}, "%s read %s before %s added it", b.h.Where(r), v.Label(), b.h.Where(s.added.by[v][0]))
@@ -102,7 +102,7 @@ func (s setHistory) unexpected(b *object[decode.ElementIn, taken], v history.Val
 func (s setHistory) failedAdds(b *object[decode.ElementIn, taken]) {
 	for _, v := range s.seen.values {
 		read := slices.MinFunc(s.seen.by[v], func(x, y int) int { return cmp.Compare(b.when.ReturnTime(x), b.when.ReturnTime(y)) })
-		adds := slices.DeleteFunc(slices.Clone(s.added.by[v]), func(a int) bool { return b.when.Before(b.when.ReturnTime(read), b.when.CallTime(a)) })
+		adds := slices.DeleteFunc(slices.Clone(s.added.by[v]), func(a int) bool { return b.when.ReturnedBefore(read, a) })
 		if len(adds) > 0 && b.among(adds, history.Fail) == len(adds) {
 			b.report(false, "recovered", append([]int{read}, adds...), "%s read %s, though its add, %s, had failed", b.h.Where(read), v.Label(), b.h.Where(adds[0]))
 		}
@@ -151,10 +151,10 @@ func judgeSetFull(b *object[decode.ElementIn, taken]) {
 func (s setHistory) element(b *object[decode.ElementIn, taken], v history.Value) (stays bool) {
 	b.when.budget.Check()
 	saw := map[int]bool{}
-	known := -1 // the operation that was the first to show that v is there
+	var shown firstReturns // the operations that were the first to show that v is there
 	show := func(i int) {
-		if b.Ops[i].Outcome == history.OK && (known < 0 || b.when.ReturnTime(i) < b.when.ReturnTime(known)) {
-			known = i
+		if b.Ops[i].Outcome == history.OK {
+			shown = shown.with(b.when, i, i)
 		}
 	}
 	for _, i := range s.added.by[v] {
@@ -174,8 +174,22 @@ func (s setHistory) element(b *object[decode.ElementIn, taken], v history.Value)
 		}
 	}
 	stays = present >= 0 && (absent < 0 || b.when.CallTime(absent) < b.when.CallTime(present))
+	known := -1 // an operation that showed v before absent was called
+	blame := func(read int) {
+		if k := slices.IndexFunc(shown, func(t tagged) bool { return b.when.ReturnedBefore(t.op, read) }); k >= 0 {
+			known = shown[k].op
+			absent = read
+		}
+	}
+	if absent >= 0 {
+		blame(absent)
+	}
+	// Of the reads at the end that all missed v, an earlier one may have a better clock than the last.
+	for k := len(s.reads) - 1; b.when.ByNode() && len(shown) > 0 && known < 0 && k >= 0 && !saw[s.reads[k]]; k-- {
+		blame(s.reads[k])
+	}
 	switch {
-	case known < 0 || absent < 0 || !b.when.Before(b.when.ReturnTime(known), b.when.CallTime(absent)):
+	case known < 0:
 	case stays:
 		b.report(false, "stale", []int{absent, known}, "%s missed %s, which was known since %s; later reads saw it", b.h.Where(absent), v.Label(), b.h.Where(known))
 	default:
@@ -221,7 +235,7 @@ func judgeSetFinal(b *object[decode.ElementIn, taken]) {
 	for _, v := range s.added.values {
 		adds := s.added.by[v]
 		for _, a := range adds {
-			if !in[v] && b.Ops[a].Outcome == history.OK && b.when.Before(b.when.ReturnTime(a), b.when.CallTime(final)) {
+			if !in[v] && b.Ops[a].Outcome == history.OK && b.when.ReturnedBefore(a, final) {
 				b.report(true, "lost", append([]int{final}, adds...), "%s missed %s, whose add, %s, was acknowledged", b.h.Where(final), v.Label(), b.h.Where(a))
 				break
 			}

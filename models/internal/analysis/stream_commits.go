@@ -84,14 +84,18 @@ func (s *streams) checkQueries(p *partition, g *groupProgress) (tested bool) {
 	algo.SortStableFunc(stored, func(a, b observation) int {
 		return cmp.Compare(p.ReturnTime(a.op), p.ReturnTime(b.op))
 	})
+	waiting := decode.GroupsOf(p.Clock, stored, func(commit observation) int { return p.Group(commit.op) })
 	var last *observation // of the commits that precede the query, the last to be called
 	noticed := false
 	for _, query := range c.queried {
-		for ; len(stored) > 0 && p.precedes(stored[0].op, query.op); stored = stored[1:] {
-			if last == nil || p.ByCall(last.op, stored[0].op) < 0 {
-				last = &stored[0]
-				tested = true
+		for k, stored := range waiting {
+			for ; len(stored) > 0 && p.precedes(stored[0].op, query.op); stored = stored[1:] {
+				if last == nil || p.ByCall(last.op, stored[0].op) < 0 {
+					last = &stored[0]
+					tested = true
+				}
 			}
+			waiting[k] = stored
 		}
 		followsCommit := last != nil && p.precedes(last.op, query.op)
 		sources := c.commitsOf(p.when, query)

@@ -62,12 +62,10 @@ func (j jumps) until(w when, op int, bound *jumpBound) {
 	if k > 0 {
 		soFar := j[k-1].soFar
 		bound.to = max(bound.to, soFar.to)
-		for _, last := range soFar.toUnknown.ops[:soFar.toUnknown.n] {
-			bound.toUnknown.add(w, last)
-		}
+		bound.toUnknown.addAll(w, &soFar.toUnknown)
 	}
 	// The next ones count if they overlap op.
-	for ; k < len(j) && w.CallTime(j[k].op)-w.Slack <= w.ReturnTime(op); k++ {
+	for ; k < len(j) && w.CallTime(j[k].op)-w.MaxSkew() <= w.ReturnTime(op); k++ {
 		if !w.precedes(op, j[k].op) {
 			bound.add(w, j[k].op, j[k].to)
 		}

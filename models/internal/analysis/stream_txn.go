@@ -58,7 +58,7 @@ func (p *partition) firstProof(op int) int {
 		return op
 	}
 	if polls := p.commitProofs[op]; polls != nil {
-		return slices.MinFunc(polls, p.byReturn)
+		return slices.MinFunc(polls, p.ByReturn)
 	}
 	return noIndex
 }

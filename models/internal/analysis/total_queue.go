@@ -123,7 +123,7 @@ func judgeQueue(b *object[decode.ElementIn, dequeued], once bool) {
 // queueOut judges the dequeues outs of one element.
 func queueOut(b *object[decode.ElementIn, dequeued], v history.Value, ins, outs []int, once bool) {
 	live := without(b, history.Fail, ins)
-	algo.SortFunc(outs, b.when.byReturn)
+	algo.SortFunc(outs, b.when.ByReturn)
 	algo.SortFunc(live, b.when.ByCall)
 	// The first excess dequeues have an enqueue each that does not follow them.
 	excess := max(1, len(live))

@@ -81,7 +81,7 @@ func (l *watchedKey) placeDeletes() {
 			continue
 		}
 		last = *del
-		if l.mayExpire(del.op) || otherDelete != noIndex && !l.precedes(del.op, otherDelete) ||
+		if l.mayExpire(del.op) || otherDelete != noIndex && !l.precedesFrom(del.op, otherDelete) ||
 			l.hasOldData && del.offset < firstWritten {
 			del.offset = noOffset
 		}
@@ -111,7 +111,7 @@ func (l *watchedKey) dropWrites(drop map[int]bool) {
 func (l *watchedKey) mayBeWritten(value history.Literal, op int) bool {
 	// c.writes are indexes in l.writes, in the order of the calls.
 	c := l.withoutOffset[value]
-	return c != nil && !l.precedes(op, l.writes[c.writes[0]].op)
+	return c != nil && !l.precedesFrom(op, l.writes[c.writes[0]].op)
 }
 
 // mayBeDeleted reports whether the key may have been deleted, at an unknown revision, before op returned.
@@ -121,7 +121,7 @@ func (l *watchedKey) mayBeDeleted(op int) bool {
 
 // mayBePut reports whether the key may have been put, at an unknown revision, before op returned.
 func (l *watchedKey) mayBePut(op int) bool {
-	return l.firstPutWithoutRevision != nil && !l.precedes(op, *l.firstPutWithoutRevision)
+	return l.firstPutWithoutRevision != nil && !l.precedesFrom(op, *l.firstPutWithoutRevision)
 }
 
 // deletedWithin reports whether a deletion is known between two revisions, inclusive.

@@ -42,7 +42,7 @@ type Window struct {
 	capabilities spec.Capabilities     // what the machine says about its object
 	hintOrder    []order.Source        // the order that the oracles give
 	hintClocks   []*order.Clock        // the clocks among hintOrder, called hint clocks
-	skew         int64                 // see Skew; operations that are further apart are in real-time order
+	skew         int64                 // operations that are further apart are in real-time order
 	hardOrder    func() []order.Source // hintOrder and the level's own order, computed when first needed
 
 	// The fields below are nil unless the objects are registers.
@@ -61,7 +61,7 @@ func NewWindow(ctx context.Context, s *spec.Subject, level Level, oracles []orde
 			return nil
 		}
 	}
-	w := &Window{Level: level, Limits: limits, view: s.View, hintOrder: rules.Hard, skew: Skew(s.View.ClockError)}
+	w := &Window{Level: level, Limits: limits, view: s.View, hintOrder: rules.Hard, skew: s.View.Clock().OutsideSkew()}
 	for _, source := range w.hintOrder {
 		switch relation := source.Relation.(type) {
 		case *order.Clock:
@@ -81,16 +81,6 @@ func NewWindow(ctx context.Context, s *spec.Subject, level Level, oracles []orde
 		return rules.Hard
 	})
 	return w
-}
-
-// Skew is the greatest difference between two of the clocks that timed a history, in nanoseconds. e has that
-// difference for all clocks (All), or the error of each node's clock (ByNode).
-func Skew(e history.ClockError) int64 {
-	most := e.All
-	for _, ns := range e.ByNode {
-		most = max(most, 2*ns) // two nodes may be wrong in opposite directions
-	}
-	return most
 }
 
 // IsRegister reports whether the model says which values its operations read and write.
