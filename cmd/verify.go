@@ -103,10 +103,11 @@ func proofRules(p *verify.File) string {
 			words = append(words, w[0]+" "+w[1])
 		}
 	}
-	if p.Rules.ClockError != 0 {
+	byTime := p.Rules.Order != "file" // the order of lines has no clock error
+	if byTime && p.Rules.ClockError != 0 {
 		words = append(words, "clock-error "+time.Duration(p.Rules.ClockError).String())
 	}
-	if p.Rules.ByNode != nil {
+	if byTime && p.Rules.ByNode != nil {
 		words = append(words, "clock-error by node")
 	}
 	return strings.Join(words, ", ")

@@ -5,7 +5,8 @@ package history
 import "time"
 
 // Times says when an operation ran, as durations since time 0 of its history. If the input type of a Go model
-// embeds a Times, the model gets it filled in. Both allow for the clock error; see [Clock.Interval] and pinyon.Times.
+// embeds a Times, the model gets it filled in. Both times allow for the clock error; see [Clock.Interval] and
+// pinyon.Times.
 type Times struct {
 	Call time.Duration
 	// Return is when the operation returned. For a pending operation it is over a century, but small enough that

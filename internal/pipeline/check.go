@@ -61,6 +61,9 @@ type Details struct {
 // error.
 func File(ctx context.Context, path string, o Options) (*Result, error) {
 	return check(o.Title(path), &o, func(r *Result) error {
+		if err := fromFile.Refuse(&o, nil); err != nil {
+			return err
+		}
 		o.triesUnits = o.canReadAgain(path)
 		input, err := Load(ctx, path, &o)
 		if err != nil {
@@ -96,7 +99,7 @@ func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Op
 		return err
 	}
 	r.explainImport(input.imported, o)
-	return nil
+	return r.reportSettings(o, &input.Claim)
 }
 
 // Raw checks a history in memory, to which it applies the options in place.
@@ -106,7 +109,7 @@ func Raw(ctx context.Context, h *history.Raw, o Options) (*Result, error) {
 	}
 	return check(h.Path, &o, func(r *Result) error {
 		// Refuse the options that apply only to files. prepare then chooses and applies the reading rules.
-		if err := Unsupported("a history in memory", o.FileSettings()); err != nil {
+		if err := fromMemory.Refuse(&o, &h.Header); err != nil {
 			return err
 		}
 		input, err := prepare(h, &importers.Report{Format: h.Format, Defaults: formatDefaults(h.Format)}, &o)

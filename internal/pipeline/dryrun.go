@@ -65,6 +65,12 @@ func (d *dryRun) run(ctx context.Context, path string) (err error) {
 	if err == nil && d.out.Level != "" {
 		err = d.describeOracles()
 	}
+	if d.subject != nil {
+		d.result.Report.Format = d.out.Format
+		for _, w := range d.result.noteIdleSettings(d.options, &d.input.Claim, d.subject.View) {
+			d.out.Warnings = append(d.out.Warnings, w.Text)
+		}
+	}
 	d.listKinds()
 	d.listUnused()
 	d.listRemarks()

@@ -111,7 +111,7 @@ func (o *Options) chooseReadingRules(h *history.About, d importers.Defaults) rep
 	return report.Rules{
 		NilRead: head.NilRead, FailCas: head.FailCas, Ties: head.Ties.String(), Order: h.Order.String(),
 		Numeric: cmp.Or(o.Numeric, "exact"), ClockError: clockErrorText(head.ClockError),
-		ClockResolution: o.ClockError == nil && strings.HasPrefix(head.Source, "pinyon run:"),
+		ClockResolution: o.ClockError == nil && isOfRun(head),
 	}
 }
 

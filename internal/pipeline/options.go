@@ -139,40 +139,6 @@ type Setting struct {
 	Set  bool
 }
 
-// FileSettings lists the settings that apply only to reading a file. Strict refuses a process that goes on after a
-// pending operation.
-func (o *Options) FileSettings() []Setting {
-	return []Setting{
-		{"Options.Format", o.Parse.Format != ""},
-		{"Options.Map", o.Parse.Map != ""},
-		{"Options.Keyed", o.Parse.Keyed != "" && o.Parse.Keyed != "auto"},
-		{"Options.Order", o.Parse.Order != ""},
-		{"Options.Strict", o.Parse.Strict},
-		{"Options.Stdin", o.Parse.Stdin != nil},
-		{"Options.Together", len(o.Together) > 0},
-	}
-}
-
-// ValueSettings lists the settings, of o and of the header h, that apply only to recorded values and not to Go
-// values. Async lets a process have several calls in flight.
-func (o *Options) ValueSettings(h *history.Header) []Setting {
-	return []Setting{
-		{"Options.Model", o.Definitions.HasModel()},
-		{"Options.Init", o.Init != history.Absent},
-		{"Options.Numeric", o.Numeric == "equal"},
-		{"Options.NilRead", o.NilRead == "unknown"},
-		{"Header.NilRead", o.NilRead == "" && h.NilRead == "unknown"},
-		{"Options.FailCas", o.FailCas == "observe"},
-		{"Header.FailCas", o.FailCas == "" && h.FailCas == "observe"},
-		{"Options.Answers", o.Answers != ""},
-		{"Header.Answers", guessed.Rewrites(h.Answers)},
-		{"Options.InitUnknown", o.InitUnknown},
-		{"Header.InitialUnknown", h.InitialUnknown},
-		{"Options.Ignore", len(o.Ignore) > 0},
-		{"Options.Async", o.Parse.Async},
-	}
-}
-
 // Unsupported returns an error for the first of the settings that is in use, and that would otherwise be silently
 // ignored. what names the input to which they do not apply.
 func Unsupported(what string, settings []Setting) error {

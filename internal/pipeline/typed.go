@@ -28,7 +28,7 @@ func Typed[S, In, Out any](
 	}
 	return check(h.Path, &o, func(r *Result) (err error) {
 		// Refuse the options that apply only to files or to recorded values.
-		if err := Unsupported("a typed history", append(o.FileSettings(), o.ValueSettings(&h.Header)...)); err != nil {
+		if err := fromGo.Refuse(&o, &h.Header); err != nil {
 			return err
 		}
 		o.started = time.Now()
@@ -53,6 +53,9 @@ func Typed[S, In, Out any](
 		}
 		r.settleLevel(s, &copied.Header, &o)
 		if err := r.runEngine(ctx, s, &o); err != nil {
+			return err
+		}
+		if err := r.reportSettings(&o, &h.Header); err != nil {
 			return err
 		}
 		// No initial value is given, so describe the model's own.

@@ -108,13 +108,7 @@ func recorderOptions(options []pipeline.Options) (o pipeline.Options, err error)
 	if o.Definitions, err = o.Resolve(nil); err != nil {
 		return o, err
 	}
-	// Ties and ClockError say how to compare recorded times, but a recorder orders its events by a counter.
-	// FileSettings are about reading a file, and ValueSettings about interpreting the values in one. Unsupported
-	// returns an error for the first of all these that is set.
-	timeSettings := []pipeline.Setting{{Name: "Options.Ties", Set: o.Ties != ""},
-		{Name: "Options.ClockError", Set: o.ClockError != nil}}
-	return o, pipeline.Unsupported("a recorder",
-		slices.Concat(timeSettings, o.FileSettings(), o.ValueSettings(&history.Header{})))
+	return o, pipeline.FromRecorder.Refuse(&o, nil)
 }
 
 // misused records a misuse of the recorder, which replaces the verdict by an error. If the test is already over,

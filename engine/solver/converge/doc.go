@@ -26,7 +26,8 @@
 // does not rule out the initial value.
 //
 // If each node has a clock error of its own, two questions are asked with the greatest of those errors, which may
-// miss a violation but invents none: which adds a count precedes, and whether a result precedes the source of its source.
+// miss a violation but invents none: which adds a count precedes, and whether a result precedes the source of its
+// source.
 //
 // # Reading the source
 //

@@ -178,17 +178,8 @@ func (s *stream) setLevel(r *pipeline.Result) (whyKeepAll string) {
 	// Order is the level's function that orders operations. OldStates says that the level lets a stale read see an
 	// earlier state, instead of moving the read back in time.
 	s.level = discard.Level{Order: d.Level.Order, Bound: bound, OldStates: d.Level.Validity.OldStates}
-	for _, flag := range []pipeline.Setting{
-		{Name: "--level all", Set: r.Report.Ladder != nil}, // Ladder has the verdicts of all levels
-		{Name: "--staleness", Set: o.Staleness},
-		{Name: "--anomalies", Set: o.Anomalies},
-		{Name: "--require", Set: o.Require != nil},
-		{Name: "--key", Set: o.Key != nil},
-		{Name: "--ignore", Set: o.Ignore != nil},
-	} {
-		if flag.Set {
-			return flag.Name + " needs the whole history"
-		}
+	if flag := pipeline.FromWindows.RefusedFlag(o); flag != "" {
+		return flag + " needs the whole history"
 	}
 	return ""
 }
