@@ -85,7 +85,8 @@ func TestClockErrorsByNodeEverywhere(t *testing.T) {
 		`"model":"set-final"`: {`a 0 "f":"add","in":1`, `far 20 "f":"add","in":2`, `X 500 "f":"read","out":[2]`},
 		`"model":"set-full"`: {`far 0 "f":"read","out":[1]`, `a 20 "f":"add","in":1`, `X 500 "f":"read","out":[]`,
 			`far 600 "f":"add","in":2`, `far2 700 "f":"read","out":[2]`},
-		`"model":"total-queue"`: {`a 0 "f":"enqueue","in":1`, `far 20 "f":"enqueue","in":2`, `X 500 "f":"drain","out":[2]`},
+		`"model":"total-queue"`: {`a 0 "f":"enqueue","in":1`, `far 20 "f":"enqueue","in":2`,
+			`X 500 "f":"drain","out":[2]`},
 		`"model":"register","level":"eventual"`: {`a 0 "f":"write","in":1`, `far 20 "f":"read","out":1`,
 			`X 500 "f":"read","out":null,"hints":{"final":1}`},
 	} {
@@ -162,7 +163,8 @@ func TestEveryCheckGivesTimesWithClockError(t *testing.T) {
 		if r, err := pinyon.Check(t.Context(), h, lease, pinyon.Options{}); err != nil || r.Kind != want {
 			t.Errorf("pinyon.Check, clock error %d: %v, %v", clockError, r, err)
 		}
-		if v, err := consistency.Check(t.Context(), h, lease, level, consistency.Options{}); err != nil || v.Kind != want {
+		v, err := consistency.Check(t.Context(), h, lease, level, consistency.Options{})
+		if err != nil || v.Kind != want {
 			t.Errorf("consistency.Check, clock error %d: %v, %v", clockError, v, err)
 		}
 		if h.Ops[0].In != (acquire{}) {

@@ -41,7 +41,8 @@ func TestIdleSettingsAreReported(t *testing.T) {
 		return historyOfNodes(header, `a 0 "f":"generate","out":1`, `a 20 "f":"generate","out":2`)
 	}
 	const unique = `"model":"unique-ids"`
-	register := historyOfNodes(`"model":"register"`, `a 0 "f":"write","in":1`, `a 20 "f":"read","out":1,"hints":{"final":1}`)
+	register := historyOfNodes(`"model":"register"`,
+		`a 0 "f":"write","in":1`, `a 20 "f":"read","out":1,"hints":{"final":1}`)
 	clockError := new(5 * time.Nanosecond)
 	for _, c := range []struct {
 		text    string

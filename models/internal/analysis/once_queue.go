@@ -107,7 +107,8 @@ func queueReordered(b *object[decode.ElementIn, dequeued], all []passage, bad bo
 		for g, group := range groups {
 			n := sort.Search(len(group), func(i int) bool { return !b.when.ReturnedBefore(group[i].inBy, p.in) })
 			earlier := latest[g][n]
-			if n > 0 && b.when.ordered(earlier.inBy, p.in, earlier, p) && b.when.ordered(p.out, earlier.outFrom, p, earlier) {
+			if n > 0 && b.when.ordered(earlier.inBy, p.in, earlier, p) &&
+				b.when.ordered(p.out, earlier.outFrom, p, earlier) {
 				overtook(b, p, earlier, bad)
 				break
 			}
