@@ -126,8 +126,8 @@ type Operation[In, Out, Hints any] struct {
 	Hints  Hints
 
 	Name, Key, Process, Node string
-	// Call and Return count from the start of the run. The Return of a pending operation is over a century away. A clock error
-	// moves Call back and Return forward, so the model need not allow for it.
+	// Call and Return count from the start of the run. The Return of a pending operation is over a century away.
+	// A clock error moves Call back and Return forward, as in [Times].
 	Call, Return time.Duration
 
 	Pending   bool // it may or may not have taken effect, as after a timeout
@@ -279,6 +279,7 @@ func readOperations[In, Out, Hints any](
 		return nil, nil, err
 	}
 	ops := make([]Operation[In, Out, Hints], v.N)
+	clock := v.Clock()
 	for i := range int32(v.N) {
 		if !reader.HasHints(i) {
 			continue
@@ -288,8 +289,9 @@ func readOperations[In, Out, Hints any](
 		op.Key = v.KeyName[v.Key[i]]
 		op.Process = v.ProcessName[v.Process[i]]
 		op.Node = v.NodeName[v.Node[i]]
-		op.Call = time.Duration(v.Invoke[i])
-		op.Return = time.Duration(v.Return[i])
+		earliestCall, latestReturn := clock.Interval(int(i))
+		op.Call = time.Duration(earliestCall)
+		op.Return = time.Duration(latestReturn)
 		op.Pending = v.Info[i]
 		op.ReadOnly = v.Read != nil && v.Read[i]
 		if op.HasOutput, err = reader.ReadValues(i, &op.Input, &op.Output); err != nil {

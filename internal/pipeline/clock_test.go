@@ -12,6 +12,7 @@ import (
 	"pinyon"
 	"pinyon/consistency"
 	"pinyon/engine/history"
+	"pinyon/engine/order"
 	"pinyon/internal/leveldef"
 )
 
@@ -140,6 +141,26 @@ func TestRulesAllowForClockError(t *testing.T) {
 			if (r.Kind == pinyon.Violation) != c.violates {
 				t.Errorf("%s, %+v: %v", rule, c, r)
 			}
+		}
+	}
+}
+
+func TestGoOraclesAllowForClockError(t *testing.T) {
+	byTime := pinyon.NewOracle("by-time", func(a, b pinyon.Operation[any, any, struct{ TS int }]) pinyon.Ordering {
+		switch {
+		case a.Return < b.Call:
+			return pinyon.HardBefore
+		case b.Return < a.Call:
+			return pinyon.HardAfter
+		}
+		return pinyon.Unordered
+	})
+	for clockError, violates := range map[string]bool{"489": true, "490": false} {
+		text := historyOfNodes(`"model":"register","level":"sequential","clock_error":`+clockError,
+			`a 0 "f":"write","in":1,"hints":{"ts":0}`, `b 500 "f":"read","out":null,"hints":{"ts":500}`)
+		r := checkTimed(t, text, pinyon.Options{Definitions: pinyon.Definitions{Oracles: []order.Oracle{byTime}}})
+		if (r.Kind == pinyon.Violation) != violates {
+			t.Errorf("clock error %s: %v", clockError, r)
 		}
 	}
 }
