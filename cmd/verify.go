@@ -110,6 +110,9 @@ func proofRules(p *verify.File) string {
 	if byTime && p.Rules.ByNode != nil {
 		words = append(words, "clock-error by node")
 	}
+	if p.Rules.PendingExpires > 0 {
+		words = append(words, "pending-expires "+time.Duration(p.Rules.PendingExpires).String())
+	}
 	return strings.Join(words, ", ")
 }
 

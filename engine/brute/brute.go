@@ -53,6 +53,7 @@ func decide(s *spec.Subject, d leveldef.Definition, extra func(a, b int32) bool,
 	if d.Parts != nil {
 		return decideAll(s, d, extra, limit)
 	}
+	d = leveldef.ForHistory(d, s.View)
 	hard, err := d.Order(s.View, extra)
 	if err != nil {
 		return false, nil, err

@@ -38,6 +38,18 @@ var ErrCore = errors.New("not a counterexample")
 // are looked at: order that leads through other keys would only forbid more.
 // extra, where not nil, is the order of the oracles.
 func Core(s *spec.Subject, d leveldef.Definition, extra func(a, b int32) bool, ops []int32) error {
+	// With a limit on pending operations, a later take can come where an earlier one cannot, so none may be left out.
+	// But a counterexample without the limit is also one with it.
+	isLimited := s.View.PendingExpires > 0
+	if isLimited {
+		unlimited := *s
+		unlimited.View = new(*s.View)
+		unlimited.View.PendingExpires = 0
+		if Core(&unlimited, d, extra, ops) == nil {
+			return nil
+		}
+		d = leveldef.ForHistory(d, s.View)
+	}
 	if d.Versions > 1 || d.Missing != 0 || d.LogVersions != 0 || d.Parts != nil {
 		return fmt.Errorf("%w: level %s lets reads see old versions", ErrCore, d.Name)
 	}
@@ -46,7 +58,7 @@ func Core(s *spec.Subject, d leveldef.Definition, extra func(a, b int32) bool, o
 	}
 	whole, within, err := oneKey(s, ops)
 	if err == nil {
-		if err = closed(whole, within, d.Name == "linearizable", precedes(s, whole, d, extra)); err != nil {
+		if err = closed(whole, within, d.Name == "linearizable" && !isLimited, precedes(s, whole, d, extra)); err != nil {
 			err = fmt.Errorf("%w: %w", leveldef.ErrUnclear, err)
 		}
 	}
@@ -169,7 +181,8 @@ func closed(s *spec.Subject, ops []int32, realTime bool, before func(a, b int32)
 		return nil
 	}
 	if !realTime {
-		return fmt.Errorf("%w: pending removals can be left out only under real-time order", leveldef.ErrUnclear)
+		return fmt.Errorf("%w: pending removals can be left out only under real-time order, and if they never expire",
+			leveldef.ErrUnclear)
 	}
 	return spared(s.View, inside, outside, open)
 }

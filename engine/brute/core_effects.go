@@ -19,7 +19,8 @@ func precedes(s, whole *spec.Subject, d leveldef.Definition, extra func(a, b int
 		return int32(i)
 	}
 	return func(a, b int32) bool {
-		return d.Holds(whole.View, a, b) || extra != nil && extra(at(a), at(b))
+		// The callers take a to have happened, which a deadline does not show.
+		return !whole.View.Info[a] && d.Holds(whole.View, a, b) || extra != nil && extra(at(a), at(b))
 	}
 }
 

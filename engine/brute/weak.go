@@ -11,9 +11,8 @@ import (
 // write of the key between the two in real time; or the initial value, with no
 // answered write before it.
 func (r *registers) weak() bool {
-	times, _ := leveldef.Define("linearizable") // a level without parameters
 	v := r.view
-	before := func(a, b int32) bool { return times.Timely(v, a, b) }
+	before := func(a, b int32) bool { return a != b && leveldef.Before(v, a, b) }
 	for x := range r.n {
 		if !r.looks[x] || v.Info[x] {
 			continue

@@ -64,7 +64,7 @@ func proofOf(key string) string {
 // they have shaped s and cannot be told from it). extra is the order of the
 // file's oracles over positions of s.View, nil where it names none.
 //
-//	1 The digest, model, ties, clock error and order are those of s.
+//	1 The digest, model, ties, clock error, order and limit on pending operations are those of s.
 //	2 There is a part for every key, or one for all, each with evidence for its
 //	  own verdict; the file's verdict follows from the parts.
 //	3 A part's order is a witness (see Witness) over its own operations with
@@ -115,7 +115,7 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 	if len(f.Oracles) == 0 && extra != nil {
 		return cannot("an oracle order was provided, but the proof uses no oracle"), nil
 	}
-	d, notes := f.withHints(d, s)
+	d, notes := f.withHints(leveldef.ForHistory(d, s.View), s)
 	if f.IgnoresNumbering {
 		notes = append(notes, "the proof does not claim that each change has a number of its own")
 	}
@@ -164,6 +164,8 @@ func (f *File) belongs(s *spec.Subject) Result {
 		return refuse("events are ordered by %s, but the proof says %s", rules.Order, f.Rules.Order)
 	case f.Rules.ClockError != rules.ClockError || !maps.Equal(f.Rules.ByNode, rules.ByNode):
 		return refuse("the clock error differs from the proof's")
+	case f.Rules.PendingExpires != rules.PendingExpires:
+		return refuse("the limit on pending operations differs from the proof's")
 	}
 	return Result{}
 }

@@ -107,6 +107,9 @@ type Rules struct {
 	ByNode     map[string]int64 `json:"clock_error_by_node,omitempty"`
 	FailCas    string           `json:"fail_cas,omitempty"`
 	Numeric    string           `json:"numeric,omitempty"`
+	// PendingExpires, if positive, assumes that a pending operation takes effect within so many nanoseconds of its
+	// call, or never.
+	PendingExpires int64 `json:"pending_expires,omitempty"`
 }
 
 // FilePart is the verdict of one key, or of the whole history.
@@ -259,6 +262,7 @@ func (f *FilePart) weak(s *spec.Subject, p *spec.Part) {
 
 func rulesOf(v *history.View) Rules {
 	r := Rules{Ties: v.Ties.String(), Order: v.Order.String(), ByNode: v.ClockError.ByNode}
+	r.PendingExpires = v.PendingExpires
 	if r.ByNode == nil {
 		r.ClockError = v.ClockError.All
 	}

@@ -54,6 +54,7 @@ func checkWitness(d Definition, s *spec.Subject, extra func(a, b int32) bool, pa
 	if part == nil {
 		part = s.View.Positions()
 	}
+	d = leveldef.ForHistory(d, s.View)
 	p := &piece{Detailed: leveldef.Detail(d), subject: s, part: part, view: s.View.Slice(part)}
 	if err := leveldef.Usable(d, p.view); err != nil {
 		return false, err

@@ -124,10 +124,12 @@ type Definition struct {
 	level    Kind
 	// session is which pairs of a session are ordered.
 	session Classes
-	// The functions of hinted.go set the rest. readsFloat says that real time puts nothing before a read.
+	// The functions of hinted.go set these three. readsFloat says that real time puts nothing before a read.
 	readsFloat   bool
 	withoutHints *Definition
 	condition    func(v *history.View, order []int32) bool
+	// lastCallUntil gives the position of the last call that is no later than a time; see ForHistory.
+	lastCallUntil func(time int64) int64
 }
 
 // Define returns the definition of a level by its full name, such as
@@ -245,7 +247,7 @@ func (d Definition) Misses(v *history.View, x int32, behind func(w int32) bool) 
 // time that relaxes Missing, by more than that.
 func (d Definition) old(v *history.View, w, x int32) bool {
 	if d.Timed && d.level != MaxStale {
-		return d.beforeBound(v, w, x)
+		return !v.Info[w] && d.beforeBound(v, w, x)
 	}
 	return Before(v, w, x)
 }
@@ -391,29 +393,29 @@ func (d Definition) inTime(v *history.View, a, b int32) bool {
 	}
 	switch d.level {
 	case Linearizable, StaleByVersions, cosmosLog:
-		return Before(v, a, b)
+		return d.before(v, a, b)
 	case prefixStale:
-		return !v.Read[b] && Before(v, a, b) || d.Missing == 0 && !v.Read[a] && v.Read[b] && d.beforeBound(v, a, b)
+		return !v.Read[b] && d.before(v, a, b) || d.Missing == 0 && !v.Read[a] && v.Read[b] && d.beforeBound(v, a, b)
 	case CosmosRegions:
-		return (!v.Read[b] || v.Read[a] && v.Node[a] == v.Node[b]) && Before(v, a, b)
+		return (!v.Read[b] || v.Read[a] && v.Node[a] == v.Node[b]) && d.before(v, a, b)
 	case orderedSequential:
-		return !v.Read[b] && Before(v, a, b)
+		return !v.Read[b] && d.before(v, a, b)
 	case realTimeWrites:
-		return !v.Read[a] && !v.Read[b] && Before(v, a, b)
+		return !v.Read[a] && !v.Read[b] && d.before(v, a, b)
 	case RegularSequential:
-		return !v.Read[a] && (!v.Read[b] || v.Key[a] == v.Key[b]) && Before(v, a, b)
+		return !v.Read[a] && (!v.Read[b] || v.Key[a] == v.Key[b]) && d.before(v, a, b)
 	case ByOperation:
 		return d.beforeEntitled(v, a, b)
 	case StaleByTime:
 		return d.beforeBound(v, a, b)
 	case prefixLinearizable:
-		return v.Key[a] == v.Key[b] && !v.Read[a] && !v.Read[b] && Before(v, a, b)
+		return v.Key[a] == v.Key[b] && !v.Read[a] && !v.Read[b] && d.before(v, a, b)
 	case timeline, kLinearizable:
-		return v.Key[a] == v.Key[b] && !v.Read[b] && Before(v, a, b)
+		return v.Key[a] == v.Key[b] && !v.Read[b] && d.before(v, a, b)
 	case MaxStale:
-		return v.Key[a] == v.Key[b] && (!v.Read[b] && Before(v, a, b) || v.Read[b] && d.overdue(v, a, b))
+		return v.Key[a] == v.Key[b] && (!v.Read[b] && d.before(v, a, b) || v.Read[b] && d.overdue(v, a, b))
 	case regular, safe:
-		return v.Key[a] == v.Key[b] && !(v.Read[a] && v.Read[b]) && Before(v, a, b)
+		return v.Key[a] == v.Key[b] && !(v.Read[a] && v.Read[b]) && d.before(v, a, b)
 	}
 	return false
 }
@@ -457,7 +459,7 @@ func SortByCall(v *history.View, ops []int32) {
 
 // Before: a returned before b was invoked.
 func Before(v *history.View, a, b int32) bool {
-	return returned(v, a, b, 0)
+	return !v.Info[a] && returned(v, a, b, 0)
 }
 
 // beforeBound is before, with the call of a read moved Bound earlier. Where
@@ -465,10 +467,10 @@ func Before(v *history.View, a, b int32) bool {
 // grant the bound and the lines the order.
 func (d Definition) beforeBound(v *history.View, a, b int32) bool {
 	if !v.Read[b] {
-		return Before(v, a, b)
+		return d.before(v, a, b)
 	}
 	if v.Order == history.ByLine {
-		return Before(v, a, b) && Plus(v.Return[a], d.Bound) < v.Invoke[b]
+		return d.before(v, a, b) && Plus(endTime(v, a), d.Bound) < v.Invoke[b]
 	}
 	return returned(v, a, b, d.Bound)
 }
@@ -482,7 +484,7 @@ func (d Definition) beforeEntitled(v *history.View, a, b int32) bool {
 	}
 	early, ok := by.EarlyRead(v.Read != nil && v.Read[b])
 	if !ok {
-		return Before(v, a, b)
+		return d.before(v, a, b)
 	}
 	d.Bound = int64(early)
 	return d.beforeBound(v, a, b)
@@ -491,11 +493,17 @@ func (d Definition) beforeEntitled(v *history.View, a, b int32) bool {
 // returned is the comparison of the return of a with the call of b, moved
 // earlier by shift. Under TiesPrecede two operations without width at one
 // instant stay concurrent; a call that was moved gives its operation a width.
+// A deadline counts as a return, but where lines decide the order, only before
+// can place it.
 func returned(v *history.View, a, b int32, shift int64) bool {
-	if v.Info[a] {
-		return false // it never returned
+	if !Ends(v, a) {
+		return false
 	}
-	end := Plus(Plus(v.Ret[a], clockError(v, a, b)), shift)
+	ret := v.Ret[a]
+	if v.Info[a] {
+		ret = endTime(v, a)
+	}
+	end := Plus(Plus(ret, clockError(v, a, b)), shift)
 	if v.Ties == history.TiesConcurrent || end != v.Call[b] {
 		return end < v.Call[b]
 	}
@@ -543,14 +551,14 @@ func (d *Definition) maxStaleness(bounds string) error {
 	return nil
 }
 
-// overdue reports whether w returned more than Bound before the read x was invoked. A gap of
+// overdue reports whether w returned or expired more than Bound before the read x was invoked. A gap of
 // exactly Bound is allowed, however ties fall.
 func (d Definition) overdue(v *history.View, w, x int32) bool {
-	if !d.Timed || v.Read[w] || !Before(v, w, x) {
+	if !d.Timed || v.Read[w] || !d.before(v, w, x) {
 		return false
 	}
 	if v.Order == history.ByLine {
-		return Plus(v.Return[w], d.Bound) < v.Invoke[x]
+		return Plus(endTime(v, w), d.Bound) < v.Invoke[x]
 	}
-	return Plus(Plus(v.Ret[w], clockError(v, w, x)), d.Bound) < v.Call[x]
+	return Plus(Plus(endTime(v, w), clockError(v, w, x)), d.Bound) < v.Call[x]
 }

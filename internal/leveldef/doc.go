@@ -10,7 +10,8 @@
 // Definition and Relation public by aliases.
 //
 // Start with definition.go. relation.go turns a definition into a matrix of pairs, free.go finds the
-// reads that the level safe leaves unconstrained, and detailed.go has what only the verifier needs.
+// reads that the level safe leaves unconstrained, expiry.go gives pending writes their deadlines,
+// and detailed.go has what only the verifier needs.
 package leveldef
 
 // Glossary of terms in free.go and relation.go, whose own comments are brief:

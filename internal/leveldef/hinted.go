@@ -94,10 +94,12 @@ func (d Definition) readsByExpiry(v *history.View, order []int32) map[int][]int3
 // seesRecent reports whether the order keeps the second rule above. d is the level without hints. It goes backwards
 // through the order, and the late operations are those that it has passed. Of these it keeps the first to return for
 // each process, and for each node and width, since whatever a late operation precedes, one of those precedes too.
+// For the same reason it keeps the first pending write to expire on each node.
 func (d Definition) seesRecent(v *history.View, order []int32) bool {
 	type nodeAndWidth struct {
 		node    int32
 		instant bool
+		pending bool
 	}
 	byProcess := map[int32]int32{}
 	byNode := map[nodeAndWidth]int32{}
@@ -105,7 +107,7 @@ func (d Definition) seesRecent(v *history.View, order []int32) bool {
 		if old, known := byProcess[v.Process[y]]; !known || first(v, y, old) {
 			byProcess[v.Process[y]] = y
 		}
-		kin := nodeAndWidth{v.Node[y], v.Call[y] == v.Ret[y]}
+		kin := nodeAndWidth{node: v.Node[y], instant: v.Call[y] == v.Ret[y]}
 		if old, known := byNode[kin]; !known || v.Ret[y] < v.Ret[old] {
 			byNode[kin] = y
 		}
@@ -114,6 +116,11 @@ func (d Definition) seesRecent(v *history.View, order []int32) bool {
 	for i, late := range slices.Backward(order) {
 		if !v.Info[late] {
 			addLate(late)
+		} else if Ends(v, late) {
+			kin := nodeAndWidth{node: v.Node[late], pending: true}
+			if old, known := byNode[kin]; !known || endTime(v, late) < endTime(v, old) {
+				byNode[kin] = late
+			}
 		}
 		for _, read := range expiring[i] {
 			if y, known := byProcess[v.Process[read]]; known && d.Holds(v, y, read) {

@@ -32,6 +32,7 @@ func (d Definition) Order(v *history.View, extra func(a, b int32) bool) (*Relati
 	if err := Usable(d, v); err != nil {
 		return nil, err
 	}
+	d = ForHistory(d, v)
 	return NewRelation(v.N, func(a, b int32) bool {
 		return d.Holds(v, a, b) || extra != nil && extra(a, b)
 	}), nil

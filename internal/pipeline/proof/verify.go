@@ -300,6 +300,13 @@ func (v *verifier) defineLevel(ctx context.Context, level consistency.Level, s *
 	if err := level.Order(s.View, rules); err != nil {
 		return err
 	}
+	if limit := time.Duration(s.View.PendingExpires); limit > 0 {
+		deadlines, err := order.Expiry(s.View, limit, level.Order)
+		if err != nil {
+			return err
+		}
+		rules.Hard = append(rules.Hard, deadlines...)
+	}
 	// Entitled is nil unless the level gives each operation its own guarantee.
 	v.proof.Entitled = level.Entitled()
 	if v.proof.Entitled == nil {
@@ -368,6 +375,9 @@ func (v *verifier) differences() (list []string) {
 	say("nil_read", h.NilRead, cmp.Or(p.NilRead, h.NilRead))
 	if h.ClockError.ByNode == nil && h.ClockError.All != p.Rules.ClockError {
 		say("clock_error", time.Duration(h.ClockError.All).String(), time.Duration(p.Rules.ClockError).String())
+	}
+	if h.PendingExpires > 0 {
+		say("pending_expires", time.Duration(h.PendingExpires).String(), time.Duration(p.Rules.PendingExpires).String())
 	}
 	if len(h.Oracles) > 0 && len(p.Oracles) == 0 {
 		say("oracle", strings.Join(h.Oracles, ", "), "none")
