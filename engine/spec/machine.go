@@ -225,7 +225,7 @@ func (b *branching) steps(state, op int32) []int32 {
 	defer b.blamePanicOn(op)
 	b.checkUnchanged(state) // with debug, this panics if the state was modified in place
 	b.cursor.load(state)
-	numbers := b.model.steps(&b.cursor, b.call(op))
+	numbers := b.model.steps(b.machine, b.call(op))
 	for _, n := range numbers {
 		b.checkUnchanged(n)
 		b.stateCount = max(b.stateCount, n+1)

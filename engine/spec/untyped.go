@@ -43,14 +43,16 @@ type untyped struct {
 	// slow says that the model has StepContext.
 	slow    bool
 	unknown any // the Unknown state, or nil
+	// remote is set only by EraseRemote.
+	remote Remote
 
 	newCursor func() cursor
 	// init sets *s to *start or, if start is nil, to the initial state of the object named keys[key].
 	init func(s any, start *any, keys []string, key int32)
 	// step replaces *s by the next state, using Apply, Step or StepContext, and reports whether c is legal.
 	step func(ctx context.Context, s any, c call) (ok bool)
-	// steps moves the cursor to each next state, and returns their numbers.
-	steps    func(s *cursor, c call) []int32
+	// steps moves the cursor of t to each next state, and returns their numbers.
+	steps    func(t *machine, c call) []int32
 	apply    func(s any, c call) (out any, ok bool) // the output that c should have had
 	why      func(s any, c call) string             // why c is illegal
 	describe func(s any) string                     // the state, as text
@@ -161,12 +163,12 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 		}
 		return ok
 	})
-	u.steps = provided(m.Steps != nil, func(at *cursor, c call) (numbers []int32) {
-		s := at.state.(*S)
+	u.steps = provided(m.Steps != nil, func(t *machine, c call) (numbers []int32) {
+		s := t.cursor.state.(*S)
 		in, out := unpack[In, Out](c)
 		// The loop assigns each next state to the cursor.
 		for _, *s = range m.Steps(*s, in, out) {
-			numbers = append(numbers, at.number())
+			numbers = append(numbers, t.cursor.number())
 		}
 		return numbers
 	})

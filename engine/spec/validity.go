@@ -167,6 +167,9 @@ func (s *sets) Step(state, op int32) (int32, bool) {
 	if len(all) == 0 {
 		return 0, false
 	}
+	if slices.Equal(all, s.lists[state]) { // as after a read
+		return state, true
+	}
 	return s.number(slices.Clone(algo.SortedSet(all))), true
 }
 

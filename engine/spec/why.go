@@ -48,6 +48,10 @@ func NamesAnomalies(m Machine) bool {
 func (t *machine) Why(state, op int32) string {
 	defer t.blamePanicOn(op)
 	s, c := t.load(state), t.call(op)
+	if t.model.remote.Step != nil {
+		_, why := t.askRemote(c)
+		return why
+	}
 	if t.model.why != nil {
 		return t.model.why(s, c)
 	}
