@@ -58,6 +58,10 @@ type Options struct {
 
 	Ties       string         // a return and a call at the same instant: "concurrent" or "precede"
 	ClockError *time.Duration // e.g. new(5 * time.Millisecond)
+	// PendingExpires assumes that a pending operation, such as a write that timed out, takes effect within this time
+	// of its call or never. That makes many histories decidable, but too short a limit blames a correct store.
+	// Default: the header's limit, or none; negative: none.
+	PendingExpires time.Duration
 
 	// How to run the check.
 
@@ -94,8 +98,8 @@ func (o Options) Resolve(h *history.About) (Definitions, error) {
 type Following struct {
 	// KeepGoing carries on after a violation. The result is then the first one.
 	KeepGoing bool
-	// PendingExpires assumes that a pending operation takes effect within this time of its
-	// call or never, and that no line is later than that. 0: nothing is assumed.
+	// PendingExpires is the default of Options.PendingExpires. It also assumes that no file
+	// is further behind the others than this. 0: nothing is assumed.
 	PendingExpires time.Duration
 	// Violation is called for each violation that does not end the check: under KeepGoing,
 	// and, with certain false, if later lines may still explain it.
@@ -123,7 +127,7 @@ func (o Options) internal() pipeline.Options {
 		NilRead: o.NilRead, FailCas: o.FailCas, Numeric: o.Numeric, Ties: o.Ties, ClockError: o.ClockError,
 		Following: o.Following.KeepGoing || o.Following.PendingExpires != 0 || o.Following.Violation != nil || o.Following.Totals != nil,
 		Key:       o.Key, Anomalies: o.Anomalies, MaxStaleness: o.MaxStaleness, Staleness: o.Staleness,
-		NoAdvice: o.NoAdvice, ViolationFound: o.ViolationFound,
+		NoAdvice: o.NoAdvice, ViolationFound: o.ViolationFound, PendingExpires: o.PendingExpires,
 		Engine: consistency.Options{
 			Engine: o.Engine, NoSplit: o.NoSplit, FailFast: o.FailFast, Workers: o.Workers, Debug: o.Debug, Progress: o.Progress,
 			Timeout: o.Budget, MaxStates: o.MaxStates, MaxMemory: o.MaxMemory,

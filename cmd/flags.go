@@ -34,6 +34,7 @@ type readFlags struct {
 	nilRead, ties  *cli.Choice
 	order, failCas *cli.Choice
 	clockError     string
+	pendingExpires time.Duration
 	strict, async  bool
 
 	options pinyon.Options // the result of parse
@@ -76,6 +77,7 @@ func (f *readFlags) add(cmd *cobra.Command) {
 		"the `RULE` for numbers such as 1 and 1.0 (exact tells them apart, equal does not)", "exact", "equal")
 	fs.StringVar(&f.clockError, "clock-error", "",
 		"assume that two clocks differ, or one steps back, by at most this `TIME`, such as 5ms")
+	cli.AddPendingExpires(fs, &f.pendingExpires, "the header")
 	fs.BoolVar(&f.async, "async", false, "allow a client to have several calls in flight at once")
 	fs.BoolVar(&f.strict, "strict", false,
 		"reject a history in which a process continues after an operation with an unknown outcome")
@@ -104,7 +106,7 @@ func (f *readFlags) parse(console *cli.Console, cmd *cobra.Command) (err error) 
 		Model: f.model.String(), Ignore: f.ignore, InitUnknown: f.init == "unknown",
 		Format: f.format, Map: f.mapping, Keyed: f.keyed.Value, Order: f.order.Value, Strict: f.strict, Async: f.async,
 		Stdin: cmd.InOrStdin(), NilRead: f.nilRead.Value, FailCas: f.failCas.Value, Ties: f.ties.Value,
-		Answers: strings.Join(f.answers, ","),
+		Answers: strings.Join(f.answers, ","), PendingExpires: f.pendingExpires,
 	}
 	// The default "exact" is not passed on, because "pinyon verify" would let it override the proof's own setting.
 	if f.numeric.Value == "equal" {

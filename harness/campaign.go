@@ -128,7 +128,7 @@ type Campaign struct {
 	// These are documented at Config.
 	StrictFsync, AllowCrashes, PrivateNetwork bool
 	AllowUnavailable, Converge                bool
-	RecoverWithin                             time.Duration
+	RecoverWithin, PendingExpires             time.Duration
 	Upgrades                                  []string
 	Durable                                   *bool
 	// Model, Level and Oracles replace those of each store's claim, as in Config. The Level of a case takes precedence,
@@ -322,6 +322,7 @@ func (c *Campaign) config(t Target, k Case, dir string) Config {
 	cfg.Faults = strings.ReplaceAll(k.Faults, "+", ",")
 	cfg.Upgrades = c.Upgrades
 	cfg.RecoverWithin = c.RecoverWithin
+	cfg.PendingExpires = c.PendingExpires
 	cfg.AllowUnavailable = c.AllowUnavailable
 	cfg.Converge = c.Converge
 	cfg.Durable = c.Durable

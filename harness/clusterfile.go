@@ -94,6 +94,7 @@ func (f *ClusterFile) overridePromises(c *Claim) {
 	if f.parsed.Claim.RecoverWithin != 0 || c.RecoverWithin < DefaultRecoverWithin {
 		c.RecoverWithin = f.parsed.Claim.RecoverWithin
 	}
+	c.pendingExpires = f.parsed.Claim.PendingExpires
 	c.AllowUnavailable = f.parsed.Claim.AllowUnavailable
 	if f.parsed.Claim.PrimaryOnly != nil {
 		c.PrimaryOnly = *f.parsed.Claim.PrimaryOnly

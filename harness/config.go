@@ -60,6 +60,10 @@ type Config struct {
 	Level   string   // the level to hold it to; "": the claimed one
 	Oracles []string // likewise; nil: the claimed ones
 
+	// PendingExpires assumes that a pending operation takes effect within this time of its call, or never. It is saved
+	// in the history's header. 0: as the cluster file says, or no limit; negative: no limit.
+	PendingExpires time.Duration
+
 	Online bool                             // stop at the first impossible return
 	Hold   func(*Stop)                      // then called, while every node is frozen for inspection; nil: they end at once
 	Say    func(format string, args ...any) // progress for people; nil: nobody listens
@@ -115,7 +119,8 @@ func (c *Config) header(t faultnet.Topology, granularity int64) *history.Header 
 	claim := c.Target.Claim()
 	return &history.Header{Model: cmp.Or(c.Model, claim.Model), Level: cmp.Or(c.Level, claim.Level), Oracles: c.oracles(claim), Initial: claim.Initial, NilRead: claim.NilRead,
 		ClockError: history.ClockError{All: granularity}, Nodes: t.Dialed(), Seed: history.Int(int64(c.Seed)),
-		Source: "pinyon run: " + claim.Name, Started: time.Now().UTC().Format(time.RFC3339)}
+		PendingExpires: int64(c.expiry()),
+		Source:         "pinyon run: " + claim.Name, Started: time.Now().UTC().Format(time.RFC3339)}
 }
 
 // copyDefinitionFiles settles the model, the level and the oracles, and copies those that are files into the run's

@@ -41,7 +41,7 @@ import (
 // of a round of faults; each round has the schedule of the next seed.
 type Endless struct {
 	KeepGoing      bool          // no violation, crash or unavailability ends the run
-	PendingExpires time.Duration // how long a pending operation may still take effect; 0: forever
+	PendingExpires time.Duration // the default of Config.PendingExpires
 	MaxHistory     int64         // in bytes, compressed; 0: DefaultMaxHistory
 	Budget         time.Duration // the time limit of each check; see pinyon.Options
 
@@ -98,13 +98,10 @@ func (c *Config) checkEndless() error {
 	header := online.HeaderLine(&history.Header{Initial: claim.Initial})
 	// WhyWhole says why this model and level need the whole history, or returns nil.
 	why := follow.WhyWhole(context.Background(), c.Dir, header, options)
-	endless := c.Endless
 	vocabulary := workload.VocabularyOf(resolved.Model)
 	switch {
 	case c.Schedule != nil:
 		why = errors.New("a schedule has a fixed length")
-	case endless.PendingExpires != 0 && endless.PendingExpires < 2*c.Timeout:
-		why = fmt.Errorf("--pending-expires must be at least %v, twice the timeout", 2*c.Timeout)
 	case online.NeedsFinalReads(options.Model):
 		why = fmt.Errorf("%s can be checked only after the final reads", options.Model)
 	case why != nil: // keep the reason from WhyWhole
@@ -172,7 +169,7 @@ func newContinuousRun(c *Config, cl *deployment, sum *Summary) *continuousRun {
 	archive := &segments.Writer{
 		Dir:     c.Dir,
 		Size:    max(cmp.Or(c.Endless.MaxHistory, DefaultMaxHistory), segments.MinSize),
-		Expires: c.Endless.PendingExpires,
+		Expires: c.expiry(),
 		IsRead:  func(f string) bool { return words[f].F != "" && words.Role(f) == workload.Reads },
 		Full: sync.OnceFunc(func() {
 			c.Say("pending operations take up half of --max-history, and will outgrow it; " +
@@ -289,10 +286,16 @@ func (s *continuousRun) check(ctx context.Context, header *history.Header) (r *p
 			s.publishTotals()
 		}
 	}
+	// Under a limit, the checker gives up on a call that stays in flight, which must not happen before its timeout.
+	var longestCall time.Duration
+	if limit := s.expiry(); limit > 0 {
+		options.PendingExpires = limit
+		longestCall = 2 * s.Timeout
+	}
 	// Punctual tells the checker that each call's line is written before the call is made.
 	r, _ = follow.File(ctx, "-", options, follow.Options{
 		KeepGoing:      endless.KeepGoing,
-		PendingExpires: endless.PendingExpires,
+		PendingExpires: longestCall,
 		Punctual:       true,
 		Totals:         totals,
 		Notice:         func(text string) { s.Say("%s", text) },

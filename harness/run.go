@@ -127,6 +127,11 @@ func (r *run) planFaults() (err error) {
 	if err != nil {
 		return err
 	}
+	if c.Endless != nil { // its summary, which has these too, may be days away
+		for _, text := range c.expiryWarnings(r.plan) {
+			c.Say("%s", text)
+		}
+	}
 	return errors.Join(c.vain(r.plan), save(filepath.Join(c.Dir, "schedule.jsonl"), r.plan))
 }
 

@@ -76,6 +76,7 @@ func (c Config) settle() (Config, []Setting) {
 	}
 	c.Oracles = settleOne(s, "oracle", c.Oracles, claim.Oracles, nil)
 	c.settlePromises(s)
+	c.settleExpiry(s)
 	return c, s.list
 }
 

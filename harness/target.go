@@ -86,6 +86,8 @@ type Claim struct {
 	HasState     bool             // it is Replicated
 	Options      []adapter.Option // those an adapter accepts
 
+	pendingExpires time.Duration // that of a cluster file; see Config.PendingExpires
+
 	// These are documented at [adapter.Claim].
 	RecoverWithin    time.Duration
 	AllowUnavailable bool

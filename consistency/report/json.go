@@ -73,6 +73,8 @@ type rulesReport struct {
 	ClockError string `json:"clock_error"`
 	Order      string `json:"order"`
 	Numeric    string `json:"numeric"`
+
+	PendingExpires string `json:"pending_expires,omitempty"`
 }
 
 type counts struct {
@@ -223,7 +225,7 @@ func reportOf(in *Input) fileReport {
 	}
 	v, c, r := in.Verdict, in.Verdict.Counts, in.Rules
 	f.Model, f.Verdict, f.Summary, f.Split, f.Notices = v.Model, v.Kind.String(), history.Readable(Summary(v)), v.Split, orEmpty(in.notices())
-	f.Rules = &rulesReport{r.Initial, r.NilRead, r.FailCas, r.Ties, r.ClockError, r.Order, r.Numeric}
+	f.Rules = &rulesReport{r.Initial, r.NilRead, r.FailCas, r.Ties, r.ClockError, r.Order, r.Numeric, r.PendingExpires}
 	f.Counts = &counts{c.OK + c.Fail + c.Info, c.OK, c.Fail, c.Info, r.Observed, c.Constrained, c.Keys}
 	f.Budget = &limits{in.Budget.Time.String(), in.Budget.States, in.Budget.Memory}
 	f.Stats = &stats{ElapsedNS: v.Elapsed.Nanoseconds(), KeysNS: []int64{}}

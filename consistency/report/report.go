@@ -108,6 +108,8 @@ type Rules struct {
 	Order      string // "time" or "file"
 	Numeric    string // "exact" or "equal"
 
+	// PendingExpires is the time within which a pending operation takes effect, if it ever does; "": no limit.
+	PendingExpires string
 	// Observed counts the refused compare-and-sets that became observations
 	// (FailCas observe).
 	Observed int
@@ -124,7 +126,10 @@ func (r Rules) Meanings() []string {
 	if r.Initial != "" {
 		list = append(list, "the initial value is "+r.Initial)
 	}
-	for _, rule := range [][2]string{{"nil-read", r.NilRead}, {"fail-cas", r.FailCas}, {"numeric", r.Numeric}, {"order", r.Order}, {"ties", r.Ties}, {"clock-error", r.ClockError}} {
+	for _, rule := range [][2]string{
+		{"nil-read", r.NilRead}, {"fail-cas", r.FailCas}, {"numeric", r.Numeric}, {"order", r.Order},
+		{"ties", r.Ties}, {"clock-error", r.ClockError}, {"pending-expires", r.PendingExpires},
+	} {
 		if rule[1] != "" && rule[1] != "0s" && (rule[0] != "ties" || r.Order != "file") {
 			list = append(list, r.meaning(rule[0], rule[1]))
 		}
@@ -137,10 +142,13 @@ func (r Rules) meaning(flag, value string) string {
 	if words, ok := meanings[flag+" "+value]; ok {
 		return words
 	}
-	if flag != "clock-error" {
+	if flag != "clock-error" && flag != "pending-expires" {
 		return flag + " " + value
 	}
 	value = strings.Replace(numberAndUnit.ReplaceAllString(value, "$1 $2"), "µ", "u", 1)
+	if flag == "pending-expires" {
+		return "a pending write takes effect within " + value + " or never"
+	}
 	if r.ClockResolution {
 		return "clock resolution " + value
 	}

@@ -12,7 +12,10 @@ type calls struct {
 }
 
 // History is what Validate and NewView look at: an *Of or a *Raw.
-type History interface{ parts() (*About, *calls) }
+type History interface {
+	parts() (*About, *calls)
+	isStillInFlight(i int) bool
+}
 
 func (h *Of[In, Out]) parts() (*About, *calls) {
 	c := newCalls(len(h.Ops))

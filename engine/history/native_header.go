@@ -47,6 +47,12 @@ var headerFields = []headerField{
 		return String(h.Ties.String()).Text()
 	}},
 	{"clock_error", readClockError, clockErrorText},
+	{"pending_expires", readPendingExpires, func(h *Header) string {
+		if h.PendingExpires <= 0 {
+			return ""
+		}
+		return Int(h.PendingExpires).Text()
+	}},
 	{"nodes", func(h *Header, v Value) (err error) {
 		h.Nodes, err = stringList(v, "a list of strings")
 		return err
@@ -197,6 +203,15 @@ func readClockError(h *Header, v Value) error {
 		node, _ := m.Key.Str()
 		h.ClockError.ByNode[node] = n
 	}
+	return nil
+}
+
+func readPendingExpires(h *Header, v Value) error {
+	n, ok := v.Int64()
+	if !ok || n < 0 {
+		return fmt.Errorf("must be a non-negative integer (nanoseconds), got %s", v.Text())
+	}
+	h.PendingExpires = n
 	return nil
 }
 

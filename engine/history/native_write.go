@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -67,6 +68,11 @@ func newNativeWriter(h *Raw) (*nativeWriter, error) {
 			nw.header.TimeOrigin = 0
 		}
 		nw.header.Ties, nw.header.HasTies, nw.header.ClockError = TiesConcurrent, false, ClockError{}
+	}
+	if h.Header.PendingExpires > 0 && (nw.clock.lines || h.Untimed) && slices.Contains(h.outcome, Info) {
+		const msg = "the native format would have event positions in place of this history's times, " +
+			"so it cannot keep the limit on pending operations; remove it with --pending-expires 0"
+		return nil, &Error{Path: h.Path, Msg: msg}
 	}
 	if err := nw.unrecorded(); err != nil {
 		return nil, err

@@ -59,7 +59,7 @@ type View struct {
 
 // NewView builds the View of h, which may share columns with it. Read is left nil:
 // only a model can tell.
-func NewView(h History) *View { return newView(h.parts()) }
+func NewView(h History) *View { return newView(h.parts()).exemptInFlight(h) }
 
 // ValidView is Validate, and NewView where that finds nothing.
 func ValidView(h History) (*View, error) {
@@ -67,7 +67,7 @@ func ValidView(h History) (*View, error) {
 	if err := validate(about, calls); err != nil {
 		return nil, err
 	}
-	return newView(about, calls), nil
+	return newView(about, calls).exemptInFlight(h), nil
 }
 
 func newView(about *About, c *calls) *View {

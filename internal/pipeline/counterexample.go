@@ -100,7 +100,9 @@ func excerpt(h *history.Raw, ops, inFlight []int32) *history.Raw {
 		op := h.Op(int(i))
 		_, pending := slices.BinarySearch(inFlight, i)
 		if pending {
-			op.Outcome, op.Return, op.NoOut = history.Info, history.Never, false
+			if op.Outcome != history.Info {
+				showInFlight(&op, &h.Header)
+			}
 			if i != last[op.Process] { // a pending operation ends its process
 				op.Process, spare = spare, spare+1
 				if part.Processes != nil {

@@ -35,7 +35,7 @@ func rawRecording(h *history.Raw, model models.Entry) anomaly.Recording {
 		all := history.NewRaw(h.Len())
 		all.About = h.About
 		for i := range h.Len() {
-			all.Add(failedAsPending(h.Op(i)))
+			all.Add(failedAsPending(h.Op(i), &h.Header))
 		}
 		// modelOptions are the reading rules of h that a model needs, such as the initial value.
 		return model.Bind(all, modelOptions(h))
@@ -100,10 +100,9 @@ func (r *Result) mayShowOldData() bool {
 }
 
 // failedAsPending returns a copy of op, which is pending if op has failed.
-func failedAsPending[In, Out any](op history.Op[In, Out]) *history.Op[In, Out] {
+func failedAsPending[In, Out any](op history.Op[In, Out], head *history.Header) *history.Op[In, Out] {
 	if op.Outcome == history.Fail {
-		op.Outcome = history.Info
-		op.Return = history.Never
+		showInFlight(&op, head)
 	}
 	return &op
 }

@@ -46,6 +46,9 @@ func prepare(h *history.Raw, imported *importers.Report, o *Options) (*Input, er
 		advisesThat := func(notice string) bool { return strings.HasSuffix(notice, "--keyed "+keyedByField) }
 		imported.Warnings = slices.DeleteFunc(imported.Warnings, advisesThat)
 	}
+	if o.Unfinished && h.Header.PendingExpires > 0 {
+		exemptOpenCalls(h)
+	}
 	input.answers = guessed.Join(o.Answers, h.Header.Answers)
 	remarks, err := applyAnswers(h, input.answers)
 	if err != nil {
@@ -108,10 +111,12 @@ func (o *Options) chooseReadingRules(h *history.About, d importers.Defaults) rep
 	if o.ClockByNode != nil {
 		head.ClockError = history.ClockError{ByNode: o.ClockByNode}
 	}
+	o.SettleExpiry(head)
 	return report.Rules{
 		NilRead: head.NilRead, FailCas: head.FailCas, Ties: head.Ties.String(), Order: h.Order.String(),
 		Numeric: cmp.Or(o.Numeric, "exact"), ClockError: clockErrorText(head.ClockError),
 		ClockResolution: o.ClockError == nil && isOfRun(head),
+		PendingExpires:  expiryText(time.Duration(head.PendingExpires)),
 	}
 }
 

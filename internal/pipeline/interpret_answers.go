@@ -142,7 +142,7 @@ func applyToOperation(h *history.Raw, i int, about guessed.Answers) (applied *gu
 	h.Set(i, &op)
 	if meaning == guessed.Info {
 		nameProcesses(h)
-		MakePending(h, i)
+		makePending(h, i)
 	}
 	return applied, nil
 }

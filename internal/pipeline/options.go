@@ -49,6 +49,10 @@ type Options struct {
 	Answers                         string // what results mean; see reading.ParseAnswers
 	// ExactAnswers says that Pinyon itself has encoded the results, so that they need no guess.
 	ExactAnswers bool
+	// PendingExpires limits how late a pending operation takes effect. A negative value removes the header's limit.
+	PendingExpires time.Duration
+	// Unfinished says that the history is still being written, so that a call without a completion has not timed out.
+	Unfinished bool
 
 	Engine    consistency.Options // the budget and the algorithm; engineOptions adds the oracles and the key
 	Key       *string             // if not nil, only this key is checked

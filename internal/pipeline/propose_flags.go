@@ -210,6 +210,7 @@ func AdoptOptions(draft *propose.Draft, o Options) Options {
 	draft.FailCas = o.FailCas
 	draft.Numeric = o.Numeric
 	draft.Ties = o.Ties
+	draft.PendingExpires = expiryText(o.PendingExpires)
 	if draft.MaxStaleness = o.MaxStaleness; o.MaxStaleness != "" {
 		draft.Level = ""
 	}
@@ -224,7 +225,7 @@ func AdoptOptions(draft *propose.Draft, o Options) Options {
 	trial := Options{
 		Model: draft.Model, Level: draft.Level, MaxStaleness: o.MaxStaleness, Ignore: o.Ignore,
 		ClockError: o.ClockError, NilRead: o.NilRead, FailCas: o.FailCas, Numeric: o.Numeric, Ties: o.Ties,
-		InitUnknown: draft.Init == "unknown", NoAdvice: true, isDraft: true,
+		InitUnknown: draft.Init == "unknown", PendingExpires: o.PendingExpires, NoAdvice: true, isDraft: true,
 		Answers: draft.Answers, ExactAnswers: true, // the proposed command will ask about doubtful results
 	}
 	trial.Init, _ = history.ParseValue(draft.Init) // it stays Absent for "" and "unknown"

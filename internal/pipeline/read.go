@@ -163,7 +163,7 @@ func (o *Options) OverriddenFields() map[string]bool {
 	return map[string]bool{
 		"model": d.HasModel(), "level": d.Level.Name != "" || o.Verifying, "oracle": d.Oracles != nil || o.Verifying,
 		"init": o.Init != history.Absent || o.InitUnknown, "nil-read": o.NilRead != "", "fail-cas": o.FailCas != "",
-		"ties": o.Ties != "", "clock-error": o.ClockError != nil,
+		"ties": o.Ties != "", "clock-error": o.ClockError != nil, "pending-expires": o.PendingExpires != 0,
 	}
 }
 
@@ -203,7 +203,7 @@ func (o *Options) measuresTime() bool {
 	d := &o.Definitions
 	hasDuration := durationParameter().MatchString
 	bound, _ := d.Level.StalenessBound()
-	return bound != nil && bound.Time > 0 || o.ClockError != nil && *o.ClockError > 0 ||
+	return bound != nil && bound.Time > 0 || o.ClockError != nil && *o.ClockError > 0 || o.PendingExpires > 0 ||
 		hasDuration(d.Level.Name) || hasDuration(o.Model) ||
 		slices.ContainsFunc(d.Oracles, func(oracle order.Oracle) bool { return hasDuration(oracle.Name) })
 }

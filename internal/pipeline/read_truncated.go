@@ -64,6 +64,7 @@ func (o *Options) readSegments(
 		skew = min(int64(*o.ClockError), history.MaxTime)
 	}
 	renumber(h, cut)
+	o.SettleExpiry(&h.Header)
 	if t := how.Transcript; t != nil {
 		t.Files[path].FirstLine += int(cut.Lines - int64(cut.Carried))
 	}
@@ -144,16 +145,16 @@ func makeDependentsPending(h *history.Raw, until, skew int64, bound *history.Lag
 		}
 		// A refused compare-and-set may count as a read, under --fail-cas observe.
 		if h.Invoke(i) <= pendingUntil && (h.Outcome(i) == history.OK || h.Origins[i].Refused) {
-			MakePending(h, i)
+			ShowInFlight(h, i)
 			count++
 		}
 	}
 	return count
 }
 
-// MakePending hides the result of operation i of h. A pending operation must be the last of its process, so it
+// makePending turns operation i of h into a timeout. A pending operation must be the last of its process, so it
 // moves to a new process of the same client.
-func MakePending(h *history.Raw, i int) {
+func makePending(h *history.Raw, i int) {
 	op := h.Op(i)
 	client := h.ClientOf(op.Process)
 	op.Outcome = history.Info

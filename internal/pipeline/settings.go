@@ -23,6 +23,7 @@ const (
 	aboutValues                          // how to decode recorded values
 	aboutIgnoring                        // which operations to leave out
 	aboutTimes                           // how to compare times
+	aboutTimeouts                        // how late a pending operation can take effect
 	aboutLevel                           // the level and the oracles that the options name
 	aboutClaim                           // those that the header names
 	aboutNoOracles                       // turning off the header's oracles
@@ -56,6 +57,9 @@ var settings = []setting{
 		e := g.header.ClockError
 		return g.ClockError == nil && (e.All != 0 || e.ByNode != nil) && !isOfRun(g.header)
 	}},
+	{"Options.PendingExpires", "--pending-expires", aboutTimeouts, func(g given) bool { return g.PendingExpires > 0 }},
+	{"Header.PendingExpires", "the header's pending_expires", aboutTimeouts,
+		func(g given) bool { return g.PendingExpires == 0 && g.header.PendingExpires > 0 }},
 
 	{"Options.Format", "--format", aboutFiles, func(g given) bool { return g.Parse.Format != "" }},
 	{"Options.Map", "--map", aboutFiles, func(g given) bool { return g.Parse.Map != "" }},

@@ -21,9 +21,9 @@ type Taker struct {
 
 const (
 	// aboutReading are the topics that make a history of a file, and aboutChecking those that ask a question about it.
-	aboutReading  = aboutFiles | aboutValues | aboutIgnoring | aboutTimes
+	aboutReading  = aboutFiles | aboutValues | aboutIgnoring | aboutTimes | aboutTimeouts
 	aboutChecking = aboutLevel | aboutClaim | aboutNoOracles | aboutKey | aboutMeasurements | aboutRequirements |
-		aboutSearch
+		aboutSearch | aboutTimeouts
 )
 
 // The ways in.
@@ -38,7 +38,7 @@ var (
 	FromWindows = Taker{
 		name: "a window of a growing history",
 		takes: aboutFiles | aboutValues | aboutTimes | aboutLevel | aboutClaim | aboutNoOracles |
-			aboutSearch | aboutFollowing,
+			aboutSearch | aboutTimeouts | aboutFollowing,
 	}
 	// FromProof is the verification of a proof, which decides the level and the oracles, and covers every key.
 	FromProof = Taker{

@@ -85,7 +85,7 @@ func typedRecording[S, In, Out any](
 	revive := func() (*spec.Subject, error) {
 		all := history.Of[In, Out]{About: h.About}
 		for _, op := range h.Ops {
-			all.Ops = append(all.Ops, *failedAsPending(op))
+			all.Ops = append(all.Ops, *failedAsPending(op, &h.Header))
 		}
 		return spec.Erase(&all, m)
 	}

@@ -28,7 +28,7 @@ type Options struct {
 	Checker     pinyon.Options // the model, the level, the budget, and how to read a history
 	RepeatFlags []string       // the user's flags, for the command line that a report prints to repeat the check
 	Follow      bool           // check the history while it grows
-	FollowFlags                // --keep-going, --pending-expires and --metrics
+	FollowFlags                // --keep-going and --metrics
 
 	Expect string // the verdict that exits with 0; "" means consistent
 	Color  string // "auto", "always" or "never"
@@ -185,6 +185,7 @@ func File(ctx context.Context, console *cli.Console, opts *Options, path string)
 		check = func(ctx context.Context, path string, o pinyon.Options) (*pinyon.Result, error) {
 			o.Progress = nil // no progress line: Follow reports through the function below
 			o.Following = followOptions(console, opts, updateMetrics)
+			o.Following.PendingExpires = max(0, o.PendingExpires) // the flag also limits the wait for a silent file
 			return pinyon.Follow(ctx, path, o, func(text string) { console.Say("%s", text) })
 		}
 	}
@@ -255,7 +256,7 @@ func showViolationEarly(o *pinyon.Options, line placeholder) {
 // followOptions returns the options for pinyon.Follow. Unless the output is quiet, it creates opts.printer to
 // print violations as they are found.
 func followOptions(console *cli.Console, opts *Options, updateMetrics func(*report.Stream)) pinyon.Following {
-	following := pinyon.Following{KeepGoing: opts.KeepGoing, PendingExpires: opts.PendingExpires, Totals: updateMetrics}
+	following := pinyon.Following{KeepGoing: opts.KeepGoing, Totals: updateMetrics}
 	if opts.Quiet {
 		return following
 	}

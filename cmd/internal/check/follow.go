@@ -23,21 +23,17 @@ import (
 
 // FollowFlags are the flags of a check that may never end.
 type FollowFlags struct {
-	KeepGoing      bool          // carry on after a violation
-	PendingExpires time.Duration // assume that a pending operation takes effect within this time or never; 0: no limit
-	Metrics        string        // where to serve metrics, as PORT or HOST:PORT; "": nowhere
+	KeepGoing bool   // carry on after a violation
+	Metrics   string // where to serve metrics, as PORT or HOST:PORT; "": nowhere
 }
 
 // FollowFlagNames are the names of the flags in FollowFlags.
-var FollowFlagNames = []string{"keep-going", "pending-expires", "metrics"}
+var FollowFlagNames = []string{"keep-going", "metrics"}
 
 // Add defines the flags in fs. needs is the flag without which they do not apply, for their help.
 func (f *FollowFlags) Add(fs *pflag.FlagSet, needs string) {
 	fs.BoolVar(&f.KeepGoing, "keep-going", false,
 		"with "+needs+": continue after a violation, and count the violations by anomaly")
-	fs.DurationVar(&f.PendingExpires, "pending-expires", 0,
-		"with "+needs+": assume that an operation with an unknown outcome takes effect within this `TIME` or never, "+
-			"so that it can be discarded afterwards")
 	fs.StringVar(&f.Metrics, "metrics", "",
 		"with "+needs+": serve Prometheus metrics at this `ADDRESS`, either HOST:PORT or a port on localhost")
 }

@@ -22,8 +22,7 @@ const minMaxHistory = 64 << 10
 func (f *Flags) configureContinuous(config *harness.Config) error {
 	f.continuous = f.duration == 0
 	if !f.continuous {
-		// FollowFlagNames are --keep-going, --pending-expires and --metrics, which "pinyon check --follow" has
-		// too.
+		// FollowFlagNames are --keep-going and --metrics, which "pinyon check --follow" has too.
 		for _, name := range append([]string{"max-history"}, check.FollowFlagNames...) {
 			// f.given knows only the flags that run.yaml records, and --metrics is not among them.
 			if f.given(name) || name == "metrics" && f.Metrics != "" {
@@ -50,11 +49,9 @@ func (f *Flags) configureContinuous(config *harness.Config) error {
 		return cli.Usagef("--max-history %s: expected a size of at least 64KiB, such as 1GiB", f.maxHistory)
 	}
 	config.Endless = &harness.Endless{
-		KeepGoing: f.KeepGoing,
-		// how long after its call an operation with an unknown outcome may still take effect
-		PendingExpires: f.PendingExpires,
-		MaxHistory:     size,
-		Budget:         cli.TimeLimit(f.budget),
+		KeepGoing:  f.KeepGoing,
+		MaxHistory: size,
+		Budget:     cli.TimeLimit(f.budget),
 	}
 	return nil
 }

@@ -28,7 +28,7 @@ import (
 type Flags struct {
 	// Each of these holds the flag of the same name.
 	target.Selection  // the flags that choose the store
-	check.FollowFlags // --keep-going, --pending-expires and --metrics, for a continuous run
+	check.FollowFlags // --keep-going and --metrics, for a continuous run
 	RecoveryFlags
 	faults                            faultsFlag
 	repeat                            int
@@ -158,6 +158,7 @@ func (f *Flags) config() (c harness.Config, err error) {
 		AllowCrashes: f.allowCrashes,
 
 		RecoverWithin:    f.RecoverWithin,
+		PendingExpires:   f.PendingExpires,
 		AllowUnavailable: f.AllowUnavailable,
 		Converge:         f.Converge,
 		Durable:          f.Durable,

@@ -1,7 +1,7 @@
 package run
 
-// This file has the flags about what a store must do after the last fault: serve again, converge, and keep what
-// it acknowledged. "pinyon sweep" has the same flags.
+// This file has the flags about what a store must do after the last fault: serve again, converge, keep what
+// it acknowledged, and apply no write that timed out long ago. "pinyon sweep" has the same flags.
 
 import (
 	"errors"
@@ -18,7 +18,8 @@ type RecoveryFlags struct {
 	RecoverWithin    time.Duration // 0: the store's choice
 	AllowUnavailable bool
 	Converge         bool
-	Durable          *bool // nil: as the store claims
+	Durable          *bool         // nil: as the store claims
+	PendingExpires   time.Duration // 0: as the cluster file says; negative: no limit
 }
 
 // AddRecoveryFlags defines the flags, and binds them to f.
@@ -33,6 +34,7 @@ func AddRecoveryFlags(fs *pflag.FlagSet, f *RecoveryFlags) {
 	durable := fs.VarPF(optionalBool{&f.Durable}, "durable", "",
 		"fail a run that loses acknowledged writes; with --durable=false, only warn (default: as the store claims)")
 	durable.NoOptDefVal = "true"
+	cli.AddPendingExpires(fs, &f.PendingExpires, "the cluster file")
 }
 
 // ValidateRecovery refuses a time limit that makes no sense.

@@ -65,6 +65,7 @@ func (opts *Options) runFlags(c harness.Case) (flags []string) {
 	add("strict-fsync", true, opts.StrictFsync)
 	add("allow-crashes", true, opts.AllowCrashes)
 	add("recover-within", opts.RecoverWithin, opts.RecoverWithin != 0)
+	add("pending-expires", max(0, opts.PendingExpires), opts.PendingExpires != 0)
 	add("allow-unavailable", true, opts.AllowUnavailable)
 	add("converge", true, opts.Converge)
 	if opts.Durable != nil {

@@ -53,6 +53,7 @@ type sweepSettings struct {
 
 	Upgrades         string        `json:"upgrades,omitempty"` // the values of --server after the first, one a line
 	RecoverWithin    time.Duration `json:"recover_within_ns,omitempty"`
+	PendingExpires   time.Duration `json:"pending_expires_ns,omitempty"`
 	AllowUnavailable bool          `json:"allow_unavailable,omitempty"`
 	Converge         bool          `json:"converge,omitempty"`
 	Durable          string        `json:"durable,omitempty"` // "true", "false", or "" for the claim
@@ -151,6 +152,7 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 
 		Upgrades:         strings.Join(opts.Upgrades, "\n"),
 		RecoverWithin:    opts.RecoverWithin,
+		PendingExpires:   opts.PendingExpires,
 		AllowUnavailable: opts.AllowUnavailable,
 		Converge:         opts.Converge,
 
@@ -272,7 +274,16 @@ func (s sweepSettings) list() []setting {
 		{flag: "model", value: orUnset(s.Model)},
 		{flag: "oracle", value: orUnset(s.Oracles)},
 		{flag: "max-staleness", value: orUnset(s.MaxStaleness)},
+		{flag: "pending-expires", value: s.expiry()},
 	}
+}
+
+// expiry returns the value of --pending-expires, for list.
+func (s sweepSettings) expiry() any {
+	if s.PendingExpires < 0 { // the flag turns off the limit of a cluster file
+		return 0
+	}
+	return orUnset(s.PendingExpires)
 }
 
 // differences describes each setting in which s differs from other, as in "--rate 500, not 100".

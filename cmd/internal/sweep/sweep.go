@@ -173,6 +173,7 @@ func newCampaign(console *cli.Console, opts *Options) *harness.Campaign {
 		TimeLimit:      opts.TimeLimit,
 
 		RecoverWithin:    opts.RecoverWithin,
+		PendingExpires:   opts.PendingExpires,
 		AllowUnavailable: opts.AllowUnavailable,
 		Converge:         opts.Converge,
 		Durable:          opts.Durable,

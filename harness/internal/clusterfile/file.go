@@ -71,6 +71,7 @@ type Overrides struct {
 	Nodes, Keys                                  int
 	Rate                                         float64
 	Startup, Failover, Timeout, RecoverWithin    time.Duration
+	PendingExpires                               time.Duration
 	Unprivileged, AllowCrashes, AllowUnavailable bool
 	Model, ModelCommand, Level                   string
 	Oracles                                      []string

@@ -67,6 +67,11 @@ var fileKeys = yamlkey.List{
 		Doc:     "A list of oracles, each a name or a file. `[]` turns the adapter's off.",
 		Default: "the adapter's",
 	},
+	{
+		Name:    "pending_expires",
+		Doc:     "Assume that a write that timed out takes effect within this time or never, as with `--pending-expires`.",
+		Default: "no limit",
+	},
 	{Name: "keys", Doc: "The number of keys, as with `--keys`.", Default: "the adapter's"},
 	{Name: "rate", Doc: "The number of operations per second, as with `--rate`.", Default: "the adapter's"},
 	{

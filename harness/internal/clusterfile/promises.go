@@ -20,6 +20,7 @@ import (
 // readRecovery reads what counts as having recovered from faults.
 func (r *reader) readRecovery(file *File) {
 	file.Claim.RecoverWithin = r.duration("recover_within")
+	file.Claim.PendingExpires = r.duration("pending_expires")
 	file.Claim.AllowUnavailable = r.choice("allow_unavailable", "true", "false") == "true"
 	file.Claim.PrimaryOnly = r.optionalBool("primary_only")
 	file.Claim.Converges = r.optionalBool("converges")

@@ -10,6 +10,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -135,6 +136,13 @@ func (s *stream) hideResults(w *window, final bool) (groups [2][]int32, recorded
 		if end >= tooRecent || k.restart != nil && w.call(i) <= k.restart.pendingUntil {
 			s.makePending(w, i)
 		}
+		if s.expiry > 0 && w.inFlight(i) && !s.isComplete {
+			if s.isOverdue(w, i) {
+				s.assume(fmt.Sprintf("a call that is not completed within %v has timed out", s.longestCall()))
+			} else {
+				pipeline.ShowInFlight(w.Raw, i)
+			}
+		}
 		g := knownStartGroup
 		if k.unknownStart {
 			g = unknownStartGroup
@@ -153,7 +161,7 @@ func (s *stream) hidesRecentResults() bool {
 // makePending makes operation i of w pending, unless it is so already or has failed and tells nothing.
 func (s *stream) makePending(w *window, i int) {
 	if w.Outcome(i) != history.Info && !s.isIgnoredFailure(w, i) {
-		pipeline.MakePending(w.Raw, i)
+		pipeline.ShowInFlight(w.Raw, i)
 	}
 }
 

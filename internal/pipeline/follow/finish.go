@@ -46,6 +46,7 @@ func (s *stream) finish(ctx context.Context) (*pipeline.Result, error) {
 // missing, or nil.
 func (s *stream) finalVerdict(ctx context.Context, unfinished error) (*pipeline.Result, error) {
 	s.inputEnded = true
+	s.isComplete = unfinished == nil
 	defer s.publishTotals()
 	for {
 		checks, problems, err := s.checkAndPrune(ctx, true /* final */)
@@ -115,6 +116,7 @@ func (s *stream) checkAsWhole(ctx context.Context) (r *pipeline.Result) {
 	default:
 		o := s.windowOptions
 		o.Definitions = s.userOptions.Definitions
+		o.Unfinished = !s.isComplete
 		r, _ = pipeline.Raw(ctx, w.Raw, o)
 		r.Report.Path = s.title
 	}

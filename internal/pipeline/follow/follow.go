@@ -26,8 +26,8 @@ const (
 type Options struct {
 	// KeepGoing carries on after a violation. The result is then the first violation.
 	KeepGoing bool
-	// PendingExpires assumes that a pending operation takes effect within this time of its call or never, and that no
-	// line is later than that. 0 assumes nothing.
+	// PendingExpires is the default of pipeline.Options.PendingExpires. It also assumes that no file is further behind
+	// the others than this. 0 assumes nothing.
 	PendingExpires time.Duration
 	// Violation is called for each violation that does not end the check: under KeepGoing, and, with certain false,
 	// if later lines may still explain it. Like the next two functions, it may be nil.
@@ -62,6 +62,7 @@ type follower struct {
 	Options
 	userOptions  pipeline.Options // what to check, as the caller gave it
 	noticesGiven map[string]bool
+	isComplete   bool // the input has ended, and no line is missing
 }
 
 // File checks the history at path as it grows, together with the files of o.Together. It returns at the first
@@ -92,8 +93,8 @@ func File(ctx context.Context, path string, o pipeline.Options, how Options) (*p
 		const format = "--follow takes several files only if they are in the native format and name a model: %w"
 		return pipeline.Failed(title, errs.Usagef(format, whyWhole))
 	// --metrics is the flag behind Totals.
-	case how.KeepGoing || how.PendingExpires > 0 || how.Totals != nil:
-		const format = "--keep-going, --pending-expires and --metrics need to discard old operations, but %w"
+	case how.KeepGoing || how.Totals != nil:
+		const format = "--keep-going and --metrics need to discard old operations, but %w"
 		return pipeline.Failed(title, errs.Usagef(format, whyWhole))
 	case len(tails) == 1:
 		whole := &wholeFile{follower: f, tail: tails[0], whyWhole: whyWhole.Error(), text: []byte(headers[0])}

@@ -58,11 +58,27 @@ func (s *stream) present() int64 {
 	return present
 }
 
-// expiredBefore is a time such that a pending operation that was called earlier can no longer take effect. It is
-// longAgo without Options.PendingExpires.
+// longestCall is how long a stream waits for the line that completes a call, by the history's clock, where it
+// cannot wait forever. A short limit on pending operations says nothing about calls that get an answer.
+func (s *stream) longestCall() time.Duration {
+	return min(max(s.expiry, s.PendingExpires, time.Minute), history.MaxTime)
+}
+
+// isOverdue reports whether operation i of w, which is in flight, is taken to have timed out. Otherwise, a client that
+// crashed during a call would keep all later operations of its key from being discarded.
+func (s *stream) isOverdue(w *window, i int) bool {
+	return s.expiry > 0 && s.isLong && s.present() > w.call(i)+int64(s.longestCall())
+}
+
+// expiredBefore is a time such that no file is assumed to have an unread call that is earlier. It is longAgo without
+// Options.PendingExpires.
 func (s *stream) expiredBefore() int64 {
-	if present := s.present(); s.PendingExpires > 0 && present > longAgo+int64(s.PendingExpires) {
-		return present - int64(s.PendingExpires)
+	wait := int64(s.PendingExpires)
+	if s.hasOneLineOps() { // such a call is written only when it ends
+		wait = int64(s.longestCall())
+	}
+	if present := s.present(); s.PendingExpires > 0 && present > longAgo+wait {
+		return present - wait
 	}
 	return longAgo
 }

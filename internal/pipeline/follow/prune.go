@@ -134,11 +134,11 @@ func (s *stream) newCutter(ctx context.Context, c *windowCheck) *discard.Window 
 }
 
 // mayComplete reports whether x, which was checked as pending, may count as completed in a later check. That is so if
-// x is in flight and has not expired, or if its result was hidden from this check only (see stream.hideResults).
+// x is in flight and not overdue, or if its result was hidden from this check only (see stream.hideResults).
 func (p *pruner) mayComplete(x int32) bool {
 	i := p.check.windowOp(x)
 	if p.window.inFlight(i) {
-		return p.window.call(i) >= p.expiredBefore()
+		return !p.isOverdue(p.window, i)
 	}
 	// recordedEnds has the return times as they were before any result was hidden.
 	restart := p.window.key(i).restart
@@ -152,8 +152,8 @@ func (p *pruner) expires(x int32) int64 {
 	if end := p.check.recordedEnds[i]; end != history.Never {
 		return end + p.skew
 	}
-	if p.PendingExpires > 0 {
-		return p.window.call(i) + min(int64(p.PendingExpires), history.MaxTime)
+	if p.expiry > 0 && !p.mayComplete(x) {
+		return p.window.call(i) + min(int64(p.expiry), history.MaxTime) + p.skew
 	}
 	return history.Never
 }
@@ -265,7 +265,7 @@ func (p *pruner) applyCut(k *keyState, cut *discard.Cut, horizon int64) {
 		k.lastCutReturn = max(k.lastCutReturn, cut.LastReturn+p.view.TimeOrigin)
 	}
 	// Only under these conditions can a pending operation have a finite time of expiry.
-	if cut.FirstCall != longAgo && (p.PendingExpires > 0 || k.restart != nil) {
+	if cut.FirstCall != longAgo && (p.expiry > 0 || k.restart != nil) {
 		p.lostLines = p.lostLines || len(k.withheld) > 0
 		// Delete the withheld and consumed operations that expire before the first call after the cut.
 		k.dropExpired(cut.FirstCall + p.view.TimeOrigin)

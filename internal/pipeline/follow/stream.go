@@ -40,6 +40,7 @@ type stream struct {
 	model           models.Entry     // the model itself; that of windowOptions binds through bindWithSamples
 	level           discard.Level    // zero if the level or the model rules out discarding
 	skew            int64            // the greatest difference between two clocks of the history
+	expiry          time.Duration    // the limit on pending operations, from the options or the headers; 0: none
 	unknownStart    bool             // the history starts in an unknown state
 	firstTimeOrigin int64            // the Header.TimeOrigin of the first operations
 	whyKeepAll      string           // why nothing can be discarded, or ""
@@ -101,6 +102,7 @@ var errNotNative = errors.New("only the native format can be checked line by lin
 // newStream returns a stream for some inputs and their first lines. The error says why nothing of the history can be
 // discarded. The stream may be usable despite that error; it is nil if the history cannot even be checked in windows.
 func newStream(ctx context.Context, f *follower, title string, tails []*tail, headers []string) (*stream, error) {
+	f.userOptions.PendingExpires = cmp.Or(f.userOptions.PendingExpires, f.PendingExpires)
 	s := &stream{follower: f, limits: defaultLimits, title: title, keys: map[string]*keyState{}}
 	how := f.userOptions.Parse
 	isNative := cmp.Or(how.Format, "native") == "native"
@@ -152,8 +154,9 @@ func newStream(ctx context.Context, f *follower, title string, tails []*tail, he
 	}
 	s.guess = newGuessState()
 	s.queue = newQueuedLists()
-	if s.PendingExpires > 0 {
-		s.assume(fmt.Sprintf("a pending operation takes effect within %v of its call, or never", s.PendingExpires))
+	s.expiry = time.Duration(empty.Header.PendingExpires)
+	if s.expiry > 0 {
+		s.assume(fmt.Sprintf("a pending operation takes effect within %v of its call, or never", s.expiry))
 	}
 	s.whyKeepAll = s.setLevel(r)
 	if s.whyKeepAll != "" {

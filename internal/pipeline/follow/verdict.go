@@ -21,10 +21,6 @@ import (
 	"pinyon/internal/pipeline"
 )
 
-// defaultMaxLateness is how long after a violation, by the history's clock, the line of a one-line operation that
-// explains it may still come. Options.PendingExpires overrides it.
-const defaultMaxLateness = time.Minute
-
 // handleProblems deals with the parts of a verdict that did not pass. It returns the final result of the stream, or
 // else whether the window needs another check in this round.
 func (s *stream) handleProblems(ctx context.Context, problems []problem) (r *pipeline.Result, checkAgain bool) {
@@ -150,8 +146,7 @@ func (s *stream) whyProvisional(p problem) string {
 // awaitsOneLineOps reports whether an operation that was in flight at the given time may still be missing, because
 // its only line is written when it ends.
 func (s *stream) awaitsOneLineOps(at int64) bool {
-	wait := min(int64(cmp.Or(s.PendingExpires, defaultMaxLateness)), history.MaxTime)
-	return s.hasOneLineOps() && s.present() <= at+wait
+	return s.hasOneLineOps() && s.present() <= at+int64(s.longestCall())
 }
 
 // reportPossible passes a violation that is not certain to Options.Violation, once. confirm returns a second check
@@ -181,7 +176,7 @@ func (s *stream) reportViolation(ctx context.Context, p problem) *pipeline.Resul
 			s.assume("no later hint refutes the inferred oracle " + p.Guess.Used().Oracle)
 		}
 		if s.hasOneLineOps() {
-			s.assume(fmt.Sprintf("no line is more than %v late", cmp.Or(s.PendingExpires, defaultMaxLateness)))
+			s.assume(fmt.Sprintf("no line is more than %v late", s.longestCall()))
 		}
 	}
 	explanation := c.Report.Anomaly(c.Report.FirstViolation())

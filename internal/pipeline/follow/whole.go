@@ -115,6 +115,7 @@ func (f *wholeFile) finish(ctx context.Context) (*pipeline.Result, error) {
 	// last is the text after the last line feed, unless that was cut off. unfinished says why lines may be
 	// missing: an interrupt, or that cut.
 	last, unfinished := f.lastLine(ctx, f.tail, len(f.text) > 0)
+	f.isComplete = unfinished == nil
 	ctx, release := budget.Finishing(ctx) // the work goes on after an interrupt
 	defer release()
 	r := f.checkText(ctx, f.path, append(f.text, last...))
@@ -128,6 +129,7 @@ func (f *wholeFile) finish(ctx context.Context) (*pipeline.Result, error) {
 // checkText checks text, in any format, as if it were the content of the file at path.
 func (f *follower) checkText(ctx context.Context, path string, text []byte) *pipeline.Result {
 	o := f.userOptions
+	o.Unfinished = !f.isComplete
 	o.Parse.Content = bytes.NewReader(text)
 	r, _ := pipeline.File(ctx, path, o) // the error is in the report
 	return r

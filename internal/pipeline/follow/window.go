@@ -106,6 +106,9 @@ func (s *stream) parse(lines []line) (w *window, err error) {
 		// of every process.
 		w.Raw, err = merge.Pieces(pieces, s.userOptions.OverriddenFields(), s.namesByFile)
 	}
+	if err == nil {
+		s.userOptions.SettleExpiry(&w.Header)
+	}
 	return w, err
 }
 

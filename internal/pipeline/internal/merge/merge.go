@@ -225,6 +225,7 @@ func (l nodeLog) addHeader(to *history.About, overridden map[string]bool) error 
 		{"fail-cas", mergeField(&all.FailCas, own.FailCas)},
 		{"ties", !own.HasTies || own.Ties == all.Ties},
 		{"clock-error", widenClockError(&all.ClockError, own.ClockError)},
+		{"pending-expires", mergeField(&all.PendingExpires, own.PendingExpires)},
 	} {
 		if !field.agrees && !overridden[field.flag] {
 			return fmt.Errorf("its header contradicts that of another file; decide with --%s", field.flag)

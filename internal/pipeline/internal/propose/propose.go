@@ -17,6 +17,7 @@ type Draft struct {
 	Map, Model, Level, Init string
 	MaxStaleness            string
 	ClockError              string
+	PendingExpires          string
 	NilRead, FailCas        string
 	Answers                 string
 	Numeric, Ties, Order    string
@@ -247,7 +248,7 @@ func (d Draft) Flags() string {
 		{"--model", d.Model}, {"--level", d.Level}, {"--max-staleness", d.MaxStaleness}, {"--init", d.Init},
 		{"--ignore", strings.Join(d.Ignore, ",")}, {"--clock-error", d.ClockError}, {"--nil-read", d.NilRead},
 		{"--fail-cas", d.FailCas}, {"--numeric", d.Numeric}, {"--ties", d.Ties}, {"--order", d.Order},
-		{"--answer", d.Answers}, {"--map", d.Map},
+		{"--pending-expires", d.PendingExpires}, {"--answer", d.Answers}, {"--map", d.Map},
 	} {
 		if flag[1] != "" {
 			words = append(words, flag[0], phrase.ShellWord(flag[1]))
