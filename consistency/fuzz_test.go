@@ -90,6 +90,9 @@ func differential(t *testing.T, o histgen.Options) {
 func compare(t *testing.T, c *histgen.Case, rng *rand.Rand, tallies []tally) bool {
 	t.Helper()
 	n := rng.IntN(len(fuzzLevels))
+	if c.Number%3 == 0 {
+		c.Raw.Header.PendingExpires = int64(1 + c.Number%4)
+	}
 	oracles, extra := hintOracle(c, rng)
 	want, got, v, err := bothVerdicts(c, fuzzLevels[n], oracles, extra, rng)
 	if err == nil {

@@ -4,10 +4,12 @@ import (
 	"slices"
 
 	"pinyon/engine/budget"
+	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/guided"
 	"pinyon/engine/solver/paths"
+	"pinyon/engine/solver/sweep"
 	"pinyon/engine/solver/walk"
 	"pinyon/engine/spec"
 	"pinyon/internal/witness"
@@ -29,6 +31,10 @@ type Task struct {
 	ShowsChanges bool
 	// Gate tests a witness against the question that was asked. If it is nil, Confirm tests it against the Task.
 	Gate func(b budget.Budget, witness []int32) error
+	// LevelOrder is the Order of the level, from which the strategy short-limits makes deadlines. That strategy tells
+	// OnSuspect what fails under each limit. Both are nil if it is not to run.
+	LevelOrder func(v *history.View, r *order.Rules) error
+	OnSuspect  func(spec.Suspect)
 	// Lags decides one key under a bound on staleness, or is nil. Its witness is a guess.
 	Lags func(b budget.Budget, r *order.Rules) plan.Outcome
 	// Guess is spec.Subject.Guess for this part, or nil.
@@ -75,6 +81,7 @@ func Confirm(t Task, ops []int32) error { return witness.Check(t.Budget, t.Rules
 type job struct {
 	Task
 	gate            func(budget.Budget, []int32) error // Task.Gate
+	onSuspect       func(spec.Suspect)                 // Task.OnSuspect
 	can             spec.Capabilities                  // of the Machine
 	fast            paths.Problem                      // also knows the forms of hard order
 	built           *order.Graph
@@ -93,13 +100,18 @@ type job struct {
 	guided                 *guided.Search
 	walk                   *walk.Walk
 	queue                  queueTurns
+	sweep                  *sweep.Sweep
+	limits                 shortLimits
+	hasYielded             bool // see byFixingTimeouts
 }
 
 func newJob(t Task) *job {
 	j := &job{Task: t, can: spec.CapabilitiesOf(t.Machine), allStates: t.Budget.States}
-	// Strategies copy j.Task to ask easier questions, to which the gate does not apply.
+	// Strategies copy j.Task to ask other questions, whose orders and suspects say nothing about this one.
 	j.gate = t.Gate
 	j.Gate = nil
+	j.onSuspect = t.OnSuspect
+	j.OnSuspect = func(spec.Suspect) {}
 	j.fast = paths.Problem{Rules: t.Rules, Machine: t.Machine, Budget: t.Budget, Graph: j.graph}
 	return j
 }

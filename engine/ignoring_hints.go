@@ -17,7 +17,8 @@ import (
 	"pinyon/engine/plan"
 )
 
-// withTurnsWithoutHints appends the strategy "ignoring-hints" to a table, and makes the others pause for it.
+// withTurnsWithoutHints appends the strategy "ignoring-hints" to a table, and makes the others pause for it. They
+// also pause for the strategies that come before them if pending writes expire.
 func withTurnsWithoutHints(table []strategy) []strategy {
 	table = append(table, strategy{
 		Name: "ignoring-hints", Proves: plan.Both, Guesses: true,
@@ -30,7 +31,7 @@ func withTurnsWithoutHints(table []strategy) []strategy {
 			if ownShare != nil {
 				states = ownShare(j)
 			}
-			if states == 0 && j.mayIgnoreHints() {
+			if states == 0 && (j.mayIgnoreHints() || j.Engine.Has(plan.Auto) && j.hasExpiry()) {
 				return j.shareWithHints()
 			}
 			return states

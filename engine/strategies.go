@@ -31,7 +31,8 @@ var Strategies []strategy
 // Some strategies run the table again, so as an initializer of the variable it would refer to itself.
 func init() {
 	mayTakeLong := withTurnsWithoutHints(slices.Concat(solvers(), searches())) // see ignoring_hints.go
-	Strategies = slices.Concat(obvious(), beforeOrderStep(), initialValues(), fastPaths(), alongLog(), mayTakeLong)
+	Strategies = slices.Concat(obvious(), withoutDeadlines(), beforeOrderStep(), initialValues(), fastPaths(),
+		alongLog(), withinDeadlines(), mayTakeLong)
 }
 
 // autoOrSearch are the engines that use the general search with all its rules.
@@ -43,6 +44,25 @@ func obvious() []strategy {
 		Name: "obvious", Proves: plan.Violation, ChecksOrderItself: true,
 		Applies: (*job).canCountElements, Run: (*job).byCounting,
 		Doc: "a container, unless a fast path has its unique elements: counts how often each went in and came out",
+	}}
+}
+
+// withoutDeadlines is the strategy of expiry.go. It comes early, because the tables that it runs have no bridges.
+func withoutDeadlines() []strategy {
+	return []strategy{{
+		Name: "fixing-timeouts", Proves: plan.Both, Guesses: true, ChecksOrderItself: true,
+		Applies: plan.If((*job).hasExpiry), Share: (*job).shareWithHints, Run: (*job).byFixingTimeouts,
+		Doc: "pending writes expire: runs this table without their deadlines, and then with late writes taken " +
+			"as completed or as lost (section 32)",
+	}}
+}
+
+// withinDeadlines is the first strategy of sweep.go.
+func withinDeadlines() []strategy {
+	return []strategy{{
+		Name: SweepEngine, Proves: plan.Both, Guesses: true,
+		Applies: plan.If((*job).maySweep), Share: (*job).sweepShare, Run: (*job).bySweep,
+		Doc: "pending writes expire: goes through the history with the set of possible configurations (section 32)",
 	}}
 }
 
@@ -170,6 +190,11 @@ func searches() []strategy {
 		afterSearch(fastPath("stale-register", paths.Stale,
 			"a register under `bounded-staleness:k`, with unique values")),
 		{
+			Name: "short-limits", Proves: plan.Both, Guesses: true,
+			Applies: plan.If((*job).mayAssumeLimits), Share: (*job).sweepShare, Run: (*job).byShortLimits,
+			Doc: "pending writes, times and no hints: assumes ever longer limits for those writes, and names " +
+				"what fails under them (section 32)",
+		}, {
 			Name: "guided", Proves: plan.Pass,
 			Applies: plan.If((*job).needsGuidance), Share: (*job).guidedShare, Run: (*job).byGuidedSearch,
 			Doc: "the search has paused: guesses an order from the values that outputs show (section 19)",

@@ -52,6 +52,7 @@ type fileReport struct {
 	Stream   *Stream       `json:"stream,omitempty"`    // with --follow
 
 	Clauses       []clauseReport    `json:"clauses,omitempty"`        // of a pass
+	Suspects      []suspectReport   `json:"suspects,omitempty"`       // of an unknown verdict or a pass
 	Extent        *anomaly.Extent   `json:"extent,omitempty"`         // of the leading violation
 	PendingWrites *placementsReport `json:"pending_writes,omitempty"` // of a pass
 	runReport
@@ -232,6 +233,7 @@ func reportOf(in *Input) fileReport {
 	f.Repeat, f.Unmet, f.Stream = in.repeat(), v.Unmet, in.Stream
 	f.Ladder, f.Census, f.Lags = ladderOf(in.Ladder), censusReportOf(in), lagsReportOf(in.Staleness)
 	f.Warnings = in.warnings()
+	f.Suspects = suspectReportsOf(in)
 	f.Clauses = clauseReportsOf(v)
 	f.PendingWrites = placementsReportOf(in)
 	f.Engine, f.Holds = engines(v), in.StillHolds()

@@ -1,6 +1,9 @@
 package spec
 
-import "time"
+import (
+	"fmt"
+	"time"
+)
 
 // Suspect is an operation that is impossible, unless a pending write took effect more than Limit after its call.
 type Suspect struct {
@@ -16,4 +19,15 @@ type Configuration struct {
 	Placed []int32 // the operations that are under way or pending, and have already taken effect
 
 	_ struct{}
+}
+
+// Text says in a sentence what fails under the limit. Op must be a position in the View of s.
+func (suspect Suspect) Text(s *Subject) string {
+	const maxLength = 80
+	text := s.Text(suspect.Op)
+	if runes := []rune(text); len(runes) > maxLength { // the end has the result
+		text = string(runes[:maxLength/2]) + "..." + string(runes[len(runes)-maxLength/2:])
+	}
+	return fmt.Sprintf("\"%s\" in %s is impossible, unless a timed-out write took effect more than %v after its call",
+		text, s.Where(suspect.Op), suspect.Limit)
 }

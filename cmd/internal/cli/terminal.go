@@ -72,6 +72,8 @@ type Progress struct {
 	drawn bool // on a terminal: there is a line to clear
 	live  bool
 	last  time.Duration
+	// suspect is the last Progress.Suspect that was shown.
+	suspect string
 }
 
 // NewProgress returns the progress line of a check of path.
@@ -94,6 +96,11 @@ func (p *Progress) Show(at consistency.Progress) {
 		return
 	}
 	p.last = at.Elapsed
+	if p.live && at.Suspect != p.suspect { // it gets a line of its own, which stays
+		p.suspect = at.Suspect
+		p.Clear()
+		fmt.Fprintf(p.w, "pinyon: %s; still checking\n", phrase.Printable(at.Suspect))
+	}
 	text := fmt.Sprintf("%s: %s, %d states, %.0f states/s", p.path, at.Elapsed.Round(time.Second), at.States,
 		float64(at.States)/max(at.Elapsed.Seconds(), 1e-3))
 	if at.Parts > 0 {

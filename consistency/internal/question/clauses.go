@@ -42,7 +42,7 @@ type clause struct {
 	omits func(q *Question) []Reservation
 
 	// allowsPlainSearch says that a search for a linearization meets the clause, if a model has only steps and there
-	// is no oracle. See AllowsPlainSearch.
+	// is neither an oracle nor a limit on pending operations. See AllowsPlainSearch.
 	allowsPlainSearch bool
 }
 
@@ -74,6 +74,20 @@ func aboutOrder() []*clause {
 			return testHintedOrder(b, q.Subhistory(q.All()), e.order)
 		},
 		omits: (*Question).unusedHints,
+	}, {
+		kind: spec.ClauseExpiry, allowsPlainSearch: true,
+		unchecked: expiryUnchecked,
+		requiredBy: func(q *Question) []string {
+			if q.View.PendingExpires == 0 || !slices.Contains(q.View.Info, true) {
+				return nil
+			}
+			return []string{q.limit().String()}
+		},
+		testOrder: testExpiry,
+		testOther: func(b budget.Budget, q *Question, e *evidence) error {
+			return testExpiry(b, q.Subhistory(q.All()), e.order)
+		},
+		omits: (*Question).unusedLimit,
 	}}
 }
 
@@ -145,8 +159,8 @@ func conditions() []*clause {
 }
 
 // AllowsPlainSearch reports whether a linearization that a search has built from the model's own steps meets every
-// clause, if there is no oracle. The Porcupine drop-in then takes such an order without building a Question, which
-// would cost more than most of its checks.
+// clause, if there is no oracle or limit. The Porcupine drop-in then takes such an order without building a Question,
+// which would cost more than most of its checks.
 func AllowsPlainSearch() bool {
 	return !slices.ContainsFunc(clauses, func(c *clause) bool { return !c.allowsPlainSearch })
 }
@@ -171,8 +185,8 @@ func testLevelOrder(b budget.Budget, s *Subhistory, ops []int32) error {
 	if err := witness.Complete(r.View, ops); err != nil {
 		return err
 	}
-	isHint := func(source order.Source) bool { return source.Hint }
-	return witness.Obeys(b, r.View, slices.DeleteFunc(slices.Clone(r.Hard), isHint), ops)
+	hasOwnClause := func(source order.Source) bool { return source.Hint || order.IsExpiry(source) }
+	return witness.Obeys(b, r.View, slices.DeleteFunc(slices.Clone(r.Hard), hasOwnClause), ops)
 }
 
 func testHintedOrder(b budget.Budget, s *Subhistory, ops []int32) error {

@@ -103,6 +103,9 @@ func (g *gate) judge(b budget.Budget, p *spec.Part, ops []int32) (err error) {
 		g.decideWithoutOrder(p, ops)
 	}
 	p.Analysis = cmp.Or(p.Analysis, g.soleAnalysis(ops))
+	if p.Kind == spec.Violation {
+		g.settleExpiry(p, ops)
+	}
 	finishPart(p)
 	return nil
 }
@@ -220,6 +223,7 @@ func (g *gate) conclude(v *spec.Verdict) {
 	for _, r := range shown {
 		v.Warnings = append(v.Warnings, r.warning())
 	}
+	g.warnIfRestsOnLimit(v)
 }
 
 // describeClauses returns the Clauses of v.

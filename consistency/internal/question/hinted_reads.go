@@ -19,6 +19,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
+	"time"
 
 	"pinyon/consistency/internal/levels"
 	"pinyon/engine/history"
@@ -165,6 +166,13 @@ func newWindowMonitor(w *levels.VersionWindow, v *history.View) (Monitor, error)
 	if err := w.FullOrder(v, full); err != nil {
 		return nil, err
 	}
+	if v.PendingExpires > 0 {
+		deadlines, err := order.Expiry(v, time.Duration(v.PendingExpires), w.FullOrder)
+		if err != nil {
+			return nil, err
+		}
+		full.Hard = append(full.Hard, deadlines...)
+	}
 	facts := &windowFacts{VersionWindow: w, view: v, owed: make([]int32, v.N)}
 	for _, source := range full.Hard {
 		clock := source.Relation.(*order.Clock)
@@ -296,7 +304,9 @@ func (m *windowMonitor) AppendState(state []byte) []byte {
 	return state
 }
 
-func (m *windowMonitor) Distinguishes(op int32) bool { return m.view.Read[op] || !m.view.Info[op] }
+func (m *windowMonitor) Distinguishes(op int32) bool {
+	return m.view.Read[op] || !m.view.Info[op] || m.view.PendingExpires > 0
+}
 
 func (m *windowMonitor) Explain(op, read int32, text func(int32) string) spec.Finding {
 	seen := fmt.Sprintf("%s saw a version that is not among the last %d", text(read), m.Versions)

@@ -137,7 +137,7 @@ func (q *Question) addOrder() error {
 		q.oracleUses = append(q.oracleUses, use)
 	}
 	q.softConflicts()
-	return nil
+	return q.addExpiry()
 }
 
 // withClauses completes a question whose exported fields are set, and returns it.

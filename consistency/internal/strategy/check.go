@@ -38,6 +38,7 @@ type checker struct {
 	started  time.Time
 
 	isOneOfSeveralModels bool // byGroups will combine its verdict with those of the other models
+	isVariant            bool // the question is not the one that the user asked
 	triesLikeliestStart  bool // byLikeliestStart is running
 
 	// These go to the gate; see question.Answer.
@@ -55,7 +56,10 @@ type checker struct {
 }
 
 // progress counts the parts to decide, and those decided.
-type progress struct{ parts, done atomic.Int64 }
+type progress struct {
+	parts, done atomic.Int64
+	suspect     atomic.Value // the text for Progress.Suspect
+}
 
 // CheckSubject builds the question, lets the strategies answer it, and returns the verdict of the gate.
 func CheckSubject(ctx context.Context, s *spec.Subject, level levels.Level, o Options) (v *spec.Verdict, err error) {
@@ -83,6 +87,7 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level levels.Level, o Op
 	if v, err = q.Gate(b, answer); err != nil {
 		return nil, err
 	}
+	c.findLateWrite(v)
 	for i := 0; o.HasOnlyKey && i < len(v.Parts); i++ {
 		v.Parts[i].Translate(func(x int32) int32 { return c.whole[x] })
 	}
@@ -109,6 +114,7 @@ func (c *checker) ask(q *question.Question) {
 func (c *checker) asking(q *question.Question) *checker {
 	other := *c
 	other.ask(q)
+	other.isVariant = true
 	return &other
 }
 
@@ -199,8 +205,9 @@ func (c *checker) watch() (stop func()) {
 				return
 			case <-tick.C:
 				states, bytes := b.Progress()
+				suspect, _ := c.progress.suspect.Load().(string)
 				c.opts.Progress(Progress{PartsDone: int(c.progress.done.Load()), Parts: int(c.progress.parts.Load()),
-					States: states, Memory: bytes, Elapsed: time.Since(c.started)})
+					States: states, Memory: bytes, Elapsed: time.Since(c.started), Suspect: suspect})
 			}
 		}
 	}()

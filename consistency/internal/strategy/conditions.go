@@ -34,7 +34,8 @@ func (c *checker) runWithConditions() (plan.Outcome, error) {
 	if fresh := c.withoutStaleReads(); fresh != nil {
 		if o, err := fresh.runWithConditions(); err == nil && o.Kind == spec.Consistent {
 			c.gaveUp = fresh.gaveUp
-			return o, nil
+			err = c.meetConditions(&o) // a pending write may still come too late for the window
+			return o, err
 		}
 	}
 	o, err := c.run()

@@ -49,6 +49,8 @@ type Progress struct {
 	States           int64
 	Memory           int64 // bytes held by searches
 	Elapsed          time.Duration
+	// Suspect is a sentence about the latest spec.Suspect of a key that is still undecided, or "".
+	Suspect string
 }
 
 // DefaultTimeout, 60 seconds, is the time limit of a check whose Options set none.

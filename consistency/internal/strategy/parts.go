@@ -5,6 +5,7 @@ package strategy
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"pinyon/consistency/internal/levels"
@@ -37,7 +38,8 @@ func (c *checker) decide(b budget.Budget, t task) (o plan.Outcome, err error) {
 	sub := c.question.Subhistory(t.keep)
 	rules := sub.Rules()
 	view := rules.View
-	if ranOut := b.Run(func() { o, err = c.runEngine(b, t, sub) }); ranOut != "" {
+	suspects := &suspects{checker: c, task: t}
+	if ranOut := b.Run(func() { o, err = c.runEngine(b, t, sub, suspects) }); ranOut != "" {
 		o.Part = spec.Part{Kind: spec.Unknown, Ops: view.N, Budget: ranOut}
 	}
 	if err != nil {
@@ -45,6 +47,8 @@ func (c *checker) decide(b budget.Budget, t task) (o plan.Outcome, err error) {
 	}
 	b.Run(func() { // the verdict stands without its explanation
 		told := o.Later.Explain != nil || o.Proof != nil && o.Proof.Kind == spec.ProofPattern
+		// The prefixes are checked without deadlines.
+		o.Later.Costly = o.Later.Costly || !o.NeedsNoExpiry && slices.ContainsFunc(rules.Hard, order.IsExpiry)
 		if o.Kind == spec.Violation && told && !o.Later.Costly && c.level.Prefix && c.opts.Oracles == nil && !c.opts.Mute {
 			// A cut hides results, which a model need not expect if every operation has one.
 			spec.Speculate(func() { c.firstBadReturn(b, t, view, &o.Part, o.Later.Stuck) })
@@ -57,6 +61,9 @@ func (c *checker) decide(b budget.Budget, t task) (o plan.Outcome, err error) {
 	if o.Kind == spec.Unknown && len(o.Later.Stuck) > 0 {
 		o.Stuck = c.subject.Where(c.whole[t.keep[o.Later.Stuck[0]]])
 	}
+	if o.Kind == spec.Unknown {
+		o.Suspects = suspects.list
+	}
 	hintedCore(o.Proof, rules)
 	o.Translate(func(x int32) int32 { return t.keep[x] })
 	o.Key, o.Later, o.Elapsed = t.key, plan.Later{}, time.Since(start)
@@ -64,7 +71,7 @@ func (c *checker) decide(b budget.Budget, t task) (o plan.Outcome, err error) {
 }
 
 // runEngine tells the engine what the level and the model allow it to do.
-func (c *checker) runEngine(b budget.Budget, t task, sub *question.Subhistory) (plan.Outcome, error) {
+func (c *checker) runEngine(b budget.Budget, t task, sub *question.Subhistory, suspects *suspects) (plan.Outcome, error) {
 	if c.level.IsEventual() { // it asks for no order, so the engine has nothing to search for
 		return c.decideConvergence(b, t)
 	}
@@ -73,6 +80,8 @@ func (c *checker) runEngine(b budget.Budget, t task, sub *question.Subhistory) (
 	if err != nil {
 		return plan.Outcome{}, err
 	}
+	job.LevelOrder = c.level.Order
+	job.OnSuspect = suspects.add
 	job.Mute, job.Acyclic = c.opts.Mute, c.acyclic
 	job.Lags, job.PreferRealTime = c.maxStalenessDecider(), t.preferRealTime || c.level.IsMaxStaleness
 	switch {

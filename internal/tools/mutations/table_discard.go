@@ -28,7 +28,7 @@ var _ = add([]mutation{
 	forgets("A read may lag by the bound in versions.", "guards.go", `-1-int(bound.Versions))`, `-1)`),
 	by("internal/pipeline/follow/discard", "TestPendingWriteThatMayBeUnused", "A value that two updates write names neither.", "internal/pipeline/follow/discard/register.go", `len(writers) == 1 &&`, `len(writers) >= 1 &&`),
 	by("internal/pipeline/follow/discard", "TestOutermostReadsStay", "The read that was called last stays.", "internal/pipeline/follow/discard/inner_reads.go", ` || v.Invoke[x]+r.skew >= lastCall`, ` || lastCall < 0`),
-	forgets("Every state is kept, not one.", "enumerate.go", `e.configs = found.list()`, `e.configs = found.list()[:min(1, len(found.groupOrder))]`),
+	forgets("Every state is kept, not one.", "enumerate.go", `configurations := s.Configurations()`, `configurations := s.Configurations()[:1]`),
 	forgets("What a start has placed is not done again.", "resume.go", `b.start != nil && slices.Contains`, `false && slices.Contains`),
 	by("internal/pipeline/follow", "TestWritesWithoutHintsAnchorNothing", "Under a bound in versions, all guards need hints.", "internal/pipeline/follow/discard/register.go", `ranks[:r.Bound.Versions+1]`, `ranks[:1]`),
 	streams("TestWindowEqualsWhole", "A call in flight holds back its key's horizon.", "prune.go", `open && p.window.call(p.check.windowOp(x)) < horizon`, `false`),

@@ -44,6 +44,7 @@ type Window struct {
 	hintClocks   []*order.Clock        // the clocks among hintOrder, called hint clocks
 	skew         int64                 // operations that are further apart are in real-time order
 	hardOrder    func() []order.Source // hintOrder and the level's own order, computed when first needed
+	ends         []int64               // a buffer for sweepProblem, which all keys share
 
 	// The fields below are nil unless the objects are registers.
 	readToken    []int32 // by operation: the value that it requires the register to hold, or -1

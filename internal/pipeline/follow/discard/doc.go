@@ -11,7 +11,7 @@
 //   - A register is cut before a blind write that hides all earlier writes (register.go, guards.go). This is a
 //     "clean cut". Of the reads of one write, only the outermost are kept (inner_reads.go).
 //   - Any other object is cut at a point in time, and continues from every state that it can be in by then
-//     (enumerate.go, configs.go).
+//     (enumerate.go).
 //   - A register that has had no clean cut for long is cut anyway, and continues from its state in the one known
 //     linearization (guess.go). A later pass is still a true pass, but a later violation must be confirmed.
 //

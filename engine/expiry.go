@@ -1,0 +1,259 @@
+package engine
+
+// This file has the strategy "fixing-timeouts", which lets the other strategies keep their speed if pending writes
+// expire.
+//
+// A deadline makes a pending write a bridge, which most fast paths and solvers decline. But a pending write with a
+// deadline either never happens, or is just like one that returned at its deadline. Neither case has a bridge. So the
+// strategy first decides the subhistory without deadlines, and a violation holds all the more. If the order of a pass
+// has writes that come too late, it guesses that the order has at least chosen the right ones. If that fails, it tries
+// both cases of one such write, and so on.
+
+import (
+	"cmp"
+	"slices"
+
+	"pinyon/engine/budget"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/plan"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+)
+
+// An assumption is what has been fixed about a pending write.
+type assumption uint8
+
+const (
+	unfixed assumption = iota // it may take effect at any time, or never
+	happens
+	neverHappens
+)
+
+// maxFixingRuns limits how often the strategy runs the table. Where more would be needed, a sweep does better.
+const maxFixingRuns = 12
+
+func (j *job) hasExpiry() bool { return slices.ContainsFunc(j.Rules.Hard, order.IsExpiry) }
+
+func (j *job) expiry() []order.Source {
+	return slices.DeleteFunc(slices.Clone(j.Rules.Hard), func(s order.Source) bool { return !order.IsExpiry(s) })
+}
+
+func (j *job) rulesWithoutExpiry() *order.Rules {
+	plain := *j.Rules
+	plain.Hard = slices.DeleteFunc(slices.Clone(plain.Hard), order.IsExpiry)
+	return &plain
+}
+
+// withDeadlines returns the Out of a clock, in which each pending write precedes as much as the sources from
+// order.Expiry require and the clock can express.
+func withDeadlines(clock *order.Clock, expiry []order.Source) []int64 {
+	out := slices.Clone(clock.Out)
+	for _, s := range expiry {
+		deadlines := s.Relation.(*order.Clock)
+		if deadlines.Within != nil && !slices.Equal(deadlines.Within, clock.Within) {
+			continue
+		}
+		lastCallUntil := algo.GreatestUpTo(deadlines.In, clock.In)
+		for x, deadline := range deadlines.Out {
+			if deadline != order.OutNever {
+				out[x] = min(out[x], max(clock.In[x], lastCallUntil(deadline)))
+			}
+		}
+	}
+	return out
+}
+
+// fixing is one attempt of the strategy.
+type fixing struct {
+	*job
+	runs   int
+	states int64
+}
+
+// byFixingTimeouts is the strategy.
+func (j *job) byFixingTimeouts() (plan.Outcome, error) {
+	// A plain step function has no fast path to keep, so the sweep gets the first turn.
+	like, _ := spec.Claim(j.Machine)
+	if !j.hasYielded && j.maxSteps() > 0 && spec.Opaque(j.Machine) && like == "" && !j.hasHints() {
+		j.hasYielded = true
+		return plan.Outcome{Part: spec.Part{Kind: spec.Unknown, Budget: budget.States}}, nil
+	}
+	t := j.Task
+	t.Rules = j.rulesWithoutExpiry()
+	t.LevelOrder = nil // short-limits has its own turn
+	o, err := Run(t)
+	o.Reason = "" // its attempts have the reasons
+	o.NeedsNoExpiry = o.Kind == spec.Violation
+	if err != nil || o.Kind != spec.Consistent {
+		return o, err
+	}
+	f := &fixing{job: j, states: o.States}
+	o = f.repair(make([]assumption, j.Rules.View.N), o)
+	o.States = f.states
+	return o, nil
+}
+
+// repair decides the subhistory under some assumptions, given a pass in which the unfixed writes have no deadlines.
+func (f *fixing) repair(assumptions []assumption, pass plan.Outcome) plan.Outcome {
+	v := f.Rules.View
+	late := slices.DeleteFunc(lateWrites(f.expiry(), pass.Witness), func(x int32) bool { return assumptions[x] != unfixed })
+	if len(late) == 0 {
+		return pass
+	}
+	guess := slices.Repeat([]assumption{neverHappens}, v.N)
+	for _, x := range pass.Witness {
+		guess[x] = happens
+	}
+	guessed := f.run(guess)
+	if guessed.Kind != spec.Violation {
+		return guessed
+	}
+	chosen := late[0]
+	if at := slices.IndexFunc(late, func(x int32) bool { return slices.Contains(guessed.Proof.Ops, x) }); at >= 0 {
+		chosen = late[at]
+	}
+	var suspects []int32
+	var o plan.Outcome
+	for _, one := range []assumption{neverHappens, happens} {
+		assumptions = slices.Clone(assumptions)
+		assumptions[chosen] = one
+		o = f.run(assumptions)
+		if o.Kind == spec.Consistent {
+			o = f.repair(assumptions, o)
+		}
+		if o.Kind != spec.Violation {
+			return o
+		}
+		suspects = append(suspects, o.Proof.Ops...)
+	}
+	// Each counterexample holds for one case only. So the proof says just that all orders were tried.
+	proof := &spec.Proof{Kind: spec.ProofExhausted, Ops: algo.SortedSet(suspects)}
+	return plan.Outcome{Part: spec.Part{Kind: spec.Violation, Proof: proof}, Later: plan.Later{Explain: f.explainLateWrite}}
+}
+
+// explainLateWrite lets a sweep, or else the general search, find the violation again. It returns nil if that is slow.
+func (j *job) explainLateWrite() *spec.Explanation {
+	if j.sweepClock() != nil {
+		s := j.newSweep(j.expiry())
+		if o := j.continueSweep(s, func() bool { return s.Steps > 10*maxStatesToExplain }); o.Kind == spec.Violation {
+			return o.Later.Explain()
+		}
+	}
+	return j.retell()
+}
+
+// run runs the table under assumptions about the pending writes.
+func (f *fixing) run(assumptions []assumption) plan.Outcome {
+	f.runs++
+	if f.runs > maxFixingRuns {
+		return plan.CannotTell("")
+	}
+	t := Task{
+		Rules: f.rulesWith(assumptions), Machine: f.Machine, Eager: f.Eager, Engine: f.Engine, Budget: f.Budget, Focus: -1,
+		Mute: true, PreferRealTime: f.PreferRealTime, Guess: f.Guess,
+	}
+	o, err := Run(t)
+	if err != nil { // a deadline has closed a cycle, which is no fault of the recording
+		return plan.CannotTell("")
+	}
+	f.states += o.States
+	v := f.Rules.View
+	o.Witness = slices.DeleteFunc(o.Witness, func(x int32) bool { return v.Expires(x) && assumptions[x] == neverHappens })
+	o.Reason = ""
+	return o
+}
+
+// rulesWith returns the rules without bridges for some assumptions. A write that happens has returned at its deadline. One
+// that never happens is called after everything else, which spares renumbering the operations.
+func (f *fixing) rulesWith(assumptions []assumption) *order.Rules {
+	v := f.Rules.View
+	fixed := v.WithDeadlines(v.PendingExpires)
+	for x := range int32(v.N) {
+		if v.Expires(x) && assumptions[x] != happens {
+			fixed.Info[x] = true
+			fixed.Return[x] = history.Never
+			fixed.Ret[x] = history.Never
+		}
+	}
+	r := &order.Rules{View: fixed, Hard: f.rulesWithoutExpiry().Hard, Soft: f.Rules.Soft}
+	for i, s := range r.Hard {
+		realTime, isClock := s.Relation.(*order.Clock)
+		if !isClock || s.Name != order.RealTimeName {
+			continue
+		}
+		clock := *realTime
+		clock.In = slices.Clone(clock.In)
+		clock.Out = withDeadlines(realTime, f.expiry())
+		end := slices.Max(clock.In)
+		for x, pending := range fixed.Info {
+			if pending {
+				clock.Out[x] = order.OutNever
+			} else if clock.Out[x] != order.OutNever {
+				end = max(end, clock.Out[x])
+			}
+		}
+		for x := range int32(v.N) {
+			if v.Expires(x) && assumptions[x] == neverHappens {
+				clock.In[x] = end + 1
+			}
+		}
+		r.Hard[i].Relation = &clock
+	}
+	return r
+}
+
+// lateWrites returns the pending writes that an order has after their deadlines, the latest first. expiry comes from
+// order.Expiry.
+func lateWrites(expiry []order.Source, ops []int32) (late []int32) {
+	lateness := map[int32]int64{}
+	for _, s := range expiry {
+		clock := s.Relation.(*order.Clock)
+		lastCalls := map[int32]int64{} // by group
+		for _, x := range ops {
+			group := int32(0)
+			if clock.Within != nil {
+				group = clock.Within[x]
+			}
+			lastCall, known := lastCalls[group]
+			if known && group >= 0 && clock.Out[x] < lastCall && lateness[x] == 0 {
+				late = append(late, x)
+				lateness[x] = lastCall - clock.Out[x]
+			}
+			if !known || clock.In[x] > lastCall {
+				lastCalls[group] = clock.In[x]
+			}
+		}
+	}
+	algo.Sort32StableFunc(late, func(a, b int32) int { return cmp.Compare(lateness[b], lateness[a]) })
+	return late
+}
+
+// WithinDeadlines is a brief Run for a task whose pending writes expire, and that passes if they do not. It tries only a
+// sweep and the fast paths. Later.Stuck of a violation has the impossible operation, if that is known. Call it within
+// t.Budget.Run.
+func WithinDeadlines(t Task) plan.Outcome {
+	o := plan.CannotTell("")
+	if !slices.Contains(t.Rules.View.Info, false) {
+		return o
+	}
+	t.Engine = plan.Fast
+	t.Mute = true
+	j := newJob(t)
+	if j.maySweep() {
+		o, _ = j.bySweep() // it never fails
+	}
+	if o.Kind != spec.Unknown {
+		return o
+	}
+	fixed, err := j.byFixingTimeouts()
+	if err != nil || fixed.Kind != spec.Violation {
+		return o
+	}
+	for _, x := range order.ByReturn(t.Rules.View) {
+		if _, isInvolved := slices.BinarySearch(fixed.Proof.Ops, x); isInvolved {
+			fixed.Later.Stuck = []int32{x} // the last to return completes the violation
+		}
+	}
+	return fixed
+}

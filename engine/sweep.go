@@ -1,0 +1,254 @@
+package engine
+
+// This file makes two strategies of package sweep. "configurations" decides a subhistory whose pending writes expire.
+// "short-limits" is for one whose pending writes expire late or never. It assumes ever longer limits, since a pass
+// under a limit is a true pass, and names what fails under them as suspects.
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"pinyon/engine/budget"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/plan"
+	"pinyon/engine/solver/sweep"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+)
+
+// SweepEngine is the Engine of a verdict from a sweep.
+const SweepEngine = "configurations"
+
+// limitedSweep is a sweep under a limit that the strategy short-limits has assumed.
+type limitedSweep struct {
+	*sweep.Sweep
+	limit time.Duration
+}
+
+// shortLimits is what that strategy keeps between its turns.
+type shortLimits struct {
+	running   []limitedSweep // from the shortest limit on
+	nextLimit time.Duration  // 0 before the first turn; negative if no further limit is worth trying
+	effort    int64          // grows with each round
+	steps     int64
+}
+
+const (
+	limitGrowth      = 4 // from one limit to the next
+	maxRunningSweeps = 3
+	// In the first round, a sweep may take stepsPerStage for each stage that it has passed, and for headStartStages
+	// more. So one that is stuck early costs little.
+	stepsPerStage   = 32
+	headStartStages = 100
+	// maxKeptConfigurations limits those that an explanation lists.
+	maxKeptConfigurations = 1000
+)
+
+// sweepClock returns real time, if the level makes that an interval order of all operations. Otherwise, or if the
+// Machine does not suit a sweep, it returns nil.
+func (j *job) sweepClock() *order.Clock {
+	if j.can.Watcher != nil || !j.oneKey() {
+		return nil
+	}
+	for _, s := range j.Rules.Hard {
+		if s.Name != order.RealTimeName || s.Hint {
+			continue
+		}
+		if _, _, ok := order.Intervals(&order.Rules{View: j.Rules.View, Hard: []order.Source{s}}); ok {
+			return s.Relation.(*order.Clock)
+		}
+	}
+	return nil
+}
+
+// newSweep returns a sweep in which the pending writes end as the sources from order.Expiry say.
+func (j *job) newSweep(expiry []order.Source) *sweep.Sweep {
+	v := j.Rules.View
+	clock := j.sweepClock()
+	p := sweep.Problem{
+		Ops:     slices.DeleteFunc(algo.Identity(v.N), func(x int32) bool { return isSet(v.Idle, x) }),
+		In:      clock.In,
+		Out:     withDeadlines(clock, expiry),
+		Pending: v.Info,
+		Machine: j.Machine,
+		Starts:  []sweep.Configuration{{State: j.Machine.Init(v.Key[0])}},
+	}
+	if j.Eager {
+		p.Read = v.Read
+	}
+	rest := j.rulesWithoutExpiry()
+	if in, out, ok := order.Intervals(rest); !ok || !slices.Equal(in, clock.In) || !slices.Equal(out, clock.Out) {
+		p.Precedes = func(a, b int32) bool {
+			return slices.ContainsFunc(rest.Hard, func(s order.Source) bool { return s.Precedes(a, b) })
+		}
+	}
+	return sweep.New(p)
+}
+
+func (j *job) maySweep() bool { return j.hasExpiry() && j.sweepClock() != nil }
+
+// sweepShare returns the steps for the first turn of either strategy.
+func (j *job) sweepShare() int64 { return 8 * stepsPerStage * int64(headStartStages+j.Rules.View.N) }
+
+// bySweep is the strategy "configurations".
+func (j *job) bySweep() (plan.Outcome, error) {
+	s := j.sweep
+	j.sweep = nil // a sweep that the budget interrupts must not be continued
+	if s == nil {
+		s = j.newSweep(j.expiry())
+	}
+	o := j.continueSweep(s, func() bool {
+		if share := j.maxSteps(); share > 0 { // it must earn its share by making progress
+			return s.Steps > share/int64(headStartStages+j.Rules.View.N)*int64(headStartStages+s.Progress())
+		}
+		return j.Budget.States > 0 && s.Steps > j.Budget.States
+	})
+	if o.Budget == budget.States {
+		j.sweep = s
+	}
+	return o, nil
+}
+
+// continueSweep runs s until it has a verdict, cannot go on, or is paused. A pause counts as running out of states.
+func (j *job) continueSweep(s *sweep.Sweep, pause func() bool) (o plan.Outcome) {
+	stepsBefore := s.Steps
+	// A sweep cannot forget anything, so it leaves most of the memory to the searches that can.
+	isTooLarge := func() bool { return j.Budget.Crowded() || j.Budget.Spent(0, 2*maxRunningSweeps*s.Bytes()) }
+	o.Kind = s.Decide(func() bool { return isTooLarge() || pause() })
+	j.Budget.Report(s.Steps-stepsBefore, 0)
+	o.States = s.Steps
+	o.Engine = SweepEngine
+	switch {
+	case o.Kind == spec.Consistent:
+		o.Witness = s.Order()
+	case o.Kind == spec.Violation:
+		o.Proof = &spec.Proof{Kind: spec.ProofExhausted}
+		o.NeedsNoExpiry = !slices.ContainsFunc(s.Ended(), func(x int32) bool { return s.Pending[x] })
+		// A sweep stops at the first impossible return, so there is no shorter prefix to look for.
+		o.Later = plan.Later{Searched: true, Costly: true, Stuck: []int32{s.Stuck()}}
+		o.Later.Explain = func() *spec.Explanation { return j.explainSweep(s) }
+	case j.Budget.Stopped():
+		o.Budget = j.Budget.Why(0)
+	case s.IsTooWide() || isTooLarge():
+		o.Reason = "too many operations overlap"
+	default:
+		o.Budget = budget.States
+	}
+	return o
+}
+
+// explainSweep explains the violation that s has found.
+func (j *job) explainSweep(s *sweep.Sweep) *spec.Explanation {
+	ops := s.Order()
+	problem := j.problem()
+	problem.NoPins = true
+	e := Explain(problem, Result{Kind: spec.Violation, Deepest: ops, DeepestState: j.statesAfter(ops)}, s.Stuck())
+	if all := s.Configurations(); len(all) <= maxKeptConfigurations {
+		e.Configurations = algo.Map(all, func(c sweep.Configuration) spec.Configuration {
+			return spec.Configuration{State: spec.DescribeState(j.Machine, c.State), Placed: c.Placed}
+		})
+	}
+	return e
+}
+
+// mayAssumeLimits reports whether the strategy short-limits can help. With hints, the walk along the log does better.
+func (j *job) mayAssumeLimits() bool {
+	v := j.Rules.View
+	return j.LevelOrder != nil && j.Engine.Has(plan.Auto) && !j.hasHints() && !v.Untimed && !v.NoRealTime() &&
+		slices.ContainsFunc(v.Positions(), v.Expires) && j.sweepClock() != nil
+}
+
+// RoundLimit rounds a limit up to 1, 2 or 4 times a power of ten, since users will read it and type it.
+func RoundLimit(ns int64) time.Duration {
+	for power := int64(1); ; power *= 10 {
+		for _, limit := range []int64{power, 2 * power, 4 * power} {
+			if limit >= min(ns, 1e18) {
+				return time.Duration(limit)
+			}
+		}
+	}
+}
+
+// firstLimit returns a limit within which a healthy store answers nearly every call of v.
+func firstLimit(v *history.View) time.Duration {
+	var durations []int64
+	for x, pending := range v.Info {
+		if !pending {
+			durations = append(durations, v.Return[x]-v.Invoke[x])
+		}
+	}
+	algo.Sort64(durations)
+	return RoundLimit(10 * min(durations[len(durations)/2], math.MaxInt64/10))
+}
+
+// byShortLimits is the strategy "short-limits".
+func (j *job) byShortLimits() (plan.Outcome, error) {
+	l := j.limits
+	j.limits = shortLimits{} // sweeps that the budget interrupts must not be continued
+	if l.nextLimit == 0 {
+		l = shortLimits{nextLimit: firstLimit(j.Rules.View), effort: 1}
+	}
+	for {
+		o := j.tryLimits(&l)
+		o.States = l.steps
+		l.effort *= 4
+		// A turn is one round, unless the strategy has been given the whole budget.
+		if o.Budget != budget.States || j.maxSteps() > 0 || j.Budget.Spent(l.steps, 0) {
+			j.limits = l
+			return o, nil
+		}
+	}
+}
+
+// tryLimits gives each of the shortest limits that have not failed one round of steps.
+func (j *job) tryLimits(l *shortLimits) plan.Outcome {
+	for i := 0; i < maxRunningSweeps && (i < len(l.running) || j.startNextLimit(l)); {
+		s := l.running[i]
+		others := l.steps - s.Steps
+		o := j.continueSweep(s.Sweep, func() bool {
+			// Each longer limit gets half as much, since the shortest is the first to name a suspect.
+			earned := l.effort * stepsPerStage * int64(headStartStages+s.Progress()) >> i
+			return s.Steps > earned || j.Budget.Spent(others+s.Steps, 0)
+		})
+		l.steps = others + s.Steps
+		switch {
+		case o.Kind == spec.Violation && !o.NeedsNoExpiry:
+			j.onSuspect(spec.Suspect{Op: s.Stuck(), Limit: s.limit})
+			l.running = slices.Delete(l.running, 0, i+1) // the shorter limits would fail too
+			i = 0
+		case o.Budget == budget.States:
+			i++
+		case o.Reason != "": // under the longer limits, even more operations overlap
+			l.running = slices.Delete(l.running, i, len(l.running))
+			l.nextLimit = -1
+		default:
+			return o
+		}
+	}
+	o := plan.CannotTell("")
+	if len(l.running) > 0 {
+		o.Budget = budget.States
+	}
+	return o
+}
+
+// startNextLimit adds a sweep under the next limit, and reports whether there is one worth trying.
+func (j *job) startNextLimit(l *shortLimits) bool {
+	v := j.Rules.View
+	limit := l.nextLimit
+	if limit < 0 || v.PendingExpires > 0 && int64(limit) >= v.PendingExpires {
+		return false
+	}
+	l.nextLimit = -1
+	if int64(limit) < slices.Max(v.Invoke)-slices.Min(v.Invoke) && limit < math.MaxInt64/limitGrowth {
+		l.nextLimit = limitGrowth * limit
+	}
+	expiry, err := order.Expiry(v, limit, j.LevelOrder)
+	if err != nil { // the level cannot order this subhistory by itself
+		return false
+	}
+	l.running = append(l.running, limitedSweep{Sweep: j.newSweep(expiry), limit: limit})
+	return true
+}
