@@ -170,7 +170,7 @@ var needs = [][]condition{
 		not(is(format, "table without times"))},
 	{not(is(object, "kv")), plain(nilRead), not(levelOfViews), is(dialect, "plain", "other operations")},
 	{not(plain(analysis)), plain(initial), not(is(modelForm, "program"))},
-	{weakIsolation, is(object, "transactions"), is(engine, "auto", "search")},
+	{weakIsolation, is(object, "transactions"), plain(engine)},
 	{levelOfViews, is(modelForm, "built in", "several", "YAML")},
 	{is(level, "causal"), plain(oracle)},
 
@@ -178,8 +178,8 @@ var needs = [][]condition{
 	{storeOracle, is(oracleForm, "built in", "YAML")},
 	{not(storeOracle), plain(design)},
 	{is(oracle, "sorted-key", "sorted-log"), not(plain(oracleForm))},
-	{is(oracle, "window"), is(oracleForm, "YAML rules", "Go")},
-	{is(oracle, "times"), is(oracleForm, "YAML rules"), not(is(format, "table without times", "Jepsen by lines"))},
+	{is(oracle, "window", "times"), is(oracleForm, "YAML rules", "Go")},
+	{is(oracle, "times"), not(is(format, "table without times", "Jepsen by lines"))},
 	{is(oracle, "applied-index"), not(is(format, "Jepsen by time", "Jepsen by lines"))}, // :index numbers their lines
 	{is(oracle, "etcd"), is(design, "unstated", "positions=shared")},
 	{not(plain(sources)), is(oracle, "etcd"), is(object, "kv", "scans")},

@@ -29,7 +29,9 @@ func (d *draw) keyCount() int { return d.index(keys) + 1 }
 // and that setting. If it finds none, it returns dimensionCount, and a history that passes or fails at random.
 func decisiveHistory(r *rand.Rand, d draw) ([]operation, dimension) {
 	const attempts = 100
-	candidates := []dimension{analysis, level, oracle, oracle, design, sources, clockError, ties, initial, nilRead, onlyKey}
+	candidates := []dimension{
+		analysis, level, oracle, oracle, design, sources, timeouts, clockError, ties, initial, nilRead, onlyKey,
+	}
 	candidates = slices.DeleteFunc(candidates, d.isPlain)
 	// Most settings can change a verdict in only one direction. Some histories are therefore chosen without regard to
 	// them, which shows a setting that has too much effect.

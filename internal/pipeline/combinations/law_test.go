@@ -43,7 +43,7 @@ type failure struct {
 
 func TestCombinations(t *testing.T) {
 	t.Chdir(t.TempDir())
-	checks := effort.Cases(8000, 100_000)
+	checks := effort.Cases(7000, 100_000)
 	if testing.Short() {
 		checks = 1000
 	}
@@ -139,8 +139,15 @@ func (d *draw) mayStayUnknown() bool {
 
 // sayTheSame reports whether two phrasings tell the checker the same, even where the manual leaves the verdict open.
 func sayTheSame(a, b draw) bool {
+	if a[oracle] == "times" && a[clockError] == "by node" { // see oracleOrders
+		return a[oracleForm] == b[oracleForm]
+	}
 	if !a.meets(storeOracle) {
 		return true
+	}
+	// At any level, an oracle may tell from the times that no delete lies between two writes.
+	if a[design] == "deletes=restart" && (a[format] == "table without times") != (b[format] == "table without times") {
+		return false
 	}
 	// The forms of a model differ in what they say of deletes and idle writes. An oracle file states its positions,
 	// where a built-in oracle only assumes them.

@@ -5,6 +5,7 @@ package combinations
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"pinyon"
 	"pinyon/engine/order"
@@ -31,8 +32,14 @@ type scheme struct {
 
 // hinted is an operation as a comparison sees it.
 type hinted struct {
-	number int
-	isRead bool
+	number    int
+	isRead    bool
+	call, ret time.Duration
+}
+
+func (d *draw) hinted(o *operation) hinted {
+	widening := d.clockErrorOf(o)
+	return hinted{o.number, o.isRead(), o.call - widening, o.latest() + widening}
 }
 
 func sortsBefore(a, b hinted) bool {
@@ -61,7 +68,8 @@ var schemes = []scheme{
 		yaml: sortedYAML},
 	{name: "window", writeHint: "n", readHint: "n", allKeys: true, rule: "a.n + 1 < b.n",
 		before: func(a, b hinted) bool { return a.number+1 < b.number }},
-	{name: "times", writeHint: "n", readHint: "n", allKeys: true, rule: "a.n > 0 && b.n > 0 && a.return < b.invoke"},
+	{name: "times", writeHint: "n", readHint: "n", allKeys: true, rule: "a.n > 0 && b.n > 0 && a.return < b.invoke",
+		before: func(a, b hinted) bool { return a.ret < b.call }},
 }
 
 func schemeNames() (names []string) {
@@ -157,7 +165,7 @@ func (s *scheme) compare(a, b hinted) pinyon.Ordering {
 
 func (s scheme) inGo() order.Oracle {
 	o := pinyon.NewOracle("go-"+s.name, func(a, b pinyon.Operation[any, any, struct{ N int }]) pinyon.Ordering {
-		return s.compare(hinted{a.Hints.N, a.ReadOnly}, hinted{b.Hints.N, b.ReadOnly})
+		return s.compare(hinted{a.Hints.N, a.ReadOnly, a.Call, a.Return}, hinted{b.Hints.N, b.ReadOnly, b.Call, b.Return})
 	})
 	o.AllKeys = s.allKeys
 	return o

@@ -19,7 +19,11 @@ const (
 func passes(d draw, all []operation, how reading) bool {
 	var ops, analyzed []operation
 	for _, o := range all {
+		if o.pending && d[timeouts] != "with hints" {
+			o.number = 0
+		}
 		switch {
+		case o.pending && d.isPlain(timeouts):
 		case !d.isPlain(onlyKey) && keyNames[o.key()] != d[onlyKey]:
 		case o.key() == analyzedKey:
 			analyzed = append(analyzed, o)
@@ -130,15 +134,14 @@ func hasLegalOrder(d *draw, ops []operation, how reading) bool {
 }
 
 func (s *search) oracleOrders(scheme *scheme, a, b *operation) bool {
-	switch {
-	case a.number == 0 || b.number == 0 || scheme.scope(a) != scheme.scope(b):
+	if a.number == 0 || b.number == 0 || scheme.scope(a) != scheme.scope(b) {
 		return false
-	case scheme.name == "times" && s.how == strictly:
-		return a.ret < b.call && s.d.pairOf(a, b, s.how).realTime
-	case scheme.name == "times": // a rule may see the widened times even within one node
-		return a.latest()+s.d.clockErrorOf(a) < b.call-s.d.clockErrorOf(b)
 	}
-	return scheme.before != nil && scheme.before(hinted{a.number, a.isRead()}, hinted{b.number, b.isRead()})
+	// A rule compares the times of one node exactly, whereas a function gets one widened interval for each operation.
+	if scheme.name == "times" && s.d[oracleForm] != "Go" && s.d[clockError] == "by node" && a.node() == b.node() {
+		return a.latest() < b.call
+	}
+	return scheme.before != nil && scheme.before(s.d.hinted(a), s.d.hinted(b))
 }
 
 func (s *search) canFinish(c configuration) bool {

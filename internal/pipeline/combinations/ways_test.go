@@ -260,7 +260,7 @@ func (d *draw) dropInModel() porcupine.Model {
 			if a.pending || b.pending || s.scope(a) != s.scope(b) {
 				return porcupine.Unordered
 			}
-			return s.compare(hinted{a.number, a.isRead()}, hinted{b.number, b.isRead()})
+			return s.compare(d.hinted(a), d.hinted(b))
 		}
 	}
 	if d.isPlain(split) && !s.allKeys {
