@@ -11,7 +11,7 @@ package porcupine
 //
 // The call-order search is the engine's version of Porcupine's algorithm: a depth-first search that tries operations
 // in the order of their calls. Its state passes from stage to stage inside a context.Context. A model with an Order
-// skips these stages; see order.go.
+// skips these stages; see order.go. So does a partition with timeouts that expire; see expiry.go.
 
 import (
 	"cmp"
@@ -116,6 +116,9 @@ func validateModel(m Model) {
 	if m.Init == nil || m.Step == nil && m.StepContext == nil {
 		panicf("the model needs Init, and Step or StepContext")
 	}
+	if m.PendingExpires < 0 {
+		panicf("PendingExpires is %d; it must be positive, or 0 for no limit", m.PendingExpires)
+	}
 	// Like names the kind of object, such as "queue", and Items gives the elements that an operation adds and
 	// returns. Only the engine uses them. Check them now, or an easy history would hide a mistake.
 	if m.Like != "" || m.Items != nil {
@@ -130,6 +133,9 @@ func (p *partition) decide(b budget.Budget, m *Model, verbose bool) (err error) 
 	defer p.recoverModelPanic(&err)
 	if m.Order != nil {
 		return p.decideWithOrder(b.Context(), m, verbose)
+	}
+	if m.limits(*p) { // the call-order search would let a timeout take effect at any time
+		return p.decideWithoutFirstTry(b.Context(), m, verbose, func(int32) bool { return true })
 	}
 	ctx := p.firstTry(b, m, verbose)
 	// A fast path finds the few operations that show a violation, so it is worth asking even if the verdict is known.
@@ -243,6 +249,26 @@ func (p *partition) decideWithEngine(ctx context.Context, m *Model, explain bool
 	return p.checkUntilComplete(ctx, m, h, explain)
 }
 
+// decideWithoutFirstTry decides a partition about which the call-order search cannot be asked. eligible is as for
+// markPending.
+func (p *partition) decideWithoutFirstTry(
+	ctx context.Context, m *Model, explain bool, eligible func(op int32) bool,
+) error {
+	check := func(eligible func(op int32) bool) error {
+		h, _ := newHistory([]partition{*p})
+		markPending(ctx, m, h, eligible)
+		m.applyLimit(h, *p)
+		return p.checkUntilComplete(ctx, m, h, explain)
+	}
+	err := check(eligible)
+	if err == nil || m.Like != "" {
+		return err
+	}
+	// The model has panicked, perhaps in a state that no legal order reaches. The plain search visits no such state.
+	p.engine = "wing-gong"
+	return check(func(int32) bool { return false })
+}
+
 // checkUntilComplete is the loop of decideWithEngine, for the history h of p.
 func (p *partition) checkUntilComplete(ctx context.Context, m *Model, h *engineHistory, explain bool) error {
 	for {
@@ -250,7 +276,7 @@ func (p *partition) checkUntilComplete(ctx context.Context, m *Model, h *engineH
 		if err != nil || p.result.Kind == spec.Violation || p.result.Kind == spec.Unknown {
 			return err
 		}
-		if m.Order != nil {
+		if m.Order != nil && h.Header.PendingExpires == 0 {
 			if all := withEarlyTimeouts(ctx, m, h, p.result.Witness); all != nil {
 				p.result.Witness = all
 			}

@@ -29,6 +29,7 @@
 //     or counter. With them, every operation that timed out must return after all calls.
 //   - A model may have an Order, which passes on what the store said about the order of operations. For events, it
 //     gets operations whose Call and Return are indexes into the partition's events.
+//   - A model may have PendingExpires, which limits how late an operation that timed out can take effect.
 package porcupine
 
 // For maintainers: a check goes through partitions.go, which validates and splits the history, and check.go, which

@@ -60,6 +60,7 @@ func newInfo(m Model, parts []partition, timeout time.Duration) LinearizationInf
 		opsSoFar += len(p.ops)
 	}
 	warnIfUnordered(v, parts)
+	m.noteLimit(v, parts)
 	// In Porcupine, every operation has completed (OK) and has an output that is checked (Constrained).
 	v.Counts = spec.Counts{OK: opsSoFar, Constrained: opsSoFar, Keys: len(v.Parts)}
 	v.Split = true // the keys were checked separately
@@ -118,7 +119,7 @@ func mapSlice[A, B any](list []A, f func(A) B) []B {
 // indexes of its operations: a complete one if the partition is linearizable, and
 // otherwise the longest that was found. That is as long as Porcupine's longest,
 // unless the timeout expires or the search for it takes over two million further steps. With
-// [Model.Order], an illegal partition may have a shorter order, or none.
+// [Model.Order] or [Model.PendingExpires], an illegal partition may have a shorter order, or none.
 func (li *LinearizationInfo) PartialLinearizations() [][][]int { return li.orders }
 
 // PartialLinearizationsOperations is PartialLinearizations with the operations
@@ -172,6 +173,7 @@ func (li LinearizationInfo) String() string {
 
 // reportInput returns what the packages report and page need. h must come from newHistory(li.parts).
 func (li *LinearizationInfo) reportInput(h *engineHistory) (*report.Input, error) {
+	li.model.applyLimit(h, li.parts...)
 	s, err := newSubject(li.model, h)
 	if err != nil {
 		return nil, err
@@ -220,6 +222,9 @@ func Visualize(model Model, info LinearizationInfo, output io.Writer) error {
 	// rankOf converts a time on the user's clock to one of h, whose times are ranks of calls and returns.
 	rankOf := func(t int64) int64 {
 		return int64(sort.Search(len(endpoints), func(i int) bool { return endpoints[i].time >= t }))
+	}
+	if info.model.limits(info.parts...) { // reportInput then gives h the user's times
+		rankOf = sinceFirstCall(info.parts)
 	}
 	var options page.Options
 	for _, a := range info.annotations {

@@ -46,6 +46,14 @@ type Model struct {
 	// hide a contradiction with Order, but Ok always means linearizable.
 	Order func(a, b Operation) Ordering
 
+	// PendingExpires is not in Porcupine, and is optional. If positive, it assumes that an operation that timed out
+	// takes effect within this time of its call, or never. The unit is that of Operation.Call. That decides many
+	// histories which otherwise take too long, but too short a limit makes a correct store Illegal.
+	//
+	// An operation has timed out if its Return is math.MaxInt64, and in no other case. If it never takes effect, it is
+	// left out of the linearization. Events have no times, so a check of events panics if this is set.
+	PendingExpires int64
+
 	// Like and Items are not in Porcupine. Like claims that the object is a "queue", "stack", "log" or
 	// "counter", which Pinyon can check in polynomial time. Items says which item an operation added
 	// and which it returned; see [spec.Model]. A zero value stands for no item, so 0 cannot be an

@@ -30,7 +30,8 @@ type NondeterministicModel struct {
 	DescribeState             func(state any) string
 	DescribeOperationMetadata func(info any) string
 
-	Order func(a, b Operation) Ordering // not in Porcupine; see [Model.Order]
+	Order          func(a, b Operation) Ordering // not in Porcupine; see [Model.Order]
+	PendingExpires int64                         // not in Porcupine; see [Model.PendingExpires]
 
 	_ struct{} // forces keyed literals, so that fields can be added
 }
@@ -50,6 +51,7 @@ func (nm *NondeterministicModel) ToModel() Model {
 		StepContext:               p.step,
 		Equal:                     p.equal,
 		Order:                     p.Order,
+		PendingExpires:            p.PendingExpires,
 		DescribeOperation:         p.DescribeOperation,
 		DescribeState:             p.DescribeState,
 		DescribeOperationMetadata: p.DescribeOperationMetadata,

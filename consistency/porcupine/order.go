@@ -90,15 +90,8 @@ func (p *partition) decideWithOrder(ctx context.Context, m *Model, verbose bool)
 	p.oracles = []order.Oracle{oracle}
 
 	// A timeout must be free to go anywhere after its call, so that it can be added to a witness afterwards.
-	markPending(ctx, m, h, func(op int32) bool { return ctx.Err() == nil && !compared.Orders(op) })
-	err = p.checkUntilComplete(ctx, m, h, verbose)
-	if err != nil && m.Like == "" && compared.Err() == nil {
-		// The model has panicked, perhaps in a state that no legal order reaches. The plain search visits no such
-		// state.
-		h, _ = newHistory([]partition{*p})
-		p.engine = "wing-gong"
-		err = p.checkUntilComplete(ctx, m, h, verbose)
-	}
+	isFree := func(op int32) bool { return ctx.Err() == nil && !compared.Orders(op) }
+	err = p.decideWithoutFirstTry(ctx, m, verbose, isFree)
 	if failure := compared.Err(); failure != nil {
 		return fmt.Errorf("Model.Order: %w", failure)
 	}

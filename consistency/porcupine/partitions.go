@@ -84,6 +84,9 @@ func validate(ops []Operation, prefix string) {
 
 // splitEvents returns the partitions of a history of events, with the events paired into operations.
 func splitEvents(m Model, history []Event) (parts []partition) {
+	if m.PendingExpires != 0 {
+		panicf("PendingExpires needs times, which events lack; use CheckOperations, or leave the field out")
+	}
 	allOps, indexByID := pairEvents(history, "")
 	if m.PartitionEvent == nil {
 		return []partition{{ops: allOps}}

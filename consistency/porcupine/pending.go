@@ -80,14 +80,17 @@ func completeWitness(ctx context.Context, m *Model, h *engineHistory, witness []
 		}
 		return true
 	})
+	complete = true
 	for x := range int32(len(h.Ops)) {
 		switch {
+		case expires(h, x): // it may stay out of the order, and the end would be too late for it
 		case replayed && placed[x]: // it is in the witness
 		case replayed && falseIfPanics(func() bool { return step(x) }):
 			order = append(order, x)
 		default:
 			h.Ops[x].Outcome = history.OK
+			complete = false
 		}
 	}
-	return order, len(order) == len(h.Ops)
+	return order, complete
 }
