@@ -100,6 +100,9 @@ func (r *Test) saveHistory(path string, used definitions.Set) error {
 			return err
 		}
 	}
+	if !history.NativeTimes(h) { // nor can it have a limit in time
+		h.Header.PendingExpires = 0
+	}
 	return createWith(path, func(w io.Writer) error { return history.WriteNative(w, h) })
 }
 

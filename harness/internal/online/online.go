@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/harness/internal/async"
@@ -142,7 +141,12 @@ func FirstImpossible(ctx context.Context, path string) (ops int64, seconds float
 	if err != nil || h == nil {
 		return 0, 0, err
 	}
-	return int64(algo.Count(h.Origins, func(o history.Origin) bool { return o.DoneLine > 0 })), time.Duration(h.Return(i)).Seconds(), nil
+	end := h.Return(i)
+	if h.Outcome(i) == history.Info { // under a limit, a timeout can complete a violation, and its time is not kept
+		end = h.Invoke(h.Len() - 1)
+	}
+	ended := algo.Count(h.Origins, func(o history.Origin) bool { return o.DoneLine > 0 })
+	return int64(ended), time.Duration(end).Seconds(), nil
 }
 
 // shortest finds the shortest part of a recorded history that is a violation,
@@ -161,7 +165,10 @@ func shortest(ctx context.Context, path string) (h *history.Raw, op int, v *spec
 		if err != nil {
 			return nil, nil, err
 		}
-		r, err := pinyon.CheckRaw(ctx, h, pinyon.Options{Budget: onlineBudget, Workers: 1})
+		o := pipeline.Options{Unfinished: true}
+		o.Engine.Timeout = onlineBudget
+		o.Engine.Workers = 1
+		r, err := pipeline.Raw(ctx, h, o)
 		return r.Report.Verdict, h, err
 	}
 	lo, hi := 1, len(lines) // the first lo lines are possible, the first hi are not

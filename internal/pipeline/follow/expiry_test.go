@@ -1,0 +1,52 @@
+package follow
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"testing"
+
+	"pinyon/engine/spec"
+	"pinyon/internal/pipeline"
+	"pinyon/internal/testkit/effort"
+)
+
+// Many calls of these histories take longer than the limit, and are in flight while their effect is seen.
+func TestLimitMeansTheSameWhileFollowing(t *testing.T) {
+	effort.Slow(t)
+	eachShape(t, *histories/3, 2**length, func(t *testing.T, lines []string, count map[string]int) {
+		limit := 1 + len(strings.Join(lines, ""))%8
+		lines[0] = strings.Replace(lines[0], "{", fmt.Sprintf(`{"pending_expires":%d,`, limit), 1)
+		s := eager(t, lines[0], Options{}, math.MaxInt)
+		// A short history may leave open what the result false means, and then have no verdict.
+		s.userOptions.ExactAnswers = true
+		s.windowOptions.ExactAnswers = true
+		got := followAll(t, s, lines)
+		want := offline(t, lines, s.userOptions)
+		if got.Report.Err != nil || got.Kind != want {
+			t.Errorf("%s\nwant %v", pipeline.Explain(&got.Report), want)
+		}
+		count[want.String()]++
+	}, "consistent", "violation")
+}
+
+func TestCallInFlightDoesNotExpire(t *testing.T) {
+	steps := except(map[int]string{1: "write -1?", 601: "read = -1"}, inTurn("write N", "read = N"))
+	const timeout = `{"event":"complete","id":1,"outcome":"info","time":15}` + "\n"
+	open := strings.Replace(script(`"model":"register","pending_expires":100`, 1000, steps), timeout, "", 1)
+	for ending, want := range map[string]spec.Kind{
+		`{"event":"complete","id":1,"outcome":"ok","time":10000}` + "\n":   spec.Consistent,
+		`{"event":"complete","id":1,"outcome":"info","time":10000}` + "\n": spec.Violation,
+		"": spec.Violation,
+	} {
+		if r := follow(t, pipeline.Options{}, Options{}, open+ending); r.Kind != want {
+			t.Errorf("ending with %q: %s", ending, r.text)
+		}
+	}
+	for isComplete, want := range map[bool]spec.Kind{false: spec.Consistent, true: spec.Violation} {
+		f := &follower{isComplete: isComplete}
+		if r := f.checkText(t.Context(), "-", []byte(open)); r.Kind != want {
+			t.Errorf("as a whole, complete %v: %s", isComplete, pipeline.Explain(&r.Report))
+		}
+	}
+}
