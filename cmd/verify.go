@@ -25,16 +25,16 @@ func (a *app) verifyCommand() *cobra.Command {
 and checks the proof against the definition of the level. If FILE is a table,
 give its --map again.
 
-A violation that was found by searching is verified by trying every order. That
-is possible only if the history, or a key with a violation, has at most 12
-operations. For a longer one, try its counterexample (check --counterexample).
-If some writes are pending and hints give the positions in a log, a walk along
-that log confirms most violations at any length. An analysis has no independent
+A violation that was found by searching is verified by going through the history
+once, with all the orders that are possible so far. That works at any length,
+provided that few operations overlap, and that pending writes are few, expire
+(check --pending-expires), or are limited by the positions in a log. Otherwise,
+try the counterexample (check --counterexample). An analysis has no independent
 check, so it is run again and the verdicts are compared.
 
 The exit status is 0 if the proof is accepted, and 1 if it is refused. It is 2
-if the proof cannot be checked, because the history is too large or the verdict
-is unknown.`,
+if the proof cannot be checked, because too many orders are possible or the
+verdict is unknown.`,
 		Args: args(f.arity(2), "a history and a proof"),
 		RunE: func(cmd *cobra.Command, files []string) error {
 			if err := f.parse(a.Console, cmd); err != nil {

@@ -19,8 +19,9 @@
 //   - At an isolation level: the level allows the commit order, or allows no order of the transactions named.
 //
 // A violation that only a search found is verified by a walk along the store's log, if hints give the operations their
-// positions there ([Log]). If that does not confirm it, every order is tried, provided that the history or a violating
-// key has at most 12 operations. Otherwise it is not checkable. The text of a reason is not verified.
+// positions there ([Log]). If that does not confirm it, the history is decided again: up to 12 operations by trying
+// every order, and otherwise by going through it once with all the configurations that are possible. If these become
+// too many, or the level has no single order, a long history is not checkable. The text of a reason is not verified.
 //
 // [FilePart] has the evidence for one key, or for the whole history if File.Split is false.
 package verify

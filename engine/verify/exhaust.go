@@ -1,9 +1,15 @@
 package verify
 
-import "pinyon/engine/spec"
+import (
+	"fmt"
+
+	"pinyon/engine/spec"
+)
 
 // maxTried is the most operations whose orders are all tried.
 const maxTried = 12
+
+var errManyOperations = fmt.Errorf("at this level every order must be tried, which is done for at most %d", maxTried)
 
 // allows reports whether the level allows part, which is the operations ops of
 // the history.
@@ -15,34 +21,33 @@ func onlySearched(key string) Result {
 }
 
 // exhaust checks a violation among the operations members of s that has no other
-// checkable evidence, by trying every order. If there are too many, it tries each
-// small key: every level that allows a history allows each of its keys alone.
+// checkable evidence, by deciding them again. If there are many, it first tries
+// each key: every level that allows a history allows each of its keys alone.
 // open is the result that stands if that decides nothing.
 func exhaust(s *spec.Subject, key string, members []int32, allowed allows, open Result) Result {
-	groups := [][]int32{members}
-	if len(members) > maxTried && len(members) == s.View.N {
-		groups = s.View.Keys()
-	}
-	for _, ops := range groups {
-		if len(ops) > maxTried {
-			continue
-		}
+	decide := func(ops []int32) (bool, error) {
 		part := *s
 		part.View = s.View.Slice(ops)
-		switch ok, err := allowed(&part, ops); {
-		case err != nil:
-			if len(groups) == 1 {
-				return cannot("%s (%v)", open.Reason, err)
+		return allowed(&part, ops)
+	}
+	if len(members) > maxTried && len(members) == s.View.N && len(s.View.KeyName) > 1 {
+		for _, ops := range s.View.Keys() {
+			if ok, err := decide(ops); !ok && err == nil {
+				return Result{}
 			}
-		case !ok:
-			return Result{}
-		case len(ops) == len(members):
-			return refuse("%s is not a violation: the level allows it", historyOf(key))
 		}
 	}
-	return cannot("%s. Verifying that means trying every order, which is done for at most %d operations, but there "+
-		"are %d. This casts no doubt on the verdict. pinyon check --counterexample may find a history that is small "+
-		"enough to check and verify", open.Reason, maxTried, len(members))
+	switch ok, err := decide(members); {
+	case err == errManyOrders, err == errNeedsCondition, err == errManyOperations:
+		return cannot("%s. That cannot be confirmed for these %d operations, because %v. This casts no doubt on the "+
+			"verdict. pinyon check --counterexample may find a history that is small enough to check and verify",
+			open.Reason, len(members), err)
+	case err != nil:
+		return cannot("%s (%v)", open.Reason, err)
+	case !ok:
+		return Result{}
+	}
+	return refuse("%s is not a violation: the level allows it", historyOf(key))
 }
 
 // violation checks the evidence of a part that claims a violation.
@@ -55,6 +60,9 @@ func (c *checker) violation(p *FilePart, members []int32) Result {
 		return Result{}
 	}
 	return exhaust(c.subject, p.Key, members, func(part *spec.Subject, ops []int32) (bool, error) {
+		if len(ops) > maxTried {
+			return allowsBySweep(c.Definition, c.subject, c.extra, ops)
+		}
 		return c.file.TryOrders(part, c.Definition, func(a, b int32) bool { return c.extra != nil && c.extra(ops[a], ops[b]) })
 	}, r)
 }
@@ -66,6 +74,9 @@ func (f *File) exhaustWeak(s *spec.Subject, extra func(a, b int32) bool, r Resul
 		return r
 	}
 	return exhaust(s, f.Parts[0].Key, s.View.Positions(), func(part *spec.Subject, ops []int32) (bool, error) {
+		if len(ops) > maxTried {
+			return false, errManyOperations
+		}
 		if extra != nil {
 			return f.TrySession(part, f.Level, func(a, b int32) bool { return extra(ops[a], ops[b]) })
 		}

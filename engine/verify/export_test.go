@@ -6,3 +6,6 @@ func SetClosureLimit(n int) (restore func()) {
 	closureLimit = n
 	return func() { closureLimit = old }
 }
+
+// AllowsBySweep lets a test sweep a history that is small enough to try every order.
+var AllowsBySweep = allowsBySweep

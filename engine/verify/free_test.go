@@ -18,6 +18,7 @@ func TestFree(t *testing.T) {
 	each(t, 2000, func(c *histgen.Case, s *spec.Subject, _ string) {
 		v := s.View
 		free := safe.Free(v)
+		v.PendingExpires = 0 // a deadline orders a write, but does not end its overlaps
 		for r := range int32(v.N) {
 			want := false
 			for w := range int32(v.N) {

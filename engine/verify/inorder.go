@@ -173,7 +173,7 @@ func (p *piece) times(placed []int32) error {
 	}
 	v := p.view
 	promises := p.promises()
-	if (p.Timed || len(promises) > 1) && v.Order == history.ByLine && !forwards(v) || len(promises) > manyPromises {
+	if p.clocksDisagree(promises) || len(promises) > manyPromises {
 		return p.timePairs(placed) // two clocks that disagree: there is no latest
 	}
 	latest := map[kin]int32{}
@@ -194,6 +194,12 @@ func (p *piece) times(placed []int32) error {
 		}
 	}
 	return nil
+}
+
+// clocksDisagree reports whether the level uses both the lines and the times, and these order some calls differently.
+// What precedes an operation then need not precede its later kin.
+func (p *piece) clocksDisagree(promises []spec.Entitlement) bool {
+	return (p.Timed || len(promises) > 1) && p.view.Order == history.ByLine && !forwards(p.view)
 }
 
 // forwards reports whether invocation times never fall along the lines.

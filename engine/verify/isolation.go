@@ -129,10 +129,14 @@ func (c *checker) transactions(p *FilePart, kind spec.Kind, members []int32) (r 
 		return newExecution(uses, l.rule, func(a, b int32) bool { return c.Holds(s.View, a, b) }, c.extra)
 	}
 	switch {
-	case kind == spec.Violation && p.Transactions != nil && !touchCounters(uses, listed):
-		return start().refuteEveryOrder(p.Key, listed), true
 	case kind == spec.Violation:
-		return c.refuteSmallHistory(p.Key, members, start), true
+		if p.Transactions != nil && !touchCounters(uses, listed) {
+			r = start().refuteEveryOrder(p.Key, listed)
+		} else {
+			r = c.refuteSmallHistory(p.Key, members, start)
+		}
+		// If the commit order must be serial, the caller can still sweep the history.
+		return r, r.Answer != NotCheckable || l.rule != latestVersion
 	case c.file.Split:
 		return refuse("level %s spans all keys, so the proof must have one subhistory", c.file.Level), true
 	case slices.ContainsFunc(members, func(x int32) bool { return !seen[x] && !s.View.Info[x] }):

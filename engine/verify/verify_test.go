@@ -35,7 +35,7 @@ var modes = []histgen.Options{
 	{Oracles: true, Squeezed: true},
 }
 
-// each calls f with n generated histories, a level for each.
+// each calls f with n generated histories, a level for each. In two of three, pending operations expire.
 func each(t *testing.T, n int, f func(c *histgen.Case, s *spec.Subject, level string)) {
 	t.Helper()
 	for m, o := range modes {
@@ -46,6 +46,7 @@ func each(t *testing.T, n int, f func(c *histgen.Case, s *spec.Subject, level st
 			if err != nil {
 				t.Fatal(err)
 			}
+			s.View.PendingExpires = int64(i / len(levels) % 3)
 			f(c, s, levels[i%len(levels)])
 		}
 	}

@@ -54,13 +54,9 @@ func checkWitness(d Definition, s *spec.Subject, extra func(a, b int32) bool, pa
 	if part == nil {
 		part = s.View.Positions()
 	}
-	d = leveldef.ForHistory(d, s.View)
-	p := &piece{Detailed: leveldef.Detail(d), subject: s, part: part, view: s.View.Slice(part)}
+	p := newPiece(d, s, extra, part)
 	if err := leveldef.Usable(d, p.view); err != nil {
 		return false, err
-	}
-	if extra != nil {
-		p.extra = func(a, b int32) bool { return extra(part[a], part[b]) }
 	}
 	placed, err := p.members(order)
 	if err != nil {
@@ -98,6 +94,16 @@ type piece struct {
 	part    []int32 // positions in the Subject's View
 	view    *history.View
 	extra   func(a, b int32) bool
+}
+
+// newPiece returns the piece with the operations part of s. extra is over positions of s.View, or is nil.
+func newPiece(d Definition, s *spec.Subject, extra func(a, b int32) bool, part []int32) *piece {
+	d = leveldef.ForHistory(d, s.View)
+	p := &piece{Detailed: leveldef.Detail(d), subject: s, part: part, view: s.View.Slice(part)}
+	if extra != nil {
+		p.extra = func(a, b int32) bool { return extra(part[a], part[b]) }
+	}
+	return p
 }
 
 // name says which operation x is.

@@ -173,8 +173,9 @@ func TestTwelveConcurrentOperationsAreVerified(t *testing.T) {
 }
 
 func TestOneSmallKeyIsEnough(t *testing.T) {
+	effort.Slow(t)
 	dir := t.TempDir()
-	large := casHeader + concurrent(0, 13, `"key":"b","f":"read","out":7`)
+	large := casHeader + concurrent(100, 30, `"key":"b","f":"write","in":#`) + concurrent(0, 1, `"key":"b","f":"read","out":7`)
 	for text, want := range map[string]verify.Answer{
 		large + badRead: verify.Accepted,
 		large + concurrent(20, 1, `"key":"a","f":"read","out":0`): verify.NotCheckable,

@@ -204,6 +204,8 @@ func (v *verifier) adoptOptions() (err error) {
 		o.ClockError = new(time.Duration(p.Rules.ClockError))
 		o.ClockByNode = p.Rules.ByNode
 	}
+	// If the proof has no limit, -1 removes that of the header.
+	o.PendingExpires = cmp.Or(o.PendingExpires, time.Duration(p.Rules.PendingExpires), -1)
 	o.Answers = cmp.Or(o.Answers, p.Answers)
 	if p.KeyedByField {
 		o.Parse.Keyed = "field"
@@ -377,7 +379,11 @@ func (v *verifier) differences() (list []string) {
 		say("clock_error", time.Duration(h.ClockError.All).String(), time.Duration(p.Rules.ClockError).String())
 	}
 	if h.PendingExpires > 0 {
-		say("pending_expires", time.Duration(h.PendingExpires).String(), time.Duration(p.Rules.PendingExpires).String())
+		limit := "no limit"
+		if p.Rules.PendingExpires > 0 {
+			limit = time.Duration(p.Rules.PendingExpires).String()
+		}
+		say("pending_expires", time.Duration(h.PendingExpires).String(), limit)
 	}
 	if len(h.Oracles) > 0 && len(p.Oracles) == 0 {
 		say("oracle", strings.Join(h.Oracles, ", "), "none")
