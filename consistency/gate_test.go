@@ -215,3 +215,21 @@ func TestVerdictNamesTheDeciderOfALevelWithoutEvidence(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+// max-staleness is decided key by key, but two keys cannot both have the one free position of their log.
+func TestSplitKeysShareTheirLog(t *testing.T) {
+	for lastIndex, want := range map[int]spec.Kind{3: spec.Violation, 4: spec.Consistent} {
+		c := gateCase{model: "kv", level: "max-staleness:1s", oracle: "applied-index:positions=own"}
+		for i, key := range []string{`"key":"a",`, `"key":"b",`} {
+			c.ops = append(c.ops,
+				"0 1 "+key+`"f":"put","in":1`+withHint("index", i+1),
+				"2 - "+key+`"f":"put","in":2`,
+				"3 4 "+key+`"f":"get","out":2`+withHint("applied", lastIndex))
+		}
+		terms := c.terms(t)
+		v := verdictAt(t, terms.Subject, c.level, consistency.Options{Oracles: terms.Oracles})
+		if v.Kind != want || v.Warnings != nil {
+			t.Errorf("up to index %d: got %v with the warnings %v, want %v", lastIndex, v.Kind, v.Warnings, want)
+		}
+	}
+}

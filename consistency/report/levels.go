@@ -57,7 +57,11 @@ func claimOfClauses(clauses []spec.Clause) claim {
 		}
 	}
 	var shares []share
+	isShared := slices.ContainsFunc(clauses, func(c spec.Clause) bool { return c.Keys > 0 })
 	for _, clause := range clauses {
+		if isShared && clause.Keys == 0 {
+			continue
+		}
 		switch clause.Kind {
 		case spec.ClauseOrder:
 			shares = append(shares, share{claim{level: clause.Name, oracles: oracles}.inWords(), clause.Keys})

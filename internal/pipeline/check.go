@@ -99,7 +99,8 @@ func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Op
 		return err
 	}
 	r.explainImport(input.imported, o)
-	return r.reportSettings(o, &input.Claim)
+	r.reportSettings(o, &input.Claim)
+	return nil
 }
 
 // Raw checks a history in memory, to which it applies the options in place.

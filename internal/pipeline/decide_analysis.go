@@ -13,17 +13,14 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
-	"pinyon/internal/pipeline/errs"
 	"pinyon/models"
 )
 
 // analyse runs the analysis a on the input, and fills in r.Report.
 func (r *Result) analyse(a models.Analysis, input *Input, o *Options) error {
 	rep := &r.Report
-	d := &r.Definitions
-	if o.Level != "" || d.Level.Name != "" || len(d.Oracles) > 0 || o.Anomalies || o.Staleness {
-		return errs.Usagef("--model %s is an analysis: "+
-			"it cannot be used with --level, --oracle, --anomalies or a staleness flag", a.Name)
+	if err := r.refuseSettings(o); err != nil {
+		return err
 	}
 	s, result, err := o.limitToKey(a).Bind(input.Raw, o.withBudget(input.decodingOptions()))
 	if err != nil {

@@ -136,24 +136,6 @@ func (o *Options) Validate() error {
 	return nil
 }
 
-// Setting is the name of an option and whether it is in use. Lists of them serve to reject options that do not
-// apply.
-type Setting struct {
-	Name string
-	Set  bool
-}
-
-// Unsupported returns an error for the first of the settings that is in use, and that would otherwise be silently
-// ignored. what names the input to which they do not apply.
-func Unsupported(what string, settings []Setting) error {
-	for _, s := range settings {
-		if s.Set {
-			return errs.Usagef("%s does not apply to %s; remove it or use CheckFile", s.Name, what)
-		}
-	}
-	return nil
-}
-
 // engineOptions returns the engine's options for checking v. It returns an error if Options.Key names no key of v.
 func (o *Options) engineOptions(v *history.View, oracles []order.Oracle) (consistency.Options, error) {
 	c := o.Engine

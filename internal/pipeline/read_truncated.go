@@ -92,7 +92,10 @@ func (o *Options) boundForTruncated(h *history.Raw) (*history.Lag, error) {
 	}
 	bound, _ := d.Level.StalenessBound()
 	// Set says that the setting is in use. A model NeedsWhole if it cannot judge a part of a history.
-	for _, s := range []Setting{
+	for _, s := range []struct {
+		Name string
+		Set  bool
+	}{
 		{Name: "--init", Set: o.Init != history.Absent},
 		{Name: "--staleness", Set: o.Staleness},
 		{Name: "--level all", Set: o.Level == definitions.AllLevels},

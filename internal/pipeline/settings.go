@@ -122,7 +122,7 @@ var takenByAll = []string{
 	// A Go model overrides these, as an option does.
 	"Header.Model", "Header.Initial",
 	// Pinyon writes these to keep the defaults of a format.
-	"Header.Ties", "Header.HasTies", "Header.Completions", "Header.NilReadAssumed",
+	"Header.Ties", "Header.HasTies", "Header.Completions", "Header.NilReadAssumed", "Header.LiteralKeys",
 	// These only describe the recording.
 	"Header.Nodes", "Header.Seed", "Header.Source", "Header.Started", "Header.TimeOrigin",
 }

@@ -104,9 +104,8 @@ func (r *Result) refuseSettings(o *Options) error {
 
 // reportSettings ends a check that has a verdict, and reports each setting that it did not take. h is the header as
 // the history has it.
-func (r *Result) reportSettings(o *Options, h *history.Header) error {
+func (r *Result) reportSettings(o *Options, h *history.Header) {
 	r.warn(r.noteIdleSettings(o, h, r.Report.Subject.View)...)
-	return r.refuseSettings(o)
 }
 
 // noteIdleSettings returns a warning for each setting that has no effect on the check of v. It also takes such settings

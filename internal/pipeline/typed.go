@@ -55,9 +55,7 @@ func Typed[S, In, Out any](
 		if err := r.runEngine(ctx, s, &o); err != nil {
 			return err
 		}
-		if err := r.reportSettings(&o, &h.Header); err != nil {
-			return err
-		}
+		r.reportSettings(&o, &h.Header)
 		// No initial value is given, so describe the model's own.
 		r.Report.Rules.Initial = initialText(s, history.Absent)
 		r.Report.Recording = typedRecording(&copied, view, m)

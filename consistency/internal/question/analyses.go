@@ -80,6 +80,18 @@ func (q *Question) askAnalyses(ops []int32) (verdict *spec.Part) {
 	return verdict
 }
 
+// untestedByAnalyses returns a reservation for each analysis that could apply only some of its tests. Its keys are
+// vacuous, but the other keys may still make a pass.
+func (q *Question) untestedByAnalyses() (list []Reservation) {
+	for _, a := range q.Subject.Analyses {
+		if at := slices.IndexFunc(a.Parts, func(p spec.Part) bool { return p.Partly }); at >= 0 && q.OnlyKey == nil {
+			what := "the " + a.Name + " analysis was not applied in full"
+			list = append(list, Reservation{Kind: spec.ClauseAnalysis, Name: a.Name, What: what, Why: a.Parts[at].Reason})
+		}
+	}
+	return list
+}
+
 // soleAnalysis returns the name of the analysis that judges all of ops, or "".
 func (q *Question) soleAnalysis(ops []int32) (sole string) {
 	for _, op := range ops {

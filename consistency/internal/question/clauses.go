@@ -38,6 +38,9 @@ type clause struct {
 	// testOther is testOrder for the evidence of a level that needs no legal order. It returns errNeedsDecider if that
 	// evidence is right, but does not show all of the clause. It may be nil.
 	testOther func(b budget.Budget, q *Question, e *evidence) error
+	// holdsAcrossKeys is for a condition that relates keys even if the history is split. It reports whether their
+	// witnesses meet it together. It may be nil.
+	holdsAcrossKeys func(b budget.Budget, q *Question, keys []spec.Part) bool
 	// omits lists the parts of the clause that its tests leave out for q. It may be nil.
 	omits func(q *Question) []Reservation
 
@@ -125,6 +128,7 @@ func aboutResults() []*clause {
 		kind: spec.ClauseAnalysis, allowsPlainSearch: true,
 		requiredBy: analysisNames,
 		decide:     (*Question).askAnalyses,
+		omits:      (*Question).untestedByAnalyses,
 	}}
 }
 
@@ -138,6 +142,7 @@ func conditions() []*clause {
 		follow: func(ctx context.Context, q *Question, r *order.Rules) (Monitors, error) {
 			return NumberingMonitors(r, q.Subject, q.PlainMachines(ctx, r.View)), nil
 		},
+		holdsAcrossKeys: numbersAreUnique,
 	}, {
 		kind: spec.ClauseGaps, allowsPlainSearch: true,
 		unchecked: "the gaps in the log were not checked",
@@ -148,6 +153,7 @@ func conditions() []*clause {
 		follow: func(ctx context.Context, q *Question, r *order.Rules) (Monitors, error) {
 			return gapMonitors(r, q.Subject, q.PlainMachines(ctx, r.View)), nil
 		},
+		holdsAcrossKeys: logHasRoom,
 	}, {
 		kind: spec.ClauseValidity, allowsPlainSearch: true,
 		requiredBy: func(q *Question) []string { return nameIf(q.HasWindow(), q.Level.Name) },

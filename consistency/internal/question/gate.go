@@ -83,6 +83,9 @@ func (q *Question) Gate(b budget.Budget, a Answer) (*spec.Verdict, error) {
 			return nil, err
 		}
 	}
+	if WorstVerdict(v.Parts) == spec.Consistent {
+		g.judgeTogether(b, v.Parts)
+	}
 	g.markVacuous(v, keys)
 	q.onlyConvicts(v)
 	g.conclude(v)
@@ -108,6 +111,15 @@ func (g *gate) judge(b budget.Budget, p *spec.Part, ops []int32) (err error) {
 	}
 	finishPart(p)
 	return nil
+}
+
+// judgeTogether adds the reservations about keys that pass one by one.
+func (g *gate) judgeTogether(b budget.Budget, keys []spec.Part) {
+	ranOut := b.Run(func() { g.reservations = append(g.reservations, g.BrokenAcrossKeys(b, keys)...) })
+	if ranOut != "" {
+		overrule(&keys[0], spec.Part{Kind: spec.Unknown, Budget: ranOut})
+		finishPart(&keys[0])
+	}
 }
 
 // admit tests the pass p of ops against each clause, and takes it back if it breaks one.

@@ -59,6 +59,36 @@ func (c *checker) meetConditions(o *plan.Outcome) error {
 		}
 	}
 	o.Kind = question.WorstVerdict(o.Keys)
+	var broken []question.Reservation
+	if o.Kind == spec.Consistent {
+		c.budget.Run(func() { broken = c.question.BrokenAcrossKeys(c.budget, o.Keys) })
+	}
+	if broken != nil {
+		return c.decideKeysTogether(o)
+	}
+	return nil
+}
+
+// decideKeysTogether briefly looks for one order of the keys, which pass one by one in o, but use the same numbers. If
+// it cannot tell, o stays as it is, and the gate adds a reservation.
+func (c *checker) decideKeysTogether(o *plan.Outcome) error {
+	together := c.asking(c.question)
+	together.opts.NoSplit = true
+	together.budget = c.budget.Share(statesForAttempt(c.view.N))
+	whole, err := together.runWithConditions()
+	switch {
+	case err != nil:
+		return err
+	case whole.Kind == spec.Violation:
+		*o = whole
+	case whole.Kind == spec.Consistent && !together.gaveUp:
+		byKey := algo.Group(len(c.view.KeyName), whole.Witness, func(x int32) int32 { return c.view.Key[x] })
+		for i, key := range c.question.Keys() {
+			if o.Keys[i].Kind == spec.Consistent {
+				o.Keys[i].Witness = byKey.Of(c.view.Key[key.Ops[0]])
+			}
+		}
+	}
 	return nil
 }
 

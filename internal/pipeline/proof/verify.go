@@ -64,12 +64,7 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 	if *d, err = o.Resolve(nil /* header */); err != nil {
 		return r, err
 	}
-	// The proof decides the level and the oracles, and covers every key, so these options are refused.
-	if err := pipeline.Unsupported("a proof", []pipeline.Setting{
-		{Name: "Options.Level", Set: d.Level.Name != ""},
-		{Name: "Options.Oracles", Set: d.Oracles != nil},
-		{Name: "Options.Key", Set: o.Key != nil},
-	}); err != nil {
+	if err := pipeline.FromProof.Refuse(o, nil); err != nil {
 		return r, err
 	}
 	if v.proof, err = readProof(v.proofPath); err != nil {

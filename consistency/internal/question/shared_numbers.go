@@ -1,0 +1,120 @@
+package question
+
+// This file is about a history that is split although its keys draw their numbers from one sequence, as at the level
+// max-staleness. The order of each key may then meet the conditions, while two keys use one number.
+
+import (
+	"cmp"
+
+	"pinyon/engine/budget"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+)
+
+// BrokenAcrossKeys returns the conditions that the witnesses of the keys do not meet together. keys has a pass, or a
+// vacuous verdict, for each key. Call it within b.Run.
+func (q *Question) BrokenAcrossKeys(b budget.Budget, keys []spec.Part) (broken []Reservation) {
+	if len(keys) < 2 || !q.NeedsLegalOrder() {
+		return nil
+	}
+	for _, c := range q.clauses {
+		if c.holdsAcrossKeys != nil && !c.holdsAcrossKeys(b, q, keys) {
+			const why = "each key passes alone, but a brief search could not tell whether the keys fit together"
+			broken = append(broken, Reservation{Kind: c.kind, What: c.unchecked, Why: why})
+		}
+	}
+	return broken
+}
+
+// numbersAreUnique reports whether no two keys need the same number for a change.
+func numbersAreUnique(b budget.Budget, q *Question, keys []spec.Part) bool {
+	for _, n := range q.Rules.Numberings {
+		if !n.AllKeys || !n.Unique {
+			continue
+		}
+		m := newNumberingMonitor(n, q.Rules, q.Subject, q.PlainMachines(b.Context(), q.View)())
+		owners := map[int64]int32{} // by place
+		for i := range keys {
+			for _, op := range keys[i].Witness {
+				if _, ok := m.Admit(op); !ok {
+					return false
+				}
+				if m.lastOwner != op {
+					continue
+				}
+				if other, isTaken := owners[n.Place[op]]; isTaken && !q.View.Siblings(other, op) {
+					return false
+				}
+				owners[n.Place[op]] = op
+			}
+		}
+	}
+	return true
+}
+
+// logHasRoom reports whether the pending writes of all keys can have different free positions.
+func logHasRoom(b budget.Budget, q *Question, keys []spec.Part) bool {
+	for i := range q.Rules.Logs {
+		log := &q.Rules.Logs[i]
+		if !log.AllKeys() || !log.OwnPositions {
+			continue
+		}
+		occupies := OccupationTest(q.Subject, q.Rules, log, q.PlainMachines(b.Context(), q.View))
+		var demands []demand
+		for k := range keys {
+			demands = appendDemands(demands, log, keys[k].Witness, occupies)
+		}
+		if !canMeet(demands) {
+			return false
+		}
+	}
+	return true
+}
+
+// demand asks for one free position in a range. Positions are counted as by order.Log.FreeUpTo.
+type demand struct{ first, last int64 }
+
+// appendDemands appends what the order of one key needs of the log. A pending write before the key's first position, or
+// after its last, can always find room beyond the ends of the log.
+func appendDemands(demands []demand, log *order.Log, ops []int32, occupies func(int32) bool) []demand {
+	passed := int64(order.InNever)
+	waiting := 0
+	for _, op := range ops {
+		upTo := log.FreeUpTo(op)
+		if occupies(op) {
+			demands = append(demands, demand{first: upTo, last: upTo})
+		}
+		if log.Need(op) == order.NeedsAny && passed != order.InNever {
+			waiting++
+		}
+		if upTo == order.InNever {
+			continue
+		}
+		for ; waiting > 0; waiting-- {
+			demands = append(demands, demand{first: passed + 1, last: upTo})
+		}
+		passed = upTo
+	}
+	return demands
+}
+
+// canMeet reports whether each demand can get a position of its own. It serves the earliest deadline first.
+func canMeet(demands []demand) bool {
+	algo.SortFunc(demands, func(a, b demand) int { return cmp.Compare(a.first, b.first) })
+	var deadlines algo.Heap
+	for position := int64(0); len(demands) > 0 || len(deadlines) > 0; position++ {
+		if len(deadlines) == 0 {
+			position = demands[0].first
+		}
+		for len(demands) > 0 && demands[0].first <= position {
+			deadlines.Push(demands[0].last, 0)
+			demands = demands[1:]
+		}
+		if deadlines[0].Key < position {
+			return false
+		}
+		deadlines.Pop()
+	}
+	return true
+}
