@@ -233,3 +233,15 @@ func TestSplitKeysShareTheirLog(t *testing.T) {
 		}
 	}
 }
+
+func TestHintsThatAreMostlyLostAreReported(t *testing.T) {
+	oracle, _ := oracles.Lookup("key-version")
+	const put, get = `"f":"put","in":1`, `"f":"get","out":1`
+	for _, lost := range []int{3, 30} {
+		ops := append([]string{put + withHint("version", 1), get + withHint("version", 1)}, slices.Repeat([]string{get}, lost)...)
+		v := verdictAt(t, kvInTurn(t, ops...), "", consistency.Options{Oracles: []order.Oracle{oracle}})
+		if v.Kind != spec.Consistent || v.LeavesUnchecked(spec.ClauseHints) != (lost == 30) {
+			t.Errorf("%d reads without hints: got %v with the clauses %v", lost, v.Kind, v.Clauses)
+		}
+	}
+}

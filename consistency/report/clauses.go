@@ -1,6 +1,10 @@
 package report
 
-import "pinyon/engine/spec"
+import (
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+)
 
 // clauseReport is a spec.Clause in JSON.
 type clauseReport struct {
@@ -20,4 +24,21 @@ func clauseReportsOf(v *spec.Verdict) (reports []clauseReport) {
 		reports = append(reports, clauseReport{string(c.Kind), c.Name, c.Keys, c.Decider, c.Unchecked})
 	}
 	return reports
+}
+
+// ladderReservations returns a notice for each thing that the passes of --level all have left unchecked.
+func (in *Input) ladderReservations() (notices []string) {
+	if in.Ladder == nil {
+		return nil
+	}
+	levelsBy := map[string][]string{}
+	for _, r := range in.Ladder.Rungs {
+		if r.Unchecked != "" {
+			levelsBy[r.Unchecked] = append(levelsBy[r.Unchecked], r.Level)
+		}
+	}
+	for _, what := range algo.SortedKeys(levelsBy) {
+		notices = append(notices, "at "+phrase.And(levelsBy[what])+", "+what)
+	}
+	return notices
 }

@@ -31,11 +31,12 @@ type (
 		Cases    []junitCase `xml:"testcase"`
 	}
 	junitCase struct {
-		Class   string       `xml:"classname,attr"`
-		Name    string       `xml:"name,attr"`
-		Failure *junitReason `xml:"failure"`
-		Error   *junitReason `xml:"error"`
-		Skipped *junitReason `xml:"skipped"`
+		Class    string       `xml:"classname,attr"`
+		Name     string       `xml:"name,attr"`
+		Failure  *junitReason `xml:"failure"`
+		Error    *junitReason `xml:"error"`
+		Skipped  *junitReason `xml:"skipped"`
+		Warnings string       `xml:"system-err,omitempty"`
 	}
 	junitReason struct {
 		Message string `xml:"message,attr,omitempty"`
@@ -85,7 +86,7 @@ func suiteOf(in *Input) junitSuite {
 			s.add(caseOf(in, &v.Parts[i], anomalies[&v.Parts[i]]))
 		}
 	}
-	whole := junitCase{Class: in.Path, Name: claimOf(v).String()}
+	whole := junitCase{Class: in.Path, Name: claimOf(v).String(), Warnings: strings.Join(in.WarningLines(), "\n")}
 	switch summary := Summary(v); v.Kind {
 	case spec.Violation:
 		whole.Failure = &junitReason{Message: summary}

@@ -63,7 +63,7 @@ type Input struct {
 func (in *Input) notices() []string {
 	list := slices.Clone(in.Notices)
 	if in.Verdict != nil {
-		list = slices.Concat(list, in.Verdict.Notices, in.suspectNotices())
+		list = slices.Concat(list, in.Verdict.Notices, in.ladderReservations(), in.suspectNotices())
 		for i := range in.Verdict.Parts {
 			if advice := in.Verdict.Parts[i].Advice; advice != "" && in.Verdict.Kind == spec.Unknown {
 				return readable(append(list, advice))

@@ -69,6 +69,7 @@ func climbIsolation(
 				Oracles:   serial.Oracles,
 				Reason:    serial.Reason,
 				Undecided: serial.Undecided,
+				Unchecked: serial.Unchecked,
 			})
 			continue
 		}
@@ -105,7 +106,7 @@ func (l *Ladder) recordIsolationVerdict(r Rung) {
 			*rung = r
 			rung.Level = at.Name
 		case r.Kind == spec.Consistent && at.Implies(other), r.Kind == spec.Violation && other.Implies(*at):
-			*rung = Rung{Level: other.Name, Kind: r.Kind, By: at.Name, Oracles: r.Oracles}
+			*rung = Rung{Level: other.Name, Kind: r.Kind, By: at.Name, Oracles: r.Oracles, Unchecked: r.Unchecked}
 		}
 	}
 }

@@ -46,6 +46,8 @@ type Rung struct {
 	// Reason is why there is no verdict: a budget, a model that the level cannot
 	// judge, or why nothing was tested.
 	Reason string
+	// Unchecked says what the pass has left unchecked, or is "".
+	Unchecked string
 	// Undecided: with a greater budget there may be a verdict.
 	Undecided bool
 	// Oracles are the names of those that the level was strengthened by.
@@ -115,6 +117,9 @@ func (l *Ladder) ask(ctx context.Context, s *spec.Subject, name string, o strate
 		for _, done := range l.Rungs {
 			if done.Kind == spec.Consistent && levels.Implies(done.Level, name) {
 				r.Kind, r.By = spec.Consistent, done.Level
+				if len(done.Oracles) == 0 { // this rung has none, so it does not matter what an oracle has left out
+					r.Unchecked = done.Unchecked
+				}
 				return r, nil
 			}
 		}
@@ -149,10 +154,16 @@ func checkRung(ctx context.Context, s *spec.Subject, name string, o strategy.Opt
 	if r.Reason = level.Misplaced(s.View, v); r.Reason != "" {
 		return r, nil
 	}
-	// A rung has no warnings, and other rungs are derived from a pass.
+	// Such a pass does not show that the level holds, and other rungs would be derived from it.
 	if question.LeavesResultsUnchecked(v) {
 		r.Reason = "no violation was found, but " + question.UncheckedBrief
 		return r, nil
+	}
+	if v.Kind == spec.Consistent {
+		// A limit on pending writes is meant only for the levels with real time.
+		isMet := func(c spec.Clause) bool { return c.Unchecked == "" || c.Kind == spec.ClauseExpiry }
+		open := slices.DeleteFunc(slices.Clone(v.Clauses), isMet)
+		r.Unchecked = phrase.Join(open, "; ", func(c spec.Clause) string { return c.Unchecked })
 	}
 	r.Kind, r.Undecided = v.Kind, v.Kind == spec.Unknown
 	for _, p := range v.Parts {
