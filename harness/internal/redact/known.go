@@ -5,6 +5,7 @@ package redact
 
 import (
 	"bufio"
+	"errors"
 	"io"
 	"os"
 	"strings"
@@ -56,19 +57,34 @@ func Log(lines string) string {
 // match that may be a coincidence stays, so that the password "postgres" does not spoil --target pinyon-postgres.
 func Own(text string) string { return maskCredentials(mask(text, known().findDistinctive(text))) }
 
+// maxRelayedLine is the number of bytes after which Relay drops the rest of a line.
+const maxRelayedLine = 64 << 10
+
 // Relay passes each line of a log to write, without secrets, until the log ends. It waits for the end of a line, since
-// a program may write a secret in two pieces.
+// a program may write a secret in two pieces. Of a very long line it passes only the start.
 func Relay(log io.Reader, write func(line string)) {
-	lines := bufio.NewReader(log)
+	lines := bufio.NewReaderSize(log, maxRelayedLine)
 	for {
-		line, err := lines.ReadString('\n')
-		if line != "" {
-			write(Message(line))
+		line, err := lines.ReadSlice('\n')
+		if errors.Is(err, bufio.ErrBufferFull) {
+			write(safeStart(string(line)) + "[the rest of a long line is left out]\n")
+		} else if len(line) > 0 {
+			write(Message(string(line)))
+		}
+		for errors.Is(err, bufio.ErrBufferFull) {
+			_, err = lines.ReadSlice('\n')
 		}
 		if err != nil {
 			return
 		}
 	}
+}
+
+// safeStart is Message for an unfinished line. It drops the last word, which may be a URL whose password cannot be
+// recognized without the "@" that follows it.
+func safeStart(line string) string {
+	start := Message(line[:SafeBreak(line)])
+	return start[:strings.LastIndexAny(start, " \t\r")+1]
 }
 
 // breakMargin is more than the length of a fragment whose every byte has been escaped several times.
