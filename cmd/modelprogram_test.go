@@ -31,7 +31,7 @@ func registerProgram() {
 		switch {
 		case q.Call == "describe":
 			fmt.Fprintln(out, `{"name":"register","initial":null,"keys":"separate","reads":["get"]}`)
-		case mode == "hang":
+		case mode == "hang" || q.F == "hang":
 			fmt.Fprintln(os.Stderr, "waiting for a lock")
 			time.Sleep(time.Hour)
 		case mode == "crash" || asked[lines.Text()]:

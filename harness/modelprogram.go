@@ -33,12 +33,9 @@ func StartModelProgram(command []string, debug io.Writer) (*ModelProgram, error)
 		return nil, errs.Usagef("the command of the model program is empty")
 	}
 	redact.Learn(redact.InArguments(command)...)
-	started, err := startPiped(command, debug)
-	if err != nil {
-		return nil, errs.Usagef("model program: %w", err)
-	}
+	start := func() (modelprogram.Process, error) { return startPiped(command, debug) }
 	shown := phrase.Join(phrase.Each(command, Redact), " ", phrase.ShellWord)
-	program, err := modelprogram.Connect(started, "`"+shown+"`", debug != nil)
+	program, err := modelprogram.Connect(start, "`"+shown+"`", debug != nil)
 	if err != nil {
 		return nil, err
 	}
@@ -90,15 +87,19 @@ func startPiped(command []string, log io.Writer) (modelprogram.Process, error) {
 			}
 		})
 	}()
-	stop := sync.OnceValue(func() string {
-		status := child.Stop(time.Second)
-		// Without a supervisor, a daemon that the program has started may still hold the pipes.
-		time.AfterFunc(time.Second, func() {
-			stdout.Close()
-			stderr.Close()
+	var once sync.Once
+	var status string
+	stop := func(grace time.Duration) string {
+		once.Do(func() {
+			status = child.Stop(grace)
+			// Without a supervisor, a daemon that the program has started may still hold the pipes.
+			time.AfterFunc(time.Second, func() {
+				stdout.Close()
+				stderr.Close()
+			})
+			<-copied
 		})
-		<-copied
 		return status
-	})
+	}
 	return modelprogram.Process{Stdin: child.Stdin, Stdout: stdout, Stop: stop, Stderr: tail}, nil
 }

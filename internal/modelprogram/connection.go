@@ -5,6 +5,7 @@ package modelprogram
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -19,9 +20,9 @@ import (
 type Process struct {
 	Stdin  io.WriteCloser
 	Stdout io.Reader // it ends when the program does
-	// Stop gives the program a moment to exit, and then kills it and all that it has started. It returns the exit
-	// status, or "" if the program had to be killed. It may be called more than once, and concurrently.
-	Stop func() (status string)
+	// Stop gives the program the time grace to exit, and then kills it and all that it has started. It returns the
+	// exit status, or "" if the program had to be killed. It may be called more than once, and concurrently.
+	Stop func(grace time.Duration) (status string)
 	// Stderr has the end of the program's standard error, which is complete once Stop has returned.
 	Stderr *Tail
 }
@@ -33,6 +34,10 @@ const (
 	defaultTimeout = 10 * time.Second // for one reply
 	maxReplyBytes  = 16 << 20
 	maxTailBytes   = 4000
+	exitGrace      = time.Second // from the end of its input until a program is killed
+	// replyGrace is how long a program may go on with a request whose context is done. Most steps end within it, which
+	// spares the program a restart.
+	replyGrace = 500 * time.Millisecond
 )
 
 // replyTimeout returns how long a program may take for one reply.
@@ -53,10 +58,19 @@ type connection struct {
 	Process
 	replies *bufio.Reader
 	timeout time.Duration
-	// events counts the requests and the replies, so it is odd while a reply is due.
-	events   atomic.Int64
-	timedOut atomic.Bool
-	closed   chan struct{}
+	closed  chan struct{}
+	// These say why watch has stopped the program.
+	timedOut, interrupted atomic.Bool
+
+	mutex sync.Mutex // guards wait
+	wait  wait
+}
+
+// wait is the wait for a reply. It is zero while no reply is due.
+type wait struct {
+	ctx       context.Context
+	timeLeft  time.Duration
+	graceLeft time.Duration // it runs down once ctx is done
 }
 
 func newConnection(process Process, timeout time.Duration) *connection {
@@ -70,59 +84,85 @@ func newConnection(process Process, timeout time.Duration) *connection {
 	return c
 }
 
-// watch stops the program if a reply is overdue. It counts ticks and does not compare times, so that the time for
-// which Pinyon itself was suspended is not held against the program.
+// watch stops the program if a reply is overdue or no longer wanted, which ends a blocked read or write. It counts
+// ticks and does not compare times, so that the time for which Pinyon was suspended is not held against the program.
 func (c *connection) watch() {
-	const ticksPerTimeout = 10
-	ticker := time.NewTicker(c.timeout / ticksPerTimeout)
+	tick := min(c.timeout, replyGrace) / 10
+	ticker := time.NewTicker(tick)
 	defer ticker.Stop()
-	var seen int64
-	for waited := 0; waited < ticksPerTimeout; {
+	for {
 		select {
 		case <-c.closed:
 			return
 		case <-ticker.C:
 		}
-		now := c.events.Load()
-		if now == seen && now%2 == 1 {
-			waited++
-		} else {
-			waited = 0
+		c.countWait(tick)
+		if c.interrupted.Load() {
+			c.Stop(0)
 		}
-		seen = now
+		if c.interrupted.Load() || c.timedOut.Load() {
+			c.stop()
+			return
+		}
 	}
-	c.timedOut.Store(true)
-	c.stop()
+}
+
+// countWait notes that a tick has passed, and whether the wait has become too long.
+func (c *connection) countWait(tick time.Duration) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if c.wait.ctx == nil {
+		return
+	}
+	c.wait.timeLeft -= tick
+	if c.wait.ctx.Err() != nil {
+		c.wait.graceLeft -= tick
+	}
+	c.timedOut.Store(c.wait.timeLeft < 0)
+	c.interrupted.Store(c.wait.graceLeft < 0)
+}
+
+func (c *connection) setWait(w wait) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.wait = w
 }
 
 // stop ends the program's input and then the program. It returns what Process.Stop does.
 func (c *connection) stop() string {
 	_ = c.Stdin.Close() // it may be closed already
-	return c.Stop()
+	return c.Stop(exitGrace)
 }
 
 // errTooLong is the error of readLine for a line of more than maxReplyBytes.
 var errTooLong = fmt.Errorf("wrote a reply of more than %d MiB; keep its states smaller", maxReplyBytes>>20)
 
-// exchange sends a request, which ends in a newline, and returns the reply, which is valid until the next call. The
-// text of an error continues a sentence whose subject is the program.
-func (c *connection) exchange(request []byte) ([]byte, error) {
-	c.events.Add(1)
-	defer c.events.Add(1)
+// errInterrupted says that the program was killed, because it was still busy after the context was done.
+var errInterrupted = errors.New("a slow step of the model program was interrupted")
+
+// exchange sends a request, which ends in a newline, and returns the reply, which is valid until the next call. calls
+// is the size of a batch, and otherwise 1. Except for errInterrupted, the text of an error continues a sentence whose
+// subject is the program.
+func (c *connection) exchange(ctx context.Context, request []byte, calls int) ([]byte, error) {
+	timeout := c.timeout * time.Duration(calls)
+	c.setWait(wait{ctx: ctx, timeLeft: timeout, graceLeft: replyGrace})
 	// If the program has exited, the write fails, but the read has more to tell.
 	_, _ = c.Stdin.Write(request)
 	reply, err := c.readLine()
+	c.setWait(wait{})
 	switch {
+	case c.interrupted.Load():
+		return nil, errInterrupted
 	case errors.Is(err, errTooLong):
 		return nil, err
 	case c.timedOut.Load() && len(reply) > 0:
 		// The end of its input made the program write out what it had held back.
 		return nil, fmt.Errorf("wrote %s, but no complete line within %v; end each reply with a newline, and flush "+
 			"standard output after it. If it is only slow, set %s=1m",
-			excerpt(string(reply)), c.timeout, TimeoutVariable)
+			excerpt(string(reply)), timeout, TimeoutVariable)
 	case c.timedOut.Load():
 		return nil, fmt.Errorf("did not reply within %v. It hangs, or does not flush standard output after each "+
-			"reply. If it is only slow, set %s=1m", c.timeout, TimeoutVariable)
+			"reply. If it is only slow, set %s=1m", timeout, TimeoutVariable)
 	case err == nil:
 		return reply, nil
 	}
@@ -179,7 +219,8 @@ func (t *Tail) Write(more []byte) (int, error) {
 	defer t.mutex.Unlock()
 	t.text = append(t.text, more...)
 	if len(t.text) > maxTailBytes {
-		t.text = append([]byte("..."), t.text[len(t.text)-maxTailBytes:]...)
+		t.text = t.text[len(t.text)-maxTailBytes:]
+		copy(t.text, "...")
 	}
 	return len(more), nil
 }

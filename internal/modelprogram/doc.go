@@ -8,5 +8,7 @@
 // crashing. Nothing that it said can be trusted then, so every later step fails too, and so does [Program.Settle],
 // which every check calls before it gives a verdict.
 //
+// A slow step is interrupted by killing the program. That is no failure, and the next request starts it again.
+//
 // Read program.go first, which asks for steps and remembers the answers.
 package modelprogram

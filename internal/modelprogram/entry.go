@@ -28,13 +28,11 @@ func (p *Program) Entry() models.Entry {
 	}
 }
 
-// model returns the specification whose steps the program answers. A state is its JSON text.
+// model returns the specification without its steps, which the program answers. A state is its JSON text.
 func (p *Program) model(initial string) spec.Model[string, call, completion] {
 	m := spec.Model[string, call, completion]{
 		Name:     p.Name(),
 		Init:     func() string { return initial },
-		Steps:    func(state string, c call, done *completion) []string { return p.step(state, &c, done != nil).next },
-		Why:      func(state string, c call, done *completion) string { return p.step(state, &c, done != nil).why },
 		Text:     text,
 		Describe: func(state string) string { return state },
 	}
@@ -60,7 +58,11 @@ func (p *Program) bind(h *history.Raw, o models.Options) (*spec.Subject, error) 
 	}
 	calls := p.callsOf(h, v, cmp.Or(o.NilRead, h.Header.NilRead) == "unknown")
 	initial := cmp.Or(o.Initial.Text(), h.Header.Initial.Text(), p.initial)
-	s, err := spec.EraseOperations(&h.About, v, calls, p.model(sortMembers(initial)))
+	remote := spec.Remote{Step: p.step}
+	if p.takesBatches {
+		remote.Prefetch = p.prefetch
+	}
+	s, err := spec.EraseRemote(&h.About, v, calls, p.model(sortMembers(initial)), remote)
 	if err != nil {
 		return nil, err
 	}

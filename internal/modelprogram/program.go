@@ -3,12 +3,14 @@ package modelprogram
 // This file asks a program for its description and its steps, and remembers the answers.
 
 import (
+	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
+	"time"
 
+	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
@@ -26,43 +28,63 @@ const (
 type Program struct {
 	command string // for messages
 	debug   bool
+	start   func() (Process, error)
+	timeout time.Duration // for one reply
 	description
 
-	mutex      sync.Mutex // guards all that follows
-	connection *connection
-	request    []byte // a buffer
+	mutex         sync.Mutex // guards all that follows
+	connection    *connection
+	request, line []byte // buffers
 	// recent and older have the answers by request. When recent reaches generationBytes, it replaces older.
-	recent, older map[string]*answer
+	recent, older map[string]answer
 	recentBytes   int
-	// unsettled has the requests since the last call of Settle: with debug all, and otherwise the last.
-	unsettled []string
-	failure   error // how the program broke the protocol, or nil
+	// unsettled has the batches that were answered since the last describe. None is older than unsettledSince.
+	unsettled      [][]question
+	unsettledSince time.Time
+	unrepeated     []string // with debug, the requests since the last call of Settle
+	failure        error    // how the program broke the protocol, or nil
 }
 
-// Connect asks a process to describe its model. command is its command line, for messages. With debug, Settle asks
-// for each step a second time. After an error the process has been stopped.
-func Connect(process Process, command string, debug bool) (*Program, error) {
+// Connect starts a program, and asks it to describe its model. It calls start again after an interrupted step. command
+// is the command line, for messages. With debug, Settle asks for each step a second time. After an error the process
+// has been stopped.
+func Connect(start func() (Process, error), command string, debug bool) (*Program, error) {
 	timeout, err := replyTimeout()
 	if err != nil {
-		_ = process.Stdin.Close()
-		process.Stop()
 		return nil, errs.In(errs.ErrOptions, err)
 	}
-	p := &Program{
-		command:    command,
-		debug:      debug,
-		connection: newConnection(process, timeout),
-		recent:     map[string]*answer{},
-	}
-	reply, err := p.connection.exchange([]byte(describeRequest))
+	p := &Program{command: command, debug: debug, start: start, timeout: timeout}
+	p.description, err = p.open(context.Background())
 	if err == nil {
-		p.description, err = parseDescription(reply)
+		return p, nil
+	}
+	if p.connection != nil {
+		close(p.connection.closed)
+	}
+	return nil, err
+}
+
+// open starts a process, and returns its description.
+func (p *Program) open(ctx context.Context) (d description, err error) {
+	process, err := p.start()
+	if err != nil {
+		p.failure = errs.Usagef("model program: %w", err)
+		return d, p.failure
+	}
+	p.connection = newConnection(process, p.timeout)
+	// The answers of two processes are not mixed, since each may write a state in its own way.
+	p.recent = map[string]answer{}
+	p.older = nil
+	p.recentBytes = 0
+	p.unrepeated = nil
+	reply, err := p.connection.exchange(ctx, []byte(describeRequest), 1)
+	if err == nil {
+		d, err = parseDescription(reply)
 	}
 	if err != nil {
-		p.fail(describeRequest, err)
-		return nil, p.Close()
+		return d, p.fail(describeRequest, err)
 	}
-	return p, nil
+	return d, nil
 }
 
 // Name returns the name of the model. Its prefix keeps a header or a proof from taking it for a built-in model.
@@ -82,9 +104,12 @@ func (p *Program) Close() error {
 }
 
 // fail stops a program that has broken the protocol, and returns the error that all further calls will return. problem
-// continues a sentence whose subject is the program.
+// continues a sentence whose subject is the program. errInterrupted is no fault of the program, and is only passed on.
 func (p *Program) fail(request string, problem error) error {
 	p.connection.stop()
+	if errors.Is(problem, errInterrupted) {
+		return errInterrupted
+	}
 	text := fmt.Sprintf("the model program %s %v\n  request: %s", p.command, problem, excerpt(request))
 	if log := p.connection.Stderr.String(); log != "" {
 		text += "\n  its standard error:\n    " + strings.ReplaceAll(log, "\n", "\n    ")
@@ -93,137 +118,78 @@ func (p *Program) fail(request string, problem error) error {
 	return p.failure
 }
 
-// step returns the program's answer for c in a state. It panics with an error if there is none, as a model does.
-// completed is false for a pending operation.
-func (p *Program) step(state string, c *call, completed bool) *answer {
+// step is the Step of spec.Remote.
+func (p *Program) step(ctx context.Context, step spec.RemoteStep) (next []string, why string, err error) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if p.failure != nil {
+	a, known := p.lookUp(step)
+	if !known {
+		batch := []question{p.newQuestion(step)}
+		err = p.learn(ctx, batch)
+		a = batch[0].answer
+	}
+	switch {
+	case p.failure != nil:
 		panic(p.failure)
-	}
-	p.request = p.appendRequest(p.request[:0], state, c, completed)
-	a := p.recent[string(p.request)]
-	if a == nil {
-		request := string(p.request)
-		a = p.older[request]
-		if a == nil {
-			a = p.askNew(request, state, p.isRead(c.F, c.result(completed)))
-		}
-		p.remember(request, a)
-	}
-	if a.err != "" {
+	case err != nil:
+		return nil, "", err
+	case a.err != "":
 		panic(errs.Malformedf("the model program %s reports an error: %s\n  request: %s",
 			p.command, phrase.PrintableLines(a.err), phrase.Printable(excerpt(string(p.request)))))
 	}
-	return a
+	return a.next, a.why, nil
 }
 
-// askNew is step for a request that has not been sent before. isRead says that the state must not change.
-func (p *Program) askNew(request, state string, isRead bool) *answer {
-	a, err := p.ask(p.request)
-	if err != nil {
-		panic(p.fail(request, err))
+// lookUp returns the answer for a step, if it is remembered. It leaves the request in p.request.
+func (p *Program) lookUp(step spec.RemoteStep) (a answer, known bool) {
+	p.request = p.appendRequest(p.request[:0], step.State, step.In.(*call), step.Completed)
+	if a, known := p.recent[string(p.request)]; known {
+		return a, true
 	}
-	if !p.debug {
-		p.unsettled = p.unsettled[:0]
+	a, known = p.older[string(p.request)]
+	if known {
+		p.remember(string(p.request), a)
 	}
-	p.unsettled = append(p.unsettled, request)
-	if !isRead || len(a.next) == 0 {
-		return a
+	return a, known
+}
+
+// newQuestion returns the question for the step that lookUp has just missed.
+func (p *Program) newQuestion(step spec.RemoteStep) question {
+	q := question{request: string(p.request)}
+	if c := step.In.(*call); p.isRead(c.F, c.result(step.Completed)) {
+		q.readState = step.State
 	}
-	for _, next := range a.next {
-		if !sameValue(next, state) {
-			panic(p.fail(request, fmt.Errorf(`lists this operation under "reads", but changed the state to %s`,
-				excerpt(next))))
+	return q
+}
+
+// learn asks questions that are new, and remembers the answers. It keeps batch.
+func (p *Program) learn(ctx context.Context, batch []question) error {
+	if err := p.prepare(ctx); err != nil {
+		return err
+	}
+	if err := p.ask(ctx, batch); err != nil {
+		return err
+	}
+	p.unsettled = append(p.unsettled, batch)
+	for _, q := range batch {
+		p.remember(q.request, q.answer)
+		if p.debug {
+			p.unrepeated = append(p.unrepeated, q.request)
 		}
 	}
-	// The program may have written a number or a string in another form.
-	return &answer{next: []string{state}}
-}
-
-// ask sends the request for a step, and reads the answer.
-func (p *Program) ask(request []byte) (*answer, error) {
-	reply, err := p.connection.exchange(request)
-	if err != nil {
-		return nil, err
-	}
-	a, err := parseAnswer(reply)
-	if err == nil {
-		return a, nil
-	}
-	if _, notDescription := parseDescription(reply); notDescription == nil {
-		return nil, fmt.Errorf("replied with its description, %s, when a step was due; write exactly one reply to "+
-			"each request", excerpt(string(reply)))
-	}
-	return nil, err
+	return nil
 }
 
 // remember keeps the answer to a request.
-func (p *Program) remember(request string, a *answer) {
+func (p *Program) remember(request string, a answer) {
 	if p.recentBytes > generationBytes {
 		p.older = p.recent
-		p.recent = map[string]*answer{}
+		p.recent = map[string]answer{}
 		p.recentBytes = 0
 	}
 	p.recent[request] = a
-	p.recentBytes += bytesPerAnswer + len(request) + len(a.why)
+	p.recentBytes += bytesPerAnswer + len(request) + len(a.why) + len(a.err)
 	for _, state := range a.next {
 		p.recentBytes += len(state)
 	}
 }
-
-// Settle returns an error if the answers so far cannot be trusted.
-//
-// Replies have no ids. So if a program answers one step twice, each later reply is taken for that of the wrong step.
-// To notice that however late the second answer arrives, Settle asks for the description, which must come next.
-func (p *Program) Settle() error {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	if p.failure != nil || len(p.unsettled) == 0 {
-		return p.failure
-	}
-	reply, err := p.connection.exchange([]byte(describeRequest))
-	if err != nil {
-		return p.fail(describeRequest, fmt.Errorf("%w\n  Pinyon repeats the call describe before each verdict", err))
-	}
-	if _, err := parseDescription(reply); err != nil {
-		return p.fail(p.unsettled[len(p.unsettled)-1], fmt.Errorf("gave more replies than it got requests: "+
-			"%s is left over after the request below. Write exactly one line for each request, and answer "+
-			"describe whenever it is asked", excerpt(string(reply))))
-	}
-	if p.debug {
-		p.askAgain()
-	}
-	p.unsettled = nil
-	return p.failure
-}
-
-// askAgain repeats the unsettled requests, backwards, and fails the program if an answer differs. That exposes a
-// program which keeps some of its state to itself.
-func (p *Program) askAgain() {
-	for _, request := range slices.Backward(p.unsettled) {
-		first := p.recent[request]
-		if first == nil {
-			return
-		}
-		second, err := p.ask([]byte(request))
-		if err == nil && !(containsAll(first.next, second.next) && containsAll(second.next, first.next)) {
-			err = fmt.Errorf("gave two answers to the same step, first %s and then %s; a reply must depend only on "+
-				"its request", listOf(first.next), listOf(second.next))
-		}
-		if err != nil {
-			p.fail(request, err)
-			return
-		}
-	}
-}
-
-// containsAll reports whether states has each of others.
-func containsAll(states, others []string) bool {
-	return !slices.ContainsFunc(others, func(other string) bool {
-		return !slices.ContainsFunc(states, func(state string) bool { return sameValue(state, other) })
-	})
-}
-
-// listOf returns states as a JSON list, for a message.
-func listOf(states []string) string { return excerpt("[" + strings.Join(states, ",") + "]") }

@@ -9,7 +9,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -37,6 +36,10 @@ func replies(text string) func(string) string { return func(string) string { ret
 
 // connect starts f.
 func (f *fake) connect(t *testing.T) (*Program, error) {
+	return Connect(func() (Process, error) { return f.start(t), nil }, "fake", f.debug)
+}
+
+func (f *fake) start(t *testing.T) Process {
 	requests, stdin, _ := os.Pipe()
 	stdout, out, _ := os.Pipe()
 	t.Cleanup(func() { stdout.Close() })
@@ -46,7 +49,9 @@ func (f *fake) connect(t *testing.T) (*Program, error) {
 		defer close(ended)
 		defer out.Close()
 		defer requests.Close()
-		for lines := bufio.NewScanner(requests); lines.Scan(); {
+		lines := bufio.NewScanner(requests)
+		lines.Buffer(nil, 1<<20)
+		for lines.Scan() {
 			reply := f.description + "\n"
 			if lines.Text()+"\n" != describeRequest {
 				f.requests = append(f.requests, lines.Text())
@@ -56,15 +61,18 @@ func (f *fake) connect(t *testing.T) (*Program, error) {
 				fmt.Fprintln(log, "KeyError: 'out'")
 				return
 			}
-			io.WriteString(out, reply)
+			if _, err := io.WriteString(out, reply); err != nil {
+				return
+			}
 		}
 	}()
-	stop := sync.OnceValue(func() string {
+	stop := func(time.Duration) string {
+		stdin.Close()
 		out.Close()
 		<-ended
 		return "exit status 1"
-	})
-	return Connect(Process{Stdin: stdin, Stdout: stdout, Stop: stop, Stderr: log}, "fake", f.debug)
+	}
+	return Process{Stdin: stdin, Stdout: stdout, Stop: stop, Stderr: log}
 }
 
 // check checks a history against f. The lines of the history follow its header.

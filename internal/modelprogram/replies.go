@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"pinyon/engine/history"
 )
@@ -23,6 +24,7 @@ type description struct {
 	keys    string // "separate", "shared", or "" if the program does not say
 
 	needsProcess, needsTimes bool
+	takesBatches             bool
 }
 
 // read describes operations that change nothing: those with the name f and, unless out is Absent, with that result.
@@ -38,23 +40,30 @@ type answer struct {
 	err  string   // if not "", the program cannot judge the step
 }
 
-// fieldsOf returns the values of the fields with the given names, as JSON, or "" for those that a reply lacks.
-func fieldsOf(reply []byte, names ...string) ([]string, error) {
+// maxFields is the number of fields that a description may have. An answer has fewer.
+const maxFields = 6
+
+// compactObject returns a line, which must be a JSON object, without the spaces between its tokens.
+func compactObject(line []byte) (string, error) {
 	var compact bytes.Buffer
-	if json.Compact(&compact, reply) != nil || compact.Bytes()[0] != '{' {
-		return nil, fmt.Errorf("wrote %s, which is not one JSON object. Standard output is only for replies, "+
-			"each on one line; print anything else to standard error", excerpt(string(reply)))
+	if json.Compact(&compact, line) != nil || compact.Bytes()[0] != '{' {
+		return "", fmt.Errorf("wrote %s, which is not one JSON object. Standard output is only for replies, "+
+			"each on one line; print anything else to standard error", excerpt(string(line)))
 	}
-	values := make([]string, len(names))
-	for _, member := range items(compact.String()) {
+	return compact.String(), nil
+}
+
+// fieldsOf returns the values of the fields with the given names, as JSON, or "" for those that a compact reply lacks.
+func fieldsOf(reply string, names ...string) (values [maxFields]string, err error) {
+	for _, member := range items(reply) {
 		name, value := cutMember(member)
 		i := slices.Index(names, name[1:len(name)-1])
 		if i < 0 {
-			return nil, fmt.Errorf("replied %s, with the unknown field %s; expected only %s",
-				excerpt(string(reply)), excerpt(name), strings.Join(names, ", "))
+			return values, fmt.Errorf("replied %s, with the unknown field %s; expected only %s",
+				excerpt(reply), excerpt(name), strings.Join(names, ", "))
 		}
 		if values[i] != "" {
-			return nil, fmt.Errorf("replied %s, which has the field %s twice", excerpt(string(reply)), name)
+			return values, fmt.Errorf("replied %s, which has the field %s twice", excerpt(reply), name)
 		}
 		values[i] = value
 	}
@@ -66,22 +75,56 @@ func decodeField(value string, target any) bool {
 	return value == "" || json.Unmarshal([]byte(value), target) == nil
 }
 
-// parseAnswer reads the reply to a step.
-func parseAnswer(reply []byte) (*answer, error) {
+// parseAnswers reads the reply to the line that appendBatch wrote, and fills in the answers of batch.
+func parseAnswers(line []byte, batch []question) error {
+	reply, err := compactObject(line)
+	if err != nil {
+		return err
+	}
+	if len(batch) == 1 {
+		batch[0].answer, err = parseAnswer(reply)
+		return err
+	}
+	fields, err := fieldsOf(reply, "replies")
+	if err != nil {
+		return err
+	}
+	var replies []string
+	if strings.HasPrefix(fields[0], "[") {
+		replies = items(fields[0])
+	}
+	if len(replies) != len(batch) || slices.ContainsFunc(replies, func(r string) bool { return r[0] != '{' }) {
+		return fmt.Errorf(`replied %s, but "replies" must be a list of %d objects, one for each step of the batch`,
+			excerpt(reply), len(batch))
+	}
+	for i := range batch {
+		// Without the copy, one state that is kept would keep the whole line in memory.
+		batch[i].answer, err = parseAnswer(strings.Clone(replies[i]))
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// parseAnswer reads the compact reply to a step.
+func parseAnswer(reply string) (a answer, err error) {
 	fields, err := fieldsOf(reply, "next", "why", "error")
 	if err != nil {
-		return nil, err
+		return a, err
 	}
-	a := &answer{}
 	next := fields[0]
+	var isWhyValid, isErrorValid bool
+	a.why, isWhyValid = decodeString(fields[1])
+	a.err, isErrorValid = decodeString(fields[2])
 	switch {
-	case !decodeField(fields[1], &a.why) || !decodeField(fields[2], &a.err):
-		return nil, fmt.Errorf(`replied %s, but "why" and "error" must be strings`, excerpt(string(reply)))
+	case !isWhyValid || !isErrorValid:
+		return a, fmt.Errorf(`replied %s, but "why" and "error" must be strings`, excerpt(reply))
 	case a.err != "":
 		return a, nil
 	case !strings.HasPrefix(next, "["):
-		return nil, fmt.Errorf(`replied %s, but "next" must be a list of states: [STATE] if the step is possible, `+
-			"and [] if not", excerpt(string(reply)))
+		return a, fmt.Errorf(`replied %s, but "next" must be a list of states: [STATE] if the step is possible, `+
+			"and [] if not", excerpt(reply))
 	}
 	a.next = items(next)
 	for i, state := range a.next {
@@ -90,20 +133,37 @@ func parseAnswer(reply []byte) (*answer, error) {
 	return a, nil
 }
 
+// decodeString is decodeField for a string. It allocates nothing if the field is missing or has no escapes.
+func decodeString(value string) (string, bool) {
+	if value == "" {
+		return "", true
+	}
+	if value[0] == '"' && !strings.Contains(value, `\`) && utf8.ValidString(value) {
+		return value[1 : len(value)-1], true
+	}
+	var text string
+	ok := decodeField(value, &text)
+	return text, ok
+}
+
 // parseDescription reads the reply to describe.
 func parseDescription(reply []byte) (d description, err error) {
-	fields, err := fieldsOf(reply, "name", "initial", "reads", "keys", "needs")
+	text, err := compactObject(reply)
 	if err != nil {
 		return d, err
 	}
-	if err := d.set(fields[0], fields[1], fields[2], fields[3], fields[4]); err != nil {
+	fields, err := fieldsOf(text, "name", "initial", "reads", "keys", "needs", "batches")
+	if err != nil {
+		return d, err
+	}
+	if err := d.set(fields[0], fields[1], fields[2], fields[3], fields[4], fields[5]); err != nil {
 		return d, fmt.Errorf("replied %s, but %w", excerpt(string(reply)), err)
 	}
 	return d, nil
 }
 
 // set fills d from the values of its fields, as JSON.
-func (d *description) set(name, initial, reads, keys, needs string) (err error) {
+func (d *description) set(name, initial, reads, keys, needs, batches string) (err error) {
 	if !decodeField(name, &d.name) || !regexp.MustCompile(`^[\w.-]+$`).MatchString(d.name) {
 		return errors.New(`"name" must be a string of letters, digits, "-", "_" and "."`)
 	}
@@ -121,6 +181,9 @@ func (d *description) set(name, initial, reads, keys, needs string) (err error) 
 	}
 	d.needsProcess = slices.Contains(needed, "process")
 	d.needsTimes = slices.Contains(needed, "times")
+	if !decodeField(batches, &d.takesBatches) {
+		return errors.New(`"batches" must be true or false`)
+	}
 	if reads != "" && reads != "null" {
 		d.reads, err = parseReads(reads)
 	}

@@ -7,7 +7,10 @@ from typing import Any
 
 def answer(request: dict[str, Any]) -> dict[str, object]:
     if request["call"] == "describe":
-        return {"name": "stock", "initial": 0, "keys": "separate", "reads": ["count", {"f": "take", "out": False}]}
+        reads = ["count", {"f": "take", "out": False}]
+        return {"name": "stock", "initial": 0, "keys": "separate", "reads": reads, "batches": True}
+    if request["call"] == "batch":
+        return {"replies": [answer(step) for step in request["steps"]]}
     items = request["state"]
     if request["f"] == "add":
         after, result = items + request["in"], None

@@ -1,0 +1,108 @@
+package modelprogram
+
+// This file asks for steps, alone or in batches.
+//
+// A batch is one request with one reply, and only a program that offers to take batches gets them. Pinyon never writes
+// a request before it has the last reply. A program that counts on this might otherwise lose requests, or answer them
+// out of order, which nothing in its replies would show. It also means that full pipes cannot block both sides.
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/engine/spec"
+)
+
+// A batch ends when it reaches one of these sizes. A larger one would save little more.
+const (
+	maxBatchSteps = 64
+	maxBatchBytes = 64 << 10
+)
+
+// question is a request for a step, with room for the answer.
+type question struct {
+	request   string
+	readState string // the state, if the step must not change it, and otherwise ""
+	answer    answer
+}
+
+// prefetch is the Prefetch of spec.Remote.
+func (p *Program) prefetch(ctx context.Context, steps []spec.RemoteStep) {
+	for len(steps) > 0 && ctx.Err() == nil {
+		steps = p.prefetchBatch(ctx, steps)
+	}
+}
+
+// prefetchBatch asks for as many of steps as fit into a batch. It returns the others, or none after a failure.
+func (p *Program) prefetchBatch(ctx context.Context, steps []spec.RemoteStep) []spec.RemoteStep {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	batch := make([]question, 0, min(len(steps), maxBatchSteps))
+	size := 0
+	isRepeat := func(q question) bool { return q.request == string(p.request) }
+	for ; len(steps) > 0 && len(batch) < maxBatchSteps && size < maxBatchBytes; steps = steps[1:] {
+		if _, known := p.lookUp(steps[0]); known || slices.ContainsFunc(batch, isRepeat) {
+			continue
+		}
+		size += len(p.request)
+		batch = append(batch, p.newQuestion(steps[0]))
+	}
+	if len(batch) == 0 || p.learn(ctx, batch) != nil {
+		return nil // the next step meets the same failure
+	}
+	return steps
+}
+
+// ask sends a batch, and fills in its answers. An error is one that fail has returned.
+func (p *Program) ask(ctx context.Context, batch []question) error {
+	p.line = appendBatch(p.line[:0], batch)
+	reply, err := p.connection.exchange(ctx, p.line, len(batch))
+	if err != nil {
+		return p.fail(string(p.line), err)
+	}
+	if err := parseAnswers(reply, batch); err != nil {
+		if _, notDescription := parseDescription(reply); notDescription == nil {
+			err = fmt.Errorf("replied with its description, %s, when a step was due; write exactly one reply to "+
+				"each request", excerpt(string(reply)))
+		}
+		return p.fail(string(p.line), err)
+	}
+	for i := range batch {
+		if err := batch[i].checkRead(); err != nil {
+			return p.fail(batch[i].request, err)
+		}
+	}
+	return nil
+}
+
+// appendBatch appends the line that asks for a batch. A single step is sent as it is.
+func appendBatch(line []byte, batch []question) []byte {
+	if len(batch) == 1 {
+		return append(line, batch[0].request...)
+	}
+	line = append(line, `{"call":"batch","steps":[`...)
+	for i, q := range batch {
+		if i > 0 {
+			line = append(line, ',')
+		}
+		line = append(line, strings.TrimSuffix(q.request, "\n")...)
+	}
+	return append(line, "]}\n"...)
+}
+
+// checkRead returns an error if the answer says that a read changes the state.
+func (q *question) checkRead() error {
+	if q.readState == "" || len(q.answer.next) == 0 {
+		return nil
+	}
+	for _, next := range q.answer.next {
+		if !sameValue(next, q.readState) {
+			return fmt.Errorf(`lists this operation under "reads", but changed the state to %s`, excerpt(next))
+		}
+	}
+	// The program may have written a number or a string in another form.
+	q.answer.next = append(q.answer.next[:0], q.readState)
+	return nil
+}

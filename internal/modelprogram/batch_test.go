@@ -1,0 +1,184 @@
+package modelprogram
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/models"
+)
+
+const batching = `{"name":"m","initial":-1,"batches":true}`
+
+// running starts f until the test ends.
+func (f *fake) running(t *testing.T) *Program {
+	p, err := f.connect(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { p.Close() })
+	return p
+}
+
+// puts returns a machine for count operations, each with its number as its input, and their moves from the first state.
+func puts(ctx context.Context, t *testing.T, p *Program, count int) (m spec.Machine, moves []spec.Move) {
+	h := history.NewRaw(count)
+	for i := range int64(count) {
+		h.Add(&history.Op[history.Value, history.Value]{F: "put", In: history.Int(i), Invoke: 2 * i, Return: 2*i + 1})
+	}
+	s, err := p.bind(h, models.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	m = spec.Deterministic(spec.Interruptible(s.Machine(ctx, s.View, false)))
+	for op := range int32(count) {
+		moves = append(moves, spec.Move{State: m.Init(0), Op: op})
+	}
+	return m, moves
+}
+
+// putReply answers a step or a batch. The input becomes the next state.
+func putReply(request string) string {
+	var q struct {
+		In    int
+		Steps []struct{ In int }
+	}
+	json.Unmarshal([]byte(request), &q)
+	if q.Steps == nil {
+		return fmt.Sprintf(`{"next":[%d]}`+"\n", q.In)
+	}
+	var all []string
+	for _, step := range q.Steps {
+		all = append(all, fmt.Sprintf(`{"next":[%d]}`, step.In))
+	}
+	return `{"replies": [` + strings.Join(all, ", ") + "]}\n"
+}
+
+// expectPuts takes the moves, each of which must lead to the state that putReply gives.
+func expectPuts(t *testing.T, m spec.Machine, moves []spec.Move) {
+	t.Helper()
+	for _, move := range moves {
+		next, ok := m.Step(move.State, move.Op)
+		if got := spec.DescribeState(m, next); !ok || got != strconv.Itoa(int(move.Op)) {
+			t.Fatalf("put %d leads to %s, %v", move.Op, got, ok)
+		}
+	}
+}
+
+func TestBatchesMustBeOffered(t *testing.T) {
+	for description, want := range map[string]bool{plain: false, batching: true} {
+		m, _ := puts(t.Context(), t, (&fake{description: description}).running(t), 1)
+		if got := spec.Prefetcher(m) != nil; got != want {
+			t.Errorf("%s: prefetching is %v", description, got)
+		}
+	}
+}
+
+// With the long state, a request is more than a pipe holds. Every reply is.
+func TestBatchesAskForEachStepOnce(t *testing.T) {
+	const count = 2*maxBatchSteps + 1
+	for stateBytes, requests := range map[int]int{1: 3, 40_000: count/2 + 1} {
+		f := fake{
+			description: strings.Replace(batching, "-1", strconv.Quote(strings.Repeat("x", stateBytes)), 1),
+			step:        func(request string) string { return strings.Repeat(" ", 70_000) + putReply(request) },
+		}
+		p := f.running(t)
+		m, moves := puts(t.Context(), t, p, count)
+		spec.Prefetcher(m)(slices.Concat(moves[:1], moves, moves))
+		p.connection.stop() // so no further request can be answered
+		expectPuts(t, m, moves)
+		steps := strings.Count(strings.Join(f.requests, ""), `"step"`)
+		if len(f.requests) != requests || steps != count {
+			t.Errorf("got %d steps in %d requests, want %d in %d", steps, len(f.requests), count, requests)
+		}
+	}
+}
+
+func TestErrorCountsOnlyWhenItsStepIsTaken(t *testing.T) {
+	f := fake{description: batching, step: func(request string) string {
+		return strings.Replace(putReply(request), `"next":[0]`, `"error":"zero"`, 1)
+	}}
+	p := f.running(t)
+	m, moves := puts(t.Context(), t, p, 3)
+	spec.Prefetcher(m)(moves)
+	expectPuts(t, m, moves[1:])
+	if err := p.Settle(); err != nil {
+		t.Error(err)
+	}
+	if spec.Speculate(func() { m.Step(m.Init(0), 0) }) {
+		t.Error("the error was lost")
+	}
+}
+
+func TestMalformedBatchFailsTheProgram(t *testing.T) {
+	for _, reply := range []string{
+		`{}`, `{"next":[]}`, `{"replies":"a,b"}`, `{"replies":[{"next":[]}]}`, `{"replies":[{"next":[]},null]}`,
+		`{"replies":[{"next":[]},{}]}`, `{"replies":[{"next":[]},{"next":[]},{"next":[]}]}`,
+	} {
+		p := (&fake{description: batching, step: replies(reply + "\n")}).running(t)
+		m, moves := puts(t.Context(), t, p, 2)
+		spec.Prefetcher(m)(moves)
+		if p.Settle() == nil {
+			t.Errorf("%s was accepted", reply)
+		}
+	}
+}
+
+func TestSlowBatchIsInterrupted(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	f := fake{description: batching, step: func(request string) string {
+		if ctx.Err() == nil {
+			cancel()
+			return "" // as if it were still at work
+		}
+		return putReply(request)
+	}}
+	p := f.running(t)
+	m, moves := puts(ctx, t, p, 1000)
+	interrupted := spec.Interrupted(func() {
+		spec.Prefetcher(m)(moves)
+		expectPuts(t, m, moves)
+	})
+	if err := p.Settle(); err != nil || !interrupted || !p.connection.interrupted.Load() {
+		t.Fatal(interrupted, err)
+	}
+	m, moves = puts(t.Context(), t, p, 2)
+	expectPuts(t, m, moves)
+}
+
+func TestInterruptionHidesNoExtraReply(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	f := fake{description: plain, step: func(request string) string {
+		switch {
+		case strings.Contains(request, `"in":0`):
+			return `{"next":[]}` + "\n" + `{"next":[]}` + "\n"
+		case strings.Contains(request, `"in":2`):
+			cancel()
+		case ctx.Err() != nil:
+			return `{"next":[]}` + "\n"
+		}
+		return "" // as if it were still at work
+	}}
+	p := f.running(t)
+	p.unsettledSince = time.Now().Add(time.Hour) // so that nothing is settled earlier
+	m, moves := puts(ctx, t, p, 3)
+	interrupted := spec.Interrupted(func() {
+		for _, move := range moves {
+			m.Step(move.State, move.Op)
+		}
+	})
+	if err := p.Settle(); !interrupted || err == nil || !strings.Contains(err.Error(), "more replies") {
+		t.Error(interrupted, err)
+	}
+}

@@ -1,0 +1,125 @@
+package modelprogram
+
+// This file makes sure that a program's answers can be trusted, even if it had to be killed in a slow step.
+//
+// Replies have no ids. So if a program answers one step twice, each later reply is taken for that of the wrong
+// step. To notice that however late the second answer arrives, Pinyon asks for the description, which must come next.
+// The answers before it are then settled.
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// settleInterval is how long answers stay unsettled while steps are asked for. It bounds the work of a restart.
+const settleInterval = 100 * time.Millisecond
+
+// Settle returns an error if the answers so far cannot be trusted.
+func (p *Program) Settle() error {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if p.failure != nil {
+		return p.failure
+	}
+	if err := p.settle(context.Background()); err != nil {
+		return err
+	}
+	if p.connection.interrupted.Load() {
+		return nil
+	}
+	return p.askAgain()
+}
+
+// prepare makes the program ready for new requests.
+func (p *Program) prepare(ctx context.Context) error {
+	if p.failure != nil {
+		return p.failure
+	}
+	if err := p.restartIfKilled(ctx); err != nil {
+		return err
+	}
+	if time.Since(p.unsettledSince) > settleInterval {
+		if err := p.settle(ctx); err != nil {
+			return err
+		}
+		p.unsettledSince = time.Now()
+	}
+	return nil
+}
+
+// settle fails the program if a reply is left over.
+func (p *Program) settle(ctx context.Context) error {
+	if len(p.unsettled) == 0 {
+		return nil
+	}
+	if err := p.restartIfKilled(ctx); err != nil {
+		return err
+	}
+	reply, err := p.connection.exchange(ctx, []byte(describeRequest), 1)
+	if err != nil {
+		return p.fail(describeRequest, fmt.Errorf("%w\n  Pinyon repeats the call describe from time to time", err))
+	}
+	if _, err := parseDescription(reply); err != nil {
+		last := appendBatch(nil, p.unsettled[len(p.unsettled)-1])
+		return p.fail(string(last), fmt.Errorf("gave more replies than it got requests: "+
+			"%s is left over after the request below. Write exactly one line for each request, and answer "+
+			"describe whenever it is asked", excerpt(string(reply))))
+	}
+	p.unsettled = p.unsettled[:0]
+	return nil
+}
+
+// restartIfKilled replaces a process whose step was interrupted. A verdict may still rest on its unsettled answers,
+// as on a violation of another key. So the new process gets those requests too, and is settled in place of the old.
+func (p *Program) restartIfKilled(ctx context.Context) error {
+	if !p.connection.interrupted.Load() {
+		return nil
+	}
+	if ctx.Err() != nil {
+		return errInterrupted
+	}
+	if _, err := p.open(ctx); err != nil {
+		return err
+	}
+	for _, batch := range p.unsettled {
+		if err := p.ask(ctx, batch); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// askAgain sends the unrepeated requests, backwards, and fails the program if an answer differs. That exposes a
+// program which keeps some of its state to itself.
+func (p *Program) askAgain() error {
+	for _, request := range slices.Backward(p.unrepeated) {
+		first, known := p.recent[request]
+		if !known {
+			break
+		}
+		again := []question{{request: request}}
+		if err := p.ask(context.Background(), again); err != nil {
+			return err
+		}
+		second := again[0].answer
+		if !containsAll(first.next, second.next) || !containsAll(second.next, first.next) {
+			return p.fail(request, fmt.Errorf("gave two answers to the same step, first %s and then %s; a reply must "+
+				"depend only on its request", listOf(first.next), listOf(second.next)))
+		}
+	}
+	p.unrepeated = nil
+	return nil
+}
+
+// containsAll reports whether states has each of others.
+func containsAll(states, others []string) bool {
+	return !slices.ContainsFunc(others, func(other string) bool {
+		return !slices.ContainsFunc(states, func(state string) bool { return sameValue(state, other) })
+	})
+}
+
+// listOf returns states as a JSON list, for a message.
+func listOf(states []string) string { return excerpt("[" + strings.Join(states, ",") + "]") }
