@@ -21,6 +21,7 @@ const (
 	design
 	sources
 	timeouts
+	expiry
 	keys
 	clockError
 	ties
@@ -64,7 +65,9 @@ var dimensions = [dimensionCount]struct {
 	// A get may have a further hint that names the write that it saw.
 	sources:  {name: "sources", inQuestion: true, values: []string{"unrecorded", "recorded"}},
 	timeouts: {name: "timeouts", inQuestion: true, plain: 20, values: []string{"none", "some", "with hints"}},
-	keys:     {name: "keys", inQuestion: true, values: []string{"1", "2", "3"}},
+	expiry: {name: "expiry", inQuestion: true, plain: 30, values: []string{"never", "soon"},
+		warning: "pending.expires"},
+	keys: {name: "keys", inQuestion: true, values: []string{"1", "2", "3"}},
 	clockError: {name: "clock error", inQuestion: true, plain: 35, warning: "clock.error",
 		values: []string{"none", "all", "by node"}},
 	ties:    {name: "ties", inQuestion: true, plain: 70, values: []string{"concurrent", "precede"}, warning: "ties"},
@@ -90,7 +93,7 @@ var dimensions = [dimensionCount]struct {
 	// These flags must leave the verdict alone.
 	extra: {name: "extra", plain: 50, values: []string{"none", "fail-fast=true", "debug=true", "workers=3",
 		"staleness=true", "anomalies=true", "async=true", "strict=true", "budget=10m", "max-states=10000000",
-		"keep-going=true", "pending-expires=1h"}},
+		"keep-going=true"}},
 	// These flags mean nothing for the way in, so they must be refused or warned of.
 	foreign: {name: "foreign setting", plain: 97,
 		values: []string{"none", "keep-going=true", "format=native", "nil-read=unknown"}},
@@ -157,7 +160,7 @@ var needs = [][]condition{
 		is(extra, "none", "fail-fast=true", "debug=true", "workers=3", "budget=10m", "max-states=10000000")},
 	{is(way, "drop-in"), plain(level), plain(clockError), plain(ties), plain(onlyKey), plain(requirement),
 		is(oracle, "none", "sorted-key", "sorted-log", "window"), is(oracleForm, "built in", "Go"), is(modelForm, "Go"),
-		plain(engine), plain(extra), plain(foreign), plain(statedIn), not(is(timeouts, "with hints"))},
+		plain(engine), plain(extra), plain(foreign), plain(statedIn), plain(expiry), not(is(timeouts, "with hints"))},
 	{is(way, "CheckRaw"), is(format, "native", "events"), not(is(extra, "strict=true"))},
 	{is(way, "Follow"), not(is(format, "two files"))},
 
@@ -192,12 +195,13 @@ var needs = [][]condition{
 	{is(initial, "given"), not(is(modelForm, "several"))},
 	{is(format, "table without times"), plain(ties)},
 	{is(dialect, "guessed answers"), is(modelForm, "built in", "several", "YAML"), plain(nilRead), plain(initial)},
+	{plain(timeouts), plain(expiry)},
 	{is(clockError, "by node"), nativeFormat},
 	{is(statedIn, "header"), nativeFormat},
 	{is(extra, "anomalies=true"), is(object, "transactions")},
 	{is(extra, "staleness=true"), is(object, "kv")},
 	{is(extra, "async=true", "strict=true"), not(typedWay)},
-	{is(extra, "keep-going=true", "pending-expires=1h"), is(way, "Follow"), nativeFormat},
+	{is(extra, "keep-going=true"), is(way, "Follow"), nativeFormat},
 	{is(foreign, "keep-going=true"), not(is(way, "Follow"))},
 	{is(foreign, "format=native"), is(way, "CheckRaw", "Check")},
 	{is(foreign, "nil-read=unknown"), is(way, "Check")},

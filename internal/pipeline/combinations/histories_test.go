@@ -30,7 +30,7 @@ func (d *draw) keyCount() int { return d.index(keys) + 1 }
 func decisiveHistory(r *rand.Rand, d draw) ([]operation, dimension) {
 	const attempts = 100
 	candidates := []dimension{
-		analysis, level, oracle, oracle, design, sources, timeouts, clockError, ties, initial, nilRead, onlyKey,
+		analysis, level, oracle, oracle, design, sources, timeouts, expiry, clockError, ties, initial, nilRead, onlyKey,
 	}
 	candidates = slices.DeleteFunc(candidates, d.isPlain)
 	// Most settings can change a verdict in only one direction. Some histories are therefore chosen without regard to

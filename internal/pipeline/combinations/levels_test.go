@@ -7,6 +7,7 @@ import "time"
 const (
 	stalenessBound = 5 * ms
 	maxStaleness   = "max-staleness:5ms"
+	pendingLimit   = 3 * ms
 	errorOfAll     = 4 * ms
 )
 
@@ -25,7 +26,7 @@ func (d *draw) clockErrorOf(o *operation) time.Duration {
 
 // A pair has what a level needs to say whether an operation a must come before an operation b.
 type pair struct {
-	realTime         bool // a returned before b started
+	realTime         bool // a returned or expired before b started
 	longAgo          bool // a returned more than stalenessBound before b started
 	session          bool // a came before b in their process
 	sameKey          bool
@@ -33,17 +34,21 @@ type pair struct {
 }
 
 func (d *draw) pairOf(a, b *operation, how reading) pair {
-	if a.pending {
-		return pair{}
+	gap := b.call - a.latest()
+	if a.pending && !d.isPlain(expiry) {
+		gap = b.call - (a.call + pendingLimit)
 	}
-	gap := b.call - a.ret
 	if d[clockError] != "by node" || a.node() != b.node() {
 		gap -= d.clockErrorOf(a) + d.clockErrorOf(b)
 	}
+	longAgo := gap > stalenessBound || gap == stalenessBound && d[ties] == "precede" && how == strictly
+	if a.pending && d[level] == maxStaleness && how != strictly { // this level counts only acknowledged writes
+		longAgo = false
+	}
 	return pair{
 		realTime: gap > 0 || gap == 0 && d[ties] == "precede",
-		longAgo:  gap > stalenessBound || gap == stalenessBound && d[ties] == "precede" && how == strictly,
-		session:  a.process == b.process && a.call < b.call,
+		longAgo:  longAgo,
+		session:  a.process == b.process && a.call < b.call && !a.pending,
 		sameKey:  a.key() == b.key(),
 		aWrites:  !a.isRead(),
 		bWrites:  !b.isRead(),

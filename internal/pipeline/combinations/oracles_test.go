@@ -165,7 +165,9 @@ func (s *scheme) compare(a, b hinted) pinyon.Ordering {
 
 func (s scheme) inGo() order.Oracle {
 	o := pinyon.NewOracle("go-"+s.name, func(a, b pinyon.Operation[any, any, struct{ N int }]) pinyon.Ordering {
-		return s.compare(hinted{a.Hints.N, a.ReadOnly, a.Call, a.Return}, hinted{b.Hints.N, b.ReadOnly, b.Call, b.Return})
+		first := hinted{a.Hints.N, a.ReadOnly, a.Call, a.Return}
+		second := hinted{b.Hints.N, b.ReadOnly, b.Call, b.Return}
+		return s.compare(first, second)
 	})
 	o.AllKeys = s.allKeys
 	return o

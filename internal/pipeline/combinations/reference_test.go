@@ -56,7 +56,7 @@ func operationsOn(ops []operation, key int) []operation {
 func passesAnalysis(d *draw, ops []operation, how reading) bool {
 	precedes := func(a, b *operation) bool {
 		p := d.pairOf(a, b, how)
-		return p.realTime || p.session && how == strictly
+		return p.realTime && !a.pending || p.session && how == strictly
 	}
 	for i := range ops {
 		o := &ops[i]

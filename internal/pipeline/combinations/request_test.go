@@ -51,6 +51,9 @@ func newRequest(d draw, ops []operation) *request {
 		byNode := jsonObject(field{"n1", nanoseconds(errorOfNode["n1"])}, field{"n2", nanoseconds(errorOfNode["n2"])})
 		q.header = append(q.header, field{"clock_error", byNode})
 	}
+	if !d.isPlain(expiry) {
+		q.state("pending-expires", pendingLimit.String(), field{"pending_expires", nanoseconds(pendingLimit)})
+	}
 	if !d.isPlain(ties) {
 		q.state("ties", d[ties], field{"ties", quoted(d[ties])})
 	}

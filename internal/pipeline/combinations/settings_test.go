@@ -62,10 +62,11 @@ var settings = []setting{
 	{flag: "max-states", option: "MaxStates", engineOption: "MaxStates"},
 	{flag: "workers", option: "Workers", engineOption: "Workers"},
 	{flag: "debug", option: "Debug", engineOption: "Debug"},
-	{flag: "keep-going", option: "KeepGoing"},
+	{flag: "keep-going", option: "Following.KeepGoing"},
 	{flag: "pending-expires", option: "PendingExpires"},
 
 	{option: "InitUnknown", whyNoFlag: "it is a value of --init"},
+	{option: "Following.PendingExpires", whyNoFlag: "it is the default of PendingExpires"},
 	{engineOption: "HasOnlyKey", whyNoFlag: "it comes with --key"},
 	{flag: "together", option: "Together", whyNoFlag: "it comes with a second file"},
 	{flag: "follow", option: "Following", whyNoFlag: byTheWay},
@@ -83,8 +84,8 @@ var settings = []setting{
 	{option: "NoAdvice", engineOption: "NoAdvice", whyNoFlag: onlyOutput},
 	{option: "Progress", engineOption: "Progress", whyNoFlag: onlyOutput},
 	{option: "ViolationFound", whyNoFlag: onlyOutput},
-	{option: "Violation", whyNoFlag: onlyOutput},
-	{flag: "metrics", option: "Totals", whyNoFlag: onlyOutput},
+	{option: "Following.Violation", whyNoFlag: onlyOutput},
+	{flag: "metrics", option: "Following.Totals", whyNoFlag: onlyOutput},
 	{engineOption: "Mute", whyNoFlag: onlyOutput},
 	{flag: "color", whyNoFlag: onlyOutput},
 	{flag: "counterexample", whyNoFlag: onlyOutput},
@@ -110,7 +111,7 @@ func (q *request) options() (o pinyon.Options) {
 			o.InitUnknown = true
 			continue
 		}
-		name := settingOf(flag.name).option
+		name := strings.TrimPrefix(settingOf(flag.name).option, "Following.")
 		option := reflect.ValueOf(&o).Elem().FieldByName(name)
 		if !option.IsValid() {
 			option = reflect.ValueOf(&o.Following).Elem().FieldByName(name)
@@ -179,7 +180,10 @@ func TestEverySettingIsKnown(t *testing.T) {
 	for _, match := range flagLine.FindAllStringSubmatch(help.String(), -1) {
 		flags = append(flags, match[1])
 	}
-	options := append(exportedFields[pinyon.Options](), exportedFields[pinyon.Following]()...)
+	options := exportedFields[pinyon.Options]()
+	for _, name := range exportedFields[pinyon.Following]() {
+		options = append(options, "Following."+name)
+	}
 	compare("the flag --", flags, func(s setting) string { return s.flag })
 	compare("pinyon.Options.", options, func(s setting) string { return s.option })
 	compare("consistency.Options.", exportedFields[consistency.Options](), func(s setting) string {
