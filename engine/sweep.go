@@ -145,11 +145,11 @@ func (j *job) explainSweep(s *sweep.Sweep) *spec.Explanation {
 	problem := j.problem()
 	problem.NoPins = true
 	e := Explain(problem, Result{Kind: spec.Violation, Deepest: ops, DeepestState: j.statesAfter(ops)}, s.Stuck())
-	if all := s.Configurations(); len(all) <= maxKeptConfigurations {
-		e.Configurations = algo.Map(all, func(c sweep.Configuration) spec.Configuration {
-			return spec.Configuration{State: spec.DescribeState(j.Machine, c.State), Placed: c.Placed}
-		})
-	}
+	all := s.Configurations()
+	all = all[:min(len(all), maxKeptConfigurations)]
+	e.Configurations = algo.Map(all, func(c sweep.Configuration) spec.Configuration {
+		return spec.Configuration{State: spec.DescribeState(j.Machine, c.State), Placed: c.Placed}
+	})
 	return e
 }
 

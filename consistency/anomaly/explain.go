@@ -111,6 +111,8 @@ type explainer struct {
 	mayHaveMoreSevere, mayHaveSmallerCore bool
 	// reliesOnHints says that a check of a core is either decided at once or hopeless; see findRelianceOnHints.
 	reliesOnHints bool
+	// needsAllUpdates says that no smaller core was looked for.
+	needsAllUpdates bool
 }
 
 func (c *Case) newExplainer(b budget.Budget, p *spec.Part) *explainer {

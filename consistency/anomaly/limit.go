@@ -60,6 +60,9 @@ func (e *explainer) statesPerCheck(p *spec.Part) int64 {
 // tellWithinLimit returns the story of the part p.
 func (e *explainer) tellWithinLimit(p *spec.Part) *story {
 	c := e.c
+	if s := e.fromConfigurations(p); s != nil {
+		return s
+	}
 	if s := e.alongLog(p); s != nil {
 		return s
 	}

@@ -189,7 +189,7 @@ func (e *explainer) omitted(size, shown int) string {
 	switch {
 	case size <= shown:
 		return ""
-	case e.core.whole && e.reliesOnHints:
+	case e.core.whole && (e.reliesOnHints || e.needsAllUpdates):
 		return fmt.Sprintf("Only some of the %d operations are shown, "+
 			"since a result may depend on all earlier updates.", size)
 	case e.core.whole:

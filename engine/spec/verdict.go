@@ -280,8 +280,8 @@ type Explanation struct {
 	// AtReturn: the history up to the return of Op, and no further, is already
 	// impossible, and up to the return before it, it is possible.
 	AtReturn bool
-	// Configurations are the ways in which the history can stand when Op returns, if the decider knows them all and
-	// they are at most a thousand. In none of them can Op come next.
+	// Configurations are the ways in which the history can stand when Op returns, if the decider knows them. Only the
+	// first thousand are kept. In none of them can Op come next.
 	Configurations []Configuration
 }
 
