@@ -33,9 +33,12 @@ func StartModelProgram(command []string, debug io.Writer) (*ModelProgram, error)
 		return nil, errs.Usagef("the command of the model program is empty")
 	}
 	redact.Learn(redact.InArguments(command)...)
-	start := func() (modelprogram.Process, error) { return startPiped(command, debug) }
+	started, err := startPiped(command, debug)
+	if err != nil {
+		return nil, errs.Usagef("model program: %w", err)
+	}
 	shown := phrase.Join(phrase.Each(command, Redact), " ", phrase.ShellWord)
-	program, err := modelprogram.Connect(start, "`"+shown+"`", debug != nil)
+	program, err := modelprogram.Connect(started, "`"+shown+"`", debug != nil)
 	if err != nil {
 		return nil, err
 	}
@@ -87,19 +90,22 @@ func startPiped(command []string, log io.Writer) (modelprogram.Process, error) {
 			}
 		})
 	}()
-	var once sync.Once
-	var status string
-	stop := func(grace time.Duration) string {
-		once.Do(func() {
-			status = child.Stop(grace)
-			// Without a supervisor, a daemon that the program has started may still hold the pipes.
-			time.AfterFunc(time.Second, func() {
-				stdout.Close()
-				stderr.Close()
-			})
-			<-copied
+	stop := sync.OnceValue(func() string {
+		status := child.Stop(time.Second)
+		// Without a supervisor, a daemon that the program has started may still hold the pipes.
+		time.AfterFunc(time.Second, func() {
+			stdout.Close()
+			stderr.Close()
 		})
+		<-copied
 		return status
-	}
-	return modelprogram.Process{Stdin: child.Stdin, Stdout: stdout, Stop: stop, Stderr: tail}, nil
+	})
+	return modelprogram.Process{
+		Stdin:   child.Stdin,
+		Stdout:  stdout,
+		Stderr:  tail,
+		Stop:    stop,
+		Kill:    func() { child.Stop(0) },
+		Restart: func() (modelprogram.Process, error) { return startPiped(command, log) },
+	}, nil
 }

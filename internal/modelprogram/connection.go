@@ -20,9 +20,12 @@ import (
 type Process struct {
 	Stdin  io.WriteCloser
 	Stdout io.Reader // it ends when the program does
-	// Stop gives the program the time grace to exit, and then kills it and all that it has started. It returns the
+	// Stop gives the program a moment to exit, and then kills it and all that it has started. It returns the
 	// exit status, or "" if the program had to be killed. It may be called more than once, and concurrently.
-	Stop func(grace time.Duration) (status string)
+	Stop func() (status string)
+	// Kill ends the program at once, and Restart starts another like it. Without them, no step is interrupted.
+	Kill    func()
+	Restart func() (Process, error)
 	// Stderr has the end of the program's standard error, which is complete once Stop has returned.
 	Stderr *Tail
 }
@@ -34,7 +37,6 @@ const (
 	defaultTimeout = 10 * time.Second // for one reply
 	maxReplyBytes  = 16 << 20
 	maxTailBytes   = 4000
-	exitGrace      = time.Second // from the end of its input until a program is killed
 	// replyGrace is how long a program may go on with a request whose context is done. Most steps end within it, which
 	// spares the program a restart.
 	replyGrace = 500 * time.Millisecond
@@ -98,7 +100,7 @@ func (c *connection) watch() {
 		}
 		c.countWait(tick)
 		if c.interrupted.Load() {
-			c.Stop(0)
+			c.Kill()
 		}
 		if c.interrupted.Load() || c.timedOut.Load() {
 			c.stop()
@@ -115,7 +117,7 @@ func (c *connection) countWait(tick time.Duration) {
 		return
 	}
 	c.wait.timeLeft -= tick
-	if c.wait.ctx.Err() != nil {
+	if c.wait.ctx.Err() != nil && c.Kill != nil {
 		c.wait.graceLeft -= tick
 	}
 	c.timedOut.Store(c.wait.timeLeft < 0)
@@ -131,7 +133,7 @@ func (c *connection) setWait(w wait) {
 // stop ends the program's input and then the program. It returns what Process.Stop does.
 func (c *connection) stop() string {
 	_ = c.Stdin.Close() // it may be closed already
-	return c.Stop(exitGrace)
+	return c.Stop()
 }
 
 // errTooLong is the error of readLine for a line of more than maxReplyBytes.

@@ -28,7 +28,6 @@ const (
 type Program struct {
 	command string // for messages
 	debug   bool
-	start   func() (Process, error)
 	timeout time.Duration // for one reply
 	description
 
@@ -45,32 +44,25 @@ type Program struct {
 	failure        error    // how the program broke the protocol, or nil
 }
 
-// Connect starts a program, and asks it to describe its model. It calls start again after an interrupted step. command
-// is the command line, for messages. With debug, Settle asks for each step a second time. After an error the process
-// has been stopped.
-func Connect(start func() (Process, error), command string, debug bool) (*Program, error) {
+// Connect asks a process to describe its model. command is its command line, for messages. With debug, Settle asks
+// for each step a second time. After an error the process has been stopped.
+func Connect(process Process, command string, debug bool) (*Program, error) {
 	timeout, err := replyTimeout()
 	if err != nil {
+		_ = process.Stdin.Close()
+		process.Stop()
 		return nil, errs.In(errs.ErrOptions, err)
 	}
-	p := &Program{command: command, debug: debug, start: start, timeout: timeout}
-	p.description, err = p.open(context.Background())
-	if err == nil {
-		return p, nil
+	p := &Program{command: command, debug: debug, timeout: timeout}
+	p.description, err = p.open(context.Background(), process)
+	if err != nil {
+		return nil, p.Close()
 	}
-	if p.connection != nil {
-		close(p.connection.closed)
-	}
-	return nil, err
+	return p, nil
 }
 
-// open starts a process, and returns its description.
-func (p *Program) open(ctx context.Context) (d description, err error) {
-	process, err := p.start()
-	if err != nil {
-		p.failure = errs.Usagef("model program: %w", err)
-		return d, p.failure
-	}
+// open connects p to a new process, and returns its description.
+func (p *Program) open(ctx context.Context, process Process) (d description, err error) {
 	p.connection = newConnection(process, p.timeout)
 	// The answers of two processes are not mixed, since each may write a state in its own way.
 	p.recent = map[string]answer{}

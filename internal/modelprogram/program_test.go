@@ -36,7 +36,7 @@ func replies(text string) func(string) string { return func(string) string { ret
 
 // connect starts f.
 func (f *fake) connect(t *testing.T) (*Program, error) {
-	return Connect(func() (Process, error) { return f.start(t), nil }, "fake", f.debug)
+	return Connect(f.start(t), "fake", f.debug)
 }
 
 func (f *fake) start(t *testing.T) Process {
@@ -66,13 +66,14 @@ func (f *fake) start(t *testing.T) Process {
 			}
 		}
 	}()
-	stop := func(time.Duration) string {
+	stop := func() string {
 		stdin.Close()
 		out.Close()
 		<-ended
 		return "exit status 1"
 	}
-	return Process{Stdin: stdin, Stdout: stdout, Stop: stop, Stderr: log}
+	restart := func() (Process, error) { return f.start(t), nil }
+	return Process{Stdin: stdin, Stdout: stdout, Stop: stop, Kill: func() { stop() }, Restart: restart, Stderr: log}
 }
 
 // check checks a history against f. The lines of the history follow its header.

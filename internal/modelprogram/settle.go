@@ -81,7 +81,11 @@ func (p *Program) restartIfKilled(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return errInterrupted
 	}
-	if _, err := p.open(ctx); err != nil {
+	process, err := p.connection.Restart()
+	if err != nil {
+		return p.fail(describeRequest, fmt.Errorf("could not be started again after a slow step: %w", err))
+	}
+	if _, err := p.open(ctx, process); err != nil {
 		return err
 	}
 	for _, batch := range p.unsettled {

@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"pinyon"
 	"pinyon/internal/modelprogram"
@@ -71,10 +70,9 @@ func startKV(t *testing.T, keys string) pinyon.Definitions {
 	requests, stdin := io.Pipe()
 	stdout, replies := io.Pipe()
 	go kvProgram(t, keys, requests, replies)
-	process := modelprogram.Process{
-		Stdin: stdin, Stdout: stdout, Stop: func(time.Duration) string { return "" }, Stderr: &modelprogram.Tail{},
-	}
-	p, err := modelprogram.Connect(func() (modelprogram.Process, error) { return process, nil }, "kv", false)
+	p, err := modelprogram.Connect(modelprogram.Process{
+		Stdin: stdin, Stdout: stdout, Stop: func() string { return "" }, Stderr: &modelprogram.Tail{},
+	}, "kv", false)
 	if err != nil {
 		t.Fatal(err)
 	}
