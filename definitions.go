@@ -127,7 +127,9 @@ type Operation[In, Out, Hints any] struct {
 
 	Name, Key, Process, Node string
 	// Call and Return count from the start of the run. The Return of a pending operation is over a century away.
-	// A clock error moves Call back and Return forward, as in [Times].
+	// A clock error moves Call back and Return forward, as in [Times]. Since a hint may come from any clock, the
+	// function of an oracle is then asked twice, with all times earlier and later, and must give the same answer to
+	// order the pair. It sees two operations of one process at their recorded distance.
 	Call, Return time.Duration
 
 	Pending   bool // it may or may not have taken effect, as after a timeout
@@ -167,13 +169,12 @@ func NewOracle[In, Out, Hints any](name string, compare func(a, b Operation[In, 
 		if err != nil {
 			return err
 		}
+		compareAt := allowingForClocks(v, ops, compare)
 		probe := readOnlyProbe{isOn: v.Read == nil, compare: func(read, other int32) Ordering {
-			asRead := ops[read]
-			asRead.ReadOnly = true
-			return compare(asRead, ops[other])
+			return compareAt(read, other, true)
 		}}
 		err = addComparison(v, rules, reader, names, func(a, b int32) Ordering {
-			answer := compare(ops[a], ops[b])
+			answer := compareAt(a, b, ops[a].ReadOnly)
 			if probe.isOn && !v.Info[a] {
 				probe.try(a, b, answer)
 			}
@@ -186,6 +187,47 @@ func NewOracle[In, Out, Hints any](name string, compare func(a, b Operation[In, 
 		return err
 	}
 	return order.Oracle{Name: name, Hints: names, Order: order.ByRecordedKeys(addOrder)}
+}
+
+// allowingForClocks returns a function that compares two of ops, and gives only an answer that holds however wrong the
+// clocks of v are. isRead takes the place of the ReadOnly of a.
+func allowingForClocks[In, Out, Hints any](
+	v *history.View, ops []Operation[In, Out, Hints], compare func(a, b Operation[In, Out, Hints]) Ordering,
+) func(a, b int32, isRead bool) Ordering {
+	clock := v.Clock().OfTimes()
+	exact := clock.Exact()
+	return func(a, b int32, isRead bool) Ordering {
+		first := ops[a]
+		second := ops[b]
+		first.ReadOnly = isRead
+		if clock.OutsideSkew() == 0 {
+			return compare(first, second)
+		}
+		intervals := clock
+		shift := clock.OutsideError()
+		if v.Process[a] == v.Process[b] {
+			intervals = exact
+			shift = clock.OutsideSkew()
+		}
+		compareShifted := func(by int64) Ordering {
+			first.Call, first.Return = shiftedInterval(intervals, a, by)
+			second.Call, second.Return = shiftedInterval(intervals, b, by)
+			return compare(first, second)
+		}
+		if answer := compareShifted(shift); answer != Unordered && answer == compareShifted(-shift) {
+			return answer
+		}
+		return Unordered
+	}
+}
+
+// shiftedInterval returns the Interval of op, moved by some nanoseconds.
+func shiftedInterval(clock *history.Clock, op int32, by int64) (call, ret time.Duration) {
+	earliestCall, latestReturn := clock.Interval(int(op))
+	if latestReturn != history.Never {
+		latestReturn += by
+	}
+	return time.Duration(earliestCall + by), time.Duration(latestReturn)
 }
 
 // readOnlyProbe finds out whether the function of an oracle loses hard order because the model has no ReadOnly, which

@@ -5,6 +5,7 @@ package history
 // (internal/leveldef), since they must be able to find a mistake in this one.
 
 import (
+	"cmp"
 	"iter"
 	"maps"
 	"math"
@@ -15,7 +16,7 @@ import (
 // by its index in the View or the Raw that made the Clock.
 //
 // In a history that is ordered by its lines, the positions of the events take the place of their times, except in
-// Interval. Such a history has no clock error.
+// Interval. Positions have no error, so only Interval and OfTimes then allow for one.
 //
 // If the error is given by node, ReturnedBefore is not an interval order: the operation that returned last need not be
 // the last to precede another. That does hold among the operations of one Group, so code that sorts operations by
@@ -26,16 +27,19 @@ type Clock struct {
 	lines            []Origin // the positions of the events, for a Raw that is ordered by them
 	ties             Ties
 
-	skew        int64 // see MaxSkew
-	outsideSkew int64
-	node        []int32 // the node of each operation; nil if all are in group 0
-	nodeError   []int64 // by group; nil unless the error is given by node
+	skew         int64 // see MaxSkew
+	outsideSkew  int64
+	outsideError int64
+	node         []int32 // the node of each operation; nil if all are in group 0
+	nodeError    []int64 // by group; nil unless the error is given by node
+
+	ofTimes *Clock // see OfTimes; nil unless the history has times, but is ordered by its lines
 }
 
 // Clock returns the clock of the operations of v.
 func (v *View) Clock() *Clock {
 	c := &Clock{invoke: v.Invoke, returned: v.Return, call: v.Call, ret: v.Ret, ties: v.Ties}
-	c.setError(v.ClockError, v.Order, v.Node, v.NodeName)
+	c.setError(v.ClockError, v.Order, v.Untimed, v.Node, v.NodeName)
 	return c
 }
 
@@ -49,18 +53,23 @@ func (h *Raw) Clock() *Clock {
 	if len(names) == 0 {
 		names = []string{""}
 	}
-	c.setError(h.Header.ClockError, h.Order, h.node.code, names)
+	c.setError(h.Header.ClockError, h.Order, h.Untimed, h.node.code, names)
 	return c
 }
 
 // setError gives c the error e. node has the node of each operation, as an index into names.
-func (c *Clock) setError(e ClockError, order OrderBy, node []int32, names []string) {
+func (c *Clock) setError(e ClockError, order OrderBy, untimed bool, node []int32, names []string) {
 	if order == ByLine {
+		if !untimed {
+			c.ofTimes = &Clock{invoke: c.invoke, returned: c.returned, call: c.invoke, ret: c.returned, ties: c.ties}
+			c.ofTimes.setError(e, ByTime, untimed, node, names)
+		}
 		return
 	}
 	if e.ByNode == nil {
 		c.skew = e.All
 		c.outsideSkew = e.All
+		c.outsideError = e.All - e.All/2
 		return
 	}
 	c.node = node
@@ -72,6 +81,9 @@ func (c *Clock) setError(e ClockError, order OrderBy, node []int32, names []stri
 		c.skew = sumOfWorstTwo(slices.Values(c.nodeError))
 	}
 	c.outsideSkew = sumOfWorstTwo(maps.Values(e.ByNode))
+	for _, ns := range e.ByNode {
+		c.outsideError = max(c.outsideError, ns)
+	}
 }
 
 // sumOfWorstTwo returns how far clocks with these errors may differ, since two may be wrong in opposite directions.
@@ -88,6 +100,9 @@ func sumOfWorstTwo(errors iter.Seq[int64]) (sum int64) {
 func (c *Clock) Exact() *Clock {
 	return &Clock{invoke: c.invoke, returned: c.returned, call: c.call, ret: c.ret, lines: c.lines, ties: c.ties}
 }
+
+// OfTimes returns the clock that goes by the recorded times and their error, even if lines decide the order.
+func (c *Clock) OfTimes() *Clock { return cmp.Or(c.ofTimes, c) }
 
 // ByNode reports whether each node has an error of its own.
 func (c *Clock) ByNode() bool { return c.nodeError != nil }
@@ -106,6 +121,9 @@ func (c *Clock) MaxSkew() int64 { return c.skew }
 // OutsideSkew is MaxSkew for a time that may come from any clock that the history names, such as that of a note, of
 // a hint, or of an operation that has not been read yet.
 func (c *Clock) OutsideSkew() int64 { return c.outsideSkew }
+
+// OutsideError returns how far such a time may be off, if it is compared with an Interval.
+func (c *Clock) OutsideError() int64 { return c.outsideError }
 
 // Skew returns how far the clocks that timed the operations a and b may differ.
 func (c *Clock) Skew(a, b int) int64 {
@@ -161,7 +179,7 @@ func (c *Clock) Gap(a, b int) int64 { return c.invoke[b] - c.returned[a] - c.Ske
 // returned, in nanoseconds. The latter is Never if i is pending. The distance between two intervals allows for the
 // clock error, even if both are of one node. So where both operations are at hand, ReturnedBefore and Gap know more.
 func (c *Clock) Interval(i int) (earliestCall, latestReturn int64) {
-	return c.widen(i, c.invoke[i], c.returned[i])
+	return c.OfTimes().widen(i, c.invoke[i], c.returned[i])
 }
 
 // Bounds is Interval on the scale of CallTime and ReturnTime.

@@ -198,3 +198,41 @@ func TestEveryCheckGivesTimesWithClockError(t *testing.T) {
 		}
 	}
 }
+
+func TestModelGetsClockErrorIfLinesDecideTheOrder(t *testing.T) {
+	const text = `{:process 0 :type :invoke :f :acquire :value nil :time 1000}
+{:process 0 :type :ok :f :acquire :value true :time 1001}
+{:process 1 :type :invoke :f :acquire :value nil :time 1090}
+{:process 1 :type :ok :f :acquire :value true :time 1091}
+`
+	o := pinyon.Options{Model: "lease:ttl=100ns", ClockError: new(50 * time.Nanosecond)}
+	wantWarning(t, checkTimed(t, text, o), pinyon.Consistent, "no effect on the order of events")
+	*o.ClockError = 0
+	wantWarning(t, checkTimed(t, text, o), pinyon.Violation, "")
+}
+
+func TestOraclesInGoAndYAMLAllowForTheSameClockError(t *testing.T) {
+	inSession := func(a, b seqOperation) bool { return a.Process == b.Process && a.Return < b.Call }
+	beforeHint := func(a, b seqOperation) bool { return a.Return < time.Duration(b.Hints.Seq) }
+	for _, c := range []struct {
+		rule               string
+		before             func(a, b seqOperation) bool
+		reader, clockError string
+		want               pinyon.Kind
+	}{
+		{"a.process == b.process && a.return < b.invoke", inSession, "0", "9000", pinyon.Violation},
+		{"a.return < b.seq", beforeHint, "1", "488", pinyon.Violation},
+		{"a.return < b.seq", beforeHint, "1", "490", pinyon.Consistent},
+		{"a.return < b.seq", beforeHint, "0", "490", pinyon.Consistent},
+	} {
+		text := historyOfNodes(`"model":"register","level":"serializable","clock_error":`+c.clockError,
+			`a 0 "f":"write","in":1,"hints":{"seq":0}`, `a 500 "f":"read","out":null,"hints":{"seq":500}`,
+			`a 50000 "f":"read","out":1,"hints":{"seq":50000}`)
+		text = strings.Replace(text, `"process":1`, `"process":`+c.reader, 1)
+		for _, o := range []pinyon.Options{seqFile(t, "hard: ['"+c.rule+"']"), withSeqOracle(false, c.before)} {
+			if r := checkTimed(t, text, o); r.Kind != c.want {
+				t.Errorf("%s, clock error %s: %v", c.rule, c.clockError, r)
+			}
+		}
+	}
+}

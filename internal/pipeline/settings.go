@@ -52,7 +52,9 @@ type setting struct {
 
 var settings = []setting{
 	{"Options.Ties", "--ties", aboutTimes, func(g given) bool { return g.Ties != "" }},
-	{"Options.ClockError", "--clock-error", aboutTimes, func(g given) bool { return g.ClockError != nil }},
+	{"Options.ClockError", "--clock-error", aboutTimes, func(g given) bool {
+		return g.ClockError != nil && *g.ClockError != 0
+	}},
 	{"Header.ClockError", "the header's clock_error", aboutTimes, func(g given) bool {
 		e := g.header.ClockError
 		return g.ClockError == nil && (e.All != 0 || e.ByNode != nil) && !isOfRun(g.header)

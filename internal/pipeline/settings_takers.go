@@ -5,6 +5,7 @@ package pipeline
 
 import (
 	"cmp"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -117,6 +118,10 @@ func (r *Result) noteIdleSettings(o *Options, h *history.Header, v *history.View
 		}
 		if why := r.whyIdle(s, v); why != "" {
 			brief := s.shown + " had no effect"
+			// A model or an oracle that reads the times still allows for their error.
+			if strings.HasSuffix(s.field, ".ClockError") && v.Order == history.ByLine && !v.Untimed {
+				brief += " on the order of events"
+			}
 			warnings = append(warnings, spec.Warning{Brief: brief, Text: brief + ", because " + why})
 		}
 	}

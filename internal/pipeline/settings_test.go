@@ -67,7 +67,8 @@ func TestIdleSettingsAreReported(t *testing.T) {
 		r := checkTimed(t, c.text, c.options)
 		idle := ""
 		for _, w := range r.Report.Verdict.Warnings {
-			idle += strings.TrimSuffix(w.Brief, " had no effect")
+			setting, _, _ := strings.Cut(w.Brief, " had no effect")
+			idle += setting
 		}
 		if idle != c.idle || r.Kind != pinyon.Consistent || idle != "" && r.Report.Rules.ClockError != "0s" {
 			t.Errorf("want a pass with the idle setting %q, got %v\n%s", c.idle, r, c.text)

@@ -136,7 +136,7 @@ func (r *Rule) Bind(v *history.View) (*Bound, error) {
 			return nil, s.err
 		}
 	}
-	r = r.allowingFor(v.Clock())
+	r = r.allowingFor(v.Clock().OfTimes())
 	return &Bound{r, bindQuantified(quants, r.root, v), v, quants}, nil
 }
 

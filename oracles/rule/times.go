@@ -30,22 +30,26 @@ func (r *Rule) allowingFor(clock *history.Clock) *Rule {
 		}
 	}
 	certain := *r
-	certain.root = r.root.allowingFor(clock, negated)
+	certain.root = r.root.allowingFor(clock, negated, false)
 	return &certain
 }
 
 // allowingFor is Rule.allowingFor for a part of a rule. negated says that the rule needs this part to be false.
-func (c *cond) allowingFor(clock *history.Clock, negated bool) *cond {
+// oneProcess says that it matters only for two operations of one process, whose times are in their true order.
+func (c *cond) allowingFor(clock *history.Clock, negated, oneProcess bool) *cond {
 	if c == nil {
 		return nil
 	}
 	if c.cmp == nil {
 		negated = negated != (c.op == token.NOT)
-		return &cond{op: c.op, l: c.l.allowingFor(clock, negated), r: c.r.allowingFor(clock, negated), text: c.text}
+		oneProcess = oneProcess || c.needsOneProcess()
+		left := c.l.allowingFor(clock, negated, oneProcess)
+		right := c.r.allowingFor(clock, negated, oneProcess)
+		return &cond{op: c.op, l: left, r: right, text: c.text}
 	}
 	timed := c.cmp.l.timedSides() | c.cmp.r.timedSides()
 	// A test of equality identifies an operation by its time, and does not ask which came first.
-	if timed == 0 || c.sides() != sideBoth || equality(c.cmp.op) {
+	if timed == 0 || c.sides() != sideBoth || equality(c.cmp.op) || oneProcess && timed == sideBoth {
 		return c
 	}
 	shifted := func(direction int64) *cond {
@@ -63,6 +67,15 @@ func (c *cond) allowingFor(clock *history.Clock, negated bool) *cond {
 		both.op = token.LOR
 	}
 	return both
+}
+
+// needsOneProcess reports whether c is a.process == b.process, or a conjunction that includes it.
+func (c *cond) needsOneProcess() bool {
+	if c.cmp == nil {
+		return c.op == token.LAND && (c.l.needsOneProcess() || c.r.needsOneProcess())
+	}
+	isProcess := func(o *operand) bool { return o.built && o.name == "process" }
+	return c.cmp.op == token.EQL && isProcess(c.cmp.l) && isProcess(c.cmp.r) && c.sides() == sideBoth
 }
 
 // isTime reports whether o is the field invoke or return.

@@ -139,7 +139,7 @@ func (d *draw) mayStayUnknown() bool {
 
 // sayTheSame reports whether two phrasings tell the checker the same, even where the manual leaves the verdict open.
 func sayTheSame(a, b draw) bool {
-	if a[oracle] == "times" && a[clockError] == "by node" { // see oracleOrders
+	if a[oracle] == "times" && !a.isPlain(clockError) { // see oracleOrders
 		return a[oracleForm] == b[oracleForm]
 	}
 	if !a.meets(storeOracle) {

@@ -137,7 +137,10 @@ func (s *search) oracleOrders(scheme *scheme, a, b *operation) bool {
 	if a.number == 0 || b.number == 0 || scheme.scope(a) != scheme.scope(b) {
 		return false
 	}
-	// A rule compares the times of one node exactly, whereas a function gets one widened interval for each operation.
+	// A function compares the times of one process exactly, and a rule those of one node.
+	if scheme.name == "times" && s.d[oracleForm] == "Go" && a.process == b.process {
+		return a.latest() < b.call
+	}
 	if scheme.name == "times" && s.d[oracleForm] != "Go" && s.d[clockError] == "by node" && a.node() == b.node() {
 		return a.latest() < b.call
 	}
