@@ -33,6 +33,9 @@ const (
 	positionsShared = "shared" // several writes may have one number, as in a batch
 )
 
+// restartAtLowest is the form of deletesRestart that a check tries unasked, and then records in its proof.
+const restartAtLowest = deletes + "=restart-lowest"
+
 var designSettings = []string{idleWrites, deletes, positions}
 
 // design says how a store numbers its writes. An empty field has not been stated.
@@ -43,6 +46,8 @@ type design struct {
 	// putsCount qualifies idleSame: a write that stores a value gets a new number even if it is the same value, as in
 	// etcd.
 	putsCount bool
+	// hasOneStart qualifies deletesRestart: every new key gets the same number, which is the lowest.
+	hasOneStart bool
 	// neverRestarts says that the numbers are positions in the log of the whole store, which no delete sets back.
 	neverRestarts bool
 	// positionsAreStated says that positions is not just the default of a built-in oracle, which a batch would refute.
@@ -108,6 +113,10 @@ func (d *document) oracle(base order.Oracle) order.Oracle {
 	o.WithSettings = func(settings []string) (order.Oracle, error) {
 		stated := *d
 		for _, setting := range settings {
+			if setting == restartAtLowest {
+				stated.design.hasOneStart = true
+				setting = deletes + "=" + deletesRestart
+			}
 			name, value, err := parseSetting(setting, designSettings, d.choices)
 			if err != nil {
 				return order.Oracle{}, err
@@ -196,6 +205,8 @@ func (d *document) openAssumptions() (open []order.Assumption) {
 				Setting: deletes + "=" + deletesRestart,
 				Text:    "deleting a key resets its " + hint,
 				Applies: d.testOfDeletes(keyNumbers.mayAlwaysRestart),
+				WhyNot:  d.whyNoRestarts,
+				Guess:   restartAtLowest,
 			})
 		}
 		open = append(open, goesOn)

@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // highestUsualStart is the highest number that real stores give to a new key: ZooKeeper gives 0, and etcd gives 1.
@@ -39,13 +40,39 @@ func (d *document) keyNumbersIn(v *history.View, effects *writeEffects) keyNumbe
 // testOfDeletes returns an order.Alternative.Applies that needs a delete, and numbers that pass the test.
 func (d *document) testOfDeletes(test func(keyNumbers) bool) func(*history.View) bool {
 	return func(recorded *history.View) bool {
-		if recorded.Read == nil {
-			return false
-		}
-		v, _ := d.readHints(order.WithRecordedKeys(recorded))
-		effects := effectsOfWrites(v)
-		return effects.hasDelete && test(d.keyNumbersIn(v, effects))
+		k, hasDelete := d.numbersAroundDeletes(recorded)
+		return hasDelete && test(k)
 	}
+}
+
+// numbersAroundDeletes returns the numbers of a history, if it has a delete.
+func (d *document) numbersAroundDeletes(recorded *history.View) (_ keyNumbers, hasDelete bool) {
+	if recorded.Read == nil {
+		return keyNumbers{}, false
+	}
+	v, _ := d.readHints(order.WithRecordedKeys(recorded))
+	effects := effectsOfWrites(v)
+	if !effects.hasDelete {
+		return keyNumbers{}, false
+	}
+	return d.keyNumbersIn(v, effects), true
+}
+
+// whyNoRestarts is the order.Alternative.WhyNot of deletesRestart.
+func (d *document) whyNoRestarts(v *history.View) string {
+	k, hasDelete := d.numbersAroundDeletes(v)
+	if !hasDelete {
+		return ""
+	}
+	key := k.keyThatGoesOn(k.start())
+	if key < 0 {
+		return ""
+	}
+	name := "the key"
+	if k.v.KeyName[key] != "" {
+		name = "key " + phrase.Printable(k.v.KeyName[key])
+	}
+	return "the numbers of " + name + " do not go back to a common start when it is deleted"
 }
 
 // lastHint returns the column of the last hint that places a completed operation, such as the counter that follows a
@@ -78,20 +105,29 @@ func (k keyNumbers) isZero(op int32) bool {
 	return algo.All(numbers(hint, op, &one), func(number int64) bool { return number <= 0 })
 }
 
-// storesValue reports whether op is a write after which its key certainly exists.
+// storesValue reports whether op is a write after which its key exists.
 func (k keyNumbers) storesValue(op int32) bool {
+	if k.effects.keepsByName[op] && k.effects.stores[op] == history.Absent {
+		// The model does not say. A write that was refused on an absent key would have no positive number.
+		number, _ := k.counter(op)
+		return number > 0
+	}
 	return k.effects.removal[op] == history.Keeps &&
 		(k.effects.change[op] >= history.Writes || k.effects.stores[op] != history.Absent)
 }
 
-// start returns the lowest number with which any value was stored, or math.MaxInt64. If numbers start again, a new key
-// gets no higher one.
+// start returns the highest number that a new key can get, if all get the same. That is at most the lowest number with
+// which any value was stored.
 func (k keyNumbers) start() int64 {
 	start := int64(math.MaxInt64)
 	for op := range int32(k.v.N) {
 		if number, ok := k.counter(op); ok && k.storesValue(op) {
 			start = min(start, number)
 		}
+	}
+	// If an unusual number is not the start, the true one may be hidden in writes that have no number.
+	if start > highestUsualStart && k.keyThatGoesOn(start) >= 0 {
+		return highestUsualStart
 	}
 	return start
 }
@@ -105,9 +141,9 @@ func (k keyNumbers) cannotStart() []bool {
 	})
 }
 
-// hasAbsentKeyAbove reports whether a read found no key, and yet reported a number above the limit.
-func (k keyNumbers) hasAbsentKeyAbove(limit int64) bool {
-	return slices.ContainsFunc(k.v.Positions(), func(op int32) bool {
+// hasAbsentKeyAbove reports whether a read among ops found no key, and yet reported a number above the limit.
+func (k keyNumbers) hasAbsentKeyAbove(ops []int32, limit int64) bool {
+	return slices.ContainsFunc(ops, func(op int32) bool {
 		number, ok := k.counter(op)
 		return ok && number > limit && k.v.Read[op] && k.v.Effect(op).Finds == history.Null
 	})
@@ -149,16 +185,19 @@ func (k keyNumbers) withoutZeros() *history.View {
 
 // mayReportZero reports whether the history looks like that of a store in which every deleted key has the number zero.
 func (k keyNumbers) mayReportZero() bool {
-	return slices.Contains(k.zerosOfDeletedKeys(), true) && !k.hasAbsentKeyAbove(0)
+	return slices.Contains(k.zerosOfDeletedKeys(), true) && !k.hasAbsentKeyAbove(k.v.Positions(), 0)
 }
 
 // mayAlwaysRestart reports whether the history looks like that of a store in which every delete makes the numbers of
 // its key start again.
-func (k keyNumbers) mayAlwaysRestart() bool {
-	start := k.start()
+func (k keyNumbers) mayAlwaysRestart() bool { return k.keyThatGoesOn(k.start()) < 0 }
+
+// keyThatGoesOn returns the first key whose numbers cannot always have started again at start, or -1.
+func (k keyNumbers) keyThatGoesOn(start int64) int {
 	realTime := realTimeOf(k.v)
-	return !k.hasAbsentKeyAbove(start) &&
-		algo.All(k.v.Keys(), func(ops []int32) bool { return k.keyMayAlwaysRestart(ops, start, realTime) })
+	return slices.IndexFunc(k.v.Keys(), func(ops []int32) bool {
+		return k.hasAbsentKeyAbove(ops, start) || !k.keyMayAlwaysRestart(ops, start, realTime)
+	})
 }
 
 // keyMayAlwaysRestart is mayAlwaysRestart for the operations of one key. If a write stores a value after a delete, then

@@ -22,14 +22,17 @@ type writeEffects struct {
 	incidental []bool
 	// hasDelete says that the model calls some write a delete. All other writes then keep their keys.
 	hasDelete bool
+	// keepsByName marks the writes that keep their keys for that reason alone.
+	keepsByName []bool
 }
 
 func effectsOfWrites(v *history.View) *writeEffects {
 	w := &writeEffects{
-		change:     make([]history.Change, v.N),
-		removal:    make([]history.Removal, v.N),
-		stores:     make([]history.Value, v.N),
-		incidental: make([]bool, v.N),
+		change:      make([]history.Change, v.N),
+		removal:     make([]history.Removal, v.N),
+		stores:      make([]history.Value, v.N),
+		incidental:  make([]bool, v.N),
+		keepsByName: make([]bool, v.N),
 	}
 	for op := range int32(v.N) {
 		if v.Read[op] {
@@ -44,6 +47,7 @@ func effectsOfWrites(v *history.View) *writeEffects {
 	}
 	for op := range int32(v.N) {
 		if w.hasDelete && !v.Read[op] && !isDelete(v, op, w.removal[op]) {
+			w.keepsByName[op] = w.removal[op] == history.MayRemove
 			w.removal[op] = history.Keeps
 		}
 	}
@@ -217,8 +221,10 @@ func (n *numberedView) weaken(c *order.Clock, p *places, allKeys, unique bool, r
 		Restarts:            epochs != nil,
 		Describe:            p.describe,
 	}
-	if numbering.Restarts {
+	if numbering.Restarts && n.design.hasOneStart {
 		numbering.CannotStart = keyNumbers{p, n.effects()}.cannotStart()
+	}
+	if numbering.Restarts {
 		numbering.KeepsKey = algo.Map(n.effects().removal, func(r history.Removal) bool { return r == history.Keeps })
 	}
 	r.Numberings = append(r.Numberings, numbering)

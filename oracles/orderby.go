@@ -356,10 +356,14 @@ func (p *places) clock(r *order.Rules) *order.Clock {
 	return c
 }
 
-// noteUnusedNames adds an unused rule to r if only lists a name that no operation has.
+// noteUnusedNames adds an unused rule to r if only lists no recorded name, or seems to misspell one. Any other
+// name may be that of an operation which this run did not call.
 func (p *places) noteUnusedNames(r *order.Rules) {
 	isRecorded := func(name string) bool { return slices.Contains(p.v.FName, name) }
 	names := slices.DeleteFunc(slices.Clone(p.o.only), isRecorded)
+	if len(names) < len(p.o.only) {
+		names = slices.DeleteFunc(names, func(name string) bool { return !p.resemblesUnlistedName(name) })
+	}
 	if len(names) == 0 || p.v.N == 0 {
 		return
 	}
@@ -368,6 +372,18 @@ func (p *places) noteUnusedNames(r *order.Rules) {
 		unused.Rule = "a part of order_by"
 	}
 	r.Unused = append(r.Unused, unused)
+}
+
+// resemblesUnlistedName reports whether name may be meant for recorded operations that only leaves out.
+func (p *places) resemblesUnlistedName(name string) bool {
+	for code, recorded := range p.v.FName {
+		isAlias := p.v.CanonicalF != nil && p.v.CanonicalF[code] == name
+		isNear := strings.HasPrefix(recorded, name) || rule.DidYouMean(name, []string{recorded}) != ""
+		if (isAlias || isNear) && !slices.Contains(p.o.only, recorded) {
+			return true
+		}
+	}
+	return false
 }
 
 // asksReads reports whether the order depends on what a read is.

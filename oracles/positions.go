@@ -90,7 +90,7 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 	isNeverNumbered := n.neverNumbered(position)
 	expiries := n.possibleExpiries()
 	isExempt := func(op int32) bool {
-		return !p.about(op) || isNeverNumbered[n.F[op]] || n.needsNoPosition(op) || len(expiries) > 1 && expiries[op]
+		return !p.about(op) || isNeverNumbered[n.F[op]] || n.needsNoPosition(op)
 	}
 	r.Logs = append(r.Logs, order.Log{
 		Position:     position,
@@ -98,6 +98,7 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 		MayBeIdle:    n.mayBeIdle,
 		NoBatches:    unique,
 		Exempt:       isExempt,
+		MayShare:     func(op int32) bool { return len(expiries) > 1 && expiries[op] },
 		Describe:     p.describe,
 	})
 }

@@ -50,6 +50,8 @@ type keyWrites struct {
 	// unhinted has what the other writes store, and Absent if that is unknown for some.
 	unhinted map[history.Value]bool
 	ops      []int32 // all operations of the key, in ascending order
+	// ofAbsentKey has what the key reads as after each write that may remove it, and Absent if that is unknown.
+	ofAbsentKey map[history.Value]bool
 	// firstOfValue leads from a value to the first hinted write that stores it. It is made when it is needed.
 	firstOfValue map[history.Value]int32
 }
@@ -153,7 +155,7 @@ func (w *namedWrites) follow(read int32, number int64, byHints *order.Clock) {
 	next := int32(-1)
 	// A number below all others may only stand for an absent key, as etcd's mod_revision 0 does.
 	isAmongWrites := w.grows && end > 0
-	if isAmongWrites {
+	if isAmongWrites || w.grows && number > 0 && w.foundStoredValue(read) {
 		next = w.nextUnorderedWrite(read, k.hinted[end:], byHints)
 	}
 	// Most reads add nothing more. That is cheaper to see from the recorded value than by asking the model.
@@ -175,6 +177,21 @@ func (w *namedWrites) follow(read int32, number int64, byHints *order.Clock) {
 	if next >= 0 {
 		w.edges = append(w.edges, [2]int32{read, next})
 	}
+}
+
+// foundStoredValue reports whether a read found a value that no removal of its key can have left.
+func (w *namedWrites) foundStoredValue(read int32) bool {
+	k := &w.keys[w.Key[read]]
+	if k.ofAbsentKey == nil {
+		k.ofAbsentKey = map[history.Value]bool{history.Null: true}
+		for _, op := range k.ops {
+			if !w.Read[op] && w.effects().removal[op] != history.Keeps {
+				k.ofAbsentKey[w.stores[op]] = true
+			}
+		}
+	}
+	found, _ := valueFound(w.View, read)
+	return found != history.Absent && !k.ofAbsentKey[found] && !k.ofAbsentKey[history.Absent]
 }
 
 // nextUnorderedWrite returns the first of the later writes that has a number of its own. It returns -1 if there is

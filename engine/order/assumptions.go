@@ -28,10 +28,16 @@ type Assumption struct {
 type Alternative struct {
 	// Setting selects the design in Oracle.WithSettings, such as "deletes=restart".
 	Setting string
+	// Guess, if set, replaces Setting where a check tries the design unasked. It selects the usual form of the design,
+	// which excuses less.
+	Guess string
 	// Text is a clause that describes the design, such as "a delete resets the version of its key".
 	Text string
 	// Applies reports whether the design can make a difference to v. If it is nil, the design is always tried.
 	Applies func(v *history.View) bool
+	// WhyNot is for a View that Applies refuses. It returns a clause that says what in v speaks against the design, or
+	// "" if the design just makes no difference. It may be nil.
+	WhyNot func(v *history.View) string
 	// Exclusive says that the design also forbids some histories that the assumption allows, by a Numbering. Any key
 	// that breaks that Numbering then shows that the store does not have the design.
 	Exclusive bool

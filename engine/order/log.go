@@ -33,6 +33,9 @@ type Log struct {
 	NoBatches bool
 	// Exempt selects the writes that need no position of their own, whatever they change. It may be nil.
 	Exempt func(op int32) bool
+	// MayShare selects the pending writes of which several in a row may have one position, as when a lease expires with
+	// all its keys. It may be nil.
+	MayShare func(op int32) bool
 	// Describe returns the hints of an operation for people, such as "index 5". It may be nil.
 	Describe func(op int32) string
 
@@ -56,7 +59,12 @@ const (
 	NeedsOwnIfChanging
 	// NeedsNoChange is true of such a write if another certainly occupies its position.
 	NeedsNoChange
+	// NeedsShared is NeedsAny for a write that Log.MayShare selects.
+	NeedsShared
 )
+
+// IsForFreePosition reports whether n is the need of a pending write for some free position.
+func (n Need) IsForFreePosition() bool { return n == NeedsAny || n == NeedsShared }
 
 // maxPosition limits the positions, so that no sum of them overflows.
 const maxPosition = 1 << 60
@@ -133,9 +141,12 @@ func (l *Log) findFreePositions(v *history.View, allKeys bool) bool {
 		// The parts of one pending operation may share a position.
 		case v.Info[op] && !l.isExempt(op) && !hasSibling(v, op):
 			l.needs[op] = NeedsAny
+			if l.MayShare != nil && l.MayShare(op) {
+				l.needs[op] = NeedsShared
+			}
 		}
 	}
-	if !slices.Contains(l.needs, NeedsAny) {
+	if !slices.ContainsFunc(l.needs, Need.IsForFreePosition) {
 		return false
 	}
 	SortBy(writes, l.Position)

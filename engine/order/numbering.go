@@ -29,6 +29,9 @@ type Numbering struct {
 	// KeepsKey marks the writes that do not remove their key, even if the model returns to its initial state. It may be
 	// nil.
 	KeepsKey []bool
+	// RecordedKey is set by ByRecordedKeys if one object has several keys with numbers of their own. It has a small
+	// number for the key of each operation, or -1 if the operation is on several.
+	RecordedKey []int32
 	// Describe returns the hints of an operation for people, such as "version 5".
 	Describe func(op int32) string
 
@@ -44,6 +47,9 @@ func (n Numbering) slice(keep []int32) Numbering {
 	}
 	if n.CannotStart != nil {
 		sliced.CannotStart = pick(n.CannotStart, keep)
+	}
+	if n.RecordedKey != nil {
+		sliced.RecordedKey = pick(n.RecordedKey, keep)
 	}
 	if n.KeepsKey != nil {
 		sliced.KeepsKey = pick(n.KeepsKey, keep)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // mayJoinKeys reports whether some object of v belongs to such a model. It asks about one operation of each.
@@ -92,11 +93,10 @@ func ByRecordedKeys(addOrder func(*history.View, *Rules) error) func(*history.Vi
 		if r.isPerKey {
 			r.limitToKeys(&before, recorded, spanning)
 		}
-		// The conditions follow the model's object, and so cannot keep a count for each of its keys.
-		numberings := len(r.Numberings)
-		r.Numberings = slices.DeleteFunc(r.Numberings, func(n Numbering) bool { return r.isPerKey || !n.AllKeys })
-		if len(r.Numberings) < numberings {
-			r.Omit("the keys are checked as one object, so it does not test which writes may repeat or lower a number")
+		for i := len(before.Numberings); i < len(r.Numberings); i++ {
+			if n := &r.Numberings[i]; r.isPerKey || !n.AllKeys {
+				n.countByKey(recorded, spanning)
+			}
 		}
 		return err
 	}
@@ -109,14 +109,70 @@ func (r *Rules) limitToKeys(before *Rules, recorded *history.View, spanning []in
 			added[i].Relation = perKey(added[i].Relation, recorded)
 		}
 	}
-	if slices.ContainsFunc(r.Logs[len(before.Logs):], func(log Log) bool { return log.OwnPositions }) {
-		r.Omit("the keys are checked as one object, so the gaps in the numbers of each key are not used")
-	}
+	logs := slices.Clone(r.Logs[len(before.Logs):])
 	r.Logs = before.Logs
+	for _, log := range logs {
+		if log.OwnPositions {
+			r.addLogOfEachKey(log, recorded)
+		}
+	}
 	for _, hint := range recorded.Hints {
 		if slices.ContainsFunc(spanning, hint.Has) {
 			r.Omit("it compares only operations on one key, so it does not order those on several, such as scans")
 			return
 		}
+	}
+}
+
+// countByKey makes n keep a count for each key of the View recorded, in which the operations spanning have no place.
+func (n *Numbering) countByKey(recorded *history.View, spanning []int32) {
+	n.Place = slices.Clone(n.Place)
+	n.RecordedKey = make([]int32, recorded.N)
+	for _, op := range spanning {
+		n.Place[op] = InNever
+		n.RecordedKey[op] = -1
+	}
+	codes := map[int32]int32{} // without the many keys that recorded has for spanning
+	for op, key := range recorded.Key {
+		if n.RecordedKey[op] < 0 {
+			continue
+		}
+		if _, known := codes[key]; !known {
+			codes[key] = int32(len(codes))
+		}
+		n.RecordedKey[op] = codes[key]
+	}
+}
+
+// Only a search can fit the pending writes of one object into several logs. Beyond these limits it may not finish.
+const (
+	maxOpsForSeveralLogs     = 1000
+	maxPendingForSeveralLogs = 8
+)
+
+// addLogOfEachKey adds a log for each key of the View recorded that has a pending write. It is the given log without
+// the operations of the other keys.
+func (r *Rules) addLogOfEachKey(log Log, recorded *history.View) {
+	var keys []int32
+	for op := range int32(recorded.N) {
+		if recorded.Info[op] && (recorded.Read == nil || !recorded.Read[op]) && !log.isExempt(op) {
+			keys = append(keys, recorded.Key[op])
+		}
+	}
+	if len(keys) > maxPendingForSeveralLogs || len(keys) > 0 && recorded.N > maxOpsForSeveralLogs {
+		r.Omit("the keys are checked as one large object, so the gaps in the numbers of each key are not used")
+		return
+	}
+	slices.Sort(keys)
+	for _, key := range slices.Compact(keys) {
+		ofKey := log
+		ofKey.Exempt = func(op int32) bool { return recorded.Key[op] != key || log.isExempt(op) }
+		ofKey.Position = algo.Map(recorded.Positions(), func(op int32) int64 {
+			if recorded.Key[op] != key {
+				return InNever
+			}
+			return log.Position[op]
+		})
+		r.Logs = append(r.Logs, ofKey)
 	}
 }

@@ -4,6 +4,7 @@ package pipeline
 // the Alternatives of the oracles' assumptions is a reading (readings.go).
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -52,11 +53,13 @@ func checkDesigns(
 	if err != nil || first.Kind != spec.Violation {
 		return first, oracles, err
 	}
-	designs := otherDesigns(s.View, oracles)
-	if len(designs) == 0 {
+	designs, unlikely := otherDesigns(s.View, oracles)
+	if len(designs)+len(unlikely) == 0 {
 		return first, oracles, nil
 	}
-	recheck := func(oracles []order.Oracle, states int64, stricter *spec.Verdict) (*spec.Verdict, error) {
+	recheck := func(
+		s *spec.Subject, oracles []order.Oracle, states int64, stricter *spec.Verdict,
+	) (*spec.Verdict, error) {
 		again := opts
 		again.Oracles = oracles
 		again.Stricter = stricter
@@ -75,7 +78,7 @@ func checkDesigns(
 	}
 	// Most violations need no hints at all, and then no design can explain them.
 	needsNoHints := sync.OnceValue(func() bool {
-		plain, err := recheck(nil, consistency.BriefStates(s.View, maxStatesForGuess+firstStates), first)
+		plain, err := recheck(s, nil, consistency.BriefStates(s.View, maxStatesForGuess+firstStates), first)
 		return err == nil && plain.Kind == spec.Violation && failsWherever(plain, first)
 	})
 	// With timeouts, a check without hints can be much harder than one under another design.
@@ -83,6 +86,20 @@ func checkDesigns(
 		return first, oracles, nil
 	}
 	states := baseStatesForDesign + statesPerOpForDesign*int64(s.View.N) + firstCheckMultiple*firstStates
+	tryDesign := func(weaker []order.Oracle, stricter *spec.Verdict) (*spec.Verdict, error) {
+		verdict, err := recheck(s, weaker, states, stricter)
+		if err != nil || verdict.Kind != spec.Consistent || !s.Transactional ||
+			!verdict.LeavesUnchecked(spec.ClauseNumbering) {
+			return verdict, err
+		}
+		// Nothing has tested which transactions were idle, and hard order lets any be that writes a common value. So
+		// the design is undecided if the pass depends on such a transaction.
+		cautious, err := recheck(withoutIdleRewrites(s), weaker, states, nil)
+		if err != nil || cautious.Kind == spec.Consistent {
+			return verdict, err
+		}
+		return &spec.Verdict{Kind: spec.Unknown}, nil
+	}
 	var readings []reading
 	for _, design := range designs {
 		weaker, err := withDepartures(opts.Oracles, design)
@@ -90,14 +107,14 @@ func checkDesigns(
 			return nil, nil, err
 		}
 		check := func() (*spec.Verdict, error) {
-			verdict, err := recheck(weaker, states, first)
+			verdict, err := tryDesign(weaker, first)
 			if err == nil && verdict.Kind == spec.Unknown && needsNoHints() {
 				return nil, nil
 			}
 			return verdict, err
 		}
 		if isExclusive(design) {
-			check = func() (*spec.Verdict, error) { return unlessRefuted(recheck(weaker, states, nil)) }
+			check = func() (*spec.Verdict, error) { return unlessRefuted(tryDesign(weaker, nil)) }
 		}
 		readings = append(readings, reading{
 			check:     check,
@@ -107,10 +124,42 @@ func checkDesigns(
 		})
 	}
 	verdict, err := bestReading(s, first, readings)
-	if err == nil {
-		verdict.Elapsed = time.Since(started)
+	if err != nil {
+		return nil, nil, err
 	}
-	return verdict, oracles, err
+	for _, d := range unlikely {
+		if verdict.Kind != spec.Violation {
+			break
+		}
+		stated, err := withDepartures(opts.Oracles, []departure{d})
+		if err != nil {
+			return nil, nil, err
+		}
+		other, err := recheck(s, stated, states, first)
+		if err != nil {
+			return nil, nil, err
+		}
+		if excused := excusedParts(verdict, other); other.Kind != spec.Unknown && len(excused) > 0 {
+			verdict.Warnings = append(verdict.Warnings, unlikelyDesign(s, opts.Oracles, d, excused))
+		}
+	}
+	verdict.Elapsed = time.Since(started)
+	return verdict, oracles, nil
+}
+
+// withoutIdleRewrites returns s as if every transaction that writes a value changed something.
+func withoutIdleRewrites(s *spec.Subject) *spec.Subject {
+	view := *s.View
+	view.Effects = func(index int32, pending bool) history.Effect {
+		effect := s.View.Effects(index, pending)
+		if effect.Change == history.Writes && effect.Stores == history.Absent {
+			effect.Change = history.Changes
+		}
+		return effect
+	}
+	cautious := *s
+	cautious.View = &view
+	return &cautious
 }
 
 // failsWherever reports whether a has a violation on each key on which b has one. A check that was not split blames all
@@ -139,17 +188,25 @@ func unlessRefuted(v *spec.Verdict, err error) (*spec.Verdict, error) {
 }
 
 // otherDesigns returns every combination of the departures that can matter to v, with at most one for each assumption.
-// The ones that excuse the least come first.
-func otherDesigns(v *history.View, oracles []order.Oracle) [][]departure {
-	designs := [][]departure{nil}
+// The ones that excuse the least come first. unlikely has the departures that v speaks against, as a user would state
+// them.
+func otherDesigns(v *history.View, oracles []order.Oracle) (designs [][]departure, unlikely []departure) {
+	designs = [][]departure{nil}
 	if v.Read == nil { // the model cannot tell which operations write
-		return nil
+		return nil, nil
 	}
 	for i, oracle := range oracles {
 		for _, assumption := range oracle.Assumptions {
 			without := slices.Clone(designs)
 			for _, alternative := range assumption.Alternatives {
-				if oracle.WithSettings == nil || alternative.Applies != nil && !alternative.Applies(v) {
+				if oracle.WithSettings == nil {
+					continue
+				}
+				if alternative.Applies != nil && !alternative.Applies(v) {
+					if alternative.WhyNot != nil && alternative.WhyNot(v) != "" {
+						alternative.Guess = ""
+						unlikely = append(unlikely, departure{i, assumption, alternative})
+					}
 					continue
 				}
 				for _, design := range without {
@@ -165,14 +222,14 @@ func otherDesigns(v *history.View, oracles []order.Oracle) [][]departure {
 		return len(design)
 	}
 	slices.SortStableFunc(designs, func(a, b []departure) int { return rank(a) - rank(b) })
-	return designs[1:]
+	return designs[1:], unlikely
 }
 
 // withDepartures returns the oracles for a store with this design.
 func withDepartures(oracles []order.Oracle, design []departure) (weaker []order.Oracle, err error) {
 	weaker = slices.Clone(oracles)
 	for _, d := range design {
-		if weaker[d.oracle], err = weaker[d.oracle].WithSettings([]string{d.Setting}); err != nil {
+		if weaker[d.oracle], err = weaker[d.oracle].WithSettings([]string{cmp.Or(d.Guess, d.Setting)}); err != nil {
 			return nil, fmt.Errorf("oracle %s: %w", oracles[d.oracle].Name, err)
 		}
 	}
@@ -202,6 +259,18 @@ func undecidedDesign(oracles []order.Oracle, design []departure, where string) s
 			where, oracles[design[0].oracle].Name, designText(design),
 			howToState(oracles, design, func(d departure) string { return d.Setting }),
 			howToState(oracles, design, func(d departure) string { return d.assumption.Setting })),
+	}
+}
+
+// unlikelyDesign returns the warning for violations that d would excuse, if the history did not speak against it.
+func unlikelyDesign(s *spec.Subject, oracles []order.Oracle, d departure, excused []*spec.Part) spec.Warning {
+	name := oracles[d.oracle].Name
+	return spec.Warning{
+		Brief: "the violation rests on an assumption of oracle " + name,
+		Text: fmt.Sprintf("the hints that fail%s would fit if %s, but %s. So oracle %s assumes: %s "+
+			"If that is not how the store works, %s",
+			describeFailures(s, excused), d.Text, d.WhyNot(s.View), name, d.assumption.Text,
+			howToState(oracles, []departure{d}, func(d departure) string { return d.Setting })),
 	}
 }
 

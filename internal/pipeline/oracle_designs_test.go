@@ -153,12 +153,16 @@ func TestWholeHistoryMustFitTheDesignOfDeletes(t *testing.T) {
 		{"but not twice", 0, blamed, plus(goesOn, "1- put b 9 -", "7-8 delete b - -", `9-10 put b 3 "version":3`)},
 		{"an absent key keeps its version", 0, blamed, plus(restart, `1-2 get b null "version":7`)},
 		{"a step back is no start", 0, blamed, high},
+		{"nor after a pending delete", 0, blamed, plus(high[2:], high[0], "5- delete a - -")},
+		{"a store in use hides its start", 0, excused, plus(high, "6-7 put a 9 -")},
 		{"unless the key began there", 0, excused, plus(high, `1-2 put a 1 "version":503`)},
 	})
 	checkBreaches(t, "key-version:deletes=restart", []breachCase{
 		{"stated restarts need not always happen", 0, unremarkable, goesOn},
-		{"but go back to the start", 0, blamed, plus(high, `1-2 put a 1 "version":1`)},
+		{"and may begin anywhere", 0, unremarkable, plus(high, `1-2 put a 1 "version":1`)},
 	})
+	wantWarning(t, checkText(t, withOracle("key-version"), timedHistory(goesOn...)), pinyon.Violation, "of key b")
+	wantWarning(t, checkText(t, withOracle("key-version"), timedHistory(high...)), pinyon.Violation, "deletes=restart")
 	deleted := []string{`1-2 put a 1 "lsn":1`, `3-4 put a 2 "lsn":2`, "5-6 delete a - -", `7-8 get a null "lsn":0`}
 	falls := breachCase{"the log never restarts", 0, blamed, plus(deleted, `9-10 put a 3 "lsn":1`)}
 	checkBreaches(t, "postgres:deletes=restart", []breachCase{falls})
@@ -233,6 +237,12 @@ func TestKeysOfALeaseExpireInOneRevision(t *testing.T) {
 			`6-7 get a null "revision":4`, `6-7 get b null "revision":4`)},
 		{"two puts", 0, blamed, plus(puts, "5- put a 2 -", "5- put b 2 -",
 			`6-7 get a 2 "revision":4`, `6-7 get b 2 "revision":4`)},
+		{"two deletes without room", 0, blamed, plus(puts, "5- delete a - -", "5- delete b - -",
+			`6-7 get a null "revision":3`)},
+		{"a delete does not share with a put", 0, blamed, plus(puts, "5- delete a - -", "5- delete c - -",
+			"5- put b 2 -", `6-7 get a null "revision":4`, `6-7 get b 2 "revision":4`)},
+		{"a read does not see half an expiry", 0, blamed, plus(puts, "5- delete a - -", "5- delete b - -",
+			`6-7 get a null "revision":4`, `6-7 get b 1 "revision":4`, `8-9 get b null "revision":4`)},
 		{"one delete without room", 0, blamed, plus(puts, "5- delete a - -", `6-7 get a null "revision":3`)},
 	})
 }
@@ -456,6 +466,8 @@ func TestReadComesBeforeTheWriteAfterTheOneThatItNames(t *testing.T) {
 	checkBreaches(t, "etcd", []breachCase{
 		{"a stale mod_revision", 0, blamed, []string{`1-2 put a 1 "revision":2`, `3-4 put a 1 "revision":3`,
 			`5-6 get a 1 "revision":3,"mod_revision":2`}},
+		{"a value from before all writes", 0, blamed,
+			[]string{`1-2 put a 1 "revision":7`, `5-6 get a 1 "revision":7,"mod_revision":6`}},
 		{"0 for a deleted key", 0, unremarkable, []string{`1-2 put a 1 "revision":2`, `3-4 delete a - "revision":3`,
 			`5-6 get a null "revision":3,"mod_revision":0`}},
 	})

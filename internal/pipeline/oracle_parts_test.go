@@ -136,6 +136,7 @@ func TestOracleThatOrdersNothingIsReported(t *testing.T) {
 		wantWarning(t, checkText(t, o, constant), pinyon.Consistent, "no operation before another")
 		wantWarning(t, checkText(t, o, growing), pinyon.Consistent, "")
 	}
+	wantWarning(t, checkText(t, seqFile(t, "order_by: seq\nonly: [put, cas, delete]"), growing), pinyon.Consistent, "")
 	for _, only := range []string{"[putt]", "[putt, get]"} {
 		result := checkText(t, seqFile(t, "order_by: seq\nonly: "+only), growing)
 		wantWarning(t, result, pinyon.Consistent, "no operation is named putt")
@@ -182,6 +183,59 @@ func TestTransactionThatRewritesItsValuesMayBeIdle(t *testing.T) {
 		o.Level = "strict-serializable"
 		if result := checkText(t, o, withoutKey(text, "none")); result.Kind != c.want {
 			t.Errorf("%+v: got %s", c, result)
+		}
+	}
+}
+
+func TestScanKeepsTheConditionsOfEachKey(t *testing.T) {
+	for _, c := range []struct {
+		want pinyon.Kind
+		rows []string
+	}{
+		{pinyon.Violation, []string{"5- delete a - -", `7-8 put a 3 "version":33`}},
+		{pinyon.Consistent, []string{"5- delete a - -", `7-8 put a 3 "version":1`}},
+		{pinyon.Violation, []string{"5- put a 9 -", "5-6 get a 9 -", `7-8 put a 3 "version":35`}},
+		{pinyon.Consistent, []string{"5- put a 9 -", "5-6 get a 9 -", `7-8 put a 3 "version":36`}},
+	} {
+		text := timedHistory(plus(c.rows, `1-2 put a 1 "version":1`, `3-4 put a 2 "version":34`,
+			`3-4 put b 1 "version":35`, "1- put b 2 -", `20-21 scan none - - "in":{},"out":[["a",3],["b",1]]`)...)
+		result := checkText(t, withOracle("key-version"), withoutKey(text, "none"))
+		if result.Kind != c.want || strings.Contains(result.String(), "in full") {
+			t.Errorf("%v: got %s", c, result)
+		}
+	}
+}
+
+func TestUntestedGuessExcusesNoTransaction(t *testing.T) {
+	text := timedHistory(`1-2 txn none - "version":1 "in":[["w","x",1]]`,
+		`3-4 txn none - "version":2 "in":[["w","x",2]]`, `5-6 txn none - "version":2 "in":[["w","x",1]]`,
+		`7-8 txn none - "version":2 "in":[["r","x",null]],"out":[["r","x",1]]`)
+	o := withOracle("key-version")
+	o.Model = "rw-register"
+	o.Level = "snapshot-isolation"
+	wantWarning(t, checkText(t, o, withoutKey(text, "none")), pinyon.Violation, "idle-writes=same")
+}
+
+func TestModelWithoutEffectsRestartsOnlyAtTheLowestNumber(t *testing.T) {
+	// The input 0 is a delete, and any other is a put.
+	store := pinyon.Model[int, int, int]{
+		Init:     func() int { return 0 },
+		Apply:    func(_, in int) (int, int, bool) { return in, 0, true },
+		ReadOnly: func(int, *int) bool { return false },
+	}
+	for last, want := range map[int64]pinyon.Kind{1: pinyon.Consistent, 503: pinyon.Violation} {
+		h := &history.Of[int, int]{}
+		for i, version := range []int64{1, 503, 504, last} {
+			h.Ops = append(h.Ops, history.Op[int, int]{
+				F: "put", In: i + 1, Invoke: int64(2 * i), Return: int64(2*i + 1), Outcome: history.OK,
+				Hints: []history.Hint{{Name: "version", Value: history.Int(version)}},
+			})
+		}
+		h.Ops[2].F = "delete"
+		h.Ops[2].In = 0
+		result, err := pinyon.Check(t.Context(), h, store, withOracle("key-version"))
+		if err != nil || result.Kind != want {
+			t.Errorf("version %d: %v, %v", last, result, err)
 		}
 	}
 }

@@ -29,7 +29,8 @@ type gapMonitor struct {
 // logCursor is what a gapMonitor remembers of one log.
 type logCursor struct {
 	last   int32 // the last completed operation that has a position, or -1
-	filled int32 // how many pending writes have followed it
+	filled int32 // how many positions the pending writes after it have taken
+	isOpen bool  // further writes may share the last of these positions
 }
 
 // newGapMonitor returns the monitor of log for the subhistory of s that has the rules r.
@@ -40,7 +41,10 @@ func newGapMonitor(log *order.Log, r *order.Rules, s *spec.Subject, newMachine f
 		logs = 1
 	}
 	m := &gapMonitor{log: log, view: v, cursors: slices.Repeat([]logCursor{{last: -1}}, logs)}
-	if slices.ContainsFunc(v.Positions(), func(op int32) bool { return log.Need(op) >= order.NeedsOwnIfChanging }) {
+	dependsOnChange := func(op int32) bool {
+		return log.Need(op) == order.NeedsOwnIfChanging || log.Need(op) == order.NeedsNoChange
+	}
+	if slices.ContainsFunc(v.Positions(), dependsOnChange) {
 		m.changes = newNumberingMonitor(order.Numbering{}, r, s, newMachine())
 	}
 	return m
@@ -74,8 +78,12 @@ func (m *gapMonitor) placeAndTell(op int32) (obstacle int32, occupies bool) {
 	}
 	cursor := m.cursorOf(op)
 	switch free := m.log.FreeUpTo(op); {
-	case m.log.Need(op) == order.NeedsAny && cursor.last >= 0:
-		cursor.filled++
+	case m.log.Need(op).IsForFreePosition() && cursor.last >= 0:
+		shares := m.log.Need(op) == order.NeedsShared
+		if !shares || !cursor.isOpen {
+			cursor.filled++
+		}
+		cursor.isOpen = shares
 	case free == order.InNever:
 	case cursor.last >= 0 && int64(cursor.filled) > m.room(cursor.last, op, occupies):
 		return cursor.last, occupies
@@ -118,7 +126,10 @@ func (m *gapMonitor) AppendState(state []byte) []byte {
 	for _, cursor := range m.cursors {
 		passed := int64(order.InNever)
 		if cursor.last >= 0 {
-			passed = m.log.FreeUpTo(cursor.last) + int64(cursor.filled)
+			passed = 2 * (m.log.FreeUpTo(cursor.last) + int64(cursor.filled))
+		}
+		if cursor.isOpen {
+			passed--
 		}
 		state = binary.AppendVarint(state, passed)
 	}
@@ -171,7 +182,7 @@ func (s *Subhistory) LastOverflow(ctx context.Context, log *order.Log, ops []int
 		m.placeWithoutRoom(op)
 	}
 	writes := slices.DeleteFunc(slices.Clone(ops[from:to]), func(x int32) bool {
-		return log.Need(x) != order.NeedsAny || m.cursorOf(x) != m.cursorOf(ops[to])
+		return !log.Need(x).IsForFreePosition() || m.cursorOf(x) != m.cursorOf(ops[to])
 	})
 	if len(writes) == 0 {
 		return nil

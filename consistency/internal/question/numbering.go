@@ -78,11 +78,16 @@ func newNumberingMonitor(n order.Numbering, r *order.Rules, s *spec.Subject, mod
 		learns:    s.Learns,
 		narrows:   s.Learns || spec.CapabilitiesOf(model).Nondeterministic != nil,
 	}
+	keys := len(v.KeyName)
+	if len(n.RecordedKey) > 0 {
+		keys += int(slices.Max(n.RecordedKey)) + 1
+	}
 	if n.Restarts {
-		facts.lowest = slices.Repeat([]int64{order.OutNever}, len(v.KeyName))
+		facts.lowest = slices.Repeat([]int64{order.OutNever}, keys)
 		for op, place := range n.Place {
 			if place != order.InNever {
-				facts.lowest[v.Key[op]] = min(facts.lowest[v.Key[op]], place/2)
+				key := facts.keyOf(int32(op))
+				facts.lowest[key] = min(facts.lowest[key], place/2)
 			}
 		}
 	}
@@ -90,7 +95,25 @@ func newNumberingMonitor(n order.Numbering, r *order.Rules, s *spec.Subject, mod
 		facts.findPrecededWrites(r.Hard)
 	}
 	untouched := numberedKey{state: -1, highest: -1, lastWrite: -1, unseen: -1}
-	return &numberingMonitor{facts, slices.Repeat([]numberedKey{untouched}, len(v.KeyName)), -1}
+	return &numberingMonitor{facts, slices.Repeat([]numberedKey{untouched}, keys), -1}
+}
+
+// keyOf returns the index in numberingMonitor.keys of the key that counts op. The model's objects come first, and
+// hold its states. The recorded keys follow, if an object has several.
+func (f *numberingFacts) keyOf(op int32) int32 {
+	if f.RecordedKey == nil || f.RecordedKey[op] < 0 {
+		return f.view.Key[op]
+	}
+	return int32(len(f.view.KeyName)) + f.RecordedKey[op]
+}
+
+// effect returns what op does to the key that counts it.
+func (f *numberingFacts) effect(op int32) history.Effect {
+	effect := f.view.Effect(op)
+	if f.RecordedKey != nil && effect.OnKey != nil {
+		return effect.OnKey.Effect
+	}
+	return effect
 }
 
 // findPrecededWrites sets precededBy.
@@ -133,7 +156,8 @@ func (m *numberingMonitor) Admit(op int32) (obstacle int32, ok bool) {
 	if m.view.Idle[op] { // a pending read has neither a result nor an effect
 		return -1, true
 	}
-	key := m.keys[m.view.Key[op]]
+	key := m.keys[m.keyOf(op)]
+	key.state = m.keys[m.view.Key[op]].state
 	isRead := m.view.Read[op]
 	var outcome writeOutcome
 	if !isRead || m.narrows {
@@ -159,10 +183,12 @@ func (m *numberingMonitor) Admit(op int32) (obstacle int32, ok bool) {
 	switch {
 	case outcome.removes && m.Restarts:
 		key.phase = absent
-	case !isRead && key.phase == absent && (outcome.changes || m.view.Effect(op).Change >= history.Writes):
+	case !isRead && key.phase == absent && (outcome.changes || m.effect(op).Change >= history.Writes):
 		key.phase = recreated
 	}
-	m.keys[m.view.Key[op]] = key
+	m.keys[m.keyOf(op)] = key
+	m.keys[m.keyOf(op)].state = -1 // only the object holds one
+	m.keys[m.view.Key[op]].state = key.state
 	m.lastOwner = lastOwner
 	return -1, true
 }
@@ -182,7 +208,7 @@ func (m *numberingMonitor) step(key *numberedKey, op int32) (outcome writeOutcom
 	wasKnown := key.valueIsKnown || !m.learns
 	var effect history.Effect
 	if m.Restarts || !wasKnown {
-		effect = v.Effect(op)
+		effect = m.effect(op)
 	}
 	after, legal := m.model.Step(before, op)
 	if !legal { // a read at a level that lets it see another state
@@ -227,7 +253,7 @@ func (m *numberingMonitor) count(key *numberedKey, op int32, needsNumber bool, o
 	if obstacle = m.obstacleOnKey(key, op, needsNumber); obstacle >= 0 && m.Restarts {
 		isAbsent := outcome.removes || key.phase == absent && !stores
 		switch {
-		case isAbsent && m.Place[op]/2 == m.lowest[m.view.Key[op]]:
+		case isAbsent && m.Place[op]/2 == m.lowest[m.keyOf(op)]:
 			return -1 // the number of an absent key says nothing about order
 		case outcome.removes && m.obstacleOnKey(key, op, false) < 0:
 			return -1 // a delete may report the number of what it removed
@@ -241,7 +267,7 @@ func (m *numberingMonitor) count(key *numberedKey, op int32, needsNumber bool, o
 		return obstacle
 	}
 	// A store that reports a higher number for an absent key keeps the numbers of deleted keys.
-	keepsNumber := isRead && key.phase == absent && m.Place[op]/2 != m.lowest[m.view.Key[op]]
+	keepsNumber := isRead && key.phase == absent && m.Place[op]/2 != m.lowest[m.keyOf(op)]
 	if stores || keepsNumber || key.phase == recreated {
 		key.phase = counting
 	}

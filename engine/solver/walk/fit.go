@@ -55,7 +55,7 @@ func Fit(r *order.Rules, log *order.Log, witness, occupying []int32) []int32 {
 	// Of the operations with one cursor, the write that has filled that position comes first.
 	times := make([]int64, v.N)
 	for _, op := range fitted {
-		times[op] = 2*f.cursors[op] - int64(count(log.Need(op) == order.NeedsAny))
+		times[op] = 2*f.cursors[op] - int64(count(log.Need(op).IsForFreePosition()))
 	}
 	order.SortBy(fitted, times) // stable
 	return fitted
@@ -69,6 +69,7 @@ type fitting struct {
 	lastOfKey    []int64 // the cursor after the last operation of each key
 	predecessors []*predecessorMaxima
 	skip         map[int64]int64 // from a filled position, how far it is to one that may not be
+	shared       []int64         // the filled positions that further writes may share, in ascending order
 }
 
 // place gives op the least cursor that it can have. It reports false if that lies beyond the position of op.
@@ -85,14 +86,32 @@ func (f *fitting) place(op int32) bool {
 		cursor = own
 	} else if f.log.Need(op) == order.NeedsAny {
 		cursor = f.fill(cursor + 1)
+	} else if f.log.Need(op) == order.NeedsShared {
+		cursor = f.share(cursor + 1)
 	}
 	f.cursors[op] = cursor
 	f.lastOfKey[key] = cursor
 	return true
 }
 
+// share takes the first position, from the given one on, that is shared or not filled yet.
+func (f *fitting) share(from int64) int64 {
+	at, _ := slices.BinarySearch(f.shared, from)
+	if at == len(f.shared) || f.firstUnfilled(from) < f.shared[at] {
+		f.shared = slices.Insert(f.shared, at, f.fill(from))
+	}
+	return f.shared[at]
+}
+
 // fill takes the first position, from the given one on, that is not filled yet.
 func (f *fitting) fill(from int64) int64 {
+	position := f.firstUnfilled(from)
+	f.skip[position] = 1
+	return position
+}
+
+// firstUnfilled returns the position that fill would take.
+func (f *fitting) firstUnfilled(from int64) int64 {
 	position := from
 	for f.skip[position] != 0 {
 		position += f.skip[position]
@@ -102,6 +121,5 @@ func (f *fitting) fill(from int64) int64 {
 		f.skip[filled] = position - filled
 		filled = next
 	}
-	f.skip[position] = 1
 	return position
 }

@@ -111,7 +111,7 @@ func (g *guide) costOfPending(c *configuration, op int32) int32 {
 	if !g.isDense {
 		cost += costInSparseLog
 	}
-	if g.needsPosition(op) && g.likelyRoom(c) <= 0 {
+	if g.needsPosition(op) && g.likelyRoom(c) <= 0 && !c.isOpen {
 		cost += costWithoutRoom
 	}
 	return cost

@@ -199,13 +199,13 @@ func (l *layout) groupPendingWrites() {
 		l.firstExempt++
 	}
 	type kind struct {
-		key, class    int32
-		needsPosition bool
+		key, class int32
+		need       order.Need
 	}
 	classes := map[kind]int32{}
 	l.classOf = make([]int32, l.view.N)
 	for _, op := range l.pending {
-		k := kind{l.view.Key[op], spec.ClassOf(l.Machine, op), l.needsPosition(op)}
+		k := kind{l.view.Key[op], spec.ClassOf(l.Machine, op), l.need(op)}
 		if _, known := classes[k]; !known {
 			classes[k] = int32(len(classes))
 		}
@@ -214,8 +214,13 @@ func (l *layout) groupPendingWrites() {
 	l.members = algo.Group(len(classes), l.pending, func(op int32) int32 { return l.classOf[op] })
 }
 
-func (l *layout) needsPosition(op int32) bool {
-	return l.log != nil && l.log.Need(op) == order.NeedsAny
+func (l *layout) needsPosition(op int32) bool { return l.need(op).IsForFreePosition() }
+
+func (l *layout) need(op int32) order.Need {
+	if l.log == nil {
+		return order.NeedsNothing
+	}
+	return l.log.Need(op)
 }
 
 // precedes reports whether hard order puts a directly before b.

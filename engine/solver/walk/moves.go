@@ -14,11 +14,18 @@ type configuration struct {
 	stage  int32
 	state  int32 // of all keys, as mover.states numbers them
 	cursor int64 // counts the free positions of the log that it has passed or filled
+	isOpen bool  // writes that need only a shared position may still join the last one filled
 	// waiting has the released operations that are not placed, sorted by rank. Pending ones come first.
 	waiting []int32
 	placed  int32 // the order, as a list of mover.orders
 	used    int32 // the entries of layout.pending that are in the order, as a list of mover.usedLists
 }
+
+// spent measures how much of the log c has used up, in half positions. An open position counts as one half.
+func (c *configuration) spent() int64 { return 2*c.cursor - int64(count(c.isOpen)) }
+
+// hasPassed reports whether c has left nothing of the positions up to the given cursor.
+func (c *configuration) hasPassed(cursor int64) bool { return c.spent() >= 2*cursor }
 
 // mover makes the moves of all searches of one layout.
 type mover struct {
@@ -115,7 +122,7 @@ func (m *mover) cursorAfter(c *configuration, op, before, after int32) (cursor i
 	cursor = max(c.cursor, m.bounds.low[op])
 	limit := m.bounds.high[op]
 	switch need := m.log.Need(op); {
-	case need == order.NeedsAny:
+	case need == order.NeedsAny, need == order.NeedsShared && !m.staysOpen(c, op):
 		cursor++
 	case need == order.NeedsNoChange || need == order.NeedsOwnIfChanging && c.cursor == limit:
 		if m.ShowsChanges && !spec.MayLeaveUnchanged(m.Machine, before, op, after) {
@@ -126,6 +133,11 @@ func (m *mover) cursorAfter(c *configuration, op, before, after int32) (cursor i
 		limit = min(limit, m.bounds.high[target])
 	}
 	return min(cursor, limit), cursor <= limit
+}
+
+// staysOpen reports whether c has an open position, and op need not come after it.
+func (m *mover) staysOpen(c *configuration, op int32) bool {
+	return c.isOpen && m.bounds.low[op] < c.cursor
 }
 
 // hasRoom reports whether the log has a free position before the target of c.
@@ -148,6 +160,9 @@ func (m *mover) place(c *configuration, op int32) (placed, fits bool) {
 	}
 	if after != before {
 		c.state = m.states.with(c.state, m.view.Key[op], after)
+	}
+	if m.gapsBind {
+		c.isOpen = m.log.Need(op) == order.NeedsShared || cursor == c.cursor && m.staysOpen(c, op)
 	}
 	c.cursor = cursor
 	c.placed = m.orders.add(c.placed, op)
@@ -191,7 +206,7 @@ func (m *mover) mayPlacePending(c *configuration) bool {
 	if m.released[c.stage] == m.usedLists.nodes[c.used].length {
 		return false
 	}
-	return !m.gapsBind || m.hasRoom(c) || m.released[c.stage] > m.firstExempt
+	return !m.gapsBind || m.hasRoom(c) || c.isOpen || m.released[c.stage] > m.firstExempt
 }
 
 // advance moves c, whose target is placed, to the next stage.
@@ -229,7 +244,7 @@ func (m *mover) isHarmlessRead(c *configuration, op int32, earlier []int32) bool
 		return false
 	}
 	// A read that comes after free positions would leave them empty.
-	if m.gapsBind && (c.cursor < m.bounds.low[op] || c.cursor > m.bounds.high[op]) {
+	if m.gapsBind && (!c.hasPassed(m.bounds.low[op]) || c.cursor > m.bounds.high[op]) {
 		return false
 	}
 	for i, other := range earlier {
@@ -278,7 +293,7 @@ func (m *mover) bestOfClass(c *configuration, class int32) int {
 		unusedLeft--
 		switch {
 		case !m.isReady(op, c.waiting):
-		case m.log == nil || m.bounds.low[op] <= c.cursor:
+		case m.log == nil || c.hasPassed(m.bounds.low[op]):
 			return i
 		case best < 0 || m.bounds.low[op] < m.bounds.low[members[best]]:
 			best = i

@@ -158,13 +158,16 @@ func (s *search) remember(n *node) bool {
 		}
 		earlierUsesLess, usesLess, common := s.compareUse(earlier.used, n.used)
 		switch {
-		case earlierUsesLess && (earlier.cursor <= n.cursor || !s.gapsBind):
+		case earlierUsesLess && (earlier.spent() <= n.spent() || !s.gapsBind):
 			return false
-		case usesLess && (n.cursor <= earlier.cursor || !s.gapsBind):
+		case usesLess && (n.spent() <= earlier.spent() || !s.gapsBind):
 			weaker = append(weaker, earlier)
 		case s.guide == nil:
 			n.used = common
-			n.cursor = min(n.cursor, earlier.cursor)
+			if earlier.spent() < n.spent() {
+				n.cursor = earlier.cursor
+				n.isOpen = earlier.isOpen
+			}
 			weaker = append(weaker, earlier)
 		default:
 			n.cost += costOfRepeat
@@ -251,7 +254,7 @@ func (s *search) offerOtherOps(from int32) {
 
 func (s *search) offerPending(from, op int32) {
 	c := &s.nodes[from].configuration
-	if !s.gapsBind || !s.needsPosition(op) || s.hasRoom(c) {
+	if !s.gapsBind || !s.needsPosition(op) || s.hasRoom(c) || c.isOpen {
 		s.offer(from, op, s.guide.costOfPending(c, op))
 	}
 }

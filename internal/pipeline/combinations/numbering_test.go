@@ -8,10 +8,11 @@ import "math"
 // numbering has the rules of a scheme under one reading.
 type numbering struct {
 	scheme
-	isStrict     bool
-	lowestStored int  // the lowest number with which a value was stored
-	deletesShare bool // pending deletes may share one position, as when a lease expires
-	idleUnseen   bool // the number of a write that changes nothing says nothing
+	isStrict       bool
+	lowestStored   int  // the lowest number with which a value was stored
+	deletesShare   bool // pending deletes may share one position, as when a lease expires
+	startsAnywhere bool // restarts are stated, and so need not go back to lowestStored
+	idleUnseen     bool // the number of a write that changes nothing says nothing
 }
 
 // numbers is what the beginning of an order has shown of the store's numbers.
@@ -25,6 +26,7 @@ type numbers struct {
 
 func newNumbering(d *draw, ops []operation, how reading) *numbering {
 	n := &numbering{scheme: d.scheme(), isStrict: how == strictly, lowestStored: math.MaxInt}
+	n.startsAnywhere = n.restarts
 	pendingDeletes := 0
 	for _, o := range ops {
 		if o.stores() && o.number != 0 && !o.pending && !o.isRead() {
@@ -112,7 +114,7 @@ func (n *numbering) canStartAgain(o *operation) bool {
 	if n.isStrict {
 		return o.number == 1
 	}
-	return o.pending || o.number == n.lowestStored
+	return n.startsAnywhere || o.pending || o.number == n.lowestStored
 }
 
 func (n *numbering) admitNumber(seen *numbers, o *operation, changed bool) bool {

@@ -17,12 +17,16 @@ const (
 
 var assumptionRules = []mutation{
 	by("internal/pipeline", assumptionsTest, "A violation is checked again under the other designs.", designsGo,
-		`if len(designs) == 0 {`, `if len(designs) >= 0 {`),
+		`if len(designs)+len(unlikely) == 0 {`, `if len(designs) >= 0 {`),
 	by("internal/pipeline", "TestOracleIsNotUsedWhereItsOwnTestFindsABreach",
 		"A named oracle is not used on keys that break its assumptions.",
 		"internal/pipeline/oracle_assumptions.go", `exempt[key] = true`, `_ = key`),
 	by("internal/pipeline", restartsTest, "A version that restarts is excused only after a delete.", numberingGo,
 		`case !isAbsent && m.mayStartAgain(key, op):`, `case !isAbsent:`),
+	by("internal/pipeline", wholeHistoryTest, "A stated restart may begin at any number.", designOrderGo,
+		`numbering.Restarts && n.design.hasOneStart`, `numbering.Restarts`),
+	by("internal/pipeline", "TestKeysOfALeaseExpireInOneRevision", "Pending deletes need a free position.",
+		"engine/order/log.go", `l.needs[op] = NeedsShared`, `l.needs[op] = NeedsNothing`),
 	by("internal/pipeline", wholeHistoryTest, "A new start has the lowest number.", numberingGo,
 		`(m.CannotStart == nil || !m.CannotStart[op])`, `true`),
 	by("internal/pipeline", wholeHistoryTest, "A delete after which the numbers go on rules out restarts.",
