@@ -36,7 +36,7 @@ func TestFollowExplainsALateViolation(t *testing.T) {
 	page, example := filepath.Join(t.TempDir(), "page.html"), filepath.Join(t.TempDir(), "core.jsonl")
 	in := stream(100_000, func(i int) bool { return i == 99_001 })
 	code := execute([]string{"check", "-", "--follow", "--pending-expires", "1h", "--html", page, "--counterexample", example}, in, &stdout, &stderr)
-	if text := stdout.String(); code != cli.ExitViolation || !strings.Contains(text, "line 198004 ") || !strings.Contains(text, "recheck  ... | pinyon check -\n") {
+	if text := stdout.String(); code != cli.ExitViolation || !strings.Contains(text, "line 198004 ") || !strings.Contains(text, "recheck  ... | pinyon check - --pending-expires 1h0m0s\n") {
 		t.Fatalf("exit status %d: %s%s", code, text, &stderr)
 	}
 	if text, _ := os.ReadFile(page); !bytes.Contains(text, []byte("stale read")) {

@@ -41,21 +41,21 @@ func (c *Config) expiryWarnings(plan *faultnet.Schedule) []string {
 	}
 	const step = 100 * time.Millisecond
 	return []string{fmt.Sprintf("--pending-expires %v may blame a correct store, because this run's faults "+
-		"and the recovery from them can hold a write for about %v; use a longer limit",
+		"and the recovery from them can hold a write for %v or more; use a limit of several times that",
 		limit, (hold + step - 1).Truncate(step))}
 }
 
-// longestHold returns the length of the longest period in which some fault is in place, or ended no more than recovery
-// ago. Every kind of fault counts: even a killed node may have a write in its log, and apply it after its restart.
-// steps are sorted by time.
+// longestHold returns the length of the longest period in which some fault is in place, plus the recovery after it.
+// Every kind of fault counts: even a killed node may have a write in its log, and apply it after its restart. steps are
+// sorted by time.
 func longestHold(steps []faultnet.Step, recovery time.Duration) time.Duration {
 	var longest, from, until time.Duration
 	for _, step := range steps {
 		if step.At > until {
 			from = step.At
 		}
-		until = max(until, step.At+step.For+step.Delay+step.Jitter+recovery)
-		longest = max(longest, until-from)
+		until = max(until, step.At+step.For+step.Delay+step.Jitter)
+		longest = max(longest, until-from+recovery)
 	}
 	return longest
 }

@@ -19,9 +19,9 @@ func TestLimitOfARun(t *testing.T) {
 	const text = "cluster: s\nversion: 1\nstart: server\nurl: redis://$PINYON_IP:1\npending_expires: 5s\n"
 	file, err := ParseClusterFile("cluster.yaml", []byte(text))
 	must(t, err)
-	// The store has no time to recover between the first two faults, so a write can wait from 1 s to 7 s.
+	// The first two faults overlap, so a write can wait from 1 s to 6 s, and for a second of recovery.
 	plan := &faultnet.Schedule{Steps: []faultnet.Step{
-		{At: time.Second, For: 2 * time.Second},
+		{At: time.Second, For: 4 * time.Second},
 		{At: 4 * time.Second, For: 2 * time.Second},
 		{At: time.Minute, For: time.Second},
 	}}
