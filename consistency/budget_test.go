@@ -210,6 +210,7 @@ func busyInputs(t *testing.T) []input {
 		return bind(entry(s.Model), made(s, edits...))
 	}
 	unknownStart := func(h *history.Raw) { h.Header.Initial, h.Header.InitialUnknown = history.Absent, true }
+	expire := func(h *history.Raw) { h.Header.PendingExpires = 8000 }
 	versions := rounds(t, 150, []string{"put [#,@] #"})
 	versions.Complete(versions.Len()-1, history.Info, history.Never)
 	zxid, _ := oracles.Lookup("zookeeper")
@@ -252,6 +253,11 @@ func busyInputs(t *testing.T) []input {
 			subject: of(gen.Shape{Model: "queue", Ops: 3000, Reads: 0.2, Keys: 20, Crash: 0.2, Hint: "zxid"})},
 		{name: "hints, forgetting", subject: ownRegister(t, made(gen.Shape{Model: "register", Stale: true}), true),
 			level: "linearizable", options: consistency.Options{Oracles: []order.Oracle{pairwise}}},
+		{name: "timeouts expire", subject: of(gen.Shape{Model: "register", Crash: 0.1}, expire), level: "linearizable"},
+		{name: "own model, timeouts expire", level: "linearizable",
+			subject: ownRegister(t, made(gen.Shape{Model: "register", Crash: 0.1, Clients: 2}, expire), true)},
+		{name: "own model, timeouts", level: "linearizable",
+			subject: ownRegister(t, made(gen.Shape{Model: "register", Crash: 0.1, Stale: true}), true)},
 		{name: "unknown start", subject: of(register, unknownStart), level: "linearizable"},
 		{name: "causal", subject: of(gen.Shape{Model: "register", Stale: true}, unknownStart), level: "causal"},
 		{name: "cosmos", subject: of(register), level: "cosmos-docs:k=2,t=1ms"},

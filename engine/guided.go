@@ -79,7 +79,6 @@ func (j *job) byGuidedSearch() (plan.Outcome, error) {
 	}
 	found, ranOut := j.runGuided(s)
 	if found {
-		// confirmOnce checks a witness without adding its states to the machine's tables.
 		return plan.Outcome{Part: spec.Part{States: s.States, Witness: s.Farthest()}}, nil
 	}
 	if ranOut == budget.States {

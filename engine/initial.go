@@ -45,9 +45,11 @@ func (j *job) byInitialValues() (plan.Outcome, error) {
 	}
 	for _, guess := range otherInitialValues(j.guessed, j.Rules) {
 		task.Machine = j.Guess(guess)
-		if o, err := Run(task); err != nil || o.Kind != spec.Violation {
+		o, err := Run(task)
+		if err != nil || o.Kind != spec.Violation {
 			return o, err
 		}
+		first.NeedsNoExpiry = first.NeedsNoExpiry && o.NeedsNoExpiry
 	}
 	// The counterexample of the first run holds for one value only. So the proof says just that all orders were
 	// tried, and points to the same operations.

@@ -136,6 +136,10 @@ func (j *job) continueSweep(s *sweep.Sweep, pause func() bool) (o plan.Outcome) 
 	default:
 		o.Budget = budget.States
 	}
+	if o.Budget != "" {
+		o.Placed = len(s.Order())
+		o.Later.Stuck = []int32{s.Stuck()}
+	}
 	return o
 }
 
@@ -204,6 +208,7 @@ func (j *job) byShortLimits() (plan.Outcome, error) {
 
 // tryLimits gives each of the shortest limits that have not failed one round of steps.
 func (j *job) tryLimits(l *shortLimits) plan.Outcome {
+	farthest := plan.CannotTell("")
 	for i := 0; i < maxRunningSweeps && (i < len(l.running) || j.startNextLimit(l)); {
 		s := l.running[i]
 		others := l.steps - s.Steps
@@ -219,6 +224,9 @@ func (j *job) tryLimits(l *shortLimits) plan.Outcome {
 			l.running = slices.Delete(l.running, 0, i+1) // the shorter limits would fail too
 			i = 0
 		case o.Budget == budget.States:
+			if o.Placed > farthest.Placed {
+				farthest = o
+			}
 			i++
 		case o.Reason != "": // under the longer limits, even more operations overlap
 			l.running = slices.Delete(l.running, i, len(l.running))
@@ -227,11 +235,11 @@ func (j *job) tryLimits(l *shortLimits) plan.Outcome {
 			return o
 		}
 	}
-	o := plan.CannotTell("")
-	if len(l.running) > 0 {
-		o.Budget = budget.States
+	if len(l.running) == 0 {
+		return plan.CannotTell("")
 	}
-	return o
+	farthest.Budget = budget.States
+	return farthest
 }
 
 // startNextLimit adds a sweep under the next limit, and reports whether there is one worth trying.

@@ -188,6 +188,22 @@ var cases = []benchCase{
 		history: generated(gen.Shape{Model: "register", Clients: 2, Ops: 300, Reads: 0.4, Stale: true, Seed: 3}),
 	},
 
+	// Timeouts without hints.
+	{
+		name: "queue, timeouts expire", needs: []string{"subhistory/fixing-timeouts"},
+		history: generated(gen.Shape{Model: "queue", Clients: 12, Ops: 600, Reads: 0.2, Crash: 0.05}, timeoutsExpire),
+	},
+	{
+		name: "custom bank, timeouts expire", needs: []string{"subhistory/configurations"}, model: customModel(own.Bank),
+		history: generated(gen.Shape{
+			Model: "own-bank", Clients: 4, Ops: 1000, Reads: 0.3, Crash: 0.08, Slip: "lost",
+		}, timeoutsExpire),
+	},
+	{
+		name: "custom bank, timeouts", needs: []string{"subhistory/short-limits"}, model: customModel(own.Bank),
+		history: generated(gen.Shape{Model: "own-bank", Clients: 4, Ops: 1000, Reads: 0.3, Crash: 0.08}),
+	},
+
 	// One object of a built-in model.
 	{
 		name: "lagging register", needs: []string{"subhistory/lags"}, level: "max-staleness:3",

@@ -212,3 +212,6 @@ func lastDequeueFindsNothing(h *history.Raw) {
 		}
 	}
 }
+
+// timeoutsExpire states a limit that the pending writes of package gen keep.
+func timeoutsExpire(h *history.Raw) { h.Header.PendingExpires = 8000 }

@@ -35,6 +35,7 @@ func Run[P Problem](
 		l.err = ErrEngine
 	}
 	p.SetBudget(l.budget)
+	l.describeProgress()
 	l.result.Plan = l.attempts
 	return l.result, l.err
 }
@@ -46,6 +47,7 @@ type loop[P Problem] struct {
 	waiting   []turn[P]      // strategies that used up their share, in the order in which they run again
 	attempts  []spec.Attempt // so far
 	result    Outcome        // the verdict, or the most informative failure so far
+	farthest  Outcome        // of the attempts without a verdict, the one that placed the most operations
 	err       error
 	couldPass bool // a strategy that can prove a pass has been tried
 	done      bool // nothing more is to be tried
@@ -215,6 +217,9 @@ func (l *loop[P]) record(t turn[P], o Outcome) {
 	// memory (see budget.Budget.Divide). If it needs more than its part, the caller will decide it again with all
 	// the memory.
 	willBeRetried := o.Budget == budget.Memory && !l.budget.Forget
+	if o.Kind == spec.Unknown && o.Placed > l.farthest.Placed {
+		l.farthest = o
+	}
 	hasDetails := o.Reason != "" || o.Budget != "" || o.Keys != nil
 	switch {
 	case l.err != nil || o.Kind != spec.Unknown || timeIsUp || willBeRetried:
@@ -224,6 +229,22 @@ func (l *loop[P]) record(t turn[P], o Outcome) {
 		l.waiting = append(l.waiting, turn[P]{strategy: t.strategy, share: t.share * shareGrowth})
 	case o.Budget != "" && t.strategy.Proves == Both, l.result.Budget == "" && hasDetails:
 		l.result = o
+	}
+}
+
+// describeProgress lets a result that ran out of budget say how far the check came. An attempt that was interrupted in
+// a step of the model knows nothing of that, but the earlier ones do.
+func (l *loop[P]) describeProgress() {
+	o := &l.result
+	if o.Kind != spec.Unknown || o.Budget == "" || o.Placed > 0 {
+		return
+	}
+	o.Placed = l.farthest.Placed
+	o.Later.Stuck = l.farthest.Later.Stuck
+	if o.States == 0 {
+		for _, attempt := range l.attempts {
+			o.States = max(o.States, attempt.States)
+		}
 	}
 }
 

@@ -10,8 +10,10 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/definitions"
+	"pinyon/internal/pipeline/internal/require"
 	guessed "pinyon/internal/reading"
 )
 
@@ -103,7 +105,8 @@ var settings = []setting{
 	{"Options.Level", "--level all", aboutMeasurements, func(g given) bool { return g.Level == definitions.AllLevels }},
 	{"Options.Staleness", "--staleness", aboutMeasurements, func(g given) bool { return g.Staleness }},
 	{"Options.Anomalies", "--anomalies", aboutMeasurements, func(g given) bool { return g.Anomalies }},
-	{"Options.Require", "--require", aboutRequirements, func(g given) bool { return len(g.Require) > 0 }},
+	{"Options.Require", "--require", aboutRequirements,
+		func(g given) bool { return !algo.All(g.Require, require.IsComplete) }}, // every check can be complete
 	{"Options.Key", "--key", aboutKey, func(g given) bool { return g.Key != nil }},
 	{"Options.Ignore", "--ignore", aboutIgnoring, func(g given) bool { return len(g.Ignore) > 0 }},
 

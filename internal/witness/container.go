@@ -8,8 +8,8 @@ import (
 )
 
 // OnContainer performs a line on a plain container and returns how many of its
-// operations were as the accesses say. It is the last look at every order that
-// a path finds, and so as plain as can be.
+// operations were as the accesses say. It is the last look at a long order,
+// and so as plain as can be.
 func OnContainer(a *spec.Accesses, line []int32) int {
 	s := shelf{discipline: a.Discipline, rank: a.Rank}
 	for k, op := range line {

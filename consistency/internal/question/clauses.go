@@ -74,7 +74,10 @@ func aboutOrder() []*clause {
 		requiredBy: oracleNames,
 		testOrder:  testHintedOrder,
 		testOther: func(b budget.Budget, q *Question, e *evidence) error {
-			return testHintedOrder(b, q.Subhistory(q.All()), e.order)
+			if err := testHintedOrder(b, q.Subhistory(q.All()), e.order); err != nil || e.commits {
+				return err
+			}
+			return errNeedsDecider // that order has only writes
 		},
 		omits: (*Question).unusedHints,
 	}, {
@@ -154,6 +157,12 @@ func conditions() []*clause {
 			return gapMonitors(r, q.Subject, q.PlainMachines(ctx, r.View)), nil
 		},
 		holdsAcrossKeys: logHasRoom,
+		testOther: func(_ budget.Budget, q *Question, e *evidence) error {
+			if slices.ContainsFunc(e.order, func(op int32) bool { return q.View.Info[op] }) {
+				return errCannotTest
+			}
+			return nil // no pending write takes effect
+		},
 	}, {
 		kind: spec.ClauseValidity, allowsPlainSearch: true,
 		requiredBy: func(q *Question) []string { return nameIf(q.HasWindow(), q.Level.Name) },

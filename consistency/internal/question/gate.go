@@ -226,11 +226,11 @@ func (g *gate) conclude(v *spec.Verdict) {
 		}
 		g.reservations = slices.Concat(shown, g.reservations)
 		v.Clauses = g.describeClauses(v)
+		v.Warnings = g.answer.Warnings
 		v.IgnoresGaps = v.LeavesUnchecked(spec.ClauseGaps)
 	}
 	if v.Kind == spec.Consistent {
 		shown = g.reservations
-		v.Warnings = g.answer.Warnings
 	}
 	for _, r := range shown {
 		v.Warnings = append(v.Warnings, r.warning())

@@ -73,6 +73,14 @@ func (s *Subhistory) TestConditions(b budget.Budget, o *plan.Outcome, p *spec.Pa
 	return t.run(b, s, isCondition)
 }
 
+// ShowsConditions reports whether the pass o of all operations meets each condition without a reservation. Call it
+// within b.Run.
+func (q *Question) ShowsConditions(b budget.Budget, o *plan.Outcome) bool {
+	trials, err := q.tryPart(b, o, &o.Part, q.All(), isCondition)
+	isOpen := func(r result) bool { return r.err == errCannotTest }
+	return err == nil && !slices.ContainsFunc(trials, func(t *trial) bool { return slices.ContainsFunc(t.results, isOpen) })
+}
+
 // Test returns nil if each pass in o meets the clauses, apart from the conditions. Call it within b.Run.
 func (q *Question) Test(b budget.Budget, o *plan.Outcome) error {
 	if !q.allowsShapeOf(o) {

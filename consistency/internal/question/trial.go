@@ -134,7 +134,7 @@ func (t *trial) test(b budget.Budget, s *Subhistory, c *clause) error {
 func (q *Question) NeedsLegalOrder() bool { return q.Level.HasSingleOrder() && !q.isWeakIsolation() }
 
 // tryCondition tests a condition at a level that needs no legal order. If the evidence happens to have such an order,
-// and that meets the condition, all is well. Otherwise nothing follows, since no strategy looks for one.
+// and that meets the condition, all is well. Otherwise nothing follows, since the level needs no such order.
 func (t *trial) tryCondition(b budget.Budget, s *Subhistory, c *clause) error {
 	ops := t.order
 	if !s.question.Level.HasSingleOrder() {
@@ -142,12 +142,23 @@ func (t *trial) tryCondition(b budget.Budget, s *Subhistory, c *clause) error {
 	}
 	isMet := false
 	spec.Speculate(func() {
-		isMet = witness.Complete(s.Rules().View, ops) == nil && testSteps(b, s, ops) == nil && s.follow(b, c, ops) == nil
+		isMet = s.testLinearization(b, ops) == nil && s.follow(b, c, ops) == nil
 	})
-	if !isMet {
-		return errCannotTest
+	switch {
+	case isMet:
+		return nil
+	case c.testOther != nil:
+		return c.testOther(b, s.question, &t.evidence)
 	}
-	return nil
+	return errCannotTest
+}
+
+// testLinearization returns nil if an order is complete, obeys all hard order, and is legal.
+func (s *Subhistory) testLinearization(b budget.Budget, ops []int32) error {
+	if err := witness.Check(b, s.Rules(), nil, ops); err != nil {
+		return err
+	}
+	return testSteps(b, s, ops)
 }
 
 // follow returns nil if the monitors of the condition c admit an order.

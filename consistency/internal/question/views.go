@@ -11,7 +11,6 @@ import (
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
-	"pinyon/internal/witness"
 )
 
 // ViewsProblem returns the history as package views takes it.
@@ -24,10 +23,7 @@ func (q *Question) ViewsProblem(b budget.Budget) views.Problem {
 // eventual name no such writes.
 func (q *Question) testSources(b budget.Budget, e *evidence) error {
 	if e.serial != nil && q.UncheckedResults(b) != nil { // only the linearization accounts for those results
-		if err := witness.Complete(q.View, e.serial); err != nil {
-			return err
-		}
-		if err := testSteps(b, q.Subhistory(q.All()), e.serial); err != nil {
+		if err := q.Subhistory(q.All()).testLinearization(b, e.serial); err != nil {
 			return err
 		}
 	}

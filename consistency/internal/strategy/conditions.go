@@ -25,9 +25,9 @@ import (
 // ConditionsEngine is the Engine of a verdict that needed the search for an order which meets the conditions.
 const ConditionsEngine = "conditions"
 
-// maxTransactionsToSearch limits the general search for a serial order that meets the conditions. Its states are whole
-// databases, so it is far too slow for more.
-const maxTransactionsToSearch = 200
+// statesToSearchTransactions limits the general search for a serial order that meets the conditions. Its states are
+// whole databases, so it is far too slow for more.
+const statesToSearchTransactions = 10_000
 
 // runWithConditions decides the history, with its conditions.
 func (c *checker) runWithConditions() (plan.Outcome, error) {
@@ -47,7 +47,11 @@ func (c *checker) runWithConditions() (plan.Outcome, error) {
 
 // meetConditions replaces each pass in o by the verdict under the conditions.
 func (c *checker) meetConditions(o *plan.Outcome) error {
-	if !c.question.HasConditions() || !c.question.NeedsLegalOrder() {
+	if !c.question.HasConditions() {
+		return nil
+	}
+	if !c.question.NeedsLegalOrder() {
+		c.preferSerialOrder(o)
 		return nil
 	}
 	if o.Keys == nil {
@@ -67,6 +71,28 @@ func (c *checker) meetConditions(o *plan.Outcome) error {
 		return c.decideKeysTogether(o)
 	}
 	return nil
+}
+
+// preferSerialOrder briefly looks for a serial order to replace the commit order of the pass o, if the conditions
+// cannot be tested on that.
+func (c *checker) preferSerialOrder(o *plan.Outcome) {
+	if o.Kind != spec.Consistent || !c.checksIsolation() {
+		return
+	}
+	level, _ := levels.LookupLevel(c.level.Isolation.Serial().Name)
+	strict := c.asking(c.question.Variant(level, c.rules))
+	strict.opts.Mute = true
+	strict.undecided = ""
+	strict.budget = c.budget.Share(statesToSearchTransactions + int64(c.view.N))
+	c.budget.Run(func() {
+		if c.question.ShowsConditions(c.budget, o) {
+			return
+		}
+		serial, err := strict.runWithConditions()
+		if err == nil && serial.Kind == spec.Consistent && !strict.gaveUp && c.Confirm(&serial) == nil {
+			*o = serial
+		}
+	})
 }
 
 // decideKeysTogether briefly looks for one order of the keys, which pass one by one in o, but use the same numbers. If
@@ -185,10 +211,7 @@ func (c *checker) decideWithConditions(
 		b = b.Share(statesToSearchGaps)
 	}
 	if c.checksIsolation() {
-		if view.N > maxTransactionsToSearch {
-			return spec.Part{Kind: spec.Unknown, Engine: ConditionsEngine, Budget: budget.States}, nil
-		}
-		b = b.Share(statesForAttempt(view.N))
+		b = b.Share(statesToSearchTransactions)
 	}
 	if c.question.HasWindow() && !c.level.Window.Aged {
 		// A check within a bound puts each read as early as the bound allows, so the order for a tighter bound is more

@@ -15,6 +15,7 @@ import (
 	"slices"
 
 	"pinyon/consistency/internal/levels"
+	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
@@ -59,7 +60,20 @@ func (c *checker) byTransactions() (plan.Outcome, error) {
 	if err != nil {
 		return c.leaveUndecided(err.Error()), nil
 	}
-	return c.runIsolationChecker(p, !c.opts.Mute), nil
+	o := c.runIsolationChecker(p, !c.opts.Mute)
+	if o.Kind == spec.Consistent || !slices.ContainsFunc(c.rules.Hard, order.IsExpiry) {
+		return o, nil
+	}
+	// A violation that needs no deadlines says more, and is often easier to prove.
+	p.Rules = new(*p.Rules)
+	p.Rules.Hard = slices.DeleteFunc(slices.Clone(p.Rules.Hard), order.IsExpiry)
+	c.budget.Run(func() {
+		if plain := c.runIsolationChecker(p, !c.opts.Mute); plain.Kind == spec.Violation {
+			o = plain
+			o.NeedsNoExpiry = true
+		}
+	})
+	return o, nil
 }
 
 // leaveUndecided returns "cannot tell", and records why, which enables the strategies that look for a serial

@@ -24,12 +24,18 @@ const maxRowSuspects = 4
 // warnOfRowCounts adds a warning to a pass o, unless the level also allows what the statements say they found.
 func (c *checker) warnOfRowCounts(o *plan.Outcome) {
 	iso := c.level.Isolation
-	if o.Kind != spec.Consistent || c.subject.RowClaims == nil || c.opts.Mute || iso == nil ||
+	if o.Kind != spec.Consistent || c.subject.RowClaims == nil || iso == nil ||
 		iso.Strength == txn.ReadUncommitted || c.level.Validity.Over != nil {
 		return
 	}
 	rows := c.subject.RowClaims(c.view)
 	if len(rows) == 0 {
+		return
+	}
+	const partly = "the row counts of its statements were only partly checked"
+	if c.opts.Mute {
+		r := question.Reservation{Kind: spec.ClauseRules, What: partly, Why: "this check was asked only for its verdict"}
+		c.reservations = append(c.reservations, r)
 		return
 	}
 	states := o.States + rowCheckStates + rowCheckStatesEach*int64(c.view.N)
@@ -51,7 +57,7 @@ func (c *checker) warnOfRowCounts(o *plan.Outcome) {
 	case spec.Unknown:
 		c.reservations = append(c.reservations, question.Reservation{
 			Kind: spec.ClauseRules,
-			What: "the row counts of its statements were only partly checked",
+			What: partly,
 			Why: "Pinyon gave up the search for an order that also explains which rows the inserts, updates and " +
 				"deletes found, and has only counted these statements",
 			Advice: "A shorter history, or fewer deletes of each key, makes that search easier",

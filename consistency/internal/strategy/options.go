@@ -34,7 +34,7 @@ type Options struct {
 	// built-in level. Climb and CountAnomalies do not repeat that check.
 	Known *spec.Verdict
 	// Stricter, where set, is a verdict of CheckSubject for the same history and level, under oracles that allow no
-	// more than these do. If keys are decided apart, those that passed there are not checked again.
+	// more than these do. If keys are decided apart, those that passed there are not searched again.
 	Stricter *spec.Verdict
 
 	// See ForLadder.

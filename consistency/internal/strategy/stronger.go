@@ -17,10 +17,10 @@ import (
 // mayBeLinearizable reports whether the shortcut is worth trying. Level.Evidence is a set of bits that says what a
 // pass at the level comes with, and is 0 if a linearization is not to be converted for it. If the check is part of
 // a Climb, linearizability may already have failed. A short
-// history is worth it only if a linearization would account for results that the level leaves unchecked.
+// history is worth it only if a linearization would account for what the level leaves unchecked.
 func (c *checker) mayBeLinearizable() bool {
 	return c.level.Evidence != 0 && !c.view.NoRealTime() && !c.opts.isNotLinearizable &&
-		(c.view.N > threshold.Linearize || c.question.UncheckedResults(c.budget) != nil)
+		(c.view.N > threshold.Linearize || c.question.HasConditions() || c.question.UncheckedResults(c.budget) != nil)
 }
 
 // linearizationShare returns the states that each key gets in the first attempt: enough for most linearizable
@@ -50,6 +50,8 @@ func (c *checker) asLinearizable() (o plan.Outcome, err error) {
 	}
 	// The hints of the oracles must hold too.
 	rules.Hard = append(rules.Hard, c.rules.Hard...)
+	rules.Numberings = c.rules.Numberings
+	rules.Logs = c.rules.Logs
 	strict := c.asking(c.question.Variant(level, rules))
 	strict.serial = true
 	strict.opts.NoSplit = true
@@ -60,6 +62,10 @@ func (c *checker) asLinearizable() (o plan.Outcome, err error) {
 	c.stalled = o.Budget == budget.States
 	if o.Kind != spec.Consistent {
 		return o, nil
+	}
+	// The level needs no linearization, so one that cannot be made to meet the conditions still counts.
+	if better := o; strict.meetConditions(&better) == nil && better.Kind == spec.Consistent {
+		o = better
 	}
 	part := convert(o.Witness)
 	part.States = o.States

@@ -18,7 +18,6 @@ import (
 	"slices"
 
 	"pinyon/engine/budget"
-	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -48,14 +47,14 @@ func (p Problem) proof(h *History, a *Anomaly) *spec.Proof {
 		Dependencies: true,
 		Transactions: a.Alone && !p.sharesElements(h, a.Txns),
 	}
-	hinted := slices.ContainsFunc(p.Rules.Hard, func(s order.Source) bool { return s.Hint })
+	isBound := slices.ContainsFunc(p.Rules.Hard, bindsPending)
 	for _, x := range a.Txns {
 		for _, w := range h.Writes[x] {
 			c := &h.Cells[w.Cell]
-			if !hinted || !p.Uses.Pending[x] {
+			if !isBound || !p.Uses.Pending[x] {
 				continue
 			}
-			// Hints bind a pending transaction only if it committed, so the proof needs a reader of
+			// Hard order binds a pending transaction only if it committed, so the proof needs a reader of
 			// its write.
 			if i := slices.IndexFunc(c.Reads, func(r *Access) bool { return r.source == x || r.includes(w) }); i >= 0 {
 				proof.Ops = append(proof.Ops, c.Reads[i].Txn)

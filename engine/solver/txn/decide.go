@@ -199,7 +199,7 @@ func (h *History) decide(r *order.Rules, startOrder []int32, b *workMeter) (o ou
 	if o.kind == spec.Violation && assumesCommit {
 		return outcome{
 			kind:   spec.Unknown,
-			reason: "hints order a pending transaction, and repeated values hide whether it committed",
+			reason: "hints or a deadline order a pending transaction, and repeated values hide whether it committed",
 		}
 	}
 	if o.kind == spec.Consistent && h.Partial {

@@ -83,10 +83,11 @@ func (h *History) newEventGraph(r *order.Rules, b *workMeter) *eventGraph {
 			e.owner = append(e.owner, x)
 		}
 	}
-	// The hints of a transaction that is left out of the commit order constrain nothing.
+	// The hints and the deadline of a transaction that is left out of the commit order constrain nothing.
 	var leftOut []int32
+	isBound := slices.ContainsFunc(r.Hard, bindsPending)
 	for x, writes := range h.Writes {
-		if e.hasHints && h.isLeftOut(v.Info[x], writes) {
+		if isBound && h.isLeftOut(v.Info[x], writes) {
 			leftOut = append(leftOut, int32(x))
 		}
 	}

@@ -47,6 +47,9 @@ const (
 	ByHints
 )
 
+// bindsPending reports whether s may put a pending transaction before another.
+func bindsPending(s order.Source) bool { return s.Hint || order.IsExpiry(s) }
+
 func needOf(s order.Source) Need {
 	switch {
 	case s.Hint:

@@ -104,8 +104,8 @@ func (t trial) run(h *History, b *workMeter) (o outcome) {
 // carriesOver reports whether o, a violation of a stronger level, has a few suspects that violate p
 // too: by themselves, or together with their readers and sources. It leaves o only such suspects.
 func (p Problem) carriesOver(h *History, o *outcome) bool {
-	if h.maybeSeen != nil && slices.ContainsFunc(p.Rules.Hard, func(s order.Source) bool { return s.Hint }) {
-		// Hints bind a pending transaction only if it committed, and that is not known (see
+	if h.maybeSeen != nil && slices.ContainsFunc(p.Rules.Hard, bindsPending) {
+		// Hard order binds a pending transaction only if it committed, and that is not known (see
 		// History.decide).
 		return false
 	}

@@ -7,6 +7,7 @@ package follow
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/follow/discard"
 	"pinyon/internal/pipeline/internal/merge"
+	"pinyon/internal/pipeline/internal/require"
 )
 
 const (
@@ -101,7 +103,12 @@ func File(ctx context.Context, path string, o pipeline.Options, how Options) (*p
 		return whole.run(ctx)
 	}
 	// Only a stream can merge several files, so it also takes those of which it can discard nothing.
-	return s.run(ctx)
+	r, err := s.run(ctx)
+	if err == nil && slices.ContainsFunc(o.Require, require.IsComplete) {
+		require.Complete(r.Report.Verdict)
+		r.Kind = r.Report.Verdict.Kind
+	}
+	return r, err
 }
 
 // WhyWhole says why a history with this header line would have to be kept whole in memory. It returns nil if old

@@ -7,7 +7,7 @@ const verifyLogGo = "engine/verify/log.go"
 
 var gapRules = []mutation{
 	by("internal/pipeline", "TestGapsBindTransactionsUnderEveryEngine", "A serial commit order must fit the log too.",
-		"consistency/internal/strategy/conditions.go", `|| !c.question.NeedsLegalOrder()`, `|| c.checksIsolation()`),
+		"consistency/internal/strategy/conditions.go", `if !c.question.NeedsLegalOrder() {`, `if c.checksIsolation() {`),
 	walked("TestWalkEqualsTryingEveryOrder", "A pending write fills a free position.",
 		"engine/solver/walk/moves.go", `		cursor++
 `, ``),

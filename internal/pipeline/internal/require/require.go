@@ -80,6 +80,15 @@ type Calls interface {
 // IsComplete reports whether text is the requirement that a pass has no warning. It counts no operations.
 func IsComplete(text string) bool { return strings.EqualFold(strings.TrimSpace(text), "complete") }
 
+// Complete makes a pass vacuous if it has a warning.
+func Complete(v *spec.Verdict) {
+	if v.Kind == spec.Consistent && len(v.Warnings) > 0 {
+		reservations := phrase.Join(v.Warnings, ", and ", func(w spec.Warning) string { return w.Brief })
+		v.Unmet = append(v.Unmet, "required a complete check, but "+reservations)
+		v.Kind = spec.Vacuous
+	}
+}
+
 // Validate returns an error if text is not a requirement.
 func Validate(text string) error {
 	if IsComplete(text) {
@@ -94,10 +103,7 @@ func Validate(text string) error {
 func Apply(requirements []string, v *spec.Verdict, calls Calls, about *history.About) {
 	for _, text := range requirements {
 		if IsComplete(text) {
-			if v.Kind == spec.Consistent && len(v.Warnings) > 0 {
-				reservations := phrase.Join(v.Warnings, ", and ", func(w spec.Warning) string { return w.Brief })
-				v.Unmet = append(v.Unmet, "required a complete check, but "+reservations)
-			}
+			Complete(v)
 			continue
 		}
 		req, _ := parseRequirement(text)
