@@ -65,9 +65,9 @@ var dimensions = [dimensionCount]struct {
 	// A get may have a further hint that names the write that it saw.
 	sources:  {name: "sources", inQuestion: true, values: []string{"unrecorded", "recorded"}},
 	timeouts: {name: "timeouts", inQuestion: true, plain: 20, values: []string{"none", "some", "with hints"}},
-	expiry: {name: "expiry", inQuestion: true, plain: 30, values: []string{"never", "soon"},
-		warning: "pending.expires"},
-	keys: {name: "keys", inQuestion: true, values: []string{"1", "2", "3"}},
+	// Some completed operations take longer than either limit.
+	expiry: {name: "expiry", inQuestion: true, plain: 30, values: []string{"never", "2ms", "7ms"}},
+	keys:   {name: "keys", inQuestion: true, values: []string{"1", "2", "3"}},
 	clockError: {name: "clock error", inQuestion: true, plain: 35, warning: "clock.error",
 		values: []string{"none", "all", "by node"}},
 	ties:    {name: "ties", inQuestion: true, plain: 70, values: []string{"concurrent", "precede"}, warning: "ties"},
@@ -160,7 +160,7 @@ var needs = [][]condition{
 		is(extra, "none", "fail-fast=true", "debug=true", "workers=3", "budget=10m", "max-states=10000000")},
 	{is(way, "drop-in"), plain(level), plain(clockError), plain(ties), plain(onlyKey), plain(requirement),
 		is(oracle, "none", "sorted-key", "sorted-log", "window"), is(oracleForm, "built in", "Go"), is(modelForm, "Go"),
-		plain(engine), plain(extra), plain(foreign), plain(statedIn), plain(expiry), not(is(timeouts, "with hints"))},
+		plain(engine), plain(extra), plain(foreign), plain(statedIn), not(is(timeouts, "with hints"))},
 	{is(way, "CheckRaw"), is(format, "native", "events"), not(is(extra, "strict=true"))},
 	{is(way, "Follow"), not(is(format, "two files"))},
 

@@ -11,7 +11,7 @@
 //     check is refused, or it warns of the setting that it did not use.
 //  2. Where the manual leaves the verdict open, the phrasings still agree with each other.
 //  3. The verifier accepts the proof of each pass that has no warning, and refuses no other proof.
-//  4. The sentence of a pass claims no more than is true.
+//  4. The sentence of a pass claims no more than is true, and a violation that needs --pending-expires says so.
 //
 // A failure is shrunk, and printed with its seed. To repeat seed 17, or to make a long run, use:
 //

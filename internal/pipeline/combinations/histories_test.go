@@ -30,7 +30,8 @@ func (d *draw) keyCount() int { return d.index(keys) + 1 }
 func decisiveHistory(r *rand.Rand, d draw) ([]operation, dimension) {
 	const attempts = 100
 	candidates := []dimension{
-		analysis, level, oracle, oracle, design, sources, timeouts, expiry, clockError, ties, initial, nilRead, onlyKey,
+		analysis, level, oracle, oracle, design, sources, timeouts, expiry, expiry, expiry,
+		clockError, ties, initial, nilRead, onlyKey,
 	}
 	candidates = slices.DeleteFunc(candidates, d.isPlain)
 	// Most settings can change a verdict in only one direction. Some histories are therefore chosen without regard to
@@ -146,6 +147,9 @@ func (s *store) serve(now time.Duration) operation {
 		}
 		o.pending = true
 		o.sawNumber = 0
+		if !s.d.isPlain(expiry) { // the request was held up on its way
+			o.call -= time.Duration(s.r.IntN(20)) * ms
+		}
 		if s.r.IntN(4) == 0 {
 			*s = before
 		}

@@ -172,6 +172,8 @@ func (q *request) objection(a answer) string {
 		return "a pass claims a level that does not hold"
 	case q.draw[dialect] == "guessed answers" && a.warnsOf("--answer"):
 		return ""
+	case a.verdict == violation && q.hidesLimit(a):
+		return "a violation rests on the limit without saying so"
 	case fitsReference(q.draw, q.ops, a):
 		return ""
 	}
@@ -186,6 +188,13 @@ func (q *request) objection(a answer) string {
 		return ""
 	}
 	return "the verdict " + a.verdict + " is wrong"
+}
+
+// hidesLimit reports whether a violation needs the limit on pending operations, but does not warn of that. The answer
+// of the drop-in has no room for a warning.
+func (q *request) hidesLimit(a answer) bool {
+	return !q.isPlain(expiry) && q.draw[way] != "drop-in" && !slices.ContainsFunc(a.warnings, restsOnLimit.MatchString) &&
+		!passes(q.draw, q.ops, strictly) && passes(q.without(expiry), q.ops, strictly)
 }
 
 // otherDesign matches the warning of a pass under a design that the question has not stated.

@@ -7,7 +7,6 @@ import "time"
 const (
 	stalenessBound = 5 * ms
 	maxStaleness   = "max-staleness:5ms"
-	pendingLimit   = 3 * ms
 	errorOfAll     = 4 * ms
 )
 
@@ -24,6 +23,14 @@ func (d *draw) clockErrorOf(o *operation) time.Duration {
 	return 0
 }
 
+// limit returns how long after its call a pending operation can take effect, or 0 if there is no limit.
+func (d *draw) limit() time.Duration {
+	if d.isPlain(expiry) {
+		return 0
+	}
+	return must(time.ParseDuration(d[expiry]))
+}
+
 // A pair has what a level needs to say whether an operation a must come before an operation b.
 type pair struct {
 	realTime         bool // a returned or expired before b started
@@ -36,15 +43,12 @@ type pair struct {
 func (d *draw) pairOf(a, b *operation, how reading) pair {
 	gap := b.call - a.latest()
 	if a.pending && !d.isPlain(expiry) {
-		gap = b.call - (a.call + pendingLimit)
+		gap = b.call - (a.call + d.limit())
 	}
 	if d[clockError] != "by node" || a.node() != b.node() {
 		gap -= d.clockErrorOf(a) + d.clockErrorOf(b)
 	}
 	longAgo := gap > stalenessBound || gap == stalenessBound && d[ties] == "precede" && how == strictly
-	if a.pending && d[level] == maxStaleness && how != strictly { // this level counts only acknowledged writes
-		longAgo = false
-	}
 	return pair{
 		realTime: gap > 0 || gap == 0 && d[ties] == "precede",
 		longAgo:  longAgo,

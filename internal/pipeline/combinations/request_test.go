@@ -52,7 +52,7 @@ func newRequest(d draw, ops []operation) *request {
 		q.header = append(q.header, field{"clock_error", byNode})
 	}
 	if !d.isPlain(expiry) {
-		q.state("pending-expires", pendingLimit.String(), field{"pending_expires", nanoseconds(pendingLimit)})
+		q.state("pending-expires", d[expiry], field{"pending_expires", nanoseconds(d.limit())})
 	}
 	if !d.isPlain(ties) {
 		q.state("ties", d[ties], field{"ties", quoted(d[ties])})

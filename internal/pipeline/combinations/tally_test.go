@@ -60,6 +60,9 @@ func (c *tally) requireVariety(t *testing.T) {
 	}
 	for dim := range dimensionCount {
 		name := dimensions[dim].name
+		if testing.Verbose() && c.decisive[dim] > 0 {
+			t.Logf("%s decides %d checks", name, c.decisive[dim])
+		}
 		for _, value := range dimensions[dim].values {
 			counts := c.byValue[field{name, value}]
 			isLopsided := counts["all"] >= enough && min(counts[consistent], counts[violation]) < counts["all"]/25

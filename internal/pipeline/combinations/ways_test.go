@@ -9,7 +9,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -52,8 +55,14 @@ type answer struct {
 
 func (a answer) isDecided() bool { return a.verdict == consistent || a.verdict == violation }
 
-// isUnreserved reports whether the answer is a pass or a violation without a warning.
-func (a answer) isUnreserved() bool { return a.isDecided() && len(a.warnings) == 0 }
+// restsOnLimit matches the warning of a violation that may not be one without the limit on pending operations.
+var restsOnLimit = regexp.MustCompile(`may rest on --pending-expires`)
+
+// isUnreserved reports whether the answer is a pass or a violation without a warning, other than restsOnLimit.
+func (a answer) isUnreserved() bool {
+	isReservation := func(warning string) bool { return !restsOnLimit.MatchString(warning) }
+	return a.isDecided() && !slices.ContainsFunc(a.warnings, isReservation)
+}
 
 func (a answer) String() string {
 	return fmt.Sprintf("%s (%s), warnings %q", a.verdict, a.sentence, a.warnings)
@@ -225,6 +234,9 @@ func (q *request) askDropIn() answer {
 	var ops []porcupine.Operation
 	for _, o := range q.ops {
 		o.ret = o.latest()
+		if o.pending && !q.isPlain(expiry) {
+			o.ret = math.MaxInt64 // only this marks a timeout that expires
+		}
 		ops = append(ops, porcupine.Operation{
 			ClientId: o.process, Input: &o, Output: o.actions[0].result, Call: int64(o.call), Return: int64(o.ret),
 		})
@@ -252,6 +264,7 @@ func (d *draw) dropInModel() porcupine.Model {
 			return o.pending || possible && result == output, all
 		},
 	}
+	m.PendingExpires = int64(d.limit())
 	s := d.scheme()
 	if s.before != nil {
 		m.Order = func(first, second porcupine.Operation) porcupine.Ordering {
