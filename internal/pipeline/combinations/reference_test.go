@@ -134,6 +134,10 @@ func hasLegalOrder(d *draw, ops []operation, how reading) bool {
 }
 
 func (s *search) oracleOrders(scheme *scheme, a, b *operation) bool {
+	// At any level, the times may tell between which deletes of its key an operation lies.
+	if scheme.restarts && s.how == strictly && a.key() == b.key() && (a.deletes() || b.deletes()) {
+		return s.d.pairOf(a, b, s.how).realTime
+	}
 	if a.number == 0 || b.number == 0 || scheme.scope(a) != scheme.scope(b) {
 		return false
 	}
