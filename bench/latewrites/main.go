@@ -43,7 +43,7 @@ func main() {
 		slices.Sort(upper)
 		for _, percent := range []int{50, 90, 100} {
 			i := (len(lower)*percent - 1) / 100
-			fmt.Printf("percentile %d: %.2f to %.2f s after the call\n", percent, lower[i].Seconds(), upper[i].Seconds())
+			fmt.Printf("percentile %d: %.2f to %.2f s late\n", percent, lower[i].Seconds(), upper[i].Seconds())
 		}
 	}
 	for _, milliseconds := range []time.Duration{100, 1000, 2000, 5000, 10_000, 30_000} {
@@ -126,7 +126,7 @@ func locate(ops []operation, write operation) (before, by int64, isSeen bool) {
 	return before, by, by != math.MaxInt64
 }
 
-// timeBetween returns the last call at the position before or earlier, and the first return at the position by or later.
+// timeBetween returns the last call up to the position before, and the first return from the position by on.
 func timeBetween(ops []operation, before, by int64) (earliest, latest int64) {
 	latest = history.Never
 	for _, op := range ops {

@@ -1,5 +1,5 @@
-// Command timeouts times Porcupine and Pinyon's drop-in on simulated fault tests of four small custom models, and prints
-// a table in Markdown. The store gives no hints, and forgets a few acknowledged writes late in the test.
+// Command timeouts times Porcupine and Pinyon's drop-in on simulated fault tests of four small custom models, and
+// prints a table in Markdown. The store gives no hints, and forgets a few acknowledged writes late in the test.
 //
 //	go run -C bench/rivals ./timeouts -timeout 10s
 //

@@ -35,7 +35,8 @@ func simulate(m model, outages int, seed uint64) []porcupine.Operation {
 	for i := range ops {
 		now := slices.Min(nextCall)
 		client := slices.Index(nextCall, now)
-		ops[i] = porcupine.Operation{ClientId: client, Call: now, Input: request{r.IntN(3), r.IntN(3), r.IntN(3), i + 1}}
+		input := request{kind: r.IntN(3), a: r.IntN(3), b: r.IntN(3), id: i + 1}
+		ops[i] = porcupine.Operation{ClientId: client, Call: now, Input: input}
 		if outage := i / outageEvery; outage >= 1 && outage <= outages && i%outageEvery < clients {
 			ops[i].Return = math.MaxInt64
 			nextCall[client] += clientTimeout

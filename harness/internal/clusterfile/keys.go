@@ -69,7 +69,7 @@ var fileKeys = yamlkey.List{
 	},
 	{
 		Name:    "pending_expires",
-		Doc:     "Assume that a write that timed out takes effect within this time or never, as with `--pending-expires`.",
+		Doc:     "Assume that a pending write takes effect within this time or never, as with `--pending-expires`.",
 		Default: "no limit",
 	},
 	{Name: "keys", Doc: "The number of keys, as with `--keys`.", Default: "the adapter's"},

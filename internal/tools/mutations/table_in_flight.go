@@ -4,7 +4,7 @@ package main
 var _ = add([]mutation{
 	by("internal/pipeline/follow", "TestCallInFlightDoesNotExpire", "A call in flight does not expire in a window.",
 		"internal/pipeline/follow/check.go", `if s.isOverdue(w, i) {`, `if true {`),
-	by("internal/pipeline/follow", "TestCallInFlightDoesNotExpire", "A call in flight does not expire in a growing file.",
+	by("internal/pipeline/follow", "TestCallInFlightDoesNotExpire", "A call in flight does not expire in a file.",
 		"internal/pipeline/follow/whole.go", `o.Unfinished = !f.isComplete`, `o.Unfinished = false`),
 	by("consistency/porcupine", "TestLimitAgainstItsDefinition", "A guessed timeout does not expire.",
 		"consistency/porcupine/expiry.go", `op.Error = history.StillInFlight`, `op.Error = ""`),
