@@ -10,7 +10,6 @@ type numbering struct {
 	scheme
 	isStrict       bool
 	lowestStored   int  // the lowest number with which a value was stored
-	deletesShare   bool // pending deletes may share one position, as when a lease expires
 	startsAnywhere bool // restarts are stated, and so need not go back to lowestStored
 	idleUnseen     bool // the number of a write that changes nothing says nothing
 }
@@ -20,6 +19,7 @@ type numbers struct {
 	last     [maxKeys]int  // for each scope; 0 if any number may follow
 	closed   [maxKeys]bool // no further write may share the last number
 	outdated [maxKeys]bool // a pending write has changed the state without taking a number
+	expiring bool          // the last operation was a pending delete, whose position further ones may share
 	deleted  [maxKeys]bool // the numbers may start again
 	written  [maxKeys]int  // for each key, the number of its last completed write
 }
@@ -27,16 +27,11 @@ type numbers struct {
 func newNumbering(d *draw, ops []operation, how reading) *numbering {
 	n := &numbering{scheme: d.scheme(), isStrict: how == strictly, lowestStored: math.MaxInt}
 	n.startsAnywhere = n.restarts
-	pendingDeletes := 0
 	for _, o := range ops {
 		if o.stores() && o.number != 0 && !o.pending && !o.isRead() {
 			n.lowestStored = min(n.lowestStored, o.number)
 		}
-		if o.pending && o.deletes() && !o.isTransaction && o.number == 0 {
-			pendingDeletes++
-		}
 	}
-	n.deletesShare = !n.isStrict || n.countsChanges && pendingDeletes > 1
 	// Where positions are own only by default, two writes with one position show that the store writes in batches.
 	if n.ownPositions && (n.isStrict || !d.isPlain(design)) {
 		n.unique = true
@@ -86,10 +81,13 @@ func (n *numbering) admit(seen *numbers, o *operation, changed bool) bool {
 		}
 	}
 	restarts := n.restarts && o.deletes()
+	expires := n.countsChanges && o.pending && o.number == 0 && o.deletes() && !o.isTransaction
+	needsNoGap := expires && seen.expiring || o.deletes() && !n.isStrict
+	seen.expiring = expires
 	switch {
 	case o.pending && o.number == 0:
 		// The earliest free number leaves the most room for what follows.
-		if n.ownPositions && seen.last[scope] != 0 && !(o.deletes() && n.deletesShare) {
+		if n.ownPositions && seen.last[scope] != 0 && !needsNoGap {
 			seen.last[scope]++
 			seen.closed[scope] = true
 		} else {
