@@ -4,11 +4,13 @@ package proof_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"testing"
 	"time"
 
 	"pinyon"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 )
 
 // lateWrite returns a history in which a write times out, and is first seen by the last of many reads.
@@ -59,4 +61,40 @@ func TestCounterexampleNeedsTheRemovalThatExpiresLater(t *testing.T) {
 	forged := bareClaim(t, r)
 	forged.Parts[0] = verify.FilePart{Verdict: forged.Verdict, Core: []int64{1, 2, 4}}
 	wantAnswer(t, dir, path, forged, verify.Refused)
+}
+
+func TestEveryLevelAgreesWithItsDefinitionUnderALimit(t *testing.T) {
+	effort.Slow(t)
+	dir := t.TempDir()
+	r := rand.New(rand.NewPCG(8, 0))
+	for _, level := range everyLevel(t) {
+		t.Run(level, func(t *testing.T) {
+			for range *proofRuns {
+				path := writeFile(t, dir, "h.jsonl", withEarlyTimeouts(r))
+				verifyBothWays(t, dir, path, pinyon.Options{Level: level, PendingExpires: time.Second, NoAdvice: true})
+			}
+		})
+	}
+}
+
+// withEarlyTimeouts returns a history in which two writes time out, and later reads return any value written so far.
+func withEarlyTimeouts(r *rand.Rand) string {
+	text := casHeader
+	written := 0
+	for i := range 5 + r.IntN(4) {
+		call := time.Duration(i) * time.Second
+		ret := call + time.Duration(1+r.IntN(3))*time.Second/2
+		fields := fmt.Sprintf(`"process":%d,"outcome":"ok","return":%d,`, 2+i%2, ret)
+		if i < 2 {
+			fields = fmt.Sprintf(`"process":%d,"outcome":"info",`, i)
+		}
+		if i < 2 || r.IntN(2) == 0 {
+			written++
+			fields += fmt.Sprintf(`"f":"write","in":%d`, written)
+		} else {
+			fields += fmt.Sprintf(`"f":"read","out":%d`, r.IntN(written+1))
+		}
+		text += fmt.Sprintf(`{"node":"n","invoke":%d,%s}`+"\n", call, fields)
+	}
+	return text
 }
