@@ -50,3 +50,17 @@ func TestCallInFlightDoesNotExpire(t *testing.T) {
 		}
 	}
 }
+
+func TestViolationSaysThatItMayRestOnTheLimit(t *testing.T) {
+	const text = `{"pinyon":"history","version":1,"model":"kv","pending_expires":2}
+{"process":1,"f":"put","key":"a","in":2,"outcome":"info","invoke":98}
+{"process":3,"f":"delete","key":"a","outcome":"ok","invoke":102,"return":104}
+{"process":0,"f":"cas","key":"a","in":[2,2],"out":true,"outcome":"ok","invoke":131,"return":132}
+`
+	for _, keepGoing := range []bool{false, true} {
+		r := follow(t, pipeline.Options{}, Options{KeepGoing: keepGoing}, text)
+		if r.Kind != spec.Violation || strings.Count(r.text, "may rest on --pending-expires") != 1 {
+			t.Errorf("keep going %v: %s", keepGoing, r.text)
+		}
+	}
+}

@@ -38,6 +38,9 @@ func warningKind(w spec.Warning) string {
 	return w.Text
 }
 
+// qualifiesViolation reports whether w names an assumption on which a violation rests, or may rest.
+func qualifiesViolation(w spec.Warning) bool { return strings.HasPrefix(w.Brief, "the violation ") }
+
 // keepWarnings remembers each warning of c that is of a new kind.
 func (s *stream) keepWarnings(c *windowCheck) {
 	var aboutGuess []spec.Warning
@@ -57,7 +60,7 @@ func (s *stream) keepWarnings(c *windowCheck) {
 		known := slices.ContainsFunc(s.remarks.warnings, func(old spec.Warning) bool {
 			return warningKind(old) == warningKind(w)
 		})
-		if known || slices.Contains(aboutGuess, w) {
+		if known || qualifiesViolation(w) || slices.Contains(aboutGuess, w) {
 			continue
 		}
 		// A count at the start covers only one window, and so is a lower bound for the whole history.
@@ -120,12 +123,15 @@ func (s *stream) addRemarks(c *windowCheck) {
 	s.keepWarnings(c)
 	in.Notices = slices.Clone(s.remarks.notices)
 	in.Verdict.Notices = nil
-	in.Verdict.Warnings = nil
+	// What a violation rests on does not depend on the other windows.
+	in.Verdict.Warnings = slices.DeleteFunc(slices.Clone(in.Verdict.Warnings), func(w spec.Warning) bool {
+		return c.Kind != spec.Violation || !qualifiesViolation(w)
+	})
 	if c.Guess != nil {
 		if notice := s.guess.evidence.Notice(c.plainSubject.View.Hints); notice != "" {
 			in.Notices = append(in.Notices, notice)
 		}
-		in.Verdict.Warnings = s.guess.evidence.Warnings()
+		in.Verdict.Warnings = append(in.Verdict.Warnings, s.guess.evidence.Warnings()...)
 	}
 	// The other warnings say why a pass may be wrong.
 	if c.Kind == spec.Violation {
