@@ -113,6 +113,7 @@ func (s *stream) hideResults(w *window, final bool) (groups [2][]int32, recorded
 	if !final && s.hidesRecentResults() {
 		// Every unread call is certainly later than a return before this time.
 		tooRecent = s.settledBefore()
+		s.noteFilesPassedOver()
 	}
 	recordedEnds = make([]int64, w.Len())
 	triedKeys := map[*keyState]bool{}

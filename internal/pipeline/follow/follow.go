@@ -29,7 +29,7 @@ type Options struct {
 	// KeepGoing carries on after a violation. The result is then the first violation.
 	KeepGoing bool
 	// PendingExpires is the default of pipeline.Options.PendingExpires. It also assumes that no file is further behind
-	// the others than this. 0 assumes nothing.
+	// the others than this, or than a minute if that is longer. 0 assumes nothing.
 	PendingExpires time.Duration
 	// Violation is called for each violation that does not end the check: under KeepGoing, and, with certain false,
 	// if later lines may still explain it. Like the next two functions, it may be nil.

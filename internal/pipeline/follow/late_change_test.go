@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -373,10 +374,16 @@ func busyAndQuiet(stale bool) (busy, quiet string) {
 	return logs[0].String(), logs[1].String()
 }
 
+// stretched multiplies the times of a history by a power of ten, by appending zeros.
+func stretched(text, zeros string) string {
+	return regexp.MustCompile(`"time":[1-9]\d*`).ReplaceAllString(text, "${0}"+zeros)
+}
+
 // One piece of the quiet log reaches to the end of the run. The busy log is then unread, not late.
 func TestUnreadLinesAreNotLate(t *testing.T) {
 	for stale, want := range map[bool]spec.Kind{false: spec.Consistent, true: spec.Violation} {
 		busy, quiet := busyAndQuiet(stale)
+		busy, quiet = stretched(busy, "00"), stretched(quiet, "00") // far longer than a stream waits for a file
 		how := Options{PendingExpires: 50 * time.Millisecond, Punctual: true}
 		r := followPipes(t, smallWindows, pipeline.Options{}, how, busy, strings.TrimSuffix(quiet, "\n"))
 		if r.Kind != want || !r.discarded {
@@ -388,8 +395,18 @@ func TestUnreadLinesAreNotLate(t *testing.T) {
 // The other files wait for a pipe that is empty, but only as long as a line may be late.
 func TestSlowPipeIsNotLate(t *testing.T) {
 	busy, quiet := busyAndQuiet(false)
-	lines := slices.Collect(strings.Lines(busy))
-	for pause, want := range map[time.Duration]spec.Kind{time.Second / 4: spec.Consistent, time.Minute: spec.Violation} {
+	for _, c := range []struct {
+		pause time.Duration
+		zeros string // appended to each time, to stretch the history from seconds to minutes
+		want  spec.Kind
+	}{
+		{time.Second / 4, "00", spec.Consistent},
+		{time.Minute, "00", spec.Violation},
+		{time.Minute, "", spec.Consistent}, // behind by more than the limit, but by less than a minute
+	} {
+		pause := c.pause
+		lines := slices.Collect(strings.Lines(stretched(busy, c.zeros)))
+		quiet := stretched(quiet, c.zeros)
 		synctest.Test(t, func(t *testing.T) {
 			reader, writer := io.Pipe()
 			go func() {
@@ -407,8 +424,10 @@ func TestSlowPipeIsNotLate(t *testing.T) {
 			if err := errors.Join(err, err1, err2, err3); err != nil {
 				t.Fatal(err)
 			}
-			if r, _ := s.run(t.Context()); r.Kind != want {
-				t.Errorf("after a pause of %v: %s", pause, pipeline.Explain(&r.Report))
+			r, _ := s.run(t.Context())
+			text := pipeline.Explain(&r.Report)
+			if r.Kind != c.want || strings.Contains(text, "1m0s behind the others") != (c.want == spec.Violation) {
+				t.Errorf("%+v: %s", c, text)
 			}
 			time.Sleep(pause) // until the writer has ended
 		})

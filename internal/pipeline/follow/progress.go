@@ -9,6 +9,7 @@ package follow
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -73,14 +74,19 @@ func (s *stream) isOverdue(w *window, i int) bool {
 // expiredBefore is a time such that no file is assumed to have an unread call that is earlier. It is longAgo without
 // Options.PendingExpires.
 func (s *stream) expiredBefore() int64 {
-	wait := int64(s.PendingExpires)
-	if s.hasOneLineOps() { // such a call is written only when it ends
-		wait = int64(s.longestCall())
-	}
+	wait := int64(s.longestCall()) // a short limit on the store says nothing about how promptly files are written
 	if present := s.present(); s.PendingExpires > 0 && present > longAgo+wait {
 		return present - wait
 	}
 	return longAgo
+}
+
+// noteFilesPassedOver records the assumption behind expiredBefore, if the check goes on without some file.
+func (s *stream) noteFilesPassedOver() {
+	expired := s.expiredBefore()
+	if slices.ContainsFunc(s.files, func(f *inputFile) bool { return !f.isExhausted() && f.progress < expired }) {
+		s.assume(fmt.Sprintf("no file is written more than %v behind the others", s.longestCall()))
+	}
 }
 
 // isExhausted reports whether the writer has closed f, and all its lines have been checked or are in the window. A
