@@ -13,6 +13,9 @@ import (
 // admitLines parses the window, and takes note of its new lines.
 func (s *stream) admitLines() (*window, error) {
 	w, err := s.parse(s.lines)
+	for s.mendMissingCall(err) {
+		w, err = s.parse(s.lines)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -37,6 +40,10 @@ func (s *stream) admitLines() (*window, error) {
 		// A completion is new until noteCompletion has marked its line as counted.
 		if !w.inFlight(i) && !w.doneLine(i).counted {
 			s.noteCompletion(w, i)
+			if w.callLine(i).overdue && w.Outcome(i) != history.Info {
+				// Every cut since the call took it for a timeout, so all of them are contradicted.
+				late = append(late, lateOp{key: w.key(i), call: w.call(i), end: w.call(i)})
+			}
 		}
 	}
 	if s.accommodateLateOps(late) {
@@ -75,6 +82,10 @@ func (s *stream) noteCompletion(w *window, i int) {
 	l := w.doneLine(i)
 	l.key = w.key(i)
 	l.counted = true
+	if w.callLine(i).overdue {
+		id, _ := l.identify()
+		delete(s.overdueCalls, id)
+	}
 	// Remember what later windows need in order to be decoded like the whole history: the list that the operation
 	// took out of a queue, if any, and the operation itself if it is the first of its kind (reading.go).
 	l.removedList = s.listRemovedBy(w, i)

@@ -139,6 +139,7 @@ func (s *stream) hideResults(w *window, final bool) (groups [2][]int32, recorded
 		}
 		if s.expiry > 0 && w.inFlight(i) && !s.isComplete {
 			if s.isOverdue(w, i) {
+				s.noteOverdue(w.callLine(i))
 				s.assume(fmt.Sprintf("a call that is not completed within %v has timed out", s.longestCall()))
 			} else {
 				pipeline.ShowInFlight(w.Raw, i)

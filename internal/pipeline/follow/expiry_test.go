@@ -64,3 +64,23 @@ func TestViolationSaysThatItMayRestOnTheLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestOverdueCallCompletes(t *testing.T) {
+	const timeout = `{"event":"complete","id":1,"outcome":"info","time":15}` + "\n"
+	steps := except(map[int]string{1: "write -1?"}, inTurn("write N", "read = N"))
+	for _, c := range []struct {
+		ops     int // one in each second
+		outcome string
+		want    spec.Kind
+	}{
+		{3000, "ok", spec.Unknown}, {3000, "fail", spec.Unknown}, {3000, "info", spec.Consistent},
+		{600, "ok", spec.Consistent}, // all cuts can still be taken back
+	} {
+		text := strings.Replace(script(`"model":"register","pending_expires":100`, c.ops, steps), timeout, "", 1)
+		text += fmt.Sprintf(`{"event":"complete","id":1,"outcome":%q,"time":%d}`+"\n", c.outcome, 10*c.ops)
+		r := follow(t, pipeline.Options{}, Options{}, stretched(text, "00000000"))
+		if r.Report.Err != nil || r.Kind != c.want {
+			t.Errorf("%+v: %s", c, r.text)
+		}
+	}
+}

@@ -7,7 +7,6 @@ package follow
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -30,9 +29,6 @@ func isMissingCall(err error) bool { return strings.Contains(err.Error(), "no li
 // resultForError returns the final result for the error of a round, or nil if the stream should wait for more lines.
 // It waits for at most s.shortHistory lines after the error first appeared.
 func (s *stream) resultForError(ctx context.Context, err error) *pipeline.Result {
-	if s.expiry > 0 && s.totals.Partial && isMissingCall(err) { // the call may have been discarded
-		err = fmt.Errorf("%w; if its call has expired, raise --pending-expires", err)
-	}
 	s.uncheckedLines = 0 // the same lines would only give the same error
 	// linesAtError is the size of the window when the error first appeared.
 	if s.linesAtError == 0 {

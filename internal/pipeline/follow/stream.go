@@ -73,6 +73,8 @@ type stream struct {
 	keysJoined  bool // the model has therefore made one object of all keys
 	namesByFile bool // the name of every process includes that of its file
 
+	overdueCalls map[callID]line // see overdue.go
+
 	guess   guessState // about an oracle that nobody named; see guess.go
 	remarks remarks    // the warnings and notices of earlier windows
 
@@ -155,6 +157,7 @@ func newStream(ctx context.Context, f *follower, title string, tails []*tail, he
 	if s.model.Bind != nil { // an analysis, which judges a history by rules of its own, has none
 		s.windowOptions.Definitions.Model.Bind = s.bindWithSamples
 	}
+	s.overdueCalls = map[callID]line{}
 	s.guess = newGuessState()
 	s.queue = newQueuedLists()
 	s.expiry = time.Duration(empty.Header.PendingExpires)

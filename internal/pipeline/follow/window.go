@@ -45,6 +45,7 @@ type line struct {
 	removedList history.Value
 
 	consumed    bool // of a line in the undo log: it moves on to keyState.consumed
+	overdue     bool // it is a call that was taken to have timed out; see overdue.go
 	ownsText    bool // text shares no memory with other lines
 	counted     bool // it completes an operation whose outcome has been added to the totals
 	lagMeasured bool // it completes a read whose lag has been added to the totals
