@@ -7,8 +7,10 @@ package follow
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"pinyon/consistency"
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline"
@@ -51,6 +53,14 @@ func whyReadingMayChange(r *pipeline.Result) string {
 		return "the result of a pending transaction may reorder its writes"
 	}
 	return ""
+}
+
+// mayRestOnGaps reports whether r is a violation that may be none if pending writes need no free position in the log.
+func mayRestOnGaps(r *pipeline.Result) bool {
+	isCertain := func(p spec.Part) bool {
+		return p.Kind == spec.Violation && !p.MayRestOnGaps && p.Engine != report.Elsewhere
+	}
+	return r.Kind == spec.Violation && !slices.ContainsFunc(r.Report.Verdict.Parts, isCertain)
 }
 
 // isOneLineOp reports whether operation i of h was written as one line, and so only once it had ended.

@@ -100,6 +100,20 @@ func TestWritesWithoutHintsAnchorNothing(t *testing.T) {
 	compare(t, simulate(shape{"register", "max-staleness:1", 2, true}, 27101, 8), map[string]int{})
 }
 
+// A window may lack room in the log for a pending write, although the whole history passes.
+func TestLackOfRoomInOneWindow(t *testing.T) {
+	for seed, want := range map[uint64]spec.Kind{
+		40: spec.Unknown,    // a discarded write shares its index with another
+		89: spec.Consistent, // the write is in flight, and completes without an index
+	} {
+		lines := simulate(shape{"register", "max-staleness:1", 2, true}, seed, 24)
+		s := eager(t, lines[0], Options{}, math.MaxInt)
+		if r := followAll(t, s, lines); r.Kind != want || r.Report.Err != nil {
+			t.Errorf("seed %d: %s", seed, pipeline.Explain(&r.Report))
+		}
+	}
+}
+
 func compare(t *testing.T, lines []string, count map[string]int) {
 	s, want := eager(t, lines[0], Options{}, math.MaxInt), spec.Consistent
 	for n := 2; n <= len(lines) && want != spec.Violation; n++ {

@@ -54,7 +54,7 @@ func (s *stream) handleProblems(ctx context.Context, problems []problem) (r *pip
 			if r != nil && s.stopsAtViolation() {
 				return r, false
 			}
-			checkAgain = true
+			checkAgain = checkAgain || p.keys[0].suspicion == nil // unless it waits for more lines
 		}
 	}
 	// At the limit on memory, this gives up the key with the most operations.
@@ -162,10 +162,25 @@ func (s *stream) reportPossible(ctx context.Context, p problem) {
 
 // reportViolation confirms and explains the violation p, counts it, and returns it as a result. If it cannot be
 // confirmed, the keys are given up and the result is nil. Either way, the next check will not find it again.
+// But if the explanation shows that later lines may undo it, the result is nil and the suspicion stays.
 func (s *stream) reportViolation(ctx context.Context, p problem) *pipeline.Result {
 	c, whyUnconfirmed := s.confirm(ctx, p.keys, s.inputEnded)
 	if c == nil {
 		s.giveUp(p.keys, whyUnconfirmed)
+		return nil
+	}
+	// Only a check that explains may tell that another design of the store fails just for lack of room in the log.
+	switch {
+	case !mayRestOnGaps(c.Result):
+	case !s.inputEnded:
+		s.notifyOfPossibleViolation(laterLinesMayShowRoom)
+		return nil
+	case !s.isComplete:
+		s.giveUp(p.keys, laterLinesMayShowRoom)
+		return nil
+	case s.remarks.gapsAreUnusable:
+		s.giveUp(p.keys, "discarded operations show that the log may have had room for a pending write; "+
+			"check the finished history without --follow")
 		return nil
 	}
 	if !s.inputEnded {

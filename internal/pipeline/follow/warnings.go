@@ -25,6 +25,9 @@ type remarks struct {
 	sawHints bool
 	// ambiguous is set if a read matched several writes while the history had no hints yet.
 	ambiguous bool
+	// gapsAreUnusable is set if some window has shown that the gaps in the log prove nothing, as when two writes share
+	// a position.
+	gapsAreUnusable bool
 }
 
 // warningKind is the same for warnings that differ only in their counts, which are in the first sentence.
@@ -54,6 +57,9 @@ func (s *stream) keepWarnings(c *windowCheck) {
 			!slices.ContainsFunc(c.Report.Verdict.Warnings, func(w spec.Warning) bool { return w.Brief == old.Brief })
 	})
 	for _, w := range c.Report.Verdict.Warnings {
+		if strings.Contains(w.Text, "the gaps in the log are not used") {
+			s.remarks.gapsAreUnusable = true
+		}
 		if isAboutUnusedRule(w) && s.totals.Partial {
 			continue
 		}
