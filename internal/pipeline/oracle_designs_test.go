@@ -230,6 +230,56 @@ func TestUnknownInitialStateHidesNoRepeatedRevision(t *testing.T) {
 	}
 }
 
+func TestARefusalShowsThatAWriteChangedAnUnknownValue(t *testing.T) {
+	notTwo := []string{`1-2 cas a - "version":7 "in":[2,3],"out":false`}
+	changed := plus(notTwo, `8-9 put a 2 "version":7`)
+	for _, c := range []struct {
+		name string
+		want pinyon.Kind
+		rows []string
+	}{
+		{"the refused value", pinyon.Violation, changed},
+		{"another value", pinyon.Consistent, plus(notTwo, `8-9 put a 1 "version":7`)},
+		{"a new version", pinyon.Consistent, plus(notTwo, `8-9 put a 2 "version":8`)},
+		{"a second refusal", pinyon.Violation, plus(changed, `3-4 cas a - "version":7 "in":[4,3],"out":false`)},
+		{"a pending put of another value", pinyon.Violation, plus(changed, "3- put a 1 -")},
+		{"a pending cas to another value", pinyon.Violation, plus(changed, `3- cas a - - "in":[4,1]`)},
+		{"the refusal may come last", pinyon.Consistent, []string{`1-20 cas a - - "in":[2,3],"out":false`,
+			`2-3 cas a - "version":7 "in":[4,3],"out":false`, changed[1], `10-11 put a 5 "version":8`}},
+	} {
+		text := strings.Replace(timedHistory(c.rows...), `"kv"`, `"kv","initial_unknown":true`, 1)
+		if result := checkText(t, withOracle("key-version:idle-writes=same"), text); result.Kind != c.want {
+			t.Errorf("%s: want %v, got %s", c.name, c.want, result)
+		}
+	}
+	o := withOracle("key-version")
+	o.InitUnknown = true
+	text := timedHistory(notTwo[0], `3-4 put a 2 "version":8`, `1-9 get a 2 "version":7`)
+	if result := checkText(t, o, text); result.Kind != pinyon.Violation {
+		t.Errorf("want no design to excuse the old version of the read, got %s", result)
+	}
+}
+
+func TestAnUntestedIdleWriteGetsAWarning(t *testing.T) {
+	refused := []string{`1-2 cas a - "version":7 "in":["ab","c"],"out":false`}
+	appended := plus(refused, `3-4 append a - "version":8 "in":"b"`)
+	for _, c := range []struct {
+		warns bool
+		rows  []string
+	}{
+		{true, plus(appended, `8-9 put a "ab" "version":8`)},
+		{false, plus(appended, `8-9 put a "ab" "version":9`)},
+		{false, plus(appended, `5-6 get a "ab" "version":8`, `8-9 put a "ab" "version":8`)},
+		{false, plus(refused, `8-9 put a "c" "version":7`)},
+	} {
+		text := strings.Replace(timedHistory(c.rows...), `"kv"`, `"kv","initial_unknown":true`, 1)
+		result := checkText(t, withOracle("key-version:idle-writes=same"), text)
+		if result.Kind != pinyon.Consistent || strings.Contains(result.String(), "assumed to change") != c.warns {
+			t.Errorf("%q: want a pass (with a warning: %v), got %s", c.rows, c.warns, result)
+		}
+	}
+}
+
 func TestKeysOfALeaseExpireInOneRevision(t *testing.T) {
 	puts := []string{`1-2 put a 1 "revision":2`, `3-4 put b 1 "revision":3`}
 	checkBreaches(t, "etcd", []breachCase{

@@ -143,6 +143,7 @@ func (g *gate) admit(b budget.Budget, p *spec.Part, ops []int32) {
 	for _, t := range trials {
 		g.record(t)
 	}
+	g.reservePresumedIdleness(b, p, ops)
 	if o.Serial == nil {
 		g.unchecked = g.UncheckedResults(b)
 	}

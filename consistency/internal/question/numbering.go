@@ -24,6 +24,8 @@ type numberingFacts struct {
 	// learns says that the initial states are unknown, and narrows says that a read can change the model's state, by
 	// ruling some states out.
 	learns, narrows bool
+	// doubts says that a write is not presumed idle where the clues are incomplete. A search never doubts.
+	doubts bool
 	// lowest is, for each key, its lowest number. It is nil unless numbers restart.
 	lowest []int64
 	// precededBy leads from a write that may be idle to an operation on another key that has its number, and that the
@@ -53,6 +55,11 @@ type numberedKey struct {
 	changeIsNumbered bool
 	// valueIsKnown says that an operation has revealed the whole state. It matters only if the model learns.
 	valueIsKnown bool
+	// clues are the operations that have told something about the value while it is unknown, in ascending order. Clones
+	// share the list.
+	clues []int32
+	// isDoubted says that the clues are incomplete, in a monitor that doubts.
+	isDoubted bool
 }
 
 // keyPhase says whether the numbers of a key may be about to start again.
@@ -218,11 +225,15 @@ func (m *numberingMonitor) step(key *numberedKey, op int32) (outcome writeOutcom
 	if m.learns && !v.Info[op] && (effect.Stores != history.Absent || effect.Finds != history.Absent) {
 		key.valueIsKnown = true
 	}
+	// While the state is unknown, a write may have found its own value, unless a clue rules that out.
+	canTell := wasKnown || key.isDoubted || !v.Read[op] && m.ruleOut(key.clues, after, effect)
+	if !wasKnown {
+		m.updateClues(key, op, effect, after != before)
+	}
 	if v.Read[op] {
 		return outcome
 	}
-	// While the state is unknown, a write may have found any value, including its own.
-	outcome.changes = wasKnown && !spec.MayLeaveUnchanged(m.model, before, op, after)
+	outcome.changes = canTell && !spec.MayLeaveUnchanged(m.model, before, op, after)
 	if m.Restarts && (m.KeepsKey == nil || !m.KeepsKey[op]) {
 		// A pending compare-and-delete that changes nothing has been refused. If the model does not say whether a
 		// delete removes the whole object, a return to the initial state shows that.
@@ -343,6 +354,12 @@ func (m *numberingMonitor) AppendState(state []byte) []byte {
 			flags |= 1 << 3
 		}
 		state = append(state, flags)
+		if m.learns {
+			state = binary.AppendVarint(state, int64(len(key.clues)))
+			for _, clue := range key.clues {
+				state = binary.AppendVarint(state, int64(clue))
+			}
+		}
 	}
 	return binary.AppendVarint(state, int64(m.lastOwner))
 }
