@@ -3,12 +3,10 @@ package verify_test
 // This file tests the definition of the limit on pending operations.
 
 import (
-	"reflect"
 	"slices"
 	"testing"
 
 	"pinyon/engine/brute"
-	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 	"pinyon/internal/leveldef"
@@ -39,8 +37,6 @@ func TestDeadlinesOrderLikeReturns(t *testing.T) {
 	})
 }
 
-// The hinted form asks only about the direct predecessors of a read. It is therefore weaker, with or without a limit,
-// where an operation precedes a read only by way of another read, as a clock error allows.
 func TestBothFormsOfBoundedStalenessAgree(t *testing.T) {
 	effort.Slow(t)
 	plain, _ := verify.Define("bounded-staleness:k=2")
@@ -50,14 +46,8 @@ func TestBothFormsOfBoundedStalenessAgree(t *testing.T) {
 		}
 		want, _ := brute.Allows(s, plain, nil)
 		got, err := brute.Allows(s, leveldef.WithHints(plain), nil)
-		if err != nil || got != want && (want || isTransitive(plain, s.View)) {
+		if err != nil || got != want {
 			t.Fatalf("limit %d: got %v, %v; want %v\n%s", s.View.PendingExpires, got, err, want, c.Text())
 		}
 	})
-}
-
-func isTransitive(d verify.Definition, v *history.View) bool {
-	direct, _ := d.Order(v, nil)
-	closed, _ := d.Order(v, nil)
-	return reflect.DeepEqual(direct, closed.Close())
 }

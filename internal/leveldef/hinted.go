@@ -6,10 +6,13 @@ package leveldef
 //   - The level puts nothing before a read. All other pairs are as without hints.
 //   - Take a read, and an operation that the level without hints puts before it. If that operation stands after the
 //     read, then fewer than k writes of the read's scope stand between them, counting the operation itself.
+//   - An operation that precedes a read also precedes whatever that read precedes. This adds pairs only if clock errors
+//     are given by node.
 //
 // The scope is the read's key, or all keys at cosmos-tla2022.
 
 import (
+	"cmp"
 	"slices"
 
 	"pinyon/engine/history"
@@ -66,7 +69,8 @@ func (d Detailed) HasConditions() bool { return d.withoutHints != nil || d.condi
 // not, then no longer order that begins with it does.
 func (d Detailed) Admits(v *history.View, order []int32) bool {
 	return (d.condition == nil || d.condition(v, order)) &&
-		(d.withoutHints == nil || d.withoutHints.seesRecent(v, order))
+		(d.withoutHints == nil || d.withoutHints.seesRecent(v, order)) &&
+		(d.withoutHints == nil || v.ClockError.ByNode == nil || d.withoutHints.canDelayReads(v, order))
 }
 
 // readsByExpiry returns, for each index of the order, the reads for which the k-th later write of their scope stands
@@ -91,16 +95,18 @@ func (d Definition) readsByExpiry(v *history.View, order []int32) map[int][]int3
 	return expiring
 }
 
+// nodeAndWidth stands for operations of which the first to end precedes, in real time, whatever another precedes.
+type nodeAndWidth struct {
+	node    int32
+	instant bool
+	pending bool
+}
+
 // seesRecent reports whether the order keeps the second rule above. d is the level without hints. It goes backwards
 // through the order, and the late operations are those that it has passed. Of these it keeps the first to return for
 // each process, and for each node and width, since whatever a late operation precedes, one of those precedes too.
 // For the same reason it keeps the first pending write to expire on each node.
 func (d Definition) seesRecent(v *history.View, order []int32) bool {
-	type nodeAndWidth struct {
-		node    int32
-		instant bool
-		pending bool
-	}
 	byProcess := map[int32]int32{}
 	byNode := map[nodeAndWidth]int32{}
 	addLate := func(y int32) {
@@ -134,4 +140,77 @@ func (d Definition) seesRecent(v *history.View, order []int32) bool {
 		}
 	}
 	return true
+}
+
+// canDelayReads reports whether the order keeps the third rule above. d is the level without hints. Each read waits
+// until all that precedes it is done. It must be done before it expires, and a write cannot wait at all.
+func (d Definition) canDelayReads(v *history.View, order []int32) bool {
+	byProcess, byNode := queuesOf(v, order)
+	isDone := make([]bool, v.N)
+	mustWaitFor := func(queue *[]int32, x int32) bool {
+		for len(*queue) > 0 && isDone[(*queue)[0]] {
+			*queue = (*queue)[1:]
+		}
+		return len(*queue) > 0 && d.Holds(v, (*queue)[0], x)
+	}
+	blocker := func(x int32) int32 {
+		if queue := &byProcess[v.Process[x]]; mustWaitFor(queue, x) {
+			return (*queue)[0]
+		}
+		for i := range byNode {
+			if mustWaitFor(&byNode[i], x) {
+				return byNode[i][0]
+			}
+		}
+		return -1
+	}
+	expiring := d.readsByExpiry(v, order)
+	waitingFor := map[int32][]int32{}
+	for i, next := range order {
+		if slices.ContainsFunc(expiring[i], func(read int32) bool { return !isDone[read] }) {
+			return false
+		}
+		for ready := []int32{next}; len(ready) > 0; ready = ready[1:] {
+			x := ready[0]
+			switch y := blocker(x); {
+			case y < 0:
+				isDone[x] = true
+				ready = append(ready, waitingFor[x]...)
+				delete(waitingFor, x)
+			case v.Read[x]:
+				waitingFor[y] = append(waitingFor[y], x)
+			default:
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// queuesOf lists the completed operations of each process by their calls, and the operations of each nodeAndWidth by
+// their ends.
+func queuesOf(v *history.View, ops []int32) (byProcess, byNode [][]int32) {
+	ops = slices.Clone(ops)
+	SortByCall(v, ops)
+	byProcess = make([][]int32, len(v.ProcessName))
+	groups := map[nodeAndWidth][]int32{}
+	for _, x := range ops {
+		if !v.Info[x] {
+			byProcess[v.Process[x]] = append(byProcess[v.Process[x]], x)
+		}
+		if !v.Info[x] || Ends(v, x) {
+			kin := nodeAndWidth{node: v.Node[x], instant: v.Call[x] == v.Ret[x], pending: v.Info[x]}
+			groups[kin] = append(groups[kin], x)
+		}
+	}
+	for kin, queue := range groups {
+		slices.SortFunc(queue, func(a, b int32) int {
+			if kin.pending {
+				return cmp.Compare(endTime(v, a), endTime(v, b))
+			}
+			return cmp.Compare(v.Ret[a], v.Ret[b])
+		})
+		byNode = append(byNode, queue)
+	}
+	return byProcess, byNode
 }

@@ -11,7 +11,8 @@ package question
 //   - Fewer than k writes may stand after the read, up to and including the last of those operations.
 //
 // Moving each read to just after that last operation gives an order of the first form. The second rule is no relation
-// between pairs, so it is one of the conditions of monitor.go.
+// between pairs, so it is one of the conditions of monitor.go. It also covers the operations that precede a read or a
+// write only by way of other reads (hinted_chains.go).
 //
 // At the level safe, a read that overlaps a write may return anything, and so its hints mean nothing either.
 
@@ -138,6 +139,9 @@ type windowFacts struct {
 	clocks []*order.Clock // the level's full order
 	// owed is, for each read, how many completed writes of its scope precede it in real time.
 	owed []int32
+	// hasChains says that clocks have pairs which hard order lacks, even towards writes. A placed write then counts as
+	// an expired read, since nothing that precedes it may come any more.
+	hasChains bool
 }
 
 // windowMonitor enforces that a read sees one of the last versions. A scope is the operations whose writes are counted
@@ -180,6 +184,10 @@ func newWindowMonitor(w *levels.VersionWindow, v *history.View) (Monitor, error)
 			clock = withoutEdgesInRealTime(v, clock)
 		}
 		facts.clocks = append(facts.clocks, clock)
+	}
+	if !w.Aged && sessionsChangeClocks(v) { // with a bound in time, reads are in no session
+		facts.hasChains = true
+		facts.clocks = closedClocks(v, full.Hard)
 	}
 	missed := w.MissedWrites(v)
 	for x := range int32(v.N) {
@@ -243,6 +251,9 @@ func (m *windowMonitor) Admit(op int32) (obstacle int32, ok bool) {
 	if !m.view.Info[op] {
 		scope.completedWrites++
 	}
+	if m.hasChains {
+		m.expired = m.withRead(m.expired, agingRead{op: op, writes: limit})
+	}
 	aged := scope.reads
 	scope.reads = make([]agingRead, 0, len(aged)+1)
 	for _, read := range aged {
@@ -305,10 +316,14 @@ func (m *windowMonitor) AppendState(state []byte) []byte {
 }
 
 func (m *windowMonitor) Distinguishes(op int32) bool {
-	return m.view.Read[op] || !m.view.Info[op] || m.view.PendingExpires > 0
+	return m.hasChains || m.view.Read[op] || !m.view.Info[op] || m.view.PendingExpires > 0
 }
 
 func (m *windowMonitor) Explain(op, read int32, text func(int32) string) spec.Finding {
+	if !m.view.Read[read] {
+		words := fmt.Sprintf("%s comes after %s, but precedes it by way of a read", text(op), text(read))
+		return spec.Finding{Name: taxonomy.Impossible, Text: words}
+	}
 	seen := fmt.Sprintf("%s saw a version that is not among the last %d", text(read), m.Versions)
 	if op != read {
 		seen += " once " + text(op) + ", which precedes it, has taken effect"
