@@ -185,19 +185,22 @@ var pairwise = order.Oracle{Name: "pairwise", Order: func(v *history.View, r *or
 	return nil
 }}
 
+// busyHistory generates a history, with defaults for what the shape leaves open, and then edits it.
+func busyHistory(t *testing.T, s gen.Shape, edits ...func(*history.Raw)) *history.Raw {
+	s.Clients, s.Ops, s.Reads = cmp.Or(s.Clients, 4), cmp.Or(s.Ops, 300), cmp.Or(s.Reads, 0.4)
+	h, err := s.History()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, edit := range edits {
+		edit(h)
+	}
+	return h
+}
+
 // busyInputs has an input for every decider.
 func busyInputs(t *testing.T) []input {
-	made := func(s gen.Shape, edits ...func(*history.Raw)) *history.Raw {
-		s.Clients, s.Ops, s.Reads = cmp.Or(s.Clients, 4), cmp.Or(s.Ops, 300), cmp.Or(s.Reads, 0.4)
-		h, err := s.History()
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, edit := range edits {
-			edit(h)
-		}
-		return h
-	}
+	made := func(s gen.Shape, edits ...func(*history.Raw)) *history.Raw { return busyHistory(t, s, edits...) }
 	bind := func(e models.Entry, h *history.Raw) *spec.Subject {
 		s, err := e.Bind(h, models.Options{})
 		if err != nil {

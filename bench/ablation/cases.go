@@ -196,12 +196,12 @@ var cases = []benchCase{
 	{
 		name: "custom bank, timeouts expire", needs: []string{"subhistory/configurations"}, model: customModel(own.Bank),
 		history: generated(gen.Shape{
-			Model: "own-bank", Clients: 4, Ops: 1000, Reads: 0.3, Crash: 0.08, Slip: "lost",
+			Model: "own-bank", Clients: 3, Ops: 1000, Reads: 0.5, Crash: 0.06, Slip: "lost",
 		}, timeoutsExpire),
 	},
 	{
 		name: "custom bank, timeouts", needs: []string{"subhistory/short-limits"}, model: customModel(own.Bank),
-		history: generated(gen.Shape{Model: "own-bank", Clients: 4, Ops: 1000, Reads: 0.3, Crash: 0.08}),
+		history: generated(gen.Shape{Model: "own-bank", Clients: 3, Ops: 1000, Reads: 0.5, Crash: 0.06}),
 	},
 
 	// One object of a built-in model.

@@ -107,6 +107,7 @@ func customModel[S comparable](model own.Model[S]) binding {
 		if err != nil {
 			return nil, err
 		}
+		typed.Header.PendingExpires = h.Header.PendingExpires
 		return spec.Erase(typed, spec.Model[S, own.In, own.Out]{
 			Name: h.Header.Model, Init: model.Init, Step: model.Step, ReadOnly: own.ReadOnly,
 		})

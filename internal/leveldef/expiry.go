@@ -6,10 +6,11 @@ package leveldef
 // every later read.
 
 import (
+	"maps"
 	"slices"
+	"sort"
 
 	"pinyon/engine/history"
-	"pinyon/internal/algo"
 )
 
 // ForHistory returns d for use on the whole history v and on its slices. In a history that is ordered by its lines, a
@@ -19,7 +20,7 @@ func ForHistory(d Definition, v *history.View) Definition {
 	if d.lastCallUntil != nil || v.PendingExpires <= 0 || v.Order != history.ByLine {
 		return d
 	}
-	d.lastCallUntil = algo.GreatestUpTo(v.Invoke, v.Call)
+	d.lastCallUntil = lastCallsOf(v)
 	d.Parts = slices.Clone(d.Parts)
 	for i := range d.Parts {
 		d.Parts[i].lastCallUntil = d.lastCallUntil
@@ -28,6 +29,23 @@ func ForHistory(d Definition, v *history.View) Definition {
 		d.withoutHints = new(ForHistory(*d.withoutHints, v))
 	}
 	return d
+}
+
+// lastCallsOf returns a function that gives the position of the last line of v with a call at or before a time. The
+// time must be no earlier than the first call.
+func lastCallsOf(v *history.View) func(time int64) int64 {
+	last := map[int64]int64{} // by time
+	for x, time := range v.Invoke {
+		last[time] = max(last[time], v.Call[x])
+	}
+	times := slices.Sorted(maps.Keys(last))
+	for i := 1; i < len(times); i++ {
+		last[times[i]] = max(last[times[i]], last[times[i-1]])
+	}
+	return func(time int64) int64 {
+		firstLater := sort.Search(len(times), func(i int) bool { return times[i] > time })
+		return last[times[max(firstLater-1, 0)]]
+	}
 }
 
 // Ends reports whether x returned or has a deadline. Otherwise real time puts nothing after x.

@@ -57,21 +57,7 @@ func checkDesigns(
 	if len(designs)+len(unlikely) == 0 {
 		return first, oracles, nil
 	}
-	recheck := func(
-		s *spec.Subject, oracles []order.Oracle, states int64, stricter *spec.Verdict,
-	) (*spec.Verdict, error) {
-		again := opts
-		again.Oracles = oracles
-		again.Stricter = stricter
-		again.Progress = nil
-		if opts.MaxStates <= 0 || states < opts.MaxStates {
-			again.MaxStates = states
-		}
-		if opts.Timeout > 0 {
-			again.Timeout = max(opts.Timeout-time.Since(started), time.Nanosecond)
-		}
-		return checkLevel(ctx, s, level, again)
-	}
+	recheck := newRecheck(ctx, level, opts, started)
 	var firstStates int64
 	for _, part := range violatedParts(first) {
 		firstStates = max(firstStates, part.States)
@@ -86,20 +72,6 @@ func checkDesigns(
 		return first, oracles, nil
 	}
 	states := baseStatesForDesign + statesPerOpForDesign*int64(s.View.N) + firstCheckMultiple*firstStates
-	tryDesign := func(weaker []order.Oracle, stricter *spec.Verdict) (*spec.Verdict, error) {
-		verdict, err := recheck(s, weaker, states, stricter)
-		if err != nil || verdict.Kind != spec.Consistent || !s.Transactional ||
-			!verdict.LeavesUnchecked(spec.ClauseNumbering) {
-			return verdict, err
-		}
-		// Nothing has tested which transactions were idle, and hard order lets any be that writes a common value. So
-		// the design is undecided if the pass depends on such a transaction.
-		cautious, err := recheck(withoutIdleRewrites(s), weaker, states, nil)
-		if err != nil || cautious.Kind == spec.Consistent {
-			return verdict, err
-		}
-		return &spec.Verdict{Kind: spec.Unknown}, nil
-	}
 	var readings []reading
 	for _, design := range designs {
 		weaker, err := withDepartures(opts.Oracles, design)
@@ -107,14 +79,14 @@ func checkDesigns(
 			return nil, nil, err
 		}
 		check := func() (*spec.Verdict, error) {
-			verdict, err := tryDesign(weaker, first)
+			verdict, err := tryDesign(recheck, s, weaker, states, first)
 			if err == nil && verdict.Kind == spec.Unknown && needsNoHints() {
 				return nil, nil
 			}
 			return verdict, err
 		}
 		if isExclusive(design) {
-			check = func() (*spec.Verdict, error) { return unlessRefuted(tryDesign(weaker, nil)) }
+			check = func() (*spec.Verdict, error) { return unlessRefuted(tryDesign(recheck, s, weaker, states, nil)) }
 		}
 		readings = append(readings, reading{
 			check:     check,
@@ -145,6 +117,45 @@ func checkDesigns(
 	}
 	verdict.Elapsed = time.Since(started)
 	return verdict, oracles, nil
+}
+
+// A recheckFunc repeats a check with other oracles, and with at most the given number of states. stricter is for
+// Options.Stricter.
+type recheckFunc func(s *spec.Subject, oracles []order.Oracle, states int64, stricter *spec.Verdict) (*spec.Verdict, error)
+
+// newRecheck returns a recheckFunc whose checks share the time limit of a check that began at started.
+func newRecheck(ctx context.Context, level consistency.Level, opts consistency.Options, started time.Time) recheckFunc {
+	return func(s *spec.Subject, oracles []order.Oracle, states int64, stricter *spec.Verdict) (*spec.Verdict, error) {
+		again := opts
+		again.Oracles = oracles
+		again.Stricter = stricter
+		again.Progress = nil
+		if opts.MaxStates <= 0 || states < opts.MaxStates {
+			again.MaxStates = states
+		}
+		if opts.Timeout > 0 {
+			again.Timeout = max(opts.Timeout-time.Since(started), time.Nanosecond)
+		}
+		return checkLevel(ctx, s, level, again)
+	}
+}
+
+// tryDesign checks s with the oracles of a weaker design.
+func tryDesign(
+	recheck recheckFunc, s *spec.Subject, weaker []order.Oracle, states int64, stricter *spec.Verdict,
+) (*spec.Verdict, error) {
+	verdict, err := recheck(s, weaker, states, stricter)
+	if err != nil || verdict.Kind != spec.Consistent || !s.Transactional ||
+		!verdict.LeavesUnchecked(spec.ClauseNumbering) {
+		return verdict, err
+	}
+	// Nothing has tested which transactions were idle, and hard order lets any be that writes a common value. So
+	// the design is undecided if the pass depends on such a transaction.
+	cautious, err := recheck(withoutIdleRewrites(s), weaker, states, nil)
+	if err != nil || cautious.Kind == spec.Consistent {
+		return verdict, err
+	}
+	return &spec.Verdict{Kind: spec.Unknown}, nil
 }
 
 // withoutIdleRewrites returns s as if every transaction that writes a value changed something.

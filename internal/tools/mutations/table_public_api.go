@@ -6,7 +6,7 @@ package main
 
 var _ = add([]mutation{
 	by("", "TestErrorsAreNeverAPass", "A result without a verdict is not a pass.", "internal/pipeline/check.go", `&Result{Kind: spec.Unknown,`, `&Result{`),
-	by("", "TestErrorsAreNeverAPass", "An option that cannot be honoured is an error.", "internal/pipeline/options.go", `if s.Set {`, `if s.Set && false {`),
+	by("", "TestErrorsAreNeverAPass", "An option that cannot be honoured is an error.", "internal/pipeline/settings_takers.go", `if s.topic&(t.takes|t.tolerates) == 0 &&`, `if false && s.topic&(t.takes|t.tolerates) == 0 &&`),
 	by("", "TestCheckHonoursHeaderAndOptions", "The header's oracles apply.", "internal/pipeline/options.go", `h.Header.Oracles, h)`, `nil, h)`),
 	by("internal/pipeline/proof", "TestProofOfAnAnalysis", "The proof of an analysis must match on every key.", "internal/pipeline/proof/verify.go", `!reflect.DeepEqual(p, want)`, `!reflect.DeepEqual(p, p)`),
 	by("internal/pipeline/proof", "TestSmallViolationsAreVerified", "A false claim of a violation is refused.", "engine/verify/exhaust.go", `case !ok:`, `case !ok || true:`),
