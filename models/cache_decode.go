@@ -108,7 +108,7 @@ func cacheWith(name string, w cacheWrites, ttl time.Duration) Entry {
 			m = cacheModel(w, first, isPlainRegister)
 			m.Learns = m.Learns || hasDoubtfulPuts
 			if timed {
-				err = needsTimes(s.History, name) // an error if some events have no time
+				err = needsTimes(s.Reading, name) // an error if some events have no time
 			}
 			return m, err
 		})

@@ -71,6 +71,7 @@ func (e Entry) bindWithContext(
 	}
 	b.Attach(s)
 	s.Traits = e.Traits
+	s.ReadsTimes = b.ReadsTimes
 	s.Notices = b.Notices
 	s.Provisional = b.Provisional
 	return s, nil

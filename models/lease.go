@@ -378,11 +378,13 @@ func timeLeases(s decodedHistory[leaseIn, history.Value], model string, ttl time
 		}
 		in.ret = latestReturn
 	}
-	return needsTimes(s.History, model)
+	return needsTimes(s.Reading, model)
 }
 
-// needsTimes returns an error, on behalf of the named model, if h has no timestamps.
-func needsTimes(h *history.Raw, model string) error {
+// needsTimes records that the named model reads times, and returns an error if the history has none.
+func needsTimes(r *decode.Reading, model string) error {
+	r.ReadsTimes = true
+	h := r.History
 	if h.Untimed && h.Len() > 0 {
 		return &history.Error{Path: h.Path, Msg: fmt.Sprintf("model %s needs times, but some events have none", model)}
 	}

@@ -211,7 +211,7 @@ func timeHolds(s decodedHistory[timedLockIn, history.Value], model string, ttl i
 		}
 		in.setLifetime(crashes, s.History, i, ttl)
 	}
-	return needsTimes(s.History, model)
+	return needsTimes(s.Reading, model)
 }
 
 // timedLockModel returns the model. unknown says that the lock may be held at the start.

@@ -49,11 +49,15 @@ func (e *explainer) fromConfigurations(p *spec.Part) *story {
 	s := e.newStory(Impossible, e.stuck, ops...)
 	s.anyStart = len(order) > ownCore // after so many right results, a wrong initial value is no likely cause
 	s.linkInOrder()
-	s.context = append(s.context, "Every result that returned earlier can be explained. "+statesSentence(p.Explain))
+	earlier := "Every result that returned earlier can be explained."
+	if e.plain { // otherwise a configuration also has the older states that a read may see
+		earlier += " " + statesSentence(p.Explain)
+	}
+	s.context = append(s.context, earlier)
 	if why != "" {
 		s.context = append(s.context, sentence("in the state "+Clip(p.Explain.State, maxStateLength)+", "+why))
 	}
-	s.conclusion = s.ref(e.stuck) + " is not possible there."
+	s.conclusion = s.ref(e.stuck) + " is not possible at any moment between its call and its return."
 	if expired >= 0 {
 		s.conclusion += fmt.Sprintf(" The timed-out %s would explain that result, but only if it took effect more than "+
 			"%s after its call.", s.ref(expired), Duration(e.v.PendingExpires))
@@ -71,11 +75,12 @@ func statesSentence(x *spec.Explanation) string {
 	}
 	switch {
 	case len(states) == 1:
-		return "The state must then be " + states[0] + "."
+		return "Just before this one returns, the state must be " + states[0] + "."
 	case len(states) > shownStates:
-		return "Several states are then possible, such as " + strings.Join(states[:shownStates], "; ") + "."
+		return "Just before this one returns, several states are possible, such as " +
+			strings.Join(states[:shownStates], "; ") + "."
 	}
-	return "The state must then be one of these: " + strings.Join(states, "; ") + "."
+	return "Just before this one returns, the state must be one of these: " + strings.Join(states, "; ") + "."
 }
 
 // examineRefusal replays an order after which e.stuck is illegal. It returns the model's reason, or "", and the latest

@@ -16,14 +16,16 @@ func (h *Raw) isStillInFlight(i int) bool { return h.errors.get(i) == StillInFli
 // exemptInFlight makes Expires false for the operations of h that are StillInFlight. v is the View of h, and is
 // returned.
 func (v *View) exemptInFlight(h History) *View {
-	if v.PendingExpires <= 0 {
-		return v
-	}
-	v.outcomes = slices.Clone(v.outcomes)
+	isShared := true // with h
 	for i, outcome := range v.outcomes {
-		if outcome == Info && h.isStillInFlight(i) {
-			v.outcomes[i] = OK
+		if outcome != Info || !h.isStillInFlight(i) {
+			continue
 		}
+		if isShared {
+			v.outcomes = slices.Clone(v.outcomes)
+			isShared = false
+		}
+		v.outcomes[i] = OK
 	}
 	return v
 }

@@ -251,6 +251,8 @@ type Subject struct {
 	RowClaims func(v *history.View) []RowClaims
 	// Transactional says that the operations are transactions (Cells.Transactions).
 	Transactional bool
+	// ReadsTimes says that the model's steps use the times of operations. They take a pending one never to return.
+	ReadsTimes bool
 	// Notices say how the model read the history, where that is not obvious.
 	Notices []string
 	// Warnings say what the model had to assume about the history. They qualify a pass.

@@ -67,6 +67,7 @@ func (p *Program) bind(h *history.Raw, o models.Options) (*spec.Subject, error) 
 		return nil, err
 	}
 	s.Traits.Settle = p.Settle
+	s.ReadsTimes = p.needsTimes
 	s.Notices = notices
 	s.Warnings = append(p.warnOfMissingResults(h, v, calls.In), p.warnOfDroppedNulls(h, v, calls.In)...)
 	// A growing history is pruned key by key, which would tear shared keys apart.

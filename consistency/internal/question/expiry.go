@@ -76,6 +76,9 @@ func (q *Question) unusedLimit() []Reservation {
 	case len(q.Subject.Analyses) > 0 && slices.ContainsFunc(q.All(), isOfAnalysis):
 		r.What += " to all keys"
 		r.Why = "an analysis lets a pending operation take effect at any time"
+	case q.hasExpiry() && q.Subject.ReadsTimes:
+		r.What += " to the times that the model reads"
+		r.Why = "the limit orders a pending write before later calls, but the model takes it never to have returned"
 	default:
 		return nil
 	}

@@ -52,6 +52,9 @@ func (c *checker) findLateWrite(v *spec.Verdict) {
 			slowest = max(slowest, view.Return[x]-view.Invoke[x])
 		}
 	}
+	if slowest == 0 { // the clock is too coarse to show what is usual
+		return
+	}
 	limit := engine.RoundLimit(lateFactor * min(slowest, math.MaxInt64/lateFactor))
 	var late []task
 	for i := range v.Parts {
@@ -76,7 +79,7 @@ func hasLateWrite(v *history.View, ops []int32, limit time.Duration) bool {
 	lastCall := int64(math.MinInt64)
 	for _, x := range ops {
 		lastCall = max(lastCall, v.Invoke[x])
-		if v.Info[x] && lastCall-v.Invoke[x] > int64(limit) {
+		if v.Expires(x) && lastCall-v.Invoke[x] > int64(limit) {
 			return true
 		}
 	}

@@ -37,6 +37,8 @@ type Reading struct {
 	Excuse   reading.Guess
 	adds     []string     // the operations that add an element, and whose unknown results are taken for ids
 	recorded *history.Raw // History before any rewriting
+	// ReadsTimes becomes spec.Subject.ReadsTimes.
+	ReadsTimes bool
 }
 
 // RawOp is an operation that has not been decoded.
