@@ -99,7 +99,7 @@ type Following struct {
 	// KeepGoing carries on after a violation. The result is then the first one.
 	KeepGoing bool
 	// PendingExpires is the default of Options.PendingExpires. It also assumes that no file
-	// is further behind the others than this. 0: nothing is assumed.
+	// is further behind the others than this, or than a minute if that is longer. 0: nothing is assumed.
 	PendingExpires time.Duration
 	// Violation is called for each violation that does not end the check: under KeepGoing,
 	// and, with certain false, if later lines may still explain it.

@@ -41,13 +41,19 @@ type reading struct {
 func bestReading(s *spec.Subject, first *spec.Verdict, readings []reading) (*spec.Verdict, error) {
 	best := first
 	var chosen, undecided *reading
+	restsOnGaps := map[string]bool{} // by key: its violation under some reading may rest on the gaps in the log
 	for i := range readings {
 		other, err := readings[i].check()
 		if err != nil {
 			return nil, err
 		}
+		if other == nil {
+			continue
+		}
+		for _, p := range violatedParts(other) {
+			restsOnGaps[p.Key] = restsOnGaps[p.Key] || p.MayRestOnGaps
+		}
 		switch {
-		case other == nil:
 		case other.Kind == spec.Unknown:
 			if undecided == nil {
 				undecided = &readings[i]
@@ -65,6 +71,12 @@ func bestReading(s *spec.Subject, first *spec.Verdict, readings []reading) (*spe
 		if chosen != nil && best.Kind != spec.Violation {
 			undecided = nil
 			break
+		}
+	}
+	// A violation stands only because every reading fails, so it rests on whatever their failures rest on.
+	for i := range best.Parts {
+		if p := &best.Parts[i]; p.Kind == spec.Violation && restsOnGaps[p.Key] {
+			p.MayRestOnGaps = true
 		}
 	}
 	if chosen != nil {

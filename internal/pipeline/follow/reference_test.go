@@ -202,3 +202,12 @@ func TestEveryModelThatForgets(t *testing.T) {
 		})
 	}
 }
+
+func TestLackOfRoomUnderAnotherDesign(t *testing.T) {
+	lines := simulate(shape{"register", "max-staleness:1", 2, true}, 89, 24)
+	s := eager(t, lines[0], Options{}, math.MaxInt)
+	s.limits = defaultLimits // nothing is discarded, so the other designs are still tried
+	if r := followAll(t, s, lines); r.Kind != spec.Consistent || r.Report.Err != nil {
+		t.Error(pipeline.Explain(&r.Report))
+	}
+}
