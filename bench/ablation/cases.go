@@ -194,14 +194,15 @@ var cases = []benchCase{
 		history: generated(gen.Shape{Model: "queue", Clients: 12, Ops: 600, Reads: 0.2, Crash: 0.05}, timeoutsExpire),
 	},
 	{
-		name: "custom bank, timeouts expire", needs: []string{"subhistory/configurations"}, model: customModel(own.Bank),
+		name: "custom checksum, timeouts expire", needs: []string{"subhistory/configurations"},
+		model: customModel(own.Checksum),
 		history: generated(gen.Shape{
-			Model: "own-bank", Clients: 3, Ops: 1000, Reads: 0.5, Crash: 0.06, Slip: "lost",
+			Model: "own-checksum", Clients: 1, Ops: 2000, Reads: 0.6, Crash: 0.3, Slip: "lost",
 		}, timeoutsExpire),
 	},
 	{
-		name: "custom bank, timeouts", needs: []string{"subhistory/short-limits"}, model: customModel(own.Bank),
-		history: generated(gen.Shape{Model: "own-bank", Clients: 3, Ops: 1000, Reads: 0.5, Crash: 0.06}),
+		name: "custom checksum, timeouts", needs: []string{"subhistory/short-limits"}, model: customModel(own.Checksum),
+		history: generated(gen.Shape{Model: "own-checksum", Clients: 2, Ops: 600, Reads: 0.5, Crash: 0.1}),
 	},
 
 	// One object of a built-in model.
