@@ -95,7 +95,7 @@ func translate(raw *history.Raw, model string) (m porcupine.Model, ops []porcupi
 	if !ok {
 		return m, nil, fmt.Errorf("there is no model %q here", model)
 	}
-	if h.Header.Ties == history.TiesPrecede || h.Clock().OutsideSkew() > 0 {
+	if h.Header.Ties == history.TiesPrecede || raw.Clock().OutsideSkew() > 0 {
 		return m, nil, fmt.Errorf("%s: ties that precede and clock errors are not Porcupine's", h.Path)
 	}
 	t := &translator{model: model, number: map[history.Value]int{}, keys: map[string]int{}}
