@@ -123,7 +123,7 @@ func (d *reader) writersOf(read, write string, r int32) (ws []int32) {
 }
 
 // named orders a write before the read that names it, if it names one, and the read before
-// the later writes of its key, unless its hint is below those of all writes.
+// the later writes of its key, unless its hint is below those of all writes and may stand for an absent key.
 func (d *reader) named(read, write string) func(a, b int32) bool {
 	return func(a, b int32) bool {
 		if ws := d.writersOf(read, write, b); len(ws) == 1 && ws[0] == a {
@@ -136,7 +136,9 @@ func (d *reader) named(read, write string) func(a, b int32) bool {
 		}
 		isAmongWrites := slices.ContainsFunc(d.Positions(), func(w int32) bool { n, has := numberOf(w); return has && n <= m })
 		n, has := numberOf(b)
-		return d.Read[a] && names && isAmongWrites && has && n > m
+		found := d.Out.At(int(a))
+		foundStoredValue := m > 0 && found != history.Null && found != history.Absent // these histories have no deletes
+		return d.Read[a] && names && (isAmongWrites || foundStoredValue) && has && n > m
 	}
 }
 

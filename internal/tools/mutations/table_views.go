@@ -95,7 +95,7 @@ var _ = add([]mutation{
 		"A pending compare-and-set that found another value writes nothing.",
 		"engine/solver/txn/exhaustive/objects.go", `t.startsWithEffect(t.statesAt(state), op)`, `anyStart`),
 	by("consistency", "TestUncheckedRefusalIsNoPassAmongAllLevels", "A pass with unchecked refusals implies no other.",
-		"consistency/internal/measure/ladder.go", `LeavesResultsUnchecked(v)`, `false`),
+		"consistency/internal/measure/ladder.go", `question.LeavesResultsUnchecked(v)`, `false && question.LeavesResultsUnchecked(v)`),
 })
 
 const refusalsTest = "TestRefusalsAtLevelsWithoutASingleOrder"
