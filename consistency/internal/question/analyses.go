@@ -63,16 +63,17 @@ func (q *Question) askAnalyses(ops []int32) (verdict *spec.Part) {
 	}
 	for _, op := range ops {
 		name, answer := q.analysisOf(op)
+		isUndecided := verdict != nil && verdict.Kind == spec.Unknown // a later key may still have a violation
 		switch {
 		case answer == nil:
-			if doubt := q.Subject.Doubt; doubt != nil && doubt(q.Whole[op]) != "" {
-				return &spec.Part{Kind: spec.Unknown, Reason: doubt(q.Whole[op])}
+			if doubt := q.Subject.Doubt; !isUndecided && doubt != nil && doubt(q.Whole[op]) != "" {
+				verdict = &spec.Part{Kind: spec.Unknown, Reason: doubt(q.Whole[op])}
 			}
 		case answer.Kind == spec.Violation:
 			proof := &spec.Proof{Kind: spec.ProofPattern, Words: answer.Proof.Words}
 			return &spec.Part{Kind: spec.Violation, Analysis: name, Proof: proof}
-		case answer.Kind == spec.Unknown:
-			return &spec.Part{Kind: spec.Unknown, Analysis: name, Reason: name + ": " + answer.Reason}
+		case answer.Kind == spec.Unknown && !isUndecided:
+			verdict = &spec.Part{Kind: spec.Unknown, Analysis: name, Reason: name + ": " + answer.Reason}
 		case answer.Partly && verdict == nil:
 			verdict = &spec.Part{Kind: spec.Vacuous, Analysis: name, Reason: answer.Reason, Partly: true}
 		}

@@ -105,6 +105,12 @@ func (g *gate) judge(b budget.Budget, p *spec.Part, ops []int32) (err error) {
 	} else if p.Kind == spec.Vacuous {
 		g.decideWithoutOrder(p, ops)
 	}
+	// An analysis takes no level, so its violation stands even if no strategy could decide the level.
+	if p.Kind == spec.Unknown && len(g.Subject.Analyses) > 0 {
+		if verdict := g.askAnalyses(ops); verdict != nil && verdict.Kind == spec.Violation {
+			overrule(p, *verdict)
+		}
+	}
 	p.Analysis = cmp.Or(p.Analysis, g.soleAnalysis(ops))
 	if p.Kind == spec.Violation {
 		g.settleExpiry(p, ops)
