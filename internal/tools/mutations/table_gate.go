@@ -10,6 +10,6 @@ func init() {
 		gate("a condition is tested.", "trial.go", `if !all.Admit(op) {`, `if !all.Admit(op) && false {`),
 		gate("only a strategy that vouches needs no evidence.", "trial.go", ` && t.decider != ""`, ``),
 		gate("the rules of a model hold.", "clauses.go", `return q.BrokenRule()`, `return nil`),
-		gate("an undecided analysis is no pass.", "analyses.go", `case answer.Kind == spec.Unknown:`, `case false:`),
+		gate("an undecided analysis is no pass.", "analyses.go", `case answer.Kind == spec.Unknown && !isUndecided:`, `case false:`),
 	})
 }
