@@ -112,6 +112,7 @@ func TestSameExportedNames(t *testing.T) {
 	additions := []string{
 		"LinearizationInfo.String", "Model[Like]", "Model[Items]",
 		"Model[Order]", "NondeterministicModel[Order]", "Ordering",
+		"Model[PendingExpires]", "NondeterministicModel[PendingExpires]",
 		"[HardBefore]", "[HardAfter]", "[SoftBefore]", "[SoftAfter]", "[Unordered]",
 	}
 	for _, name := range additions {
