@@ -117,39 +117,40 @@ func (f *benchCommandFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.SortFlags = false
 	fs.StringVar(&f.Level, "level", "",
-		"with hints FILE: check this `LEVEL`, a name or a YAML file (default: as in pinyon check)")
+		"with hints FILE: check this level, a name or a YAML file (default: as in pinyon check)")
 	fs.StringArrayVar(&f.Oracles, "oracle", nil,
-		"with hints FILE: read the hints with this `ORACLE`, a name or a YAML file; "+
+		"with hints FILE: read the hints with this oracle, a name or a YAML file; "+
 			"repeatable (default: from the header)")
 	fs.StringArrayVar(&f.maxStaleness, "max-staleness", nil, "with hints FILE: "+cli.MaxStalenessHelp)
 	f.readFlags.add(cmd)
 	fs.VisitAll(func(flag *pflag.Flag) { f.reading = append(f.reading, flag.Name) })
-	fs.IntVar(&f.Seeds, "seeds", 5, "generate `N` histories for each case; the hints suite defaults to 1")
+	fs.IntVar(&f.Seeds, "seeds", 5, "generate N histories for each case; the hints suite defaults to 1")
 	fs.DurationVar(&f.Budget, "budget", 20*time.Second,
-		"`TIME` limit for each check; the hints suite defaults to 1.5s, to 10s for your own file, "+
+		"time limit for each check; the hints suite defaults to 1.5s, to 10s for your own file, "+
 			"and to 30s with --long or --record-for")
-	fs.StringVar(&f.Only, "only", "", "run only the cases whose name contains this `TEXT`")
+	fs.StringVar(&f.Only, "only", "", "run only the cases whose name contains this text")
 	fs.StringVar(&f.Rival, "rival", "",
-		"compare with another checker, which is run as `PROGRAM` FILE --model NAME --timeout TIME")
-	fs.IntVar(&f.RivalSeeds, "rival-seeds", 0, "run the other checker on only `N` of the seeds; 0 for all")
+		"compare with another checker, which is run as PROGRAM FILE --model NAME --timeout TIME")
+	fs.IntVar(&f.RivalSeeds, "rival-seeds", 0, "run the other checker on only N of the seeds; 0 for all")
 	fs.DurationVar(&f.RivalTimeout, "rival-timeout", 20*time.Second,
-		"`TIME` limit for the other checker; the hints suite defaults to --budget")
-	fs.StringVar(&f.Out, "out", ".", "write tables, plots and histories with a wrong verdict to the directory `DIR`")
-	fs.StringVar(&f.HTML, "html", "", "with hints: also write an HTML report with plots to `FILE`")
+		"time limit for the other checker; the hints suite defaults to --budget")
+	fs.StringVar(&f.Out, "out", ".", "write tables, plots and histories with a wrong verdict to this directory")
+	fs.StringVar(&f.HTML, "html", "", "with hints: also write an HTML report with plots to FILE")
 	fs.BoolVar(&f.CSV, "csv", false, "also write the results to SUITE.csv")
 	fs.BoolVar(&f.SVG, "svg", false, "also write plots of time against the number of operations and of clients")
 	fs.BoolVar(&f.quick, "quick", false,
 		"compare verdicts and the numbers of explored states with a baseline file, without measuring time")
 	fs.BoolVar(&f.Update, "update", false, "with --quick: rewrite the baseline file")
-	fs.StringVar(&f.Baseline, "baseline", filepath.Join("bench", "testdata", "quick.csv"), "with --quick: the baseline `FILE`")
+	fs.StringVar(&f.Baseline, "baseline", filepath.Join("bench", "testdata", "quick.csv"),
+		"with --quick: the file that holds the baseline")
 	fs.BoolVar(&f.Paper, "paper", false, "with hints: add columns for other ways to use hints, and for --engine search")
 	fs.BoolVar(&f.Long, "long", false, "like --paper, but record each store under eight loads, "+
 		"three times each for two minutes, as the Pine paper does")
 	fs.DurationVar(&f.RecordFor, "record-for", 0,
-		"with hints: record each store for this `TIME` (default: for 2,000 operations)")
+		"with hints: how long to record each store (default: for 2,000 operations)")
 	fs.StringVar(&f.Record, "record", "",
-		"with hints: keep the recordings in the directory `DIR`, and reuse any that are there")
-	fs.StringVar(&f.one, "one", "", "measure the single check that this `JSON` describes")
+		"with hints: keep the recordings in this directory, and reuse any that are there")
+	fs.StringVar(&f.one, "one", "", "measure the single check that this JSON describes")
 }
 
 // hintFiles takes the hints suite out of names, and with it the files, which are its histories.

@@ -120,45 +120,45 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.SortFlags = false
 	f.readFlags.add(cmd)
-	fs.StringVar(&f.level, "level", "", "consistency level: a `NAME` from pinyon levels, a YAML file, "+
+	fs.StringVar(&f.level, "level", "", "consistency level: a name from pinyon levels, a YAML file, "+
 		"or all (default: from the file's header or the Jepsen directory, otherwise linearizable, "+
 		"or a weaker level if the history has no times)")
 	fs.StringArrayVar(&f.oracles, "oracle", nil,
-		"use the store's hints, such as log indexes, to order operations: a `NAME` from pinyon oracles, a YAML file, "+
+		"use the store's hints, such as log indexes, to order operations: a name from pinyon oracles, a YAML file, "+
 			"or none; repeatable (default: from the header; if it names none, a check of staleness infers one)")
 	fs.StringArrayVar(&f.maxStale, "max-staleness", nil, cli.MaxStalenessHelp)
 	fs.BoolVar(&f.staleness, "staleness", false, cli.StalenessHelp)
 	fs.StringArrayVar(&f.require, "require", nil, cli.RequireHelp)
 	f.split = cli.AddChoice(fs, "split", "auto",
-		"`WHEN` to check each key separately (auto does so if the level allows it)", "auto", "never")
-	fs.StringVar(&f.key, "key", "", "check only this `KEY`")
+		"when to check each key separately (auto does so if the level allows it)", "auto", "never")
+	fs.StringVar(&f.key, "key", "", "check only this key")
 	f.engine = cli.AddChoice(fs, "engine", "auto",
-		"checking `ALGORITHM` (search skips the fast paths, and sweep is its alias; "+
+		"checking algorithm (search skips the fast paths, and sweep is its alias; "+
 			"wing-gong is the baseline search, which knows nothing about the model; brute tries every order)",
 		"auto", "search", "sweep", "wing-gong", "brute")
 	fs.DurationVar(&f.budget, "budget", consistency.DefaultTimeout,
-		"`TIME` limit for each file, or for each level with --level all; 0 for no limit")
-	fs.Int64Var(&f.maxStates, "max-states", 0, "explore at most `N` states per key; 0 for no limit")
+		"time limit for each file, or for each level with --level all; 0 for no limit")
+	fs.Int64Var(&f.maxStates, "max-states", 0, "explore at most N states per key; 0 for no limit")
 	fs.StringVar(&f.maxMemory, "max-memory", "",
-		"memory limit, a `SIZE` such as 512MiB (default: half of the machine's or container's memory)")
-	fs.IntVar(&f.workers, "workers", 0, "check `N` keys in parallel (default: one per CPU)")
+		"memory limit, such as 512MiB (default: half of the machine's or container's memory)")
+	fs.IntVar(&f.workers, "workers", 0, "check N keys in parallel (default: one per CPU)")
 	fs.BoolVar(&f.failFast, "fail-fast", false, "stop at the first key that has a violation, in the order of the keys")
 	f.expect = cli.AddChoice(fs, "expect", "",
-		"exit with 0 only if every file has this `VERDICT`", "consistent", "violation", "unknown", "vacuous")
+		"exit with 0 only if every file has this verdict", "consistent", "violation", "unknown", "vacuous")
 	fs.StringVar(&f.HTML, "html", "",
-		"write an HTML report to `FILE`; with several histories, FILE is a directory for their reports and an index")
+		"write an HTML report to FILE; with several histories, FILE is a directory for their reports and an index")
 	fs.BoolVar(&f.JSON, "json", false, "print the results as one JSON document")
-	fs.StringVar(&f.JUnit, "junit", "", "also write the verdicts to `FILE` as JUnit XML")
+	fs.StringVar(&f.JUnit, "junit", "", "also write the verdicts to FILE as JUnit XML")
 	fs.BoolVar(&f.anomalies, "anomalies", false,
 		"for transactions, also count all anomalies by kind; -v lists each one")
 	fs.BoolVar(&f.Explain, "explain", false, "for a violation, show why none of the remaining operations can come next")
 	fs.BoolVarP(&f.Verbose, "verbose", "v", false,
 		"also show counts, assumptions, the result for every key, and the algorithms that were tried")
 	fs.BoolVarP(&f.Quiet, "quiet", "q", false, "print only warnings, and one line for each file that does not pass")
-	f.color = cli.AddChoice(fs, "color", "auto", "`WHEN` to color the output", "auto", "always", "never")
-	fs.StringVar(&f.Proof, "proof", "", "write a proof of the verdict to `FILE`, for pinyon verify")
+	f.color = cli.AddChoice(fs, "color", "auto", "when to color the output", "auto", "always", "never")
+	fs.StringVar(&f.Proof, "proof", "", "write a proof of the verdict to FILE, for pinyon verify")
 	fs.StringVar(&f.Counterexample, "counterexample", "",
-		"write a small counterexample for the first violation to `FILE`, as a history that can be checked")
+		"write a small counterexample for the first violation to FILE, as a history that can be checked")
 	fs.BoolVar(&f.debug, "debug", false,
 		"for a custom model, verify that its steps do not modify the state that they are given; "+
 			"for a model program, show its standard error and ask for each step twice")

@@ -43,8 +43,8 @@ name ends in .gz, it is compressed.`,
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 	}
 	cmd.Flags().SortFlags = false
-	cmd.Flags().StringVarP(&out, "out", "o", "", "write to `FILE` (default: standard output)")
-	to = cli.AddChoice(cmd.Flags(), "to", "native", "output `FORMAT`", "native", "edn")
+	cmd.Flags().StringVarP(&out, "out", "o", "", "write to FILE (default: standard output)")
+	to = cli.AddChoice(cmd.Flags(), "to", "native", "output format", "native", "edn")
 	f.add(cmd)
 	a.completeFlags(cmd)
 	return cmd

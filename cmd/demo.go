@@ -54,16 +54,16 @@ These signs in the table mark runs with other outcomes:
 	fs := cmd.Flags()
 	fs.SortFlags = false
 	fs.BoolVar(&f.quick, "quick", false, "try fewer combinations of store and fault, and fewer seeds")
-	fs.StringSliceVar(&f.only, "store", nil, "run only the stores with these `NAMES`, separated by commas")
+	fs.StringSliceVar(&f.only, "store", nil, "run only these stores, separated by commas")
 	fs.IntVar(&f.seeds, "seeds", 1,
-		"do `N` runs for each combination of store and fault, and up to 4N for a bug that has not been caught; "+
+		"do N runs for each combination of store and fault, and up to 4N for a bug that has not been caught; "+
 			"--quick sets N to 1")
 	fs.BoolVar(&f.power, "power", true,
 		"also measure how soon each bug appears, with different numbers of clients and rates, unless --quick is given")
-	fs.DurationVar(&f.duration, "duration", 4*time.Second, "apply load for this `TIME` in each run")
-	fs.Float64Var(&f.rate, "rate", 400, "send `N` operations per second in each run")
-	fs.IntVar(&f.parallel, "parallel", runtime.GOMAXPROCS(0), "do `N` runs in parallel")
-	fs.StringVar(&f.out, "out", "", "keep the results, and the runs that did not pass, in the directory `DIR`")
+	fs.DurationVar(&f.duration, "duration", 4*time.Second, "how long to apply load in each run")
+	fs.Float64Var(&f.rate, "rate", 400, "send N operations per second in each run")
+	fs.IntVar(&f.parallel, "parallel", runtime.GOMAXPROCS(0), "do N runs in parallel")
+	fs.StringVar(&f.out, "out", "", "keep the results, and the runs that did not pass, in this directory")
 	return cmd
 }
 

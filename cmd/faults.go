@@ -51,14 +51,14 @@ func (a *app) faultsCommand() *cobra.Command {
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.StringVar(&store.Store, "store", "", "list the faults that the store `NAME` supports (see pinyon stores)")
-	fs.StringVar(&store.Cluster, "cluster", "", "list the faults that the store in this cluster `FILE` supports")
-	fs.StringVar(&store.Adapter, "target", "", "list the faults that the store behind this adapter `PROGRAM` supports")
+	fs.StringVar(&store.Store, "store", "", "list the faults that this store supports (see pinyon stores)")
+	fs.StringVar(&store.Cluster, "cluster", "", "list the faults that the store in this cluster file supports")
+	fs.StringVar(&store.Adapter, "target", "", "list the faults that the store behind this adapter program supports")
 	target.AddServerFlag(fs, &store.Server, &store.Upgrades)
-	fs.StringArrayVar(&store.StoreOptions, "option", nil, "set an option of the store, as `NAME=VALUE`; repeatable")
+	fs.StringArrayVar(&store.StoreOptions, "option", nil, "set an option of the store; repeatable")
 	fs.StringVar(&store.Workload, "workload", "",
-		"assume the workload `NAME` (default: the first that the store lists)")
-	fs.IntVar(&nodes, "nodes", 0, "assume `N` nodes (default: 3, or the store's choice)")
+		"assume this workload (default: the first that the store lists)")
+	fs.IntVar(&nodes, "nodes", 0, "assume N nodes (default: 3, or the store's choice)")
 	network = run.AddNetworkFlag(fs)
 	fs.BoolVar(&asJSON, "json", false, "print the list as JSON")
 	a.completeFlags(cmd)

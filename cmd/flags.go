@@ -44,39 +44,39 @@ type readFlags struct {
 func (f *readFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.Var(&f.model, "model",
-		"what the operations mean: a `NAME` from pinyon models, or a YAML file; for several models, "+
+		"what the operations mean: a name from pinyon models, or a YAML file; for several models, "+
 			"repeat it as 'KEYS=NAME' or 'op:OPERATIONS=NAME' (default: from the header; check can infer it)")
 	fs.StringVar(&f.modelCommand, "model-command", "", cli.ModelCommandHelp)
 	fs.BoolVar(&f.together, "together", false,
 		"merge the files into one history, as for the logs of several nodes of one run")
-	fs.StringSliceVar(&f.ignore, "ignore", nil, "leave out the operations with these `NAMES`, separated by commas")
-	fs.StringVar(&f.format, "format", "", "file format: a `NAME` from pinyon help formats (default: detected)")
+	fs.StringSliceVar(&f.ignore, "ignore", nil, "leave out the operations with these names, separated by commas")
+	fs.StringVar(&f.format, "format", "", "file format: a name from pinyon help formats (default: detected)")
 	cli.AddJoined(fs, &f.mapping, "map",
-		"say which columns of a table hold what, as `NAME=COLUMN,...`; in most formats, "+
+		"say which columns of a table hold what; in most formats, "+
 			"op.OLD=NEW renames an operation (see pinyon help formats)")
 	f.keyed = cli.AddChoice(fs, "keyed", "auto",
-		"`WHETHER` the values in an imported history are [key value] pairs, or have their key in the field key",
+		"whether the values in an imported history are [key value] pairs, or have their key in the field key",
 		"auto", "yes", "no", "field")
 	fs.StringVar(&f.init, "init", "",
-		"the initial value of each object as `JSON`, or unknown (default: from the header, the format or the model)")
+		"the initial value of each object as JSON, or unknown (default: from the header, the format or the model)")
 	f.nilRead = cli.AddChoice(fs, "nil-read", "",
-		"the `MEANING` of a read of null (unknown if its result was not recorded, absent if there was no value)",
+		"what a read of null means (unknown if its result was not recorded, absent if there was no value)",
 		"unknown", "absent")
 	fs.StringArrayVar(&f.answers, "answer", nil,
-		"say what results mean, as `OP:RESULT=MEANING,...`, such as 'try-lock:0=ok,*=refused'; "+
-			"a MEANING is ok, refused, ignored, fail, info, number, old, value, a part such as .0, or JSON such as null")
+		"say what results mean, as in 'try-lock:0=ok,*=refused'; "+
+			"a meaning is ok, refused, ignored, fail, info, number, old, value, a part such as .0, or JSON such as null")
 	f.ties = cli.AddChoice(fs, "ties", "",
-		"the `RULE` for a return and a call with the same timestamp (precede puts the return first)",
+		"how to order a return and a call that have the same timestamp (precede puts the return first)",
 		"concurrent", "precede")
-	f.order = cli.AddChoice(fs, "order", "", "the `SOURCE` of the order of events (time is their timestamps; "+
+	f.order = cli.AddChoice(fs, "order", "", "what gives the order of events (time is their timestamps; "+
 		"file is the order of the lines, which the native format refuses)", "file", "time")
 	f.failCas = cli.AddChoice(fs, "fail-cas", "",
-		"the `RULE` for a failed compare-and-set (drop ignores it, observe checks that the value really differed)",
+		"how to treat a failed compare-and-set (drop ignores it, observe checks that the value really differed)",
 		"drop", "observe")
 	f.numeric = cli.AddChoice(fs, "numeric", "exact",
-		"the `RULE` for numbers such as 1 and 1.0 (exact tells them apart, equal does not)", "exact", "equal")
+		"how to compare numbers such as 1 and 1.0 (exact tells them apart, equal does not)", "exact", "equal")
 	fs.StringVar(&f.clockError, "clock-error", "",
-		"assume that two clocks differ, or one steps back, by at most this `TIME`, such as 5ms")
+		"assume that two clocks differ, or one steps back, by at most this much, such as 5ms")
 	cli.AddPendingExpires(fs, &f.pendingExpires, "the header")
 	fs.BoolVar(&f.async, "async", false, "allow a client to have several calls in flight at once")
 	fs.BoolVar(&f.strict, "strict", false,

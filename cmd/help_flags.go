@@ -72,7 +72,7 @@ func flagHelp(cmd *cobra.Command) string {
 		for _, name := range names {
 			if f := cmd.Flags().Lookup(name); f != nil && !listed[name] {
 				listed[name] = true
-				set.AddFlag(f)
+				set.AddFlag(forHelp(cmd, f))
 			}
 		}
 		if set.HasAvailableFlags() {

@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"maps"
 	"regexp"
 	"strings"
 	"testing"
@@ -31,19 +32,24 @@ func TestHelpGroupsEveryFlag(t *testing.T) {
 	}
 }
 
-// A flag that takes a value shows a name for it, and not nothing or the name of a Go type.
+// A flag that takes a value shows a placeholder for it, which does not come from the flag's sentence.
 func TestHelpShowsEveryValue(t *testing.T) {
-	placeholder := regexp.MustCompile(`^[A-Z]|=`) // such as FILE, or an example such as get=50,put=50
+	unused := maps.Clone(placeholders)
 	for _, cmd := range (&app{&cli.Console{}}).command().Commands() {
 		help := flagHelp(cmd)
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
 			if f.Hidden || f.Value.Type() == "bool" {
 				return
 			}
-			value, _ := pflag.UnquoteUsage(f)
-			if !placeholder.MatchString(value) || !strings.Contains(help, "--"+f.Name+" "+value+" ") {
-				t.Errorf("%s --%s shows the value %q; name it in backquotes in the usage", cmd.Name(), f.Name, value)
+			delete(unused, f.Name)
+			delete(unused, cmd.Name()+" "+f.Name)
+			value := placeholder(cmd, f)
+			if value == "" || strings.Contains(f.Usage, "`") || !strings.Contains(help, "--"+f.Name+" "+value+" ") {
+				t.Errorf("%s --%s: name its value in help_placeholders.go, and use no backquotes", cmd.Name(), f.Name)
 			}
 		})
+	}
+	if len(unused) > 0 {
+		t.Errorf("these placeholders belong to no flag: %v", unused)
 	}
 }

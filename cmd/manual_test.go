@@ -129,7 +129,7 @@ func flagRows(command *cobra.Command) (rows []flagRow) {
 		}
 		// Let pflag word the flag, so that its value and its default appear as in --help.
 		alone := pflag.NewFlagSet("", pflag.ContinueOnError)
-		alone.AddFlag(f)
+		alone.AddFlag(forHelp(command, f))
 		syntax, meaning, _ := strings.Cut(strings.TrimSpace(alone.FlagUsages()), "   ")
 		meaning = escape.Replace(strings.Join(strings.Fields(meaning), " "))
 		meaning = pageInHelp.ReplaceAllStringFunc(meaning, func(page string) string {

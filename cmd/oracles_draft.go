@@ -32,12 +32,12 @@ type draftFlags struct {
 
 func (f *draftFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	fs.StringVar(&f.suggest, "suggest", "", "print a draft of an oracle, inferred from this `HISTORY` of a correct run")
-	fs.StringVar(&f.try, "try", "", "show how many operations each rule of the oracle orders in this `HISTORY`")
+	fs.StringVar(&f.suggest, "suggest", "", "print a draft of an oracle, inferred from this history of a correct run")
+	fs.StringVar(&f.try, "try", "", "show how many operations each rule of the oracle orders in this history")
 	fs.StringVar(&f.level, "level", "",
-		"consistency level of the history: a `NAME` or a YAML file (default: as for check)")
+		"consistency level of the history: a name or a YAML file (default: as for check)")
 	fs.StringArrayVar(&f.maxStaleness, "max-staleness", nil, cli.MaxStalenessHelp)
-	fs.DurationVar(&f.budget, "budget", consistency.DefaultTimeout, "`TIME` limit; 0 for no limit")
+	fs.DurationVar(&f.budget, "budget", consistency.DefaultTimeout, "time limit; 0 for no limit")
 	f.readFlags.add(cmd)
 }
 

@@ -88,24 +88,24 @@ tested. See docs/guides/probing-a-running-store.md.`,
 	c := &f.config
 	fs.SortFlags = false
 	fs.StringVar(&f.Cluster, "cluster", "", target.ClusterHelp)
-	fs.StringVar(&f.Server, "server", "", "`PATH` of the server, for a cluster file that uses $PINYON_SERVER")
+	fs.StringVar(&f.Server, "server", "", "path of the server, for a cluster file that uses $PINYON_SERVER")
 	fs.StringArrayVar(&f.Endpoints, "endpoint", nil,
-		"`URL` of a server for s3://BUCKET/PREFIX; repeatable "+
+		"URL of a server for s3://BUCKET/PREFIX; repeatable "+
 			"(default: AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, or Amazon's)")
 	fs.StringArrayVar(&c.Require, "require", nil,
-		"fail unless the guarantees with these `NAMES` hold, even if the store does not claim them; "+
+		"fail unless these guarantees hold, even if the store does not claim them; "+
 			"separate the names with commas, but give a level with parameters its own --require")
-	fs.StringArrayVar(&f.StoreOptions, "option", nil, "set an option of the store, as `NAME=VALUE`; repeatable")
+	fs.StringArrayVar(&f.StoreOptions, "option", nil, "set an option of the store; repeatable")
 	fs.StringVar(&f.Adapter, "target", "",
-		"test any other key-value store through this adapter `PROGRAM`, which may have arguments")
+		"test any other key-value store through this adapter program, which may have arguments")
 	fs.DurationVar(&c.Duration, "duration", 25*time.Second,
-		"apply load for this `TIME` in total; the probe takes longer if its tests need more")
+		"how long to apply load in total; the probe takes longer if its tests need more")
 	fs.Float64Var(&c.Rate, "rate", 200,
-		"send at most `N` operations per second, on average, apart from the fixed interleavings of SQL")
+		"send at most N operations per second, on average, apart from the fixed interleavings of SQL")
 	fs.DurationVar(&c.Timeout, "timeout", 10*time.Second,
-		"give up on an operation after this `TIME`, and treat its outcome as unknown")
-	fs.Uint64Var(&c.Seed, "seed", 1, "random seed `N` for the load")
-	fs.StringVar(&f.out, "out", "runs", "save the results in a new directory under `DIR`")
+		"give up on an operation after this time, and treat its outcome as unknown")
+	fs.Uint64Var(&c.Seed, "seed", 1, "random seed for the load")
+	fs.StringVar(&f.out, "out", "runs", "save the results in a new directory under this one")
 	fs.BoolVar(&f.json, "json", false, "print the report as JSON")
 	a.completeFlags(cmd)
 	return cmd

@@ -71,7 +71,7 @@ missing are written too.`,
 			return a.report(cmd.Context(), f, dirs)
 		},
 	}
-	f.as = cli.AddChoice(cmd.Flags(), "as", "text", "output `FORMAT`", "text", "json", "junit", "html")
+	f.as = cli.AddChoice(cmd.Flags(), "as", "text", "output format", "text", "json", "junit", "html")
 	f.add(cmd)
 	for _, other := range ofCheck {
 		_ = cmd.Flags().MarkHidden(other)

@@ -86,13 +86,13 @@ func (a *app) scheduleCommand() *cobra.Command {
 			return cli.Unwritten(faultnet.Encode(a.Stdout, s))
 		},
 	}
-	c.Flags().StringVar(&faults, "faults", "", "fault `PROFILE`, as for pinyon run (default: list the profiles)")
-	c.Flags().IntVar(&nodes, "nodes", 3, "use `N` nodes")
-	c.Flags().IntVar(&clients, "clients", 0, "use `N` clients (default: two per node)")
-	c.Flags().DurationVar(&duration, "duration", 8*time.Second, "plan for a run that lasts this `TIME`")
+	c.Flags().StringVar(&faults, "faults", "", "fault profile, as for pinyon run (default: list the profiles)")
+	c.Flags().IntVar(&nodes, "nodes", 3, "use N nodes")
+	c.Flags().IntVar(&clients, "clients", 0, "use N clients (default: two per node)")
+	c.Flags().DurationVar(&duration, "duration", 8*time.Second, "plan for a run that lasts this long")
 	c.Flags().DurationVar(&failover, "failover", 0,
-		"lengthen the faults and the default duration for a store that needs this `TIME` to fail over")
-	c.Flags().Uint64Var(&seed, "seed", 1, "random seed `N`")
+		"lengthen the faults and the default duration for a store that needs this long to fail over")
+	c.Flags().Uint64Var(&seed, "seed", 1, "random seed")
 	addScheduleStoreFlags(c.Flags())
 	return c
 }
@@ -102,12 +102,12 @@ var scheduleStoreFlags = []string{"store", "cluster", "target", "server", "optio
 
 // addScheduleStoreFlags defines the scheduleStoreFlags. Their values are only passed on, so no variable holds them.
 func addScheduleStoreFlags(fs *pflag.FlagSet) {
-	fs.String("store", "", "plan as pinyon run would for the store with this `NAME`")
-	fs.String("cluster", "", "plan as pinyon run would for this cluster `FILE`")
-	fs.String("target", "", "plan as pinyon run would for this adapter `PROGRAM`")
-	fs.StringArray("server", nil, "the store's server `PROGRAM`, as for pinyon run; repeatable")
-	fs.StringArray("option", nil, "set an option of the store, as `NAME=VALUE`; repeatable")
-	fs.String("workload", "", "the store's workload `NAME`, as for pinyon run")
+	fs.String("store", "", "plan as pinyon run would for this store")
+	fs.String("cluster", "", "plan as pinyon run would for this cluster file")
+	fs.String("target", "", "plan as pinyon run would for this adapter program")
+	fs.StringArray("server", nil, "the store's server program, as for pinyon run; repeatable")
+	fs.StringArray("option", nil, "set an option of the store; repeatable")
+	fs.String("workload", "", "the store's workload, as for pinyon run")
 	run.AddNetworkFlag(fs)
 }
 

@@ -94,19 +94,19 @@ docs/guides/simulating-a-protocol.md.`,
 	fs := c.Flags()
 	fs.SortFlags = false
 	fs.StringVar(&f.Level, "level", "",
-		"consistency level: a `NAME` from pinyon levels, a YAML file, or all (default: the protocol's)")
-	fs.StringVar(&f.NilRead, "nil-read", "absent", "`MEANING` of a read of null: absent or unknown")
-	fs.IntVar(&f.Depth, "depth", 0, fmt.Sprintf("at most `N` steps per run (default %d, or %d with --walks)",
+		"consistency level: a name from pinyon levels, a YAML file, or all (default: the protocol's)")
+	fs.StringVar(&f.NilRead, "nil-read", "absent", "what a read of null means: absent or unknown")
+	fs.IntVar(&f.Depth, "depth", 0, fmt.Sprintf("take at most N steps in a run (default %d, or %d with --walks)",
 		simulate.DefaultDepth, simulate.DefaultWalkDepth))
-	fs.IntVar(&f.Walks, "walks", 0, "sample `N` random runs instead of trying all runs")
-	fs.Uint64Var(&f.Seed, "seed", 1, "random seed `N` of the walks")
-	fs.DurationVar(&f.budget, "budget", consistency.DefaultTimeout, "`TIME` limit; 0 for no limit")
+	fs.IntVar(&f.Walks, "walks", 0, "sample N random runs instead of trying all runs")
+	fs.Uint64Var(&f.Seed, "seed", 1, "random seed for the walks")
+	fs.DurationVar(&f.budget, "budget", consistency.DefaultTimeout, "time limit; 0 for no limit")
 	fs.IntVar(&f.MaxStates, "max-states", simulate.DefaultMaxStates,
-		"keep at most `N` explored states in memory; states with different histories count separately")
-	fs.IntVar(&f.Workers, "workers", 0, "use `N` goroutines (default: one per CPU)")
+		"keep at most N explored states in memory; states with different histories count separately")
+	fs.IntVar(&f.Workers, "workers", 0, "use N goroutines (default: one per CPU)")
 	fs.BoolVar(&f.json, "json", false, "print the result as one JSON document")
 	fs.StringVar(&f.counterexample, "counterexample", "",
-		"write the history of the violation to `FILE`, for pinyon check")
+		"write the history of the violation to FILE, for pinyon check")
 	return c
 }
 

@@ -43,12 +43,12 @@ standard input closes or it is interrupted.`,
 	}
 	l := c.Flags()
 	l.SortFlags = false
-	l.StringVar(&f.id, "id", "n1", "the `NAME` of this node")
-	l.StringVar(&f.listen, "listen", "127.0.0.1:0", "the `ADDRESS` to listen on")
-	l.StringVar(&f.dir, "dir", "", "keep durable data in the directory `DIR` (default: keep nothing)")
-	l.StringVar(&f.bug, "bug", "", "enable this `BUG` (pinyon stores NAME lists them)")
-	l.StringArrayVar(&f.peers, "peer", nil, "another node, `NAME=ADDRESS`; repeatable")
-	l.StringArrayVar(&f.options, "option", nil, "set an option of the store, as `NAME=VALUE`; repeatable")
+	l.StringVar(&f.id, "id", "n1", "the name of this node")
+	l.StringVar(&f.listen, "listen", "127.0.0.1:0", "the address to listen on")
+	l.StringVar(&f.dir, "dir", "", "keep durable data in this directory (default: keep nothing)")
+	l.StringVar(&f.bug, "bug", "", "enable this bug (pinyon stores NAME lists them)")
+	l.StringArrayVar(&f.peers, "peer", nil, "the name and address of another node; repeatable")
+	l.StringArrayVar(&f.options, "option", nil, "set an option of the store; repeatable")
 	return c
 }
 

@@ -63,8 +63,8 @@ func (a *app) storesCommand() *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&cluster, "cluster", "", "print the built-in cluster file `NAME`, to copy and edit")
-	cmd.Flags().StringVar(&program, "target", "", "show the claim and options of this adapter `PROGRAM`")
+	cmd.Flags().StringVar(&cluster, "cluster", "", "print this built-in cluster file, to copy and edit")
+	cmd.Flags().StringVar(&program, "target", "", "show the claim and options of this adapter program")
 	return cmd
 }
 

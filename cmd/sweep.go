@@ -84,7 +84,7 @@ func (a *app) sweepCommand() *cobra.Command {
 	fs.SortFlags = false
 	addSweepStoreFlags(fs, f)
 	fs.StringSliceVar(&f.Faults, "faults", []string{"none"},
-		"the fault `PROFILES` to try, each in its own runs, or all (those that do not depend on the store); "+
+		"the fault profiles to try, each in its own runs, or all (those that do not depend on the store); "+
 			"+ combines profiles in one run, as in halves,kill+pause")
 	f.Rate = 500
 	f.Duration = 4 * time.Second
@@ -97,15 +97,15 @@ func (a *app) sweepCommand() *cobra.Command {
 		MaxStaleness: &f.MaxStaleness, Require: &f.Require, Online: &f.Online, Budget: &f.Budget,
 	}.Add(fs)
 	run.ExtendHelp(fs, "level", "; it turns off the claim's oracles")
-	fs.StringVar(&f.Seeds, "seeds", "", "range of seeds, `FROM-TO` (default: 1-10, or 1-300 with swarm)")
+	fs.StringVar(&f.Seeds, "seeds", "", "the range of seeds to try (default: 1-10, or 1-300 with swarm)")
 	fs.DurationVar(&f.TimeLimit, "time-limit", 0,
-		"start no new run after this `TIME`; without --seeds, keep trying new seeds until then, "+
+		"start no new run after this time; without --seeds, keep trying new seeds until then, "+
 			"for up to 20,000 runs")
 	fs.BoolVar(&f.Shrink, "shrink", false,
 		"find fewer faults that reproduce a violation: once for each store and profile, or with swarm for each finding")
-	fs.IntVar(&f.Parallel, "parallel", runtime.GOMAXPROCS(0), "do `N` runs in parallel")
+	fs.IntVar(&f.Parallel, "parallel", runtime.GOMAXPROCS(0), "do N runs in parallel")
 	on = addPlacementFlags(fs, &f.Placement)
-	fs.StringVar(&f.Out, "out", "sweep", "write the results to the directory `DIR`, which this help calls OUT")
+	fs.StringVar(&f.Out, "out", "sweep", "write the results to this directory")
 	fs.BoolVar(&f.KeepData, "keep-data", false, "also keep the directories of runs that pass")
 	expect = addExpectFlag(cmd)
 	a.completeFlags(cmd)
@@ -115,7 +115,7 @@ func (a *app) sweepCommand() *cobra.Command {
 // addSweepStoreFlags defines the flags that choose the stores of a sweep, and binds them to f.
 func addSweepStoreFlags(fs *pflag.FlagSet, f *sweep.Options) {
 	fs.StringSliceVar(&f.Stores, "store", nil,
-		"the `NAMES` of the stores to test (see pinyon stores), separated by commas; "+
+		"the stores to test (see pinyon stores), separated by commas; "+
 			"all means every correct example store")
 	fs.StringVar(&f.ClusterSHA256, sweep.ClusterSHA256Flag, "", "refuse a cluster file that does not have this hash")
 	fs.Lookup(sweep.ClusterSHA256Flag).Hidden = true // --on slurm passes it to the tasks
@@ -125,18 +125,18 @@ func addSweepStoreFlags(fs *pflag.FlagSet, f *sweep.Options) {
 // --on, whose value the caller must copy to f.On after parsing.
 func addPlacementFlags(fs *pflag.FlagSet, f *sweep.Placement) (on *cli.Choice) {
 	fs.StringVar(&f.Shard, "shard", "",
-		"run only the shard `I/N`, which is every N-th run starting with the I-th; auto takes the shard from Slurm, "+
+		"do only every N-th run, starting with the I-th; auto takes the shard from Slurm, "+
 			"Kubernetes or GitLab, and writes to OUT/shard-I-of-N")
 	on = cli.AddChoice(fs, "on", "",
-		"run the shards on a `SCHEDULER` (slurm submits a job array, kubernetes prints the manifest of a Job)",
+		"run the shards on a scheduler (slurm submits a job array, kubernetes prints the manifest of a Job)",
 		"slurm", "kubernetes")
-	fs.IntVar(&f.Shards, "shards", 0, "split the sweep into `N` shards, for --on and --shard auto")
-	fs.IntVar(&f.MaxRunning, "max-running", 0, "with --on, run at most `N` shards at a time (default: no limit)")
+	fs.IntVar(&f.Shards, "shards", 0, "split the sweep into N shards, for --on and --shard auto")
+	fs.IntVar(&f.MaxRunning, "max-running", 0, "with --on, run at most N shards at a time (default: no limit)")
 	fs.StringArrayVar(&f.Sbatch, "sbatch", nil,
-		"`OPTIONS` for sbatch, e.g. '--partition=short --account=lab --time=30'; repeatable")
-	fs.StringVar(&f.Image, "image", "", "container `IMAGE` for Kubernetes, with pinyon on its PATH")
+		"options for sbatch, e.g. '--partition=short --account=lab --time=30'; repeatable")
+	fs.StringVar(&f.Image, "image", "", "container image for Kubernetes, with pinyon on its PATH")
 	fs.StringVar(&f.Volume, "volume", "pinyon-sweeps",
-		"`NAME` of the ReadWriteMany PersistentVolumeClaim that holds OUT on Kubernetes")
+		"the ReadWriteMany PersistentVolumeClaim that holds OUT on Kubernetes")
 	return on
 }
 
@@ -179,7 +179,7 @@ func taskArguments(cmd *cobra.Command) []string {
 // addExpectFlag defines --expect for sweep and merge.
 func addExpectFlag(cmd *cobra.Command) *cli.Choice {
 	return cli.AddChoice(cmd.Flags(), "expect", "",
-		"exit with 0 only if the whole sweep has this `VERDICT`", "consistent", "violation",
+		"exit with 0 only if the whole sweep has this verdict", "consistent", "violation",
 		"unknown", "vacuous")
 }
 

@@ -35,7 +35,7 @@ func (f *FollowFlags) Add(fs *pflag.FlagSet, needs string) {
 	fs.BoolVar(&f.KeepGoing, "keep-going", false,
 		"with "+needs+": continue after a violation, and count the violations by anomaly")
 	fs.StringVar(&f.Metrics, "metrics", "",
-		"with "+needs+": serve Prometheus metrics at this `ADDRESS`, either HOST:PORT or a port on localhost")
+		"with "+needs+": serve Prometheus metrics at this address, either HOST:PORT or a port on localhost")
 }
 
 // metricsAddress turns the value of --metrics into HOST:PORT. The host defaults to the loopback address, so

@@ -13,7 +13,7 @@ import (
 // no limit is a negative value. source says where the limit comes from without the flag.
 func AddPendingExpires(fs *pflag.FlagSet, limit *time.Duration, source string) {
 	fs.Var((*expiryFlag)(limit), "pending-expires",
-		"assume that an operation with an unknown outcome takes effect within this `TIME` of its call, or never; "+
+		"assume that an operation with an unknown outcome takes effect within this time of its call, or never; "+
 			"0 for no limit (default: from "+source+", or no limit)")
 }
 

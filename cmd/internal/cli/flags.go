@@ -30,8 +30,7 @@ type Choice struct {
 	Words []string // the words that are allowed
 }
 
-// AddChoice defines a Choice flag. Its help is usage, followed by the allowed words. As with any flag that takes a
-// value, usage must name the value in backquotes, as in "output `FORMAT`".
+// AddChoice defines a Choice flag. Its help is usage, followed by the allowed words.
 func AddChoice(fs *pflag.FlagSet, name, defaultValue, usage string, words ...string) *Choice {
 	c := &Choice{Value: defaultValue, Words: words}
 	fs.Var(c, name, usage+": "+strings.Join(words, ", "))
@@ -40,7 +39,7 @@ func AddChoice(fs *pflag.FlagSet, name, defaultValue, usage string, words ...str
 
 func (c *Choice) String() string { return c.Value }
 
-// Type is required by pflag.Value. It is empty, because the help takes the name of the value from the flag's usage.
+// Type is required by pflag.Value. It is empty, because the help has its own table of placeholders.
 func (c *Choice) Type() string { return "" }
 
 // Set accepts one of the allowed words, and otherwise suggests the closest.
@@ -68,12 +67,12 @@ func DidYouMean(word string, known []string, otherwise string) string {
 }
 
 // RequireHelp is the help of --require.
-const RequireHelp = "report a pass as vacuous unless this `CONDITION` holds, " +
+const RequireHelp = "report a pass as vacuous unless this condition holds, " +
 	"such as 'ok(put) > 100', 'ok during faults', or 'complete' for a pass without any warning; repeatable"
 
 // The help of --max-staleness and --staleness.
 const (
-	MaxStalenessHelp = "instead of a level, check that no read is staler than `BOUND`: a time (200ms), " +
+	MaxStalenessHelp = "instead of a level, check that no read is staler than this bound: a time (200ms), " +
 		"a number of acknowledged writes (3), or both (200ms,3)"
 	StalenessHelp = "also measure how stale the reads at each node were, and find the smallest bound that holds"
 )

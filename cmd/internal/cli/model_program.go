@@ -11,7 +11,7 @@ import (
 )
 
 // ModelCommandHelp is the help of the flag --model-command.
-const ModelCommandHelp = "use this `PROGRAM`, which may have arguments, as the model " +
+const ModelCommandHelp = "use this program, which may have arguments, as the model " +
 	"(see docs/guides/writing-a-model-program.md)"
 
 // StartModel starts the program of --model-command, unless it is running, and returns the name of its model. If

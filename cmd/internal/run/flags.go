@@ -66,10 +66,10 @@ const DefaultNodes = 3
 func (f *Flags) Add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.StringVar(&f.Store, "store", "", "the store to test: a `NAME` from pinyon stores")
+	fs.StringVar(&f.Store, "store", "", "the store to test: a name from pinyon stores")
 	fs.StringArrayVar(&f.URLs, "url", nil,
-		"`URL` of a running store, such as postgres://USER@HOST/DATABASE; repeat it for each endpoint")
-	fs.StringArrayVar(&f.Endpoints, "endpoint", nil, "`URL` of a server for --url s3://BUCKET/PREFIX; repeatable")
+		"URL of a running store, such as postgres://USER@HOST/DATABASE; repeat it for each endpoint")
+	fs.StringArrayVar(&f.Endpoints, "endpoint", nil, "URL of a server for --url s3://BUCKET/PREFIX; repeatable")
 	f.nodes = DefaultNodes
 	f.duration = 8 * time.Second
 	f.timeout = time.Second
@@ -83,28 +83,28 @@ func (f *Flags) Add(cmd *cobra.Command) {
 	}.Add(fs)
 	ExtendHelp(fs, "duration", "; 0 runs until Ctrl-C, and a long --schedule lengthens the default")
 	ExtendHelp(fs, "online", "; the nodes are frozen so that you can inspect them")
-	fs.IntVar(&f.values, "values", 0, "write only `N` distinct values (default: every write has a unique value)")
-	fs.IntVar(&f.ops, "ops", 0, "stop after `N` operations; 0 for no limit")
-	fs.DurationVar(&f.think, "think", 0, "let each client wait this `TIME` between operations")
+	fs.IntVar(&f.values, "values", 0, "write only N distinct values (default: every write has a unique value)")
+	fs.IntVar(&f.ops, "ops", 0, "stop after N operations; 0 for no limit")
+	fs.DurationVar(&f.think, "think", 0, "let each client wait this long between operations")
 	fs.Var(&f.faults, "faults",
-		"the `FAULTS` to inject, separated by commas: profiles and actions (pinyon faults lists them), "+
+		"the faults to inject, separated by commas: profiles and actions (pinyon faults lists them), "+
 			"or YAML files with your own commands; repeatable")
 	fs.StringVar(&f.schedule, "schedule", "",
-		"replay the faults from this schedule `FILE`, or from the directory of an earlier run")
-	fs.IntVar(&f.repeat, "repeat", 1, "do the same run `N` times, and count the verdicts")
-	fs.Uint64Var(&f.seed, "seed", 1, "random seed `N` for load and faults")
+		"replay the faults from this schedule file, or from the directory of an earlier run")
+	fs.IntVar(&f.repeat, "repeat", 1, "do the same run N times, and count the verdicts")
+	fs.Uint64Var(&f.seed, "seed", 1, "random seed for the load and the faults")
 	fs.BoolVar(&f.staleness, "staleness", false, cli.StalenessHelp)
 	f.FollowFlags.Add(fs, "--duration 0")
 	fs.StringVar(&f.maxHistory, "max-history", fmt.Sprint(harness.DefaultMaxHistory>>20, "MiB"),
-		"with --duration 0: keep only the latest part of the history, up to this compressed `SIZE`")
+		"with --duration 0: keep only the latest part of the history, up to this compressed size")
 	fs.BoolVar(&f.shrink, "shrink", false,
 		"after a violation, find fewer and shorter faults that still reproduce it")
-	fs.StringVar(&f.out, "out", "runs", "save the run in a new directory under `DIR`")
+	fs.StringVar(&f.out, "out", "runs", "save the run in a new directory under this one")
 	fs.BoolVar(&f.keepData, "keep-data", false, "keep the nodes' data directories even if the run passes")
 	fs.BoolVar(&f.json, "json", false, "print the verdict as one JSON document, and everything else to standard error")
 	fs.BoolVarP(&f.verbose, "verbose", "v", false, "show each setting of the run, and where its value came from")
 	f.expect = cli.AddChoice(fs, "expect", "",
-		"exit with 0 only if the run has this `VERDICT`", "consistent", "violation", "unknown",
+		"exit with 0 only if the run has this verdict", "consistent", "violation", "unknown",
 		"vacuous")
 }
 

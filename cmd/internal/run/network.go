@@ -14,7 +14,7 @@ import (
 // AddNetworkFlag defines --network. Its value is "" unless the user gives it.
 func AddNetworkFlag(fs *pflag.FlagSet) *cli.Choice {
 	return cli.AddChoice(fs, "network", "",
-		"the `KIND` of network between the nodes (by default TCP proxies, or with --cluster a private network)",
+		"the kind of network between the nodes (by default TCP proxies, or with --cluster a private network)",
 		"proxies", "private")
 }
 

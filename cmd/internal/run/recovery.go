@@ -25,7 +25,7 @@ type RecoveryFlags struct {
 // AddRecoveryFlags defines the flags, and binds them to f.
 func AddRecoveryFlags(fs *pflag.FlagSet, f *RecoveryFlags) {
 	fs.DurationVar(&f.RecoverWithin, "recover-within", 0,
-		"require the store to serve clients again within this `TIME` after the last fault (default: 1m, "+
+		"require the store to serve clients again within this time after the last fault (default: 1m, "+
 			"or the store's choice)")
 	fs.BoolVar(&f.AllowUnavailable, "allow-unavailable", false,
 		"do not fail a run in which the store does not recover in time")

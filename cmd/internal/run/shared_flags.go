@@ -28,29 +28,29 @@ type SharedFlags struct {
 // Add defines the flags on fs, and returns the flag --network.
 func (s SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
 	fs.StringVar(s.Cluster, "cluster", "", target.ClusterHelp)
-	fs.StringVar(s.Bug, "bug", "", "turn on this `BUG` in an example store (pinyon stores NAME lists its bugs)")
-	fs.StringArrayVar(s.Options, "option", nil, "set an option of the store, as `NAME=VALUE`; repeatable")
+	fs.StringVar(s.Bug, "bug", "", "turn on this bug in an example store (pinyon stores NAME lists its bugs)")
+	fs.StringArrayVar(s.Options, "option", nil, "set an option of the store; repeatable")
 	target.AddServerFlag(fs, s.Server, s.Upgrades)
 	fs.StringVar(s.Target, "target", "",
-		"test any other store through this adapter `PROGRAM`, which may have arguments "+
+		"test any other store through this adapter program, which may have arguments "+
 			"(see docs/guides/writing-an-adapter.md)")
 	fs.StringVar(s.Workload, "workload", "", target.WorkloadHelp)
 
-	fs.IntVar(s.Nodes, "nodes", *s.Nodes, "use `N` nodes (default: 3, or the store's choice)")
+	fs.IntVar(s.Nodes, "nodes", *s.Nodes, "use N nodes (default: 3, or the store's choice)")
 	fs.IntVar(s.Clients, "clients", 0,
-		"use `N` clients, at least one per node (default: two per node, and at least 6 with --url)")
-	fs.IntVar(s.Keys, "keys", 0, "use `N` keys (default: 4, or the store's choice)")
+		"use N clients, at least one per node (default: two per node, and at least 6 with --url)")
+	fs.IntVar(s.Keys, "keys", 0, "use N keys (default: 4, or the store's choice)")
 	fs.DurationVar(s.Duration, "duration", *s.Duration,
-		"apply load for this `TIME` in a run; the default is longer for a store that fails over slowly")
+		"how long to apply load in a run; the default is longer for a store that fails over slowly")
 	fs.Float64Var(s.Rate, "rate", *s.Rate,
-		"send `N` operations per second in a run; 0 for no limit; a store may have its own default")
+		"send N operations per second in a run; 0 for no limit; a store may have its own default")
 	fs.DurationVar(s.Timeout, "timeout", *s.Timeout,
-		"give up on an operation after this `TIME`, and treat its outcome as unknown (default: 1s, "+
+		"give up on an operation after this time, and treat its outcome as unknown (default: 1s, "+
 			"or the store's choice)")
 	// The help of these two states the default, so pflag must not append it.
 	fs.Lookup("nodes").DefValue = "0"
 	fs.Lookup("timeout").DefValue = "0s"
-	fs.StringVar(s.Mix, "mix", "", "relative frequency of operations, e.g. `get=50,put=50`")
+	fs.StringVar(s.Mix, "mix", "", "relative frequency of operations, such as get=50,put=50")
 
 	network = AddNetworkFlag(fs)
 	fs.BoolVar(s.StrictFsync, "strict-fsync", false,
@@ -58,16 +58,16 @@ func (s SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
 	fs.BoolVar(s.AllowCrashes, "allow-crashes", false, "do not fail a run in which a node exits by itself")
 	AddRecoveryFlags(fs, s.Recovery)
 
-	fs.StringVar(s.Model, "model", "", "model `NAME` or YAML file (default: the store's claim)")
+	fs.StringVar(s.Model, "model", "", "what the operations mean: a model's name or a YAML file (default: the store's claim)")
 	fs.StringVar(s.ModelCommand, "model-command", "", cli.ModelCommandHelp)
-	fs.StringVar(s.Level, "level", "", "level `NAME` or YAML file (default: the store's claim)")
+	fs.StringVar(s.Level, "level", "", "consistency level: a name or a YAML file (default: the store's claim)")
 	fs.StringArrayVar(s.Oracles, "oracle", nil,
-		"oracle `NAME`, YAML file or none; repeatable (default: the store's claim)")
+		"what the hints mean: an oracle's name, a YAML file, or none; repeatable (default: the store's claim)")
 	fs.StringArrayVar(s.MaxStaleness, "max-staleness", nil, cli.MaxStalenessHelp)
 	fs.StringArrayVar(s.Require, "require", nil, cli.RequireHelp)
 	fs.BoolVar(s.Online, "online", false,
 		"check the history during a run, and end the run at its first violation, unless the model needs the final reads")
-	fs.DurationVar(s.Budget, "budget", time.Minute, "`TIME` limit for the check of a run")
+	fs.DurationVar(s.Budget, "budget", time.Minute, "time limit for the check of a run")
 	return network
 }
 

@@ -23,7 +23,7 @@ import (
 )
 
 // ClusterHelp is the help of the flag --cluster.
-var ClusterHelp = "start the store described in this cluster `FILE` (see docs/reference/cluster-files.md), or one of " +
+var ClusterHelp = "start the store described in this cluster file (see docs/reference/cluster-files.md), or one of " +
 	strings.Join(catalog.ClusterNames(), ", ")
 
 // Cluster is a cluster file that has been read.

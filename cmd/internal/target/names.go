@@ -55,7 +55,7 @@ func ExampleWorkloads(s kvstores.Store) []string {
 }
 
 // WorkloadHelp is the help of the flag --workload.
-var WorkloadHelp = "the kind of load, a workload `NAME`: " + strings.Join(harness.Workloads(), ", ") +
+var WorkloadHelp = "the kind of load: " + strings.Join(harness.Workloads(), ", ") +
 	", or one that the adapter defines (default: the first that the store lists)"
 
 // bugNames lists the values of --bug for an example store.

@@ -14,7 +14,7 @@ import (
 // AddServerFlag defines --server. Its first value goes to first, and the others go to upgrades.
 func AddServerFlag(fs *pflag.FlagSet, first *string, upgrades *[]string) {
 	fs.Var(&serverFlag{first: first, upgrades: upgrades}, "server",
-		"`PATH` of a real store's server program; for --faults upgrade, "+
+		"path of a real store's server program; for --faults upgrade, "+
 			"repeat it for each later version (default: search for it)")
 }
 
