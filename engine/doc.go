@@ -14,7 +14,7 @@
 //
 // A linearization is an order that has every completed operation and any of the pending ones, obeys hard order, and
 // is legal. A pending operation that it leaves out constrains nothing. A linearization is the witness of a pass, and a
-// violation says that there is none. The plan checks the witness, so a strategy may guess (docs/ARCHITECTURE.md lists
+// violation says that there is none. The plan checks the witness, so a strategy may guess (package question lists
 // the gaps in that check). To place an operation is to append it to the order under construction.
 //
 // # The general search
@@ -38,6 +38,53 @@
 //  7. A configuration is not searched again, nor is one that differs from it only by more pending operations.
 //     The memo is exact.
 //  8. Children are tried by soft order, then by earliest return, and the pending ones last. This never prunes.
+//
+// These rules only remove branches, and never change a verdict. The memo compares whole configurations, so a hash
+// collision costs only time (memo.go). When memory runs short old ones are discarded, which also costs only time.
+//
+// # Custom models
+//
+// A custom model may offer nothing but its steps, and no order of search wins on all such models. So several take turns
+// (turns.go): this search, Porcupine's, the guided search, and a search of a register that is guessed from a few steps
+// (inferred.go). The general and the guided search get more of a turn the farther they are ahead of Porcupine's, so
+// that they add little to a violation that only Porcupine's search can prove.
+//
+// Such guesses step the model in states that perhaps no legal order reaches. They run inside spec.Speculate, where a
+// panic ends the attempt and never counts as a rejected step.
+//
+// # Hints
+//
+// Hints nearly spell out a linearization. hinted_order.go reads it off, and hinted_repair.go repairs it. That is only a
+// guess, which the plan checks; violations come from the exact strategies. Pending writes seldom have hints, and
+// package walk places them.
+//
+// With hints, hard order is seldom one interval order, which many strategies need. So that hints do not hurt, the
+// solvers and searches take turns with "ignoring-hints", the check without hints, whose violations count too.
+//
+// # Unknown initial states
+//
+// If the initial state is unknown, reads narrow it (spec.Model.Learns). A register instead tries each value that it can
+// have started with, and so keeps its fast paths (initial.go).
+//
+// # Timeouts without hints
+//
+// Without hints, nothing says when a pending write took effect, and each one can double the work for the rest of the
+// history. --pending-expires states a limit. It travels in the history's header, like the clock error, and becomes hard
+// order: a pending write gets the real-time edges that it would have if it had returned at its deadline (order.Expiry).
+// That makes it a bridge, so every exact strategy obeys the limit without knowing of it. Three strategies add speed:
+//
+//   - "fixing-timeouts" keeps the fast paths, which decline bridges. A write with a deadline either never happens or is
+//     like a completed one, and neither case has a bridge. So it decides without the deadlines first, and then tries
+//     both cases for the writes that came too late (expiry.go).
+//   - "configurations" goes through the history once, with the set of possible configurations at each return
+//     (engine/solver/sweep; Lowe, 2017). A write is forgotten at its deadline, so the work is linear in the length of
+//     the history. The sets are filled lazily, so a pass costs little more than a depth-first search. The searches take
+//     turns with it, and win where many operations overlap.
+//   - "short-limits" serves a user who has stated no limit, or a long one. It sweeps under ever longer limits. A pass
+//     under a limit is a true pass, and a failure only names a suspect.
+//
+// Some checks show an operation as pending that has not timed out, because it is in flight or its result is hidden. It
+// has the error history.StillInFlight, and does not expire.
 package engine
 
 // Glossary of names in decide.go, search.go, memo.go, optional.go, pins.go, instances.go, infer.go, explain.go,

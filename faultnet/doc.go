@@ -59,3 +59,15 @@ package faultnet
 //	          on the loopback interface.
 //
 // All planned times are whole milliseconds (ms). mapped(list, f) returns f of each element.
+
+// # Plans and seeds
+//
+// A faultnet.Request plans each profile alone and then merges the plans, postponing a fault whose node or link is
+// taken, or dropping it if it would then end too late. "swarm" is a profile that draws such a list from the seed, and
+// harness/swarm.go draws the workload and the settings. Both follow what the store's claim declares, so neither knows a
+// particular store or bug.
+//
+// A saved seed must go on giving the same schedule, which TestSeedsKeepTheirSchedules checks. A new kind therefore
+// joins no existing profile, and takes no random numbers from the swarm of a store that has not opted into it.
+// faultnet.Profiles must not grow either, since it is what sweep --faults all means. If a draw has to change, the old
+// one stays available under another name, such as "swarm-1".

@@ -66,3 +66,25 @@ package harness
 //
 //	Case.Bug        an input, not a result: the defect that is switched on in an example store, or ""
 //	CaseResult.Why  the reason for a verdict other than a pass
+
+// # Further rules
+//
+//   - Each supervisor kills all its descendants when its pipe to the harness closes. For a store that was already
+//     running, a closing pipe likewise removes the data, unless the user keeps it, and ends the faults (attach.go).
+//   - A running store is written only where that is safe. For the databases, one function decides that from each
+//     endpoint's replication state (kvstores/adapters/internal/endpoint/roles.go), unless --option writable overrides
+//     it.
+//   - A run that did not finish cannot pass. Its summary says "incomplete" from the start, until the final one replaces
+//     it.
+//   - Settings are settled in one place, settings.go. Tests set each field of a claim or a cluster file in turn, and
+//     require an effect or a refusal.
+//
+// # Clients
+//
+// The clients for HTTP and for file systems are ordinary adapters, which the command starts as a second process of
+// itself. So the harness imports neither them nor gojq. The nodes of a cluster file mount within the private network's
+// mount namespace, so no mount outlives a run.
+//
+// A client must not resend an operation that may have taken effect. So the HTTP client avoids http.Transport, which
+// does that when a reused connection breaks, and the SQL clients look for a new primary only before they send an
+// operation.

@@ -50,3 +50,24 @@ package oracles
 // in a PlanLine. Before that, hints.go reads the hints by their declared types, and scope.go finds the shards.
 // Conditions have three truth values (rule.Tri), ordered False < Unknown < True, where Unknown means that a hint is
 // missing.
+
+// # Store designs
+//
+// Stores differ in whether a write that changes nothing gets a new number, and whether a delete resets the numbers of a
+// key. An oracle takes the strictest design that the user has not ruled out, and each other design is a reading. So
+// they cost nothing if the history passes under that design. A design of deletes is tried only if the store can have it
+// and no key contradicts it (design_deletes.go). If a model joins keys, oracles still see the recorded ones
+// (order.ByRecordedKeys).
+//
+// Under a weaker design, order depends on which writes changed something, and that is known only within a
+// linearization. The oracle therefore gives hard order for what holds in any case, and an order.Numbering for the exact
+// rule (design_order.go). Such a rule about a whole order is a condition (consistency/internal/question/monitor.go).
+//
+// A guessed design may be narrower than the stated one (Alternative.Guess). If a model joins keys, each recorded key
+// keeps its own numbering and, in short histories, its own log.
+//
+// # Notations
+//
+// Hints such as 0/16B3748 are read by a notation (internal/notation), which turns each into a string that sorts as the
+// position does. An oracle file sorts by the ranks of these strings (hints.go), and so still yields one clock. Ranks
+// have no distances, so they never become an order.Log. The analysis stream reads its ids in the same way.

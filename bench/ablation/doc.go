@@ -4,7 +4,8 @@
 //
 // A strategy is one algorithm that may reach a verdict. Package engine/plan tries the strategies of a table in
 // order until one does. There is a table for whole histories, and one for subhistories such as the operations of
-// one key, so a strategy is named here like history/merge or subhistory/queue. docs/ARCHITECTURE.md lists them.
+// one key, so a strategy is named here like history/merge or subhistory/queue.
+// docs/internals/strategies.md lists them.
 //
 // The command checks each of its cases with all strategies, and then once more for each strategy that took part,
 // with that strategy disabled. It reports the cases that become undecided, or take clearly more states, memory or

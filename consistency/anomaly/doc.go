@@ -138,3 +138,22 @@ package anomaly
 // core above ownCore (200) operations counts as large. quoted (60) is the usual length of recorded text in a
 // sentence. A unit of work is about one operation in a check. Setting up a check costs checkWork units, and merely
 // looking at scansPerUnit operations costs one. A step that must not fail for lack of work first raises e.work.
+
+// # Why a counterexample is a closure
+//
+// Dropping operations at will can make a consistent history a violation: drop a write, and its readers saw a value
+// nobody wrote. So the counterexample that is shown is usually the closure of a few seeds, with every update that these
+// may depend on. Every closure of a consistent history is consistent, so one that fails shows a true reason. Delta
+// debugging makes the seeds few. For some models the counterexample is trimmed further, and omitted.go then looks for
+// an omitted operation that would explain it.
+//
+// # Names and extents
+//
+// The anomaly's name is a row of internal/taxonomy. Analyses and a few strategies supply it themselves. Otherwise it
+// comes from the shape of a cycle of transactions, or else from patterns that are tried in a fixed order (explain.go).
+//
+// A counterexample is one case. The extent (extent.go) describes all known cases, and relates the first to the faults.
+// It searches for nothing itself: it takes the stale reads from one measurement of the whole history (ages.go),
+// anomalies of transactions from the census, and any others from the explanations of a few keys. A stale read's title
+// and the HTML report use the same measurement. The logs in the report, and a sweep's faults before a failure, go by
+// the first case.

@@ -37,3 +37,40 @@ package order
 //   - line: a topological order of all operations. circle: a cycle. link: an edge of a cycle.
 //   - finding: hints that contradict each other, whatever the order.
 //   - lengths: bounds on where in the order an operation can stand (spread.go).
+
+// # Pending operations
+//
+// If a precedes b and b precedes c, then c may come before a if b is pending and left out, because the hints of such an
+// operation can be false. For the same reason, an oracle must not derive the order of two operations from the hints of
+// a third that is pending (dependencies_pending.go).
+//
+// # Clocks
+//
+// Under a clock, an operation may come next exactly when its In is at most the smallest Out not yet placed, so the
+// search moves one pointer for each clock and stores no edges. It knows nothing of ties and clock errors, which
+// history.Clock has applied.
+//
+// An oracle that is a function of two operations becomes a clock too, if one can express its order, and otherwise
+// explicit edges (comparison.go). Pinyon sorts the completed operations into chains with the function, merges the
+// chains, and takes the rest from transitivity. Each derived edge follows from the function's own answers about
+// completed operations, so it is true even if the function is not transitive. A sample of pairs looks for answers that
+// were missed.
+//
+// # Chains and start arrays
+//
+// For order that is not a clock, the required operations are covered by totally ordered chains (graph.go). An operation
+// stores one number per chain: how many of its operations must be placed first. That loses nothing, because what
+// precedes an operation is a prefix of each chain.
+//
+// Pinyon finds that number by scanning each chain from its end, with an index where the relation allows one. The
+// exponential search of the Pine paper can miss an edge, because the direct edges need not form a prefix
+// (docs/internals/pine-paper.md).
+//
+// # Bridges
+//
+// An optional operation that directly precedes another is a bridge. Hints can create one, and so does a limit on
+// pending writes. A bridge cannot be in a chain, since it may never be placed. Its successors wait neither for it nor
+// for its predecessors. Instead, placing a successor drops an unplaced bridge, which can then never be placed.
+//
+// Most fast paths and solvers decline a subhistory that has a bridge. engine/solver/txn and engine/solver/views use the
+// edges from a pending write only if a read may have seen it.

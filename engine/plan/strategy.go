@@ -12,7 +12,7 @@ import (
 // messages, it is called a decider.
 type Strategy[P Problem] struct {
 	Name    string // as -v prints it
-	Doc     string // when it applies and what it does, for the table in docs/ARCHITECTURE.md
+	Doc     string // when it applies and what it does, for the table in docs/internals/strategies.md
 	Proves  Proves // which of its verdicts count
 	Engines Engine // the engines that include it; 0 means Auto alone
 	// Guesses says that the strategy's witness may well be wrong, so Run discards a wrong witness silently. A wrong

@@ -57,3 +57,27 @@ package spec
 //   - numbering: a table that numbers distinct values from 0. Its methods of and ofValue return the number of a value,
 //     and whether it is new, and all returns the values by number.
 //   - sets: the wrapper that Deterministic makes. Each of its states is a set of states (lists) of its base.
+
+// # Reads and effects
+//
+// A read is read-only given its input and output, like a refused compare-and-set or an empty dequeue. Everything else
+// is a write, including every pending operation. The model decides this once (spec.Model.ReadOnly), for levels, the
+// search and the reference implementation alike. If the input of a pending operation shows that it cannot write, the
+// search never places it, and oracles treat it as a read.
+//
+// The model also gives each operation's effect (history.Effect): whether it certainly changes the object, whether it
+// removes it, and what it stores and finds. Oracles ask for that, and compare only the names that their definitions
+// list. If a model does not say, the effect is derived from its descriptions for the fast paths, and is otherwise the
+// weakest claim.
+//
+// # Stale reads
+//
+// The level bounded-staleness:k changes what is legal (KStale): the state is the list of the last k versions, and a
+// read may see any of them. The lists must be immutable, because branches of the search share them.
+//
+// # Rules about a whole history
+//
+// A model may also have a rule that holds at every level (spec.Subject.Refute), such as that an SQL insert creates its
+// row. It is applied before the strategies. RefuteLinearizable is for a rule that holds only at the levels that equal
+// linearizability, such as that etcd's compactions advance. After a pass at an isolation level above read-uncommitted,
+// a second check adds a register for the existence of each row (spec.RowClaims), and warns if the history then fails.

@@ -49,3 +49,16 @@ package verify
 //   - arbitration: one order of all writes. The type witness holds the evidence of a pass at a weak level, and its
 //     place[x] is the rank of write x in the arbitration, from 1, or 0 if x has none.
 //   - line: a topological order. past: the causal past, or the versions that a key has had.
+
+// # Violations that only a search found
+//
+// The sweep with all possible configurations (sweep.go) knows only the model's steps and pairs of hard order. So it may
+// fail to confirm a violation, but cannot confirm a false one. For an analysis or the level eventual, the command only
+// repeats the check.
+//
+// If hints give positions in a log and some writes are pending, the verifier first walks along that log with a set of
+// states for each key (log.go). That needs a level with a single order, in which each read sees the latest state. The
+// verifier takes the free positions from the oracle, but checks the order of the operations pair by pair. The walk
+// stays simple by allowing more than the history does: it ignores reads without a position, and lets any other write
+// without one take effect several times or never. So an empty set proves the violation, at any length. If no set
+// becomes empty, or the walk reaches its limit on steps, it proves nothing.

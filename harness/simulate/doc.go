@@ -13,3 +13,6 @@ package simulate
 
 // Read simulate.go first. Both explorations (breadth.go and walks.go) have a checker judge the histories, and add its
 // verdicts to a tally. redis.go has a complete example of a protocol.
+
+// Two runs are merged only if both state and history are equal, since whether a result is wrong depends on what clients
+// saw before.

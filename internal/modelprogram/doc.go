@@ -11,4 +11,13 @@
 // A slow step is interrupted by killing the program. That is no failure, and the next request starts it again.
 //
 // Read program.go first, which asks for steps and remembers the answers.
+//
+// # Design
+//
+// A model program is a nondeterministic model whose states are JSON texts. The command starts
+// it under the supervisor that adapters have, and registers it as program:NAME while it runs. So headers, proofs and
+// the harness name it like any other model, and no name can start it. One cache of replies serves all checks of a
+// command. Replies have no ids, so before each verdict the trait Settle repeats the first request, which exposes a
+// reply that is left over. For the same reason only one request is ever under way. A sweep announces the steps that it
+// will need (spec.Prefetcher), and a program that offers batches gets them in one request.
 package modelprogram

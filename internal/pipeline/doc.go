@@ -35,6 +35,32 @@
 //
 // A notice is a remark for the user. A warning says that the verdict rests on an assumption, and is shown even under
 // --quiet.
+//
+// # Guesses
+//
+// Each reading rule comes from an option, else from the header, else from the format's default. Where a fixed rule is
+// possible, nothing is guessed: SQL statements and their results have one grammar
+// (engine/history/importers/tablegrammar.go). What an answer such as 412 or false means is in one table
+// (history.WordOf). What the name of an operation means is the model's to say, and in one table where no model is known
+// yet (internal/opname).
+//
+// Other questions are settled by the history itself. Null is a refusal if other calls of the operation state their
+// success. An inferred model must decode the whole history. A guessed oracle needs a read that confirms it
+// (oracle_guess.go).
+//
+// Whoever guesses about the recording records a reading.Guess (internal/reading), whose alternatives are values of
+// flags such as --answer. If a guess from the data decides the verdict, there is none. Checks of alternatives may cost
+// as many operations and states as the first, plus a constant. To try another unit of time, a table is read again
+// (read_units.go). A window of --follow tries them only after a violation, which stays provisional if another reading
+// passes. If a check of another reading is undecided, the verdict stands, with a warning.
+//
+// If a verdict still rests on an assumption, such as a format's default, it carries a spec.Warning, which is printed
+// even with --quiet. So does a pass for which decoding or --answer discarded part of a result (guesses_unchecked.go,
+// interpret_losses.go).
+//
+// A proposed mapping is never applied. Package propose makes a draft for each reading of a table, and Pinyon asks
+// wherever their verdicts differ. Advice names the strict reading first, and says what a
+// lenient flag would stop checking.
 package pipeline
 
 // The code calls the result of --level all the ladder, and that of --anomalies the census. An endless run is a run of

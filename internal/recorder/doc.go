@@ -28,4 +28,7 @@
 // Most of the stress tester's timing code serves one aim: waking a thread takes far longer than a call, so calls
 // overlap only if their goroutines are already running, and start within nanoseconds of each other. See start.go,
 // pace.go and interrupt.go.
+//
+// Because of its counter, the recorder works under the fake clock of testing/synctest. Shrinking uses delta debugging,
+// with ever more time for each candidate, since a script may fail only now and then.
 package recorder

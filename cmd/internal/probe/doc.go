@@ -22,4 +22,8 @@
 //
 // A broken guarantee fails the probe only if the store's manual promises it (it is "claimed"), or the user requires
 // it.
+//
+// A probe fails only for what the store's manual promises, or what --require names. A file system is held to every
+// guarantee by default. A probe waits out a rate limit before it records a call, and does not repeat a throttled
+// operation.
 package probe

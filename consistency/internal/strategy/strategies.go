@@ -29,7 +29,7 @@ type strategy = plan.Strategy[*checker]
 var OrderStep = plan.OrderStep((*checker).mayContradict, (*checker).byOrder)
 
 // Strategies are the algorithms that decide a history, in the order in which they are tried. The table in
-// docs/ARCHITECTURE.md is generated from them, and the sections in their Doc are those of that page.
+// docs/internals/strategies.md is generated from them. docs/ARCHITECTURE.md has an index of the sections in their Doc.
 var Strategies []strategy
 
 // Some strategies run the table again, so as an initializer of the variable it would refer to itself.

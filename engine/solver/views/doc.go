@@ -21,6 +21,19 @@
 //
 // Start reading at views.go, which has [Problem] and PRAM, and at readsfrom.go, which assigns reads to
 // writes. The other levels are in causal.go, guarantees.go and weak.go.
+//
+// # Evidence
+//
+// A linearization satisfies all these levels and is usually far easier to find, so the plan looks for one first. A pass
+// carries this evidence:
+//
+//   - pram: for each process, an order of all updates and its own reads.
+//   - causal: what each operation saw.
+//   - causal-memory: that, and for each process an order of its causal past.
+//   - causal-convergence and the session guarantees: what each operation saw, and one order of the writes.
+//
+// A violation usually carries a pattern and its steps, which the verifier derives again. A step uses "saw" only where a
+// read has one possible source, so it depends on no choice.
 package views
 
 // Glossary of names in readsfrom.go, causal.go, guarantees.go, weak.go, impossible.go, trace.go and

@@ -36,4 +36,10 @@
 // Keys that share a log compete for its free positions. A walk over all of them (states.go) gets that right, but the
 // open choices of different keys multiply. So it is cheaper to walk each key alone, within the [Bounds] that the other
 // keys give it, and to let [Fit] hand out the positions.
+//
+// # Limits
+//
+// The relaxed search can start shortly before a dead end only at a result that shows the whole state
+// (spec.Model.HoldsAll). The work still grows exponentially with the length of one gap, if every order of its writes
+// gives another state.
 package walk

@@ -17,4 +17,15 @@
 //
 // To add a check, implement the interface check and list it in New. Give its finding a field in report.Run and an
 // entry in that type's method Failures. It is then saved, printed, counted in the verdict, and grouped by sweeps.
+//
+// # Design
+//
+// The checks share one time limit, except that the wait for replicas has its own.
+//
+// Where the model allows, the level "eventual" judges final reads that differ, so that divergence is explained and
+// rechecked like any other violation. Lost writes are found by the model's trait Retention.
+//
+// A broken follower is invisible while the leader answers. replicas.go therefore compares digests from all times by
+// their position, so that no node has to be stopped. While it waits for a node that is behind, it adds no write, which
+// could hide a lost one or free the node.
 package checks

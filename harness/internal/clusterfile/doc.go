@@ -13,4 +13,7 @@
 // would to a store that was already running.
 //
 // To add a key, describe it in keys.go, give it a field in File, and read it in one of the reader's methods.
+//
+// Values reach the commands only through the environment. The directory that the nodes share is on a tmpfs in the
+// network's mount namespace, so the kernel discards it however the run ends.
 package clusterfile

@@ -7,4 +7,12 @@
 // how it begins, how it ends and how it is verified. Everything else about a kind is defined in package faultkind.
 //
 // The nemesis does not know where the nodes live. It asks the cluster what it can do there (cluster.Traits).
+//
+// Maintenance actions, damage to files and wrong clocks are steps of a schedule like a kill, so they are recorded,
+// replayed and shrunk by the same code. After damage, an I/O error or a full disk, a node is excused: it may stop or
+// refuse to start. Planners aim such faults at one fixed minority, so that a correct store can carry on.
+//
+// A step with a trigger waits for an event instead of a time (trigger.go). The simulated disk holds the system call
+// that fired until the fault is in place, within a time limit. That gives an unmodified server the equivalent of a
+// failpoint. A replay waits for the same event again, since its time would not repeat.
 package nemesis

@@ -21,7 +21,6 @@
 //
 // finish.go ends the check. totals.go and warnings.go make the result of the last window speak for the whole history.
 // reading.go, queue.go, spanning.go and guess.go see to it that a window is interpreted as the whole history would be.
-// docs/ARCHITECTURE.md, section 25, has the design.
 //
 // # Windows and cuts
 //
@@ -36,4 +35,15 @@
 // A violation is provisional, or "possible", while later lines could still explain it.
 //
 // Times are nanoseconds on the history's own clock, including Header.TimeOrigin, unless their type is time.Time.
+//
+// # Why a window has the verdict of the whole
+//
+// A register's pending writes that nobody has seen are withheld from the window, since leaving them out can only make a
+// key fail. A key that does not pass gets them back, with the lines that were dropped last, and is checked again.
+// Operations are discarded only if the model reads each operation without regard to the others
+// (spec.Subject.Separable). Order between keys, and what an oracle says beyond a total order, is not kept for discarded
+// operations.
+//
+// A window must be decoded as the whole history would be, so the model is also shown one sample of each shape of
+// operation (reading.go). TestWindowEqualsWhole compares the verdict of the window with that of the whole.
 package follow

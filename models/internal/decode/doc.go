@@ -35,4 +35,12 @@
 // Pinyon may check only a part of a history: some of its keys, or with --follow the most recent operations. A part must
 // be read as the whole would be. So Options.Recording gives access to the whole, and a Reading notes when its
 // interpretation depends on other operations (Rewritten, Contextual) or may be overturned by later ones (Provisional).
+//
+// # Guesses
+//
+// The conventions of clients are in guesses.go, and TestClientsNeverDecideTheVerdict simulates such clients. An
+// unwritten value such as -1 or "not found" may always mean "nothing". A zero value or an unfamiliar form may mean that
+// only if no read returned null. A value that no convention explains falls under the default of --init. A YAML model
+// states its outputs, so it gets only the guesses about refusals, errors, wrapped values and the known ways to say
+// "nothing".
 package decode

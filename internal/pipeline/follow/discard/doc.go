@@ -16,7 +16,7 @@
 //     linearization (guess.go). A later pass is still a true pass, but a later violation must be confirmed.
 //
 // resume.go makes the next check start from the states of a cut. Read discard.go first.
-// docs/ARCHITECTURE.md, section 25, has the rest of the design.
+// Package follow has the rest of the design.
 //
 // # What the rules rest on
 //
