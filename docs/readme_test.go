@@ -1,13 +1,14 @@
 package docs_test
 
-// This file checks the README's claims about Go and Python: the version of Go that Pinyon needs, and the test and the
-// model that the README shows.
+// This file checks the README: its first commands, the version of Go that Pinyon needs, and the test and the model
+// that it shows.
 
 import (
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -22,6 +23,32 @@ func TestGoVersionOfTheDocs(t *testing.T) {
 		if !strings.Contains(readFile(t, page), want) {
 			t.Errorf("%s does not say %q", page, want)
 		}
+	}
+}
+
+// The README begins with two commands. The first is run here, and the second by CI.
+func TestFirstCommandsOfTheReadme(t *testing.T) {
+	_, found := parse(readFile(t, "README.md"))
+	run, test, _ := strings.Cut(found[0].body, "\n")
+	if !strings.HasPrefix(test, "go test ") || !strings.Contains(readFile(t, ".ci/run"), "\t"+test) {
+		t.Errorf(".ci/run does not run %q", test)
+	}
+	effort.Slow(t)
+	if runtime.GOOS != "linux" {
+		t.Skip("starting a store needs Linux")
+	}
+	t.Parallel()
+	if err := buildCommand(); err != nil {
+		t.Fatal(err)
+	}
+	s := newShell(t, commandDir)
+	out, err := s.run(run)
+	const vacuous = 3 // on a busy machine, a run may verify none of its faults
+	if s.status == vacuous {
+		out, err = s.run(run)
+	}
+	if err != nil || s.status != 0 {
+		t.Errorf("%s: status %d, error %v\n%s", run, s.status, err, out)
 	}
 }
 
