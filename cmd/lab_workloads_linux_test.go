@@ -42,10 +42,9 @@ func TestPythonAdapter(t *testing.T) {
 	if out, err := exec.Command("sh", "-c", `redis-server --version && python3 -c 'from asyncio import TaskGroup'`).CombinedOutput(); err != nil {
 		t.Skipf("needs redis-server and Python 3.11: %s", out)
 	}
-	page, err := os.ReadFile("../docs/guides/writing-an-adapter.md")
+	source, err := os.ReadFile("../docs/examples/adapter.py")
 	must(err)
-	_, code, _ := strings.Cut(string(page), "```python\n")
-	code, _, _ = strings.Cut(code, "```")
+	code := string(source)
 	r := toyRun{T: t, dir: t.TempDir()}
 	run := func(code, workload string, more ...string) toyRun {
 		must(os.WriteFile(filepath.Join(r.dir, "adapter.py"), []byte(code), 0o644))

@@ -54,6 +54,9 @@ func TestManualHasOracles(t *testing.T) {
 	manual.Generated(t, "oracles", table)
 }
 
+// commandsInManual are the commands whose flags the manual lists. The others are left to their --help.
+var commandsInManual = strings.Fields("check convert verify run sweep probe report merge oracles")
+
 func TestManualHasCommands(t *testing.T) {
 	root := (&app{&cli.Console{}}).command()
 	var commands []*cobra.Command
@@ -65,6 +68,10 @@ func TestManualHasCommands(t *testing.T) {
 			command, _, err := root.Find([]string{name})
 			if err != nil {
 				t.Fatal(err)
+			}
+			if !slices.Contains(commandsInManual, name) {
+				links = append(links, manual.Code(name))
+				continue
 			}
 			commands = append(commands, command)
 			links = append(links, fmt.Sprintf("[`%s`](#pinyon-%s)", name, name))

@@ -45,7 +45,7 @@ every read. At every level, a transaction sees its own writes. Except at read-un
 value that its key had at some point in the commit order before the reading transaction. "Earlier" and "newer"
 refer to the commit order.
 
-A [scan](../guides/checking-transactions.md#scans) counts as one read of each key in its range. These reads need not
+A [scan](transactions.md#scans) counts as one read of each key in its range. These reads need not
 be atomic, and have no order among themselves. A delete in a pending transaction may have removed a row, or may have
 found it absent.
 
