@@ -28,11 +28,12 @@ var (
 	embeddedCommand = regexp.MustCompile(`##(?i:vso|teamcity)?\[`)
 )
 
-// escape writes control characters other than those in keep, and the first character of a CI command, as Go escapes.
+// escape writes invisible characters, control characters other than those in keep, and the first character of a CI
+// command, as Go escapes.
 func escape(text, keep string) string {
 	var b strings.Builder
 	for _, r := range text {
-		if actsOnTerminal(r) && !strings.ContainsRune(keep, r) {
+		if (actsOnTerminal(r) || isInvisible(r)) && !strings.ContainsRune(keep, r) {
 			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
 		} else {
 			b.WriteRune(r)
@@ -52,6 +53,12 @@ func escape(text, keep string) string {
 // actsOnTerminal reports whether r can move the cursor, break the line or reorder the text around it.
 func actsOnTerminal(r rune) bool {
 	return unicode.IsControl(r) || r > unicode.MaxLatin1 && unicode.In(r, unicode.Bidi_Control, unicode.Zl, unicode.Zp)
+}
+
+// isInvisible reports whether r looks like a plain space or like nothing, so that two different values would look
+// the same.
+func isInvisible(r rune) bool {
+	return r > unicode.MaxASCII && unicode.In(r, unicode.Zs, unicode.Cf, unicode.Other_Default_Ignorable_Code_Point)
 }
 
 // OneLine returns text as a single line of at most 400 characters, without the control characters that could move a
