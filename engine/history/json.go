@@ -352,12 +352,19 @@ func parseObject(s string, at, depth int) (Value, int, error) {
 	if err != nil {
 		return Absent, next, err
 	}
-	if len(raw) == 1 && strings.HasPrefix(raw[0].name, "$") {
+	if len(raw) == 1 && isTag(raw[0].name) {
 		v, err := untag(raw[0])
 		return v, next, err
 	}
 	v, err := Object(algo.Map(raw, func(m rawMember) Member { return Member{String(m.name), m.value} })...)
 	return v, next, err
+}
+
+// isTag reports whether a field's name is one of Pinyon's tags. Other names may start with $ too, as those of
+// MongoDB's Extended JSON do.
+func isTag(name string) bool {
+	_, known := special[name]
+	return known
 }
 
 // untag reads the forms of values that JSON lacks: {"$kw":"a"} and the like.
@@ -395,7 +402,7 @@ func untag(m rawMember) (Value, error) {
 		}
 		return v, nil
 	}
-	return Absent, syntax(m.nameAt, "unknown or malformed special value %q", m.name)
+	return Absent, syntax(m.nameAt, "malformed special value %q", m.name)
 }
 
 func isIntegral(v Value) bool { return v.Kind() == KindInt || v.Kind() == KindBigInt }

@@ -146,7 +146,7 @@ func TestReadNativeRefuses(t *testing.T) {
 		op + `,"node":7}`:                              `2:66: "node" must be a string, got an integer`,
 		op + `,"f":"w"}`:                               `2:59: duplicate field "f"`,
 		op + `,"in":{"a":1,"a":2}}`:                    `2:71: duplicate field "a"`,
-		op + `,"in":{"$kw":3}}`:                        `2:65: unknown or malformed special value "$kw"`,
+		op + `,"in":{"$kw":3}}`:                        `2:65: malformed special value "$kw"`,
 		op + `,"in":"` + "\xff" + `"}`:                 `2:65: byte 0xff is not valid UTF-8`,
 		op + `,"colour":1}`:                            `2:59: unknown field "colour" on an operation; expected one of process, f, key, in, out, invoke, return, outcome, hints, id, node, error, client`,
 		op + `,"in":12`:                                `2:66: truncated last line: unexpected end of line, expected ',' or '}'`,

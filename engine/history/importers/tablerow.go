@@ -360,7 +360,7 @@ func cellValue(text string) history.Value {
 	if text == "-0" {
 		return history.String(text) // as a number it would be the same as the cell 0
 	}
-	if v, err := history.ParseValue(text); err == nil {
+	if v, err := history.ParseValue(text); err == nil && !hasForeignTag(text, v) {
 		return v
 	}
 	if strings.HasPrefix(text, "[[:") {
@@ -369,4 +369,11 @@ func cellValue(text string) history.Value {
 		}
 	}
 	return history.String(text)
+}
+
+// hasForeignTag reports whether v, which was parsed from text, has an object such as {"$oid":"a"}. Such a cell is a
+// string in stored proofs, so it must stay one. A path can still lead into it.
+func hasForeignTag(text string, v history.Value) bool {
+	const tag = `"$map"` // the canonical form of that object
+	return strings.Contains(text, `"$`) && strings.Count(v.Text(), tag) > strings.Count(text, tag)
 }

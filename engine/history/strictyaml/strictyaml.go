@@ -175,6 +175,7 @@ var (
 	fromParser = regexp.MustCompile(`^did not find expected (key|'-'|',' or|node content|<)`)
 	nestedRule = regexp.MustCompile(`:\s+(all|some|any|at\s+(?:least|most))\s[^"']*:(\s|$)`)
 	secondPair = regexp.MustCompile(`^[^"'#]*:\s[^"'#]*:(\s|$)`)
+	tabIndent  = regexp.MustCompile(`^ *(\t)\s*\S`)
 	aliasMark  = regexp.MustCompile(`(^|[\s\[,:-])\*`)
 )
 
@@ -199,6 +200,10 @@ func (f *File) syntax(err error) error {
 			line = l
 		}
 		return f.Errorf(line, 0, `": " in an unquoted string starts a value; put it in quotes`)
+	case strings.Contains(msg, "cannot start any token"), strings.Contains(msg, "a tab character"):
+		if l, col := f.find(tabIndent, line); l > 0 {
+			return f.Errorf(l, col, "the line is indented with a tab, which YAML does not allow; use spaces")
+		}
 	case strings.Contains(msg, "unknown anchor"):
 		if l, _ := f.find(aliasMark, 0); l > 0 {
 			line = l
