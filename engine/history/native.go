@@ -269,6 +269,9 @@ func (n *nativeReader) add(rec *record, invoke int64) (int32, error) {
 	}
 	n.h.errors.set(int(i), n.h.n, n.h.room(), "")
 	rec.store(fIn, &n.h.in, int(i), n.h.n, n.h.room())
+	if rec.has(fRequest) {
+		n.h.SetRequest(int(i), rec.val(fRequest))
+	}
 	n.h.Origins = append(n.h.Origins, Origin{Line: int32(rec.line), Seq: rec.seq(), DoneSeq: -1})
 	return i, nil
 }
@@ -366,7 +369,11 @@ func (n *nativeReader) answer(i int, outcome Outcome, rec *record, when field) {
 	}
 	rec.store(fOut, &h.out, i, h.n, room)
 	h.errors.set(i, h.n, room, rec.str(fError))
+	request := h.Request(i) // from the call
 	h.hints.set(i, h.n, room, rec.hints)
+	if request != Absent {
+		h.SetRequest(i, request)
+	}
 	if rec.has(fNode) {
 		h.node.set(i, h.n, room, rec.str(fNode))
 	}

@@ -24,6 +24,7 @@ const (
 	fNode
 	fError
 	fClient
+	fRequest
 	fEvent
 	fTime
 	fNote
@@ -53,8 +54,8 @@ var fieldTypes = [fieldCount]struct {
 	fIn: {"in", anyValue}, fOut: {"out", anyValue},
 	fInvoke: {"invoke", aTime}, fReturn: {"return", aTime}, fOutcome: {"outcome", aString},
 	fHints: {"hints", hintObject}, fID: {"id", anInteger}, fNode: {"node", aString}, fError: {"error", aString},
-	fClient: {"client", aName},
-	fEvent:  {"event", aString}, fTime: {"time", aTime},
+	fClient: {"client", aName}, fRequest: {"request", anyValue},
+	fEvent: {"event", aString}, fTime: {"time", aTime},
 	fNote: {"note", aString}, fFrom: {"from", aTime}, fTo: {"to", aTime}, fDetail: {"detail", anyValue},
 }
 
@@ -96,8 +97,9 @@ type shape struct {
 
 var (
 	operationLine = &shape{"an operation", setOf(fProcess, fF, fInvoke, fOutcome),
-		setOf(fKey, fIn, fOut, fReturn, fHints, fID, fNode, fError, fClient)}
-	invokeLine   = &shape{"an invoke event", setOf(fEvent, fID, fProcess, fF, fTime), setOf(fKey, fIn, fNode, fClient)}
+		setOf(fKey, fIn, fOut, fReturn, fHints, fID, fNode, fError, fClient, fRequest)}
+	invokeLine = &shape{"an invoke event", setOf(fEvent, fID, fProcess, fF, fTime),
+		setOf(fKey, fIn, fNode, fClient, fRequest)}
 	completeLine = &shape{"a complete event", setOf(fEvent, fID, fTime, fOutcome), setOf(fOut, fHints, fNode, fError)}
 	noteLine     = &shape{"a note", setOf(fNote, fFrom), setOf(fTo, fDetail)}
 )
@@ -113,7 +115,7 @@ type record struct {
 	// The values, by slots.
 	nums   [6]int64
 	strs   [6]string
-	vals   [6]Value
+	vals   [7]Value
 	nested [2]Literal // fIn and fOut, in place of vals, if they are arrays of arrays
 	hints  []Hint
 }
@@ -122,7 +124,7 @@ type record struct {
 var slots = [fieldCount]uint8{
 	fInvoke: 0, fReturn: 1, fID: 2, fTime: 3, fFrom: 4, fTo: 5,
 	fF: 0, fOutcome: 1, fNode: 2, fError: 3, fEvent: 4, fNote: 5,
-	fIn: 0, fOut: 1, fProcess: 2, fKey: 3, fClient: 4, fDetail: 5,
+	fIn: 0, fOut: 1, fProcess: 2, fKey: 3, fClient: 4, fDetail: 5, fRequest: 6,
 }
 
 func (rec *record) at(f field) int     { return int(rec.starts[f]) }

@@ -136,6 +136,7 @@ func (nw *nativeWriter) appendOp(b []byte, i int32) []byte {
 	if nw.withIDs {
 		b = appendField(b, "id", strconv.FormatInt(nw.h.ID(int(i)), 10))
 	}
+	b = appendField(b, "request", nw.h.Request(int(i)).Text())
 	b = appendQuoted(append(b, `,"f":`...), op.F)
 	b = appendField(b, "key", ParseLabel(op.Key).Text())
 	b = appendField(b, "in", op.In.Text())
@@ -157,7 +158,7 @@ func (nw *nativeWriter) appendOp(b []byte, i int32) []byte {
 	if nw.clock.lines {
 		op.Hints = nw.clock.withTimes(i)
 	}
-	return append(appendHints(b, op.Hints), "}\n"...)
+	return append(appendHints(b, withoutRequest(op.Hints)), "}\n"...)
 }
 
 // appendString is appendField for a string, which it quotes.

@@ -99,6 +99,7 @@ func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Op
 		return err
 	}
 	r.explainImport(input.imported, o)
+	r.warnOfRetries(input)
 	r.reportSettings(o, &input.Claim)
 	return nil
 }

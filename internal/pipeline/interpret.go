@@ -76,7 +76,10 @@ func prepare(h *history.Raw, imported *importers.Report, o *Options) (*Input, er
 	if notice := history.AbsorbClockSteps(h); notice != "" {
 		imported.Warnings = append(imported.Warnings, notice)
 	}
-	return input, history.Validate(h)
+	if err := history.Validate(h); err != nil {
+		return input, err
+	}
+	return input, input.joinRetries(o)
 }
 
 // chooseReadingRules writes the reading rules into the header, and returns them for the report. Options override

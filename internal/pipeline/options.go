@@ -53,6 +53,8 @@ type Options struct {
 	PendingExpires time.Duration
 	// Unfinished says that the history is still being written, so that a call without a completion has not timed out.
 	Unfinished bool
+	// IsFollowed says that package follow asks for the check.
+	IsFollowed bool
 
 	Engine    consistency.Options // the budget and the algorithm; engineOptions adds the oracles and the key
 	Key       *string             // if not nil, only this key is checked
@@ -76,9 +78,10 @@ type Options struct {
 	// said about the oracles that may be guessed, and is not changed by a check.
 	EarlierGuess *OracleGuess
 
-	isDraft    bool      // the options come from a proposal, so an error needs no further one
-	triesUnits bool      // the check itself finds out whether the unit of the times matters; see read_units.go
-	started    time.Time // when the history had been read
+	keepsRequests bool      // the history is to be written, and may later be merged with other attempts
+	isDraft       bool      // the options come from a proposal, so an error needs no further one
+	triesUnits    bool      // the check itself finds out whether the unit of the times matters; see read_units.go
+	started       time.Time // when the history had been read
 }
 
 // Validate checks everything but the names of definitions.

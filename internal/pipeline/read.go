@@ -31,6 +31,7 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 	if o.Definitions, err = o.Resolve(nil); err != nil {
 		return nil, nil, err
 	}
+	o.keepsRequests = true
 	input, err := Load(ctx, path, &o)
 	if err != nil {
 		return nil, nil, errs.Classify(err)
@@ -72,6 +73,8 @@ type Input struct {
 	answers    string       // the statements of --answer and of the header, which have been applied
 	// answerRemarks says what those statements did.
 	answerRemarks answerRemarks
+	// These say where a retried request is that does not expire, and one that has lost hints. They may be "".
+	unlimitedRetry, disputedRetry string
 }
 
 // Load reads the history at path. It returns as soon as ctx is done, even if

@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
 	"pinyon/internal/gomodel"
+	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/require"
 )
 
@@ -46,6 +47,9 @@ func Typed[S, In, Out any](
 		view, err := history.ValidView(&copied)
 		if err != nil {
 			return err
+		}
+		if view.Hints[history.RequestHint] != nil {
+			return errs.Usagef("a history of Go values cannot have request ids; record all attempts as one operation")
 		}
 		s, err := spec.EraseView(&copied, view, m)
 		if err != nil {

@@ -51,7 +51,7 @@ func (b *builder) onRegister(ev *event) (reads, updates bool) {
 		return false, false
 	}
 	// Apply the user's renaming of operations, if any.
-	kind := b.src.resolve(cmp.Or(b.src.ops[opName(ev.f)], ev.f)).kind
+	kind := b.src.resolve(cmp.Or(b.src.renamed(b.src.ops, ev.f), ev.f)).kind
 	return kind == opname.Read, kind == opname.Write || kind == opname.Cas
 }
 

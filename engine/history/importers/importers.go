@@ -219,7 +219,7 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 			return nil, nil, err
 		}
 	}
-	if err := renameFields(h, &o); err != nil {
+	if err := src.applyMapping(h, &o, r); err != nil {
 		return nil, nil, err
 	}
 	history.Rebase(h)
@@ -230,6 +230,18 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	r.count(h)
 	o.Transcript.add(src, &o)
 	return h, r, nil
+}
+
+// applyMapping applies field.NAME and request= of the mapping in o, if it has one, and reports what matched nothing.
+func (s *source) applyMapping(h *history.Raw, o *Options, r *Report) error {
+	m := o.additions
+	if m == nil {
+		m, _ = o.Mapping() // Options.check has accepted it
+	} else if m.request != nil {
+		takeRequestsFromHints(h, m.request)
+	}
+	s.reportUnmatched(h, m, r)
+	return renameFields(h, m)
 }
 
 // fieldForKey are the formats whose values are never [key value].

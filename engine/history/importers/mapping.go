@@ -49,6 +49,8 @@ Columns:
     error    the error message
     node     the node that received the request
     hint.x   the hint x
+    request  the id by which the store recognizes a retry; rows with the same
+             id are one operation. a+b makes an id of the columns a and b
     if       the value that a write expects; where filled, the write is a cas
     version  the version of the value in a row; if= then names a version
     if-absent
@@ -105,6 +107,7 @@ With autocommit=off, they belong to the next transaction of their session.
 
 keys=literal says that keys and bounds mean what they say, even if a key looks
 like a range. A mapping with only this, op.x and field.x works with any format.
+So does request, which then names a hint, or an extra field of Jepsen's events.
 In object-log, violin and porcupine-kv, op.x renames only names that they know.
 
 unit is ns (default), us, ms or s; unit.took=us sets it for one column. Times may
@@ -116,6 +119,7 @@ type Mapping struct {
 	layout  layout
 	pending []string            // see MappingText
 	unused  []column            // see MappingText
+	request []column            // also in columns, if the mapping describes a table
 	columns map[string][]column // by name; several only for key, in and out
 	words   map[string][]string
 	ops     map[string]string // the model's names of operations, by those in the file, in lower case
@@ -215,6 +219,9 @@ func parseMapping(text, order string) (*Mapping, error) {
 			return nil, fmt.Errorf("mapping %s: %w", part, err)
 		}
 	}
+	if m.request != nil && m.HasColumns() {
+		m.columns["request"] = m.request
+	}
 	m.completeDerived()
 	return m, m.check(order)
 }
@@ -229,7 +236,7 @@ func (m *Mapping) assign(name, value string) error {
 	base, operation, _ := strings.Cut(name, ".")
 	switch {
 	case m.choices[name] != "", m.columns[name] != nil || m.words[name] != nil && name != "skip",
-		isUnit && m.units[timed] != 0 || isOp && m.ops[op] != "":
+		isUnit && m.units[timed] != 0 || isOp && m.ops[op] != "", name == "request" && m.request != nil:
 		return fmt.Errorf("%q appears twice", name)
 	case isUnit:
 		if m.units[timed] = mappingUnits[value]; m.units[timed] == 0 {
@@ -247,6 +254,8 @@ func (m *Mapping) assign(name, value string) error {
 	case m.assignDerived(name, value), m.layout.assignLayout(name, value):
 	case base == "unused":
 		m.unused = append(m.unused, algo.Map(logtext.SplitEscaped(value, '|'), newColumn)...)
+	case name == "request":
+		m.request = algo.Map(logtext.SplitEscaped(value, '+'), newColumn)
 	case name == "pending":
 		m.pending = append(m.pending, phrase.Each(logtext.SplitEscaped(value, '|'), logtext.Unescape)...)
 	case name == "in" || name == "out" || name == "key":
@@ -264,7 +273,7 @@ func (m *Mapping) assign(name, value string) error {
 		}
 		known := append(slices.Clone(mappingColumns), "ok", "fail", "info", "accepted", "refused", "committed",
 			"missing", "statement", "if", "if-absent", "version", "values", "prefix", "receipt", "pair", "steps",
-			"skip", "rows", "header", "unused", "pending",
+			"skip", "rows", "header", "unused", "pending", "request",
 			"start", "end", "nil", "unit", "autocommit", "keys", "op.NAME", "hint.NAME")
 		return fmt.Errorf("unknown name %q%s", name, likely(name, known, "the names are "))
 	}

@@ -15,14 +15,14 @@ func opName(f string) string { return strings.ToLower(strings.TrimPrefix(strings
 func (s *source) renameEvents(events *eventList) {
 	for i := int32(0); len(s.ops) > 0 && i < events.n; i++ {
 		ev := events.at(i)
-		ev.f = cmp.Or(s.ops[opName(ev.f)], ev.f)
+		ev.f = cmp.Or(s.renamed(s.ops, ev.f), ev.f)
 	}
 }
 
 // renameOps applies op.NAME where the format's reader has not.
 func (s *source) renameOps(h *history.Raw) {
 	for i := 0; len(s.ops) > 0 && i < h.Len(); i++ {
-		if to := s.ops[opName(h.F(i))]; to != "" {
+		if to := s.renamed(s.ops, h.F(i)); to != "" {
 			op := h.Op(i)
 			op.F = to
 			h.Set(i, &op)

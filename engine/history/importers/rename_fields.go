@@ -17,14 +17,10 @@ type fieldRenamer struct {
 	used map[string]bool
 }
 
-// renameFields applies the assignments of the mapping in o, if it has any. It fails if one names a field that no
+// renameFields applies the assignments of the mapping m, if it has any. It fails if one names a field that no
 // operation has, since that is most likely a slip.
-func renameFields(h *history.Raw, o *Options) error {
-	m := o.additions
-	if o.Map != "" {
-		m, _ = o.Mapping() // Options.check has accepted it
-	}
-	if m == nil || len(m.fields) == 0 {
+func renameFields(h *history.Raw, m *Mapping) error {
+	if len(m.fields) == 0 {
 		return nil
 	}
 	r := fieldRenamer{to: m.fields, used: map[string]bool{}}

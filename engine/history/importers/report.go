@@ -33,6 +33,7 @@ type Report struct {
 	AbortedReads      int             // in a log of statements: how many answered reads are in failed transactions
 	MayAccuse         []string        // those of Warnings that tell of a reading which can cause a false violation
 	MayHide           []string        // those of Warnings that tell of a reading which can hide a violation
+	Unmatched         []string        // those of Warnings that tell of a part of the mapping which matches nothing
 	RowCounts         bool            // SQL statements became operations of kv, so their results are row counts
 	KeyField          string          // where an operation has a field "key" that was not taken as its key, or ""
 	BareTime          BareTime        // about a table whose times have no unit

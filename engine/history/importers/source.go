@@ -20,7 +20,8 @@ type source struct {
 	ctx                context.Context
 	window             *window // nil: text is the whole file
 
-	ops map[string]string // op.NAME of the mapping, until a reader has applied them
+	ops        map[string]string // op.NAME of the mapping, until a reader has applied them
+	matchedOps map[string]bool   // the names in op.NAME that some operation has
 
 	names, plainNames resolver // with and without the chosen model; see resolve
 

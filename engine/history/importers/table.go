@@ -274,9 +274,9 @@ func (r *tableReader) checkNames(names []string) error {
 }
 
 // mayBeNowhere are the names whose columns JSON may leave out of every row: what
-// failed, on which node, and hints, of which an oracle says that it found none.
+// failed, on which node, request ids, and hints, of which an oracle says that it found none.
 func mayBeNowhere(name string) bool {
-	return name == "error" || name == "node" || strings.HasPrefix(name, "hint.")
+	return name == "error" || name == "node" || name == "request" || strings.HasPrefix(name, "hint.")
 }
 
 // checkSeen refuses a mapping to what no row has, as it is misspelt.
@@ -296,6 +296,7 @@ func (r *tableReader) checkSeen() error {
 			return r.src.errorOn(1, "%s%s", text, likely(missing[0], r.src.firstNames(), "the first row has "))
 		}
 		r.rep.warn("%s", text)
+		r.rep.markUnmatched()
 	}
 	return nil
 }
@@ -442,7 +443,7 @@ func (r *tableReader) name(row *tableRow) (string, error) {
 	if f, known := r.opNames[c.text]; known {
 		return f, nil
 	}
-	f := cmp.Or(r.m.ops[opName(c.text)], opName(c.text))
+	f := cmp.Or(r.src.renamed(r.m.ops, c.text), opName(c.text))
 	switch {
 	case r.txns != nil:
 		if f, err = r.statementOf(c); err != nil {
@@ -476,9 +477,9 @@ func (r *tableReader) showsStatements(row *tableRow, f string) bool {
 
 // statementOf returns the name of the statement in a cell, after op.NAME of the mapping.
 func (r *tableReader) statementOf(c cell) (string, error) {
-	renamed := r.m.ops[opName(c.text)]
+	renamed := r.src.renamed(r.m.ops, c.text)
 	if name := statementName(c.text); renamed == "" && name == firstWord(c.text) {
-		renamed = r.m.ops[name] // op.insert also renames INSERT INTO
+		renamed = r.src.renamed(r.m.ops, name) // op.insert also renames INSERT INTO
 	}
 	name := statementName(cmp.Or(renamed, opName(c.text)))
 	certain := r.kind != statementRows || r.transactional || r.m.noClock || isSQLVerb(firstWord(c.text))
@@ -672,7 +673,7 @@ func (r *tableReader) timeName() string {
 	return "took"
 }
 
-// extras reads error, node and hints.
+// extras reads error, node, hints and the request id.
 func (r *tableReader) extras(row *tableRow, op *rawOp) error {
 	to := [...]*string{&op.Error, &op.Node}
 	for i, name := range [...]string{"error", "node"} {
@@ -691,7 +692,7 @@ func (r *tableReader) extras(row *tableRow, op *rawOp) error {
 		}
 		r.rep.keepHint(op, history.Hint{Name: name, Value: c.v})
 	}
-	return nil
+	return r.readRequest(row, op)
 }
 
 // outcome reads a word for an outcome; named is false where there is none.

@@ -78,7 +78,7 @@ func (r *tableReader) warnOfUnusedOwnWords() {
 		}
 	}
 	for _, name := range algo.SortedKeys(unused) {
-		r.rep.warnEitherWay("no row has the operation of %s=, so those statuses are not applied", name)
+		r.rep.warnUnmatched("no row has the operation of %s=, so those statuses are not applied", name)
 	}
 }
 

@@ -28,7 +28,7 @@ type versionedValues struct {
 // operationOf returns the model's name for the operation of a row.
 func (r *tableReader) operationOf(row *tableRow) string {
 	f, _ := r.get(row, "f") // an error is reported when the row is read
-	if renamed := r.m.ops[opName(f.text)]; renamed != "" {
+	if renamed := r.src.renamed(r.m.ops, f.text); renamed != "" {
 		return renamed
 	}
 	return opName(f.text)
@@ -216,6 +216,7 @@ func (r *tableReader) warnOfUnmappedConditions() {
 	for _, name := range algo.SortedKeys(r.m.byOperation) {
 		if !r.m.byOperation[name] {
 			r.rep.warnMayHide("no row has the operation of %s, so that column is not read", r.m.assignment(name))
+			r.rep.markUnmatched()
 		}
 	}
 	skip := map[string]bool{}

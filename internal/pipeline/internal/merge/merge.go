@@ -88,6 +88,7 @@ func mergeLogs(
 	}
 	all.Header.TimeOrigin = first.raw.Header.TimeOrigin
 	all.Header.Started = first.raw.Header.Started
+	dropMatchedElsewhere(logs)
 	for _, l := range logs {
 		if err := cmp.Or(l.checkCompatible(first), l.addHeader(&all.About, overridden)); err != nil {
 			return nil, nil, &history.Error{Path: l.raw.Path, Msg: err.Error()}
@@ -106,6 +107,22 @@ func mergeLogs(
 	}
 	rep.Keys = len(history.NewView(all).KeyName)
 	return all, rep, nil
+}
+
+// dropMatchedElsewhere removes the warnings about parts of the mapping that match nothing in one file, but something in
+// another. One client may well only read.
+func dropMatchedElsewhere(logs []nodeLog) {
+	for _, l := range logs {
+		own := l.report
+		isMatched := func(warning string) bool {
+			return slices.Contains(own.Unmatched, warning) && slices.ContainsFunc(logs, func(other nodeLog) bool {
+				return other.raw.Len() > 0 && !slices.Contains(other.report.Unmatched, warning)
+			})
+		}
+		own.Warnings = slices.DeleteFunc(own.Warnings, isMatched)
+		own.MayAccuse = slices.DeleteFunc(own.MayAccuse, isMatched)
+		own.MayHide = slices.DeleteFunc(own.MayHide, isMatched)
+	}
 }
 
 // DistinctFiles sorts the paths, and rejects a file that appears twice.

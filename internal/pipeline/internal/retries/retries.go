@@ -1,0 +1,208 @@
+package retries
+
+import (
+	"cmp"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/internal/algo"
+	"pinyon/internal/opname"
+)
+
+// Joined is a history in which each request is one operation.
+type Joined struct {
+	*history.Raw
+	Retried int // how many requests had several attempts
+	// DisputedHints says where the first request is whose answers have different hints, or is "".
+	DisputedHints string
+}
+
+// request is the attempts that share an id. Its fields are indexes of operations.
+type request struct {
+	attempts []int // in the order of their calls
+	first    int   // the first attempt that did not fail, or else the first of all
+	answer   int   // the attempt that was answered first, or -1
+}
+
+// joiner reads the recorded history, which it does not change.
+type joiner struct{ *history.Raw }
+
+// Join returns a new history in which the attempts of each request of h are one operation. h must be valid. The error
+// is about attempts that cannot be one operation.
+func Join(h *history.Raw) (*Joined, error) {
+	j := joiner{h}
+	requests, err := j.retriedRequests()
+	if err != nil {
+		return nil, err
+	}
+	isDropped := make([]bool, h.Len())
+	for _, r := range requests {
+		for _, i := range r.attempts {
+			isDropped[i] = i != r.first
+		}
+	}
+	kept := slices.DeleteFunc(algo.Identity(h.Len()), func(i int32) bool { return isDropped[i] })
+	out := &Joined{Raw: h.Select(kept), Retried: len(requests)}
+	for _, r := range requests {
+		at, _ := slices.BinarySearch(kept, int32(r.first))
+		j.join(r, out, at)
+	}
+	j.continueSessions(requests, kept, out.Raw)
+	return out, history.Validate(out.Raw)
+}
+
+// call returns when operation i was called, by the clock that decides real time.
+func (j joiner) call(i int) int64 {
+	if j.Order == history.ByLine {
+		return int64(j.Origins[i].Seq)
+	}
+	return j.Invoke(i)
+}
+
+// end is like call for the return of an operation that is not pending.
+func (j joiner) end(i int) int64 {
+	if j.Order == history.ByLine {
+		return int64(j.Origins[i].DoneSeq)
+	}
+	return j.Return(i)
+}
+
+func (j joiner) compareCalls(a, b int) int { return cmp.Or(cmp.Compare(j.call(a), j.call(b)), a-b) }
+
+// retriedRequests returns the requests that have several attempts, in the order of the history.
+func (j joiner) retriedRequests() (requests []request, err error) {
+	byID := map[history.Value][]int{}
+	var repeated []history.Value
+	for i := range j.Len() {
+		if id := j.Request(i); id != history.Absent {
+			byID[id] = append(byID[id], i)
+			if len(byID[id]) == 2 {
+				repeated = append(repeated, id)
+			}
+		}
+	}
+	for _, id := range repeated {
+		r := j.requestOf(algo.SortedFunc(byID[id], j.compareCalls))
+		if err := j.checkCalls(r); err != nil {
+			return nil, err
+		}
+		results := j.withResults(r)
+		other := slices.IndexFunc(results, func(i int) bool { return j.Out(i) != j.Out(results[0]) })
+		switch {
+		case other < 0:
+			requests = append(requests, r)
+		// A store may run a read again. Its attempts then stay apart, so that each result is checked.
+		case !isRead(j.F(r.first)):
+			return nil, j.Errorf(results[other], "request %s got another result here than at %s, so the store may "+
+				"have applied it twice. If one result only says that the call was a duplicate, state that with "+
+				"--answer OP:RESULT=ignored", id.Label(), j.Where(results[0]))
+		}
+	}
+	return requests, nil
+}
+
+func isRead(f string) bool { return opname.KindOf(f) == opname.Read }
+
+func (j joiner) requestOf(attempts []int) request {
+	mayApply := func(i int) bool { return j.Outcome(i) != history.Fail }
+	r := request{attempts: attempts, first: attempts[max(0, slices.IndexFunc(attempts, mayApply))], answer: -1}
+	for _, i := range j.having(history.OK, r) {
+		if r.answer < 0 || j.end(i) < j.end(r.answer) {
+			r.answer = i
+		}
+	}
+	return r
+}
+
+// having returns the attempts of r that have an outcome.
+func (j joiner) having(outcome history.Outcome, r request) []int {
+	return slices.DeleteFunc(slices.Clone(r.attempts), func(i int) bool { return j.Outcome(i) != outcome })
+}
+
+// withResults returns the attempts of r that were answered, except those whose results mean nothing.
+func (j joiner) withResults(r request) []int {
+	return slices.DeleteFunc(j.having(history.OK, r), j.NoOut)
+}
+
+// checkCalls returns an error unless the attempts of r are the same call, with times that can be compared.
+func (j joiner) checkCalls(r request) error {
+	id := j.Request(r.first).Label()
+	for _, i := range r.attempts {
+		switch {
+		case j.F(i) != j.F(r.first) || j.Key(i) != j.Key(r.first) || j.In(i) != j.In(r.first):
+			return j.Errorf(i, "request %s has another operation, key or input here than at %s. If each client numbers "+
+				"its own requests, make the client a part of the id, as with request=client+id in --map",
+				id, j.Where(r.first))
+		case j.Header.ClockError.ByNode != nil && j.Outcome(i) != history.Fail && j.Node(i) != j.Node(r.first):
+			return j.Errorf(i, "request %s has the clock of another node here than at %s, but one operation has only "+
+				"one clock; give one error for all clocks with --clock-error", id, j.Where(r.first))
+		}
+	}
+	return nil
+}
+
+// join makes operation at of out, which is a copy of the first attempt of r, stand for the whole request.
+func (j joiner) join(r request, out *Joined, at int) {
+	op := j.Op(r.first)
+	if r.answer < 0 {
+		if pending := j.having(history.Info, r); len(pending) > 1 {
+			op.Hints, _ = j.commonHints(pending)
+			// A limit on pending operations would count from the first call, although the last may be applied.
+			op.Error = history.StillInFlight
+			out.Set(at, &op)
+		}
+		return
+	}
+	results := j.withResults(r)
+	if len(results) == 0 {
+		results = j.having(history.OK, r)
+	}
+	answered := j.Op(results[0])
+	answered.Process = op.Process
+	answered.Invoke = op.Invoke
+	answered.Return = j.Return(r.answer)
+	var isDisputed bool
+	answered.Hints, isDisputed = j.commonHints(results)
+	if isDisputed {
+		out.DisputedHints = cmp.Or(out.DisputedHints, j.Where(r.first))
+	}
+	out.Set(at, &answered)
+	if out.Origins == nil {
+		return
+	}
+	origin := &out.Origins[at]
+	if j.FileOf(j.ID(r.first)) == j.FileOf(j.ID(r.answer)) {
+		origin.DoneLine = j.Origins[r.answer].DoneLine
+		origin.DoneSeq = j.Origins[r.answer].DoneSeq
+	} else { // an operation has lines in only one file
+		origin.DoneLine = origin.Line
+		origin.DoneSeq = origin.Seq
+	}
+}
+
+// commonHints returns the hints that all the attempts have, and whether some attempt has others. Those need not be
+// true of the attempt that was applied.
+func (j joiner) commonHints(attempts []int) (common []history.Hint, hasOthers bool) {
+	_, _, common = j.Details(attempts[0])
+	most := 0
+	for _, i := range attempts {
+		_, _, own := j.Details(i)
+		most = max(most, len(own))
+		common = slices.DeleteFunc(common, func(hint history.Hint) bool { return !slices.Contains(own, hint) })
+	}
+	return common, most > len(common)
+}
+
+// Unlimited says where the first request is that may write, and to which no limit on pending operations applies. It
+// returns "" if there is none.
+func (h *Joined) Unlimited() string {
+	for i := range h.Len() {
+		if h.Outcome(i) != history.Info || h.Request(i) == history.Absent || isRead(h.F(i)) {
+			continue
+		}
+		if _, why, _ := h.Details(i); why == history.StillInFlight {
+			return h.Where(i)
+		}
+	}
+	return ""
+}
