@@ -197,7 +197,9 @@ func (f *checkFlags) parse(console *cli.Console, cmd *cobra.Command) error {
 	}
 	o.Level, o.Oracles, o.Engine, o.NoSplit, o.FailFast = f.level, f.oracles, f.engine.Value, f.split.Value == "never", f.failFast
 	o.Budget, o.MaxStates, o.MaxMemory, o.Workers, o.Debug = cli.TimeLimit(f.budget), f.maxStates, f.memory, f.workers, f.debug
-	o.Require, o.Anomalies, o.Staleness, f.RepeatFlags = f.require, f.anomalies, f.staleness, cli.FlagsToRepeat(cmd, check.FollowFlagNames...)
+	o.Require = f.require
+	o.Anomalies = f.anomalies
+	o.Staleness = f.staleness
 	if o.MaxStaleness, err = cli.StalenessBound(f.maxStale); err != nil {
 		return err
 	}

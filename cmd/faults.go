@@ -39,7 +39,7 @@ func (a *app) faultsCommand() *cobra.Command {
 				return cli.Usagef("--nodes %d: expected 1 to 99", nodes)
 			}
 			// Any flag but --json is about a store.
-			if len(cli.FlagsToRepeat(cmd)) == 0 {
+			if cli.Given(cmd).Without("json").Flags() == "" {
 				return a.printFaults(allFaults(), asJSON)
 			}
 			support, err := a.faultsOfStore(cmd.Context(), store, nodes, network.Value)

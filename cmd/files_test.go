@@ -46,6 +46,7 @@ func TestMalformedFilesGetNoVerdict(t *testing.T) {
 			if stdout != "" {
 				t.Errorf("stdout holds %q", stdout)
 			}
+			stderr, _, _ = strings.Cut(stderr, "The file can also be read as a table. Pinyon proposes:")
 			want := `^pinyon: (op \d+ \()?` + regexp.QuoteMeta(path) + `:\d+(:\d+)?\)?: .{10,}\n$`
 			if !regexp.MustCompile(want).MatchString(stderr) {
 				t.Errorf("stderr %q does not match %s", stderr, want)

@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -80,7 +79,7 @@ func (a *app) oraclesCommand() *cobra.Command {
 			switch {
 			case plan && (f.suggest != "" || f.try != ""):
 				return cli.Usagef("--explain-plan reads no history; it cannot be used with --suggest or --try")
-			case !plan && slices.ContainsFunc(cli.FlagsToRepeat(cmd), func(word string) bool { return word != "--explain-plan" }):
+			case !plan && cli.Given(cmd).Without("explain-plan").Flags() != "":
 				return a.draft(cmd, f, names)
 			case plan && (len(names) == 0 || !pinyon.IsFile(names[0])):
 				return cli.Usagef("--explain-plan takes a YAML file, such as pinyon oracles my-store.yaml --explain-plan")

@@ -101,9 +101,7 @@ func (a *app) suggestOracle(ctx context.Context, path string, o pinyon.Options) 
 // tryOracle checks the history at path with the oracle in o, and prints a table of what each of the oracle's
 // rules orders, followed by the verdict.
 func (a *app) tryOracle(ctx context.Context, path string, o pinyon.Options) error {
-	// WithProgress shows a progress line during the check. Its last argument lists flags for the command that
-	// repeats the check, which is not printed here.
-	result := &check.WithProgress(ctx, a.Console, pinyon.CheckFile, path, o, nil).Report
+	result := &check.WithProgress(ctx, a.Console, pinyon.CheckFile, path, o).Report
 	if result.Err != nil {
 		return result.Err
 	}

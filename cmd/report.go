@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -175,7 +174,7 @@ func (a *app) tellRun(dir string, facts *report.Run, gap bool) error {
 		if err := run.SetFromYAML(command, made, text); err != nil {
 			return err
 		}
-		a.PrintLine("run     %s", strings.Join(append([]string{cli.ProgramName, "run"}, cli.FlagsToRepeat(command)...), " "))
+		a.PrintLine("run     %s", cli.Repeat(cli.Given(command), "run"))
 	}
 	faults, err := harness.ReadFaults(dir)
 	for _, e := range faults {

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/target"
+	"pinyon/internal/commandline"
 )
 
 // command builds the tree of subcommands.
@@ -32,7 +33,10 @@ func (a *app) command() *cobra.Command {
 			}
 			return nil
 		},
-		PersistentPreRun: func(cmd *cobra.Command, _ []string) { a.ExplainCommaInBound(cmd) },
+		PersistentPreRun: func(cmd *cobra.Command, _ []string) {
+			a.ExplainCommaInBound(cmd)
+			cmd.SetContext(commandline.NewContext(cmd.Context(), cli.Given(cmd)))
+		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if showVersion {
 				a.printVersion()

@@ -21,6 +21,7 @@ import (
 	"pinyon/harness/internal/shrink"
 	"pinyon/harness/internal/sweep"
 	"pinyon/internal/algo"
+	"pinyon/internal/commandline"
 	"pinyon/internal/phrase"
 	"pinyon/internal/reading"
 	"pinyon/kvstores"
@@ -362,7 +363,11 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	}
 	checked, err := pinyon.CheckFile(ctx, sum.History, checker.options())
 	if err != nil && c.Dir != "" { // the run is kept
-		return reading.ErrorForRun(cfg.Dir, err)
+		recheck := commandline.Line{Command: "pinyon check", Args: []string{cfg.Dir}}.With("require", c.Require...)
+		if checker.Oracles != nil {
+			recheck = recheck.With("oracle", "none")
+		}
+		return reading.ErrorForRun(recheck.String(), err)
 	}
 	if err != nil {
 		return err

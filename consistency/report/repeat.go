@@ -23,7 +23,8 @@ func (in *Input) repeat() string {
 
 // RepeatOf is the command that repeats the check of one part.
 func (in *Input) RepeatOf(p *spec.Part) string {
-	if key := cmp.Or(p.Key, p.Culprit); key != "" && in.Repeat != "" {
+	hasKey := strings.Contains(in.Repeat, " --key ") // the user has selected this part already
+	if key := cmp.Or(p.Key, p.Culprit); key != "" && in.Repeat != "" && !hasKey {
 		return in.Repeat + " --key " + keyArgument(key)
 	}
 	return in.Repeat

@@ -16,7 +16,7 @@ var malformed = map[string]string{
 	"broken_json":                           "2:34: trailing comma before ']'",
 	"complete_without_invoke":               "3:26: op 9 completes, but no line invokes it",
 	"fail_with_out":                         "2:72: a fail operation cannot have \"out\"; only ok operations have a result",
-	"field_of_an_event_on_an_operation":     "2:52: the field \"time\" is not allowed on an operation; valid fields: process, f, key, in, out, invoke, return, outcome, hints, id, node, error, client",
+	"field_of_an_event_on_an_operation":     "2:52: the field \"time\" is not allowed on an operation; valid fields: process, f, key, in, out, invoke, return, outcome, hints, id, node, error, client, request",
 	"header_missing":                        "1:1: the header line is missing; the first line must be {\"pinyon\":\"history\",\"version\":1}, plus optional fields",
 	"header_negative_clock_error":           "1:47: \"clock_error\" must be a non-negative integer (nanoseconds), or an object with one per node, got -40",
 	"header_second":                         "3:2: duplicate header; a file holds one history, with its header on line 1",

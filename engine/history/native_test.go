@@ -148,7 +148,7 @@ func TestReadNativeRefuses(t *testing.T) {
 		op + `,"in":{"a":1,"a":2}}`:                    `2:71: duplicate field "a"`,
 		op + `,"in":{"$kw":3}}`:                        `2:65: malformed special value "$kw"`,
 		op + `,"in":"` + "\xff" + `"}`:                 `2:65: byte 0xff is not valid UTF-8`,
-		op + `,"colour":1}`:                            `2:59: unknown field "colour" on an operation; expected one of process, f, key, in, out, invoke, return, outcome, hints, id, node, error, client`,
+		op + `,"colour":1}`:                            `2:59: unknown field "colour" on an operation; expected one of process, f, key, in, out, invoke, return, outcome, hints, id, node, error, client, request`,
 		op + `,"in":12`:                                `2:66: truncated last line: unexpected end of line, expected ',' or '}'`,
 		op + `,"in":"12`:                               `2:64: truncated last line: unterminated string`,
 		op + `,"in":{"a":1}`:                           `2:71: truncated last line: unexpected end of line, expected ',' or '}'`,

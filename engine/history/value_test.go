@@ -60,7 +60,7 @@ func TestValuesThatDiffer(t *testing.T) {
 
 func TestParseValueRefuses(t *testing.T) {
 	for _, s := range []string{"", "01", "1.", ".5", "+1", "1e", "nul", "[1,]", "[1 2]", `{"a":1,}`, `{"a" 1}`, `"\x"`, `"\ud800"`, "\"\x01\"", `"a`,
-		`{"$kw":1}`, `{"$set":1}`, `{"$ratio":[1]}`, `{"$ratio":["a",2]}`, `{"$map":[[1,2],[1,3]]}`, `{"$what":1}`, "1 2", "1e99999999999", "123e2147483647"} {
+		`{"$kw":1}`, `{"$set":1}`, `{"$ratio":[1]}`, `{"$ratio":["a",2]}`, `{"$map":[[1,2],[1,3]]}`, "1 2", "1e99999999999", "123e2147483647"} {
 		if v, err := history.ParseValue(s); err == nil {
 			t.Errorf("%s is accepted as %s", s, v.Text())
 		}

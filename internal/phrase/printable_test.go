@@ -8,7 +8,7 @@ func TestPrintable(t *testing.T) {
 		{"a\x1b[2J\r\u009b\u202e\u2028", `a\x1b[2J\r\u009b\u202e\u2028`, `a\x1b[2J\r\u009b\u202e\u2028`},
 		{"::error::x", `\x3a:error::x`, `\x3a:error::x`},
 		{"a\n\t::error::x", `a\n\t::error::x`, "a\n\t" + `\x3a:error::x`},
-		{"\u00a0::a ::B c::", "\u00a0" + `\x3a:a \x3a:B c::`, "\u00a0" + `\x3a:a \x3a:B c::`},
+		{"\u00a0::a ::B c::", `\u00a0::a \x3a:B c::`, `\u00a0::a \x3a:B c::`},
 		{"a ###[error] ##vso[b]", `a ##\x23[error] #\x23vso[b]`, `a ##\x23[error] #\x23vso[b]`},
 		{"\x9b", "\ufffd", "\ufffd"},
 	} {

@@ -9,10 +9,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
+	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
@@ -49,13 +49,12 @@ func withProposal(ctx context.Context, path string, o Options, cause error) erro
 		advice, _ := advise(ctx, path, o, log)
 		reworded.Msg = "the file is a table in no known format, so --map must say what its columns mean. " + advice
 	// A format's own error helps more, and a mapping might only hide the mistake. But if the very first row does not
-	// fit, the format may have been mistaken.
-	case log == nil, !log.StartsAt(malformed.Line), log.Has("pinyon"), log.Has("f") && log.Has("process"):
+	// fit, the format may have been mistaken, unless the file has Pinyon's header.
+	case log == nil, !log.StartsAt(malformed.Path, malformed.Line), log.Has("pinyon"), log.Columns() == nil:
 		return cause
-	// Many logs have a field type or event, which is enough to suggest a format.
-	case log.Has("type") || log.Has("event"):
-		reworded.Msg += ". By the names of its fields, the file was taken for another tool's history. If it is a table " +
-			"of your own, add --format table, and Pinyon will propose a mapping."
+	default:
+		reworded.Msg += ". The format was detected from the first rows. If the file is a table of your own, " +
+			"add --format table, and Pinyon will help with a mapping."
 		if advice, proposed := advise(ctx, path, o, log); proposed != nil {
 			reworded.Msg = malformed.Msg + "\nThe file can also be read as a table. " + advice
 		}
@@ -98,13 +97,13 @@ func addsNothing(proposed, given string) bool {
 	return algo.All(strings.Split(proposed, ","), func(part string) bool { return slices.Contains(parts, part) })
 }
 
-// readLog reads the file at path as a table. It returns nil if the file is none, or cannot be read a second time.
+// readLog reads the files of the history as one table. It returns nil if they are none, or cannot be read again.
 func readLog(ctx context.Context, path string, o Options) *propose.Log {
-	info, err := os.Stat(path)
-	if err != nil || !info.Mode().IsRegular() || o.Parse.Content != nil || len(o.Together) > 0 || o.isDraft {
+	if !o.canReadAgain(path) || o.isDraft {
 		return nil
 	}
-	return propose.Read(path, importers.Options{Context: ctx, MaxUnpacked: o.Parse.MaxUnpacked, Map: o.Parse.Map})
+	how := importers.Options{Context: ctx, MaxUnpacked: o.Parse.MaxUnpacked, Map: o.Parse.Map}
+	return propose.Read(append([]string{path}, o.Together...), how)
 }
 
 // maxColumnsToList keeps a question short if the fields of some object are data, such as keys.
@@ -114,7 +113,7 @@ const maxColumnsToList = 40
 func advise(ctx context.Context, path string, o Options, log *propose.Log) (text string, proposed *propose.Draft) {
 	draft, err := chooseDraft(ctx, path, o, log)
 	if err == nil {
-		return "Pinyon proposes:\n\n" + draft.Advice(path), &draft
+		return "Pinyon proposes:\n\n" + draft.Advice(o.command(ctx, path)), &draft
 	}
 	var lines []string
 	if columns := log.Columns(); columns != nil {
@@ -126,7 +125,8 @@ func advise(ctx context.Context, path string, o Options, log *propose.Log) (text
 	lines = append(lines, "Pinyon cannot propose a command: "+err.Error()+".")
 	switch {
 	case draft.Map != "":
-		lines = append(lines, "Once you have settled that, these flags are a start: "+draft.Flags())
+		flags := draft.Command(o.command(ctx, path)).Flags()
+		lines = append(lines, "Once you have settled that, these flags are a start: "+flags)
 	case !strings.Contains(err.Error(), "--"): // every question names the flag that answers it
 	case o.Parse.Map != "":
 		lines = append(lines, "Run the command again with your answer, and Pinyon will propose the rest. Keep --map "+
@@ -151,6 +151,9 @@ func chooseDraft(ctx context.Context, path string, o Options, log *propose.Log) 
 	given := propose.Given{Model: o.Model, Level: cmp.Or(o.Level, o.MaxStaleness), InOrder: o.Parse.Order == "file"}
 	given.HasInit = o.InitUnknown || o.Init != history.Absent
 	given.MeasuresTime = o.measuresTime()
+	for _, oracle := range o.Definitions.Oracles {
+		given.Hints = append(given.Hints, oracle.Hints...)
+	}
 	drafts, err := log.Drafts(given)
 	if err != nil {
 		return propose.Draft{}, err
@@ -176,6 +179,8 @@ func chooseDraft(ctx context.Context, path string, o Options, log *propose.Log) 
 		}
 		kind, err := verdictOf(ctx, path, trial)
 		switch {
+		case err != nil && len(drafts) > 1:
+			return *draft, fmt.Errorf("%w. %s", err, drafts[0].Difference(drafts[1]))
 		case err != nil:
 			return *draft, err
 		case chosen == nil:
@@ -198,41 +203,34 @@ func chooseDraft(ctx context.Context, path string, o Options, log *propose.Log) 
 	return *chosen, doubt
 }
 
-// AdoptOptions puts the user's flags into a draft, in place of its own, and returns the options for trying it.
+// AdoptOptions removes from a draft what the user has settled, and returns the options for trying it. Like the proposed
+// command, they are the user's own, with the rest from the draft.
 func AdoptOptions(draft *propose.Draft, o Options) Options {
-	draft.Model = cmp.Or(o.Model, draft.Model)
-	draft.Level = cmp.Or(o.Level, draft.Level)
-	draft.Ignore = o.Ignore
-	draft.Async = o.Parse.Async
-	draft.Order = o.Parse.Order
-	draft.Answers = cmp.Or(o.Answers, draft.Answers)
-	draft.NilRead = o.NilRead
-	draft.FailCas = o.FailCas
-	draft.Numeric = o.Numeric
-	draft.Ties = o.Ties
-	draft.PendingExpires = expiryText(o.PendingExpires)
-	if draft.MaxStaleness = o.MaxStaleness; o.MaxStaleness != "" {
+	if o.Definitions.HasModel() {
+		draft.Model = ""
+	}
+	if o.Level != "" || o.Definitions.Level.Name != "" {
 		draft.Level = ""
 	}
-	if o.ClockError != nil {
-		draft.ClockError = o.ClockError.String()
+	o.Model = cmp.Or(o.Model, draft.Model)
+	o.Level = cmp.Or(o.Level, draft.Level)
+	o.Answers = cmp.Or(o.Answers, draft.Answers)
+	if !o.InitUnknown && o.Init == history.Absent {
+		o.InitUnknown = draft.Init == "unknown"
+		o.Init, _ = history.ParseValue(draft.Init) // it stays Absent for "" and "unknown"
 	}
-	if o.InitUnknown {
-		draft.Init = "unknown"
-	} else if o.Init != history.Absent {
-		draft.Init = o.Init.Text()
-	}
-	trial := Options{
-		Model: draft.Model, Level: draft.Level, MaxStaleness: o.MaxStaleness, Ignore: o.Ignore,
-		ClockError: o.ClockError, NilRead: o.NilRead, FailCas: o.FailCas, Numeric: o.Numeric, Ties: o.Ties,
-		InitUnknown: draft.Init == "unknown", PendingExpires: o.PendingExpires, NoAdvice: true, isDraft: true,
-		Answers: draft.Answers, ExactAnswers: true, // the proposed command will ask about doubtful results
-	}
-	trial.Init, _ = history.ParseValue(draft.Init) // it stays Absent for "" and "unknown"
-	trial.Parse = importers.Options{Map: draft.Map, Async: o.Parse.Async, MaxUnpacked: o.Parse.MaxUnpacked}
-	trial.Parse.Order = o.Parse.Order
-	trial.Engine.MaxStates = maxStatesToCompare
-	return trial
+	o.Parse.Map = draft.Map
+	o.Parse.Transcript = nil
+	o.ExactAnswers = true // the proposed command will ask about doubtful results
+	o.isDraft = true
+	o.triesUnits = false
+	// Only the verdict is needed, and the same on every machine.
+	o.Engine = consistency.Options{MaxStates: maxStatesToCompare, MaxMemory: o.Engine.MaxMemory}
+	o.NoAdvice = true
+	o.Anomalies = false
+	o.Staleness = false
+	o.ViolationFound = nil
+	return o
 }
 
 // verdictOf checks the file with the options of a draft. It returns Violation if that finds one, and else Consistent.

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 	"unicode"
-
-	"pinyon/internal/phrase"
 )
 
 // flagsThatRunsLack are the flags with which "pinyon check" reads a history, other than those for the model.
@@ -18,9 +16,9 @@ var flagsThatRunsLack = []string{
 	"--nil-read", "--numeric", "--order", "--strict", "--ties", "--together",
 }
 
-// AdviceForRun says how to follow the advice in texts, which are about the run that is saved in dir. It returns "" if
-// they name no flag that a run lacks.
-func AdviceForRun(dir string, texts ...string) string {
+// AdviceForRun says how to follow the advice in texts, which are about a run. recheck is the command that checks
+// its saved history. It returns "" if they name no flag that a run lacks.
+func AdviceForRun(recheck string, texts ...string) string {
 	endsWord := func(c rune) bool { return c != '-' && !unicode.IsLetter(c) }
 	var flags []string
 	for word := range strings.FieldsFuncSeq(strings.Join(texts, " "), endsWord) {
@@ -32,15 +30,15 @@ func AdviceForRun(dir string, texts ...string) string {
 		return ""
 	}
 	return "a run does not take " + strings.Join(flags, " or ") + ", so change what the adapter or the cluster file " +
-		"reports, or recheck the saved history by adding the flag to: pinyon check " + phrase.ShellWord(dir)
+		"reports, or recheck the saved history by adding the flag to: " + recheck
 }
 
-// ErrorForRun adds AdviceForRun to an error from checking the history of the run in dir. err may be nil.
-func ErrorForRun(dir string, err error) error {
+// ErrorForRun adds AdviceForRun to an error from checking the history of a run. err may be nil.
+func ErrorForRun(recheck string, err error) error {
 	if err == nil {
 		return nil
 	}
-	if advice := AdviceForRun(dir, err.Error()); advice != "" {
+	if advice := AdviceForRun(recheck, err.Error()); advice != "" {
 		return fmt.Errorf("%w;\n%s", err, advice)
 	}
 	return err

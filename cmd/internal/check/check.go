@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"pinyon"
 	"pinyon/cmd/internal/cli"
@@ -20,13 +19,13 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
 	"pinyon/engine/spec"
+	"pinyon/internal/commandline"
 	"pinyon/internal/phrase"
 )
 
 // Options say how to check histories, and where the results go. Most fields hold the flag of the same name.
 type Options struct {
 	Checker     pinyon.Options // the model, the level, the budget, and how to read a history
-	RepeatFlags []string       // the user's flags, for the command line that a report prints to repeat the check
 	Follow      bool           // check the history while it grows
 	FollowFlags                // --keep-going and --metrics
 
@@ -41,7 +40,7 @@ type Options struct {
 	// These two hooks serve a history that belongs to a run. They come from package run, which imports this package.
 	// NoteRun is called for every history, and adds a notice if the run had another verdict than the history alone.
 	// AboutRun is called only with HTML, and returns the facts about the run for the HTML report.
-	NoteRun  func(*report.Input)
+	NoteRun  func(*cli.Console, *report.Input)
 	AboutRun func(path string) page.Options
 
 	printer *ViolationPrinter // set by File with Follow, unless Quiet; else nil
@@ -70,7 +69,7 @@ func Files(ctx context.Context, console *cli.Console, opts *Options, files []str
 	tally := &tally{}
 	for i, path := range files {
 		result := File(ctx, console, opts, path)
-		opts.NoteRun(&result)
+		opts.NoteRun(console, &result)
 		results = append(results, result)
 		fileCode := opts.ExitCode(&result)
 		code = cli.Worse(code, fileCode)
@@ -189,7 +188,7 @@ func File(ctx context.Context, console *cli.Console, opts *Options, path string)
 			return pinyon.Follow(ctx, path, o, func(text string) { console.Say("%s", text) })
 		}
 	}
-	checked := WithProgress(ctx, console, check, path, opts.Checker, opts.RepeatFlags)
+	checked := WithProgress(opts.contextFor(ctx, path), console, check, path, opts.Checker)
 	result := &checked.Report
 	if opts.Follow {
 		// Ctrl-C is the normal way to end --follow, so it must not cancel the explanation.
@@ -210,6 +209,13 @@ func File(ctx context.Context, console *cli.Console, opts *Options, path string)
 	}
 	result.ErrCode = cli.CodeOf(result.Err)
 	return *result
+}
+
+// contextFor narrows the command in ctx to the history at path. Other histories may need other flags.
+func (opts *Options) contextFor(ctx context.Context, path string) context.Context {
+	given, _ := commandline.Given(ctx)
+	given.Args = append([]string{path}, opts.Checker.Together...)
+	return commandline.NewContext(ctx, given)
 }
 
 // VerdictFirst shows a violation on the terminal, if there is one, for as long as it takes to explain it. The line
@@ -280,9 +286,9 @@ func followOptions(console *cli.Console, opts *Options, updateMetrics func(*repo
 type checkFunc func(context.Context, string, pinyon.Options) (*pinyon.Result, error)
 
 // WithProgress calls check, and shows a progress line meanwhile. It prepares the result for output: it sets the
-// context for explanations, and the command line that repeats the check, which ends with flags.
+// context for explanations, and the command line that repeats the check, from the one in ctx.
 func WithProgress(
-	ctx context.Context, console *cli.Console, check checkFunc, path string, o pinyon.Options, flags []string,
+	ctx context.Context, console *cli.Console, check checkFunc, path string, o pinyon.Options,
 ) *pinyon.Result {
 	progress := console.NewProgress(path)
 	defer progress.Clear()
@@ -292,11 +298,9 @@ func WithProgress(
 	}
 	r, _ := check(ctx, path, o) // the error is also in r.Report.Err
 	r.Report.Context = cli.ExplanationContext(ctx)
-	words := []string{cli.ProgramName, "check", report.ShellWord(path)}
-	for _, other := range o.Together { // further files that were merged into the history
-		words = append(words, report.ShellWord(other))
-	}
-	r.Report.Repeat = strings.Join(append(words, flags...), " ")
+	given, _ := commandline.Given(ctx)
+	files := append([]string{path}, o.Together...)
+	r.Report.Repeat = cli.Repeat(given, "check", files...).Without(FollowFlagNames...).String()
 	return r
 }
 

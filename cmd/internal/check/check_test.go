@@ -36,7 +36,7 @@ func TestInterruptEndsExplanations(t *testing.T) {
 	decided := func(context.Context, string, pinyon.Options) (*pinyon.Result, error) { return checked, nil }
 	synctest.Test(t, func(t *testing.T) {
 		ctx, interrupt := context.WithCancel(t.Context())
-		WithProgress(ctx, &cli.Console{}, decided, path, pinyon.Options{}, nil)
+		WithProgress(ctx, &cli.Console{}, decided, path, pinyon.Options{})
 		interrupt()
 		time.Sleep(time.Second)
 		if checked.Report.Context.Err() == nil {

@@ -36,7 +36,7 @@ func DryRun(ctx context.Context, console *cli.Console, opts *Options, files []st
 	for _, path := range files {
 		run := &report.DryRun{Path: path, Err: RefuseProbe(path)}
 		if run.Err == nil {
-			run, _ = pinyon.DryRun(ctx, path, opts.Checker) // the error is also in run.Err
+			run, _ = pinyon.DryRun(opts.contextFor(ctx, path), path, opts.Checker) // the error is also in run.Err
 		}
 		runs = append(runs, run)
 		if !opts.JSON && run.Format != "" {

@@ -18,9 +18,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"pinyon/consistency/report"
 	"pinyon/engine/history/suggest"
-	"pinyon/harness"
 	"pinyon/internal/phrase"
 )
 
@@ -105,37 +103,6 @@ func (c *Console) ExplainCommaInBound(cmd *cobra.Command) {
 
 // AllLevels is the value of --level that checks a history against every level.
 const AllLevels = "all"
-
-// FlagsToRepeat returns the flags that the user gave to cmd, quoted for a shell, for the command line that a
-// report prints to repeat the check. It leaves out the flags in except, and those in notRepeated below.
-func FlagsToRepeat(cmd *cobra.Command, except ...string) []string {
-	// These flags shape the output or the speed, or select what is shown. They do not change what is valid.
-	notRepeated := []string{"key", "json", "html", "as", "explain", "verbose", "color", "expect", "fail-fast",
-		"workers", "proof", "junit", "debug", "quiet", "counterexample", "follow"}
-	var words []string
-	cmd.Flags().Visit(func(f *pflag.Flag) {
-		if slices.Contains(notRepeated, f.Name) || slices.Contains(except, f.Name) {
-			return
-		}
-		if list, ok := f.Value.(pflag.SliceValue); ok {
-			for _, v := range list.GetSlice() {
-				words = append(words, "--"+f.Name, report.ShellWord(v))
-			}
-			return
-		}
-		switch {
-		case f.Name == "model-command": // its arguments may hold secrets
-			words = append(words, "--"+f.Name, report.ShellWord(harness.Redact(f.Value.String())))
-		case f.Value.Type() != "bool":
-			words = append(words, "--"+f.Name, report.ShellWord(f.Value.String()))
-		case f.Value.String() == "true":
-			words = append(words, "--"+f.Name)
-		default:
-			words = append(words, "--"+f.Name+"=false")
-		}
-	})
-	return words
-}
 
 // TimeLimit converts --budget, where 0 means no limit, to pinyon.Options.Budget, where 0 means the default and
 // a negative value no limit.

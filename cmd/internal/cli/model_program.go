@@ -8,6 +8,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/harness"
+	"pinyon/internal/commandline"
 )
 
 // ModelCommandHelp is the help of the flag --model-command.
@@ -43,13 +44,10 @@ func (c *Console) StartModel(model, command string, debug bool) (name string, er
 	return c.model.Name(), nil
 }
 
-// ModelFlag returns what to append to a command line so that it uses the same model program, or "" if there is none.
-// The header of a history cannot start one. Secrets are left out.
-func (c *Console) ModelFlag() string {
-	if c.model == nil {
-		return ""
-	}
-	return " --model-command " + report.ShellWord(harness.Redact(c.modelCommand))
+// WithModel returns line with the flag that starts the same model program, if there is one. The header of a history
+// cannot start it. Secrets are left out.
+func (c *Console) WithModel(line commandline.Line) commandline.Line {
+	return line.WithDefault("model-command", harness.Redact(c.modelCommand))
 }
 
 // SettleModel returns an error if the model program fails while result is explained. It must come before the verdict

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -15,8 +14,8 @@ func TestRepeatedFlagsKeepTheirValues(t *testing.T) {
 	if err := cmd.ParseFlags([]string{"--anomalies=false", "--staleness", "--model=kv"}); err != nil {
 		t.Fatal(err)
 	}
-	want := []string{"--anomalies=false", "--model", "kv", "--staleness"}
-	if got := FlagsToRepeat(cmd); !slices.Equal(got, want) {
+	const want = "pinyon check ./-a 'b c' --anomalies=false --model kv --staleness"
+	if got := Repeat(Given(cmd), "check", "-a", "b c").String(); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

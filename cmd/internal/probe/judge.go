@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"pinyon"
-	"pinyon/consistency/report"
+	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report/page"
 	"pinyon/internal/phrase"
 )
@@ -92,7 +92,7 @@ func (p *probe) recordViolation(f *Finding, r *pinyon.Result) bool {
 	f.Code = anomaly.Code // its short name in the literature, such as G1a
 	f.Detail = anomaly.Title
 	_, f.Explanation, _ = strings.Cut(rechecked.String(), path+": ")
-	input.Repeat = "pinyon check " + report.ShellWord(path) // the command that the HTML report shows
+	input.Repeat = cli.Command("check", path).String() // the command that the HTML report shows
 	p.fail(writeFile(filepath.Join(p.Dir, f.Page), func(w io.Writer) error {
 		return page.Write(w, input, page.Options{Store: p.Claim.Name})
 	}))

@@ -81,12 +81,12 @@ func watchContinuous(console *cli.Console, f *Flags, config *harness.Config, upd
 // continuousResult returns the result that the harness reached during the continuous run in dir, and adds the
 // command line that repeats the check. The first violation may have dropped out of the history on disk, so that
 // command names the counterexample (the few operations that show the violation), if the harness saved one.
-func continuousResult(console *cli.Console, dir string, summary *harness.Summary) report.Input {
+func continuousResult(console *cli.Console, f *Flags, dir string, summary *harness.Summary) report.Input {
 	result := *summary.Checked // the harness sets this only for a continuous run
 	path := filepath.Join(dir, harness.Counterexample)
 	if !cli.IsFile(path) {
 		path = dir
 	}
-	result.Repeat = cli.ProgramName + " check " + report.ShellWord(path) + console.ModelFlag()
+	result.Repeat = CheckCommand(console, path, f.checkOptions())
 	return result
 }

@@ -34,7 +34,7 @@ func TestEveryFlagHasAnEffect(t *testing.T) {
 			return nil, err
 		}
 		config, err := f.config()
-		options, _ := f.checkOptions()
+		options := f.checkOptions()
 		return []any{config, f.Selection, options}, err
 	}
 	before, err := effect("", "")

@@ -32,7 +32,7 @@ func About(dir string, flags ...string) (o page.Options) {
 	}
 	if flags != nil || again(cmd, dir) == nil {
 		o.Store = cmp.Or(f.Store, f.Cluster, f.Adapter)
-		o.Record = strings.Join(append([]string{cli.ProgramName, "run"}, cli.FlagsToRepeat(cmd)...), " ")
+		o.Record = cli.Repeat(cli.Given(cmd), "run").String()
 		if o.Store == "" {
 			o.Store = strings.Join(f.URLs, ", ")
 		}

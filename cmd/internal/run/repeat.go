@@ -8,7 +8,6 @@ package run
 // may still name the adapter, a single server and the server's arguments; see consent.go.
 
 import (
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -101,13 +100,13 @@ func ReplayCommand(dir string) (line, shrunk string) {
 	if err != nil {
 		return "", ""
 	}
-	line = cli.ProgramName + " run " + report.ShellWord(dir)
+	replay := cli.Command("run", dir)
 	path := filepath.Join(dir, shrunkFile)
 	if s, err := loadSchedule(path); err == nil {
-		line += fmt.Sprintf(" --schedule %s --duration %v", report.ShellWord(path), min(s.Duration, f.duration))
+		replay = replay.With("schedule", path).With("duration", min(s.Duration, f.duration).String())
 		shrunk = harness.DescribeFaults(*s)
 	}
-	return line + f.flagsToRetype(), shrunk
+	return replay.String() + f.flagsToRetype(), shrunk
 }
 
 // flagsToRetype returns the untrusted flags of this run as they would stand on a command line, without their

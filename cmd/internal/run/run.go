@@ -19,7 +19,6 @@ import (
 	"pinyon/cmd/internal/check"
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/target"
-	"pinyon/consistency"
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
 	"pinyon/harness"
@@ -194,39 +193,17 @@ func holdForInspection(ctx context.Context, console *cli.Console, stop *harness.
 	}
 }
 
-// checkOptions returns the options for checking a run's history, and the same as flags, for the "pinyon check" command
-// line that the report prints.
-func (f *Flags) checkOptions() (o pinyon.Options, repeatFlags []string) {
-	if f.budget != consistency.DefaultTimeout {
-		repeatFlags = []string{"--budget", f.budget.String()}
-	}
-	for _, condition := range f.require {
-		repeatFlags = append(repeatFlags, "--require", report.ShellWord(condition))
-	}
-	o = pinyon.Options{Budget: cli.TimeLimit(f.budget), Require: f.require, Staleness: f.staleness}
-	if f.staleness {
-		repeatFlags = append(repeatFlags, "--staleness")
-	}
-	// If the header names no oracle, the check may guess one, or remark on unused hints. A header cannot forbid either,
-	// so --oracle none must be passed on.
-	if slices.Equal(f.oracles, []string{"none"}) {
-		o.Oracles = f.oracles
-		repeatFlags = append(repeatFlags, "--oracle", "none")
-	}
-	return o, repeatFlags
-}
-
 // checkHistory returns the result of checking the recorded history. The model, the level and the oracles come
 // from the history's header, where the harness wrote them.
 func checkHistory(console *cli.Console, f *Flags, config *harness.Config, summary *harness.Summary) report.Input {
 	if f.continuous {
-		return continuousResult(console, config.Dir, summary)
+		return continuousResult(console, f, config.Dir, summary)
 	}
-	o, repeatFlags := f.checkOptions()
+	o := f.checkOptions()
 	ctx := cli.AfterLoadContext(console.Context) // a Ctrl-C that has ended the load does not cancel the check
-	result := check.WithProgress(ctx, console, pinyon.CheckFile, summary.History, o, repeatFlags).Report
+	result := check.WithProgress(ctx, console, pinyon.CheckFile, summary.History, o).Report
 	result.Context = ctx // after an interrupt, the check and its explanations share one deadline
-	result.Repeat += console.ModelFlag()
+	result.Repeat = CheckCommand(console, summary.History, o)
 	check.VerdictFirst(console, &result)
 	if err := console.SettleModel(&result); err != nil {
 		return report.Input{Path: result.Path, Err: err}
@@ -240,7 +217,7 @@ func checkHistory(console *cli.Console, f *Flags, config *harness.Config, summar
 func checkAndReport(console *cli.Console, f *Flags, config *harness.Config, summary *harness.Summary) (int, error) {
 	result := checkHistory(console, f, config, summary)
 	addRunFacts(cli.AfterLoadContext(console.Context), &result, config.Dir)
-	CompleteAdvice(&result, config.Dir)
+	CompleteAdvice(&result, CheckCommand(console, config.Dir, f.checkOptions()))
 	if result.Err != nil {
 		result.ErrCode = cli.ExitFailure
 		check.AnnotateGitHub(console, []report.Input{result}, func(*report.Input) int { return cli.ExitFailure })
@@ -277,8 +254,7 @@ func checkAndReport(console *cli.Console, f *Flags, config *harness.Config, summ
 	}
 	console.PrintLine("kept in     %s", config.Dir)
 	// flagsToRetype adds the flags that a repetition does not take from run.yaml (see repeat.go).
-	console.Print("rerun       %s run %s%s\n", cli.ProgramName, phrase.Printable(report.ShellWord(config.Dir)),
-		f.flagsToRetype())
+	console.Print("rerun       %s%s\n", phrase.Printable(cli.Command("run", config.Dir).String()), f.flagsToRetype())
 	if style.HasPage {
 		console.PrintLine("report      %s", page)
 	}

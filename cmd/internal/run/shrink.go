@@ -19,7 +19,6 @@ import (
 	"pinyon"
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/target"
-	"pinyon/consistency/report"
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
 	"pinyon/harness"
@@ -94,8 +93,9 @@ func shrinkRun(
 	}
 	console.Print("shrunk to   %s (was %s)\n", result, harness.DescribeFaults(original))
 	// flagsToRetype adds the flags that a repeated run does not take from run.yaml, so that the user must give them.
-	console.Print("replay      %s run %s --schedule %s --duration %v%s\n", cli.ProgramName, report.ShellWord(dir),
-		report.ShellWord(path), min(result.Schedule.Duration, f.duration), f.flagsToRetype())
+	replay := cli.Command("run", dir).With("schedule", path)
+	replay = replay.With("duration", min(result.Schedule.Duration, f.duration).String())
+	console.Print("replay      %s%s\n", replay, f.flagsToRetype())
 	return err
 }
 
@@ -139,7 +139,7 @@ func (f *Flags) trialRun(
 	if err != nil {
 		return got, err
 	}
-	options, _ := f.checkOptions()
+	options := f.checkOptions()
 	options.Staleness = false // a measurement that no verdict needs
 	checked, err := pinyon.CheckFile(ctx, summary.History, options)
 	if err != nil {

@@ -21,6 +21,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
 	"pinyon/harness"
+	"pinyon/internal/commandline"
 	"pinyon/internal/reading"
 )
 
@@ -41,10 +42,10 @@ func addRunFacts(ctx context.Context, result *report.Input, dir string) {
 }
 
 // CompleteAdvice says how to follow advice that names a flag which runs lack. It adds to the error of result, or else
-// to its notices. The run is saved in dir.
-func CompleteAdvice(result *report.Input, dir string) {
+// to its notices. recheck is the run's CheckCommand.
+func CompleteAdvice(result *report.Input, recheck string) {
 	if result.Err != nil {
-		result.Err = reading.ErrorForRun(dir, result.Err)
+		result.Err = reading.ErrorForRun(recheck, result.Err)
 		return
 	}
 	texts := slices.Concat(result.Notices, result.Verdict.Notices, result.WarningLines())
@@ -54,7 +55,7 @@ func CompleteAdvice(result *report.Input, dir string) {
 	if a := result.Anomaly(result.FirstViolation()); a != nil {
 		texts = slices.Concat(texts, a.Context, []string{a.Conclusion}, a.Advice)
 	}
-	if advice := reading.AdviceForRun(dir, texts...); advice != "" {
+	if advice := reading.AdviceForRun(recheck, texts...); advice != "" {
 		result.Notices = append(result.Notices, advice)
 	}
 }
@@ -89,7 +90,7 @@ func runDirOf(path string) string {
 
 // NoteVerdict adds a notice to the result of "pinyon check" if the history belongs to a run with another
 // verdict. Otherwise a user could take a consistent history for a run that passed.
-func NoteVerdict(result *report.Input) {
+func NoteVerdict(console *cli.Console, result *report.Input) {
 	dir := runDirOf(result.Path)
 	// Every finished run has a faults.jsonl.
 	if dir == "" || result.Err != nil || !cli.IsFile(filepath.Join(dir, "faults.jsonl")) {
@@ -109,8 +110,8 @@ func NoteVerdict(result *report.Input) {
 		verdict += ": " + why
 	}
 	result.Notices = append(result.Notices, fmt.Sprintf(
-		"this checks only the history; the verdict of the whole run (see %s report %s) is %s",
-		cli.ProgramName, report.ShellWord(dir), verdict))
+		"this checks only the history; the verdict of the whole run (see %s) is %s",
+		console.WithModel(cli.Command("report", dir)), verdict))
 }
 
 // savedHistoryVerdict returns the verdict that the run in dir gave its history, under the run's own level and
@@ -158,7 +159,7 @@ func (v *SavedVerdict) Anomalies() (list []report.SweepAnomaly) {
 }
 
 // Recheck checks the history of the run in dir again, and returns the result for the whole run. It applies the
-// run's own --require and --budget, unless o sets others.
+// run's own --require, --budget and --oracle none, unless o sets others.
 func Recheck(ctx context.Context, console *cli.Console, o check.Options, dir string) report.Input {
 	f := &Flags{}
 	cmd := &cobra.Command{} // never executed; it only parses the recorded flags into f
@@ -167,11 +168,14 @@ func Recheck(ctx context.Context, console *cli.Console, o check.Options, dir str
 	if o.Checker.Require == nil {
 		o.Checker.Require = f.require
 	}
-	// o.RepeatFlags has the flags that the user typed for the present command.
-	if cmd.Flags().Changed("budget") && !slices.Contains(o.RepeatFlags, "--budget") {
+	if o.Checker.Oracles == nil {
+		o.Checker.Oracles = f.checkOptions().Oracles
+	}
+	given, _ := commandline.Given(ctx)
+	if cmd.Flags().Changed("budget") && !given.Has("budget") {
 		o.Checker.Budget = cli.TimeLimit(f.budget)
 	}
-	result := check.File(ctx, console, &o, dir)
+	result := check.File(commandline.NewContext(ctx, withOptions(given, o.Checker)), console, &o, dir)
 	addRunFacts(ctx, &result, dir)
 	return result
 }

@@ -27,6 +27,7 @@ import (
 	"pinyon/consistency/report/page"
 	"pinyon/engine/spec"
 	"pinyon/harness"
+	"pinyon/internal/commandline"
 	"pinyon/internal/phrase"
 	"pinyon/internal/reading"
 )
@@ -70,6 +71,8 @@ func saveSweepReport(ctx context.Context, console *cli.Console, dir string) {
 	recorded, err := readRecordedSweeps([]string{dir})
 	if err == nil {
 		const writePages = true
+		// The flags of a sweep are not those of a check. Each run has its own question in its directory.
+		ctx := commandline.NewContext(ctx, cli.Command("check"))
 		sweepReport := explainSweeps(ctx, console, check.Options{}, recorded, writePages)
 		write := func(w io.Writer) error { return page.WriteSweep(w, sweepReport, dir) }
 		err = check.SaveHTML(console, cli.OnlyOwner, path, write) // a crash quotes a node's log
@@ -138,7 +141,7 @@ func explainSweeps(
 			row.Why = cmp.Or(row.Why, err.Error())
 		}
 		for i, a := range row.Anomalies {
-			if advice := reading.AdviceForRun(row.Folder, a.Text...); advice != "" {
+			if advice := reading.AdviceForRun(run.SavedCheckCommand(console, row.Folder), a.Text...); advice != "" {
 				row.Anomalies[i].Text = append(a.Text, "Note: "+advice)
 			}
 		}

@@ -95,15 +95,15 @@ func saveRunYAML(console *cli.Console, opts *Options, r harness.CaseResult) {
 func saveRunReport(console *cli.Console, opts *Options, c harness.Case, r *pinyon.Result) {
 	result := &r.Report
 	dir := filepath.Dir(r.Report.Path)
-	// Repeat is the command line that the report shows for checking the run again.
-	result.Repeat = cli.ProgramName + " check " + report.ShellWord(dir) + console.ModelFlag()
-	for _, condition := range opts.Require {
-		result.Repeat += " --require " + report.ShellWord(condition)
+	o := pinyon.Options{Require: opts.Require}
+	if opts.BudgetGiven {
+		o.Budget = cli.TimeLimit(opts.Budget)
 	}
 	if slices.Contains(opts.runFlags(c), "oracle=none") { // otherwise the check might guess an oracle
-		result.Repeat += " --oracle none"
+		o.Oracles = []string{"none"}
 	}
-	run.CompleteAdvice(result, dir)
+	result.Repeat = run.CheckCommand(console, dir, o)
+	run.CompleteAdvice(result, result.Repeat)
 	if err := run.SaveVerdict(console, result, dir, opts.runFlags(c)...); err != nil {
 		console.Say("%v", err) // only a warning: results.jsonl has the verdict too
 	}

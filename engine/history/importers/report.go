@@ -106,7 +106,9 @@ func first(names []string) string {
 // count fills in what the history itself tells.
 func (r *Report) count(h *history.Raw) {
 	processes := make([]bool, len(h.Processes))
+	startsAtOrigin := false // a header may state any origin
 	for i := range h.Len() {
+		startsAtOrigin = startsAtOrigin || h.Invoke(i) == 0
 		switch h.Outcome(i) {
 		case history.OK:
 			r.OK++
@@ -121,7 +123,7 @@ func (r *Report) count(h *history.Raw) {
 		}
 	}
 	r.Keys, r.Notes = h.KeyCount(), len(h.Notes)
-	if origin := h.Header.TimeOrigin; origin != 0 {
+	if origin := h.Header.TimeOrigin; origin != 0 && startsAtOrigin {
 		r.warn("%s%d", OriginWarning, origin)
 	}
 	if r.Inversions > 0 {

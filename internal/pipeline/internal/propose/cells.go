@@ -44,7 +44,7 @@ type table struct {
 
 // row is one operation of the log.
 type row struct {
-	line       int
+	line       place
 	cells      map[string]history.Value // by path; also those that have been taken apart
 	leaves     []string                 // the paths of the cells that have not been taken apart
 	op         *operation
@@ -80,7 +80,7 @@ func newTable(l *Log, given Given, answers []int) *table {
 		t.assign("steps", column)
 	}
 	for i, cells := range sample.Rows {
-		r := &row{line: sample.Lines[i], cells: map[string]history.Value{}, returned: true}
+		r := &row{line: l.placeOf(sample.Lines[i]), cells: map[string]history.Value{}, returned: true}
 		for _, column := range sample.Columns {
 			if v, isFilled := cells[column]; isFilled {
 				r.leaves = append(r.leaves, r.add(column, v)...)

@@ -17,5 +17,7 @@
 //     violation, or only excuse one, the draft says so in MayHide or MayExcuse, and the caller asks only after that
 //     verdict.
 //
+// Hints and request ids change what is checked, so they are only offered (hints.go, retries.go).
+//
 // Each answer is a flag or an assignment, with which the next proposal goes further.
 package propose

@@ -31,7 +31,7 @@ func (t *table) chooseInitialValue() error {
 	}
 	first := t.firstUseOfData()
 	if t.family == transactions && first != nil { // their models cannot start from an unknown state
-		return fmt.Errorf("line %d may find data from before the log. If the store began empty, add --init null. "+
+		return fmt.Errorf("line %v may find data from before the log. If the store began empty, add --init null. "+
 			"Otherwise add --init VALUE, with a JSON object that has the value of each key, such as %s", first.line,
 			strings.ReplaceAll(first.in("key"), "\n", "/"))
 	}

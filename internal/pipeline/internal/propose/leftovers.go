@@ -26,6 +26,8 @@ const (
 	optionWords = ttlWords + " " + retryWords + " consistency consistent cl preference stale serializable quorum " +
 		"isolation priority pri acks durability durable persistent concern"
 	retryWords = "attempt attempts retry retries"
+	// labelWords say what an id belongs to, if it only names its row.
+	labelWords = "request req message msg op operation call event txn tx"
 	sizeWords  = "size bytes length len nbytes"
 	// reportWords name more that the store has said about a value. That may contradict the values.
 	reportWords = versionWords + " " + digestWords + " " + sizeWords + " " + positionWords + " " + receiptWords +
@@ -45,6 +47,7 @@ const (
 // accountForLeftovers goes through the columns without a role, and lists them in a note.
 func (t *table) accountForLeftovers() error {
 	var unused []string
+	mayHaveHints := false
 	for _, op := range t.operations {
 		if op.is("skip") {
 			remark(&t.out.Notes, "The rows of %s are left out.", op.name)
@@ -59,6 +62,7 @@ func (t *table) accountForLeftovers() error {
 			case mayExcuse:
 				remark(&t.out.MayExcuse, "%s", t.askAbout(op, column))
 			default:
+				mayHaveHints = mayHaveHints || t.asHint(op, column) != ""
 				if t.isUsedByOthers(op, column) {
 					column += " (for " + op.name + ")"
 				}
@@ -73,6 +77,9 @@ func (t *table) accountForLeftovers() error {
 	}
 	if len(unused) > 0 {
 		remark(&t.out.Notes, "Not used: %s.", strings.Join(unused, ", "))
+	}
+	if mayHaveHints {
+		remark(&t.out.Notes, "To use a column as a hint, add %s. %s.", inMap("hint.NAME", "COLUMN"), whatHintsAre)
 	}
 	if len(t.sample.Rows) < t.sample.Total {
 		remark(&t.out.Notes, "The guess rests on %d of the %d rows.", len(t.sample.Rows), t.sample.Total)
@@ -104,10 +111,18 @@ func (t *table) askAbout(op *operation, column string) string {
 			answers = append(answers, assignment(role+"."+op.name, "", []string{column}))
 		}
 	}
+	if id, retry := t.asRequestID(op, column); retry != nil && !t.stated.has("request") && t.family != transactions {
+		answers = append(answers, assignment("request", "+", id))
+	}
+	aboutHint := ""
+	if hint := t.asHint(op, column); hint != "" {
+		answers = append(answers, hint)
+		aboutHint = ". " + whatHintsAre
+	}
 	answers = append(answers, assignment(t.unusedFor(op, column), "", []string{column}))
-	return fmt.Sprintf("it cannot tell what %s means for %s, as on line %d. Say so with one of %s in --map. The last "+
-		"means that it does not bear on the verdict", column, op.name, filling(op.rows, column)[0].line,
-		phrase.Join(answers, ", ", phrase.ShellWord))
+	return fmt.Sprintf("it cannot tell what %s means for %s, as on line %v. Say so with one of %s in --map. The last "+
+		"means that it does not bear on the verdict%s", column, op.name, filling(op.rows, column)[0].line,
+		phrase.Join(answers, ", ", phrase.ShellWord), aboutHint)
 }
 
 // unusedFor returns the name of the assignment that leaves a column out of op, but not out of operations that may need
@@ -189,7 +204,7 @@ func (t *table) isLabel(column string) bool {
 	if slices.Contains(t.pairing, column) && !t.reusesPairing() {
 		return true
 	}
-	if named(column, "id") && named(column, "request req message msg op operation call event txn tx") {
+	if named(column, "id") && named(column, labelWords) {
 		return true
 	}
 	lines := len(slices.Compact(slices.Clone(t.sample.Lines))) // the steps of a transaction share their line

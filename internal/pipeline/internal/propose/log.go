@@ -19,14 +19,15 @@ import (
 type Log struct {
 	sample *importers.Sample
 	stated stated
+	files  []file
 	// beside has the other fields of the JSON object that holds the rows.
 	beside []logtext.Part
 	// question is what the user must say or do before there are any rows.
 	question error
 }
 
-// Read returns the log at path, or nil if the file is no table. o.Map may be a part of a mapping.
-func Read(path string, o importers.Options) *Log {
+// readFile returns the log at path, or nil if the file is no table. o.Map may be a part of a mapping.
+func readFile(path string, o importers.Options) *Log {
 	l := &Log{stated: parseStated(o.Map)}
 	o.Map = l.stated.only("header").String()
 	var err error
@@ -36,10 +37,12 @@ func Read(path string, o importers.Options) *Log {
 		l.sample = &importers.Sample{}
 		l.question = err
 		return l
-	case err != nil, l.sample.Total == 0 && l.sample.Unnamed == nil:
+	case err != nil:
 		return nil
 	case l.sample.Unnamed != nil:
 		l.question = askForHeader(l.sample.Unnamed)
+		return l
+	case l.sample.Total == 0:
 		return l
 	case l.sample.Total == 1:
 		l.question = l.findListOfRows()
@@ -116,8 +119,3 @@ func (l *Log) Has(column string) bool { return slices.Contains(l.sample.Columns,
 
 // Rows returns the number of rows in the whole table.
 func (l *Log) Rows() int { return l.sample.Total }
-
-// StartsAt reports whether a line of the file belongs to the first row, or comes before it.
-func (l *Log) StartsAt(line int) bool {
-	return line >= 1 && (line <= 2 || len(l.sample.Lines) < 2 || line < l.sample.Lines[1])
-}

@@ -35,7 +35,7 @@ func (t *table) findOperationColumn() error {
 	isLabel := func(c string) bool { return strings.ContainsAny(t.rows[0].text(c), "0123456789") } // such as write-1
 	t.f = cmp.Or(t.stated.columns("statement")...)
 	if t.f == "" {
-		t.f = t.pick(t.freeInAll(), wanted{
+		t.f = t.pick(where(t.freeInAll(), not(t.stated.hasRole)), wanted{
 			name:   "f",
 			orElse: func(c string) bool { return isNamed(c) || t.namesOperations(c) },
 			must:   func(c string) bool { return isFull(t.rows, c) && !isResult(c) },
@@ -108,14 +108,14 @@ func (t *table) splitStatements() error {
 	for i, r := range t.rows {
 		var err error
 		if statements[i], err = logtext.ParseStatement(r.text(t.f), logtext.Parts(r.cells[parameters])); err != nil {
-			return fmt.Errorf("the statement on line %d: %w", r.line, err)
+			return fmt.Errorf("the statement on line %v: %w", r.line, err)
 		}
 		schema.Learn(statements[i])
 	}
 	for i, r := range t.rows {
 		name, key, input, err := schema.Split(statements[i])
 		if err != nil {
-			return fmt.Errorf("the statement on line %d: %w", r.line, err)
+			return fmt.Errorf("the statement on line %v: %w", r.line, err)
 		}
 		r.name = name
 		r.cells[statementKey] = history.String(key)
@@ -266,7 +266,7 @@ func (t *table) doubtVerbs() error {
 		if t.isSQL || t.stated.has("op."+op.name) || t.family.isWholeName(op.rows[0].name) {
 			continue
 		}
-		question := fmt.Sprintf("Does %s on line %d mean %s?", op.name, op.rows[0].line, op.verb)
+		question := fmt.Sprintf("Does %s on line %v mean %s?", op.name, op.rows[0].line, op.verb)
 		keep := "yes (" + inMap("op."+op.name, op.verb) + ")"
 		skip := "no (" + inMap("skip", op.name) + " leaves it out, and " + inMap("op."+op.name, "NAME") +
 			" says what it is)"
@@ -293,7 +293,7 @@ func (t *table) askForVerbs(unknown []*operation) error {
 			return assignment("op."+op.name, "", []string{"NAME"})
 		}))
 	}
-	question := fmt.Sprintf("no model has the operation %s on line %d together with the others; say what it is with "+
+	question := fmt.Sprintf("no model has the operation %s on line %v together with the others; say what it is with "+
 		"%s in --map, where a NAME is an operation of one of `pinyon models`, such as get, put, cas or dequeue. To "+
 		"leave it out, add %s", first.name, first.rows[0].line, renaming(unknown), inMap("skip", first.name))
 	others := where(t.checked(), func(op *operation) bool { return !slices.Contains(unknown, op) })

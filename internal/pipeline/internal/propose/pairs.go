@@ -128,7 +128,7 @@ func (t *table) reusesPairing() bool {
 }
 
 // pairName returns the text that a request shares with its response, if the columns id pair them.
-func (r *row) pairName(id []string) string { return phrase.Join(id, "\n", r.text) }
+func (r *row) pairName(id []string) string { return r.line.path + phrase.Join(id, "\n", r.text) }
 
 // findPairing returns the columns by which every response follows exactly one open request, or nil. These are an id, an
 // id that is unique only within its client, or the client alone.

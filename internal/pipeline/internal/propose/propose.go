@@ -9,20 +9,14 @@ import (
 
 	"pinyon/engine/history/importers"
 	"pinyon/internal/algo"
+	"pinyon/internal/commandline"
 	"pinyon/internal/phrase"
 )
 
 // Draft is a way to read a table.
 type Draft struct {
 	Map, Model, Level, Init string
-	MaxStaleness            string
-	ClockError              string
-	PendingExpires          string
-	NilRead, FailCas        string
 	Answers                 string
-	Numeric, Ties, Order    string
-	Async                   bool
-	Ignore                  []string
 	// Notes has a sentence for each guess that the user should confirm.
 	Notes []string
 	// Choices has the answers that this draft gives to the questions that the log leaves open.
@@ -42,6 +36,7 @@ type Choice struct {
 // Given is what the user has said about the table with flags other than --map.
 type Given struct {
 	Model, Level string
+	Hints        []string // the hints that the oracles read
 	HasInit      bool
 	MeasuresTime bool // the verdict may depend on lengths of time, as with a bound on staleness
 	InOrder      bool // each row ended before the next one began
@@ -114,8 +109,9 @@ func nextAnswers(made []Choice) []int {
 func (t *table) draft() error {
 	for _, step := range []func() error{
 		t.takeStatedColumns, t.pairRows, t.findOperationColumn, t.findTimes, t.groupRows, t.setStatedRoles,
-		t.findProcess, t.findKeys, t.findConditions, t.findValues, t.findOtherRoles, t.readStatuses, t.findVersions,
-		t.doubtVerbs, t.chooseModel, t.chooseInitialValue, t.accountForLeftovers, t.assignOperations, t.assignStatuses,
+		t.findProcess, t.takeStatedRequest, t.findKeys, t.findConditions, t.findValues, t.findOtherRoles,
+		t.readStatuses, t.findVersions, t.doubtVerbs, t.chooseModel, t.chooseInitialValue, t.askForHints,
+		t.askAboutRetries, t.accountForLeftovers, t.assignOperations, t.assignStatuses,
 	} {
 		if err := step(); err != nil {
 			return err
@@ -241,31 +237,16 @@ func remark(list *[]string, format string, args ...any) {
 	}
 }
 
-// Flags returns the flags of the draft, quoted for a shell.
-func (d Draft) Flags() string {
-	var words []string
-	for _, flag := range [][2]string{
-		{"--model", d.Model}, {"--level", d.Level}, {"--max-staleness", d.MaxStaleness}, {"--init", d.Init},
-		{"--ignore", strings.Join(d.Ignore, ",")}, {"--clock-error", d.ClockError}, {"--nil-read", d.NilRead},
-		{"--fail-cas", d.FailCas}, {"--numeric", d.Numeric}, {"--ties", d.Ties}, {"--order", d.Order},
-		{"--pending-expires", d.PendingExpires}, {"--answer", d.Answers}, {"--map", d.Map},
-	} {
-		if flag[1] != "" {
-			words = append(words, flag[0], phrase.ShellWord(flag[1]))
-		}
-	}
-	if d.Async {
-		words = append(words, "--async")
-	}
-	return strings.Join(words, " ")
+// Command returns the command given, with the flags of the draft. The draft's mapping includes the user's.
+func (d Draft) Command(given commandline.Line) commandline.Line {
+	line := given.WithDefault("model", d.Model).WithDefault("level", d.Level)
+	line = line.WithDefault("init", d.Init).WithDefault("answer", d.Answers)
+	return line.Without("map").With("map", d.Map)
 }
 
-// Advice returns the text that proposes the draft for the file at path.
-func (d Draft) Advice(path string) string {
-	if strings.HasPrefix(path, "-") {
-		path = "./" + path
-	}
-	text := "  " + phrase.Printable("pinyon check "+d.Flags()+" "+phrase.ShellWord(path)) +
+// Advice returns the text that proposes the draft to the user of the command given.
+func (d Draft) Advice(given commandline.Line) string {
+	text := "  " + phrase.Printable(d.Command(given).String()) +
 		"\n\nThe flags are a guess from the names and the cells, and a wrong guess gives a wrong verdict.\n" +
 		"Before you trust one, or use them for another file, add --dry-run to see what each row is taken to mean."
 	notes := slices.Clone(d.Notes)

@@ -74,6 +74,12 @@ func (s stated) words(name string) []string   { return s.split(name, '|') }
 // one returns the column or the word that is assigned to a name, or "".
 func (s stated) one(name string) string { return cmp.Or(s.columns(name)...) }
 
+// hasRole reports whether the user has named a column as a time, or for one of the roles.
+func (s stated) hasRole(column string) bool {
+	named := s.only(append([]string{"invoke", "return", "took", "time", "outcome", "request"}, roles...)...)
+	return slices.ContainsFunc(named, func(p statedPart) bool { return slices.Contains(s.columns(p.name), column) })
+}
+
 // meaningOf returns the name, such as fail, under which a status of an operation is listed, or "".
 func (s stated) meaningOf(op *operation, status string) string {
 	for _, suffix := range []string{"." + op.name, ""} {

@@ -178,7 +178,7 @@ func (t *table) signalOfRow(r *row) (signal, error) {
 	leaveOut := inMap(t.unusedFor(r.op, column), column)
 	switch stated := t.statedSignal(r, strongest); {
 	case strongest == no && columnOf[yes] != "" && !r.op.is(readingVerbs):
-		return silent, fmt.Errorf("on line %d, %s says no but %s says yes. Leave out the one that means "+
+		return silent, fmt.Errorf("on line %v, %s says no but %s says yes. Leave out the one that means "+
 			"something else: either %s, or %s", r.line, column, columnOf[yes], leaveOut,
 			inMap(t.unusedFor(r.op, columnOf[yes]), columnOf[yes]))
 	case stated != silent:
@@ -190,7 +190,7 @@ func (t *table) signalOfRow(r *row) (signal, error) {
 	// It may be a result of any kind, so no list of readings is sure to have the right one.
 	case strongest == unfamiliar && role != codeRole && role != errorRole && !looksLikeError(text):
 		readings := append(readingsOf(r, text, answered, no, failed, indefinite), "it is no status ("+leaveOut+")")
-		return silent, fmt.Errorf("it does not know what %s on line %d says about %s. Either %s", text, r.line,
+		return silent, fmt.Errorf("it does not know what %s on line %v says about %s. Either %s", text, r.line,
 			r.op.name, strings.Join(readings, ", or "))
 	}
 	has := func(s signal) bool { return columnOf[s] != "" }
@@ -353,7 +353,7 @@ func (t *table) meaningOf(r *row) string {
 	case s <= yes && op.is("delete") && t.family == keyValues:
 		return t.meaningOfDelete(r)
 	case s == yes && op.is(readingVerbs) && r.in("out") == "" && t.family == keyValues:
-		remark(&t.out.MayExcuse, "the %s on line %d found something, but has no value", op.name, r.line)
+		remark(&t.out.MayExcuse, "the %s on line %v found something, but has no value", op.name, r.line)
 		return "ok"
 	case s <= no && op.is(readingVerbs) && op.column("out") == "":
 		return "missing"
@@ -379,7 +379,7 @@ func (t *table) meaningOf(r *row) string {
 	case "refused", "missing":
 		return "fail"
 	}
-	doubt := fmt.Sprintf("the %s on line %d says no, but has no condition. If it has one, name the column with %s. "+
+	doubt := fmt.Sprintf("the %s on line %v says no, but has no condition. If it has one, name the column with %s. "+
 		"Otherwise either %s", op.name, r.line, inMap("if."+op.name, "COLUMN"),
 		strings.Join(readingsOf(r, r.status(), failed, answered), ", or "))
 	remark(&t.out.MayHide, "%s", doubt)

@@ -184,7 +184,7 @@ func (t *table) assignTimes(invoke, ret, took string) error {
 			r.end = 0
 		}
 		if r.returned && r.end < r.start {
-			return fmt.Errorf("%w: on line %d, %s is before %s. Name the times with invoke=COLUMN,return=COLUMN "+
+			return fmt.Errorf("%w: on line %v, %s is before %s. Name the times with invoke=COLUMN,return=COLUMN "+
 				"in --map", errImpossible, r.line, cmp.Or(ret, took), invoke)
 		}
 	}
@@ -262,11 +262,11 @@ func (t *table) findProcess() error {
 			if !op.sends(c) || under(c, "version timeout group request count ms key") {
 				return false
 			}
-			line := t.overlapIn(c)
-			if line > 0 && overlapping == "" {
-				overlapping = fmt.Sprintf("the call on line %d overlaps another of the same %s", line, c)
+			second := t.overlapIn(c)
+			if second != nil && overlapping == "" {
+				overlapping = fmt.Sprintf("the call on line %v overlaps another of the same %s", second.line, c)
 			}
-			return line == 0
+			return second == nil
 		}
 		if op.column("process") == "" {
 			op.set("process", t.pick(t.free(op), wanted{
@@ -288,22 +288,28 @@ func (t *table) findProcess() error {
 	return nil
 }
 
-// overlapIn returns the line of a call that starts before an earlier one with the same cell has returned, or 0.
-func (t *table) overlapIn(column string) int {
+// overlapIn returns a call that starts before an earlier one with the same cell has returned, or nil.
+func (t *table) overlapIn(column string) *row {
+	// Each file of --together has clients of its own, even if they have the same names.
+	type client struct {
+		path string
+		name history.Value
+	}
 	rows := filling(t.rows, column)
 	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Compare(a.start, b.start) })
-	lastLine := map[history.Value]int{} // the statements of a transaction may share a line and its times
-	busyUntil := map[history.Value]int64{}
+	lastLine := map[client]place{} // the statements of a transaction may share a line and its times
+	busyUntil := map[client]int64{}
 	for _, r := range rows {
-		if end, isKnown := busyUntil[r.cells[column]]; isKnown && r.start < end && r.line != lastLine[r.cells[column]] {
-			return r.line
+		who := client{path: r.line.path, name: r.cells[column]}
+		if end, isKnown := busyUntil[who]; isKnown && r.start < end && r.line != lastLine[who] {
+			return r
 		}
-		lastLine[r.cells[column]] = r.line
+		lastLine[who] = r.line
 		// A client may go on without waiting for a call that times out.
 		timedOut := slices.ContainsFunc(r.leaves, func(c string) bool { return isIndefinite(r.text(c)) })
 		if r.returned && !timedOut {
-			busyUntil[r.cells[column]] = r.end
+			busyUntil[who] = r.end
 		}
 	}
-	return 0
+	return nil
 }

@@ -1,0 +1,85 @@
+package propose
+
+// This file asks about a column that may be a request id. Only the user knows whether the store recognizes retries by
+// it, so no draft is proposed with request= unless they have said so.
+
+import (
+	"fmt"
+	"slices"
+
+	"pinyon/internal/phrase"
+)
+
+// takeStatedRequest accounts for the columns of request=. It comes after the steps that may need them too, to pair rows
+// or to name the client. An id may also be unique only within its key.
+func (t *table) takeStatedRequest() error {
+	id := t.stated.columns("request")
+	for _, column := range id {
+		mayBeKey := len(id) > 1 && named(column, keyWords) && !namesRequest(column)
+		t.taken[column] = t.taken[column] || !mayBeKey
+	}
+	return nil
+}
+
+// namesRequest reports whether the name of a column suggests the id of a request.
+func namesRequest(column string) bool {
+	return named(column, "id") && named(column, labelWords) ||
+		named(column, "uuid requestid reqid rid xid correlation corr idempotency dedup nonce")
+}
+
+// askAboutRetries returns a question if a column that would otherwise pass for a mere label shows retries.
+func (t *table) askAboutRetries() error {
+	if t.stated.has("request") || t.family == transactions { // the reader cannot join their statements
+		return nil
+	}
+	isOpen := func(c string) bool { return namesRequest(c) && !slices.Contains(t.stated.words("unused"), c) }
+	for _, op := range t.checked() {
+		for _, column := range where(slices.Concat(t.free(op), t.pairing), isOpen) {
+			id, retry := t.asRequestID(op, column)
+			if id == nil {
+				continue
+			}
+			question := fmt.Sprintf("Does the store recognize a retry by %s, and apply the request only once?", column)
+			no := "no (" + inMap("unused", column) + ")"
+			yes := "yes (" + inMap("request", id...) + ")"
+			if retry != nil {
+				return fmt.Errorf("line %v repeats an earlier request. %s Either %s, or %s", retry.line, question, yes, no)
+			}
+			// The retries may be among the rows that the sample lacks, which a check of both readings finds out.
+			if len(t.sample.Rows) < t.sample.Total && t.choose(question, no, yes) == 1 {
+				t.take("request", id...)
+				return nil
+			}
+		}
+	}
+	return nil
+}
+
+// asRequestID returns the column, alone or with the client, if rows that agree in that are always the same call. retry
+// is the first row that repeats a call other than a get, or nil.
+func (t *table) asRequestID(op *operation, column string) (id []string, retry *row) {
+	for _, id := range [][]string{{column}, append(slices.Clone(op.columns["process"]), column)} {
+		if retry, isID := t.firstRetry(id); isID {
+			return id, retry
+		}
+	}
+	return nil, nil
+}
+
+func (t *table) firstRetry(id []string) (retry *row, isID bool) {
+	firsts := map[string]*row{}
+	for _, r := range t.rows {
+		name := phrase.Join(id, "\n", r.text)
+		switch first := firsts[name]; {
+		case r.op.is("skip"), !all(id, r.has):
+		case first == nil:
+			firsts[name] = r
+		case first.op != r.op, first.in("key") != r.in("key"), first.in("in") != r.in("in"):
+			return nil, false
+		// A queue may deliver a message again, under the same id.
+		case retry == nil && !r.op.is("get") && (r.in("in") != "" || !anyNamed(id, "message msg event")):
+			retry = r
+		}
+	}
+	return retry, true
+}

@@ -1,0 +1,154 @@
+package pipeline_test
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
+	"pinyon/engine/spec"
+	"pinyon/internal/pipeline"
+	"pinyon/internal/testkit/effort"
+)
+
+// attemptsFile returns a table of rows, which are separated by spaces, and the options for reading it.
+func attemptsFile(t *testing.T, rows string, o pipeline.Options) (string, pipeline.Options) {
+	o.Model = "kv"
+	o.Parse.Map = "process=p,request=id,f=op,in=in,out=out,invoke=s,return=e,outcome=status,hint.version=version,unit=ms"
+	text := "p,id,op,in,out,s,e,status,version\n"
+	for row := range strings.FieldsSeq(rows) {
+		text += row + strings.Repeat(",", 8-strings.Count(row, ",")) + "\n"
+	}
+	return tableFile(t, text), o
+}
+
+// Each history must get the same answer as a table, and after it is converted to either format.
+func TestRetries(t *testing.T) {
+	const overwritten = "a,r,put,1,,1,,info b,,get,,1,2,3,ok b,,put,2,,4,5,ok a,r,put,1,,8,9,ok "
+	sequential := pipeline.Options{Level: "sequential"}
+	limited := pipeline.Options{PendingExpires: 5 * time.Millisecond}
+	versions := pipeline.Options{Oracles: []string{"key-version"}}
+	for _, c := range []struct {
+		name, rows string
+		options    pipeline.Options
+		want       string
+	}{
+		{name: "applied once", rows: overwritten + "b,,get,,2,10,11,ok", want: ": consistent"},
+		{name: "applied twice", rows: overwritten + "b,,get,,1,10,11,ok", want: "not linearizable"},
+		{name: "a failed attempt is not applied", want: "not linearizable",
+			rows: "a,r,put,1,,1,2,fail b,,get,,1,3,4,ok a,r,put,1,,8,9,ok"},
+		{name: "a failed retry settles nothing", want: ": consistent",
+			rows: "a,r,put,1,,1,,info a,r,put,1,,2,3,fail b,,get,,1,4,5,ok"},
+		{name: "two results", rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,2,3,4,ok", want: "may have applied it twice"},
+		{name: "a duplicate's own result", want: "not linearizable", options: pipeline.Options{Answers: "incr:dup=ignored"},
+			rows: "a,r,incr,1,7,1,9,ok b,r,incr,1,dup,3,4,ok"},
+		{name: "a read that ran again", want: "not linearizable",
+			rows: "a,,put,1,,1,2,ok a,r,get,,1,3,4,ok a,r,get,,2,5,6,ok"},
+		{name: "one id for two calls", rows: "a,1,put,1,,1,2,ok b,1,put,2,,3,4,ok", want: "request=client+id"},
+		{name: "a session goes on", options: sequential, want: "not sequential",
+			rows: "a,,put,1,,1,2,ok a,r,put,2,,3,,info a,r,put,2,,4,,info a,r,put,2,,5,6,ok " +
+				"a,s,get,,,7,,info a,s,get,,2,8,9,ok a,,get,,1,10,11,ok"},
+		{name: "a call between the attempts", options: sequential, want: ": consistent",
+			rows: "a,,put,1,,1,2,ok a,r,put,2,,3,,info a,,get,,1,4,5,ok a,r,put,2,,6,7,ok"},
+		{name: "two clients keep their sessions", options: sequential, want: ": consistent",
+			rows: "a,,put,1,,1,2,ok a,r,get,,,3,,info b,r,get,,1,4,5,ok b,,get,,null,6,7,ok"},
+		{name: "a late retry without an answer", options: limited, want: "retried requests do not expire",
+			rows: "a,r,put,1,,1,,info b,,put,2,,20,21,ok a,r,put,1,,30,,info b,,get,,1,32,33,ok"},
+		{name: "a single pending attempt expires", options: limited, want: "not linearizable",
+			rows: "a,r,put,1,,1,,info b,,put,2,,20,21,ok a,r,put,1,,30,31,fail b,,get,,1,32,33,ok"},
+		{name: "the answer's hint counts", options: versions, want: "not linearizable",
+			rows: "a,r,put,1,,1,,info,3 b,,put,2,,2,3,ok,2 a,r,put,1,,4,5,ok,1 b,,get,,1,6,7,ok,3"},
+		{name: "pending attempts with two hints", options: versions, want: ": consistent",
+			rows: "a,r,put,1,,1,,info,1 b,,put,2,,2,3,ok,2 a,r,put,1,,4,,info,3 b,,get,,1,6,7,ok,3"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			path, o := attemptsFile(t, c.rows, c.options)
+			wantAnswer(t, path, o, c.want)
+			h, _, err := pipeline.ReadFile(t.Context(), path, o)
+			if err != nil { // the check has given the same error
+				return
+			}
+			for _, write := range []func(io.Writer, *history.Raw) error{history.WriteNative, importers.WriteEDN} {
+				var text bytes.Buffer
+				if err := write(&text, h); err != nil {
+					t.Fatal(err)
+				}
+				wantAnswer(t, tableFile(t, text.String()), c.options, c.want)
+			}
+		})
+	}
+}
+
+func wantAnswer(t *testing.T, path string, o pipeline.Options, want string) {
+	t.Helper()
+	r, err := pipeline.File(t.Context(), path, o)
+	got := fmt.Sprint(err)
+	if err == nil {
+		got = pipeline.Explain(&r.Report)
+	}
+	if !strings.Contains(strings.Join(strings.Fields(got), " "), want) {
+		t.Errorf("want %q in\n%s", want, got)
+	}
+}
+
+// attempt is a call of a register in a random history. Request 0 stands for a read, and request n writes n.
+type attempt struct {
+	request, read, start, end int
+	outcome                   history.Outcome
+}
+
+// storeCanExplain tries every way in which the attempts can arrive at a register that ignores the requests it has
+// applied. applied has a bit for each of those.
+func storeCanExplain(left []attempt, value, applied int) bool {
+	if !slices.ContainsFunc(left, func(a attempt) bool { return a.outcome == history.OK }) {
+		return true
+	}
+	for i, a := range left {
+		mustWait := slices.ContainsFunc(left, func(b attempt) bool { return b.outcome == history.OK && b.end < a.start })
+		if mustWait || a.outcome == history.Fail || a.request == 0 && a.read != value {
+			continue
+		}
+		next := value
+		if a.request > 0 && applied&(1<<a.request) == 0 {
+			next = a.request
+		}
+		if storeCanExplain(slices.Delete(slices.Clone(left), i, i+1), next, applied|1<<a.request) {
+			return true
+		}
+	}
+	return false
+}
+
+func TestRetriesAgainstAStoreThatDeduplicates(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	for range effort.Cases(500, 20_000) {
+		var attempts []attempt
+		text := `{"pinyon":"history","version":1,"model":"register","initial":0}` + "\n"
+		for id := range 7 {
+			a := attempt{request: random.IntN(3), read: random.IntN(3), start: random.IntN(20)}
+			a.end = a.start + 1 + random.IntN(6)
+			call := `"f":"read"`
+			result := fmt.Sprintf(`,"out":%d`, a.read)
+			if a.request > 0 {
+				a.outcome = history.Outcome(random.IntN(3))
+				call = fmt.Sprintf(`"f":"write","in":%d,"request":%[1]d`, a.request)
+				result = ""
+			}
+			attempts = append(attempts, a)
+			text += fmt.Sprintf(`{"event":"invoke","id":%d,"process":%[1]d,"time":%d,%s}`+"\n", id, a.start, call)
+			text += fmt.Sprintf(`{"event":"complete","id":%d,"time":%d,"outcome":"%s"%s}`+"\n", id, a.end, a.outcome, result)
+		}
+		o := pipeline.Options{NoAdvice: true, ExactAnswers: true}
+		o.Parse.Stdin = strings.NewReader(text)
+		r, err := pipeline.File(t.Context(), "-", o)
+		if err != nil || (r.Kind == spec.Violation) == storeCanExplain(attempts, 0, 0) {
+			t.Fatalf("got %v, %v for\n%s", r.Kind, err, text)
+		}
+	}
+}

@@ -1,0 +1,13 @@
+package main
+
+// These rules say how the attempts of a request become one operation.
+var _ = add([]mutation{
+	by("internal/pipeline", "TestRetries", "A failed attempt does not start its request.",
+		"internal/pipeline/internal/retries/retries.go", `{ return j.Outcome(i) != history.Fail }`, `{ return true }`),
+	by("internal/pipeline", "TestRetriesAgainstAStoreThatDeduplicates", "The first answer ends a request.",
+		"internal/pipeline/internal/retries/retries.go", `j.end(i) < j.end(r.answer)`, `j.end(i) > j.end(r.answer)`),
+	by("internal/pipeline", "TestRetries", "A retried request does not expire with its first attempt.",
+		"internal/pipeline/internal/retries/retries.go", `op.Error = history.StillInFlight`, `op.Error = ""`),
+	by("internal/pipeline", "TestRetries", "A session goes on after a retry is answered.",
+		"internal/pipeline/internal/retries/sessions.go", `continues[after] = before`, `_ = before`),
+})
