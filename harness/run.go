@@ -228,6 +228,7 @@ func (r *run) driveLoadAndFaults(ctx context.Context) {
 	}()
 	r.load.Run(working)
 	r.loadEnded = r.load.Clock.Now()
+	r.summary.loadFailed = r.load.Count(history.OK) == 0
 	if ctx.Err() != nil {
 		r.summary.Interrupted = time.Duration(r.load.Clock.Now())
 	}

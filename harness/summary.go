@@ -50,6 +50,7 @@ type Summary struct {
 	Statistics  *report.Statistics      // how the store behaved
 
 	attached      bool
+	loadFailed    bool       // no operation had succeeded when the load ended; the final reads, which wait longer, may have
 	leaderWatched bool       // the observer asked the store who leads
 	untested      string     // of Attached.Untested
 	writeCaveat   string     // names the kinds of write that never succeeded
@@ -66,6 +67,9 @@ type Summary struct {
 
 // Vacuous says why the run tested nothing, or "".
 func (s *Summary) Vacuous() string {
+	if s.loadFailed {
+		return "no operation of the load succeeded"
+	}
 	planned, verified := 0, 0
 	for _, f := range s.Faults {
 		planned += f.Planned
