@@ -312,6 +312,10 @@ func (n *Nemesis) noteFault(e *Evidence, hit faultnet.Step, effect string, to in
 	if len(hit.Links)+len(hit.Nodes) == 0 {
 		return
 	}
+	if e.Action != "" && effect != "" {
+		// An action may print anything, such as a new key. Unlike faults.jsonl, a history is not a private file.
+		effect = "see faults.jsonl"
+	}
 	detail := history.String(DescribeHits(hit))
 	if e.Action != "" || effect != "" {
 		// Strings always encode, and JSON always parses.
