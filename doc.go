@@ -3,6 +3,22 @@
 // linearizability by default. A model says what each operation does when it runs alone.
 // A level says in which orders concurrent operations may appear to have run.
 //
+// # A recorded history
+//
+// [Check] checks a history of Go values, and [CheckFile] a file. The pinyon command
+// is built on them, so it gives the same verdict.
+//
+//	r, err := pinyon.Check(ctx, h, models.Register(history.Int(0)), pinyon.Options{})
+//	r, err := pinyon.CheckFile(ctx, "history.edn", pinyon.Options{Model: "cas-register"})
+//	if r.Kind != pinyon.Consistent { t.Error(r) } // prints the explanation
+//
+// Each setting comes from the first of these that has it: the [Options], the
+// history's header, the file format's defaults, the model's defaults. If none has
+// a model, it is inferred from the operations, with a notice.
+//
+// An error means that there is no verdict. The [Result] is then Unknown, never
+// nil, so a forgotten error check cannot pass a test.
+//
 // # In a test
 //
 // Say how to make an object and how to call it. Pinyon calls it from several goroutines
@@ -28,22 +44,6 @@
 // [Recorder] lists the other kinds of object. [Record] takes a model of your own. A call that returns
 // an error is pending: it may or may not have taken effect, unless the error is marked with [Failed].
 //
-// # A recorded history
-//
-// [CheckFile] checks a file, and [Check] a history of Go values. The pinyon command
-// is built on them, so it gives the same verdict.
-//
-//	r, err := pinyon.CheckFile(ctx, "history.edn", pinyon.Options{Model: "cas-register"})
-//	r, err := pinyon.Check(ctx, h, models.Register(history.Int(0)), pinyon.Options{})
-//	if r.Kind != pinyon.Consistent { t.Error(r) } // prints the explanation
-//
-// Each setting comes from the first of these that has it: the [Options], the
-// history's header, the file format's defaults, the model's defaults. If none has
-// a model, it is inferred from the operations, with a notice.
-//
-// An error means that there is no verdict. The [Result] is then Unknown, never
-// nil, so a forgotten error check cannot pass a test.
-//
 // # More
 //
 // [Follow] checks a file as it grows. [Result.Proof] returns evidence for a verdict,
@@ -52,7 +52,7 @@
 // operations from hints, which are numbers such as revisions that the store returned. [NewOracle] makes one from
 // a function of two operations, and [NewValidity] makes the rule of a level from a function of the earlier states.
 //
-// A model that is a program in another language works only with the command. Package pinyon/cmd builds a command
+// [StartModelProgram] makes a model of a program in another language. Package pinyon/cmd builds a command
 // that also has your Go definitions.
 package pinyon
 

@@ -14,7 +14,6 @@ import (
 	"pinyon/harness/internal/redact"
 	"pinyon/internal/modelprogram"
 	"pinyon/internal/phrase"
-	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
 )
 
@@ -42,14 +41,11 @@ func StartModelProgram(command []string, debug io.Writer) (*ModelProgram, error)
 	if err != nil {
 		return nil, err
 	}
-	remove, err := definitions.AddProgram(program.Entry())
+	stop, err := program.Register()
 	if err != nil {
-		return nil, errors.Join(err, program.Close())
+		return nil, err
 	}
-	return &ModelProgram{program: program, close: sync.OnceValue(func() error {
-		remove()
-		return program.Close()
-	})}, nil
+	return &ModelProgram{program: program, close: stop}, nil
 }
 
 // Name returns the name of the model, such as "program:permits".
@@ -91,7 +87,7 @@ func startPiped(command []string, log io.Writer) (modelprogram.Process, error) {
 		})
 	}()
 	stop := sync.OnceValue(func() string {
-		status := child.Stop(time.Second)
+		status := child.Stop(modelprogram.ExitWithin)
 		// Without a supervisor, a daemon that the program has started may still hold the pipes.
 		time.AfterFunc(time.Second, func() {
 			stdout.Close()

@@ -31,7 +31,8 @@ func Mixed(rules ...Rule) Entry {
 	var entries []Entry // by rule
 	for _, r := range e.Rules {
 		ruleTexts = append(ruleTexts, r.String())
-		entries = append(entries, r.Model)
+		entries = append(entries, r.Model.keepingOwnStart())
+		e.Traits.Reads = append(e.Traits.Reads, r.Model.Traits.Reads...)
 		// some model may check two keys as one object
 		e.joinsKeys = e.joinsKeys || r.Model.joinsKeys
 	}
@@ -59,6 +60,29 @@ func Mixed(rules ...Rule) Entry {
 		return s, nil
 	}
 	return e
+}
+
+// keepingOwnStart returns e as a part of a mix. A history has one initial value for all its models, which may be a
+// format's default or a guess. That is hardly ever a state of a program, so a program starts as it says itself.
+func (e Entry) keepingOwnStart() Entry {
+	if !e.Traits.IsProgram() {
+		return e
+	}
+	part := e
+	part.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
+		hasInitial := cmp.Or(o.Initial, h.Header.Initial) != history.Absent || h.Header.InitialUnknown
+		own := *h
+		own.Header.Initial = history.Absent
+		own.Header.InitialUnknown = false
+		o.Initial = history.Absent
+		s, err := e.Bind(&own, o)
+		if err == nil && hasInitial {
+			s.Notices = append(s.Notices, "the initial value does not apply to "+e.Name+
+				", because among several models a program starts from the state in its description")
+		}
+		return s, err
+	}
+	return part
 }
 
 // assign gives each operation of h its rule and its group, both as indexes into e.Rules. Rules with the same model

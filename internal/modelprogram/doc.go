@@ -1,5 +1,6 @@
 // Package modelprogram makes a model of a program in any language. The program answers one line of JSON with another,
-// as docs/reference/model-programs.md describes. Package harness starts the process, and [Connect] takes it from there.
+// as docs/reference/model-programs.md describes. [Start] or package harness starts the process, and [Connect] takes it
+// from there.
 //
 // # Errors
 //

@@ -15,6 +15,8 @@ type Of struct {
 	// Settle is set for a model that is a program. It must be called before a verdict is given, and returns an error
 	// if the program's answers cannot be trusted.
 	Settle func() error
+	// Reads names the operations that a program declares to change nothing, whatever they return.
+	Reads []string
 
 	// How a history is read.
 

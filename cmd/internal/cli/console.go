@@ -23,6 +23,7 @@ type Console struct {
 
 	model        *harness.ModelProgram // nil unless StartModel has started one
 	modelCommand string                // its command line
+	modelName    string                // the result of StartModel
 }
 
 // Say writes a message to standard error, after the prefix "pinyon:". It hides secrets, shows recorded values in

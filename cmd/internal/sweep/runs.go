@@ -11,6 +11,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"pinyon"
 	"pinyon/cmd/internal/cli"
@@ -51,7 +52,8 @@ func (opts *Options) runFlags(c harness.Case) (flags []string) {
 	}
 	add("level", c.Level, c.Level != "")
 	add("oracle", "none", c.Level != "" && opts.Oracles == nil) // in a sweep, --level turns off the claim's oracles
-	add("model", opts.Model, opts.Model != "" && opts.modelProgram == "")
+	isOnlyProgram := opts.modelProgram != "" && !strings.Contains(opts.Model, "=")
+	add("model", opts.Model, opts.Model != "" && !isOnlyProgram)
 	add("model-command", opts.ModelCommand, opts.ModelCommand != "")
 	for _, oracle := range opts.Oracles {
 		add("oracle", oracle, true)

@@ -47,7 +47,7 @@ func IsFile(name string) bool {
 // Fill loads each definition that d still lacks, if a name is given for it. from is the history whose header has
 // the names, or nil if they come from the options.
 func (d *Set) Fill(model, level string, oracles []string, from *history.About) (err error) {
-	if !d.HasModel() && model != "" {
+	if !d.HasModel() && model != "" || from != nil && d.IsProgramIn(model) {
 		// model may be a list of models for different keys. EachModel loads each, and combines them.
 		load := func(r ModelRule) (models.Entry, error) { return Models.Resolve(r.Model, from, d.Files) }
 		if d.Model, err = EachModel(model, load); err != nil {

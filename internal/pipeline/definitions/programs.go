@@ -6,6 +6,7 @@ package definitions
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"pinyon/engine/spec"
@@ -32,6 +33,34 @@ func AddProgram(e models.Entry) (remove func(), err error) {
 	}, nil
 }
 
+// WithProgram returns the model for a user who has chosen both model, which may be "" or a list of rules, and the
+// program with the given name. Unless a rule names the program, it gets the operations that no rule matches. ok is
+// false if that leaves it none.
+func WithProgram(model, program string) (combined string, ok bool) {
+	rules := modelRules(model)
+	switch {
+	case model == "" || model == program:
+		return program, true
+	case hasRuleFor(model, program):
+		return model, true
+	case rules == nil || slices.ContainsFunc(rules, func(r ModelRule) bool { return r.Pattern == "*" }):
+		return "", false
+	}
+	return model + ", *=" + program, true
+}
+
+// IsProgramIn reports whether the model of d is a program to which the list of rules in a header or a proof gives some
+// operations. That list then applies. The user has to supply the program to check such a file at all, and does not
+// mean it to replace the other models.
+func (d *Set) IsProgramIn(stored string) bool {
+	return d.Model.Traits.IsProgram() && hasRuleFor(stored, d.Model.Name)
+}
+
+// hasRuleFor reports whether text is a list of rules, one of which names the model.
+func hasRuleFor(text, model string) bool {
+	return slices.ContainsFunc(modelRules(text), func(r ModelRule) bool { return r.Model == model })
+}
+
 // Settle ends a check with the model of d. err is the error of the check, or nil. If the model is a program that has
 // broken the protocol, the result is that error, even where a strategy has put up with the failure.
 func (d *Set) Settle(err error) error {
@@ -55,6 +84,6 @@ func (d *Set) Settle(err error) error {
 
 // notRunning returns the error for the name of a program that nobody has started.
 func notRunning(name string) error {
-	return fmt.Errorf("the model %q is a program, and a file cannot start one; give its command line with "+
+	return fmt.Errorf("the model %q is a program, and a name cannot start one; give its command line with "+
 		"--model-command", name)
 }

@@ -77,8 +77,10 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 		return r, err
 	}
 	// If neither the options nor the proof name a model, take that of the header, but not its level or oracles.
-	if err := d.Fill(v.Raw.Header.Model, "", nil, &v.Raw.About); err != nil {
-		return r, err
+	if !d.HasModel() {
+		if err := d.Fill(v.Raw.Header.Model, "", nil, &v.Raw.About); err != nil {
+			return r, err
+		}
 	}
 	r, err = v.check(ctx, path)
 	if err == nil && r.Answer == verify.Refused {
@@ -175,7 +177,8 @@ func readProof(path string) (*verify.File, error) {
 func (v *verifier) adoptOptions() (err error) {
 	o := &v.options
 	p := v.proof
-	if !o.Definitions.HasModel() && (p.Model != pipeline.NoModel || p.ModelText != "") {
+	namesModel := p.Model != pipeline.NoModel || p.ModelText != ""
+	if !o.Definitions.HasModel() && namesModel || o.Definitions.IsProgramIn(p.Model) {
 		load := func(r definitions.ModelRule) (models.Entry, error) {
 			return definitions.Models.Stored(v.proofPath, r.Model, cmp.Or(p.ModelTexts[r.Pattern], p.ModelText))
 		}
