@@ -38,7 +38,7 @@ func (f *ClusterFile) Name() string { return f.parsed.Name }
 func (f *ClusterFile) Level() string { return f.parsed.Claim.Level }
 
 // ModelCommand returns the command line of the file's model program, or "". A caller that uses the file must pass it to
-// [StartModelProgram], and name that model in its [Config].
+// [StartModelProgram], and name that model in its [Config]. The HTTP client gets both from adapter.Config.
 func (f *ClusterFile) ModelCommand() string { return f.parsed.Claim.ModelCommand }
 
 // Options returns the adapter's options that the file sets. The caller may modify the result, which is never nil.

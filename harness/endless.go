@@ -170,7 +170,7 @@ func newContinuousRun(c *Config, cl *deployment, sum *Summary) *continuousRun {
 		Dir:     c.Dir,
 		Size:    max(cmp.Or(c.Endless.MaxHistory, DefaultMaxHistory), segments.MinSize),
 		Expires: c.expiry(),
-		IsRead:  func(f string) bool { return words[f].F != "" && words.Role(f) == workload.Reads },
+		IsRead:  words.IsDeclaredRead,
 		Full: sync.OnceFunc(func() {
 			c.Say("pending operations take up half of --max-history, and will outgrow it; " +
 				"use --pending-expires to discard old ones")

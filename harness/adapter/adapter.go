@@ -113,6 +113,10 @@ type Config struct {
 
 	// File is sent only to Pinyon's own HTTP client, which learns the store's requests from it.
 	File *File `json:"file,omitempty"`
+	// Model and ModelCommand accompany File. They are the run's model, and the command line of the program that it
+	// names, if any. The client needs them if the file describes the operations of a model program.
+	Model        string   `json:"model,omitempty"`
+	ModelCommand []string `json:"model_command,omitempty"`
 }
 
 // File is a cluster file.

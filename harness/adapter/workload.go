@@ -58,6 +58,14 @@ type Draft struct {
 	// Value is a value to write. It is unique in the run, unless --values limits how many there are.
 	Value  int64 `json:"value"`
 	Random int64 `json:"random"` // from the seed, 0 to 2^31-1
+	// Previous is the operation that was last generated for this client, if the history records it as ok.
+	Previous *Completed `json:"previous,omitempty"`
+}
+
+// Completed is a generated operation with its result.
+type Completed struct {
+	Generated
+	Out json.RawMessage `json:"out,omitempty"`
 }
 
 // Generated is the reply to a generate call.

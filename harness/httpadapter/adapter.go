@@ -10,20 +10,27 @@ import (
 	"path/filepath"
 	"time"
 
+	"pinyon"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/clusterfile"
 )
 
 // Validate returns the first mistake in what a cluster file says about its HTTP client, with line and column.
 func Validate(file adapter.File) error {
-	_, err := parse(file)
+	_, err := parse(file, "")
 	return err
 }
 
 // Store returns the adapter, for adapter.Main or adapter.Serve. It must be given a file in adapter.Config.
 func Store() adapter.Store {
 	s := &store{}
-	return adapter.Store{Configure: s.configure, Attach: s.attach, Connect: s.connect, State: s.askState}
+	return adapter.Store{
+		Configure: s.configure,
+		Attach:    s.attach,
+		Connect:   s.connect,
+		State:     s.askState,
+		Generate:  func(ctx context.Context, d adapter.Draft) (adapter.Op, error) { return s.generator.generate(ctx, d) },
+	}
 }
 
 // store is the state of the adapter.
@@ -34,6 +41,8 @@ type store struct {
 	secretValues []any // in the order of the description's secrets
 	disposable   bool  // the nodes are those of a cluster file, and will be thrown away
 	leavesData   bool
+	generator    *generator // that of the load
+	modelCommand []string   // of the model program, if the workload needs one
 
 	// These are set by attach and create.
 	nodes    []*node
@@ -47,9 +56,15 @@ func (s *store) configure(config adapter.Config, claim *adapter.Claim) (err erro
 	if config.File == nil {
 		return errors.New("the HTTP client needs a cluster file with the key http")
 	}
-	if s.description, err = parse(*config.File); err != nil {
+	if s.description, err = parse(*config.File, ""); err != nil {
 		return err
 	}
+	if s.needsModel {
+		if err := s.adoptModel(config); err != nil {
+			return err
+		}
+	}
+	s.generator = s.newGenerator()
 	*claim = s.claim
 	claim.Attaches = true
 	claim.Leaderless = true
@@ -71,6 +86,34 @@ func (s *store) configure(config adapter.Config, claim *adapter.Claim) (err erro
 		s.secretValues = append(s.secretValues, value)
 	}
 	return nil
+}
+
+// adoptModel reads the file again, with the run's model. The client never starts the command in the file by itself,
+// because the user may have chosen another model, or may have given the file to --target, which runs no commands.
+func (s *store) adoptModel(config adapter.Config) error {
+	if config.Model == "" {
+		return fmt.Errorf("%s describes the operations of a model program, which only run and sweep with --cluster "+
+			"start by themselves; give it with --model-command", s.source.Path)
+	}
+	s.modelCommand = config.ModelCommand
+	return s.withModelProgram(func() (err error) {
+		s.description, err = parse(*config.File, config.Model)
+		return err
+	})
+}
+
+// withModelProgram calls use while the model program, if there is one, is running. The harness has its own process of
+// that program, which this one cannot reach.
+func (s *store) withModelProgram(use func() error) error {
+	if len(s.modelCommand) == 0 {
+		return use()
+	}
+	program, err := pinyon.StartModelProgram(s.modelCommand[0], s.modelCommand[1:]...)
+	if err != nil {
+		return adapter.Permanent(err)
+	}
+	defer program.Close() // each check reports a failure of the program
+	return use()
 }
 
 // attach reads the nodes' URLs, and connects to each node without sending a request.
@@ -106,13 +149,14 @@ func (s *store) attach(ctx context.Context, site adapter.Site, _ *adapter.Claim)
 		Create:   s.create,
 		Remove:   s.remove,
 		Stays:    s.leavesData,
+		Caveat:   s.generator.caveat,
 	}, nil
 }
 
 // create makes the trial, and prepares the namespace of the load.
 func (s *store) create(ctx context.Context) error {
 	if s.patience > 0 {
-		if err := s.tryOperations(ctx); err != nil {
+		if err := s.withModelProgram(func() error { return s.tryOperations(ctx) }); err != nil {
 			return err
 		}
 	}

@@ -230,14 +230,11 @@ func (s *step) ruleFor(status int, reply scope) (*rule, error) {
 			if isListed && r.inherited && r.when == nil {
 				continue
 			}
-			if r.when == nil {
-				return r, nil
-			}
-			holds, err := r.when.evaluate(reply)
+			holds, err := r.when.holds(reply)
 			if err != nil {
 				return nil, err
 			}
-			if holds != nil && holds != false {
+			if holds {
 				return r, nil
 			}
 		}
@@ -251,7 +248,7 @@ func (c *client) resultOf(x *exchange, s scope) (adapter.Result, error) {
 	result := adapter.OK(nil, adapter.Hints{})
 	size := 0
 	encode := func(value any) json.RawMessage {
-		text := c.space.unqualify(encodeJSON(value))
+		text := c.space.encodeUnqualified(value)
 		size += len(text)
 		return text
 	}

@@ -31,6 +31,8 @@ type description struct {
 	// workload is the claim's only workload, with its defaults filled in.
 	workload   adapter.Workload
 	vocabulary workload.Vocabulary // of the workload's model
+	isCustom   bool                // the workload is not built in, so the operations have recipes
+	needsModel bool                // its model is not in the file, but is a program
 
 	operations map[string]*operation
 	setup      *operation // nil if the file has none
@@ -46,8 +48,9 @@ type description struct {
 
 // operation is an operation of the workload, or the setup or the cleanup.
 type operation struct {
-	name  *strictyaml.Node
-	steps []*step
+	name   *strictyaml.Node
+	steps  []*step
+	recipe // only in a custom workload
 }
 
 // step is one request, with the rules for its reply.
@@ -97,7 +100,8 @@ type parser struct {
 }
 
 // parse reads the client's part of a cluster file. Errors are *history.Error, with line and column.
-func parse(file adapter.File) (*description, error) {
+// model stands for the file's model program. It is "" until that is running, and no operation is then known as a read.
+func parse(file adapter.File, model string) (*description, error) {
 	client, err := clusterfile.ParseClient(file.Path, []byte(file.Text))
 	if err != nil {
 		return nil, err
@@ -107,6 +111,7 @@ func parse(file adapter.File) (*description, error) {
 	if !p.isMapping(section, "http", "{get: {request: ..., responses: ...}}") {
 		return nil, p.err
 	}
+	p.chooseWorkload(client, model)
 	p.readVariables(section)
 	p.readPatience(section.Get("trial"))
 	if defaults := section.Get("defaults"); p.hasOnly(defaults, "defaults", "headers", "query", "responses") {
@@ -139,7 +144,7 @@ func parse(file adapter.File) (*description, error) {
 		p.checkRedirects(op)
 	}
 	if p.err == nil && p.patience > 0 {
-		p.err = p.checkConfined(slices.Collect(maps.Values(p.operations)),
+		p.err = p.checkConfined(slices.Collect(maps.Values(p.operations)), true,
 			"the trial before the load would change the load's data; for a store without keys, set trial: false")
 	}
 	if p.err != nil {
@@ -242,12 +247,13 @@ func (p *parser) readPatience(node *strictyaml.Node) {
 // isOperation reports whether the file's workload can make an operation. It is an error if it cannot.
 func (p *parser) isOperation(name *strictyaml.Node, client *clusterfile.Client) bool {
 	known := workload.Possible(client.Workload)
-	if known == nil || slices.Contains(known, name.Text) {
+	if known == nil || p.needsModel || slices.Contains(known, name.Text) {
 		return true
 	}
 	settings := settingKeys.Names()
-	advice := fmt.Sprintf("the workload %s has the operations %s (the key workload chooses another), "+
-		"and the other keys are %s", client.Workload.Name, strings.Join(known, ", "), strings.Join(settings, ", "))
+	advice := fmt.Sprintf("the workload %s has the operations %s (the key workload chooses another, and model_command "+
+		"allows any), and the other keys are %s",
+		client.Workload.Name, strings.Join(known, ", "), strings.Join(settings, ", "))
 	if near := suggest.Closest(name.Text, slices.Concat(known, settings)); near != "" {
 		advice = "did you mean " + near + "? Otherwise, " + advice
 	}
@@ -265,7 +271,11 @@ func (p *parser) makeClaim(client *clusterfile.Client, names []string) {
 			p.reject(client.HTTP, "http lacks the operation %s, which the workload %s needs", name, offer.Name)
 		}
 	}
-	if required == nil { // a custom model; its first read serves for the final reads
+	switch {
+	case p.isCustom && len(names) > 0:
+		p.vocabulary = workload.VocabularyOf(workload.ModelEntry(offer.Model))
+		p.readRecipes(client.HTTP.Get("workload"), &offer)
+	case required == nil: // a custom model; its first read serves for the final reads
 		vocabulary := workload.VocabularyOf(workload.ModelEntry(offer.Model))
 		if i := slices.IndexFunc(names, func(f string) bool { return vocabulary.Role(f) == workload.Reads }); i >= 0 {
 			offer.Read = names[i]
@@ -471,13 +481,17 @@ func (p *parser) template(node *strictyaml.Node, text string) template {
 }
 
 // checkConfined returns an error if a request of the operations does not name its namespace in any way. The error
-// ends with the consequence. Operations that are nil are skipped.
-func (d *description) checkConfined(operations []*operation, consequence string) error {
+// ends with the consequence. Operations that are nil are skipped. With trustsResults, an input that comes from an
+// earlier result counts as naming the namespace.
+func (d *description) checkConfined(operations []*operation, trustsResults bool, consequence string) error {
 	operations = slices.DeleteFunc(operations, func(op *operation) bool { return op == nil })
 	slices.SortFunc(operations, func(a, b *operation) int { return a.name.Line - b.name.Line })
 	samples := d.trialWorkload().Generator(0, "c1")
 	for _, op := range operations {
 		keysInInput := d.operations[op.name.Text] == op && hasKeys(samples.Named(op.name.Text).In)
+		if d.isCustom {
+			keysInInput = trustsResults && op.awaitsInput()
+		}
 		for i, s := range op.steps {
 			if !s.uses("$key", "$prefix") && !(keysInInput && s.uses("$in")) && !(i > 0 && s.uses("$previous")) {
 				return d.source.At(op.name,

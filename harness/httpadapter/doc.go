@@ -12,6 +12,9 @@
 // looks for a rule that matches the reply. The rule ends the operation, or passes a value on to the next step.
 // Whatever no rule covers is pending.
 //
+// The harness makes the operations of a built-in workload. Those of a custom workload come from the file's recipes
+// (recipes.go), by way of the protocol's call "generate" (generate.go).
+//
 // A namespace is a prefix that all keys get. The load has one, and each attempt of the trial has another, so that the
 // load starts with unwritten keys. The trial performs each operation in sequence before the load, so that a mistake
 // in the file is reported as such, and not as a violation.

@@ -113,6 +113,15 @@ func (e *expression) evaluate(s scope) (any, error) {
 	return value, nil
 }
 
+// holds evaluates a condition, which holds unless it is false or null. A nil expression always holds.
+func (e *expression) holds(s scope) (bool, error) {
+	if e == nil {
+		return true, nil
+	}
+	value, err := e.evaluate(s)
+	return value != nil && value != false, err
+}
+
 // decodeJSON returns the value of a JSON text, whose numbers keep all their digits.
 func decodeJSON(text []byte) (value any, ok bool) {
 	if len(text) > 0 && text[0] != '0' && len(bytes.Trim(text, "0123456789")) == 0 { // the usual input, at less cost

@@ -11,6 +11,7 @@ var settingKeys = yamlkey.List{
 		Doc: "`headers`, `query` and `responses` for all requests. A request's own `headers` and `query` " +
 			"replace entries of the same name.",
 	},
+	{Name: "workload", Doc: "How the clients choose [operations of your own](#operations-of-your-own), and their inputs."},
 	{Name: "secrets", Doc: "The names of [environment variables with credentials](#credentials-and-tls)."},
 	{Name: "options", Doc: "[Choices for `--option`](#options)."},
 	{
@@ -52,4 +53,21 @@ var ruleKeys = yamlkey.List{
 	{Name: "when", Doc: "An expression that says whether the rule matches. Without it, the rule always matches."},
 	{Name: "outcome", Doc: "`ok` (the default), `fail`, `pending` or [`redirect`](#redirects)."},
 	{Name: "next", Doc: "An expression whose value goes to [the next request](#several-requests-for-one-operation)."},
+}
+
+// recipeKeys are the keys of an operation under "workload".
+var recipeKeys = yamlkey.List{
+	{
+		Name: "in",
+		Doc: "An expression for the input. The default is `$value` if a request uses `$in` and the operation is " +
+			"no read. Otherwise there is no input.",
+	},
+	{
+		Name: "remember",
+		Doc: "An expression for the client's new memory, after the operation has had the outcome `ok`. After " +
+			"any other outcome, the memory stays as it was.",
+	},
+	{Name: "when", Doc: "An expression that says whether the client can make the operation now. It needs `else`."},
+	{Name: "else", Doc: "The operation to make instead, on the same key, if `when` is `false` or `null`."},
+	{Name: "weight", Doc: "The operation's share of the default `--mix`, by default 1."},
 }

@@ -11,4 +11,5 @@ func TestManualHasKeys(t *testing.T) {
 		manual.Keys(t, "key under `http`", settingKeys),
 		manual.Keys(t, "key of a request", requestKeys),
 		manual.Keys(t, "key of a rule", ruleKeys))
+	manual.Generated(t, "http-workload-keys", manual.Keys(t, "key of an operation", recipeKeys))
 }

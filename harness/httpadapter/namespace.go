@@ -26,11 +26,14 @@ type namespace struct {
 	prefix string
 	// keys is the set of the keys that have been used and not yet removed. It is nil if nothing will be removed.
 	keys *sync.Map
+	// wholeKeys says that a string in an input or a result counts as a key only if it is nothing else. In a custom
+	// workload, any other string may be the store's own, such as a token, and must go back to it unchanged.
+	wholeKeys bool
 }
 
 // newNamespace returns a namespace, which the store will remove unless it is disposable.
 func (s *store) newNamespace(prefix string) *namespace {
-	space := &namespace{prefix: prefix}
+	space := &namespace{prefix: prefix, wholeKeys: s.isCustom}
 	if !s.disposable {
 		space.keys = new(sync.Map)
 	}
@@ -50,6 +53,9 @@ func (n *namespace) qualify(key string) string {
 // other string in an input looks like that.
 var workloadKey = regexp.MustCompile(`^k(\d|$)`)
 
+// wholeKey matches the key of an operation.
+var wholeKey = regexp.MustCompile(`^k\d+$`)
+
 // hasKeys reports whether an operation's input has keys inside it.
 func hasKeys(in history.Value) bool {
 	// In JSON, the strings are among the pieces between quotation marks.
@@ -60,7 +66,7 @@ func hasKeys(in history.Value) bool {
 func (n *namespace) qualifyKeysIn(value any) any {
 	switch value := value.(type) {
 	case string:
-		if workloadKey.MatchString(value) {
+		if workloadKey.MatchString(value) && (!n.wholeKeys || wholeKey.MatchString(value)) {
 			return n.qualify(value)
 		}
 	case []any:
@@ -75,12 +81,19 @@ func (n *namespace) qualifyKeysIn(value any) any {
 	return value
 }
 
-// unqualify restores the workload's names of the keys in a JSON text.
-func (n *namespace) unqualify(text []byte) []byte {
+// encodeUnqualified returns a value as JSON, with the workload's names of the keys.
+func (n *namespace) encodeUnqualified(value any) []byte {
+	text := encodeJSON(value)
 	if len(text) <= len(n.prefix) {
 		return text
 	}
-	return bytes.ReplaceAll(text, []byte(`"`+n.prefix+"_"), []byte(`"`))
+	pieces := bytes.Split(text, []byte(`"`))
+	for i, piece := range pieces {
+		if key, found := bytes.CutPrefix(piece, []byte(n.prefix+"_")); found && (!n.wholeKeys || wholeKey.Match(key)) {
+			pieces[i] = key
+		}
+	}
+	return bytes.Join(pieces, []byte(`"`))
 }
 
 // administer performs the setup or the cleanup, and returns a *trouble unless it succeeds. op may be nil.
@@ -151,7 +164,7 @@ func (s *store) checkProtectsData() error {
 	for _, op := range s.operations {
 		operations = append(operations, op)
 	}
-	err := s.checkConfined(operations, "it could touch other data in a store that is already running")
+	err := s.checkConfined(operations, false, "it could touch other data in a store that is already running")
 	var remedy string
 	switch {
 	case s.leavesData:

@@ -10,6 +10,7 @@ package httpadapter
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -97,6 +98,7 @@ type trial struct {
 	work     *workload.Workload
 	reader   *workload.Generator
 	patience time.Duration
+	began    time.Time
 
 	performed []performed      // the operations whose results were right
 	wrote     bool             // one of them, or the setup, has changed something
@@ -109,6 +111,7 @@ type trial struct {
 type performed struct {
 	workload.Operation
 	workload.Result
+	caller *caller // nil unless the workload is custom
 }
 
 // trialWorkload returns the file's workload with one key.
@@ -126,7 +129,7 @@ func (d *description) trialWorkload() *workload.Workload {
 func (s *store) attempt(ctx context.Context, n *node, number int, patience time.Duration) error {
 	space := s.newNamespace(fmt.Sprintf("%s_trial%d", s.load.prefix, number))
 	s.written = append(s.written, space)
-	t := &trial{client: s.adminClient(n, space), patience: patience,
+	t := &trial{client: s.adminClient(n, space), patience: patience, began: time.Now(),
 		refusals: map[string]error{}, nullHints: map[*expression]error{}}
 	defer t.Close()
 	t.work = s.trialWorkload()
@@ -136,7 +139,11 @@ func (s *store) attempt(ctx context.Context, n *node, number int, patience time.
 	}
 	t.wrote = s.setup != nil
 	t.beforeRepeat = t.checkNotPerformed
-	if err := t.performAll(ctx); err != nil {
+	performAll := t.performAll
+	if s.isCustom {
+		performAll = t.performCustom
+	}
+	if err := performAll(ctx); err != nil {
 		return err
 	}
 	for _, f := range s.workload.Ops {
@@ -201,7 +208,11 @@ func (t *trial) awaitWrites(ctx context.Context) error {
 	if t.work.Role(t.workload.Read) != workload.Reads && t.work.WriteStep == "" {
 		return nil
 	}
-	return t.insist(ctx, t.reader, t.reader.ScriptedRead(workload.KeyName(0)))
+	read, err := t.reader.LastRead(t.workload.Read, 0)
+	if err != nil {
+		return err
+	}
+	return t.insist(ctx, t.reader, read)
 }
 
 // checkOneStore returns an error if another endpoint of a running store never shows the trial's writes. The load would
@@ -247,7 +258,7 @@ func (t *trial) try(ctx context.Context, g *workload.Generator, op workload.Oper
 	defer cancel()
 	sent := adapter.Op{F: op.F, In: op.In.AppendText(nil)}
 	sent.Key, _ = op.Key.Str()
-	result := t.Do(limited, sent)
+	result, by := t.doAs(limited, g, sent)
 	if result.Outcome != "ok" {
 		found := t.troubleWith(described, result)
 		isRead := t.work.Role(op.F) == workload.Reads
@@ -267,7 +278,7 @@ func (t *trial) try(ctx context.Context, g *workload.Generator, op workload.Oper
 	}
 	out, _ := result.Out.(json.RawMessage)
 	hints, _ := json.Marshal(result.Hints) // they are JSON already
-	done := performed{op, workload.Result{Outcome: history.OK}.WithReply(out, hints)}
+	done := performed{Operation: op, Result: workload.Result{Outcome: history.OK}.WithReply(out, hints), caller: by}
 	writes := t.work.Wrote(op, done.Result)
 	if found := t.judge(ctx, done); found != nil {
 		return !writes, found
@@ -319,6 +330,9 @@ func (t *trial) judge(ctx context.Context, done performed) *trouble {
 	if !t.wrote {
 		kind = mistake
 		advice = "Nothing had been written before, so check this line, and that the request names the key."
+	}
+	if t.isCustom {
+		advice += " The mistake may also be in the model."
 	}
 	before := ""
 	label := "before:"
@@ -382,8 +396,11 @@ func (t *trial) check(ctx context.Context, operations []performed, oracles []str
 	}
 	for i, done := range operations {
 		id := int64(i)
-		recorder.Call(history.Called{ID: id, F: done.F, Key: done.Key, In: done.In, Time: 2*id + 1})
-		recorder.End(history.Ended{ID: id, Time: 2*id + 2, Outcome: history.OK, Out: done.Out, Hints: done.Hints})
+		by := cmp.Or(done.caller, &caller{called: 2*id + 1, returned: 2*id + 2})
+		recorder.Call(history.Called{
+			ID: id, Process: by.process, Client: by.client, F: done.F, Key: done.Key, In: done.In, Time: by.called,
+		})
+		recorder.End(history.Ended{ID: id, Time: by.returned, Outcome: history.OK, Out: done.Out, Hints: done.Hints})
 	}
 	// The check is tiny. If it were cut off, it would not find a violation, and so let a mistake through.
 	return pinyon.CheckFile(context.WithoutCancel(ctx), "-", pinyon.Options{

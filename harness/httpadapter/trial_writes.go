@@ -20,10 +20,10 @@ import (
 // mustReplace reports whether op is a cas that expects the value which the key has. The model allows any operation to
 // fail, but if this one does, the load cannot test cas.
 func (t *trial) mustReplace(ctx context.Context, op workload.Operation) bool {
-	if !t.work.Replaces(op) {
+	if t.isCustom || !t.work.Replaces(op) {
 		return false
 	}
-	replaced := performed{op, workload.Result{Outcome: history.OK, Out: history.True}}
+	replaced := performed{Operation: op, Result: workload.Result{Outcome: history.OK, Out: history.True}}
 	checked, err := t.check(ctx, append(slices.Clip(t.performed), replaced), []string{"none"})
 	return err == nil && checked.Kind == pinyon.Consistent
 }

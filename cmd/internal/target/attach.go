@@ -36,6 +36,9 @@ func Attach(ctx context.Context, console *cli.Console, sel Selection) (*harness.
 	if config.File, err = sel.httpFile(); err != nil {
 		return nil, err
 	}
+	if config.File != nil {
+		config.Model, config.ModelCommand = console.ChosenModel()
+	}
 	command, err := adapterForScheme(ctx, console, sel, site.Scheme())
 	if err != nil {
 		return nil, err

@@ -19,6 +19,7 @@ import (
 	"pinyon/harness/adapter"
 	"pinyon/harness/httpadapter"
 	"pinyon/internal/phrase"
+	"pinyon/internal/pipeline/definitions"
 	"pinyon/kvstores/catalog"
 )
 
@@ -35,9 +36,10 @@ type Cluster struct {
 }
 
 // ModelCommandUnless returns the command line of the model program to use, or "". That is the file's, unless the user
-// has chosen a model with --model or --model-command, whose values are the arguments. c may be nil.
+// has chosen another, or a model that names no program. The arguments are the values of --model and --model-command.
+// c may be nil.
 func (c *Cluster) ModelCommandUnless(model, command string) string {
-	if c == nil || model != "" || command != "" {
+	if c == nil || command != "" || model != "" && !strings.Contains(model, definitions.ProgramPrefix) {
 		return command
 	}
 	return c.modelCommand
@@ -173,6 +175,9 @@ func (sel Selection) resolveCluster(ctx context.Context, console *cli.Console) (
 		if config.Server, err = resolveServerFlag(sel.Server, catalog.Store{}); err != nil {
 			return nil, err
 		}
+	}
+	if file.HasHTTPClient() {
+		config.Model, config.ModelCommand = console.ChosenModel()
 	}
 	command, err := sel.clusterAdapter(ctx, console, file)
 	if err != nil {

@@ -94,6 +94,10 @@ func (p *Process) Call(ctx context.Context, q adapter.Request, reply any) error 
 func (p *Process) Generate(d adapter.Draft) (op workload.Operation, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), ReadWithin)
 	defer cancel()
+	if previous := d.Previous; previous != nil {
+		previous.In = p.standIns.Restore(previous.In)
+		previous.Out = p.standIns.Restore(previous.Out)
+	}
 	var made adapter.Generated
 	if err = p.Call(ctx, adapter.Request{Call: "generate", Draft: &d}, &made); err == nil && made.In != nil {
 		op.In, err = history.ParseValue(string(made.In))

@@ -24,6 +24,9 @@ type Client struct {
 	Claim    adapter.Claim    // without operations and workloads
 	Workload adapter.Workload // without operations
 	Options  map[string]string
+
+	NamesWorkload bool // the file has the key workload
+	NamesProgram  bool // it has the key model_command
 }
 
 // ParseClient reads a file that has the key http. The file need not say how to start a node, since the client also
@@ -56,6 +59,8 @@ func ParseClient(path string, data []byte) (*Client, error) {
 	}
 	client := &Client{Source: source, HTTP: root.Get("http"), Env: file.Env, Options: file.Options}
 	given := file.Claim
+	client.NamesWorkload = file.Workload != ""
+	client.NamesProgram = given.ModelCommand != ""
 	isSet := func(promise *bool) bool { return promise != nil && *promise }
 	client.Claim = adapter.Claim{
 		Name:        cmp.Or(r.text("cluster"), "http"),

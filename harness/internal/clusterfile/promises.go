@@ -156,5 +156,8 @@ func (f *File) AdapterConfig(chosen adapter.Config) adapter.Config {
 		Workload:   cmp.Or(chosen.Workload, f.Workload),
 		Options:    options,
 		File:       f.HTTP,
+
+		Model:        chosen.Model,
+		ModelCommand: chosen.ModelCommand,
 	}
 }

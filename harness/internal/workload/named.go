@@ -24,7 +24,7 @@ func Possible(w adapter.Workload) []string {
 	return slices.Compact(slices.Sorted(slices.Values(append(names, row.Ops...))))
 }
 
-// Named makes an operation named f, whatever the mix. The script may make another that has to come first.
+// Named is Make as the script does it, even if the adapter would make its own operation.
 func (g *Generator) Named(f string) Operation { return g.script.nextOperation(f) }
 
 // NameFor returns the name of the first built-in workload for a model, or else the model's own name. Without a model,

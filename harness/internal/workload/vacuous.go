@@ -90,7 +90,7 @@ func (c Settings) whyNoResultCanFail(claim Claim, model string, used []string) (
 		revealsNothing = func(f string) bool { return f == "write" }
 	}
 	switch finalRole := v.Role(claim.Read); {
-	case len(v) == 0: // nothing is known of the operations
+	case len(entry.Ops) == 0: // too little is known of the operations
 	case algo.All(used, changesNothing):
 		return fmt.Sprintf("the mix %s never writes; add a write to it (%s supports %s)", c.Mix, claim.Name,
 			strings.Join(claim.Ops, ", "))

@@ -62,8 +62,14 @@ func VocabularyOf(e models.Entry) Vocabulary {
 			v[name] = op
 		}
 	}
+	for _, name := range e.Traits.Reads { // all that is known of a program's operations
+		v[name] = models.OpDoc{F: "read"}
+	}
 	return v
 }
+
+// IsDeclaredRead reports whether the model itself has f as a read. Role also goes by names that the model lacks.
+func (v Vocabulary) IsDeclaredRead(f string) bool { return v[f].F != "" && v.Role(f) == Reads }
 
 // Name returns the model's own name for the operation f, which may be an alias.
 func (v Vocabulary) Name(f string) string { return cmp.Or(v[f].F, f) }

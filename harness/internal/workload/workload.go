@@ -118,6 +118,9 @@ type Generator struct {
 	number int // of the client, from 0
 	rng    *rand.Rand
 	seen   map[history.Value]history.Value // the value last seen, by key
+
+	awaitsResult bool               // the latest operation is the adapter's, and Observe has yet to see it
+	previous     *adapter.Completed // for the next draft
 }
 
 // Generator returns the generator of a client, given its number from 0 and its name.
@@ -156,8 +159,10 @@ func (g *Generator) element() history.Value {
 }
 
 // Next makes the next operation. Only an adapter can fail to.
-func (g *Generator) Next() (Operation, error) {
-	f := g.pick()
+func (g *Generator) Next() (Operation, error) { return g.Make(g.pick()) }
+
+// Make is Next for an operation named f, whatever the mix. It may make another that has to come first.
+func (g *Generator) Make(f string) (Operation, error) {
 	if slices.Contains(g.Claim.Generates, f) {
 		return g.generated(f, g.key(true))
 	}
@@ -173,7 +178,18 @@ func (g *Generator) LastRead(f string, key int) (Operation, error) {
 }
 
 // Observe lets the generator learn from the result of an operation, whatever its outcome.
-func (g *Generator) Observe(op Operation, r Result) { g.script.observe(op, r) }
+func (g *Generator) Observe(op Operation, r Result) {
+	g.script.observe(op, r)
+	if g.awaitsResult && r.Outcome == history.OK {
+		key, _ := op.Key.Str()
+		made := adapter.Generated{F: op.F, Key: key, In: op.In.AppendText(nil)}
+		g.previous = &adapter.Completed{Generated: made, Out: r.Out.AppendText(nil)}
+	}
+	g.awaitsResult = false
+}
+
+// Client returns the name and the number of the generator's client.
+func (g *Generator) Client() (name string, number int) { return g.client, g.number }
 
 // Progress says how far a successful operation has brought a final read. It must be called before Observe.
 func (g *Generator) Progress(op Operation, r Result) Progress { return g.script.progress(op, r) }
@@ -186,6 +202,9 @@ func (g *Generator) ScriptedRead(key history.Value) Operation {
 func (g *Generator) generated(f string, key history.Value) (Operation, error) {
 	value, _ := g.value().Int64()
 	draft := adapter.Draft{Client: g.client, F: f, Key: key.Label(), Value: value, Random: int64(g.rng.Int32())}
+	draft.Previous = g.previous
+	g.previous = nil
+	g.awaitsResult = true
 	return g.Claim.Generate(draft)
 }
 
