@@ -29,7 +29,7 @@ func prepare(h *history.Raw, imported *importers.Report, o *Options) (*Input, er
 	input := &Input{Raw: h, imported: imported, Claim: h.Header}
 	input.rules = o.chooseReadingRules(&h.About, imported.Defaults)
 	h.Header.Model = cmp.Or(h.Header.Model, modelOfFormat[imported.Format])
-	if o.Model != "" {
+	if o.Model != "" && !o.Definitions.IsProgramIn(h.Header.Model) {
 		h.Header.Model = definitions.HeaderModel(o.Model)
 	}
 	// In a set, a read of nil may mean "empty". If nobody chose the rule, such a model is left to decide.
