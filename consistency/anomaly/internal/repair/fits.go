@@ -1,0 +1,163 @@
+package repair
+
+// This file decides which repairs fit. Counts and balances repeat, so many repairs get past the first refused result by
+// chance. Those soon meet another, which is why a repair must go on much further.
+
+import (
+	"cmp"
+	"slices"
+
+	"pinyon/engine/budget"
+	"pinyon/engine/order"
+	"pinyon/internal/algo"
+	"pinyon/internal/witness"
+)
+
+// Fit is a repair that was tested, and fits.
+type Fit struct {
+	Repair
+	// Gain is how many more results it explains than the longest order does.
+	Gain int
+	// Next is the first result that the test did not explain, or -1 if it explained all.
+	Next int32
+	// Before is, for a kind that adds a step, the operation that followed the step.
+	Before int32
+	// Undone has the changes that a Rollback takes back. MayBeChance says that the object often returns to an earlier
+	// state anyway.
+	Undone      []int32
+	MayBeChance bool
+	// Seeing and Missing have, for Partly, the calls that saw the write, and those that did not.
+	Seeing, Missing []string
+	// IsConfirmed says, for WrongResult, that the same call returned right results afterwards.
+	IsConfirmed bool
+}
+
+const (
+	// minGain is how many results must lie between two failures, for the second to count as much later.
+	minGain = 40
+	// sameFailure is by how many results two orders may differ that end at the same failure.
+	sameFailure = 8
+)
+
+// bestFits returns the repairs that come farthest, if they fit.
+func (d *Diagnosis) bestFits(searches []*search) (fits []Fit) {
+	farthest := d.end().results
+	for _, s := range searches {
+		// If an order gets further without its repair, the failure is not where the longest order ends.
+		if s.gain() > 0 && !d.nodes[s.best].isRepaired {
+			return nil
+		}
+		if s.Kind != Partly || s.reach() == d.completed {
+			farthest = max(farthest, s.reach())
+		}
+	}
+	algo.SortStableFunc(searches, func(a, b *search) int { return cmp.Compare(a.Kind, b.Kind) })
+	for _, s := range searches {
+		isAhead := s.reach() == d.completed || farthest < d.completed && s.reach()+sameFailure >= farthest
+		// The work may have run out while this search was still making progress.
+		isUnrefuted := s.gain() >= enoughForNow && s.mayGoOn() && s.stalled < patienceBefore
+		if !isAhead && !isUnrefuted || s.reach() < d.completed && s.gain() < minGain {
+			continue
+		}
+		if fit, ok := s.fit(); ok && !slices.ContainsFunc(fits, fit.addsNothingTo) {
+			fits = append(fits, fit)
+		}
+	}
+	return fits
+}
+
+// addsNothingTo reports whether f only tells the plainer repair in other words.
+func (f Fit) addsNothingTo(plainer Fit) bool {
+	if f.Gain > plainer.Gain+sameFailure {
+		return false
+	}
+	switch f.Kind {
+	case Rollback:
+		return plainer.Kind == Rollback || plainer.Kind == Lost && slices.Contains(f.Undone, plainer.Op)
+	case WrongResult:
+		return plainer.Kind == Lost && plainer.Op == f.Op
+	case Partly:
+		return plainer.Kind < WrongResult || plainer.IsConfirmed
+	}
+	return false
+}
+
+// fit examines the best order of s, and reports whether it shows that the repair fits.
+func (s *search) fit() (fit Fit, ok bool) {
+	d := s.d
+	steps := d.stepsOf(d.pathTo(s.best))
+	at := slices.IndexFunc(steps, func(step Step) bool { return s.repairs(step.Op) })
+	fit = Fit{Repair: s.Repair, Gain: s.gain(), Next: -1, Before: -1}
+	if s.Kind.inserts() {
+		fit.Before = steps[at+1].Op
+	}
+	switch s.Kind {
+	case Rollback:
+		fit.MayBeChance = d.StatesRepeat()
+		first := slices.IndexFunc(steps, func(step Step) bool { return step.Op == s.Op })
+		for _, step := range steps[first:at] {
+			if step.Changes() {
+				fit.Undone = append(fit.Undone, step.Op)
+			}
+		}
+	case Partly:
+		fit.Seeing, fit.Missing = d.callsBySide(d.nodes[s.best].state)
+		if fit.Seeing == nil || fit.Missing == nil {
+			return fit, false
+		}
+	case WrongResult:
+		fit.IsConfirmed = d.isRepeated(s.Op, steps[at+1:])
+	}
+	// The search compares a deadline only with the last call, which is not exact if each node has its own clock error.
+	ops := algo.Map(steps, func(step Step) int32 { return step.Op })
+	ops = slices.DeleteFunc(ops, func(op int32) bool { return op == inserted })
+	if witness.Obeys(budget.Budget{}, d.view, d.Expiry, ops) != nil {
+		return fit, false
+	}
+	if s.reach() == d.completed {
+		return fit, true
+	}
+	next := d.ready(s.best)
+	if len(next) == 0 { // hard order has a cycle there
+		return fit, false
+	}
+	order.SortBy(next, d.view.Ret)
+	fit.Next = next[0]
+	return fit, s.endsAtSeparateFailure(fit, steps[at:])
+}
+
+// isRepeated reports whether the call of x is answered several times in the first of the steps.
+func (d *Diagnosis) isRepeated(x int32, steps []Step) bool {
+	const several = 2
+	call := d.CallText(x)
+	return several <= algo.Count(steps[:min(len(steps), maxLookBack)], func(step Step) bool {
+		return !d.view.Info[step.Op] && d.view.F[step.Op] == d.view.F[x] && d.CallText(step.Op) == call
+	})
+}
+
+// endsAtSeparateFailure reports whether fit.Next seems to have nothing to do with the first failure. steps is the
+// order from the repair on.
+func (s *search) endsAtSeparateFailure(fit Fit, steps []Step) bool {
+	d := s.d
+	switch distance := len(steps) - fit.Gain; {
+	case fit.Gain < 2*distance: // a fault that took so long to show may take as long to show again
+		return false
+	case fit.Gain >= enoughForNow && s.stalled < patienceBefore: // only the work has run out
+		return true
+	case s.Kind == WrongResult: // the state may be damaged in a part that is seldom read
+		return fit.IsConfirmed
+	}
+	// If the later result is right without the repair, the repair has only moved the failure.
+	state := steps[0].Before
+	for _, step := range steps {
+		if step.Op == inserted || d.isRead(step.Op) {
+			continue
+		}
+		next := d.Next(state, step.Op)
+		if len(next) == 0 {
+			next = d.nextWithAnyResult(state, step.Op)
+		}
+		state = next[0]
+	}
+	return len(d.Next(state, fit.Next)) == 0
+}

@@ -1,0 +1,98 @@
+package repair
+
+// This file steps the model, and counts the work. A repair leads to states and calls that no legal order has, and that
+// the model need not expect. If it fails there, the step counts as impossible.
+
+import (
+	"pinyon/engine/spec"
+)
+
+// The work of a step that is not cached. A unit is roughly a microsecond.
+const (
+	localStepWork   = 3
+	programStepWork = 45
+	// bytesPerStep is the size of a state that doubles the work of a step.
+	bytesPerStep = 600
+	// restartWork is charged when a program fails, since it may have to be started again.
+	restartWork = 100_000
+)
+
+// Unanswered returns the operation of the Machine that is x without its result.
+func (d *Diagnosis) Unanswered(x int32) int32 {
+	if d.view.Info[x] {
+		return x
+	}
+	return x + int32(d.view.N)
+}
+
+// firstFailed is the number of Problem.FailedCalls[0] among the operations of the Machine.
+func (d *Diagnosis) firstFailed() int32 { return 2 * int32(d.view.N) }
+
+// Next returns the states to which an operation of the Machine can lead. The caller must not change the list.
+func (d *Diagnosis) Next(state, op int32) []int32 {
+	lacksResult := int(op) >= d.view.N
+	if lacksResult && d.needsResults {
+		return nil
+	}
+	move := spec.Move{State: state, Op: spec.ClassOf(d.Machine, op)}
+	next, isCached := d.cache[move]
+	if !isCached {
+		d.Work -= d.stepWork
+		if !d.guard(func() { next = d.step(state, op) }) && lacksResult {
+			d.needsResults = true
+		}
+		d.cache[move] = next
+	}
+	if len(next) > 0 && !lacksResult {
+		d.accepted[op] = true
+	}
+	return next
+}
+
+// step is Next without the cache. It panics if the model does.
+func (d *Diagnosis) step(state, op int32) []int32 {
+	if d.branching != nil {
+		return d.branching.Steps(state, op)
+	}
+	if next, isLegal := d.tryer.Try(state, op); isLegal {
+		return []int32{next}
+	}
+	return nil
+}
+
+// Why returns the model's reason to refuse op in a state. It is "" if op is legal there, or if the model gives none.
+func (d *Diagnosis) Why(state, op int32) (why string) {
+	if !d.isSpent() || state == d.State() {
+		d.Work -= d.stepWork
+		d.guard(func() { why = spec.WhyRefused(d.Machine, state, op) })
+	}
+	return why
+}
+
+// Describe returns a state as text.
+func (d *Diagnosis) Describe(state int32) string { return spec.DescribeState(d.Machine, state) }
+
+// WasAccepted reports whether the model has accepted x in any state that was tried so far.
+func (d *Diagnosis) WasAccepted(x int32) bool { return d.accepted[x] }
+
+// guard calls ask, and reports whether the model got through it without failing.
+func (d *Diagnosis) guard(ask func()) (finished bool) {
+	defer func() {
+		switch cause := recover().(type) {
+		case nil:
+		case *spec.StepError:
+			if d.Failure == nil && !d.Stopped() {
+				d.Failure = cause
+			}
+			if d.IsProgram {
+				d.Work -= restartWork
+			}
+		default:
+			panic(cause)
+		}
+	}()
+	ask()
+	return true
+}
+
+func (d *Diagnosis) isSpent() bool { return d.Work <= 0 || d.Stopped() }
