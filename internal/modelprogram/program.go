@@ -14,6 +14,7 @@ import (
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/traits"
 )
 
 const describeRequest = `{"call":"describe"}` + "\n"
@@ -42,6 +43,8 @@ type Program struct {
 	unsettledSince time.Time
 	unrepeated     []string // with debug, the requests since the last call of Settle
 	failure        error    // how the program broke the protocol, or nil
+	// isReliedOn says that a verdict may rest on an answer that was used since the last call of Settle.
+	isReliedOn bool
 }
 
 // Connect asks a process to describe its model. command is its command line, for messages. With debug, Settle asks
@@ -114,6 +117,7 @@ func (p *Program) fail(request string, problem error) error {
 func (p *Program) step(ctx context.Context, step spec.RemoteStep) (next []string, why string, err error) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
+	p.isReliedOn = p.isReliedOn || !traits.HasOptionalSteps(ctx)
 	a, known := p.lookUp(step)
 	if !known {
 		batch := []question{p.newQuestion(step)}
@@ -156,6 +160,11 @@ func (p *Program) newQuestion(step spec.RemoteStep) question {
 
 // learn asks questions that are new, and remembers the answers. It keeps batch.
 func (p *Program) learn(ctx context.Context, batch []question) error {
+	if p.failure == nil && traits.HasOptionalSteps(ctx) {
+		defer p.forgive()
+	} else {
+		p.isReliedOn = true
+	}
 	if err := p.prepare(ctx); err != nil {
 		return err
 	}

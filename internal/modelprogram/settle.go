@@ -17,13 +17,14 @@ import (
 // settleInterval is how long answers stay unsettled while steps are asked for. It bounds the work of a restart.
 const settleInterval = 100 * time.Millisecond
 
-// Settle returns an error if the answers so far cannot be trusted.
+// Settle returns an error if the answers that a verdict may rest on cannot be trusted.
 func (p *Program) Settle() error {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if p.failure != nil {
+	if p.failure != nil || !p.isReliedOn {
 		return p.failure
 	}
+	p.isReliedOn = false
 	if err := p.settle(context.Background()); err != nil {
 		return err
 	}
@@ -70,6 +71,14 @@ func (p *Program) settle(ctx context.Context) error {
 	}
 	p.unsettled = p.unsettled[:0]
 	return nil
+}
+
+// forgive treats a failure in a step that no verdict needs like an interruption, so that the program is started again.
+func (p *Program) forgive() {
+	if p.failure != nil && p.connection.Restart != nil {
+		p.failure = nil
+		p.connection.interrupted.Store(true)
+	}
 }
 
 // restartIfKilled replaces a process whose step was interrupted. A verdict may still rest on its unsettled answers,

@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline/definitions"
+	"pinyon/internal/traits"
 )
 
 // ErrForgotten is why a violation that was found in a stream may have no counterexample.
@@ -72,7 +73,7 @@ func candidates(v *history.View, a *anomaly.Anomaly) [][]int32 {
 // same initial value as the check in.
 func reproduces(ctx context.Context, in *report.Input, d definitions.Set, text []byte) bool {
 	check := func(failFast bool) (*Result, error) {
-		return File(ctx, "-", Options{Parse: importers.Options{Stdin: bytes.NewReader(text)}, Definitions: d,
+		return File(traits.WithOptionalSteps(ctx), "-", Options{Parse: importers.Options{Stdin: bytes.NewReader(text)}, Definitions: d,
 			Engine: consistency.Options{Timeout: in.Budget.Time, FailFast: failFast}})
 	}
 	again, err := check(true)
