@@ -237,7 +237,7 @@ func TestFailureIsPinned(t *testing.T) {
 	if code := execute([]string{"check", path, "--model", "cas-register", "--init", "0", "--nil-read", "unknown", "-v"}, nil, &out, &errs); code != cli.ExitViolation {
 		t.Fatalf("exit %d: %s", code, errs.String())
 	}
-	for _, want := range []string{`op \d+ \(index 491\) cannot be placed`, `a legal order exists up to the return of .*\(index 478\)`} {
+	for _, want := range []string{`line 499 \(index 491\) cannot be placed`, `a legal order exists up to the return of .*\(index 478\)`} {
 		if !regexp.MustCompile(want).Match(out.Bytes()) {
 			t.Errorf("nothing matches %s in\n%s", want, out.String())
 		}

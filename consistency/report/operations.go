@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -13,13 +14,31 @@ import (
 // know an operation by the index of its completion.
 func (in *Input) imported() bool { return in.Format != "" && in.Format != "native" }
 
-// op names operation i: "op 245", and for an imported one "op 245 (index 491)".
+// op names operation i as a drawing does: "line 492", and for an imported one "line 492 (index 491)".
 func (in *Input) op(i int32) string {
-	s := fmt.Sprintf("op %d", in.Subject.ID(i))
+	s := in.place(i)
 	if index, ok := in.index(i); ok {
 		s += fmt.Sprintf(" (index %d)", index)
 	}
 	return s
+}
+
+// place cites operation i by its line, or by its id if it has no line of its own.
+func (in *Input) place(i int32) string {
+	s := in.Subject
+	var ops []anomaly.Op
+	for _, x := range []int32{i, i - 1, i + 1} {
+		if x < 0 || int(x) == s.View.N {
+			continue
+		}
+		origin, _ := s.Origin(x)
+		op := anomaly.Op{ID: s.ID(x), Line: origin.Line, Node: s.View.NodeName[s.View.Node[x]]}
+		if s.File != nil {
+			op.File = s.File(op.ID)
+		}
+		ops = append(ops, op)
+	}
+	return anomaly.Places(ops)[0]
 }
 
 // index is what the file calls the operation: the index of its completion, or

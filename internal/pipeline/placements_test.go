@@ -311,13 +311,13 @@ func TestPendingWritesInTheVerboseText(t *testing.T) {
 	}{
 		// The delete changes the key, so it needs revision 12 for itself.
 		{withOracle("etcd"), []string{
-			"places 3 pending writes, and leaves out 0.", "op 1 [put 2 (pending) on x] at log position 11\n",
-			"op 5 [put 3 (pending) on x] at log position 13 to 15\n",
-			"op 7 [put 4 (pending) on y] at log position 16 or later\n",
+			"places 3 pending writes, and leaves out 0.", "line 3 [put 2 (pending) on x] at log position 11\n",
+			"line 7 [put 3 (pending) on x] at log position 13 to 15\n",
+			"line 9 [put 4 (pending) on y] at log position 16 or later\n",
 		}},
 		{withOracle("none"), []string{
-			"op 1 [put 2 (pending) on x] between op 0 [put 1] and op 3 [get = 2]\n",
-			"op 7 [put 4 (pending) on y] before op 8 [get = 4]\n",
+			"line 3 [put 2 (pending) on x] between line 2 [put 1] and line 5 [get = 2]\n",
+			"line 9 [put 4 (pending) on y] before line 10 [get = 4]\n",
 		}},
 		{pinyon.Options{Key: new("y")}, []string{"places 1 pending write, and leaves out 0."}},
 	} {
