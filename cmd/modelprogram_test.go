@@ -34,7 +34,7 @@ func registerProgram() {
 		case mode == "hang" || q.F == "hang":
 			fmt.Fprintln(os.Stderr, "waiting for a lock")
 			time.Sleep(time.Hour)
-		case mode == "crash" || asked[lines.Text()]:
+		case mode == "crash" || mode == "needs-out" && q.Out == nil || asked[lines.Text()]:
 			fmt.Fprintln(os.Stderr, "cannot go on")
 			os.Exit(3)
 		default:

@@ -22,13 +22,21 @@ func (e *explainer) alongLog(p *spec.Part) *story {
 	if !lacksRoom && !e.reliesOnHints {
 		return nil
 	}
+	if !lacksRoom || !e.suitsPatterns() {
+		if s := e.diagnose(); s != nil {
+			if lacksRoom {
+				s.context = append(s.context, sentence(e.proof.Finding.Text))
+			}
+			return s
+		}
+	}
 	named := union(e.proof.Ops, []int32{e.stuck})
 	e.core = core{ops: e.v.Positions(), seeds: named, whole: true} // other keys occupy positions too
 	if !e.reliesOnHints {
 		e.widenUntilViolation(named)
 	}
-	s := e.endOfLongestOrder(p)
-	if p.Explain.State != "" && len(s.ops) == 1 {
+	s := e.endOfLongestOrder()
+	if p.Explain.State != "" {
 		s.conclusion += fmt.Sprintf(" The state is then %s.", Clip(p.Explain.State, quoted))
 	}
 	if lacksRoom {

@@ -16,6 +16,10 @@ type Anomaly struct {
 	Ops []Op `json:"operations"`
 	// Links are the reasons why one of Ops comes before another.
 	Links []Link `json:"links"`
+	// Facts and Causes are set if the violation is explained from the model's steps alone. A single cause is also the
+	// Conclusion, and several follow it.
+	Facts  *Facts  `json:"facts,omitempty"`
+	Causes []Cause `json:"causes,omitempty"`
 	// Context prepares the Conclusion, which is the one sentence to read.
 	Context    []string `json:"context"`
 	Conclusion string   `json:"conclusion"`

@@ -10,8 +10,8 @@ import (
 	"pinyon/engine/spec"
 )
 
-// A custom object may have parts. A stale read of one part has not missed the writes to another.
-func TestAStaleReadNamesAWriteThatMatters(t *testing.T) {
+// A custom object may have parts. A read of one part has not missed the writes to another.
+func TestACauseNamesAWriteThatMatters(t *testing.T) {
 	type pair struct{ x, y int }
 	model := spec.Model[pair, string, int]{
 		Name: "pair",
@@ -45,7 +45,9 @@ func TestAStaleReadNamesAWriteThatMatters(t *testing.T) {
 		t.Fatal(verdict, err)
 	}
 	a := (&anomaly.Case{Subject: subject, Level: level}).Explain(t.Context(), &verdict.Parts[0])
-	if !strings.Contains(a.Conclusion, "raise x") || a.Stale == nil || a.Stale.Versions != 1 {
-		t.Errorf("got %q: %s", a.Title, a.Conclusion)
+	// Nothing later shows whether the write was lost or the read was stale, so the title names neither.
+	if a.Name != anomaly.Impossible || len(a.Causes) != 2 || !strings.Contains(a.Causes[0].Text, `"raise x" (op 0) was`) ||
+		!strings.Contains(a.Causes[1].Text, "stale") {
+		t.Errorf("got %q: %v", a.Title, a.Causes)
 	}
 }

@@ -13,6 +13,10 @@
 // without its last operation. A replayed core may be trimmed further. It is then a violation of the same kind, but only
 // the verdict proves that the whole history is one. Transactions have patterns of their own.
 //
+// The patterns cannot know what the operations of a custom model do, and the states of a core are not the real ones.
+// So such a model gets the [Facts] of the whole history instead, and each [Cause] that a test confirms (diagnose.go).
+// So does any model if the search for a core would be too costly, as with many timeouts.
+//
 // Lost writes are a fact about the whole history, so they are looked for after the patterns. An initial value is
 // suggested only if the history passes with it, and no recorded operation accounts for it.
 //

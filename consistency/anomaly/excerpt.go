@@ -34,14 +34,33 @@ type excerpt struct {
 // in question, or else the place where the operation differs from the others.
 func (op *Op) Brief(n int) string {
 	if op.text.whole == "" {
-		return Clip(op.Text, n)
+		return excerpt{whole: op.Text, compact: op.Text, focus: -1}.shortenTo(n)
 	}
 	return op.text.shortenTo(n)
 }
 
-// shortenTo returns the text in at most n characters. A text with a focus gets the form "head...middle...", where
-// the middle is centered on the focus. Below 20 characters there is no room for that.
+// shortenTo returns the text in at most n characters. If it is an operation with a short result, the result stays.
 func (t excerpt) shortenTo(n int) string {
+	const minCall = 8
+	short := t.around(n)
+	at := strings.LastIndex(t.compact, " = ")
+	if at < 0 || short == t.whole || strings.HasSuffix(short, t.compact[at:]) {
+		return short
+	}
+	room := n - utf8.RuneCountInString(t.compact[at:])
+	if room < max(minCall, n/3) {
+		return short
+	}
+	call := excerpt{whole: t.compact[:at], compact: t.compact[:at], focus: t.focus}
+	if t.focus >= at {
+		call.focus = -1
+	}
+	return call.around(room) + t.compact[at:]
+}
+
+// around returns the text in at most n characters. A text with a focus gets the form "head...middle...", where
+// the middle is centered on the focus. Below 20 characters there is no room for that.
+func (t excerpt) around(n int) string {
 	switch {
 	case utf8.RuneCountInString(t.whole) <= n:
 		return t.whole
@@ -51,13 +70,16 @@ func (t excerpt) shortenTo(n int) string {
 	r := []rune(t.compact)
 	at := utf8.RuneCountInString(t.compact[:t.focus])
 	head := n / 4
+	if verb := slices.Index(r, ' '); verb > head && verb <= n/2 {
+		head = verb
+	}
 	middle := n - head - 2*len("...")
 	from := at - middle/2
 	for head > 0 && unicode.IsLetter(r[head-1]) && unicode.IsLetter(r[head]) && slices.Contains(r[:head], ' ') {
 		head-- // not in the middle of a name
 	}
 	switch {
-	case from <= n/4+3: // the focus is near the start
+	case from <= max(head, n/4)+3: // the focus is near the start
 		return string(r[:n-3]) + "..."
 	case from+middle >= len(r)-3: // the focus is near the end
 		return string(r[:head]) + "..." + string(r[wordStart(r, len(r)-middle-3, at):])

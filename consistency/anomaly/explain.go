@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
+	"pinyon/internal/traits"
 )
 
 // Case is a checked history. Only Subject is required; every other field makes
@@ -33,6 +34,7 @@ type Case struct {
 	start   string    // see initialAdvice
 	// hardWithoutHints is what HardWithoutHints reports.
 	hardWithoutHints bool
+	diagnoses        int // how many stories have come from diagnose
 }
 
 // Recording is what a history holds beyond its Subject.
@@ -66,7 +68,7 @@ type Recording struct {
 // Explain explains a part of the verdict that is a violation. If ctx ends, or the
 // memory of the check that it comes from runs out, it returns what it knows by then.
 func (c *Case) Explain(ctx context.Context, p *spec.Part) *Anomaly {
-	b, end := budget.Start(ctx, 0, 0, 0)
+	b, end := budget.Start(traits.WithOptionalSteps(ctx), 0, 0, 0)
 	defer end()
 	e := c.newExplainer(b, p)
 	s := e.tellWithinLimit(p)
@@ -99,6 +101,7 @@ type explainer struct {
 	*scope
 	c     *Case
 	ctx   context.Context
+	part  *spec.Part
 	key   string
 	proof spec.Proof
 	stuck int32   // where the search stopped; -1: not known
@@ -111,13 +114,12 @@ type explainer struct {
 	mayHaveMoreSevere, mayHaveSmallerCore bool
 	// reliesOnHints says that a check of a core is either decided at once or hopeless; see findRelianceOnHints.
 	reliesOnHints bool
-	// needsAllUpdates says that no smaller core was looked for.
-	needsAllUpdates bool
+	hasDiagnosed  bool
 }
 
 func (c *Case) newExplainer(b budget.Budget, p *spec.Part) *explainer {
 	c.budget = b
-	e := &explainer{c: c, ctx: b.Context(), key: cmp.Or(p.Key, p.Culprit), stuck: -1, work: maxWork}
+	e := &explainer{c: c, ctx: b.Context(), part: p, key: cmp.Or(p.Key, p.Culprit), stuck: -1, work: maxWork}
 	e.pool = c.ofOneModel(c.partOps(e.key, p.Ops), p)
 	if c.Finds != nil && slices.Contains(c.Subject.View.KeyName, "") {
 		e.pool = c.Subject.View.Positions() // an operation without a key may concern any
@@ -189,6 +191,11 @@ func (e *explainer) tell() (s *story) {
 	case e.bare:
 		return e.unnamed()
 	}
+	if !e.suitsPatterns() {
+		if s = e.diagnose(); s != nil {
+			return s
+		}
+	}
 	complete := func(s *story) *story {
 		if s == nil {
 			return nil
@@ -218,6 +225,11 @@ func (e *explainer) tell() (s *story) {
 	}
 	if s == nil || s.name == Impossible {
 		s = cmp.Or(e.sums(), s)
+	}
+	if (s == nil || s.name == Impossible) && e.isCustom() {
+		if diagnosed := e.diagnose(); diagnosed != nil {
+			return diagnosed
+		}
 	}
 	if s == nil {
 		s = e.unnamed()

@@ -23,7 +23,8 @@ func (c *Case) Holds(ctx context.Context, a *Anomaly) (level string, exact bool)
 	if c.Level.Name == "" || c.Level.IsEventual() || a.Name == NeverWritten || a.Name == FailedWrite {
 		return "", true
 	}
-	if c.hardWithoutHints {
+	// Where only the steps of the model are known, each weaker level costs far more than the verdict did.
+	if c.hardWithoutHints || a.Facts != nil && v.N > 2*MaxOps {
 		return "", false
 	}
 	if v.N > quick || v.N > quickSearch && spec.CapabilitiesOf(c.Subject.Machine(ctx, v, false)).Tokens == nil {

@@ -8,7 +8,6 @@ package anomaly
 
 import (
 	"context"
-	"fmt"
 
 	"pinyon/consistency"
 	"pinyon/engine/spec"
@@ -60,8 +59,9 @@ func (e *explainer) statesPerCheck(p *spec.Part) int64 {
 // tellWithinLimit returns the story of the part p.
 func (e *explainer) tellWithinLimit(p *spec.Part) *story {
 	c := e.c
-	if s := e.fromConfigurations(p); s != nil {
-		return s
+	// The patterns know nothing of deadlines, and each of their checks would cost as much as the sweep did.
+	if p.Explain != nil && p.Explain.Configurations != nil && e.stuck >= 0 && !p.NeedsNoExpiry {
+		return e.withoutPatterns()
 	}
 	if s := e.alongLog(p); s != nil {
 		return s
@@ -70,62 +70,30 @@ func (e *explainer) tellWithinLimit(p *spec.Part) *story {
 	if c.MaxWork == 0 || minChecks*stateWork*e.statesPerCheck(p) < int64(c.MaxWork-c.worked) {
 		s := e.tell()
 		e.addSupport(s)
-		if !c.overLimit() {
+		if !c.overLimit() || s.facts != nil {
 			return s
 		}
 	}
 	c.worked = c.MaxWork // the search for weaker levels would be as costly
+	return e.withoutPatterns()
+}
+
+// withoutPatterns returns a story that needs no search for a small core.
+func (e *explainer) withoutPatterns() *story {
+	if s := e.diagnose(); s != nil {
+		return s
+	}
 	e.core = core{ops: e.pool, seeds: e.suspects(), whole: true}
-	if e.stuck >= 0 && e.plain && e.proof.Kind == spec.ProofExhausted {
-		return e.endOfLongestOrder(p)
+	if e.stuck >= 0 && e.proof.Kind == spec.ProofExhausted {
+		return e.endOfLongestOrder()
 	}
 	return e.unnamed()
 }
 
-// endOfLongestOrder tells that the order in p.Explain cannot be continued with e.stuck.
-func (e *explainer) endOfLongestOrder(p *spec.Part) *story {
-	x, obstacle := e.stuck, int32(-1)
-	spec.Speculate(func() { obstacle = e.lastObstacle(p.Explain.Prefix) })
-	ops := []int32{x}
-	if obstacle >= 0 {
-		ops = []int32{obstacle, x}
-	}
-	s := e.newStory(Impossible, x, ops...)
-	s.linkInOrder()
-	s.conclusion = "No order explains all results. The longest legal order found cannot continue with " + s.ref(x) + "."
-	if obstacle >= 0 {
-		s.conclusion += fmt.Sprintf(" In that order, its result was last possible before %s.", s.ref(obstacle))
-	}
+// endOfLongestOrder tells only that the engine's longest order cannot be continued with e.stuck.
+func (e *explainer) endOfLongestOrder() *story {
+	s := e.newStory(Impossible, e.stuck, e.stuck)
+	s.conclusion = "No order explains all results. The longest legal order found cannot continue with " +
+		s.ref(e.stuck) + "."
 	return s
-}
-
-// lastObstacle replays order, which has positions in the whole history. It returns the operation of it before which
-// e.stuck was legal for the last time, or -1 if that was not among the last few.
-func (e *explainer) lastObstacle(order []int32) int32 {
-	const lookBack = 200
-	machine := spec.Deterministic(e.s.Machine(e.ctx, e.v, false))
-	key := e.v.Key[e.stuck]
-	var ops []int32
-	states := []int32{machine.Init(key)} // before each of ops, and after the last
-	for _, at := range order {
-		x := position(e.v.Ops, e.c.Subject.View.Ops[at])
-		if x < 0 || e.v.Key[x] != key {
-			continue
-		}
-		next, legal := machine.Step(states[len(ops)], x)
-		if !legal {
-			return -1
-		}
-		ops = append(ops, x)
-		states = append(states, next)
-	}
-	if _, legal := machine.Step(states[len(ops)], e.stuck); legal {
-		return -1 // it is not the state that rules it out
-	}
-	for i := len(ops) - 1; i >= max(0, len(ops)-lookBack); i-- {
-		if _, legal := machine.Step(states[i], e.stuck); legal {
-			return ops[i]
-		}
-	}
-	return -1
 }

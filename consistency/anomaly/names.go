@@ -15,6 +15,8 @@ const (
 	LostUpdate       Name = taxonomy.LostUpdate
 	LostWrite        Name = taxonomy.LostWrite
 	AppliedTwice     Name = taxonomy.AppliedTwice
+	AppliedInPart    Name = taxonomy.AppliedInPart
+	Rollback         Name = taxonomy.Rollback
 	NeverWritten     Name = taxonomy.NeverWritten
 	FailedWrite      Name = taxonomy.FailedWrite
 	FutureRead       Name = taxonomy.FutureRead

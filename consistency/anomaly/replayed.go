@@ -24,6 +24,9 @@ func (e *explainer) replayed() *story {
 		if spec.NamesAnomalies(r.base) {
 			return r.named()
 		}
+		if e.family == traits.Other { // the patterns below would only guess
+			return r.refused(Impossible)
+		}
 		patterns := []func() *story{r.oldState, r.failed, r.skipped, r.repeated}
 		switch {
 		case e.registers != nil && every(e.core.ops, func(u int32) bool { return !e.isUpdate(u) || e.registers.leaves[u] >= 0 }):
@@ -89,9 +92,6 @@ func (r *replay) tooLate() *story {
 // is the culprit.
 func (r *replay) missing(name Name, missed []int32, u int32, verdict string) *story {
 	s := r.story(name, missed, u)
-	if r.e.family == traits.Other {
-		r.sayWhy(s)
-	}
 	s.links = append(s.links, closing(r.x, u, "but "+fromName+" needs the state before "+toName))
 	s.conclusion = s.clause(r.e.hardLink(u, r.x)) + ", yet " + s.refAgain(r.x, u) + " " + verdict + "."
 	return s
@@ -103,7 +103,7 @@ func (r *replay) oldState() *story {
 	before := filter(missed, func(y int32) bool { return e.certain(y) && e.precedes(y, r.x) })
 	newer := filter(before, e.isWrite)
 	switch {
-	case len(missed) == 0 || e.family == traits.Other && e.isUpdate(r.x):
+	case len(missed) == 0:
 		return nil
 	case len(before) == 0 && e.isUpdate(r.x) && e.certain(missed[0]):
 		s := r.story(LostUpdate, missed, missed[0])
@@ -112,9 +112,6 @@ func (r *replay) oldState() *story {
 		return s
 	case len(before) == 0:
 		return nil
-	}
-	if e.family == traits.Other && e.registers == nil {
-		newer = r.ruleOutCulprit(newer, len(missed))
 	}
 	u := append(newer, before...)[0]
 	s := r.missing(StaleRead, missed, u, "saw an older state")
@@ -127,17 +124,6 @@ func (r *replay) oldState() *story {
 		s.sayUndrawn(len(without(union(newer), union(s.ops))), inWrites)
 	}
 	return s
-}
-
-// ruleOutCulprit returns those of the writes that each make the culprit impossible, or all if none does so alone. A
-// custom object may have parts that the culprit does not look at. The culprit was last possible before the final
-// operations of the order, of which there are missed.
-func (r *replay) ruleOutCulprit(writes []int32, missed int) []int32 {
-	lastGood := r.states[len(r.order)-missed]
-	if relevant := filter(writes, func(u int32) bool { return !r.fits(lastGood, u) }); len(relevant) > 0 {
-		return relevant
-	}
-	return writes
 }
 
 // added is the element that the update u names last in its input.
@@ -227,9 +213,6 @@ func (r *replay) unreachable() *story {
 // the reads after it are right again.
 func (r *replay) skipped() *story {
 	e := r.e
-	if e.family == traits.Other && e.isUpdate(r.x) {
-		return nil
-	}
 	lost := r.lostUpdates()
 	if lost == nil {
 		return nil
@@ -311,9 +294,6 @@ func (r *replay) lostUpdates() []int32 {
 
 // repeated fits a result that is right if one update happened twice.
 func (r *replay) repeated() *story {
-	if r.e.family == traits.Other && r.e.isUpdate(r.x) {
-		return nil
-	}
 	u := r.miscounted(2)
 	if u < 0 {
 		return nil

@@ -31,6 +31,8 @@ type story struct {
 	doubt      string // advice, unless there is a better suspicion
 	anyStart   bool   // no other initial state would explain it
 	stale      *Stale
+	facts      *Facts
+	causes     []Cause
 	bound      *Bound // its After is a position
 	// What to keep of a long text: the words of about, or where it differs from reason.
 	about, reason string
@@ -103,6 +105,8 @@ func (e *explainer) write(s *story) *Anomaly {
 	a := &Anomaly{Name: s.name, Code: s.code, Title: cmp.Or(s.title, Titled(s.name, s.code)), Key: e.key, Ops: []Op{}, Links: []Link{}, Faults: []Fault{},
 		Context: readable(s.context), Conclusion: history.Readable(s.conclusion), Stale: s.stale,
 		Needs: e.indexes(e.core.ops), InFlight: e.indexes(e.core.inFlight)}
+	a.Facts = s.facts
+	a.Causes = s.causes
 	if s.bound != nil {
 		a.Title += ": " + s.detail
 	} else if s.detail != "" {
@@ -149,6 +153,7 @@ func (e *explainer) write(s *story) *Anomaly {
 	}
 	a.Size = len(a.Needs)
 	switch {
+	case s.facts != nil: // they say how much of the history they cover
 	case s.cells == nil:
 		a.Omitted = e.omitted(a.Size, len(a.Ops))
 	case len(s.ops) > len(a.Ops): // the rest of the core only supplies values
@@ -189,7 +194,7 @@ func (e *explainer) omitted(size, shown int) string {
 	switch {
 	case size <= shown:
 		return ""
-	case e.core.whole && (e.reliesOnHints || e.needsAllUpdates):
+	case e.core.whole && e.reliesOnHints:
 		return fmt.Sprintf("Only some of the %d operations are shown, "+
 			"since a result may depend on all earlier updates.", size)
 	case e.core.whole:

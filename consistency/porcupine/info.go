@@ -200,12 +200,12 @@ func (li *LinearizationInfo) reportInput(h *engineHistory) (*report.Input, error
 	return in, nil
 }
 
-// pageExplanationWork limits the search for small counterexamples in Visualize to some tens of milliseconds.
+// pageExplanationWork limits the search for causes in Visualize to some tens of milliseconds.
 const pageExplanationWork = 12_000
 
 // Visualize writes the result of a check as one HTML page that needs no network. The texts come from the
-// Describe functions of model. For a violation, the page shows the longest legal order, and a small
-// counterexample if a brief search finds one. Printing info searches for longer.
+// Describe functions of model. For a violation, the page shows the longest legal order, and the cause
+// if a brief search finds one. Printing info searches for longer.
 func Visualize(model Model, info LinearizationInfo, output io.Writer) error {
 	model = model.withDescriptions()
 	info.model.DescribeOperation = model.DescribeOperation

@@ -53,34 +53,27 @@ func TestViolationCostsFewSteps(t *testing.T) {
 	if n := steps.Load(); n > 3*int64(len(ops)) {
 		t.Errorf("the page took %d steps for %d operations", n, len(ops))
 	}
-	for _, want := range []string{`cannot continue with "read -> 999"`, `last possible before "1000 -> nil"`} {
+	for _, want := range []string{`"read -> 999" (op 1999) cannot come next`, `if "1000 -> nil" (op 1998) was`} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)
 		}
 	}
-	if text := info.String(); !strings.Contains(text, `needs a state from before "1000 -> nil"`) {
+	if text := info.String(); !strings.Contains(text, `would have been right 1 write earlier, before op 1998`) {
 		t.Error(text)
 	}
 }
 
-// Whether the limit is reached early, midway or never, the page blames the write that was missed.
+// The page names the write that a read missed, however long the history is.
 func TestPageNamesTheMissedWrite(t *testing.T) {
 	var steps atomic.Int64
-	m, proved := countedRegister(&steps), 0
-	sizes := []int{2, 4, 8, 16, 32, 64, 128, 256}
-	for _, n := range sizes {
+	m := countedRegister(&steps)
+	for _, n := range []int{2, 4, 8, 16, 32, 64, 128, 256} {
 		_, info := CheckOperationsVerbose(m, staleAfter(n), 0)
-		page, write := pageOf(t, m, info), fmt.Sprintf(`before "%d -> nil"`, n)
-		if strings.Contains(page, "needs a state from "+write) {
-			proved++
-		} else if !strings.Contains(page, "last possible "+write) {
+		want := fmt.Sprintf(`if "%d -> nil" (op %d) was acknowledged but never applied`, n, 2*n-2)
+		if !strings.Contains(pageOf(t, m, info), want) {
 			t.Errorf("%d writes: the page does not blame the last", n)
 		}
 	}
-	if proved == 0 || proved == len(sizes) {
-		t.Errorf("%d of %d pages have a small counterexample", proved, len(sizes))
-	}
-	t.Logf("%d of %d pages have a small counterexample", proved, len(sizes))
 }
 
 // The search in call order never gets past 24 concurrent writes, so the engine must say where the violation is.
@@ -117,7 +110,7 @@ func TestPageBeginsNoHopelessExplanation(t *testing.T) {
 	if n := steps.Load(); got != Illegal || n > 3*int64(len(ops)) {
 		t.Errorf("%s, and the page took %d steps for %d operations", got, n, len(ops))
 	}
-	if want := `cannot continue with "read -> 500"`; !strings.Contains(page, want) {
+	if want := `"read -> 500" (op 1012) cannot come next`; !strings.Contains(page, want) {
 		t.Errorf("the page lacks %q", want)
 	}
 }

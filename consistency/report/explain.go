@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -14,6 +13,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/traits"
 )
 
 // maxExplained is how many violations of a history JSON and JUnit explain.
@@ -77,7 +77,8 @@ func (in *Input) timeToExplain() time.Duration {
 func (x *explanations) spend(ctx context.Context, most time.Duration, f func(ctx context.Context)) {
 	x.Lock()
 	defer x.Unlock()
-	b, end := budget.Start(cmp.Or(ctx, context.Background()), max(min(most, x.left), time.Nanosecond), 0, x.memory)
+	ctx = traits.WithOptionalSteps(cmp.Or(ctx, context.Background()))
+	b, end := budget.Start(ctx, max(min(most, x.left), time.Nanosecond), 0, x.memory)
 	defer end()
 	start := time.Now()
 	f(b.Context())
@@ -109,6 +110,14 @@ func (in *Input) Anomaly(p *spec.Part) (a *anomaly.Anomaly) {
 		}
 	})
 	return a
+}
+
+// DoubtModel adds a warning or a notice to a pass or an unknown that a mistake in a custom model would account for.
+func (in *Input) DoubtModel() {
+	if in.Subject != nil && in.Verdict != nil {
+		c := anomaly.Case{Subject: in.Subject, Level: in.CheckedLevel}
+		c.DoubtModel(cmp.Or(in.Context, context.Background()), in.Verdict)
+	}
 }
 
 // FirstViolation returns the part that reports lead with, or nil.
@@ -158,7 +167,7 @@ func (in *Input) Headline(p *spec.Part) string {
 const passesAtWeaker = "The history does pass at "
 
 // StillHolds is a sentence about the strongest level that a history with a
-// violation keeps, or that says that the search for one stopped early, or "".
+// violation keeps, or "" if short checks find none.
 func (in *Input) StillHolds() string {
 	first := in.FirstViolation()
 	a := in.Anomaly(first)
@@ -180,9 +189,7 @@ func (in *Input) StillHolds() string {
 				return
 			}
 			switch level, exact := x.of.Holds(ctx, a); {
-			case level == "" && exact:
 			case level == "":
-				x.holds = in.noLevelFound(ctx)
 			case len(in.Oracles) > 0:
 				x.holds = in.holdsWithoutHints(ctx, x, first, level)
 			case exact && !x.of.HoldsAlone(ctx, level):
@@ -197,19 +204,20 @@ func (in *Input) StillHolds() string {
 	return x.holds
 }
 
-// noLevelFound is the sentence for a search for a weaker level that stopped early. It is "" after an interrupt, and
-// where there is no command line that could take the flag.
-func (in *Input) noLevelFound(ctx context.Context) string {
-	if in.Repeat == "" || errors.Is(ctx.Err(), context.Canceled) {
-		return ""
-	}
-	return "Pinyon could not quickly tell which weaker levels hold; use --level all to find out."
-}
-
-// sentences are those of an anomaly in reading order: the conclusion last, but for
+// sentences are those of an anomaly in reading order: the conclusion last, but for the causes that it announces, and
 // what to do about it.
 func sentences(a *anomaly.Anomaly) []string {
-	return slices.DeleteFunc(slices.Concat([]string{a.Omitted}, a.Context, []string{a.Conclusion}, a.Advice), func(s string) bool { return s == "" })
+	list := []string{a.Omitted}
+	if a.Facts != nil {
+		list = append(list, a.Facts.OtherStatesSentence())
+	}
+	list = append(append(list, a.Context...), a.Conclusion)
+	for _, cause := range a.Causes {
+		if cause.Text != a.Conclusion {
+			list = append(list, "- "+cause.Text)
+		}
+	}
+	return slices.DeleteFunc(append(list, a.Advice...), func(s string) bool { return s == "" })
 }
 
 // explain is the explanation of a part in lines; a is nil beyond maxExplained.
@@ -220,7 +228,7 @@ func (in *Input) explain(p *spec.Part, a *anomaly.Anomaly) []string {
 	if a == nil {
 		return readable(in.searchView(p, false))
 	}
-	return append(draw(a, defaultWidth, false), sentences(a)...)
+	return slices.Concat(draw(a, defaultWidth, false), factLines(a, maxWidth), sentences(a))
 }
 
 // reason is what is wrong with a part, in a few words.

@@ -149,6 +149,13 @@ func (t *text) violation(p *spec.Part) {
 	for _, l := range draw(a, cmp.Or(t.o.Width, defaultWidth+2)-2, t.o.Color) {
 		t.painted("  " + l)
 	}
+	for _, l := range factLines(a, cmp.Or(t.o.Width, maxWidth+2)-2) {
+		if strings.HasPrefix(l, " ") { // a row of the table
+			t.painted("  " + l)
+		} else {
+			t.wrapped("  ", l)
+		}
+	}
 	for _, s := range sentences(a) {
 		if t.o.Verbose || !strings.HasPrefix(s, secondProblem) {
 			t.wrapped("  ", s)

@@ -73,7 +73,7 @@ func (in *Input) strongestIsolationSentence(ctx context.Context) string {
 		return ""
 	case ladder.Strongest == nil && ladder.Rungs[len(ladder.Rungs)-1].Kind != spec.Violation:
 		// No level is known to hold, but not even the weakest, which is the last, is known to fail.
-		return in.noLevelFound(ctx)
+		return ""
 	case ladder.Strongest == nil:
 		return "No isolation level holds."
 	}

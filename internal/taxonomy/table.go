@@ -15,6 +15,8 @@ const (
 	LostUpdate       = "lost update"
 	LostWrite        = "lost write"
 	AppliedTwice     = "update applied twice"
+	AppliedInPart    = "update applied in part"
+	Rollback         = "rollback"
 	NeverWritten     = "value nobody wrote"
 	FailedWrite      = "read of a failed write"
 	AbortedRead      = "aborted read"
@@ -54,10 +56,14 @@ var Table = []Kind{
 	{Name: LostUpdate, Breaks: "linearizable", By: Paths,
 		Meaning: "An update built on a state that another had replaced, or left no trace."},
 	{Name: LostWrite, Breaks: "regular", By: Losses,
-		Meaning: "An acknowledged append is missing, and no later result has it; in a " +
+		Meaning: "An acknowledged write is missing, and no later result has it; in a " +
 			"register, a later update built on the value before the write, or the settled reads lack it."},
 	{Name: AppliedTwice, Breaks: "linearizable", By: Replay,
 		Meaning: "A result fits only if one update is counted twice."},
+	{Name: AppliedInPart, Breaks: "linearizable", By: Replay,
+		Meaning: "Some calls always show the effect of an update, and others never do."},
+	{Name: Rollback, Breaks: "regular", By: Replay,
+		Meaning: "The object went back to an earlier state, and carried on from there."},
 	{Name: NeverWritten, Breaks: AnyLevel, By: Values,
 		Meaning: "No update wrote the value, and it is not the initial one."},
 	{Name: FailedWrite, Breaks: AnyLevel, By: Values,

@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/traits"
 )
 
 // task is one part to decide: some operations of the view, by position.
@@ -49,6 +50,8 @@ func (c *checker) decide(b budget.Budget, t task) (o plan.Outcome, err error) {
 		told := o.Later.Explain != nil || o.Proof != nil && o.Proof.Kind == spec.ProofPattern
 		// The prefixes are checked without deadlines.
 		o.Later.Costly = o.Later.Costly || !o.NeedsNoExpiry && slices.ContainsFunc(rules.Hard, order.IsExpiry)
+		// A prefix hides the results of the calls in flight, and a custom model is explained from its real states.
+		o.Later.Costly = o.Later.Costly || o.Later.Explain != nil && c.isCustom(b, view)
 		if o.Kind == spec.Violation && told && !o.Later.Costly && c.level.Prefix && c.opts.Oracles == nil && !c.opts.Mute {
 			// A cut hides results, which a model need not expect if every operation has one.
 			spec.Speculate(func() { c.firstBadReturn(b, t, view, &o.Part, o.Later.Stuck) })
@@ -68,6 +71,11 @@ func (c *checker) decide(b budget.Budget, t task) (o plan.Outcome, err error) {
 	o.Translate(func(x int32) int32 { return t.keep[x] })
 	o.Key, o.Later, o.Elapsed = t.key, plan.Later{}, time.Since(start)
 	return o, nil
+}
+
+// isCustom reports whether the model of v belongs to no known family, and does not name its own anomalies.
+func (c *checker) isCustom(b budget.Budget, v *history.View) bool {
+	return c.subject.TraitsFor(v).Family == traits.Other && !spec.NamesAnomalies(c.subject.Machine(b.Context(), v, false))
 }
 
 // runEngine tells the engine what the level and the model allow it to do.

@@ -43,6 +43,8 @@ type article struct {
 	Kind                  spec.Kind
 	Headline, Title, Lead string
 	Context, Notes        []string // above and below the drawing
+	Causes                []string // if there are several
+	Trace                 *trace
 	Extent                []string // when the anomaly began, and whether it ended
 	Core                  []coreRow
 	Faults                string
@@ -121,6 +123,10 @@ func (b builder) article(p *spec.Part, s *scene) article {
 	t.Headline, t.Title, t.Lead = l.Long(b.in.Headline(p)), l.Short(capital(a.Title)), l.Long(a.Conclusion)
 	t.Context, t.Repeat = l.Sentences(a.Context...), l.Long(b.in.RepeatOf(p))
 	t.Notes = l.Sentences(slices.Concat([]string{a.Omitted}, a.Advice, []string{b.in.StillHolds()})...)
+	t.Trace = b.trace(a.Facts)
+	if len(a.Causes) > 1 {
+		t.Causes = l.Sentences(algo.Map(a.Causes, func(c anomaly.Cause) string { return c.Text })...)
+	}
 	if p == b.in.FirstViolation() {
 		t.Extent = l.Sentences(b.in.ExtentSentences()...)
 	}

@@ -8,6 +8,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/traits"
 )
 
 // stepping is a stretch of the order that the checker found: the start of a
@@ -132,7 +133,7 @@ func (r *run) seenBy(p *spec.Part, ops []int32) ([]int32, *history.View) {
 
 // machine returns the model under the level that was checked.
 func (r *run) machine(view *history.View) (m spec.Machine, err error) {
-	m = r.in.Subject.Machine(context.Background(), view, false)
+	m = r.in.Subject.Machine(traits.WithOptionalSteps(context.Background()), view, false)
 	if over := r.in.CheckedLevel.Validity.Over; over != nil {
 		if m, err = over(m, view); err != nil {
 			return nil, err

@@ -14,7 +14,6 @@ import (
 	"testing"
 
 	"pinyon"
-	"pinyon/internal/modelprogram"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/simulated"
 )
@@ -67,21 +66,7 @@ func kvProgram(t *testing.T, keys string, requests io.Reader, replies io.Writer)
 
 // startKV runs kvProgram until the test ends.
 func startKV(t *testing.T, keys string) pinyon.Definitions {
-	requests, stdin := io.Pipe()
-	stdout, replies := io.Pipe()
-	go kvProgram(t, keys, requests, replies)
-	p, err := modelprogram.Connect(modelprogram.Process{
-		Stdin: stdin, Stdout: stdout, Stop: func() string { return "" }, Stderr: &modelprogram.Tail{},
-	}, "kv", false)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := p.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	return pinyon.Definitions{Model: p.Entry()}
+	return startProgram(t, func(requests io.Reader, replies io.Writer) { kvProgram(t, keys, requests, replies) })
 }
 
 // swapsAValueForItself reports whether a history has a compare-and-set whose two values are equal.

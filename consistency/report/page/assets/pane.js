@@ -78,7 +78,8 @@ function drawSteps() {
   const { steps, skipped, total } = order, held = steps.filter(s => !s.refused).length;
   $("order-title").textContent = order.title + (scene().key && " for key " + fit(scene().key, 200));
   html($("order-title"), "span", held < total ? ` (steps ${count(skipped + 1)} to ${count(skipped + held)} of ${count(total)})` : "", "soft");
-  const room = Math.max(2, Math.floor(widthOf($("order")) / 155)), first = clamp(view.step - (room >> 1), 0, steps.length - room);
+  const stepWidth = steps.some(s => (s.text ?? data.ops[s.at].text).length > 30) ? 250 : 155;
+  const room = Math.max(2, Math.floor(widthOf($("order")) / stepWidth)), first = clamp(view.step - (room >> 1), 0, steps.length - room);
   const keyed = steps.some(s => data.ops[s.at].key !== data.ops[steps[0].at].key);
   $("steps").replaceChildren();
   steps.slice(first, first + room).forEach((s, k) => {

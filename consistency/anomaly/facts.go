@@ -1,0 +1,231 @@
+package anomaly
+
+// This file states the facts of a diagnosis: the last steps of the longest legal order, the state to which they lead,
+// and the results that the model refuses there.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/consistency/anomaly/internal/repair"
+	"pinyon/consistency/anomaly/internal/statetext"
+	"pinyon/engine/history"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+)
+
+// Facts describe the end of the longest legal order that was found for one object. The order begins with the history,
+// and each completed operation in it has its recorded result.
+type Facts struct {
+	// The order has Explained of the object's Results, which are its completed operations.
+	Explained int `json:"explained"`
+	Results   int `json:"results"`
+	// Steps are the last steps of the order that change the state, and other steps that seem to matter.
+	Steps []Step `json:"steps"`
+	// State is the state after the order. A large one is shortened.
+	State string `json:"state"`
+	// Refused are operations that may come next, but whose results are impossible in State.
+	Refused []Step `json:"refused"`
+	// OtherStates are examples of states in which other legal orders meet the first of Refused, and refuse it too. Each
+	// is given by its differences from State.
+	OtherStates []string `json:"other_states,omitempty"`
+
+	_ struct{}
+}
+
+// Step is an operation in Facts.
+type Step struct {
+	Op    Op     `json:"operation"`
+	Place string `json:"place"` // "line 7"
+	// Note says what the step changed or, if it is refused, why. The latter may be "".
+	Note string `json:"note"`
+	// Omitted counts the changes of the state between this step and the next that is listed.
+	Omitted int `json:"omitted,omitempty"`
+
+	_ struct{}
+}
+
+// StepsSentence introduces the Steps.
+func (f *Facts) StepsSentence() string {
+	length := fmt.Sprintf("The longest legal order found explains %s of the %s results",
+		phrase.Number(f.Explained), phrase.Number(f.Results))
+	switch {
+	case f.Explained == 0:
+		return "No result can come first."
+	case len(f.Steps) == 0:
+		return length + ", and never changes the state."
+	}
+	return length + ". It ends with these changes:"
+}
+
+// OtherStatesSentence lists the OtherStates, or is "".
+func (f *Facts) OtherStatesSentence() string {
+	if len(f.OtherStates) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("In other orders the state differs, but %s is refused too: (%s).",
+		f.Refused[0].Place, strings.Join(f.OtherStates, ") or ("))
+}
+
+// How much of the facts is shown.
+const (
+	shownChanges   = 4
+	shownRelevant  = 8
+	shownRefusals  = 5
+	maxStateLength = 200
+	// examinedSteps is how many of the last steps are looked at closely.
+	examinedSteps = 150
+)
+
+// focus tells the steps that seem to bear on the culprit. It only chooses what is shown, and what is tested first.
+type focus struct {
+	*diagnosis
+	// notes says why each of Refused is refused. words has what the culprit and its note mention.
+	notes []string
+	words statetext.Words
+	// isDecisive has the examined changes after which the model says something else about the culprit than before.
+	isDecisive map[int32]bool
+}
+
+func (d *diagnosis) newFocus() *focus {
+	f := &focus{diagnosis: d, words: statetext.Words{}, isDecisive: map[int32]bool{}}
+	f.notes = algo.Map(d.Refused[:min(len(d.Refused), shownRefusals)], d.noteOnRefusal)
+	x := d.Refused[0]
+	_, operands, _ := strings.Cut(d.e.s.Text(d.culprit()), " ")
+	f.words.Add(operands)
+	f.words.Add(f.notes[0])
+	reason := d.Why(d.State(), x)
+	for _, step := range slices.Backward(d.Steps[max(0, len(d.Steps)-examinedSteps):]) {
+		if !step.Changes() {
+			continue
+		}
+		earlier := "it is legal"
+		if len(d.Next(step.Before, x)) == 0 {
+			earlier = d.Why(step.Before, x)
+		}
+		f.isDecisive[step.Op] = earlier != reason
+		reason = earlier
+	}
+	return f
+}
+
+func (f *focus) isRelevant(step repair.Step) bool {
+	return f.isDecisive[step.Op] || f.words.OccurIn(f.e.s.Text(f.e.pool[step.Op]))
+}
+
+// noteOnRefusal returns the model's reason to refuse x at the end of the order. If there is none, it tells what the
+// call does there with the right result, or is "".
+func (d *diagnosis) noteOnRefusal(x int32) string {
+	if why := d.Why(d.State(), x); why != "" {
+		return why
+	}
+	if next := d.Next(d.State(), d.Unanswered(x)); len(next) == 1 && next[0] != d.State() {
+		return "the model's own step would be: " + d.change(d.State(), next[0])
+	}
+	return ""
+}
+
+func (d *diagnosis) change(before, after int32) string {
+	if before == after {
+		return "no change"
+	}
+	return cmp.Or(statetext.Summary(d.Describe(before), d.Describe(after)), "a change that the state's text does not show")
+}
+
+// otherStates returns Facts.OtherStates. It prefers the states whose differences are quickest to read.
+func (d *diagnosis) otherStates() (differences []string) {
+	states := algo.Map(d.OtherStates(d.Refused[0], sampleSize), d.Describe)
+	if e := d.e; e.stuck == d.culprit() && len(e.hints.Hard) == 0 { // with hints, a sweep allows too many orders
+		configurations := e.part.Explain.Configurations
+		for _, c := range configurations[:min(len(configurations), sampleSize)] {
+			states = append(states, c.State)
+		}
+	}
+	for _, state := range states {
+		difference := history.Readable(statetext.Summary(d.Describe(d.State()), state))
+		if difference != "" && len(difference) <= 2*quoted && !slices.Contains(differences, difference) {
+			differences = append(differences, difference)
+		}
+	}
+	algo.SortStableFunc(differences, func(a, b string) int { return len(a) - len(b) })
+	if len(differences) > 1 && len(differences[1]) <= quoted/2 {
+		return differences[:2]
+	}
+	return differences[:min(len(differences), 1)]
+}
+
+// chooseSteps returns the indexes of the Steps to show. If no cause is known, the reader has to find it. It probably
+// lies after the last right answer to the culprit's call, so that answer is shown, with the relevant changes since.
+func (d *diagnosis) chooseSteps(f *focus, fits []repair.Fit) (shown []int32) {
+	const maxLookBack = 2000
+	blamed := blamedBy(fits)
+	call := d.CallText(d.Refused[0])
+	changes := 0
+	relevant := 0
+	isSearching := !slices.ContainsFunc(fits, explainsState)
+	for at, step := range slices.Backward(d.Steps) {
+		distance := len(d.Steps) - at
+		isSearching = isSearching && distance <= maxLookBack
+		switch {
+		case step.Changes() && changes < shownChanges:
+			changes++
+		case isSearching && step.Changes() && relevant < shownRelevant && f.isRelevant(step):
+			relevant++
+		case isSearching && !step.Changes() && d.e.completed(d.e.pool[step.Op]) && d.CallText(step.Op) == call:
+			// One that overlaps the culprit may have been moved before the fault.
+			isSearching = !d.e.precedes(d.e.pool[step.Op], d.culprit())
+		case len(d.Steps) > MaxOps/2 && !slices.Contains(blamed, step.Op):
+			continue
+		}
+		shown = append(shown, int32(at))
+	}
+	slices.Reverse(shown)
+	return shown
+}
+
+func (d *diagnosis) facts(s *story, f *focus, shown []int32, otherStates []string) *Facts {
+	facts := &Facts{Steps: []Step{}, OtherStates: otherStates}
+	facts.Explained, facts.Results = d.Explained()
+	s.reason = history.Readable(f.notes[0])
+	stepOf := func(x int32, note string) Step {
+		op := describe(d.e.s, d.e.pool[x], false)
+		op.text = s.excerpt(op.Text)
+		return Step{Op: op, Place: d.placeOf(op), Note: s.excerpt(note).shortenTo(4 * quoted)}
+	}
+	for i, at := range shown {
+		step := stepOf(d.Steps[at].Op, d.change(d.Steps[at].Before, d.Steps[at].After))
+		if i+1 < len(shown) {
+			step.Omitted = algo.Count(d.Steps[at+1:shown[i+1]], repair.Step.Changes)
+		}
+		facts.Steps = append(facts.Steps, step)
+	}
+	for i, note := range f.notes {
+		facts.Refused = append(facts.Refused, stepOf(d.Refused[i], note))
+	}
+	facts.State = history.Readable(statetext.Shorten(d.Describe(d.State()), f.words, maxStateLength))
+	return facts
+}
+
+// chooseCitations makes the sentences name operations as the drawing of the given ones does.
+func (d *diagnosis) chooseCitations(drawn []int32) {
+	ops := algo.Map(drawn, func(x int32) Op { return describe(d.e.s, x, false) })
+	d.citesIDs = strings.HasPrefix(Places(ops)[0], "op ")
+}
+
+func (d *diagnosis) placeOf(op Op) string {
+	if d.citesIDs {
+		op.Line = 0
+	}
+	return Places([]Op{op})[0]
+}
+
+func (d *diagnosis) place(x int32) string { return d.placeOf(describe(d.e.s, d.e.pool[x], false)) }
+
+// cite names x in a sentence, with its place.
+func (d *diagnosis) cite(x int32) string { return d.citeOp(describe(d.e.s, d.e.pool[x], false)) }
+
+func (d *diagnosis) citeOp(op Op) string {
+	return quote(op.Brief(quoted*3/2)) + " (" + d.placeOf(op) + ")"
+}

@@ -1,0 +1,92 @@
+package anomaly_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"pinyon"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+type rosterCall struct {
+	Op string
+	ID int
+}
+
+// rosterHistory has members join, two at a time, and counts them. One join times out, and takes effect.
+func rosterHistory() *history.Of[rosterCall, int] {
+	h := &history.Of[rosterCall, int]{}
+	for i := range 30 {
+		op := history.Op[rosterCall, int]{Process: i, In: rosterCall{"join", i}, Outcome: history.OK}
+		op.Invoke = int64(i / 3 * 20)
+		if i%3 == 2 {
+			op.In = rosterCall{Op: "count"}
+			op.Out = (i + 1) / 3 * 2
+			op.Invoke += 10
+		}
+		op.F = op.In.Op
+		op.Return = op.Invoke + 5
+		if i == 9 {
+			op.Outcome = history.Info
+			op.Return = history.Never
+		}
+		h.Ops = append(h.Ops, op)
+	}
+	return h
+}
+
+// roster returns the model of a set, with one of the usual mistakes or none.
+func roster(mistake string) pinyon.Model[[]int, rosterCall, int] {
+	step := func(members []int, c rosterCall, out *int) ([]int, bool) {
+		switch {
+		case c.Op == "count":
+			return members, mistake != "name" && (out == nil || *out == len(members) || mistake == "result")
+		case mistake == "order":
+			return append(members, c.ID), true
+		}
+		return slices.Sorted(slices.Values(append(members, c.ID))), out != nil || mistake != "pending"
+	}
+	return pinyon.Model[[]int, rosterCall, int]{
+		Name: "roster",
+		Step: step,
+		Init: func() []int { return nil },
+	}
+}
+
+func TestEachMistakeInAModelIsNamedAndNoOther(t *testing.T) {
+	doubts := map[string]string{
+		"pending": "refused every pending",
+		"name":    `refused every call of "count"`,
+		"result":  "seems to accept any result",
+		"order":   "differ only in the order of a list",
+	}
+	for _, c := range []struct {
+		mistake   string
+		wrongRead int // the index of a count that is too high, or 0
+		maxStates int64
+		want      spec.Kind
+	}{
+		{"pending", 0, 0, pinyon.Violation},
+		{"name", 0, 0, pinyon.Violation},
+		{"result", 0, 0, pinyon.Consistent},
+		{"order", 29, 5, pinyon.Unknown},
+		{"", 0, 0, pinyon.Consistent},
+		{"", 2, 0, pinyon.Violation},
+		{"", 29, 0, pinyon.Violation},
+		{"", 29, 5, pinyon.Unknown},
+	} {
+		h := rosterHistory()
+		h.Ops[c.wrongRead].Out += 100 * c.wrongRead
+		r, err := pinyon.Check(t.Context(), h, roster(c.mistake), pinyon.Options{MaxStates: c.maxStates})
+		if err != nil || r.Kind != c.want {
+			t.Fatal(c, r, err)
+		}
+		for mistake, words := range doubts {
+			if strings.Contains(r.String(), words) != (mistake == c.mistake) {
+				t.Errorf("%v: wrong about %q:\n%v", c, words, r)
+			}
+		}
+	}
+}
