@@ -75,9 +75,15 @@ func (p *Program) settle(ctx context.Context) error {
 
 // forgive treats a failure in a step that no verdict needs like an interruption, so that the program is started again.
 func (p *Program) forgive() {
-	if p.failure != nil && p.connection.Restart != nil {
-		p.failure = nil
-		p.connection.interrupted.Store(true)
+	if p.failure == nil || p.connection.Restart == nil {
+		return
+	}
+	p.failure = nil
+	p.connection.interrupted.Store(true)
+	if !p.isReliedOn { // the unsettled answers need not be asked for again, if they are forgotten
+		p.unsettled = nil
+		clear(p.recent)
+		p.older = nil
 	}
 }
 

@@ -21,5 +21,17 @@ func init() {
 			`e.addSupport(s)`, ``),
 		endToEnd("TestInitialValueHidesNoBug", "A result that an operation explains suggests no initial value.",
 			"explain.go", ` || s.pointsToRecordedOperation()`, ``),
+		ofRepairs("A failed write takes effect only after its call.", "kinds.go",
+			`return s.d.FailedCalls[s.Op] <= now`, `return true`),
+		ofRepairs("An expired write is not among the facts.", "tree.go",
+			`return at.lastCalled < 0 || `, `return true || `),
+		ofRepairs("Only calls that overlap are in a race.", "trials.go",
+			` && v.Call[x] <= v.Ret[rival] && v.Call[rival] <= v.Ret[x]`, ``),
 	})
+}
+
+// ofRepairs returns a mutation of the package that tests causes for custom models.
+func ofRepairs(name, file, from, to string) mutation {
+	return by("models/internal/laws", "TestExplanationsOfCustomModelsAreTrue", name,
+		"consistency/anomaly/internal/repair/"+file, from, to)
 }
