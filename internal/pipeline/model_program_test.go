@@ -1,4 +1,4 @@
-package pinyon_test
+package pipeline_test
 
 import (
 	"errors"
@@ -14,12 +14,12 @@ func TestCheckFileWithAProgram(t *testing.T) {
 	if _, err := exec.LookPath("python3"); err != nil {
 		t.Skip("needs Python 3:", err)
 	}
-	program, err := pinyon.StartModelProgram("python3", "testdata/programs/permits.py")
+	program, err := pinyon.StartModelProgram("python3", "../../testdata/programs/permits.py")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer program.Close()
-	const path = "testdata/programs/permits.jsonl"
+	const path = "../../testdata/programs/permits.jsonl"
 	options := pinyon.Options{Model: program.Name()}
 	r, err := pinyon.CheckFile(t.Context(), path, options)
 	if err != nil || r.Kind != pinyon.Violation || !strings.Contains(r.String(), "acquire cat = true") {
