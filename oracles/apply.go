@@ -94,6 +94,7 @@ func (d *document) asksReads() bool {
 func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 	var p *places
 	var c *order.Clock
+	var bounds []int64
 	if d.orderBy != nil {
 		p = newPlaces(d.orderBy, n.View)
 		c = p.clock(r)
@@ -105,6 +106,9 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 		}
 		if d.design.idleWrites == idleUnseen {
 			n.dropRewrites(c)
+		}
+		if d.design.reads == readsAtLeast {
+			bounds = n.takeOffBounds(c)
 		}
 	}
 	switch {
@@ -143,8 +147,15 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 		// An order.Numbering has one sequence for all keys, or one for each. A shard's is at least one for each.
 		n.weaken(c, p, d.allKeys && n.shard == nil, d.isUnique(d.orderBy), r)
 	}
+	if bounds != nil {
+		n.putBackBounds(c, bounds)
+	}
 	c.Within = n.limit(n.View, c.Within)
-	add(r, d.orderBy.soft, d.label("order_by"), c)
+	if d.design.reads == readsExact {
+		r.AddPositions(d.label("order_by"), c, n.exactPositions(p, c))
+	} else {
+		add(r, d.orderBy.soft, d.label("order_by"), c)
+	}
 	return withReads
 }
 

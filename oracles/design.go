@@ -36,13 +36,15 @@ const (
 // restartAtLowest is the form of deletesRestart that a check tries unasked, and then records in its proof.
 const restartAtLowest = deletes + "=restart-lowest"
 
-var designSettings = []string{idleWrites, deletes, positions}
+var designSettings = []string{idleWrites, deletes, positions, readsSetting}
 
 // design says how a store numbers its writes. An empty field has not been stated.
 type design struct {
 	idleWrites, deletes string
 	// positions is shared unless it is stated, and so has no alternatives that a check would try.
 	positions string
+	// reads is ordered unless it is stated. It has no alternatives either.
+	reads string
 	// putsCount qualifies idleSame: a write that stores a value gets a new number even if it is the same value, as in
 	// etcd.
 	putsCount bool
@@ -95,6 +97,8 @@ func (d *document) choices(setting string) []string {
 		return []string{deletesContinue}
 	case setting == deletes:
 		return []string{deletesContinue, deletesRestart, deletesZero}
+	case setting == readsSetting && d.positionsReads():
+		return []string{readsExact, readsOrdered, readsAtLeast}
 	case setting == positions && d.whyNoGaps() != "":
 		return []string{positionsShared}
 	case setting == positions:
@@ -127,6 +131,8 @@ func (d *document) oracle(base order.Oracle) order.Oracle {
 				if value == deletesRestart && d.design.neverRestarts { // only the number of an absent key can fall
 					stated.design.deletes = deletesZero
 				}
+			case readsSetting:
+				stated.design.reads = value
 			case positions:
 				stated.design.positions = value
 				stated.design.positionsAreStated = true

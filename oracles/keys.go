@@ -79,6 +79,11 @@ var documentKeys = yamlkey.List{
 		Doc:  "What the numbers of a key do after a delete: `continue`, `zero`, `restart` or `unknown` (the default).",
 	},
 	{
+		Name: "reads",
+		Doc: "What the [position of a read](levels.md#positions) means. `exact`: it saw exactly the writes up to " +
+			"there. `at-least`: it may have seen later ones too. The default, `ordered`, only sorts the operations.",
+	},
+	{
 		Name: "positions",
 		Doc: "`own` says that each write has a position of its own in the last field of `order_by`, so that a " +
 			"timed-out write needs a [gap](#gaps-in-the-log). The default is `shared`.",

@@ -65,6 +65,7 @@ type document struct {
 //	idle_writes: new | same | unseen | unknown   the number that a write gets if it changes nothing
 //	deletes: continue | zero | restart | unknown what a delete does to the numbers of its key
 //	positions: own | shared                      whether each write has a number of its own
+//	reads: exact | ordered | at-least            what the number of a read says about the writes that it saw
 //
 // A rule is a condition over the operations a and b, with quantifiers in front
 // (package rule), or {name, when}. What breaks unique, reads_from or staleness is

@@ -52,6 +52,12 @@ func (l *loader) design(root *strictyaml.Node) (err error) {
 	if d.design.deletes, err = l.setting(root, deletes, d.design.deletes); err != nil {
 		return err
 	}
+	if n := root.Get(readsSetting); n != nil && !d.positionsReads() {
+		return l.At(n, "reads requires a hard order_by that orders reads, and ties: write_before_read")
+	}
+	if d.design.reads, err = l.setting(root, readsSetting, readsOrdered); err != nil {
+		return err
+	}
 	if n := root.Get("positions"); n != nil && n.Text == positionsOwn && d.whyNoGaps() != "" {
 		return l.At(n, "positions cannot be own, because %s", d.whyNoGaps())
 	}

@@ -47,6 +47,9 @@ func native(name, doc string, allKeys bool, hints []string, adds ...func(*histor
 // numberedBy makes an entry of the registry from a document, for a store that numbers its operations.
 func numberedBy(name, doc string, hints []string, d document) builtin {
 	d.inGo = true
+	if d.positionsReads() {
+		d.design.reads = readsExact
+	}
 	base := order.Oracle{Name: name, Text: name, Hints: hints, Assumptions: assumptionsOf(name)}
 	return builtin{Info{name, doc, hints}, d.oracle(base)}
 }

@@ -216,7 +216,7 @@ func appliedStaleness(name string) (order.Oracle, error) {
 		orderBy:   numberLine(s.write, s.read),
 		unique:    anyParts([]string{s.write}),
 		staleness: s,
-		design:    design{}.withOwnPositions(),
+		design:    design{reads: readsExact}.withOwnPositions(),
 		inGo:      true,
 	}
 	base := order.Oracle{Name: name, Text: name, Hints: []string{s.write, s.read}}

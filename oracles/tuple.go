@@ -33,6 +33,9 @@ type Tuple struct {
 	// timed-out write can then have taken effect only at a position that no completed write reports, and two
 	// completed writes with one position are a violation.
 	OwnPositions bool
+	// ExactReads says that a read returned the state after exactly the writes up to its position. The session
+	// guarantees and the causal levels then use the hints of reads too. Ties must be WriteBeforeRead.
+	ExactReads bool
 
 	_ struct{}
 }
@@ -57,6 +60,12 @@ func OrderBy(name string, t Tuple) order.Oracle {
 		if t.OwnPositions {
 			d.design = logDesign.withOwnPositions()
 			d.design.positionsAreStated = true
+		}
+		if t.ExactReads && !d.positionsReads() {
+			return errors.New("ExactReads needs the Ties WriteBeforeRead")
+		}
+		if t.ExactReads {
+			d.design.reads = readsExact
 		}
 		return d.order(v, r)
 	}

@@ -178,7 +178,7 @@ func (e *explainer) tell() (s *story) {
 			s = e.unnamed()
 		}
 	}()
-	if s = cmp.Or(e.staleFinding(), e.staleByHints(), e.convergence()); s != nil {
+	if s = cmp.Or(e.wrongPosition(), e.staleFinding(), e.staleByHints(), e.convergence()); s != nil {
 		return s
 	}
 	switch {

@@ -84,7 +84,7 @@ func (sc *scope) findOrder(c *Case) {
 	sc.pace.Check()
 	levelOrder, hints, err := c.Level.OrderWith(sc.v, c.Oracles)
 	rules := &order.Rules{Hard: levelOrder}
-	sc.ordered = c.Level.Order != nil && (err == nil || levelOrder != nil)
+	sc.ordered = c.Level.Order != nil && err == nil || levelOrder != nil
 	switch {
 	case sc.ordered:
 	case c.Finds != nil || c.Level.Name == "regular-weak" || c.Level.IsEventual():

@@ -80,6 +80,8 @@ type Source struct {
 	// PerKey: it orders operations of one key only. CrossKey: it orders
 	// operations of different keys in a way that no level is local with.
 	PerKey, CrossKey bool
+	// Positions is set if the relation also says what each read saw.
+	Positions *Positions
 }
 
 // RepeatsRealTime reports whether s is real time that an oracle has added, and so says nothing about the hints.
@@ -127,6 +129,8 @@ type Finding struct {
 	Measure func() (lag history.Lag, first int32)
 	// AgainstValues says that the hints contradict what the operations wrote and read, rather than each other.
 	AgainstValues bool
+	// Anomaly names a violation that the check has found by comparing exact Positions. An oracle leaves it empty.
+	Anomaly string
 }
 
 // Gap says that no completed operation of one kind has the hints with which an oracle would order it.

@@ -32,7 +32,9 @@ func (r *Rules) sliceFindings(keep []int32) (kept []Finding) {
 			ops[k], all = j, all && ok
 		}
 		if all {
-			kept = append(kept, Finding{Name: f.Name, Ops: ops, Words: f.Words, AgainstValues: f.AgainstValues})
+			f.Ops = ops
+			f.Measure = nil // it would return an operation of the whole
+			kept = append(kept, f)
 		}
 	}
 	return kept
@@ -42,6 +44,7 @@ func sliceAll(sources []Source, keep []int32) []Source {
 	out := make([]Source, len(sources))
 	for i, s := range sources {
 		out[i] = s
+		out[i].Positions = s.Positions.slice(keep)
 		if c, ok := s.Relation.(*Clock); ok {
 			out[i].Relation = c.slice(keep)
 		} else {

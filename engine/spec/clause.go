@@ -15,6 +15,7 @@ const (
 	ClauseRules     ClauseKind = "rules"     // the rules of the model that no single step can test
 	ClauseNumbering ClauseKind = "numbering" // each write that changes something has a number of its own
 	ClauseGaps      ClauseKind = "gaps"      // each pending write that takes effect has a free position in the log
+	ClausePositions ClauseKind = "positions" // a read returns the state after exactly the writes up to its position
 	ClauseAnalysis  ClauseKind = "analysis"  // an analysis, such as set-full
 )
 

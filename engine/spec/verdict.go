@@ -72,6 +72,8 @@ type Verdict struct {
 	// IgnoresGaps says that a pending write of some witness may have no free position in the log, because a brief
 	// search could not tell whether a better order exists. A pass then has a warning.
 	IgnoresGaps bool
+	// ExactPositions says that the check had the clause ClausePositions.
+	ExactPositions bool
 	// Plan is how the history was decided. If it was split, each Part has the rest.
 	Plan []Attempt
 }

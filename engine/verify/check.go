@@ -99,6 +99,7 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 		single := *f
 		single.Level, f, isolated = "causal-convergence", &single, false
 	}
+	f = f.withPositions(s)
 	if l, ok := f.weakLevel(); ok && !isolated {
 		return f.checkWeak(s, l, extra)
 	}
@@ -118,6 +119,9 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 	d, notes := f.withHints(leveldef.ForHistory(d, s.View), s)
 	if f.IgnoresNumbering {
 		notes = append(notes, "the proof does not claim that each change has a number of its own")
+	}
+	if f.IgnoresPositions {
+		notes = append(notes, "the proof does not claim that the reads of one position saw the same writes")
 	}
 	if f.IgnoresGaps {
 		notes = append(notes, "the proof does not claim that the log has room for its pending writes")
@@ -390,6 +394,9 @@ func (c *checker) hints(p *FilePart, members []int32) Result {
 	ops, err := c.at.among(p.Hints, members)
 	if err != nil {
 		return refuse("%s: %v", proofOf(p.Key), err)
+	}
+	if c.file.byPositions.refutedBy(ops) {
+		return Result{}
 	}
 	if !slices.ContainsFunc(c.file.Contradictions(), func(of []int32) bool { return slices.Equal(of, ops) }) {
 		return refuse("%s: the hints of these operations do not contradict each other", proofOf(p.Key))

@@ -59,18 +59,23 @@ func (c *checker) violation(p *FilePart, members []int32) Result {
 	if c.contradicted(members) || c.refutesAlongLog(members) {
 		return Result{}
 	}
-	return exhaust(c.subject, p.Key, members, func(part *spec.Subject, ops []int32) (bool, error) {
+	again := exhaust(c.subject, p.Key, members, func(part *spec.Subject, ops []int32) (bool, error) {
 		if len(ops) > maxTried {
 			return allowsBySweep(c.Definition, c.subject, c.extra, ops)
 		}
 		return c.file.TryOrders(part, c.Definition, func(a, b int32) bool { return c.extra != nil && c.extra(ops[a], ops[b]) })
 	}, r)
+	if by := c.file.byPositions; again.Answer == Refused && by != nil && by.isCausal {
+		return r // a single order is not all that such a level asks for
+	}
+	return again
 }
 
 // exhaustWeak is exhaust for a level without a single order; r is what the
 // file's own evidence gave.
 func (f *File) exhaustWeak(s *spec.Subject, extra func(a, b int32) bool, r Result) Result {
-	if r.Answer != NotCheckable || f.TryViews == nil || extra != nil && f.TrySession == nil || f.Verdict != spec.Violation.String() {
+	if r.Answer != NotCheckable || f.TryViews == nil || f.byPositions != nil ||
+		extra != nil && f.TrySession == nil || f.Verdict != spec.Violation.String() {
 		return r
 	}
 	return exhaust(s, f.Parts[0].Key, s.View.Positions(), func(part *spec.Subject, ops []int32) (bool, error) {

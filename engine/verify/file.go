@@ -68,6 +68,13 @@ type File struct {
 	// ExactHints says that the order of a pass claims to follow FitsHints and ReadsByHints. Without it, the order
 	// claims only to obey the pairs of the oracles.
 	ExactHints bool `json:"exact_hints,omitempty"`
+	// ExactPositions says that the evidence follows Positions: a read returns the state after exactly the writes up to
+	// its position. At the session guarantees, a pass then has one order of all operations.
+	ExactPositions bool        `json:"exact_positions,omitempty"`
+	Positions      []Positions `json:"-"`
+	byPositions    *positioned // see withPositions
+	// IgnoresPositions says that a pass does not claim that the reads of one position saw the same writes.
+	IgnoresPositions bool `json:"ignores_positions,omitempty"`
 	// IgnoresNumbering says that the order of a pass does not claim that each write which changes something has a
 	// number of its own.
 	IgnoresNumbering bool `json:"ignores_numbering,omitempty"`
@@ -197,6 +204,8 @@ func NewFile(s *spec.Subject, level string, v *spec.Verdict) *File {
 	}
 	f.ReadsByHints = v.ReadsByHints
 	f.ExactHints = len(v.Oracles) > 0
+	f.ExactPositions = v.ExactPositions
+	f.IgnoresPositions = v.LeavesUnchecked(spec.ClausePositions)
 	f.IgnoresNumbering = v.LeavesUnchecked(spec.ClauseNumbering)
 	f.IgnoresGaps = v.IgnoresGaps && v.Kind != spec.Violation
 	for i := range v.Parts {

@@ -125,9 +125,7 @@ func (c *checker) transactions(p *FilePart, kind spec.Kind, members []int32) (r 
 	if uses == nil {
 		return c.withoutTransactions(p, kind, l, members, listed)
 	}
-	start := func() *execution {
-		return newExecution(uses, l.rule, func(a, b int32) bool { return c.Holds(s.View, a, b) }, c.extra)
-	}
+	start := func() *execution { return c.newExecution(uses, l.rule, kind) }
 	switch {
 	case kind == spec.Violation:
 		if p.Transactions != nil && !touchCounters(uses, listed) {
@@ -159,6 +157,18 @@ func (c *checker) transactions(p *FilePart, kind spec.Kind, members []int32) (r 
 		return c.onlySearched(p), true
 	}
 	return r, true
+}
+
+// newExecution returns an execution under the order of the level and the hints, to check a verdict of this kind.
+func (c *checker) newExecution(uses *spec.CellUses, rule readRule, kind spec.Kind) *execution {
+	mustSee := func(a, b int32) bool {
+		return c.Holds(c.subject.View, a, b) || rule >= prefixView && c.file.byPositions.mustBeInSnapshot(a, b)
+	}
+	e := newExecution(uses, rule, mustSee, c.extra)
+	if kind == spec.Violation && (rule >= prefixView || rule == latestRows) {
+		e.atSnapshots = c.file.byPositions
+	}
+	return e
 }
 
 // checkMixedCommitOrder checks the commit order of a history with several models. Besides the isolation rule, the

@@ -41,6 +41,9 @@ type execution struct {
 	levelOrders func(a, b int32) bool
 	// hintsOrder reports whether the oracles put a before b. It is nil without oracles.
 	hintsOrder func(a, b int32) bool
+	// atSnapshots, if not nil, makes a read with an exact position commit at its snapshot. Any execution can be
+	// rearranged like that, but the order of a pass need not be.
+	atSnapshots *positioned
 
 	// variants lists, by transaction, the reads and updates that it may have done. Only a pending transaction with
 	// deletes has more than one variant: each delete either removed a row, and is a write of null, or found none,
@@ -87,7 +90,8 @@ func (e *execution) commitsFirst(a, b int32) bool {
 // are restored before commit returns.
 func (e *execution) commit(x int32, rest func() bool) bool {
 	e.tries++
-	if e.tries > maxTries || slices.ContainsFunc(e.order, func(b int32) bool { return e.commitsFirst(x, b) }) {
+	if e.tries > maxTries || slices.ContainsFunc(e.order, func(b int32) bool { return e.commitsFirst(x, b) }) ||
+		e.atSnapshots.splitsSnapshot(e.order, x) {
 		return false
 	}
 	return slices.ContainsFunc(e.variants[x], func(t variant) bool { return e.commitVariant(x, &t, rest) })
@@ -225,7 +229,7 @@ func (e *execution) hasSnapshot(x int32, reads []txnRead, updates []spec.CellUse
 		conflicts := func(s spec.CellUse) bool {
 			return e.versions[s.Cell][len(e.versions[s.Cell])-1].txn == e.order[n-1]
 		}
-		if n == 0 || e.rule == latestVersion || e.levelOrders(e.order[n-1], x) ||
+		if n == 0 || e.rule == latestVersion || e.levelOrders(e.order[n-1], x) || e.atSnapshots.isExactRead(x) ||
 			e.rule == snapshotView && slices.ContainsFunc(updates, conflicts) {
 			return false
 		}

@@ -27,7 +27,7 @@ func (c *checker) withoutTransactions(p *FilePart, kind spec.Kind, l isolationLe
 	s := c.subject
 	var e *execution
 	if uses := stepsOfOperations(s); uses != nil && !c.file.Split {
-		e = newExecution(uses, l.rule, func(a, b int32) bool { return c.Holds(s.View, a, b) }, c.extra)
+		e = c.newExecution(uses, l.rule, kind)
 	}
 	switch {
 	case kind == spec.Violation && e != nil:

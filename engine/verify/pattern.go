@@ -12,7 +12,7 @@ import (
 // and from steps before it, and the steps make the pattern. What an operation
 // saw counts only where it can have seen one thing alone, and happened for sure.
 func (c *weak) refuted(p *FilePattern) error {
-	t, err := newSights(c.subject)
+	t, err := c.newSights()
 	if err != nil {
 		return err
 	}

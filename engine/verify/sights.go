@@ -31,6 +31,8 @@ type sights struct {
 	// hasUnnamedResults says that some result names no value, as a refusal does. A pattern that does not rest on such
 	// results still proves a violation, but the evidence of a pass does not account for them.
 	hasUnnamedResults bool
+	// narrow removes the choices that the position of x rules out. It may be nil.
+	narrow func(x int32, choices []int32) []int32
 }
 
 var errNotRegisters = errors.New("an operation does not name the value it read or wrote")
@@ -107,6 +109,9 @@ func (t *sights) maySee(x int32) (choices []int32) {
 		if w != x && !leveldef.Session(t.view, x, w) {
 			choices = append(choices, w)
 		}
+	}
+	if t.narrow != nil {
+		return t.narrow(x, choices)
 	}
 	return choices
 }

@@ -50,7 +50,7 @@ var weakLevels = map[string]weakLevel{
 	"pram":               {hasViews, inView, viewPatterns, viewSteps, 0},
 	"causal":             {hasSaw, noConflict, causalPatterns, causalSteps, 0},
 	"causal-memory":      {hasSaw | hasViews, inView, append(viewPatterns, causalPatterns...), viewSteps, 0},
-	"causal-convergence": {hasSaw | hasArbitration, inPast, append(causalPatterns, spec.CyclicCF), append(causalSteps, spec.StepConflict), 0},
+	"causal-convergence": {hasSaw | hasArbitration, inPast, append(causalPatterns, spec.CyclicCF), append(causalSteps, spec.StepConflict, spec.StepHint), 0},
 }
 
 // weakLevel returns the file's level if it has no single order. A level of the user's
@@ -71,7 +71,7 @@ func (f *File) checkWeak(s *spec.Subject, l weakLevel, extra func(a, b int32) bo
 		}
 	}()
 	switch {
-	case len(f.Oracles) > 0 && l.promises == 0:
+	case len(f.Oracles) > 0 && l.promises == 0 && f.byPositions == nil:
 		return refuse("level %s has no single order, so it cannot use an oracle", f.Level), nil
 	case (len(f.Oracles) > 0) != (extra != nil):
 		return cannot("the order of the oracles must be provided exactly if the proof uses some"), nil

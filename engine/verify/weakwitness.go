@@ -31,7 +31,7 @@ func (c *weak) consistent() error {
 	case c.evidence == hasViews:
 		return c.pramViews()
 	}
-	t, err := newSights(c.subject)
+	t, err := c.newSights()
 	if err != nil {
 		return err
 	}
@@ -53,6 +53,9 @@ func (c *weak) consistent() error {
 	if c.promises != 0 {
 		return cmp.Or(w.arbitrated(), w.obeysHints())
 	}
+	if c.hintsChecker().contradicted(w.view.Positions()) {
+		return errors.New("hints contradict each other, so no order is possible")
+	}
 	if err := w.causality(); err != nil {
 		return err
 	}
@@ -63,7 +66,7 @@ func (c *weak) consistent() error {
 	case c.evidence&hasViews != 0:
 		return w.views()
 	case c.evidence&hasArbitration != 0:
-		return w.convergent()
+		return cmp.Or(w.convergent(), w.obeysHints())
 	}
 	return nil
 }
@@ -98,7 +101,8 @@ func (w *witness) readSaw(edges []FileSaw) error {
 		case w.saw[x] != nothing:
 			return fmt.Errorf("duplicate entry for what %s saw", w.name(x))
 		case !slices.Contains(w.maySee(x), saw):
-			return fmt.Errorf("%s cannot have seen that write: the value or key differs, or it comes later in the session", w.name(x))
+			return fmt.Errorf("%s cannot have seen that write: the value or key differs, it comes later in the session, "+
+				"or the hints rule it out", w.name(x))
 		}
 		w.saw[x] = saw
 		w.there[x] = true

@@ -71,7 +71,7 @@ func checkWitness(d Definition, s *spec.Subject, extra func(a, b int32) bool, pa
 	if !p.Admits(p.view, placed) {
 		return sampled, errors.New("the order does not fit the hints: a write repeats a number although it changes " +
 			"something, numbers go back without a delete, the log has no room for a pending write, " +
-			"or a read saw too old a version")
+			"two reads of one position differ, or a read saw too old a version")
 	}
 	return sampled, nil
 }

@@ -5,4 +5,5 @@ fields: {index: int, applied: int}
 scope: all
 order_by: {write: index, read: applied}
 ties: write_before_read
+reads: exact
 positions: own              # so a timed-out write needs a gap between the others

@@ -7,6 +7,7 @@ fields: {index: int, applied: int}
 scope: all                  # one log for all keys
 order_by: {write: index, read: applied}
 ties: write_before_read
+reads: exact
 unique: index
 staleness: {write: index, read: applied, entries: 0, time: 0s}
 idle_writes: unknown        # some stores repeat the number if a write changes nothing

@@ -5,3 +5,4 @@ fields: {commit_ts: int}
 scope: all
 order_by: commit_ts
 ties: write_before_read
+reads: exact

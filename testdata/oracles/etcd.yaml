@@ -5,6 +5,7 @@ fields: {revision: int, mod_revision: int}
 scope: all                  # a revision counts the writes to all keys
 order_by: revision
 ties: write_before_read     # the write made the revision that the read saw
+reads: exact
 counts_changes: revision    # an operation that changes no key is ordered as a read
 unique: revision
 reads_from: {read: mod_revision, write: revision}

@@ -4,5 +4,6 @@ version: 1
 fields: {carstamp: [int]}
 order_by: carstamp
 ties: write_before_read     # the read returned the value with this carstamp
+reads: exact
 unique: carstamp
 deletes: continue

@@ -4,4 +4,5 @@ version: 1
 fields: {cluster_time: [int]}
 order_by: cluster_time
 ties: write_before_read
+reads: exact
 unique: cluster_time

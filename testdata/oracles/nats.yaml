@@ -5,5 +5,6 @@ fields: {sequence: int}
 scope: key
 order_by: sequence
 ties: write_before_read
+reads: exact
 unique: sequence
 positions: own              # so a timed-out write needs a gap between the others

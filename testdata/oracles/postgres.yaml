@@ -4,4 +4,5 @@ version: 1
 fields: {lsn: int}
 order_by: lsn
 ties: write_before_read
+reads: exact
 unique: lsn

@@ -6,5 +6,6 @@ fields: {term: int, index: int}
 scope: all
 order_by: [term, index]
 ties: write_before_read
+reads: exact
 unique: index
 positions: own              # so a timed-out write needs a gap between the others

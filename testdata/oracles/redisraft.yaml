@@ -6,6 +6,7 @@ fields: {logidx: int, applied: int}
 scope: key
 order_by: {write: logidx, read: applied}
 ties: write_before_read     # logidx <= applied: the read saw the write
+reads: exact
 unique: logidx
 deletes: continue
 positions: own              # so a timed-out write needs a gap between the others

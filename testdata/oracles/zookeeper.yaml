@@ -6,6 +6,7 @@ fields: {zxid: int, mzxid: int}
 scope: all
 order_by: zxid
 ties: write_before_read
+reads: exact
 unique: zxid
 reads_from: {read: mzxid, write: zxid}
 positions: own              # so a timed-out write needs a gap between the others

@@ -63,18 +63,9 @@ func orderGuarantees(chosen guaranteeBits) func(v *history.View, r *order.Rules)
 }
 
 func sessionClass(v *history.View, fromRead, toRead bool) order.Source {
-	s := order.Session(v, nil, false)
-	c := s.Relation.(*order.Clock)
-	c.Out = slices.Clone(c.Out) // it may be In, too
-	for i := range v.N {
-		if v.Read[i] != fromRead {
-			c.Out[i] = order.OutNever
-		}
-		if v.Read[i] != toRead {
-			c.In[i] = order.InNever
-		}
-	}
-	return s
+	from := func(x int32) bool { return v.Read[x] == fromRead }
+	to := func(x int32) bool { return v.Read[x] == toRead }
+	return sessionPairs(v, from, to, false)
 }
 
 func orderPrefix(v *history.View, r *order.Rules) error {

@@ -22,6 +22,10 @@ type Level struct {
 
 	Views    decideViews    // decides a level without a single order; nil at other levels
 	Evidence views.Evidence // what a linearization turns into at such a level
+	// Guarantees are the session guarantees that such a level has or implies, and Causal is its kind if it is a causal
+	// level. Guarantees is nil if the level cannot use exact positions.
+	Guarantees *views.Guarantees
+	Causal     *views.Strength
 
 	// Entitled says what each operation is promised at a level from PerOperation, and Text is that level's file.
 	Entitled func(v *history.View, i int32) Entitlement

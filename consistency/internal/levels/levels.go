@@ -253,8 +253,9 @@ var singleFamilies = []family{
 		doc: "All four session guarantees hold under the same order of all writes. They are " +
 			"read-your-writes, monotonic-reads, monotonic-writes and writes-follow-reads. If you check them one by " +
 			"one, each may use a different order. To check some of them together, join them with +, as in " +
-			"monotonic-reads+monotonic-writes. An oracle constrains the order of the writes, but not what a read " +
-			"must have seen. A client that sees a write to one key need not see any write to another key, so it " +
+			"monotonic-reads+monotonic-writes. An oracle constrains the order of the writes. If its positions are " +
+			"exact, they also say what each read saw, and any model can be checked. " +
+			"A client that sees a write to one key need not see any write to another key, so it " +
 			"may see a reply and miss the post that it answers. To forbid that, check causal-convergence.",
 		source:   "Terry et al., 1994, " + orderOnly,
 		whyLocal: "the order of writes crosses keys",
@@ -504,5 +505,12 @@ func viewLevel(e views.Evidence, d decideViews) func(params) (Level, error) {
 }
 
 func causalLevel(s views.Strength, e views.Evidence) func(params) (Level, error) {
-	return viewLevel(views.Saw|e, func(p views.Problem) (spec.Part, error) { return views.CausalLevel(p, s) })
+	decide := func(p views.Problem) (spec.Part, error) { return views.CausalLevel(p, s) }
+	var implied guaranteeBits
+	if s == views.Convergence {
+		implied = allGuarantees
+	}
+	return func(params) (Level, error) {
+		return Level{Views: decide, Evidence: views.Saw | e, Guarantees: new(implied.guarantees()), Causal: &s}, nil
+	}
 }

@@ -60,11 +60,17 @@ func (set guaranteeBits) name() string {
 // sessionLevel returns the function that builds the level with these guarantees. That function ignores its params,
 // the text after the colon in a level's name.
 func sessionLevel(set guaranteeBits) func(params) (Level, error) {
-	g := views.Guarantees{ReadYourWrites: set&readYourWrites != 0, MonotonicReads: set&monotonicReads != 0,
-		MonotonicWrites: set&monotonicWrites != 0, WritesFollowReads: set&writesFollowReads != 0}
+	g := set.guarantees()
 	decide := func(p views.Problem) (spec.Part, error) { return views.SessionLevel(p, g) }
-	// A pass comes with the write that each read saw, and with the order of all writes (the arbitration).
-	return viewLevel(views.Saw|views.Arbitration, decide)
+	return func(params) (Level, error) {
+		// A pass comes with the write that each read saw, and with the order of all writes (the arbitration).
+		return Level{Views: decide, Evidence: views.Saw | views.Arbitration, Guarantees: &g}, nil
+	}
+}
+
+func (set guaranteeBits) guarantees() views.Guarantees {
+	return views.Guarantees{ReadYourWrites: set&readYourWrites != 0, MonotonicReads: set&monotonicReads != 0,
+		MonotonicWrites: set&monotonicWrites != 0, WritesFollowReads: set&writesFollowReads != 0}
 }
 
 // conjunction returns the family for a name that joins several guarantees with "+", in any order.
@@ -91,7 +97,7 @@ func conjunction(text string) (family, error) {
 func (l Level) WithMonotonicWrites() string {
 	list, single := strings.CutPrefix(l.Name, guaranteesName)
 	switch set := guaranteesOf(list); {
-	case set == 0 || set&monotonicWrites != 0 || !single && l.Views == nil:
+	case set == 0 || set&monotonicWrites != 0 || !single && l.Guarantees == nil:
 		return ""
 	case single:
 		return guaranteeSet(int(set | monotonicWrites))
@@ -114,5 +120,5 @@ func guaranteeSet(set int) string {
 
 // HasGuaranteeAboutOthers reports whether l is made of session guarantees, of which some are not read-your-writes.
 func (l Level) HasGuaranteeAboutOthers() bool {
-	return l.Views != nil && guaranteesOf(l.Name)&^readYourWrites != 0
+	return l.Guarantees != nil && guaranteesOf(l.Name)&^readYourWrites != 0
 }

@@ -35,6 +35,11 @@ type clause struct {
 	// find an order that meets it. r has the rules and the View of a subhistory.
 	follow func(ctx context.Context, q *Question, r *order.Rules) (Monitors, error)
 
+	// followsFromOrder reports whether a condition adds nothing to the hard order of q, and isPlainlyMet is a quick
+	// test that spares its monitors if it succeeds. Both may be nil.
+	followsFromOrder func(q *Question) bool
+	isPlainlyMet     func(b budget.Budget, s *Subhistory, e *evidence) bool
+
 	// testOther is testOrder for the evidence of a level that needs no legal order. It returns errNeedsDecider if that
 	// evidence is right, but does not show all of the clause. It may be nil.
 	testOther func(b budget.Budget, q *Question, e *evidence) error
@@ -55,7 +60,7 @@ var clauses []*clause
 
 // Some tests ask further questions, so as an initializer of the variable the table would refer to itself.
 func init() {
-	clauses = slices.Concat(aboutOrder(), aboutResults(), conditions())
+	clauses = slices.Concat(aboutOrder(), aboutResults(), conditions(), []*clause{positionsClause()})
 }
 
 func aboutOrder() []*clause {

@@ -129,6 +129,10 @@ func OrderWith(
 		}
 	}
 	hints.Hard = hints.Hard[len(levelOrder):]
+	if placed := placeReads(l, hints); placed != nil && l.Guarantees != nil && l.Causal == nil {
+		_, guarantees := placed.inOneOrder(l, order.NewRules(v))
+		levelOrder = guarantees.Hard
+	}
 	return levelOrder, hints, err
 }
 

@@ -81,7 +81,12 @@ func (q *Question) NewMonitors(ctx context.Context, r *order.Rules) (all Monitor
 
 // HasConditions reports whether some clause of q is a condition.
 func (q *Question) HasConditions() bool {
-	return slices.ContainsFunc(q.clauses, func(c *clause) bool { return c.follow != nil })
+	return slices.ContainsFunc(q.clauses, q.mustFollow)
+}
+
+// mustFollow reports whether c is a condition that hard order does not already ensure.
+func (q *Question) mustFollow(c *clause) bool {
+	return c.follow != nil && (c.followsFromOrder == nil || !c.followsFromOrder(q))
 }
 
 // NumberingMonitors returns a monitor for each Numbering of r.

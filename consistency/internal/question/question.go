@@ -27,6 +27,8 @@ type Terms struct {
 	Oracles []order.Oracle
 	OnlyKey *string // if not nil, only this key is checked
 	Debug   bool    // the model's steps must leave their argument alone
+
+	placed *placement // is derived from the others; nil without exact positions
 }
 
 // Question asks whether a history was possible. Its fields must not be changed. Operations are positions in View.
@@ -42,6 +44,9 @@ type Question struct {
 	GuessesStart bool
 	// Each has a question for each of Level.All.
 	Each []*Question
+	// Ordered is set at a causal level whose reads have exact positions. It asks for the order that gives them their
+	// sources, and its violations are those of this question too.
+	Ordered *Question
 
 	clauses    []*clause
 	oracleUses []oracleUse
@@ -76,7 +81,7 @@ func New(t Terms) (*Question, error) {
 	if err := q.addOrder(); err != nil {
 		return nil, err
 	}
-	if s.Learns && t.Level.NeedsKnownState() {
+	if s.Learns && q.Level.NeedsKnownState() {
 		q.GuessesStart = true
 		q.Subject = s.Guessed()
 		if q.Subject.Learns { // only the initial values of registers can be guessed
@@ -99,7 +104,11 @@ func New(t Terms) (*Question, error) {
 		}
 		q.Each = append(q.Each, one)
 	}
-	return q.withClauses(), nil
+	q.withClauses()
+	if q.placed != nil && q.Level.Causal != nil {
+		q.Ordered = q.Variant(q.placed.inOneOrder(q.Level, q.Rules))
+	}
+	return q, nil
 }
 
 // validate returns an error if the terms make no question.
@@ -111,7 +120,7 @@ func (t Terms) validate() error {
 		return errors.New("the level has no name or no order; use LookupLevel (and check its error), or set Name and Order")
 	case t.OnlyKey != nil && !slices.Contains(v.KeyName, *t.OnlyKey):
 		return fmt.Errorf("no operation has the key %q", *t.OnlyKey)
-	case len(t.Oracles) > 0 && !l.TakesOracles():
+	case len(t.Oracles) > 0 && !l.TakesOracles() && l.Causal == nil:
 		return fmt.Errorf("%w: level %s has no single order for an oracle to constrain; "+
 			"drop the oracle or choose another level", ErrOptions, l.Name)
 	case v.PartOf != nil && l.Views != nil:
@@ -135,6 +144,9 @@ func (q *Question) addOrder() error {
 			return withLineOfHint(q.Subject, &q.Oracles[i], err)
 		}
 		q.oracleUses = append(q.oracleUses, use)
+	}
+	if err := q.addPositions(); err != nil {
+		return err
 	}
 	q.softConflicts()
 	return q.addExpiry()

@@ -118,6 +118,8 @@ func (t *trial) test(b budget.Budget, s *Subhistory, c *clause) error {
 	switch {
 	case q.isLoneAnalysis():
 		return errCannotTest
+	case c.follow != nil && !q.mustFollow(c), c.isPlainlyMet != nil && c.isPlainlyMet(b, s, &t.evidence):
+		return nil
 	case c.follow != nil && q.NeedsLegalOrder():
 		return s.follow(b, c, t.order)
 	case c.follow != nil:

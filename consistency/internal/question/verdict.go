@@ -15,12 +15,13 @@ import (
 func (q *Question) newVerdict() *spec.Verdict {
 	s := q.Subject
 	v := &spec.Verdict{
-		Kind:         spec.Unknown,
-		Model:        s.Model,
-		Level:        strings.Join(append(oracleNames(q), q.Level.Name), "-"),
-		Oracles:      oracleNames(q),
-		Notices:      slices.Concat(s.Notices, q.Rules.Notices),
-		ReadsByHints: q.HasWindow(),
+		Kind:           spec.Unknown,
+		Model:          s.Model,
+		Level:          strings.Join(append(oracleNames(q), q.Level.Name), "-"),
+		Oracles:        oracleNames(q),
+		Notices:        slices.Concat(s.Notices, q.Rules.Notices),
+		ExactPositions: q.placed != nil,
+		ReadsByHints:   q.HasWindow(),
 		Counts: spec.Counts{
 			OK: s.OK, Fail: s.Failed, Info: s.Unanswered, Constrained: s.Constrained, Keys: len(s.View.KeyName),
 		},

@@ -48,7 +48,7 @@ func (c *checker) bruteDecide(s *spec.Subject) (bool, []int32, error) {
 		definition := leveldef.PerOperation(c.level.Name, c.level.Entitled)
 		return brute.DecideDefinition(s, c.withConditions(definition, s), c.hinted)
 	}
-	if _, err := levels.LookupLevel(c.level.Name); err == nil {
+	if _, err := levels.LookupLevel(c.level.Name); err == nil && !c.level.IsInOneOrder() {
 		d, err := leveldef.Define(c.level.Name)
 		if err != nil {
 			return false, nil, err

@@ -118,6 +118,16 @@ func (c *checker) asking(q *question.Question) *checker {
 	return &other
 }
 
+// brieflyAsking is asking for a stricter question, of which only a quick pass is of use.
+func (c *checker) brieflyAsking(q *question.Question) *checker {
+	brief := c.asking(q)
+	brief.opts.Mute = true
+	brief.opts.FailFast = true
+	brief.progress = &progress{}
+	brief.budget = c.budget.Share(statesForAttempt(c.view.N))
+	return brief
+}
+
 // answer decides the question, and returns what the gate needs.
 func (c *checker) answer() (a question.Answer, err error) {
 	if broken := c.question.BrokenRule(); broken != nil { // no order can help then

@@ -8,6 +8,7 @@ package strategy
 // Only if it does not, the general search looks for one that does (conditions_search.go).
 
 import (
+	"cmp"
 	"slices"
 
 	"pinyon/consistency/internal/levels"
@@ -31,7 +32,7 @@ const statesToSearchTransactions = 10_000
 
 // runWithConditions decides the history, with its conditions.
 func (c *checker) runWithConditions() (plan.Outcome, error) {
-	if fresh := c.withoutStaleReads(); fresh != nil {
+	if fresh := cmp.Or(c.withoutStaleReads(), c.withWritesInRealTime()); fresh != nil {
 		if o, err := fresh.runWithConditions(); err == nil && o.Kind == spec.Consistent {
 			c.gaveUp = fresh.gaveUp
 			err = c.meetConditions(&o) // a pending write may still come too late for the window
@@ -134,11 +135,19 @@ func (c *checker) meetConditionsIn(o *plan.Outcome, p *spec.Part, t task) (err e
 		if isMet {
 			return
 		}
-		result, err = c.decideWithConditions(b, t, sub.Rules(), p.Witness)
+		shared := spec.Part{Witness: p.Witness}
+		if !o.Commits { // the isolation checker has seen to that
+			shared, err = c.withSharedStates(b, t, p.Witness)
+		}
+		if err != nil || shared.Kind != spec.Consistent {
+			result = shared
+			return
+		}
+		result, err = c.decideWithConditions(b, t, sub.Rules(), shared.Witness)
 		// Gaps and transactions get only a brief search, and a pass with a reservation says more than no verdict.
 		if err == nil && result.Budget == budget.States && hasGaps(sub.Rules()) {
 			c.gaveUp = true
-			result, err = c.decideWithConditions(b, t, withoutGaps(sub.Rules()), p.Witness)
+			result, err = c.decideWithConditions(b, t, withoutGaps(sub.Rules()), shared.Witness)
 		}
 		if err == nil && result.Budget == budget.States && c.checksIsolation() {
 			c.gaveUp = true
@@ -352,11 +361,7 @@ func (c *checker) withoutStaleReads() *checker {
 	rules.Hard = append(full.Hard, rules.Hard[len(full.Hard):]...)
 	level := c.level
 	level.Window = nil
-	fresh := c.asking(c.question.Variant(level, &rules))
-	fresh.opts.Mute = true
-	fresh.opts.FailFast = true
-	fresh.progress = &progress{}
-	fresh.budget = c.budget.Share(statesForAttempt(c.view.N))
+	fresh := c.brieflyAsking(c.question.Variant(level, &rules))
 	if fresh.split != c.split {
 		return nil
 	}

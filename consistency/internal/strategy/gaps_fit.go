@@ -23,6 +23,10 @@ const (
 	statesToSearchGaps = 50_000
 )
 
+// statesForLongGaps are added to the share of a walk. One pause of a store leaves a gap that many pending writes may
+// fill in many orders, however short the history is. The general search would need far longer for it.
+const statesForLongGaps = 50_000
+
 // hasGaps reports whether a pending write of r needs a free position.
 func hasGaps(r *order.Rules) bool {
 	log := walk.LogOf(r)
@@ -120,7 +124,7 @@ func (c *checker) walk(b budget.Budget, r *order.Rules, ops []int32, adjust func
 	if len(ops) < r.View.N {
 		r = r.Slice(ops, r.View.Slice(ops))
 	}
-	job, err := c.engineTask(b.Share(engine.WalkStates(len(ops))), r)
+	job, err := c.engineTask(b.Share(statesForLongGaps+engine.WalkStates(len(ops))), r)
 	if err != nil {
 		return spec.Part{Kind: spec.Unknown}, err
 	}

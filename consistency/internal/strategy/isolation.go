@@ -61,7 +61,10 @@ func (c *checker) byTransactions() (plan.Outcome, error) {
 		return c.leaveUndecided(err.Error()), nil
 	}
 	o := c.runIsolationChecker(p, !c.opts.Mute)
-	if o.Kind == spec.Consistent || !slices.ContainsFunc(c.rules.Hard, order.IsExpiry) {
+	if o.Kind == spec.Consistent {
+		return c.withSharedSnapshots(o), nil
+	}
+	if !slices.ContainsFunc(c.rules.Hard, order.IsExpiry) {
 		return o, nil
 	}
 	// A violation that needs no deadlines says more, and is often easier to prove.

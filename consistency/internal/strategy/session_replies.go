@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/engine/order"
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
 )
@@ -17,6 +18,9 @@ import (
 // check tries many assignments of reads to writes. Each assignment counts as one state, and takes a pass over the
 // history.
 const convergenceWork = 200_000
+
+// maxOpsForConvergence limits that check too, because it lists the possible sources of each read, in quadratic memory.
+const maxOpsForConvergence = 10_000
 
 // noteMissedPost adds the notice to v, if it is a pass at a level of session guarantees in which a client saw a
 // reply and then missed its post. It says nothing at read-your-writes alone, which nobody expects to cover the
@@ -33,19 +37,30 @@ func (c *checker) noteMissedPost(v *spec.Verdict) {
 	if slices.ContainsFunc(v.Plan, foundLinearization) {
 		return // a linearizable history is causal
 	}
+	if c.level.IsInOneOrder() && order.Session(c.view, nil, false).Relation.(*order.Clock).Obeyed(v.Parts[0].Witness) {
+		return // so is a sequential one
+	}
 	// p is the history as package views takes it.
 	p := c.viewsProblem()
 	p.Budget.States = 1 + convergenceWork/int64(c.view.N)
 	p.Mute = true
 	p.Budget.Run(func() {
 		// Saw says which write each read saw in the witness. These levels are never split, so there is one part.
-		missed, found := views.FindMissedPost(p, v.Parts[0].Saw)
+		saw := v.Parts[0].Saw
+		if c.level.IsInOneOrder() {
+			convert, err := p.Converter(views.Saw)
+			if err != nil {
+				return
+			}
+			saw = convert(v.Parts[0].Witness).Saw
+		}
+		missed, found := views.FindMissedPost(p, saw)
 		if !found {
 			return
 		}
 		// Certain says that the stricter level is known to reject the history. But if values repeat, the reads may
 		// have seen other writes than in the witness, and then only a check of that level can tell.
-		if missed.Certain || breaksConvergence(p) {
+		if missed.Certain || c.view.N <= maxOpsForConvergence && breaksConvergence(p) {
 			v.Notices = append(v.Notices, "a client saw a write but missed an earlier write that it depends on, "+
 				"like a reply without its post. This level allows that, "+
 				"but --level causal-convergence rejects the history. "+c.describeMissedPost(missed))

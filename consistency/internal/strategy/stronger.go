@@ -19,7 +19,7 @@ import (
 // a Climb, linearizability may already have failed. A short
 // history is worth it only if a linearization would account for what the level leaves unchecked.
 func (c *checker) mayBeLinearizable() bool {
-	return c.level.Evidence != 0 && !c.view.NoRealTime() && !c.opts.isNotLinearizable &&
+	return c.level.Evidence != 0 && c.question.Ordered == nil && !c.view.NoRealTime() && !c.opts.isNotLinearizable &&
 		(c.view.N > threshold.Linearize || c.question.HasConditions() || c.question.UncheckedResults(c.budget) != nil)
 }
 

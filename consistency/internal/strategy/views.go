@@ -20,7 +20,11 @@ func (c *checker) viewsProblem() views.Problem {
 func (c *checker) byViews() (o plan.Outcome, err error) {
 	defer c.question.Blame(c.all(), &err)
 	p := c.viewsProblem()
-	part, err := c.level.Views(p)
+	if c.question.Ordered != nil {
+		o, err = c.byPositions(p)
+	} else {
+		o.Part, err = c.level.Views(p)
+	}
 	switch {
 	case errors.Is(err, views.ErrHintCycle): // the order step finds that cycle again, and makes it a proof
 		return c.byOrder()
@@ -28,8 +32,10 @@ func (c *checker) byViews() (o plan.Outcome, err error) {
 		return o, fmt.Errorf("level %s: %w; for transactions, use transactional-causal", c.level.Name, err)
 	case errors.Is(err, views.ErrModel) && c.subject.Transactional:
 		return o, fmt.Errorf("level %s: %w; for transactions, strong-session-read-atomic and transactional-causal have session guarantees", c.level.Name, err)
+	case errors.Is(err, views.ErrModel) && c.level.Guarantees != nil && c.level.Causal == nil:
+		return o, fmt.Errorf("level %s: %w; other models need an oracle that gives reads exact positions", c.level.Name, err)
 	case err != nil:
 		return o, fmt.Errorf("level %s: %w", c.level.Name, err)
 	}
-	return plan.Outcome{Part: part}, nil
+	return o, nil
 }

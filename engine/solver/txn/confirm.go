@@ -68,8 +68,17 @@ func (p Problem) confirm(commits []int32) error {
 		}
 	}
 	for _, s := range p.Rules.Hard {
-		if p.Strength >= Prefix && !s.Hint &&
-			snapshotLacksPredecessor(s.Relation, commits, snapshots, len(p.Uses.Steps)) {
+		if p.Strength < Prefix || s.Hint && s.Positions == nil {
+			continue
+		}
+		// A transaction that need not see its predecessors counts as having the latest snapshot.
+		bound := slices.Clone(snapshots)
+		for at, x := range commits {
+			if bound[at] < int32(at) && !p.Strength.FillsSnapshot(&s, x) {
+				bound[at] = int32(at)
+			}
+		}
+		if snapshotLacksPredecessor(s.Relation, commits, bound, len(p.Uses.Steps)) {
 			return errors.New("a snapshot lacks a transaction that precedes it")
 		}
 	}

@@ -94,7 +94,12 @@ func (h *History) newEventGraph(r *order.Rules, b *workMeter) *eventGraph {
 	for _, s := range r.Hard {
 		heads := e.start
 		if s.Hint {
-			heads = v.Positions()
+			heads = slices.Clone(heads)
+			for x := range int32(v.N) {
+				if heads[x] != x && !h.Strength.FillsSnapshot(&s, x) {
+					heads[x] = x
+				}
+			}
 		}
 		if !e.linkHard(withoutOrderFrom(s.Relation, leftOut), heads) {
 			return nil

@@ -25,7 +25,8 @@ type Order struct {
 	hard []order.Source
 	// serial says that the level lets no transactions overlap, so that hints count for Precedes
 	// too.
-	serial bool
+	serial   bool
+	strength Strength
 	// guessSource is nil, except in LikelyCycle. It picks the source of an ambiguous read, or
 	// returns severalSources.
 	guessSource func(*Access) int32
@@ -33,7 +34,7 @@ type Order struct {
 
 // Order returns what the sources of hard order mean at the strength of h.
 func (h *History) Order(v *history.View, hard []order.Source) Order {
-	return Order{Call: v.Call, hard: hard, serial: h.Strength >= Repeatable}.upTo(ByHints)
+	return Order{Call: v.Call, hard: hard, serial: h.Strength >= Repeatable, strength: h.Strength}.upTo(ByHints)
 }
 
 // Need says how much of hard order a conclusion rests on.
@@ -46,6 +47,12 @@ const (
 	ByRealTime
 	ByHints
 )
+
+// FillsSnapshot reports whether x must see, and not just commit after, the transactions that the source puts before it.
+// That is so of the level's own order, and of hints that give the exact position of a snapshot.
+func (s Strength) FillsSnapshot(source *order.Source, x int32) bool {
+	return !source.Hint || s >= Prefix && source.IsExactRead(x)
+}
 
 // bindsPending reports whether s may put a pending transaction before another.
 func bindsPending(s order.Source) bool { return s.Hint || order.IsExpiry(s) }
@@ -66,7 +73,7 @@ func (o Order) upTo(n Need) Order {
 	by := func(hints bool) func(a, b int32) bool {
 		return func(a, b int32) bool {
 			return a != b && slices.ContainsFunc(hard, func(s order.Source) bool {
-				return (hints || !s.Hint) && s.Precedes(a, b)
+				return s.Precedes(a, b) && (hints || o.strength.FillsSnapshot(&s, b))
 			})
 		}
 	}

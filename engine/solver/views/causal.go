@@ -36,9 +36,8 @@ func CausalLevel(p Problem, s Strength) (spec.Part, error) {
 	if r == nil || err != nil {
 		return part, err
 	}
-	// The order of a process is replayed on the model, which cannot leave the condition of a write unchecked.
-	if s == Memory && r.conditional != "" {
-		return part, fmt.Errorf("%w; %s does not say which value it saw", ErrModel, r.conditional)
+	if err := r.suits(s); err != nil {
+		return part, err
 	}
 	c := &causal{Problem: p, reader: r, strength: s, asked: make([]bool, len(r.session))}
 	found, proof, states, budget, err := r.try(c.fits)
@@ -60,6 +59,15 @@ func CausalLevel(p Problem, s Strength) (spec.Part, error) {
 		}
 	}
 	return part, nil
+}
+
+// suits returns ErrModel if the history cannot be checked at the strength s.
+func (r *reader) suits(s Strength) error {
+	// The order of a process is replayed on the model, which cannot leave the condition of a write unchecked.
+	if s == Memory && r.conditional != "" {
+		return fmt.Errorf("%w; %s does not say which value it saw", ErrModel, r.conditional)
+	}
+	return nil
 }
 
 // causal is one run of CausalLevel.

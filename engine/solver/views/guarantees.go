@@ -11,6 +11,12 @@ type Guarantees struct {
 	ReadYourWrites, MonotonicReads, MonotonicWrites, WritesFollowReads bool
 }
 
+// BindsLaterReads reports whether a process that has made a read, or else a write, must not read an older version of
+// that key afterwards.
+func (g Guarantees) BindsLaterReads(isRead bool) bool {
+	return isRead && g.MonotonicReads || !isRead && g.ReadYourWrites
+}
+
 // SessionLevel decides whether the writes have one order, the last writer wins,
 // in which each read saw the last of what it must have seen: what it saw
 // itself, and by the guarantees more of what its process did before. It is a

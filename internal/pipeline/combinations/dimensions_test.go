@@ -174,8 +174,7 @@ var needs = [][]condition{
 	{not(is(object, "kv")), plain(nilRead), not(levelOfViews), is(dialect, "plain", "other operations")},
 	{not(plain(analysis)), plain(initial), not(is(modelForm, "program"))},
 	{weakIsolation, is(object, "transactions"), plain(engine)},
-	{levelOfViews, is(modelForm, "built in", "several", "YAML")},
-	{is(level, "causal"), plain(oracle)},
+	{is(level, "causal"), is(modelForm, "built in", "several", "YAML"), is(oracle, append(storeOracle.values, "none")...)},
 
 	{plain(oracle), plain(oracleForm), not(is(timeouts, "with hints"))},
 	{storeOracle, is(oracleForm, "built in", "YAML")},

@@ -12,6 +12,7 @@ type numbering struct {
 	lowestStored   int  // the lowest number with which a value was stored
 	startsAnywhere bool // restarts are stated, and so need not go back to lowestStored
 	idleUnseen     bool // the number of a write that changes nothing says nothing
+	mayLackNumbers bool // some write is a delete, or has completed without a number
 }
 
 // numbers is what the beginning of an order has shown of the store's numbers.
@@ -22,12 +23,16 @@ type numbers struct {
 	expiring bool          // the last operation was a pending delete, whose position further ones may share
 	deleted  [maxKeys]bool // the numbers may start again
 	written  [maxKeys]int  // for each key, the number of its last completed write
+	// lastRead has, for each key, its last read with a number. isChanged says that the key has changed since.
+	lastRead  [maxKeys]*operation
+	isChanged [maxKeys]bool
 }
 
 func newNumbering(d *draw, ops []operation, how reading) *numbering {
 	n := &numbering{scheme: d.scheme(), isStrict: how == strictly, lowestStored: math.MaxInt}
 	n.startsAnywhere = n.restarts
 	for _, o := range ops {
+		n.mayLackNumbers = n.mayLackNumbers || o.deletes() || o.number == 0 && !o.pending && !o.isRead()
 		if o.stores() && o.number != 0 && !o.pending && !o.isRead() {
 			n.lowestStored = min(n.lowestStored, o.number)
 		}
@@ -73,6 +78,9 @@ func (n *numbering) hasBatch(ops []operation) bool {
 
 // admit reports whether an operation may come next, and records it in seen. changed says whether it changes the state.
 func (n *numbering) admit(seen *numbers, o *operation, changed bool) bool {
+	if !n.admitPosition(seen, o, changed) {
+		return false
+	}
 	scope := n.scope(o)
 	if seen.deleted[scope] && changed {
 		seen.deleted[scope] = false
@@ -105,6 +113,30 @@ func (n *numbering) admit(seen *numbers, o *operation, changed bool) bool {
 		seen.deleted[scope] = true
 	}
 	return n.sawHint == "" || n.admitSource(seen, o, changed)
+}
+
+// admitPosition checks that the reads of one position see the same state.
+func (n *numbering) admitPosition(seen *numbers, o *operation, changed bool) bool {
+	key := o.key()
+	if n.isStrict && n.allKeys { // a transaction or a scan may read any key
+		key = 0
+	}
+	seen.isChanged[key] = seen.isChanged[key] || changed
+	if !o.isRead() || o.pending || o.number == 0 {
+		return true
+	}
+	last := seen.lastRead[key]
+	isSplit := last != nil && last.number == o.number && seen.isChanged[key]
+	seen.lastRead[key] = o
+	seen.isChanged[key] = false
+	if !isSplit || n.isStrict {
+		return !isSplit
+	}
+	// Only different results must be noticed, and only if no write can have gone without a number.
+	isGet := func(o *operation) bool {
+		return len(o.actions) == 1 && o.actions[0].f == "get" && o.actions[0].result != 0
+	}
+	return n.mayLackNumbers || !isGet(last) || !isGet(o) || last.actions[0].result == o.actions[0].result
 }
 
 // canStartAgain reports whether a write that creates a deleted key may begin its numbers anew.

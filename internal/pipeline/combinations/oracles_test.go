@@ -144,6 +144,9 @@ func (d *draw) oracleYAML() string {
 		return text + "hard:\n  - '" + s.rule + "'\n"
 	}
 	text += s.yaml + "ties: write_before_read\n"
+	if d.meets(storeOracle) {
+		text += "reads: exact\n"
+	}
 	for _, setting := range d.designSettings() {
 		text += strings.NewReplacer("-", "_", "=", ": ").Replace(setting) + "\n"
 	}

@@ -35,7 +35,7 @@ func passes(d draw, all []operation, how reading) bool {
 		return false
 	}
 	if how != strictly && d.level().isWeaker {
-		return true
+		return !missesWriteByPositions(&d, ops, how)
 	}
 	if how != strictly && d[level] == maxStaleness { // this level is checked key by key
 		for key := range maxKeys {
@@ -46,6 +46,30 @@ func passes(d draw, all []operation, how reading) bool {
 		return true
 	}
 	return hasLegalOrder(&d, ops, how)
+}
+
+// missesWriteByPositions reports whether, at the level session, a process reads a key at a position before a put that it
+// has made or seen. That is all that the reference knows of the violations of a level that isWeaker.
+func missesWriteByPositions(d *draw, ops []operation, how reading) bool {
+	if d[level] != "session" || !d.meets(storeOracle) {
+		return false
+	}
+	if n := newNumbering(d, ops, how); n.restarts || n.idleKeeps {
+		return false
+	}
+	ops = slices.DeleteFunc(slices.Clone(ops), func(o operation) bool { return o.pending || o.number == 0 })
+	for _, read := range ops {
+		ofKey := operationsOn(ops, read.key())
+		for _, earlier := range ofKey {
+			isMissed := func(w operation) bool {
+				return w.actions[0].f == "put" && read.number < w.number && w.number <= earlier.number
+			}
+			if read.isRead() && d.pairOf(&earlier, &read, how).session && slices.ContainsFunc(ofKey, isMissed) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func operationsOn(ops []operation, key int) []operation {

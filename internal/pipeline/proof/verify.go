@@ -258,6 +258,16 @@ func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b in
 	if err != nil {
 		return nil, err
 	}
+	// The verifier compares the positions of a violation by itself. To a pass, the check's findings are one more test.
+	if v.proof.Verdict == spec.Violation.String() {
+		rules.Findings = slices.DeleteFunc(rules.Findings, func(f order.Finding) bool { return f.Anomaly != "" })
+	}
+	v.proof.Positions = nil
+	for i := range rules.Hard {
+		if rules.Hard[i].Positions != nil {
+			v.proof.Positions = append(v.proof.Positions, &rules.Hard[i])
+		}
+	}
 	v.proof.Contradictions = rules.Contradictions
 	if v.proof.IgnoresNumbering {
 		rules.Numberings = nil

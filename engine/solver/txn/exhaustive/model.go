@@ -239,7 +239,7 @@ func (m *translation) addOrder(p Problem) {
 					continue
 				}
 				m.txns[b].before |= only(a)
-				if !source.Hint {
+				if p.Strength.FillsSnapshot(&source, int32(b)) {
 					m.txns[b].mustSee |= only(a)
 				}
 			}

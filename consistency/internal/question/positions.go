@@ -1,0 +1,200 @@
+package question
+
+// This file has the clause that a read at position p returns the state after exactly the writes up to p
+// (order.Positions). The position chooses the version, and the level only says which versions a reader may see.
+//
+// In a single order, hard order already puts a read after the writes up to its position, and before the later ones. So
+// the clause comes down to three things:
+//
+//   - A level without a single order gets one (levels.InOneOrder). At the causal levels, that order only chooses the
+//     sources of the reads. A snapshot of a transaction holds all that stands before it (package txn).
+//   - Some reads must have seen the same state, wherever the writes without a position took effect: those with one
+//     position, and those between which a session has gone back (positions_compare.go).
+//   - No read sees a write that its own process makes later.
+//
+// The last two are a condition (positions_monitor.go).
+
+import (
+	"fmt"
+	"slices"
+
+	"pinyon/consistency/internal/levels"
+	"pinyon/engine/budget"
+	"pinyon/engine/order"
+	"pinyon/engine/solver/txn"
+	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
+)
+
+// placement is what exact positions require beyond hard order. It names operations by their indexes in the history, so
+// that it serves every subhistory.
+type placement struct {
+	// leaderOf leads from an operation to a read that saw the same state, its leader. The operation must be legal where
+	// its leader stands, and change nothing there.
+	leaderOf map[int32]int32
+	// ahead marks the operations after which their session reads the same key at a lower position. That is harmless if
+	// the key did not change in between, so they have a leader in place of an edge to that read.
+	ahead map[int32]bool
+	// unplaced marks the reads without a position, if some operation is ahead.
+	unplaced map[int32]bool
+	// maySeeOwnFuture says that hard order lets a write come before an earlier read of its process.
+	maySeeOwnFuture bool
+}
+
+func positionsClause() *clause {
+	return &clause{
+		kind: spec.ClausePositions, allowsPlainSearch: true,
+		unchecked:  "whether reads at one position saw the same writes was not checked",
+		requiredBy: func(q *Question) []string { return nameIf(q.placed != nil, phrase.And(oracleNames(q))) },
+		followsFromOrder: func(q *Question) bool {
+			return len(q.placed.leaderOf) == 0 && !q.placed.maySeeOwnFuture && q.Ordered == nil
+		},
+		isPlainlyMet: positionsArePlainlyMet,
+		follow:       positionMonitors,
+	}
+}
+
+// placeReads applies exact positions at the level l. r has the order of the oracles, and gets the violations that a
+// comparison of positions shows. The result is nil if the clause does not apply.
+func placeReads(l levels.Level, r *order.Rules) *placement {
+	v := r.View
+	var exact []*order.Source
+	for i := range r.Hard {
+		source := &r.Hard[i]
+		isPlacedRead := func(op int32) bool { return v.Read[op] && source.HasPosition(op) }
+		if source.Positions != nil && v.Read != nil && slices.ContainsFunc(v.Positions(), isPlacedRead) {
+			exact = append(exact, source)
+		}
+	}
+	if exact == nil || !readsOneState(l, r) {
+		return nil
+	}
+	c := newComparison(r)
+	for _, source := range exact {
+		if l.Guarantees != nil {
+			c.compareSessions(source, *l.Guarantees)
+		}
+		c.joinEqualPositions(source)
+	}
+	placed := c.placement(exact)
+	placed.maySeeOwnFuture = l.Guarantees != nil && !l.Guarantees.WritesFollowReads
+	return placed
+}
+
+// readsOneState reports whether a read at the level l sees one state, for which its position can stand.
+func readsOneState(l levels.Level, r *order.Rules) bool {
+	switch v := r.View; {
+	case l.Guarantees != nil: // they are about the key of a read, so each operation must have just one
+		return v.PartOf == nil && order.WithRecordedKeys(v) == v
+	case !l.HasSingleOrder():
+		return false
+	case l.Validity.Over != nil:
+		return l.Validity.EagerReads && !l.Validity.OldStates
+	}
+	return l.Isolation == nil || l.Isolation.Strength >= txn.Prefix
+}
+
+// addPositions applies exact positions, once the Rules have the order of the oracles.
+func (q *Question) addPositions() error {
+	q.placed = nil
+	if q.Level.Guarantees == nil || !q.Subject.Transactional {
+		q.placed = placeReads(q.Level, q.Rules)
+	}
+	switch {
+	case q.placed == nil && q.Level.Causal != nil && len(q.Oracles) > 0:
+		return fmt.Errorf("%w: level %s has no single order for an oracle to constrain, so it can use only exact "+
+			"positions of reads (reads: exact); drop the oracle or choose another level", ErrOptions, q.Level.Name)
+	case q.placed == nil || q.Level.Guarantees == nil || q.Level.Causal != nil:
+		return nil
+	}
+	q.Level, q.Rules = q.placed.inOneOrder(q.Level, q.Rules)
+	return nil
+}
+
+// inOneOrder returns the guarantees of l as a level with a single order, and a copy of r that begins with that order.
+func (p *placement) inOneOrder(l levels.Level, r *order.Rules) (levels.Level, *order.Rules) {
+	l = l.InOneOrder(p.ahead, p.unplaced)
+	rules := *r
+	rules.Hard = nil
+	_ = l.Order(r.View, &rules) // it cannot fail
+	rules.Hard = append(rules.Hard, r.Hard...)
+	return l, &rules
+}
+
+// followers returns, for each leader among the operations of r, those that it leads.
+func (p *placement) followers(r *order.Rules) map[int32][]int32 {
+	if p == nil || len(p.leaderOf) == 0 {
+		return nil
+	}
+	followers := map[int32][]int32{}
+	for op, index := range r.View.Ops {
+		if leader, follows := p.leaderOf[index]; follows {
+			if at, found := slices.BinarySearch(r.View.Ops, leader); found {
+				followers[int32(at)] = append(followers[int32(at)], int32(op))
+			}
+		}
+	}
+	return followers
+}
+
+// positionsArePlainlyMet tests the clause without stepping the model.
+func positionsArePlainlyMet(b budget.Budget, s *Subhistory, e *evidence) bool {
+	q := s.question
+	if !q.Level.HasSingleOrder() {
+		return false
+	}
+	v := s.Rules().View
+	version := make([]int32, v.N) // by operation: the last write of its key up to it, or -1
+	latest := slices.Repeat([]int32{-1}, len(v.KeyName))
+	for _, op := range e.order {
+		if !v.Read[op] && (v.Idle == nil || !v.Idle[op]) {
+			latest[v.Key[op]] = op
+		}
+		version[op] = latest[v.Key[op]]
+	}
+	if q.placed.maySeeOwnFuture {
+		session := order.Session(v, nil, false)
+		if slices.ContainsFunc(e.order, func(op int32) bool { return version[op] >= 0 && session.Precedes(op, version[op]) }) {
+			return false
+		}
+	}
+	for leader, followers := range q.placed.followers(s.Rules()) {
+		if slices.ContainsFunc(followers, func(op int32) bool { return version[op] != version[leader] }) {
+			return e.commits && q.sharesSnapshots(b, e.order)
+		}
+	}
+	return true
+}
+
+// sharesSnapshots reports whether a commit order lets each transaction read the snapshot of its leader.
+func (q *Question) sharesSnapshots(b budget.Budget, commits []int32) bool {
+	p, ok := q.SharedSnapshots(b)
+	return ok && p.Confirm(commits) == nil
+}
+
+// SharedSnapshots returns the IsolationProblem in which each leader also does the reads of its followers. ok is false
+// if there are none, or if the isolation checker does not apply.
+func (q *Question) SharedSnapshots(b budget.Budget) (p txn.Problem, ok bool) {
+	followers := q.placed.followers(q.Rules)
+	if len(followers) == 0 || q.Subject.Groups != nil {
+		return p, false
+	}
+	p, err := q.IsolationProblem(b, nil)
+	if err != nil {
+		return p, false
+	}
+	p.Uses = new(*p.Uses)
+	p.Uses.Steps = slices.Clone(p.Uses.Steps)
+	for leader, others := range followers {
+		steps := slices.Clone(p.Uses.Steps[leader])
+		for _, other := range others {
+			steps = append(steps, p.Uses.Steps[other]...)
+		}
+		// These steps speak of all other steps of their transaction.
+		if slices.ContainsFunc(steps, func(s spec.CellUse) bool { return s.Kind.Updates() || s.Kind == spec.CellRestZero }) {
+			return p, false
+		}
+		p.Uses.Steps[leader] = steps
+	}
+	return p, true
+}

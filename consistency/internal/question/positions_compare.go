@@ -1,0 +1,263 @@
+package question
+
+// This file compares exact positions. That shows most violations of the clause in positions.go without any order, and
+// tells which operations must have seen the same state.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"sort"
+	"strings"
+
+	"pinyon/consistency/internal/levels"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/solver/views"
+	"pinyon/internal/algo"
+	"pinyon/internal/taxonomy"
+)
+
+// comparison collects what the positions of a history show.
+type comparison struct {
+	rules *order.Rules
+	view  *history.View
+	// parent is a union-find forest of the operations that saw the same state. A root has no entry, and is a read.
+	parent map[int32]int32
+	ahead  map[int32]bool
+}
+
+func newComparison(r *order.Rules) *comparison {
+	return &comparison{rules: r, view: r.View, parent: map[int32]int32{}, ahead: map[int32]bool{}}
+}
+
+func (c *comparison) root(op int32) int32 {
+	root := op
+	for parent, ok := c.parent[root]; ok; parent, ok = c.parent[root] {
+		root = parent
+	}
+	for op != root {
+		parent := c.parent[op]
+		c.parent[op] = root
+		op = parent
+	}
+	return root
+}
+
+// join records that op saw the same state as the read.
+func (c *comparison) join(op, read int32) {
+	if follower, leader := c.root(op), c.root(read); follower != leader {
+		c.parent[follower] = leader
+	}
+}
+
+// placement returns the result of the comparisons.
+func (c *comparison) placement(sources []*order.Source) *placement {
+	v := c.view
+	p := &placement{leaderOf: map[int32]int32{}, ahead: c.ahead, unplaced: map[int32]bool{}}
+	for op := int32(0); len(c.ahead) > 0 && int(op) < v.N; op++ {
+		if v.Read[op] && !slices.ContainsFunc(sources, func(s *order.Source) bool { return s.HasPosition(op) }) {
+			p.unplaced[v.Ops[op]] = true
+		}
+	}
+	for op := range c.parent {
+		if leader := c.root(op); !c.areAlike(op, leader) {
+			p.leaderOf[v.Ops[op]] = v.Ops[leader]
+		}
+	}
+	return p
+}
+
+// areAlike reports whether two operations were recorded with the same call and result, so that either fits wherever the
+// other does.
+func (c *comparison) areAlike(a, b int32) bool {
+	v := c.view
+	if v.In == nil || v.Out == nil || v.F[a] != v.F[b] || v.Siblings(a, b) ||
+		v.In.At(int(a)) != v.In.At(int(b)) || v.Out.At(int(a)) != v.Out.At(int(b)) {
+		return false
+	}
+	return v.Effect(a).OnKey == nil // otherwise they may be on different keys of one object
+}
+
+// foundOtherValues reports whether two operations are known to have found different values.
+func (c *comparison) foundOtherValues(a, b int32) bool {
+	first := c.view.Effect(a).Finds
+	second := c.view.Effect(b).Finds
+	return first != second && first != history.Absent && second != history.Absent
+}
+
+// report adds a violation. The last of ops is the read to blame.
+func (c *comparison) report(s *order.Source, anomaly, words string, ops ...int32) {
+	oracle, _, _ := strings.Cut(s.Name, ": ")
+	finding := order.Finding{Name: oracle, Anomaly: anomaly, Ops: ops, Words: words}
+	finding.AgainstValues = anomaly == taxonomy.Disagreement
+	c.rules.Findings = append(c.rules.Findings, finding)
+}
+
+// A sequence stands for the operations of one key whose positions can be compared.
+type sequence struct{ key, group int32 }
+
+// locate returns the position of op. ok is false if it has none, or is pending, so that its hints may be false.
+func (c *comparison) locate(s *order.Source, op int32) (in sequence, position int64, ok bool) {
+	group, position, ok := s.PositionOf(op)
+	return sequence{c.view.Key[op], group}, position, ok && !c.view.Info[op]
+}
+
+// joinEqualPositions joins the reads of one key at one position.
+func (c *comparison) joinEqualPositions(s *order.Source) {
+	v := c.view
+	// Hard order keeps the writes that have positions from coming between two such reads. The gaps of a log do that for
+	// the pending ones.
+	hasGaps := slices.ContainsFunc(c.rules.Logs, func(log order.Log) bool { return log.OwnPositions })
+	isOpen := make([]bool, len(v.KeyName))
+	for op := range int32(v.N) {
+		_, _, isPlaced := c.locate(s, op)
+		if !isPlaced && !v.Read[op] && !(v.Info[op] && (hasGaps || v.Idle != nil && v.Idle[op])) {
+			isOpen[v.Key[op]] = true
+		}
+	}
+	if !slices.Contains(isOpen, true) {
+		return
+	}
+	type place struct {
+		sequence
+		position int64
+	}
+	// The first to return leads, because real time lets the fewest writes come before it.
+	first := map[place]int32{}
+	for _, op := range order.ByReturn(v) {
+		in, position, ok := c.locate(s, op)
+		if !ok || !v.Read[op] || !isOpen[in.key] {
+			continue
+		}
+		leader, isKnown := first[place{in, position}]
+		switch {
+		case isKnown && c.areAlike(leader, op):
+		case !isKnown || !s.IsExactRead(leader):
+			first[place{in, position}] = op
+		case !s.IsExactRead(op):
+		case c.foundOtherValues(leader, op):
+			words := fmt.Sprintf("two reads at %s returned different values", s.Positions.Describe(op))
+			c.report(s, taxonomy.Disagreement, words, leader, op)
+		default:
+			c.join(op, leader)
+		}
+	}
+}
+
+// A setback is an operation, and a later read of its process and key that has a lower position.
+type setback struct{ earlier, read int32 }
+
+// compareSessions applies read-your-writes and monotonic-reads, where g has them.
+func (c *comparison) compareSessions(s *order.Source, g views.Guarantees) {
+	if !g.ReadYourWrites && !g.MonotonicReads {
+		return
+	}
+	v := c.view
+	setbacks := c.findSetbacks(s, g)
+	if setbacks == nil {
+		return
+	}
+	clock := s.Relation.(*order.Clock)
+	sorted := slices.Clone(v.Positions())
+	order.SortBy(sorted, clock.In)
+	writes := map[sequence][]int32{} // those that occupy their positions
+	others := map[sequence][]int32{}
+	for _, op := range sorted {
+		if in, _, ok := c.locate(s, op); ok && s.OccupiesPosition(op) {
+			writes[in] = append(writes[in], op)
+		} else if ok {
+			others[in] = append(others[in], op)
+		}
+	}
+	// The first finding is the one that is explained.
+	algo.SortStableFunc(setbacks, func(a, b setback) int { return cmp.Compare(v.Ret[a.read], v.Ret[b.read]) })
+	var harmless []setback
+	for _, back := range setbacks {
+		in, _, _ := c.locate(s, back.read)
+		if !c.reportSetback(s, g, back, writes[in]) && g.BindsLaterReads(v.Read[back.earlier]) {
+			harmless = append(harmless, back)
+		}
+	}
+	// Whatever lies between the two positions saw that same state. In this order, each operation is visited once.
+	algo.SortStableFunc(harmless, func(a, b setback) int { return cmp.Compare(clock.In[a.read], clock.In[b.read]) })
+	for _, back := range harmless {
+		c.ahead[v.Ops[back.earlier]] = true
+		c.join(back.earlier, back.read)
+		in, _, _ := c.locate(s, back.read)
+		rest := others[in]
+		for ; len(rest) > 0 && clock.In[rest[0]]>>1 < clock.In[back.earlier]>>1; rest = rest[1:] {
+			if clock.In[rest[0]] > clock.In[back.read] {
+				c.join(rest[0], back.read)
+			}
+		}
+		others[in] = rest
+	}
+}
+
+// findSetbacks returns a setback for each operation that has one, with the read whose position is lowest. It joins the
+// reads without a position to those that they must agree with.
+func (c *comparison) findSetbacks(s *order.Source, g views.Guarantees) (setbacks []setback) {
+	v := c.view
+	type future struct {
+		read     int32 // of those still to come, the first with the lowest position
+		position int64
+		unplaced int // how many of the key's reads without a position come after it, or have been joined to it
+	}
+	looks := levels.Looks(v, g)
+	bySession := levels.SortedBySession(v, order.Session(v, nil, false).Relation.(*order.Clock))
+	sessions := algo.Group(len(v.ProcessName), bySession, func(op int32) int32 { return v.Process[op] })
+	for process := range sessions.Len() {
+		lowest := map[sequence]future{}
+		unplaced := map[int32][]int32{} // by key: the reads without a position that are still to come
+		for _, op := range slices.Backward(sessions.Of(process)) {
+			in, position, ok := c.locate(s, op)
+			if !ok && v.Read[op] && g.MonotonicReads {
+				unplaced[in.key] = append(unplaced[in.key], op)
+			}
+			later, hasLater := lowest[in]
+			switch isSetBack := hasLater && later.position < position; {
+			case !ok:
+			case !isSetBack && v.Read[op]:
+				lowest[in] = future{op, position, len(unplaced[in.key])}
+			case isSetBack && g.BindsLaterReads(v.Read[op]):
+				setbacks = append(setbacks, setback{op, later.read})
+				for ; later.unplaced < len(unplaced[in.key]); later.unplaced++ {
+					c.join(unplaced[in.key][later.unplaced], later.read)
+				}
+				lowest[in] = later
+			case isSetBack && g.MonotonicReads && looks(op):
+				setbacks = append(setbacks, setback{op, later.read})
+			}
+		}
+	}
+	return setbacks
+}
+
+// reportSetback adds a violation, and returns true, if the key certainly changed between the two positions. writes are
+// those of its sequence that occupy their positions, in ascending order.
+func (c *comparison) reportSetback(s *order.Source, g views.Guarantees, back setback, writes []int32) bool {
+	earlier := back.earlier
+	verb := "wrote"
+	if c.view.Read[earlier] {
+		verb = "read"
+	}
+	words := func() string {
+		return fmt.Sprintf("a client %s at %s, and then read the same key at %s",
+			verb, s.Positions.Describe(earlier), s.Positions.Describe(back.read))
+	}
+	seen := sort.Search(len(writes), func(i int) bool { return !s.Precedes(writes[i], earlier) })
+	switch {
+	case g.ReadYourWrites && s.OccupiesPosition(earlier):
+		c.report(s, taxonomy.SessionBroken, words(), earlier, back.read)
+	case seen > 0 && s.Precedes(back.read, writes[seen-1]):
+		missed := writes[seen-1]
+		lacking := ", which lacks the write at " + s.Positions.Describe(missed)
+		c.report(s, taxonomy.SessionBroken, words()+lacking, missed, earlier, back.read)
+	case c.foundOtherValues(earlier, back.read):
+		c.report(s, taxonomy.SessionBroken, words()+", where it had another value", earlier, back.read)
+	default:
+		return false
+	}
+	return true
+}

@@ -1,0 +1,215 @@
+package question
+
+// This file has the monitors of the clause in positions.go.
+
+import (
+	"context"
+	"encoding/binary"
+	"fmt"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
+	"pinyon/internal/taxonomy"
+)
+
+func positionMonitors(ctx context.Context, q *Question, r *order.Rules) (all Monitors, _ error) {
+	if m := q.newSameStateMonitor(ctx, r); m != nil {
+		all = append(all, m)
+	}
+	if q.placed.maySeeOwnFuture {
+		latest := slices.Repeat([]int32{-1}, len(r.View.KeyName))
+		all = append(all, &ownFutureMonitor{r.View, order.Session(r.View, nil, false), latest})
+	}
+	return all, nil
+}
+
+// sharingMachine is a deterministic machine that lets a leader stand only where its followers fit too.
+type sharingMachine struct {
+	spec.Machine
+	view      *history.View
+	followers map[int32][]int32
+}
+
+// misfit returns a follower of op that does not fit the state, or -1.
+func (m *sharingMachine) misfit(state, op int32) int32 {
+	for _, other := range m.followers[op] {
+		next, isLegal := m.Machine.Step(state, other)
+		if !isLegal || !m.view.Read[other] && !spec.MayLeaveUnchanged(m.Machine, state, other, next) {
+			return other
+		}
+	}
+	return -1
+}
+
+// Step implements spec.Machine. The followers get the state after the leader, from which a model may have learned.
+func (m *sharingMachine) Step(state, op int32) (int32, bool) {
+	next, isLegal := m.Machine.Step(state, op)
+	return next, isLegal && m.misfit(next, op) < 0
+}
+
+// Class implements spec.Classer.
+func (m *sharingMachine) Class(op int32) int32 {
+	if m.followers[op] != nil {
+		return -1 - op
+	}
+	return spec.ClassOf(m.Machine, op)
+}
+
+// Bytes implements spec.Sizer.
+func (m *sharingMachine) Bytes() int64 { return spec.BytesOf(m.Machine) }
+
+// SharingStates returns the machine m for the subhistory with the rules r, changed so that any strategy for a plain
+// step function gives the reads of one position the same state.
+func (q *Question) SharingStates(m spec.Machine, r *order.Rules) spec.Machine {
+	sharing := &sharingMachine{m, r.View, q.placed.followers(r)}
+	if watcher := spec.CapabilitiesOf(m).Watcher; watcher != nil {
+		return &struct {
+			*sharingMachine
+			spec.Watcher
+		}{sharing, watcher}
+	}
+	return sharing
+}
+
+// sameStateMonitor steps a sharingMachine along an order.
+type sameStateMonitor struct {
+	model  *sharingMachine
+	rules  *order.Rules
+	states []int32 // by key; -1 before its first operation
+}
+
+// newSameStateMonitor returns nil if no operation of r has a leader.
+func (q *Question) newSameStateMonitor(ctx context.Context, r *order.Rules) *sameStateMonitor {
+	followers := q.placed.followers(r)
+	if len(followers) == 0 {
+		return nil
+	}
+	model := &sharingMachine{spec.Deterministic(q.PlainMachines(ctx, r.View)()), r.View, followers}
+	return &sameStateMonitor{model, r, slices.Repeat([]int32{-1}, len(r.View.KeyName))}
+}
+
+// Admit implements Monitor. The obstacle is a follower that does not fit.
+func (m *sameStateMonitor) Admit(op int32) (obstacle int32, ok bool) {
+	key := m.rules.View.Key[op]
+	state := m.states[key]
+	if state < 0 {
+		state = m.model.Init(key)
+	}
+	state, isLegal := m.model.Machine.Step(state, op)
+	if !isLegal { // a read at a level that lets it return anything
+		return -1, true
+	}
+	if obstacle = m.model.misfit(state, op); obstacle >= 0 {
+		return obstacle, false
+	}
+	m.states[key] = state
+	return -1, true
+}
+
+func (m *sameStateMonitor) Clone() Monitor {
+	return &sameStateMonitor{m.model, m.rules, slices.Clone(m.states)}
+}
+
+func (m *sameStateMonitor) AppendState(state []byte) []byte { return appendNumbers(state, m.states) }
+func (m *sameStateMonitor) Distinguishes(op int32) bool     { return m.model.followers[op] != nil }
+
+func (m *sameStateMonitor) Explain(op, follower int32, text func(int32) string) spec.Finding {
+	return disagreement(m.rules, []int32{op, follower}, text)
+}
+
+// disagreement words that some operations must have seen one state, but did not.
+func disagreement(r *order.Rules, ops []int32, text func(int32) string) spec.Finding {
+	var texts, positions []string
+	for _, op := range ops {
+		position := "no position"
+		for i := range r.Hard {
+			if r.Hard[i].HasPosition(op) {
+				position = r.Hard[i].Positions.Describe(op)
+			}
+		}
+		texts = append(texts, fmt.Sprintf("%s (%s)", text(op), position))
+		positions = appendNew(positions, position)
+	}
+	if len(positions) == 1 {
+		return spec.Finding{Name: taxonomy.Disagreement, Text: phrase.And(texts) + " did not see the same state. " +
+			"Whatever position a write got, the reads of one position all see it, or none does"}
+	}
+	return spec.Finding{Name: taxonomy.SessionBroken, Text: phrase.And(texts) + " show that the key changed, " +
+		"but a client went back across these positions"}
+}
+
+// DisagreementIn returns a proof that names a leader and a follower to which a legal order of s gives different states,
+// or nil if there are none. It prefers those that include one of the suspects.
+func (s *Subhistory) DisagreementIn(ctx context.Context, ops, suspects []int32) *spec.Proof {
+	m := s.question.newSameStateMonitor(ctx, s.Rules())
+	var pair []int32
+	for i := 0; m != nil && i < len(ops); i++ {
+		follower, ok := m.Admit(ops[i])
+		if !ok && (pair == nil || slices.Contains(suspects, ops[i]) || slices.Contains(suspects, follower)) {
+			pair = []int32{ops[i], follower}
+		}
+	}
+	if pair == nil {
+		return nil
+	}
+	return s.proofOfDisagreement(pair)
+}
+
+// DisagreementAt returns a proof that names the first leader among the suspects, with its followers. It returns nil if
+// there is none.
+func (s *Subhistory) DisagreementAt(suspects []int32) *spec.Proof {
+	followers := s.question.placed.followers(s.Rules())
+	for _, op := range suspects {
+		if followers[op] != nil {
+			return s.proofOfDisagreement(append([]int32{op}, followers[op]...))
+		}
+	}
+	return nil
+}
+
+func (s *Subhistory) proofOfDisagreement(ops []int32) *spec.Proof {
+	q := s.question
+	text := func(x int32) string { return `"` + phrase.Printable(q.Subject.Text(q.Whole[s.ops[x]])) + `"` }
+	return &spec.Proof{Kind: spec.ProofExhausted, Ops: ops, Finding: new(disagreement(s.Rules(), ops, text))}
+}
+
+// ownFutureMonitor refuses a read of a version that its own process writes later.
+type ownFutureMonitor struct {
+	view    *history.View
+	session order.Source
+	latest  []int32 // by key: its last write, or -1
+}
+
+// Admit implements Monitor. The obstacle is that write.
+func (m *ownFutureMonitor) Admit(op int32) (obstacle int32, ok bool) {
+	latest := &m.latest[m.view.Key[op]]
+	switch {
+	case m.view.Read[op] && *latest >= 0 && m.session.Precedes(op, *latest):
+		return *latest, false
+	case !m.view.Read[op] && (m.view.Idle == nil || !m.view.Idle[op]):
+		*latest = op
+	}
+	return -1, true
+}
+
+func (m *ownFutureMonitor) Clone() Monitor {
+	return &ownFutureMonitor{m.view, m.session, slices.Clone(m.latest)}
+}
+
+func (m *ownFutureMonitor) AppendState(state []byte) []byte { return appendNumbers(state, m.latest) }
+func (m *ownFutureMonitor) Distinguishes(int32) bool        { return true }
+
+func (m *ownFutureMonitor) Explain(read, write int32, text func(int32) string) spec.Finding {
+	words := fmt.Sprintf("%s saw %s, which its own process called later", text(read), text(write))
+	return spec.Finding{Name: taxonomy.FutureRead, Text: words}
+}
+
+func appendNumbers(state []byte, numbers []int32) []byte {
+	for _, n := range numbers {
+		state = binary.AppendVarint(state, int64(n))
+	}
+	return state
+}

@@ -1,0 +1,75 @@
+package strategy
+
+// This file has what the strategies add for reads with exact positions (question/positions.go).
+
+import (
+	"slices"
+
+	"pinyon/engine"
+	"pinyon/engine/budget"
+	"pinyon/engine/order"
+	"pinyon/engine/plan"
+	"pinyon/engine/spec"
+	"pinyon/internal/threshold"
+)
+
+// withWritesInRealTime returns a brief check in which no pending write comes before an operation that returned before
+// its call, or nil if that is not worth trying. The session guarantees ignore real time, so every pending write of the
+// history could fill every gap. But no store applies a write before it has got it.
+func (c *checker) withWritesInRealTime() *checker {
+	v := c.view
+	hasRealTime := func(s order.Source) bool { return s.Name == order.RealTimeName }
+	if !c.level.IsInOneOrder() || c.engine != plan.Auto || v.N <= threshold.FollowHints && !c.isVariant ||
+		v.NoRealTime() || !slices.Contains(v.Info, true) || c.rules.Findings != nil ||
+		slices.ContainsFunc(c.rules.Hard, hasRealTime) {
+		return nil
+	}
+	rules := *c.rules
+	rules.Hard = slices.Concat(order.RealTime(v, order.Span{To: func(x int32) bool { return v.Info[x] }}), rules.Hard)
+	return c.brieflyAsking(c.question.Variant(c.level, &rules))
+}
+
+// withSharedStates decides t again if its witness gives two reads of one position different states. The result is
+// otherwise a pass with that witness. Operations are positions in the checker's view.
+func (c *checker) withSharedStates(b budget.Budget, t task, witness []int32) (spec.Part, error) {
+	sub := c.question.Subhistory(t.keep)
+	local := c.positionsIn(t, witness)
+	if sub.DisagreementIn(b.Context(), local, nil) == nil {
+		return spec.Part{Witness: witness}, nil
+	}
+	job, err := c.engineTask(b, sub.Rules())
+	if err != nil {
+		return spec.Part{}, err
+	}
+	job.Machine = c.question.SharingStates(job.Machine, job.Rules)
+	job.ShowsChanges = false // the wrapper hides whether the states are sets
+	job.Acyclic = true
+	o, err := engine.Run(job)
+	part := spec.Part{Kind: o.Kind, Engine: ConditionsEngine, States: o.States, Budget: o.Budget, Witness: o.Witness}
+	if o.Kind == spec.Violation {
+		part.Proof = sub.DisagreementIn(b.Context(), local, o.Later.Stuck)
+	}
+	part.Translate(func(x int32) int32 { return t.keep[x] })
+	return part, err
+}
+
+// withSharedSnapshots is withSharedStates for the pass o of the isolation checker.
+func (c *checker) withSharedSnapshots(o plan.Outcome) plan.Outcome {
+	p, ok := c.question.SharedSnapshots(c.budget)
+	if !ok || p.Confirm(o.Witness) == nil {
+		return o
+	}
+	part := p.Decide(!c.opts.Mute)
+	o.States += part.States
+	switch part.Kind {
+	case spec.Consistent:
+		o.Witness = part.Witness
+	case spec.Violation: // its own proof would show reads in transactions that did not make them
+		o.Kind = spec.Violation
+		o.Witness = nil
+		if o.Proof = c.question.Subhistory(c.all()).DisagreementAt(part.Proof.Ops); o.Proof == nil {
+			o.Proof = &spec.Proof{Kind: spec.ProofExhausted}
+		}
+	}
+	return o
+}

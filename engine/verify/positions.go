@@ -1,0 +1,287 @@
+package verify
+
+// This file defines what exact positions mean: a read at position p returns the state after exactly the writes up to p.
+// The pairs of the oracles put the read between those writes and the later ones. Here is the rest:
+//
+//   - Two reads of one key at one position see the same state.
+//   - The session guarantees ask for one order of all operations. A read sees the state that an earlier operation of
+//     its session left or saw, or a later one. It does not see a write that its own process makes later.
+//   - The snapshot of a read-only transaction holds all commits that the hints put before it (positions_sources.go).
+
+import (
+	"context"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/internal/leveldef"
+)
+
+// Positions are the exact positions that one oracle gives the operations.
+type Positions interface {
+	// Precedes reports whether the positions put a before b.
+	Precedes(a, b int32) bool
+	// PositionOf returns the position of an operation, if it has one. Only those of one group can be compared.
+	PositionOf(op int32) (group int32, position int64, ok bool)
+	// OccupiesPosition reports whether an operation is a write that certainly needed its position.
+	OccupiesPosition(op int32) bool
+	// IsExactRead reports whether an operation returned the state after exactly the writes up to its position.
+	IsExactRead(op int32) bool
+}
+
+// positioned is a history with exact positions, at a level with these session guarantees.
+type positioned struct {
+	subject   *spec.Subject
+	view      *history.View
+	positions []Positions
+	promises  leveldef.Classes
+	isWeak    bool // the level has a single order only because of the positions
+	isCausal  bool
+	// isAhead marks the operations that may have changed nothing, and after which their session reads the same key at a
+	// lower position. That is allowed if both saw the same state.
+	isAhead []bool
+}
+
+// positioned returns nil unless the proof claims to follow exact positions.
+func (f *File) positioned(s *spec.Subject) *positioned {
+	if !f.ExactPositions || len(f.Positions) == 0 || s.View.Read == nil {
+		return nil
+	}
+	p := &positioned{subject: s, view: s.View, positions: f.Positions}
+	if l, ok := f.weakLevel(); ok {
+		p.findAhead()
+		p.isWeak = true
+		p.isCausal = l.promises == 0
+		p.promises = l.promises
+		if l.conflict == inPast { // causal convergence implies all four
+			p.promises = leveldef.AllClasses
+		}
+	}
+	return p
+}
+
+// looks reports whether x names a value that it found.
+func (p *positioned) looks(x int32) bool {
+	return p.view.Read[x] || p.view.Effect(x).Finds != history.Absent
+}
+
+// mustSee reports whether the guarantees make b see the state that a left, or a later one.
+func (p *positioned) mustSee(a, b int32) bool {
+	v := p.view
+	class := leveldef.WriteRead
+	if v.Read[a] {
+		class = leveldef.ReadRead
+	}
+	return p.promises&class != 0 && v.Key[a] == v.Key[b] && leveldef.Session(v, a, b) && p.looks(b)
+}
+
+// orders reports whether the guarantees put a before b. The reads after an operation that isAhead are left to admits.
+func (p *positioned) orders(a, b int32) bool {
+	v := p.view
+	switch {
+	case !leveldef.Session(v, a, b):
+		return false
+	case v.Read[b]:
+		return p.mustSee(a, b) && (!p.isAhead[a] || p.promises&leveldef.ReadRead == 0 && !p.hasPosition(b))
+	}
+	return p.promises&leveldef.WriteWrite != 0 && !v.Read[a] || p.promises&leveldef.ReadWrite != 0 && p.looks(a) ||
+		p.mustSee(a, b) || p.promises&leveldef.ReadRead != 0 && v.Key[a] == v.Key[b] && p.looks(a) && p.looks(b)
+}
+
+func (p *positioned) occupies(x int32) bool {
+	return !p.view.Info[x] && slices.ContainsFunc(p.positions, func(of Positions) bool { return of.OccupiesPosition(x) })
+}
+
+func (p *positioned) hasPosition(x int32) bool {
+	return slices.ContainsFunc(p.positions, func(of Positions) bool {
+		_, _, ok := of.PositionOf(x)
+		return ok
+	})
+}
+
+// findAhead sets isAhead.
+func (p *positioned) findAhead() {
+	v := p.view
+	p.isAhead = make([]bool, v.N)
+	for _, of := range p.positions {
+		for _, session := range sessions(v) {
+			lowest := map[[2]int32]int64{} // by key and group, among the later reads
+			for _, x := range slices.Backward(session) {
+				group, position, ok := of.PositionOf(x)
+				in := [2]int32{v.Key[x], group}
+				if later, hasLater := lowest[in]; ok && hasLater && later < position {
+					p.isAhead[x] = !p.occupies(x)
+				} else if ok && v.Read[x] {
+					lowest[in] = position
+				}
+			}
+		}
+	}
+}
+
+// distance returns the position of b less that of a. ok is false unless they are completed, on one key, and comparable.
+func (p *positioned) distance(of Positions, a, b int32) (_ int64, ok bool) {
+	groupA, positionA, hasA := of.PositionOf(a)
+	groupB, positionB, hasB := of.PositionOf(b)
+	v := p.view
+	return positionB - positionA, hasA && hasB && groupA == groupB && v.Key[a] == v.Key[b] && !v.Info[a] && !v.Info[b]
+}
+
+// refutedBy reports whether the positions of two or three operations show a violation. The last is a read, and the one
+// before it is what that read contradicts. A third is a write that lies between their positions.
+func (p *positioned) refutedBy(ops []int32) bool {
+	if p == nil || len(ops) < 2 || len(ops) > 3 || !p.view.Read[ops[len(ops)-1]] {
+		return false
+	}
+	v := p.view
+	earlier := ops[len(ops)-2]
+	read := ops[len(ops)-1]
+	found := []history.Value{v.Effect(earlier).Finds, v.Effect(read).Finds}
+	differ := found[0] != found[1] && !slices.Contains(found, history.Absent)
+	mustSeeItsSource := p.mustSee(earlier, read) ||
+		p.promises&leveldef.ReadRead != 0 && leveldef.Session(v, earlier, read) && p.looks(earlier)
+	return slices.ContainsFunc(p.positions, func(of Positions) bool {
+		back, ok := p.distance(of, read, earlier)
+		if !ok || back <= 0 {
+			return ok && back == 0 && differ && of.IsExactRead(earlier) && of.IsExactRead(read)
+		}
+		ahead, ok := p.distance(of, read, ops[0])
+		isMissed := ok && of.OccupiesPosition(ops[0]) && ahead > 0 &&
+			(ahead < back || ahead == back && (p.mustSee(earlier, read) || !of.OccupiesPosition(earlier)))
+		return mustSeeItsSource && (differ || isMissed)
+	})
+}
+
+// replay is an order with the states that its operations saw.
+type replay struct {
+	*positioned
+	machine spec.Machine
+	// states has, by key, the state after each of its operations, and epochs counts the writes up to there that occupy
+	// a position. changes counts all that changed the state.
+	states, epochs, changes map[int32][]int32
+	index                   map[int32]int // by operation, into those lists
+}
+
+// admits reports whether an order of some operations meets the rules that pairs cannot express. If isStrict, no change
+// may stand between two operations that must see the same state. Otherwise it is enough that some state fits both,
+// since the order of a pass need not have them side by side.
+func (p *positioned) admits(machine spec.Machine, order []int32, isStrict bool) bool {
+	v := p.view
+	r := replay{p, machine, map[int32][]int32{}, map[int32][]int32{}, map[int32][]int32{}, map[int32]int{}}
+	lastWrite := map[int32]int32{} // by key
+	for _, x := range order {
+		r.step(x)
+		if write, ok := lastWrite[v.Key[x]]; ok && p.isWeak && v.Read[x] && leveldef.Session(v, x, write) {
+			return false
+		}
+		if !v.Read[x] && (v.Idle == nil || !v.Idle[x]) {
+			lastWrite[v.Key[x]] = x
+		}
+	}
+	for _, of := range p.positions {
+		first := map[[3]int64]int32{} // by key, group and position
+		for _, x := range order {
+			group, position, _ := of.PositionOf(x)
+			at := [3]int64{int64(v.Key[x]), int64(group), position}
+			switch other, isKnown := first[at]; {
+			case !of.IsExactRead(x):
+			case !isKnown:
+				first[at] = x
+			case !r.agree(other, x, isStrict):
+				return false
+			}
+		}
+	}
+	for _, session := range sessions(v) {
+		earliest := map[int32]int32{} // by key: of the later reads, the first in the order
+		for _, x := range slices.Backward(session) {
+			read, hasRead := earliest[v.Key[x]]
+			switch index, isPlaced := r.index[x]; {
+			case !isPlaced:
+			case hasRead && r.index[read] < index:
+				if p.mustSee(x, read) && !r.agree(read, x, isStrict) {
+					return false
+				}
+			case v.Read[x]:
+				earliest[v.Key[x]] = x
+			}
+		}
+	}
+	return true
+}
+
+func (r *replay) step(x int32) {
+	key := r.view.Key[x]
+	n := len(r.states[key])
+	state := r.machine.Init(key)
+	var epoch, changes int32
+	if n > 0 {
+		state = r.states[key][n-1]
+		epoch = r.epochs[key][n-1]
+		changes = r.changes[key][n-1]
+	}
+	if r.occupies(x) {
+		epoch++
+	}
+	if next, isLegal := r.machine.Step(state, x); isLegal {
+		if !r.view.Read[x] && !spec.MayLeaveUnchanged(r.machine, state, x, next) {
+			changes++
+		}
+		state = next
+	}
+	r.index[x] = n
+	r.states[key] = append(r.states[key], state)
+	r.epochs[key] = append(r.epochs[key], epoch)
+	r.changes[key] = append(r.changes[key], changes)
+}
+
+// agree reports whether the read and the later operation x of its key saw the same state.
+func (r *replay) agree(read, x int32, isStrict bool) bool {
+	key := r.view.Key[read]
+	epochs := r.epochs[key]
+	first := r.index[read]
+	last := r.index[x]
+	switch {
+	case r.view.Effect(read).OnKey != nil: // the object has other keys, whose writes may stand in between
+	case epochs[first] != epochs[last]:
+		return false
+	case r.changes[key][first] == r.changes[key][last]:
+		return true
+	case isStrict:
+		return false
+	}
+	from, _ := slices.BinarySearch(epochs, epochs[first])
+	to, _ := slices.BinarySearch(epochs, epochs[last]+1)
+	return slices.ContainsFunc(r.states[key][from:to], func(state int32) bool {
+		_, readFits := r.machine.Step(state, read)
+		next, fits := r.machine.Step(state, x)
+		return readFits && fits && (r.view.Read[x] || spec.MayLeaveUnchanged(r.machine, state, x, next))
+	})
+}
+
+// withPositions returns a copy of f whose level and hints include the exact positions, or else f.
+func (f *File) withPositions(s *spec.Subject) *File {
+	p := f.positioned(s)
+	if p == nil {
+		return f
+	}
+	with := *f
+	with.byPositions = p
+	isStrict := f.Verdict == spec.Violation.String()
+	// A single order only gives a causal level its sources. But if there is no such order, that level fails too.
+	hasPattern := slices.ContainsFunc(f.Parts, func(part FilePart) bool { return part.Pattern != nil })
+	if p.isCausal && (!isStrict || hasPattern) {
+		return &with
+	}
+	if p.isWeak {
+		with.LevelOrder = p.orders
+	}
+	if f.IgnoresPositions || f.IgnoresGaps { // the check leaves pending writes to the gaps, where it has those
+		return &with
+	}
+	machine := spec.Deterministic(s.Machine(context.Background(), s.View, false))
+	with.FitsHints = func(order []int32) bool {
+		return (f.FitsHints == nil || f.FitsHints(order)) && p.admits(machine, order, isStrict)
+	}
+	return &with
+}

@@ -1,0 +1,111 @@
+package oracles
+
+// This file has the setting reads, which says what the position of a read means.
+
+import (
+	"slices"
+	"sync"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+)
+
+// The setting, followed by its values.
+const (
+	readsSetting = "reads"
+	readsExact   = "exact"    // a read returned the state after exactly the writes up to its position
+	readsOrdered = "ordered"  // it stands after those writes, and before the operations with higher positions
+	readsAtLeast = "at-least" // it stands after those writes, and may have seen later ones
+)
+
+// positionsReads reports whether order_by puts a read after the writes up to its position.
+func (d *document) positionsReads() bool {
+	return d.hasHardOrderBy() && d.orderBy.read != nil && d.orderBy.ties == WriteBeforeRead
+}
+
+// takeOffBounds is for reads whose positions are only lower bounds. It takes them off the clock c, so that no other
+// part of the oracle relies on their positions, and returns the places that they had.
+func (n *numberedView) takeOffBounds(c *order.Clock) []int64 {
+	bounds := slices.Repeat([]int64{order.InNever}, n.N)
+	c.Out = slices.Clone(c.Out) // it may be the same column as In
+	for op, isRead := range n.Read {
+		if isRead {
+			bounds[op] = c.In[op]
+			c.In[op] = order.InNever
+			c.Out[op] = order.OutNever
+		}
+	}
+	return bounds
+}
+
+// putBackBounds puts each of those reads after the writes up to its place, once c has been weakened for the design.
+func (n *numberedView) putBackBounds(c *order.Clock, bounds []int64) {
+	c.In = slices.Clone(c.In) // a Numbering may have this column
+	for op, place := range bounds {
+		// After a restart, a read may report a number from an earlier epoch.
+		isInLaterEpoch := c.Within != nil && c.Within[op] != n.Key[op]
+		if place != order.InNever && !isInLaterEpoch {
+			c.In[op] = place
+		}
+	}
+}
+
+// exactPositions describes the clock c, which is the order of p.
+func (n *numberedView) exactPositions(p *places, c *order.Clock) *order.Positions {
+	unnumbered := sync.OnceValue(func() *unnumberedWrites { return n.findUnnumberedWrites(p, c) })
+	isExact := func(op int32) bool {
+		if !n.Read[op] || n.Info[op] {
+			return false
+		}
+		u := unnumbered()
+		log := n.logOf(op)
+		if u.anywhere[log] || u.at[logAndPosition{log, c.In[op] / 2}] {
+			return false
+		}
+		effect := n.Effect(op)
+		mayBeAbsent := effect.Finds == history.Absent || effect.Finds == history.Null
+		// An attempt to write may report where it ended, and not what it saw.
+		return !effect.Refused && !rewrites(effect) && !(u.deletes[log] && mayBeAbsent)
+	}
+	return &order.Positions{IsExact: isExact, Describe: p.describe}
+}
+
+// logOf returns the same number for the operations whose positions can be compared.
+func (n *numberedView) logOf(op int32) int32 {
+	if n.allKeys {
+		return 0
+	}
+	return n.Key[op]
+}
+
+type logAndPosition struct {
+	log      int32
+	position int64
+}
+
+// unnumberedWrites says where the state may have changed without a new position.
+type unnumberedWrites struct {
+	anywhere map[int32]bool // by log
+	deletes  map[int32]bool // by log: anywhere, but only by removing the key
+	at       map[logAndPosition]bool
+}
+
+func (n *numberedView) findUnnumberedWrites(p *places, c *order.Clock) *unnumberedWrites {
+	u := &unnumberedWrites{map[int32]bool{}, map[int32]bool{}, map[logAndPosition]bool{}}
+	isNeverNumbered := n.neverNumbered(c.In)
+	for op := range int32(n.N) {
+		log := n.logOf(op)
+		switch {
+		case n.Read[op]:
+		case !n.Info[op] && c.In[op] != order.InNever:
+			if n.mayBeIdle != nil && n.mayBeIdle[op] && n.countsAsIdle(op) {
+				u.at[logAndPosition{log, c.In[op] / 2}] = true
+			}
+		case !n.allKeys && n.Effect(op).Removal == history.Removes:
+			u.deletes[log] = true
+		case !p.about(op) || isNeverNumbered[n.F[op]] || n.countsAsIdle(op) || n.needsNoPosition(op):
+			u.anywhere[log] = true
+		}
+	}
+	return u
+}
