@@ -5,6 +5,7 @@ package docs_test
 // This file tests the kits in docs/examples. Each has a recorder, an example test and a model program.
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"pinyon"
 	"pinyon/engine/history"
@@ -65,8 +67,8 @@ func TestPagesDescribeTheKits(t *testing.T) {
 				t.Errorf("the guide to recording does not link to %s", file)
 			}
 		}
-		if lines := strings.Count(readFile(t, filepath.Join("docs/examples", k.name, k.recorder)), "\n"); lines > 100 {
-			t.Errorf("%s has %d lines, but the guide to recording promises at most 100", k.recorder, lines)
+		if lines := strings.Count(readFile(t, filepath.Join("docs/examples", k.name, k.recorder)), "\n"); lines > 130 {
+			t.Errorf("%s has %d lines, but the guide to recording promises at most 130", k.recorder, lines)
 		}
 	}
 	if check := python.check() + "\n"; !strings.Contains(guide, check) {
@@ -143,9 +145,9 @@ func TestHintsOfTheRecorders(t *testing.T) {
 	const text = "text ok id=\"e\u0301\U0001f600\""
 	want := map[string][]string{
 		"python": {
-			"canceled info index=1", timedOut, next, "not-awaited info", "abandoned info index=1", "collects ok",
+			"canceled info index=1", timedOut, next, "abandoned info index=1", "collects ok",
 		},
-		"javascript": {timedOut, next, "set info", "nan info"},
+		"javascript": {timedOut, next},
 		"java":       {timedOut, next, text},
 		"rust":       {timedOut, "panicked info", next, text},
 	}
@@ -162,6 +164,34 @@ func TestHintsOfTheRecorders(t *testing.T) {
 		}
 		if !slices.Equal(got, want[k.name]) {
 			t.Errorf("got %q, want %q", got, want[k.name])
+		}
+	})
+}
+
+// A recorder writes decimals, instants, bytes and request ids, and its times can be compared with another program's. If
+// it cannot write a value, the history gets no verdict, even though the program has caught the error.
+func TestValuesAndTimesOfTheRecorders(t *testing.T) {
+	forEachKit(t, kits, func(t *testing.T, k kit, dir string) {
+		before := time.Now()
+		h := k.recordWith(t, dir, readFile(t, "testdata/recorders/values/"+k.main))
+		if called := time.Unix(0, h.Header.TimeOrigin+h.Invoke(0)); called.Before(before) || called.After(time.Now()) {
+			t.Errorf("the call is recorded at %v, when the program was not running", called)
+		}
+		want := `[0.10000000000000000001,1700000000123000000,{"k":"aÿ"}]`
+		if k == javascript { // it has no decimals, but several types for bytes
+			want = `[0.1,1700000000123000000,{"k":"aÿ"},"aÿ","aÿ",{}]`
+		}
+		if got := h.Out(0).Text(); got != want || h.Request(0) != history.String("r") {
+			t.Errorf("got %s for request %s, want %s for r", got, h.Request(0).Text(), want)
+		}
+		bad, _ := filepath.Glob(filepath.Join(dir, "bad*.jsonl"))
+		if len(bad) == 0 {
+			t.Error("the program tried no value that cannot be recorded")
+		}
+		for _, path := range bad {
+			if _, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{}); !errors.Is(err, pinyon.ErrMalformed) {
+				t.Errorf("got %v for\n%s", err, readFile(t, path))
+			}
 		}
 	})
 }

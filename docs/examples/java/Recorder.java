@@ -1,7 +1,10 @@
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.joining;
 
 import java.io.*;
+import java.math.BigDecimal;
+import java.time.*;
+import java.time.temporal.Temporal;
 import java.util.*;
 import java.util.concurrent.Callable;
 
@@ -13,24 +16,55 @@ public final class Recorder {
 
     public Recorder(String path, String model) throws IOException {
         file = new FileOutputStream(path);
-        file.write(("{\"pinyon\":\"history\",\"version\":1,\"model\":" + json(model) + "}\n").getBytes(UTF_8));
+        // The Unix time of the start lets Pinyon merge this history with those of other programs.
+        // Each sample is too small by the delay between its two readings, so the largest is the best.
+        long origin = Long.MIN_VALUE;
+        for (int i = 0; i < 100_000; i++) {
+            origin = Math.max(origin, unixNanos(Instant.now()) - (System.nanoTime() - start));
+        }
+        write("{\"pinyon\":\"history\",\"version\":1,\"model\":" + json(model) + ",\"time_origin\":" + origin + "}");
+    }
+
+    private static long unixNanos(Instant instant) {
+        return Duration.between(Instant.EPOCH, instant).toNanos();
+    }
+
+    private synchronized void write(String line) throws IOException {
+        file.write((line + "\n").getBytes(UTF_8));
     }
 
     /** Writes an event, and returns its time. Times are unique, so a call's time is also its id. */
     private synchronized long event(String kind, Long id, String fields) throws IOException {
         last = Math.max(last + 1, System.nanoTime() - start);
-        String line = "{\"event\":\"%s\",\"id\":%s,\"time\":%s,%s}\n";
-        file.write(line.formatted(kind, id == null ? last : id, last, fields).getBytes(UTF_8));
+        write("{\"event\":\"%s\",\"id\":%s,\"time\":%s,%s}".formatted(kind, id == null ? last : id, last, fields));
         return last;
     }
 
-    private static String json(Object value) {
-        if (value == null || value instanceof Number || value instanceof Boolean) return String.valueOf(value);
-        if (value instanceof Collection<?> items) return items.stream().map(Recorder::json).toList().toString();
+    private String json(Object value) throws IOException {
+        try {
+            return encode(value);
+        } catch (RuntimeException error) {
+            // The test may take the error for a timeout. Pinyon refuses this line, so that it cannot pass by mistake.
+            write(encode(Map.of("cannot record a value: " + error, true)));
+            throw error;
+        }
+    }
+
+    /** Writes a decimal exactly, an instant as Unix nanoseconds, and bytes as a string with one character for each. */
+    private static String encode(Object value) {
+        if (value == null || value instanceof Boolean) return String.valueOf(value);
+        if (value instanceof Number) return new BigDecimal(value.toString()).toString(); // This refuses NaN.
+        if (value instanceof Temporal time) return encode(unixNanos(Instant.from(time)));
+        if (value instanceof Date date) return encode(date.toInstant());
+        if (value instanceof byte[] bytes) return encode(new String(bytes, ISO_8859_1));
+        if (value instanceof Collection<?> items) return items.stream().map(Recorder::encode).toList().toString();
         if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream()
-                .map(entry -> json(String.valueOf(entry.getKey())) + ":" + json(entry.getValue()))
-                .collect(joining(",", "{", "}"));
+            var fields = new StringJoiner(",", "{", "}");
+            map.forEach((key, item) -> {
+                String name = encode(key);
+                fields.add((name.startsWith("\"") ? name : encode(name)) + ":" + encode(item));
+            });
+            return fields.toString();
         }
         var text = new StringBuilder("\"");
         for (char c : ((String) value).toCharArray()) {
@@ -61,8 +95,14 @@ public final class Recorder {
 
         /** If the action throws, the operation is pending, and keeps the hints that the action has set by then. */
         public <T> T hinted(String f, Object key, Object in, HintedAction<T> action) throws Exception {
+            return attempt(null, f, key, in, action);
+        }
+
+        /** Is like hinted, for a store that recognizes retries. Attempts with the same request id are one operation. */
+        public <T> T attempt(Object request, String f, Object key, Object in, HintedAction<T> action) throws Exception {
             String fields = "\"client\":" + json(name) + ",\"process\":" + json(name + "." + errors);
             fields += ",\"f\":" + json(f);
+            if (request != null) fields += ",\"request\":" + json(request);
             if (key != null) fields += ",\"key\":" + json(key);
             if (in != null) fields += ",\"in\":" + json(in);
             long id = event("invoke", null, fields);

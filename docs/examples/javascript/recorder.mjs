@@ -2,6 +2,7 @@
 
 import { randomUUID } from "node:crypto";
 import { appendFileSync, openSync } from "node:fs";
+import { types } from "node:util";
 
 /** @typedef {{f: string, key?: unknown, in?: unknown, [field: string]: unknown}} Operation */
 /** @typedef {Record<string, unknown>} Hints */
@@ -10,16 +11,42 @@ import { appendFileSync, openSync } from "node:fs";
 const mark = randomUUID();
 
 /**
- * Marks a BigInt, and refuses what JSON.stringify would silently turn into null or {}.
+ * Reports whether JSON.stringify would silently drop a value, or turn it into null or {}.
+ * @param {unknown} value
+ */
+function isOpaque(value) {
+  if (typeof value === "number") return !Number.isFinite(value);
+  if (typeof value !== "object") return typeof value === "function" || typeof value === "symbol";
+  if (value === null || Array.isArray(value)) return false;
+  const hasOnlyPrivateFields = Object.keys(value).length === 0 && (value.constructor?.name ?? "Object") !== "Object";
+  return hasOnlyPrivateFields || Object.prototype.toString.call(value) !== "[object Object]";
+}
+
+/**
+ * Writes a BigInt exactly, a Date as Unix nanoseconds, and bytes as a string with one character for each.
+ * @this {Record<string, unknown>}
  * @param {string} field
  * @param {unknown} value
  */
 function replacer(field, value) {
-  const isOpaque = value instanceof Map || value instanceof Set || value instanceof Promise;
-  if (isOpaque || (typeof value === "number" && !Number.isFinite(value))) {
-    throw new TypeError(`cannot record ${value} in the field "${field}"; convert it to a value that JSON has`);
+  const raw = this[field]; // The argument has been through the method toJSON already.
+  if (types.isDate(raw)) return mark + BigInt(raw.getTime()) * 1_000_000n + mark;
+  if (types.isAnyArrayBuffer(raw)) return Buffer.from(raw).toString("latin1");
+  if (ArrayBuffer.isView(raw)) return Buffer.from(raw.buffer, raw.byteOffset, raw.byteLength).toString("latin1");
+  if (isOpaque(value)) {
+    throw new TypeError(`cannot record ${String(value)} in the field "${field}"; convert it to a value that JSON has`);
   }
   return typeof value === "bigint" ? mark + value + mark : value;
+}
+
+/**
+ * Returns the Unix time of a reading of hrtime, which lets Pinyon merge this history with those of other programs.
+ * Each sample is too small, as Date.now() rounds down to milliseconds, so the largest is the best.
+ * @param {bigint} start
+ */
+function unixTime(start) {
+  const sample = () => BigInt(Date.now()) * 1_000_000n - process.hrtime.bigint();
+  return start + Array.from({ length: 100_000 }, sample).reduce((a, b) => (a > b ? a : b));
 }
 
 /** @param {object} line */
@@ -36,7 +63,7 @@ export function recorder(path, model) {
   const file = openSync(path, "w");
   const start = process.hrtime.bigint();
   let last = 0;
-  appendFileSync(file, json({ pinyon: "history", version: 1, model }) + "\n");
+  appendFileSync(file, json({ pinyon: "history", version: 1, model, time_origin: unixTime(start) }) + "\n");
 
   /**
    * Writes an event, and returns its time. Times are unique, so a call's time is also its id.
@@ -44,7 +71,13 @@ export function recorder(path, model) {
    */
   function event(fields) {
     last = Math.max(last + 1, Number(process.hrtime.bigint() - start));
-    appendFileSync(file, json({ id: last, time: last, ...fields }) + "\n");
+    try {
+      appendFileSync(file, json({ id: last, time: last, ...fields }) + "\n");
+    } catch (error) {
+      // The test may take the error for a timeout. Pinyon refuses this line, so that it cannot pass by mistake.
+      appendFileSync(file, json({ [`cannot record a value: ${error}`]: true }) + "\n");
+      throw error;
+    }
     return last;
   }
 

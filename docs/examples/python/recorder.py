@@ -8,9 +8,31 @@ import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from datetime import datetime, timedelta, timezone
+from decimal import Decimal
 from typing import TypeVar
 
 T = TypeVar("T")
+
+
+def _json(value: object) -> str:
+    """Writes a decimal exactly, an instant as Unix nanoseconds, and bytes as a string with one character for each."""
+    if isinstance(value, Decimal) and value.is_finite():
+        return str(value)
+    if isinstance(value, datetime):  # One without a time zone raises a TypeError.
+        return str((value - datetime.fromtimestamp(0, timezone.utc)) // timedelta(microseconds=1) * 1000)
+    if isinstance(value, (bytes, bytearray, memoryview)):
+        return json.dumps(bytes(value).decode("latin-1"))
+    if isinstance(value, (list, tuple)):
+        return "[" + ",".join(map(_json, value)) + "]"
+    if isinstance(value, Mapping):
+        return "{" + ",".join(f"{_name(key)}:{_json(item)}" for key, item in value.items()) + "}"
+    return json.dumps(value, allow_nan=False)
+
+
+def _name(key: object) -> str:
+    text = _json(key)
+    return text if text.startswith('"') else json.dumps(text)
 
 
 class Recorder:
@@ -21,14 +43,23 @@ class Recorder:
         self.lock = threading.RLock()  # The garbage collector may end an abandoned task's call during another event.
         self.start = time.perf_counter_ns()
         self.last = 0
-        self._write({"pinyon": "history", "version": 1, "model": model})
+        # The Unix time of the start lets Pinyon merge this history with those of other programs.
+        # Each sample is too small by the delay between its two readings, so the largest is the best.
+        origin = self.start + max(time.time_ns() - time.perf_counter_ns() for _ in range(100_000))
+        self._write({"pinyon": "history", "version": 1, "model": model, "time_origin": origin})
 
     def client(self, name: str) -> Client:
         return Client(self, name)
 
     def _write(self, line: Mapping[str, object]) -> None:
-        self.file.write(json.dumps(line, allow_nan=False) + "\n")
-        self.file.flush()
+        try:
+            self.file.write(_json(line) + "\n")
+        except (TypeError, ValueError) as error:
+            # The test may take the error for a timeout. Pinyon refuses this line, so that it cannot pass by mistake.
+            self.file.write(_json({f"cannot record a value: {error}": True}) + "\n")
+            raise
+        finally:
+            self.file.flush()
 
     def _event(self, **fields: object) -> int:
         """Writes an event, and returns its time. Times are unique, so a call's time is also its id."""

@@ -1,13 +1,27 @@
 //! Records the calls of a test as a history for Pinyon.
-#![allow(dead_code)] // A test may need only one of `call` and `hinted`.
+#![allow(dead_code)] // A test may need only some of these functions.
 
-use std::{collections::BTreeMap, fmt::Display, fs::File, io::Write, sync::Mutex, time::Instant};
+use std::{collections::BTreeMap, fmt::Display, fs::File, io::Write, sync::Mutex};
+use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
 /// Returns a string as JSON. The format `{:?}` would write some characters in a way that JSON does not have.
 pub fn quote(text: &str) -> String {
     let needs_escape = |c: char| c < ' ' || c == '"' || c == '\\';
     let escape = |c: char| if needs_escape(c) { format!("\\u{:04x}", c as u32) } else { c.into() };
     format!("\"{}\"", String::from_iter(text.chars().map(escape)))
+}
+
+/// Returns bytes as a JSON string with one character for each.
+pub fn bytes(data: &[u8]) -> String {
+    quote(&String::from_iter(data.iter().map(|&byte| char::from(byte))))
+}
+
+/// Returns an instant as Unix nanoseconds.
+pub fn instant(time: SystemTime) -> i128 {
+    match time.duration_since(UNIX_EPOCH) {
+        Ok(after) => after.as_nanos() as i128,
+        Err(before) => -(before.duration().as_nanos() as i128),
+    }
 }
 
 /// Writes one history. All clients share it.
@@ -37,9 +51,13 @@ impl Hints {
 impl Recorder {
     pub fn new(path: &str, model: &str) -> std::io::Result<Self> {
         let mut file = File::create(path)?;
-        let header = format!(r#"{{"pinyon":"history","version":1,"model":{}}}"#, quote(model));
+        let start = Instant::now();
+        // The Unix time of the start lets Pinyon merge this history with those of other programs.
+        // Each sample is too small by the delay between its two readings, so the largest is the best.
+        let origin = instant((0..100_000).map(|_| SystemTime::now() - start.elapsed()).max().unwrap());
+        let header = format!(r#"{{"pinyon":"history","version":1,"model":{},"time_origin":{origin}}}"#, quote(model));
         file.write_all((header + "\n").as_bytes())?;
-        Ok(Self { log: Mutex::new((file, 0)), start: Instant::now() })
+        Ok(Self { log: Mutex::new((file, 0)), start })
     }
 
     pub fn client(&self, name: &str) -> Client<'_> {

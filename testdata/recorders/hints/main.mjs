@@ -15,7 +15,3 @@ await client.hinted({ f: "next" }, async (hints) => {
   earlier.late = 3;
   hints.index = 2n ** 53n + 1n;
 });
-
-// A result that JSON cannot hold must not be recorded as another one.
-await rejects(client({ f: "set" }, () => new Set([1])), /cannot record/);
-await rejects(client({ f: "nan" }, () => [NaN]), /cannot record/);

@@ -35,12 +35,6 @@ async def main() -> None:
         earlier.hints["late"] = 3
         call.hints["index"] = 2**53 + 1
 
-    # A result that nobody awaited must not be recorded as a success.
-    result = asyncio.sleep(0)
-    with suppress(TypeError):
-        client({"f": "not-awaited"}, lambda: result)  # type: ignore[unused-coroutine]
-    await result
-
     # The garbage collector may close an abandoned coroutine at any moment, even while an event is being written.
     abandoned = hang("abandoned", asyncio.Event())
     abandoned.send(None)
