@@ -1,6 +1,7 @@
 package pipeline_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -306,5 +307,21 @@ func TestMappedTablesAreNotMisread(t *testing.T) {
 				t.Errorf("got %v; want the warning %q in\n%s", r.Kind, c.warning, text)
 			}
 		})
+	}
+}
+
+func TestAProposalAsksAboutARetryBeyondItsSample(t *testing.T) {
+	log := "start,end,client,op,key,value,request_id\n"
+	for i := range 1100 {
+		log += fmt.Sprintf("%d,%d,a,put,k,v%d,r%[3]d\n", 2*i, 2*i+1, i)
+	}
+	const read = "3002,3003,a,get,k,v1099,last\n"
+	for rows, want := range map[string]string{
+		read:                                     "Assumed: no (unused=request_id",
+		"3000,3001,a,put,k,v1050,r1050\n" + read: "or yes (request=request_id",
+	} {
+		if _, message := proposedOptions(t, tableFile(t, log+rows)); !strings.Contains(message, want) {
+			t.Errorf("want %q in\n%s", want, message)
+		}
 	}
 }
