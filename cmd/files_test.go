@@ -46,13 +46,21 @@ func TestMalformedFilesGetNoVerdict(t *testing.T) {
 			if stdout != "" {
 				t.Errorf("stdout holds %q", stdout)
 			}
-			stderr, _, _ = strings.Cut(stderr, "The file can also be read as a table. Pinyon proposes:")
+			stderr, _, hasProposal := strings.Cut(stderr, "The file can also be read as a table. Pinyon proposes:")
+			if hasProposal != alsoTables[filepath.Base(path)] {
+				t.Errorf("a mapping is proposed: %v", hasProposal)
+			}
 			want := `^pinyon: (op \d+ \()?` + regexp.QuoteMeta(path) + `:\d+(:\d+)?\)?: .{10,}\n$`
 			if !regexp.MustCompile(want).MatchString(stderr) {
 				t.Errorf("stderr %q does not match %s", stderr, want)
 			}
 		})
 	}
+}
+
+// alsoTables are the malformed files whose first row is rejected, and which make sense as plain tables.
+var alsoTables = map[string]bool{
+	"header_missing.jsonl": true, "info-with-a-completion-time.jsonl": true, "ok-read-without-observed.jsonl": true,
 }
 
 // modelFor names the model under which a malformed file is read.

@@ -364,6 +364,9 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	checked, err := pinyon.CheckFile(ctx, sum.History, checker.options())
 	if err != nil && c.Dir != "" { // the run is kept
 		recheck := commandline.Line{Command: "pinyon check", Args: []string{cfg.Dir}}.With("require", c.Require...)
+		if c.Budget != 0 {
+			recheck = recheck.With("budget", max(0, c.Budget).String())
+		}
 		if checker.Oracles != nil {
 			recheck = recheck.With("oracle", "none")
 		}

@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
 )
 
@@ -21,9 +22,13 @@ func (in *Input) repeat() string {
 	return in.Repeat
 }
 
+// quotedText matches the parts of a command that ShellWord has quoted.
+var quotedText = lazyregexp.New(`\\'|'[^']*'`)
+
 // RepeatOf is the command that repeats the check of one part.
 func (in *Input) RepeatOf(p *spec.Part) string {
-	hasKey := strings.Contains(in.Repeat, " --key ") // the user has selected this part already
+	// The user may have selected this part already.
+	hasKey := strings.Contains(quotedText().ReplaceAllString(in.Repeat, ""), " --key ")
 	if key := cmp.Or(p.Key, p.Culprit); key != "" && in.Repeat != "" && !hasKey {
 		return in.Repeat + " --key " + keyArgument(key)
 	}

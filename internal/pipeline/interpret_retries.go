@@ -21,6 +21,7 @@ func (input *Input) joinRetries(o *Options) error {
 		return errs.Usagef("--follow cannot check a history with request ids, because a later retry would change an " +
 			"operation that has been checked already; check the finished history without --follow")
 	}
+	nameProcesses(input.Raw)
 	joined, err := retries.Join(input.Raw)
 	if err != nil {
 		return err
@@ -31,8 +32,7 @@ func (input *Input) joinRetries(o *Options) error {
 			"as %s; reports show the line of the first attempt that did not fail", attempts,
 			phrase.Count(joined.Retried, "operation")))
 	}
-	input.unlimitedRetry = joined.Unlimited()
-	input.disputedRetry = joined.DisputedHints
+	input.retryDoubts = joined.Doubts
 	input.Raw = joined.Raw
 	for i := 0; !o.keepsRequests && i < joined.Len(); i++ {
 		joined.SetRequest(i, history.Absent) // or the id would count as a hint that no oracle reads
@@ -40,22 +40,39 @@ func (input *Input) joinRetries(o *Options) error {
 	return nil
 }
 
-// warnOfRetries adds a warning to a pass for each setting that did not apply to some retried request.
+// warnOfRetries adds a warning for each doubt about a retried request that bears on the verdict.
 func (r *Result) warnOfRetries(input *Input) {
+	doubts := input.retryDoubts
+	if doubts.SeveralClients != "" && r.Report.Verdict.Kind == spec.Violation {
+		r.warn(spec.Warning{
+			Brief: "different clients share a request id",
+			Text: "calls of different clients count as one request, as for " + doubts.SeveralClients + ". If each client " +
+				"numbers its own requests, make the client a part of the id, as with request=client+id in --map",
+		})
+	}
 	if r.Report.Verdict.Kind != spec.Consistent {
 		return
 	}
-	if input.unlimitedRetry != "" && input.Raw.Header.PendingExpires > 0 {
+	level := r.Definitions.Level.Name
+	if doubts.LeftSession != "" && level != "linearizable" && level != "strict-serializable" { // real time implies it
+		r.warn(spec.Warning{
+			Brief: "some retries lack session order",
+			Text: "a request is not in the session that got its answer, because that session made other calls since the " +
+				"first attempt, or is another client's, as for " + doubts.LeftSession +
+				". The check may have missed that the session's later calls do not see the request",
+		})
+	}
+	if doubts.Unlimited != "" && input.Raw.Header.PendingExpires > 0 {
 		r.warn(spec.Warning{
 			Brief: "retried requests do not expire",
 			Text: "--pending-expires was not applied to requests with several pending attempts and no answer, such as " +
-				input.unlimitedRetry + ", so the check may have missed that one took effect too late",
+				doubts.Unlimited + ", so the check may have missed that one took effect too late",
 		})
 	}
-	if input.disputedRetry != "" && len(r.Definitions.Oracles) > 0 {
+	if doubts.DisputedHints != "" && len(r.Definitions.Oracles) > 0 {
 		r.warn(spec.Warning{
 			Brief: "the hints of some retries were not used",
-			Text: "the answers to one request have different hints, as for " + input.disputedRetry +
+			Text: "the answers to one request have different hints, as for " + doubts.DisputedHints +
 				". Those hints were not used, so the check may have missed that the store applied the request twice",
 		})
 	}

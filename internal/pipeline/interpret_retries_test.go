@@ -57,7 +57,7 @@ func TestRetries(t *testing.T) {
 		{name: "a call between the attempts", options: sequential, want: ": consistent",
 			rows: "a,,put,1,,1,2,ok a,r,put,2,,3,,info a,,get,,1,4,5,ok a,r,put,2,,6,7,ok"},
 		{name: "two clients keep their sessions", options: sequential, want: ": consistent",
-			rows: "a,,put,1,,1,2,ok a,r,get,,,3,,info b,r,get,,1,4,5,ok b,,get,,null,6,7,ok"},
+			rows: "a,,put,1,,1,2,ok a,r,get,,,3,,info b,r,get,,null,4,5,ok b,,get,,null,6,7,ok"},
 		{name: "a late retry without an answer", options: limited, want: "retried requests do not expire",
 			rows: "a,r,put,1,,1,,info b,,put,2,,20,21,ok a,r,put,1,,30,,info b,,get,,1,32,33,ok"},
 		{name: "a single pending attempt expires", options: limited, want: "not linearizable",
@@ -82,6 +82,16 @@ func TestRetries(t *testing.T) {
 				wantAnswer(t, tableFile(t, text.String()), c.options, c.want)
 			}
 		})
+	}
+}
+
+func TestRetriesWarnOfTheirDoubts(t *testing.T) {
+	for want, rows := range map[string]string{
+		"some retries lack session order":         "a,r,put,2,,3,,info a,,get,,null,4,5,ok a,r,put,2,,6,7,ok a,,get,,null,8,9,ok",
+		"calls of different clients count as one": "a,1,incr,1,,1,2,ok b,1,incr,1,,3,4,ok b,,get,,2,5,6,ok",
+	} {
+		path, o := attemptsFile(t, rows, pipeline.Options{Level: "sequential", ExactAnswers: true})
+		wantAnswer(t, path, o, want)
 	}
 }
 
@@ -127,6 +137,7 @@ func storeCanExplain(left []attempt, value, applied int) bool {
 
 func TestRetriesAgainstAStoreThatDeduplicates(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
+	verdicts := map[spec.Kind]int{}
 	for range effort.Cases(500, 20_000) {
 		var attempts []attempt
 		text := `{"pinyon":"history","version":1,"model":"register","initial":0}` + "\n"
@@ -150,5 +161,9 @@ func TestRetriesAgainstAStoreThatDeduplicates(t *testing.T) {
 		if err != nil || (r.Kind == spec.Violation) == storeCanExplain(attempts, 0, 0) {
 			t.Fatalf("got %v, %v for\n%s", r.Kind, err, text)
 		}
+		verdicts[r.Kind]++
+	}
+	if verdicts[spec.Consistent] < 20 || verdicts[spec.Violation] < 20 {
+		t.Errorf("one verdict is too rare: %v", verdicts)
 	}
 }

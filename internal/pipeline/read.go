@@ -20,6 +20,7 @@ import (
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/infer"
 	"pinyon/internal/pipeline/internal/merge"
+	"pinyon/internal/pipeline/internal/retries"
 	"pinyon/internal/pipeline/segments"
 	"pinyon/models"
 )
@@ -73,8 +74,7 @@ type Input struct {
 	answers    string       // the statements of --answer and of the header, which have been applied
 	// answerRemarks says what those statements did.
 	answerRemarks answerRemarks
-	// These say where a retried request is that does not expire, and one that has lost hints. They may be "".
-	unlimitedRetry, disputedRetry string
+	retryDoubts   retries.Doubts
 }
 
 // Load reads the history at path. It returns as soon as ctx is done, even if

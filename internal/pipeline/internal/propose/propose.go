@@ -248,7 +248,7 @@ func (d Draft) Command(given commandline.Line) commandline.Line {
 func (d Draft) Advice(given commandline.Line) string {
 	text := "  " + phrase.Printable(d.Command(given).String()) +
 		"\n\nThe flags are a guess from the names and the cells, and a wrong guess gives a wrong verdict.\n" +
-		"Before you trust one, or use them for another file, add --dry-run to see what each row is taken to mean."
+		"Before you trust one, or use them for another file, check with --dry-run what each row is taken to mean."
 	notes := slices.Clone(d.Notes)
 	for _, c := range d.Choices {
 		notes = append(notes, fmt.Sprintf("%s Assumed: %s.", c.Question, c.Answers[c.Chosen]))

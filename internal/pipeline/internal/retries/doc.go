@@ -7,7 +7,8 @@
 //
 // The operation takes the place of that first call in its process. It always fits there: either the call is pending,
 // and so the last of its process, or it has an answer, which is no earlier than the first. sessions.go then restores
-// the session order that the timeout had ended.
+// the session order that the timeout had ended, or gives the operation a process of its own if another client got the
+// answer.
 //
 // Joined operations keep their ids, so files can be converted one by one, and joined again when they are merged.
 package retries

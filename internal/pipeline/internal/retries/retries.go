@@ -13,8 +13,15 @@ import (
 type Joined struct {
 	*history.Raw
 	Retried int // how many requests had several attempts
-	// DisputedHints says where the first request is whose answers have different hints, or is "".
-	DisputedHints string
+	Doubts
+}
+
+// Doubts say where the first request is that gives each reason to doubt a verdict. They are "" if there is none.
+type Doubts struct {
+	SeveralClients string // sent its attempts, so their ids may be equal by accident
+	DisputedHints  string // its answers have different hints, which were dropped
+	LeftSession    string // it is not in the process of a client that got an answer and made other calls
+	Unlimited      string // it is pending and may write, but no limit on pending operations applies to it
 }
 
 // request is the attempts that share an id. Its fields are indexes of operations.
@@ -27,8 +34,8 @@ type request struct {
 // joiner reads the recorded history, which it does not change.
 type joiner struct{ *history.Raw }
 
-// Join returns a new history in which the attempts of each request of h are one operation. h must be valid. The error
-// is about attempts that cannot be one operation.
+// Join returns a new history in which the attempts of each request of h are one operation. h must be valid, and have
+// a list of Processes. The error is about attempts that cannot be one operation.
 func Join(h *history.Raw) (*Joined, error) {
 	j := joiner{h}
 	requests, err := j.retriedRequests()
@@ -47,7 +54,8 @@ func Join(h *history.Raw) (*Joined, error) {
 		at, _ := slices.BinarySearch(kept, int32(r.first))
 		j.join(r, out, at)
 	}
-	j.continueSessions(requests, kept, out.Raw)
+	j.assignSessions(requests, kept, out)
+	out.Unlimited = firstUnlimited(out.Raw)
 	return out, history.Validate(out.Raw)
 }
 
@@ -66,6 +74,8 @@ func (j joiner) end(i int) int64 {
 	}
 	return j.Return(i)
 }
+
+func (j joiner) client(i int) history.Value { return j.ClientOf(j.Process(i)) }
 
 func (j joiner) compareCalls(a, b int) int { return cmp.Or(cmp.Compare(j.call(a), j.call(b)), a-b) }
 
@@ -95,7 +105,8 @@ func (j joiner) retriedRequests() (requests []request, err error) {
 		case !isRead(j.F(r.first)):
 			return nil, j.Errorf(results[other], "request %s got another result here than at %s, so the store may "+
 				"have applied it twice. If one result only says that the call was a duplicate, state that with "+
-				"--answer OP:RESULT=ignored", id.Label(), j.Where(results[0]))
+				"--answer OP:RESULT=ignored. If the store may run such a call again, as with a read, give it no id",
+				id.Label(), j.Where(results[0]))
 		}
 	}
 	return requests, nil
@@ -143,6 +154,9 @@ func (j joiner) checkCalls(r request) error {
 
 // join makes operation at of out, which is a copy of the first attempt of r, stand for the whole request.
 func (j joiner) join(r request, out *Joined, at int) {
+	if slices.ContainsFunc(r.attempts, func(i int) bool { return j.client(i) != j.client(r.first) }) {
+		out.SeveralClients = cmp.Or(out.SeveralClients, j.Where(r.first))
+	}
 	op := j.Op(r.first)
 	if r.answer < 0 {
 		if pending := j.having(history.Info, r); len(pending) > 1 {
@@ -193,9 +207,8 @@ func (j joiner) commonHints(attempts []int) (common []history.Hint, hasOthers bo
 	return common, most > len(common)
 }
 
-// Unlimited says where the first request is that may write, and to which no limit on pending operations applies. It
-// returns "" if there is none.
-func (h *Joined) Unlimited() string {
+// firstUnlimited returns Doubts.Unlimited. It also finds a request that was joined when its file was converted.
+func firstUnlimited(h *history.Raw) string {
 	for i := range h.Len() {
 		if h.Outcome(i) != history.Info || h.Request(i) == history.Absent || isRead(h.F(i)) {
 			continue

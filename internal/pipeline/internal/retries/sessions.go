@@ -4,10 +4,49 @@ package retries
 // a retry is answered, that call is no longer pending. This file makes the two processes one again, so that the levels
 // without real time still know that the client's later reads must see its write.
 
-import "pinyon/engine/history"
+import (
+	"cmp"
+	"fmt"
+	"slices"
 
-// continueSessions changes the processes of out, whose operations are those with the indexes kept.
-func (j joiner) continueSessions(requests []request, kept []int32, out *history.Raw) {
+	"pinyon/engine/history"
+)
+
+// assignSessions changes the processes of out, whose operations are those with the indexes kept.
+func (j joiner) assignSessions(requests []request, kept []int32, out *Joined) {
+	sessionOf := j.continuedSessions(requests, kept)
+	sizes := map[int]int{}
+	for i := range out.Len() {
+		out.SetProcess(i, sessionOf(out.Process(i)))
+		sizes[out.Process(i)]++
+	}
+	out.Processes = slices.Clip(out.Processes) // the recorded history shares both lists
+	out.Clients = slices.Clone(out.Clients)
+	for _, r := range requests {
+		at, _ := slices.BinarySearch(kept, int32(r.first))
+		// What a store tells one client need not follow the earlier calls of another.
+		if r.answer >= 0 && j.client(r.answer) != j.client(r.first) {
+			sizes[out.Process(at)]--
+			detach(out.Raw, at)
+		}
+		for _, i := range j.having(history.OK, r) {
+			if session := sessionOf(j.Process(i)); session != out.Process(at) && sizes[session] > 0 {
+				out.LeftSession = cmp.Or(out.LeftSession, j.Where(r.first))
+			}
+		}
+	}
+}
+
+// detach gives operation i a new process of the same client.
+func detach(h *history.Raw, i int) {
+	client := h.ClientOf(h.Process(i))
+	h.SetProcess(i, len(h.Processes))
+	h.Processes = append(h.Processes, history.String(fmt.Sprintf("%s (op %d)", client.Label(), h.ID(i))))
+	_ = h.SetClient(h.Process(i), client) // this cannot fail for a new process
+}
+
+// continuedSessions returns a function that gives the earliest process whose session a process continues.
+func (j joiner) continuedSessions(requests []request, kept []int32) func(process int) int {
 	firstOp := map[int]int{} // by process
 	for _, i := range kept {
 		process := j.Process(int(i))
@@ -39,7 +78,5 @@ func (j joiner) continueSessions(requests []request, kept []int32, out *history.
 		continues[process] = earliest(before) // shortens the chain of a client with many timeouts
 		return continues[process]
 	}
-	for i := range out.Len() {
-		out.SetProcess(i, earliest(out.Process(i)))
-	}
+	return earliest
 }
