@@ -73,7 +73,7 @@ func (d *diagnosis) sayCauses(s *story, fits []repair.Fit) {
 	case len(fits) == 1:
 		s.conclusion = s.causes[0].Text
 	case len(fits) <= maxCauses:
-		s.conclusion = fmt.Sprintf("%s Any one of %d causes would explain that.", refusal, len(fits))
+		s.conclusion = fmt.Sprintf("%s Any one of %d causes would explain that equally well.", refusal, len(fits))
 	default:
 		s.conclusion = fmt.Sprintf("%s Any one of %d causes would explain that, such as these.", refusal, len(fits))
 	}
@@ -118,7 +118,7 @@ func (d *diagnosis) cause(f repair.Fit) Cause {
 	}
 	c.Text = history.Readable(outcome + " if " + d.condition(f) + ".")
 	if f.MayBeChance {
-		c.Text += " But states repeat in this history, so a write that went wrong may have led there by chance."
+		c.Text += " A single write that went wrong could also have led to that state."
 	}
 	return c
 }
@@ -139,8 +139,8 @@ func (d *diagnosis) condition(f repair.Fit) string {
 		return fmt.Sprintf("the timed-out %s took effect more than %s after its call",
 			d.cite(f.Op), Duration(d.e.v.PendingExpires))
 	case repair.Rollback:
-		return fmt.Sprintf("the store went back to the state from before %s, undoing %s by the time of %s",
-			d.cite(f.Op), count(len(f.Undone), "write"), d.place(f.Before))
+		return fmt.Sprintf("the store went back to the state from before %s by the time of %s, undoing %s (%s)",
+			d.cite(f.Op), d.place(f.Before), count(len(f.Undone), "write"), phrase.Some(algo.Map(f.Undone, d.place)))
 	case repair.Partly:
 		return fmt.Sprintf("%s was applied only in part, so that %s shows its effect and %s does not",
 			d.cite(f.Op), quote(f.Seeing[0]), quote(f.Missing[0]))
@@ -164,9 +164,6 @@ func (d *diagnosis) wrongResult(f repair.Fit) string {
 			break
 		}
 	}
-	if !f.IsConfirmed && f.Gain > MaxOps {
-		text += ". But that call is not repeated later, so an earlier write may instead have damaged the state"
-	}
 	return text
 }
 
@@ -180,9 +177,10 @@ func (d *diagnosis) sayTested(writes int, someFit bool) string {
 	if len(d.failed) > 0 {
 		tested = append(tested, "a failed write that took effect")
 	}
-	text := "No cause was found. Pinyon tested for " + phrase.And(tested) + "."
-	if someFit {
-		text = "Pinyon tested for " + phrase.And(tested) + "."
+	text := "Pinyon tested for " + phrase.And(tested) + "."
+	if !someFit {
+		text += " None was found to fit. There may be several faults, or a write may have done something else than " +
+			"it does in the model."
 	}
 	if d.Stopped() {
 		text += " These tests ran out of time."

@@ -154,7 +154,7 @@ func (d *diagnosis) story() *story {
 	e := d.e
 	s := e.newStory(Impossible, d.culprit())
 	focus := d.newFocus()
-	others := d.otherStates()
+	others := d.otherStates(focus)
 	doubt := d.doubtAboutPendingCalls()
 	var fits []repair.Fit
 	writes := 0

@@ -87,6 +87,14 @@ func (t excerpt) around(n int) string {
 	return string(r[:head]) + "..." + string(r[from:from+middle]) + "..."
 }
 
+// quotedNamePattern matches a string that can do without its quotes.
+var quotedNamePattern = lazyregexp.New(`"(\pL[\w/.-]*)"`)
+
+// withoutQuotes makes more of an operation with a JSON input fit, if it must be shortened.
+func (t excerpt) withoutQuotes() excerpt {
+	return excerpt{whole: t.whole, compact: quotedNamePattern().ReplaceAllString(t.compact, "$1"), focus: -1}
+}
+
 // wordStart returns the first index from i on that is not in the middle of a word of r. If that would be beyond
 // the index keep, it returns i.
 func wordStart(r []rune, i, keep int) int {

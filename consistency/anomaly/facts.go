@@ -10,10 +10,10 @@ import (
 	"strings"
 
 	"pinyon/consistency/anomaly/internal/repair"
-	"pinyon/consistency/anomaly/internal/statetext"
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/statetext"
 )
 
 // Facts describe the end of the longest legal order that was found for one object. The order begins with the history,
@@ -57,7 +57,7 @@ func (f *Facts) StepsSentence() string {
 	case len(f.Steps) == 0:
 		return length + ", and never changes the state."
 	}
-	return length + ". It ends with these changes:"
+	return length + ". It ends with these steps:"
 }
 
 // OtherStatesSentence lists the OtherStates, or is "".
@@ -74,7 +74,7 @@ const (
 	shownChanges   = 4
 	shownRelevant  = 8
 	shownRefusals  = 5
-	maxStateLength = 200
+	maxStateLength = 280
 	// examinedSteps is how many of the last steps are looked at closely.
 	examinedSteps = 150
 )
@@ -93,9 +93,9 @@ func (d *diagnosis) newFocus() *focus {
 	f := &focus{diagnosis: d, words: statetext.Words{}, isDecisive: map[int32]bool{}}
 	f.notes = algo.Map(d.Refused[:min(len(d.Refused), shownRefusals)], d.noteOnRefusal)
 	x := d.Refused[0]
-	_, operands, _ := strings.Cut(d.e.s.Text(d.culprit()), " ")
-	f.words.Add(operands)
+	f.words.Add(d.e.s.Text(d.culprit()))
 	f.words.Add(f.notes[0])
+	delete(f.words, d.e.v.FName[d.e.v.F[d.culprit()]])
 	reason := d.Why(d.State(), x)
 	for _, step := range slices.Backward(d.Steps[max(0, len(d.Steps)-examinedSteps):]) {
 		if !step.Changes() {
@@ -122,7 +122,7 @@ func (d *diagnosis) noteOnRefusal(x int32) string {
 		return why
 	}
 	if next := d.Next(d.State(), d.Unanswered(x)); len(next) == 1 && next[0] != d.State() {
-		return "the model's own step would be: " + d.change(d.State(), next[0])
+		return "with the right result: " + d.change(d.State(), next[0])
 	}
 	return ""
 }
@@ -135,7 +135,7 @@ func (d *diagnosis) change(before, after int32) string {
 }
 
 // otherStates returns Facts.OtherStates. It prefers the states whose differences are quickest to read.
-func (d *diagnosis) otherStates() (differences []string) {
+func (d *diagnosis) otherStates(f *focus) (differences []string) {
 	states := algo.Map(d.OtherStates(d.Refused[0], sampleSize), d.Describe)
 	if e := d.e; e.stuck == d.culprit() && len(e.hints.Hard) == 0 { // with hints, a sweep allows too many orders
 		configurations := e.part.Explain.Configurations
@@ -143,9 +143,11 @@ func (d *diagnosis) otherStates() (differences []string) {
 			states = append(states, c.State)
 		}
 	}
+	hasOperands := strings.ContainsAny(d.CallText(d.Refused[0]), " {(")
 	for _, state := range states {
 		difference := history.Readable(statetext.Summary(d.Describe(d.State()), state))
-		if difference != "" && len(difference) <= 2*quoted && !slices.Contains(differences, difference) {
+		matters := !hasOperands || !strings.Contains(difference, ":") || f.words.OccurIn(difference)
+		if matters && difference != "" && len(difference) <= 2*quoted && !slices.Contains(differences, difference) {
 			differences = append(differences, difference)
 		}
 	}
@@ -157,11 +159,18 @@ func (d *diagnosis) otherStates() (differences []string) {
 }
 
 // chooseSteps returns the indexes of the Steps to show. If no cause is known, the reader has to find it. It probably
-// lies after the last right answer to the culprit's call, so that answer is shown, with the relevant changes since.
+// lies after the last right answer to the culprit's call, so that answer is shown, with the relevant writes since.
 func (d *diagnosis) chooseSteps(f *focus, fits []repair.Fit) (shown []int32) {
 	const maxLookBack = 2000
 	blamed := blamedBy(fits)
 	call := d.CallText(d.Refused[0])
+	// A write that was refused changes nothing in the model, but may have done so in the store.
+	isWrite := make([]bool, len(d.Rules.View.FName))
+	for _, step := range d.Steps {
+		if step.Changes() {
+			isWrite[d.Rules.View.F[step.Op]] = true
+		}
+	}
 	changes := 0
 	relevant := 0
 	isSearching := !slices.ContainsFunc(fits, explainsState)
@@ -171,11 +180,11 @@ func (d *diagnosis) chooseSteps(f *focus, fits []repair.Fit) (shown []int32) {
 		switch {
 		case step.Changes() && changes < shownChanges:
 			changes++
-		case isSearching && step.Changes() && relevant < shownRelevant && f.isRelevant(step):
-			relevant++
 		case isSearching && !step.Changes() && d.e.completed(d.e.pool[step.Op]) && d.CallText(step.Op) == call:
 			// One that overlaps the culprit may have been moved before the fault.
 			isSearching = !d.e.precedes(d.e.pool[step.Op], d.culprit())
+		case isSearching && relevant < shownRelevant && isWrite[d.Rules.View.F[step.Op]] && f.isRelevant(step):
+			relevant++
 		case len(d.Steps) > MaxOps/2 && !slices.Contains(blamed, step.Op):
 			continue
 		}
@@ -196,6 +205,9 @@ func (d *diagnosis) facts(s *story, f *focus, shown []int32, otherStates []strin
 	}
 	for i, at := range shown {
 		step := stepOf(d.Steps[at].Op, d.change(d.Steps[at].Before, d.Steps[at].After))
+		if !d.Steps[at].Changes() && step.Op.Outcome == "ok" && d.CallText(d.Steps[at].Op) == d.CallText(d.Refused[0]) {
+			step.Note = "this result was still right"
+		}
 		if i+1 < len(shown) {
 			step.Omitted = algo.Count(d.Steps[at+1:shown[i+1]], repair.Step.Changes)
 		}

@@ -9,10 +9,10 @@ import (
 	"slices"
 
 	"pinyon/consistency/anomaly/internal/repair"
-	"pinyon/consistency/anomaly/internal/statetext"
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/statetext"
 	"pinyon/internal/traits"
 )
 

@@ -124,6 +124,9 @@ func (e *explainer) write(s *story) *Anomaly {
 			text = op.Text
 		}
 		op.text = s.excerpt(text)
+		if s.facts != nil { // they have the whole text
+			op.text = op.text.withoutQuotes()
+		}
 		op.Culprit, row[x] = x == s.culprit, len(a.Ops)
 		a.Ops = append(a.Ops, op)
 	}

@@ -8,6 +8,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/statetext"
 	"pinyon/internal/traits"
 )
 
@@ -30,6 +31,17 @@ type step struct {
 
 // maxReplay bounds the bytes that the states of a replay may take.
 const maxReplay = 512 << 20
+
+// stepsNearFailure is how many states before a violation are worth the work of shortState.
+const stepsNearFailure = 50
+
+// shortState shortens a large state to what fits a step, keeping the parts that an operation's text names.
+func shortState(state, operation string) string {
+	const length = 130
+	words := statetext.Words{}
+	words.Add(operation)
+	return statetext.Shorten(state, words, length)
+}
 
 // orderOf returns the order found for a part, if there is a single one.
 func orderOf(p *spec.Part) (title string, ops []int32) {
@@ -76,7 +88,11 @@ func (b builder) stepping(p *spec.Part, ops []int32, most int) *stepping {
 	add := func(x int32, pending, refused bool) {
 		if described != stateOf(x) {
 			described = stateOf(x)
-			state = b.limits.Short(spec.DescribeState(m, described))
+			state = spec.DescribeState(m, described)
+			if p.Kind == spec.Violation && s.Total-s.Skipped-len(s.Steps) < stepsNearFailure {
+				state = shortState(state, b.text(x, pending))
+			}
+			state = b.limits.Short(state)
 			if report.CoreOnly(p) {
 				state += ", counting only these steps"
 			}

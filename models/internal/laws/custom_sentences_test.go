@@ -201,7 +201,8 @@ func factsHold(ops []tankOp, f *anomaly.Facts) bool {
 				return false
 			}
 			s := order[at]
-			if told.Note != fmt.Sprint(s.before, " -> ", s.after) && (told.Note != "no change" || s.before != s.after) {
+			isIdle := told.Note == "no change" || told.Note == "this result was still right"
+			if told.Note != fmt.Sprint(s.before, " -> ", s.after) && (!isIdle || s.before != s.after) {
 				return false
 			}
 			order = order[:at]

@@ -190,8 +190,8 @@ func (d *Diagnosis) OtherStates(x int32, most int) (states []int32) {
 	return states
 }
 
-// StatesRepeat reports whether the object often comes back to an earlier state by itself, as a count does.
-func (d *Diagnosis) StatesRepeat() bool {
+// statesRepeat reports whether the object often comes back to an earlier state by itself, as a count does.
+func (d *Diagnosis) statesRepeat() bool {
 	const changesPerRepeat = 10
 	isKnown := map[int32]bool{}
 	changes := 0

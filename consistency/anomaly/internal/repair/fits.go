@@ -22,8 +22,8 @@ type Fit struct {
 	Next int32
 	// Before is, for a kind that adds a step, the operation that followed the step.
 	Before int32
-	// Undone has the changes that a Rollback takes back. MayBeChance says that the object often returns to an earlier
-	// state anyway.
+	// Undone has the changes that a Rollback takes back. MayBeChance says that any small damage might look like
+	// it, because states repeat, or because those changes amount to one.
 	Undone      []int32
 	MayBeChance bool
 	// Seeing and Missing have, for Partly, the calls that saw the write, and those that did not.
@@ -77,7 +77,7 @@ func (f Fit) addsNothingTo(plainer Fit) bool {
 	case WrongResult:
 		return plainer.Kind == Lost && plainer.Op == f.Op
 	case Partly:
-		return plainer.Kind < WrongResult || plainer.IsConfirmed
+		return plainer.Kind != Partly
 	}
 	return false
 }
@@ -93,13 +93,14 @@ func (s *search) fit() (fit Fit, ok bool) {
 	}
 	switch s.Kind {
 	case Rollback:
-		fit.MayBeChance = d.StatesRepeat()
 		first := slices.IndexFunc(steps, func(step Step) bool { return step.Op == s.Op })
 		for _, step := range steps[first:at] {
 			if step.Changes() {
 				fit.Undone = append(fit.Undone, step.Op)
 			}
 		}
+		isWholeEffect := func(op int32) bool { return slices.Contains(d.Next(steps[at].After, op), steps[at].Before) }
+		fit.MayBeChance = d.statesRepeat() || slices.ContainsFunc(fit.Undone, isWholeEffect)
 	case Partly:
 		fit.Seeing, fit.Missing = d.callsBySide(d.nodes[s.best].state)
 		if fit.Seeing == nil || fit.Missing == nil {
@@ -144,6 +145,8 @@ func (s *search) endsAtSeparateFailure(fit Fit, steps []Step) bool {
 		return false
 	case fit.Gain >= enoughForNow && s.stalled < patienceBefore: // only the work has run out
 		return true
+	case s.Kind == Partly: // it leaves each new call a choice, and so goes far by chance
+		return false
 	case s.Kind == WrongResult: // the state may be damaged in a part that is seldom read
 		return fit.IsConfirmed
 	}

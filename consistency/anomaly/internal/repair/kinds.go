@@ -26,7 +26,7 @@ const (
 	// WrongResult says that Op should have returned something else.
 	WrongResult
 	// Partly says that some calls always see the effect of Op, and others never do. It can imitate the other
-	// kinds, and so counts only if none of them explains the state.
+	// kinds, and so counts only if none of them fits.
 	Partly
 )
 

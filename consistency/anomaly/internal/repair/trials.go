@@ -50,7 +50,7 @@ func (d *Diagnosis) Repairs(isRelevant func(Step) bool) (fits []Fit, writes int)
 			}
 		}
 	}
-	if leader.Kind < WrongResult && leader.reach() >= goal {
+	if leader.Kind != Partly && leader.reach() == d.completed {
 		searches = slices.DeleteFunc(searches, func(s *search) bool { return s.Kind == Partly })
 	}
 	d.takeTurns(searches, goal, reserve/4, untilAll)
@@ -94,7 +94,7 @@ func (d *Diagnosis) searchesOfChanges(isRelevant func(Step) bool) (searches []*s
 		searches = append(searches, s)
 	}
 	maxUndone := maxChanges
-	if d.StatesRepeat() {
+	if d.statesRepeat() {
 		maxUndone = maxUndoneIfStatesRepeat
 	}
 	changes := 0

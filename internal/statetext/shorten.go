@@ -15,7 +15,7 @@ import (
 type Words map[string]bool
 
 // word matches a name or a number, and the colon that follows if it is the label of a member.
-var word = lazyregexp.New(`([\pL\d_][\pL\d_-]*)("?:)?`)
+var word = lazyregexp.New(`([\pL\d_]+(?:[-/.@][\pL\d_]+)*)("?:)?`)
 
 // Add adds the values that text mentions. It leaves out the labels of members, which all inputs of one kind share.
 func (w Words) Add(text string) {
@@ -29,20 +29,24 @@ func (w Words) Add(text string) {
 
 // OccurIn reports whether text has one of the words.
 func (w Words) OccurIn(text string) bool {
-	return slices.ContainsFunc(word().FindAllStringSubmatch(text, -1), func(match []string) bool { return w[match[1]] })
+	return slices.ContainsFunc(word().FindAllStringSubmatch(text, -1), func(match []string) bool {
+		// A word may be part of a path, such as those by which Changes names nested members.
+		parts := strings.FieldsFunc(match[1], func(r rune) bool { return r == '.' || r == '/' })
+		return w[match[1]] || slices.ContainsFunc(parts, func(name string) bool { return w[name] })
+	})
 }
 
 // Shorten returns a state in at most n characters. Of each long collection it keeps the first items, the last, and
 // those that have one of the words.
 func Shorten(state string, words Words, n int) string {
 	text := state
-	for items := 16; len(text) > n && items > 1; items /= 2 {
+	for items := 8; len(text) > n && items > 0; items /= 2 {
 		text = keep(state, words, items)
 	}
 	return phrase.Clip(text, n)
 }
 
-// keep shortens each collection to its first few items, its last, and as many that have one of the words.
+// keep shortens each collection to its first few items, its last, and twice as many that have one of the words.
 func keep(text string, words Words, few int) string {
 	c, ok := parse(text)
 	if !ok || len(text) <= shortValue {
@@ -54,7 +58,7 @@ func keep(text string, words Words, few int) string {
 	for at, i := range c.items {
 		switch {
 		case at < few || at == len(c.items)-1 || len(c.items) <= few+2 || words[i.name()]:
-		case named < few && words.OccurIn(i.value):
+		case named < 2*few && words.OccurIn(i.text()):
 			named++
 		default:
 			omitted++
