@@ -55,8 +55,8 @@
 // passes. If a check of another reading is undecided, the verdict stands, with a warning.
 //
 // If a verdict still rests on an assumption, such as a format's default, it carries a spec.Warning, which is printed
-// even with --quiet. So does a pass for which decoding or --answer discarded part of a result (guesses_unchecked.go,
-// interpret_losses.go).
+// even with --quiet. So does a pass for which decoding or --answer discarded part of a result (interpret_losses.go, and
+// guesses_unchecked.go in package decode).
 //
 // A proposed mapping is never applied. Package propose makes a draft for each reading of a table, and Pinyon asks
 // wherever their verdicts differ. Advice names the strict reading first, and says what a
