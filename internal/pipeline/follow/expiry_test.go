@@ -14,20 +14,34 @@ import (
 // Many calls of these histories take longer than the limit, and are in flight while their effect is seen.
 func TestLimitMeansTheSameWhileFollowing(t *testing.T) {
 	effort.Slow(t)
-	eachShape(t, *histories/3, 2**length, func(t *testing.T, lines []string, count map[string]int) {
-		limit := 1 + len(strings.Join(lines, ""))%8
-		lines[0] = strings.Replace(lines[0], "{", fmt.Sprintf(`{"pending_expires":%d,`, limit), 1)
-		s := eager(t, lines[0], Options{}, math.MaxInt)
-		// A short history may leave open what the result false means, and then have no verdict.
-		s.userOptions.ExactAnswers = true
-		s.windowOptions.ExactAnswers = true
-		got := followAll(t, s, lines)
-		want := offline(t, lines, s.userOptions)
-		if got.Report.Err != nil || got.Kind != want {
-			t.Errorf("%s\nwant %v", pipeline.Explain(&got.Report), want)
-		}
-		count[want.String()]++
-	}, "consistent", "violation")
+	eachShape(t, *histories/3, 2**length, compareUnderLimit, "consistent", "violation")
+}
+
+func compareUnderLimit(t *testing.T, lines []string, count map[string]int) {
+	limit := 1 + len(strings.Join(lines, ""))%8
+	lines[0] = strings.Replace(lines[0], "{", fmt.Sprintf(`{"pending_expires":%d,`, limit), 1)
+	s := eager(t, lines[0], Options{}, math.MaxInt)
+	// A short history may leave open what the result false means, and then have no verdict.
+	s.userOptions.ExactAnswers = true
+	s.windowOptions.ExactAnswers = true
+	got := followAll(t, s, lines)
+	want := offline(t, lines, s.userOptions)
+	if got.Kind == spec.Unknown && s.remarks.gapsAreUnusable { // as TestLackOfRoomInOneWindow requires
+		return
+	}
+	if got.Report.Err != nil || got.Kind != want {
+		t.Errorf("%s\nwant %v", pipeline.Explain(&got.Report), want)
+	}
+	count[want.String()]++
+}
+
+// An add times out between the indexes 2 and 4, which leave no room for it, and is seen after the cut of index 2.
+func TestCutMakesNoRoomInTheLog(t *testing.T) {
+	count := map[string]int{}
+	compareUnderLimit(t, simulate(shape{"counter", "linearizable", 0, true}, 94, 24), count)
+	if count["violation"] != 1 {
+		t.Errorf("got %v, want a violation", count)
+	}
 }
 
 func TestCallInFlightDoesNotExpire(t *testing.T) {

@@ -29,8 +29,10 @@ type Level struct {
 // Limits say when one rule gives way to another.
 type Limits struct {
 	EnumerateAbove int // all states of a key are enumerated only if it has more settled operations than this
-	GuessAbove     int // a register is cut by a guess if a clean cut would leave more old operations than this
-	MaxStarts      int // the most states from which a key may continue
+	// GuessAbove is how many old operations a key may keep for the sake of an exact verdict. Beyond that, a register is
+	// cut by a guess, and a pending write is no longer checked against the gaps in the log.
+	GuessAbove int
+	MaxStarts  int // the most states from which a key may continue
 }
 
 // Window is a checked history whose keys can be cut. Operations are indexes into its View, and times are the View's.
@@ -42,6 +44,7 @@ type Window struct {
 	capabilities spec.Capabilities     // what the machine says about its object
 	hintOrder    []order.Source        // the order that the oracles give
 	hintClocks   []*order.Clock        // the clocks among hintOrder, called hint clocks
+	positions    []int64               // in a log that gives each write a position of its own, or nil
 	skew         int64                 // operations that are further apart are in real-time order
 	hardOrder    func() []order.Source // hintOrder and the level's own order, computed when first needed
 	ends         []int64               // a buffer for sweepProblem, which all keys share
@@ -70,6 +73,11 @@ func NewWindow(ctx context.Context, s *spec.Subject, level Level, oracles []orde
 		case *order.Edges:
 		default:
 			return nil
+		}
+	}
+	for _, log := range rules.Logs {
+		if log.OwnPositions {
+			w.positions = log.Position
 		}
 	}
 	w.machine = s.Machine(ctx, s.View, false)
@@ -111,7 +119,7 @@ type Key struct {
 	Horizon       int64   // every operation in flight, or yet to come, was called at this time or later
 	// MayComplete reports whether an operation that is pending in this window may have a result in a later one.
 	MayComplete func(x int32) bool
-	// Expires is the time by which a pending operation has taken effect, if it ever does.
+	// Expires is the time by which a pending operation has taken effect, if it ever does, plus the clock skew.
 	Expires func(x int32) int64
 
 	// The fields below say what earlier cuts left.

@@ -70,7 +70,35 @@ func (o object) enumerationLimit() (limit int64, anchors []int32) {
 		limit = min(limit, o.end(anchor))
 		anchors = append(anchors, anchor)
 	}
+	if border := o.gapBorder(); border >= 0 {
+		limit = min(limit, o.end(border))
+		anchors = append(anchors, border)
+	}
 	return limit, anchors
+}
+
+// gapBorder returns one more anchor, or -1, for a log in which a pending write needs a free position. A sweep ignores
+// that condition, and a window has room for any number of writes before its first position. So a recent pending write
+// stays until later results can have shown its effect, and so does an operation with a position that precedes it.
+func (o object) gapBorder() int32 {
+	recent := o.Ops[max(0, len(o.Ops)-o.GuessAbove):]
+	firstCall := int64(history.Never)
+	for _, x := range recent {
+		if o.view.Info[x] {
+			firstCall = min(firstCall, o.view.Invoke[x])
+		}
+	}
+	border := int32(-1)
+	if o.positions == nil || firstCall == history.Never {
+		return border
+	}
+	for _, x := range o.Ops {
+		precedesAll := o.end(x) < firstCall
+		if o.positions[x] != order.InNever && !o.view.Info[x] && (border < 0 || precedesAll) {
+			border = x
+		}
+	}
+	return border
 }
 
 // precedes reports whether any of the sources puts a before b.
@@ -86,7 +114,7 @@ func (o object) sweepProblem() sweep.Problem {
 	for _, x := range o.Ops {
 		o.ends[x] = o.end(x)
 		if o.view.Info[x] {
-			o.ends[x] = min(o.Expires(x), history.Never-o.skew) + o.skew
+			o.ends[x] = o.Expires(x)
 		}
 	}
 	p := sweep.Problem{
