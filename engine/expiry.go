@@ -6,8 +6,12 @@ package engine
 // A deadline makes a pending write a bridge, which most fast paths and solvers decline. But a pending write with a
 // deadline either never happens, or is just like one that returned at its deadline. Neither case has a bridge. So the
 // strategy first decides the subhistory without deadlines, and a violation holds all the more. If the order of a pass
-// has writes that come too late, it guesses that the order has at least chosen the right ones. If that fails, it tries
-// both cases of one such write, and so on.
+// has writes that come too late, it tries these remedies:
+//
+//  1. For a counter, a log or a set, package paths works out which writes have happened.
+//  2. A late write is exchanged for a timely one that steps alike.
+//  3. It guesses that the order has at least chosen the right writes, and takes them as completed.
+//  4. It tries both cases of one late write, and goes back to step 2.
 
 import (
 	"cmp"
@@ -17,8 +21,10 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
+	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/witness"
 )
 
 // An assumption is what has been fixed about a pending write.
@@ -67,8 +73,8 @@ func withDeadlines(clock *order.Clock, expiry []order.Source) []int64 {
 // fixing is one attempt of the strategy.
 type fixing struct {
 	*job
-	runs   int
-	states int64
+	runsLeft int
+	states   int64
 }
 
 // byFixingTimeouts is the strategy.
@@ -88,25 +94,99 @@ func (j *job) byFixingTimeouts() (plan.Outcome, error) {
 	if err != nil || o.Kind != spec.Consistent {
 		return o, err
 	}
-	f := &fixing{job: j, states: o.States}
-	o = f.repair(make([]assumption, j.Rules.View.N), o)
-	o.States = f.states
-	return o, nil
+	f := &fixing{job: j, runsLeft: maxFixingRuns}
+	return f.decide(o), nil
+}
+
+// decide decides the subhistory, given a pass without deadlines.
+func (f *fixing) decide(pass plan.Outcome) plan.Outcome {
+	if len(lateWrites(f.expiry(), pass.Witness)) == 0 {
+		return pass
+	}
+	o := f.byPathWithDeadlines()
+	if o.Kind == spec.Unknown {
+		o = f.repair(make([]assumption, f.Rules.View.N), pass)
+	}
+	o.States = pass.States + f.states
+	return o
+}
+
+func (f *fixing) byPathWithDeadlines() plan.Outcome {
+	plain := paths.Problem{Rules: f.rulesWithoutExpiry(), Machine: f.Machine, Budget: f.Budget}
+	in, out, ok := plain.Intervals()
+	if !ok {
+		return plan.CannotTell("")
+	}
+	answer, path := paths.WithinDeadlines(&plain, withDeadlines(&order.Clock{In: in, Out: out}, f.expiry()))
+	switch answer.Kind {
+	case spec.Consistent:
+		return plan.Outcome{Part: spec.Part{Kind: spec.Consistent, Engine: path.Name, Witness: answer.Witness}}
+	case spec.Violation:
+		return f.violation(answer.Core)
+	}
+	return plan.CannotTell("")
+}
+
+// guessFrom returns the assumptions that the pending writes of an order happen, and no others. It leaves the removals
+// from a container unfixed, because the fast paths decline one that has completed without a result.
+func (f *fixing) guessFrom(ops []int32) []assumption {
+	guess := slices.Repeat([]assumption{neverHappens}, f.Rules.View.N)
+	for _, x := range ops {
+		guess[x] = happens
+	}
+	if accesses := f.fast.Accesses(); accesses != nil {
+		for x, kind := range accesses.Kind {
+			if kind == spec.AccessUnknown {
+				guess[x] = unfixed
+			}
+		}
+	}
+	return guess
+}
+
+// exchangeLateWrites returns an order in which each pending write of ops is replaced by the oldest that steps alike,
+// and has not expired at that place. If there is none, or if that breaks hard order, it returns ops.
+func (f *fixing) exchangeLateWrites(ops []int32) []int32 {
+	v := f.Rules.View
+	type kind struct{ key, class int32 }
+	kindOf := func(x int32) kind { return kind{key: v.Key[x], class: spec.ClassOf(f.Machine, x)} }
+	pending := slices.DeleteFunc(algo.Identity(v.N), func(x int32) bool { return !v.Expires(x) })
+	order.SortBy(pending, v.Invoke)
+	unused := map[kind][]int32{}
+	for _, x := range pending {
+		unused[kindOf(x)] = append(unused[kindOf(x)], x)
+	}
+	now := slices.Min(v.Invoke)
+	exchanged := slices.Clone(ops)
+	for i, x := range ops {
+		if v.Expires(x) {
+			alike := unused[kindOf(x)]
+			at := slices.IndexFunc(alike, func(y int32) bool { return now-v.Invoke[y] <= v.PendingExpires })
+			if at < 0 {
+				return ops
+			}
+			exchanged[i] = alike[at]
+			unused[kindOf(x)] = alike[at+1:]
+		}
+		now = max(now, v.Invoke[exchanged[i]])
+	}
+	if witness.Obeys(f.Budget, v, f.Rules.Hard, exchanged) != nil {
+		return ops
+	}
+	return exchanged
 }
 
 // repair decides the subhistory under some assumptions, given a pass in which the unfixed writes have no deadlines.
 func (f *fixing) repair(assumptions []assumption, pass plan.Outcome) plan.Outcome {
-	v := f.Rules.View
-	late := slices.DeleteFunc(lateWrites(f.expiry(), pass.Witness), func(x int32) bool { return assumptions[x] != unfixed })
+	pass.Witness = f.exchangeLateWrites(pass.Witness)
+	late := lateWrites(f.expiry(), pass.Witness)
+	late = slices.DeleteFunc(late, func(x int32) bool { return assumptions[x] != unfixed })
 	if len(late) == 0 {
 		return pass
 	}
-	guess := slices.Repeat([]assumption{neverHappens}, v.N)
-	for _, x := range pass.Witness {
-		guess[x] = happens
-	}
-	guessed := f.run(guess)
+	guessed := f.run(f.guessFrom(pass.Witness))
 	if guessed.Kind != spec.Violation {
+		guessed.Witness = f.exchangeLateWrites(guessed.Witness) // the caller tests the order
 		return guessed
 	}
 	chosen := late[0]
@@ -127,7 +207,12 @@ func (f *fixing) repair(assumptions []assumption, pass plan.Outcome) plan.Outcom
 		}
 		suspects = append(suspects, o.Proof.Ops...)
 	}
-	// Each counterexample holds for one case only. So the proof says just that all orders were tried.
+	return f.violation(suspects)
+}
+
+// violation returns the verdict that all assumptions fail. Each counterexample holds under its own assumptions only, so
+// the proof says just that all orders were tried, and lists the suspects.
+func (f *fixing) violation(suspects []int32) plan.Outcome {
 	proof := &spec.Proof{Kind: spec.ProofExhausted, Ops: algo.SortedSet(suspects)}
 	return plan.Outcome{Part: spec.Part{Kind: spec.Violation, Proof: proof}, Later: plan.Later{Explain: f.explainLateWrite}}
 }
@@ -136,7 +221,8 @@ func (f *fixing) repair(assumptions []assumption, pass plan.Outcome) plan.Outcom
 func (j *job) explainLateWrite() *spec.Explanation {
 	if j.sweepClock() != nil {
 		s := j.newSweep(j.expiry())
-		if o := j.continueSweep(s, func() bool { return s.Steps > 10*maxStatesToExplain }); o.Kind == spec.Violation {
+		isSlow := func() bool { return s.Steps > maxStatesToExplain || j.isBehind(s, j.sweepShare()) }
+		if o := j.continueSweep(s, isSlow); o.Kind == spec.Violation {
 			return o.Later.Explain()
 		}
 	}
@@ -145,10 +231,10 @@ func (j *job) explainLateWrite() *spec.Explanation {
 
 // run runs the table under assumptions about the pending writes.
 func (f *fixing) run(assumptions []assumption) plan.Outcome {
-	f.runs++
-	if f.runs > maxFixingRuns {
+	if f.runsLeft == 0 {
 		return plan.CannotTell("")
 	}
+	f.runsLeft--
 	t := Task{
 		Rules: f.rulesWith(assumptions), Machine: f.Machine, Eager: f.Eager, Engine: f.Engine, Budget: f.Budget, Focus: -1,
 		Mute: true, PreferRealTime: f.PreferRealTime, Guess: f.Guess,
@@ -229,31 +315,35 @@ func lateWrites(expiry []order.Source, ops []int32) (late []int32) {
 	return late
 }
 
-// WithinDeadlines is a brief Run for a task whose pending writes expire, and that passes if they do not. It tries only a
-// sweep and the fast paths. Later.Stuck of a violation has the impossible operation, if that is known. Call it within
-// t.Budget.Run.
-func WithinDeadlines(t Task) plan.Outcome {
-	o := plan.CannotTell("")
-	if !slices.Contains(t.Rules.View.Info, false) {
-		return o
+// runsForOneWrite is how often repair runs the table to show that one write must be late: a guess, and two cases.
+const runsForOneWrite = 3
+
+// WithinDeadlines is a brief Run for a task whose pending writes expire, given the order of a pass in which they do not.
+// It tries the fast paths a few times, and then a sweep. The Witness of a pass is not tested. Later.Stuck
+// of a violation has the impossible operation, if that is known. Call it within t.Budget.Run.
+func WithinDeadlines(t Task, ops []int32) plan.Outcome {
+	v := t.Rules.View
+	if !slices.Contains(v.Info, false) {
+		return plan.CannotTell("")
 	}
 	t.Engine = plan.Fast
 	t.Mute = true
-	j := newJob(t)
-	if j.maySweep() {
-		o, _ = j.bySweep() // it never fails
-	}
-	if o.Kind != spec.Unknown {
-		return o
-	}
-	fixed, err := j.byFixingTimeouts()
-	if err != nil || fixed.Kind != spec.Violation {
-		return o
-	}
-	for _, x := range order.ByReturn(t.Rules.View) {
-		if _, isInvolved := slices.BinarySearch(fixed.Proof.Ops, x); isInvolved {
-			fixed.Later.Stuck = []int32{x} // the last to return completes the violation
+	// A run costs about as much as one state for each operation.
+	f := &fixing{job: newJob(t), runsLeft: min(max(runsForOneWrite, int(t.Budget.States)/v.N), maxFixingRuns)}
+	o := f.decide(plan.Outcome{Part: spec.Part{Kind: spec.Consistent, Witness: ops}})
+	if o.Kind == spec.Violation {
+		for _, x := range order.ByReturn(v) {
+			if _, isInvolved := slices.BinarySearch(o.Proof.Ops, x); isInvolved {
+				o.Later.Stuck = []int32{x} // the last to return completes the violation
+			}
 		}
+		return o
 	}
-	return fixed
+	passes := o.Kind == spec.Consistent && len(lateWrites(f.expiry(), o.Witness)) == 0
+	// A step of a large container costs far more than a fast path spends on an operation.
+	if passes || v.N > retold && f.fast.Accesses() != nil || !f.maySweep() {
+		return o
+	}
+	o, _ = f.bySweep() // it never fails
+	return o
 }

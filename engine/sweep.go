@@ -92,6 +92,11 @@ func (j *job) maySweep() bool { return j.hasExpiry() && j.sweepClock() != nil }
 // sweepShare returns the steps for the first turn of either strategy.
 func (j *job) sweepShare() int64 { return 8 * stepsPerStage * int64(headStartStages+j.Rules.View.N) }
 
+// isBehind reports whether s has taken more steps of a share than it has earned by making progress.
+func (j *job) isBehind(s *sweep.Sweep, share int64) bool {
+	return s.Steps > share/int64(headStartStages+j.Rules.View.N)*int64(headStartStages+s.Progress())
+}
+
 // bySweep is the strategy "configurations".
 func (j *job) bySweep() (plan.Outcome, error) {
 	s := j.sweep
@@ -100,8 +105,8 @@ func (j *job) bySweep() (plan.Outcome, error) {
 		s = j.newSweep(j.expiry())
 	}
 	o := j.continueSweep(s, func() bool {
-		if share := j.maxSteps(); share > 0 { // it must earn its share by making progress
-			return s.Steps > share/int64(headStartStages+j.Rules.View.N)*int64(headStartStages+s.Progress())
+		if share := j.maxSteps(); share > 0 {
+			return j.isBehind(s, share)
 		}
 		return j.Budget.States > 0 && s.Steps > j.Budget.States
 	})

@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // suspects collects what fails in one task under the limits that the engine tries.
@@ -46,7 +47,7 @@ func (c *checker) findLateWrite(v *spec.Verdict) {
 		c.subject.Unanswered == 0 || view.PendingExpires > 0 || view.Untimed || view.NoRealTime() {
 		return
 	}
-	var slowest, states int64
+	var slowest int64
 	for x, pending := range view.Info {
 		if !pending {
 			slowest = max(slowest, view.Return[x]-view.Invoke[x])
@@ -56,22 +57,48 @@ func (c *checker) findLateWrite(v *spec.Verdict) {
 		return
 	}
 	limit := engine.RoundLimit(lateFactor * min(slowest, math.MaxInt64/lateFactor))
-	var late []task
+	if late := c.lateKeys(v, limit); len(late) > 0 && c.question.NeedsLegalOrder() {
+		v.LateWrite = c.failureUnder(limit, late)
+	}
+}
+
+// lateKey is a key whose pass has a late write.
+type lateKey struct {
+	task
+	witness []int32 // with positions in the task
+	states  int64   // what the pass took
+}
+
+// lateKeys returns the keys of the pass v that have a write over limit late. Even if v has one order for all keys, a key
+// that fails alone is enough, and far easier to find.
+func (c *checker) lateKeys(v *spec.Verdict, limit time.Duration) (late []lateKey) {
 	for i := range v.Parts {
 		p := &v.Parts[i]
-		if !hasLateWrite(view, p.Witness, limit) {
+		if !hasLateWrite(c.view, p.Witness, limit) {
 			continue
 		}
-		states = max(states, p.States)
 		if v.Split {
-			late = append(late, task{key: p.Key, keep: c.question.Keys()[i].Ops})
-		} else {
-			late = c.tasks() // a key that fails alone is enough, and far easier to find
+			t := task{key: p.Key, keep: c.question.Keys()[i].Ops}
+			late = append(late, lateKey{task: t, witness: positionsIn(t, p.Witness), states: p.States})
+			continue
+		}
+		byKey := algo.Group(len(c.view.KeyName), p.Witness, func(x int32) int32 { return c.view.Key[x] })
+		for _, t := range c.tasks() {
+			if ops := byKey.Of(c.view.Key[t.keep[0]]); hasLateWrite(c.view, ops, limit) {
+				states := p.States * int64(len(t.keep)) / int64(c.view.N)
+				late = append(late, lateKey{task: t, witness: positionsIn(t, ops), states: states})
+			}
 		}
 	}
-	if len(late) > 0 && c.question.NeedsLegalOrder() {
-		v.LateWrite = c.failureUnder(limit, late, states)
-	}
+	return late
+}
+
+// positionsIn returns the positions that some operations of t have in it.
+func positionsIn(t task, ops []int32) []int32 {
+	return algo.Map(ops, func(x int32) int32 {
+		at, _ := slices.BinarySearch(t.keep, x)
+		return int32(at)
+	})
 }
 
 // hasLateWrite reports whether an order has a pending write after an operation that was called over limit later.
@@ -91,8 +118,8 @@ func hasLateWrite(v *history.View, ops []int32, limit time.Duration) bool {
 const statesForLateWrites = 100_000
 
 // failureUnder briefly checks some keys under a limit, and returns the operation at which the first of them fails, or
-// nil. states is what the hardest of them took without the limit.
-func (c *checker) failureUnder(limit time.Duration, keys []task, states int64) *spec.Suspect {
+// nil.
+func (c *checker) failureUnder(limit time.Duration, keys []lateKey) *spec.Suspect {
 	q, err := c.question.WithLimit(limit)
 	if err != nil || !slices.ContainsFunc(q.Rules.Hard, order.IsExpiry) {
 		return nil
@@ -101,18 +128,18 @@ func (c *checker) failureUnder(limit time.Duration, keys []task, states int64) *
 	allowance := int64(statesForLateWrites)
 	for _, key := range keys {
 		var o plan.Outcome
-		b := c.budget.Renew().Share(1 + states + allowance)
+		b := c.budget.Renew().Share(1 + key.states + allowance)
 		b.Run(func() { // the pass stands, even if the model panics here
 			spec.Speculate(func() {
 				if job, err := limited.gatedTask(b, q.Subhistory(key.keep)); err == nil {
-					o = engine.WithinDeadlines(job)
+					o = engine.WithinDeadlines(job, key.witness)
 				}
 			})
 		})
 		if o.Kind == spec.Violation && len(o.Later.Stuck) > 0 {
 			return &spec.Suspect{Op: c.whole[key.keep[o.Later.Stuck[0]]], Limit: limit}
 		}
-		allowance = max(0, allowance-o.States)
+		allowance = max(0, allowance-max(o.States, int64(len(key.keep))))
 	}
 	return nil
 }

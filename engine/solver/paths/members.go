@@ -70,13 +70,18 @@ func decideMembers(p *Problem) Answer {
 	if blind {
 		return cannotTell("an operation with an unknown result changes an element that others also change")
 	}
+	return p.accept(m.merged())
+}
+
+// merged returns the linearization of all operations, once those of each member are placed.
+func (m *membership) merged() []int32 {
 	for x, kind := range m.kind {
 		if kind == spec.MemberNothing && !m.info[x] {
 			m.place(int32(x), m.in[x])
 		}
 	}
 	order.SortBy(m.line, m.slot) // merges the lines of the members
-	return p.accept(m.line)
+	return m.line
 }
 
 // membership is a history of members.

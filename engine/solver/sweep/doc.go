@@ -17,7 +17,7 @@
 //
 //   - A legal read is placed at once, and nothing else is tried in its place.
 //   - A configuration is dropped if it differs from another only by having placed more pending operations.
-//   - Of the pending operations that step alike, only the one with the earliest deadline is tried.
+//   - Of the completed writes that step alike, only the one that ends first is tried, and likewise of the pending ones.
 //
 // A pass needs only one configuration of each stage. So [Sweep.Decide] fills the sets lazily: it extends the
 // configuration that has come farthest with the fewest pending operations, and returns to the others only if it is

@@ -6,6 +6,8 @@ package sweep
 import (
 	"slices"
 	"sort"
+
+	"pinyon/engine/spec"
 )
 
 // maxSlots is how many operations may be open at once, pending ones included.
@@ -44,6 +46,7 @@ type schedule struct {
 	byCall []int32 // the operations that have not been called yet
 	isOpen []bool  // by operation: it has a slot, or has had one
 	slotOf []uint8 // by operation
+	class  []int32 // by operation: equal for those that step alike
 	taken  slotSet
 	// predecessors has the completed operations that overlap an operation, but that Problem.Precedes puts before it.
 	predecessors map[int32][]int32
@@ -85,6 +88,7 @@ func (s *Sweep) open(in *stage, op int32) {
 		s.slotOf[op]++
 	}
 	s.isOpen[op] = true
+	s.class[op] = spec.ClassOf(s.Machine, op)
 	s.taken.add(s.slotOf[op])
 	if s.Pending[op] {
 		in.pending.add(s.slotOf[op])

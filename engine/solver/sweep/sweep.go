@@ -69,6 +69,7 @@ func start(p Problem, until int64, fillsAll bool) *Sweep {
 	}
 	s.isOpen = make([]bool, len(p.In))
 	s.slotOf = make([]uint8, len(p.In))
+	s.class = make([]int32, len(p.In))
 	s.predecessors = map[int32][]int32{}
 	var placedEarly []int32
 	for _, c := range p.Starts {
@@ -206,10 +207,14 @@ func (s *Sweep) candidatesOf(t task, reads bool) []int32 {
 		if s.Pending[op] != t.byPending || isRead != reads || !s.isReady(n, op) {
 			continue
 		}
-		stepsAlike := func(earlier int32) bool { return spec.ClassOf(s.Machine, earlier) == spec.ClassOf(s.Machine, op) }
-		if !t.byPending || !slices.ContainsFunc(s.candidates, stepsAlike) {
-			s.candidates = append(s.candidates, op)
+		// Further hard order may tell two completed operations apart.
+		if !reads && (t.byPending || s.Precedes == nil) {
+			class := s.class[op]
+			if slices.ContainsFunc(s.candidates, func(earlier int32) bool { return s.class[earlier] == class }) {
+				continue
+			}
 		}
+		s.candidates = append(s.candidates, op)
 	}
 	return s.candidates
 }
