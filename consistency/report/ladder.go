@@ -115,18 +115,24 @@ func ladderSummary(l *consistency.Ladder) (lines []string) {
 	return lines
 }
 
-// undecided says of how many levels the strongest may be one.
+// undecided says of how many levels the strongest may be one. The other unknown levels cannot judge this history.
 func undecided(l *consistency.Ladder) string {
-	n := 0
+	var n, unsuited int
 	for _, r := range l.Rungs {
 		if r.Undecided {
 			n++
+		} else if r.Kind == spec.Unknown {
+			unsuited++
 		}
 	}
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" (%s undecided)", counted(n, "level is", "levels are"))
+	text := counted(n, "level is", "levels are") + " undecided"
+	if unsuited > 0 {
+		text += fmt.Sprintf(", and %d more cannot be checked", unsuited)
+	}
+	return " (" + text + ")"
 }
 
 // sessionGuarantees says which of the session guarantees hold. Each may do so under an

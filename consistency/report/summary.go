@@ -123,6 +123,9 @@ func (in *Input) unusualRules() (list []string) {
 	if in.Raw != nil && (in.Raw.Header.InitialUnknown || in.Raw.Header.Initial != history.Absent && in.Raw.Header.Initial != d.Initial) {
 		list = append(list, "initial value "+Clipped(r.Initial))
 	}
+	if in.Verdict != nil && in.Verdict.LeavesUnchecked(spec.ClauseExpiry) { // a warning says what became of the limit
+		r.PendingExpires = ""
+	}
 	for _, rule := range [][3]string{
 		{"nil-read", r.NilRead, d.NilRead}, {"fail-cas", r.FailCas, d.FailCas}, {"order", r.Order, d.Order.String()},
 		{"ties", r.Ties, d.Ties.String()}, {"clock-error", r.ClockError, "0s"}, {"numeric", r.Numeric, "exact"},

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"pinyon/engine/spec"
 	"pinyon/internal/leveldef"
@@ -169,7 +170,8 @@ func (f *File) belongs(s *spec.Subject) Result {
 	case f.Rules.ClockError != rules.ClockError || !maps.Equal(f.Rules.ByNode, rules.ByNode):
 		return refuse("the clock error differs from the proof's")
 	case f.Rules.PendingExpires != rules.PendingExpires:
-		return refuse("the limit on pending operations differs from the proof's")
+		return refuse("--pending-expires is %v, but the proof says %v",
+			time.Duration(rules.PendingExpires), time.Duration(f.Rules.PendingExpires))
 	}
 	return Result{}
 }
