@@ -182,3 +182,13 @@ func TestInterruptionHidesNoExtraReply(t *testing.T) {
 		t.Error(interrupted, err)
 	}
 }
+
+func TestHungBatchGetsOneTimeout(t *testing.T) {
+	t.Setenv(TimeoutVariable, "500ms")
+	p := (&fake{description: batching, step: func(string) string { return "" }}).running(t)
+	m, moves := puts(t.Context(), t, p, maxBatchSteps)
+	spec.Prefetcher(m)(moves)
+	if err := p.Settle(); err == nil || !strings.Contains(err.Error(), "did not reply within 500ms") {
+		t.Error(err)
+	}
+}

@@ -61,6 +61,8 @@ type connection struct {
 	replies *bufio.Reader
 	timeout time.Duration
 	closed  chan struct{}
+	// slowestCall is the longest that a reply has taken, for each call in it.
+	slowestCall time.Duration
 	// These say why watch has stopped the program.
 	timedOut, interrupted atomic.Bool
 
@@ -124,10 +126,13 @@ func (c *connection) countWait(tick time.Duration) {
 	c.interrupted.Store(c.wait.graceLeft < 0)
 }
 
-func (c *connection) setWait(w wait) {
+// setWait replaces the wait, and returns what was left of the earlier one.
+func (c *connection) setWait(w wait) (earlier wait) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
+	earlier = c.wait
 	c.wait = w
+	return earlier
 }
 
 // stop ends the program's input and then the program. It returns what Process.Stop does.
@@ -146,12 +151,14 @@ var errInterrupted = errors.New("a slow step of the model program was interrupte
 // is the size of a batch, and otherwise 1. Except for errInterrupted, the text of an error continues a sentence whose
 // subject is the program.
 func (c *connection) exchange(ctx context.Context, request []byte, calls int) ([]byte, error) {
-	timeout := c.timeout * time.Duration(calls)
+	// A batch gets the time that its further steps seem to need. A whole timeout for each would hide a hang for minutes.
+	timeout := c.timeout + (min(2*c.slowestCall, c.timeout) * time.Duration(calls-1)).Round(time.Millisecond)
 	c.setWait(wait{ctx: ctx, timeLeft: timeout, graceLeft: replyGrace})
 	// If the program has exited, the write fails, but the read has more to tell.
 	_, _ = c.Stdin.Write(request)
 	reply, err := c.readLine()
-	c.setWait(wait{})
+	left := c.setWait(wait{}).timeLeft
+	c.slowestCall = max(c.slowestCall, (timeout-left)/time.Duration(calls))
 	switch {
 	case c.interrupted.Load():
 		return nil, errInterrupted

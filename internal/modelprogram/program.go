@@ -73,6 +73,7 @@ func (p *Program) open(ctx context.Context, process Process) (d description, err
 	p.recentBytes = 0
 	p.unrepeated = nil
 	reply, err := p.connection.exchange(ctx, []byte(describeRequest), 1)
+	p.connection.slowestCall = 0 // that reply has waited for the program to start
 	if err == nil {
 		d, err = parseDescription(reply)
 	}
