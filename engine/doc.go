@@ -105,7 +105,7 @@ package engine
 //	line, circle, core      linearization, cycle, counterexample
 //	required, answered      completed
 //	optional, lost          pending
-//	bridge                  a pending operation that precedes another one, which only hints can cause
+//	bridge                  a pending operation that precedes another one, because of hints or a deadline
 //	drop                    to place a successor of a bridge, after which the bridge can no longer be placed
 //	trail, frame, child     the operations placed so far; a configuration on the stack; a choice of the next operation
 //	commit                  to place reads by rule 3

@@ -221,7 +221,7 @@ func (f *fixing) violation(suspects []int32) plan.Outcome {
 func (j *job) explainLateWrite() *spec.Explanation {
 	if j.sweepClock() != nil {
 		s := j.newSweep(j.expiry())
-		isSlow := func() bool { return s.Steps > maxStatesToExplain || j.isBehind(s, j.sweepShare()) }
+		isSlow := func() bool { return s.Steps > 10*maxStatesToExplain || j.isBehind(s, j.sweepShare()) }
 		if o := j.continueSweep(s, isSlow); o.Kind == spec.Violation {
 			return o.Later.Explain()
 		}

@@ -106,7 +106,8 @@ func (j *job) bySweep() (plan.Outcome, error) {
 	}
 	o := j.continueSweep(s, func() bool {
 		if share := j.maxSteps(); share > 0 {
-			return j.isBehind(s, share)
+			// In a long history, an early hard spot must not cost it the turn, since the other turns are long too.
+			return s.Steps > share/16 && j.isBehind(s, share)
 		}
 		return j.Budget.States > 0 && s.Steps > j.Budget.States
 	})

@@ -113,8 +113,8 @@ func hasLateWrite(v *history.View, ops []int32, limit time.Duration) bool {
 	return false
 }
 
-// statesForLateWrites is what failureUnder may take beyond the first check, for all keys together. It is a few
-// milliseconds with a built-in model, and enough to sweep some thousands of operations.
+// statesForLateWrites is what failureUnder may take for all keys together, even if their passes took less. It is enough
+// to sweep some thousands of operations.
 const statesForLateWrites = 100_000
 
 // failureUnder briefly checks some keys under a limit, and returns the operation at which the first of them fails, or
@@ -128,7 +128,7 @@ func (c *checker) failureUnder(limit time.Duration, keys []lateKey) *spec.Suspec
 	allowance := int64(statesForLateWrites)
 	for _, key := range keys {
 		var o plan.Outcome
-		b := c.budget.Renew().Share(1 + key.states + allowance)
+		b := c.budget.Renew().Share(max(1, key.states, allowance))
 		b.Run(func() { // the pass stands, even if the model panics here
 			spec.Speculate(func() {
 				if job, err := limited.gatedTask(b, q.Subhistory(key.keep)); err == nil {

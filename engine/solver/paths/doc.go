@@ -23,6 +23,7 @@
 //   - A set that is never read whole, or a lock that anyone may release: members.go.
 //   - A set that is read whole and only grows: growing.go.
 //   - A counter with equal amounts (with other amounts the problem is NP-hard): count.go.
+//   - Such a counter, log or set, if its pending writes expire: deadlines.go.
 //
 // No path handles read-write locks, removals whose result was not recorded, or containers of several keys
 // together.

@@ -65,6 +65,9 @@ type growingSet struct {
 	listingsWithout []int32
 	// absenceChecksLeft counts, by element, the other unplaced completed operations that need it to be absent.
 	absenceChecksLeft []int32
+	// isSeen says, by element, that some result needs it to be present. A pending add of another element is left out,
+	// since it could only follow the last listing, and would look like a write that arrived very late.
+	isSeen []bool
 
 	ready   []int32               // operations that hard order allows next, and that are to be tried
 	waiting map[condition][]int32 // those that were tried, by what they wait for
@@ -96,12 +99,17 @@ func newGrowingSet(p *Problem) *growingSet {
 		present:           slices.Clone(m.Start),
 		listingsWithout:   filled(len(m.Start), int32(len(m.List))),
 		absenceChecksLeft: make([]int32, len(m.Start)),
+		isSeen:            make([]bool, len(m.Start)),
 		waiting:           map[condition][]int32{},
 	}
 	g.in, g.out, _ = p.Intervals()
 	for x := range int32(v.N) {
 		for _, k := range m.List[x] {
 			g.listingsWithout[k]--
+			g.isSeen[k] = true
+		}
+		if m.Kind[x] == spec.MemberIn {
+			g.isSeen[m.Member[x]] = true
 		}
 		if g.findsAbsent(x) {
 			g.absenceChecksLeft[m.Member[x]]++
@@ -145,7 +153,7 @@ func decideGrowing(p *Problem) Answer {
 			continue
 		}
 		for ; len(byIn) > 0 && g.in[byIn[0]] <= g.out[due]; byIn = byIn[1:] {
-			if x := byIn[0]; !g.pending[x] || g.adds(x) {
+			if x := byIn[0]; !g.pending[x] || g.adds(x) && g.isSeen[g.Member[x]] {
 				g.ready = append(g.ready, x)
 			}
 		}

@@ -71,6 +71,9 @@ func (s *Sweep) addStage(early []int32) {
 		s.open(&next, s.byCall[0])
 		s.byCall = s.byCall[1:]
 	}
+	if at == cap(s.stages) { // doubling leaves less garbage than append does
+		s.stages = slices.Grow(s.stages, min(at, len(s.ends)+1-at))
+	}
 	s.stages = append(s.stages, next)
 	s.bytes += bytesPerStage + 4*int64(len(next.open))
 }

@@ -53,6 +53,10 @@ func TestSweepEqualsReference(t *testing.T) {
 			t.Fatal(err)
 		}
 		p, rules := problemOf(t.Context(), s)
+		in, out, _ := order.Intervals(&order.Rules{View: s.View.WithDeadlines(1), Hard: rules.Hard})
+		if slices.Equal(in, p.In) && slices.Equal(out, p.Out) { // real time implies the order of the sessions
+			p.Precedes = nil // which lets a completed write stand for others
+		}
 		lazy := sweep.New(p)
 		kind := spec.Unknown
 		for kind == spec.Unknown { // with a pause after each batch
