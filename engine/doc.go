@@ -74,8 +74,8 @@
 // That makes it a bridge, so every exact strategy obeys the limit without knowing of it. Three strategies add speed:
 //
 //   - "fixing-timeouts" keeps the fast paths, which decline bridges. A write with a deadline either never happens or is
-//     like a completed one, and neither case has a bridge. So it decides without the deadlines first, and then tries
-//     both cases for the writes that came too late (expiry.go).
+//     like a completed one, and neither case has a bridge. So it decides without the deadlines first, and then chooses
+//     a case for each write that came too late (expiry.go).
 //   - "configurations" goes through the history once, with the set of possible configurations at each return
 //     (engine/solver/sweep; Lowe, 2017). A write is forgotten at its deadline, so the work is linear in the length of
 //     the history. The sets are filled lazily, so a pass costs little more than a depth-first search. The searches take

@@ -49,11 +49,14 @@ func finishPart(p *spec.Part) {
 	if p.Kind != spec.Unknown || p.Reason != "" {
 		return
 	}
-	states := fmt.Sprintf("%d states", p.States)
-	if p.States == 1 {
-		states = "1 state"
+	p.Reason = budget.Reason(p.Budget)
+	switch p.States {
+	case 0: // a search that was interrupted in a step of the model has lost its count
+	case 1:
+		p.Reason += " after 1 state"
+	default:
+		p.Reason += fmt.Sprintf(" after %d states", p.States)
 	}
-	p.Reason = budget.Reason(p.Budget) + " after " + states
 	if p.Budget != budget.Cancelled && p.Placed > 0 {
 		p.Reason += fmt.Sprintf("; the longest order found has %d of %d operations", p.Placed, p.Ops)
 		if p.Stuck != "" {
