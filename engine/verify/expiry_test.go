@@ -35,6 +35,9 @@ func TestDeadlinesOrderLikeReturns(t *testing.T) {
 			}
 		}
 	})
+	if cases < 100 {
+		t.Errorf("only %d histories have a limit", cases)
+	}
 }
 
 func TestBothFormsOfBoundedStalenessAgree(t *testing.T) {

@@ -63,7 +63,7 @@ var _ = add([]mutation{
 	growing("An element waits for whatever finds it absent.", `enters && g.absenceChecksLeft[k] > ownCheck,`, `false,`),
 	growing("An add does not wait for itself.", `g.absenceChecksLeft[k] > ownCheck,`, `g.absenceChecksLeft[k] > 0,`),
 	growing("A listing comes once the set has its size.", `g.wake(condition{of: ofSize, n: g.size})`, ``),
-	growing("A pending add may make its element enter.", `!g.pending[x] || g.adds(x) {`, `!g.pending[x] {`),
+	growing("A pending add may make its element enter.", `!g.pending[x] || g.adds(x) && g.isSeen[g.Member[x]] {`, `!g.pending[x] {`),
 	growing("A set with removals is not one that grows.", `kind == spec.MemberLeave || kind == spec.MemberDrop`, `false`),
 
 	copied("Every matching of the copies is tried.", `s.tried < len(s.matchings)`, `s.tried < len(s.matchings)-1`),
