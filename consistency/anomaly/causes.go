@@ -46,8 +46,11 @@ var causeKinds = [...]struct {
 
 // explainsState reports whether f says how the state went wrong, or shows that it did not.
 func explainsState(f repair.Fit) bool {
-	return !f.MayBeChance && (f.Kind != repair.WrongResult || f.IsConfirmed)
+	return !f.MayBeChance && !isSeenOnce(f)
 }
+
+// isSeenOnce reports whether f blames one result, although no other result shows that the state was intact.
+func isSeenOnce(f repair.Fit) bool { return f.Kind == repair.WrongResult && f.ConfirmedBy < 0 }
 
 // blamedBy returns the operations of the pool that the listed causes name.
 func blamedBy(fits []repair.Fit) (ops []int32) {
@@ -120,6 +123,9 @@ func (d *diagnosis) cause(f repair.Fit) Cause {
 	if f.MayBeChance {
 		c.Text += " A single write that went wrong could also have led to that state."
 	}
+	if f.ConfirmedBy >= 0 {
+		c.Text += " Afterwards, " + d.cite(f.ConfirmedBy) + " agrees with the model."
+	}
 	return c
 }
 
@@ -168,7 +174,7 @@ func (d *diagnosis) wrongResult(f repair.Fit) string {
 }
 
 // sayTested says which repairs were tested, given the number of suspected writes.
-func (d *diagnosis) sayTested(writes int, someFit bool) string {
+func (d *diagnosis) sayTested(writes int, fits []repair.Fit) string {
 	tested := []string{"a single wrong result"}
 	if writes > 0 {
 		tested = append(tested, "a race of two calls", "a rollback",
@@ -178,9 +184,12 @@ func (d *diagnosis) sayTested(writes int, someFit bool) string {
 		tested = append(tested, "a failed write that took effect")
 	}
 	text := "Pinyon tested for " + phrase.And(tested) + "."
-	if !someFit {
+	if len(fits) == 0 {
 		text += " None was found to fit. There may be several faults, or a write may have done something else than " +
 			"it does in the model."
+	} else if writes > 0 && slices.ContainsFunc(fits, isSeenOnce) {
+		text += " The fault shows in only one result, so it is also possible that a write did something else than it " +
+			"does in the model."
 	}
 	if d.Stopped() {
 		text += " These tests ran out of time."

@@ -176,7 +176,7 @@ func (d *diagnosis) story() *story {
 		s.detail = "but the model may be wrong"
 		s.advice = append(s.advice, doubt)
 	} else {
-		s.advice = append(s.advice, d.sayTested(writes, fits != nil))
+		s.advice = append(s.advice, d.sayTested(writes, fits))
 	}
 	s.advice = append(s.advice, d.sayFailure())
 	// After many right results, a wrong initial value is no likely cause.

@@ -72,11 +72,12 @@ func (f *Facts) OtherStatesSentence() string {
 // How much of the facts is shown.
 const (
 	shownChanges   = 4
-	shownRelevant  = 8
+	shownRelevant  = 10
 	shownRefusals  = 5
 	maxStateLength = 280
 	// examinedSteps is how many of the last steps are looked at closely.
-	examinedSteps = 150
+	examinedSteps    = 150
+	maxExaminedState = 20_000 // bytes
 )
 
 // focus tells the steps that seem to bear on the culprit. It only chooses what is shown, and what is tested first.
@@ -87,6 +88,8 @@ type focus struct {
 	words statetext.Words
 	// isDecisive has the examined changes after which the model says something else about the culprit than before.
 	isDecisive map[int32]bool
+	// changesNamedPart has those that change a part of the state which the culprit's input names.
+	changesNamedPart map[int32]bool
 }
 
 func (d *diagnosis) newFocus() *focus {
@@ -96,6 +99,10 @@ func (d *diagnosis) newFocus() *focus {
 	f.words.Add(d.e.s.Text(d.culprit()))
 	f.words.Add(f.notes[0])
 	delete(f.words, d.e.v.FName[d.e.v.F[d.culprit()]])
+	operands := statetext.Words{}
+	operands.Add(d.CallText(x))
+	f.changesNamedPart = map[int32]bool{}
+	isSmall := len(d.Describe(d.State())) <= maxExaminedState
 	reason := d.Why(d.State(), x)
 	for _, step := range slices.Backward(d.Steps[max(0, len(d.Steps)-examinedSteps):]) {
 		if !step.Changes() {
@@ -106,13 +113,16 @@ func (d *diagnosis) newFocus() *focus {
 			earlier = d.Why(step.Before, x)
 		}
 		f.isDecisive[step.Op] = earlier != reason
+		if isSmall {
+			f.changesNamedPart[step.Op] = operands.OccurIn(d.change(step.Before, step.After))
+		}
 		reason = earlier
 	}
 	return f
 }
 
 func (f *focus) isRelevant(step repair.Step) bool {
-	return f.isDecisive[step.Op] || f.words.OccurIn(f.e.s.Text(f.e.pool[step.Op]))
+	return f.isDecisive[step.Op] || f.changesNamedPart[step.Op] || f.words.AreValuesIn(f.e.s.Text(f.e.pool[step.Op]))
 }
 
 // noteOnRefusal returns the model's reason to refuse x at the end of the order. If there is none, it tells what the
@@ -164,26 +174,22 @@ func (d *diagnosis) chooseSteps(f *focus, fits []repair.Fit) (shown []int32) {
 	const maxLookBack = 2000
 	blamed := blamedBy(fits)
 	call := d.CallText(d.Refused[0])
-	// A write that was refused changes nothing in the model, but may have done so in the store.
-	isWrite := make([]bool, len(d.Rules.View.FName))
-	for _, step := range d.Steps {
-		if step.Changes() {
-			isWrite[d.Rules.View.F[step.Op]] = true
-		}
-	}
 	changes := 0
 	relevant := 0
-	isSearching := !slices.ContainsFunc(fits, explainsState)
+	isSearching := len(fits) == 0 || !algo.All(fits, explainsState)
 	for at, step := range slices.Backward(d.Steps) {
 		distance := len(d.Steps) - at
 		isSearching = isSearching && distance <= maxLookBack
 		switch {
 		case step.Changes() && changes < shownChanges:
 			changes++
+		case isSearching && relevant == shownRelevant && f.isDecisive[step.Op]:
+			relevant++
 		case isSearching && !step.Changes() && d.e.completed(d.e.pool[step.Op]) && d.CallText(step.Op) == call:
 			// One that overlaps the culprit may have been moved before the fault.
 			isSearching = !d.e.precedes(d.e.pool[step.Op], d.culprit())
-		case isSearching && relevant < shownRelevant && isWrite[d.Rules.View.F[step.Op]] && f.isRelevant(step):
+		// A write that changes nothing in the model may still have done so in the store.
+		case isSearching && relevant < shownRelevant && d.IsWrite(step.Op) && (distance <= MaxOps || f.isRelevant(step)):
 			relevant++
 		case len(d.Steps) > MaxOps/2 && !slices.Contains(blamed, step.Op):
 			continue

@@ -135,6 +135,9 @@ func checkBriefly(ctx context.Context, c *anomaly.Case) []spec.Part {
 		return nil
 	}
 	states := baseStatesPerKey + (sharedStates+sharedStatesPerOp*v.N)/max(1, len(v.KeyName))
+	if c.Subject.Traits.IsProgram() { // each state takes several requests
+		states = (baseStatesPerKey + sharedStatesPerOp*v.N/max(1, len(v.KeyName))) / 4
+	}
 	verdict, err := consistency.CheckSubject(ctx, c.Subject, c.Level, consistency.Options{
 		MaxStates: consistency.BriefStates(v, int64(states)),
 		Timeout:   -1, // none

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
 )
@@ -34,6 +35,13 @@ func (w Words) OccurIn(text string) bool {
 		parts := strings.FieldsFunc(match[1], func(r rune) bool { return r == '.' || r == '/' })
 		return w[match[1]] || slices.ContainsFunc(parts, func(name string) bool { return w[name] })
 	})
+}
+
+// AreValuesIn is OccurIn without the labels of members.
+func (w Words) AreValuesIn(text string) bool {
+	values := Words{}
+	values.Add(text)
+	return w.OccurIn(strings.Join(algo.SortedKeys(values), " "))
 }
 
 // Shorten returns a state in at most n characters. Of each long collection it keeps the first items, the last, and

@@ -61,6 +61,7 @@ type Diagnosis struct {
 	// longest has the nodes of Steps, after the root. place has the index in Steps of each operation, or -1.
 	longest, place []int32
 	guide          guide
+	writes         []bool // by name; see IsWrite
 	splits         splitStates
 }
 
@@ -161,11 +162,20 @@ func (d *Diagnosis) lengthen() {
 func (d *Diagnosis) setLongest(end int32) {
 	d.longest = d.pathTo(end)
 	d.Steps = d.stepsOf(d.longest)
+	d.writes = make([]bool, len(d.view.FName))
+	for _, step := range d.Steps {
+		if step.Changes() {
+			d.writes[d.view.F[step.Op]] = true
+		}
+	}
 	d.setGuide(end)
 	d.place = d.guide.place
 }
 
 func (d *Diagnosis) end() *node { return &d.nodes[d.longest[len(d.longest)-1]] }
+
+// IsWrite reports whether some operation with the name of x changes the state in Steps.
+func (d *Diagnosis) IsWrite(x int32) bool { return d.writes[d.view.F[x]] }
 
 // State returns the state after Steps.
 func (d *Diagnosis) State() int32 { return d.end().state }

@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/internal/algo"
+	"pinyon/internal/statetext"
 	"pinyon/internal/witness"
 )
 
@@ -23,13 +24,14 @@ type Fit struct {
 	// Before is, for a kind that adds a step, the operation that followed the step.
 	Before int32
 	// Undone has the changes that a Rollback takes back. MayBeChance says that any small damage might look like
-	// it, because states repeat, or because those changes amount to one.
+	// it, because states repeat, or because those changes amount to one, or to one part of the state.
 	Undone      []int32
 	MayBeChance bool
 	// Seeing and Missing have, for Partly, the calls that saw the write, and those that did not.
 	Seeing, Missing []string
-	// IsConfirmed says, for WrongResult, that the same call returned right results afterwards.
-	IsConfirmed bool
+	// ConfirmedBy is, for WrongResult, a later operation whose result suggests that the state was intact, or -1.
+	// Without one, the state may have been damaged, and overwritten before anybody else looked.
+	ConfirmedBy int32
 }
 
 const (
@@ -87,7 +89,7 @@ func (s *search) fit() (fit Fit, ok bool) {
 	d := s.d
 	steps := d.stepsOf(d.pathTo(s.best))
 	at := slices.IndexFunc(steps, func(step Step) bool { return s.repairs(step.Op) })
-	fit = Fit{Repair: s.Repair, Gain: s.gain(), Next: -1, Before: -1}
+	fit = Fit{Repair: s.Repair, Gain: s.gain(), Next: -1, Before: -1, ConfirmedBy: -1}
 	if s.Kind.inserts() {
 		fit.Before = steps[at+1].Op
 	}
@@ -100,14 +102,15 @@ func (s *search) fit() (fit Fit, ok bool) {
 			}
 		}
 		isWholeEffect := func(op int32) bool { return slices.Contains(d.Next(steps[at].After, op), steps[at].Before) }
-		fit.MayBeChance = d.statesRepeat() || slices.ContainsFunc(fit.Undone, isWholeEffect)
+		parts := statetext.Changes(d.Describe(steps[at].Before), d.Describe(steps[at].After))
+		fit.MayBeChance = len(parts) == 1 || d.statesRepeat() || slices.ContainsFunc(fit.Undone, isWholeEffect)
 	case Partly:
 		fit.Seeing, fit.Missing = d.callsBySide(d.nodes[s.best].state)
 		if fit.Seeing == nil || fit.Missing == nil {
 			return fit, false
 		}
 	case WrongResult:
-		fit.IsConfirmed = d.isRepeated(s.Op, steps[at+1:])
+		fit.ConfirmedBy = d.confirmation(steps[at], steps[at+1:min(len(steps), at+enoughForNow)])
 	}
 	// The search compares a deadline only with the last call, which is not exact if each node has its own clock error.
 	ops := algo.Map(steps, func(step Step) int32 { return step.Op })
@@ -125,6 +128,31 @@ func (s *search) fit() (fit Fit, ok bool) {
 	order.SortBy(next, d.view.Ret)
 	fit.Next = next[0]
 	return fit, s.endsAtSeparateFailure(fit, steps[at:])
+}
+
+// confirmation returns Fit.ConfirmedBy for the step with the wrong result. If that step changed the state, it is the
+// first of the later ones that needs the change. Otherwise it is the next answer to the same call, provided that no
+// write has changed what that answer must be.
+func (d *Diagnosis) confirmation(wrong Step, later []Step) int32 {
+	state := wrong.Before
+	for i, step := range later {
+		switch {
+		case wrong.Changes():
+			next := d.Next(state, step.Op)
+			if len(next) == 0 {
+				return step.Op
+			}
+			state = next[0]
+		case !d.view.Info[step.Op] && d.CallText(step.Op) == d.CallText(wrong.Op):
+			if slices.ContainsFunc(later[:i], func(s Step) bool { return len(d.Next(s.Before, step.Op)) == 0 }) {
+				return -1
+			}
+			return step.Op
+		case !step.Changes() && !d.isRead(step.Op) && d.IsWrite(step.Op): // it may have restored what the store had lost
+			return -1
+		}
+	}
+	return -1
 }
 
 // isRepeated reports whether the call of x is answered several times in the first of the steps.
@@ -148,7 +176,7 @@ func (s *search) endsAtSeparateFailure(fit Fit, steps []Step) bool {
 	case s.Kind == Partly: // it leaves each new call a choice, and so goes far by chance
 		return false
 	case s.Kind == WrongResult: // the state may be damaged in a part that is seldom read
-		return fit.IsConfirmed
+		return d.isRepeated(s.Op, steps[1:])
 	}
 	// If the later result is right without the repair, the repair has only moved the failure.
 	state := steps[0].Before
