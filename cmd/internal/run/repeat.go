@@ -38,7 +38,7 @@ func (f *Flags) untrustedFlags() (names []string) {
 		"faults":   len(faultFiles) > 0,
 		"option":   f.IsRunningStore() && overridesWritable,
 	}
-	inUse["model-command"] = f.modelHasURL()
+	inUse["model-command"] = (f.IsRunningStore() || f.Cluster != "") && f.modelCommand != "" || f.modelHasURL()
 	for name, used := range inUse {
 		if used || slices.Contains(f.flagsWithSecrets(), name) {
 			names = append(names, name)
@@ -76,8 +76,8 @@ func loadEarlierRun(console *cli.Console, cmd *cobra.Command, f *Flags, earlier 
 	}
 	if missing := slices.DeleteFunc(f.untrustedFlags(), typed.given); len(missing) > 0 {
 		return cli.Usagef("for safety, a rerun does not take the URL of a running store, a cluster file, an upgrade, "+
-			"a model program with a URL, a secret, --option writable or fault commands from the run's directory; "+
-			"to repeat this run, give %s again",
+			"a model program that has a URL or goes with --url or --cluster, a secret, --option writable or fault "+
+			"commands from the run's directory; to repeat this run, give %s again",
 			phrase.And(prefixed("--", missing)))
 	}
 	return confirmInheritedFlags(console, cmd, typed.givenFlags, typedOut, earlier)
