@@ -27,6 +27,9 @@ var quotedText = lazyregexp.New(`\\'|'[^']*'`)
 
 // RepeatOf is the command that repeats the check of one part.
 func (in *Input) RepeatOf(p *spec.Part) string {
+	if p.MayRestOnGaps { // the writes of other keys may be what leaves no room in the log
+		return in.Repeat
+	}
 	// The user may have selected this part already.
 	hasKey := strings.Contains(quotedText().ReplaceAllString(in.Repeat, ""), " --key ")
 	if key := cmp.Or(p.Key, p.Culprit); key != "" && in.Repeat != "" && !hasKey {
