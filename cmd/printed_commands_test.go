@@ -55,7 +55,7 @@ func testPrintedCommands(t *testing.T, dir string) {
 // printedCommand matches a proposal, the lines after a violation, and a command at the end of a notice.
 var printedCommand = regexp.MustCompile(`(?m)(^  |^recheck +|^report +|: )pinyon check (.*)`)
 
-// runPrintedCommands tests the commands in out, which a check with the words given has printed. It returns their number.
+// runPrintedCommands tests and counts the commands in out, which a check with the words given has printed.
 func runPrintedCommands(t *testing.T, given []string, out string) (count int) {
 	for _, match := range printedCommand.FindAllStringSubmatch(out, -1) {
 		split, err := exec.Command("sh", "-c", `printf '%s\0' `+match[2]).Output()
