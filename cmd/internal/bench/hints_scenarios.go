@@ -95,14 +95,16 @@ func suiteScenarios(opts *Options) ([]hintScenario, error) {
 			gen.Shape{Model: "own-checksum", Clients: 16, Crash: .1}),
 		generatedScenario(hintbench.NeedsSearch, "custom model: scans, timeouts",
 			gen.Shape{Model: "own-scans", Clients: 16, Crash: .1}))
-	// kvzab is the example store that imitates ZooKeeper. Sequential consistency is harder to check than
+	// kvzab is the example store that imitates ZooKeeper. These levels are harder to check than
 	// linearizability, because real time does not narrow the search.
 	if store, err := kvstores.Lookup("kvzab"); err == nil {
 		s := recordedScenario(hintLoad{store: store, write: "put", reads: 50, keys: 4, values: 5}, 12)
 		s.Group = hintbench.NeedsSearch
-		s.Name = "kvzab, 5 values, sequential"
-		s.job.Level = "sequential"
-		list = append(list, s)
+		for _, level := range []string{"sequential", "session"} {
+			s.Name = "kvzab, 5 values, " + level
+			s.job.Level = level
+			list = append(list, s)
+		}
 	}
 	list = slices.DeleteFunc(list, func(s hintScenario) bool { return !strings.Contains(s.Name, opts.Only) })
 	if len(list) == 0 {

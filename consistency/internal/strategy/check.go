@@ -180,6 +180,13 @@ func (c *checker) mayContradict() bool {
 }
 
 func (c *checker) byOrder() (plan.Outcome, error) {
+	// Stale reads keep the order of the calls from obeying such a level, so the engine would build a graph.
+	if c.level.IsInOneOrder() && len(c.rules.Findings) == 0 {
+		if sorted, _ := sortSparse(c.budget, c.rules, c.all(), nil); sorted != nil {
+			c.acyclic = true
+			return plan.CannotTell(""), nil
+		}
+	}
 	o, err := engine.Contradiction(c.rules, c.budget)
 	c.acyclic = o.Kind == spec.Unknown
 	return o, c.malformed(c.all(), o.Proof, err)

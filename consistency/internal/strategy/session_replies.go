@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 
-	"pinyon/engine/order"
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
 )
@@ -37,8 +36,8 @@ func (c *checker) noteMissedPost(v *spec.Verdict) {
 	if slices.ContainsFunc(v.Plan, foundLinearization) {
 		return // a linearizable history is causal
 	}
-	if c.level.IsInOneOrder() && order.Session(c.view, nil, false).Relation.(*order.Clock).Obeyed(v.Parts[0].Witness) {
-		return // so is a sequential one
+	if c.level.IsInOneOrder() && c.view.N > maxOpsForConvergence {
+		return // the notice would cost more than the check
 	}
 	// p is the history as package views takes it.
 	p := c.viewsProblem()

@@ -59,11 +59,13 @@ func (c *checker) findSwappedWrites(linearization []int32) (first, second int32,
 	v := c.subject.View
 	rank := order.SessionRank(v) // by operation: its index among those of its process
 	latest := map[int32]int32{}  // by process: its last write so far in linearization
+	// An order with the reads in it swaps writes of different keys for no reason, unless hints order these.
+	isArbitrary := func(a, b int32) bool { return c.level.IsInOneOrder() && v.Key[a] != v.Key[b] && !c.hinted(a, b) }
 	for _, x := range linearization {
 		if v.Read[x] {
 			continue
 		}
-		if y, ok := latest[v.Process[x]]; ok && rank[x] < rank[y] {
+		if y, ok := latest[v.Process[x]]; ok && rank[x] < rank[y] && !isArbitrary(y, x) {
 			return x, y, true
 		}
 		latest[v.Process[x]] = x

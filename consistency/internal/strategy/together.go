@@ -23,7 +23,6 @@ import (
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
 	"pinyon/internal/threshold"
 )
 
@@ -82,8 +81,12 @@ func (c *checker) byEachKey() (plan.Outcome, error) {
 }
 
 // mayMerge reports whether there are linearizations of all keys to merge.
-func (c *checker) mayMerge() bool       { return c.passed != nil && !c.level.Spans }
-func (c *checker) tooLongToMerge() bool { return c.mayMerge() && c.view.N > threshold.Interleave }
+func (c *checker) mayMerge() bool { return c.passed != nil && !c.level.Spans }
+
+// tooLongToMerge is false if positions leave each key only one order, so that a merge is all that is left to do.
+func (c *checker) tooLongToMerge() bool {
+	return c.mayMerge() && c.view.N > threshold.Interleave && !c.level.IsInOneOrder()
+}
 
 // mayInterleave is false if hard order has a relation that is neither a clock nor a list of edges (paths.General),
 // because checking the merged order would then need the graph after all.
@@ -205,13 +208,20 @@ func mergeKeys(b budget.Budget, r *order.Rules, parts []spec.Part, readsCommute 
 			keep = append(keep, x)
 		}
 	}
+	pairs := make([][2]int32, 0, 2*len(keep))
+	for _, p := range parts {
+		pairs = edgesAlong(pairs, r.View, p.Witness, readsCommute)
+	}
+	if len(keep) > threshold.Interleave {
+		if linearization, applies := sortSparse(b, r, keep, pairs); applies {
+			return linearization, nil
+		}
+	}
 	view := r.View.Slice(keep)
 	rules := r.Slice(keep, view)
 	indexInView := order.Places(keep, r.View.N) // by position in r.View: the position in view
-	var pairs [][2]int32
-	for _, p := range parts {
-		ops := algo.Map(p.Witness, func(x int32) int32 { return indexInView[x] })
-		pairs = edgesAlong(pairs, view, ops, readsCommute)
+	for i, pair := range pairs {
+		pairs[i] = [2]int32{indexInView[pair[0]], indexInView[pair[1]]}
 	}
 	edges, err := order.NewEdges(view.N, pairs, nil) // the edges need no reason for explanations
 	if err != nil {
