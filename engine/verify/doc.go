@@ -16,6 +16,8 @@
 //   - Every edge of a cycle follows from the definition, and every operation on it completed.
 //   - At a level without a single order, such as causal: the sources of the reads, the order of the writes and the
 //     orders of the processes meet the definition, and every step of the proof of a violation follows.
+//   - With exact [Positions]: the reads of one position agree, and no session goes back. Of the commit order of a pass
+//     below serializability, only that each snapshot has the commits up to its position is verified.
 //   - At an isolation level: the level allows the commit order, or allows no order of the transactions named.
 //
 // A violation that only a search found is verified by a walk along the store's log, if hints give the operations their

@@ -89,7 +89,8 @@ func (p *positioned) orders(a, b int32) bool {
 }
 
 func (p *positioned) occupies(x int32) bool {
-	return !p.view.Info[x] && slices.ContainsFunc(p.positions, func(of Positions) bool { return of.OccupiesPosition(x) })
+	return !p.view.Info[x] &&
+		slices.ContainsFunc(p.positions, func(of Positions) bool { return of.OccupiesPosition(x) })
 }
 
 func (p *positioned) hasPosition(x int32) bool {
@@ -192,22 +193,29 @@ func (p *positioned) admits(machine spec.Machine, order []int32, isStrict bool) 
 			}
 		}
 	}
-	for _, session := range sessions(v) {
-		earliest := map[int32]int32{} // by key: of the later reads, the first in the order
-		for _, x := range slices.Backward(session) {
-			read, hasRead := earliest[v.Key[x]]
-			switch index, isPlaced := r.index[x]; {
-			case !isPlaced:
-			case hasRead && r.index[read] < index:
-				if p.mustSee(x, read) && !r.agree(read, x, isStrict) {
-					return false
-				}
-			case v.Read[x]:
-				earliest[v.Key[x]] = x
+	return !slices.ContainsFunc(sessions(v), func(session []int32) bool {
+		return r.goesBack(session, true, isStrict) || r.goesBack(session, false, isStrict)
+	})
+}
+
+// goesBack reports whether a read of a session saw an older state than it must. It looks either at the reads that have
+// a position, or at the others.
+func (r *replay) goesBack(session []int32, havePosition, isStrict bool) bool {
+	v := r.view
+	earliest := map[int32]int32{} // by key: of the later reads, the first in the order
+	for _, x := range slices.Backward(session) {
+		read, hasRead := earliest[v.Key[x]]
+		switch index, isPlaced := r.index[x]; {
+		case !isPlaced:
+		case hasRead && r.index[read] < index:
+			if r.mustSee(x, read) && !r.agree(read, x, isStrict) {
+				return true
 			}
+		case v.Read[x] && r.hasPosition(x) == havePosition:
+			earliest[v.Key[x]] = x
 		}
 	}
-	return true
+	return false
 }
 
 func (r *replay) step(x int32) {
@@ -243,6 +251,8 @@ func (r *replay) agree(read, x int32, isStrict bool) bool {
 	last := r.index[x]
 	switch {
 	case r.view.Effect(read).OnKey != nil: // the object has other keys, whose writes may stand in between
+	case !isStrict && !r.hasPosition(read): // it may as well stand beside x
+		first = last
 	case epochs[first] != epochs[last]:
 		return false
 	case r.changes[key][first] == r.changes[key][last]:

@@ -22,8 +22,8 @@ import (
 )
 
 // InOneOrder returns the level that asks for one order with l.Guarantees. A later read need not follow the operations
-// that ahead marks. unplaced marks the reads without a position. Both take indexes in the history.
-func (l Level) InOneOrder(ahead, unplaced map[int32]bool) Level {
+// that are keys of ahead. unplaced marks the reads without a position. Both take indexes in the history.
+func (l Level) InOneOrder(ahead map[int32]int32, unplaced map[int32]bool) Level {
 	g := *l.Guarantees
 	l.Views = nil
 	l.Evidence = 0
@@ -38,7 +38,10 @@ func (l Level) InOneOrder(ahead, unplaced map[int32]bool) Level {
 		if !g.ReadYourWrites && !g.MonotonicReads {
 			return nil
 		}
-		binds := func(x int32) bool { return g.BindsLaterReads(v.Read[x]) && !ahead[v.Ops[x]] }
+		binds := func(x int32) bool {
+			_, isAhead := ahead[v.Ops[x]]
+			return g.BindsLaterReads(v.Read[x]) && !isAhead
+		}
 		addHardOrder(r, sessionPairs(v, binds, reads(v), true))
 		// Under monotonic reads, these edges would lead on to the reads with positions, which bind the others anyway.
 		if !g.MonotonicReads && len(ahead) > 0 && len(unplaced) > 0 {

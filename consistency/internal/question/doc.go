@@ -40,6 +40,12 @@
 // node, and every session edge between keys must be a real-time edge too. At a tie it need not be
 // (testdata/reasons/two-keys-that-pass-alone-fail-together-at-a-tie.jsonl).
 //
+// # Exact positions
+//
+// An oracle may say that a read at position p returned the state after exactly the writes up to p. positions.go has
+// that clause. It gives the session guarantees a single order, so [Question].Level may then differ from the level that
+// was asked for in all but its name.
+//
 // # Stale reads with hints
 //
 // An oracle puts a read at the version that it saw, and not at its place in real time. So with hints,

@@ -32,9 +32,9 @@ type placement struct {
 	// leaderOf leads from an operation to a read that saw the same state, its leader. The operation must be legal where
 	// its leader stands, and change nothing there.
 	leaderOf map[int32]int32
-	// ahead marks the operations after which their session reads the same key at a lower position. That is harmless if
-	// the key did not change in between, so they have a leader in place of an edge to that read.
-	ahead map[int32]bool
+	// ahead leads from an operation to a later read of its session and key at a lower position. That is harmless if the
+	// key did not change in between, so the operation has a leader in place of an edge to that read.
+	ahead map[int32]int32
 	// unplaced marks the reads without a position, if some operation is ahead.
 	unplaced map[int32]bool
 	// maySeeOwnFuture says that hard order lets a write come before an earlier read of its process.
@@ -154,7 +154,8 @@ func positionsArePlainlyMet(b budget.Budget, s *Subhistory, e *evidence) bool {
 	}
 	if q.placed.maySeeOwnFuture {
 		session := order.Session(v, nil, false)
-		if slices.ContainsFunc(e.order, func(op int32) bool { return version[op] >= 0 && session.Precedes(op, version[op]) }) {
+		seesOwnFuture := func(op int32) bool { return version[op] >= 0 && session.Precedes(op, version[op]) }
+		if slices.ContainsFunc(e.order, seesOwnFuture) {
 			return false
 		}
 	}
@@ -190,8 +191,9 @@ func (q *Question) SharedSnapshots(b budget.Budget) (p txn.Problem, ok bool) {
 		for _, other := range others {
 			steps = append(steps, p.Uses.Steps[other]...)
 		}
-		// These steps speak of all other steps of their transaction.
-		if slices.ContainsFunc(steps, func(s spec.CellUse) bool { return s.Kind.Updates() || s.Kind == spec.CellRestZero }) {
+		// These steps would change the meaning of the others in their transaction.
+		cannotMove := func(s spec.CellUse) bool { return s.Kind.Updates() || s.Kind == spec.CellRestZero }
+		if slices.ContainsFunc(steps, cannotMove) {
 			return p, false
 		}
 		p.Uses.Steps[leader] = steps

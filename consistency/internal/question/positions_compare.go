@@ -24,11 +24,11 @@ type comparison struct {
 	view  *history.View
 	// parent is a union-find forest of the operations that saw the same state. A root has no entry, and is a read.
 	parent map[int32]int32
-	ahead  map[int32]bool
+	ahead  map[int32]int32
 }
 
 func newComparison(r *order.Rules) *comparison {
-	return &comparison{rules: r, view: r.View, parent: map[int32]int32{}, ahead: map[int32]bool{}}
+	return &comparison{rules: r, view: r.View, parent: map[int32]int32{}, ahead: map[int32]int32{}}
 }
 
 func (c *comparison) root(op int32) int32 {
@@ -182,7 +182,7 @@ func (c *comparison) compareSessions(s *order.Source, g views.Guarantees) {
 	// Whatever lies between the two positions saw that same state. In this order, each operation is visited once.
 	algo.SortStableFunc(harmless, func(a, b setback) int { return cmp.Compare(clock.In[a.read], clock.In[b.read]) })
 	for _, back := range harmless {
-		c.ahead[v.Ops[back.earlier]] = true
+		c.ahead[v.Ops[back.earlier]] = v.Ops[back.read]
 		c.join(back.earlier, back.read)
 		in, _, _ := c.locate(s, back.read)
 		rest := others[in]

@@ -11,7 +11,6 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
-	"pinyon/internal/phrase"
 	"pinyon/internal/taxonomy"
 )
 
@@ -33,21 +32,33 @@ type sharingMachine struct {
 	followers map[int32][]int32
 }
 
-// misfit returns a follower of op that does not fit the state, or -1.
-func (m *sharingMachine) misfit(state, op int32) int32 {
+// misfit returns a follower that fits neither just before nor just after op, or -1. op leads from the state before to
+// the state after. These differ only if the model learns from reads: a cache may hit before a miss, but not after.
+func (m *sharingMachine) misfit(before, op, after int32) int32 {
 	for _, other := range m.followers[op] {
-		next, isLegal := m.Machine.Step(state, other)
-		if !isLegal || !m.view.Read[other] && !spec.MayLeaveUnchanged(m.Machine, state, other, next) {
+		if _, fits := m.stepWithoutChange(after, other); fits {
+			continue
+		}
+		between, fits := m.stepWithoutChange(before, other)
+		if fits {
+			_, fits = m.Machine.Step(between, op)
+		}
+		if !fits {
 			return other
 		}
 	}
 	return -1
 }
 
-// Step implements spec.Machine. The followers get the state after the leader, from which a model may have learned.
+func (m *sharingMachine) stepWithoutChange(state, op int32) (next int32, fits bool) {
+	next, isLegal := m.Machine.Step(state, op)
+	return next, isLegal && (m.view.Read[op] || spec.MayLeaveUnchanged(m.Machine, state, op, next))
+}
+
+// Step implements spec.Machine.
 func (m *sharingMachine) Step(state, op int32) (int32, bool) {
 	next, isLegal := m.Machine.Step(state, op)
-	return next, isLegal && m.misfit(next, op) < 0
+	return next, isLegal && m.misfit(state, op, next) < 0
 }
 
 // Class implements spec.Classer.
@@ -78,6 +89,7 @@ func (q *Question) SharingStates(m spec.Machine, r *order.Rules) spec.Machine {
 type sameStateMonitor struct {
 	model  *sharingMachine
 	rules  *order.Rules
+	placed *placement
 	states []int32 // by key; -1 before its first operation
 }
 
@@ -88,7 +100,7 @@ func (q *Question) newSameStateMonitor(ctx context.Context, r *order.Rules) *sam
 		return nil
 	}
 	model := &sharingMachine{spec.Deterministic(q.PlainMachines(ctx, r.View)()), r.View, followers}
-	return &sameStateMonitor{model, r, slices.Repeat([]int32{-1}, len(r.View.KeyName))}
+	return &sameStateMonitor{model, r, q.placed, slices.Repeat([]int32{-1}, len(r.View.KeyName))}
 }
 
 // Admit implements Monitor. The obstacle is a follower that does not fit.
@@ -98,82 +110,26 @@ func (m *sameStateMonitor) Admit(op int32) (obstacle int32, ok bool) {
 	if state < 0 {
 		state = m.model.Init(key)
 	}
-	state, isLegal := m.model.Machine.Step(state, op)
+	next, isLegal := m.model.Machine.Step(state, op)
 	if !isLegal { // a read at a level that lets it return anything
 		return -1, true
 	}
-	if obstacle = m.model.misfit(state, op); obstacle >= 0 {
+	if obstacle = m.model.misfit(state, op, next); obstacle >= 0 {
 		return obstacle, false
 	}
-	m.states[key] = state
+	m.states[key] = next
 	return -1, true
 }
 
 func (m *sameStateMonitor) Clone() Monitor {
-	return &sameStateMonitor{m.model, m.rules, slices.Clone(m.states)}
+	return &sameStateMonitor{m.model, m.rules, m.placed, slices.Clone(m.states)}
 }
 
 func (m *sameStateMonitor) AppendState(state []byte) []byte { return appendNumbers(state, m.states) }
 func (m *sameStateMonitor) Distinguishes(op int32) bool     { return m.model.followers[op] != nil }
 
 func (m *sameStateMonitor) Explain(op, follower int32, text func(int32) string) spec.Finding {
-	return disagreement(m.rules, []int32{op, follower}, text)
-}
-
-// disagreement words that some operations must have seen one state, but did not.
-func disagreement(r *order.Rules, ops []int32, text func(int32) string) spec.Finding {
-	var texts, positions []string
-	for _, op := range ops {
-		position := "no position"
-		for i := range r.Hard {
-			if r.Hard[i].HasPosition(op) {
-				position = r.Hard[i].Positions.Describe(op)
-			}
-		}
-		texts = append(texts, fmt.Sprintf("%s (%s)", text(op), position))
-		positions = appendNew(positions, position)
-	}
-	if len(positions) == 1 {
-		return spec.Finding{Name: taxonomy.Disagreement, Text: phrase.And(texts) + " did not see the same state. " +
-			"Whatever position a write got, the reads of one position all see it, or none does"}
-	}
-	return spec.Finding{Name: taxonomy.SessionBroken, Text: phrase.And(texts) + " show that the key changed, " +
-		"but a client went back across these positions"}
-}
-
-// DisagreementIn returns a proof that names a leader and a follower to which a legal order of s gives different states,
-// or nil if there are none. It prefers those that include one of the suspects.
-func (s *Subhistory) DisagreementIn(ctx context.Context, ops, suspects []int32) *spec.Proof {
-	m := s.question.newSameStateMonitor(ctx, s.Rules())
-	var pair []int32
-	for i := 0; m != nil && i < len(ops); i++ {
-		follower, ok := m.Admit(ops[i])
-		if !ok && (pair == nil || slices.Contains(suspects, ops[i]) || slices.Contains(suspects, follower)) {
-			pair = []int32{ops[i], follower}
-		}
-	}
-	if pair == nil {
-		return nil
-	}
-	return s.proofOfDisagreement(pair)
-}
-
-// DisagreementAt returns a proof that names the first leader among the suspects, with its followers. It returns nil if
-// there is none.
-func (s *Subhistory) DisagreementAt(suspects []int32) *spec.Proof {
-	followers := s.question.placed.followers(s.Rules())
-	for _, op := range suspects {
-		if followers[op] != nil {
-			return s.proofOfDisagreement(append([]int32{op}, followers[op]...))
-		}
-	}
-	return nil
-}
-
-func (s *Subhistory) proofOfDisagreement(ops []int32) *spec.Proof {
-	q := s.question
-	text := func(x int32) string { return `"` + phrase.Printable(q.Subject.Text(q.Whole[s.ops[x]])) + `"` }
-	return &spec.Proof{Kind: spec.ProofExhausted, Ops: ops, Finding: new(disagreement(s.Rules(), ops, text))}
+	return *m.placed.disagreement(m.rules, []int32{op, follower}, text).Finding
 }
 
 // ownFutureMonitor refuses a read of a version that its own process writes later.

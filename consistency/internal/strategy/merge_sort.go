@@ -92,7 +92,8 @@ func (s *sorter) newQueue(c *order.Clock, ops []int32) *clockQueue {
 		q.group, groups = c.DenseGroups()
 	}
 	listBy := func(column []int64, never int64) (lists [][]int32) {
-		listed := slices.DeleteFunc(slices.Clone(ops), func(x int32) bool { return q.groupOf(x) < 0 || column[x] == never })
+		isUnordered := func(x int32) bool { return q.groupOf(x) < 0 || column[x] == never }
+		listed := slices.DeleteFunc(slices.Clone(ops), isUnordered)
 		byGroup := algo.Group(groups, listed, q.groupOf)
 		for group := range byGroup.Len() {
 			order.SortBy(byGroup.Of(group), column)

@@ -19,6 +19,9 @@
 // saw is left out. Only PRAM checks a result that names no value, such as a refusal
 // ([UncheckedResults]).
 //
+// If hints give the reads exact positions, the session guarantees do not come here, and the causal
+// levels take their sources from a legal order (along.go).
+//
 // Start reading at views.go, which has [Problem] and PRAM, and at readsfrom.go, which assigns reads to
 // writes. The other levels are in causal.go, guarantees.go and weak.go.
 //

@@ -26,8 +26,8 @@ const (
 )
 
 var (
-	sessionLevels = []string{"session", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads",
-		"read-your-writes+monotonic-reads"}
+	sessionLevels = []string{"session", "read-your-writes", "monotonic-reads", "monotonic-writes",
+		"writes-follow-reads", "read-your-writes+monotonic-reads"}
 	causalLevels    = []string{"causal", "causal-convergence"}
 	isolationLevels = []string{"serializable", "snapshot-isolation", "transactional-prefix"}
 )
@@ -124,6 +124,7 @@ func shortHistory(r *rand.Rand, s store) []operation {
 }
 
 func TestAgainstReference(t *testing.T) {
+	effort.Slow(t)
 	dir := t.TempDir()
 	cases := max(*caseCount, effort.Cases(1500, 30_000))
 	counts := map[spec.Kind]int{}
@@ -163,12 +164,13 @@ func TestAgainstReference(t *testing.T) {
 
 // longWorkload draws a store that keeps all session guarantees.
 func longWorkload(r *rand.Rand) workload {
-	return workload{store: pick(r, stores...), ops: pick(r, 40, 400), clients: 5, keys: pick(r, 1, 4), values: 5, lag: 6,
-		timeouts: pick(r, 0, 0.06), lostHints: pick(r, 0, 0, 0.1), falseHints: pick(r, 0, 0.5), deletes: r.IntN(2) == 0,
-		waitsForKey: true}
+	return workload{store: pick(r, stores...), ops: pick(r, 40, 400), clients: 5, keys: pick(r, 1, 4), values: 5,
+		lag: 6, timeouts: pick(r, 0, 0.06), lostHints: pick(r, 0, 0, 0.1), falseHints: pick(r, 0, 0.5),
+		deletes: r.IntN(2) == 0, waitsForKey: true}
 }
 
 func TestCorrectStoresPass(t *testing.T) {
+	effort.Slow(t)
 	dir := t.TempDir()
 	for seed := range max(*caseCount/10, effort.Cases(150, 3000)) {
 		r := rand.New(rand.NewPCG(uint64(seed), 1))
@@ -179,6 +181,11 @@ func TestCorrectStoresPass(t *testing.T) {
 			w.waitsForLog = true
 			model = "kv"
 			level = pick(r, append(causalLevels, "causal-memory")...)
+		} else if w.sharesPositions && r.IntN(2) == 0 {
+			w.deletes = false
+			w.falseHints = 0 // with repeated values, these leave the isolation checker undecided
+			model = transactions
+			level = pick(r, isolationLevels...)
 		}
 		q := newRequest(t, dir, w.text(w.run(r), model), model, level, w.oracle)
 		result := q.check(t, 100_000)
@@ -192,6 +199,7 @@ func TestCorrectStoresPass(t *testing.T) {
 
 // Each fault adds one read to a correct history. Its value is one that a timed-out write could explain.
 func TestPlantedFaultsAreFound(t *testing.T) {
+	effort.Slow(t)
 	dir := t.TempDir()
 	for seed := range max(*caseCount/50, effort.Cases(40, 400)) {
 		r := rand.New(rand.NewPCG(uint64(seed), 2))
@@ -224,7 +232,8 @@ func BenchmarkLevels(b *testing.B) {
 			for _, level := range levels {
 				b.Run(fmt.Sprint(s.writeHint, "/", model, "/", level), func(b *testing.B) {
 					// Half of the operations are writes, so 3% of all time out.
-					w := workload{store: s, ops: 100_000, clients: 8, keys: 4, values: 5, timeouts: 0.06, waitsForKey: true}
+					w := workload{store: s, ops: 100_000, clients: 8, keys: 4, values: 5, timeouts: 0.06}
+					w.waitsForKey = true
 					if level != "linearizable" {
 						w.lag = 6
 					}

@@ -70,7 +70,8 @@ func (w workload) run(r *rand.Rand) (ops []operation) {
 		seen := len(versions[o.key]) - 1
 		isLost := false
 		if o.isRead {
-			o.position = max(end[log]-r.IntN(w.lag+1), knownOfKey[[2]int{o.process, o.key}], knownOfLog[[2]int{o.process, log}])
+			known := max(knownOfKey[[2]int{o.process, o.key}], knownOfLog[[2]int{o.process, log}])
+			o.position = max(end[log]-r.IntN(w.lag+1), known)
 			for versions[o.key][seen].position > o.position {
 				seen--
 			}

@@ -16,9 +16,9 @@ const levelsIntro = `# Levels
 
 <!-- Generated: go run ./internal/tools/levels -->
 
-A consistency level says which results a store is allowed to return. This page defines each level that Pinyon can check,
-first those for single operations and then the [isolation levels](#isolation-levels) for transactions. If you are not
-sure which one you need, read [Choosing a level](../guides/choosing-a-level.md).
+A consistency level says which results a store is allowed to return. If you are not sure which one you need, read
+[Choosing a level](../guides/choosing-a-level.md). The [isolation levels](#isolation-levels) for transactions follow
+those for single operations.
 For most levels, ` + "`pinyon levels NAME`" + ` also lists the next stronger and weaker levels,
 with example histories that tell them apart.
 
@@ -64,10 +64,8 @@ var stalenessCompared = strings.ReplaceAll(`
 | a read is compared with | writes only | writes and other reads |
 | hints | used, with an inferred oracle if you name none | used only if you name an oracle |
 
-At 'bounded-staleness' with 't' alone,
-  once a read has returned a version, reads that start more than 't' later must see that version
-or a newer one. '--max-staleness' has no such rule. Both forbid a read to see a write that started after the read
-returned.
+At 'bounded-staleness' with 't' alone, once a read has returned a version, reads that start more than 't' later must
+see that version or a newer one.
 
 The two also differ if you give both a time and a count. With '--max-staleness', a read must satisfy both bounds.
 'bounded-staleness' is more lenient, because it grants both allowances. For 'k=4,t=200ms', go back 200 ms from the start
@@ -77,6 +75,27 @@ With an oracle, the hint of a read chooses the version that it saw, and that mus
 The same holds at 'cosmos-tla2022'. At 'safe', a read that overlaps a write may return anything, so its hints are ignored.
 
 Where a level name is required, as in the header of a history, write '--max-staleness 200ms' as 'max-staleness:200ms'.
+`, "'", "`")
+
+// positions ends the page. A ' stands for a backquote.
+var positions = strings.ReplaceAll(`
+# Positions
+
+If an [oracle](oracles.md) has 'reads: exact', a read at position p returns the state after exactly the writes up to p.
+The position chooses the version, and the level only says which versions that reader may see. The built-in oracles that
+put a read after the write of its number are exact. If a position is only a lower bound, as when it is fetched before
+the read, state 'reads=at-least'.
+
+| level | what exact positions add |
+|---|---|
+| those with one order of the operations, and those in the next rows | Two reads of one position see the same state, whenever a pending write took effect. |
+| the session guarantees | A client may not go back across a change of the key that it reads. Under 'writes-follow-reads', its writes come after the positions of its earlier reads. Any model whose operations each have one key can be checked, but no transactions. |
+| the causal levels | A read has the last write of its key up to its position as its source. If a pending write of the same value could be that source, the verdict may be unknown. Other oracles are refused. |
+| 'transactional-prefix', 'snapshot-isolation' and stronger ones | The snapshot of a read-only transaction has exactly the commits up to its position. |
+
+At the session and causal levels, the result of a write must then fit the state at its position too, so two
+compare-and-sets cannot both replace one version. 'reads=ordered' turns all of this off, and only sorts the operations.
+Two reads of one position are not compared if a write that the store does not number may lie between them.
 `, "'", "`")
 
 // markdown returns the text of docs/reference/levels.md.
@@ -103,7 +122,7 @@ func markdown() (string, error) {
 			singlePart += section
 		}
 	}
-	return singlePart + isolationPart, nil
+	return singlePart + isolationPart + positions, nil
 }
 
 // listedLevels returns the levels of the page. The registry leaves out max-staleness, which has a flag of its own.

@@ -1,0 +1,95 @@
+package question
+
+// This file words the violations in which operations that must have seen the same state did not (positions.go).
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"pinyon/consistency/internal/levels"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+	"pinyon/internal/taxonomy"
+)
+
+// DisagreementIn returns a proof that names a leader and a follower to which a legal order of s gives different states,
+// or nil if there are none. It prefers those that include one of the suspects.
+func (s *Subhistory) DisagreementIn(ctx context.Context, ops, suspects []int32) *spec.Proof {
+	m := s.question.newSameStateMonitor(ctx, s.Rules())
+	var pair []int32
+	for i := 0; m != nil && i < len(ops); i++ {
+		follower, ok := m.Admit(ops[i])
+		if !ok && (pair == nil || slices.Contains(suspects, ops[i]) || slices.Contains(suspects, follower)) {
+			pair = []int32{ops[i], follower}
+		}
+	}
+	if pair == nil {
+		return nil
+	}
+	return s.proofOfDisagreement(pair)
+}
+
+// DisagreementAt returns a proof that names the first leader among the suspects, with its followers. It returns nil if
+// there is none.
+func (s *Subhistory) DisagreementAt(suspects []int32) *spec.Proof {
+	followers := s.question.placed.followers(s.Rules())
+	for _, op := range suspects {
+		if followers[op] != nil {
+			return s.proofOfDisagreement(append([]int32{op}, followers[op]...))
+		}
+	}
+	return nil
+}
+
+func (s *Subhistory) proofOfDisagreement(ops []int32) *spec.Proof {
+	q := s.question
+	text := func(x int32) string { return `"` + phrase.Printable(q.Subject.Text(q.Whole[s.ops[x]])) + `"` }
+	return q.placed.disagreement(s.Rules(), ops, text)
+}
+
+// disagreement returns the proof that a leader and some of its followers do not fit one state.
+func (p *placement) disagreement(r *order.Rules, ops []int32, text func(int32) string) *spec.Proof {
+	positionOf := func(op int32) string {
+		for i := range r.Hard {
+			if r.Hard[i].HasPosition(op) {
+				return r.Hard[i].Positions.Describe(op)
+			}
+		}
+		return "no position"
+	}
+	withPosition := func(op int32) string { return fmt.Sprintf("%s (%s)", text(op), positionOf(op)) }
+	all := phrase.And(phrase.Each(ops, withPosition))
+	finding := &spec.Finding{Name: taxonomy.Disagreement, Text: all + " did not see the same state. " +
+		"Whatever position a write got, the reads of one position all see it, or none does"}
+	if positionOf(ops[0]) != positionOf(ops[1]) {
+		finding.Name = taxonomy.SessionBroken
+		finding.Text = all + " show that the key changed, but a client went back across these positions"
+		if back, ok := p.setbackAcross(r, ops[0], ops[1]); ok {
+			finding.Text += fmt.Sprintf(": it ran %s, and then %s", withPosition(back.earlier), withPosition(back.read))
+			ops = algo.SortedSet(append(ops, back.earlier, back.read))
+		}
+	}
+	return &spec.Proof{Kind: spec.ProofExhausted, Ops: ops, Finding: finding}
+}
+
+// setbackAcross returns a setback whose positions enclose those of two operations.
+func (p *placement) setbackAcross(r *order.Rules, a, b int32) (_ setback, ok bool) {
+	v := r.View
+	exact := slices.DeleteFunc(slices.Clone(r.Hard), func(s order.Source) bool { return s.Positions == nil })
+	for earlier := range int32(v.N) {
+		index, isAhead := p.ahead[v.Ops[earlier]]
+		read, found := slices.BinarySearch(v.Ops, index)
+		encloses := func(op int32) bool {
+			_, isBelow := levels.Edge(exact, op, int32(read))
+			_, isAbove := levels.Edge(exact, earlier, op)
+			return v.Key[op] == v.Key[earlier] && !isBelow && !isAbove
+		}
+		if isAhead && found && encloses(a) && encloses(b) {
+			return setback{earlier, int32(read)}, true
+		}
+	}
+	return setback{}, false
+}
