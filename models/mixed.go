@@ -32,11 +32,11 @@ func Mixed(rules ...Rule) Entry {
 	for _, r := range e.Rules {
 		ruleTexts = append(ruleTexts, r.String())
 		entries = append(entries, r.Model.keepingOwnStart())
-		e.Traits.Reads = append(e.Traits.Reads, r.Model.Traits.Reads...)
 		// some model may check two keys as one object
 		e.joinsKeys = e.joinsKeys || r.Model.joinsKeys
 	}
 	e.Name = strings.Join(ruleTexts, ", ")
+	e.Traits.Reads = undisputedReads(entries)
 	if slices.ContainsFunc(entries, func(e Entry) bool { return e.spread != nil }) {
 		e.spread = e.spreadSoleModel
 	}
@@ -62,18 +62,32 @@ func Mixed(rules ...Rule) Entry {
 	return e
 }
 
+// undisputedReads returns the names that a program declares as reads, and with which no other model may write.
+func undisputedReads(entries []Entry) (reads []string) {
+	for _, e := range entries {
+		reads = append(reads, e.Traits.Reads...)
+	}
+	return slices.DeleteFunc(reads, func(f string) bool {
+		isNamed := func(op OpDoc) bool { return op.F == f || slices.Contains(op.Aliases, f) }
+		return slices.ContainsFunc(entries, func(e Entry) bool {
+			mayHave := len(e.Ops) == 0 || slices.ContainsFunc(e.Ops, isNamed)
+			return mayHave && !slices.Contains(e.Traits.Reads, f)
+		})
+	})
+}
+
 // keepingOwnStart returns e as a part of a mix. A history has one initial value for all its models, which may be a
 // format's default or a guess. That is hardly ever a state of a program, so a program starts as it says itself.
+// An unknown start is about the whole store, and so does reach the program.
 func (e Entry) keepingOwnStart() Entry {
 	if !e.Traits.IsProgram() {
 		return e
 	}
 	part := e
 	part.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
-		hasInitial := cmp.Or(o.Initial, h.Header.Initial) != history.Absent || h.Header.InitialUnknown
+		hasInitial := cmp.Or(o.Initial, h.Header.Initial) != history.Absent
 		own := *h
 		own.Header.Initial = history.Absent
-		own.Header.InitialUnknown = false
 		o.Initial = history.Absent
 		s, err := e.Bind(&own, o)
 		if err == nil && hasInitial {

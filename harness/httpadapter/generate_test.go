@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/workload"
+	"pinyon/models"
 )
 
 // jobs is a file with a custom workload.
@@ -87,6 +88,7 @@ func TestTheStoresOwnStringsGoBackUnchanged(t *testing.T) {
 func TestMistakesInAWorkload(t *testing.T) {
 	for _, c := range [][3]string{
 		{"lease: {rem", "leese: {rem", "f.yaml:4:5: workload has no key leese"},
+		{"  submit:", "  cleanp:", "did you mean cleanup?"},
 		{"weight: 2", "wait: 2", "has no key wait"},
 		{"weight: 2", "weight: -1", "weight must be a whole number"},
 		{"else: lease, ", "", "when and else go together"},
@@ -112,4 +114,16 @@ func TestACustomWorkloadOnARunningStore(t *testing.T) {
 	config := adapter.Config{Model: "program:jobs", Options: map[string]string{"leave-data": "true"}}
 	_, err = create(jobs+noTrial, config, urls...)
 	expect(t, err, "a request of ack uses neither $key nor $prefix")
+}
+
+func TestOnlyTheModelSaysWhatReads(t *testing.T) {
+	d, err := parse(adapter.File{Path: "f.yaml", Text: strings.ReplaceAll(jobs, "lease", "get")}, "")
+	if err != nil || d.operations["get"].steps[0].onlyReads {
+		t.Errorf("a get that leases a job would be sent again after a redirect (%v)", err)
+	}
+	program := models.Entry{Name: "program:jobs"}
+	program.Traits.Reads = []string{"depth", "dequeue"}
+	queue, _ := models.Lookup("queue")
+	mix := models.Mixed(models.Rule{Pattern: "k0", Model: program}, models.Rule{Pattern: "*", Model: queue})
+	expect(t, mix.Traits.Reads, "[depth]")
 }

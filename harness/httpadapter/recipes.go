@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history/strictyaml"
+	"pinyon/engine/history/suggest"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/clusterfile"
 	"pinyon/harness/internal/workload"
@@ -64,6 +65,7 @@ func (p *parser) readRecipes(section *strictyaml.Node, offer *adapter.Workload) 
 	var plainReads, generatedReads []string
 	for _, name := range offer.Ops {
 		op := p.operations[name]
+		p.checkNoSettingIsMeant(op.name, section)
 		op.weight = 1
 		if hasRecipes {
 			p.readRecipe(section.Get(name), &op.recipe, offer.Ops)
@@ -126,3 +128,16 @@ func (p *parser) readRecipe(node *strictyaml.Node, r *recipe, names []string) {
 
 // awaitsInput reports whether the operation waits for something that then makes its input, such as the id of a session.
 func (r *recipe) awaitsInput() bool { return r.when != nil && r.in != nil && r.in.variable < 0 }
+
+// mayWrite reports whether f is an operation of a custom workload that may write, whatever its name suggests.
+func (d *description) mayWrite(f string) bool { return d.isCustom && !d.vocabulary.IsDeclaredRead(f) }
+
+// checkNoSettingIsMeant refuses an operation of a program that looks like a misspelled setting, unless section, which
+// may be nil, lists it. Otherwise the load could send a cleanup.
+func (p *parser) checkNoSettingIsMeant(name, section *strictyaml.Node) {
+	near := suggest.Closest(name.Text, settingKeys.Names())
+	if p.needsModel && near != "" && (section == nil || section.Get(name.Text) == nil) {
+		p.reject(name, "did you mean %s? If %s is an operation, list it under workload, as in %[2]s: {weight: 1}",
+			near, name.Text)
+	}
+}

@@ -31,7 +31,7 @@ type hop struct {
 // another method, which does the writing.
 func (d *description) markReads(op *operation) {
 	role := d.vocabulary.Role(op.name.Text)
-	isRead := op == d.state || role == workload.Reads || role == workload.LooksUp
+	isRead := op == d.state || (role == workload.Reads || role == workload.LooksUp) && !d.mayWrite(op.name.Text)
 	hasUnsafeMethod := slices.ContainsFunc(op.steps, func(s *step) bool { return !isSafe(s.method) })
 	for _, s := range op.steps {
 		s.onlyReads = isRead || hasUnsafeMethod && isSafe(s.method)

@@ -261,7 +261,7 @@ func (t *trial) try(ctx context.Context, g *workload.Generator, op workload.Oper
 	result, by := t.doAs(limited, g, sent)
 	if result.Outcome != "ok" {
 		found := t.troubleWith(described, result)
-		isRead := t.work.Role(op.F) == workload.Reads
+		isRead := t.work.Role(op.F) == workload.Reads && !t.mayWrite(op.F)
 		if result.Outcome == "info" || isRead || t.exchanges[0].reply == nil {
 			return isRead && found.kind != mistake, found
 		}
@@ -279,7 +279,7 @@ func (t *trial) try(ctx context.Context, g *workload.Generator, op workload.Oper
 	out, _ := result.Out.(json.RawMessage)
 	hints, _ := json.Marshal(result.Hints) // they are JSON already
 	done := performed{Operation: op, Result: workload.Result{Outcome: history.OK}.WithReply(out, hints), caller: by}
-	writes := t.work.Wrote(op, done.Result)
+	writes := t.work.Wrote(op, done.Result) || t.mayWrite(op.F)
 	if found := t.judge(ctx, done); found != nil {
 		return !writes, found
 	}
