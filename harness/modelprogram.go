@@ -51,8 +51,7 @@ func StartModelProgram(command []string, debug io.Writer) (*ModelProgram, error)
 // Name returns the name of the model, such as "program:permits".
 func (m *ModelProgram) Name() string { return m.program.Name() }
 
-// Err returns an error if the program has broken the protocol. A check tests that before it gives a verdict, but the
-// explanation of a violation may ask for further steps.
+// Err returns an error if the program has broken the protocol. A check tests that before it gives a verdict.
 func (m *ModelProgram) Err() error { return m.program.Settle() }
 
 // Close ends the program and all that it has started. It returns what Err would have returned.

@@ -29,19 +29,19 @@ type Cause struct {
 // maxCauses is how many are listed.
 const maxCauses = 5
 
-// causeKinds has, for each kind of repair, its Cause.Kind and the anomaly that it amounts to.
+// causeKinds has, for each kind of repair, its Cause.Kind, what a sentence calls it, and the anomaly that it amounts to.
 var causeKinds = [...]struct {
-	word string
-	name Name
+	word, noun string
+	name       Name
 }{
-	repair.SameState:   {"same-state", LostUpdate},
-	repair.Lost:        {"lost", LostWrite},
-	repair.Twice:       {"twice", AppliedTwice},
-	repair.Failed:      {"failed", FailedWrite},
-	repair.Late:        {"late", Impossible},
-	repair.Rollback:    {"rollback", Rollback},
-	repair.WrongResult: {"wrong-result", Impossible},
-	repair.Partly:      {"partly", AppliedInPart},
+	repair.SameState:   {"same-state", "race", LostUpdate},
+	repair.Lost:        {"lost", "lost write", LostWrite},
+	repair.Twice:       {"twice", "repeated write", AppliedTwice},
+	repair.Failed:      {"failed", "failed write", FailedWrite},
+	repair.Late:        {"late", "late write", Impossible},
+	repair.Rollback:    {"rollback", "rollback", Rollback},
+	repair.WrongResult: {"wrong-result", "wrong result", Impossible},
+	repair.Partly:      {"partly", "partial write", AppliedInPart},
 }
 
 // explainsState reports whether f says how the state went wrong, or shows that it did not.
@@ -65,14 +65,13 @@ func blamedBy(fits []repair.Fit) (ops []int32) {
 	return ops
 }
 
-// sayCauses gives s its name, its causes and its conclusion.
+// sayCauses gives s its causes and its conclusion.
 func (d *diagnosis) sayCauses(s *story, fits []repair.Fit) {
 	s.causes = algo.Map(fits[:min(len(fits), maxCauses)], d.cause)
 	refusal := d.cite(d.Refused[0]) + " cannot come next."
 	switch {
 	case len(fits) == 0:
 		s.conclusion = refusal
-		return
 	case len(fits) == 1:
 		s.conclusion = s.causes[0].Text
 	case len(fits) <= maxCauses:
@@ -80,6 +79,10 @@ func (d *diagnosis) sayCauses(s *story, fits []repair.Fit) {
 	default:
 		s.conclusion = fmt.Sprintf("%s Any one of %d causes would explain that, such as these.", refusal, len(fits))
 	}
+}
+
+// nameAfter names s after the repairs that fit, if they agree.
+func (d *diagnosis) nameAfter(s *story, fits []repair.Fit) {
 	var names []string
 	for _, f := range fits {
 		name := string(causeKinds[f.Kind].name)
@@ -116,6 +119,9 @@ func (d *diagnosis) cause(f repair.Fit) Cause {
 		c.Ops = algo.Map(blamedBy([]repair.Fit{f}), idOf)
 	}
 	outcome := "All results are explained"
+	if len(d.e.pool) < d.e.c.Subject.View.N {
+		outcome = "All results of this key are explained"
+	}
 	if f.Next >= 0 {
 		outcome = fmt.Sprintf("The next %s results, until %s, are explained", phrase.Number(f.Gain), d.place(f.Next))
 	}
@@ -133,7 +139,8 @@ func (d *diagnosis) cause(f repair.Fit) Cause {
 func (d *diagnosis) condition(f repair.Fit) string {
 	switch f.Kind {
 	case repair.SameState:
-		return fmt.Sprintf("%s and %s, which overlap, both saw the same state", d.cite(f.Other), d.cite(f.Op))
+		return fmt.Sprintf("%s and %s, which overlap, both saw the same state, and only one had a lasting effect",
+			d.cite(f.Other), d.cite(f.Op))
 	case repair.Lost:
 		return d.cite(f.Op) + " was acknowledged but never applied"
 	case repair.Twice:
@@ -142,7 +149,7 @@ func (d *diagnosis) condition(f repair.Fit) string {
 		failed := d.failed[f.Op]
 		return d.citeOp(describe(d.e.c.revived, failed, false)) + " took effect, although it " + d.e.c.sayFailure(failed)
 	case repair.Late:
-		return fmt.Sprintf("the timed-out %s took effect more than %s after its call",
+		return fmt.Sprintf("%s took effect more than %s after its call",
 			d.cite(f.Op), Duration(d.e.v.PendingExpires))
 	case repair.Rollback:
 		return fmt.Sprintf("the store went back to the state from before %s by the time of %s, undoing %s (%s)",
@@ -173,21 +180,22 @@ func (d *diagnosis) wrongResult(f repair.Fit) string {
 	return text
 }
 
-// sayTested says which repairs were tested, given the number of suspected writes.
-func (d *diagnosis) sayTested(writes int, fits []repair.Fit) string {
-	tested := []string{"a single wrong result"}
-	if writes > 0 {
-		tested = append(tested, "a race of two calls", "a rollback",
-			fmt.Sprintf("a lost or repeated write (%d tried)", writes))
+// sayTested says which repairs were tried.
+func (d *diagnosis) sayTested(tried map[repair.Kind]int, fits []repair.Fit) string {
+	var tested []string
+	for kind, row := range causeKinds {
+		if n := tried[repair.Kind(kind)]; n > 0 {
+			tested = append(tested, count(n, row.noun))
+		}
 	}
-	if len(d.failed) > 0 {
-		tested = append(tested, "a failed write that took effect")
+	if tested == nil {
+		return "No cause was tested."
 	}
-	text := "Pinyon tested for " + phrase.And(tested) + "."
+	text := "As causes, Pinyon tried " + phrase.And(tested) + "."
 	if len(fits) == 0 {
 		text += " None was found to fit. There may be several faults, or a write may have done something else than " +
 			"it does in the model."
-	} else if writes > 0 && slices.ContainsFunc(fits, isSeenOnce) {
+	} else if tried[repair.Lost] > 0 && slices.ContainsFunc(fits, isSeenOnce) {
 		text += " The fault shows in only one result, so it is also possible that a write did something else than it " +
 			"does in the model."
 	}

@@ -156,11 +156,7 @@ func (d *diagnosis) story() *story {
 	focus := d.newFocus()
 	others := d.otherStates(focus)
 	doubt := d.doubtAboutPendingCalls()
-	var fits []repair.Fit
-	writes := 0
-	if doubt == "" {
-		fits, writes = d.Repairs(focus.isRelevant)
-	}
+	fits, tried := d.Repairs(focus.isRelevant)
 	if doubt == "" && fits == nil {
 		doubt = d.doubtAboutName()
 	}
@@ -174,11 +170,11 @@ func (d *diagnosis) story() *story {
 	d.sayCauses(s, fits)
 	if doubt != "" {
 		s.detail = "but the model may be wrong"
-		s.advice = append(s.advice, doubt)
+		s.context = append(s.context, doubt)
 	} else {
-		s.advice = append(s.advice, d.sayTested(writes, fits))
+		d.nameAfter(s, fits)
 	}
-	s.advice = append(s.advice, d.sayFailure())
+	s.advice = append(s.advice, d.sayTested(tried, fits), d.sayFailure())
 	// After many right results, a wrong initial value is no likely cause.
 	s.anyStart = len(d.Steps) > maxGraph || doubt != ""
 	return s

@@ -53,7 +53,7 @@ func (f *Facts) StepsSentence() string {
 		phrase.Number(f.Explained), phrase.Number(f.Results))
 	switch {
 	case f.Explained == 0:
-		return "No result can come first."
+		return "No result was found that can come first."
 	case len(f.Steps) == 0:
 		return length + ", and never changes the state."
 	}
@@ -65,7 +65,7 @@ func (f *Facts) OtherStatesSentence() string {
 	if len(f.OtherStates) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("In other orders the state differs, but %s is refused too: (%s).",
+	return fmt.Sprintf("The model also refuses %s in the states of other orders, which differ from this one by (%s).",
 		f.Refused[0].Place, strings.Join(f.OtherStates, ") or ("))
 }
 
@@ -242,7 +242,13 @@ func (d *diagnosis) placeOf(op Op) string {
 func (d *diagnosis) place(x int32) string { return d.placeOf(describe(d.e.s, d.e.pool[x], false)) }
 
 // cite names x in a sentence, with its place.
-func (d *diagnosis) cite(x int32) string { return d.citeOp(describe(d.e.s, d.e.pool[x], false)) }
+func (d *diagnosis) cite(x int32) string {
+	text := d.citeOp(describe(d.e.s, d.e.pool[x], false))
+	if !d.e.completed(d.e.pool[x]) {
+		return "the timed-out " + text
+	}
+	return text
+}
 
 func (d *diagnosis) citeOp(op Op) string {
 	return quote(op.Brief(quoted*3/2)) + " (" + d.placeOf(op) + ")"

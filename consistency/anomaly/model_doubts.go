@@ -62,7 +62,7 @@ func (d *diagnosis) doubtAboutPendingCalls() string {
 		if at >= 0 && len(d.Next(d.Steps[at].Before, d.Unanswered(d.Steps[at].Op))) > 0 || !d.refusesAll(pending) {
 			continue
 		}
-		return fmt.Sprintf("The model refused every pending (timed-out) call such as %s, in each state that was tried, "+
+		return fmt.Sprintf("The model refused every pending call like %s, in each state that was tried, "+
 			"so none of them could take effect. Such a call has no result: it comes without \"out\" in a program, and "+
 			"with a nil output in Go. Check that the model then accepts any result.", d.cite(pending[len(pending)-1]))
 	}

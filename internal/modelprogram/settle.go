@@ -74,6 +74,7 @@ func (p *Program) settle(ctx context.Context) error {
 }
 
 // forgive treats a failure in a step that no verdict needs like an interruption, so that the program is started again.
+// If a verdict rests on unsettled answers, the new process gets those requests too, and Settle then judges it.
 func (p *Program) forgive() {
 	if p.failure == nil || p.connection.Restart == nil {
 		return

@@ -198,9 +198,6 @@ func File(ctx context.Context, console *cli.Console, opts *Options, path string)
 	if cmp.Or(opts.Expect, "consistent") == "consistent" {
 		VerdictFirst(console, result)
 	}
-	if err := console.SettleModel(result); err != nil {
-		return report.Input{Path: path, Err: err, ErrCode: cli.CodeOf(err)}
-	}
 	if result.Err == nil && opts.Proof != "" {
 		result.Err = writeProof(opts.Proof, checked)
 	}

@@ -6,7 +6,6 @@ package cli
 import (
 	"io"
 
-	"pinyon/consistency/report"
 	"pinyon/harness"
 	"pinyon/internal/commandline"
 	"pinyon/internal/pipeline/definitions"
@@ -69,16 +68,6 @@ func (c *Console) ChosenModel() (name string, command []string) {
 // cannot start it. Secrets are left out.
 func (c *Console) WithModel(line commandline.Line) commandline.Line {
 	return line.WithDefault("model-command", harness.Redact(c.modelCommand))
-}
-
-// SettleModel returns an error if the model program fails while result is explained. It must come before the verdict
-// is printed. Without a program, or for a result that is an error already, it does nothing.
-func (c *Console) SettleModel(result *report.Input) error {
-	if c.model == nil || result.Err != nil {
-		return nil
-	}
-	result.Anomaly(result.FirstViolation()) // the result keeps the explanation, if there is a violation
-	return c.ModelErr()
 }
 
 // ModelErr returns an error if there is a model program, and it has broken the protocol.

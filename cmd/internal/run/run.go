@@ -205,9 +205,6 @@ func checkHistory(console *cli.Console, f *Flags, config *harness.Config, summar
 	result.Context = ctx // after an interrupt, the check and its explanations share one deadline
 	result.Repeat = CheckCommand(console, summary.History, o)
 	check.VerdictFirst(console, &result)
-	if err := console.SettleModel(&result); err != nil {
-		return report.Input{Path: result.Path, Err: err}
-	}
 	return result
 }
 

@@ -12,5 +12,8 @@
 // check of its own. Each search (search.go) begins where its repair departs from the longest order, and follows that
 // order while it can. The searches share their steps, and take turns (trials.go).
 //
+// An order obeys hard order, the limit on pending writes and the gaps of a log. An oracle's rules on numbering are not
+// applied, since they do not say how a faulty write is numbered.
+//
 // The model is only ever given states that its own steps have produced.
 package repair

@@ -44,6 +44,8 @@ type search struct {
 	spent   int   // tasks run that made no progress
 	stalled int   // the same, since best changed
 	weight  int   // the greater, the less likely the repair is; see trials.go
+	// wasTried says that the search, or one that it replaces, has come to the step of its repair.
+	wasTried bool
 }
 
 type configuration struct {
@@ -76,6 +78,7 @@ func (s *search) again() *search {
 	fresh := s.d.newSearch(s.Repair, min(s.from, s.d.guide.shared))
 	fresh.first = s.first
 	fresh.last = s.last
+	fresh.wasTried = s.wasTried
 	fresh.weight = s.weight
 	if s.gain() > 0 {
 		fresh.weight = max(1, s.weight/16)
@@ -147,6 +150,7 @@ func (s *search) try(t *task, op int32) {
 	states := s.next(t, op)
 	saved := t.saved
 	if isRepair {
+		s.wasTried = true
 		saved = -1
 	} else if s.Kind == Rollback && op == s.Op {
 		saved = from.state

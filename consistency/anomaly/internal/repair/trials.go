@@ -28,15 +28,13 @@ const (
 	enoughForNow = 150
 )
 
-// Repairs returns the repairs that fit best, and the number of writes that were tested. isRelevant tells the changes
+// Repairs returns the repairs that fit best, and how many of each kind were tried. isRelevant tells the changes
 // that seem to bear on the failure, which are tested first. Refused must not be empty.
-func (d *Diagnosis) Repairs(isRelevant func(Step) bool) (fits []Fit, writes int) {
+func (d *Diagnosis) Repairs(isRelevant func(Step) bool) (fits []Fit, tried map[Kind]int) {
 	searches := slices.Concat(d.searchesOfChanges(isRelevant), d.searchesOfResults(), d.searchesOfAbsentWrites())
 	goal := min(d.end().results+enoughForNow, d.completed)
 	reserve := d.Work / 4
 	d.takeTurns(searches, goal, reserve, untilFirst)
-	wasTested := func(s *search) bool { return s.Kind == Lost && s.tasks[0].isStarted }
-	writes = algo.Count(searches, wasTested)
 
 	// It would mislead to name one cause where another fits as well. Most of the work of a search goes into the order of
 	// overlapping calls, which a rival is likely to share. So all start again, along the order of the leader.
@@ -56,7 +54,13 @@ func (d *Diagnosis) Repairs(isRelevant func(Step) bool) (fits []Fit, writes int)
 	d.takeTurns(searches, goal, reserve/4, untilAll)
 	ahead := slices.DeleteFunc(slices.Clone(searches), func(s *search) bool { return s.gain() <= 0 })
 	d.takeTurns(ahead, d.completed, 0, untilAll)
-	return d.bestFits(searches), max(writes, algo.Count(searches, wasTested))
+	tried = map[Kind]int{}
+	for _, s := range searches {
+		if s.wasTried {
+			tried[s.Kind]++
+		}
+	}
+	return d.bestFits(searches), tried
 }
 
 // gain returns how many more results the search has explained than the longest order does.
