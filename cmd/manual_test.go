@@ -55,7 +55,7 @@ func TestManualHasOracles(t *testing.T) {
 }
 
 // commandsInManual are the commands whose flags the manual lists. The others are left to their --help.
-var commandsInManual = strings.Fields("check convert verify run sweep probe report merge oracles")
+var commandsInManual = strings.Fields("check run")
 
 func TestManualHasCommands(t *testing.T) {
 	root := (&app{&cli.Console{}}).command()
