@@ -72,6 +72,15 @@ func (c *Column) setUsable(i int, v Value) bool {
 		}
 		c.num[i] = int64(len(c.lists))
 		c.lists = append(c.lists, list)
+	case KindMap:
+		// MongoDB's Extended JSON writes a timestamp as {"$timestamp": {"t": seconds, "i": increment}}.
+		ms, _ := v.Members()
+		if len(ms) != 1 || ms[0].Key != String("$timestamp") {
+			return false
+		}
+		seconds := ms[0].Value.Get("t")
+		increment := ms[0].Value.Get("i")
+		return seconds != Absent && increment != Absent && c.setUsable(i, Array(seconds, increment))
 	case KindObject:
 		ms, _ := v.Members()
 		obj := make(map[string]int64, len(ms))

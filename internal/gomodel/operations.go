@@ -84,8 +84,13 @@ func (r *OperationReader) ReadHints(op int32, p any) error {
 		if n, isInt := field.column.Int(op); isInt && variable.CanInt() && !variable.OverflowInt(n) {
 			variable.SetInt(n)
 		} else if value := hintValue(field.column, op); value != history.Absent {
+			// The pointer only says that the hint is optional. To the codec, one to a slice or a map would mean more.
+			if field.isOptional {
+				variable.Set(reflect.New(variable.Type().Elem()))
+				variable = variable.Elem()
+			}
 			if err := r.codec.Read(value, variable.Addr().Interface()); err != nil {
-				return fmt.Errorf("%s: hint %s: %w", r.Describe(op), field.name, err)
+				return &history.Error{Msg: fmt.Sprintf("%s: hint %s: %v", r.Describe(op), field.name, err)}
 			}
 		}
 	}

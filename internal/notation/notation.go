@@ -13,8 +13,8 @@ import (
 // Notation is a way to write positions.
 type Notation struct {
 	pattern    string
-	numbers    []numberReader
-	separators []byte // separators[k] stands between numbers[k] and numbers[k+1]
+	numbers    []numberReader // nil for a part that is skipped
+	separators []byte         // separators[k] stands between numbers[k] and numbers[k+1]
 	// repeats says that the last separator and number may come again, any number of times.
 	repeats bool
 }
@@ -23,10 +23,15 @@ type Notation struct {
 var Words = []string{"int", "hex", "decimal", "time"}
 
 // separators are the characters that a pattern may have between two words.
-const separators = "-/:._,;+@#|"
+const separators = "-/:._,;+@#|="
+
+// skip is the word for a part that says nothing about order, such as the name of a server. The part reaches up to the
+// separator that follows it in the pattern, or else to the end.
+const skip = "skip"
 
 // Parse returns the notation of a pattern, or nil if it is malformed. A pattern is one of the Words, or several with
 // one separator between each two. If several are followed by "...", a position may have more numbers like the last.
+// Some of the words may be "skip".
 func Parse(pattern string) *Notation {
 	n := &Notation{pattern: pattern}
 	rest, repeats := strings.CutSuffix(pattern, "...")
@@ -37,7 +42,7 @@ func Parse(pattern string) *Notation {
 			end = len(rest)
 		}
 		read := readerOf(rest[:end])
-		if read == nil {
+		if read == nil && rest[:end] != skip {
 			return nil
 		}
 		n.numbers = append(n.numbers, read)
@@ -47,7 +52,8 @@ func Parse(pattern string) *Notation {
 		n.separators = append(n.separators, rest[end])
 		rest = rest[end+1:]
 	}
-	if repeats && len(n.numbers) == 1 {
+	hasNumber := slices.ContainsFunc(n.numbers, func(read numberReader) bool { return read != nil })
+	if !hasNumber || repeats && (len(n.numbers) == 1 || n.numbers[len(n.numbers)-1] == nil) {
 		return nil
 	}
 	return n
@@ -65,7 +71,7 @@ func (n *Notation) IsInteger() bool { return len(n.numbers) == 1 && n.pattern !=
 // Example returns a position in this notation, for messages.
 func (n *Notation) Example() string {
 	return strings.NewReplacer("int", "17", "hex", "16B3748", "decimal", "17.25", "time", "2026-01-31T12:00:00.25Z",
-		"...", "").Replace(n.pattern)
+		skip, "name", "...", "").Replace(n.pattern)
 }
 
 // Key returns the key of the position that text writes. ok is false if text is not in this notation. A position
@@ -73,7 +79,7 @@ func (n *Notation) Example() string {
 func (n *Notation) Key(text string) (key string, ok bool) {
 	encoded := make([]byte, 0, 64)
 	for k := 0; ; k++ {
-		number, rest, ok := n.numbers[min(k, len(n.numbers)-1)](text)
+		number, rest, ok := n.readPart(min(k, len(n.numbers)-1), text)
 		if !ok {
 			return "", false
 		}
@@ -89,9 +95,21 @@ func (n *Notation) Key(text string) (key string, ok bool) {
 	}
 }
 
+// readPart is the numberReader of part k. A part that is skipped counts as 0.
+func (n *Notation) readPart(k int, text string) (number, rest string, ok bool) {
+	if read := n.numbers[k]; read != nil {
+		return read(text)
+	}
+	end := len(text)
+	if k < len(n.separators) {
+		end = max(0, strings.IndexByte(text, n.separators[k]))
+	}
+	return "0", text[end:], end > 0
+}
+
 // Int64 returns the integer that text writes, if the notation IsInteger and the integer fits in 64 bits.
 func (n *Notation) Int64(text string) (int64, bool) {
-	number, rest, ok := n.numbers[0](text)
+	number, rest, ok := n.readPart(0, text)
 	if !ok || rest != "" || !n.IsInteger() {
 		return 0, false
 	}

@@ -68,9 +68,9 @@ func readDecimal(text string) (number, rest string, ok bool) {
 	return text[:len(text)-len(rest)], rest, ok
 }
 
-// timePattern matches a time of RFC 3339, also with PostgreSQL's space and its offset of whole hours. A time with more
-// than nine digits after the point does not match, because it would tie with its neighbors.
-var timePattern = lazyregexp.New(`^\d{4}-\d\d-\d\d[Tt ]\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:[Zz]|[-+]\d\d(?::\d\d)?)`)
+// timePattern matches a time of RFC 3339, also with a space for the T, and an offset such as +01 or +0100. A time with
+// more than nine digits after the point does not match, because it would tie with its neighbors.
+var timePattern = lazyregexp.New(`^\d{4}-\d\d-\d\d[Tt ]\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:[Zz]|[-+]\d\d(?::?\d\d)?)`)
 
 func readTime(text string) (number, rest string, ok bool) {
 	written := timePattern().FindString(text)
@@ -78,8 +78,11 @@ func readTime(text string) (number, rest string, ok bool) {
 		return "", "", false
 	}
 	standard := strings.ToUpper(strings.Replace(written, " ", "T", 1))
-	if strings.LastIndexAny(standard, "+-") == len(standard)-len("+00") {
+	switch len(standard) - strings.LastIndexAny(standard, "+-") {
+	case len("+00"):
 		standard += ":00"
+	case len("+0000"):
+		standard = standard[:len(standard)-2] + ":" + standard[len(standard)-2:]
 	}
 	t, err := time.Parse(time.RFC3339Nano, standard)
 	// The nanoseconds of the year 1, which some clients write for "never", do not fit in 64 bits.

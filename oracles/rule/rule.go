@@ -115,8 +115,8 @@ type Bound struct {
 	quants []quantifier // the Rule's, with their elements
 }
 
-// Bind prepares r for the operations of v. It fails with ErrCannotTell, where
-// quantifiers would have too many instances, and with a *history.Error where
+// Bind prepares r for the operations of v. It fails with ErrCannotTell, and with
+// a *history.Error where quantifiers would have too many instances, or where
 // arithmetic fails on an operation that no conjunct about it alone rules out. A hint
 // that v does not have at all is missing for every operation.
 func (r *Rule) Bind(v *history.View) (*Bound, error) {
@@ -128,7 +128,7 @@ func (r *Rule) Bind(v *history.View) (*Bound, error) {
 	for i := range quants {
 		quants[i].bind(v)
 		if instances *= max(1, len(quants[i].elements)); instances > maxInstances {
-			return nil, fmt.Errorf("the quantifiers have more than %d instances", maxInstances)
+			return nil, &history.Error{Msg: fmt.Sprintf("the quantifiers have more than %d instances", maxInstances)}
 		}
 	}
 	if s := (safety{v: v}); r.root.any((*operand).computes) {
