@@ -103,7 +103,8 @@ type EtcdState struct {
 // version of 0 is not known either, except for the revision of a store that
 // starts at 0. A range as of an earlier revision, and a compaction, only need
 // the revision to exist: states do not keep the past. Leases do not expire, and
-// a put under a lease that is not there is impossible.
+// a put under a lease that is not there is impossible. The model that Lookup
+// returns for "etcd" also checks what a range as of an earlier revision returned.
 func Etcd(revision int64) spec.Model[EtcdState, EtcdIn, history.Value] {
 	step := etcdStep
 	if revision == 0 {

@@ -250,33 +250,47 @@ func etcdOps() (ops []decode.Operation[EtcdIn, history.Value]) {
 }
 
 func etcdEntry() Entry {
-	e := entry(Entry{
+	e := Entry{
 		Name: "etcd",
 		Doc: "A whole etcd store: ranges, puts, deletes and transactions over many keys, under one revision that grows with each request that changes a key. " +
-			"Leases do not expire; ranges as of an earlier revision are compared by their revision only.",
+			"Leases do not expire. A range as of an earlier revision must return what the store held then, unless that was before the start.",
 		Initial:    "The store starts empty, at revision 1. To start at another revision, give it to --init.",
 		Traits:     traits.Of{Family: traits.Computed, Found: revisionsFound},
 		NeverSplit: true,
-	}, etcdOps(), func(initial history.Value) (m spec.Model[EtcdState, EtcdIn, history.Value], err error) {
-		if decode.IsNil(initial) {
-			return Etcd(1), nil
-		}
-		n, ok := initial.Int64()
-		if !ok || n < 0 {
-			return m, fmt.Errorf("want a non-negative revision, got %s", decode.Brief(initial))
-		}
-		return Etcd(n), nil
-	})
-	bind := e.Bind
-	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
-		s, err := bind(h, o)
-		if err == nil {
-			warnOfZeroNumbers(s, h, o.initial(h) == history.Int(0))
-			addCompactionRule(s, h)
-		}
-		return s, err
 	}
-	return e
+	ops := decode.Decoders(etcdOps())
+	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
+		hasPast := false
+		s, err := bindable(e, ops, func(initial history.Value) (decode.Eraser, error) {
+			start, err := etcdStart(initial)
+			return func(requests *decode.ViewOps, _ bool) (s *spec.Subject, err error) {
+				s, hasPast, err = eraseEtcd(requests, start)
+				return s, err
+			}, err
+		}).Bind(h, o)
+		if err != nil {
+			return nil, err
+		}
+		s.Separable = s.Separable && !hasPast
+		warnOfZeroNumbers(s, h, o.initial(h) == history.Int(0))
+		addCompactionRule(s, h)
+		return s, nil
+	}
+	documented := e // a copy, since bindable appends to the Ops of e for each history
+	documented.Ops = decode.OpDocs(ops)
+	return documented
+}
+
+// etcdStart returns the revision at which the store starts, given the initial value.
+func etcdStart(initial history.Value) (int64, error) {
+	if decode.IsNil(initial) {
+		return 1, nil
+	}
+	n, ok := initial.Int64()
+	if !ok || n < 0 {
+		return 0, fmt.Errorf("want a non-negative revision, got %s", decode.Brief(initial))
+	}
+	return n, nil
 }
 
 // revisionsFound suggests the revision before an operation, which may have been a write.

@@ -38,6 +38,8 @@ type Case struct {
 	// Expires, unless nil, deletes the keys with this Owner before the Changes. There
 	// is at least one such key if Adds is positive, and none otherwise.
 	Expires any
+	// Earlier is for a read of a past revision. Its If and Spans say what held then, and If must name that revision.
+	Earlier *Case
 
 	_ struct{}
 }

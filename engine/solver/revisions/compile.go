@@ -78,9 +78,15 @@ func compile(p Problem, d *spec.Revised) (*storeHistory, string) {
 	}
 	// By operation and case: the parts that wait for the second pass.
 	deferred := make([][]spec.Case, v.N)
+	earlierSpans := map[int32][]spec.Span{}
 	for x := range int32(v.N) {
 		s.ops[x] = operation{tookEffect: !v.Info[x], loBy: none, hiBy: none}
-		for _, described := range d.Cases(x) {
+		cases := d.Cases(x)
+		if len(cases) == 1 && cases[0].Earlier != nil && !v.Info[x] {
+			s.ops[x].earlier = new(c.compileCase(*cases[0].Earlier, x))
+			earlierSpans[x] = cases[0].Earlier.Spans
+		}
+		for _, described := range cases {
 			s.ops[x].cases = append(s.ops[x].cases, c.compileCase(described, x))
 			deferred[x] = append(deferred[x], spec.Case{Spans: described.Spans, Expires: described.Expires})
 		}
@@ -93,6 +99,9 @@ func compile(p Problem, d *spec.Revised) (*storeHistory, string) {
 	})
 	for x := range int32(v.N) {
 		c.finish(x, deferred[x])
+		for _, span := range earlierSpans[x] {
+			c.addSpan(s.ops[x].earlier, span, x)
+		}
 	}
 	return s, ""
 }

@@ -73,6 +73,11 @@ func (s *storeHistory) collectObservations() *spec.Proof {
 		if o.tookEffect && len(o.cases) == 1 {
 			s.observeConditions(x, &o.cases[0])
 		}
+		if o.earlier != nil && o.earlier.lo == o.earlier.hi {
+			if p := s.observeEarlier(x, o.earlier); p != nil {
+				return p
+			}
+		}
 		if w := o.knownCase(); w != nil {
 			s.observeWrites(x, w)
 		}
@@ -146,6 +151,18 @@ func (s *storeHistory) observeConditions(x int32, w *opCase) {
 		}
 		s.addObservation(obs)
 	}
+}
+
+// observeEarlier is observeConditions for w, which is what operation x read of the past revision w.lo.
+func (s *storeHistory) observeEarlier(x int32, w *opCase) *spec.Proof {
+	for _, cond := range w.conditions {
+		if cond.field == modified && cond.exact() && cond.lo > w.lo {
+			return newProof(taxonomy.FutureRead, []int32{x}, "a read of %s found %s as it was written at %s",
+				s.revisionText(w.lo), s.keyText(cond.key), s.revisionText(cond.lo))
+		}
+	}
+	s.observeConditions(x, w)
+	return nil
 }
 
 // observeWrites adds an observation of the last write of each key by w, the knownCase of operation

@@ -65,6 +65,8 @@ type key struct {
 type operation struct {
 	// cases are the cases that the facts have not ruled out.
 	cases []opCase
+	// earlier is spec.Case.Earlier, if the operation completed and has only one case. It may be nil.
+	earlier *opCase
 	// tookEffect is true of a completed operation, and of a pending one whose value was read.
 	tookEffect bool
 	// loBy and hiBy are the operations that last raised a lo and lowered a hi of the cases, or
