@@ -187,8 +187,11 @@ func (a *app) printAssumptions(o order.Oracle) {
 	for _, assumption := range o.Assumptions {
 		a.Print("  %s\n", assumption.Text)
 		if len(assumption.Alternatives) > 0 {
-			a.Print("    Unless you state that (%s%s), a violation is checked again as if:\n",
-				o.Name+separator, assumption.Setting)
+			outcome := "is checked again as"
+			if assumption.Alternatives[0].OnlyIfStated {
+				outcome = "says whether it would disappear"
+			}
+			a.Print("    Unless you state that (%s%s), a violation %s if:\n", o.Name+separator, assumption.Setting, outcome)
 		}
 		for _, other := range assumption.Alternatives {
 			a.Print("      %s (%s)\n", other.Text, other.Setting)

@@ -4,7 +4,8 @@ package models
 //
 // A cache may lose an entry at any time, so a miss is always legal. It must not return a value that was overwritten,
 // deleted, lost or expired. The model does not guess when an entry is lost: a miss removes the entry, and so acts like
-// a write.
+// a write. But a write cannot be stale. So in the variant cache:stale, a miss is a read that narrows down what is known
+// of the state. That variant cannot use the fast path for registers.
 //
 // In the variants cache:dropped and cache:late, a put may have no effect, and in cache:late it may take effect after it
 // returned, as in a cache that buffers its writes. The operation "wait" returns once the buffer is empty. Again the
@@ -78,6 +79,11 @@ func (in cacheIn) found(out *history.Value) history.Value {
 		return history.Absent
 	}
 	return *out
+}
+
+// misses reports whether the operation is a get that found nothing.
+func (in cacheIn) misses(out *history.Value) bool {
+	return in.f == "get" && in.found(out) == history.Null
 }
 
 func (in cacheIn) deletes() bool { return in.f == "delete" || in.f == "clear" }
@@ -184,7 +190,6 @@ func cacheValues(in cacheIn, out *history.Value) spec.ValueUse {
 func cacheModel(w cacheWrites, first cacheItem, register bool) spec.Model[cacheState, cacheIn, history.Value] {
 	m := withReasons(spec.Model[cacheState, cacheIn, history.Value]{
 		Init:      func() cacheState { return cacheState{held: first} },
-		ReadOnly:  func(in cacheIn, out *history.Value) bool { return !cacheValues(in, out).Writing },
 		Refusable: func(in cacheIn, out *history.Value) bool { return !decode.IsNil(in.found(out)) },
 		Learns:    w != putsAtOnce || first.value == history.Absent,
 		Text:      cacheText,

@@ -62,16 +62,18 @@ func cacheOps() []decode.Operation[cacheIn, history.Value] {
 	}}
 }
 
-func cacheEntry() Entry { return cacheWith("cache", putsAtOnce, 0) }
+func cacheEntry() Entry { return cacheWith("cache", putsAtOnce, 0, false) }
 
 // cacheWith returns the entry called name. w says when puts take effect: at once, at once or never (cache:dropped), or
 // as late as the next wait (cache:late). ttl is the default time to live, or 0 if entries do not expire.
-func cacheWith(name string, w cacheWrites, ttl time.Duration) Entry {
+// missesAreReads selects cache:stale.
+func cacheWith(name string, w cacheWrites, ttl time.Duration, missesAreReads bool) Entry {
 	e := Entry{
 		Name: name, Initial: "The cache starts empty.", Keyed: true,
 		Doc: "A key-value store whose entries may vanish, but never come back or go stale. With cache:ttl=5s they " +
 			"must expire. With cache:dropped a put may have no effect; with cache:late it may also take effect as " +
-			"late as the next wait.",
+			"late as the next wait. A miss counts as a write that removes the entry. With cache:stale, which Pinyon " +
+			"chooses for ordered-sequential, --max-staleness and similar levels, it is a read, and may be stale.",
 		// It accepts more histories than kv. So if a history names no model, this one yields to any other that has
 		// operations of those names.
 		Traits: traits.Of{
@@ -81,13 +83,19 @@ func cacheWith(name string, w cacheWrites, ttl time.Duration) Entry {
 	}
 	if w == putsAtOnce {
 		e.options = []option{
-			wordOption("dropped", func(name string) Entry { return cacheWith(name, putsMayDrop, ttl) }),
-			wordOption("late", func(name string) Entry { return cacheWith(name, putsMayBeLate, ttl) }),
+			wordOption("dropped", func(name string) Entry { return cacheWith(name, putsMayDrop, ttl, missesAreReads) }),
+			wordOption("late", func(name string) Entry { return cacheWith(name, putsMayBeLate, ttl, missesAreReads) }),
 		}
 	}
 	if ttl == 0 {
 		e.options = append(e.options, ttlOption(func(name string, ttl time.Duration) Entry {
-			return cacheWith(name, w, ttl)
+			return cacheWith(name, w, ttl, missesAreReads)
+		}))
+	}
+	if !missesAreReads {
+		e.Traits.ForStaleReads = name + ":stale"
+		e.options = append(e.options, wordOption("stale", func(name string) Entry {
+			return cacheWith(name, w, ttl, true)
 		}))
 	}
 	// A clear concerns all keys, so it is replaced by one for each key before the history is bound.
@@ -105,8 +113,12 @@ func cacheWith(name string, w cacheWrites, ttl time.Duration) Entry {
 			hasDoubtfulPuts := markPossibleHits(s)
 			// A plain register gets that fast path.
 			isPlainRegister := w == putsAtOnce && !expiring && first == noCacheItem && !hasDoubtfulPuts
-			m = cacheModel(w, first, isPlainRegister)
-			m.Learns = m.Learns || hasDoubtfulPuts
+			m = cacheModel(w, first, isPlainRegister && !missesAreReads)
+			m.Learns = m.Learns || hasDoubtfulPuts || missesAreReads
+			m.ReadOnly = func(in cacheIn, out *history.Value) bool {
+				return !cacheValues(in, out).Writing || missesAreReads && in.misses(out)
+			}
+			m.Effect = func(in cacheIn, out *history.Value) history.Effect { return w.effect(in, out, missesAreReads) }
 			if timed {
 				err = needsTimes(s.Reading, name) // an error if some events have no time
 			}

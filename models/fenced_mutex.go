@@ -26,8 +26,9 @@ func FencedMutex(initial history.Value) spec.Model[Fence, OwnedIn, history.Value
 	}
 	return spec.Model[Fence, OwnedIn, history.Value]{
 		Name: "fenced-mutex", Family: traits.Lock,
-		Init: func() Fence { return first },
-		Step: fencedStep,
+		Init:   func() Fence { return first },
+		Step:   fencedStep,
+		Effect: ownedEffect,
 		ReadOnly: func(in OwnedIn, out *history.Value) bool {
 			return in.F == refusedRelease || in.F == "try-acquire" && out != nil && *out == history.Null
 		},

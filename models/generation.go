@@ -124,6 +124,7 @@ func generationEntry() Entry {
 			Init:      func() Map { return Map{} },
 			ReadOnly:  func(_ generationIn, fenced *bool) bool { return fenced == nil || !*fenced },
 			Refusable: func(_ generationIn, fenced *bool) bool { return fenced != nil && !*fenced },
+			Effect:    generationEffect,
 			Text:      generationText,
 			Describe: func(s Map) string {
 				var words []string

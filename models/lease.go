@@ -326,6 +326,7 @@ func bindLease(
 	m := withReasons(spec.Model[leaseState, leaseIn, history.Value]{
 		Init:     func() leaseState { return first },
 		ReadOnly: leaseReadOnly,
+		Effect:   leaseEffect,
 		Refusable: func(in leaseIn, out *history.Value) bool {
 			return out != nil && *out != history.Absent && !leaseReadOnly(in, out)
 		},

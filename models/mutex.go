@@ -29,8 +29,9 @@ func Release() MutexIn { return MutexIn{"release"} }
 func Mutex() spec.Model[bool, MutexIn, history.Value] {
 	return spec.Model[bool, MutexIn, history.Value]{
 		Name: "mutex", Family: traits.Lock,
-		Init:  func() bool { return false },
-		Apply: mutexApply,
+		Init:   func() bool { return false },
+		Apply:  mutexApply,
+		Effect: func(in MutexIn, out *history.Value) history.Effect { return lockEffect(in.F, out) },
 		ReadOnly: func(in MutexIn, out *history.Value) bool {
 			return in.F == "try-acquire" && out != nil && *out == history.False
 		},

@@ -54,6 +54,7 @@ func OwnerMutex() spec.Model[history.Value, OwnedIn, history.Value] {
 		Init:     func() history.Value { return history.Absent },
 		Apply:    ownerMutexApply,
 		ReadOnly: attemptFailed,
+		Effect:   ownedEffect,
 		Text:     ownedText,
 		Describe: holderText,
 		Lock:     &spec.Lock[OwnedIn, history.Value]{Use: ownedUse},

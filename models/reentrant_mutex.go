@@ -26,6 +26,7 @@ func ReentrantMutex() spec.Model[Hold, OwnedIn, history.Value] {
 		Init:     func() Hold { return Hold{} },
 		Apply:    reentrantApply,
 		ReadOnly: attemptFailed,
+		Effect:   incidentalEffect[OwnedIn],
 		Text:     ownedText,
 		Describe: func(s Hold) string {
 			if s.Depth < 2 {

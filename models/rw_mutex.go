@@ -39,6 +39,7 @@ func RWMutex() spec.Model[RWHold, OwnedIn, history.Value] {
 		Init:     func() RWHold { return RWHold{} },
 		Apply:    rwApply,
 		ReadOnly: attemptFailed,
+		Effect:   ownedEffect,
 		Text:     ownedText,
 		Describe: func(s RWHold) string {
 			if s.Readers.empty() {

@@ -223,6 +223,7 @@ func timedLockModel(unknown bool) spec.Model[timedLock, timedLockIn, history.Val
 	return withReasons(spec.Model[timedLock, timedLockIn, history.Value]{
 		Init:     func() timedLock { return first },
 		Learns:   true,
+		Effect:   incidentalEffect[timedLockIn],
 		ReadOnly: func(_ timedLockIn, out *history.Value) bool { return out != nil && *out == history.False },
 		Text:     func(in timedLockIn, out *history.Value) string { return lockText(in.f, out) },
 		Describe: func(s timedLock) string {

@@ -42,6 +42,7 @@ func Semaphore(permits int64) spec.Model[int64, SemaphoreIn, history.Value] {
 		ReadOnly: func(in SemaphoreIn, out *history.Value) bool {
 			return in.F == "try-acquire" && (in.N > permits || out != nil && *out == history.False)
 		},
+		Effect: func(in SemaphoreIn, out *history.Value) history.Effect { return lockEffect(in.F, out) },
 		Text: func(in SemaphoreIn, out *history.Value) string {
 			if in.N == 1 {
 				return lockText(in.F, out)

@@ -94,7 +94,7 @@ func (learn learner[S, C, In, Out]) erase(h *history.About, v *history.View, fro
 // the state. Only after such a result can an oracle tell a change of the object from a change of the clues.
 func (learn learner[S, C, In, Out]) effects(m spec.Model[S, In, Out]) func(In, *Out) history.Effect {
 	plain := spec.EffectsOf(m)
-	if m.Effect != nil || m.Writes != nil { // it names the states itself
+	if m.Writes != nil { // it names the states itself
 		return plain
 	}
 	return func(in In, out *Out) history.Effect {

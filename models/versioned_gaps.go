@@ -123,6 +123,7 @@ func gapsOption(e Entry) option {
 				Steps:     gappedSteps,
 				Learns:    true,
 				ReadOnly:  strict.ReadOnly,
+				Effect:    strict.Effect,
 				Refusable: strict.Refusable,
 				Text:      strict.Text,
 				Describe:  gappedKey.String,

@@ -56,6 +56,7 @@ func VersionedKV(initial history.Value) spec.Model[Versioned, VersionedIn, Versi
 		},
 		Step:      versionedStep,
 		Revisions: versionedRevisions(),
+		Effect:    versionedEffect,
 		ReadOnly: func(in VersionedIn, out *Versioned) bool {
 			return in.F == "get" || out != nil && (out.Answer == versionError || out.Answer == noKey)
 		},

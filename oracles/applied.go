@@ -18,5 +18,7 @@ no oracle, --max-staleness and --staleness choose this one when they find its hi
 		allKeys: true,
 		orderBy: numberLine("index", "applied"),
 		design:  design{}.withOwnPositions(),
+
+		servesAnyLog: true,
 	})
 }

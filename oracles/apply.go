@@ -28,6 +28,10 @@ func (d *document) addParts(recorded *history.View, r *order.Rules) error {
 		return err
 	}
 	v, ranked := d.readHints(recorded)
+	d.noteUnreadHints(recorded, v, r)
+	if d.design.queuesWaiters {
+		v = withIncidentalWaits(v)
+	}
 	n := &numberedView{
 		View:    v,
 		design:  d.design,
@@ -86,7 +90,8 @@ func (d *document) addParts(recorded *history.View, r *order.Rules) error {
 // asksReads reports whether a part of d other than its rules depends on what a read is.
 func (d *document) asksReads() bool {
 	return d.orderBy != nil && d.orderBy.asksReads() || d.unique != nil || d.readsFrom != nil ||
-		d.design.hasIdleWrites() || d.design.deletes == deletesRestart || d.design.deletes == deletesZero
+		d.design.hasIdleWrites() || d.design.deletes == deletesRestart || d.design.deletes == deletesZero ||
+		d.design.serialOrder == serialDiffers
 }
 
 // sort finds the writes of n that may be idle, and adds the order of order_by to r. It returns the clock that places
@@ -94,7 +99,7 @@ func (d *document) asksReads() bool {
 func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 	var p *places
 	var c *order.Clock
-	var bounds []int64
+	var bounds []bound
 	if d.orderBy != nil {
 		p = newPlaces(d.orderBy, n.View)
 		c = p.clock(r)
@@ -107,9 +112,7 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 		if d.design.idleWrites == idleUnseen {
 			n.dropRewrites(c)
 		}
-		if d.design.reads == readsAtLeast {
-			bounds = n.takeOffBounds(c)
-		}
+		bounds = n.takeOutBounds(c, p)
 	}
 	switch {
 	case !d.design.hasIdleWrites():
@@ -121,17 +124,22 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 	default: // nothing tells which write came before another
 		n.findIdleWrites(slices.Repeat([]int64{order.InNever}, n.N), false)
 	}
+	n.markUnnumberedWrites(c)
 	if d.orderBy == nil {
 		return nil
 	}
 	if d.inGo {
 		c.Name = d.orderBy.write[0].name
 	}
-	if !d.orderBy.soft && d.whyNoGaps() == "" {
-		n.addLog(p, c, d.isUnique(d.orderBy), r)
-	}
 	if d.statesOwnPositions() {
 		d.findSharedPositions(n, p, c, r)
+	}
+	if d.design.serialOrder == serialDiffers {
+		n.addVersionOrder(d.label("order_by"), c, r)
+		return nil
+	}
+	if !d.orderBy.soft && d.whyNoGaps() == "" {
+		n.addLog(p, c, d.isUnique(d.orderBy), r)
 	}
 	withReads := c
 	// The measurement of staleness follows the first clock, so the one that has the reads comes first.
@@ -147,9 +155,7 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 		// An order.Numbering has one sequence for all keys, or one for each. A shard's is at least one for each.
 		n.weaken(c, p, d.allKeys && n.shard == nil, d.isUnique(d.orderBy), r)
 	}
-	if bounds != nil {
-		n.putBackBounds(c, bounds)
-	}
+	n.restoreBounds(c, bounds)
 	c.Within = n.limit(n.View, c.Within)
 	if d.design.reads == readsExact {
 		r.AddPositions(d.label("order_by"), c, n.exactPositions(p, c))
@@ -168,6 +174,9 @@ func (d *document) sortsBy(hint string) bool {
 
 // isUnique reports whether d gives no two writes the same place in the order o.
 func (d *document) isUnique(o *orderBy) bool {
+	if d.design.hasBatches {
+		return false
+	}
 	return slices.Equal(partNames(d.unique), partNames(o.write)) || o == d.orderBy && d.statesOwnPositions()
 }
 

@@ -5,13 +5,13 @@ package oracles
 
 import "pinyon/engine/order"
 
+// atomicRead is false if the hint is fetched by a request of its own, since a write may come in between.
+const atomicRead = "A read gets its position together with its value, from one state of the replica."
+
 // assumptionsOf returns the assumptions of the built-in oracle with this name.
 func assumptionsOf(name string) []order.Assumption {
 	const (
-		oneLog = "All keys share one log."
-		// The hint is wrong if it is fetched by a request of its own, since a write may come in between.
-		atomicRead = "A read gets its position together with its value, from one state of the replica."
-		noBatches  = "No two writes share a log entry, as those of a batch would."
+		oneLog     = "All keys share one log."
 		hintOfRead = "A read reports the number stored with its value, not that of the whole store."
 
 		executesByComponents = "Replicas execute the graph by components, each component by seq, and each batch by pos."
@@ -19,7 +19,7 @@ func assumptionsOf(name string) []order.Assumption {
 	)
 	switch name {
 	case "applied-index", appliedName:
-		return untestable(oneLog, atomicRead, "No two writes share an index; if they do, state positions=shared.")
+		return untestable(oneLog)
 	case "commit-order":
 		return untestable(
 			"One clock or counter orders the commits of all keys.",
@@ -57,7 +57,7 @@ func assumptionsOf(name string) []order.Assumption {
 	case "postgres":
 		return untestable(hintOfRead, "A write takes its lsn after it has locked the row.")
 	case "raft":
-		return untestable(oneLog, atomicRead, noBatches,
+		return untestable(oneLog,
 			"A read reports the term of the last applied entry, not the server's current term.")
 	case "redis":
 		return untestable(hintOfRead, "A write takes its offset atomically with its effect, as a script does.")

@@ -10,9 +10,11 @@ func commitOrder() builtin {
 	const doc = `Orders transactions by their commit timestamp.
 Record it as the hint commit_ts. A read-only transaction reports the timestamp of its
 snapshot, and comes after the commits with that timestamp. Any number that orders
-commits will do, such as an LSN or a revision.`
+commits will do, such as a time, an LSN or a revision, as the store prints it.`
 	return numberedBy("commit-order", doc, []string{"commit_ts"}, document{
 		allKeys: true,
-		orderBy: numberLine("commit_ts", "commit_ts"),
+		orderBy: tupleLine(WriteBeforeRead, "commit_ts"),
+
+		ordersCommits: true,
 	})
 }

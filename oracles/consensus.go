@@ -23,6 +23,8 @@ write in that entry. Two acknowledged writes with the same index are a violation
 		orderBy: tupleLine(WriteBeforeRead, "term", "index"),
 		unique:  anyParts([]string{"index"}),
 		design:  logDesign.withOwnPositions(),
+
+		servesAnyLog: true,
 	})
 }
 

@@ -17,7 +17,7 @@ func postgres() builtin {
 	const doc = `Orders PostgreSQL row versions by their position in the WAL.
 A write comes before the reads of its version.
 Your client must produce the hint lsn: on each write, lock the row and store
-pg_current_wal_insert_lsn() in it. Record that number on writes and reads, or 0 if the
+pg_current_wal_insert_lsn() in it. Record it as printed on writes and reads, or 0 if the
 row has never existed. If rows are deleted, record no lsn for a missing row.
 Two acknowledged writes of one key with the same lsn are a violation.
 This oracle does not apply to transactions.`
@@ -33,7 +33,8 @@ func mongoDB() builtin {
 	const doc = `Orders MongoDB document versions by their cluster time.
 A write comes before the reads of its version.
 Your client must store that time with $currentDate. Record it on writes and reads as the
-hint cluster_time, [seconds, increment], or as [0, 0] if the document has never existed.
+hint cluster_time, either as [seconds, increment] or as {"$timestamp": {"t": ..., "i": ...}}.
+Record [0, 0] if the document has never existed.
 If documents are deleted, record no cluster_time for a missing one. Two acknowledged
 writes of one key with the same time are a violation.`
 	return numberedBy("mongodb", doc, []string{"cluster_time"}, document{

@@ -31,20 +31,27 @@ const (
 	positions       = "positions"
 	positionsOwn    = "own"    // each write has a number of its own, so the gaps between numbers are evidence
 	positionsShared = "shared" // several writes may have one number, as in a batch
+
+	serialOrder   = "serial-order"
+	serialSame    = "same"    // transactions are serialized in the order of their numbers
+	serialDiffers = "differs" // the numbers order only the versions of each cell, and the snapshots among them
 )
 
 // restartAtLowest is the form of deletesRestart that a check tries unasked, and then records in its proof.
 const restartAtLowest = deletes + "=restart-lowest"
 
-var designSettings = []string{idleWrites, deletes, positions, readsSetting}
+var designSettings = []string{idleWrites, deletes, positions, readsSetting, serialOrder}
 
 // design says how a store numbers its writes. An empty field has not been stated.
 type design struct {
 	idleWrites, deletes string
-	// positions is shared unless it is stated, and so has no alternatives that a check would try.
+	// positions is shared unless it is stated, and so has no alternatives that a check would adopt.
 	positions string
-	// reads is ordered unless it is stated. It has no alternatives either.
-	reads string
+	// hasBatches says that a user has stated positionsShared, which also overrides the unique of a built-in oracle.
+	hasBatches bool
+	// reads is ordered unless it is stated.
+	reads          string
+	readsAreStated bool
 	// putsCount qualifies idleSame: a write that stores a value gets a new number even if it is the same value, as in
 	// etcd.
 	putsCount bool
@@ -59,6 +66,11 @@ type design struct {
 	hasOneLog bool
 	// expiresTogether says that when a lease or a session ends, the store removes all its keys at one position.
 	expiresTogether bool
+	// queuesWaiters says that a client which waits for a lock gets it through the release of another.
+	queuesWaiters bool
+	// renewalsLag says that the renewal of a lease bypasses the log, and reports the position of a replica that may lag.
+	renewalsLag bool
+	serialOrder string
 }
 
 // logDesign is the design of a replicated log, in which every write is an entry.
@@ -68,7 +80,10 @@ var logDesign = design{idleWrites: idleNew, deletes: deletesContinue}
 var oneLogDesign = design{idleWrites: idleNew, deletes: deletesContinue, hasOneLog: true}
 
 // etcdDesign is the design of a counter that grows only when a key is stored or removed.
-var etcdDesign = design{idleWrites: idleSame, deletes: deletesContinue, putsCount: true, expiresTogether: true}
+var etcdDesign = design{
+	idleWrites: idleSame, deletes: deletesContinue, putsCount: true,
+	expiresTogether: true, queuesWaiters: true, renewalsLag: true,
+}
 
 // storedPositionDesign is the design of a store that keeps a position of its log with each value.
 var storedPositionDesign = design{idleWrites: idleNew, neverRestarts: true}
@@ -89,6 +104,8 @@ func (d *document) choices(setting string) []string {
 		return []string{idleNew, idleSame}
 	case !d.hasHardOrderBy():
 		return nil
+	case setting == serialOrder && d.allKeys && d.shardHints == nil && (d.ordersCommits || !d.inGo):
+		return []string{serialSame, serialDiffers}
 	case setting == idleWrites && d.allKeys:
 		return []string{idleNew, idleSame}
 	case setting == idleWrites:
@@ -112,8 +129,9 @@ func (d *document) oracle(base order.Oracle) order.Oracle {
 	o := base
 	o.AllKeys = d.allKeys
 	o.Order = d.order
+	o.ChecksHints = true
 	o.Bound = d.staleness.bound()
-	o.Assumptions = slices.Concat(base.Assumptions, d.openAssumptions())
+	o.Assumptions = slices.Concat(base.Assumptions, d.openAssumptions(), d.strictAssumptions())
 	o.WithSettings = func(settings []string) (order.Oracle, error) {
 		stated := *d
 		for _, setting := range settings {
@@ -126,6 +144,8 @@ func (d *document) oracle(base order.Oracle) order.Oracle {
 				return order.Oracle{}, err
 			}
 			switch name {
+			case serialOrder:
+				stated.design.serialOrder = value
 			case deletes:
 				stated.design.deletes = value
 				if value == deletesRestart && d.design.neverRestarts { // only the number of an absent key can fall
@@ -133,8 +153,10 @@ func (d *document) oracle(base order.Oracle) order.Oracle {
 				}
 			case readsSetting:
 				stated.design.reads = value
+				stated.design.readsAreStated = true
 			case positions:
 				stated.design.positions = value
+				stated.design.hasBatches = value == positionsShared
 				stated.design.positionsAreStated = true
 			default:
 				stated.design.idleWrites = value
@@ -218,6 +240,54 @@ func (d *document) openAssumptions() (open []order.Assumption) {
 		open = append(open, goesOn)
 	}
 	return open
+}
+
+// strictAssumptions is openAssumptions for the designs that a check never adopts, since they would hide common bugs.
+func (d *document) strictAssumptions() (open []order.Assumption) {
+	if d.servesAnyLog && !d.design.positionsAreStated {
+		open = append(open, order.Assumption{
+			Text:    "No two writes share a log entry.",
+			Setting: positions + "=" + positionsOwn,
+			Alternatives: []order.Alternative{{
+				Setting:      positions + "=" + positionsShared,
+				Text:         "one log entry can hold a batch of writes",
+				Applies:      d.mayShowBatch,
+				OnlyIfStated: true,
+			}},
+		})
+	}
+	if d.servesAnyLog && !d.design.readsAreStated {
+		open = append(open, order.Assumption{
+			Text:    atomicRead,
+			Setting: readsSetting + "=" + readsExact,
+			Alternatives: []order.Alternative{{
+				Setting:      readsSetting + "=" + readsAtLeast,
+				Text:         "a read may have seen later writes than its position says",
+				OnlyIfStated: true,
+			}},
+		})
+	}
+	if d.ordersCommits && d.design.serialOrder == "" {
+		open = append(open, order.Assumption{
+			Text:    "Transactions are serialized in the order of their commits.",
+			Setting: serialOrder + "=" + serialSame,
+			Alternatives: []order.Alternative{{
+				Setting:      serialOrder + "=" + serialDiffers,
+				Text:         "the serial order differs from the commit order, as in PostgreSQL",
+				Applies:      hasWrite(func(e history.Effect) bool { return e.OnCells != nil }),
+				OnlyIfStated: true,
+			}},
+		})
+	}
+	return open
+}
+
+// mayShowBatch reports whether a write of v is pending or refused, or has the position of another.
+func (d *document) mayShowBatch(v *history.View) bool {
+	isRefused := func(op int32) bool { return v.Read[op] && v.Effect(op).Refused }
+	hints := partNames(d.orderBy.write)
+	return slices.Contains(v.Info, true) || !allDiffer(v, d.allKeys, hints[len(hints)-1:]) ||
+		slices.ContainsFunc(v.Positions(), isRefused)
 }
 
 // hasWrite returns a function that reports whether some write of a View has an effect that passes the test.

@@ -47,7 +47,7 @@ func effectsOfWrites(v *history.View) *writeEffects {
 	}
 	for op := range int32(v.N) {
 		if w.hasDelete && !v.Read[op] && !isDelete(v, op, w.removal[op]) {
-			w.keepsByName[op] = w.removal[op] == history.MayRemove
+			w.keepsByName[op] = w.removal[op] == history.MayRemove || w.change[op] == history.MayChangeNothing
 			w.removal[op] = history.Keeps
 		}
 	}
@@ -64,6 +64,8 @@ type numberedView struct {
 	effects func() *writeEffects
 	// mayBeIdle marks the writes that may have no number of their own. It is nil if there are none.
 	mayBeIdle []bool
+	// dependsOnChanges says that one of them does need a number if it changes the state.
+	dependsOnChanges bool
 }
 
 // countsAsIdle reports whether the model or the oracle says that a write needs no number, whatever it changes.
@@ -125,7 +127,7 @@ func (n *numberedView) unmarkEvidentChanges(place []int64, unique bool, mayBeIdl
 	for op := range int32(n.N) {
 		switch {
 		case n.Read[op]:
-		case n.Info[op] || place[op] == order.InNever || n.isExcepted(op):
+		case n.Info[op] || place[op] == order.InNever || n.isExcepted(op) || n.effects().incidental[op]:
 			unplaced[keyAndValue{n.Key[op], stores[op]}] = true
 		default:
 			writes = append(writes, op)
@@ -175,7 +177,7 @@ func differ(a, b history.Value) bool { return a != b && a != history.Absent && b
 func (n *numberedView) denseRanges(writes []int32, place []int64, mayBeIdle []bool) func(from, to int64) bool {
 	var taken []int64
 	for _, op := range writes {
-		if n.design.putsCount && !mayBeIdle[op] {
+		if n.design.putsCount && !n.design.hasBatches && !mayBeIdle[op] {
 			taken = append(taken, place[op]/2)
 		}
 	}
@@ -227,7 +229,9 @@ func (n *numberedView) weaken(c *order.Clock, p *places, allKeys, unique bool, r
 	if numbering.Restarts {
 		numbering.KeepsKey = algo.Map(n.effects().removal, func(r history.Removal) bool { return r == history.Keeps })
 	}
-	r.Numberings = append(r.Numberings, numbering)
+	if n.dependsOnChanges || numbering.Restarts || numbering.IdleWritesAreUnseen { // otherwise hard order is exact
+		r.Numberings = append(r.Numberings, numbering)
+	}
 	place := c.In
 	c.In = slices.Clone(c.In)
 	c.Out = slices.Clone(c.Out)

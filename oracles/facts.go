@@ -45,12 +45,24 @@ func (d *document) findDuplicates(v *history.View, r *order.Rules, s scope) {
 		}
 		if j, twice := first[at]; !twice {
 			first[at] = i
+		} else if d.inOneBatch(v, j, i) {
+			continue
 		} else if !v.Siblings(j, i) { // the parts of one write, such as of a clear of all keys, share its hints
 			values, _ := hintTexts(v, i, names)
 			shared := pairsText(names, values)
 			r.AddFinding(fmt.Sprintf("both writes were acknowledged with %s, which must be unique", shared), j, i)
 		}
 	}
+}
+
+// inOneBatch reports whether two writes with one position may be a batch. They are none if their terms differ.
+func (d *document) inOneBatch(v *history.View, a, b int32) bool {
+	if !d.design.hasBatches {
+		return false
+	}
+	placeOfA, hasA := d.identity(v, a, partNames(d.orderBy.write))
+	placeOfB, hasB := d.identity(v, b, partNames(d.orderBy.write))
+	return placeOfA == placeOfB || !hasA || !hasB
 }
 
 // hintTexts are the values of some hints of an operation that has all of them.

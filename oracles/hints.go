@@ -69,7 +69,7 @@ func (d *document) countsEntries() bool {
 // readHints returns the View for the parts other than the rules, and the names of the hints that were ranked together.
 func (d *document) readHints(v *history.View) (read *history.View, ranked []string) {
 	if d.declared.Fields == nil {
-		return v, nil
+		return d.readPrinted(v)
 	}
 	copied := *v
 	copied.Hints = maps.Clone(v.Hints)

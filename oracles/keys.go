@@ -37,7 +37,11 @@ var documentKeys = yamlkey.List{
 		Doc: "How `order_by` orders a read and a write with equal values: `concurrent` (the default, which " +
 			"leaves them unordered), `write_before_read` or `read_before_write`.",
 	},
-	{Name: "only", Doc: "The operations to which `order_by` applies, such as `[append, put]`."},
+	{
+		Name: "only",
+		Doc: "The operations to which `order_by` applies, such as `[append, put]`. A name that was never recorded " +
+			"gets a warning if it resembles one that was.",
+	},
 	{
 		Name: "unique",
 		Doc: "A field, or a list of fields, that must differ between any two acknowledged writes within the " +
@@ -73,6 +77,10 @@ var documentKeys = yamlkey.List{
 		Doc: "Which number a write gets if it changes nothing: `new`, `same`, `unseen` or `unknown` " +
 			"(see [Store designs](#store-designs)). The default is `new` if the file has `unique`, " +
 			"and otherwise `unknown`.",
+	},
+	{
+		Name: "serial_order",
+		Doc:  "Whether transactions are serialized as `order_by` sorts them: `same` (the default) or `differs`.",
 	},
 	{
 		Name: "deletes",

@@ -34,6 +34,9 @@ type document struct {
 	design design
 	// mayHaveUnseenWrites adds idleUnseen to the designs that are tried if none is stated.
 	mayHaveUnseenWrites bool
+	// servesAnyLog and ordersCommits say that the oracle serves many stores with a log, or with transactions. These
+	// differ in further ways, which strictAssumptions lists.
+	servesAnyLog, ordersCommits bool
 	// inGo says that the oracle was not read from a file, so that nobody knows its parts by their keys.
 	inGo bool
 }
@@ -63,6 +66,7 @@ type document struct {
 //	counts_changes: f       f grows only when a key changes; an operation that may
 //	                        have changed nothing counts as a read
 //	idle_writes: new | same | unseen | unknown   the number that a write gets if it changes nothing
+//	serial_order: same | differs                 whether transactions are serialized as order_by sorts them
 //	deletes: continue | zero | restart | unknown what a delete does to the numbers of its key
 //	positions: own | shared                      whether each write has a number of its own
 //	reads: exact | ordered | at-least            what the number of a read says about the writes that it saw
@@ -82,7 +86,7 @@ func Load(path string, data []byte) (order.Oracle, error) {
 		return order.Oracle{}, err
 	}
 	hints := algo.SortedKeys(d.declared.Fields)
-	o := order.Oracle{Name: d.name, Text: string(data), Hints: hints, ShardHints: d.shardHints, ChecksHints: true}
+	o := order.Oracle{Name: d.name, Text: string(data), Hints: hints, ShardHints: d.shardHints}
 	return d.oracle(o), nil
 }
 

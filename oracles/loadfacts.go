@@ -49,6 +49,12 @@ func (l *loader) design(root *strictyaml.Node) (err error) {
 	if d.design.idleWrites, err = l.setting(root, idleWrites, d.design.idleWrites); err != nil {
 		return err
 	}
+	if n := root.Get("serial_order"); n != nil && d.choices(serialOrder) == nil {
+		return l.At(n, "serial_order requires a hard order_by, and scope: all")
+	}
+	if d.design.serialOrder, err = l.setting(root, serialOrder, ""); err != nil {
+		return err
+	}
 	if d.design.deletes, err = l.setting(root, deletes, d.design.deletes); err != nil {
 		return err
 	}
@@ -62,6 +68,7 @@ func (l *loader) design(root *strictyaml.Node) (err error) {
 		return l.At(n, "positions cannot be own, because %s", d.whyNoGaps())
 	}
 	d.design.positions, err = l.setting(root, positions, "")
+	d.design.hasBatches = d.design.positions == positionsShared && d.unique == nil
 	d.design.positionsAreStated = true
 	return err
 }

@@ -73,7 +73,7 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 	last := p.o.write[len(p.o.write)-1].name
 	if slices.Contains(n.ranked, last) {
 		if own {
-			r.Omit("some hints do not fit in 64 bits, so the gaps of %s are not used", last)
+			r.Omit("some hints are not integers of 64 bits, so the gaps of %s are not used", last)
 		}
 		return
 	}
@@ -199,7 +199,7 @@ func (n *numberedView) needsNoPosition(op int32) bool {
 		effect = history.Effect{Incidental: n.effects().incidental[op], Removal: n.effects().removal[op]}
 	}
 	// A store that numbers the values of each key may have no number for a delete.
-	return effect.Incidental || !n.allKeys && effect.Removal == history.Removes
+	return effect.Incidental || !n.allKeys && isDelete(n.View, op, effect.Removal)
 }
 
 // lastNumbers returns the last hint of each operation that has a place on the clock, and order.InNever for the others.

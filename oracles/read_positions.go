@@ -3,7 +3,6 @@ package oracles
 // This file has the setting reads, which says what the position of a read means.
 
 import (
-	"slices"
 	"sync"
 
 	"pinyon/engine/history"
@@ -21,33 +20,6 @@ const (
 // positionsReads reports whether order_by puts a read after the writes up to its position.
 func (d *document) positionsReads() bool {
 	return d.hasHardOrderBy() && d.orderBy.read != nil && d.orderBy.ties == WriteBeforeRead
-}
-
-// takeOffBounds is for reads whose positions are only lower bounds. It takes them off the clock c, so that no other
-// part of the oracle relies on their positions, and returns the places that they had.
-func (n *numberedView) takeOffBounds(c *order.Clock) []int64 {
-	bounds := slices.Repeat([]int64{order.InNever}, n.N)
-	c.Out = slices.Clone(c.Out) // it may be the same column as In
-	for op, isRead := range n.Read {
-		if isRead {
-			bounds[op] = c.In[op]
-			c.In[op] = order.InNever
-			c.Out[op] = order.OutNever
-		}
-	}
-	return bounds
-}
-
-// putBackBounds puts each of those reads after the writes up to its place, once c has been weakened for the design.
-func (n *numberedView) putBackBounds(c *order.Clock, bounds []int64) {
-	c.In = slices.Clone(c.In) // a Numbering may have this column
-	for op, place := range bounds {
-		// After a restart, a read may report a number from an earlier epoch.
-		isInLaterEpoch := c.Within != nil && c.Within[op] != n.Key[op]
-		if place != order.InNever && !isInLaterEpoch {
-			c.In[op] = place
-		}
-	}
 }
 
 // exactPositions describes the clock c, which is the order of p.
@@ -97,11 +69,11 @@ func (n *numberedView) findUnnumberedWrites(p *places, c *order.Clock) *unnumber
 		log := n.logOf(op)
 		switch {
 		case n.Read[op]:
-		case !n.Info[op] && c.In[op] != order.InNever:
+		case !n.Info[op] && c.Out[op] != order.OutNever:
 			if n.mayBeIdle != nil && n.mayBeIdle[op] && n.countsAsIdle(op) {
 				u.at[logAndPosition{log, c.In[op] / 2}] = true
 			}
-		case !n.allKeys && n.Effect(op).Removal == history.Removes:
+		case !n.allKeys && isDelete(n.View, op, n.Effect(op).Removal):
 			u.deletes[log] = true
 		case !p.about(op) || isNeverNumbered[n.F[op]] || n.countsAsIdle(op) || n.needsNoPosition(op):
 			u.anywhere[log] = true

@@ -40,6 +40,8 @@ type namedWrites struct {
 	// named has, for each read, the write that it saw, or -1. It is nil unless the hint does not grow.
 	named []int32
 	edges [][2]int32
+	// unclear is the name of a read of which the model does not say how much it sees, although that matters, or "".
+	unclear string
 }
 
 // keyWrites are the writes of one key.
@@ -83,6 +85,10 @@ func (f *readsFrom) apply(n *numberedView, byHints *order.Clock, r *order.Rules)
 		if ok && n.Read[read] && !n.Info[read] && !ambiguous[n.Key[read]] && !n.keyMoves(n.Key[read]) {
 			w.follow(read, number, byHints)
 		}
+	}
+	if w.unclear != "" {
+		r.Omit("the model does not say whether %s reads its whole object, so reads_from lets it name a write that "+
+			"was replaced (a custom model can state reads_whole)", phrase.Printable(w.unclear))
 	}
 	if !f.grows {
 		w.addOrderOfNamedWrites()
@@ -164,6 +170,10 @@ func (w *namedWrites) follow(read int32, number int64, byHints *order.Clock) {
 	}
 	found, seesWhole := valueFound(w.View, read)
 	if !seesWhole {
+		matters := next >= 0 || !w.grows && len(named) == 1
+		if matters && w.unclear == "" && saysNothingOfRead(w.Effect(read)) {
+			w.unclear = w.FName[w.F[read]]
+		}
 		return
 	}
 	if len(named) == 1 && !w.grows {
@@ -220,6 +230,11 @@ func valueFound(v *history.View, read int32) (found history.Value, seesWhole boo
 	return effect.Finds, (effect.SeesWhole || effect.Finds != history.Absent) && !rewrites(effect)
 }
 
+// saysNothingOfRead reports whether the effect of a read leaves open how much of the object it sees.
+func saysNothingOfRead(e history.Effect) bool {
+	return !e.SeesWhole && !e.SeesPart && e.Finds == history.Absent && !e.Refused
+}
+
 // rewrites reports whether a read with this effect stores the value that it finds.
 func rewrites(effect history.Effect) bool {
 	return effect.Stores != history.Absent || effect.Change == history.Writes
@@ -227,6 +242,11 @@ func rewrites(effect history.Effect) bool {
 
 // compareValues adds a finding if the read found a value that none of the writes with its number stored.
 func (w *namedWrites) compareValues(read int32, found history.Value, named []int32) {
+	// A write without a hint may belong to the same batch.
+	unhinted := w.keys[w.Key[read]].unhinted
+	if w.design.hasBatches && (unhinted[found] || unhinted[history.Absent]) {
+		return
+	}
 	mayHaveStored := func(write int32) bool { return !differ(w.stores[write], found) }
 	if len(named) > 0 && !slices.ContainsFunc(named, mayHaveStored) {
 		w.addWrongValue(named[0], read, fmt.Sprintf(

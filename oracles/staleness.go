@@ -218,6 +218,8 @@ func appliedStaleness(name string) (order.Oracle, error) {
 		staleness: s,
 		design:    design{reads: readsExact}.withOwnPositions(),
 		inGo:      true,
+
+		servesAnyLog: true,
 	}
 	base := order.Oracle{Name: name, Text: name, Hints: []string{s.write, s.read}}
 	base.Assumptions = assumptionsOf(appliedName)

@@ -69,5 +69,5 @@ func OrderBy(name string, t Tuple) order.Oracle {
 		}
 		return d.order(v, r)
 	}
-	return order.Oracle{Name: name, AllKeys: t.AllKeys, Hints: hints, Order: addOrder}
+	return order.Oracle{Name: name, AllKeys: t.AllKeys, Hints: hints, ChecksHints: true, Order: addOrder}
 }

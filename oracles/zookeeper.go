@@ -15,7 +15,8 @@ and before the next write of its key.`
 		unique:    anyParts([]string{"zxid"}),
 		readsFrom: &readsFrom{read: "mzxid", write: "zxid", grows: true},
 		design: design{
-			idleWrites: idleNew, deletes: deletesContinue, positions: positionsOwn, expiresTogether: true,
+			idleWrites: idleNew, deletes: deletesContinue, positions: positionsOwn,
+			expiresTogether: true, queuesWaiters: true,
 		},
 	})
 }

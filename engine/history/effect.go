@@ -16,12 +16,23 @@ type Effect struct {
 	// SeesWhole says that the result depends on the whole object, as a register's does, so that the operation must have
 	// seen the last write. It need not be set if Finds is.
 	SeesWhole bool
-	// Incidental says that the operation may change the model's state without changing any data, as granting a lease
-	// does. A store that numbers only changes of data need not number it.
+	// SeesPart says that the result depends on only a part of the object, such as one row. If a read has none of Finds,
+	// SeesWhole and SeesPart, an oracle that needs to know reports the rule that it could not apply.
+	SeesPart bool
+	// Incidental says that the operation may change the model's state without changing any data, as renewing a lease
+	// does. So the store need not number it.
 	Incidental bool
+	// MayWait says that the operation may block until another lets it go on, as an acquire does. It counts as
+	// Incidental in a store whose clients wait in a queue, and then get their turn without a write of their own.
+	MayWait bool
 	// Refused says that the operation could have written, but its result shows that it did not, as with a
 	// compare-and-set that returned false. The View sets it; a model need not.
 	Refused bool
+	// MayBeRefused says that the result does not show by itself whether the operation was refused. It then needs no
+	// number wherever its step leaves the state as it is.
+	MayBeRefused bool
+	// OnCells is set for a transaction.
+	OnCells *CellEffect
 	// OnKey is set for every operation of a model that may make one object of several keys.
 	OnKey *KeyEffect
 
@@ -34,6 +45,17 @@ type KeyEffect struct {
 	Key string
 	// SpansKeys says that the operation is about several keys, as a scan is.
 	SpansKeys bool
+
+	_ struct{}
+}
+
+// CellEffect names the cells of a transaction, which are its rows or keys. A name may occur several times.
+type CellEffect struct {
+	// Read has the cells that it read by name.
+	Read []Value
+	// Written has those of which it certainly made a new version. That leaves out deletes, which may find no row, and
+	// updates that commute, such as additions.
+	Written []Value
 
 	_ struct{}
 }

@@ -32,6 +32,8 @@ type View struct {
 	// Effects is the model's answer for View.Effect, or nil. It takes an index in the history, so that every Slice
 	// can share it.
 	Effects func(index int32, pending bool) Effect
+	// HasPlainWrites says that no Effect is Incidental, MayWait or MayBeRefused. It spares an oracle the asking.
+	HasPlainWrites bool
 	// Typed returns pointers to the input and the output of an operation of a history of Go values. out is nil if the
 	// output is not known. Like Effects, it takes an index in the history. It may be nil.
 	Typed func(index int32) (in, out any)

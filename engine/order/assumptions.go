@@ -13,7 +13,8 @@ type Assumption struct {
 	// Setting is what a user gives to state that the assumption holds, such as "deletes=continue".
 	Setting string
 	// Alternatives are the designs of stores for which the assumption is false. If a violation disappears under one of
-	// them, the history passes with a warning. There are none once the user has stated the design.
+	// them, the history passes with a warning, unless that one is OnlyIfStated. There are none once the user has stated
+	// the design.
 	Alternatives []Alternative
 	// Test is for an oracle that cannot describe the other designs, and is optional. It runs before the check, and
 	// returns evidence that the assumption does not hold for the store that produced v, or nil. It must look for a
@@ -41,6 +42,9 @@ type Alternative struct {
 	// Exclusive says that the design also forbids some histories that the assumption allows, by a Numbering. Any key
 	// that breaks that Numbering then shows that the store does not have the design.
 	Exclusive bool
+	// OnlyIfStated says that a check never adopts the design by itself. A violation that the design would explain
+	// stands, with a warning that names the Setting.
+	OnlyIfStated bool
 
 	_ struct{}
 }

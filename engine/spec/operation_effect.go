@@ -89,6 +89,9 @@ func (m *untyped) derivedEffect(c call) (effect history.Effect) {
 	if m.cells.Transactions {
 		return m.transactionEffect(c)
 	}
+	effect.SeesWhole = m.countUse != nil && m.countUse(c).Kind == CountRead
+	hasParts := m.cellSteps != nil || m.memberUse != nil || m.access != nil
+	effect.SeesPart = hasParts && !effect.SeesWhole && effect.Finds == history.Absent
 	return effect
 }
 
@@ -172,9 +175,16 @@ func (m *untyped) certainlyChanges(c call) bool {
 
 // transactionEffect is derivedEffect for a transaction. Its object is the whole database, which it never removes.
 func (m *untyped) transactionEffect(c call) history.Effect {
-	effect := history.Effect{Removal: history.Keeps}
+	cells := &history.CellEffect{}
+	effect := history.Effect{Removal: history.Keeps, SeesPart: true, OnCells: cells}
 	steps, _ := m.cellSteps(nil, c)
 	for _, s := range steps {
+		switch {
+		case s.Kind == CellRead || s.Kind == CellReadList:
+			cells.Read = append(cells.Read, s.Key)
+		case s.Kind == CellAppend || s.Kind == CellWrite && s.Value != history.Null:
+			cells.Written = append(cells.Written, s.Key)
+		}
 		switch {
 		case !s.Kind.Updates() || s.Value == history.Null:
 		case s.Kind == CellAppend || s.Kind == CellAdd && s.Value != history.Int(0):

@@ -34,6 +34,7 @@ func (p *Program) model(initial string) spec.Model[string, call, completion] {
 		Name:     p.Name(),
 		Init:     func() string { return initial },
 		Text:     text,
+		Effect:   p.effect,
 		Describe: func(state string) string { return state },
 	}
 	if p.reads != nil {

@@ -12,25 +12,19 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
-
-	"pinyon/engine/history"
 )
 
 // description is the reply to the call describe.
 type description struct {
 	name    string
 	initial string // the state, as JSON
-	reads   []read // nil if the program does not say
 	keys    string // "separate", "shared", or "" if the program does not say
+
+	// These say what the operations do. Each is nil if the program does not say.
+	reads, readsWhole, deletes, unnumbered, refusable selection
 
 	needsProcess, needsTimes bool
 	takesBatches             bool
-}
-
-// read describes operations that change nothing: those with the name f and, unless out is Absent, with that result.
-type read struct {
-	f   string
-	out history.Value
 }
 
 // answer is the reply to the call step.
@@ -41,7 +35,7 @@ type answer struct {
 }
 
 // maxFields is the number of fields that a description may have. An answer has fewer.
-const maxFields = 6
+const maxFields = 10
 
 // compactObject returns a line, which must be a JSON object, without the spaces between its tokens.
 func compactObject(line []byte) (string, error) {
@@ -152,18 +146,22 @@ func parseDescription(reply []byte) (d description, err error) {
 	if err != nil {
 		return d, err
 	}
-	fields, err := fieldsOf(text, "name", "initial", "reads", "keys", "needs", "batches")
+	fields, err := fieldsOf(text, append([]string{"name", "initial", "keys", "needs", "batches"}, effectFields...)...)
 	if err != nil {
 		return d, err
 	}
-	if err := d.set(fields[0], fields[1], fields[2], fields[3], fields[4], fields[5]); err != nil {
+	err = d.set(fields[0], fields[1], fields[2], fields[3], fields[4])
+	if err == nil {
+		err = d.setEffects(fields[5:])
+	}
+	if err != nil {
 		return d, fmt.Errorf("replied %s, but %w", excerpt(string(reply)), err)
 	}
 	return d, nil
 }
 
 // set fills d from the values of its fields, as JSON.
-func (d *description) set(name, initial, reads, keys, needs, batches string) (err error) {
+func (d *description) set(name, initial, keys, needs, batches string) error {
 	if !decodeField(name, &d.name) || !regexp.MustCompile(`^[\w.-]+$`).MatchString(d.name) {
 		return errors.New(`"name" must be a string of letters, digits, "-", "_" and "."`)
 	}
@@ -184,39 +182,5 @@ func (d *description) set(name, initial, reads, keys, needs, batches string) (er
 	if !decodeField(batches, &d.takesBatches) {
 		return errors.New(`"batches" must be true or false`)
 	}
-	if reads != "" && reads != "null" {
-		d.reads, err = parseReads(reads)
-	}
-	return err
-}
-
-// parseReads reads the field reads of a description.
-func parseReads(text string) ([]read, error) {
-	malformed := errors.New(`"reads" must be a list of names, or of objects such as {"f": "cas", "out": false}`)
-	list, err := history.ParseValue(text)
-	if err != nil || list.Kind() != history.KindArray {
-		return nil, malformed
-	}
-	reads := []read{}
-	elements, _ := list.Elems()
-	for _, element := range elements {
-		name := element
-		out := element.Get("out")
-		if members, _ := element.Members(); len(members) == 2 && out != history.Absent {
-			name = element.Get("f")
-		}
-		f, isString := name.Str()
-		if !isString {
-			return nil, malformed
-		}
-		reads = append(reads, read{f: f, out: out})
-	}
-	return reads, nil
-}
-
-// isRead reports whether an operation changes nothing. out is Absent if its result is not known.
-func (d *description) isRead(f string, out history.Value) bool {
-	return slices.ContainsFunc(d.reads, func(r read) bool {
-		return r.f == f && (r.out == history.Absent || r.out == out)
-	})
+	return nil
 }

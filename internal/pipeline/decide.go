@@ -69,6 +69,9 @@ func (r *Result) define(ctx context.Context, input *Input, o *Options) error {
 	if r.Definitions, err = o.Resolve(&input.Raw.About); err != nil {
 		return err
 	}
+	if r.Definitions.Model, err = modelForLevel(r.Definitions.Model, r.Definitions.Level); err != nil {
+		return err
+	}
 	// AdoptHints renames hints that are spelled differently than the oracles expect, and returns notices.
 	r.Report.Notices = slices.Concat(r.Report.Notices, inferred, input.AdoptHints(r.Definitions.Oracles))
 	r.Report.Notices = append(r.Report.Notices, input.DropRefusals(r.Definitions.Level, o)...)

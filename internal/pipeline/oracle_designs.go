@@ -29,6 +29,12 @@ const (
 	firstCheckMultiple   = 4
 )
 
+// The states for a design that is only named. Most violations try one in vain, and no verdict depends on it.
+const (
+	baseStatesForAdvice  = 10_000
+	statesPerOpForAdvice = 2
+)
+
 // fewTimeouts is the number of pending operations up to which they hardly slow a check down.
 const fewTimeouts = 12
 
@@ -68,7 +74,7 @@ func checkDesigns(
 		return err == nil && plain.Kind == spec.Violation && failsWherever(plain, first)
 	})
 	// With timeouts, a check without hints can be much harder than one under another design.
-	if (s.Unanswered <= fewTimeouts || len(designs) > 1) && needsNoHints() {
+	if (s.Unanswered <= fewTimeouts && len(designs) > 0 || len(designs) > 1) && needsNoHints() {
 		return first, oracles, nil
 	}
 	states := baseStatesForDesign + statesPerOpForDesign*int64(s.View.N) + firstCheckMultiple*firstStates
@@ -107,7 +113,11 @@ func checkDesigns(
 		if err != nil {
 			return nil, nil, err
 		}
-		other, err := recheck(s, stated, states, first)
+		limit := states
+		if d.OnlyIfStated {
+			limit = baseStatesForAdvice + statesPerOpForAdvice*int64(s.View.N)
+		}
+		other, err := recheck(s, stated, limit, first)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -199,8 +209,8 @@ func unlessRefuted(v *spec.Verdict, err error) (*spec.Verdict, error) {
 }
 
 // otherDesigns returns every combination of the departures that can matter to v, with at most one for each assumption.
-// The ones that excuse the least come first. unlikely has the departures that v speaks against, as a user would state
-// them.
+// The ones that excuse the least come first. unlikely has the departures that a check must not adopt: those
+// that v speaks against, as a user would state them, and those that are OnlyIfStated.
 func otherDesigns(v *history.View, oracles []order.Oracle) (designs [][]departure, unlikely []departure) {
 	designs = [][]departure{nil}
 	if v.Read == nil { // the model cannot tell which operations write
@@ -218,6 +228,10 @@ func otherDesigns(v *history.View, oracles []order.Oracle) (designs [][]departur
 						alternative.Guess = ""
 						unlikely = append(unlikely, departure{i, assumption, alternative})
 					}
+					continue
+				}
+				if alternative.OnlyIfStated {
+					unlikely = append(unlikely, departure{i, assumption, alternative})
 					continue
 				}
 				for _, design := range without {
@@ -273,14 +287,18 @@ func undecidedDesign(oracles []order.Oracle, design []departure, where string) s
 	}
 }
 
-// unlikelyDesign returns the warning for violations that d would excuse, if the history did not speak against it.
+// unlikelyDesign returns the warning for violations that d would excuse, if the user stated it.
 func unlikelyDesign(s *spec.Subject, oracles []order.Oracle, d departure, excused []*spec.Part) spec.Warning {
 	name := oracles[d.oracle].Name
+	objection := ". But"
+	if !d.OnlyIfStated {
+		objection = ", but " + d.WhyNot(s.View) + ". So"
+	}
 	return spec.Warning{
 		Brief: "the violation rests on an assumption of oracle " + name,
-		Text: fmt.Sprintf("the hints that fail%s would fit if %s, but %s. So oracle %s assumes: %s "+
+		Text: fmt.Sprintf("the hints fail%s. They would fit if %s%s oracle %s assumes: %s "+
 			"If that is not how the store works, %s",
-			describeFailures(s, excused), d.Text, d.WhyNot(s.View), name, d.assumption.Text,
+			describeFailures(s, excused), d.Text, objection, name, d.assumption.Text,
 			howToState(oracles, []departure{d}, func(d departure) string { return d.Setting })),
 	}
 }

@@ -42,6 +42,8 @@ type Of struct {
 	Unsuited func(h *history.Raw, rejected func(key string) bool) error
 	// Relaxed is a variant of the model to suggest if a history fails the model but passes the variant.
 	Relaxed Relaxation
+	// ForStaleReads names the variant of the model that takes its place at a level where reads may be stale, or is "".
+	ForStaleReads string
 	// OldData names the findings of an analysis that data from before the recording may explain.
 	OldData []string
 	// Updates names the operations of an analysis that add data to the store. A model needs no such list, since

@@ -90,7 +90,7 @@ func (n *numbering) admit(seen *numbers, o *operation, changed bool) bool {
 	}
 	restarts := n.restarts && o.deletes()
 	expires := n.countsChanges && o.pending && o.number == 0 && o.deletes() && !o.isTransaction
-	needsNoGap := expires && seen.expiring || o.deletes() && !n.isStrict
+	needsNoGap := expires && seen.expiring || o.deletes() && !n.isStrict || n.mayHaveWaited(o)
 	seen.expiring = expires
 	switch {
 	case o.pending && o.number == 0:
@@ -139,6 +139,11 @@ func (n *numbering) admitPosition(seen *numbers, o *operation, changed bool) boo
 	return n.mayLackNumbers || !isGet(last) || !isGet(o) || last.actions[0].result == o.actions[0].result
 }
 
+// mayHaveWaited reports whether o may have got its lock through the release of another, and so without a number.
+func (n *numbering) mayHaveWaited(o *operation) bool {
+	return n.countsChanges && !n.isStrict && o.actions[0].f == "acquire"
+}
+
 // canStartAgain reports whether a write that creates a deleted key may begin its numbers anew.
 func (n *numbering) canStartAgain(o *operation) bool {
 	if n.isStrict {
@@ -153,7 +158,7 @@ func (n *numbering) admitNumber(seen *numbers, o *operation, changed bool) bool 
 	isWrite := !o.isRead() || o.stores() && n.isStrict
 	needsNumber := isWrite && !n.keepsNumber(o, changed) && (!o.pending || n.isStrict)
 	// The manual warns that a transaction that writes a value may count as a change, even if it makes none.
-	needsNumber = needsNumber && (n.isStrict || changed || !n.idleKeeps)
+	needsNumber = needsNumber && (n.isStrict || changed || !n.idleKeeps) && !n.mayHaveWaited(o)
 	isRepeated := o.number == seen.last[scope]
 	if o.number < seen.last[scope] || isRepeated && needsNumber && (seen.closed[scope] || o.isRead()) {
 		return false
@@ -166,7 +171,7 @@ func (n *numbering) admitNumber(seen *numbers, o *operation, changed bool) bool 
 	closes := o.isRead() || n.unique && needsNumber
 	if n.isStrict {
 		closes = o.isRead() || n.unique || !needsNumber
-	} else if o.isRead() && o.stores() {
+	} else if o.isRead() && (o.stores() || n.batches && o.actions[0].f != "get") {
 		closes = false
 	}
 	seen.closed[scope] = closes || isRepeated && seen.closed[scope]

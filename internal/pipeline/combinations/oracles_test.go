@@ -4,6 +4,7 @@ package combinations
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -27,6 +28,7 @@ type scheme struct {
 	ownPositions  bool // a pending write needs a free number
 	countsChanges bool // an operation that neither stores nor removes a key keeps the number
 	idleKeeps     bool // so does any write that changes nothing
+	batches       bool // a refused write may stand among the writes that have its number
 	restarts      bool // the numbers of a key start again after a delete
 }
 
@@ -88,6 +90,8 @@ func (d *draw) scheme() scheme {
 	s.idleKeeps = d[design] == "idle-writes=same"
 	s.restarts = d[design] == "deletes=restart"
 	s.ownPositions = s.ownPositions && d[design] != "positions=shared"
+	s.batches = slices.Contains(d.designSettings(), "positions=shared")
+	s.unique = s.unique && !s.batches
 	return s
 }
 
@@ -142,6 +146,9 @@ func (d *draw) oracleYAML() string {
 	}
 	if d[oracleForm] == "YAML rules" {
 		return text + "hard:\n  - '" + s.rule + "'\n"
+	}
+	if d.scheme().batches { // the setting overrides what a built-in oracle assumes, but not what a file says
+		s.yaml = strings.Replace(s.yaml, "unique: "+s.writeHint+"\n", "", 1)
 	}
 	text += s.yaml + "ties: write_before_read\n"
 	if d.meets(storeOracle) {

@@ -22,7 +22,17 @@ var gapRules = []mutation{
 		"consistency/internal/question/gaps.go", `		room--
 `, ``),
 	walked("TestCheckEqualsTryingEveryOrder", "Only a known delete is exempt from the positions of its key.",
-		"oracles/positions.go", `effect.Removal == history.Removes`, `effect.Removal != history.Keeps`),
+		"oracles/positions.go", `isDelete(n.View, op, effect.Removal)`, `effect.Removal != history.Keeps`),
+	by("internal/pipeline", "TestSharedPositionsAllowABatch", "Writes of different terms are no batch.",
+		"oracles/facts.go", `placeOfA == placeOfB ||`, `placeOfA+placeOfB != "" ||`),
+	by("internal/pipeline", "TestSharedPositionsAllowABatch", "A check never assumes batches by itself.",
+		"internal/pipeline/oracle_designs.go", `if alternative.OnlyIfStated {`, `if false {`),
+	by("internal/pipeline", "TestAYAMLModelStatesEffects", "A write that may be refused needs a number if it changes.",
+		"oracles/unnumbered.go", `n.dependsOnChanges = true`, `_ = op`),
+	by("internal/pipeline", "TestSerialOrderMayDifferFromCommitOrder", "A snapshot precedes the next version.",
+		"oracles/serial_order.go", `append(v.writers, v.readers...)`, `v.writers`),
+	by("internal/pipeline", "TestEtcdRangesAtPastRevisions", "A range returns what its revision held.",
+		"models/etcd_past.go", `s.corrections = p.correctionsAfter(s)`, `_ = s`),
 	by("oracles", "TestABatchShowsThatPositionsAreShared", "Two writes with one position turn the gaps off.",
 		"engine/order/log.go", `l.OwnPositions = false`, `_ = op`),
 

@@ -14,8 +14,9 @@ type effect struct {
 	// pinned: the case applies only in the state pin.
 	pinned bool
 	pin    history.Value
-	// assigns is that of the fileCase.
+	// assigns and stated are those of the fileCase.
 	assigns bool
+	stated  string
 }
 
 // changes reports whether the state may be another afterwards.
@@ -54,6 +55,7 @@ func (in *fileIn) effects(out *fileOut) (list []effect, total bool) {
 		total = total && free
 		if e, ok := settle(own, c.next, in); fits && ok {
 			e.assigns = c.assigns
+			e.stated = c.stated
 			list = append(list, e)
 		}
 		if last {

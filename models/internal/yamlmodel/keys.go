@@ -34,9 +34,15 @@ var operationKeys = yamlkey.List{
 		Default: "There is no result. Pinyon accepts null, true, \"ok\", or a copy of the input.",
 	},
 	{
+		Name: "effect",
+		Doc: "[What the case does](#what-an-operation-does), for oracles: `reads_whole` or `reads_part` if it has " +
+			"no `next`, and otherwise `deletes` or `unnumbered`.",
+		Default: "What the expressions show.",
+	},
+	{
 		Name: "else",
-		Doc: "What happens if the condition is false. It may contain `when`, `next`, `output` and another " +
-			"`else`.",
+		Doc: "What happens if the condition is false. It may contain `when`, `next`, `output`, `effect` and " +
+			"another `else`.",
 		Default: "The operation is impossible.",
 	},
 	{
@@ -48,4 +54,4 @@ var operationKeys = yamlkey.List{
 }
 
 // elseKeys are the keys of an operation that may also stand under else.
-var elseKeys = []string{"when", "next", "output", "else"}
+var elseKeys = []string{"when", "next", "output", "effect", "else"}

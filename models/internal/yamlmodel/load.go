@@ -51,7 +51,9 @@ func Load(path string, data []byte) (f File, err error) {
 	f.NewModel = func(initial history.Value) (decode.Eraser, error) {
 		m := l.model(f.Name, cmp.Or(initial, l.initial))
 		return func(o *decode.ViewOps, _ bool) (*spec.Subject, error) {
-			return spec.EraseOperations(o.About, o.View, (*decode.TypedViewOps[fileIn, fileOut])(o), m)
+			s, err := spec.EraseOperations(o.About, o.View, (*decode.TypedViewOps[fileIn, fileOut])(o), m)
+			o.View.HasPlainWrites = !slices.ContainsFunc(l.ops, (*fileOp).mayNeedNoNumber)
+			return s, err
 		}, nil
 	}
 	return f, nil
@@ -322,6 +324,9 @@ func (l *modelLoader) cases(n *strictyaml.Node, c *exprCompiler, o *fileOp) (err
 		}
 	}
 	c.next = nil
+	if k.stated, err = l.statedEffect(n.Get("effect"), k.assigns); err != nil {
+		return err
+	}
 	o.cases = append(o.cases, k)
 	switch {
 	case otherwise == nil:

@@ -39,6 +39,8 @@ type fileCase struct {
 	output fileOutput
 	// assigns says that the file gives the case a next, even if that leaves the state as it is.
 	assigns bool
+	// stated is the value of the key effect, or "".
+	stated string
 }
 
 // fileOutput is what a case answers: a value, anything, or (neither) nothing.

@@ -1,0 +1,144 @@
+package oracles
+
+// This file lets a built-in oracle read positions as stores print them, such as 0/304AE70 or a time. Unlike a file, it
+// declares no notation, so it takes the well-known one in which all positions of the history are written.
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/internal/algo"
+	"pinyon/internal/notation"
+)
+
+// readPrinted is readHints for an oracle without declarations. In any notation, a plain 0 comes before all positions,
+// since clients record it for a key that never existed.
+func (d *document) readPrinted(v *history.View) (read *history.View, ranked []string) {
+	if d.orderBy == nil || len(d.orderBy.write) > 1 {
+		return v, nil
+	}
+	names := slices.DeleteFunc(d.sortedHints(), func(name string) bool { return v.Hints[name] == nil })
+	if !slices.ContainsFunc(names, func(name string) bool { return firstPrinted(v.Hints[name]) >= 0 }) {
+		return v, nil
+	}
+	var texts []string // of one hint after the other; "" if it is missing
+	for _, name := range names {
+		for op := range int32(v.N) {
+			text, _ := v.Hints[name].Text(op)
+			texts = append(texts, text)
+		}
+	}
+	written := commonNotation(texts)
+	if written == nil {
+		return v, nil
+	}
+	numbers, areRanks := numbersOf(texts, written)
+	if areRanks && d.countsEntries() {
+		return v, nil
+	}
+	copied := *v
+	copied.Hints = maps.Clone(v.Hints)
+	for k, name := range names {
+		first := k * v.N
+		copied.Hints[name] = v.Hints[name].WithInts(func(op int32) (int64, bool) {
+			return numbers[first+int(op)], texts[first+int(op)] != ""
+		})
+	}
+	if areRanks {
+		ranked = names
+	}
+	return &copied, ranked
+}
+
+// firstPrinted returns the first operation whose hint in c is neither an integer of 64 bits nor an array, or -1.
+func firstPrinted(c *history.Column) int32 {
+	for op := range int32(c.Len()) {
+		if _, isInt := c.Int(op); isInt || !c.Has(op) {
+			continue
+		}
+		if _, isList := c.List(op); !isList {
+			return op
+		}
+	}
+	return -1
+}
+
+func isNoPosition(text string) bool { return text == "" || text == "0" }
+
+// commonNotation returns the notation of all positions among texts, or nil if there is none or it is in doubt.
+func commonNotation(texts []string) *notation.Notation {
+	texts = slices.DeleteFunc(slices.Clone(texts), isNoPosition)
+	hex := notation.Parse("hex")
+	isMarkedHex := func(text string) bool {
+		_, ok := hex.Key(text)
+		return ok && strings.HasPrefix(text, "0x")
+	}
+	if algo.All(texts, isMarkedHex) {
+		return hex
+	}
+	written := notation.Guess(texts...)
+	// A hybrid clock may print a counter after the point, so that 1.10 follows 1.9. Padding removes the doubt.
+	digitsAfterPoint := func(text string) int {
+		_, fraction, _ := strings.Cut(text, ".")
+		return len(fraction)
+	}
+	isPadded := func(text string) bool { return digitsAfterPoint(text) == digitsAfterPoint(texts[0]) }
+	if written != nil && written.String() == "decimal" && !algo.All(texts, isPadded) {
+		return nil
+	}
+	return written
+}
+
+// numbersOf returns an integer for each text, which is 0 if it is no position. Unless the notation counts entries and
+// all values fit in 64 bits, the others are only ranks.
+func numbersOf(texts []string, written *notation.Notation) (numbers []int64, areRanks bool) {
+	numbers = make([]int64, len(texts))
+	keys := make([]string, len(texts))
+	for i, text := range texts {
+		if isNoPosition(text) {
+			continue
+		}
+		if key, _ := written.Key(text); !notation.IsZero(key) {
+			keys[i] = key
+		}
+		if !areRanks {
+			var fits bool
+			numbers[i], fits = written.Int64(text)
+			areRanks = !fits || !strings.HasPrefix(text, "0x")
+		}
+	}
+	if areRanks {
+		numbers = algo.Map(notation.Ranks(keys), func(rank int64) int64 { return rank + 1 })
+	}
+	return numbers, areRanks
+}
+
+// noteUnreadHints adds the first value of each hint to r that an oracle without declarations cannot use. read is what
+// readHints made of recorded.
+func (d *document) noteUnreadHints(recorded, read *history.View, r *order.Rules) {
+	if d.declared.Fields != nil {
+		return
+	}
+	for _, name := range d.sortedHints() {
+		column := recorded.Hints[name]
+		usable := read.Hints[name]
+		for op := range int32(column.Len()) {
+			if _, isInt := usable.Int(op); isInt {
+				continue
+			}
+			_, isList := usable.List(op)
+			if _, isUnusable := column.Unusable(op); isList || !isUnusable && !column.Has(op) {
+				continue
+			}
+			r.Unreadable = append(r.Unreadable, order.UnreadableHint{
+				Op: op, Index: recorded.Ops[op], Name: name, Value: recordedText(column, op),
+				Problem: "is not an integer of 64 bits",
+				Advice:  "Record all positions in one well-known notation, or declare theirs in an oracle file",
+			})
+			break
+		}
+	}
+}

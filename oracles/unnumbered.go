@@ -1,0 +1,142 @@
+package oracles
+
+// This file is about the operations that have no position of their own, whatever the store's design says of idle
+// writes. The model knows most of them, such as the renewal of a lease, or a write that may have been refused.
+
+import (
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+)
+
+// withIncidentalWaits returns the View in which an operation that may wait needs no number.
+func withIncidentalWaits(v *history.View) *history.View {
+	if v.Effects == nil || v.HasPlainWrites {
+		return v
+	}
+	seen := *v
+	seen.Effects = func(index int32, pending bool) history.Effect {
+		effect := v.Effects(index, pending)
+		effect.Incidental = effect.Incidental || effect.MayWait
+		return effect
+	}
+	return &seen
+}
+
+// markUnnumberedWrites adds the writes to n.mayBeIdle of which the model says that they may need no number. It also
+// sets n.dependsOnChanges. c is the clock of order_by, or nil.
+func (n *numberedView) markUnnumberedWrites(c *order.Clock) {
+	if n.Read == nil || n.HasPlainWrites {
+		n.dependsOnChanges = n.mayBeIdle != nil
+		return
+	}
+	var incidental, refusable []int32
+	for op := range int32(n.N) {
+		var effect history.Effect
+		switch {
+		case n.Read[op]:
+			continue
+		case n.design.hasIdleWrites(): // findIdleWrites has asked the model, and has allowed for refusals
+			effect.Incidental = n.effects().incidental[op]
+		default:
+			effect = n.Effect(op)
+		}
+		switch {
+		case effect.Incidental:
+			incidental = append(incidental, op)
+		case effect.MayBeRefused && !n.Info[op]: // a pending write that was refused can be left out
+			refusable = append(refusable, op)
+		case n.mayBeIdle != nil && n.mayBeIdle[op]:
+			n.dependsOnChanges = true
+		}
+	}
+	if refusable != nil && (c == nil || n.mayRepeatNumbers(refusable, c.In)) {
+		n.dependsOnChanges = true
+		incidental = append(incidental, refusable...)
+	}
+	if incidental != nil && n.mayBeIdle == nil {
+		n.mayBeIdle = make([]bool, n.N)
+	}
+	for _, op := range incidental {
+		n.mayBeIdle[op] = true
+	}
+}
+
+// fewPendingWrites is the number up to which a search can afford not to know which positions are free.
+const fewPendingWrites = 12
+
+// mayRepeatNumbers reports whether some of the writes, which may have been refused, may have repeated a number. To
+// allow for that slows a check down, and is needless if a store numbers its refusals, or had none. Any other store
+// shows it as soon as a refusal follows a completed write or read. If it follows a pending write, nothing shows, so
+// that is allowed for wherever it is affordable.
+func (n *numberedView) mayRepeatNumbers(writes []int32, place []int64) bool {
+	writeAt := make(map[logAndPosition]int32, len(writes))
+	for _, op := range writes {
+		if place[op] != order.InNever {
+			writeAt[logAndPosition{n.logOf(op), place[op] / 2}] = op
+		}
+	}
+	pending := 0
+	for op := range int32(n.N) {
+		if n.Info[op] && !n.Read[op] {
+			pending++
+		}
+		write, isShared := writeAt[logAndPosition{n.logOf(op), place[op] / 2}]
+		if isShared && write != op && (!n.Read[op] || n.Ret[op] <= n.Call[write] || n.NoRealTime()) {
+			return true
+		}
+	}
+	return pending > 0 && pending <= fewPendingWrites
+}
+
+// bound has the numbers on a clock of an operation whose hints do not give its exact place.
+type bound struct {
+	op      int32
+	in, out int64
+}
+
+// takeOutBounds removes such operations from c, the clock of p, so that no other rule takes their places for exact.
+func (n *numberedView) takeOutBounds(c *order.Clock, p *places) (bounds []bound) {
+	if n.Read == nil || !n.design.hasBatches && !n.design.renewalsLag && n.design.reads != readsAtLeast {
+		return nil
+	}
+	for op := range int32(n.N) {
+		switch place := c.In[op]; {
+		case place == order.InNever:
+		case n.design.hasBatches && p.o.ties == WriteBeforeRead && n.Read[op] && triedToWrite(n.View, op):
+			// A refused write may stand anywhere among the writes of its batch.
+			bounds = append(bounds, bound{op: op, in: place - 1, out: place})
+			if n.design.reads == readsAtLeast {
+				bounds[len(bounds)-1].out = order.OutNever
+			}
+		case n.design.reads == readsAtLeast && n.Read[op],
+			n.design.renewalsLag && n.CanonicalName(op) == "renew" && n.Effect(op).Incidental:
+			bounds = append(bounds, bound{op: op, in: place, out: order.OutNever})
+		}
+	}
+	if bounds != nil {
+		c.Out = slices.Clone(c.Out) // it may be the same column as In
+	}
+	for _, b := range bounds {
+		c.In[b.op] = order.InNever
+		c.Out[b.op] = order.OutNever
+	}
+	return bounds
+}
+
+// restoreBounds puts the operations back on the clock, once that has been weakened for the design.
+func (n *numberedView) restoreBounds(c *order.Clock, bounds []bound) {
+	if bounds != nil { // other rules may share the columns
+		c.In = slices.Clone(c.In)
+		c.Out = slices.Clone(c.Out)
+	}
+	for _, b := range bounds {
+		// After a restart, a read may report a number from an earlier epoch.
+		if c.Within != nil && c.Within[b.op] != n.Key[b.op] {
+			continue
+		}
+		c.In[b.op] = b.in
+		c.Out[b.op] = b.out
+	}
+}
