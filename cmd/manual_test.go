@@ -14,8 +14,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"pinyon/cmd/internal/cli"
-	"pinyon/engine/order"
-	"pinyon/internal/phrase"
 	"pinyon/internal/testkit/manual"
 	"pinyon/oracles"
 )
@@ -34,7 +32,7 @@ func TestManualHasModels(t *testing.T) {
 }
 
 func TestManualHasOracles(t *testing.T) {
-	table := manual.Header("oracle", "what it does", "hints", "what it assumes (what is in bold has a [setting](#store-designs))")
+	table := manual.Header("oracle", "what it does", "hints")
 	for _, info := range oracles.Infos() {
 		oracle, err := oracles.Lookup(info.Name)
 		if err != nil {
@@ -43,13 +41,7 @@ func TestManualHasOracles(t *testing.T) {
 		if len(oracle.Assumptions) == 0 {
 			t.Errorf("%s states no assumptions", info.Name)
 		}
-		assumes := phrase.Join(oracle.Assumptions, " ", func(a order.Assumption) string {
-			if len(a.Alternatives) > 0 {
-				return "**" + a.Text + "**"
-			}
-			return a.Text
-		})
-		table += manual.Row(manual.Code(info.Name), firstSentence(info.Doc), manual.Code(info.Hints...), assumes)
+		table += manual.Row(manual.Code(info.Name), firstSentence(info.Doc), manual.Code(info.Hints...))
 	}
 	manual.Generated(t, "oracles", table)
 }

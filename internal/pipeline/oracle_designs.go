@@ -33,6 +33,8 @@ const (
 const (
 	baseStatesForAdvice  = 10_000
 	statesPerOpForAdvice = 2
+	// With many timeouts, it is tried only if the first check failed this soon, as a store of that design would.
+	maxFirstStatesForAdvice = 2000
 )
 
 // fewTimeouts is the number of pending operations up to which they hardly slow a check down.
@@ -46,6 +48,14 @@ type departure struct {
 	oracle     int // its index among the oracles of the check
 	assumption order.Assumption
 	order.Alternative
+}
+
+// limitStates returns how many of the given states a check of v under d alone may take.
+func (d departure) limitStates(states int64, v *history.View) int64 {
+	if d.OnlyIfStated {
+		return min(states, baseStatesForAdvice+statesPerOpForAdvice*int64(v.N))
+	}
+	return states
 }
 
 // checkDesigns is checkLevel, which tries the other designs of stores after a violation. It also returns the oracles
@@ -105,19 +115,16 @@ func checkDesigns(
 	if err != nil {
 		return nil, nil, err
 	}
+	isAdviceCostly := s.Unanswered > fewTimeouts && firstStates > maxFirstStatesForAdvice
 	for _, d := range unlikely {
-		if verdict.Kind != spec.Violation {
-			break
+		if verdict.Kind != spec.Violation || d.OnlyIfStated && isAdviceCostly {
+			continue
 		}
 		stated, err := withDepartures(opts.Oracles, []departure{d})
 		if err != nil {
 			return nil, nil, err
 		}
-		limit := states
-		if d.OnlyIfStated {
-			limit = baseStatesForAdvice + statesPerOpForAdvice*int64(s.View.N)
-		}
-		other, err := recheck(s, stated, limit, first)
+		other, err := recheck(s, stated, d.limitStates(states, s.View), first)
 		if err != nil {
 			return nil, nil, err
 		}

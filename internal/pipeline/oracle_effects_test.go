@@ -199,3 +199,10 @@ func TestAGoOracleTakesAnOptionalList(t *testing.T) {
 	o := pinyon.Options{Model: "kv", Definitions: pinyon.Definitions{Oracles: []order.Oracle{oracle}}}
 	wantVerdict(t, o, "violation", `0 put a 1 - "at":[2,0]; &1 get a - 1 "at":[1,0]`)
 }
+
+func TestAViolationNamesTheSettingForLowerBounds(t *testing.T) {
+	const rows = `0 put a 1 - "index":1; 0 put a 2 - "index":2; &1 get a - 2 "applied":1`
+	wantVerdict(t, modelAndOracle("kv", "applied-index"), "violation: applied-index:reads=at-least", rows)
+	wantVerdict(t, modelAndOracle("kv", "applied-index:reads=exact"), "violation", rows)
+	wantVerdict(t, modelAndOracle("kv", "applied-index:reads=at-least"), "consistent", rows)
+}
