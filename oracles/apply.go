@@ -124,7 +124,7 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 	default: // nothing tells which write came before another
 		n.findIdleWrites(slices.Repeat([]int64{order.InNever}, n.N), false)
 	}
-	n.markUnnumberedWrites(c)
+	n.markUnnumberedWrites(c, r)
 	if d.orderBy == nil {
 		return nil
 	}

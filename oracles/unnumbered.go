@@ -26,7 +26,7 @@ func withIncidentalWaits(v *history.View) *history.View {
 
 // markUnnumberedWrites adds the writes to n.mayBeIdle of which the model says that they may need no number. It also
 // sets n.dependsOnChanges. c is the clock of order_by, or nil.
-func (n *numberedView) markUnnumberedWrites(c *order.Clock) {
+func (n *numberedView) markUnnumberedWrites(c *order.Clock, r *order.Rules) {
 	if n.Read == nil || n.HasPlainWrites {
 		n.dependsOnChanges = n.mayBeIdle != nil
 		return
@@ -54,6 +54,9 @@ func (n *numberedView) markUnnumberedWrites(c *order.Clock) {
 	if refusable != nil && (c == nil || n.mayRepeatNumbers(refusable, c.In)) {
 		n.dependsOnChanges = true
 		incidental = append(incidental, refusable...)
+	} else if refusable != nil && n.design.idleWrites != "" && n.hasPendingWrite() { // an open design is tried anyway
+		r.Notice("refused writes were taken to have numbers of their own, since none is seen to repeat one; "+
+			"if they may, state %s=%s", idleWrites, idleSame)
 	}
 	if incidental != nil && n.mayBeIdle == nil {
 		n.mayBeIdle = make([]bool, n.N)

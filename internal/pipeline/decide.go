@@ -69,7 +69,7 @@ func (r *Result) define(ctx context.Context, input *Input, o *Options) error {
 	if r.Definitions, err = o.Resolve(&input.Raw.About); err != nil {
 		return err
 	}
-	if r.Definitions.Model, err = modelForLevel(r.Definitions.Model, r.Definitions.Level); err != nil {
+	if r.Definitions.Model, err = modelForLevel(r.Definitions); err != nil {
 		return err
 	}
 	// AdoptHints renames hints that are spelled differently than the oracles expect, and returns notices.

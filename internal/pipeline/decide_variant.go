@@ -9,16 +9,20 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/pipeline/definitions"
 	"pinyon/models"
 )
 
 // modelForLevel returns the model, or its variant for stale reads if the level needs that. Such a variant learns its
-// state from reads, which not every level supports.
-func modelForLevel(model models.Entry, level consistency.Level) (models.Entry, error) {
-	if model.Traits.ForStaleReads == "" || level.NeedsKnownState() || !ordersReadsDifferently(level) {
-		return model, nil
+// state from reads, so a level that needs a known state supports it only if hints place the reads.
+func modelForLevel(d definitions.Set) (models.Entry, error) {
+	variant := d.Model.Traits.ForStaleReads
+	switch {
+	case variant == "":
+	case d.Level.NeedsKnownState() && len(d.Oracles) > 0, !d.Level.NeedsKnownState() && ordersReadsDifferently(d.Level):
+		return models.Lookup(variant)
 	}
-	return models.Lookup(model.Traits.ForStaleReads)
+	return d.Model, nil
 }
 
 // ordersReadsDifferently reports whether the order of a level depends on which operations are reads. Such a level

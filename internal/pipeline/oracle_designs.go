@@ -33,9 +33,16 @@ const (
 const (
 	baseStatesForAdvice  = 10_000
 	statesPerOpForAdvice = 2
-	// With many timeouts, it is tried only if the first check failed this soon, as a store of that design would.
-	maxFirstStatesForAdvice = 2000
 )
+
+// isAdviceCostly reports whether even such a brief check may take several times as long as the one that found the
+// violation. Hints that contradict each other are always worth it, since that is how a batch shows.
+func isAdviceCostly(s *spec.Subject, violation *spec.Verdict) bool {
+	const longHistory = 5000
+	isContradiction := func(p *spec.Part) bool { return p.Proof != nil && p.Proof.Kind == spec.ProofHints }
+	return s.Unanswered > fewTimeouts && s.View.N > longHistory &&
+		!slices.ContainsFunc(violatedParts(violation), isContradiction)
+}
 
 // fewTimeouts is the number of pending operations up to which they hardly slow a check down.
 const fewTimeouts = 12
@@ -115,9 +122,8 @@ func checkDesigns(
 	if err != nil {
 		return nil, nil, err
 	}
-	isAdviceCostly := s.Unanswered > fewTimeouts && firstStates > maxFirstStatesForAdvice
 	for _, d := range unlikely {
-		if verdict.Kind != spec.Violation || d.OnlyIfStated && isAdviceCostly {
+		if verdict.Kind != spec.Violation || d.OnlyIfStated && isAdviceCostly(s, verdict) {
 			continue
 		}
 		stated, err := withDepartures(opts.Oracles, []departure{d})
@@ -125,8 +131,8 @@ func checkDesigns(
 			return nil, nil, err
 		}
 		other, err := recheck(s, stated, d.limitStates(states, s.View), first)
-		if err != nil {
-			return nil, nil, err
+		if err != nil { // as when the level needs exact positions; mere advice must not cost the verdict
+			continue
 		}
 		if excused := excusedParts(verdict, other); other.Kind != spec.Unknown && len(excused) > 0 {
 			verdict.Warnings = append(verdict.Warnings, unlikelyDesign(s, opts.Oracles, d, excused))
