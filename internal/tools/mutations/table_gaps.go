@@ -28,7 +28,8 @@ var gapRules = []mutation{
 	by("internal/pipeline", "TestSharedPositionsAllowABatch", "A check never assumes batches by itself.",
 		"internal/pipeline/oracle_designs.go", `if alternative.OnlyIfStated {`, `if false {`),
 	by("internal/pipeline", "TestAYAMLModelStatesEffects", "A write that may be refused needs a number if it changes.",
-		"oracles/unnumbered.go", `n.dependsOnChanges = true`, `_ = op`),
+		"oracles/unnumbered.go", `n.dependsOnChanges = true
+		incidental =`, `incidental =`),
 	by("internal/pipeline", "TestSerialOrderMayDifferFromCommitOrder", "A snapshot precedes the next version.",
 		"oracles/serial_order.go", `append(v.writers, v.readers...)`, `v.writers`),
 	by("internal/pipeline", "TestEtcdRangesAtPastRevisions", "A range returns what its revision held.",
