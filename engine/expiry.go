@@ -184,13 +184,16 @@ func (f *fixing) repair(assumptions []assumption, pass plan.Outcome) plan.Outcom
 	if len(late) == 0 {
 		return pass
 	}
-	guessed := f.run(f.guessFrom(pass.Witness))
-	if guessed.Kind != spec.Violation {
-		guessed.Witness = f.exchangeLateWrites(guessed.Witness) // the caller tests the order
-		return guessed
-	}
+	guess := f.guessFrom(pass.Witness)
+	guessed := f.run(guess)
 	chosen := late[0]
-	if at := slices.IndexFunc(late, func(x int32) bool { return slices.Contains(guessed.Proof.Ops, x) }); at >= 0 {
+	if guessed.Kind != spec.Violation {
+		guessed.Witness = f.exchangeLateWrites(guessed.Witness)
+		isStillLate := func(x int32) bool { return guess[x] == unfixed }
+		if !slices.ContainsFunc(lateWrites(f.expiry(), guessed.Witness), isStillLate) {
+			return guessed
+		}
+	} else if at := slices.IndexFunc(late, func(x int32) bool { return slices.Contains(guessed.Proof.Ops, x) }); at >= 0 {
 		chosen = late[at]
 	}
 	var suspects []int32

@@ -170,10 +170,17 @@ func (f *File) belongs(s *spec.Subject) Result {
 	case f.Rules.ClockError != rules.ClockError || !maps.Equal(f.Rules.ByNode, rules.ByNode):
 		return refuse("the clock error differs from the proof's")
 	case f.Rules.PendingExpires != rules.PendingExpires:
-		return refuse("--pending-expires is %v, but the proof says %v",
-			time.Duration(rules.PendingExpires), time.Duration(f.Rules.PendingExpires))
+		return refuse("--pending-expires gives %s, but the proof says %s",
+			limitText(rules.PendingExpires), limitText(f.Rules.PendingExpires))
 	}
 	return Result{}
+}
+
+func limitText(ns int64) string {
+	if ns <= 0 {
+		return "no limit"
+	}
+	return time.Duration(ns).String()
 }
 
 // checker is one run of Check.

@@ -169,6 +169,9 @@ func (c *connection) exchange(ctx context.Context, request []byte, calls int) ([
 		return nil, fmt.Errorf("wrote %s, but no complete line within %v; end each reply with a newline, and flush "+
 			"standard output after it. If it is only slow, set %s=1m",
 			excerpt(string(reply)), timeout, TimeoutVariable)
+	case c.timedOut.Load() && calls > 1:
+		return nil, fmt.Errorf("did not reply within %v to a batch of %d steps. If it is only slow, set %s=1m",
+			timeout, calls, TimeoutVariable)
 	case c.timedOut.Load():
 		return nil, fmt.Errorf("did not reply within %v. It hangs, or does not flush standard output after each "+
 			"reply. If it is only slow, set %s=1m", timeout, TimeoutVariable)

@@ -27,6 +27,10 @@ func compareUnderLimit(t *testing.T, lines []string, count map[string]int) {
 	got := followAll(t, s, lines)
 	want := offline(t, lines, s.userOptions)
 	if got.Kind == spec.Unknown && s.remarks.gapsAreUnusable { // as TestLackOfRoomInOneWindow requires
+		count["gaps unusable"]++
+		if count["gaps unusable"] > 1+(count["consistent"]+count["violation"])/25 {
+			t.Errorf("too many are unknown: %v", count)
+		}
 		return
 	}
 	if got.Report.Err != nil || got.Kind != want {
