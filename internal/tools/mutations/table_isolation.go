@@ -38,7 +38,7 @@ var _ = add([]mutation{
 	isolated("Either of two overlapping writers may come first.", "engine/solver/txn/repair.go",
 		`s.addBefore(c, w.Txn, s.events.start[other])`, ``, "TestLongHistories"),
 	isolated("Hints order commits, not snapshots.", "engine/solver/txn/events.go",
-		`heads = v.Positions()`, ``, "TestHints"),
+		`heads[x] = x`, ``, "TestHints"),
 	isolated("Below prefix a read may miss a committed append.", "engine/solver/txn/events.go",
 		`e.h.Strength >= Prefix`, `true`, "TestAgainstReference"),
 	isolated("Only a write after the source follows the read.", "engine/solver/txn/infer.go",

@@ -74,7 +74,7 @@ var _ = add([]mutation{
 	by("consistency", "TestOrdersEqualTwin", "Regular keeps a read before a later write.", "consistency/internal/levels/guarantees.go",
 		`order.Span{From: reads(v), To: writes(v), Within: v.Key, PerKey: true}`, ``),
 	by("consistency", "TestOrdersEqualTwin", "A guarantee under one order keeps its own class of session edges.", "consistency/internal/levels/guarantees.go",
-		`		if v.Read[i] != toRead {`, `		if false {`),
+		`v.Read[x] == toRead`, `true`),
 	by("cmd", "TestUntimedFiles", "A file without times stays one under its model.", "engine/history/view.go",
 		`Untimed: about.Untimed, `, ``),
 	by("consistency", "TestHierarchy", "The ladder concludes only what random histories bear out.", "consistency/internal/levels/implications.go",
