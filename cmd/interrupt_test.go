@@ -31,7 +31,7 @@ func TestInterruptReportsWhatIsKnown(t *testing.T) {
 	if code := execute([]string{"check", "--engine", "search", "-"}, in, &stdout, &stderr); code != cli.ExitUnknown {
 		t.Errorf("exit status %d, want %d: %s", code, cli.ExitUnknown, stderr.String())
 	}
-	if last := lastLine(stdout.String()); !regexp.MustCompile(`^-: unknown: cancelled after [\d,]+ states? \(41 operations\)$`).MatchString(last) {
+	if last := lastLine(stdout.String()); !regexp.MustCompile(`^-: unknown: cancelled( after [\d,]+ states?)? \(41 operations\)$`).MatchString(last) {
 		t.Errorf("last line %q", last)
 	}
 }
