@@ -325,3 +325,20 @@ func TestAConstantColumnIsAskedAboutOnlyIfItIsAnOption(t *testing.T) {
 		}
 	}
 }
+
+func TestAColumnIsNotTheKeyJustBecauseItIsCalledOne(t *testing.T) {
+	const retried = "start,end,client,op,NAMES,value,status\n1,,a,put,r1,k,x,timeout\n3,4,a,put,r1,k,x,ok\n" +
+		"5,6,b,put,r2,j,y,ok\n7,8,b,get,r3,k,x,ok\n9,10,b,get,r4,j,y,ok\n"
+	for _, id := range []string{"idempotency_key", "dedup_key", "request_key", "once_key"} {
+		for _, key := range []string{"key", "account"} {
+			log := strings.Replace(retried, "NAMES", id+","+key, 1)
+			message := exampleOf(t, log).ask(t, flagsIn(" --init null"))
+			if strings.Contains(message, "Pinyon proposes") || !strings.Contains(message, " Either ") {
+				t.Errorf("%s and %s: want a question, got\n%s", id, key, message)
+			}
+			if !strings.Contains(message, "request="+id) {
+				t.Errorf("%s is not offered as a request id in\n%s", id, message)
+			}
+		}
+	}
+}

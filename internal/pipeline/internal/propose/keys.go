@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"pinyon/internal/logtext"
 )
 
 // Words in the names of columns, with the likeliest first.
@@ -23,7 +25,9 @@ const (
 		"set bin field column qualifier family cf sk sort clustering ck partitionkey group"
 	// scopeWords name either whose key it is, or only who asked for it.
 	scopeWords = "user tenant account customer org organization project vhost schema env shard partition"
-	queueWords = "queue tube topic stream subject destination ledger log list key name subscription"
+	// keyKindWords say which part of an object's key a column is, as in range_key.
+	keyKindWords = "partition range hash primary"
+	queueWords   = "queue tube topic stream subject destination ledger log list key name subscription"
 )
 
 // findKeys finds the key of each operation, by the names of the columns or else by the position of an argument.
@@ -70,10 +74,16 @@ func (t *table) keyOf(op *operation, operations []*operation) (key []string) {
 	if t.family != streams { // where the store may choose the partition
 		candidates = where(candidates, op.sends)
 	}
+	candidates = where(candidates, not(t.isKeyOfRequest))
 	main := t.mainKeyOf(candidates, operations)
 	isPath := func(text string) bool { return strings.HasPrefix(text, "/") } // unlike a URL, it names no server
 	isCertain := t.family != keyValues && t.family != locks || isPositional(main) || named(main, objectWords) ||
 		under(main, "key") || len(texts(t.rows, main)) == 1 || all(texts(op.rows, main), isPath)
+	// This question comes first, since the answers to the others would have main in them.
+	if mayBeOtherKey(main) && len(texts(t.rows, main)) > 1 && !t.taken[main] &&
+		!t.isInKey(main, "Is %s the key?", true /* isLikely */, []string{main}) {
+		return t.keyOf(op, operations) // main is now taken, and so no candidate
+	}
 	for _, column := range candidates {
 		count := len(texts(t.rows, column))
 		// If nothing else is the key, it may be a column that would be left out as harmless, such as an address.
@@ -83,6 +93,8 @@ func (t *table) keyOf(op *operation, operations []*operation) (key []string) {
 		isPart := false
 		switch {
 		case column == main, count < 2, isPositional(column):
+		case t.family == keyValues && mayBeOtherKey(column):
+			isPart = t.isInKey(column, "Is %s a part of the key?", false /* isLikely */, whole)
 		case t.family == keyValues && under(column, "key"), t.family == streams && named(column, "partition shard"):
 			isPart = true
 		case t.family == streams:
@@ -99,6 +111,14 @@ func (t *table) keyOf(op *operation, operations []*operation) (key []string) {
 		return whole
 	}
 	return key
+}
+
+// mayBeOtherKey reports whether a column is called a key, but perhaps not of an object, as with api_key.
+func mayBeOtherKey(column string) bool {
+	isOfObject := func(word string) bool {
+		return isNumber(word) || named(word, keyWords+" "+containerWords+" "+keyKindWords)
+	}
+	return named(column, "key") && !all(logtext.Words(ownName(column)), isOfObject)
 }
 
 // mainKeyOf returns the one of the candidates that names the object, or "". operations are those that need a key.
@@ -126,6 +146,9 @@ func (t *table) mainKeyOf(candidates []string, operations []*operation) string {
 // isInKey chooses whether a column is in the key, which would then be whole.
 func (t *table) isInKey(column, question string, isLikely bool, whole []string) bool {
 	answers := []string{"yes (" + inMap("key", whole...) + ")", "no (" + inMap("unused", column) + ")"}
+	if retry, _ := t.firstRetry([]string{column}); retry != nil && mayBeOtherKey(column) && t.mayJoinRetries() {
+		answers[1] += ", or the store recognizes a retry by it (" + inMap("request", column) + ")"
+	}
 	if !isLikely {
 		slices.Reverse(answers)
 	}

@@ -111,7 +111,7 @@ func (t *table) askAbout(op *operation, column string) string {
 			answers = append(answers, assignment(role+"."+op.name, "", []string{column}))
 		}
 	}
-	if id, retry := t.asRequestID(op, column); retry != nil && !t.stated.has("request") && t.family != transactions {
+	if id, retry := t.asRequestID(op, column); retry != nil && t.mayJoinRetries() {
 		answers = append(answers, assignment("request", "+", id))
 	}
 	aboutHint := ""
@@ -150,7 +150,8 @@ func (t *table) riskOf(op *operation, column string) risk {
 	switch {
 	case t.repeatsRole(op, column), t.isUsedByOthers(op, column) && t.isZeroField(op, column),
 		all(rows, func(r *row) bool { return r.meaning == "fail" }),
-		isConstant && saysFirstTry(column, rows[0].text(column)):
+		isConstant && saysFirstTry(column, rows[0].text(column)),
+		named(column, retryWords) && all(rows, t.hasRequestID):
 		return harmless
 	case named(column, optionWords) && !named(column, "id"):
 		return mayExcuse

@@ -23,13 +23,30 @@ func (t *table) takeStatedRequest() error {
 
 // namesRequest reports whether the name of a column suggests the id of a request.
 func namesRequest(column string) bool {
-	return named(column, "id") && named(column, labelWords) ||
+	return named(column, "id") && named(column, labelWords) || named(column, "key") && named(column, "request req") ||
 		named(column, "uuid requestid reqid rid xid correlation corr idempotency dedup nonce")
+}
+
+// isKeyOfRequest reports whether a column such as idempotency_key names a request, by both its name and its cells.
+func (t *table) isKeyOfRequest(column string) bool {
+	if !named(column, "key") || !namesRequest(column) {
+		return false
+	}
+	_, isID := t.firstRetry([]string{column})
+	return isID
+}
+
+// mayJoinRetries reports whether request= can still be offered. The reader cannot join the statements of transactions.
+func (t *table) mayJoinRetries() bool { return !t.stated.has("request") && t.family != transactions }
+
+// hasRequestID reports whether the user has said how the store recognizes the retries of a row.
+func (t *table) hasRequestID(r *row) bool {
+	return t.stated.has("request") && all(t.stated.columns("request"), r.has)
 }
 
 // askAboutRetries returns a question if a column that would otherwise pass for a mere label shows retries.
 func (t *table) askAboutRetries() error {
-	if t.stated.has("request") || t.family == transactions { // the reader cannot join their statements
+	if !t.mayJoinRetries() {
 		return nil
 	}
 	isOpen := func(c string) bool { return namesRequest(c) && !slices.Contains(t.stated.words("unused"), c) }
