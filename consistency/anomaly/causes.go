@@ -37,6 +37,7 @@ var causeKinds = [...]struct {
 	repair.SameState:   {"same-state", "race", LostUpdate},
 	repair.Lost:        {"lost", "lost write", LostWrite},
 	repair.Twice:       {"twice", "repeated write", AppliedTwice},
+	repair.Retried:     {"twice", "retried write", AppliedTwice},
 	repair.Failed:      {"failed", "failed write", FailedWrite},
 	repair.Late:        {"late", "late write", Impossible},
 	repair.Rollback:    {"rollback", "rollback", Rollback},
@@ -145,6 +146,8 @@ func (d *diagnosis) condition(f repair.Fit) string {
 		return d.cite(f.Op) + " was acknowledged but never applied"
 	case repair.Twice:
 		return d.cite(f.Op) + " was applied twice"
+	case repair.Retried:
+		return d.cite(f.Op) + " was applied twice, and returned the second result"
 	case repair.Failed:
 		failed := d.failed[f.Op]
 		return d.citeOp(describe(d.e.c.revived, failed, false)) + " took effect, although it " + d.e.c.sayFailure(failed)

@@ -226,7 +226,7 @@ func (e *explainer) tell() (s *story) {
 	if s == nil || s.name == Impossible {
 		s = cmp.Or(e.sums(), s)
 	}
-	if (s == nil || s.name == Impossible) && e.isCustom() {
+	if s == nil || s.name == Impossible && e.isCustom() {
 		if diagnosed := e.diagnose(); diagnosed != nil {
 			return diagnosed
 		}

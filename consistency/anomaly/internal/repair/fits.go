@@ -74,6 +74,8 @@ func (f Fit) addsNothingTo(plainer Fit) bool {
 		return false
 	}
 	switch f.Kind {
+	case Retried:
+		return plainer.Kind == Twice && plainer.Op == f.Op
 	case Rollback:
 		return plainer.Kind == Rollback || plainer.Kind == Lost && slices.Contains(f.Undone, plainer.Op)
 	case WrongResult:

@@ -17,6 +17,8 @@ const (
 	Lost
 	// Twice says that Op took effect twice in a row.
 	Twice
+	// Retried says that Op took effect once more, at some time between its call and the step that gave its result.
+	Retried
 	// Failed says that Op took effect although it was recorded as failed. Op is an index into Problem.FailedCalls.
 	Failed
 	// Late says that the pending Op took effect after it had expired.
@@ -37,7 +39,7 @@ type Repair struct {
 }
 
 // inserts reports whether k adds a step to the history. The other kinds change the step of Op.
-func (k Kind) inserts() bool { return k == Failed || k == Late || k == Rollback }
+func (k Kind) inserts() bool { return k == Retried || k == Failed || k == Late || k == Rollback }
 
 // repairs reports whether op is the step that r changes or adds.
 func (r Repair) repairs(op int32) bool { return op == inserted || op == r.Op && !r.Kind.inserts() }
@@ -49,7 +51,7 @@ func (s *search) mayInsert(t *task, now int64) bool {
 		return false
 	case s.Kind == Failed:
 		return s.d.FailedCalls[s.Op] <= now
-	case s.Kind == Late:
+	case s.Kind == Retried, s.Kind == Late:
 		return s.d.frontier.Ready(s.Op)
 	}
 	return t.saved >= 0
@@ -66,6 +68,8 @@ func (s *search) next(t *task, op int32) []int32 {
 		return d.Next(state, op)
 	}
 	switch s.Kind {
+	case Retried:
+		return d.Next(state, d.Unanswered(s.Op))
 	case Failed:
 		return d.Next(state, d.firstFailed()+s.Op)
 	case Late:

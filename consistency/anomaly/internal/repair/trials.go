@@ -151,6 +151,8 @@ func (d *Diagnosis) searchesOfResults() (searches []*search) {
 		for _, kind := range []Kind{Lost, Twice} {
 			searches = append(searches, d.changing(Repair{Kind: kind, Op: x}, weightOf(rank)))
 		}
+		end := len(d.Steps)
+		searches = append(searches, d.inserting(Repair{Kind: Retried, Op: x}, weightOf(rank), end-nearSteps, end))
 		for _, rival := range suspects[rank+1:] {
 			if !d.isRead(rival) && v.Call[x] <= v.Ret[rival] && v.Call[rival] <= v.Ret[x] {
 				searches = append(searches, d.changing(Repair{Kind: SameState, Op: x, Other: rival}, weightOf(rank)))
