@@ -173,6 +173,7 @@ func (r *run) prepareLoad(ctx context.Context) (err error) {
 		History:     filepath.Join(c.Dir, "history.jsonl"),
 		Granularity: clock.Granularity(),
 		Asked:       c.Duration,
+		clients:     c.Clients,
 		attached:    !r.cluster.Traits().OwnsNodes,
 	}
 	file, err := c.createHistory(r.cluster, r.summary)
@@ -269,7 +270,7 @@ func (r *run) summarize() {
 	sum.moments = r.load.observer.Moments()
 	sum.strict = c.StrictFsync
 	sum.Notices = slices.Concat(sum.Notices, c.shortfalls(r.plan), r.nemesis.RecoveryNotices(),
-		r.cluster.Notices(r.plan), r.load.Notices())
+		r.cluster.Notices(r.plan))
 	if t, ok := c.Target.(interface{ Err() error }); ok { // a program that died
 		r.err = errors.Join(r.err, t.Err())
 	}

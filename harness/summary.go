@@ -49,6 +49,7 @@ type Summary struct {
 	Replicas    *report.Replicas        // the comparison of the nodes' states, or nil
 	Statistics  *report.Statistics      // how the store behaved
 
+	clients       int
 	attached      bool
 	loadFailed    bool       // no operation had succeeded when the load ended; the final reads, which wait longer, may have
 	leaderWatched bool       // the observer asked the store who leads
@@ -94,6 +95,9 @@ var fsyncRules = map[bool]string{
 	true:  "a file name became durable only with an fsync of its directory (--strict-fsync)",
 }
 
+// enoughClients is what three nodes get by default. A smaller cluster gets fewer, which is easy to overlook.
+const enoughClients = 6
+
 // Print prints what a user acts on: the operations by outcome, the faults by kind, the main statistics, and whatever
 // went wrong. The HTML report has the rest.
 func (s *Summary) Print(w io.Writer) {
@@ -102,6 +106,9 @@ func (s *Summary) Print(w io.Writer) {
 	}
 	line("operations  %d ok, %d failed, %d pending, in %s", s.OK, s.Failed, s.Unknown, s.Elapsed.Round(time.Millisecond))
 	observer.PrintUnsent(s.Statistics, line)
+	if s.clients > 0 && s.clients < enoughClients {
+		line("clients     only %d, so a race among more calls can go unnoticed; --clients adds more", s.clients)
+	}
 	if s.Interrupted > 0 {
 		line("%s; checking what was recorded", s.interruption())
 	}

@@ -2,7 +2,6 @@ package clients
 
 import (
 	"context"
-	"fmt"
 	"sync/atomic"
 	"time"
 
@@ -11,7 +10,6 @@ import (
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/runclock"
 	"pinyon/harness/internal/workload"
-	"pinyon/internal/phrase"
 )
 
 // Client is one connection to a node, which carries out operations one after the other.
@@ -51,23 +49,10 @@ type Load struct {
 	processes atomic.Int64 // the last process
 	left      atomic.Int64 // operations that may still begin; below 0: none
 	counts    [3]atomic.Int64
-
-	unsent    atomic.Int64 // operations not recorded because Connect failed
-	whyUnsent atomic.Value // the last such error, a string
 }
 
 // Count returns how many operations have ended with an outcome.
 func (l *Load) Count(outcome history.Outcome) int64 { return l.counts[outcome].Load() }
-
-// Notices returns a remark about the attempts to connect that failed, if any did.
-func (l *Load) Notices() []string {
-	unsent := int(l.unsent.Load())
-	if unsent == 0 {
-		return nil
-	}
-	return []string{fmt.Sprintf("%s failed; last error: %s", phrase.Count(unsent, "connection attempt"),
-		l.whyUnsent.Load())}
-}
 
 // Run lets every client work until ctx ends, the duration is over, or all
 // operations have begun. It does not cut off what is in flight: that runs to

@@ -92,8 +92,6 @@ func (s *Session) Do(op workload.Operation) workload.Result {
 	if s.client == nil {
 		began := l.Clock.Now()
 		if err := s.connect(); err != nil { // the operation was never sent
-			l.unsent.Add(1)
-			l.whyUnsent.Store(err.Error())
 			r := workload.Result{Outcome: history.Fail, Error: err.Error()}
 			s.publish(Attempt{Op: op, Result: r, Called: began})
 			return r
