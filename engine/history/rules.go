@@ -31,8 +31,8 @@ func ObserveRefusedCas(h *Raw) int {
 }
 
 // FoldNumbers makes numbers that are equal one value: each decimal of integral
-// value in an input, an output, a hint or the initial value becomes the integer.
-// Keys stay. It is the meaning of --numeric equal.
+// value in an input, an output or the initial value becomes the integer. Keys
+// and hints stay. It is what --numeric equal does to values.
 func FoldNumbers(h *Raw) {
 	folded := map[Value]Value{}
 	fold := func(v Value) Value {
@@ -47,8 +47,5 @@ func FoldNumbers(h *Raw) {
 	for i := range h.n {
 		h.in.set(i, h.n, h.room(), fold(h.In(i)))
 		h.out.set(i, h.n, h.room(), fold(h.Out(i)))
-	}
-	for k := range h.hints.name {
-		h.hints.value.set(k, len(h.hints.name), 0, h.hints.value.At(k).FoldNumbers())
 	}
 }

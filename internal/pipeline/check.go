@@ -64,6 +64,7 @@ func File(ctx context.Context, path string, o Options) (*Result, error) {
 		if err := fromFile.Refuse(&o, nil); err != nil {
 			return err
 		}
+		o.seeksViolation = true
 		o.triesUnits = o.canReadAgain(path)
 		input, err := Load(ctx, path, &o)
 		if err != nil {
@@ -98,7 +99,11 @@ func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Op
 	if err := r.tryOtherReadings(ctx, input, o); err != nil {
 		return err
 	}
+	if input.disputedResult != nil && r.Report.Verdict.Kind != spec.Violation {
+		return input.disputedResult
+	}
 	r.explainImport(input.imported, o)
+	r.trySeparateAttempts(ctx, input, *o)
 	r.warnOfRetries(input)
 	r.reportSettings(o, &input.Claim)
 	return nil
@@ -114,6 +119,7 @@ func Raw(ctx context.Context, h *history.Raw, o Options) (*Result, error) {
 		if err := fromMemory.Refuse(&o, &h.Header); err != nil {
 			return err
 		}
+		o.seeksViolation = true
 		input, err := prepare(h, &importers.Report{Format: h.Format, Defaults: formatDefaults(h.Format)}, &o)
 		if err != nil {
 			return err

@@ -255,9 +255,7 @@ func (d *dryRun) listUnused() {
 		}
 	}
 	if fields := algo.SortedKeys(imported.Dropped); len(fields) > 0 {
-		d.addUnused("fields", fields, "%s", someNames(phrase.Each(fields, func(name string) string {
-			return name + " (" + phrase.Count(imported.Dropped[name], "time") + ")"
-		})))
+		d.addUnused("fields", fields, "%s", someCounts(imported.Dropped))
 	}
 	d.listUnusedHints()
 	if imported.Skipped > 0 {
@@ -370,4 +368,11 @@ func (d *dryRun) listRemarks() {
 	}
 	d.out.Warnings = appendNew(d.out.Warnings, warnings)
 	d.out.Notices = appendNew(d.out.Notices, notices)
+}
+
+// someCounts is like someNames, and says how often each name occurred.
+func someCounts(counts map[string]int) string {
+	return someNames(phrase.Each(algo.SortedKeys(counts), func(name string) string {
+		return name + " (" + phrase.Count(counts[name], "time") + ")"
+	}))
 }

@@ -79,7 +79,29 @@ func prepare(h *history.Raw, imported *importers.Report, o *Options) (*Input, er
 	if err := history.Validate(h); err != nil {
 		return input, err
 	}
+	if o.Numeric == "equal" {
+		input.foldHints(o)
+	}
 	return input, input.joinRetries(o)
+}
+
+// foldHints replaces a hint such as 1.0 with 1, which an oracle can read.
+func (input *Input) foldHints(o *Options) {
+	h := input.Raw
+	changes := func(hint history.Hint) bool { return hint.Value.FoldNumbers() != hint.Value }
+	for i := range h.Len() {
+		if _, _, hints := h.Details(i); !slices.ContainsFunc(hints, changes) {
+			continue
+		}
+		if o.Verifying && input.WithDecimalHints == nil {
+			input.WithDecimalHints = h.Select(algo.Identity(h.Len()))
+		}
+		op := h.Op(i)
+		for k, hint := range op.Hints {
+			op.Hints[k].Value = hint.Value.FoldNumbers()
+		}
+		h.Set(i, &op)
+	}
 }
 
 // chooseReadingRules writes the reading rules into the header, and returns them for the report. Options override

@@ -3,13 +3,16 @@ package pipeline
 // This file applies request ids (package retries), and tells the user what that has left unchecked.
 
 import (
+	"context"
 	"fmt"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/retries"
+	"pinyon/internal/traits"
 )
 
 // joinRetries replaces the history with one in which the attempts of each request are one operation.
@@ -26,7 +29,12 @@ func (input *Input) joinRetries(o *Options) error {
 	if err != nil {
 		return err
 	}
+	if joined.DisputedResult != nil && !o.seeksViolation && !o.Verifying {
+		return joined.DisputedResult
+	}
+	input.disputedResult = joined.DisputedResult
 	if joined.Retried > 0 {
+		input.attempts = input.Raw
 		attempts := input.Raw.Len() - joined.Len() + joined.Retried
 		input.imported.Warnings = append(input.imported.Warnings, fmt.Sprintf("by their request ids, %d attempts count "+
 			"as %s; reports show the line of the first attempt that did not fail", attempts,
@@ -40,8 +48,37 @@ func (input *Input) joinRetries(o *Options) error {
 	return nil
 }
 
+// DisputedResult returns the error that takes the place of any verdict but a violation, or nil; see retries.Joined.
+func (input *Input) DisputedResult() error { return input.disputedResult }
+
+// trySeparateAttempts adds a notice to a violation that a store without deduplication would explain. An explanation
+// looks for one fault, and so misses a store that applies all its retries again.
+func (r *Result) trySeparateAttempts(ctx context.Context, input *Input, o Options) {
+	if input.attempts == nil || r.Report.Verdict.Kind != spec.Violation || o.NoAdvice {
+		return
+	}
+	separate := *input
+	separate.Raw = input.attempts.Select(algo.Identity(input.attempts.Len()))
+	separate.Raw.Header = input.Raw.Header // with what the check has inferred
+	for i := range separate.Raw.Len() {
+		separate.Raw.SetRequest(i, history.Absent)
+	}
+	o.Definitions = r.Definitions
+	o.askOnlyForVerdict(20_000 + 4*int64(separate.Raw.Len())) // advice is not worth a long search
+	var again Result
+	err := errs.Guarded(func() error { return again.Decide(traits.WithOptionalSteps(ctx), &separate, &o) })
+	if err == nil && again.Report.Verdict.Kind == spec.Consistent {
+		r.Report.Notices = append(r.Report.Notices, "the history passes if each attempt may take effect by itself, so "+
+			"the store seems to have applied a retried request twice")
+	}
+}
+
 // warnOfRetries adds a warning for each doubt about a retried request that bears on the verdict.
 func (r *Result) warnOfRetries(input *Input) {
+	if input.disputedResult != nil {
+		r.Report.Notices = append(r.Report.Notices, "a request with different answers is shown as pending, because "+
+			"the violation does not depend on which is right", input.disputedResult.Error())
+	}
 	doubts := input.retryDoubts
 	if doubts.SeveralClients != "" && r.Report.Verdict.Kind == spec.Violation {
 		r.warn(spec.Warning{

@@ -28,6 +28,9 @@ func attemptsFile(t *testing.T, rows string, o pipeline.Options) (string, pipeli
 	return tableFile(t, text), o
 }
 
+// twoResults must be in an error. A violation has it in a notice.
+const twoResults = "may have applied it twice"
+
 // Each history must get the same answer as a table, and after it is converted to either format.
 func TestRetries(t *testing.T) {
 	const overwritten = "a,r,put,1,,1,,info b,,get,,1,2,3,ok b,,put,2,,4,5,ok a,r,put,1,,8,9,ok "
@@ -45,7 +48,18 @@ func TestRetries(t *testing.T) {
 			rows: "a,r,put,1,,1,2,fail b,,get,,1,3,4,ok a,r,put,1,,8,9,ok"},
 		{name: "a failed retry settles nothing", want: ": consistent",
 			rows: "a,r,put,1,,1,,info a,r,put,1,,2,3,fail b,,get,,1,4,5,ok"},
-		{name: "two results", rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,2,3,4,ok", want: "may have applied it twice"},
+		{name: "two results", rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,2,3,4,ok", want: twoResults},
+		{name: "two results and two effects", want: "not linearizable",
+			rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,2,3,4,ok a,,get,,2,5,6,ok"},
+		{name: "a retry is told the current state", options: limited, want: twoResults,
+			rows: "a,r,incr,1,1,1,2,ok b,,incr,1,2,3,4,ok a,r,incr,1,2,5,6,ok a,,get,,2,7,8,ok"},
+		{name: "two results for two clients", want: twoResults,
+			rows: "a,1,incr,1,1,1,2,ok b,1,incr,1,2,3,4,ok a,,get,,2,5,6,ok"},
+		{name: "ids that are equal as numbers", want: ": consistent",
+			rows: "a,3.1,incr,1,1,1,2,ok a,3.10,incr,1,2,3,4,ok a,,get,,2,5,6,ok"},
+		{name: "a counter that was retried", want: "was applied twice, and returned the second result",
+			rows: "a,,incr,81,81,1,2,ok a,r,incr,9,,3,,info b,,incr,6,96,4,5,ok a,r,incr,9,105,6,7,ok " +
+				"b,,incr,1,106,8,9,ok"},
 		{name: "a duplicate's own result", want: "not linearizable", options: pipeline.Options{Answers: "incr:dup=ignored"},
 			rows: "a,r,incr,1,7,1,9,ok b,r,incr,1,dup,3,4,ok"},
 		{name: "a read that ran again", want: "not linearizable",
@@ -71,7 +85,7 @@ func TestRetries(t *testing.T) {
 			path, o := attemptsFile(t, c.rows, c.options)
 			wantAnswer(t, path, o, c.want)
 			h, _, err := pipeline.ReadFile(t.Context(), path, o)
-			if err != nil { // the check has given the same error
+			if err != nil { // attempts that contradict each other cannot be converted
 				return
 			}
 			for _, write := range []func(io.Writer, *history.Raw) error{history.WriteNative, importers.WriteEDN} {
@@ -102,7 +116,7 @@ func wantAnswer(t *testing.T, path string, o pipeline.Options, want string) {
 	if err == nil {
 		got = pipeline.Explain(&r.Report)
 	}
-	if !strings.Contains(strings.Join(strings.Fields(got), " "), want) {
+	if want == twoResults && err == nil || !strings.Contains(strings.Join(strings.Fields(got), " "), want) {
 		t.Errorf("want %q in\n%s", want, got)
 	}
 }

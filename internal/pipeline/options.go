@@ -78,10 +78,11 @@ type Options struct {
 	// said about the oracles that may be guessed, and is not changed by a check.
 	EarlierGuess *OracleGuess
 
-	keepsRequests bool      // the history is to be written, and may later be merged with other attempts
-	isDraft       bool      // the options come from a proposal, so an error needs no further one
-	triesUnits    bool      // the check itself finds out whether the unit of the times matters; see read_units.go
-	started       time.Time // when the history had been read
+	keepsRequests  bool      // the history is to be written, and may later be merged with other attempts
+	seeksViolation bool      // runStages follows, and will return Input.DisputedResult unless it finds one
+	isDraft        bool      // the options come from a proposal, so an error needs no further one
+	triesUnits     bool      // the check itself finds out whether the unit of the times matters; see read_units.go
+	started        time.Time // when the history had been read
 }
 
 // Validate checks everything but the names of definitions.

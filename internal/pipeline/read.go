@@ -73,8 +73,14 @@ type Input struct {
 	unfiltered *history.Raw // with the ignored operations; nil: there are none
 	answers    string       // the statements of --answer and of the header, which have been applied
 	// answerRemarks says what those statements did.
-	answerRemarks answerRemarks
-	retryDoubts   retries.Doubts
+	answerRemarks  answerRemarks
+	retryDoubts    retries.Doubts
+	attempts       *history.Raw // the history before its retries were joined; nil if it has none
+	disputedResult error
+
+	// WithDecimalHints is the history before --numeric equal changed its hints. It is nil unless some hint changed, and
+	// a proof is being verified.
+	WithDecimalHints *history.Raw
 }
 
 // Load reads the history at path. It returns as soon as ctx is done, even if
@@ -176,9 +182,8 @@ func (input *Input) notices() []string {
 	if n := input.imported.Skipped; n > 0 {
 		list = append(list, fmt.Sprintf("skipped lines that are not operations: %d (-v shows the first)", n))
 	}
-	// Dropped has the extra fields of the file whose values no hint can hold.
-	if n := len(input.imported.Dropped); n > 0 {
-		list = append(list, fmt.Sprintf("dropped fields that cannot be hints: %d (-v lists them)", n))
+	if dropped := input.imported.Dropped; len(dropped) > 0 {
+		list = append(list, "not used in the check: "+someCounts(dropped))
 	}
 	return list
 }

@@ -40,6 +40,9 @@ func (r *tableReader) readRequest(row *tableRow, op *rawOp) error {
 		if looksNull(c) {
 			c.v = history.Null
 		}
+		if c.v.Kind() == history.KindDecimal { // 3.1 and 3.10 are different ids
+			c.v = history.String(c.text)
+		}
 		parts = append(parts, c.v)
 	}
 	if id := requestID(parts); id != history.Absent {

@@ -3,9 +3,11 @@ package proof
 // This file verifies the proofs of sets and leases that an earlier release wrote. It took a word such as "yes", in answer
 // to an add, a remove or a release, for a mere acknowledgement. Today such a word may say that the set changed, or that
 // the lease was still held. The answer is part of the digest, so these proofs fit the history only as it was read then.
-// Likewise, that release left a refused write unordered if it had only the hints of a write.
+// Likewise, that release left a refused write unordered if it had only the hints of a write, and did not apply
+// --numeric equal to hints.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -26,13 +28,13 @@ func (v *verifier) checkAsReadEarlier(ctx context.Context, path string, refusal 
 	today := v.Raw
 	earlier := withoutWordsOfChange(today, v.options.Definitions.Model)
 	if earlier == nil {
-		return v.checkWithoutHintsOfRefusals(ctx, path, refusal)
+		return v.checkWithEarlierHints(ctx, path, refusal)
 	}
 	v.Raw = earlier
 	r, err := v.check(ctx, path)
 	v.Raw = today
 	if err != nil || r.Answer != verify.Accepted {
-		return v.checkWithoutHintsOfRefusals(ctx, path, refusal)
+		return v.checkWithEarlierHints(ctx, path, refusal)
 	}
 	r.Notes = append(r.Notes, "the proof is from a release that ignored words such as yes in some answers")
 	if v.proof.Verdict == spec.Violation.String() {
@@ -41,21 +43,32 @@ func (v *verifier) checkAsReadEarlier(ctx context.Context, path string, refusal 
 	return v.repeatCheck(ctx, r, "those answers")
 }
 
-// checkWithoutHintsOfRefusals is for the proof of a pass that was refused. Releases whose proofs lack ExactHints did
-// not order a refused write by the hints of a write, so their witnesses may have it elsewhere.
-func (v *verifier) checkWithoutHintsOfRefusals(
+// checkWithEarlierHints is for the proof of a pass that was refused. Earlier releases ordered fewer operations by their
+// hints, so their witnesses may have those elsewhere. They did not read a hint such as 1.0, and those whose proofs lack
+// ExactHints did not order a refused write by the hints of a write.
+func (v *verifier) checkWithEarlierHints(
 	ctx context.Context, path string, refusal verify.Result,
 ) (verify.Result, error) {
-	if v.proof.ExactHints || len(v.proof.Oracles) == 0 || v.proof.Verdict != spec.Consistent.String() {
+	var ignored []string
+	if !v.proof.ExactHints {
+		ignored = append(ignored, "the hints of refused writes")
+	}
+	if v.WithDecimalHints != nil {
+		ignored = append(ignored, "hints such as 1.0")
+	}
+	if ignored == nil || len(v.proof.Oracles) == 0 || v.proof.Verdict != spec.Consistent.String() {
 		return refusal, nil
 	}
-	v.ignoresHintsOfRefusals = true
+	today := v.Raw
+	v.Raw = cmp.Or(v.WithDecimalHints, today)
+	v.ignoresHintsOfRefusals = !v.proof.ExactHints
 	r, err := v.check(ctx, path)
+	v.Raw = today
 	v.ignoresHintsOfRefusals = false
 	if err != nil || r.Answer != verify.Accepted {
 		return refusal, nil
 	}
-	r.Notes = append(r.Notes, "the proof is from a release that ignored the hints of refused writes")
+	r.Notes = append(r.Notes, "the proof is from a release that ignored "+strings.Join(ignored, " and "))
 	return v.repeatCheck(ctx, r, "those hints")
 }
 

@@ -47,3 +47,24 @@ func TestEarlierProofsOfSets(t *testing.T) {
 		wantAnswer(t, dir, writeFile(t, dir, "h.jsonl", text), p, c.want)
 	}
 }
+
+// An earlier release did not read a hint such as 3.0, and so put the second write before the third.
+func TestEarlierProofsWithDecimalHints(t *testing.T) {
+	const text = `{"pinyon":"history","version":1,"model":"register"}
+{"process":0,"f":"write","in":1,"invoke":1,"return":2,"outcome":"ok","hints":{"version":1}}
+{"process":0,"f":"write","in":2,"invoke":3,"return":9,"outcome":"ok","hints":{"version":%s}}
+{"process":1,"f":"write","in":3,"invoke":3,"return":9,"outcome":"ok","hints":{"version":2}}
+`
+	const stored = `{"version":1,"digest":"1554a56a1f79f4d935f4e05a4e8037b7b8edb1baea948d34a5100156cfaef613",
+"model":"register","nil_read":"absent","level":"linearizable","exact_hints":true,"oracles":[{"name":"key-version"}],
+"rules":{"ties":"concurrent","order":"time","fail_cas":"drop","numeric":"equal"},
+"verdict":"consistent","split":true,"parts":[{"key":"","verdict":"consistent","order":[0,1,2]}]}`
+	for hint, want := range map[string]verify.Answer{"3.0": verify.Accepted, "3": verify.Refused, "1.0": verify.Refused} {
+		p, err := verify.ReadFile(strings.NewReader(stored))
+		if err != nil {
+			t.Fatal(err)
+		}
+		dir := t.TempDir()
+		wantAnswer(t, dir, writeFile(t, dir, "h.jsonl", fmt.Sprintf(text, hint)), p, want)
+	}
+}

@@ -53,7 +53,7 @@ type verifier struct {
 	options   pipeline.Options
 	proof     *verify.File
 	*pipeline.Input
-	// ignoresHintsOfRefusals leaves refused writes unordered by the oracles; see checkWithoutHintsOfRefusals.
+	// ignoresHintsOfRefusals leaves refused writes unordered by the oracles; see checkWithEarlierHints.
 	ignoresHintsOfRefusals bool
 }
 
@@ -74,6 +74,9 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 		return r, err
 	}
 	if v.Input, err = pipeline.Load(ctx, path, o); err != nil {
+		return r, err
+	}
+	if err := v.DisputedResult(); err != nil && v.proof.Verdict != spec.Violation.String() {
 		return r, err
 	}
 	// If neither the options nor the proof name a model, take that of the header, but not its level or oracles.

@@ -10,4 +10,6 @@ var _ = add([]mutation{
 		"internal/pipeline/internal/retries/retries.go", `op.Error = history.StillInFlight`, `op.Error = ""`),
 	by("internal/pipeline", "TestRetries", "A session goes on after a retry is answered.",
 		"internal/pipeline/internal/retries/sessions.go", `continues[after] = before`, `_ = before`),
+	by("internal/pipeline", "TestRetries", "A request with two results never passes.",
+		"internal/pipeline/check.go", `return input.disputedResult`, `return nil`),
 })

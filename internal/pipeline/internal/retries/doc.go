@@ -10,5 +10,9 @@
 // the session order that the timeout had ended, or gives the operation a process of its own if another client got the
 // answer.
 //
+// Two different answers do not prove that a request was applied twice, since a store may answer a retry with
+// "duplicate", or with its current state. The request then becomes pending, which only says that it was applied at most
+// once. If the other results contradict even that, they show a violation.
+//
 // Joined operations keep their ids, so files can be converted one by one, and joined again when they are merged.
 package retries

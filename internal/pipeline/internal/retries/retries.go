@@ -14,6 +14,9 @@ type Joined struct {
 	*history.Raw
 	Retried int // how many requests had several attempts
 	Doubts
+	// DisputedResult is about the first request whose answers have different results, or nil. Such a request has become
+	// pending, so a violation is real, but no other verdict can be trusted.
+	DisputedResult error
 }
 
 // Doubts say where the first request is that gives each reason to doubt a verdict. They are "" if there is none.
@@ -29,6 +32,7 @@ type request struct {
 	attempts []int // in the order of their calls
 	first    int   // the first attempt that did not fail, or else the first of all
 	answer   int   // the attempt that was answered first, or -1
+	dispute  error // says that the answers have different results; answer is then -1
 }
 
 // joiner reads the recorded history, which it does not change.
@@ -103,13 +107,22 @@ func (j joiner) retriedRequests() (requests []request, err error) {
 			requests = append(requests, r)
 		// A store may run a read again. Its attempts then stay apart, so that each result is checked.
 		case !isRead(j.F(r.first)):
-			return nil, j.Errorf(results[other], "request %s got another result here than at %s, so the store may "+
+			r.dispute = j.Errorf(results[other], "request %s got another result here than at %s, so the store may "+
 				"have applied it twice. If one result only says that the call was a duplicate, state that with "+
 				"--answer OP:RESULT=ignored. If the store may run such a call again, as with a read, give it no id",
 				id.Label(), j.Where(results[0]))
+			if j.hasSeveralClients(r) { // these may well be two requests, whose ids are equal by accident
+				return nil, r.dispute
+			}
+			r.answer = -1
+			requests = append(requests, r)
 		}
 	}
 	return requests, nil
+}
+
+func (j joiner) hasSeveralClients(r request) bool {
+	return slices.ContainsFunc(r.attempts, func(i int) bool { return j.client(i) != j.client(r.first) })
 }
 
 func isRead(f string) bool { return opname.KindOf(f) == opname.Read }
@@ -154,10 +167,20 @@ func (j joiner) checkCalls(r request) error {
 
 // join makes operation at of out, which is a copy of the first attempt of r, stand for the whole request.
 func (j joiner) join(r request, out *Joined, at int) {
-	if slices.ContainsFunc(r.attempts, func(i int) bool { return j.client(i) != j.client(r.first) }) {
+	if j.hasSeveralClients(r) {
 		out.SeveralClients = cmp.Or(out.SeveralClients, j.Where(r.first))
 	}
 	op := j.Op(r.first)
+	if r.dispute != nil {
+		out.DisputedResult = cmp.Or(out.DisputedResult, r.dispute)
+		op.Outcome = history.Info
+		op.Out = history.Absent
+		op.Return = 0
+		op.Hints = nil
+		op.Error = history.StillInFlight
+		out.Set(at, &op)
+		return
+	}
 	if r.answer < 0 {
 		if pending := j.having(history.Info, r); len(pending) > 1 {
 			op.Hints, _ = j.commonHints(pending)

@@ -24,8 +24,9 @@ func (j joiner) assignSessions(requests []request, kept []int32, out *Joined) {
 	out.Clients = slices.Clone(out.Clients)
 	for _, r := range requests {
 		at, _ := slices.BinarySearch(kept, int32(r.first))
-		// What a store tells one client need not follow the earlier calls of another.
-		if r.answer >= 0 && j.client(r.answer) != j.client(r.first) {
+		// What a store tells one client need not follow the earlier calls of another. A disputed request has become
+		// pending, and so must be the last of its process.
+		if r.dispute != nil || r.answer >= 0 && j.client(r.answer) != j.client(r.first) {
 			sizes[out.Process(at)]--
 			detach(out.Raw, at)
 		}
