@@ -236,6 +236,16 @@ func causeHolds(ops []tankOp, text string) bool {
 		return false
 	case says("acknowledged but never applied") && ops[x].outcome == "ok":
 		replace(x, func(_ []tankStep, level int) []int { return ifLegal(level, x, level) })
+	case says("applied twice, and returned the second result"):
+		w.extra = func(order []tankStep) []int {
+			switch {
+			case indexIn(order, x) >= 0 || !w.mayFollow(order, x):
+				return nil
+			case len(order) == 0:
+				return []int{effect(0)}
+			}
+			return []int{effect(order[len(order)-1].after)}
+		}
 	case says("applied twice"):
 		replace(x, func(_ []tankStep, level int) []int { return ifLegal(level, x, effect(effect(level))) })
 	case says("alone returned a"):
