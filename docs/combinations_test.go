@@ -75,8 +75,8 @@ var features = []feature{
 
 // tableLevels are the columns of the table, one for each family of levels.
 var tableLevels = []string{
-	"linearizable", "sequential", "max-staleness:1s", "bounded-staleness:k=2", "session", "causal", "eventual",
-	"snapshot-isolation",
+	"linearizable", "sequential", "max-staleness:1s", "bounded-staleness:k=2", "session", "causal", "pram",
+	"regular-weak", "eventual", "snapshot-isolation",
 }
 
 func TestManualHasCombinations(t *testing.T) {

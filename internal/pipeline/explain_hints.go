@@ -45,7 +45,7 @@ func (g *OracleGuess) Notice(hints history.Columns) string {
 		return g.Candidates[0].unconfirmedNotice(hints)
 	case names != "":
 		return fmt.Sprintf("the hints (%s) were not used, because no oracle says what they mean; "+
-			"name one with --oracle (pinyon oracles --suggest can propose one), "+
+			"name one with --oracle (pinyon oracles --suggest FILE can propose one), "+
 			"or call your hints index (on writes) and applied (on reads)", names)
 	}
 	return ""
@@ -363,5 +363,5 @@ func (r *Result) noteHintsWithoutOracle() {
 		return
 	}
 	rep.Notices = append(rep.Notices, fmt.Sprintf("no oracle was named, so nothing checks %s; "+
-		"pinyon oracles --suggest can propose one for --oracle", anomaly.Clip(quotedHints(names), 80)))
+		"pinyon oracles --suggest FILE can propose one from a correct run", anomaly.Clip(quotedHints(names), 80)))
 }
