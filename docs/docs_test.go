@@ -148,7 +148,7 @@ func TestFieldsOfTheProofInTheDocs(t *testing.T) {
 		seen[of] = true
 		for i := range of.NumField() {
 			name, _, _ := strings.Cut(of.Field(i).Tag.Get("json"), ",")
-			if name == "-" {
+			if name == "-" || !of.Field(i).IsExported() && !of.Field(i).Anonymous { // JSON leaves these out
 				continue
 			}
 			if !strings.Contains(section, "`"+name+"`") {
