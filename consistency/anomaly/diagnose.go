@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"pinyon/consistency/anomaly/internal/repair"
+	"pinyon/engine"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
@@ -134,7 +135,12 @@ func (e *explainer) diagnosisWork() int {
 	if e.c.MaxWork > 0 {
 		return min(work, e.c.MaxWork/(1+e.c.diagnoses))
 	}
-	return int(min(int64(work)+stateWork*e.part.States, maxDiagnosisWork))
+	work = int(min(int64(work)+stateWork*e.part.States, maxDiagnosisWork))
+	// Without a pipe in between, a fraction of the time pays for more steps than a program gets.
+	if !e.s.TraitsFor(e.v.Slice(last(e.pool, 1))).IsProgram() {
+		return work / 5
+	}
+	return work
 }
 
 // culprit returns the first of the refused operations to return, as a position in the scope.
@@ -201,8 +207,8 @@ func (d *diagnosis) prefix(drawn []int32) core {
 	e := d.e
 	isInTime := func(x int32) bool { return e.completed(x) && !e.precedes(d.culprit(), x) }
 	c := e.cut(core{ops: e.pool, seeds: union(drawn, filter(e.pool, isInTime))})
-	// A sweep has shown that no order places the operation at which it got stuck.
-	isKnown := e.stuck == d.culprit() && e.part.Explain.Configurations != nil
+	// A sweep or a walk has shown that no order places the operation at which it got stuck.
+	isKnown := e.stuck == d.culprit() && (e.part.Explain.Configurations != nil || e.part.Engine == engine.WalkEngine)
 	e.work = maxWork + len(e.pool)
 	if len(c.ops) < len(e.pool) && (isKnown || e.c.MaxWork == 0 && d.Failure == nil && e.violates(c)) {
 		return c
