@@ -18,8 +18,8 @@ import (
 // history.
 const convergenceWork = 200_000
 
-// maxOpsForConvergence limits that check too, because it lists the possible sources of each read, in quadratic memory.
-const maxOpsForConvergence = 10_000
+// maxOpsAfterPositions is the longest history that gets the notice if exact positions have decided it.
+const maxOpsAfterPositions = 10_000
 
 // noteMissedPost adds the notice to v, if it is a pass at a level of session guarantees in which a client saw a
 // reply and then missed its post. It says nothing at read-your-writes alone, which nobody expects to cover the
@@ -36,7 +36,7 @@ func (c *checker) noteMissedPost(v *spec.Verdict) {
 	if slices.ContainsFunc(v.Plan, foundLinearization) {
 		return // a linearizable history is causal
 	}
-	if c.level.IsInOneOrder() && c.view.N > maxOpsForConvergence {
+	if c.level.IsInOneOrder() && c.view.N > maxOpsAfterPositions {
 		return // the notice would cost more than the check
 	}
 	// p is the history as package views takes it.
@@ -59,7 +59,7 @@ func (c *checker) noteMissedPost(v *spec.Verdict) {
 		}
 		// Certain says that the stricter level is known to reject the history. But if values repeat, the reads may
 		// have seen other writes than in the witness, and then only a check of that level can tell.
-		if missed.Certain || c.view.N <= maxOpsForConvergence && breaksConvergence(p) {
+		if missed.Certain || breaksConvergence(p) {
 			v.Notices = append(v.Notices, "a client saw a write but missed an earlier write that it depends on, "+
 				"like a reply without its post. This level allows that, "+
 				"but --level causal-convergence rejects the history. "+c.describeMissedPost(missed))

@@ -149,6 +149,25 @@ func (r *reader) after(a, b int32) bool {
 	return r.v.Process[a] == r.v.Process[b] && r.rank[a] < r.rank[b]
 }
 
+// statesForCandidates returns the budget that it takes to call candidates. If values repeat, its
+// lists are quadratic in size, and would cost a brief check of a long history gigabytes.
+func (r *reader) statesForCandidates() int64 {
+	const freePairs, pairsPerState = 10_000_000, 100
+	writers := make([]int64, r.cellCount)
+	for _, cell := range r.write {
+		if cell >= 0 {
+			writers[cell]++
+		}
+	}
+	var pairs int64
+	for _, cell := range r.demand {
+		if cell >= 0 {
+			pairs += writers[cell]
+		}
+	}
+	return (pairs - freePairs) / pairsPerState
+}
+
 // candidates lists for each demand what it may have seen: a write of its value
 // to its key that is not later in its own session, or the initial value.
 func (r *reader) candidates() {
@@ -289,17 +308,24 @@ func (r *reader) ghost() *spec.Proof {
 }
 
 // begin reads the history for a level that asks which write each read saw. A
-// nil reader says that the part is decided already: nothing was answered, or
-// something was seen that nobody wrote.
+// nil reader says that the part is settled already: nothing was answered,
+// something was seen that nobody wrote, or the budget is too small.
 func begin(p Problem) (*reader, spec.Part, error) {
 	if !answered(p.View) {
 		return nil, vacuous(p.View), nil
 	}
-	r, err := newReader(p, always)
+	r, err := readTokens(p)
 	if err != nil {
 		return nil, spec.Part{}, err
 	}
 	part := spec.Part{Ops: p.View.N, Engine: "views"}
+	if limit := p.Budget.States; limit > 0 && r.statesForCandidates() > limit {
+		part.Kind = spec.Unknown
+		part.Budget = budget.States
+		return nil, part, nil
+	}
+	r.candidates()
+	r.settle(always)
 	if x := r.orphan(); x >= 0 {
 		part.Kind, part.Proof = spec.Violation, r.thinAir(x)
 		return nil, part, nil
