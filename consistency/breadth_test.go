@@ -9,8 +9,10 @@ import (
 	"os"
 	"path/filepath"
 	"pinyon/engine/history"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -86,12 +88,27 @@ func TestOrdersEqualTwin(t *testing.T) {
 			table := newBreadth(orderLevels)
 			table.run(t, o, func(c *histgen.Case, level string, rng *rand.Rand) (want, got bool, err error) {
 				oracles, extra := hintOracle(c, rng)
+				if all := extra; level == "safe" {
+					extra = func(v *history.View) func(a, b int32) bool { return all(withoutHintsOfFreeReads(v)) }
+				}
 				want, got, _, err = bothVerdicts(c, level, oracles, extra, rng)
 				return want, got, err
 			})
 			table.print(t)
 		})
 	}
+}
+
+// withoutHintsOfFreeReads applies the rule of the level safe that a read which overlaps a write has no hints.
+func withoutHintsOfFreeReads(v *history.View) *history.View {
+	limited := *v
+	limited.Hints = v.Hints.Without(func(read int32) bool {
+		return v.Read[read] && slices.ContainsFunc(v.Positions(), func(w int32) bool {
+			isWrite := !v.Read[w] && (v.Idle == nil || !v.Idle[w])
+			return isWrite && v.Key[w] == v.Key[read] && !leveldef.Before(v, w, read) && !leveldef.Before(v, read, w)
+		})
+	})
+	return &limited
 }
 
 // engineVerdict is what the engine says, without oracles.

@@ -24,10 +24,10 @@ func (r *Rules) AddPositions(name string, c *Clock, p *Positions) {
 }
 
 // PositionOf returns the position of op under a Source with Positions. Only the positions of one group can be compared.
-// ok is false if op has none, or only a lower bound.
+// ok is false if op has none, or is a write with only a lower bound.
 func (s *Source) PositionOf(op int32) (group int32, position int64, ok bool) {
 	c, isClock := s.Relation.(*Clock)
-	if s.Positions == nil || !isClock || c.In[op] == InNever || c.Out[op] == OutNever {
+	if s.Positions == nil || !isClock || c.In[op] == InNever || c.Out[op] == OutNever && c.In[op]&1 == 0 {
 		return 0, 0, false
 	}
 	if c.Within != nil {

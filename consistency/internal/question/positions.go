@@ -37,6 +37,8 @@ type placement struct {
 	ahead map[int32]int32
 	// unplaced marks the reads without a position, if some operation is ahead.
 	unplaced map[int32]bool
+	// excusedAt is a position whose reads may pass only because some write has no position, or is "".
+	excusedAt string
 	// maySeeOwnFuture says that hard order lets a write come before an earlier read of its process.
 	maySeeOwnFuture bool
 }
@@ -50,8 +52,21 @@ func positionsClause() *clause {
 			return len(q.placed.leaderOf) == 0 && !q.placed.maySeeOwnFuture && q.Ordered == nil
 		},
 		isPlainlyMet: positionsArePlainlyMet,
+		omits:        (*Question).excusedReads,
 		follow:       positionMonitors,
 	}
+}
+
+// excusedReads returns a reservation if the position of some read could not be taken as exact.
+func (q *Question) excusedReads() []Reservation {
+	if q.placed.excusedAt == "" {
+		return nil
+	}
+	return []Reservation{{
+		Kind: spec.ClausePositions,
+		What: "the reads at " + q.placed.excusedAt + " were not held to one state",
+		Why:  "the oracle lets some write without hints, such as a delete, take effect without a new position",
+	}}
 }
 
 // placeReads applies exact positions at the level l. r has the order of the oracles, and gets the violations that a
@@ -62,7 +77,9 @@ func placeReads(l levels.Level, r *order.Rules) *placement {
 	for i := range r.Hard {
 		source := &r.Hard[i]
 		isPlacedRead := func(op int32) bool { return v.Read[op] && source.HasPosition(op) }
-		if source.Positions != nil && v.Read != nil && slices.ContainsFunc(v.Positions(), isPlacedRead) {
+		// A causal level has no other way to use the hints of the writes.
+		if source.Positions != nil && v.Read != nil &&
+			(l.Causal != nil || slices.ContainsFunc(v.Positions(), isPlacedRead)) {
 			exact = append(exact, source)
 		}
 	}
@@ -75,6 +92,9 @@ func placeReads(l levels.Level, r *order.Rules) *placement {
 			c.compareSessions(source, *l.Guarantees)
 		}
 		c.joinEqualPositions(source)
+		if l.Views == nil && l.Isolation != nil && l.Isolation.Strength < txn.Repeatable {
+			c.noteExcusedSnapshot(source)
+		}
 	}
 	placed := c.placement(exact)
 	placed.maySeeOwnFuture = l.Guarantees != nil && !l.Guarantees.WritesFollowReads

@@ -24,7 +24,9 @@ type comparison struct {
 	view  *history.View
 	// parent is a union-find forest of the operations that saw the same state. A root has no entry, and is a read.
 	parent map[int32]int32
-	ahead  map[int32]int32
+	// These become fields of the placement.
+	ahead     map[int32]int32
+	excusedAt string
 }
 
 func newComparison(r *order.Rules) *comparison {
@@ -54,7 +56,7 @@ func (c *comparison) join(op, read int32) {
 // placement returns the result of the comparisons.
 func (c *comparison) placement(sources []*order.Source) *placement {
 	v := c.view
-	p := &placement{leaderOf: map[int32]int32{}, ahead: c.ahead, unplaced: map[int32]bool{}}
+	p := &placement{leaderOf: map[int32]int32{}, ahead: c.ahead, unplaced: map[int32]bool{}, excusedAt: c.excusedAt}
 	for op := int32(0); len(c.ahead) > 0 && int(op) < v.N; op++ {
 		if v.Read[op] && !slices.ContainsFunc(sources, func(s *order.Source) bool { return s.HasPosition(op) }) {
 			p.unplaced[v.Ops[op]] = true
@@ -86,6 +88,31 @@ func (c *comparison) foundOtherValues(a, b int32) bool {
 	return first != second && first != history.Absent && second != history.Absent
 }
 
+// differ reports whether two reads asked the same, and got different results.
+func (c *comparison) differ(a, b int32) bool {
+	v := c.view
+	if v.In == nil || v.Out == nil || v.Effect(a).OnKey != nil {
+		return c.foundOtherValues(a, b)
+	}
+	return v.F[a] == v.F[b] && v.In.At(int(a)) == v.In.At(int(b)) && v.Out.At(int(a)) != v.Out.At(int(b))
+}
+
+// isExcused reports whether op is a plain read whose position would be exact, if every write had a position.
+func (c *comparison) isExcused(s *order.Source, op int32) bool {
+	if !c.view.Read[op] || !s.HasPosition(op) || s.IsExactRead(op) {
+		return false
+	}
+	effect := c.view.Effect(op)
+	return !effect.Refused && effect.Stores == history.Absent && effect.Change != history.Writes
+}
+
+// noteExcusedSnapshot sets excusedAt if some snapshot need not have the commits up to its position.
+func (c *comparison) noteExcusedSnapshot(s *order.Source) {
+	if op := slices.IndexFunc(c.view.Positions(), func(op int32) bool { return c.isExcused(s, op) }); op >= 0 {
+		c.excusedAt = s.Positions.Describe(int32(op))
+	}
+}
+
 // report adds a violation. The last of ops is the read to blame.
 func (c *comparison) report(s *order.Source, anomaly, words string, ops ...int32) {
 	oracle, _, _ := strings.Cut(s.Name, ": ")
@@ -108,11 +135,15 @@ func (c *comparison) joinEqualPositions(s *order.Source) {
 	v := c.view
 	// Hard order keeps the writes that have positions from coming between two such reads. The gaps of a log do that for
 	// the pending ones.
-	hasGaps := slices.ContainsFunc(c.rules.Logs, func(log order.Log) bool { return log.OwnPositions })
+	logs := slices.DeleteFunc(slices.Clone(c.rules.Logs), func(log order.Log) bool {
+		isLeftOut := func(op int32) bool { return v.Read[op] && log.FreeUpTo(op) == order.InNever && s.HasPosition(op) }
+		return !log.OwnPositions || slices.ContainsFunc(v.Positions(), isLeftOut)
+	})
 	isOpen := make([]bool, len(v.KeyName))
 	for op := range int32(v.N) {
 		_, _, isPlaced := c.locate(s, op)
-		if !isPlaced && !v.Read[op] && !(v.Info[op] && (hasGaps || v.Idle != nil && v.Idle[op])) {
+		needsGap := func(log order.Log) bool { return log.Need(op).IsForFreePosition() }
+		if !isPlaced && !v.Read[op] && (v.Idle == nil || !v.Idle[op]) && !slices.ContainsFunc(logs, needsGap) {
 			isOpen[v.Key[op]] = true
 		}
 	}
@@ -131,8 +162,13 @@ func (c *comparison) joinEqualPositions(s *order.Source) {
 			continue
 		}
 		leader, isKnown := first[place{in, position}]
+		if isKnown && c.areAlike(leader, op) {
+			continue
+		}
+		if isKnown && c.excusedAt == "" && (c.isExcused(s, leader) || c.isExcused(s, op)) && c.differ(leader, op) {
+			c.excusedAt = s.Positions.Describe(op)
+		}
 		switch {
-		case isKnown && c.areAlike(leader, op):
 		case !isKnown || !s.IsExactRead(leader):
 			first[place{in, position}] = op
 		case !s.IsExactRead(op):

@@ -212,7 +212,8 @@ func mergeKeys(b budget.Budget, r *order.Rules, parts []spec.Part, readsCommute 
 	for _, p := range parts {
 		pairs = edgesAlong(pairs, r.View, p.Witness, readsCommute)
 	}
-	if len(keep) > threshold.Interleave {
+	// Without hints, a long history seldom gets here, since byInterleaving or byFastPaths decides it.
+	if len(keep) > threshold.Interleave && slices.ContainsFunc(r.Hard, func(s order.Source) bool { return s.Hint }) {
 		if linearization, applies := sortSparse(b, r, keep, pairs); applies {
 			return linearization, nil
 		}

@@ -33,7 +33,8 @@ func (c *checker) byViews() (o plan.Outcome, err error) {
 	case errors.Is(err, views.ErrModel) && c.subject.Transactional:
 		return o, fmt.Errorf("level %s: %w; for transactions, strong-session-read-atomic and transactional-causal have session guarantees", c.level.Name, err)
 	case errors.Is(err, views.ErrModel) && c.level.Guarantees != nil && c.level.Causal == nil:
-		return o, fmt.Errorf("level %s: %w; other models need an oracle that gives reads exact positions", c.level.Name, err)
+		return o, fmt.Errorf("level %s: %w; other models need hints on their reads, and an oracle with reads=exact",
+			c.level.Name, err)
 	case err != nil:
 		return o, fmt.Errorf("level %s: %w", c.level.Name, err)
 	}

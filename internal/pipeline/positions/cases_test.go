@@ -54,6 +54,9 @@ func TestCases(t *testing.T) {
 		{timestamps, "snapshot-isolation", transactions, splitsPosition, "(commit_ts 10) did not see the same state"},
 		{timestamps, "snapshot-isolation", transactions, missesCommit, "commit_ts 10 < 12"},
 		{timestamps, "read-committed", transactions, missesCommit, ""},
+		{store{oracle: "key-version:idle-writes=unseen", writeHint: "version", readHint: "version"},
+			"linearizable", "kv", append(splitsPosition, put(0, x, 2, 11)), "both have version 10"},
+		{byKey, "causal", "kv", []operation{put(0, x, 1, 1), put(0, x, 2, 2), get(1, x, 1, noHint)}, ""},
 		{byKey, "session", "kv", missesPost, ""},
 		{byKey, "causal", "kv", missesPost, "version 2"},
 		{byKey, "causal-memory", "kv", missesPost, "version 2"},
@@ -126,5 +129,13 @@ func TestFalseProofsAreRefused(t *testing.T) {
 		if answer := q.verify(t, q.check(t, 0), c.forge); answer.Answer != verify.Refused {
 			t.Errorf("%v: the forged proof is %v", q, answer.Answer)
 		}
+	}
+}
+
+func TestAWriteThatMayHaveNoPositionGetsAWarning(t *testing.T) {
+	ops := []operation{put(0, x, 1, 1), put(1, x, 0, noHint), get(2, x, 1, 1), get(2, x, 0, 1)}
+	v := newRequest(t, t.TempDir(), byKey.text(ops, "kv"), "kv", "session", byKey.oracle).check(t, 0).Report.Verdict
+	if v.Kind != spec.Consistent || !v.LeavesUnchecked(spec.ClausePositions) {
+		t.Errorf("got %v, with the warnings %v", v.Kind, v.Warnings)
 	}
 }

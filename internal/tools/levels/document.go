@@ -95,7 +95,7 @@ the read, state 'reads=at-least'.
 
 At the session and causal levels, the result of a write must then fit the state at its position too, so two
 compare-and-sets cannot both replace one version. 'reads=ordered' turns all of this off, and only sorts the operations.
-Two reads of one position are not compared if a write that the store does not number may lie between them.
+If a write that the store may not number can explain why two reads of one position differ, the pass has a warning.
 `, "'", "`")
 
 // markdown returns the text of docs/reference/levels.md.
