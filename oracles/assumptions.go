@@ -1,7 +1,7 @@
 package oracles
 
 // This file says what each built-in oracle assumes about a store's hints. "pinyon oracles NAME" prints these
-// sentences, and the oracle reference repeats them. design.go adds those for which stores have other designs.
+// sentences. design.go adds those for which stores have other designs.
 
 import "pinyon/engine/order"
 
