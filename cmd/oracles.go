@@ -191,7 +191,8 @@ func (a *app) printAssumptions(o order.Oracle) {
 			if assumption.Alternatives[0].OnlyIfStated {
 				outcome = "says whether it would disappear"
 			}
-			a.Print("    Unless you state that (%s%s), a violation %s if:\n", o.Name+separator, assumption.Setting, outcome)
+			a.Print("    Unless you state that (%s%s), a violation %s if:\n",
+				o.Name+separator, assumption.Setting, outcome)
 		}
 		for _, other := range assumption.Alternatives {
 			a.Print("      %s (%s)\n", other.Text, other.Setting)

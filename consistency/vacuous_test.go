@@ -87,12 +87,11 @@ func TestUnusableHints(t *testing.T) {
 	}
 	version := func(value string) string { return `,"hints":{"version":` + value + `}` }
 	for value, why := range map[string]string{
-		`18446744073709551616`: "is an integer beyond 64 bits",
-		`1.5`:                  "is a decimal",
-		`true`:                 "is a boolean",
-		`[1,2.5]`:              "contains a decimal",
-		`[1,null]`:             "contains null",
-		`{"n1":"x"}`:           "contains a string",
+		`[18446744073709551616]`: "contains an integer beyond 64 bits",
+		`true`:                   "is a boolean",
+		`[1,2.5]`:                "contains a decimal",
+		`[1,null]`:               "contains null",
+		`{"n1":"x"}`:             "contains a string",
 	} {
 		want := "oracle key-version cannot use some values of the hint version, " +
 			"because op 0 (h:2) has the hint version=" + value + ", which " + why
@@ -105,6 +104,11 @@ func TestUnusableHints(t *testing.T) {
 				t.Errorf("got %v with the warnings %v, want %v with %q", v.Kind, v.Warnings, kind, want)
 			}
 		}
+	}
+	// Decimals are positions only if all have the same number of digits after the point.
+	mixed := check(putB+version("1.5"), putA+version("1"), getA+version("1"))
+	if len(mixed.Warnings) != 1 || !strings.Contains(mixed.Warnings[0].Text, "version=1.5, which is a decimal") {
+		t.Errorf("got the warnings %v", mixed.Warnings)
 	}
 	for _, harmless := range []string{version("null"), `,"hints":{"latency":1.5}`} {
 		v := check(putB+harmless, putA+version("1"), getA+version("1"))

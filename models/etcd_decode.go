@@ -253,7 +253,8 @@ func etcdEntry() Entry {
 	e := Entry{
 		Name: "etcd",
 		Doc: "A whole etcd store: ranges, puts, deletes and transactions over many keys, under one revision that grows with each request that changes a key. " +
-			"Leases do not expire. A range as of an earlier revision must return what the store held then, unless that was before the start.",
+			"Leases do not expire. A range as of an earlier revision must return what the store held then, " +
+			"unless that was before the start.",
 		Initial:    "The store starts empty, at revision 1. To start at another revision, give it to --init.",
 		Traits:     traits.Of{Family: traits.Computed, Found: revisionsFound},
 		NeverSplit: true,

@@ -156,7 +156,7 @@ func (d *document) oracle(base order.Oracle) order.Oracle {
 				stated.design.readsAreStated = true
 			case positions:
 				stated.design.positions = value
-				stated.design.hasBatches = value == positionsShared
+				stated.design.hasBatches = value == positionsShared && (d.inGo || d.unique == nil)
 				stated.design.positionsAreStated = true
 			default:
 				stated.design.idleWrites = value

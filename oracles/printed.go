@@ -130,14 +130,18 @@ func (d *document) noteUnreadHints(recorded, read *history.View, r *order.Rules)
 				continue
 			}
 			_, isList := usable.List(op)
-			if _, isUnusable := column.Unusable(op); isList || !isUnusable && !column.Has(op) {
+			_, isUnusable := column.Unusable(op)
+			if isList || !isUnusable && !column.Has(op) {
 				continue
 			}
-			r.Unreadable = append(r.Unreadable, order.UnreadableHint{
+			hint := order.UnreadableHint{
 				Op: op, Index: recorded.Ops[op], Name: name, Value: recordedText(column, op),
-				Problem: "is not an integer of 64 bits",
-				Advice:  "Record all positions in one well-known notation, or declare theirs in an oracle file",
-			})
+				Advice: "Record all positions in one well-known notation, or declare theirs in an oracle file",
+			}
+			if !isUnusable {
+				hint.Problem = "is not an integer of 64 bits"
+			}
+			r.Unreadable = append(r.Unreadable, hint)
 			break
 		}
 	}

@@ -55,7 +55,8 @@ func (n *numberedView) orderedCells(op int32) []history.Value {
 		return effect.OnCells.Read
 	case effect.OnCells != nil:
 		return effect.OnCells.Written
-	case n.Read[op] && effect.SeesWhole, !n.Read[op] && effect.Change >= history.Writes && effect.Stores != history.Absent:
+	case n.Read[op] && effect.SeesWhole,
+		!n.Read[op] && effect.Change >= history.Writes && effect.Stores != history.Absent:
 		return []history.Value{history.Absent}
 	}
 	return nil

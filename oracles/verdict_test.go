@@ -185,12 +185,23 @@ func againstDefinition(t *testing.T, rng *rand.Rand, name, level string, k int) 
 	info := Infos()[slices.IndexFunc(Infos(), func(i Info) bool { return i.Name == name || i.Name == appliedName && name[0] == 'a' })]
 	if k%2 == 1 && info.Name != appliedName {
 		oracle = fileOf(t, name)
-	}
-	// The definitions here are about pairs. The rule about gaps has its own reference, in package loggen.
-	if oracle.WithSettings != nil {
-		if withoutGaps, err := oracle.WithSettings([]string{"positions=shared"}); err == nil {
-			oracle = withoutGaps
+		// A file that states own positions would also forbid two writes to share one.
+		if shared, err := oracle.WithSettings([]string{"positions=shared"}); err == nil {
+			oracle = shared
 		}
+	}
+	// The definitions here are about pairs. Gaps and exact positions have their own references, in the packages loggen
+	// and positions.
+	full := oracle.Order
+	oracle.Order = func(v *history.View, r *order.Rules) error {
+		err := full(v, r)
+		for i := range r.Logs {
+			r.Logs[i].OwnPositions = false
+		}
+		for i := range r.Hard {
+			r.Hard[i].Positions = nil
+		}
+		return err
 	}
 	s := subject(t, newRun(rng).history(info.Hints))
 	d := defined[name](&reader{s.View})

@@ -13,8 +13,8 @@ import (
 	"pinyon/engine/order"
 )
 
-// callHistory returns a history whose rows, which "; " separates, are "PROCESS F KEY IN OUT HINTS". A "-" leaves a field
-// out, and the result "?" makes the call pending. A row that starts with "&" overlaps the previous one.
+// callHistory returns a history whose rows, which "; " separates, are "PROCESS F KEY IN OUT HINTS". A "-" leaves a
+// field out, and the result "?" makes the call pending. A row that starts with "&" overlaps the previous one.
 func callHistory(rows string) string {
 	text := `{"pinyon":"history","version":1}` + "\n"
 	start := 0

@@ -97,7 +97,12 @@ func (q *Question) unusableHints() (list []Reservation) {
 // unreadableHints returns the first value of each hint that the oracle takes for missing, among those of ops.
 func (u oracleUse) unreadableHints(ops []int32) (hints []order.UnreadableHint) {
 	if u.ChecksHints {
-		return u.unreadable
+		return algo.Map(u.unreadable, func(hint order.UnreadableHint) order.UnreadableHint {
+			if value, unusable := u.view.Hints[hint.Name].Unusable(hint.Op); unusable && hint.Problem == "" {
+				hint.Problem = whyUnusable(value)
+			}
+			return hint
+		})
 	}
 	for _, name := range u.Hints {
 		column := u.view.Hints[name]

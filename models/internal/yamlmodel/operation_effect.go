@@ -63,7 +63,9 @@ func withEffect(m spec.Model[history.Value, fileIn, fileOut]) spec.Model[history
 	derived := spec.EffectsOf(m)
 	m.Effect = func(in fileIn, out *fileOut) history.Effect {
 		result := derived(in, out)
-		addsNothing := func(c *fileCase) bool { return c.stated == "" && (!c.assigns || result.Stores != history.Absent) }
+		addsNothing := func(c *fileCase) bool {
+			return c.stated == "" && (!c.assigns || result.Stores != history.Absent)
+		}
 		if in.op.every(addsNothing) && !in.op.mayHideRefusal() {
 			return result
 		}
