@@ -59,7 +59,8 @@ func contradictedByHints(p *spec.Part, a *anomaly.Anomaly) string {
 		return eachOther
 	case a.Name == anomaly.HintsAgainstTime:
 		return realTime
-	case a.Name == anomaly.HintsAgainstOwn:
+	case a.Name == anomaly.HintsAgainstOwn,
+		a.Name == anomaly.SessionBroken && p.Proof != nil && p.Proof.Kind == spec.ProofHints:
 		return sessionOrder
 	case a.Bound != nil: // the hints say which write the read saw, and the times that it was too old
 		return realTime
