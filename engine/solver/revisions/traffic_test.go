@@ -61,6 +61,7 @@ type simulator struct {
 	*rand.Rand
 	now     simulated
 	written int
+	past    map[int]map[string]entry // the keys of etcd, by revision
 }
 
 func (s *simulator) chance(p float64) bool { return s.Float64() < p }
@@ -73,6 +74,7 @@ func (t traffic) run(seed uint64) []call {
 	do := map[string]func(*call){"etcd": s.etcd, "versioned-kv": s.versioned, "s2": s.s2}[t.model]
 	if t.model == "etcd" {
 		s.now.revision = 1
+		s.past = map[int]map[string]entry{}
 	}
 	calls, old := s.schedule(), s.now.clone()
 	for i := range calls {
@@ -193,11 +195,19 @@ func (s *simulator) s2(c *call) {
 func (s *simulator) etcd(c *call) {
 	var in, out object
 	at := s.now.revision + 1
+	if s.rich {
+		s.past[s.now.revision] = maps.Clone(s.now.keys)
+	}
 	switch x := s.IntN(12); {
 	case !c.write:
 		c.f = "range"
 		if in, out = s.request(c.f, s.key(), at); s.rich && s.chance(.1) {
-			in["revision"] = max(s.IntN(at), s.now.compacted)
+			revision := max(s.IntN(at), s.now.compacted)
+			present := s.now.keys
+			s.now.keys = s.past[cmp.Or(revision, s.now.revision)]
+			in, out = s.request(c.f, s.key(), at)
+			in["revision"] = revision
+			s.now.keys = present
 		}
 	case s.rich && s.chance(.25):
 		c.f, in, out = s.lease(at)
