@@ -27,6 +27,10 @@ func (d *document) readPrinted(v *history.View) (read *history.View, ranked []st
 	var texts []string // of one hint after the other; "" if it is missing
 	for _, name := range names {
 		for op := range int32(v.N) {
+			// Parsing has dropped the trailing zeros of an unquoted decimal, so a clock's 5.10 would look like 5.1.
+			if value, ok := v.Hints[name].Unusable(op); ok && value.Kind() == history.KindDecimal {
+				return v, nil
+			}
 			text, _ := v.Hints[name].Text(op)
 			texts = append(texts, text)
 		}

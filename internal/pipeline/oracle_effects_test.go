@@ -153,9 +153,9 @@ func TestBuiltInOraclesReadPrintedPositions(t *testing.T) {
 		wantVerdict(t, modelAndOracle("kv", c.oracle), "consistent", at.Replace(rows+`0 get a - 2 H:high`))
 		wantVerdict(t, modelAndOracle("kv", c.oracle), "violation", at.Replace(rows+`0 get a - 1 H:low`))
 	}
-	// The notations of the first pair differ, and the second may be decimals or counters.
+	// The notations of the first pair differ, and the others may be decimals or counters.
 	const doubtful = `0 get a - null "lsn":0; 0 get a - null "lsn":0; 0 put a 1 - "lsn":%s; 0 put a 2 - "lsn":%s`
-	for _, pair := range [][]any{{`7`, `"0/8"`}, {`"1.9"`, `"1.10"`}} {
+	for _, pair := range [][]any{{`7`, `"0/8"`}, {`"1.9"`, `"1.10"`}, {`5.9`, `5.10`}} {
 		wantVerdict(t, modelAndOracle("kv", "postgres"), "consistent: cannot use", fmt.Sprintf(doubtful, pair...))
 	}
 }
