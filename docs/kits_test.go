@@ -184,6 +184,10 @@ func TestValuesAndTimesOfTheRecorders(t *testing.T) {
 		if got := h.Out(0).Text(); got != want || h.Request(0) != history.String("r") {
 			t.Errorf("got %s for request %s, want %s for r", got, h.Request(0).Text(), want)
 		}
+		const otherKeys = `{"00000000-0000-0000-0000-000000000000":2,"MONDAY":1,"c":3}`
+		if k == java && h.Out(1).Text() != otherKeys {
+			t.Errorf("got %s, want %s", h.Out(1).Text(), otherKeys)
+		}
 		bad, _ := filepath.Glob(filepath.Join(dir, "bad*.jsonl"))
 		if len(bad) == 0 {
 			t.Error("the program tried no value that cannot be recorded")

@@ -61,7 +61,8 @@ public final class Recorder {
         if (value instanceof Map<?, ?> map) {
             var fields = new StringJoiner(",", "{", "}");
             map.forEach((key, item) -> {
-                String name = encode(key);
+                boolean isEncoded = key instanceof byte[] || key instanceof Instant || key instanceof Date;
+                String name = isEncoded ? encode(key) : encode(String.valueOf(key));
                 fields.add((name.startsWith("\"") ? name : encode(name)) + ":" + encode(item));
             });
             return fields.toString();

@@ -10,6 +10,7 @@ public final class Main {
         var bytes = Map.of(new byte[] {'k'}, new byte[] {'a', -1});
         var decimal = new BigDecimal("0.10000000000000000001");
         client.attempt("r", "get", null, null, hints -> List.of(decimal, instant, bytes));
+        client.call("get", null, null, () -> Map.of(DayOfWeek.MONDAY, 1, new UUID(0, 0), 2, 'c', 3));
 
         int files = 0;
         for (Object value : List.of(Double.NaN, LocalDateTime.now(), new Object())) {
