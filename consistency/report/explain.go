@@ -37,6 +37,7 @@ type explanations struct {
 	// The same history without its oracles, and the parts of its verdict; see verdictWithoutHints.
 	unhinted      *anomaly.Case
 	unhintedParts []spec.Part
+	needsHints    bool                     // the check without hints was refused
 	ofUnhinted    []*anomaly.Anomaly       // the explanations that unhinted has made
 	hintRoles     map[*spec.Part]*hintRole // of the violations in byPart, if oracles are in force
 }

@@ -23,6 +23,8 @@ type hintRole struct {
 	// Contradict is what the hints contradict: "each other", "real time", "session order" or "the values". It is ""
 	// if the violation is not known to involve them.
 	Contradict string `json:"contradict,omitempty"`
+
+	needsHints bool // a check without oracles would be refused
 }
 
 // What hints can contradict.
@@ -41,7 +43,7 @@ func (x *explanations) hintRole(ctx context.Context, p *spec.Part, a *anomaly.An
 	if !partial {
 		verdict, _ = x.verdictWithoutHints(ctx, p)
 	}
-	role := &hintRole{WithoutHints: verdict.String()}
+	role := &hintRole{WithoutHints: verdict.String(), needsHints: x.needsHints}
 	citesHints := blamesHints(a) ||
 		slices.ContainsFunc(a.Links, func(l anomaly.Link) bool { return l.Source == anomaly.Hinted })
 	if verdict == spec.Consistent || verdict == spec.Unknown && citesHints {
@@ -82,8 +84,11 @@ func (role *hintRole) sentences(oracles []order.Oracle) []string {
 	}
 	finding := "Only the hints reveal this violation: they contradict " + role.Contradict + "."
 	if role.WithoutHints == spec.Unknown.String() {
-		finding = "The hints contradict " + role.Contradict + ". " +
-			"Pinyon could not quickly tell whether the history also fails without them; to find out, use --oracle none."
+		finding = "The hints contradict " + role.Contradict + "."
+		if !role.needsHints {
+			finding += " Pinyon could not quickly tell whether the history also fails without them; " +
+				"to find out, use --oracle none."
+		}
 	}
 	var commands []string
 	for _, oracle := range oracles {

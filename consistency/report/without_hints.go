@@ -57,7 +57,7 @@ func (x *explanations) verdictWithoutHints(ctx context.Context, p *spec.Part) (s
 		// hints, and no initial value can remove their contradiction.
 		x.unhinted.Restart = nil
 		if !x.of.HardWithoutHints() {
-			x.unhintedParts = checkBriefly(ctx, x.unhinted)
+			x.unhintedParts, x.needsHints = checkBriefly(ctx, x.unhinted)
 		}
 	}
 	// The report's headline names p's key, so the new violation must be on the same one. That is Key if the
@@ -129,10 +129,11 @@ func (in *Input) holdsWithoutHints(ctx context.Context, x *explanations, first *
 }
 
 // checkBriefly returns the parts of the verdict that a check of c reaches within the limits above, or nil.
-func checkBriefly(ctx context.Context, c *anomaly.Case) []spec.Part {
+// isRefused says that the level cannot be checked without the hints.
+func checkBriefly(ctx context.Context, c *anomaly.Case) (parts []spec.Part, isRefused bool) {
 	v := c.Subject.View
 	if v.N > maxOpsWithoutHints {
-		return nil
+		return nil, false
 	}
 	states := baseStatesPerKey + (sharedStates+sharedStatesPerOp*v.N)/max(1, len(v.KeyName))
 	if c.Subject.Traits.IsProgram() { // each state takes several requests
@@ -144,10 +145,10 @@ func checkBriefly(ctx context.Context, c *anomaly.Case) []spec.Part {
 		Workers:   1,
 		Mute:      true, // only verdicts; the caller explains the one that it needs
 	})
-	if err != nil { // the level cannot be checked without the hints
-		return nil
+	if err != nil {
+		return nil, ctx.Err() == nil
 	}
-	return verdict.Parts
+	return verdict.Parts, false
 }
 
 // leadingViolation returns the index of the violation in parts that a report explains first: the first
