@@ -32,6 +32,11 @@ func (r *Result) Decide(ctx context.Context, input *Input, o *Options) error {
 	if a, ok := r.Definitions.Model.Analysis(); ok {
 		return r.analyse(a, input, o)
 	}
+	return r.decideWithVariant(ctx, input, o)
+}
+
+// decideWithModel binds the history to the model of r, and runs the engine.
+func (r *Result) decideWithModel(ctx context.Context, input *Input, o *Options) error {
 	s, err := r.bind(input, o)
 	if err != nil {
 		return err
@@ -43,7 +48,7 @@ func (r *Result) Decide(ctx context.Context, input *Input, o *Options) error {
 		s = o.Resume(s)
 	}
 	r.settleLevel(s, &input.Raw.Header, o)
-	if err := r.runEngine(ctx, s, o); err != nil {
+	if err := r.runEngine(ctx, input, s, o); err != nil {
 		return err
 	}
 	// A violation may show only that the model was the wrong choice.
@@ -67,9 +72,6 @@ func (r *Result) define(ctx context.Context, input *Input, o *Options) error {
 	}
 	r.rivalModels = rivals
 	if r.Definitions, err = o.Resolve(&input.Raw.About); err != nil {
-		return err
-	}
-	if r.Definitions.Model, err = modelForLevel(r.Definitions); err != nil {
 		return err
 	}
 	// AdoptHints renames hints that are spelled differently than the oracles expect, and returns notices.
@@ -119,7 +121,7 @@ func (r *Result) settleLevel(s *spec.Subject, h *history.Header, o *Options) {
 
 // runEngine checks s at the chosen level, and then does the extra work that the options ask for: all levels, the
 // count of anomalies, and the measurement of staleness.
-func (r *Result) runEngine(ctx context.Context, s *spec.Subject, o *Options) error {
+func (r *Result) runEngine(ctx context.Context, input *Input, s *spec.Subject, o *Options) error {
 	rep := &r.Report
 	d := &r.Definitions
 	// Staleness is measured with the named oracles, or else with a guessed one, which at the level max-staleness
@@ -169,7 +171,7 @@ func (r *Result) runEngine(ctx context.Context, s *spec.Subject, o *Options) err
 		// Climb checks the levels of the ladder. Each gets the whole time budget anew.
 		opts.Progress = nil
 		opts.Timeout = o.Engine.Timeout
-		rep.Ladder, err = consistency.Climb(ctx, s, opts)
+		rep.Ladder, err = r.climb(ctx, input, o, opts)
 	}
 	if err == nil {
 		// The ladder has measured stale reads without hints. Measure them again with the oracles.

@@ -3,26 +3,63 @@ package pipeline
 // This file chooses between the variants of a model that differ only in which operations they call reads.
 
 import (
+	"context"
 	"errors"
 
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
-	"pinyon/internal/pipeline/definitions"
 	"pinyon/models"
 )
 
-// modelForLevel returns the model, or its variant for stale reads if the level needs that. Such a variant learns its
-// state from reads, so a level that needs a known state supports it only if hints place the reads.
-func modelForLevel(d definitions.Set) (models.Entry, error) {
-	variant := d.Model.Traits.ForStaleReads
-	switch {
-	case variant == "":
-	case d.Level.NeedsKnownState() && len(d.Oracles) > 0, !d.Level.NeedsKnownState() && ordersReadsDifferently(d.Level):
-		return models.Lookup(variant)
+// decideWithVariant is decideWithModel, with the model's variant for stale reads if the level prefers and supports it.
+func (r *Result) decideWithVariant(ctx context.Context, input *Input, o *Options) (err error) {
+	d := &r.Definitions
+	if variant := d.Model.Traits.ForStaleReads; variant != "" && prefersVariant(d.Level, d.Oracles) {
+		before := *r
+		if d.Model, err = models.Lookup(variant); err != nil {
+			return err
+		}
+		if err := r.decideWithModel(ctx, input, o); !errors.Is(err, consistency.ErrLearns) {
+			return err
+		}
+		*r = before
 	}
-	return d.Model, nil
+	return r.decideWithModel(ctx, input, o)
+}
+
+// climb checks all levels, each with the variant that a check of that level alone would use.
+// input is nil for a history of Go values, whose model has no variants.
+func (r *Result) climb(
+	ctx context.Context, input *Input, o *Options, opts consistency.Options,
+) (*consistency.Ladder, error) {
+	if name := r.Definitions.Model.Traits.ForStaleReads; name != "" && input != nil {
+		model, err := models.Lookup(name)
+		if err != nil {
+			return nil, err
+		}
+		variant, _, err := input.bindForKey(model, o)
+		if err != nil {
+			return nil, err
+		}
+		opts.VariantAt = func(name string, oracles []order.Oracle) *spec.Subject {
+			if level, err := consistency.LookupLevel(name); err == nil && prefersVariant(level, oracles) {
+				return variant
+			}
+			return nil
+		}
+	}
+	return consistency.Climb(ctx, r.Report.Subject, opts)
+}
+
+// prefersVariant reports whether to try the variant for stale reads. It learns its state from reads, so a level that
+// needs a known state supports it only if hints place the reads. Only the check can tell whether they do.
+func prefersVariant(level consistency.Level, oracles []order.Oracle) bool {
+	if level.NeedsKnownState() {
+		return len(oracles) > 0
+	}
+	return ordersReadsDifferently(level)
 }
 
 // ordersReadsDifferently reports whether the order of a level depends on which operations are reads. Such a level

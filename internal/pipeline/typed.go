@@ -56,7 +56,7 @@ func Typed[S, In, Out any](
 			return err
 		}
 		r.settleLevel(s, &copied.Header, &o)
-		if err := r.runEngine(ctx, s, &o); err != nil {
+		if err := r.runEngine(ctx, nil /* input */, s, &o); err != nil {
 			return err
 		}
 		r.reportSettings(&o, &h.Header)

@@ -142,7 +142,7 @@ func checkRung(ctx context.Context, s *spec.Subject, name string, o strategy.Opt
 	r.Oracles = oracleNames(o)
 	v := knownVerdictAt(o, name)
 	if v == nil {
-		v, err = strategy.CheckSubject(ctx, s, level, o)
+		s, v, err = checkBestVariant(ctx, s, level, o)
 	}
 	switch {
 	case errors.Is(err, views.ErrModel), errors.Is(err, spec.ErrCannotTell), errors.Is(err, question.ErrLearns):
@@ -173,6 +173,21 @@ func checkRung(ctx context.Context, s *spec.Subject, name string, o strategy.Opt
 		}
 	}
 	return r, nil
+}
+
+// checkBestVariant checks the subject that o.VariantAt chooses, or else s, and returns it with its verdict.
+func checkBestVariant(
+	ctx context.Context, s *spec.Subject, level levels.Level, o strategy.Options,
+) (*spec.Subject, *spec.Verdict, error) {
+	if o.VariantAt != nil {
+		if variant := o.VariantAt(level.Name, o.Oracles); variant != nil {
+			if v, err := strategy.CheckSubject(ctx, variant, level, o); !errors.Is(err, question.ErrLearns) {
+				return variant, v, err
+			}
+		}
+	}
+	v, err := strategy.CheckSubject(ctx, s, level, o)
+	return s, v, err
 }
 
 // knownVerdictAt returns Known if it is of this level.

@@ -41,7 +41,7 @@ func (l *Ladder) bounds(ctx context.Context, s *spec.Subject, o strategy.Options
 		l.NoK, l.NoT = "nothing was tested", "nothing was tested"
 		return nil
 	}
-	k, t := l.start(s)
+	k, t := l.start(s, o.VariantAt != nil)
 	ask := func(b *search) error {
 		level, end := budget.Start(ctx, cmp.Or(o.Timeout, strategy.DefaultTimeout), 0, 0) // all its bounds are one level
 		defer end()
@@ -69,14 +69,15 @@ func (l *Ladder) bounds(ctx context.Context, s *spec.Subject, o strategy.Options
 }
 
 // start is between which bounds the smallest are looked for.
-func (l *Ladder) start(s *spec.Subject) (k, t *search) {
+func (l *Ladder) start(s *spec.Subject, hasVariant bool) (k, t *search) {
 	first, last := firstAndLastTime(s.View, s.View.Invoke, s.View.Return) // a read that may be older may be as old as any
 	k = &search{low: 0, high: greatestK(s.View), name: func(k int64) string { return fmt.Sprintf("k=%d", k) }}
 	t = &search{low: -1, high: last - first + 1, leap: true, name: func(t int64) string { return "t=" + time.Duration(t).String() }}
 	if l.verdictAt("linearizable") == spec.Violation {
 		k.low = 1
 	}
-	if m := l.Staleness; m != nil && m.Total.Stale > 0 {
+	// The ages were measured under the model itself, so they say nothing of a variant.
+	if m := l.Staleness; m != nil && m.Total.Stale > 0 && !hasVariant {
 		k.low = max(k.low, int64(m.Total.MaxVersions))
 		t.low = m.Total.MaxTime - 1 // that much is too little
 		if s.View.Ties == history.TiesPrecede {

@@ -37,6 +37,10 @@ type Options struct {
 	// more than these do. If keys are decided apart, those that passed there are not searched again.
 	Stricter *spec.Verdict
 
+	// VariantAt is only for Climb, and may be nil. It returns the history under a variant of the model that suits a
+	// level and its oracles better, or nil. A variant that the level refuses with ErrLearns is not used.
+	VariantAt func(level string, oracles []order.Oracle) *spec.Subject
+
 	// See ForLadder.
 	isRung, isNotLinearizable bool
 
