@@ -199,7 +199,8 @@ func (n *numberedView) needsNoPosition(op int32) bool {
 		effect = history.Effect{Incidental: n.effects().incidental[op], Removal: n.effects().removal[op]}
 	}
 	// A store that numbers the values of each key may have no number for a delete.
-	return effect.Incidental || !n.allKeys && isDelete(n.View, op, effect.Removal)
+	removes := effect.Removal == history.Removes || n.Info[op] && isDelete(n.View, op, effect.Removal)
+	return effect.Incidental || !n.allKeys && removes
 }
 
 // lastNumbers returns the last hint of each operation that has a place on the clock, and order.InNever for the others.
