@@ -14,7 +14,7 @@ import (
 
 // position is where an operation stands in the order of execution.
 type position struct {
-	writes int64 // the acknowledged writes so far, itself included; a read shares this number with the write before it
+	writes int64 // grows with each acknowledged write, and wherever a pending one may have taken effect
 	all    int64 // the acknowledged operations so far, itself included
 }
 
@@ -41,9 +41,17 @@ func positions(h *history.Raw, v *history.View) map[int]position {
 	}
 	order.SortBy(ops, place)
 	result := map[int]position{}
+	firstTimeout := int64(history.Never)
+	for x := range v.N {
+		if v.Info[x] {
+			firstTimeout = min(firstTimeout, v.Invoke[x])
+		}
+	}
 	writes := int64(0)
 	for n, i := range ops {
-		if isWrite[call{process: h.ProcessName(int(i)), time: h.Invoke(int(i))}] {
+		// A read has seen exactly the writes up to its position, and a pending write may have come just before it.
+		mayFollowTimeout := h.Return(int(i)) >= firstTimeout
+		if mayFollowTimeout || isWrite[call{process: h.ProcessName(int(i)), time: h.Invoke(int(i))}] {
 			writes++
 		}
 		result[int(i)] = position{writes: writes, all: int64(n + 1)}
@@ -100,7 +108,7 @@ func allOracles() ([]order.Oracle, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The samples do not tell where a pending write took effect, so their hints count only the acknowledged writes.
+	// The samples do not tell where a pending write took effect, so it cannot be given a position of its own.
 	for i, oracle := range list {
 		if oracle.WithSettings == nil {
 			continue
