@@ -208,15 +208,13 @@ func (d *diagnosis) sayTested(tried map[repair.Kind]int, fits []repair.Fit) stri
 	return text
 }
 
-// sayFailure returns a sentence if the model has failed during the diagnosis, and otherwise "".
+// sayFailure returns a sentence if the model has failed on a call without a result, and otherwise "". That it fails in
+// a state which only a repair leads to is not worth telling, since a model need not expect such states.
 func (d *diagnosis) sayFailure() string {
-	if d.Failure == nil {
+	if d.NeedsResults == nil {
 		return ""
 	}
-	asked := "a step that only this explanation asked for"
-	if int(d.Failure.Op) >= len(d.e.pool) {
-		asked = "a call without a result, which is also how it would get a timeout"
-	}
-	return fmt.Sprintf("Some causes could not be tested, because the model failed on %s: %s. The verdict does not "+
-		"depend on that.", asked, Clip(firstLine(fmt.Sprint(d.Failure.Cause)), 3*quoted))
+	return fmt.Sprintf("Some causes could not be tested, because the model failed on a call without a result, which is "+
+		"also how it would get a timeout: %s. The verdict does not depend on that.",
+		Clip(firstLine(fmt.Sprint(d.NeedsResults.Cause)), 3*quoted))
 }

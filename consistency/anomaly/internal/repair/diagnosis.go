@@ -42,20 +42,19 @@ type Diagnosis struct {
 	Refused []int32
 	// IsExhaustive says that the search for a longer order ran out of choices, and not of patience.
 	IsExhaustive bool
-	// Failure is the first failure of the model, or nil.
-	Failure *spec.StepError
+	// Failure is the latest failure of the model, or nil. NeedsResults is one on a call whose result was left out.
+	Failure, NeedsResults *spec.StepError
 
 	view      *history.View
 	log       *order.Log // may be nil
 	completed int32      // how many operations
 	pending   []int32    // those that may write, sorted by their calls
 
-	tryer        spec.Tryer
-	branching    spec.Nondeterministic // nil if the Machine is deterministic
-	stepWork     int
-	cache        map[spec.Move][]int32
-	accepted     []bool // by operation
-	needsResults bool   // the model has failed on a call whose result was left out
+	tryer     spec.Tryer
+	branching spec.Nondeterministic // nil if the Machine is deterministic
+	stepWork  int
+	cache     map[spec.Move][]int32
+	accepted  []bool // by operation
 
 	tree
 	// longest has the nodes of Steps, after the root. place has the index in Steps of each operation, or -1.

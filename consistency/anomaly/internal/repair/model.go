@@ -31,15 +31,17 @@ func (d *Diagnosis) firstFailed() int32 { return 2 * int32(d.view.N) }
 // Next returns the states to which an operation of the Machine can lead. The caller must not change the list.
 func (d *Diagnosis) Next(state, op int32) []int32 {
 	lacksResult := int(op) >= d.view.N
-	if lacksResult && d.needsResults {
+	if lacksResult && d.NeedsResults != nil {
 		return nil
 	}
 	move := spec.Move{State: state, Op: spec.ClassOf(d.Machine, op)}
 	next, isCached := d.cache[move]
 	if !isCached {
 		d.Work -= d.stepWork
-		if !d.guard(func() { next = d.step(state, op) }) && lacksResult {
-			d.needsResults = true
+		// If the step also fails with its result, it is the state that the model does not expect.
+		if !d.guard(func() { next = d.step(state, op) }) && lacksResult && op < d.firstFailed() &&
+			d.guard(func() { d.step(state, op-int32(d.view.N)) }) {
+			d.NeedsResults = d.Failure
 		}
 		d.cache[move] = next
 	}
@@ -81,7 +83,7 @@ func (d *Diagnosis) guard(ask func()) (finished bool) {
 		switch cause := recover().(type) {
 		case nil:
 		case *spec.StepError:
-			if d.Failure == nil && !d.Stopped() {
+			if !d.Stopped() {
 				d.Failure = cause
 			}
 			if d.IsProgram {
