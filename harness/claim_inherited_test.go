@@ -25,7 +25,8 @@ func TestWhatABareWorkloadInherits(t *testing.T) {
 		{noModel, "monotonic-reads", "set", "etcd", "level monotonic-reads cannot apply"},
 		{noModel, "causal", "lock", "etcd", "level causal cannot apply"},
 		{noModel, "causal", "list-append", "etcd", "level causal cannot apply"},
-		{noModel, "causal", "register", "causal", "oracle etcd cannot apply"},
+		{noModel, "causal", "register", "causal etcd", ""},
+		{noModel, "pram", "register", "pram", "oracle etcd cannot apply"},
 	} {
 		var sent adapter.Claim
 		must(t, json.Unmarshal([]byte(`{"name":"s","level":"`+test.level+`",`+test.claim+`}`), &sent))

@@ -165,10 +165,11 @@ func TestBuiltinsEqualTheirFiles(t *testing.T) {
 	}
 }
 
-// openSettings are the settings that would state the assumptions that have alternatives.
+// openSettings are the settings that would state the assumptions whose alternatives a check may adopt. The others
+// are only named in advice, and change no verdict.
 func openSettings(o order.Oracle) (settings []string) {
 	for _, a := range o.Assumptions {
-		if len(a.Alternatives) > 0 {
+		if slices.ContainsFunc(a.Alternatives, func(other order.Alternative) bool { return !other.OnlyIfStated }) {
 			settings = append(settings, a.Setting)
 		}
 	}

@@ -181,7 +181,7 @@ func TestUnrecordedAnswersAreWrittenAsNullOrRefused(t *testing.T) {
 func TestFoldNumbers(t *testing.T) {
 	h := read(t, header+`{"process":0,"f":"w","in":[1.0,{"a":2.0}],"invoke":1,"return":2,"outcome":"ok","out":2.50,"hints":{"i":1.0}}`)
 	history.FoldNumbers(h)
-	if o := h.Op(0); o.In.Text() != `[1,{"a":2}]` || o.Out.Text() != "2.5" || o.Hints[0].Value.Text() != "1" {
+	if o := h.Op(0); o.In.Text() != `[1,{"a":2}]` || o.Out.Text() != "2.5" || o.Hints[0].Value.Text() != "1.0" {
 		t.Errorf("%s %s %s", o.In.Text(), o.Out.Text(), o.Hints[0].Value.Text())
 	}
 }
