@@ -77,7 +77,8 @@ type Op struct {
 	Steps   []string `json:"steps,omitempty"`
 	Culprit bool     `json:"culprit,omitempty"` // its result is the impossible one
 
-	text excerpt
+	text          excerpt
+	mayDropQuotes bool // to make a row of a drawing fit
 
 	_ struct{}
 }

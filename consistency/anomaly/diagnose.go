@@ -153,7 +153,8 @@ func (d *diagnosis) showsViolation() bool {
 	if len(d.Refused) == 0 {
 		return false
 	}
-	return d.IsExhaustive || !every(e.suspects(), func(x int32) bool { return e.precedes(d.culprit(), x) })
+	return d.IsExhaustive || d.StartIsTooLenient ||
+		!every(e.suspects(), func(x int32) bool { return e.precedes(d.culprit(), x) })
 }
 
 func (d *diagnosis) story() *story {

@@ -36,6 +36,9 @@ func (op *Op) Brief(n int) string {
 	if op.text.whole == "" {
 		return excerpt{whole: op.Text, compact: op.Text, focus: -1}.shortenTo(n)
 	}
+	if op.mayDropQuotes {
+		return op.text.withoutQuotes().shortenTo(n)
+	}
 	return op.text.shortenTo(n)
 }
 

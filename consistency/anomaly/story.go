@@ -124,9 +124,7 @@ func (e *explainer) write(s *story) *Anomaly {
 			text = op.Text
 		}
 		op.text = s.excerpt(text)
-		if s.facts != nil { // they have the whole text
-			op.text = op.text.withoutQuotes()
-		}
+		op.mayDropQuotes = s.facts != nil // they have the whole text
 		op.Culprit, row[x] = x == s.culprit, len(a.Ops)
 		a.Ops = append(a.Ops, op)
 	}
@@ -318,4 +316,7 @@ func (a *Anomaly) ref(op Op) string {
 }
 
 // Quoted returns the text of the operation for a sentence: shortened, and in quotes.
-func (op Op) Quoted() string { return quote(op.Brief(quoted)) }
+func (op Op) Quoted() string {
+	op.mayDropQuotes = false
+	return quote(op.Brief(quoted))
+}

@@ -42,6 +42,9 @@ type Diagnosis struct {
 	Refused []int32
 	// IsExhaustive says that the search for a longer order ran out of choices, and not of patience.
 	IsExhaustive bool
+	// StartIsTooLenient says that Start has a pending write which had expired, or had no room in the log. A strategy
+	// that ignores those rules may fail only after the real dead end.
+	StartIsTooLenient bool
 	// Failure is the latest failure of the model, or nil. NeedsResults is one on a call whose result was left out.
 	Failure, NeedsResults *spec.StepError
 
@@ -116,7 +119,8 @@ func (d *Diagnosis) followStart() bool {
 			return false
 		}
 		d.moveTo(ends[0])
-		if !d.frontier.Ready(x) || !d.allows(ends[0], x) {
+		d.StartIsTooLenient = !d.allows(ends[0], x)
+		if d.StartIsTooLenient || !d.frontier.Ready(x) {
 			break
 		}
 		var next []int32
@@ -144,7 +148,10 @@ func (d *Diagnosis) followStart() bool {
 
 // lengthen looks for a longer order, since a strategy may stop as soon as it knows that it will fail.
 func (d *Diagnosis) lengthen() {
-	const patience = 500 // tasks without progress
+	patience := 500 // tasks without progress
+	if d.StartIsTooLenient {
+		patience = max(patience, d.Work/d.stepWork/4)
+	}
 	s := d.newSearch(Repair{Kind: none, Op: -1}, len(d.Steps))
 	for len(s.queue) > 0 && s.stalled < patience && s.reach() < d.completed && !d.isSpent() {
 		s.runTask()
