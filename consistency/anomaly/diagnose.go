@@ -60,15 +60,14 @@ func (e *explainer) newDiagnosis(ctx context.Context, start []int32, work int) *
 	d := &diagnosis{e: e}
 	view := e.v.Slice(e.pool)
 	p := repair.Problem{
-		Rules:       (&order.Rules{View: e.v, Hard: e.hard, Logs: e.hints.Logs}).Slice(e.pool, view),
-		IsProgram:   e.s.TraitsFor(view).IsProgram(),
-		CallText:    func(x int32) string { return textOf(e.s, e.pool[x], true) },
-		Work:        work,
-		WorkPerStep: 2,
-		Stopped:     func() bool { return ctx.Err() != nil || e.c.budget.Stopped() },
+		Rules:     (&order.Rules{View: e.v, Hard: e.hard, Logs: e.hints.Logs}).Slice(e.pool, view),
+		IsProgram: e.s.TraitsFor(view).IsProgram(),
+		CallText:  func(x int32) string { return textOf(e.s, e.pool[x], true) },
+		Work:      work,
+		Stopped:   func() bool { return ctx.Err() != nil || e.c.budget.Stopped() },
 	}
-	if e.c.MaxWork > 0 {
-		p.WorkPerStep = 0
+	if p.IsProgram && e.c.MaxWork == 0 { // only there do the steps dominate the time of the verdict
+		p.WorkPerStep = 2
 	}
 	if view.PendingExpires > 0 {
 		var err error
@@ -138,7 +137,7 @@ func (e *explainer) diagnosisWork() int {
 	work = int(min(int64(work)+stateWork*e.part.States, maxDiagnosisWork))
 	// Without a pipe in between, a fraction of the time pays for more steps than a program gets.
 	if !e.s.TraitsFor(e.v.Slice(last(e.pool, 1))).IsProgram() {
-		return work / 5
+		return work / 10
 	}
 	return work
 }
