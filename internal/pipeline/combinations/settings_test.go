@@ -80,6 +80,7 @@ var settings = []setting{
 	{flag: "help", whyNoFlag: "it gives no verdict"},
 	{engineOption: "Known", whyNoFlag: "the pipeline sets it for --anomalies"},
 	{engineOption: "Stricter", whyNoFlag: "the pipeline sets it when it tries another design"},
+	{engineOption: "VariantAt", whyNoFlag: "package pipeline sets it for --level all"},
 
 	{option: "NoAdvice", engineOption: "NoAdvice", whyNoFlag: onlyOutput},
 	{option: "Progress", engineOption: "Progress", whyNoFlag: onlyOutput},
