@@ -28,9 +28,10 @@ const (
 	deletesZero     = "zero"     // they do too, but the key reports 0 while it is absent
 	deletesRestart  = "restart"  // they may start again
 
-	positions       = "positions"
-	positionsOwn    = "own"    // each write has a number of its own, so the gaps between numbers are evidence
-	positionsShared = "shared" // several writes may have one number, as in a batch
+	positions        = "positions"
+	positionsOwn     = "own"     // each write has a number of its own, so the gaps between numbers are evidence
+	positionsShared  = "shared"  // several writes may have one number
+	positionsBatches = "batches" // refused and pending writes may also stand anywhere among those
 
 	serialOrder   = "serial-order"
 	serialSame    = "same"    // transactions are serialized in the order of their numbers
@@ -47,7 +48,7 @@ type design struct {
 	idleWrites, deletes string
 	// positions is shared unless it is stated, and so has no alternatives that a check would adopt.
 	positions string
-	// hasBatches says that a user has stated positionsShared, which also overrides the unique of a built-in oracle.
+	// hasBatches says that a user has stated positionsBatches, which also overrides the unique of a built-in oracle.
 	hasBatches bool
 	// reads is ordered unless it is stated.
 	reads          string
@@ -116,12 +117,28 @@ func (d *document) choices(setting string) []string {
 		return []string{deletesContinue, deletesRestart, deletesZero}
 	case setting == readsSetting && d.positionsReads():
 		return []string{readsExact, readsOrdered, readsAtLeast}
-	case setting == positions && d.whyNoGaps() != "":
-		return []string{positionsShared}
 	case setting == positions:
-		return []string{positionsOwn, positionsShared}
+		return d.choicesOfPositions()
 	}
 	return nil
+}
+
+func (d *document) choicesOfPositions() (values []string) {
+	if d.whyNoGaps() == "" {
+		values = append(values, positionsOwn)
+	}
+	values = append(values, positionsShared)
+	if d.inGo || d.unique == nil { // a setting must not override what the same file says
+		values = append(values, positionsBatches)
+	}
+	return values
+}
+
+// meansBatches reports whether a value of the setting positions allows batches. Where positionsShared is the default,
+// stating it must change nothing. For a built-in oracle that gives each write its own number, it means a batch.
+func (d *document) meansBatches(value string) bool {
+	hasOwnNumbers := d.unique != nil || d.design.positions == positionsOwn
+	return value == positionsBatches || value == positionsShared && d.inGo && (hasOwnNumbers || d.design.hasBatches)
 }
 
 // oracle returns d as an oracle. base has the fields that do not depend on the design.
@@ -156,7 +173,7 @@ func (d *document) oracle(base order.Oracle) order.Oracle {
 				stated.design.readsAreStated = true
 			case positions:
 				stated.design.positions = value
-				stated.design.hasBatches = value == positionsShared && (d.inGo || d.unique == nil)
+				stated.design.hasBatches = d.meansBatches(value)
 				stated.design.positionsAreStated = true
 			default:
 				stated.design.idleWrites = value

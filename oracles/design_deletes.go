@@ -75,42 +75,51 @@ func (d *document) whyNoRestarts(v *history.View) string {
 	return "the numbers of " + name + " do not go back to a common start when it is deleted"
 }
 
-// lastHint returns the column of the last hint that places a completed operation, such as the counter that follows a
-// term. It returns nil if the operation has no place.
-func (k keyNumbers) lastHint(op int32) *history.Column {
+// number is the position that an operation reports: all its hints, such as a term and an index, in one list.
+type number []int64
+
+func (n number) isAbove(other number) bool { return slices.Compare(n, other) > 0 }
+
+// isZero reports whether n stands for no position, as 0, -1 and [0, 0] do.
+func (n number) isZero() bool { return slices.Max(n) <= 0 }
+
+// usualStart returns the highest number of the same form as n that real stores give to a new key.
+func (n number) usualStart() number { return slices.Repeat(number{highestUsualStart}, len(n)) }
+
+// isUnusualStart reports whether n is too high for a number with which real stores begin.
+func (n number) isUnusualStart() bool { return n.isAbove(n.usualStart()) }
+
+// numberOf returns the number of a completed operation. ok is false if it has none.
+func (k keyNumbers) numberOf(op int32) (n number, ok bool) {
 	if k.v.Info[op] || !k.about(op) || !k.has(op) {
-		return nil
+		return nil, false
 	}
 	_, columns := k.at(op)
-	return columns[len(columns)-1]
-}
-
-// counter returns the last integer of the place of a completed operation.
-func (k keyNumbers) counter(op int32) (int64, bool) {
-	hint := k.lastHint(op)
-	if list, _ := hint.List(op); len(list) > 0 {
-		return list[len(list)-1], true
-	}
-	return hint.Int(op)
-}
-
-// isZero reports whether the number of op is one that stands for none, such as 0, -1 or [0, 0]. Of hints that were
-// ranked, the lowest is zero.
-func (k keyNumbers) isZero(op int32) bool {
-	hint := k.lastHint(op)
-	if hint == nil {
-		return false
-	}
 	var one [1]int64
-	return algo.All(numbers(hint, op, &one), func(number int64) bool { return number <= 0 })
+	for _, column := range columns {
+		n = append(n, numbers(column, op, &one)...)
+	}
+	return n, len(n) > 0
+}
+
+// isZero reports whether op has a number that stands for none.
+func (k keyNumbers) isZero(op int32) bool {
+	n, ok := k.numberOf(op)
+	return ok && n.isZero()
+}
+
+// isAbove reports whether op has a number above the limit.
+func (k keyNumbers) isAbove(op int32, limit number) bool {
+	n, ok := k.numberOf(op)
+	return ok && n.isAbove(limit)
 }
 
 // storesValue reports whether op is a write after which its key exists.
 func (k keyNumbers) storesValue(op int32) bool {
 	if k.effects.keepsByName[op] && k.effects.stores[op] == history.Absent {
 		// The model does not say. A write that was refused on an absent key would have no positive number.
-		number, _ := k.counter(op)
-		return number > 0
+		n, ok := k.numberOf(op)
+		return ok && !n.isZero()
 	}
 	return k.effects.removal[op] == history.Keeps &&
 		(k.effects.change[op] >= history.Writes || k.effects.stores[op] != history.Absent)
@@ -118,16 +127,16 @@ func (k keyNumbers) storesValue(op int32) bool {
 
 // start returns the highest number that a new key can get, if all get the same. That is at most the lowest number with
 // which any value was stored.
-func (k keyNumbers) start() int64 {
-	start := int64(math.MaxInt64)
+func (k keyNumbers) start() number {
+	start := number{math.MaxInt64}
 	for op := range int32(k.v.N) {
-		if number, ok := k.counter(op); ok && k.storesValue(op) {
-			start = min(start, number)
+		if n, ok := k.numberOf(op); ok && k.storesValue(op) && start.isAbove(n) {
+			start = n
 		}
 	}
 	// If an unusual number is not the start, the true one may be hidden in writes that have no number.
-	if start > highestUsualStart && k.keyThatGoesOn(start) >= 0 {
-		return highestUsualStart
+	if start.isUnusualStart() && k.keyThatGoesOn(start) >= 0 {
+		return start.usualStart()
 	}
 	return start
 }
@@ -135,18 +144,12 @@ func (k keyNumbers) start() int64 {
 // cannotStart marks the operations whose number is too high for a new key.
 func (k keyNumbers) cannotStart() []bool {
 	start := k.start()
-	return algo.Map(k.v.Positions(), func(op int32) bool {
-		number, ok := k.counter(op)
-		return ok && number > start
-	})
+	return algo.Map(k.v.Positions(), func(op int32) bool { return k.isAbove(op, start) })
 }
 
-// hasAbsentKeyAbove reports whether a read among ops found no key, and yet reported a number above the limit.
-func (k keyNumbers) hasAbsentKeyAbove(ops []int32, limit int64) bool {
-	return slices.ContainsFunc(ops, func(op int32) bool {
-		number, ok := k.counter(op)
-		return ok && number > limit && k.v.Read[op] && k.v.Effect(op).Finds == history.Null
-	})
+// foundNoKey reports whether op is a read of an absent key.
+func (k keyNumbers) foundNoKey(op int32) bool {
+	return k.v.Read[op] && k.v.Effect(op).Finds == history.Null
 }
 
 // zerosOfDeletedKeys marks the operations that report zero, and whose key may have been deleted at the time.
@@ -185,7 +188,11 @@ func (k keyNumbers) withoutZeros() *history.View {
 
 // mayReportZero reports whether the history looks like that of a store in which every deleted key has the number zero.
 func (k keyNumbers) mayReportZero() bool {
-	return slices.Contains(k.zerosOfDeletedKeys(), true) && !k.hasAbsentKeyAbove(k.v.Positions(), 0)
+	numbersAbsentKey := func(op int32) bool {
+		n, ok := k.numberOf(op)
+		return ok && !n.isZero() && k.foundNoKey(op)
+	}
+	return slices.Contains(k.zerosOfDeletedKeys(), true) && !slices.ContainsFunc(k.v.Positions(), numbersAbsentKey)
 }
 
 // mayAlwaysRestart reports whether the history looks like that of a store in which every delete makes the numbers of
@@ -193,22 +200,22 @@ func (k keyNumbers) mayReportZero() bool {
 func (k keyNumbers) mayAlwaysRestart() bool { return k.keyThatGoesOn(k.start()) < 0 }
 
 // keyThatGoesOn returns the first key whose numbers cannot always have started again at start, or -1.
-func (k keyNumbers) keyThatGoesOn(start int64) int {
+func (k keyNumbers) keyThatGoesOn(start number) int {
 	realTime := realTimeOf(k.v)
+	numbersAbsentKey := func(op int32) bool { return k.isAbove(op, start) && k.foundNoKey(op) }
 	return slices.IndexFunc(k.v.Keys(), func(ops []int32) bool {
-		return k.hasAbsentKeyAbove(ops, start) || !k.keyMayAlwaysRestart(ops, start, realTime)
+		return slices.ContainsFunc(ops, numbersAbsentKey) || !k.keyMayAlwaysRestart(ops, start, realTime)
 	})
 }
 
 // keyMayAlwaysRestart is mayAlwaysRestart for the operations of one key. If a write stores a value after a delete, then
 // the key was created between the call of the delete and the return of the write. Each such period needs a creator: a
 // write that has the number start, or none. Periods that do not overlap need different creators.
-func (k keyNumbers) keyMayAlwaysRestart(ops []int32, start int64, realTime *order.Clock) bool {
+func (k keyNumbers) keyMayAlwaysRestart(ops []int32, start number, realTime *order.Clock) bool {
 	writes := slices.DeleteFunc(ops, func(op int32) bool { return k.v.Read[op] || k.v.Idle != nil && k.v.Idle[op] })
 	order.SortBy(writes, realTime.In)
 	laterCreators := slices.DeleteFunc(slices.Clone(writes), func(op int32) bool {
-		number, ok := k.counter(op)
-		return ok && number > start || k.effects.removal[op] == history.Removes
+		return k.isAbove(op, start) || k.effects.removal[op] == history.Removes
 	})
 	var returns []int64 // of the unused creators that have been called, in ascending order
 	// takeCreator uses up the creator that returns first, of those that overlap the period.
@@ -227,7 +234,7 @@ func (k keyNumbers) keyMayAlwaysRestart(ops []int32, start int64, realTime *orde
 		return true
 	}
 	// The lowest number of any history looks like a start. So an unusual one counts only if the keys begin with it.
-	isAbsent := start > highestUsualStart
+	isAbsent := start.isUnusualStart()
 	var deleteCall, deleteReturn, lastPeriodEnd int64 = order.InNever, order.InNever, order.InNever
 	for _, op := range writes {
 		// A delete that stores nothing certain may have been refused.

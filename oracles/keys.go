@@ -94,6 +94,7 @@ var documentKeys = yamlkey.List{
 	{
 		Name: "positions",
 		Doc: "`own` says that each write has a position of its own in the last field of `order_by`, so that a " +
-			"timed-out write needs a [gap](#gaps-in-the-log). The default is `shared`.",
+			"timed-out write needs a [gap](#gaps-in-the-log). The default is `shared`. See " +
+			"[Store designs](#store-designs) for `batches`.",
 	},
 }

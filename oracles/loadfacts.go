@@ -67,8 +67,11 @@ func (l *loader) design(root *strictyaml.Node) (err error) {
 	if n := root.Get("positions"); n != nil && n.Text == positionsOwn && d.whyNoGaps() != "" {
 		return l.At(n, "positions cannot be own, because %s", d.whyNoGaps())
 	}
+	if n := root.Get("positions"); n != nil && n.Text == positionsBatches && d.unique != nil {
+		return l.At(n, "the writes of a batch share a number, but unique forbids that; remove one of the two")
+	}
 	d.design.positions, err = l.setting(root, positions, "")
-	d.design.hasBatches = d.design.positions == positionsShared && d.unique == nil
+	d.design.hasBatches = d.meansBatches(d.design.positions)
 	d.design.positionsAreStated = true
 	return err
 }

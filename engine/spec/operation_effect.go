@@ -22,18 +22,32 @@ func (e *erased) effectOf(index int32, pending bool) history.Effect {
 	if pending {
 		c.out = nil
 	}
-	var effect history.Effect
-	if e.model.effect != nil {
-		effect = e.model.effect(c)
-	} else {
-		effect = e.model.derivedEffect(c)
-		if e.model.cells.Transactions && effect.Change == history.Writes && e.storesNewValue(i) {
-			effect.Change = history.Changes
-		}
+	effect := e.model.effectOf(c)
+	if e.model.effect == nil && e.model.cells.Transactions && effect.Change == history.Writes && e.storesNewValue(i) {
+		effect.Change = history.Changes
 	}
 	isRead := !pending && e.whole.Read != nil && e.whole.Read[i]
-	effect.Refused = isRead && !e.model.readOnly(call{in: c.in})
+	effect.Refused = isRead && e.model.wasRefused(c, effect)
 	return effect
+}
+
+// effectOf returns what the model says of an operation, or else what its descriptions show.
+func (m *untyped) effectOf(c call) history.Effect {
+	if m.effect != nil {
+		return m.effect(c)
+	}
+	return m.derivedEffect(c)
+}
+
+// wasRefused reports whether a completed read, which has this effect, asked the store to write.
+func (m *untyped) wasRefused(read call, effect history.Effect) bool {
+	request := call{in: read.in}
+	if !m.readOnly(request) {
+		return true
+	}
+	// A compare-and-set from a value to itself is a read whatever its result, and yet the store may refuse it.
+	saysNothing := effect.Finds == history.Absent && effect.Stores == history.Absent && !effect.SeesPart
+	return saysNothing && m.effectOf(request).Stores != history.Absent
 }
 
 // position returns the position in the whole View of the operation with this index in the history.

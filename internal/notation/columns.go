@@ -56,7 +56,7 @@ func (n *Notation) Keys(c *history.Column) *history.Column {
 }
 
 // Rank replaces each of the named columns in hints by one that has the ranks of its positions as its integers. They
-// are ranked together, so that a hint can be compared with another.
+// are ranked together, so that a hint can be compared with another. Only a position above zero gets a rank above 0.
 func Rank(hints history.Columns, names []string, notationOf func(name string) *Notation) {
 	var keys []string
 	for _, name := range names {
@@ -68,9 +68,15 @@ func Rank(hints history.Columns, names []string, notationOf func(name string) *N
 		}
 	}
 	ranks := Ranks(keys)
+	rankOfZero := int64(-1)
+	for i, key := range keys {
+		if key != "" && (IsZero(key) || key[0] < zero) {
+			rankOfZero = max(rankOfZero, ranks[i])
+		}
+	}
 	for _, name := range names {
 		if column := hints[name]; column != nil {
-			hints[name] = column.WithInts(func(op int32) (int64, bool) { return ranks[op], ranks[op] >= 0 })
+			hints[name] = column.WithInts(func(op int32) (int64, bool) { return ranks[op] - rankOfZero, ranks[op] >= 0 })
 			ranks = ranks[column.Len():]
 		}
 	}

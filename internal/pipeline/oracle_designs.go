@@ -122,6 +122,12 @@ func checkDesigns(
 	if err != nil {
 		return nil, nil, err
 	}
+	// If the hints fit all values once reads may lag, nothing suggests that they mean something else.
+	hintsFitValues := sync.OnceValue(func() bool {
+		lenient := newRecheck(ctx, levelWithAnyLag(s), opts, started)
+		other, err := lenient(s, opts.Oracles, states, nil)
+		return err == nil && other.Kind == spec.Consistent
+	})
 	for _, d := range unlikely {
 		if verdict.Kind != spec.Violation || d.OnlyIfStated && isAdviceCostly(s, verdict) {
 			continue
@@ -134,12 +140,23 @@ func checkDesigns(
 		if err != nil { // as when the level needs exact positions; mere advice must not cost the verdict
 			continue
 		}
-		if excused := excusedParts(verdict, other); other.Kind != spec.Unknown && len(excused) > 0 {
+		excused := excusedParts(verdict, other)
+		if other.Kind != spec.Unknown && len(excused) > 0 && !(d.OnlyIfStated && hintsFitValues()) {
 			verdict.Warnings = append(verdict.Warnings, unlikelyDesign(s, opts.Oracles, d, excused))
 		}
 	}
 	verdict.Elapsed = time.Since(started)
 	return verdict, oracles, nil
+}
+
+// levelWithAnyLag returns a level at which each result must fit the model, but a read may be arbitrarily stale.
+func levelWithAnyLag(s *spec.Subject) consistency.Level {
+	name := "prefix-linearizable"
+	if s.Transactional {
+		name = "serializable"
+	}
+	level, _ := consistency.LookupLevel(name)
+	return level
 }
 
 // A recheckFunc repeats a check with other oracles, and with at most the given number of states. stricter is for

@@ -13,19 +13,27 @@ import (
 	"pinyon/internal/threshold"
 )
 
-// withWritesInRealTime returns a brief check in which no pending write comes before an operation that returned before
-// its call, or nil if that is not worth trying. The session guarantees ignore real time, so every pending write of the
-// history could fill every gap. But no store applies a write before it has got it.
+// withWritesInRealTime returns a brief check in which the writes that hints do not place come after the operations that
+// returned before their calls, or nil if that is not worth trying. At a level without real time, every pending write of
+// the history could fill every gap, and every delete could explain every fall of a version. But no store applies a
+// write before it has got it.
 func (c *checker) withWritesInRealTime() *checker {
 	v := c.view
 	hasRealTime := func(s order.Source) bool { return s.Name == order.RealTimeName }
-	if !c.level.IsInOneOrder() || c.engine != plan.Auto || v.N <= threshold.FollowHints && !c.isVariant ||
-		v.NoRealTime() || !slices.Contains(v.Info, true) || c.rules.Findings != nil ||
-		slices.ContainsFunc(c.rules.Hard, hasRealTime) {
+	if c.engine != plan.Auto || v.NoRealTime() || c.rules.Findings != nil || slices.ContainsFunc(c.rules.Hard, hasRealTime) {
+		return nil
+	}
+	var isUnplaced order.Filter
+	switch {
+	case c.oneOrder() && slices.ContainsFunc(c.rules.Numberings, func(n order.Numbering) bool { return n.Restarts }):
+		isUnplaced = func(x int32) bool { return !v.Read[x] }
+	case c.level.IsInOneOrder() && (v.N > threshold.FollowHints || c.isVariant) && slices.Contains(v.Info, true):
+		isUnplaced = func(x int32) bool { return v.Info[x] }
+	default:
 		return nil
 	}
 	rules := *c.rules
-	rules.Hard = slices.Concat(order.RealTime(v, order.Span{To: func(x int32) bool { return v.Info[x] }}), rules.Hard)
+	rules.Hard = slices.Concat(order.RealTime(v, order.Span{To: isUnplaced}), rules.Hard)
 	return c.brieflyAsking(c.question.Variant(c.level, &rules))
 }
 

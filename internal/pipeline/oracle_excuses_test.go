@@ -1,0 +1,87 @@
+package pipeline_test
+
+// These tests make sure that a design of stores excuses a violation only if it explains that very violation.
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"pinyon"
+)
+
+// oracleFile saves an oracle with the given keys, and returns its path.
+func oracleFile(t *testing.T, keys ...string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "mine.yaml")
+	text := "oracle: mine\nversion: 1\n" + strings.Join(keys, "\n") + "\n"
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func TestAPositionIsAllItsFields(t *testing.T) {
+	const ties = "ties: write_before_read"
+	forms := map[string]struct{ oracle, hints string }{
+		"two hints": {oracleFile(t, "fields: {a: int, b: int}", "order_by: [a, b]", ties), `"a":%d,"b":%d`},
+		"an array":  {oracleFile(t, "fields: {a: [int]}", "order_by: a", ties), `"a":[%d,%d]`},
+		"a pattern": {oracleFile(t, "fields: {a: int.int}", "order_by: a", ties), `"a":"%d.%d"`},
+	}
+	for name, form := range forms {
+		at := func(row string, major, minor int) string { return row + " " + fmt.Sprintf(form.hints, major, minor) }
+		twoDeletes := []string{at("10-11 delete a -", 200, 0), at("20-21 put a 2", 300, 0), at("30-31 delete a -", 400, 0)}
+		secondEpoch := []string{at("10-11 put a 1", 1, 1), at("20-21 put a 2", 3, 1), at("30-31 delete a -", 3, 2)}
+		t.Run(name, func(t *testing.T) {
+			checkBreaches(t, form.oracle, []breachCase{
+				{"a counter of 0 is not zero", 0, blamed, plus(twoDeletes, at("40-41 get a null", 200, 0))},
+				{"a counter of 1 is no new start", 0, blamed, plus(secondEpoch, at("40-41 put a 3", 2, 1))},
+			})
+			for _, rows := range [][]string{
+				plus(twoDeletes, at("40-41 get a null", 0, 0)), plus(secondEpoch, at("40-41 put a 3", 1, 1)),
+			} {
+				if r := checkText(t, withOracle(form.oracle), timedHistory(rows...)); !needsAnotherDesign(r) {
+					t.Errorf("want a pass under another design, got %s", r)
+				}
+			}
+		})
+	}
+}
+
+func TestOnlyBatchesExcuseAValueThatChangesWithoutItsVersion(t *testing.T) {
+	text := timedHistory(`0-1 put a 1 "v":5`, "2- put a 2 -", `4-5 get a 2 "v":5`)
+	for key, want := range map[string]pinyon.Kind{
+		"": pinyon.Violation, "positions: shared": pinyon.Violation, "positions: batches": pinyon.Consistent,
+	} {
+		oracle := oracleFile(t, "fields: {v: int}", "order_by: v", "ties: write_before_read",
+			"reads_from: {read: v, write: v}", key)
+		if r := checkText(t, withOracle(oracle), text); r.Kind != want {
+			t.Errorf("with %q: want %v, got %s", key, want, r)
+		}
+	}
+}
+
+func TestARefusalMayStandInsideABatch(t *testing.T) {
+	for _, to := range []int{3, 4} {
+		const entry = `"term":1,"index":5`
+		text := timedHistory(fmt.Sprintf(`0-9 cas a - %s "in":[3,%d],"out":false`, entry, to), "1-9 put a 3 "+entry)
+		for oracle, want := range map[string]pinyon.Kind{"raft": pinyon.Violation, "raft:positions=shared": pinyon.Consistent} {
+			if r := checkText(t, withOracle(oracle), text); r.Kind != want {
+				t.Errorf("from 3 to %d, with %s: want %v, got %s", to, oracle, want, r)
+			}
+		}
+	}
+}
+
+func TestLateReplicaCastsNoDoubtOnItsPositions(t *testing.T) {
+	late := []string{`0-1 put a 1 "index":1`, `2-3 put a 2 "index":2`, `4-5 put a 1 "index":3`, `6-7 get a 1 "applied":1`}
+	aheadOfItsPosition := plus(late, `8-9 get a 1 "applied":2`)
+	for i, rows := range [][]string{late, aheadOfItsPosition} {
+		r := checkText(t, withOracle("applied-index"), timedHistory(rows...))
+		if advises := strings.Contains(r.String(), "reads=at-least"); r.Kind != pinyon.Violation || advises != (i == 1) {
+			t.Errorf("history %d: got %s", i, r)
+		}
+	}
+}
