@@ -24,6 +24,7 @@ few of them, and must list each hint that it reads under fields:
   fields: {index: int}        # the hints it reads: int, string, [int] or {string: int}
   order_by: index             # or {write: index, read: applied}, or [term, index]
   ties: write_before_read     # concurrent | write_before_read | read_before_write
+  reads: exact                # exact | at-least | at-most: which writes a read saw
   scope: key                  # key | all
   idle_writes: new            # new | same | unseen: the number of a write that changes nothing
   deletes: continue           # continue | restart: the numbers of a key after a delete

@@ -208,7 +208,7 @@ func TestEvidenceThatChangesAfterItsTestIsTestedAgain(t *testing.T) {
 func TestVerdictNamesTheDeciderOfALevelWithoutEvidence(t *testing.T) {
 	s := gateCase{ops: []string{"0 1 " + write1, "2 3 " + read1}}.terms(t).Subject
 	want := []spec.Clause{
-		{Kind: spec.ClauseOrder, Name: "causal", Decider: "views"},
+		{Kind: spec.ClauseOrder, Name: "causal", Decider: "views", Unchecked: "the order within sessions was not tested"},
 		{Kind: spec.ClauseSteps, Name: "register"},
 	}
 	if got := verdictAt(t, s, "causal", consistency.Options{}).Clauses; !slices.Equal(got, want) {

@@ -119,6 +119,7 @@ func (c sessionCase) verify(level string, v *spec.Verdict, extra func(a, b int32
 		f := verify.NewFile(c.s, level, v)
 		if f.TryViews, f.TrySession = brute.DecideViews, brute.DecideSession; extra != nil {
 			f.Oracles = []verify.OracleText{{Name: "h"}}
+			f.FollowsReadHints = true
 		}
 		r, err := f.Check(c.s, extra)
 		if err != nil {

@@ -30,15 +30,16 @@ func (d *document) addParts(recorded *history.View, r *order.Rules) error {
 	v, ranked := d.readHints(recorded)
 	d.noteUnreadHints(recorded, v, r)
 	if d.design.queuesWaiters {
-		v = withIncidentalWaits(v)
+		v = withIncidentalWaits(v, cmp.Or(d.orderBy, d.writeNumbers))
 	}
 	n := &numberedView{
-		View:    v,
-		design:  d.design,
-		scope:   d.scopeIn(v, r),
-		ranked:  ranked,
-		except:  d.except,
-		effects: sync.OnceValue(func() *writeEffects { return effectsOfWrites(v) }),
+		View:     v,
+		design:   d.design,
+		scope:    d.scopeIn(v, r),
+		ranked:   ranked,
+		except:   d.except,
+		effects:  sync.OnceValue(func() *writeEffects { return effectsOfWrites(v) }),
+		realTime: sync.OnceValue(func() *order.Clock { return realTimeOf(v) }),
 	}
 	byHints := d.sort(n, r)
 	// Under counts_changes, every rule takes a write that may be idle for a read. Any other design says only what the
@@ -135,6 +136,7 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 		d.findSharedPositions(n, p, c, r)
 	}
 	if d.design.serialOrder == serialDiffers {
+		n.restoreBounds(c, bounds)
 		n.addVersionOrder(d.label("order_by"), c, r)
 		return nil
 	}
@@ -146,10 +148,10 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 	if d.placesReadsByName() && n.Hints[d.readsFrom.read] != nil {
 		withReads = d.readsFrom.placeReads(n, d.isUnique(d.orderBy), r)
 		if !d.allKeys { // then it has all that the other has, and one clock is faster than two
-			r.AddHard(d.label("order_by"), withReads)
+			r.Hard = append(r.Hard, order.Source{Name: d.label("order_by"), Relation: withReads}.SeenBy(n.isPlainRead))
 			return withReads
 		}
-		r.AddHard(readsFromRule, withReads)
+		r.Hard = append(r.Hard, order.Source{Name: readsFromRule, Relation: withReads}.SeenBy(n.isPlainRead))
 	}
 	if !d.orderBy.soft {
 		// An order.Numbering has one sequence for all keys, or one for each. A shard's is at least one for each.
@@ -157,11 +159,15 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 	}
 	n.restoreBounds(c, bounds)
 	c.Within = n.limit(n.View, c.Within)
-	if d.design.reads == readsExact {
-		r.AddPositions(d.label("order_by"), c, n.exactPositions(p, c))
-	} else {
-		add(r, d.orderBy.soft, d.label("order_by"), c)
+	if d.orderBy.soft {
+		r.AddSoft(d.label("order_by"), c)
+		return withReads
 	}
+	source := n.sourceOf(d.label("order_by"), c)
+	if d.design.reads == readsExact {
+		source.Positions = n.exactPositions(p, c)
+	}
+	r.Hard = append(r.Hard, source)
 	return withReads
 }
 

@@ -21,9 +21,7 @@ func assumptionsOf(name string) []order.Assumption {
 	case "applied-index", appliedName:
 		return untestable(oneLog)
 	case "commit-order":
-		return untestable(
-			"One clock or counter orders the commits of all keys.",
-			"A snapshot holds exactly the commits up to its timestamp.")
+		return untestable("One clock or counter orders the commits of all keys.")
 	case "epaxos":
 		return untestable(
 			"An instance waits for every instance up to its deps, whatever the key.",

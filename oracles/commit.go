@@ -10,7 +10,9 @@ func commitOrder() builtin {
 	const doc = `Orders transactions by their commit timestamp.
 Record it as the hint commit_ts. A read-only transaction reports the timestamp of its
 snapshot, and comes after the commits with that timestamp. Any number that orders
-commits will do, such as a time, an LSN or a revision, as the store prints it.`
+commits will do, such as a time, an LSN or a revision, as the store prints it.
+PostgreSQL has no timestamp of a snapshot. Let a read-only transaction select
+clock_timestamp() after its last read, and state reads=at-most.`
 	return numberedBy("commit-order", doc, []string{"commit_ts"}, document{
 		allKeys: true,
 		orderBy: tupleLine(WriteBeforeRead, "commit_ts"),

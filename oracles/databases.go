@@ -75,7 +75,9 @@ func redisOrder(v *history.View, r *order.Rules) error {
 		return fmt.Sprintf("%s with replid %s", offsetReason(a, b), id)
 	}
 	// "offset" is the name of the rule in explanations.
-	r.AddHard("offset", clock)
+	// A read returns the offset that is stored with its value, so that value is newer than any with a lower offset.
+	isRead := func(op int32) bool { return v.Read != nil && v.Read[op] && !v.Info[op] }
+	r.Hard = append(r.Hard, order.Source{Name: "offset", Relation: clock}.SeenBy(isRead))
 	hasHints := func(i int32) bool { return clock.Within[i] >= 0 && clock.In[i] != order.InNever }
 	noteGap(v, r, true, "replid and offset", hasHints)
 	noteGap(v, r, false, "replid and offset", hasHints)

@@ -162,9 +162,11 @@ func (d *reader) misnamed(read, write string) bool {
 				continue
 			}
 			since = since || has && !d.Info[w] && n <= m
-			if d.In.At(int(w)) == d.Out.At(int(r)) {
+			isNumbered := has && !d.Info[w]
+			isTooLate := d.Ret[r] < d.Call[w] // without a number, such a write cannot explain the read
+			if d.In.At(int(w)) == d.Out.At(int(r)) && (isNumbered || !isTooLate) {
 				elsewhere++
-				sure = sure && has && !d.Info[w]
+				sure = sure && isNumbered
 			}
 		}
 		if len(ws) == 0 && since && elsewhere > 0 && sure {

@@ -116,7 +116,7 @@ func (d *document) choices(setting string) []string {
 	case setting == deletes:
 		return []string{deletesContinue, deletesRestart, deletesZero}
 	case setting == readsSetting && d.positionsReads():
-		return []string{readsExact, readsOrdered, readsAtLeast}
+		return []string{readsExact, readsOrdered, readsAtLeast, readsAtMost}
 	case setting == positions:
 		return d.choicesOfPositions()
 	}
@@ -148,6 +148,10 @@ func (d *document) oracle(base order.Oracle) order.Oracle {
 	o.Order = d.order
 	o.ChecksHints = true
 	o.Bound = d.staleness.bound()
+	o.Statements = d.statements()
+	if d.design.idleWrites == idleNew {
+		o.Rewrites = d.numberedRewrites
+	}
 	o.Assumptions = slices.Concat(base.Assumptions, d.openAssumptions(), d.strictAssumptions())
 	o.WithSettings = func(settings []string) (order.Oracle, error) {
 		stated := *d
@@ -221,15 +225,17 @@ func (d *document) openAssumptions() (open []order.Assumption) {
 			Text:    "Every write gets a new " + hint + ", even if it changes nothing.",
 			Setting: idleWrites + "=" + idleNew,
 			Alternatives: []order.Alternative{{
-				Setting: idleWrites + "=" + idleSame,
-				Text:    "a write that changes nothing keeps the " + hint,
-				Applies: hasWrite(func(e history.Effect) bool { return e.Change != history.Changes }),
+				Setting:   idleWrites + "=" + idleSame,
+				Text:      "a write that changes nothing keeps the " + hint,
+				Unchecked: "whether such a write gets a new " + hint,
+				Applies:   hasWrite(func(e history.Effect) bool { return e.Change != history.Changes }),
 			}},
 		}
 		if d.mayHaveUnseenWrites {
 			idle.Alternatives = append(idle.Alternatives, order.Alternative{
 				Setting:   idleWrites + "=" + idleUnseen,
 				Text:      "reads keep the old " + hint + " after a write that changes nothing",
+				Unchecked: "whether a read missed such a write",
 				Exclusive: true,
 			})
 		}
@@ -240,18 +246,20 @@ func (d *document) openAssumptions() (open []order.Assumption) {
 			Text:    "Deleting a key does not reset its " + hint + ".",
 			Setting: deletes + "=" + deletesContinue,
 			Alternatives: []order.Alternative{{
-				Setting: deletes + "=" + deletesZero,
-				Text:    "a deleted key has the " + hint + " 0 until it is stored again",
-				Applies: d.testOfDeletes(keyNumbers.mayReportZero),
+				Setting:   deletes + "=" + deletesZero,
+				Text:      "a deleted key has the " + hint + " 0 until it is stored again",
+				Unchecked: "the order of the operations that report 0 after a delete",
+				Applies:   d.testOfDeletes(keyNumbers.mayReportZero),
 			}},
 		}
 		if !d.design.neverRestarts {
 			goesOn.Alternatives = append(goesOn.Alternatives, order.Alternative{
-				Setting: deletes + "=" + deletesRestart,
-				Text:    "deleting a key resets its " + hint,
-				Applies: d.testOfDeletes(keyNumbers.mayAlwaysRestart),
-				WhyNot:  d.whyNoRestarts,
-				Guess:   restartAtLowest,
+				Setting:   deletes + "=" + deletesRestart,
+				Text:      "deleting a key resets its " + hint,
+				Unchecked: "whether the " + hint + " falls across a delete",
+				Applies:   d.testOfDeletes(keyNumbers.mayAlwaysRestart),
+				WhyNot:    d.whyNoRestarts,
+				Guess:     restartAtLowest,
 			})
 		}
 		open = append(open, goesOn)
@@ -268,6 +276,7 @@ func (d *document) strictAssumptions() (open []order.Assumption) {
 			Alternatives: []order.Alternative{{
 				Setting:      positions + "=" + positionsShared,
 				Text:         "one log entry can hold a batch of writes",
+				Unchecked:    "whether two writes share an entry, or whether a timed-out write has a free one",
 				Applies:      d.mayShowBatch,
 				OnlyIfStated: true,
 			}},
@@ -280,6 +289,7 @@ func (d *document) strictAssumptions() (open []order.Assumption) {
 			Alternatives: []order.Alternative{{
 				Setting:      readsSetting + "=" + readsAtLeast,
 				Text:         "a read may have seen later writes than its position says",
+				Unchecked:    "how stale a read was, if a later write stored the same value",
 				OnlyIfStated: true,
 			}},
 		})
@@ -291,7 +301,24 @@ func (d *document) strictAssumptions() (open []order.Assumption) {
 			Alternatives: []order.Alternative{{
 				Setting:      serialOrder + "=" + serialDiffers,
 				Text:         "the serial order differs from the commit order, as in PostgreSQL",
+				Unchecked:    "the order of the transactions that write, unless they write a common key",
 				Applies:      hasWrite(func(e history.Effect) bool { return e.OnCells != nil }),
+				OnlyIfStated: true,
+
+				NeedsSerialOrder: true,
+			}},
+		})
+	}
+	if d.ordersCommits && !d.design.readsAreStated {
+		open = append(open, order.Assumption{
+			Text:    "A snapshot holds exactly the commits up to its timestamp.",
+			Setting: readsSetting + "=" + readsExact,
+			Alternatives: []order.Alternative{{
+				Setting: readsSetting + "=" + readsAtMost,
+				Text: "a read-only transaction may lack a commit with an earlier timestamp, " +
+					"as in PostgreSQL, which stamps a commit before it becomes visible",
+				Unchecked:    "whether a snapshot has the commits before its timestamp",
+				Applies:      d.hasPlacedRead,
 				OnlyIfStated: true,
 			}},
 		})

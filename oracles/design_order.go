@@ -59,9 +59,10 @@ type numberedView struct {
 	*history.View
 	design design
 	scope
-	ranked  []string // the hints whose integers are only ranks
-	except  []string // the operations to which the store gives no number of their own, by their recorded names
-	effects func() *writeEffects
+	ranked   []string // the hints whose integers are only ranks
+	except   []string // the operations to which the store gives no number of their own, by their recorded names
+	effects  func() *writeEffects
+	realTime func() *order.Clock
 	// mayBeIdle marks the writes that may have no number of their own. It is nil if there are none.
 	mayBeIdle []bool
 	// dependsOnChanges says that one of them does need a number if it changes the state.

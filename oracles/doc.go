@@ -17,6 +17,8 @@
 //     user can state the design, and a check tries the other designs before it reports a violation.
 //  6. No oracle knows an operation by its name. The model says what each one does (history.Effect). Only the rules that
 //     users write, such as only, match recorded names.
+//  7. An oracle lists what it states (order.Statement), and never knows the level. Where it cannot apply a statement, it
+//     says so with Rules.OmitFrom.
 //
 // # Writing an oracle in Go
 //
@@ -35,7 +37,7 @@
 package oracles
 
 // For maintainers: read oracles.go first, which is the registry, then etcd.go, which is one built-in oracle, and then
-// load.go. Rule 5 is implemented in assumptions.go and design.go. unnumbered.go has the operations that need no
+// load.go. statements.go lists what a document says. Rule 5 is implemented in assumptions.go and design.go. unnumbered.go has the operations that need no
 // number under any design, and printed.go reads the positions of a built-in oracle.
 //
 // Glossary of names in oracles.go, load.go and plan.go, whose own comments are brief:

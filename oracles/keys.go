@@ -89,7 +89,8 @@ var documentKeys = yamlkey.List{
 	{
 		Name: "reads",
 		Doc: "What the [position of a read](levels.md#positions) means. `exact`: it saw exactly the writes up to " +
-			"there. `at-least`: it may have seen later ones too. The default, `ordered`, only sorts the operations.",
+			"there. `at-least`: it may have seen later ones too. `at-most`: it may lack some of them. The default, " +
+			"`ordered`, only sorts the operations.",
 	},
 	{
 		Name: "positions",

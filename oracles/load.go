@@ -69,7 +69,7 @@ type document struct {
 //	serial_order: same | differs                 whether transactions are serialized as order_by sorts them
 //	deletes: continue | zero | restart | unknown what a delete does to the numbers of its key
 //	positions: own | shared | batches            whether each write has a number of its own
-//	reads: exact | ordered | at-least            what the number of a read says about the writes that it saw
+//	reads: exact | ordered | at-least | at-most  what the number of a read says about the writes that it saw
 //
 // A rule is a condition over the operations a and b, with quantifiers in front
 // (package rule), or {name, when}. What breaks unique, reads_from or staleness is

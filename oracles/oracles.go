@@ -41,6 +41,7 @@ func registry() []builtin {
 func native(name, doc string, allKeys bool, hints []string, adds ...func(*history.View, *order.Rules) error) builtin {
 	return builtin{Info{name, doc, hints}, order.Oracle{
 		Name: name, AllKeys: allKeys, Order: steps(adds...), Text: name, Hints: hints, Assumptions: assumptionsOf(name),
+		Statements: statementsOf(name),
 	}}
 }
 

@@ -54,7 +54,7 @@ func (l *loader) ordering(root *strictyaml.Node) error {
 	if err != nil {
 		return err
 	}
-	t, err := l.choice(root, "ties", "concurrent", "write_before_read", "read_before_write")
+	t, err := l.choice(root, "ties", namesOfTies...)
 	if err != nil {
 		return err
 	}
@@ -368,6 +368,7 @@ func (p *places) noteUnusedNames(r *order.Rules) {
 		return
 	}
 	unused := order.UnusedRule{Rule: "order_by", Why: "no operation is named " + strings.Join(names, " or ")}
+	unused.Statement = "order_by"
 	if len(names) < len(p.o.only) {
 		unused.Rule = "a part of order_by"
 	}

@@ -34,7 +34,8 @@ func (d *document) statesOwnPositions() bool {
 // findSharedPositions adds a finding for two completed writes that have one position. clock is the order of p.
 func (d *document) findSharedPositions(n *numberedView, p *places, clock *order.Clock, r *order.Rules) {
 	if n.Read == nil {
-		r.Omit("the model does not say which operations are reads, so two writes may share a position")
+		r.OmitFrom(order.GapsStatement,
+			"the model does not say which operations are reads, so two writes may share a position")
 		return
 	}
 	byPosition := *d
@@ -65,7 +66,7 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 	}
 	if n.design.deletes == deletesRestart && !n.allKeys { // the numbers of a key need not grow along its order
 		if n.design.positionsAreStated && n.design.positions == positionsOwn {
-			r.Omit("the numbers of a key may start again, so their gaps are not used")
+			r.OmitFrom(order.GapsStatement, "the numbers of a key may start again, so their gaps are not used")
 		}
 		return
 	}
@@ -73,14 +74,14 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 	last := p.o.write[len(p.o.write)-1].name
 	if slices.Contains(n.ranked, last) {
 		if own {
-			r.Omit("some hints are not integers of 64 bits, so the gaps of %s are not used", last)
+			r.OmitFrom(order.GapsStatement, "some hints are not integers of 64 bits, so the gaps of %s are not used", last)
 		}
 		return
 	}
 	position := p.lastNumbers(clock)
 	if position == nil || len(p.o.write) > 1 && !n.growsAlong(clock, position) {
 		if own {
-			r.Omit("%s does not count the entries of one log, so its gaps are not used", last)
+			r.OmitFrom(order.GapsStatement, "%s does not count the entries of one log, so its gaps are not used", last)
 		}
 		return
 	}

@@ -113,7 +113,7 @@ func TestGapsAreEvidenceOnlyIfTheOracleSaysSo(t *testing.T) {
 
 func TestErrorsOfPositions(t *testing.T) {
 	for text, want := range map[string]string{
-		"order_by: idx\npositions: dense":               "positions must be one of own, shared, unknown",
+		"order_by: idx\npositions: dense":               "positions must be one of own, shared, batches, unknown",
 		"hard: [a.idx < b.idx]\npositions: own":         "positions requires a hard order_by",
 		"order_by: idx\nstrength: soft\npositions: own": "positions requires a hard order_by",
 	} {
@@ -122,7 +122,7 @@ func TestErrorsOfPositions(t *testing.T) {
 		}
 	}
 	_, err := load(t, "order_by: idx").WithSettings([]string{"positions=dense"})
-	if want := `positions must be own or shared, not "dense"`; err == nil || err.Error() != want {
+	if want := `positions must be own or shared or batches, not "dense"`; err == nil || err.Error() != want {
 		t.Errorf("got the error %v, want %q", err, want)
 	}
 }

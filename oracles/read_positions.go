@@ -3,10 +3,12 @@ package oracles
 // This file has the setting reads, which says what the position of a read means.
 
 import (
+	"slices"
 	"sync"
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 )
 
 // The setting, followed by its values.
@@ -14,12 +16,36 @@ const (
 	readsSetting = "reads"
 	readsExact   = "exact"    // a read returned the state after exactly the writes up to its position
 	readsOrdered = "ordered"  // it stands after those writes, and before the operations with higher positions
-	readsAtLeast = "at-least" // it stands after those writes, and may have seen later ones
+	readsAtLeast = "at-least" // it saw those writes, and may have seen later ones
+	readsAtMost  = "at-most"  // it saw no later write, and may lack some of those
 )
 
 // positionsReads reports whether order_by puts a read after the writes up to its position.
 func (d *document) positionsReads() bool {
 	return d.hasHardOrderBy() && d.orderBy.read != nil && d.orderBy.ties == WriteBeforeRead
+}
+
+// hasPlacedRead reports whether some read of v has a hint of order_by.
+func (d *document) hasPlacedRead(v *history.View) bool {
+	hint := v.Hints[d.orderBy.read[0].name]
+	return slices.ContainsFunc(v.Positions(), func(op int32) bool { return v.Read[op] && hint.Has(op) })
+}
+
+// isPlainRead reports whether op is a completed read that did not try to write. An attempt to write may report where it
+// ended, and not what it saw.
+func (n *numberedView) isPlainRead(op int32) bool {
+	return n.Read[op] && !n.Info[op] && !triedToWrite(n.View, op)
+}
+
+// sourceOf returns an order of order_by, with what the design says of the writes that a read saw.
+func (n *numberedView) sourceOf(name string, relation order.Relation) order.Source {
+	source := order.Source{Name: name, Relation: relation}
+	if n.design.reads == readsOrdered || n.design.reads == "" {
+		return source
+	}
+	// Under readsAtMost, nothing is put before a read. The strategies ask many times, and the model is slow to ask.
+	isPlainRead := sync.OnceValue(func() []bool { return algo.Map(n.Positions(), n.isPlainRead) })
+	return source.SeenBy(func(op int32) bool { return isPlainRead()[op] })
 }
 
 // exactPositions describes the clock c, which is the order of p.
@@ -31,13 +57,13 @@ func (n *numberedView) exactPositions(p *places, c *order.Clock) *order.Position
 		}
 		u := unnumbered()
 		log := n.logOf(op)
-		if u.anywhere[log] || u.at[logAndPosition{log, c.In[op] / 2}] {
+		if u.mayPrecede(u.anywhere, log, op) || u.at[logAndPosition{log, c.In[op] / 2}] {
 			return false
 		}
 		effect := n.Effect(op)
 		mayBeAbsent := effect.Finds == history.Absent || effect.Finds == history.Null
 		// An attempt to write may report where it ended, and not what it saw.
-		return !effect.Refused && !rewrites(effect) && !(u.deletes[log] && mayBeAbsent)
+		return !effect.Refused && !rewrites(effect) && !(u.mayPrecede(u.deletes, log, op) && mayBeAbsent)
 	}
 	return &order.Positions{IsExact: isExact, Describe: p.describe}
 }
@@ -57,13 +83,30 @@ type logAndPosition struct {
 
 // unnumberedWrites says where the state may have changed without a new position.
 type unnumberedWrites struct {
-	anywhere map[int32]bool // by log
-	deletes  map[int32]bool // by log: anywhere, but only by removing the key
-	at       map[logAndPosition]bool
+	// anywhere has, by log, the first such write to be called. deletes is the same for those that only remove the key.
+	anywhere, deletes map[int32]int32
+	at                map[logAndPosition]bool
+	realTime          func() *order.Clock
+}
+
+// add makes op the write of a log in first, unless another was called before it.
+func (u *unnumberedWrites) add(first map[int32]int32, log, op int32) {
+	if other, known := first[log]; !known || u.realTime().In[op] < u.realTime().In[other] {
+		first[log] = op
+	}
+}
+
+// mayPrecede reports whether first has a write for the log that was called before the read returned. A later one cannot
+// explain what the read found.
+func (u *unnumberedWrites) mayPrecede(first map[int32]int32, log, read int32) bool {
+	write, known := first[log]
+	return known && !u.realTime().Precedes(read, write)
 }
 
 func (n *numberedView) findUnnumberedWrites(p *places, c *order.Clock) *unnumberedWrites {
-	u := &unnumberedWrites{map[int32]bool{}, map[int32]bool{}, map[logAndPosition]bool{}}
+	u := &unnumberedWrites{
+		anywhere: map[int32]int32{}, deletes: map[int32]int32{}, at: map[logAndPosition]bool{}, realTime: n.realTime,
+	}
 	isNeverNumbered := n.neverNumbered(c.In)
 	for op := range int32(n.N) {
 		log := n.logOf(op)
@@ -74,9 +117,9 @@ func (n *numberedView) findUnnumberedWrites(p *places, c *order.Clock) *unnumber
 				u.at[logAndPosition{log, c.In[op] / 2}] = true
 			}
 		case !n.allKeys && isDelete(n.View, op, n.Effect(op).Removal):
-			u.deletes[log] = true
+			u.add(u.deletes, log, op)
 		case !p.about(op) || isNeverNumbered[n.F[op]] || n.countsAsIdle(op) || n.needsNoPosition(op):
-			u.anywhere[log] = true
+			u.add(u.anywhere, log, op)
 		}
 	}
 	return u

@@ -49,8 +49,9 @@ type keyWrites struct {
 	hinted []int32 // the acknowledged ones that have the hint, sorted by it
 	hints  []int64 // theirs
 	near   int     // where the last read found its write
-	// unhinted has what the other writes store, and Absent if that is unknown for some.
-	unhinted map[history.Value]bool
+	// unhinted leads from a value to the first of the other writes to be called that stores it. Absent stands for any
+	// value.
+	unhinted map[history.Value]int32
 	ops      []int32 // all operations of the key, in ascending order
 	// ofAbsentKey has what the key reads as after each write that may remove it, and Absent if that is unknown.
 	ofAbsentKey map[history.Value]bool
@@ -67,55 +68,62 @@ func (f *readsFrom) apply(n *numberedView, byHints *order.Clock, r *order.Rules)
 	}
 	w := &namedWrites{readsFrom: f, numberedView: n, rules: r, stores: n.effects().stores}
 	w.edges = make([][2]int32, 0, n.N/2)
-	w.groupWrites()
 	if !f.grows {
 		w.named = slices.Repeat([]int32{-1}, n.N)
 	}
-	ambiguous := w.keysWithRestarts()
-	if key := slices.Index(ambiguous, true); key >= 0 {
-		r.Omit("reads_from compares no values on the keys whose numbers may have started again, such as %s",
+	firstRemoval := w.firstRemovals()
+	if key := slices.IndexFunc(firstRemoval, func(op int32) bool { return op >= 0 }); key >= 0 {
+		r.OmitFrom(readsFromRule, "reads_from compares no values once the numbers of a key may have started again, as on %s",
 			phrase.Printable(n.KeyName[key]))
 	}
+	isAmbiguous := func(op int32) bool {
+		return firstRemoval[n.Key[op]] >= 0 && !n.realTime().Precedes(op, firstRemoval[n.Key[op]])
+	}
+	w.groupWrites(isAmbiguous)
 	if moved := slices.Index(n.moves, true); moved >= 0 {
-		r.Omit("reads_from leaves out the keys whose hints are not all from one shard, such as %s",
+		r.OmitFrom(readsFromRule,
+			"reads_from leaves out the keys whose hints are not all from one shard, such as %s",
 			phrase.Printable(n.KeyName[moved]))
 	}
 	for read := range int32(n.N) {
 		number, ok := hint.Int(read)
-		if ok && n.Read[read] && !n.Info[read] && !ambiguous[n.Key[read]] && !n.keyMoves(n.Key[read]) {
+		if ok && n.Read[read] && !n.Info[read] && !isAmbiguous(read) && !n.keyMoves(n.Key[read]) {
 			w.follow(read, number, byHints)
 		}
 	}
 	if w.unclear != "" {
-		r.Omit("the model does not say whether %s reads its whole object, so reads_from lets it name a write that "+
-			"was replaced (a custom model can state reads_whole)", phrase.Printable(w.unclear))
+		r.OmitFrom(readsFromRule,
+			"the model does not say whether %s reads its whole object, so reads_from lets it name a write that "+
+				"was replaced (a custom model can state reads_whole)", phrase.Printable(w.unclear))
 	}
 	if !f.grows {
 		w.addOrderOfNamedWrites()
 	}
 	edges, err := order.NewEdges(n.N, w.edges, w.why)
 	if err == nil && len(w.edges) > 0 {
-		r.AddHard(readsFromRule, edges)
+		r.Hard = append(r.Hard, order.Source{Name: readsFromRule, Relation: edges}.SeenBy(n.isPlainRead))
 	}
 	return err
 }
 
-// keysWithRestarts says by key whether its numbers may have started again, so that one number may name several writes.
-func (w *namedWrites) keysWithRestarts() []bool {
-	restarts := make([]bool, len(w.KeyName))
+// firstRemovals returns, by key, the first write to be called that may make its numbers start again, or -1. From then
+// on, one number may name several writes.
+func (w *namedWrites) firstRemovals() []int32 {
+	first := slices.Repeat([]int32{-1}, len(w.KeyName))
 	if w.design.deletes != deletesRestart {
-		return restarts
+		return first
 	}
 	for op, removal := range w.effects().removal {
-		if !w.Read[op] && removal != history.Keeps {
-			restarts[w.Key[op]] = true
+		other := first[w.Key[op]]
+		if !w.Read[op] && removal != history.Keeps && (other < 0 || w.realTime().In[op] < w.realTime().In[other]) {
+			first[w.Key[op]] = int32(op)
 		}
 	}
-	return restarts
+	return first
 }
 
-// groupWrites sets w.keys.
-func (w *namedWrites) groupWrites() {
+// groupWrites sets w.keys. A write whose number is ambiguous counts as having none.
+func (w *namedWrites) groupWrites(isAmbiguous order.Filter) {
 	hint := w.Hints[w.write]
 	numbers := make([]int64, w.N)
 	w.keys = make([]keyWrites, len(w.KeyName))
@@ -123,21 +131,36 @@ func (w *namedWrites) groupWrites() {
 		k := &w.keys[key]
 		k.ops = ops
 		k.hinted = make([]int32, 0, len(ops)/2)
-		k.unhinted = map[history.Value]bool{}
+		k.unhinted = map[history.Value]int32{}
 		for _, op := range ops {
 			number, ok := hint.Int(op)
 			switch {
 			case w.Read[op]:
-			case ok && !w.Info[op]:
+			case ok && !w.Info[op] && !isAmbiguous(op):
 				k.hinted = append(k.hinted, op)
 				numbers[op] = number
 			default:
-				k.unhinted[w.stores[op]] = true
+				w.addUnhinted(k, w.stores[op], op)
 			}
 		}
 		order.SortBy(k.hinted, numbers)
 		k.hints = algo.Map(k.hinted, func(op int32) int64 { return numbers[op] })
 	}
+}
+
+// addUnhinted notes that op stores a value without a number that reads could name.
+func (w *namedWrites) addUnhinted(k *keyWrites, value history.Value, op int32) {
+	if other, known := k.unhinted[value]; !known || w.realTime().In[op] < w.realTime().In[other] {
+		k.unhinted[value] = op
+	}
+}
+
+// mayHaveSeenUnhinted reports whether such a write may have stored what the read found before the read returned.
+func (w *namedWrites) mayHaveSeenUnhinted(read int32, found history.Value) bool {
+	return slices.ContainsFunc([]history.Value{found, history.Absent}, func(value history.Value) bool {
+		write, known := w.keys[w.Key[read]].unhinted[value]
+		return known && !w.realTime().Precedes(read, write)
+	})
 }
 
 // hasOwnNumber reports whether the write certainly got a number that reads then report.
@@ -243,8 +266,7 @@ func rewrites(effect history.Effect) bool {
 // compareValues adds a finding if the read found a value that none of the writes with its number stored.
 func (w *namedWrites) compareValues(read int32, found history.Value, named []int32) {
 	// A write without a hint may belong to the same batch.
-	unhinted := w.keys[w.Key[read]].unhinted
-	if w.design.hasBatches && (unhinted[found] || unhinted[history.Absent]) {
+	if w.design.hasBatches && w.mayHaveSeenUnhinted(read, found) {
 		return
 	}
 	mayHaveStored := func(write int32) bool { return !differ(w.stores[write], found) }
@@ -258,13 +280,13 @@ func (w *namedWrites) compareValues(read int32, found history.Value, named []int
 // findTrueWrite adds a finding if the read names no acknowledged write, although only such writes stored its value.
 func (w *namedWrites) findTrueWrite(read int32, found history.Value) {
 	k := &w.keys[w.Key[read]]
-	if found == history.Absent || found == history.Null || k.unhinted[found] || k.unhinted[history.Absent] {
+	if found == history.Absent || found == history.Null || w.mayHaveSeenUnhinted(read, found) {
 		return
 	}
 	// Asking the model about every read is slow. If one of them rewrote the value, it is nearly always a recent one.
 	at, _ := slices.BinarySearch(k.ops, read)
 	w.noteRewrites(k, k.ops[max(0, at-recentOps):at])
-	if k.unhinted[found] {
+	if w.mayHaveSeenUnhinted(read, found) {
 		return
 	}
 	if k.firstOfValue == nil {
@@ -276,7 +298,7 @@ func (w *namedWrites) findTrueWrite(read int32, found history.Value) {
 	}
 	write, wasWritten := k.firstOfValue[found]
 	_, someAreUnknown := k.firstOfValue[history.Absent]
-	if !wasWritten || someAreUnknown || k.unhinted[found] || k.unhinted[history.Absent] {
+	if !wasWritten || someAreUnknown || w.mayHaveSeenUnhinted(read, found) {
 		return
 	}
 	named, _ := w.Hints[w.read].Text(read)
@@ -301,7 +323,7 @@ func (w *namedWrites) noteRewrites(k *keyWrites, ops []int32) {
 			continue
 		}
 		if effect := w.Effect(op); rewrites(effect) {
-			k.unhinted[effect.Stores] = true
+			w.addUnhinted(k, effect.Stores, op)
 		}
 	}
 }

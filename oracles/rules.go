@@ -34,7 +34,7 @@ func (p *pairRule) relations(v *history.View, in scope, r *order.Rules) ([]order
 		return nil, fmt.Errorf("rule %s: %w", p.label(), err)
 	}
 	if reasons, whole := b.Unmet(); reasons != nil && v.N > 0 {
-		unused := order.UnusedRule{Rule: "rule " + p.label(), Why: strings.Join(reasons, ", and ")}
+		unused := order.UnusedRule{Rule: "rule " + p.label(), Why: strings.Join(reasons, ", and "), Statement: p.place}
 		if !whole {
 			unused.Rule = "a part of " + unused.Rule
 		}

@@ -12,14 +12,21 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 )
 
 // addVersionOrder adds the pairs of the clock c that hold in such a store to r, under the given name.
 func (n *numberedView) addVersionOrder(name string, c *order.Clock, r *order.Rules) {
-	ops := slices.DeleteFunc(slices.Clone(n.Positions()), func(op int32) bool {
-		return n.Info[op] || c.In[op] == order.InNever
+	place := algo.Map(n.Positions(), func(op int32) int64 {
+		if c.In[op] == order.InNever { // it may have an upper bound
+			return c.Out[op]
+		}
+		return c.In[op]
 	})
-	order.SortBy(ops, c.In)
+	ops := slices.DeleteFunc(slices.Clone(n.Positions()), func(op int32) bool {
+		return n.Info[op] || place[op] == order.OutNever
+	})
+	order.SortBy(ops, place)
 	chains := map[keyAndValue]*versionChain{} // by object and cell
 	var pairs [][2]int32
 	for _, op := range ops {
@@ -30,7 +37,7 @@ func (n *numberedView) addVersionOrder(name string, c *order.Clock, r *order.Rul
 			}
 			for _, earlier := range chains[at].add(op, n.Read[op], c) {
 				// An idle write may follow the reads of its number.
-				mayTie := n.mayBeIdle != nil && n.mayBeIdle[earlier] && c.In[earlier]/2 == c.In[op]/2
+				mayTie := n.mayBeIdle != nil && n.mayBeIdle[earlier] && place[earlier]/2 == place[op]/2
 				if c.Precedes(earlier, op) && !mayTie {
 					pairs = append(pairs, [2]int32{earlier, op})
 				}
@@ -41,11 +48,37 @@ func (n *numberedView) addVersionOrder(name string, c *order.Clock, r *order.Rul
 		r.Omit("with %s=%s it orders only the versions of registers and lists, and found none to order",
 			serialOrder, serialDiffers)
 	}
-	if n.design.positions == positionsOwn && n.hasPendingWrite() {
-		r.Omit("with %s=%s, the gaps in the log are not used", serialOrder, serialDiffers)
-	}
+	n.omitBeyondVersions(ops, place, r)
 	edges, _ := order.NewEdges(n.N, pairs, c.Reason) // no pair of a clock has the same operation twice
-	r.AddHard(name, edges)
+	r.Hard = append(r.Hard, n.sourceOf(name, edges))
+}
+
+// omitBeyondVersions says what the other settings require of ops, beyond the order of versions. ops are the completed
+// operations that have a place, in ascending order.
+func (n *numberedView) omitBeyondVersions(ops []int32, place []int64, r *order.Rules) {
+	omit := func(setting, what string) { r.OmitFrom(setting, "with %s=%s, %s", serialOrder, serialDiffers, what) }
+	if n.design.positions == positionsOwn && n.hasPendingWrite() {
+		omit(positions, "the gaps in the log are not used")
+	}
+	if n.dependsOnChanges {
+		omit(idleWrites, "any write that may have changed nothing can repeat a number")
+	}
+	var hasRead, hasReadsAtOnePlace, hasUnorderedStep bool
+	for i, op := range ops {
+		hasRead = hasRead || n.Read[op]
+		hasReadsAtOnePlace = hasReadsAtOnePlace || i > 0 && n.Read[op] && place[ops[i-1]] == place[op]
+		if cells := n.Effect(op).OnCells; cells == nil {
+			hasUnorderedStep = hasUnorderedStep || n.orderedCells(op) == nil
+		} else {
+			hasUnorderedStep = hasUnorderedStep || len(cells.Other) > 0 || cells.HasScan && n.Read[op]
+		}
+	}
+	if hasRead && hasUnorderedStep {
+		omit(readsSetting, "the position of a read is not compared with deletes and additions, nor used for a scan")
+	}
+	if hasReadsAtOnePlace && n.design.reads == readsExact && n.hasPendingWrite() {
+		omit(readsSetting, "two reads of one position may disagree about a pending write")
+	}
 }
 
 // orderedCells returns the cells among whose versions op has a known place. Absent stands for its whole object.

@@ -46,6 +46,12 @@ func skyrosOracle(hints []string, logs string) order.Oracle {
 		}
 		return skyrosOracle(hints, stated), nil
 	}
+	if logs != logsDiffer {
+		const seen = "logs=alike: a write comes before a read whose CIdx is at least its DIdx at the leader"
+		o.Statements = append(o.Statements, statementsInWords(seen)...)
+	} else {
+		o.Statements = append(o.Statements, order.Statement{Text: skyrosLogs + "=" + logsDiffer})
+	}
 	if logs != "" {
 		o.Settings = []string{skyrosLogs + "=" + logs}
 		return o
@@ -54,8 +60,9 @@ func skyrosOracle(hints []string, logs string) order.Oracle {
 		Text:    "DIdx at the leader and CIdx count the same entries, from the same start.",
 		Setting: skyrosLogs + "=" + logsAlike,
 		Alternatives: []order.Alternative{{
-			Setting: skyrosLogs + "=" + logsDiffer,
-			Text:    "DIdx and CIdx count different entries",
+			Setting:   skyrosLogs + "=" + logsDiffer,
+			Text:      "DIdx and CIdx count different entries",
+			Unchecked: "whether a read saw the writes up to its CIdx",
 			// A leader that gives out a position twice has a bug, which other counters would not explain.
 			Applies: func(v *history.View) bool { return !leaderReusesPosition(v) },
 		}},

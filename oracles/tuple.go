@@ -52,22 +52,26 @@ func OrderBy(name string, t Tuple) order.Oracle {
 		ties:   t.Ties,
 	}
 	hints := slices.Compact(algo.Sorted(slices.Concat(t.Writes, t.Reads)))
+	d := &document{inGo: true, allKeys: t.AllKeys, orderBy: o, design: logDesign}
+	if t.OwnPositions {
+		d.design = logDesign.withOwnPositions()
+		d.design.positionsAreStated = true
+	}
+	if t.ExactReads {
+		d.design.reads = readsExact
+	}
 	addOrder := func(v *history.View, r *order.Rules) error {
 		if o.write == nil || o.read != nil && len(o.read) != len(o.write) {
 			return errors.New("a Tuple needs hints in Writes, and as many in Reads, or none")
 		}
-		d := &document{inGo: true, allKeys: t.AllKeys, orderBy: o, design: logDesign}
-		if t.OwnPositions {
-			d.design = logDesign.withOwnPositions()
-			d.design.positionsAreStated = true
-		}
 		if t.ExactReads && !d.positionsReads() {
 			return errors.New("ExactReads needs the Ties WriteBeforeRead")
 		}
-		if t.ExactReads {
-			d.design.reads = readsExact
-		}
 		return d.order(v, r)
 	}
-	return order.Oracle{Name: name, AllKeys: t.AllKeys, Hints: hints, ChecksHints: true, Order: addOrder}
+	oracle := order.Oracle{Name: name, AllKeys: t.AllKeys, Hints: hints, ChecksHints: true, Order: addOrder}
+	if o.write != nil {
+		oracle.Statements = d.statements()
+	}
+	return oracle
 }

@@ -10,18 +10,78 @@ import (
 	"pinyon/engine/order"
 )
 
-// withIncidentalWaits returns the View in which an operation that may wait needs no number.
-func withIncidentalWaits(v *history.View) *history.View {
+// withIncidentalWaits returns the View in which an operation that may wait needs no number. The exception is one that
+// reports the number of a write on its key which had returned before its call: it was not waiting when that write let
+// another go on. numbers gives the writes their numbers.
+func withIncidentalWaits(v *history.View, numbers *orderBy) *history.View {
 	if v.Effects == nil || v.HasPlainWrites {
 		return v
 	}
+	cameTooLate := lateWaiters(v, numbers)
 	seen := *v
 	seen.Effects = func(index int32, pending bool) history.Effect {
 		effect := v.Effects(index, pending)
-		effect.Incidental = effect.Incidental || effect.MayWait
+		effect.Incidental = effect.Incidental || effect.MayWait && (pending || !cameTooLate[index])
 		return effect
 	}
 	return &seen
+}
+
+// lateWaiters returns the exceptions of withIncidentalWaits, by their indexes in the history.
+func lateWaiters(v *history.View, numbers *orderBy) map[int32]bool {
+	if v.Read == nil {
+		return nil
+	}
+	place := newPlaces(numbers, v).clock(order.NewRules(v)).In
+	var waiters []int32
+	others := map[logAndPosition][]int32{} // by key and number
+	for op := range int32(v.N) {
+		if v.Read[op] || v.Info[op] || place[op] == order.InNever {
+			continue
+		}
+		if effect := v.Effect(op); effect.MayWait {
+			waiters = append(waiters, op)
+		} else if !effect.Incidental {
+			at := logAndPosition{v.Key[op], place[op]}
+			others[at] = append(others[at], op)
+		}
+	}
+	realTime := realTimeOf(v)
+	cameTooLate := map[int32]bool{}
+	for _, waiter := range waiters {
+		isBefore := func(write int32) bool { return realTime.Precedes(write, waiter) }
+		if slices.ContainsFunc(others[logAndPosition{v.Key[waiter], place[waiter]}], isBefore) {
+			cameTooLate[v.Ops[waiter]] = true
+		}
+	}
+	return cameTooLate
+}
+
+// numberedRewrites is order.Oracle.Rewrites for a store that numbers every write. It takes the reads that stored the
+// value which they found, and that have the hints of a write.
+func (d *document) numberedRewrites(v *history.View) (ops []int32) {
+	names := partNames(d.unique)
+	if d.hasHardOrderBy() {
+		names = partNames(d.orderBy.write)
+	} else if d.readsFrom != nil {
+		names = []string{d.readsFrom.write}
+	}
+	if names == nil {
+		return nil
+	}
+	hint := v.Hints[names[0]]
+	for op := range int32(v.N) {
+		// Most reads have no input. That is cheaper to see than to ask the model.
+		if !v.Read[op] || !hint.Has(op) || v.In != nil && v.In.At(int(op)) == history.Absent {
+			continue
+		}
+		effect := v.Effect(op)
+		isExempt := effect.Incidental || slices.Contains(d.except, v.FName[v.F[op]])
+		if rewrites(effect) && effect.Removal != history.Removes && !isExempt {
+			ops = append(ops, op)
+		}
+	}
+	return ops
 }
 
 // markUnnumberedWrites adds the writes to n.mayBeIdle of which the model says that they may need no number. It also
@@ -56,7 +116,7 @@ func (n *numberedView) markUnnumberedWrites(c *order.Clock, r *order.Rules) {
 		incidental = append(incidental, refusable...)
 	} else if refusable != nil && n.design.idleWrites != "" && n.hasPendingWrite() { // an open design is tried anyway
 		r.Notice("refused writes were taken to have numbers of their own, since none is seen to repeat one; "+
-			"if they may, state %s=%s", idleWrites, idleSame)
+			"if they may, state %s=%s, under which no write that changes nothing needs one", idleWrites, idleSame)
 	}
 	if incidental != nil && n.mayBeIdle == nil {
 		n.mayBeIdle = make([]bool, n.N)
@@ -101,12 +161,15 @@ type bound struct {
 
 // takeOutBounds removes such operations from c, the clock of p, so that no other rule takes their places for exact.
 func (n *numberedView) takeOutBounds(c *order.Clock, p *places) (bounds []bound) {
-	if n.Read == nil || !n.design.hasBatches && !n.design.renewalsLag && n.design.reads != readsAtLeast {
+	readsAreBounds := n.design.reads == readsAtLeast || n.design.reads == readsAtMost
+	if n.Read == nil || !n.design.hasBatches && !n.design.renewalsLag && !readsAreBounds {
 		return nil
 	}
 	for op := range int32(n.N) {
 		switch place := c.In[op]; {
 		case place == order.InNever:
+		case n.design.reads == readsAtMost && n.Read[op]:
+			bounds = append(bounds, bound{op: op, in: order.InNever, out: place})
 		case n.design.hasBatches && p.o.ties == WriteBeforeRead && n.Read[op] && triedToWrite(n.View, op):
 			// A refused write may stand anywhere among the writes of its batch.
 			bounds = append(bounds, bound{op: op, in: place - 1, out: place})

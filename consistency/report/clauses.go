@@ -26,6 +26,39 @@ func clauseReportsOf(v *spec.Verdict) (reports []clauseReport) {
 	return reports
 }
 
+// statementReport is a spec.Statement in JSON.
+type statementReport struct {
+	Oracle    string            `json:"oracle"`
+	Text      string            `json:"text"`
+	Clauses   []spec.ClauseKind `json:"clauses,omitempty"`
+	Unchecked string            `json:"unchecked,omitempty"`
+}
+
+func statementReportsOf(v *spec.Verdict) (reports []statementReport) {
+	for _, s := range v.Statements {
+		reports = append(reports, statementReport{s.Oracle, s.Text, s.Clauses, s.Unchecked})
+	}
+	return reports
+}
+
+// statements lists what each oracle says. After a pass, it also says which of that was checked.
+func (t *text) statements() {
+	v := t.in.Verdict
+	for i, s := range v.Statements {
+		if i == 0 || s.Oracle != v.Statements[i-1].Oracle {
+			t.line("  oracle       %s states:", s.Oracle)
+		}
+		status := ""
+		switch {
+		case s.Unchecked != "":
+			status = "  (not checked in full: " + s.Unchecked + ")"
+		case len(s.Clauses) > 0 && v.Kind == spec.Consistent:
+			status = "  (checked)"
+		}
+		t.line("                 %s%s", phrase.Printable(s.Text), status)
+	}
+}
+
 // ladderReservations returns a notice for each thing that the passes of --level all have left unchecked.
 func (in *Input) ladderReservations() (notices []string) {
 	if in.Ladder == nil {

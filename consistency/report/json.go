@@ -52,6 +52,7 @@ type fileReport struct {
 	Stream   *Stream       `json:"stream,omitempty"`    // with --follow
 
 	Clauses       []clauseReport    `json:"clauses,omitempty"`        // of a pass
+	Statements    []statementReport `json:"statements,omitempty"`     // of the oracles
 	Suspects      []suspectReport   `json:"suspects,omitempty"`       // of an unknown verdict or a pass
 	Extent        *anomaly.Extent   `json:"extent,omitempty"`         // of the leading violation
 	PendingWrites *placementsReport `json:"pending_writes,omitempty"` // of a pass
@@ -235,6 +236,7 @@ func reportOf(in *Input) fileReport {
 	f.Warnings = in.warnings()
 	f.Suspects = suspectReportsOf(in)
 	f.Clauses = clauseReportsOf(v)
+	f.Statements = statementReportsOf(v)
 	f.PendingWrites = placementsReportOf(in)
 	f.Engine, f.Holds = engines(v), in.StillHolds()
 	f.Extent = in.Extent()

@@ -30,6 +30,7 @@ func (t *text) details() {
 	if rules := t.in.unusualRules(); rules != nil {
 		t.line("               not the default: %s", strings.Join(rules, ", "))
 	}
+	t.statements()
 	rows := make([]*spec.Part, len(v.Parts))
 	for i := range rows {
 		rows[i] = &v.Parts[i]

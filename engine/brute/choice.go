@@ -199,10 +199,15 @@ var guarantees = []string{"read-your-writes", "monotonic-reads", "monotonic-writ
 // the last of what it must have seen: what it did see, and the writes that the
 // guarantees add. Who saw the initial value must have seen nothing.
 // Order leads through reads too, but not through an update that did not happen.
-func (c *choice) arbitrated(chosen []string, hints func(a, b int32) bool) bool {
+func (c *choice) arbitrated(chosen []string, hints func(a, b int32) bool, reads ReadHints) bool {
 	has := func(name string) bool { return slices.Contains(chosen, name) }
 	hinted := leveldef.NewRelation(int(c.n), func(a, b int32) bool {
-		return c.isThere(a) && c.isThere(b) && hints(a, b)
+		source, looked := c.saw[b]
+		isOwn := has("read-your-writes") && !c.view.Read[a] && c.view.Read[b] && c.view.Key[a] == c.view.Key[b] &&
+			c.session.Has(a, b)
+		isSeen := looked && source == a && c.namesValue(b) || isOwn
+		mayBeIdle := reads.MayBeIdle != nil && reads.MayBeIdle(a)
+		return c.isThere(a) && c.isThere(b) && (hints(a, b) || isSeen && !mayBeIdle)
 	}).Close()
 	if c.where(func(x int32) bool { return hinted.Has(x, x) }) != nil {
 		return false
@@ -218,9 +223,18 @@ func (c *choice) arbitrated(chosen []string, hints func(a, b int32) bool) bool {
 		if has("monotonic-reads") {
 			writes = append(writes, c.ownReads(x)...)
 		}
+		for _, w := range c.happened {
+			isOfKey := !c.view.Info[w] && c.view.Key[w] == c.view.Key[x]
+			if reads.Saw != nil && isOfKey && c.namesValue(x) && reads.Saw(w, x) {
+				writes = append(writes, w)
+			}
+		}
 		return writes
 	})
 }
+
+// namesValue reports whether the result of x says which value it saw. Hints restrict only the sources of those.
+func (c *choice) namesValue(x int32) bool { return c.values.Demand(x) >= 0 }
 
 // ownReads is what monotonic-reads adds: what the process saw earlier.
 func (c *choice) ownReads(x int32) (writes []int32) {

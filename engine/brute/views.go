@@ -48,6 +48,19 @@ func DecideViews(s *spec.Subject, level string) (consistent bool, err error) {
 // one, several joined by +, or "session" for all. extra is the order of the oracles,
 // or nil.
 func DecideSession(s *spec.Subject, level string, extra func(a, b int32) bool) (consistent bool, err error) {
+	return ReadHints{}.DecideSession(s, level, extra)
+}
+
+// ReadHints is what the oracles say about reads, beyond their order. Either function may be nil.
+type ReadHints struct {
+	// Saw reports whether the read saw the write, or a later one.
+	Saw func(write, read int32) bool
+	// MayBeIdle selects the writes that need not come before the reads that returned their values.
+	MayBeIdle func(write int32) bool
+}
+
+// DecideSession is the function DecideSession for oracles that also say this.
+func (h ReadHints) DecideSession(s *spec.Subject, level string, extra func(a, b int32) bool) (bool, error) {
 	chosen := strings.Split(level, "+")
 	if level == "session" {
 		chosen = guarantees
@@ -57,7 +70,7 @@ func DecideSession(s *spec.Subject, level string, extra func(a, b int32) bool) (
 	}
 	return decideViews(s, level, func(r *registers) bool {
 		hinted := func(a, b int32) bool { return extra != nil && a != b && extra(a, b) }
-		return some(func(c *choice) bool { return c.arbitrated(chosen, hinted) })(r)
+		return some(func(c *choice) bool { return c.arbitrated(chosen, hinted, h) })(r)
 	})
 }
 

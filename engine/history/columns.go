@@ -219,3 +219,13 @@ type Columns map[string]*Column
 
 // Names returns the names of the hints, sorted.
 func (c Columns) Names() []string { return algo.SortedKeys(c) }
+
+// HasAny reports whether operation i has some hint.
+func (c Columns) HasAny(i int32) bool {
+	for _, column := range c {
+		if column.Has(i) {
+			return true
+		}
+	}
+	return false
+}

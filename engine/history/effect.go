@@ -56,6 +56,10 @@ type CellEffect struct {
 	// Written has those of which it certainly made a new version. That leaves out deletes, which may find no row, and
 	// updates that commute, such as additions.
 	Written []Value
+	// Other has the cells of its remaining steps, such as deletes. HasScan says that it also read cells without naming
+	// them.
+	Other   []Value
+	HasScan bool
 
 	_ struct{}
 }

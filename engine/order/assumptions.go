@@ -34,6 +34,11 @@ type Alternative struct {
 	Guess string
 	// Text is a clause that describes the design, such as "a delete resets the version of its key".
 	Text string
+	// Unchecked is a clause that says what a check no longer tests under the design, such as "whether a delete resets a
+	// version". Advice that names the Setting repeats it.
+	Unchecked string
+	// NeedsSerialOrder says that the design makes sense only at the levels at which transactions do not overlap.
+	NeedsSerialOrder bool
 	// Applies reports whether the design can make a difference to v. If it is nil, the design is always tried.
 	Applies func(v *history.View) bool
 	// WhyNot is for a View that Applies refuses. It returns a clause that says what in v speaks against the design, or

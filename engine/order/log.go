@@ -122,7 +122,7 @@ func (r *Rules) addLog(log Log, v *history.View, allKeys bool) {
 		}
 	}
 	if isCondition && obstacle != "" {
-		r.Omit("%s, so the gaps in the log are not used", obstacle)
+		r.OmitFrom(GapsStatement, "%s, so the gaps in the log are not used", obstacle)
 	}
 }
 

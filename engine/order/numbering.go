@@ -5,6 +5,8 @@ package order
 // known only in a given order of the operations. So the oracle adds as hard order only what holds in any case, and a
 // Numbering for the rest. Package consistency requires the order of a pass to fit each Numbering.
 
+import "slices"
+
 // Numbering says that an order must visit the operations by ascending Place, with the exceptions that its fields allow.
 type Numbering struct {
 	// Place is, by operation, twice its number, plus one if it follows the operations of the other kind that have the
@@ -36,6 +38,11 @@ type Numbering struct {
 	Describe func(op int32) string
 
 	_ struct{}
+}
+
+// MayBeIdle reports whether some Numbering lets op go without a number of its own.
+func (r *Rules) MayBeIdle(op int32) bool {
+	return slices.ContainsFunc(r.Numberings, func(n Numbering) bool { return n.MayBeIdle != nil && n.MayBeIdle[op] })
 }
 
 // slice returns the Numbering of the operations keep.

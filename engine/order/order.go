@@ -82,6 +82,8 @@ type Source struct {
 	PerKey, CrossKey bool
 	// Positions is set if the relation also says what each read saw.
 	Positions *Positions
+
+	seenBy *Filter // see SeenBy; a pointer keeps Source comparable
 }
 
 // RepeatsRealTime reports whether s is real time that an oracle has added, and so says nothing about the hints.
@@ -116,7 +118,8 @@ type Rules struct {
 	// judges by which operations have the oracle's hints.
 	Defined *bool
 
-	isPerKey bool // the rules are those of an oracle of which only pairs of one key will be kept
+	isPerKey    bool              // the rules are those of an oracle of which only pairs of one key will be kept
+	statementOf map[string]string // see StatementOf
 }
 
 // Finding is a contradiction between the hints of a few operations.
@@ -205,6 +208,11 @@ type Oracle struct {
 	// Bound is how far it lets a replica lag behind the log, if it is about that. A read may
 	// miss so many entries of those that are older than the time.
 	Bound *history.Lag
+	// Statements list what the oracle says, for people and for the account of what was checked; optional.
+	Statements []Statement
+	// Rewrites lists the reads of v that stored the value which they found, and that the store numbered like any other
+	// write. A check takes them for writes. It may be nil.
+	Rewrites func(v *history.View) []int32
 	// Assumptions are what must be true of the store's hints for the order to be right; optional.
 	Assumptions []Assumption
 	// Settings are what has been stated about the design of the store, such as "deletes=restart". They are no part of
@@ -229,6 +237,9 @@ func (o *Oracle) Apply(r *Rules) error {
 	r.Defined = sub.Defined
 	r.Gaps = append(r.Gaps, sub.Gaps...)
 	r.Omissions = append(r.Omissions, sub.Omissions...)
+	for omission, statement := range sub.statementOf {
+		r.attribute(omission, statement)
+	}
 	r.Unreadable = append(r.Unreadable, sub.Unreadable...)
 	r.Unused = append(r.Unused, sub.Unused...)
 	r.Hard = append(r.Hard, o.adopt(sub.Hard, r.View)...)

@@ -11,11 +11,12 @@ import (
 	"pinyon/internal/algo"
 )
 
-// mayJoinKeys reports whether some object of v belongs to such a model. It asks about one operation of each.
-func mayJoinKeys(v *history.View) bool {
+// hasObjectWith reports whether the effect of some operation of v passes a test that depends only on its model. So it
+// asks about one operation of each object.
+func hasObjectWith(v *history.View, test func(history.Effect) bool) bool {
 	asked := make([]bool, len(v.KeyName))
 	for op, object := range v.Key {
-		if !asked[object] && v.Effect(int32(op)).OnKey != nil {
+		if !asked[object] && test(v.Effect(int32(op))) {
 			return true
 		}
 		asked[object] = true
@@ -32,7 +33,7 @@ func WithRecordedKeys(v *history.View) *history.View {
 
 // withRecordedKeys is WithRecordedKeys, and also returns the operations on several keys.
 func withRecordedKeys(v *history.View) (_ *history.View, spanning []int32) {
-	if v.Effects == nil || !mayJoinKeys(v) {
+	if v.Effects == nil || !hasObjectWith(v, func(e history.Effect) bool { return e.OnKey != nil }) {
 		return v, nil
 	}
 	type keyOfObject struct {
@@ -57,6 +58,7 @@ func withRecordedKeys(v *history.View) (_ *history.View, spanning []int32) {
 		}
 		recorded.Key[op] = code
 		if onKey.SpansKeys {
+			isJoined = isJoined || onKey.OnCells != nil
 			spanning = append(spanning, int32(op))
 			continue
 		}
@@ -79,11 +81,16 @@ func withRecordedKeys(v *history.View) (_ *history.View, spanning []int32) {
 }
 
 // ByRecordedKeys takes the Order function of an oracle, and returns one that calls it with the View of
-// WithRecordedKeys. Unless the oracle has AllKeys, the result orders only operations with the same recorded key.
+// WithRecordedKeys. Unless the oracle has AllKeys, the result orders only operations with the same recorded key, and
+// only transactions that name a common cell.
 func ByRecordedKeys(addOrder func(*history.View, *Rules) error) func(*history.View, *Rules) error {
 	return func(v *history.View, r *Rules) error {
-		recorded, spanning := withRecordedKeys(v)
-		if recorded == v {
+		joined := v
+		if r.isPerKey {
+			joined = withCellsAsKeys(v)
+		}
+		recorded, spanning := withRecordedKeys(joined)
+		if recorded == joined || joined != v && len(spanning) == 0 && len(recorded.KeyName) == 1 {
 			return addOrder(v, r)
 		}
 		before := *r
@@ -104,9 +111,18 @@ func ByRecordedKeys(addOrder func(*history.View, *Rules) error) func(*history.Vi
 
 // limitToKeys limits what r has gained since before to pairs with one key in the View recorded.
 func (r *Rules) limitToKeys(before *Rules, recorded *history.View, spanning []int32) {
+	spanning = slices.DeleteFunc(slices.Clone(spanning), func(op int32) bool { return !recorded.Hints.HasAny(op) })
+	var groups [][]int32
+	if slices.ContainsFunc(spanning, func(op int32) bool { return recorded.Effect(op).OnCells != nil }) {
+		groups = sharingKeys(recorded, before.View.Key)
+	}
 	for _, added := range [][]Source{r.Hard[len(before.Hard):], r.Soft[len(before.Soft):]} {
 		for i := range added {
-			added[i].Relation = perKey(added[i].Relation, recorded)
+			if groups != nil {
+				added[i] = added[i].withinGroups(recorded, groups)
+			} else {
+				added[i].Relation = perKey(added[i].Relation, recorded)
+			}
 		}
 	}
 	logs := slices.Clone(r.Logs[len(before.Logs):])
@@ -116,11 +132,11 @@ func (r *Rules) limitToKeys(before *Rules, recorded *history.View, spanning []in
 			r.addLogOfEachKey(log, recorded)
 		}
 	}
-	for _, hint := range recorded.Hints {
-		if slices.ContainsFunc(spanning, hint.Has) {
-			r.Omit("it compares only operations on one key, so it does not order those on several, such as scans")
-			return
-		}
+	if groups != nil {
+		r.Omit("its scope is one key, so all that it does with a transaction on several is to order it against those " +
+			"that name one of its keys (if the hints order all keys, give the oracle the scope all)")
+	} else if len(spanning) > 0 {
+		r.Omit("it compares only operations on one key, so it does not order those on several, such as scans")
 	}
 }
 
@@ -160,7 +176,7 @@ func (r *Rules) addLogOfEachKey(log Log, recorded *history.View) {
 		}
 	}
 	if len(keys) > maxPendingForSeveralLogs || len(keys) > 0 && recorded.N > maxOpsForSeveralLogs {
-		r.Omit("the keys are checked as one large object, so the gaps in the numbers of each key are not used")
+		r.OmitFrom(GapsStatement, "the keys are checked as one large object, so the gaps in the numbers of each key are not used")
 		return
 	}
 	slices.Sort(keys)

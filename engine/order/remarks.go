@@ -29,6 +29,8 @@ func (u *UnreadableHint) At(where string) string {
 type UnusedRule struct {
 	Rule string // such as "rule hard 2"
 	Why  string // such as `no operation satisfies a.f == "write"`
+	// Statement is the name of the rule among the oracle's Statements, or "".
+	Statement string
 
 	_ struct{}
 }

@@ -45,6 +45,9 @@ func sliceAll(sources []Source, keep []int32) []Source {
 	for i, s := range sources {
 		out[i] = s
 		out[i].Positions = s.Positions.slice(keep)
+		if s.seenBy != nil {
+			out[i] = out[i].SeenBy(func(op int32) bool { return (*s.seenBy)(keep[op]) })
+		}
 		if c, ok := s.Relation.(*Clock); ok {
 			out[i].Relation = c.slice(keep)
 		} else {

@@ -9,6 +9,7 @@ type ClauseKind string
 const (
 	ClauseOrder     ClauseKind = "order"     // the order that the level requires
 	ClauseHints     ClauseKind = "hints"     // the order that an oracle derives from hints
+	ClauseReads     ClauseKind = "reads"     // a read saw the writes that hints put before it, and none after it
 	ClauseExpiry    ClauseKind = "expiry"    // a pending operation takes effect within a time limit, or never
 	ClauseSteps     ClauseKind = "steps"     // each result fits the model
 	ClauseValidity  ClauseKind = "validity"  // which versions the level lets a read see, if not just the latest
@@ -36,4 +37,16 @@ type Clause struct {
 // LeavesUnchecked reports whether some clause of this kind was not checked in full.
 func (v *Verdict) LeavesUnchecked(kind ClauseKind) bool {
 	return slices.ContainsFunc(v.Clauses, func(c Clause) bool { return c.Kind == kind && c.Unchecked != "" })
+}
+
+// Statement is one thing that an oracle says about the store, with what the check made of it.
+type Statement struct {
+	Oracle string
+	Text   string // in the user's terms, such as "reads: exact"
+	// Clauses are the kinds of clause that test it. There are none if it forbids nothing, like a soft rule.
+	Clauses []ClauseKind
+	// Unchecked says what part of it was not checked, or is "". It is always "" if the verdict is a violation.
+	Unchecked string
+
+	_ struct{}
 }

@@ -198,6 +198,10 @@ func (m *untyped) transactionEffect(c call) history.Effect {
 			cells.Read = append(cells.Read, s.Key)
 		case s.Kind == CellAppend || s.Kind == CellWrite && s.Value != history.Null:
 			cells.Written = append(cells.Written, s.Key)
+		case s.Kind == CellScan || s.Kind == CellRestZero:
+			cells.HasScan = true
+		default:
+			cells.Other = append(cells.Other, s.Key)
 		}
 		switch {
 		case !s.Kind.Updates() || s.Value == history.Null:

@@ -64,6 +64,8 @@ type Verdict struct {
 	LateWrite *Suspect
 	// Clauses say what was checked of the Parts that pass. They are nil if the verdict is a violation.
 	Clauses []Clause
+	// Statements list all that the oracles of the check say.
+	Statements []Statement
 	// Warnings are the assumptions on which the verdict rests. Package pipeline adds most of them.
 	Warnings []Warning
 	// ReadsByHints says that each read stands at the version that it saw in the witnesses, although the level, such as

@@ -73,6 +73,14 @@ type File struct {
 	ExactPositions bool        `json:"exact_positions,omitempty"`
 	Positions      []Positions `json:"-"`
 	byPositions    *positioned // see withPositions
+	// FollowsReadHints says that the evidence follows the hints of reads at every level: a read did not see a write that
+	// they put after it, and it saw those of SawByHints. It also says that a read which the store numbered as a write
+	// counts as one.
+	FollowsReadHints bool `json:"follows_read_hints,omitempty"`
+	// SawByHints reports whether the oracles say that a read saw a write, or a later one. MayBeIdle selects the writes
+	// whose hints need not be before the reads of their values, since they may have changed nothing. Both may be nil.
+	SawByHints func(write, read int32) bool `json:"-"`
+	MayBeIdle  func(write int32) bool       `json:"-"`
 	// IgnoresPositions says that a pass does not claim that the reads of one position saw the same writes.
 	IgnoresPositions bool `json:"ignores_positions,omitempty"`
 	// IgnoresNumbering says that the order of a pass does not claim that each write which changes something has a
@@ -204,6 +212,7 @@ func NewFile(s *spec.Subject, level string, v *spec.Verdict) *File {
 	}
 	f.ReadsByHints = v.ReadsByHints
 	f.ExactHints = len(v.Oracles) > 0
+	f.FollowsReadHints = len(v.Oracles) > 0
 	f.ExactPositions = v.ExactPositions
 	f.IgnoresPositions = v.LeavesUnchecked(spec.ClausePositions)
 	f.IgnoresNumbering = v.LeavesUnchecked(spec.ClauseNumbering)

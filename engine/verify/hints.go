@@ -47,3 +47,13 @@ func (c *checker) refutesImpliedBound(core, members []int32) (refutes, applies b
 	bounded.Definition = bound
 	return bounded.refutesBound(core, ofKey), true
 }
+
+// sawByHints reports whether the proof follows hints by which a read saw a write, or a later one.
+func (f *File) sawByHints(write, read int32) bool {
+	return f.FollowsReadHints && f.SawByHints != nil && f.SawByHints(write, read)
+}
+
+// precedesItsReads reports whether the proof follows hints that must let a write come before the reads that saw it.
+func (f *File) precedesItsReads(write int32) bool {
+	return f.FollowsReadHints && (f.MayBeIdle == nil || !f.MayBeIdle(write))
+}

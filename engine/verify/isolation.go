@@ -162,7 +162,8 @@ func (c *checker) transactions(p *FilePart, kind spec.Kind, members []int32) (r 
 // newExecution returns an execution under the order of the level and the hints, to check a verdict of this kind.
 func (c *checker) newExecution(uses *spec.CellUses, rule readRule, kind spec.Kind) *execution {
 	mustSee := func(a, b int32) bool {
-		return c.Holds(c.subject.View, a, b) || rule >= prefixView && c.file.byPositions.mustBeInSnapshot(a, b)
+		return c.Holds(c.subject.View, a, b) ||
+			rule >= prefixView && (c.file.byPositions.mustBeInSnapshot(a, b) || c.file.sawByHints(a, b))
 	}
 	e := newExecution(uses, rule, mustSee, c.extra)
 	if kind == spec.Violation && (rule >= prefixView || rule == latestRows) {

@@ -152,11 +152,12 @@ func (r *refuter) holds(s spec.Step) bool {
 		return r.extra != nil && s.From != s.To && r.extra(s.From, s.To)
 	case spec.StepSession:
 		writes := r.write[s.From] >= 0 && r.write[s.To] >= 0
-		return leveldef.Session(r.view, s.From, s.To) && (writes || r.promises == 0)
+		return leveldef.Session(r.view, s.From, s.To) && (writes && r.has(leveldef.WriteWrite) || r.promises == 0) ||
+			r.readsOwnWrite(r.sights, s.From, s.To) && r.file.precedesItsReads(s.From)
 	case spec.StepSaw:
 		// At pram only who stands in the order saw something; with an order of
 		// writes, a write stands after what it saw.
-		ofWrites := r.promises != 0
+		ofWrites := r.promises != 0 && !r.file.precedesItsReads(s.From)
 		return r.saw(s.To, s.From) && (!ofWrites || r.write[s.To] >= 0) && (r.level != "pram" || r.inOrder(s.To))
 	case spec.StepFollows:
 		own := r.has(leveldef.WriteRead) && r.view.Read[s.Read] && r.rival(s.From, s.Read) && leveldef.Session(r.view, s.From, s.Read) // it saw no less
@@ -183,7 +184,13 @@ func (r *refuter) mustHaveSeen(s spec.Step) bool {
 	if s.After >= 0 {
 		return leveldef.Session(r.view, s.After, s.Read) && r.saw(s.After, s.From)
 	}
-	return r.has(leveldef.WriteRead) && leveldef.Session(r.view, s.From, s.Read)
+	return r.isOwnOrHinted(s.From, s.Read)
+}
+
+// isOwnOrHinted reports whether a read must have seen a write because its process made that write, or by the hints.
+func (r *refuter) isOwnOrHinted(write, read int32) bool {
+	return r.has(leveldef.WriteRead) && leveldef.Session(r.view, write, read) ||
+		!r.view.Info[write] && r.file.sawByHints(write, read)
 }
 
 // overwrites reports whether w overwrites what x saw, so that in the order of
@@ -256,7 +263,7 @@ func (r *refuter) pattern(name spec.Pattern, ops []int32) error {
 // earlier one of its process, or one that its process had seen before.
 func (r *refuter) forgotten(ops []int32) error {
 	w, x := ops[0], ops[len(ops)-1]
-	must := r.has(leveldef.WriteRead) && len(ops) == 2 && leveldef.Session(r.view, w, x) ||
+	must := len(ops) == 2 && r.isOwnOrHinted(w, x) ||
 		r.has(leveldef.ReadRead) && len(ops) == 3 && leveldef.Session(r.view, ops[1], x) && r.saw(ops[1], w)
 	if !r.saw(x, initially) || !r.rival(w, x) || !must {
 		return fmt.Errorf("%s need not have seen %s, or may not have seen the initial value", r.name(x), r.name(w))

@@ -35,15 +35,11 @@ func sessionLevel(name string) (l weakLevel, ok bool) {
 	l.evidence = hasSaw | hasArbitration // the source of each read, and the order of the writes
 	// A violation is a cycle in what the order of the writes must keep. Each step of it has a reason why one operation
 	// comes before the next: at any of these levels, that the next one saw it, or that hints say so.
-	l.patterns = []spec.Pattern{spec.CyclicWrites}
-	l.steps = []spec.StepKind{spec.StepSaw, spec.StepHint}
-	// With these guarantees, a read must see certain writes. It is a violation if it saw the initial value instead
-	// (ForgottenWrite). If it saw another write, that one must come later (StepConflict).
-	if l.has(leveldef.WriteRead | leveldef.ReadRead) {
-		l.patterns = append(l.patterns, spec.ForgottenWrite)
-		l.steps = append(l.steps, spec.StepConflict)
-	}
-	if l.has(leveldef.WriteWrite) {
+	// By the guarantees or by its hints, a read may have to see certain writes. It is a violation if it saw the initial
+	// value instead (ForgottenWrite). If it saw another write, that one must come later (StepConflict).
+	l.patterns = []spec.Pattern{spec.CyclicWrites, spec.ForgottenWrite}
+	l.steps = []spec.StepKind{spec.StepSaw, spec.StepHint, spec.StepConflict}
+	if l.has(leveldef.WriteWrite | leveldef.WriteRead) {
 		l.steps = append(l.steps, spec.StepSession) // one process issued the two in this order
 	}
 	if l.has(leveldef.ReadWrite) {
@@ -54,6 +50,11 @@ func sessionLevel(name string) (l weakLevel, ok bool) {
 
 // has reports whether the level promises one of these session guarantees.
 func (l weakLevel) has(some leveldef.Classes) bool { return l.promises&some != 0 }
+
+// readsOwnWrite reports whether read-your-writes makes a read see a write.
+func (l weakLevel) readsOwnWrite(t *sights, write, read int32) bool {
+	return l.has(leveldef.WriteRead) && t.view.Read[read] && t.rival(write, read) && leveldef.Session(t.view, write, read)
+}
 
 // hintsChecker returns a checker whose level orders nothing, so that only the order from hints counts.
 func (c *weak) hintsChecker() *checker {
@@ -72,8 +73,8 @@ const maxHinted = 30_000
 
 var errManyHinted = fmt.Errorf("a write order is checked against oracles only for up to %d operations", maxHinted)
 
-// obeysHints checks that the order from hints and the order of the writes together have no cycle. It is a
-// topological sort: it removes operations that no remaining operation precedes, until none is left.
+// obeysHints checks that the order from hints, the order of the writes and the sources of the reads together have no
+// cycle. It is a topological sort: it removes operations that no remaining operation precedes, until none is left.
 func (w *witness) obeysHints() error {
 	// A pending operation took effect only if it has a place in the order of the writes.
 	all := slices.DeleteFunc(slices.Clone(w.view.Positions()), func(x int32) bool {
@@ -88,13 +89,21 @@ func (w *witness) obeysHints() error {
 	case len(all) > maxHinted:
 		return errManyHinted
 	}
-	precedes := func(a, b int32) bool { return w.place[a] > 0 && w.place[b] == w.place[a]+1 || a != b && w.extra(a, b) }
+	precedes := func(a, b int32) bool {
+		isSeen := (w.saw[b] == a || w.readsOwnWrite(w.sights, a, b)) && w.file.precedesItsReads(a)
+		return w.place[a] > 0 && w.place[b] == w.place[a]+1 || a != b && w.extra(a, b) || isSeen
+	}
 	// unremoved counts, by operation, its predecessors that have not been removed.
 	unremoved := make([]int, w.view.N)
 	for _, a := range all {
 		for _, b := range all {
 			if precedes(a, b) {
 				unremoved[b]++
+			}
+			if !w.view.Info[a] && w.rival(a, b) && w.file.sawByHints(a, b) {
+				if err := w.reflects(b, a); err != nil {
+					return err
+				}
 			}
 		}
 	}

@@ -99,7 +99,7 @@ func (r *Result) bind(input *Input, o *Options) (*spec.Subject, error) {
 	return s, nil
 }
 
-// settleLevel adapts the default level to s, and the oracles to the level. h is the header of the history.
+// settleLevel adapts the default level to s. h is the header of the history.
 func (r *Result) settleLevel(s *spec.Subject, h *history.Header, o *Options) {
 	rep := &r.Report
 	d := &r.Definitions
@@ -116,7 +116,6 @@ func (r *Result) settleLevel(s *spec.Subject, h *history.Header, o *Options) {
 		rep.Notices = append(rep.Notices, "the history has no real-time order, so the level is "+name+
 			" instead of the default, linearizable; use --level to choose another")
 	}
-	r.dropOraclesIfEventual()
 }
 
 // runEngine checks s at the chosen level, and then does the extra work that the options ask for: all levels, the
@@ -147,6 +146,13 @@ func (r *Result) runEngine(ctx context.Context, input *Input, s *spec.Subject, o
 		d.Oracles = opts.Oracles
 		rep.CheckedOracles = opts.Oracles
 		measuringOracles = opts.Oracles
+	}
+	if err == nil && len(opts.Oracles) > 0 && len(rep.Verdict.Oracles) == 0 {
+		// The level has no use for them, as the verdict says. The list is empty but not nil, as after --oracle none.
+		d.Oracles = d.Oracles[:0:0]
+		opts.Oracles = nil
+		rep.Oracles = nil
+		rep.CheckedOracles = nil
 	}
 	if err == nil {
 		// Check again without a guessed oracle, if the verdict with it would mislead.
@@ -200,16 +206,6 @@ func (o *Options) announceViolation(v *spec.Verdict) {
 	hasMoreWork := o.Anomalies || o.Staleness || o.Level == definitions.AllLevels
 	if hasMoreWork && v.Kind == spec.Violation && o.ViolationFound != nil {
 		o.ViolationFound(v)
-	}
-}
-
-// dropOraclesIfEventual turns the oracles off at the level eventual, which takes none. The header of a run names the
-// store's oracles whatever the level, so they are no reason to refuse the check.
-func (r *Result) dropOraclesIfEventual() {
-	if d := &r.Definitions; d.Level.IsEventual() && len(d.Oracles) > 0 {
-		d.Oracles = d.Oracles[:0:0] // empty but not nil, as after --oracle none
-		r.Report.Notices = append(r.Report.Notices,
-			"level eventual does not depend on the order of operations, so no oracle was used")
 	}
 }
 

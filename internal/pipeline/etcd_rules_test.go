@@ -116,6 +116,7 @@ func TestEtcdCompactionsAreNoWrites(t *testing.T) {
 		{staleAtRevision, pinyon.Options{Level: "sequential"}},
 	} {
 		text := etcdHistory("", strings.Split(compacted+c.last, "; ")...)
+		text = strings.Replace(text, `"process":1,`, `"process":0,`, 1) // sequential needs some session to test
 		c.options.Stdin = strings.NewReader(answeredRevision.ReplaceAllString(text, `$1,"hints":{$1,"return"`))
 		r, err := pinyon.CheckFile(t.Context(), "-", c.options)
 		if err != nil || r.Kind != pinyon.Consistent || strings.Contains(r.String(), "warning") {

@@ -29,21 +29,6 @@ const (
 	firstCheckMultiple   = 4
 )
 
-// The states for a design that is only named. Most violations try one in vain, and no verdict depends on it.
-const (
-	baseStatesForAdvice  = 10_000
-	statesPerOpForAdvice = 2
-)
-
-// isAdviceCostly reports whether even such a brief check may take several times as long as the one that found the
-// violation. Hints that contradict each other are always worth it, since that is how a batch shows.
-func isAdviceCostly(s *spec.Subject, violation *spec.Verdict) bool {
-	const longHistory = 5000
-	isContradiction := func(p *spec.Part) bool { return p.Proof != nil && p.Proof.Kind == spec.ProofHints }
-	return s.Unanswered > fewTimeouts && s.View.N > longHistory &&
-		!slices.ContainsFunc(violatedParts(violation), isContradiction)
-}
-
 // fewTimeouts is the number of pending operations up to which they hardly slow a check down.
 const fewTimeouts = 12
 
@@ -57,14 +42,6 @@ type departure struct {
 	order.Alternative
 }
 
-// limitStates returns how many of the given states a check of v under d alone may take.
-func (d departure) limitStates(states int64, v *history.View) int64 {
-	if d.OnlyIfStated {
-		return min(states, baseStatesForAdvice+statesPerOpForAdvice*int64(v.N))
-	}
-	return states
-}
-
 // checkDesigns is checkLevel, which tries the other designs of stores after a violation. It also returns the oracles
 // for the design under which it reached the verdict. The time limit of opts is for all of these checks.
 func checkDesigns(
@@ -73,7 +50,7 @@ func checkDesigns(
 	started := time.Now()
 	first, err := checkLevel(ctx, s, level, opts)
 	oracles := opts.Oracles
-	if err != nil || first.Kind != spec.Violation {
+	if err != nil || first.Kind != spec.Violation || len(first.Oracles) == 0 {
 		return first, oracles, err
 	}
 	designs, unlikely := otherDesigns(s.View, oracles)
@@ -122,41 +99,17 @@ func checkDesigns(
 	if err != nil {
 		return nil, nil, err
 	}
-	// If the hints fit all values once reads may lag, nothing suggests that they mean something else.
-	hintsFitValues := sync.OnceValue(func() bool {
-		lenient := newRecheck(ctx, levelWithAnyLag(s), opts, started)
-		other, err := lenient(s, opts.Oracles, states, nil)
-		return err == nil && other.Kind == spec.Consistent
-	})
-	for _, d := range unlikely {
-		if verdict.Kind != spec.Violation || d.OnlyIfStated && isAdviceCostly(s, verdict) {
-			continue
-		}
-		stated, err := withDepartures(opts.Oracles, []departure{d})
+	if verdict.Kind == spec.Violation {
+		a := adviser{s: s, level: level, oracles: opts.Oracles, recheck: recheck, states: states, first: first}
+		a.recheckWithAnyLag = newRecheck(ctx, levelWithAnyLag(s), opts, started)
+		warnings, err := a.nameSettings(verdict, unlikely)
 		if err != nil {
 			return nil, nil, err
 		}
-		other, err := recheck(s, stated, d.limitStates(states, s.View), first)
-		if err != nil { // as when the level needs exact positions; mere advice must not cost the verdict
-			continue
-		}
-		excused := excusedParts(verdict, other)
-		if other.Kind != spec.Unknown && len(excused) > 0 && !(d.OnlyIfStated && hintsFitValues()) {
-			verdict.Warnings = append(verdict.Warnings, unlikelyDesign(s, opts.Oracles, d, excused))
-		}
+		verdict.Warnings = append(verdict.Warnings, warnings...)
 	}
 	verdict.Elapsed = time.Since(started)
 	return verdict, oracles, nil
-}
-
-// levelWithAnyLag returns a level at which each result must fit the model, but a read may be arbitrarily stale.
-func levelWithAnyLag(s *spec.Subject) consistency.Level {
-	name := "prefix-linearizable"
-	if s.Transactional {
-		name = "serializable"
-	}
-	level, _ := consistency.LookupLevel(name)
-	return level
 }
 
 // A recheckFunc repeats a check with other oracles, and with at most the given number of states. stricter is for
@@ -299,8 +252,7 @@ func excusedByDesign(oracles []order.Oracle, design []departure, where string) s
 		Brief: onlyIf + designText(design),
 		Text: fmt.Sprintf("the hints break an assumption of oracle %s%s. It assumes: %s The hints fit if %s. "+
 			"If that is how the store works, %s. If not, this is a violation; to have it reported, %s",
-			oracles[design[0].oracle].Name, where, assumed, designText(design),
-			howToState(oracles, design, func(d departure) string { return d.Setting }),
+			oracles[design[0].oracle].Name, where, assumed, designText(design), howToAdopt(oracles, design),
 			howToState(oracles, design, func(d departure) string { return d.assumption.Setting })),
 	}
 }
@@ -311,30 +263,23 @@ func undecidedDesign(oracles []order.Oracle, design []departure, where string) s
 		Brief: "the violation may rest on an assumption of oracle " + oracles[design[0].oracle].Name,
 		Text: fmt.Sprintf("the violation%s may rest on an assumption of oracle %s. "+
 			"A brief check could not tell whether the hints fit if %s. If that is how the store works, %s. If not, %s",
-			where, oracles[design[0].oracle].Name, designText(design),
-			howToState(oracles, design, func(d departure) string { return d.Setting }),
+			where, oracles[design[0].oracle].Name, designText(design), howToAdopt(oracles, design),
 			howToState(oracles, design, func(d departure) string { return d.assumption.Setting })),
-	}
-}
-
-// unlikelyDesign returns the warning for violations that d would excuse, if the user stated it.
-func unlikelyDesign(s *spec.Subject, oracles []order.Oracle, d departure, excused []*spec.Part) spec.Warning {
-	name := oracles[d.oracle].Name
-	objection := ". But"
-	if !d.OnlyIfStated {
-		objection = ", but " + d.WhyNot(s.View) + ". So"
-	}
-	return spec.Warning{
-		Brief: "the violation rests on an assumption of oracle " + name,
-		Text: fmt.Sprintf("the hints fail%s. They would fit if %s%s oracle %s assumes: %s "+
-			"If that is not how the store works, %s",
-			describeFailures(s, excused), d.Text, objection, name, d.assumption.Text,
-			howToState(oracles, []departure{d}, func(d departure) string { return d.Setting })),
 	}
 }
 
 func designText(design []departure) string {
 	return phrase.Join(design, ", and ", func(d departure) string { return d.Text })
+}
+
+// howToAdopt returns an instruction to state a design, which also says what Pinyon would no longer check.
+func howToAdopt(oracles []order.Oracle, design []departure) string {
+	instruction := howToState(oracles, design, func(d departure) string { return d.Setting })
+	unchecked := algo.Map(design, func(d departure) string { return d.Unchecked })
+	if slices.Contains(unchecked, "") { // an oracle in Go need not say
+		return instruction + ". Pinyon then checks less"
+	}
+	return instruction + ". Pinyon then stops checking " + strings.Join(unchecked, ", and ")
 }
 
 // howToState returns an instruction to give the oracles one setting for each departure.

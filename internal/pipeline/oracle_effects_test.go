@@ -135,8 +135,14 @@ func TestSerialOrderMayDifferFromCommitOrder(t *testing.T) {
 	o.Oracles = []string{"commit-order:serial-order=differs"}
 	wantVerdict(t, o, "consistent", missesWrite)
 	wantVerdict(t, o, "violation", transactions(write, `["r","x",null],["w","x",1] 20`))
-	wantVerdict(t, o, "violation", transactions(write, `["r","x",null] 10`))
+	wantVerdict(t, o, "violation: commit-order:serial-order=differs,reads=at-most", transactions(write, `["r","x",null] 10`))
 	wantVerdict(t, o, "violation", transactions(write, `["r","x",2] 9`))
+	o.Oracles = []string{"commit-order:serial-order=differs,reads=at-most"}
+	wantVerdict(t, o, "consistent", transactions(write, `["r","x",null] 10`))
+	wantVerdict(t, o, "violation", transactions(write, `["r","x",2] 9`))
+	// A store whose serial order differs may also need both settings at once.
+	o.Oracles = []string{"commit-order"}
+	wantVerdict(t, o, "violation: commit-order:serial-order=differs,reads=at-most", missesWrite+`; &9 txn - [["r","y",null]] [["r","y",null]] "commit_ts":30`)
 }
 
 func TestBuiltInOraclesReadPrintedPositions(t *testing.T) {

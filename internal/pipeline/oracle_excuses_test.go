@@ -32,7 +32,10 @@ func TestAPositionIsAllItsFields(t *testing.T) {
 	}
 	for name, form := range forms {
 		at := func(row string, major, minor int) string { return row + " " + fmt.Sprintf(form.hints, major, minor) }
-		twoDeletes := []string{at("10-11 delete a -", 200, 0), at("20-21 put a 2", 300, 0), at("30-31 delete a -", 400, 0)}
+		twoDeletes := []string{
+			at("1-2 put a 1", 100, 0), at("10-11 delete a -", 200, 0), at("20-21 put a 2", 300, 0),
+			at("30-31 delete a -", 400, 0),
+		}
 		secondEpoch := []string{at("10-11 put a 1", 1, 1), at("20-21 put a 2", 3, 1), at("30-31 delete a -", 3, 2)}
 		t.Run(name, func(t *testing.T) {
 			checkBreaches(t, form.oracle, []breachCase{
@@ -51,7 +54,7 @@ func TestAPositionIsAllItsFields(t *testing.T) {
 }
 
 func TestOnlyBatchesExcuseAValueThatChangesWithoutItsVersion(t *testing.T) {
-	text := timedHistory(`0-1 put a 1 "v":5`, "2- put a 2 -", `4-5 get a 2 "v":5`)
+	text := timedHistory(`1-2 put a 1 "v":5`, "3- put a 2 -", `4-5 get a 2 "v":5`)
 	for key, want := range map[string]pinyon.Kind{
 		"": pinyon.Violation, "positions: shared": pinyon.Violation, "positions: batches": pinyon.Consistent,
 	} {
@@ -66,7 +69,7 @@ func TestOnlyBatchesExcuseAValueThatChangesWithoutItsVersion(t *testing.T) {
 func TestARefusalMayStandInsideABatch(t *testing.T) {
 	for _, to := range []int{3, 4} {
 		const entry = `"term":1,"index":5`
-		text := timedHistory(fmt.Sprintf(`0-9 cas a - %s "in":[3,%d],"out":false`, entry, to), "1-9 put a 3 "+entry)
+		text := timedHistory(fmt.Sprintf(`1-9 cas a - %s "in":[3,%d],"out":false`, entry, to), "2-9 put a 3 "+entry)
 		for oracle, want := range map[string]pinyon.Kind{"raft": pinyon.Violation, "raft:positions=shared": pinyon.Consistent} {
 			if r := checkText(t, withOracle(oracle), text); r.Kind != want {
 				t.Errorf("from 3 to %d, with %s: want %v, got %s", to, oracle, want, r)
@@ -76,12 +79,37 @@ func TestARefusalMayStandInsideABatch(t *testing.T) {
 }
 
 func TestLateReplicaCastsNoDoubtOnItsPositions(t *testing.T) {
-	late := []string{`0-1 put a 1 "index":1`, `2-3 put a 2 "index":2`, `4-5 put a 1 "index":3`, `6-7 get a 1 "applied":1`}
-	aheadOfItsPosition := plus(late, `8-9 get a 1 "applied":2`)
+	late := []string{`1-2 put a 1 "index":1`, `3-4 put a 2 "index":2`, `5-6 put a 1 "index":3`, `7-8 get a 1 "applied":1`}
+	aheadOfItsPosition := plus(late, `9-10 get a 1 "applied":2`)
 	for i, rows := range [][]string{late, aheadOfItsPosition} {
 		r := checkText(t, withOracle("applied-index"), timedHistory(rows...))
 		if advises := strings.Contains(r.String(), "reads=at-least"); r.Kind != pinyon.Violation || advises != (i == 1) {
 			t.Errorf("history %d: got %s", i, r)
 		}
 	}
+}
+
+func TestOnlyAWaitingAcquireRepeatsTheRevisionOfARelease(t *testing.T) {
+	const released = `0 acquire k - true "revision":2; 0 release k - - "revision":4; `
+	for _, model := range []string{"mutex", "semaphore", "lease:ttl=1m"} {
+		o := modelAndOracle(model, "etcd")
+		wantVerdict(t, o, "consistent", released+`&1 acquire k - true "revision":4`)
+		wantVerdict(t, o, "consistent", released+`1 acquire k - true "revision":5`)
+		wantVerdict(t, o, "violation", released+`1 acquire k - true "revision":4`)
+	}
+}
+
+func TestALaterDeleteExplainsNothing(t *testing.T) {
+	const put = `0 put a 1 - "version":1; `
+	const reads = `1 get a - 1 "version":1; 2 get a - null "version":1`
+	o := modelAndOracle("kv", "key-version:idle-writes=new,deletes=continue")
+	o.Level = "session"
+	wantVerdict(t, o, "consistent: not held to one state", put+`0 delete a - - -; `+reads)
+	wantVerdict(t, o, "violation", put+reads+`; 0 delete a - - -`)
+
+	o = modelAndOracle("kv", oracleFile(t, "fields: {version: int}", "reads_from: {read: version, write: version}",
+		"order_by: {write: version}", "idle_writes: new", "deletes: restart"))
+	o.Level = "prefix-linearizable"
+	const misnamed = `0 put a 2 - "version":2; 1 get a - 1 "version":2`
+	wantVerdict(t, o, "violation", put+misnamed+`; 0 delete a - - -`)
 }

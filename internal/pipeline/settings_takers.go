@@ -139,8 +139,6 @@ func (r *Result) whyIdle(s setting, v *history.View) string {
 		return "model " + r.Definitions.Model.Name + " is " + kind.name + "; remove the setting, or choose another model"
 	case s.topic == aboutTimes:
 		return whyTimesAreIdle(v)
-	case s.shown == "--oracle" && r.Definitions.Level.IsEventual():
-		return "level eventual does not depend on the order of operations; remove the setting"
 	}
 	return ""
 }

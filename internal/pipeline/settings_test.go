@@ -54,7 +54,6 @@ func TestIdleSettingsAreReported(t *testing.T) {
 		{jepsen, pinyon.Options{Ties: "precede"}, "--ties"},
 		{jepsen, pinyon.Options{ClockError: clockError, Ties: "precede", Order: "time"}, ""},
 		{register, pinyon.Options{Engine: "brute", NoSplit: true, MaxStates: 100}, ""},
-		{register, pinyon.Options{Level: "eventual", Oracles: []string{"key-version"}}, "--oracle"},
 		{ids(unique), pinyon.Options{Engine: "auto", Workers: 1, FailFast: true}, ""},
 		{ids(unique), pinyon.Options{Engine: "brute"}, "--engine"},
 		{ids(unique + `,"level":"sequential"`), pinyon.Options{}, "the header's level"},

@@ -3,6 +3,7 @@ version: 1
 fields: {epoch: int, slot: int, applied: int, acks: [int]}
 order_by: {write: [epoch, slot], read: [epoch, applied]}
 ties: write_before_read
+reads: exact
 unique: [epoch, slot]       # no slot is given out twice
 hard:
   - name: acknowledged

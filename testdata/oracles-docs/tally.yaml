@@ -5,3 +5,4 @@ version: 1
 fields: {epoch: int, slot: int, applied: int}
 order_by: {write: [epoch, slot], read: [epoch, applied]}
 ties: write_before_read     # a read at slot 7 saw the write in slot 7
+reads: exact                # and no later one

@@ -164,6 +164,13 @@ func (s *suggester) suggest(ctx context.Context) (Suggestion, error) {
 			c = withUnique
 		}
 	}
+	if c.read != nil && c.ties == oracles.WriteBeforeRead && c.hardRules() == nil {
+		withExactReads := c
+		withExactReads.exactReads = true
+		if s.hardOrderIfPasses(ctx, &withExactReads) != nil {
+			c = withExactReads
+		}
+	}
 	for _, match := range s.readsFromHints(c.sortKey) {
 		withReadsFrom := c
 		withReadsFrom.readsFrom = &match

@@ -18,11 +18,12 @@ import (
 // candidate is an oracle that a history may obey.
 type candidate struct {
 	// The entries of the oracle.
-	*sortKey               // the order; it has no hints if the oracle consists only of reads_from
-	allKeys   bool         // the scope: the order also holds across the store's keys
-	ties      oracles.Ties // how a read and a write with equal hints are ordered
-	unique    bool         // no two writes have equal hints
-	readsFrom *readsFrom   // or nil
+	*sortKey                // the order; it has no hints if the oracle consists only of reads_from
+	allKeys    bool         // the scope: the order also holds across the store's keys
+	ties       oracles.Ties // how a read and a write with equal hints are ordered
+	exactReads bool         // a read saw exactly the writes up to its position
+	unique     bool         // no two writes have equal hints
+	readsFrom  *readsFrom   // or nil
 
 	// What the sampled pairs showed.
 	orderedPairs  int  // how many pairs the order separates, not counting ties
@@ -54,6 +55,7 @@ func (c *candidate) yaml() string {
 		add(c.write != nil && c.read == nil, "order_by: "+c.orderBy(), "lower comes first; orders only operations that change something")
 		add(c.ties == oracles.WriteBeforeRead, "ties: write_before_read", "on a tie, the write comes before the read")
 		add(c.ties == oracles.ReadBeforeWrite, "ties: read_before_write", "on a tie, the read comes before the write")
+		add(c.exactReads, "reads: exact", "a read saw exactly the writes up to its number")
 	}
 	add(c.unique, "unique: "+yamlList(c.write), "no two writes share this value")
 	if match := c.readsFrom; match != nil {

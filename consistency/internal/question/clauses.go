@@ -60,7 +60,7 @@ var clauses []*clause
 
 // Some tests ask further questions, so as an initializer of the variable the table would refer to itself.
 func init() {
-	clauses = slices.Concat(aboutOrder(), aboutResults(), conditions(), []*clause{positionsClause()})
+	clauses = slices.Concat(aboutOrder(), aboutResults(), conditions(), []*clause{readsClause(), positionsClause()})
 }
 
 func aboutOrder() []*clause {
@@ -74,6 +74,7 @@ func aboutOrder() []*clause {
 			}
 			return errNeedsDecider
 		},
+		omits: (*Question).untestedSessions,
 	}, {
 		kind: spec.ClauseHints, allowsPlainSearch: true,
 		requiredBy: oracleNames,

@@ -40,6 +40,12 @@
 // node, and every session edge between keys must be a real-time edge too. At a tie it need not be
 // (testdata/reasons/two-keys-that-pass-alone-fail-together-at-a-tie.jsonl).
 //
+// # Statements of oracles
+//
+// The function requiredBy of a clause about oracles must look only at the Rules, and never at the level. If a level
+// cannot test such a clause, its tests or its function omits give a reservation. statements.go relates these to the
+// statements that the user wrote.
+//
 // # Exact positions
 //
 // An oracle may say that a read at position p returned the state after exactly the writes up to p. positions.go has

@@ -28,11 +28,13 @@ type Answer struct {
 
 // Reservation says that a clause, or a part of one, was not checked.
 type Reservation struct {
-	Kind   spec.ClauseKind
-	Name   string // of what requires the clause; "" stands for all
-	What   string // such as "the gaps in the log were not checked"
-	Why    string // follows the word "because"
-	Advice string // a sentence without its period, or ""
+	Kind spec.ClauseKind
+	Name string // of what requires the clause; "" stands for all
+	// Statement is the name of the oracle's statement that it concerns; "" stands for all that the clause tests.
+	Statement string
+	What      string // such as "the gaps in the log were not checked"
+	Why       string // follows the word "because"
+	Advice    string // a sentence without its period, or ""
 }
 
 // warning words r. All reservations have this one form.
@@ -195,10 +197,14 @@ func (g *gate) record(t *trial) {
 		}
 		kind := r.clause.kind
 		what := cmp.Or(r.clause.unchecked, fmt.Sprintf("the clause %s was not checked", kind))
-		switch r.err {
-		case errNeedsDecider:
+		switch open, isOpen := r.err.(*leftOpen); {
+		case isOpen:
+			if !slices.ContainsFunc(g.reservations, func(r Reservation) bool { return r.What == open.What }) {
+				g.reservations = append(g.reservations, open.Reservation)
+			}
+		case r.err == errNeedsDecider:
 			g.vouchedFor = appendNew(g.vouchedFor, kind)
-		case errCannotTest:
+		case r.err == errCannotTest:
 			g.reservations = appendNew(g.reservations, Reservation{Kind: kind, What: what, Why: r.err.Error()})
 		default:
 			const why = "an order fits everything else, but a brief search could not tell whether one fits that too"
@@ -231,11 +237,12 @@ func (g *gate) conclude(v *spec.Verdict) {
 				g.reservations = append(g.reservations, c.omits(g.Question)...)
 			}
 		}
-		g.reservations = slices.Concat(shown, g.reservations)
+		g.reservations = slices.Concat(shown, g.reservations, g.unappliedStatements())
 		v.Clauses = g.describeClauses(v)
 		v.Warnings = g.answer.Warnings
 		v.IgnoresGaps = v.LeavesUnchecked(spec.ClauseGaps)
 	}
+	v.Statements = g.describeStatements(v.Kind)
 	if v.Kind == spec.Consistent {
 		shown = g.reservations
 	}

@@ -102,6 +102,9 @@ func adapt(l levels.Level, o *order.Oracle) *order.Oracle {
 		r.Unreadable = recorded.Unreadable
 		r.Unused = recorded.Unused
 		use := oracleUse{Oracle: o, view: v, defined: recorded.Defined}
+		if slices.ContainsFunc(v.Positions(), func(x int32) bool { return free[x] && use.hasHint(x) }) {
+			r.Omit("at this level a read that overlaps a write may return anything, so its hints are not used")
+		}
 		for _, source := range slices.Concat(recorded.Hard, recorded.Soft) {
 			use.relations = append(use.relations, source.Relation)
 		}
@@ -115,6 +118,7 @@ func adapt(l levels.Level, o *order.Oracle) *order.Oracle {
 func OrderWith(
 	l levels.Level, v *history.View, oracles []order.Oracle,
 ) (levelOrder []order.Source, hints *order.Rules, err error) {
+	v = order.WithNumberedRewrites(v, oracles)
 	l = forHints(l, v, oracles)
 	hints = order.NewRules(v)
 	if l.Order != nil {

@@ -24,7 +24,9 @@ func (u oracleUse) reservation(what, why string) Reservation {
 func (q *Question) unusedHints() (list []Reservation) {
 	for _, u := range q.oracleUses {
 		for _, omission := range u.omissions {
-			list = append(list, u.reservation("oracle %s was not applied in full", omission))
+			r := u.reservation("oracle %s was not applied in full", omission.why)
+			r.Statement = omission.statement
+			list = append(list, r)
 		}
 		for _, gap := range u.gaps {
 			list = append(list, u.aboutGap(gap))
@@ -33,6 +35,7 @@ func (q *Question) unusedHints() (list []Reservation) {
 		for _, unused := range u.unused {
 			r := u.reservation("oracle %s"+order.NeverApplies, unused.Why)
 			r.What = unused.Rule + " of " + r.What
+			r.Statement = unused.Statement
 			list = append(list, r)
 		}
 	}

@@ -30,11 +30,14 @@ type oracleUse struct {
 	// made none. A rule is defined on a pair if the two have the hints that it takes to say whether the rule holds.
 	defined    *bool
 	gaps       []order.Gap // the kinds of operation of which it orders none
-	omissions  []string
+	omissions  []omission
 	numberings []order.Numbering
 	unreadable []order.UnreadableHint
 	unused     []order.UnusedRule
 }
+
+// omission is one of order.Rules.Omissions, with the name of the statement that it concerns, or "".
+type omission struct{ why, statement string }
 
 // applyOracle adds the order of o to r, and records what was added.
 func applyOracle(o *order.Oracle, r *order.Rules) (oracleUse, error) {
@@ -53,10 +56,12 @@ func applyOracle(o *order.Oracle, r *order.Rules) (oracleUse, error) {
 		onlySoft:   len(r.Hard) == hard && len(r.Soft) > soft,
 		defined:    r.Defined,
 		gaps:       slices.Clone(r.Gaps[gaps:]),
-		omissions:  slices.Clone(r.Omissions[omissions:]),
 		numberings: slices.Clone(r.Numberings[numberings:]),
 		unreadable: slices.Clone(r.Unreadable[unreadable:]),
 		unused:     slices.Clone(r.Unused[unused:]),
+	}
+	for _, why := range r.Omissions[omissions:] {
+		u.omissions = append(u.omissions, omission{why, r.StatementOf(why)})
 	}
 	for _, s := range slices.Concat(r.Hard[hard:], r.Soft[soft:]) {
 		// An oracle's sources are named "ORACLE: RULE". One that only repeats real time says nothing of the hints.

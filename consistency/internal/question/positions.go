@@ -20,10 +20,11 @@ import (
 
 	"pinyon/consistency/internal/levels"
 	"pinyon/engine/budget"
+	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
-	"pinyon/internal/phrase"
+	"pinyon/internal/algo"
 )
 
 // placement is what exact positions require beyond hard order. It names operations by their indexes in the history, so
@@ -46,10 +47,12 @@ type placement struct {
 func positionsClause() *clause {
 	return &clause{
 		kind: spec.ClausePositions, allowsPlainSearch: true,
-		unchecked:  "whether reads at one position saw the same writes was not checked",
-		requiredBy: func(q *Question) []string { return nameIf(q.placed != nil, phrase.And(oracleNames(q))) },
+		unchecked: "whether reads at one position saw the same writes was not checked",
+		requiredBy: func(q *Question) []string {
+			return q.oraclesOf(func(source *order.Source) bool { return hasExactPositions(q.Level, q.View, source) })
+		},
 		followsFromOrder: func(q *Question) bool {
-			return len(q.placed.leaderOf) == 0 && !q.placed.maySeeOwnFuture && q.Ordered == nil
+			return q.placed == nil || len(q.placed.leaderOf) == 0 && !q.placed.maySeeOwnFuture && q.Ordered == nil
 		},
 		isPlainlyMet: positionsArePlainlyMet,
 		omits:        (*Question).excusedReads,
@@ -57,29 +60,62 @@ func positionsClause() *clause {
 	}
 }
 
+// hasExactPositions reports whether the source gives some read of v an exact position. A causal level takes any source
+// that could, since it has no other way to use the hints of the writes.
+func hasExactPositions(l levels.Level, v *history.View, source *order.Source) bool {
+	isPlacedRead := func(op int32) bool { return v.Read[op] && source.HasPosition(op) }
+	return source.Positions != nil && v.Read != nil &&
+		(l.Causal != nil || slices.ContainsFunc(v.Positions(), isPlacedRead))
+}
+
 // excusedReads returns a reservation if the position of some read could not be taken as exact.
 func (q *Question) excusedReads() []Reservation {
-	if q.placed.excusedAt == "" {
+	at := ""
+	why := "the oracle lets some write without hints, such as a delete, take effect without a new position"
+	if q.placed != nil {
+		at = q.placed.excusedAt
+	} else {
+		at = q.firstDoubtfulPosition()
+		why = "some write has no position, and at level " + q.Level.Name + " a read need not see one state"
+	}
+	if at == "" {
 		return nil
 	}
-	return []Reservation{{
-		Kind: spec.ClausePositions,
-		What: "the reads at " + q.placed.excusedAt + " were not held to one state",
-		Why:  "the oracle lets some write without hints, such as a delete, take effect without a new position",
-	}}
+	what := "the reads at " + at + " were not held to one state"
+	return []Reservation{{Kind: spec.ClausePositions, What: what, Why: why}}
+}
+
+// firstDoubtfulPosition is for a level that cannot apply exact positions. It describes a position whose reads may have
+// seen different states even if each fits its hints, or returns "".
+func (q *Question) firstDoubtfulPosition() string {
+	for i := range q.Rules.Hard {
+		source := &q.Rules.Hard[i]
+		if !hasExactPositions(q.Level, q.View, source) {
+			continue
+		}
+		c := newComparison(&order.Rules{View: q.View, Logs: q.Rules.Logs}) // its findings must not reach the question
+		c.joinEqualPositions(source)
+		doubtful := algo.SortedKeys(c.parent)
+		for _, finding := range c.rules.Findings {
+			doubtful = append(doubtful, finding.Ops...)
+		}
+		if len(doubtful) > 0 {
+			return source.Positions.Describe(doubtful[0])
+		}
+		if c.excusedAt != "" {
+			return c.excusedAt
+		}
+	}
+	return ""
 }
 
 // placeReads applies exact positions at the level l. r has the order of the oracles, and gets the violations that a
-// comparison of positions shows. The result is nil if the clause does not apply.
+// comparison of positions shows. The result is nil if there are none, or if the level cannot apply them.
 func placeReads(l levels.Level, r *order.Rules) *placement {
 	v := r.View
 	var exact []*order.Source
 	for i := range r.Hard {
-		source := &r.Hard[i]
-		isPlacedRead := func(op int32) bool { return v.Read[op] && source.HasPosition(op) }
-		// A causal level has no other way to use the hints of the writes.
-		if source.Positions != nil && v.Read != nil &&
-			(l.Causal != nil || slices.ContainsFunc(v.Positions(), isPlacedRead)) {
+		if source := &r.Hard[i]; hasExactPositions(l, v, source) {
 			exact = append(exact, source)
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"slices"
 	"sort"
-	"strings"
 
 	"pinyon/consistency/internal/levels"
 	"pinyon/engine/history"
@@ -115,8 +114,7 @@ func (c *comparison) noteExcusedSnapshot(s *order.Source) {
 
 // report adds a violation. The last of ops is the read to blame.
 func (c *comparison) report(s *order.Source, anomaly, words string, ops ...int32) {
-	oracle, _, _ := strings.Cut(s.Name, ": ")
-	finding := order.Finding{Name: oracle, Anomaly: anomaly, Ops: ops, Words: words}
+	finding := order.Finding{Name: oracleOf(s), Anomaly: anomaly, Ops: ops, Words: words}
 	finding.AgainstValues = anomaly == taxonomy.Disagreement
 	c.rules.Findings = append(c.rules.Findings, finding)
 }

@@ -18,7 +18,7 @@ func positionMonitors(ctx context.Context, q *Question, r *order.Rules) (all Mon
 	if m := q.newSameStateMonitor(ctx, r); m != nil {
 		all = append(all, m)
 	}
-	if q.placed.maySeeOwnFuture {
+	if q.placed != nil && q.placed.maySeeOwnFuture {
 		latest := slices.Repeat([]int32{-1}, len(r.View.KeyName))
 		all = append(all, &ownFutureMonitor{r.View, order.Session(r.View, nil, false), latest})
 	}

@@ -50,6 +50,8 @@ type Question struct {
 
 	clauses    []*clause
 	oracleUses []oracleUse
+	// unapplied are the oracles that were given at a level which has no order for them. They are not among the Oracles.
+	unapplied []order.Oracle
 	*memory
 }
 
@@ -72,12 +74,22 @@ type Key struct {
 
 // New builds the question. An error says that the terms do not go together, or that an oracle failed.
 func New(t Terms) (*Question, error) {
+	var unapplied []order.Oracle
+	if t.Level.IsEventual() { // the header of a run names the store's oracles whatever the level, so this is no error
+		unapplied = t.Oracles
+		t.Oracles = nil
+	}
+	if v := order.WithNumberedRewrites(t.Subject.View, t.Oracles); v != t.Subject.View {
+		t.Subject = new(*t.Subject)
+		t.Subject.View = v
+	}
 	s := t.Subject
 	t.Level = forHints(t.Level.ForSubject(s), s.View, t.Oracles)
 	if err := t.validate(); err != nil {
 		return nil, err
 	}
 	q := &Question{Terms: t, View: s.View, Whole: s.View.Positions(), Rules: order.NewRules(s.View)}
+	q.unapplied = unapplied
 	if err := q.addOrder(); err != nil {
 		return nil, err
 	}

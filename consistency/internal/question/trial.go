@@ -31,6 +31,17 @@ var (
 	errCannotTest   = errors.New("this check has no single order of all operations to test that on")
 )
 
+// leftOpen is such a result with a reservation of its own.
+type leftOpen struct{ Reservation }
+
+func (e *leftOpen) Error() string { return e.Why }
+
+// leavesOpen reports whether the result of a test gives a pass a reservation.
+func leavesOpen(err error) bool {
+	_, hasReservation := err.(*leftOpen)
+	return hasReservation || err == errCannotTest
+}
+
 // trial is the test of one piece of evidence.
 type trial struct {
 	ops []int32 // of the subhistory
@@ -104,7 +115,7 @@ func (t *trial) run(b budget.Budget, s *Subhistory, selects func(*clause) bool) 
 		}
 		err := t.results[at].err
 		isVouchedFor := err == errNeedsDecider && t.decider != ""
-		if err != nil && err != errCannotTest && !isVouchedFor {
+		if err != nil && !leavesOpen(err) && !isVouchedFor {
 			return err
 		}
 	}

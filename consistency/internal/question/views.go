@@ -16,7 +16,7 @@ import (
 // ViewsProblem returns the history as package views takes it.
 func (q *Question) ViewsProblem(b budget.Budget) views.Problem {
 	machine := func(v *history.View) (spec.Machine, error) { return q.Machine(b.Context(), v) }
-	return views.Problem{View: q.View, Machine: machine, Hints: q.Rules.Hard, Budget: b}
+	return views.Problem{View: q.View, Machine: machine, Hints: q.Rules.Hard, MayBeIdle: q.Rules.MayBeIdle, Budget: b}
 }
 
 // testSources tests that each read returned the value of the write that it is said to have seen. The levels pram and

@@ -68,7 +68,7 @@ func (p Problem) confirm(commits []int32) error {
 		}
 	}
 	for _, s := range p.Rules.Hard {
-		if p.Strength < Prefix || s.Hint && s.Positions == nil {
+		if p.Strength < Prefix || s.Hint && !s.SaysWhatReadsSaw() {
 			continue
 		}
 		// A transaction that need not see its predecessors counts as having the latest snapshot.

@@ -26,7 +26,7 @@ type Problem struct {
 	Strength Strength
 	// Rules has the View, and hard order as clocks and explicit edges, without a cycle of completed
 	// transactions. A transaction starts after those that the level puts before it have committed.
-	// Hints order commits only, except for exact positions (Strength.FillsSnapshot).
+	// Hints order commits only, unless they say what a snapshot holds (Strength.FillsSnapshot).
 	// Below Prefix, the level's own order is session order or nothing.
 	Rules  *order.Rules
 	Budget budget.Budget

@@ -49,9 +49,9 @@ const (
 )
 
 // FillsSnapshot reports whether x must see, and not just commit after, the transactions that the source puts before it.
-// That is so of the level's own order, and of hints that give the exact position of a snapshot.
+// That is so of the level's own order, and of hints that say what a snapshot holds.
 func (s Strength) FillsSnapshot(source *order.Source, x int32) bool {
-	return !source.Hint || s >= Prefix && source.IsExactRead(x)
+	return !source.Hint || s >= Prefix && source.IsSeenBy(x)
 }
 
 // bindsPending reports whether s may put a pending transaction before another.

@@ -3,6 +3,7 @@ package views
 import (
 	"slices"
 
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
 
@@ -27,7 +28,8 @@ func (g Guarantees) BindsLaterReads(isRead bool) bool {
 //	monotonic-writes     the writes of a process are ordered as it issued them
 //	writes-follow-reads  what a process saw is ordered before what it writes later
 //
-// The order also obeys p.Hints, directly and through other operations that took effect.
+// The order also obeys p.Hints, directly and through other operations that took effect, and
+// so do the sources of the reads (hinted_reads.go).
 // A pending write that nobody saw is left out, and its hints constrain nothing.
 func SessionLevel(p Problem, g Guarantees) (spec.Part, error) {
 	r, part, err := begin(p)
@@ -39,22 +41,33 @@ func SessionLevel(p Problem, g Guarantees) (spec.Part, error) {
 		return part, err
 	}
 	var writes []int32
-	fits := func(bool) (bad *spec.Proof, err error) {
+	fitsWith := func(reads *hintedReads) (bad *spec.Proof) {
 		if bad = r.ghost(); bad == nil {
-			bad, writes = r.unordered(g, hints)
+			bad, writes = r.unordered(g, hints, reads)
 		}
-		return bad, nil
+		return bad
 	}
-	if len(p.Hints) > 0 && len(r.open) > 0 {
-		r.guessSources(p.Hints)
-		if bad, _ := fits(true); bad == nil {
-			part.Kind, part.States, part.Saw, part.Arbitration = spec.Consistent, 1, r.sawEdges(), writes
-			return part, nil
+	var stated *hintedReads
+	if len(p.Hints) > 0 {
+		// The hints of most stores say what each read saw, even if the oracle does not state that.
+		stated = newHintedReads(p, (*order.Source).IsSeenBy)
+		var bad *spec.Proof
+		for _, reads := range []*hintedReads{newHintedReads(p, everyRead), stated} {
+			reads.guessSources(r, g)
+			if bad = fitsWith(reads); bad == nil {
+				part.Kind, part.States, part.Saw, part.Arbitration = spec.Consistent, 1, r.sawEdges(), writes
+				return part, nil
+			}
 		}
 		for _, x := range r.open {
 			r.saw[x] = undecided
 		}
+		if !stated.narrowChoices(r, g) {
+			part.Kind, part.States, part.Proof = spec.Violation, 1, r.bestProof(fitsWith(stated), bad)
+			return part, nil
+		}
 	}
+	fits := func(bool) (*spec.Proof, error) { return fitsWith(stated), nil }
 	found, proof, states, budget, err := r.try(fits)
 	part.States = states
 	switch {
@@ -73,9 +86,20 @@ func SessionLevel(p Problem, g Guarantees) (spec.Part, error) {
 	return part, nil
 }
 
+// bestProof returns the first of the proofs that holds whatever the reads saw, or else the last, as one of many. Only
+// the last must not be nil.
+func (r *reader) bestProof(proofs ...*spec.Proof) *spec.Proof {
+	for _, proof := range proofs {
+		if proof != nil && r.certain(proof) {
+			return proof
+		}
+	}
+	return tried(proofs[len(proofs)-1])
+}
+
 // unordered adds to the hints the edges that the order of the writes must have and
 // returns a proof when they form a circle, and an order when they do not.
-func (r *reader) unordered(g Guarantees, hints *hintTraces) (bad *spec.Proof, writes []int32) {
+func (r *reader) unordered(g Guarantees, hints *hintTraces, reads *hintedReads) (bad *spec.Proof, writes []int32) {
 	happened := r.happened()
 	t := hints.among(happened)
 	for _, ops := range r.session {
@@ -88,6 +112,9 @@ func (r *reader) unordered(g Guarantees, hints *hintTraces) (bad *spec.Proof, wr
 				return bad, nil
 			}
 		}
+	}
+	if bad := reads.addSteps(t, g); bad != nil {
+		return bad, nil
 	}
 	line, _ := sorted(t.nodes, t.pairs(), nil)
 	if line == nil {

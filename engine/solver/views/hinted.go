@@ -1,8 +1,7 @@
 package views
 
 // This file brings hints into the check of the session guarantees (SessionLevel in guarantees.go).
-// The order of the writes must obey the hints, so they become the first steps of the trace. They
-// also suggest a source for each read where values repeat.
+// The order of the writes must obey the hints, so they become the first steps of the trace.
 
 import (
 	"cmp"
@@ -166,22 +165,4 @@ func (t *trace) addClock(c *order.Clock, positions []int32, included []bool) {
 // clone returns a trace that starts with the steps of t. Adding to it leaves t as it is.
 func (t *trace) clone() *trace {
 	return &trace{r: t.r, steps: slices.Clip(t.steps), nodes: t.nodes}
-}
-
-// guessSources gives a source to each demand that has several choices: the last of them that the
-// hints put before it, or else the first. That is right if the hints are positions in a log.
-func (r *reader) guessSources(hints []order.Source) {
-	before := func(a, b int32) bool {
-		return a >= 0 && slices.ContainsFunc(hints, func(s order.Source) bool { return s.Precedes(a, b) })
-	}
-	for _, x := range r.open {
-		r.budget.Check()
-		last := r.choices[x][0]
-		for _, w := range r.choices[x][1:] {
-			if before(w, x) && (!before(last, x) || before(last, w)) {
-				last = w
-			}
-		}
-		r.saw[x] = last
-	}
 }

@@ -31,6 +31,7 @@ type reader struct {
 	session   [][]int32 // by process: operations in session order
 	writers   [][]int32 // by cell
 	choices   [][]int32 // by demanding operation
+	plausible [][]int32 // if not nil, those of the choices that try takes
 	open      []int32   // operations with more than one choice, fewest first
 	sure      []bool    // operations that happened for sure
 	saw       []int32   // the assignment: by operation, writer, initially or undecided
@@ -278,7 +279,11 @@ func (r *reader) try(fits func(complete bool) (*spec.Proof, error)) (found bool,
 			return true
 		}
 		x := r.open[depth]
-		for _, w := range r.choices[x] {
+		choices := r.choices[x]
+		if r.plausible != nil {
+			choices = r.plausible[x]
+		}
+		for _, w := range choices {
 			r.saw[x] = w
 			if walk(depth + 1) {
 				return true

@@ -17,8 +17,11 @@ type Problem struct {
 	View    *history.View
 	Machine func(v *history.View) (spec.Machine, error) // for the View or a Slice of it
 	Hints   []order.Source                              // the hard order of the oracles, for SessionLevel
-	Budget  budget.Budget
-	Mute    bool // leave the explanation of a violation out
+	// MayBeIdle selects the writes that may have changed nothing, and so have the position of an earlier write or of
+	// another key. The hints do not keep a read from returning their values. It may be nil.
+	MayBeIdle order.Filter
+	Budget    budget.Budget
+	Mute      bool // leave the explanation of a violation out
 	// NoOrders leaves the orders of the processes out of a pass. Each can be as long as the history.
 	NoOrders bool
 }

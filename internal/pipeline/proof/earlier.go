@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 	"pinyon/internal/pipeline"
@@ -43,37 +44,73 @@ func (v *verifier) checkAsReadEarlier(ctx context.Context, path string, refusal 
 	return v.repeatCheck(ctx, r, "those answers")
 }
 
-// checkWithEarlierHints is for the proof of a pass that was refused. Earlier releases ordered fewer operations by their
-// hints, so their witnesses may have those elsewhere. They did not read a hint such as 1.0, and those whose proofs lack
-// ExactHints did not order a refused write by the hints of a write.
+// withHintsAsChecked returns s, and adapts the oracles, so that the hints mean what they meant to the check that wrote
+// the proof. Before FollowsReadHints, a write that kept the value was a read even if the store numbered it, and an
+// oracle for one key compared all transactions.
+func (v *verifier) withHintsAsChecked(s *spec.Subject) *spec.Subject {
+	oracles := v.options.Definitions.Oracles
+	checked := *s
+	if v.proof.FollowsReadHints {
+		checked.View = order.WithNumberedRewrites(s.View, oracles)
+		// The digest says which operations are reads, and the proof has that of the model's answer.
+		if checked.View != s.View && v.proof.Digest == verify.Digest(s) {
+			v.proof.Digest = verify.Digest(&checked)
+		}
+		return &checked
+	}
+	for i := range oracles {
+		oracles[i].Rewrites = nil
+		oracles[i].AllKeys = oracles[i].AllKeys || v.usesEarlierHints && s.Transactional && len(s.View.KeyName) == 1
+	}
+	return s
+}
+
+// checkWithEarlierHints is for a proof that was refused. Earlier releases ordered other operations by their hints, so
+// their evidence may have those elsewhere. They did not read a hint such as 1.0, and those whose proofs lack ExactHints
+// did not order a refused write by the hints of a write. See also withHintsAsChecked.
 func (v *verifier) checkWithEarlierHints(
 	ctx context.Context, path string, refusal verify.Result,
 ) (verify.Result, error) {
 	var ignored []string
-	if !v.proof.ExactHints {
+	if v.proof.Verdict == spec.Consistent.String() && !v.proof.ExactHints {
 		ignored = append(ignored, "the hints of refused writes")
 	}
-	if v.WithDecimalHints != nil {
+	if v.proof.Verdict == spec.Consistent.String() && v.WithDecimalHints != nil {
 		ignored = append(ignored, "hints such as 1.0")
 	}
-	if ignored == nil || len(v.proof.Oracles) == 0 || v.proof.Verdict != spec.Consistent.String() {
+	today := v.Raw
+	if ignored != nil {
+		v.Raw = cmp.Or(v.WithDecimalHints, today)
+		v.ignoresHintsOfRefusals = !v.proof.ExactHints
+	} else if v.proof.Verdict == spec.Violation.String() && !v.proof.FollowsReadHints {
+		ignored = append(ignored, "the keys of transactions")
+		v.usesEarlierHints = true
+	}
+	defer func() {
+		v.Raw = today
+		v.ignoresHintsOfRefusals = false
+		v.usesEarlierHints = false
+	}()
+	if ignored == nil || len(v.proof.Oracles) == 0 {
 		return refusal, nil
 	}
-	today := v.Raw
-	v.Raw = cmp.Or(v.WithDecimalHints, today)
-	v.ignoresHintsOfRefusals = !v.proof.ExactHints
 	r, err := v.check(ctx, path)
-	v.Raw = today
-	v.ignoresHintsOfRefusals = false
 	if err != nil || r.Answer != verify.Accepted {
 		return refusal, nil
 	}
 	r.Notes = append(r.Notes, "the proof is from a release that ignored "+strings.Join(ignored, " and "))
+	v.Raw = today
+	if v.options.Definitions.Oracles, err = v.oracles(); err != nil {
+		return r, err
+	}
+	if v.usesEarlierHints {
+		return v.repeatCheck(ctx, r, "those keys")
+	}
 	return v.repeatCheck(ctx, r, "those hints")
 }
 
-// repeatCheck completes r, which accepts the proof of a pass. That pass says nothing about what it ignored, so the
-// history is checked again with it.
+// repeatCheck completes r, which accepts a proof. That proof says nothing about what it ignored, so the history is
+// checked again with it.
 func (v *verifier) repeatCheck(ctx context.Context, r verify.Result, ignored string) (_ verify.Result, err error) {
 	level := &v.options.Definitions.Level
 	if v.proof.LevelText != "" {
@@ -88,13 +125,19 @@ func (v *verifier) repeatCheck(ctx context.Context, r verify.Result, ignored str
 	if err != nil {
 		return r, err
 	}
-	switch kind := again.Report.Verdict.Kind; kind {
-	case spec.Violation:
-		r.Answer = verify.Refused
-		r.Reason = fmt.Sprintf("with %s the history is a violation, but the proof says %s", ignored, v.proof.Verdict)
-	case spec.Unknown:
+	claimsViolation := v.proof.Verdict == spec.Violation.String()
+	switch kind := again.Report.Verdict.Kind; {
+	case kind == spec.Unknown:
 		r.Answer = verify.NotCheckable
 		r.Reason = "with " + ignored + " the verdict is unknown"
+	case kind == spec.Violation && !claimsViolation:
+		r.Answer = verify.Refused
+		r.Reason = fmt.Sprintf("with %s the history is a violation, but the proof says %s", ignored, v.proof.Verdict)
+	case kind != spec.Violation && claimsViolation:
+		r.Answer = verify.Refused
+		r.Reason = fmt.Sprintf("with %s the history is no violation", ignored)
+	case claimsViolation:
+		r.Notes = append(r.Notes, "checking the history again with "+ignored+" found a violation too")
 	default:
 		r.Notes = append(r.Notes, "checking the history again with "+ignored+" found no violation")
 	}

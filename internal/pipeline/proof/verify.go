@@ -53,8 +53,9 @@ type verifier struct {
 	options   pipeline.Options
 	proof     *verify.File
 	*pipeline.Input
-	// ignoresHintsOfRefusals leaves refused writes unordered by the oracles; see checkWithEarlierHints.
-	ignoresHintsOfRefusals bool
+	// ignoresHintsOfRefusals leaves refused writes unordered by the oracles, and usesEarlierHints changes what the other
+	// hints mean; see checkWithEarlierHints.
+	ignoresHintsOfRefusals, usesEarlierHints bool
 }
 
 // verify reads the proof and the history, and checks the one against the other.
@@ -106,6 +107,7 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 	if err != nil {
 		return r, err
 	}
+	s = v.withHintsAsChecked(s)
 	// Learns says that the initial state is unknown. If the level needs a known one, the check has tried the
 	// likeliest values (Guessed). That can prove a pass, but no violation.
 	level, err := definitions.Levels.Named(v.proof.Level)
@@ -140,7 +142,9 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 	p.TryCore = brute.Core
 	p.TryOrders = brute.Allows
 	p.TryViews = brute.DecideViews
-	p.TrySession = brute.DecideSession
+	p.TrySession = func(part *spec.Subject, level string, extra func(a, b int32) bool) (bool, error) {
+		return readHintsOf(p, s.View, part.View).DecideSession(part, level, extra)
+	}
 	if level, ok := definitions.Levels.Registered()[p.Level]; ok && p.LevelText == "" {
 		if err := v.defineLevel(ctx, level, s); err != nil {
 			return r, errs.Located(path, err)
@@ -273,6 +277,10 @@ func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b in
 			v.proof.Positions = append(v.proof.Positions, &rules.Hard[i])
 		}
 	}
+	v.proof.SawByHints = func(write, read int32) bool {
+		return slices.ContainsFunc(rules.Hard, func(s order.Source) bool { return s.Precedes(write, read) && s.IsSeenBy(read) })
+	}
+	v.proof.MayBeIdle = new(*rules).MayBeIdle // a copy, which keeps its Numberings
 	v.proof.Contradictions = rules.Contradictions
 	if v.proof.IgnoresNumbering {
 		rules.Numberings = nil
@@ -294,6 +302,18 @@ func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b in
 	view := s.View
 	isRefused := algo.Map(view.Positions(), func(op int32) bool { return view.Read[op] && view.Effect(op).Refused })
 	return func(a, b int32) bool { return !isRefused[a] && !isRefused[b] && precedes(a, b) }, nil
+}
+
+// readHintsOf returns what the proof's oracles say about the reads of part, which is a Slice of whole.
+func readHintsOf(proof *verify.File, whole, part *history.View) brute.ReadHints {
+	inWhole := func(op int32) int32 {
+		position, _ := slices.BinarySearch(whole.Ops, part.Ops[op])
+		return int32(position)
+	}
+	return brute.ReadHints{
+		Saw:       func(write, read int32) bool { return proof.SawByHints(inWhole(write), inWhole(read)) },
+		MayBeIdle: func(write int32) bool { return proof.MayBeIdle(inWhole(write)) },
+	}
 }
 
 // positionsIn returns a log in the form that the verifier takes.

@@ -84,7 +84,7 @@ var positions = strings.ReplaceAll(`
 If an [oracle](oracles.md) has 'reads: exact', a read at position p returns the state after exactly the writes up to p.
 The position chooses the version, and the level only says which versions that reader may see. The built-in oracles that
 put a read after the write of its number are exact. If a position is only a lower bound, as when it is fetched before
-the read, state 'reads=at-least'.
+the read, state 'reads=at-least'. If it is only an upper bound, state 'reads=at-most'.
 
 | level | what exact positions add |
 |---|---|
@@ -94,8 +94,13 @@ the read, state 'reads=at-least'.
 | 'transactional-prefix', 'snapshot-isolation' and stronger ones | The snapshot of a read-only transaction has exactly the commits up to its position. |
 
 At the session and causal levels, the result of a write must then fit the state at its position too, so two
-compare-and-sets cannot both replace one version. 'reads=ordered' turns all of this off, and only sorts the operations.
+compare-and-sets cannot both replace one version.
 If a write that the store may not number can explain why two reads of one position differ, the pass has a warning.
+
+Other hints of reads count too. A read that they put before a write did not see it. With 'reads=at-least', a read saw the
+writes that they put before it, at the session guarantees and in a snapshot. 'reads=ordered' does not state that, so a
+read that misses such a write only gives the pass a warning there. The same goes for any oracle at the isolation levels
+without one snapshot, such as 'read-committed', and at 'cosmos-tla2022'.
 `, "'", "`")
 
 // markdown returns the text of docs/reference/levels.md.

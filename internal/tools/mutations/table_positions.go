@@ -19,7 +19,7 @@ var _ = add([]mutation{
 		"consistency/internal/question/positions.go",
 		`l.Guarantees != nil && !l.Guarantees.WritesFollowReads`, `false`),
 	by(positionTests, "TestCases", "A snapshot holds every commit up to its exact position.",
-		"engine/solver/txn/order.go", `!source.Hint || s >= Prefix && source.IsExactRead(x)`, `!source.Hint`),
+		"engine/solver/txn/order.go", `!source.Hint || s >= Prefix && source.IsSeenBy(x)`, `!source.Hint`),
 	by(positionTests, "TestFalseProofsAreRefused", "The verifier compares the reads of one position.",
 		"engine/verify/positions.go", `case !r.agree(other, x, isStrict):`, `case other < 0:`),
 })

@@ -1,0 +1,43 @@
+package question
+
+// This file is about histories in which each operation has a process of its own, as when a table has no column for it.
+
+import (
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+)
+
+// untestedSessions returns a reservation if the level rests on session order, and the history has none.
+func (q *Question) untestedSessions() []Reservation {
+	if !q.restsOnSessions() || hasSessionOrder(q.Subject.View) || q.Subject.OK < 2 {
+		return nil
+	}
+	return []Reservation{{
+		Kind:   spec.ClauseOrder,
+		What:   "the order within sessions was not tested",
+		Why:    "no process has two operations",
+		Advice: "Record which client made each call, or name its column with --map process=COLUMN",
+	}}
+}
+
+// restsOnSessions reports whether the level orders the operations of a process, and has no real time to do so anyway.
+func (q *Question) restsOnSessions() bool {
+	has := func(name string) bool {
+		return slices.ContainsFunc(q.Rules.Hard, func(s order.Source) bool { return s.Name == name })
+	}
+	return q.Level.Evidence != 0 || has(order.SessionName) && !has(order.RealTimeName)
+}
+
+// hasSessionOrder reports whether some process has made two calls, including those that failed.
+func hasSessionOrder(v *history.View) bool {
+	calls := v.N + v.Failed
+	for op := int32(1); v.PartOf != nil && int(op) < v.N; op++ {
+		if v.Siblings(op-1, op) {
+			calls--
+		}
+	}
+	return len(v.ProcessName) < calls
+}

@@ -1,0 +1,172 @@
+package question
+
+// This file has the clause that a read saw no write that the hints put after it, and saw those that they put before it.
+//
+// Where a read stands at the version that it saw, that follows from the other clauses. But many levels give a read no
+// such place, so an order can obey every hint and still say nothing of what the read saw. The strategies for the session
+// guarantees and for snapshots enforce the clause, as far as the oracle states it (order.Source.IsSeenBy). Anywhere
+// else, the evidence of a pass is tested, and the pass gets a reservation if some read does not fit its hints.
+
+import (
+	"fmt"
+	"slices"
+
+	"pinyon/engine/budget"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/solver/txn"
+	"pinyon/engine/spec"
+)
+
+func readsClause() *clause {
+	return &clause{
+		kind: spec.ClauseReads, allowsPlainSearch: true,
+		requiredBy: func(q *Question) []string {
+			return q.oraclesOf(func(source *order.Source) bool { return len(readsOrderedBy(q.View, source)) > 0 })
+		},
+		testOrder: testReadsInOrder,
+		testOther: func(b budget.Budget, q *Question, e *evidence) error {
+			if e.commits {
+				return q.testReadsInCommitOrder(b, e)
+			}
+			return q.testHintedSources(b, e)
+		},
+	}
+}
+
+// readsOrderedBy returns the completed reads that the source may put before or after another operation.
+func readsOrderedBy(v *history.View, source *order.Source) (reads []int32) {
+	mayOrder := func(op int32) bool { return len(v.Hints) == 0 || v.Hints.HasAny(op) }
+	if c, isClock := source.Relation.(*order.Clock); isClock {
+		mayOrder = func(op int32) bool { return c.In[op] != order.InNever || c.Out[op] != order.OutNever }
+	}
+	for op, isRead := range v.Read {
+		if isRead && mayOrder(int32(op)) {
+			reads = append(reads, int32(op))
+		}
+	}
+	return reads
+}
+
+// hintedReads marks the reads that some hint of r may order. areAllStated says that the oracles also state of each that
+// it saw the writes before it.
+func hintedReads(r *order.Rules) (isHinted []bool, areAllStated bool) {
+	isHinted = make([]bool, r.View.N)
+	areAllStated = true
+	for i := range r.Hard {
+		source := &r.Hard[i]
+		if !source.Hint || source.RepeatsRealTime() {
+			continue
+		}
+		for _, read := range readsOrderedBy(r.View, source) {
+			isHinted[read] = true
+			areAllStated = areAllStated && source.IsSeenBy(read)
+		}
+	}
+	return isHinted, areAllStated
+}
+
+// readsNotHeld returns the result of a test which has found that some read may not fit its hints.
+func readsNotHeld(why, advice string) error {
+	const what = "what the reads saw was not held to their hints"
+	return &leftOpen{Reservation{Kind: spec.ClauseReads, What: what, Why: why, Advice: advice}}
+}
+
+const howToStateReads = "If a read has seen the writes that its hints put before it, state reads: exact or " +
+	"reads: at-least. If not, order only the writes"
+
+// testReadsInOrder is for a level with a single order. If that level lets a read see another state than the one at its
+// place, each read with hints must fit the plain model.
+func testReadsInOrder(b budget.Budget, s *Subhistory, ops []int32) error {
+	if level := s.question.Level; level.Validity.Over == nil || level.Validity.EagerReads && !level.Validity.OldStates {
+		return nil
+	}
+	if read := s.firstMisplacedRead(b, ops); read >= 0 {
+		q := s.question
+		why := fmt.Sprintf("level %s lets a read return another state than the one at its place among the hints, as %s may have",
+			q.Level.Name, q.Subject.Where(q.Whole[s.ops[read]]))
+		return readsNotHeld(why, "")
+	}
+	return nil
+}
+
+// firstMisplacedRead returns the first read with hints that is illegal in the plain model, in this order, or -1.
+func (s *Subhistory) firstMisplacedRead(b budget.Budget, ops []int32) int32 {
+	v := s.Rules().View
+	isHinted, _ := hintedReads(s.Rules())
+	model := spec.Deterministic(s.question.PlainMachines(b.Context(), v)())
+	states := map[int32]int32{} // by key
+	for _, op := range ops {
+		b.Check()
+		state, isKnown := states[v.Key[op]]
+		if !isKnown {
+			state = model.Init(v.Key[op])
+		}
+		next, isLegal := model.Step(state, op)
+		if isLegal {
+			states[v.Key[op]] = next
+		} else if isHinted[op] {
+			return op
+		}
+	}
+	return -1
+}
+
+// testHintedSources is for the levels without a single order.
+func (q *Question) testHintedSources(b budget.Budget, e *evidence) error {
+	if q.Ordered != nil { // the sources come from a legal order, which the clause for positions tests
+		return nil
+	}
+	missed, err := q.ViewsProblem(b).ConfirmHintedReads(e.saw, e.order)
+	if missed == nil {
+		return err
+	}
+	why := fmt.Sprintf("the hints put %s before %s, but that read may have missed that write, which level %s allows",
+		q.Subject.Where(q.Whole[missed.Write]), q.Subject.Where(q.Whole[missed.Read]), q.Level.Name)
+	return readsNotHeld(why, howToStateReads)
+}
+
+// testReadsInCommitOrder is for the isolation levels. Each read-only transaction with hints must fit one snapshot that
+// holds the commits which they put before it.
+func (q *Question) testReadsInCommitOrder(b budget.Budget, e *evidence) error {
+	strength := q.Level.Isolation.Strength
+	isHinted, areAllStated := hintedReads(q.Rules)
+	hasSnapshots := strength == txn.Prefix || strength == txn.Snapshot
+	if strength == txn.Serializable || hasSnapshots && areAllStated || q.fitsSnapshots(b, e.order, isHinted) {
+		return nil
+	}
+	if hasSnapshots {
+		return readsNotHeld("a read-only transaction may have missed a commit that the hints put before it, which level "+
+			q.Level.Name+" allows", howToStateReads)
+	}
+	why := "level " + q.Level.Name + " does not give a transaction one snapshot, and some read-only transaction " +
+		"may not have seen just the commits before it"
+	return readsNotHeld(why, "To check that, choose transactional-prefix or a stronger level")
+}
+
+// fitsSnapshots reports whether the commit order has a snapshot for each of the marked transactions that holds all
+// commits which the hints put before it. It ignores what the other transactions read.
+func (q *Question) fitsSnapshots(b budget.Budget, commits []int32, isHinted []bool) (fits bool) {
+	p, err := q.IsolationProblem(b, nil)
+	if err != nil {
+		spec.Speculate(func() { fits = q.Subhistory(q.All()).firstMisplacedRead(b, commits) < 0 })
+		return fits
+	}
+	p.Strength = txn.Prefix
+	hints := order.NewRules(q.View)
+	for _, source := range p.Rules.Hard {
+		if source.Hint && !source.RepeatsRealTime() {
+			hints.Hard = append(hints.Hard, source.SeenBy(func(op int32) bool { return isHinted[op] }))
+		}
+	}
+	p.Rules = hints
+	p.Uses = new(*p.Uses)
+	p.Uses.Steps = slices.Clone(p.Uses.Steps)
+	reads := func(step spec.CellUse) bool { return !step.Kind.Updates() }
+	for op, steps := range p.Uses.Steps {
+		if !isHinted[op] && slices.ContainsFunc(steps, reads) {
+			p.Uses.Steps[op] = slices.DeleteFunc(slices.Clone(steps), reads)
+		}
+	}
+	return p.Confirm(commits) == nil
+}
