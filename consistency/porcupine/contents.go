@@ -16,12 +16,11 @@ func init() { govalue.ScanAs(func(s state) any { return s.value }) }
 // the values of an operation, looks for a method with this name.
 func (c *engineInput) Recorded() (in, out any) { return c.in, c.out }
 
-// contentHash returns a hash of everything that x contains, or 0 if x is cyclic or too large. The table
-// of states in states.go uses it when the model has no Hash.
-func contentHash(x any) uint64 {
+// contentHash returns a hash of everything that x contains, or 0 and false if x is cyclic or too large. The
+// table of states in states.go uses it when the model has no Hash.
+func contentHash(x any) (hash uint64, ok bool) {
 	const maxElements = 1 << 16
 	// Only the hash is wanted, so the callbacks for integers and strings do nothing.
 	s := govalue.Scanner{Int: func(int64) {}, String: func(string) {}, Limit: maxElements}
-	hash, _ := s.Scan(x)
-	return hash
+	return s.Scan(x)
 }

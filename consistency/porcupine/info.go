@@ -195,6 +195,7 @@ func (li *LinearizationInfo) reportInput(h *engineHistory) (*report.Input, error
 		in.Oracles = v.Oracles
 		in.CheckedOracles = []order.Oracle{newOracle(&li.model, ops)}
 	}
+	in.Reword = inOwnTerms
 	in.Budget.Time = li.timeout   // also limits the time for explanations
 	in.Recording.About = &h.About // has the names of the processes, and the notes that Visualize adds
 	return in, nil

@@ -10,9 +10,15 @@ package porcupine
 // as the hash. For example, the states after "put a, put b" and "put b, put a" have the same path hash,
 // and Equal decides whether they are the same.
 //
+// That is enough for the first try. The engine must also recognize a state that other operations led to: it finds
+// the reads by seeing which steps leave the state as it was, and it drops guesses about timeouts that lead to the same
+// state. So its tables also look a state up by a hash of its content. That cannot replace the path hash, because Equal
+// may ignore some content.
+//
 // Unequal states never share a number. Equal states sometimes get different ones, which costs only time.
 
 import (
+	"reflect"
 	"slices"
 
 	"pinyon/internal/govalue"
@@ -22,6 +28,15 @@ import (
 type state struct {
 	value    any
 	pathHash uint64 // 0 for the initial state
+}
+
+// after returns the state with the value next, to which op has led from s.
+func (s state) after(op *engineInput, next any) state {
+	// Keeping the path hash lets the table recognize a state even if its content cannot be hashed.
+	if reflect.ValueOf(next).Kind() == reflect.Pointer && next == s.value {
+		return s
+	}
+	return state{value: next, pathHash: s.pathHash + op.pathTerm}
 }
 
 // scramble maps x to a pseudo-random number. It is the output function of the generator SplitMix64.
@@ -42,6 +57,9 @@ type stateTable struct {
 	// alwaysHash uses the hash table even where byValue would do, and includes the path hash even if the
 	// model has a Hash. The first try sets it, since it compares states only after the same operations.
 	alwaysHash bool
+	// cannotHash says that a state was cyclic or too large for contentHash. That is slow to find out, and is likely to
+	// be true of later states too.
+	cannotHash bool
 
 	states           []state          // by number
 	byValue          map[any]int32    // from a state's value to its number
@@ -106,10 +124,11 @@ func (t *stateTable) lookUpOrAdd(s state) int32 {
 	n, bucketSize := t.findInBucket(hash, s, equal)
 	if n < 0 && bucketSize >= maxBucketSize && t.model.Hash == nil {
 		// The bucket is full, so also hash everything that the state contains.
-		hash += contentHash(s.value)
+		content, _ := contentHash(s.value)
+		hash += content
 		n, _ = t.findInBucket(hash, s, equal)
 	}
-	if n < 0 && t.model.Order != nil && t.model.Hash == nil {
+	if n < 0 && !t.alwaysHash && t.model.Hash == nil {
 		n = t.findByContent(s, equal)
 	}
 	if n >= 0 {
@@ -130,11 +149,15 @@ func (t *stateTable) lookUpOrAdd(s state) int32 {
 
 // findByContent returns the number of a state that equals s, whichever operations led to it. If it finds none, it
 // returns -1, and expects s to get the next number.
-//
-// With an Order, the search has to guess which timeouts took effect. It can drop most wrong guesses only if it sees
-// that different ones lead to the same state.
 func (t *stateTable) findByContent(s state, equal func(a, b any) bool) int32 {
-	hash := contentHash(s.value)
+	if t.cannotHash {
+		return -1
+	}
+	hash, isHashed := contentHash(s.value)
+	if !isHashed {
+		t.cannotHash = true
+		return -1 // Equal alone may rely on the same operations having led to both states
+	}
 	if n, ok := t.byContent[hash]; ok && equalStates(s, t.states[n], equal) {
 		return n
 	}

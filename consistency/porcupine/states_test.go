@@ -2,16 +2,34 @@ package porcupine
 
 import "testing"
 
-// With an Order, the search must notice that different timeouts lead to one state.
-func TestStatesOfDifferentOperationsMergeOnlyWithOrder(t *testing.T) {
-	unordered := func(_, _ Operation) Ordering { return Unordered }
-	for _, model := range []Model{{}, {Order: unordered}} {
-		table := &stateTable{model: &model, lastInBucket: map[uint64]int32{}}
+// The engine must notice that different operations lead to one state. The first try has no need to.
+func TestStatesOfDifferentOperationsMergeAfterTheFirstTry(t *testing.T) {
+	for _, isFirstTry := range []bool{false, true} {
+		table := &stateTable{model: &Model{}, alwaysHash: isFirstTry, lastInBucket: map[uint64]int32{}}
 		first := table.Number(state{value: []int{1}, pathHash: 1})
 		other := table.Number(state{value: []int{2}, pathHash: 2})
 		again := table.Number(state{value: []int{1}, pathHash: 3})
-		if other == first || other == again || (again == first) != (model.Order != nil) {
-			t.Errorf("with Order %v, the numbers are %d, %d and %d", model.Order != nil, first, other, again)
+		if other == first || other == again || (again == first) == isFirstTry {
+			t.Errorf("first try: %v; the numbers are %d, %d and %d", isFirstTry, first, other, again)
+		}
+	}
+}
+
+// Porcupine compares only states that the same operations led to, so Equal may ignore what these determine.
+func TestEqualAloneMergesNoStatesOfDifferentOperations(t *testing.T) {
+	type node struct {
+		writes int
+		next   *node
+	}
+	cyclic := func(writes int) *node {
+		n := &node{writes: writes}
+		n.next = n
+		return n
+	}
+	table := &stateTable{model: &Model{Equal: func(_, _ any) bool { return true }}, lastInBucket: map[uint64]int32{}}
+	for i, value := range []any{&node{writes: 1}, &node{writes: 2}, cyclic(3), cyclic(4)} {
+		if n := table.Number(state{value: value, pathHash: uint64(i + 1)}); n != int32(i) {
+			t.Errorf("state %d has the number %d", i, n)
 		}
 	}
 }

@@ -39,12 +39,12 @@ func newSubject(m Model, h *engineHistory) (*spec.Subject, error) {
 	if m.StepContext != nil {
 		model.StepContext = func(ctx context.Context, s state, op *engineInput, _ *struct{}) (state, bool) {
 			ok, next := m.StepContext(ctx, s.value, op.in, op.out)
-			return state{value: next, pathHash: s.pathHash + op.pathTerm}, ok
+			return s.after(op, next), ok
 		}
 	} else {
 		model.Step = func(s state, op *engineInput, _ *struct{}) (state, bool) {
 			ok, next := m.Step(s.value, op.in, op.out)
-			return state{value: next, pathHash: s.pathHash + op.pathTerm}, ok
+			return s.after(op, next), ok
 		}
 	}
 	return spec.Erase(h, model) // hides the type parameters, which the engine does not have

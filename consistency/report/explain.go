@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -107,6 +108,7 @@ func (in *Input) Anomaly(p *spec.Part) (a *anomaly.Anomaly) {
 				x.hintRoles[p] = x.hintRole(ctx, p, a, in.Stream.isPartial())
 				a.Advice = append(a.Advice, x.hintRoles[p].sentences(x.of.Oracles)...)
 			}
+			a.Advice = in.reworded(a.Advice)
 			x.byPart[p] = a
 		}
 	})
@@ -202,7 +204,7 @@ func (in *Input) StillHolds() string {
 			}
 		})
 	})
-	return x.holds
+	return strings.Join(in.reworded([]string{x.holds}), "")
 }
 
 // sentences are those of an anomaly in reading order: the conclusion last, but for the causes that it announces, and
@@ -227,7 +229,7 @@ func (in *Input) explain(p *spec.Part, a *anomaly.Anomaly) []string {
 		return []string{p.Reason}
 	}
 	if a == nil {
-		return readable(in.searchView(p, false))
+		return in.reworded(readable(in.searchView(p, false)))
 	}
 	return slices.Concat(draw(a, defaultWidth, false), factLines(a, maxWidth), sentences(a))
 }

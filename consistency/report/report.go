@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
 )
 
 // Input is one checked history with everything that a report says of it.
@@ -30,6 +31,10 @@ type Input struct {
 	Census       *consistency.Census // all anomalies of transactions, where asked for
 	Staleness    Staleness           // how far the reads were behind, where measured
 	Repeat       string              // the command that repeats the check, without a key; "": none
+
+	// Reword, if set, rewrites each notice and piece of advice. These name the flags of the command and the
+	// fields of spec.Model, so it is for a caller whose users have other settings. It returns "" to drop a text.
+	Reword func(text string) string
 
 	// Raw is the history as it was checked, with its notes and failed operations.
 	// It is nil for a typed history.
@@ -66,11 +71,19 @@ func (in *Input) notices() []string {
 		list = slices.Concat(list, in.Verdict.Notices, in.ladderReservations(), in.suspectNotices())
 		for i := range in.Verdict.Parts {
 			if advice := in.Verdict.Parts[i].Advice; advice != "" && in.Verdict.Kind == spec.Unknown {
-				return readable(append(list, advice))
+				return in.reworded(readable(append(list, advice)))
 			}
 		}
 	}
-	return readable(list)
+	return in.reworded(readable(list))
+}
+
+// reworded returns what in.Reword makes of texts.
+func (in *Input) reworded(texts []string) []string {
+	if in.Reword == nil {
+		return texts
+	}
+	return slices.DeleteFunc(phrase.Each(texts, in.Reword), func(text string) bool { return text == "" })
 }
 
 // warnings are the texts of the verdict's warnings.

@@ -163,7 +163,7 @@ func (t *text) violation(p *spec.Part) {
 	}
 	if t.o.Verbose || t.o.Explain {
 		t.line("  How it was found:")
-		for _, l := range t.in.searchView(p, t.o.Explain) {
+		for _, l := range t.in.reworded(t.in.searchView(p, t.o.Explain)) {
 			t.line("    %s", l)
 		}
 	}
