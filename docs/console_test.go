@@ -1,7 +1,6 @@
 package docs_test
 
 import (
-	"bytes"
 	"errors"
 	"flag"
 	"fmt"
@@ -34,7 +33,7 @@ var buildCommand = sync.OnceValue(func() error {
 	return nil
 })
 
-// Every command of a console block runs, and what it prints on stdout is what
+// Every command of a console block runs, and what it prints on stdout and stderr is what
 // the page shows. With -update the page is rewritten.
 func TestCommandsOfTheDocs(t *testing.T) {
 	effort.Slow(t)
@@ -73,7 +72,8 @@ func TestExcerptFailsIfItsCommandErrs(t *testing.T) {
 		t.Skip("no sh:", err)
 	}
 	bin := t.TempDir()
-	if err := os.WriteFile(filepath.Join(bin, "pinyon"), []byte("#!/bin/sh\necho \"$2\"; echo \"$3\" >&2; exit $1\n"), 0o755); err != nil {
+	const script = "#!/bin/sh\necho \"$2\"; printf %s \"$3\" >&2; exit $1\n"
+	if err := os.WriteFile(filepath.Join(bin, "pinyon"), []byte(script), 0o755); err != nil {
 		t.Fatal(err)
 	}
 	for command, errs := range map[string]bool{
@@ -87,6 +87,25 @@ func TestExcerptFailsIfItsCommandErrs(t *testing.T) {
 		block := "```console\n$ " + command + "\n...\n```"
 		if got, err := newShell(t, bin).console(block); got != block || (err != nil) != errs {
 			t.Errorf("%s: error %v, and the block became\n%s", command, err, got)
+		}
+	}
+}
+
+func TestWarningsMustBeShown(t *testing.T) {
+	if _, err := exec.LookPath("sh"); err != nil {
+		t.Skip("no sh:", err)
+	}
+	bin := t.TempDir()
+	const script = "#!/bin/sh\necho warning >&2; echo first; echo last\n"
+	if err := os.WriteFile(filepath.Join(bin, "pinyon"), []byte(script), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for shown, isRight := range map[string]bool{
+		"warning\nfirst\nlast": true, "first\nlast": false, "...\nlast": true, "first\n...": false,
+	} {
+		block := "```console\n$ pinyon check\n" + shown + "\n```"
+		if got, err := newShell(t, bin).console(block); (got == block && err == nil) != isRight {
+			t.Errorf("%q: error %v, and the block became\n%s", shown, err, got)
 		}
 	}
 }
@@ -162,7 +181,7 @@ const watched = `pinyon() {
 // erred matches that report, and a panic, whose status is that of an unknown verdict.
 var erred = regexp.MustCompile(`(?m)^(pinyon ended with status|panic:|fatal error:) `)
 
-// run returns what a command prints on stdout.
+// run returns what a command prints on stdout and stderr, as a terminal would show it.
 func (s *shell) run(command string) (string, error) {
 	if command == "echo $?" {
 		return fmt.Sprintln(s.status), nil
@@ -179,11 +198,9 @@ func (s *shell) run(command string) (string, error) {
 	cmd := exec.Command("sh", "-c", watched+command)
 	cmd.Dir = s.dir
 	cmd.Env = append(os.Environ(), "GITHUB_ACTIONS=", "PATH="+s.bin+string(os.PathListSeparator)+os.Getenv("PATH"))
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
-	if s.status = cmd.ProcessState.ExitCode(); s.status < 0 || s.status > 3 || erred.Match(stderr.Bytes()) {
-		return "", errors.Join(err, errors.New(stderr.String()))
+	out, err := cmd.CombinedOutput()
+	if s.status = cmd.ProcessState.ExitCode(); s.status < 0 || s.status > 3 || erred.Match(out) {
+		return "", errors.Join(err, errors.New(string(out)))
 	}
 	return string(out), nil
 }
