@@ -200,6 +200,28 @@ func TestValuesAndTimesOfTheRecorders(t *testing.T) {
 	})
 }
 
+// The built-in oracles read positions in the types that drivers return. In each history that a program records, two
+// writes have positions in the wrong order, so that only an oracle which has read them finds a violation.
+func TestPositionsOfTheRecorders(t *testing.T) {
+	forEachKit(t, []kit{python, javascript, java}, func(t *testing.T, k kit, dir string) {
+		if err := buildCommand(); err != nil {
+			t.Fatal(err)
+		}
+		k.recordWith(t, dir, readFile(t, "testdata/recorders/positions/"+k.main))
+		paths, _ := filepath.Glob(filepath.Join(dir, "*.jsonl"))
+		for _, path := range paths {
+			oracle := "commit-order"
+			if strings.Contains(readFile(t, path), "cluster_time") {
+				oracle = "mongodb"
+			}
+			out := runIn(t, dir, "pinyon check "+filepath.Base(path)+" --oracle "+oracle, 1)
+			if strings.Contains(out, "cannot use") || !strings.Contains(out, "hints contradict") {
+				t.Error(out)
+			}
+		}
+	})
+}
+
 // forEachKit runs a subtest for each kit whose toolchain is installed. The directory dir has a copy of the kit.
 func forEachKit(t *testing.T, kits []kit, test func(t *testing.T, k kit, dir string)) {
 	effort.Slow(t)

@@ -2,6 +2,7 @@ package oracles
 
 // This file lets a built-in oracle read positions as stores print them, such as 0/304AE70 or a time. Unlike a file, it
 // declares no notation, so it takes the well-known one in which all positions of the history are written.
+// A value that is no position in any notation counts as missing, and says nothing about the others.
 
 import (
 	"maps"
@@ -25,17 +26,16 @@ func (d *document) readPrinted(v *history.View) (read *history.View, ranked []st
 		return v, nil
 	}
 	var texts []string // of one hint after the other; "" if it is missing
+	lostZeros := false // parsing drops the trailing zeros of an unquoted decimal
 	for _, name := range names {
 		for op := range int32(v.N) {
-			// Parsing has dropped the trailing zeros of an unquoted decimal, so a clock's 5.10 would look like 5.1.
 			if value, ok := v.Hints[name].Unusable(op); ok && value.Kind() == history.KindDecimal {
-				return v, nil
+				lostZeros = true
 			}
-			text, _ := v.Hints[name].Text(op)
-			texts = append(texts, text)
+			texts = append(texts, printedText(v.Hints[name], op))
 		}
 	}
-	written := commonNotation(texts)
+	written := commonNotation(texts, lostZeros)
 	if written == nil {
 		return v, nil
 	}
@@ -57,43 +57,69 @@ func (d *document) readPrinted(v *history.View) (read *history.View, ranked []st
 	return &copied, ranked
 }
 
-// firstPrinted returns the first operation whose hint in c is neither an integer of 64 bits nor an array, or -1.
+// firstPrinted returns the first operation whose hint in c may be a position, but is no integer of 64 bits, or -1.
 func firstPrinted(c *history.Column) int32 {
 	for op := range int32(c.Len()) {
-		if _, isInt := c.Int(op); isInt || !c.Has(op) {
+		if _, isInt := c.Int(op); isInt {
 			continue
 		}
-		if _, isList := c.List(op); !isList {
+		if _, isList := c.List(op); !isList && printedText(c, op) != "" {
 			return op
 		}
 	}
 	return -1
 }
 
+var hexNotation = notation.Parse("hex")
+
+// printedText returns the hint of op in c, or "" if it is missing or fits no well-known notation.
+func printedText(c *history.Column, op int32) string {
+	text, _ := c.Text(op)
+	// Hexadecimal digits are kept, because they show that a neighbor such as 1e5 is no decimal.
+	if _, isHex := hexNotation.Key(text); !isHex && notation.Guess(text) == nil {
+		return ""
+	}
+	return text
+}
+
+// saysNone reports whether the hint of op in c is an empty string, or some program's word for null, such as None.
+func saysNone(c *history.Column, op int32) bool {
+	text, isString := c.Str(op)
+	return isString && (text == "" || history.WordOfText(text) == history.WordNull)
+}
+
 func isNoPosition(text string) bool { return text == "" || text == "0" }
 
 // commonNotation returns the notation of all positions among texts, or nil if there is none or it is in doubt.
-func commonNotation(texts []string) *notation.Notation {
+// lostZeros says that decimals may have been written with more zeros at their end.
+func commonNotation(texts []string, lostZeros bool) *notation.Notation {
 	texts = slices.DeleteFunc(slices.Clone(texts), isNoPosition)
-	hex := notation.Parse("hex")
 	isMarkedHex := func(text string) bool {
-		_, ok := hex.Key(text)
+		_, ok := hexNotation.Key(text)
 		return ok && strings.HasPrefix(text, "0x")
 	}
 	if algo.All(texts, isMarkedHex) {
-		return hex
+		return hexNotation
 	}
 	written := notation.Guess(texts...)
 	// A hybrid clock may print a counter after the point, so that 1.10 follows 1.9. Padding removes the doubt.
-	digitsAfterPoint := func(text string) int {
-		_, fraction, _ := strings.Cut(text, ".")
-		return len(fraction)
-	}
-	isPadded := func(text string) bool { return digitsAfterPoint(text) == digitsAfterPoint(texts[0]) }
-	if written != nil && written.String() == "decimal" && !algo.All(texts, isPadded) {
+	if written != nil && written.String() == "decimal" && !arePadded(texts, lostZeros) {
 		return nil
 	}
 	return written
+}
+
+// arePadded reports whether decimals were written with a fixed number of digits after the point. Once their trailing
+// zeros are lost, only a leading zero shows that, as in 5.02, since no plain counter begins with one.
+func arePadded(decimals []string, lostZeros bool) bool {
+	fractions := algo.Map(decimals, func(text string) string {
+		_, fraction, _ := strings.Cut(text, ".")
+		return fraction
+	})
+	if lostZeros {
+		return slices.ContainsFunc(fractions, func(digits string) bool { return len(digits) > 1 && digits[0] == '0' })
+	}
+	return algo.All(fractions, func(digits string) bool { return len(digits) == len(fractions[0]) })
 }
 
 // numbersOf returns an integer for each text, which is 0 if it is no position. Unless the notation counts entries and
@@ -135,7 +161,7 @@ func (d *document) noteUnreadHints(recorded, read *history.View, r *order.Rules)
 			}
 			_, isList := usable.List(op)
 			_, isUnusable := column.Unusable(op)
-			if isList || !isUnusable && !column.Has(op) {
+			if isList || !isUnusable && !column.Has(op) || saysNone(column, op) {
 				continue
 			}
 			hint := order.UnreadableHint{

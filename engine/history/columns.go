@@ -73,13 +73,11 @@ func (c *Column) setUsable(i int, v Value) bool {
 		c.num[i] = int64(len(c.lists))
 		c.lists = append(c.lists, list)
 	case KindMap:
-		// MongoDB's Extended JSON writes a timestamp as {"$timestamp": {"t": seconds, "i": increment}}.
 		ms, _ := v.Members()
 		if len(ms) != 1 || ms[0].Key != String("$timestamp") {
 			return false
 		}
-		seconds := ms[0].Value.Get("t")
-		increment := ms[0].Value.Get("i")
+		seconds, increment := mongoTimestamp(ms[0].Value)
 		return seconds != Absent && increment != Absent && c.setUsable(i, Array(seconds, increment))
 	case KindObject:
 		ms, _ := v.Members()
@@ -99,6 +97,22 @@ func (c *Column) setUsable(i int, v Value) bool {
 	}
 	c.kind[i] = k
 	return true
+}
+
+// mongoTimestamp returns the two parts of the value of a "$timestamp", each of which is Absent if it is missing.
+// MongoDB's Extended JSON writes {"t": seconds, "i": increment}. Its driver for Node.js writes a string with one number
+// of 64 bits, whose upper half is the seconds. Some drivers give that number a sign.
+func mongoTimestamp(v Value) (seconds, increment Value) {
+	digits, _ := v.Str()
+	bits, err := strconv.ParseUint(digits, 10, 64)
+	if err != nil {
+		signed, err := strconv.ParseInt(digits, 10, 64)
+		if err != nil {
+			return v.Get("t"), v.Get("i")
+		}
+		bits = uint64(signed)
+	}
+	return Int(int64(bits >> 32)), Int(int64(uint32(bits)))
 }
 
 // Int returns the integer that operation i holds. It may be a string of digits, as

@@ -1,5 +1,4 @@
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.*;
 import java.math.BigDecimal;
@@ -30,7 +29,7 @@ public final class Recorder {
     }
 
     private synchronized void write(String line) throws IOException {
-        file.write((line + "\n").getBytes(UTF_8));
+        file.write((line + "\n").getBytes(ISO_8859_1)); // The line is ASCII.
     }
 
     /** Writes an event, and returns its time. Times are unique, so a call's time is also its id. */
@@ -57,6 +56,8 @@ public final class Recorder {
         if (value instanceof Temporal time) return encode(unixNanos(Instant.from(time)));
         if (value instanceof Date date) return encode(date.toInstant());
         if (value instanceof byte[] bytes) return encode(new String(bytes, ISO_8859_1));
+        if (value.getClass().getSimpleName().equals("BsonTimestamp")) // MongoDB's prints as Timestamp{value=7, ...}.
+            return encode(Map.of("$timestamp", value.toString().split("[=,]")[1]));
         if (value instanceof Collection<?> items) return items.stream().map(Recorder::encode).toList().toString();
         if (value instanceof Map<?, ?> map) {
             var fields = new StringJoiner(",", "{", "}");
@@ -121,6 +122,7 @@ public final class Recorder {
 
         private void complete(long id, String fields, Map<String, Object> hints) throws IOException {
             synchronized (hints) { // After a timeout, another thread may still be setting hints.
+                hints.replaceAll((name, hint) -> hint instanceof BigDecimal exact ? exact.toPlainString() : hint);
                 event("complete", id, fields + ",\"hints\":" + json(hints));
             }
         }

@@ -36,7 +36,8 @@ function replacer(field, value) {
   if (isOpaque(value)) {
     throw new TypeError(`cannot record ${String(value)} in the field "${field}"; convert it to a value that JSON has`);
   }
-  return typeof value === "bigint" ? mark + value + mark : value;
+  const isLong = Object(value).__isLong__ === true; // MongoDB's driver and gRPC have such a class for 64 bits.
+  return typeof value === "bigint" || isLong ? mark + String(value) + mark : value;
 }
 
 /**

@@ -23,6 +23,8 @@ def _json(value: object) -> str:
         return str((value - datetime.fromtimestamp(0, timezone.utc)) // timedelta(microseconds=1) * 1000)
     if isinstance(value, (bytes, bytearray, memoryview)):
         return json.dumps(bytes(value).decode("latin-1"))
+    if type(value).__module__ == "bson.timestamp":  # MongoDB's cluster time
+        return _json({"$timestamp": {"t": getattr(value, "time"), "i": getattr(value, "inc")}})
     if isinstance(value, (list, tuple)):
         return "[" + ",".join(map(_json, value)) + "]"
     if isinstance(value, Mapping):
@@ -33,6 +35,11 @@ def _json(value: object) -> str:
 def _name(key: object) -> str:
     text = _json(key)
     return text if text.startswith('"') else json.dumps(text)
+
+
+def _hints(hints: Mapping[str, object]) -> dict[str, object]:
+    """Turns decimals into strings. These keep their trailing zeros, by which an oracle tells 1.10 from a counter."""
+    return {name: f"{hint:f}" if isinstance(hint, Decimal) else hint for name, hint in dict(hints).items()}
 
 
 class Recorder:
@@ -104,8 +111,8 @@ class Client:
         call = Call()
         try:
             yield call
-            record(event="complete", id=call_id, outcome="ok", out=call.out, hints=dict(call.hints))
+            record(event="complete", id=call_id, outcome="ok", out=call.out, hints=_hints(call.hints))
         except BaseException as error:  # asyncio.CancelledError is not an Exception.
             self.errors += 1
-            record(event="complete", id=call_id, outcome="info", error=repr(error), hints=dict(call.hints))
+            record(event="complete", id=call_id, outcome="info", error=repr(error), hints=_hints(call.hints))
             raise

@@ -1,0 +1,46 @@
+// Records positions in the types of drivers, for TestPositionsOfTheRecorders.
+
+import { recorder } from "./recorder.mjs";
+
+/** Stands for the class of MongoDB's driver, as does Timestamp. */
+class Long {
+  /**
+   * @param {number} high
+   * @param {number} low
+   */
+  constructor(high, low) {
+    this.high = high;
+    this.low = low;
+  }
+  get __isLong__() {
+    return true;
+  }
+  toString() {
+    return String((BigInt(this.high) << 32n) + BigInt(this.low));
+  }
+}
+
+class Timestamp extends Long {
+  toJSON() {
+    return { $timestamp: this.toString() };
+  }
+}
+
+/**
+ * @param {string} name
+ * @param {string} hint
+ * @param {unknown[]} positions
+ */
+async function record(name, hint, ...positions) {
+  const client = recorder(`${name}.jsonl`, "kv").client("c");
+  for (const [value, position] of positions.entries()) {
+    await client.hinted({ f: "put", key: "x", in: value }, (hints) => {
+      hints[hint] = position;
+    });
+  }
+}
+
+await record("history", "cluster_time", new Timestamp(1700000001, 1), new Timestamp(1700000000, 2), undefined);
+await record("long", "commit_ts", new Long(1700000000, 2), new Long(1700000000, 1));
+await record("integer", "commit_ts", 2n ** 64n + 1n, 2n ** 64n, null);
+await record("instant", "commit_ts", new Date(1700000000002), new Date(1700000000001));
