@@ -32,6 +32,12 @@ const (
 // Implies reports whether the level weaker allows every history that the level stronger allows.
 func Implies(stronger, weaker string) bool { return levels.Implies(stronger, weaker) }
 
+// ImpliesWithOracles is Implies for two checks that have the same oracles. It is false of a few more pairs, because hints
+// may fix the order of the writes. For example, writes-follow-reads then no longer implies monotonic-writes.
+func ImpliesWithOracles(stronger, weaker string) bool {
+	return levels.ImpliesWithOracles(stronger, weaker)
+}
+
 // Implications lists pairs of levels in which the first implies the second. It leaves out the
 // pairs that follow from others.
 func Implications() [][2]string { return levels.Implications() }

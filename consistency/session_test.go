@@ -65,6 +65,42 @@ type sessionCase struct {
 	s     *spec.Subject
 	names []string
 	hints order.Relation
+	// areSeen says that a read saw the writes that the hints put before it, and areNamed that it saw that very write.
+	areSeen, areNamed bool
+}
+
+// newSessionCase draws hints for s, and what they say about reads.
+func newSessionCase(rng *rand.Rand, s *spec.Subject, names []string) sessionCase {
+	c := sessionCase{s: s, names: names, hints: randomHints(rng, s.View)}
+	_, mayBeIntransitive := c.hints.(*order.Pair)
+	c.areSeen = c.hints != nil && !mayBeIntransitive && rng.IntN(2) == 0
+	if _, isList := c.hints.(*order.Edges); isList && c.areSeen {
+		namesSeveral := func(read int32) bool {
+			return len(slices.DeleteFunc(slices.Clone(s.View.Positions()), func(w int32) bool { return !c.saw(w, read) })) > 1
+		}
+		c.areNamed = !slices.ContainsFunc(s.View.Positions(), namesSeveral)
+	}
+	return c
+}
+
+// saw reports whether the hints say that a read saw a write.
+func (c sessionCase) saw(write, read int32) bool {
+	v := c.s.View
+	isWrite := !v.Read[write] && !v.Info[write] && v.Key[write] == v.Key[read]
+	return c.areSeen && isWrite && v.Read[read] && c.hints.Precedes(write, read)
+}
+
+func (c sessionCase) readHints() brute.ReadHints {
+	return brute.ReadHints{Saw: c.saw, Names: func(write, read int32) bool { return c.areNamed && c.saw(write, read) }}
+}
+
+func (c sessionCase) addHints(v *history.View, r *order.Rules) error {
+	source := order.Source{Relation: c.hints, NamesSources: c.areNamed}
+	if c.areSeen {
+		source = source.SeenBy(func(op int32) bool { return v.Read[op] && !v.Info[op] })
+	}
+	r.Hard = append(r.Hard, source)
+	return nil
 }
 
 // compare checks the case against the reference and the verifier, and returns what it
@@ -78,14 +114,18 @@ func (c sessionCase) compare() (sorts []string, err error) {
 	var extra func(a, b int32) bool
 	if c.hints != nil {
 		extra = func(a, b int32) bool { return a != b && c.hints.Precedes(a, b) }
-		o.Oracles = []order.Oracle{{Name: "h", AllKeys: true, Order: func(_ *history.View, r *order.Rules) error { r.AddHard("", c.hints); return nil }}}
+		o.Oracles = []order.Oracle{{Name: "h", AllKeys: true, Order: c.addHints}}
 	}
 	v, err := consistency.CheckSubject(context.Background(), c.s, level, o)
 	if err != nil {
 		return nil, err
 	}
 	allowed := func(extra func(a, b int32) bool, names ...string) bool {
-		ok, e := brute.DecideSession(c.s, strings.Join(names, "+"), extra)
+		var reads brute.ReadHints
+		if extra != nil {
+			reads = c.readHints()
+		}
+		ok, e := reads.DecideSession(c.s, strings.Join(names, "+"), extra)
 		err = cmp.Or(err, e)
 		return ok
 	}
@@ -117,9 +157,11 @@ func (c sessionCase) compare() (sorts []string, err error) {
 func (c sessionCase) verify(level string, v *spec.Verdict, extra func(a, b int32) bool) error {
 	check := func(v *spec.Verdict) verify.Result {
 		f := verify.NewFile(c.s, level, v)
-		if f.TryViews, f.TrySession = brute.DecideViews, brute.DecideSession; extra != nil {
+		if f.TryViews, f.TrySession = brute.DecideViews, c.readHints().DecideSession; extra != nil {
 			f.Oracles = []verify.OracleText{{Name: "h"}}
 			f.FollowsReadHints = true
+			f.SawByHints = c.saw
+			f.NamedByHints = c.readHints().Names
 		}
 		r, err := f.Check(c.s, extra)
 		if err != nil {
@@ -167,7 +209,7 @@ func TestSessionsEqualReference(t *testing.T) {
 		}
 		names := []string{"read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"}
 		rng.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
-		c := sessionCase{s, names[:1+rng.IntN(4)], randomHints(rng, s.View)}
+		c := newSessionCase(rng, s, names[:1+rng.IntN(4)])
 		sorts, err := c.compare()
 		if err != nil {
 			t.Fatalf("%v with hints %+v: %v\n%s", c.names, c.hints, err, h.Text())

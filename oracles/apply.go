@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 )
 
 // order is the Order function of the oracle: it adds the relations and findings of all parts to r.
@@ -140,6 +141,9 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 		n.addVersionOrder(d.label("order_by"), c, r)
 		return nil
 	}
+	if d.design.deletes == deletesRestart {
+		n.omitForRestarts(r)
+	}
 	if !d.orderBy.soft && d.whyNoGaps() == "" {
 		n.addLog(p, c, d.isUnique(d.orderBy), r)
 	}
@@ -183,7 +187,8 @@ func (d *document) isUnique(o *orderBy) bool {
 	if d.design.hasBatches {
 		return false
 	}
-	return slices.Equal(partNames(d.unique), partNames(o.write)) || o == d.orderBy && d.statesOwnPositions()
+	isInPlace := func(hint part) bool { return slices.Contains(partNames(o.write), hint.name) }
+	return d.unique != nil && algo.All(d.unique, isInPlace) || o == d.orderBy && d.statesOwnPositions()
 }
 
 // label returns the name of a part in explanations. The only part that orders operations needs none.

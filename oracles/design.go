@@ -149,7 +149,7 @@ func (d *document) oracle(base order.Oracle) order.Oracle {
 	o.ChecksHints = true
 	o.Bound = d.staleness.bound()
 	o.Statements = d.statements()
-	if d.design.idleWrites == idleNew {
+	if d.design.idleWrites == idleNew || d.assumesNewNumbers() {
 		o.Rewrites = d.numberedRewrites
 	}
 	o.Assumptions = slices.Concat(base.Assumptions, d.openAssumptions(), d.strictAssumptions())
@@ -207,6 +207,18 @@ func parseSetting(setting string, names []string, choices func(name string) []st
 	return name, value, nil
 }
 
+// assumesNewNumbers reports whether d takes idleNew for granted, and that can make a difference.
+func (d *document) assumesNewNumbers() bool {
+	return d.design.idleWrites == "" && d.choices(idleWrites) != nil &&
+		(d.readsFrom != nil || d.unique != nil || d.orderBy.ties == WriteBeforeRead || d.statesOwnPositions())
+}
+
+// mayHaveIdleWrite reports whether some write of v may have changed nothing.
+func (d *document) mayHaveIdleWrite(v *history.View) bool {
+	mayChangeNothing := func(e history.Effect) bool { return e.Change != history.Changes }
+	return hasWrite(mayChangeNothing)(v) || len(d.numberedRewrites(v)) > 0
+}
+
 // openAssumptions returns an assumption for each setting that has not been stated and can matter to d.
 func (d *document) openAssumptions() (open []order.Assumption) {
 	if d.choices(idleWrites) == nil {
@@ -218,9 +230,7 @@ func (d *document) openAssumptions() (open []order.Assumption) {
 	} else {
 		hint = d.readsFrom.write
 	}
-	needsOwnNumber := d.readsFrom != nil || d.unique != nil || d.orderBy.ties == WriteBeforeRead ||
-		d.statesOwnPositions()
-	if d.design.idleWrites == "" && needsOwnNumber {
+	if d.assumesNewNumbers() {
 		idle := order.Assumption{
 			Text:    "Every write gets a new " + hint + ", even if it changes nothing.",
 			Setting: idleWrites + "=" + idleNew,
@@ -228,7 +238,7 @@ func (d *document) openAssumptions() (open []order.Assumption) {
 				Setting:   idleWrites + "=" + idleSame,
 				Text:      "a write that changes nothing keeps the " + hint,
 				Unchecked: "whether such a write gets a new " + hint,
-				Applies:   hasWrite(func(e history.Effect) bool { return e.Change != history.Changes }),
+				Applies:   d.mayHaveIdleWrite,
 			}},
 		}
 		if d.mayHaveUnseenWrites {

@@ -331,6 +331,22 @@ func (n *numberedView) loosenReads(c *order.Clock, place []int64) {
 	}
 }
 
+// firstRemovals returns, by key, the first write to be called that may make its numbers start again, or -1. From then
+// on, one number may name several writes.
+func (n *numberedView) firstRemovals() []int32 {
+	first := slices.Repeat([]int32{-1}, len(n.KeyName))
+	if n.design.deletes != deletesRestart {
+		return first
+	}
+	for op, removal := range n.effects().removal {
+		other := first[n.Key[op]]
+		if !n.Read[op] && removal != history.Keeps && (other < 0 || n.realTime().In[op] < n.realTime().In[other]) {
+			first[n.Key[op]] = int32(op)
+		}
+	}
+	return first
+}
+
 // epochs divides the operations of each key at the writes that may have removed it, and returns the number of each
 // operation's part, its epoch. The first epoch of a key has the key's own number. An operation that may remove the key,
 // or overlaps one that may, is in no epoch, and gets -1. The result is nil if nothing may have removed a key.

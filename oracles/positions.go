@@ -64,13 +64,8 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 	if n.Read == nil || !n.hasPendingWrite() {
 		return
 	}
-	if n.design.deletes == deletesRestart && !n.allKeys { // the numbers of a key need not grow along its order
-		if n.design.positionsAreStated && n.design.positions == positionsOwn {
-			r.OmitFrom(order.GapsStatement, "the numbers of a key may start again, so their gaps are not used")
-		}
-		return
-	}
 	own := n.design.positions == positionsOwn
+	restarts := n.keysThatMayRestart() // their numbers need not grow along their order
 	last := p.o.write[len(p.o.write)-1].name
 	if slices.Contains(n.ranked, last) {
 		if own {
@@ -79,6 +74,11 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 		return
 	}
 	position := p.lastNumbers(clock)
+	for op := range position {
+		if restarts[n.Key[op]] {
+			position[op] = order.InNever
+		}
+	}
 	if position == nil || len(p.o.write) > 1 && !n.growsAlong(clock, position) {
 		if own {
 			r.OmitFrom(order.GapsStatement, "%s does not count the entries of one log, so its gaps are not used", last)
@@ -88,10 +88,10 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 	if own {
 		n.correctReads(p, position)
 	}
-	isNeverNumbered := n.neverNumbered(position)
+	isNeverNumbered := n.neverNumbered(clock.In)
 	expiries := n.possibleExpiries()
 	isExempt := func(op int32) bool {
-		return !p.about(op) || isNeverNumbered[n.F[op]] || n.needsNoPosition(op)
+		return !p.about(op) || isNeverNumbered[n.F[op]] || restarts[n.Key[op]] || n.needsNoPosition(op)
 	}
 	r.Logs = append(r.Logs, order.Log{
 		Position:     position,
@@ -102,6 +102,28 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 		MayShare:     func(op int32) bool { return len(expiries) > 1 && expiries[op] },
 		Describe:     p.describe,
 	})
+}
+
+// keysThatMayRestart says by key whether some write may make its numbers start again.
+func (n *numberedView) keysThatMayRestart() []bool {
+	if n.allKeys {
+		return make([]bool, len(n.KeyName))
+	}
+	return algo.Map(n.firstRemovals(), func(op int32) bool { return op >= 0 })
+}
+
+// omitForRestarts says what is not checked of the pending writes to keys whose numbers may start again.
+func (n *numberedView) omitForRestarts(r *order.Rules) {
+	restarts := n.keysThatMayRestart()
+	isUnplaced := func(op int32) bool { return n.Info[op] && !n.Read[op] && restarts[n.Key[op]] }
+	switch {
+	case !slices.ContainsFunc(n.Positions(), isUnplaced):
+	case n.design.positions == positionsOwn:
+		r.OmitFrom(order.GapsStatement, "the numbers of a key may start again, so their gaps are not used")
+	case n.design.reads == readsExact:
+		r.OmitFrom(readsSetting, "the numbers of a key may start again, so two reads of one number may disagree about "+
+			"a pending write")
+	}
 }
 
 // correctReads makes the position of each read that of the last entry which it saw, or removes it if that is not known.

@@ -42,6 +42,9 @@ type namedWrites struct {
 	edges [][2]int32
 	// unclear is the name of a read of which the model does not say how much it sees, although that matters, or "".
 	unclear string
+	// uncompared is the name of a read that may have seen another write than it names, for all that the model says of
+	// their values, or "".
+	uncompared string
 }
 
 // keyWrites are the writes of one key.
@@ -52,7 +55,9 @@ type keyWrites struct {
 	// unhinted leads from a value to the first of the other writes to be called that stores it. Absent stands for any
 	// value.
 	unhinted map[history.Value]int32
-	ops      []int32 // all operations of the key, in ascending order
+	// hasIdle says that some of hinted may have changed nothing.
+	hasIdle bool
+	ops     []int32 // all operations of the key, in ascending order
 	// ofAbsentKey has what the key reads as after each write that may remove it, and Absent if that is unknown.
 	ofAbsentKey map[history.Value]bool
 	// firstOfValue leads from a value to the first hinted write that stores it. It is made when it is needed.
@@ -96,30 +101,19 @@ func (f *readsFrom) apply(n *numberedView, byHints *order.Clock, r *order.Rules)
 			"the model does not say whether %s reads its whole object, so reads_from lets it name a write that "+
 				"was replaced (a custom model can state reads_whole)", phrase.Printable(w.unclear))
 	}
+	if w.uncompared != "" {
+		r.OmitFrom(readsFromRule, "the model does not give reads_from one value that %s found and one that each write "+
+			"stored, so it may have seen another write than it names", phrase.Printable(w.uncompared))
+	}
 	if !f.grows {
 		w.addOrderOfNamedWrites()
 	}
 	edges, err := order.NewEdges(n.N, w.edges, w.why)
 	if err == nil && len(w.edges) > 0 {
-		r.Hard = append(r.Hard, order.Source{Name: readsFromRule, Relation: edges}.SeenBy(n.isPlainRead))
+		source := order.Source{Name: readsFromRule, Relation: edges, NamesSources: !f.grows}
+		r.Hard = append(r.Hard, source.SeenBy(n.isPlainRead))
 	}
 	return err
-}
-
-// firstRemovals returns, by key, the first write to be called that may make its numbers start again, or -1. From then
-// on, one number may name several writes.
-func (w *namedWrites) firstRemovals() []int32 {
-	first := slices.Repeat([]int32{-1}, len(w.KeyName))
-	if w.design.deletes != deletesRestart {
-		return first
-	}
-	for op, removal := range w.effects().removal {
-		other := first[w.Key[op]]
-		if !w.Read[op] && removal != history.Keeps && (other < 0 || w.realTime().In[op] < w.realTime().In[other]) {
-			first[w.Key[op]] = int32(op)
-		}
-	}
-	return first
 }
 
 // groupWrites sets w.keys. A write whose number is ambiguous counts as having none.
@@ -139,6 +133,7 @@ func (w *namedWrites) groupWrites(isAmbiguous order.Filter) {
 			case ok && !w.Info[op] && !isAmbiguous(op):
 				k.hinted = append(k.hinted, op)
 				numbers[op] = number
+				k.hasIdle = k.hasIdle || !w.hasOwnNumber(op)
 			default:
 				w.addUnhinted(k, w.stores[op], op)
 			}
@@ -192,6 +187,9 @@ func (w *namedWrites) follow(read int32, number int64, byHints *order.Clock) {
 		return
 	}
 	found, seesWhole := valueFound(w.View, read)
+	if w.uncompared == "" && w.mayNameWrongWrite(read, found, seesWhole, named) {
+		w.uncompared = w.FName[w.F[read]]
+	}
 	if !seesWhole {
 		matters := next >= 0 || !w.grows && len(named) == 1
 		if matters && w.unclear == "" && saysNothingOfRead(w.Effect(read)) {
@@ -210,6 +208,19 @@ func (w *namedWrites) follow(read int32, number int64, byHints *order.Clock) {
 	if next >= 0 {
 		w.edges = append(w.edges, [2]int32{read, next})
 	}
+}
+
+// mayNameWrongWrite reports whether neither order nor values can show that a read saw one of the writes that it names.
+// Order shows that only if the numbers grow and every write of the key has its own, and not for a transaction, whose one hint
+// cannot be meant for each of its keys.
+func (w *namedWrites) mayNameWrongWrite(read int32, found history.Value, seesWhole bool, named []int32) bool {
+	if !seesWhole && !saysNothingOfRead(w.Effect(read)) {
+		return w.Effect(read).OnCells != nil
+	}
+	k := &w.keys[w.Key[read]]
+	storesUnknownValue := func(write int32) bool { return w.stores[write] == history.Absent }
+	hasValues := found != history.Absent && !slices.ContainsFunc(named, storesUnknownValue)
+	return !hasValues && (!w.grows || k.hasIdle || w.mayHaveSeenUnhinted(read, found))
 }
 
 // foundStoredValue reports whether a read found a value that no removal of its key can have left.

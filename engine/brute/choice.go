@@ -201,6 +201,12 @@ var guarantees = []string{"read-your-writes", "monotonic-reads", "monotonic-writ
 // Order leads through reads too, but not through an update that did not happen.
 func (c *choice) arbitrated(chosen []string, hints func(a, b int32) bool, reads ReadHints) bool {
 	has := func(name string) bool { return slices.Contains(chosen, name) }
+	for _, x := range c.lookers {
+		namesOther := func(w int32) bool { return w != c.saw[x] && reads.Names(w, x) }
+		if reads.Names != nil && c.namesValue(x) && slices.ContainsFunc(c.happened, namesOther) {
+			return false
+		}
+	}
 	hinted := leveldef.NewRelation(int(c.n), func(a, b int32) bool {
 		source, looked := c.saw[b]
 		isOwn := has("read-your-writes") && !c.view.Read[a] && c.view.Read[b] && c.view.Key[a] == c.view.Key[b] &&

@@ -51,10 +51,12 @@ func DecideSession(s *spec.Subject, level string, extra func(a, b int32) bool) (
 	return ReadHints{}.DecideSession(s, level, extra)
 }
 
-// ReadHints is what the oracles say about reads, beyond their order. Either function may be nil.
+// ReadHints is what the oracles say about reads, beyond their order. Each function may be nil.
 type ReadHints struct {
 	// Saw reports whether the read saw the write, or a later one.
 	Saw func(write, read int32) bool
+	// Names reports whether the read saw that very write.
+	Names func(write, read int32) bool
 	// MayBeIdle selects the writes that need not come before the reads that returned their values.
 	MayBeIdle func(write int32) bool
 }

@@ -82,6 +82,8 @@ type Source struct {
 	PerKey, CrossKey bool
 	// Positions is set if the relation also says what each read saw.
 	Positions *Positions
+	// NamesSources strengthens SeenBy: a write that the relation puts before such a read is the very one that it saw.
+	NamesSources bool
 
 	seenBy *Filter // see SeenBy; a pointer keeps Source comparable
 }

@@ -15,7 +15,7 @@ import (
 )
 
 // SeenBy returns s with the statement that each of these completed reads saw the writes that s puts before it, or later
-// ones.
+// ones. The relation must be transitive, or a list of Edges.
 func (s Source) SeenBy(reads Filter) Source {
 	s.seenBy = &reads
 	return s

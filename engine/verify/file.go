@@ -77,10 +77,12 @@ type File struct {
 	// they put after it, and it saw those of SawByHints. It also says that a read which the store numbered as a write
 	// counts as one.
 	FollowsReadHints bool `json:"follows_read_hints,omitempty"`
-	// SawByHints reports whether the oracles say that a read saw a write, or a later one. MayBeIdle selects the writes
-	// whose hints need not be before the reads of their values, since they may have changed nothing. Both may be nil.
-	SawByHints func(write, read int32) bool `json:"-"`
-	MayBeIdle  func(write int32) bool       `json:"-"`
+	// SawByHints reports whether the oracles say that a read saw a write, or a later one, and NamedByHints whether it saw
+	// that very write. MayBeIdle selects the writes whose hints need not be before the reads of their values, since they
+	// may have changed nothing. Each may be nil.
+	SawByHints   func(write, read int32) bool `json:"-"`
+	NamedByHints func(write, read int32) bool `json:"-"`
+	MayBeIdle    func(write int32) bool       `json:"-"`
 	// IgnoresPositions says that a pass does not claim that the reads of one position saw the same writes.
 	IgnoresPositions bool `json:"ignores_positions,omitempty"`
 	// IgnoresNumbering says that the order of a pass does not claim that each write which changes something has a

@@ -100,10 +100,8 @@ func (w *witness) obeysHints() error {
 			if precedes(a, b) {
 				unremoved[b]++
 			}
-			if !w.view.Info[a] && w.rival(a, b) && w.file.sawByHints(a, b) {
-				if err := w.reflects(b, a); err != nil {
-					return err
-				}
+			if err := w.seesByHints(a, b); err != nil {
+				return err
 			}
 		}
 	}
@@ -123,6 +121,17 @@ func (w *witness) obeysHints() error {
 		return errors.New("the write order and the hints form a cycle")
 	}
 	return nil
+}
+
+// seesByHints checks that the source of a read is what the hints say about it and a write.
+func (w *witness) seesByHints(write, read int32) error {
+	if w.view.Info[write] || !w.rival(write, read) || !w.file.sawByHints(write, read) {
+		return nil
+	}
+	if names := w.file.NamedByHints; names != nil && names(write, read) && w.saw[read] != write && w.saw[read] != nothing {
+		return fmt.Errorf("the hints of %s name %s, but it is said to have seen another write", w.name(read), w.name(write))
+	}
+	return w.reflects(read, write)
 }
 
 // afterOwnReads checks a consequence of read-your-writes and writes-follow-reads together, for the session ops. If

@@ -32,7 +32,7 @@ func TestAReadDidNotSeeALaterWrite(t *testing.T) {
 }
 
 func TestAMissedWriteIsAViolationOnlyIfThatIsStated(t *testing.T) {
-	const notHeld = "consistent: was not held to their hints"
+	const notHeld = "consistent: were not checked against their hints"
 	histories := map[string]string{
 		"kv": `0 put a 1 - "seq":1; 0 put a 2 - "seq":2; 1 get a - 1 "seq":2`,
 		"rw-register": `0 txn - [["w","a",1]] - "seq":1; 0 txn - [["w","a",2]] - "seq":2; ` +

@@ -47,8 +47,25 @@ var implications = [][2]string{
 // pairs that follow from others.
 func Implications() [][2]string { return slices.Clone(implications) }
 
+// needFreeWriteOrder are the implications that hold only because a check may choose the order of the writes. The first
+// level does not ask for the pairs that the second does, but some order always has them. An oracle takes that choice
+// away.
+var needFreeWriteOrder = [][2]string{
+	{"causal", "writes-follow-reads"},
+	{"pram", "monotonic-writes"},
+	{"writes-follow-reads", "monotonic-writes"},
+}
+
 // Implies reports whether the level weaker allows every history that the level stronger allows.
-func Implies(stronger, weaker string) bool {
+func Implies(stronger, weaker string) bool { return impliesWithout(nil, stronger, weaker) }
+
+// ImpliesWithOracles is Implies for two checks that have the same oracles.
+func ImpliesWithOracles(stronger, weaker string) bool {
+	return impliesWithout(needFreeWriteOrder, stronger, weaker)
+}
+
+// impliesWithout is Implies without some of the implications.
+func impliesWithout(leftOut [][2]string, stronger, weaker string) bool {
 	if stronger == weaker {
 		return true
 	}
@@ -60,7 +77,9 @@ func Implies(stronger, weaker string) bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(implications, func(p [2]string) bool { return p[0] == stronger && Implies(p[1], weaker) })
+	return slices.ContainsFunc(implications, func(p [2]string) bool {
+		return p[0] == stronger && !slices.Contains(leftOut, p) && impliesWithout(leftOut, p[1], weaker)
+	})
 }
 
 // WithoutParameters are the levels without parameters, stronger ones first.

@@ -203,9 +203,13 @@ func (l *Ladder) fillStrongest() {
 		if r.Kind != spec.Consistent {
 			continue
 		}
+		implies := levels.Implies
+		if len(r.Oracles) > 0 {
+			implies = levels.ImpliesWithOracles
+		}
 		if !slices.ContainsFunc(l.Rungs, func(o Rung) bool {
 			equal := levels.Implies(r.Level, o.Level) && !slices.Contains(l.Strongest, o.Level) // of equal levels, the first is named
-			return o.Kind == spec.Consistent && !equal && len(o.Oracles) >= len(r.Oracles) && levels.Implies(o.Level, r.Level)
+			return o.Kind == spec.Consistent && !equal && len(o.Oracles) >= len(r.Oracles) && implies(o.Level, r.Level)
 		}) {
 			l.Strongest = append(l.Strongest, r.Level)
 		}

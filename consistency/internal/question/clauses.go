@@ -80,8 +80,11 @@ func aboutOrder() []*clause {
 		requiredBy: oracleNames,
 		testOrder:  testHintedOrder,
 		testOther: func(b budget.Budget, q *Question, e *evidence) error {
-			if err := testHintedOrder(b, q.Subhistory(q.All()), e.order); err != nil || e.commits {
+			if err := testHintedOrder(b, q.Subhistory(q.All()), e.order); err != nil {
 				return err
+			}
+			if e.commits {
+				return q.testDirtyReads(b, e)
 			}
 			return errNeedsDecider // that order has only writes
 		},

@@ -68,9 +68,10 @@ func hintedReads(r *order.Rules) (isHinted []bool, areAllStated bool) {
 
 // readsNotHeld returns the result of a test which has found that some read may not fit its hints.
 func readsNotHeld(why, advice string) error {
-	const what = "what the reads saw was not held to their hints"
-	return &leftOpen{Reservation{Kind: spec.ClauseReads, What: what, Why: why, Advice: advice}}
+	return &leftOpen{Reservation{Kind: spec.ClauseReads, What: readsNotHeldText, Why: why, Advice: advice}}
 }
+
+const readsNotHeldText = "some reads were not checked against their hints"
 
 const howToStateReads = "If a read has seen the writes that its hints put before it, state reads: exact or " +
 	"reads: at-least. If not, order only the writes"
@@ -142,6 +143,28 @@ func (q *Question) testReadsInCommitOrder(b budget.Budget, e *evidence) error {
 	why := "level " + q.Level.Name + " does not give a transaction one snapshot, and some read-only transaction " +
 		"may not have seen just the commits before it"
 	return readsNotHeld(why, "To check that, choose transactional-prefix or a stronger level")
+}
+
+// testDirtyReads is for read-uncommitted, the one level at which even a transaction that writes may have seen a later
+// commit. The hints order commits, so that need not contradict them, and gives only a reservation.
+func (q *Question) testDirtyReads(b budget.Budget, e *evidence) error {
+	if q.Level.Isolation.Strength != txn.ReadUncommitted {
+		return nil
+	}
+	fits := false
+	if p, err := q.IsolationProblem(b, nil); err == nil {
+		p.Strength = txn.ReadCommitted
+		fits = p.Confirm(e.order) == nil
+	} else {
+		spec.Speculate(func() { fits = testSteps(b, q.Subhistory(q.All()), e.order) == nil })
+	}
+	if fits {
+		return nil
+	}
+	return &leftOpen{Reservation{
+		Kind: spec.ClauseHints, What: readsNotHeldText,
+		Why: "a transaction may have seen a write that the hints put after it, which level " + q.Level.Name + " allows",
+	}}
 }
 
 // fitsSnapshots reports whether the commit order has a snapshot for each of the marked transactions that holds all

@@ -53,8 +53,8 @@ func SessionLevel(p Problem, g Guarantees) (spec.Part, error) {
 		stated = newHintedReads(p, (*order.Source).IsSeenBy)
 		var bad *spec.Proof
 		for _, reads := range []*hintedReads{newHintedReads(p, everyRead), stated} {
-			reads.guessSources(r, g)
-			if bad = fitsWith(reads); bad == nil {
+			isPossible := reads.guessSources(r, g)
+			if bad = fitsWith(reads); bad == nil && isPossible {
 				part.Kind, part.States, part.Saw, part.Arbitration = spec.Consistent, 1, r.sawEdges(), writes
 				return part, nil
 			}
@@ -86,8 +86,8 @@ func SessionLevel(p Problem, g Guarantees) (spec.Part, error) {
 	return part, nil
 }
 
-// bestProof returns the first of the proofs that holds whatever the reads saw, or else the last, as one of many. Only
-// the last must not be nil.
+// bestProof returns the first of the proofs that holds whatever the reads saw, or else the last, as one of many. Any
+// may be nil.
 func (r *reader) bestProof(proofs ...*spec.Proof) *spec.Proof {
 	for _, proof := range proofs {
 		if proof != nil && r.certain(proof) {

@@ -19,6 +19,8 @@ type hintedReads struct {
 	Problem
 	// mustSee has, for each read, the latest of the completed writes that it must have seen.
 	mustSee [][]int32
+	// named leads from a read to its source, if the hints name that.
+	named map[int32]int32
 }
 
 func everyRead(*order.Source, int32) bool { return true }
@@ -26,7 +28,7 @@ func everyRead(*order.Source, int32) bool { return true }
 // newHintedReads returns the requirements under which a read saw the writes before it wherever sees says so.
 func newHintedReads(p Problem, sees func(s *order.Source, read int32) bool) *hintedReads {
 	v := p.View
-	h := &hintedReads{Problem: p, mustSee: make([][]int32, v.N)}
+	h := &hintedReads{Problem: p, mustSee: make([][]int32, v.N), named: map[int32]int32{}}
 	for _, ops := range v.Keys() {
 		writes := slices.DeleteFunc(slices.Clone(ops), func(x int32) bool { return v.Read[x] || v.Info[x] })
 		for i := range p.Hints {
@@ -37,6 +39,9 @@ func newHintedReads(p Problem, sees func(s *order.Source, read int32) bool) *hin
 			}
 			order.LatestBefore(source.Relation, v, writes, reads, p.Budget.Stopped, func(write, read int32) {
 				h.mustSee[read] = append(h.mustSee[read], write)
+				if source.NamesSources && source.IsSeenBy(read) {
+					h.named[read] = write
+				}
 			})
 			p.Budget.Check()
 		}
@@ -52,6 +57,12 @@ func (p Problem) mustPrecede(write int32) bool {
 // comesTooLate reports whether the hints put x before a write that it might otherwise have seen.
 func (p Problem) comesTooLate(write, x int32) bool {
 	return p.mustPrecede(write) && p.hintsOrder(x, write)
+}
+
+// namesOther reports whether the hints of x name another source.
+func (h *hintedReads) namesOther(source, x int32) bool {
+	named, isNamed := h.named[x]
+	return isNamed && named != source
 }
 
 // addSteps adds the steps for the sources that have been chosen to t. It returns a proof if a read found the initial
@@ -106,13 +117,15 @@ func (h *hintedReads) addOwnWrites(t *trace) {
 }
 
 // guessSources gives each demand that has several choices the oldest source that the hints and the guarantees leave to
-// it. That source asks the least of the later operations.
-func (h *hintedReads) guessSources(r *reader, g Guarantees) {
+// it. That source asks the least of the later operations. It reports false if none was left to some demand.
+func (h *hintedReads) guessSources(r *reader, g Guarantees) (isPossible bool) {
+	isPossible = true
 	for _, x := range r.open {
 		r.saw[x] = r.choices[x][0] // it stays for a pending operation
 	}
 	h.walkSessions(r, g, func(x int32, left []int32) []int32 {
-		if len(left) == 0 { // so the guess fails; its proof reads best with the latest source that is not too late
+		if len(left) == 0 { // the proof of the failure reads best with the latest source that is not too late
+			isPossible = false
 			left = slices.DeleteFunc(slices.Clone(r.choices[x]), func(w int32) bool { return h.comesTooLate(w, x) })
 			left = append(r.choices[x][:1:1], left...)
 			left = left[len(left)-1:]
@@ -120,6 +133,7 @@ func (h *hintedReads) guessSources(r *reader, g Guarantees) {
 		r.saw[x] = h.likeliest(left, x)
 		return r.saw[x : x+1]
 	})
+	return isPossible
 }
 
 // likeliest returns the oldest of some sources of x that is not pending, or else the last that was called in time.
@@ -173,7 +187,8 @@ func (h *hintedReads) walkSessions(r *reader, g Guarantees, choose func(x int32,
 				r.budget.Check()
 				must := slices.Concat(floors[key], h.mustSee[x])
 				left := choose(x, slices.DeleteFunc(slices.Clone(r.choices[x]), func(w int32) bool {
-					return h.comesTooLate(w, x) || slices.ContainsFunc(must, func(floor int32) bool { return h.isOlder(w, floor) })
+					isTooOld := slices.ContainsFunc(must, func(floor int32) bool { return h.isOlder(w, floor) })
+					return isTooOld || h.comesTooLate(w, x) || h.namesOther(w, x)
 				}))
 				if oldest := h.oldestOf(left); g.MonotonicReads && oldest >= 0 {
 					raiseFloor(key, oldest)
@@ -216,7 +231,7 @@ func (p Problem) ConfirmHintedReads(saw []spec.SawEdge, arbitration []int32) (mi
 	firstMiss := func(h *hintedReads) *MissedWrite {
 		for _, e := range saw {
 			for _, write := range h.mustSee[e.Op] {
-				if e.Write == initially || place[e.Write] < place[write] {
+				if e.Write == initially || place[e.Write] < place[write] || h.namesOther(e.Write, e.Op) {
 					return &MissedWrite{write, e.Op}
 				}
 			}

@@ -83,7 +83,7 @@ func TestAnOracleFileSaysWhatItsPositionsMean(t *testing.T) {
 		ops         []operation
 		want        spec.Kind
 	}{
-		{"", "read-your-writes", missesOwnWrite, spec.Consistent},
+		{"", "read-your-writes", missesOwnWrite, spec.Violation},
 		{"", "linearizable", splitsPosition, spec.Consistent},
 		{"", "timeline", seesLaterWrite, spec.Violation},
 		{"reads: exact", "read-your-writes", missesOwnWrite, spec.Violation},

@@ -277,9 +277,9 @@ func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b in
 			v.proof.Positions = append(v.proof.Positions, &rules.Hard[i])
 		}
 	}
-	v.proof.SawByHints = func(write, read int32) bool {
-		return slices.ContainsFunc(rules.Hard, func(s order.Source) bool { return s.Precedes(write, read) && s.IsSeenBy(read) })
-	}
+	namesNothing := func(s order.Source) bool { return !s.NamesSources }
+	v.proof.SawByHints = seenIn(rules.Hard)
+	v.proof.NamedByHints = seenIn(slices.DeleteFunc(slices.Clone(rules.Hard), namesNothing))
 	v.proof.MayBeIdle = new(*rules).MayBeIdle // a copy, which keeps its Numberings
 	v.proof.Contradictions = rules.Contradictions
 	if v.proof.IgnoresNumbering {
@@ -304,6 +304,13 @@ func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b in
 	return func(a, b int32) bool { return !isRefused[a] && !isRefused[b] && precedes(a, b) }, nil
 }
 
+// seenIn returns a function that reports whether one of the sources says that a read saw a write.
+func seenIn(sources []order.Source) func(write, read int32) bool {
+	return func(write, read int32) bool {
+		return slices.ContainsFunc(sources, func(s order.Source) bool { return s.Precedes(write, read) && s.IsSeenBy(read) })
+	}
+}
+
 // readHintsOf returns what the proof's oracles say about the reads of part, which is a Slice of whole.
 func readHintsOf(proof *verify.File, whole, part *history.View) brute.ReadHints {
 	inWhole := func(op int32) int32 {
@@ -312,6 +319,7 @@ func readHintsOf(proof *verify.File, whole, part *history.View) brute.ReadHints 
 	}
 	return brute.ReadHints{
 		Saw:       func(write, read int32) bool { return proof.SawByHints(inWhole(write), inWhole(read)) },
+		Names:     func(write, read int32) bool { return proof.NamedByHints(inWhole(write), inWhole(read)) },
 		MayBeIdle: func(write int32) bool { return proof.MayBeIdle(inWhole(write)) },
 	}
 }

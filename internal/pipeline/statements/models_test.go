@@ -81,6 +81,13 @@ var goModel = pinyon.Model[string, call, history.Value]{
 	ReadOnly: func(in call, out *history.Value) bool {
 		return in.Op == "read" || textOf(out) == "false" || in.Op == "swap" && textOf(out) == in.Arg.Text()
 	},
+	// Without this, a swap that keeps the value would look like a refusal, which may repeat a number.
+	Effect: func(in call, _ *history.Value) history.Effect {
+		if in.Op == "swap" {
+			return history.Effect{Stores: in.Arg}
+		}
+		return history.Effect{}
+	},
 }
 
 // programArgument makes the test binary act as a model program.
@@ -97,7 +104,7 @@ func serveModelProgram() {
 		}
 		if request.Call == "describe" {
 			fmt.Println(`{"name":"register","initial":null,"keys":"separate",` +
-				`"reads":["read",{"f":"cas","out":false}],"reads_whole":["read"],"deletes":["delete"]}`)
+				`"reads":["read",{"f":"cas","out":false}],"refusable":[],"reads_whole":["read"],"deletes":["delete"]}`)
 			continue
 		}
 		next, isLegal := step(string(request.State), request.F, string(request.In), string(request.Out))

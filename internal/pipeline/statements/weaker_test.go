@@ -18,7 +18,7 @@ func randomForm(r *rand.Rand) form { return pick(r, builtInForm, builtInForm, pi
 // weakerThan lists the levels that the given one implies.
 func weakerThan(level string) []string {
 	return slices.DeleteFunc(slices.Clone(levels), func(other string) bool {
-		return other == level || !consistency.Implies(level, other)
+		return other == level || !consistency.ImpliesWithOracles(level, other)
 	})
 }
 

@@ -125,7 +125,7 @@ var _ = add([]mutation{
 	by("oracles", "TestVerdictsEqualTheDefinitions", "A hint older than every write may name the initial value.",
 		"oracles/reads_from.go", `w.grows && end > 0`, `w.grows`),
 	often("A value whose write has no answer contradicts nothing.", "oracles/reads_from.go",
-		`k.unhinted[w.stores[op]] = true`, `_ = op`),
+		`w.addUnhinted(k, w.stores[op], op)`, `_ = op`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "A read may miss as many entries as the bound says, and no more.", "oracles/staleness.go",
 		`<= uint64(s.entries) {`, `< uint64(s.entries) {`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "A read may miss what was acknowledged within the bound in time.", "oracles/staleness.go",

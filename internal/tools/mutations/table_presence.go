@@ -22,7 +22,7 @@ var _ = add([]mutation{
 	by("models", "TestMeaningOfSlashes", "Names are not taken for flat ones if one may be a renamed directory.",
 		"models/namespace_slashes.go", `(movesIt || findsIt`, `(movesIt && false || findsIt`),
 	by("internal/pipeline/proof", "TestEarlierProofsOfSets", "An old pass does not cover the answers that it ignored.",
-		"internal/pipeline/proof/earlier.go", `v.proof.Verdict == spec.Violation.String()`, `true`),
+		"internal/pipeline/proof/earlier.go", `if v.proof.Verdict == spec.Violation.String() {`, `if true {`),
 	by("models", "TestShapesOfStreamsAndWatches", "A commit or seek that answers an error did not succeed.",
 		"models/internal/analysis/stream_decode.go", `!isRefusal(r.Out)`, `true`),
 	by("models", "TestShapesOfStreamsAndWatches", "A delete of a range is not taken for that of one key.",

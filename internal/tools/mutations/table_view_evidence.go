@@ -24,7 +24,7 @@ var _ = add([]mutation{
 	weakly("TestForeignEvidence", "Nothing is seen that the own session wrote only later.", "engine/verify/sights.go",
 		`if w != x && !leveldef.Session(t.view, x, w) {`, `if w != x {`),
 	verifying("TestEveryProof", "A session step lies in a session.", patternGo,
-		`return leveldef.Session(r.view, s.From, s.To) && (writes ||`, `return (writes ||`),
+		`return leveldef.Session(r.view, s.From, s.To) && (writes &&`, `return (writes &&`),
 	verifying("TestEveryProof", "Who saw something in a step saw it.", patternGo,
 		`return r.saw(s.To, s.From) && (!ofWrites`, `return (!ofWrites`),
 	verifying("TestEveryProof", "A conflict needs a write that must have been seen.", patternGo,

@@ -44,8 +44,8 @@ var _ = add([]mutation{
 	by("consistency", "TestViewsEqualTwin", "PRAM keeps the order of every process.", "engine/solver/views/views.go",
 		`order.Session(sub, nil, false)`, `order.Session(sub, func(int32) bool { return false }, false)`),
 	by("consistency", "TestViewsEqualTwin", "Every way in which reads may have seen writes is tried.", "engine/solver/views/readsfrom.go",
-		`		for _, w := range r.choices[x] {
-			r.saw[x] = w`, `		for _, w := range r.choices[x][:min(1, len(r.choices[x]))] {
+		`		for _, w := range choices {
+			r.saw[x] = w`, `		for _, w := range choices[:min(1, len(choices))] {
 			r.saw[x] = w`),
 	by("consistency", "TestViewsEqualTwin", "A read cannot have seen what its process wrote only later.", "engine/solver/views/readsfrom.go",
 		`if w != x && !r.after(x, w) {`, `if w != x {`),
