@@ -5,7 +5,8 @@ package models
 // A cache may lose an entry at any time, so a miss is always legal. It must not return a value that was overwritten,
 // deleted, lost or expired. The model does not guess when an entry is lost: a miss removes the entry, and so acts like
 // a write. But a write cannot be stale. So in the variant cache:stale, a miss is a read that narrows down what is known
-// of the state. That variant cannot use the fast path for registers.
+// of the state. That variant cannot use the fast path for registers. Some levels need a known state, and so
+// refuse it. In cache:hits, which they accept, a miss counts as a get whose result was not recorded.
 //
 // In the variants cache:dropped and cache:late, a put may have no effect, and in cache:late it may take effect after it
 // returned, as in a cache that buffers its writes. The operation "wait" returns once the buffer is empty. Again the
@@ -27,6 +28,15 @@ const (
 	putsAtOnce    cacheWrites = iota
 	putsMayDrop               // at once, or never
 	putsMayBeLate             // at any time until the next wait returns, or never
+)
+
+// cacheMisses says what a miss shows.
+type cacheMisses uint8
+
+const (
+	missesRemove     cacheMisses = iota // the entry is gone from then on
+	missesMayBeStale                    // the entry was gone from the state that the get saw
+	missesIgnored                       // nothing
 )
 
 // cacheIn is the input of an operation.

@@ -62,18 +62,19 @@ func cacheOps() []decode.Operation[cacheIn, history.Value] {
 	}}
 }
 
-func cacheEntry() Entry { return cacheWith("cache", putsAtOnce, 0, false) }
+func cacheEntry() Entry { return cacheWith("cache", putsAtOnce, 0, missesRemove) }
 
 // cacheWith returns the entry called name. w says when puts take effect: at once, at once or never (cache:dropped), or
 // as late as the next wait (cache:late). ttl is the default time to live, or 0 if entries do not expire.
-// missesAreReads selects cache:stale.
-func cacheWith(name string, w cacheWrites, ttl time.Duration, missesAreReads bool) Entry {
+// misses selects cache:stale or cache:hits.
+func cacheWith(name string, w cacheWrites, ttl time.Duration, misses cacheMisses) Entry {
 	e := Entry{
 		Name: name, Initial: "The cache starts empty.", Keyed: true,
 		Doc: "A key-value store whose entries may vanish, but never come back or go stale. With cache:ttl=5s they " +
 			"must expire. With cache:dropped a put may have no effect; with cache:late it may also take effect as " +
 			"late as the next wait. A miss counts as a write that removes the entry. With cache:stale, which Pinyon " +
-			"chooses for ordered-sequential, --max-staleness and similar levels, it is a read, and may be stale.",
+			"chooses for ordered-sequential, --max-staleness and similar levels, it is a read, and may be stale. " +
+			"cache:hits ignores misses.",
 		// It accepts more histories than kv. So if a history names no model, this one yields to any other that has
 		// operations of those names.
 		Traits: traits.Of{
@@ -83,20 +84,22 @@ func cacheWith(name string, w cacheWrites, ttl time.Duration, missesAreReads boo
 	}
 	if w == putsAtOnce {
 		e.options = []option{
-			wordOption("dropped", func(name string) Entry { return cacheWith(name, putsMayDrop, ttl, missesAreReads) }),
-			wordOption("late", func(name string) Entry { return cacheWith(name, putsMayBeLate, ttl, missesAreReads) }),
+			wordOption("dropped", func(name string) Entry { return cacheWith(name, putsMayDrop, ttl, misses) }),
+			wordOption("late", func(name string) Entry { return cacheWith(name, putsMayBeLate, ttl, misses) }),
 		}
 	}
 	if ttl == 0 {
 		e.options = append(e.options, ttlOption(func(name string, ttl time.Duration) Entry {
-			return cacheWith(name, w, ttl, missesAreReads)
+			return cacheWith(name, w, ttl, misses)
 		}))
 	}
-	if !missesAreReads {
+	if misses == missesRemove {
 		e.Traits.ForStaleReads = name + ":stale"
-		e.options = append(e.options, wordOption("stale", func(name string) Entry {
-			return cacheWith(name, w, ttl, true)
-		}))
+		e.Traits.WithoutMisses = name + ":hits"
+		e.options = append(e.options,
+			wordOption("hits", func(name string) Entry { return cacheWith(name, w, ttl, missesIgnored) }),
+			wordOption("stale", func(name string) Entry { return cacheWith(name, w, ttl, missesMayBeStale) }),
+		)
 	}
 	// A clear concerns all keys, so it is replaced by one for each key before the history is bound.
 	e.spread = func(h *history.Raw, _ Options) (*history.Raw, error) {
@@ -108,6 +111,10 @@ func cacheWith(name string, w cacheWrites, ttl time.Duration, missesAreReads boo
 			if s.Options.StartsUnknown(s.History) {
 				first.value = history.Absent // not known
 			}
+			if misses == missesIgnored {
+				ignoreMisses(s)
+			}
+			missesAreReads := misses == missesMayBeStale
 			timed := timeCache(s, w, ttl)
 			expiring := markUnread(s)
 			hasDoubtfulPuts := markPossibleHits(s)
@@ -187,6 +194,17 @@ func markPossibleHits(s cacheHistory) (markedAny bool) {
 		markedAny = markedAny || op.In.mayHaveHit
 	}
 	return markedAny
+}
+
+// ignoreMisses turns every miss into a get without a recorded result.
+func ignoreMisses(s cacheHistory) {
+	for i := range s.Ops {
+		op := &s.Ops[i]
+		if op.Outcome == history.OK && op.In.misses(&op.Out) {
+			op.NoOut = true
+			op.Out = history.Absent
+		}
+	}
 }
 
 // markUnread marks the puts whose value no operation returned. It also removes the expiry of a put unless some

@@ -5,28 +5,89 @@ package pipeline
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/traits"
 	"pinyon/models"
 )
 
-// decideWithVariant is decideWithModel, with the model's variant for stale reads if the level prefers and supports it.
-func (r *Result) decideWithVariant(ctx context.Context, input *Input, o *Options) (err error) {
-	d := &r.Definitions
-	if variant := d.Model.Traits.ForStaleReads; variant != "" && prefersVariant(d.Level, d.Oracles) {
-		before := *r
-		if d.Model, err = models.Lookup(variant); err != nil {
-			return err
-		}
-		if err := r.decideWithModel(ctx, input, o); !errors.Is(err, consistency.ErrLearns) {
-			return err
-		}
-		*r = before
+func forStaleReads(t traits.Of) string { return t.ForStaleReads }
+func withoutMisses(t traits.Of) string { return t.WithoutMisses }
+
+// variantOf returns the built-in model that nameIn finds in the traits of e. In a mix, it replaces each model that has
+// such a variant. ok is false if nameIn returns "" for all.
+func variantOf(e models.Entry, nameIn func(traits.Of) string) (variant models.Entry, ok bool) {
+	if name := nameIn(e.Traits); name != "" {
+		variant, err := models.Lookup(name)
+		return variant, err == nil
 	}
-	return r.decideWithModel(ctx, input, o)
+	rules := slices.Clone(e.Rules)
+	for i := range rules {
+		if part, has := variantOf(rules[i].Model, nameIn); has {
+			rules[i].Model = part
+			ok = true
+		}
+	}
+	if !ok {
+		return e, false
+	}
+	return models.Mixed(rules...), true
+}
+
+// VariantNamed returns the variant of e that has this name, if a check may have chosen it in place of e.
+func VariantNamed(e models.Entry, name string) (variant models.Entry, ok bool) {
+	for _, nameIn := range []func(traits.Of) string{forStaleReads, withoutMisses} {
+		if variant, ok := variantOf(e, nameIn); ok && variant.Name == name {
+			return variant, true
+		}
+	}
+	return e, false
+}
+
+// decideWithVariant is decideWithModel, with the variant of the model that suits the level.
+func (r *Result) decideWithVariant(ctx context.Context, input *Input, o *Options) error {
+	before := *r
+	model := r.Definitions.Model
+	level := r.Definitions.Level
+	decideWith := func(e models.Entry) error {
+		*r = before
+		r.Definitions.Model = e
+		return r.decideWithModel(ctx, input, o)
+	}
+	if variant, ok := variantOf(model, forStaleReads); ok && prefersVariant(level, r.Definitions.Oracles) {
+		if err := decideWith(variant); !errors.Is(err, consistency.ErrLearns) {
+			return err
+		}
+	}
+	lenient, ok := variantOf(model, withoutMisses)
+	if !ok || !mayLackVariant(level) {
+		return decideWith(model)
+	}
+	announce := o.ViolationFound
+	o.ViolationFound = nil // the violation may yet be withdrawn
+	err := decideWith(model)
+	o.ViolationFound = announce
+	if err != nil {
+		return err
+	}
+	opts, err := o.engineOptions(r.Report.Subject.View, r.Report.CheckedOracles)
+	if err != nil {
+		return err
+	}
+	opts.Timeout = o.timeLeft()
+	check := cacheCheck{input: input, options: o, model: model, subject: r.Report.Subject, level: level, engine: opts}
+	if !check.mayBlameStaleMiss(ctx, r.Report.Verdict) {
+		return nil
+	}
+	if err = decideWith(lenient); err == nil && r.Report.Verdict.Kind == spec.Consistent {
+		r.warn(missesUnchecked)
+	}
+	return err
 }
 
 // climb checks all levels, each with the variant that a check of that level alone would use.
@@ -34,23 +95,67 @@ func (r *Result) decideWithVariant(ctx context.Context, input *Input, o *Options
 func (r *Result) climb(
 	ctx context.Context, input *Input, o *Options, opts consistency.Options,
 ) (*consistency.Ladder, error) {
-	if name := r.Definitions.Model.Traits.ForStaleReads; name != "" && input != nil {
-		model, err := models.Lookup(name)
-		if err != nil {
-			return nil, err
-		}
-		variant, _, err := input.bindForKey(model, o)
-		if err != nil {
-			return nil, err
-		}
-		opts.VariantAt = func(name string, oracles []order.Oracle) *spec.Subject {
-			if level, err := consistency.LookupLevel(name); err == nil && prefersVariant(level, oracles) {
-				return variant
-			}
-			return nil
-		}
+	model := r.Definitions.Model
+	variant, ok := variantOf(model, forStaleReads)
+	if !ok || input == nil {
+		return consistency.Climb(ctx, r.Report.Subject, opts)
 	}
-	return consistency.Climb(ctx, r.Report.Subject, opts)
+	stale, _, err := input.bindForKey(variant, o)
+	if err != nil {
+		return nil, err
+	}
+	variant, _ = variantOf(model, withoutMisses)
+	lenient, _, err := input.bindForKey(variant, o)
+	if err != nil {
+		return nil, err
+	}
+	ignoresMisses := map[string]bool{} // by level
+	check := cacheCheck{input: input, options: o, model: model, subject: r.Report.Subject, engine: opts}
+	opts.VariantAt = func(name string, oracles []order.Oracle) *spec.Subject {
+		check.level, _ = consistency.LookupLevel(name) // the names of the ladder are built in
+		check.engine.Oracles = oracles
+		switch {
+		case prefersVariant(check.level, oracles) && check.accepts(ctx, stale):
+			return stale
+		case mayLackVariant(check.level) && check.mayBlameStaleMiss(ctx, check.verdictOf(ctx, check.subject)):
+			ignoresMisses[name] = true
+			return lenient
+		}
+		return nil
+	}
+	ladder, err := consistency.Climb(ctx, r.Report.Subject, opts)
+	if err == nil {
+		r.noteIgnoredMisses(ladder, ignoresMisses)
+	}
+	return ladder, err
+}
+
+// noteIgnoredMisses qualifies the passes of ladder that rest on a level in ignoresMisses.
+func (r *Result) noteIgnoredMisses(ladder *consistency.Ladder, ignoresMisses map[string]bool) {
+	for i := range ladder.Rungs {
+		rung := &ladder.Rungs[i]
+		if rung.Kind != spec.Consistent || !ignoresMisses[rung.Level] && !ignoresMisses[rung.By] {
+			continue
+		}
+		ignoresMisses[rung.Level] = true
+		if rung.Unchecked != "" {
+			rung.Unchecked += "; "
+		}
+		rung.Unchecked += missesUnchecked.Brief
+	}
+	if bound := fmt.Sprint("bounded-staleness:k=", ladder.SmallestK); ignoresMisses[bound] {
+		r.Report.Notices = append(r.Report.Notices, "at "+bound+", "+missesUnchecked.Brief)
+	}
+}
+
+// mayLackVariant reports whether reads may be stale at a level, although it may be checked without the variant for
+// stale reads.
+func mayLackVariant(level consistency.Level) bool {
+	if consistency.IsIsolation(level.Name) {
+		return !consistency.Implies(level.Name, "serializable")
+	}
+	// A level that joins others, such as cosmos-docs, has no Order of its own.
+	return level.NeedsKnownState() || level.Order == nil && !level.IsEventual()
 }
 
 // prefersVariant reports whether to try the variant for stale reads. It learns its state from reads, so a level that

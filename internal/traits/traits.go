@@ -44,6 +44,9 @@ type Of struct {
 	Relaxed Relaxation
 	// ForStaleReads names the variant of the model that takes its place at a level where reads may be stale, or is "".
 	ForStaleReads string
+	// WithoutMisses names the variant of a cache that ignores misses, or is "". It is for a level that refuses
+	// ForStaleReads.
+	WithoutMisses string
 	// OldData names the findings of an analysis that data from before the recording may explain.
 	OldData []string
 	// Updates names the operations of an analysis that add data to the store. A model needs no such list, since

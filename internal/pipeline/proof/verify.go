@@ -185,9 +185,11 @@ func (v *verifier) adoptOptions() (err error) {
 	o := &v.options
 	p := v.proof
 	namesModel := p.Model != pipeline.NoModel || p.ModelText != ""
-	// The check may have chosen this variant of the model that the user names.
-	isVariant := p.Model != "" && p.Model == o.Definitions.Model.Traits.ForStaleReads && p.ModelText == ""
-	if !o.Definitions.HasModel() && namesModel || isVariant || o.Definitions.IsProgramIn(p.Model) {
+	// The check may have chosen a variant of the model that the user names.
+	if variant, ok := pipeline.VariantNamed(o.Definitions.Model, p.Model); ok && p.ModelText == "" {
+		o.Definitions.Model = variant
+	}
+	if !o.Definitions.HasModel() && namesModel || o.Definitions.IsProgramIn(p.Model) {
 		load := func(r definitions.ModelRule) (models.Entry, error) {
 			return definitions.Models.Stored(v.proofPath, r.Model, cmp.Or(p.ModelTexts[r.Pattern], p.ModelText))
 		}

@@ -11,6 +11,8 @@ func init() {
 		s = s.settle(in.call)
 		s.held = noCacheItem`, `case found == history.Null:
 		s = s.settle(in.call)`),
+		by("internal/pipeline", "TestStaleMissesHideNoViolation", "A violation that no eviction explains stands.",
+			"internal/pipeline/decide_misses.go", `return !slices.Contains(stands, true)`, `return true`),
 		by("models/internal/laws", choices, "An entry is gone after its time to live.", "models/cache.go", `case in.time > held.expires:`, `case false:`),
 		by("models/internal/laws", choices, "A late put is gone after a delete and a wait.", "models/cache.go", `case in.call > held.deleted:`, `case false:`),
 		by("models/internal/laws", choices, "A put is not later than the next wait.", "models/cache.go", `if puts.settled < now {`, `if puts.settled < now && false {`),

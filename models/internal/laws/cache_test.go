@@ -131,8 +131,9 @@ func TestCacheAgreesWithEveryChoice(t *testing.T) {
 
 func TestVariantsAreNamedInFull(t *testing.T) {
 	for name, want := range map[string]string{
-		"cache:slow":         "expected cache or cache:dropped or cache:late or cache:ttl=5s or cache:stale",
-		"cache:late:dropped": "expected cache:late or cache:late:ttl=5s or cache:late:stale",
+		"cache:slow": "expected cache or cache:dropped or cache:late or cache:ttl=5s or cache:hits or " +
+			"cache:stale",
+		"cache:late:dropped": "expected cache:late or cache:late:ttl=5s or cache:late:hits or cache:late:stale",
 		"cache:ttl=5":        "expected a positive value, as in cache:ttl=5s",
 		"queue:capacity=0":   "expected a positive value, as in queue:capacity=8",
 		"kv:ttl=5s":          "expected kv",

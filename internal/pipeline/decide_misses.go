@@ -1,0 +1,175 @@
+package pipeline
+
+// This file tests whether a violation of a cache may only be a stale miss.
+//
+// A miss is an eviction, or else a stale read of the time when the key was absent. The variant for stale reads allows
+// both, but a level that needs a known state refuses it unless hints place the reads. The model itself takes every miss
+// for an eviction. That proves a pass, but may turn a correct history into a violation.
+//
+// The exact meaning of a cache is a key-value store in which anybody may delete an entry at any time. To check a whole
+// history in that way would take a long search, because every miss could have seen every delete. So only the few
+// operations of the violation are checked. If they pass, the history is checked again without its misses.
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"pinyon/consistency"
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/internal/traits"
+	"pinyon/models"
+)
+
+// missesUnchecked qualifies a pass for which misses were ignored.
+var missesUnchecked = spec.Warning{
+	Brief: "misses were not checked",
+	Text: "misses were not checked, because some are impossible as evictions, and may have come from a replica that " +
+		"was behind. So Pinyon may have overlooked an entry that came back after its eviction. If the cache evicted " +
+		"nothing, use --model kv. Otherwise record the exact position of each read, and name an oracle",
+}
+
+// The limits on testing the violations of one check.
+const (
+	maxRetestedViolations = 8
+	maxStatesOfRetest     = 200_000
+)
+
+type rawOp = history.Op[history.Value, history.Value]
+
+// cacheCheck is a check of a model that has the trait WithoutMisses, or of a mix with such a model.
+type cacheCheck struct {
+	input   *Input
+	options *Options
+	model   models.Entry
+	subject *spec.Subject // the history under model
+	level   consistency.Level
+	engine  consistency.Options
+}
+
+// verdictOf checks s, which is the history under some variant. The verdict is unknown if the check fails.
+func (c cacheCheck) verdictOf(ctx context.Context, s *spec.Subject) *spec.Verdict {
+	c.engine.Progress = nil
+	c.engine.NoAdvice = true
+	v, err := consistency.CheckSubject(ctx, s, c.level, c.engine)
+	if err != nil {
+		return &spec.Verdict{Kind: spec.Unknown}
+	}
+	return v
+}
+
+// accepts reports whether the level can be checked for s, although that learns its state from reads.
+func (c cacheCheck) accepts(ctx context.Context, s *spec.Subject) bool {
+	if !c.level.NeedsKnownState() {
+		return true
+	}
+	c.engine.MaxStates = 1
+	c.engine.Mute = true
+	_, err := consistency.CheckSubject(ctx, s, c.level, c.engine)
+	return !errors.Is(err, consistency.ErrLearns)
+}
+
+// mayBlameStaleMiss reports whether v, the verdict of c, is a violation that must give way to a check without misses.
+func (c cacheCheck) mayBlameStaleMiss(ctx context.Context, v *spec.Verdict) bool {
+	if v.Kind != spec.Violation {
+		return false
+	}
+	variant, _ := variantOf(c.model, withoutMisses)
+	lenient, _, err := c.input.bindForKey(variant, c.options)
+	if err != nil {
+		return false
+	}
+	if slices.Equal(lenient.View.Read, c.subject.View.Read) { // there are no misses
+		return false
+	}
+	explainer := anomaly.Case{
+		Subject: c.subject, Level: c.level, Oracles: c.engine.Oracles, Recording: rawRecording(c.input.Raw, c.model),
+	}
+	var stands []bool // by violation
+	for i := range v.Parts {
+		if v.Parts[i].Kind == spec.Violation && len(stands) < maxRetestedViolations {
+			stands = append(stands, c.failsWithAnyEvictions(ctx, explainer.Explain(ctx, &v.Parts[i]), lenient.View))
+		}
+	}
+	if slices.Contains(stands, true) && slices.Contains(stands, false) {
+		// The history is a violation either way. Prefer the verdict that blames no other key by mistake.
+		return c.verdictOf(ctx, lenient).Kind == spec.Violation
+	}
+	return !slices.Contains(stands, true)
+}
+
+// possibleEvictions returns the pending operations of a key-value store that the misses among ops may have seen. ops
+// are ascending indexes into the history, and in the View lenient a miss is a read.
+func (c cacheCheck) possibleEvictions(ops []int32, lenient *history.View) (evictions []rawOp) {
+	h := c.input.Raw
+	var missedKeys []string
+	stored := map[string][]history.Value{} // by key: the values that ops put
+	hasOtherWrites := map[string]bool{}    // by key
+	for x, i := range lenient.Ops {
+		key := h.Key(int(i))
+		_, isAmongOps := slices.BinarySearch(ops, i)
+		switch value := h.In(int(i)); {
+		case c.subject.View.Read[x]: // a hit
+		case lenient.Read[x]:
+			if isAmongOps {
+				missedKeys = append(missedKeys, key)
+			}
+		case !isAmongOps:
+			hasOtherWrites[key] = true
+		case value != history.Absent && value != history.Null:
+			stored[key] = append(stored[key], value)
+		}
+	}
+	for _, key := range missedKeys {
+		if hasOtherWrites[key] {
+			evictions = append(evictions, rawOp{F: "delete", Key: key, Outcome: history.Info})
+			continue
+		}
+		// A compare-and-set also says that an eviction depends on the put whose entry it removes.
+		for _, value := range stored[key] {
+			in := history.Array(value, history.Null)
+			evictions = append(evictions, rawOp{F: "cas", Key: key, In: in, Outcome: history.Info})
+		}
+	}
+	return evictions
+}
+
+// failsWithAnyEvictions reports whether the operations that show the anomaly a are certainly a violation, whenever
+// entries were evicted. It checks them as a key-value store. lenient is as for possibleEvictions.
+func (c cacheCheck) failsWithAnyEvictions(ctx context.Context, a *anomaly.Anomaly, lenient *history.View) bool {
+	if len(a.Needs) == 0 {
+		return false
+	}
+	h := excerpt(c.input.Raw, a.Needs, a.InFlight)
+	// The evictions have no names, no place in a file and no deadline.
+	h.IDs = nil
+	h.Origins = nil
+	h.Processes = nil
+	h.Clients = nil
+	h.Header.PendingExpires = 0
+	start := h.Invoke(0)
+	lastProcess := 0
+	for i := range h.Len() {
+		start = min(start, h.Invoke(i))
+		lastProcess = max(lastProcess, h.Process(i))
+	}
+	for k, eviction := range c.possibleEvictions(a.Needs, lenient) {
+		eviction.Process = lastProcess + 1 + k
+		eviction.Invoke = start
+		h.Add(&eviction)
+	}
+	store, _ := variantOf(c.model, func(t traits.Of) string {
+		if t.WithoutMisses == "" {
+			return ""
+		}
+		return "kv"
+	})
+	s, err := store.Bind(h, modelOptions(h))
+	if err != nil { // some operation, such as a put with a time to live, is not one of a key-value store
+		return false
+	}
+	c.engine = consistency.Options{Timeout: c.engine.Timeout, MaxStates: maxStatesOfRetest, Mute: true}
+	return c.verdictOf(ctx, s).Kind == spec.Violation
+}
