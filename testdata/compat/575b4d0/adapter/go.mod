@@ -1,0 +1,2 @@
+module pinyon
+go 1.26.0

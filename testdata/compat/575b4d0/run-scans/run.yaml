@@ -1,0 +1,7 @@
+run: 1
+flags:
+  - "store=kvtxn"
+  - "workload=scans"
+  - "nodes=1"
+  - "ops=12"
+  - "timeout=20s"

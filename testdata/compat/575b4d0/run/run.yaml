@@ -1,0 +1,8 @@
+run: 1
+flags:
+  - "store=kvraft"
+  - "faults=isolate-one"
+  - "duration=1.5s"
+  - "rate=20"
+  - "keys=2"
+  - "oracle=raft-log.yaml"
