@@ -140,7 +140,7 @@ func (d *document) firstMisfit(name string, column *history.Column) (op int32, p
 	written := d.notationOf(name)
 	for op := range int32(column.Len()) {
 		_, unusable := column.Unusable(op)
-		if !unusable && !column.Has(op) || fitsType(typ, written, column, op) {
+		if !unusable && !column.Has(op) || fitsType(typ, written, column, op) || saysNone(column, op) {
 			continue
 		}
 		problem = "is not " + typ.String()

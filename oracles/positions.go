@@ -115,7 +115,7 @@ func (n *numberedView) keysThatMayRestart() []bool {
 // omitForRestarts says what is not checked of the pending writes to keys whose numbers may start again.
 func (n *numberedView) omitForRestarts(r *order.Rules) {
 	restarts := n.keysThatMayRestart()
-	isUnplaced := func(op int32) bool { return n.Info[op] && !n.Read[op] && restarts[n.Key[op]] }
+	isUnplaced := func(op int32) bool { return n.Info[op] && !n.Read[op] && restarts[n.Key[op]] && !n.needsNoPosition(op) }
 	switch {
 	case !slices.ContainsFunc(n.Positions(), isUnplaced):
 	case n.design.positions == positionsOwn:

@@ -138,7 +138,7 @@ func TestSerialOrderMayDifferFromCommitOrder(t *testing.T) {
 	wantVerdict(t, o, "violation: commit-order:serial-order=differs,reads=at-most", transactions(write, `["r","x",null] 10`))
 	wantVerdict(t, o, "violation", transactions(write, `["r","x",2] 9`))
 	o.Oracles = []string{"commit-order:serial-order=differs,reads=at-most"}
-	wantVerdict(t, o, "consistent", transactions(write, `["r","x",null] 10`))
+	wantVerdict(t, o, "consistent", transactions(write, `["r","x",null] 10`, `["w","x",3] 20`))
 	wantVerdict(t, o, "violation", transactions(write, `["r","x",2] 9`))
 	// A store whose serial order differs may also need both settings at once.
 	o.Oracles = []string{"commit-order"}

@@ -91,7 +91,7 @@ func TestLateReplicaCastsNoDoubtOnItsPositions(t *testing.T) {
 
 func TestOnlyAWaitingAcquireRepeatsTheRevisionOfARelease(t *testing.T) {
 	const released = `0 acquire k - true "revision":2; 0 release k - - "revision":4; `
-	for _, model := range []string{"mutex", "semaphore", "lease:ttl=1m"} {
+	for _, model := range []string{"mutex", "owner-mutex", "semaphore"} {
 		o := modelAndOracle(model, "etcd")
 		wantVerdict(t, o, "consistent", released+`&1 acquire k - true "revision":4`)
 		wantVerdict(t, o, "consistent", released+`1 acquire k - true "revision":5`)

@@ -36,6 +36,7 @@ func SessionLevel(p Problem, g Guarantees) (spec.Part, error) {
 	if r == nil || err != nil {
 		return part, err
 	}
+	r.ordersOnlyWrites = true
 	hints, err := newHintTraces(r, p.Hints)
 	if err != nil {
 		return part, err

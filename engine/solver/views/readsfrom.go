@@ -39,6 +39,10 @@ type reader struct {
 	// conditional names some write whose condition is left unchecked, or is "".
 	conditional string
 
+	// ordersOnlyWrites says that a session puts a write before a read only if both have one key. So a run of its steps
+	// cannot be joined with a last one that ends at a read.
+	ordersOnlyWrites bool
+
 	vectors []int32 // room for the causal pasts
 }
 

@@ -138,7 +138,8 @@ func (t *trace) circle() []int32 {
 func (t *trace) merged(way []int32) (steps []spec.Step) {
 	for _, i := range way {
 		s, last := t.steps[i], len(steps)-1
-		if last >= 0 && s.Why == spec.StepSession && steps[last].Why == spec.StepSession {
+		standsAlone := t.r.ordersOnlyWrites && t.r.v.Read[s.To]
+		if last >= 0 && s.Why == spec.StepSession && steps[last].Why == spec.StepSession && !standsAlone {
 			steps[last].To = s.To
 			continue
 		}
