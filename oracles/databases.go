@@ -74,7 +74,6 @@ func redisOrder(v *history.View, r *order.Rules) error {
 		id, _ := replidOf(a)
 		return fmt.Sprintf("%s with replid %s", offsetReason(a, b), id)
 	}
-	// "offset" is the name of the rule in explanations.
 	// A read returns the offset that is stored with its value, so that value is newer than any with a lower offset.
 	isRead := func(op int32) bool { return v.Read != nil && v.Read[op] && !v.Info[op] }
 	r.Hard = append(r.Hard, order.Source{Name: "offset", Relation: clock}.SeenBy(isRead))

@@ -299,7 +299,7 @@ func (d *document) strictAssumptions() (open []order.Assumption) {
 			Alternatives: []order.Alternative{{
 				Setting:      readsSetting + "=" + readsAtLeast,
 				Text:         "a read may have seen later writes than its position says",
-				Unchecked:    "how stale a read was, if a later write stored the same value",
+				Unchecked:    "whether a read saw a write after its position, and so how stale it was if values repeat",
 				OnlyIfStated: true,
 			}},
 		})

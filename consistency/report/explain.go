@@ -41,6 +41,8 @@ type explanations struct {
 	needsHints    bool                     // the check without hints was refused
 	ofUnhinted    []*anomaly.Anomaly       // the explanations that unhinted has made
 	hintRoles     map[*spec.Part]*hintRole // of the violations in byPart, if oracles are in force
+
+	unhintedSubject *spec.Subject // Input.UnhintedSubject
 }
 
 // preparing guards Input.explained, so that an Input can be copied and shared.
@@ -59,8 +61,8 @@ func (in *Input) explanations() *explanations {
 			c.About = &in.Raw.About
 		}
 		in.explained = &explanations{of: &c, byPart: map[*spec.Part]*anomaly.Anomaly{},
-			hintRoles: map[*spec.Part]*hintRole{},
-			left:      in.timeToExplain(), memory: cmp.Or(in.Budget.Memory, consistency.DefaultMemory())}
+			hintRoles: map[*spec.Part]*hintRole{}, unhintedSubject: in.UnhintedSubject,
+			left: in.timeToExplain(), memory: cmp.Or(in.Budget.Memory, consistency.DefaultMemory())}
 	}
 	return in.explained
 }

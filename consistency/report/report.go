@@ -43,7 +43,11 @@ type Input struct {
 	// them an explanation cannot reduce a violation to its core.
 	CheckedLevel   consistency.Level
 	CheckedOracles []order.Oracle
-	Recording      anomaly.Recording // lets an explanation name failed writes and faults
+	// UnhintedSubject is the Subject as a check without oracles has it, or nil if that is the same. They differ if the
+	// oracles count some reads as writes.
+	UnhintedSubject *spec.Subject
+
+	Recording anomaly.Recording // lets an explanation name failed writes and faults
 
 	// Run is what the laboratory adds to the history. If it is set, reports give the
 	// run's verdict; see Outcome.

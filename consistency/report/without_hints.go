@@ -9,6 +9,7 @@ package report
 // contradiction of the hints only in passing. The verdict never changes.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -52,7 +53,8 @@ func (x *explanations) verdictWithoutHints(ctx context.Context, p *spec.Part) (s
 	if x.unhinted == nil {
 		// A Case is what explanations are made from. x.of is the original one; this copy has no Oracles. Its
 		// Recording has what else is known of the history, such as its failed operations and faults.
-		x.unhinted = &anomaly.Case{Subject: x.of.Subject, Level: x.of.Level, Recording: x.of.Recording}
+		subject := cmp.Or(x.unhintedSubject, x.of.Subject)
+		x.unhinted = &anomaly.Case{Subject: subject, Level: x.of.Level, Recording: x.of.Recording}
 		// Restart tests whether another initial value would make the history pass. It does so with the
 		// hints, and no initial value can remove their contradiction.
 		x.unhinted.Restart = nil

@@ -72,7 +72,7 @@ func sharingKeys(recorded *history.View, objects []int32) (groups [][]int32) {
 func (s Source) withinGroups(v *history.View, groups [][]int32) Source {
 	var pairs [][2]int32
 	for _, ops := range groups {
-		LatestBefore(s.Relation, v, ops, ops, nil, func(a, b int32) { pairs = append(pairs, [2]int32{a, b}) })
+		LatestBefore(s.Relation, v, ops, ops, func(a, b int32) { pairs = append(pairs, [2]int32{a, b}) })
 	}
 	limited := s
 	limited.Relation, _ = NewEdges(v.N, pairs, s.Why) // no operation is before itself

@@ -133,8 +133,8 @@ func (r *Rules) limitToKeys(before *Rules, recorded *history.View, spanning []in
 		}
 	}
 	if groups != nil {
-		r.Omit("its scope is one key, so all that it does with a transaction on several is to order it against those " +
-			"that name one of its keys (if the hints order all keys, give the oracle the scope all)")
+		r.Omit("its scope is one key, so it orders two transactions only if they name a common key, and checks nothing " +
+			"else of one on several keys (if the hints order all keys, an oracle file needs scope: all)")
 	} else if len(spanning) > 0 {
 		r.Omit("it compares only operations on one key, so it does not order those on several, such as scans")
 	}

@@ -13,6 +13,7 @@ import (
 
 	"pinyon/consistency"
 	"pinyon/engine/history"
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
@@ -180,6 +181,7 @@ func (r *Result) runEngine(ctx context.Context, input *Input, s *spec.Subject, o
 		rep.Ladder, err = r.climb(ctx, input, o, opts)
 	}
 	if err == nil {
+		r.showRewritesAsWrites()
 		// The ladder has measured stale reads without hints. Measure them again with the oracles.
 		err = r.remeasureAllLevels(ctx, opts, measuringOracles)
 	}
@@ -198,6 +200,17 @@ func (r *Result) runEngine(ctx context.Context, input *Input, s *spec.Subject, o
 		addExplainedToCensus(ctx, rep)
 	}
 	return errs.Located(rep.Path, err)
+}
+
+// showRewritesAsWrites gives explanations and measurements the writes that the check had: the oracles may count some
+// operations as writes that the model calls reads.
+func (r *Result) showRewritesAsWrites() {
+	rep := &r.Report
+	if v := order.WithNumberedRewrites(rep.Subject.View, rep.CheckedOracles); v != rep.Subject.View {
+		rep.UnhintedSubject = rep.Subject
+		rep.Subject = new(*rep.Subject)
+		rep.Subject.View = v
+	}
 }
 
 // announceViolation passes a violation to o.ViolationFound, if the options ask for work that will delay the

@@ -64,6 +64,10 @@ func checkDesigns(
 	}
 	// Most violations need no hints at all, and then no design can explain them.
 	needsNoHints := sync.OnceValue(func() bool {
+		// Without hints, such a level may try every source of every read, and so use up the time for the designs.
+		if level.Order == nil {
+			return false
+		}
 		plain, err := recheck(s, nil, consistency.BriefStates(s.View, maxStatesForGuess+firstStates), first)
 		return err == nil && plain.Kind == spec.Violation && failsWherever(plain, first)
 	})

@@ -119,3 +119,27 @@ func TestAVerdictListsTheStatements(t *testing.T) {
 		}
 	}
 }
+
+func TestAMissedWriteIsFoundThroughOtherOperations(t *testing.T) {
+	o := modelAndOracle("kv", oracleFile(t, "fields: {n: int}", "scope: all", "hard: [a.n + 1 == b.n]"))
+	o.Level = "monotonic-reads"
+	const notChecked = "consistent: were not checked against their hints"
+	wantVerdict(t, o, notChecked, `0 put k 1 - "n":1; 0 put k 2 - "n":2; 0 put k 3 - "n":3; 1 get k - 1 "n":4`)
+	wantVerdict(t, o, notChecked, `0 put k 1 - "n":1; 0 put j 2 - "n":2; 1 get k - null "n":3`)
+	wantVerdict(t, o, "consistent", `0 put k 1 - "n":1; 0 put j 2 - "n":2; 1 get k - 1 "n":3`)
+}
+
+func TestAPositionHoldsTheSameWritesForAllKeys(t *testing.T) {
+	const rows = `0 put m 1 - "commit_ts":4; 0 get l - null "commit_ts":5; 1 put k 1 ? -; 0 get k - 1 "commit_ts":`
+	o := modelAndOracle("kv", "commit-order")
+	wantVerdict(t, o, "consistent: not held to one state", rows+"5")
+	wantVerdict(t, o, "consistent", rows+"6")
+}
+
+func TestAnExplanationShowsAWriteThatKeptItsValue(t *testing.T) {
+	text := callHistory(`0 put a 1 - "version":1; 0 put a 2 - "version":2; 0 swap a 1 1 "version":3; 1 get a - 1 "version":3`)
+	r := checkText(t, modelAndOracle("kv", "key-version:idle-writes=new"), text)
+	if r.Kind != pinyon.Violation || !strings.Contains(r.String(), "swap") {
+		t.Errorf("got %s", r)
+	}
+}

@@ -80,7 +80,7 @@ const howToStateReads = "If a read has seen the writes that its hints put before
 // place, each read with hints must fit the plain model.
 func testReadsInOrder(b budget.Budget, s *Subhistory, ops []int32) error {
 	if level := s.question.Level; level.Validity.Over == nil || level.Validity.EagerReads && !level.Validity.OldStates {
-		return nil
+		return s.testPositionsAcrossKeys(ops)
 	}
 	if read := s.firstMisplacedRead(b, ops); read >= 0 {
 		q := s.question
@@ -116,6 +116,9 @@ func (s *Subhistory) firstMisplacedRead(b budget.Budget, ops []int32) int32 {
 // testHintedSources is for the levels without a single order.
 func (q *Question) testHintedSources(b budget.Budget, e *evidence) error {
 	if q.Ordered != nil { // the sources come from a legal order, which the clause for positions tests
+		return nil
+	}
+	if e.serial != nil && q.Subhistory(q.All()).testLinearization(b, e.serial) == nil {
 		return nil
 	}
 	missed, err := q.ViewsProblem(b).ConfirmHintedReads(e.saw, e.order)

@@ -37,7 +37,7 @@ func newHintedReads(p Problem, sees func(s *order.Source, read int32) bool) *hin
 			if len(reads) == 0 || source.RepeatsRealTime() {
 				continue
 			}
-			order.LatestBefore(source.Relation, v, writes, reads, p.Budget.Stopped, func(write, read int32) {
+			order.LatestBefore(source.Relation, v, writes, reads, func(write, read int32) {
 				h.mustSee[read] = append(h.mustSee[read], write)
 				if source.NamesSources && source.IsSeenBy(read) {
 					h.named[read] = write
@@ -225,29 +225,55 @@ type MissedWrite struct{ Write, Read int32 }
 
 // ConfirmHintedReads tests the evidence of a pass against the hints of the reads. It returns an error if the evidence
 // breaks what the oracles state. If a read only misses a write of which they do not say that it was seen, it returns
-// the first such pair.
+// such a pair.
 func (p Problem) ConfirmHintedReads(saw []spec.SawEdge, arbitration []int32) (missed *MissedWrite, _ error) {
 	place := order.Places(arbitration, p.View.N)
-	firstMiss := func(h *hintedReads) *MissedWrite {
-		for _, e := range saw {
-			for _, write := range h.mustSee[e.Op] {
-				if e.Write == initially || place[e.Write] < place[write] || h.namesOther(e.Write, e.Op) {
-					return &MissedWrite{write, e.Op}
-				}
-			}
-		}
-		return nil
-	}
+	stated := newHintedReads(p, (*order.Source).IsSeenBy)
 	for _, e := range saw {
 		if p.comesTooLate(e.Write, e.Op) {
 			return nil, fmt.Errorf("operation %d saw operation %d, which the hints put after it", e.Op, e.Write)
 		}
+		for _, write := range stated.mustSee[e.Op] {
+			if e.Write == initially || place[e.Write] < place[write] || stated.namesOther(e.Write, e.Op) {
+				return nil, fmt.Errorf("operation %d missed operation %d, which the hints put before it", e.Op, write)
+			}
+		}
 	}
-	if missed = firstMiss(newHintedReads(p, everyRead)); missed == nil {
-		return nil, nil
+	return p.findMissedWrite(saw, arbitration), nil
+}
+
+// findMissedWrite tries to put each read before the write that replaced its source. If the hints forbid that, directly
+// or through other operations, it returns such a pair.
+func (p Problem) findMissedWrite(saw []spec.SawEdge, arbitration []int32) *MissedWrite {
+	v := p.View
+	happened := algo.Map(v.Info, func(isPending bool) bool { return !isPending })
+	for _, write := range arbitration {
+		happened[write] = true
 	}
-	if stated := firstMiss(newHintedReads(p, (*order.Source).IsSeenBy)); stated != nil {
-		return nil, fmt.Errorf("operation %d missed operation %d, which the hints put before it", stated.Read, stated.Write)
+	t := traceOfHints(&reader{budget: p.Budget, v: v}, p.Hints, happened)
+	const none = -1
+	next := slices.Repeat([]int32{none}, v.N) // by write: the next one of its key
+	first := slices.Repeat([]int32{none}, len(v.KeyName))
+	for _, write := range slices.Backward(arbitration) {
+		next[write] = first[v.Key[write]]
+		first[v.Key[write]] = write
+		if next[write] != none {
+			t.before(write, next[write], spec.StepConflict)
+		}
 	}
-	return missed, nil
+	for _, e := range saw {
+		replacement := first[v.Key[e.Op]]
+		if e.Write != initially {
+			replacement = next[e.Write]
+		}
+		if v.Read[e.Op] && replacement != none {
+			t.before(e.Op, replacement, spec.StepOverwrites)
+		}
+	}
+	for _, i := range t.circle() {
+		if step := t.steps[i]; step.Why == spec.StepOverwrites {
+			return &MissedWrite{Write: step.To, Read: step.From}
+		}
+	}
+	return nil
 }

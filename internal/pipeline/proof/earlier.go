@@ -52,7 +52,7 @@ func (v *verifier) withHintsAsChecked(s *spec.Subject) *spec.Subject {
 	checked := *s
 	if v.proof.FollowsReadHints {
 		checked.View = order.WithNumberedRewrites(s.View, oracles)
-		// The digest says which operations are reads, and the proof has that of the model's answer.
+		// The digest says which operations are reads, and a proof may have that of the model's own answer.
 		if checked.View != s.View && v.proof.Digest == verify.Digest(s) {
 			v.proof.Digest = verify.Digest(&checked)
 		}

@@ -88,7 +88,7 @@ the read, state 'reads=at-least'. If it is only an upper bound, state 'reads=at-
 
 | level | what exact positions add |
 |---|---|
-| those with one order of the operations, and those in the next rows | Two reads of one position see the same state, whenever a pending write took effect. |
+| those with one order of the operations, and those in the next rows | Two reads of one key and position see the same state, whenever a pending write took effect. If reads of different keys may disagree about one, the pass has a warning. |
 | the session guarantees | A client may not go back across a change of the key that it reads. Under 'writes-follow-reads', its writes come after the positions of its earlier reads. Any model whose operations each have one key can be checked, but no transactions. |
 | the causal levels | A read has the last write of its key up to its position as its source. If a pending write of the same value could be that source, the verdict may be unknown. Other oracles are refused. |
 | 'transactional-prefix', 'snapshot-isolation' and stronger ones | The snapshot of a read-only transaction has exactly the commits up to its position. |
@@ -99,8 +99,8 @@ If a write that the store may not number can explain why two reads of one positi
 
 Other hints of reads count too. A read that they put before a write did not see it. With 'reads=at-least', a read saw the
 writes that they put before it, at the session guarantees and in a snapshot. 'reads=ordered' does not state that, so a
-read that misses such a write only gives the pass a warning there. The same goes for any oracle at the isolation levels
-without one snapshot, such as 'read-committed', and at 'cosmos-tla2022'.
+read that misses such a write only gives the pass a warning there. Whatever the oracle states, such a read gives only a
+warning at 'cosmos-tla2022', and at the isolation levels without one snapshot, such as 'read-committed'.
 `, "'", "`")
 
 // markdown returns the text of docs/reference/levels.md.
