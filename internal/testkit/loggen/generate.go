@@ -237,8 +237,7 @@ func (c *Case) History() string {
 	return b.String()
 }
 
-// Oracle returns the file of the oracle, which states the design of the store. Shared positions are the default.
-// To state them would also let a refusal stand inside a batch, which these stores never do.
+// Oracle returns the file of the oracle, which states the whole design of the store.
 func (c *Case) Oracle() string {
 	either := func(isFirst bool, first, second string) string {
 		if isFirst {
@@ -251,7 +250,7 @@ func (c *Case) Oracle() string {
 		either(c.OneLog, "scope: all\n", "") +
 		either(c.Exempt, "only: "+c.Object.numbered()+"\n", "") +
 		either(c.IdleWritesStay, "idle_writes: same\n", "idle_writes: new\n") +
-		either(c.OwnPositions, "positions: own\n", "")
+		either(c.OwnPositions, "positions: own\n", "positions: shared\n")
 }
 
 // String describes the case for a failing test.
