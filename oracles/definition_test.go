@@ -1,9 +1,12 @@
 package oracles
 
 import (
+	"math"
 	"slices"
 
+	"pinyon/engine/brute"
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
 )
 
 // definition is a built-in oracle as it is written down, asked pair by pair with
@@ -75,7 +78,10 @@ var defined = map[string]func(d *reader) definition{
 }
 
 // reader reads the hints of one View.
-type reader struct{ *history.View }
+type reader struct {
+	*history.View
+	hasBatches bool // one number may stand for several writes
+}
 
 func (d *reader) int(name string, i int32) (int64, bool) { return d.Hints[name].Int(i) }
 
@@ -97,12 +103,17 @@ func (d *reader) line(write, read string, ties, all bool, or func(a, b int32) bo
 	}
 }
 
-// twice reports whether two acknowledged writes have one value.
+// twice reports whether two acknowledged writes have one value, and may not be a batch.
 func (d *reader) twice(all bool, name string) bool {
 	for i := range int32(d.N) {
 		for j := range i {
 			x, okX := d.Hints[name].Text(i)
 			y, okY := d.Hints[name].Text(j)
+			s, okS := d.int("term", i)
+			t, okT := d.int("term", j)
+			if d.hasBatches && !(okS && okT && s != t) { // a batch is one entry of the log, so it has one term
+				continue
+			}
 			if okX && okY && x == y && !d.Read[i] && !d.Read[j] && !d.Info[i] && !d.Info[j] && (all || d.Key[i] == d.Key[j]) {
 				return true
 			}
@@ -153,9 +164,6 @@ func (d *reader) misnamed(read, write string) bool {
 		for _, w := range ws {
 			right = right || d.In.At(int(w)) == d.Out.At(int(r))
 		}
-		if len(ws) > 0 && !right {
-			return true
-		}
 		for w := range int32(d.N) {
 			n, has := d.int(write, w)
 			if d.Read[w] || d.Key[w] != d.Key[r] {
@@ -168,6 +176,9 @@ func (d *reader) misnamed(read, write string) bool {
 				elsewhere++
 				sure = sure && isNumbered
 			}
+		}
+		if len(ws) > 0 && !right && (sure || !d.hasBatches) { // a write without a number may be in the batch
+			return true
 		}
 		if len(ws) == 0 && since && elsewhere > 0 && sure {
 			return true
@@ -261,4 +272,161 @@ func (d *reader) skyros(a, b int32) bool {
 		}
 	}
 	return held >= f+(f+1)/2+1
+}
+
+// logDefinition is what the manual says of an oracle's positions beyond pairs: see "Positions" in levels.md, and "Gaps
+// in the log" in oracles.md.
+type logDefinition struct {
+	term        string // the hint that precedes the others in a position, or ""
+	write, read string // the hints of writes and of reads
+	allKeys     bool
+	own         bool // each write has a position of its own
+}
+
+// logs has the default designs of the oracles in defined whose reads are exact.
+var logs = map[string]logDefinition{
+	"etcd":          {write: "revision", read: "revision", allKeys: true, own: true},
+	"zookeeper":     {write: "zxid", read: "zxid", allKeys: true, own: true},
+	"redisraft":     {write: "logidx", read: "applied", own: true},
+	"applied-index": {write: "index", read: "applied", allKeys: true, own: true},
+	"key-version":   {write: "version", read: "version", own: true},
+	"nats":          {write: "sequence", read: "sequence", own: true},
+	"commit-order":  {write: "commit_ts", read: "commit_ts", allKeys: true},
+	"raft":          {term: "term", write: "index", read: "index", allKeys: true, own: true},
+	"gryff":         {write: "carstamp", read: "carstamp"},
+
+	"applied-staleness:k=1,t=3ns": {write: "index", read: "applied", allKeys: true, own: true},
+}
+
+// position returns all fields of the position of op, or nil if it has none.
+func (l logDefinition) position(d *reader, op int32) []int64 {
+	name := l.write
+	if d.Read[op] && d.Hints[l.read].Has(op) {
+		name = l.read
+	}
+	if list, ok := d.Hints[name].List(op); ok {
+		return list
+	}
+	number, hasNumber := d.int(name, op)
+	term, hasTerm := d.int(l.term, op)
+	if !hasNumber || l.term != "" && !hasTerm {
+		return nil
+	}
+	return []int64{term, number}
+}
+
+func (l logDefinition) inOneLog(d *reader, a, b int32) bool { return l.allKeys || d.Key[a] == d.Key[b] }
+
+// numbersWrites is false if writes have completed, but never with a position. The store need not number them then.
+func (l logDefinition) numbersWrites(d *reader) bool {
+	completed := slices.DeleteFunc(allOps(int32(d.N)), func(op int32) bool { return d.Read[op] || d.Info[op] })
+	return len(completed) == 0 || slices.ContainsFunc(completed, func(op int32) bool { return l.position(d, op) != nil })
+}
+
+// isExact reports whether the reads of one key at one position see the same state: no write of it lies between them.
+func (l logDefinition) isExact(d *reader, sequence []int32) bool {
+	for i, first := range sequence {
+		position := l.position(d, first)
+		if !d.Read[first] || position == nil {
+			continue
+		}
+		hasChanged := false
+		for _, op := range sequence[i+1:] {
+			switch {
+			case d.Key[op] != d.Key[first]:
+			case !d.Read[op]:
+				hasChanged = true
+			case hasChanged && slices.Equal(l.position(d, op), position):
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// index returns the last field of the position of op.
+func (l logDefinition) index(d *reader, op int32) (int64, bool) {
+	position := l.position(d, op)
+	if position == nil {
+		return 0, false
+	}
+	return position[len(position)-1], true
+}
+
+// hasGaps reports whether the indexes count the writes: they never fall as the term grows, and no two writes share one.
+func (l logDefinition) hasGaps(d *reader) bool {
+	for a := range int32(d.N) {
+		for b := range int32(d.N) {
+			x, okX := l.index(d, a)
+			y, okY := l.index(d, b)
+			if a == b || !okX || !okY || !l.inOneLog(d, a, b) {
+				continue
+			}
+			falls := x > y && slices.Compare(l.position(d, a), l.position(d, b)) < 0
+			if falls || x == y && !d.Read[a] && !d.Read[b] {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// fitsGaps reports whether each pending write of the sequence has a free index. It gives each the lowest that it can.
+func (l logDefinition) fitsGaps(d *reader, sequence []int32) bool {
+	for _, member := range sequence {
+		log := slices.DeleteFunc(slices.Clone(sequence), func(op int32) bool { return !l.inOneLog(d, member, op) })
+		isOccupied := map[int64]bool{}
+		for _, op := range log {
+			if index, ok := l.index(d, op); ok && !d.Read[op] {
+				isOccupied[index] = true
+			}
+		}
+		reached := int64(math.MinInt64) // there is any amount of room before the first position
+		for _, op := range log {
+			index, ok := l.index(d, op)
+			switch {
+			case d.Info[op]:
+				reached++
+				for isOccupied[reached] {
+					reached++
+				}
+			case ok && index < reached:
+				return false
+			case ok:
+				reached = index
+			}
+		}
+	}
+	return true
+}
+
+// someSequence reports whether some sequence of the operations of s is accepted by fits, and is an order that the level
+// and hard allow. A sequence has all completed operations, and any of the pending writes.
+func someSequence(s *spec.Subject, level string, hard func(a, b int32) bool, fits func([]int32) bool) (bool, error) {
+	v := s.View
+	var try func(sequence, rest []int32) (bool, error)
+	try = func(sequence, rest []int32) (bool, error) {
+		if !slices.ContainsFunc(rest, func(op int32) bool { return !v.Info[op] }) {
+			if !fits(sequence) {
+				return false, nil
+			}
+			ok, _, err := brute.Decide(s, level, func(a, b int32) bool {
+				i, j := slices.Index(sequence, a), slices.Index(sequence, b)
+				// An operation that precedes itself is left out.
+				return hard(a, b) || 0 <= i && i < j || a == b && i < 0
+			})
+			return ok, err
+		}
+		for i, op := range rest {
+			if v.Info[op] && v.Read[op] || slices.ContainsFunc(sequence, func(a int32) bool { return hard(op, a) }) {
+				continue
+			}
+			ok, err := try(append(sequence, op), slices.Delete(slices.Clone(rest), i, i+1))
+			if ok || err != nil {
+				return ok, err
+			}
+		}
+		return false, nil
+	}
+	return try(nil, allOps(int32(v.N)))
 }

@@ -30,7 +30,7 @@ func TestSkyrosOfSeveralLengths(t *testing.T) {
 				dominated++
 			}
 		}
-		d := &reader{v}
+		d := &reader{View: v}
 		for a := range int32(v.N) {
 			for b := range int32(v.N) {
 				if got, want := a != b && precedes(x.Hard, a, b), a != b && d.skyros(a, b); got != want {

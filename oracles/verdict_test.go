@@ -40,10 +40,17 @@ type run struct {
 	*rand.Rand
 	n             int
 	values, hints int // percent of outputs and of hints that are noise
+	// isCrowded makes half of the writes time out. Most of those, and some others, get no new position.
+	isCrowded bool
 }
 
 func newRun(r *rand.Rand) *run {
-	return &run{r, 3 + r.IntN(4), []int{0, 0, 20, 60}[r.IntN(4)], []int{0, 8, 20, 40}[r.IntN(4)]}
+	return &run{Rand: r, n: 3 + r.IntN(4), values: []int{0, 0, 20, 60}[r.IntN(4)], hints: []int{0, 8, 20, 40}[r.IntN(4)]}
+}
+
+// newCrowdedRun returns a run in which many writes time out or share a position, and little else goes wrong.
+func newCrowdedRun(r *rand.Rand) *run {
+	return &run{Rand: r, n: 6 + r.IntN(2), hints: []int{0, 0, 8}[r.IntN(3)], isCrowded: true}
 }
 
 func (g *run) noise(percent int) bool { return g.IntN(100) < percent }
@@ -59,8 +66,13 @@ func (g *run) history(names []string) *history.Of[models.KVIn, history.Value] {
 		o := history.Op[models.KVIn, history.Value]{Process: i, Key: []string{"k", "l"}[g.IntN(5)/3], F: "put",
 			Invoke: at - int64(g.IntN(9)), Return: at + int64(g.IntN(9))}
 		seen := last[o.Key]
+		timesOut := false
 		if g.IntN(2) == 0 {
-			writes++
+			timesOut = g.isCrowded && g.noise(50)
+			sharesPosition := timesOut && g.noise(80) || g.isCrowded && g.noise(20)
+			if !sharesPosition {
+				writes++
+			}
 			state[o.Key], last[o.Key] = int64(1+g.IntN(3)), writes
 			o.In = models.Put(history.Int(state[o.Key]))
 		} else {
@@ -70,7 +82,7 @@ func (g *run) history(names []string) *history.Of[models.KVIn, history.Value] {
 			}
 		}
 		replica := g.IntN(3)
-		if g.IntN(12) == 0 {
+		if g.IntN(12) == 0 || timesOut {
 			o.Outcome = history.Info
 		} else {
 			for _, name := range names {
@@ -151,87 +163,155 @@ func subject(t *testing.T, h *history.Of[models.KVIn, history.Value]) *spec.Subj
 	return s
 }
 
+// ruling says which part of the definitions decides a history.
+type ruling int
+
+const (
+	passes ruling = iota
+	failsByPairs
+	failsByExactPositions // although it passes by pairs
+	failsByGaps           // although it passes by pairs and exact positions
+	rulings
+)
+
 // TestVerdictsEqualTheDefinitions: with every built-in oracle and its file a
 // check says what trying every order says under the oracle's definition, and
 // carries evidence that the verifier accepts.
 func TestVerdictsEqualTheDefinitions(t *testing.T) {
 	effort.Slow(t)
-	var all [2]int
 	for name := range defined {
 		for _, level := range levelsOf(name) {
 			t.Run(name+"/"+level, func(t *testing.T) {
-				var count [2]int
+				var count [rulings]int
 				rng := twinRand(11)
 				for k := range *verdictRuns {
-					count[againstDefinition(t, rng, name, level, k)]++
+					count[againstDefinition(t, newRun(rng), name, level, k)]++
 				}
-				t.Logf("consistent %d, violations %d", count[0], count[1])
-				all[0], all[1] = all[0]+count[0], all[1]+count[1]
-				if min(count[0], count[1])*100 < 15**verdictRuns {
+				t.Logf("consistent %d, violations %d", count[passes], *verdictRuns-count[passes])
+				if min(count[passes], *verdictRuns-count[passes])*100 < 15**verdictRuns {
 					t.Error("one verdict is rarer than 15 %")
 				}
 			})
 		}
 	}
-	t.Logf("all: consistent %d, violations %d", all[0], all[1])
 }
 
-// againstDefinition compares one random history; it returns 1 for a violation.
-func againstDefinition(t *testing.T, rng *rand.Rand, name, level string, k int) int {
+// TestPositionsEqualTheDefinitions is TestVerdictsEqualTheDefinitions for histories in which it matters where a pending
+// write took effect, and whether writes may share a position.
+func TestPositionsEqualTheDefinitions(t *testing.T) {
+	effort.Slow(t)
+	runs := 2 * *verdictRuns
+	for name, log := range logs {
+		for _, level := range levelsOf(name) {
+			t.Run(name+"/"+level, func(t *testing.T) {
+				var count [rulings]int
+				rng := twinRand(12)
+				for k := range runs {
+					count[againstDefinition(t, newCrowdedRun(rng), name, level, k)]++
+				}
+				t.Logf("consistent %d, violations by pairs %d, by exact positions %d, by gaps %d",
+					count[passes], count[failsByPairs], count[failsByExactPositions], count[failsByGaps])
+				if count[failsByExactPositions]*100 < runs {
+					t.Error("exact positions decide less than 1 % of the histories")
+				}
+				if log.own && count[failsByGaps]*100 < runs {
+					t.Error("gaps decide less than 1 % of the histories")
+				}
+			})
+		}
+	}
+}
+
+// form is one way to state an oracle.
+type form struct {
+	isFile    bool
+	positions string // the value of that setting, or "" for the default
+}
+
+// forms take turns for the oracles in logs. The others have the first two.
+var forms = []form{{}, {isFile: true}, {positions: "shared"}, {isFile: true, positions: "shared"}}
+
+// byDefinition decides s for one form of an oracle.
+func byDefinition(s *spec.Subject, name, level string, f form) (ruling, definition, error) {
+	log, hasLog := logs[name]
+	// For a built-in oracle that gives each write its own number, shared means batches. A file keeps its unique.
+	r := &reader{View: s.View, hasBatches: f.positions == "shared" && !f.isFile}
+	log.own = log.own && f.positions == ""
+	d := defined[name](r)
+	if f.isFile && log.own { // a file states own positions, so a batch is a violation
+		d.finding = d.finding || r.twice(log.allKeys, log.write)
+	}
+	ok, _, err := brute.Decide(s, level, d.hard)
+	if !ok || d.finding {
+		return failsByPairs, d, err
+	}
+	if !hasLog || !log.numbersWrites(r) {
+		return passes, d, nil
+	}
+	isExact := func(sequence []int32) bool { return log.isExact(r, sequence) }
+	if ok, err := someSequence(s, level, d.hard, isExact); !ok {
+		return failsByExactPositions, d, err
+	}
+	if log.own && log.hasGaps(r) {
+		fits := func(sequence []int32) bool { return isExact(sequence) && log.fitsGaps(r, sequence) }
+		if ok, err := someSequence(s, level, d.hard, fits); !ok {
+			return failsByGaps, d, err
+		}
+	}
+	return passes, d, nil
+}
+
+// againstDefinition compares the verdicts on the history of g, which is the k-th of a test.
+func againstDefinition(t *testing.T, g *run, name, level string, k int) ruling {
 	oracle, err := Lookup(name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	info := Infos()[slices.IndexFunc(Infos(), func(i Info) bool { return i.Name == name || i.Name == appliedName && name[0] == 'a' })]
-	if k%2 == 1 && info.Name != appliedName {
+	isNamed := func(i Info) bool { return i.Name == name || i.Name == appliedName && name[0] == 'a' }
+	info := Infos()[slices.IndexFunc(Infos(), isNamed)]
+	f := forms[k%2]
+	if _, hasLog := logs[name]; hasLog {
+		f = forms[k%len(forms)]
+	}
+	f.isFile = f.isFile && info.Name != appliedName
+	if f.isFile {
 		oracle = fileOf(t, name)
-		// A file that states own positions would also forbid two writes to share one.
-		if shared, err := oracle.WithSettings([]string{"positions=shared"}); err == nil {
-			oracle = shared
+	}
+	if f.positions != "" {
+		if oracle, err = oracle.WithSettings([]string{"positions=" + f.positions}); err != nil {
+			t.Fatal(err)
 		}
 	}
-	// The definitions here are about pairs. Gaps and exact positions have their own references, in the packages loggen
-	// and positions.
-	full := oracle.Order
-	oracle.Order = func(v *history.View, r *order.Rules) error {
-		err := full(v, r)
-		for i := range r.Logs {
-			r.Logs[i].OwnPositions = false
-		}
-		for i := range r.Hard {
-			r.Hard[i].Positions = nil
-		}
-		return err
-	}
-	s := subject(t, newRun(rng).history(info.Hints))
-	d := defined[name](&reader{s.View})
-	want, _, err := brute.Decide(s, level, d.hard)
+	s := subject(t, g.history(info.Hints))
+	ruled, d, err := byDefinition(s, name, level, f)
 	if err != nil {
 		t.Fatal(err)
 	}
-	want = want && !d.finding
 	l, err := consistency.LookupLevel(level)
 	if err != nil {
 		t.Fatal(err)
 	}
-	v, err := consistency.CheckSubject(context.Background(), s, l, consistency.Options{Oracles: []order.Oracle{oracle},
-		Engine: []string{"auto", "search"}[rng.IntN(2)], Timeout: -1, MaxMemory: 1 << 30, Workers: 1, NoSplit: rng.IntN(4) == 0})
+	v, err := consistency.CheckSubject(context.Background(), s, l, consistency.Options{
+		Oracles: []order.Oracle{oracle}, Engine: []string{"auto", "search"}[g.IntN(2)], NoSplit: g.IntN(4) == 0,
+		Timeout: -1, MaxMemory: 1 << 30, Workers: 1,
+	})
 	if err != nil {
 		t.Fatalf("%v\n%s", err, described(s.View))
 	}
 	if v.Kind == spec.Vacuous {
-		return 0
+		return passes
 	}
-	if got := v.Kind == spec.Consistent; got != want {
-		t.Fatalf("history %d: the twin says consistent %v (finding %v), the check %v\n%s", k, want, d.finding, v.Kind, described(s.View))
+	want := spec.Violation
+	if ruled == passes {
+		want = spec.Consistent
 	}
-	if err := evidence(s, level, v, oracle, d.hard); err != nil {
-		t.Fatalf("history %d: %v\n%s", k, err, described(s.View))
+	if v.Kind != want {
+		t.Errorf("history %d, %+v: the definition says %v (ruling %d, finding %v), the check %v\n%s",
+			k, f, want, ruled, d.finding, v.Kind, described(s.View))
+	} else if err := evidence(s, level, v, oracle, d.hard); err != nil {
+		t.Errorf("history %d, %+v: %v\n%s", k, f, err, described(s.View))
 	}
-	if want {
-		return 0
-	}
-	return 1
+	return ruled
 }
 
 // evidence lets the verifier check what the verdict carries.
@@ -243,6 +323,11 @@ func evidence(s *spec.Subject, level string, v *spec.Verdict, o order.Oracle, ha
 		return err
 	}
 	f.Contradictions = rules.Contradictions
+	for i := range rules.Hard {
+		if rules.Hard[i].Positions != nil {
+			f.Positions = append(f.Positions, &rules.Hard[i])
+		}
+	}
 	r, err := f.Check(s, hard)
 	if err != nil || r.Answer == verify.Refused {
 		return fmt.Errorf("the verifier: %v %s %v", r.Answer, r.Reason, err)
