@@ -14,7 +14,7 @@ import (
 
 // position is where an operation stands in the order of execution.
 type position struct {
-	writes int64 // grows with each acknowledged write, and wherever a pending one may have taken effect
+	writes int64 // the entries of the log so far, its own included; a read shares this number with the entry before it
 	all    int64 // the acknowledged operations so far, itself included
 }
 
@@ -27,7 +27,7 @@ func positions(h *history.Raw, v *history.View) map[int]position {
 	}
 	isWrite := map[call]bool{}
 	for x := range v.N {
-		if v.Read == nil || !v.Read[x] {
+		if v.Read == nil || !v.Read[x] || rewrites(v.Effect(int32(x))) {
 			isWrite[call{process: v.ProcessName[v.Process[x]], time: v.Invoke[x]}] = true
 		}
 	}
@@ -41,22 +41,24 @@ func positions(h *history.Raw, v *history.View) map[int]position {
 	}
 	order.SortBy(ops, place)
 	result := map[int]position{}
-	firstTimeout := int64(history.Never)
-	for x := range v.N {
-		if v.Info[x] {
-			firstTimeout = min(firstTimeout, v.Invoke[x])
-		}
-	}
 	writes := int64(0)
+	nextPlace := int64(0)
 	for n, i := range ops {
-		// A read has seen exactly the writes up to its position, and a pending write may have come just before it.
-		mayFollowTimeout := h.Return(int(i)) >= firstTimeout
-		if mayFollowTimeout || isWrite[call{process: h.ProcessName(int(i)), time: h.Invoke(int(i))}] {
+		// The places that were skipped belong to pending operations, each of which has an entry in the log.
+		writes += place[i] - nextPlace
+		nextPlace = place[i] + 1
+		if isWrite[call{process: h.ProcessName(int(i)), time: h.Invoke(int(i))}] {
 			writes++
 		}
 		result[int(i)] = position{writes: writes, all: int64(n + 1)}
 	}
 	return result
+}
+
+// rewrites reports whether a read with this effect stores the value that it finds, as a compare-and-set from 3 to 3
+// does. That changes nothing, but is an entry of the log.
+func rewrites(e history.Effect) bool {
+	return !e.Refused && (e.Stores != history.Absent || e.Change == history.Writes)
 }
 
 // hintValue returns the hint of this name for an operation, or history.Absent to leave it out.
@@ -105,17 +107,5 @@ func allOracles() ([]order.Oracle, error) {
 	i := slices.IndexFunc(list, func(o order.Oracle) bool { return strings.HasPrefix(o.Name, "applied-staleness") })
 	var err error
 	list[i], err = oracles.Lookup("applied-staleness:k=1")
-	if err != nil {
-		return nil, err
-	}
-	// The samples do not tell where a pending write took effect, so it cannot be given a position of its own.
-	for i, oracle := range list {
-		if oracle.WithSettings == nil {
-			continue
-		}
-		if shared, err := oracle.WithSettings([]string{"positions=shared"}); err == nil {
-			list[i] = shared
-		}
-	}
-	return list, nil
+	return list, err
 }

@@ -6,6 +6,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"pinyon/bench/gen"
 	"pinyon/bench/own"
@@ -16,7 +17,8 @@ import (
 	"pinyon/models"
 )
 
-// placeHint is the hint in which a sample keeps the order of execution, until addHints replaces it.
+// placeHint is the hint in which a sample keeps the order of execution, until addHints replaces it. Places count
+// from 0. A pending operation that took effect has a place but no hint, so it leaves a gap.
 const placeHint = "place"
 
 // sample is a history to measure.
@@ -98,11 +100,19 @@ func withPlaces(recorded *simulated.History) (*history.Raw, error) {
 		return nil, err
 	}
 	// Both list the operations in the order of their calls. Those of a script run alone, and have no Arrival.
+	executedAt := func(op simulated.Op) int { return max(op.Arrival, op.Call) }
+	var times []int // of the operations that took effect
+	for _, op := range recorded.Ops {
+		if op.Outcome == history.OK || op.Outcome == history.Info && op.Arrival > 0 {
+			times = append(times, executedAt(op))
+		}
+	}
+	slices.Sort(times)
 	for i, op := range recorded.Ops {
 		if op.Outcome == history.OK {
 			node, errText, _ := h.Details(i)
-			place := history.Int(int64(max(op.Arrival, op.Call)))
-			h.SetDetails(i, node, errText, []history.Hint{{Name: placeHint, Value: place}})
+			place, _ := slices.BinarySearch(times, executedAt(op))
+			h.SetDetails(i, node, errText, []history.Hint{{Name: placeHint, Value: history.Int(int64(place))}})
 		}
 	}
 	return h, nil
