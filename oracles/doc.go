@@ -37,8 +37,9 @@
 package oracles
 
 // For maintainers: read oracles.go first, which is the registry, then etcd.go, which is one built-in oracle, and then
-// load.go. statements.go lists what a document says. Rule 5 is implemented in assumptions.go and design.go. unnumbered.go has the operations that need no
-// number under any design, and printed.go reads the positions of a built-in oracle.
+// load.go. statements.go lists what a document says. Rule 5 is implemented in assumptions.go and design.go.
+// unnumbered.go has the operations that need no number under any design, and printed.go reads the positions of a
+// built-in oracle.
 //
 // Glossary of names in oracles.go, load.go and plan.go, whose own comments are brief:
 //

@@ -211,8 +211,8 @@ func (w *namedWrites) follow(read int32, number int64, byHints *order.Clock) {
 }
 
 // mayNameWrongWrite reports whether neither order nor values can show that a read saw one of the writes that it names.
-// Order shows that only if the numbers grow and every write of the key has its own, and not for a transaction, whose one hint
-// cannot be meant for each of its keys.
+// Order shows that only if the numbers grow and every write of the key has its own, and not for a transaction, whose
+// one hint cannot be meant for each of its keys.
 func (w *namedWrites) mayNameWrongWrite(read int32, found history.Value, seesWhole bool, named []int32) bool {
 	if !seesWhole && !saysNothingOfRead(w.Effect(read)) {
 		return w.Effect(read).OnCells != nil

@@ -84,8 +84,8 @@ func testReadsInOrder(b budget.Budget, s *Subhistory, ops []int32) error {
 	}
 	if read := s.firstMisplacedRead(b, ops); read >= 0 {
 		q := s.question
-		why := fmt.Sprintf("level %s lets a read return another state than the one at its place among the hints, as %s may have",
-			q.Level.Name, q.Subject.Where(q.Whole[s.ops[read]]))
+		why := fmt.Sprintf("level %s lets a read return another state than the one at its place among the hints, "+
+			"as %s may have", q.Level.Name, q.Subject.Where(q.Whole[s.ops[read]]))
 		return readsNotHeld(why, "")
 	}
 	return nil

@@ -142,7 +142,9 @@ func (h *hintedReads) likeliest(sources []int32, x int32) int32 {
 	isPending := func(w int32) bool { return w >= 0 && v.Info[w] }
 	best := sources[0]
 	for _, w := range sources[1:] {
-		if isPending(w) && isPending(best) && v.Call[w] <= v.Ret[x] || !isPending(w) && (isPending(best) || h.isOlder(w, best)) {
+		isLaterPending := isPending(w) && isPending(best) && v.Call[w] <= v.Ret[x]
+		isOlderCompleted := !isPending(w) && (isPending(best) || h.isOlder(w, best))
+		if isLaterPending || isOlderCompleted {
 			best = w
 		}
 	}
