@@ -311,7 +311,7 @@ func (d *document) strictAssumptions() (open []order.Assumption) {
 			Alternatives: []order.Alternative{{
 				Setting:      serialOrder + "=" + serialDiffers,
 				Text:         "the serial order differs from the commit order, as in PostgreSQL",
-				Unchecked:    "the order of the transactions that write, unless they write a common key",
+				Unchecked:    "the order of two transactions that write, unless the later one writes a key that the other uses",
 				Applies:      hasWrite(func(e history.Effect) bool { return e.OnCells != nil }),
 				OnlyIfStated: true,
 

@@ -4,8 +4,8 @@ package oracles
 //
 // With serializable snapshot isolation, T1 may read x, T2 may then overwrite x and commit, and T1 may commit last. T1
 // still comes first in the serial order. But the commits do order the versions of each cell, and a read-only
-// transaction sees exactly the versions up to its snapshot. Only the reads of a transaction that writes have no known
-// place, since its hint is not that of its snapshot.
+// transaction sees exactly the versions up to its snapshot. The hint of a transaction that writes is not that of its
+// snapshot, so all that is known of its reads is that they saw no later commit.
 
 import (
 	"slices"
@@ -28,14 +28,21 @@ func (n *numberedView) addVersionOrder(name string, c *order.Clock, r *order.Rul
 	})
 	order.SortBy(ops, place)
 	chains := map[keyAndValue]*versionChain{} // by object and cell
+	chainOf := func(op int32, cell history.Value) *versionChain {
+		at := keyAndValue{n.Key[op], cell}
+		if chains[at] == nil {
+			chains[at] = &versionChain{}
+		}
+		return chains[at]
+	}
 	var pairs [][2]int32
 	for _, op := range ops {
+		for _, cell := range n.cellsReadByWriter(op) {
+			chain := chainOf(op, cell)
+			chain.readers = append(chain.readers, op)
+		}
 		for _, cell := range n.orderedCells(op) {
-			at := keyAndValue{n.Key[op], cell}
-			if chains[at] == nil {
-				chains[at] = &versionChain{}
-			}
-			for _, earlier := range chains[at].add(op, n.Read[op], c) {
+			for _, earlier := range chainOf(op, cell).add(op, n.Read[op], c) {
 				// An idle write may follow the reads of its number.
 				mayTie := n.mayBeIdle != nil && n.mayBeIdle[earlier] && place[earlier]/2 == place[op]/2
 				if c.Precedes(earlier, op) && !mayTie {
@@ -91,6 +98,15 @@ func (n *numberedView) orderedCells(op int32) []history.Value {
 	case n.Read[op] && effect.SeesWhole,
 		!n.Read[op] && effect.Change >= history.Writes && effect.Stores != history.Absent:
 		return []history.Value{history.Absent}
+	}
+	return nil
+}
+
+// cellsReadByWriter returns the cells that op read, if it is a transaction that writes. They may include cells that it
+// also wrote, since a clock never puts an operation before itself.
+func (n *numberedView) cellsReadByWriter(op int32) []history.Value {
+	if cells := n.Effect(op).OnCells; cells != nil && !n.Read[op] {
+		return cells.Read
 	}
 	return nil
 }

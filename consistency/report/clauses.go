@@ -54,6 +54,8 @@ func (t *text) statements() {
 			status = "  (not checked in full: " + s.Unchecked + ")"
 		case len(s.Clauses) > 0 && v.Kind == spec.Consistent:
 			status = "  (checked)"
+		case v.Kind == spec.Consistent:
+			status = "  (requires nothing)"
 		}
 		t.line("                 %s%s", phrase.Printable(s.Text), status)
 	}

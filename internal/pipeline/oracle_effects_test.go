@@ -139,10 +139,12 @@ func TestSerialOrderMayDifferFromCommitOrder(t *testing.T) {
 	wantVerdict(t, o, "violation", transactions(write, `["r","x",2] 9`))
 	o.Oracles = []string{"commit-order:serial-order=differs,reads=at-most"}
 	wantVerdict(t, o, "consistent", transactions(write, `["r","x",null] 10`, `["w","x",3] 20`))
+	wantVerdict(t, o, "violation", transactions(write, `["r","x",2],["w","y",1] 9`)) // a writer saw a later commit
 	wantVerdict(t, o, "violation", transactions(write, `["r","x",2] 9`))
 	// A store whose serial order differs may also need both settings at once.
 	o.Oracles = []string{"commit-order"}
-	wantVerdict(t, o, "violation: commit-order:serial-order=differs,reads=at-most", missesWrite+`; &9 txn - [["r","y",null]] [["r","y",null]] "commit_ts":30`)
+	const lateReader = `; &9 txn - [["r","y",null]] [["r","y",null]] "commit_ts":30`
+	wantVerdict(t, o, "violation: commit-order:serial-order=differs,reads=at-most", missesWrite+lateReader)
 }
 
 func TestBuiltInOraclesReadPrintedPositions(t *testing.T) {

@@ -74,7 +74,7 @@ func readsNotHeld(why, advice string) error {
 const readsNotHeldText = "some reads were not checked against their hints"
 
 const howToStateReads = "If a read has seen the writes that its hints put before it, state reads: exact or " +
-	"reads: at-least. If not, order only the writes"
+	"reads: at-least. If not, state reads: at-most, which only checks that it saw no later write"
 
 // testReadsInOrder is for a level with a single order. If that level lets a read see another state than the one at its
 // place, each read with hints must fit the plain model.
@@ -125,8 +125,10 @@ func (q *Question) testHintedSources(b budget.Budget, e *evidence) error {
 	if missed == nil {
 		return err
 	}
-	why := fmt.Sprintf("the hints put %s before %s, but that read may have missed that write, which level %s allows",
-		q.Subject.Where(q.Whole[missed.Write]), q.Subject.Where(q.Whole[missed.Read]), q.Level.Name)
+	// In another execution a different read may miss a write, so the message does not accuse this one.
+	why := fmt.Sprintf("level %s lets a read miss a write that the hints put before it, and the pass rests on an "+
+		"execution with such a read (there, %s misses %s)",
+		q.Level.Name, q.Subject.Where(q.Whole[missed.Read]), q.Subject.Where(q.Whole[missed.Write]))
 	return readsNotHeld(why, howToStateReads)
 }
 
