@@ -42,7 +42,7 @@ func (n *numberedView) addVersionOrder(name string, c *order.Clock, r *order.Rul
 			chain.readers = append(chain.readers, op)
 		}
 		for _, cell := range n.orderedCells(op) {
-			for _, earlier := range chainOf(op, cell).add(op, n.Read[op], c) {
+			for _, earlier := range chainOf(op, cell).add(op, n.Read[op], c, place) {
 				// An idle write may follow the reads of its number.
 				mayTie := n.mayBeIdle != nil && n.mayBeIdle[earlier] && place[earlier]/2 == place[op]/2
 				if c.Precedes(earlier, op) && !mayTie {
@@ -77,7 +77,8 @@ func (n *numberedView) omitBeyondVersions(ops []int32, place []int64, r *order.R
 		if cells := n.Effect(op).OnCells; cells == nil {
 			hasUnorderedStep = hasUnorderedStep || n.orderedCells(op) == nil
 		} else {
-			hasUnorderedStep = hasUnorderedStep || len(cells.Other) > 0 || cells.HasScan && n.Read[op]
+			hasUnorderedStep = hasUnorderedStep || len(cells.Other) > 0 || cells.HasScan
+			hasRead = hasRead || len(cells.Read) > 0 || cells.HasScan
 		}
 	}
 	if hasRead && hasUnorderedStep {
@@ -113,19 +114,29 @@ func (n *numberedView) cellsReadByWriter(op int32) []history.Value {
 
 // versionChain is the end of the sequence of the operations on one cell.
 type versionChain struct {
-	writers []int32 // the latest, which all have one place
-	before  []int32 // the operations that directly precede them
-	readers []int32 // those that came after them
+	writers  []int32 // the latest, which all have one place
+	replaced []int32 // the writers at the place before that
+	before   []int32 // the operations that directly precede the latest writers
+	readers  []int32 // those that came after them, or tie with them
 }
 
-// add appends op, and returns its direct predecessors. Operations must be added in the order of c.
-func (v *versionChain) add(op int32, isRead bool, c *order.Clock) []int32 {
+// add appends op, and returns its direct predecessors. Operations must be added in the order of their places in c.
+func (v *versionChain) add(op int32, isRead bool, c *order.Clock, place []int64) []int32 {
+	followsWriters := v.writers == nil || c.Precedes(v.writers[0], op)
 	if isRead {
 		v.readers = append(v.readers, op)
-		return v.writers
+		if followsWriters {
+			return v.writers
+		}
+		return v.replaced
 	}
-	if v.writers == nil || c.Precedes(v.writers[0], op) {
-		*v = versionChain{before: append(v.writers, v.readers...)}
+	if followsWriters {
+		// A reader that ties with op is not ordered before it, so it must still be ordered before the next writer.
+		firstTied := len(v.readers)
+		for firstTied > 0 && place[v.readers[firstTied-1]] == place[op] {
+			firstTied--
+		}
+		*v = versionChain{replaced: v.writers, before: slices.Concat(v.writers, v.readers), readers: v.readers[firstTied:]}
 	}
 	v.writers = append(v.writers, op)
 	return v.before

@@ -141,6 +141,12 @@ func TestSerialOrderMayDifferFromCommitOrder(t *testing.T) {
 	wantVerdict(t, o, "consistent", transactions(write, `["r","x",null] 10`, `["w","x",3] 20`))
 	wantVerdict(t, o, "violation", transactions(write, `["r","x",2],["w","y",1] 9`)) // a writer saw a later commit
 	wantVerdict(t, o, "violation", transactions(write, `["r","x",2] 9`))
+	// That also holds if it ties with another write, whichever comes first in the file.
+	const seesLastWrite, lastWrite = `["r","x",3],["w","y",1] 10`, `["w","x",3] 20`
+	wantVerdict(t, o, "violation", transactions(seesLastWrite, write, lastWrite))
+	wantVerdict(t, o, "violation", transactions(write, seesLastWrite, lastWrite))
+	const seesDelete = `["r","x",null],["w","y",1] 15`
+	wantVerdict(t, o, "consistent: deletes and additions", transactions(write, seesDelete, `["delete","x",null] 20`))
 	// A store whose serial order differs may also need both settings at once.
 	o.Oracles = []string{"commit-order"}
 	const lateReader = `; &9 txn - [["r","y",null]] [["r","y",null]] "commit_ts":30`

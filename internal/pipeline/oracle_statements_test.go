@@ -127,6 +127,8 @@ func TestAMissedWriteIsFoundThroughOtherOperations(t *testing.T) {
 	wantVerdict(t, o, notChecked, `0 put k 1 - "n":1; 0 put k 2 - "n":2; 0 put k 3 - "n":3; 1 get k - 1 "n":4`)
 	wantVerdict(t, o, notChecked, `0 put k 1 - "n":1; 0 put j 2 - "n":2; 1 get k - null "n":3`)
 	wantVerdict(t, o, "consistent", `0 put k 1 - "n":1; 0 put j 2 - "n":2; 1 get k - 1 "n":3`)
+	// The pending write has no hint, but it comes before the read that saw it.
+	wantVerdict(t, o, notChecked, `0 put j 1 - "n":4; 0 put k 1 ? -; 1 get k - 1 "n":5; 2 get k - null "n":6; 2 get j - 1 "n":7`)
 }
 
 func TestAPositionHoldsTheSameWritesForAllKeys(t *testing.T) {
@@ -134,6 +136,10 @@ func TestAPositionHoldsTheSameWritesForAllKeys(t *testing.T) {
 	o := modelAndOracle("kv", "commit-order")
 	wantVerdict(t, o, "consistent: not held to one state", rows+"5")
 	wantVerdict(t, o, "consistent", rows+"6")
+	// Here only session order puts a read before the pending write, and that read is not the first at its position.
+	o.Level = "sequential"
+	wantVerdict(t, o, "consistent: not held to one state", `0 put m 1 - "commit_ts":4; 2 get m - 1 "commit_ts":5; `+
+		`1 get l - null "commit_ts":5; 1 put k 1 ? -; 0 get k - 1 "commit_ts":5`)
 }
 
 func TestAnExplanationShowsAWriteThatKeptItsValue(t *testing.T) {

@@ -44,6 +44,9 @@ func splitPosition(r *order.Rules, source *order.Source, ops []int32) (read, wri
 	// The reads of one position are next to each other in the order, apart from operations without one. By group, this is
 	// the one that returned first among those of the latest position.
 	earliest := map[int32]int32{}
+	// Session order may put a read before a pending write that real time does not, so each process keeps its last read.
+	type groupAndProcess struct{ group, process int32 }
+	lastOf := map[groupAndProcess]int32{}
 	pending := slices.Repeat([]int32{-1}, len(v.KeyName)) // by key: its last write, if that is pending
 	for _, op := range ops {
 		if !v.Read[op] {
@@ -57,20 +60,26 @@ func splitPosition(r *order.Rules, source *order.Source, ops []int32) (read, wri
 		if !hasPosition {
 			continue
 		}
-		other, isKnown := earliest[group]
-		if _, otherPosition, _ := source.PositionOf(other); !isKnown || otherPosition != position {
-			earliest[group] = op
-			continue
+		sharesPosition := func(other int32) bool {
+			_, otherPosition, _ := source.PositionOf(other)
+			return otherPosition == position
 		}
-		if write := pending[v.Key[op]]; write >= 0 && v.Key[other] != v.Key[op] {
-			_, isOrdered := levels.Edge(r.Hard, other, write)
-			if isOrdered && source.IsExactRead(other) && source.IsExactRead(op) {
+		first, isKnown := earliest[group]
+		isKnown = isKnown && sharesPosition(first)
+		if write := pending[v.Key[op]]; write >= 0 && isKnown && source.IsExactRead(op) {
+			lacksWrite := func(other int32) bool {
+				_, isOrdered := levels.Edge(r.Hard, other, write)
+				return isOrdered && v.Key[other] != v.Key[op] && sharesPosition(other) && source.IsExactRead(other)
+			}
+			ofWriter, hasWriterRead := lastOf[groupAndProcess{group, v.Process[write]}]
+			if lacksWrite(first) || hasWriterRead && lacksWrite(ofWriter) {
 				return op, write
 			}
 		}
-		if v.Ret[op] < v.Ret[other] {
+		if !isKnown || v.Ret[op] < v.Ret[first] {
 			earliest[group] = op
 		}
+		lastOf[groupAndProcess{group, v.Process[op]}] = op
 	}
 	return -1, -1
 }

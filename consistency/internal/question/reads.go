@@ -74,7 +74,8 @@ func readsNotHeld(why, advice string) error {
 const readsNotHeldText = "some reads were not checked against their hints"
 
 const howToStateReads = "If a read has seen the writes that its hints put before it, state reads: exact or " +
-	"reads: at-least. If not, state reads: at-most, which only checks that it saw no later write"
+	"reads: at-least. If not, state reads: at-most, which only checks that it saw no later write. " +
+	"These settings need order_by and ties: write_before_read; without those, order only the writes"
 
 // testReadsInOrder is for a level with a single order. If that level lets a read see another state than the one at its
 // place, each read with hints must fit the plain model.

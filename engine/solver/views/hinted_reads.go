@@ -268,6 +268,9 @@ func (p Problem) findMissedWrite(saw []spec.SawEdge, arbitration []int32) *Misse
 		if e.Write != initially {
 			replacement = next[e.Write]
 		}
+		if v.Read[e.Op] && p.mustPrecede(e.Write) {
+			t.before(e.Write, e.Op, spec.StepSaw)
+		}
 		if v.Read[e.Op] && replacement != none {
 			t.before(e.Op, replacement, spec.StepOverwrites)
 		}

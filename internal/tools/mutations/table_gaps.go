@@ -31,7 +31,7 @@ var gapRules = []mutation{
 		"oracles/unnumbered.go", `n.dependsOnChanges = true
 		incidental =`, `incidental =`),
 	by("internal/pipeline", "TestSerialOrderMayDifferFromCommitOrder", "A snapshot precedes the next version.",
-		"oracles/serial_order.go", `append(v.writers, v.readers...)`, `v.writers`),
+		"oracles/serial_order.go", `slices.Concat(v.writers, v.readers)`, `v.writers`),
 	by("internal/pipeline", "TestEtcdRangesAtPastRevisions", "A range returns what its revision held.",
 		"models/etcd_past.go", `s.corrections = p.correctionsAfter(s)`, `_ = s`),
 	by("oracles", "TestABatchShowsThatPositionsAreShared", "Two writes with one position turn the gaps off.",

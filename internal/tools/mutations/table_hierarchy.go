@@ -9,8 +9,8 @@ const (
 // is local. A wrong row is no error of the checker, but the ladder concludes
 // from it, and a wrong flag splits what must not be split.
 var _ = add([]mutation{
-	onLitmus("Causal does not imply PRAM.", implicationsGo, `{"causal", "writes-follow-reads"},`, `{"causal", "writes-follow-reads"}, {"causal", "pram"},`),
-	onLitmus("PRAM does not imply causal.", implicationsGo, `{"pram", "monotonic-writes"},`, `{"pram", "monotonic-writes"}, {"pram", "causal"},`),
+	onLitmus("Causal does not imply PRAM.", implicationsGo, `{"causal-convergence", sessionName},`, `{"causal-convergence", sessionName}, {"causal", "pram"},`),
+	onLitmus("PRAM does not imply causal.", implicationsGo, `{"causal-convergence", sessionName},`, `{"causal-convergence", sessionName}, {"pram", "causal"},`),
 	onRandom("Ordered-sequential does not imply regular-sequential.", implicationsGo, `{"ordered-sequential", "timeline"},`, `{"ordered-sequential", "timeline"}, {"ordered-sequential", "regular-sequential"},`),
 	onRandom("Regular does not imply sequential.", implicationsGo, `{"regular", "safe"},`, `{"regular", "safe"}, {"regular", "sequential"},`),
 	onLitmus("Causal memory implies PRAM only without compare-and-sets.", chartGo, `{"causal-memory", "pram", BlindOnly},`, `{"causal-memory", "pram", Stronger},`),
