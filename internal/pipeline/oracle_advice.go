@@ -116,8 +116,9 @@ func letsTransactionsOverlap(level consistency.Level) bool {
 }
 
 // levelWithAnyLag returns a level at which each result must fit the model, but a read may be arbitrarily stale.
+// It must not let a read see the future, which no late replica can do.
 func levelWithAnyLag(s *spec.Subject) consistency.Level {
-	name := "prefix-linearizable"
+	name := "timeline"
 	if s.Transactional {
 		name = "serializable"
 	}

@@ -65,6 +65,16 @@ func (v *verifier) withHintsAsChecked(s *spec.Subject) *spec.Subject {
 	return s
 }
 
+// hasDigestOf reports whether the proof was made for s, whether or not the check counted its rewrites as writes.
+func (v *verifier) hasDigestOf(s *spec.Subject) bool {
+	if v.proof.Digest == verify.Digest(s) {
+		return true
+	}
+	checked := *s
+	checked.View = order.WithNumberedRewrites(s.View, v.options.Definitions.Oracles)
+	return checked.View != s.View && v.proof.Digest == verify.Digest(&checked)
+}
+
 // checkWithEarlierHints is for a proof that was refused. Earlier releases ordered other operations by their hints, so
 // their evidence may have those elsewhere. They did not read a hint such as 1.0, and those whose proofs lack ExactHints
 // did not order a refused write by the hints of a write. See also withHintsAsChecked.
