@@ -146,20 +146,20 @@ var stores = []struct {
 }{
 	{func(s state) hints {
 		return byKind(s, hints{"revision": s.revision, "term": s.epoch, "cluster": 5}, hints{"revision": s.revision, "term": s.epoch, "modified": s.modified})
-	}, "scope: all; order_by: revision; ties: write_before_read; unique: revision; reads_from: {read: modified, write: revision}"},
+	}, "scope: all; order_by: revision; ties: write_before_read; reads: exact; unique: revision; reads_from: {read: modified, write: revision}"},
 	{func(s state) hints {
 		return byKind(s, hints{"epoch": s.epoch, "slot": s.slot}, hints{"epoch": s.epoch, "applied": s.slot})
-	}, "scope: all; order_by: {write: [epoch, slot], read: [epoch, applied]}; ties: write_before_read; unique: [epoch, slot]"},
+	}, "scope: all; order_by: {write: [epoch, slot], read: [epoch, applied]}; ties: write_before_read; reads: exact; unique: [epoch, slot]"},
 	{func(s state) hints { return hints{"tag": []int{s.version / 8, s.version % 8}, "noise": s.at % 7} },
-		"scope: key; order_by: tag; ties: write_before_read; unique: tag"},
+		"scope: key; order_by: tag; ties: write_before_read; reads: exact; unique: tag"},
 	{func(s state) hints {
 		return byKind(s, hints{"true": s.revision}, hints{"next: #\n\"é\u2028": s.revision + 1})
 	},
 		`scope: all; order_by: {write: "true", read: "next: #\n\"é\u2028"}; ties: read_before_write; unique: "true"`},
 	{func(s state) hints { return hints{"header": hints{"index": fmt.Sprint(s.revision), "leader": "n1"}} },
-		"scope: all; order_by: header_index; ties: write_before_read; unique: header_index"},
+		"scope: all; order_by: header_index; ties: write_before_read; reads: exact; unique: header_index"},
 	{func(s state) hints { return hints{"header": hints{"index": s.revision, "term": s.epoch}} },
-		"scope: all; order_by: header_index; ties: write_before_read; unique: header_index"},
+		"scope: all; order_by: header_index; ties: write_before_read; reads: exact; unique: header_index"},
 	{byEpoch, vectorRules},
 	{func(s state) hints {
 		return hints{"vc": hints{"n1": (s.revision + 2) / 3, "n2": (s.revision + 1) / 3, "n3": s.revision / 3}}

@@ -48,6 +48,17 @@ func isFractured(txns []isolation.Txn, laterOnly bool) bool {
 	return false
 }
 
+// fractureWarnings counts the warnings of v, apart from the one about session order. These histories have none, since
+// each transaction has a process of its own.
+func fractureWarnings(v *spec.Verdict) (count int) {
+	for _, w := range v.Warnings {
+		if w.Brief != "the order within sessions was not tested" {
+			count++
+		}
+	}
+	return count
+}
+
 func TestEveryFracturedPassGetsAWarning(t *testing.T) {
 	warned := 0
 	for seed := range uint64(400) {
@@ -56,13 +67,13 @@ func TestEveryFracturedPassGetsAWarning(t *testing.T) {
 		for _, level := range []string{"monotonic-atomic-view", "read-atomic", "transactional-causal"} {
 			v := decide(t, s, level, consistency.Options{})
 			want := v.Kind == spec.Consistent && isFractured(txns, level == "monotonic-atomic-view")
-			if (len(v.Warnings) > 0) != want {
+			if (fractureWarnings(v) > 0) != want {
 				t.Fatalf("seed %d, %s: %v with the warnings %v\n%s", seed, level, v.Kind, v.Warnings, isolation.EDN(txns))
 			}
 			if want && isolation.Allows(txns, "consistent-view") {
 				t.Fatalf("seed %d: the level that the warning names allows\n%s", seed, isolation.EDN(txns))
 			}
-			warned += len(v.Warnings)
+			warned += fractureWarnings(v)
 		}
 	}
 	if warned < 20 {
@@ -102,13 +113,13 @@ func TestEveryFracturedSumGetsAWarning(t *testing.T) {
 		for _, level := range []string{"monotonic-atomic-view", "read-atomic", "transactional-causal"} {
 			v := decide(t, s, level, consistency.Options{})
 			want := v.Kind == spec.Consistent && isFractured(txns, level == "monotonic-atomic-view")
-			if (len(v.Warnings) > 0) != want {
+			if (fractureWarnings(v) > 0) != want {
 				t.Fatalf("seed %d, %s: %v, warnings %v\n%s", seed, level, v.Kind, v.Warnings, isolation.EDN(txns))
 			}
 			if want && decide(t, s, "consistent-view", consistency.Options{}).Kind != spec.Violation {
 				t.Fatalf("seed %d: the level that the warning names allows\n%s", seed, isolation.EDN(txns))
 			}
-			warned += len(v.Warnings)
+			warned += fractureWarnings(v)
 		}
 	}
 	if warned < 20 {
