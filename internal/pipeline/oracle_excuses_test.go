@@ -113,3 +113,16 @@ func TestALaterDeleteExplainsNothing(t *testing.T) {
 	const misnamed = `0 put a 2 - "version":2; 1 get a - 1 "version":2`
 	wantVerdict(t, o, "violation", put+misnamed+`; 0 delete a - - -`)
 }
+
+// The history is that of a correct simulated store, with three values and many timeouts. The first guess at the sources
+// of its reads fails, and plain backtracking does not find the choice that is to blame.
+func TestHintsOfReadsDoNotStallTheSearchForTheirSources(t *testing.T) {
+	o := pinyon.Options{Level: "read-your-writes", MaxStates: 5000}
+	result, err := pinyon.CheckFile(t.Context(), "testdata/restarting-versions.jsonl", o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if result.Kind != pinyon.Consistent {
+		t.Errorf("want a pass, got %s", result)
+	}
+}

@@ -262,6 +262,11 @@ func (r *reader) settle(counts func(x int32) bool) {
 // of those that went farthest.
 func (r *reader) try(fits func(complete bool) (*spec.Proof, error)) (found bool, proof *spec.Proof, states int64, budget string, err error) {
 	far, done := -1, false
+	// With hints, a choice can rule out all sources of a demand that is decided much later. So a demand that had no
+	// source left is stuck, and goes first until it has one. That leads straight back to the choice that is to blame
+	// (Lecoutre et al., "Reasoning from last conflict(s) in constraint programming", 2009).
+	const nobody = -1
+	stuck := int32(nobody)
 	var walk func(depth int) bool
 	walk = func(depth int) bool {
 		states++
@@ -282,6 +287,13 @@ func (r *reader) try(fits func(complete bool) (*spec.Proof, error)) (found bool,
 		if depth == len(r.open) {
 			return true
 		}
+		if stuck != nobody {
+			if i := slices.Index(r.open[depth:], stuck); i >= 0 {
+				r.open[depth], r.open[depth+i] = stuck, r.open[depth]
+			} else {
+				stuck = nobody
+			}
+		}
 		x := r.open[depth]
 		choices := r.choices[x]
 		if r.plausible != nil {
@@ -297,6 +309,9 @@ func (r *reader) try(fits func(complete bool) (*spec.Proof, error)) (found bool,
 			}
 		}
 		r.saw[x] = undecided
+		if stuck == nobody && r.plausible != nil {
+			stuck = x
+		}
 		return false
 	}
 	if found = walk(0); found {
