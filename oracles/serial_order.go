@@ -70,10 +70,10 @@ func (n *numberedView) omitBeyondVersions(ops []int32, place []int64, r *order.R
 	if n.dependsOnChanges {
 		omit(idleWrites, "any write that may have changed nothing can repeat a number")
 	}
-	var hasRead, hasReadsAtOnePlace, hasUnorderedStep bool
-	for i, op := range ops {
+	var hasRead, hasSnapshot, hasUnorderedStep bool
+	for _, op := range ops {
 		hasRead = hasRead || n.Read[op]
-		hasReadsAtOnePlace = hasReadsAtOnePlace || i > 0 && n.Read[op] && place[ops[i-1]] == place[op]
+		hasSnapshot = hasSnapshot || n.Read[op] && n.design.reads != readsAtMost
 		if cells := n.Effect(op).OnCells; cells == nil {
 			hasUnorderedStep = hasUnorderedStep || n.orderedCells(op) == nil
 		} else {
@@ -84,8 +84,12 @@ func (n *numberedView) omitBeyondVersions(ops []int32, place []int64, r *order.R
 	if hasRead && hasUnorderedStep {
 		omit(readsSetting, "the position of a read is not compared with deletes and additions, nor used for a scan")
 	}
-	if hasReadsAtOnePlace && n.design.reads == readsExact && n.hasPendingWrite() {
-		omit(readsSetting, "two reads of one position may disagree about a pending write")
+	if hasSnapshot && n.hasPendingWrite() {
+		omit(readsSetting, "the positions of reads do not limit which of them saw a pending write")
+	}
+	hasUnusedHint := func(op int32) bool { return n.Info[op] && !n.Read[op] && place[op] != order.OutNever }
+	if slices.ContainsFunc(n.Positions(), hasUnusedHint) {
+		r.Omit("with %s=%s, the hints of pending writes are not used", serialOrder, serialDiffers)
 	}
 }
 

@@ -147,6 +147,14 @@ func TestSerialOrderMayDifferFromCommitOrder(t *testing.T) {
 	wantVerdict(t, o, "violation", transactions(write, seesLastWrite, lastWrite))
 	const seesDelete = `["r","x",null],["w","y",1] 15`
 	wantVerdict(t, o, "consistent: deletes and additions", transactions(write, seesDelete, `["delete","x",null] 20`))
+	// A pending write has no place among the versions, so the pass is complete only if no hint could give it one.
+	const seesPending = `; 7 txn - [["r","z",1]] [["r","z",1]] "commit_ts":11`
+	completed := transactions(write, `["w","x",3] 20`)
+	wantVerdict(t, o, "consistent", completed+`; 6 txn - [["w","z",1]] ? -`+seesPending)
+	wantVerdict(t, o, "consistent: hints of pending writes", completed+`; 6 txn - [["w","z",1]] ? "commit_ts":30`+seesPending)
+	o.Oracles = []string{"commit-order:serial-order=differs"}
+	wantVerdict(t, o, "consistent: saw a pending write", completed+`; 6 txn - [["w","z",1]] ? -`+seesPending+
+		`; 8 txn - [["r","z",null]] [["r","z",null]] "commit_ts":12`)
 	// A store whose serial order differs may also need both settings at once.
 	o.Oracles = []string{"commit-order"}
 	const lateReader = `; &9 txn - [["r","y",null]] [["r","y",null]] "commit_ts":30`
