@@ -107,7 +107,7 @@ func buildDependencies(v *history.View, h DependencyHints) *Dependencies {
 	group, groups := d.numberGroups()
 	succ := d.graph(group, groups)
 	// These roots number the operations of a batch in the order of Pos, if they are not in one component.
-	comp, count := scc(succ, d.instances.All)
+	comp, count := algo.Components(succ, d.instances.All)
 	d.comp = comp[:len(h.Has)]
 	members := algo.Group(count, d.instances.All, func(op int32) int32 { return comp[op] })
 	cells := d.numberCells(members.All, group, groups)

@@ -198,7 +198,7 @@ func NewComponents(deps [][]int32, rank []int64) (*Components, error) {
 	for b, list := range deps {
 		succ.From[b+1] = succ.From[b] + int32(len(list))
 	}
-	comp, n := scc(succ, nil)
+	comp, n := algo.Components(succ, nil)
 	c := &Components{comp: comp, rank: rank}
 	var pairs [][2]int32
 	for b := range deps {

@@ -140,6 +140,9 @@ func TestAPositionHoldsTheSameWritesForAllKeys(t *testing.T) {
 	o.Level = "sequential"
 	wantVerdict(t, o, "consistent: not held to one state", `0 put m 1 - "commit_ts":4; 2 get m - 1 "commit_ts":5; `+
 		`1 get l - null "commit_ts":5; 1 put k 1 ? -; 0 get k - 1 "commit_ts":5`)
+	// Here the order leads through a read without a hint.
+	wantVerdict(t, o, "consistent: not held to one state", `0 put m 1 - "commit_ts":4; 1 get l - null "commit_ts":5; `+
+		`1 put k 1 ? -; 3 get k - 1 -; 3 put j 1 ? -; 0 get j - 1 "commit_ts":5`)
 }
 
 func TestAnExplanationShowsAWriteThatKeptItsValue(t *testing.T) {

@@ -6,15 +6,16 @@ import (
 	"fmt"
 	"slices"
 
-	"pinyon/consistency/internal/levels"
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
+	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
 )
 
-// testPositionsAcrossKeys leaves an order open if a read at some position follows a pending write of its key, although
-// hard order puts a read of another key at that position before the write. The position cannot hold the write for one
-// read and lack it for the other. But another order may use another pending write, so this is no violation.
-func (s *Subhistory) testPositionsAcrossKeys(ops []int32) error {
+// testPositionsAcrossKeys leaves an order open if it needs a pending write between two reads at one position. The
+// position cannot hold the write for one read and lack it for the other. But another order may use another pending
+// write, so this is no violation.
+func (s *Subhistory) testPositionsAcrossKeys(b budget.Budget, ops []int32) error {
 	r := s.Rules()
 	v := r.View
 	if len(v.KeyName) < 2 || !slices.ContainsFunc(ops, func(op int32) bool { return v.Info[op] }) {
@@ -25,61 +26,50 @@ func (s *Subhistory) testPositionsAcrossKeys(ops []int32) error {
 		if source.Positions == nil || !source.CrossKey {
 			continue
 		}
-		if read, write := splitPosition(r, source, ops); read >= 0 {
+		groups, anyIsSplit := readsByPosition(r, source, ops)
+		if !anyIsSplit {
+			continue
+		}
+		if write, read := views.PendingWriteBetween(b, r, ops, groups); write >= 0 {
 			q := s.question
 			return &leftOpen{Reservation{
 				Kind: spec.ClausePositions,
 				What: "the reads at " + source.Positions.Describe(read) + " were not held to one state",
-				Why: fmt.Sprintf("%s may have seen the pending %s, which comes after a read of another key at that position",
-					q.Subject.Where(q.Whole[s.ops[read]]), q.Subject.Where(q.Whole[s.ops[write]])),
+				Why: fmt.Sprintf("the pass rests on an execution in which the pending %s takes effect between two of them",
+					q.Subject.Where(q.Whole[s.ops[write]])),
 			}}
 		}
 	}
 	return nil
 }
 
-// splitPosition returns such a read and its pending write, or -1 for both.
-func splitPosition(r *order.Rules, source *order.Source, ops []int32) (read, write int32) {
-	v := r.View
-	// The reads of one position are next to each other in the order, apart from operations without one. By group, this is
-	// the one that returned first among those of the latest position.
-	earliest := map[int32]int32{}
-	// Session order may put a read before a pending write that real time does not, so each process keeps its last read.
-	type groupAndProcess struct{ group, process int32 }
-	lastOf := map[groupAndProcess]int32{}
-	pending := slices.Repeat([]int32{-1}, len(v.KeyName)) // by key: its last write, if that is pending
-	for _, op := range ops {
-		if !v.Read[op] {
-			pending[v.Key[op]] = -1
-			if v.Info[op] && !v.Idle[op] {
-				pending[v.Key[op]] = op
-			}
-			continue
-		}
-		group, position, hasPosition := source.PositionOf(op)
-		if !hasPosition {
-			continue
-		}
-		sharesPosition := func(other int32) bool {
-			_, otherPosition, _ := source.PositionOf(other)
-			return otherPosition == position
-		}
-		first, isKnown := earliest[group]
-		isKnown = isKnown && sharesPosition(first)
-		if write := pending[v.Key[op]]; write >= 0 && isKnown && source.IsExactRead(op) {
-			lacksWrite := func(other int32) bool {
-				_, isOrdered := levels.Edge(r.Hard, other, write)
-				return isOrdered && v.Key[other] != v.Key[op] && sharesPosition(other) && source.IsExactRead(other)
-			}
-			ofWriter, hasWriterRead := lastOf[groupAndProcess{group, v.Process[write]}]
-			if lacksWrite(first) || hasWriterRead && lacksWrite(ofWriter) {
-				return op, write
-			}
-		}
-		if !isKnown || v.Ret[op] < v.Ret[first] {
-			earliest[group] = op
-		}
-		lastOf[groupAndProcess{group, v.Process[op]}] = op
+// readsByPosition groups the exact reads of an order by their position. anyIsSplit says that some pending operation
+// stands between two reads of one group.
+func readsByPosition(r *order.Rules, source *order.Source, ops []int32) (groups [][]int32, anyIsSplit bool) {
+	type logPosition struct {
+		log      int32
+		position int64
 	}
-	return -1, -1
+	groupAt := map[logPosition]int{}
+	var pendingBefore []int // by group: how many pending operations stand before its first read
+	pending := 0
+	for _, op := range ops {
+		if r.View.Info[op] {
+			pending++
+		}
+		log, position, hasPosition := source.PositionOf(op)
+		if !hasPosition || !r.View.Read[op] || !source.IsExactRead(op) {
+			continue
+		}
+		group, exists := groupAt[logPosition{log, position}]
+		if !exists {
+			group = len(groups)
+			groupAt[logPosition{log, position}] = group
+			groups = append(groups, nil)
+			pendingBefore = append(pendingBefore, pending)
+		}
+		groups[group] = append(groups[group], op)
+		anyIsSplit = anyIsSplit || pending > pendingBefore[group]
+	}
+	return groups, anyIsSplit
 }

@@ -81,7 +81,7 @@ const howToStateReads = "If a read has seen the writes that its hints put before
 // place, each read with hints must fit the plain model.
 func testReadsInOrder(b budget.Budget, s *Subhistory, ops []int32) error {
 	if level := s.question.Level; level.Validity.Over == nil || level.Validity.EagerReads && !level.Validity.OldStates {
-		return s.testPositionsAcrossKeys(ops)
+		return s.testPositionsAcrossKeys(b, ops)
 	}
 	if read := s.firstMisplacedRead(b, ops); read >= 0 {
 		q := s.question

@@ -1,4 +1,4 @@
-package order
+package algo
 
 // This file finds the strongly connected components of a graph, by Tarjan's algorithm ("Depth-First Search and Linear
 // Graph Algorithms", 1972) without recursion.
@@ -6,13 +6,11 @@ package order
 import (
 	"math"
 	"slices"
-
-	"pinyon/internal/algo"
 )
 
-// scc numbers the strongly connected components of a graph given by successor lists. A component gets a greater number
-// than those that it reaches. The search starts at firstRoots, in their order, and then at all other nodes.
-func scc(succ algo.Lists, firstRoots []int32) (comp []int32, count int) {
+// Components numbers the strongly connected components of a graph given by successor lists. A component gets a greater
+// number than those that it reaches. The search starts at firstRoots, in their order, and then at all other nodes.
+func Components(succ Lists, firstRoots []int32) (comp []int32, count int) {
 	n := succ.Len()
 	t := &tarjan{succ: succ, index: make([]int32, n), comp: make([]int32, n)}
 	for _, root := range firstRoots {
@@ -35,7 +33,7 @@ const (
 )
 
 type tarjan struct {
-	succ        algo.Lists
+	succ        Lists
 	index       []int32 // by node: when the search reached it, counted from 1
 	comp        []int32
 	stack       []int32 // the nodes that are seen and not closed
