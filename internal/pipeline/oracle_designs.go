@@ -255,7 +255,7 @@ func excusedByDesign(oracles []order.Oracle, design []departure, where string) s
 	return spec.Warning{
 		Brief: onlyIf + designText(design),
 		Text: fmt.Sprintf("the hints break an assumption of oracle %s%s. It assumes: %s The hints fit if %s. "+
-			"If that is how the store works, %s. If not, this is a violation; to have it reported, %s",
+			"If that is how the store works, %s. If it works as assumed, this is a violation; to have it reported, %s",
 			oracles[design[0].oracle].Name, where, assumed, designText(design), howToAdopt(oracles, design),
 			howToState(oracles, design, func(d departure) string { return d.assumption.Setting })),
 	}
@@ -266,7 +266,8 @@ func undecidedDesign(oracles []order.Oracle, design []departure, where string) s
 	return spec.Warning{
 		Brief: "the violation may rest on an assumption of oracle " + oracles[design[0].oracle].Name,
 		Text: fmt.Sprintf("the violation%s may rest on an assumption of oracle %s. "+
-			"A brief check could not tell whether the hints fit if %s. If that is how the store works, %s. If not, %s",
+			"A brief check could not tell whether the hints fit if %s. If that is how the store works, %s. "+
+			"If it works as assumed, %s",
 			where, oracles[design[0].oracle].Name, designText(design), howToAdopt(oracles, design),
 			howToState(oracles, design, func(d departure) string { return d.assumption.Setting })),
 	}
