@@ -97,17 +97,17 @@ func (c *comparison) differ(a, b int32) bool {
 }
 
 // isExcused reports whether op is a plain read whose position would be exact, if every write had a position.
-func (c *comparison) isExcused(s *order.Source, op int32) bool {
-	if !c.view.Read[op] || !s.HasPosition(op) || s.IsExactRead(op) {
+func isExcused(v *history.View, s *order.Source, op int32) bool {
+	if !v.Read[op] || !s.HasPosition(op) || s.IsExactRead(op) {
 		return false
 	}
-	effect := c.view.Effect(op)
+	effect := v.Effect(op)
 	return !effect.Refused && effect.Stores == history.Absent && effect.Change != history.Writes
 }
 
 // noteExcusedSnapshot sets excusedAt if some snapshot need not have the commits up to its position.
 func (c *comparison) noteExcusedSnapshot(s *order.Source) {
-	if op := slices.IndexFunc(c.view.Positions(), func(op int32) bool { return c.isExcused(s, op) }); op >= 0 {
+	if op := slices.IndexFunc(c.view.Positions(), func(op int32) bool { return isExcused(c.view, s, op) }); op >= 0 {
 		c.excusedAt = s.Positions.Describe(int32(op))
 	}
 }
@@ -163,7 +163,7 @@ func (c *comparison) joinEqualPositions(s *order.Source) {
 		if isKnown && c.areAlike(leader, op) {
 			continue
 		}
-		if isKnown && c.excusedAt == "" && (c.isExcused(s, leader) || c.isExcused(s, op)) && c.differ(leader, op) {
+		if isKnown && c.excusedAt == "" && (isExcused(c.view, s, leader) || isExcused(c.view, s, op)) && c.differ(leader, op) {
 			c.excusedAt = s.Positions.Describe(op)
 		}
 		switch {

@@ -3,55 +3,38 @@ package views
 // This file finds out whether some reads of different keys can all have seen the same state of the store.
 
 import (
+	"slices"
+
 	"pinyon/engine/budget"
-	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
 
-// PendingWriteBetween looks for a pending write that must take effect between two reads of one group. It considers
-// every rearrangement of the linearization that obeys hard order, and in which the writes of each key keep their order
-// and each read its source. It returns that write and the first read of that group, or -1 for both.
-func PendingWriteBetween(b budget.Budget, r *order.Rules, linearization []int32, groups [][]int32) (write, read int32) {
+// Rearrangements stands for all orders of the operations of a linearization that obey hard order, and in which each
+// operation finds the same state as in that linearization.
+type Rearrangements struct {
+	budget budget.Budget
+	nodes  int
+	edges  [][2]int32
+}
+
+// NewRearrangements returns those of a linearization. changes marks the operations that change their key's state in it.
+func NewRearrangements(b budget.Budget, r *order.Rules, linearization []int32, changes []bool) Rearrangements {
 	v := r.View
 	happened := make([]bool, v.N)
 	for _, op := range linearization {
 		happened[op] = true
 	}
-	t := traceOfHints(&reader{budget: b, v: v}, r.Hard, happened)
-	t.keepSources(linearization)
-	// With its reads joined in a ring, a group is in one component with whatever must stand between any two of them.
-	for _, reads := range groups {
-		for i, read := range reads {
-			t.before(read, reads[(i+1)%len(reads)], spec.StepHint)
-		}
-	}
-	component, _ := algo.Components(algo.GroupPairs(t.nodes, t.pairs()), nil)
-	firstReadIn := map[int32]int32{} // by component
-	for _, reads := range groups {
-		firstReadIn[component[reads[0]]] = reads[0]
-	}
-	for _, op := range linearization {
-		if read, isBetween := firstReadIn[component[op]]; isBetween && v.Info[op] && mayChange(v, op) {
-			return op, read
-		}
-	}
-	return -1, -1
-}
-
-// keepSources adds the order of the writes of each key, and puts each read between the same two writes as in the
-// linearization.
-func (t *trace) keepSources(linearization []int32) {
-	v := t.r.v
-	lastWrite := map[int32]int32{}    // by key
-	readsSince := map[int32][]int32{} // by key: the reads after its last write
+	t := traceOfHints(&reader{budget: b, v: v}, r.Hard, happened) // it takes any hard order, and not only hints
+	lastWrite := map[int32]int32{}                                // by key
+	readsSince := map[int32][]int32{}                             // by key: the reads after its last write
 	for _, op := range linearization {
 		key := v.Key[op]
 		if write, exists := lastWrite[key]; exists {
-			t.before(write, op, spec.StepSaw)
+			t.before(write, op, spec.StepSaw) // a write counts as a reader of the state that it changes
 		}
-		if !mayChange(v, op) {
+		if !changes[op] {
 			readsSince[key] = append(readsSince[key], op)
 			continue
 		}
@@ -61,6 +44,29 @@ func (t *trace) keepSources(linearization []int32) {
 		readsSince[key] = readsSince[key][:0]
 		lastWrite[key] = op
 	}
+	return Rearrangements{budget: b, nodes: t.nodes, edges: t.pairs()}
 }
 
-func mayChange(v *history.View, op int32) bool { return !v.Read[op] && (v.Idle == nil || !v.Idle[op]) }
+// WriteBetween looks for one of the writes that keeps the rearrangements from having each group of reads together. It
+// returns that write and the first read of such a group, or -1 for both.
+func (a Rearrangements) WriteBetween(groups [][]int32, writes []int32) (write, read int32) {
+	a.budget.Check()
+	// With its reads joined in a ring, a group is in one component with whatever must stand between any two of them.
+	edges := slices.Clip(a.edges)
+	for _, reads := range groups {
+		for i, read := range reads {
+			edges = append(edges, [2]int32{read, reads[(i+1)%len(reads)]})
+		}
+	}
+	component, _ := algo.Components(algo.GroupPairs(a.nodes, edges), nil)
+	firstReadIn := map[int32]int32{} // by component
+	for _, reads := range groups {
+		firstReadIn[component[reads[0]]] = reads[0]
+	}
+	for _, write := range writes {
+		if read, isBetween := firstReadIn[component[write]]; isBetween {
+			return write, read
+		}
+	}
+	return -1, -1
+}
