@@ -116,7 +116,9 @@ func (s *Subhistory) firstMisplacedRead(b budget.Budget, ops []int32) int32 {
 
 // testHintedSources is for the levels without a single order.
 func (q *Question) testHintedSources(b budget.Budget, e *evidence) error {
-	if q.Ordered != nil { // the sources come from a legal order, which the clause for positions tests
+	if q.Ordered != nil {
+		// The sources come from a legal order. The clause for positions tests the reads of each key in that order, which
+		// leaves the reads of different keys.
 		return q.Ordered.Subhistory(q.All()).testPositionsAcrossKeys(b, e.serial)
 	}
 	if e.serial != nil && q.Subhistory(q.All()).testLinearization(b, e.serial) == nil {
