@@ -183,6 +183,16 @@ func (d *reader) misnamed(read, write string) bool {
 		if len(ws) == 0 && since && elsewhere > 0 && sure {
 			return true
 		}
+		foundValue := func(op int32) bool {
+			return d.Read[op] && !d.Info[op] && d.Out.At(int(op)) != history.Null && d.Out.At(int(op)) != history.Absent
+		}
+		for other := range r {
+			n, names := d.int(read, other)
+			namesSameWrite := names && n == m && d.Key[other] == d.Key[r] && len(ws) == 0 && !d.hasBatches
+			if namesSameWrite && foundValue(r) && foundValue(other) && d.Out.At(int(other)) != d.Out.At(int(r)) {
+				return true
+			}
+		}
 	}
 	return false
 }

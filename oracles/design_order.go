@@ -106,8 +106,7 @@ func (n *numberedView) findIdleWrites(place []int64, unique bool) {
 	for op := range mayBeIdle {
 		mayBeIdle[op] = !n.Read[op] && effects.change[op] < ownNumberFrom
 	}
-	// If numbers start again, they do not tell which write came before another.
-	if slices.Contains(mayBeIdle, true) && n.design.deletes != deletesRestart {
+	if slices.Contains(mayBeIdle, true) {
 		n.unmarkEvidentChanges(place, unique, mayBeIdle)
 	}
 	for op := int32(0); n.except != nil && int(op) < n.N; op++ {
@@ -123,12 +122,22 @@ func (n *numberedView) findIdleWrites(place []int64, unique bool) {
 // cheaper, explains better, and also holds at the levels that have no single order.
 func (n *numberedView) unmarkEvidentChanges(place []int64, unique bool, mayBeIdle []bool) {
 	stores := n.effects().stores
+	// If numbers start again, they tell only within an epoch which write came before another.
+	epochs := n.Key
+	restarts := false
+	if n.design.deletes == deletesRestart {
+		if divided := n.epochs(); divided != nil {
+			epochs = divided
+			restarts = true
+		}
+	}
 	var writes []int32
 	unplaced := map[keyAndValue]bool{} // the value is Absent if it is not known
 	for op := range int32(n.N) {
 		switch {
 		case n.Read[op]:
-		case n.Info[op] || place[op] == order.InNever || n.isExcepted(op) || n.effects().incidental[op]:
+		case restarts && n.effects().removal[op] != history.Keeps: // it lies between two epochs
+		case n.Info[op] || place[op] == order.InNever || epochs[op] < 0 || n.isExcepted(op) || n.effects().incidental[op]:
 			unplaced[keyAndValue{n.Key[op], stores[op]}] = true
 		default:
 			writes = append(writes, op)
@@ -136,15 +145,13 @@ func (n *numberedView) unmarkEvidentChanges(place []int64, unique bool, mayBeIdl
 	}
 	order.SortBy(writes, place)
 	leavesNoRoom := n.denseRanges(writes, place, mayBeIdle)
-	// For each key, previous is its last write with a lower place, and last is its last write so far.
-	previous := slices.Repeat([]int32{-1}, len(n.KeyName))
-	last := slices.Clone(previous)
+	last := slices.Repeat([]int32{-1}, int(slices.Max(epochs))+1) // by epoch, its last write so far
 	var evident []int32
 	tied := make([]bool, n.N) // another write of its key has the same place
 	for _, op := range writes {
 		key := n.Key[op]
-		other := last[key]
-		last[key] = op
+		other := last[epochs[op]]
+		last[epochs[op]] = op
 		if other >= 0 && place[other] == place[op] {
 			tied[other] = true
 			tied[op] = true
@@ -154,12 +161,11 @@ func (n *numberedView) unmarkEvidentChanges(place []int64, unique bool, mayBeIdl
 			}
 			continue
 		}
-		previous[key] = other
 		if !mayBeIdle[op] || other < 0 || tied[other] && !unique || !differ(stores[other], stores[op]) {
 			continue
 		}
 		hasRival := unplaced[keyAndValue{key, stores[op]}] || unplaced[keyAndValue{key, history.Absent}]
-		if !hasRival || leavesNoRoom(place[other], place[op]) {
+		if !hasRival || !restarts && leavesNoRoom(place[other], place[op]) {
 			evident = append(evident, op)
 		}
 	}

@@ -62,6 +62,8 @@ type keyWrites struct {
 	ofAbsentKey map[history.Value]bool
 	// firstOfValue leads from a value to the first hinted write that stores it. It is made when it is needed.
 	firstOfValue map[history.Value]int32
+	// firstReader leads from a number that none of hinted has to the first read that names it.
+	firstReader map[int64]int32
 }
 
 // apply adds the order and the findings of reads_from to r. byHints is the clock that places the reads among
@@ -126,6 +128,7 @@ func (w *namedWrites) groupWrites(isAmbiguous order.Filter) {
 		k.ops = ops
 		k.hinted = make([]int32, 0, len(ops)/2)
 		k.unhinted = map[history.Value]int32{}
+		k.firstReader = map[int64]int32{}
 		for _, op := range ops {
 			number, ok := hint.Int(op)
 			switch {
@@ -204,6 +207,9 @@ func (w *namedWrites) follow(read int32, number int64, byHints *order.Clock) {
 		w.compareValues(read, found, named)
 	} else if isAmongWrites {
 		w.findTrueWrite(read, found)
+	}
+	if len(named) == 0 {
+		w.compareReaders(read, found, number)
 	}
 	if next >= 0 {
 		w.edges = append(w.edges, [2]int32{read, next})
@@ -288,6 +294,24 @@ func (w *namedWrites) compareValues(read int32, found history.Value, named []int
 	}
 }
 
+// compareReaders is for a read that names no acknowledged write. It adds a finding if an earlier read named the same
+// write, such as one that timed out, and found another value.
+func (w *namedWrites) compareReaders(read int32, found history.Value, number int64) {
+	if w.design.hasBatches || !w.foundStoredValue(read) {
+		return
+	}
+	k := &w.keys[w.Key[read]]
+	first, isKnown := k.firstReader[number]
+	if !isKnown {
+		k.firstReader[number] = read
+		return
+	}
+	if foundFirst, _ := valueFound(w.View, first); differ(foundFirst, found) {
+		w.addWrongValue(first, read, fmt.Sprintf(
+			"both reads name the same write by their %s, but they returned different values", w.hintOf(w.read, read)))
+	}
+}
+
 // findTrueWrite adds a finding if the read names no acknowledged write, although only such writes stored its value.
 func (w *namedWrites) findTrueWrite(read int32, found history.Value) {
 	k := &w.keys[w.Key[read]]
@@ -339,9 +363,9 @@ func (w *namedWrites) noteRewrites(k *keyWrites, ops []int32) {
 	}
 }
 
-// addWrongValue adds the finding that the hints of a write and a read disagree with their values.
-func (w *namedWrites) addWrongValue(write, read int32, words string) {
-	finding := order.Finding{Ops: []int32{write, read}, Words: words, AgainstValues: true}
+// addWrongValue adds the finding that the hints of a read and another operation disagree with their values.
+func (w *namedWrites) addWrongValue(other, read int32, words string) {
+	finding := order.Finding{Ops: []int32{other, read}, Words: words, AgainstValues: true}
 	w.rules.Findings = append(w.rules.Findings, finding)
 }
 

@@ -90,6 +90,8 @@ func (d *document) statementsOfFacts() (list []order.Statement) {
 	if names := partNames(d.unique); d.except != nil {
 		value := fmt.Sprintf("{of: %s, except: [%s]}", inYAML(names), strings.Join(d.except, ", "))
 		add("unique", value, order.AboutOrder, names, nil)
+	} else if d.unique != nil && d.design.hasBatches {
+		add("unique", inYAML(names)+", except within a batch", order.AboutOrder, names, nil)
 	} else if d.unique != nil {
 		add("unique", inYAML(names), order.AboutOrder, names, nil)
 	}

@@ -114,6 +114,23 @@ func TestALaterDeleteExplainsNothing(t *testing.T) {
 	wantVerdict(t, o, "violation", put+misnamed+`; 0 delete a - - -`)
 }
 
+func TestADeleteMakesNoOtherWriteIdle(t *testing.T) {
+	const missed = `0 put a 1 - "seq":1; 0 put a 2 - "seq":2; 0 put a 1 - "seq":3; 0 get a - 1 "seq":1`
+	o := modelAndOracle("kv", oracleFile(t, "fields: {seq: int}", "order_by: seq", "ties: write_before_read"))
+	for _, o.Level = range []string{"read-your-writes", "session"} {
+		for _, rest := range []string{"", `; 1 delete a - - "seq":4`, `; 1 delete b - - "seq":4`, `; 1 delete a - - -`} {
+			wantVerdict(t, o, "violation", missed+rest)
+		}
+	}
+}
+
+func TestReadsThatNameOneWriteWithoutAHintAgree(t *testing.T) {
+	const start = `0 put a 1 - "seq":1; 0 put a 2 - -; 1 get a - 2 "seq":2; 0 put a 3 - -; `
+	o := modelAndOracle("kv", oracleFile(t, "fields: {seq: int}", "reads_from: {read: seq, write: seq}"))
+	wantVerdict(t, o, "violation", start+`1 get a - 3 "seq":2`)
+	wantVerdict(t, o, "consistent", start+`1 get a - 3 "seq":3`)
+}
+
 // The history is that of a correct simulated store, with three values and many timeouts. The first guess at the sources
 // of its reads fails, and plain backtracking does not find the choice that is to blame.
 func TestHintsOfReadsDoNotStallTheSearchForTheirSources(t *testing.T) {
