@@ -58,6 +58,8 @@ type keyWrites struct {
 	// hasIdle says that some of hinted may have changed nothing.
 	hasIdle bool
 	ops     []int32 // all operations of the key, in ascending order
+	// hasRemoval says that some write may remove the key.
+	hasRemoval bool
 	// ofAbsentKey has what the key reads as after each write that may remove it, and Absent if that is unknown.
 	ofAbsentKey map[history.Value]bool
 	// firstOfValue leads from a value to the first hinted write that stores it. It is made when it is needed.
@@ -131,6 +133,7 @@ func (w *namedWrites) groupWrites(isAmbiguous order.Filter) {
 		k.firstReader = map[int64]int32{}
 		for _, op := range ops {
 			number, ok := hint.Int(op)
+			k.hasRemoval = k.hasRemoval || !w.Read[op] && w.effects().removal[op] != history.Keeps
 			switch {
 			case w.Read[op]:
 			case ok && !w.Info[op] && !isAmbiguous(op):
@@ -301,6 +304,9 @@ func (w *namedWrites) compareReaders(read int32, found history.Value, number int
 		return
 	}
 	k := &w.keys[w.Key[read]]
+	if k.hasRemoval && !w.grows { // only order_by has a setting which says whether a delete restarts the numbers
+		return
+	}
 	first, isKnown := k.firstReader[number]
 	if !isKnown {
 		k.firstReader[number] = read

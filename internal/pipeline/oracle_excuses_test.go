@@ -129,6 +129,7 @@ func TestReadsThatNameOneWriteWithoutAHintAgree(t *testing.T) {
 	o := modelAndOracle("kv", oracleFile(t, "fields: {seq: int}", "reads_from: {read: seq, write: seq}"))
 	wantVerdict(t, o, "violation", start+`1 get a - 3 "seq":2`)
 	wantVerdict(t, o, "consistent", start+`1 get a - 3 "seq":3`)
+	wantVerdict(t, o, "consistent", start+`0 delete a - - -; 0 put a 4 - -; 1 get a - 4 "seq":2`)
 }
 
 // The history is that of a correct simulated store, with three values and many timeouts. The first guess at the sources
