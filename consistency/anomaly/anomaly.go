@@ -16,10 +16,14 @@ type Anomaly struct {
 	Ops []Op `json:"operations"`
 	// Links are the reasons why one of Ops comes before another.
 	Links []Link `json:"links"`
-	// Facts and Causes are set if the violation is explained from the model's steps alone. A single cause is also the
-	// Conclusion, and several follow it.
+	// Facts and Causes are set if the violation is explained from the model's steps alone. A cause that rules out the
+	// others is also the Conclusion. Otherwise the causes follow it.
 	Facts  *Facts  `json:"facts,omitempty"`
 	Causes []Cause `json:"causes,omitempty"`
+	// Tried is a sentence that lists the causes which were tested, or "".
+	Tried string `json:"tried,omitempty"`
+	// Overlap has the indexes in Ops of two calls that seem to have raced, or is nil.
+	Overlap []int `json:"overlap,omitempty"`
 	// Context prepares the Conclusion, which is the one sentence to read.
 	Context    []string `json:"context"`
 	Conclusion string   `json:"conclusion"`
@@ -45,6 +49,18 @@ type Anomaly struct {
 	InFlight []int32 `json:"-"`
 
 	_ struct{}
+}
+
+// OverlapSpan returns when both calls of Overlap were running, on the axis of Op.From. ok is false if there is no Overlap.
+func (a *Anomaly) OverlapSpan() (from, to int64, ok bool) {
+	if len(a.Overlap) != 2 {
+		return 0, 0, false
+	}
+	first := &a.Ops[a.Overlap[0]]
+	second := &a.Ops[a.Overlap[1]]
+	from = max(first.From, second.From)
+	to = min(first.To, second.To)
+	return from, to, from <= to
 }
 
 // Op is one operation of a core.

@@ -1,6 +1,6 @@
 package anomaly
 
-// This file words the repairs that fit, and names the anomaly after them.
+// This file words the hypotheses that fit, and names the anomaly after the one that leads.
 
 import (
 	"fmt"
@@ -13,208 +13,334 @@ import (
 	"pinyon/internal/phrase"
 )
 
-// Cause is a fault of the store that would explain a violation. It was tested: a legal order exists if it happened.
+// Cause is a bug that would explain a violation. It was tested: a legal order exists if its Cases happened.
 type Cause struct {
-	// Kind is "lost", "twice", "partly", "rollback", "failed", "late", "same-state" or "wrong-result".
+	// Kind is "same-state" (a race), "lost", "twice", "partly", "rollback", "failed", "late", "stale", "torn" or
+	// "wrong-result".
 	Kind string `json:"kind"`
-	// Ops has the ids of the operations at fault. Those of a rollback are the writes that it undid.
+	// F is the name of the operation that has the bug. It is "" if the cases have several names, and for a rollback.
+	F string `json:"f,omitempty"`
+	// Cases has the ids of the operations of each fault. The first of them is the faulty call. In a race or a stale or torn
+	// read, the second is the first write that the call did not see. Those of a rollback are the writes that it undid.
+	Cases [][]int64 `json:"cases"`
+	// Ops has the ids of the operations at fault in all Cases.
 	Ops []int64 `json:"operations"`
 	// Explained counts the results of that order, as Facts.Explained does.
 	Explained int    `json:"explained"`
 	Text      string `json:"text"`
+	// If there are several cases, Example describes one, and Others says where the next ones are.
+	Example string `json:"example,omitempty"`
+	Others  string `json:"others,omitempty"`
 
 	_ struct{}
 }
 
-// maxCauses is how many are listed.
-const maxCauses = 5
+// CauseSentences returns what to say about the Causes after the Conclusion. That is one text for each of several causes,
+// or else the sentences about the only one, without any that the Conclusion has already.
+func (a *Anomaly) CauseSentences() []string {
+	if len(a.Causes) != 1 {
+		return algo.Map(a.Causes, func(c Cause) string { return phrase.JoinNonEmpty(" ", c.Text, c.Example) })
+	}
+	only := a.Causes[0]
+	return slices.DeleteFunc([]string{only.Text, only.Example, only.Others}, func(sentence string) bool {
+		return sentence == "" || sentence == a.Conclusion
+	})
+}
 
-// causeKinds has, for each kind of repair, its Cause.Kind, what a sentence calls it, and the anomaly that it amounts to.
+// How many causes are listed, and how many further cases of each.
+const (
+	maxCauses     = 4
+	maxOtherCases = 4
+)
+
+// causeKinds has, for each kind of fault, its Cause.Kind, what a sentence calls it, the anomaly that it amounts to, and
+// what several calls with that fault did.
 var causeKinds = [...]struct {
 	word, noun string
 	name       Name
+	did        string
 }{
-	repair.SameState:   {"same-state", "race", LostUpdate},
-	repair.Lost:        {"lost", "lost write", LostWrite},
-	repair.Twice:       {"twice", "repeated write", AppliedTwice},
-	repair.Retried:     {"twice", "retried write", AppliedTwice},
-	repair.Failed:      {"failed", "failed write", FailedWrite},
-	repair.Late:        {"late", "late write", Impossible},
-	repair.Rollback:    {"rollback", "rollback", Rollback},
-	repair.WrongResult: {"wrong-result", "wrong result", Impossible},
-	repair.Partly:      {"partly", "partial write", AppliedInPart},
+	repair.Race:        {"same-state", "races", Race, "were not atomic: each decided on one state, and wrote to a later one"},
+	repair.Lost:        {"lost", "lost writes", LostWrite, "were acknowledged but never applied"},
+	repair.Twice:       {"twice", "repeated writes", AppliedTwice, "were applied twice"},
+	repair.Failed:      {"failed", "failed writes that took effect", FailedWrite, "took effect, although they failed"},
+	repair.Late:        {"late", "late writes", Impossible, "took effect after their time limit"},
+	repair.Stale:       {"stale", "stale results", StaleRead, "were stale, and answered from an earlier state"},
+	repair.Torn:        {"torn", "results that show a write half done", Race, "saw a write half done"},
+	repair.Rollback:    {"rollback", "rollbacks", Rollback, ""},
+	repair.Partly:      {"partly", "partial writes", AppliedInPart, "were applied only in part"},
+	repair.WrongResult: {"wrong-result", "wrong results", Impossible, "returned wrong results, and nothing else went wrong"},
 }
 
 // explainsState reports whether f says how the state went wrong, or shows that it did not.
 func explainsState(f repair.Fit) bool {
-	return !f.MayBeChance && !isSeenOnce(f)
+	return !f.MayBeChance && !isUnconfirmed(f)
 }
 
-// isSeenOnce reports whether f blames one result, although no other result shows that the state was intact.
-func isSeenOnce(f repair.Fit) bool { return f.Kind == repair.WrongResult && f.ConfirmedBy < 0 }
+// isUnconfirmed reports whether f blames results, although no other result shows that the state was intact.
+func isUnconfirmed(f repair.Fit) bool { return f.Kind == repair.WrongResult && f.ConfirmedBy < 0 }
 
-// blamedBy returns the operations of the pool that the listed causes name.
+// leader returns the cause that clearly leads, or nil.
+func leader(causes repair.Causes) *repair.Fit {
+	if len(causes.Fits) != 1 || !causes.IsSettled || !explainsState(causes.Fits[0]) {
+		return nil
+	}
+	return &causes.Fits[0]
+}
+
+// opsOf returns the operations of the pool that one case of f names, the faulty call first.
+func opsOf(f repair.Fit, c repair.Case) []int32 {
+	switch f.Kind {
+	case repair.Failed:
+		return nil
+	case repair.Rollback:
+		return c.Ignored
+	}
+	return append([]int32{c.Op}, c.Ignored[:min(len(c.Ignored), 1)]...)
+}
+
+// blamedBy returns the operations of the pool that the examples of the listed causes name.
 func blamedBy(fits []repair.Fit) (ops []int32) {
 	for _, f := range fits[:min(len(fits), maxCauses)] {
-		if f.Kind != repair.Failed {
-			ops = append(ops, f.Op)
-		}
-		if f.Kind == repair.SameState {
-			ops = append(ops, f.Other)
-		}
+		named := opsOf(f, f.Cases[f.Example])
+		ops = append(ops, named[:min(len(named), 2)]...)
 	}
 	return ops
 }
 
 // sayCauses gives s its causes and its conclusion.
-func (d *diagnosis) sayCauses(s *story, fits []repair.Fit) {
+func (d *diagnosis) sayCauses(s *story, causes repair.Causes) {
+	fits := causes.Fits
 	s.causes = algo.Map(fits[:min(len(fits), maxCauses)], d.cause)
+	s.tried = d.sayTried(causes.Tried)
 	refusal := d.cite(d.Refused[0]) + " cannot come next."
 	switch {
 	case len(fits) == 0:
-		s.conclusion = refusal
-	case len(fits) == 1:
+		s.conclusion = refusal + " No simple cause was found: there may be several bugs, or a call may do something " +
+			"else than it does in the model."
+		if d.Stopped() {
+			s.conclusion = refusal + " The search for its cause ran out of time."
+		}
+	case len(fits) == 1 && causes.IsSettled:
 		s.conclusion = s.causes[0].Text
+	case len(fits) == 1:
+		s.conclusion = refusal + " This cause would explain that, but others were not ruled out."
 	case len(fits) <= maxCauses:
-		s.conclusion = fmt.Sprintf("%s Any one of %d causes would explain that equally well.", refusal, len(fits))
+		s.conclusion = fmt.Sprintf("%s Any one of %d causes would explain that about equally well.", refusal, len(fits))
 	default:
 		s.conclusion = fmt.Sprintf("%s Any one of %d causes would explain that, such as these.", refusal, len(fits))
 	}
+	s.advice = append(s.advice, howToTellApart(fits))
 }
 
-// nameAfter names s after the repairs that fit, if they agree.
-func (d *diagnosis) nameAfter(s *story, fits []repair.Fit) {
-	var names []string
-	for _, f := range fits {
-		name := string(causeKinds[f.Kind].name)
-		if f.MayBeChance {
-			name = string(Impossible)
-		}
-		// If two writes saw the same state, it is as if either was lost or undone, or had a wrong result.
-		isSameRace := fits[0].Kind == repair.SameState && names != nil && (f.Op == fits[0].Op || f.Op == fits[0].Other)
-		if !isSameRace && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
+// howToTellApart says what to change in a test that leaves the cause open. It returns "" for any other test.
+func howToTellApart(fits []repair.Fit) string {
+	const moreReads = "read the state more often, and in full"
+	races := algo.Count(fits, func(f repair.Fit) bool { return causeKinds[f.Kind].name == Race })
 	switch {
-	case len(names) == 1:
-		s.name = Name(names[0])
-	case len(names) == 2 && !slices.Contains(names, string(Impossible)):
-		s.title = strings.Join(names, ", or ")
+	case races > 0 && races < len(fits):
+		return "To tell the causes apart, run the test with a single client, which rules out a race, or " + moreReads + "."
+	case len(fits) > 1:
+		return "To tell the causes apart, run the test for longer, or " + moreReads + "."
+	case len(fits) == 1 && fits[0].MayBeChance:
+		return "A single write that went wrong could also have led to that state. To find out, " + moreReads + "."
+	case len(fits) == 1 && isUnconfirmed(fits[0]):
+		return "No later result confirms that, so a write may instead have done something else than it does in the " +
+			"model. To find out, " + moreReads + "."
 	}
-	if s.name == FailedWrite && len(fits) == 1 {
-		s.showFailed(d.failed[fits[0].Op])
+	return ""
+}
+
+// nameAfter names s after the causes, if they agree on the kind of anomaly, and all others are ruled out.
+func (d *diagnosis) nameAfter(s *story, causes repair.Causes) {
+	fits := causes.Fits
+	if len(fits) == 0 || !causes.IsSettled ||
+		!algo.All(fits, func(f repair.Fit) bool { return f.Kind == fits[0].Kind && explainsState(f) }) {
+		return
+	}
+	kind := fits[0].Kind
+	s.name = causeKinds[kind].name
+	names := algo.Map(fits, func(f repair.Fit) string { return Clip(f.Name, quoted) })
+	switch {
+	case s.name == Impossible || kind == repair.Rollback || slices.Contains(names, repair.AnyName):
+	case kind == repair.Race:
+		s.detail = strings.Join(names, " or ") + " is not atomic"
+	case kind == repair.Torn:
+		s.detail = strings.Join(names, " or ") + " sees a write half done"
+	default:
+		s.detail = "in " + strings.Join(names, " or ")
+	}
+	if f := fits[0]; kind == repair.Failed {
+		s.showFailed(d.failed[f.Cases[f.Example].Op])
 	}
 }
 
 func (d *diagnosis) cause(f repair.Fit) Cause {
-	explained, _ := d.Explained()
-	c := Cause{Kind: causeKinds[f.Kind].word, Explained: explained + f.Gain}
-	idOf := func(x int32) int64 { return d.e.s.ID(d.e.pool[x]) }
-	switch f.Kind {
-	case repair.Failed:
-		c.Ops = []int64{d.e.c.revived.ID(d.failed[f.Op])}
-	case repair.Rollback:
-		c.Ops = algo.Map(f.Undone, idOf)
-	default:
-		c.Ops = algo.Map(blamedBy([]repair.Fit{f}), idOf)
+	c := Cause{Kind: causeKinds[f.Kind].word, F: f.Name, Explained: f.Explained}
+	isListed := map[int64]bool{}
+	for _, one := range f.Cases {
+		ids := algo.Map(opsOf(f, one), func(x int32) int64 { return d.e.s.ID(d.e.pool[x]) })
+		if f.Kind == repair.Failed {
+			ids = []int64{d.e.c.revived.ID(d.failed[one.Op])}
+		}
+		c.Cases = append(c.Cases, ids)
+		if f.Kind == repair.Stale { // the write that was missed is not at fault
+			ids = ids[:1]
+		}
+		for _, id := range ids {
+			if !isListed[id] {
+				c.Ops = append(c.Ops, id)
+			}
+			isListed[id] = true
+		}
 	}
 	outcome := "All results are explained"
 	if len(d.e.pool) < d.e.c.Subject.View.N {
 		outcome = "All results of this key are explained"
 	}
 	if f.Next >= 0 {
-		outcome = fmt.Sprintf("The next %s results, until %s, are explained", phrase.Number(f.Gain), d.place(f.Next))
+		explained, _ := d.Explained()
+		outcome = fmt.Sprintf("The next %s results, until %s, are explained", phrase.Number(f.Explained-explained), d.place(f.Next))
 	}
-	c.Text = history.Readable(outcome + " if " + d.condition(f) + ".")
-	if f.MayBeChance {
-		c.Text += " A single write that went wrong could also have led to that state."
+	example := d.condition(f, f.Cases[f.Example])
+	c.Text = outcome + " if " + example + "."
+	if len(f.Cases) > 1 {
+		c.Text = outcome + " if " + conditionOfAll(f) + "."
+		c.Example = history.Readable("For example, " + example + ".")
+		c.Others = history.Readable(d.otherCases(f))
 	}
 	if f.ConfirmedBy >= 0 {
 		c.Text += " Afterwards, " + d.cite(f.ConfirmedBy) + " agrees with the model."
 	}
+	c.Text = history.Readable(c.Text)
 	return c
 }
 
-// condition states a repair as a clause.
-func (d *diagnosis) condition(f repair.Fit) string {
-	switch f.Kind {
-	case repair.SameState:
-		return fmt.Sprintf("%s and %s, which overlap, both saw the same state, and only one had a lasting effect",
-			d.cite(f.Other), d.cite(f.Op))
-	case repair.Lost:
-		return d.cite(f.Op) + " was acknowledged but never applied"
-	case repair.Twice:
-		return d.cite(f.Op) + " was applied twice"
-	case repair.Retried:
-		return d.cite(f.Op) + " was applied twice, and returned the second result"
-	case repair.Failed:
-		failed := d.failed[f.Op]
+// callsOf returns "calls of", with the name of the operation at fault, or just "calls" if there are several.
+func callsOf(f repair.Fit) string {
+	if f.Name == repair.AnyName {
+		return "calls"
+	}
+	return "calls of " + quote(f.Name)
+}
+
+// conditionOfAll states a fit with several cases as a clause.
+func conditionOfAll(f repair.Fit) string {
+	if f.Kind == repair.Rollback {
+		return fmt.Sprintf("the store went back to an earlier state %s times", phrase.Number(len(f.Cases)))
+	}
+	return fmt.Sprintf("%s %s %s", phrase.Number(len(f.Cases)), callsOf(f), causeKinds[f.Kind].did)
+}
+
+// otherCases returns a sentence that cites the first cases of f, apart from its example.
+func (d *diagnosis) otherCases(f repair.Fit) string {
+	others := slices.Delete(slices.Clone(f.Cases), f.Example, f.Example+1)
+	places := algo.Map(others[:min(len(others), maxOtherCases)], func(c repair.Case) string {
+		switch {
+		case f.Kind == repair.Failed:
+			return d.placeOf(describe(d.e.c.revived, d.failed[c.Op], false))
+		case causeKinds[f.Kind].name == Race:
+			return d.place(c.Op) + " (overlapping " + d.place(c.Ignored[0]) + ")"
+		}
+		return d.place(c.Op)
+	})
+	if len(others) > len(places) {
+		places = append(places, phrase.Number(len(others)-len(places))+" more")
+	}
+	if f.Kind == repair.Rollback {
+		return "Other rollbacks went back to before " + phrase.And(places) + "."
+	}
+	return "Other such " + callsOf(f) + ": " + phrase.And(places) + "."
+}
+
+// condition states one case of f as a clause.
+func (d *diagnosis) condition(f repair.Fit, c repair.Case) string {
+	if f.Kind == repair.Failed {
+		failed := d.failed[c.Op]
 		return d.citeOp(describe(d.e.c.revived, failed, false)) + " took effect, although it " + d.e.c.sayFailure(failed)
+	}
+	call := d.cite(c.Op)
+	switch f.Kind {
+	case repair.Race:
+		seen := "the state"
+		if c.IsMixed {
+			seen = "a part of the state"
+		}
+		effect := "but took effect after it"
+		if !c.Changes() {
+			effect = "and the two had the effect of one"
+		}
+		return fmt.Sprintf("%s saw %s from before %s, which it overlaps, %s", call, seen, d.cite(c.Ignored[0]), effect)
+	case repair.Lost:
+		return call + " was acknowledged but never applied"
+	case repair.Twice:
+		if c.IsBeforeResult {
+			return call + " was applied twice, and returned the second result"
+		}
+		return call + " was applied twice"
 	case repair.Late:
-		return fmt.Sprintf("%s took effect more than %s after its call",
-			d.cite(f.Op), Duration(d.e.v.PendingExpires))
+		return fmt.Sprintf("%s took effect more than %s after its call", call, Duration(d.e.v.PendingExpires))
+	case repair.Stale:
+		return fmt.Sprintf("%s was stale, and answered from the state of %s earlier, before %s",
+			call, count(len(c.Ignored), "write"), d.cite(c.Ignored[0]))
+	case repair.Torn:
+		return fmt.Sprintf("%s saw only a part of the effect of %s, which it overlaps, so that one of the two is not atomic",
+			call, d.cite(c.Ignored[0]))
 	case repair.Rollback:
 		return fmt.Sprintf("the store went back to the state from before %s by the time of %s, undoing %s (%s)",
-			d.cite(f.Op), d.place(f.Before), count(len(f.Undone), "write"), phrase.Some(algo.Map(f.Undone, d.place)))
+			call, d.place(c.Following), count(len(c.Ignored), "write"), phrase.Some(algo.Map(c.Ignored, d.place)))
 	case repair.Partly:
+		if f.Seeing == nil {
+			return fmt.Sprintf("%s was applied only in part (%s, and nothing else)", call, Clip(d.change(c.Before, c.After), 2*quoted))
+		}
 		return fmt.Sprintf("%s was applied only in part, so that %s shows its effect and %s does not",
-			d.cite(f.Op), quote(f.Seeing[0]), quote(f.Missing[0]))
+			call, quote(f.Seeing[0]), quote(f.Missing[0]))
 	}
-	return d.wrongResult(f)
+	if len(f.Cases) == 1 {
+		return call + " alone returned a wrong result"
+	}
+	return call + " returned a wrong result"
 }
 
-// wrongResult is the condition of a repair.WrongResult. No test can tell a stale result from a wrong one that happens
-// to equal an earlier one.
-func (d *diagnosis) wrongResult(f repair.Fit) string {
-	text := d.cite(f.Op) + " alone returned a wrong result"
-	changes := 0
-	for _, step := range slices.Backward(d.Steps[max(0, len(d.Steps)-examinedSteps):]) {
-		if !step.Changes() || !slices.Contains(d.Refused, f.Op) {
-			continue
-		}
-		changes++
-		if slices.Contains(d.Next(step.Before, f.Op), step.Before) {
-			text = fmt.Sprintf("%s alone returned a stale or wrong result. That result would have been right %s earlier, "+
-				"before %s", d.cite(f.Op), count(changes, "write"), d.place(step.Op))
-			break
-		}
+// sayTried says which hypotheses were tested.
+func (d *diagnosis) sayTried(tried []repair.Hypothesis) string {
+	if len(tried) == 0 {
+		return ""
 	}
-	return text
-}
-
-// sayTested says which repairs were tried.
-func (d *diagnosis) sayTested(tried map[repair.Kind]int, fits []repair.Fit) string {
-	var tested []string
+	var kinds []string
 	for kind, row := range causeKinds {
-		if n := tried[repair.Kind(kind)]; n > 0 {
-			tested = append(tested, count(n, row.noun))
+		var names []string
+		wasTried := false
+		for _, h := range tried {
+			wasTried = wasTried || h.Kind == repair.Kind(kind)
+			if h.Kind == repair.Kind(kind) && h.Name != repair.AnyName {
+				names = append(names, Clip(h.Name, quoted))
+			}
+		}
+		if names != nil {
+			kinds = append(kinds, row.noun+" (in "+phrase.Some(names)+")")
+		} else if wasTried {
+			kinds = append(kinds, row.noun)
 		}
 	}
-	if tested == nil {
-		return "No cause was tested."
-	}
-	text := "As causes, Pinyon tried " + phrase.And(tested) + "."
-	if len(fits) == 0 {
-		text += " None was found to fit. There may be several faults, or a write may have done something else than " +
-			"it does in the model."
-	} else if tried[repair.Lost] > 0 && slices.ContainsFunc(fits, isSeenOnce) {
-		text += " The fault shows in only one result, so it is also possible that a write did something else than it " +
-			"does in the model."
-	}
+	text := "As causes, Pinyon tried " + phrase.And(kinds) + "."
 	if d.Stopped() {
 		text += " These tests ran out of time."
 	}
 	return text
 }
 
-// sayFailure returns a sentence if the model has failed on a call without a result, and otherwise "". That it fails in
-// a state which only a repair leads to is not worth telling, since a model need not expect such states.
-func (d *diagnosis) sayFailure() string {
-	if d.NeedsResults == nil {
-		return ""
+// sayUntested returns a sentence if the model has kept some causes from being tested, and otherwise "". That it fails in
+// a state which only a fault leads to is not worth telling, since a model need not expect such states.
+func (d *diagnosis) sayUntested(causes repair.Causes) string {
+	isCollection := strings.ContainsAny(d.Describe(d.State()), "[{")
+	switch {
+	case d.NeedsResults != nil:
+		return fmt.Sprintf("Some causes could not be tested, because the model failed on a call without a result, which is "+
+			"also how it would get a timeout: %s. The verdict does not depend on that.",
+			Clip(firstLine(fmt.Sprint(d.NeedsResults.Cause)), 3*quoted))
+	case d.IsProgram && d.Editor == nil && leader(causes) == nil && (isCollection || d.refusalOverlaps() >= 0):
+		return `To test races in which both calls take effect, add "accepts_edited_states": true to the program's description.`
 	}
-	return fmt.Sprintf("Some causes could not be tested, because the model failed on a call without a result, which is "+
-		"also how it would get a timeout: %s. The verdict does not depend on that.",
-		Clip(firstLine(fmt.Sprint(d.NeedsResults.Cause)), 3*quoted))
+	return ""
 }

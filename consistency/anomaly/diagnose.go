@@ -6,21 +6,25 @@ package anomaly
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"pinyon/consistency/anomaly/internal/repair"
 	"pinyon/engine"
+	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/traits"
 )
 
-// The work of a diagnosis, in the units of reduce.go. It aims at one second, or three times the verdict.
+// The work of a diagnosis, in the units of reduce.go. It aims at three seconds for a program, or three times the
+// verdict.
 const (
-	firstDiagnosisWork = 500_000
-	laterDiagnosisWork = 15_000 // for each further key that fails
+	firstDiagnosisWork = 1_800_000
+	laterDiagnosisWork = 60_000 // for each further key that fails
 	maxDiagnosisWork   = 8_000_000
 	// slowModelTime ends the search for causes if the model's steps take far longer than is assumed.
 	slowModelTime = 5 * time.Second
@@ -63,8 +67,11 @@ func (e *explainer) newDiagnosis(ctx context.Context, start []int32, work int) *
 		Rules:     (&order.Rules{View: e.v, Hard: e.hard, Logs: e.hints.Logs}).Slice(e.pool, view),
 		IsProgram: e.s.TraitsFor(view).IsProgram(),
 		CallText:  func(x int32) string { return textOf(e.s, e.pool[x], true) },
-		Work:      work,
-		Stopped:   func() bool { return ctx.Err() != nil || e.c.budget.Stopped() },
+		ResultText: func(x int32) string {
+			return strings.TrimPrefix(e.s.ShownText(e.pool[x]), textOf(e.s, e.pool[x], true))
+		},
+		Work:    work,
+		Stopped: func() bool { return ctx.Err() != nil || e.c.budget.Stopped() },
 	}
 	if p.IsProgram && e.c.MaxWork == 0 { // only there do the steps dominate the time of the verdict
 		p.WorkPerStep = 2
@@ -81,6 +88,9 @@ func (e *explainer) newDiagnosis(ctx context.Context, start []int32, work int) *
 		}
 	}
 	d.addMachine(ctx, &p)
+	if e.s.TraitsFor(view).AcceptsEditedStates {
+		p.Editor = editorOf(p.Machine, p.Machine.Init(view.Key[0]))
+	}
 	if d.Diagnosis = repair.New(p); d.Diagnosis == nil {
 		return nil
 	}
@@ -97,11 +107,39 @@ func (d *diagnosis) addMachine(ctx context.Context, p *repair.Problem) {
 		ops = e.indexes(e.pool)
 		d.failed = e.failedBefore(all, slices.MaxFunc(e.pool, e.byReturn))
 		order.SortBy(d.failed, all.View.Call)
-		p.FailedCalls = algo.Map(d.failed, func(f int32) int64 { return all.View.Call[f] })
+		p.Failed = algo.Map(d.failed, func(f int32) repair.FailedCall {
+			return repair.FailedCall{Name: all.View.FName[all.View.F[f]], Call: all.View.Call[f]}
+		})
 	}
 	isUnanswered := slices.Repeat([]bool{true}, 2*len(ops)+len(d.failed))
 	clear(isUnanswered[:len(ops)])
 	p.Machine = subject.Machine(ctx, subject.Cut(slices.Concat(ops, ops, d.failed), isUnanswered), false)
+}
+
+// editorOf returns the editor for the states of a model that accepts edited ones, or nil if m does not show its states.
+func editorOf(m spec.Machine, anyState int32) *repair.Editor {
+	if !spec.HasStateValues(m) {
+		return nil
+	}
+	if _, isText := spec.StateValue(m, anyState).(string); isText {
+		return &repair.Editor{
+			Text:  func(state int32) string { return spec.StateValue(m, state).(string) },
+			State: func(text string) int32 { return spec.StateNumber(m, text) },
+		}
+	}
+	return &repair.Editor{
+		Text: func(state int32) string {
+			value, _ := spec.StateValue(m, state).(history.Value)
+			return value.Text()
+		},
+		State: func(text string) int32 {
+			value, err := history.ParseValue(text)
+			if err != nil {
+				return -1
+			}
+			return spec.StateNumber(m, value)
+		},
+	}
 }
 
 // diagnose returns the story of the violation, or nil if the longest order does not show it. It tries only once.
@@ -110,6 +148,12 @@ func (e *explainer) diagnose() (s *story) {
 		return nil
 	}
 	e.hasDiagnosed = true
+	e.withDiagnosis(e.diagnosisWork(), func(d *diagnosis) { s = d.story() })
+	return s
+}
+
+// withDiagnosis calls use with a diagnosis that may do so much work, unless the longest order does not show the violation.
+func (e *explainer) withDiagnosis(work int, use func(*diagnosis)) {
 	var start []int32
 	if e.part.Explain != nil {
 		start = e.part.Explain.Prefix
@@ -117,13 +161,12 @@ func (e *explainer) diagnose() (s *story) {
 	ctx, cancel := context.WithTimeout(e.ctx, max(slowModelTime, 3*e.part.Elapsed))
 	defer cancel()
 	spec.Speculate(func() {
-		d := e.newDiagnosis(ctx, start, e.diagnosisWork())
+		d := e.newDiagnosis(ctx, start, work)
 		if d != nil && d.showsViolation() {
 			e.c.diagnoses++
-			s = d.story()
+			use(d)
 		}
 	})
-	return s
 }
 
 func (e *explainer) diagnosisWork() int {
@@ -137,7 +180,7 @@ func (e *explainer) diagnosisWork() int {
 	work = int(min(int64(work)+stateWork*e.part.States, maxDiagnosisWork))
 	// Without a pipe in between, a fraction of the time pays for more steps than a program gets.
 	if !e.s.TraitsFor(e.v.Slice(last(e.pool, 1))).IsProgram() {
-		return work / 10
+		return work / 6
 	}
 	return work
 }
@@ -160,40 +203,70 @@ func (d *diagnosis) story() *story {
 	e := d.e
 	s := e.newStory(Impossible, d.culprit())
 	focus := d.newFocus()
-	others := d.otherStates(focus)
-	doubt := d.doubtAboutPendingCalls()
-	fits, tried := d.Repairs(focus.isRelevant)
-	if doubt == "" && fits == nil {
+	doubt := d.doubtAboutMissingResults()
+	causes := d.Causes(focus.isRelevantTo)
+	if doubt != "" && leader(causes) == nil { // such causes may only make up for the model's mistake
+		causes = repair.Causes{}
+	}
+	if doubt == "" && causes.Fits == nil {
 		doubt = d.doubtAboutName()
 	}
-	shown := d.chooseSteps(focus, fits)
-	s.ops = d.chooseDrawn(shown, fits)
+	blamed := blamedBy(causes.Fits)
+	rival := d.refusalOverlaps()
+	if rival >= 0 {
+		blamed = append(blamed, rival)
+	}
+	var others []string
+	if leader(causes) == nil {
+		others = d.otherStates(focus)
+	} else {
+		focus.notes = focus.notes[:1]
+	}
+	shown := d.chooseSteps(focus, causes.Fits, blamed)
+	s.ops = d.chooseDrawn(shown, len(focus.notes), blamed)
 	e.core = d.prefix(s.ops)
 	d.chooseCitations(s.ops)
 	s.linkInOrder()
 	s.sayHidden(slices.DeleteFunc(slices.Clone(s.links), func(l link) bool { return l.to != s.culprit }))
 	s.facts = d.facts(s, focus, shown, others)
-	d.sayCauses(s, fits)
+	d.sayRace(s, rival, causes.Fits)
 	if doubt != "" {
 		s.detail = "but the model may be wrong"
-		s.context = append(s.context, doubt)
+		s.conclusion = doubt
+		s.causes = algo.Map(causes.Fits, d.cause)
 	} else {
-		d.nameAfter(s, fits)
+		d.sayCauses(s, causes)
+		d.nameAfter(s, causes)
+		s.context = append(s.context, d.sayFreePositions())
 	}
-	s.advice = append(s.advice, d.sayTested(tried, fits), d.sayFailure())
+	s.advice = append(s.advice, d.sayUntested(causes))
 	// After many right results, a wrong initial value is no likely cause.
 	s.anyStart = len(d.Steps) > maxGraph || doubt != ""
 	return s
 }
 
-// chooseDrawn returns the operations to draw, as positions in the scope. shown has indexes into Steps.
-func (d *diagnosis) chooseDrawn(shown []int32, fits []repair.Fit) []int32 {
-	const mostRefused, lastSteps = 3, 4
-	ops := slices.Clone(d.Refused[:min(len(d.Refused), mostRefused)])
-	for _, at := range last(shown, lastSteps) {
+// sayRace states that the culprit was legal before rival, which is what refusalOverlaps returns. It marks their
+// overlap, unless the likeliest cause is a race of two other calls.
+func (d *diagnosis) sayRace(s *story, rival int32, fits []repair.Fit) {
+	var pair []int32
+	if rival >= 0 {
+		pair = []int32{d.Refused[0], rival}
+		s.facts.Race = history.Readable(fmt.Sprintf("%s was still legal just before %s, which it overlaps.",
+			d.cite(d.Refused[0]), d.cite(rival)))
+	}
+	if len(fits) > 0 && causeKinds[fits[0].Kind].name == Race {
+		pair = blamedBy(fits[:1])
+	}
+	s.overlap = algo.Map(pair, func(x int32) int32 { return d.e.pool[x] })
+}
+
+// chooseDrawn returns the operations to draw, as positions in the scope. shown has indexes into Steps, and refusals is
+// how many of the refused operations are shown.
+func (d *diagnosis) chooseDrawn(shown []int32, refusals int, blamed []int32) []int32 {
+	ops := slices.Concat(d.Refused[:refusals], blamed)
+	for _, at := range last(shown, shownChanges+1) {
 		ops = append(ops, d.Steps[at].Op)
 	}
-	ops = append(ops, blamedBy(fits)...)
 	ops = algo.Map(ops[:min(len(ops), MaxOps-1)], func(x int32) int32 { return d.e.pool[x] })
 	if len(d.e.pool) <= MaxOps/2 {
 		ops = append(ops, filter(d.e.pool, func(x int32) bool { return !d.e.precedes(d.culprit(), x) })...)

@@ -31,6 +31,8 @@ type Facts struct {
 	// OtherStates are examples of states in which other legal orders meet the first of Refused, and refuse it too. Each
 	// is given by its differences from State.
 	OtherStates []string `json:"other_states,omitempty"`
+	// Race is a sentence which says that the first of Refused was legal just before a step that it overlaps, or "".
+	Race string `json:"race,omitempty"`
 
 	_ struct{}
 }
@@ -71,10 +73,10 @@ func (f *Facts) OtherStatesSentence() string {
 
 // How much of the facts is shown.
 const (
-	shownChanges   = 4
-	shownRelevant  = 10
-	shownRefusals  = 5
-	maxStateLength = 280
+	shownChanges   = 2
+	shownRelevant  = 5
+	shownRefusals  = 2
+	maxStateLength = 120
 	// examinedSteps is how many of the last steps are looked at closely.
 	examinedSteps    = 150
 	maxExaminedState = 20_000 // bytes
@@ -90,10 +92,12 @@ type focus struct {
 	isDecisive map[int32]bool
 	// changesNamedPart has those that change a part of the state which the culprit's input names.
 	changesNamedPart map[int32]bool
+	// wordsOf has the words of the other operations that were refused under some hypothesis.
+	wordsOf map[int32]statetext.Words
 }
 
 func (d *diagnosis) newFocus() *focus {
-	f := &focus{diagnosis: d, words: statetext.Words{}, isDecisive: map[int32]bool{}}
+	f := &focus{diagnosis: d, words: statetext.Words{}, isDecisive: map[int32]bool{}, wordsOf: map[int32]statetext.Words{}}
 	f.notes = algo.Map(d.Refused[:min(len(d.Refused), shownRefusals)], d.noteOnRefusal)
 	x := d.Refused[0]
 	f.words.Add(d.e.s.Text(d.culprit()))
@@ -123,6 +127,38 @@ func (d *diagnosis) newFocus() *focus {
 
 func (f *focus) isRelevant(step repair.Step) bool {
 	return f.isDecisive[step.Op] || f.changesNamedPart[step.Op] || f.words.AreValuesIn(f.e.s.Text(f.e.pool[step.Op]))
+}
+
+// isRelevantTo is isRelevant for any refused operation.
+func (f *focus) isRelevantTo(refused int32, step repair.Step) bool {
+	if refused == f.Refused[0] {
+		return f.isRelevant(step)
+	}
+	if f.wordsOf[refused] == nil {
+		f.wordsOf[refused] = statetext.Words{}
+		f.wordsOf[refused].Add(f.e.s.Text(f.e.pool[refused]))
+		delete(f.wordsOf[refused], f.e.v.FName[f.e.v.F[f.e.pool[refused]]])
+	}
+	const workOfMatching = 8
+	f.Work -= workOfMatching
+	return f.wordsOf[refused].AreValuesIn(f.e.s.Text(f.e.pool[step.Op]))
+}
+
+// refusalOverlaps returns the last step that overlaps the culprit, and just before which the culprit was legal, or -1.
+func (d *diagnosis) refusalOverlaps() int32 {
+	x := d.Refused[0]
+	for _, step := range slices.Backward(d.Steps[max(0, len(d.Steps)-examinedSteps):]) {
+		if d.Rules.View.Ret[step.Op] < d.Rules.View.Call[x] { // all earlier states were gone when x was called
+			break
+		}
+		if step.Changes() && len(d.Next(step.Before, x)) > 0 {
+			if d.Overlap(x, step.Op) {
+				return step.Op
+			}
+			break
+		}
+	}
+	return -1
 }
 
 // noteOnRefusal returns the model's reason to refuse x at the end of the order. If there is none, it tells what the
@@ -170,18 +206,21 @@ func (d *diagnosis) otherStates(f *focus) (differences []string) {
 
 // chooseSteps returns the indexes of the Steps to show. If no cause is known, the reader has to find it. It probably
 // lies after the last right answer to the culprit's call, so that answer is shown, with the relevant writes since.
-func (d *diagnosis) chooseSteps(f *focus, fits []repair.Fit) (shown []int32) {
+func (d *diagnosis) chooseSteps(f *focus, fits []repair.Fit, blamed []int32) (shown []int32) {
 	const maxLookBack = 2000
-	blamed := blamedBy(fits)
 	call := d.CallText(d.Refused[0])
 	changes := 0
 	relevant := 0
 	isSearching := len(fits) == 0 || !algo.All(fits, explainsState)
+	mostChanges := shownChanges
+	if isSearching {
+		mostChanges++
+	}
 	for at, step := range slices.Backward(d.Steps) {
 		distance := len(d.Steps) - at
 		isSearching = isSearching && distance <= maxLookBack
 		switch {
-		case step.Changes() && changes < shownChanges:
+		case step.Changes() && changes < mostChanges:
 			changes++
 		case isSearching && relevant == shownRelevant && f.isDecisive[step.Op]:
 			relevant++

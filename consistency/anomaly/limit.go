@@ -8,9 +8,11 @@ package anomaly
 
 import (
 	"context"
+	"slices"
 
 	"pinyon/consistency"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // overLimit reports whether the explanations of c have used up MaxWork.
@@ -90,9 +92,20 @@ func (e *explainer) withoutPatterns() *story {
 	return e.unnamed()
 }
 
-// endOfLongestOrder tells only that the engine's longest order cannot be continued with e.stuck.
+// endOfLongestOrder tells only that the engine's longest order cannot be continued with e.stuck. It also draws the
+// last updates of that order, since a single operation shows no contradiction.
 func (e *explainer) endOfLongestOrder() *story {
-	s := e.newStory(Impossible, e.stuck, e.stuck)
+	drawn := []int32{e.stuck}
+	for _, at := range slices.Backward(e.part.Explain.Prefix) {
+		x := position(e.v.Ops, e.c.Subject.View.Ops[at])
+		if x >= 0 && x != e.stuck && e.isUpdate(x) && e.v.Key[x] == e.v.Key[e.stuck] && has(e.core.ops, x) {
+			drawn = append(drawn, x)
+		}
+		if len(drawn) > shownChanges {
+			break
+		}
+	}
+	s := e.newStory(Impossible, e.stuck, algo.SortedFunc(drawn, e.byCall)...)
 	s.conclusion = "No order explains all results. The longest legal order found cannot continue with " +
 		s.ref(e.stuck) + "."
 	return s

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/consistency/anomaly/internal/repair"
 	"pinyon/engine/budget"
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/statetext"
@@ -45,28 +46,56 @@ func (d *diagnosis) refusesAll(ops []int32) bool {
 	return spec.Opaque(d.Machine) && !slices.ContainsFunc(ops, d.WasAccepted) && d.tryInManyStates(ops, false)
 }
 
-// doubtAboutPendingCalls returns advice if the model seems to refuse calls for having no result, and otherwise "".
-func (d *diagnosis) doubtAboutPendingCalls() string {
+// howResultsAreLeftOut ends the advice about a model that does not expect a call without a result.
+const howResultsAreLeftOut = `Such a call has no result: it comes without "out" in a program, and with a nil output ` +
+	"in Go. Check that the model then accepts any result."
+
+// doubtAboutMissingResults returns advice if the violation may only be due to the way in which the model treats a call
+// without a result, and otherwise "".
+func (d *diagnosis) doubtAboutMissingResults() string {
+	e := d.e
 	v := d.Rules.View
+	lacksResult := func(y int32) bool { return v.F[y] == v.F[d.Refused[0]] && e.output(e.pool[y]) == history.Absent }
+	if x := d.Refused[0]; d.IsProgram && lacksResult(x) && d.refusesAll([]int32{x}) && d.refusesAll(filter(v.Positions(), lacksResult)) {
+		return fmt.Sprintf("The model refused %s in each state that was tried. No result was recorded for that call, so "+
+			`it comes without "out". Check that the model then accepts any result.`, d.cite(x))
+	}
 	byName := map[string][]int32{}
 	for _, x := range v.Positions() {
-		if at := d.e.pool[x]; v.Info[x] && d.e.isUpdate(at) && !d.e.precedes(d.culprit(), at) {
+		if at := e.pool[x]; v.Info[x] && e.isUpdate(at) && !e.precedes(d.culprit(), at) {
 			byName[v.FName[v.F[x]]] = append(byName[v.FName[v.F[x]]], x)
 		}
 	}
 	for _, name := range algo.SortedKeys(byName) {
 		pending := byName[name]
-		// A write that was legal with its result must be legal without it. If it is, the pending ones were refused for
-		// other reasons, such as a lock that was held.
-		at := slices.IndexFunc(d.Steps, func(step repair.Step) bool { return step.Changes() && v.F[step.Op] == v.F[pending[0]] })
-		if at >= 0 && len(d.Next(d.Steps[at].Before, d.Unanswered(d.Steps[at].Op))) > 0 || !d.refusesAll(pending) {
-			continue
+		latest := d.cite(pending[len(pending)-1])
+		var writes []int32 // indexes into Steps
+		for at, step := range d.Steps {
+			if step.Changes() && v.F[step.Op] == v.F[pending[0]] && !v.Info[step.Op] {
+				writes = append(writes, int32(at))
+			}
 		}
-		return fmt.Sprintf("The model refused every pending call like %s, in each state that was tried, "+
-			"so none of them could take effect. Such a call has no result: it comes without \"out\" in a program, and "+
-			"with a nil output in Go. Check that the model then accepts any result.", d.cite(pending[len(pending)-1]))
+		// A write must be able to do without its result what it did with it. If it can, the pending ones were refused for
+		// other reasons, such as a lock that was held.
+		for _, at := range sample(writes) {
+			step := d.Steps[at]
+			if spec.Opaque(d.Machine) && !slices.Contains(d.Next(step.Before, d.Unanswered(step.Op)), step.After) && d.Failure == nil &&
+				d.mayNeed(pending) {
+				return fmt.Sprintf("The model does not let %s have its effect if its result is left out. So it may also have "+
+					"kept a pending call like %s from taking effect. %s", d.cite(step.Op), latest, howResultsAreLeftOut)
+			}
+		}
+		if writes == nil && d.refusesAll(pending) {
+			return fmt.Sprintf("The model refused every pending call like %s, in each state that was tried, "+
+				"so none of them could take effect. %s", latest, howResultsAreLeftOut)
+		}
 	}
 	return ""
+}
+
+// mayNeed reports whether the longest order lacks the effect of one of some pending writes.
+func (d *diagnosis) mayNeed(pending []int32) bool {
+	return len(pending) > algo.Count(d.Steps, func(step repair.Step) bool { return step.Changes() && has(pending, step.Op) })
 }
 
 // doubtAboutName returns advice if the model seems to refuse every call with the name of the culprit, and otherwise "".

@@ -57,7 +57,7 @@ func roster(mistake string) pinyon.Model[[]int, rosterCall, int] {
 
 func TestEachMistakeInAModelIsNamedAndNoOther(t *testing.T) {
 	doubts := map[string]string{
-		"pending": "refused every pending",
+		"pending": "have its effect if its result is left out",
 		"name":    `refused every call of "count"`,
 		"result":  "seems to accept any result",
 		"order":   "differ only in the order of a list",

@@ -13,6 +13,7 @@ const (
 	Disagreement     Name = taxonomy.Disagreement
 	Divergence       Name = taxonomy.Divergence
 	LostUpdate       Name = taxonomy.LostUpdate
+	Race             Name = taxonomy.Race
 	LostWrite        Name = taxonomy.LostWrite
 	AppliedTwice     Name = taxonomy.AppliedTwice
 	AppliedInPart    Name = taxonomy.AppliedInPart

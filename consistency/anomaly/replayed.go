@@ -35,6 +35,8 @@ func (e *explainer) replayed() *story {
 			patterns = []func() *story{r.lock}
 		case e.family == traits.Container:
 			patterns = []func() *story{r.container}
+		case !e.family.Collects(): // elements show by themselves whether they were lost
+			patterns = slices.Insert(patterns, 0, r.tested)
 		}
 		for _, pattern := range patterns {
 			if s := pattern(); s != nil {
@@ -202,6 +204,19 @@ func (r *replay) unreachable() *story {
 	if len(from) == 0 || e.registers.finds[r.x] < 0 || !every(from, func(w int32) bool { return !e.completed(w) && !e.blind(w) }) {
 		return nil
 	}
+	// The reader will look for the value among the completed writes first.
+	earlier := last(e.returns(filter(e.writers(r.x), func(w int32) bool {
+		return e.precedes(w, r.x) && e.registers.leaves[w] == e.registers.finds[r.x]
+	})), 1)
+	overwrites := last(filter(e.between(earlier, r.x), e.blind), 1)
+	if len(earlier) > 0 && len(overwrites) > 0 && e.acceptClosure(union(e.core.seeds, earlier, overwrites, []int32{r.x})) {
+		s := r.story(Impossible, nil, union(last(from, 1), earlier, overwrites)...)
+		s.context = append(s.context, fmt.Sprintf("%s saw the value of %s, but %s had replaced it.",
+			s.ref(r.x), s.ref(earlier[0]), s.ref(overwrites[0])))
+		s.conclusion = fmt.Sprintf("Only a pending compare-and-set, such as %s, could have written it again, "+
+			"and none can have succeeded at that point.", s.ref(from[len(from)-1]))
+		return s
+	}
 	s := r.story(Impossible, nil, from...)
 	r.sayRefusal(s)
 	s.context = append(s.context, fmt.Sprintf("Only a pending compare-and-set, such as %s, could have left %s there, and none can have succeeded at that point.",
@@ -264,17 +279,13 @@ func (r *replay) laterReadsAreRight() bool {
 // no violation: one if possible, or in a small sum two. It returns nil if it finds none.
 func (r *replay) lostUpdates() []int32 {
 	e := r.e
-	mustShow := func(u int32) bool { return e.isUpdate(u) && e.certain(u) && e.precedes(u, r.x) }
-	if u := r.miscounted(0); u >= 0 && mustShow(u) {
+	if u := r.miscounted(0); u >= 0 && r.mustShow(u) {
 		return []int32{u}
 	}
 	// The replay has one order only, and the culprit may have seen other concurrent updates.
-	passesWithout := func(lost ...int32) bool {
-		return allowed(e.check(core{ops: without(e.core.ops, union(lost)), inFlight: e.core.inFlight}))
-	}
-	candidates := filter(r.order, mustShow)
+	candidates := filter(r.order, r.mustShow)
 	for _, u := range slices.Backward(last(candidates, maxGraph)) {
-		if passesWithout(u) {
+		if r.passesWithout(u) {
 			return []int32{u}
 		}
 	}
@@ -284,7 +295,7 @@ func (r *replay) lostUpdates() []int32 {
 	}
 	for i, second := range slices.Backward(candidates) {
 		for _, first := range slices.Backward(candidates[:i]) {
-			if passesWithout(first, second) {
+			if r.passesWithout(first, second) {
 				return []int32{first, second}
 			}
 		}
@@ -298,6 +309,11 @@ func (r *replay) repeated() *story {
 	if u < 0 {
 		return nil
 	}
+	return r.appliedTwice(u)
+}
+
+// appliedTwice tells that the culprit would be right if the update u had happened twice.
+func (r *replay) appliedTwice(u int32) *story {
 	s := r.story(AppliedTwice, nil, u)
 	if r.e.family.Collects() {
 		s.name = DuplicateElement

@@ -33,6 +33,8 @@ type story struct {
 	stale      *Stale
 	facts      *Facts
 	causes     []Cause
+	tried      string
+	overlap    []int32
 	bound      *Bound // its After is a position
 	// What to keep of a long text: the words of about, or where it differs from reason.
 	about, reason string
@@ -107,6 +109,7 @@ func (e *explainer) write(s *story) *Anomaly {
 		Needs: e.indexes(e.core.ops), InFlight: e.indexes(e.core.inFlight)}
 	a.Facts = s.facts
 	a.Causes = s.causes
+	a.Tried = history.Readable(s.tried)
 	if s.bound != nil {
 		a.Title += ": " + s.detail
 	} else if s.detail != "" {
@@ -127,6 +130,9 @@ func (e *explainer) write(s *story) *Anomaly {
 		op.mayDropQuotes = s.facts != nil // they have the whole text
 		op.Culprit, row[x] = x == s.culprit, len(a.Ops)
 		a.Ops = append(a.Ops, op)
+	}
+	if isDrawn := func(x int32) bool { _, ok := row[x]; return ok }; every(s.overlap, isDrawn) {
+		a.Overlap = algo.Map(s.overlap, func(x int32) int { return row[x] })
 	}
 	for _, l := range s.links {
 		from, okFrom := row[l.from]
@@ -193,7 +199,7 @@ func (sc *scope) indexes(ops []int32) []int32 {
 
 func (e *explainer) omitted(size, shown int) string {
 	switch {
-	case size <= shown:
+	case size <= shown, e.core.whole && size <= MaxOps/2:
 		return ""
 	case e.core.whole && e.reliesOnHints:
 		return fmt.Sprintf("Only some of the %d operations are shown, "+

@@ -58,7 +58,7 @@ func TestViolationCostsFewSteps(t *testing.T) {
 			t.Errorf("the page lacks %q", want)
 		}
 	}
-	if text := info.String(); !strings.Contains(text, `would have been right 1 write earlier, before op 1998`) {
+	if text := info.String(); !strings.Contains(text, `the state of 1 write earlier, before "1000 -> nil" (op 1998)`) {
 		t.Error(text)
 	}
 }

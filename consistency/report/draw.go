@@ -23,7 +23,7 @@ const (
 )
 
 // draw draws a core to scale: a row for each operation, with its hints below, and
-// one for a bound on staleness and for each fault.
+// one for a bound on staleness, for the overlap of a race and for each fault.
 func draw(a *anomaly.Anomaly, width int, color bool) (lines []string) {
 	if len(a.Ops) == 0 {
 		return nil
@@ -46,6 +46,9 @@ func draw(a *anomaly.Anomaly, width int, color bool) (lines []string) {
 	}
 	if b := a.Bound; b != nil && b.After >= 0 {
 		lines = append(lines, pad("bound", left)+x.bound(a.Ops[b.After].To, b))
+	}
+	if from, to, ok := a.OverlapSpan(); ok {
+		lines = append(lines, pad("overlap", left+x.of(from))+strings.Repeat("^", x.of(to)-x.of(from)+1))
 	}
 	for _, f := range a.Faults {
 		lines = append(lines, paint(pad("fault", left)+x.band(a, f), spec.Unknown, color))

@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/traits"
 )
 
@@ -209,20 +210,29 @@ func (in *Input) StillHolds() string {
 	return strings.Join(in.reworded([]string{x.holds}), "")
 }
 
-// sentences are those of an anomaly in reading order: the conclusion last, but for the causes that it announces, and
-// what to do about it.
+// answer returns the sentences that stand before the drawing. Only an anomaly with facts has any. Its drawing does not
+// show the contradiction at a glance, so the cause comes first.
+func answer(a *anomaly.Anomaly) []string {
+	if a.Facts == nil {
+		return nil
+	}
+	causes := a.CauseSentences()
+	if len(a.Causes) > 1 {
+		causes = algo.Map(causes, func(sentence string) string { return "- " + sentence })
+	}
+	return withoutEmpty(slices.Concat([]string{a.Conclusion}, causes, []string{a.Facts.Race}))
+}
+
+// sentences returns those that follow the drawing, in reading order. The advice is last.
 func sentences(a *anomaly.Anomaly) []string {
-	list := []string{a.Omitted}
 	if a.Facts != nil {
-		list = append(list, a.Facts.OtherStatesSentence())
+		return withoutEmpty(slices.Concat([]string{a.Facts.OtherStatesSentence()}, a.Context, a.Advice))
 	}
-	list = append(append(list, a.Context...), a.Conclusion)
-	for _, cause := range a.Causes {
-		if cause.Text != a.Conclusion {
-			list = append(list, "- "+cause.Text)
-		}
-	}
-	return slices.DeleteFunc(append(list, a.Advice...), func(s string) bool { return s == "" })
+	return withoutEmpty(slices.Concat([]string{a.Omitted}, a.Context, []string{a.Conclusion}, a.Advice))
+}
+
+func withoutEmpty(sentences []string) []string {
+	return slices.DeleteFunc(sentences, func(s string) bool { return s == "" })
 }
 
 // explain is the explanation of a part in lines; a is nil beyond maxExplained.
@@ -233,7 +243,7 @@ func (in *Input) explain(p *spec.Part, a *anomaly.Anomaly) []string {
 	if a == nil {
 		return in.reworded(readable(in.searchView(p, false)))
 	}
-	return slices.Concat(draw(a, defaultWidth, false), factLines(a, maxWidth), sentences(a))
+	return slices.Concat(answer(a), draw(a, defaultWidth, false), factLines(a, maxWidth), sentences(a))
 }
 
 // reason is what is wrong with a part, in a few words.

@@ -77,17 +77,23 @@ func contradictedByHints(p *spec.Part, a *anomaly.Anomaly) string {
 	return sessionOrder
 }
 
-// sentences puts the role into words. There are none if the violation is not known to involve the hints.
+// sentences puts the role into words.
 func (role *hintRole) sentences(oracles []order.Oracle) []string {
-	if role.Contradict == "" {
+	const howToFindOut = "to find out, use --oracle none."
+	switch {
+	case role.Contradict != "":
+	case role.WithoutHints == spec.Violation.String():
+		return []string{"The violation remains if you ignore the hints."}
+	case role.needsHints:
 		return nil
+	default:
+		return []string{"Pinyon could not quickly tell whether the history also fails without its hints; " + howToFindOut}
 	}
 	finding := "Only the hints reveal this violation: they contradict " + role.Contradict + "."
 	if role.WithoutHints == spec.Unknown.String() {
 		finding = "The hints contradict " + role.Contradict + "."
 		if !role.needsHints {
-			finding += " Pinyon could not quickly tell whether the history also fails without them; " +
-				"to find out, use --oracle none."
+			finding += " Pinyon could not quickly tell whether the history also fails without them; " + howToFindOut
 		}
 	}
 	var commands []string

@@ -146,6 +146,9 @@ func (t *text) violations() {
 
 func (t *text) violation(p *spec.Part) {
 	a := t.in.Anomaly(p)
+	for _, s := range answer(a) {
+		t.wrapped("  ", s)
+	}
 	for _, l := range draw(a, cmp.Or(t.o.Width, defaultWidth+2)-2, t.o.Color) {
 		t.painted("  " + l)
 	}
@@ -160,6 +163,9 @@ func (t *text) violation(p *spec.Part) {
 		if t.o.Verbose || !strings.HasPrefix(s, secondProblem) {
 			t.wrapped("  ", s)
 		}
+	}
+	if t.o.Verbose && a.Tried != "" {
+		t.wrapped("  ", a.Tried)
 	}
 	if t.o.Verbose || t.o.Explain {
 		t.line("  How it was found:")

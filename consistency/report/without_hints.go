@@ -32,7 +32,7 @@ const (
 
 // secondProblem begins the remark on the contradiction of the hints. The text report prints that remark only with -v,
 // because it is often about operations that are not drawn, and the user needs only one violation to act on.
-const secondProblem = "This violation does not depend on the hints. There is also a second problem"
+const secondProblem = "There is also a second problem"
 
 // blamesHints reports whether the anomaly shows only that hints contradict each other, real time, the order of a
 // client's own operations, or the values.
@@ -120,13 +120,13 @@ func (in *Input) holdsWithoutHints(ctx context.Context, x *explanations, first *
 	if !fails {
 		return "Without hints, the history " + passes + "."
 	}
-	remains := "The violation remains"
+	remains := "" // if it is the same violation, its explanation has said so
 	if ofFirst != spec.Violation {
-		remains = "Another violation remains"
+		remains = "Another violation remains if you ignore the hints. "
 	}
 	checked := claimOf(in.Verdict)
 	checked.oracles = nil
-	return fmt.Sprintf("%s if you ignore the hints. With --oracle none, the history %s, but %s.",
+	return fmt.Sprintf("%sWith --oracle none, the history %s, but %s.",
 		remains, checked.violatedText(), passes)
 }
 

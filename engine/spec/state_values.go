@@ -4,6 +4,9 @@ package spec
 // model's own values, so that a caller can carry a state to another Machine of the same model. For example,
 // --follow checks a growing history piece by piece, and continues from the state in which the previous piece ended.
 
+// HasStateValues reports whether m is a model's own Machine, as StateValue and StateNumber require.
+func HasStateValues(m Machine) bool { return baseMachine(m) != nil }
+
 // StateValue returns the model's own value of a numbered state. m must be a model's own Machine.
 func StateValue(m Machine, state int32) any { return deref(baseMachine(m).load(state)) }
 

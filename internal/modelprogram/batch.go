@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
 
@@ -105,4 +106,14 @@ func (q *question) checkRead() error {
 	// The program may have written a number or a string in another form.
 	q.answer.next = append(q.answer.next[:0], q.readState)
 	return nil
+}
+
+// sameValue reports whether two texts are the same value, even if they write a number or a string differently.
+func sameValue(a, b string) bool {
+	if a == b {
+		return true
+	}
+	x, errX := history.ParseValue(a)
+	y, errY := history.ParseValue(b)
+	return errX == nil && errY == nil && x.FoldNumbers() == y.FoldNumbers()
 }

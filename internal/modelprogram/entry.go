@@ -23,7 +23,7 @@ func (p *Program) Entry() models.Entry {
 		Name:    p.Name(),
 		Doc:     "The model of the program " + p.command + ".",
 		Initial: "The state starts as " + p.initial + ". To change that, give --init any value.",
-		Traits:  traits.Of{Settle: p.Settle},
+		Traits:  traits.Of{Settle: p.Settle, AcceptsEditedStates: p.acceptsEditedStates},
 		Bind:    p.bind,
 	}
 }
@@ -58,16 +58,20 @@ func (p *Program) bind(h *history.Raw, o models.Options) (*spec.Subject, error) 
 		return nil, err
 	}
 	calls := p.callsOf(h, v, cmp.Or(o.NilRead, h.Header.NilRead) == "unknown")
-	initial := cmp.Or(o.Initial.Text(), h.Header.Initial.Text(), p.initial)
+	initial, err := sortState(cmp.Or(o.Initial.Text(), h.Header.Initial.Text(), p.initial))
+	if err != nil {
+		return nil, err
+	}
 	remote := spec.Remote{Step: p.step}
 	if p.takesBatches {
 		remote.Prefetch = p.prefetch
 	}
-	s, err := spec.EraseRemote(&h.About, v, calls, p.model(sortMembers(initial)), remote)
+	s, err := spec.EraseRemote(&h.About, v, calls, p.model(initial), remote)
 	if err != nil {
 		return nil, err
 	}
 	s.Traits.Settle = p.Settle
+	s.Traits.AcceptsEditedStates = p.acceptsEditedStates
 	s.ReadsTimes = p.needsTimes
 	s.Notices = notices
 	s.Warnings = append(p.warnOfMissingResults(h, v, calls.In), p.warnOfDroppedNulls(h, v, calls.In)...)

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"pinyon/internal/jsonstate"
 )
 
 // description is the reply to the call describe.
@@ -25,6 +27,7 @@ type description struct {
 
 	needsProcess, needsTimes bool
 	takesBatches             bool
+	acceptsEditedStates      bool
 }
 
 // answer is the reply to the call step.
@@ -35,7 +38,7 @@ type answer struct {
 }
 
 // maxFields is the number of fields that a description may have. An answer has fewer.
-const maxFields = 10
+const maxFields = 11
 
 // compactObject returns a line, which must be a JSON object, without the spaces between its tokens.
 func compactObject(line []byte) (string, error) {
@@ -49,8 +52,8 @@ func compactObject(line []byte) (string, error) {
 
 // fieldsOf returns the values of the fields with the given names, as JSON, or "" for those that a compact reply lacks.
 func fieldsOf(reply string, names ...string) (values [maxFields]string, err error) {
-	for _, member := range items(reply) {
-		name, value := cutMember(member)
+	for _, member := range jsonstate.Items(reply) {
+		name, value := jsonstate.CutMember(member)
 		i := slices.Index(names, name[1:len(name)-1])
 		if i < 0 {
 			return values, fmt.Errorf("replied %s, with the unknown field %s; expected only %s",
@@ -85,7 +88,7 @@ func parseAnswers(line []byte, batch []question) error {
 	}
 	var replies []string
 	if strings.HasPrefix(fields[0], "[") {
-		replies = items(fields[0])
+		replies = jsonstate.Items(fields[0])
 	}
 	if len(replies) != len(batch) || slices.ContainsFunc(replies, func(r string) bool { return r[0] != '{' }) {
 		return fmt.Errorf(`replied %s, but "replies" must be a list of %d objects, one for each step of the batch`,
@@ -120,11 +123,23 @@ func parseAnswer(reply string) (a answer, err error) {
 		return a, fmt.Errorf(`replied %s, but "next" must be a list of states: [STATE] if the step is possible, `+
 			"and [] if not", excerpt(reply))
 	}
-	a.next = items(next)
+	a.next = jsonstate.Items(next)
 	for i, state := range a.next {
-		a.next[i] = sortMembers(state)
+		if a.next[i], err = sortState(state); err != nil {
+			return a, fmt.Errorf("replied %s, but %w", excerpt(reply), err)
+		}
 	}
 	return a, nil
+}
+
+// sortState returns a state in the form in which the program gets it back.
+func sortState(state string) (string, error) {
+	sorted, err := jsonstate.SortMembers(state)
+	if err != nil {
+		return "", fmt.Errorf("its state %w, so the model would see only one of the values. The fields of a JSON object "+
+			"are strings; if the model uses numbers as keys, convert them, as with str(key)", err)
+	}
+	return sorted, nil
 }
 
 // decodeString is decodeField for a string. It allocates nothing if the field is missing or has no escapes.
@@ -146,13 +161,14 @@ func parseDescription(reply []byte) (d description, err error) {
 	if err != nil {
 		return d, err
 	}
-	fields, err := fieldsOf(text, append([]string{"name", "initial", "keys", "needs", "batches"}, effectFields...)...)
+	names := []string{"name", "initial", "keys", "needs", "batches", "accepts_edited_states"}
+	fields, err := fieldsOf(text, append(names, effectFields...)...)
 	if err != nil {
 		return d, err
 	}
-	err = d.set(fields[0], fields[1], fields[2], fields[3], fields[4])
+	err = d.set(fields[0], fields[1], fields[2], fields[3], fields[4], fields[5])
 	if err == nil {
-		err = d.setEffects(fields[5:])
+		err = d.setEffects(fields[len(names):])
 	}
 	if err != nil {
 		return d, fmt.Errorf("replied %s, but %w", excerpt(string(reply)), err)
@@ -161,14 +177,17 @@ func parseDescription(reply []byte) (d description, err error) {
 }
 
 // set fills d from the values of its fields, as JSON.
-func (d *description) set(name, initial, keys, needs, batches string) error {
+func (d *description) set(name, initial, keys, needs, batches, acceptsEditedStates string) error {
 	if !decodeField(name, &d.name) || !regexp.MustCompile(`^[\w.-]+$`).MatchString(d.name) {
 		return errors.New(`"name" must be a string of letters, digits, "-", "_" and "."`)
 	}
 	if initial == "" {
 		return errors.New(`"initial" is missing; it is the first state, which may be null`)
 	}
-	d.initial = sortMembers(initial)
+	var err error
+	if d.initial, err = sortState(initial); err != nil {
+		return err
+	}
 	if !decodeField(keys, &d.keys) || !slices.Contains([]string{"", "separate", "shared"}, d.keys) {
 		return errors.New(`"keys" must be "separate" or "shared"`)
 	}
@@ -181,6 +200,9 @@ func (d *description) set(name, initial, keys, needs, batches string) error {
 	d.needsTimes = slices.Contains(needed, "times")
 	if !decodeField(batches, &d.takesBatches) {
 		return errors.New(`"batches" must be true or false`)
+	}
+	if !decodeField(acceptsEditedStates, &d.acceptsEditedStates) {
+		return errors.New(`"accepts_edited_states" must be true or false`)
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ const (
 	Disagreement     = "reads disagree"
 	Divergence       = "replicas diverge"
 	LostUpdate       = "lost update"
+	Race             = "race"
 	LostWrite        = "lost write"
 	AppliedTwice     = "update applied twice"
 	AppliedInPart    = "update applied in part"
@@ -55,6 +56,8 @@ var Table = []Kind{
 		Meaning: "The settled reads of a key disagree, and no pending write explains the difference."},
 	{Name: LostUpdate, Breaks: "linearizable", By: Paths,
 		Meaning: "An update built on a state that another had replaced, or left no trace."},
+	{Name: Race, Breaks: "linearizable", By: Replay,
+		Meaning: "A call was not atomic: it acted on a state that an overlapping call had changed, or had only half changed."},
 	{Name: LostWrite, Breaks: "regular", By: Losses,
 		Meaning: "An acknowledged write is missing, and no later result has it; in a " +
 			"register, a later update built on the value before the write, or the settled reads lack it."},

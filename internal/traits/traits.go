@@ -29,6 +29,9 @@ type Of struct {
 
 	// How a verdict is explained.
 
+	// AcceptsEditedStates says that an explanation may give the model states that it has put together from the parts of
+	// others. A state is then a JSON text or a history.Value.
+	AcceptsEditedStates bool
 	// Found takes the input and the result of one of the first operations, in their normal forms, and lists the
 	// initial values that would explain them.
 	// It is for a model whose results are not simply its state. An explanation checks each value
@@ -62,7 +65,7 @@ type Of struct {
 }
 
 // IsProgram reports whether the model is a program. Only the program knows what its states look like, so Pinyon must
-// not make one up, as by guessing an initial value.
+// not make one up, as by guessing an initial value, except as AcceptsEditedStates allows.
 func (t Of) IsProgram() bool { return t.Settle != nil }
 
 // Relaxation is a model that drops one assumption of another, which some correct stores do not meet.

@@ -3,7 +3,7 @@ import json, sys
 for line in sys.stdin:
     q = json.loads(line)
     if q["call"] == "describe":
-        a = {"name": "permits", "initial": []}
+        a = {"name": "permits", "initial": [], "accepts_edited_states": True}
     elif q["f"] == "acquire":
         holders, granted = q["state"], len(q["state"]) < 2
         after = sorted(holders + [q["in"]]) if granted else holders

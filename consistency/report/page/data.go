@@ -31,6 +31,8 @@ type scene struct {
 	Bound  *fault    `json:"bound,omitempty"` // while a read could still miss a write
 	Focus  int32     `json:"focus"`           // the operation to select first; -1: none
 	Order  *stepping `json:"order,omitempty"`
+	// Overlap has the positions in Core of two calls that seem to have raced.
+	Overlap []int `json:"overlap,omitempty"`
 }
 
 type op struct {

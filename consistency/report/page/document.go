@@ -124,9 +124,7 @@ func (b builder) article(p *spec.Part, s *scene) article {
 	t.Context, t.Repeat = l.Sentences(a.Context...), l.Long(b.in.RepeatOf(p))
 	t.Notes = l.Sentences(slices.Concat([]string{a.Omitted}, a.Advice, []string{b.in.StillHolds()})...)
 	t.Trace = b.trace(a.Facts)
-	if len(a.Causes) > 1 {
-		t.Causes = l.Sentences(algo.Map(a.Causes, func(c anomaly.Cause) string { return c.Text })...)
-	}
+	t.Causes = l.Sentences(a.CauseSentences()...)
 	if p == b.in.FirstViolation() {
 		t.Extent = l.Sentences(b.in.ExtentSentences()...)
 	}

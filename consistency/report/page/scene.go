@@ -138,6 +138,7 @@ func (b builder) scene(p *spec.Part, ops []int32, steps int) scene {
 			s.Bound.Text = "bound " + bound.Label
 		}
 	}
+	s.Overlap = a.Overlap
 	s.Faults = b.faultsOf(head(a.Faults, b.limits.Rows))
 	return s
 }

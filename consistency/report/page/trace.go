@@ -9,8 +9,8 @@ import (
 
 // trace is anomaly.Facts, within the limits of the page.
 type trace struct {
-	Introduction, State, OtherStates string
-	Steps, Refused                   []traceRow
+	Race, Introduction, State, OtherStates string
+	Steps, Refused                         []traceRow
 }
 
 type traceRow struct {
@@ -34,6 +34,7 @@ func (b builder) trace(f *anomaly.Facts) *trace {
 		}
 	}
 	return &trace{
+		Race:         long(f.Race),
 		Introduction: f.StepsSentence(),
 		State:        long(f.State),
 		OtherStates:  long(f.OtherStatesSentence()),

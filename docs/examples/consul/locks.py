@@ -11,6 +11,7 @@ DESCRIPTION: Object = {
     # "grants" is Consul's LockIndex, which counts how often the lock has been taken while it was free.
     "initial": {"sessions": [], "holder": None, "grants": 0, "value": None},
     "keys": "separate",
+    "accepts_edited_states": True,
     "reads": [
         "read",
         {"f": "acquire", "out": False},

@@ -17,7 +17,8 @@ public class Model {
     static String answer(String request) {
         if (field(request, "call").equals("\"describe\"")) {
             return """
-                {"name":"stock","initial":0,"keys":"separate","reads":["count",{"f":"take","out":false}]}""";
+                {"name":"stock","initial":0,"keys":"separate","reads":["count",{"f":"take","out":false}],\
+                "accepts_edited_states":true}""";
         }
         long items = Long.parseLong(field(request, "state"));
         long after = items;

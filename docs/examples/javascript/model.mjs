@@ -7,7 +7,8 @@ import { createInterface } from "node:readline";
 /** @param {Request} request */
 function answer(request) {
   if (request.call === "describe") {
-    return { name: "stock", initial: 0, keys: "separate", reads: ["count", { f: "take", out: false }] };
+    const reads = ["count", { f: "take", out: false }];
+    return { name: "stock", initial: 0, keys: "separate", reads, accepts_edited_states: true };
   }
   if (["add", "take"].includes(request.f) && !Number.isSafeInteger(request.in)) {
     return { error: '"in" must be an integer' };

@@ -8,7 +8,8 @@ from typing import Any
 def answer(request: dict[str, Any]) -> dict[str, object]:
     if request["call"] == "describe":
         reads = ["count", {"f": "take", "out": False}]
-        return {"name": "stock", "initial": 0, "keys": "separate", "reads": reads, "batches": True}
+        return {"name": "stock", "initial": 0, "keys": "separate", "reads": reads, "batches": True,
+                "accepts_edited_states": True}
     if request["call"] == "batch":
         return {"replies": [answer(step) for step in request["steps"]]}
     items = request["state"]

@@ -14,7 +14,11 @@ fn integer(request: &str, name: &str) -> i64 {
 
 fn answer(request: &str) -> String {
     if field(request, "call") == Some(r#""describe""#) {
-        return r#"{"name":"stock","initial":0,"keys":"separate","reads":["count",{"f":"take","out":false}]}"#.into();
+        return concat!(
+            r#"{"name":"stock","initial":0,"keys":"separate","reads":["count",{"f":"take","out":false}],"#,
+            r#""accepts_edited_states":true}"#
+        )
+        .into();
     }
     let items = integer(request, "state");
     let (after, result) = match field(request, "f") {

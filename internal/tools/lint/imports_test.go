@@ -16,7 +16,7 @@ import (
 // If several directories contain a package, the deepest one gives its layer.
 var layers = [][]string{
 	{"internal/algo", "internal/faultkind", "internal/phrase", "internal/lazyregexp", "internal/opname",
-		"internal/commandline", "internal/statetext", "internal/threshold", "internal/yamlkey"},
+		"internal/commandline", "internal/jsonstate", "internal/statetext", "internal/threshold", "internal/yamlkey"},
 	{"engine/history", "internal/logtext", "internal/formatrules", "internal/notation", "internal/reading"},
 	{"engine/spec", "engine/order", "internal/govalue", "internal/traits", "oracles/rule"},
 	{"engine/budget", "engine/plan", "engine/verify", "internal/leveldef", "internal/witness"},

@@ -22,11 +22,11 @@ func init() {
 		endToEnd("TestInitialValueHidesNoBug", "A result that an operation explains suggests no initial value.",
 			"explain.go", ` || s.pointsToRecordedOperation()`, ``),
 		ofRepairs("A failed write takes effect only after its call.", "kinds.go",
-			`return s.d.FailedCalls[s.Op] <= now`, `return true`),
+			`return d.Failed[i].Call > now`, `return now < 0`),
 		ofRepairs("An expired write is not among the facts.", "tree.go",
-			`return at.lastCalled < 0 || `, `return true || `),
-		ofRepairs("Only calls that overlap are in a race.", "trials.go",
-			` && v.Call[x] <= v.Ret[rival] && v.Call[rival] <= v.Ret[x]`, ``),
+			`return n.lastCalled < 0 || `, `return true || `),
+		ofRepairs("Only calls that overlap are in a race.", "tree.go",
+			`return d.view.Call[x] <= d.view.Ret[y] && `, `return true || `),
 	})
 }
 

@@ -4,6 +4,7 @@ package laws
 // the steps and states that an explanation shows, and an order for each cause that its sentences name.
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -41,7 +42,7 @@ func TestExplanationsOfCustomModelsAreTrue(t *testing.T) {
 			}
 			for _, cause := range a.Causes {
 				told[cause.Kind]++
-				if !causeHolds(ops, cause.Text) {
+				if !causeHolds(ops, cause) {
 					t.Fatalf("untrue: %s\n%v\n%s", cause.Text, r, tankHistory(ops))
 				}
 			}
@@ -50,7 +51,7 @@ func TestExplanationsOfCustomModelsAreTrue(t *testing.T) {
 			}
 		}
 		t.Log(told)
-		for _, kind := range append([]string{"same-state"}, tankFaults...) {
+		for _, kind := range append([]string{"same-state", "stale"}, tankFaults...) {
 			if told[kind] == 0 {
 				t.Errorf("no explanation named the cause %q", kind)
 			}
@@ -88,20 +89,20 @@ func TestPlantedCausesAreNamed(t *testing.T) {
 // isPending tells the writes that need no rollback to vanish.
 func isPending(op tankOp) bool { return op.outcome == "info" && op.op != "level" }
 
-// tankStep is a step of an order. Its op is -1 if a cause has added it.
+// tankStep is a step of an order. Its op is negative if a cause has added it.
 type tankStep struct{ op, before, after int }
 
 // tankOrders tries every order of a history.
 type tankOrders struct {
 	ops []tankOp
-	// step returns the levels to which an operation may lead after an order. extra does that for the one added step.
-	step  func(order []tankStep, level, op int) []int
-	extra func(order []tankStep) []int
-	late  int // the operation that does not expire, or -1
+	// step returns the levels to which an operation may lead after an order. Each of extras does that for one added step.
+	step   func(order []tankStep, level, op int) []int
+	extras []func(order []tankStep, level int) []int
+	late   []int // the operations that do not expire
 }
 
 func newTankOrders(ops []tankOp) *tankOrders {
-	return &tankOrders{ops: slices.Clone(ops), late: -1, step: func(_ []tankStep, level, op int) []int {
+	return &tankOrders{ops: slices.Clone(ops), step: func(_ []tankStep, level, op int) []int {
 		if next, result := applyToTank(level, ops[op].tankCall); ops[op].outcome != "ok" || result == ops[op].result {
 			return []int{next}
 		}
@@ -117,7 +118,7 @@ func (w *tankOrders) mayFollow(order []tankStep, op int) bool {
 	x := w.ops[op]
 	for i, other := range w.ops {
 		isPlaced := indexIn(order, i) >= 0
-		hasExpired := x.outcome == "info" && op != w.late && other.call > x.call+tankLimit
+		hasExpired := x.outcome == "info" && !slices.Contains(w.late, op) && other.call > x.call+tankLimit
 		if isPlaced && (i == op || hasExpired) || !isPlaced && other.outcome == "ok" && other.ret < x.call {
 			return false
 		}
@@ -136,10 +137,10 @@ func (w *tankOrders) exists(order []tankStep, level int, test func(order []tankS
 	if test(order, level, results) {
 		return true
 	}
-	for op := -1; op < len(w.ops); op++ {
+	for op := -len(w.extras); op < len(w.ops); op++ {
 		var levels []int
-		if op < 0 && w.extra != nil && indexIn(order, -1) < 0 {
-			levels = w.extra(order)
+		if op < 0 && indexIn(order, op) < 0 {
+			levels = w.extras[-op-1](order, level)
 		} else if op >= 0 && w.mayFollow(order, op) {
 			levels = w.step(order, level, op)
 		}
@@ -168,7 +169,7 @@ func citedIn(text string) (ops []int) {
 }
 
 func changesIn(order []tankStep) int {
-	return len(slices.DeleteFunc(slices.Clone(order), func(s tankStep) bool { return s.before == s.after }))
+	return len(slices.DeleteFunc(slices.Clone(order), func(s tankStep) bool { return s.op < 0 || s.before == s.after }))
 }
 
 func factsHold(ops []tankOp, f *anomaly.Facts) bool {
@@ -195,6 +196,12 @@ func factsHold(ops []tankOp, f *anomaly.Facts) bool {
 				return false
 			}
 		}
+		if pair := citedIn(f.Race); pair != nil {
+			at := indexIn(order, pair[1])
+			if at < 0 || !overlap(ops[pair[0]], ops[pair[1]]) || w.step(nil, order[at].before, pair[0]) == nil {
+				return false
+			}
+		}
 		for _, told := range slices.Backward(f.Steps) {
 			at := indexIn(order, citedIn(told.Place)[0])
 			if at < 0 || changesIn(order[at+1:]) != told.Omitted {
@@ -212,68 +219,138 @@ func factsHold(ops []tankOp, f *anomaly.Facts) bool {
 	return f.Results == completedOf(ops) && w.exists(nil, 0, isAsTold) && !w.exists(nil, 0, isLonger)
 }
 
-// causeHolds reads the sentence of a cause, and reports whether all results are explained if it happened.
-func causeHolds(ops []tankOp, text string) bool {
-	w := newTankOrders(ops)
-	plain := w.step
-	cited := citedIn(text)
-	x := cited[0]
+func overlap(a, b tankOp) bool {
+	return (a.call <= b.ret || b.outcome == "info") && (b.call <= a.ret || a.outcome == "info")
+}
+
+// wordsOfCauses has, for each kind of cause, what the sentence about one of its cases says.
+var wordsOfCauses = map[string]string{
+	"same-state":   "which it overlaps, ",
+	"lost":         "acknowledged but never applied",
+	"twice":        "applied twice",
+	"failed":       "was recorded as failed",
+	"late":         "more than 60 ns after",
+	"stale":        "answered from the state",
+	"rollback":     "went back",
+	"partly":       "applied only in part",
+	"wrong-result": "returned a wrong result",
+}
+
+// causeHolds reports whether the sentences of a cause tell its cases, and all results are explained if those happened.
+func causeHolds(ops []tankOp, c anomaly.Cause) bool {
+	example := cmp.Or(c.Example, c.Text)
+	words, isKnown := wordsOfCauses[c.Kind]
+	hasCount := len(c.Cases) == 1 || strings.Contains(c.Text, fmt.Sprintf(" %d ", len(c.Cases)))
+	if !isKnown || !hasCount || !strings.Contains(example, words) || !strings.HasPrefix(c.Text, "All results are explained if ") {
+		return false
+	}
+	if c.Kind == "partly" && len(c.Cases) > 1 { // the level has no parts, so that only one such write can be tested
+		return false
+	}
+	if slices.ContainsFunc(citedIn(c.Others), func(op int) bool { return !slices.Contains(c.Ops, int64(op)) }) {
+		return false
+	}
+	// Two rollbacks may go back to the same write, so the example may fit several cases.
+	for told := range c.Cases {
+		w := newTankOrders(ops)
+		isPossible := int(c.Cases[told][0]) == citedIn(example)[0]
+		for i, ids := range c.Cases {
+			sentence := ""
+			if i == told {
+				sentence = example
+			}
+			isPossible = isPossible && (c.F == "" || ops[ids[0]].op == c.F) && w.addFault(c.Kind, ids, sentence)
+		}
+		if isPossible && w.exists(nil, 0, func(_ []tankStep, _, results int) bool { return results == completedOf(ops) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// addFault lets one case of a cause happen, and reports whether its operations can have such a fault. If there is a
+// sentence about the case, the fault must also agree with its details.
+func (w *tankOrders) addFault(kind string, ids []int64, sentence string) bool {
+	x := int(ids[0])
+	missed := int(ids[len(ids)-1]) // the first write that a race or a stale read did not see
+	cited := citedIn(sentence)
+	maySay := func(words ...any) bool { return sentence == "" || strings.Contains(sentence, fmt.Sprint(words...)) }
+	isLegal := func(level int) bool { return newTankOrders(w.ops).step(nil, level, x) != nil }
 	effect := func(level int) int {
-		next, _ := applyToTank(level, ops[x].tankCall)
+		next, _ := applyToTank(level, w.ops[x].tankCall)
 		return next
 	}
-	replace := func(target int, step func(order []tankStep, level int) []int) {
+	replace := func(step func(order []tankStep, level int) []int) {
+		others := w.step
 		w.step = func(order []tankStep, level, op int) []int {
-			if op == target {
+			if op == x {
 				return step(order, level)
 			}
-			return plain(order, level, op)
+			return others(order, level, op)
 		}
 	}
-	ifLegal := func(level, op int, levels ...int) []int { return levels[:len(levels)*len(plain(nil, level, op))] }
-	switch says := func(words string) bool { return strings.Contains(text, words) }; {
-	case !says("All results are explained if "):
-		return false
-	case says("acknowledged but never applied") && ops[x].outcome == "ok":
-		replace(x, func(_ []tankStep, level int) []int { return ifLegal(level, x, level) })
-	case says("applied twice, and returned the second result"):
-		w.extra = func(order []tankStep) []int {
-			switch {
-			case indexIn(order, x) >= 0 || !w.mayFollow(order, x):
-				return nil
-			case len(order) == 0:
-				return []int{effect(0)}
+	switch kind {
+	case "lost":
+		replace(func(_ []tankStep, level int) []int { return levelsIf(isLegal(level), level) })
+		return w.ops[x].outcome == "ok"
+	case "twice":
+		w.extras = append(w.extras, func(order []tankStep, level int) []int {
+			const secondResult = "returned the second result"
+			if indexIn(order, x) < 0 {
+				return levelsIf(w.mayFollow(order, x) && maySay(secondResult), effect(level))
 			}
-			return []int{effect(order[len(order)-1].after)}
-		}
-	case says("applied twice"):
-		replace(x, func(_ []tankStep, level int) []int { return ifLegal(level, x, effect(effect(level))) })
-	case says("alone returned a"):
-		replace(x, func(_ []tankStep, level int) []int { return []int{level, effect(level)} })
-	case says("which overlap, both saw the same state") && max(ops[x].call-ops[cited[1]].ret, ops[cited[1]].call-ops[x].ret) <= 0:
-		replace(cited[1], func(order []tankStep, level int) []int {
-			if at := indexIn(order, x); at >= 0 {
-				return append(ifLegal(order[at].before, cited[1], level), plain(nil, order[at].before, cited[1])...)
-			}
-			return nil
+			hasReturned := slices.ContainsFunc(order, func(s tankStep) bool {
+				return s.op >= 0 && w.ops[x].outcome == "ok" && w.ops[s.op].call > w.ops[x].ret
+			})
+			return levelsIf(!hasReturned && !strings.Contains(sentence, secondResult), effect(level))
 		})
-	case says("was recorded as failed") && ops[x].outcome == "fail", says("more than 60 ns after") && isPending(ops[x]):
-		w.ops[x].outcome = "info"
-		w.late = x
-	case says("went back"):
-		w.extra = func(order []tankStep) []int {
-			at := indexIn(order, x)
-			if at >= 0 && w.mayFollow(order, cited[1]) && says(fmt.Sprint("undoing ", changesIn(order[at:]), " write")) {
-				return []int{order[at].before}
+	case "wrong-result":
+		replace(func(_ []tankStep, level int) []int { return []int{level, effect(level)} })
+	case "same-state":
+		replace(func(order []tankStep, level int) []int {
+			at := indexIn(order, missed)
+			if at < 0 {
+				return nil
 			}
-			return nil
-		}
-	case says("applied only in part"):
-		w.step = partlyApplied(ops, x)
-	default:
-		return false
+			seen := order[at].before
+			levels := levelsIf(isLegal(seen), effect(seen), level+effect(seen)-seen, effect(level), level)
+			return slices.DeleteFunc(levels, func(next int) bool {
+				return next == level && !maySay("had the effect of one") || next != level && !maySay("took effect after it")
+			})
+		})
+		return overlap(w.ops[x], w.ops[missed]) && (cited == nil || cited[1] == missed)
+	case "stale":
+		replace(func(order []tankStep, level int) []int {
+			at := indexIn(order, missed)
+			return levelsIf(at >= 0 && isLegal(order[at].before) && maySay("state of ", changesIn(order[at:]), " write"), level)
+		})
+		return cited == nil || cited[1] == missed
+	case "failed", "late":
+		wasFailed := w.ops[x].outcome == "fail"
+		wasPending := isPending(w.ops[x])
+		w.ops[x].outcome = "info"
+		w.late = append(w.late, x)
+		return kind == "failed" && wasFailed || kind == "late" && wasPending
+	case "rollback":
+		w.extras = append(w.extras, func(order []tankStep, _ int) []int {
+			at := indexIn(order, x)
+			if at < 0 || changesIn(order[at:]) != len(ids) {
+				return nil
+			}
+			return levelsIf(cited == nil || w.mayFollow(order, cited[1]), order[at].before)
+		})
+		return maySay("undoing ", len(ids), " write")
+	case "partly":
+		w.step = partlyApplied(w.ops, x)
 	}
-	return w.exists(nil, 0, func(_ []tankStep, _, results int) bool { return results == completedOf(ops) })
+	return true
+}
+
+func levelsIf(isPossible bool, levels ...int) []int {
+	if isPossible {
+		return levels
+	}
+	return nil
 }
 
 // partlyApplied returns the steps of two tanks, of which only the first gets the write x. A result must fit either.

@@ -1,6 +1,6 @@
 package repair
 
-// This file finds the longest legal order, from which the facts are read and the repairs start.
+// This file finds the longest legal order, from which the facts are read and the searches start.
 
 import (
 	"slices"
@@ -19,10 +19,12 @@ type Problem struct {
 	// Machine has the operations of the View, then the same again without their results, and then the failed ones.
 	Machine   spec.Machine
 	IsProgram bool
-	// FailedCalls has the times at which the failed operations were called, on the clock of View.Call.
-	FailedCalls []int64
-	// CallText returns the text of an operation without its result.
-	CallText func(x int32) string
+	// Editor is nil unless the model accepts edited states.
+	Editor *Editor
+	// Failed is sorted by the calls.
+	Failed []FailedCall
+	// CallText returns the text of an operation without its result, and ResultText that of the result.
+	CallText, ResultText func(x int32) string
 	// Start is an order to begin with. It is used as far as it is legal.
 	Start []int32
 
@@ -30,6 +32,12 @@ type Problem struct {
 	// step for each operation of Start, since the verdict took at least one step for each.
 	Work, WorkPerStep int
 	Stopped           func() bool
+}
+
+// FailedCall is an operation that was recorded as failed.
+type FailedCall struct {
+	Name string
+	Call int64 // on the clock of View.Call
 }
 
 // Diagnosis is the work on one Problem.
@@ -57,14 +65,22 @@ type Diagnosis struct {
 	branching spec.Nondeterministic // nil if the Machine is deterministic
 	stepWork  int
 	cache     map[spec.Move][]int32
+	edits     map[edit][]outcome
 	accepted  []bool // by operation
 
 	tree
-	// longest has the nodes of Steps, after the root. place has the index in Steps of each operation, or -1.
-	longest, place []int32
-	guide          guide
-	writes         []bool // by name; see IsWrite
-	splits         splitStates
+	longest *node   // the end of Steps
+	tried   []*node // the last orders that the search for a longer one has tried
+	writes  []bool  // by name; see IsWrite
+
+	// The rest serves Causes.
+	isRelevant  func(refused int32, change Step) bool
+	firstChange *node // in Steps, or nil
+	// statesRepeat says that the object often comes back to an earlier state by itself, as a count does.
+	statesRepeat bool
+	writers      int            // how many names the writes have
+	resultBits   map[string]int // by name; see bitsOfResult
+	splits       splitStates
 }
 
 // Step is an operation in an order, with the states around it.
@@ -89,7 +105,11 @@ func New(p Problem) *Diagnosis {
 	if len(p.Rules.Logs) > 0 {
 		d.log = &p.Rules.Logs[0]
 	}
-	d.tree = newTree(graph, p.Machine.Init(v.Key[0]))
+	d.edits = map[edit][]outcome{}
+	d.resultBits = map[string]int{}
+	byReturn := slices.DeleteFunc(algo.Identity(v.N), func(x int32) bool { return v.Info[x] })
+	order.SortBy(byReturn, v.Ret)
+	d.tree = newTree(graph, p.Machine.Init(v.Key[0]), byReturn)
 	d.completed = int32(d.frontier.Left)
 	d.pending = slices.DeleteFunc(algo.Identity(v.N), func(x int32) bool {
 		return !v.Info[x] || v.Idle != nil && v.Idle[x]
@@ -99,11 +119,7 @@ func New(p Problem) *Diagnosis {
 	if !d.followStart() {
 		return nil
 	}
-	d.stepWork = localStepWork
-	if p.IsProgram {
-		d.stepWork = programStepWork
-	}
-	d.stepWork += d.stepWork * len(d.Describe(d.State())) / bytesPerStep
+	d.estimateStepWork(d.State())
 	d.Work += p.WorkPerStep * d.stepWork * len(d.Steps)
 	d.lengthen()
 	return d
@@ -112,8 +128,8 @@ func New(p Problem) *Diagnosis {
 // followStart makes the legal beginning of Start the longest order. It returns false if it is stopped.
 func (d *Diagnosis) followStart() bool {
 	// A nondeterministic model may be in several states after the same operations.
-	ends := []int32{root}
-	end := int32(root)
+	ends := []*node{d.root}
+	end := d.root
 	for _, x := range d.Start {
 		if d.Stopped() || spec.BytesOf(d.Machine) > maxStateBytes {
 			return false
@@ -123,13 +139,13 @@ func (d *Diagnosis) followStart() bool {
 		if d.StartIsTooLenient || !d.frontier.Ready(x) {
 			break
 		}
-		var next []int32
+		var next []*node
 		for _, from := range ends {
 			var states []int32
-			d.guard(func() { states = d.step(d.nodes[from].state, x) })
+			d.guard(func() { states = d.step(from.state, x) })
 			for _, state := range states {
-				if !slices.ContainsFunc(next, func(n int32) bool { return d.nodes[n].state == state }) {
-					next = append(next, d.add(d.child(from, x, state)))
+				if !slices.ContainsFunc(next, func(n *node) bool { return n.state == state }) {
+					next = append(next, new(d.child(from, x, state)))
 				}
 			}
 		}
@@ -148,15 +164,19 @@ func (d *Diagnosis) followStart() bool {
 
 // lengthen looks for a longer order, since a strategy may stop as soon as it knows that it will fail.
 func (d *Diagnosis) lengthen() {
-	patience := 500 // tasks without progress
+	patience := 1000 // tasks without progress
 	if d.StartIsTooLenient {
-		patience = max(patience, d.Work/d.stepWork/4)
+		patience = max(patience, d.Work/d.stepWork/2)
 	}
-	s := d.newSearch(Repair{Kind: none, Op: -1}, len(d.Steps))
-	for len(s.queue) > 0 && s.stalled < patience && s.reach() < d.completed && !d.isSpent() {
+	s := d.newSearch(Hypothesis{Kind: none})
+	s.onNewNode = func(n *node) {
+		const mostKept = 1000
+		d.tried = append(d.tried[max(0, len(d.tried)-mostKept):], n)
+	}
+	for !s.isOver() && s.stalled < patience && !d.isSpent() {
 		s.runTask()
 	}
-	d.IsExhaustive = len(s.queue) == 0
+	d.IsExhaustive = s.isOver() && s.best.results < d.completed
 	d.setLongest(s.best)
 	d.Refused = d.ready(s.best)
 	if slices.ContainsFunc(d.Refused, func(x int32) bool { return len(d.Next(d.State(), x)) > 0 }) || d.Failure != nil {
@@ -165,40 +185,35 @@ func (d *Diagnosis) lengthen() {
 	order.SortBy(d.Refused, d.view.Ret)
 }
 
-func (d *Diagnosis) setLongest(end int32) {
-	d.longest = d.pathTo(end)
-	d.Steps = d.stepsOf(d.longest)
+func (d *Diagnosis) setLongest(end *node) {
+	d.longest = end
+	d.Steps = algo.Map(end.path()[1:], (*node).step)
 	d.writes = make([]bool, len(d.view.FName))
 	for _, step := range d.Steps {
 		if step.Changes() {
 			d.writes[d.view.F[step.Op]] = true
 		}
 	}
-	d.setGuide(end)
-	d.place = d.guide.place
 }
-
-func (d *Diagnosis) end() *node { return &d.nodes[d.longest[len(d.longest)-1]] }
 
 // IsWrite reports whether some operation with the name of x changes the state in Steps.
 func (d *Diagnosis) IsWrite(x int32) bool { return d.writes[d.view.F[x]] }
 
 // State returns the state after Steps.
-func (d *Diagnosis) State() int32 { return d.end().state }
+func (d *Diagnosis) State() int32 { return d.longest.state }
 
 // Explained returns how many completed operations Steps has, and how many the history has.
-func (d *Diagnosis) Explained() (some, all int) { return int(d.end().results), int(d.completed) }
+func (d *Diagnosis) Explained() (some, all int) { return int(d.longest.results), int(d.completed) }
 
 // OtherStates returns up to most states, other than State, that legal orders reach just when x may come next, and in
-// which x is refused. It must be called before Repairs.
+// which x is refused.
 func (d *Diagnosis) OtherStates(x int32, most int) (states []int32) {
-	const maxNodes = 1000
-	for n := len(d.nodes) - 1; n >= max(0, len(d.nodes)-maxNodes) && len(states) < most; n-- {
-		state := d.nodes[n].state
-		if state == d.State() || slices.Contains(states, state) {
+	for _, n := range slices.Backward(d.tried) {
+		state := n.state
+		if len(states) == most || state == d.State() || slices.Contains(states, state) {
 			continue
 		}
-		d.moveTo(int32(n))
+		d.moveTo(n)
 		if d.frontier.Ready(x) && len(d.Next(state, x)) == 0 && d.Failure == nil {
 			states = append(states, state)
 		}
@@ -206,8 +221,13 @@ func (d *Diagnosis) OtherStates(x int32, most int) (states []int32) {
 	return states
 }
 
-// statesRepeat reports whether the object often comes back to an earlier state by itself, as a count does.
-func (d *Diagnosis) statesRepeat() bool {
+// examineLongest sets firstChange and statesRepeat.
+func (d *Diagnosis) examineLongest() {
+	for n := d.longest; n != nil; n = n.parent {
+		if n.changes() {
+			d.firstChange = n
+		}
+	}
 	const changesPerRepeat = 10
 	isKnown := map[int32]bool{}
 	changes := 0
@@ -217,5 +237,5 @@ func (d *Diagnosis) statesRepeat() bool {
 			isKnown[step.Before] = true
 		}
 	}
-	return changesPerRepeat*(changes-len(isKnown)) > changes
+	d.statesRepeat = changesPerRepeat*(changes-len(isKnown)) > changes
 }

@@ -3,17 +3,20 @@
 // [New] starts from the longest legal order of the whole history, in which every completed operation has its recorded
 // result. That gives the facts: the states, and the operations that cannot come next.
 //
-// [Diagnosis.Repairs] then tests causes. A [Repair] changes what one operation does, as if the store had lost it, for
-// example. It fits if an order is found that goes on to the end of the history, or to a separate, much later failure.
-// So each repair comes with evidence, and the search for orders may be incomplete: it can miss a cause, but cannot
-// report one that does not fit.
+// [Diagnosis.Causes] then tests hypotheses. A bug is in the code, so it strikes again and again. A [Hypothesis] is
+// therefore a kind of fault and the name of an operation, such as "topup is sometimes lost". Its search lets any call of
+// that name have the fault, and goes on through the history. So each [Fit] comes with an order as its evidence. The
+// search is incomplete: it can miss a cause, but cannot report one that does not fit.
 //
-// There are hundreds of repairs to test, and a step of a model program costs tens of microseconds. So no repair gets a
-// check of its own. Each search (search.go) begins where its repair departs from the longest order, and follows that
-// order while it can. The searches share their steps, and take turns (trials.go).
+// Often several hypotheses fit. They are compared by description length (Rissanen, 1978): the bits that it takes to say
+// which calls had the fault, among those that could have had it. Only a call that overlaps a write can be in a race,
+// for example, so a race is the better explanation if few calls overlap, and yet all the faulty ones do.
+//
+// Read kinds.go first, which defines the faults. search.go has the search under one hypothesis, trials.go shares the
+// work among the searches, ranking.go compares their results, and leaders.go chooses those to report.
 //
 // An order obeys hard order, the limit on pending writes and the gaps of a log. An oracle's rules on numbering are not
 // applied, since they do not say how a faulty write is numbered.
 //
-// The model is only ever given states that its own steps have produced.
+// Unless there is an [Editor], the model is only ever given states that its own steps have produced.
 package repair

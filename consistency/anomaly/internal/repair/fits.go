@@ -1,10 +1,8 @@
 package repair
 
-// This file decides which repairs fit. Counts and balances repeat, so many repairs get past the first refused result by
-// chance. Those soon meet another, which is why a repair must go on much further.
+// This file describes the order that a search has found.
 
 import (
-	"cmp"
 	"slices"
 
 	"pinyon/engine/budget"
@@ -14,122 +12,179 @@ import (
 	"pinyon/internal/witness"
 )
 
-// Fit is a repair that was tested, and fits.
+// Fit is a hypothesis that was tested, and fits. It has AnyName only if its cases differ in their names.
 type Fit struct {
-	Repair
-	// Gain is how many more results it explains than the longest order does.
-	Gain int
-	// Next is the first result that the test did not explain, or -1 if it explained all.
-	Next int32
-	// Before is, for a kind that adds a step, the operation that followed the step.
-	Before int32
-	// Undone has the changes that a Rollback takes back. MayBeChance says that any small damage might look like
-	// it, because states repeat, or because those changes amount to one, or to one part of the state.
-	Undone      []int32
+	Hypothesis
+	// Cases has the faults, in the order in which they struck. That at the index Example was the last before the first
+	// failure.
+	Cases   []Case
+	Example int
+	// Explained counts the results of the order. Next is the first result that it does not explain, or -1 if there is none.
+	Explained int
+	Next      int32
+	// MayBeChance says of a Rollback that any small damage might look like it, because states repeat, or because the
+	// changes that it undid amount to one, or to one part of the state.
 	MayBeChance bool
-	// Seeing and Missing have, for Partly, the calls that saw the write, and those that did not.
+	// Seeing and Missing have, for Partly without an Editor, the calls that saw the write, and those that did not.
 	Seeing, Missing []string
-	// ConfirmedBy is, for WrongResult, a later operation whose result suggests that the state was intact, or -1.
+	// ConfirmedBy is, for the last case of a WrongResult, a later operation whose result suggests that the state was intact, or -1.
 	// Without one, the state may have been damaged, and overwritten before anybody else looked.
 	ConfirmedBy int32
+
+	// mayHideDamage says of a Stale fit that no faulty call was ever repeated with a fresh result. The write that those
+	// calls missed may then never have reached the part of the state that they read.
+	mayHideDamage bool
 }
 
-const (
-	// minGain is how many results must lie between two failures, for the second to count as much later.
-	minGain = 40
-	// sameFailure is by how many results two orders may differ that end at the same failure.
-	sameFailure = 8
-)
+// Case is one fault.
+type Case struct {
+	// Step has the faulty call, and the states around the fault. For Failed, its Op is an index into Problem.Failed.
+	// For Partly without an Editor, its After is no state.
+	Step
+	// Ignored has the changes that a Rollback undoes, or that the call did not see, or not wholly.
+	Ignored []int32
+	// IsMixed says that the call of a Race saw a part of those changes.
+	IsMixed bool
+	// Following is, for a kind that adds a step, the operation that followed the step.
+	Following int32
+	// IsBeforeResult says that the added step of Twice came before the step that gave the call's result.
+	IsBeforeResult bool
 
-// bestFits returns the repairs that come farthest, if they fit.
-func (d *Diagnosis) bestFits(searches []*search) (fits []Fit) {
-	farthest := d.end().results
-	for _, s := range searches {
-		// If an order gets further without its repair, the failure is not where the longest order ends.
-		if s.gain() > 0 && !d.nodes[s.best].isRepaired {
-			return nil
-		}
-		if s.Kind != Partly || s.reach() == d.completed {
-			farthest = max(farthest, s.reach())
-		}
-	}
-	algo.SortStableFunc(searches, func(a, b *search) int { return cmp.Compare(a.Kind, b.Kind) })
-	for _, s := range searches {
-		isAhead := s.reach() == d.completed || farthest < d.completed && s.reach()+sameFailure >= farthest
-		// The work may have run out while this search was still making progress.
-		isUnrefuted := s.gain() >= enoughForNow && s.mayGoOn() && s.stalled < patienceBefore
-		if !isAhead && !isUnrefuted || s.reach() < d.completed && s.gain() < minGain {
-			continue
-		}
-		if fit, ok := s.fit(); ok && !slices.ContainsFunc(fits, fit.addsNothingTo) {
-			fits = append(fits, fit)
-		}
-	}
-	return fits
+	// showsInResult says that the call of a Race has a result which only the earlier state allows, and no effect
+	// beyond that of the other call.
+	showsInResult bool
 }
 
-// addsNothingTo reports whether f only tells the plainer repair in other words.
-func (f Fit) addsNothingTo(plainer Fit) bool {
-	if f.Gain > plainer.Gain+sameFailure {
-		return false
+// addsNothingTo reports whether f only tells a likelier fit in other words.
+func (f Fit) addsNothingTo(likelier Fit) bool {
+	blamesSameCalls := slices.EqualFunc(f.Cases, likelier.Cases, func(a, b Case) bool { return a.Op == b.Op })
+	switch {
+	case f.Hypothesis == likelier.Hypothesis, f.Kind == likelier.Kind && f.Name == AnyName && f.Explained <= likelier.Explained:
+		return true
+	case likelier.Kind == Race && f.Kind != Race && f.Kind != Failed && algo.All(f.Cases, likelier.hasEvidentRaceOf):
+		return true
+	case f.Kind == Rollback:
+		return likelier.Kind == Lost && slices.Contains(f.Cases[0].Ignored, likelier.Cases[0].Op)
 	}
-	switch f.Kind {
-	case Retried:
-		return plainer.Kind == Twice && plainer.Op == f.Op
-	case Rollback:
-		return plainer.Kind == Rollback || plainer.Kind == Lost && slices.Contains(f.Undone, plainer.Op)
-	case WrongResult:
-		return plainer.Kind == Lost && plainer.Op == f.Op
-	case Partly:
-		return plainer.Kind != Partly
-	}
-	return false
+	return f.Kind == WrongResult && likelier.Kind == Lost && blamesSameCalls
 }
 
-// fit examines the best order of s, and reports whether it shows that the repair fits.
+// hasEvidentRaceOf reports whether the call of c is in a race of f that shows in the results of the two calls. That one
+// of them was lost, or answered wrongly, is then just what the race did.
+func (f Fit) hasEvidentRaceOf(c Case) bool {
+	return slices.ContainsFunc(f.Cases, func(race Case) bool {
+		return race.showsInResult && (c.Op == race.Op || c.Op == race.Ignored[0])
+	})
+}
+
+// fit examines the order that s has kept, and reports whether it shows that the hypothesis fits.
 func (s *search) fit() (fit Fit, ok bool) {
 	d := s.d
-	steps := d.stepsOf(d.pathTo(s.best))
-	at := slices.IndexFunc(steps, func(step Step) bool { return s.repairs(step.Op) })
-	fit = Fit{Repair: s.Repair, Gain: s.gain(), Next: -1, Before: -1, ConfirmedBy: -1}
-	if s.Kind.inserts() {
-		fit.Before = steps[at+1].Op
-	}
-	switch s.Kind {
-	case Rollback:
-		first := slices.IndexFunc(steps, func(step Step) bool { return step.Op == s.Op })
-		for _, step := range steps[first:at] {
-			if step.Changes() {
-				fit.Undone = append(fit.Undone, step.Op)
+	path := s.kept.path()
+	fit = Fit{Hypothesis: s.Hypothesis, Explained: int(s.kept.results), Next: -1, ConfirmedBy: -1}
+	var ops []int32
+	var last *node // with a fault
+	isBeforeFailure := true
+	for _, n := range path[1:] {
+		if n.isFaulty() {
+			if isBeforeFailure {
+				fit.Example = len(fit.Cases)
 			}
+			fit.Cases = append(fit.Cases, s.caseAt(path, n))
+			last = n
 		}
-		isWholeEffect := func(op int32) bool { return slices.Contains(d.Next(steps[at].After, op), steps[at].Before) }
-		parts := statetext.Changes(d.Describe(steps[at].Before), d.Describe(steps[at].After))
-		fit.MayBeChance = len(parts) == 1 || d.statesRepeat() || slices.ContainsFunc(fit.Undone, isWholeEffect)
-	case Partly:
-		fit.Seeing, fit.Missing = d.callsBySide(d.nodes[s.best].state)
+		if n.op != inserted {
+			ops = append(ops, n.op)
+		}
+		isBeforeFailure = isBeforeFailure && n.op != d.Refused[0]
+	}
+	fit.Name = s.nameOf(fit.Cases[0])
+	if slices.ContainsFunc(fit.Cases, func(c Case) bool { return s.nameOf(c) != fit.Name }) {
+		fit.Name = AnyName
+	}
+	steps := algo.Map(path[last.length:], (*node).step) // from the last fault on
+	switch {
+	case s.Kind == Rollback:
+		fit.MayBeChance = d.statesRepeat || algo.All(fit.Cases, d.mayBeChance)
+	case isSplit(s.kept.state):
+		fit.Seeing, fit.Missing = d.callsBySide(s.kept.state)
 		if fit.Seeing == nil || fit.Missing == nil {
 			return fit, false
 		}
-	case WrongResult:
-		fit.ConfirmedBy = d.confirmation(steps[at], steps[at+1:min(len(steps), at+enoughForNow)])
+	case s.Kind == Stale:
+		fit.mayHideDamage = !d.isEverFreshAgain(path)
+	case s.Kind == WrongResult:
+		fit.ConfirmedBy = d.confirmation(steps[0], steps[1:min(len(steps), 3*nearSteps)])
 	}
 	// The search compares a deadline only with the last call, which is not exact if each node has its own clock error.
-	ops := algo.Map(steps, func(step Step) int32 { return step.Op })
-	ops = slices.DeleteFunc(ops, func(op int32) bool { return op == inserted })
 	if witness.Obeys(budget.Budget{}, d.view, d.Expiry, ops) != nil {
 		return fit, false
 	}
-	if s.reach() == d.completed {
+	if s.kept.results == d.completed {
 		return fit, true
 	}
-	next := d.ready(s.best)
+	next := d.ready(s.kept)
 	if len(next) == 0 { // hard order has a cycle there
 		return fit, false
 	}
 	order.SortBy(next, d.view.Ret)
 	fit.Next = next[0]
-	return fit, s.endsAtSeparateFailure(fit, steps[at:])
+	return fit, s.endsAtSeparateFailure(fit, steps)
+}
+
+// caseAt describes the fault at the node n of a path.
+func (s *search) caseAt(path []*node, n *node) Case {
+	f := n.fault
+	c := Case{Step: n.step(), IsMixed: f.isMixed, Following: -1}
+	c.Op = f.op
+	if f.since != nil {
+		for _, earlier := range path[f.since.length:n.length] {
+			if earlier.changes() && earlier.op != inserted {
+				c.Ignored = append(c.Ignored, earlier.op)
+			}
+		}
+	}
+	if s.Kind.inserts() {
+		later := path[n.length:]
+		c.Following = later[slices.IndexFunc(later, func(m *node) bool { return m.op != inserted })].op
+		c.IsBeforeResult = s.Kind == Twice && slices.ContainsFunc(later[:min(len(later), maxLookBack)], func(m *node) bool {
+			return m.op == c.Op && !s.d.view.Info[m.op]
+		})
+	}
+	c.showsInResult = s.Kind == Race && !n.changes() && s.d.isRefused(n.parent, c.Op)
+	return c
+}
+
+// isEverFreshAgain reports whether some faulty call of a path is later made again without a fault.
+func (d *Diagnosis) isEverFreshAgain(path []*node) bool {
+	wasFaulty := map[string]bool{}
+	for _, n := range path {
+		switch {
+		case n.fault == nil || n.changes():
+		case n.isFaulty():
+			wasFaulty[d.CallText(n.op)] = true
+		case wasFaulty[d.CallText(n.op)]:
+			return true
+		}
+	}
+	return false
+}
+
+// nameOf returns the name of the call that had a fault.
+func (s *search) nameOf(c Case) string {
+	switch s.Kind {
+	case Rollback:
+		return AnyName
+	case Failed:
+		return s.d.Failed[c.Op].Name
+	}
+	return s.d.nameOf(c.Op)
+}
+
+// mayBeChance reports whether the changes that a rollback undid amount to one, or to one part of the state.
+func (d *Diagnosis) mayBeChance(c Case) bool {
+	isWholeEffect := func(op int32) bool { return slices.Contains(d.Next(c.After, op), c.Before) }
+	return len(statetext.Changes(d.Describe(c.Before), d.Describe(c.After))) == 1 || slices.ContainsFunc(c.Ignored, isWholeEffect)
 }
 
 // confirmation returns Fit.ConfirmedBy for the step with the wrong result. If that step changed the state, it is the
@@ -166,21 +221,23 @@ func (d *Diagnosis) isRepeated(x int32, steps []Step) bool {
 	})
 }
 
-// endsAtSeparateFailure reports whether fit.Next seems to have nothing to do with the first failure. steps is the
-// order from the repair on.
+// endsAtSeparateFailure reports whether fit.Next seems to have nothing to do with the failures that are explained. steps
+// is the order from the last fault on.
 func (s *search) endsAtSeparateFailure(fit Fit, steps []Step) bool {
+	const manyCases = 3
 	d := s.d
-	switch distance := len(steps) - fit.Gain; {
-	case fit.Gain < 2*distance: // a fault that took so long to show may take as long to show again
-		return false
-	case fit.Gain >= enoughForNow && s.stalled < patienceBefore: // only the work has run out
-		return true
-	case s.Kind == Partly: // it leaves each new call a choice, and so goes far by chance
+	gain := fit.Explained - int(d.longest.results)
+	switch distance := len(steps) - gain; {
+	case isSplit(s.kept.state): // it leaves each new call a choice, and so goes far by chance
 		return false
 	case s.Kind == WrongResult: // the state may be damaged in a part that is seldom read
-		return d.isRepeated(s.Op, steps[1:])
+		return d.isRepeated(steps[0].Op, steps[1:]) && len(fit.Cases) < manyCases
+	case len(fit.Cases) >= manyCases:
+		return true
+	case gain < 2*distance: // a fault that took so long to show may take as long to show again
+		return false
 	}
-	// If the later result is right without the repair, the repair has only moved the failure.
+	// If the later result is right without the last fault, that fault has only moved the failure.
 	state := steps[0].Before
 	for _, step := range steps {
 		if step.Op == inserted || d.isRead(step.Op) {

@@ -1,100 +1,308 @@
 package repair
 
-// This file defines the repairs, each by what it does to the steps of the model.
+// This file defines the faults, each by where it can strike, and by what it does to the state there.
 
-import "slices"
-
-// Kind is a way in which a store can misbehave once.
-type Kind uint8
-
-// The kinds, in the order in which repairs that fit equally well are listed.
-const (
-	none Kind = iota
-	// SameState says that Op saw the state from before Other, which overlaps it, and that only one of them had a
-	// lasting effect.
-	SameState
-	// Lost says that Op returned the right result, but had no effect.
-	Lost
-	// Twice says that Op took effect twice in a row.
-	Twice
-	// Retried says that Op took effect once more, at some time between its call and the step that gave its result.
-	Retried
-	// Failed says that Op took effect although it was recorded as failed. Op is an index into Problem.FailedCalls.
-	Failed
-	// Late says that the pending Op took effect after it had expired.
-	Late
-	// Rollback says that the store went back to the state from before Op.
-	Rollback
-	// WrongResult says that Op should have returned something else.
-	WrongResult
-	// Partly says that some calls always see the effect of Op, and others never do. It can imitate the other
-	// kinds, and so counts only if none of them fits.
-	Partly
+import (
+	"math/bits"
+	"slices"
+	"sort"
 )
 
-// Repair is a guess at what went wrong.
-type Repair struct {
-	Kind      Kind
-	Op, Other int32
+// Kind is a way in which a store can misbehave.
+type Kind uint8
+
+// The kinds, in the order in which hypotheses that fit equally well are listed.
+const (
+	none Kind = iota
+	// Race says that a call decided on the state from before a write that it overlaps, and took effect after that write.
+	Race
+	// Lost says that a call returned the right result, but had no effect.
+	Lost
+	// Twice says that a call took effect once more while it was running.
+	Twice
+	// Failed says that a call took effect although it was recorded as failed.
+	Failed
+	// Late says that a pending write took effect after it had expired.
+	Late
+	// Stale says that a call which changed nothing answered from an earlier state.
+	Stale
+	// Torn says that such a call saw only a part of the effect of a write that it overlaps.
+	Torn
+	// Rollback says that the store went back to an earlier state.
+	Rollback
+	// Partly says that a write changed only some of the parts of the state that it should have changed.
+	Partly
+	// WrongResult says that a call should have returned something else.
+	WrongResult
+)
+
+// Hypothesis says that any call with the name Name may have a fault of some Kind.
+type Hypothesis struct {
+	Kind Kind
+	Name string // or AnyName
 }
 
-// inserts reports whether k adds a step to the history. The other kinds change the step of Op.
-func (k Kind) inserts() bool { return k == Retried || k == Failed || k == Late || k == Rollback }
+// AnyName stands for the calls of all operations, as when the fault is in code that they share.
+const AnyName = ""
 
-// repairs reports whether op is the step that r changes or adds.
-func (r Repair) repairs(op int32) bool { return op == inserted || op == r.Op && !r.Kind.inserts() }
+// inserts reports whether k adds a step to the history. The other kinds change the step of a call.
+func (k Kind) inserts() bool { return k == Twice || k == Failed || k == Late || k == Rollback }
 
-// mayInsert reports whether the repair may add its step to the order of t. now is what Diagnosis.now returns there.
-func (s *search) mayInsert(t *task, now int64) bool {
-	switch n := &s.d.nodes[t.node]; {
-	case !s.Kind.inserts() || n.isRepaired || n.results < s.first:
-		return false
-	case s.Kind == Failed:
-		return s.d.FailedCalls[s.Op] <= now
-	case s.Kind == Retried, s.Kind == Late:
-		return s.d.frontier.Ready(s.Op)
-	}
-	return t.saved >= 0
+// chance is a way in which a fault may strike at some point of an order.
+type chance struct {
+	// op is the faulty call. For Failed it is an index into Problem.Failed, and for Rollback the first write that is undone.
+	op int32
+	// For Race, Stale, Torn and Rollback, since is the first change that the fault ignores, and depth is how many changes
+	// it ignores.
+	since *node
+	depth int32
+	// isMixed says that op saw some parts of the state from before since, and the other parts of the current state.
+	isMixed bool
+	// cost is how much less likely this chance is than the first of its kind, in the units of search.go.
+	cost int32
 }
 
-// next returns the states to which op can lead after the order of t, under the repair.
-func (s *search) next(t *task, op int32) []int32 {
+// fault is a chance that an order has taken.
+type fault struct {
+	chance
+	manner  string // that of a jsonstate.Edit
+	earlier *fault
+	// count and detail are totals, up to and including this fault. detail counts the bits that it takes to describe the
+	// faults, apart from saying which calls had them.
+	count, detail int
+}
+
+// outcome is a state to which a fault can lead.
+type outcome struct {
+	state  int32
+	manner string
+}
+
+// How far the chances reach.
+const (
+	maxRaceDepth  = 8
+	maxStaleDepth = 64
+	// maxRollbackDepth is lower if states repeat, since nearly any damage then equals a rollback that is long enough.
+	maxRollbackDepth, maxRollbackDepthIfStatesRepeat = 200, 16
+	// nearSteps limits the steps that a call is taken to overlap.
+	nearSteps = 48
+	// A failed write that took effect more than so many results after its call is found only if nothing tells the difference.
+	maxFailedDelay = 12
+)
+
+// log2 returns the bits that it takes to choose among n things, rounded down.
+func log2(n int32) int32 { return int32(max(0, bits.Len32(uint32(n))-1)) }
+
+func (s *search) isNamed(x int32) bool { return s.Name == AnyName || s.d.nameOf(x) == s.Name }
+
+// chances lists those after the node n, where the frontier is. ready has the operations that may come next.
+func (s *search) chances(n *node, ready []int32) (list []chance) {
 	d := s.d
-	state := d.nodes[t.node].state
-	switch {
-	case isSplit(state):
-		return d.nextOfSplit(state, op)
-	case !s.repairs(op):
-		return d.Next(state, op)
-	}
 	switch s.Kind {
-	case Retried:
-		return d.Next(state, d.Unanswered(s.Op))
+	case Twice:
+		return s.chancesOfRepeats(n)
 	case Failed:
-		return d.Next(state, d.firstFailed()+s.Op)
+		return d.chancesOfFailedCalls(n)
 	case Late:
-		return d.Next(state, s.Op)
-	case Rollback:
-		return []int32{t.saved}
-	case WrongResult:
-		return d.nextWithAnyResult(state, op)
-	case SameState:
-		return d.nextInRace(t.node, op, s.Other)
-	}
-	var states []int32
-	for _, once := range d.Next(state, op) {
-		switch s.Kind {
-		case Lost:
-			states = append(states, state)
-		case Twice:
-			if twice := d.Next(once, d.Unanswered(op)); !slices.Equal(twice, []int32{once}) {
-				states = append(states, twice...)
+		for _, x := range d.latestPending() {
+			if d.frontier.Ready(x) && !d.allows(n, x) && !hasStruck(n, x) {
+				list = append(list, chance{op: x, cost: log2(int32(len(list)) + 1)})
 			}
-		case Partly:
-			states = append(states, d.splits.number(split{with: once, without: state}))
+		}
+		return list
+	case Rollback:
+		return d.chancesOfRollbacks(n)
+	}
+	for _, x := range ready {
+		switch isRead := d.isRead(x); {
+		case !s.isNamed(x), d.view.Info[x] && s.Kind != Race && s.Kind != Partly:
+		case s.Kind == Race && !isRead, s.Kind == Torn && d.isRefused(n, x):
+			list = append(list, s.chancesOfRaces(n, x)...)
+		case s.Kind == Stale && d.isRefused(n, x):
+			list = append(list, d.earlierStates(n, x, maxStaleDepth)...)
+		case s.Kind == Lost && !isRead, s.Kind == WrongResult && (!isRead || d.isRefused(n, x)):
+			list = append(list, chance{op: x})
+		case s.Kind == Partly && !isRead && !isSplit(n.state):
+			list = append(list, chance{op: x})
 		}
 	}
-	return states
+	return list
+}
+
+func (d *Diagnosis) isRefused(n *node, x int32) bool { return len(d.Next(n.state, x)) == 0 }
+
+// hasStruck reports whether op is one of the last faulty calls of the order that ends at n. An earlier one is too old
+// to have another chance.
+func hasStruck(n *node, op int32) bool {
+	for f := n.fault; f != nil && f.count+maxLookBack > n.fault.count; f = f.earlier {
+		if f.op == op {
+			return true
+		}
+	}
+	return false
+}
+
+// earlierStates returns a chance for op with each of the last states before the node n, the latest first.
+func (d *Diagnosis) earlierStates(n *node, op, most int32) (list []chance) {
+	depth := int32(0)
+	for past := n; past.parent != nil && depth < most && n.length-past.length < maxLookBack; past = past.parent {
+		if past.changes() {
+			depth++
+			list = append(list, chance{op: op, since: past, depth: depth, cost: log2(depth)})
+		}
+	}
+	d.Work -= len(list) / 4
+	return list
+}
+
+// chancesOfRaces returns a chance for each state before the node n that x may have seen while it was running.
+func (s *search) chancesOfRaces(n *node, x int32) (list []chance) {
+	d := s.d
+	depth := int32(0)
+	for past := n; past.parent != nil && depth < maxRaceDepth && n.length-past.length < nearSteps; past = past.parent {
+		if d.view.Ret[past.op] < d.view.Call[x] {
+			break
+		}
+		if !past.changes() {
+			continue
+		}
+		if !d.Overlap(x, past.op) {
+			break
+		}
+		depth++
+		c := chance{op: x, since: past, depth: depth, cost: log2(depth)}
+		if d.view.Info[x] {
+			c.cost += pendingCost
+		}
+		if s.Kind == Race {
+			list = append(list, c)
+		}
+		if d.Editor != nil {
+			c.isMixed = true
+			c.cost += detourCost
+			list = append(list, c)
+		}
+	}
+	return list
+}
+
+// chancesOfRepeats returns a chance for each call that is running after the node n. Hints play no part, since they
+// tell of only one of the two times that the call took effect.
+func (s *search) chancesOfRepeats(n *node) (list []chance) {
+	d := s.d
+	add := func(x int32, cost int32) {
+		if s.isNamed(x) && !d.isRead(x) && !hasStruck(n, x) {
+			list = append(list, chance{op: x, cost: cost})
+		}
+	}
+	if n.op != inserted && n.changes() {
+		add(n.op, 0)
+	}
+	for past := n.parent; past != nil && n.length-past.length < nearSteps; past = past.parent {
+		if past.op != inserted && !d.view.Info[past.op] && past.changes() && d.view.Ret[past.op] >= d.view.Call[n.lastCalled] {
+			add(past.op, detourCost)
+		}
+	}
+	// A call that waits for a retry may run for as long as hundreds of others.
+	now := d.now()
+	for _, x := range d.byReturn[n.returned:min(len(d.byReturn), int(n.returned)+maxLookBack/10)] {
+		if d.view.Call[x] <= now && !d.frontier.Placed[x] && (n.lastCalled < 0 || d.view.Ret[x] >= d.view.Call[n.lastCalled]) {
+			add(x, 1)
+		}
+	}
+	d.Work -= 2
+	return list
+}
+
+func (d *Diagnosis) chancesOfFailedCalls(n *node) (list []chance) {
+	now := d.now()
+	called := sort.Search(len(d.Failed), func(i int) bool { return d.Failed[i].Call > now })
+	for f := int32(called) - 1; f >= 0 && len(list) < maxPendingChoices; f-- {
+		if n.returned > maxFailedDelay && d.Failed[f].Call < d.view.Ret[d.byReturn[n.returned-maxFailedDelay-1]] {
+			break
+		}
+		if !hasStruck(n, f) {
+			list = append(list, chance{op: f})
+		}
+	}
+	return list
+}
+
+// chancesOfRollbacks leaves out the rollback of only the last step, which is a lost write.
+func (d *Diagnosis) chancesOfRollbacks(n *node) []chance {
+	if n.op == inserted {
+		return nil
+	}
+	most := int32(maxRollbackDepth)
+	if d.statesRepeat {
+		most = maxRollbackDepthIfStatesRepeat
+	}
+	list := d.earlierStates(n, 0, most)
+	// A store may also forget everything.
+	if first := d.firstChange; len(list) == int(most) && first.length < list[most-1].since.length && first.parent.fault == nil &&
+		n.fault == nil && n.length+nearSteps > d.longest.length {
+		list = append(list, chance{since: first, depth: most + 1, cost: 1})
+	}
+	// Before an earlier rollback lie writes that are undone already.
+	if earlier := slices.IndexFunc(list, func(c chance) bool { return c.since.op == inserted }); earlier >= 0 {
+		list = list[:earlier]
+	}
+	list = slices.DeleteFunc(list, func(c chance) bool { return c.since == n })
+	for i := range list {
+		list[i].op = list[i].since.op
+	}
+	return list
+}
+
+// outcomes returns the states to which a fault can lead after the node n. It leaves out those that need no fault.
+func (s *search) outcomes(n *node, c chance) (list []outcome) {
+	d := s.d
+	var states []int32
+	switch s.Kind {
+	case Twice:
+		states = d.Next(n.state, d.Unanswered(c.op))
+	case Failed:
+		states = d.Next(n.state, d.firstFailed()+c.op)
+	case Late:
+		states = d.Next(n.state, c.op)
+	case Rollback:
+		states = []int32{c.since.parent.state}
+	case Lost:
+		if !d.isRefused(n, c.op) {
+			states = []int32{n.state}
+		}
+	case Stale:
+		if d.fitsUnchanged(c.since.parent.state, c.op) {
+			states = []int32{n.state}
+		}
+	case Torn:
+		if slices.ContainsFunc(d.mixes(c.since.parent.state, c.since.state), func(o outcome) bool { return d.fitsUnchanged(o.state, c.op) }) {
+			states = []int32{n.state}
+		}
+	case WrongResult:
+		states = d.nextWithAnyResult(n.state, c.op)
+	case Race:
+		list = d.outcomesOfRace(n, c)
+	case Partly:
+		list = d.outcomesOfPartialWrite(n.state, c.op)
+	}
+	for _, state := range states {
+		list = append(list, outcome{state: state})
+	}
+	known := []int32{n.state}
+	if !s.Kind.inserts() {
+		known = slices.Clone(d.Next(n.state, c.op))
+	}
+	return slices.DeleteFunc(list, func(o outcome) bool {
+		isKnown := slices.Contains(known, o.state)
+		known = append(known, o.state)
+		return isKnown
+	})
+}
+
+// fitsUnchanged reports whether op is legal in a state, and leaves it as it is.
+func (d *Diagnosis) fitsUnchanged(state, op int32) bool {
+	return slices.Contains(d.Next(state, op), state)
 }
 
 // nextWithAnyResult returns the states to which op can lead if its result is disregarded. It may have changed nothing,
@@ -108,18 +316,62 @@ func (d *Diagnosis) nextWithAnyResult(state, op int32) []int32 {
 	return next
 }
 
-// nextInRace returns the states after the node n if op acts on the state that rival saw. Nothing else may have changed
-// the state since.
-func (d *Diagnosis) nextInRace(n, op, rival int32) []int32 {
-	state := d.nodes[n].state
-	for ; n != root && d.nodes[n].state == state; n = d.nodes[n].parent {
-		if d.nodes[n].op != rival {
-			continue
+// outcomesOfRace returns the states after the node n if c.op gets its result, and works out its change, from an
+// earlier state.
+func (d *Diagnosis) outcomesOfRace(n *node, c chance) (list []outcome) {
+	earlier := c.since.parent.state
+	isRefused := d.isRefused(n, c.op)
+	seen := []outcome{{state: earlier}}
+	if c.isMixed {
+		if !isRefused || len(d.Next(earlier, c.op)) > 0 {
+			return nil
 		}
-		shared := d.nodes[d.nodes[n].parent].state
-		if next := d.Next(shared, op); len(next) > 0 && !slices.Contains(next, shared) {
-			return append([]int32{state}, next...)
+		seen = d.mixes(earlier, n.state)
+	}
+	for _, base := range seen {
+		for _, changed := range d.Next(base.state, c.op) {
+			if changed == base.state {
+				continue
+			}
+			list = append(list, d.merges(base.state, changed, n.state)...)
+			list = append(list, outcome{state: changed, manner: "whole"})
+			if !isRefused {
+				continue
+			}
+			// Only the result may come from the earlier state.
+			for _, state := range d.Next(n.state, d.Unanswered(c.op)) {
+				list = append(list, outcome{state: state, manner: "again"})
+			}
+			if d.Editor == nil { // the other call may have made the same change
+				list = append(list, outcome{state: n.state, manner: "none"})
+			}
 		}
 	}
-	return nil
+	return list
+}
+
+// detailOf returns the bits that it takes to describe a fault, given the call that had it. earlier is the fault before
+// it, or nil.
+func (s *search) detailOf(c chance, o outcome, earlier *fault) (detail int) {
+	switch s.Kind {
+	case Race:
+		if earlier == nil { // the first case shows how many writes a call can miss
+			detail = int(log2(c.depth))
+		}
+	case Stale:
+		detail = 1 + int(log2(c.depth))
+	case Rollback:
+		detail = 2 + int(log2(c.depth))
+	case WrongResult:
+		detail = 3 + s.d.bitsOfResult(c.op)
+	case Partly: // it can imitate most other kinds
+		detail = 3
+		if isSplit(o.state) {
+			detail = 12
+		}
+	}
+	if earlier != nil && earlier.manner != o.manner && earlier.depth == c.depth {
+		detail++
+	}
+	return detail
 }

@@ -1,14 +1,15 @@
 package repair
 
-// This file steps the model, and counts the work. A repair leads to states and calls that no legal order has, and that
+// This file steps the model, and counts the work. A fault leads to states and calls that no legal order has, and that
 // the model need not expect. If it fails there, the step counts as impossible.
 
 import (
 	"pinyon/engine/spec"
 )
 
-// The work of a step that is not cached. A unit is roughly a microsecond.
+// The work of a task of a search, and of a step that is not cached. A unit is roughly a microsecond.
 const (
+	taskWork        = 1
 	localStepWork   = 3
 	programStepWork = 45
 	// bytesPerStep is the size of a state that doubles the work of a step.
@@ -16,6 +17,23 @@ const (
 	// restartWork is charged when a program fails, since it may have to be started again.
 	restartWork = 100_000
 )
+
+// estimateStepWork sets the work of a step to that in a state like the given one.
+func (d *Diagnosis) estimateStepWork(state int32) {
+	if isSplit(state) {
+		return
+	}
+	d.stepWork = localStepWork
+	if d.IsProgram {
+		d.stepWork = programStepWork
+	}
+	d.stepWork += d.stepWork * len(d.Describe(state)) / bytesPerStep
+	d.Work -= d.stepWork
+}
+
+func (d *Diagnosis) isRead(x int32) bool { return d.view.Read != nil && d.view.Read[x] }
+
+func (d *Diagnosis) nameOf(x int32) string { return d.view.FName[d.view.F[x]] }
 
 // Unanswered returns the operation of the Machine that is x without its result.
 func (d *Diagnosis) Unanswered(x int32) int32 {
@@ -25,7 +43,7 @@ func (d *Diagnosis) Unanswered(x int32) int32 {
 	return x + int32(d.view.N)
 }
 
-// firstFailed is the number of Problem.FailedCalls[0] among the operations of the Machine.
+// firstFailed is the number of Problem.Failed[0] among the operations of the Machine.
 func (d *Diagnosis) firstFailed() int32 { return 2 * int32(d.view.N) }
 
 // Next returns the states to which an operation of the Machine can lead. The caller must not change the list.

@@ -1,7 +1,9 @@
 package repair
 
 // This file tests whether a write took effect only in part, as when a transfer debits one account and does not credit
-// the other. No step of the model leads to such a state. So the model runs twice, with the write and without it, and
+// the other. No step of the model leads to such a state, so it takes an Editor to make one.
+//
+// Without an Editor, one such write can still be tested. The model then runs twice, with the write and without it, and
 // each result must fit one of the two runs. Equal calls look at the same part of the object, and must all agree on
 // which run that is.
 
@@ -59,8 +61,27 @@ func (t *splitStates) takeSide(list *side, call string, seesIt bool) *side {
 	return t.sides[entry]
 }
 
-// nextOfSplit is Next for a split.
-func (d *Diagnosis) nextOfSplit(state, op int32) (states []int32) {
+// outcomesOfPartialWrite returns the states, or else the splits, after op has taken effect in part.
+func (d *Diagnosis) outcomesOfPartialWrite(state, op int32) (list []outcome) {
+	for _, whole := range d.Next(state, op) {
+		mixes := d.mixes(state, whole)
+		list = append(list, mixes...)
+		// A model that asserts its invariants fails in such a state, which does not refute the hypothesis.
+		if len(mixes) > 0 && d.Failure == nil {
+			d.Next(mixes[0].state, op)
+		}
+		if (d.Editor == nil || d.Failure != nil) && whole != state {
+			list = append(list, outcome{state: d.splits.number(split{with: whole, without: state})})
+		}
+	}
+	return list
+}
+
+// nextOf is Next for a state or a split.
+func (d *Diagnosis) nextOf(state, op int32) (states []int32) {
+	if !isSplit(state) {
+		return d.Next(state, op)
+	}
 	from := d.splits.at(state)
 	with := d.Next(from.with, op)
 	without := d.Next(from.without, op)

@@ -5,7 +5,7 @@ const coreFont = "650 14px";
 
 /** @param {Element} figure @param {number} w */
 function drawCore(figure, w) {
-  const { core, faults = [], timed, bound } = scene(), links = drawnLinks(scene().links ?? []);
+  const { core, faults = [], timed, bound, overlap } = scene(), links = drawnLinks(scene().links ?? []);
   if (!core) return;
   const narrow = w < 600, keyed = core.some(o => o.key !== core[0].key);
   const names = core.map(o => [processName(o.process), o.node && (narrow ? "at " : "at node ") + o.node]);
@@ -24,6 +24,7 @@ function drawCore(figure, w) {
   axis.draw(s, [left, w], bands.height, bottom);
 
   if (bound) drawBound(s, bound, axis.x, bands.height, bottom, space);
+  if (overlap) drawOverlap(s, overlap.map(i => bars[i]), bands.height, space);
   for (const { a, b, y } of bars) space.take(a, y - 6, b, y + 6);
   const routes = [...round.map((e, i) => routeRound(s, e, bars, margin + i * track, round)),
     ...links.filter(e => !round.includes(e)).map(e => routeDown(s, e, bars, space))];
@@ -39,6 +40,18 @@ function drawCore(figure, w) {
     svg(label(s, x, y - 14, text, "strong large " + role), "tspan", { class: "hint" }, hints);
   });
   for (const r of routes) labelLink(s, r, space);
+}
+
+/**
+ * Shades the time in which both calls of a race were running, down to the lower of their bars.
+ * @param {Element} s @param {{a: number, b: number, y: number}[]} bars @param {number} top @param {Space} space
+ */
+function drawOverlap(s, [first, second], top, space) {
+  const from = Math.max(first.a, second.a);
+  const to = Math.min(first.b, second.b);
+  box(s, from, top, Math.max(to - from, 2), Math.max(first.y, second.y) + 12 - top, "overlap");
+  const x = space.claim(from + 4, top + 14, width("overlap"));
+  if (x !== undefined) label(s, x, top + 14, "overlap", "culprit");
 }
 
 /** Several real-time links across rows would only hide what the bars show already. @param {Edge[]} links */

@@ -21,7 +21,7 @@ interface Fault { text: string; time: Span }
 interface Step { at: number; text?: string; state: string; pending?: boolean; refused?: boolean }
 interface Scene {
   key: string; timed: boolean; focus: number;
-  core?: CoreOp[]; links?: Edge[]; faults?: Fault[]; bound?: Fault;
+  core?: CoreOp[]; links?: Edge[]; faults?: Fault[]; bound?: Fault; overlap?: number[];
   order?: { title: string; skipped: number; total: number; steps: Step[] };
 }
 interface Kind { title: string; count: number; ticks: number[] }

@@ -1,4 +1,4 @@
-package modelprogram
+package jsonstate
 
 import (
 	"encoding/json"
@@ -40,8 +40,8 @@ func TestSortMembersAgreesWithPackageJSON(t *testing.T) {
 			t.Fatal(err)
 		}
 		want, _ := json.Marshal(value)
-		if got := sortMembers(text); got != string(want) {
-			t.Fatalf("sortMembers(%s) = %s, want %s", text, got, want)
+		if got, err := SortMembers(text); err != nil || got != string(want) {
+			t.Fatalf("SortMembers(%s) = %s, %v; want %s", text, got, err, want)
 		}
 	}
 }

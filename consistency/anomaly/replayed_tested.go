@@ -1,0 +1,56 @@
+package anomaly
+
+// This file lets the tests of hypotheses (diagnose.go) choose the story of a built-in model whose results are computed,
+// such as a counter. A core ends at the first wrong result, and so cannot show whether an update was lost or only
+// missed. The rest of the history can.
+
+import (
+	"slices"
+
+	"pinyon/consistency/anomaly/internal/repair"
+	"pinyon/internal/algo"
+)
+
+// tested returns the story of the cause that the whole history suggests, with the short drawing of the core. It returns
+// nil if there is no such cause, or if the cause does not explain the core.
+func (r *replay) tested() *story {
+	e := r.e
+	fits := e.fittingCauses()
+	areAll := func(kinds ...repair.Kind) bool {
+		return fits != nil && algo.All(fits, func(f repair.Fit) bool { return slices.Contains(kinds, f.Kind) })
+	}
+	for _, fit := range fits {
+		blamed := algo.Map(opsOf(fit, fit.Cases[fit.Example]), func(x int32) int32 { return e.pool[x] })
+		for _, u := range last(blamed, MaxOps) {
+			at := slices.Index(r.order, u)
+			switch {
+			case at < 0:
+			case areAll(repair.Twice) && r.fits(r.states[at+1], r.order[at:]...):
+				return r.appliedTwice(u)
+			case areAll(repair.Lost, repair.Race, repair.Rollback) && r.mustShow(u) && r.passesWithout(u):
+				return r.missing(LostUpdate, []int32{u}, u, "missed that update")
+			}
+		}
+	}
+	return nil
+}
+
+// fittingCauses returns the hypotheses that lead after a short search.
+func (e *explainer) fittingCauses() (fits []repair.Fit) {
+	const workPerOp, mostWork = 500, 100_000
+	e.withDiagnosis(min(e.diagnosisWork(), workPerOp*len(e.pool), mostWork), func(d *diagnosis) {
+		fits = d.Causes(func(int32, repair.Step) bool { return false }).Fits
+	})
+	return fits
+}
+
+// mustShow reports whether u is an update whose effect the culprit had to see.
+func (r *replay) mustShow(u int32) bool {
+	return r.e.isUpdate(u) && r.e.certain(u) && r.e.precedes(u, r.x)
+}
+
+// passesWithout reports whether the core is no violation without some of its operations.
+func (r *replay) passesWithout(lost ...int32) bool {
+	e := r.e
+	return allowed(e.check(core{ops: without(e.core.ops, union(lost)), inFlight: e.core.inFlight}))
+}
