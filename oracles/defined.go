@@ -77,7 +77,7 @@ func sayDefined(v *history.View, r *order.Rules, s scope, parts ...domain) {
 		}
 	}
 	if anyPair {
-		r.Defined = new(decided != nil || !lackedHint)
+		r.Defined = new(decided != nil || !lackedHint || len(r.Findings) > 0)
 	}
 }
 

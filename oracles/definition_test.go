@@ -186,6 +186,9 @@ func (d *reader) misnamed(read, write string) bool {
 		foundValue := func(op int32) bool {
 			return d.Read[op] && !d.Info[op] && d.Out.At(int(op)) != history.Null && d.Out.At(int(op)) != history.Absent
 		}
+		if len(ws) == 0 && since && foundValue(r) && d.hasTooManyNames(read, write, r) {
+			return true
+		}
 		for other := range r {
 			n, names := d.int(read, other)
 			namesSameWrite := names && n == m && d.Key[other] == d.Key[r] && len(ws) == 0 && !d.hasBatches
@@ -195,6 +198,40 @@ func (d *reader) misnamed(read, write string) bool {
 		}
 	}
 	return false
+}
+
+// hasTooManyNames reports whether the value of the read r has had several numbers by its return that no acknowledged
+// write has, and fewer writes without a number. A number below those of all writes needs no write.
+func (d *reader) hasTooManyNames(read, write string, r int32) bool {
+	lowest := int64(math.MaxInt64)
+	writes := 0
+	for w := range int32(d.N) {
+		n, has := d.int(write, w)
+		switch {
+		case d.Read[w] || d.Key[w] != d.Key[r]:
+		case has && !d.Info[w]:
+			lowest = min(lowest, n)
+		case d.In.At(int(w)) == d.Out.At(int(r)) && d.Call[w] <= d.Ret[r]:
+			writes++
+		}
+	}
+	isSeen := map[int64]bool{}
+	names := 0
+	for other := range int32(d.N) {
+		n, has := d.int(read, other)
+		found := d.Out.At(int(other))
+		if !has || !d.Read[other] || d.Info[other] || d.Key[other] != d.Key[r] || found == history.Null || isSeen[n] {
+			continue
+		}
+		isSeen[n] = true
+		if found == d.Out.At(int(r)) && d.Ret[other] <= d.Ret[r] && len(d.writersOf(read, write, other)) == 0 {
+			names++
+			if n < lowest {
+				writes++
+			}
+		}
+	}
+	return names > max(1, writes)
 }
 
 // lags reports whether a read misses more than k entries acknowledged more than

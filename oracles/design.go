@@ -103,6 +103,8 @@ func (d *document) choices(setting string) []string {
 	switch {
 	case !d.hasHardOrderBy() && d.readsFrom != nil && setting == idleWrites:
 		return []string{idleNew, idleSame}
+	case !d.hasHardOrderBy() && d.readsFrom != nil && setting == deletes:
+		return []string{deletesContinue, deletesRestart}
 	case !d.hasHardOrderBy():
 		return nil
 	case setting == serialOrder && d.allKeys && d.shardHints == nil && (d.ordersCommits || !d.inGo):
@@ -255,12 +257,14 @@ func (d *document) openAssumptions() (open []order.Assumption) {
 		goesOn := order.Assumption{
 			Text:    "Deleting a key does not reset its " + hint + ".",
 			Setting: deletes + "=" + deletesContinue,
-			Alternatives: []order.Alternative{{
+		}
+		if slices.Contains(d.choices(deletes), deletesZero) {
+			goesOn.Alternatives = []order.Alternative{{
 				Setting:   deletes + "=" + deletesZero,
 				Text:      "a deleted key has the " + hint + " 0 until it is stored again",
 				Unchecked: "the order of the operations that report 0 after a delete",
 				Applies:   d.testOfDeletes(keyNumbers.mayReportZero),
-			}},
+			}}
 		}
 		if !d.design.neverRestarts {
 			goesOn.Alternatives = append(goesOn.Alternatives, order.Alternative{

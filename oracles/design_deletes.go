@@ -31,7 +31,7 @@ type keyNumbers struct {
 
 // keyNumbersIn returns the numbers of v, whose hints have been through readHints.
 func (d *document) keyNumbersIn(v *history.View, effects *writeEffects) keyNumbers {
-	if d.placesReadsByName() {
+	if d.placesReadsByName() || !d.hasHardOrderBy() {
 		return keyNumbers{newPlaces(numberLine(d.readsFrom.write, d.readsFrom.read), v), effects}
 	}
 	return keyNumbers{newPlaces(d.orderBy, v), effects}

@@ -58,14 +58,12 @@ type keyWrites struct {
 	// hasIdle says that some of hinted may have changed nothing.
 	hasIdle bool
 	ops     []int32 // all operations of the key, in ascending order
-	// hasRemoval says that some write may remove the key.
-	hasRemoval bool
 	// ofAbsentKey has what the key reads as after each write that may remove it, and Absent if that is unknown.
 	ofAbsentKey map[history.Value]bool
 	// firstOfValue leads from a value to the first hinted write that stores it. It is made when it is needed.
 	firstOfValue map[history.Value]int32
-	// firstReader leads from a number that none of hinted has to the first read that names it.
-	firstReader map[int64]int32
+	// unmatched leads from a number that none of hinted has to the first read that names it.
+	unmatched map[int64]unmatchedRead
 }
 
 // apply adds the order and the findings of reads_from to r. byHints is the clock that places the reads among
@@ -100,6 +98,14 @@ func (f *readsFrom) apply(n *numberedView, byHints *order.Clock, r *order.Rules)
 			w.follow(read, number, byHints)
 		}
 	}
+	inDoubt := int32(-1)
+	for key := range w.keys {
+		inDoubt = max(inDoubt, w.assignWrites(&w.keys[key]))
+	}
+	if inDoubt >= 0 {
+		r.OmitFrom(readsFromRule, "reads_from cannot tell which write a read saw if no acknowledged write has its "+
+			"number and values repeat, as for %s on %s", w.hintOf(w.read, inDoubt), phrase.Printable(n.KeyName[n.Key[inDoubt]]))
+	}
 	if w.unclear != "" {
 		r.OmitFrom(readsFromRule,
 			"the model does not say whether %s reads its whole object, so reads_from lets it name a write that "+
@@ -130,10 +136,9 @@ func (w *namedWrites) groupWrites(isAmbiguous order.Filter) {
 		k.ops = ops
 		k.hinted = make([]int32, 0, len(ops)/2)
 		k.unhinted = map[history.Value]int32{}
-		k.firstReader = map[int64]int32{}
+		k.unmatched = map[int64]unmatchedRead{}
 		for _, op := range ops {
 			number, ok := hint.Int(op)
-			k.hasRemoval = k.hasRemoval || !w.Read[op] && w.effects().removal[op] != history.Keeps
 			switch {
 			case w.Read[op]:
 			case ok && !w.Info[op] && !isAmbiguous(op):
@@ -212,7 +217,7 @@ func (w *namedWrites) follow(read int32, number int64, byHints *order.Clock) {
 		w.findTrueWrite(read, found)
 	}
 	if len(named) == 0 {
-		w.compareReaders(read, found, number)
+		w.compareReaders(unmatchedRead{op: read, found: found, mayBeInitial: !isAmongWrites}, number)
 	}
 	if next >= 0 {
 		w.edges = append(w.edges, [2]int32{read, next})
@@ -294,27 +299,6 @@ func (w *namedWrites) compareValues(read int32, found history.Value, named []int
 		w.addWrongValue(named[0], read, fmt.Sprintf(
 			"the read's %s names the write with %s, but it returned a different value",
 			w.hintOf(w.read, read), w.hintOf(w.write, named[0])))
-	}
-}
-
-// compareReaders is for a read that names no acknowledged write. It adds a finding if an earlier read named the same
-// write, such as one that timed out, and found another value.
-func (w *namedWrites) compareReaders(read int32, found history.Value, number int64) {
-	if w.design.hasBatches || !w.foundStoredValue(read) {
-		return
-	}
-	k := &w.keys[w.Key[read]]
-	if k.hasRemoval && !w.grows { // only order_by has a setting which says whether a delete restarts the numbers
-		return
-	}
-	first, isKnown := k.firstReader[number]
-	if !isKnown {
-		k.firstReader[number] = read
-		return
-	}
-	if foundFirst, _ := valueFound(w.View, first); differ(foundFirst, found) {
-		w.addWrongValue(first, read, fmt.Sprintf(
-			"both reads name the same write by their %s, but they returned different values", w.hintOf(w.read, read)))
 	}
 }
 

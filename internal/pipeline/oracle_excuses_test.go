@@ -129,7 +129,31 @@ func TestReadsThatNameOneWriteWithoutAHintAgree(t *testing.T) {
 	o := modelAndOracle("kv", oracleFile(t, "fields: {seq: int}", "reads_from: {read: seq, write: seq}"))
 	wantVerdict(t, o, "violation", start+`1 get a - 3 "seq":2`)
 	wantVerdict(t, o, "consistent", start+`1 get a - 3 "seq":3`)
-	wantVerdict(t, o, "consistent", start+`0 delete a - - -; 0 put a 4 - -; 1 get a - 4 "seq":2`)
+}
+
+func TestReadsFromAloneHasTheSettingForDeletes(t *testing.T) {
+	const restarts = `0 put a 1 - "seq":1; 0 delete a - - -; 0 put a 2 - -; 1 get a - 2 "seq":1`
+	for key, want := range map[string]string{
+		"": "consistent: deletes", "deletes: restart": "consistent: started again", "deletes: continue": "violation",
+	} {
+		o := modelAndOracle("kv", oracleFile(t, "fields: {seq: int}", "reads_from: {read: seq, write: seq}", key))
+		wantVerdict(t, o, want, restarts)
+	}
+}
+
+func TestAWriteWithoutAHintHasOnlyOneNumber(t *testing.T) {
+	const start = `0 put a 1 - "seq":1; 0 put a 2 - -; 1 get a - 2 "seq":2; `
+	const readAgain = `1 get a - 2 "seq":3`
+	keys := []string{"fields: {seq: int}", "reads_from: {read: seq, write: seq}"}
+	o := modelAndOracle("kv", oracleFile(t, append(keys, "order_by: {write: seq}")...))
+	wantVerdict(t, o, "violation", start+readAgain)
+	wantVerdict(t, o, "violation", start+readAgain+`; 0 put a 2 - -`)
+	wantVerdict(t, o, "consistent", start+`0 put a 2 - -; `+readAgain)
+
+	// Without an order of the numbers, any one of them may be that of the initial value.
+	o = modelAndOracle("kv", oracleFile(t, keys...))
+	wantVerdict(t, o, "consistent: cannot tell which write", start+readAgain)
+	wantVerdict(t, o, "consistent: cannot tell which write", `0 put a 1 - "seq":1; 1 get a - 1 "seq":7`)
 }
 
 // The history is that of a correct simulated store, with three values and many timeouts. The first guess at the sources
