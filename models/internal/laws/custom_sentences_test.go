@@ -19,12 +19,37 @@ import (
 
 // explainTank returns the explanation of a history, or nil if it is no violation.
 func explainTank(t *testing.T, ops []tankOp, o pinyon.Options) (*anomaly.Anomaly, *pinyon.Result) {
-	o.PendingExpires = tankLimit
+	if o.Oracles == nil {
+		o.PendingExpires = tankLimit
+	}
 	r, err := checkText(tankHistory(ops), o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return r.Report.Anomaly(r.Report.FirstViolation()), r
+}
+
+// confirmCauses fails unless each cause holds, and returns their sentences. mayEdit says that the model accepts edited states.
+func confirmCauses(t *testing.T, ops []tankOp, a *anomaly.Anomaly, r *pinyon.Result, mayEdit bool) (told string) {
+	t.Helper()
+	for _, cause := range a.Causes {
+		if !causeHolds(ops, cause, a.Facts, mayEdit) {
+			t.Fatalf("untrue: %s %v\n%v\n%s", cause.Text, cause.Cases, r, tankHistory(ops))
+		}
+		told += cause.Text + " " + cause.Example + "\n"
+	}
+	return told
+}
+
+// requireSentences keeps a law from passing only because its sentences were never told.
+func requireSentences(t *testing.T, told string, phrases ...string) {
+	t.Helper()
+	for _, phrase := range phrases {
+		t.Logf("%d times: %s", strings.Count(told, phrase), phrase)
+		if !strings.Contains(told, phrase) {
+			t.Errorf("no explanation said %q", phrase)
+		}
+	}
 }
 
 func TestExplanationsOfCustomModelsAreTrue(t *testing.T) {
@@ -42,10 +67,8 @@ func TestExplanationsOfCustomModelsAreTrue(t *testing.T) {
 			}
 			for _, cause := range a.Causes {
 				told[cause.Kind]++
-				if !causeHolds(ops, cause) {
-					t.Fatalf("untrue: %s\n%v\n%s", cause.Text, r, tankHistory(ops))
-				}
 			}
+			confirmCauses(t, ops, a, r, isYAML(o))
 			if a.Name != anomaly.Impossible && a.Causes == nil {
 				t.Fatalf("the name has no tested cause:\n%v", r)
 			}
@@ -87,7 +110,7 @@ func TestPlantedCausesAreNamed(t *testing.T) {
 }
 
 // isPending tells the writes that need no rollback to vanish.
-func isPending(op tankOp) bool { return op.outcome == "info" && op.op != "level" }
+func isPending(op tankOp) bool { return op.outcome == "info" && !op.isRead() }
 
 // tankStep is a step of an order. Its op is negative if a cause has added it.
 type tankStep struct{ op, before, after int }
@@ -96,9 +119,10 @@ type tankStep struct{ op, before, after int }
 type tankOrders struct {
 	ops []tankOp
 	// step returns the levels to which an operation may lead after an order. Each of extras does that for one added step.
-	step   func(order []tankStep, level, op int) []int
-	extras []func(order []tankStep, level int) []int
-	late   []int // the operations that do not expire
+	step    func(order []tankStep, level, op int) []int
+	extras  []func(order []tankStep, level int) []int
+	late    []int // the operations that do not expire
+	mayEdit bool  // faults may lead to states that no step of the model gives
 }
 
 func newTankOrders(ops []tankOp) *tankOrders {
@@ -116,10 +140,16 @@ func indexIn(order []tankStep, op int) int {
 
 func (w *tankOrders) mayFollow(order []tankStep, op int) bool {
 	x := w.ops[op]
+	placed := make([]bool, len(w.ops))
+	for _, s := range order {
+		if s.op >= 0 {
+			placed[s.op] = true
+		}
+	}
 	for i, other := range w.ops {
-		isPlaced := indexIn(order, i) >= 0
-		hasExpired := x.outcome == "info" && !slices.Contains(w.late, op) && other.call > x.call+tankLimit
-		if isPlaced && (i == op || hasExpired) || !isPlaced && other.outcome == "ok" && other.ret < x.call {
+		isEarlier := other.ret < x.call || x.outcome == "ok" && precedesInLog(other, x)
+		hasExpired := x.outcome == "info" && x.seq == 0 && !slices.Contains(w.late, op) && other.call > x.call+tankLimit
+		if placed[i] && (i == op || hasExpired) || !placed[i] && other.outcome == "ok" && isEarlier {
 			return false
 		}
 	}
@@ -231,20 +261,28 @@ var wordsOfCauses = map[string]string{
 	"failed":       "was recorded as failed",
 	"late":         "more than 60 ns after",
 	"stale":        "answered from the state",
+	"torn":         "saw only a part of the effect of",
 	"rollback":     "went back",
 	"partly":       "applied only in part",
 	"wrong-result": "returned a wrong result",
 }
 
-// causeHolds reports whether the sentences of a cause tell its cases, and all results are explained if those happened.
-func causeHolds(ops []tankOp, c anomaly.Cause) bool {
-	example := cmp.Or(c.Example, c.Text)
+// causeHolds reports whether the sentences of a cause tell its cases, and if those happened, as many results are
+// explained as it says.
+func causeHolds(ops []tankOp, c anomaly.Cause, facts *anomaly.Facts, mayEdit bool) bool {
+	reach, condition, _ := strings.Cut(c.Text, " are explained if")
+	until := citedIn(reach) // the first result that is left unexplained, if any
+	tellsReach := reach == "All results" && c.Explained == completedOf(ops)
+	if until != nil {
+		tellsReach = reach == fmt.Sprintf("The next %d results, until line %d,", c.Explained-facts.Explained, until[0]+2)
+	}
+	example := cmp.Or(c.Example, condition)
 	words, isKnown := wordsOfCauses[c.Kind]
-	hasCount := len(c.Cases) == 1 || strings.Contains(c.Text, fmt.Sprintf(" %d ", len(c.Cases)))
-	if !isKnown || !hasCount || !strings.Contains(example, words) || !strings.HasPrefix(c.Text, "All results are explained if ") {
+	hasCount := len(c.Cases) == 1 || strings.Contains(condition, fmt.Sprintf(" %d ", len(c.Cases)))
+	if !isKnown || !hasCount || !strings.Contains(example, words) || !tellsReach {
 		return false
 	}
-	if c.Kind == "partly" && len(c.Cases) > 1 { // the level has no parts, so that only one such write can be tested
+	if c.Kind == "partly" && len(c.Cases) > 1 && !mayEdit { // without edited states, only one such write can be tested
 		return false
 	}
 	if slices.ContainsFunc(citedIn(c.Others), func(op int) bool { return !slices.Contains(c.Ops, int64(op)) }) {
@@ -253,6 +291,7 @@ func causeHolds(ops []tankOp, c anomaly.Cause) bool {
 	// Two rollbacks may go back to the same write, so the example may fit several cases.
 	for told := range c.Cases {
 		w := newTankOrders(ops)
+		w.mayEdit = mayEdit
 		isPossible := int(c.Cases[told][0]) == citedIn(example)[0]
 		for i, ids := range c.Cases {
 			sentence := ""
@@ -261,7 +300,10 @@ func causeHolds(ops []tankOp, c anomaly.Cause) bool {
 			}
 			isPossible = isPossible && (c.F == "" || ops[ids[0]].op == c.F) && w.addFault(c.Kind, ids, sentence)
 		}
-		if isPossible && w.exists(nil, 0, func(_ []tankStep, _, results int) bool { return results == completedOf(ops) }) {
+		endsAsTold := func(order []tankStep, level, results int) bool {
+			return results == c.Explained && (until == nil || w.mayFollow(order, until[0]) && len(w.step(order, level, until[0])) == 0)
+		}
+		if isPossible && w.exists(nil, 0, endsAsTold) {
 			return true
 		}
 	}
@@ -272,7 +314,7 @@ func causeHolds(ops []tankOp, c anomaly.Cause) bool {
 // sentence about the case, the fault must also agree with its details.
 func (w *tankOrders) addFault(kind string, ids []int64, sentence string) bool {
 	x := int(ids[0])
-	missed := int(ids[len(ids)-1]) // the first write that a race or a stale read did not see
+	missed := int(ids[len(ids)-1]) // the first write that a race or a stale or torn read did not see
 	cited := citedIn(sentence)
 	maySay := func(words ...any) bool { return sentence == "" || strings.Contains(sentence, fmt.Sprint(words...)) }
 	isLegal := func(level int) bool { return newTankOrders(w.ops).step(nil, level, x) != nil }
@@ -312,13 +354,28 @@ func (w *tankOrders) addFault(kind string, ids []int64, sentence string) bool {
 			if at < 0 {
 				return nil
 			}
-			seen := order[at].before
-			levels := levelsIf(isLegal(seen), effect(seen), level+effect(seen)-seen, effect(level), level)
-			return slices.DeleteFunc(levels, func(next int) bool {
+			views := levelsIf(maySay("saw the state from before"), order[at].before)
+			if w.mayEdit && maySay("saw a part of the state from before") {
+				views = append(views, mixesOf(order[at].before, level)...)
+			}
+			var levels []int
+			for _, seen := range views {
+				levels = append(levels, levelsIf(isLegal(seen), effect(seen), effect(level), level)...)
+				levels = append(levels, levelsIf(isLegal(seen) && w.mayEdit, mergesOf(seen, effect(seen), level)...)...)
+			}
+			slices.Sort(levels)
+			return slices.DeleteFunc(slices.Compact(levels), func(next int) bool {
 				return next == level && !maySay("had the effect of one") || next != level && !maySay("took effect after it")
 			})
 		})
 		return overlap(w.ops[x], w.ops[missed]) && (cited == nil || cited[1] == missed)
+	case "torn":
+		replace(func(order []tankStep, level int) []int {
+			at := indexIn(order, missed)
+			onlyReads := func(seen int) bool { return isLegal(seen) && effect(seen) == seen }
+			return levelsIf(at >= 0 && slices.ContainsFunc(mixesOf(order[at].before, order[at].after), onlyReads), level)
+		})
+		return w.mayEdit && overlap(w.ops[x], w.ops[missed]) && (cited == nil || cited[1] == missed)
 	case "stale":
 		replace(func(order []tankStep, level int) []int {
 			at := indexIn(order, missed)
@@ -341,7 +398,15 @@ func (w *tankOrders) addFault(kind string, ids []int64, sentence string) bool {
 		})
 		return maySay("undoing ", len(ids), " write")
 	case "partly":
-		w.step = partlyApplied(w.ops, x)
+		if !w.mayEdit {
+			w.step = partlyApplied(w.ops, x)
+			return maySay("shows its effect")
+		}
+		replace(func(_ []tankStep, level int) []int {
+			return slices.DeleteFunc(mixesOf(level, effect(level)), func(next int) bool {
+				return !isLegal(level) || !maySay("(", changeOfField(level, next), ", and nothing else)")
+			})
+		})
 	}
 	return true
 }
@@ -356,7 +421,7 @@ func levelsIf(isPossible bool, levels ...int) []int {
 // partlyApplied returns the steps of two tanks, of which only the first gets the write x. A result must fit either.
 // Their levels are the high and the low digits of one number.
 func partlyApplied(ops []tankOp, x int) func([]tankStep, int, int) []int {
-	const base = 10_000
+	const base = 100 * pairBase
 	return func(_ []tankStep, both, op int) (levels []int) {
 		with, oneResult := applyToTank(both/base, ops[op].tankCall)
 		without, otherResult := applyToTank(both%base, ops[op].tankCall)

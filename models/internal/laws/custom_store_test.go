@@ -26,13 +26,20 @@ type tankCall struct {
 	amount int
 }
 
+func (c tankCall) isRead() bool { return c.op == "level" || c.op == "get" }
+
 // applyToTank returns the next level and the result. A drain returns what it got, which is all or nothing.
+// The calls set, swap and get are those of the pair in custom_pair_test.go.
 func applyToTank(level int, c tankCall) (next, result int) {
 	switch {
 	case c.op == "fill":
 		return level + c.amount, 0
-	case c.op == "level":
+	case c.isRead():
 		return level, level
+	case c.op == "set":
+		return c.amount, 0
+	case c.op == "swap":
+		return c.amount, level
 	case c.amount <= level:
 		return level - c.amount, c.amount
 	}
@@ -81,14 +88,19 @@ var tankInGo = sync.OnceValue(func() models.Entry {
 // eachTank runs a test for each form of the model, with the options that select it.
 func eachTank(t *testing.T, test func(*testing.T, pinyon.Options)) {
 	t.Run("go", func(t *testing.T) { test(t, pinyon.Options{Definitions: pinyon.Definitions{Model: tankInGo()}}) })
-	t.Run("yaml", func(t *testing.T) {
-		path := filepath.Join(t.TempDir(), "tank.yaml")
-		if err := os.WriteFile(path, []byte(tankYAML), 0o666); err != nil {
-			t.Fatal(err)
-		}
-		test(t, pinyon.Options{Model: path})
-	})
+	t.Run("yaml", func(t *testing.T) { test(t, pinyon.Options{Model: writeYAML(t, tankYAML)}) })
 	t.Run("program", func(t *testing.T) { test(t, pinyon.Options{Definitions: startProgram(t, tankProgram)}) })
+}
+
+// isYAML tells the only form in eachTank that accepts edited states.
+func isYAML(o pinyon.Options) bool { return o.Model != "" }
+
+func writeYAML(t *testing.T, text string) (path string) {
+	path = filepath.Join(t.TempDir(), "definition.yaml")
+	if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	return path
 }
 
 // startProgram runs a model program until the test ends.
@@ -114,9 +126,10 @@ type tankOp struct {
 	tankCall
 	result, call, ret int
 	outcome           string
+	seq               int // the position in the log, or 0 in a history without hints
 }
 
-// tankLimit is how long after its call a pending write may take effect, in nanoseconds.
+// tankLimit is how long after its call a pending write may take effect, in nanoseconds. Histories with hints have no limit.
 const tankLimit = 60
 
 // tankFaults are named as anomaly.Cause names them.
@@ -169,13 +182,16 @@ func runTank(seed uint64, n int, fault string) (ops []tankOp, planted int) {
 func tankHistory(ops []tankOp) string {
 	lines := []string{`{"pinyon":"history","version":1}`}
 	for i, op := range ops {
-		line := fmt.Sprintf(`{"id":%d,"process":%[1]d,"f":%q,"in":%d,"outcome":%q,"invoke":%d`,
-			i, op.op, op.amount, op.outcome, op.call)
+		line := fmt.Sprintf(`{"id":%d,"process":%[1]d,"f":%q,"in":%s,"outcome":%q,"invoke":%d`,
+			i, op.op, op.toJSON(op.amount), op.outcome, op.call)
 		if op.outcome != "info" {
 			line += fmt.Sprintf(`,"return":%d`, op.ret)
 		}
 		if op.outcome == "ok" {
-			line += fmt.Sprintf(`,"out":%d`, op.result)
+			line += `,"out":` + op.toJSON(op.result)
+		}
+		if op.outcome == "ok" && op.seq > 0 {
+			line += fmt.Sprintf(`,"hints":{"seq":%d}`, op.seq)
 		}
 		lines = append(lines, line+"}")
 	}
