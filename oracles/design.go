@@ -103,7 +103,7 @@ func (d *document) choices(setting string) []string {
 	switch {
 	case !d.hasHardOrderBy() && d.readsFrom != nil && setting == idleWrites:
 		return []string{idleNew, idleSame}
-	case !d.hasHardOrderBy() && d.readsFrom != nil && setting == deletes:
+	case !d.hasHardOrderBy() && d.readsFrom != nil && setting == deletes && !d.allKeys:
 		return []string{deletesContinue, deletesRestart}
 	case !d.hasHardOrderBy():
 		return nil
@@ -267,14 +267,19 @@ func (d *document) openAssumptions() (open []order.Assumption) {
 			}}
 		}
 		if !d.design.neverRestarts {
-			goesOn.Alternatives = append(goesOn.Alternatives, order.Alternative{
+			restarts := order.Alternative{
 				Setting:   deletes + "=" + deletesRestart,
 				Text:      "deleting a key resets its " + hint,
 				Unchecked: "whether the " + hint + " falls across a delete",
 				Applies:   d.testOfDeletes(keyNumbers.mayAlwaysRestart),
 				WhyNot:    d.whyNoRestarts,
 				Guess:     restartAtLowest,
-			})
+			}
+			if !d.hasHardOrderBy() { // nothing would test that a delete explains the very read that fails
+				restarts.OnlyIfStated = true
+				restarts.Unchecked = "which write a read saw, once its key has been deleted"
+			}
+			goesOn.Alternatives = append(goesOn.Alternatives, restarts)
 		}
 		open = append(open, goesOn)
 	}

@@ -45,6 +45,8 @@ type namedWrites struct {
 	// uncompared is the name of a read that may have seen another write than it names, for all that the model says of
 	// their values, or "".
 	uncompared string
+	// inDoubt is a read whose number no acknowledged write has, and whose value does not settle what it saw, or -1.
+	inDoubt int32
 }
 
 // keyWrites are the writes of one key.
@@ -64,6 +66,8 @@ type keyWrites struct {
 	firstOfValue map[history.Value]int32
 	// unmatched leads from a number that none of hinted has to the first read that names it.
 	unmatched map[int64]unmatchedRead
+	// mayHaveRestarted says that one of those numbers has two values, for which a delete may be the reason.
+	mayHaveRestarted bool
 }
 
 // apply adds the order and the findings of reads_from to r. byHints is the clock that places the reads among
@@ -73,7 +77,7 @@ func (f *readsFrom) apply(n *numberedView, byHints *order.Clock, r *order.Rules)
 	if hint == nil {
 		return nil // no read names a write
 	}
-	w := &namedWrites{readsFrom: f, numberedView: n, rules: r, stores: n.effects().stores}
+	w := &namedWrites{readsFrom: f, numberedView: n, rules: r, stores: n.effects().stores, inDoubt: -1}
 	w.edges = make([][2]int32, 0, n.N/2)
 	if !f.grows {
 		w.named = slices.Repeat([]int32{-1}, n.N)
@@ -98,13 +102,12 @@ func (f *readsFrom) apply(n *numberedView, byHints *order.Clock, r *order.Rules)
 			w.follow(read, number, byHints)
 		}
 	}
-	inDoubt := int32(-1)
 	for key := range w.keys {
-		inDoubt = max(inDoubt, w.assignWrites(&w.keys[key]))
+		w.assignWrites(&w.keys[key])
 	}
-	if inDoubt >= 0 {
+	if w.inDoubt >= 0 {
 		r.OmitFrom(readsFromRule, "reads_from cannot tell which write a read saw if no acknowledged write has its "+
-			"number and values repeat, as for %s on %s", w.hintOf(w.read, inDoubt), phrase.Printable(n.KeyName[n.Key[inDoubt]]))
+			"number, and values or numbers repeat, as for %s", w.hintOf(w.read, w.inDoubt))
 	}
 	if w.unclear != "" {
 		r.OmitFrom(readsFromRule,

@@ -33,16 +33,21 @@ func (w *namedWrites) compareReaders(read unmatchedRead, number int64) {
 		k.unmatched[number] = read
 		return
 	}
-	if !w.design.hasBatches && differ(first.found, read.found) {
+	mayRemove := func(op int32) bool { return !w.Read[op] && w.effects().removal[op] != history.Keeps }
+	switch {
+	case w.design.hasBatches || !differ(first.found, read.found):
+	case !w.grows && w.design.deletes == "" && (k.mayHaveRestarted || slices.ContainsFunc(k.ops, mayRemove)):
+		k.mayHaveRestarted = true
+		w.inDoubt = read.op
+	default:
 		w.addWrongValue(first.op, read.op, fmt.Sprintf(
 			"both reads name the same write by their %s, but they returned different values", w.hintOf(w.read, read.op)))
 	}
 }
 
 // assignWrites gives each unmatched number of a key a write of its own, which was called before the read returned. It
-// adds a finding if too few writes stored some value. It returns a read whose write is left in doubt, or -1.
-func (w *namedWrites) assignWrites(k *keyWrites) (inDoubt int32) {
-	inDoubt = -1
+// adds a finding if too few writes stored some value.
+func (w *namedWrites) assignWrites(k *keyWrites) {
 	var reads []unmatchedRead
 	numbersOf := map[history.Value]int{}
 	for _, read := range k.unmatched {
@@ -51,16 +56,16 @@ func (w *namedWrites) assignWrites(k *keyWrites) (inDoubt int32) {
 	}
 	// If the numbers grow, they order the reads, and a read of another value shows that a write came in between.
 	if len(reads) == 0 || w.grows && len(numbersOf) == len(reads) {
-		return inDoubt
+		return
 	}
 	realTime := w.realTime()
 	algo.SortStableFunc(reads, func(a, b unmatchedRead) int {
 		return cmp.Or(cmp.Compare(realTime.Out[a.op], realTime.Out[b.op]), cmp.Compare(a.op, b.op))
 	})
 	spare := w.writesWithoutNumber(k)
-	isHinted := map[history.Value]bool{}
+	hinted := map[history.Value][]int32{}
 	for _, write := range k.hinted {
-		isHinted[w.stores[write]] = true
+		hinted[w.stores[write]] = append(hinted[w.stores[write]], write)
 	}
 	take := func(read int32, value history.Value) bool {
 		if len(spare[value]) == 0 || realTime.Precedes(read, spare[value][0]) {
@@ -74,9 +79,11 @@ func (w *namedWrites) assignWrites(k *keyWrites) (inDoubt int32) {
 		earlier, isRepeated := lastReader[read.found]
 		lastReader[read.found] = read
 		if read.mayBeInitial {
-			hasRivals := isHinted[read.found] || len(spare[read.found])+len(spare[history.Absent]) > 1
-			if inDoubt < 0 && (isRepeated || hasRivals && !w.grows) {
-				inDoubt = read.op
+			isInTime := func(write int32) bool { return !realTime.Precedes(read.op, write) }
+			hasRivals := len(spare[read.found])+len(spare[history.Absent]) > 1 ||
+				!isRepeated && slices.ContainsFunc(hinted[read.found], isInTime)
+			if isRepeated || hasRivals && !w.grows {
+				w.inDoubt = read.op
 			}
 			continue
 		}
@@ -87,7 +94,6 @@ func (w *namedWrites) assignWrites(k *keyWrites) (inDoubt int32) {
 			break
 		}
 	}
-	return inDoubt
 }
 
 // writesWithoutNumber leads from a value to the operations of a key that may have stored it under an unmatched number,

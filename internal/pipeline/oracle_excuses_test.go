@@ -129,15 +129,29 @@ func TestReadsThatNameOneWriteWithoutAHintAgree(t *testing.T) {
 	o := modelAndOracle("kv", oracleFile(t, "fields: {seq: int}", "reads_from: {read: seq, write: seq}"))
 	wantVerdict(t, o, "violation", start+`1 get a - 3 "seq":2`)
 	wantVerdict(t, o, "consistent", start+`1 get a - 3 "seq":3`)
+	wantVerdict(t, o, "consistent: cannot tell which write", start+`0 delete a - - -; 0 put a 4 - -; 1 get a - 4 "seq":2`)
 }
 
 func TestReadsFromAloneHasTheSettingForDeletes(t *testing.T) {
 	const restarts = `0 put a 1 - "seq":1; 0 delete a - - -; 0 put a 2 - -; 1 get a - 2 "seq":1`
 	for key, want := range map[string]string{
-		"": "consistent: deletes", "deletes: restart": "consistent: started again", "deletes: continue": "violation",
+		"": "violation: deletes: restart", "deletes: restart": "consistent: started again", "deletes: continue": "violation",
 	} {
 		o := modelAndOracle("kv", oracleFile(t, "fields: {seq: int}", "reads_from: {read: seq, write: seq}", key))
 		wantVerdict(t, o, want, restarts)
+	}
+}
+
+func TestAnOldValueAtTheNumberOfAWriteIsAWrongRead(t *testing.T) {
+	oracle := oracleFile(t, "fields: {v: int}", "order_by: v", "ties: write_before_read", "idle_writes: same")
+	const pending = "100- put a 2 -" // it keeps hard order from showing that the put of 2 changed the value
+	for want, rows := range map[string][]string{
+		"is a wrong read":           {`1-2 put a 1 "v":1`, `3-8 put a 2 "v":2`, `4-5 get a 1 "v":2`, pending},
+		"needs a number of its own": {`1-2 put a 1 "v":1`, `3-4 get a 1 "v":1`, `5-6 put a 2 "v":1`, pending},
+	} {
+		if r := checkText(t, withOracle(oracle), timedHistory(rows...)); !strings.Contains(r.String(), want) {
+			t.Errorf("want %q, got %s", want, r)
+		}
 	}
 }
 

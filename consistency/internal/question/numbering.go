@@ -366,11 +366,24 @@ func (m *numberingMonitor) AppendState(state []byte) []byte {
 
 func (m *numberingMonitor) Distinguishes(op int32) bool { return m.Place[op] != order.InNever }
 
+// isWrongReadOf reports whether an operation that has the number of a write is a read, and seems to have that number from
+// this very write. Otherwise it is the write that has failed to get a new one.
+func (m *numberingMonitor) isWrongReadOf(write, other int32) bool {
+	v := m.view
+	previous := m.keys[m.keyOf(write)].lastWrite
+	isFirstOfNumber := previous < 0 || m.Place[previous]/2 != m.Place[write]/2
+	return isFirstOfNumber && v.Read[other] && !m.effect(other).Refused && m.keyOf(other) == m.keyOf(write) &&
+		v.Call[write] <= v.Ret[other]
+}
+
 func (m *numberingMonitor) Explain(op, obstacle int32, text func(int32) string) spec.Finding {
 	var words string
 	switch sameNumber := m.Place[op]/2 == m.Place[obstacle]/2; {
 	case sameNumber && m.view.Read[op]:
 		words = fmt.Sprintf("%s reports %s, although %s changed nothing", text(op), m.Describe(op), text(obstacle))
+	case sameNumber && m.isWrongReadOf(op, obstacle):
+		words = fmt.Sprintf("%s is a wrong read: it reports %s, but returned the state from before %s, "+
+			"which has that number", text(obstacle), m.Describe(obstacle), text(op))
 	case sameNumber:
 		words = fmt.Sprintf("%s needs a number of its own, but has %s, as %s had before it",
 			text(op), m.Describe(op), text(obstacle))
