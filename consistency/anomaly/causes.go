@@ -118,7 +118,7 @@ func (d *diagnosis) sayCauses(s *story, causes repair.Causes) {
 	case len(fits) == 0:
 		s.conclusion = refusal + " No simple cause was found: there may be several bugs, or a call may do something " +
 			"else than it does in the model."
-		if d.Stopped() {
+		if d.IsOutOfTime() {
 			s.conclusion = refusal + " The search for its cause ran out of time."
 		}
 	case len(fits) == 1 && causes.IsSettled:
@@ -324,7 +324,7 @@ func (d *diagnosis) sayTried(tried []repair.Hypothesis) string {
 		}
 	}
 	text := "As causes, Pinyon tried " + phrase.And(kinds) + "."
-	if d.Stopped() {
+	if d.IsOutOfTime() {
 		text += " These tests ran out of time."
 	}
 	return text

@@ -70,11 +70,17 @@ func (e *explainer) newDiagnosis(ctx context.Context, start []int32, work int) *
 		ResultText: func(x int32) string {
 			return strings.TrimPrefix(e.s.ShownText(e.pool[x]), textOf(e.s, e.pool[x], true))
 		},
-		Work:    work,
-		Stopped: func() bool { return ctx.Err() != nil || e.c.budget.Stopped() },
+		Work: work,
+		// The rest of the time is for Pinyon's share of the search, and for describing what it has found.
+		MaxModelTime: e.timeForCauses() * 3 / 4,
+		Stopped:      func() bool { return ctx.Err() != nil || e.c.budget.Stopped() },
 	}
 	if p.IsProgram && e.c.MaxWork == 0 { // only there do the steps dominate the time of the verdict
 		p.WorkPerStep = 2
+	}
+	if e.c.MaxWork == 0 && e.part != nil && len(start) == 0 { // the solver for sums, for one, gives no order
+		p.StepsPerResult = 10
+		p.FailsAfter = func(x int32) bool { return len(e.suspects()) > 0 && e.precedesSuspects(e.pool[x]) }
 	}
 	if view.PendingExpires > 0 {
 		var err error
@@ -158,8 +164,12 @@ func (e *explainer) withDiagnosis(work int, use func(*diagnosis)) {
 	if e.part.Explain != nil {
 		start = e.part.Explain.Prefix
 	}
-	ctx, cancel := context.WithTimeout(e.ctx, max(slowModelTime, 3*e.part.Elapsed))
-	defer cancel()
+	ctx := e.ctx
+	if e.isProgram() { // it may hang in a step. That of any other model cannot be interrupted.
+		var cancel func()
+		ctx, cancel = context.WithTimeout(ctx, e.timeForCauses())
+		defer cancel()
+	}
 	spec.Speculate(func() {
 		d := e.newDiagnosis(ctx, start, work)
 		if d != nil && d.showsViolation() {
@@ -167,6 +177,15 @@ func (e *explainer) withDiagnosis(work int, use func(*diagnosis)) {
 			use(d)
 		}
 	})
+}
+
+func (e *explainer) isProgram() bool { return e.s.TraitsFor(e.v.Slice(last(e.pool, 1))).IsProgram() }
+
+func (e *explainer) timeForCauses() time.Duration {
+	if e.part == nil {
+		return slowModelTime
+	}
+	return max(slowModelTime, 3*e.part.Elapsed)
 }
 
 func (e *explainer) diagnosisWork() int {
@@ -179,7 +198,7 @@ func (e *explainer) diagnosisWork() int {
 	}
 	work = int(min(int64(work)+stateWork*e.part.States, maxDiagnosisWork))
 	// Without a pipe in between, a fraction of the time pays for more steps than a program gets.
-	if !e.s.TraitsFor(e.v.Slice(last(e.pool, 1))).IsProgram() {
+	if !e.isProgram() {
 		return work / 6
 	}
 	return work
@@ -191,12 +210,15 @@ func (d *diagnosis) culprit() int32 { return d.e.pool[d.Refused[0]] }
 // showsViolation reports whether the longest order has a dead end, and has come as far as the engine did. Otherwise
 // its search may merely have given up.
 func (d *diagnosis) showsViolation() bool {
-	e := d.e
 	if len(d.Refused) == 0 {
 		return false
 	}
-	return d.IsExhaustive || d.StartIsTooLenient ||
-		!every(e.suspects(), func(x int32) bool { return e.precedes(d.culprit(), x) })
+	return d.IsExhaustive || d.StartIsTooLenient || !d.e.precedesSuspects(d.culprit())
+}
+
+// precedesSuspects reports whether x comes before all the operations that the engine has named.
+func (e *explainer) precedesSuspects(x int32) bool {
+	return every(e.suspects(), func(suspect int32) bool { return e.precedes(x, suspect) })
 }
 
 func (d *diagnosis) story() *story {

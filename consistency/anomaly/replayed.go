@@ -36,7 +36,7 @@ func (e *explainer) replayed() *story {
 		case e.family == traits.Container:
 			patterns = []func() *story{r.container}
 		case !e.family.Collects(): // elements show by themselves whether they were lost
-			patterns = slices.Insert(patterns, 0, r.tested)
+			patterns = []func() *story{r.tested}
 		}
 		for _, pattern := range patterns {
 			if s := pattern(); s != nil {
@@ -224,83 +224,32 @@ func (r *replay) unreachable() *story {
 	return s
 }
 
-// skipped fits a result that is right if one completed update never happened, or two. That is a lost update, unless
-// the reads after it are right again.
+// skipped fits a collection whose result is right if one completed update never happened.
 func (r *replay) skipped() *story {
 	e := r.e
-	lost := r.lostUpdates()
-	if lost == nil {
+	u := r.missedUpdate()
+	if u < 0 {
 		return nil
 	}
-	name := LostUpdate
-	if e.family.Collects() {
-		name = LostElement
-	}
-	missedOnce := name == LostUpdate && r.laterReadsAreRight()
-	if missedOnce || name == LostElement && e.hasValues() && !e.neverSeenAgain(lost[0], r.x) {
+	name := LostElement
+	if e.hasValues() && !e.neverSeenAgain(u, r.x) {
 		name = StaleRead
 	}
-	var s *story
-	if len(lost) == 1 {
-		s = r.missing(name, lost, lost[0], "missed that update")
-	} else {
-		// This core is not trimmed: the sum needs both updates, and all others.
-		e.core.seeds = union(e.core.seeds, lost)
-		s = r.missing(name, nil, lost[0], "missed that update")
-		s.conclusion += fmt.Sprintf(" It also missed %s.", s.ref(lost[1]))
-	}
-	if missedOnce {
-		// At a level without real time, the read may instead have missed an update of its own client.
-		s.nameOldRead([]link{e.hardLink(lost[0], r.x)})
-		s.advice = append(s.advice, "The next reads are right again, so this does not show that an update was lost.")
-	}
-	return s
+	return r.missing(name, []int32{u}, u, "missed that update")
 }
 
-// laterReadsAreRight reports whether some reads of the key follow the culprit, and the history up to the first few of
-// them passes without the culprit. An update that the culprit missed has then not vanished for good. The earlier reads
-// must take part: they show which pending updates took effect, and those could otherwise make up for a lost one.
-func (r *replay) laterReadsAreRight() bool {
-	const enough = 8
-	e := r.e
-	reads := e.returns(filter(e.pool, func(y int32) bool {
-		return y != r.x && e.v.Key[y] == e.v.Key[r.x] && !e.isUpdate(y) && e.completed(y)
-	}))
-	later := filter(reads, func(y int32) bool { return e.precedes(r.x, y) })
-	if len(later) == 0 {
-		return false
-	}
-	final := later[min(len(later), enough)-1]
-	c := e.cut(e.closure(reads[:slices.Index(reads, final)+1]))
-	return !has(c.ops, r.x) && e.check(c).Kind == spec.Consistent
-}
-
-// lostUpdates returns completed updates that precede the culprit, and without which the core is
-// no violation: one if possible, or in a small sum two. It returns nil if it finds none.
-func (r *replay) lostUpdates() []int32 {
-	e := r.e
+// missedUpdate returns a completed update that precedes the culprit, and without which the core is no violation, or -1.
+func (r *replay) missedUpdate() int32 {
 	if u := r.miscounted(0); u >= 0 && r.mustShow(u) {
-		return []int32{u}
+		return u
 	}
 	// The replay has one order only, and the culprit may have seen other concurrent updates.
-	candidates := filter(r.order, r.mustShow)
-	for _, u := range slices.Backward(last(candidates, maxGraph)) {
+	for _, u := range slices.Backward(last(filter(r.order, r.mustShow), maxGraph)) {
 		if r.passesWithout(u) {
-			return []int32{u}
+			return u
 		}
 	}
-	// Among many amounts some pair fits by chance, so a pair is told only in place of a repeated update.
-	if len(candidates) > MaxOps || e.family.Collects() || r.miscounted(2) < 0 {
-		return nil
-	}
-	for i, second := range slices.Backward(candidates) {
-		for _, first := range slices.Backward(candidates[:i]) {
-			if r.passesWithout(first, second) {
-				return []int32{first, second}
-			}
-		}
-	}
-	return nil
+	return -1
 }
 
 // repeated fits a result that is right if one update happened twice.

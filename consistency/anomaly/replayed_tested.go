@@ -11,14 +11,15 @@ import (
 	"pinyon/internal/algo"
 )
 
-// tested returns the story of the cause that the whole history suggests, with the short drawing of the core. It returns
-// nil if there is no such cause, or if the cause does not explain the core.
+// tested returns the story of the cause that the whole history suggests, with the short drawing of the core. If no cause
+// leads, the story says what is wrong with the result, and leaves the anomaly unnamed. It may be nil.
 func (r *replay) tested() *story {
 	e := r.e
 	fits := e.fittingCauses()
 	areAll := func(kinds ...repair.Kind) bool {
-		return fits != nil && algo.All(fits, func(f repair.Fit) bool { return slices.Contains(kinds, f.Kind) })
+		return len(fits) > 0 && algo.All(fits, func(f repair.Fit) bool { return slices.Contains(kinds, f.Kind) })
 	}
+	isLost := areAll(repair.Lost, repair.Race, repair.Rollback)
 	for _, fit := range fits {
 		blamed := algo.Map(opsOf(fit, fit.Cases[fit.Example]), func(x int32) int32 { return e.pool[x] })
 		for _, u := range last(blamed, MaxOps) {
@@ -27,12 +28,33 @@ func (r *replay) tested() *story {
 			case at < 0:
 			case areAll(repair.Twice) && r.fits(r.states[at+1], r.order[at:]...):
 				return r.appliedTwice(u)
-			case areAll(repair.Lost, repair.Race, repair.Rollback) && r.mustShow(u) && r.passesWithout(u):
+			case isLost && r.mustShow(u) && r.passesWithout(u):
 				return r.missing(LostUpdate, []int32{u}, u, "missed that update")
 			}
 		}
 	}
-	return nil
+	for _, pattern := range []func() *story{r.oldState, r.failed} {
+		if s := pattern(); s != nil {
+			return s
+		}
+	}
+	if u := r.missedUpdate(); u >= 0 && !areAll(repair.Twice) {
+		s := r.missing(Impossible, []int32{u}, u, "missed that update")
+		switch {
+		case isLost:
+			s.name = LostUpdate
+		case areAll(repair.Stale, repair.WrongResult):
+			s.name = StaleRead
+			s.nameOldRead([]link{e.hardLink(u, r.x)})
+			s.advice = append(s.advice, "Later results are right again, so this does not show that an update was lost.")
+		}
+		return s
+	}
+	s := r.repeated()
+	if s != nil && !areAll(repair.Twice) {
+		s.name = Impossible
+	}
+	return s
 }
 
 // fittingCauses returns the hypotheses that lead after a short search.
@@ -41,7 +63,8 @@ func (e *explainer) fittingCauses() (fits []repair.Fit) {
 	e.withDiagnosis(min(e.diagnosisWork(), workPerOp*len(e.pool), mostWork), func(d *diagnosis) {
 		fits = d.Causes(func(int32, repair.Step) bool { return false }).Fits
 	})
-	return fits
+	// Any last result may simply be wrong. That is no rival to a cause which says how it came about.
+	return slices.DeleteFunc(fits, isUnconfirmed)
 }
 
 // mustShow reports whether u is an update whose effect the culprit had to see.
@@ -49,8 +72,8 @@ func (r *replay) mustShow(u int32) bool {
 	return r.e.isUpdate(u) && r.e.certain(u) && r.e.precedes(u, r.x)
 }
 
-// passesWithout reports whether the core is no violation without some of its operations.
-func (r *replay) passesWithout(lost ...int32) bool {
+// passesWithout reports whether the core is no violation without one of its operations.
+func (r *replay) passesWithout(lost int32) bool {
 	e := r.e
-	return allowed(e.check(core{ops: without(e.core.ops, union(lost)), inFlight: e.core.inFlight}))
+	return allowed(e.check(core{ops: without(e.core.ops, []int32{lost}), inFlight: e.core.inFlight}))
 }

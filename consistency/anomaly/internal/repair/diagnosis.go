@@ -4,6 +4,7 @@ package repair
 
 import (
 	"slices"
+	"time"
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -27,11 +28,18 @@ type Problem struct {
 	CallText, ResultText func(x int32) string
 	// Start is an order to begin with. It is used as far as it is legal.
 	Start []int32
+	// StepsPerResult is what New may spend, beyond Work, on each operation that Start lacks.
+	StepsPerResult int
+	// FailsAfter reports whether the verdict has placed the violation later than x. It may be nil.
+	FailsAfter func(x int32) bool
 
 	// Work is what may still be spent, in units of roughly a microsecond. New adds WorkPerStep times the work of one
 	// step for each operation of Start, since the verdict took at least one step for each.
 	Work, WorkPerStep int
-	Stopped           func() bool
+	// MaxModelTime ends the searches once the model's steps have taken so long, whatever Work is left. What they have
+	// found by then still counts. Stopped ends all work.
+	MaxModelTime time.Duration
+	Stopped      func() bool
 }
 
 // FailedCall is an operation that was recorded as failed.
@@ -64,6 +72,7 @@ type Diagnosis struct {
 	tryer     spec.Tryer
 	branching spec.Nondeterministic // nil if the Machine is deterministic
 	stepWork  int
+	modelTime time.Duration
 	cache     map[spec.Move][]int32
 	edits     map[edit][]outcome
 	accepted  []bool // by operation
@@ -121,7 +130,10 @@ func New(p Problem) *Diagnosis {
 	}
 	d.estimateStepWork(d.State())
 	d.Work += p.WorkPerStep * d.stepWork * len(d.Steps)
+	work := d.Work
+	d.Work += p.StepsPerResult * d.stepWork * (v.N - len(d.Steps))
 	d.lengthen()
+	d.Work = min(d.Work, work)
 	return d
 }
 
@@ -173,7 +185,8 @@ func (d *Diagnosis) lengthen() {
 		const mostKept = 1000
 		d.tried = append(d.tried[max(0, len(d.tried)-mostKept):], n)
 	}
-	for !s.isOver() && s.stalled < patience && !d.isSpent() {
+	isTooEarly := func() bool { return d.FailsAfter != nil && s.culprit >= 0 && d.FailsAfter(s.culprit) }
+	for !s.isOver() && (s.stalled < patience || isTooEarly()) && !d.isSpent() {
 		s.runTask()
 	}
 	d.IsExhaustive = s.isOver() && s.best.results < d.completed

@@ -224,15 +224,15 @@ func (d *Diagnosis) isRepeated(x int32, steps []Step) bool {
 // endsAtSeparateFailure reports whether fit.Next seems to have nothing to do with the failures that are explained. steps
 // is the order from the last fault on.
 func (s *search) endsAtSeparateFailure(fit Fit, steps []Step) bool {
-	const manyCases = 3
+	const severalCases = 3
 	d := s.d
 	gain := fit.Explained - int(d.longest.results)
 	switch distance := len(steps) - gain; {
 	case isSplit(s.kept.state): // it leaves each new call a choice, and so goes far by chance
 		return false
 	case s.Kind == WrongResult: // the state may be damaged in a part that is seldom read
-		return d.isRepeated(steps[0].Op, steps[1:]) && len(fit.Cases) < manyCases
-	case len(fit.Cases) >= manyCases:
+		return d.isRepeated(steps[0].Op, steps[1:]) && len(fit.Cases) < severalCases
+	case len(fit.Cases) >= severalCases:
 		return true
 	case gain < 2*distance: // a fault that took so long to show may take as long to show again
 		return false

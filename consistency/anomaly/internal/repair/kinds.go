@@ -58,6 +58,8 @@ type chance struct {
 	depth int32
 	// isMixed says that op saw some parts of the state from before since, and the other parts of the current state.
 	isMixed bool
+	// isInGap says of a repeated call that the log has a free position for it.
+	isInGap bool
 	// cost is how much less likely this chance is than the first of its kind, in the units of search.go.
 	cost int32
 }
@@ -100,7 +102,7 @@ func (s *search) chances(n *node, ready []int32) (list []chance) {
 	d := s.d
 	switch s.Kind {
 	case Twice:
-		return s.chancesOfRepeats(n)
+		return s.chancesOfRepeats(n, ready)
 	case Failed:
 		return d.chancesOfFailedCalls(n)
 	case Late:
@@ -186,13 +188,18 @@ func (s *search) chancesOfRaces(n *node, x int32) (list []chance) {
 	return list
 }
 
-// chancesOfRepeats returns a chance for each call that is running after the node n. Hints play no part, since they
-// tell of only one of the two times that the call took effect.
-func (s *search) chancesOfRepeats(n *node) (list []chance) {
+// chancesOfRepeats returns a chance for each call that is running after the node n. Its own hints play no part, since
+// they tell of only one of the two times that it took effect. ready is as for chances.
+func (s *search) chancesOfRepeats(n *node, ready []int32) (list []chance) {
 	d := s.d
+	isInGap := d.log != nil && d.hasRoom(n, ready)
+	costOfPlace := int32(0)
+	if d.log != nil && !isInGap {
+		costOfPlace = pendingCost
+	}
 	add := func(x int32, cost int32) {
 		if s.isNamed(x) && !d.isRead(x) && !hasStruck(n, x) {
-			list = append(list, chance{op: x, cost: cost})
+			list = append(list, chance{op: x, isInGap: isInGap, cost: cost + costOfPlace})
 		}
 	}
 	if n.op != inserted && n.changes() {
@@ -201,6 +208,12 @@ func (s *search) chancesOfRepeats(n *node) (list []chance) {
 	for past := n.parent; past != nil && n.length-past.length < nearSteps; past = past.parent {
 		if past.op != inserted && !d.view.Info[past.op] && past.changes() && d.view.Ret[past.op] >= d.view.Call[n.lastCalled] {
 			add(past.op, detourCost)
+		}
+	}
+	// A driver may go on retrying long after its caller has timed out.
+	for rank, x := range d.latestPending() {
+		if x != n.op && d.frontier.Placed[x] && d.allows(n, x) {
+			add(x, detourCost+log2(int32(rank)+1))
 		}
 	}
 	// A call that waits for a retry may run for as long as hundreds of others.
@@ -357,6 +370,9 @@ func (s *search) detailOf(c chance, o outcome, earlier *fault) (detail int) {
 	case Race:
 		if earlier == nil { // the first case shows how many writes a call can miss
 			detail = int(log2(c.depth))
+		}
+		if s.d.view.Info[c.op] { // that it overlaps the other call is no evidence, since it overlaps all later calls
+			detail += clearLead
 		}
 	case Stale:
 		detail = 1 + int(log2(c.depth))

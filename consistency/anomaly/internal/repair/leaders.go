@@ -11,10 +11,10 @@ import (
 
 const (
 	// convincingWorth is what a fit must be worth to rule out others, unless it explains all results.
-	convincingWorth = 56
-	// A fit of this worth, with so many cases, rules out the hypotheses that have explained next to nothing, even if
-	// their searches were cut short.
-	overwhelmingWorth, overwhelmingCases = 96, 5
+	convincingWorth   = 56
+	overwhelmingWorth = 96
+	// manyCases are too many to fit by chance.
+	manyCases = 5
 )
 
 // contest is the comparison of all searches.
@@ -76,8 +76,12 @@ func (c *contest) beats(s, rival *search) bool {
 		return false
 	case rivalFit.MayBeChance && namesDamage && s.reach() >= rival.reach() && len(fit.Cases) <= len(rivalFit.Cases):
 		return true
-	case !rivalFits && s.worth >= overwhelmingWorth && len(fit.Cases) >= overwhelmingCases && rival.worth < s.worth/4:
+	case c.overwhelms(s, rival):
 		return true
+	// A race that keeps striking looks like lost or partial writes, which are far easier to search for.
+	case rivalFit.Kind == Race && rivalFit.Name == fit.Name && !rival.isOver() &&
+		(s.Kind == Lost && len(rivalFit.Cases) >= manyCases || s.Kind == Partly && len(rivalFit.Cases) > 1):
+		return false
 	}
 	lead := clearLead
 	// A race often has the same effect as a lost write. Only the count of overlaps then tells them apart. That is an
@@ -86,6 +90,20 @@ func (c *contest) beats(s, rival *search) bool {
 		lead += int(math.Sqrt(float64(2 * (min(len(fit.Cases), len(rivalFit.Cases)) - 1))))
 	}
 	return s.advantage(rival) >= lead
+}
+
+// overwhelms reports whether s, which must fit, has explained so much more than a rival that it does not matter how
+// cheaply the rival has explained its part, or whether its search was cut short.
+func (c *contest) overwhelms(s, rival *search) bool {
+	_, rivalFits := c.fitOf[rival]
+	if rivalFits && (rival.Kind == Race || !rival.isOver()) {
+		return false
+	}
+	enough := overwhelmingWorth
+	if s.Kind == Race { // its search is the slowest, so the others have had the better chance
+		enough = convincingWorth
+	}
+	return s.worth >= enough && len(c.fitOf[s].Cases) >= manyCases && rival.worth < s.worth/4
 }
 
 // isConvincing reports whether a fit is more than an imitation of the real bug. An imitation tends to fail soon, or to

@@ -4,6 +4,8 @@ package repair
 // the model need not expect. If it fails there, the step counts as impossible.
 
 import (
+	"time"
+
 	"pinyon/engine/spec"
 )
 
@@ -97,7 +99,9 @@ func (d *Diagnosis) WasAccepted(x int32) bool { return d.accepted[x] }
 
 // guard calls ask, and reports whether the model got through it without failing.
 func (d *Diagnosis) guard(ask func()) (finished bool) {
+	start := time.Now()
 	defer func() {
+		d.modelTime += time.Since(start)
 		switch cause := recover().(type) {
 		case nil:
 		case *spec.StepError:
@@ -115,4 +119,7 @@ func (d *Diagnosis) guard(ask func()) (finished bool) {
 	return true
 }
 
-func (d *Diagnosis) isSpent() bool { return d.Work <= 0 || d.Stopped() }
+// IsOutOfTime reports whether the searches were ended by a clock, and not by their counted work.
+func (d *Diagnosis) IsOutOfTime() bool { return d.modelTime > d.MaxModelTime || d.Stopped() }
+
+func (d *Diagnosis) isSpent() bool { return d.Work <= 0 || d.IsOutOfTime() }

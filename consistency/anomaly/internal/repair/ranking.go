@@ -34,6 +34,8 @@ type standing struct {
 	// kept is the dead end that is worth the most, or nil if none is worth anything. Any later one has only been patched.
 	kept  *node
 	worth int
+	// hardestKept is the most tasks of any round up to kept.
+	hardestKept int
 	// isHopeless says that the best order is worth far less than kept.
 	isHopeless bool
 	// chancesUpTo has, for each node of the guide that was counted, how many calls up to there could have had the fault.
@@ -41,6 +43,8 @@ type standing struct {
 	counted     []*node
 	// partners has the names of the writes with which the calls have raced. Only those make for a chance.
 	partners []string
+	// fillsGaps says that the log had a free position for each repeated call. Only such positions then make for a chance.
+	fillsGaps bool
 }
 
 // isCredible reports whether the search has explained enough to be more than luck.
@@ -53,12 +57,14 @@ func (s *search) updateStanding() {
 	d := s.d
 	n := s.best
 	s.updatePartners()
+	s.updateFillsGaps()
 	worth := int(n.results-d.longest.results) - s.bits(n, n.results)
 	if n.results == d.completed {
 		worth += failureBits
 	}
 	if worth > s.worth && n.fault != nil {
 		s.kept = n
+		s.hardestKept = s.hardestRound
 		s.worth = worth
 	}
 	s.isHopeless = worth < s.worth-maxLoss
@@ -78,6 +84,18 @@ func (s *search) updatePartners() {
 	s.d.Work -= s.best.faults() / 8
 	if partners = algo.Sorted(partners); !slices.Equal(partners, s.partners) {
 		s.partners = partners
+		s.counted = nil
+	}
+}
+
+// updateFillsGaps sets fillsGaps from the guide.
+func (s *search) updateFillsGaps() {
+	fillsGaps := true
+	for f := s.best.fault; f != nil && fillsGaps; f = f.earlier {
+		fillsGaps = f.isInGap
+	}
+	if fillsGaps != s.fillsGaps {
+		s.fillsGaps = fillsGaps
 		s.counted = nil
 	}
 }
@@ -130,6 +148,8 @@ func (s *search) countChances(results int32) int {
 func (s *search) hadChance(n *node) bool {
 	d := s.d
 	switch {
+	case s.fillsGaps && s.Kind == Twice:
+		return n.filled > n.parent.filled && !d.view.Info[n.op]
 	case !s.isNamed(n.op):
 		return false
 	case n.isFaulty() || s.Kind == WrongResult:
@@ -194,11 +214,11 @@ func (s *search) deadEndsFrom(results int32) []deadEnd {
 	return s.deadEnds[first:]
 }
 
-// tasksAround returns how many tasks the search has spent on the dead ends at about so many results.
-func (s *search) tasksAround(results int32) (tasks int) {
-	for _, end := range s.deadEndsFrom(results + 1) {
+// tasksBetween returns how many tasks the search has spent on the dead ends between two counts of results.
+func (s *search) tasksBetween(from, to int32) (tasks int) {
+	for _, end := range s.deadEndsFrom(from + 1) {
 		tasks += end.tasks
-		if end.results > results+sameFailure {
+		if end.results > to+sameFailure {
 			return tasks
 		}
 	}
@@ -223,7 +243,11 @@ func (s *search) advantage(rival *search) int {
 	if !rival.isOver() && !rival.isHopeless {
 		const easyRound = 64
 		// Some hypotheses have more to try than others, so a search is also measured by its own earlier rounds.
-		effort := rival.tasksAround(common) / max(s.tasksAround(common), rival.hardestRound/2, easyRound)
+		effortUpTo := func(results int32) int {
+			return rival.tasksBetween(common, results) / max(s.tasksBetween(common, results), rival.hardestKept/2, easyRound)
+		}
+		// The rival may have patched its way past the failure, and be stuck at the next.
+		effort := max(effortUpTo(common), effortUpTo(rival.best.results))
 		credit = min(credit, 3*int(log2(int32(effort))))
 	}
 	// Even the right hypothesis meets a case that it cannot explain, once in a while.

@@ -14,8 +14,6 @@ const (
 	tasksPerTurn = 24
 	// patience is the number of tasks in one round after which a search is given up.
 	patience = 100_000
-	// safeLead is the advantage at which a search no longer shares the work with a rival.
-	safeLead = 3 * clearLead
 )
 
 // Causes is what the tests of hypotheses have found.
@@ -122,7 +120,7 @@ func (d *Diagnosis) takeTurns(searches []*search) {
 	for len(queue) > 0 && !d.isSpent() {
 		i := queue.Pop()
 		s := searches[i]
-		if front != nil && front != s && front.advantage(s) >= safeLead && !front.isStuckBeside(s) {
+		if front != nil && front != s && front.advantage(s) >= front.safeLead() && !front.isStuckBeside(s) {
 			waiting = append(waiting, i)
 			continue
 		}
@@ -145,6 +143,16 @@ func (d *Diagnosis) takeTurns(searches []*search) {
 			wake(front.isStuckBeside)
 		}
 	}
+}
+
+// safeLead returns the advantage at which s no longer shares the work with a rival. A few faults can fit by chance, so
+// their rivals are searched for longer.
+func (s *search) safeLead() int {
+	const fewFaults = 3
+	if s.kept.faults() <= fewFaults {
+		return 4 * clearLead
+	}
+	return 3 * clearLead
 }
 
 // isStuckBeside reports whether s has spent far more on its current dead end than a rival has on its own.
