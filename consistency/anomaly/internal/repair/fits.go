@@ -69,6 +69,11 @@ func (f Fit) addsNothingTo(likelier Fit) bool {
 	return f.Kind == WrongResult && likelier.Kind == Lost && blamesSameCalls
 }
 
+// evidentRaces counts the cases that show in the results of their two calls.
+func (f Fit) evidentRaces() int {
+	return algo.Count(f.Cases, func(c Case) bool { return c.showsInResult })
+}
+
 // hasEvidentRaceOf reports whether the call of c is in a race of f that shows in the results of the two calls. That one
 // of them was lost, or answered wrongly, is then just what the race did.
 func (f Fit) hasEvidentRaceOf(c Case) bool {

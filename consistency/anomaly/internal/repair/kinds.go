@@ -72,6 +72,8 @@ type fault struct {
 	// count and detail are totals, up to and including this fault. detail counts the bits that it takes to describe the
 	// faults, apart from saying which calls had them.
 	count, detail int
+	// onlyErases says that erasesOtherWrite is true of this fault and of all earlier ones.
+	onlyErases bool
 }
 
 // outcome is a state to which a fault can lead.
@@ -361,6 +363,14 @@ func (d *Diagnosis) outcomesOfRace(n *node, c chance) (list []outcome) {
 		}
 	}
 	return list
+}
+
+// erasesOtherWrite reports whether a fault after the node n is a race that shows only in that a write of another name
+// has left no trace.
+func (s *search) erasesOtherWrite(n *node, c chance, o outcome) bool {
+	d := s.d
+	return s.Kind == Race && d.nameOf(c.op) != d.nameOf(c.since.op) && !d.isRefused(n, c.op) &&
+		slices.Contains(d.Next(c.since.parent.state, c.op), o.state)
 }
 
 // detailOf returns the bits that it takes to describe a fault, given the call that had it. earlier is the fault before

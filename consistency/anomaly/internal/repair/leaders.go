@@ -78,32 +78,58 @@ func (c *contest) beats(s, rival *search) bool {
 		return true
 	case c.overwhelms(s, rival):
 		return true
-	// A race that keeps striking looks like lost or partial writes, which are far easier to search for.
-	case rivalFit.Kind == Race && rivalFit.Name == fit.Name && !rival.isOver() &&
-		(s.Kind == Lost && len(rivalFit.Cases) >= manyCases || s.Kind == Partly && len(rivalFit.Cases) > 1):
+	case rivalFit.Kind == Race && rivalFit.Name == fit.Name && c.mayImitate(s, rival):
 		return false
+	case !rivalFits:
+		return s.advantage(rival) >= clearLead
 	}
-	lead := clearLead
+	return s.advantage(rival) >= leadOver(fit, rivalFit)
+}
+
+// leadOver returns the advantage at which one fit beats another.
+func leadOver(fit, rival Fit) int {
+	if min(fit.Kind, rival.Kind) != Race || max(fit.Kind, rival.Kind) != Lost {
+		return clearLead + 1
+	}
+	if evident := fit.evidentRaces(); evident > 2 && 2*evident >= len(fit.Cases) {
+		return clearLead
+	}
 	// A race often has the same effect as a lost write. Only the count of overlaps then tells them apart. That is an
 	// estimate, whose error grows with the number of cases.
-	if rivalFits && min(s.Kind, rival.Kind) == Race && max(s.Kind, rival.Kind) == Lost {
-		lead += int(math.Sqrt(float64(2 * (min(len(fit.Cases), len(rivalFit.Cases)) - 1))))
+	return clearLead + int(math.Sqrt(float64(2*(min(len(fit.Cases), len(rival.Cases))-1))))
+}
+
+// mayImitate reports whether the faults of s may only be what a race of the same operation did. Such a race looks like
+// lost or partial writes, which are far easier to search for. Both searches must fit.
+func (c *contest) mayImitate(s, race *search) bool {
+	cases := len(c.fitOf[race].Cases)
+	switch s.Kind {
+	case Lost:
+		return !race.isOver() && cases >= manyCases || race.reach() >= s.reach() && c.fitOf[race].evidentRaces() > 0
+	case Partly:
+		return !race.isOver() && cases > 1
 	}
-	return s.advantage(rival) >= lead
+	return false
 }
 
 // overwhelms reports whether s, which must fit, has explained so much more than a rival that it does not matter how
 // cheaply the rival has explained its part, or whether its search was cut short.
 func (c *contest) overwhelms(s, rival *search) bool {
-	_, rivalFits := c.fitOf[rival]
-	if rivalFits && (rival.Kind == Race || !rival.isOver()) {
+	cases := len(c.fitOf[s].Cases)
+	rivalFit, rivalFits := c.fitOf[rival]
+	switch {
+	case !rivalFits && rival.Kind == Rollback && cases > 1: // its search has so much to try that it never ends
+		return true
+	case rivalFit.Kind == Race && len(rivalFit.Cases) >= manyCases:
+		return false
+	case rivalFits && s.reach() < s.d.completed && (rival.Kind == Race || !rival.isOver()):
 		return false
 	}
 	enough := overwhelmingWorth
 	if s.Kind == Race { // its search is the slowest, so the others have had the better chance
 		enough = convincingWorth
 	}
-	return s.worth >= enough && len(c.fitOf[s].Cases) >= manyCases && rival.worth < s.worth/4
+	return s.worth >= enough && cases >= manyCases && rival.worth < s.worth/4
 }
 
 // isConvincing reports whether a fit is more than an imitation of the real bug. An imitation tends to fail soon, or to
@@ -114,5 +140,6 @@ func (c *contest) isConvincing(s *search) bool {
 	if blamesSeveralNames && s.Kind != Race && slices.ContainsFunc(c.searches, isOpenRace) {
 		return false
 	}
-	return s.reach() == s.d.completed || s.worth >= convincingWorth
+	isRecurringRace := s.Kind == Race && len(c.fitOf[s].Cases) >= manyCases
+	return s.reach() == s.d.completed || s.worth >= convincingWorth || isRecurringRace
 }

@@ -113,7 +113,11 @@ func (s *search) bits(n *node, results int32) int {
 	chances := max(faults, s.countChances(results))
 	choice := logFactorial(chances) - logFactorial(faults) - logFactorial(chances-faults)
 	choice += float64(len(s.partners)) * math.Log2(float64(max(1, s.d.writers)))
-	return int(math.Round(choice)) + bitsPerFault*min(faults, chargedFaults) + n.fault.detail
+	perFault := bitsPerFault
+	if n.fault.onlyErases { // on a busy store, some rare operation overlaps the lost writes by chance
+		perFault += 2
+	}
+	return int(math.Round(choice)) + perFault*min(faults, chargedFaults) + n.fault.detail
 }
 
 // countChances returns how many calls could have had the fault, up to so many results of the guide.

@@ -464,6 +464,7 @@ func (s *search) strike(t task, manner string) bool {
 	for i, o := range slices.Backward(outcomes) {
 		f := &fault{chance: t.chance, manner: o.manner, earlier: n.fault, count: n.faults() + 1}
 		f.detail = s.detailOf(t.chance, o, n.fault)
+		f.onlyErases = (n.fault == nil || n.fault.onlyErases) && s.erasesOtherWrite(n, t.chance, o)
 		if n.fault != nil {
 			f.detail += n.fault.detail
 		}
