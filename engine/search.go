@@ -259,6 +259,7 @@ func (s *search) isDead(x int32) bool {
 
 func (s *search) step(state, op int32) (int32, bool) {
 	s.steps++
+	s.budget.Charge(2) // the step may be cached, and then reaches no model
 	return s.Machine.Step(state, op)
 }
 
@@ -461,6 +462,7 @@ func (s *search) pack() []byte {
 // over returns the budget that ran out, or "".
 func (s *search) over() string {
 	n := s.memo.seen
+	s.budget.Charge(10 + int64(len(s.Graph.Chains))/2) // for each state, the search looks at every chain
 	switch {
 	case s.maxSteps > 0 && s.steps > s.maxSteps, s.budget.States > 0 && n >= s.budget.States:
 		return budget.States

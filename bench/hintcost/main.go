@@ -15,6 +15,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 func main() {
@@ -24,33 +25,45 @@ func main() {
 	oracles := flag.String("oracles", "", "only the oracles whose name matches this regular expression")
 	level := flag.String("level", "linearizable", "the consistency level")
 	verbose := flag.Bool("v", false, "list every check")
+	again := flag.Bool("again", false, "compare the whole check with its first verdict; -level may then be a list, or all")
+	stated := flag.Bool("stated", false, "state the design of the store, so that no other can be adopted")
 	flag.Parse()
-	if err := run(samples(*ops, *seed), *histories, *oracles, *level, *verbose); err != nil {
+	report := reportCostOfHints
+	if *again {
+		report = reportCostOfCheckingAgain
+	}
+	chosenSamples, chosenOracles, err := choose(samples(*ops, *seed), *histories, *oracles)
+	if *stated {
+		chosenOracles = algo.Map(chosenOracles, withStatedDesign)
+	}
+	if err == nil {
+		err = report(chosenSamples, chosenOracles, *level, *verbose)
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "hintcost:", err)
 		os.Exit(1)
 	}
 }
 
-// run measures the samples and oracles whose names match the patterns, and prints the results that stand out.
-func run(all []sample, samplePattern, oraclePattern, level string, verbose bool) error {
+// choose returns the samples and the oracles whose names match the patterns.
+func choose(all []sample, samplePattern, oraclePattern string) ([]sample, []order.Oracle, error) {
 	wantedSample, err := regexp.Compile(samplePattern)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 	wantedOracle, err := regexp.Compile(oraclePattern)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 	oracles, err := allOracles()
-	if err != nil {
-		return err
-	}
 	oracles = slices.DeleteFunc(oracles, func(o order.Oracle) bool { return !wantedOracle.MatchString(o.Name) })
+	return slices.DeleteFunc(all, func(s sample) bool { return !wantedSample.MatchString(s.name) }), oracles, err
+}
+
+// reportCostOfHints measures each sample with each oracle, and prints the results that stand out.
+func reportCostOfHints(all []sample, oracles []order.Oracle, level string, verbose bool) error {
 	var checks, slower, faults int
 	for _, s := range all {
-		if !wantedSample.MatchString(s.name) {
-			continue
-		}
 		results, err := compare(s, oracles, level)
 		if err != nil {
 			return fmt.Errorf("%s: %w", s.name, err)

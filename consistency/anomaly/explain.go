@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
+	"pinyon/internal/allowance"
 	"pinyon/internal/traits"
 )
 
@@ -61,6 +62,8 @@ type Recording struct {
 	// one if that is Absent, and returns the flag that says so. checked is false if the
 	// model does not take the value.
 	Restart func(ctx context.Context, initial history.Value) (flag string, passes, checked bool)
+	// Allowance limits the further checks of the whole history, such as those at weaker levels.
+	Allowance allowance.Allowance
 
 	_ struct{}
 }

@@ -7,6 +7,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/allowance"
 )
 
 // The most operations for which weaker levels are tried unasked: of registers,
@@ -69,28 +70,16 @@ func (c *Case) HoldsAlone(ctx context.Context, level string) bool {
 
 // brief makes a short check of the whole history, without its oracles.
 func (c *Case) brief(ctx context.Context, l consistency.Level) spec.Kind {
-	verdict, err := c.checkWithinLimit(ctx, c.Subject, l, consistency.Options{
-		MaxStates: c.briefStates(l), MaxMemory: checkMemory, Timeout: -1, Workers: 1, Mute: true, FailFast: true,
-	})
+	check := func(ctx context.Context, maxStates int64) (*spec.Verdict, error) {
+		return c.checkWithinLimit(ctx, c.Subject, l, consistency.Options{
+			MaxStates: maxStates, MaxMemory: checkMemory, Timeout: -1, Workers: 1, Mute: true, FailFast: true,
+		})
+	}
+	verdict, err := c.Allowance.Run(ctx, c.Subject, allowance.Glance, check)
 	if err != nil || consistency.LeavesResultsUnchecked(verdict) { // the level cannot judge this history
 		return spec.Vacuous
 	}
 	return verdict.Kind
-}
-
-// briefStates returns the states that a short check at the level l may take.
-func (c *Case) briefStates(l consistency.Level) int64 {
-	n := int64(c.Subject.View.N)
-	states := 2000 + consistency.BriefStates(c.Subject.View, 2*n)
-	// The causal and session levels try assignments of reads to writes, if values repeat. Each counts as one state,
-	// but takes a pass over the history. The level of the case is exempt, because a linearization may show that it
-	// holds without the hints.
-	triesAssignments := !l.HasSingleOrder() && l.Name != "pram"
-	if triesAssignments && l.Name != c.Level.Name {
-		const mostOpsVisited = 400_000
-		states = min(states, 100+mostOpsVisited/max(n, 1))
-	}
-	return states
 }
 
 // weaker lists the levels that do not imply this one, stronger ones first.

@@ -18,17 +18,11 @@ import (
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/spec"
+	"pinyon/internal/allowance"
 )
 
-// The limits of the check without hints. They are counts and not times, so that its result does not depend
-// on the machine. The search of each key may visit baseStatesPerKey states, plus an equal share of
-// sharedStates and of sharedStatesPerOp for every operation of the history.
-const (
-	maxOpsWithoutHints = 200_000 // a longer history is not checked again
-	baseStatesPerKey   = 2000
-	sharedStates       = 20_000
-	sharedStatesPerOp  = 4
-)
+// maxOpsWithoutHints is the length of the longest history that is checked again.
+const maxOpsWithoutHints = 200_000
 
 // secondProblem begins the remark on the contradiction of the hints. The text report prints that remark only with -v,
 // because it is often about operations that are not drawn, and the user needs only one violation to act on.
@@ -59,7 +53,7 @@ func (x *explanations) verdictWithoutHints(ctx context.Context, p *spec.Part) (s
 		// hints, and no initial value can remove their contradiction.
 		x.unhinted.Restart = nil
 		if !x.of.HardWithoutHints() {
-			x.unhintedParts, x.needsHints = checkBriefly(ctx, x.unhinted)
+			x.unhintedParts, x.needsHints = checkBriefly(ctx, x.unhinted, &x.of.Allowance)
 		}
 	}
 	// The report's headline names p's key, so the new violation must be on the same one. That is Key if the
@@ -130,23 +124,21 @@ func (in *Input) holdsWithoutHints(ctx context.Context, x *explanations, first *
 		remains, checked.violatedText(), passes)
 }
 
-// checkBriefly returns the parts of the verdict that a check of c reaches within the limits above, or nil.
+// checkBriefly returns the parts of the verdict that a check of c reaches within the allowance, or nil.
 // isRefused says that the level cannot be checked without the hints.
-func checkBriefly(ctx context.Context, c *anomaly.Case) (parts []spec.Part, isRefused bool) {
-	v := c.Subject.View
-	if v.N > maxOpsWithoutHints {
+func checkBriefly(ctx context.Context, c *anomaly.Case, left *allowance.Allowance) (parts []spec.Part, isRefused bool) {
+	if c.Subject.View.N > maxOpsWithoutHints {
 		return nil, false
 	}
-	states := baseStatesPerKey + (sharedStates+sharedStatesPerOp*v.N)/max(1, len(v.KeyName))
-	if c.Subject.Traits.IsProgram() { // each state takes several requests
-		states = (baseStatesPerKey + sharedStatesPerOp*v.N/max(1, len(v.KeyName))) / 4
+	check := func(ctx context.Context, maxStates int64) (*spec.Verdict, error) {
+		return consistency.CheckSubject(ctx, c.Subject, c.Level, consistency.Options{
+			MaxStates: maxStates,
+			Timeout:   -1, // none
+			Workers:   1,
+			Mute:      true, // only verdicts; the caller explains the one that it needs
+		})
 	}
-	verdict, err := consistency.CheckSubject(ctx, c.Subject, c.Level, consistency.Options{
-		MaxStates: consistency.BriefStates(v, int64(states)),
-		Timeout:   -1, // none
-		Workers:   1,
-		Mute:      true, // only verdicts; the caller explains the one that it needs
-	})
+	verdict, err := left.Run(ctx, c.Subject, allowance.Brief, check)
 	if err != nil {
 		return nil, ctx.Err() == nil
 	}

@@ -42,7 +42,8 @@ type Budget struct {
 // recognizes such a context, so the limits carry over through functions that take only a context.
 type shared struct {
 	context.Context
-	heap *heapWatcher
+	heap  *heapWatcher
+	meter *Meter // may be nil
 	// The sums of what was given to Report.
 	states, bytes atomic.Int64
 }
@@ -61,13 +62,19 @@ func (m *shared) Value(key any) any {
 // Stopped reports whether time is up or the heap is full now. A model that was wrapped by spec.Interruptible looks
 // for this method on its context, and asks it before each step. Unlike Budget.Stopped it can become false again,
 // because one model may serve several pieces of work.
-func (m *shared) Stopped() bool { return m.Err() != nil || m.heap.full.Load() }
+func (m *shared) Stopped() bool {
+	if m.meter != nil {
+		m.meter.used.Add(m.meter.StepWork)
+	}
+	return m.Err() != nil || m.heap.full.Load()
+}
 
 // Start starts the clock, and watches the heap until end is called. memory is in bytes. A limit that is not
 // positive does not apply. If ctx comes from the Context of another Budget, the time and memory limits of that
 // Budget hold too.
 func Start(ctx context.Context, timeout time.Duration, states, memory int64) (b Budget, end func()) {
 	s := &shared{Context: ctx}
+	s.meter, _ = ctx.Value(meterKey{}).(*Meter)
 	cancel := func() {}
 	if timeout > 0 {
 		s.Context, cancel = context.WithTimeout(ctx, timeout)
@@ -122,6 +129,7 @@ func (b Budget) Renew() Budget {
 // Stopped reports whether time is up, the check is cancelled, or the heap has been full
 // since Start or Renew. Once true, it stays true. It takes a few nanoseconds.
 func (b Budget) Stopped() bool {
+	b.Charge(1)
 	return b.shared != nil && (b.shared.Err() != nil || b.shared.heap.alarms.Load() != b.alarmsAtStart)
 }
 

@@ -1,7 +1,7 @@
 package pipeline
 
-// This file has the entry points of a check, and runs its stages in order: read, interpret, decide, try the other
-// readings, and explain. File and Raw take a history and Options, and return a Result: the verdict with everything that
+// This file has the entry points of a check, and runs its stages in order: read, interpret, decide, reconsider,
+// and explain. File and Raw take a history and Options, and return a Result: the verdict with everything that
 // is needed to report it. Package pinyon and package follow call them.
 
 import (
@@ -85,18 +85,16 @@ func File(ctx context.Context, path string, o Options) (*Result, error) {
 // in memory.
 func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Options) (err error) {
 	defer func() { err = r.reportUnknownOperations(input, o, err) }()
-	err = r.Decide(ctx, input, o)
+	a, err := answer{Result: *r, path: path, input: input, options: o}.decide(ctx)
 	if path != "" {
 		// The beginning of an endless run may have been dropped, which changes the result or the error.
-		err = r.adaptToTruncation(path, input, err)
+		err = a.adaptToTruncation(path, input, err)
 	}
+	if err == nil {
+		a, err = a.reconsider(ctx)
+	}
+	*r = a.Result
 	if err != nil {
-		return err
-	}
-	if err := r.tryOtherUnits(ctx, path, input, o); err != nil {
-		return err
-	}
-	if err := r.tryOtherReadings(ctx, input, o); err != nil {
 		return err
 	}
 	if input.disputedResult != nil && r.Report.Verdict.Kind != spec.Violation {
@@ -107,6 +105,24 @@ func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Op
 	r.warnOfRetries(input)
 	r.reportSettings(o, &input.Claim)
 	return nil
+}
+
+// reconsider tries the alternatives that are never adopted, and leaves the rest of the allowance to the explanations.
+func (a answer) reconsider(ctx context.Context) (answer, error) {
+	if a.input != nil {
+		a.warnOfUnusedAnswers(a.input, a.options)
+		a.guesses = a.openGuesses(a.input, a.options)
+	}
+	a, err := a.tryAlternatives(ctx, false /* mayBeAdopted */)
+	if err != nil {
+		return a, err
+	}
+	if a.input != nil {
+		a.warnOfGuesses()
+		a.Report.Recording.Restart = a.recheckFromInitial()
+	}
+	a.Report.Recording.Allowance = *a.allowance
+	return a, nil
 }
 
 // Raw checks a history in memory, to which it applies the options in place.

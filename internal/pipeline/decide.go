@@ -9,51 +9,97 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/allowance"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/infer"
+	guessed "pinyon/internal/reading"
 	"pinyon/models"
 )
 
-// Decide checks a history that has been read: it completes the definitions from the header or by inference, binds
-// the model, and runs the engine or the analysis. It fills in r, except for r.Kind.
-func (r *Result) Decide(ctx context.Context, input *Input, o *Options) error {
-	// Recording holds the functions with which an explanation goes back to the history, and Restart is the one
-	// that tries another initial value. This is deferred because the steps below replace the whole Recording.
-	defer func() { r.Report.Recording.Restart = r.recheckFromInitial(input, *o) }()
-	if err := r.define(ctx, input, o); err != nil {
-		return err
-	}
-	if a, ok := r.Definitions.Model.Analysis(); ok {
-		return r.analyse(a, input, o)
-	}
-	return r.decideWithVariant(ctx, input, o)
+// answer is what the stages of a check hand on: the Result so far, and all that it takes to ask the question again.
+type answer struct {
+	Result
+	path    string // "" for a history in memory
+	input   *Input // nil for a history of Go values
+	options *Options
+	unbound *Result       // before a model was bound
+	subject *spec.Subject // as the engine gets it
+	// allowance is shared with all answers that are derived from this one.
+	allowance *allowance.Allowance
+
+	// measuringOracles are for measuring staleness: those of the verdict, or else a guess.
+	measuringOracles []order.Oracle
+	guesses          []guessed.Guess // about the recording, if they may have decided the verdict
+	// These do their work when they are first called.
+	oracleGuess func() *OracleGuess
+	designs     func() *storeDesigns
 }
 
-// decideWithModel binds the history to the model of r, and runs the engine.
-func (r *Result) decideWithModel(ctx context.Context, input *Input, o *Options) error {
-	s, err := r.bind(input, o)
+// Decide checks a history that has been read, and fills in r, except for r.Kind.
+func (r *Result) Decide(ctx context.Context, input *Input, o *Options) error {
+	a, err := answer{Result: *r, input: input, options: o}.decide(ctx)
+	*r = a.Result
+	return err
+}
+
+// decide completes the definitions from the header or by inference, binds the model, and runs the engine or the
+// analysis.
+func (a answer) decide(ctx context.Context) (answer, error) {
+	if err := a.define(ctx, a.input, a.options); err != nil {
+		return a, err
+	}
+	model := a.Definitions.Model
+	if analysis, ok := model.Analysis(); ok {
+		if err := a.analyse(analysis, a.input, a.options); err != nil {
+			return a, err
+		}
+		a.subject = a.Report.Subject
+		return a.withAllowance(), nil
+	}
+	a.unbound = new(a.Result)
+	if variant, ok := variantOf(model, forStaleReads); ok && prefersVariant(a.Definitions.Level, a.Definitions.Oracles) {
+		if decided, err := a.decideWithModel(ctx, variant); !errors.Is(err, consistency.ErrLearns) {
+			return decided, err
+		}
+	}
+	return a.decideWithModel(ctx, model)
+}
+
+func (a answer) decideWithModel(ctx context.Context, model models.Entry) (answer, error) {
+	a, err := a.bindAndCheck(ctx, model)
+	if err == nil {
+		a, err = a.measure(ctx)
+	}
 	if err != nil {
-		return err
-	}
-	r.bound = s
-	r.guesser = s.Guesses
-	// Package follow starts the keys in the states that discarded operations left.
-	if o.Resume != nil {
-		s = o.Resume(s)
-	}
-	r.settleLevel(s, &input.Raw.Header, o)
-	if err := r.runEngine(ctx, input, s, o); err != nil {
-		return err
+		return a, err
 	}
 	// A violation may show only that the model was the wrong choice.
-	return r.unsuitedModelError()
+	return a, a.unsuitedModelError()
+}
+
+// bindAndCheck lets the model decode the history, and reaches the verdict.
+func (a answer) bindAndCheck(ctx context.Context, model models.Entry) (_ answer, err error) {
+	a = a.fork()
+	a.Definitions.Model = model
+	if a.bound, err = a.bind(a.input, a.options); err != nil {
+		return a, err
+	}
+	a.guesser = a.bound.Guesses
+	a.subject = a.bound
+	// Package follow starts the keys in the states that discarded operations left.
+	if a.options.Resume != nil {
+		a.subject = a.options.Resume(a.bound)
+	}
+	a.settleLevel(a.subject, &a.input.Raw.Header, a.options)
+	return a.reachVerdict(ctx)
 }
 
 // define starts the clock of the check, and completes the definitions from the header or by inference.
@@ -119,54 +165,92 @@ func (r *Result) settleLevel(s *spec.Subject, h *history.Header, o *Options) {
 	}
 }
 
-// runEngine checks s at the chosen level, and then does the extra work that the options ask for: all levels, the
-// count of anomalies, and the measurement of staleness.
-func (r *Result) runEngine(ctx context.Context, input *Input, s *spec.Subject, o *Options) error {
-	rep := &r.Report
-	d := &r.Definitions
-	// Staleness is measured with the named oracles, or else with a guessed one, which at the level max-staleness
-	// also joins d.Oracles. The guess is computed only when it is first asked for.
-	guess := lazyGuess(ctx, s, o)
-	measuringOracles := r.stalenessOracles(s, o, guess)
-	rep.Subject = s
+// reachVerdict checks the subject, and then tries the alternatives that may take the place of that verdict.
+func (a answer) reachVerdict(ctx context.Context) (answer, error) {
+	// At the level max-staleness, a guessed oracle also joins the Definitions.
+	a.oracleGuess = lazyGuess(ctx, a.subject, a.options)
+	a.measuringOracles = a.stalenessOracles(a.subject, a.options, a.oracleGuess)
+	a.decodingTime = time.Since(a.options.started)
+	started := time.Now()
+	a, err := a.firstCheck(ctx)
+	if err == nil {
+		a, err = a.tryAlternatives(ctx, true /* mayBeAdopted */)
+		a.Report.Verdict.Elapsed = time.Since(started)
+	}
+	return a, err
+}
+
+// firstCheck is runEngine, and prepares for checking again.
+func (a answer) firstCheck(ctx context.Context) (answer, error) {
+	a, err := a.runEngine(ctx)
+	if err != nil {
+		return a, err
+	}
+	a = a.withAllowance()
+	a.designs = sync.OnceValue(func() *storeDesigns { return a.findDesigns(ctx) })
+	return a, nil
+}
+
+// withAllowance gives an answer that has a verdict its allowance, unless it shares that of an earlier check.
+func (a answer) withAllowance() answer {
+	if a.allowance == nil {
+		a.allowance = new(allowance.After(a.subject, a.Report.Verdict))
+	}
+	return a
+}
+
+// runEngine checks the subject once, with the level and the oracles of the Definitions.
+func (a answer) runEngine(ctx context.Context) (answer, error) {
+	rep := &a.Report
+	d := &a.Definitions
+	rep.Subject = a.subject
 	rep.Level = d.Level.Name
 	rep.CheckedLevel = d.Level
-	for _, oracle := range d.Oracles {
-		rep.Oracles = append(rep.Oracles, oracle.Name)
-		rep.CheckedOracles = append(rep.CheckedOracles, oracle)
+	a.reportOracles()
+	if len(d.Oracles) > 0 {
+		a.measuringOracles = d.Oracles
 	}
-	opts, err := o.engineOptions(s.View, rep.CheckedOracles)
+	opts, err := a.options.engineOptions(a.subject.View, rep.CheckedOracles)
 	if err != nil {
-		return err
+		return a, err
 	}
-	r.decodingTime = time.Since(o.started)
-	opts.Timeout = o.timeLeft()
-	rep.Verdict, opts.Oracles, err = checkDesigns(ctx, s, d.Level, opts)
-	if err == nil && len(opts.Oracles) > 0 {
-		// All that follows is about the design under which the verdict was reached.
-		d.Oracles = opts.Oracles
-		rep.CheckedOracles = opts.Oracles
-		measuringOracles = opts.Oracles
+	opts.Timeout = a.options.timeLeft()
+	if rep.Verdict, err = checkLevel(ctx, a.subject, d.Level, opts); err != nil {
+		return a, errs.Located(rep.Path, err)
 	}
-	if err == nil && len(opts.Oracles) > 0 && len(rep.Verdict.Oracles) == 0 {
-		// The level has no use for them, as the verdict says. The list is empty but not nil, as after --oracle none.
-		d.Oracles = d.Oracles[:0:0]
-		opts.Oracles = nil
-		rep.Oracles = nil
-		rep.CheckedOracles = nil
+	if len(d.Oracles) > 0 && len(rep.Verdict.Oracles) == 0 { // the level has no use for them, as the verdict says
+		d.Oracles = noOracles
+		a.reportOracles()
 	}
-	if err == nil {
-		// Check again without a guessed oracle, if the verdict with it would mislead.
-		if err := r.reconsiderGuess(ctx, o, opts); err != nil {
-			return err
-		}
-		o.announceViolation(rep.Verdict)
-		r.addWarnings(ctx, o, guess)
-		// A muted check, which is asked only for its verdict, usually skips this warning. But this one is a window
-		// of a growing history, whose warnings go into the final result.
-		if o.Engine.Mute && o.EarlierGuess != nil {
-			r.warnOfUnusedHints(ctx, guess)
-		}
+	return a, nil
+}
+
+// reportOracles copies the oracles from the Definitions into the Report.
+func (r *Result) reportOracles() {
+	r.Report.Oracles = nil
+	r.Report.CheckedOracles = nil
+	for _, oracle := range r.Definitions.Oracles {
+		r.Report.Oracles = append(r.Report.Oracles, oracle.Name)
+		r.Report.CheckedOracles = append(r.Report.CheckedOracles, oracle)
+	}
+}
+
+// measure adds the warnings about hints to a verdict, and does the extra work that the options ask for: all levels, the
+// count of anomalies, and the measurement of staleness.
+func (a answer) measure(ctx context.Context) (answer, error) {
+	rep := &a.Report
+	d := &a.Definitions
+	o := a.options
+	opts, err := o.engineOptions(a.subject.View, rep.CheckedOracles)
+	if err != nil {
+		return a, err
+	}
+	o.announceViolation(rep.Verdict)
+	a.addWarnings(ctx, o, a.oracleGuess)
+	// A muted check, which is asked only for its verdict, usually skips this warning. But this one is a window
+	// of a growing history, whose warnings go into the final result.
+	if o.Engine.Mute && o.EarlierGuess != nil {
+		a.warnOfUnusedHints(ctx, a.oracleGuess)
 	}
 	// The checks of all levels and of anomalies can reuse this verdict (Known), if they would compute the same:
 	// the level must be built in, and the algorithm (opts.Engine) must not be forced.
@@ -174,32 +258,32 @@ func (r *Result) runEngine(ctx context.Context, input *Input, s *spec.Subject, o
 	if builtIn && cmp.Or(opts.Engine, "auto") == "auto" {
 		opts.Known = rep.Verdict
 	}
-	if err == nil && o.Level == definitions.AllLevels {
+	if o.Level == definitions.AllLevels {
 		// Climb checks the levels of the ladder. Each gets the whole time budget anew.
 		opts.Progress = nil
 		opts.Timeout = o.Engine.Timeout
-		rep.Ladder, err = r.climb(ctx, input, o, opts)
+		rep.Ladder, err = a.climb(ctx, a.input, o, opts)
 	}
 	if err == nil {
-		r.showRewritesAsWrites()
+		a.showRewritesAsWrites()
 		// The ladder has measured stale reads without hints. Measure them again with the oracles.
-		err = r.remeasureAllLevels(ctx, opts, measuringOracles)
+		err = a.remeasureAllLevels(ctx, opts, a.measuringOracles)
 	}
 	if err == nil && o.Anomalies {
 		if rep.Ladder == nil {
 			opts.Timeout = o.timeToCountAnomalies()
 		}
-		rep.Census, err = consistency.CountAnomalies(ctx, s, d.Level, opts)
+		rep.Census, err = consistency.CountAnomalies(ctx, a.subject, d.Level, opts)
 	}
 	rep.Budget.Spent = time.Since(o.started)
 	if err == nil {
-		err = r.measureStaleness(ctx, o, opts, measuringOracles)
+		err = a.measureStaleness(ctx, o, opts, a.measuringOracles)
 	}
 	if err == nil && o.Anomalies {
 		// Make sure that the census lists the kind of the anomaly that the report explains.
 		addExplainedToCensus(ctx, rep)
 	}
-	return errs.Located(rep.Path, err)
+	return a, errs.Located(rep.Path, err)
 }
 
 // showRewritesAsWrites gives explanations and measurements the writes that the check had: the oracles may count some

@@ -19,6 +19,7 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/allowance"
 	"pinyon/internal/traits"
 	"pinyon/models"
 )
@@ -47,6 +48,34 @@ type cacheCheck struct {
 	subject *spec.Subject // the history under model
 	level   consistency.Level
 	engine  consistency.Options
+}
+
+// withoutStaleMisses returns the change to the variant of the model that ignores misses, if the violation of a may only
+// be a stale miss.
+func withoutStaleMisses(ctx context.Context, a answer) []change {
+	model := a.Definitions.Model
+	lenient, hasVariant := variantOf(model, withoutMisses)
+	if !hasVariant || a.input == nil || model.Name != a.unbound.Definitions.Model.Name || !mayLackVariant(a.Definitions.Level) {
+		return nil
+	}
+	opts, _ := a.options.engineOptions(a.subject.View, a.Report.CheckedOracles) // the first check had the same
+	opts.Timeout = a.options.timeLeft()
+	check := cacheCheck{
+		input: a.input, options: a.options, model: model, subject: a.subject, level: a.Definitions.Level, engine: opts,
+	}
+	if !check.mayBlameStaleMiss(ctx, a.Report.Verdict) {
+		return nil
+	}
+	return []change{{model: &lenient, effort: allowance.Whole}}
+}
+
+// ignoreMisses adopts the answer without misses, whatever it is.
+func ignoreMisses(_ context.Context, t trial) amendment {
+	outcome := amendment{adopt: &t.other, err: t.err}
+	if t.other.Report.Verdict.Kind == spec.Consistent {
+		outcome.warnings = []spec.Warning{missesUnchecked}
+	}
+	return outcome
 }
 
 // verdictOf checks s, which is the history under some variant. The verdict is unknown if the check fails.

@@ -49,47 +49,6 @@ func VariantNamed(e models.Entry, name string) (variant models.Entry, ok bool) {
 	return e, false
 }
 
-// decideWithVariant is decideWithModel, with the variant of the model that suits the level.
-func (r *Result) decideWithVariant(ctx context.Context, input *Input, o *Options) error {
-	before := *r
-	model := r.Definitions.Model
-	level := r.Definitions.Level
-	decideWith := func(e models.Entry) error {
-		*r = before
-		r.Definitions.Model = e
-		return r.decideWithModel(ctx, input, o)
-	}
-	if variant, ok := variantOf(model, forStaleReads); ok && prefersVariant(level, r.Definitions.Oracles) {
-		if err := decideWith(variant); !errors.Is(err, consistency.ErrLearns) {
-			return err
-		}
-	}
-	lenient, ok := variantOf(model, withoutMisses)
-	if !ok || !mayLackVariant(level) {
-		return decideWith(model)
-	}
-	announce := o.ViolationFound
-	o.ViolationFound = nil // the violation may yet be withdrawn
-	err := decideWith(model)
-	o.ViolationFound = announce
-	if err != nil {
-		return err
-	}
-	opts, err := o.engineOptions(r.Report.Subject.View, r.Report.CheckedOracles)
-	if err != nil {
-		return err
-	}
-	opts.Timeout = o.timeLeft()
-	check := cacheCheck{input: input, options: o, model: model, subject: r.Report.Subject, level: level, engine: opts}
-	if !check.mayBlameStaleMiss(ctx, r.Report.Verdict) {
-		return nil
-	}
-	if err = decideWith(lenient); err == nil && r.Report.Verdict.Kind == spec.Consistent {
-		r.warn(missesUnchecked)
-	}
-	return err
-}
-
 // climb checks all levels, each with the variant that a check of that level alone would use.
 // input is nil for a history of Go values, whose model has no variants.
 func (r *Result) climb(

@@ -5,19 +5,41 @@
 // # How it works
 //
 // [File], [Raw] and [Typed] check a file, a history in memory, and a history of Go values. They are in check.go,
-// the file to read first, and in typed.go. A check has five stages, and the files of each begin with its name:
+// the file to read first, and in typed.go. A check has five stages, and most files begin with the name of theirs:
 //
 //  1. Read the history ([Load], in read.go).
 //  2. Interpret it: choose and apply its reading rules, and what the user has stated about results (interpret.go).
 //  3. Decide ([Result.Decide], in decide.go). Find the model, the level and the oracles by name (package definitions),
 //     or infer them (package infer, oracle_guess.go). Bind the history to the model, and run the engine or an analysis.
-//  4. Try the other readings (readings.go): decide again under the alternatives of each guess. The other designs of a
-//     store are tried within stage 3, because all further work uses the design that is adopted (oracle_designs.go).
+//  4. Reconsider (alternatives.go): check again with changes to the question, as described below.
 //  5. Explain (explain.go): add notices and warnings. A pass that misses a requirement becomes vacuous (package
 //     require).
 //
-// Everything is gathered in a [Result]. A violation is explained only later, on demand; explain_violation.go prepares
+// From stage 3 on, each step takes an answer, which is a [Result] with its question, and returns the next.
+// A violation is explained only later, on demand; explain_violation.go prepares
 // for that. [DryRun] stops before the engine runs, and reports how the history was understood (dryrun.go).
+//
+// # Checking again
+//
+// A verdict may rest on something that the user has not stated, and a second check can often give advice. The function
+// alternatives (alternatives.go) returns the table of all such reasons. A row says after which verdicts it is tried,
+// lists its changes to the question, and says what a pass, a violation and an unknown then do to the answer: replace it,
+// add a warning or a notice, or leave no verdict. The rows that may replace the answer are tried within stage 3, because
+// all further work uses what they adopt.
+//
+// answer.checkAgain (again.go) checks one change, and returns a fresh answer. It draws on an allowance that all second
+// checks share (package allowance), including those that an explanation makes later.
+//
+// To add an alternative, add a row. Files, windows of --follow and histories of Go values all try it. For example:
+//
+//	{
+//		purpose: "without the hints",
+//		after:   []spec.Kind{spec.Violation},
+//		changes: func(context.Context, answer) []change { return []change{{oracles: noOracles}} },
+//		ifPass: func(context.Context, trial) amendment {
+//			return amendment{notices: []string{"the history passes without its hints"}}
+//		},
+//	}
 //
 // # What is interpreted
 //
@@ -49,8 +71,8 @@
 // (oracle_guess.go).
 //
 // Whoever guesses about the recording records a reading.Guess (internal/reading), whose alternatives are values of
-// flags such as --answer. If a guess from the data decides the verdict, there is none. Checks of alternatives may cost
-// as many operations and states as the first, plus a constant. To try another unit of time, a table is read again
+// flags such as --answer. If a guess from the data decides the verdict, there is none.
+// To try another unit of time, a table is read again
 // (read_units.go). A window of --follow tries them only after a violation, which stays provisional if another reading
 // passes. If a check of another reading is undecided, the verdict stands, with a warning.
 //

@@ -1,7 +1,7 @@
 package pipeline
 
 // This file tells the user what became of their hints: which oracle Pinyon guessed (oracle_guess.go), which hints
-// nothing checked, and why a pass may have missed a bug. Result.runEngine calls addWarnings once there is a verdict.
+// nothing checked, and why a pass may have missed a bug. answer.measure calls addWarnings once there is a verdict.
 // Each warning has a Brief, for the verdict line, and a full Text.
 
 import (

@@ -19,7 +19,6 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
-	"pinyon/internal/pipeline/errs"
 	"pinyon/models"
 )
 
@@ -47,45 +46,48 @@ func rawRecording(h *history.Raw, model models.Entry) anomaly.Recording {
 	return anomaly.Recording{About: &h.About, Returned: h.Return, Failure: failure, Revive: revive, Excerpt: bindExcerpt}
 }
 
-// recheckFromInitial returns the function anomaly.Recording.Restart for a history that was checked with o. That
+// recheckFromInitial returns the function anomaly.Recording.Restart. That
 // function checks the history briefly from another initial value, or from an unknown one if initial is Absent. It
 // returns the flag that would choose this value, whether the history then passes, and whether the check could be
 // made at all.
 //
 // recheckFromInitial returns nil if the user has said what the store started with. To suggest another value would
 // then only be a way to make the violation pass. It also returns nil if no advice is wanted.
-func (r *Result) recheckFromInitial(input *Input, o Options) func(context.Context, history.Value) (string, bool, bool) {
-	if o.Init != history.Absent || input.Claim.Initial != history.Absent || o.NoAdvice {
+func (a answer) recheckFromInitial() func(context.Context, history.Value) (string, bool, bool) {
+	o := *a.options
+	if o.Init != history.Absent || a.input.Claim.Initial != history.Absent || o.NoAdvice {
 		return nil
 	}
-	if r.Definitions.Model.Traits.IsProgram() {
+	if a.Definitions.Model.Traits.IsProgram() {
 		return nil
 	}
+	// An explanation may come long after the check, and has its own deadline.
+	o.started = time.Time{}
+	o.Engine.Progress = nil
+	a.options = &o
 	return func(ctx context.Context, initial history.Value) (flag string, passes, checked bool) {
 		if strings.Contains(initial.Text(), `{"$sym"`) { // the JSON of an EDN symbol, which --init does not take
 			return "", false, false
 		}
-		if initial == history.Absent && !r.mayShowOldData() {
+		if initial == history.Absent && !a.mayShowOldData() {
 			return "", false, false
 		}
 		// Decoding cannot be interrupted, so do not begin if there is no time for it.
-		if end, ok := ctx.Deadline(); ok && time.Until(end) < r.decodingTime {
+		if end, ok := ctx.Deadline(); ok && time.Until(end) < a.decodingTime {
 			return "", false, false
 		}
-		h := *input.Raw
-		copied := *input
-		o := o
-		again := Result{}
-		h.Header.Initial = initial
-		h.Header.InitialUnknown = initial == history.Absent
-		copied.Raw = &h
-		// This is enough for a search that hardly backtracks. Advice is not worth a longer one.
-		o.askOnlyForVerdict(20_000 + 4*int64(h.Len()))
-		if errs.Guarded(func() error { return again.Decide(ctx, &copied, &o) }) != nil {
+		own := a
+		own.allowance = new(*a.allowance) // copies of a Result may be explained at the same time
+		other, err := own.checkAgain(ctx, change{edit: func(input *Input, _ *Options) error {
+			input.Raw.Header.Initial = initial
+			input.Raw.Header.InitialUnknown = initial == history.Absent
+			return nil
+		}})
+		if err != nil {
 			return "", false, false
 		}
 		flag = "--init " + report.ShellWord(cmp.Or(history.Readable(initial.Text()), "unknown"))
-		return flag, again.Report.Verdict.Kind == spec.Consistent, true
+		return flag, other.Report.Verdict.Kind == spec.Consistent, true
 	}
 }
 

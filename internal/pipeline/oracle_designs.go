@@ -1,7 +1,7 @@
 package pipeline
 
 // This file keeps an oracle from blaming a store that has another design than the oracle assumes. Each combination of
-// the Alternatives of the oracles' assumptions is a reading (readings.go).
+// the Alternatives of the oracles' assumptions is a design, which is tried after a violation (alternatives.go).
 
 import (
 	"cmp"
@@ -10,23 +10,15 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/allowance"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/definitions"
-)
-
-// The states that one key may take under another design, beyond a multiple of what the first check took. Counting
-// states keeps the result the same on every machine.
-const (
-	baseStatesForDesign  = 200_000
-	statesPerOpForDesign = 100
-	firstCheckMultiple   = 4
 )
 
 // fewTimeouts is the number of pending operations up to which they hardly slow a check down.
@@ -42,117 +34,111 @@ type departure struct {
 	order.Alternative
 }
 
-// checkDesigns is checkLevel, which tries the other designs of stores after a violation. It also returns the oracles
-// for the design under which it reached the verdict. The time limit of opts is for all of these checks.
-func checkDesigns(
-	ctx context.Context, s *spec.Subject, level consistency.Level, opts consistency.Options,
-) (*spec.Verdict, []order.Oracle, error) {
-	started := time.Now()
-	first, err := checkLevel(ctx, s, level, opts)
-	oracles := opts.Oracles
-	if err != nil || first.Kind != spec.Violation || len(first.Oracles) == 0 {
-		return first, oracles, err
-	}
-	designs, unlikely := otherDesigns(s.View, oracles)
-	if len(designs)+len(unlikely) == 0 {
-		return first, oracles, nil
-	}
-	recheck := newRecheck(ctx, level, opts, started)
-	var firstStates int64
-	for _, part := range violatedParts(first) {
-		firstStates = max(firstStates, part.States)
-	}
-	// Most violations need no hints at all, and then no design can explain them.
-	needsNoHints := sync.OnceValue(func() bool {
-		// Without hints, such a level may try every source of every read, and so use up the time for the designs.
-		if level.Order == nil {
-			return false
-		}
-		plain, err := recheck(s, nil, consistency.BriefStates(s.View, maxStatesForGuess+firstStates), first)
-		return err == nil && plain.Kind == spec.Violation && failsWherever(plain, first)
+// storeDesigns are the designs that might explain a violation under the strictest one.
+type storeDesigns struct {
+	oracles []order.Oracle // as the user has stated them
+	strict  *spec.Verdict  // their violation
+	// likely and unlikely are what otherDesigns returns.
+	likely   [][]departure
+	unlikely []departure
+	// needsNoHints reports whether a brief check finds the violation without hints. No design can then explain it.
+	needsNoHints func() bool
+}
+
+// findDesigns returns the designs for the first answer of a check, which must be a violation.
+func (a answer) findDesigns(ctx context.Context) *storeDesigns {
+	d := &storeDesigns{oracles: a.Report.CheckedOracles, strict: a.Report.Verdict}
+	d.likely, d.unlikely = otherDesigns(a.subject.View, d.oracles)
+	d.needsNoHints = sync.OnceValue(func() bool {
+		plain, _ := a.checkAgain(ctx, change{oracles: noOracles, stricter: d.strict})
+		return plain.Report.Verdict.Kind == spec.Violation && failsWherever(plain.Report.Verdict, d.strict)
 	})
 	// With timeouts, a check without hints can be much harder than one under another design.
-	if (s.Unanswered <= fewTimeouts && len(designs) > 0 || len(designs) > 1) && needsNoHints() {
-		return first, oracles, nil
+	if (a.subject.Unanswered <= fewTimeouts && len(d.likely) > 0 || len(d.likely) > 1) && d.needsNoHints() {
+		return &storeDesigns{}
 	}
-	states := baseStatesForDesign + statesPerOpForDesign*int64(s.View.N) + firstCheckMultiple*firstStates
-	var readings []reading
-	for _, design := range designs {
-		weaker, err := withDepartures(opts.Oracles, design)
-		if err != nil {
-			return nil, nil, err
-		}
-		check := func() (*spec.Verdict, error) {
-			verdict, err := tryDesign(recheck, s, weaker, states, first)
-			if err == nil && verdict.Kind == spec.Unknown && needsNoHints() {
-				return nil, nil
-			}
-			return verdict, err
-		}
-		if isExclusive(design) {
-			check = func() (*spec.Verdict, error) { return unlessRefuted(tryDesign(recheck, s, weaker, states, nil)) }
-		}
-		readings = append(readings, reading{
-			check:     check,
-			adopt:     func() { oracles = weaker },
-			excused:   func(where string) spec.Warning { return excusedByDesign(opts.Oracles, design, where) },
-			undecided: func(where string) spec.Warning { return undecidedDesign(opts.Oracles, design, where) },
-		})
-	}
-	verdict, err := bestReading(s, first, readings)
-	if err != nil {
-		return nil, nil, err
-	}
-	if verdict.Kind == spec.Violation {
-		a := adviser{s: s, level: level, oracles: opts.Oracles, recheck: recheck, states: states, first: first}
-		a.recheckWithAnyLag = newRecheck(ctx, levelWithAnyLag(s), opts, started)
-		warnings, err := a.nameSettings(verdict, unlikely)
-		if err != nil {
-			return nil, nil, err
-		}
-		verdict.Warnings = append(verdict.Warnings, warnings...)
-	}
-	verdict.Elapsed = time.Since(started)
-	return verdict, oracles, nil
+	return d
 }
 
-// A recheckFunc repeats a check with other oracles, and with at most the given number of states. stricter is for
-// Options.Stricter.
-type recheckFunc func(s *spec.Subject, oracles []order.Oracle, states int64, stricter *spec.Verdict) (*spec.Verdict, error)
-
-// newRecheck returns a recheckFunc whose checks share the time limit of a check that began at started.
-func newRecheck(ctx context.Context, level consistency.Level, opts consistency.Options, started time.Time) recheckFunc {
-	return func(s *spec.Subject, oracles []order.Oracle, states int64, stricter *spec.Verdict) (*spec.Verdict, error) {
-		again := opts
-		again.Oracles = oracles
-		again.Stricter = stricter
-		again.Progress = nil
-		if opts.MaxStates <= 0 || states < opts.MaxStates {
-			again.MaxStates = states
-		}
-		if opts.Timeout > 0 {
-			again.Timeout = max(opts.Timeout-time.Since(started), time.Nanosecond)
-		}
-		return checkLevel(ctx, s, level, again)
+// changeTo returns the change that checks a design.
+func (d *storeDesigns) changeTo(design []departure, effort allowance.Effort) change {
+	c := change{design: design, stricter: d.strict, effort: effort}
+	c.oracles, c.failure = withDepartures(d.oracles, design)
+	if isExclusive(design) {
+		c.stricter = nil
 	}
+	return c
 }
 
-// tryDesign checks s with the oracles of a weaker design.
-func tryDesign(
-	recheck recheckFunc, s *spec.Subject, weaker []order.Oracle, states int64, stricter *spec.Verdict,
-) (*spec.Verdict, error) {
-	verdict, err := recheck(s, weaker, states, stricter)
-	if err != nil || verdict.Kind != spec.Consistent || !s.Transactional ||
-		!verdict.LeavesUnchecked(spec.ClauseNumbering) {
-		return verdict, err
-	}
+// likelyDesigns returns a change for each design that a check may adopt.
+func likelyDesigns(_ context.Context, a answer) []change {
+	d := a.designs()
+	return algo.Map(d.likely, func(design []departure) change { return d.changeTo(design, allowance.Decisive) })
+}
+
+// adoptPassingDesign makes the history pass, with a warning that says how to state either design.
+func adoptPassingDesign(ctx context.Context, t trial) amendment {
+	pass := t.other.Report.Verdict
 	// Nothing has tested which transactions were idle, and hard order lets any be that writes a common value. So
 	// the design is undecided if the pass depends on such a transaction.
-	cautious, err := recheck(withoutIdleRewrites(s), weaker, states, nil)
-	if err != nil || cautious.Kind == spec.Consistent {
-		return verdict, err
+	if s := t.first.subject; pass.Kind == spec.Consistent && s.Transactional && pass.LeavesUnchecked(spec.ClauseNumbering) {
+		cautious, err := t.other.checkAgain(ctx, change{subject: withoutIdleRewrites(s), effort: t.effort, purpose: t.purpose})
+		if cautious.Report.Verdict.Kind != spec.Consistent {
+			return amendment{isUndecided: true, err: err}
+		}
 	}
-	return &spec.Verdict{Kind: spec.Unknown}, nil
+	return amendment{adopt: &t.other, warnings: warnOfExcuse(t), isFinal: true}
+}
+
+// keepBetterViolation keeps the violation that other designs explain least. Of equally good ones, it keeps the first.
+func keepBetterViolation(_ context.Context, t trial) amendment {
+	current := t.current.Report.Verdict
+	other := t.other.Report.Verdict
+	// An exclusive design forbids more than the others, but only through its Numbering.
+	breaksNumbering := func(p *spec.Part) bool { return p.Engine == consistency.ConditionsEngine }
+	switch {
+	case isExclusive(t.design) && slices.ContainsFunc(violatedParts(other), breaksNumbering):
+		return amendment{}
+	case explainsMore(t.first.subject.View, other, current):
+		t.other.Report.Verdict = restingOnGapsOf(other, current)
+		return amendment{adopt: &t.other, warnings: warnOfExcuse(t)}
+	}
+	t.current.Report.Verdict = restingOnGapsOf(current, other)
+	return amendment{adopt: &t.current}
+}
+
+// restingOnGapsOf returns the violation v, marked wherever the one under another design may rest on the gaps in the
+// log. A violation stands only because every design fails, so it rests on whatever their failures rest on.
+func restingOnGapsOf(v, other *spec.Verdict) *spec.Verdict {
+	restsOnGaps := map[string]bool{} // by key
+	for _, p := range violatedParts(other) {
+		restsOnGaps[p.Key] = p.MayRestOnGaps
+	}
+	marked := new(*v)
+	marked.Parts = slices.Clone(v.Parts)
+	for _, p := range violatedParts(marked) {
+		p.MayRestOnGaps = p.MayRestOnGaps || restsOnGaps[p.Key]
+	}
+	return marked
+}
+
+// warnOfExcuse returns a warning if some key passes only under the design of t.
+func warnOfExcuse(t trial) []spec.Warning {
+	excused := excusedParts(t.first.Report.Verdict, t.other.Report.Verdict)
+	if len(excused) == 0 {
+		return nil
+	}
+	return []spec.Warning{excusedByDesign(t.first.designs().oracles, t.design, describeFailures(t.first.subject, excused))}
+}
+
+// warnOfUndecidedDesign lets the violation stand, with a warning.
+func warnOfUndecidedDesign(_ context.Context, t trial) amendment {
+	d := t.first.designs()
+	if t.err != nil || d.needsNoHints() {
+		return amendment{err: t.err}
+	}
+	where := describeFailures(t.first.subject, violatedParts(t.current.Report.Verdict))
+	return warning(undecidedDesign(d.oracles, t.design, where))
 }
 
 // withoutIdleRewrites returns s as if every transaction that writes a value changed something.
@@ -183,16 +169,6 @@ func failsWherever(a, b *spec.Verdict) bool {
 
 func isExclusive(design []departure) bool {
 	return slices.ContainsFunc(design, func(d departure) bool { return d.Exclusive })
-}
-
-// unlessRefuted passes on the verdict under an exclusive design, or nil if a key fails that might pass under the
-// others. Such a design forbids more only through its Numbering.
-func unlessRefuted(v *spec.Verdict, err error) (*spec.Verdict, error) {
-	breaksNumbering := func(p *spec.Part) bool { return p.Engine == consistency.ConditionsEngine }
-	if err != nil || slices.ContainsFunc(violatedParts(v), breaksNumbering) {
-		return nil, err
-	}
-	return v, nil
 }
 
 // otherDesigns returns every combination of the departures that can matter to v, with at most one for each assumption.

@@ -259,12 +259,18 @@ func testCandidate(ctx context.Context, s *spec.Subject, oracle order.Oracle, o 
 	o.Oracles = []order.Oracle{definitions.OracleScope{WithinKeys: true}.Limit(oracle)}
 	// This level lets a read miss any number of writes.
 	anyLag, _ := consistency.MaxStaleness(strconv.Itoa(math.MaxInt32))
-	hinted, settled, err := checkDesigns(ctx, s, anyLag, o)
+	test := answer{options: &Options{Engine: o}, subject: s}
+	test.Definitions = definitions.Set{Level: anyLag, Oracles: o.Oracles}
+	test, err := test.firstCheck(ctx)
+	if err == nil {
+		test, err = otherDesign().try(ctx, test)
+	}
 	if err != nil {
 		return nil
 	}
-	o.Oracles = settled
-	c.Settings = settled[0].Settings
+	hinted := test.Report.Verdict
+	o.Oracles = test.measuringOracles
+	c.Settings = o.Oracles[0].Settings
 	c.Breaches = slices.DeleteFunc(hinted.Warnings, func(w spec.Warning) bool {
 		return !strings.HasPrefix(w.Brief, onlyIf)
 	})

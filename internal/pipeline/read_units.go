@@ -10,7 +10,6 @@ import (
 	"os"
 	"slices"
 
-	"pinyon/engine/spec"
 	guessed "pinyon/internal/reading"
 )
 
@@ -57,43 +56,35 @@ func (input *Input) guessOfUnit(o *Options) (guess guessed.Guess) {
 
 var unitNames = map[string]string{"ns": "nanoseconds", "us": "microseconds", "ms": "milliseconds", "s": "seconds"}
 
-// tryOtherUnits checks the file at path again with each other unit that its times may have. If one gives the opposite
-// verdict, or none within the budget, it returns an error or adds a warning, as tryOtherReadings does.
-func (r *Result) tryOtherUnits(ctx context.Context, path string, input *Input, o *Options) error {
-	first := r.Report.Verdict
-	if !o.triesUnits {
+// otherUnits returns a change for each other unit that the times may have.
+func otherUnits(ctx context.Context, a answer) (changes []change) {
+	if !a.options.triesUnits {
 		return nil
 	}
-	guess := input.guessOfUnit(o)
+	guess := a.input.guessOfUnit(a.options)
 	for _, alternative := range guess.Alternatives {
-		other := otherReading{basis: guess.Basis, alternatives: []guessed.Alternative{alternative}}
-		verdict := first // a wrong unit may well be why the first check was undecided
-		var err error
-		if first.Kind != spec.Unknown {
-			verdict, err = r.checkWithMapping(ctx, path, *o, alternative.Other.Value)
-		}
-		switch {
-		case err != nil:
-			r.warn(other.untriedWarning("ended in an error (" + err.Error() + ")"))
+		c := otherReading{basis: guess.Basis, alternatives: []guessed.Alternative{alternative}}.change()
+		c.edit = func(input *Input, o *Options) error {
+			o.Parse.Map = alternative.Other.Value
+			o.Parse.Transcript = nil
+			reread, err := Load(ctx, a.path, o)
+			if err != nil { // the times cannot have that unit
+				return errNotApplicable
+			}
+			*input = *reread
 			return nil
-		case verdict == nil: // the times cannot have that unit
-		case verdict.Kind == spec.Unknown:
-			r.warn(other.untriedWarning("ran out of budget"))
-			return nil
-		case (verdict.Kind == spec.Violation) != (first.Kind == spec.Violation):
-			return r.reportDisagreement(other, verdict)
 		}
+		changes = append(changes, c)
 	}
-	return nil
+	return changes
 }
 
-// checkWithMapping returns the verdict on the file at path with another mapping, or nil if it cannot be read with that.
-func (r *Result) checkWithMapping(ctx context.Context, path string, o Options, mapping string) (*spec.Verdict, error) {
-	o.Parse.Map = mapping
-	o.Parse.Transcript = nil
-	reread, err := Load(ctx, path, &o)
-	if err != nil {
-		return nil, nil
+// compareUnits reports the first unit that gives the opposite verdict.
+func compareUnits(_ context.Context, t trial) amendment {
+	if !t.disagrees() {
+		return amendment{}
 	}
-	return r.checkUnder(ctx, reread, o, otherReading{})
+	outcome := t.reportDisagreement()
+	outcome.isFinal = true
+	return outcome
 }

@@ -1,6 +1,6 @@
 package pipeline
 
-// This file turns guesses into readings for readings.go. The decoder of the model, the inference of the model and the
+// This file turns guesses into changes for alternatives.go. The decoder of the model, the inference of the model and the
 // importer each record what they guessed (reading.Guess). Every alternative is the value of a flag, so to try one is to
 // check a copy of the history as if that flag had been given.
 
@@ -12,11 +12,11 @@ import (
 	"slices"
 	"strings"
 
-	"pinyon/consistency"
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/allowance"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
@@ -24,15 +24,8 @@ import (
 	"pinyon/models"
 )
 
-// The cost of a check is its operations plus its states. All other readings together may cost as much as the first
-// check did, and baseCostOfReadings more, so that a short history gets all of its readings.
-const (
-	baseCostOfReadings    = 500_000
-	baseStatesForReading  = 20_000 // for each key
-	statesPerOpForReading = 20     // enough for a search that hardly backtracks
-	maxCombinations       = 64
-	longHistory           = 5000 // operations
-)
+// maxCombinations limits the readings that are tried.
+const maxCombinations = 64
 
 // adviceBesidePath ends a question to a user who has selected a part of some results. The question quotes only that
 // part, so its flags would change nothing beside the path.
@@ -46,72 +39,115 @@ type otherReading struct {
 	misread      string
 }
 
-// tryOtherReadings checks the history again under the alternatives of each guess that may have decided the verdict. It
-// returns an error if an inferred guess did, and otherwise adds warnings.
-func (r *Result) tryOtherReadings(ctx context.Context, input *Input, o *Options) error {
-	r.warnOfUnusedAnswers(input, o)
-	first := r.Report.Verdict
-	isWindow := o.Resume != nil // of a growing history, whose pass is not the last word
-	if first.Kind != spec.Violation && (first.Kind != spec.Consistent || isWindow) {
-		return nil
+// change returns the change that checks the history under this reading.
+func (other otherReading) change() change {
+	c := change{reading: other, effort: allowance.Fair}
+	if other.basis == guessed.Inferred {
+		c.effort = allowance.Decisive
 	}
-	guesses := r.guesses(input, o)
-	unchecked := slices.Clone(input.answerRemarks.unchecked)
-	for _, g := range guesses {
+	c.edit = func(input *Input, o *Options) error { return input.choose(other.choices(false), o) }
+	return c
+}
+
+// errTooManyReadings is the failure of the readings beyond maxCombinations.
+var errTooManyReadings = errors.New("too many readings")
+
+// changesOfBasis returns a change for each reading whose guesses have one of the bases.
+func (a answer) changesOfBasis(bases ...guessed.Basis) (changes []change) {
+	for _, other := range combinations(a.guesses) {
+		if !slices.Contains(bases, other.basis) {
+			continue
+		}
+		c := other.change()
+		if len(changes) == maxCombinations {
+			c.failure = errTooManyReadings
+			return append(changes, c)
+		}
+		changes = append(changes, c)
+	}
+	return changes
+}
+
+func otherReadings(_ context.Context, a answer) []change {
+	return a.changesOfBasis(guessed.Inferred, guessed.Default)
+}
+
+func advisedReadings(_ context.Context, a answer) []change { return a.changesOfBasis(guessed.Advice) }
+
+// disagrees reports whether there is a violation either with the change or without it, but not both.
+func (t trial) disagrees() bool {
+	return (t.other.Report.Verdict.Kind == spec.Violation) != (t.first.Report.Verdict.Kind == spec.Violation)
+}
+
+// compareReadings reports a reading that gives the opposite verdict.
+func compareReadings(_ context.Context, t trial) amendment {
+	if !t.disagrees() || t.other.Report.Verdict.Kind == spec.Vacuous && t.reading.basis != guessed.Inferred {
+		return amendment{}
+	}
+	outcome := t.reportDisagreement()
+	if outcome.err != nil && t.first.input.answerRemarks.hasPath {
+		outcome.err = fmt.Errorf("%w\n  %s", outcome.err, adviceBesidePath)
+	}
+	if outcome.err != nil && t.first.options.Resume != nil { // later lines of a growing history may settle the question
+		t.current.Ambiguity = outcome.err
+		return amendment{adopt: &t.current, isFinal: true}
+	}
+	return outcome
+}
+
+// warnOfUntriedReading lets the verdict stand, with a warning.
+func warnOfUntriedReading(_ context.Context, t trial) amendment {
+	if t.err != nil && !errors.Is(t.err, errTooManyReadings) {
+		return warning(t.reading.untriedWarning("ended in an error (" + t.err.Error() + ")"))
+	}
+	return warning(t.reading.untriedWarning("ran out of budget"))
+}
+
+func adviseReading(_ context.Context, t trial) amendment {
+	if t.other.Report.Verdict.Kind == spec.Vacuous {
+		return amendment{}
+	}
+	return amendment{notices: []string{t.reading.alternatives[0].Other.Text}}
+}
+
+// warnOfGuesses adds the warnings about guesses that need no second check.
+func (a answer) warnOfGuesses() {
+	verdict := a.Report.Verdict
+	// A wrong unit may well be why the check was undecided.
+	if units := otherUnits(context.Background(), a); verdict.Kind == spec.Unknown && units != nil {
+		a.warn(units[0].reading.untriedWarning("ran out of budget"))
+	}
+	if !a.isLastWord(a.options) {
+		return
+	}
+	isAboutReading := func(w spec.Warning) bool {
+		return strings.HasPrefix(w.Brief, notWith) || strings.HasSuffix(w.Brief, wasNotTried)
+	}
+	if a.Ambiguity == nil && !slices.ContainsFunc(verdict.Warnings, isAboutReading) {
+		a.warnOfMisreadResults(a.guesses)
+	}
+	for _, c := range a.changesOfBasis(guessed.Costly) {
+		a.warn(c.reading.untriedWarning("would take longer than the check itself"))
+	}
+	unchecked := slices.Clone(a.input.answerRemarks.unchecked)
+	for _, g := range a.guesses {
 		if g.Unchecked != nil {
 			unchecked = append(unchecked, *g.Unchecked)
 		}
 	}
-	defer r.warnOfUnchecked(unchecked) // after the warnings about other readings, which are more specific
-	others := combinations(guesses)
-	if len(others) == 0 {
-		return nil
-	}
-	if isWindow && r.bound != nil {
-		defer o.Resume(r.bound) // package follow remembers the Subject that it was given last
-	}
-	costLeft := baseCostOfReadings + costOf(first, input.Raw)
-	var readings []reading
-	for n, other := range others {
-		if other.basis == guessed.Costly {
-			r.warn(other.untriedWarning("would take longer than the check itself"))
-			continue
-		}
-		why := "ran out of budget"
-		readings = append(readings, reading{
-			check: func() (*spec.Verdict, error) {
-				if costLeft <= 0 || n >= maxCombinations {
-					return other.untried(), nil
-				}
-				v, err := r.checkUnder(ctx, input, *o, other)
-				costLeft -= costOf(v, input.Raw)
-				if err != nil {
-					why = "ended in an error (" + err.Error() + ")"
-					return other.untried(), nil
-				}
-				return v, nil
-			},
-			disagrees: func(v *spec.Verdict) error { return r.reportDisagreement(other, v) },
-			undecided: func(string) spec.Warning { return other.untriedWarning(why) },
-		})
-	}
-	warned := len(first.Warnings)
-	_, err := bestReading(r.Report.Subject, first, readings)
-	if err != nil && input.answerRemarks.hasPath {
-		err = fmt.Errorf("%w\n  %s", err, adviceBesidePath)
-	}
-	if err != nil && isWindow { // later lines may settle the question
-		r.Ambiguity = err
-		return nil
-	}
-	if err == nil && len(first.Warnings) == warned {
-		r.warnOfMisreadResults(guesses)
-	}
-	return err
+	a.warnOfUnchecked(unchecked)
 }
 
-// guesses collects the guesses that may have decided the verdict, and that the user has not settled.
-func (r *Result) guesses(input *Input, o *Options) (guesses []guessed.Guess) {
+// isLastWord reports whether the verdict is a violation, or the pass of more than a window of a growing history.
+func (r *Result) isLastWord(o *Options) bool {
+	return r.Report.Verdict.Kind == spec.Violation || r.Report.Verdict.Kind == spec.Consistent && o.Resume == nil
+}
+
+// openGuesses collects the guesses that may have decided the verdict, and that the user has not settled.
+func (r *Result) openGuesses(input *Input, o *Options) (guesses []guessed.Guess) {
+	if !r.isLastWord(o) {
+		return nil
+	}
 	violated := r.Report.Verdict.Kind == spec.Violation
 	h := input.Raw
 	if r.guesser != nil {
@@ -240,63 +276,6 @@ func combinations(guesses []guessed.Guess) []otherReading {
 	return append(combined[1:], single...)
 }
 
-// costOf returns the cost of the check of h that gave the verdict v, which may be nil.
-func costOf(v *spec.Verdict, h *history.Raw) int64 {
-	cost := int64(h.Len())
-	for i := 0; v != nil && i < len(v.Parts); i++ {
-		cost += v.Parts[i].States
-	}
-	return cost
-}
-
-// checkUnder returns the verdict under another reading, or nil if the history cannot be read in that way. An error says
-// that the check failed for another reason, and so shows nothing about the reading.
-func (r *Result) checkUnder(ctx context.Context, input *Input, o Options, other otherReading) (*spec.Verdict, error) {
-	h := *input.Raw.Whole()
-	copied := *input
-	copied.Raw = &h
-	o.Engine.Timeout = o.timeLeft() // the budget of the first check is for all
-	var states, firstStates int64
-	parts := r.Report.Verdict.Parts
-	for _, part := range parts {
-		firstStates = max(firstStates, part.States)
-		states = max(states, part.States+statesPerOpForReading*int64(part.Ops))
-	}
-	states += max(baseStatesForReading, baseCostOfReadings/int64(max(len(parts), 1)))
-	// In a long history with many timeouts, that allowance would take far longer than a check that hints made easy.
-	if s := r.Report.Subject; s != nil && s.View != nil && s.Unanswered > fewTimeouts && s.View.N > longHistory {
-		states = firstStates + consistency.BriefStates(s.View, 2*int64(s.View.N))
-	}
-	o.askOnlyForVerdict(min(states, cmp.Or(o.Engine.MaxStates, states)))
-	var again Result
-	err := errs.Guarded(func() error {
-		if err := copied.choose(other.choices(false), &o); err != nil {
-			return err
-		}
-		return again.Decide(ctx, &copied, &o)
-	})
-	err = errs.Classify(err)
-	// The options may rule out another model.
-	isOtherModel := len(other.alternatives) > 0 && other.alternatives[0].Other.Flag == guessed.Model
-	if errors.Is(err, errs.ErrMalformed) || isOtherModel && errors.Is(err, errs.ErrOptions) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	v := again.Report.Verdict
-	if again.endsTooEarly() { // that is no violation either
-		v.Kind = spec.Vacuous
-	}
-	switch {
-	case v.Kind == spec.Unknown:
-		return other.untried(), nil
-	case v.Kind == spec.Vacuous && other.basis != guessed.Inferred:
-		return nil, nil
-	}
-	return v, nil
-}
-
 // askOnlyForVerdict turns off all work that a second check does not need, and limits the states of each key.
 func (o *Options) askOnlyForVerdict(maxStates int64) {
 	if o.Level == definitions.AllLevels {
@@ -315,7 +294,7 @@ func (o *Options) askOnlyForVerdict(maxStates int64) {
 func (input *Input) choose(choices []guessed.Choice, o *Options) error {
 	for _, c := range choices {
 		if c.Flag == guessed.Answer || c.Flag == guessed.Keyed || c.Flag == guessed.Map {
-			input.Raw = input.Raw.Select(algo.Identity(input.Raw.Len()))
+			input.copyOperations()
 		}
 		h := input.Raw
 		h.Processes = slices.Clone(h.Processes) // an operation that becomes pending gets a process of its own
@@ -390,14 +369,6 @@ func (other otherReading) choices(chosen bool) (choices []guessed.Choice) {
 	})
 }
 
-// untried returns the verdict of a reading that the budget did not cover. Mere advice is dropped.
-func (other otherReading) untried() *spec.Verdict {
-	if other.basis == guessed.Advice {
-		return nil
-	}
-	return &spec.Verdict{Kind: spec.Unknown}
-}
-
 func (other otherReading) question() string {
 	return phrase.Join(other.alternatives, ", and on ", func(a guessed.Alternative) string { return a.Question })
 }
@@ -421,32 +392,32 @@ func outcomeOf(choices []guessed.Choice, kind spec.Kind) string {
 	return fmt.Sprintf("If %s, %s: %s", conditionOf(choices), outcome, flagsOf(choices))
 }
 
-// reportDisagreement is for a reading that gives the verdict v, of which the opposite was found first.
-func (r *Result) reportDisagreement(other otherReading, v *spec.Verdict) error {
-	first := outcomeOf(other.choices(true), r.Report.Verdict.Kind)
-	second := outcomeOf(other.choices(false), v.Kind)
-	switch other.basis {
-	case guessed.Inferred:
+// The beginning and the end by which the Brief of a warning about another reading is known.
+const notWith, wasNotTried = "not with ", " was not tried"
+
+// reportDisagreement is for a reading that gives the opposite verdict. There is then no verdict if the guess was
+// inferred from the data, and a warning if it is a documented default.
+func (t trial) reportDisagreement() amendment {
+	other := t.reading
+	first := outcomeOf(other.choices(true), t.first.Report.Verdict.Kind)
+	second := outcomeOf(other.choices(false), t.other.Report.Verdict.Kind)
+	if other.basis == guessed.Inferred {
 		request := strings.TrimSpace(other.misread + " Say which reading is right:")
-		return errs.Malformedf("%s: the verdict depends on %s. %s\n  %s\n  %s", r.Report.Path,
-			phrase.Printable(other.question()), phrase.Printable(request), phrase.Printable(first), phrase.Printable(second))
-	case guessed.Default:
-		r.warn(spec.Warning{
-			Brief: "not with " + flagsOf(other.choices(false)),
-			Text: fmt.Sprintf("the verdict depends on %s. Pinyon assumed that %s (%s). %s", other.question(),
-				conditionOf(other.choices(true)), flagsOf(other.choices(true)), second),
-		})
-	default:
-		r.Report.Notices = append(r.Report.Notices, other.alternatives[0].Other.Text)
+		return amendment{err: errs.Malformedf("%s: the verdict depends on %s. %s\n  %s\n  %s", t.first.Report.Path,
+			phrase.Printable(other.question()), phrase.Printable(request), phrase.Printable(first), phrase.Printable(second))}
 	}
-	return nil
+	return warning(spec.Warning{
+		Brief: notWith + flagsOf(other.choices(false)),
+		Text: fmt.Sprintf("the verdict depends on %s. Pinyon assumed that %s (%s). %s", other.question(),
+			conditionOf(other.choices(true)), flagsOf(other.choices(true)), second),
+	})
 }
 
 // untriedWarning is for a reading that was not decided. why completes the clause "because they ...".
 func (other otherReading) untriedWarning(why string) spec.Warning {
 	flags := flagsOf(other.choices(false))
 	return spec.Warning{
-		Brief: flags + " was not tried",
+		Brief: flags + wasNotTried,
 		Text: fmt.Sprintf("the verdict may depend on %s. Pinyon assumed that %s (%s). Other readings were not tried to the "+
 			"end, because they %s. If %s, pass %s", other.question(), conditionOf(other.choices(true)),
 			flagsOf(other.choices(true)), why, conditionOf(other.choices(false)), flags),

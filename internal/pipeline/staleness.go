@@ -2,8 +2,8 @@ package pipeline
 
 // This file has the steps of a check that concern stale reads: the level --max-staleness, and the measurement
 // --staleness. Both need to know which write each read saw. Where values repeat, only hints can tell, so if the
-// user names no oracle, one is guessed (oracle_guess.go). Result.runEngine calls stalenessOracles before the
-// check, and reconsiderGuess, remeasureAllLevels and measureStaleness after it.
+// user names no oracle, one is guessed (oracle_guess.go). stalenessOracles comes before the
+// check, and remeasureAllLevels and measureStaleness after it.
 
 import (
 	"context"
@@ -18,6 +18,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/allowance"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
 )
@@ -120,49 +121,50 @@ func (r *Result) stalenessOracles(s *spec.Subject, o *Options, guess func() *Ora
 	return hinted
 }
 
-// reconsiderGuess checks again without a guessed oracle where the verdict with it would mislead.
+// withoutMisleadingGuess returns the change that drops a guessed oracle, where the verdict with it would mislead.
 //
 //   - An oracle that finds no hints makes a pass vacuous, which is right only if the user asked for
 //     it. A guess finds none if --key selects a key on which it is not used.
 //   - A violation is not believed if it needs a doubtful guess, such as one that several keys contradict;
 //     Candidate.Doubt gives the reason. If the history passes without the guess, the result is an error that asks
 //     the user to decide.
-func (r *Result) reconsiderGuess(ctx context.Context, o *Options, opts consistency.Options) error {
-	rep := &r.Report
-	c := r.Guess.Used()
-	if c == nil || len(rep.CheckedOracles) == 0 {
+func withoutMisleadingGuess(_ context.Context, a answer) []change {
+	c := a.Guess.Used()
+	if c == nil || len(a.Report.CheckedOracles) == 0 {
 		return nil
 	}
 	// EarlierGuess is set for a window of a growing history. There, later keys may still confirm the guess, so
 	// package follow decides.
-	doubted := rep.Verdict.Kind == spec.Violation && c.Doubt() != "" && o.EarlierGuess == nil
-	if !doubted && rep.Verdict.Kind != spec.Vacuous {
+	if a.Report.Verdict.Kind == spec.Violation && (c.Doubt() == "" || a.options.EarlierGuess != nil) {
 		return nil
 	}
-	opts.Oracles = nil
-	opts.Timeout = o.timeLeft()
-	plain, err := checkLevel(ctx, rep.Subject, rep.CheckedLevel, opts)
-	if err != nil {
-		return err
+	return []change{{oracles: noOracles, effort: allowance.Whole}}
+}
+
+// dropGuess adopts the answer without the guessed oracle, unless a violation would vanish.
+func dropGuess(_ context.Context, t trial) amendment {
+	if t.err != nil {
+		return amendment{err: t.err}
 	}
-	if doubted && plain.Kind != spec.Violation {
-		return errs.Usagef("%s: the verdict depends on what the hints mean. "+
+	plain := t.other
+	rep := &plain.Report
+	c := plain.Guess.Used()
+	doubted := t.first.Report.Verdict.Kind == spec.Violation
+	if doubted && rep.Verdict.Kind != spec.Violation {
+		return amendment{err: errs.Usagef("%s: the verdict depends on what the hints mean. "+
 			"Oracle %s fits their names and shows a stale read, but %s. "+
 			"If the store promises that order, pass --oracle %[2]s; if the hints mean something else, pass --oracle none",
-			rep.Path, c.Oracle, c.Doubt())
+			rep.Path, c.Oracle, c.Doubt())}
 	}
 	rep.Notices = slices.DeleteFunc(rep.Notices, func(notice string) bool {
-		return notice == r.Guess.Notice(rep.Subject.View.Hints)
+		return notice == plain.Guess.Notice(rep.Subject.View.Hints)
 	})
-	if doubted && o.Staleness { // the measurements still use the guess
+	if doubted && plain.options.Staleness { // the measurements still use the guess
 		rep.Notices = append(rep.Notices, c.measuringNotice())
-		plain.Notices = slices.DeleteFunc(plain.Notices, saysNoHintsWereUsed)
+		rep.Verdict.Notices = slices.DeleteFunc(rep.Verdict.Notices, saysNoHintsWereUsed)
 	}
-	rep.Verdict = plain
-	rep.Oracles = nil
-	rep.CheckedOracles = nil
-	r.Definitions.Oracles = nil
-	return nil
+	plain.Definitions.Oracles = nil // the user has not declined them
+	return amendment{adopt: &plain}
 }
 
 // CountAmbiguousReads counts the completed reads whose value several writes may have left, without the help of any

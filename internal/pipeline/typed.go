@@ -56,16 +56,29 @@ func Typed[S, In, Out any](
 			return err
 		}
 		r.settleLevel(s, &copied.Header, &o)
-		if err := r.runEngine(ctx, nil /* input */, s, &o); err != nil {
+		r.Report.Recording = typedRecording(&copied, view, m)
+		if err := r.runTypedStages(ctx, s, &o); err != nil {
 			return err
 		}
 		r.reportSettings(&o, &h.Header)
 		// No initial value is given, so describe the model's own.
 		r.Report.Rules.Initial = initialText(s, history.Absent)
-		r.Report.Recording = typedRecording(&copied, view, m)
 		require.Apply(o.Require, r.Report.Verdict, typedCalls[In, Out]{ops: h.Ops, text: m.Text}, &h.About)
 		return nil
 	})
+}
+
+// runTypedStages is runStages for a history that needs no decoding.
+func (r *Result) runTypedStages(ctx context.Context, s *spec.Subject, o *Options) error {
+	a, err := answer{Result: *r, options: o, subject: s}.reachVerdict(ctx)
+	if err == nil {
+		a, err = a.measure(ctx)
+	}
+	if err == nil {
+		a, err = a.reconsider(ctx)
+	}
+	*r = a.Result
+	return err
 }
 
 // typedRecording returns what an explanation needs beyond the Subject: the notes, the return times, and a function

@@ -65,6 +65,9 @@ func TextOptions(color string, w io.Writer) report.Options {
 // quietFor is the time between two lines where progress cannot be drawn.
 const quietFor = 30 * time.Second
 
+// unexplainedWait is how long a second check may take before a line says what it is for.
+const unexplainedWait = 2 * time.Second
+
 // Progress shows how far a check is.
 type Progress struct {
 	w     io.Writer
@@ -72,8 +75,8 @@ type Progress struct {
 	drawn bool // on a terminal: there is a line to clear
 	live  bool
 	last  time.Duration
-	// suspect is the last Progress.Suspect that was shown.
-	suspect string
+	// suspect and purpose are the last Progress.Suspect and Progress.Purpose that were shown.
+	suspect, purpose string
 }
 
 // NewProgress returns the progress line of a check of path.
@@ -92,6 +95,11 @@ func (c *Console) NewPlaceholder() *Progress {
 
 // Show is called by one goroutine at a time.
 func (p *Progress) Show(at consistency.Progress) {
+	if at.Purpose != "" && at.Purpose != p.purpose && at.Elapsed >= unexplainedWait {
+		p.purpose = at.Purpose
+		p.Clear()
+		fmt.Fprintf(p.w, "pinyon: %s: checking again, %s\n", p.path, at.Purpose)
+	}
 	if !p.live && at.Elapsed-p.last < quietFor || p.live && at.Elapsed < time.Second {
 		return
 	}

@@ -55,6 +55,8 @@ type Progress struct {
 	Elapsed          time.Duration
 	// Suspect is a sentence about the latest spec.Suspect of a key that is still undecided, or "".
 	Suspect string
+	// Purpose is "" unless this is a further check, which Pinyon makes by itself. It then completes "checking again, ".
+	Purpose string
 }
 
 // DefaultTimeout, 60 seconds, is the time limit of a check whose Options set none.

@@ -35,7 +35,7 @@ func (c *checker) all() []int32 { return c.question.All() }
 func (c *checker) decide(b budget.Budget, t task) (o plan.Outcome, err error) {
 	start := time.Now()
 	defer c.question.Blame(t.keep, &err)
-	b = b.Renew()
+	b = b.Renew().ForPart(len(t.keep), c.view.N)
 	sub := c.question.Subhistory(t.keep)
 	rules := sub.Rules()
 	view := rules.View

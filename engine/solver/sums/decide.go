@@ -67,6 +67,13 @@ func arithmeticProof(words string, reads ...int32) *spec.Proof {
 	return &spec.Proof{Kind: spec.ProofExhausted, Ops: algo.Sorted(reads), Words: words, Arithmetic: true}
 }
 
+// isSpent reports whether the budget has run out, if the work holds so many bytes.
+func (p *problem) isSpent(bytes int64) bool {
+	p.budget.Charge(p.work - p.charged)
+	p.charged = p.work
+	return p.budget.Spent(p.states(), bytes)
+}
+
 // states converts the work so far into the unit of the budget.
 func (p *problem) states() int64 { return 1 + p.work/workPerState }
 

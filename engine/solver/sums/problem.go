@@ -54,8 +54,9 @@ type problem struct {
 	// effect.
 	oldAfter int
 
-	work   int64 // done so far, by all algorithms together
-	budget budget.Budget
+	work    int64 // done so far, by all algorithms together
+	charged int64 // the part of work that the budget knows of
+	budget  budget.Budget
 }
 
 // maxVolume keeps all sums and differences within an int64.

@@ -136,7 +136,7 @@ func (p *problem) newSearch(reads []int32) *search {
 }
 
 // outOfBudget reports whether the budget has run out.
-func (s *search) outOfBudget() bool { return s.budget.Spent(s.states(), s.bytes+s.subsets.bytes) }
+func (s *search) outOfBudget() bool { return s.isSpent(s.bytes + s.subsets.bytes) }
 
 // run starts or continues the search. It returns spec.Unknown if the budget runs out, or if it has done workLimit
 // work without getting deeper.

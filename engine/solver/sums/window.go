@@ -139,7 +139,7 @@ func (w *window) placeFirstToReturn(limit int64) bool {
 		}
 		w.problem.work += int64(len(layer) * len(w.open))
 		// sumBytes is the approximate size of an entry of a map.
-		if w.problem.work > limit || w.problem.budget.Spent(w.problem.states(), int64(len(layer)*len(w.open))*sumBytes) {
+		if w.problem.work > limit || w.problem.isSpent(int64(len(layer)*len(w.open))*sumBytes) {
 			return false
 		}
 		for placed, bounds := range layer {

@@ -89,6 +89,7 @@ func (b *workMeter) spent() bool {
 	if more := b.states() - b.reported; more >= 256 {
 		// The 0 is the change in the bytes held.
 		b.budget.Report(more, 0)
+		b.budget.Charge(20 * more)
 		b.reported += more
 	}
 	return b.limit > 0 && b.work > b.limit || b.budget.Spent(b.states(), b.bytes)

@@ -63,7 +63,10 @@ func (w *Walk) Run(b budget.Budget) Result {
 func (w *Walk) run(b budget.Budget) Result {
 	m := w.mover
 	m.restartWatcher()
+	charged := m.work
 	for turn := 0; !w.exact.complete && !w.exact.isExhausted(); turn++ {
+		b.Charge(2 * (m.work - charged))
+		charged = m.work
 		if turn%64 == 0 && b.Spent(w.states(), w.bytes()) {
 			result := w.result(spec.Unknown)
 			result.Budget = b.Why(w.states())

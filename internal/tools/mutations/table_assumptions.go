@@ -17,7 +17,7 @@ const (
 
 var assumptionRules = []mutation{
 	by("internal/pipeline", assumptionsTest, "A violation is checked again under the other designs.", designsGo,
-		`if len(designs)+len(unlikely) == 0 {`, `if len(designs) >= 0 {`),
+		`return algo.Map(d.likely, `, `return algo.Map(d.likely[:0], `),
 	by("internal/pipeline", "TestOracleIsNotUsedWhereItsOwnTestFindsABreach",
 		"A named oracle is not used on keys that break its assumptions.",
 		"internal/pipeline/oracle_assumptions.go", `exempt[key] = true`, `_ = key`),
@@ -46,8 +46,8 @@ var assumptionRules = []mutation{
 	by("internal/pipeline", assumptionsTest, "A Skyros leader that reuses a position is not excused.",
 		"oracles/skyros.go", `return !leaderReusesPosition(v)`, `return true`),
 	by("internal/pipeline", "TestViolationStandsIfAnotherDesignIsUndecided",
-		"A violation that another design may explain has a warning.", "internal/pipeline/readings.go",
-		`if undecided != nil {`, `if undecided != nil && false {`),
+		"A violation that another design may explain has a warning.", "internal/pipeline/alternatives.go",
+		`, ifUnknown: warnOfUndecidedDesign`, ``),
 	by("internal/pipeline", "TestReadComesBeforeTheWriteAfterTheOneThatItNames",
 		"A read comes before the write after the one that it names.", "oracles/reads_from.go",
 		`w.edges = append(w.edges, [2]int32{read, next})`, `_ = next`),

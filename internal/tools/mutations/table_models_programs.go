@@ -27,5 +27,5 @@ var _ = add([]mutation{
 	by(programPackage, "TestTimesAllowForTheClockError", "A node's clock error applies in full to its operations.",
 		clockGo, `before = c.nodeError[c.Group(i)]`, `before = c.nodeError[c.Group(i)] / 2`),
 	by(programPackage, "TestNoStateIsMadeUp", "A program gets no guessed initial value.",
-		"internal/pipeline/explain_violation.go", `if r.Definitions.Model.Traits.IsProgram() {`, `if false {`),
+		"internal/pipeline/explain_violation.go", `if a.Definitions.Model.Traits.IsProgram() {`, `if false {`),
 })

@@ -1,0 +1,139 @@
+// Package allowance limits the checks that nobody asked for, such as whether a violation remains without its hints.
+//
+// All such checks of one history draw on one [Allowance], which is three times the work of the verdict, or about a
+// second. Work is counted, and never measured, so that the output is the same on every machine. Its unit is that of a
+// budget.Meter.
+package allowance
+
+import (
+	"context"
+
+	"pinyon/engine/budget"
+	"pinyon/engine/spec"
+)
+
+// Effort says how much of an Allowance one check is worth.
+type Effort uint8
+
+const (
+	// Brief is enough for a search that seldom backtracks. It suits advice.
+	Brief Effort = iota
+	// Glance is less, for a check that is one of a dozen.
+	Glance
+	// Fair is for a check on which a warning depends. It gets as much as leaves something for the next.
+	Fair
+	// Decisive is for a check that can change the exit status. It may take the rest of the user's time, but
+	// none is begun once such checks have taken many times the Allowance.
+	Decisive
+	// Whole is for a check whose verdict replaces the first in any case. Only the user's budget limits it.
+	Whole
+)
+
+// IsMetered reports whether a check of this effort ends when its share of the allowance is spent. Such a check must have
+// only one worker, or it would not always end at the same point.
+func (e Effort) IsMetered() bool { return e != Decisive && e != Whole }
+
+const (
+	leastWork      = 6_000_000 // under a second, with room for work that is counted too low
+	timesOfVerdict = 3
+	overdraft      = 30 // in whole allowances
+	// A step of a model program takes a round trip through a pipe.
+	stepWork, programStepWork = 15, 500
+	// setupWork is what any check does for each operation, apart from the steps.
+	setupWork = 20
+)
+
+// Allowance is the work that is left for further checks of a history. The zero value has about a second. A copy goes on
+// by itself.
+type Allowance struct {
+	spent int64
+	// overdrawn is the work of the Decisive checks.
+	overdrawn int64
+	// The work of the verdict, and the states of the attempts that reached it.
+	verdictWork, verdictStates int64
+}
+
+// After returns the allowance that follows the verdict v on s.
+func After(s *spec.Subject, v *spec.Verdict) Allowance {
+	a := Allowance{verdictWork: estimatedWork(s, v)}
+	for i := range v.Parts {
+		a.verdictStates += v.Parts[i].States
+	}
+	return a
+}
+
+// Check makes one check with the context and the limit that it is given. maxStates is 0 if there is no limit.
+type Check func(ctx context.Context, maxStates int64) (*spec.Verdict, error)
+
+// Run makes a check of s, or of a history like it, and charges its work. If too little is left, the verdict is unknown,
+// and has no parts.
+func (a *Allowance) Run(ctx context.Context, s *spec.Subject, effort Effort, check Check) (*spec.Verdict, error) {
+	setup := setupWork * int64(s.View.N)
+	total := max(leastWork, timesOfVerdict*max(a.verdictWork, estimatedWork(s, nil)))
+	left := total - a.spent - setup
+	switch {
+	case effort == Decisive && a.overdrawn > overdraft*total, effort.IsMetered() && left <= 0:
+		return &spec.Verdict{Kind: spec.Unknown}, nil
+	case !effort.IsMetered():
+		v, err := check(ctx, a.maxStates(s, effort))
+		a.overdrawn += estimatedWork(s, v)
+		return v, err
+	}
+	meter := &budget.Meter{Limit: left / 2, StepWork: workOfStep(s)}
+	if effort == Fair {
+		meter.Limit = left * 3 / 4
+	}
+	v, err := check(budget.WithMeter(ctx, meter), a.maxStates(s, effort))
+	a.spent += setup + meter.Used()
+	if err != nil && meter.Used() > meter.Limit { // as when it ended while the history was decoded
+		return &spec.Verdict{Kind: spec.Unknown}, nil
+	}
+	return v, err
+}
+
+// maxStates returns the states after which a check is not worth going on with, or 0 if there is no such limit.
+func (a *Allowance) maxStates(s *spec.Subject, effort Effort) int64 {
+	ops := int64(s.View.N)
+	switch effort {
+	case Glance:
+		return 2000 + 2*ops
+	case Brief:
+		return 20_000 + 4*ops + a.verdictStates
+	case Whole:
+		return 0
+	}
+	return 200_000 + 100*ops + 4*a.verdictStates
+}
+
+func workOfStep(s *spec.Subject) int64 {
+	if s.Traits.IsProgram() {
+		return programStepWork
+	}
+	return stepWork
+}
+
+// estimatedWork returns the work of a check of s that had no Meter. Its verdict v may be nil.
+func estimatedWork(s *spec.Subject, v *spec.Verdict) int64 {
+	steps := 2 * int64(s.View.N) // to find an order, and to test it
+	if v != nil {
+		steps += statesOf(v)
+	}
+	return setupWork*int64(s.View.N) + steps*workOfStep(s)
+}
+
+// statesOf adds up the states of all attempts that led to v.
+func statesOf(v *spec.Verdict) (states int64) {
+	add := func(attempts []spec.Attempt) {
+		for i, attempt := range attempts {
+			// An attempt that ran a table itself is left out, since its own attempts follow.
+			if i+1 == len(attempts) || attempts[i+1].Depth <= attempt.Depth {
+				states += attempt.States
+			}
+		}
+	}
+	add(v.Plan)
+	for i := range v.Parts {
+		add(v.Parts[i].Plan)
+	}
+	return states
+}

@@ -1,0 +1,162 @@
+package pipeline
+
+// This file has checkAgain, which repeats a check with a change to its question.
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"pinyon/consistency"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/allowance"
+	"pinyon/internal/pipeline/definitions"
+	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/traits"
+	"pinyon/models"
+)
+
+// change is a difference between two questions. A zero field changes nothing.
+type change struct {
+	// These three go together in any way, and suit every history.
+	level   *consistency.Level
+	oracles []order.Oracle // or noOracles
+	subject *spec.Subject
+
+	// Each of these two stands alone, and has the history decoded again. That does not apply to a history of Go values.
+	model *models.Entry
+	// edit gets copies of the input, with its header, and of the options. It must copy the operations before it changes
+	// them. It may return errNotApplicable.
+	edit func(*Input, *Options) error
+
+	// failure says why the change could not be made. The check then ends in that error.
+	failure error
+	// stricter is a verdict under oracles that allow no more than these. Its passing keys are not searched again.
+	stricter *spec.Verdict
+	effort   allowance.Effort
+	// needsEvidence says that the verdict may be reported, and so must come with all that an explanation needs.
+	needsEvidence bool
+	// purpose is shown to a user who has to wait. It completes "checking again, ".
+	purpose string
+
+	// The rows of alternatives keep here what a change stands for, to word their warnings.
+	design  []departure
+	reading otherReading
+}
+
+// noOracles is the value of change.oracles for a check without hints.
+var noOracles = []order.Oracle{}
+
+// errNotApplicable says that a history cannot be understood in the changed way.
+var errNotApplicable = errors.New("the change does not apply to this history")
+
+// checkAgain returns the answer to the question of a, with a change. It charges the allowance, and leaves a as it is.
+// The verdict is unknown if there is an error, or if the allowance is spent.
+func (a answer) checkAgain(ctx context.Context, c change) (answer, error) {
+	other := a.fork()
+	if c.effort.IsMetered() { // a model program that fails must not cost the verdict
+		ctx = traits.WithOptionalSteps(ctx)
+	}
+	check := func(ctx context.Context, maxStates int64) (*spec.Verdict, error) {
+		other.options = a.options.forChange(c, maxStates)
+		err := errs.Guarded(func() (err error) {
+			other, err = other.decideChanged(ctx, c)
+			return err
+		})
+		return other.Report.Verdict, err
+	}
+	verdict, err := a.allowance.Run(ctx, a.subject, c.effort, check)
+	if err != nil {
+		verdict = &spec.Verdict{Kind: spec.Unknown}
+	}
+	other.Report.Verdict = verdict
+	other.options = a.options
+	return other, err
+}
+
+// fork returns a copy of a whose notices are its own.
+func (a answer) fork() answer {
+	a.Report.Notices = slices.Clone(a.Report.Notices)
+	return a
+}
+
+// decideChanged repeats the stages of a check from the first one that the change affects.
+func (a answer) decideChanged(ctx context.Context, c change) (answer, error) {
+	switch {
+	case c.failure != nil:
+		return a, c.failure
+	case a.input == nil && (c.edit != nil || c.model != nil):
+		return a, errNotApplicable
+	case c.edit != nil:
+		return a.decideEdited(ctx, c.edit)
+	case c.model != nil:
+		a.Result = *a.unbound
+		return a.bindAndCheck(ctx, *c.model)
+	}
+	a.subject = cmp.Or(c.subject, a.subject)
+	if c.level != nil {
+		a.Definitions.Level = *c.level
+	}
+	if c.oracles != nil {
+		a.Definitions.Oracles = c.oracles
+	}
+	return a.runEngine(ctx)
+}
+
+func (a answer) decideEdited(ctx context.Context, edit func(*Input, *Options) error) (answer, error) {
+	o := a.options
+	if o.Resume != nil && a.bound != nil {
+		defer o.Resume(a.bound) // package follow remembers the Subject that it was given last
+	}
+	edited := answer{input: new(*a.input), options: o, allowance: a.allowance}
+	edited.input.Raw = new(*a.input.Raw.Whole())
+	o.Engine.Timeout = o.timeLeft() // decide starts the clock anew
+	o.Engine.FailFast = true
+	model := o.Model
+	err := edit(edited.input, o)
+	if err == nil {
+		edited, err = edited.decide(ctx)
+	}
+	err = errs.Classify(err)
+	isModelRuledOut := o.Model != model && errors.Is(err, errs.ErrOptions)
+	if isModelRuledOut || errors.Is(err, errs.ErrMalformed) {
+		return a, errNotApplicable
+	}
+	if err == nil && edited.endsTooEarly() { // that is no violation either
+		edited.Report.Verdict.Kind = spec.Vacuous
+	}
+	return edited, err
+}
+
+// forChange returns the options for a second check, which may take so many states.
+func (o Options) forChange(c change, maxStates int64) *Options {
+	if maxStates > 0 {
+		o.Engine.MaxStates = min(maxStates, cmp.Or(o.Engine.MaxStates, maxStates))
+	}
+	if c.effort.IsMetered() {
+		o.Engine.Workers = 1
+	}
+	o.Engine.Stricter = c.stricter
+	if show := o.Engine.Progress; show != nil {
+		o.Engine.Progress = func(at consistency.Progress) {
+			at.Purpose = c.purpose
+			show(at)
+		}
+	}
+	if c.needsEvidence {
+		return &o
+	}
+	if o.Level == definitions.AllLevels {
+		o.Level = ""
+	}
+	o.Anomalies = false
+	o.Staleness = false
+	o.Engine.Mute = true
+	return &o
+}
+
+// copyOperations lets an edit change the operations of the input.
+func (input *Input) copyOperations() { input.Raw = input.Raw.Select(algo.Identity(input.Raw.Len())) }

@@ -1,0 +1,161 @@
+package pipeline
+
+// This file has the table of the questions that a check asks beside the user's own, and the loop that tries them.
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"pinyon/engine/spec"
+)
+
+// alternative is a reason to check a history again.
+type alternative struct {
+	// purpose is shown to a user who has to wait. It completes "checking again, ".
+	purpose string
+	// after has the verdicts after which the alternative is tried.
+	after []spec.Kind
+	// mayBeAdopted says that an amendment may replace the answer. Such rows are tried before anything is measured.
+	mayBeAdopted bool
+	// changes returns those to try, in order. There are none if the alternative does not apply.
+	changes func(context.Context, answer) []change
+	// These say what the verdict under one change does to the answer. Nil does nothing. A vacuous verdict counts as a
+	// pass, and an error as unknown. ifUnknown is called last, and only for the first change that was left undecided.
+	ifPass, ifViolation, ifUnknown func(context.Context, trial) amendment
+}
+
+// trial is a change that has been checked.
+type trial struct {
+	change
+	// first is the answer before this alternative, current has the amendments since, and other is under the change.
+	first, current, other answer
+	err                   error // why other has no verdict, or nil
+}
+
+// amendment is what a trial does to the answer. The zero value does nothing.
+type amendment struct {
+	adopt    *answer // replaces the answer
+	warnings []spec.Warning
+	notices  []string
+	err      error // there is no verdict
+	// isFinal says that the other changes of the alternative no longer matter, and isUndecided that this one is for
+	// ifUnknown after all.
+	isFinal, isUndecided bool
+}
+
+// alternatives returns the table. The rows that can change the exit status come first.
+func alternatives() []alternative {
+	violation := []spec.Kind{spec.Violation}
+	decided := []spec.Kind{spec.Violation, spec.Consistent}
+	return []alternative{otherDesign(), {
+		purpose: "without the oracle that was inferred",
+		after:   []spec.Kind{spec.Violation, spec.Vacuous}, mayBeAdopted: true,
+		changes: withoutMisleadingGuess,
+		ifPass:  dropGuess, ifViolation: dropGuess, ifUnknown: dropGuess,
+	}, {
+		purpose: "in case the cache's misses came from a late replica",
+		after:   violation, mayBeAdopted: true,
+		changes: withoutStaleMisses,
+		ifPass:  ignoreMisses, ifViolation: ignoreMisses, ifUnknown: ignoreMisses,
+	}, {
+		purpose: "in case the times have another unit",
+		after:   []spec.Kind{spec.Violation, spec.Consistent, spec.Vacuous},
+		changes: otherUnits,
+		ifPass:  compareUnits, ifViolation: compareUnits, ifUnknown: warnOfUntriedReading,
+	}, {
+		purpose: "in case the recording means something else",
+		after:   decided,
+		changes: otherReadings,
+		ifPass:  compareReadings, ifViolation: compareReadings, ifUnknown: warnOfUntriedReading,
+	}, {
+		purpose: "with other settings of the oracle",
+		after:   violation,
+		changes: unlikelyDesigns,
+		ifPass:  nameSettings, ifViolation: nameSettings,
+	}, {
+		purpose: "with a more lenient model",
+		after:   violation,
+		changes: advisedReadings,
+		ifPass:  adviseReading,
+	}}
+}
+
+// otherDesign is a row that the guess of an oracle also tries by itself.
+func otherDesign() alternative {
+	return alternative{
+		purpose: "in case the store numbers its writes in another way",
+		after:   []spec.Kind{spec.Violation}, mayBeAdopted: true,
+		changes: likelyDesigns,
+		ifPass:  adoptPassingDesign, ifViolation: keepBetterViolation, ifUnknown: warnOfUndecidedDesign,
+	}
+}
+
+// tryAlternatives tries the rows that may be adopted, or else the others.
+func (a answer) tryAlternatives(ctx context.Context, mayBeAdopted bool) (_ answer, err error) {
+	for _, row := range alternatives() {
+		if row.mayBeAdopted == mayBeAdopted && err == nil {
+			a, err = row.try(ctx, a)
+		}
+	}
+	return a, err
+}
+
+// try checks each change of the alternative, and returns the amended answer.
+func (row alternative) try(ctx context.Context, first answer) (answer, error) {
+	if !slices.Contains(row.after, first.Report.Verdict.Kind) {
+		return first, nil
+	}
+	current := first
+	var undecided []trial
+	for _, c := range row.changes(ctx, first) {
+		c.purpose = row.purpose
+		c.needsEvidence = row.mayBeAdopted
+		t := trial{change: c, first: first, current: current}
+		t.other, t.err = first.checkAgain(ctx, c)
+		if errors.Is(t.err, errNotApplicable) {
+			continue
+		}
+		outcome := row.judge(ctx, t)
+		current = current.amended(outcome)
+		if outcome.isFinal || outcome.err != nil {
+			return current, outcome.err
+		}
+		if outcome.isUndecided {
+			undecided = append(undecided, t)
+		}
+	}
+	if undecided == nil || row.ifUnknown == nil {
+		return current, nil
+	}
+	undecided[0].current = current
+	outcome := row.ifUnknown(ctx, undecided[0])
+	return current.amended(outcome), outcome.err
+}
+
+func (row alternative) judge(ctx context.Context, t trial) amendment {
+	amend := row.ifPass
+	switch t.other.Report.Verdict.Kind {
+	case spec.Unknown:
+		return amendment{isUndecided: true}
+	case spec.Violation:
+		amend = row.ifViolation
+	}
+	if amend == nil {
+		return amendment{}
+	}
+	return amend(ctx, t)
+}
+
+func (a answer) amended(m amendment) answer {
+	if m.adopt != nil {
+		a = *m.adopt
+	}
+	a.Report.Verdict = new(*a.Report.Verdict)
+	a.Report.Verdict.Warnings = append(slices.Clip(a.Report.Verdict.Warnings), m.warnings...)
+	a.Report.Notices = append(slices.Clip(a.Report.Notices), m.notices...)
+	return a
+}
+
+// warning returns the amendment that only adds w.
+func warning(w spec.Warning) amendment { return amendment{warnings: []spec.Warning{w}} }
