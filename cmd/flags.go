@@ -64,7 +64,8 @@ func (f *readFlags) add(cmd *cobra.Command) {
 		"unknown", "absent")
 	fs.StringArrayVar(&f.answers, "answer", nil,
 		"say what results mean, as in 'try-lock:0=ok,*=refused'; "+
-			"a meaning is ok, refused, ignored, fail, info, number, old, value, a part such as .0, or JSON such as null")
+			"a meaning is ok, refused, ignored, duplicate, fail, info, number, old, value, "+
+			"a part such as .0, or JSON such as null")
 	f.ties = cli.AddChoice(fs, "ties", "",
 		"how to order a return and a call that have the same timestamp (precede puts the return first)",
 		"concurrent", "precede")

@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/opname"
 	"pinyon/internal/phrase"
+	"pinyon/internal/pipeline/internal/retries"
 	guessed "pinyon/internal/reading"
 )
 
@@ -42,6 +43,7 @@ func applyAnswers(h *history.Raw, text string) (remarks answerRemarks, err error
 	}
 	rewrites := guessed.Rewrites(text)
 	used := map[[2]string]bool{} // the operation and the result of each statement that was applied
+	saysDuplicate := map[int]bool{}
 	losses := newLosses(h)
 	for i := 0; rewrites && i < h.Len(); i++ {
 		about := byName[h.F(i)]
@@ -56,7 +58,13 @@ func applyAnswers(h *history.Raw, text string) (remarks answerRemarks, err error
 		if s != nil {
 			used[[2]string{s.Operation, s.Result}] = true
 		}
+		if s != nil && s.Meaning == guessed.Duplicate {
+			saysDuplicate[i] = true
+		}
 		losses.note(i, result, s, about)
+	}
+	if len(saysDuplicate) > 0 { // only now is it known which attempts have failed
+		ignoreResults(h, slices.DeleteFunc(retries.Repeats(h), func(i int) bool { return !saysDuplicate[i] }))
 	}
 	remarks.unchecked = losses.found
 	remarks.hasPath = slices.ContainsFunc(answers, func(s guessed.Statement) bool { return s.Part != "" })

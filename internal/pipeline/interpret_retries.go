@@ -41,6 +41,7 @@ func (input *Input) joinRetries(o *Options) error {
 			phrase.Count(joined.Retried, "operation")))
 	}
 	input.retryDoubts = joined.Doubts
+	input.repeated = joined.Repeated
 	input.Raw = joined.Raw
 	for i := 0; !o.keepsRequests && i < joined.Len(); i++ {
 		joined.SetRequest(i, history.Absent) // or the id would count as a hint that no oracle reads
@@ -51,26 +52,77 @@ func (input *Input) joinRetries(o *Options) error {
 // DisputedResult returns the error that takes the place of any verdict but a violation, or nil; see retries.Joined.
 func (input *Input) DisputedResult() error { return input.disputedResult }
 
-// trySeparateAttempts adds a notice to a violation that a store without deduplication would explain. An explanation
+// ignoreResults takes the results and the hints from some operations of h, which stay completed. A store that answers
+// "duplicate" need not send the hints of the attempt that it applied.
+func ignoreResults(h *history.Raw, ops []int) {
+	for _, i := range ops {
+		id := h.Request(i)
+		op := h.Op(i)
+		op.NoOut = true
+		op.Hints = nil
+		h.Set(i, &op)
+		h.SetRequest(i, id)
+	}
+}
+
+// ignoreAnswersToRetries changes the history so that each answer to a retry says no more than "duplicate".
+func (input *Input) ignoreAnswersToRetries() {
+	input.Raw = input.Raw.Select(algo.Identity(input.Raw.Len()))
+	ignoreResults(input.Raw, input.repeated)
+}
+
+// separateAttempts changes the history so that each attempt may take effect by itself.
+func (input *Input) separateAttempts() {
+	header := input.Raw.Header // with what the check has inferred
+	input.Raw = input.attempts.Select(algo.Identity(input.attempts.Len()))
+	input.Raw.Header = header
+	for i := range input.Raw.Len() {
+		input.Raw.SetRequest(i, history.Absent)
+	}
+}
+
+// The notices for a violation that passes after ignoreAnswersToRetries, and after separateAttempts.
+const (
+	onlyAnswersNotice = "the history passes if the answers to retries are ignored, so each request may have taken " +
+		"effect only once. A retry must get the result of the attempt that was applied. If the store may answer " +
+		`"duplicate" or "already exists" instead, state that with --answer OP:RESULT=duplicate`
+	appliedTwiceNotice = "the history passes if each attempt may take effect by itself, so the store seems to have " +
+		"applied a retried request twice"
+)
+
+// trySeparateAttempts adds a notice to a violation that the store's treatment of retries would explain. An explanation
 // looks for one fault, and so misses a store that applies all its retries again.
+//
+// Separate attempts also pass if the store has refused a retry, which then had no effect. So they show a second effect
+// only if the history fails whatever the retries were told.
 func (r *Result) trySeparateAttempts(ctx context.Context, input *Input, o Options) {
 	if input.attempts == nil || r.Report.Verdict.Kind != spec.Violation || o.NoAdvice {
 		return
 	}
-	separate := *input
-	separate.Raw = input.attempts.Select(algo.Identity(input.attempts.Len()))
-	separate.Raw.Header = input.Raw.Header // with what the check has inferred
-	for i := range separate.Raw.Len() {
-		separate.Raw.SetRequest(i, history.Absent)
+	withoutAnswers := spec.Violation
+	if len(input.repeated) > 0 {
+		withoutAnswers = r.verdictAfter(ctx, (*Input).ignoreAnswersToRetries, *input, o)
 	}
+	switch withoutAnswers {
+	case spec.Consistent, spec.Vacuous:
+		r.Report.Notices = append(r.Report.Notices, onlyAnswersNotice)
+	case spec.Violation:
+		if r.verdictAfter(ctx, (*Input).separateAttempts, *input, o) == spec.Consistent {
+			r.Report.Notices = append(r.Report.Notices, appliedTwiceNotice)
+		}
+	}
+}
+
+// verdictAfter applies edit to a copy of the input, and checks that briefly.
+func (r *Result) verdictAfter(ctx context.Context, edit func(*Input), input Input, o Options) spec.Kind {
+	edit(&input)
 	o.Definitions = r.Definitions
-	o.askOnlyForVerdict(20_000 + 4*int64(separate.Raw.Len())) // advice is not worth a long search
+	o.askOnlyForVerdict(20_000 + 4*int64(input.Raw.Len())) // advice is not worth a long search
 	var again Result
-	err := errs.Guarded(func() error { return again.Decide(traits.WithOptionalSteps(ctx), &separate, &o) })
-	if err == nil && again.Report.Verdict.Kind == spec.Consistent {
-		r.Report.Notices = append(r.Report.Notices, "the history passes if each attempt may take effect by itself, so "+
-			"the store seems to have applied a retried request twice")
+	if errs.Guarded(func() error { return again.Decide(traits.WithOptionalSteps(ctx), &input, &o) }) != nil {
+		return spec.Unknown
 	}
+	return again.Report.Verdict.Kind
 }
 
 // warnOfRetries adds a warning for each doubt about a retried request that bears on the verdict.
@@ -80,11 +132,11 @@ func (r *Result) warnOfRetries(input *Input) {
 			"the violation does not depend on which is right", input.disputedResult.Error())
 	}
 	doubts := input.retryDoubts
-	if doubts.SeveralClients != "" && r.Report.Verdict.Kind == spec.Violation {
+	if doubts.SeveralClients != "" {
 		r.warn(spec.Warning{
 			Brief: "different clients share a request id",
-			Text: "calls of different clients count as one request, as for " + doubts.SeveralClients + ". If each client " +
-				"numbers its own requests, make the client a part of the id, as with request=client+id in --map",
+			Text: "calls of different clients count as one request, as for " + doubts.SeveralClients + ". " +
+				retries.OwnIDsAdvice,
 		})
 	}
 	if r.Report.Verdict.Kind != spec.Consistent {

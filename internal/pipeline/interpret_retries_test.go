@@ -36,6 +36,7 @@ func TestRetries(t *testing.T) {
 	const overwritten = "a,r,put,1,,1,,info b,,get,,1,2,3,ok b,,put,2,,4,5,ok a,r,put,1,,8,9,ok "
 	sequential := pipeline.Options{Level: "sequential"}
 	limited := pipeline.Options{PendingExpires: 5 * time.Millisecond}
+	duplicates := pipeline.Options{Answers: "*:exists=duplicate,busy=fail"}
 	versions := pipeline.Options{Oracles: []string{"key-version"}}
 	for _, c := range []struct {
 		name, rows string
@@ -53,7 +54,8 @@ func TestRetries(t *testing.T) {
 			rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,2,3,4,ok a,,get,,2,5,6,ok"},
 		{name: "a retry is told the current state", options: limited, want: twoResults,
 			rows: "a,r,incr,1,1,1,2,ok b,,incr,1,2,3,4,ok a,r,incr,1,2,5,6,ok a,,get,,2,7,8,ok"},
-		{name: "two results for two clients", want: twoResults,
+		{name: "two results for two clients", want: "request=client+id", rows: "a,1,incr,1,1,1,2,ok b,1,incr,1,2,3,4,ok"},
+		{name: "two effects for two clients", want: "not linearizable",
 			rows: "a,1,incr,1,1,1,2,ok b,1,incr,1,2,3,4,ok a,,get,,2,5,6,ok"},
 		{name: "ids that are equal as numbers", want: ": consistent",
 			rows: "a,3.1,incr,1,1,1,2,ok a,3.10,incr,1,2,3,4,ok a,,get,,2,5,6,ok"},
@@ -62,6 +64,20 @@ func TestRetries(t *testing.T) {
 				"b,,incr,1,106,8,9,ok"},
 		{name: "a duplicate's own result", want: "not linearizable", options: pipeline.Options{Answers: "incr:dup=ignored"},
 			rows: "a,r,incr,1,7,1,9,ok b,r,incr,1,dup,3,4,ok"},
+		{name: "a duplicate after a timeout", options: duplicates, want: ": consistent",
+			rows: "a,r,put-if-absent,1,,1,,info a,r,put-if-absent,1,exists,3,4,ok b,,get,,1,5,6,ok"},
+		{name: "a duplicate that is answered first", options: duplicates, want: ": consistent",
+			rows: "a,r,incr,1,exists,1,4,ok b,r,incr,1,1,2,5,ok b,,get,,1,6,7,ok"},
+		{name: "a duplicate of a lost request", options: duplicates, want: "not linearizable",
+			rows: "a,r,put-if-absent,1,,1,,info a,r,put-if-absent,1,exists,3,4,ok b,,get,,null,5,6,ok"},
+		{name: "a duplicate that is applied", options: duplicates, want: "not linearizable",
+			rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,exists,3,4,ok b,,get,,2,6,7,ok"},
+		{name: "no duplicate of a later call", options: duplicates, want: "not linearizable",
+			rows: "a,r,put-if-absent,1,exists,1,2,ok a,r,put-if-absent,1,,3,,info b,,get,,1,5,6,ok"},
+		{name: "no duplicate of a failed call", options: duplicates, want: "not linearizable",
+			rows: "a,r,put-if-absent,1,busy,1,2,ok a,r,put-if-absent,1,exists,3,4,ok b,,get,,1,5,6,ok"},
+		{name: "no duplicates of each other", options: duplicates, want: "not linearizable",
+			rows: "a,r,put-if-absent,1,exists,1,4,ok b,r,put-if-absent,1,exists,2,3,ok b,,get,,1,5,6,ok"},
 		{name: "a read that ran again", want: "not linearizable",
 			rows: "a,,put,1,,1,2,ok a,r,get,,1,3,4,ok a,r,get,,2,5,6,ok"},
 		{name: "one id for two calls", rows: "a,1,put,1,,1,2,ok b,1,put,2,,3,4,ok", want: "request=client+id"},
@@ -102,10 +118,25 @@ func TestRetries(t *testing.T) {
 func TestRetriesWarnOfTheirDoubts(t *testing.T) {
 	for want, rows := range map[string]string{
 		"some retries lack session order":         "a,r,put,2,,3,,info a,,get,,null,4,5,ok a,r,put,2,,6,7,ok a,,get,,null,8,9,ok",
+		"different clients share a request id":    "a,1,incr,1,,1,2,ok b,1,incr,1,,3,4,ok b,,get,,1,5,6,ok",
 		"calls of different clients count as one": "a,1,incr,1,,1,2,ok b,1,incr,1,,3,4,ok b,,get,,2,5,6,ok",
 	} {
 		path, o := attemptsFile(t, rows, pipeline.Options{Level: "sequential", ExactAnswers: true})
 		wantAnswer(t, path, o, want)
+	}
+}
+
+func TestRetriesAreAppliedTwiceOnlyIfOnceFails(t *testing.T) {
+	for rows, isTwice := range map[string]bool{
+		"a,r,put-if-absent,1,,1,,info a,r,put-if-absent,1,exists,3,4,ok b,,get,,1,5,6,ok": false,
+		"a,r,incr,5,,1,,info a,r,incr,5,10,3,4,ok b,,get,,10,5,6,ok":                      true,
+	} {
+		path, o := attemptsFile(t, rows, pipeline.Options{})
+		r, err := pipeline.File(t.Context(), path, o)
+		notices := strings.Join(r.Report.Notices, "\n")
+		if err != nil || strings.Contains(notices, "twice") != isTwice || strings.Contains(notices, "=duplicate") == isTwice {
+			t.Errorf("%s: %v\n%s", rows, err, notices)
+		}
 	}
 }
 

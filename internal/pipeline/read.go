@@ -76,6 +76,7 @@ type Input struct {
 	answerRemarks  answerRemarks
 	retryDoubts    retries.Doubts
 	attempts       *history.Raw // the history before its retries were joined; nil if it has none
+	repeated       []int        // see retries.Joined
 	disputedResult error
 
 	// WithDecimalHints is the history before --numeric equal changed its hints. It is nil unless some hint changed, and

@@ -23,9 +23,11 @@ const (
 	Number  = "number"  // a text of digits is the number that it spells
 	Old     = "old"     // the result is the value that a conditional write found, which shows whether it succeeded
 	Value   = "value"   // the result is what the model's description says, and needs no guess
+
+	Duplicate = "duplicate" // like Ignored, but only if another attempt of the same request may have been applied
 )
 
-var meanings = []string{OK, Refused, Ignored, Fail, Info, Number, Old, Value}
+var meanings = []string{OK, Refused, Ignored, Duplicate, Fail, Info, Number, Old, Value}
 
 // anyOther stands for every operation, or for every result that no other statement names.
 const anyOther = "*"
@@ -198,7 +200,7 @@ func (a Answers) Remaining() string {
 		switch s.Meaning {
 		case Value:
 			kept = append(kept, s.String())
-		case Ignored: // the result is gone, and history.WriteNative writes this text in its place
+		case Ignored, Duplicate: // the result is gone, and history.WriteNative writes this text in its place
 			kept = append(kept, `*:"(ignored)"=`+Ignored)
 		case Refused, Old: // the false that stands for a refusal needs no guess
 			kept = append(kept, Statement{Operation: s.Operation, Result: "false", Meaning: Value}.String())

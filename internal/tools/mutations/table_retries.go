@@ -13,4 +13,6 @@ var _ = add([]mutation{
 		"internal/pipeline/internal/retries/sessions.go", `continues[after] = before`, `_ = before`),
 	by("internal/pipeline", "TestRetries", "A request with two results never passes.",
 		"internal/pipeline/check.go", `return input.disputedResult`, `return nil`),
+	by("internal/pipeline", "TestRetries", "An attempt is no duplicate of a later one.",
+		"internal/pipeline/internal/retries/retries.go", ` && j.call(r.attempts[at])-j.skew <= j.end(i)`, ``),
 })

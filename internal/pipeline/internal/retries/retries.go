@@ -2,6 +2,7 @@ package retries
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"pinyon/engine/history"
@@ -13,6 +14,8 @@ import (
 type Joined struct {
 	*history.Raw
 	Retried int // how many requests had several attempts
+	// Repeated lists the operations that have their results from Repeats, and are no reads.
+	Repeated []int
 	Doubts
 	// DisputedResult is about the first request whose answers have different results, or nil. Such a request has become
 	// pending, so a violation is real, but no other verdict can be trusted.
@@ -27,6 +30,10 @@ type Doubts struct {
 	Unlimited      string // it is pending and may write, but no limit on pending operations applies to it
 }
 
+// OwnIDsAdvice is for calls whose ids may be equal by accident.
+const OwnIDsAdvice = "If each client numbers its own requests, make the client a part of the id, " +
+	"as with request=client+id in --map"
+
 // request is the attempts that share an id. Its fields are indexes of operations.
 type request struct {
 	attempts []int // in the order of their calls
@@ -36,12 +43,20 @@ type request struct {
 }
 
 // joiner reads the recorded history, which it does not change.
-type joiner struct{ *history.Raw }
+type joiner struct {
+	*history.Raw
+	skew int64 // the greatest difference between two of its clocks
+}
+
+func newJoiner(h *history.Raw) joiner {
+	clock := h.Clock()
+	return joiner{Raw: h, skew: clock.MaxSkew()}
+}
 
 // Join returns a new history in which the attempts of each request of h are one operation. h must be valid, and have
 // a list of Processes. The error is about attempts that cannot be one operation.
 func Join(h *history.Raw) (*Joined, error) {
-	j := joiner{h}
+	j := newJoiner(h)
 	requests, err := j.retriedRequests()
 	if err != nil {
 		return nil, err
@@ -83,8 +98,8 @@ func (j joiner) client(i int) history.Value { return j.ClientOf(j.Process(i)) }
 
 func (j joiner) compareCalls(a, b int) int { return cmp.Or(cmp.Compare(j.call(a), j.call(b)), a-b) }
 
-// retriedRequests returns the requests that have several attempts, in the order of the history.
-func (j joiner) retriedRequests() (requests []request, err error) {
+// attemptsByRequest returns the attempts of each request that has several, in the order of their calls.
+func (j joiner) attemptsByRequest() [][]int {
 	byID := map[history.Value][]int{}
 	var repeated []history.Value
 	for i := range j.Len() {
@@ -95,8 +110,41 @@ func (j joiner) retriedRequests() (requests []request, err error) {
 			}
 		}
 	}
-	for _, id := range repeated {
-		r := j.requestOf(algo.SortedFunc(byID[id], j.compareCalls))
+	return algo.Map(repeated, func(id history.Value) []int { return algo.SortedFunc(byID[id], j.compareCalls) })
+}
+
+// Repeats returns the attempts whose answers may only say that another attempt had been applied.
+func Repeats(h *history.Raw) (repeats []int) {
+	j := newJoiner(h)
+	for _, attempts := range j.attemptsByRequest() {
+		repeats = append(repeats, j.repeats(j.requestOf(attempts))...)
+	}
+	return repeats
+}
+
+// repeats returns the attempts of r that were answered after the call of another, which is pending or has a different
+// result. An equal result does not count, because two attempts cannot both be duplicates of each other.
+func (j joiner) repeats(r request) (repeats []int) {
+	earliestOther := map[history.Value]int{} // by result: an index into r.attempts, or -1
+	for _, i := range j.withResults(r) {
+		at, isKnown := earliestOther[j.Out(i)]
+		if !isKnown {
+			at = slices.IndexFunc(r.attempts, func(other int) bool {
+				return j.Outcome(other) == history.Info || j.Outcome(other) == history.OK && j.Out(other) != j.Out(i)
+			})
+			earliestOther[j.Out(i)] = at
+		}
+		if at >= 0 && j.call(r.attempts[at])-j.skew <= j.end(i) {
+			repeats = append(repeats, i)
+		}
+	}
+	return repeats
+}
+
+// retriedRequests returns the requests that have several attempts, in the order of the history.
+func (j joiner) retriedRequests() (requests []request, err error) {
+	for _, attempts := range j.attemptsByRequest() {
+		r := j.requestOf(attempts)
 		if err := j.checkCalls(r); err != nil {
 			return nil, err
 		}
@@ -109,10 +157,10 @@ func (j joiner) retriedRequests() (requests []request, err error) {
 		case !isRead(j.F(r.first)):
 			r.dispute = j.Errorf(results[other], "request %s got another result here than at %s, so the store may "+
 				"have applied it twice. If one result only says that the call was a duplicate, state that with "+
-				"--answer OP:RESULT=ignored. If the store may run such a call again, as with a read, give it no id",
-				id.Label(), j.Where(results[0]))
-			if j.hasSeveralClients(r) { // these may well be two requests, whose ids are equal by accident
-				return nil, r.dispute
+				"--answer OP:RESULT=duplicate. If the store may run such a call again, as with a read, give it no id",
+				j.Request(r.first).Label(), j.Where(results[0]))
+			if j.hasSeveralClients(r) {
+				r.dispute = fmt.Errorf("%w. %s", r.dispute, OwnIDsAdvice)
 			}
 			r.answer = -1
 			requests = append(requests, r)
@@ -154,9 +202,8 @@ func (j joiner) checkCalls(r request) error {
 	for _, i := range r.attempts {
 		switch {
 		case j.F(i) != j.F(r.first) || j.Key(i) != j.Key(r.first) || j.In(i) != j.In(r.first):
-			return j.Errorf(i, "request %s has another operation, key or input here than at %s. If each client numbers "+
-				"its own requests, make the client a part of the id, as with request=client+id in --map",
-				id, j.Where(r.first))
+			return j.Errorf(i, "request %s has another operation, key or input here than at %s. %s",
+				id, j.Where(r.first), OwnIDsAdvice)
 		case j.Header.ClockError.ByNode != nil && j.Outcome(i) != history.Fail && j.Node(i) != j.Node(r.first):
 			return j.Errorf(i, "request %s has the clock of another node here than at %s, but one operation has only "+
 				"one clock; give one error for all clocks with --clock-error", id, j.Where(r.first))
@@ -204,6 +251,9 @@ func (j joiner) join(r request, out *Joined, at int) {
 		out.DisputedHints = cmp.Or(out.DisputedHints, j.Where(r.first))
 	}
 	out.Set(at, &answered)
+	if !isRead(op.F) && len(j.repeats(r)) == len(results) {
+		out.Repeated = append(out.Repeated, at)
+	}
 	if out.Origins == nil {
 		return
 	}
