@@ -3,6 +3,7 @@ package pipeline
 // This file applies request ids (package retries), and tells the user what that has left unchecked.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -19,10 +20,6 @@ import (
 func (input *Input) joinRetries(o *Options) error {
 	if !input.Raw.HasRequests() {
 		return nil
-	}
-	if o.IsFollowed {
-		return errs.Usagef("--follow cannot check a history with request ids, because a later retry would change an " +
-			"operation that has been checked already; check the finished history without --follow")
 	}
 	nameProcesses(input.Raw)
 	joined, err := retries.Join(input.Raw)
@@ -117,6 +114,7 @@ func (r *Result) trySeparateAttempts(ctx context.Context, input *Input, o Option
 func (r *Result) verdictAfter(ctx context.Context, edit func(*Input), input Input, o Options) spec.Kind {
 	edit(&input)
 	o.Definitions = r.Definitions
+	o.Resume = nil                                         // a window with request ids is the whole history
 	o.askOnlyForVerdict(20_000 + 4*int64(input.Raw.Len())) // advice is not worth a long search
 	var again Result
 	if errs.Guarded(func() error { return again.Decide(traits.WithOptionalSteps(ctx), &input, &o) }) != nil {
@@ -132,6 +130,9 @@ func (r *Result) warnOfRetries(input *Input) {
 			"the violation does not depend on which is right", input.disputedResult.Error())
 	}
 	doubts := input.retryDoubts
+	if s := r.Report.Subject; s != nil {
+		s.Provisional = cmp.Or(doubts.Provisional, s.Provisional)
+	}
 	if doubts.SeveralClients != "" {
 		r.warn(spec.Warning{
 			Brief: "different clients share a request id",

@@ -53,8 +53,6 @@ type Options struct {
 	PendingExpires time.Duration
 	// Unfinished says that the history is still being written, so that a call without a completion has not timed out.
 	Unfinished bool
-	// IsFollowed says that package follow asks for the check.
-	IsFollowed bool
 
 	Engine    consistency.Options // the budget and the algorithm; engineOptions adds the oracles and the key
 	Key       *string             // if not nil, only this key is checked

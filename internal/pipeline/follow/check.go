@@ -25,6 +25,8 @@ type windowCheck struct {
 	*pipeline.Result
 	window *window
 	ops    []int32 // the operations of the window that are checked, in ascending order
+	// joinedOps are those of ops that the result has: one for all the attempts of a request.
+	joinedOps []int32
 	// recordedEnds has the window.end of every operation of the window, from before hideResults made some pending.
 	recordedEnds []int64
 	// plainSubject has the model's own initial state. Report.Subject is the same, unless some keys continue from a cut.
@@ -68,6 +70,9 @@ const (
 // checkWindow checks each group of operations of w. Unless there is an error, it returns at least one check.
 // final says that no more lines will come.
 func (s *stream) checkWindow(ctx context.Context, w *window, final bool) (checks []*windowCheck, err error) {
+	if err := s.keepRequests(w); err != nil {
+		return nil, err
+	}
 	groups, recordedEnds := s.hideResults(w, final)
 	for g, ops := range groups {
 		unknownStart := g == unknownStartGroup
@@ -220,6 +225,7 @@ func (s *stream) runCheck(ctx context.Context, w *window, c *windowCheck, quiet 
 	c.shared = sharedFacts{}
 	c.Result, _ = pipeline.Raw(ctx, h, o) // the error is in the report
 	c.Report.Path = s.title
+	c.joinedOps = c.withoutRetries()
 }
 
 // recordPasses is classifyKeys, and also records the verdict of each key that passed.

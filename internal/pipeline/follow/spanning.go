@@ -56,9 +56,9 @@ func (s *stream) noteSpanning(c *windowCheck) (why string) {
 func (c *windowCheck) windowOp(x int32) int {
 	v := c.plainSubject.View
 	if v.PartOf != nil {
-		return int(c.ops[v.PartOf[x]])
+		return int(c.joinedOps[v.PartOf[x]])
 	}
-	return int(c.ops[v.Ops[x]])
+	return int(c.joinedOps[v.Ops[x]])
 }
 
 // indexAfterSplit converts an index into c.ops to an index into the history that the model has bound. The two

@@ -76,7 +76,7 @@ func (s *stream) measureLags(ctx context.Context, w *window, c *windowCheck) {
 		if age.Sight != consistency.Measured { // x is no read, or its lag is not known
 			continue
 		}
-		if l := w.doneLine(c.windowOp(int32(x))); !l.lagMeasured {
+		if l := w.callLine(c.windowOp(int32(x))); !l.lagMeasured {
 			l.lagMeasured = true
 			node := v.NodeName[v.Node[x]] // the server that was asked
 			s.totals.Lags[node] = withRead(s.totals.Lags[node], age)

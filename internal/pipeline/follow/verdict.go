@@ -114,8 +114,9 @@ func (s *stream) whyProvisional(p problem) string {
 	mayChange := whyReadingMayChange(p.Result)
 	usesHints := len(s.windowOptions.Definitions.Oracles) > 0 || p.needsGuess
 	// Subject.Provisional says that the model might decode these operations differently if others followed. A long
-	// history is assumed to go on as it began, but not while lines are waiting that can tell.
-	assumedStable := s.isLong && subject.Separable && mayChange == subject.Provisional
+	// history is assumed to go on as it began, but not while lines are waiting that can tell. A retry, however,
+	// must be expected at any time.
+	assumedStable := s.isLong && subject.Separable && mayChange == subject.Provisional && !p.window.HasRequests()
 	switch {
 	case mayChange != "" && !assumedStable:
 		return mayChange

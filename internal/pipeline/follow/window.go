@@ -48,7 +48,7 @@ type line struct {
 	overdue     bool // it is a call that was taken to have timed out; see overdue.go
 	ownsText    bool // text shares no memory with other lines
 	counted     bool // it completes an operation whose outcome has been added to the totals
-	lagMeasured bool // it completes a read whose lag has been added to the totals
+	lagMeasured bool // it calls a read whose lag has been added to the totals
 }
 
 // destination says where stream.removeMarkedLines sends a line after a check.

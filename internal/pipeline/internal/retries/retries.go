@@ -28,6 +28,9 @@ type Doubts struct {
 	DisputedHints  string // its answers have different hints, which were dropped
 	LeftSession    string // it is not in the process of a client that got an answer and made other calls
 	Unlimited      string // it is pending and may write, but no limit on pending operations applies to it
+
+	// Provisional is no place, but says why further lines of a growing history may undo a violation.
+	Provisional string
 }
 
 // OwnIDsAdvice is for calls whose ids may be equal by accident.
@@ -75,6 +78,7 @@ func Join(h *history.Raw) (*Joined, error) {
 	}
 	j.assignSessions(requests, kept, out)
 	out.Unlimited = firstUnlimited(out.Raw)
+	out.Provisional = j.whyProvisional(requests, out.Raw)
 	return out, history.Validate(out.Raw)
 }
 
@@ -288,6 +292,22 @@ func firstUnlimited(h *history.Raw) string {
 		}
 		if _, why, _ := h.Details(i); why == history.StillInFlight {
 			return h.Where(i)
+		}
+	}
+	return ""
+}
+
+// whyProvisional returns Doubts.Provisional.
+func (j joiner) whyProvisional(requests []request, joined *history.Raw) string {
+	for i := 0; j.Header.PendingExpires > 0 && i < joined.Len(); i++ {
+		if joined.Outcome(i) == history.Info && joined.Request(i) != history.Absent {
+			return "a pending request does not expire if it is retried later"
+		}
+	}
+	isInFlight := func(i int) bool { return j.Origins != nil && j.Origins[i].DoneLine == 0 }
+	for _, r := range requests {
+		if r.answer >= 0 && slices.ContainsFunc(j.having(history.Info, r), isInFlight) {
+			return "an attempt that is still in flight may get another answer to its request"
 		}
 	}
 	return ""

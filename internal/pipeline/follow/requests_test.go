@@ -1,0 +1,87 @@
+package follow
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"pinyon/consistency/report"
+	"pinyon/engine/spec"
+	"pinyon/internal/pipeline"
+	"pinyon/internal/testkit/effort"
+)
+
+// retriedPuts returns the files of a store whose clients retry puts of any age. A faulty store applies some again.
+func retriedPuts(random *rand.Rand, files int, isFaulty bool) (texts []string) {
+	var logs []*eventLog
+	for range files {
+		logs = append(logs, newEventLog("kv"))
+	}
+	isApplied := map[int]bool{}
+	value := "null"
+	for i := range 75 {
+		l := logs[random.IntN(files)]
+		l.ops = 2 * i
+		request := random.IntN(i + 1)
+		outcome := []string{"ok", "ok", "ok", "info", "fail"}[random.IntN(5)]
+		arrives := outcome == "ok" || outcome == "info" && random.IntN(2) == 0
+		if arrives && (!isApplied[request] || isFaulty && random.IntN(8) == 0) {
+			isApplied[request] = true
+			value = fmt.Sprint(request)
+		}
+		l.add(`"process":%d,"f":"put","key":"k","in":%d,"request":%d`, `"outcome":%q`, i+1, request, request, outcome)
+		l.add(`"f":"get","key":"k"`, `"out":%s`, value)
+	}
+	for _, l := range logs {
+		texts = append(texts, l.String())
+	}
+	return texts
+}
+
+func TestRequestsAgreeWithTheFinishedHistory(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	verdicts := map[spec.Kind]int{}
+	for n := range effort.Cases(24, 400) {
+		texts := retriedPuts(random, 1+random.IntN(2), n%2 == 0)
+		o := pipeline.Options{PendingExpires: time.Duration(random.IntN(2)) * time.Millisecond}
+		how := Options{Punctual: true, KeepGoing: n%3 == 0, Totals: func(*report.Stream) {}}
+		want := checkFinished(t, o, texts...).Kind
+		if r := followPipes(t, tinyWindows, o, how, texts...); r.Kind != want {
+			t.Fatalf("history %d is %v, but got %s", n, want, pipeline.Explain(&r.Report))
+		}
+		verdicts[want]++
+	}
+	if verdicts[spec.Consistent] < 5 || verdicts[spec.Violation] < 5 {
+		t.Errorf("one verdict is too rare: %v", verdicts)
+	}
+}
+
+func TestRequestOutlivesItsLimitIfItIsRetried(t *testing.T) {
+	const put = `"process":%d,"f":"put","key":"k","in":-1,"request":"r"`
+	l := newEventLog("kv")
+	others := func(i int) { l.add(`"f":"put","key":"k","in":%d`, "", i) }
+	l.add(put, `"outcome":"info"`, 1)
+	l.repeat(50, others)
+	l.add(`"f":"get","key":"k"`, `"out":-1`)
+	l.repeat(200, others)
+	o := pipeline.Options{PendingExpires: time.Millisecond}
+	for _, want := range []spec.Kind{spec.Violation, spec.Consistent} {
+		if r := followPipes(t, tinyWindows, o, Options{Punctual: true}, l.String()); r.Kind != want {
+			t.Errorf("want %v, got %s", want, pipeline.Explain(&r.Report))
+		}
+		l.add(put, "", 2)
+	}
+}
+
+func TestRequestAfterDiscarding(t *testing.T) {
+	for earlier, want := range map[int]error{40: nil, 400: errReadingChanged} {
+		l := newEventLog("kv")
+		l.repeat(earlier, func(i int) { l.add(`"f":"put","key":"k","in":%d`, "", i) })
+		l.repeat(2, func(int) { l.add(`"f":"put","key":"k","in":0,"request":"r"`, "") })
+		if r := followPipes(t, tinyWindows, pipeline.Options{}, Options{}, l.String()); !errors.Is(r.Report.Err, want) {
+			t.Errorf("after %d operations: %s", earlier, pipeline.Explain(&r.Report))
+		}
+	}
+}
