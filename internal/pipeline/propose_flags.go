@@ -18,6 +18,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/propose"
 )
@@ -151,6 +152,10 @@ func chooseDraft(ctx context.Context, path string, o Options, log *propose.Log) 
 	given := propose.Given{Model: o.Model, Level: cmp.Or(o.Level, o.MaxStaleness), InOrder: o.Parse.Order == "file"}
 	given.HasInit = o.InitUnknown || o.Init != history.Absent
 	given.MeasuresTime = o.measuresTime()
+	model := o.Definitions.Model
+	if _, isRegistered := definitions.Models.Registered()[model.Name]; isRegistered || model.Text != "" {
+		given.Custom = &model
+	}
 	for _, oracle := range o.Definitions.Oracles {
 		given.Hints = append(given.Hints, oracle.Hints...)
 	}

@@ -77,8 +77,9 @@ func (t *table) keyOf(op *operation, operations []*operation) (key []string) {
 	candidates = where(candidates, not(t.isKeyOfRequest))
 	main := t.mainKeyOf(candidates, operations)
 	isPath := func(text string) bool { return strings.HasPrefix(text, "/") } // unlike a URL, it names no server
-	isCertain := t.family != keyValues && t.family != locks || isPositional(main) || named(main, objectWords) ||
-		under(main, "key") || len(texts(t.rows, main)) == 1 || all(texts(op.rows, main), isPath)
+	isCertain := t.family != keyValues && t.family != locks && t.family != custom || isPositional(main) ||
+		named(main, objectWords) || under(main, "key") || len(texts(t.rows, main)) == 1 ||
+		all(texts(op.rows, main), isPath)
 	// This question comes first, since the answers to the others would have main in them.
 	if mayBeOtherKey(main) && len(texts(t.rows, main)) > 1 && !t.taken[main] &&
 		!t.isInKey(main, "Is %s the key?", true /* isLikely */, []string{main}) {

@@ -153,7 +153,9 @@ func (t *table) groupRows() error {
 			return fmt.Errorf("%s returns lists. If they are the elements of a set, add --model set. For a list "+
 				"such as the model log has, you must write the whole mapping", op.name)
 		}
-		t.openCells(op)
+		if !op.is(customVerb) { // whose model takes a list as it is
+			t.openCells(op)
+		}
 		more, err := t.variantsOf(op)
 		if err != nil {
 			return err
@@ -186,6 +188,9 @@ func (t *table) verbIn(f family, op *operation) string {
 	if slices.ContainsFunc(t.stated.words("skip"), func(name string) bool { return strings.EqualFold(name, op.name) }) {
 		return "skip"
 	}
+	if f == custom {
+		return customVerb
+	}
 	return f.verbOf(cmp.Or(t.stated.one("op."+op.name), op.rows[0].name))
 }
 
@@ -209,6 +214,8 @@ func (t *table) mayBe(f family) bool {
 		return hasTransactions && !hasPositions
 	case streams:
 		return hasPositions
+	case custom:
+		return false
 	}
 	return true
 }
@@ -224,7 +231,7 @@ func (t *table) chooseFamily() error {
 		// A name that the user has given counts for more than all the others.
 		renamed := where(left, func(op *operation) bool { return t.stated.has("op." + op.name) })
 		misfit := len(left) + len(t.operations)*len(renamed)
-		if t.given.Model != "" && f.isNamedBy(t.given.Model) {
+		if f.isNamedBy(t.given.Model) || f == custom && t.given.Custom != nil && !t.isSQL {
 			misfit = -1
 		} else if !t.mayBe(f) {
 			continue
@@ -263,7 +270,7 @@ func (t *table) chooseFamily() error {
 // put, but set_expiry is none. It runs once the cells have settled the verbs, so that an answer names the final one.
 func (t *table) doubtVerbs() error {
 	for _, op := range t.checked() {
-		if t.isSQL || t.stated.has("op."+op.name) || t.family.isWholeName(op.rows[0].name) {
+		if t.isSQL || op.is(customVerb) || t.stated.has("op."+op.name) || t.family.isWholeName(op.rows[0].name) {
 			continue
 		}
 		question := fmt.Sprintf("Does %s on line %v mean %s?", op.name, op.rows[0].line, op.verb)

@@ -11,6 +11,7 @@ import (
 	"pinyon/internal/algo"
 	"pinyon/internal/commandline"
 	"pinyon/internal/phrase"
+	"pinyon/models"
 )
 
 // Draft is a way to read a table.
@@ -37,6 +38,8 @@ type Choice struct {
 type Given struct {
 	Model, Level string
 	Hints        []string // the hints that the oracles read
+	// Custom is the model, if that is not built in.
+	Custom       *models.Entry
 	HasInit      bool
 	MeasuresTime bool // the verdict may depend on lengths of time, as with a bound on staleness
 	InOrder      bool // each row ended before the next one began
@@ -152,6 +155,7 @@ func (t *table) assignOperations() error {
 		switch {
 		case op.is("skip"):
 			skipped = append(skipped, op.name)
+		case op.is(customVerb): // it keeps its name
 		// The reader knows these statements by their own names.
 		case t.family == transactions && t.isSQL, t.isControl(op) && importers.StatementName(op.name) == op.verb:
 		// Only a mapping can ask for exists.

@@ -18,7 +18,8 @@ func (t *table) assignSpellings() {
 	for _, r := range t.rows {
 		for _, column := range t.mapped {
 			text := r.text(column)
-			isEmptyOutput := text == "" && slices.Contains(r.op.columns["out"], column) && r.op.is(readingVerbs)
+			isEmptyOutput := text == "" && slices.Contains(r.op.columns["out"], column) &&
+				(r.op.is(readingVerbs) || r.op.is(customVerb))
 			if (isEmptyOutput || text != "" && !r.shows(column)) && !slices.Contains(nulls, text) {
 				nulls = append(nulls, text)
 			}

@@ -124,6 +124,9 @@ func (t *table) setStatedRoles() error {
 			isFilled := func(column string) bool { return len(filling(op.rows, column)) > 0 }
 			returnsValue := op.is(readingVerbs) || op.is(countingVerbs) && t.stated.one("in") != t.stated.one("out")
 			cannotHave := role == "in" && op.is(readingVerbs) && !op.is(storingVerbs) || role == "out" && !returnsValue
+			if op.is(customVerb) && (role == "in" || role == "out") {
+				cannotHave = t.stated.one("in") == t.stated.one("out") // findCustomValues tells them apart
+			}
 			if columns == nil && !cannotHave {
 				columns = slices.DeleteFunc(t.stated.columns(role), func(c string) bool { return !isFilled(c) })
 			}

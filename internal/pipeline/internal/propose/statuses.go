@@ -4,6 +4,7 @@ package propose
 // ways is a question.
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -24,7 +25,7 @@ func (t *table) readStatuses() (err error) {
 				return err
 			}
 		}
-		if err := t.askForResult(op); err != nil {
+		if err := cmp.Or(t.askForResult(op), t.askForCustomAnswer(op)); err != nil {
 			return err
 		}
 		t.settleVerb(op)
@@ -149,6 +150,11 @@ func (t *table) signalOfOutput(r *row, column string) signal {
 		return notFound
 	case t.written[r.value(column)]:
 		return silent
+	// Only its model knows what a custom operation may answer, so an error there is a question.
+	case r.op.is(customVerb) && looksLikeError(text):
+		return unfamiliar
+	case r.op.is(customVerb):
+		return silent
 	// Some clients return false if they find nothing.
 	case strings.EqualFold(text, "false"), r.op.is("acquire") && word == history.WordNo:
 		return no
@@ -215,6 +221,8 @@ func (t *table) possibleSignals(r *row, strongest signal, text string, has func(
 		readings = append(readings, notFound)
 	}
 	switch {
+	case op.is(customVerb) && strongest == unfamiliar && text == r.text(op.column("out")):
+		return readingsOfCustomError(text)
 	case op.is("abort") && strongest == failed:
 		return []signal{answered}
 	// The first reading is proposed if all agree. A lenient one would hide violations in the user's next log.
@@ -341,6 +349,8 @@ func (t *table) meaningOf(r *row) string {
 	switch {
 	case !r.returned, s == indefinite:
 		return "info"
+	case op.is(customVerb) && s != failed:
+		return cmp.Or(t.stated.meaningOf(op, r.status()), "ok")
 	case s == failed, s == conflict && (inTransaction || !op.is("release")),
 		inTransaction && op.is("commit") && s > no:
 		return "fail"

@@ -54,6 +54,8 @@ func (t *table) findValues() error {
 	}
 	for _, op := range t.checked() {
 		switch {
+		case op.is(customVerb):
+			t.findCustomValues(op)
 		case op.is(countingVerbs) && !t.isSQL:
 			t.findAmountAndCount(op)
 		case op.column("out") != "", op.is("poll"):
@@ -63,7 +65,7 @@ func (t *table) findValues() error {
 			t.findOldValue(op)
 		}
 	}
-	return nil
+	return t.findEmptyOutputs()
 }
 
 // writtenTexts returns the texts of all inputs.

@@ -28,6 +28,7 @@ const (
 	sets
 	generators
 	directories
+	custom // the user's own model; see custom.go
 )
 
 // families describes each family.
@@ -51,6 +52,7 @@ var families = [...]struct {
 	sets:        {"set", "add remove contains read:members"},
 	generators:  {"unique-ids monotonic-ids", "generate"},
 	directories: {"namespace", "create lookup unlink rename readdir"},
+	custom:      {},
 }
 
 // isNamedBy reports whether the family has a model, whose name may have parameters.
