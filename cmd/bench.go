@@ -58,8 +58,8 @@ file. It exits with 1 if a verdict differs or a number grew by more than 25%.
 --one measures a single check, and prints its cost as JSON. Its value is a JSON
 object with either a "file" to read or the "shape" of a history to generate
 ("model", "clients", "ops", "reads", "values", "keys", "crash", "seed", ...).
-The object may also set "level", "oracles", "engine", and "budget" in
-nanoseconds.`
+The object may also set "level", "oracles", "engine", "model_command" as a list
+of words, and "budget" in nanoseconds.`
 }
 
 func (a *app) benchCommand() *cobra.Command {
@@ -165,7 +165,10 @@ func (f *benchCommandFlags) hintFiles(
 			rest = append(rest, name)
 		}
 	}
-	if i := slices.IndexFunc(f.reading, cmd.Flags().Changed); i >= 0 && files == nil {
+	// The header of any file may name a model program, which only the flag can start.
+	hasFile := slices.ContainsFunc(rest, func(name string) bool { return !slices.Contains(bench.SuiteNames(), name) })
+	needsHints := func(flag string) bool { return cmd.Flags().Changed(flag) && (flag != "model-command" || !hasFile) }
+	if i := slices.IndexFunc(f.reading, needsHints); i >= 0 && files == nil {
 		return false, nil, nil, cli.Usagef("--%s needs a history: pinyon bench hints FILE", f.reading[i])
 	}
 	switch {
@@ -176,8 +179,6 @@ func (f *benchCommandFlags) hintFiles(
 			"so they cannot be used with a file")
 	case f.Level == cli.AllLevels:
 		err = cli.Usagef("--level %s cannot be measured; name one level", cli.AllLevels)
-	case cmd.Flags().Changed("model-command"):
-		err = cli.Usagef("--model-command cannot be measured here; time pinyon check with and without --oracle none")
 	default:
 		err = f.readFlags.parse(console, cmd)
 	}

@@ -98,7 +98,9 @@ func (a *app) scheduleCommand() *cobra.Command {
 }
 
 // scheduleStoreFlags are the flags of "pinyon schedule" that describe a store.
-var scheduleStoreFlags = []string{"store", "cluster", "target", "server", "option", "workload", "network"}
+var scheduleStoreFlags = []string{
+	"store", "cluster", "target", "server", "option", "workload", "model", "model-command", "network",
+}
 
 // addScheduleStoreFlags defines the scheduleStoreFlags. Their values are only passed on, so no variable holds them.
 func addScheduleStoreFlags(fs *pflag.FlagSet) {
@@ -108,6 +110,8 @@ func addScheduleStoreFlags(fs *pflag.FlagSet) {
 	fs.StringArray("server", nil, "the store's server program, as for pinyon run; repeatable")
 	fs.StringArray("option", nil, "set an option of the store; repeatable")
 	fs.String("workload", "", "the store's workload, as for pinyon run")
+	fs.String("model", "", "the model, as for pinyon run")
+	fs.String("model-command", "", cli.ModelCommandHelp)
 	run.AddNetworkFlag(fs)
 }
 
@@ -118,7 +122,7 @@ func (a *app) printScheduleOfRun(cmd *cobra.Command, faults []string) error {
 	duration, _ := cmd.Flags().GetDuration("duration")
 	switch {
 	case !given("store") && !given("cluster") && !given("target"):
-		return cli.Usagef("--server, --option, --workload and --network need a store; " +
+		return cli.Usagef("--server, --option, --workload, --model, --model-command and --network need a store; " +
 			"name one with --store, --cluster or --target")
 	case len(faults) == 0:
 		return cli.Usagef("name the faults to plan with --faults; pinyon faults lists them")

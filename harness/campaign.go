@@ -136,6 +136,9 @@ type Campaign struct {
 	// and turns off the claim's oracles.
 	Model, Level string
 	Oracles      []string
+	// ModelCommand is the command line of the program that Model names, if any. It only completes the commands that
+	// messages advise. The caller must start the program, with StartModelProgram.
+	ModelCommand string
 	// TimeLimit is the time after which no further run begins; 0: no limit.
 	TimeLimit time.Duration
 	// Skip, if set, is asked when a case's turn has come. A case that it skips gets no result.
@@ -364,6 +367,7 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	checked, err := pinyon.CheckFile(ctx, sum.History, checker.options())
 	if err != nil && c.Dir != "" { // the run is kept
 		recheck := commandline.Line{Command: "pinyon check", Args: []string{cfg.Dir}}.With("require", c.Require...)
+		recheck = recheck.WithDefault("model-command", Redact(c.ModelCommand))
 		if c.Budget != 0 {
 			recheck = recheck.With("budget", max(0, c.Budget).String())
 		}

@@ -42,6 +42,7 @@ type store struct {
 	disposable   bool  // the nodes are those of a cluster file, and will be thrown away
 	leavesData   bool
 	generator    *generator // that of the load
+	hasModel     bool       // adoptModel has been called
 	modelCommand []string   // of the model program, if the workload needs one
 
 	// These are set by attach and create.
@@ -59,7 +60,7 @@ func (s *store) configure(config adapter.Config, claim *adapter.Claim) (err erro
 	if s.description, err = parse(*config.File, ""); err != nil {
 		return err
 	}
-	if s.needsModel {
+	if s.needsModel && config.Model != "" { // the claim alone, as for a list of faults, needs no model
 		if err := s.adoptModel(config); err != nil {
 			return err
 		}
@@ -91,15 +92,25 @@ func (s *store) configure(config adapter.Config, claim *adapter.Claim) (err erro
 // adoptModel reads the file again, with the run's model. The client never starts the command in the file by itself,
 // because the user may have chosen another model, or may have given the file to --target, which runs no commands.
 func (s *store) adoptModel(config adapter.Config) error {
-	if config.Model == "" {
-		return fmt.Errorf("%s describes the operations of a model program, which only run and sweep with --cluster "+
-			"start by themselves; give it with --model-command", s.source.Path)
-	}
+	s.hasModel = true
 	s.modelCommand = config.ModelCommand
 	return s.withModelProgram(func() (err error) {
 		s.description, err = parse(*config.File, config.Model)
 		return err
 	})
+}
+
+// requireModel returns an error if the operations are those of a model program, and the command has none.
+func (s *store) requireModel() error {
+	if !s.needsModel || s.hasModel {
+		return nil
+	}
+	advice := "use pinyon run, and give it with --model-command"
+	if s.disposable { // the file was given to --cluster, with a command that takes no model
+		advice = "use pinyon run or pinyon sweep"
+	}
+	return fmt.Errorf("%s describes the operations of a model program, which has not been started; %s",
+		s.source.Path, advice)
 }
 
 // withModelProgram calls use while the model program, if there is one, is running. The harness has its own process of
@@ -118,6 +129,9 @@ func (s *store) withModelProgram(use func() error) error {
 
 // attach reads the nodes' URLs, and connects to each node without sending a request.
 func (s *store) attach(ctx context.Context, site adapter.Site, _ *adapter.Claim) (adapter.Attachment, error) {
+	if err := s.requireModel(); err != nil {
+		return adapter.Attachment{}, adapter.Permanent(err)
+	}
 	dir := filepath.Dir(s.source.Path)
 	if !s.disposable {
 		dir = "" // the URLs come from the command line

@@ -135,14 +135,19 @@ func (h *hintsRun) note(format string, args ...any) {
 // setUpTable sets the heading and the columns of the table. Unless --rival names a program, it builds Porcupine
 // from a clone of Pinyon's repository. If that fails, the suite runs without Porcupine.
 func (h *hintsRun) setUpTable(ctx context.Context) {
+	_, modelCommand := h.console.ChosenModel()
+	clock := "CPU"
+	if len(modelCommand) > 0 {
+		clock = "Elapsed"
+	}
 	h.table.Method = fmt.Sprintf(
-		"CPU time to check each history; a check gives up after %v of elapsed time (%s, %s/%s)", h.flags.Budget,
+		"%s time to check each history; a check gives up after %v of elapsed time (%s, %s/%s)", clock, h.flags.Budget,
 		phrase.Count(runtime.NumCPU(), "core"), runtime.GOOS, runtime.GOARCH)
 	h.table.Columns = []hintbench.Column{hintbench.Porcupine}
 	for _, v := range h.variants {
 		h.table.Columns = append(h.table.Columns, v.Column)
 	}
-	if h.flags.Rival != "" {
+	if h.flags.Rival != "" || len(modelCommand) > 0 { // Porcupine cannot use a model program
 		return
 	}
 	const howToGetPorcupine = "To measure Porcupine too, run the same command in a clone of Pinyon, " +

@@ -22,6 +22,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
 	"pinyon/models"
 )
 
@@ -45,6 +46,10 @@ type benchJob struct {
 	Flags []string `json:"flags,omitempty"`
 	YAML  string   `json:"yaml,omitempty"`
 	want  string
+
+	// ModelCommand starts the model program that File names. Each job has its own process of that program, so that no
+	// check profits from the steps that another has asked for.
+	ModelCommand []string `json:"model_command,omitempty"`
 }
 
 // measure is what a check cost. The rival prints the fields that both have.
@@ -68,6 +73,9 @@ func One(ctx context.Context, console *cli.Console, text string, program Program
 	job, err := parseJob(text)
 	if err != nil {
 		return cli.Usagef("--one: %v; see pinyon bench --help", err)
+	}
+	if _, err := console.StartModel("", phrase.Join(job.ModelCommand, " ", phrase.ShellWord), false); err != nil {
+		return err
 	}
 	h, err := benchHistory(console, &job)
 	if err != nil {
@@ -98,7 +106,10 @@ func One(ctx context.Context, console *cli.Console, text string, program Program
 	v, err := timed()
 	m.CPU, m.Wall = (usage.CPU() - cpu).Seconds(), time.Since(start).Seconds()
 	m.PeakMB = usage.Peak()
-	if err != nil {
+	if len(job.ModelCommand) > 0 { // the processor time of this process lacks the steps of the model
+		m.CPU = m.Wall
+	}
+	if err := cmp.Or(err, console.ModelErr()); err != nil {
 		return err
 	}
 	m.Verdict = v.Kind.String()

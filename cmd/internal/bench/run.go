@@ -100,6 +100,9 @@ func (r *runner) seeds(c benchCase) int {
 func (r *runner) measure(ctx context.Context, row *benchRow, seed uint64) error {
 	job := row.jobFor(seed)
 	job.Budget = r.flags.Budget
+	if job.Shape == nil {
+		_, job.ModelCommand = r.console.ChosenModel()
+	}
 	withRival := row.rival && r.flags.Rival != "" && !row.missed && (r.flags.RivalSeeds == 0 || int(seed) <= r.flags.RivalSeeds)
 	if withRival && job.File == "" {
 		if err := r.write(&job); err != nil {

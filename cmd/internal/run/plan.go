@@ -12,6 +12,8 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/target"
 	"pinyon/faultnet"
+	"pinyon/internal/pipeline/definitions"
+	"pinyon/models"
 )
 
 // PlanSchedule returns the schedule that "pinyon run" would use with the given flags, each NAME=VALUE. It starts the
@@ -22,6 +24,14 @@ func PlanSchedule(ctx context.Context, console *cli.Console, flags []string) (_ 
 	f.Add(cmd)
 	if err := setFlags(cmd, flags); err != nil {
 		return nil, cli.Usagef("%v", err)
+	}
+	remove, err := f.standInForProgram()
+	if err != nil {
+		return nil, err
+	}
+	defer remove()
+	if f.model, err = console.StartModel(f.model, f.modelCommand, false); err != nil {
+		return nil, err
 	}
 	f.draws = f.faults.hasSwarm()
 	if f.draws {
@@ -46,4 +56,21 @@ func PlanSchedule(ctx context.Context, console *cli.Console, flags []string) (_ 
 		return nil, err
 	}
 	return config.PlannedSchedule()
+}
+
+// standInModel names the model of standInForProgram.
+const standInModel = definitions.ProgramPrefix + "unknown"
+
+// standInForProgram chooses an empty model where a run would start the model program of its cluster file. A plan
+// depends on whether the run has its own model, but needs none of its steps. remove unregisters the empty model.
+func (f *Flags) standInForProgram() (remove func(), err error) {
+	if f.Cluster == "" || f.model != "" || f.modelCommand != "" {
+		return func() {}, nil
+	}
+	cluster, err := f.LoadCluster()
+	if err != nil || cluster.ModelCommand() == "" {
+		return func() {}, err
+	}
+	f.model = standInModel
+	return definitions.AddProgram(models.Entry{Name: f.model})
 }

@@ -171,6 +171,9 @@ func drawSettings(ctx context.Context, console *cli.Console, cmd *cobra.Command,
 	if err := errors.Join(err, target.Close(store)); err != nil {
 		return err
 	}
+	if f.model == standInModel { // the mix depends on which operations the program calls reads, but no plan does
+		drawn.Mix = ""
+	}
 	console.Say("seed %d chooses %s", f.seed, cmp.Or(strings.Join(CommandLineOf(drawn), " "), "only the faults"))
 	return setFlags(cmd, drawnFlags(drawn))
 }

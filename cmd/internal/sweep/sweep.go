@@ -178,9 +178,10 @@ func newCampaign(console *cli.Console, opts *Options) *harness.Campaign {
 		Converge:         opts.Converge,
 		Durable:          opts.Durable,
 
-		Model:   opts.Model,
-		Level:   opts.stalenessLevel(),
-		Oracles: opts.harnessOracles(),
+		Model:        opts.Model,
+		ModelCommand: opts.modelProgram,
+		Level:        opts.stalenessLevel(),
+		Oracles:      opts.harnessOracles(),
 
 		Draw: func(ctx context.Context, c harness.Case) (*harness.Draw, error) { return opts.draw(ctx, console, c) },
 		Open: func(ctx context.Context, c harness.Case) (harness.Target, error) { return opts.opener(console, c)(ctx) },
