@@ -98,20 +98,24 @@ func TestRetries(t *testing.T) {
 			rows: "a,r,put,1,,1,,info,1 b,,put,2,,2,3,ok,2 a,r,put,1,,4,,info,3 b,,get,,1,6,7,ok,3"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			path, o := attemptsFile(t, c.rows, c.options)
-			wantAnswer(t, path, o, c.want)
-			h, _, err := pipeline.ReadFile(t.Context(), path, o)
-			if err != nil { // attempts that contradict each other cannot be converted
-				return
-			}
-			for _, write := range []func(io.Writer, *history.Raw) error{history.WriteNative, importers.WriteEDN} {
-				var text bytes.Buffer
-				if err := write(&text, h); err != nil {
-					t.Fatal(err)
-				}
-				wantAnswer(t, tableFile(t, text.String()), c.options, c.want)
-			}
+			wantAnswerInEachFormat(t, c.rows, c.options, c.want)
 		})
+	}
+}
+
+func wantAnswerInEachFormat(t *testing.T, rows string, options pipeline.Options, want string) {
+	path, o := attemptsFile(t, rows, options)
+	wantAnswer(t, path, o, want)
+	h, _, err := pipeline.ReadFile(t.Context(), path, o)
+	if err != nil { // attempts that contradict each other cannot be converted
+		return
+	}
+	for _, write := range []func(io.Writer, *history.Raw) error{history.WriteNative, importers.WriteEDN} {
+		var text bytes.Buffer
+		if err := write(&text, h); err != nil {
+			t.Fatal(err)
+		}
+		wantAnswer(t, tableFile(t, text.String()), options, want)
 	}
 }
 
@@ -134,7 +138,8 @@ func TestRetriesAreAppliedTwiceOnlyIfOnceFails(t *testing.T) {
 		path, o := attemptsFile(t, rows, pipeline.Options{})
 		r, err := pipeline.File(t.Context(), path, o)
 		notices := strings.Join(r.Report.Notices, "\n")
-		if err != nil || strings.Contains(notices, "twice") != isTwice || strings.Contains(notices, "=duplicate") == isTwice {
+		if err != nil || strings.Contains(notices, "twice") != isTwice ||
+			strings.Contains(notices, "=duplicate") == isTwice {
 			t.Errorf("%s: %v\n%s", rows, err, notices)
 		}
 	}

@@ -90,7 +90,8 @@ func (t *table) wholeCells(op *operation) []string {
 	for _, column := range free {
 		object := column[:max(0, strings.LastIndex(column, "."))]
 		isItsStatus := func(c string) bool { return strings.HasPrefix(c, object+".") && statusRoleOf(c) != noStatus }
-		if len(filling(op.rows, object)) > 0 && !slices.Contains(cells, object) && !slices.ContainsFunc(free, isItsStatus) {
+		if len(filling(op.rows, object)) > 0 && !slices.Contains(cells, object) &&
+			!slices.ContainsFunc(free, isItsStatus) {
 			cells = append(cells, object)
 		}
 	}
@@ -111,8 +112,8 @@ func (t *table) askForCustomAnswer(op *operation) error {
 	for _, r := range op.rows {
 		saysNo := slices.Contains([]signal{no, refusal, conflict, notFound}, r.signal)
 		if op.is(customVerb) && saysNo && t.stated.meaningOf(op, r.status()) == "" {
-			return fmt.Errorf("it does not know what %s on line %v means to the model. Either it is the result (%s), or %s",
-				r.status(), r.line, inMap("out."+op.name, "COLUMN"),
+			return fmt.Errorf("it does not know what %s on line %v means to the model. "+
+				"Either it is the result (%s), or %s", r.status(), r.line, inMap("out."+op.name, "COLUMN"),
 				strings.Join(readingsOf(r, r.status(), answered, notFound, failed), ", or "))
 		}
 	}
