@@ -78,6 +78,11 @@ func alternatives() []alternative {
 		after:   violation,
 		changes: advisedReadings,
 		ifPass:  adviseReading,
+	}, {
+		purpose: "in case the store does not recognize retries",
+		after:   violation,
+		changes: otherRetries,
+		ifPass:  blameRetries, ifViolation: blameRetries,
 	}}
 }
 

@@ -101,7 +101,6 @@ func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Op
 		return input.disputedResult
 	}
 	r.explainImport(input.imported, o)
-	r.trySeparateAttempts(ctx, input, *o)
 	r.warnOfRetries(input)
 	r.reportSettings(o, &input.Claim)
 	return nil

@@ -11,9 +11,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
-	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/retries"
-	"pinyon/internal/traits"
 )
 
 // joinRetries replaces the history with one in which the attempts of each request are one operation.
@@ -64,7 +62,7 @@ func ignoreResults(h *history.Raw, ops []int) {
 
 // ignoreAnswersToRetries changes the history so that each answer to a retry says no more than "duplicate".
 func (input *Input) ignoreAnswersToRetries() {
-	input.Raw = input.Raw.Select(algo.Identity(input.Raw.Len()))
+	input.copyOperations()
 	ignoreResults(input.Raw, input.repeated)
 }
 
@@ -87,40 +85,42 @@ const (
 		"applied a retried request twice"
 )
 
-// trySeparateAttempts adds a notice to a violation that the store's treatment of retries would explain. An explanation
-// looks for one fault, and so misses a store that applies all its retries again.
+// otherRetries returns the first change that tests whether the store's treatment of retries explains a violation.
 //
 // Separate attempts also pass if the store has refused a retry, which then had no effect. So they show a second effect
 // only if the history fails whatever the retries were told.
-func (r *Result) trySeparateAttempts(ctx context.Context, input *Input, o Options) {
-	if input.attempts == nil || r.Report.Verdict.Kind != spec.Violation || o.NoAdvice {
-		return
+func otherRetries(_ context.Context, a answer) []change {
+	switch {
+	case a.input == nil || a.input.attempts == nil || a.options.NoAdvice:
+		return nil
+	case len(a.input.repeated) > 0:
+		return []change{a.changeOfRetries((*Input).ignoreAnswersToRetries)}
 	}
-	withoutAnswers := spec.Violation
-	if len(input.repeated) > 0 {
-		withoutAnswers = r.verdictAfter(ctx, (*Input).ignoreAnswersToRetries, *input, o)
-	}
-	switch withoutAnswers {
-	case spec.Consistent, spec.Vacuous:
-		r.Report.Notices = append(r.Report.Notices, onlyAnswersNotice)
-	case spec.Violation:
-		if r.verdictAfter(ctx, (*Input).separateAttempts, *input, o) == spec.Consistent {
-			r.Report.Notices = append(r.Report.Notices, appliedTwiceNotice)
-		}
-	}
+	return []change{a.changeOfRetries((*Input).separateAttempts)}
 }
 
-// verdictAfter applies edit to a copy of the input, and checks that briefly.
-func (r *Result) verdictAfter(ctx context.Context, edit func(*Input), input Input, o Options) spec.Kind {
-	edit(&input)
-	o.Definitions = r.Definitions
-	o.Resume = nil                                         // a window with request ids is the whole history
-	o.askOnlyForVerdict(20_000 + 4*int64(input.Raw.Len())) // advice is not worth a long search
-	var again Result
-	if errs.Guarded(func() error { return again.Decide(traits.WithOptionalSteps(ctx), &input, &o) }) != nil {
-		return spec.Unknown
+func (a answer) changeOfRetries(edit func(*Input)) change {
+	return change{edit: func(input *Input, o *Options) error {
+		edit(input)
+		o.Definitions = a.Definitions
+		o.Resume = nil // a window with request ids is the whole history
+		return nil
+	}}
+}
+
+// blameRetries adds the notice that the trial of otherRetries supports, if any.
+func blameRetries(ctx context.Context, t trial) amendment {
+	separate := t.other
+	if len(t.first.input.repeated) > 0 {
+		if t.disagrees() {
+			return amendment{notices: []string{onlyAnswersNotice}}
+		}
+		separate, _ = t.first.checkAgain(ctx, t.first.changeOfRetries((*Input).separateAttempts))
 	}
-	return again.Report.Verdict.Kind
+	if separate.Report.Verdict.Kind != spec.Consistent {
+		return amendment{}
+	}
+	return amendment{notices: []string{appliedTwiceNotice}}
 }
 
 // warnOfRetries adds a warning for each doubt about a retried request that bears on the verdict.

@@ -18,7 +18,6 @@ import (
 	"pinyon/internal/algo"
 	"pinyon/internal/allowance"
 	"pinyon/internal/phrase"
-	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
 	guessed "pinyon/internal/reading"
 	"pinyon/models"
@@ -274,19 +273,6 @@ func combinations(guesses []guessed.Guess) []otherReading {
 	}
 	algo.SortStableFunc(combined, func(a, b otherReading) int { return len(a.alternatives) - len(b.alternatives) })
 	return append(combined[1:], single...)
-}
-
-// askOnlyForVerdict turns off all work that a second check does not need, and limits the states of each key.
-func (o *Options) askOnlyForVerdict(maxStates int64) {
-	if o.Level == definitions.AllLevels {
-		o.Level = ""
-	}
-	o.Anomalies = false
-	o.Staleness = false
-	o.Engine.Mute = true
-	o.Engine.FailFast = true
-	o.Engine.Progress = nil
-	o.Engine.MaxStates = maxStates
 }
 
 // choose changes the input and the options as the flags of some choices would have. It may change the header of

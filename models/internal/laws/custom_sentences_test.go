@@ -322,34 +322,18 @@ func (w *tankOrders) addFault(kind string, ids []int64, sentence string) bool {
 		next, _ := applyToTank(level, w.ops[x].tankCall)
 		return next
 	}
-	replace := func(step func(order []tankStep, level int) []int) {
-		others := w.step
-		w.step = func(order []tankStep, level, op int) []int {
-			if op == x {
-				return step(order, level)
-			}
-			return others(order, level, op)
-		}
-	}
 	switch kind {
 	case "lost":
-		replace(func(_ []tankStep, level int) []int { return levelsIf(isLegal(level), level) })
+		w.replaceStep(x, func(_ []tankStep, level int) []int { return levelsIf(isLegal(level), level) })
 		return w.ops[x].outcome == "ok"
 	case "twice":
 		w.extras = append(w.extras, func(order []tankStep, level int) []int {
-			const secondResult = "returned the second result"
-			if indexIn(order, x) < 0 {
-				return levelsIf(w.mayFollow(order, x) && maySay(secondResult), effect(level))
-			}
-			hasReturned := slices.ContainsFunc(order, func(s tankStep) bool {
-				return s.op >= 0 && w.ops[x].outcome == "ok" && w.ops[s.op].call > w.ops[x].ret
-			})
-			return levelsIf(!hasReturned && !strings.Contains(sentence, secondResult), effect(level))
+			return levelsIf(w.mayRepeat(order, x, sentence), effect(level))
 		})
 	case "wrong-result":
-		replace(func(_ []tankStep, level int) []int { return []int{level, effect(level)} })
+		w.replaceStep(x, func(_ []tankStep, level int) []int { return []int{level, effect(level)} })
 	case "same-state":
-		replace(func(order []tankStep, level int) []int {
+		w.replaceStep(x, func(order []tankStep, level int) []int {
 			at := indexIn(order, missed)
 			if at < 0 {
 				return nil
@@ -370,24 +354,20 @@ func (w *tankOrders) addFault(kind string, ids []int64, sentence string) bool {
 		})
 		return overlap(w.ops[x], w.ops[missed]) && (cited == nil || cited[1] == missed)
 	case "torn":
-		replace(func(order []tankStep, level int) []int {
+		w.replaceStep(x, func(order []tankStep, level int) []int {
 			at := indexIn(order, missed)
 			onlyReads := func(seen int) bool { return isLegal(seen) && effect(seen) == seen }
 			return levelsIf(at >= 0 && slices.ContainsFunc(mixesOf(order[at].before, order[at].after), onlyReads), level)
 		})
 		return w.mayEdit && overlap(w.ops[x], w.ops[missed]) && (cited == nil || cited[1] == missed)
 	case "stale":
-		replace(func(order []tankStep, level int) []int {
+		w.replaceStep(x, func(order []tankStep, level int) []int {
 			at := indexIn(order, missed)
 			return levelsIf(at >= 0 && isLegal(order[at].before) && maySay("state of ", changesIn(order[at:]), " write"), level)
 		})
 		return cited == nil || cited[1] == missed
 	case "failed", "late":
-		wasFailed := w.ops[x].outcome == "fail"
-		wasPending := isPending(w.ops[x])
-		w.ops[x].outcome = "info"
-		w.late = append(w.late, x)
-		return kind == "failed" && wasFailed || kind == "late" && wasPending
+		return w.revive(x, kind)
 	case "rollback":
 		w.extras = append(w.extras, func(order []tankStep, _ int) []int {
 			at := indexIn(order, x)
@@ -402,13 +382,43 @@ func (w *tankOrders) addFault(kind string, ids []int64, sentence string) bool {
 			w.step = partlyApplied(w.ops, x)
 			return maySay("shows its effect")
 		}
-		replace(func(_ []tankStep, level int) []int {
+		w.replaceStep(x, func(_ []tankStep, level int) []int {
 			return slices.DeleteFunc(mixesOf(level, effect(level)), func(next int) bool {
 				return !isLegal(level) || !maySay("(", changeOfField(level, next), ", and nothing else)")
 			})
 		})
 	}
 	return true
+}
+
+func (w *tankOrders) replaceStep(x int, step func(order []tankStep, level int) []int) {
+	others := w.step
+	w.step = func(order []tankStep, level, op int) []int {
+		if op == x {
+			return step(order, level)
+		}
+		return others(order, level, op)
+	}
+}
+
+// mayRepeat reports whether x can take effect once more after an order, in the way that the sentence says, if any.
+func (w *tankOrders) mayRepeat(order []tankStep, x int, sentence string) bool {
+	saysSecondResult := strings.Contains(sentence, "returned the second result")
+	if indexIn(order, x) < 0 {
+		return w.mayFollow(order, x) && (sentence == "" || saysSecondResult)
+	}
+	hasReturned := slices.ContainsFunc(order, func(s tankStep) bool {
+		return s.op >= 0 && w.ops[x].outcome == "ok" && w.ops[s.op].call > w.ops[x].ret
+	})
+	return !hasReturned && !saysSecondResult
+}
+
+// revive lets x take effect at any time, and reports whether it had the outcome that this kind of cause needs.
+func (w *tankOrders) revive(x int, kind string) bool {
+	fits := kind == "failed" && w.ops[x].outcome == "fail" || kind == "late" && isPending(w.ops[x])
+	w.ops[x].outcome = "info"
+	w.late = append(w.late, x)
+	return fits
 }
 
 func levelsIf(isPossible bool, levels ...int) []int {
