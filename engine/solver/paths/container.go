@@ -56,9 +56,11 @@ func (c *container) decideUnique(p *Problem) Answer {
 	if twice != nil {
 		return Answer{Kind: spec.Violation, Core: twice}
 	}
-	var forced []int32 // what forces items out
-	out := 0           // how many are
+	var forced forcedItems
 	for rounds := 0; ; rounds++ {
+		if rounds == roundsBeforeWindows && b.by == nil {
+			c.loosenInWindows(b, &forced)
+		}
 		line, bad := c.try(b)
 		switch {
 		case bad == nil:
@@ -79,9 +81,9 @@ func (c *container) decideUnique(p *Problem) Answer {
 			return refutes(small.ops)
 		}
 		if len(suspects) == 1 {
-			forced = append(forced, small.ops...)
-			if out++; out > len(b.spares) {
-				return refutes(append(forced, b.spares...))
+			forced.add(small)
+			if forced.count > len(b.spares) {
+				return refutes(append(forced.reasons, b.spares...))
 			}
 		}
 		if rounds > 20 && rounds*len(b.ops) > maxLoosening {
