@@ -79,13 +79,20 @@ type fixing struct {
 
 // byFixingTimeouts is the strategy.
 func (j *job) byFixingTimeouts() (plan.Outcome, error) {
-	// A plain step function has no fast path to keep, so the sweep gets the first turn.
-	like, _ := spec.Claim(j.Machine)
-	if !j.hasYielded && j.maxSteps() > 0 && spec.Opaque(j.Machine) && like == "" && !j.hasHints() {
-		j.hasYielded = true
-		return plan.Outcome{Part: spec.Part{Kind: spec.Unknown, Budget: budget.States}}, nil
-	}
 	t := j.Task
+	// A plain step function has no fast path to keep, so the strategies that use the deadlines must not wait long.
+	like, _ := spec.Claim(j.Machine)
+	if !j.hasYielded && j.maxSteps() > 0 && spec.Opaque(j.Machine) && like == "" {
+		j.hasYielded = true
+		if !j.hasHints() {
+			return plan.Outcome{Part: spec.Part{Kind: spec.Unknown, Budget: budget.States}}, nil
+		}
+		// The walk is faster without deadlines as long as it gets ahead. But at a dead end, it then has to try every
+		// pending write since the start of the history.
+		if j.mayWalk() {
+			t.Budget = t.Budget.Share(smoothWalkStates(j.Rules.View.N))
+		}
+	}
 	t.Rules = j.rulesWithoutExpiry()
 	t.LevelOrder = nil // short-limits has its own turn
 	o, err := Run(t)

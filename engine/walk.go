@@ -30,6 +30,10 @@ func (j *job) walkShare() int64 { return WalkStates(j.Rules.View.N) }
 // WalkStates returns how many states suffice for a walk over n operations, unless the hints leave very much open.
 func WalkStates(n int) int64 { return statesBeforeStuck(n) }
 
+// smoothWalkStates returns how many states suffice for a walk over n operations that meets no hard dead end. That is
+// about four steps of the model for each operation.
+func smoothWalkStates(n int) int64 { return 500 + int64(n)/4 }
+
 // byWalk starts the walk, or continues it where it paused.
 func (j *job) byWalk() (plan.Outcome, error) {
 	w := j.walk
