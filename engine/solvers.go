@@ -65,7 +65,7 @@ func (j *job) byTransactions() (plan.Outcome, error) {
 }
 
 func (j *job) bySums() (plan.Outcome, error) {
-	o := j.byCells(func(r *order.Rules) spec.Part { return sums.Decide(j.uses(), r, j.Budget) })
+	o := j.byCells(func(r *order.Rules) spec.Part { return sums.Decide(j.uses(), r, j.graph(), j.Budget) })
 	if o.Kind == spec.Consistent && j.can.Tokens != nil && j.failsAtZero(o.Witness) {
 		o.Part = spec.Part{Kind: spec.Unknown, States: o.States, Reason: "0 and an absent key are the same number"}
 	}

@@ -25,9 +25,9 @@ const (
 )
 
 // Decide looks for a linearization that obeys r.Hard. That order must have no cycle, and no pending operation may
-// precede another operation in it. The Proof of a violation lists the reads near which it shows. An unknown
-// verdict has a Reason, unless the budget interrupted the work.
-func Decide(uses *spec.CellUses, r *order.Rules, b budget.Budget) (part spec.Part) {
+// precede another operation in it. g is its graph. The Proof of a violation lists the reads near which it shows. An
+// unknown verdict has a Reason, unless the budget interrupted the work.
+func Decide(uses *spec.CellUses, r *order.Rules, g *order.Graph, b budget.Budget) (part spec.Part) {
 	// computeEffects may set impossibleRead to an operation that no numbers fit, such as a read of a string. It
 	// also raises maxCellsPerOp to the most cells that one operation adds to.
 	p := &problem{v: r.View, keys: uses.Key, budget: b, impossibleRead: -1, maxCellsPerOp: 1}
@@ -43,7 +43,7 @@ func Decide(uses *spec.CellUses, r *order.Rules, b budget.Budget) (part spec.Par
 		part = violation([]int32{p.impossibleRead})
 	case wrongTotal != nil:
 		part = spec.Part{Kind: spec.Violation, Proof: wrongTotal}
-	case !p.setHardOrder(r):
+	case !p.setHardOrder(r) && !p.setDelayedCalls(r, g):
 		return unknown("unsupported form of hard order")
 	// resetsAlone says that every reset completed, and is concurrent with no completed operation.
 	case !p.resetsAlone():

@@ -10,7 +10,9 @@ package sums
 import (
 	"slices"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 )
 
 // impliedClock returns an interval order that follows from r.Hard and includes the order of one hint. It returns nil
@@ -125,4 +127,33 @@ func (l *numberLine) narrow(c *order.Clock) {
 			}
 		}
 	}
+}
+
+// delayCalls returns an interval order that follows from the hard order g and includes the interval order in, out, which
+// is a part of g. It also returns all operations in an order that obeys g, and in which the new calls ascend. Both are
+// nil if g has a cycle.
+//
+// It serves hints that are no single number, such as a version for each account. An operation cannot take effect before
+// the call of one that precedes it, so its own call may as well be that late. The operations are sorted topologically,
+// the earliest call first. If one is passed over, it waits for another whose call is no earlier than the chosen one.
+func delayCalls(g *order.Graph, in, out []int64, b budget.Budget) (delayed *order.Clock, sorted []int32) {
+	delayed = &order.Clock{In: make([]int64, g.N), Out: out}
+	sorted = algo.Identity(g.N)
+	order.SortBy(sorted, in)
+	frontier := g.NewFrontier()
+	latestCall := int64(order.InNever)
+	for rest := sorted; len(rest) > 0; rest = rest[1:] {
+		b.Check()
+		at := slices.IndexFunc(rest, frontier.Ready)
+		if at < 0 {
+			return nil, nil
+		}
+		next := rest[at]
+		copy(rest[1:], rest[:at])
+		rest[0] = next
+		frontier.Place(next)
+		latestCall = max(latestCall, in[next])
+		delayed.In[next] = latestCall
+	}
+	return delayed, sorted
 }

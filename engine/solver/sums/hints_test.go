@@ -107,6 +107,36 @@ func (withoutWalk) Enabled(_, strategy string) bool { return strategy != "walk" 
 // The reference implementation cannot take so many operations, so the general search, which is tested against it,
 // stands in.
 func TestHintedCountersAgainstSearch(t *testing.T) {
+	t.Run("numbers", func(t *testing.T) { compareWithSearch(t, coarseHints) })
+	t.Run("pairs", func(t *testing.T) { compareWithSearch(t, hintedPairs) })
+}
+
+// hintedPairs returns an oracle that orders some pairs of nearby operations by their hint "place". For some seeds, it
+// also puts pending operations after the next one to be called, which may be false.
+func hintedPairs(seed uint64) order.Oracle {
+	return order.Oracle{Name: "pairs", Order: func(v *history.View, r *order.Rules) error {
+		random := rand.New(rand.NewPCG(seed, 1))
+		percent := 10 + random.IntN(80)
+		ordersPending := random.IntN(3) == 0
+		var pairs [][2]int32
+		for a := range int32(v.N) {
+			first, hasFirst := v.Hints["place"].Int(a)
+			for b := range int32(v.N) {
+				second, hasSecond := v.Hints["place"].Int(b)
+				follows := hasSecond && first < second && second < first+6
+				isNearPending := ordersPending && v.Info[b] && a == b+1
+				if hasFirst && (follows || isNearPending) && random.IntN(100) < percent {
+					pairs = append(pairs, [2]int32{a, b})
+				}
+			}
+		}
+		edges, err := order.NewEdges(v.N, pairs, nil)
+		r.AddHard("", edges)
+		return err
+	}}
+}
+
+func compareWithSearch(t *testing.T, oracle func(seed uint64) order.Oracle) {
 	plan.ActiveAblation = withoutWalk{}
 	defer func() { plan.ActiveAblation = nil }()
 	decided := map[spec.Kind]int{}
@@ -114,7 +144,7 @@ func TestHintedCountersAgainstSearch(t *testing.T) {
 		subject, level := hintedCounter(t, seed)
 		check := func(engine string) spec.Part {
 			options := consistency.Options{
-				Oracles: []order.Oracle{coarseHints(seed)}, Engine: engine, MaxStates: 20_000, Timeout: -1, Mute: true,
+				Oracles: []order.Oracle{oracle(seed)}, Engine: engine, MaxStates: 20_000, Timeout: -1, Mute: true,
 			}
 			v, err := consistency.CheckSubject(t.Context(), subject, level, options)
 			if err != nil {

@@ -230,6 +230,32 @@ func (p *problem) chooseIntervals(r *order.Rules) (ok bool) {
 	if !ok || topological == nil {
 		return false
 	}
+	p.sortOperations(topological)
+	return true
+}
+
+// setDelayedCalls is setHardOrder for hints of any form, if the level by itself gives an interval order. g is the graph
+// of r.
+func (p *problem) setDelayedCalls(r *order.Rules, g *order.Graph) bool {
+	isHint := func(s order.Source) bool { return s.Hint }
+	ofLevel := slices.DeleteFunc(slices.Clone(r.Hard), isHint)
+	in, out, ok := order.Intervals(&order.Rules{View: p.v, Hard: ofLevel})
+	if !ok || len(ofLevel) == 0 {
+		return false
+	}
+	delayed, topological := delayCalls(g, in, out, p.budget)
+	if delayed == nil {
+		return false
+	}
+	p.in = delayed.In
+	p.out = delayed.Out
+	p.otherOrder = slices.DeleteFunc(slices.Clone(r.Hard), func(s order.Source) bool { return !s.Hint })
+	p.sortOperations(topological)
+	return true
+}
+
+// sortOperations fills in the fields that follow from in and out. topological is an order that obeys hard order.
+func (p *problem) sortOperations(topological []int32) {
 	p.byIn = slices.Clone(topological)
 	order.SortBy(p.byIn, p.in)
 	// Among pending operations, the one called last gets the lowest rank, because it is the likeliest to take
@@ -242,7 +268,6 @@ func (p *problem) chooseIntervals(r *order.Rules) (ok bool) {
 	p.rank = order.Places(byOut, p.v.N)
 	// A heuristic: about four times as long as a completed operation takes.
 	p.oldAfter = 8 + 4*p.meanOverlap(byOut)
-	return true
 }
 
 // meanOverlap estimates how many operations are called while a completed one is running.
