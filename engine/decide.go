@@ -103,6 +103,7 @@ type job struct {
 	sweep                  *sweep.Sweep
 	limits                 shortLimits
 	hasYielded             bool // see byFixingTimeouts
+	yieldedToWalk          bool // see alongHintedOrder
 }
 
 func newJob(t Task) *job {

@@ -65,8 +65,20 @@ func (j *job) alongHintedOrder() (plan.Outcome, error) {
 	t := j.Task
 	t.Rules = j.rulesAlongHints()
 	t.Engine = plan.Auto
-	if j.solverTakesHints() || j.mayWalk() {
-		t.Engine = plan.Fast // the solver or the walk will get its turn anyway, and can then prove a violation too
+	yields := false
+	switch {
+	case j.solverTakesHints():
+		t.Engine = plan.Fast // the solver will get its turn anyway, and can then prove a violation too
+	case j.yieldedToWalk:
+		if share := j.maxSteps(); share > 0 {
+			t.Budget = t.Budget.Share(share / 4) // the searches start one turn late, and cannot prove a violation
+		}
+	case j.mayWalk():
+		// The same goes for the walk. But it gets lost where a wrong choice shows only much later, as in a queue. So
+		// this strategy asks for another turn, in which it runs the whole table.
+		t.Engine = plan.Fast
+		yields = j.Engine.Has(plan.Auto) && j.maxSteps() > 0
+		j.yieldedToWalk = yields
 	}
 	t.Mute = true // a violation of this stricter order means nothing, and needs no explanation
 	t.Guess = nil // nor are unknown initial values guessed here
@@ -81,6 +93,9 @@ func (j *job) alongHintedOrder() (plan.Outcome, error) {
 	}
 	result.States = o.States
 	result.Budget = o.Budget
+	if yields && o.Kind == spec.Unknown && o.Budget == "" {
+		result.Budget = budget.States
+	}
 	return result, nil
 }
 

@@ -88,7 +88,7 @@ func beforeOrderStep() []strategy {
 		Name: "along-hints", Proves: plan.Pass, Engines: autoOrHints, Guesses: true, ChecksOrderItself: true,
 		Applies: plan.If((*job).mayFitPendingOps), Share: (*job).shareWithHints, Run: (*job).alongHintedOrder,
 		Doc: "the hinted order is illegal, not on a register: runs the fast paths to insert pending operations " +
-			"into it, or this table if the hints are no numbers",
+			"into it, or this table if the hints are no numbers or `walk` has had its turn",
 	}}
 }
 
