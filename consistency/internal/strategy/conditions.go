@@ -202,10 +202,13 @@ func (c *checker) decideWithConditions(
 	if tryOrder(witness) {
 		return p, nil
 	}
+	tryLocal := func(local []int32) bool {
+		return tryOrder(algo.Map(local, func(x int32) int32 { return t.keep[x] }))
+	}
+	if c.fitByNumbers(b, rules, c.positionsIn(t, witness), tryLocal) {
+		return p, nil
+	}
 	if hasGaps(rules) {
-		tryLocal := func(local []int32) bool {
-			return tryOrder(algo.Map(local, func(x int32) int32 { return t.keep[x] }))
-		}
 		fitted, err := c.fitIntoLog(b, rules, c.positionsIn(t, witness), tryLocal)
 		if fitted.Kind == spec.Consistent {
 			return p, err
