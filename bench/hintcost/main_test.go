@@ -1,9 +1,12 @@
 package main
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
+	"pinyon/bench/gen"
+	"pinyon/consistency"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/effort"
@@ -59,6 +62,69 @@ func TestCountersWithTimeouts(t *testing.T) {
 			if r.with.kind != spec.Consistent || r.fault() != "" {
 				t.Error(r)
 			}
+		}
+	}
+}
+
+// TestHardRows has correct histories that neither the walk along the log nor the general search decides under the hints.
+func TestHardRows(t *testing.T) {
+	oracles, err := allOracles()
+	if err != nil {
+		t.Fatal(err)
+	}
+	all := samples(1000, 1)
+	for _, row := range []struct{ history, oracle string }{
+		{"queue, 20 keys: timeouts", "etcd"},         // hard order lets a peek precede the enqueue of its revision
+		{"own-jobs: timeouts", "gryff"},              // only the guided search finds the pending pushes
+		{"simulated txn-counter: timeouts", "erwin"}, // the hints are vectors
+		{"simulated txn-counter: timeouts", "redis"}, // the hints order only transactions with a common key
+	} {
+		s := all[slices.IndexFunc(all, func(s sample) bool { return s.name == row.history })]
+		at := slices.IndexFunc(oracles, func(o order.Oracle) bool { return o.Name == row.oracle })
+		results, err := compare(s, oracles[at:at+1], "linearizable")
+		if err != nil || len(results) != 1 || results[0].fault() != "" {
+			t.Errorf("%v: %v, %v", row, results, err)
+		}
+	}
+}
+
+// TestExpiryWithHints has a custom model whose pending writes expire. A pass is cheapest without the deadlines, and a
+// violation with them. Neither may wait long for the other way.
+func TestExpiryWithHints(t *testing.T) {
+	oracles, err := allOracles()
+	if err != nil {
+		t.Fatal(err)
+	}
+	oracles = slices.DeleteFunc(oracles, func(o order.Oracle) bool { return o.Name != "postgres" })
+	level, _ := consistency.LookupLevel("linearizable")
+	for _, row := range []struct {
+		slip             string
+		limit, maxStates int64
+		want             spec.Kind
+	}{
+		{slip: "", limit: 200_000, maxStates: 500, want: spec.Consistent},
+		{slip: "lost", limit: 10_000, maxStates: 10_000, want: spec.Violation},
+	} {
+		shape := gen.Shape{
+			Model: "own-bank", Clients: 6, Ops: 2000, Reads: 0.4, Crash: 0.04, Hint: placeHint, Seed: 1, Slip: row.slip,
+		}
+		h, err := shape.History()
+		if err != nil {
+			t.Fatal(err)
+		}
+		plain, err := bind(h)
+		if err != nil {
+			t.Fatal(err)
+		}
+		addHints(h, positions(h, plain.View), oracles[0])
+		hinted, err := bind(h)
+		if err != nil {
+			t.Fatal(err)
+		}
+		hinted.View.PendingExpires = row.limit
+		got, err := measure(hinted, level, oracles, 50_000)
+		if err != nil || got.kind != row.want || got.states > row.maxStates {
+			t.Errorf("%+v: %v, %v", row, got, err)
 		}
 	}
 }
