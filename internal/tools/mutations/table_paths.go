@@ -157,7 +157,7 @@ var _ = add([]mutation{
 	path("A take without an answer may explain what nobody took.", containerGo,
 		`if len(suspects) == 0 || len(b.spares) == 0 {`, `if len(suspects) == 0 || len(b.spares) >= 0 {`),
 	by("engine/solver/paths", "TestLostTakesInCores", "More elements that must be gone than takes refute.", containerGo,
-		`if out++; out > len(b.spares) {`, `if out++; out < 0 {`),
+		`if forced.count > len(b.spares) {`, `if forced.count < 0 {`),
 	path("An element counts as gone for sure only where it is alone in its conflict.", containerGo,
 		`if len(suspects) == 1 {`, `if len(suspects) >= 1 {`),
 	path("A take without an answer comes after its call.", containerGo,
