@@ -36,6 +36,8 @@ const (
 	stepWork, programStepWork = 15, 500
 	// setupWork is what any check does for each operation, apart from the steps.
 	setupWork = 20
+	// readingWork is what only the first check does for each operation.
+	readingWork = 50
 )
 
 // Allowance is the work that is left for further checks of a history. The zero value has about a second. A copy goes on
@@ -57,6 +59,12 @@ func After(s *spec.Subject, v *spec.Verdict) Allowance {
 	return a
 }
 
+// Settle counts the Decisive checks so far as a part of the verdict, which could not be given without them.
+func (a *Allowance) Settle() {
+	a.verdictWork += a.overdrawn
+	a.overdrawn = 0
+}
+
 // Check makes one check with the context and the limit that it is given. maxStates is 0 if there is no limit.
 type Check func(ctx context.Context, maxStates int64) (*spec.Verdict, error)
 
@@ -64,7 +72,8 @@ type Check func(ctx context.Context, maxStates int64) (*spec.Verdict, error)
 // and has no parts.
 func (a *Allowance) Run(ctx context.Context, s *spec.Subject, effort Effort, check Check) (*spec.Verdict, error) {
 	setup := setupWork * int64(s.View.N)
-	total := max(leastWork, timesOfVerdict*max(a.verdictWork, estimatedWork(s, nil)))
+	verdictWork := readingWork*int64(s.View.N) + max(a.verdictWork, estimatedWork(s, nil))
+	total := max(leastWork, timesOfVerdict*verdictWork)
 	left := total - a.spent - setup
 	switch {
 	case effort == Decisive && a.overdrawn > overdraft*total, effort.IsMetered() && left <= 0:
@@ -80,7 +89,8 @@ func (a *Allowance) Run(ctx context.Context, s *spec.Subject, effort Effort, che
 	}
 	v, err := check(budget.WithMeter(ctx, meter), a.maxStates(s, effort))
 	a.spent += setup + meter.Used()
-	if err != nil && meter.Used() > meter.Limit { // as when it ended while the history was decoded
+	// A check that is cut short may fail in its decoding, or pass without having tested everything.
+	if meter.Used() > meter.Limit && (err != nil || v.Kind == spec.Consistent) {
 		return &spec.Verdict{Kind: spec.Unknown}, nil
 	}
 	return v, err

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"pinyon/consistency"
 	"pinyon/engine/order"
@@ -128,6 +129,9 @@ func (a answer) decideEdited(ctx context.Context, edit func(*Input, *Options) er
 	if err == nil && edited.endsTooEarly() { // that is no violation either
 		edited.Report.Verdict.Kind = spec.Vacuous
 	}
+	if edited.hasUndecidedDesign {
+		edited.Report.Verdict.Kind = spec.Unknown
+	}
 	return edited, err
 }
 
@@ -138,10 +142,14 @@ func (o Options) forChange(c change, maxStates int64) *Options {
 	}
 	if c.effort.IsMetered() {
 		o.Engine.Workers = 1
+		o.Engine.Progress = nil
 	}
 	o.Engine.Stricter = c.stricter
 	if show := o.Engine.Progress; show != nil {
+		started := o.started
 		o.Engine.Progress = func(at consistency.Progress) {
+			at.Elapsed = time.Since(started)
+			at.Suspect = "" // it would be about another question
 			at.Purpose = c.purpose
 			show(at)
 		}

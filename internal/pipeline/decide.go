@@ -38,6 +38,8 @@ type answer struct {
 	// measuringOracles are for measuring staleness: those of the verdict, or else a guess.
 	measuringOracles []order.Oracle
 	guesses          []guessed.Guess // about the recording, if they may have decided the verdict
+	// hasUndecidedDesign says that the verdict is a violation only because another design could not be decided.
+	hasUndecidedDesign bool
 	// These do their work when they are first called.
 	oracleGuess func() *OracleGuess
 	designs     func() *storeDesigns
@@ -172,10 +174,15 @@ func (a answer) reachVerdict(ctx context.Context) (answer, error) {
 	a.measuringOracles = a.stalenessOracles(a.subject, a.options, a.oracleGuess)
 	a.decodingTime = time.Since(a.options.started)
 	started := time.Now()
+	isUsersQuestion := a.allowance == nil
 	a, err := a.firstCheck(ctx)
-	if err == nil {
-		a, err = a.tryAlternatives(ctx, true /* mayBeAdopted */)
-		a.Report.Verdict.Elapsed = time.Since(started)
+	if err != nil {
+		return a, err
+	}
+	a, err = a.tryAlternatives(ctx, true /* mayBeAdopted */)
+	a.Report.Verdict.Elapsed = time.Since(started)
+	if isUsersQuestion {
+		a.allowance.Settle()
 	}
 	return a, err
 }

@@ -12,6 +12,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"pinyon/consistency"
@@ -65,6 +66,7 @@ func (a answer) recheckFromInitial() func(context.Context, history.Value) (strin
 	o.started = time.Time{}
 	o.Engine.Progress = nil
 	a.options = &o
+	var charging sync.Mutex // copies of a Result may be explained at the same time
 	return func(ctx context.Context, initial history.Value) (flag string, passes, checked bool) {
 		if strings.Contains(initial.Text(), `{"$sym"`) { // the JSON of an EDN symbol, which --init does not take
 			return "", false, false
@@ -76,9 +78,9 @@ func (a answer) recheckFromInitial() func(context.Context, history.Value) (strin
 		if end, ok := ctx.Deadline(); ok && time.Until(end) < a.decodingTime {
 			return "", false, false
 		}
-		own := a
-		own.allowance = new(*a.allowance) // copies of a Result may be explained at the same time
-		other, err := own.checkAgain(ctx, change{edit: func(input *Input, _ *Options) error {
+		charging.Lock()
+		defer charging.Unlock()
+		other, err := a.checkAgain(ctx, change{edit: func(input *Input, _ *Options) error {
 			input.Raw.Header.Initial = initial
 			input.Raw.Header.InitialUnknown = initial == history.Absent
 			return nil

@@ -138,7 +138,8 @@ func warnOfUndecidedDesign(_ context.Context, t trial) amendment {
 		return amendment{err: t.err}
 	}
 	where := describeFailures(t.first.subject, violatedParts(t.current.Report.Verdict))
-	return warning(undecidedDesign(d.oracles, t.design, where))
+	t.current.hasUndecidedDesign = true
+	return amendment{adopt: &t.current, warnings: []spec.Warning{undecidedDesign(d.oracles, t.design, where)}}
 }
 
 // withoutIdleRewrites returns s as if every transaction that writes a value changed something.

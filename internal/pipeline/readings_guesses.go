@@ -39,9 +39,10 @@ type otherReading struct {
 }
 
 // change returns the change that checks the history under this reading.
-func (other otherReading) change() change {
+func (other otherReading) change(o *Options) change {
 	c := change{reading: other, effort: allowance.Fair}
-	if other.basis == guessed.Inferred {
+	// A documented default leads only to a warning, but a requirement may refuse a pass that has one.
+	if other.basis == guessed.Inferred || other.basis == guessed.Default && len(o.Require) > 0 {
 		c.effort = allowance.Decisive
 	}
 	c.edit = func(input *Input, o *Options) error { return input.choose(other.choices(false), o) }
@@ -57,7 +58,7 @@ func (a answer) changesOfBasis(bases ...guessed.Basis) (changes []change) {
 		if !slices.Contains(bases, other.basis) {
 			continue
 		}
-		c := other.change()
+		c := other.change(a.options)
 		if len(changes) == maxCombinations {
 			c.failure = errTooManyReadings
 			return append(changes, c)
@@ -120,7 +121,8 @@ func (a answer) warnOfGuesses() {
 		return
 	}
 	isAboutReading := func(w spec.Warning) bool {
-		return strings.HasPrefix(w.Brief, notWith) || strings.HasSuffix(w.Brief, wasNotTried)
+		isAboutUnit := strings.Contains(w.Brief, "unit=")
+		return !isAboutUnit && (strings.HasPrefix(w.Brief, notWith) || strings.HasSuffix(w.Brief, wasNotTried))
 	}
 	if a.Ambiguity == nil && !slices.ContainsFunc(verdict.Warnings, isAboutReading) {
 		a.warnOfMisreadResults(a.guesses)

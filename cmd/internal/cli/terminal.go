@@ -65,7 +65,7 @@ func TextOptions(color string, w io.Writer) report.Options {
 // quietFor is the time between two lines where progress cannot be drawn.
 const quietFor = 30 * time.Second
 
-// unexplainedWait is how long a second check may take before a line says what it is for.
+// unexplainedWait is how long a user may have waited before a line says what a second check is for.
 const unexplainedWait = 2 * time.Second
 
 // Progress shows how far a check is.
@@ -104,7 +104,7 @@ func (p *Progress) Show(at consistency.Progress) {
 		return
 	}
 	p.last = at.Elapsed
-	if p.live && at.Suspect != p.suspect { // it gets a line of its own, which stays
+	if p.live && at.Suspect != "" && at.Suspect != p.suspect { // it gets a line of its own, which stays
 		p.suspect = at.Suspect
 		p.Clear()
 		fmt.Fprintf(p.w, "pinyon: %s; still checking\n", phrase.Printable(at.Suspect))
