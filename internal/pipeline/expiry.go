@@ -42,6 +42,9 @@ func ShowInFlight(h *history.Raw, i int) {
 	}
 	op := h.Op(i)
 	showInFlight(&op, &h.Header)
+	if h.Request(i) != history.Absent { // even without a limit, package retries must know that an answer may come
+		op.Error = history.StillInFlight
+	}
 	h.Set(i, &op)
 }
 

@@ -23,6 +23,7 @@ type answerRemarks struct {
 	unknown   []string            // about statements whose operation the history lacks, which may be misspelled
 	unchecked []guessed.Unchecked // results of which the statements have discarded something
 	hasPath   bool                // some statement selects a part of a result
+	timeouts  map[int64]bool      // the ids of the attempts of requests that a statement has made pending
 }
 
 // applyAnswers rewrites the results of h as the statements in text say. The header keeps only the statements that the
@@ -44,6 +45,7 @@ func applyAnswers(h *history.Raw, text string) (remarks answerRemarks, err error
 	rewrites := guessed.Rewrites(text)
 	used := map[[2]string]bool{} // the operation and the result of each statement that was applied
 	saysDuplicate := map[int]bool{}
+	remarks.timeouts = map[int64]bool{}
 	losses := newLosses(h)
 	for i := 0; rewrites && i < h.Len(); i++ {
 		about := byName[h.F(i)]
@@ -57,6 +59,9 @@ func applyAnswers(h *history.Raw, text string) (remarks answerRemarks, err error
 		}
 		if s != nil {
 			used[[2]string{s.Operation, s.Result}] = true
+		}
+		if s != nil && s.Meaning == guessed.Info && h.Request(i) != history.Absent {
+			remarks.timeouts[h.ID(i)] = true
 		}
 		if s != nil && s.Meaning == guessed.Duplicate {
 			saysDuplicate[i] = true

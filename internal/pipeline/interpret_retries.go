@@ -38,10 +38,38 @@ func (input *Input) joinRetries(o *Options) error {
 	input.retryDoubts = joined.Doubts
 	input.repeated = joined.Repeated
 	input.Raw = joined.Raw
-	for i := 0; !o.keepsRequests && i < joined.Len(); i++ {
-		joined.SetRequest(i, history.Absent) // or the id would count as a hint that no oracle reads
+	if !o.keepsRequests {
+		dropRequests(input.Raw)
 	}
 	return nil
+}
+
+// dropRequests removes the request ids from h, where they would count as a hint that no oracle reads.
+func dropRequests(h *history.Raw) {
+	for i := range h.Len() {
+		h.SetRequest(i, history.Absent)
+	}
+}
+
+// WithSeparateTimeouts returns the history as earlier releases read it, in which an attempt lost its request id if
+// --answer made it pending. It returns nil if there is no such attempt.
+func (input *Input) WithSeparateTimeouts() *history.Raw {
+	timeouts := input.answerRemarks.timeouts
+	if input.attempts == nil || len(timeouts) == 0 {
+		return nil
+	}
+	h := input.attempts.Select(algo.Identity(input.attempts.Len()))
+	for i := range h.Len() {
+		if timeouts[h.ID(i)] {
+			h.SetRequest(i, history.Absent)
+		}
+	}
+	joined, err := retries.Join(h)
+	if err != nil { // then those releases wrote no proof
+		return nil
+	}
+	dropRequests(joined.Raw)
+	return joined.Raw
 }
 
 // DisputedResult returns the error that takes the place of any verdict but a violation, or nil; see retries.Joined.
@@ -71,9 +99,7 @@ func (input *Input) separateAttempts() {
 	header := input.Raw.Header // with what the check has inferred
 	input.Raw = input.attempts.Select(algo.Identity(input.attempts.Len()))
 	input.Raw.Header = header
-	for i := range input.Raw.Len() {
-		input.Raw.SetRequest(i, history.Absent)
-	}
+	dropRequests(input.Raw)
 }
 
 // The notices for a violation that passes after ignoreAnswersToRetries, and after separateAttempts.

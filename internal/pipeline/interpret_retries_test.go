@@ -78,6 +78,8 @@ func TestRetries(t *testing.T) {
 			rows: "a,r,put-if-absent,1,busy,1,2,ok a,r,put-if-absent,1,exists,3,4,ok b,,get,,1,5,6,ok"},
 		{name: "no duplicates of each other", options: duplicates, want: "not linearizable",
 			rows: "a,r,put-if-absent,1,exists,1,4,ok b,r,put-if-absent,1,exists,2,3,ok b,,get,,1,5,6,ok"},
+		{name: "a stated timeout keeps its id", options: pipeline.Options{Answers: "incr:timeout=info"},
+			rows: "a,r,incr,1,timeout,1,2,ok a,r,incr,1,2,3,4,ok b,,get,,2,5,6,ok", want: "not linearizable"},
 		{name: "a read that ran again", want: "not linearizable",
 			rows: "a,,put,1,,1,2,ok a,r,get,,1,3,4,ok a,r,get,,2,5,6,ok"},
 		{name: "one id for two calls", rows: "a,1,put,1,,1,2,ok b,1,put,2,,3,4,ok", want: "request=client+id"},

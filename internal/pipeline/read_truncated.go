@@ -156,8 +156,9 @@ func makeDependentsPending(h *history.Raw, until, skew int64, bound *history.Lag
 }
 
 // makePending turns operation i of h into a timeout. A pending operation must be the last of its process, so it
-// moves to a new process of the same client.
+// moves to a new process of the same client. It loses its hints, but remains an attempt of its request.
 func makePending(h *history.Raw, i int) {
+	request := h.Request(i)
 	op := h.Op(i)
 	client := h.ClientOf(op.Process)
 	op.Outcome = history.Info
@@ -168,6 +169,7 @@ func makePending(h *history.Raw, i int) {
 	h.Processes = append(h.Processes, history.String(client.Label()+" (op "+strconv.FormatInt(h.ID(i), 10)+")"))
 	_ = h.SetClient(op.Process, client) // this cannot fail for a new process
 	h.Set(i, &op)
+	h.SetRequest(i, request)
 }
 
 // renumber gives the operations the line numbers that they had in the whole history, as in the run's own report.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
@@ -55,6 +56,32 @@ func TestRequestsAgreeWithTheFinishedHistory(t *testing.T) {
 	}
 	if verdicts[spec.Consistent] < 5 || verdicts[spec.Violation] < 5 {
 		t.Errorf("one verdict is too rare: %v", verdicts)
+	}
+}
+
+// overlappingAttempts returns the history of a counter whose additions are each retried while the first attempt is in
+// flight. Only the first attempt, which is answered last, can explain the read before the retry.
+func overlappingAttempts(requests int) string {
+	l := newEventLog("counter")
+	const events = `{"event":"invoke","id":#0,"process":0,"f":"add","in":1,"request":#,"time":#00000000}
+{"event":"invoke","id":#1,"process":2,"f":"read","time":#10000000}
+{"event":"complete","id":#1,"outcome":"ok","out":#,"time":#11000000}
+{"event":"invoke","id":#2,"process":1,"f":"add","in":1,"request":#,"time":#20000000}
+{"event":"complete","id":#2,"outcome":"ok","time":#21000000}
+{"event":"invoke","id":#3,"process":2,"f":"read","time":#30000000}
+{"event":"complete","id":#3,"outcome":"ok","out":#,"time":#31000000}
+{"event":"complete","id":#0,"outcome":"ok","time":#90000000}
+`
+	l.repeat(requests, func(i int) { l.WriteString(strings.ReplaceAll(events, "#", fmt.Sprint(i))) })
+	return l.String()
+}
+
+func TestRequestKeepsAnAttemptWhoseResultIsHidden(t *testing.T) {
+	o := pipeline.Options{ClockError: new(time.Millisecond)}
+	sizes := tinyWindows
+	sizes.piece = 50 // less than a line, so that a window ends at each one
+	if r := followPipes(t, sizes, o, Options{Punctual: true}, overlappingAttempts(20)); r.Kind != spec.Consistent {
+		t.Error(pipeline.Explain(&r.Report))
 	}
 }
 

@@ -27,6 +27,15 @@ import (
 // read it, and returns the refusal unless that succeeds.
 func (v *verifier) checkAsReadEarlier(ctx context.Context, path string, refusal verify.Result) (verify.Result, error) {
 	today := v.Raw
+	if separate := v.WithSeparateTimeouts(); separate != nil {
+		v.Raw = separate
+		r, err := v.check(ctx, path)
+		v.Raw = today
+		if err == nil && r.Answer == verify.Accepted {
+			r.Notes = append(r.Notes, "the proof is from a release that ignored the request ids of some timeouts")
+			return v.repeatCheck(ctx, r, "those ids")
+		}
+	}
 	earlier := withoutWordsOfChange(today, v.options.Definitions.Model)
 	if earlier == nil {
 		return v.checkWithEarlierHints(ctx, path, refusal)

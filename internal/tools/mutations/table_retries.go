@@ -15,6 +15,8 @@ var _ = add([]mutation{
 		"internal/pipeline/check.go", `return input.disputedResult`, `return nil`),
 	by("internal/pipeline", "TestRetries", "An attempt is no duplicate of a later one.",
 		"internal/pipeline/internal/retries/retries.go", ` && j.call(r.attempts[at])-j.skew <= j.end(i)`, ``),
+	by("internal/pipeline/follow", "TestRequestKeepsAnAttemptWhoseResultIsHidden", "A hidden attempt keeps its id.",
+		"internal/pipeline/read_truncated.go", `h.SetRequest(i, request)`, `_ = request`),
 	by("internal/pipeline/follow", "TestRequestsAgreeWithTheFinishedHistory", "A stream keeps all requests.",
 		"internal/pipeline/follow/requests.go", `if !w.HasRequests() {`, `if true {`),
 })

@@ -304,7 +304,10 @@ func (j joiner) whyProvisional(requests []request, joined *history.Raw) string {
 			return "a pending request does not expire if it is retried later"
 		}
 	}
-	isInFlight := func(i int) bool { return j.Origins != nil && j.Origins[i].DoneLine == 0 }
+	isInFlight := func(i int) bool {
+		_, why, _ := j.Details(i)
+		return why == history.StillInFlight || j.Origins != nil && j.Origins[i].DoneLine == 0
+	}
 	for _, r := range requests {
 		if r.answer >= 0 && slices.ContainsFunc(j.having(history.Info, r), isInFlight) {
 			return "an attempt that is still in flight may get another answer to its request"
