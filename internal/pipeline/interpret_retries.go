@@ -149,6 +149,26 @@ func blameRetries(ctx context.Context, t trial) amendment {
 	return amendment{notices: []string{appliedTwiceNotice}}
 }
 
+// whyRetriesMayUndo returns one of the reasons, which are by key, or "" if none bears on a violation in r. A request
+// cannot undo the violation of another key if the keys were checked separately.
+func (r *Result) whyRetriesMayUndo(reasons map[string]string) string {
+	isUnrelated := map[string]bool{}
+	for _, key := range r.Report.Subject.View.KeyName {
+		isUnrelated[key] = r.Report.Verdict.Split && key != "" // an operation without a key may touch any
+	}
+	for _, part := range r.Report.Verdict.Parts {
+		if part.Kind == spec.Violation {
+			isUnrelated[part.Key] = false
+		}
+	}
+	for _, key := range algo.SortedKeys(reasons) {
+		if !isUnrelated[key] {
+			return reasons[key]
+		}
+	}
+	return ""
+}
+
 // warnOfRetries adds a warning for each doubt about a retried request that bears on the verdict.
 func (r *Result) warnOfRetries(input *Input) {
 	if input.disputedResult != nil {
@@ -156,8 +176,8 @@ func (r *Result) warnOfRetries(input *Input) {
 			"the violation does not depend on which is right", input.disputedResult.Error())
 	}
 	doubts := input.retryDoubts
-	if s := r.Report.Subject; s != nil {
-		s.Provisional = cmp.Or(doubts.Provisional, s.Provisional)
+	if s := r.Report.Subject; s != nil && len(doubts.Provisional) > 0 {
+		s.Provisional = cmp.Or(r.whyRetriesMayUndo(doubts.Provisional), s.Provisional)
 	}
 	if doubts.SeveralClients != "" {
 		r.warn(spec.Warning{

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -109,6 +110,30 @@ func TestRequestAfterDiscarding(t *testing.T) {
 		l.repeat(2, func(int) { l.add(`"f":"put","key":"k","in":0,"request":"r"`, "") })
 		if r := followPipes(t, tinyWindows, pipeline.Options{}, Options{}, l.String()); !errors.Is(r.Report.Err, want) {
 			t.Errorf("after %d operations: %s", earlier, pipeline.Explain(&r.Report))
+		}
+	}
+}
+
+func TestRequestDelaysOnlyTheViolationsOfItsKey(t *testing.T) {
+	const put = `"process":%d,"f":"put","key":"retried","in":1,"request":"r"`
+	for _, limit := range []time.Duration{0, time.Millisecond} {
+		for key, wantDelay := range map[string]bool{"retried": true, "other": false} {
+			l := newEventLog("kv")
+			if limit > 0 {
+				l.add(put, `"outcome":"info"`, 1)
+			} else {
+				fmt.Fprintf(l, `{"event":"invoke","id":1000,"time":0,`+put+"}\n", 1)
+				l.add(put, "", 2)
+			}
+			l.add(`"f":"put","key":%q,"in":2`, "", key)
+			l.add(`"f":"get","key":%q`, `"out":3`, key)
+			l.repeat(200, func(i int) { l.add(`"f":"put","key":"k","in":%d`, "", i) })
+			o := pipeline.Options{PendingExpires: limit}
+			r := followPipes(t, tinyWindows, o, Options{Punctual: true}, l.String())
+			isDelay := func(notice string) bool { return strings.Contains(notice, "possible violation") }
+			if r.Kind != spec.Violation || slices.ContainsFunc(r.notices, isDelay) != wantDelay {
+				t.Errorf("key %s, limit %v: got %v after %q", key, limit, r.Kind, r.notices)
+			}
 		}
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline"
+	"pinyon/internal/pipeline/internal/retries"
 )
 
 // handleProblems deals with the parts of a verdict that did not pass. It returns the final result of the stream, or
@@ -116,7 +117,8 @@ func (s *stream) whyProvisional(p problem) string {
 	// Subject.Provisional says that the model might decode these operations differently if others followed. A long
 	// history is assumed to go on as it began, but not while lines are waiting that can tell. A retry, however,
 	// must be expected at any time.
-	assumedStable := s.isLong && subject.Separable && mayChange == subject.Provisional && !p.window.HasRequests()
+	awaitsRetry := mayChange == retries.MayBeRetried || mayChange == retries.MayBeDisputed
+	assumedStable := s.isLong && subject.Separable && mayChange == subject.Provisional && !awaitsRetry
 	switch {
 	case mayChange != "" && !assumedStable:
 		return mayChange

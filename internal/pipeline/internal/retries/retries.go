@@ -29,9 +29,15 @@ type Doubts struct {
 	LeftSession    string // it is not in the process of a client that got an answer and made other calls
 	Unlimited      string // it is pending and may write, but no limit on pending operations applies to it
 
-	// Provisional is no place, but says why further lines of a growing history may undo a violation.
-	Provisional string
+	// Provisional has no places. By key, it says why further lines of a growing history may undo a violation.
+	Provisional map[string]string
 }
+
+// The reasons in Doubts.Provisional.
+const (
+	MayBeRetried  = "a pending request does not expire if it is retried later"
+	MayBeDisputed = "an attempt that is still in flight may get another answer to its request"
+)
 
 // OwnIDsAdvice is for calls whose ids may be equal by accident.
 const OwnIDsAdvice = "If each client numbers its own requests, make the client a part of the id, " +
@@ -298,10 +304,11 @@ func firstUnlimited(h *history.Raw) string {
 }
 
 // whyProvisional returns Doubts.Provisional.
-func (j joiner) whyProvisional(requests []request, joined *history.Raw) string {
+func (j joiner) whyProvisional(requests []request, joined *history.Raw) map[string]string {
+	reasons := map[string]string{}
 	for i := 0; j.Header.PendingExpires > 0 && i < joined.Len(); i++ {
 		if joined.Outcome(i) == history.Info && joined.Request(i) != history.Absent {
-			return "a pending request does not expire if it is retried later"
+			reasons[joined.Key(i)] = MayBeRetried
 		}
 	}
 	isInFlight := func(i int) bool {
@@ -310,8 +317,8 @@ func (j joiner) whyProvisional(requests []request, joined *history.Raw) string {
 	}
 	for _, r := range requests {
 		if r.answer >= 0 && slices.ContainsFunc(j.having(history.Info, r), isInFlight) {
-			return "an attempt that is still in flight may get another answer to its request"
+			reasons[j.Key(r.first)] = MayBeDisputed
 		}
 	}
-	return ""
+	return reasons
 }
