@@ -78,7 +78,8 @@ func applyAnswers(h *history.Raw, text string) (remarks answerRemarks, err error
 		if len(names) > 0 && !slices.ContainsFunc(names, isAbout) {
 			remarks.unknown = append(remarks.unknown, fmt.Sprintf("--answer: no operation is named %q; %s", s.Operation,
 				didYouMean(s.Operation, names, "that statement had no effect")))
-		} else if rewrites && h.Len() > 0 && s.NamesOneResult() && !used[[2]string{s.Operation, s.Result}] {
+		} else if rewrites && h.Len() > 0 && s.NamesOneResult() && !used[[2]string{s.Operation, s.Result}] &&
+			!answers.IsLeftByConversion(s) {
 			remarks.notices = append(remarks.notices,
 				fmt.Sprintf("--answer: no result matches %s, so that statement had no effect", s))
 		}

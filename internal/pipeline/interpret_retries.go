@@ -12,6 +12,7 @@ import (
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/internal/retries"
+	"pinyon/internal/reading"
 )
 
 // joinRetries replaces the history with one in which the attempts of each request are one operation.
@@ -42,6 +43,13 @@ func (input *Input) joinRetries(o *Options) error {
 		dropRequests(input.Raw)
 	}
 	return nil
+}
+
+// keepDuplicateStatements makes the header of a history that is to be written say which results mean "duplicate". A
+// model must not see those statements, because it takes any stated result to need no guess.
+func (input *Input) keepDuplicateStatements() {
+	answers, _ := reading.ParseAnswers(input.answers) // applyAnswers has reported any mistake
+	input.Raw.Header.Answers = answers.RemainingForMerge()
 }
 
 // dropRequests removes the request ids from h, where they would count as a hint that no oracle reads.

@@ -37,6 +37,7 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 	if err != nil {
 		return nil, nil, errs.Classify(err)
 	}
+	input.keepDuplicateStatements()
 	// Reject a header that names an unknown model, or a model file in another directory. The header may list
 	// several models, for different keys, and EachModel visits each.
 	_, err = definitions.EachModel(input.Raw.Header.Model, func(r definitions.ModelRule) (e models.Entry, err error) {

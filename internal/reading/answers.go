@@ -192,6 +192,9 @@ func (s Statement) NamesOneResult() bool { return !s.isRange && s.Result != anyO
 // NamesAnyOther reports whether s is about the results that no other statement names.
 func (s Statement) NamesAnyOther() bool { return s.Result == anyOther }
 
+// ignoresPlaceholder is the statement about the text that a converted file has in place of an ignored result.
+const ignoresPlaceholder = `*:"(ignored)"=` + Ignored
+
 // Remaining returns the statements that a history still needs after all of them have been applied to it. If both a
 // success and a refusal are stated, the true that stands for the success is an answer, and no mere acknowledgement.
 func (a Answers) Remaining() string {
@@ -200,8 +203,8 @@ func (a Answers) Remaining() string {
 		switch s.Meaning {
 		case Value:
 			kept = append(kept, s.String())
-		case Ignored, Duplicate: // the result is gone, and history.WriteNative writes this text in its place
-			kept = append(kept, `*:"(ignored)"=`+Ignored)
+		case Ignored, Duplicate: // the result is gone, and history.WriteNative writes a text in its place
+			kept = append(kept, ignoresPlaceholder)
 		case Refused, Old: // the false that stands for a refusal needs no guess
 			kept = append(kept, Statement{Operation: s.Operation, Result: "false", Meaning: Value}.String())
 		}
@@ -211,6 +214,28 @@ func (a Answers) Remaining() string {
 		}
 	}
 	return strings.Join(slices.Compact(algo.Sorted(kept)), ",")
+}
+
+// RemainingForMerge is Remaining for a history that may yet be merged with others. It also keeps the statements about
+// duplicates, since the attempt that was applied may be in another file.
+func (a Answers) RemainingForMerge() string {
+	if !slices.ContainsFunc(a, func(s Statement) bool { return s.Meaning == Duplicate }) {
+		return a.Remaining()
+	}
+	remaining, _ := ParseAnswers(a.Remaining()) // it consists of valid statements
+	kept := []string{ignoresPlaceholder}
+	for _, s := range slices.Concat(a, remaining) { // in the user's order, which decides between these two meanings
+		if (s.Meaning == Duplicate || s.Meaning == Value) && !slices.Contains(kept, s.String()) {
+			kept = append(kept, s.String())
+		}
+	}
+	return strings.Join(kept, ",")
+}
+
+// IsLeftByConversion reports whether s may match nothing just because the history with the statements a was converted.
+func (a Answers) IsLeftByConversion(s Statement) bool {
+	isPlaceholder := func(s Statement) bool { return s.String() == ignoresPlaceholder }
+	return isPlaceholder(s) || s.Meaning == Duplicate && slices.ContainsFunc(a, isPlaceholder)
 }
 
 // String returns the statement as ParseAnswers reads it.
