@@ -69,7 +69,12 @@ func applyAnswers(h *history.Raw, text string) (remarks answerRemarks, err error
 		losses.note(i, result, s, about)
 	}
 	if len(saysDuplicate) > 0 { // only now is it known which attempts have failed
-		ignoreResults(h, slices.DeleteFunc(retries.Repeats(h), func(i int) bool { return !saysDuplicate[i] }))
+		for _, i := range retries.Duplicates(h, saysDuplicate) {
+			result := h.Out(i)
+			ignoreResults(h, []int{i})
+			about := byName[h.F(i)]
+			losses.note(i, result, about.For(result), about)
+		}
 	}
 	remarks.unchecked = losses.found
 	remarks.hasPath = slices.ContainsFunc(answers, func(s guessed.Statement) bool { return s.Part != "" })

@@ -55,6 +55,8 @@ func (l *losses) loses(i int, result history.Value, s *guessed.Statement, about 
 		}
 	case s.Meaning == guessed.Old: // of a refusal, only the value that it did not find remains
 		return l.h.Out(i) == history.False
+	case s.Meaning == guessed.Duplicate: // any call but a retry keeps its result
+		return s.NamesAnyOther() && l.h.NoOut(i)
 	case s.Meaning != guessed.OK && s.Meaning != guessed.Refused && s.Meaning != guessed.Ignored:
 		return false
 	case s.NamesAnyOther():

@@ -36,7 +36,7 @@ func TestRetries(t *testing.T) {
 	const overwritten = "a,r,put,1,,1,,info b,,get,,1,2,3,ok b,,put,2,,4,5,ok a,r,put,1,,8,9,ok "
 	sequential := pipeline.Options{Level: "sequential"}
 	limited := pipeline.Options{PendingExpires: 5 * time.Millisecond}
-	duplicates := pipeline.Options{Answers: "*:exists=duplicate,busy=fail"}
+	duplicates := pipeline.Options{Answers: "*:exists=duplicate,dup=duplicate,busy=fail"}
 	versions := pipeline.Options{Oracles: []string{"key-version"}}
 	for _, c := range []struct {
 		name, rows string
@@ -80,6 +80,12 @@ func TestRetries(t *testing.T) {
 			rows: "a,r,put-if-absent,1,exists,1,4,ok b,r,put-if-absent,1,exists,2,3,ok b,,get,,1,5,6,ok"},
 		{name: "a stated timeout keeps its id", options: pipeline.Options{Answers: "incr:timeout=info"},
 			rows: "a,r,incr,1,timeout,1,2,ok a,r,incr,1,2,3,4,ok b,,get,,2,5,6,ok", want: "not linearizable"},
+		{name: "no duplicates of each other in two spellings", options: duplicates, want: twoResults,
+			rows: "a,r,put-if-absent,1,exists,1,4,ok b,r,put-if-absent,1,dup,2,3,ok b,,get,,1,5,6,ok"},
+		{name: "a later attempt excuses neither spelling", options: duplicates, want: twoResults,
+			rows: "a,r,put-if-absent,1,exists,1,4,ok b,r,put-if-absent,1,dup,2,3,ok b,r,put-if-absent,1,,5,,info"},
+		{name: "a duplicate of a refusal", options: duplicates, want: ": consistent",
+			rows: "a,,put,2,,1,2,ok a,r,put-if-absent,1,exists,3,4,ok a,r,put-if-absent,1,dup,5,6,ok b,,get,,2,7,8,ok"},
 		{name: "a read that ran again", want: "not linearizable",
 			rows: "a,,put,1,,1,2,ok a,r,get,,1,3,4,ok a,r,get,,2,5,6,ok"},
 		{name: "one id for two calls", rows: "a,1,put,1,,1,2,ok b,1,put,2,,3,4,ok", want: "request=client+id"},
@@ -129,6 +135,19 @@ func TestRetriesWarnOfTheirDoubts(t *testing.T) {
 	} {
 		path, o := attemptsFile(t, rows, pipeline.Options{Level: "sequential", ExactAnswers: true})
 		wantAnswer(t, path, o, want)
+	}
+}
+
+func TestRetriesWarnOfResultsThatAWildcardDiscards(t *testing.T) {
+	for rows, isDiscarded := range map[string]bool{
+		"a,r,incr,1,1,1,2,ok a,r,incr,1,2,3,4,ok": true,
+		"a,r,incr,1,1,1,2,ok a,s,incr,1,2,3,4,ok": false,
+	} {
+		path, o := attemptsFile(t, rows, pipeline.Options{Answers: "incr:*=duplicate"})
+		r, err := pipeline.File(t.Context(), path, o)
+		if got := pipeline.Explain(&r.Report); err != nil || strings.Contains(got, "not fully checked") != isDiscarded {
+			t.Errorf("%s: %s", rows, got)
+		}
 	}
 }
 

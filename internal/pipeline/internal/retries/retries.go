@@ -14,7 +14,7 @@ import (
 type Joined struct {
 	*history.Raw
 	Retried int // how many requests had several attempts
-	// Repeated lists the operations that have their results from Repeats, and are no reads.
+	// Repeated lists the operations that have their results from joiner.repeats, and are no reads.
 	Repeated []int
 	Doubts
 	// DisputedResult is about the first request whose answers have different results, or nil. Such a request has become
@@ -123,13 +123,23 @@ func (j joiner) attemptsByRequest() [][]int {
 	return algo.Map(repeated, func(id history.Value) []int { return algo.SortedFunc(byID[id], j.compareCalls) })
 }
 
-// Repeats returns the attempts whose answers may only say that another attempt had been applied.
-func Repeats(h *history.Raw) (repeats []int) {
+// Duplicates returns the attempts whose answers only say that another attempt had been applied. saysDuplicate has the
+// operations whose results can mean that. The other attempt must be no such duplicate itself.
+func Duplicates(h *history.Raw, saysDuplicate map[int]bool) (duplicates []int) {
 	j := newJoiner(h)
 	for _, attempts := range j.attemptsByRequest() {
-		repeats = append(repeats, j.repeats(j.requestOf(attempts))...)
+		isCandidate := map[int]bool{}
+		for _, i := range j.repeats(j.requestOf(attempts)) {
+			isCandidate[i] = saysDuplicate[i]
+		}
+		original := slices.IndexFunc(attempts, func(i int) bool { return !isCandidate[i] && j.Outcome(i) != history.Fail })
+		for _, i := range attempts {
+			if isCandidate[i] && original >= 0 && j.call(attempts[original])-j.skew <= j.end(i) {
+				duplicates = append(duplicates, i)
+			}
+		}
 	}
-	return repeats
+	return duplicates
 }
 
 // repeats returns the attempts of r that were answered after the call of another, which is pending or has a different
