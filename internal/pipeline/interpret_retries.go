@@ -41,6 +41,8 @@ func (input *Input) joinRetries(o *Options) error {
 	input.Raw = joined.Raw
 	if !o.keepsRequests {
 		dropRequests(input.Raw)
+	} else if joined.SeveralClients != "" { // a check of the converted file can no longer tell
+		input.imported.Warnings = append(input.imported.Warnings, sharedIDWarning(joined.SeveralClients))
 	}
 	return nil
 }
@@ -177,6 +179,10 @@ func (r *Result) whyRetriesMayUndo(reasons map[string]string) string {
 	return ""
 }
 
+func sharedIDWarning(where string) string {
+	return "calls of different clients count as one request, as for " + where + ". " + retries.OwnIDsAdvice
+}
+
 // warnOfRetries adds a warning for each doubt about a retried request that bears on the verdict.
 func (r *Result) warnOfRetries(input *Input) {
 	if input.disputedResult != nil {
@@ -190,8 +196,7 @@ func (r *Result) warnOfRetries(input *Input) {
 	if doubts.SeveralClients != "" {
 		r.warn(spec.Warning{
 			Brief: "different clients share a request id",
-			Text: "calls of different clients count as one request, as for " + doubts.SeveralClients + ". " +
-				retries.OwnIDsAdvice,
+			Text:  sharedIDWarning(doubts.SeveralClients),
 		})
 	}
 	if r.Report.Verdict.Kind != spec.Consistent {
