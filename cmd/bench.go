@@ -52,6 +52,9 @@ a case, it skips larger cases of that kind. If Pinyon's verdict differs from the
 other checker's or from the expected one, bench keeps the history and exits with
 1.
 
+With --model-command, Pinyon's times for your files are elapsed time, so that
+they include the work of the program. That also holds for cpu_s in CSV and JSON.
+
 --quick compares verdicts and the numbers of explored states with a baseline
 file. It exits with 1 if a verdict differs or a number grew by more than 25%.
 

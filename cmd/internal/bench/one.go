@@ -47,7 +47,7 @@ type benchJob struct {
 	YAML  string   `json:"yaml,omitempty"`
 	want  string
 
-	// ModelCommand starts the model program that File names. Each job has its own process of that program, so that no
+	// ModelCommand starts the model program for File. Each job has its own process of that program, so that no
 	// check profits from the steps that another has asked for.
 	ModelCommand []string `json:"model_command,omitempty"`
 }
@@ -195,7 +195,8 @@ func benchHistory(console *cli.Console, job *benchJob) (*history.Raw, error) {
 		}
 		return h, nil
 	}
-	h, _, err := pinyon.ReadFile(console.Context, job.File, pinyon.Options{})
+	model, _ := console.ChosenModel()
+	h, _, err := pinyon.ReadFile(console.Context, job.File, pinyon.Options{Model: model})
 	return h, err
 }
 

@@ -25,6 +25,8 @@ type benchRow struct {
 	ours   []measure
 	theirs []measure // of the first seeds; empty: not run
 	missed bool      // the rival exceeded its limit on a smaller case and was not run
+
+	isElapsed bool // ours has elapsed time in place of CPU time, so as to include a model program
 }
 
 // runner runs cases, each in a process of its own.
@@ -102,6 +104,7 @@ func (r *runner) measure(ctx context.Context, row *benchRow, seed uint64) error 
 	job.Budget = r.flags.Budget
 	if job.Shape == nil {
 		_, job.ModelCommand = r.console.ChosenModel()
+		row.isElapsed = len(job.ModelCommand) > 0
 	}
 	withRival := row.rival && r.flags.Rival != "" && !row.missed && (r.flags.RivalSeeds == 0 || int(seed) <= r.flags.RivalSeeds)
 	if withRival && job.File == "" {

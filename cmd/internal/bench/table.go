@@ -27,7 +27,11 @@ func benchMarkdown(name string, rows []benchRow) string {
 // rowsMarkdown has a line for each case.
 func rowsMarkdown(b *strings.Builder, rows []benchRow) {
 	withRival := slices.ContainsFunc(rows, func(r benchRow) bool { return len(r.theirs) > 0 })
-	head := "| case | verdict | decided by | CPU ms | MB | states |"
+	clock := "CPU"
+	if slices.ContainsFunc(rows, func(r benchRow) bool { return r.isElapsed }) {
+		clock = "elapsed"
+	}
+	head := "| case | verdict | decided by | " + clock + " ms | MB | states |"
 	if withRival {
 		head += " rival CPU ms | rival MB | times faster |"
 	}
