@@ -66,9 +66,10 @@ func (t *table) findEmptyOutputs() error {
 		doc, isDeclared := t.declarationOf(op)
 		question := fmt.Sprintf("Did %s return null, or does it have no result?", op.name)
 		switch {
+		case isDeclared && doc.Out == "": // the model expects no result
 		case column == "":
 			return lacks("out.OPERATION", "any result")
-		case op.taken[column], len(filling(op.rows, column)) > 0, isDeclared && doc.Out == "":
+		case op.taken[column], len(filling(op.rows, column)) > 0:
 		case isDeclared, t.choose(question, inMap("out."+op.name, column), inMap("unused."+op.name, column)) == 0:
 			op.set("out", column)
 		}
