@@ -124,13 +124,16 @@ const (
 // otherRetries returns the first change that tests whether the store's treatment of retries explains a violation.
 //
 // Separate attempts also pass if the store has refused a retry, which then had no effect. So they show a second effect
-// only if the history fails whatever the retries were told.
+// only if the history fails whatever the retries were told. They also lack session order, since a timeout ends a
+// session, and so show nothing at a level that depends on that order.
 func otherRetries(_ context.Context, a answer) []change {
 	switch {
 	case a.input == nil || a.input.attempts == nil || a.options.NoAdvice:
 		return nil
 	case len(a.input.repeated) > 0:
 		return []change{a.changeOfRetries((*Input).ignoreAnswersToRetries)}
+	case !a.ordersSessionsByTime():
+		return nil
 	}
 	return []change{a.changeOfRetries((*Input).separateAttempts)}
 }
@@ -150,6 +153,9 @@ func blameRetries(ctx context.Context, t trial) amendment {
 	if len(t.first.input.repeated) > 0 {
 		if t.disagrees() {
 			return amendment{notices: []string{onlyAnswersNotice}}
+		}
+		if !t.first.ordersSessionsByTime() {
+			return amendment{}
 		}
 		separate, _ = t.first.checkAgain(ctx, t.first.changeOfRetries((*Input).separateAttempts))
 	}
@@ -179,6 +185,12 @@ func (r *Result) whyRetriesMayUndo(reasons map[string]string) string {
 	return ""
 }
 
+// ordersSessionsByTime reports whether the level has real-time order, which implies session order.
+func (r *Result) ordersSessionsByTime() bool {
+	level := r.Definitions.Level.Name
+	return level == "linearizable" || level == "strict-serializable"
+}
+
 func sharedIDWarning(where string) string {
 	return "calls of different clients count as one request, as for " + where + ". " + retries.OwnIDsAdvice
 }
@@ -202,8 +214,7 @@ func (r *Result) warnOfRetries(input *Input) {
 	if r.Report.Verdict.Kind != spec.Consistent {
 		return
 	}
-	level := r.Definitions.Level.Name
-	if doubts.LeftSession != "" && level != "linearizable" && level != "strict-serializable" { // real time implies it
+	if doubts.LeftSession != "" && !r.ordersSessionsByTime() {
 		r.warn(spec.Warning{
 			Brief: "some retries lack session order",
 			Text: "a request is not in the session that got its answer, because that session made other calls since the " +

@@ -166,6 +166,22 @@ func TestRetriesAreAppliedTwiceOnlyIfOnceFails(t *testing.T) {
 	}
 }
 
+func TestRetriesAreNotBlamedForSessionOrder(t *testing.T) {
+	const timedOut = "a,,put,1,,1,2,ok a,r,put,2,,3,,info "
+	for _, rows := range []string{
+		timedOut + "a,r,put,2,,4,5,ok a,,get,,1,6,7,ok",
+		timedOut + "a,r,put,2,,4,5,ok b,,get,,2,6,7,ok b,,get,,1,8,9,ok",
+		timedOut + "a,r,put,2,,4,,info b,,get,,2,6,7,ok b,,get,,1,8,9,ok",
+	} {
+		path, o := attemptsFile(t, rows, pipeline.Options{Level: "sequential"})
+		r, err := pipeline.File(t.Context(), path, o)
+		notices := strings.Join(r.Report.Notices, "\n")
+		if err != nil || r.Kind != spec.Violation || strings.Contains(notices, "twice") {
+			t.Errorf("%s: %v, %v\n%s", rows, r.Kind, err, notices)
+		}
+	}
+}
+
 func wantAnswer(t *testing.T, path string, o pipeline.Options, want string) {
 	t.Helper()
 	r, err := pipeline.File(t.Context(), path, o)
