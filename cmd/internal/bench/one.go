@@ -7,10 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/signal"
 	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"pinyon"
@@ -73,6 +75,10 @@ func One(ctx context.Context, console *cli.Console, text string, program Program
 	job, err := parseJob(text)
 	if err != nil {
 		return cli.Usagef("--one: %v; see pinyon bench --help", err)
+	}
+	if len(job.ModelCommand) > 0 {
+		// After Ctrl-C, the parent's SIGTERM is a second signal, and would end this process before its model program.
+		signal.Notify(make(chan os.Signal, 1), syscall.SIGTERM)
 	}
 	if _, err := console.StartModel("", phrase.Join(job.ModelCommand, " ", phrase.ShellWord), false); err != nil {
 		return err

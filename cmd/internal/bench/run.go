@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 
 	"pinyon/cmd/internal/cli"
@@ -180,11 +181,17 @@ func (r *runner) runRival(ctx context.Context, job *benchJob) (*measure, error) 
 	return runChecker(ctx, r.flags.RivalTimeout+5*time.Minute, r.flags.Rival, args...)
 }
 
+// timeToEnd is how long a cancelled checker may take before it is killed.
+const timeToEnd = 5 * time.Second
+
 // runChecker runs a program that prints a measure.
 func runChecker(ctx context.Context, limit time.Duration, program string, args ...string) (*measure, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, program, args...)
+	// Ask the checker to end, so that it can stop its model program. Only on Linux would that end by itself.
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+	cmd.WaitDelay = timeToEnd
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs
 	failed := cmd.Run()
