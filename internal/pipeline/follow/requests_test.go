@@ -86,6 +86,50 @@ func TestRequestKeepsAnAttemptWhoseResultIsHidden(t *testing.T) {
 	}
 }
 
+// concurrentAttempts returns the history of a counter at which four clients read, or send one of the latest requests.
+// Each call takes effect at once, and is answered at a random time. A faulty counter applies some requests again.
+func concurrentAttempts(random *rand.Rand, isFaulty bool) string {
+	l := newEventLog("counter")
+	isApplied := map[int]bool{}
+	sum := 0
+	var completions [4]string // by client, the fields that will complete its call
+	for i := range 80 {
+		client := random.IntN(len(completions))
+		at := time.Duration(i) * time.Millisecond
+		if completions[client] != "" {
+			fmt.Fprintf(l, `{"event":"complete",%s,"outcome":"ok","time":%d}`+"\n", completions[client], at)
+			completions[client] = ""
+			continue
+		}
+		call := `"f":"read"`
+		completions[client] = fmt.Sprintf(`"id":%d,"out":%d`, i, sum)
+		if request := i/10 + random.IntN(2); random.IntN(2) == 0 {
+			call = fmt.Sprintf(`"f":"add","in":1,"request":%d`, request)
+			completions[client] = fmt.Sprintf(`"id":%d`, i)
+			if !isApplied[request] || isFaulty && random.IntN(4) == 0 {
+				sum++
+			}
+			isApplied[request] = true
+		}
+		fmt.Fprintf(l, `{"event":"invoke","id":%d,"process":%d,%s,"time":%d}`+"\n", i, client, call, at)
+	}
+	return l.String()
+}
+
+func TestRequestsWithConcurrentAttempts(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	sizes := tinyWindows
+	sizes.piece = 100
+	for n := range effort.Cases(40, 400) {
+		text := concurrentAttempts(random, n%2 == 0)
+		o := pipeline.Options{ClockError: new(time.Duration(n%3) * time.Millisecond)}
+		want := checkFinished(t, o, text).Kind
+		if r := followPipes(t, sizes, o, Options{Punctual: true}, text); r.Kind != want || want == spec.Unknown {
+			t.Fatalf("history %d is %v, but got %s", n, want, pipeline.Explain(&r.Report))
+		}
+	}
+}
+
 func TestRequestOutlivesItsLimitIfItIsRetried(t *testing.T) {
 	const put = `"process":%d,"f":"put","key":"k","in":-1,"request":"r"`
 	l := newEventLog("kv")
