@@ -114,6 +114,7 @@ func TestCacheAllowsAllThatKVDoes(t *testing.T) {
 			levels = append(levels, name)
 		}
 	}
+	compared := map[string]bool{} // the levels at which a cache got a verdict
 	for seed := range uint64(*cacheHistories) {
 		steps := laggingCache(rand.New(rand.NewPCG(seed, 1)))
 		store := cacheFile(t, steps, true)
@@ -127,6 +128,7 @@ func TestCacheAllowsAllThatKVDoes(t *testing.T) {
 			}
 			passed = append(passed, level)
 			result, err := checkAndVerify(t, cache, optionsAt(model, level))
+			compared[level] = compared[level] || err == nil
 			if err == nil && result.Kind == pinyon.Violation {
 				t.Errorf("seed %d, %s at %s: %q\n%v", seed, model, level, steps, result)
 			}
@@ -139,6 +141,11 @@ func TestCacheAllowsAllThatKVDoes(t *testing.T) {
 			if rung.Kind == pinyon.Violation && slices.Contains(passed, rung.Level) {
 				t.Errorf("seed %d, %s at %s among all levels: %q", seed, model, rung.Level, steps)
 			}
+		}
+	}
+	for _, level := range []string{"sequential", "session", "bounded-staleness:k=3", "max-staleness 25ns"} {
+		if !compared[level] {
+			t.Errorf("no history was compared at %s", level)
 		}
 	}
 }

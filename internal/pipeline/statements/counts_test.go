@@ -67,8 +67,8 @@ func TestEveryStatementCounts(t *testing.T) {
 		for _, p := range placesFor(t, f.needs) {
 			for _, r := range rows {
 				q := question{row: r, level: p.level, form: p.form, ops: control}
-				isFirst := p.level == "linearizable" && p.form.name == builtInForm.name && !hasSharpCell[r.name]
-				if !f.contradicts(r.states, p.level) || !isFirst && !isSampled(q, f.name) {
+				isBasic := p.level == "linearizable" && p.form.name == builtInForm.name
+				if !f.contradicts(r.states, p.level) || !isBasic && !isSampled(q, f.name) {
 					continue
 				}
 				ofControl := q.check(t)
@@ -102,6 +102,9 @@ func TestEveryStatementCounts(t *testing.T) {
 	cells := 0
 	for _, count := range ofControls {
 		cells += count
+	}
+	if ofFaults[violation] <= cells/2 || ofFaults[undecided] > cells/100 {
+		t.Errorf("too few of %d faults are found: %v", cells, ofFaults)
 	}
 	if ofControls[completePass] <= cells/2 {
 		t.Errorf("only %d of %d controls are complete passes", ofControls[completePass], cells)
@@ -151,7 +154,7 @@ func TestNothingWidensAStatement(t *testing.T) {
 	}
 	failed.report(t)
 	t.Log(outcomes)
-	if outcomes[completePass] < outcomes[refusal] {
+	if outcomes[completePass] <= outcomes[refusal]+outcomes[undecided] {
 		t.Errorf("too few histories are checked: %v", outcomes)
 	}
 }
