@@ -58,7 +58,8 @@ var errNotApplicable = errors.New("the change does not apply to this history")
 // The verdict is unknown if there is an error, or if the allowance is spent.
 func (a answer) checkAgain(ctx context.Context, c change) (answer, error) {
 	other := a.fork()
-	if c.effort.IsMetered() { // a model program that fails must not cost the verdict
+	other.hasUndecidedDesign = false // that was about the verdict of a
+	if c.effort.IsMetered() {        // a model program that fails must not cost the verdict
 		ctx = traits.WithOptionalSteps(ctx)
 	}
 	check := func(ctx context.Context, maxStates int64) (*spec.Verdict, error) {

@@ -127,6 +127,16 @@ func wantAnswerInEachFormat(t *testing.T, rows string, options pipeline.Options,
 	}
 }
 
+func TestRetriesKeepTheSessionOfAStatedTimeout(t *testing.T) {
+	for want, rows := range map[string]string{
+		"not sequential": "a,,put,1,,1,2,ok a,r,put,2,timeout,3,4,ok a,r,put,2,,5,6,ok a,,get,,1,7,8,ok",
+		": consistent":   "a,,put,1,,1,2,ok a,r,put,2,timeout,3,4,ok a,,get,,1,5,6,ok a,r,put,2,,7,8,ok",
+	} {
+		path, o := attemptsFile(t, rows, pipeline.Options{Level: "sequential", Answers: "put:timeout=info"})
+		wantAnswer(t, path, o, want)
+	}
+}
+
 func TestRetriesWarnOfTheirDoubts(t *testing.T) {
 	for want, rows := range map[string]string{
 		"some retries lack session order":         "a,r,put,2,,3,,info a,,get,,null,4,5,ok a,r,put,2,,6,7,ok a,,get,,null,8,9,ok",

@@ -57,8 +57,8 @@ func nameSettings(ctx context.Context, t trial) amendment {
 	objection := ". But"
 	if design[0].OnlyIfStated {
 		// If the hints fit all values once reads may lag, nothing suggests that they mean something else.
-		lagging, _ := a.checkAgain(ctx, change{level: new(levelWithAnyLag(a.subject)), oracles: oracles, effort: allowance.Fair})
-		if lagging.Report.Verdict.Kind == spec.Consistent {
+		lagging, err := a.checkAgain(ctx, change{level: new(levelWithAnyLag(a.subject)), oracles: oracles, effort: allowance.Fair})
+		if err == nil && lagging.Report.Verdict.Kind != spec.Violation {
 			return amendment{}
 		}
 	} else {

@@ -19,6 +19,7 @@ import (
 	"pinyon/internal/allowance"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/pipeline/internal/require"
 	guessed "pinyon/internal/reading"
 	"pinyon/models"
 )
@@ -39,10 +40,12 @@ type otherReading struct {
 }
 
 // change returns the change that checks the history under this reading.
-func (other otherReading) change(o *Options) change {
+func (other otherReading) change(first answer) change {
 	c := change{reading: other, effort: allowance.Fair}
-	// A documented default leads only to a warning, but a requirement may refuse a pass that has one.
-	if other.basis == guessed.Inferred || other.basis == guessed.Default && len(o.Require) > 0 {
+	// A documented default leads only to a warning, but --require complete refuses a pass that has one.
+	refusesWarning := first.Report.Verdict.Kind == spec.Consistent &&
+		slices.ContainsFunc(first.options.Require, require.IsComplete)
+	if other.basis == guessed.Inferred || other.basis == guessed.Default && refusesWarning {
 		c.effort = allowance.Decisive
 	}
 	c.edit = func(input *Input, o *Options) error { return input.choose(other.choices(false), o) }
@@ -58,7 +61,7 @@ func (a answer) changesOfBasis(bases ...guessed.Basis) (changes []change) {
 		if !slices.Contains(bases, other.basis) {
 			continue
 		}
-		c := other.change(a.options)
+		c := other.change(a)
 		if len(changes) == maxCombinations {
 			c.failure = errTooManyReadings
 			return append(changes, c)

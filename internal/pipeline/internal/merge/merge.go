@@ -251,7 +251,7 @@ func (l nodeLog) addHeader(to *history.About, overridden map[string]bool) error 
 	// --answer cannot settle this, because it adds to the statements of the header.
 	if !mergeField(&all.Answers, own.Answers) {
 		return errors.New(`its header has other "answers" than that of another file; state the same in all, ` +
-			"or apply them first with pinyon convert")
+			`or apply them first with pinyon convert, which keeps the statements about "duplicate"`)
 	}
 	return nil
 }

@@ -22,6 +22,7 @@ func (j joiner) assignSessions(requests []request, kept []int32, out *Joined) {
 	}
 	out.Processes = slices.Clip(out.Processes) // the recorded history shares both lists
 	out.Clients = slices.Clone(out.Clients)
+	schedules := schedulesOf(out.Raw)
 	for _, r := range requests {
 		at, _ := slices.BinarySearch(kept, int32(r.first))
 		// What a store tells one client need not follow the earlier calls of another. A disputed request has become
@@ -29,6 +30,14 @@ func (j joiner) assignSessions(requests []request, kept []int32, out *Joined) {
 		if r.dispute != nil || r.answer >= 0 && j.client(r.answer) != j.client(r.first) {
 			sizes[out.Process(at)]--
 			detach(out.Raw, at)
+		} else if r.answer >= 0 && sizes[out.Process(at)] == 1 {
+			// An attempt that --answer has made pending is alone in its process, and its client goes on in the old one.
+			session := sessionOf(j.Process(r.answer))
+			if session != out.Process(at) && sizes[session] > 0 && schedules.reserve(session, at) {
+				sizes[out.Process(at)]--
+				sizes[session]++
+				out.SetProcess(at, session)
+			}
 		}
 		for _, i := range j.having(history.OK, r) {
 			if session := sessionOf(j.Process(i)); session != out.Process(at) && sizes[session] > 0 {
@@ -36,6 +45,35 @@ func (j joiner) assignSessions(requests []request, kept []int32, out *Joined) {
 			}
 		}
 	}
+}
+
+// schedules says when each process of a history is busy.
+type schedules struct {
+	joiner
+	calls map[int][]int // by process, its operations in the order of their calls
+}
+
+func schedulesOf(h *history.Raw) schedules {
+	s := schedules{joiner: newJoiner(h), calls: map[int][]int{}}
+	for i := range h.Len() {
+		s.calls[h.Process(i)] = append(s.calls[h.Process(i)], i)
+	}
+	for _, ops := range s.calls {
+		slices.SortFunc(ops, s.compareCalls)
+	}
+	return s
+}
+
+// reserve adds the completed operation i to the schedule of a process, or returns false if the process is busy then.
+func (s schedules) reserve(process, i int) bool {
+	precedes := func(a, b int) bool { return s.Outcome(a) != history.Info && s.end(a) <= s.call(b) }
+	ops := s.calls[process]
+	at, _ := slices.BinarySearchFunc(ops, i, s.compareCalls)
+	if at > 0 && !precedes(ops[at-1], i) || at < len(ops) && !precedes(i, ops[at]) {
+		return false
+	}
+	s.calls[process] = slices.Insert(ops, at, i)
+	return true
 }
 
 // detach gives operation i a new process of the same client.
