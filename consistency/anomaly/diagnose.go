@@ -225,8 +225,12 @@ func (d *diagnosis) story() *story {
 	e := d.e
 	s := e.newStory(Impossible, d.culprit())
 	focus := d.newFocus()
-	doubt := d.doubtAboutMissingResults()
+	doubt := d.doubtAboutMissingResults(false)
+	doubtDespiteCause := d.doubtAboutMissingResults(true) // the search for causes may leave no work for this
 	causes := d.Causes(focus.isRelevantTo)
+	if slices.ContainsFunc(causes.Fits, explainsState) {
+		doubt = doubtDespiteCause
+	}
 	if doubt != "" && leader(causes) == nil { // such causes may only make up for the model's mistake
 		causes = repair.Causes{}
 	}

@@ -7,6 +7,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
+	"unicode"
 
 	"pinyon/consistency/anomaly/internal/repair"
 	"pinyon/engine/budget"
@@ -51,8 +53,8 @@ const howResultsAreLeftOut = `Such a call has no result: it comes without "out" 
 	"in Go. Check that the model then accepts any result."
 
 // doubtAboutMissingResults returns advice if the violation may only be due to the way in which the model treats a call
-// without a result, and otherwise "".
-func (d *diagnosis) doubtAboutMissingResults() string {
+// without a result, and otherwise "". hasCause says that some fault of the store explains the state.
+func (d *diagnosis) doubtAboutMissingResults(hasCause bool) string {
 	e := d.e
 	v := d.Rules.View
 	lacksResult := func(y int32) bool { return v.F[y] == v.F[d.Refused[0]] && e.output(e.pool[y]) == history.Absent }
@@ -79,6 +81,9 @@ func (d *diagnosis) doubtAboutMissingResults() string {
 		// other reasons, such as a lock that was held.
 		for _, at := range sample(writes) {
 			step := d.Steps[at]
+			if hasCause && d.storesReturnedID(step) {
+				continue
+			}
 			if spec.Opaque(d.Machine) && !slices.Contains(d.Next(step.Before, d.Unanswered(step.Op)), step.After) && d.Failure == nil &&
 				d.mayNeed(pending) {
 				return fmt.Sprintf("The model does not let %s have its effect if its result is left out. So it may also have "+
@@ -91,6 +96,19 @@ func (d *diagnosis) doubtAboutMissingResults() string {
 		}
 	}
 	return ""
+}
+
+// storesReturnedID reports whether a step puts into the state a random id from its result, such as a UUID. No model can
+// do that without the result, so it is no sign of a mistake.
+func (d *diagnosis) storesReturnedID(step repair.Step) bool {
+	const shortestID = 8
+	known := d.CallText(step.Op) + d.Describe(step.Before)
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' }
+	return slices.ContainsFunc(strings.FieldsFunc(d.ResultText(step.Op), isSeparator), func(word string) bool {
+		isID := len(word) >= shortestID && strings.ContainsFunc(word, unicode.IsDigit) &&
+			strings.ContainsFunc(word, unicode.IsLetter)
+		return isID && !strings.Contains(known, word) && strings.Contains(d.Describe(step.After), word)
+	})
 }
 
 // mayNeed reports whether the longest order lacks the effect of one of some pending writes.

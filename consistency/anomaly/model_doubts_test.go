@@ -90,3 +90,39 @@ func TestEachMistakeInAModelIsNamedAndNoOther(t *testing.T) {
 		}
 	}
 }
+
+func TestIDsThatTheStoreChoosesAreNoMistake(t *testing.T) {
+	sessions := pinyon.Model[[]string, string, string]{
+		Name: "sessions",
+		Init: func() []string { return nil },
+		Step: func(ids []string, call string, out *string) ([]string, bool) {
+			switch verb, id, _ := strings.Cut(call, " "); {
+			case verb == "destroy":
+				return slices.DeleteFunc(slices.Clone(ids), func(other string) bool { return other == id }), true
+			case out == nil:
+				return ids, true
+			case verb == "create":
+				return append(slices.Clone(ids), *out), true
+			default:
+				return ids, slices.Contains(ids, id)
+			}
+		},
+	}
+	// Only the second id can be that of the call which timed out.
+	for used, isDoubted := range map[string]bool{"76f70fc3": false, "2b3c5627": true} {
+		h := &history.Of[string, string]{}
+		for i, call := range []string{"create", "create", "destroy 76f70fc3", "use " + used, "use " + used} {
+			verb, _, _ := strings.Cut(call, " ")
+			h.Ops = append(h.Ops, history.Op[string, string]{
+				Process: i, F: verb, In: call, Invoke: int64(10 * i), Return: int64(10*i + 5), Outcome: history.OK,
+			})
+		}
+		h.Ops[0].Out = "76f70fc3"
+		h.Ops[1].Outcome = history.Info
+		h.Ops[1].Return = history.Never
+		r, err := pinyon.Check(t.Context(), h, sessions, pinyon.Options{})
+		if err != nil || r.Kind != pinyon.Violation || strings.Contains(r.String(), "model may be wrong") != isDoubted {
+			t.Error(used, r, err)
+		}
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"pinyon/consistency/anomaly/internal/repair"
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
 
@@ -47,6 +48,8 @@ func (r *replay) tested() *story {
 			s.name = StaleRead
 			s.nameOldRead([]link{e.hardLink(u, r.x)})
 			s.advice = append(s.advice, "Later results are right again, so this does not show that an update was lost.")
+		case (len(fits) == 0 || areAll(repair.Lost, repair.Race, repair.Rollback, repair.Stale)) && r.staysMissing(u):
+			s.name = LostUpdate
 		}
 		return s
 	}
@@ -65,6 +68,24 @@ func (e *explainer) fittingCauses() (fits []repair.Fit) {
 	})
 	// Any last result may simply be wrong. That is no rival to a cause which says how it came about.
 	return slices.DeleteFunc(fits, isUnconfirmed)
+}
+
+// staysMissing reports whether the next few reads after the culprit, if there are any, lack the update u too. Even
+// without the culprit, the history up to them is then a violation with u, and none without it.
+func (r *replay) staysMissing(u int32) bool {
+	const enough = 8
+	e := r.e
+	reads := e.returns(filter(e.pool, func(y int32) bool {
+		return y != r.x && e.v.Key[y] == e.v.Key[r.x] && !e.isUpdate(y) && e.completed(y)
+	}))
+	later := filter(reads, func(y int32) bool { return e.precedes(r.x, y) })
+	if len(later) == 0 {
+		return true
+	}
+	final := later[min(len(later), enough)-1]
+	c := e.cut(e.closure(reads[:slices.Index(reads, final)+1]))
+	return !has(c.ops, r.x) && e.check(c).Kind == spec.Violation &&
+		allowed(e.check(core{ops: without(c.ops, []int32{u}), inFlight: c.inFlight}))
 }
 
 // mustShow reports whether u is an update whose effect the culprit had to see.

@@ -88,6 +88,9 @@ func (c *contest) beats(s, rival *search) bool {
 
 // leadOver returns the advantage at which one fit beats another.
 func leadOver(fit, rival Fit) int {
+	if rival.Kind == WrongResult && len(rival.Cases) == 1 { // any single result may simply be wrong
+		return clearLead
+	}
 	if min(fit.Kind, rival.Kind) != Race || max(fit.Kind, rival.Kind) != Lost {
 		return clearLead + 1
 	}
