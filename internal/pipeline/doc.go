@@ -30,7 +30,9 @@
 // answer.checkAgain (again.go) checks one change, and returns a fresh answer. It draws on an allowance that all second
 // checks share (package allowance), including those that an explanation makes later.
 //
-// To add an alternative, add a row. Files, windows of --follow and histories of Go values all try it. For example:
+// To add an alternative, add a row. The fields of change (again.go) say what it can vary. Files, windows of --follow and
+// histories of Go values all try it, unless it has Go values decoded again. A window of a long stream lacks the
+// operations that the user's level no longer needs, so it may fail a weaker level that the whole passes. For example:
 //
 //	{
 //		purpose: "without the hints",

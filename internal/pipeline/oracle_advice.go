@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"pinyon/consistency"
 	"pinyon/engine/solver/txn"
@@ -21,14 +22,20 @@ const restsOnAssumption = "the violation rests on an assumption of oracle "
 
 // unlikelyDesigns returns a change for each departure that a check must not adopt, and then one for all those together
 // that are OnlyIfStated.
-func unlikelyDesigns(_ context.Context, a answer) (changes []change) {
+func unlikelyDesigns(ctx context.Context, a answer) (changes []change) {
 	if len(a.Report.CheckedOracles) == 0 {
 		return nil
 	}
 	designs := a.designs()
+	// If the hints fit all values once reads may lag, nothing suggests that they mean something else.
+	mayOnlyLag := sync.OnceValue(func() bool {
+		anyLag := change{level: new(levelWithAnyLag(a.subject)), oracles: designs.oracles, effort: allowance.Fair}
+		lagging, err := a.checkAgain(ctx, anyLag)
+		return err == nil && lagging.Report.Verdict.Kind != spec.Violation
+	})
 	var together []departure
 	for _, d := range designs.unlikely {
-		if d.NeedsSerialOrder && letsTransactionsOverlap(a.Definitions.Level) {
+		if d.NeedsSerialOrder && letsTransactionsOverlap(a.Definitions.Level) || d.OnlyIfStated && mayOnlyLag() {
 			continue
 		}
 		effort := allowance.Fair
@@ -45,7 +52,7 @@ func unlikelyDesigns(_ context.Context, a answer) (changes []change) {
 }
 
 // nameSettings warns if the design would excuse a part of the violation, once the user has stated it.
-func nameSettings(ctx context.Context, t trial) amendment {
+func nameSettings(_ context.Context, t trial) amendment {
 	a := t.current
 	design := t.design
 	oracles := a.designs().oracles
@@ -55,13 +62,7 @@ func nameSettings(ctx context.Context, t trial) amendment {
 		return amendment{}
 	}
 	objection := ". But"
-	if design[0].OnlyIfStated {
-		// If the hints fit all values once reads may lag, nothing suggests that they mean something else.
-		lagging, err := a.checkAgain(ctx, change{level: new(levelWithAnyLag(a.subject)), oracles: oracles, effort: allowance.Fair})
-		if err == nil && lagging.Report.Verdict.Kind != spec.Violation {
-			return amendment{}
-		}
-	} else {
+	if !design[0].OnlyIfStated {
 		objection = ", but " + design[0].WhyNot(a.subject.View) + ". So"
 	}
 	name := oracles[design[0].oracle].Name
