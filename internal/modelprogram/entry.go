@@ -149,6 +149,7 @@ func (p *Program) warnOfMissingResults(h *history.Raw, v *history.View, calls []
 	for x, c := range calls {
 		switch recorded := h.Out(int(v.Ops[x])); {
 		case v.Info[x]:
+		case h.NoOut(int(v.Ops[x])) && strings.Contains(h.Header.Answers, "=ignored"): // as the user has stated
 		case recorded == history.Absent:
 			lacksResults[c.F] = true
 		default:

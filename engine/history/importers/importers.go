@@ -237,8 +237,9 @@ func (s *source) applyMapping(h *history.Raw, o *Options, r *Report) error {
 	m := o.additions
 	if m == nil {
 		m, _ = o.Mapping() // Options.check has accepted it
-	} else if m.request != nil {
-		takeRequestsFromHints(h, m.request)
+	} else if m.request != nil && !takeRequestsFromFields(h, m.request) && h.HasRequests() {
+		r.warnUnmatched("no operation has the fields that request= names in the mapping, so the file's own request ids " +
+			"were used; to make the client a part of those, write request=client+request")
 	}
 	s.reportUnmatched(h, m, r)
 	return renameFields(h, m)

@@ -51,18 +51,30 @@ func (r *tableReader) readRequest(row *tableRow, op *rawOp) error {
 	return nil
 }
 
-// takeRequestsFromHints makes request ids of the hints that fields names, for a format that has no columns.
-func takeRequestsFromHints(h *history.Raw, fields []column) {
+// takeRequestsFromFields makes request ids of the named fields, for a format that has no columns. It reports whether
+// any operation has them all.
+func takeRequestsFromFields(h *history.Raw, fields []column) (found bool) {
 	for i := range h.Len() {
-		_, _, hints := h.Details(i)
-		parts := algo.Map(fields, func(field column) history.Value {
-			if at := slices.IndexFunc(hints, func(hint history.Hint) bool { return hint.Name == field.text }); at >= 0 {
-				return hints[at].Value
-			}
-			return history.Absent
-		})
+		parts := algo.Map(fields, func(field column) history.Value { return partOfRequest(h, i, field.text) })
 		if id := requestID(parts); id != history.Absent {
 			h.SetRequest(i, id)
+			found = true
 		}
 	}
+	return found
+}
+
+// partOfRequest returns the hint of operation i with this name, or else its client or its own request id.
+func partOfRequest(h *history.Raw, i int, name string) history.Value {
+	_, _, hints := h.Details(i)
+	if at := slices.IndexFunc(hints, func(hint history.Hint) bool { return hint.Name == name }); at >= 0 {
+		return hints[at].Value
+	}
+	switch name {
+	case "client":
+		return h.ClientOf(h.Process(i))
+	case "request":
+		return h.Request(i)
+	}
+	return history.Absent
 }
