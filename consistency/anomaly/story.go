@@ -173,6 +173,9 @@ func (e *explainer) write(s *story) *Anomaly {
 	if e.c.About != nil {
 		a.findFaults(Faults(e.c.About))
 		a.findLastAction(e.c.About.Notes)
+		if move := a.sayMove(e.c.Subject.View, e.c.About); move != "" {
+			a.Context = append(a.Context, move)
+		}
 	}
 	return a
 }
