@@ -34,7 +34,7 @@ var commonFlags = map[string]string{
 // has.
 var flagGroups = []flagGroup{
 	{"The store", "endpoint bug option server nodes"},
-	{"Load", "clients keys values mix rate ops think timeout"},
+	{"Load", "clients moving-clients keys values mix rate ops think timeout"},
 	{"Faults", "schedule repeat network strict-fsync allow-crashes recover-within allow-unavailable converge durable"},
 	{"Measuring", "seeds rival rival-seeds rival-timeout quick update baseline one"},
 	{"Measuring hints", "paper long record-for record"},

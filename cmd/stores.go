@@ -170,6 +170,7 @@ func (a *app) describeTarget(ctx context.Context, program string) error {
 		PrimaryOnly:      c.PrimaryOnly,
 		Converges:        c.Converges,
 		Durable:          c.Durable,
+		MovingClients:    c.MovingClients,
 		Actions:          c.Actions,
 		Survives:         phrase.Each(c.Survives, func(kind faultnet.Kind) string { return string(kind) }),
 	}, workloadsRow(c.Workloads))
@@ -187,6 +188,9 @@ func (a *app) printClaim(c adapter.Claim, more ...[2]string) {
 	}
 	if c.AllowCrashes {
 		more = append(more, [2]string{"crashes", "allowed"})
+	}
+	if c.MovingClients != "" {
+		more = append(more, [2]string{"moves", c.MovingClients})
 	}
 	more = append(more, faultRows(c)...)
 	a.PrintList(append([][2]string{

@@ -93,7 +93,7 @@ func (a *app) sweepCommand() *cobra.Command {
 		Target: &f.Target, Workload: &f.Workload, Nodes: &f.Nodes, Clients: &f.Clients, Keys: &f.Keys,
 		Duration: &f.Duration, Timeout: &f.Timeout, Rate: &f.Rate, Mix: &f.Mix, StrictFsync: &f.StrictFsync,
 		AllowCrashes: &f.AllowCrashes, Recovery: &f.RecoveryFlags, Model: &f.Model, Level: &f.Level,
-		ModelCommand: &f.ModelCommand, Oracles: &f.Oracles,
+		ModelCommand: &f.ModelCommand, Oracles: &f.Oracles, MovingClients: &f.MovingClients,
 		MaxStaleness: &f.MaxStaleness, Require: &f.Require, Online: &f.Online, Budget: &f.Budget,
 	}.Add(fs)
 	run.ExtendHelp(fs, "level", "; it turns off the claim's oracles")

@@ -131,7 +131,7 @@ type Campaign struct {
 	AllowUnavailable, Converge                bool
 	RecoverWithin, PendingExpires             time.Duration
 	Upgrades                                  []string
-	Durable                                   *bool
+	Durable, MovingClients                    *bool
 	// Model, Level and Oracles replace those of each store's claim, as in Config. The Level of a case takes precedence,
 	// and turns off the claim's oracles.
 	Model, Level string
@@ -330,6 +330,7 @@ func (c *Campaign) config(t Target, k Case, dir string) Config {
 	cfg.AllowUnavailable = c.AllowUnavailable
 	cfg.Converge = c.Converge
 	cfg.Durable = c.Durable
+	cfg.MovingClients = c.MovingClients
 	if k.Drawn != nil {
 		k.Drawn.apply(&cfg)
 	}

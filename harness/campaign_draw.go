@@ -21,6 +21,8 @@ type Draw struct {
 	Duration time.Duration `json:"duration_ns,omitempty"`
 	Mix      string        `json:"mix,omitempty"` // as for ParseMix
 
+	MovingClients bool `json:"moving_clients,omitempty"`
+
 	// Faults, if set, replaces the faults of the case. A sweep that an earlier release began goes on with swarm-1.
 	Faults string `json:"faults,omitempty"`
 
@@ -35,6 +37,9 @@ func (d *Draw) apply(c *Config) {
 	c.Keys = cmp.Or(d.Keys, c.Keys)
 	c.Rate = cmp.Or(d.Rate, c.Rate)
 	c.Duration = cmp.Or(d.Duration, c.Duration)
+	if d.MovingClients {
+		c.MovingClients = new(true)
+	}
 	if mix, err := ParseMix(d.Mix); err == nil { // an empty mix is an error
 		c.Mix = mix
 	}

@@ -59,26 +59,18 @@ func claimOf(sent adapter.Claim, name string) (c Claim, err error) {
 		PrimaryOnly:      sent.PrimaryOnly,
 		Converges:        sent.Converges,
 		Durable:          sent.Durable,
+		MovingClients:    sent.MovingClients,
 		LogErrors:        sent.LogErrors,
 		Actions:          sent.Actions,
 		Survives:         algo.Map(sent.Survives, func(name string) faultnet.Kind { return faultnet.Kind(name) }),
 		Moments:          sent.Moments,
 		Files:            sent.Files,
 
-		origins: originsInWorkload(sent, chosen),
+		adapterKnowsMoves: sent.MovingClients != "",
+		origins:           originsInWorkload(sent, chosen),
 	}
-	switch {
-	case c.Name == "" || c.Model == "" || len(c.Ops) == 0:
-		return c, errors.New("its claim needs name, model and ops")
-	case !algo.All(chosen.Generates, func(f string) bool { return slices.Contains(chosen.Ops, f) }):
-		return c, errors.New("claim: generates lists an operation that is not in ops")
-	case c.Keys < 0 || c.Nodes < 0 || c.Rate < 0 || c.Timeout < 0 || c.Startup < 0:
-		return c, errors.New("claim: keys, nodes, rate, timeout_ms and start_ms must not be negative")
-	case sent.FailoverMS < 0 || sent.FailoverMS > time.Hour.Milliseconds():
-		return c, fmt.Errorf("claim: failover_ms is %d; expected milliseconds, up to an hour", sent.FailoverMS)
-	}
-	if sent.RecoverMS < 0 || sent.RecoverMS > (24*time.Hour).Milliseconds() {
-		return c, fmt.Errorf("claim: recover_ms is %d; expected milliseconds, up to a day", sent.RecoverMS)
+	if err := c.checkValues(sent); err != nil {
+		return c, err
 	}
 	if err := c.checkFaultFields(); err != nil {
 		return c, fmt.Errorf("claim: %w", err)
@@ -100,6 +92,27 @@ func claimOf(sent adapter.Claim, name string) (c Claim, err error) {
 	}
 	c.dropWhatCannotApply(sent)
 	return c, nil
+}
+
+// checkValues returns an error if a field of c, which was converted from sent, is missing or out of range.
+func (c Claim) checkValues(sent adapter.Claim) error {
+	switch {
+	case c.Name == "" || c.Model == "" || len(c.Ops) == 0:
+		return errors.New("its claim needs name, model and ops")
+	case !algo.All(c.generates, func(f string) bool { return slices.Contains(c.Ops, f) }):
+		return errors.New("claim: generates lists an operation that is not in ops")
+	case c.Keys < 0 || c.Nodes < 0 || c.Rate < 0 || c.Timeout < 0 || c.Startup < 0:
+		return errors.New("claim: keys, nodes, rate, timeout_ms and start_ms must not be negative")
+	case !slices.Contains([]string{"", adapter.OneSession, adapter.SessionPerNode, adapter.NoMoves}, c.MovingClients):
+		return fmt.Errorf("claim: moving_clients is %q; expected %s, %s or %s",
+			c.MovingClients, adapter.OneSession, adapter.SessionPerNode, adapter.NoMoves)
+	case sent.FailoverMS < 0 || sent.FailoverMS > time.Hour.Milliseconds():
+		return fmt.Errorf("claim: failover_ms is %d; expected milliseconds, up to an hour", sent.FailoverMS)
+	}
+	if sent.RecoverMS < 0 || sent.RecoverMS > (24*time.Hour).Milliseconds() {
+		return fmt.Errorf("claim: recover_ms is %d; expected milliseconds, up to a day", sent.RecoverMS)
+	}
+	return nil
 }
 
 // dropWhatCannotApply removes the level or the oracles that the workload of c has inherited from the adapter's claim,

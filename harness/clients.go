@@ -60,6 +60,7 @@ func (c *Config) newLoad(
 		Work:     c.newWorkload(),
 		Clock:    clock,
 		Recorder: rec,
+		Moves:    c.moves(),
 	}}
 	if l.observer, err = c.observe(cl, l.Load); err != nil {
 		return nil, err

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/harness/adapter"
 	"pinyon/harness/internal/clusterfile"
 	"pinyon/harness/internal/redact"
 )
@@ -78,6 +79,11 @@ func (f *ClusterFile) overrideClaim(c Claim) Claim {
 	c.Keys = cmp.Or(f.parsed.Claim.Keys, c.Keys)
 	c.Rate = cmp.Or(f.parsed.Claim.Rate, c.Rate)
 	c.Model = cmp.Or(f.parsed.Claim.Model, c.Model)
+	// What the adapter promises moving clients is about its own level.
+	if f.Level() != "" && f.Level() != c.Level && c.MovingClients != adapter.NoMoves {
+		c.MovingClients = ""
+	}
+	c.MovingClients = cmp.Or(f.parsed.Claim.MovingClients, c.MovingClients)
 	c.Level = cmp.Or(f.parsed.Claim.Level, c.Level)
 	if f.parsed.Claim.Oracles != nil {
 		c.Oracles = f.parsed.Claim.Oracles
@@ -128,6 +134,7 @@ func (f *ClusterFile) overrideOrigins(ofClaim map[string]string) map[string]stri
 	for _, key := range f.parsed.Keys {
 		origins[settingOfKey.Replace(key)] = FromClusterFile
 	}
+	delete(origins, "moving-clients") // the key says what holds for such clients, and not whether a run has them
 	return origins
 }
 

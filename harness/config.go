@@ -33,6 +33,10 @@ type Config struct {
 	Seed     uint64
 	Endless  *Endless // nil: the run ends after Duration
 
+	// MovingClients lets all but one client of each node move between the nodes. With nil, they move only if SwarmLoad
+	// draws that, or if the bug of an example store needs it.
+	MovingClients *bool
+
 	Faults   string             // profiles of faultnet or the store's actions, separated by commas; "": none
 	Schedule *faultnet.Schedule // what to replay instead
 	Commands []FaultCommand     // the user's own faults, beside those of Faults
@@ -110,6 +114,9 @@ func (c *Config) defaults() error {
 		return errors.New("the time to recover cannot be negative")
 	case c.Duration <= 0 || c.Timeout <= 0:
 		return errors.New("duration and timeout must be positive")
+	}
+	if err := c.whyNoClientCanMove(); err != nil && c.clientsMove() {
+		return fmt.Errorf("%w: %w", ErrCannotMove, err)
 	}
 	return c.Mix.checkSupportedBy(claim)
 }

@@ -51,6 +51,9 @@ func (c *Config) newNemesis(cl *deployment, l *load, note func(history.Note)) *n
 		Say:        c.Say,
 		Disarm:     c.disarm,
 	})
+	if l.Moves != nil {
+		n.OnAbsence = l.Moves.Absences.Begin
+	}
 	l.Overtime = n.NeedsOvertime
 	l.Listeners = append(l.Listeners, func(a clients.Attempt) {
 		if a.Result.Outcome == history.OK {

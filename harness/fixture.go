@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"pinyon/harness/internal/clients"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/examplestore"
 	"pinyon/harness/internal/nemesis"
@@ -42,6 +43,9 @@ func FixtureWith(workload string, s kvstores.Store, bug string, options kvstores
 		f.claim.Name += " --bug " + bug
 	}
 	f.claim.Apart = s.Apart
+	f.claim.bugNeedsMoves = slices.ContainsFunc(s.Bugs, func(b kvstores.Bug) bool {
+		return b.Name == bug && b.NeedsMovingClients
+	})
 	if bug != "" {
 		f.claim.RecoverWithin = buggyRecoverWithin
 	}
@@ -58,8 +62,8 @@ func (f *fixture) Command(n NodeSpec) (Command, error) {
 	return Command{Path: f.program, Args: f.Args(cluster.NodeSpec(n)), Env: []string{"PINYON_NODE=1"}}, nil
 }
 
-func (f *fixture) Connect(_ context.Context, name, address string) (Client, error) {
-	return publicClient{f.NewClient(name, address)}, nil
+func (f *fixture) Connect(ctx context.Context, name, address string) (Client, error) {
+	return publicClient{f.NewClient(name, address, clients.SessionToken(ctx))}, nil
 }
 
 // moveTo returns a copy whose connections start inside the network.

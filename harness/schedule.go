@@ -170,6 +170,7 @@ func (c *Config) shortfalls(plan *faultnet.Schedule) []string {
 			claim.Name, claim.Failover, c.Duration, c.FitDuration(defaultDuration)))
 	}
 	list = append(list, claim.notInherited...)
+	list = append(list, c.moveNotices()...)
 	list = append(list, c.expiryWarnings(plan)...)
 	cutsPower := func(step faultnet.Step) bool { return step.Kind.CutsPower() }
 	if c.StrictFsync && !slices.ContainsFunc(plan.Steps, cutsPower) && !c.mayNeedDisks(plan.Topology) {

@@ -59,6 +59,7 @@ func (c Config) settle() (Config, []Setting) {
 		clients = max(attachedClients, clients)
 	}
 	c.Clients = settleOne(s, "clients", c.Clients, 0, clients)
+	c.settleMoves(s)
 	if workload.ModelEntry(claim.Model).Traits.Workload.Positions { // a log is a single key
 		c.Keys = 1
 		s.list = append(s.list, Setting{Name: "keys", Value: "1", Source: FromWorkload})

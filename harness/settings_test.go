@@ -19,7 +19,7 @@ var sampleFields = map[string]string{
 	"Model": `"cas-register"`, "Level": `"sequential"`, "Oracles": `["etcd"]`, "Ops": `["get","put","delete"]`,
 	"Read": `"put"`, "Initial": `5`, "Mix": `"get=9,put=1"`, "Generates": `["put"]`, "Survives": `["power"]`,
 	"Links": `false`, "Workloads": `["register","set"]`, "Options": `[{"name":"sample"}]`,
-	"Actions": `[{"name":"sample"}]`,
+	"Actions": `[{"name":"sample"}]`, "MovingClients": `"never"`,
 }
 
 // setSample gives a field of a struct a value other than zero.
@@ -105,7 +105,7 @@ func TestEveryKeyOfAClusterFileHasAnEffect(t *testing.T) {
 		"connect_through": {"services": `{proxy: {start: x, url: "redis://$PINYON_IP:2"}}`},
 	}
 	samples := []string{"7", "7s", "true", "one-by-one", "set", "sequential", "[etcd]", "[power]", "{sample: x}",
-		"{SAMPLE: [1, 2]}", "redis://$PINYON_IP:2", "{sample: {start: x}}", "proxy"}
+		"{SAMPLE: [1, 2]}", "redis://$PINYON_IP:2", "{sample: {start: x}}", "proxy", "never"}
 	for _, key := range clusterfile.KnownKeys {
 		base := maps.Clone(plain)
 		maps.Copy(base, needs[key])

@@ -19,7 +19,8 @@ import (
 
 // Each draw has its own stream of random numbers, so that a setting which the user fixes changes no other.
 const (
-	drawsWorkload uint64 = iota + 1
+	drawsMoves uint64 = iota
+	drawsWorkload
 	drawsNodes
 	drawsClients
 	drawsKeys
@@ -71,8 +72,8 @@ func SwarmSetup(claim Claim, seed uint64, chosen string, options map[string]stri
 	return chosen, drawn
 }
 
-// SwarmLoad returns c with values drawn from c.Seed for those of Nodes, Clients, Keys, Rate, Duration and Mix that are
-// zero. It keeps the nodes and the keys that the store claims, and stays within its rate.
+// SwarmLoad returns c with values drawn from c.Seed for those of Nodes, Clients, Keys, Rate, Duration, Mix and
+// MovingClients that are zero. It keeps the nodes and the keys that the store claims, and stays within its rate.
 func (c Config) SwarmLoad() Config {
 	claim := c.Target.Claim()
 	c.Nodes = cmp.Or(c.Nodes, claim.Nodes, c.drawNodes())
@@ -107,6 +108,9 @@ func (c Config) SwarmLoad() Config {
 	if c.Mix == nil {
 		c.Mix = c.drawMix(favorWrites)
 	}
+	if c.MovingClients == nil && c.drawMoves() {
+		c.MovingClients = new(true)
+	}
 	return c
 }
 
@@ -130,6 +134,9 @@ func (c *Config) drawNodes() int {
 	if c.Clients > 0 && c.Clients < nodes || nodes == 1 && !onlySwarm {
 		return 3
 	}
+	if c.clientsMove() && (nodes == 1 || c.Clients == nodes) { // no client could move
+		return 3
+	}
 	// A single node must not cost the seed its main fault, which comes first.
 	if nodes == 1 && c.Faults == faultnet.Swarm {
 		if faults := c.swarmFaults(3); len(faults) > 0 && !slices.Contains(c.swarmFaults(1), faults[0]) {
@@ -139,7 +146,7 @@ func (c *Config) drawNodes() int {
 	return nodes
 }
 
-// drawMix drops some operations of the default mix, and weights the others anew.
+// drawMix drops some operations of the default mix, and weights the others anew. A custom workload keeps them all.
 func (c *Config) drawMix(favorWrites bool) Mix {
 	claim := c.Target.Claim()
 	usual := DefaultMix(claim)
@@ -152,10 +159,11 @@ func (c *Config) drawMix(favorWrites bool) Mix {
 	frequent = frequent[:min(2, len(frequent))]
 	random := swarmRandom(c.Seed, drawsMix)
 	operations := workload.VocabularyOf(workload.ModelEntry(claim.Model))
+	isCustom := workload.IsCustom(claim.forWorkload(), c.Model)
 	var mix Mix
 	for _, share := range usual {
 		essential := slices.Contains(frequent, share) || slices.Contains(needs, share.F) || share.F == claim.Read
-		if random.IntN(2) == 0 && !essential {
+		if random.IntN(2) == 0 && !essential && !isCustom {
 			continue
 		}
 		factor := 1 << random.IntN(3)

@@ -244,3 +244,13 @@ func TestNounOfEachKind(t *testing.T) {
 		}
 	}
 }
+
+func TestSwarmKeepsEveryOperationOfACustomWorkload(t *testing.T) {
+	target := storeClaiming(nil)
+	target.claim.generates = []string{"cas"}
+	for seed := range uint64(20) {
+		if mix := (Config{Target: target, Faults: "swarm", Seed: seed}).SwarmLoad().Mix; len(mix) != len(target.claim.Mix) {
+			t.Errorf("seed %d draws %v", seed, mix)
+		}
+	}
+}

@@ -94,6 +94,7 @@ type Claim struct {
 	PrimaryOnly      bool
 	Converges        bool
 	Durable          bool
+	MovingClients    string
 	LogErrors        []string
 	Actions          []adapter.Action // if there are any, the Target is an Actor
 	Survives         []faultnet.Kind
@@ -111,9 +112,12 @@ type Claim struct {
 
 	generates []string // the operations that generate makes
 	generate  func(adapter.Draft) (workload.Operation, error)
-	attaches  bool // its adapter can attach to a running store
+	// adapterKnowsMoves says that the adapter itself has set MovingClients, and not only a cluster file.
+	adapterKnowsMoves bool
+	attaches          bool // its adapter can attach to a running store
 
 	fromClusterFile bool
+	bugNeedsMoves   bool // it is an example store whose bug only moving clients expose
 
 	origins map[string]string // by the name of a setting: the source of its value, if that is not the adapter's claim
 	// notInherited has a notice for each definition of the adapter's claim that cannot apply to the chosen workload.

@@ -73,14 +73,15 @@ func (c *Config) workloadSettings() workload.Settings {
 // forWorkload returns the part of the claim that decides which operations are made.
 func (c Claim) forWorkload() workload.Claim {
 	return workload.Claim{
-		Name:      c.Name,
-		Workload:  c.Workload,
-		Model:     c.Model,
-		Ops:       c.Ops,
-		Read:      c.Read,
-		Initial:   c.Initial,
-		Generates: c.generates,
-		Generate:  c.generate,
+		Name:       c.Name,
+		MayDiscard: c.adapterKnowsMoves,
+		Workload:   c.Workload,
+		Model:      c.Model,
+		Ops:        c.Ops,
+		Read:       c.Read,
+		Initial:    c.Initial,
+		Generates:  c.generates,
+		Generate:   c.generate,
 	}
 }
 

@@ -76,6 +76,8 @@ type Bug struct {
 	Unavailable bool
 	// Workload is the one that shows it; "": the store's default.
 	Workload string
+	// NeedsMovingClients says that it shows only if clients move between the nodes.
+	NeedsMovingClients bool
 }
 
 // Option is a setting of a store, given as name=value.

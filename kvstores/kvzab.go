@@ -20,7 +20,13 @@ func kvzab() Store {
 			"Junqueira, Reed, Serafini, \"Zab: High-performance broadcast for primary-backup systems\", DSN 2011.",
 		Model: "kv", Claim: "ordered-sequential", Oracle: "zookeeper", Options: []Option{hintsOption},
 		Bugs: []Bug{{Name: "read-backwards-after-reconnect", Faults: []string{"none", "halves", "isolate-one", "kill", "chaos"},
-			Doc: "replicas ignore sessions. They serve reads regardless of what the client has seen, and acknowledge a write as soon as the leader does."}},
+			Doc: "replicas ignore sessions. They serve reads regardless of what the client has seen, and acknowledge a write as soon as the leader does."}, {
+			Name: "local-sessions",
+			Doc: "a replica ignores the zxid that a client brings. It acknowledges a write only after applying it, " +
+				"so a client that stays with one replica never notices.",
+			Faults:             []string{"isolate-one", "pause", "halves", "chaos"},
+			NeedsMovingClients: true,
+		}},
 		New: func(c Config) (Node, error) {
 			z := &zab{circle: newCircle(c), state: Machine{}, keep: zabKeep, moved: make(chan struct{})}
 			var err error
@@ -228,7 +234,7 @@ func (z *zab) operate(ctx context.Context, r Request) Reply {
 func (z *zab) read(ctx context.Context, r Request, carried int64) Reply {
 	z.lock.Lock()
 	defer z.lock.Unlock()
-	if z.Bug == "read-backwards-after-reconnect" {
+	if z.Bug == "read-backwards-after-reconnect" || z.Bug == "local-sessions" {
 		carried = 0
 	}
 	if !z.synced || !z.await(ctx, carried) {

@@ -96,7 +96,18 @@ type Claim struct {
 	Moments []string `json:"moments,omitempty"`
 	// Files are patterns, such as "*.wal", for the files that are most worth a fault of the disk.
 	Files []string `json:"files,omitempty"`
+
+	// MovingClients says how far the claim holds for a client that goes on at another node: OneSession,
+	// SessionPerNode or NoMoves. With "", clients move only if the user asks for that, and have a session per node.
+	MovingClients string `json:"moving_clients,omitempty"`
 }
+
+// The values of Claim.MovingClients.
+const (
+	OneSession     = "one-session"      // the whole claim holds, including the guarantees of the client's session
+	SessionPerNode = "session-per-node" // a session belongs to a connection, so a client has one at each node
+	NoMoves        = "never"            // the claim does not hold, for example because locks belong to connections
+)
 
 // Config holds the user's choices.
 type Config struct {
@@ -188,7 +199,7 @@ func (c Cluster) NodeAt(address string) string { return c.owners[address] }
 // node, so it is on that node's side of every partition.
 type Session struct {
 	Cluster
-	// Name is the client's name and the number of its process, such as c1.0. The final reads use admin.N.
+	// Name is the client's name and a number for the connection, such as c1.0. The final reads use admin.N.
 	Name    string
 	Node    string // its own node
 	Address string // that node's client port

@@ -104,6 +104,8 @@ type Workload struct {
 	Remains   bool   // a run must end with a read that returns all that is left
 	// Replicas need only agree in the end, so only the operation "final-read" is judged.
 	Converging bool
+	// FollowsClients says that the model orders the calls of a client even across its processes.
+	FollowsClients bool
 }
 
 // Retention is how a model keeps what is written to a key. The test harness needs it to count lost writes. The

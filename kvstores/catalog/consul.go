@@ -9,8 +9,9 @@ var Consul = Register(Store{
 		Name: "consul", Model: "kv", Level: "linearizable",
 		Oracles: []string{"key-version:idle-writes=new,deletes=continue"},
 		Ops:     []string{"get", "put", "cas", "delete"}, Read: "get", FailoverMS: 10_000,
-		Converges: true,
-		Durable:   true,
+		Converges:     true,
+		MovingClients: adapter.OneSession,
+		Durable:       true,
 		Options: []adapter.Option{
 			{
 				Name:    "reads",

@@ -12,8 +12,9 @@ var Etcd = Register(Store{
 		Ops: []string{"get", "put", "cas", "delete"}, Read: "get", Ports: []string{"peer"}, StartMS: 60_000,
 		Workloads: []adapter.Workload{{Name: "lock", Model: "fenced-mutex"}, {Name: "lease", Model: "fenced-lease"},
 			{Name: "watch"}, {Name: "subscriptions"}, {Name: "revisions"}},
-		Converges: true,
-		Durable:   true,
+		Converges:     true,
+		MovingClients: adapter.OneSession,
+		Durable:       true,
 		Actions: []adapter.Action{
 			{Name: "compact", Doc: "discard the revisions before the current one, a recent one, or a delete's"},
 			{Name: "compact-idle", Doc: "hold back all writes, delete a key, and compact everything before that"},

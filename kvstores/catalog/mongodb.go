@@ -8,8 +8,9 @@ var MongoDB = Register(Store{
 	Claim: adapter.Claim{
 		Name: "mongodb", Model: "kv", Level: "linearizable", Oracles: []string{"mongodb:deletes=continue"},
 		Ops: []string{"get", "put", "cas", "delete"}, Read: "get", StartMS: 120_000,
-		Converges: true,
-		Durable:   true,
+		Converges:     true,
+		MovingClients: adapter.SessionPerNode,
+		Durable:       true,
 		// A new primary's writes need the acknowledgement of a secondary, and that secondary first spends about six
 		// seconds waiting for the old primary.
 		FailoverMS: 7000,

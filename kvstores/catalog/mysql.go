@@ -38,8 +38,9 @@ func mysqlClaim(name string, more ...adapter.Option) adapter.Claim {
 	return adapter.Claim{
 		Name: name, Model: "list-append", Level: "serializable", Ops: sqlTransactions, Read: "read", Keys: sqlKeys,
 		Nodes: 1, Unprivileged: true, StartMS: 120_000,
-		Converges: true,
-		Durable:   true,
+		Converges:     true,
+		MovingClients: adapter.SessionPerNode,
+		Durable:       true,
 		Workloads: slices.Concat(sqlWorkloads, []adapter.Workload{{
 			Name:  "register",
 			Level: "linearizable",

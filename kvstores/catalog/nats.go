@@ -18,7 +18,8 @@ var NATS = Register(Store{
 				Ops:   []string{"enqueue", "dequeue", "ack", "nack", "drain"},
 				Read:  "drain",
 			}},
-		Converges: true,
+		Converges:     true,
+		MovingClients: adapter.SessionPerNode,
 		Actions: []adapter.Action{
 			{Name: "snapshot", Doc: "make the stream's replicas take a Raft snapshot and trim their logs"},
 			{Name: "move-leader", Doc: "make the node the leader of the stream"},

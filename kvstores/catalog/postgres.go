@@ -11,9 +11,10 @@ var Postgres = Register(Store{
 	Claim: adapter.Claim{
 		Name: "postgres", Model: "kv", Level: "linearizable", Oracles: []string{"postgres:deletes=continue"},
 		Ops: []string{"get", "put", "cas"}, Read: "get", Nodes: 2, Unprivileged: true, StartMS: 120_000,
-		Converges: true,
-		Durable:   true,
-		Workloads: sqlWorkloads,
+		Converges:     true,
+		MovingClients: adapter.SessionPerNode,
+		Durable:       true,
+		Workloads:     sqlWorkloads,
 		Options: []adapter.Option{
 			{
 				Name:    "workload",

@@ -19,7 +19,8 @@ func redisLike(name, title string, install ...string) Store {
 		Claim: adapter.Claim{
 			Name: name, Model: "kv", Level: "linearizable", Oracles: []string{"redis"},
 			Ops: []string{"get", "put", "cas", "append", "delete"}, Read: "get", StartMS: 60_000,
-			Converges: true,
+			Converges:     true,
+			MovingClients: adapter.SessionPerNode,
 			Workloads: []adapter.Workload{{Name: "counter"}, {Name: "set"}, {Name: "queue"}, {Name: "lock"},
 				{Name: "lease"}, {Name: "stream"}},
 			Options: []adapter.Option{

@@ -10,8 +10,9 @@ var ZooKeeper = Register(Store{
 	Claim: adapter.Claim{
 		Name: "zookeeper", Model: "kv", Level: "ordered-sequential", Oracles: []string{"zookeeper"},
 		Ops: []string{"get", "put", "delete"}, Read: "get", Ports: []string{"quorum", "election"}, StartMS: 90_000,
-		Converges: true,
-		Durable:   true,
+		Converges:     true,
+		MovingClients: adapter.SessionPerNode,
+		Durable:       true,
 		Options: []adapter.Option{
 			{
 				Name:    "reads",

@@ -44,6 +44,7 @@ type Flags struct {
 	json, verbose                     bool
 	keepData                          bool
 	allowCrashes, strictFsync         bool
+	movingClients                     *bool
 	expect, network                   *cli.Choice
 
 	givenFlags  []string                // the flags that were set, each NAME=VALUE, for run.yaml
@@ -78,7 +79,7 @@ func (f *Flags) Add(cmd *cobra.Command) {
 		Target: &f.Adapter, Workload: &f.Workload, Nodes: &f.nodes, Clients: &f.clients, Keys: &f.keys,
 		Duration: &f.duration, Timeout: &f.timeout, Rate: &f.rate, Mix: &f.mix, StrictFsync: &f.strictFsync,
 		AllowCrashes: &f.allowCrashes, Recovery: &f.RecoveryFlags, Model: &f.model, Level: &f.level,
-		ModelCommand: &f.modelCommand, Oracles: &f.oracles,
+		ModelCommand: &f.modelCommand, Oracles: &f.oracles, MovingClients: &f.movingClients,
 		MaxStaleness: &f.maxStaleness, Require: &f.require, Online: &f.online, Budget: &f.budget,
 	}.Add(fs)
 	ExtendHelp(fs, "duration", "; 0 runs until Ctrl-C, and a long --schedule lengthens the default")
@@ -162,6 +163,7 @@ func (f *Flags) config() (c harness.Config, err error) {
 		AllowUnavailable: f.AllowUnavailable,
 		Converge:         f.Converge,
 		Durable:          f.Durable,
+		MovingClients:    f.movingClients,
 	}
 	if err := f.ValidateRecovery(); err != nil {
 		return c, err

@@ -22,6 +22,7 @@ type SharedFlags struct {
 	Duration, Timeout, Budget                                 *time.Duration
 	Rate                                                      *float64
 	StrictFsync, AllowCrashes, Online                         *bool
+	MovingClients                                             **bool // stays nil unless the flag is given
 	Recovery                                                  *RecoveryFlags
 }
 
@@ -39,6 +40,9 @@ func (s SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
 	fs.IntVar(s.Nodes, "nodes", *s.Nodes, "use N nodes (default: 3, or the store's choice)")
 	fs.IntVar(s.Clients, "clients", 0,
 		"use N clients, at least one per node (default: two per node, and at least 6 with --url)")
+	moving := fs.VarPF(optionalBool{s.MovingClients}, "moving-clients", "",
+		"let clients move between the nodes, as behind a load balancer; --moving-clients=false keeps swarm from drawing that")
+	moving.NoOptDefVal = "true"
 	fs.IntVar(s.Keys, "keys", 0, "use N keys (default: 4, or the store's choice)")
 	fs.DurationVar(s.Duration, "duration", *s.Duration,
 		"how long to apply load in a run; the default is longer for a store that fails over slowly")

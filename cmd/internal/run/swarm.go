@@ -62,6 +62,7 @@ func Draw(
 	load := given.SwarmLoad()
 	drawn.Nodes = unlessGiven(given.Nodes, load.Nodes)
 	drawn.Clients = unlessGiven(given.Clients, load.Clients)
+	drawn.MovingClients = given.MovingClients == nil && load.MovingClients != nil
 	drawn.Keys = unlessGiven(given.Keys, load.Keys)
 	drawn.Rate = unlessGiven(given.Rate, load.Rate)
 	drawn.Mix = unlessGiven(given.Mix.String(), load.Mix.String())
@@ -119,6 +120,9 @@ func drawnFlags(drawn *harness.Draw) (flags []string) {
 	add("rate", drawn.Rate)
 	add("duration", drawn.Duration)
 	add("mix", drawn.Mix)
+	if drawn.MovingClients {
+		add("moving-clients", true)
+	}
 	return flags
 }
 
@@ -143,6 +147,9 @@ func CommandLineOf(drawn *harness.Draw) []string {
 // asTyped turns NAME=VALUE into --NAME VALUE, quoted for a shell.
 func asTyped(flag string) string {
 	name, value, _ := strings.Cut(flag, "=")
+	if name == "moving-clients" { // a boolean flag takes no separate word
+		return "--" + strings.TrimSuffix(flag, "=true")
+	}
 	return "--" + name + " " + report.ShellWord(value)
 }
 
@@ -233,10 +240,10 @@ func loadSettingsOfSchedule(console *cli.Console, cmd *cobra.Command, f *Flags) 
 	}
 	// The schedule may be somebody else's, so it must not choose the server's arguments. Swarm never draws those.
 	inherited := slices.DeleteFunc(f.optionsToInherit(recorded), setsOption("option=flags"))
+	settings := []string{"workload", "nodes", "clients", "moving-clients", "keys", "rate", "mix", "seed"}
 	for _, flag := range recorded.givenFlags {
 		name, _, _ := strings.Cut(flag, "=")
-		isSetting := slices.Contains([]string{"workload", "nodes", "clients", "keys", "rate", "mix", "seed"}, name)
-		if isSetting && !cmd.Flags().Changed(name) {
+		if slices.Contains(settings, name) && !cmd.Flags().Changed(name) {
 			inherited = append(inherited, flag)
 		}
 	}

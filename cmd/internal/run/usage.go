@@ -71,7 +71,7 @@ func (f *Flags) fits(c *harness.Config) error {
 	switch {
 	case err == nil:
 		return nil
-	case errors.Is(err, harness.ErrVain), errors.Is(err, harness.ErrEndless):
+	case errors.Is(err, harness.ErrVain), errors.Is(err, harness.ErrEndless), errors.Is(err, harness.ErrCannotMove):
 		return cli.Usagef("%v", err)
 	case f.schedule != "":
 		return cli.Usagef("--schedule %s: %v", f.schedule, err)

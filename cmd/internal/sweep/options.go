@@ -41,8 +41,9 @@ type Options struct {
 	Rate              float64 // operations per second; 0: no limit
 	Mix               string  // the relative frequencies of the operations, such as "get=50,put=50"
 	Duration, Timeout time.Duration
-	AllowCrashes      bool // a node that exits by itself does not fail its run
-	StrictFsync       bool // a power failure loses file names whose directory was not synced
+	AllowCrashes      bool  // a node that exits by itself does not fail its run
+	MovingClients     *bool // nil unless the flag is given
+	StrictFsync       bool  // a power failure loses file names whose directory was not synced
 	run.RecoveryFlags
 
 	// The check of each run.

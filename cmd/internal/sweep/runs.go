@@ -73,6 +73,9 @@ func (opts *Options) runFlags(c harness.Case) (flags []string) {
 	if opts.Durable != nil {
 		add("durable", *opts.Durable, true)
 	}
+	if opts.MovingClients != nil {
+		add("moving-clients", *opts.MovingClients, true)
+	}
 	add("online", true, opts.Online)
 	add("budget", opts.Budget, opts.BudgetGiven)
 	return run.WithDrawn(flags, c.Drawn)

@@ -56,7 +56,8 @@ type sweepSettings struct {
 	PendingExpires   time.Duration `json:"pending_expires_ns,omitempty"`
 	AllowUnavailable bool          `json:"allow_unavailable,omitempty"`
 	Converge         bool          `json:"converge,omitempty"`
-	Durable          string        `json:"durable,omitempty"` // "true", "false", or "" for the claim
+	Durable          string        `json:"durable,omitempty"`        // "true", "false", or "" for the claim
+	MovingClients    string        `json:"moving_clients,omitempty"` // "true", "false", or "" for the default
 
 	Model             string `json:"model,omitempty"`
 	Oracles           string `json:"oracles,omitempty"` // one a line
@@ -163,6 +164,9 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 	}
 	if !opts.firstSwarm { // also without swarm, which a later command may add to the sweep
 		current.SwarmVersion = swarmVersion
+	}
+	if opts.MovingClients != nil {
+		current.MovingClients = fmt.Sprint(*opts.MovingClients)
 	}
 	if opts.Durable != nil {
 		current.Durable = fmt.Sprint(*opts.Durable)
@@ -271,6 +275,7 @@ func (s sweepSettings) list() []setting {
 		{flag: "allow-unavailable", value: orUnset(s.AllowUnavailable)},
 		{flag: "converge", value: orUnset(s.Converge)},
 		{flag: "durable", value: orUnset(s.Durable)},
+		{flag: "moving-clients", value: orUnset(s.MovingClients)},
 		{flag: "model", value: orUnset(s.Model)},
 		{flag: "oracle", value: orUnset(s.Oracles)},
 		{flag: "max-staleness", value: orUnset(s.MaxStaleness)},

@@ -33,6 +33,7 @@ func (opts *Options) draw(ctx context.Context, console *cli.Console, c harness.C
 		Faults:         strings.ReplaceAll(c.Faults, "+", ","),
 		Nodes:          opts.Nodes,
 		Clients:        opts.Clients,
+		MovingClients:  opts.MovingClients,
 		Keys:           opts.Keys,
 		Mix:            opts.parsedMix,
 		Timeout:        opts.Timeout,
@@ -127,6 +128,13 @@ func shrinkFindings(
 		if c.Drawn, err = opts.draw(ctx, console, c); err != nil {
 			console.Say("--shrink: %v", err)
 			continue
+		}
+		// An earlier release may have drawn these two differently. Neither can name a command.
+		for _, r := range results {
+			if r.Name() == c.Name() && r.Drawn != nil {
+				c.Drawn.Mix = r.Drawn.Mix
+				c.Drawn.MovingClients = r.Drawn.MovingClients
+			}
 		}
 		dir := filepath.Join(opts.Out, c.Name())
 		run.Shrink(ctx, console, dir, opts.runFlags(c), opts.opener(console, c), finding.Title)

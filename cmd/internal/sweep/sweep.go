@@ -177,6 +177,7 @@ func newCampaign(console *cli.Console, opts *Options) *harness.Campaign {
 		AllowUnavailable: opts.AllowUnavailable,
 		Converge:         opts.Converge,
 		Durable:          opts.Durable,
+		MovingClients:    opts.MovingClients,
 
 		Model:        opts.Model,
 		ModelCommand: opts.modelProgram,
@@ -209,6 +210,8 @@ func runnableCases(
 		switch unsupported := errors.Is(obstacle, errors.ErrUnsupported); {
 		case unsupported && slices.Contains(opts.Faults, c.Faults):
 			return nil, cli.Usagef("--faults %s: %v", c.Faults, obstacle)
+		case errors.Is(obstacle, harness.ErrCannotMove):
+			return nil, cli.Usagef("%v", obstacle)
 		case !unsupported && !errors.Is(obstacle, harness.ErrVain): // the run itself will report any other error
 			runnable = append(runnable, c)
 			continue

@@ -8,4 +8,9 @@
 // effect) and history.Info (pending: nobody knows). After a pending operation it goes on as a new process, with a new
 // connection, so that a late effect cannot break its session order. An operation for which it could not connect was
 // never sent, and is in no history.
+//
+// With Moves, the first client of each node stays there, so that every node is under load whatever the others do. The
+// others change nodes at random and after failures (moves.go), and visit a paused or isolated node just before it comes
+// back (absences.go). To an adapter, a moving client is one ordinary client at each node. Those connections stay open,
+// as in a driver's pool. A node that resumes would accept a new one only after it has heard of the new leader.
 package clients

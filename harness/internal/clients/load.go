@@ -40,6 +40,7 @@ type Load struct {
 	Work     *workload.Workload
 	Clock    runclock.Clock
 	Recorder *history.Recorder
+	Moves    *Moves // nil: each client stays with its node
 
 	Listeners []func(Attempt) // are told of every attempt, from many goroutines at once
 	Behind    func() bool     // whether to wait before the next operation; may be nil
@@ -84,16 +85,17 @@ func (l *Load) more(ctx context.Context, until time.Time) bool {
 // client is one client: a process after the other, each of which ends with the
 // first operation whose outcome it does not learn.
 func (l *Load) client(ctx context.Context, c faultnet.Client, gen *workload.Generator, until time.Time) {
-	s := l.newSession(c.Name, c.Node)
-	s.owner = history.String(c.Name)
-	defer s.Close()
 	pace := newPacer(l.Rate, len(l.Clients), l.Think)
+	_, number := gen.Client()
+	mover := l.newMover(c, number, max(pace.gap, pace.think))
+	defer mover.close()
 	for l.more(ctx, until) {
-		op, err := gen.Next()
-		if err != nil { // the target reports it
+		op, err := mover.next(ctx, gen)
+		if err != nil { // the load has ended, or the target reports it
 			return
 		}
-		r := s.Do(op)
+		r := mover.session.Do(op)
+		mover.observe(r)
 		gen.Observe(op, r)
 		if r.Outcome != history.OK && !async.Sleep(ctx, 20*time.Millisecond) || !pace.wait(ctx) { // a refusing or dead node is not hammered
 			return

@@ -5,6 +5,7 @@ package clients
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"time"
 
@@ -27,9 +28,27 @@ type Session struct {
 
 	load    *Load
 	owner   history.Value // the client, across its processes; Absent for the admin
+	name    string        // of the client, or of the admin
 	link    faultnet.Link
-	process int
+	process *process // a moving client's sessions at several nodes may share it
 	client  Client
+}
+
+// process is a process of the history. The zero value has not begun yet.
+type process struct {
+	hasBegun bool
+	number   int
+	token    json.RawMessage // see SessionToken
+}
+
+// tokenKey is the key under which a context carries the result of SessionToken.
+type tokenKey struct{}
+
+// SessionToken returns, from the context of a ConnectFunc, the variable in which a connection can keep what a store's
+// driver would take along to another node, such as the last position that it saw. It is cleared when the process ends.
+func SessionToken(ctx context.Context) *json.RawMessage {
+	token, _ := ctx.Value(tokenKey{}).(*json.RawMessage)
+	return cmp.Or(token, new(json.RawMessage))
 }
 
 // LineWriter takes the two lines of each operation.
@@ -55,7 +74,7 @@ func (l *Load) AdminSession(node string) (*Session, *workload.Generator) {
 }
 
 func (l *Load) newSession(name, node string) *Session {
-	return &Session{Lines: l.Recorder, load: l, link: faultnet.Link{From: name, To: node}}
+	return &Session{Lines: l.Recorder, load: l, name: name, process: &process{}, link: faultnet.Link{From: name, To: node}}
 }
 
 // Node returns the node to which the session sends its operations.
@@ -66,25 +85,33 @@ func (s *Session) limit(timeout time.Duration) (context.Context, context.CancelF
 	return context.WithTimeout(cmp.Or(s.CutOff, context.Background()), max(timeout, s.load.Timeout))
 }
 
-// Close ends the session's connection. A further operation would open a new one.
+// Close ends the session's connection and its process. A further operation would begin new ones.
 func (s *Session) Close() {
+	*s.process = process{}
 	if s.client != nil {
 		s.client.Close()
 		s.client = nil
 	}
 }
 
-// connect begins a new process.
+// connect opens a connection, whose number also names a process that begins with it.
 func (s *Session) connect() error {
-	s.process = int(s.load.processes.Add(1)) - 1
+	number := s.load.nextProcess()
 	ctx, cancel := s.limit(min(s.Timeout, maxConnectTimeout))
 	defer cancel()
-	client, err := s.load.Connect(ctx, fmt.Sprintf("%s.%d", s.link.From, s.process), s.link)
-	if err == nil {
-		s.client = client
+	ctx = context.WithValue(ctx, tokenKey{}, &s.process.token)
+	client, err := s.load.Connect(ctx, fmt.Sprintf("%s.%d", s.name, number), s.link)
+	if err != nil {
+		return err
 	}
-	return err
+	s.client = client
+	if !s.process.hasBegun {
+		*s.process = process{hasBegun: true, number: number}
+	}
+	return nil
 }
+
+func (l *Load) nextProcess() int { return int(l.processes.Add(1)) - 1 }
 
 // Do carries out one operation and records both its ends.
 func (s *Session) Do(op workload.Operation) workload.Result {
@@ -97,12 +124,16 @@ func (s *Session) Do(op workload.Operation) workload.Result {
 			return r
 		}
 	}
+	if !s.process.hasBegun { // the last one has ended with a timeout at another node
+		*s.process = process{hasBegun: true, number: l.nextProcess()}
+	}
 	id := l.ids.Add(1) - 1
 	ctx, cancel := s.limit(s.Timeout)
 	defer cancel()
 	called := l.Clock.Now()
 	s.Lines.Call(history.Called{
-		ID: id, Process: s.process, Client: s.owner, F: op.F, Key: op.Key, In: op.In, Node: s.link.To, Time: called,
+		ID: id, Process: s.process.number, Client: s.owner, F: op.F, Key: op.Key, In: op.In,
+		Node: s.link.To, Time: called,
 	})
 	r := s.client.Do(ctx, op)
 	s.Lines.End(history.Ended{

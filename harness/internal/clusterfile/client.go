@@ -73,6 +73,11 @@ func ParseClient(path string, data []byte) (*Client, error) {
 		Durable:     isSet(given.Durable),
 
 		AllowUnavailable: given.AllowUnavailable,
+		MovingClients:    given.MovingClients,
+	}
+	// In a built-in workload, a store cannot tell one client at several nodes from several clients.
+	if given.MovingClients == "" && client.HTTP != nil && client.HTTP.Get("workload") == nil {
+		client.Claim.MovingClients = adapter.SessionPerNode
 	}
 	client.Workload = adapter.Workload{
 		Name:    cmp.Or(file.Workload, workload.NameFor(given.Model)),

@@ -76,6 +76,7 @@ type Overrides struct {
 	Model, ModelCommand, Level                   string
 	Oracles                                      []string
 
+	MovingClients                   string
 	PrimaryOnly, Converges, Durable *bool // nil leaves that part of the claim to the adapter
 
 	faultsupport.Declarations

@@ -80,6 +80,11 @@ var fileKeys = yamlkey.List{
 		Default: "`1m`, or longer if the adapter asks for it",
 	},
 	{Name: "allow_unavailable", Doc: "`true` turns a failure to recover into a notice.", Default: "`false`"},
+	{
+		Name:    "moving_clients",
+		Doc:     "What holds for [clients that move](runs.md#moving-clients): `one-session`, `session-per-node` or `never`.",
+		Default: "the adapter's, unless the file sets another `level`",
+	},
 	{Name: "primary_only", Doc: "`true` if only a primary serves reads.", Default: "the adapter's"},
 	{
 		Name:    "converges",

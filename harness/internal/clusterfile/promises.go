@@ -17,7 +17,7 @@ import (
 	"pinyon/harness/internal/faultsupport"
 )
 
-// readRecovery reads what counts as having recovered from faults.
+// readRecovery reads what counts as having recovered from faults, and what holds for clients that fail over.
 func (r *reader) readRecovery(file *File) {
 	file.Claim.RecoverWithin = r.duration("recover_within")
 	file.Claim.PendingExpires = r.duration("pending_expires")
@@ -25,6 +25,7 @@ func (r *reader) readRecovery(file *File) {
 	file.Claim.PrimaryOnly = r.optionalBool("primary_only")
 	file.Claim.Converges = r.optionalBool("converges")
 	file.Claim.Durable = r.optionalBool("durable")
+	file.Claim.MovingClients = r.choice("moving_clients", adapter.OneSession, adapter.SessionPerNode, adapter.NoMoves)
 	file.Claim.LogErrors = r.list("log_errors")
 	r.checkPartOfClaim("log_errors", faultsupport.Declarations{LogErrors: file.Claim.LogErrors})
 }

@@ -16,6 +16,7 @@ func (f *Store) Claim(checkClocks func() error) adapter.Claim {
 	s := f.store
 	c := adapter.Claim{Name: s.Name, Keys: s.Keys, Leaderless: s.Leaderless, Converges: s.Converges,
 		Survives: s.Survives, Moments: s.Moments, Mix: s.Mix, HasState: s.HasState}
+	c.MovingClients = adapter.OneSession
 	for _, action := range s.Actions {
 		c.Actions = append(c.Actions, adapter.Action(action))
 	}

@@ -12,12 +12,13 @@ import (
 	"pinyon/kvstores"
 )
 
-// NewClient returns a client called name of the node at address.
-func (f *Store) NewClient(name, address string) *Client {
+// NewClient returns a client called name of the node at address. It keeps in carried what the store asks it to
+// bring back with its next request.
+func (f *Store) NewClient(name, address string, carried *json.RawMessage) *Client {
 	if f.dial != nil {
-		return &Client{client: kvstores.NewClientDialing(address, f.dial), name: name}
+		return &Client{client: kvstores.NewClientDialing(address, f.dial), name: name, carried: carried}
 	}
-	return &Client{client: kvstores.NewClient(address), name: name}
+	return &Client{client: kvstores.NewClient(address), name: name, carried: carried}
 }
 
 // Client is one session of an example store.
@@ -25,7 +26,7 @@ type Client struct {
 	client  *kvstores.Client
 	name    string
 	seq     int64
-	carried json.RawMessage
+	carried *json.RawMessage
 }
 
 // Close ends the session.
@@ -35,9 +36,9 @@ func (c *Client) Close() { c.client.Close() }
 func (c *Client) Do(ctx context.Context, op workload.Operation) workload.Result {
 	c.seq++
 	r := c.client.Do(ctx, kvstores.Request{Client: c.name, Seq: c.seq, F: op.F, Key: op.Key.Label(),
-		In: op.In.AppendText(nil), Carried: c.carried})
+		In: op.In.AppendText(nil), Carried: *c.carried})
 	if r.Carried != nil {
-		c.carried = r.Carried
+		*c.carried = r.Carried
 	}
 	return ResultOf(r)
 }

@@ -35,6 +35,9 @@ const TooLate = "the run ended before the fault started"
 
 // Nemesis carries out a schedule against a cluster and gathers the evidence.
 type Nemesis struct {
+	// OnAbsence, if set, is told which nodes a fault has just paused or cut off, if any, and when it is to end.
+	OnAbsence func(nodes []string, back time.Time)
+
 	cluster  *deployment
 	commands []Command
 	clock    runclock.Clock
@@ -214,6 +217,9 @@ func (n *Nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 	if err == nil {
 		n.say("%s for %s%s", Narrate(step), step.For, narrateFiring(e.Fired))
 		began := time.Now()
+		if n.OnAbsence != nil {
+			n.OnAbsence(absentNodes(n.cluster.Topology, step), began.Add(step.For))
+		}
 		e.Inside = n.counters.open(n.clock.Now())
 		n.during(ctx, in, places, e.Probes)
 		async.Sleep(ctx, step.For-time.Since(began))

@@ -19,6 +19,8 @@ type script interface {
 	finalRead(f string, key history.Value) Operation
 	// progress says how far a successful operation has brought that final read. It is called before observe.
 	progress(op Operation, r Result) Progress
+	// needsSameConnection reports whether op, or a later operation, relies on something that the connection holds.
+	needsSameConnection(op Operation) bool
 }
 
 // Progress is the state of a key's final read after one of its operations.
@@ -77,6 +79,8 @@ func (s basicScript) observe(op Operation, r Result) {
 		}
 	}
 }
+
+func (basicScript) needsSameConnection(Operation) bool { return false }
 
 func (basicScript) finalRead(f string, key history.Value) Operation { return Operation{F: f, Key: key} }
 
@@ -166,6 +170,8 @@ func (s *queueScript) nextOperation(f string) Operation {
 	}
 	return s.basicScript.nextOperation(f)
 }
+
+func (*queueScript) needsSameConnection(op Operation) bool { return op.F == "ack" || op.F == "nack" }
 
 func (s *queueScript) observe(op Operation, r Result) {
 	if op.F == "dequeue" && r.Outcome == history.OK && isElement(r.Out) && s.answers("ack") {

@@ -115,6 +115,9 @@ func (s *watchScript) nextOperation(f string) Operation {
 	return Operation{F: "watch", In: object(in)}
 }
 
+// needsSameConnection lets a client move when it replaces its watch, which then resumes at the other node.
+func (s *watchScript) needsSameConnection(op Operation) bool { return s.open && op.F != "watch" }
+
 // highestRevision returns the highest revision in the output of a write, or in a list of events and bookmarks. A
 // bookmark reports no change, but says that the watch has got as far as some revision. The result is 0 if there is
 // no revision.

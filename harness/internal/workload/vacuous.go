@@ -32,6 +32,13 @@ func WhyVacuous(claim Claim, c Settings) string {
 	return why
 }
 
+// IsCustom reports whether the model or some operations are the user's own. WhyVacuous then cannot tell which operations
+// the others depend on, as orders depend on the one operation that adds stock.
+func IsCustom(claim Claim, model string) bool {
+	model = cmp.Or(model, claim.Model)
+	return len(claim.Generates) > 0 || pinyon.IsFile(model) || len(ModelEntry(model).Ops) == 0
+}
+
 // whyUndecodable generates one call of each operation in used, and one final read, and has the model decode each as
 // a history of one pending operation. It describes the first call that the model rejects, or returns "". Operations
 // that the adapter generates are skipped.

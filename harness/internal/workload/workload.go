@@ -21,6 +21,8 @@ type Claim struct {
 
 	Generates []string // the operations that the adapter makes, by way of Generate
 	Generate  func(adapter.Draft) (Operation, error)
+	// MayDiscard says that the adapter does not rely on each operation that it generates being performed.
+	MayDiscard bool
 }
 
 // Settings are what the user chooses about a workload.
@@ -169,6 +171,29 @@ func (g *Generator) Make(f string) (Operation, error) {
 	return g.script.nextOperation(f), nil
 }
 
+// Prefer looks for an operation that isWanted accepts, to perform in place of op, which Next has just made. Failing that,
+// it returns any. It tries only those that the adapter generates, since a script relies on what it has made.
+func (g *Generator) Prefer(op Operation, isWanted func(Operation) bool) (Operation, error) {
+	const maxKeys = 16
+	if !g.awaitsResult || !g.Claim.MayDiscard || g.pool != nil {
+		return op, nil
+	}
+	firstKey := g.rng.IntN(g.Keys)
+	for _, i := range g.rng.Perm(len(g.mix)) { // a rare operation gets the same chance as a frequent one
+		share := g.mix[i]
+		if share.Parts == 0 || !slices.Contains(g.Claim.Generates, share.F) {
+			continue
+		}
+		for offset := range min(g.Keys, maxKeys) {
+			other, err := g.generated(share.F, KeyName((firstKey+offset)%g.Keys))
+			if err != nil || isWanted(other) {
+				return other, err
+			}
+		}
+	}
+	return g.Next() // an adapter expects the result of the operation that it generated last
+}
+
 // LastRead makes the next operation of a key's final read.
 func (g *Generator) LastRead(f string, key int) (Operation, error) {
 	if slices.Contains(g.Claim.Generates, f) {
@@ -187,6 +212,9 @@ func (g *Generator) Observe(op Operation, r Result) {
 	}
 	g.awaitsResult = false
 }
+
+// NeedsSameConnection reports whether the client must not move to another node before op, which Next has just made.
+func (g *Generator) NeedsSameConnection(op Operation) bool { return g.script.needsSameConnection(op) }
 
 // Client returns the name and the number of the generator's client.
 func (g *Generator) Client() (name string, number int) { return g.client, g.number }

@@ -62,7 +62,7 @@ var _ = add([]mutation{
 	by("kvstores", "TestFailuresKeepWhatIsCarried", "Whoever fails keeps what it carries.", "kvstores/kvgryff.go", `		reply.Carried = r.Carried // whoever fails has learned nothing
 `, ``),
 
-	by("kvstores", "TestZabHeedsSessions", "A replica that lags behind what its client has seen waits.", zabGo, `	if z.Bug == "read-backwards-after-reconnect" {
+	by("kvstores", "TestZabHeedsSessions", "A replica that lags behind what its client has seen waits.", zabGo, `	if z.Bug == "read-backwards-after-reconnect" || z.Bug == "local-sessions" {
 		carried = 0`, `	if true {
 		carried = 0`),
 	by("kvstores", "TestZabDoesNotFailWhatMayBeOrdered", "A write that was forwarded without an answer may have been ordered.", zabGo, `return notForwarded(err)`, `return failed(reason(err))`),

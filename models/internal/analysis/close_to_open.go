@@ -91,7 +91,7 @@ func closeToOpen(data FileData) Analysis {
 		// Without opens, the same operations are those of extent, or of a register.
 		Traits: traits.Of{Inference: traits.Inference{Ties: []traits.Tie{
 			{Stage: traits.ByNames, YieldsTo: traits.AnyOther},
-		}}},
+		}}, Workload: traits.Workload{FollowsClients: true}},
 	}, fileOps(data), judgeSharedFile)
 }
 

@@ -55,6 +55,7 @@ func (a stamp) compare(b stamp) int {
 // monotonic completes the definition a of either analysis. perClient selects client-monotonic-ids.
 func monotonic(perClient bool, a Analysis) Analysis {
 	a.FromUnknown = true
+	a.Traits.Workload.FollowsClients = perClient
 	return perKey(a, []decode.Operation[bool, history.Value]{{
 		OpDoc: decode.OpDoc{
 			F:       "generate",
