@@ -1,7 +1,8 @@
 # Consul's sessions and locks. It needs consul, curl and python3.
 #
 # The sessions have no health checks and no TTL, which Consul's manual describes as giving up liveness for safety.
-# Reads use the mode "consistent", so expect a pass. With --option reads=stale, expect a violation.
+# Reads use the mode "consistent", so expect a pass, unless moving clients hit the bug in docs/reference/bugs-found.md.
+# With --option reads=stale, expect a violation.
 cluster: consul-locks
 version: 1
 start: |
@@ -9,10 +10,12 @@ start: |
   exec "${PINYON_SERVER:-consul}" agent -server -node "$PINYON_NODE" -data-dir data \
     -bind "$PINYON_IP" -client "$PINYON_IP" -bootstrap-expect $# "$@" -retry-interval 1s \
     -hcl 'disable_update_check = true' -hcl 'performance { raft_multiplier = 1 }' \
+    -hcl 'primary_datacenter = "dc1"' -hcl "acl { enabled = $ACLS, default_policy = \"allow\" }" \
     -hcl 'autopilot { cleanup_dead_servers = false }' -hcl "raft_trailing_logs = $TRAILING_LOGS"
 leader: curl -sSf --max-time 1 "http://$PINYON_IP:8500/v1/status/leader"
 url: http://$PINYON_IP:8500/v1
 model_command: python3 locks.py
+moving_clients: one-session
 failover: 3s
 rate: 100
 http:
@@ -30,10 +33,11 @@ http:
     read:
       weight: 4
       remember: .seen[$key] = $out.holder
-    destroy: # This breaks the lock, as an operator would if its holder had failed.
-      when: .seen[$key]
+    destroy: # A client ends its own session, or breaks the lock, as an operator would if its holder had failed.
+      weight: 2
+      when: .own[$key] or .seen[$key]
       else: read
-      in: .seen[$key]
+      in: '[.own[$key], .seen[$key] | values] | .[$random % length]'
       remember: del(.seen[$key])
     release:
       weight: 3
@@ -72,6 +76,7 @@ actions:
       --write-out 'saved a snapshot of %{size_download} bytes\n'
 settings:
   TRAILING_LOGS: [10000, 10] # With few, a server that lags needs a snapshot.
+  ACLS: [true] # as in production; the policy "allow" spares the clients a token
 moments: ['entering leader state']
 survives: [power, torn-power, reordered-power, slow-write, slow-fsync, clock]
 files: [raft.db, state.bin]
