@@ -70,7 +70,7 @@ func (e *explainer) fittingCauses() (fits []repair.Fit) {
 	return slices.DeleteFunc(fits, isUnconfirmed)
 }
 
-// staysMissing reports whether the next few reads after the culprit, if there are any, lack the update u too. Even
+// staysMissing reports whether the next few reads beside the culprit, if there are any, lack the update u too. Even
 // without the culprit, the history up to them is then a violation with u, and none without it.
 func (r *replay) staysMissing(u int32) bool {
 	const enough = 8
@@ -78,7 +78,7 @@ func (r *replay) staysMissing(u int32) bool {
 	reads := e.returns(filter(e.pool, func(y int32) bool {
 		return y != r.x && e.v.Key[y] == e.v.Key[r.x] && !e.isUpdate(y) && e.completed(y)
 	}))
-	later := filter(reads, func(y int32) bool { return e.precedes(r.x, y) })
+	later := filter(reads, func(y int32) bool { return !e.precedes(y, r.x) })
 	if len(later) == 0 {
 		return true
 	}

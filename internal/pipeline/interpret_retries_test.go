@@ -54,7 +54,7 @@ func TestRetries(t *testing.T) {
 			rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,2,3,4,ok a,,get,,2,5,6,ok"},
 		{name: "a retry is told the current state", options: limited, want: twoResults,
 			rows: "a,r,incr,1,1,1,2,ok b,,incr,1,2,3,4,ok a,r,incr,1,2,5,6,ok a,,get,,2,7,8,ok"},
-		{name: "two results for two clients", want: "request=client+id", rows: "a,1,incr,1,1,1,2,ok b,1,incr,1,2,3,4,ok"},
+		{name: "two results for two clients", want: "request=client+request", rows: "a,1,incr,1,1,1,2,ok b,1,incr,1,2,3,4,ok"},
 		{name: "two effects for two clients", want: "not linearizable",
 			rows: "a,1,incr,1,1,1,2,ok b,1,incr,1,2,3,4,ok a,,get,,2,5,6,ok"},
 		{name: "ids that are equal as numbers", want: ": consistent",
@@ -88,7 +88,7 @@ func TestRetries(t *testing.T) {
 			rows: "a,,put,2,,1,2,ok a,r,put-if-absent,1,exists,3,4,ok a,r,put-if-absent,1,dup,5,6,ok b,,get,,2,7,8,ok"},
 		{name: "a read that ran again", want: "not linearizable",
 			rows: "a,,put,1,,1,2,ok a,r,get,,1,3,4,ok a,r,get,,2,5,6,ok"},
-		{name: "one id for two calls", rows: "a,1,put,1,,1,2,ok b,1,put,2,,3,4,ok", want: "request=client+id"},
+		{name: "one id for two calls", rows: "a,1,put,1,,1,2,ok b,1,put,2,,3,4,ok", want: "request=client+request"},
 		{name: "a session goes on", options: sequential, want: "not sequential",
 			rows: "a,,put,1,,1,2,ok a,r,put,2,,3,,info a,r,put,2,,4,,info a,r,put,2,,5,6,ok " +
 				"a,s,get,,,7,,info a,s,get,,2,8,9,ok a,,get,,1,10,11,ok"},
@@ -131,6 +131,7 @@ func TestRetriesKeepTheSessionOfAStatedTimeout(t *testing.T) {
 	for want, rows := range map[string]string{
 		"not sequential": "a,,put,1,,1,2,ok a,r,put,2,timeout,3,4,ok a,r,put,2,,5,6,ok a,,get,,1,7,8,ok",
 		": consistent":   "a,,put,1,,1,2,ok a,r,put,2,timeout,3,4,ok a,,get,,1,5,6,ok a,r,put,2,,7,8,ok",
+		"lack session":   "a,,put,1,,1,2,ok a,r,put,2,timeout,3,4,ok a,,get,,1,4,4,ok a,r,put,2,,4,4,ok",
 	} {
 		path, o := attemptsFile(t, rows, pipeline.Options{Level: "sequential", Answers: "put:timeout=info"})
 		wantAnswer(t, path, o, want)

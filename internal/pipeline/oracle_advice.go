@@ -27,7 +27,8 @@ func unlikelyDesigns(ctx context.Context, a answer) (changes []change) {
 		return nil
 	}
 	designs := a.designs()
-	// If the hints fit all values once reads may lag, nothing suggests that they mean something else.
+	// If the hints fit all values once reads may lag, nothing suggests that they mean something else. An unknown
+	// counts the same, because advice to turn a check off must rest on a finished test.
 	mayOnlyLag := sync.OnceValue(func() bool {
 		anyLag := change{level: new(levelWithAnyLag(a.subject)), oracles: designs.oracles, effort: allowance.Fair}
 		lagging, err := a.checkAgain(ctx, anyLag)

@@ -33,7 +33,8 @@ func (j joiner) assignSessions(requests []request, kept []int32, out *Joined) {
 		} else if r.answer >= 0 && sizes[out.Process(at)] == 1 {
 			// An attempt that --answer has made pending is alone in its process, and its client goes on in the old one.
 			session := sessionOf(j.Process(r.answer))
-			if session != out.Process(at) && sizes[session] > 0 && schedules.reserve(session, at) {
+			followsAnswer := func(i int) bool { return j.compareCalls(r.answer, int(kept[i])) < 0 }
+			if session != out.Process(at) && sizes[session] > 0 && schedules.reserve(session, at, followsAnswer) {
 				sizes[out.Process(at)]--
 				sizes[session]++
 				out.SetProcess(at, session)
@@ -65,11 +66,12 @@ func schedulesOf(h *history.Raw) schedules {
 }
 
 // reserve adds the completed operation i to the schedule of a process, or returns false if the process is busy then.
-func (s schedules) reserve(process, i int) bool {
+// mayFollow must accept the next operation of the process, since equal times do not show that it came after a retry.
+func (s schedules) reserve(process, i int, mayFollow func(int) bool) bool {
 	precedes := func(a, b int) bool { return s.Outcome(a) != history.Info && s.end(a) <= s.call(b) }
 	ops := s.calls[process]
 	at, _ := slices.BinarySearchFunc(ops, i, s.compareCalls)
-	if at > 0 && !precedes(ops[at-1], i) || at < len(ops) && !precedes(i, ops[at]) {
+	if at > 0 && !precedes(ops[at-1], i) || at < len(ops) && !(precedes(i, ops[at]) && mayFollow(ops[at])) {
 		return false
 	}
 	s.calls[process] = slices.Insert(ops, at, i)
