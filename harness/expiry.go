@@ -40,10 +40,14 @@ func (c *Config) expiryWarnings(plan *faultnet.Schedule) []string {
 		return nil
 	}
 	const step = 100 * time.Millisecond
-	return []string{fmt.Sprintf("--pending-expires %v may blame a correct store, because this run's faults "+
+	faults := "this run's faults"
+	if c.Endless != nil { // plan has no more than those
+		faults = "even the first round's faults"
+	}
+	return []string{fmt.Sprintf("--pending-expires %v may blame a correct store, because %s "+
 		"and the recovery from them may hold a write for up to %v; use at least that limit "+
 		"(see docs/guides/handling-timeouts.md)",
-		limit, (hold + step - 1).Truncate(step))}
+		limit, faults, (hold + step - 1).Truncate(step))}
 }
 
 // losesPackets reports whether a fault may make TCP retransmit. A proxy acknowledges whatever it holds or drops.

@@ -59,7 +59,8 @@ func SwarmSetup(claim Claim, seed uint64, chosen string, options map[string]stri
 		}
 		workloads = append(workloads, slices.Repeat([]string{name}, weight)...)
 	}
-	if chosen == "" && len(claim.Workloads) > 1 {
+	// A cluster file names a workload if the others may not suit its nodes.
+	if chosen == "" && len(claim.Workloads) > 1 && claim.origins["workload"] != FromClusterFile {
 		chosen = drawOne(seed, drawsWorkload, workloads...)
 	}
 	drawn := map[string]string{}

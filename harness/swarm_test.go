@@ -254,3 +254,14 @@ func TestSwarmKeepsEveryOperationOfACustomWorkload(t *testing.T) {
 		}
 	}
 }
+
+func TestSwarmKeepsTheWorkloadOfAClusterFile(t *testing.T) {
+	for key, draws := range map[string]bool{"": true, "workload: set\n": false} {
+		file, err := ParseClusterFile("c.yaml", []byte("cluster: s\nversion: 1\nstart: x\nurl: redis://$PINYON_IP:1\n"+key))
+		must(t, err)
+		claim := file.overrideClaim(Claim{Workloads: []string{"register", "set"}})
+		if drawn, _ := SwarmSetup(claim, 1, "", nil); drawn != "" != draws {
+			t.Errorf("with %q, swarm draws the workload %q", key, drawn)
+		}
+	}
+}

@@ -201,6 +201,11 @@ func runnableCases(
 	skipped := map[string]int{} // the number of cases, by reason
 	for _, c := range cases {
 		if isOnlySwarm(c) { // it draws only what suits the store
+			if opts.MovingClients != nil && len(runnable) == 0 {
+				if err := campaign.VainOn(opts.resolvedStores[c.Store].closedTarget, c); errors.Is(err, harness.ErrCannotMove) {
+					return nil, cli.Usagef("%v", err)
+				}
+			}
 			runnable = append(runnable, c)
 			continue
 		}
