@@ -15,6 +15,8 @@ const (
 	Brief Effort = iota
 	// Glance is less, for a check that is one of a dozen.
 	Glance
+	// Guided is like Brief, for a check that passes by following the hints, or is not worth finishing.
+	Guided
 	// Fair is for a check on which a warning depends. It gets as much as leaves something for the next.
 	Fair
 	// Decisive is for a check that can change the exit status. It may take the rest of the user's time, but
@@ -84,8 +86,11 @@ func (a *Allowance) Run(ctx context.Context, s *spec.Subject, effort Effort, che
 		return v, err
 	}
 	meter := &budget.Meter{Limit: left / 2, StepWork: workOfStep(s)}
-	if effort == Fair {
+	switch effort {
+	case Fair:
 		meter.Limit = left * 3 / 4
+	case Guided:
+		meter.Limit = min(meter.Limit, max(leastWork/4, estimatedWork(s, nil)*3/2))
 	}
 	v, err := check(budget.WithMeter(ctx, meter), a.maxStates(s, effort))
 	a.spent += setup + meter.Used()
@@ -102,7 +107,7 @@ func (a *Allowance) maxStates(s *spec.Subject, effort Effort) int64 {
 	switch effort {
 	case Glance:
 		return 2000 + 2*ops
-	case Brief:
+	case Brief, Guided:
 		return 20_000 + 4*ops + a.verdictStates
 	case Whole:
 		return 0

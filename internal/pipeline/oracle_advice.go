@@ -41,13 +41,13 @@ func unlikelyDesigns(ctx context.Context, a answer) (changes []change) {
 		}
 		effort := allowance.Fair
 		if d.OnlyIfStated { // most violations try one in vain
-			effort = allowance.Brief
+			effort = allowance.Guided
 			together = append(together, d)
 		}
 		changes = append(changes, designs.changeTo([]departure{d}, effort))
 	}
 	if len(together) > 1 {
-		changes = append(changes, designs.changeTo(together, allowance.Brief))
+		changes = append(changes, designs.changeTo(together, allowance.Guided))
 	}
 	return changes
 }
