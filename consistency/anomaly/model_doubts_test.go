@@ -126,3 +126,30 @@ func TestIDsThatTheStoreChoosesAreNoMistake(t *testing.T) {
 		}
 	}
 }
+
+func TestOneOverlapDoesNotMakeLostWritesARace(t *testing.T) {
+	h := &history.Of[rosterCall, int]{}
+	add := func(call rosterCall, out int, at int) {
+		h.Ops = append(h.Ops, history.Op[rosterCall, int]{
+			Process: len(h.Ops), F: call.Op, In: call, Out: out, Invoke: int64(at), Return: int64(at + 5), Outcome: history.OK,
+		})
+	}
+	for i := range 40 {
+		add(rosterCall{"join", i}, 0, 20*i)
+		if i == 20 { // two more joins at the same time, which the store loses
+			add(rosterCall{"join", 100}, 0, 20*i)
+			add(rosterCall{"join", 101}, 0, 20*i)
+		}
+		add(rosterCall{Op: "count"}, i*(i+1)/2, 20*i+10)
+	}
+	sumOfIDs := pinyon.Model[int, rosterCall, int]{ // so that the results show which joins were lost
+		Init: func() int { return 0 },
+		Step: func(sum int, c rosterCall, out *int) (int, bool) {
+			return sum + c.ID, c.Op == "join" || out == nil || *out == sum
+		},
+	}
+	r, err := pinyon.Check(t.Context(), h, sumOfIDs, pinyon.Options{})
+	if err != nil || strings.Contains(r.String(), "linearizable: race") || !strings.Contains(r.String(), "never applied") {
+		t.Error(r, err)
+	}
+}

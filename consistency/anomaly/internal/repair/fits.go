@@ -69,6 +69,13 @@ func (f Fit) addsNothingTo(likelier Fit) bool {
 	return f.Kind == WrongResult && likelier.Kind == Lost && blamesSameCalls
 }
 
+// onlyLosesWritesOf reports whether f is a single race that erases all the writes which another fit takes for lost.
+// One overlap proves little, because a fault that loses a write also makes its call slow.
+func (f Fit) onlyLosesWritesOf(lost Fit) bool {
+	return f.Kind == Race && lost.Kind == Lost && len(f.Cases) == 1 && f.evidentRaces() == 0 &&
+		algo.All(lost.Cases, func(c Case) bool { return slices.Contains(f.Cases[0].Ignored, c.Op) })
+}
+
 // evidentRaces counts the cases that show in the results of their two calls.
 func (f Fit) evidentRaces() int {
 	return algo.Count(f.Cases, func(c Case) bool { return c.showsInResult })

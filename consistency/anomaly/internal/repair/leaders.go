@@ -76,6 +76,8 @@ func (c *contest) beats(s, rival *search) bool {
 		return false
 	case rivalFit.MayBeChance && namesDamage && s.reach() >= rival.reach() && len(fit.Cases) <= len(rivalFit.Cases):
 		return true
+	case fit.onlyLosesWritesOf(rivalFit) && rival.reach() >= s.reach():
+		return false
 	case c.overwhelms(s, rival):
 		return true
 	case rivalFit.Kind == Race && rivalFit.Name == fit.Name && c.mayImitate(s, rival):
