@@ -1,7 +1,7 @@
 # Consul's sessions and locks. It needs consul, curl and python3.
 #
 # The sessions have no health checks and no TTL, which Consul's manual describes as giving up liveness for safety.
-# Reads use the mode "consistent", so expect a pass, unless moving clients hit the bug in docs/reference/bugs-found.md.
+# Reads use the mode "consistent", so expect a pass, unless a run hits the lost destroy in docs/reference/bugs-found.md.
 # With --option reads=stale, expect a violation.
 cluster: consul-locks
 version: 1
