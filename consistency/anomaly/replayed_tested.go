@@ -82,7 +82,8 @@ func (r *replay) staysMissing(u int32) bool {
 	if len(later) == 0 {
 		return true
 	}
-	final := later[min(len(later), enough)-1]
+	overlapping := algo.Count(later, func(y int32) bool { return !e.precedes(r.x, y) })
+	final := later[min(len(later), overlapping+enough)-1]
 	c := e.cut(e.closure(reads[:slices.Index(reads, final)+1]))
 	return !has(c.ops, r.x) && e.check(c).Kind == spec.Violation &&
 		allowed(e.check(core{ops: without(c.ops, []int32{u}), inFlight: c.inFlight}))

@@ -129,11 +129,13 @@ func shrinkFindings(
 			console.Say("--shrink: %v", err)
 			continue
 		}
-		// An earlier release may have drawn these two differently. Neither can name a command.
+		// An earlier release may have drawn another workload and load. Unlike options and faults, those name no command.
 		for _, r := range results {
 			if r.Name() == c.Name() && r.Drawn != nil {
-				c.Drawn.Mix = r.Drawn.Mix
-				c.Drawn.MovingClients = r.Drawn.MovingClients
+				recorded := *r.Drawn
+				recorded.Options = c.Drawn.Options
+				recorded.Faults = c.Drawn.Faults
+				c.Drawn = &recorded
 			}
 		}
 		dir := filepath.Join(opts.Out, c.Name())

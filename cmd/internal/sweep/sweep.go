@@ -199,9 +199,9 @@ func runnableCases(
 ) (runnable []harness.Case, err error) {
 	var reasons []string        // each once, in the order of the cases
 	skipped := map[string]int{} // the number of cases, by reason
-	for _, c := range cases {
+	for i, c := range cases {
 		if isOnlySwarm(c) { // it draws only what suits the store
-			if opts.MovingClients != nil && len(runnable) == 0 {
+			if opts.MovingClients != nil && (i == 0 || cases[i-1].Store != c.Store) {
 				if err := campaign.VainOn(opts.resolvedStores[c.Store].closedTarget, c); errors.Is(err, harness.ErrCannotMove) {
 					return nil, cli.Usagef("%v", err)
 				}

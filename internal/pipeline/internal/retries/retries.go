@@ -41,7 +41,7 @@ const (
 
 // OwnIDsAdvice is for calls whose ids may be equal by accident.
 const OwnIDsAdvice = "If each client numbers its own requests, make the client a part of the id, " +
-	"as with request=client+request in --map"
+	"as with request=client+request in --map (in a table, name its two columns)"
 
 // request is the attempts that share an id. Its fields are indexes of operations.
 type request struct {
