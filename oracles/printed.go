@@ -75,6 +75,9 @@ var hexNotation = notation.Parse("hex")
 // printedText returns the hint of op in c, or "" if it is missing or fits no well-known notation.
 func printedText(c *history.Column, op int32) string {
 	text, _ := c.Text(op)
+	if text == "" { // as after every timeout; trying each notation would be slow
+		return ""
+	}
 	// Hexadecimal digits are kept, because they show that a neighbor such as 1e5 is no decimal.
 	if _, isHex := hexNotation.Key(text); !isHex && notation.Guess(text) == nil {
 		return ""

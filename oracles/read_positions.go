@@ -113,7 +113,7 @@ func (n *numberedView) findUnnumberedWrites(p *places, c *order.Clock) *unnumber
 		switch {
 		case n.Read[op]:
 		case !n.Info[op] && c.Out[op] != order.OutNever:
-			if n.mayBeIdle != nil && n.mayBeIdle[op] && n.countsAsIdle(op) {
+			if n.mayBeIdle != nil && n.mayBeIdle[op] && (n.isExcepted(op) || n.effects().incidental[op]) {
 				u.at[logAndPosition{log, c.In[op] / 2}] = true
 			}
 		case !n.allKeys && isDelete(n.View, op, n.Effect(op).Removal):

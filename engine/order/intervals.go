@@ -59,6 +59,12 @@ func (c *Clock) covers(d *Clock) bool {
 	if covers, known := c.coversQueues(d); known {
 		return covers
 	}
+	// Clocks that disagree usually do so about two neighbors, which saves the sorting.
+	for b := int32(1); int(b) < len(d.In); b++ {
+		if a := b - 1; d.Precedes(a, b) && c.Out[a] >= c.In[b] {
+			return false
+		}
+	}
 	for _, group := range d.members() {
 		byOut := slices.Clone(group)
 		SortBy(byOut, d.Out)

@@ -46,7 +46,8 @@ func unlikelyDesigns(ctx context.Context, a answer) (changes []change) {
 		}
 		changes = append(changes, designs.changeTo([]departure{d}, effort))
 	}
-	if len(together) > 1 {
+	// A store that differs in several ways shows one of them early.
+	if len(together) > 1 && !hasLongLegalOrder(a.Report.Verdict) {
 		changes = append(changes, designs.changeTo(together, allowance.Guided))
 	}
 	return changes

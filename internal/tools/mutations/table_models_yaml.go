@@ -32,7 +32,7 @@ var _ = add([]mutation{
 	by("models/internal/yamlmodel", "TestDerivedKnowledgeHolds", "A case that needs no state spoils the demand.", fileDeriveGo,
 		`if !e.pinned || i > 0 && e.pin != v {`, `if e.pinned && i > 0 && e.pin != v {`),
 	by("models/internal/yamlmodel", "TestDerivedFromText", "Without an answer, what an effect needs is wanted.", fileDeriveGo,
-		`out == nil && len(some) > 0 {`, `false {`),
+		`; len(some) > 0 {`, `; false {`),
 	by("models/internal/yamlmodel", "TestDerivedKnowledgeHolds", "Cases that leave different states write none.", fileDeriveGo,
 		`if e.next.op != opLiteral || e.next.lit != some[0].next.lit {`, `if e.next.op != opLiteral {`),
 	by("models/internal/yamlmodel", "TestDerivedKnowledgeHolds", "An update that some states refuse writes nothing by name.", fileDeriveGo,

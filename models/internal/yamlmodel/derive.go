@@ -30,9 +30,9 @@ type fact struct {
 	holds bool
 }
 
-// effects returns the cases that may apply for this input and answer (nil: not
+// deriveEffects returns the cases that may apply for this input and answer (nil: not
 // known), and whether there is one for every state.
-func (in *fileIn) effects(out *fileOut) (list []effect, total bool) {
+func (in *fileIn) deriveEffects(out *fileOut) (list []effect, total bool) {
 	var facts []fact
 	total = true
 	for i := range in.op.cases {
@@ -80,7 +80,7 @@ func (c *fileCase) answer(in *fileIn, out *fileOut) (says *expr, free, fits bool
 		ok := value.lit == out.v
 		return nil, ok, ok
 	}
-	return &expr{op: opEqual, l: value, r: literalOf(out.v, out.v.Label()), kind: boolKind}, false, true
+	return &expr{op: opEqual, l: value, r: literalOf(out.v, ""), kind: boolKind}, false, true
 }
 
 // settle makes an effect of what must hold. ok is false where it cannot.
@@ -230,9 +230,12 @@ func changing(list []effect) (some []effect) {
 // and of what changes nothing, what being possible needs.
 func (in *fileIn) demands(out *fileOut) (what any, ok bool) {
 	list, total := in.effects(out)
-	if some := changing(list); out == nil && len(some) > 0 {
+	if out != nil {
+		return common(list)
+	}
+	if some := changing(list); len(some) > 0 {
 		list = some
-	} else if out == nil && total {
+	} else if total {
 		return nil, false
 	}
 	v, ok := common(list)

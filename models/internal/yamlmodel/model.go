@@ -19,7 +19,7 @@ const (
 	objectShape                   // an object with these members
 )
 
-// fileOp is one operation of a model from a file. It is immutable once loaded.
+// fileOp is one operation of a model from a file. It is immutable once loaded, apart from its cache.
 type fileOp struct {
 	decode.OpDoc
 	shape   inputShape
@@ -30,6 +30,8 @@ type fileOp struct {
 	why     string     // the reason for a refusal; "": derived from the cases
 
 	listsSet bool // a list that it returns has no order
+
+	cache effectCache
 }
 
 // fileCase is what an operation does under a condition.
