@@ -19,6 +19,8 @@ const (
 	maxWork      = 2_000_000
 	checkWork    = 50     // to set up a check
 	stateWork    = 4      // for a state of a search
+	meterUnits   = 3      // of a budget.Meter, for one unit here
+	meteredPerOp = 30     // what a Meter counts for an operation, in a check that hardly searches
 	scansPerUnit = 128    // operations passed in a scan
 	spareStates  = 20_000 // for one check, beyond two per operation
 	checkMemory  = 512 << 20
@@ -61,10 +63,14 @@ func (e *explainer) run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
 	if e.reliesOnHints {
 		states = spareStates / 20
 	}
-	v, err := e.c.checkWithinLimit(e.ctx, s, e.c.Level, consistency.Options{
+	// The states of a verdict omit the strategies that gave up, which may have done most of the work.
+	prepaid := meteredPerOp * s.View.N
+	meter := &budget.Meter{Limit: meterUnits * int64(prepaid+e.work), StepWork: meterUnits}
+	v, err := e.c.checkWithinLimit(budget.WithMeter(e.ctx, meter), s, e.c.Level, consistency.Options{
 		Oracles: oracles, MaxStates: states, MaxMemory: checkMemory, Timeout: -1, Workers: 1, Mute: true,
 	})
-	if err != nil {
+	e.work -= max(0, int(meter.Used()/meterUnits)-prepaid)
+	if err != nil || meter.Used() > meter.Limit {
 		return &spec.Verdict{Kind: spec.Unknown}
 	}
 	if e.reliesOnHints && v.Kind == spec.Unknown {

@@ -112,7 +112,7 @@ func (e *explainer) writers(x int32) []int32 {
 // so on. In a linearization of the history, restricted to the result, whatever
 // looks at the state still follows the same update.
 func (e *explainer) withSources(seeds []int32) []int32 {
-	ops, in, sources := slices.Clone(seeds), map[int32]bool{}, e.sources
+	ops, in, sources := slices.Clone(seeds), make([]bool, e.v.N), e.sources
 	if e.makers != nil {
 		sources = e.stringSources
 	}
