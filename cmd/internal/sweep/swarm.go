@@ -113,6 +113,26 @@ func (k keptData) limit(console *cli.Console, r harness.CaseResult) {
 	}
 }
 
+// restoreLoad gives drawn the workload and the load of a recorded run, which an earlier release may have drawn otherwise.
+// Unlike options and faults, those cannot name a command. The user's own flags still take precedence.
+func (opts *Options) restoreLoad(drawn, recorded *harness.Draw) {
+	drawn.Workload = zeroIf(opts.Workload != "", recorded.Workload)
+	drawn.Nodes = zeroIf(opts.Nodes != 0, recorded.Nodes)
+	drawn.Clients = zeroIf(opts.Clients != 0, recorded.Clients)
+	drawn.Keys = zeroIf(opts.Keys != 0, recorded.Keys)
+	drawn.Rate = zeroIf(opts.RateGiven, recorded.Rate)
+	drawn.Duration = zeroIf(opts.DurationGiven, recorded.Duration)
+	drawn.Mix = zeroIf(opts.Mix != "", recorded.Mix)
+	drawn.MovingClients = zeroIf(opts.MovingClients != nil, recorded.MovingClients)
+}
+
+func zeroIf[T any](condition bool, value T) (zero T) {
+	if condition {
+		return zero
+	}
+	return value
+}
+
 // shrinkFindings shrinks the shortest run of each finding of swarm. As in shrinkFirstViolations, the flags of the
 // reruns come from the user's own cases and options, so their settings are drawn again.
 func shrinkFindings(
@@ -129,13 +149,9 @@ func shrinkFindings(
 			console.Say("--shrink: %v", err)
 			continue
 		}
-		// An earlier release may have drawn another workload and load. Unlike options and faults, those name no command.
 		for _, r := range results {
 			if r.Name() == c.Name() && r.Drawn != nil {
-				recorded := *r.Drawn
-				recorded.Options = c.Drawn.Options
-				recorded.Faults = c.Drawn.Faults
-				c.Drawn = &recorded
+				opts.restoreLoad(c.Drawn, r.Drawn)
 			}
 		}
 		dir := filepath.Join(opts.Out, c.Name())
