@@ -67,17 +67,27 @@ func (c *Config) moves() *clients.Moves {
 	return &clients.Moves{Seed: c.Seed, KeepSessions: c.Target.Claim().MovingClients == adapter.OneSession}
 }
 
+// moveCaveat returns the caveat of a run whose clients were meant to move but never did, or "".
+func (s *Summary) moveCaveat() string {
+	if s.moves == nil || s.moves.Count() > 0 {
+		return ""
+	}
+	return "no moving client was served by a second node"
+}
+
 // moveNotices says how the run has treated the sessions of moving clients, where a user might expect otherwise.
 func (c *Config) moveNotices() []string {
 	claim := c.Target.Claim()
 	claimed := filepath.Base(cmp.Or(claim.Level, "linearizable")) // the run has its own copy of a level in a file
+	// Real time orders the calls of a client even if they are in different sessions.
+	hasRealTime := slices.Contains([]string{"linearizable", "strict-serializable"}, cmp.Or(c.Level, claimed))
 	switch {
 	case !c.clientsMove():
 	case claim.MovingClients == "":
 		return []string{fmt.Sprintf("the claim of %s does not say whether it holds for clients that move, so each had a "+
 			"separate session at each node; to check sessions across nodes, set its moving_clients to %s",
 			claim.Name, adapter.OneSession)}
-	case claim.MovingClients == adapter.SessionPerNode && cmp.Or(c.Level, claimed) != "linearizable":
+	case claim.MovingClients == adapter.SessionPerNode && !hasRealTime:
 		return []string{"no session guarantee was checked across nodes, because the claim's moving_clients is " +
 			adapter.SessionPerNode + " and not " + adapter.OneSession}
 	case claim.MovingClients == adapter.OneSession && filepath.Base(cmp.Or(c.Level, claimed)) != claimed:

@@ -3,6 +3,7 @@ package harness
 import (
 	"errors"
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 
@@ -61,6 +62,19 @@ func TestMovesThatCannotBeMadeAreRefused(t *testing.T) {
 		c.MovingClients = new(true)
 		if !errors.Is(c.Vain(), ErrCannotMove) {
 			t.Errorf("%+v was accepted", c)
+		}
+	}
+}
+
+func TestARunWithoutAMoveHasACaveat(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	for _, ops := range []int{1, 0} {
+		c := Config{Target: fixtureOf(t, "kvzab", ""), MovingClients: new(true), Faults: "none", Ops: ops, Rate: 200}
+		c.Duration = 3 * time.Second
+		sum := recorded(t, c)
+		if caveat := sum.toRun(nil).Caveat; strings.Contains(caveat, "no moving client") != (ops == 1) {
+			t.Errorf("Ops %d: after %d moves, the caveat is %q", ops, sum.moves.Count(), caveat)
 		}
 	}
 }

@@ -269,6 +269,7 @@ func (r *run) summarize() {
 	sum.Unsynced, sum.unwritten = r.cluster.PowerLosses()
 	sum.moments = r.load.observer.Moments()
 	sum.strict = c.StrictFsync
+	sum.moves = r.load.Moves
 	sum.Notices = slices.Concat(sum.Notices, c.shortfalls(r.plan), r.nemesis.RecoveryNotices(),
 		r.cluster.Notices(r.plan))
 	if t, ok := c.Target.(interface{ Err() error }); ok { // a program that died

@@ -14,6 +14,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/checks"
+	"pinyon/harness/internal/clients"
 	"pinyon/harness/internal/nemesis"
 	"pinyon/harness/internal/observer"
 	"pinyon/harness/internal/rundir"
@@ -50,6 +51,7 @@ type Summary struct {
 	Statistics  *report.Statistics      // how the store behaved
 
 	clients       int
+	moves         *clients.Moves // nil unless the clients were meant to move
 	attached      bool
 	loadFailed    bool       // no operation had succeeded when the load ended; the final reads, which wait longer, may have
 	leaderWatched bool       // the observer asked the store who leads
@@ -108,6 +110,9 @@ func (s *Summary) Print(w io.Writer) {
 	observer.PrintUnsent(s.Statistics, line)
 	if s.clients > 0 && s.clients < enoughClients {
 		line("clients     only %d, so a race among more calls can go unnoticed; --clients adds more", s.clients)
+	}
+	if s.moves != nil {
+		line("moves       clients went on at another node %s", phrase.Count(int(s.moves.Count()), "time"))
 	}
 	if s.Interrupted > 0 {
 		line("%s; checking what was recorded", s.interruption())
@@ -247,7 +252,8 @@ func (s *Summary) toRun(failure error) *report.Run {
 	if s.leaderWatched { // otherwise the faults may have hit mere stand-ins for a leader
 		noFailover = observer.FailoverCaveat(s.Statistics, leadersHit(s.Evidence))
 	}
-	run.Caveat = phrase.JoinNonEmpty(", and ", faultCaveat(faults), noFailover, s.untested, run.Caveat, s.writeCaveat)
+	run.Caveat = phrase.JoinNonEmpty(", and ", faultCaveat(faults), noFailover, s.untested, run.Caveat, s.writeCaveat,
+		s.moveCaveat())
 	run.Violation = s.violation
 	run.Unknown = cmp.Or(s.undecided, run.Unknown)
 	for _, e := range s.Evidence {

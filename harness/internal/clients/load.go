@@ -95,7 +95,7 @@ func (l *Load) client(ctx context.Context, c faultnet.Client, gen *workload.Gene
 			return
 		}
 		r := mover.session.Do(op)
-		mover.observe(r)
+		mover.observe(r, gen)
 		gen.Observe(op, r)
 		if r.Outcome != history.OK && !async.Sleep(ctx, 20*time.Millisecond) || !pace.wait(ctx) { // a refusing or dead node is not hammered
 			return

@@ -7,6 +7,7 @@ import (
 	"context"
 	"math/rand/v2"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"pinyon/engine/history"
@@ -29,7 +30,12 @@ type Moves struct {
 	KeepSessions bool // a client that moves is one process of the history, instead of one at each node
 	Seed         uint64
 	Absences     Absences
+
+	count atomic.Int64
 }
+
+// Count returns how many calls have succeeded at another node than the previous successful call of their client.
+func (m *Moves) Count() int64 { return m.count.Load() }
 
 // firstClientOf returns the name of the client that stays with a node while the others move.
 func (l *Load) firstClientOf(node string) string {
@@ -48,6 +54,7 @@ type mover struct {
 	leaveAt  time.Time
 	visited  *absence // the latest that it has visited
 	failures int      // in a row, at the present node
+	servedBy string   // the node of its last successful call, or ""
 }
 
 // newMover returns the mover of a client. number is the client's index in l.Clients.
@@ -138,9 +145,15 @@ func (m *mover) beginStay() {
 }
 
 // observe takes note of the result of a call.
-func (m *mover) observe(r workload.Result) {
-	if m.load.Moves != nil {
+func (m *mover) observe(r workload.Result, gen *workload.Generator) {
+	if m.load.Moves != nil && gen.CanPrefer() {
 		m.load.Moves.Absences.noteOutput(r.Out)
+	}
+	if node := m.session.Node(); r.Outcome == history.OK && node != m.servedBy {
+		if m.servedBy != "" {
+			m.load.Moves.count.Add(1)
+		}
+		m.servedBy = node
 	}
 	switch {
 	case m.session.client == nil: // the call has timed out, or the client could not connect

@@ -171,11 +171,16 @@ func (g *Generator) Make(f string) (Operation, error) {
 	return g.script.nextOperation(f), nil
 }
 
+// CanPrefer reports false if Prefer always returns the operation that it is given.
+func (g *Generator) CanPrefer() bool {
+	return g.Claim.MayDiscard && len(g.Claim.Generates) > 0 && g.pool == nil
+}
+
 // Prefer looks for an operation that isWanted accepts, to perform in place of op, which Next has just made. Failing that,
 // it returns any. It tries only those that the adapter generates, since a script relies on what it has made.
 func (g *Generator) Prefer(op Operation, isWanted func(Operation) bool) (Operation, error) {
 	const maxKeys = 16
-	if !g.awaitsResult || !g.Claim.MayDiscard || g.pool != nil {
+	if !g.awaitsResult || !g.CanPrefer() {
 		return op, nil
 	}
 	firstKey := g.rng.IntN(g.Keys)
