@@ -14,7 +14,7 @@ import (
 func TestMetricsStayOnLoopback(t *testing.T) {
 	for given, want := range map[string]string{"9464": "127.0.0.1:9464", ":9464": "127.0.0.1:9464", "0.0.0.0:1": "0.0.0.0:1", "[::1]:0": "[::1]:0", "db": "", "db:": "", "70000": ""} {
 		if got, err := metricsAddress(given); got != want || (err != nil) != (want == "") {
-			t.Errorf("%s: got %q, %v; want %q", given, got, err, want)
+			t.Fatalf("%s: got %q, %v; want %q", given, got, err, want) // do not go on to listen at a wrong address
 		}
 	}
 	var stderr bytes.Buffer

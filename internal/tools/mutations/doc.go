@@ -15,38 +15,33 @@
 //
 // # The table
 //
-// A rule is one thing that the code must do, stated as a sentence. Each row of the table is a mutation:
+// A rule is one thing that the code must do, stated as a sentence. The table has only the rules on which a verdict
+// rests, including those of proofs, of reading input and of judging a run, and the guards against harming a store or
+// leaking a secret. Rules of explanations, wording, speed and the example stores are left to ordinary tests.
 //
-//	Name     the rule
-//	File     the source file that implements it, from the root of the repository
-//	Old      a fragment of that file, which must occur there exactly once
-//	New      what replaces the fragment, so that the rule is broken
-//	Package  the package of the test that must then fail
-//	Test     the name of that test
-//	Args     more arguments for the test binary, such as a number of random cases
-//	Hang     set if the test never ends without the rule, and that counts as failing
+// The directory table has one YAML file for each package of source. For example, table/engine/order.yaml has the rows
+// for engine/order. A file is a list of rows, and each row is a mutation with these keys:
 //
-// A mutant is the program with one mutation applied. It is killed if the test fails, and otherwise survives.
+//	rule     the rule, which no other row may have
+//	file     the name of the package's source file that implements it
+//	old      a fragment of that file, which must occur there exactly once
+//	new      what replaces the fragment, so that the rule is broken; '' deletes it
+//	test     the name of the test that must then fail
+//	package  the test's directory, from the root of the repository, if the test is in another package
+//	args     more arguments for the test binary, if it needs any, such as a number of random cases
 //
-// Each file table_*.go adds the rows of one component, by calling add from an init function or from a declaration
-// var _ = add(...). Old and New are quoted from the component's source, so read them beside that file. Rows are
-// written as literals, or with these helpers, in which from is Old and to is New:
+// Put a fragment in single quotes. If it has several lines, use double quotes, with \n and \t.
 //
-//	by(pkg, test, name, file, from, to)   makes one row
-//	testsOf(pkg)                          returns a function (test, name, file, from, to)
-//	killedBy(pkg, test, args...)          returns a function (name, file, from, to)
-//	killedBy(...).in(file)                returns a function (name, from, to)
-//	lab(test, name, file, from, to)       makes a row whose test is in package harness
-//
-// A pkg is a directory below the root of the repository, and "" is the root. Many tables also define a helper of their
-// own, which fixes some columns. A constant whose name ends in Go, such as proxyGo, is the path of a source file, and
-// one whose name ends in Dir is that of a directory. The prefix of a rule, such as "Run:", names its component.
+// A mutant is the program with one mutation applied. It is killed if the test fails, either on its usual cases or
+// with PINYON_THOROUGH=1, and otherwise survives. Run a new row before you commit it. A mutant is equivalent if it can
+// change no verdict, for example because a later check enforces the same rule. It gets no row, and a comment in its
+// package's file says why.
 //
 // # Files
 //
-// Read main.go first, and then runner.go, which builds and runs the mutants. A suite there is the test binary of one
-// package, and a baseline is a run of a test without any mutation. schemata.go compiles many mutants into one
-// suite, changed.go implements -changed, and group_*.go end the processes that a test leaves behind.
+// Read main.go first, then table.go, which reads the rows, and runner.go, which builds and runs the mutants. A suite
+// there is the test binary of one package, and a baseline is a run of a test without any mutation. schemata.go compiles
+// many mutants into one suite, changed.go implements -changed, and group_*.go end the processes that a test leaves behind.
 // typechecker_test.go lets this package's own tests check that every mutant compiles, in far less time than building
 // them would take.
 package main

@@ -34,12 +34,16 @@ func run(r *runner, only, since, part string, list bool) (err error) {
 	if r.root, err = moduleRoot(); err != nil {
 		return err
 	}
-	ms, err := chosen(only)
+	table, err := readTable(r.root)
+	if err != nil {
+		return err
+	}
+	ms, err := chosen(table, only)
 	if err == nil && since != "" {
 		ms, err = changed(r.root, since, ms)
 	}
 	ms, badPart := share(ms, part)
-	if err = errors.Join(err, badPart, standing(r.root, mutations)); err != nil {
+	if err = errors.Join(err, badPart, standing(r.root, table)); err != nil {
 		return err
 	}
 	if list {
@@ -57,12 +61,12 @@ func run(r *runner, only, since, part string, list bool) (err error) {
 }
 
 // chosen returns the mutations that -only names.
-func chosen(only string) (ms []mutation, err error) {
+func chosen(table []mutation, only string) (ms []mutation, err error) {
 	re, err := regexp.Compile("(?i)" + only)
 	if err != nil {
 		return nil, err
 	}
-	for _, m := range mutations {
+	for _, m := range table {
 		if re.MatchString(m.Name) || re.MatchString(m.File) || re.MatchString(m.Test) {
 			ms = append(ms, m)
 		}

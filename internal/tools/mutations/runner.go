@@ -18,51 +18,14 @@ import (
 	"time"
 )
 
-// mutation switches off one rule.
-type mutation struct {
-	Name     string   // the rule, a sentence
-	File     string   // below the module's root
-	Old, New string   // Old stands exactly once in File and becomes New
-	Package  string   // of the test
-	Test     string   // the test that must fail
-	Args     []string // for the test binary
-	Hang     bool     // without the rule the test never ends: that is a kill
-}
-
-// mutations is the whole table. Each table_*.go file adds its own rows.
-var mutations []mutation
-
-// add returns the size of the table, so that a declaration can call it.
-func add(tables ...[]mutation) int {
-	mutations = append(mutations, slices.Concat(tables...)...)
-	return len(mutations)
-}
-
-// maker makes rows that have a test in common.
-type maker func(name, file, from, to string) mutation
-
-// killedBy makes the rows of one test, which gets these arguments.
-func killedBy(pkg, test string, args ...string) maker {
-	return func(name, file, from, to string) mutation {
-		return mutation{Name: name, File: file, Old: from, New: to, Package: "./" + pkg, Test: test, Args: args}
-	}
-}
-
-// in makes its rows about one file.
-func (row maker) in(file string) func(name, from, to string) mutation {
-	return func(name, from, to string) mutation { return row(name, file, from, to) }
-}
-
-// testsOf makes the rows of the tests of one package.
-func testsOf(pkg string) func(test, name, file, from, to string) mutation {
-	return func(test, name, file, from, to string) mutation { return by(pkg, test, name, file, from, to) }
-}
-
 // timed matches the package and name of the tests whose outcome depends on timing.
-var timed = regexp.MustCompile(`^\./((faultnet|kvstores|harness|harness/internal/disk) |cmd TestToy)`)
+var timed = regexp.MustCompile(`^\./((faultnet|harness|harness/internal/disk) |cmd TestToy)`)
 
 // testTimeout ends a test that hangs.
 const testTimeout = 100 * time.Second
+
+// longRun is the time limit from which a run can afford to compile the whole module before its first test.
+const longRun = 10 * time.Minute
 
 // runner runs mutations.
 type runner struct {
@@ -70,7 +33,7 @@ type runner struct {
 	out       io.Writer
 	workers   int
 	limit     time.Duration // of the whole run; 0 for none
-	baselines sync.Map      // a *baseline for each test and its arguments
+	baselines sync.Map      // a *baseline for each test, its arguments and its number of cases
 
 	mu             sync.Mutex // guards out and the counts
 	killed, failed int
@@ -86,10 +49,19 @@ type baseline struct {
 // errUndecided marks the errors that blame neither the test nor the table.
 var errUndecided = errors.New("undecided")
 
+// overlay is a set of mutants that are compiled into the sources together. The suites that are built from one overlay
+// share their compiled packages through Go's build cache.
+type overlay struct {
+	sync.Mutex // held during a build, which may remove mutants
+	mutants    []*mutant
+}
+
 // suite is the test binary of one package, which its mutants share.
 type suite struct {
-	mutants []*mutant
-	once    sync.Once // builds it
+	pkg     string
+	overlay *overlay
+	once    sync.Once // builds it, and sets the fields below
+	mutants []*mutant // those that the overlay had when the build succeeded
 	binary  string
 	err     error
 }
@@ -145,24 +117,32 @@ func (r *runner) clean() {
 	_ = os.RemoveAll(r.tmp)
 }
 
-// queue gives each mutation its suite. A mutant has its package compiled anew, and those between
-// it and the test. So under a time limit, the first suites hold only as many as may get a turn.
+// queue gives each mutation its suite. In a long run, all suites share one overlay. But a mutant has its package
+// compiled anew, and all those that import it. So in a short run, each suite has an overlay of its own, with only as
+// many mutants as may get a turn.
 func (r *runner) queue(ms []mutation) (<-chan *mutant, error) {
-	queue, suites := make(chan *mutant, len(ms)), map[string]*suite{}
+	queue := make(chan *mutant, len(ms))
 	defer close(queue)
+	suites := map[string]*suite{}
+	shared := new(overlay)
 	for i, m := range ms {
 		source, err := os.ReadFile(filepath.Join(r.root, m.File))
 		if err != nil {
 			return nil, err
 		}
 		key := filepath.Clean(m.Package)
-		if r.limit > 0 {
-			key += fmt.Sprint(" ", time.Duration(i)*time.Second/r.limit)
+		fresh := &suite{pkg: m.Package, overlay: shared}
+		if 0 < r.limit && r.limit < longRun {
+			key += fmt.Sprintf(" %d", time.Duration(i)*time.Second/r.limit)
+			fresh.overlay = new(overlay)
 		}
-		s := cmp.Or(suites[key], new(suite))
+		s := cmp.Or(suites[key], fresh)
+		suites[key] = s
 		next := &mutant{mutation: m, id: i + 1, source: string(source), suite: s}
 		next.inserts = next.insertions()
-		suites[key], s.mutants = s, append(s.mutants, next)
+		if next.inserts != nil {
+			s.overlay.mutants = append(s.overlay.mutants, next)
+		}
 		queue <- next
 	}
 	return queue, nil
@@ -170,13 +150,16 @@ func (r *runner) queue(ms []mutation) (<-chan *mutant, error) {
 
 // buildSuite leaves the mutants in which the compiler finds an error to builds of their own.
 func (r *runner) buildSuite(ctx context.Context, s *suite) {
-	for again := true; again; {
-		s.binary, s.err = r.build(ctx, schemata(s.mutants), s.mutants[0].Package, 0)
-		again = false
-		for _, m := range s.mutants {
-			if s.err != nil && m.inserts != nil && strings.Contains(s.err.Error(), fmt.Sprintf("mutant%d.go:", m.id)) {
-				m.inserts, again = nil, true
-			}
+	s.overlay.Lock()
+	defer s.overlay.Unlock()
+	for {
+		s.mutants = slices.Clone(s.overlay.mutants)
+		s.binary, s.err = r.build(ctx, schemata(s.mutants), s.pkg, 0)
+		s.overlay.mutants = slices.DeleteFunc(s.overlay.mutants, func(m *mutant) bool {
+			return s.err != nil && strings.Contains(s.err.Error(), fmt.Sprintf("mutant%d.go:", m.id))
+		})
+		if len(s.overlay.mutants) == len(s.mutants) {
+			return
 		}
 	}
 }
@@ -205,24 +188,26 @@ func (r *runner) kill(ctx context.Context, m *mutant) (err error) {
 	if err = cmp.Or(ctx.Err(), m.suite.err); err != nil {
 		return err
 	}
-	var text string
-	var took time.Duration
-	files := map[string]string{m.File: m.mutated()}
-	if m.inserts != nil {
-		files = schemata(m.suite.mutants)
+	binary := m.suite.binary
+	isInSuite := slices.Contains(m.suite.mutants, m)
+	if !isInSuite {
+		if binary, err = r.build(ctx, map[string]string{m.File: m.mutated()}, m.Package, 0); err != nil {
+			return err
+		}
 	}
-	// A survivor gets a second try, with its number linked in: a test may depend
-	// on timing, or start its own binary without the environment.
-	for try := 0; try < 2 && err == nil; try++ {
-		binary := m.suite.binary
-		if m.inserts == nil || try > 0 {
-			if binary, err = r.build(ctx, files, m.Package, m.id); err != nil {
+	start := time.Now()
+	text, err := r.test(ctx, binary, m.mutation, m.id, false)
+	// Most mutants die of a test's usual cases. A survivor gets a second try, with all cases. Its number is then linked
+	// in, because a test may start its own binary without the environment.
+	thorough := err == nil
+	if thorough {
+		if isInSuite {
+			if binary, err = r.build(ctx, schemata(m.suite.mutants), m.Package, m.id); err != nil {
 				return err
 			}
 		}
-		start := time.Now()
-		text, err = r.test(ctx, binary, m.mutation, m.id)
-		took = time.Since(start)
+		start = time.Now()
+		text, err = r.test(ctx, binary, m.mutation, m.id, thorough)
 	}
 	switch {
 	case err == nil && strings.Contains(text, "--- SKIP: "+m.Test+" "):
@@ -231,10 +216,10 @@ func (r *runner) kill(ctx context.Context, m *mutant) (err error) {
 		return fmt.Errorf("NO TEST %s in %s", m.Test, m.Package)
 	case err == nil:
 		err = errors.New("SURVIVED " + m.Test)
-	case strings.Contains(text, "panic: test timed out") && !m.Hang:
+	case strings.Contains(text, "panic: test timed out"):
 		err = errors.New("TIMED OUT " + m.Test)
 	case strings.Contains(text, "--- FAIL: "+m.Test) || strings.Contains(text, "panic: ") || strings.Contains(text, "fatal error: "):
-		err = r.passes(ctx, m.suite.binary, m.mutation, took)
+		err = r.passes(ctx, m.suite.binary, m.mutation, thorough, time.Since(start))
 	default:
 		err = fmt.Errorf("FAILED OTHERWISE: %w", err)
 	}
@@ -246,8 +231,8 @@ func (r *runner) kill(ctx context.Context, m *mutant) (err error) {
 
 // passes checks that the test passes unmutated. Under a time limit it is enough
 // that the test runs well past the moment at which the mutant died.
-func (r *runner) passes(ctx context.Context, binary string, m mutation, died time.Duration) error {
-	entry, _ := r.baselines.LoadOrStore(fmt.Sprint(m.Package, " ", m.Test, m.Args), new(baseline))
+func (r *runner) passes(ctx context.Context, binary string, m mutation, thorough bool, died time.Duration) error {
+	entry, _ := r.baselines.LoadOrStore(fmt.Sprint(m.Package, " ", m.Test, m.Args, thorough), new(baseline))
 	b := entry.(*baseline)
 	b.Lock()
 	defer b.Unlock()
@@ -259,7 +244,7 @@ func (r *runner) passes(ctx context.Context, binary string, m mutation, died tim
 		ctx, cancel := context.WithTimeout(ctx, patience)
 		defer cancel()
 		b.lasted = patience
-		if _, err := r.test(ctx, binary, m, 0); err == nil {
+		if _, err := r.test(ctx, binary, m, 0, thorough); err == nil {
 			b.lasted = 3 * testTimeout
 		} else if ctx.Err() == nil {
 			b.err = fmt.Errorf("%s FAILS UNMUTATED: %w", m.Test, err)
@@ -294,9 +279,13 @@ func (r *runner) build(ctx context.Context, files map[string]string, pkg string,
 	return binary, nil
 }
 
-// test runs the test of m, as far as its first failure, with the mutant of the given id.
-func (r *runner) test(ctx context.Context, binary string, m mutation, id int) (string, error) {
-	env := []string{fmt.Sprint("PINYON_MUTANT=", id), "PINYON_THOROUGH=1", "TMPDIR=" + r.tmp, "RAPID_NOFAILFILE=1", "RAPID_SHRINKTIME=0s"}
+// test runs the test of m, as far as its first failure, with the mutant of the given id. If thorough is set, the
+// test takes all its random cases.
+func (r *runner) test(ctx context.Context, binary string, m mutation, id int, thorough bool) (string, error) {
+	env := []string{fmt.Sprint("PINYON_MUTANT=", id), "TMPDIR=" + r.tmp, "RAPID_NOFAILFILE=1", "RAPID_SHRINKTIME=0s"}
+	if thorough {
+		env = append(env, "PINYON_THOROUGH=1")
+	}
 	args := []string{"-test.v", "-test.failfast", "-test.timeout=" + testTimeout.String(), "-test.run=^" + m.Test + "$"}
 	return execute(ctx, filepath.Join(r.root, m.Package), env, binary, append(args, m.Args...)...)
 }

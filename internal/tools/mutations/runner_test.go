@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -38,6 +39,8 @@ func TestOutcomes(t *testing.T) {
 		{"table", "3, 5}", "3, 7}", "TestAll", "killed"},
 		{"constant", "limit = 3", "limit = 4", "TestAll", "killed"},
 		{"no environment", "*= 2", "*= 3", "TestChild", "killed"},
+		{"rare case", "*= 2", "*= 3", "TestThorough", "killed"},
+		{"broken rare case", "*= 2", "*= 3", "TestBrokenIfThorough", "TestBrokenIfThorough FAILS UNMUTATED"},
 		{"equivalent", "min(n, limit)", "min(limit, n)", "TestAll", "SURVIVED"},
 		{"type error", "*= 2", `*= "2"`, "TestAll", "DOES NOT COMPILE"},
 		{"syntax error", "*= 2", "*= (", "TestAll", "DOES NOT COMPILE"},
@@ -53,7 +56,7 @@ func TestOutcomes(t *testing.T) {
 			t.Errorf("%s: want %s", c.name, c.want)
 		}
 	}
-	if t.Failed() || err == nil || !strings.Contains(out, "5 killed, 5 failed, 0 not run") {
+	if t.Failed() || err == nil || !strings.Contains(out, "6 killed, 6 failed, 0 not run") {
 		t.Errorf("error %v after\n%s", err, out)
 	}
 }
@@ -73,9 +76,20 @@ func TestMutantsShareABuild(t *testing.T) {
 	if r.buildSuite(t.Context(), s); s.err != nil || len(s.mutants) != len(ms) {
 		t.Fatalf("%d of %d mutants are in the suite: %v", len(s.mutants), len(ms), s.err)
 	}
-	for _, m := range s.mutants {
-		if m.inserts == nil {
-			t.Errorf("%s needs a build of its own", m.Name)
+}
+
+func TestOnlyLongRunsShareAnOverlay(t *testing.T) {
+	here := subjectRow("here", "*= 2", "*= 3", "TestAll")
+	elsewhere := here
+	elsewhere.Package = "./other"
+	for limit, want := range map[time.Duration]bool{0: true, longRun: true, time.Minute: false} {
+		queue, err := (&runner{root: "../../..", limit: limit}).queue([]mutation{here, elsewhere})
+		if err != nil {
+			t.Fatal(err)
+		}
+		first, second := <-queue, <-queue
+		if got := first.suite.overlay == second.suite.overlay; got != want {
+			t.Errorf("limit %v: shared is %v, want %v", limit, got, want)
 		}
 	}
 }
@@ -108,23 +122,28 @@ func TestChanged(t *testing.T) {
 	code := func(name, last string) string {
 		return "func f() {\n\t" + name + "1()\n}\n\nfunc g() {\n\t" + name + "2()\n\t" + last + "\n}\n"
 	}
+	tableRow := func(name, replacement string) string {
+		return fmt.Sprintf("- {rule: %s, file: same.go, old: %[1]s(), new: '%s', test: TestP}\n", name, replacement)
+	}
 	git("init")
-	for _, name := range []string{"same", "old", "committed", "edited"} {
+	write("p/same.go", code("same", "return"))
+	write(tableDir+"/p.yaml", tableRow("same1", "")+tableRow("same3", "before()"))
+	for _, name := range []string{"old", "committed", "edited"} {
 		write(name+".go", code(name, "return"))
 	}
 	git("add", ".")
 	git("commit", "-m", "base")
 	git("mv", "old.go", "renamed.go")
 	write("committed.go", code("committed", "more()"))
-	write("internal/tools/mutations/table.go", `{"same2"}`)
+	write(tableDir+"/p.yaml", tableRow("same1", "")+tableRow("same2", "")+tableRow("same3", ""))
 	git("add", ".")
 	git("commit", "-m", "next")
 	write("edited.go", code("edited", "more()"))
 	write("untracked.go", code("untracked", ""))
 	var ms []mutation
-	for _, row := range []string{"same same1", "same same2", "renamed old1", "committed committed1", "committed committed2", "edited edited1", "edited edited2", "untracked untracked1"} {
+	for _, row := range []string{"p/same same1", "p/same same2", "p/same same3", "renamed old1", "committed committed1", "committed committed2", "edited edited1", "edited edited2", "untracked untracked1"} {
 		file, name, _ := strings.Cut(row, " ")
-		ms = append(ms, mutation{Name: name, File: file + ".go", Old: name + "()"})
+		ms = append(ms, mutation{Name: name, File: file + ".go", Old: name + "()", Package: "./p", Test: "TestP"})
 	}
 	if _, err := changed(root, "nowhere", ms); err == nil {
 		t.Error("an unknown commit is accepted")
@@ -134,7 +153,7 @@ func TestChanged(t *testing.T) {
 	for _, m := range ms {
 		got = append(got, m.Name)
 	}
-	if want := strings.Fields("same2 untracked1 edited2 committed2 edited1 committed1 old1"); err != nil || !slices.Equal(got, want) {
+	if want := strings.Fields("same2 same3 untracked1 edited2 committed2 edited1 committed1 old1"); err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %v, %v; want %v", got, err, want)
 	}
 }

@@ -11,10 +11,7 @@ import (
 )
 
 func TestEveryRowNamesAnExistingTest(t *testing.T) {
-	root, err := moduleRoot()
-	if err != nil {
-		t.Fatal(err)
-	}
+	root, mutations := wholeTable(t)
 	sources := map[string]string{} // by package
 	for _, m := range mutations {
 		if _, loaded := sources[m.Package]; !loaded {

@@ -30,10 +30,7 @@ func TestTypeCheckFindsMutantsThatDoNotCompile(t *testing.T) {
 
 func TestEveryMutantCompiles(t *testing.T) {
 	effort.Slow(t)
-	root, err := moduleRoot()
-	if err != nil {
-		t.Fatal(err)
-	}
+	root, mutations := wholeTable(t)
 	if err := typeCheck(root, mutations); err != nil {
 		t.Error(err)
 	}

@@ -23,6 +23,18 @@ func TestChild(t *testing.T) {
 	}
 }
 
+func TestThorough(t *testing.T) {
+	if os.Getenv("PINYON_THOROUGH") == "1" {
+		TestAll(t)
+	}
+}
+
+func TestBrokenIfThorough(t *testing.T) {
+	if os.Getenv("PINYON_THOROUGH") == "1" {
+		t.Fail()
+	}
+}
+
 func TestBroken(t *testing.T) { t.Fail() }
 
 func TestEndless(t *testing.T) { time.Sleep(time.Hour) }

@@ -1,0 +1,20 @@
+- rule: A user's own run is trusted only with the programs that it was recorded with.
+  file: consent.go
+  old: 'path+"\x00"+flag'
+  new: 'path+"\x00"'
+  test: TestScripts/rerun-consent
+  package: cmd
+
+- rule: A run's folder runs no fault commands.
+  file: repeat.go
+  old: 'len(faultFiles) > 0'
+  new: 'len(faultFiles) < 0'
+  test: TestScripts/attach
+  package: cmd
+
+- rule: A run's directory supplies no programs for upgrades.
+  file: repeat.go
+  old: 'len(f.Upgrades) > 0'
+  new: 'false'
+  test: TestScripts/faults
+  package: cmd

@@ -1,0 +1,263 @@
+# These mutants change no verdict, and so have no row:
+# - Asking only whether the last operation of a session lies in real time, and not the last one of another key. If the
+#   first edge to a key lies in real time, so do the later ones.
+
+- rule: "Gate: an undecided analysis is no pass."
+  file: analyses.go
+  old: 'case answer.Kind == spec.Unknown && !isUndecided:'
+  new: 'case false:'
+  test: TestWrongOrderIsNoPass
+  package: consistency
+
+- rule: "Cells: The order that a solver finds is replayed on the model."
+  file: clauses.go
+  old: 'witness.Legal(b, v, m, ops)'
+  new: 'witness.Legal(b, v, m, nil)'
+  test: TestCellsOfOwnModel
+  package: engine/solver/txn
+  args: [-cells.model=]
+
+- rule: An order that a path finds without hints must keep the hints.
+  file: clauses.go
+  old: 'return !source.Hint'
+  new: 'return true'
+  test: TestOrderWithoutHintsMustKeepThem
+  package: engine
+
+- rule: Keys that are interleaved by time must obey hard order.
+  file: clauses.go
+  old: 'return source.Hint'
+  new: 'return true'
+  test: TestManyKeysBeforeMerge
+  package: consistency
+
+- rule: "Gate: the rules of a model hold."
+  file: clauses.go
+  old: 'return q.BrokenRule()'
+  new: 'return nil'
+  test: TestWrongOrderIsNoPass
+  package: consistency
+
+- rule: A witness is replayed on the model.
+  file: clauses.go
+  old: 'witness.Legal(b, v, m, ops)'
+  new: 'witness.Legal(b, v, m, nil)'
+  test: TestWitnessOfANewStrategyIsChecked
+  package: consistency/internal/strategy
+
+- rule: The hinted order must keep the bound on versions.
+  file: clauses.go
+  old: 'return level.CheckMissedWrites(s.Rules(), ops)'
+  new: 'return nil'
+  test: TestFollowingHintsKeepsTheStalenessBound
+  package: consistency
+
+- rule: "Isolation: A commit order is confirmed."
+  file: commits.go
+  old: 'return p.Confirm(commits)'
+  new: 'return nil'
+  test: TestWrongEvidenceIsNoPass
+  package: consistency
+
+- rule: The pending writes of a gap may fill it, but not exceed it.
+  file: gaps.go
+  old: 'int64(cursor.filled) > m.room('
+  new: 'int64(cursor.filled)-1 > m.room('
+  test: TestCheckEqualsTryingEveryOrder
+  package: engine/solver/walk
+
+- rule: A write that may be idle occupies its position if it changes the state.
+  file: gaps.go
+  old: "\t\troom--\n"
+  new: ''
+  test: TestCheckEqualsTryingEveryOrder
+  package: engine/solver/walk
+
+- rule: One key alone may only convict at a level that is not local.
+  file: gate.go
+  old: 'q.onlyConvicts(v)'
+  new: ''
+  test: TestOneKeyMayOnlyConvict
+  package: consistency
+
+- rule: A statement that was not applied gives a pass a warning.
+  file: gate.go
+  old: ', g.unappliedStatements())'
+  new: ')'
+  test: TestAVerdictListsTheStatements
+  package: internal/pipeline
+
+- rule: A pass that leaves refusals unchecked has a warning.
+  file: gate.go
+  old: 'if len(g.unchecked) > 0 {'
+  new: 'if false {'
+  test: TestRefusalsAtLevelsWithoutASingleOrder
+  package: consistency
+
+- rule: A hinted read must see one of the last k versions.
+  file: hinted_reads.go
+  old: 'read.writes+added >= limit &&'
+  new: 'read.writes+added > limit &&'
+  test: TestBothFormsOfAWindowAgree
+  package: consistency
+
+- rule: A hinted read need not follow what precedes it in real time.
+  file: hinted_reads.go
+  old: 'weaker.In[x] = order.InNever'
+  new: '_ = x'
+  test: TestHintChoosesTheVersionThatAReadSaw
+  package: internal/pipeline
+
+- rule: A bound in time refuses lines whose times run backwards.
+  file: no_times.go
+  old: 'case s.View.Order == history.ByLine:'
+  new: 'case false:'
+  test: TestTimesRunForwards
+  package: consistency
+
+- rule: A bound in time refuses a history without times.
+  file: no_times.go
+  old: 'case s.View.Untimed:'
+  new: 'case false:'
+  test: TestBoundInTimeNeedsTimes
+  package: consistency
+
+- rule: A version that restarts is excused only after a delete.
+  file: numbering.go
+  old: 'case !isAbsent && m.mayStartAgain(key, op):'
+  new: 'case !isAbsent:'
+  test: TestOnlyADeleteInBetweenExplainsARestart
+  package: internal/pipeline
+
+- rule: A new start has the lowest number.
+  file: numbering.go
+  old: '(m.CannotStart == nil || !m.CannotStart[op])'
+  new: 'true'
+  test: TestWholeHistoryMustFitTheDesignOfDeletes
+  package: internal/pipeline
+
+- rule: A delete lets the versions of its key start again.
+  file: numbering.go
+  old: 'case outcome.removes && m.Restarts:'
+  new: 'case outcome.removes && !m.Restarts:'
+  test: TestOnlyADeleteInBetweenExplainsARestart
+  package: internal/pipeline
+
+- rule: A write that changes something may not share a number.
+  file: numbering.go
+  old: '(!outcome.changes || f.CountsAsIdle != nil && f.CountsAsIdle(op))'
+  new: 'true'
+  test: TestCustomModelIsExcusedOnlyForWritesThatChangeNothing
+  package: internal/pipeline
+
+- rule: A read of an idle write's number shows that such writes are seen.
+  file: numbering.go
+  old: 'case isRead && key.unseen >= 0 &&'
+  new: 'case false && key.unseen >= 0 &&'
+  test: TestOnlyAStoreThatNeverShowsRepeatsExplainsAnOldVersion
+  package: internal/pipeline
+
+- rule: "Vacuous: writes whose hints were compared are a test."
+  file: oracle_use.go
+  old: 'seenKeys[key] = true'
+  new: 'seenKeys[key] = false'
+  test: TestVacuousOracles
+  package: consistency
+
+- rule: With exact positions, no read sees a later write of its own process.
+  file: positions.go
+  old: 'l.Guarantees != nil && !l.Guarantees.WritesFollowReads'
+  new: 'false'
+  test: TestAgainstReference
+  package: internal/pipeline/positions
+
+- rule: A session may go back in the log if its key did not change.
+  file: positions_compare.go
+  old: 'c.ahead[v.Ops[back.earlier]] = v.Ops[back.read]'
+  new: ''
+  test: TestCases
+  package: internal/pipeline/positions
+
+- rule: A session may not go back across a write that changed its key.
+  file: positions_compare.go
+  old: 'c.join(rest[0], back.read)'
+  new: '_ = rest'
+  test: TestCases
+  package: internal/pipeline/positions
+
+- rule: The reads of one position see the same state.
+  file: positions_compare.go
+  old: 'c.join(op, leader)'
+  new: '_ = leader'
+  test: TestCases
+  package: internal/pipeline/positions
+
+- rule: A level without a name or an order is refused.
+  file: question.go
+  old: 'l.Name == "" || l.Order == nil && l.Views == nil && l.All == nil && !l.IsEventual()'
+  new: 'false'
+  test: TestNoLevelIsNoPass
+  package: consistency
+
+- rule: Sessions that go beyond real time forbid splitting by key.
+  file: split.go
+  old: '!s.PerKey && !q.sessionInRealTime(s)'
+  new: '!s.PerKey && false'
+  test: TestReasons
+  package: docs
+
+- rule: "Gate: a condition is tested."
+  file: trial.go
+  old: 'if !all.Admit(op) {'
+  new: 'if !all.Admit(op) && false {'
+  test: TestWrongOrderIsNoPass
+  package: consistency
+
+- rule: "Gate: only a strategy that vouches needs no evidence."
+  file: trial.go
+  old: ' && t.decider != ""'
+  new: ''
+  test: TestWrongOrderIsNoPass
+  package: consistency
+
+- rule: "Vacuous: writes alone test nothing."
+  file: vacuous.go
+  old: '!g.tested(keep)'
+  new: '!g.tested(keep) && false'
+  test: TestVacuousAtEveryLevel
+  package: consistency
+
+- rule: "Vacuous: an oracle without hints tests nothing."
+  file: vacuous.go
+  old: 'unusedOracle = notice'
+  new: 'unusedOracle = ""'
+  test: TestVacuousOracles
+  package: consistency
+
+- rule: "Vacuous: a real-time level needs times."
+  file: vacuous.go
+  old: '} else if noTimes {'
+  new: '} else if noTimes && false {'
+  test: TestRealTimeLevelsNeedTimes
+  package: consistency
+
+- rule: An unchecked refusal tests nothing.
+  file: vacuous.go
+  old: '!unchecked &&'
+  new: '(!unchecked || true) &&'
+  test: TestRefusalsAtLevelsWithoutASingleOrder
+  package: consistency
+
+- rule: "Sessions: the order of the writes obeys the hints."
+  file: views.go
+  old: 'Hints: q.Rules.Hard, '
+  new: ''
+  test: TestSessionsEqualReference
+  package: consistency
+
+- rule: The sources of reads are confirmed.
+  file: views.go
+  old: 'return q.ViewsProblem(b).Confirm(e.saw)'
+  new: 'return nil'
+  test: TestWrongEvidenceIsNoPass
+  package: consistency

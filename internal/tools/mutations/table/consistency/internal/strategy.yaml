@@ -1,0 +1,99 @@
+- rule: A history's witness is checked.
+  file: check.go
+  old: 'return c.question.Test(c.budget, o)'
+  new: 'return nil'
+  test: TestWitnessOfANewStrategyIsChecked
+
+- rule: A serial commit order must fit the log too.
+  file: conditions.go
+  old: 'if !c.question.NeedsLegalOrder() {'
+  new: 'if c.checksIsolation() {'
+  test: TestGapsBindTransactionsUnderEveryEngine
+  package: internal/pipeline
+
+- rule: What a cut shows to be a core is one of the whole history, or is left.
+  file: explain.go
+  old: ' && k.stands(core.Ops) {'
+  new: ' {'
+  test: TestFirstBadReturnIsTheFirst
+  package: consistency
+
+- rule: A cut knows no answer that came after it.
+  file: explain.go
+  old: 'append(lost, k.place[i] >= int32(returned))'
+  new: 'append(lost, k.view.Info[i])'
+  test: TestFirstBadReturnIsTheFirst
+  package: consistency
+
+- rule: "Isolation: No serial order does not refute a weaker level."
+  file: isolation.go
+  old: ' && c.needsSerialOrder()'
+  new: ''
+  test: TestSingleOperations
+  package: engine/solver/txn
+
+- rule: "Isolation: Sessions tie several models together."
+  file: isolation_mixed.go
+  old: 'len(c.rules.Hard) > 0'
+  new: 'false'
+  test: TestSeveralModels
+  package: engine/solver/txn
+
+- rule: "Tables: where updates may be lost, a statement need not count its snapshot."
+  file: isolation_rows.go
+  old: 'if !p.Strength.KeepsUpdates() {'
+  new: 'if false {'
+  test: TestRowCountsAreComparedWithReadsAndCommits
+  package: internal/pipeline
+
+- rule: A key over its share of the memory is decided again with all of it.
+  file: keys.go
+  old: 'if workers > 1 && parts[i].Budget == budget.Memory {'
+  new: 'if false {'
+  test: TestKeysOverTheirShareOfMemory
+  package: consistency
+
+- rule: A history that is not linearizable may keep a weaker level.
+  file: strategies.go
+  old: 'Name: "linearizable", Proves: plan.Pass,'
+  new: 'Name: "linearizable", Proves: plan.Both,'
+  test: TestLinearizationsAreConverted
+  package: consistency
+
+- rule: Where entries are counted over all keys, orders of keys do not merge.
+  file: together.go
+  old: 'c.passed != nil && !c.level.Spans'
+  new: 'c.passed != nil'
+  test: TestOrdersEqualTwin
+  package: consistency
+  args: [-breadth.n=20000]
+
+- rule: A key that is vacuous alone convicts nobody.
+  file: together.go
+  old: 'return p.Kind == spec.Violation })]'
+  new: 'return p.Kind != spec.Consistent })]'
+  test: TestCulpritAmongKeys
+  package: consistency
+
+- rule: The orders of the keys are merged under all hard order.
+  file: together.go
+  old: 'slices.Clip(rules.Hard)'
+  new: 'slices.Clip(rules.Hard[:0])'
+  test: TestEngineEqualsTwin
+  package: consistency
+  args: [-fuzz.n=10000]
+
+- rule: The merged order keeps the orders of the keys.
+  file: together.go
+  old: 'pairs = append(pairs, [2]int32{ops[lastWrite], op})'
+  new: '_ = op'
+  test: TestEngineEqualsTwin
+  package: consistency
+  args: [-fuzz.n=10000]
+
+- rule: Orders are merged only when every key has one.
+  file: together.go
+  old: 'case spec.Consistent:'
+  new: 'case spec.Consistent, spec.Unknown:'
+  test: TestUnknownKeyIsNoPass
+  package: consistency

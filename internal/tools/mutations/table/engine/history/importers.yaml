@@ -1,0 +1,424 @@
+- rule: Calls that are alike count as made when the first was.
+  file: async.go
+  old: 'l.start[c] = min(l.start[c], l.start[calls[0]])'
+  new: ''
+  test: TestAsyncReadsOutOfOrder
+  package: internal/pipeline
+
+- rule: "Reading: batches: a bystander may turn out to be a client."
+  file: batch.go
+  old: 'b.bystanders[process] || '
+  new: ''
+  test: TestBystanderInvokesInALaterBatch
+
+- rule: "Reading: batches: an invented name may turn out to be taken."
+  file: batch.go
+  old: 'b.names[process] || '
+  new: ''
+  test: TestBatchesEqualTheWholeFile
+
+- rule: A process that goes on after info gets a new name.
+  file: build.go
+  old: 'c.retired = ev.line'
+  new: '_ = ev.line'
+  test: TestLoad
+
+- rule: What is open at the end is unanswered.
+  file: build.go
+  old: 'Return: history.Never, Outcome: history.Info}'
+  new: 'Return: history.Never, Outcome: history.OK}'
+  test: TestLoad
+
+- rule: What nobody invoked and only informs is a note.
+  file: build.go
+  old: 'b.h.Notes = append(b.h.Notes, '
+  new: '_ = append(b.h.Notes, '
+  test: TestLoad
+
+- rule: A process invokes one operation at a time.
+  file: build.go
+  old: "\tif c.open >= 0 {\n\t\tfirst"
+  new: "\tif false {\n\t\tfirst"
+  test: TestMalformedFilesAreRefusedWithLineAndReason
+
+- rule: A completion completes what was invoked.
+  file: build.go
+  old: 'ev.f != "" && call.f != "" && ev.f != call.f'
+  new: 'false'
+  test: TestLoadRefuses
+
+- rule: Strict refuses a process that goes on after info.
+  file: build.go
+  old: 'case b.opts.Strict:'
+  new: 'case false:'
+  test: TestLoadRefuses
+
+- rule: An index stands once.
+  file: build.go
+  old: 'grows && ev.index > last, ev.index'
+  new: 'grows && ev.index >= last, ev.index'
+  test: TestMalformedFilesAreRefusedWithLineAndReason
+
+- rule: A new name of a process is nobody else's.
+  file: build.go
+  old: 'for b.names[name] {'
+  new: 'for false {'
+  test: TestLoad
+
+- rule: "Reading: batches: a later batch cannot change a decision."
+  file: build.go
+  old: 'b.base > 0 && b.decisions != before'
+  new: 'false && b.decisions != before'
+  test: TestBatchesEqualTheWholeFile
+
+- rule: Two formats that fit are a question.
+  file: detect.go
+  old: "\tcase 1:\n\t\treturn fit[0]"
+  new: "\tcase 1, 2:\n\t\treturn fit[0]"
+  test: TestTwoFormatsThatFitAreAQuestion
+
+- rule: An etcd log with a mistake is no log of another store.
+  file: detect.go
+  old: 'case t.fitClients > 0 && t.alike == t.ops:'
+  new: 'case false:'
+  test: TestTwoFormatsThatFitAreAQuestion
+
+- rule: An operation that etcd lacks makes a log of another store.
+  file: detect.go
+  old: 'if !client || l.f == ":read" || l.f == ":write" || l.f == ":cas" {'
+  new: 'if client || !client {'
+  test: TestTwoFormatsThatFitAreAQuestion
+
+- rule: A key-value log has no other fields.
+  file: detect.go
+  old: "\t\tdefault:\n\t\t\tstrict = false"
+  new: "\t\tdefault:"
+  test: TestTwoFormatsThatFitAreAQuestion
+
+- rule: JSON with other fields than Jepsen's does not get its defaults.
+  file: detect.go
+  old: 'return isTyped && (!hasOthers || hasProcess && hasOperation)'
+  new: 'return isTyped || !hasOthers || hasProcess && hasOperation'
+  test: TestTrueAnswersLeadToTheRightVerdict
+  package: internal/pipeline/internal/propose
+
+- rule: "Reading: shortcuts: a field appears once."
+  file: ednplain_event.go
+  old: ' || seen&field != 0'
+  new: ''
+  test: TestPlainEventsEqualGeneralOnes
+
+- rule: "Reading: shortcuts: the time -1 means none."
+  file: ednplain_event.go
+  old: ' && ev.time >= 0'
+  new: ''
+  test: TestPlainEventsEqualGeneralOnes
+
+- rule: A fail is a fail.
+  file: event.go
+  old: 'history.Info, history.OK, history.Fail, history.Info}[k]'
+  new: 'history.Info, history.OK, history.Info, history.Info}[k]'
+  test: TestLoad
+
+- rule: "Tables: a range is no key in any format."
+  file: importers.go
+  old: 'if o.RefuseRangeKeys &&'
+  new: 'if false &&'
+  test: TestTextFormats
+  package: internal/pipeline
+
+- rule: An empty line is no empty file.
+  file: importers.go
+  old: 'case src.parts == nil && blank(src.text):'
+  new: 'case false:'
+  test: TestLoadRefuses
+
+- rule: "Reading: a step moves no call before a timeout."
+  file: intervals.go
+  old: 'ok && call < since'
+  new: 'ok && false'
+  test: TestClockStepsInventNoOrder
+
+- rule: "Reading: without an answer, :hint 0 is no hint."
+  file: loghint.go
+  old: 'ev.kind != evOK &&'
+  new: 'ev.kind == evInvoke &&'
+  test: TestHintsInTextLogs
+
+- rule: "Reading: a named client is not a nemesis."
+  file: nemesis.go
+  old: '!namesFault(ev.f)'
+  new: 'false'
+  test: TestOrdinaryFiles
+
+- rule: "Reading: batches: the whole file decides who is a nemesis."
+  file: nemesis.go
+  old: 'case b.partial &&'
+  new: 'case false &&'
+  test: TestBatchesEqualTheWholeFile
+
+- rule: "Tables: Plume's load of zeros is the initial state."
+  file: plume.go
+  old: 'r.takeLoadsAsInitial(rep)'
+  new: '_ = rep'
+  test: TestTextFormats
+  package: internal/pipeline
+
+- rule: "Reading: transactions: Plume's 0 is the initial state."
+  file: plume.go
+  old: 's.operands[s.keyLength:] == ",0"'
+  new: 'false'
+  test: TestTransactionsInEveryFormat
+
+- rule: "Reading: transactions: Plume's transaction -1 is aborted."
+  file: plume.go
+  old: 'op.Outcome = history.Fail'
+  new: 'op.Outcome = history.OK'
+  test: TestTransactionsInEveryFormat
+
+- rule: "Reading: a missing key reads as Go's zero value."
+  file: porcupine.go
+  old: 'r.rep.Defaults.Initial = zero'
+  new: '_ = zero'
+  test: TestOrdinaryFiles
+
+- rule: "Reading: a zero that was enqueued is a value."
+  file: porcupine.go
+  old: 'case !added:'
+  new: 'case true:'
+  test: TestOrdinaryFiles
+
+- rule: "Tables: a time bound needs the unit of the times."
+  file: table.go
+  old: 'if o.MeasuresTime {'
+  new: 'if false {'
+  test: TestUnixTimesFromAPipeNeedTheirUnit
+  package: internal/pipeline
+
+- rule: Times that were rounded away are refused.
+  file: table.go
+  old: 'case answered < 2 || still < answered:'
+  new: 'case true:'
+  test: TestTablesAreRefusedWithThePlaceAndTheMapping
+
+- rule: A mapping to what no row has is refused.
+  file: table.go
+  old: 'if len(missing) == len(r.m.columns[name]) && !mayBeNowhere(name) {'
+  new: 'if false {'
+  test: TestTablesAreRefusedWithThePlaceAndTheMapping
+
+- rule: A refusal of one operation makes its answer false.
+  file: tableanswers.go
+  old: 'out = status.holding(history.False)'
+  new: 'out = status.holding(history.True)'
+  test: TestTrueAnswersLeadToTheRightVerdict
+  package: internal/pipeline/internal/propose
+
+- rule: A get-and-add returns the count before its addition.
+  file: tableconditions.go
+  old: 'history.Int(old + amount)'
+  new: 'history.Int(old)'
+  test: TestTrueAnswersLeadToTheRightVerdict
+  package: internal/pipeline/internal/propose
+
+- rule: "If-None-Match: * makes a put conditional."
+  file: tableconditions.go
+  old: 'needsAbsent = needsAbsent || !isFlag'
+  new: 'needsAbsent = needsAbsent && isFlag'
+  test: TestAssignmentsForAllOperations
+  package: internal/pipeline
+
+- rule: A condition on a version expects the value of that version.
+  file: tableconditions.go
+  old: 'return values[0], nil'
+  new: 'return condition.v, nil'
+  test: TestProposedFlagsGiveTheRightVerdict
+  package: internal/pipeline
+
+- rule: A value that was written twice cannot stand for a version.
+  file: tableconditions.go
+  old: 'values[0].Text()}] <= 1'
+  new: 'values[0].Text()}] <= 2'
+  test: TestNoProposalLeavesOutWhatItCannotCheck
+  package: internal/pipeline
+
+- rule: "Tables: two spellings of a decimal stay apart."
+  file: tabledecimal.go
+  old: "\treturn errDecimalsAreText"
+  new: "\treturn nil"
+  test: TestTextStaysText
+  package: internal/pipeline
+
+- rule: A status of missing= says that the key was absent.
+  file: tablederive.go
+  old: 'status.text = notFoundStatus'
+  new: 'status.text = "timeout"'
+  test: TestAssignmentsForAllOperations
+  package: internal/pipeline
+
+- rule: Events with a time are ordered by it.
+  file: tableevent.go
+  old: "\tif r.byTime() && (r.clockError == 0 || !r.rowsInTurn()) {\n\t\torder"
+  new: "\tif false {\n\t\torder"
+  test: TestTables
+
+- rule: "Tables: commits that answer different numbers may have failed."
+  file: tablegrammar.go
+  old: 'if first.v == result.v {'
+  new: 'if true {'
+  test: TestAmbiguousStatementsAskForAChoice
+  package: internal/pipeline
+
+- rule: "Tables: a row count is not the value that was written."
+  file: tablegrammar.go
+  old: ' && !(countsRows && isNumber)'
+  new: ' && (isNumber || true)'
+  test: TestGrammarOfStatements
+  package: internal/pipeline
+
+- rule: "Tables: a count of 0 is a refusal in a key-value model."
+  file: tablekv.go
+  old: 'history.Bool(count == history.Int(1))'
+  new: 'history.True'
+  test: TestUpdatesWithAnExpectedVersion
+  package: internal/pipeline
+
+- rule: Only a read of their sum shows that cells are amounts.
+  file: tableoperations.go
+  old: 'sum > limit && slices.Contains(read, history.Int(sum))'
+  new: 'sum > limit || slices.Contains(read, history.Int(sum))'
+  test: TestIncrementsWithOneColumn
+  package: internal/pipeline
+
+- rule: Counts that go back in time may be wrong replies.
+  file: tableoperations.go
+  old: 'h.Return(i) <= latestCall'
+  new: 'false'
+  test: TestMappedTablesAreNotMisread
+  package: internal/pipeline
+
+- rule: A paired response of type fail is a failure.
+  file: tablepairs.go
+  old: 'case word == "fail", word == "info":'
+  new: 'case word == "info":'
+  test: TestMappedTablesAreNotMisread
+  package: internal/pipeline
+
+- rule: "Tables: a rollback to a savepoint undoes the later writes."
+  file: tablesavepoints.go
+  old: 'kept = kept[:savepoints[k]+1]'
+  new: '_ = k'
+  test: TestSavepoints
+  package: internal/pipeline
+
+- rule: "Tables: selects may belong to a transaction that gets its id later."
+  file: tablesql.go
+  old: 'r.txns.lateID > 0 &&'
+  new: 'false &&'
+  test: TestAmbiguousStatementsAskForAChoice
+  package: internal/pipeline
+
+- rule: "Reading: transactions: without its commit a transaction is pending."
+  file: tablesql.go
+  old: 'case t.hasCommit && '
+  new: 'case false && '
+  test: TestStatements
+
+- rule: "Reading: transactions: a rollback does not undo a commit that timed out."
+  file: tablesql.go
+  old: 'case a.end == "":'
+  new: 'case a.end == "" || f == "abort":'
+  test: TestStatementLogs
+
+- rule: "Reading: transactions: a second commit may be what committed."
+  file: tablesql.go
+  old: 'case a.commitInDoubt && '
+  new: 'case false && '
+  test: TestStatementLogs
+
+- rule: "Tables: an unknown status is no grant."
+  file: tablestatus.go
+  old: '!r.mayBeDeclined(f)'
+  new: 'true'
+  test: TestCellsAreReadByTheirOperation
+  package: internal/pipeline
+
+- rule: "Tables: a read whose error is NoSuchKey found nothing."
+  file: tablestatus.go
+  old: "\treturn message.text\n"
+  new: "\treturn \"\"\n"
+  test: TestAnswersInOtherColumns
+  package: internal/pipeline
+
+- rule: "Tables: a read with the status 404 found nothing, even if that is mapped to fail."
+  file: tablestatus.go
+  old: 'case notFound && reads:'
+  new: 'case notFound && reads && mapped == evOK:'
+  test: TestStatusesThatAreAnswers
+  package: internal/pipeline
+
+- rule: "Tables: a delete that counted a row found one."
+  file: tablestep.go
+  old: 'step.verb = "delete-existing"'
+  new: 'step.verb = "delete"'
+  test: TestRowCountsAreChecked
+  package: internal/pipeline
+
+- rule: "Tables: an acknowledgement is no count of rows."
+  file: tablestep.go
+  old: '(isTag || isCount)'
+  new: '(isTag || isCount || true)'
+  test: TestRowCountsAreChecked
+  package: internal/pipeline
+
+- rule: "Tables: only a select can have a range."
+  file: tablestep.go
+  old: 'case s.key.Kind() == history.KindObject:'
+  new: 'case false:'
+  test: TestRangesAreNeverKeys
+  package: internal/pipeline
+
+- rule: "Tables: a delete of no row stays idle when its commit times out."
+  file: tablestep.go
+  old: 'case effect == effectNoRow && s.transaction != history.OK:'
+  new: 'case false:'
+  test: TestKnownResultsInPendingTransactions
+  package: internal/pipeline
+
+- rule: "Tables: a delete of one row stays a write when its commit times out."
+  file: tablestep.go
+  old: 'step.input = history.True'
+  new: 'step.input = history.Null'
+  test: TestKnownResultsInPendingTransactions
+  package: internal/pipeline
+
+- rule: A time with a fraction needs a unit.
+  file: tabletime.go
+  old: 'if clock.fraction && !given {'
+  new: 'if given && !given {'
+  test: TestTablesAreRefusedWithThePlaceAndTheMapping
+
+- rule: A return at the greatest integer is none.
+  file: tabletime.go
+  old: 'case name == "return" && way == wayNumber && n >= endless:'
+  new: 'case false:'
+  test: TestTables
+
+- rule: A text that may be a null, and that nobody wrote, is a question.
+  file: tablevalue.go
+  old: 'if !r.written[text] {'
+  new: 'if false {'
+  test: TestTablesAreRefusedWithThePlaceAndTheMapping
+
+- rule: "Tables: an idle update with a version was refused."
+  file: tableversions.go
+  old: "\treturn conditional\n"
+  new: "\treturn f\n"
+  test: TestUpdatesWithAnExpectedVersion
+  package: internal/pipeline
+
+- rule: What a gzip file unpacks to has a ceiling.
+  file: unpack.go
+  old: 'case size > most:'
+  new: 'case false:'
+  test: TestUnpackingHasACeiling

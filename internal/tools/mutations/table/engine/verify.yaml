@@ -1,0 +1,518 @@
+# These mutants change no verdict, and so have no row:
+# - Letting an operation that never returned precede others in time. Its return is the greatest time.
+# - Accepting unknown fields while a proof file is read. What was read is written again, and must be the same value.
+# - Not requiring that the writes at both ends of a conflict are in the order of the process. A chain of steps leads
+#   from them to a write that is.
+# - Letting the reads of other processes see writes at pram. There, those reads are not certain to have happened.
+# - Allowing a session step through reads at monotonic-writes. It leads to the same writes.
+# - Not requiring that an update in a proof has certainly happened, unless it is the operation that saw something.
+
+- rule: A proof must respect the order of a Go level.
+  file: check.go
+  old: 'a != b && f.LevelOrder(a, b)'
+  new: 'false'
+  test: TestOwnDefinitions
+  package: cmd
+
+- rule: A proof file belongs to one history.
+  file: check.go
+  old: 'case f.Digest != Digest(s):'
+  new: 'case false:'
+  test: TestTamperedFiles
+
+- rule: A proof file has a part for every key.
+  file: check.go
+  old: 'if _, missing := code[name]; missing {'
+  new: 'if _, missing := code[name]; missing && false {'
+  test: TestTamperedFiles
+
+- rule: A proof file names a key once.
+  file: check.go
+  old: 'delete(code, parts[i].Key)'
+  new: '_ = i'
+  test: TestTamperedFiles
+
+- rule: A file's verdict follows from its parts.
+  file: check.go
+  old: 'if c.file.Verdict != all.String() {'
+  new: 'if false {'
+  test: TestTamperedFiles
+
+- rule: A vacuous part has no answer.
+  file: check.go
+  old: "\t\tif answered {"
+  new: "\t\tif false {"
+  test: TestTamperedFiles
+
+- rule: The orders of the keys fit into one order.
+  file: check.go
+  old: 'open = c.join()'
+  new: '_ = c.join'
+  test: TestCheck
+
+- rule: Only hints that contradict each other are a proof.
+  file: check.go
+  old: 'return slices.Equal(of, ops) }) {'
+  new: 'return len(of) == len(ops) }) {'
+  test: TestForgedHints
+  package: oracles
+
+- rule: No order is a pass where hints contradict each other.
+  file: check.go
+  old: 'if c.contradicted(members) {'
+  new: 'if false && c.contradicted(members) {'
+  test: TestForgedHints
+  package: oracles
+
+- rule: Only a verified violation excuses the other keys.
+  file: check.go
+  old: 'kind == spec.Violation && r.Answer == Accepted'
+  new: 'r.Answer == Accepted'
+  test: TestOneSmallKeyIsEnough
+  package: internal/pipeline/proof
+
+- rule: Every edge of a cycle holds.
+  file: cycle.go
+  old: '!d.Holds(s.View, e.From, e.To) && (extra == nil || !extra(e.From, e.To))'
+  new: 'false'
+  test: TestCycleTurnedRound
+
+- rule: A cycle is closed.
+  file: cycle.go
+  old: 'e.To != next.From {'
+  new: 'false && e.To != next.From {'
+  test: TestCycle
+
+- rule: A cycle holds only completed operations.
+  file: cycle.go
+  old: 'return s.View.Info[e.From]'
+  new: 'return false'
+  test: TestCycle
+
+- rule: A false claim of a violation is refused.
+  file: exhaust.go
+  old: 'case !ok:'
+  new: 'case !ok || true:'
+  test: TestSmallViolationsAreVerified
+  package: internal/pipeline/proof
+
+- rule: Trying every order respects the oracles.
+  file: exhaust.go
+  old: 'c.extra != nil &&'
+  new: 'false &&'
+  test: TestViolationsOfHintsAreVerified
+  package: internal/pipeline/proof
+
+- rule: The digest covers the times.
+  file: file.go
+  old: 'v.Invoke[i], v.Return[i], v.Call[i], v.Ret[i]}'
+  new: 'v.Invoke[i], v.Call[i], v.Ret[i]}'
+  test: TestDigestCoversTheHistory
+
+- rule: A proof file has every field, spelt exactly.
+  file: file.go
+  old: 'err != nil || same != value {'
+  new: 'err != nil || same != value && false {'
+  test: TestReadFile
+
+- rule: The digest in old proofs stays valid.
+  file: file.go
+  old: 'h.Write(append(line, ''\n''))'
+  new: 'h.Write(line)'
+  test: TestCompatProofs
+  package: cmd
+
+- rule: No order leads through an operation that a witness leaves out.
+  file: inorder.go
+  old: 'direct.Has(late, early)'
+  new: 'direct.Close().Has(late, early)'
+  test: TestWitness
+
+- rule: Large histories keep their sessions.
+  file: inorder.go
+  old: 'last >= 0 && place[x] < place[last]'
+  new: 'false'
+  test: TestManyOperations
+
+- rule: Large histories keep real time.
+  file: inorder.go
+  old: 'ok && p.InTime(v, x, early)'
+  new: 'false && ok && p.InTime(v, x, early)'
+  test: TestManyOperations
+
+- rule: Of operations that real time treats alike the latest call counts.
+  file: inorder.go
+  old: '!ok || v.Call[x] > v.Call[old]'
+  new: '!ok || v.Call[x] < v.Call[old]'
+  test: TestManyOperations
+
+- rule: "Isolation: The verifier ignores what a core read from others."
+  file: isolation.go
+  old: 'e.load(txns, e.writtenOutside(txns))'
+  new: 'e.load(txns, nil)'
+  test: TestEvidence
+  package: engine/solver/txn
+
+- rule: A cycle through a pending transaction is checked by commit orders.
+  file: isolation.go
+  old: 'c.cycle(p, members).Answer != NotCheckable'
+  new: 'true'
+  test: TestCycleThroughPendingIsNoProof
+  package: engine/solver/txn
+
+- rule: "Isolation: The verifier keeps writers of one key apart."
+  file: isolation_execution.go
+  old: 'e.rule == snapshotView &&'
+  new: 'false &&'
+  test: TestEvidence
+  package: engine/solver/txn
+
+- rule: "Isolation: The verifier reads the keys that a scan did not return."
+  file: isolation_scans.go
+  old: '!written[cell] && !miss.explainedBy(e.outsideValues[cell])'
+  new: 'false'
+  test: TestHermitage
+  package: engine/solver/txn
+
+- rule: Orders of large histories join only where sessions lie in real time.
+  file: join.go
+  old: 'c.InSession(v, a, b) && crosses && !c.InTime(v, a, b)'
+  new: 'false && c.InSession(v, a, b) && crosses && !c.InTime(v, a, b)'
+  test: TestKeysThatMeetAtAnInstant
+
+- rule: The verifier lets a write without a position take effect.
+  file: log.go
+  old: 'key.loose = append(key.loose, op)'
+  new: '_ = op'
+  test: TestProofsOfSmallLogs
+  package: internal/pipeline/proof
+
+- rule: The verifier fills every free position of a gap.
+  file: log.go
+  old: 'min(room, key.pending)'
+  new: 'min(room, key.pending, 1)'
+  test: TestProofsOfSmallLogs
+  package: internal/pipeline/proof
+
+- rule: A walk that has reached its limit proves nothing.
+  file: log.go
+  old: 'if w.stepsLeft < 0 { // the sets may lack some states'
+  new: 'if false {'
+  test: TestWalkAlongTheLogGivesUp
+  package: internal/pipeline/proof
+
+- rule: A session step lies in a session.
+  file: pattern.go
+  old: 'return leveldef.Session(r.view, s.From, s.To) && (writes &&'
+  new: 'return (writes &&'
+  test: TestEveryProof
+
+- rule: Who saw something in a step saw it.
+  file: pattern.go
+  old: 'return r.saw(s.To, s.From) && (!ofWrites'
+  new: 'return (!ofWrites'
+  test: TestEveryProof
+
+- rule: A conflict needs a write that must have been seen.
+  file: pattern.go
+  old: 'r.rival(s.From, s.Read) && r.mustHaveSeen(s)'
+  new: 'r.rival(s.From, s.Read)'
+  test: TestEveryProof
+
+- rule: A conflict is between writes of one key.
+  file: pattern.go
+  old: 's.From != s.To && r.rival(s.From, s.Read) &&'
+  new: 's.From != s.To &&'
+  test: TestEveryProof
+
+- rule: A conflict rests on who saw the later write.
+  file: pattern.go
+  old: 'return r.saw(s.Read, s.To) && s.From != s.To'
+  new: 'return s.From != s.To'
+  test: TestEveryProof
+
+- rule: What follows a read was written by its process later.
+  file: pattern.go
+  old: 'r.write[s.To] >= 0 && leveldef.Session(r.view, s.Read, s.To)'
+  new: 'r.write[s.To] >= 0'
+  test: TestEveryProof
+
+- rule: An overwriting write comes after what was seen.
+  file: pattern.go
+  old: 'return seen == initially || seen != w && path(r.next, seen, w)'
+  new: 'return seen != w'
+  test: TestEveryProof
+
+- rule: A pattern is one that the level forbids.
+  file: pattern.go
+  old: 'if name != spec.ThinAirRead && !slices.Contains(c.patterns, name) {'
+  new: 'if false {'
+  test: TestForeignEvidence
+  package: engine/solver/views
+
+- rule: A step is of a kind that the level knows.
+  file: pattern.go
+  old: 'if !slices.Contains(r.steps, step.Why) {'
+  new: 'if false {'
+  test: TestEveryProof
+
+- rule: Out of thin air is what nothing can have written.
+  file: pattern.go
+  old: 'r.want[x] < 0 || len(r.maySee(x)) > 0 ||'
+  new: 'r.want[x] < 0 ||'
+  test: TestForeignEvidence
+  package: engine/solver/views
+
+- rule: A read of the initial value saw that alone.
+  file: pattern.go
+  old: 'if !r.saw(x, initially) || !r.rival(w, x) || !path(before, w, x) {'
+  new: 'if !r.rival(w, x) || !path(before, w, x) {'
+  test: TestEveryProof
+
+- rule: A write before a read of the initial value comes before it by steps.
+  file: pattern.go
+  old: 'if !r.saw(x, initially) || !r.rival(w, x) || !path(before, w, x) {'
+  new: 'if !r.saw(x, initially) || !r.rival(w, x) {'
+  test: TestTamperedEvidence
+  package: engine/solver/views
+
+- rule: A read saw what another write overwrote before it.
+  file: pattern.go
+  old: '!path(before, w, over) || !path(before, over, x) {'
+  new: '!path(before, over, x) {'
+  test: TestEveryProof
+
+- rule: A forgotten write must have been seen.
+  file: pattern.go
+  old: '!r.rival(w, x) || !must {'
+  new: '!r.rival(w, x) || !must && false {'
+  test: TestEveryProof
+
+- rule: A circle is closed by steps.
+  file: pattern.go
+  old: 'if !r.step[[2]int32{x, y}] {'
+  new: 'if false {'
+  test: TestEveryProof
+
+- rule: What was overwritten, was so in the causal past.
+  file: pattern.go
+  old: 'before := r.causes // of'
+  new: 'before := r.next // of'
+  test: TestEveryProof
+
+- rule: The verifier compares the reads of one position.
+  file: positions.go
+  old: 'case !r.agree(other, x, isStrict):'
+  new: 'case other < 0:'
+  test: TestFalseProofsAreRefused
+  package: internal/pipeline/positions
+
+- rule: "Sessions: the verifier holds the order of the writes to the hints."
+  file: session.go
+  old: 'if len(removed) < len(all) {'
+  new: 'if false {'
+  test: TestSessionsEqualReference
+  package: consistency
+
+- rule: A proof rests on what can have been seen alone.
+  file: sights.go
+  old: 'if choices := t.maySee(x); len(choices) == 1 {'
+  new: 'if choices := t.maySee(x); len(choices) > 0 {'
+  test: TestEveryProof
+
+- rule: Nothing is seen that the own session wrote only later.
+  file: sights.go
+  old: 'if w != x && !leveldef.Session(t.view, x, w) {'
+  new: 'if w != x {'
+  test: TestForeignEvidence
+  package: engine/solver/views
+
+- rule: A core must miss more writes than the bound.
+  file: stale.go
+  old: 's.piece.Missing > 0 && n >= s.piece.Missing'
+  new: 's.piece.Missing > 0 && n+1 >= s.piece.Missing'
+  test: TestStaleCoresProveNoMore
+  package: consistency
+
+- rule: The verifier's sweep may leave out a pending predecessor.
+  file: sweep.go
+  old: 'return !w.view.Info[op] && '
+  new: 'return '
+  test: TestSweepAgreesWithTryingEveryOrder
+
+- rule: A sweep that gives up confirms nothing.
+  file: sweep.go
+  old: 'return false, errManyOrders'
+  new: 'return false, nil'
+  test: TestWalkAlongTheLogGivesUp
+  package: internal/pipeline/proof
+
+- rule: The order of a process holds its members.
+  file: weakviews.go
+  old: "\t\tif member != (place[x] > 0) {"
+  new: "\t\tif false {"
+  test: TestTamperedEvidence
+  package: engine/solver/views
+
+- rule: The order of a process keeps causality.
+  file: weakviews.go
+  old: 'if member && place[x] < latest[x] {'
+  new: 'if false {'
+  test: TestTamperedEvidence
+  package: engine/solver/views
+
+- rule: The order of a process is legal.
+  file: weakviews.go
+  old: 'if len(next) == 0 || w.write[x] >= 0'
+  new: 'if len(next) == 0 && false || w.write[x] >= 0'
+  test: TestForgedWitnesses
+
+- rule: At pram every process that read has an order.
+  file: weakviews.go
+  old: 'if !ok && reads {'
+  new: 'if false {'
+  test: TestTamperedEvidence
+  package: engine/solver/views
+
+- rule: In causal memory every process has an order.
+  file: weakviews.go
+  old: 'if ok != (last > 0) {'
+  new: 'if false {'
+  test: TestTamperedEvidence
+  package: engine/solver/views
+
+- rule: A process has one order.
+  file: weakviews.go
+  old: 'if _, twice := orders[p.Process]; twice {'
+  new: 'if false {'
+  test: TestTamperedEvidence
+  package: engine/solver/views
+
+- rule: What was seen is what the write left.
+  file: weakwitness.go
+  old: 'case !slices.Contains(w.maySee(x), saw):'
+  new: 'case false:'
+  test: TestTamperedEvidence
+  package: engine/solver/views
+
+- rule: Everyone who names a value says what was seen.
+  file: weakwitness.go
+  old: 'case saw == nothing && w.want[x] >= 0 && !v.Info[x]:'
+  new: 'case false:'
+  test: TestTamperedEvidence
+  package: engine/solver/views
+
+- rule: Nobody saw two things.
+  file: weakwitness.go
+  old: 'case w.saw[x] != nothing:'
+  new: 'case false:'
+  test: TestTamperedEvidence
+  package: engine/solver/views
+
+- rule: Causality has no cycle.
+  file: weakwitness.go
+  old: "\tif len(w.line) < n {"
+  new: "\tif false {"
+  test: TestCrossedReadsHaveNoWitness
+
+- rule: What was seen is not overwritten in the causal past.
+  file: weakwitness.go
+  old: 'if y := w.saw[x]; y >= 0 && over[x]&bit[y] != 0 {'
+  new: 'if y := w.saw[x]; y >= 0 && over[x]&bit[y] != 0 && false {'
+  test: TestForgedWitnesses
+
+- rule: The initial value is not overwritten in the causal past.
+  file: weakwitness.go
+  old: 'if w.saw[x] == initially && w.view.Key[x] == key && written[x] {'
+  new: 'if false {'
+  test: TestForgedWitnesses
+
+- rule: The order of the writes keeps causality.
+  file: weakwitness.go
+  old: 'if w.place[x] > 0 && w.place[x] < latest[x] {'
+  new: 'if false {'
+  test: TestTamperedEvidence
+  package: engine/solver/views
+
+- rule: What was seen is the last write of the causal past.
+  file: weakwitness.go
+  old: 'y >= 0 && latest[x] != w.place[y]) {'
+  new: 'false) {'
+  test: TestCrossedReadsHaveNoWitness
+
+- rule: The order of the writes holds a write once.
+  file: weakwitness.go
+  old: 'case w.place[x] > 0:'
+  new: 'case false:'
+  test: TestTamperedEvidence
+  package: engine/solver/views
+
+- rule: The order of the writes holds each that happened.
+  file: weakwitness.go
+  old: 'if w.write[x] >= 0 && w.there[x] && w.place[x] == 0 {'
+  new: 'if false {'
+  test: TestTamperedEvidence
+  package: engine/solver/views
+
+- rule: An update stands after what it saw.
+  file: weakwitness.go
+  old: 'y >= 0 && w.place[x] > 0 && w.place[y] > w.place[x] {'
+  new: 'y >= 0 && w.place[x] > 0 && w.place[y] > w.place[x] && false {'
+  test: TestTamperedEvidence
+  package: engine/solver/views
+
+- rule: The verifier orders the writes of a process at monotonic-writes.
+  file: weakwitness.go
+  old: 'case w.has(leveldef.WriteWrite) && w.write[y] >= 0'
+  new: 'case false && w.write[y] >= 0'
+  test: TestTamperedEvidence
+  package: engine/solver/views
+
+- rule: The verifier orders writes after what their process saw.
+  file: weakwitness.go
+  old: 'case w.has(leveldef.ReadWrite) && w.saw[y] >= 0'
+  new: 'case false && w.saw[y] >= 0'
+  test: TestTamperedEvidence
+  package: engine/solver/views
+
+- rule: The verifier lets a process see its own writes.
+  file: weakwitness.go
+  old: 'if w.has(leveldef.WriteRead) && w.rival(y, x) {'
+  new: 'if false {'
+  test: TestForgedWitnesses
+
+- rule: The verifier lets no read go back.
+  file: weakwitness.go
+  old: 'if w.has(leveldef.ReadRead) && w.saw[y] >= 0 && w.view.Key[y] == w.view.Key[x] {'
+  new: 'if false {'
+  test: TestForgedWitnesses
+
+- rule: A witness holds no operation twice.
+  file: witness.go
+  old: 'case seen[x]:'
+  new: 'case false:'
+  test: TestWitness
+
+- rule: A witness holds every operation that got an answer.
+  file: witness.go
+  old: '!seen[x] && !p.view.Info[x]'
+  new: 'false'
+  test: TestWitness
+
+- rule: A witness is legal.
+  file: witness.go
+  old: 'err := p.replay(placed); err != nil'
+  new: 'err := p.replay(placed); false'
+  test: TestWitness
+
+- rule: A version beyond the last k is forgotten.
+  file: witness.go
+  old: 'len(longer) - max(p.Versions, 1)'
+  new: 'len(longer) - max(p.Versions+1, 1)'
+  test: TestWitness
+
+- rule: A witness of a nondeterministic model follows every state.
+  file: witness.go
+  old: 'for _, s := range steps(m, past[len(past)-1], x) {'
+  new: 'for _, s := range steps(m, past[len(past)-1], x)[:min(1, len(steps(m, past[len(past)-1], x)))] {'
+  test: TestNondeterministicWitness

@@ -1,0 +1,133 @@
+- rule: An answer waits for the files that are behind.
+  file: check.go
+  old: 's.skew > 0 || len(s.files) > 1 ||'
+  new: 's.skew > 0 ||'
+  test: TestFilesTogether
+
+- rule: A call in flight does not expire in a window.
+  file: check.go
+  old: 'if s.isOverdue(w, i) {'
+  new: 'if true {'
+  test: TestCallInFlightDoesNotExpire
+
+- rule: A violation after a guess needs confirming.
+  file: confirm.go
+  old: 'c != nil || guessed'
+  new: 'c != nil'
+  test: TestGuessThatFailsIsUnknown
+
+- rule: A read of a discarded write does not contradict the guess.
+  file: guess.go
+  old: 'v.Read[x] && !hints.followsWrite(x) || '
+  new: 'hints == nil || '
+  test: TestLateChanges
+
+- rule: A read of a discarded write does not confirm a violation.
+  file: guess.go
+  old: 'p.needsGuess && s.readsOutOfReach(*p)'
+  new: 'false'
+  test: TestLateChanges
+
+- rule: A doubtful guess shows no violation in a stream.
+  file: guess.go
+  old: 'doubt != "" {'
+  new: 'false {'
+  test: TestLateChanges
+
+- rule: A new oracle must have seen the discarded hints.
+  file: guess.go
+  old: 'other != oracle.Name &&'
+  new: 'other == "?" &&'
+  test: TestLateChanges
+
+- rule: Only lines that were read can show that another is late.
+  file: progress.go
+  old: 'present = min(present, f.progress)'
+  new: '_ = f'
+  test: TestUnreadLinesAreNotLate
+
+- rule: A prefix of operation lines proves no violation.
+  file: provisional.go
+  old: 'at.DoneLine <= at.Line &&'
+  new: 'false &&'
+  test: TestFollow
+  package: internal/pipeline
+
+- rule: A call in flight holds back its key's horizon.
+  file: prune.go
+  old: 'open && p.window.call(p.check.windowOp(x)) < horizon'
+  new: 'false'
+  test: TestWindowEqualsWhole
+
+- rule: A list stays an element after its enqueue is discarded.
+  file: queue.go
+  old: 's.queue.count[s.normalized(in)]++'
+  new: '_ = in'
+  test: TestLateChanges
+
+- rule: A list that was delivered before is not taken for a batch.
+  file: queue.go
+  old: 'q.releasedNestings[nesting(list)] = true'
+  new: ''
+  test: TestLateChanges
+
+- rule: Discarded results may not change their meaning.
+  file: reading.go
+  old: 'known && earlier != meaning'
+  new: 'known && earlier == meaning+"?"'
+  test: TestLateChanges
+
+- rule: Hints are found alike in every window.
+  file: reading.go
+  old: '!maps.Equal(found(alone, 0), found(together, i))'
+  new: '!maps.Equal(found(alone, 0), found(alone, 0))'
+  test: TestLateChanges
+
+- rule: A stream keeps all requests.
+  file: requests.go
+  old: 'if !w.HasRequests() {'
+  new: 'if true {'
+  test: TestRequestsAgreeWithTheFinishedHistory
+
+- rule: A scan cannot start from the states of keys.
+  file: spanning.go
+  old: 'joined && (k.starts != nil ||'
+  new: 'joined && (false ||'
+  test: TestLateChanges
+
+- rule: A reported violation outlasts an error.
+  file: stream.go
+  old: 'err == nil || !s.KeepGoing'
+  new: 'true || !s.KeepGoing'
+  test: TestKeepGoingEndsInTheViolation
+
+- rule: A pending write comes back when a key does not pass.
+  file: undo.go
+  old: 's.returnToWindow(k.withheld)'
+  new: ''
+  test: TestPendingWriteTakesEffectLate
+
+- rule: A violation that needs a guessed oracle waits for the end.
+  file: verdict.go
+  old: 'p.needsGuess && !s.inputEnded && !s.outOfMemory()'
+  new: 'false'
+  test: TestLateChanges
+
+- rule: Lines that are waiting may change the reading of a violation.
+  file: verdict.go
+  old: 'mayChange != "" && s.hasBacklog()'
+  new: 'false'
+  test: TestLateChanges
+
+- rule: A prefix proves no violation of a weaker level.
+  file: whole.go
+  old: '!isLinearizability(&d.Level)'
+  new: 'd.Level.Text() != ""'
+  test: TestFollow
+  package: internal/pipeline
+
+- rule: A call in flight does not expire in a file.
+  file: whole.go
+  old: 'o.Unfinished = !f.isComplete'
+  new: 'o.Unfinished = false'
+  test: TestCallInFlightDoesNotExpire

@@ -1,0 +1,18 @@
+- rule: A column that may be a part of the key is a question.
+  file: keys.go
+  old: 'isPart = t.isInKey(column, "Is %s a part of the key?", isLikely, whole)'
+  new: 'isPart = isLikely || len(whole) > 0'
+  test: TestTrueAnswersLeadToTheRightVerdict
+
+- rule: A column that may name a server is not simply the key.
+  file: keys.go
+  old: '(isCertain || t.isInKey('
+  new: '(isCertain || true || t.isInKey('
+  test: TestTrueAnswersLeadToTheRightVerdict
+
+- rule: No command is proposed that leaves a cell unexplained.
+  file: leftovers.go
+  old: 'return errors.New(t.askAbout(op, column))'
+  new: '_ = errors.New(t.askAbout(op, column))'
+  test: TestNoProposalLeavesOutWhatItCannotCheck
+  package: internal/pipeline

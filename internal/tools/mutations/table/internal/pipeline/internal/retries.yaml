@@ -1,0 +1,27 @@
+- rule: A failed attempt does not start its request.
+  file: retries.go
+  old: '{ return j.Outcome(i) != history.Fail }'
+  new: '{ return true }'
+  test: TestRetries
+  package: internal/pipeline
+
+- rule: The first answer ends a request.
+  file: retries.go
+  old: 'j.end(i) < j.end(r.answer)'
+  new: 'j.end(i) > j.end(r.answer)'
+  test: TestRetriesAgainstAStoreThatDeduplicates
+  package: internal/pipeline
+
+- rule: A retried request does not expire with its first attempt.
+  file: retries.go
+  old: "may be applied.\n\t\t\top.Error = history.StillInFlight"
+  new: 'may be applied.'
+  test: TestRetries
+  package: internal/pipeline
+
+- rule: A session goes on after a retry is answered.
+  file: sessions.go
+  old: 'continues[after] = before'
+  new: '_ = before'
+  test: TestRetries
+  package: internal/pipeline
