@@ -46,8 +46,7 @@ func unlikelyDesigns(ctx context.Context, a answer) (changes []change) {
 		}
 		changes = append(changes, designs.changeTo([]departure{d}, effort))
 	}
-	// A store that differs in several ways shows one of them early.
-	if len(together) > 1 && !hasLongLegalOrder(a.Report.Verdict) {
+	if len(together) > 1 {
 		changes = append(changes, designs.changeTo(together, allowance.Guided))
 	}
 	return changes
