@@ -34,6 +34,9 @@ func (e *explainer) trimFaithfully(mayOmit func(x int32) bool, trim func(keep []
 		// total stays bounded.
 		e.work = max(e.work, work/2)
 		x := e.wronglyOmitted(base, mayOmit)
+		if x < 0 && e.spent() { // not all omitted operations were tried
+			e.core = fallback
+		}
 		if x < 0 {
 			return
 		}

@@ -69,15 +69,16 @@ func (e *explainer) run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
 	v, err := e.c.checkWithinLimit(budget.WithMeter(e.ctx, meter), s, e.c.Level, consistency.Options{
 		Oracles: oracles, MaxStates: states, MaxMemory: checkMemory, Timeout: -1, Workers: 1, Mute: true,
 	})
-	e.work -= max(0, int(meter.Used()/meterUnits)-prepaid)
+	searched := 0
+	for i := 0; err == nil && i < len(v.Parts); i++ {
+		searched += stateWork * int(v.Parts[i].States)
+	}
+	e.work -= max(searched, int(meter.Used()/meterUnits)-prepaid)
 	if err != nil || meter.Used() > meter.Limit {
 		return &spec.Verdict{Kind: spec.Unknown}
 	}
 	if e.reliesOnHints && v.Kind == spec.Unknown {
 		e.work = 0
-	}
-	for i := range v.Parts {
-		e.work -= stateWork * int(v.Parts[i].States)
 	}
 	return v
 }
