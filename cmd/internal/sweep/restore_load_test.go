@@ -8,10 +8,18 @@ import (
 )
 
 func TestARecordedLoadNeverOverridesAFlag(t *testing.T) {
-	opts := Options{Clients: 4, RateGiven: true, MovingClients: new(false)}
-	drawn := harness.Draw{Keys: 1, Mix: "read=1"}
-	opts.restoreLoad(&drawn, &harness.Draw{Clients: 99, Rate: 1e6, MovingClients: true, Keys: 7, Faults: "kill"})
-	if want := (harness.Draw{Keys: 7}); !reflect.DeepEqual(drawn, want) {
-		t.Errorf("got %+v, want %+v", drawn, want)
+	load := harness.Draw{Workload: "set", Nodes: 5, Clients: 9, Keys: 7, Rate: 1e6, Duration: 1, Mix: "add=1", MovingClients: true}
+	recorded := load
+	recorded.Faults = "kill"
+	recorded.Options = map[string]string{"command": "false"}
+	allFlags := Options{
+		Nodes: 3, Clients: 4, Keys: 1, RateGiven: true, DurationGiven: true, Mix: "read=1", MovingClients: new(false),
+	}
+	for opts, want := range map[*Options]harness.Draw{{}: load, &allFlags: {}} {
+		var drawn harness.Draw
+		opts.restoreLoad(&drawn, &recorded)
+		if !reflect.DeepEqual(drawn, want) {
+			t.Errorf("got %+v, want %+v", drawn, want)
+		}
 	}
 }

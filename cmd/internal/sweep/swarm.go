@@ -116,14 +116,17 @@ func (k keptData) limit(console *cli.Console, r harness.CaseResult) {
 // restoreLoad gives drawn the workload and the load of a recorded run, which an earlier release may have drawn otherwise.
 // Unlike options and faults, those cannot name a command. The user's own flags still take precedence.
 func (opts *Options) restoreLoad(drawn, recorded *harness.Draw) {
-	drawn.Workload = zeroIf(opts.Workload != "", recorded.Workload)
+	hasOwnLevel := opts.Level != "" || opts.stalenessLevel() != ""
+	if opts.Workload == "" && opts.Mix == "" && opts.Model == "" && opts.Oracles == nil && !hasOwnLevel {
+		drawn.Workload = recorded.Workload // each of those flags suits only one workload
+	}
 	drawn.Nodes = zeroIf(opts.Nodes != 0, recorded.Nodes)
 	drawn.Clients = zeroIf(opts.Clients != 0, recorded.Clients)
 	drawn.Keys = zeroIf(opts.Keys != 0, recorded.Keys)
 	drawn.Rate = zeroIf(opts.RateGiven, recorded.Rate)
 	drawn.Duration = zeroIf(opts.DurationGiven, recorded.Duration)
 	drawn.Mix = zeroIf(opts.Mix != "", recorded.Mix)
-	drawn.MovingClients = zeroIf(opts.MovingClients != nil, recorded.MovingClients)
+	drawn.MovingClients = zeroIf(opts.MovingClients != nil || hasOwnLevel, recorded.MovingClients)
 }
 
 func zeroIf[T any](condition bool, value T) (zero T) {
