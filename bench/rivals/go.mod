@@ -4,8 +4,6 @@ go 1.26.0
 
 require (
 	github.com/anishathalye/porcupine v1.3.1
-	github.com/bits-and-blooms/bitset v1.29.0
-	github.com/crillab/gophersat v1.4.0
 	pinyon v0.0.0
 )
 
