@@ -3,11 +3,8 @@ module pinyon
 go 1.26.0
 
 require (
-	github.com/bits-and-blooms/bitset v1.29.0
-	github.com/google/go-cmp v0.7.0 // tests
 	github.com/hanwen/go-fuse/v2 v2.12.1 // the laboratory only: power failures
 	github.com/itchyny/gojq v0.12.21 // the HTTP client only: the expressions of cluster files
-	github.com/rogpeppe/go-internal v1.16.0 // tests: testscript
 	github.com/spf13/cobra v1.10.2
 	github.com/spf13/pflag v1.0.9 // cobra's flags, to tell which were given
 	github.com/vishvananda/netlink v1.3.1 // the test harness only: the interfaces of a private network
@@ -16,12 +13,10 @@ require (
 	golang.org/x/term v0.48.0
 	google.golang.org/protobuf v1.36.11 // fixture stores only: the bytes of raft's messages and log entries
 	gopkg.in/yaml.v3 v3.0.1 // oracles; nodes with positions, for errors
-	pgregory.net/rapid v1.3.0 // tests
 )
 
 require (
 	github.com/inconshreveable/mousetrap v1.1.0 // indirect
 	github.com/itchyny/timefmt-go v0.1.9 // indirect
 	github.com/vishvananda/netns v0.0.5 // indirect
-	golang.org/x/tools v0.26.0 // indirect
 )

@@ -1,31 +1,73 @@
 package cmd
 
 import (
-	"compress/gzip"
-	"errors"
 	"flag"
+	"fmt"
+	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
+	"runtime"
 	"strings"
+	"sync"
 	"testing"
-
-	"github.com/rogpeppe/go-internal/testscript"
+	"time"
 
 	"pinyon/internal/testkit/effort"
 )
 
 var update = flag.Bool("update", false, "rewrite what the scripts expect")
 
+// programs are what the tests find in PATH. Each is the test binary under another name.
+var programs = map[string]func(){
+	"pinyon": func() { Main() }, "jobcheck": jobcheck, "squatter": squatter,
+	"folderstore": folderStore, "idleserver": idleServer, "httpstore": httpStore, "httpfront": httpFront,
+	"registerprogram": registerProgram, "leak": leak, "leakystore": leakyStore,
+}
+
 func TestMain(m *testing.M) {
-	if strings.Contains(filepath.Base(os.Args[0]), ".test") { // not a command of a script
-		os.Unsetenv("GITHUB_ACTIONS")
-		effort.Overlap(4)
+	if name := strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe"); programs[name] != nil {
+		os.Args[0] = name
+		programs[name]()
+		os.Exit(0)
 	}
-	testscript.Main(m, map[string]func(){"pinyon": func() { Main() }, "jobcheck": jobcheck, "squatter": squatter,
-		"folderstore": folderStore, "idleserver": idleServer, "httpstore": httpStore, "httpfront": httpFront,
-		"registerprogram": registerProgram, "leak": leak, "leakystore": leakyStore})
+	os.Unsetenv("GITHUB_ACTIONS")
+	effort.Overlap(4)
+	bin, err := os.MkdirTemp("", "pinyon-programs")
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer os.RemoveAll(bin)
+	if err := installPrograms(bin); err != nil {
+		log.Panic(err)
+	}
+	m.Run()
+}
+
+// installPrograms puts the programs into the directory bin, and that into PATH.
+func installPrograms(bin string) error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	for name := range programs {
+		path := filepath.Join(bin, name)
+		if runtime.GOOS == "windows" {
+			path += ".exe"
+		}
+		// A symbolic link would not do, because Pinyon starts itself again by the name of its executable.
+		if runtime.GOOS == "linux" && os.Link(self, path) == nil {
+			continue
+		}
+		binary, err := os.ReadFile(self)
+		if err != nil {
+			return err
+		}
+		if err := os.WriteFile(path, binary, 0o777); err != nil {
+			return err
+		}
+	}
+	return os.Setenv("PATH", bin+string(filepath.ListSeparator)+os.Getenv("PATH"))
 }
 
 // TestScripts runs the scripts of testdata/script against the real main. Each
@@ -37,73 +79,78 @@ func TestScripts(t *testing.T) {
 
 func TestRunKeepsItsFiles(t *testing.T) { runScripts(t, "testdata/run-files.txtar") }
 
+// scriptSkipped is the exit status of runscript for a script that skips itself.
+const scriptSkipped = 77
+
+// runScripts runs each script that matches pattern as a parallel subtest.
 func runScripts(t *testing.T, pattern string) {
 	files, _ := filepath.Glob(pattern)
 	if files == nil {
 		t.Fatalf("no script matches %s", pattern)
 	}
-	testscript.Run(t, testscript.Params{
-		Files:         files,
-		UpdateScripts: *update,
-		Setup: func(e *testscript.Env) error {
-			root, err := filepath.Abs("..")
-			e.Setenv("ROOT", root)
-			return err
-		},
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"exits": exits, "gzip": gzipFile, "replace": replace, "dropstats": dropStats,
-			"concealed": concealed, "owneronly": ownerOnly,
-		},
-	})
-}
-
-// exits runs a command and pins its exit status: exits 65 pinyon check x.
-func exits(ts *testscript.TestScript, _ bool, args []string) {
-	want, err := strconv.Atoi(args[0])
-	ts.Check(err)
-	got := 0
-	err = ts.Exec(args[1], args[2:]...)
-	var exit *exec.ExitError
-	if errors.As(err, &exit) {
-		got = exit.ExitCode()
-	} else {
-		ts.Check(err)
-	}
-	if got != want {
-		ts.Fatalf("exit status %d, want %d", got, want)
+	for _, file := range files {
+		t.Run(strings.TrimSuffix(filepath.Base(file), ".txtar"), func(t *testing.T) {
+			t.Parallel()
+			switch status, output := runScript(t, file); status {
+			case 0:
+				t.Log(output)
+			case scriptSkipped:
+				t.Skip(output)
+			default:
+				t.Fatal(output)
+			}
+		})
 	}
 }
 
-// gzipFile packs FROM as TO.
-func gzipFile(ts *testscript.TestScript, _ bool, args []string) {
-	file, err := os.Create(ts.MkAbs(args[1]))
-	ts.Check(err)
-	defer file.Close()
-	z := gzip.NewWriter(file)
-	_, err = z.Write([]byte(ts.ReadFile(args[0])))
-	ts.Check(err)
-	ts.Check(z.Close())
-}
-
-// replace changes the first OLD of FILE to NEW, and fails where there is none.
-func replace(ts *testscript.TestScript, _ bool, args []string) {
-	text := ts.ReadFile(args[2])
-	if !strings.Contains(text, args[0]) {
-		ts.Fatalf("%s does not hold %q", args[2], args[0])
+// runScript returns the exit status and the output of runscript for one file.
+func runScript(t *testing.T, file string) (status int, output string) {
+	runner, err := buildScriptRunner()
+	if err != nil {
+		t.Fatal("building runscript: ", err)
 	}
-	ts.Check(os.WriteFile(ts.MkAbs(args[2]), []byte(strings.Replace(text, args[0], args[1], 1)), 0o666))
+	root, _ := filepath.Abs("..")
+	args := []string{"-root", root, fmt.Sprint("-update=", *update),
+		fmt.Sprint("-test.short=", testing.Short()), fmt.Sprint("-verbose=", testing.Verbose())}
+	if deadline, ok := t.Deadline(); ok {
+		args = append(args, "-timeout", time.Until(deadline).String())
+	}
+	script := exec.Command(runner, append(args, file)...)
+	out, err := script.CombinedOutput()
+	if err != nil {
+		out = fmt.Append(out, err)
+	}
+	return script.ProcessState.ExitCode(), string(out)
 }
 
-// dropStats copies the JSON document FROM to TO without its "stats" objects.
-func dropStats(ts *testscript.TestScript, _ bool, args []string) {
-	text := ts.ReadFile(args[0])
-	for {
-		at := strings.Index(text, ",\n      \"stats\": {")
-		if at < 0 {
-			break
+// buildScriptRunner returns the path of the program runscript in Go's build cache. The program is in another module,
+// which keeps the library testscript out of the modules of Pinyon's users.
+var buildScriptRunner = sync.OnceValues(func() (string, error) {
+	const module = "../internal/testkit/thirdparty"
+	for _, dir := range []string{module, module + "/runscript"} {
+		if _, err := os.ReadDir(dir); err != nil { // go test then drops its cached result when a file there changes
+			return "", err
 		}
-		end := at + strings.Index(text[at:], "\n      }") + len("\n      }")
-		text = text[:at] + text[end:]
 	}
-	ts.Check(os.WriteFile(ts.MkAbs(args[1]), []byte(text), 0o666))
+	build := exec.Command("go", "tool", "-C", module, "-n", "runscript")
+	build.Env = append(os.Environ(), "GOWORK=off")
+	build.Stderr = os.Stderr
+	path, err := build.Output()
+	return strings.TrimSpace(string(path)), err
+})
+
+func TestAScriptCanFail(t *testing.T) {
+	for script, want := range map[string]int{
+		"exits 0 pinyon version": 0,
+		"exits 1 pinyon version": 1,
+		"skip":                   scriptSkipped,
+	} {
+		file := filepath.Join(t.TempDir(), "a.txtar")
+		if err := os.WriteFile(file, []byte(script+"\n"), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		if got, output := runScript(t, file); got != want {
+			t.Errorf("%s: exit status %d, want %d\n%s", script, got, want, output)
+		}
+	}
 }

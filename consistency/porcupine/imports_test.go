@@ -27,8 +27,8 @@ func TestImportsStaySmall(t *testing.T) {
 		"oracles",
 	}
 	for _, path := range imported {
-		// The engine uses the first library, and package consistency the second, for level files.
-		if path == "github.com/bits-and-blooms/bitset" || path == "gopkg.in/yaml.v3" {
+		// Package consistency uses this library for level files.
+		if path == "gopkg.in/yaml.v3" {
 			continue
 		}
 		if name, own := strings.CutPrefix(path, module); !own {

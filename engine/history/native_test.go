@@ -2,17 +2,14 @@ package history_test
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"pgregory.net/rapid"
-
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/compare"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -36,39 +33,6 @@ func write(t testing.TB, h *history.Raw) string {
 	return b.String()
 }
 
-// content is what a native file says, whatever the order of its lines: without
-// origins and line numbers, processes by name, operations in written order.
-type content struct {
-	Header history.Header
-	Ops    []string
-	Notes  []history.Note
-}
-
-func contentOf(h *history.Raw) content {
-	c := content{Header: h.Header, Notes: slices.Clone(h.Notes)}
-	for i := range c.Notes {
-		c.Notes[i].Line = 0
-	}
-	slices.SortStableFunc(c.Notes, func(a, b history.Note) int { return cmp.Compare(a.From, b.From) })
-	order := make([]int, h.Len())
-	for i := range order {
-		order[i] = i
-	}
-	slices.SortFunc(order, func(a, b int) int {
-		return cmp.Or(cmp.Compare(h.Op(a).Invoke, h.Op(b).Invoke), cmp.Compare(h.ID(a), h.ID(b)))
-	})
-	for _, i := range order {
-		op := h.Op(i)
-		s := fmt.Sprintf("%d %s|%s %q %q %s %s %d %d %s %v %q %q", h.ID(i), h.ProcessName(i), h.ClientOf(op.Process).Label(), op.F, op.Key, op.In.Text(), op.Out.Text(),
-			op.Invoke, op.Return, op.Outcome, op.NoOut, op.Node, op.Error)
-		for _, hint := range op.Hints {
-			s += fmt.Sprintf(" %q=%s", hint.Name, hint.Value.Text())
-		}
-		c.Ops = append(c.Ops, s)
-	}
-	return c
-}
-
 func TestReadNativeReadsTheDocumentedExample(t *testing.T) {
 	h := read(t, `{"pinyon":"history","version":1,"model":"cas-register","level":"linearizable","initial":0,"clock_error":40,"nodes":["n1","n2","n3"],"seed":7,"source":"pinyon run --store kvraft"}
 {"process":3,"f":"write","key":"x","in":5,"invoke":1200,"return":1350,"outcome":"ok","node":"n1","hints":{"index":17,"term":2}}
@@ -84,7 +48,7 @@ func TestReadNativeReadsTheDocumentedExample(t *testing.T) {
 		`2 5|5 "cas" "x" [5,9]  1380 9223372036854775807 info false "n3" "timeout"`,
 		`9 6|6 "read" "x"  5 1500 1600 ok false "" "" "applied"=18`,
 	}
-	c := contentOf(h)
+	c := compare.ContentOf(h)
 	if !reflect.DeepEqual(c.Ops, want) {
 		t.Errorf("operations\n%s\nwant\n%s", strings.Join(c.Ops, "\n"), strings.Join(want, "\n"))
 	}
@@ -205,151 +169,6 @@ func TestReadNativeBoundsLines(t *testing.T) {
 	}
 }
 
-// values of every kind that a file can hold.
-func genValue() *rapid.Generator[history.Value] {
-	text := rapid.SampledFrom([]string{"", "a", "k 1", "null", ":x", "$kw", "7", "é\u2028", "a\"b\\c\n\t\x00\x1f", "\U0001F600"})
-	leaf := rapid.OneOf(
-		rapid.SampledFrom([]history.Value{history.Null, history.True, history.False, history.Int(1<<53 + 1), history.Int(-1 << 63),
-			number("18446744073709551615"), number("-123456789012345678901234567890"), number("1.0"), number("1.50"), number("-2.5e300")}),
-		rapid.Map(rapid.Int64(), history.Int),
-		rapid.Map(text, history.String), rapid.Map(text, history.Keyword), rapid.Map(text, history.Symbol), rapid.Map(text, history.Char),
-		rapid.Map(rapid.Int64(), func(n int64) history.Value { return history.Ratio(history.Int(n), history.Int(3)) }),
-	)
-	level := leaf
-	for range 2 {
-		inner := level
-		level = rapid.Custom(func(t *rapid.T) history.Value {
-			switch rapid.IntRange(0, 5).Draw(t, "kind") {
-			case 0:
-				return history.Array(rapid.SliceOfN(inner, 0, 3).Draw(t, "array")...)
-			case 1:
-				return history.Set(rapid.SliceOfN(inner, 0, 3).Draw(t, "set")...)
-			case 2:
-				return history.Tag(text.Draw(t, "tag"), inner.Draw(t, "tagged"))
-			case 3:
-				return object(rapid.SliceOfN(rapid.Map(text, history.String), 0, 3).Draw(t, "names"), inner.Draw(t, "value"))
-			case 4:
-				return object(rapid.SliceOfN(inner, 0, 3).Draw(t, "keys"), inner.Draw(t, "value"))
-			}
-			return inner.Draw(t, "leaf")
-		})
-	}
-	return level
-}
-
-func number(s string) history.Value {
-	v, err := history.Number(s)
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
-
-func object(keys []history.Value, v history.Value) history.Value {
-	var ms []history.Member
-	distinct, _ := history.Set(keys...).Elems()
-	for _, k := range distinct {
-		ms = append(ms, history.Member{Key: k, Value: v})
-	}
-	o, err := history.Object(ms...)
-	if err != nil {
-		panic(err)
-	}
-	return o
-}
-
-// genHistory makes any history that a native file can hold, with processes
-// numbered in the order of their appearance.
-func genHistory() *rapid.Generator[*history.Raw] {
-	value := genValue()
-	orAbsent := rapid.OneOf(rapid.Just(history.Absent), value)
-	words := rapid.SampledFrom([]string{"", "", "n1", "n\"2", "time out\n"})
-	return rapid.Custom(func(t *rapid.T) *history.Raw {
-		h := &history.Records{About: history.About{Header: genHeader(t, value)}}
-		times := rapid.OneOf(rapid.Int64Range(-3, 12), rapid.Int64Range(-history.MaxTime, history.MaxTime))
-		n := rapid.IntRange(0, 8).Draw(t, "n")
-		if rapid.Bool().Draw(t, "ids") {
-			h.IDs = rapid.SliceOfNDistinct(rapid.Int64(), n, n, rapid.ID[int64]).Draw(t, "ids")
-		}
-		names := rapid.SliceOfNDistinct(rapid.OneOf(rapid.Map(rapid.Int64Range(0, 3), history.Int), rapid.Map(words, history.String)),
-			4, 4, rapid.ID[history.Value]).Draw(t, "processes")
-		h.Processes = names
-		if rapid.Bool().Draw(t, "lives") {
-			h.Clients = rapid.SliceOfN(rapid.OneOf(rapid.Just(history.Absent), rapid.SampledFrom(names)), 0, 4).Draw(t, "clients")
-		}
-		for range n {
-			op := history.Op[history.Value, history.Value]{
-				Process: rapid.IntRange(0, 3).Draw(t, "process"), F: rapid.SampledFrom([]string{"read", "write", "cas", ""}).Draw(t, "f"),
-				Key: orAbsent.Draw(t, "key").Label(), In: orAbsent.Draw(t, "in"), Invoke: times.Draw(t, "invoke"), Return: times.Draw(t, "return"),
-				Outcome: history.Outcome(rapid.IntRange(0, 2).Draw(t, "outcome")), Node: words.Draw(t, "node"), Error: words.Draw(t, "error"),
-			}
-			switch op.Outcome {
-			case history.OK:
-				op.Out = orAbsent.Draw(t, "out")
-			case history.Info:
-				op.Return = history.Never
-			}
-			for _, name := range rapid.SliceOfNDistinct(rapid.SampledFrom([]string{"index", "", "a\tb", "term"}), 0, 3, rapid.ID[string]).Draw(t, "hints") {
-				op.Hints = append(op.Hints, history.Hint{Name: name, Value: value.Draw(t, "hint")})
-			}
-			h.Ops = append(h.Ops, op)
-		}
-		for range rapid.IntRange(0, 2).Draw(t, "notes") {
-			to := rapid.OneOf(rapid.Just(int64(history.Never)), times).Draw(t, "to")
-			h.Notes = append(h.Notes, history.Note{Name: words.Draw(t, "note"), From: times.Draw(t, "from"), To: to, Detail: orAbsent.Draw(t, "detail")})
-		}
-		return history.Pack(h)
-	})
-}
-
-func genHeader(t *rapid.T, value *rapid.Generator[history.Value]) history.Header {
-	h := history.Header{
-		Model:   rapid.SampledFrom([]string{"", "register"}).Draw(t, "model"),
-		NilRead: rapid.SampledFrom([]string{"", "unknown", "absent"}).Draw(t, "nil"),
-		FailCas: rapid.SampledFrom([]string{"", "drop", "observe"}).Draw(t, "fail"),
-		HasTies: rapid.Bool().Draw(t, "ties"),
-		Oracles: rapid.SampledFrom([][]string{nil, {"etcd"}, {"a.yaml", "raft"}}).Draw(t, "oracles"),
-		Nodes:   rapid.SampledFrom([][]string{nil, {"n1"}, {"n1", "n2"}}).Draw(t, "nodes"),
-		Level:   rapid.SampledFrom([]string{"", "bounded-staleness:k=3"}).Draw(t, "level"),
-		Source:  rapid.SampledFrom([]string{"", "pinyon run \"x\""}).Draw(t, "source"),
-		Started: rapid.SampledFrom([]string{"", "2026-11-30T10:12:04Z"}).Draw(t, "started"),
-		Seed:    rapid.SampledFrom([]history.Value{history.Absent, history.Int(7), number("18446744073709551615")}).Draw(t, "seed"),
-		Initial: rapid.OneOf(rapid.Just(history.Absent), value).Draw(t, "initial"),
-	}
-	if h.HasTies {
-		h.Ties = history.Ties(rapid.IntRange(0, 1).Draw(t, "rule"))
-	}
-	switch rapid.IntRange(0, 2).Draw(t, "error") {
-	case 1:
-		h.ClockError.All = rapid.Int64Range(0, history.MaxTime).Draw(t, "all")
-	case 2:
-		h.ClockError.ByNode = map[string]int64{"n1": 3, "n\"2": rapid.Int64Range(0, history.MaxTime).Draw(t, "n2")}
-	}
-	return h
-}
-
-func TestWhatIsWrittenReadsBackEqual(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		h := genHistory().Draw(t, "history")
-		var b bytes.Buffer
-		if err := history.WriteNative(&b, h); err != nil {
-			t.Fatal(err)
-		}
-		text := b.String()
-		got, err := history.ReadNative("", strings.NewReader(text))
-		if err != nil {
-			t.Fatalf("%v\n%s", err, text)
-		}
-		if want, got := contentOf(h), contentOf(got); !reflect.DeepEqual(want, got) {
-			t.Fatalf("wrote %+v\n read %+v\n%s", want, got, text)
-		}
-		b.Reset()
-		if err := history.WriteNative(&b, got); err != nil || b.String() != text {
-			t.Fatalf("written again (%v):\n%s\nfirst\n%s", err, b.String(), text)
-		}
-	})
-}
-
 func FuzzReadNative(f *testing.F) {
 	op := `{"process":0,"f":"w","key":{"$kw":"a"},"in":[1,1.50,18446744073709551615],"invoke":1,"return":2,"outcome":"ok","hints":{"i":[1,2]}}`
 	f.Add("")
@@ -369,7 +188,7 @@ func FuzzReadNative(f *testing.F) {
 		_ = history.Validate(h)
 		written := write(t, h)
 		again := read(t, written)
-		if want, got := contentOf(h), contentOf(again); !reflect.DeepEqual(want, got) {
+		if want, got := compare.ContentOf(h), compare.ContentOf(again); !reflect.DeepEqual(want, got) {
 			t.Fatalf("read %+v\nthen %+v\n%s", want, got, written)
 		}
 		if write(t, again) != written {

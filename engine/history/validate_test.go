@@ -1,16 +1,15 @@
 package history_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
-
-	"pgregory.net/rapid"
 
 	"pinyon/engine/history"
 )
 
 type op = history.Op[string, string]
+
+type rawOp = history.Op[history.Value, history.Value]
 
 // Validate on typed histories; testdata/malformed has the same for files.
 func TestValidate(t *testing.T) {
@@ -74,89 +73,6 @@ func message(err error) string {
 		return ""
 	}
 	return err.Error()
-}
-
-// lineHistory makes operations by event order, with times that may run
-// backwards.
-func lineHistory(t *rapid.T) *history.Raw {
-	n := rapid.IntRange(1, 5).Draw(t, "n")
-	deck := rapid.Permutation(slices.Concat(seq(n), seq(n))).Draw(t, "events")
-	h := &history.Records{About: history.About{Order: history.ByLine, Origins: make([]history.Origin, n)}, Ops: make([]history.Op[history.Value, history.Value], n)}
-	seen, now := map[int]bool{}, int64(0)
-	for k, i := range deck {
-		now += rapid.Int64Range(-1, 3).Draw(t, "step")
-		op, from := &h.Ops[i], &h.Origins[i]
-		if seen[i] {
-			op.Return, from.DoneSeq, from.DoneLine = now, int32(k), int32(k+1)
-			continue
-		}
-		seen[i] = true
-		op.Process, op.F, op.Invoke, from.Seq, from.Line = i, "write", now, int32(k), int32(k+1)
-	}
-	for i := range h.Ops {
-		if rapid.IntRange(0, 3).Draw(t, "info") == 0 {
-			h.Ops[i].Outcome, h.Origins[i].DoneSeq = history.Info, -1
-		}
-	}
-	return history.Pack(h)
-}
-
-func seq(n int) (s []int) {
-	for i := range n {
-		s = append(s, i)
-	}
-	return s
-}
-
-// The native format knows times only. Whatever the times of a line-ordered
-// history, its native form orders the same pairs, by double loop.
-func TestLineOrderSurvivesWriting(t *testing.T) {
-	counts := map[bool]int{}
-	rapid.Check(t, func(t *rapid.T) {
-		h := lineHistory(t)
-		var b strings.Builder
-		if err := history.WriteNative(&b, h); err != nil {
-			t.Fatal(err)
-		}
-		got, err := history.ReadNative("", strings.NewReader(b.String()))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := history.Validate(got); err != nil {
-			t.Fatal(err)
-		}
-		raw := history.NativeTimes(h)
-		counts[raw]++
-		at := map[string]int{}
-		for i := range got.Len() {
-			at[got.ProcessName(i)] = i
-		}
-		for i := range h.Len() {
-			for j := range h.Len() {
-				x, y := got.Op(at[h.ProcessName(i)]), got.Op(at[h.ProcessName(j)])
-				byLine := h.Op(i).Outcome != history.Info && h.Origins[i].DoneSeq < h.Origins[j].Seq
-				byTime := x.Outcome != history.Info && x.Return < y.Invoke
-				if byLine != byTime {
-					t.Fatalf("process %d before %d: by line %v, as written %v (recorded times %v)\n%s", i, j, byLine, byTime, raw, b.String())
-				}
-				if raw && x.Invoke != h.Op(i).Invoke || !raw && hint(x.Hints, "invoke_time") != history.Int(h.Op(i).Invoke) {
-					t.Fatalf("the recorded time is lost\n%s", b.String())
-				}
-			}
-		}
-	})
-	if counts[true] == 0 || counts[false] == 0 {
-		t.Errorf("both ways of writing must occur: %v", counts)
-	}
-}
-
-func hint(hints []history.Hint, name string) history.Value {
-	for _, h := range hints {
-		if h.Name == name {
-			return h.Value
-		}
-	}
-	return history.Absent
 }
 
 func TestUnrecordedAnswersAreWrittenAsNullOrRefused(t *testing.T) {

@@ -1,10 +1,7 @@
 package history_test
 
 import (
-	"slices"
 	"testing"
-
-	"pgregory.net/rapid"
 
 	"pinyon/engine/history"
 )
@@ -65,39 +62,6 @@ func TestParseValueRefuses(t *testing.T) {
 			t.Errorf("%s is accepted as %s", s, v.Text())
 		}
 	}
-}
-
-func TestTextAndLabelReadBack(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		v := genValue().Draw(t, "value")
-		if got, err := history.ParseValue(v.Text()); err != nil || got != v {
-			t.Fatalf("%s reads back as %s, %v", v.Text(), got.Text(), err)
-		}
-		if got := history.ParseLabel(v.Label()); got != v {
-			t.Fatalf("label %s of %s reads back as %s", v.Label(), v.Text(), got.Text())
-		}
-	})
-	rapid.Check(t, func(t *rapid.T) {
-		s := history.String(rapid.String().Draw(t, "text"))
-		k := history.Keyword(rapid.String().Draw(t, "name"))
-		if history.ParseLabel(s.Label()) != s || history.ParseLabel(k.Label()) != k || s.Label() == k.Label() {
-			t.Fatalf("labels %s and %s", s.Label(), k.Label())
-		}
-	})
-}
-
-func TestCompareIsTotal(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		vs := rapid.SliceOfN(genValue(), 3, 3).Draw(t, "values")
-		a, b, c := vs[0], vs[1], vs[2]
-		if history.Compare(a, b) != -history.Compare(b, a) || (history.Compare(a, b) == 0) != (a == b) {
-			t.Fatalf("%s against %s", a.Text(), b.Text())
-		}
-		slices.SortFunc(vs, history.Compare)
-		if history.Compare(vs[0], vs[2]) > 0 {
-			t.Fatalf("not transitive: %s %s %s", a.Text(), b.Text(), c.Text())
-		}
-	})
 }
 
 func TestPartsOfValues(t *testing.T) {

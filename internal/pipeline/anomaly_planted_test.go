@@ -9,11 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"pinyon"
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/compare"
 	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
@@ -103,7 +102,7 @@ func TestPlantedAnomalies(t *testing.T) {
 		}
 	}
 	want, _ := os.ReadFile("testdata/planted.golden")
-	if diff := cmp.Diff(string(want), told); diff != "" {
+	if diff := compare.Text(string(want), told); diff != "" {
 		t.Errorf("the explanations changed (-update accepts them):\n%s", diff)
 	}
 }

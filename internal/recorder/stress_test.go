@@ -13,8 +13,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"pgregory.net/rapid"
-
 	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/internal/gomodel"
@@ -198,9 +196,8 @@ func TestStressOwnModel(t *testing.T) {
 	}
 	wrong := func() *account { return &account{limit: 9} }
 	plain := pinyon.Sequential(func() *int { return new(0) }, func(sum *int, n int) (int, error) { *sum += n; return *sum, nil })
-	fromRapid := func(r *rand.Rand) int { return rapid.IntRange(0, 9).Example(r.Int()) }
 	wantText(t, failureOf(t, func(t pinyon.TB) {
-		pinyon.Stress(t, adder, right, (*account).add, fromRapid, brief)
+		pinyon.Stress(t, adder, right, (*account).add, digit, brief)
 		pinyon.Stress(t, plain, right, (*account).add, digit, brief)
 	}), `^$`)
 	wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.Stress(t, adder, wrong, (*account).add, digit, patient) }), `it should have returned 1\d`)

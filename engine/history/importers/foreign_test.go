@@ -4,9 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/compare"
 )
 
 // foreignLoads are the formats of other tools, each told by its content.
@@ -127,7 +126,7 @@ func TestForeignFormats(t *testing.T) {
 			if r.Format != c.format || h.Header.Model != c.model {
 				t.Errorf("format %s (%s) and model %q, want %s and %q", r.Format, r.Why, h.Header.Model, c.format, c.model)
 			}
-			if d := cmp.Diff(c.want, show(h)); d != "" {
+			if d := compare.Text(c.want, show(h)); d != "" {
 				t.Errorf("-want +got:\n%s", d)
 			}
 			if err := history.Validate(h); err != nil {
@@ -144,7 +143,7 @@ func TestTables(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if d := cmp.Diff(c.want, show(h)); d != "" || r.Format != "table" {
+			if d := compare.Text(c.want, show(h)); d != "" || r.Format != "table" {
 				t.Errorf("%s; -want +got:\n%s", r.Format, d)
 			}
 			if err := history.Validate(h); err != nil {

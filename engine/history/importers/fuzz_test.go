@@ -8,9 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/compare"
 )
 
 // One fuzz target for each format; .ci/run runs them all. Whatever the text:
@@ -135,7 +134,7 @@ func loadTwice(t *testing.T, text string, o Options) (h *history.Raw, ok bool) {
 		wantPlace(t, text, o, err)
 		return nil, false
 	}
-	if d := cmp.Diff(r.Lines(), s.Lines()); d != "" {
+	if d := compare.Lines(r.Lines(), s.Lines()); d != "" {
 		t.Fatalf("another report:\n%s", d)
 	}
 	if !reflect.DeepEqual(h, again) {

@@ -8,9 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/compare"
 )
 
 // show writes a history as the tests compare it: an operation a line.
@@ -171,7 +170,7 @@ func TestLoad(t *testing.T) {
 			if r.Format != c.format || h.Format != c.format {
 				t.Errorf("format %s (%s), want %s", r.Format, r.Why, c.format)
 			}
-			if d := cmp.Diff(c.want, show(h)); d != "" {
+			if d := compare.Text(c.want, show(h)); d != "" {
 				t.Errorf("-want +got:\n%s", d)
 			}
 			if err := history.Validate(h); err != nil {
@@ -248,7 +247,7 @@ func TestReportSaysWhatWasDecidedSkippedAndDropped(t *testing.T) {
 		"4 skipped lines that are not operations:", "  line 1: one", "  line 2: two", "  line 3: three",
 		`warning: a process continued after a pending operation (1 time), and counts as a new process from then on ("0#2")`,
 	}
-	if d := cmp.Diff(want, r.Lines()); d != "" {
+	if d := compare.Lines(want, r.Lines()); d != "" {
 		t.Errorf("-want +got:\n%s", d)
 	}
 	_, r, err = load(lines(`{:type :invoke :process 0 :f :read :value [1 nil] :time 9 :odd #{"a"}}`, `{:type :ok :process 0 :f :read :value [1 2] :time 3}`), Options{})
@@ -261,7 +260,7 @@ func TestReportSaysWhatWasDecidedSkippedAndDropped(t *testing.T) {
 		"values are [key value]", "dropped fields (not usable as hints): odd (1 time)",
 		"warning: times run backwards 1 time, first at line 2; using the order of the lines",
 	}
-	if d := cmp.Diff(want, r.Lines()); d != "" {
+	if d := compare.Lines(want, r.Lines()); d != "" {
 		t.Errorf("-want +got:\n%s", d)
 	}
 }

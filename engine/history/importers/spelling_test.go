@@ -7,9 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/compare"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -357,7 +356,7 @@ func (t *teller) spelled(tt *testing.T, seed uint64, w writing) (asked bool) {
 	if err != nil {
 		tt.Fatalf("seed %d, %s: %v\n%s", seed, w.name, err, text)
 	}
-	if d := cmp.Diff(t.want, retell(h)); d != "" {
+	if d := compare.Lines(t.want, retell(h)); d != "" {
 		tt.Fatalf("seed %d, %s: -want +got:\n%s\n%s", seed, w.name, d, text)
 	}
 	return asked

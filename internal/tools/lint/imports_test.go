@@ -6,6 +6,8 @@ package lint
 import (
 	"maps"
 	"os"
+	"os/exec"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -62,17 +64,16 @@ var restrictions = map[string][]string{
 
 // external says which directories may import each module from outside.
 var external = map[string][]string{
-	"github.com/bits-and-blooms/bitset": {"engine"},
-	"github.com/hanwen/go-fuse/v2":      {"harness/internal/disk"},
-	"github.com/itchyny/gojq":           {"harness/httpadapter"},
-	"github.com/spf13/cobra":            {"cmd"},
-	"github.com/spf13/pflag":            {"cmd"},
-	"github.com/vishvananda/netlink":    {"harness/internal/privatenet"},
-	"go.etcd.io/raft/v3":                {"kvstores"},
-	"golang.org/x/sys":                  {"harness"},
-	"golang.org/x/term":                 {"cmd"},
-	"google.golang.org/protobuf":        {"kvstores"},
-	"gopkg.in/yaml.v3":                  {"engine/history/strictyaml"},
+	"github.com/hanwen/go-fuse/v2":   {"harness/internal/disk"},
+	"github.com/itchyny/gojq":        {"harness/httpadapter"},
+	"github.com/spf13/cobra":         {"cmd"},
+	"github.com/spf13/pflag":         {"cmd"},
+	"github.com/vishvananda/netlink": {"harness/internal/privatenet"},
+	"go.etcd.io/raft/v3":             {"kvstores"},
+	"golang.org/x/sys":               {"harness"},
+	"golang.org/x/term":              {"cmd"},
+	"google.golang.org/protobuf":     {"kvstores"},
+	"gopkg.in/yaml.v3":               {"engine/history/strictyaml"},
 }
 
 // deepest returns the longest of the directories that contains path, or "" if none does.
@@ -136,6 +137,68 @@ func lintImports(t *testing.T, files []source) {
 			}
 		}
 	}
+}
+
+// lintRequirements finds modules in go.mod that the command does not need. "go get pinyon" would raise a user's
+// version of such a module all the same.
+func lintRequirements(t *testing.T) {
+	var needed []string
+	for _, system := range []string{"linux", "windows"} {
+		t.Setenv("GOOS", system)
+		modules := goOutput(t, "list", "-deps", "-f", "{{with .Module}}{{.Path}}{{end}}", "./cmd/pinyon")
+		needed = append(needed, strings.Fields(string(modules))...)
+	}
+	text, err := os.ReadFile("go.mod")
+	if err != nil {
+		t.Fatal(err)
+	}
+	requirement := regexp.MustCompile(`(?m)^(?:require)?\s*(\S+) v\d`)
+	for _, match := range requirement.FindAllStringSubmatch(string(text), -1) {
+		if module := match[1]; !slices.Contains(needed, module) {
+			t.Errorf("go.mod requires %s, which the command does not import; "+
+				"tests that need it belong in internal/testkit/thirdparty", module)
+		}
+	}
+}
+
+// unusedByDropIn are imports that the Porcupine drop-in compiles but never runs, each with the files or directories
+// that bring it in. They serve public names of packages that the drop-in needs, such as consistency.LoadLevel.
+var unusedByDropIn = map[string][]string{
+	"pinyon/engine/history/strictyaml": {"consistency/internal/levels/levelfile.go", "oracles/rule"},
+	"pinyon/oracles/rule":              {"consistency/internal/levels/levelfile.go"},
+	"go/parser":                        {"oracles/rule"},
+	"encoding/xml":                     {"consistency/report/junit.go"},
+}
+
+// lintDropIn keeps the imports of unusedByDropIn from spreading, and Go's large packages for networks out of the
+// drop-in's first build. TestImportsStaySmall, beside the drop-in, does that for Pinyon's own packages.
+func lintDropIn(t *testing.T, files []source) {
+	compiled := strings.Fields(string(goOutput(t, "list", "-deps", "./consistency/porcupine")))
+	if slices.Contains(compiled, "net") {
+		t.Error("the drop-in depends on package net")
+	}
+	for _, f := range files {
+		if f.test || !slices.Contains(compiled, "pinyon/"+f.pkg) {
+			continue
+		}
+		for _, spec := range f.file.Imports {
+			importPath, _ := strconv.Unquote(spec.Path.Value)
+			if allowed, ok := unusedByDropIn[importPath]; ok && deepest(allowed, f.path) == "" {
+				t.Errorf("%s may not import %s: of the code that the drop-in compiles, only %v may", f.path, importPath, allowed)
+			}
+		}
+	}
+}
+
+// goOutput runs the go command, and returns its standard output.
+func goOutput(t *testing.T, args ...string) []byte {
+	command := exec.Command("go", args...)
+	command.Stderr = os.Stderr
+	output, err := command.Output()
+	if err != nil {
+		t.Fatalf("go %s: %v", strings.Join(args, " "), err)
+	}
+	return output
 }
 
 // lintListedDirectories finds rules about directories that do not exist, since such a rule checks nothing.

@@ -62,6 +62,8 @@ func TestLint(t *testing.T) {
 	fset := token.NewFileSet()
 	files := goFiles(t, fset)
 	t.Run("imports", func(t *testing.T) { lintImports(t, files) })
+	t.Run("requirements", lintRequirements)
+	t.Run("drop-in", func(t *testing.T) { lintDropIn(t, files) })
 	t.Run("directories", func(t *testing.T) { lintListedDirectories(t) })
 	t.Run("yaml", func(t *testing.T) { lintYAML(t, files) })
 	t.Run("docs", func(t *testing.T) { lintDocs(t, fset, files) })

@@ -1,0 +1,2 @@
+// Package compare helps tests to compare texts and histories.
+package compare
