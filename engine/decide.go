@@ -8,8 +8,8 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/guided"
+	"pinyon/engine/solver/jit"
 	"pinyon/engine/solver/paths"
-	"pinyon/engine/solver/sweep"
 	"pinyon/engine/solver/walk"
 	"pinyon/engine/spec"
 	"pinyon/internal/witness"
@@ -100,7 +100,7 @@ type job struct {
 	guided                 *guided.Search
 	walk                   *walk.Walk
 	queue                  queueTurns
-	sweep                  *sweep.Sweep
+	jit                    *jit.Search
 	limits                 shortLimits
 	hasYielded             bool // see byFixingTimeouts
 	yieldedToWalk          bool // see alongHintedOrder

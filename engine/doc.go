@@ -77,10 +77,10 @@
 //     like a completed one, and neither case has a bridge. So it decides without the deadlines first, and then chooses
 //     a case for each write that came too late (expiry.go).
 //   - "configurations" goes through the history once, with the set of possible configurations at each return
-//     (engine/solver/sweep; Lowe, 2017). A write is forgotten at its deadline, so the work is linear in the length of
+//     (engine/solver/jit; Lowe, 2017). A write is forgotten at its deadline, so the work is linear in the length of
 //     the history. The sets are filled lazily, so a pass costs little more than a depth-first search. The searches take
 //     turns with it, and win where many operations overlap.
-//   - "short-limits" serves a user who has stated no limit, or a long one. It sweeps under ever longer limits. A pass
+//   - "short-limits" serves a user who has stated no limit, or a long one. It searches under ever longer limits. A pass
 //     under a limit is a true pass, and a failure only names a suspect.
 //
 // Some checks show an operation as pending that has not timed out, because it is in flight or its result is hidden. It

@@ -36,7 +36,7 @@ const (
 	neverHappens
 )
 
-// maxFixingRuns limits how often the strategy runs the table. Where more would be needed, a sweep does better.
+// maxFixingRuns limits how often the strategy runs the table. Where more would be needed, a JIT search does better.
 const maxFixingRuns = 12
 
 func (j *job) hasExpiry() bool { return slices.ContainsFunc(j.Rules.Hard, order.IsExpiry) }
@@ -227,12 +227,13 @@ func (f *fixing) violation(suspects []int32) plan.Outcome {
 	return plan.Outcome{Part: spec.Part{Kind: spec.Violation, Proof: proof}, Later: plan.Later{Explain: f.explainLateWrite}}
 }
 
-// explainLateWrite lets a sweep, or else the general search, find the violation again. It returns nil if that is slow.
+// explainLateWrite lets a JIT search, or else the general search, find the violation again.
+// It returns nil if that is slow.
 func (j *job) explainLateWrite() *spec.Explanation {
-	if j.sweepClock() != nil {
-		s := j.newSweep(j.expiry())
-		isSlow := func() bool { return s.Steps > 10*maxStatesToExplain || j.isBehind(s, j.sweepShare()) }
-		if o := j.continueSweep(s, isSlow); o.Kind == spec.Violation {
+	if j.jitClock() != nil {
+		s := j.newJIT(j.expiry())
+		isSlow := func() bool { return s.Steps > 10*maxStatesToExplain || j.isBehind(s, j.jitShare()) }
+		if o := j.continueJIT(s, isSlow); o.Kind == spec.Violation {
 			return o.Later.Explain()
 		}
 	}
@@ -329,7 +330,7 @@ func lateWrites(expiry []order.Source, ops []int32) (late []int32) {
 const runsForOneWrite = 3
 
 // WithinDeadlines is a brief Run for a task whose pending writes expire, given the order of a pass in which they do not.
-// It tries the fast paths a few times, and then a sweep. The Witness of a pass is not tested. Later.Stuck
+// It tries the fast paths a few times, and then a JIT search. The Witness of a pass is not tested. Later.Stuck
 // of a violation has the impossible operation, if that is known. Call it within t.Budget.Run.
 func WithinDeadlines(t Task, ops []int32) plan.Outcome {
 	v := t.Rules.View
@@ -351,9 +352,9 @@ func WithinDeadlines(t Task, ops []int32) plan.Outcome {
 	}
 	passes := o.Kind == spec.Consistent && len(lateWrites(f.expiry(), o.Witness)) == 0
 	// A step of a large container costs far more than a fast path spends on an operation.
-	if passes || v.N > retold && f.fast.Accesses() != nil || !f.maySweep() {
+	if passes || v.N > retold && f.fast.Accesses() != nil || !f.mayUseJIT() {
 		return o
 	}
-	o, _ = f.bySweep() // it never fails
+	o, _ = f.byJIT() // it never fails
 	return o
 }

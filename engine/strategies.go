@@ -57,11 +57,11 @@ func withoutDeadlines() []strategy {
 	}}
 }
 
-// withinDeadlines is the first strategy of sweep.go.
+// withinDeadlines is the first strategy of jit.go.
 func withinDeadlines() []strategy {
 	return []strategy{{
-		Name: SweepEngine, Proves: plan.Both, Guesses: true,
-		Applies: plan.If((*job).maySweep), Share: (*job).sweepShare, Run: (*job).bySweep,
+		Name: JITEngine, Proves: plan.Both, Guesses: true,
+		Applies: plan.If((*job).mayUseJIT), Share: (*job).jitShare, Run: (*job).byJIT,
 		Doc: "pending writes expire: goes through the history with the set of possible configurations (section 32)",
 	}}
 }
@@ -191,7 +191,7 @@ func searches() []strategy {
 			"a register under `bounded-staleness:k`, with unique values")),
 		{
 			Name: "short-limits", Proves: plan.Both, Guesses: true,
-			Applies: plan.If((*job).mayAssumeLimits), Share: (*job).sweepShare, Run: (*job).byShortLimits,
+			Applies: plan.If((*job).mayAssumeLimits), Share: (*job).jitShare, Run: (*job).byShortLimits,
 			Doc: "pending writes, times and no hints: assumes ever longer limits for those writes, and names " +
 				"what fails under them (section 32)",
 		}, {

@@ -46,7 +46,7 @@ func TestLimitKeepsTheFastPaths(t *testing.T) {
 				t.Fatal(err)
 			}
 			isEasy := v.Kind == spec.Consistent && v.LateWrite == nil && attempts[path] <= 2
-			searches := attempts["search"] + attempts[engine.SweepEngine]
+			searches := attempts["search"] + attempts[engine.JITEngine]
 			if searches > 0 || v.Kind == spec.Unknown || limit != 1000 && !isEasy {
 				t.Errorf("%s, limit %d: %v after %v", shape.Model, limit, v.Kind, attempts)
 			}

@@ -114,7 +114,7 @@ func hasLateWrite(v *history.View, ops []int32, limit time.Duration) bool {
 }
 
 // statesForLateWrites is what failureUnder may take for all keys together, even if their passes took less. It is enough
-// to sweep some thousands of operations.
+// for package jit to decide some thousands of operations.
 const statesForLateWrites = 100_000
 
 // failureUnder briefly checks some keys under a limit, and returns the operation at which the first of them fails, or

@@ -9,13 +9,13 @@ package paths
 // a write. If each of these demands can be met alone, one matching meets both (Mendelsohn and Dulmage, "Some
 // generalizations of the problem of distinct representatives", 1958). This takes O(n log n).
 //
-// A member of a set has two states and four kinds of operations, so a sweep of it has few configurations.
+// A member of a set has two states and four kinds of operations, so a JIT search of it has few configurations.
 
 import (
 	"slices"
 
 	"pinyon/engine/order"
-	"pinyon/engine/solver/sweep"
+	"pinyon/engine/solver/jit"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -31,7 +31,7 @@ func WithinDeadlines(p *Problem, ends []int64) (Answer, *Path) {
 		return decideLog(p.after(append(v.choose(), seen...), ends)), Log
 	}
 	if ok, _ := membersApplies(p); ok {
-		return sweepMembers(p, ends), Members
+		return searchMembers(p, ends), Members
 	}
 	return cannotTell(""), nil
 }
@@ -184,11 +184,11 @@ func (v *vacancies) choose() (chosen []int32) {
 	return chosen
 }
 
-// stepsPerMemberOp limits the sweep of a member.
+// stepsPerMemberOp limits the JIT search of a member.
 const stepsPerMemberOp = 1000
 
-// sweepMembers is decideMembers, with a sweep for each member that has a pending write or leaves a choice.
-func sweepMembers(p *Problem, ends []int64) Answer {
+// searchMembers is decideMembers, with a JIT search for each member that has a pending write or leaves a choice.
+func searchMembers(p *Problem, ends []int64) Answer {
 	m := newMembership(p)
 	for member, isPresent := range m.start {
 		ops := m.ops.Of(int32(member))
@@ -198,7 +198,7 @@ func sweepMembers(p *Problem, ends []int64) Answer {
 			}
 			continue
 		}
-		s := m.newSweep(ops, isPresent, ends)
+		s := m.newJIT(ops, isPresent, ends)
 		switch s.Decide(func() bool { return p.Budget.Stopped() || s.Steps > stepsPerMemberOp*int64(len(ops)) }) {
 		case spec.Unknown:
 			return cannotTell("")
@@ -214,20 +214,20 @@ func sweepMembers(p *Problem, ends []int64) Answer {
 	return p.accept(m.merged())
 }
 
-// newSweep returns the sweep of one member, which names each operation by its index in ops.
-func (m *membership) newSweep(ops []int32, isPresent bool, ends []int64) *sweep.Sweep {
-	start := sweep.Configuration{State: memberAbsent}
+// newJIT returns the JIT search of one member, which names each operation by its index in ops.
+func (m *membership) newJIT(ops []int32, isPresent bool, ends []int64) *jit.Search {
+	start := jit.Configuration{State: memberAbsent}
 	if isPresent {
 		start.State = memberPresent
 	}
-	return sweep.New(sweep.Problem{
+	return jit.New(jit.Problem{
 		Ops:     algo.Identity(len(ops)),
 		In:      algo.Map(ops, func(x int32) int64 { return m.in[x] }),
 		Out:     algo.Map(ops, func(x int32) int64 { return ends[x] }),
 		Pending: algo.Map(ops, func(x int32) bool { return m.info[x] }),
 		Read:    algo.Map(ops, func(x int32) bool { return !m.changes(x) }),
 		Machine: oneMember(algo.Map(ops, func(x int32) spec.MemberKind { return m.kind[x] })),
-		Starts:  []sweep.Configuration{start},
+		Starts:  []jit.Configuration{start},
 	})
 }
 

@@ -47,7 +47,7 @@ type Window struct {
 	positions    []int64               // in a log that gives each write a position of its own, or nil
 	skew         int64                 // operations that are further apart are in real-time order
 	hardOrder    func() []order.Source // hintOrder and the level's own order, computed when first needed
-	ends         []int64               // a buffer for sweepProblem, which all keys share
+	ends         []int64               // a buffer for jitProblem, which all keys share
 
 	// The fields below are nil unless the objects are registers.
 	readToken    []int32 // by operation: the value that it requires the register to hold, or -1

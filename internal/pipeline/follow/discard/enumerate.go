@@ -1,7 +1,7 @@
 package discard
 
 // This file cuts an object of any kind, under linearizability, by finding every configuration that the object can be
-// in at the cut (package sweep). The operations that have ended are discarded, and the next check starts from all of
+// in at the cut (package jit). The operations that have ended are discarded, and the next check starts from all of
 // these configurations. Their number can be exponential in the number of open operations, so the work is limited.
 
 import (
@@ -10,7 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
-	"pinyon/engine/solver/sweep"
+	"pinyon/engine/solver/jit"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -27,11 +27,11 @@ func (o object) enumerate() Cut {
 	if !slices.ContainsFunc(o.Ops, func(x int32) bool { return o.end(x) < limit }) {
 		return Cut{}
 	}
-	p := o.sweepProblem()
+	p := o.jitProblem()
 	if o.hintsBindPending(p, limit) {
 		return Cut{TooManyStates: true}
 	}
-	s := sweep.All(p, limit-1, func(s *sweep.Sweep) bool {
+	s := jit.All(p, limit-1, func(s *jit.Search) bool {
 		return s.Steps > initialSteps+stepsPerReturn*int64(s.Progress())
 	})
 	if s == nil {
@@ -77,9 +77,9 @@ func (o object) enumerationLimit() (limit int64, anchors []int32) {
 	return limit, anchors
 }
 
-// gapBorder returns one more anchor, or -1, for a log in which a pending write needs a free position. A sweep ignores
-// that condition, and a window has room for any number of writes before its first position. So a recent pending write
-// stays until later results can have shown its effect, and so does an operation with a position that precedes it.
+// gapBorder returns one more anchor, or -1, for a log in which a pending write needs a free position. Package jit
+// ignores that condition, and a window has room for any number of writes before its first position. So a recent pending
+// write stays until later results can have shown its effect, and so does an operation with a position that precedes it.
 func (o object) gapBorder() int32 {
 	recent := o.Ops[max(0, len(o.Ops)-o.GuessAbove):]
 	firstCall := int64(history.Never)
@@ -106,8 +106,8 @@ func precedes(sources []order.Source, a, b int32) bool {
 	return slices.ContainsFunc(sources, func(s order.Source) bool { return s.Precedes(a, b) })
 }
 
-// sweepProblem returns the object as package sweep takes it.
-func (o object) sweepProblem() sweep.Problem {
+// jitProblem returns the object as package jit takes it.
+func (o object) jitProblem() jit.Problem {
 	if o.ends == nil {
 		o.ends = make([]int64, o.view.N)
 	}
@@ -117,15 +117,15 @@ func (o object) sweepProblem() sweep.Problem {
 			o.ends[x] = o.Expires(x)
 		}
 	}
-	p := sweep.Problem{
+	p := jit.Problem{
 		Ops: o.Ops, In: o.view.Invoke, Out: o.ends, Pending: o.view.Info, Read: o.view.Read, Machine: o.machine,
 		Precedes: func(a, b int32) bool { return precedes(o.hardOrder(), a, b) },
 	}
 	if o.Starts == nil {
-		p.Starts = []sweep.Configuration{{State: o.initialState()}}
+		p.Starts = []jit.Configuration{{State: o.initialState()}}
 	}
 	for _, start := range o.Starts {
-		c := sweep.Configuration{State: spec.StateNumber(o.machine, start.State)}
+		c := jit.Configuration{State: spec.StateNumber(o.machine, start.State)}
 		for _, indexInHistory := range start.Placed {
 			x, _ := slices.BinarySearch(o.view.Ops, indexInHistory)
 			c.Placed = append(c.Placed, int32(x))
@@ -136,8 +136,8 @@ func (o object) sweepProblem() sweep.Problem {
 }
 
 // hintsBindPending reports whether the hints order a pending operation that was called before limit in a way that a
-// sweep would ignore: before another such operation, or after one that is called only when it has expired.
-func (o object) hintsBindPending(p sweep.Problem, limit int64) bool {
+// JIT search would ignore: before another such operation, or after one that is called only when it has expired.
+func (o object) hintsBindPending(p jit.Problem, limit int64) bool {
 	return len(o.hintOrder) > 0 && slices.ContainsFunc(o.Ops, func(x int32) bool {
 		return o.view.Info[x] && p.In[x] < limit && slices.ContainsFunc(o.Ops, func(y int32) bool {
 			if y != x && p.In[y] < limit && precedes(o.hintOrder, x, y) {
@@ -150,9 +150,9 @@ func (o object) hintsBindPending(p sweep.Problem, limit int64) bool {
 
 // cutAt returns the Cut that drops the ended operations. An open operation that all configurations have placed is
 // dropped too, unless it is an anchor.
-func (o object) cutAt(configurations []sweep.Configuration, ended, anchors []int32) Cut {
+func (o object) cutAt(configurations []jit.Configuration, ended, anchors []int32) Cut {
 	placedInAll := slices.DeleteFunc(slices.Clone(configurations[0].Placed), func(x int32) bool {
-		lacks := func(c sweep.Configuration) bool { return !slices.Contains(c.Placed, x) }
+		lacks := func(c jit.Configuration) bool { return !slices.Contains(c.Placed, x) }
 		return slices.Contains(anchors, x) || slices.ContainsFunc(configurations, lacks)
 	})
 	cut := Cut{NewStart: true, Drop: append(ended, placedInAll...), LastReturn: -history.Never, FirstCall: -history.Never}
@@ -165,7 +165,7 @@ func (o object) cutAt(configurations []sweep.Configuration, ended, anchors []int
 		cut.Starts = o.singleStart(c.State)
 		return cut
 	}
-	cut.Starts = algo.Map(configurations, func(c sweep.Configuration) Start {
+	cut.Starts = algo.Map(configurations, func(c jit.Configuration) Start {
 		start := Start{State: spec.StateValue(o.machine, c.State)}
 		for _, x := range c.Placed {
 			if !slices.Contains(placedInAll, x) {

@@ -1,6 +1,6 @@
 package engine
 
-// This file makes two strategies of package sweep. "configurations" decides a subhistory whose pending writes expire.
+// This file makes two strategies of package jit. "configurations" decides a subhistory whose pending writes expire.
 // "short-limits" is for one whose pending writes expire late or never. It assumes ever longer limits, since a pass
 // under a limit is a true pass, and names what fails under them as suspects.
 
@@ -13,32 +13,32 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
-	"pinyon/engine/solver/sweep"
+	"pinyon/engine/solver/jit"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
 
-// SweepEngine is the Engine of a verdict from a sweep.
-const SweepEngine = "configurations"
+// JITEngine is the Engine of a verdict from a JIT search.
+const JITEngine = "configurations"
 
-// limitedSweep is a sweep under a limit that the strategy short-limits has assumed.
-type limitedSweep struct {
-	*sweep.Sweep
+// limitedJIT is a JIT search under a limit that the strategy short-limits has assumed.
+type limitedJIT struct {
+	*jit.Search
 	limit time.Duration
 }
 
 // shortLimits is what that strategy keeps between its turns.
 type shortLimits struct {
-	running   []limitedSweep // from the shortest limit on
-	nextLimit time.Duration  // 0 before the first turn; negative if no further limit is worth trying
-	effort    int64          // grows with each round
+	running   []limitedJIT  // from the shortest limit on
+	nextLimit time.Duration // 0 before the first turn; negative if no further limit is worth trying
+	effort    int64         // grows with each round
 	steps     int64
 }
 
 const (
-	limitGrowth      = 4 // from one limit to the next
-	maxRunningSweeps = 3
-	// In the first round, a sweep may take stepsPerStage for each stage that it has passed, and for headStartStages
+	limitGrowth    = 4 // from one limit to the next
+	maxRunningJITs = 3
+	// In the first round, a JIT search may take stepsPerStage for each stage that it has passed, and for headStartStages
 	// more. So one that is stuck early costs little.
 	stepsPerStage   = 32
 	headStartStages = 100
@@ -46,9 +46,9 @@ const (
 	maxKeptConfigurations = 1000
 )
 
-// sweepClock returns real time, if the level makes that an interval order of all operations. Otherwise, or if the
-// Machine does not suit a sweep, it returns nil.
-func (j *job) sweepClock() *order.Clock {
+// jitClock returns real time, if the level makes that an interval order of all operations. Otherwise, or if the
+// Machine does not suit a JIT search, it returns nil.
+func (j *job) jitClock() *order.Clock {
 	if j.can.Watcher != nil || !j.oneKey() {
 		return nil
 	}
@@ -63,17 +63,17 @@ func (j *job) sweepClock() *order.Clock {
 	return nil
 }
 
-// newSweep returns a sweep in which the pending writes end as the sources from order.Expiry say.
-func (j *job) newSweep(expiry []order.Source) *sweep.Sweep {
+// newJIT returns a JIT search in which the pending writes end as the sources from order.Expiry say.
+func (j *job) newJIT(expiry []order.Source) *jit.Search {
 	v := j.Rules.View
-	clock := j.sweepClock()
-	p := sweep.Problem{
+	clock := j.jitClock()
+	p := jit.Problem{
 		Ops:     slices.DeleteFunc(algo.Identity(v.N), func(x int32) bool { return isSet(v.Idle, x) }),
 		In:      clock.In,
 		Out:     withDeadlines(clock, expiry),
 		Pending: v.Info,
 		Machine: j.Machine,
-		Starts:  []sweep.Configuration{{State: j.Machine.Init(v.Key[0])}},
+		Starts:  []jit.Configuration{{State: j.Machine.Init(v.Key[0])}},
 	}
 	if j.Eager {
 		p.Read = v.Read
@@ -84,27 +84,27 @@ func (j *job) newSweep(expiry []order.Source) *sweep.Sweep {
 			return slices.ContainsFunc(rest.Hard, func(s order.Source) bool { return s.Precedes(a, b) })
 		}
 	}
-	return sweep.New(p)
+	return jit.New(p)
 }
 
-func (j *job) maySweep() bool { return j.hasExpiry() && j.sweepClock() != nil }
+func (j *job) mayUseJIT() bool { return j.hasExpiry() && j.jitClock() != nil }
 
-// sweepShare returns the steps for the first turn of either strategy.
-func (j *job) sweepShare() int64 { return 8 * stepsPerStage * int64(headStartStages+j.Rules.View.N) }
+// jitShare returns the steps for the first turn of either strategy.
+func (j *job) jitShare() int64 { return 8 * stepsPerStage * int64(headStartStages+j.Rules.View.N) }
 
 // isBehind reports whether s has taken more steps of a share than it has earned by making progress.
-func (j *job) isBehind(s *sweep.Sweep, share int64) bool {
+func (j *job) isBehind(s *jit.Search, share int64) bool {
 	return s.Steps > share/int64(headStartStages+j.Rules.View.N)*int64(headStartStages+s.Progress())
 }
 
-// bySweep is the strategy "configurations".
-func (j *job) bySweep() (plan.Outcome, error) {
-	s := j.sweep
-	j.sweep = nil // a sweep that the budget interrupts must not be continued
+// byJIT is the strategy "configurations".
+func (j *job) byJIT() (plan.Outcome, error) {
+	s := j.jit
+	j.jit = nil // a JIT search that the budget interrupts must not be continued
 	if s == nil {
-		s = j.newSweep(j.expiry())
+		s = j.newJIT(j.expiry())
 	}
-	o := j.continueSweep(s, func() bool {
+	o := j.continueJIT(s, func() bool {
 		if share := j.maxSteps(); share > 0 {
 			// In a long history, an early hard spot must not cost it the turn, since the other turns are long too.
 			return s.Steps > share/16 && j.isBehind(s, share)
@@ -112,29 +112,29 @@ func (j *job) bySweep() (plan.Outcome, error) {
 		return j.Budget.States > 0 && s.Steps > j.Budget.States
 	})
 	if o.Budget == budget.States {
-		j.sweep = s
+		j.jit = s
 	}
 	return o, nil
 }
 
-// continueSweep runs s until it has a verdict, cannot go on, or is paused. A pause counts as running out of states.
-func (j *job) continueSweep(s *sweep.Sweep, pause func() bool) (o plan.Outcome) {
+// continueJIT runs s until it has a verdict, cannot go on, or is paused. A pause counts as running out of states.
+func (j *job) continueJIT(s *jit.Search, pause func() bool) (o plan.Outcome) {
 	stepsBefore := s.Steps
-	// A sweep cannot forget anything, so it leaves most of the memory to the searches that can.
-	isTooLarge := func() bool { return j.Budget.Crowded() || j.Budget.Spent(0, 2*maxRunningSweeps*s.Bytes()) }
+	// A JIT search cannot forget anything, so it leaves most of the memory to the searches that can.
+	isTooLarge := func() bool { return j.Budget.Crowded() || j.Budget.Spent(0, 2*maxRunningJITs*s.Bytes()) }
 	o.Kind = s.Decide(func() bool { return isTooLarge() || pause() })
 	j.Budget.Report(s.Steps-stepsBefore, 0)
 	o.States = s.Steps
-	o.Engine = SweepEngine
+	o.Engine = JITEngine
 	switch {
 	case o.Kind == spec.Consistent:
 		o.Witness = s.Order()
 	case o.Kind == spec.Violation:
 		o.Proof = &spec.Proof{Kind: spec.ProofExhausted}
 		o.NeedsNoExpiry = !slices.ContainsFunc(s.Ended(), func(x int32) bool { return s.Pending[x] })
-		// A sweep stops at the first impossible return, so there is no shorter prefix to look for.
+		// A JIT search stops at the first impossible return, so there is no shorter prefix to look for.
 		o.Later = plan.Later{Searched: true, Costly: true, Stuck: []int32{s.Stuck()}}
-		o.Later.Explain = func() *spec.Explanation { return j.explainSweep(s) }
+		o.Later.Explain = func() *spec.Explanation { return j.explainJIT(s) }
 	case j.Budget.Stopped():
 		o.Budget = j.Budget.Why(0)
 	case s.IsTooWide() || isTooLarge():
@@ -149,15 +149,15 @@ func (j *job) continueSweep(s *sweep.Sweep, pause func() bool) (o plan.Outcome) 
 	return o
 }
 
-// explainSweep explains the violation that s has found.
-func (j *job) explainSweep(s *sweep.Sweep) *spec.Explanation {
+// explainJIT explains the violation that s has found.
+func (j *job) explainJIT(s *jit.Search) *spec.Explanation {
 	ops := s.Order()
 	problem := j.problem()
 	problem.NoPins = true
 	e := Explain(problem, Result{Kind: spec.Violation, Deepest: ops, DeepestState: j.statesAfter(ops)}, s.Stuck())
 	all := s.Configurations()
 	all = all[:min(len(all), maxKeptConfigurations)]
-	e.Configurations = algo.Map(all, func(c sweep.Configuration) spec.Configuration {
+	e.Configurations = algo.Map(all, func(c jit.Configuration) spec.Configuration {
 		return spec.Configuration{State: spec.DescribeState(j.Machine, c.State), Placed: c.Placed}
 	})
 	return e
@@ -167,7 +167,7 @@ func (j *job) explainSweep(s *sweep.Sweep) *spec.Explanation {
 func (j *job) mayAssumeLimits() bool {
 	v := j.Rules.View
 	return j.LevelOrder != nil && j.Engine.Has(plan.Auto) && !j.hasHints() && !v.Untimed && !v.NoRealTime() &&
-		slices.ContainsFunc(v.Positions(), v.Expires) && j.sweepClock() != nil
+		slices.ContainsFunc(v.Positions(), v.Expires) && j.jitClock() != nil
 }
 
 // RoundLimit rounds a limit up to 1, 2 or 4 times a power of ten, since users will read it and type it.
@@ -196,7 +196,7 @@ func firstLimit(v *history.View) time.Duration {
 // byShortLimits is the strategy "short-limits".
 func (j *job) byShortLimits() (plan.Outcome, error) {
 	l := j.limits
-	j.limits = shortLimits{} // sweeps that the budget interrupts must not be continued
+	j.limits = shortLimits{} // searches that the budget interrupts must not be continued
 	if l.nextLimit == 0 {
 		l = shortLimits{nextLimit: firstLimit(j.Rules.View), effort: 1}
 	}
@@ -215,10 +215,10 @@ func (j *job) byShortLimits() (plan.Outcome, error) {
 // tryLimits gives each of the shortest limits that have not failed one round of steps.
 func (j *job) tryLimits(l *shortLimits) plan.Outcome {
 	farthest := plan.CannotTell("")
-	for i := 0; i < maxRunningSweeps && (i < len(l.running) || j.startNextLimit(l)); {
+	for i := 0; i < maxRunningJITs && (i < len(l.running) || j.startNextLimit(l)); {
 		s := l.running[i]
 		others := l.steps - s.Steps
-		o := j.continueSweep(s.Sweep, func() bool {
+		o := j.continueJIT(s.Search, func() bool {
 			// Each longer limit gets half as much, since the shortest is the first to name a suspect.
 			earned := l.effort * stepsPerStage * int64(headStartStages+s.Progress()) >> i
 			return s.Steps > earned || j.Budget.Spent(others+s.Steps, 0)
@@ -248,7 +248,7 @@ func (j *job) tryLimits(l *shortLimits) plan.Outcome {
 	return farthest
 }
 
-// startNextLimit adds a sweep under the next limit, and reports whether there is one worth trying.
+// startNextLimit adds a JIT search under the next limit, and reports whether there is one worth trying.
 func (j *job) startNextLimit(l *shortLimits) bool {
 	v := j.Rules.View
 	limit := l.nextLimit
@@ -263,6 +263,6 @@ func (j *job) startNextLimit(l *shortLimits) bool {
 	if err != nil { // the level cannot order this subhistory by itself
 		return false
 	}
-	l.running = append(l.running, limitedSweep{Sweep: j.newSweep(expiry), limit: limit})
+	l.running = append(l.running, limitedJIT{Search: j.newJIT(expiry), limit: limit})
 	return true
 }

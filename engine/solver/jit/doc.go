@@ -1,5 +1,5 @@
-// Package sweep decides one object of any model by going through its history with the set of possible configurations.
-// The method is just-in-time linearization (Lowe, "Testing for linearizability", 2017).
+// Package jit decides one object of any model by going through its history with the set of possible configurations.
+// The method is just-in-time (JIT) linearization (Lowe, "Testing for linearizability", 2017).
 //
 // An operation is open from its call to its end, which is its return or, if it is pending, its deadline. Each end is a
 // stage. An operation is placed only when it ends, or when one that ends needs it first. So the whole past of a stage
@@ -19,7 +19,7 @@
 //   - A configuration is dropped if it differs from another only by having placed more pending operations.
 //   - Of the completed writes that step alike, only the one that ends first is tried, and likewise of the pending ones.
 //
-// A pass needs only one configuration of each stage. So [Sweep.Decide] fills the sets lazily: it extends the
+// A pass needs only one configuration of each stage. So [Search.Decide] fills the sets lazily: it extends the
 // configuration that has come farthest with the fewest pending operations, and returns to the others only if it is
 // stuck. It extends none twice, and has filled all sets by the time that it reports a violation.
-package sweep
+package jit

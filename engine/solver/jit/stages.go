@@ -1,4 +1,4 @@
-package sweep
+package jit
 
 // This file lists the open operations of each stage. Each has a small number, its slot, so that a set of open
 // operations is a bit set.
@@ -54,7 +54,7 @@ type schedule struct {
 }
 
 // addStage appends the next stage. early are operations to open even if they have not been called yet.
-func (s *Sweep) addStage(early []int32) {
+func (s *Search) addStage(early []int32) {
 	var next stage
 	at := len(s.stages)
 	if at > 0 {
@@ -79,7 +79,7 @@ func (s *Sweep) addStage(early []int32) {
 }
 
 // open gives op a slot in the stage.
-func (s *Sweep) open(in *stage, op int32) {
+func (s *Search) open(in *stage, op int32) {
 	if s.isOpen[op] {
 		return
 	}
@@ -104,7 +104,7 @@ func (s *Sweep) open(in *stage, op int32) {
 }
 
 // findPredecessors looks among the open operations, and those that will be called before op ends.
-func (s *Sweep) findPredecessors(op int32, open []int32) {
+func (s *Search) findPredecessors(op int32, open []int32) {
 	overlapping := sort.Search(len(s.byCall), func(i int) bool { return s.In[s.byCall[i]] > s.Out[op] })
 	for _, others := range [][]int32{open, s.byCall[:overlapping]} {
 		for _, other := range others {
@@ -116,7 +116,7 @@ func (s *Sweep) findPredecessors(op int32, open []int32) {
 }
 
 // isReady reports whether the open operation op may come next in the configuration n.
-func (s *Sweep) isReady(n *node, op int32) bool {
+func (s *Search) isReady(n *node, op int32) bool {
 	now := s.Out[s.ends[n.stage]]
 	if n.placed.has(s.slotOf[op]) || s.In[op] > now {
 		return false

@@ -1,4 +1,4 @@
-package sweep_test
+package jit_test
 
 import (
 	"context"
@@ -9,7 +9,7 @@ import (
 	"pinyon/engine/brute"
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
-	"pinyon/engine/solver/sweep"
+	"pinyon/engine/solver/jit"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
@@ -19,7 +19,7 @@ import (
 var histories = flag.Int("sweep.n", effort.Cases(20_000, 100_000), "histories to compare with the reference")
 
 // problemOf returns the history of one key at the level linearizable, with the limit of its View.
-func problemOf(ctx context.Context, s *spec.Subject) (sweep.Problem, *order.Rules) {
+func problemOf(ctx context.Context, s *spec.Subject) (jit.Problem, *order.Rules) {
 	v := s.View
 	timed := v
 	if v.PendingExpires > 0 {
@@ -28,10 +28,10 @@ func problemOf(ctx context.Context, s *spec.Subject) (sweep.Problem, *order.Rule
 	rules := &order.Rules{View: v, Hard: append(order.RealTime(timed, order.Span{}), order.Session(v, nil, false))}
 	clock := rules.Hard[0].Relation.(*order.Clock)
 	m := s.Machine(ctx, v, false)
-	return sweep.Problem{
+	return jit.Problem{
 		Ops: v.Positions(), In: clock.In, Out: clock.Out, Pending: v.Info, Read: v.Read, Machine: m,
 		Precedes: rules.Hard[1].Precedes,
-		Starts:   []sweep.Configuration{{State: m.Init(v.Key[0])}},
+		Starts:   []jit.Configuration{{State: m.Init(v.Key[0])}},
 	}, rules
 }
 
@@ -57,13 +57,13 @@ func TestSweepEqualsReference(t *testing.T) {
 		if slices.Equal(in, p.In) && slices.Equal(out, p.Out) { // real time implies the order of the sessions
 			p.Precedes = nil // which lets a completed write stand for others
 		}
-		lazy := sweep.New(p)
+		lazy := jit.New(p)
 		kind := spec.Unknown
 		for kind == spec.Unknown { // with a pause after each batch
 			steps := lazy.Steps
 			kind = lazy.Decide(func() bool { return lazy.Steps > steps })
 		}
-		all := sweep.All(p, order.OutNever, func(*sweep.Sweep) bool { return false })
+		all := jit.All(p, order.OutNever, func(*jit.Search) bool { return false })
 		if (kind == spec.Consistent) != want || (all != nil) != want {
 			t.Fatalf("limit %d: got %v and %v, want a pass: %v\n%s", n%5, kind, all != nil, want, c.Text())
 		}

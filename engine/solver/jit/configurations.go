@@ -1,4 +1,4 @@
-package sweep
+package jit
 
 // This file keeps the set of configurations of each stage.
 
@@ -8,7 +8,7 @@ import (
 	"pinyon/internal/algo"
 )
 
-// node is a configuration, with the way to it. Nodes are named by their index in Sweep.nodes, and 0 stands for none.
+// node is a configuration, with the way to it. Nodes are named by their index in Search.nodes, and 0 stands for none.
 type node struct {
 	placed slotSet // the open operations that have taken effect
 	state  int32
@@ -20,7 +20,7 @@ type node struct {
 	isDropped  bool  // a configuration that has placed fewer pending operations has replaced it
 }
 
-// Estimates of the memory that a sweep holds.
+// Estimates of the memory that a search holds.
 const (
 	bytesPerNode  = 96
 	bytesPerStage = 120
@@ -28,7 +28,7 @@ const (
 
 // enter adds a configuration that has just reached its stage, or has just placed the operation that ends there. It
 // moves on to the first stage whose operation it must still place.
-func (s *Sweep) enter(n node) {
+func (s *Search) enter(n node) {
 	for int(n.stage) < len(s.ends) && !s.isTooWide {
 		ending := s.ends[n.stage]
 		if !n.placed.has(s.slotOf[ending]) {
@@ -48,7 +48,7 @@ func (s *Sweep) enter(n node) {
 
 // add inserts n into the set of its stage, unless it is redundant, and drops the members that n makes redundant. A
 // pending operation need never be placed, so having placed fewer of them allows every continuation.
-func (s *Sweep) add(n node) {
+func (s *Search) add(n node) {
 	at := &s.stages[n.stage]
 	if at.count >= len(at.buckets) {
 		s.grow(at)
@@ -92,7 +92,7 @@ func (at *stage) bucketOf(n *node) *int32 {
 }
 
 // grow enlarges the hash table of a stage.
-func (s *Sweep) grow(at *stage) {
+func (s *Search) grow(at *stage) {
 	members := s.members(at)
 	at.buckets = make([]int32, max(4, 4*len(at.buckets)))
 	for _, member := range members {
@@ -102,7 +102,7 @@ func (s *Sweep) grow(at *stage) {
 	}
 }
 
-func (s *Sweep) members(at *stage) []int32 {
+func (s *Search) members(at *stage) []int32 {
 	members := make([]int32, 0, at.count)
 	for _, first := range at.buckets {
 		for member := first; member != 0; member = s.nodes[member].next {
@@ -119,7 +119,7 @@ type Configuration struct {
 }
 
 // Configurations returns those of the farthest stage, in the order in which they were found.
-func (s *Sweep) Configurations() []Configuration {
+func (s *Search) Configurations() []Configuration {
 	at := &s.stages[s.Progress()]
 	return algo.Map(algo.SortedSet(s.members(at)), func(member int32) Configuration {
 		n := &s.nodes[member]
@@ -134,7 +134,7 @@ func (s *Sweep) Configurations() []Configuration {
 }
 
 // Order returns a legal order that leads to the farthest stage. After a pass, that is a linearization.
-func (s *Sweep) Order() (ops []int32) {
+func (s *Search) Order() (ops []int32) {
 	first := slices.Min(s.members(&s.stages[s.Progress()]))
 	for n := &s.nodes[first]; n.parent != 0; n = &s.nodes[n.parent] {
 		ops = append(ops, n.op)

@@ -1,4 +1,4 @@
-package sweep
+package jit
 
 import (
 	"slices"
@@ -15,7 +15,7 @@ type Problem struct {
 	In, Out []int64
 	Pending []bool
 	Read    []bool // may be nil
-	// Precedes is any further hard order, or nil. The sweep obeys it only from a completed operation to one that
+	// Precedes is any further hard order, or nil. The search obeys it only from a completed operation to one that
 	// overlaps it. If there are other edges, a violation holds all the more, but the order of a pass may break them.
 	Precedes func(a, b int32) bool
 
@@ -24,8 +24,8 @@ type Problem struct {
 	Starts  []Configuration
 }
 
-// Sweep is the work on one Problem. It can be continued after a pause, but not after a panic of the model.
-type Sweep struct {
+// Search is the work on one Problem. It can be continued after a pause, but not after a panic of the model.
+type Search struct {
 	Problem
 	Steps int64 // of the model, so far
 
@@ -51,12 +51,12 @@ type task struct {
 	byPending bool
 }
 
-// New returns a sweep that is to Decide p.
-func New(p Problem) *Sweep { return start(p, order.OutNever, false) }
+// New returns a search that is to Decide p.
+func New(p Problem) *Search { return start(p, order.OutNever, false) }
 
-// start returns a sweep up to the last completed operation that ends no later than until.
-func start(p Problem, until int64, fillsAll bool) *Sweep {
-	s := &Sweep{Problem: p, nodes: make([]node, 1, 64), fillsAll: fillsAll}
+// start returns a search up to the last completed operation that ends no later than until.
+func start(p Problem, until int64, fillsAll bool) *Search {
+	s := &Search{Problem: p, nodes: make([]node, 1, 64), fillsAll: fillsAll}
 	s.tryer = spec.Trying(p.Machine)
 	s.many = spec.CapabilitiesOf(p.Machine).Nondeterministic
 	s.prefetch = spec.Prefetcher(p.Machine)
@@ -87,22 +87,22 @@ func start(p Problem, until int64, fillsAll bool) *Sweep {
 }
 
 // Progress returns the farthest stage, which is how many operations have ended before it.
-func (s *Sweep) Progress() int { return len(s.stages) - 1 }
+func (s *Search) Progress() int { return len(s.stages) - 1 }
 
 // Ended returns those operations.
-func (s *Sweep) Ended() []int32 { return slices.Clone(s.ends[:s.Progress()]) }
+func (s *Search) Ended() []int32 { return slices.Clone(s.ends[:s.Progress()]) }
 
-// Stuck returns the operation that no configuration of the farthest stage has placed. The sweep must not have passed.
-func (s *Sweep) Stuck() int32 { return s.ends[s.Progress()] }
+// Stuck returns the operation that no configuration of the farthest stage has placed. The search must not have passed.
+func (s *Search) Stuck() int32 { return s.ends[s.Progress()] }
 
-// IsTooWide reports whether the sweep has given up, because too many operations are open at once.
-func (s *Sweep) IsTooWide() bool { return s.isTooWide }
+// IsTooWide reports whether the search has given up, because too many operations are open at once.
+func (s *Search) IsTooWide() bool { return s.isTooWide }
 
-// Bytes estimates the memory that the sweep holds.
-func (s *Sweep) Bytes() int64 { return s.bytes }
+// Bytes estimates the memory that the search holds.
+func (s *Search) Bytes() int64 { return s.bytes }
 
 // Decide goes on until there is a verdict, or until pause returns true.
-func (s *Sweep) Decide(pause func() bool) spec.Kind {
+func (s *Search) Decide(pause func() bool) spec.Kind {
 	var batch []task
 	sinceProgress := 0
 	for !s.isTooWide {
@@ -115,7 +115,7 @@ func (s *Sweep) Decide(pause func() bool) spec.Kind {
 		case pause():
 			return spec.Unknown
 		}
-		// The longer the sweep is stuck, the likelier it will need all tasks. Taking many at once lets a model program
+		// The longer the search is stuck, the likelier it will need all tasks. Taking many at once lets a model program
 		// answer without waiting for each request.
 		batch = batch[:0]
 		for len(s.tasks) > 0 && len(batch) <= min(sinceProgress/8, maxBatch) {
@@ -135,7 +135,7 @@ func (s *Sweep) Decide(pause func() bool) spec.Kind {
 
 // All finds every configuration after the last completed operation that ends no later than until. It returns nil if
 // there is none, or if giveUp returns true first.
-func All(p Problem, until int64, giveUp func(*Sweep) bool) *Sweep {
+func All(p Problem, until int64, giveUp func(*Search) bool) *Search {
 	s := start(p, until, true)
 	if s.Decide(func() bool { return giveUp(s) }) != spec.Consistent {
 		return nil
@@ -145,12 +145,12 @@ func All(p Problem, until int64, giveUp func(*Sweep) bool) *Sweep {
 
 const (
 	maxBatch = 256 // tasks
-	// stagesPerPending is how many stages a stuck sweep goes back, before it places one more pending operation.
+	// stagesPerPending is how many stages a stuck search goes back, before it places one more pending operation.
 	stagesPerPending = 12
 )
 
 // postpone queues a task.
-func (s *Sweep) postpone(t task) {
+func (s *Search) postpone(t task) {
 	n := &s.nodes[t.node]
 	cost := int64(n.cost)
 	if t.byPending || s.Pending[s.ends[n.stage]] {
@@ -168,7 +168,7 @@ func (s *Sweep) postpone(t task) {
 }
 
 // extend carries out some tasks. It overwrites the list.
-func (s *Sweep) extend(tasks []task) {
+func (s *Search) extend(tasks []task) {
 	const reads, writes = true, false
 	s.announce(tasks, reads)
 	tasks = slices.DeleteFunc(tasks, func(t task) bool { return s.placeEach(t, reads) })
@@ -183,7 +183,7 @@ func (s *Sweep) extend(tasks []task) {
 }
 
 // announce tells the model which reads, or which writes, the tasks will try.
-func (s *Sweep) announce(tasks []task, reads bool) {
+func (s *Search) announce(tasks []task, reads bool) {
 	if s.prefetch == nil {
 		return
 	}
@@ -199,7 +199,7 @@ func (s *Sweep) announce(tasks []task, reads bool) {
 }
 
 // candidatesOf returns the reads, or the writes, that a task tries. The list is valid until the next call.
-func (s *Sweep) candidatesOf(t task, reads bool) []int32 {
+func (s *Search) candidatesOf(t task, reads bool) []int32 {
 	n := &s.nodes[t.node]
 	s.candidates = s.candidates[:0]
 	for _, op := range s.stages[n.stage].open {
@@ -221,7 +221,7 @@ func (s *Sweep) candidatesOf(t task, reads bool) []int32 {
 
 // placeEach adds the configurations that follow from placing one of a task's reads, or one of its writes. isSettled
 // says that a read was legal and changed nothing, so that no other choice need be tried.
-func (s *Sweep) placeEach(t task, reads bool) (isSettled bool) {
+func (s *Search) placeEach(t task, reads bool) (isSettled bool) {
 	from := s.nodes[t.node]
 	for _, op := range s.candidatesOf(t, reads) {
 		n := node{placed: from.placed, stage: from.stage, parent: t.node, op: op, cost: from.cost}
@@ -246,7 +246,7 @@ func (s *Sweep) placeEach(t task, reads bool) (isSettled bool) {
 }
 
 // step returns the states to which op can lead. The list is valid until the next call.
-func (s *Sweep) step(state, op int32) []int32 {
+func (s *Search) step(state, op int32) []int32 {
 	s.Steps++
 	if s.many != nil {
 		return s.many.Steps(state, op)
