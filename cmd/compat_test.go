@@ -37,7 +37,7 @@ func eachBaseline(t *testing.T, file string, test func(t *testing.T, dir string)
 		t.Run("new", func(t *testing.T) { test(t, *newBaseline) })
 		return
 	}
-	root, _ := filepath.Abs("../testdata/compat")
+	root := restoreBaselines(t)
 	names, _ := fs.Glob(os.DirFS(root), "*/"+file)
 	if names == nil {
 		t.Fatalf("no baseline has %s", file)
@@ -45,6 +45,50 @@ func eachBaseline(t *testing.T, file string, test func(t *testing.T, dir string)
 	for _, name := range names {
 		commit, _, _ := strings.Cut(name, "/")
 		t.Run(commit, func(t *testing.T) { test(t, filepath.Join(root, commit)) })
+	}
+}
+
+// storedBaselines has one copy of each file of the baselines.
+var storedBaselines = os.DirFS("../testdata/compat")
+
+// restoreBaselines returns a temporary directory with all baselines, including the files that their copies.txt lists.
+func restoreBaselines(t *testing.T) string {
+	root := t.TempDir()
+	if err := os.CopyFS(root, storedBaselines); err != nil {
+		t.Fatal(err)
+	}
+	lists, _ := fs.Glob(storedBaselines, "*/copies.txt")
+	for _, list := range lists {
+		for _, line := range linesOf(t, filepath.Join(root, list)) {
+			name, original, _ := strings.Cut(line, " ")
+			data, err := fs.ReadFile(storedBaselines, original)
+			if err != nil {
+				t.Fatal(err)
+			}
+			path := filepath.Join(root, filepath.Dir(list), name)
+			if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o777), os.WriteFile(path, data, 0o666)); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	return root
+}
+
+func TestBaselinesStoreEachFileOnce(t *testing.T) {
+	pathOf := map[string]string{} // by content
+	err := fs.WalkDir(storedBaselines, ".", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() || entry.Name() == "copies.txt" {
+			return err
+		}
+		data, err := fs.ReadFile(storedBaselines, path)
+		if other, ok := pathOf[string(data)]; ok {
+			t.Errorf("%s equals %s; run .ci/copies remove on the new baseline", path, other)
+		}
+		pathOf[string(data)] = path
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 }
 

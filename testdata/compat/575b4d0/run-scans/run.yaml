@@ -1,7 +1,0 @@
-run: 1
-flags:
-  - "store=kvtxn"
-  - "workload=scans"
-  - "nodes=1"
-  - "ops=12"
-  - "timeout=20s"

@@ -1,8 +1,0 @@
-run: 1
-flags:
-  - "store=kvraft"
-  - "faults=isolate-one"
-  - "duration=1.5s"
-  - "rate=20"
-  - "keys=2"
-  - "oracle=raft-log.yaml"

@@ -1,9 +1,0 @@
-run: 1
-flags:
-  - "store=kvsingle"
-  - "faults=none"
-  - "seed=1"
-  - "nodes=1"
-  - "rate=10"
-  - "duration=1s"
-  - "timeout=20s"

@@ -1,2 +1,0 @@
-module pinyon
-go 1.26.0
