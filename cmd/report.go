@@ -113,6 +113,7 @@ func (a *app) report(ctx context.Context, f *reportFlags, dirs []string) error {
 	code := cli.ExitConsistent
 	for i, dir := range dirs {
 		in := run.Recheck(ctx, a.Console, f.Options, dir)
+		in.Expectation = f.Expectation(f.ExitCode(&in))
 		ins = append(ins, in)
 		code = cli.Worse(code, f.ExitCode(&in))
 		a.Warn(&in)

@@ -36,6 +36,7 @@ type (
 		Failure  *junitReason `xml:"failure"`
 		Error    *junitReason `xml:"error"`
 		Skipped  *junitReason `xml:"skipped"`
+		Output   string       `xml:"system-out,omitempty"`
 		Warnings string       `xml:"system-err,omitempty"`
 	}
 	junitReason struct {
@@ -47,7 +48,7 @@ type (
 // JUnit writes one document on all the files of a check: a suite for each, and
 // in it a case for each key and one for the whole. A violation is a failure;
 // what is unknown, and a whole in which nothing was tested, are errors, as
-// nothing but "consistent" passes.
+// nothing but "consistent" passes, unless an [Expectation] says otherwise.
 func JUnit(w io.Writer, ins []Input) error {
 	var suites []junitSuite
 	for i := range ins {
@@ -98,6 +99,7 @@ func suiteOf(in *Input) junitSuite {
 	}
 	s.add(whole)
 	addRunCase(in, &s)
+	addExpectation(in, &s)
 	return s
 }
 

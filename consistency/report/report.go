@@ -53,6 +53,8 @@ type Input struct {
 	// run's verdict; see Outcome.
 	Run *Run
 
+	Expectation Expectation // only JUnit uses it
+
 	// Stream is set if the history was checked as it grew. Raw, Subject and the explanations
 	// may then have only its last part, while the counts of Verdict are those of the whole.
 	Stream *Stream

@@ -30,6 +30,8 @@ type Sweep struct {
 	Findings []SweepFinding `json:"findings,omitempty"` // the failed runs, grouped by their probable bug
 	Reached  []Reach        `json:"reached,omitempty"`  // see ReachOf
 
+	Expectation Expectation `json:"-"` // only JUnit uses it
+
 	_ struct{}
 }
 
@@ -235,7 +237,7 @@ func (s *Sweep) JUnit(w io.Writer) error {
 		whole.add(junitCase{Class: "sweep", Name: "runs", Error: reason})
 		suites = append(suites, whole)
 	}
-	return writeJUnit(w, suites)
+	return writeJUnit(w, s.withExpectation(suites))
 }
 
 // junitCase returns the test case of a run, with the explanations of its anomalies.

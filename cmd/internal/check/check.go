@@ -8,6 +8,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -70,8 +71,9 @@ func Files(ctx context.Context, console *cli.Console, opts *Options, files []str
 	for i, path := range files {
 		result := File(ctx, console, opts, path)
 		opts.NoteRun(console, &result)
-		results = append(results, result)
 		fileCode := opts.ExitCode(&result)
+		result.Expectation = opts.Expectation(fileCode)
+		results = append(results, result)
 		code = cli.Worse(code, fileCode)
 		tally.add(&result, fileCode == cli.ExitConsistent)
 		console.Warn(&result) // prints the assumptions on which the verdict rests
@@ -99,7 +101,7 @@ func Files(ctx context.Context, console *cli.Console, opts *Options, files []str
 		pages.sayWritten(console, results)
 	}
 	if opts.JUnit != "" {
-		if err := writeJUnit(opts.JUnit, results); err != nil {
+		if err := writeJUnit(opts, results, files[len(results):]); err != nil {
 			return err
 		}
 	}
@@ -122,11 +124,17 @@ func (opts *Options) showsOnlyVerdicts() bool {
 }
 
 // writeJUnit writes the verdicts to a file as JUnit XML, which CI systems display as test results.
-func writeJUnit(path string, results []report.Input) error {
+// unchecked are the files that an interrupt left out.
+func writeJUnit(opts *Options, results []report.Input, unchecked []string) error {
+	if opts.Expect != "" { // the interrupted check may itself meet the expectation, and the report must not pass
+		for _, path := range unchecked {
+			results = append(results, report.Input{Path: path, Err: errors.New("not checked: interrupted")})
+		}
+	}
 	var b bytes.Buffer
 	err := report.JUnit(&b, results)
 	if err == nil {
-		err = os.WriteFile(path, b.Bytes(), 0o644)
+		err = os.WriteFile(opts.JUnit, b.Bytes(), 0o644)
 	}
 	if err != nil {
 		return &cli.Status{Code: cli.ExitFailure, Err: fmt.Errorf("--junit: %w", err)}
@@ -136,6 +144,11 @@ func writeJUnit(path string, results []report.Input) error {
 
 // ExitCode returns the exit status of one result, given the verdict that opts expects.
 func (opts *Options) ExitCode(result *report.Input) int { return ExitCode(result, opts.Expect) }
+
+// Expectation tells a JUnit report what --expect asks for, and whether a result with this exit status meets it.
+func (opts *Options) Expectation(code int) report.Expectation {
+	return report.Expectation{Verdict: opts.Expect, Met: code == cli.ExitConsistent}
+}
 
 // PrintText prints the result of one history as text. several says that the command checks more than one. In that
 // case, unless a flag asks for more, standard output gets one line for a history that does not have the expected

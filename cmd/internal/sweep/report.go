@@ -45,6 +45,7 @@ func Report(ctx context.Context, console *cli.Console, recheck check.Options, fo
 	case "json":
 		err = sweepReport.JSON(console.Stdout)
 	case "junit":
+		sweepReport.Expectation = recheck.Expectation(recorded.exitCode(recheck.Expect))
 		err = sweepReport.JUnit(console.Stdout)
 	case "html":
 		err = page.WriteSweep(console.Stdout, sweepReport, dirOfOutput(console.Stdout))
