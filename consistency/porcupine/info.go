@@ -227,7 +227,7 @@ func Visualize(model Model, info LinearizationInfo, output io.Writer) error {
 	if info.model.limits(info.parts...) { // reportInput then gives h the user's times
 		rankOf = sinceFirstCall(info.parts)
 	}
-	var options page.Options
+	options := page.Options{TimedOut: info.timeouts(h)}
 	for _, a := range info.annotations {
 		lane := cmp.Or(a.Tag, fmt.Sprint("client ", a.ClientId))
 		end := max(a.Start, a.End)
@@ -242,6 +242,8 @@ func Visualize(model Model, info LinearizationInfo, output io.Writer) error {
 	if err != nil {
 		return err
 	}
+	in.Verdict.Counts.OK -= len(options.TimedOut)
+	in.Verdict.Counts.Info += len(options.TimedOut)
 	in.Budget.ExplanationWork = pageExplanationWork
 	return page.Write(output, in, options)
 }

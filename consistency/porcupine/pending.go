@@ -94,3 +94,52 @@ func completeWitness(ctx context.Context, m *Model, h *engineHistory, witness []
 	}
 	return order, complete
 }
+
+// timeouts returns the set of operations that Visualize draws as pending, by their index in h, which must come from
+// newHistory(li.parts). If the user has marked any timeouts by their Return, it returns only those.
+func (li *LinearizationInfo) timeouts(h *engineHistory) map[int]bool {
+	marked := map[int]bool{}
+	index := 0
+	for _, p := range li.parts {
+		for _, op := range p.ops {
+			if hasTimedOut(op) {
+				marked[index] = true
+			}
+			index++
+		}
+	}
+	if len(marked) > 0 || li.model.PendingExpires > 0 {
+		return marked
+	}
+	return li.guessTimeouts(h)
+}
+
+// guessTimeouts is stricter than markPending, because a wrong guess only slows a check, but would mislead the reader
+// of a report. An operation must also last over twice as long as any that returned before the last call.
+func (li *LinearizationInfo) guessTimeouts(h *engineHistory) map[int]bool {
+	var lastCall, longest int64
+	for _, op := range h.Ops {
+		lastCall = max(lastCall, op.Invoke)
+	}
+	for _, op := range h.Ops {
+		if op.Return < lastCall {
+			longest = max(longest, op.Return-op.Invoke)
+		}
+	}
+	scratch := &engineHistory{Ops: slices.Clone(h.Ops)}
+	markPending(context.Background(), &li.model, scratch, func(x int32) bool {
+		return longest > 0 && lastCall-h.Ops[x].Invoke > 2*longest
+	})
+	guessed := map[int]bool{}
+	for i, op := range scratch.Ops {
+		if op.Outcome == history.Info {
+			guessed[i] = true
+		}
+	}
+	for _, part := range li.verdict.Parts {
+		if part.Explain != nil {
+			delete(guessed, int(part.Explain.Op)) // the model refused its output, so that is a real result
+		}
+	}
+	return guessed
+}

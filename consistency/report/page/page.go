@@ -37,6 +37,9 @@ type Options struct {
 	// Timeline yields the nodes' logs, merged with the faults, earliest line first. The page of a run that has failed
 	// shows the lines around the failure. It may be read several times.
 	Timeline iter.Seq[report.TimelineLine]
+	// TimedOut marks, by their index in the history, operations that timed out but were recorded with a made-up
+	// return. They are drawn as pending. It may be nil.
+	TimedOut map[int]bool
 
 	_ struct{}
 }
@@ -57,6 +60,7 @@ func Write(w io.Writer, in *report.Input, o Options) error {
 		return templates().ExecuteTemplate(w, "annotations_alone.html", document{Title: "Annotations", Timeline: timeline})
 	}
 	r := newRun(in)
+	r.timedOut = o.TimedOut
 	return renderWithin(MaxSize+len(timeline), w, "page.html", func(l limits) (any, error) {
 		doc, err := builder{r, l}.document(o)
 		doc.Timeline = timeline

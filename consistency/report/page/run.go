@@ -42,6 +42,8 @@ type run struct {
 	texts map[int32]string
 	// revived has the failed transactions as pending ones, for their text; it may be nil.
 	revived *spec.Subject
+	// timedOut is Options.TimedOut.
+	timedOut map[int]bool
 }
 
 // keyCount counts the operations and stale reads of a key.
@@ -186,10 +188,19 @@ func (r *run) outcome(x int32) history.Outcome {
 	switch {
 	case int(x) >= r.v.N:
 		return history.Fail
-	case r.v.Info[x]:
+	case r.v.Info[x] || r.timedOut[int(r.v.Ops[x])]:
 		return history.Info
 	}
 	return history.OK
+}
+
+// markTimeout makes o pending, with no return, if the operation at an index of the history is in Options.TimedOut.
+func (r *run) markTimeout(o *op, at int32) {
+	if r.timedOut[int(at)] {
+		o.Outcome = "pending"
+		o.Time.to = history.Never
+		o.Order.to = history.Never
+	}
 }
 
 // times returns when an operation ran, as recorded.
@@ -235,6 +246,7 @@ func (b builder) op(x int32, size int) op {
 		}
 		return o
 	}
+	b.markTimeout(&o, v.Ops[x])
 	o.ID, o.Text = s.ID(x), clip(b.text(x, v.Info[x]), size)
 	o.Process, o.Node, o.Key = short(v.ProcessName[v.Process[x]]), short(v.NodeName[v.Node[x]]), short(v.KeyName[v.Key[x]])
 	if origin, ok := s.Origin(x); ok {

@@ -151,6 +151,7 @@ func (b builder) coreOp(o anomaly.Op) coreOp {
 	}
 	c := coreOp{At: -1, Culprit: o.Culprit, op: op{ID: o.ID, File: short(o.File), Line: o.Line, Process: short(o.Process), Node: short(o.Node),
 		Key: short(o.Key), Text: short(o.Brief(b.limits.Label)), Outcome: o.Outcome, Time: times.since(b.origin), Order: span{o.From, o.To}}}
+	b.markTimeout(&c.op, o.At)
 	for _, h := range head(o.Hints, b.limits.hints) {
 		c.Hints = append(c.Hints, short(h.Name+" "+h.Value))
 	}

@@ -97,7 +97,8 @@ func (b builder) stepping(p *spec.Part, ops []int32, most int) *stepping {
 				state += ", counting only these steps"
 			}
 		}
-		s.Steps = append(s.Steps, step{x, b.limits.Short(b.text(x, pending)), pending, state, refused})
+		text := b.limits.Short(b.text(x, pending))
+		s.Steps = append(s.Steps, step{x, text, pending || b.timedOut[int(b.v.Ops[x])], state, refused})
 	}
 	uncached := spec.Trying(m) // no step is taken twice
 	s.Steps = make([]step, 0, min(len(found), most)+1)
