@@ -9,8 +9,6 @@ import (
 
 type op = history.Op[string, string]
 
-type rawOp = history.Op[history.Value, history.Value]
-
 // Validate on typed histories; testdata/malformed has the same for files.
 func TestValidate(t *testing.T) {
 	info := history.Info
