@@ -28,6 +28,7 @@ type builder struct {
 // cost is what one build took. All times are CPU times.
 type cost struct {
 	total      time.Duration
+	again      time.Duration            // of a second build, with the cache of the first and a changed test
 	byPackage  map[string]time.Duration // of compiling; the linker and vet have one entry each
 	binarySize int64                    // in bytes
 }
@@ -62,8 +63,28 @@ func (b builder) firstBuild(test string, v version) (cost, error) {
 		return cost{}, err
 	}
 	times, err := readPackageTimes(actions)
-	total := build.ProcessState.UserTime() + build.ProcessState.SystemTime() // includes child processes
-	return cost{total: total, byPackage: times, binarySize: info.Size()}, err
+	if err != nil {
+		return cost{}, err
+	}
+	again, err := buildAgain(module, cache)
+	return cost{total: cpuTime(build), again: again, byPackage: times, binarySize: info.Size()}, err
+}
+
+// buildAgain adds a file to the module's test, and returns the CPU time of building the test with a kept cache.
+func buildAgain(module, cache string) (time.Duration, error) {
+	if err := writeFiles(module, map[string][]byte{"more_test.go": []byte("package user\n")}); err != nil {
+		return 0, err
+	}
+	build := goCommand(module, cache, "test", "-c", "-o", "again.test")
+	if err := build.Run(); err != nil {
+		return 0, err
+	}
+	return cpuTime(build), nil
+}
+
+// cpuTime returns the CPU time of a command that has ended, including that of its child processes.
+func cpuTime(cmd *exec.Cmd) time.Duration {
+	return cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 }
 
 // writeModule creates in dir a module with the named test, whose imports of Pinyon lead to v.

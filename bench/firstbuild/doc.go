@@ -9,6 +9,7 @@
 // covers the compiler, the linker, and the vet checks that "go test" runs. The builds of the two
 // versions alternate, so that other load on the machine affects both alike, and the result is
 // the ratio of their median times. Without a commit, only the working tree is measured.
+// Each build is repeated with its cache and a changed test, which shows what keeping the cache saves.
 //
 // Start with main.go, which runs the builds and prints the results.
 package main

@@ -88,7 +88,8 @@ func compare(b builder, test string, versions []version) error {
 			if err != nil {
 				return err
 			}
-			fmt.Printf("%s, %s: %.1f s, test binary %.1f MB\n", test, v.name, c.total.Seconds(), float64(c.binarySize)/1e6)
+			fmt.Printf("%s, %s: %.1f s, then %.1f s with the cache kept; test binary %.1f MB\n",
+				test, v.name, c.total.Seconds(), c.again.Seconds(), float64(c.binarySize)/1e6)
 			costs[i] = append(costs[i], c)
 		}
 	}
