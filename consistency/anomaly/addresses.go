@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/internal/lazyregexp"
 )
 
@@ -23,8 +24,8 @@ var addressPattern = lazyregexp.New(`#object ?\[[^\]]*0x[0-9a-f]+[^\]]*\]` + // 
 // otherwise "". It searches an operation's unshortened text (text.whole) where that is available.
 func (a *Anomaly) addressAdvice() string {
 	for _, op := range slices.Backward(a.Ops) {
-		if found := addressPattern().FindString(cmp.Or(op.text.whole, op.Text)); found != "" {
-			return Clip(strings.TrimRight(found, `" ,`), quoted) +
+		if found := addressPattern().FindString(cmp.Or(op.text.Whole, op.Text)); found != "" {
+			return Clip(strings.TrimRight(found, `" ,`), wording.MaxQuoted) +
 				" looks like the address of an object, not its content, so equal values may differ here. " +
 				"Make the client record the content."
 		}

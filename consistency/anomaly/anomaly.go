@@ -1,7 +1,13 @@
 package anomaly
 
+import (
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/consistency/anomaly/internal/wording"
+)
+
 // MaxOps is the most operations that an Anomaly shows.
-const MaxOps = 12
+const MaxOps = cores.MaxOps
 
 // Anomaly explains one violation.
 type Anomaly struct {
@@ -93,7 +99,7 @@ type Op struct {
 	Steps   []string `json:"steps,omitempty"`
 	Culprit bool     `json:"culprit,omitempty"` // its result is the impossible one
 
-	text          excerpt
+	text          wording.Excerpt
 	mayDropQuotes bool // to make a row of a drawing fit
 
 	_ struct{}
@@ -110,10 +116,10 @@ type Source string
 
 // The sources of order.
 const (
-	RealTime Source = "real time"
-	Session  Source = "session"
-	Hinted   Source = "hint"
-	Value    Source = "value"
+	RealTime = Source(scope.RealTime)
+	Session  = Source(scope.Session)
+	Hinted   = Source(scope.Hinted)
+	Value    = Source(scope.Value)
 )
 
 // Link says that Ops[From] must come before Ops[To].
@@ -145,6 +151,20 @@ type Stale struct {
 	// Late is how long its value had been replaced when it was called, in
 	// nanoseconds; 0 if times do not show it.
 	Late int64 `json:"late_ns"`
+
+	_ struct{}
+}
+
+// Bound is the bound on staleness that a read broke.
+type Bound struct {
+	Text string `json:"text"` // "20 ms and 3 versions"
+	// The bound ran out Wait nanoseconds after Ops[After] returned. After is -1 if that
+	// operation is not shown.
+	After int    `json:"-"`
+	Wait  int64  `json:"-"`
+	Label string `json:"-"` // for a drawing: "20 ms"
+	// Whole says that the level or oracle is about nothing but this bound.
+	Whole bool `json:"-"`
 
 	_ struct{}
 }

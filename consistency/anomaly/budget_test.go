@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"pinyon/bench/gen"
+	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/engine/budget"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
@@ -40,7 +41,7 @@ func allocatedSoFar() uint64 {
 func TestExplanationsStop(t *testing.T) {
 	effort.Slow(t)
 	const memory = 48 << 20
-	shape := gen.Shape{Model: "list-append", Clients: 4, Ops: briefPass + 100, Keys: 200, Reads: 0.5, Stale: true}
+	shape := gen.Shape{Model: "list-append", Clients: 4, Ops: scope.BriefPass + 100, Keys: 200, Reads: 0.5, Stale: true}
 	h, err := shape.History()
 	if err != nil {
 		t.Fatal(err)

@@ -1,15 +1,16 @@
 package anomaly
 
 import (
-	"cmp"
 	"context"
-	"slices"
 
 	"pinyon/consistency"
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/origins"
+	"pinyon/consistency/anomaly/internal/patterns"
+	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
-	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
 	"pinyon/internal/allowance"
 	"pinyon/internal/traits"
@@ -26,16 +27,7 @@ type Case struct {
 	// Those that would need more only say where the check got stuck.
 	MaxWork int
 
-	worked  int           // towards MaxWork
-	budget  budget.Budget // of the current explanation
-	whole   *scope
-	keys    map[string][]int32 // positions in the Subject's View
-	revived *spec.Subject
-	reads   *readAges // see measureReads
-	start   string    // see initialAdvice
-	// hardWithoutHints is what HardWithoutHints reports.
-	hardWithoutHints bool
-	diagnoses        int // how many stories have come from diagnose
+	shared scope.Case // what the explanations of this history have in common; see current
 }
 
 // Recording is what a history holds beyond its Subject.
@@ -73,184 +65,55 @@ type Recording struct {
 func (c *Case) Explain(ctx context.Context, p *spec.Part) *Anomaly {
 	b, end := budget.Start(traits.WithOptionalSteps(ctx), 0, 0, 0)
 	defer end()
-	e := c.newExplainer(b, p)
-	s := e.tellWithinLimit(p)
-	if s.anyStart || s.pointsToRecordedOperation() || s.holdsFromAnyStart() {
-		c.Restart = nil // it would be in vain, or mislead
-	}
-	if advice := c.initialAdvice(s); advice != "" {
-		s.advice, s.doubt = append(s.advice, advice), ""
-	}
-	a := e.write(s)
-	a.Advice = append(a.Advice, e.earlyStops(a)...)
+	shared := c.current()
+	s := patterns.Tell(cores.NewExplorer(shared, b, p))
+	origins.SuggestInitialValue(s)
+	// Each of these is nil once it has been used, also for whoever copies the Recording.
+	c.Revive = shared.Revive
+	c.Restart = shared.Restart
+	a := write(s)
+	a.Advice = append(a.Advice, earlyStops(s.Explorer, a)...)
 	return a
 }
 
+// current returns c.shared with the present values of the exported fields, which the caller may have changed.
+func (c *Case) current() *scope.Case {
+	c.shared.Subject = c.Subject
+	c.shared.Level = c.Level
+	c.shared.Oracles = c.Oracles
+	c.shared.MaxWork = c.MaxWork
+	c.shared.Recording = scope.Recording{
+		About: c.About, Revive: c.Revive, Excerpt: c.Excerpt, Returned: c.Returned, Failure: c.Failure,
+		Finds: c.Finds, Involved: c.Involved, Restart: c.Restart,
+	}
+	return &c.shared
+}
+
 // earlyStops returns a sentence for each search that might have improved a with more effort.
-func (e *explainer) earlyStops(a *Anomaly) (sentences []string) {
-	if e.mayHaveMoreSevere {
+func earlyStops(e *cores.Explorer, a *Anomaly) (sentences []string) {
+	if e.MayHaveMoreSevere {
 		sentences = append(sentences,
 			"The search for a more severe anomaly stopped early; use --anomalies to list all kinds.")
 	}
 	// A core that is drawn in full is small enough. Of one that is the whole history, a.Omitted says the same.
-	if e.mayHaveSmallerCore && a.Omitted != "" && !e.core.whole {
+	if e.MayHaveSmallerCore && a.Omitted != "" && !e.Core.IsWhole {
 		sentences = append(sentences, "The search for a smaller counterexample stopped early.")
 	}
 	return sentences
 }
 
-// explainer explains one part. Operations are positions in the scope.
-type explainer struct {
-	*scope
-	c     *Case
-	ctx   context.Context
-	part  *spec.Part
-	key   string
-	proof spec.Proof
-	stuck int32   // where the search stopped; -1: not known
-	pool  []int32 // the operations of the part
-	work  int     // what is left of maxWork
-	core  core
-	flaw  *txn.Flaw // of transactions: the one that is being told
-
-	// These say that a search stopped early: for a more severe anomaly, and for a smaller core.
-	mayHaveMoreSevere, mayHaveSmallerCore bool
-	// reliesOnHints says that a check of a core is either decided at once or hopeless; see findRelianceOnHints.
-	reliesOnHints bool
-	hasDiagnosed  bool
+// ReadAges returns how stale each read was, by position in the Subject's View. It returns nil unless the level is
+// linearizable and the objects are like registers, and also if the history is too long or ctx has ended.
+func (c *Case) ReadAges(ctx context.Context) []consistency.Age {
+	b, end := budget.Start(ctx, 0, 0, 0)
+	defer end()
+	c.shared.Budget = b
+	if !c.current().ForbidsStaleReads() {
+		return nil
+	}
+	return c.shared.MeasureReads().Ages
 }
 
-func (c *Case) newExplainer(b budget.Budget, p *spec.Part) *explainer {
-	c.budget = b
-	e := &explainer{c: c, ctx: b.Context(), part: p, key: cmp.Or(p.Key, p.Culprit), stuck: -1, work: maxWork}
-	e.pool = c.ofOneModel(c.partOps(e.key, p.Ops), p)
-	if c.Finds != nil && slices.Contains(c.Subject.View.KeyName, "") {
-		e.pool = c.Subject.View.Positions() // an operation without a key may concern any
-	}
-	local := func(x int32) int32 { return x }
-	if ops := e.pool; len(ops) < c.Subject.View.N && len(c.Oracles) == 0 { // an oracle may need other keys
-		e.scope = c.newScope(subset(c.Subject, ops, nil))
-		e.pool = e.v.Positions()
-		local = func(x int32) int32 { return position(ops, x) }
-	} else {
-		if c.whole == nil || c.whole.bare {
-			c.whole = c.newScope(c.Subject)
-		}
-		e.scope, c.whole.pace = c.whole, c.pace(c.whole.v.N)
-	}
-	if p.Proof != nil {
-		e.proof = *p.Proof
-		e.proof.Ops, e.proof.Cycle = slices.Clone(p.Proof.Ops), slices.Clone(p.Proof.Cycle)
-		e.proof.Steps, e.proof.Hinted = nil, nil
-		e.proof.Translate(local)
-	}
-	if p.Explain != nil {
-		e.stuck = local(p.Explain.Op)
-	}
-	e.findRelianceOnHints()
-	return e
-}
-
-// partOps lists the operations of a part with this key and this many operations.
-func (c *Case) partOps(key string, count int) []int32 {
-	v := c.Subject.View
-	if len(v.KeyName) < 2 || key == "" && count >= v.N {
-		return v.Positions()
-	}
-	if c.keys == nil {
-		c.keys = map[string][]int32{}
-		for code, ops := range v.Keys() {
-			c.keys[v.KeyName[code]] = ops
-		}
-	}
-	if ops, ok := c.keys[key]; ok {
-		return ops
-	}
-	return v.Positions()
-}
-
-// tell finds the core, and the first pattern that it fits.
-func (e *explainer) tell() (s *story) {
-	e.core = core{ops: e.pool, seeds: e.suspects(), whole: true}
-	defer func() {
-		// A model may fail in a state that only a part of the history leads to.
-		if r := recover(); r != nil {
-			if _, ok := r.(*spec.StepError); !ok {
-				panic(r)
-			}
-			s = e.unnamed()
-		}
-	}()
-	if s = cmp.Or(e.wrongPosition(), e.staleFinding(), e.staleByHints(), e.convergence()); s != nil {
-		return s
-	}
-	switch {
-	case e.c.Finds != nil && e.proof.Finding != nil:
-		return e.finding()
-	case e.proof.Kind == spec.ProofHints || e.proof.Kind == spec.ProofCycle:
-		return e.contradiction()
-	case e.proof.Finding != nil:
-		return e.revisionViolation()
-	case e.bare:
-		return e.unnamed()
-	}
-	if !e.suitsPatterns() {
-		if s = e.diagnose(); s != nil {
-			return s
-		}
-	}
-	complete := func(s *story) *story {
-		if s == nil {
-			return nil
-		}
-		e.supportOracles()
-		return e.withLosses(s)
-	}
-	if s = e.triedEveryCommitOrder(); s != nil {
-		return e.simplestOnCounters(s)
-	}
-	s = complete(e.transactions())
-	if s = cmp.Or(complete(e.moreSevere(s)), s); s != nil {
-		return e.simplestOnCounters(s)
-	}
-	if s = cmp.Or(e.namedAtSearchStop(), e.manySums()); s != nil {
-		e.supportOracles()
-		return s
-	}
-	e.reduce()
-	for _, pattern := range []func() *story{e.unwritten, e.duplicate, e.sameVersion, e.overwritten, e.disagreement, e.cycle, e.proofSteps, e.replayed} {
-		if e.pace.Stopped() && len(e.core.ops) > ownCore {
-			return e.unnamed()
-		}
-		if s = pattern(); s != nil {
-			break
-		}
-	}
-	if s == nil || s.name == Impossible {
-		s = cmp.Or(e.sums(), s)
-	}
-	if s == nil || s.name == Impossible && e.isCustom() {
-		if diagnosed := e.diagnose(); diagnosed != nil {
-			return diagnosed
-		}
-	}
-	if s == nil {
-		s = e.unnamed()
-	}
-	s = e.withLosses(e.retellAsBeyondBound(s))
-	e.include(s.ops)
-	if len(e.core.ops) <= MaxOps/2 { // quicker to draw than to explain away
-		s.ops = append(without(e.shown(nil), union(s.ops)), s.ops...)
-	}
-	e.supportOracles()
-	return s
-}
-
-// suspects are the operations that the engine named.
-func (e *explainer) suspects() []int32 {
-	ops := append(slices.Clone(e.proof.Ops), e.stuck)
-	for _, edge := range e.proof.Cycle {
-		ops = append(ops, edge.From)
-	}
-	return filter(union(ops), func(x int32) bool { return x >= 0 })
-}
+// HardWithoutHints reports whether an explanation so far has shown that a brief check without the hints would be in
+// vain.
+func (c *Case) HardWithoutHints() bool { return c.shared.HardWithoutHints }

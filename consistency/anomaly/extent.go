@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"pinyon/consistency"
+	"pinyon/consistency/anomaly/internal/faults"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
@@ -66,9 +67,6 @@ type NodeCount struct {
 // End returns when the operation returned, or when it was called if it is pending.
 func (op Op) End() int64 { return *cmp.Or(op.Return, &op.Invoke) }
 
-// overlaps reports whether f was active at some time from the call of op to its End.
-func (f Fault) overlaps(op Op) bool { return f.From <= op.End() && op.Invoke <= f.To }
-
 // Showing returns the operation that shows the anomaly: the culprit, or else the last of Ops to return. Ops must not be
 // empty.
 func (a *Anomaly) Showing() Op {
@@ -85,18 +83,18 @@ func byEnd(a, b Op) int { return cmp.Or(cmp.Compare(a.End(), b.End()), cmp.Compa
 func (c *Case) StaleExtent(ctx context.Context, a *Anomaly) *Extent {
 	b, end := budget.Start(ctx, 0, 0, 0)
 	defer end()
-	c.budget = b
-	reads := c.measureReads()
+	c.shared.Budget = b
+	reads := c.current().MeasureReads()
 	v := c.Subject.View
 	var stale []Op
-	for x, age := range reads.ages {
+	for x, age := range reads.Ages {
 		lag := history.Lag{Time: time.Duration(age.Time), Versions: int64(age.Versions)}
-		if age.Versions > 0 && lag.Exceeds(reads.allowed) {
+		if age.Versions > 0 && lag.Exceeds(reads.Allowed) {
 			stale = append(stale, c.outline(int32(x)))
 		}
 	}
 	shown := a.Showing()
-	complete := reads.complete
+	complete := reads.Complete
 	switch {
 	case slices.ContainsFunc(stale, func(op Op) bool { return op.At == shown.At }):
 	case stale != nil && a.Name == Inversion: // the write that it missed was not acknowledged yet
@@ -114,7 +112,7 @@ func (c *Case) StaleExtent(ctx context.Context, a *Anomaly) *Extent {
 		served[op.Node] = true
 	}
 	for x := range int32(v.N) {
-		isMeasured := reads.ages[x].Sight == consistency.Measured // a refused compare-and-set, for one, is not
+		isMeasured := reads.Ages[x].Sight == consistency.Measured // a refused compare-and-set, for one, is not
 		if isMeasured && v.Invoke[x] > extent.Last.End() && served[v.NodeName[v.Node[x]]] {
 			*extent.LaterReads++
 		}
@@ -189,10 +187,17 @@ func (c *Case) extentOf(name Name, cases []Op) *Extent {
 		First: inFull(slices.MinFunc(cases, byEnd)),
 		Last:  inFull(slices.MaxFunc(cases, byEnd)),
 	}
-	if c.About != nil {
-		faults := Faults(c.About)
-		extent.findFault(faults)
-		extent.countAfterHealing(cases, faults)
+	if c.About == nil {
+		return extent
+	}
+	calls := algo.Map(algo.SortedFunc(cases, byEnd), Op.call)
+	if after := faults.AftermathOf(calls, faults.Read(c.About)); after.Fault != nil {
+		extent.Fault = new(publicFault(*after.Fault))
+		extent.ActiveFaults = after.ActiveFaults
+		extent.AfterHealing = after.AfterHealing
+		extent.Outlasted = after.Outlasted
+		extent.AfterNextFault = after.AfterNextFault
+		extent.WithoutFault = after.WithoutFault
 	}
 	return extent
 }
@@ -209,48 +214,4 @@ func countByNode(cases []Op) []NodeCount {
 	}
 	algo.SortStableFunc(nodes, func(a, b NodeCount) int { return b.Count - a.Count })
 	return nodes
-}
-
-// findFault sets Fault and ActiveFaults. faults are in the order of their start.
-func (x *Extent) findFault(faults []Fault) {
-	hitsNode := func(f Fault) bool { return slices.Contains(f.Nodes, x.First.Node) }
-	for _, f := range faults {
-		switch {
-		case f.overlaps(x.First):
-			if x.ActiveFaults == 0 || hitsNode(f) || !hitsNode(*x.Fault) {
-				x.Fault = &f
-			}
-			x.ActiveFaults++
-		case x.ActiveFaults == 0 && f.To < x.First.Invoke && (x.Fault == nil || f.To >= x.Fault.To):
-			x.Fault = &f
-		}
-	}
-}
-
-// countAfterHealing sets the fields from AfterHealing to WithoutFault. faults are in the order of their start.
-func (x *Extent) countAfterHealing(cases []Op, faults []Fault) {
-	if x.Fault == nil {
-		return
-	}
-	nextFault := int64(history.Never)
-	if i := slices.IndexFunc(faults, func(f Fault) bool { return f.From > x.First.End() }); i >= 0 {
-		nextFault = faults[i].From
-	}
-	// allHealed is when all the faults that had begun by the end of op had healed.
-	allHealed := int64(-history.Never)
-	for _, op := range algo.SortedFunc(cases, byEnd) {
-		for len(faults) > 0 && faults[0].From <= op.End() {
-			allHealed = max(allHealed, faults[0].To)
-			faults = faults[1:]
-		}
-		if op.End() >= nextFault {
-			x.AfterNextFault++
-		} else if op.Invoke > x.Fault.To {
-			x.AfterHealing++
-			x.Outlasted = max(x.Outlasted, op.Invoke-x.Fault.To)
-		}
-		if op.Invoke > allHealed {
-			x.WithoutFault++
-		}
-	}
 }

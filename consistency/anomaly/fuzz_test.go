@@ -8,6 +8,9 @@ import (
 	"testing"
 
 	"pinyon/consistency"
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/engine/brute"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
@@ -54,10 +57,10 @@ func TestCoresAgainstBruteForce(t *testing.T) {
 			}
 			continue
 		}
-		e := c.newExplainer(budget.Budget{}, &spec.Part{Ops: c.Subject.View.N})
+		e := cores.NewExplorer(c.current(), budget.Budget{}, &spec.Part{Ops: c.Subject.View.N})
 		for range 2 {
-			part := e.cut(e.closure(filter(e.pool, func(int32) bool { return rng.IntN(3) == 0 })))
-			if closures++; !c.possible(t, part.ops, part.inFlight) {
+			part := e.Cut(e.Closure(opset.Filter(e.Pool, func(int32) bool { return rng.IntN(3) == 0 })))
+			if closures++; !c.possible(t, part.Ops, part.InFlight) {
 				t.Errorf("%s: the closure %+v of a consistent history is a violation\n%s", c.Level.Name, part, h.Text())
 			}
 		}
@@ -93,7 +96,7 @@ func checkCase(t *testing.T, h *histgen.Case, level string) (*Case, *spec.Verdic
 	}
 	c := &Case{Subject: s, Recording: Recording{About: &h.Raw.About}}
 	c.Level, _ = consistency.LookupLevel(level)
-	v, err := consistency.CheckSubject(t.Context(), s, c.Level, consistency.Options{Workers: 1, Timeout: -1, MaxMemory: checkMemory})
+	v, err := consistency.CheckSubject(t.Context(), s, c.Level, consistency.Options{Workers: 1, Timeout: -1, MaxMemory: cores.CheckMemory})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,7 +105,7 @@ func checkCase(t *testing.T, h *histgen.Case, level string) (*Case, *spec.Verdic
 
 func (c *Case) positions(indexes []int32) (ops []int32) {
 	for _, i := range indexes {
-		ops = append(ops, position(c.Subject.View.Ops, i))
+		ops = append(ops, opset.IndexOf(c.Subject.View.Ops, i))
 	}
 	return ops
 }
@@ -110,7 +113,7 @@ func (c *Case) positions(indexes []int32) (ops []int32) {
 // possible asks the brute-force reference about a part of the history.
 func (c *Case) possible(t *testing.T, ops, inFlight []int32) (ok bool) {
 	var err error
-	if s := subset(c.Subject, ops, inFlight); slices.Contains(viewLevels, c.Level.Name) {
+	if s := scope.Subset(c.Subject, ops, inFlight); slices.Contains(viewLevels, c.Level.Name) {
 		ok, err = brute.DecideViews(s, c.Level.Name)
 	} else {
 		ok, _, err = brute.Decide(s, c.Level.Name, nil)

@@ -5,14 +5,12 @@ import (
 	"slices"
 
 	"pinyon/consistency"
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/allowance"
 )
-
-// The most operations for which weaker levels are tried unasked: of registers,
-// which have fast paths at these levels, and of other objects.
-const quick, quickSearch = 20_000, 500
 
 // Holds returns a level that the whole history keeps, without its oracles: the
 // strongest that a short check confirms, or "". a explains one of its violations.
@@ -25,10 +23,10 @@ func (c *Case) Holds(ctx context.Context, a *Anomaly) (level string, exact bool)
 		return "", true
 	}
 	// Where only the steps of the model are known, each weaker level costs far more than the verdict did.
-	if c.hardWithoutHints || a.Facts != nil && v.N > 2*MaxOps {
+	if c.HardWithoutHints() || a.Facts != nil && v.N > 2*MaxOps {
 		return "", false
 	}
-	if v.N > quick || v.N > quickSearch && spec.CapabilitiesOf(c.Subject.Machine(ctx, v, false)).Tokens == nil {
+	if v.N > scope.MaxQuickOps || v.N > scope.MaxQuickSearchOps && spec.CapabilitiesOf(c.Subject.Machine(ctx, v, false)).Tokens == nil {
 		return "", false
 	}
 	if len(c.Oracles) > 0 && c.brief(ctx, c.Level) == spec.Consistent {
@@ -71,8 +69,8 @@ func (c *Case) HoldsAlone(ctx context.Context, level string) bool {
 // brief makes a short check of the whole history, without its oracles.
 func (c *Case) brief(ctx context.Context, l consistency.Level) spec.Kind {
 	check := func(ctx context.Context, maxStates int64) (*spec.Verdict, error) {
-		return c.checkWithinLimit(ctx, c.Subject, l, consistency.Options{
-			MaxStates: maxStates, MaxMemory: checkMemory, Timeout: -1, Workers: 1, Mute: true, FailFast: true,
+		return cores.CheckWithinLimit(ctx, c.current(), c.Subject, l, consistency.Options{
+			MaxStates: maxStates, MaxMemory: cores.CheckMemory, Timeout: -1, Workers: 1, Mute: true, FailFast: true,
 		})
 	}
 	verdict, err := c.Allowance.Run(ctx, c.Subject, allowance.Glance, check)

@@ -1,6 +1,10 @@
 package anomaly
 
-import "pinyon/internal/taxonomy"
+import (
+	"pinyon/consistency/anomaly/internal/origins"
+	"pinyon/engine/history"
+	"pinyon/internal/taxonomy"
+)
 
 // Name is the usual name of an anomaly. Analyses and transactions add names of
 // their own.
@@ -48,3 +52,10 @@ func Titled(name Name, code string) string {
 	}
 	return string(name) + " (" + code + ")"
 }
+
+// TornBody is the title of a read from S3 whose body failed its checksum. No level allows it.
+const TornBody = origins.TornBody
+
+// HasBodies reports whether Pinyon's adapter for S3 or for file systems made a history. Those record a body that
+// failed its checksum as "torn: N bytes".
+func HasBodies(h *history.Header) bool { return origins.HasBodies(h) }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -22,8 +23,8 @@ func TestOverwrittenSourceStays(t *testing.T) {
 		t.Fatal(err)
 	}
 	c, v := checkCase(t, &histgen.Case{Model: "cas-register", Raw: h.Records()}, "bounded-staleness:k=2")
-	part := c.newExplainer(budget.Budget{}, &spec.Part{Ops: 4}).closure([]int32{3})
-	if v.Kind != spec.Consistent || !c.possible(t, part.ops, nil) {
-		t.Errorf("the history is %v, and the closure of its read is %v", v.Kind, part.ops)
+	part := cores.NewExplorer(c.current(), budget.Budget{}, &spec.Part{Ops: 4}).Closure([]int32{3})
+	if v.Kind != spec.Consistent || !c.possible(t, part.Ops, nil) {
+		t.Errorf("the history is %v, and the closure of its read is %v", v.Kind, part.Ops)
 	}
 }

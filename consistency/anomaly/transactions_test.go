@@ -8,6 +8,8 @@ import (
 
 	"pinyon/bench/gen"
 	"pinyon/consistency"
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -24,7 +26,7 @@ func checkTransactions(t *testing.T, h *history.Raw, level string) (*Case, *spec
 	}
 	c := &Case{Subject: s, Recording: Recording{About: &h.About}}
 	c.Level, _ = consistency.LookupLevel(level)
-	v, err := consistency.CheckSubject(t.Context(), s, c.Level, consistency.Options{Workers: 1, Timeout: -1, MaxMemory: checkMemory, Mute: true})
+	v, err := consistency.CheckSubject(t.Context(), s, c.Level, consistency.Options{Workers: 1, Timeout: -1, MaxMemory: cores.CheckMemory, Mute: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,13 +47,13 @@ func TestTransactionCores(t *testing.T) {
 			}
 			continue
 		}
-		e := c.newExplainer(budget.Budget{}, part)
-		if e.txns.Cycle(e.pool, e.txnOrder()) != nil {
+		e := cores.NewExplorer(c.current(), budget.Budget{}, part)
+		if e.Txns.Cycle(e.Pool, e.TxnOrder()) != nil {
 			t.Fatalf("history %d is consistent, but has a cycle", n)
 		}
-		seeds := filter(e.pool, func(int32) bool { return rng.IntN(3) == 0 })
-		for _, part := range []core{e.cut(e.closure(seeds)), e.coreWithSuppliers(seeds)} {
-			if !c.possible(t, part.ops, part.inFlight) {
+		seeds := opset.Filter(e.Pool, func(int32) bool { return rng.IntN(3) == 0 })
+		for _, part := range []cores.Core{e.Cut(e.Closure(seeds)), e.CoreWithSuppliers(seeds)} {
+			if !c.possible(t, part.Ops, part.InFlight) {
 				t.Fatalf("history %d is consistent, but its core %+v is not", n, part)
 			}
 		}

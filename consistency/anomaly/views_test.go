@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
@@ -29,11 +30,11 @@ func TestStepsCloseACycle(t *testing.T) {
 			continue
 		}
 		told++
-		g := graph{}
+		g := story.Graph{}
 		for _, l := range a.Links {
-			g[int32(l.From)] = append(g[int32(l.From)], link{from: int32(l.From), to: int32(l.To)})
+			g[int32(l.From)] = append(g[int32(l.From)], story.Link{From: int32(l.From), To: int32(l.To)})
 		}
-		closes := func(l Link) bool { return l.Closes && g.path(int32(l.To), int32(l.From)) != nil }
+		closes := func(l Link) bool { return l.Closes && g.Path(int32(l.To), int32(l.From)) != nil }
 		if a.Name != OrderCycle || !slices.ContainsFunc(a.Links, closes) {
 			t.Fatalf("%s: no link closes a cycle: %+v\n%s", c.Level.Name, a, h.Text())
 		}

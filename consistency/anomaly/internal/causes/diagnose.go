@@ -1,0 +1,334 @@
+package causes
+
+// This file explains a violation from the model's steps alone, which is all that a custom model offers. It states the
+// facts of the whole history (facts.go), and then the causes that a test has confirmed (causes.go), unless the model
+// itself looks wrong (model_doubts.go).
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/consistency/anomaly/internal/origins"
+	"pinyon/consistency/anomaly/internal/repair"
+	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/consistency/anomaly/internal/story"
+	"pinyon/engine"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/taxonomy"
+	"pinyon/internal/traits"
+)
+
+// The work of a diagnosis, in the units of reduce.go. It aims at three seconds for a program, or three times the
+// verdict.
+const (
+	firstDiagnosisWork = 1_800_000
+	laterDiagnosisWork = 60_000 // for each further key that fails
+	maxDiagnosisWork   = 8_000_000
+	// slowModelTime ends the search for causes if the model's steps take far longer than is assumed.
+	slowModelTime = 5 * time.Second
+)
+
+// diagnosis is the work on one object. Its operations are indexes into the pool of e.
+type diagnosis struct {
+	*repair.Diagnosis
+	e      *cores.Explorer
+	failed []int32 // as indexes into the history
+	// citesIDs says that lines do not tell the operations apart.
+	citesIDs bool
+}
+
+// IsCustom reports whether the model belongs to no known family, and does not name its own anomalies.
+func IsCustom(e *cores.Explorer) bool {
+	return e.Family == traits.Other && e.Case.Finds == nil && !e.Subject.Transactional && len(e.Pool) > 0 &&
+		!spec.NamesAnomalies(e.Subject.Machine(e.Context, e.View.Slice(e.Pool[:1]), false))
+}
+
+// SuitsPatterns reports whether the patterns can prove what went wrong, because they know what the operations do.
+func SuitsPatterns(e *cores.Explorer) bool {
+	if !IsCustom(e) || e.Elements != nil {
+		return true
+	}
+	updates := opset.Filter(e.Pool, e.IsUpdate)
+	return e.Registers != nil && updates != nil && opset.Every(updates, func(u int32) bool { return e.Registers.Written[u] >= 0 })
+}
+
+// newDiagnosis returns nil unless the pool is one object, whose operations all see the latest state of one order.
+// start is an order to begin with, in positions of the Subject's View.
+func newDiagnosis(ctx context.Context, e *cores.Explorer, start []int32, work int) *diagnosis {
+	isOneObject := opset.Every(e.Pool, func(x int32) bool { return e.View.Key[x] == e.View.Key[e.Pool[0]] })
+	if !e.SeesLatest || e.IsUnexamined || len(e.Pool) == 0 || !isOneObject {
+		return nil
+	}
+	d := &diagnosis{e: e}
+	view := e.View.Slice(e.Pool)
+	p := repair.Problem{
+		Rules:     (&order.Rules{View: e.View, Hard: e.Hard, Logs: e.Hints.Logs}).Slice(e.Pool, view),
+		IsProgram: e.Subject.TraitsFor(view).IsProgram(),
+		CallText:  func(x int32) string { return scope.TextOf(e.Subject, e.Pool[x], true) },
+		ResultText: func(x int32) string {
+			return strings.TrimPrefix(e.Subject.ShownText(e.Pool[x]), scope.TextOf(e.Subject, e.Pool[x], true))
+		},
+		Work: work,
+		// The rest of the time is for Pinyon's share of the search, and for describing what it has found.
+		MaxModelTime: timeForCauses(e) * 3 / 4,
+		Stopped:      func() bool { return ctx.Err() != nil || e.Case.Budget.Stopped() },
+	}
+	if p.IsProgram && e.Case.MaxWork == 0 { // only there do the steps dominate the time of the verdict
+		p.WorkPerStep = 2
+	}
+	if e.Case.MaxWork == 0 && e.Part != nil && len(start) == 0 { // the solver for sums, for one, gives no order
+		p.StepsPerResult = 10
+		p.FailsAfter = func(x int32) bool { return len(e.Suspects()) > 0 && precedesSuspects(e, e.Pool[x]) }
+	}
+	if view.PendingExpires > 0 {
+		var err error
+		if p.Expiry, err = order.Expiry(view, time.Duration(view.PendingExpires), e.Case.Level.Order); err != nil {
+			return nil
+		}
+	}
+	for _, at := range start {
+		if x := opset.IndexOf(view.Ops, e.Case.Subject.View.Ops[at]); x >= 0 {
+			p.Start = append(p.Start, x)
+		}
+	}
+	d.addMachine(ctx, &p)
+	if e.Subject.TraitsFor(view).AcceptsEditedStates {
+		p.Editor = editorOf(p.Machine, p.Machine.Init(view.Key[0]))
+	}
+	if d.Diagnosis = repair.New(p); d.Diagnosis == nil {
+		return nil
+	}
+	return d
+}
+
+// addMachine gives p its Machine and its failed operations.
+func (d *diagnosis) addMachine(ctx context.Context, p *repair.Problem) {
+	e := d.e
+	subject := e.Subject
+	ops := e.Pool
+	if all := e.Case.WithFailed(); all != nil {
+		subject = all
+		ops = e.Indexes(e.Pool)
+		d.failed = origins.FailedBefore(e, all, slices.MaxFunc(e.Pool, e.ByReturn))
+		order.SortBy(d.failed, all.View.Call)
+		p.Failed = algo.Map(d.failed, func(f int32) repair.FailedCall {
+			return repair.FailedCall{Name: all.View.FName[all.View.F[f]], Call: all.View.Call[f]}
+		})
+	}
+	isUnanswered := slices.Repeat([]bool{true}, 2*len(ops)+len(d.failed))
+	clear(isUnanswered[:len(ops)])
+	p.Machine = subject.Machine(ctx, subject.Cut(slices.Concat(ops, ops, d.failed), isUnanswered), false)
+}
+
+// editorOf returns the editor for the states of a model that accepts edited ones, or nil if m does not show its states.
+func editorOf(m spec.Machine, anyState int32) *repair.Editor {
+	if !spec.HasStateValues(m) {
+		return nil
+	}
+	if _, isText := spec.StateValue(m, anyState).(string); isText {
+		return &repair.Editor{
+			Text:  func(state int32) string { return spec.StateValue(m, state).(string) },
+			State: func(text string) int32 { return spec.StateNumber(m, text) },
+		}
+	}
+	return &repair.Editor{
+		Text: func(state int32) string {
+			value, _ := spec.StateValue(m, state).(history.Value)
+			return value.Text()
+		},
+		State: func(text string) int32 {
+			value, err := history.ParseValue(text)
+			if err != nil {
+				return -1
+			}
+			return spec.StateNumber(m, value)
+		},
+	}
+}
+
+// Diagnose returns the story of the violation, or nil if the longest order does not show it. It tries only once.
+func Diagnose(e *cores.Explorer) (s *story.Story) {
+	if e.HasDiagnosed {
+		return nil
+	}
+	e.HasDiagnosed = true
+	withDiagnosis(e, diagnosisWork(e), func(d *diagnosis) { s = d.story() })
+	return s
+}
+
+// withDiagnosis calls use with a diagnosis that may do so much work, unless the longest order does not show the violation.
+func withDiagnosis(e *cores.Explorer, work int, use func(*diagnosis)) {
+	var start []int32
+	if e.Part.Explain != nil {
+		start = e.Part.Explain.Prefix
+	}
+	ctx := e.Context
+	if isProgram(e) { // it may hang in a step. That of any other model cannot be interrupted.
+		var cancel func()
+		ctx, cancel = context.WithTimeout(ctx, timeForCauses(e))
+		defer cancel()
+	}
+	spec.Speculate(func() {
+		d := newDiagnosis(ctx, e, start, work)
+		if d != nil && d.showsViolation() {
+			e.Case.Diagnoses++
+			use(d)
+		}
+	})
+}
+
+func isProgram(e *cores.Explorer) bool {
+	return e.Subject.TraitsFor(e.View.Slice(opset.Last(e.Pool, 1))).IsProgram()
+}
+
+func timeForCauses(e *cores.Explorer) time.Duration {
+	if e.Part == nil {
+		return slowModelTime
+	}
+	return max(slowModelTime, 3*e.Part.Elapsed)
+}
+
+func diagnosisWork(e *cores.Explorer) int {
+	work := firstDiagnosisWork
+	if e.Case.Diagnoses > 0 {
+		work = laterDiagnosisWork
+	}
+	if e.Case.MaxWork > 0 {
+		return min(work, e.Case.MaxWork/(1+e.Case.Diagnoses))
+	}
+	work = int(min(int64(work)+cores.StateWork*e.Part.States, maxDiagnosisWork))
+	// Without a pipe in between, a fraction of the time pays for more steps than a program gets.
+	if !isProgram(e) {
+		return work / 6
+	}
+	return work
+}
+
+// culprit returns the first of the refused operations to return, as a position in the scope.
+func (d *diagnosis) culprit() int32 { return d.e.Pool[d.Refused[0]] }
+
+// showsViolation reports whether the longest order has a dead end, and has come as far as the engine did. Otherwise
+// its search may merely have given up.
+func (d *diagnosis) showsViolation() bool {
+	if len(d.Refused) == 0 {
+		return false
+	}
+	return d.IsExhaustive || d.StartIsTooLenient || !precedesSuspects(d.e, d.culprit())
+}
+
+// precedesSuspects reports whether x comes before all the operations that the engine has named.
+func precedesSuspects(e *cores.Explorer, x int32) bool {
+	return opset.Every(e.Suspects(), func(suspect int32) bool { return e.Precedes(x, suspect) })
+}
+
+func (d *diagnosis) story() *story.Story {
+	e := d.e
+	s := story.New(e, taxonomy.Impossible, d.culprit())
+	focus := d.newFocus()
+	doubt := d.doubtAboutMissingResults(false)
+	doubtDespiteCause := d.doubtAboutMissingResults(true) // the search for causes may leave no work for this
+	causes := d.Causes(focus.isRelevantTo)
+	if slices.ContainsFunc(causes.Fits, explainsState) {
+		doubt = doubtDespiteCause
+	}
+	if doubt != "" && leader(causes) == nil { // such causes may only make up for the model's mistake
+		causes = repair.Causes{}
+	}
+	if doubt == "" && causes.Fits == nil {
+		doubt = d.doubtAboutName()
+	}
+	blamed := blamedBy(causes.Fits)
+	rival := d.refusalOverlaps()
+	if rival >= 0 {
+		blamed = append(blamed, rival)
+	}
+	var others []string
+	if leader(causes) == nil {
+		others = d.otherStates(focus)
+	} else {
+		focus.notes = focus.notes[:1]
+	}
+	shown := d.chooseSteps(focus, causes.Fits, blamed)
+	s.Ops = d.chooseDrawn(shown, len(focus.notes), blamed)
+	e.Core = d.prefix(s.Ops)
+	d.chooseCitations(s.Ops)
+	s.LinkInOrder()
+	s.SayHidden(slices.DeleteFunc(slices.Clone(s.Links), func(l story.Link) bool { return l.To != s.Culprit }))
+	s.Facts = d.facts(s, focus, shown, others)
+	d.sayRace(s, rival, causes.Fits)
+	if doubt != "" {
+		s.Detail = "but the model may be wrong"
+		s.Conclusion = doubt
+		s.Causes = algo.Map(causes.Fits, d.cause)
+	} else {
+		d.sayCauses(s, causes)
+		d.nameAfter(s, causes)
+		s.Context = append(s.Context, d.sayFreePositions())
+	}
+	s.Advice = append(s.Advice, d.sayUntested(causes))
+	// After many right results, a wrong initial value is no likely cause.
+	s.AnyStart = len(d.Steps) > cores.MaxExamined || doubt != ""
+	return s
+}
+
+// sayRace states that the culprit was legal before rival, which is what refusalOverlaps returns. It marks their
+// overlap, unless the likeliest cause is a race of two other calls.
+func (d *diagnosis) sayRace(s *story.Story, rival int32, fits []repair.Fit) {
+	var pair []int32
+	if rival >= 0 {
+		pair = []int32{d.Refused[0], rival}
+		s.Facts.Race = history.Readable(fmt.Sprintf("%s was still legal just before %s, which it overlaps.",
+			d.cite(d.Refused[0]), d.cite(rival)))
+	}
+	if len(fits) > 0 && causeKinds[fits[0].Kind].name == taxonomy.Race {
+		pair = blamedBy(fits[:1])
+	}
+	s.Overlap = algo.Map(pair, func(x int32) int32 { return d.e.Pool[x] })
+}
+
+// chooseDrawn returns the operations to draw, as positions in the scope. shown has indexes into Steps, and refusals is
+// how many of the refused operations are shown.
+func (d *diagnosis) chooseDrawn(shown []int32, refusals int, blamed []int32) []int32 {
+	ops := slices.Concat(d.Refused[:refusals], blamed)
+	for _, at := range opset.Last(shown, shownChanges+1) {
+		ops = append(ops, d.Steps[at].Op)
+	}
+	ops = algo.Map(ops[:min(len(ops), cores.MaxOps-1)], func(x int32) int32 { return d.e.Pool[x] })
+	if len(d.e.Pool) <= cores.MaxOps/2 {
+		ops = append(ops, opset.Filter(d.e.Pool, func(x int32) bool { return !d.e.Precedes(d.culprit(), x) })...)
+	}
+	return algo.SortedFunc(opset.Union(ops), d.e.ByCall)
+}
+
+// prefix returns the history up to the failure if that is a violation, and otherwise all of it. Nothing earlier is left
+// out, since the states would then not be the real ones.
+func (d *diagnosis) prefix(drawn []int32) cores.Core {
+	e := d.e
+	isInTime := func(x int32) bool { return e.Completed(x) && !e.Precedes(d.culprit(), x) }
+	c := e.Cut(cores.Core{Ops: e.Pool, Seeds: opset.Union(drawn, opset.Filter(e.Pool, isInTime))})
+	// A sweep or a walk has shown that no order places the operation at which it got stuck.
+	isKnown := e.Stuck == d.culprit() && (e.Part.Explain.Configurations != nil || e.Part.Engine == engine.WalkEngine)
+	e.Work = cores.WorkLimit + len(e.Pool)
+	if len(c.Ops) < len(e.Pool) && (isKnown || e.Case.MaxWork == 0 && d.Failure == nil && e.Violates(c)) {
+		return c
+	}
+	return cores.Core{Ops: e.Pool, Seeds: c.Seeds, IsWhole: true}
+}
+
+// FittingCauses returns the hypotheses that lead after a short search.
+func FittingCauses(e *cores.Explorer) (fits []repair.Fit) {
+	const workPerOp, mostWork = 500, 100_000
+	withDiagnosis(e, min(diagnosisWork(e), workPerOp*len(e.Pool), mostWork), func(d *diagnosis) {
+		fits = d.Causes(func(int32, repair.Step) bool { return false }).Fits
+	})
+	// Any last result may simply be wrong. That is no rival to a cause which says how it came about.
+	return slices.DeleteFunc(fits, isUnconfirmed)
+}

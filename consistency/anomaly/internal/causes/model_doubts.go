@@ -1,0 +1,264 @@
+package causes
+
+// This file looks for the usual mistakes in a model that a user has written as code. Each leads to a verdict that says
+// nothing about the store: a violation, a pass or an unknown.
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/consistency/anomaly/internal/repair"
+	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/engine/budget"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/statetext"
+	"pinyon/internal/traits"
+)
+
+// sampleSize is how many calls are tried, each in as many states.
+const sampleSize = 12
+
+// sample returns up to sampleSize elements, evenly spread from the first to the last.
+func sample(list []int32) (some []int32) {
+	if len(list) <= sampleSize {
+		return list
+	}
+	for i := range sampleSize {
+		some = append(some, list[i*(len(list)-1)/(sampleSize-1)])
+	}
+	return some
+}
+
+// tryInManyStates steps a sample of ops in a sample of the states of the longest order. It reports whether each step
+// was legal or refused, as isLegal says.
+func (d *diagnosis) tryInManyStates(ops []int32, isLegal bool) bool {
+	states := algo.Map(d.Steps, func(step repair.Step) int32 { return step.Before })
+	states = sample(opset.Union(states, []int32{d.State()}))
+	return opset.Every(sample(ops), func(x int32) bool {
+		return opset.Every(states, func(state int32) bool { return len(d.Next(state, x)) > 0 == isLegal && d.Failure == nil })
+	})
+}
+
+// refusesAll reports whether the model has refused each of ops wherever it was tried.
+func (d *diagnosis) refusesAll(ops []int32) bool {
+	return spec.Opaque(d.Machine) && !slices.ContainsFunc(ops, d.WasAccepted) && d.tryInManyStates(ops, false)
+}
+
+// howResultsAreLeftOut ends the advice about a model that does not expect a call without a result.
+const howResultsAreLeftOut = `Such a call has no result: it comes without "out" in a program, and with a nil output ` +
+	"in Go. Check that the model then accepts any result."
+
+// doubtAboutMissingResults returns advice if the violation may only be due to the way in which the model treats a call
+// without a result, and otherwise "". hasCause says that some fault of the store explains the state.
+func (d *diagnosis) doubtAboutMissingResults(hasCause bool) string {
+	e := d.e
+	v := d.Rules.View
+	lacksResult := func(y int32) bool { return v.F[y] == v.F[d.Refused[0]] && e.Output(e.Pool[y]) == history.Absent }
+	if x := d.Refused[0]; d.IsProgram && lacksResult(x) && d.refusesAll([]int32{x}) && d.refusesAll(opset.Filter(v.Positions(), lacksResult)) {
+		return fmt.Sprintf("The model refused %s in each state that was tried. No result was recorded for that call, so "+
+			`it comes without "out". Check that the model then accepts any result.`, d.cite(x))
+	}
+	byName := map[string][]int32{}
+	for _, x := range v.Positions() {
+		if at := e.Pool[x]; v.Info[x] && e.IsUpdate(at) && !e.Precedes(d.culprit(), at) {
+			byName[v.FName[v.F[x]]] = append(byName[v.FName[v.F[x]]], x)
+		}
+	}
+	for _, name := range algo.SortedKeys(byName) {
+		pending := byName[name]
+		latest := d.cite(pending[len(pending)-1])
+		var writes []int32 // indexes into Steps
+		for at, step := range d.Steps {
+			if step.Changes() && v.F[step.Op] == v.F[pending[0]] && !v.Info[step.Op] {
+				writes = append(writes, int32(at))
+			}
+		}
+		// A write must be able to do without its result what it did with it. If it can, the pending ones were refused for
+		// other reasons, such as a lock that was held.
+		for _, at := range sample(writes) {
+			step := d.Steps[at]
+			if hasCause && d.storesReturnedID(step) {
+				continue
+			}
+			if spec.Opaque(d.Machine) && !slices.Contains(d.Next(step.Before, d.Unanswered(step.Op)), step.After) && d.Failure == nil &&
+				d.mayNeed(pending) {
+				return fmt.Sprintf("The model does not let %s have its effect if its result is left out. So it may also have "+
+					"kept a pending call like %s from taking effect. %s", d.cite(step.Op), latest, howResultsAreLeftOut)
+			}
+		}
+		if writes == nil && d.refusesAll(pending) {
+			return fmt.Sprintf("The model refused every pending call like %s, in each state that was tried, "+
+				"so none of them could take effect. %s", latest, howResultsAreLeftOut)
+		}
+	}
+	return ""
+}
+
+// storesReturnedID reports whether a step puts into the state a random id from its result, such as a UUID. No model can
+// do that without the result, so it is no sign of a mistake.
+func (d *diagnosis) storesReturnedID(step repair.Step) bool {
+	const shortestID = 8
+	known := d.CallText(step.Op) + d.Describe(step.Before)
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' }
+	return slices.ContainsFunc(strings.FieldsFunc(d.ResultText(step.Op), isSeparator), func(word string) bool {
+		isID := len(word) >= shortestID && strings.ContainsFunc(word, unicode.IsDigit) &&
+			strings.ContainsFunc(word, unicode.IsLetter)
+		return isID && !strings.Contains(known, word) && strings.Contains(d.Describe(step.After), word)
+	})
+}
+
+// mayNeed reports whether the longest order lacks the effect of one of some pending writes.
+func (d *diagnosis) mayNeed(pending []int32) bool {
+	return len(pending) > algo.Count(d.Steps, func(step repair.Step) bool { return step.Changes() && opset.Has(pending, step.Op) })
+}
+
+// doubtAboutName returns advice if the model seems to refuse every call with the name of the culprit, and otherwise "".
+func (d *diagnosis) doubtAboutName() string {
+	const fewCalls = 3
+	v := d.Rules.View
+	name := v.F[d.Refused[0]]
+	calls := opset.Filter(v.Positions(), func(x int32) bool { return v.F[x] == name && !v.Info[x] })
+	if len(calls) < fewCalls || len(v.FName) < 2 || !d.refusesAll(calls) {
+		return ""
+	}
+	return fmt.Sprintf("The model refused every call of %s that was tried, in each state. Check that it knows this "+
+		"operation, and that it expects the result in the recorded form, such as a number and not a string.",
+		wording.Quote(v.FName[name]))
+}
+
+// The first doubtOps operations of an object are examined if there is no violation, with doubtWork.
+const (
+	doubtOps  = 200
+	doubtWork = 150_000
+)
+
+// DoubtModel looks for a mistake in a custom model that would account for a pass or an unknown. It adds what it finds
+// to the warnings or the notices of v, which is the verdict of c.
+func DoubtModel(ctx context.Context, c *scope.Case, v *spec.Verdict) {
+	if v.Kind != spec.Consistent && v.Kind != spec.Unknown || c.Subject.Traits.Family != traits.Other {
+		return
+	}
+	var largest *spec.Part
+	for i := range v.Parts {
+		if p := &v.Parts[i]; p.Kind == v.Kind && p.Analysis == "" && (largest == nil || p.Ops > largest.Ops) {
+			largest = p
+		}
+	}
+	if largest == nil || largest.Ops < sampleSize { // so few results may all be possible in any order
+		return
+	}
+	b, end := budget.Start(traits.WithOptionalSteps(ctx), slowModelTime/5, 0, 0)
+	defer end()
+	spec.Speculate(func() {
+		switch d := diagnoseBeginning(c, b, largest); {
+		case d == nil:
+		case v.Kind == spec.Consistent:
+			v.Warnings = append(v.Warnings, d.warnOfUncheckedResults()...)
+		default:
+			v.Notices = append(v.Notices, d.noteOrderOfLists()...)
+		}
+	})
+}
+
+// diagnoseBeginning returns the diagnosis of the first operations of p, or nil if the model is not one that a user has
+// written as code.
+func diagnoseBeginning(c *scope.Case, b budget.Budget, p *spec.Part) *diagnosis {
+	start := p.Witness[:min(len(p.Witness), doubtOps)]
+	ops := opset.Union(start)
+	if p.Kind != spec.Consistent {
+		ops = c.PartOps(p.Key, p.Ops)
+		ops = ops[:min(len(ops), doubtOps)]
+	}
+	if len(ops) == 0 || !spec.Opaque(c.Subject.Machine(b.Context(), c.Subject.View.Slice(ops[:1]), false)) {
+		return nil
+	}
+	brief := &scope.Case{Subject: c.Subject, Level: c.Level, Budget: b}
+	e := &cores.Explorer{Case: brief, Effort: &cores.Effort{}, Context: b.Context(), Scope: brief.NewScope(scope.Subset(c.Subject, ops, nil))}
+	e.Pool = e.View.Positions()
+	if !IsCustom(e) {
+		return nil
+	}
+	return newDiagnosis(e.Context, e, start, doubtWork)
+}
+
+// warnOfUncheckedResults warns if the model accepts two results for one call in the same state, and refuses nothing.
+func (d *diagnosis) warnOfUncheckedResults() []spec.Warning {
+	v := d.Rules.View
+	for name := range int32(len(v.FName)) {
+		if !d.tryInManyStates(opset.Filter(v.Positions(), func(x int32) bool { return v.F[x] == name }), true) {
+			return nil
+		}
+	}
+	firstOfCall := map[string]repair.Step{}
+	for _, step := range d.Steps {
+		if v.Info[step.Op] {
+			continue
+		}
+		first, isRepeated := firstOfCall[d.CallText(step.Op)]
+		switch {
+		case !isRepeated:
+			firstOfCall[d.CallText(step.Op)] = step
+		case d.e.Subject.Text(first.Op) == d.e.Subject.Text(step.Op):
+		case len(d.Next(first.Before, step.Op)) == 0:
+			return nil
+		default:
+			return []spec.Warning{{
+				Brief: "the model seems to accept any result",
+				Text: fmt.Sprintf("the model accepts both %s and %s in the same state, and refused none of the other "+
+					"results that were tried out of order. Check that it compares its result with the recorded one",
+					d.cite(first.Op), d.cite(step.Op)),
+			}}
+		}
+	}
+	return nil
+}
+
+// noteOrderOfLists returns a notice if swapping two writes leads to a state that differs only in the order of a list,
+// and no later result tells the difference. The search must then keep both states, and twice as many after each swap.
+func (d *diagnosis) noteOrderOfLists() (notices []string) {
+	const enoughSwaps = 6
+	// run returns the state after some steps, or -1.
+	run := func(state int32, steps ...repair.Step) int32 {
+		for _, step := range steps {
+			next := d.Next(state, step.Op)
+			if len(next) == 0 {
+				return -1
+			}
+			state = next[0]
+		}
+		return state
+	}
+	swaps := 0
+	for at := 1; at < len(d.Steps)/2 && swaps < enoughSwaps; at++ {
+		first := d.Steps[at-1]
+		second := d.Steps[at]
+		swapped := run(first.Before, second, first)
+		if swapped < 0 || swapped == second.After {
+			continue
+		}
+		one := d.Describe(second.After)
+		other := d.Describe(swapped)
+		if one == other || statetext.Sorted(one) != statetext.Sorted(other) {
+			continue
+		}
+		swaps++
+		// Another list of the same state, such as a queue, may well need its order.
+		if run(swapped, d.Steps[at+1:]...) >= 0 {
+			notices = append(notices, fmt.Sprintf("the model has states that differ only in the order of a list, such as "+
+				"%s and %s, which multiplies the work. If that list is a set, keep it sorted",
+				wording.Clip(one, 2*wording.MaxQuoted), wording.Clip(other, 2*wording.MaxQuoted)))
+		}
+	}
+	if len(notices) == 0 || 3*len(notices) < swaps {
+		return nil
+	}
+	return notices[:1]
+}

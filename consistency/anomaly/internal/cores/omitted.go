@@ -1,0 +1,72 @@
+package cores
+
+// This file keeps the trimming of a core honest. Trimming (replay.go, model_named.go) removes more operations than
+// a closure does, and can go too far. Leave out a client's acquire, and its write under the lock is "a violation"
+// in any history. So after each trimming, this file looks for an omitted operation that matters, and trims again
+// with that operation kept.
+
+import (
+	"slices"
+
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/internal/algo"
+)
+
+// TrimFaithfully calls trim, which makes e.Core smaller but keeps the given operations, until the result leaves
+// out no operation that matters. Operations for which mayOmit is true may always be left out.
+//
+// There may be no such result. In a busy lock, putting back a release calls for its acquire, which overlaps an
+// earlier release, and so on. The core then stays as it was, unless it is too large to read or verify. In that
+// case the result of the first trimming is used, which is still a violation by itself.
+func (e *Explorer) TrimFaithfully(mayOmit func(x int32) bool, trim func(keep []int32)) {
+	base := e.Core
+	fallback := base
+	work := e.Work
+	var keep []int32
+	for round := range MaxOps {
+		trim(keep)
+		if len(e.Core.Ops) > LargeCore {
+			break
+		}
+		if round == 0 && len(base.Ops) > LargeCore {
+			fallback = e.Core
+		}
+		// Allow some work for the checks below and for another round. The allowance halves in each round, so the
+		// total stays bounded.
+		e.Work = max(e.Work, work/2)
+		x := e.wronglyOmitted(base, mayOmit)
+		if x < 0 && e.Spent() { // not all omitted operations were tried
+			e.Core = fallback
+		}
+		if x < 0 {
+			return
+		}
+		keep = opset.Union(keep, []int32{x})
+		e.Core = base
+		work /= 2
+	}
+	if len(keep) > 0 {
+		e.Core = fallback
+	}
+}
+
+// wronglyOmitted returns the latest operation of the untrimmed core base that e.Core lacks although it matters, or
+// -1. An operation matters if e.Core passes with it, or if base passes without it. Only the last MaxExamined omitted
+// operations are tried.
+func (e *Explorer) wronglyOmitted(base Core, mayOmit func(x int32) bool) int32 {
+	passes := func(ops []int32) bool {
+		inFlight := opset.Filter(base.InFlight, func(x int32) bool { return opset.Has(ops, x) })
+		return Allowed(e.Check(Core{Ops: ops, InFlight: inFlight}))
+	}
+	omitted := slices.DeleteFunc(opset.Without(base.Ops, e.Core.Ops), mayOmit)
+	algo.Sort32Func(omitted, e.ByCall)
+	for _, x := range slices.Backward(opset.Last(omitted, MaxExamined)) {
+		if passes(opset.Union(e.Core.Ops, []int32{x})) {
+			return x
+		}
+		if len(base.Ops) <= LargeCore && passes(opset.Without(base.Ops, []int32{x})) {
+			return x
+		}
+	}
+	return -1
+}

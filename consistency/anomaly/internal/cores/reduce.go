@@ -1,0 +1,270 @@
+package cores
+
+import (
+	"math/bits"
+	"slices"
+	"sort"
+
+	"pinyon/consistency"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/engine/budget"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+)
+
+// The work of one explanation. A unit is an operation checked, roughly
+// a microsecond.
+const (
+	WorkLimit    = 2_000_000
+	CheckWork    = 50     // to set up a check
+	StateWork    = 4      // for a state of a search
+	meterUnits   = 3      // of a budget.Meter, for one unit here
+	meteredPerOp = 30     // what a Meter counts for an operation, in a check that hardly searches
+	scansPerUnit = 128    // operations passed in a scan
+	spareStates  = 20_000 // for one check, beyond two per operation
+	CheckMemory  = 512 << 20
+	// LargeCore is the size of a closure above which the engine's core is taken as it is.
+	LargeCore = 200
+)
+
+// Spent reports whether the search for a smaller core must end.
+func (e *Explorer) Spent() bool {
+	return e.Work <= 0 || e.IsUnexamined || e.Case.Budget.Stopped() || e.Case.OverLimit()
+}
+
+// Run checks a history at the level of the case. An error counts as unknown.
+func (e *Explorer) Run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
+	if e.Work -= CheckWork + s.View.N; e.Spent() {
+		return &spec.Verdict{Kind: spec.Unknown}
+	}
+	states := spareStates + 2*int64(s.View.N)
+	if e.ReliesOnHints {
+		states = spareStates / 20
+	}
+	// The states of a verdict omit the strategies that gave up, which may have done most of the work.
+	prepaid := meteredPerOp * s.View.N
+	meter := &budget.Meter{Limit: meterUnits * int64(prepaid+e.Work), StepWork: meterUnits}
+	v, err := CheckWithinLimit(budget.WithMeter(e.Context, meter), e.Case, s, e.level, consistency.Options{
+		Oracles: oracles, MaxStates: states, MaxMemory: CheckMemory, Timeout: -1, Workers: 1, Mute: true,
+	})
+	searched := 0
+	for i := 0; err == nil && i < len(v.Parts); i++ {
+		searched += StateWork * int(v.Parts[i].States)
+	}
+	e.Work -= max(searched, int(meter.Used()/meterUnits)-prepaid)
+	if err != nil || meter.Used() > meter.Limit {
+		return &spec.Verdict{Kind: spec.Unknown}
+	}
+	if e.ReliesOnHints && v.Kind == spec.Unknown {
+		e.Work = 0
+	}
+	return v
+}
+
+// Check checks a core under the order that the oracles found in the whole history.
+// Asked about the core alone, they might say something else.
+func (e *Explorer) Check(c Core) *spec.Verdict {
+	if e.Spent() {
+		return &spec.Verdict{Kind: spec.Unknown}
+	}
+	var known []order.Oracle
+	if len(e.Hints.Hard) > 0 {
+		known = []order.Oracle{{Name: "hints", AllKeys: true, Order: func(v *history.View, r *order.Rules) error {
+			e.Work -= e.View.N / scansPerUnit
+			sliced := e.Hints.Slice(c.Ops, v)
+			r.Hard = sliced.Hard
+			r.Logs = sliced.Logs
+			return nil
+		}}}
+	}
+	return e.Run(scope.Subset(e.Subject, c.Ops, c.InFlight), known)
+}
+
+// PassesAt reports whether the core is no violation at another level.
+func (e *Explorer) PassesAt(level consistency.Level) bool {
+	other := e.Fork()
+	other.level = level
+	return Allowed(other.Check(e.Core))
+}
+
+// Violates reports whether c is a violation. It is false if the work has run out.
+func (e *Explorer) Violates(c Core) bool { return e.Check(c).Kind == spec.Violation }
+
+// Allowed reports whether v is a pass, even a vacuous one.
+func Allowed(v *spec.Verdict) bool { return v.Kind == spec.Consistent || v.Kind == spec.Vacuous }
+
+// Reduce finds a small core: seeds that suffice, then the earliest return at
+// which they do, then as few of the seeds before it as possible.
+func (e *Explorer) Reduce() {
+	if own := opset.Union(e.Proof.Ops); e.Proof.Kind == spec.ProofCore {
+		e.Core = Core{Ops: own, Seeds: own, IsTrimmed: true}
+		if len(e.Closure(own).Ops) > LargeCore {
+			return
+		}
+	}
+	suffice := func(seeds []int32) bool {
+		if e.Spent() {
+			return false
+		}
+		c := e.Cut(e.Closure(seeds))
+		if !e.Violates(c) {
+			return false
+		}
+		e.Core = c
+		return true
+	}
+	suspects := e.Core.Seeds
+	if !e.Widen(suspects, e.Pool, func(more []int32) bool { return suffice(opset.Union(suspects, more)) }) {
+		return
+	}
+	open := opset.Filter(e.Core.Seeds, func(x int32) bool { return !e.Completed(x) })
+	done := e.Returns(e.Core.Ops)
+	sort.Search(len(done), func(i int) bool { return suffice(opset.Union(open, done[:i+1])) })
+	done = e.Returns(e.Core.Seeds)
+	final := opset.Last(done, 1)
+	e.Shrink(slices.Concat(open, opset.Without(done, final)), func(seeds []int32) bool { return suffice(opset.Union(seeds, final)) })
+	if e.Registers != nil {
+		e.lighten(final, suffice)
+	}
+	silent := func(x int32) bool { return scope.TextOf(e.Subject, x, true) == e.Subject.Text(x) }
+	if len(e.Core.InFlight) > 0 && e.Registers != nil && opset.Every(e.Core.InFlight, silent) && len(e.Closure(e.Core.Seeds).Ops) == len(e.Core.Ops) {
+		e.Core.InFlight = nil // the cut neither saves an operation nor hides a result
+	}
+}
+
+// lighten shrinks a core once more, dropping first the seeds that need the most.
+// A seed may have stayed only because its closure happens to hold a needed write.
+func (e *Explorer) lighten(final []int32, suffice func(seeds []int32) bool) {
+	best := e.Core
+	if len(best.Ops) <= MaxOps/2 || len(best.Ops) > LargeCore {
+		return
+	}
+	seeds, weight := opset.Without(opset.Filter(best.Ops, e.Certain), final), map[int32]int{}
+	for _, x := range seeds {
+		weight[x] = len(e.Closure([]int32{x}).Ops)
+	}
+	algo.Sort32StableFunc(seeds, func(a, b int32) int { return weight[b] - weight[a] })
+	e.Shrink(seeds, func(seeds []int32) bool { return suffice(opset.Union(seeds, final)) })
+	if len(e.Core.Ops) >= len(best.Ops) {
+		e.Core = best
+	}
+}
+
+// Widen offers ever more of the pool, from none to all, to try, until that
+// reports true. It begins with what was called around the last return of near.
+func (e *Explorer) Widen(near, pool []int32, try func(more []int32) bool) bool {
+	if try(nil) {
+		return true
+	}
+	pool = slices.Clone(pool)
+	order.SortBy(pool, e.View.Call)
+	at := 0
+	for _, x := range opset.Last(e.Returns(near), 1) {
+		at = sort.Search(len(pool), func(i int) bool { return e.View.Call[pool[i]] > e.View.Ret[x] })
+	}
+	for n := 16; !e.Spent(); n *= 4 {
+		more := pool[max(0, at-n):min(len(pool), at+n/4)]
+		if try(more) {
+			return true
+		}
+		if len(more) == len(pool) {
+			break
+		}
+	}
+	return false
+}
+
+// Shrink drops runs of ops as long as enough reports true. Pairs are tried at every
+// offset: an acquire goes with its release.
+func (e *Explorer) Shrink(ops []int32, enough func(ops []int32) bool) {
+	algo.Shrinker{Run: 1 << bits.Len(uint(len(ops))), Pairs: true, Stop: e.Spent}.Shrink(ops, enough)
+	e.MayHaveSmallerCore = e.MayHaveSmallerCore || e.Spent()
+}
+
+// Include makes the core hold the operations that a story names.
+func (e *Explorer) Include(ops []int32) {
+	if len(opset.Without(ops, e.Core.Ops)) == 0 {
+		return
+	}
+	c := e.Closure(opset.Union(e.Core.Seeds, ops))
+	if e.Core.IsTrimmed || len(c.Ops) > MaxOps {
+		c = e.Core
+		c.Ops = opset.Union(c.Ops, ops)
+	}
+	if e.endsSessions(c) && e.Violates(c) {
+		e.Core = c
+	}
+}
+
+// SupportOracles adds what the oracles need to find the violation in the core alone.
+func (e *Explorer) SupportOracles() {
+	if len(e.Case.Oracles) == 0 {
+		return
+	}
+	e.Work = WorkLimit
+	base := e.Core
+	e.Grow(e.View.Positions(), func(more []int32) (Core, bool) {
+		c := base
+		if len(more) > 0 {
+			c.Ops, c.InFlight = e.Closure(opset.Union(base.Ops, more)).Ops, nil
+		}
+		return c, e.Run(scope.Subset(e.Subject, c.Ops, c.InFlight), e.Case.Oracles).Kind == spec.Violation
+	})
+}
+
+// Grow sets the core to what try makes of the fewest operations of the pool that
+// it accepts, or else to the whole pool.
+func (e *Explorer) Grow(pool []int32, try func(more []int32) (Core, bool)) {
+	var found []int32
+	enough := func(more []int32) bool {
+		c, ok := try(more)
+		if ok {
+			e.Core, found = c, more
+		}
+		return ok
+	}
+	if e.Widen(e.Core.Seeds, pool, enough) {
+		e.Shrink(found, enough)
+		return
+	}
+	e.Core = Core{Ops: pool, Seeds: e.Core.Seeds, IsWhole: true}
+}
+
+// Culprits lists the operations that may be the impossible one, the likeliest first.
+func (e *Explorer) Culprits() []int32 {
+	ops := e.Returns(e.Core.Seeds)
+	if !e.Core.IsWhole {
+		ops = append(e.Returns(opset.Without(opset.Without(e.Core.Ops, e.Core.Seeds), e.Core.InFlight)), ops...)
+	}
+	ops = opset.Last(ops, MaxOps)
+	slices.Reverse(ops)
+	return ops
+}
+
+// AcceptClosure reports whether the closure of the seeds is a violation, and if so makes it the core.
+func (e *Explorer) AcceptClosure(seeds []int32) bool {
+	e.Work = max(e.Work, WorkLimit)
+	c := e.Cut(e.Closure(seeds))
+	if !e.Violates(c) {
+		return false
+	}
+	e.Core = c
+	return true
+}
+
+// WidenUntilViolation makes the core a violation by itself that has the named operations as its seeds.
+func (e *Explorer) WidenUntilViolation(named []int32) {
+	e.Widen(named, e.Pool, func(more []int32) bool {
+		c := e.Cut(e.Closure(opset.Union(named, more)))
+		if !e.Violates(c) {
+			return false
+		}
+		e.Core = c
+		return true
+	})
+	e.SupportOracles()
+	e.Core.Seeds = named
+}

@@ -1,0 +1,79 @@
+package faults
+
+// This file says when the client of an operation that is shown had just moved from another node.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/engine/history"
+)
+
+// callsAfterMove is how many of a client's first calls at a node count as coming just after its move.
+const callsAfterMove = 3
+
+// SayMove returns a sentence about one of the calls whose client had just moved, or "". It prefers one that went to a
+// node under a fault, and then the last. v is the whole history.
+func SayMove(calls []Call, active []Fault, v *history.View, about *history.About) string {
+	if len(v.NodeName) < 2 {
+		return ""
+	}
+	clients := clientsOfProcesses(v, about)
+	underFault := slices.DeleteFunc(slices.Clone(calls), func(op Call) bool {
+		return !slices.ContainsFunc(active, func(f Fault) bool { return f.hits(op) })
+	})
+	for _, op := range slices.Backward(slices.Concat(calls, underFault)) {
+		position, found := slices.BinarySearch(v.Ops, int32(op.At))
+		if !found || op.Node == "" {
+			continue
+		}
+		for _, earlier := range previousCalls(v, clients, position) {
+			from := v.NodeName[v.Node[earlier]]
+			if from == "" || from == op.Node {
+				continue
+			}
+			when := "after"
+			if gap := op.Invoke - v.Invoke[earlier]; op.IsTimed && gap > 0 {
+				when = wording.Duration(gap) + " after"
+			}
+			return fmt.Sprintf("A client had just moved: it sent %s to %s, %s a call to %s.",
+				op.Name, wording.Clip(op.Node, wording.MaxQuoted), when, wording.Clip(from, wording.MaxQuoted))
+		}
+	}
+	return ""
+}
+
+// clientsOfProcesses returns the name of the client of each of v.ProcessName.
+func clientsOfProcesses(v *history.View, about *history.About) []string {
+	byName := map[string]string{}
+	for process := range about.Clients {
+		name := strconv.Itoa(process)
+		if process < len(about.Processes) {
+			name = about.Processes[process].Label()
+		}
+		if client := about.Clients[process]; client != history.Absent {
+			byName[name] = client.Label()
+		}
+	}
+	clients := make([]string, len(v.ProcessName))
+	for code, name := range v.ProcessName {
+		clients[code] = cmp.Or(byName[name], name)
+	}
+	return clients
+}
+
+// previousCalls returns the positions in v of the last few calls that a client made before the one at the given
+// position, latest first. clients is the result of clientsOfProcesses.
+func previousCalls(v *history.View, clients []string, position int) (calls []int) {
+	for other := range v.N {
+		if v.Call[other] < v.Call[position] && clients[v.Process[other]] == clients[v.Process[position]] {
+			calls = append(calls, other)
+			slices.SortFunc(calls, func(x, y int) int { return cmp.Compare(v.Call[y], v.Call[x]) })
+			calls = calls[:min(len(calls), callsAfterMove)]
+		}
+	}
+	return calls
+}

@@ -1,0 +1,181 @@
+package origins
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/consistency/anomaly/internal/story"
+	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/engine/history"
+	"pinyon/engine/solver/txn"
+	"pinyon/engine/spec"
+	"pinyon/internal/lazyregexp"
+	"pinyon/internal/taxonomy"
+	"pinyon/internal/traits"
+)
+
+// FailedWrite fits a result that an operation recorded as failed would explain.
+// value is what x saw and nobody wrote; Absent if that is not known.
+func FailedWrite(e *cores.Explorer, x int32, value history.Value) *story.Story {
+	all := e.Case.WithFailed()
+	if all == nil {
+		return nil
+	}
+	f := findFailed(e, all, x, value)
+	if f < 0 {
+		return nil
+	}
+	s := story.New(e, taxonomy.FailedWrite, x, x)
+	concerns(s, value)
+	op := ShowFailed(s, f)
+	failure := SayFailure(e.Case, op.At)
+	place := story.Places([]story.Op{op, story.Describe(e.Subject, x)})[0] // as the drawing labels its rows
+	writer := "The operation on " + place
+	if number, isNumbered := strings.CutPrefix(place, "op "); isNumbered {
+		writer = "Op " + number
+	}
+	s.Conclusion = fmt.Sprintf("%s (%s) %s, but %s saw its effect.", wording.Quote(op.Text), place, failure, s.Ref(x))
+	if value != history.Absent && !appendsOnly(e, all, f, value) {
+		s.Conclusion = fmt.Sprintf("%s wrote %s, but %s; %s saw it anyway.", writer, wording.ValueText(value), failure, s.Ref(x))
+	}
+	return s
+}
+
+// appendsOnly reports whether the failed operation f appends something other than the whole value.
+func appendsOnly(e *cores.Explorer, all *spec.Subject, f int32, value history.Value) bool {
+	if e.Registers == nil || e.Registers.Appends == nil {
+		return false
+	}
+	appends := spec.CapabilitiesOf(all.Likeliest(e.Context, all.View.Slice([]int32{f}))).Appends
+	if appends == nil {
+		return false
+	}
+	piece, ok := appends.Piece(0)
+	return ok && history.String(piece) != value
+}
+
+// ShowFailed adds the failed operation with index f, whose effect the culprit saw.
+func ShowFailed(s *story.Story, f int32) story.Op {
+	e, all := s.Explorer, s.Explorer.Case.Revived
+	op := story.Describe(all, f)
+	s.Failed = &op
+	if !rolledBack(e.Case, op.At) {
+		s.Advice = []string{"If that was a timeout, record its outcome as info (unknown). " +
+			"The outcome fail means that the operation certainly had no effect."}
+	}
+	return op
+}
+
+// rollback matches an error which says that a transaction was undone. The reader of SQL logs
+// writes "rolled back". "Connection aborted" must not match: it leaves the outcome open.
+var rollback = lazyregexp.New(`(?i)^\W*((txn|transaction)[ _-])?(roll(ed)?[ _-]?back|abort(ed)?\b)`)
+
+// rolledBack reports whether the failed operation with index f is known to have been rolled back.
+func rolledBack(c *scope.Case, f scope.HistoryIndex) bool {
+	return c.Failure != nil && rollback().MatchString(c.Failure(int(f)))
+}
+
+// SayFailure says what became of the failed operation with index f, to follow its name.
+func SayFailure(c *scope.Case, f scope.HistoryIndex) string {
+	if rolledBack(c, f) {
+		return "was rolled back"
+	}
+	return "was recorded as failed"
+}
+
+// findFailed returns the latest failed operation that wrote what x saw, or with
+// which the core is no violation; -1 if there is none.
+func findFailed(e *cores.Explorer, all *spec.Subject, x int32, value history.Value) int32 {
+	const tries = 64
+	failed := FailedBefore(e, all, x)
+	switch {
+	case e.Flaw != nil && e.Flaw.Txn == x && (value != history.Absent || e.ReadsTwice(x)): // then no core passes with it
+		return failedSupplier(e, all, failed, e.Flaw)
+	case e.Registers != nil && e.Registers.Found[x] >= 0 && len(opset.Filter(e.Writers(x), func(w int32) bool { return !e.Precedes(x, w) })) == 0:
+		if exact := failedWriters(e, all, failed, x); len(exact) > 0 {
+			return exact[len(exact)-1]
+		}
+	case value != history.Absent:
+		revived := &scope.Scope{Subject: all, View: all.View}
+		for _, f := range slices.Backward(failed) {
+			if in := revived.Input(f); in == value || e.Family != traits.Register && slices.Contains(scope.Atoms(in), value) {
+				return f
+			}
+		}
+	}
+	ops, inFlight := e.Indexes(e.Core.Ops), e.Indexes(e.Core.InFlight)
+	if len(failed) == 0 || e.Run(scope.Subset(all, ops, inFlight), nil).Kind != spec.Violation {
+		return -1
+	}
+	for _, f := range slices.Backward(opset.Last(failed, tries)) {
+		if cores.Allowed(e.Run(scope.Subset(all, opset.Union(ops, []int32{f}), inFlight), nil)) {
+			return f
+		}
+	}
+	return -1
+}
+
+// FailedBefore lists the failed updates of x's key that were called before x returned.
+func FailedBefore(e *cores.Explorer, all *spec.Subject, x int32) []int32 {
+	v, at := all.View, e.View.Ops[x]
+	return opset.Filter(v.Positions(), func(f int32) bool {
+		return v.Info[f] && v.Key[f] == v.Key[at] && (v.Call[f] <= v.Ret[at] || e.Txns != nil) && (v.Idle == nil || !v.Idle[f]) && !opset.Has(e.View.Ops, f)
+	})
+}
+
+// failedWriters keeps those of failed that would have written what x finds in a register.
+func failedWriters(e *cores.Explorer, all *spec.Subject, failed []int32, x int32) []int32 {
+	ops := opset.Union(failed, []int32{e.View.Ops[x]})
+	t := spec.CapabilitiesOf(all.Likeliest(e.Context, all.View.Slice(ops))).Tokens
+	if t == nil { // a failed append hides an unknown initial value
+		return nil
+	}
+	want := t.Want(opset.IndexOf(ops, e.View.Ops[x]))
+	return opset.Filter(failed, func(f int32) bool { return t.Write(opset.IndexOf(ops, f)) == want })
+}
+
+// MentionFailed names a failed write that would have brought back the value that
+// u replaced. Compare-and-sets fail all the time, so they do not count.
+func MentionFailed(s *story.Story, u int32) {
+	e := s.Explorer
+	if e.Case.Subject.View.N > cores.WorkLimit/10 || e.Case.WithFailed() == nil {
+		return
+	}
+	all := e.Case.Revived
+	since := opset.Filter(FailedBefore(e, all, s.Culprit), func(f int32) bool { return all.View.Call[f] >= e.View.Call[u] })
+	for _, f := range slices.Backward(failedWriters(e, all, since, s.Culprit)) {
+		if spec.CapabilitiesOf(all.Likeliest(e.Context, all.View.Slice([]int32{f}))).Tokens.Want(0) < 0 {
+			s.Advice = append(s.Advice, fmt.Sprintf("%s (op %d) would explain it, but was recorded as failed.", wording.Quote(scope.TextOf(all, f, true)), all.ID(f)))
+			return
+		}
+	}
+}
+
+// failedSupplier returns the last of the failed transactions that would explain the value that the flaw's read
+// found, or -1. Such a transaction wrote that value to the cell, or added an amount that leads to it from another
+// value of the counter. all is the history with its failed operations, and failed holds positions in it.
+func failedSupplier(e *cores.Explorer, all *spec.Subject, failed []int32, flaw *txn.Flaw) int32 {
+	uses := spec.CellsOf(all.Machine(e.Context, all.View.Slice(failed), false))
+	c := &e.Txns.Cells[flaw.Cell]
+	wrote := func(s spec.CellUse) bool {
+		switch {
+		case !s.Kind.Updates() || uses.Key[s.Cell] != c.Key:
+			return false
+		case s.Kind != spec.CellAdd:
+			return s.Value == flaw.Value
+		}
+		found, _ := flaw.Value.Int64()
+		added, _ := s.Value.Int64()
+		return c.Initial == history.Int(found-added) || c.Writers(history.Int(found-added)) != nil
+	}
+	for i, f := range slices.Backward(failed) {
+		if uses != nil && slices.ContainsFunc(uses.Steps[i], wrote) {
+			return f
+		}
+	}
+	return -1
+}

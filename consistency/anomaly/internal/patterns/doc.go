@@ -1,0 +1,27 @@
+// Package patterns has the table of all patterns (table.go), and [Tell], which tries them in order.
+//
+// A pattern recognizes one shape of violation, such as a read of an overwritten value. It gets a cores.Explorer of its
+// own, and returns a story.Story, or nil if it does not fit. It must only read the history and the engine's evidence.
+// It may choose another Core, which counts only if it returns a story.
+//
+// # Adding a pattern
+//
+// Write a function in a new file, in the package for its kind of object, such as registers:
+//
+//	// OnlyRead fits a core that is a single read.
+//	func OnlyRead(e *cores.Explorer) *story.Story {
+//		if len(e.Core.Ops) != 1 || e.IsUpdate(e.Core.Ops[0]) {
+//			return nil
+//		}
+//		read := e.Core.Ops[0]
+//		s := story.New(e, taxonomy.Impossible, read, read)
+//		s.Conclusion = "Nothing explains " + s.Ref(read) + "."
+//		return s
+//	}
+//
+// Then add a row to the table, before the more general patterns of its stage:
+//
+//	{name: "only a read", stage: reduced, tell: registers.OnlyRead},
+//
+// TestEveryPatternIsNeeded fails until testdata/needed.txt has a history that is explained differently without the row.
+package patterns

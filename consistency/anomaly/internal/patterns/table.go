@@ -1,0 +1,159 @@
+package patterns
+
+// This file has the table of patterns, and the conditions that its rows name.
+
+import (
+	"pinyon/consistency/anomaly/internal/causes"
+	"pinyon/consistency/anomaly/internal/containers"
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/counters"
+	"pinyon/consistency/anomaly/internal/losses"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/consistency/anomaly/internal/origins"
+	"pinyon/consistency/anomaly/internal/proofs"
+	"pinyon/consistency/anomaly/internal/registers"
+	"pinyon/consistency/anomaly/internal/replayed"
+	"pinyon/consistency/anomaly/internal/staleness"
+	"pinyon/consistency/anomaly/internal/story"
+	"pinyon/consistency/anomaly/internal/transactions"
+	"pinyon/engine/spec"
+	"pinyon/internal/taxonomy"
+	"pinyon/internal/traits"
+)
+
+// pattern is one shape of violation. Its functions return nil if the violation does not have that shape.
+type pattern struct {
+	name  string
+	stage stage
+	// when says whether the pattern applies. Nil means always.
+	when func(*cores.Explorer) bool
+	// tell is called if no earlier row has a story. A row has tellReplay instead if it needs a replay of the core.
+	tell       func(*cores.Explorer) *story.Story
+	tellReplay func(*replayed.Replay) *story.Story
+	// revise is called if an earlier row of the same stage has a story, and may return a better one.
+	revise func(*story.Story) *story.Story
+}
+
+// stage says how much work has been done when a pattern is tried. The first stage that has a story is the last.
+type stage uint8
+
+const (
+	// costly is for a verdict whose cores would be too costly to check.
+	costly stage = iota
+	// proved is for evidence that needs no search for a core.
+	proved
+	// transactional is for patterns that search the dependencies between transactions.
+	transactional
+	// shortcut is for patterns that save the reduction of a large core.
+	shortcut
+	// reduced is for patterns that examine a small core. Most belong here.
+	reduced
+)
+
+// table has the patterns in the order in which they are tried.
+var table = []pattern{
+	{name: "expired write", stage: costly, when: restsOnExpiry, tell: causes.WithoutPatterns},
+	{name: "end of the log", stage: costly, tell: causes.AlongLog},
+
+	{name: "wrong position", stage: proved, tell: proofs.WrongPosition},
+	{name: "beyond the level's bound", stage: proved, tell: staleness.Finding},
+	{name: "beyond an oracle's bound", stage: proved, tell: staleness.ByHints},
+	{name: "no convergence", stage: proved, tell: proofs.Convergence},
+	{name: "finding of an analysis", stage: proved, when: isByAnalysis, tell: proofs.Finding},
+	{name: "contradictory order", stage: proved, when: isByOrder, tell: proofs.Contradiction},
+	{name: "finding of a solver", stage: proved, when: hasFinding, tell: proofs.RevisionViolation},
+	{name: "custom model", stage: proved, when: hasUnknownOperations, tell: causes.Diagnose},
+
+	{name: "no commit order", stage: transactional, tell: transactions.TriedEveryCommitOrder},
+	{name: "dependencies", stage: transactional, when: hasTransactions, tell: transactions.MostSevere},
+	{name: "missed addition", stage: transactional, revise: transactions.SimplestOnCounters},
+
+	{name: "named where the search stopped", stage: shortcut, tell: replayed.NamedAtSearchStop},
+	{name: "many sums", stage: shortcut, tell: counters.ManySums},
+
+	{name: "unwritten value", stage: reduced, tell: origins.Unwritten},
+	{name: "taken twice", stage: reduced, tell: containers.Duplicate},
+	{name: "replaced twice", stage: reduced, tell: registers.SameVersion},
+	{name: "overwritten value", stage: reduced, tell: registers.Overwritten},
+	{name: "reads disagree", stage: reduced, tell: registers.Disagreement},
+	{name: "cycle of values", stage: reduced, tell: registers.Cycle},
+	{name: "cycle of views", stage: reduced, tell: proofs.ProofSteps},
+
+	{name: "named by the model", stage: reduced, tellReplay: (*replayed.Replay).Named},
+	{name: "refused by the model", stage: reduced, when: hasNoFamily, tellReplay: (*replayed.Replay).Unnamed},
+	{name: "outdated swap", stage: reduced, when: writesKnownValues, tellReplay: registers.OutdatedSwap},
+	{name: "unreachable value", stage: reduced, when: writesKnownValues, tellReplay: registers.Unreachable},
+	{name: "lock", stage: reduced, when: isLock, tellReplay: (*replayed.Replay).Lock},
+	{name: "container", stage: reduced, when: isContainer, tellReplay: containers.Tell},
+	{name: "computed result", stage: reduced, when: computes, tellReplay: counters.Tested},
+	{name: "old collection", stage: reduced, when: collects, tellReplay: (*replayed.Replay).OldState},
+	{name: "failed update", stage: reduced, when: collects, tellReplay: (*replayed.Replay).Failed},
+	{name: "skipped update", stage: reduced, when: collects, tellReplay: containers.Skipped},
+	{name: "repeated update", stage: reduced, when: collects, tellReplay: (*replayed.Replay).Repeated},
+	{name: "any impossible result", stage: reduced, tellReplay: (*replayed.Replay).TooLate},
+
+	{name: "sums", stage: reduced, tell: counters.Sums, revise: ifUnnamed(counters.Sums)},
+	{name: "tested cause", stage: reduced, tell: causes.Diagnose, revise: ifUnnamed(diagnoseCustom)},
+	{name: "any core", stage: reduced, tell: story.Unnamed},
+	{name: "stale in every order", stage: reduced, revise: staleness.RetellAsBeyondBound},
+	{name: "lost write", stage: reduced, revise: losses.WithLosses},
+}
+
+// ifUnnamed returns a function for pattern.revise, which calls tell if the story says only that a result is impossible.
+func ifUnnamed(tell func(*cores.Explorer) *story.Story) func(*story.Story) *story.Story {
+	return func(s *story.Story) *story.Story {
+		if s.Name != taxonomy.Impossible {
+			return nil
+		}
+		return tell(s.Explorer.Fork())
+	}
+}
+
+func diagnoseCustom(e *cores.Explorer) *story.Story {
+	if !causes.IsCustom(e) {
+		return nil
+	}
+	return causes.Diagnose(e)
+}
+
+// restsOnExpiry reports whether the violation needs the limit on pending writes. Other patterns know nothing of that
+// limit, and each of their checks would cost as much as the verdict did.
+func restsOnExpiry(e *cores.Explorer) bool {
+	p := e.Part
+	return p.Explain != nil && p.Explain.Configurations != nil && e.Stuck >= 0 && !p.NeedsNoExpiry
+}
+
+func hasFinding(e *cores.Explorer) bool { return e.Proof.Finding != nil }
+
+func isByAnalysis(e *cores.Explorer) bool { return e.Case.Finds != nil && hasFinding(e) }
+
+func isByOrder(e *cores.Explorer) bool {
+	return e.Proof.Kind == spec.ProofHints || e.Proof.Kind == spec.ProofCycle
+}
+
+func hasUnknownOperations(e *cores.Explorer) bool { return !e.IsUnexamined && !causes.SuitsPatterns(e) }
+
+func hasTransactions(e *cores.Explorer) bool { return e.Txns != nil }
+
+// hasNoFamily reports whether the kind of object is unknown, so that the later patterns could only guess.
+func hasNoFamily(e *cores.Explorer) bool { return e.Family == traits.Other }
+
+// writesKnownValues reports whether each update of the core stores a known value. The object then counts as a register,
+// whatever its family.
+func writesKnownValues(e *cores.Explorer) bool {
+	isKnown := func(x int32) bool { return !e.IsUpdate(x) || e.Registers.Written[x] >= 0 }
+	return e.Registers != nil && opset.Every(e.Core.Ops, isKnown)
+}
+
+func isLock(e *cores.Explorer) bool {
+	return (e.Family == traits.Lock || e.Family == traits.Semaphore) && !writesKnownValues(e)
+}
+
+func isContainer(e *cores.Explorer) bool {
+	return e.Family == traits.Container && !writesKnownValues(e)
+}
+
+// collects reports whether the object is a set or a log, whose elements show by themselves whether they were lost.
+func collects(e *cores.Explorer) bool { return e.Family.Collects() && !writesKnownValues(e) }
+
+func computes(e *cores.Explorer) bool { return !e.Family.Collects() && !writesKnownValues(e) }

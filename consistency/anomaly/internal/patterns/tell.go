@@ -1,0 +1,105 @@
+package patterns
+
+// This file runs the table, stage by stage.
+
+import (
+	"cmp"
+	"sync"
+
+	"pinyon/consistency/anomaly/internal/causes"
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/consistency/anomaly/internal/replayed"
+	"pinyon/consistency/anomaly/internal/story"
+	"pinyon/consistency/anomaly/internal/transactions"
+	"pinyon/engine/spec"
+)
+
+// Tell returns the story of a violation. The story's own Explorer has the core that goes with it.
+func Tell(e *cores.Explorer) *story.Story {
+	if s := costly.try(e); s != nil {
+		return s
+	}
+	if e.CanAffordACore() {
+		s := search(e)
+		story.AddSupport(s)
+		if !e.Case.OverLimit() || s.Facts != nil {
+			return s
+		}
+	}
+	e.Case.Worked = e.Case.MaxWork // the search for weaker levels would be as costly
+	return causes.WithoutPatterns(e)
+}
+
+// search tries the stages that check cores, and does the work between them.
+func search(e *cores.Explorer) (s *story.Story) {
+	defer func() {
+		// A model may fail in a state that only a part of the history leads to.
+		if r := recover(); r != nil {
+			if _, ok := r.(*spec.StepError); !ok {
+				panic(r)
+			}
+			s = story.Unnamed(e)
+		}
+	}()
+	if s := proved.try(e); s != nil {
+		return s
+	}
+	if e.IsUnexamined {
+		return story.Unnamed(e)
+	}
+	if s := transactional.try(e); s != nil {
+		return s
+	}
+	if transactions.LeavesToOtherPatterns(e) {
+		e.Scope = e.WithoutTransactions()
+	}
+	if s := shortcut.try(e); s != nil {
+		s.Explorer.SupportOracles()
+		return s
+	}
+	e.Reduce()
+	s = reduced.try(e)
+	if s == nil {
+		return story.Unnamed(e)
+	}
+	if s.Facts == nil {
+		completeCore(s)
+	}
+	return s
+}
+
+// try returns the story that the patterns of this stage arrive at, or nil. Each gets a fork of e, so that a pattern
+// which does not fit leaves the core as it was.
+func (st stage) try(e *cores.Explorer) (s *story.Story) {
+	replay := sync.OnceValue(func() *replayed.Replay { return replayed.OfCulprit(e) })
+	for _, p := range table {
+		switch {
+		case p.stage != st, s != nil && p.revise == nil:
+		case s != nil && s.Facts != nil: // it rests on tests of the whole history, which no pattern can improve on
+			return s
+		case s == nil && st == reduced && e.Pace.Stopped() && len(e.Core.Ops) > cores.LargeCore:
+			return nil
+		case p.when != nil && !p.when(e):
+		case s != nil:
+			s = cmp.Or(p.revise(s), s)
+		case p.tell != nil:
+			s = p.tell(e.Fork())
+		case p.tellReplay != nil && replay() != nil:
+			own := *replay()
+			own.Explorer = e.Fork()
+			s = p.tellReplay(&own)
+		}
+	}
+	return s
+}
+
+// completeCore adds to the core of s the operations that s names, and those that the oracles need.
+func completeCore(s *story.Story) {
+	e := s.Explorer
+	e.Include(s.Ops)
+	if len(e.Core.Ops) <= cores.MaxOps/2 { // quicker to draw than to explain away
+		s.Ops = append(opset.Without(e.Shown(nil), opset.Union(s.Ops)), s.Ops...)
+	}
+	e.SupportOracles()
+}

@@ -1,0 +1,69 @@
+package proofs
+
+// This file explains the violations that a comparison of exact positions shows.
+
+import (
+	"fmt"
+	"slices"
+
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/consistency/anomaly/internal/story"
+	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/taxonomy"
+)
+
+// WrongPosition tells of a session that went back, or of two reads that differ at one position. It returns nil if the
+// proof is about something else.
+func WrongPosition(e *cores.Explorer) *story.Story {
+	isProof := func(f order.Finding) bool { return f.Anomaly != "" && slices.Equal(f.Ops, e.Proof.Ops) }
+	i := slices.IndexFunc(e.Findings, isProof)
+	if e.Proof.Kind != spec.ProofHints || i < 0 {
+		return nil
+	}
+	f := e.Findings[i]
+	earlier := f.Ops[len(f.Ops)-2]
+	read := f.Ops[len(f.Ops)-1]
+	s := story.New(e, f.Anomaly, read, algo.SortedFunc(f.Ops, e.ByCall)...)
+	if e.Core = e.Closure(opset.Union(f.Ops)); len(e.Core.Ops) > cores.MaxOps {
+		e.Core.Ops = e.Core.Seeds // the positions show it without the writes of the values
+	}
+	e.SupportOracles()
+	if s.Name == taxonomy.Disagreement {
+		s.Context = []string{"Whatever position a write got, the reads of one position all see it, or none does."}
+		s.Conclusion = fmt.Sprintf("But %s and %s both have %s.", s.Ref(earlier), s.Ref(read), positionText(e, read))
+		return s
+	}
+	client := e.Client(read)
+	s.Links = []story.Link{{From: earlier, To: read, Source: scope.Session, Why: wording.RanAfter(client), Short: "same client"}}
+	s.Context = []string{fmt.Sprintf("%s ran %s at %s, and then %s at %s.",
+		client, s.Ref(earlier), positionText(e, earlier), s.Ref(read), positionText(e, read))}
+	switch missed := f.Ops[0]; {
+	case missed != earlier:
+		s.Conclusion = fmt.Sprintf("So %s missed %s at %s, which its client had already seen.",
+			s.Ref(read), s.Ref(missed), positionText(e, missed))
+	case e.View.Read[earlier]:
+		s.Conclusion = fmt.Sprintf("So %s saw an older state than its client had already seen.", s.Ref(read))
+	default:
+		s.Conclusion = fmt.Sprintf("So %s saw a state from before its client's own write.", s.Ref(read))
+	}
+	back := story.Closing(read, f.Ops[0], fmt.Sprintf("but %s has %s, and %s has %s",
+		wording.FromName, positionText(e, read), wording.ToName, positionText(e, f.Ops[0])))
+	back.Source = scope.Hinted
+	s.Links = append(s.Links, back)
+	return s
+}
+
+// positionText returns the hints that give op its exact position, such as "version 3".
+func positionText(e *cores.Explorer, op int32) string {
+	for i := range e.Hard {
+		if e.Hard[i].HasPosition(op) {
+			return e.Hard[i].Positions.Describe(op)
+		}
+	}
+	return "no position"
+}

@@ -1,0 +1,176 @@
+package replayed
+
+import (
+	"slices"
+
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/engine/spec"
+)
+
+// Replay is a linearization of the core up to its culprit. It needs nothing of a
+// model but its step, and asks: in which state would the result have been right?
+type Replay struct {
+	Explorer *cores.Explorer
+	Culprit  int32   // the culprit
+	Order    []int32 // of its key, without it
+	States   []int32 // before each of order, and after the last
+	ops      []int32 // the set that machine knows
+	Base     spec.Machine
+	machine  spec.Machine // base, made deterministic
+}
+
+// OfCulprit returns the replay for the likeliest operation without which the core is no violation, or nil.
+func OfCulprit(e *cores.Explorer) *Replay {
+	if e.Core.IsWhole || !e.HasOneOrder {
+		return nil
+	}
+	e.Work = max(e.Work, cores.WorkLimit/2)
+	for _, x := range e.Culprits() {
+		if r := New(e, x); r != nil {
+			return r
+		}
+	}
+	return nil
+}
+
+// New returns nil if the core is a violation without x, too.
+func New(e *cores.Explorer, x int32) *Replay {
+	rest := e.Core
+	rest.Ops = opset.Filter(rest.Ops, func(y int32) bool { return y != x && !e.Precedes(x, y) })
+	v := e.Check(rest)
+	if !cores.Allowed(v) {
+		return nil
+	}
+	r := &Replay{Explorer: e, Culprit: x, ops: e.Core.Ops}
+	view := scope.Subset(e.Subject, r.ops, rest.InFlight).View
+	r.Base = e.Subject.Machine(e.Context, view, false)
+	r.machine = spec.Deterministic(r.Base)
+	state := r.machine.Init(view.Key[opset.IndexOf(r.ops, x)])
+	r.States = []int32{state}
+	for i := range v.Parts {
+		for _, at := range v.Parts[i].Witness {
+			if y := rest.Ops[at]; e.View.Key[y] == e.View.Key[x] {
+				if next, ok := r.step(state, y); ok { // the level may excuse a read that the model refuses
+					state = next
+					r.Order, r.States = append(r.Order, y), append(r.States, state)
+				}
+			}
+		}
+	}
+	if r.Fits(state) || e.Spent() {
+		return nil
+	}
+	return r
+}
+
+func (r *Replay) step(state, x int32) (int32, bool) {
+	r.Explorer.Case.Worked++
+	if r.Explorer.Work--; r.Explorer.Spent() {
+		return 0, false
+	}
+	return r.machine.Step(state, opset.IndexOf(r.ops, x))
+}
+
+// Fits reports whether the culprit is possible after ops, from this state.
+func (r *Replay) Fits(state int32, ops ...int32) bool {
+	for _, y := range ops {
+		if r.Explorer.IsUpdate(y) {
+			var ok bool
+			if state, ok = r.step(state, y); !ok {
+				return false
+			}
+		}
+	}
+	_, ok := r.step(state, r.Culprit)
+	return ok
+}
+
+// Since returns what ran after the last state in which the culprit was possible;
+// nil if there was no such state.
+func (r *Replay) Since() []int32 {
+	for i := range slices.Backward(r.Order) {
+		if r.Fits(r.States[i]) {
+			return r.Order[i:]
+		}
+	}
+	return nil
+}
+
+// Miscounted returns an update that explains the culprit if it is applied not
+// once but this many times, or -1.
+func (r *Replay) Miscounted(times int) int32 {
+	const tries = 200
+	candidates := opset.Filter(r.Order, r.Explorer.IsUpdate)
+	if r.Explorer.Family.Collects() && r.Explorer.HasValues() && len(candidates) > tries {
+		seen := map[any]int{}
+		for _, v := range scope.Atoms(r.Explorer.Seen(r.Culprit)) {
+			seen[v]++
+		}
+		candidates = opset.Filter(candidates, func(u int32) bool { return seen[added(r.Explorer, u)] == times })
+	}
+	for _, u := range slices.Backward(opset.Last(candidates, tries)) {
+		i := slices.Index(r.Order, u)
+		if r.Fits(r.States[i], append(slices.Repeat([]int32{u}, times), r.Order[i+1:]...)...) {
+			return u
+		}
+	}
+	return -1
+}
+
+// trim drops what ran before the operations that the culprit missed, and pending
+// operations, as far as the violation stays the same one: it must go away both
+// without the culprit and without what it missed. Whatever completed beside the
+// missed operations stays, as a reader would want to rule it out. The later missed
+// ones may go only if the first is reason enough.
+func (r *Replay) trim(missed []int32, firstSuffices bool) {
+	e := r.Explorer
+	isLarge := len(e.Core.Ops) > cores.MaxOps
+	// The story says so if it leaves out pending operations.
+	mayOmit := func(y int32) bool { return isLarge && !e.Completed(y) }
+	e.TrimFaithfully(mayOmit, func(keep []int32) { r.trimKeeping(keep, missed, firstSuffices) })
+}
+
+// trimKeeping is one attempt of trim, which does not drop the operations of keep.
+func (r *Replay) trimKeeping(keep, missed []int32, firstSuffices bool) {
+	e, base := r.Explorer, r.Explorer.Core
+	first, missed := missed[0], opset.Union(missed)
+	loose := opset.Filter(slices.Concat(opset.Without(base.Ops, opset.Union(r.Order)), r.Order), func(y int32) bool {
+		return !opset.Has(base.Seeds, y) && y != r.Culprit && y != first && (e.Precedes(y, first) || firstSuffices && opset.Has(missed, y) || !e.Certain(y) && len(base.Ops) > cores.MaxOps)
+	})
+	loose = opset.Without(loose, keep)
+	kept := opset.Without(base.Ops, opset.Union(loose))
+	enough := func(more []int32) bool {
+		c := cores.Core{Ops: opset.Union(kept, more), Seeds: base.Seeds, IsTrimmed: true}
+		c.InFlight = opset.Filter(base.InFlight, func(y int32) bool { return opset.Has(c.Ops, y) })
+		repaired := func(drop []int32) bool {
+			return cores.Allowed(e.Check(cores.Core{Ops: opset.Without(c.Ops, drop), InFlight: c.InFlight}))
+		}
+		same := repaired(missed) && repaired([]int32{r.Culprit}) && e.Violates(c)
+		if same {
+			e.Core = c
+		}
+		return same
+	}
+	for n := range min(len(loose), cores.MaxOps) { // the latest are the easiest to follow
+		if enough(opset.Last(loose, n)) {
+			loose = opset.Last(loose, n)
+			break
+		}
+	}
+	if len(loose) <= cores.LargeCore { // else the result depends on them, as a sum does
+		e.Shrink(loose, enough)
+	}
+}
+
+// MustShow reports whether u is an update whose effect the culprit had to see.
+func (r *Replay) MustShow(u int32) bool {
+	return r.Explorer.IsUpdate(u) && r.Explorer.Certain(u) && r.Explorer.Precedes(u, r.Culprit)
+}
+
+// PassesWithout reports whether the core is no violation without one of its operations.
+func (r *Replay) PassesWithout(lost int32) bool {
+	e := r.Explorer
+	return cores.Allowed(e.Check(cores.Core{Ops: opset.Without(e.Core.Ops, []int32{lost}), InFlight: e.Core.InFlight}))
+}

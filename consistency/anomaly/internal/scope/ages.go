@@ -1,0 +1,53 @@
+package scope
+
+// This file measures the stale reads of the whole history, once for each Case. The title of a stale read, the count
+// in an Extent and the HTML report all use this measurement, so that their figures agree.
+
+import (
+	"context"
+
+	"pinyon/consistency"
+	"pinyon/engine/history"
+)
+
+// maxMeasured is the number of operations above which the reads are not measured. The measurement of one key cannot be
+// interrupted, and at this size it takes about a second.
+const maxMeasured = 2_000_000
+
+// Measurement is the measurement.
+type Measurement struct {
+	Ages []consistency.Age // by position in the Subject's View; nil if the reads were not measured
+	// Allowed is the greatest lag that the level allows.
+	Allowed history.Lag
+	// Complete says that no other read could be shown to be staler than that, if one knew which write it saw.
+	Complete bool
+}
+
+// ForbidsStaleReads reports whether the level is at least linearizable.
+func (c *Case) ForbidsStaleReads() bool { return consistency.Implies(c.Level.Name, "linearizable") }
+
+// MeasureReads measures the reads if the level limits how stale they may be. Otherwise the result has no ages.
+func (c *Case) MeasureReads() *Measurement {
+	if c.reads != nil {
+		return c.reads
+	}
+	c.reads = &Measurement{}
+	v := c.Subject.View
+	if c.Finds != nil || v.NoRealTime() || v.N > maxMeasured || !c.MayCopy() {
+		return c.reads
+	}
+	ctx := context.Background()
+	if v.N > BriefPass {
+		ctx = c.Budget.Context()
+	}
+	// After an error there are no ages. The usual error says that the objects are not like registers.
+	options := consistency.Options{Oracles: c.Oracles}
+	if bound, _ := c.Level.StalenessBound(); bound != nil {
+		c.reads.Allowed = *bound
+		c.reads.Ages, _ = consistency.ReadAges(ctx, c.Subject, options)
+	} else if c.ForbidsStaleReads() {
+		c.reads.Allowed = history.Lag{Time: -1, Versions: 0}
+		c.reads.Ages, c.reads.Complete, _ = consistency.LinearizableAges(ctx, c.Subject, options)
+	}
+	return c.reads
+}

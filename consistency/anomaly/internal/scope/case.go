@@ -1,0 +1,119 @@
+package scope
+
+import (
+	"context"
+
+	"pinyon/consistency"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/engine/budget"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+)
+
+// Case is a checked history, with what the explanations of its violations have in common.
+type Case struct {
+	// These are the fields of anomaly.Case, and are documented there.
+	Subject *spec.Subject
+	Level   consistency.Level
+	Oracles []order.Oracle
+	Recording
+	MaxWork int
+
+	Worked        int           // towards MaxWork
+	Budget        budget.Budget // of the current explanation
+	Whole         *Scope        // of all keys; nil until it is needed
+	Revived       *spec.Subject // the result of WithFailed, once that has been called
+	InitialAdvice string        // the sentence that suggests another initial value, or ""
+	// HardWithoutHints says that a brief check without the hints would be in vain.
+	HardWithoutHints bool
+	Diagnoses        int // how often package causes has begun a search
+
+	keys  map[string][]int32 // positions in the Subject's View
+	reads *Measurement       // see MeasureReads
+}
+
+// Recording has the fields of anomaly.Recording that patterns need. They are documented there.
+type Recording struct {
+	About    *history.About
+	Revive   func() (*spec.Subject, error)
+	Excerpt  func(ops, inFlight []int32) (*spec.Subject, error)
+	Returned func(i int) int64
+	Failure  func(i int) string
+	Finds    func(key string, ops []int32) bool
+	Involved func(key string) (named, support []int)
+	Restart  func(ctx context.Context, initial history.Value) (flag string, passes, checked bool)
+}
+
+const (
+	// BriefPass is the number of operations up to which a pass over them is finished
+	// whatever the budget says. That takes milliseconds, and gives a late violation its name.
+	BriefPass = 5000
+	copyBytes = 300 // for each operation, to copy and decode a history
+)
+
+// Pace returns the budget that interrupts a pass over n operations.
+func (c *Case) Pace(n int) budget.Budget {
+	if n <= BriefPass {
+		return budget.Budget{}
+	}
+	return c.Budget
+}
+
+// MayCopy reports whether there are time and memory for another copy of the history.
+func (c *Case) MayCopy() bool {
+	n := c.Subject.View.N + c.Subject.Failed
+	return c.Pace(n).Fits(copyBytes * int64(n))
+}
+
+// PartOps lists the operations of a part with this key and this many operations.
+func (c *Case) PartOps(key string, count int) []int32 {
+	v := c.Subject.View
+	if len(v.KeyName) < 2 || key == "" && count >= v.N {
+		return v.Positions()
+	}
+	if c.keys == nil {
+		c.keys = map[string][]int32{}
+		for code, ops := range v.Keys() {
+			c.keys[v.KeyName[code]] = ops
+		}
+	}
+	if ops, ok := c.keys[key]; ok {
+		return ops
+	}
+	return v.Positions()
+}
+
+// OfOneModel narrows ops, the operations of the failed subhistory p, in a history that mixes several models. If
+// the proof is about dependencies between transactions of one model, it returns the operations of that model.
+// Otherwise it returns ops.
+func (c *Case) OfOneModel(ops []int32, p *spec.Part) []int32 {
+	s := c.Subject
+	if s.Groups == nil || len(ops) < s.View.N || p.Proof == nil || !p.Proof.Dependencies || len(p.Proof.Ops) == 0 {
+		return ops
+	}
+	// Groups has the operations of each model.
+	for _, g := range s.Groups(s.View) {
+		if len(opset.Without(p.Proof.Ops, g.Ops)) == 0 {
+			return g.Ops
+		}
+	}
+	return ops
+}
+
+// WithFailed returns the history with its failed operations pending, or nil. In its
+// View a position is an index into the history.
+func (c *Case) WithFailed() *spec.Subject {
+	if c.Revive != nil && c.Subject.Failed > 0 && c.MayCopy() {
+		c.Revived, _ = c.Revive() // nil if the model refuses them: then they explain nothing
+		c.Revive = nil
+	}
+	return c.Revived
+}
+
+// OverLimit reports whether the explanations of c have used up MaxWork.
+func (c *Case) OverLimit() bool { return c.MaxWork > 0 && c.Worked >= c.MaxWork }
+
+// The most operations for which weaker levels are tried unasked: of registers,
+// which have fast paths at these levels, and of other objects.
+const MaxQuickOps, MaxQuickSearchOps = 20_000, 500

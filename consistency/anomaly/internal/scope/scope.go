@@ -1,0 +1,197 @@
+package scope
+
+import (
+	"cmp"
+	"context"
+
+	"pinyon/consistency"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/engine/budget"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/solver/txn"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/traits"
+)
+
+// Scope is the history that a core is taken from, one key or all, with what the
+// level and the model know about it.
+type Scope struct {
+	Subject      *spec.Subject
+	View         *history.View
+	Family       traits.Family  // chooses words, and never which operations are in a core
+	Hard         []order.Source // real time first, then sessions, then hints
+	Hints        *order.Rules   // of the oracles alone
+	Pace         budget.Budget  // see Case.Pace
+	IsUnexamined bool           // the budget ran out before the level and the model were asked
+	// Findings are those of the oracles, which hints lacks.
+	Findings []order.Finding
+	// HasOneOrder: the level asks for one order of all operations. SeesLatest: in that order
+	// each sees the latest state. CanOmitUnseen: updates that nobody saw can be left out.
+	HasOneOrder, SeesLatest, CanOmitUnseen bool
+	// arbitrated: hints bind only updates, as under the session guarantees.
+	arbitrated bool
+
+	Updates       map[int32][]int32 // by key, in the order of their calls
+	Registers     *Registers        // nil: the object is not like a register
+	StringUpdates *stringUpdates    // nil: it is no string that is appended to
+	Elements      *elements         // nil: it has no independent elements
+	Txns          *txn.History      // nil: its operations are not transactions
+	Steps         [][]spec.CellUse  // of txns
+	Uses          *spec.CellUses    // that steps belongs to
+	Isolation     *txn.Problem      // what txns is made of; nil unless the level is one of isolation
+	HasCounters   bool              // txns shows counters as registers
+}
+
+// NewScope returns the Scope of s, which is c.Subject or a Subset of it.
+func (c *Case) NewScope(s *spec.Subject) *Scope {
+	sc := Scope{Subject: s, View: s.View, Family: s.TraitsFor(s.View).Family, Hints: order.NewRules(s.View), Pace: c.Pace(s.View.N)}
+	full := sc
+	if sc.Pace.Run(func() { full.learn(c) }) == "" {
+		return &full
+	}
+	sc.IsUnexamined = true
+	return &sc
+}
+
+// learn asks the level and the model.
+func (sc *Scope) learn(c *Case) {
+	sc.Pace.Check()
+	sc.findOrder(c)
+	sc.Updates = map[int32][]int32{}
+	for x := range int32(sc.View.N) {
+		if sc.IsUpdate(x) {
+			sc.Updates[sc.View.Key[x]] = append(sc.Updates[sc.View.Key[x]], x)
+		}
+	}
+	for _, ops := range sc.Updates {
+		order.SortBy(ops, sc.View.Call)
+	}
+	sc.Pace.Check()
+	m := sc.Subject.Likeliest(context.Background(), sc.View)
+	sc.Registers, sc.Elements = NewRegisters(m, sc.View), newElements(m, sc.View)
+	over := c.Level.Validity.Over
+	sc.SeesLatest, sc.CanOmitUnseen = sc.HasOneOrder && over == nil, over == nil
+	sc.Txns, sc.StringUpdates = sc.newTransactions(c, m), sc.newStringUpdates()
+	if over != nil && sc.Registers != nil {
+		wrapped, _ := over(m, sc.View) // nil after an error
+		sc.CanOmitUnseen = spec.CapabilitiesOf(wrapped).Recent != nil
+	}
+}
+
+// findOrder collects the hard order. The check has applied the same functions
+// without an error; should one fail now, there is less order and a larger core.
+func (sc *Scope) findOrder(c *Case) {
+	sc.Pace.Check()
+	levelOrder, hints, err := c.Level.OrderWith(sc.View, c.Oracles)
+	rules := &order.Rules{Hard: levelOrder}
+	sc.HasOneOrder = c.Level.Order != nil && err == nil || levelOrder != nil
+	switch {
+	case sc.HasOneOrder:
+	case c.Finds != nil || c.Level.Name == "regular-weak" || c.Level.IsEventual():
+		rules.Hard = order.RealTime(sc.View, order.Span{})
+	default:
+		rules.Hard = []order.Source{order.Session(sc.View, nil, false)}
+	}
+	sc.arbitrated = !sc.HasOneOrder && len(c.Oracles) > 0 && consistency.Implies("session", c.Level.Name)
+	sc.Hints = hints
+	sc.Findings, sc.Hints.Findings = sc.Hints.Findings, nil
+	sc.Hard = append(rules.Hard, sc.Hints.Hard...)
+	rank := map[Source]int{RealTime: 0, Session: 1, Hinted: 2}
+	algo.SortStableFunc(sc.Hard, func(a, b order.Source) int { return rank[SourceOf(&a)] - rank[SourceOf(&b)] })
+}
+
+// SourceOf returns the kind of a relation of hard order.
+func SourceOf(s *order.Source) Source {
+	if s.Hint {
+		return Hinted
+	}
+	return Source(s.Name)
+}
+
+// Reason returns the first source that puts a directly before b, or nil.
+func (sc *Scope) Reason(a, b int32) *order.Source {
+	for i := range sc.Hard {
+		if a != b && sc.Hard[i].Precedes(a, b) {
+			return &sc.Hard[i]
+		}
+	}
+	return nil
+}
+
+// Precedes reports whether a reason that binds at this level puts a directly before b.
+func (sc *Scope) Precedes(a, b int32) bool {
+	why := sc.Reason(a, b)
+	return why != nil && (!sc.arbitrated || !why.Hint || sc.IsUpdate(a) && sc.IsUpdate(b))
+}
+
+// IsUpdate reports whether x may change the state.
+func (sc *Scope) IsUpdate(x int32) bool {
+	return sc.View.Read == nil || !sc.View.Read[x] && (sc.View.Idle == nil || !sc.View.Idle[x])
+}
+
+// Completed reports whether x returned, and so is not pending.
+func (sc *Scope) Completed(x int32) bool { return !sc.View.Info[x] }
+
+// ByCall compares two operations by when they were called.
+func (sc *Scope) ByCall(a, b int32) int {
+	return cmp.Or(cmp.Compare(sc.View.Call[a], sc.View.Call[b]), cmp.Compare(sc.View.Ret[a], sc.View.Ret[b]), cmp.Compare(a, b))
+}
+
+// ByReturn compares two operations by when they returned.
+func (sc *Scope) ByReturn(a, b int32) int {
+	return cmp.Or(cmp.Compare(sc.View.Ret[a], sc.View.Ret[b]), sc.ByCall(a, b))
+}
+
+// Returns lists the completed ones of ops in the order of their returns.
+func (sc *Scope) Returns(ops []int32) []int32 {
+	ops = opset.Filter(ops, sc.Completed)
+	algo.Sort32Func(ops, sc.ByReturn)
+	return ops
+}
+
+// Subset is the history of ops alone, with those of inFlight pending.
+func Subset(s *spec.Subject, ops, inFlight []int32) *spec.Subject {
+	lost := make([]bool, len(ops))
+	for i, x := range ops {
+		lost[i] = opset.Has(inFlight, x)
+	}
+	sub := *s
+	sub.View = s.Cut(ops, lost)
+	v, codes := sub.View, map[int32]int32{}
+	v.KeyName = nil // a check pays for every key, also for one without operations
+	for i, k := range v.Key {
+		if _, ok := codes[k]; !ok {
+			codes[k], v.KeyName = int32(len(codes)), append(v.KeyName, s.View.KeyName[k])
+		}
+		v.Key[i] = codes[k]
+	}
+	sub.Asks, sub.ID, sub.Where = through(s.Asks, ops), through(s.ID, ops), through(s.Where, ops)
+	sub.Text, sub.CallText = through(s.Text, ops), through(s.CallText, ops)
+	sub.Refusable, sub.Verb = through(s.Refusable, ops), through(s.Verb, ops)
+	if s.NormalForms != nil {
+		sub.NormalForms = func(i int32) (in, out history.Value) { return s.NormalForms(ops[i]) }
+	}
+	sub.Origin = func(i int32) (history.Origin, bool) { return s.Origin(ops[i]) }
+	sub.Index = func(i int32) (int64, bool) { return s.Index(ops[i]) }
+	return &sub
+}
+
+func through[T any](f func(int32) T, ops []int32) func(int32) T {
+	if f == nil {
+		return nil
+	}
+	return func(i int32) T { return f(ops[i]) }
+}
+
+// Source says where a Link comes from.
+type Source string
+
+// The sources of order.
+const (
+	RealTime Source = "real time"
+	Session  Source = "session"
+	Hinted   Source = "hint"
+	Value    Source = "value"
+)

@@ -1,0 +1,87 @@
+package story
+
+import (
+	"fmt"
+
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/consistency/anomaly/internal/wording"
+)
+
+// Link is a Link between positions.
+type Link struct {
+	From, To   int32
+	Source     scope.Source
+	Why, Short string
+	Dependency string
+	Key        string
+	Steps      [2]int // of from and to: the place among their steps, from 1; 0: none
+	Closes     bool
+	Supports   bool
+	Missed     bool // a value link from a reader to an update that it did not see
+}
+
+// HardLink is the link of a, which precedes b.
+func HardLink(sc *scope.Scope, a, b int32) Link {
+	why := sc.Reason(a, b)
+	l := Link{From: a, To: b, Source: scope.SourceOf(why)}
+	switch l.Source {
+	case scope.RealTime:
+		l.Why, l.Short = wording.StartedAfter(sc.Gap(a, b)), sc.Gap(a, b)+"later"
+	case scope.Session:
+		l.Why, l.Short = wording.RanAfter(sc.Client(a)), "same client"
+	default:
+		l.Why, l.Short = wording.Clip(why.Name+": "+why.Why(a, b), 4*wording.MaxQuoted), string(l.Source)
+	}
+	return l
+}
+
+// ValueLink is the link from the write w to the operation x, which saw its value.
+func ValueLink(w, x int32) Link {
+	return Link{From: w, To: x, Source: scope.Value, Why: wording.ToName + " saw the value of " + wording.FromName, Short: "saw it"}
+}
+
+// Closing is the link from x back to the operation that its result contradicts.
+func Closing(x, u int32, why string) Link {
+	return Link{From: x, To: u, Source: scope.Value, Why: why, Short: "must come first", Closes: true, Missed: true}
+}
+
+// Clause states a link, without a full stop.
+func (s *Story) Clause(l Link) string {
+	a, b := s.Ref(l.From), s.Ref(l.To)
+	switch {
+	case l.Source == scope.RealTime:
+		return fmt.Sprintf("%s returned %sbefore %s was called", a, s.Explorer.Gap(l.From, l.To), b)
+	case l.Source == scope.Session:
+		return fmt.Sprintf("%s ran %s before %s", s.Explorer.Client(l.From), a, b)
+	case l.Missed:
+		return fmt.Sprintf("%s did not see %s", a, b)
+	case l.Source == scope.Value:
+		return fmt.Sprintf("%s saw %s", b, a)
+	case l.Source == scope.Hinted:
+		return fmt.Sprintf("The hints order %s before %s (oracle %s)", a, b, l.Why)
+	}
+	return fmt.Sprintf("The level puts %s before %s (%s)", a, b, l.Why)
+}
+
+// SayHidden states the links that a drawing in time does not show.
+func (s *Story) SayHidden(links []Link) {
+	for _, l := range links {
+		if l.Source != scope.RealTime {
+			s.Context = append(s.Context, s.Clause(l)+".")
+		}
+	}
+}
+
+// LinkInOrder links the operations by hard order, without the links that follow
+// from others.
+func (s *Story) LinkInOrder() {
+	before := func(a, b int32) bool { return !opset.Has(s.Explorer.Core.InFlight, a) && s.Explorer.Precedes(a, b) }
+	for _, a := range s.Ops {
+		for _, b := range s.Ops {
+			if before(a, b) && opset.Every(s.Ops, func(m int32) bool { return !before(a, m) || !before(m, b) }) {
+				s.Links = append(s.Links, HardLink(s.Explorer.Scope, a, b))
+			}
+		}
+	}
+}
