@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -14,42 +13,11 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/testkit/compare"
 	"pinyon/internal/testkit/effort"
+	"pinyon/internal/testkit/histgen"
 	"pinyon/models"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata/planted.golden")
-
-var interval = regexp.MustCompile(`^(\d+)-(\d+)$`)
-
-// native turns the nth operation of a line of planted.txt into the native format.
-func native(n int, op string) string {
-	words := strings.Fields(op)
-	f, key, keyed := strings.Cut(words[1], "@")
-	line := fmt.Sprintf(`{"process":%s,"f":%q`, words[0], f)
-	if keyed {
-		line += fmt.Sprintf(`,"key":%q`, key)
-	}
-	from, to, outcome := fmt.Sprint(10*n+10), fmt.Sprint(10*n+17), "ok"
-	for _, w := range words[2:] {
-		hint, value, isHint := strings.Cut(w, "~")
-		switch times := interval.FindStringSubmatch(w); {
-		case times != nil:
-			from, to = times[1], times[2]
-		case w == "info" || w == "fail":
-			outcome = w
-		case isHint:
-			line += fmt.Sprintf(`,"hints":{%q:%s}`, hint, value)
-		case w[0] == '=':
-			line += `,"out":` + w[1:]
-		default:
-			line += `,"in":` + w
-		}
-	}
-	if outcome != "info" {
-		line += `,"return":` + to
-	}
-	return fmt.Sprintf("%s,\"invoke\":%s,\"outcome\":%q}\n", line, from, outcome)
-}
 
 // plant checks a line of planted.txt, which must be a violation.
 func plant(t *testing.T, line string) (*pinyon.Result, *anomaly.Anomaly) {
@@ -59,7 +27,7 @@ func plant(t *testing.T, line string) (*pinyon.Result, *anomaly.Anomaly) {
 	// A single result such as 0 could be another client's way to say yes, so the header states that it is not.
 	text.WriteString(`{"pinyon":"history","version":1,"answers":"*:*=value"}` + "\n")
 	for n, op := range strings.Split(ops, ";") {
-		text.WriteString(native(n, op))
+		text.WriteString(histgen.Shorthand(n, op))
 	}
 	names := strings.Fields(head)
 	o := pinyon.Options{Model: names[0], Stdin: strings.NewReader(text.String())}
@@ -141,7 +109,7 @@ func TestCoresOfLongHistories(t *testing.T) {
 func TestLostWritesOfALogThatStartsAtOne(t *testing.T) {
 	text := `{"pinyon":"history","version":1,"model":"log","initial":[null]}` + "\n"
 	for n, op := range []string{"0 append 7 =1", "0 append 8 =2", "0 append 9 =3", "1 read 1 =[7]", "1 read 1 =[7]"} {
-		text += native(n, op)
+		text += histgen.Shorthand(n, op)
 	}
 	r, _ := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text)})
 	if !strings.Contains(r.String(), "2 acknowledged writes were lost") {

@@ -8,6 +8,7 @@ import (
 	"pinyon"
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/histgen"
 )
 
 // readSkew is a history in which the session reader sees a part of what writer wrote.
@@ -82,10 +83,10 @@ func TestOnlyAnOpenFailureSuggestsATimeout(t *testing.T) {
 		"rolled back": true, "rolled back: lock timeout": true, "ROLLBACK": true, "transaction aborted": true,
 		"": false, "connection aborted": false, "no answer to rollback": false,
 	} {
-		write := native(0, `0 txn [["w","x",7]] fail`)
+		write := histgen.Shorthand(0, `0 txn [["w","x",7]] fail`)
 		write = strings.Replace(write, `"outcome"`, `"error":"`+failure+`","outcome"`, 1)
 		text := `{"pinyon":"history","version":1,"model":"rw-register"}` + "\n" +
-			write + native(1, `1 txn [["r","x",null]] =[["r","x",7]]`)
+			write + histgen.Shorthand(1, `1 txn [["r","x",null]] =[["r","x",7]]`)
 		r, _ := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text)})
 		said := r.String()
 		if strings.Contains(said, "was rolled back") != rolledBack || strings.Contains(said, "timeout") == rolledBack {

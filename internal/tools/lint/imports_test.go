@@ -113,6 +113,9 @@ func whyForbidden(pkg, importPath string) string {
 	if layerOf(imported) > layerOf(pkg) {
 		return "it is in a higher layer"
 	}
+	if breaksExplanationLayers(pkg, imported) {
+		return "the table explanationLayers does not list it in an earlier layer"
+	}
 	restricted := deepest(slices.Collect(maps.Keys(restrictions)), pkg)
 	allowed := append([]string{restricted}, restrictions[restricted]...)
 	if restricted != "" && deepest(allowed, imported) == "" {
@@ -218,6 +221,7 @@ func TestForbiddenImports(t *testing.T) {
 		{"engine/brute", "pinyon/engine/order"},
 		{"consistency/report", "pinyon/models"},
 		{"consistency", "pinyon/internal/pipeline"},
+		{explanationsDir + "counters", "pinyon/" + explanationsDir + "transactions"},
 		{"kvstores", "pinyon/engine/history"},
 		{"cmd", "pinyon/internal/testkit/histgen"},
 		{"models", "github.com/spf13/cobra"},

@@ -30,11 +30,11 @@ type pattern struct {
 	// tell is called if no earlier row has a story. A row has tellReplay instead if it needs a replay of the core.
 	tell       func(*cores.Explorer) *story.Story
 	tellReplay func(*replayed.Replay) *story.Story
-	// revise is called if an earlier row of the same stage has a story, and may return a better one.
+	// revise is called if there is a story already, and may return a better one.
 	revise func(*story.Story) *story.Story
 }
 
-// stage says how much work has been done when a pattern is tried. The first stage that has a story is the last.
+// stage says how much work has been done when a pattern is tried. A story from a stage before reduced is told as it is.
 type stage uint8
 
 const (
@@ -48,6 +48,8 @@ const (
 	shortcut
 	// reduced is for patterns that examine a small core. Most belong here.
 	reduced
+	// final is for revising the story of a reduced core, even of one that has fitted no pattern.
+	final
 )
 
 // table has the patterns in the order in which they are tried.
@@ -94,9 +96,9 @@ var table = []pattern{
 
 	{name: "sums", stage: reduced, tell: counters.Sums, revise: ifUnnamed(counters.Sums)},
 	{name: "tested cause", stage: reduced, tell: causes.Diagnose, revise: ifUnnamed(diagnoseCustom)},
-	{name: "any core", stage: reduced, tell: story.Unnamed},
-	{name: "stale in every order", stage: reduced, revise: staleness.RetellAsBeyondBound},
-	{name: "lost write", stage: reduced, revise: losses.WithLosses},
+
+	{name: "stale in every order", stage: final, revise: staleness.RetellAsBeyondBound},
+	{name: "lost write", stage: final, revise: losses.WithLosses},
 }
 
 // ifUnnamed returns a function for pattern.revise, which calls tell if the story says only that a result is impossible.

@@ -17,7 +17,7 @@ import (
 
 // Tell returns the story of a violation. The story's own Explorer has the core that goes with it.
 func Tell(e *cores.Explorer) *story.Story {
-	if s := costly.try(e); s != nil {
+	if s := costly.try(e, nil); s != nil {
 		return s
 	}
 	if e.CanAffordACore() {
@@ -42,43 +42,45 @@ func search(e *cores.Explorer) (s *story.Story) {
 			s = story.Unnamed(e)
 		}
 	}()
-	if s := proved.try(e); s != nil {
+	if s := proved.try(e, nil); s != nil {
 		return s
 	}
 	if e.IsUnexamined {
 		return story.Unnamed(e)
 	}
-	if s := transactional.try(e); s != nil {
+	if s := transactional.try(e, nil); s != nil {
 		return s
 	}
 	if transactions.LeavesToOtherPatterns(e) {
 		e.Scope = e.WithoutTransactions()
 	}
-	if s := shortcut.try(e); s != nil {
+	if s := shortcut.try(e, nil); s != nil {
 		s.Explorer.SupportOracles()
 		return s
 	}
 	e.Reduce()
-	s = reduced.try(e)
-	if s == nil {
+	s = reduced.try(e, nil)
+	switch {
+	case s == nil && hasNoTimeFor(e):
 		return story.Unnamed(e)
+	case s == nil:
+		s = story.Unnamed(e)
+	case s.Facts != nil: // they are about the whole history, and not about the core
+		return s
 	}
-	if s.Facts == nil {
-		completeCore(s)
-	}
+	s = final.try(s.Explorer, s)
+	completeCore(s)
 	return s
 }
 
-// try returns the story that the patterns of this stage arrive at, or nil. Each gets a fork of e, so that a pattern
-// which does not fit leaves the core as it was.
-func (st stage) try(e *cores.Explorer) (s *story.Story) {
+// try returns the story that the patterns of this stage arrive at, or nil. s is the story so far, or nil. Each pattern
+// gets a fork of e, so one that does not fit leaves the core as it was.
+func (st stage) try(e *cores.Explorer, s *story.Story) *story.Story {
 	replay := sync.OnceValue(func() *replayed.Replay { return replayed.OfCulprit(e) })
 	for _, p := range table {
 		switch {
 		case p.stage != st, s != nil && p.revise == nil:
-		case s != nil && s.Facts != nil: // it rests on tests of the whole history, which no pattern can improve on
-			return s
-		case s == nil && st == reduced && e.Pace.Stopped() && len(e.Core.Ops) > cores.LargeCore:
+		case s == nil && st == reduced && hasNoTimeFor(e):
 			return nil
 		case p.when != nil && !p.when(e):
 		case s != nil:
@@ -92,6 +94,11 @@ func (st stage) try(e *cores.Explorer) (s *story.Story) {
 		}
 	}
 	return s
+}
+
+// hasNoTimeFor reports whether the budget has run out, and the core of e is too large to examine in spite of that.
+func hasNoTimeFor(e *cores.Explorer) bool {
+	return e.Pace.Stopped() && len(e.Core.Ops) > cores.LargeCore
 }
 
 // completeCore adds to the core of s the operations that s names, and those that the oracles need.
