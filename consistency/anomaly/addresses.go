@@ -21,7 +21,7 @@ var addressPattern = lazyregexp.New(`#object ?\[[^\]]*0x[0-9a-f]+[^\]]*\]` + // 
 	`|#?<[^<>]*( at |:)0x[0-9a-fA-F]{6,}[^<>]*>|\[object [A-Z]\w*\]`) // Python, Ruby, JavaScript
 
 // addressAdvice returns a warning if one of the operations of a holds an address in place of a value, and
-// otherwise "". It searches an operation's unshortened text (text.whole) where that is available.
+// otherwise "". It searches an operation's unshortened text (text.Whole) where that is available.
 func (a *Anomaly) addressAdvice() string {
 	for _, op := range slices.Backward(a.Ops) {
 		if found := addressPattern().FindString(cmp.Or(op.text.Whole, op.Text)); found != "" {

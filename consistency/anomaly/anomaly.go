@@ -1,5 +1,7 @@
 package anomaly
 
+// This file has the Anomaly and its main parts.
+
 import (
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/scope"
@@ -57,7 +59,8 @@ type Anomaly struct {
 	_ struct{}
 }
 
-// OverlapSpan returns when both calls of Overlap were running, on the axis of Op.From. ok is false if there is no Overlap.
+// OverlapSpan returns when both calls of Overlap were running, on the axis of Op.From. ok is false if there is no
+// Overlap.
 func (a *Anomaly) OverlapSpan() (from, to int64, ok bool) {
 	if len(a.Overlap) != 2 {
 		return 0, 0, false

@@ -1,5 +1,7 @@
 package anomaly
 
+// This file has the public form of a tested cause, and the search for mistakes in a custom model.
+
 import (
 	"context"
 	"slices"
@@ -18,8 +20,9 @@ type Cause struct {
 	Kind string `json:"kind"`
 	// F is the name of the operation that has the bug. It is "" if the cases have several names, and for a rollback.
 	F string `json:"f,omitempty"`
-	// Cases has the ids of the operations of each fault. The first of them is the faulty call. In a race or a stale or torn
-	// read, the second is the first write that the call did not see. Those of a rollback are the writes that it undid.
+	// Cases has the ids of the operations of each fault. The first of them is the faulty call. In a race or a stale or
+	// torn read, the second is the first write that the call did not see. Those of a rollback are the writes that it
+	// undid.
 	Cases [][]int64 `json:"cases"`
 	// Ops has the ids of the operations at fault in all Cases.
 	Ops []int64 `json:"operations"`
@@ -33,8 +36,8 @@ type Cause struct {
 	_ struct{}
 }
 
-// CauseSentences returns what to say about the Causes after the Conclusion. That is one text for each of several causes,
-// or else the sentences about the only one, without any that the Conclusion has already.
+// CauseSentences returns what to say about the Causes after the Conclusion. That is one text for each of several
+// causes, or else the sentences about the only one, without any that the Conclusion has already.
 func (a *Anomaly) CauseSentences() []string {
 	if len(a.Causes) != 1 {
 		return algo.Map(a.Causes, func(c Cause) string { return phrase.JoinNonEmpty(" ", c.Text, c.Example) })

@@ -14,7 +14,7 @@
 // So such a model gets the [Facts] of the whole history instead, and each [Cause] that a test confirms.
 // So does any model if the search for a core would be too costly, as with many timeouts.
 //
-// Lost writes are a fact about the whole history, so they are looked for after the patterns. An initial value is
+// Lost writes are a fact about the whole history, so they are looked for last. An initial value is
 // suggested only if the history passes with it, and no recorded operation accounts for it.
 //
 // An Anomaly is one case. Its [Name] is defined in docs/reference/glossary.md, and each [Op] is one of its operations.

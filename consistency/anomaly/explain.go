@@ -1,5 +1,7 @@
 package anomaly
 
+// This file has the Case, and its entry point Explain.
+
 import (
 	"context"
 

@@ -3,9 +3,9 @@ package anomaly
 // This file says when an anomaly began, how often it showed, and whether it outlasted the fault before it. An Anomaly
 // cannot tell, because its core is one case, chosen for being small.
 //
-// The cases come from the first of three sources that applies. Stale reads are all measured (ages.go). Anomalies of
-// transactions are listed by a census. Of any other anomaly, only the cases that were explained are known. Each case
-// is represented by one operation, and happens when that operation returns.
+// The cases come from the first of three sources that applies. Stale reads are all measured (internal/scope/ages.go).
+// Anomalies of transactions are listed by a census. Of any other anomaly, only the cases that were explained are known.
+// Each case is represented by one operation, and happens when that operation returns.
 
 import (
 	"cmp"
@@ -41,7 +41,8 @@ type Extent struct {
 	// ActiveFaults counts the faults that were active while First ran.
 	ActiveFaults int `json:"active_faults"`
 	// AfterHealing counts the cases that were called after Fault had healed, and returned before the next fault. The
-	// last of them was called Outlasted nanoseconds after the healing. The next fault is the first to begin after First.
+	// last of them was called Outlasted nanoseconds after the healing. The next fault is the first to begin after
+	// First.
 	AfterHealing int   `json:"after_healing"`
 	Outlasted    int64 `json:"outlasted_ns"`
 	// AfterNextFault counts the cases that returned after the next fault had begun, which may have caused them anew.

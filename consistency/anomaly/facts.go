@@ -1,5 +1,7 @@
 package anomaly
 
+// This file has the public form of the facts about the longest legal order.
+
 import (
 	"fmt"
 	"strings"

@@ -1,5 +1,7 @@
 package anomaly
 
+// This file has the public form of a fault, and relates an Anomaly to the faults of its history.
+
 import (
 	"slices"
 

@@ -96,7 +96,8 @@ func checkCase(t *testing.T, h *histgen.Case, level string) (*Case, *spec.Verdic
 	}
 	c := &Case{Subject: s, Recording: Recording{About: &h.Raw.About}}
 	c.Level, _ = consistency.LookupLevel(level)
-	v, err := consistency.CheckSubject(t.Context(), s, c.Level, consistency.Options{Workers: 1, Timeout: -1, MaxMemory: cores.CheckMemory})
+	v, err := consistency.CheckSubject(t.Context(), s, c.Level,
+		consistency.Options{Workers: 1, Timeout: -1, MaxMemory: cores.CheckMemory})
 	if err != nil {
 		t.Fatal(err)
 	}

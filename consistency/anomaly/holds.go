@@ -1,5 +1,7 @@
 package anomaly
 
+// This file looks for a level that a history keeps, although it violates the one that was checked.
+
 import (
 	"context"
 	"slices"
@@ -26,7 +28,8 @@ func (c *Case) Holds(ctx context.Context, a *Anomaly) (level string, exact bool)
 	if c.HardWithoutHints() || a.Facts != nil && v.N > 2*MaxOps {
 		return "", false
 	}
-	if v.N > scope.MaxQuickOps || v.N > scope.MaxQuickSearchOps && spec.CapabilitiesOf(c.Subject.Machine(ctx, v, false)).Tokens == nil {
+	if v.N > scope.MaxQuickOps ||
+		v.N > scope.MaxQuickSearchOps && spec.CapabilitiesOf(c.Subject.Machine(ctx, v, false)).Tokens == nil {
 		return "", false
 	}
 	if len(c.Oracles) > 0 && c.brief(ctx, c.Level) == spec.Consistent {

@@ -1,5 +1,7 @@
 package anomaly
 
+// This file has the names and titles of anomalies.
+
 import (
 	"pinyon/consistency/anomaly/internal/origins"
 	"pinyon/engine/history"

@@ -26,7 +26,8 @@ func checkTransactions(t *testing.T, h *history.Raw, level string) (*Case, *spec
 	}
 	c := &Case{Subject: s, Recording: Recording{About: &h.About}}
 	c.Level, _ = consistency.LookupLevel(level)
-	v, err := consistency.CheckSubject(t.Context(), s, c.Level, consistency.Options{Workers: 1, Timeout: -1, MaxMemory: cores.CheckMemory, Mute: true})
+	v, err := consistency.CheckSubject(t.Context(), s, c.Level,
+		consistency.Options{Workers: 1, Timeout: -1, MaxMemory: cores.CheckMemory, Mute: true})
 	if err != nil {
 		t.Fatal(err)
 	}

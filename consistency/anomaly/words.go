@@ -1,5 +1,7 @@
 package anomaly
 
+// This file lets reports write operations, durations and names as the explanations do.
+
 import (
 	"time"
 

@@ -22,7 +22,8 @@ import (
 // write makes the Anomaly of a story.
 func write(s *story.Story) *Anomaly {
 	e := s.Explorer
-	a := &Anomaly{Name: Name(s.Name), Code: s.Code, Title: cmp.Or(s.Title, Titled(Name(s.Name), s.Code)), Key: e.Key, Ops: []Op{}, Links: []Link{}, Faults: []Fault{},
+	a := &Anomaly{Name: Name(s.Name), Code: s.Code, Title: cmp.Or(s.Title, Titled(Name(s.Name), s.Code)), Key: e.Key,
+		Ops: []Op{}, Links: []Link{}, Faults: []Fault{},
 		Context: readable(s.Context), Conclusion: history.Readable(s.Conclusion),
 		Needs: e.Indexes(e.Core.Ops), InFlight: e.Indexes(e.Core.InFlight)}
 	a.Facts = publicFacts(s.Facts)
@@ -59,7 +60,8 @@ func write(s *story.Story) *Anomaly {
 	for _, l := range s.Links {
 		from, okFrom := row[l.From]
 		if to, ok := row[l.To]; ok && okFrom {
-			a.Links = append(a.Links, Link{From: from, To: to, Source: Source(l.Source), Why: history.Readable(l.Why), Dependency: l.Dependency, Short: l.Short, Closes: l.Closes,
+			a.Links = append(a.Links, Link{From: from, To: to, Source: Source(l.Source), Why: history.Readable(l.Why),
+				Dependency: l.Dependency, Short: l.Short, Closes: l.Closes,
 				Key: history.Readable(l.Key), FromStep: l.Steps[0], ToStep: l.Steps[1], Supports: l.Supports})
 		}
 	}
@@ -140,8 +142,8 @@ func (a *Anomaly) chooseAxis(untimed bool) {
 	}
 }
 
-// placeBound returns the Bound for the finished Anomaly a. In a story, Bound.After is a position; in the result it is an
-// index into a.Ops, or -1 if the end of the bound cannot be drawn.
+// placeBound returns the Bound for the finished Anomaly a. In a story, Bound.After is a position; in the result it is
+// an index into a.Ops, or -1 if the end of the bound cannot be drawn.
 func placeBound(e *cores.Explorer, a *Anomaly, told story.Bound) *Bound {
 	b := Bound{Text: told.Text, After: -1, Wait: told.Wait, Label: told.Label, Whole: told.Whole}
 	if told.After >= 0 {
@@ -182,8 +184,10 @@ func (a *Anomaly) nameLinkEnds() {
 // that it got later.
 func describe(s *spec.Subject, x int32, inFlight bool) Op {
 	v := s.View
-	op := Op{At: v.Ops[x], ID: s.ID(x), Process: v.ProcessName[v.Process[x]], Node: v.NodeName[v.Node[x]], Key: v.KeyName[v.Key[x]],
-		Text: history.Readable(scope.TextOf(s, x, inFlight)), Outcome: "pending", InFlight: inFlight, Invoke: v.Invoke[x], From: v.Call[x], To: history.Never}
+	op := Op{At: v.Ops[x], ID: s.ID(x), Process: v.ProcessName[v.Process[x]],
+		Node: v.NodeName[v.Node[x]], Key: v.KeyName[v.Key[x]],
+		Text: history.Readable(scope.TextOf(s, x, inFlight)), Outcome: "pending", InFlight: inFlight,
+		Invoke: v.Invoke[x], From: v.Call[x], To: history.Never}
 	if !v.Info[x] && !inFlight {
 		op.Outcome, op.Return, op.To = "ok", new(v.Return[x]), v.Ret[x]
 	}

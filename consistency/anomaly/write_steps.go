@@ -1,5 +1,7 @@
 package anomaly
 
+// This file lists the steps of the transactions in an Anomaly.
+
 import (
 	"slices"
 
@@ -64,7 +66,8 @@ func (a *Anomaly) listSteps(row int, uses *spec.CellUses, x int32, cells []int32
 	listed := make([]int, len(all)+1)
 	for i, step := range all {
 		linked := slices.ContainsFunc(ends, func(end *int) bool { return *end == i+1 })
-		if !linked && (len(all) > transactions.MaxSteps && (ends != nil || i >= transactions.MaxSteps) || op.InFlight && !step[0].Kind.Updates()) {
+		if !linked && (len(all) > transactions.MaxSteps && (ends != nil || i >= transactions.MaxSteps) ||
+			op.InFlight && !step[0].Kind.Updates()) {
 			skipped++
 			continue
 		}

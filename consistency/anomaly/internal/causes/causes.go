@@ -31,16 +31,18 @@ var causeKinds = [...]struct {
 	name       string
 	did        string
 }{
-	repair.Race:        {"same-state", "races", taxonomy.Race, "were not atomic: each decided on one state, and wrote to a later one"},
-	repair.Lost:        {"lost", "lost writes", taxonomy.LostWrite, "were acknowledged but never applied"},
-	repair.Twice:       {"twice", "repeated writes", taxonomy.AppliedTwice, "were applied twice"},
-	repair.Failed:      {"failed", "failed writes that took effect", taxonomy.FailedWrite, "took effect, although they failed"},
-	repair.Late:        {"late", "late writes", taxonomy.Impossible, "took effect after their time limit"},
-	repair.Stale:       {"stale", "stale results", taxonomy.StaleRead, "were stale, and answered from an earlier state"},
-	repair.Torn:        {"torn", "results that show a write half done", taxonomy.Race, "saw a write half done"},
-	repair.Rollback:    {"rollback", "rollbacks", taxonomy.Rollback, ""},
-	repair.Partly:      {"partly", "partial writes", taxonomy.AppliedInPart, "were applied only in part"},
-	repair.WrongResult: {"wrong-result", "wrong results", taxonomy.Impossible, "returned wrong results, and nothing else went wrong"},
+	repair.Race: {"same-state", "races", taxonomy.Race,
+		"were not atomic: each decided on one state, and wrote to a later one"},
+	repair.Lost:     {"lost", "lost writes", taxonomy.LostWrite, "were acknowledged but never applied"},
+	repair.Twice:    {"twice", "repeated writes", taxonomy.AppliedTwice, "were applied twice"},
+	repair.Failed:   {"failed", "failed writes that took effect", taxonomy.FailedWrite, "took effect, although they failed"},
+	repair.Late:     {"late", "late writes", taxonomy.Impossible, "took effect after their time limit"},
+	repair.Stale:    {"stale", "stale results", taxonomy.StaleRead, "were stale, and answered from an earlier state"},
+	repair.Torn:     {"torn", "results that show a write half done", taxonomy.Race, "saw a write half done"},
+	repair.Rollback: {"rollback", "rollbacks", taxonomy.Rollback, ""},
+	repair.Partly:   {"partly", "partial writes", taxonomy.AppliedInPart, "were applied only in part"},
+	repair.WrongResult: {"wrong-result", "wrong results", taxonomy.Impossible,
+		"returned wrong results, and nothing else went wrong"},
 }
 
 // explainsState reports whether f says how the state went wrong, or shows that it did not.
@@ -171,7 +173,8 @@ func (d *diagnosis) cause(f repair.Fit) story.Cause {
 	}
 	if f.Next >= 0 {
 		explained, _ := d.Explained()
-		outcome = fmt.Sprintf("The next %s results, until %s, are explained", phrase.Number(f.Explained-explained), d.place(f.Next))
+		outcome = fmt.Sprintf("The next %s results, until %s, are explained",
+			phrase.Number(f.Explained-explained), d.place(f.Next))
 	}
 	example := d.condition(f, f.Cases[f.Example])
 	c.Text = outcome + " if " + example + "."
@@ -228,7 +231,8 @@ func (d *diagnosis) otherCases(f repair.Fit) string {
 func (d *diagnosis) condition(f repair.Fit, c repair.Case) string {
 	if f.Kind == repair.Failed {
 		failed := d.failed[c.Op]
-		return d.citeOp(story.Describe(d.e.Case.Revived, failed)) + " took effect, although it " + origins.SayFailure(d.e.Case, scope.HistoryIndex(failed))
+		return d.citeOp(story.Describe(d.e.Case.Revived, failed)) + " took effect, although it " +
+			origins.SayFailure(d.e.Case, scope.HistoryIndex(failed))
 	}
 	call := d.cite(c.Op)
 	switch f.Kind {
@@ -262,7 +266,8 @@ func (d *diagnosis) condition(f repair.Fit, c repair.Case) string {
 			call, d.place(c.Following), wording.Count(len(c.Ignored), "write"), phrase.Some(algo.Map(c.Ignored, d.place)))
 	case repair.Partly:
 		if f.Seeing == nil {
-			return fmt.Sprintf("%s was applied only in part (%s, and nothing else)", call, wording.Clip(d.change(c.Before, c.After), 2*wording.MaxQuoted))
+			return fmt.Sprintf("%s was applied only in part (%s, and nothing else)",
+				call, wording.Clip(d.change(c.Before, c.After), 2*wording.MaxQuoted))
 		}
 		return fmt.Sprintf("%s was applied only in part, so that %s shows its effect and %s does not",
 			call, wording.Quote(f.Seeing[0]), wording.Quote(f.Missing[0]))
@@ -301,8 +306,8 @@ func (d *diagnosis) sayTried(tried []repair.Hypothesis) string {
 	return text
 }
 
-// sayUntested returns a sentence if the model has kept some causes from being tested, and otherwise "". That it fails in
-// a state which only a fault leads to is not worth telling, since a model need not expect such states.
+// sayUntested returns a sentence if the model has kept some causes from being tested, and otherwise "". That it fails
+// in a state which only a fault leads to is not worth telling, since a model need not expect such states.
 func (d *diagnosis) sayUntested(causes repair.Causes) string {
 	isCollection := strings.ContainsAny(d.Describe(d.State()), "[{")
 	switch {

@@ -26,7 +26,7 @@ import (
 	"pinyon/internal/traits"
 )
 
-// The work of a diagnosis, in the units of reduce.go. It aims at three seconds for a program, or three times the
+// The work of a diagnosis, in the units of cores.WorkLimit. It aims at three seconds for a program, or three times the
 // verdict.
 const (
 	firstDiagnosisWork = 1_800_000
@@ -164,7 +164,8 @@ func Diagnose(e *cores.Explorer) (s *story.Story) {
 	return s
 }
 
-// withDiagnosis calls use with a diagnosis that may do so much work, unless the longest order does not show the violation.
+// withDiagnosis calls use with a diagnosis that may do so much work, unless the longest order does not show the
+// violation.
 func withDiagnosis(e *cores.Explorer, work int, use func(*diagnosis)) {
 	var start []int32
 	if e.Part.Explain != nil {

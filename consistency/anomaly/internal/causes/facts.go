@@ -191,7 +191,8 @@ func (d *diagnosis) facts(s *story.Story, f *focus, shown []int32, otherStates [
 	s.Reason = history.Readable(f.notes[0])
 	stepOf := func(x int32, note string) story.Step {
 		op := story.Describe(d.e.Subject, d.e.Pool[x])
-		return story.Step{Op: op, Text: s.Excerpt(op.Text), Place: d.placeOf(op), Note: s.Excerpt(note).ShortenTo(4 * wording.MaxQuoted)}
+		return story.Step{Op: op, Text: s.Excerpt(op.Text), Place: d.placeOf(op),
+			Note: s.Excerpt(note).ShortenTo(4 * wording.MaxQuoted)}
 	}
 	for i, at := range shown {
 		step := stepOf(d.Steps[at].Op, d.change(d.Steps[at].Before, d.Steps[at].After))

@@ -17,8 +17,8 @@ import (
 	"pinyon/internal/phrase"
 )
 
-// sayFreePositions returns a sentence on the last free positions before the culprit, and the calls that could have filled
-// them. It returns "" if there are none nearby, or if free positions are so common that they say nothing.
+// sayFreePositions returns a sentence on the last free positions before the culprit, and the calls that could have
+// filled them. It returns "" if there are none nearby, or if free positions are so common that they say nothing.
 func (d *diagnosis) sayFreePositions() string {
 	const nearWrites, mostGaps, mostCalls = 24, 3, 3
 	e := d.e
@@ -40,7 +40,8 @@ func (d *diagnosis) sayFreePositions() string {
 		if gaps == nil || len(gaps) > mostGaps && 4*len(gaps) > len(writes) {
 			continue
 		}
-		text := fmt.Sprintf("No completed write has %s %s", wording.Clip(hint, wording.MaxQuoted), phrase.And(gaps[max(0, len(gaps)-mostGaps):]))
+		text := fmt.Sprintf("No completed write has %s %s",
+			wording.Clip(hint, wording.MaxQuoted), phrase.And(gaps[max(0, len(gaps)-mostGaps):]))
 		candidates := opset.Filter(e.Pool, func(x int32) bool {
 			return e.IsUpdate(x) && e.View.Call[x] <= e.View.Ret[after] && e.View.Ret[x] >= e.View.Call[before]
 		})
@@ -54,11 +55,13 @@ func (d *diagnosis) sayFreePositions() string {
 		slices.Reverse(pending)
 		slices.Reverse(completed)
 		candidates = slices.Insert(completed, min(len(completed), mostCalls-1), pending...)
-		calls := algo.Map(candidates[:min(len(candidates), mostCalls)], func(x int32) string { return d.cite(opset.IndexOf(e.Pool, x)) })
+		calls := algo.Map(candidates[:min(len(candidates), mostCalls)],
+			func(x int32) string { return d.cite(opset.IndexOf(e.Pool, x)) })
 		if len(candidates) > mostCalls {
 			calls = append(calls, wording.Count(len(candidates)-mostCalls, "other call"))
 		}
-		return fmt.Sprintf("%s. At %s %s, %s may have been running.", text, wording.Clip(hint, wording.MaxQuoted), gaps[len(gaps)-1], phrase.And(calls))
+		return fmt.Sprintf("%s. At %s %s, %s may have been running.",
+			text, wording.Clip(hint, wording.MaxQuoted), gaps[len(gaps)-1], phrase.And(calls))
 	}
 	return ""
 }
@@ -82,9 +85,9 @@ func positionIn(source *order.Source, x int32) (log int32, position int64, ok bo
 	return log, clock.In[x] / 2, log >= 0 && clock.In[x] != order.InNever
 }
 
-// writesUpTo returns the completed writes of the log of x, up to the position of x and sorted by position. If x is a read,
-// it follows them, with the position after its own. hint is the name of the hint that has the positions. There are no
-// writes unless the source orders by such a number.
+// writesUpTo returns the completed writes of the log of x, up to the position of x and sorted by position. If x is a
+// read, it follows them, with the position after its own. hint is the name of the hint that has the positions. There
+// are no writes unless the source orders by such a number.
 func writesUpTo(e *cores.Explorer, source *order.Source, x int32) (writes []placedOp, hint string) {
 	log, end, ok := positionIn(source, x)
 	if !ok {
@@ -105,7 +108,8 @@ func writesUpTo(e *cores.Explorer, source *order.Source, x int32) (writes []plac
 		isNameOfWrite[e.View.F[y]] = true
 	}
 	for y := range int32(e.View.N) {
-		if inLog, at, ok := positionIn(source, y); ok && inLog == log && at <= end && isNameOfWrite[e.View.F[y]] && e.Completed(y) {
+		if inLog, at, ok := positionIn(source, y); ok && inLog == log && at <= end &&
+			isNameOfWrite[e.View.F[y]] && e.Completed(y) {
 			writes = append(writes, placedOp{op: y, position: at})
 		}
 	}

@@ -1,5 +1,7 @@
 package causes
 
+// This file tells a violation without a small core, by where the longest legal order ends.
+
 import (
 	"slices"
 

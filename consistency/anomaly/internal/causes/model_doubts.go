@@ -62,7 +62,8 @@ func (d *diagnosis) doubtAboutMissingResults(hasCause bool) string {
 	e := d.e
 	v := d.Rules.View
 	lacksResult := func(y int32) bool { return v.F[y] == v.F[d.Refused[0]] && e.Output(e.Pool[y]) == history.Absent }
-	if x := d.Refused[0]; d.IsProgram && lacksResult(x) && d.refusesAll([]int32{x}) && d.refusesAll(opset.Filter(v.Positions(), lacksResult)) {
+	if x := d.Refused[0]; d.IsProgram && lacksResult(x) && d.refusesAll([]int32{x}) &&
+		d.refusesAll(opset.Filter(v.Positions(), lacksResult)) {
 		return fmt.Sprintf("The model refused %s in each state that was tried. No result was recorded for that call, so "+
 			`it comes without "out". Check that the model then accepts any result.`, d.cite(x))
 	}
@@ -81,15 +82,15 @@ func (d *diagnosis) doubtAboutMissingResults(hasCause bool) string {
 				writes = append(writes, int32(at))
 			}
 		}
-		// A write must be able to do without its result what it did with it. If it can, the pending ones were refused for
-		// other reasons, such as a lock that was held.
+		// A write must be able to do without its result what it did with it. If it can, the pending ones were refused
+		// for other reasons, such as a lock that was held.
 		for _, at := range sample(writes) {
 			step := d.Steps[at]
 			if hasCause && d.storesReturnedID(step) {
 				continue
 			}
-			if spec.Opaque(d.Machine) && !slices.Contains(d.Next(step.Before, d.Unanswered(step.Op)), step.After) && d.Failure == nil &&
-				d.mayNeed(pending) {
+			if spec.Opaque(d.Machine) && !slices.Contains(d.Next(step.Before, d.Unanswered(step.Op)), step.After) &&
+				d.Failure == nil && d.mayNeed(pending) {
 				return fmt.Sprintf("The model does not let %s have its effect if its result is left out. So it may also have "+
 					"kept a pending call like %s from taking effect. %s", d.cite(step.Op), latest, howResultsAreLeftOut)
 			}
@@ -117,7 +118,8 @@ func (d *diagnosis) storesReturnedID(step repair.Step) bool {
 
 // mayNeed reports whether the longest order lacks the effect of one of some pending writes.
 func (d *diagnosis) mayNeed(pending []int32) bool {
-	return len(pending) > algo.Count(d.Steps, func(step repair.Step) bool { return step.Changes() && opset.Has(pending, step.Op) })
+	return len(pending) > algo.Count(d.Steps,
+		func(step repair.Step) bool { return step.Changes() && opset.Has(pending, step.Op) })
 }
 
 // doubtAboutName returns advice if the model seems to refuse every call with the name of the culprit, and otherwise "".
@@ -181,7 +183,8 @@ func diagnoseBeginning(c *scope.Case, b budget.Budget, p *spec.Part) *diagnosis 
 		return nil
 	}
 	brief := &scope.Case{Subject: c.Subject, Level: c.Level, Budget: b}
-	e := &cores.Explorer{Case: brief, Effort: &cores.Effort{}, Context: b.Context(), Scope: brief.NewScope(scope.Subset(c.Subject, ops, nil))}
+	e := &cores.Explorer{Case: brief, Effort: &cores.Effort{}, Context: b.Context(),
+		Scope: brief.NewScope(scope.Subset(c.Subject, ops, nil))}
 	e.Pool = e.View.Positions()
 	if !IsCustom(e) {
 		return nil

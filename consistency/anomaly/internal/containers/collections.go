@@ -1,5 +1,7 @@
 package containers
 
+// This file has the pattern for a set or a log that lacks an update.
+
 import (
 	"pinyon/consistency/anomaly/internal/replayed"
 	"pinyon/consistency/anomaly/internal/story"

@@ -5,10 +5,7 @@ package containers
 // was wrongly empty or full. A take is an operation that removes and returns an element.
 //
 // A core may lack some operations on an element whose value repeats, so each name is checked against the whole
-// history. The stories come from r.Refused, which concludes with the model's own reason, and from r.Missing, which
-// says that the culprit came after an update and does not show its effect. Both build on r.NewStory(name, missed,
-// ops...), which trims the core around the operations that the culprit missed, and begins a story that draws ops.
-// r.SayRefusal gives such a story the model's reason as its conclusion.
+// history.
 
 import (
 	"fmt"
@@ -29,7 +26,8 @@ import (
 func Tell(r *replayed.Replay) *story.Story {
 	e := r.Explorer
 	missed := r.Since()
-	empty := e.Elements.Does(r.Culprit, spec.AccessEmpty) || e.Elements == nil && !e.IsUpdate(r.Culprit) && e.Seen(r.Culprit) == history.Null
+	empty := e.Elements.Does(r.Culprit, spec.AccessEmpty) ||
+		e.Elements == nil && !e.IsUpdate(r.Culprit) && e.Seen(r.Culprit) == history.Null
 	switch {
 	case hasInputElement(e, r.Culprit) && e.IsUpdate(r.Culprit):
 		return r.Refused(taxonomy.OverCapacity)
@@ -81,7 +79,6 @@ func hasInputElement(e *cores.Explorer, x int32) bool {
 // latter in the order of their returns. If the model does not describe its elements, it compares the
 // inputs and outputs.
 func addsAndTakes(e *cores.Explorer, x int32) (adds, takes []int32) {
-	// SameElement lists the operations of one kind on the element of x.
 	if el := e.Elements; el != nil && el.Access != nil {
 		return e.SameElement(x, spec.AccessAdd), e.Returns(e.SameElement(x, spec.AccessTake))
 	}
@@ -142,7 +139,6 @@ func tellEmpty(r *replayed.Replay, missed []int32) *story.Story {
 	adds, takes := addsAndTakes(e, u)
 	takes = opset.Filter(takes, func(y int32) bool { return e.View.Ret[y] >= e.View.Call[u] })
 	switch {
-	// replayed.NeverSeenAgain says that no result from the culprit on has the element of u.
 	case len(takes) == 0 && (neverTaken(e, u, r.Culprit) || replayed.NeverSeenAgain(e, u, r.Culprit)):
 		return r.Missing(taxonomy.LostElement, missed, u, "found nothing. The element never came out")
 	case len(adds) == 1 && len(takes) > 0 && e.Precedes(r.Culprit, takes[0]):
@@ -166,7 +162,8 @@ func Duplicate(e *cores.Explorer) *story.Story {
 			story.ValueLink(adds[0], takes[0]),
 			story.Closing(takes[1], takes[0], "but "+wording.FromName+" took the same element as "+wording.ToName),
 		}
-		s.Conclusion = fmt.Sprintf("%s and %s returned the same element, but it was added only once.", s.Ref(takes[0]), s.Ref(takes[1]))
+		s.Conclusion = fmt.Sprintf("%s and %s returned the same element, but it was added only once.",
+			s.Ref(takes[0]), s.Ref(takes[1]))
 		return s
 	}
 	return nil

@@ -1,5 +1,7 @@
 package cores
 
+// This file has the Core, and makes a faithful one from its seeds.
+
 import (
 	"slices"
 
@@ -14,10 +16,10 @@ import (
 // few seeds, and a closure is faithful: if the history is consistent, so is every
 // closure. One that is a violation therefore shows a true reason.
 type Core struct {
-	Ops       []int32 // a set
+	Ops       []int32 // the set of all its operations
 	Seeds     []int32 // the set whose results matter; the others supply the state
-	InFlight  []int32 // the set that counts as pending
-	IsWhole   bool    // no smaller violation was found
+	InFlight  []int32 // the set that counts as pending, although these operations returned
+	IsWhole   bool    // it has the entire pool, since no smaller violation was found
 	IsTrimmed bool    // not a closure: the engine's own core, or a trimmed one
 }
 

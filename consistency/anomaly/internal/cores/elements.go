@@ -1,5 +1,7 @@
 package cores
 
+// This file makes the closure for queues, stacks and sets.
+
 import (
 	"slices"
 

@@ -1,5 +1,7 @@
 package cores
 
+// This file has the Explorer, which holds the work on one violation.
+
 import (
 	"cmp"
 	"context"
@@ -95,7 +97,7 @@ func (e *Explorer) Suspects() []int32 {
 	return opset.Filter(opset.Union(ops), func(x int32) bool { return x >= 0 })
 }
 
-// Certain reports whether x is completed in the core.
+// Certain reports whether x completed, and does not count as pending in the core.
 func (e *Explorer) Certain(x int32) bool { return e.Completed(x) && !opset.Has(e.Core.InFlight, x) }
 
 // Shown chooses what to draw, by call: the whole core if it is small, else the

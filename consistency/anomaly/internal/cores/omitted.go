@@ -1,6 +1,6 @@
 package cores
 
-// This file keeps the trimming of a core honest. Trimming (replay.go, model_named.go) removes more operations than
+// This file keeps the trimming of a core honest. Trimming (in package replayed) removes more operations than
 // a closure does, and can go too far. Leave out a client's acquire, and its write under the lock is "a violation"
 // in any history. So after each trimming, this file looks for an omitted operation that matters, and trims again
 // with that operation kept.

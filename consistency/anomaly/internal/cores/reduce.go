@@ -1,5 +1,7 @@
 package cores
 
+// This file checks cores, and searches for a small one within a limit on work.
+
 import (
 	"math/bits"
 	"slices"
@@ -26,7 +28,8 @@ const (
 	scansPerUnit = 128    // operations passed in a scan
 	spareStates  = 20_000 // for one check, beyond two per operation
 	CheckMemory  = 512 << 20
-	// LargeCore is the size of a closure above which the engine's core is taken as it is.
+	// LargeCore is the size of a closure above which it is too costly to check many times. Reduce then takes the
+	// engine's core as it is.
 	LargeCore = 200
 )
 
@@ -125,12 +128,14 @@ func (e *Explorer) Reduce() {
 	sort.Search(len(done), func(i int) bool { return suffice(opset.Union(open, done[:i+1])) })
 	done = e.Returns(e.Core.Seeds)
 	final := opset.Last(done, 1)
-	e.Shrink(slices.Concat(open, opset.Without(done, final)), func(seeds []int32) bool { return suffice(opset.Union(seeds, final)) })
+	e.Shrink(slices.Concat(open, opset.Without(done, final)),
+		func(seeds []int32) bool { return suffice(opset.Union(seeds, final)) })
 	if e.Registers != nil {
 		e.lighten(final, suffice)
 	}
 	silent := func(x int32) bool { return scope.TextOf(e.Subject, x, true) == e.Subject.Text(x) }
-	if len(e.Core.InFlight) > 0 && e.Registers != nil && opset.Every(e.Core.InFlight, silent) && len(e.Closure(e.Core.Seeds).Ops) == len(e.Core.Ops) {
+	if len(e.Core.InFlight) > 0 && e.Registers != nil && opset.Every(e.Core.InFlight, silent) &&
+		len(e.Closure(e.Core.Seeds).Ops) == len(e.Core.Ops) {
 		e.Core.InFlight = nil // the cut neither saves an operation nor hides a result
 	}
 }

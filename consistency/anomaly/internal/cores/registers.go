@@ -1,5 +1,7 @@
 package cores
 
+// This file finds the writes that a read of a register may have seen, and makes the closure from them.
+
 import (
 	"slices"
 

@@ -7,9 +7,6 @@ package cores
 //
 // That closure is faithful. Restrict a linearization to these updates and any others, and the read finds the same
 // string. Other appends may then be applied to a different string, but an append succeeds on any string.
-//
-// The type pieces, which splits a string into the texts that it may have been built from, is also used by
-// growth.go.
 
 import (
 	"pinyon/consistency/anomaly/internal/opset"
@@ -29,8 +26,7 @@ func (e *Explorer) stringSources(x int32) []int32 {
 	}
 	text, _ := r.Appends.Text(r.Found[x])
 	values, _ := m.Split(text)
-	// overwriters are a few of the last blind writes that precede x. NotBefore drops the updates that precede one
-	// of them.
+	// overwriters are a few of the last blind writes that precede x.
 	overwriters := e.LatestBefore(x, e.Blind)
 	seen := map[history.Value]bool{}
 	// A write of the empty string may be the start of any string.

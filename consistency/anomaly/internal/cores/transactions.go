@@ -1,5 +1,13 @@
 package cores
 
+// This file makes cores of transactions.
+//
+// The suppliers of a transaction are the transactions whose writes it may have read. A core of transactions is
+// faithful if it has the suppliers of every read that is checked, because leaving the rest out of a linearization
+// changes no result. Suppliers have suppliers in turn, often back to the start of the history. To keep the core
+// small, a supplier is made pending, so that its own reads are not checked. For example, if T2 and T3 both read
+// T1's write of x and both write x, the core of this lost update is T2, T3 and T1, whatever T1 read.
+
 import (
 	"slices"
 
@@ -62,7 +70,8 @@ func (e *Explorer) CoreWithSuppliers(seeds []int32) Core {
 	// Add the transactions that may have removed a row which the core has, but which a scan of a seed did not
 	// find.
 	c.Ops = e.withDeleters(seeds, opset.Union(c.Ops, seeds))
-	c.InFlight = opset.Filter(opset.Without(c.Ops, c.Seeds), func(x int32) bool { return len(e.Txns.Reads[x]) > 0 || e.hasScan(x) })
+	c.InFlight = opset.Filter(opset.Without(c.Ops, c.Seeds),
+		func(x int32) bool { return len(e.Txns.Reads[x]) > 0 || e.hasScan(x) })
 	return c
 }
 

@@ -104,7 +104,7 @@ func increased(e *cores.Explorer, a, b int32) bool {
 	return to > from
 }
 
-// ManySums is sums for a large history whose proof rests on more than two reads, or on two reads of an object with
+// ManySums is Sums for a large history whose proof rests on more than two reads, or on two reads of an object with
 // several numbers. It is tried before the core is reduced, and saves that reduction: checking a few such reads is
 // harder than checking all, since they say less about the order. It returns nil in other cases.
 func ManySums(e *cores.Explorer) *story.Story {

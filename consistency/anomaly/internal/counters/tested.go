@@ -1,8 +1,8 @@
 package counters
 
-// This file lets the tests of hypotheses (diagnose.go) choose the story of a built-in model whose results are computed,
-// such as a counter. A core ends at the first wrong result, and so cannot show whether an update was lost or only
-// missed. The rest of the history can.
+// This file lets the tests of hypotheses (package causes) choose the story of a built-in model whose results are
+// computed, such as a counter. A core ends at the first wrong result, and so cannot show whether an update was lost or
+// only missed. The rest of the history can.
 
 import (
 	"slices"
@@ -19,8 +19,8 @@ import (
 	"pinyon/internal/taxonomy"
 )
 
-// Tested returns the story of the cause that the whole history suggests, with the short drawing of the core. If no cause
-// leads, the story says what is wrong with the result, and leaves the anomaly unnamed. It may be nil.
+// Tested returns the story of the cause that the whole history suggests, with the short drawing of the core. If no
+// cause leads, the story says what is wrong with the result, and leaves the anomaly unnamed. It may be nil.
 func Tested(r *replayed.Replay) *story.Story {
 	e := r.Explorer
 	fits := causes.FittingCauses(e)

@@ -1,5 +1,7 @@
 package faults
 
+// This file reads the kind, the nodes and the links of a fault from a note of any tool.
+
 import (
 	"cmp"
 	"regexp"

@@ -14,7 +14,7 @@ import (
 // the nodes, as in "[n1 n2]", or an object with the fields "nodes", "effect" and, for an action, "action".
 
 // actionNote is the name of a note about an action, such as a compaction. An action is part of a store's normal work,
-// so it is not among a history's Faults.
+// so it is not among the faults that Read returns.
 const actionNote = "action"
 
 // ownDetail is the detail of one of the harness's notes.

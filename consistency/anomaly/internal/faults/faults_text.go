@@ -1,5 +1,7 @@
 package faults
 
+// This file describes a fault in words.
+
 import (
 	"cmp"
 	"fmt"

@@ -207,7 +207,7 @@ func growingLog(e *cores.Explorer, g *growth) {
 }
 
 // growingText fills g from the operations on a string. Each appended piece is an element, and a read shows the
-// pieces into which its string can be split (strings.go). A write replaces the whole string, and so removes every
+// pieces into which its string can be split (scope.Pieces). A write replaces the whole string, and so removes every
 // element. a gives the piece of an append, and the text of a token.
 func growingText(e *cores.Explorer, g *growth, a spec.Appends) {
 	r := e.Registers

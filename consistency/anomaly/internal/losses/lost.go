@@ -9,12 +9,7 @@ package losses
 // story. WithLosses handles objects that collect elements, and SayWhetherLost handles registers.
 //
 // WithLosses works on a growth (growth.go), which lists the additions of elements, the operations that may remove
-// elements, and the observations: results that show either one slot of a cell (a member or an index), or all
-// elements from firstIndex on. A cell is a key here, and an element is a cell with a value. An addition has its op,
-// its element, its slot, and minIndex, the least index that the element can have in a log. An observation's shows
-// lists the elements that it may have seen, and wouldShow says whether it covers an addition's slot or index. The
-// removers are listed by element, with the value Absent for those that may remove any element of the cell. A growth
-// is appendOnly if additions go to the end of a cell, as in a log and unlike a set.
+// elements, and the results that show elements.
 //
 // For each addition, WithLosses finds the last observation that has the element, and then looks for a later one
 // that lacks it. In this file, w is a loss.
@@ -246,8 +241,8 @@ func (l *lossFinder) chooseLoss(all []loss, s *story.Story) (chosen *loss, culpr
 // history has such a loss. A story of transactions keeps its cycle, and gains a sentence. Otherwise it returns s.
 func WithLosses(s *story.Story) *story.Story {
 	e := s.Explorer
-	vague := slices.Contains([]string{taxonomy.StaleRead, taxonomy.Inversion, taxonomy.LostUpdate, taxonomy.LostElement, taxonomy.Disagreement, taxonomy.OrderCycle,
-		taxonomy.Impossible}, s.Name)
+	vague := slices.Contains([]string{taxonomy.StaleRead, taxonomy.Inversion, taxonomy.LostUpdate, taxonomy.LostElement,
+		taxonomy.Disagreement, taxonomy.OrderCycle, taxonomy.Impossible}, s.Name)
 	if !vague && s.Cells == nil || e.View.NoRealTime() || e.Case.Budget.Stopped() {
 		return s
 	}
@@ -378,7 +373,9 @@ func SayWhetherLost(s *story.Story, u int32) {
 	if r.Written[u] < 0 || !e.IsUpdate(u) || !e.SeesLatest || e.View.NoRealTime() {
 		return
 	}
-	later := opset.Filter(e.Pool, func(y int32) bool { return e.View.Key[y] == e.View.Key[x] && y != u && e.View.Ret[y] >= e.View.Call[x] })
+	later := opset.Filter(e.Pool, func(y int32) bool {
+		return e.View.Key[y] == e.View.Key[x] && y != u && e.View.Ret[y] >= e.View.Call[x]
+	})
 	if slices.ContainsFunc(later, func(y int32) bool { return r.Found[y] == r.Written[u] && e.Completed(y) }) {
 		return
 	}
@@ -393,7 +390,8 @@ func SayWhetherLost(s *story.Story, u int32) {
 			return
 		}
 		if y != x {
-			if s.Name != taxonomy.StaleRead || len(s.Ops) >= cores.MaxOps || !e.AcceptClosure(opset.Union(s.Ops, e.Core.Seeds, []int32{y})) {
+			if s.Name != taxonomy.StaleRead || len(s.Ops) >= cores.MaxOps ||
+				!e.AcceptClosure(opset.Union(s.Ops, e.Core.Seeds, []int32{y})) {
 				return
 			}
 			s.Name = taxonomy.LostWrite

@@ -1,5 +1,7 @@
 package opset
 
+// This file combines, searches and filters sets of operations.
+
 import (
 	"slices"
 

@@ -1,5 +1,7 @@
 package origins
 
+// This file looks for an operation that took effect although it was recorded as failed.
+
 import (
 	"fmt"
 	"slices"
@@ -93,9 +95,11 @@ func findFailed(e *cores.Explorer, all *spec.Subject, x int32, value history.Val
 	const tries = 64
 	failed := FailedBefore(e, all, x)
 	switch {
-	case e.Flaw != nil && e.Flaw.Txn == x && (value != history.Absent || e.ReadsTwice(x)): // then no core passes with it
+	case e.Flaw != nil && e.Flaw.Txn == x && (value != history.Absent || e.ReadsTwice(x)):
+		// Then no core passes with it.
 		return failedSupplier(e, all, failed, e.Flaw)
-	case e.Registers != nil && e.Registers.Found[x] >= 0 && len(opset.Filter(e.Writers(x), func(w int32) bool { return !e.Precedes(x, w) })) == 0:
+	case e.Registers != nil && e.Registers.Found[x] >= 0 &&
+		len(opset.Filter(e.Writers(x), func(w int32) bool { return !e.Precedes(x, w) })) == 0:
 		if exact := failedWriters(e, all, failed, x); len(exact) > 0 {
 			return exact[len(exact)-1]
 		}
@@ -123,7 +127,8 @@ func findFailed(e *cores.Explorer, all *spec.Subject, x int32, value history.Val
 func FailedBefore(e *cores.Explorer, all *spec.Subject, x int32) []int32 {
 	v, at := all.View, e.View.Ops[x]
 	return opset.Filter(v.Positions(), func(f int32) bool {
-		return v.Info[f] && v.Key[f] == v.Key[at] && (v.Call[f] <= v.Ret[at] || e.Txns != nil) && (v.Idle == nil || !v.Idle[f]) && !opset.Has(e.View.Ops, f)
+		return v.Info[f] && v.Key[f] == v.Key[at] && (v.Call[f] <= v.Ret[at] || e.Txns != nil) &&
+			(v.Idle == nil || !v.Idle[f]) && !opset.Has(e.View.Ops, f)
 	})
 }
 
@@ -149,7 +154,8 @@ func MentionFailed(s *story.Story, u int32) {
 	since := opset.Filter(FailedBefore(e, all, s.Culprit), func(f int32) bool { return all.View.Call[f] >= e.View.Call[u] })
 	for _, f := range slices.Backward(failedWriters(e, all, since, s.Culprit)) {
 		if spec.CapabilitiesOf(all.Likeliest(e.Context, all.View.Slice([]int32{f}))).Tokens.Want(0) < 0 {
-			s.Advice = append(s.Advice, fmt.Sprintf("%s (op %d) would explain it, but was recorded as failed.", wording.Quote(scope.TextOf(all, f, true)), all.ID(f)))
+			s.Advice = append(s.Advice, fmt.Sprintf("%s (op %d) would explain it, but was recorded as failed.",
+				wording.Quote(scope.TextOf(all, f, true)), all.ID(f)))
 			return
 		}
 	}

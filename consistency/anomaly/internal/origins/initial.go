@@ -1,7 +1,7 @@
 package origins
 
 // This file suggests another initial value. A history often fails only because the store did not start where its
-// model does: for example, the first read returns 7, which an earlier test left there. Case.Explain then adds
+// model does: for example, the first read returns 7, which an earlier test left there. SuggestInitialValue then adds
 // advice that names a flag with which the history passes.
 //
 // Guesses come from the first results of each cell: a value that was read before anybody wrote it, elements that
@@ -9,9 +9,8 @@ package origins
 // because each is confirmed by checking the whole history again (Case.Restart). initial_limits.go has the cases in
 // which even a confirmed guess is withheld.
 //
-// Here a cell is a key of the history, or a cell of a model with several. Case.InitialAdvice caches the advice, which is
-// the same for all violations of a history. The constants quick (20,000) and scope.MaxQuickSearchOps (500) are the sizes of
-// history up to which an extra check is cheap: for registers, and for objects that need the general search.
+// Here a cell is a key of the history, or a cell of a model with several. Case.InitialAdvice caches the advice, which
+// is the same for all violations of a history.
 
 import (
 	"cmp"
@@ -61,7 +60,7 @@ func SuggestInitialValue(s *story.Story) {
 // story of one of the history's violations.
 func initialAdvice(c *scope.Case, s *story.Story) string {
 	n := c.Subject.View.N
-	// Each guess makes a copy of the history, and MayCopy says whether there are time and memory for one.
+	// Each guess makes a copy of the history.
 	if c.Restart == nil || c.About == nil || c.About.Header.InitialUnknown || n > maxOpsToGuess || c.Budget.Stopped() ||
 		!c.MayCopy() {
 		return c.InitialAdvice
@@ -82,9 +81,9 @@ func initialAdvice(c *scope.Case, s *story.Story) string {
 		return v == history.Absent || v == cmp.Or(given, history.Null) || len(v.Text()) > 2000
 	})
 	// The last guess is Absent, which means an unknown initial value. That check is slower, so it is
-	// tried only up to scope.MaxQuickSearchOps operations, or up to quick if no string is appended to. It would
-	// also hide a read from the future that is the first operation.
-	appends := s.Explorer.StringUpdates != nil // makers is the index of the appends to strings
+	// tried only up to scope.MaxQuickSearchOps operations, or up to scope.MaxQuickOps if no string is appended to. It
+	// would also hide a read from the future that is the first operation.
+	appends := s.Explorer.StringUpdates != nil
 	if s.Name != taxonomy.FutureRead && (n <= scope.MaxQuickSearchOps || n <= scope.MaxQuickOps && !appends) {
 		guesses = append(guesses, history.Absent)
 	}
@@ -114,8 +113,8 @@ func initialAdvice(c *scope.Case, s *story.Story) string {
 }
 
 // guessValues lists possible initial values, the likeliest first. Some may be Absent, or may not suit the model. Each
-// round gives one value for all cells, and an object with a value for each cell. Above quick operations, only the
-// likeliest round is made.
+// round gives one value for all cells, and an object with a value for each cell. Above scope.MaxQuickOps operations,
+// only the likeliest round is made.
 func guessValues(c *scope.Case) (all []history.Value) {
 	sc := &scope.Scope{Subject: c.Subject, View: c.Subject.View, Family: c.Subject.Traits.Family, Pace: c.Budget}
 	// Guessing needs recorded values, and one model for all keys. ModelOf is set if there are several.
@@ -389,7 +388,7 @@ func guessElements(sc *scope.Scope, reads []opStep, explained func(int32, histor
 			case explained(x, v):
 				continue
 			case stillThere[v]:
-			case slices.Contains(sc.Subject.Traits.FromBack, sc.Subject.Verb(x)): // the model's verbs that work at the back
+			case slices.Contains(sc.Subject.Traits.FromBack, sc.Subject.Verb(x)): // verbs that work at the back
 				back = append(back, v)
 			default:
 				front = append(front, v)

@@ -21,7 +21,8 @@ import (
 // unless their name is one of the three vague ones.
 func pointsToRecordedOperation(s *story.Story) bool {
 	switch s.Name {
-	case taxonomy.StaleRead, taxonomy.Inversion, taxonomy.SessionBroken, taxonomy.LostUpdate, taxonomy.LostWrite, taxonomy.LostElement, taxonomy.AppliedTwice, taxonomy.DuplicateElement:
+	case taxonomy.StaleRead, taxonomy.Inversion, taxonomy.SessionBroken, taxonomy.LostUpdate, taxonomy.LostWrite,
+		taxonomy.LostElement, taxonomy.AppliedTwice, taxonomy.DuplicateElement:
 		return true
 	case taxonomy.CausalityBroken, taxonomy.Disagreement, taxonomy.OrderCycle: // these rest on who saw which write
 		return true
@@ -41,7 +42,6 @@ func isCommonDefault(v history.Value) bool {
 // initial value: the operation wrote that value, or added one of its elements, or added that amount or its
 // negative.
 func accountedFor(c *scope.Case, initial history.Value) bool {
-	// revive returns the history with its failed operations included as pending, or nil.
 	s := cmp.Or(c.WithFailed(), c.Subject)
 	// The test needs recorded values, and one model for all keys. ModelOf is set if there are several.
 	if s.View.In == nil || s.ModelOf != nil {
@@ -80,7 +80,6 @@ func accountedFor(c *scope.Case, initial history.Value) bool {
 		return false
 	}
 	sc := &scope.Scope{Subject: s, View: s.View, Family: s.Traits.Family}
-	// cellUses lists each cell, or key, with the steps of all operations on it (uses).
 	cells := cellUses(sc, s.Machine(c.Budget.Context(), s.View, false))
 	return slices.ContainsFunc(cells, func(cell usedCell) bool { return slices.ContainsFunc(cell.uses, accounts) })
 }

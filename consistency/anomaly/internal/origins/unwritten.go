@@ -1,5 +1,7 @@
 package origins
 
+// This file has the pattern for a value that nobody had written, and the advice about near misses.
+
 import (
 	"fmt"
 	"slices"
@@ -34,11 +36,11 @@ func Unwritten(e *cores.Explorer) *story.Story {
 			return s
 		}
 		if len(later) > 0 {
-			e.Include(opset.Union([]int32{x, later[0]})) // first, so that the sentence tells these from all that is drawn
+			e.Include(opset.Union([]int32{x, later[0]})) // first, so that the sentence tells these from all drawn ones
 			s := story.New(e, taxonomy.FutureRead, x, x, later[0])
 			concerns(s, value)
-			s.Links = []story.Link{story.HardLink(e.Scope, x, later[0]), story.Closing(later[0], x, "but "+wording.ToName+" already saw the value "+
-				"of "+wording.FromName)}
+			s.Links = []story.Link{story.HardLink(e.Scope, x, later[0]),
+				story.Closing(later[0], x, "but "+wording.ToName+" already saw the value of "+wording.FromName)}
 			s.Conclusion = fmt.Sprintf("%s, and nobody wrote %s%s earlier.",
 				s.Clause(s.Links[0]), wording.ValueText(value), toThisKey(e, x, value))
 			if SwappedForItself(e, x, value) {
@@ -60,7 +62,8 @@ func Unwritten(e *cores.Explorer) *story.Story {
 		} else if e.Is(x, "swap") && value == e.Input(x) {
 			s.Conclusion = fmt.Sprintf("%s found its own value, which nobody else wrote. Was it applied twice?", s.Ref(x))
 		} else if SwappedForItself(e, x, value) {
-			s.Conclusion = fmt.Sprintf("%s saw %s, which was written only by a swap that had already found it.", s.Ref(x), s.ValueText(value))
+			s.Conclusion = fmt.Sprintf("%s saw %s, which was written only by a swap that had already found it.",
+				s.Ref(x), s.ValueText(value))
 		}
 		return s
 	}
@@ -146,7 +149,8 @@ func ElementsSeen(e *cores.Explorer, x int32) []history.Value {
 	in, out := e.Values(x)
 	steps, isList := out.Elems()
 	switch {
-	case e.Family == traits.Register || e.Family.Collects() && e.Subject.TransactionalFor(e.View): // steps of [verb key value]
+	case e.Family == traits.Register || e.Family.Collects() && e.Subject.TransactionalFor(e.View):
+		// The result has steps of the form [verb key value].
 		for i, step := range steps {
 			parts, _ := step.Elems()
 			steps[i] = history.Array(parts[min(2, len(parts)):]...)
@@ -183,11 +187,12 @@ func Advise(s *story.Story, value history.Value) {
 	}
 	s.Doubt = "Is a write missing from the recording?"
 	first := opset.Every(earlier, func(w int32) bool { return e.View.Ret[w] >= e.View.Call[x] })
-	if a := e.Case.About; e.Subject.Transactional && first && a != nil && a.Header.Initial == history.Absent && !a.Header.InitialUnknown &&
-		e.Case.MayCopy() && !accountedFor(e.Case, value) {
+	if a := e.Case.About; e.Subject.Transactional && first && a != nil && a.Header.Initial == history.Absent &&
+		!a.Header.InitialUnknown && e.Case.MayCopy() && !accountedFor(e.Case, value) {
 		s.Doubt = "Is a write missing from the recording, or did the store start with data (--init)?"
 	}
-	if r := e.Registers; r != nil && e.Case.About != nil && e.Case.About.Header.InitialUnknown && len(e.LatestBefore(x, e.IsUpdate)) == 0 {
+	if r := e.Registers; r != nil && e.Case.About != nil && e.Case.About.Header.InitialUnknown &&
+		len(e.LatestBefore(x, e.IsUpdate)) == 0 {
 		witness := "Another"
 		isEarlierResult := func(y int32) bool {
 			return e.View.Key[y] == e.View.Key[x] && r.Found[y] >= 0 && e.View.Ret[y] < e.View.Ret[x]

@@ -99,6 +99,7 @@ func mentionOtherKey(s *story.Story, value history.Value) {
 	op := story.Describe(whole.Subject, w)
 	place := story.Places([]story.Op{op, story.Describe(s.Explorer.Subject, s.Culprit)})[0]
 	s.Context = append(s.Context,
-		fmt.Sprintf("%s (%s) has that value, but is on key %s.", wording.Quote(op.Text), place, wording.Clip(op.Key, wording.MaxQuoted)))
+		fmt.Sprintf("%s (%s) has that value, but is on key %s.",
+			wording.Quote(op.Text), place, wording.Clip(op.Key, wording.MaxQuoted)))
 	s.Doubt = "Were two keys mixed up, or is a write missing from the recording?"
 }

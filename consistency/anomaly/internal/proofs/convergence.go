@@ -151,7 +151,7 @@ func concludeConvergence(s *story.Story, v *converge.Violation) {
 	}
 }
 
-// quietBefore returns the time from the last acknowledged write to the first read of the holders, as gap does.
+// quietBefore returns the time from the last acknowledged write to the first read of the holders, as Scope.Gap does.
 func quietBefore(e *cores.Explorer, v *converge.Violation) string {
 	writes := opset.Filter(e.Pool, func(x int32) bool { return e.Completed(x) && !e.View.Read[x] })
 	if len(writes) == 0 {

@@ -1,5 +1,7 @@
 package proofs
 
+// This file explains violations whose proofs name their operations, so that only the rest of a core must be found.
+
 import (
 	"slices"
 
@@ -15,9 +17,6 @@ import (
 	"pinyon/internal/taxonomy"
 )
 
-// These violations come with their operations: there is nothing to search for but
-// what else a counterexample needs.
-
 // Contradiction tells hard order with a cycle, or hints that exclude each other.
 func Contradiction(e *cores.Explorer) (s *story.Story) {
 	ops := algo.SortedFunc(e.Suspects(), e.ByCall)
@@ -27,7 +26,8 @@ func Contradiction(e *cores.Explorer) (s *story.Story) {
 	}
 	if cycle == nil {
 		for _, edge := range e.Proof.Cycle {
-			l := story.Link{From: edge.From, To: edge.To, Source: scope.Source(edge.Source), Why: edge.Source + ": " + edge.Why, Short: edge.Source}
+			l := story.Link{From: edge.From, To: edge.To, Source: scope.Source(edge.Source),
+				Why: edge.Source + ": " + edge.Why, Short: edge.Source}
 			if l.Source != scope.RealTime && l.Source != scope.Session && e.Proof.HintEdge {
 				l.Source = scope.Hinted
 			}

@@ -1,5 +1,7 @@
 package registers
 
+// This file has the patterns for a value that only a compare-and-set can have written.
+
 import (
 	"fmt"
 	"slices"
@@ -55,7 +57,8 @@ func OutdatedSwap(r *replayed.Replay) *story.Story {
 func Unreachable(r *replayed.Replay) *story.Story {
 	e := r.Explorer
 	from := e.Sources(r.Culprit)
-	if len(from) == 0 || e.Registers.Found[r.Culprit] < 0 || !opset.Every(from, func(w int32) bool { return !e.Completed(w) && !e.Blind(w) }) {
+	if len(from) == 0 || e.Registers.Found[r.Culprit] < 0 ||
+		!opset.Every(from, func(w int32) bool { return !e.Completed(w) && !e.Blind(w) }) {
 		return nil
 	}
 	// The reader will look for the value among the completed writes first.
@@ -63,7 +66,8 @@ func Unreachable(r *replayed.Replay) *story.Story {
 		return e.Precedes(w, r.Culprit) && e.Registers.Written[w] == e.Registers.Found[r.Culprit]
 	})), 1)
 	overwrites := opset.Last(opset.Filter(e.Between(earlier, r.Culprit), e.Blind), 1)
-	if len(earlier) > 0 && len(overwrites) > 0 && e.AcceptClosure(opset.Union(e.Core.Seeds, earlier, overwrites, []int32{r.Culprit})) {
+	if len(earlier) > 0 && len(overwrites) > 0 &&
+		e.AcceptClosure(opset.Union(e.Core.Seeds, earlier, overwrites, []int32{r.Culprit})) {
 		s := r.NewStory(taxonomy.Impossible, nil, opset.Union(opset.Last(from, 1), earlier, overwrites)...)
 		s.Context = append(s.Context, fmt.Sprintf("%s saw the value of %s, but %s had replaced it.",
 			s.Ref(r.Culprit), s.Ref(earlier[0]), s.Ref(overwrites[0])))
@@ -73,7 +77,8 @@ func Unreachable(r *replayed.Replay) *story.Story {
 	}
 	s := r.NewStory(taxonomy.Impossible, nil, from...)
 	r.SayRefusal(s)
-	s.Context = append(s.Context, fmt.Sprintf("Only a pending compare-and-set, such as %s, could have left %s there, and none can have succeeded at that point.",
+	s.Context = append(s.Context, fmt.Sprintf("Only a pending compare-and-set, such as %s, could have left %s there, "+
+		"and none can have succeeded at that point.",
 		s.Ref(from[len(from)-1]), wording.ValueText(e.Seen(r.Culprit))))
 	return s
 }

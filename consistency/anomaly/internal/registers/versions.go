@@ -1,5 +1,7 @@
 package registers
 
+// This file has the patterns that follow paths of hard order, and of who saw which write.
+
 import (
 	"fmt"
 	"slices"
@@ -18,8 +20,6 @@ import (
 	"pinyon/internal/taxonomy"
 )
 
-// The patterns of registers, in which a result names the write that it came from.
-
 // versions is the graph of a core with its value links.
 type versions struct {
 	story.Graph
@@ -35,7 +35,8 @@ func newVersions(e *cores.Explorer) *versions {
 	ops := algo.SortedFunc(e.Core.Ops, e.ByCall)
 	near := opset.Last(ops, cores.MaxExamined)
 	for _, x := range opset.Last(e.Core.Seeds, cores.MaxOps) { // what they read may lie far back
-		near = opset.Union(near, []int32{x}, opset.Filter(opset.Last(e.Sources(x), 2), func(w int32) bool { return opset.Has(e.Core.Ops, w) }))
+		near = opset.Union(near, []int32{x},
+			opset.Filter(opset.Last(e.Sources(x), 2), func(w int32) bool { return opset.Has(e.Core.Ops, w) }))
 	}
 	g := &versions{ops: algo.SortedFunc(near, e.ByCall), from: map[int32][]int32{}}
 	g.Graph = story.HardGraph(e, g.ops)
@@ -73,12 +74,14 @@ func SameVersion(e *cores.Explorer) *story.Story {
 			for _, w := range from {
 				s.Links = append(s.Links, story.ValueLink(w, y))
 			}
-			s.Links = append(s.Links, story.Closing(x, y, "but "+wording.FromName+" and "+wording.ToName+" replaced the same value"))
+			s.Links = append(s.Links,
+				story.Closing(x, y, "but "+wording.FromName+" and "+wording.ToName+" replaced the same value"))
 			found := s.ValueText(e.Seen(x))
 			if e.Seen(x) == history.Null {
 				found = "that there was no value"
 			}
-			s.Conclusion = fmt.Sprintf("%s and %s both succeeded, but only one of them can have found %s.", s.Ref(y), s.Ref(x), found)
+			s.Conclusion = fmt.Sprintf("%s and %s both succeeded, but only one of them can have found %s.",
+				s.Ref(y), s.Ref(x), found)
 			return s
 		}
 	}
@@ -157,7 +160,8 @@ func tellOverwritten(e *cores.Explorer, g *versions, before, after []story.Link)
 	if !e.IsUpdate(u) && len(g.from[u]) == 1 {
 		newer = g.from[u]
 	}
-	s := story.New(e, taxonomy.StaleRead, x, slices.Concat(opset.Without(story.Ends(before), []int32{u}), newer, story.Ends(after))...)
+	s := story.New(e, taxonomy.StaleRead, x,
+		slices.Concat(opset.Without(story.Ends(before), []int32{u}), newer, story.Ends(after))...)
 	s.Links = slices.Concat(before, after)
 	if !e.SeesLatest && len(e.Core.Ops) <= cores.MaxOps && len(s.Ops) < len(e.Core.Ops) { // the others use up a bound
 		s.Ops = e.Shown(s.Ops)
@@ -167,7 +171,8 @@ func tellOverwritten(e *cores.Explorer, g *versions, before, after []story.Link)
 	for _, w := range newer {
 		s.Links = append(s.Links, story.ValueLink(w, u))
 		if old := g.from[x]; len(old) == 1 && !e.Precedes(old[0], w) {
-			s.Context = append(s.Context, fmt.Sprintf("%s came after %s, so %s is the later write.", s.Ref(u), s.Ref(old[0]), s.Ref(w)))
+			s.Context = append(s.Context,
+				fmt.Sprintf("%s came after %s, so %s is the later write.", s.Ref(u), s.Ref(old[0]), s.Ref(w)))
 		}
 	}
 	if e.Is(x, "listed-name") { // a listing of names shows only that the key exists
@@ -185,7 +190,8 @@ func tellOverwritten(e *cores.Explorer, g *versions, before, after []story.Link)
 		}
 		return s
 	}
-	s.Links = append(s.Links, story.Closing(x, u, "but "+wording.FromName+" saw the older value, so it must come before "+wording.ToName))
+	s.Links = append(s.Links,
+		story.Closing(x, u, "but "+wording.FromName+" saw the older value, so it must come before "+wording.ToName))
 	staleness.NameOldRead(s, after)
 	origins.MentionFailed(s, u)
 	losses.SayWhetherLost(s, u) // before the conclusion, which must tell its operations from one that this adds
@@ -199,7 +205,8 @@ func tellOverwritten(e *cores.Explorer, g *versions, before, after []story.Link)
 		s.Conclusion = s.Clause(final) + ", yet " + s.RefAgain(x, final.From) + " still saw the initial value."
 	case !e.IsUpdate(u) || len(after) > 1 || origins.SwappedForItself(e, x, e.Seen(x)):
 		s.Conclusion = s.Clause(final) + ", yet " + s.RefAgain(x, final.From) + " saw the older value."
-	case e.Registers.Written[u] >= 0 && opset.Every(writers, func(w int32) bool { return e.Precedes(w, u) || slices.Contains(g.from[x], w) }):
+	case e.Registers.Written[u] >= 0 &&
+		opset.Every(writers, func(w int32) bool { return e.Precedes(w, u) || slices.Contains(g.from[x], w) }):
 		s.Conclusion = fmt.Sprintf("%s, and nobody wrote %s again%s.", s.Clause(final), value, until)
 	default:
 		s.Conclusion = s.Clause(final) + ", yet " + s.RefAgain(x, final.From) + " did not see " + s.Ref(u) + "."
@@ -208,7 +215,8 @@ func tellOverwritten(e *cores.Explorer, g *versions, before, after []story.Link)
 		missed := opset.Filter(e.Between(opset.Union(g.from[x], opset.Last(e.Returns(writers), 1)), x), e.IsWrite)
 		staleness.Measure(s, u, missed)
 		undrawn := len(opset.Without(opset.Union(missed), opset.Union(s.Ops)))
-		if s.Stale.Versions > len(opset.Union(missed, []int32{u})) { // it missed writes that hard order alone does not show
+		if s.Stale.Versions > len(opset.Union(missed, []int32{u})) {
+			// It missed writes that hard order alone does not show.
 			undrawn = s.Stale.Versions - drawnWritesBefore(s, x, g.from[x])
 		}
 		staleness.SayUndrawn(s, undrawn, wording.InWrites)
@@ -231,20 +239,25 @@ func Disagreement(e *cores.Explorer) *story.Story {
 	if g == nil {
 		return nil
 	}
-	readers := e.Returns(opset.Filter(g.ops, func(x int32) bool { return e.Certain(x) && len(g.from[x]) == 1 && !e.AcceptsInitial(x) }))
+	readers := e.Returns(opset.Filter(g.ops, func(x int32) bool {
+		return e.Certain(x) && len(g.from[x]) == 1 && !e.AcceptsInitial(x)
+	}))
 	for i, x := range slices.Backward(readers) {
 		for _, y := range readers[:i] {
 			wx, wy := g.from[x][0], g.from[y][0]
 			toY, toX := g.Path(wx, y), g.Path(wy, x)
-			if wx == wy || wx == y || wy == x || e.View.Key[x] != e.View.Key[y] || toX == nil || toY == nil || len(toX)+len(toY) > cores.MaxOps-2 {
+			if wx == wy || wx == y || wy == x || e.View.Key[x] != e.View.Key[y] ||
+				toX == nil || toY == nil || len(toX)+len(toY) > cores.MaxOps-2 {
 				continue
 			}
 			s := story.New(e, taxonomy.Disagreement, x, e.Shown(opset.Union(story.Ends(toY), story.Ends(toX)))...)
 			disagree := story.Closing(x, y, "but "+wording.FromName+" and "+wording.ToName+" disagree on the last write")
 			s.Links = slices.Concat(toY, toX, []story.Link{disagree})
 			s.SayHidden(slices.Concat(toY, toX))
-			s.Context = append(s.Context, fmt.Sprintf("%s came after %s, so %s is the later write.", s.Ref(y), s.Ref(wx), s.Ref(wy)))
-			s.Conclusion = fmt.Sprintf("%s and %s both came after the two writes, but disagree on which was last.", s.Ref(y), s.Ref(x))
+			s.Context = append(s.Context,
+				fmt.Sprintf("%s came after %s, so %s is the later write.", s.Ref(y), s.Ref(wx), s.Ref(wy)))
+			s.Conclusion = fmt.Sprintf("%s and %s both came after the two writes, but disagree on which was last.",
+				s.Ref(y), s.Ref(x))
 			return s
 		}
 	}
@@ -261,8 +274,9 @@ func Cycle(e *cores.Explorer) *story.Story {
 	var missed []story.Link
 	for _, x := range g.ops {
 		for _, u := range g.ops {
-			if e.SeesLatest && u != x && e.Certain(x) && !e.Blind(x) && e.Certain(u) && e.IsUpdate(u) && e.View.Key[u] == e.View.Key[x] &&
-				!g.mayShow(e.Registers, x, u) && opset.Every(g.from[x], func(w int32) bool { return w != u && g.Path(w, u) != nil }) {
+			if e.SeesLatest && u != x && e.Certain(x) && !e.Blind(x) && e.Certain(u) && e.IsUpdate(u) &&
+				e.View.Key[u] == e.View.Key[x] && !g.mayShow(e.Registers, x, u) &&
+				opset.Every(g.from[x], func(w int32) bool { return w != u && g.Path(w, u) != nil }) {
 				missed = append(missed, story.Link{From: x, To: u, Source: scope.Value, Short: "missed it", Missed: true,
 					Why: wording.FromName + " did not see " + wording.ToName + ", so it must come first"})
 			}

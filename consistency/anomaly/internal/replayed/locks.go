@@ -1,5 +1,7 @@
 package replayed
 
+// This file has the pattern for locks and semaphores.
+
 import (
 	"fmt"
 	"slices"
@@ -28,13 +30,16 @@ func (r *Replay) Lock() *story.Story {
 	}
 	u := holders[0]
 	s := r.NewStory(taxonomy.TwoHolders, missed, u)
-	s.Links = append(s.Links, story.Closing(r.Culprit, u, "but "+wording.FromName+" got the lock that "+wording.ToName+" still held"))
+	s.Links = append(s.Links,
+		story.Closing(r.Culprit, u, "but "+wording.FromName+" got the lock that "+wording.ToName+" still held"))
 	s.Conclusion = fmt.Sprintf("%s and %s both got the lock, and no release fits between them.", s.Ref(u), s.Ref(r.Culprit))
 	switch {
 	case !e.Completed(u):
 		r.SayRefusal(s)
-	case slices.ContainsFunc(e.Updates[e.View.Key[u]], func(y int32) bool { return !e.Precedes(y, u) && !e.Precedes(r.Culprit, y) && !acquires(y) }):
-		s.Conclusion = fmt.Sprintf("%s and %s both got the lock, and there are too few releases to separate all the holders.", s.Ref(u), s.Ref(r.Culprit))
+	case slices.ContainsFunc(e.Updates[e.View.Key[u]],
+		func(y int32) bool { return !e.Precedes(y, u) && !e.Precedes(r.Culprit, y) && !acquires(y) }):
+		s.Conclusion = fmt.Sprintf("%s and %s both got the lock, and there are too few releases to separate all the holders.",
+			s.Ref(u), s.Ref(r.Culprit))
 	}
 	if e.Family == traits.Semaphore && len(opset.Filter(s.Ops, acquires)) > 2 {
 		if s.Name = taxonomy.TooManyHolders; e.Completed(u) {

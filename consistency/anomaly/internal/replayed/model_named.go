@@ -19,7 +19,7 @@ import (
 
 // NamedAtSearchStop is a shortcut for such models. It takes the operation at which the engine's search got stuck
 // as the culprit, with everything that returned before it as the core. That takes two checks, where the general
-// reduction (reduce.go) takes dozens. It returns nil, with the core unchanged, if the shortcut does not apply.
+// reduction (Explorer.Reduce) takes dozens. It returns nil, with the core unchanged, if the shortcut does not apply.
 func NamedAtSearchStop(e *cores.Explorer) *story.Story {
 	x := e.Stuck
 	if x < 0 || !e.SeesLatest || !e.Completed(x) || !spec.NamesAnomalies(e.Subject.Machine(e.Context, e.View, false)) {
@@ -29,7 +29,6 @@ func NamedAtSearchStop(e *cores.Explorer) *story.Story {
 	// Allow enough work for the two checks, however large the history is.
 	e.Work = max(e.Work, 100*e.View.N)
 	e.Core = e.Cut(e.Closure(opset.Filter(e.Pool, func(y int32) bool { return e.ByReturn(y, x) <= 0 })))
-	// New returns nil if the core is a violation even without x.
 	if r := New(e, x); r != nil && !cores.Allowed(e.Check(e.Core)) {
 		return r.Named()
 	}
@@ -57,8 +56,6 @@ func (r *Replay) Named() *story.Story {
 		kept = opset.Union(kept, r.Since()[:min(1, len(r.Since()))])
 	}
 	e.Core.Seeds = []int32{r.Culprit}
-	// The first function would name operations that may always be left out, and here there are none. The second
-	// does one trimming, which must not remove the operations keep.
 	e.TrimFaithfully(func(int32) bool { return false }, func(keep []int32) {
 		keep = opset.Union(keep, kept)
 		e.Shrink(opset.Without(base.Ops, keep), func(more []int32) bool {
@@ -78,13 +75,11 @@ func (r *Replay) Named() *story.Story {
 	if reason == "" {                         // the budget ran out
 		return story.Unnamed(e)
 	}
-	// include adds operations to the core.
 	e.Include(unmatchedRelease(e, r.Culprit))
 	s := story.New(e, name, r.Culprit, e.Shown(e.Core.Seeds)...)
 	s.LinkInOrder()
 	s.SayHidden(slices.DeleteFunc(slices.Clone(s.Links), func(l story.Link) bool { return l.Source == scope.Session }))
 	s.About = reason
-	// refuse writes the conclusion: the culprit cannot follow linearization, for this reason.
 	refuse(s, linearization, wording.Clip(reason, 8*wording.MaxQuoted))
 	return s
 }

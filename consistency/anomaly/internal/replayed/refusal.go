@@ -42,7 +42,8 @@ func (r *Replay) SayRefusal(s *story.Story) {
 	if s.Reason == "" {
 		s.Reason = "the state is " + spec.DescribeState(r.machine, r.States[len(linearization)])
 	}
-	s.SayHidden(slices.DeleteFunc(slices.Clone(s.Links), func(l story.Link) bool { return l.Source == scope.Session || l.Closes }))
+	s.SayHidden(slices.DeleteFunc(slices.Clone(s.Links),
+		func(l story.Link) bool { return l.Source == scope.Session || l.Closes }))
 	// The reason is shortened as an excerpt, which keeps the part of a long text that matters.
 	refuse(s, linearization, s.Excerpt(s.Reason).ShortenTo(4*wording.MaxQuoted)+r.countingOnly())
 }
@@ -105,7 +106,8 @@ func onlyOrder(e *cores.Explorer, linearization []int32, x int32) bool {
 func (r *Replay) countingOnly() string {
 	e := r.Explorer
 	switch {
-	case opset.Every(e.Updates[e.View.Key[r.Culprit]], func(u int32) bool { return opset.Has(r.ops, u) || e.Precedes(r.Culprit, u) }):
+	case opset.Every(e.Updates[e.View.Key[r.Culprit]],
+		func(u int32) bool { return opset.Has(r.ops, u) || e.Precedes(r.Culprit, u) }):
 		return ""
 	case len(r.ops) <= cores.MaxOps:
 		return " (counting only the operations shown)"

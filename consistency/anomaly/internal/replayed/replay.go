@@ -1,5 +1,7 @@
 package replayed
 
+// This file makes a Replay, tries the culprit in its states, and trims its core.
+
 import (
 	"slices"
 
@@ -13,12 +15,12 @@ import (
 // model but its step, and asks: in which state would the result have been right?
 type Replay struct {
 	Explorer *cores.Explorer
-	Culprit  int32   // the culprit
-	Order    []int32 // of its key, without it
-	States   []int32 // before each of order, and after the last
-	ops      []int32 // the set that machine knows
-	Base     spec.Machine
-	machine  spec.Machine // base, made deterministic
+	Culprit  int32        // the operation whose result is impossible
+	Order    []int32      // the linearization of the other operations on the culprit's key
+	States   []int32      // the state before each of Order, and after the last
+	ops      []int32      // the set that the machines know; they number an operation by its index here
+	Base     spec.Machine // the model's machine for ops
+	machine  spec.Machine // Base, made deterministic
 }
 
 // OfCulprit returns the replay for the likeliest operation without which the core is no violation, or nil.
@@ -35,7 +37,7 @@ func OfCulprit(e *cores.Explorer) *Replay {
 	return nil
 }
 
-// New returns nil if the core is a violation without x, too.
+// New returns the replay with the culprit x. It returns nil if the core is a violation without x, too.
 func New(e *cores.Explorer, x int32) *Replay {
 	rest := e.Core
 	rest.Ops = opset.Filter(rest.Ops, func(y int32) bool { return y != x && !e.Precedes(x, y) })
@@ -137,7 +139,8 @@ func (r *Replay) trimKeeping(keep, missed []int32, firstSuffices bool) {
 	e, base := r.Explorer, r.Explorer.Core
 	first, missed := missed[0], opset.Union(missed)
 	loose := opset.Filter(slices.Concat(opset.Without(base.Ops, opset.Union(r.Order)), r.Order), func(y int32) bool {
-		return !opset.Has(base.Seeds, y) && y != r.Culprit && y != first && (e.Precedes(y, first) || firstSuffices && opset.Has(missed, y) || !e.Certain(y) && len(base.Ops) > cores.MaxOps)
+		return !opset.Has(base.Seeds, y) && y != r.Culprit && y != first &&
+			(e.Precedes(y, first) || firstSuffices && opset.Has(missed, y) || !e.Certain(y) && len(base.Ops) > cores.MaxOps)
 	})
 	loose = opset.Without(loose, keep)
 	kept := opset.Without(base.Ops, opset.Union(loose))

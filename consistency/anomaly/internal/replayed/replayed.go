@@ -1,5 +1,7 @@
 package replayed
 
+// This file has the patterns and stories that need nothing but a Replay.
+
 import (
 	"fmt"
 	"slices"
@@ -18,7 +20,8 @@ import (
 	"pinyon/internal/traits"
 )
 
-// NewStory begins a story about the culprit, which missed some operations.
+// NewStory begins a story about the culprit, which missed some operations. It may trim the core around those. key has
+// further operations to draw.
 func (r *Replay) NewStory(name string, missed []int32, key ...int32) *story.Story {
 	e, before := r.Explorer, r.Explorer.Core
 	if len(missed) > 0 && (e.Registers == nil || len(before.Ops) > cores.MaxOps) {
@@ -57,9 +60,11 @@ func (r *Replay) TooLate() *story.Story {
 		return r.Refused(taxonomy.Impossible)
 	}
 	s := r.NewStory(taxonomy.Impossible, missed, missed[0])
-	s.Links = append(s.Links, story.Closing(r.Culprit, missed[0], "but "+wording.FromName+" needs the state before "+wording.ToName))
+	s.Links = append(s.Links,
+		story.Closing(r.Culprit, missed[0], "but "+wording.FromName+" needs the state before "+wording.ToName))
 	r.sayWhy(s)
-	s.Conclusion = fmt.Sprintf("%s needs a state from before %s took effect, and no order explains both.", s.Ref(r.Culprit), s.Ref(missed[0]))
+	s.Conclusion = fmt.Sprintf("%s needs a state from before %s took effect, and no order explains both.",
+		s.Ref(r.Culprit), s.Ref(missed[0]))
 	return s
 }
 
@@ -68,7 +73,8 @@ func (r *Replay) TooLate() *story.Story {
 func (r *Replay) Missing(name string, missed []int32, u int32, verdict string) *story.Story {
 	s := r.NewStory(name, missed, u)
 	s.Links = append(s.Links, story.Closing(r.Culprit, u, "but "+wording.FromName+" needs the state before "+wording.ToName))
-	s.Conclusion = s.Clause(story.HardLink(r.Explorer.Scope, u, r.Culprit)) + ", yet " + s.RefAgain(r.Culprit, u) + " " + verdict + "."
+	s.Conclusion = s.Clause(story.HardLink(r.Explorer.Scope, u, r.Culprit)) + ", yet " +
+		s.RefAgain(r.Culprit, u) + " " + verdict + "."
 	return s
 }
 
@@ -82,8 +88,10 @@ func (r *Replay) OldState() *story.Story {
 		return nil
 	case len(before) == 0 && e.IsUpdate(r.Culprit) && e.Certain(missed[0]):
 		s := r.NewStory(taxonomy.LostUpdate, missed, missed[0])
-		s.Links = append(s.Links, story.Closing(r.Culprit, missed[0], "but neither "+wording.FromName+" nor "+wording.ToName+" saw the other"))
-		s.Conclusion = fmt.Sprintf("%s and %s both started from the same state, but one of them must come second.", s.Ref(missed[0]), s.Ref(r.Culprit))
+		s.Links = append(s.Links,
+			story.Closing(r.Culprit, missed[0], "but neither "+wording.FromName+" nor "+wording.ToName+" saw the other"))
+		s.Conclusion = fmt.Sprintf("%s and %s both started from the same state, but one of them must come second.",
+			s.Ref(missed[0]), s.Ref(r.Culprit))
 		return s
 	case len(before) == 0:
 		return nil

@@ -14,7 +14,7 @@ import (
 // interrupted, and at this size it takes about a second.
 const maxMeasured = 2_000_000
 
-// Measurement is the measurement.
+// Measurement says how stale the reads of the whole history were.
 type Measurement struct {
 	Ages []consistency.Age // by position in the Subject's View; nil if the reads were not measured
 	// Allowed is the greatest lag that the level allows.

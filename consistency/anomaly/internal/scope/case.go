@@ -1,5 +1,7 @@
 package scope
 
+// This file has the Case, and the limits on work that covers its whole history.
+
 import (
 	"context"
 

@@ -1,5 +1,7 @@
 package scope
 
+// This file records what the operations of a queue, stack or set do to its elements.
+
 import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -8,9 +10,9 @@ import (
 // elements says which element of a queue, stack or set each operation is about.
 // Leave out every operation on one element, and a linearization stays one.
 type elements struct {
-	Of     []int32           // -1: none, or not known
-	Access []spec.AccessKind // nil for a set
-	Opaque []bool            // it may see or change every element
+	Of     []int32           // by operation, the number of its element; -1 if none, or not known
+	Access []spec.AccessKind // by operation, whether it adds, takes, peeks or finds nothing; nil for a set
+	Opaque []bool            // by operation, whether it may see or change every element
 }
 
 func newElements(m spec.Machine, v *history.View) *elements {
@@ -34,6 +36,7 @@ func newElements(m spec.Machine, v *history.View) *elements {
 	return nil
 }
 
+// Does reports whether x is this kind of access to a queue or stack. el may be nil.
 func (el *elements) Does(x int32, kind spec.AccessKind) bool {
 	return el != nil && el.Access != nil && el.Access[x] == kind
 }

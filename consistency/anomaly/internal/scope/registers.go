@@ -1,5 +1,7 @@
 package scope
 
+// This file records which values the operations of a register find and write.
+
 import (
 	"slices"
 	"sort"
@@ -11,17 +13,17 @@ import (
 )
 
 // Registers is what operations find in, and leave in, objects like registers.
-// Values are the model's tokens; -1 is none, or one that the model cannot name.
+// Values are the model's tokens, which are small integers; -1 is none, or one that the model cannot name.
 type Registers struct {
 	spec.Tokens
 	avoider        spec.Avoider // may be nil
-	Appends        spec.Appends // may be nil
+	Appends        spec.Appends // the texts of a string that is appended to; may be nil
 	Machine        spec.Machine
-	Found, Written []int32
+	Found, Written []int32              // by operation, the value that it read and the value that it wrote
 	values         []any                // by token; made when first needed
-	Needs          map[int32][]int32    // of sources, by operation
-	Scans          int                  // how often writers scanned all updates of a key
-	ByValue        map[[2]int32][]int32 // updates by key and what they leave; made once scans add up
+	Needs          map[int32][]int32    // the results of cores.Explorer.Sources, by operation
+	Scans          int                  // how often cores.Explorer.Writers scanned all updates of a key
+	ByValue        map[[2]int32][]int32 // updates by key and Written value; made once Scans is large
 }
 
 // NewRegisters returns nil unless the model says which values the operations of v find and write.

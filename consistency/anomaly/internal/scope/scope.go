@@ -1,5 +1,7 @@
 package scope
 
+// This file builds the Scope, and answers questions about the order of its operations.
+
 import (
 	"cmp"
 	"context"
@@ -17,36 +19,40 @@ import (
 
 // Scope is the history that a core is taken from, one key or all, with what the
 // level and the model know about it.
+//
+// Hard order is the order that the level and the hints require: real time, session order (that of one client), or what
+// an oracle derives from the hints, such as revisions, that the store returned.
 type Scope struct {
 	Subject      *spec.Subject
 	View         *history.View
 	Family       traits.Family  // chooses words, and never which operations are in a core
-	Hard         []order.Source // real time first, then sessions, then hints
-	Hints        *order.Rules   // of the oracles alone
+	Hard         []order.Source // the relations of hard order: real time first, then sessions, then hints
+	Hints        *order.Rules   // the order that comes from the oracles alone
 	Pace         budget.Budget  // see Case.Pace
 	IsUnexamined bool           // the budget ran out before the level and the model were asked
-	// Findings are those of the oracles, which hints lacks.
+	// Findings are those of the oracles, which Hints lacks.
 	Findings []order.Finding
-	// HasOneOrder: the level asks for one order of all operations. SeesLatest: in that order
-	// each sees the latest state. CanOmitUnseen: updates that nobody saw can be left out.
+	// HasOneOrder says that the level asks for one order of all operations, and SeesLatest that each operation also
+	// sees the latest state in that order. CanOmitUnseen says that a core may leave out the updates that nobody saw.
 	HasOneOrder, SeesLatest, CanOmitUnseen bool
 	// arbitrated: hints bind only updates, as under the session guarantees.
 	arbitrated bool
 
-	Updates       map[int32][]int32 // by key, in the order of their calls
+	Updates       map[int32][]int32 // the operations that may change the state, by key, in the order of their calls
 	Registers     *Registers        // nil: the object is not like a register
 	StringUpdates *stringUpdates    // nil: it is no string that is appended to
 	Elements      *elements         // nil: it has no independent elements
-	Txns          *txn.History      // nil: its operations are not transactions
-	Steps         [][]spec.CellUse  // of txns
-	Uses          *spec.CellUses    // that steps belongs to
-	Isolation     *txn.Problem      // what txns is made of; nil unless the level is one of isolation
-	HasCounters   bool              // txns shows counters as registers
+	Txns          *txn.History      // the reads and writes by cell; nil unless the operations count as transactions
+	Steps         [][]spec.CellUse  // by transaction, what it did to each cell: a key, account or counter
+	Uses          *spec.CellUses    // the model's description of the cells, from which Steps is taken
+	Isolation     *txn.Problem      // what the isolation checker decides; nil unless the level is one of isolation
+	HasCounters   bool              // Txns shows counters as registers
 }
 
 // NewScope returns the Scope of s, which is c.Subject or a Subset of it.
 func (c *Case) NewScope(s *spec.Subject) *Scope {
-	sc := Scope{Subject: s, View: s.View, Family: s.TraitsFor(s.View).Family, Hints: order.NewRules(s.View), Pace: c.Pace(s.View.N)}
+	sc := Scope{Subject: s, View: s.View, Family: s.TraitsFor(s.View).Family,
+		Hints: order.NewRules(s.View), Pace: c.Pace(s.View.N)}
 	full := sc
 	if sc.Pace.Run(func() { full.learn(c) }) == "" {
 		return &full
@@ -185,13 +191,13 @@ func through[T any](f func(int32) T, ops []int32) func(int32) T {
 	return func(i int32) T { return f(ops[i]) }
 }
 
-// Source says where a Link comes from.
+// Source says where a story.Link comes from.
 type Source string
 
 // The sources of order.
 const (
-	RealTime Source = "real time"
-	Session  Source = "session"
-	Hinted   Source = "hint"
-	Value    Source = "value"
+	RealTime Source = "real time" // one operation returned before the other was called
+	Session  Source = "session"   // one client ran both
+	Hinted   Source = "hint"      // an oracle derives the order from hints
+	Value    Source = "value"     // the order follows from what an operation saw or missed
 )

@@ -1,5 +1,7 @@
 package scope
 
+// This file indexes the updates of strings that are appended to, and splits such a string into its pieces.
+
 import (
 	"slices"
 
@@ -12,17 +14,17 @@ type Element struct {
 	Value history.Value
 }
 
-// stringUpdates indexes the writes and appends of strings. A scope keeps it in its field makers.
+// stringUpdates indexes the writes and appends of strings.
 type stringUpdates struct {
 	Pieces
-	// ByPiece lists the updates by their key (element.cell) and by the text that they append or write
-	// (element.value).
+	// ByPiece lists the updates by their key (Element.Cell) and by the text that they append or write
+	// (Element.Value).
 	ByPiece map[Element][]int32
-	// SourcesCache has the results of stringSources, by operation.
+	// SourcesCache has the results of stringSources in package cores, by operation.
 	SourcesCache map[int32][]int32
 }
 
-// newStringUpdates indexes the updates of the scope. It returns nil unless the argument at the top of this file
+// newStringUpdates indexes the updates of the scope. It returns nil unless the argument at the top of cores/strings.go
 // applies: the history has appends, the initial values are known (Subject.Guess is set only if they are not), all
 // values are strings, and each result that depends on the string shows all of it.
 func (sc *Scope) newStringUpdates() *stringUpdates {
@@ -86,7 +88,7 @@ func (p *Pieces) Add(text string) history.Value {
 
 // Split lists the pieces that occur in some way of writing text as a concatenation of pieces. Mere substrings do
 // not count: with the pieces "13 " and "3 ", the text "13 " has only the first. unique says that there is exactly
-// one way. If there is no way, split lists all pieces that are substrings.
+// one way. If there is no way, Split lists all pieces that are substrings.
 //
 // A forward pass finds the occurrences that a concatenation can reach from the start of text, and a backward pass
 // keeps those from which one reaches the end. That takes one lookup for each offset and length.

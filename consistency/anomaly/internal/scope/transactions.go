@@ -1,5 +1,7 @@
 package scope
 
+// This file views the operations of a Scope as transactions on cells.
+
 import (
 	"context"
 	"slices"
@@ -14,8 +16,7 @@ import (
 
 // newTransactions returns the reads and writes of the scope as transactions, or nil if the model or the level does
 // not allow that view. Other models with steps on cells are treated as serializable transactions. It also sets
-// sc.Steps, sc.Uses (the model's description of all steps), sc.HasCounters and, at an isolation level, sc.Isolation
-// (the problem for the isolation checker).
+// sc.Steps, sc.Uses, sc.HasCounters and, at an isolation level, sc.Isolation.
 func (sc *Scope) newTransactions(c *Case, m spec.Machine) *txn.History {
 	strength := txn.Serializable
 	// Registers and single counters have patterns of their own, and a computed result does not show which write it
@@ -88,7 +89,7 @@ func (sc *Scope) SourcesUnknown() bool {
 func (sc *Scope) TxnOrder() txn.Order { return sc.Txns.Order(sc.View, sc.Hard) }
 
 // IsCounter reports whether some transaction adds to the cell, even one that failed. Given the value Absent,
-// uses.Aborted reports whether a failed transaction added any amount to the cell.
+// Uses.Aborted reports whether a failed transaction added any amount to the cell.
 func (sc *Scope) IsCounter(cell int32) bool {
 	// If nobody added anything, a cell that somebody changed is no counter. This spares decoding the failed
 	// transactions.

@@ -9,7 +9,7 @@ import (
 	"pinyon/engine/spec"
 )
 
-// HasValues reports whether input and output are available. They are not in a history of Go types.
+// HasValues reports whether Input and Output are available. They are not in a history of Go types.
 func (sc *Scope) HasValues() bool { return sc.View.In != nil }
 
 // Values returns the input and the output of x in their normal forms. Either is Absent if there is none. A subject
@@ -65,8 +65,8 @@ func (sc *Scope) Seen(x int32) history.Value {
 		return history.Null // and so do these
 	case len(pair) == 2 && !sc.Is(x, "swap") && !sc.Is(x, "get-or-put"):
 		return pair[0]
-	case in != history.Absent && sc.Is(x, "cas") && !history.IsConditional(sc.View.FName[sc.View.F[x]]): // compare-and-delete
-		return in
+	case in != history.Absent && sc.Is(x, "cas") && !history.IsConditional(sc.View.FName[sc.View.F[x]]):
+		return in // compare-and-delete
 	}
 	return out
 }

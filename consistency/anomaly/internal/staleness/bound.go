@@ -130,8 +130,7 @@ func Finding(e *cores.Explorer) *story.Story {
 	switch {
 	case e.IsUnexamined: // the budget ran out, so the core stays as it is
 	case e.Registers != nil && !e.ReliesOnHints:
-		// WithSources adds the writes that ops may have read. Leaving out the writes that nobody saw only makes reads
-		// less stale, so this core is faithful.
+		// Leaving out the writes that nobody saw only makes reads less stale, so this core is faithful.
 		e.Core = cores.Core{Ops: e.WithSources(opset.Union(ops)), Seeds: opset.Union(ops)}
 	default:
 		e.Core = e.Closure(ops)

@@ -1,5 +1,7 @@
 package staleness
 
+// This file names the read of an old value, and says how stale it was.
+
 import (
 	"fmt"
 	"slices"
@@ -23,7 +25,7 @@ func ageOf(e *cores.Explorer, x int32) consistency.Age {
 }
 
 // Measure says how stale the culprit was. It missed u, which is shown, and the updates newer, which precede it. The
-// measurement of the whole history (ages.go) may know of more.
+// measurement of the whole history (Case.MeasureReads) may know of more.
 func Measure(s *story.Story, u int32, newer []int32) {
 	e, x := s.Explorer, s.Culprit
 	newer = opset.Union(newer, []int32{u})

@@ -1,5 +1,7 @@
 package story
 
+// This file finds paths and cycles of links among a few operations.
+
 import (
 	"slices"
 

@@ -51,7 +51,6 @@ func (s *Story) FailedLabel() string {
 // sessionLabel names op after its session. If the story has several operations of that
 // session, the name also says where to find op: "alice (line 7)".
 func (s *Story) sessionLabel(op Op) string {
-	// Client writes the name of a process for people, such as "p3" for 3.
 	session := func(op Op) string { return wording.Clip(wording.Client(op.Process), wording.MaxQuoted) }
 	all := []Op{op}
 	if s.Failed != nil && s.Failed.At != op.At {
@@ -81,7 +80,7 @@ func numbersTransactions(c *scope.Case) bool {
 	return slices.Contains(sessions, "0") && !slices.ContainsFunc(sessions, hasName)
 }
 
-// TxnRef names a transaction by its label (labels.go), as its text is too long to repeat.
+// TxnRef names a transaction by its label, as its text is too long to repeat.
 // Other operations with steps are named by their client.
 func (s *Story) TxnRef(x int32) string {
 	e := s.Explorer

@@ -1,5 +1,7 @@
 package story
 
+// This file makes the links of a story, and states them in sentences.
+
 import (
 	"fmt"
 
@@ -8,17 +10,17 @@ import (
 	"pinyon/consistency/anomaly/internal/wording"
 )
 
-// Link is a Link between positions.
+// Link is an arrow of the drawing: the operation From must come before To.
 type Link struct {
 	From, To   int32
 	Source     scope.Source
-	Why, Short string
-	Dependency string
-	Key        string
-	Steps      [2]int // of from and to: the place among their steps, from 1; 0: none
-	Closes     bool
-	Supports   bool
-	Missed     bool // a value link from a reader to an update that it did not see
+	Why, Short string // the caption, which may contain wording.FromName and wording.ToName, and a briefer one
+	Dependency string // "wr", "ww" or "rw" for a link by value between transactions
+	Key        string // of the Dependency
+	Steps      [2]int // the steps of From and To that it joins, counted from 1; 0 is the whole transaction
+	Closes     bool   // it leads back, and makes the contradiction
+	Supports   bool   // it is not in the cycle of transactions, but a link of the cycle follows from it
+	Missed     bool   // a value link from a reader to an update that it did not see
 }
 
 // HardLink is the link of a, which precedes b.
@@ -38,7 +40,8 @@ func HardLink(sc *scope.Scope, a, b int32) Link {
 
 // ValueLink is the link from the write w to the operation x, which saw its value.
 func ValueLink(w, x int32) Link {
-	return Link{From: w, To: x, Source: scope.Value, Why: wording.ToName + " saw the value of " + wording.FromName, Short: "saw it"}
+	return Link{From: w, To: x, Source: scope.Value,
+		Why: wording.ToName + " saw the value of " + wording.FromName, Short: "saw it"}
 }
 
 // Closing is the link from x back to the operation that its result contradicts.

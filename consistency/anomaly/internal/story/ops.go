@@ -97,7 +97,7 @@ func (s *Story) Ref(x int32) string {
 	return name + " (" + Places(ops)[0] + ")"
 }
 
-// ValueText is the function of that name, keeping the part of v that matters.
+// ValueText is wording.ValueText, keeping the part of v that matters.
 func (s *Story) ValueText(v history.Value) string {
 	if v == history.Absent {
 		return wording.ValueText(v)
@@ -108,7 +108,7 @@ func (s *Story) ValueText(v history.Value) string {
 }
 
 // RefAgain names x in a sentence that has already named both x and other. That is "the get" if only one of the two is
-// a get, and otherwise the same as ref.
+// a get, and otherwise the same as Ref.
 func (s *Story) RefAgain(x, other int32) string {
 	if verb, _, distinct := wording.DistinctVerbs(FullText(s.Explorer, x), FullText(s.Explorer, other)); distinct {
 		return "the " + verb

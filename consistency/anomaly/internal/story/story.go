@@ -1,5 +1,7 @@
 package story
 
+// This file has the Story, and the ways to begin one.
+
 import (
 	"slices"
 
@@ -12,29 +14,30 @@ import (
 // Story is what a pattern makes of a core: an Anomaly in positions of the scope.
 type Story struct {
 	Explorer   *cores.Explorer
-	Name       string
-	Code       string
-	Title      string           // if the name would mislead
-	Detail     string           // follows the name in the title
-	Ops        []int32          // in the order of the reasons
-	Cells      []int32          // of transactions: those that the reasons mention
-	Culprit    int32            // -1: none stands out
-	Failed     *Op              // a failed write to show before ops
-	Support    *Op              // an operation outside the core to show after ops; see AddSupport
+	Name       string           // usually a constant of package taxonomy
+	Code       string           // of an anomaly of transactions: "G2-item"
+	Title      string           // replaces the name in the title, if that would mislead
+	Detail     string           // follows the name in the title: "2 versions behind"
+	Ops        []int32          // the operations to draw, in the order of the reasons
+	Cells      []int32          // those that the reasons mention; nil unless the story is about transactions
+	Culprit    int32            // the operation whose result is impossible, or -1 if none stands out
+	Failed     *Op              // a failed write whose effect was seen, to show before Ops
+	Support    *Op              // an operation outside the core to show after Ops; see AddSupport
 	labels     map[int32]string // of transactions
 	Links      []Link
-	Context    []string
+	Context    []string // the sentences that lead up to the Conclusion
 	Conclusion string
 	Advice     []string
 	Doubt      string // advice, unless there is a better suspicion
-	AnyStart   bool   // no other initial state would explain it
+	AnyStart   bool   // no other initial state would explain it, so none is suggested
 	Stale      *Stale
 	Facts      *Facts
 	Causes     []Cause
-	Tried      string
-	Overlap    []int32
-	Bound      *Bound // its After is a position
-	// What to keep of a long text: the words of about, or where it differs from reason.
+	Tried      string  // a sentence that lists the causes which were tested
+	Overlap    []int32 // two calls that seem to have raced, or nil
+	Bound      *Bound  // its After is a position
+	// When a long text is shortened, it keeps the words of About, or else the place where it differs from Reason, which
+	// is usually the model's reason to refuse the culprit.
 	About, Reason string
 }
 

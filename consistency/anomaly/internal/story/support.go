@@ -1,6 +1,6 @@
 package story
 
-// This file completes a core that is not a violation when it is decoded by itself. Case.Explain calls it after a
+// This file completes a core that is not a violation when it is decoded by itself. patterns.Tell calls it after a
 // story has been found.
 //
 // A core is checked as a part of the whole history, in which the model has already decoded each operation. Some
@@ -34,7 +34,6 @@ func AddSupport(s *Story) {
 		return
 	}
 	e.Work = max(e.Work, cores.WorkLimit/2)
-	// indexes turns positions into indexes into the whole history.
 	inFlight := e.Indexes(e.Core.InFlight)
 	// checkAlone decodes and checks only ops, which are indexes into the whole history.
 	checkAlone := func(ops []int32) *spec.Verdict {
@@ -42,7 +41,6 @@ func AddSupport(s *Story) {
 		if err != nil {
 			return &spec.Verdict{Kind: spec.Unknown}
 		}
-		// run checks a history at the level of the case.
 		return e.Run(part, c.Oracles)
 	}
 	ops := e.Indexes(e.Core.Ops)
@@ -53,7 +51,8 @@ func AddSupport(s *Story) {
 	for _, x := range supportCandidates(e, s.Culprit) {
 		more := opset.Union(ops, []int32{c.Subject.View.Ops[x]})
 		// The enlarged core must pass without the culprit. Otherwise x would cause a different violation.
-		if len(more) > len(ops) && checkAlone(more).Kind == spec.Violation && cores.Allowed(checkAlone(opset.Without(more, culprit))) {
+		if len(more) > len(ops) && checkAlone(more).Kind == spec.Violation &&
+			cores.Allowed(checkAlone(opset.Without(more, culprit))) {
 			op := Describe(c.Subject, x)
 			s.Support = &op
 			sentence := fmt.Sprintf("The violation also depends on %s (%s).", wording.Quote(op.Text), Places([]Op{op})[0])

@@ -75,7 +75,7 @@ func TriedEveryCommitOrder(e *cores.Explorer) *story.Story {
 //
 // Parallel is parallel snapshot isolation, which adds to Causal that no update is lost. OneReadEach says that no
 // reader has two reads of the keys. None can then have seen a part of a transaction, so at ReadAtomic one has missed
-// a write that precedes it in hard order. e.Hints has the order that comes from the oracles alone.
+// a write that precedes it in hard order.
 func tellDiagnosis(s *story.Story, d exhaustive.Diagnosis, level *txn.Level) {
 	e := s.Explorer
 	readers := phrase.And(phrase.Each(algo.SortedFunc(d.Readers, e.ByCall), func(x int32) string { return refOrLabel(s, x) }))

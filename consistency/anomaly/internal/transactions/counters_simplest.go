@@ -294,7 +294,6 @@ func (h *counterHistory) newOrderedStory(earlier, x int32, drawn []int32) *story
 		shape.Needs = txn.ByProcess
 	}
 	s := h.newStory(shape, x, drawn)
-	// plainLink turns an edge into a link, and a clause that states it.
 	l, clause := plainLink(s, &txn.Edge{From: earlier, To: x, Kind: txn.Hard})
 	s.Links = []story.Link{l}
 	s.Context = []string{clause + "."}
@@ -305,10 +304,10 @@ func (h *counterHistory) newOrderedStory(earlier, x int32, drawn []int32) *story
 // that is an "rw" dependency.
 func (h *counterHistory) missedLink(reader, adder int32) story.Link {
 	e := h.e
-	l := story.Closing(reader, adder, "but "+wording.FromName+" read "+story.CellName(e, h.cell)+" before "+wording.ToName+" changed it")
+	l := story.Closing(reader, adder,
+		"but "+wording.FromName+" read "+story.CellName(e, h.cell)+" before "+wording.ToName+" changed it")
 	l.Dependency = "rw"
 	l.Key = e.Txns.Cells[h.cell].Key.Label()
-	// The link joins these two steps, numbered within their transactions.
 	l.Steps = [2]int{readingStep(e, &txn.Access{Txn: reader, Cell: h.cell}), writingStep(e, adder, h.cell)}
 	return l
 }

@@ -3,7 +3,7 @@ package transactions
 // This file explains anomalies of transactions on tables, where a cell is a row and the value null means that the
 // row does not exist. A scan that does not return a row has in effect read that row as absent or as not matching;
 // such an implied read is a miss, and its txn.Access has Scan set. The sentences here speak of scans, inserts and
-// deletes, where those of transactions_text.go speak of reads and writes. The Form of a step says whether it was
+// deletes, where those of text.go speak of reads and writes. The Form of a step says whether it was
 // recorded as an insert, a delete, or a plain read or write.
 
 import (
@@ -120,11 +120,9 @@ func tellScanFlaw(e *cores.Explorer, f *txn.Flaw) *story.Story {
 	aborted := f.Kind == txn.Unwritten && e.Uses.Aborted(f.Cell, f.Value)
 	var s *story.Story
 	if aborted {
-		// This finds the failed transaction, and returns a story with s.Failed set, or nil.
 		s = abortedRead(e, f.Txn, f.Cell, f.Value)
 	}
 	if s == nil {
-		// The story is named after the shape. Its culprit is f.Txn, and it shows f.Other and f.Txn.
 		s = newTxnStory(e, txn.Shape{Flaw: f.Kind, Aborted: aborted, Phantom: true}, f.Txn, f.Other, f.Txn)
 		s.LinkInOrder()
 	}

@@ -31,8 +31,6 @@ func moreSevere(e *cores.Explorer, s *story.Story) *story.Story {
 	// The search prefers an anomaly among s.Ops.
 	a, stoppedEarly := p.SeekMostSevere(e.Txns, s.Ops)
 	e.MayHaveMoreSevere = stoppedEarly
-	// AcceptFlaw and AcceptSeeds check that the anomaly's transactions, with those that they read from, are a
-	// violation, and if so make them the core.
 	switch {
 	case a == nil || alreadyTells(s, a):
 	case a.Flaw != nil && e.AcceptFlaw(a.Flaw):
@@ -55,7 +53,8 @@ func alreadyTells(s *story.Story, a *txn.Anomaly) bool {
 	if s.Name == taxonomy.LostWrite {
 		return a.Shape.Hard > 0 && a.Shape.Saw == 0 && slices.Contains(a.Txns, s.Culprit)
 	}
-	// The union of one list is that list sorted, as without needs it.
+	// The union of one list is that list sorted, as opset.Without needs it.
 	name, code := nameOf(s.Explorer.Scope, a.Shape)
-	return name == s.Name && code == s.Code && (opset.Without(a.Txns, opset.Union(s.Ops)) == nil || opset.Without(s.Ops, a.Txns) == nil)
+	return name == s.Name && code == s.Code &&
+		(opset.Without(a.Txns, opset.Union(s.Ops)) == nil || opset.Without(s.Ops, a.Txns) == nil)
 }

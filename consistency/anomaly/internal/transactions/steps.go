@@ -2,7 +2,7 @@ package transactions
 
 // This file writes the steps of the transactions in a story. A transaction may have hundreds of steps, of which
 // the anomaly needs two or three. BriefText gives the short text for a drawing, such as "txn read x = 1, ..".
-// anomaly.addSteps fills Op.Steps with a longer list, and points each link at the steps that it joins.
+// Package anomaly makes a longer list from RecordedSteps. stepsOf finds the steps that a link joins.
 
 import (
 	"slices"

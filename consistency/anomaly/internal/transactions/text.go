@@ -2,7 +2,7 @@ package transactions
 
 // This file turns a flaw or a cycle of transactions, which transactions.go has found, into a story with links and
 // sentences. tellFlaw and tellTxnCycle are its entry points. The wording for counters and for tables is in
-// transactions_counters.go and transactions_scans.go.
+// counters.go and scans.go.
 //
 // An edge on a register may itself need a proof. For example, "T1 missed T3's write" may hold because T1 read from
 // T2, and T3 overwrote T2. Edge.Because holds such a path, and its edges are stated first. Edge.Lasted marks a Missed
@@ -75,8 +75,7 @@ func tellFlaw(e *cores.Explorer, f *txn.Flaw) *story.Story {
 	case txn.Unwritten:
 		s.Conclusion = fmt.Sprintf("Nobody wrote %s to %s, but %s read it.", value, key, who)
 		origins.Advise(s, f.Value)
-		// advise looks for a write of a similar value, and may have added it to s.Ops. The core must then include
-		// it.
+		// Advise may have added a write to s.Ops, which the core must then include.
 		e.AcceptSeeds(s.Ops)
 	case txn.Internal:
 		s.Conclusion = sayInternal(s, f)
@@ -145,7 +144,8 @@ func abortedRead(e *cores.Explorer, x, cell int32, value history.Value) *story.S
 		s.Cells = []int32{cell}
 		if e.Subject.Transactional && value != history.Absent {
 			s.Conclusion = fmt.Sprintf("%s read %s from %s. %s wrote that, but %s.",
-				s.TxnRef(x), wording.ValueText(value), story.CellName(e, cell), s.FailedLabel(), origins.SayFailure(e.Case, s.Failed.At))
+				s.TxnRef(x), wording.ValueText(value), story.CellName(e, cell),
+				s.FailedLabel(), origins.SayFailure(e.Case, s.Failed.At))
 		}
 	}
 	return s
@@ -191,7 +191,6 @@ func tellTxnCycle(e *cores.Explorer, cycle []*txn.Edge, shape txn.Shape) *story.
 	case s.Name == taxonomy.SessionBroken:
 		s.Detail = "a client missed its own write"
 	case s.Name == taxonomy.StaleRead:
-		// measure puts into the title how many versions, and how long, the read was behind.
 		staleness.Measure(s, final.To, missedWrites(e, final))
 	}
 	return s
@@ -286,12 +285,11 @@ func txnLink(s *story.Story, edge *txn.Edge) (l story.Link, clause string) {
 	if edge.Kind == txn.Missed && edge.Read.Scan != nil {
 		l.Why = "a scan did not find " + story.CellName(s.Explorer, edge.Cell)
 	}
-	// tableClause is "" unless a scan, an insert or a delete is involved.
 	return l, cmp.Or(tableClause(s, edge), clause)
 }
 
 // plainLink is txnLink without the wording for scans, inserts and deletes. It also adds the edge's cell to
-// s.Cells. A link's steps say which step of each of its two transactions it joins, counted from 1.
+// s.Cells.
 func plainLink(s *story.Story, edge *txn.Edge) (l story.Link, clause string) {
 	e := s.Explorer
 	a := s.TxnRef(edge.From)

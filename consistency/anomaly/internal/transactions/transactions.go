@@ -1,13 +1,7 @@
 package transactions
 
-// This file finds the core of a violation among transactions, and the flaw or cycle in it. It starts at the method
-// transactions. The sentences are in the other transactions_*.go files.
-//
-// The suppliers of a transaction are the transactions whose writes it may have read. A core of transactions is
-// faithful if it has the suppliers of every read that is checked, because leaving the rest out of a linearization
-// changes no result. Suppliers have suppliers in turn, often back to the start of the history. To keep the core
-// small, a supplier is made pending, so that its own reads are not checked. For example, if T2 and T3 both read
-// T1's write of x and both write x, the core of this lost update is T2, T3 and T1, whatever T1 read.
+// This file finds the flaw or cycle in a violation among transactions. Its core is made in cores/transactions.go, and
+// its sentences in text.go.
 
 import (
 	"cmp"
@@ -48,8 +42,7 @@ func LeavesToOtherPatterns(e *cores.Explorer) bool {
 // cycle near the transactions that the engine named, and then a cycle in a core that it reduces itself. It returns
 // nil if the general patterns should be tried.
 func byDependencies(e *cores.Explorer) *story.Story {
-	// Where updates may be lost, the view of counters as registers proves nothing. tellSums tells a violation on
-	// counters without a cycle.
+	// Where updates may be lost, the view of counters as registers proves nothing.
 	if e.HasCounters && !e.Txns.Strength.KeepsUpdates() {
 		return tellSums(e)
 	}

@@ -23,9 +23,9 @@ import (
 // Excerpt is a text together with what is needed to shorten it.
 type Excerpt struct {
 	Whole string
-	// Compact is whole without its empty fields.
+	// Compact is Whole without its empty fields.
 	Compact string
-	// Focus is the offset of the byte of compact that must be kept, or -1 if no part stands out.
+	// Focus is the offset of the byte of Compact that must be kept, or -1 if no part stands out.
 	Focus int
 }
 

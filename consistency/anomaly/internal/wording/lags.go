@@ -1,5 +1,7 @@
 package wording
 
+// This file writes how far a read was behind, and the bounds on that lag.
+
 import (
 	"fmt"
 	"strconv"

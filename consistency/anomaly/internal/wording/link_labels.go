@@ -8,19 +8,19 @@ import (
 	"unicode"
 )
 
-// In the why of a link, these stand for the operations that the link leads from and to. nameLinkEnds replaces them
+// In the Why of a link, these stand for the operations that the link leads from and to. Package anomaly replaces them
 // once it is known what the operations are called.
 const (
 	FromName = "\x00from\x00"
 	ToName   = "\x00to\x00"
 )
 
-// StartedAfter is the why of a link by real time. gap is the result of Scope.Gap.
+// StartedAfter is the Why of a link by real time. gap is the result of Scope.Gap.
 func StartedAfter(gap string) string {
 	return ToName + " started " + gap + "after " + FromName + " returned"
 }
 
-// RanAfter is the why of a link by the order of a client's own operations.
+// RanAfter is the Why of a link by the order of a client's own operations.
 func RanAfter(client string) string { return client + " ran " + ToName + " after " + FromName }
 
 // DistinctVerbs returns the verbs of two operations, given their texts, and reports whether the verbs tell them apart.

@@ -1,5 +1,7 @@
 package wording
 
+// This file writes durations, counts, clients and values for a sentence.
+
 import (
 	"fmt"
 	"strconv"
