@@ -192,7 +192,7 @@ func (c *Case) extentOf(name Name, cases []Op) *Extent {
 		return extent
 	}
 	calls := algo.Map(algo.SortedFunc(cases, byEnd), Op.call)
-	if after := faults.AftermathOf(calls, faults.Read(c.About)); after.Fault != nil {
+	if after := faults.AftermathOf(extent.First.call(), calls, faults.Read(c.About)); after.Fault != nil {
 		extent.Fault = new(publicFault(*after.Fault))
 		extent.ActiveFaults = after.ActiveFaults
 		extent.AfterHealing = after.AfterHealing

@@ -39,7 +39,7 @@ type Explorer struct {
 	Flaw *txn.Flaw // the impossible read of a transaction that is being told, or nil
 	*Effort
 
-	level consistency.Level // at which cores are checked
+	otherLevel *consistency.Level // if set, cores are checked at this level instead of Case.Level
 }
 
 // Effort records the work on one violation. An Explorer shares it with its forks.
@@ -57,7 +57,7 @@ func (e *Explorer) Fork() *Explorer { return new(*e) }
 // NewExplorer returns the view of p, which is a part of the verdict of c. b becomes the budget of c.
 func NewExplorer(c *scope.Case, b budget.Budget, p *spec.Part) *Explorer {
 	c.Budget = b
-	e := &Explorer{Case: c, Context: b.Context(), Part: p, Key: cmp.Or(p.Key, p.Culprit), Stuck: -1, level: c.Level}
+	e := &Explorer{Case: c, Context: b.Context(), Part: p, Key: cmp.Or(p.Key, p.Culprit), Stuck: -1}
 	e.Effort = &Effort{Work: WorkLimit}
 	e.Pool = c.OfOneModel(c.PartOps(e.Key, p.Ops), p)
 	if c.Finds != nil && slices.Contains(c.Subject.View.KeyName, "") {

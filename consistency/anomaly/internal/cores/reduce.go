@@ -3,6 +3,7 @@ package cores
 // This file checks cores, and searches for a small one within a limit on work.
 
 import (
+	"cmp"
 	"math/bits"
 	"slices"
 	"sort"
@@ -50,7 +51,8 @@ func (e *Explorer) Run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
 	// The states of a verdict omit the strategies that gave up, which may have done most of the work.
 	prepaid := meteredPerOp * s.View.N
 	meter := &budget.Meter{Limit: meterUnits * int64(prepaid+e.Work), StepWork: meterUnits}
-	v, err := CheckWithinLimit(budget.WithMeter(e.Context, meter), e.Case, s, e.level, consistency.Options{
+	level := *cmp.Or(e.otherLevel, &e.Case.Level)
+	v, err := CheckWithinLimit(budget.WithMeter(e.Context, meter), e.Case, s, level, consistency.Options{
 		Oracles: oracles, MaxStates: states, MaxMemory: CheckMemory, Timeout: -1, Workers: 1, Mute: true,
 	})
 	searched := 0
@@ -89,7 +91,7 @@ func (e *Explorer) Check(c Core) *spec.Verdict {
 // PassesAt reports whether the core is no violation at another level.
 func (e *Explorer) PassesAt(level consistency.Level) bool {
 	other := e.Fork()
-	other.level = level
+	other.otherLevel = &level
 	return Allowed(other.Check(e.Core))
 }
 

@@ -17,9 +17,9 @@ type Aftermath struct {
 	first Call
 }
 
-// AftermathOf takes at least one case, in the order of their ends, and the result of Read.
-func AftermathOf(cases []Call, all []Fault) *Aftermath {
-	x := &Aftermath{first: cases[0]}
+// AftermathOf takes the first case as it was recorded, all cases in the order of their ends, and the result of Read.
+func AftermathOf(first Call, cases []Call, all []Fault) *Aftermath {
+	x := &Aftermath{first: first}
 	x.findFault(all)
 	x.countAfterHealing(cases, all)
 	return x

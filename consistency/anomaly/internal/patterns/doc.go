@@ -2,7 +2,7 @@
 //
 // A pattern recognizes one shape of violation, such as a read of an overwritten value. It gets a cores.Explorer of its
 // own, and returns a story.Story, or nil if it does not fit. It must only read the history and the engine's evidence.
-// It may choose another Core, which counts only if it returns a story.
+// It may choose another Core, which counts only if it returns a story. The work of its checks counts in any case.
 //
 // # Adding a pattern
 //

@@ -41,6 +41,9 @@ func TestEveryPatternIsNeeded(t *testing.T) {
 		restore := patterns.Remove(name)
 		without, workWithout, errWithout := explain(t.Context(), example)
 		restore()
+		if again, _, _ := explain(t.Context(), example); again != with {
+			t.Errorf("%s: the explanation varies even with the same table", name)
+		}
 		savesWork := patterns.IsShortcut(name) && 2*work < workWithout
 		if err := cmp.Or(errWith, errWithout); err != nil {
 			t.Errorf("%s: %v", name, err)

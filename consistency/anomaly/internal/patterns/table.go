@@ -46,8 +46,10 @@ const (
 	transactional
 	// shortcut is for patterns that save the reduction of a large core.
 	shortcut
-	// reduced is for patterns that examine a small core. Most belong here.
+	// reduced is for patterns that examine the values in a small core.
 	reduced
+	// stepped is for patterns that run the steps of the model, or add up its numbers.
+	stepped
 	// final is for revising the story of a reduced core, even of one that has fitted no pattern.
 	final
 )
@@ -81,21 +83,21 @@ var table = []pattern{
 	{name: "cycle of values", stage: reduced, tell: registers.Cycle},
 	{name: "cycle of views", stage: reduced, tell: proofs.ProofSteps},
 
-	{name: "named by the model", stage: reduced, tellReplay: (*replayed.Replay).Named},
-	{name: "refused by the model", stage: reduced, when: hasNoFamily, tellReplay: (*replayed.Replay).Unnamed},
-	{name: "outdated swap", stage: reduced, when: writesKnownValues, tellReplay: registers.OutdatedSwap},
-	{name: "unreachable value", stage: reduced, when: writesKnownValues, tellReplay: registers.Unreachable},
-	{name: "lock", stage: reduced, when: isLock, tellReplay: (*replayed.Replay).Lock},
-	{name: "container", stage: reduced, when: isContainer, tellReplay: containers.Tell},
-	{name: "computed result", stage: reduced, when: computes, tellReplay: counters.Tested},
-	{name: "old collection", stage: reduced, when: collects, tellReplay: (*replayed.Replay).OldState},
-	{name: "failed update", stage: reduced, when: collects, tellReplay: (*replayed.Replay).Failed},
-	{name: "skipped update", stage: reduced, when: collects, tellReplay: containers.Skipped},
-	{name: "repeated update", stage: reduced, when: collects, tellReplay: (*replayed.Replay).Repeated},
-	{name: "any impossible result", stage: reduced, tellReplay: (*replayed.Replay).TooLate},
+	{name: "named by the model", stage: stepped, tellReplay: (*replayed.Replay).Named},
+	{name: "refused by the model", stage: stepped, when: hasNoFamily, tellReplay: (*replayed.Replay).Unnamed},
+	{name: "outdated swap", stage: stepped, when: writesKnownValues, tellReplay: registers.OutdatedSwap},
+	{name: "unreachable value", stage: stepped, when: writesKnownValues, tellReplay: registers.Unreachable},
+	{name: "lock", stage: stepped, when: isLock, tellReplay: (*replayed.Replay).Lock},
+	{name: "container", stage: stepped, when: isContainer, tellReplay: containers.Tell},
+	{name: "computed result", stage: stepped, when: computes, tellReplay: counters.Tested},
+	{name: "old collection", stage: stepped, when: collects, tellReplay: (*replayed.Replay).OldState},
+	{name: "failed update", stage: stepped, when: collects, tellReplay: (*replayed.Replay).Failed},
+	{name: "skipped update", stage: stepped, when: collects, tellReplay: containers.Skipped},
+	{name: "repeated update", stage: stepped, when: collects, tellReplay: (*replayed.Replay).Repeated},
+	{name: "any impossible result", stage: stepped, tellReplay: (*replayed.Replay).TooLate},
 
-	{name: "sums", stage: reduced, tell: counters.Sums, revise: ifUnnamed(counters.Sums)},
-	{name: "tested cause", stage: reduced, tell: causes.Diagnose, revise: ifUnnamed(diagnoseCustom)},
+	{name: "sums", stage: stepped, tell: counters.Sums, revise: ifUnnamed(counters.Sums)},
+	{name: "tested cause", stage: stepped, tell: causes.Diagnose, revise: ifUnnamed(diagnoseCustom)},
 
 	{name: "stale in every order", stage: final, revise: staleness.RetellAsBeyondBound},
 	{name: "lost write", stage: final, revise: losses.WithLosses},
@@ -158,4 +160,7 @@ func isContainer(e *cores.Explorer) bool {
 // collects reports whether the object is a set or a log, whose elements show by themselves whether they were lost.
 func collects(e *cores.Explorer) bool { return e.Family.Collects() && !writesKnownValues(e) }
 
-func computes(e *cores.Explorer) bool { return !e.Family.Collects() && !writesKnownValues(e) }
+// computes reports whether the object is of any other kind, such as a counter.
+func computes(e *cores.Explorer) bool {
+	return !hasNoFamily(e) && !writesKnownValues(e) && !isLock(e) && !isContainer(e) && !collects(e)
+}

@@ -60,9 +60,11 @@ func search(e *cores.Explorer) (s *story.Story) {
 	}
 	e.Reduce()
 	s = reduced.try(e, nil)
-	switch {
-	case s == nil && hasNoTimeFor(e):
+	if s == nil && hasNoTimeFor(e) {
 		return story.Unnamed(e)
+	}
+	s = stepped.try(e, s)
+	switch {
 	case s == nil:
 		s = story.Unnamed(e)
 	case s.Facts != nil: // they are about the whole history, and not about the core

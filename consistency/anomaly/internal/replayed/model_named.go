@@ -19,20 +19,18 @@ import (
 
 // NamedAtSearchStop is a shortcut for such models. It takes the operation at which the engine's search got stuck
 // as the culprit, with everything that returned before it as the core. That takes two checks, where the general
-// reduction (Explorer.Reduce) takes dozens. It returns nil, with the core unchanged, if the shortcut does not apply.
+// reduction (Explorer.Reduce) takes dozens. It returns nil if the shortcut does not apply.
 func NamedAtSearchStop(e *cores.Explorer) *story.Story {
 	x := e.Stuck
 	if x < 0 || !e.SeesLatest || !e.Completed(x) || !spec.NamesAnomalies(e.Subject.Machine(e.Context, e.View, false)) {
 		return nil
 	}
-	whole := e.Core
 	// Allow enough work for the two checks, however large the history is.
 	e.Work = max(e.Work, 100*e.View.N)
 	e.Core = e.Cut(e.Closure(opset.Filter(e.Pool, func(y int32) bool { return e.ByReturn(y, x) <= 0 })))
 	if r := New(e, x); r != nil && !cores.Allowed(e.Check(e.Core)) {
 		return r.Named()
 	}
-	e.Core = whole
 	e.Work = cores.WorkLimit
 	return nil
 }

@@ -56,7 +56,7 @@ type faultNote struct {
 	paired bool        // it was two notes
 	nodes  []string    // what it hits: nodes,
 	links  []faultLink // or links
-	text   string      // the description of one of the harness's own faults (see faults_own.go), or ""
+	text   string      // the description of one of the harness's own faults (see own.go), or ""
 }
 
 // faultLink is one direction of the network between two ends.
