@@ -15,8 +15,8 @@
 //   - [Visualize] writes Pinyon's HTML report. Its axis is the order of events; timestamps and
 //     metadata are in an operation's details. Annotations have a timeline of their own.
 //     It looks for a small counterexample only briefly, whereas printing may take seconds.
-//   - [Visualize] draws an operation as pending if its Return is math.MaxInt64. If there is none, it
-//     does so for one that returns after all calls, is legal in the initial state, and spans over
+//   - [Visualize] draws an operation as pending if its Return is math.MaxInt64. If there is none, and no
+//     PendingExpires, it does so for one that returns after all calls, is legal in the initial state, and spans over
 //     twice as many events as any that returned before the last call.
 //   - [LinearizationInfo.PartialLinearizations] has one order for each partition. For an illegal
 //     partition it is the longest legal order, unless finding that takes over two million steps

@@ -227,7 +227,8 @@ func Visualize(model Model, info LinearizationInfo, output io.Writer) error {
 	if info.model.limits(info.parts...) { // reportInput then gives h the user's times
 		rankOf = sinceFirstCall(info.parts)
 	}
-	options := page.Options{TimedOut: info.timeouts(h)}
+	timedOut, isGuess := info.timeouts(h)
+	options := page.Options{TimedOut: timedOut}
 	for _, a := range info.annotations {
 		lane := cmp.Or(a.Tag, fmt.Sprint("client ", a.ClientId))
 		end := max(a.Start, a.End)
@@ -241,6 +242,10 @@ func Visualize(model Model, info LinearizationInfo, output io.Writer) error {
 	in, err := info.reportInput(h)
 	if err != nil {
 		return err
+	}
+	if isGuess && len(timedOut) > 0 {
+		in.Notices = append(in.Notices, "operations that returned very late, after all calls, are drawn as pending "+
+			"because they look like timeouts; that guess does not affect the verdict")
 	}
 	in.Verdict.Counts.OK -= len(options.TimedOut)
 	in.Verdict.Counts.Info += len(options.TimedOut)

@@ -96,22 +96,29 @@ func completeWitness(ctx context.Context, m *Model, h *engineHistory, witness []
 }
 
 // timeouts returns the set of operations that Visualize draws as pending, by their index in h, which must come from
-// newHistory(li.parts). If the user has marked any timeouts by their Return, it returns only those.
-func (li *LinearizationInfo) timeouts(h *engineHistory) map[int]bool {
-	marked := map[int]bool{}
+// newHistory(li.parts). If the user has marked any timeouts by their Return, or has set a limit for them,
+// it returns only those that are marked.
+func (li *LinearizationInfo) timeouts(h *engineHistory) (timedOut map[int]bool, isGuess bool) {
+	timedOut = map[int]bool{}
 	index := 0
 	for _, p := range li.parts {
 		for _, op := range p.ops {
 			if hasTimedOut(op) {
-				marked[index] = true
+				timedOut[index] = true
 			}
 			index++
 		}
 	}
-	if len(marked) > 0 || li.model.PendingExpires > 0 {
-		return marked
+	isGuess = len(timedOut) == 0 && li.model.PendingExpires <= 0
+	if isGuess {
+		timedOut = li.guessTimeouts(h)
 	}
-	return li.guessTimeouts(h)
+	for _, part := range li.verdict.Parts {
+		if part.Explain != nil {
+			delete(timedOut, int(part.Explain.Op)) // the model refused its output, so that counts as a real result
+		}
+	}
+	return timedOut, isGuess
 }
 
 // guessTimeouts is stricter than markPending, because a wrong guess only slows a check, but would mislead the reader
@@ -134,11 +141,6 @@ func (li *LinearizationInfo) guessTimeouts(h *engineHistory) map[int]bool {
 	for i, op := range scratch.Ops {
 		if op.Outcome == history.Info {
 			guessed[i] = true
-		}
-	}
-	for _, part := range li.verdict.Parts {
-		if part.Explain != nil {
-			delete(guessed, int(part.Explain.Op)) // the model refused its output, so that is a real result
 		}
 	}
 	return guessed

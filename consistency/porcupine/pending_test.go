@@ -44,6 +44,7 @@ func TestTimeoutsAreDrawnAsPending(t *testing.T) {
 		"with a limit":    {Operation{Input: 2, Return: math.MaxInt64}, [2]int{1, 1}, 5, Ok, "pending"},
 		"made-up return":  {Operation{Input: 2, Return: 99}, [2]int{1, 2}, 0, Ok, "pending"},
 		"completed":       {Operation{Input: 2, Return: 25}, [2]int{1, 2}, 0, Ok, "ok"},
+		"refused output":  {Operation{Output: 7, Return: math.MaxInt64}, [2]int{1, 1}, 0, Illegal, "ok"},
 		"slow read":       {Operation{Output: 1, Return: 99}, [2]int{1, 1}, 0, Ok, "ok"},
 		"slow stale read": {Operation{Output: 0, Return: 99}, [2]int{1, 1}, 0, Illegal, "ok"},
 	} {
@@ -63,6 +64,9 @@ func TestTimeoutsAreDrawnAsPending(t *testing.T) {
 			}
 			if got, want := drawnOutcomes(t, page.String()), "ok "+c.want+" ok ok"; got != want {
 				t.Errorf("drew %q, want %q", got, want)
+			}
+			if strings.Contains(page.String(), "look like timeouts") != (name == "made-up return") {
+				t.Error("the report must mention a guess if it made one, and only then")
 			}
 			if strings.Contains(page.String(), "3 ok, 0 failed, 1 pending") != (c.want == "pending") {
 				t.Error("the counts disagree with the drawing")
