@@ -15,7 +15,8 @@ func TestARecordedLoadNeverOverridesAFlag(t *testing.T) {
 	allFlags := Options{
 		Nodes: 3, Clients: 4, Keys: 1, RateGiven: true, DurationGiven: true, Mix: "read=1", MovingClients: new(false),
 	}
-	for opts, want := range map[*Options]harness.Draw{{}: load, &allFlags: {}} {
+	onlySizes := harness.Draw{Nodes: 5, Clients: 9, Keys: 7, Rate: 1e6, Duration: 1}
+	for opts, want := range map[*Options]harness.Draw{{}: load, &allFlags: {}, {Level: "causal"}: onlySizes} {
 		var drawn harness.Draw
 		opts.restoreLoad(&drawn, &recorded)
 		if !reflect.DeepEqual(drawn, want) {

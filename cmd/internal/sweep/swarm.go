@@ -125,7 +125,9 @@ func (opts *Options) restoreLoad(drawn, recorded *harness.Draw) {
 	drawn.Keys = zeroIf(opts.Keys != 0, recorded.Keys)
 	drawn.Rate = zeroIf(opts.RateGiven, recorded.Rate)
 	drawn.Duration = zeroIf(opts.DurationGiven, recorded.Duration)
-	drawn.Mix = zeroIf(opts.Mix != "", recorded.Mix)
+	if drawn.Workload == recorded.Workload {
+		drawn.Mix = zeroIf(opts.Mix != "", recorded.Mix)
+	}
 	drawn.MovingClients = zeroIf(opts.MovingClients != nil || hasOwnLevel, recorded.MovingClients)
 }
 
