@@ -16,7 +16,7 @@ import (
 	"pinyon/internal/witness"
 )
 
-var histories = flag.Int("sweep.n", effort.Cases(20_000, 100_000), "histories to compare with the reference")
+var histories = flag.Int("jit.n", effort.Cases(20_000, 100_000), "histories to compare with the reference")
 
 // problemOf returns the history of one key at the level linearizable, with the limit of its View.
 func problemOf(ctx context.Context, s *spec.Subject) (jit.Problem, *order.Rules) {
