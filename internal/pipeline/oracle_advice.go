@@ -54,6 +54,9 @@ func unlikelyDesigns(ctx context.Context, a answer) (changes []change) {
 
 // nameSettings warns if the design would excuse a part of the violation, once the user has stated it.
 func nameSettings(_ context.Context, t trial) amendment {
+	if consistency.LeavesResultsUnchecked(t.other.Report.Verdict) { // the wrong result may be one of those
+		return amendment{}
+	}
 	a := t.current
 	design := t.design
 	oracles := a.designs().oracles

@@ -152,7 +152,7 @@ func (g *gate) admit(b budget.Budget, p *spec.Part, ops []int32) {
 		g.record(t)
 	}
 	g.reservePresumedIdleness(b, p, ops)
-	if o.Serial == nil {
+	if !g.accountsForAllResults(b, o.Serial) {
 		g.unchecked = g.UncheckedResults(b)
 	}
 }

@@ -8,9 +8,11 @@ import (
 
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
+	"pinyon/engine/order"
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
+	"pinyon/internal/witness"
 )
 
 // ViewsProblem returns the history as package views takes it.
@@ -40,6 +42,15 @@ func (q *Question) UncheckedResults(b budget.Budget) []int32 {
 		return nil
 	}
 	return views.UncheckedResults(q.ViewsProblem(b))
+}
+
+// accountsForAllResults reports whether a legal order, which may be nil, shows that the UncheckedResults meet the level.
+// One that only obeys exact positions does not, since it may put a refusal before a write in that refusal's causal past.
+func (q *Question) accountsForAllResults(b budget.Budget, serial []int32) bool {
+	if serial == nil || q.Ordered == nil {
+		return serial != nil
+	}
+	return witness.Obeys(b, q.View, []order.Source{order.Session(q.View, nil, false)}, serial) == nil
 }
 
 // UncheckedBrief is the Brief of the warning about UncheckedResults.

@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 	"pinyon/internal/pipeline"
+	"pinyon/internal/testkit/histgen"
 )
 
 // The keys.
@@ -137,5 +138,22 @@ func TestAWriteThatMayHaveNoPositionGetsAWarning(t *testing.T) {
 	v := newRequest(t, t.TempDir(), byKey.text(ops, "kv"), "kv", "session", byKey.oracle).check(t, 0).Report.Verdict
 	if v.Kind != spec.Consistent || !v.LeavesUnchecked(spec.ClausePositions) {
 		t.Errorf("got %v, with the warnings %v", v.Kind, v.Warnings)
+	}
+}
+
+func TestASettingDoesNotHideAWrongRefusal(t *testing.T) {
+	text := `{"pinyon":"history","version":1,"answers":"*:*=value"}` + "\n" +
+		histgen.Shorthand(0, "0 put 1 index~1") + histgen.Shorthand(1, "0 cas [1,2] =false applied~1") +
+		histgen.Shorthand(2, "0 get =1 applied~1")
+	check := func(level, oracle string) *spec.Verdict {
+		return newRequest(t, t.TempDir(), text, "kv", level, oracle).check(t, 0).Report.Verdict
+	}
+	for _, level := range []string{"session", "causal", "causal-memory", "causal-convergence"} {
+		if v := check(level, "applied-index"); v.Kind != spec.Violation || len(v.Warnings) > 0 {
+			t.Errorf("%s: got %v, with the warnings %v", level, v.Kind, v.Warnings)
+		}
+		if v := check(level, "applied-index:positions=shared"); v.Kind != spec.Violation && !v.LeavesUnchecked(spec.ClauseSteps) {
+			t.Errorf("%s, in a batch: got %v, with the warnings %v", level, v.Kind, v.Warnings)
+		}
 	}
 }
