@@ -19,9 +19,12 @@
 //		return s
 //	}
 //
-// Then add a row to the table, before the more general patterns of its stage:
+// Most questions about an operation are methods of scope.Scope, which an Explorer embeds. Story.LinkInOrder draws the
+// arrows of hard order. A new name for an anomaly needs a row in internal/taxonomy.
+//
+// Then add a row to the table, before the more general patterns of its stage. table.go describes the stages.
 //
 //	{name: "only a read", stage: reduced, tell: registers.OnlyRead},
 //
-// TestEveryPatternIsNeeded fails until testdata/needed.txt has a history that is explained differently without the row.
+// This package's test fails until testdata/needed.txt has a history that is explained differently without the row.
 package patterns
