@@ -130,7 +130,9 @@ func compare(t *testing.T, lines []string, count map[string]int) {
 			got = spec.Worse(got, trouble.part.Kind)
 		}
 		if want = got; forgot {
-			want = spec.Worse(spec.Consistent, offline(t, lines[:n], pipeline.Options{Definitions: s.windowOptions.Definitions, Engine: quickly.Engine}))
+			// A short prefix may leave open what a result such as false or 1 means, and then have no verdict.
+			whole := pipeline.Options{Definitions: s.windowOptions.Definitions, Engine: quickly.Engine, ExactAnswers: true}
+			want = spec.Worse(spec.Consistent, offline(t, lines[:n], whole))
 			count["prefixes"]++
 		}
 		if err != nil || got != want {

@@ -46,6 +46,10 @@ func (h sample) check(t *testing.T, level string) *pinyon.Result {
 	t.Helper()
 	o := h.options
 	o.Level = level
+	if o.Model == "cas-register" {
+		// A short history may leave open what the result false means, and then have no verdict.
+		o.Answers = "cas:false=value"
+	}
 	o.Stdin = strings.NewReader(h.text)
 	r, err := pinyon.CheckFile(t.Context(), "-", o)
 	if err != nil {
