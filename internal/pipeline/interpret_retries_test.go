@@ -92,6 +92,8 @@ func TestRetries(t *testing.T) {
 		{name: "a session goes on", options: sequential, want: "not sequential",
 			rows: "a,,put,1,,1,2,ok a,r,put,2,,3,,info a,r,put,2,,4,,info a,r,put,2,,5,6,ok " +
 				"a,s,get,,,7,,info a,s,get,,2,8,9,ok a,,get,,1,10,11,ok"},
+		{name: "a session sees its retried write", options: sequential, want: "not sequential",
+			rows: "a,,put,1,,1,2,ok a,r,put,2,,3,,info a,r,put,2,,5,6,ok a,,get,,1,7,8,ok"},
 		{name: "a call between the attempts", options: sequential, want: ": consistent",
 			rows: "a,,put,1,,1,2,ok a,r,put,2,,3,,info a,,get,,1,4,5,ok a,r,put,2,,6,7,ok"},
 		{name: "two clients keep their sessions", options: sequential, want: ": consistent",

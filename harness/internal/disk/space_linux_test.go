@@ -77,6 +77,7 @@ func spaceCases() []spaceCase {
 		{"append within the block of a sparse file", write(large, 1), write(large+1, 1), nil, large + 2},
 		{"append across the block", nil, write(100, blockSize), errShortWrite, blockSize},
 		{"append after the block", nil, write(blockSize, 1), full, 100},
+		{"write of two whole blocks", write(0, blockSize), write(0, 2*blockSize), errShortWrite, blockSize},
 		{"large write", write(0, large), write(0, 2*large), errShortWrite, large},
 		{"direct write", write(0, blockSize), writeDirectly, full, blockSize},
 		{"write to a hole", resize(large), write(2*blockSize, 1), full, large},

@@ -282,7 +282,7 @@ func (r *runner) build(ctx context.Context, files map[string]string, pkg string,
 // test runs the test of m, as far as its first failure, with the mutant of the given id. If thorough is set, the
 // test takes all its random cases.
 func (r *runner) test(ctx context.Context, binary string, m mutation, id int, thorough bool) (string, error) {
-	env := []string{fmt.Sprint("PINYON_MUTANT=", id), "TMPDIR=" + r.tmp, "RAPID_NOFAILFILE=1", "RAPID_SHRINKTIME=0s"}
+	env := []string{fmt.Sprint("PINYON_MUTANT=", id), "TMPDIR=" + r.tmp}
 	if thorough {
 		env = append(env, "PINYON_THOROUGH=1")
 	}

@@ -4,15 +4,12 @@ package main
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path"
 	"strings"
 
-	"gopkg.in/yaml.v3"
+	"pinyon/engine/history/strictyaml"
 )
 
 // tableDir holds the files of the table. Like all paths here, it starts at the root of the repository.
@@ -31,14 +28,6 @@ type mutation struct {
 // tableFile returns the path of the file that has the mutation's row.
 func (m mutation) tableFile() string { return tableDir + "/" + path.Dir(m.File) + ".yaml" }
 
-// row is a mutation as it is written in the table.
-type row struct {
-	Rule, File, Old string
-	New             *string // nil if it was left out, which differs from an empty replacement
-	Test, Package   string
-	Args            []string
-}
-
 // readTable returns all mutations of the repository at root.
 func readTable(root string) ([]mutation, error) {
 	var table []mutation
@@ -52,52 +41,66 @@ func readTable(root string) ([]mutation, error) {
 			return err
 		}
 		rows, err := parseRows(file, string(text))
-		if err != nil {
-			return fmt.Errorf("%s: %w", file, err)
-		}
 		table = append(table, rows...)
-		return nil
+		return err
 	})
 	return table, err
 }
 
 // parseRows returns the mutations in one file of the table. The file's path says which package they change.
 func parseRows(file, text string) ([]mutation, error) {
+	f := &strictyaml.File{Path: file, Data: []byte(text), What: "a list of rows", Has: "one row"}
 	dir, isYAML := strings.CutSuffix(strings.TrimPrefix(file, tableDir+"/"), ".yaml")
 	if !isYAML {
-		return nil, errors.New("the name must end in .yaml")
+		return nil, f.Errorf(0, 0, "the name must end in .yaml")
 	}
-	decoder := yaml.NewDecoder(strings.NewReader(text))
-	decoder.KnownFields(true)
-	var rows []row
-	if err := decoder.Decode(&rows); err != nil && err != io.EOF {
+	rows, err := f.Parse()
+	if err != nil {
 		return nil, err
 	}
-	if len(rows) == 0 || decoder.Decode(new(any)) != io.EOF {
-		return nil, errors.New("expected one list of rows")
+	if rows.Form != strictyaml.List {
+		return nil, f.At(rows, "expected a list of rows")
 	}
 	var ms []mutation
-	for i, r := range rows {
-		if err := r.check(); err != nil {
-			return nil, fmt.Errorf("row %d (%s): %w", i+1, r.Rule, err)
+	for _, row := range rows.Items {
+		m, err := parseRow(f, row, dir)
+		if err != nil {
+			return nil, err
 		}
-		ms = append(ms, mutation{
-			Name: r.Rule, File: path.Join(dir, r.File), Old: r.Old, New: *r.New,
-			Package: "./" + cmp.Or(r.Package, dir), Test: r.Test, Args: r.Args,
-		})
+		ms = append(ms, m)
 	}
 	return ms, nil
 }
 
-// check returns the first mistake that shows in the row itself, without a look at the source.
-func (r row) check() error {
-	switch {
-	case r.Rule == "" || r.File == "" || r.Old == "" || r.New == nil || r.Test == "":
-		return errors.New("it needs rule, file, old, new and test")
-	case strings.Contains(r.File, "/"):
-		return errors.New("file must be a name without a directory")
-	case r.Old == *r.New:
-		return errors.New("old and new are the same")
+// parseRow returns the mutation in one row of f, which is the file for the package in dir.
+func parseRow(f *strictyaml.File, row *strictyaml.Node, dir string) (mutation, error) {
+	err := f.KnownKeys(row, "a row", "rule", "file", "old", "new", "test", "package", "args")
+	// require keeps the first mistake in err.
+	require := func(isRight bool, mistake string) {
+		if !isRight {
+			err = cmp.Or(err, f.At(row, "%s", mistake))
+		}
 	}
-	return nil
+	text := func(key string) string {
+		value := cmp.Or(row.Get(key), new(strictyaml.Node))
+		require(value.Tag == "!!str" && (value.Text != "" || key == "new"), "the row needs a string for "+key)
+		return value.Text
+	}
+	m := mutation{
+		Name: text("rule"), File: path.Join(dir, text("file")), Old: text("old"), New: text("new"),
+		Package: "./" + dir, Test: text("test"),
+	}
+	require(path.Dir(m.File) == dir, "file must be a name without a directory")
+	require(m.Old != m.New, "old and new are the same")
+	if row.Get("package") != nil {
+		m.Package = "./" + text("package")
+	}
+	if args := row.Get("args"); args != nil {
+		require(args.Form == strictyaml.List, "args must be a list")
+		for _, arg := range args.Items {
+			require(arg.Form == strictyaml.Scalar, "an argument must be a single value")
+			m.Args = append(m.Args, arg.Text)
+		}
+	}
+	return m, err
 }

@@ -32,14 +32,16 @@ func TestTableIsReadStrictly(t *testing.T) {
 		t.Errorf("got %v, %v; want %v", got, err, want)
 	}
 	for mistake, text := range map[string]string{
-		"an unknown key":            edit("}", ", pkg: c}"),
-		"a repeated key":            edit("}", ", old: y}"),
-		"no replacement":            edit("new: '', ", ""),
-		"no test":                   edit(", test: TestF", ""),
-		"no change":                 edit("''", "x"),
-		"a file of another package": edit("f.go", "c/f.go"),
-		"a second document":         valid + "---\n" + valid,
-		"an empty file":             "",
+		"an unknown key":             edit("}", ", pkg: c}"),
+		"a repeated key":             edit("}", ", old: y}"),
+		"no replacement":             edit("new: '', ", ""),
+		"no test":                    edit(", test: TestF", ""),
+		"no change":                  edit("''", "x"),
+		"a file of another package":  edit("f.go", "c/f.go"),
+		"a second document":          valid + "---\n" + valid,
+		"an empty file":              "",
+		"a row without keys":         "- x",
+		"arguments that are no list": edit("}", ", args: x}"),
 	} {
 		if _, err := parseRows(file, text); err == nil {
 			t.Errorf("%s is accepted", mistake)

@@ -303,9 +303,8 @@
   file: optional.go
   old: "\t\t\t\tif s.optional.timed {"
   new: "\t\t\t\tif true {"
-  test: TestEngineEqualsTwin
-  package: consistency
-  args: [-fuzz.n=10000]
+  test: TestSearchLooksPastAPendingWriteThatMustWait
+  package: models
 
 - rule: A lane begins with the first that is not placed.
   file: optional.go
@@ -343,7 +342,7 @@
   file: relevant.go
   old: 'r.mark(r.touches[slot])'
   new: ''
-  test: TestObjectRules
+  test: TestSearchFollowsAChainOfPendingOperations
   package: models
 
 - rule: A search tells the level what it places.

@@ -80,5 +80,4 @@
   file: summary.go
   old: 'planned > 0 && verified == 0'
   new: 'false'
-  test: TestEvidence
-  package: harness/internal/nemesis
+  test: TestARunWithoutAVerifiedFaultIsVacuous

@@ -280,7 +280,7 @@
   file: view.go
   old: "if v.Failed > 0 {\n\t\tv.Invoke"
   new: "if false {\n\t\tv.Invoke"
-  test: TestColumnsHoldWhatIsPutIn
+  test: TestViewLeavesOutTheTimesOfFailedOperations
 
 - rule: A file without times stays one under its model.
   file: view.go

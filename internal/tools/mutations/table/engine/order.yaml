@@ -80,8 +80,7 @@
   file: comparison.go
   old: 'd.addEdgesWithinKeys()'
   new: ''
-  test: TestOrderThroughOtherKeysHoldsOnEachKey
-  package: internal/pipeline
+  test: TestComparisonOrdersEachKeyByItself
 
 - rule: A pending operation is in no chain.
   file: comparison_chains.go
@@ -119,8 +118,7 @@
   file: dependencies.go
   old: 'd.h.Reads[a] && d.h.Reads[b]'
   new: 'false'
-  test: TestRecordingsOfRealSystems
-  package: internal/pipeline
+  test: TestRevisitedOrdersNoTwoReads
 
 - rule: Inside a component of dependencies a lower seq comes first.
   file: dependencies.go
@@ -243,8 +241,7 @@
   file: forms.go
   old: 'lacking >= 0 && '
   new: ''
-  test: TestPlannedEqualsPairs
-  package: oracles
+  test: TestDominanceWithTooFewClocksOrdersNothing
 
 - rule: A vector clock knows an operation when it has its sequence number.
   file: forms.go
@@ -254,8 +251,8 @@
 
 - rule: Dominance wants every clock.
   file: forms.go
-  old: 'if lacking--; lacking < 0 {'
-  new: 'if lacking--; lacking < -1 {'
+  old: 'lacking = 0'
+  new: 'lacking = 1'
   test: TestDominance
 
 - rule: Within a component of dependencies the rank decides.

@@ -175,9 +175,7 @@
   file: validity.go
   old: "\tfresh := make([]int32, 0, len(list)+1)\n\treturn s.number(append(append(fresh, list...), next))"
   new: "\treturn s.number(append(list, next))"
-  test: TestEngineEqualsTwin
-  package: consistency
-  args: [-fuzz.n=10000]
+  test: TestBranchesKeepTheirOwnVersions
 
 - rule: A step over a set of states follows every one.
   file: validity.go

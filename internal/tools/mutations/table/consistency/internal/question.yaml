@@ -21,8 +21,8 @@
   file: clauses.go
   old: 'return !source.Hint'
   new: 'return true'
-  test: TestOrderWithoutHintsMustKeepThem
-  package: engine
+  test: TestWrongOrderIsNoPass
+  package: consistency
 
 - rule: Keys that are interleaved by time must obey hard order.
   file: clauses.go
@@ -49,7 +49,7 @@
   file: clauses.go
   old: 'return level.CheckMissedWrites(s.Rules(), ops)'
   new: 'return nil'
-  test: TestFollowingHintsKeepsTheStalenessBound
+  test: TestWrongOrderIsNoPass
   package: consistency
 
 - rule: "Isolation: A commit order is confirmed."

@@ -1,3 +1,7 @@
+# These mutants change no verdict, and so have no row:
+# - together.go: merging the orders of keys at a level that counts entries over all keys. A merge can prove only a
+#   pass, and the gate tests its order against the level.
+
 - rule: A history's witness is checked.
   file: check.go
   old: 'return c.question.Test(c.budget, o)'
@@ -36,7 +40,7 @@
   file: isolation_mixed.go
   old: 'len(c.rules.Hard) > 0'
   new: 'false'
-  test: TestSeveralModels
+  test: TestOneSessionWithTwoModels
   package: engine/solver/txn
 
 - rule: "Tables: where updates may be lost, a statement need not count its snapshot."
@@ -59,14 +63,6 @@
   new: 'Name: "linearizable", Proves: plan.Both,'
   test: TestLinearizationsAreConverted
   package: consistency
-
-- rule: Where entries are counted over all keys, orders of keys do not merge.
-  file: together.go
-  old: 'c.passed != nil && !c.level.Spans'
-  new: 'c.passed != nil'
-  test: TestOrdersEqualTwin
-  package: consistency
-  args: [-breadth.n=20000]
 
 - rule: A key that is vacuous alone convicts nobody.
   file: together.go

@@ -11,6 +11,7 @@
 #   passed along chains.
 # - Stale registers: allowing a cycle of compare-and-sets, or two that read one write. The search would never place
 #   them.
+# - container.go: placing a pending removal before its call. That order is not accepted, and the search decides.
 
 - rule: Nothing comes before the initial value.
   file: arrange.go
@@ -106,12 +107,6 @@
   file: container.go
   old: 'if len(suspects) == 1 {'
   new: 'if len(suspects) >= 1 {'
-  test: TestPathsEqualSearch
-
-- rule: A take without an answer comes after its call.
-  file: container.go
-  old: 'if used == len(b.spares) || b.in[b.spares[used]] > least[k] {'
-  new: 'if used == len(b.spares) {'
   test: TestPathsEqualSearch
 
 - rule: A path leaves equal priorities to the search.

@@ -329,25 +329,25 @@
   file: serial.go
   old: 'len(s.written[w.Cell]) > 0 &&'
   new: 'false &&'
-  test: TestAgainstReference
+  test: TestLongHistories
 
 - rule: "scans: the replay undoes rows."
   file: serial.go
   old: 's.table.Set(cell, s.value(cell))'
   new: 's.table.Set(cell, history.Null)'
-  test: TestScansAgainstReference/large
+  test: TestLongHistoriesWithScans
 
 - rule: "Isolation: Reads of a set contain each other."
   file: sets.go
   old: 'old < len(c.Longest.List)'
   new: 'old < 0'
-  test: TestAgainstReference
+  test: TestImpossibleReadsOfSets
 
 - rule: "Isolation: A read of a set sees whole transactions."
   file: sets.go
   old: 'len(found[w]) < len(w.List)'
   new: 'false'
-  test: TestAgainstReference
+  test: TestImpossibleReadsOfSets
 
 - rule: "Isolation: A violation of a stronger level is none."
   file: stronger.go
@@ -359,7 +359,7 @@
   file: stronger.go
   old: 'slices.Concat(p.Rules.Hard, more)'
   new: 'more'
-  test: TestTrialsChangeNoVerdict
+  test: TestTrialsKeepTheHints
 
 - rule: "Isolation: Read uncommitted may see an aborted write."
   file: uncommitted.go

@@ -1,3 +1,7 @@
+# These mutants change no verdict, and so have no row:
+# - guarantees.go: ordering a pending write that nobody saw. It is the last of its session and precedes nothing, so it
+#   closes no cycle, and it is removed from the order afterwards.
+
 - rule: A read of an old value comes before the next write.
   file: between.go
   old: 't.before(read, op, spec.StepOverwrites)'
@@ -89,13 +93,6 @@
   old: "\tif after {"
   new: "\tif true {"
   test: TestViewsEqualTwin
-  package: consistency
-
-- rule: "Sessions: a pending write that nobody saw is not ordered."
-  file: guarantees.go
-  old: 'if !happened[x] {'
-  new: 'if w := r.saw[x]; w == absent {'
-  test: TestSessionsEqualReference
   package: consistency
 
 - rule: "Sessions: a read without a result saw the writes of its process."

@@ -2,21 +2,21 @@
   file: bypass.go
   old: 'err != nil && fatal {'
   new: 'false {'
-  test: TestBypassStopsTheRun
+  test: TestBypassStopsTheRun/IPv4
   package: harness
 
 - rule: A short connection between nodes is a bypass.
   file: bypass.go
   old: 'b.from != "" || '
   new: ''
-  test: TestBypassStopsTheRun
+  test: TestBypassStopsTheRun/short
   package: harness
 
 - rule: A bypass may use any port.
   file: bypass.go
   old: ', owners[table[sockets.Connection{Local: e.Remote, Remote: e.Local}]]'
   new: ''
-  test: TestBypassStopsTheRun
+  test: TestBypassStopsTheRun/port
   package: harness
 
 - rule: "Power: the startup counts as synced."

@@ -116,7 +116,7 @@
   file: tear_linux.go
   old: 'cutOff || p.appended && !survives[i]'
   new: 'cutOff && p.appended'
-  test: TestTearAgainstReference
+  test: TestAppendedPiecesSurviveOnlyAsAPrefix
 
 - rule: "Disk: by default, a new block is not torn."
   file: tear_linux.go

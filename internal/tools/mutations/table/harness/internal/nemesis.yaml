@@ -81,7 +81,7 @@
   file: nemesis.go
   old: 'wg.Go(func() { errs[i] = do(id) })'
   new: "if errs[i] = do(id); errs[i] != nil {\n\t\t\tbreak\n\t\t}"
-  test: TestUndoGoesOnAfterAnError
+  test: TestEveryNodeIsReachedDespiteErrors
 
 - rule: No other fault is in place during a replacement.
   file: nemesis.go

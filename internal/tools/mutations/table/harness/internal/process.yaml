@@ -16,5 +16,5 @@
   file: supervisor_linux.go
   old: 'go watchJobs(pids[0], exited)'
   new: '_ = pids'
-  test: TestSecondProcessFails
+  test: TestSecondProcessFails/exit_3_beside_exec_sleep_60
   package: harness/internal/cluster

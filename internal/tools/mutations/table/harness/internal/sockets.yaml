@@ -2,5 +2,5 @@
   file: table.go
   old: '{"tcp", "tcp6"}'
   new: '{"tcp"}'
-  test: TestBypassStopsTheRun
+  test: TestBypassStopsTheRun/IPv6
   package: harness

@@ -9,7 +9,7 @@
   file: infer.go
   old: ' && inf.tryDecode(trial.remaining[0], inf.raw) == nil'
   new: ''
-  test: TestInferredModelAcceptsTheWholeHistory
+  test: TestLastOperationCanRuleOutAnInferredModel
   package: internal/pipeline
 
 - rule: Only transactions have Elle's consistency models.
