@@ -31,7 +31,7 @@
 // # Installing without a public host
 //
 // From a private or local git repository, released as git.example/pinyon.git (the
-// suffix tells Go to use git without asking the host):
+// suffix tells Go to use git without asking the host), once the tags are pushed to it, here to /srv/git/pinyon.git:
 //
 //	git config --global url.file:///srv/git/.insteadOf https://git.example/
 //	GOPRIVATE=git.example/pinyon.git go install git.example/pinyon.git/cmd/pinyon@v0.3.0
