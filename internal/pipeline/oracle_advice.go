@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"pinyon/consistency"
+	"pinyon/engine/history"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
 	"pinyon/internal/allowance"
@@ -54,13 +55,13 @@ func unlikelyDesigns(ctx context.Context, a answer) (changes []change) {
 
 // nameSettings warns if the design would excuse a part of the violation, once the user has stated it.
 func nameSettings(_ context.Context, t trial) amendment {
-	if consistency.LeavesResultsUnchecked(t.other.Report.Verdict) { // the wrong result may be one of those
-		return amendment{}
-	}
 	a := t.current
 	design := t.design
 	oracles := a.designs().oracles
 	excused := excusedParts(a.Report.Verdict, t.other.Report.Verdict)
+	if consistency.LeavesResultsUnchecked(t.other.Report.Verdict) { // such a design may only hide the wrong result
+		excused = slices.DeleteFunc(excused, func(p *spec.Part) bool { return failsAtResultWithoutValue(a.subject.View, p) })
+	}
 	namesSetting := func(w spec.Warning) bool { return strings.HasPrefix(w.Brief, restsOnAssumption) }
 	if len(excused) == 0 || len(design) > 1 && slices.ContainsFunc(a.Report.Verdict.Warnings, namesSetting) {
 		return amendment{}
@@ -77,6 +78,17 @@ func nameSettings(_ context.Context, t trial) amendment {
 			"If that is not how the store works, %s",
 			describeFailures(a.subject, excused), designText(design), objection, name, assumed, howToAdopt(oracles, design)),
 	})
+}
+
+// failsAtResultWithoutValue reports whether the violation p shows at a read that does not say which value it found, such
+// as a refusal.
+func failsAtResultWithoutValue(v *history.View, p *spec.Part) bool {
+	ops := suspects(p)
+	if len(ops) == 0 {
+		return false
+	}
+	last := lastToBeCalled(v, ops)
+	return v.Read[last] && v.Effect(last).Finds == history.Absent
 }
 
 // letsTransactionsOverlap reports whether the level is weaker than serializability, apart from phantoms.

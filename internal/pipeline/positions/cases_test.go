@@ -142,18 +142,33 @@ func TestAWriteThatMayHaveNoPositionGetsAWarning(t *testing.T) {
 }
 
 func TestASettingDoesNotHideAWrongRefusal(t *testing.T) {
-	text := `{"pinyon":"history","version":1,"answers":"*:*=value"}` + "\n" +
-		histgen.Shorthand(0, "0 put 1 index~1") + histgen.Shorthand(1, "0 cas [1,2] =false applied~1") +
-		histgen.Shorthand(2, "0 get =1 applied~1")
-	check := func(level, oracle string) *spec.Verdict {
-		return newRequest(t, t.TempDir(), text, "kv", level, oracle).check(t, 0).Report.Verdict
-	}
-	for _, level := range []string{"session", "causal", "causal-memory", "causal-convergence"} {
-		if v := check(level, "applied-index"); v.Kind != spec.Violation || len(v.Warnings) > 0 {
-			t.Errorf("%s: got %v, with the warnings %v", level, v.Kind, v.Warnings)
+	const (
+		wrong = "0 put 1 index~1; 0 cas [1,2] =false applied~1; 0 get =1 applied~1"
+		right = "0 put 1 index~1; 0 put 2 index~2; 1 cas [2,3] =false applied~1; 1 get =1 applied~1"
+	)
+	for _, c := range []struct {
+		ops, level, setting string
+		want                spec.Kind
+		warning             string
+	}{
+		{wrong, "session", "", spec.Violation, ""},
+		{wrong, "causal", "", spec.Violation, ""},
+		{wrong, "session", ":positions=shared", spec.Violation, ""},
+		{wrong, "causal", ":positions=shared", spec.Consistent, "refusals"},
+		{right, "causal", "", spec.Consistent, ""},
+		{right + "; 2 put 5 index~3; 3 get =5 applied~2", "session", "", spec.Violation, "reads=at-least"},
+	} {
+		text := `{"pinyon":"history","version":1,"answers":"*:*=value"}` + "\n"
+		for n, op := range strings.Split(c.ops, ";") {
+			text += histgen.Shorthand(n, op)
 		}
-		if v := check(level, "applied-index:positions=shared"); v.Kind != spec.Violation && !v.LeavesUnchecked(spec.ClauseSteps) {
-			t.Errorf("%s, in a batch: got %v, with the warnings %v", level, v.Kind, v.Warnings)
+		v := newRequest(t, t.TempDir(), text, "kv", c.level, "applied-index"+c.setting).check(t, 0).Report.Verdict
+		warnings := ""
+		for _, w := range v.Warnings {
+			warnings += w.Text
+		}
+		if v.Kind != c.want || (warnings == "") != (c.warning == "") || !strings.Contains(warnings, c.warning) {
+			t.Errorf("%+v: got %v, with the warnings %q", c, v.Kind, warnings)
 		}
 	}
 }
