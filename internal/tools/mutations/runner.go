@@ -19,7 +19,7 @@ import (
 )
 
 // timed matches the package and name of the tests whose outcome depends on timing.
-var timed = regexp.MustCompile(`^\./((faultnet|harness|harness/internal/disk) |cmd TestToy)`)
+var timed = regexp.MustCompile(`^\./((faultnet|harness|harness/internal/(cluster|disk|nemesis|process)) |cmd TestToy)`)
 
 // testTimeout ends a test that hangs.
 const testTimeout = 100 * time.Second
@@ -229,7 +229,7 @@ func (r *runner) kill(ctx context.Context, m *mutant) (err error) {
 	return err
 }
 
-// passes checks that the test passes unmutated. Under a time limit it is enough
+// passes checks that the test passes unmutated. Under a short time limit it is enough
 // that the test runs well past the moment at which the mutant died.
 func (r *runner) passes(ctx context.Context, binary string, m mutation, thorough bool, died time.Duration) error {
 	entry, _ := r.baselines.LoadOrStore(fmt.Sprint(m.Package, " ", m.Test, m.Args, thorough), new(baseline))
@@ -237,7 +237,7 @@ func (r *runner) passes(ctx context.Context, binary string, m mutation, thorough
 	b.Lock()
 	defer b.Unlock()
 	patience := 3 * testTimeout
-	if r.limit > 0 {
+	if r.limit > 0 && r.limit < longRun {
 		patience = 2*died + time.Second
 	}
 	if b.err == nil && b.lasted < 2*died {

@@ -458,3 +458,9 @@
   old: 'Name: "linearizable", Proves: plan.Pass,'
   new: 'Name: "linearizable", Proves: plan.Both,'
   test: TestRealTimeIsOnlyTried
+
+- rule: Of what is old, what fewer unanswered operations could not do stays known, not what more could not.
+  file: memo.go
+  old: 'if m.within(m.set(m.key(n-1)), m.set(key)) {'
+  new: 'if m.within(m.set(key), m.set(m.key(n-1))) {'
+  test: TestForgettingChangesNoVerdict

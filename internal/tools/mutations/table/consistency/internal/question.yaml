@@ -261,3 +261,10 @@
   new: 'return nil'
   test: TestWrongEvidenceIsNoPass
   package: consistency
+
+- rule: Only an order that keeps every session accounts for refusals.
+  file: views.go
+  old: 'serial == nil || q.Ordered == nil'
+  new: 'true'
+  test: TestASettingDoesNotHideAWrongRefusal
+  package: internal/pipeline/positions

@@ -116,3 +116,10 @@
   new: 'k.begin[r] < k.begin[s.lastReader[w]]'
   test: TestLagsEqualDirectComputation
   package: consistency
+
+- rule: The limit is raised only as far as needed.
+  file: arrange.go
+  old: 'least == nil || lagIsLess(lag, *least, a.limit)'
+  new: 'least == nil'
+  test: TestMaxStalenessEqualsBrute
+  package: consistency

@@ -123,3 +123,15 @@
   old: ' || end.mentions(m.writes)'
   new: ''
   test: TestAgainstBruteForce
+
+- rule: "Revisions: a version depends on the writes before it."
+  file: deadend.go
+  old: "cond.hi--\n\t\treturn []condition{cond}"
+  new: "cond.hi--\n\t\treturn nil"
+  test: TestCorrectStoresPass
+
+- rule: "Revisions: a dead end names the pending writes that were used up."
+  file: moves.go
+  old: '; used > 0 {'
+  new: '; used < 0 {'
+  test: TestAgainstBruteForce

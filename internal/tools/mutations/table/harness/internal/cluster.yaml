@@ -79,3 +79,16 @@
   new: '!n.LastForwarded.IsZero() && (!own || true) && '
   test: TestFaultOnIdleLinkIsNotVerified
   package: harness/internal/nemesis
+
+- rule: A self-connection is not a bypass.
+  file: bypass.go
+  old: ' || from == to'
+  new: ''
+  test: TestNodeMayConnectToItself
+  package: harness
+
+- rule: The exit of a node's last process is one crash.
+  file: crash_background.go
+  old: 'p.At.Sub(exit.At) < sameEndWithin'
+  new: 'false'
+  test: TestCrashOfADaemonIsReportedOnce

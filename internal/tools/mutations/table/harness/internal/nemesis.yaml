@@ -106,3 +106,9 @@
   old: 'os.SameFile(program, server)'
   new: 'program != server'
   test: TestUpgradeIsVerifiedByTheProgram
+
+- rule: A fault that hits nothing is an error.
+  file: nemesis.go
+  old: 'if len(places) == 0 {'
+  new: 'if len(places) < 0 {'
+  test: TestFaultThatHitsNothingIsAnError

@@ -18,3 +18,10 @@
   new: '_ = pids'
   test: TestSecondProcessFails/exit_3_beside_exec_sleep_60
   package: harness/internal/cluster
+
+- rule: A node dies with the harness.
+  file: supervisor_linux.go
+  old: 'quit <- syscall.SIGHUP'
+  new: ''
+  test: TestPanicLeavesNoProcess
+  package: harness

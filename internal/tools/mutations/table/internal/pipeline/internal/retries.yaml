@@ -25,3 +25,10 @@
   new: '_ = before'
   test: TestRetries
   package: internal/pipeline
+
+- rule: An attempt is no duplicate of a later one.
+  file: retries.go
+  old: ' && j.call(r.attempts[at])-j.skew <= j.end(i)'
+  new: ''
+  test: TestRetries
+  package: internal/pipeline
