@@ -19,7 +19,7 @@ import (
 )
 
 // timed matches the package and name of the tests whose outcome depends on timing.
-var timed = regexp.MustCompile(`^\./((faultnet|harness|harness/internal/(cluster|disk|nemesis|process)) |cmd TestToy)`)
+var timed = regexp.MustCompile(`^\./((faultnet|harness|harness/internal/disk) |cmd TestToy)`)
 
 // testTimeout ends a test that hangs.
 const testTimeout = 100 * time.Second
