@@ -60,7 +60,7 @@ func nameSettings(_ context.Context, t trial) amendment {
 	oracles := a.designs().oracles
 	excused := excusedParts(a.Report.Verdict, t.other.Report.Verdict)
 	if consistency.LeavesResultsUnchecked(t.other.Report.Verdict) { // such a design may only hide the wrong result
-		excused = slices.DeleteFunc(excused, func(p *spec.Part) bool { return failsAtResultWithoutValue(a.subject.View, p) })
+		excused = slices.DeleteFunc(excused, func(p *spec.Part) bool { return mayRestOnValuelessResult(a.subject.View, p) })
 	}
 	namesSetting := func(w spec.Warning) bool { return strings.HasPrefix(w.Brief, restsOnAssumption) }
 	if len(excused) == 0 || len(design) > 1 && slices.ContainsFunc(a.Report.Verdict.Warnings, namesSetting) {
@@ -80,15 +80,14 @@ func nameSettings(_ context.Context, t trial) amendment {
 	})
 }
 
-// failsAtResultWithoutValue reports whether the violation p shows at a read that does not say which value it found, such
-// as a refusal.
-func failsAtResultWithoutValue(v *history.View, p *spec.Part) bool {
+// mayRestOnValuelessResult reports whether the violation p may be due to a result that does not say which value it found,
+// such as a refusal.
+func mayRestOnValuelessResult(v *history.View, p *spec.Part) bool {
 	ops := suspects(p)
-	if len(ops) == 0 {
-		return false
-	}
-	last := lastToBeCalled(v, ops)
-	return v.Read[last] && v.Effect(last).Finds == history.Absent
+	return len(ops) == 0 || slices.ContainsFunc(ops, func(op int32) bool {
+		hasResult := v.Read[op] || v.Out == nil || v.Out.At(int(op)) != history.Absent
+		return hasResult && v.Effect(op).Finds == history.Absent
+	})
 }
 
 // letsTransactionsOverlap reports whether the level is weaker than serializability, apart from phantoms.

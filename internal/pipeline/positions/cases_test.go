@@ -155,6 +155,11 @@ func TestASettingDoesNotHideAWrongRefusal(t *testing.T) {
 		{wrong, "causal", "", spec.Violation, ""},
 		{wrong, "session", ":positions=shared", spec.Violation, ""},
 		{wrong, "causal", ":positions=shared", spec.Consistent, "refusals"},
+		{wrong, "causal-memory", "", spec.Violation, ""},
+		{wrong, "causal-convergence", "", spec.Violation, ""},
+		{wrong, "causal-memory", ":positions=shared", spec.Consistent, "refusals"},
+		{wrong, "causal-convergence", ":positions=shared", spec.Violation, ""},
+		{"0 put 1 index~1; 0 delete index~2; 0 replace 2 =true index~3; 0 get =2 applied~3", "session", "", spec.Violation, ""},
 		{right, "causal", "", spec.Consistent, ""},
 		{right + "; 2 put 5 index~3; 3 get =5 applied~2", "session", "", spec.Violation, "reads=at-least"},
 	} {
