@@ -13,6 +13,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/solver/txn"
+	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
 	"pinyon/internal/allowance"
 	"pinyon/internal/phrase"
@@ -54,13 +55,13 @@ func unlikelyDesigns(ctx context.Context, a answer) (changes []change) {
 }
 
 // nameSettings warns if the design would excuse a part of the violation, once the user has stated it.
-func nameSettings(_ context.Context, t trial) amendment {
+func nameSettings(ctx context.Context, t trial) amendment {
 	a := t.current
 	design := t.design
 	oracles := a.designs().oracles
 	excused := excusedParts(a.Report.Verdict, t.other.Report.Verdict)
 	if consistency.LeavesResultsUnchecked(t.other.Report.Verdict) { // such a design may only hide the wrong result
-		excused = slices.DeleteFunc(excused, func(p *spec.Part) bool { return mayRestOnValuelessResult(a.subject.View, p) })
+		excused = withoutUncheckedSuspects(ctx, a.subject, excused)
 	}
 	namesSetting := func(w spec.Warning) bool { return strings.HasPrefix(w.Brief, restsOnAssumption) }
 	if len(excused) == 0 || len(design) > 1 && slices.ContainsFunc(a.Report.Verdict.Warnings, namesSetting) {
@@ -80,13 +81,17 @@ func nameSettings(_ context.Context, t trial) amendment {
 	})
 }
 
-// mayRestOnValuelessResult reports whether the violation p may be due to a result that does not say which value it found,
-// such as a refusal.
-func mayRestOnValuelessResult(v *history.View, p *spec.Part) bool {
-	ops := suspects(p)
-	return len(ops) == 0 || slices.ContainsFunc(ops, func(op int32) bool {
-		hasResult := v.Read[op] || v.Out == nil || v.Out.At(int(op)) != history.Absent
-		return hasResult && v.Effect(op).Finds == history.Absent
+// withoutUncheckedSuspects drops the violations that may be due to a result which some levels cannot check, such as a
+// refusal.
+func withoutUncheckedSuspects(ctx context.Context, s *spec.Subject, parts []*spec.Part) []*spec.Part {
+	machine := func(v *history.View) (spec.Machine, error) { return s.Machine(ctx, v, false), nil }
+	isUnchecked := map[int32]bool{}
+	for _, op := range views.UncheckedResults(views.Problem{View: s.View, Machine: machine}) {
+		isUnchecked[op] = true
+	}
+	return slices.DeleteFunc(parts, func(p *spec.Part) bool {
+		ops := suspects(p)
+		return len(ops) == 0 || slices.ContainsFunc(ops, func(op int32) bool { return isUnchecked[op] })
 	})
 }
 

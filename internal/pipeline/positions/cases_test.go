@@ -161,7 +161,7 @@ func TestASettingDoesNotHideAWrongRefusal(t *testing.T) {
 		{wrong, "causal-convergence", ":positions=shared", spec.Violation, ""},
 		{"0 put 1 index~1; 0 delete index~2; 0 replace 2 =true index~3; 0 get =2 applied~3", "session", "", spec.Violation, ""},
 		{right, "causal", "", spec.Consistent, ""},
-		{right + "; 2 put 5 index~3; 3 get =5 applied~2", "session", "", spec.Violation, "reads=at-least"},
+		{right + `; 2 put 5 ="ok" index~3; 3 get =5 applied~2`, "session", "", spec.Violation, "reads=at-least"},
 	} {
 		text := `{"pinyon":"history","version":1,"answers":"*:*=value"}` + "\n"
 		for n, op := range strings.Split(c.ops, ";") {
