@@ -82,12 +82,15 @@ func nameSettings(ctx context.Context, t trial) amendment {
 }
 
 // withoutUncheckedSuspects drops the violations that may be due to a result which some levels cannot check, such as a
-// refusal.
+// refusal. s must have such results.
 func withoutUncheckedSuspects(ctx context.Context, s *spec.Subject, parts []*spec.Part) []*spec.Part {
 	machine := func(v *history.View) (spec.Machine, error) { return s.Machine(ctx, v, false), nil }
 	isUnchecked := map[int32]bool{}
 	for _, op := range views.UncheckedResults(views.Problem{View: s.View, Machine: machine}) {
 		isUnchecked[op] = true
+	}
+	if len(isUnchecked) == 0 { // the level has asked another form of the model, as for an unknown initial value
+		return nil
 	}
 	return slices.DeleteFunc(parts, func(p *spec.Part) bool {
 		ops := suspects(p)
