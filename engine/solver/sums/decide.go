@@ -69,9 +69,14 @@ func arithmeticProof(words string, reads ...int32) *spec.Proof {
 
 // isSpent reports whether the budget has run out, if the work holds so many bytes.
 func (p *problem) isSpent(bytes int64) bool {
+	p.charge()
+	return p.budget.Spent(p.states(), bytes)
+}
+
+// charge tells the budget of the work since the last call.
+func (p *problem) charge() {
 	p.budget.Charge(p.work - p.charged)
 	p.charged = p.work
-	return p.budget.Spent(p.states(), bytes)
 }
 
 // states converts the work so far into the unit of the budget.

@@ -279,6 +279,9 @@ func (e *subsets) takeBefore(x int32) bool {
 		return true
 	}
 	e.work += int64(len(e.pool)-e.forced) / 4
+	// One call of take can come here for every operation of the pool, which takes seconds in a long history.
+	e.charge()
+	e.budget.Check()
 	for _, y := range e.pool[e.forced:] {
 		precedes := func(s order.Source) bool { return s.Precedes(y, x) }
 		if y != x && !e.v.Info[y] && slices.ContainsFunc(e.otherOrder, precedes) && !e.take(y) {
