@@ -85,7 +85,7 @@ func File(ctx context.Context, path string, o Options) (*Result, error) {
 // in memory.
 func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Options) (err error) {
 	defer func() { err = r.reportUnknownOperations(input, o, err) }()
-	a, err := answer{Result: *r, path: path, input: input, options: o}.decide(ctx)
+	a, err := answer{Result: *r, path: path, input: input, options: o}.decideWithRetries(ctx)
 	if path != "" {
 		// The beginning of an endless run may have been dropped, which changes the result or the error.
 		err = a.adaptToTruncation(path, input, err)

@@ -47,7 +47,7 @@ type answer struct {
 
 // Decide checks a history that has been read, and fills in r, except for r.Kind.
 func (r *Result) Decide(ctx context.Context, input *Input, o *Options) error {
-	a, err := answer{Result: *r, input: input, options: o}.decide(ctx)
+	a, err := answer{Result: *r, input: input, options: o}.decideWithRetries(ctx)
 	*r = a.Result
 	return err
 }
@@ -365,6 +365,9 @@ func (input *Input) Bind(e models.Entry, o *Options) (*spec.Subject, error) {
 	// Initial marks an error about the initial value, which here came from the flag.
 	if bad, ok := errors.AsType[*history.Error](err); ok && bad.Initial && o.Init != history.Absent {
 		return nil, errs.Usagef("--init %q: %w", history.Readable(o.Init.Text()), err)
+	}
+	if err == nil && input.twoRuns != nil {
+		input.forbidTwoRuns(s)
 	}
 	return s, err
 }
