@@ -27,19 +27,27 @@ func SortedSet(list []int32) []int32 {
 // the last step. So its time is logarithmic in the distance from guess to the answer, and not in the length of the
 // list.
 func CountLess(sorted []int64, guess int, t int64) int {
+	const firstStep = 31 // shorter steps cost more in mispredicted branches than they save
 	// After both loops, the answer is in low..high. At most one of them runs.
 	low := guess
 	high := guess
-	for step := 1; low > 0 && sorted[low-1] >= t; step *= 2 {
+	for step := firstStep; low > 0 && sorted[low-1] >= t; step *= 2 {
 		high = low - 1
 		low = max(0, high-step)
 	}
-	for step := 1; high < len(sorted) && sorted[high] < t; step *= 2 {
+	for step := firstStep; high < len(sorted) && sorted[high] < t; step *= 2 {
 		low = high + 1
 		high = min(len(sorted), high+1+step)
 	}
-	n, _ := slices.BinarySearch(sorted[low:high], t)
-	return low + n
+	// A processor cannot predict these comparisons, so they choose a mask and not a branch.
+	for size := high - low; size > 0; size /= 2 {
+		mask := 0
+		if sorted[low+size/2] < t {
+			mask = -1
+		}
+		low += (size - size/2) & mask
+	}
+	return low
 }
 
 // Map returns the result of f for each element, or nil for an empty list.
@@ -71,4 +79,14 @@ func All[T any](list []T, holds func(T) bool) bool {
 		}
 	}
 	return true
+}
+
+// AppendDoubling is append for a list that grows fast. append would grow a long list by only a quarter, and so copy it
+// often. A huge list does grow in that way, to save memory.
+func AppendDoubling[T any](list []T, x T) []T {
+	const huge = 1 << 18
+	if len(list) == cap(list) && len(list) < huge {
+		list = append(make([]T, 0, 2*len(list)+4), list...)
+	}
+	return append(list, x)
 }

@@ -21,7 +21,7 @@ func (a Entry) less(b Entry) bool {
 
 // Push adds an entry.
 func (p *Heap) Push(key int64, value int32) {
-	*p = append(*p, Entry{Key: key, Value: value})
+	*p = AppendDoubling(*p, Entry{Key: key, Value: value})
 	h := *p
 	// Move the new entry up while it is less than its parent.
 	for i := len(h) - 1; i > 0 && h[i].less(h[(i-1)/2]); i = (i - 1) / 2 {

@@ -48,10 +48,10 @@ func groupOf(c *order.Clock, op int32) int32 {
 	return c.Within[op]
 }
 
-// preceding returns the length of a prefix of the backbone all of which precedes op.
-func (c *backboneClock) preceding(op int32) int {
-	if groupOf(c.Clock, op) != c.group {
-		return 0
+// preceding returns the length of a prefix of the backbone all of which precedes op, or least if that is more.
+func (c *backboneClock) preceding(op int32, least int) int {
+	if groupOf(c.Clock, op) != c.group || least >= len(c.latestOut) || c.latestOut[least] >= c.In[op] {
+		return least
 	}
 	c.guess = algo.CountLess(c.latestOut, c.guess, c.In[op])
 	return c.guess

@@ -170,15 +170,20 @@ func (l *layout) findReleases(completed, hinted []int32) {
 	stages := make([]int64, l.view.N)
 	var backbones []*backboneClock
 	var maxima []*predecessorMaxima
-	for _, clock := range l.clocks {
+	for _, clock := range slices.Backward(l.clocks) { // the hints are last, and mostly make the other clocks needless
 		backbones = append(backbones, newBackboneClock(clock, l.backbone))
 		maxima = append(maxima, newPredecessorMaxima(clock, completed, stages))
 	}
 	l.release = make([]int32, l.view.N)
+	var latest int64 // of all stages so far, and so of those of any predecessor
 	for _, op := range slices.Concat(completed, hinted, l.pending) {
-		for i := range l.clocks {
-			stages[op] = max(stages[op], int64(backbones[i].preceding(op)), maxima[i].of(op))
+		for _, backbone := range backbones {
+			stages[op] = int64(backbone.preceding(op, int(stages[op])))
 		}
+		for i := 0; i < len(maxima) && stages[op] < latest; i++ {
+			stages[op] = max(stages[op], maxima[i].of(op))
+		}
+		latest = max(latest, stages[op])
 		l.release[op] = int32(stages[op])
 	}
 	// The hints of a pending write may be false. If they put it before what precedes it, it can never be placed.

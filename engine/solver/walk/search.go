@@ -116,7 +116,7 @@ func (s *search) arrive(c configuration, cost int32) {
 		return
 	}
 	n.waiting = s.store(c.waiting)
-	s.nodes = append(s.nodes, n)
+	s.nodes = algo.AppendDoubling(s.nodes, n)
 	index := int32(len(s.nodes) - 1)
 	if len(c.waiting) > 1 || s.target(&c) < 0 || s.mayPlacePending(&n.configuration) {
 		s.offer(index, likelyOps, s.guide.leastCost())
@@ -196,7 +196,7 @@ func (s *search) offer(from, op, extra int32) {
 		key = s.guide.priority(n.stage, cost)
 	}
 	s.queue.Push(key, ^int32(len(s.choices)))
-	s.choices = append(s.choices, choice{node: from, op: op, cost: cost})
+	s.choices = algo.AppendDoubling(s.choices, choice{node: from, op: op, cost: cost})
 }
 
 // recentWrites is how many of the last released pending writes count as likely.

@@ -1,6 +1,11 @@
 package yamlmodel
 
-import "pinyon/engine/history"
+import (
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/internal/algo"
+)
 
 // What a search and the levels want to know of an operation beforehand
 // (spec.Model's ReadOnly, Demands and Writes) follows from the text of its
@@ -196,6 +201,10 @@ func (x *expr) simplified() *expr {
 
 // readOnly is spec.Model.ReadOnly.
 func (in *fileIn) readOnly(out *fileOut) bool {
+	// The results of a plain read seldom repeat, so their effects would not be cached.
+	if !slices.ContainsFunc(in.op.cases, func(c fileCase) bool { return c.next != nil }) {
+		return true
+	}
 	list, _ := in.effects(out)
 	for i := range list {
 		if list[i].changes() {
@@ -218,6 +227,13 @@ func common(list []effect) (v history.Value, ok bool) {
 
 // changing returns the effects that may change the state.
 func changing(list []effect) (some []effect) {
+	isIdle := func(e effect) bool { return !e.changes() }
+	// Mostly they come first, as in an operation with an else, and then need no copy.
+	if idle := slices.IndexFunc(list, isIdle); idle < 0 {
+		return list
+	} else if algo.All(list[idle:], isIdle) {
+		return list[:idle:idle]
+	}
 	for _, e := range list {
 		if e.changes() {
 			some = append(some, e)

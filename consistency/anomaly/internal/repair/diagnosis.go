@@ -185,7 +185,15 @@ func (d *Diagnosis) lengthen() {
 		const mostKept = 1000
 		d.tried = append(d.tried[max(0, len(d.tried)-mostKept):], n)
 	}
-	isTooEarly := func() bool { return d.FailsAfter != nil && s.culprit >= 0 && d.FailsAfter(s.culprit) }
+	// FailsAfter may look at much of the history, and the culprit seldom changes.
+	lastAsked, failsLater := int32(-1), false
+	isTooEarly := func() bool {
+		if d.FailsAfter != nil && s.culprit != lastAsked {
+			lastAsked = s.culprit
+			failsLater = s.culprit >= 0 && d.FailsAfter(s.culprit)
+		}
+		return failsLater
+	}
 	for !s.isOver() && (s.stalled < patience || isTooEarly()) && !d.isSpent() {
 		s.runTask()
 	}

@@ -161,10 +161,7 @@ func (s *search) setGuide() {
 func (s *search) guideEnd() *node { return s.guide[len(s.guide)-1] }
 
 func (s *search) push(t task) {
-	if len(s.tasks) == cap(s.tasks) { // append would grow a long list by only a quarter, and so copy it often
-		s.tasks = slices.Grow(s.tasks, len(s.tasks))
-	}
-	s.tasks = append(s.tasks, t)
+	s.tasks = algo.AppendDoubling(s.tasks, t)
 	s.queue.Push(int64(t.cost)<<32-int64(len(s.tasks)), int32(len(s.tasks)-1))
 }
 
