@@ -76,7 +76,7 @@ type node struct {
 	value       any
 	priority    uint64
 	left, right tree
-	n           int
+	n           int `tree:"size"` // by this tag, package spec estimates the work of a change
 }
 
 func (m tree) empty() bool { return m == tree{} }

@@ -46,6 +46,15 @@ func (b Budget) Charge(work int64) {
 	}
 }
 
+// Charger returns a function that adds work to the Meter, or nil if there is none. A model that was wrapped by
+// spec.Interruptible looks for this method on its context, and charges for large states.
+func (m *shared) Charger() func(work int64) {
+	if m.meter == nil {
+		return nil
+	}
+	return Budget{shared: m}.Charge
+}
+
 // ForPart returns the budget for so many of all operations. With a Meter, that has only their share of the states, so that
 // one hard key leaves some work for the others.
 func (b Budget) ForPart(ops, all int) Budget {

@@ -39,6 +39,9 @@ func (t *machine) allowInterrupts() {
 	} else {
 		t.stopped = func() bool { return t.ctx.Err() != nil }
 	}
+	if check, ok := t.ctx.(interface{ Charger() func(int64) }); ok {
+		t.stateMeter.charge = check.Charger()
+	}
 }
 
 // checkInterrupt panics with ErrInterrupted if the machine is Interruptible and must stop.

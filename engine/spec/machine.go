@@ -11,7 +11,6 @@ import (
 	"fmt"
 
 	"pinyon/engine/history"
-	"pinyon/internal/traits"
 )
 
 // newMachine is Subject.Machine. It picks a type that has the methods of those optional interfaces that the model
@@ -49,10 +48,8 @@ func (e *erased) newMachine(ctx context.Context, v *history.View, debug bool) Ma
 			return appending{k}
 		}
 		return k
-	// The model describes nothing, and its steps are presumably cheaper than caching them, so it offers steps
-	// without the cache. That is not assumed of a slow step (StepContext), nor of a built-in model that numbers
-	// its states itself (ownStates). A custom model has the family Other.
-	case (!m.ownStates || m.family == traits.Other) && !m.slow && !debug:
+	// The model describes nothing, so it offers steps without the cache.
+	case t.hasCheapSteps():
 		return trying{t}
 	}
 	return t
@@ -81,7 +78,8 @@ type machine struct {
 	scratch call
 
 	// stopped reports whether the check must stop. It is nil unless the machine is Interruptible.
-	stopped func() bool
+	stopped    func() bool
+	stateMeter stateMeter
 	// fingerprints has, with debug, a hash of each state as it was first seen. See debug.go.
 	fingerprints map[int32]uint64
 }
@@ -196,6 +194,9 @@ func (t *machine) advance(op int32) bool {
 	if t.debug && fingerprint(given) != before {
 		panic(errMutated)
 	}
+	if ok {
+		t.chargeForStates(op, 1)
+	}
 	return ok
 }
 
@@ -226,6 +227,9 @@ func (b *branching) steps(state, op int32) []int32 {
 	b.checkUnchanged(state) // with debug, this panics if the state was modified in place
 	b.cursor.load(state)
 	numbers := b.model.steps(b.machine, b.call(op))
+	if len(numbers) > 0 {
+		b.chargeForStates(op, len(numbers))
+	}
 	for _, n := range numbers {
 		b.checkUnchanged(n)
 		b.stateCount = max(b.stateCount, n+1)

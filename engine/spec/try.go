@@ -31,6 +31,10 @@ func Trying(m Machine) Tryer {
 	if t := CapabilitiesOf(m).Tryer; t != nil {
 		return t
 	}
+	// Most reads of a register return a value of their own, so finding their class in the cache costs more than the step.
+	if register, isRegister := m.(*tokened); isRegister && register.hasCheapSteps() {
+		return trying{register.machine}
+	}
 	return stepping{m}
 }
 
@@ -63,4 +67,10 @@ func (t trying) Try(state, op int32) (int32, bool) {
 func (t trying) Perform(state int32, order []int32, stop func() bool) int {
 	t.cursor.load(state)
 	return t.perform(order, stop)
+}
+
+// hasCheapSteps reports whether a step presumably costs less than to cache it. That is not assumed of a slow step
+// (StepContext), nor of a built-in model that numbers its states itself (ownStates). A custom model has the family Other.
+func (t *machine) hasCheapSteps() bool {
+	return (!t.model.ownStates || t.model.family == traits.Other) && !t.model.slow && !t.debug
 }

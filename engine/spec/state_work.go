@@ -1,0 +1,81 @@
+package spec
+
+// This file tells a budget.Meter about the steps that take long because their states are large. A step that copies a map
+// of a thousand entries takes a thousand times as long as one that adds two numbers.
+
+import (
+	"math/bits"
+	"reflect"
+
+	"pinyon/engine/history"
+)
+
+// stateMeter charges for the states that one machine makes.
+type stateMeter struct {
+	charge func(work int64) // nil if the check has no Meter
+	made   int              // how many states so far
+	work   int64            // of the state that was measured last
+	// measureAt is the value of made at which a state is measured again.
+	measureAt int
+}
+
+// chargeForStates is called when op has made so many states, of which the last is in the cursor.
+func (t *machine) chargeForStates(op int32, count int) {
+	const statesPerMeasurement = 64
+	m := &t.stateMeter
+	if m.charge == nil || t.view.Read != nil && t.view.Read[op] {
+		return
+	}
+	m.made += count
+	// Every check may find one order and test it, whatever that costs. The first verdict has taken as long.
+	if m.made <= 2*t.view.N {
+		return
+	}
+	if m.made >= m.measureAt {
+		m.work = workOfChange(reflect.ValueOf(t.cursor.state).Elem(), maxMeasuredDepth)
+		m.measureAt = m.made + statesPerMeasurement
+	}
+	m.charge(int64(count) * m.work)
+}
+
+// maxMeasuredDepth is how many references workOfChange follows, since a state may refer to itself.
+const maxMeasuredDepth = 3
+
+// workOfChange estimates what it takes to make a changed copy of v and to number it, in the units of a budget.Meter.
+func workOfChange(v reflect.Value, depth int) (work int64) {
+	const perMapEntry, elementsPerUnit, bytesPerUnit, perInternedNode = 2, 4, 100, 12
+	if !v.IsValid() || depth < 0 || v.Type() == reflect.TypeFor[history.Value]() {
+		return 0
+	}
+	switch v.Kind() {
+	case reflect.String:
+		return int64(v.Len() / bytesPerUnit)
+	case reflect.Pointer, reflect.Interface:
+		return workOfChange(v.Elem(), depth-1)
+	case reflect.Map:
+		return int64(perMapEntry * v.Len())
+	case reflect.Slice, reflect.Array:
+		return int64(v.Len() / elementsPerUnit)
+	case reflect.Struct:
+		if v.Type().PkgPath() == "unique" {
+			return int64(perInternedNode * nodesPerChange(v))
+		}
+		for i := range v.NumField() {
+			work += workOfChange(v.Field(i), depth)
+		}
+	}
+	return work
+}
+
+// nodesPerChange returns about how many nodes it takes to change an immutable collection, given the unique.Handle of its
+// root. That is one for a list, and the depth for a balanced tree, whose nodes mark their count with the tag `tree:"size"`.
+// The real depth will not do, since it may depend on a random seed.
+func nodesPerChange(handle reflect.Value) int {
+	root := reflect.Indirect(handle.Field(0))
+	for i := 0; root.Kind() == reflect.Struct && i < root.NumField(); i++ {
+		if root.Type().Field(i).Tag.Get("tree") == "size" && root.Field(i).CanInt() {
+			return 1 + bits.Len64(uint64(root.Field(i).Int()))
+		}
+	}
+	return 1
+}
