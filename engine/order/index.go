@@ -17,6 +17,19 @@ type Indexed interface {
 	Index(list []int32) func(x, floor int32) int32
 }
 
+// IsPairwise reports whether a relation can only be asked pair by pair, so that a check takes quadratic time.
+func IsPairwise(relation Relation) bool {
+	switch r := relation.(type) {
+	case *oneKey:
+		return IsPairwise(r.Relation)
+	case *part:
+		return IsPairwise(r.whole)
+	case *Clock, Indexed:
+		return false
+	}
+	return true
+}
+
 // index is Index for any relation.
 func index(rel Relation, list []int32) func(x, floor int32) int32 {
 	if ix, ok := rel.(Indexed); ok {

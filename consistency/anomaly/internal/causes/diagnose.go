@@ -86,7 +86,9 @@ func newDiagnosis(ctx context.Context, e *cores.Explorer, start []int32, work in
 	}
 	if e.Case.MaxWork == 0 && e.Part != nil && len(start) == 0 { // the solver for sums, for one, gives no order
 		p.StepsPerResult = 10
-		p.FailsAfter = func(x int32) bool { return len(e.Suspects()) > 0 && precedesSuspects(e, e.Pool[x]) }
+		if len(e.Suspects()) > 0 {
+			p.FailsAfter = func(x int32) bool { return precedesSuspects(e, e.Pool[x]) }
+		}
 	}
 	if view.PendingExpires > 0 {
 		var err error
@@ -317,7 +319,8 @@ func (d *diagnosis) prefix(drawn []int32) cores.Core {
 	c := e.Cut(cores.Core{Ops: e.Pool, Seeds: opset.Union(drawn, opset.Filter(e.Pool, isInTime))})
 	// A sweep or a walk has shown that no order places the operation at which it got stuck.
 	isKnown := e.Stuck == d.culprit() && (e.Part.Explain.Configurations != nil || e.Part.Engine == engine.WalkEngine)
-	e.Work = cores.WorkLimit + len(e.Pool)
+	e.RenewWork()
+	e.Work += len(e.Pool)
 	if len(c.Ops) < len(e.Pool) && (isKnown || e.Case.MaxWork == 0 && d.Failure == nil && e.Violates(c)) {
 		return c
 	}

@@ -42,15 +42,6 @@ type Explorer struct {
 	otherLevel *consistency.Level // if set, cores are checked at this level instead of Case.Level
 }
 
-// Effort records the work on one violation. An Explorer shares it with its forks.
-type Effort struct {
-	// Work is what is left of WorkLimit. A step that must not fail for lack of work raises it first.
-	Work int
-	// These say that a search stopped early: for a more severe anomaly, and for a smaller core.
-	MayHaveMoreSevere, MayHaveSmallerCore bool
-	HasDiagnosed                          bool // package causes has had its one try
-}
-
 // Fork returns a copy of e, in which another core can be chosen without changing e.
 func (e *Explorer) Fork() *Explorer { return new(*e) }
 
@@ -58,7 +49,6 @@ func (e *Explorer) Fork() *Explorer { return new(*e) }
 func NewExplorer(c *scope.Case, b budget.Budget, p *spec.Part) *Explorer {
 	c.Budget = b
 	e := &Explorer{Case: c, Context: b.Context(), Part: p, Key: cmp.Or(p.Key, p.Culprit), Stuck: -1}
-	e.Effort = &Effort{Work: WorkLimit}
 	e.Pool = c.OfOneModel(c.PartOps(e.Key, p.Ops), p)
 	if c.Finds != nil && slices.Contains(c.Subject.View.KeyName, "") {
 		e.Pool = c.Subject.View.Positions() // an operation without a key may concern any
@@ -83,6 +73,7 @@ func NewExplorer(c *scope.Case, b budget.Budget, p *spec.Part) *Explorer {
 	if p.Explain != nil {
 		e.Stuck = local(p.Explain.Op)
 	}
+	e.Effort = e.newEffort()
 	e.findRelianceOnHints()
 	e.Core = Core{Ops: e.Pool, Seeds: e.Suspects(), IsWhole: true}
 	return e

@@ -3,7 +3,6 @@ package cores
 // This file checks cores, and searches for a small one within a limit on work.
 
 import (
-	"cmp"
 	"math/bits"
 	"slices"
 	"sort"
@@ -11,63 +10,15 @@ import (
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/scope"
-	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
 
-// The work of one explanation. A unit is an operation checked, roughly
-// a microsecond.
-const (
-	WorkLimit    = 2_000_000
-	CheckWork    = 50     // to set up a check
-	StateWork    = 4      // for a state of a search
-	meterUnits   = 3      // of a budget.Meter, for one unit here
-	meteredPerOp = 30     // what a Meter counts for an operation, in a check that hardly searches
-	scansPerUnit = 128    // operations passed in a scan
-	spareStates  = 20_000 // for one check, beyond two per operation
-	CheckMemory  = 512 << 20
-	// LargeCore is the size of a closure above which it is too costly to check many times. Reduce then takes the
-	// engine's core as it is.
-	LargeCore = 200
-)
-
-// Spent reports whether the search for a smaller core must end.
-func (e *Explorer) Spent() bool {
-	return e.Work <= 0 || e.IsUnexamined || e.Case.Budget.Stopped() || e.Case.OverLimit()
-}
-
-// Run checks a history at the level of the case. An error counts as unknown.
-func (e *Explorer) Run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
-	if e.Work -= CheckWork + s.View.N; e.Spent() {
-		return &spec.Verdict{Kind: spec.Unknown}
-	}
-	states := spareStates + 2*int64(s.View.N)
-	if e.ReliesOnHints {
-		states = spareStates / 20
-	}
-	// The states of a verdict omit the strategies that gave up, which may have done most of the work.
-	prepaid := meteredPerOp * s.View.N
-	meter := &budget.Meter{Limit: meterUnits * int64(prepaid+e.Work), StepWork: meterUnits}
-	level := *cmp.Or(e.otherLevel, &e.Case.Level)
-	v, err := CheckWithinLimit(budget.WithMeter(e.Context, meter), e.Case, s, level, consistency.Options{
-		Oracles: oracles, MaxStates: states, MaxMemory: CheckMemory, Timeout: -1, Workers: 1, Mute: true,
-	})
-	searched := 0
-	for i := 0; err == nil && i < len(v.Parts); i++ {
-		searched += StateWork * int(v.Parts[i].States)
-	}
-	e.Work -= max(searched, int(meter.Used()/meterUnits)-prepaid)
-	if err != nil || meter.Used() > meter.Limit {
-		return &spec.Verdict{Kind: spec.Unknown}
-	}
-	if e.ReliesOnHints && v.Kind == spec.Unknown {
-		e.Work = 0
-	}
-	return v
-}
+// LargeCore is the size of a closure above which it is too costly to check many times. Reduce then takes the
+// engine's core as it is.
+const LargeCore = 200
 
 // Check checks a core under the order that the oracles found in the whole history.
 // Asked about the core alone, they might say something else.
@@ -96,7 +47,18 @@ func (e *Explorer) PassesAt(level consistency.Level) bool {
 }
 
 // Violates reports whether c is a violation. It is false if the work has run out.
-func (e *Explorer) Violates(c Core) bool { return e.Check(c).Kind == spec.Violation }
+func (e *Explorer) Violates(c Core) bool {
+	const remembered = 4
+	isSame := func(known Core) bool { return slices.Equal(known.Ops, c.Ops) && slices.Equal(known.InFlight, c.InFlight) }
+	if !e.Spent() && slices.ContainsFunc(e.violations, isSame) {
+		return true
+	}
+	if e.Check(c).Kind != spec.Violation {
+		return false
+	}
+	e.violations = append(e.violations[max(0, len(e.violations)+1-remembered):], c)
+	return true
+}
 
 // Allowed reports whether v is a pass, even a vacuous one.
 func Allowed(v *spec.Verdict) bool { return v.Kind == spec.Consistent || v.Kind == spec.Vacuous }
@@ -110,6 +72,7 @@ func (e *Explorer) Reduce() {
 			return
 		}
 	}
+	renewedAt := len(e.Core.Ops)
 	suffice := func(seeds []int32) bool {
 		if e.Spent() {
 			return false
@@ -119,6 +82,10 @@ func (e *Explorer) Reduce() {
 			return false
 		}
 		e.Core = c
+		if len(c.Ops) <= renewedAt/2 { // a search that makes such progress is worth going on with
+			renewedAt = len(c.Ops)
+			e.RenewWork()
+		}
 		return true
 	}
 	suspects := e.Core.Seeds
@@ -187,8 +154,12 @@ func (e *Explorer) Widen(near, pool []int32, try func(more []int32) bool) bool {
 // Shrink drops runs of ops as long as enough reports true. Pairs are tried at every
 // offset: an acquire goes with its release.
 func (e *Explorer) Shrink(ops []int32, enough func(ops []int32) bool) {
-	algo.Shrinker{Run: 1 << bits.Len(uint(len(ops))), Pairs: true, Stop: e.Spent}.Shrink(ops, enough)
-	e.MayHaveSmallerCore = e.MayHaveSmallerCore || e.Spent()
+	// Fewer results say less about the order, so once several checks have been too hard, the rest would be too.
+	const maxCutShort = 6
+	cutShortBefore := e.cutShort
+	stop := func() bool { return e.Spent() || e.cutShort-cutShortBefore >= maxCutShort }
+	algo.Shrinker{Run: 1 << bits.Len(uint(len(ops))), Pairs: true, Stop: stop}.Shrink(ops, enough)
+	e.MayHaveSmallerCore = e.MayHaveSmallerCore || e.Spent() || e.cutShort > cutShortBefore
 }
 
 // Include makes the core hold the operations that a story names.
@@ -211,7 +182,7 @@ func (e *Explorer) SupportOracles() {
 	if len(e.Case.Oracles) == 0 {
 		return
 	}
-	e.Work = WorkLimit
+	e.RenewWork()
 	base := e.Core
 	e.Grow(e.View.Positions(), func(more []int32) (Core, bool) {
 		c := base
@@ -253,7 +224,7 @@ func (e *Explorer) Culprits() []int32 {
 
 // AcceptClosure reports whether the closure of the seeds is a violation, and if so makes it the core.
 func (e *Explorer) AcceptClosure(seeds []int32) bool {
-	e.Work = max(e.Work, WorkLimit)
+	e.RenewWork()
 	c := e.Cut(e.Closure(seeds))
 	if !e.Violates(c) {
 		return false

@@ -72,7 +72,7 @@ func proofOfCore(e *cores.Explorer) *spec.Proof {
 	if e.HasOneOrder || e.Core.IsWhole || len(e.Core.Ops) > cores.LargeCore {
 		return nil
 	}
-	e.Work = max(e.Work, cores.WorkLimit/2)
+	e.RenewWork()
 	// The verdict has one part for each key, or one for the whole core.
 	for _, part := range e.Check(e.Core).Parts {
 		if p := part.Proof; p != nil && p.Kind == spec.ProofPattern && len(p.Steps) > 0 {

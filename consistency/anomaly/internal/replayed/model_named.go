@@ -31,7 +31,7 @@ func NamedAtSearchStop(e *cores.Explorer) *story.Story {
 	if r := New(e, x); r != nil && !cores.Allowed(e.Check(e.Core)) {
 		return r.Named()
 	}
-	e.Work = cores.WorkLimit
+	e.RenewWork()
 	return nil
 }
 

@@ -28,7 +28,7 @@ func OfCulprit(e *cores.Explorer) *Replay {
 	if e.Core.IsWhole || !e.HasOneOrder {
 		return nil
 	}
-	e.Work = max(e.Work, cores.WorkLimit/2)
+	e.RenewWork()
 	for _, x := range e.Culprits() {
 		if r := New(e, x); r != nil {
 			return r
@@ -103,22 +103,26 @@ func (r *Replay) Since() []int32 {
 // Miscounted returns an update that explains the culprit if it is applied not
 // once but this many times, or -1.
 func (r *Replay) Miscounted(times int) int32 {
-	const tries = 200
-	candidates := opset.Filter(r.Order, r.Explorer.IsUpdate)
-	if r.Explorer.Family.Collects() && r.Explorer.HasValues() && len(candidates) > tries {
-		seen := map[any]int{}
-		for _, v := range scope.Atoms(r.Explorer.Seen(r.Culprit)) {
-			seen[v]++
-		}
-		candidates = opset.Filter(candidates, func(u int32) bool { return seen[added(r.Explorer, u)] == times })
-	}
-	for _, u := range slices.Backward(opset.Last(candidates, tries)) {
+	for _, u := range slices.Backward(r.lastSeen(opset.Filter(r.Order, r.Explorer.IsUpdate), times, cores.LargeCore)) {
 		i := slices.Index(r.Order, u)
 		if r.Fits(r.States[i], append(slices.Repeat([]int32{u}, times), r.Order[i+1:]...)...) {
 			return u
 		}
 	}
 	return -1
+}
+
+// lastSeen returns at most limit of the last updates. If there are very many, and the object is a collection, it takes those
+// whose elements the culprit saw this many times.
+func (r *Replay) lastSeen(updates []int32, times, limit int) []int32 {
+	if e := r.Explorer; e.Family.Collects() && e.HasValues() && len(updates) > cores.LargeCore {
+		seen := map[any]int{}
+		for _, v := range scope.Atoms(e.Seen(r.Culprit)) {
+			seen[v]++
+		}
+		updates = opset.Filter(updates, func(u int32) bool { return seen[added(e, u)] == times })
+	}
+	return opset.Last(updates, limit)
 }
 
 // trim drops what ran before the operations that the culprit missed, and pending

@@ -148,7 +148,7 @@ func (r *Replay) MissedUpdate() int32 {
 		return u
 	}
 	// The replay has one order only, and the culprit may have seen other concurrent updates.
-	for _, u := range slices.Backward(opset.Last(opset.Filter(r.Order, r.MustShow), cores.MaxExamined)) {
+	for _, u := range slices.Backward(r.lastSeen(opset.Filter(r.Order, r.MustShow), 0, cores.MaxExamined)) {
 		if r.PassesWithout(u) {
 			return u
 		}

@@ -181,7 +181,7 @@ func RetellAsBeyondBound(s *story.Story) *story.Story {
 	}
 	// No single read stands out. Check the core again, with a bound so large that it allows any lag.
 	anyLag, _ := consistency.MaxStaleness(strconv.Itoa(math.MaxInt32))
-	e.Work = cores.WorkLimit
+	e.RenewWork()
 	if !e.PassesAt(anyLag) {
 		return s
 	}

@@ -33,7 +33,7 @@ func AddSupport(s *Story) {
 	if c.Excerpt == nil || c.Finds != nil || e.Core.IsWhole || s.Culprit < 0 || len(e.Core.Ops) > cores.LargeCore {
 		return
 	}
-	e.Work = max(e.Work, cores.WorkLimit/2)
+	e.RenewWork()
 	inFlight := e.Indexes(e.Core.InFlight)
 	// checkAlone decodes and checks only ops, which are indexes into the whole history.
 	checkAlone := func(ops []int32) *spec.Verdict {

@@ -1,0 +1,122 @@
+package cores
+
+// This file counts the work on one violation. A check of a core takes a few passes over it, and may then have to
+// search. Both have a limit of their own, so that a few hopeless searches do not prevent the many easy checks.
+
+import (
+	"cmp"
+
+	"pinyon/consistency"
+	"pinyon/engine/budget"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+)
+
+// The unit of Effort.Work is an operation checked, roughly a microsecond.
+const (
+	// Effort.fullWork is leastWork, and enough for so many checks of the whole history, up to WorkLimit.
+	leastWork, wholeChecks, WorkLimit = 120_000, 60, 2_000_000
+
+	CheckWork    = 50  // to set up a check
+	StateWork    = 4   // for a state of a search
+	scansPerUnit = 128 // operations passed in a scan
+	pairsPerUnit = 32  // comparisons by an order.Pair
+)
+
+// These are in the units of a budget.Meter.
+const (
+	meterUnits = 10 // for one unit of Effort.Work
+	stepWork   = 3
+	// A check that hardly searches takes at most this much, in all and for each operation.
+	easyCheckWork, easyWorkPerOp = 5000, 90
+	// Effort.searchWork begins with this much, in all and for each state of the verdict.
+	leastSearchWork, searchWorkPerState = 2_500_000, 100
+	// One check may take 1/searchShare of what is left of that.
+	searchShare = 3
+)
+
+// The other limits of one check.
+const (
+	spareStates = 20_000 // beyond two for each operation
+	CheckMemory = 512 << 20
+)
+
+// Effort records the work on one violation. An Explorer shares it with its forks.
+type Effort struct {
+	// Work is what is left of fullWork.
+	Work, fullWork int
+	// searchWork is what is left for the checks that are not easy.
+	searchWork int64
+	// hardestSearch is the most searchWork that it has taken to reach a verdict.
+	hardestSearch int64
+	// cutShort counts the checks that ran out of searchWork.
+	cutShort int
+	// violations has the last few cores that were found to be violations, since different seeds often have one closure.
+	violations []Core
+	// These say that a search stopped early: for a more severe anomaly, and for a smaller core.
+	MayHaveMoreSevere, MayHaveSmallerCore bool
+	HasDiagnosed                          bool // package causes has had its one try
+}
+
+// newEffort returns the limits for the violation of e. They grow with the work of the verdict.
+func (e *Explorer) newEffort() *Effort {
+	const checksWithPairs = 8
+	work := min(leastWork+wholeChecks*e.Case.Subject.View.N, WorkLimit) + checksWithPairs*e.workOfPairs(e.View.N)
+	return &Effort{Work: work, fullWork: work, searchWork: leastSearchWork + searchWorkPerState*e.Part.States}
+}
+
+// workOfPairs returns the work of the hints that can only be compared pair by pair, in a check of n operations.
+func (e *Explorer) workOfPairs(n int) (work int) {
+	for _, source := range e.Hints.Hard {
+		if order.IsPairwise(source.Relation) {
+			work += n * n / pairsPerUnit
+		}
+	}
+	return work
+}
+
+// RenewWork must precede a step that should not fail because earlier ones have used up the work. Its first checks may
+// be somewhat harder than any that has succeeded.
+func (e *Effort) RenewWork() {
+	e.Work = max(e.Work, e.fullWork)
+	e.searchWork = max(e.searchWork, (searchShare+1)*e.hardestSearch)
+}
+
+// Spent reports whether the search for a smaller core must end.
+func (e *Explorer) Spent() bool {
+	return e.Work <= 0 || e.IsUnexamined || e.Case.Budget.Stopped() || e.Case.OverLimit()
+}
+
+// Run checks a history at the level of the case. An error counts as unknown.
+func (e *Explorer) Run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
+	e.Work -= CheckWork + s.View.N + e.workOfPairs(s.View.N)
+	if e.Spent() {
+		return &spec.Verdict{Kind: spec.Unknown}
+	}
+	states := spareStates + 2*int64(s.View.N)
+	if e.ReliesOnHints {
+		states = spareStates / 20
+	}
+	easy := easyCheckWork + easyWorkPerOp*int64(s.View.N)
+	meter := &budget.Meter{Limit: easy + e.searchWork/searchShare, StepWork: stepWork}
+	level := *cmp.Or(e.otherLevel, &e.Case.Level)
+	v, err := CheckWithinLimit(budget.WithMeter(e.Context, meter), e.Case, s, level, consistency.Options{
+		Oracles: oracles, MaxStates: states, MaxMemory: CheckMemory, Timeout: -1, Workers: 1, Mute: true,
+	})
+	e.Work -= max(0, int(min(meter.Used(), easy)/meterUnits)-s.View.N)
+	searched := max(0, meter.Used()-easy)
+	e.searchWork = max(0, e.searchWork-searched)
+	isCutShort := meter.Used() > meter.Limit
+	if isCutShort {
+		e.cutShort++
+	} else if err == nil && v.Kind != spec.Unknown {
+		e.hardestSearch = max(e.hardestSearch, searched)
+	}
+	if e.ReliesOnHints && (isCutShort || err == nil && v.Kind == spec.Unknown) {
+		e.Work = 0
+	}
+	if err != nil || isCutShort {
+		return &spec.Verdict{Kind: spec.Unknown}
+	}
+	return v
+}
