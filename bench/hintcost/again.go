@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,8 +12,10 @@ import (
 
 	"pinyon/bench/usage"
 	"pinyon/consistency"
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/pipeline"
@@ -127,6 +130,9 @@ func measureWholeCheck(h *history.Raw, levelName string, oracle order.Oracle) (f
 	copied := h.Select(algo.Identity(h.Len())) // the check applies its options in place
 	start = usage.CPU()
 	result, err := pipeline.Raw(ctx, copied, o)
-	result.Report.Anomaly(result.Report.FirstViolation()) // even the one line of --quiet names the anomaly
+	if errors.Is(err, views.ErrModel) { // the first check ended before it came to that
+		return cost{kind: spec.Unknown}, 0, nil
+	}
+	report.Line(&result.Report, report.Options{}) // even the one line of --quiet names the anomaly
 	return first, usage.CPU() - start, err
 }

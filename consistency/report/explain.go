@@ -92,7 +92,23 @@ func (x *explanations) spend(ctx context.Context, most time.Duration, f func(ctx
 
 // Anomaly explains a part of the verdict; it returns nil unless that is a
 // violation. The first call for a part may take a second or two.
-func (in *Input) Anomaly(p *spec.Part) (a *anomaly.Anomaly) {
+func (in *Input) Anomaly(p *spec.Part) *anomaly.Anomaly {
+	a := in.anomalyWithoutHintRole(p)
+	if a == nil {
+		return nil
+	}
+	x := in.explanations()
+	x.spend(in.Context, consistency.DefaultTimeout, func(ctx context.Context) {
+		if len(x.of.Oracles) > 0 && x.hintRoles[p] == nil {
+			x.hintRoles[p] = x.hintRole(ctx, p, a, in.Stream.isPartial())
+			a.Advice = append(a.Advice, in.reworded(x.hintRoles[p].sentences(x.of.Oracles))...)
+		}
+	})
+	return a
+}
+
+// anomalyWithoutHintRole is Anomaly for a caller that does not read the Advice. It saves a check without the hints.
+func (in *Input) anomalyWithoutHintRole(p *spec.Part) (a *anomaly.Anomaly) {
 	if p == nil || p.Kind != spec.Violation || in.foundByAnotherCheck(p) {
 		return nil
 	}
@@ -106,10 +122,6 @@ func (in *Input) Anomaly(p *spec.Part) (a *anomaly.Anomaly) {
 			// A stream discards operations by their hints, so the rest proves nothing without them.
 			if blamesHints(a) && !in.Stream.isPartial() {
 				a = x.explainWithoutHints(ctx, p, a)
-			}
-			if len(x.of.Oracles) > 0 {
-				x.hintRoles[p] = x.hintRole(ctx, p, a, in.Stream.isPartial())
-				a.Advice = append(a.Advice, x.hintRoles[p].sentences(x.of.Oracles)...)
 			}
 			a.Advice = in.reworded(a.Advice)
 			x.byPart[p] = a

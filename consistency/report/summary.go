@@ -104,7 +104,7 @@ func Line(in *Input, o Options) string {
 
 // title is the headline of a violation with the name of its anomaly.
 func (in *Input) title(p *spec.Part) string {
-	a, headline := in.Anomaly(p), in.Headline(p)
+	a, headline := in.anomalyWithoutHintRole(p), in.Headline(p)
 	if a.Bound != nil && a.Bound.Whole { // the title names the bound, and so the level
 		if key := cmp.Or(a.Key, a.Ops[len(a.Ops)-1].Key); key != "" {
 			return a.Title + " (key " + Clipped(key) + ")"

@@ -148,9 +148,9 @@ func checkBriefly(ctx context.Context, c *anomaly.Case, left *allowance.Allowanc
 // leadingViolation returns the index of the violation in parts that a report explains first: the first
 // that does not merely blame the hints, or else the first of all. parts must not be empty.
 func (in *Input) leadingViolation(parts []*spec.Part) int {
-	const maxExplanations = 8 // calling in.Anomaly is expensive, so later parts get only the cheap test
+	const maxExplanations = 8 // an explanation is expensive, so later parts get only the cheap test
 	for i, p := range parts {
-		if !mayBlameHints(p) || i < maxExplanations && !blamesHints(in.Anomaly(p)) {
+		if !mayBlameHints(p) || i < maxExplanations && !blamesHints(in.anomalyWithoutHintRole(p)) {
 			return i
 		}
 	}

@@ -250,7 +250,7 @@ func explainBehind(line placeholder, result *report.Input) {
 	}
 	line.Draw(report.Summary(result.Verdict) + "; explaining")
 	defer line.Clear()
-	result.Anomaly(result.FirstViolation())
+	report.Line(result, report.Options{}) // the result keeps the explanation that this needs
 }
 
 // showViolationEarly changes o so that its progress is shown only until a violation is known. From then on line has
