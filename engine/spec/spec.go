@@ -242,7 +242,8 @@ type Subject struct {
 	Analyses []Analysis
 	// Refute applies a rule of the model that holds at every level and that no single step can test, such as that
 	// a row cannot be created twice. It returns the proof that v, the View or a Slice of it, breaks the rule, or
-	// nil. Refute may be nil if no part of the history breaks such a rule.
+	// nil. Refute may be nil if no part of the history breaks such a rule. A check also uses it for the rule that a
+	// request runs only once.
 	Refute func(v *history.View) *Proof
 	// RefuteLinearizable is like Refute, for a rule that holds only if the store is linearizable.
 	RefuteLinearizable func(v *history.View) *Proof

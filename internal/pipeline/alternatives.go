@@ -16,7 +16,8 @@ type alternative struct {
 	purpose string
 	// after has the verdicts after which the alternative is tried.
 	after []spec.Kind
-	// mayBeAdopted says that an amendment may replace the answer. Such rows are tried before anything is measured.
+	// mayBeAdopted says that the answer under a change may replace the first.
+	// Such rows are tried before anything is measured.
 	mayBeAdopted bool
 	// changes returns those to try, in order. There are none if the alternative does not apply.
 	changes func(context.Context, answer) []change
@@ -58,7 +59,7 @@ func alternatives() []alternative {
 		after:   violation, mayBeAdopted: true,
 		changes: withoutStaleMisses,
 		ifPass:  ignoreMisses, ifViolation: ignoreMisses, ifUnknown: ignoreMisses,
-	}, {
+	}, requestRanTwice(), {
 		purpose: "in case the times have another unit",
 		after:   []spec.Kind{spec.Violation, spec.Consistent, spec.Vacuous},
 		changes: otherUnits,
@@ -93,6 +94,16 @@ func otherDesign() alternative {
 		after:   []spec.Kind{spec.Violation}, mayBeAdopted: true,
 		changes: likelyDesigns,
 		ifPass:  adoptPassingDesign, ifViolation: keepBetterViolation, ifUnknown: warnOfUndecidedDesign,
+	}
+}
+
+// requestRanTwice is a row that the verifier of a proof also tries by itself.
+func requestRanTwice() alternative {
+	return alternative{
+		purpose: "in case a request ran twice",
+		after:   []spec.Kind{spec.Consistent, spec.Vacuous, spec.Unknown},
+		changes: separateResults,
+		ifPass:  reportTwoRuns,
 	}
 }
 

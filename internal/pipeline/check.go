@@ -85,7 +85,7 @@ func File(ctx context.Context, path string, o Options) (*Result, error) {
 // in memory.
 func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Options) (err error) {
 	defer func() { err = r.reportUnknownOperations(input, o, err) }()
-	a, err := answer{Result: *r, path: path, input: input, options: o}.decideWithRetries(ctx)
+	a, err := answer{Result: *r, path: path, input: input, options: o}.decide(ctx)
 	if path != "" {
 		// The beginning of an endless run may have been dropped, which changes the result or the error.
 		err = a.adaptToTruncation(path, input, err)
@@ -97,6 +97,7 @@ func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Op
 	if err != nil {
 		return err
 	}
+	input = a.input // an alternative may have replaced it
 	if input.disputedResult != nil && r.Report.Verdict.Kind != spec.Violation {
 		return input.disputedResult
 	}
@@ -106,7 +107,7 @@ func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Op
 	return nil
 }
 
-// reconsider tries the alternatives that are never adopted, and leaves the rest of the allowance to the explanations.
+// reconsider tries the alternatives that follow the measurements, and leaves the rest of the allowance to the explanations.
 func (a answer) reconsider(ctx context.Context) (answer, error) {
 	if a.input != nil {
 		a.warnOfUnusedAnswers(a.input, a.options)

@@ -27,11 +27,12 @@ import (
 // answer is what the stages of a check hand on: the Result so far, and all that it takes to ask the question again.
 type answer struct {
 	Result
-	path    string // "" for a history in memory
-	input   *Input // nil for a history of Go values
-	options *Options
-	unbound *Result       // before a model was bound
-	subject *spec.Subject // as the engine gets it
+	path      string // "" for a history in memory
+	input     *Input // nil for a history of Go values
+	options   *Options
+	undecided *Result       // before decide
+	unbound   *Result       // before a model was bound
+	subject   *spec.Subject // as the engine gets it
 	// allowance is shared with all answers that are derived from this one.
 	allowance *allowance.Allowance
 
@@ -45,9 +46,14 @@ type answer struct {
 	designs     func() *storeDesigns
 }
 
-// Decide checks a history that has been read, and fills in r, except for r.Kind.
+// Decide checks a history that has been read, and fills in r, except for r.Kind. If a request ran twice, it changes the
+// input so that it has both runs.
 func (r *Result) Decide(ctx context.Context, input *Input, o *Options) error {
-	a, err := answer{Result: *r, input: input, options: o}.decideWithRetries(ctx)
+	a, err := answer{Result: *r, input: input, options: o}.decide(ctx)
+	if err == nil {
+		a, err = requestRanTwice().try(ctx, a)
+		*input = *a.input
+	}
 	*r = a.Result
 	return err
 }
@@ -55,6 +61,7 @@ func (r *Result) Decide(ctx context.Context, input *Input, o *Options) error {
 // decide completes the definitions from the header or by inference, binds the model, and runs the engine or the
 // analysis.
 func (a answer) decide(ctx context.Context) (answer, error) {
+	a.undecided = new(a.fork().Result)
 	if err := a.define(ctx, a.input, a.options); err != nil {
 		return a, err
 	}

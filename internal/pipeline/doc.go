@@ -24,8 +24,8 @@
 // A verdict may rest on something that the user has not stated, and a second check can often give advice. The function
 // alternatives (alternatives.go) returns the table of all such reasons. A row says after which verdicts it is tried,
 // lists its changes to the question, and says what a pass, a violation and an unknown then do to the answer: replace it,
-// add a warning or a notice, or leave no verdict. The rows that may replace the answer are tried within stage 3, because
-// all further work uses what they adopt.
+// add a warning or a notice, or leave no verdict. The rows that may adopt the answer under their change are tried within
+// stage 3, because all further work uses that answer.
 //
 // answer.checkAgain (again.go) checks one change, and returns a fresh answer. It draws on an allowance that all second
 // checks share (package allowance), including those that an explanation makes later.

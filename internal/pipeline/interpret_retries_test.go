@@ -31,9 +31,6 @@ func attemptsFile(t *testing.T, rows string, o pipeline.Options) (string, pipeli
 // twoResults must be in an error. A violation has it in a notice.
 const twoResults = "may have applied it twice"
 
-// bothRan is in the explanation of a violation that only the two results of a request show.
-const bothRan = "update applied twice"
-
 // Each history must get the same answer as a table, and after it is converted to either format.
 func TestRetries(t *testing.T) {
 	const overwritten = "a,r,put,1,,1,,info b,,get,,1,2,3,ok b,,put,2,,4,5,ok a,r,put,1,,8,9,ok "
@@ -52,18 +49,6 @@ func TestRetries(t *testing.T) {
 			rows: "a,r,put,1,,1,2,fail b,,get,,1,3,4,ok a,r,put,1,,8,9,ok"},
 		{name: "a failed retry settles nothing", want: ": consistent",
 			rows: "a,r,put,1,,1,,info a,r,put,1,,2,3,fail b,,get,,1,4,5,ok"},
-		{name: "two results", rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,2,3,4,ok", want: bothRan},
-		{name: "two results at a weaker level", options: sequential, want: bothRan,
-			rows: "a,r,incr,1,1,1,2,ok b,r,incr,1,2,1,4,ok"},
-		{name: "two results among further attempts", options: duplicates, want: bothRan,
-			rows: "a,r,incr,1,,1,,info a,r,incr,1,2,3,4,ok a,r,incr,1,3,5,6,ok a,r,incr,1,3,7,8,ok a,r,incr,1,dup,9,10,ok"},
-		{name: "two results beside a correct retry", want: bothRan,
-			rows: "a,s,incr,1,1,1,2,ok a,s,incr,1,1,3,4,ok a,r,incr,1,2,5,6,ok b,r,incr,1,3,7,8,ok"},
-		{name: "a number that may mean duplicate", rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,-1,3,4,ok", want: twoResults},
-		{name: "a refusal that may mean duplicate", want: twoResults,
-			rows: "a,r,put-if-absent,1,true,1,2,ok a,r,put-if-absent,1,false,3,4,ok b,,get,,1,5,6,ok"},
-		{name: "two spellings of success", want: twoResults,
-			rows: "a,r,put,1,ok,1,2,ok b,,put,2,ok,3,4,ok b,,get,,2,5,6,ok a,r,put,1,done,7,8,ok"},
 		{name: "two results and two effects", want: "not linearizable",
 			rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,2,3,4,ok a,,get,,2,5,6,ok"},
 		{name: "a retry is told the current state", options: limited, want: twoResults,
@@ -123,6 +108,40 @@ func TestRetries(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			wantAnswerInEachFormat(t, c.rows, c.options, c.want)
+		})
+	}
+}
+
+// In these histories, no other operation shows whether the request took effect twice.
+func TestRetriesWithTwoResults(t *testing.T) {
+	const bothRan = "fit two separate updates"
+	sequential := pipeline.Options{Level: "sequential"}
+	duplicates := pipeline.Options{Answers: "*:dup=duplicate"}
+	for _, c := range []struct {
+		name, rows string
+		options    pipeline.Options
+		want       string
+	}{
+		{name: "two results", rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,2,3,4,ok", want: bothRan},
+		{name: "two results at a weaker level", options: sequential, want: bothRan,
+			rows: "a,r,incr,1,1,1,2,ok b,r,incr,1,2,1,4,ok"},
+		{name: "two results among further attempts", options: duplicates, want: bothRan,
+			rows: "a,r,incr,1,,1,,info a,r,incr,1,2,3,4,ok a,r,incr,1,3,5,6,ok a,r,incr,1,3,7,8,ok a,r,incr,1,dup,9,10,ok"},
+		{name: "two results beside a correct retry", want: bothRan,
+			rows: "a,s,incr,1,1,1,2,ok a,s,incr,1,1,3,4,ok a,r,incr,1,2,5,6,ok b,r,incr,1,3,7,8,ok"},
+		{name: "a retry may be told of a timed-out update", want: twoResults,
+			rows: "a,r,incr,1,1,1,2,ok b,,incr,1,,3,,info a,r,incr,1,2,5,6,ok"},
+		{name: "timeouts that cannot explain the second result", want: bothRan,
+			rows: "a,r,incr,1,1,1,2,ok b,r,incr,1,,3,,info c,,get,,,3,,info a,r,incr,1,2,5,6,ok d,,incr,1,,7,,info"},
+		{name: "a number that may mean duplicate", rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,-1,3,4,ok", want: twoResults},
+		{name: "a refusal that may mean duplicate", want: twoResults,
+			rows: "a,r,put-if-absent,1,true,1,2,ok a,r,put-if-absent,1,false,3,4,ok b,,get,,1,5,6,ok"},
+		{name: "two spellings of success", want: twoResults,
+			rows: "a,r,put,1,ok,1,2,ok b,,put,2,ok,3,4,ok b,,get,,2,5,6,ok a,r,put,1,done,7,8,ok"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			path, o := attemptsFile(t, c.rows, c.options)
+			wantAnswer(t, path, o, c.want)
 		})
 	}
 }

@@ -79,7 +79,7 @@ type Input struct {
 	attempts       *history.Raw // the history before its retries were joined; nil if it has none
 	repeated       []int        // see retries.Joined
 	disputedResult error
-	twoRuns        []int64 // the ids of two attempts of one request that both ran, or nil
+	twoRuns        []retries.TwoRuns // Bind makes each of these a violation
 
 	// WithDecimalHints is the history before --numeric equal changed its hints. It is nil unless some hint changed, and
 	// a proof is being verified.

@@ -58,7 +58,7 @@ var unitNames = map[string]string{"ns": "nanoseconds", "us": "microseconds", "ms
 
 // otherUnits returns a change for each other unit that the times may have.
 func otherUnits(ctx context.Context, a answer) (changes []change) {
-	if !a.options.triesUnits {
+	if !a.options.triesUnits || a.input.twoRuns != nil { // no unit lets a request run twice
 		return nil
 	}
 	guess := a.input.guessOfUnit(a.options)

@@ -88,7 +88,7 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 	}
 	r, err = v.check(ctx, path)
 	if err == nil && r.Reason == verify.DigestMismatch && v.DisputedResult() != nil {
-		// The proof may be about a request that ran twice. Only a check can tell, and then sets its attempts apart.
+		// The proof may be about a request that ran twice. Only a check can tell, and then puts both runs into v.Input.
 		if _, err = v.repeatCheck(ctx, r, "its retries"); err == nil && v.DisputedResult() == nil {
 			r, err = v.check(ctx, path)
 			r.Notes = append(r.Notes, "not an independent check: the history was checked again, to find the request that ran twice")

@@ -8,7 +8,7 @@ import (
 )
 
 // JoinByResult is like Join, but joins only those attempts of a disputed request that have the same result. Its pending
-// attempts stay apart, since each may have run too. Only the operations with the disputed results keep their ids.
+// attempts stay apart, since each may have run too. Only the disputed requests keep their request ids.
 func JoinByResult(h *history.Raw) (*history.Raw, error) {
 	j := newJoiner(h)
 	requests, err := j.retriedRequests()
@@ -16,21 +16,21 @@ func JoinByResult(h *history.Raw) (*history.Raw, error) {
 		return nil, err
 	}
 	renamed := h.Select(algo.Identity(h.Len()))
-	recordedIDs := map[history.Value]history.Value{} // by the id that stands for a request and one of its results
+	recordedIDs := map[history.Value]history.Value{} // by the id that stands for one run of a request
 	for _, r := range requests {
 		if r.dispute == nil {
 			continue
 		}
-		for _, i := range r.attempts {
-			renamed.SetRequest(i, history.Absent)
-		}
 		firstResult := j.Out(j.withResults(r)[0])
-		for _, i := range j.having(history.OK, r) {
-			result := j.Out(i)
-			if j.NoOut(i) { // a stated duplicate is no run of its own
-				result = firstResult
+		for _, i := range r.attempts {
+			run := history.String(j.Out(i).Text())
+			switch {
+			case j.Outcome(i) != history.OK:
+				run = history.Int(int64(i))
+			case j.NoOut(i): // a stated duplicate is no run of its own
+				run = history.String(firstResult.Text())
 			}
-			id := history.Tag("result", history.Array(j.Request(i), history.String(result.Text())))
+			id := history.Tag("run", history.Array(j.Request(i), run))
 			recordedIDs[id] = j.Request(i)
 			renamed.SetRequest(i, id)
 		}

@@ -1,0 +1,78 @@
+package retries
+
+// This file finds the requests that ran twice, by replaying the orders in which a history from JoinByResult has passed.
+
+import (
+	"context"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// TwoRuns has the operation ids of two attempts of one request. Both changed the state, and each got the result of its
+// own change.
+type TwoRuns struct{ First, Second int64 }
+
+// FindTwoRuns returns at most one pair for each key. h comes from JoinByResult, s is h with its model, and pass is their
+// verdict. Call it within spec.Interrupted.
+func FindTwoRuns(ctx context.Context, h *history.Raw, s *spec.Subject, pass *spec.Verdict) (found []TwoRuns) {
+	opsByKey := s.View.Keys()
+	orders := make([][]int32, len(opsByKey)) // by key, as positions among the operations of that key
+	for _, part := range pass.Parts {
+		for _, op := range part.Witness {
+			key := s.View.Key[op]
+			position, _ := slices.BinarySearch(opsByKey[key], op)
+			orders[key] = append(orders[key], int32(position))
+		}
+	}
+	for key, order := range orders {
+		if len(order) == 0 {
+			continue
+		}
+		v := s.View.Slice(opsByKey[key])
+		machine := spec.Deterministic(spec.Interruptible(s.Machine(ctx, v, false)))
+		if runs, ok := twoRunsIn(h, v, machine, order); ok {
+			found = append(found, runs)
+		}
+	}
+	return found
+}
+
+// twoRunsIn returns the first pair in an order of v, which has the operations of one key.
+func twoRunsIn(h *history.Raw, v *history.View, machine spec.Machine, order []int32) (_ TwoRuns, ok bool) {
+	requestOf := func(x int32) history.Value { return h.Request(int(v.Ops[x])) }
+	// The pending updates of undisputed requests that the order has not used so far.
+	spare := slices.DeleteFunc(v.Positions(), func(x int32) bool {
+		return !v.Info[x] || v.Idle != nil && v.Idle[x] || isRead(v.FName[v.F[x]]) || requestOf(x) != history.Absent
+	})
+	clock := v.Clock()
+	firstRuns := map[history.Value]int32{} // by request
+	state := machine.Init(v.Key[0])
+	for _, x := range order {
+		before := state
+		if after, isLegal := machine.Step(before, x); isLegal { // otherwise the level allows a stale result
+			state = after
+		}
+		if v.Info[x] {
+			spare = slices.DeleteFunc(spare, func(y int32) bool { return y == x })
+			continue
+		}
+		if requestOf(x) == history.Absent || state == before || v.Read != nil && v.Read[x] {
+			continue
+		}
+		first, hasRun := firstRuns[requestOf(x)]
+		if !hasRun {
+			firstRuns[requestOf(x)] = x
+			continue
+		}
+		// The model then does not care how the two results differ.
+		_, firstFitsToo := machine.Step(before, first)
+		// The retry may then only have been told of that update.
+		mayBeAnotherUpdate := slices.ContainsFunc(spare, func(y int32) bool { return !clock.ReturnedBefore(int(x), int(y)) })
+		if !firstFitsToo && !mayBeAnotherUpdate {
+			return TwoRuns{First: h.ID(int(v.Ops[first])), Second: h.ID(int(v.Ops[x]))}, true
+		}
+	}
+	return TwoRuns{}, false
+}
