@@ -12,8 +12,8 @@ import (
 // Meter counts the work of one check, in units of about a tenth of a microsecond. When its Limit is passed, the check
 // ends as if its time were up. That is deterministic if the check has one worker.
 //
-// Every loop that asks whether it is Stopped is counted, and so is every step of the model. A loop that does much else
-// between those questions calls Charge.
+// Every loop that asks whether it is Stopped is counted, and so is every step of the model, with more for a large
+// state. A loop that does much else between those questions calls Charge.
 type Meter struct {
 	Limit int64
 	// StepWork is the work of one step of the model.

@@ -194,8 +194,12 @@ func (t *machine) advance(op int32) bool {
 	if t.debug && fingerprint(given) != before {
 		panic(errMutated)
 	}
-	if ok {
+	switch {
+	case t.stateMeter.charge == nil:
+	case ok:
 		t.chargeForStates(op, 1)
+	default:
+		t.chargeForStates(op, 0)
 	}
 	return ok
 }
@@ -227,7 +231,7 @@ func (b *branching) steps(state, op int32) []int32 {
 	b.checkUnchanged(state) // with debug, this panics if the state was modified in place
 	b.cursor.load(state)
 	numbers := b.model.steps(b.machine, b.call(op))
-	if len(numbers) > 0 {
+	if b.stateMeter.charge != nil {
 		b.chargeForStates(op, len(numbers))
 	}
 	for _, n := range numbers {

@@ -19,23 +19,31 @@ type stateMeter struct {
 	measureAt int
 }
 
-// chargeForStates is called when op has made so many states, of which the last is in the cursor.
+// chargeForStates is called after a step of op that has led to count states, of which the last is in the cursor. The
+// check must have a Meter.
 func (t *machine) chargeForStates(op int32, count int) {
 	const statesPerMeasurement = 64
 	m := &t.stateMeter
-	if m.charge == nil || t.view.Read != nil && t.view.Read[op] {
+	if t.view.Read != nil && t.view.Read[op] {
 		return
 	}
+	isLegal := count > 0
+	changesPerState := int64(1)
+	if t.model.cells.Transactions { // it changes several keys, and may do so before one of its reads turns out wrong
+		count = max(count, 1)
+		changesPerState = 3
+	}
 	m.made += count
-	// Every check may find one order and test it, whatever that costs. The first verdict has taken as long.
+	// It is free to find one order and to test it. Limits are multiples of the first verdict's work, which had no Meter,
+	// and so was estimated without the size of its states.
 	if m.made <= 2*t.view.N {
 		return
 	}
-	if m.made >= m.measureAt {
+	if isLegal && m.made >= m.measureAt {
 		m.work = workOfChange(reflect.ValueOf(t.cursor.state).Elem(), maxMeasuredDepth)
 		m.measureAt = m.made + statesPerMeasurement
 	}
-	m.charge(int64(count) * m.work)
+	m.charge(int64(count) * changesPerState * m.work)
 }
 
 // maxMeasuredDepth is how many references workOfChange follows, since a state may refer to itself.

@@ -54,7 +54,7 @@ func (m stepping) Perform(state int32, order []int32, stop func() bool) int {
 	return len(order)
 }
 
-// trying is the Machine of a model with nothing but a step that is not slow.
+// trying is the Machine of a model with nothing but a step that is not slow, and the Tryer of a register.
 type trying struct{ *machine }
 
 // Try implements Tryer.
