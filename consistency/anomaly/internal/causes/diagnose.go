@@ -85,7 +85,7 @@ func newDiagnosis(ctx context.Context, e *cores.Explorer, start []int32, work in
 		p.WorkPerStep = 2
 	}
 	if e.Case.MaxWork == 0 && e.Part != nil && len(start) == 0 { // the solver for sums, for one, gives no order
-		p.StepsPerResult = 10
+		p.StepsPerResult = 20
 		if len(e.Suspects()) > 0 {
 			p.FailsAfter = func(x int32) bool { return precedesSuspects(e, e.Pool[x]) }
 		}

@@ -28,7 +28,7 @@ type Problem struct {
 	CallText, ResultText func(x int32) string
 	// Start is an order to begin with. It is used as far as it is legal.
 	Start []int32
-	// StepsPerResult is what New may spend, beyond Work, on each operation that Start lacks.
+	// StepsPerResult is what New may spend, beyond Work, for each result by which it lengthens Start.
 	StepsPerResult int
 	// FailsAfter reports whether the verdict has placed the violation later than x. It may be nil.
 	FailsAfter func(x int32) bool
@@ -131,7 +131,6 @@ func New(p Problem) *Diagnosis {
 	d.estimateStepWork(d.State())
 	d.Work += p.WorkPerStep * d.stepWork * len(d.Steps)
 	work := d.Work
-	d.Work += p.StepsPerResult * d.stepWork * (v.N - len(d.Steps))
 	d.lengthen()
 	d.Work = min(d.Work, work)
 	return d
@@ -176,6 +175,7 @@ func (d *Diagnosis) followStart() bool {
 
 // lengthen looks for a longer order, since a strategy may stop as soon as it knows that it will fail.
 func (d *Diagnosis) lengthen() {
+	mostWork := 2 * d.Work
 	patience := 1000 // tasks without progress
 	if d.StartIsTooLenient {
 		patience = max(patience, d.Work/d.stepWork/2)
@@ -195,7 +195,10 @@ func (d *Diagnosis) lengthen() {
 		return failsLater
 	}
 	for !s.isOver() && (s.stalled < patience || isTooEarly()) && !d.isSpent() {
+		resultsBefore := s.best.results
 		s.runTask()
+		// Work is earned by progress, so a search that cannot keep pace ends early, however long the history is.
+		d.Work = min(d.Work+d.StepsPerResult*d.stepWork*int(s.best.results-resultsBefore), mostWork)
 	}
 	d.IsExhaustive = s.isOver() && s.best.results < d.completed
 	d.setLongest(s.best)
