@@ -130,7 +130,7 @@ func measureWholeCheck(h *history.Raw, levelName string, oracle order.Oracle) (f
 	copied := h.Select(algo.Identity(h.Len())) // the check applies its options in place
 	start = usage.CPU()
 	result, err := pipeline.Raw(ctx, copied, o)
-	if errors.Is(err, views.ErrModel) { // the first check ended before it came to that
+	if errors.Is(err, views.ErrModel) { // the hints failed the first check before the level could refuse the model
 		return cost{kind: spec.Unknown}, 0, nil
 	}
 	report.Line(&result.Report, report.Options{}) // even the one line of --quiet names the anomaly

@@ -41,7 +41,7 @@ type explanations struct {
 	unhintedParts []spec.Part
 	needsHints    bool                     // the check without hints was refused
 	ofUnhinted    []*anomaly.Anomaly       // the explanations that unhinted has made
-	hintRoles     map[*spec.Part]*hintRole // of the violations in byPart, if oracles are in force
+	hintRoles     map[*spec.Part]*hintRole // of the violations that Anomaly has returned, if oracles are in force
 
 	unhintedSubject *spec.Subject // Input.UnhintedSubject
 }

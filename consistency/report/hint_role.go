@@ -110,7 +110,7 @@ func (role *hintRole) sentences(oracles []order.Oracle) []string {
 	return []string{finding, doubt + "."}
 }
 
-// hintRoleOf returns the role of the hints in the violation p, which must have been explained. It is nil if no oracle
+// hintRoleOf returns the role of the hints in the violation p, after a call of Anomaly for it. It is nil if no oracle
 // was in force.
 func hintRoleOf(in *Input, p *spec.Part) *hintRole {
 	x := in.explanations()

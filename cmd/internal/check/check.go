@@ -207,8 +207,8 @@ func File(ctx context.Context, console *cli.Console, opts *Options, path string)
 		// Ctrl-C is the normal way to end --follow, so it must not cancel the explanation.
 		result.Context = cli.FinishingContext(ctx)
 	}
-	// An expected violation may not be printed at all.
-	if cmp.Or(opts.Expect, "consistent") == "consistent" {
+	// An expected violation may not be printed at all, and a single line does not need the whole explanation.
+	if cmp.Or(opts.Expect, "consistent") == "consistent" && !opts.showsOnlyVerdicts() {
 		VerdictFirst(console, result)
 	}
 	if result.Err == nil && opts.Proof != "" {
@@ -250,7 +250,7 @@ func explainBehind(line placeholder, result *report.Input) {
 	}
 	line.Draw(report.Summary(result.Verdict) + "; explaining")
 	defer line.Clear()
-	report.Line(result, report.Options{}) // the result keeps the explanation that this needs
+	result.Anomaly(result.FirstViolation())
 }
 
 // showViolationEarly changes o so that its progress is shown only until a violation is known. From then on line has

@@ -34,8 +34,9 @@ func (e *Explorer) TrimFaithfully(mayOmit func(x int32) bool, trim func(keep []i
 		// Allow some work for the checks below and for another round. The allowance halves in each round, so the
 		// total stays bounded.
 		e.Work = max(e.Work, work/2)
+		cutShortBefore := e.cutShort
 		x := e.wronglyOmitted(base, mayOmit)
-		if x < 0 && e.Spent() { // not all omitted operations were tried
+		if x < 0 && (e.Spent() || e.cutShort > cutShortBefore) { // not all omitted operations were tested
 			e.Core = fallback
 		}
 		if x < 0 {

@@ -49,7 +49,9 @@ func (e *Explorer) PassesAt(level consistency.Level) bool {
 // Violates reports whether c is a violation. It is false if the work has run out.
 func (e *Explorer) Violates(c Core) bool {
 	const remembered = 4
-	isSame := func(known Core) bool { return slices.Equal(known.Ops, c.Ops) && slices.Equal(known.InFlight, c.InFlight) }
+	isSame := func(known Core) bool {
+		return slices.Equal(known.Ops, c.Ops) && slices.Equal(known.InFlight, c.InFlight)
+	}
 	if !e.Spent() && slices.ContainsFunc(e.violations, isSame) {
 		return true
 	}
@@ -159,7 +161,7 @@ func (e *Explorer) Shrink(ops []int32, enough func(ops []int32) bool) {
 	cutShortBefore := e.cutShort
 	stop := func() bool { return e.Spent() || e.cutShort-cutShortBefore >= maxCutShort }
 	algo.Shrinker{Run: 1 << bits.Len(uint(len(ops))), Pairs: true, Stop: stop}.Shrink(ops, enough)
-	e.MayHaveSmallerCore = e.MayHaveSmallerCore || e.Spent() || e.cutShort > cutShortBefore
+	e.MayHaveSmallerCore = e.MayHaveSmallerCore || e.Spent() || e.cutShort > 0
 }
 
 // Include makes the core hold the operations that a story names.

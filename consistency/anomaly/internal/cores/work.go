@@ -14,13 +14,14 @@ import (
 
 // The unit of Effort.Work is an operation checked, roughly a microsecond.
 const (
-	// Effort.fullWork is leastWork, and enough for so many checks of the whole history, up to WorkLimit.
-	leastWork, wholeChecks, WorkLimit = 120_000, 60, 2_000_000
+	leastWork = 120_000   // Effort.fullWork begins with this much,
+	workPerOp = 60        // grows by this much for each operation of the history,
+	WorkLimit = 2_000_000 // and ends here
 
 	CheckWork    = 50  // to set up a check
 	StateWork    = 4   // for a state of a search
 	scansPerUnit = 128 // operations passed in a scan
-	pairsPerUnit = 32  // comparisons by an order.Pair
+	pairsPerUnit = 16  // comparisons by an order.Pair
 )
 
 // These are in the units of a budget.Meter.
@@ -60,8 +61,8 @@ type Effort struct {
 
 // newEffort returns the limits for the violation of e. They grow with the work of the verdict.
 func (e *Explorer) newEffort() *Effort {
-	const checksWithPairs = 8
-	work := min(leastWork+wholeChecks*e.Case.Subject.View.N, WorkLimit) + checksWithPairs*e.workOfPairs(e.View.N)
+	const checksWithPairs = 10
+	work := min(leastWork+workPerOp*e.Case.Subject.View.N, WorkLimit) + checksWithPairs*e.workOfPairs(e.View.N)
 	return &Effort{Work: work, fullWork: work, searchWork: leastSearchWork + searchWorkPerState*e.Part.States}
 }
 
@@ -79,7 +80,7 @@ func (e *Explorer) workOfPairs(n int) (work int) {
 // be somewhat harder than any that has succeeded.
 func (e *Effort) RenewWork() {
 	e.Work = max(e.Work, e.fullWork)
-	e.searchWork = max(e.searchWork, (searchShare+1)*e.hardestSearch)
+	e.searchWork = max(e.searchWork, leastSearchWork/6, (searchShare+1)*e.hardestSearch)
 }
 
 // Spent reports whether the search for a smaller core must end.

@@ -28,7 +28,7 @@ func NamedAtSearchStop(e *cores.Explorer) *story.Story {
 	// Allow enough work for the two checks, however large the history is.
 	e.Work = max(e.Work, 100*e.View.N)
 	e.Core = e.Cut(e.Closure(opset.Filter(e.Pool, func(y int32) bool { return e.ByReturn(y, x) <= 0 })))
-	if r := New(e, x); r != nil && !cores.Allowed(e.Check(e.Core)) {
+	if r := New(e, x); r != nil && e.Violates(e.Core) {
 		return r.Named()
 	}
 	e.RenewWork()

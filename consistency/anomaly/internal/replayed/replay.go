@@ -112,8 +112,8 @@ func (r *Replay) Miscounted(times int) int32 {
 	return -1
 }
 
-// lastSeen returns at most limit of the last updates. If there are very many, and the object is a collection, it takes those
-// whose elements the culprit saw this many times.
+// lastSeen returns at most limit of the last updates. Of more than cores.LargeCore updates of a collection, it takes
+// only those whose elements the culprit saw this many times.
 func (r *Replay) lastSeen(updates []int32, times, limit int) []int32 {
 	if e := r.Explorer; e.Family.Collects() && e.HasValues() && len(updates) > cores.LargeCore {
 		seen := map[any]int{}
