@@ -34,9 +34,8 @@ func (e *Explorer) TrimFaithfully(mayOmit func(x int32) bool, trim func(keep []i
 		// Allow some work for the checks below and for another round. The allowance halves in each round, so the
 		// total stays bounded.
 		e.Work = max(e.Work, work/2)
-		cutShortBefore := e.cutShort
-		x := e.wronglyOmitted(base, mayOmit)
-		if x < 0 && (e.Spent() || e.cutShort > cutShortBefore) { // not all omitted operations were tested
+		x, isCertain := e.wronglyOmitted(base, mayOmit)
+		if x < 0 && !isCertain {
 			e.Core = fallback
 		}
 		if x < 0 {
@@ -53,21 +52,27 @@ func (e *Explorer) TrimFaithfully(mayOmit func(x int32) bool, trim func(keep []i
 
 // wronglyOmitted returns the latest operation of the untrimmed core base that e.Core lacks although it matters, or
 // -1. An operation matters if e.Core passes with it, or if base passes without it. Only the last MaxExamined omitted
-// operations are tried.
-func (e *Explorer) wronglyOmitted(base Core, mayOmit func(x int32) bool) int32 {
+// operations are tried. isCertain is false if a test of e.Core ran out of work.
+func (e *Explorer) wronglyOmitted(base Core, mayOmit func(x int32) bool) (_ int32, isCertain bool) {
 	passes := func(ops []int32) bool {
 		inFlight := opset.Filter(base.InFlight, func(x int32) bool { return opset.Has(ops, x) })
 		return Allowed(e.Check(Core{Ops: ops, InFlight: inFlight}))
 	}
 	omitted := slices.DeleteFunc(opset.Without(base.Ops, e.Core.Ops), mayOmit)
 	algo.Sort32Func(omitted, e.ByCall)
+	isCertain = true
+	isBaseCheap := len(base.Ops) <= LargeCore
 	for _, x := range slices.Backward(opset.Last(omitted, MaxExamined)) {
+		cutShortBefore := e.cutShort
 		if passes(opset.Union(e.Core.Ops, []int32{x})) {
-			return x
+			return x, true
 		}
-		if len(base.Ops) <= LargeCore && passes(opset.Without(base.Ops, []int32{x})) {
-			return x
+		isCertain = isCertain && e.cutShort == cutShortBefore
+		if isBaseCheap && passes(opset.Without(base.Ops, []int32{x})) {
+			return x, true
 		}
+		// A base that is hard to decide is as costly as a large one.
+		isBaseCheap = isBaseCheap && e.cutShort == cutShortBefore
 	}
-	return -1
+	return -1, isCertain && !e.Spent()
 }

@@ -31,7 +31,7 @@ const (
 	// A check that hardly searches takes at most this much, in all and for each operation.
 	easyCheckWork, easyWorkPerOp = 5000, 90
 	// Effort.searchWork begins with this much, in all and for each state of the verdict.
-	leastSearchWork, searchWorkPerState = 2_500_000, 100
+	leastSearchWork, searchWorkPerState = 3_000_000, 100
 	// One check may take 1/searchShare of what is left of that.
 	searchShare = 3
 )
