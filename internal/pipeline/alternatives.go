@@ -97,13 +97,14 @@ func otherDesign() alternative {
 	}
 }
 
-// requestRanTwice is a row that the verifier of a proof also tries by itself.
+// requestRanTwice is a row that the verifier of a proof also tries by itself. It lacks mayBeAdopted, because it
+// does not adopt the pass under its change, but decides and measures the history anew.
 func requestRanTwice() alternative {
 	return alternative{
 		purpose: "in case a request ran twice",
-		after:   []spec.Kind{spec.Consistent, spec.Vacuous, spec.Unknown},
+		after:   []spec.Kind{spec.Violation, spec.Consistent, spec.Vacuous, spec.Unknown},
 		changes: separateResults,
-		ifPass:  reportTwoRuns,
+		ifPass:  reportTwoRuns, ifUnknown: sayTwoRunsAreUntested,
 	}
 }
 

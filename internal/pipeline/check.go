@@ -119,6 +119,8 @@ func (a answer) reconsider(ctx context.Context) (answer, error) {
 	}
 	if a.input != nil {
 		a.warnOfGuesses()
+	}
+	if a.input != nil && a.input.disputedResult == nil { // otherwise no initial value lets the history pass
 		a.Report.Recording.Restart = a.recheckFromInitial()
 	}
 	a.Report.Recording.Allowance = *a.allowance

@@ -107,7 +107,7 @@ func (input *Input) ignoreAnswersToRetries() {
 // separateAttempts changes the history so that each attempt may take effect by itself.
 func (input *Input) separateAttempts() {
 	header := input.Raw.Header // with what the check has inferred
-	input.Raw = input.attempts.Select(algo.Identity(input.attempts.Len()))
+	input.Raw = retries.Separate(input.attempts)
 	input.Raw.Header = header
 	dropRequests(input.Raw)
 }
@@ -192,7 +192,8 @@ func (r *Result) ordersSessionsByTime() bool {
 }
 
 func sharedIDWarning(where string) string {
-	return "calls of different clients count as one request, as for " + where + ". " + retries.OwnIDsAdvice
+	return "calls of different clients count as one request, as for " + where +
+		". That is right if they share ids on purpose. " + retries.OwnIDsAdvice
 }
 
 // warnOfRetries adds a warning for each doubt about a retried request that bears on the verdict.

@@ -112,9 +112,8 @@ func TestRetries(t *testing.T) {
 	}
 }
 
-// In these histories, no other operation shows whether the request took effect twice.
 func TestRetriesWithTwoResults(t *testing.T) {
-	const bothRan = "fit two separate updates"
+	const bothRan, bothMayHaveRun = ": update applied twice", "Either the request ran twice"
 	sequential := pipeline.Options{Level: "sequential"}
 	duplicates := pipeline.Options{Answers: "*:dup=duplicate"}
 	for _, c := range []struct {
@@ -129,8 +128,12 @@ func TestRetriesWithTwoResults(t *testing.T) {
 			rows: "a,r,incr,1,,1,,info a,r,incr,1,2,3,4,ok a,r,incr,1,3,5,6,ok a,r,incr,1,3,7,8,ok a,r,incr,1,dup,9,10,ok"},
 		{name: "two results beside a correct retry", want: bothRan,
 			rows: "a,s,incr,1,1,1,2,ok a,s,incr,1,1,3,4,ok a,r,incr,1,2,5,6,ok b,r,incr,1,3,7,8,ok"},
-		{name: "a retry may be told of a timed-out update", want: twoResults,
+		{name: "a retry may be told of a timed-out update", want: bothMayHaveRun,
 			rows: "a,r,incr,1,1,1,2,ok b,,incr,1,,3,,info a,r,incr,1,2,5,6,ok"},
+		{name: "a retry may be told of a concurrent update", want: bothMayHaveRun,
+			rows: "a,r,incr,1,1,1,2,ok b,,incr,1,,3,10,ok a,r,incr,1,2,5,6,ok"},
+		{name: "a final read shows that it was not", want: bothRan,
+			rows: "a,r,incr,1,1,1,2,ok b,,incr,1,,3,10,ok a,r,incr,1,2,5,6,ok a,,get,,3,11,12,ok"},
 		{name: "timeouts that cannot explain the second result", want: bothRan,
 			rows: "a,r,incr,1,1,1,2,ok b,r,incr,1,,3,,info c,,get,,,3,,info a,r,incr,1,2,5,6,ok d,,incr,1,,7,,info"},
 		{name: "a number that may mean duplicate", rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,-1,3,4,ok", want: twoResults},
@@ -200,7 +203,9 @@ func TestRetriesWarnOfResultsThatAWildcardDiscards(t *testing.T) {
 func TestRetriesAreAppliedTwiceOnlyIfOnceFails(t *testing.T) {
 	for rows, isTwice := range map[string]bool{
 		"a,r,put-if-absent,1,,1,,info a,r,put-if-absent,1,exists,3,4,ok b,,get,,1,5,6,ok": false,
-		"a,r,incr,5,,1,,info a,r,incr,5,10,3,4,ok b,,get,,10,5,6,ok":                      true,
+		// Only one of two requests was applied twice.
+		"a,r,incr,5,,1,2,ok a,r,incr,5,,3,4,ok a,s,incr,1,,5,6,ok a,s,incr,1,,7,8,ok b,,get,,11,9,10,ok": true,
+		"a,r,incr,5,,1,,info a,r,incr,5,10,3,4,ok b,,get,,10,5,6,ok":                                     true,
 	} {
 		path, o := attemptsFile(t, rows, pipeline.Options{})
 		r, err := pipeline.File(t.Context(), path, o)

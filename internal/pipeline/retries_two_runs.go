@@ -5,6 +5,7 @@ package pipeline
 // are checked as separate operations, and the order of that pass shows what each of them did.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -23,7 +24,11 @@ func separateResults(_ context.Context, a answer) []change {
 	if a.input == nil || a.input.disputedResult == nil {
 		return nil
 	}
-	return []change{{effort: allowance.Decisive, edit: func(input *Input, o *Options) error {
+	effort := allowance.Decisive
+	if a.Report.Verdict.Kind == spec.Violation && !a.options.Verifying { // only its explanation can change
+		effort = allowance.Fair
+	}
+	return []change{{effort: effort, edit: func(input *Input, o *Options) error {
 		o.Resume = nil // a window with request ids is the whole history
 		return input.joinByResult()
 	}}}
@@ -44,6 +49,21 @@ func reportTwoRuns(ctx context.Context, t trial) amendment {
 	if input.twoRuns == nil {
 		return amendment{}
 	}
+	// The first check has tested whether one run of each request can explain the other results.
+	needsTwoRuns := map[string]bool{} // by key
+	for _, p := range violatedParts(first.Report.Verdict) {
+		needsTwoRuns[cmp.Or(p.Key, p.Culprit)] = true
+	}
+	var certain, doubtful []retries.TwoRuns
+	for _, runs := range input.twoRuns {
+		runs.MayBeOneRun = runs.MayBeOneRun && !needsTwoRuns[runs.Key] && !needsTwoRuns[""]
+		if runs.MayBeOneRun {
+			doubtful = append(doubtful, runs)
+		} else {
+			certain = append(certain, runs)
+		}
+	}
+	input.twoRuns = append(certain, doubtful...)
 	if err := input.joinByResult(); err != nil {
 		return amendment{err: err}
 	}
@@ -53,8 +73,18 @@ func reportTwoRuns(ctx context.Context, t trial) amendment {
 	if err != nil {
 		return amendment{err: err}
 	}
+	a.warnOfUnusedAnswers(input, a.options)
 	a.guesses = a.openGuesses(input, a.options)
-	return amendment{adopt: &a, notices: []string{"attempts with different results are shown as separate operations"}}
+	return amendment{adopt: &a, notices: []string{"as an exception, attempts with different results are all shown"}}
+}
+
+// sayTwoRunsAreUntested adds to the refusal of the history that a larger budget may decide it.
+func sayTwoRunsAreUntested(_ context.Context, t trial) amendment {
+	if t.err != nil || t.first.Report.Verdict.Kind == spec.Violation {
+		return amendment{}
+	}
+	return amendment{err: fmt.Errorf("%w. The test of whether both attempts ran was undecided; a larger --budget may help",
+		t.first.input.disputedResult)}
 }
 
 // findTwoRuns returns the attempts that both ran in the orders of a pass. Some levels have no such orders.
@@ -83,20 +113,24 @@ func (input *Input) forbidTwoRuns(s *spec.Subject) {
 			first, hasFirst := completed[pair.First]
 			second, hasSecond := completed[pair.Second]
 			if hasFirst && hasSecond {
-				text := describeTwoRuns(h, int(v.Ops[first]))
-				return &spec.Proof{
-					Kind: spec.ProofCore, Ops: algo.Sorted([]int32{first, second}), Words: text,
-					Finding: &spec.Finding{Name: taxonomy.AppliedTwice, Text: text},
-				}
+				finding := describeTwoRuns(h, int(v.Ops[first]), pair)
+				ops := algo.Sorted([]int32{first, second})
+				return &spec.Proof{Kind: spec.ProofCore, Ops: ops, Words: finding.Text, Finding: finding}
 			}
 		}
 		return nil
 	}
 }
 
-// describeTwoRuns words the violation of the request of operation i.
-func describeTwoRuns(h *history.Raw, i int) string {
-	return history.Readable(fmt.Sprintf("both calls have the request id %s, but their different results fit two separate "+
-		"updates. A retry must get the result of the attempt that was applied. If your store does not promise that, pass "+
-		"--answer %s, which stops checking those results", h.Request(i).Label(), report.ShellWord(h.F(i)+":*=ignored")))
+// describeTwoRuns names and words the violation of a pair, whose first attempt is operation i of h.
+func describeTwoRuns(h *history.Raw, i int, pair retries.TwoRuns) *spec.Finding {
+	text := fmt.Sprintf("both calls have the request id %s, but their different results fit two separate updates. "+
+		"A retry must get the result of the attempt that was applied", h.Request(i).Label())
+	if !pair.MayBeOneRun {
+		return &spec.Finding{Name: taxonomy.AppliedTwice, Text: history.Readable(text)}
+	}
+	text += fmt.Sprintf(". Either the request ran twice, or the store answered the retry with its current state. "+
+		"If yours may do that, pass --answer %s, which stops checking all results of %s",
+		report.ShellWord(h.F(i)+":*=ignored"), h.F(i))
+	return &spec.Finding{Name: taxonomy.Impossible, Text: history.Readable(text)}
 }

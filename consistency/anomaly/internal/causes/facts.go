@@ -231,10 +231,14 @@ func (d *diagnosis) place(x int32) string {
 // cite names x in a sentence, with its place.
 func (d *diagnosis) cite(x int32) string {
 	text := d.citeOp(story.Describe(d.e.Subject, d.e.Pool[x]))
-	if !d.e.Completed(d.e.Pool[x]) {
-		return "the timed-out " + text
+	failure := d.e.Case.Failure
+	switch op := d.e.Pool[x]; {
+	case d.e.Completed(op):
+		return text
+	case failure != nil && failure(int(d.e.View.Ops[op])) == history.StillInFlight: // as a request with two results is
+		return "the pending " + text
 	}
-	return text
+	return "the timed-out " + text
 }
 
 func (d *diagnosis) citeOp(op story.Op) string {

@@ -12,7 +12,13 @@ import (
 
 // TwoRuns has the operation ids of two attempts of one request. Both changed the state, and each got the result of its
 // own change.
-type TwoRuns struct{ First, Second int64 }
+type TwoRuns struct {
+	First, Second int64
+	Key           string
+	// MayBeOneRun says that another request may have changed the state between them. A store that answers a retry with
+	// its current state could then have given the second result without running it.
+	MayBeOneRun bool
+}
 
 // FindTwoRuns returns at most one pair for each key. h comes from JoinByResult, s is h with its model, and pass is their
 // verdict. Call it within spec.Interrupted.
@@ -42,11 +48,6 @@ func FindTwoRuns(ctx context.Context, h *history.Raw, s *spec.Subject, pass *spe
 // twoRunsIn returns the first pair in an order of v, which has the operations of one key.
 func twoRunsIn(h *history.Raw, v *history.View, machine spec.Machine, order []int32) (_ TwoRuns, ok bool) {
 	requestOf := func(x int32) history.Value { return h.Request(int(v.Ops[x])) }
-	// The pending updates of undisputed requests that the order has not used so far.
-	spare := slices.DeleteFunc(v.Positions(), func(x int32) bool {
-		return !v.Info[x] || v.Idle != nil && v.Idle[x] || isRead(v.FName[v.F[x]]) || requestOf(x) != history.Absent
-	})
-	clock := v.Clock()
 	firstRuns := map[history.Value]int32{} // by request
 	state := machine.Init(v.Key[0])
 	for _, x := range order {
@@ -54,11 +55,7 @@ func twoRunsIn(h *history.Raw, v *history.View, machine spec.Machine, order []in
 		if after, isLegal := machine.Step(before, x); isLegal { // otherwise the level allows a stale result
 			state = after
 		}
-		if v.Info[x] {
-			spare = slices.DeleteFunc(spare, func(y int32) bool { return y == x })
-			continue
-		}
-		if requestOf(x) == history.Absent || state == before || v.Read != nil && v.Read[x] {
+		if v.Info[x] || requestOf(x) == history.Absent || state == before || v.Read != nil && v.Read[x] {
 			continue
 		}
 		first, hasRun := firstRuns[requestOf(x)]
@@ -66,13 +63,20 @@ func twoRunsIn(h *history.Raw, v *history.View, machine spec.Machine, order []in
 			firstRuns[requestOf(x)] = x
 			continue
 		}
-		// The model then does not care how the two results differ.
-		_, firstFitsToo := machine.Step(before, first)
-		// The retry may then only have been told of that update.
-		mayBeAnotherUpdate := slices.ContainsFunc(spare, func(y int32) bool { return !clock.ReturnedBefore(int(x), int(y)) })
-		if !firstFitsToo && !mayBeAnotherUpdate {
-			return TwoRuns{First: h.ID(int(v.Ops[first])), Second: h.ID(int(v.Ops[x]))}, true
+		// If the first result is legal here too, the model does not care how the two differ.
+		if _, firstFitsToo := machine.Step(before, first); firstFitsToo {
+			continue
 		}
+		clock := v.Clock()
+		mayComeBetween := func(y int32) bool {
+			isReadOnly := isRead(v.FName[v.F[y]]) || v.Read != nil && (v.Read[y] || v.Idle[y])
+			isEarlier := !v.Info[y] && clock.ReturnedBefore(int(y), int(first))
+			return !isReadOnly && requestOf(y) != requestOf(x) && !isEarlier && !clock.ReturnedBefore(int(x), int(y))
+		}
+		return TwoRuns{
+			First: h.ID(int(v.Ops[first])), Second: h.ID(int(v.Ops[x])), Key: v.KeyName[v.Key[x]],
+			MayBeOneRun: slices.ContainsFunc(v.Positions(), mayComeBetween),
+		}, true
 	}
 	return TwoRuns{}, false
 }
