@@ -107,7 +107,7 @@ func (input *Input) ignoreAnswersToRetries() {
 // separateAttempts changes the history so that each attempt may take effect by itself.
 func (input *Input) separateAttempts() {
 	header := input.Raw.Header // with what the check has inferred
-	input.Raw = retries.Separate(input.attempts)
+	input.Raw = input.attempts.Select(algo.Identity(input.attempts.Len()))
 	input.Raw.Header = header
 	dropRequests(input.Raw)
 }

@@ -134,6 +134,9 @@ func TestRetriesWithTwoResults(t *testing.T) {
 			rows: "a,r,incr,1,1,1,2,ok b,,incr,1,,3,10,ok a,r,incr,1,2,5,6,ok"},
 		{name: "a final read shows that it was not", want: bothRan,
 			rows: "a,r,incr,1,1,1,2,ok b,,incr,1,,3,10,ok a,r,incr,1,2,5,6,ok a,,get,,3,11,12,ok"},
+		{name: "only the later of two requests is certain", want: "have the request id s",
+			rows: "a,r,incr,1,1,1,2,ok b,,incr,1,,3,6,ok a,r,incr,1,2,4,5,ok a,,put,10,,7,8,ok " +
+				"a,s,incr,1,11,9,10,ok a,s,incr,1,12,11,12,ok a,,get,,12,13,14,ok"},
 		{name: "timeouts that cannot explain the second result", want: bothRan,
 			rows: "a,r,incr,1,1,1,2,ok b,r,incr,1,,3,,info c,,get,,,3,,info a,r,incr,1,2,5,6,ok d,,incr,1,,7,,info"},
 		{name: "a number that may mean duplicate", rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,-1,3,4,ok", want: twoResults},
@@ -200,12 +203,19 @@ func TestRetriesWarnOfResultsThatAWildcardDiscards(t *testing.T) {
 	}
 }
 
+// The retry had returned before the other put, so no second run can explain the stale read.
+func TestRetriesAreNotBlamedForALaterStaleRead(t *testing.T) {
+	path, o := attemptsFile(t, "a,r,put,1,,1,2,ok a,r,put,1,,3,4,ok a,,put,2,,5,6,ok b,,get,,1,9,10,ok", pipeline.Options{})
+	r, err := pipeline.File(t.Context(), path, o)
+	if got := strings.Join(r.Report.Notices, "\n"); err != nil || r.Kind != spec.Violation || strings.Contains(got, "twice") {
+		t.Errorf("%v\n%s", err, got)
+	}
+}
+
 func TestRetriesAreAppliedTwiceOnlyIfOnceFails(t *testing.T) {
 	for rows, isTwice := range map[string]bool{
 		"a,r,put-if-absent,1,,1,,info a,r,put-if-absent,1,exists,3,4,ok b,,get,,1,5,6,ok": false,
-		// Only one of two requests was applied twice.
-		"a,r,incr,5,,1,2,ok a,r,incr,5,,3,4,ok a,s,incr,1,,5,6,ok a,s,incr,1,,7,8,ok b,,get,,11,9,10,ok": true,
-		"a,r,incr,5,,1,,info a,r,incr,5,10,3,4,ok b,,get,,10,5,6,ok":                                     true,
+		"a,r,incr,5,,1,,info a,r,incr,5,10,3,4,ok b,,get,,10,5,6,ok":                      true,
 	} {
 		path, o := attemptsFile(t, rows, pipeline.Options{})
 		r, err := pipeline.File(t.Context(), path, o)

@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/allowance"
+	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/internal/retries"
 	"pinyon/internal/taxonomy"
 )
@@ -49,21 +50,7 @@ func reportTwoRuns(ctx context.Context, t trial) amendment {
 	if input.twoRuns == nil {
 		return amendment{}
 	}
-	// The first check has tested whether one run of each request can explain the other results.
-	needsTwoRuns := map[string]bool{} // by key
-	for _, p := range violatedParts(first.Report.Verdict) {
-		needsTwoRuns[cmp.Or(p.Key, p.Culprit)] = true
-	}
-	var certain, doubtful []retries.TwoRuns
-	for _, runs := range input.twoRuns {
-		runs.MayBeOneRun = runs.MayBeOneRun && !needsTwoRuns[runs.Key] && !needsTwoRuns[""]
-		if runs.MayBeOneRun {
-			doubtful = append(doubtful, runs)
-		} else {
-			certain = append(certain, runs)
-		}
-	}
-	input.twoRuns = append(certain, doubtful...)
+	rankTwoRuns(input.twoRuns, first.Report.Verdict)
 	if err := input.joinByResult(); err != nil {
 		return amendment{err: err}
 	}
@@ -75,7 +62,34 @@ func reportTwoRuns(ctx context.Context, t trial) amendment {
 	}
 	a.warnOfUnusedAnswers(input, a.options)
 	a.guesses = a.openGuesses(input, a.options)
-	return amendment{adopt: &a, notices: []string{"as an exception, attempts with different results are all shown"}}
+	notice := "attempts of one request count as separate operations if their results differ"
+	if len(input.twoRuns) > 1 {
+		keys := phrase.Join(input.twoRuns, ", ", func(pair retries.TwoRuns) string { return history.Readable(pair.Key) })
+		notice += fmt.Sprintf(". That is a violation on %d keys (%s); use --key to see each", len(input.twoRuns),
+			report.Clipped(keys))
+	}
+	return amendment{adopt: &a, notices: []string{notice}}
+}
+
+// rankTwoRuns sets KeyNeedsTwoRuns from the verdict on the joined attempts, and puts the most certain pairs first.
+func rankTwoRuns(pairs []retries.TwoRuns, joined *spec.Verdict) {
+	fails := map[string]bool{} // by key
+	for _, p := range violatedParts(joined) {
+		fails[cmp.Or(p.Key, p.Culprit)] = true
+	}
+	for i := range pairs {
+		pairs[i].KeyNeedsTwoRuns = fails[pairs[i].Key] || fails[""]
+	}
+	doubt := func(pair retries.TwoRuns) int {
+		switch {
+		case !pair.MayBeOneRun:
+			return 0
+		case pair.KeyNeedsTwoRuns:
+			return 1
+		}
+		return 2
+	}
+	algo.SortStableFunc(pairs, func(a, b retries.TwoRuns) int { return doubt(a) - doubt(b) })
 }
 
 // sayTwoRunsAreUntested adds to the refusal of the history that a larger budget may decide it.
@@ -102,6 +116,7 @@ func (a answer) findTwoRuns(ctx context.Context) (found []retries.TwoRuns) {
 func (input *Input) forbidTwoRuns(s *spec.Subject) {
 	h := input.Raw
 	pairs := input.twoRuns
+	delete(s.View.Hints, history.RequestHint) // only a counterexample needs the ids, and they are no unused hint
 	s.Refute = func(v *history.View) *spec.Proof {
 		completed := map[int64]int32{} // the positions in v, by the id of the operation
 		for x, i := range v.Ops {
@@ -126,7 +141,10 @@ func (input *Input) forbidTwoRuns(s *spec.Subject) {
 func describeTwoRuns(h *history.Raw, i int, pair retries.TwoRuns) *spec.Finding {
 	text := fmt.Sprintf("both calls have the request id %s, but their different results fit two separate updates. "+
 		"A retry must get the result of the attempt that was applied", h.Request(i).Label())
-	if !pair.MayBeOneRun {
+	if pair.MayBeOneRun && pair.KeyNeedsTwoRuns {
+		text += ". The rest of the history shows that this request, or another with two results, did run twice"
+	}
+	if !pair.MayBeOneRun || pair.KeyNeedsTwoRuns {
 		return &spec.Finding{Name: taxonomy.AppliedTwice, Text: history.Readable(text)}
 	}
 	text += fmt.Sprintf(". Either the request ran twice, or the store answered the retry with its current state. "+

@@ -146,6 +146,7 @@ func MeasureLags(ctx context.Context, s *spec.Subject, o LagOptions) (l *Lags, e
 		return nil, err
 	}
 	if o.Smallest {
+		m.highUnknown = m.highUnknown || q.BrokenRule() != nil // the orders of the keys were not tested against that rule
 		err = m.findSmallestBounds()
 	}
 	return m.Lags, err

@@ -175,10 +175,10 @@ func (j joiner) retriedRequests() (requests []request, err error) {
 			requests = append(requests, r)
 		// A store may run a read again. Its attempts then stay apart, so that each result is checked.
 		case !isRead(j.F(r.first)):
-			r.dispute = j.Errorf(results[other], "request %s got another result here (%s) than at %s (%s), so the "+
+			r.dispute = j.Errorf(results[other], "request %s got the result %s here, but %s at %s, so the "+
 				"store may have applied it twice. If one result only says that the call was a duplicate, state that with "+
 				"--answer OP:RESULT=duplicate. If the store may run such a call again, as with a read, give it no id",
-				j.Request(r.first).Label(), j.quoteResult(results[other]), j.Where(results[0]), j.quoteResult(results[0]))
+				j.Request(r.first).Label(), j.quoteResult(results[other]), j.quoteResult(results[0]), j.Where(results[0]))
 			if j.hasSeveralClients(r) {
 				r.dispute = fmt.Errorf("%w. %s", r.dispute, OwnIDsAdvice)
 			}
@@ -244,7 +244,12 @@ func (j joiner) join(r request, out *Joined, at int) {
 	op := j.Op(r.first)
 	if r.dispute != nil {
 		out.DisputedResult = cmp.Or(out.DisputedResult, r.dispute)
-		out.Set(at, withoutAnswer(op))
+		op.Outcome = history.Info
+		op.Out = history.Absent
+		op.Return = 0
+		op.Hints = nil
+		op.Error = history.StillInFlight
+		out.Set(at, &op)
 		return
 	}
 	if r.answer < 0 {
@@ -284,16 +289,6 @@ func (j joiner) join(r request, out *Joined, at int) {
 		origin.DoneLine = origin.Line
 		origin.DoneSeq = origin.Seq
 	}
-}
-
-// withoutAnswer returns op as a pending operation that never expires.
-func withoutAnswer(op history.Op[history.Value, history.Value]) *history.Op[history.Value, history.Value] {
-	op.Outcome = history.Info
-	op.Out = history.Absent
-	op.Return = 0
-	op.Hints = nil
-	op.Error = history.StillInFlight
-	return &op
 }
 
 // commonHints returns the hints that all the attempts have, and whether some attempt has others. Those need not be

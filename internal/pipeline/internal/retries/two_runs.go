@@ -18,6 +18,9 @@ type TwoRuns struct {
 	// MayBeOneRun says that another request may have changed the state between them. A store that answers a retry with
 	// its current state could then have given the second result without running it.
 	MayBeOneRun bool
+	// KeyNeedsTwoRuns is for the caller to set. It says that the key fails if each request runs at most once, whatever
+	// the disputed ones returned.
+	KeyNeedsTwoRuns bool
 }
 
 // FindTwoRuns returns at most one pair for each key. h comes from JoinByResult, s is h with its model, and pass is their
@@ -45,8 +48,10 @@ func FindTwoRuns(ctx context.Context, h *history.Raw, s *spec.Subject, pass *spe
 	return found
 }
 
-// twoRunsIn returns the first pair in an order of v, which has the operations of one key.
-func twoRunsIn(h *history.Raw, v *history.View, machine spec.Machine, order []int32) (_ TwoRuns, ok bool) {
+// twoRunsIn returns the first pair in an order of v, which has the operations of one key. It prefers a pair that cannot
+// be one run.
+func twoRunsIn(h *history.Raw, v *history.View, machine spec.Machine, order []int32) (found TwoRuns, ok bool) {
+	pairsLeft := 100 // each takes a pass over the operations
 	requestOf := func(x int32) history.Value { return h.Request(int(v.Ops[x])) }
 	firstRuns := map[history.Value]int32{} // by request
 	state := machine.Init(v.Key[0])
@@ -73,10 +78,20 @@ func twoRunsIn(h *history.Raw, v *history.View, machine spec.Machine, order []in
 			isEarlier := !v.Info[y] && clock.ReturnedBefore(int(y), int(first))
 			return !isReadOnly && requestOf(y) != requestOf(x) && !isEarlier && !clock.ReturnedBefore(int(x), int(y))
 		}
-		return TwoRuns{
+		pair := TwoRuns{
 			First: h.ID(int(v.Ops[first])), Second: h.ID(int(v.Ops[x])), Key: v.KeyName[v.Key[x]],
 			MayBeOneRun: slices.ContainsFunc(v.Positions(), mayComeBetween),
-		}, true
+		}
+		if !pair.MayBeOneRun {
+			return pair, true
+		}
+		if !ok {
+			found, ok = pair, true
+		}
+		pairsLeft--
+		if pairsLeft == 0 {
+			break
+		}
 	}
-	return TwoRuns{}, false
+	return found, ok
 }

@@ -1,32 +1,11 @@
 package retries
 
-// This file reads a history as if a request may have run more than once.
+// This file reads a history as if a request had run once for each of its different results.
 
 import (
-	"slices"
-
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 )
-
-// Separate returns a copy of h in which each attempt may take effect by itself. One that only repeats the first answer
-// to its request becomes pending, since even a faulty store recognizes some retries.
-func Separate(h *history.Raw) *history.Raw {
-	j := newJoiner(h)
-	out := h.Select(algo.Identity(h.Len()))
-	out.Processes = slices.Clip(out.Processes) // the recorded history shares both lists
-	out.Clients = slices.Clone(out.Clients)
-	for _, attempts := range j.attemptsByRequest() {
-		r := j.requestOf(attempts)
-		for _, i := range j.having(history.OK, r) {
-			if i != r.answer && (j.NoOut(i) || j.Out(i) == j.Out(r.answer)) {
-				out.Set(i, withoutAnswer(j.Op(i)))
-				detach(out, i)
-			}
-		}
-	}
-	return out
-}
 
 // JoinByResult is like Join, but joins only those attempts of a disputed request that have the same result. Its pending
 // attempts stay apart, since each may have run too. Only the disputed requests keep their request ids.
