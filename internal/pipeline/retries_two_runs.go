@@ -62,10 +62,10 @@ func reportTwoRuns(ctx context.Context, t trial) amendment {
 	}
 	a.warnOfUnusedAnswers(input, a.options)
 	a.guesses = a.openGuesses(input, a.options)
-	notice := "attempts of one request count as separate operations if their results differ"
+	notice := "as an exception, attempts count as separate operations if their results differ"
 	if len(input.twoRuns) > 1 {
 		keys := phrase.Join(input.twoRuns, ", ", func(pair retries.TwoRuns) string { return history.Readable(pair.Key) })
-		notice += fmt.Sprintf(". That is a violation on %d keys (%s); use --key to see each", len(input.twoRuns),
+		notice += fmt.Sprintf(". Such results are a violation on %d keys (%s); use --key to see each", len(input.twoRuns),
 			report.Clipped(keys))
 	}
 	return amendment{adopt: &a, notices: []string{notice}}
@@ -116,7 +116,7 @@ func (a answer) findTwoRuns(ctx context.Context) (found []retries.TwoRuns) {
 func (input *Input) forbidTwoRuns(s *spec.Subject) {
 	h := input.Raw
 	pairs := input.twoRuns
-	delete(s.View.Hints, history.RequestHint) // only a counterexample needs the ids, and they are no unused hint
+	delete(s.View.Hints, history.RequestHint) // a counterexample needs the ids in h, but here they would count as a hint
 	s.Refute = func(v *history.View) *spec.Proof {
 		completed := map[int64]int32{} // the positions in v, by the id of the operation
 		for x, i := range v.Ops {

@@ -146,7 +146,8 @@ func MeasureLags(ctx context.Context, s *spec.Subject, o LagOptions) (l *Lags, e
 		return nil, err
 	}
 	if o.Smallest {
-		m.highUnknown = m.highUnknown || q.BrokenRule() != nil // the orders of the keys were not tested against that rule
+		// An order for each key proves no bound if the history as a whole breaks a rule of the model.
+		m.highUnknown = m.highUnknown || q.BrokenRule() != nil
 		err = m.findSmallestBounds()
 	}
 	return m.Lags, err

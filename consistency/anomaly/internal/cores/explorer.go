@@ -40,6 +40,7 @@ type Explorer struct {
 	*Effort
 
 	otherLevel *consistency.Level // if set, cores are checked at this level instead of Case.Level
+	isPatient  bool               // see CheckPatiently
 }
 
 // Fork returns a copy of e, in which another core can be chosen without changing e.

@@ -52,7 +52,8 @@ func (e *Explorer) TrimFaithfully(mayOmit func(x int32) bool, trim func(keep []i
 
 // wronglyOmitted returns the latest operation of the untrimmed core base that e.Core lacks although it matters, or
 // -1. An operation matters if e.Core passes with it, or if base passes without it. Only the last MaxExamined omitted
-// operations are tried. isCertain is false if a test of e.Core ran out of work.
+// operations are tried. Base is not tested if it is large or hard to decide. isCertain is false if the result is -1, but
+// the work ran out before each of those operations had been tested with e.Core.
 func (e *Explorer) wronglyOmitted(base Core, mayOmit func(x int32) bool) (_ int32, isCertain bool) {
 	passes := func(ops []int32) bool {
 		inFlight := opset.Filter(base.InFlight, func(x int32) bool { return opset.Has(ops, x) })
@@ -63,16 +64,17 @@ func (e *Explorer) wronglyOmitted(base Core, mayOmit func(x int32) bool) (_ int3
 	isCertain = true
 	isBaseCheap := len(base.Ops) <= LargeCore
 	for _, x := range slices.Backward(opset.Last(omitted, MaxExamined)) {
-		cutShortBefore := e.cutShort
+		undecidedBefore := e.Undecided
 		if passes(opset.Union(e.Core.Ops, []int32{x})) {
 			return x, true
 		}
-		isCertain = isCertain && e.cutShort == cutShortBefore
+		isCertain = isCertain && e.Undecided == undecidedBefore
+		undecidedBefore = e.Undecided
 		if isBaseCheap && passes(opset.Without(base.Ops, []int32{x})) {
 			return x, true
 		}
 		// A base that is hard to decide is as costly as a large one.
-		isBaseCheap = isBaseCheap && e.cutShort == cutShortBefore
+		isBaseCheap = isBaseCheap && e.Undecided == undecidedBefore
 	}
 	return -1, isCertain && !e.Spent()
 }

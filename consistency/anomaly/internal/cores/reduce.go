@@ -157,11 +157,11 @@ func (e *Explorer) Widen(near, pool []int32, try func(more []int32) bool) bool {
 // offset: an acquire goes with its release.
 func (e *Explorer) Shrink(ops []int32, enough func(ops []int32) bool) {
 	// Fewer results say less about the order, so once several checks have been too hard, the rest would be too.
-	const maxCutShort = 6
-	cutShortBefore := e.cutShort
-	stop := func() bool { return e.Spent() || e.cutShort-cutShortBefore >= maxCutShort }
+	const maxUndecided = 6
+	undecidedBefore := e.Undecided
+	stop := func() bool { return e.Spent() || e.Undecided-undecidedBefore >= maxUndecided }
 	algo.Shrinker{Run: 1 << bits.Len(uint(len(ops))), Pairs: true, Stop: stop}.Shrink(ops, enough)
-	e.MayHaveSmallerCore = e.MayHaveSmallerCore || e.Spent() || e.cutShort > 0
+	e.MayHaveSmallerCore = e.MayHaveSmallerCore || e.Spent() || e.Undecided > 0
 }
 
 // Include makes the core hold the operations that a story names.

@@ -34,6 +34,8 @@ const (
 	leastSearchWork, searchWorkPerState = 3_000_000, 100
 	// One check may take 1/searchShare of what is left of that.
 	searchShare = 3
+	// One check on which the name of the anomaly depends may take this much instead.
+	patientWork = 20_000_000
 )
 
 // The other limits of one check.
@@ -50,8 +52,10 @@ type Effort struct {
 	searchWork int64
 	// hardestSearch is the most searchWork that it has taken to reach a verdict.
 	hardestSearch int64
-	// cutShort counts the checks that ran out of searchWork.
-	cutShort int
+	// Undecided counts the checks that were too hard.
+	Undecided int
+	// hasWaited says that a check has needed patientWork.
+	hasWaited bool
 	// violations has the last few cores that were found to be violations, since different seeds often have one closure.
 	violations []Core
 	// These say that a search stopped early: for a more severe anomaly, and for a smaller core.
@@ -63,7 +67,11 @@ type Effort struct {
 func (e *Explorer) newEffort() *Effort {
 	const checksWithPairs = 10
 	work := min(leastWork+workPerOp*e.Case.Subject.View.N, WorkLimit) + checksWithPairs*e.workOfPairs(e.View.N)
-	return &Effort{Work: work, fullWork: work, searchWork: leastSearchWork + searchWorkPerState*e.Part.States}
+	states := e.Part.States
+	for _, attempt := range e.Part.Plan { // a check of a core repeats the attempts that gave up, too
+		states += attempt.States
+	}
+	return &Effort{Work: work, fullWork: work, searchWork: leastSearchWork + searchWorkPerState*states}
 }
 
 // workOfPairs returns the work of the hints that can only be compared pair by pair, in a check of n operations.
@@ -83,6 +91,13 @@ func (e *Effort) RenewWork() {
 	e.searchWork = max(e.searchWork, leastSearchWork/6, (searchShare+1)*e.hardestSearch)
 }
 
+// CheckPatiently is Check for a core without whose verdict the anomaly would have no name, or a worse one.
+func (e *Explorer) CheckPatiently(c Core) *spec.Verdict {
+	patient := e.Fork()
+	patient.isPatient = true
+	return patient.Check(c)
+}
+
 // Spent reports whether the search for a smaller core must end.
 func (e *Explorer) Spent() bool {
 	return e.Work <= 0 || e.IsUnexamined || e.Case.Budget.Stopped() || e.Case.OverLimit()
@@ -99,21 +114,32 @@ func (e *Explorer) Run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
 		states = spareStates / 20
 	}
 	easy := easyCheckWork + easyWorkPerOp*int64(s.View.N)
-	meter := &budget.Meter{Limit: easy + e.searchWork/searchShare, StepWork: stepWork}
+	share := e.searchWork / searchShare
+	meter := &budget.Meter{Limit: easy + share, StepWork: stepWork}
+	isFirstSmallCore := e.Core.IsWhole && s.View.N <= MaxExamined
+	isPatient := (e.isPatient || isFirstSmallCore) && !e.hasWaited
+	if isPatient {
+		meter.Limit = easy + max(share, patientWork)
+	}
 	level := *cmp.Or(e.otherLevel, &e.Case.Level)
 	v, err := CheckWithinLimit(budget.WithMeter(e.Context, meter), e.Case, s, level, consistency.Options{
 		Oracles: oracles, MaxStates: states, MaxMemory: CheckMemory, Timeout: -1, Workers: 1, Mute: true,
 	})
 	e.Work -= max(0, int(min(meter.Used(), easy)/meterUnits)-s.View.N)
 	searched := max(0, meter.Used()-easy)
+	if isPatient && searched > share { // the excess neither starves the later checks, nor raises their limits
+		e.hasWaited = true
+		searched = share
+	}
 	e.searchWork = max(0, e.searchWork-searched)
 	isCutShort := meter.Used() > meter.Limit
-	if isCutShort {
-		e.cutShort++
-	} else if err == nil && v.Kind != spec.Unknown {
+	isUnknown := err == nil && v.Kind == spec.Unknown
+	if isCutShort || isUnknown {
+		e.Undecided++
+	} else if err == nil {
 		e.hardestSearch = max(e.hardestSearch, searched)
 	}
-	if e.ReliesOnHints && (isCutShort || err == nil && v.Kind == spec.Unknown) {
+	if e.ReliesOnHints && isUnknown && !isCutShort {
 		e.Work = 0
 	}
 	if err != nil || isCutShort {

@@ -29,8 +29,10 @@ func OfCulprit(e *cores.Explorer) *Replay {
 		return nil
 	}
 	e.RenewWork()
+	undecidedBefore := e.Undecided
 	for _, x := range e.Culprits() {
-		if r := New(e, x); r != nil {
+		// If the check of x was too hard, a less likely operation would get the blame only because its check is easier.
+		if r := New(e, x); r != nil || e.Undecided > undecidedBefore {
 			return r
 		}
 	}
@@ -41,7 +43,7 @@ func OfCulprit(e *cores.Explorer) *Replay {
 func New(e *cores.Explorer, x int32) *Replay {
 	rest := e.Core
 	rest.Ops = opset.Filter(rest.Ops, func(y int32) bool { return y != x && !e.Precedes(x, y) })
-	v := e.Check(rest)
+	v := e.CheckPatiently(rest)
 	if !cores.Allowed(v) {
 		return nil
 	}

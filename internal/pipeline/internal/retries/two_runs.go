@@ -18,8 +18,8 @@ type TwoRuns struct {
 	// MayBeOneRun says that another request may have changed the state between them. A store that answers a retry with
 	// its current state could then have given the second result without running it.
 	MayBeOneRun bool
-	// KeyNeedsTwoRuns is for the caller to set. It says that the key fails if each request runs at most once, whatever
-	// the disputed ones returned.
+	// KeyNeedsTwoRuns is for the caller to set. It says that the key, or the whole history, fails if each request runs at
+	// most once, whatever the disputed ones returned.
 	KeyNeedsTwoRuns bool
 }
 
