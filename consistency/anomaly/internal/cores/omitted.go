@@ -62,6 +62,7 @@ func (e *Explorer) wronglyOmitted(base Core, mayOmit func(x int32) bool) (_ int3
 	omitted := slices.DeleteFunc(opset.Without(base.Ops, e.Core.Ops), mayOmit)
 	algo.Sort32Func(omitted, e.ByCall)
 	isCertain = true
+	reservedWork := e.Work / 3
 	isBaseCheap := len(base.Ops) <= LargeCore
 	for _, x := range slices.Backward(opset.Last(omitted, MaxExamined)) {
 		undecidedBefore := e.Undecided
@@ -73,8 +74,8 @@ func (e *Explorer) wronglyOmitted(base Core, mayOmit func(x int32) bool) (_ int3
 		if isBaseCheap && passes(opset.Without(base.Ops, []int32{x})) {
 			return x, true
 		}
-		// A base that is hard to decide is as costly as a large one.
-		isBaseCheap = isBaseCheap && e.Undecided == undecidedBefore
+		// A base that is hard to decide is as costly as a large one, and must leave work for the other tests.
+		isBaseCheap = isBaseCheap && e.Undecided == undecidedBefore && e.Work > reservedWork
 	}
 	return -1, isCertain && !e.Spent()
 }
