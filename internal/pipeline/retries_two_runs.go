@@ -62,7 +62,7 @@ func reportTwoRuns(ctx context.Context, t trial) amendment {
 	}
 	a.warnOfUnusedAnswers(input, a.options)
 	a.guesses = a.openGuesses(input, a.options)
-	notice := "as an exception, attempts count as separate operations if their results differ"
+	notice := "as an exception, attempts of one request count as separate operations if their results differ"
 	if len(input.twoRuns) > 1 {
 		keys := phrase.Join(input.twoRuns, ", ", func(pair retries.TwoRuns) string { return history.Readable(pair.Key) })
 		notice += fmt.Sprintf(". Such results are a violation on %d keys (%s); use --key to see each", len(input.twoRuns),

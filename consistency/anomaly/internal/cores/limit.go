@@ -1,7 +1,7 @@
 package cores
 
 // This file enforces Case.MaxWork, for callers that want an explanation only if it is cheap. Work is counted in the
-// units of reduce.go and not in time, so the same history always gets the same explanation.
+// units of work.go and not in time, so the same history always gets the same explanation.
 //
 // An explanation that reaches the limit is discarded. Its core may have been trimmed without the checks of omitted.go,
 // and could then mislead. What is told in its place needs no check: where the longest legal order ends.

@@ -52,8 +52,8 @@ func (e *Explorer) TrimFaithfully(mayOmit func(x int32) bool, trim func(keep []i
 
 // wronglyOmitted returns the latest operation of the untrimmed core base that e.Core lacks although it matters, or
 // -1. An operation matters if e.Core passes with it, or if base passes without it. Only the last MaxExamined omitted
-// operations are tried. Base is not tested if it is large or hard to decide. isCertain is false if the result is -1, but
-// the work ran out before each of those operations had been tested with e.Core.
+// operations are tried. Base is not tested if it is large or hard to decide, or once most of the work is used.
+// isCertain is false if the result is -1, but the work ran out, or a test with e.Core was undecided.
 func (e *Explorer) wronglyOmitted(base Core, mayOmit func(x int32) bool) (_ int32, isCertain bool) {
 	passes := func(ops []int32) bool {
 		inFlight := opset.Filter(base.InFlight, func(x int32) bool { return opset.Has(ops, x) })

@@ -50,7 +50,7 @@ type Effort struct {
 	Work, fullWork int
 	// searchWork is what is left for the checks that are not easy.
 	searchWork int64
-	// hardestSearch is the most searchWork that it has taken to reach a verdict.
+	// hardestSearch is the most searchWork that it has taken to reach a verdict, apart from patientWork.
 	hardestSearch int64
 	// Undecided counts the checks that were too hard.
 	Undecided int
@@ -67,8 +67,10 @@ type Effort struct {
 func (e *Explorer) newEffort() *Effort {
 	const checksWithPairs = 10
 	work := min(leastWork+workPerOp*e.Case.Subject.View.N, WorkLimit) + checksWithPairs*e.workOfPairs(e.View.N)
+	// A check of a core also repeats the attempts that gave up. The sum is rough: it counts some attempts twice, and
+	// only the verdict of a single key lists any.
 	states := e.Part.States
-	for _, attempt := range e.Part.Plan { // a check of a core repeats the attempts that gave up, too
+	for _, attempt := range e.Part.Plan {
 		states += attempt.States
 	}
 	return &Effort{Work: work, fullWork: work, searchWork: leastSearchWork + searchWorkPerState*states}
@@ -85,13 +87,14 @@ func (e *Explorer) workOfPairs(n int) (work int) {
 }
 
 // RenewWork must precede a step that should not fail because earlier ones have used up the work. Its first checks may
-// be somewhat harder than any that has succeeded.
+// be somewhat harder than hardestSearch.
 func (e *Effort) RenewWork() {
 	e.Work = max(e.Work, e.fullWork)
 	e.searchWork = max(e.searchWork, leastSearchWork/6, (searchShare+1)*e.hardestSearch)
 }
 
-// CheckPatiently is Check for a core without whose verdict the anomaly would have no name, or a worse one.
+// CheckPatiently is Check for a core without whose verdict the anomaly would have no name, or a worse one. It may
+// take patientWork, unless an earlier check has needed that. The limit on states stays the same.
 func (e *Explorer) CheckPatiently(c Core) *spec.Verdict {
 	patient := e.Fork()
 	patient.isPatient = true
@@ -127,7 +130,7 @@ func (e *Explorer) Run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
 	})
 	e.Work -= max(0, int(min(meter.Used(), easy)/meterUnits)-s.View.N)
 	searched := max(0, meter.Used()-easy)
-	if isPatient && searched > share { // the excess neither starves the later checks, nor raises their limits
+	if isPatient && searched > share { // for the limits of later checks, it counts as one that took its share
 		e.hasWaited = true
 		searched = share
 	}

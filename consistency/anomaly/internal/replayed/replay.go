@@ -39,7 +39,8 @@ func OfCulprit(e *cores.Explorer) *Replay {
 	return nil
 }
 
-// New returns the replay with the culprit x. It returns nil if the core is a violation without x, too.
+// New returns the replay with the culprit x. It returns nil if the core is a violation without x, too, if that
+// stays undecided, or if x is legal at the end of the order found.
 func New(e *cores.Explorer, x int32) *Replay {
 	rest := e.Core
 	rest.Ops = opset.Filter(rest.Ops, func(y int32) bool { return y != x && !e.Precedes(x, y) })
