@@ -12,7 +12,7 @@ import (
 func TestCountLess(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range 2000 {
-		sorted := make([]int64, rng.IntN(40))
+		sorted := make([]int64, rng.IntN(40<<rng.IntN(5))) // some are long enough for several doublings
 		for i := range sorted {
 			sorted[i] = rng.Int64N(30)
 		}
