@@ -115,7 +115,6 @@ func (a answer) decideEdited(ctx context.Context, edit func(*Input, *Options) er
 	}
 	edited := answer{input: new(*a.input), options: o, allowance: a.allowance}
 	edited.input.Raw = new(*a.input.Raw.Whole())
-	o.Engine.Timeout = o.timeLeft() // decide starts the clock anew
 	o.Engine.FailFast = true
 	model := o.Model
 	err := edit(edited.input, o)

@@ -61,6 +61,9 @@ func (r *Result) Decide(ctx context.Context, input *Input, o *Options) error {
 // decide completes the definitions from the header or by inference, binds the model, and runs the engine or the
 // analysis.
 func (a answer) decide(ctx context.Context) (answer, error) {
+	if a.allowance == nil { // a repeated check stays on the clock of the first
+		a.options.started = time.Now()
+	}
 	a.undecided = new(a.fork().Result)
 	if err := a.define(ctx, a.input, a.options); err != nil {
 		return a, err
@@ -111,14 +114,13 @@ func (a answer) bindAndCheck(ctx context.Context, model models.Entry) (_ answer,
 	return a.reachVerdict(ctx)
 }
 
-// define starts the clock of the check, and completes the definitions from the header or by inference.
+// define completes the definitions from the header or by inference.
 func (r *Result) define(ctx context.Context, input *Input, o *Options) error {
 	r.Report.Raw = input.Raw
 	r.Report.Rules = input.rules
 	r.Answers = input.answers
 	r.KeyedByField = o.Parse.Keyed == keyedByField
 	o.Parse.Context = ctx
-	o.started = time.Now()
 	// inferHeader adds the model, level and initial value that nobody named to the header. inferred has the
 	// notices that say so.
 	named := input.Raw.Header.Model

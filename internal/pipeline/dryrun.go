@@ -148,6 +148,7 @@ func describeTime(h *history.Raw, file *importers.WrittenFile) *report.DryRunTim
 func (d *dryRun) decode(ctx context.Context) error {
 	r := &d.result
 	o := d.options
+	o.started = time.Now()
 	if err := r.define(ctx, d.input, o); err != nil {
 		return err
 	}

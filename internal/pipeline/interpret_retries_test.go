@@ -2,6 +2,7 @@ package pipeline_test
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -19,7 +20,7 @@ import (
 
 // attemptsFile returns a table of rows, which are separated by spaces, and the options for reading it.
 func attemptsFile(t *testing.T, rows string, o pipeline.Options) (string, pipeline.Options) {
-	o.Model = "kv"
+	o.Model = cmp.Or(o.Model, "kv")
 	o.Parse.Map = "process=p,request=id,f=op,in=in,out=out,invoke=s,return=e,outcome=status,hint.version=version,unit=ms"
 	text := "p,id,op,in,out,s,e,status,version\n"
 	for row := range strings.FieldsSeq(rows) {
@@ -114,6 +115,7 @@ func TestRetries(t *testing.T) {
 
 func TestRetriesWithTwoResults(t *testing.T) {
 	const bothRan, bothMayHaveRun = ": update applied twice", "Either the request ran twice"
+	counter := pipeline.Options{Model: "counter"}
 	sequential := pipeline.Options{Level: "sequential"}
 	duplicates := pipeline.Options{Answers: "*:dup=duplicate"}
 	for _, c := range []struct {
@@ -122,6 +124,14 @@ func TestRetriesWithTwoResults(t *testing.T) {
 		want       string
 	}{
 		{name: "two results", rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,2,3,4,ok", want: bothRan},
+		{name: "the second result shows only the first update", options: counter, want: bothMayHaveRun,
+			rows: "a,r,get-and-add,1,0,1,2,ok a,r,get-and-add,1,1,3,4,ok"},
+		{name: "a read shows the second update too", options: counter, want: bothRan,
+			rows: "a,r,get-and-add,1,0,1,2,ok a,r,get-and-add,1,1,3,4,ok a,,get,,2,5,6,ok"},
+		{name: "two results at all levels", options: pipeline.Options{Level: "all"}, want: "two separate updates",
+			rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,2,3,4,ok"},
+		{name: "two results with hints", options: pipeline.Options{Oracles: []string{"key-version"}}, want: bothRan,
+			rows: "a,r,incr,1,1,1,2,ok,1 a,r,incr,1,2,3,4,ok,2"},
 		{name: "two results at a weaker level", options: sequential, want: bothRan,
 			rows: "a,r,incr,1,1,1,2,ok b,r,incr,1,2,1,4,ok"},
 		{name: "two results among further attempts", options: duplicates, want: bothRan,

@@ -60,6 +60,9 @@ func reportTwoRuns(ctx context.Context, t trial) amendment {
 	if err != nil {
 		return amendment{err: err}
 	}
+	if a.Report.Verdict.Kind != spec.Violation { // the time ran out; separate attempts must never yield a pass
+		return amendment{isUndecided: true}
+	}
 	a.warnOfUnusedAnswers(input, a.options)
 	a.guesses = a.openGuesses(input, a.options)
 	notice := "as an exception, attempts of one request count as separate operations if their results differ"

@@ -40,7 +40,7 @@ func OfCulprit(e *cores.Explorer) *Replay {
 }
 
 // New returns the replay with the culprit x. It returns nil if the core is a violation without x, too, if that
-// stays undecided, or if x is legal at the end of the order found.
+// stays undecided, if the work for explaining is spent, or if x is legal at the end of the order found.
 func New(e *cores.Explorer, x int32) *Replay {
 	rest := e.Core
 	rest.Ops = opset.Filter(rest.Ops, func(y int32) bool { return y != x && !e.Precedes(x, y) })

@@ -12,8 +12,8 @@
 //
 // Two different answers do not prove that a request was applied twice, since a store may answer a retry with
 // "duplicate", or with its current state. The request then becomes pending, which only says that it was applied at most
-// once. If the other results contradict even that, they show a violation. Otherwise [JoinByResult] lets a check test
-// whether both attempts ran. The user can state which answers mean "duplicate".
+// once. If the other results contradict even that, they show a violation. In either case, [JoinByResult] lets a check
+// test whether both attempts ran. The user can state which answers mean "duplicate".
 // Those are ignored only in [Duplicates], since "already exists" is a real answer to any other call.
 //
 // Joined operations keep their ids, so files can be converted one by one, and joined again when they are merged.

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/opname"
 )
 
@@ -190,7 +191,7 @@ func (j joiner) retriedRequests() (requests []request, err error) {
 }
 
 func (j joiner) quoteResult(i int) string {
-	return history.Readable(fmt.Sprintf("%.60s", cmp.Or(j.Out(i).Text(), "none")))
+	return history.Readable(phrase.Clip(cmp.Or(j.Out(i).Text(), "none"), 60))
 }
 
 func (j joiner) hasSeveralClients(r request) bool {

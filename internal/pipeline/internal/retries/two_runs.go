@@ -5,6 +5,8 @@ package retries
 import (
 	"context"
 	"slices"
+	"strings"
+	"unicode"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -15,8 +17,8 @@ import (
 type TwoRuns struct {
 	First, Second int64
 	Key           string
-	// MayBeOneRun says that another request may have changed the state between them. A store that answers a retry with
-	// its current state could then have given the second result without running it.
+	// MayBeOneRun says that a store which answers a retry with its current state could have given the second result
+	// without running it. That result does not show its own change, or another request may have made that change.
 	MayBeOneRun bool
 	// KeyNeedsTwoRuns is for the caller to set. It says that the key, or the whole history, fails if each request runs at
 	// most once, whatever the disputed ones returned.
@@ -80,7 +82,8 @@ func twoRunsIn(h *history.Raw, v *history.View, machine spec.Machine, order []in
 		}
 		pair := TwoRuns{
 			First: h.ID(int(v.Ops[first])), Second: h.ID(int(v.Ops[x])), Key: v.KeyName[v.Key[x]],
-			MayBeOneRun: slices.ContainsFunc(v.Positions(), mayComeBetween),
+			MayBeOneRun: !showsChange(h.Out(int(v.Ops[x])), machine, before, state) ||
+				slices.ContainsFunc(v.Positions(), mayComeBetween),
 		}
 		if !pair.MayBeOneRun {
 			return pair, true
@@ -94,4 +97,22 @@ func twoRunsIn(h *history.Raw, v *history.View, machine spec.Machine, order []in
 		}
 	}
 	return found, ok
+}
+
+// showsChange reports whether a result has a word or a number that only the state after its step has. That is true of
+// an increment that returns the sum, and false of one that returns the old value. A model does not say which kind of
+// result it has, so this compares texts, and is false if the state is spelled in another way than the result.
+func showsChange(result history.Value, machine spec.Machine, before, after int32) bool {
+	isNew := map[string]bool{}
+	for _, word := range wordsOf(spec.DescribeState(machine, after)) {
+		isNew[word] = true
+	}
+	for _, word := range wordsOf(spec.DescribeState(machine, before)) {
+		delete(isNew, word)
+	}
+	return slices.ContainsFunc(wordsOf(result.Text()), func(word string) bool { return isNew[word] })
+}
+
+func wordsOf(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }
