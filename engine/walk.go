@@ -105,5 +105,19 @@ func (j *job) statesAfter(ops []int32) map[int32]int32 {
 func Walk(t Task, adjust func(*walk.Problem)) walk.Result {
 	problem := newJob(t).walkProblem()
 	adjust(&problem)
-	return walk.New(problem).Run(t.Budget)
+	if problem.Example == nil {
+		return walk.New(problem).Run(t.Budget)
+	}
+	// An example may mislead, so it gets only one turn, after the walk without it has met a hard dead end.
+	withExample := problem
+	problem.Example = nil
+	plain := walk.New(problem)
+	result := plain.Run(t.Budget.Share(smoothWalkStates(t.Rules.View.N)))
+	if result.Budget == budget.States {
+		result = walk.New(withExample).Run(t.Budget.Share(WalkStates(t.Rules.View.N)))
+	}
+	if result.Budget == budget.States {
+		result = plain.Run(t.Budget)
+	}
+	return result
 }

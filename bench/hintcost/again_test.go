@@ -30,24 +30,9 @@ func TestHardPartsDoNotDelayAnExplanation(t *testing.T) {
 		{"^bank, 4 keys: timeouts, stale read", "^postgres$", "prefix-linearizable", anomaly.StaleRead},
 		{"^set, read whole: timeouts, lost update", "^redisraft$", "sequential", anomaly.LostElement},
 	} {
-		chosen, oracles, err := choose(samples(500, 1), row.history, row.oracle)
-		if err != nil {
-			t.Fatal(err)
-		}
-		h, err := chosen[0].make()
-		if err != nil {
-			t.Fatal(err)
-		}
-		plain, err := bind(h)
-		if err != nil {
-			t.Fatal(err)
-		}
-		addHints(h, positions(h, plain.View), oracles[0])
-		c := anomaly.Case{Oracles: oracles}
+		subject, oracles := hintedSubject(t, 500, row.history, row.oracle)
+		c := anomaly.Case{Subject: subject, Oracles: oracles}
 		c.Level, _ = consistency.LookupLevel(row.level)
-		if c.Subject, err = bind(h); err != nil {
-			t.Fatal(err)
-		}
 		v, err := consistency.CheckSubject(t.Context(), c.Subject, c.Level, consistency.Options{Oracles: oracles})
 		if err != nil {
 			t.Fatal(err)

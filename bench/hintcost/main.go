@@ -97,10 +97,16 @@ type cost struct {
 	decider string
 	states  int64 // of all attempts together
 	time    time.Duration
+	// skipsGaps says that a pass has left the gaps of the log unchecked.
+	skipsGaps bool
 }
 
 func (c cost) String() string {
-	return fmt.Sprintf("%v by %s, %d states, %v", c.kind, c.decider, c.states, c.time.Round(100*time.Microsecond))
+	text := fmt.Sprintf("%v by %s, %d states, %v", c.kind, c.decider, c.states, c.time.Round(100*time.Microsecond))
+	if c.skipsGaps {
+		text += " (gaps unchecked)"
+	}
+	return text
 }
 
 // comparison has the costs of one history without hints, and with those of one oracle.
@@ -193,6 +199,7 @@ func measure(subject *spec.Subject, level consistency.Level, oracles []order.Ora
 		return cost{}, err
 	}
 	c := cost{kind: v.Kind, time: usage.CPU() - start, states: statesOf(v.Plan)}
+	c.skipsGaps = v.LeavesUnchecked(spec.ClauseGaps)
 	for _, part := range v.Parts {
 		c.states += statesOf(part.Plan)
 		if part.Kind == v.Kind {

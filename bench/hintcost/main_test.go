@@ -7,6 +7,7 @@ import (
 
 	"pinyon/bench/gen"
 	"pinyon/consistency"
+	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/effort"
@@ -88,6 +89,46 @@ func TestHardRows(t *testing.T) {
 	}
 }
 
+// hintedSubject returns the first history whose name matches, with the hints of an oracle.
+func hintedSubject(t *testing.T, ops int, name, oracle string) (*spec.Subject, []order.Oracle) {
+	t.Helper()
+	chosen, oracles, err := choose(samples(ops, 1), name, oracle)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return bindWithHints(t, chosen[0].make, oracles[0]), oracles
+}
+
+func bindWithHints(t *testing.T, generate func() (*history.Raw, error), oracle order.Oracle) *spec.Subject {
+	t.Helper()
+	h, err := generate()
+	if err != nil {
+		t.Fatal(err)
+	}
+	plain, err := bind(h)
+	if err != nil {
+		t.Fatal(err)
+	}
+	addHints(h, positions(h, plain.View), oracle)
+	hinted, err := bind(h)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return hinted
+}
+
+// In a long queue, the wrong pending write in a gap of the log is refuted only hundreds of operations later.
+func TestGapsAreCheckedInLongQueues(t *testing.T) {
+	level, _ := consistency.LookupLevel("linearizable")
+	for _, name := range []string{"^queue: timeouts$", "^queue, 20 keys: timeouts$"} {
+		subject, oracles := hintedSubject(t, 3000, name, "^applied-index$")
+		got, err := measure(subject, level, oracles, 0)
+		if err != nil || got.kind != spec.Consistent || got.skipsGaps {
+			t.Errorf("%s: %v, %v", name, got, err)
+		}
+	}
+}
+
 // TestExpiryWithHints has a custom model whose pending writes expire. A pass is cheapest without the deadlines, and a
 // violation with them. Neither may wait long for the other way.
 func TestExpiryWithHints(t *testing.T) {
@@ -108,19 +149,7 @@ func TestExpiryWithHints(t *testing.T) {
 		shape := gen.Shape{
 			Model: "own-bank", Clients: 6, Ops: 2000, Reads: 0.4, Crash: 0.04, Hint: placeHint, Seed: 1, Slip: row.slip,
 		}
-		h, err := shape.History()
-		if err != nil {
-			t.Fatal(err)
-		}
-		plain, err := bind(h)
-		if err != nil {
-			t.Fatal(err)
-		}
-		addHints(h, positions(h, plain.View), oracles[0])
-		hinted, err := bind(h)
-		if err != nil {
-			t.Fatal(err)
-		}
+		hinted := bindWithHints(t, shape.History, oracles[0])
 		hinted.View.PendingExpires = row.limit
 		got, err := measure(hinted, level, oracles, 50_000)
 		if err != nil || got.kind != row.want || got.states > row.maxStates {

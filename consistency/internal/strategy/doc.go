@@ -39,6 +39,7 @@
 //  2. Each key is walked alone, and the orders are merged and moved likewise.
 //  3. Keys that share the log are walked together. A short history also gets the general search.
 //
+// A walk that gets lost is also tried with the order of the pass as its example (walk.Problem.Example).
 // If none of these decides, the pass stands with a reservation, and its proof says that it ignores the gaps.
 //
 // # Late writes

@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/walk"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // The limits of the general search for an order that fits the gaps. It is far worse at that than the walk, and only
@@ -56,7 +57,7 @@ func (c *checker) fitIntoLog(
 	}
 	// Where reads count the writes of all keys, a key alone cannot tell what is legal.
 	if len(keys) > 1 && !c.level.Spans {
-		merged, err := c.walkEachKey(b, r, keys)
+		merged, err := c.walkEachKey(b, r, keys, witness)
 		if err != nil || merged.Kind == spec.Violation || merged.Kind == spec.Consistent && try(merged.Witness) {
 			return merged, err
 		}
@@ -64,7 +65,7 @@ func (c *checker) fitIntoLog(
 	if len(keys) > 1 && !sharesLog {
 		return unknown, nil
 	}
-	whole, err := c.walk(b, r, r.View.Positions(), func(*walk.Problem) {})
+	whole, err := c.walk(b, r, r.View.Positions(), func(p *walk.Problem) { p.Example = witness })
 	if whole.Kind == spec.Consistent && !try(whole.Witness) {
 		return unknown, err
 	}
@@ -93,15 +94,20 @@ func (c *checker) handOutPositions(b budget.Budget, r *order.Rules, witness []in
 }
 
 // walkEachKey walks along the log for each key alone. The result is the first violation, or a pass with the merged
-// orders, or unknown. keys are lists of positions in r.View.
-func (c *checker) walkEachKey(b budget.Budget, r *order.Rules, keys [][]int32) (spec.Part, error) {
+// orders, or unknown. keys are lists of positions in r.View, and so is example, a legal order of all keys.
+func (c *checker) walkEachKey(b budget.Budget, r *order.Rules, keys [][]int32, example []int32) (spec.Part, error) {
 	var bounds *walk.Bounds
 	if log := walk.LogOf(r); log.AllKeys() {
 		bounds = walk.BoundsOf(r, log)
 	}
+	examples := algo.Group(len(r.View.KeyName), example, func(op int32) int32 { return r.View.Key[op] })
 	var parts []spec.Part
 	for _, ops := range keys {
 		part, err := c.walk(b, r, ops, func(p *walk.Problem) {
+			for _, op := range examples.Of(r.View.Key[ops[0]]) {
+				position, _ := slices.BinarySearch(ops, op)
+				p.Example = append(p.Example, int32(position))
+			}
 			if bounds != nil {
 				p.Bounds = bounds.Slice(ops)
 			}

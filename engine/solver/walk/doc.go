@@ -29,7 +29,8 @@
 // reaches a dead end, there is no order. It runs only while the exact search is stuck, and may start
 // shortly before that point (middle.go).
 //
-// If the oracle does not say that each write has a position of its own, the gaps only guide the exact search.
+// If the oracle does not say that each write has a position of its own, the gaps only guide the exact search. So does
+// an order that another strategy has found without regard to the gaps (example.go).
 //
 // # Several keys
 //

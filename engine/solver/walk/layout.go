@@ -28,6 +28,8 @@ type Problem struct {
 	Bounds *Bounds
 	// IgnoreGaps makes the gaps a mere guide, whatever the oracle guarantees.
 	IgnoreGaps bool
+	// Example, if not nil, is a legal order that obeys hard order, but need not fit the gaps. It guides the search.
+	Example []int32
 }
 
 // SortingClock returns the clock of hints that sorts the most completed operations of r, or nil if none sorts at least
@@ -98,7 +100,8 @@ type layout struct {
 	pending []int32
 	// released counts, for each stage, the entries of pending that have been released by then.
 	released []int32
-	// classOf numbers the entries of pending that are interchangeable, by operation. members lists them by class.
+	// classOf numbers the entries of pending that are interchangeable, by operation, and is -1 for the others. members
+	// lists them by class.
 	classOf []int32
 	members algo.Lists
 	// firstExempt is the index of the first entry of pending that needs no free position, or their number.
@@ -208,7 +211,7 @@ func (l *layout) groupPendingWrites() {
 		need       order.Need
 	}
 	classes := map[kind]int32{}
-	l.classOf = make([]int32, l.view.N)
+	l.classOf = slices.Repeat([]int32{-1}, l.view.N)
 	for _, op := range l.pending {
 		k := kind{l.view.Key[op], spec.ClassOf(l.Machine, op), l.need(op)}
 		if _, known := classes[k]; !known {

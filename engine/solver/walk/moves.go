@@ -15,6 +15,8 @@ type configuration struct {
 	state  int32 // of all keys, as mover.states numbers them
 	cursor int64 // counts the free positions of the log that it has passed or filled
 	isOpen bool  // writes that need only a shared position may still join the last one filled
+	// followsExample says that no move since the last choice of the exact search has departed from mover.example.
+	followsExample bool
 	// waiting has the released operations that are not placed, sorted by rank. Pending ones come first.
 	waiting []int32
 	placed  int32 // the order, as a list of mover.orders
@@ -32,6 +34,7 @@ type mover struct {
 	*layout
 	step      func(state, op int32) (int32, bool)
 	watcher   spec.Watcher // may be nil
+	example   *example     // may be nil
 	states    *jointStates
 	orders    *listTree
 	usedLists *listTree
@@ -56,6 +59,7 @@ func newMover(l *layout) *mover {
 		surplus:     make([]int32, l.members.Len()),
 	}
 	m.orders.nodes = slices.Grow(m.orders.nodes, l.view.N)
+	m.example = newExample(m)
 	return m
 }
 
@@ -159,6 +163,7 @@ func (m *mover) place(c *configuration, op int32) (placed, fits bool) {
 		return false, false
 	}
 	if after != before {
+		c.followsExample = c.followsExample && !m.example.isDeparture(c, op, after)
 		c.state = m.states.with(c.state, m.view.Key[op], after)
 	}
 	if m.gapsBind {

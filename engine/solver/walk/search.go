@@ -62,6 +62,8 @@ func newSearch(m *mover, g *guide, starts ...configuration) *search {
 	return s
 }
 
+func (s *search) hasExample() bool { return s.guide != nil && s.example != nil }
+
 func (s *search) isExhausted() bool { return len(s.queue) == 0 && !s.complete }
 
 // bytes estimates the memory that s holds.
@@ -83,6 +85,7 @@ func (s *search) tryNext() {
 	default:
 		c := from.configuration
 		c.waiting = append(s.scratch[:0], c.waiting...)
+		c.followsExample = s.hasExample()
 		placed, fits := s.place(&c, next.op)
 		if !placed {
 			return
@@ -112,6 +115,9 @@ func (s *search) arrive(c configuration, cost int32) {
 		return
 	}
 	n := node{configuration: c, cost: cost}
+	if s.hasExample() && !c.followsExample {
+		n.cost += costOfDeparture
+	}
 	if !s.remember(&n) {
 		return
 	}

@@ -34,6 +34,15 @@ func smallProblem(t *testing.T, r *rand.Rand) (*boundCase, func() walk.Problem) 
 	}
 }
 
+// orderWithoutGaps returns a legal order that need not fit the gaps, or nil if a brief walk finds none.
+func orderWithoutGaps(p walk.Problem) []int32 {
+	p.IgnoreGaps = true
+	if result := walk.New(p).Run(budget.Budget{States: 5000}); result.Kind == spec.Consistent {
+		return result.Order
+	}
+	return nil
+}
+
 func TestWalkEqualsTryingEveryOrder(t *testing.T) {
 	effort.Slow(t)
 	r := newRand(1)
@@ -43,6 +52,9 @@ func TestWalkEqualsTryingEveryOrder(t *testing.T) {
 		p := problem()
 		// Only hard order and the gaps bind the walk. A monitor tests the numbering afterwards.
 		knowsAllRules := len(p.Rules.Numberings) == 0
+		if r.IntN(2) == 0 {
+			p.Example = orderWithoutGaps(problem())
+		}
 		result := walk.New(p).Run(budget.Budget{})
 		passes := result.Kind == spec.Consistent
 		switch {
@@ -190,6 +202,11 @@ func TestLongHistoriesEqualASimpleWalk(t *testing.T) {
 		}
 		if got := walk.New(c.problem(t, rules, completed)).Run(budget.Budget{States: 5_000_000}).Kind; got != want {
 			t.Fatalf("the walk says %v, want %v\n%v", got, want, c)
+		}
+		guided := c.problem(t, rules, completed)
+		guided.Example = orderWithoutGaps(c.problem(t, rules, completed))
+		if got := walk.New(guided).Run(budget.Budget{States: 5_000_000}).Kind; got != want {
+			t.Fatalf("with an example, the walk says %v, want %v\n%v", got, want, c)
 		}
 		if _, refutes := walk.RefutesFromTheMiddle(c.problem(t, rules, completed), 37); refutes && allowed {
 			t.Fatalf("a relaxed search from the middle refutes a consistent history\n%v", c)
