@@ -34,6 +34,9 @@ func WalkStates(n int) int64 { return statesBeforeStuck(n) }
 // about four steps of the model for each operation.
 func smoothWalkStates(n int) int64 { return 500 + int64(n)/4 }
 
+// statesWithExample returns how many states suffice for a walk over n operations whose example is a good one.
+func statesWithExample(n int) int64 { return 15_000 + int64(n) }
+
 // byWalk starts the walk, or continues it where it paused.
 func (j *job) byWalk() (plan.Outcome, error) {
 	w := j.walk
@@ -114,7 +117,7 @@ func Walk(t Task, adjust func(*walk.Problem)) walk.Result {
 	plain := walk.New(problem)
 	result := plain.Run(t.Budget.Share(smoothWalkStates(t.Rules.View.N)))
 	if result.Budget == budget.States {
-		result = walk.New(withExample).Run(t.Budget.Share(WalkStates(t.Rules.View.N)))
+		result = walk.New(withExample).Run(t.Budget.Share(statesWithExample(t.Rules.View.N)))
 	}
 	if result.Budget == budget.States {
 		result = plain.Run(t.Budget)

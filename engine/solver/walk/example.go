@@ -16,7 +16,7 @@ import (
 const (
 	// costOfDeparture is added for a choice that departs from the example. It is high, since a few wrong choices in a
 	// long history are enough to get lost.
-	costOfDeparture = 64
+	costOfDeparture = 40
 	// nearbyWrites is how far back and ahead a move is compared with the example, in writes of its key.
 	nearbyWrites = 32
 )
@@ -46,16 +46,16 @@ func newExample(m *mover) *example {
 	return e
 }
 
-// isDeparture reports whether placing op next in c departs from the example. Either the example has no use for that
-// pending write, or op overtakes writes with which it does not commute. after is the state of its key after op.
+// isDeparture reports whether placing op next in c overtakes writes of the example with which it does not commute.
+// after is the state of its key after op.
 func (e *example) isDeparture(c *configuration, op, after int32) bool {
 	e.selectUsed(c)
 	counterpart := op
 	if class := e.classOf[op]; class >= 0 {
 		counterpart = e.nextOfClass(class)
 	}
-	if counterpart < 0 {
-		return true
+	if counterpart < 0 { // offerPending has charged for that
+		return false
 	}
 	overtaken := e.overtakenBy(c, counterpart)
 	if len(overtaken) == 0 {

@@ -258,9 +258,14 @@ func (s *search) offerOtherOps(from int32) {
 	}
 }
 
+// offerPending offers a pending write, if it has room. Call selectUsed first.
 func (s *search) offerPending(from, op int32) {
 	c := &s.nodes[from].configuration
 	if !s.gapsBind || !s.needsPosition(op) || s.hasRoom(c) || c.isOpen {
-		s.offer(from, op, s.guide.costOfPending(c, op))
+		cost := s.guide.costOfPending(c, op)
+		if s.hasExample() && s.example.nextOfClass(s.classOf[op]) < 0 { // the example has no use for this write
+			cost += costOfDeparture
+		}
+		s.offer(from, op, cost)
 	}
 }

@@ -18,7 +18,7 @@ type Walk struct {
 	// relaxedWork is how much of the work the relaxed search has done.
 	relaxedWork int64
 	// lookBack is how many stages before the dead end of the exact search the next relaxed search starts, if it can. It
-	// is 0 once a relaxed search has gone through the whole log.
+	// is 0 if no further one is to run, as when one has gone through the whole log.
 	lookBack int
 	// relaxedUntil is the stage beyond which the relaxed search gives way to one that starts earlier.
 	relaxedUntil int32
@@ -43,7 +43,11 @@ type Result struct {
 func New(p Problem) *Walk {
 	m := newMover(newLayout(p))
 	m.restartWatcher()
-	return &Walk{mover: m, exact: newSearch(m, newGuide(m), m.start()), lookBack: firstLookBack}
+	w := &Walk{mover: m, exact: newSearch(m, newGuide(m), m.start())}
+	if m.example == nil { // an example is for finding a pass, to which the relaxed search adds nothing
+		w.lookBack = firstLookBack
+	}
+	return w
 }
 
 // workBeforeStuck is how much work the exact search may do at one stage before the relaxed search helps.
