@@ -7,6 +7,9 @@ import (
 
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
 // countingContext counts how often it is asked whether to stop, which every step and every loop of a check does.
@@ -20,6 +23,28 @@ func (c *countingContext) Err() error {
 	return c.Context.Err()
 }
 
+// The search for the longest order gets stuck near line 6,000, where two timed-out additions are needed. The lost update
+// is at line 27,001.
+func TestNoCauseIsNamedAtAFalseDeadEnd(t *testing.T) {
+	effort.Slow(t)
+	subject, oracles := hintedSubject(t, 30_000, "^counter: timeouts, lost update$", "^applied-index$")
+	if name := explain(t.Context(), t, subject, oracles, "read-your-writes"); name == anomaly.AppliedTwice {
+		t.Errorf("a lost update is named %q", name)
+	}
+}
+
+// explain returns the name of the violation of s. Only the explanation runs under ctx.
+func explain(ctx context.Context, t *testing.T, s *spec.Subject, oracles []order.Oracle, level string) anomaly.Name {
+	t.Helper()
+	c := anomaly.Case{Subject: s, Oracles: oracles}
+	c.Level, _ = consistency.LookupLevel(level)
+	v, err := consistency.CheckSubject(t.Context(), s, c.Level, consistency.Options{Oracles: oracles})
+	if err != nil || v.Kind != spec.Violation {
+		t.Fatalf("no violation was found: %v", err)
+	}
+	return c.Explain(ctx, &v.Parts[0]).Name
+}
+
 // In these histories, a part with few reads is much harder to decide than the whole.
 func TestHardPartsDoNotDelayAnExplanation(t *testing.T) {
 	const maxQuestions = 600_000
@@ -31,14 +56,8 @@ func TestHardPartsDoNotDelayAnExplanation(t *testing.T) {
 		{"^set, read whole: timeouts, lost update", "^redisraft$", "sequential", anomaly.LostElement},
 	} {
 		subject, oracles := hintedSubject(t, 500, row.history, row.oracle)
-		c := anomaly.Case{Subject: subject, Oracles: oracles}
-		c.Level, _ = consistency.LookupLevel(row.level)
-		v, err := consistency.CheckSubject(t.Context(), c.Subject, c.Level, consistency.Options{Oracles: oracles})
-		if err != nil {
-			t.Fatal(err)
-		}
 		ctx := &countingContext{Context: t.Context()}
-		name := c.Explain(ctx, &v.Parts[0]).Name
+		name := explain(ctx, t, subject, oracles, row.level)
 		if questions := ctx.questions.Load(); name != row.want || questions > maxQuestions {
 			t.Errorf("%v: got %q after %d questions", row, name, questions)
 		}

@@ -224,7 +224,29 @@ func (d *diagnosis) showsViolation() bool {
 	if len(d.Refused) == 0 {
 		return false
 	}
-	return d.IsExhaustive || d.StartIsTooLenient || !precedesSuspects(d.e, d.culprit())
+	if !precedesSuspects(d.e, d.culprit()) {
+		return true
+	}
+	return (d.IsExhaustive || d.StartIsTooLenient) && !d.passesUntilCulprit()
+}
+
+// passesUntilCulprit reports whether the engine finds an order that gets past the dead end. The search for the
+// longest order can miss one, because it tries only some choices of pending writes.
+func (d *diagnosis) passesUntilCulprit() bool {
+	e := d.e
+	// Under MaxWork, the check might use up all the work, and so discard the explanation.
+	if e.Case.MaxWork > 0 || opset.Every(e.Pool, e.Completed) {
+		return false
+	}
+	e.RenewWork()
+	return e.Passes(d.untilCulprit(nil))
+}
+
+// untilCulprit returns the history up to the culprit and the given operations.
+func (d *diagnosis) untilCulprit(ops []int32) cores.Core {
+	e := d.e
+	isInTime := func(x int32) bool { return e.Completed(x) && !e.Precedes(d.culprit(), x) }
+	return e.Cut(cores.Core{Ops: e.Pool, Seeds: opset.Union(ops, opset.Filter(e.Pool, isInTime))})
 }
 
 // precedesSuspects reports whether x comes before all the operations that the engine has named.
@@ -315,8 +337,7 @@ func (d *diagnosis) chooseDrawn(shown []int32, refusals int, blamed []int32) []i
 // out, since the states would then not be the real ones.
 func (d *diagnosis) prefix(drawn []int32) cores.Core {
 	e := d.e
-	isInTime := func(x int32) bool { return e.Completed(x) && !e.Precedes(d.culprit(), x) }
-	c := e.Cut(cores.Core{Ops: e.Pool, Seeds: opset.Union(drawn, opset.Filter(e.Pool, isInTime))})
+	c := d.untilCulprit(drawn)
 	// A sweep or a walk has shown that no order places the operation at which it got stuck.
 	isKnown := e.Stuck == d.culprit() && (e.Part.Explain.Configurations != nil || e.Part.Engine == engine.WalkEngine)
 	e.RenewWork()

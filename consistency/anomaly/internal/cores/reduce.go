@@ -47,19 +47,25 @@ func (e *Explorer) PassesAt(level consistency.Level) bool {
 }
 
 // Violates reports whether c is a violation. It is false if the work has run out.
-func (e *Explorer) Violates(c Core) bool {
+func (e *Explorer) Violates(c Core) bool { return e.kindOf(c) == spec.Violation }
+
+// Passes reports whether c is consistent. It is false if the work has run out.
+func (e *Explorer) Passes(c Core) bool { return e.kindOf(c) == spec.Consistent }
+
+// kindOf returns the kind of the verdict of Check, and remembers the last few violations.
+func (e *Explorer) kindOf(c Core) spec.Kind {
 	const remembered = 4
 	isSame := func(known Core) bool {
 		return slices.Equal(known.Ops, c.Ops) && slices.Equal(known.InFlight, c.InFlight)
 	}
 	if !e.Spent() && slices.ContainsFunc(e.violations, isSame) {
-		return true
+		return spec.Violation
 	}
-	if e.Check(c).Kind != spec.Violation {
-		return false
+	kind := e.Check(c).Kind
+	if kind == spec.Violation {
+		e.violations = append(e.violations[max(0, len(e.violations)+1-remembered):], c)
 	}
-	e.violations = append(e.violations[max(0, len(e.violations)+1-remembered):], c)
-	return true
+	return kind
 }
 
 // Allowed reports whether v is a pass, even a vacuous one.

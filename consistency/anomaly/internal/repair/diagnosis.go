@@ -56,7 +56,8 @@ type Diagnosis struct {
 	// Refused has the completed operations that hard order allows after Steps, but the model does not. They are sorted
 	// by their returns. There are none if Steps explains the whole history, or if the work ran out before a dead end.
 	Refused []int32
-	// IsExhaustive says that the search for a longer order ran out of choices, and not of patience.
+	// IsExhaustive says that the search for a longer order ran out of choices, and not of patience. It does not
+	// count every pending write as a choice; see maxPendingChoices.
 	IsExhaustive bool
 	// StartIsTooLenient says that Start has a pending write which had expired, or had no room in the log. A strategy
 	// that ignores those rules may fail only after the real dead end.
