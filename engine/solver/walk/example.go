@@ -17,6 +17,8 @@ const (
 	// costOfDeparture is added for a choice that departs from the example. It is high, since a few wrong choices in a
 	// long history are enough to get lost.
 	costOfDeparture = 40
+	// costOfSurplus is added for a pending write for which the example has no use.
+	costOfSurplus = 2 * costOfDeparture
 	// nearbyWrites is how far back and ahead a move is compared with the example, in writes of its key.
 	nearbyWrites = 32
 )
@@ -30,9 +32,9 @@ type example struct {
 	overtaken             []int32 // storage for the result of overtakenBy
 }
 
-// newExample returns nil if m has no example, or if its steps depend on more than the state.
+// newExample returns nil if m has no example, no log, or steps that depend on more than the state.
 func newExample(m *mover) *example {
-	if m.Example == nil || m.watcher != nil {
+	if m.Example == nil || m.log == nil || m.watcher != nil {
 		return nil
 	}
 	v := m.view
@@ -54,7 +56,7 @@ func (e *example) isDeparture(c *configuration, op, after int32) bool {
 	if class := e.classOf[op]; class >= 0 {
 		counterpart = e.nextOfClass(class)
 	}
-	if counterpart < 0 { // offerPending has charged for that
+	if counterpart < 0 { // costOfWrite has charged for that
 		return false
 	}
 	overtaken := e.overtakenBy(c, counterpart)

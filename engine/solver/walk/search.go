@@ -262,10 +262,20 @@ func (s *search) offerOtherOps(from int32) {
 func (s *search) offerPending(from, op int32) {
 	c := &s.nodes[from].configuration
 	if !s.gapsBind || !s.needsPosition(op) || s.hasRoom(c) || c.isOpen {
-		cost := s.guide.costOfPending(c, op)
-		if s.hasExample() && s.example.nextOfClass(s.classOf[op]) < 0 { // the example has no use for this write
-			cost += costOfDeparture
-		}
-		s.offer(from, op, cost)
+		s.offer(from, op, s.costOfWrite(c, op))
 	}
+}
+
+// costOfWrite returns the cost of placing a pending write next in c. Call selectUsed first.
+func (s *search) costOfWrite(c *configuration, op int32) int32 {
+	cost := s.guide.costOfPending(c, op)
+	switch {
+	case !s.hasExample():
+		return cost
+	case s.example.nextOfClass(s.classOf[op]) < 0:
+		return cost + costOfSurplus
+	case s.guide.likelyRoom(c) > 0: // the example needs this write, however long ago it was called
+		return s.guide.leastCost()
+	}
+	return cost
 }
