@@ -197,7 +197,10 @@ func (e *Explorer) SupportOracles() {
 		if len(more) > 0 {
 			c.Ops, c.InFlight = e.Closure(opset.Union(base.Ops, more)).Ops, nil
 		}
-		return c, e.Run(scope.Subset(e.Subject, c.Ops, c.InFlight), e.Case.Oracles).Kind == spec.Violation
+		// If the core itself stayed undecided, it would grow for no reason, perhaps to the whole history.
+		checker := e.Fork()
+		checker.isPatient = len(more) == 0 && len(c.Ops) <= LargeCore
+		return c, checker.Run(scope.Subset(e.Subject, c.Ops, c.InFlight), e.Case.Oracles).Kind == spec.Violation
 	})
 }
 

@@ -34,7 +34,7 @@ const (
 	leastSearchWork, searchWorkPerState = 3_000_000, 100
 	// One check may take 1/searchShare of what is left of that.
 	searchShare = 3
-	// One check on which the name of the anomaly depends may take this much instead.
+	// The checks on which the name of the anomaly depends may together take this much instead.
 	patientWork = 20_000_000
 )
 
@@ -54,8 +54,8 @@ type Effort struct {
 	hardestSearch int64
 	// Undecided counts the checks that were too hard.
 	Undecided int
-	// hasWaited says that a check has needed patientWork.
-	hasWaited bool
+	// patience is what is left of patientWork.
+	patience int64
 	// violations has the last few cores that were found to be violations, since different seeds often have one closure.
 	violations []Core
 	// These say that a search stopped early: for a more severe anomaly, and for a smaller core.
@@ -73,7 +73,7 @@ func (e *Explorer) newEffort() *Effort {
 	for _, attempt := range e.Part.Plan {
 		states += attempt.States
 	}
-	return &Effort{Work: work, fullWork: work, searchWork: leastSearchWork + searchWorkPerState*states}
+	return &Effort{Work: work, fullWork: work, searchWork: leastSearchWork + searchWorkPerState*states, patience: patientWork}
 }
 
 // workOfPairs returns the work of the hints that can only be compared pair by pair, in a check of n operations.
@@ -94,7 +94,7 @@ func (e *Effort) RenewWork() {
 }
 
 // CheckPatiently is Check for a core without whose verdict the anomaly would have no name, or a worse one. It may
-// take patientWork, unless an earlier check has needed that. The limit on states stays the same.
+// take what is left of patientWork. The limit on states stays the same.
 func (e *Explorer) CheckPatiently(c Core) *spec.Verdict {
 	patient := e.Fork()
 	patient.isPatient = true
@@ -119,10 +119,10 @@ func (e *Explorer) Run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
 	easy := easyCheckWork + easyWorkPerOp*int64(s.View.N)
 	share := e.searchWork / searchShare
 	meter := &budget.Meter{Limit: easy + share, StepWork: stepWork}
-	isFirstSmallCore := e.Core.IsWhole && s.View.N <= MaxExamined
-	isPatient := (e.isPatient || isFirstSmallCore) && !e.hasWaited
+	isFirstSmallCore := e.Core.IsWhole && s.View.N <= 2*MaxExamined
+	isPatient := e.isPatient || isFirstSmallCore
 	if isPatient {
-		meter.Limit = easy + max(share, patientWork)
+		meter.Limit = easy + max(share, e.patience)
 	}
 	level := *cmp.Or(e.otherLevel, &e.Case.Level)
 	v, err := CheckWithinLimit(budget.WithMeter(e.Context, meter), e.Case, s, level, consistency.Options{
@@ -131,7 +131,7 @@ func (e *Explorer) Run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
 	e.Work -= max(0, int(min(meter.Used(), easy)/meterUnits)-s.View.N)
 	searched := max(0, meter.Used()-easy)
 	if isPatient && searched > share { // for the limits of later checks, it counts as one that took its share
-		e.hasWaited = true
+		e.patience -= searched
 		searched = share
 	}
 	e.searchWork = max(0, e.searchWork-searched)
