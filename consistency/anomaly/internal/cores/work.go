@@ -131,7 +131,7 @@ func (e *Explorer) Run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
 	e.Work -= max(0, int(min(meter.Used(), easy)/meterUnits)-s.View.N)
 	searched := max(0, meter.Used()-easy)
 	if isPatient && searched > share { // for the limits of later checks, it counts as one that took its share
-		e.patience -= searched
+		e.patience -= max(searched, patientWork/2) // so at most two checks get any of it
 		searched = share
 	}
 	e.searchWork = max(0, e.searchWork-searched)
