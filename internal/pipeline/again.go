@@ -23,8 +23,8 @@ import (
 // change is a difference between two questions. A zero field changes nothing.
 type change struct {
 	// These three go together in any way, and suit every history.
-	level   *consistency.Level
-	oracles []order.Oracle // or noOracles
+	level   *consistency.Level // see consistency.LookupLevel
+	oracles []order.Oracle     // or noOracles
 	subject *spec.Subject
 
 	// Each of these two stands alone, and has the history decoded again. That does not apply to a history of Go values.
@@ -37,7 +37,7 @@ type change struct {
 	failure error
 	// stricter is a verdict under oracles that allow no more than these. Its passing keys are not searched again.
 	stricter *spec.Verdict
-	effort   allowance.Effort
+	effort   allowance.Effort // Brief by default
 	// needsEvidence says that the verdict may be reported, and so must come with all that an explanation needs.
 	needsEvidence bool
 	// purpose is shown to a user who has to wait. It completes "checking again, ".

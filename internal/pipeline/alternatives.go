@@ -22,7 +22,8 @@ type alternative struct {
 	// changes returns those to try, in order. There are none if the alternative does not apply.
 	changes func(context.Context, answer) []change
 	// These say what the verdict under one change does to the answer. Nil does nothing. A vacuous verdict counts as a
-	// pass, and an error as unknown. ifUnknown is called last, and only for the first change that was left undecided.
+	// pass. An error counts as unknown, and so does a pass that has only skipped the gaps on which a violation rests.
+	// ifUnknown is called last, and only for the first change that was left undecided.
 	ifPass, ifViolation, ifUnknown func(context.Context, trial) amendment
 }
 
@@ -157,6 +158,10 @@ func (row alternative) judge(ctx context.Context, t trial) amendment {
 		return amendment{isUndecided: true}
 	case spec.Violation:
 		amend = row.ifViolation
+	case spec.Consistent:
+		if t.onlySkipsGaps(ctx) {
+			return amendment{isUndecided: true}
+		}
 	}
 	if amend == nil {
 		return amendment{}
