@@ -32,7 +32,9 @@
 //
 // To add an alternative, add a row. The fields of change (again.go) say what it can vary. Files, windows of --follow and
 // histories of Go values all try it, unless it has Go values decoded again. A window of a long stream lacks the
-// operations that the user's level no longer needs, so it may fail a weaker level that the whole passes. For example:
+// operations that the user's level no longer needs, so it may fail a weaker level that the whole passes. For that
+// reason, a stream that has discarded or skipped operations shows none of the row's notices with a violation, and only
+// the warnings whose Brief begins with "the violation". This is an example of a row:
 //
 //	{
 //		purpose: "without the hints",

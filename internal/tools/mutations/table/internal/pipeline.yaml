@@ -126,3 +126,15 @@
   new: 'if false && s.topic&(t.takes|t.tolerates) == 0 &&'
   test: TestErrorsAreNeverAPass
   package: .
+
+- rule: A pass that has skipped the gaps excuses no violation that rests on them.
+  file: alternatives.go
+  old: 'if t.onlySkipsGaps(ctx) {'
+  new: 'if false {'
+  test: TestUncheckedGapsExcuseNoViolation
+
+- rule: Two results that fit two updates are a violation.
+  file: decide.go
+  old: 'input.forbidTwoRuns(s)'
+  new: ''
+  test: TestRetriesWithTwoResults

@@ -32,3 +32,17 @@
   new: ''
   test: TestRetries
   package: internal/pipeline
+
+- rule: A request is said to have run twice only if a result shows the second update.
+  file: two_runs.go
+  old: 'return isNew[word]'
+  new: 'return true'
+  test: TestRetriesWithTwoResults
+  package: internal/pipeline
+
+- rule: Two spellings of one result are not two runs.
+  file: two_runs.go
+  old: '; firstFitsToo {'
+  new: '; firstFitsToo && false {'
+  test: TestRetriesWithTwoResults
+  package: internal/pipeline
