@@ -111,7 +111,8 @@ func Walk(t Task, adjust func(*walk.Problem)) walk.Result {
 	if problem.Example == nil {
 		return walk.New(problem).Run(t.Budget)
 	}
-	// An example may mislead, so it gets only one turn, after the walk without it has met a hard dead end.
+	// An example may mislead, so it gets only one turn, after the walk without it has met a hard dead end. Like the
+	// strategies of a plan, each of the two walks counts its states by itself.
 	withExample := problem
 	problem.Example = nil
 	plain := walk.New(problem)

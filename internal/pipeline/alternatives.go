@@ -22,7 +22,7 @@ type alternative struct {
 	// changes returns those to try, in order. There are none if the alternative does not apply.
 	changes func(context.Context, answer) []change
 	// These say what the verdict under one change does to the answer. Nil does nothing. A vacuous verdict counts as a
-	// pass. An error counts as unknown, and so does a pass that has only skipped the gaps on which a violation rests.
+	// pass. An error counts as unknown, and so does a pass of which trial.onlySkipsGaps is true.
 	// ifUnknown is called last, and only for the first change that was left undecided.
 	ifPass, ifViolation, ifUnknown func(context.Context, trial) amendment
 }

@@ -128,6 +128,8 @@ func TestRetriesWithTwoResults(t *testing.T) {
 			rows: "a,r,get-and-add,1,0,1,2,ok a,r,get-and-add,1,1,3,4,ok"},
 		{name: "a read shows the second update too", options: counter, want: bothRan,
 			rows: "a,r,get-and-add,1,0,1,2,ok a,r,get-and-add,1,1,3,4,ok a,,get,,2,5,6,ok"},
+		{name: "two results that differ in their sign", want: bothRan,
+			rows: "a,,put,-3,,0,0,ok a,r,incr,2,-1,1,2,ok a,r,incr,2,1,3,4,ok"},
 		{name: "two results at all levels", options: pipeline.Options{Level: "all"}, want: "two separate updates",
 			rows: "a,r,incr,1,1,1,2,ok a,r,incr,1,2,3,4,ok"},
 		{name: "two results with hints", options: pipeline.Options{Oracles: []string{"key-version"}}, want: bothRan,

@@ -13,8 +13,8 @@ import (
 	"pinyon/internal/algo"
 )
 
-// onlySkipsGaps reports whether t has passed with its gaps unchecked, although the first violation also vanishes
-// without the gaps.
+// onlySkipsGaps reports whether t has passed with its gaps unchecked, although the first violation is shown to
+// vanish without the gaps, and nothing shows that the change explains it.
 func (t trial) onlySkipsGaps(ctx context.Context) bool {
 	mayRestOnGaps := func(p *spec.Part) bool { return p.MayRestOnGaps }
 	if !t.other.Report.Verdict.IgnoresGaps || !slices.ContainsFunc(violatedParts(t.first.Report.Verdict), mayRestOnGaps) {
@@ -22,7 +22,44 @@ func (t trial) onlySkipsGaps(ctx context.Context) bool {
 	}
 	lenient := change{oracles: algo.Map(t.first.Report.CheckedOracles, withoutGaps), effort: t.effort, purpose: t.purpose}
 	control, _ := t.first.checkAgain(ctx, lenient)
-	return control.Report.Verdict.Kind == spec.Consistent
+	return control.Report.Verdict.Kind == spec.Consistent && !t.explainsBeginning(ctx)
+}
+
+// explainsBeginning reports whether the history up to the first violation fails without the change, but passes with it,
+// gaps included. The gaps that were too hard then lie elsewhere.
+func (t trial) explainsBeginning(ctx context.Context) bool {
+	var failing []int32
+	for _, part := range violatedParts(t.first.Report.Verdict) {
+		failing = append(failing, suspects(part)...)
+	}
+	if len(failing) == 0 || t.other.subject != t.first.subject {
+		return false
+	}
+	shorter := change{subject: beginningOf(t.first.subject, failing), effort: t.effort, purpose: t.purpose}
+	if unchanged, _ := t.first.checkAgain(ctx, shorter); unchanged.Report.Verdict.Kind != spec.Violation {
+		return false
+	}
+	changed, _ := t.other.checkAgain(ctx, shorter)
+	return changed.Report.Verdict.Kind == spec.Consistent && !changed.Report.Verdict.IgnoresGaps
+}
+
+// beginningOf returns s as it stood when the last of the completed operations among ops returned. The operations keep
+// their positions, so those of a history that is not sorted may stay in it as pending.
+func beginningOf(s *spec.Subject, ops []int32) *spec.Subject {
+	v := s.View
+	end := v.Call[lastToBeCalled(v, ops)]
+	for _, op := range ops {
+		if !v.Info[op] {
+			end = max(end, v.Ret[op])
+		}
+	}
+	kept := v.Positions()
+	for v.Call[len(kept)-1] > end {
+		kept = kept[:len(kept)-1]
+	}
+	beginning := *s
+	beginning.View = s.Cut(kept, algo.Map(kept, func(op int32) bool { return !v.Info[op] && v.Ret[op] > end }))
+	return &beginning
 }
 
 // withoutGaps returns an oracle like o, under which a pending write needs no free position.

@@ -2,43 +2,151 @@ package pipeline_test
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"pinyon"
 )
 
-// queueWithoutGaps returns a history in which 200 enqueues time out. The last dequeue returns one of them, although no
-// index is free.
-func queueWithoutGaps() string {
-	var text strings.Builder
-	text.WriteString(`{"pinyon":"history","version":1,"model":"queue"}` + "\n")
-	for i := range 200 {
-		fmt.Fprintf(&text, `{"process":%d,"f":"enqueue","in":%d,"invoke":15,"outcome":"info"}`+"\n", 1+i, 1000+i)
-	}
-	index := 0
-	complete := func(f, field string, element int) {
-		index++
-		fmt.Fprintf(&text, `{"process":0,"f":%q,%q:%d,"invoke":%d,"return":%d,"outcome":"ok","hints":{"index":%d}}`+"\n",
-			f, field, element, 10*index, 10*index+1, index)
-	}
-	for i := range 500 {
-		complete("enqueue", "in", i)
-	}
-	for i := range 500 {
-		complete("dequeue", "out", i)
-	}
-	complete("dequeue", "out", 1000)
-	return text.String()
+// loggedCalls records calls that follow each other, with the hints of the oracle applied-index.
+type loggedCalls struct {
+	lines      strings.Builder
+	now, index int
 }
 
-// If any write may be idle, every index may be free, and the walk needs many more states than it gets here.
-func TestUncheckedGapsExcuseNoViolation(t *testing.T) {
+func (l *loggedCalls) record(f string, key int, values, hint string) {
+	l.now += 10
+	outcome := `"info"`
+	if hint != "" {
+		outcome = fmt.Sprintf(`"ok","return":%d,"hints":{%q:%d}`, l.now+1, hint, l.index)
+	}
+	fmt.Fprintf(&l.lines, `{"process":%d,"invoke":%[1]d,"f":%q,"key":"k%d",%s,"outcome":%s}`+"\n",
+		l.now, f, key, values, outcome)
+}
+
+func (l *loggedCalls) write(f string, key int, field string, value int) {
+	l.index++
+	l.record(f, key, fmt.Sprintf("%q:%d", field, value), "index")
+}
+
+func (l *loggedCalls) find(key, element int) {
+	l.record("contains", key, fmt.Sprintf(`"in":%d,"out":true`, element), "applied")
+}
+
+func (l *loggedCalls) timeOut(f string, key, value int) {
+	l.record(f, key, fmt.Sprintf(`"in":%d`, value), "")
+}
+
+// check leaves the gaps undecided if they take more than maxStates.
+func (l *loggedCalls) check(t *testing.T, model string, maxStates int64) *pinyon.Result {
 	o := withOracle("applied-index")
-	o.Model = "queue"
-	o.MaxStates = 2000
-	result := checkText(t, o, queueWithoutGaps())
+	o.Model = model
+	o.MaxStates = maxStates
+	return checkText(t, o, `{"pinyon":"history","version":1}`+"\n"+l.lines.String())
+}
+
+// The last dequeue returns a timed-out element, although no index is free. But if any write may be idle, every index
+// may be free, and the walk needs many more states to refute that.
+func TestUncheckedGapsExcuseNoViolation(t *testing.T) {
+	var l loggedCalls
+	for i := range 500 {
+		l.write("enqueue", 0, "in", i)
+		l.timeOut("enqueue", 0, 1000+i)
+	}
+	for i := range 500 {
+		l.write("dequeue", 0, "out", i)
+	}
+	l.write("dequeue", 0, "out", 1000)
+	result := l.check(t, "queue", 2000)
 	if result.Kind != pinyon.Violation || !strings.Contains(result.String(), "may rest on an assumption") {
 		t.Errorf("got %s", result)
 	}
 }
+
+// In this correct store, an add that changes nothing keeps the index. Only the first five operations show that, and only
+// by leaving the timed-out add no gap.
+func TestUncheckedGapsElsewhereDoNotRuleOutADesign(t *testing.T) {
+	var l loggedCalls
+	l.write("add", 1, "in", 1)
+	l.timeOut("add", 0, 5)
+	l.write("add", 1, "in", 1)
+	l.write("add", 1, "in", 2)
+	l.find(0, 5)
+	// Each timed-out add has a gap, but only the walk can move it there, past the other adds of its key.
+	for round := range 600 {
+		l.timeOut("add", 2, 10_000+round)
+		l.write("add", 2, "in", 2*round)
+		l.index++
+		l.write("add", 2, "in", 2*round+1)
+		l.find(2, 10_000+round)
+	}
+	result := l.check(t, "set", 100)
+	if result.Kind != pinyon.Consistent || !result.Report.Verdict.IgnoresGaps || !strings.Contains(result.String(), "only if") {
+		t.Errorf("got %s", result)
+	}
+}
+
+type jobCall struct {
+	op  string
+	job int
+}
+
+// applyToJobs relies on the one consumer, which acknowledges only the job that it has just seen at the head.
+func applyToJobs(jobs []int, call jobCall) (next []int, head int, ok bool) {
+	if len(jobs) > 0 {
+		head = jobs[0]
+	}
+	switch {
+	case call.op == "push":
+		return append(slices.Clip(jobs), call.job), 0, true
+	case call.op == "peek":
+		return jobs, head, true
+	case call.job != head:
+		panic("the job is not at the head")
+	}
+	return jobs[1:], 0, true
+}
+
+func TestFittingGapsSurvivesAPanicThatNoLegalOrderReaches(t *testing.T) {
+	if err := registerJobs(); err != nil {
+		t.Fatal(err)
+	}
+	var l loggedCalls
+	var late []func() // the timed-out pushes that may yet take effect
+	var queues [5][]int
+	random := rand.New(rand.NewPCG(1, 1))
+	for job := 1; job < 300; job++ {
+		if len(late) > 0 && random.IntN(8) == 0 {
+			at := random.IntN(len(late))
+			late[at]()
+			late = slices.Delete(late, at, at+1)
+			l.index++
+		}
+		key := random.IntN(len(queues))
+		push := func() { queues[key] = append(queues[key], job) }
+		switch choice := random.IntN(10); {
+		case choice < 2:
+			l.timeOut("push", key, job)
+			late = append(late, push)
+		case choice < 5:
+			l.write("push", key, "in", job)
+			push()
+		case len(queues[key]) > 0:
+			l.record("peek", key, fmt.Sprintf(`"out":%d`, queues[key][0]), "applied")
+			l.write("ack", key, "in", queues[key][0])
+			queues[key] = queues[key][1:]
+		}
+	}
+	if result := l.check(t, "acknowledged-jobs", 2000); result.Kind != pinyon.Consistent {
+		t.Errorf("got %s", result)
+	}
+}
+
+var registerJobs = sync.OnceValue(func() error {
+	return pinyon.RegisterModel(pinyon.Model[[]int, jobCall, int]{
+		Name: "acknowledged-jobs", Apply: applyToJobs, ReadOnly: func(call jobCall, _ *int) bool { return call.op == "peek" },
+	})
+})

@@ -10,6 +10,7 @@ package walk
 import (
 	"slices"
 
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
 
@@ -64,7 +65,10 @@ func (e *example) isDeparture(c *configuration, op, after int32) bool {
 		return false
 	}
 	before := e.states.of(c.state, e.view.Key[op])
-	return e.replay(after, overtaken) != e.replay(before, append(overtaken, op))
+	// The replays leave out the reads, so they may lead to states that the model does not expect.
+	commutes := false
+	spec.Speculate(func() { commutes = e.replay(after, overtaken) == e.replay(before, append(overtaken, op)) })
+	return !commutes
 }
 
 // nextOfClass returns the example's next pending write of a class, or -1 if it has no more. Call selectUsed first.

@@ -18,7 +18,7 @@ type Walk struct {
 	// relaxedWork is how much of the work the relaxed search has done.
 	relaxedWork int64
 	// lookBack is how many stages before the dead end of the exact search the next relaxed search starts, if it can. It
-	// is 0 if no further one is to run, as when one has gone through the whole log.
+	// is 0 in a walk with an example, and once a relaxed search has gone through the whole log.
 	lookBack int
 	// relaxedUntil is the stage beyond which the relaxed search gives way to one that starts earlier.
 	relaxedUntil int32

@@ -54,7 +54,7 @@ type Effort struct {
 	hardestSearch int64
 	// Undecided counts the checks that were too hard.
 	Undecided int
-	// patience is what is left of patientWork.
+	// patience is how much of patientWork the next check may take, if it is positive.
 	patience int64
 	// violations has the last few cores that were found to be violations, since different seeds often have one closure.
 	violations []Core
@@ -119,7 +119,7 @@ func (e *Explorer) Run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
 	easy := easyCheckWork + easyWorkPerOp*int64(s.View.N)
 	share := e.searchWork / searchShare
 	meter := &budget.Meter{Limit: easy + share, StepWork: stepWork}
-	isFirstSmallCore := e.Core.IsWhole && s.View.N <= 2*MaxExamined
+	isFirstSmallCore := e.Core.IsWhole && s.View.N <= 2*MaxExamined // it may well shrink to a size that is examined
 	isPatient := e.isPatient || isFirstSmallCore
 	if isPatient {
 		meter.Limit = easy + max(share, e.patience)

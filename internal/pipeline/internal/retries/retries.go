@@ -7,8 +7,8 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
-	"pinyon/internal/phrase"
 	"pinyon/internal/opname"
+	"pinyon/internal/phrase"
 )
 
 // Joined is a history in which each request is one operation.

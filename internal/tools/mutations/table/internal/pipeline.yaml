@@ -138,3 +138,9 @@
   old: 'input.forbidTwoRuns(s)'
   new: ''
   test: TestRetriesWithTwoResults
+
+- rule: Hard gaps elsewhere do not rule out a design that explains the violation.
+  file: unchecked_gaps.go
+  old: ' && !t.explainsBeginning(ctx)'
+  new: ''
+  test: TestUncheckedGapsElsewhereDoNotRuleOutADesign

@@ -15,3 +15,17 @@
   old: 'n.used = common'
   new: '_ = common'
   test: TestRelaxedSearchRefutesMostViolationsAndNothingElse
+
+- rule: A panic while a move is compared with the example does not end the check.
+  file: example.go
+  old: 'spec.Speculate(func() {'
+  new: '_ = spec.Speculate; func(attempt func()) { attempt() }(func() {'
+  test: TestFittingGapsSurvivesAPanicThatNoLegalOrderReaches
+  package: internal/pipeline
+
+- rule: The example guides a walk through a long queue.
+  file: example.go
+  old: 'm.Example == nil ||'
+  new: 'true ||'
+  test: TestGapsAreCheckedInLongQueues
+  package: bench/hintcost
