@@ -43,16 +43,23 @@ func (t trial) explainsBeginning(ctx context.Context) bool {
 	return changed.Report.Verdict.Kind == spec.Consistent && !changed.Report.Verdict.IgnoresGaps
 }
 
-// beginningOf returns s as it stood when the last of the completed operations among ops returned. The operations keep
-// their positions, so those of a history that is not sorted may stay in it as pending.
+// beginningOf returns s as it stood when ops, and all that had been called by their end, had got their answers. A write
+// that is cut off counts as pending, and would leave a gap. The operations keep their positions, so later ones may also
+// stay as pending if the history is not sorted.
 func beginningOf(s *spec.Subject, ops []int32) *spec.Subject {
 	v := s.View
-	end := v.Call[lastToBeCalled(v, ops)]
-	for _, op := range ops {
-		if !v.Info[op] {
-			end = max(end, v.Ret[op])
+	// afterAnswers returns when the completed operations that were called by the given time had all returned.
+	afterAnswers := func(time int64) int64 {
+		latest := time
+		for op := range v.N {
+			if !v.Info[op] && v.Call[op] <= time {
+				latest = max(latest, v.Ret[op])
+			}
 		}
+		return latest
 	}
+	endOfOps := afterAnswers(v.Call[lastToBeCalled(v, ops)])
+	end := afterAnswers(endOfOps)
 	kept := v.Positions()
 	for v.Call[len(kept)-1] > end {
 		kept = kept[:len(kept)-1]

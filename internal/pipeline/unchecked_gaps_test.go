@@ -15,13 +15,14 @@ import (
 type loggedCalls struct {
 	lines      strings.Builder
 	now, index int
+	replyDelay int
 }
 
 func (l *loggedCalls) record(f string, key int, values, hint string) {
 	l.now += 10
 	outcome := `"info"`
 	if hint != "" {
-		outcome = fmt.Sprintf(`"ok","return":%d,"hints":{%q:%d}`, l.now+1, hint, l.index)
+		outcome = fmt.Sprintf(`"ok","return":%d,"hints":{%q:%d}`, l.now+1+l.replyDelay, hint, l.index)
 	}
 	fmt.Fprintf(&l.lines, `{"process":%d,"invoke":%[1]d,"f":%q,"key":"k%d",%s,"outcome":%s}`+"\n",
 		l.now, f, key, values, outcome)
@@ -73,7 +74,9 @@ func TestUncheckedGapsElsewhereDoNotRuleOutADesign(t *testing.T) {
 	l.write("add", 1, "in", 1)
 	l.timeOut("add", 0, 5)
 	l.write("add", 1, "in", 1)
+	l.replyDelay = 25 // so this write is still in flight when the next read fails
 	l.write("add", 1, "in", 2)
+	l.replyDelay = 0
 	l.find(0, 5)
 	// Each timed-out add has a gap, but only the walk can move it there, past the other adds of its key.
 	for round := range 600 {
