@@ -43,9 +43,9 @@ func (t trial) explainsBeginning(ctx context.Context) bool {
 	return changed.Report.Verdict.Kind == spec.Consistent && !changed.Report.Verdict.IgnoresGaps
 }
 
-// beginningOf returns s as it stood when ops, and all that had been called by their end, had got their answers. A write
-// that is cut off counts as pending, and would leave a gap. The operations keep their positions, so later ones may also
-// stay as pending if the history is not sorted.
+// beginningOf returns s as it stood at a time when ops, and all that overlap them, had got their answers. A write that
+// is cut off counts as pending, and would leave a gap. The operations keep their positions, so later ones may also stay
+// as pending if the history is not sorted.
 func beginningOf(s *spec.Subject, ops []int32) *spec.Subject {
 	v := s.View
 	// afterAnswers returns when the completed operations that were called by the given time had all returned.
@@ -58,8 +58,8 @@ func beginningOf(s *spec.Subject, ops []int32) *spec.Subject {
 		}
 		return latest
 	}
-	endOfOps := afterAnswers(v.Call[lastToBeCalled(v, ops)])
-	end := afterAnswers(endOfOps)
+	afterOps := afterAnswers(v.Call[lastToBeCalled(v, ops)])
+	end := afterAnswers(afterOps)
 	kept := v.Positions()
 	for v.Call[len(kept)-1] > end {
 		kept = kept[:len(kept)-1]
