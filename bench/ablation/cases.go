@@ -164,9 +164,10 @@ var cases = []benchCase{
 		history: generated(gen.Shape{Model: "queue", Clients: 12, Ops: 600, Reads: 0.2, Crash: 0.1, Hint: "zxid"}),
 	},
 	{
-		name: "queue, five values, pending, hints", needs: []string{"subhistory/walk"}, oracles: executionOrder(),
+		name: "custom bank, pending, hints", needs: []string{"subhistory/walk"}, oracles: executionOrder(),
+		model: customModel(own.Bank),
 		history: generated(gen.Shape{
-			Model: "queue", Clients: 16, Ops: 1000, Reads: 0.2, Values: 5, Crash: 0.05, Hint: "zxid",
+			Model: "own-bank", Clients: 6, Ops: 1000, Reads: 0.4, Crash: 0.05, Hint: "zxid", Slip: "lost",
 		}),
 	},
 	{
