@@ -43,7 +43,13 @@ func orderWithoutGaps(p walk.Problem) []int32 {
 	return nil
 }
 
-func TestWalkEqualsTryingEveryOrder(t *testing.T) {
+func TestWalkEqualsTryingEveryOrder(t *testing.T) { compareWithEveryOrder(t, false /* hasExample */) }
+
+func TestWalkWithExampleEqualsTryingEveryOrder(t *testing.T) {
+	compareWithEveryOrder(t, true /* hasExample */)
+}
+
+func compareWithEveryOrder(t *testing.T, hasExample bool) {
 	effort.Slow(t)
 	r := newRand(1)
 	var verdicts tally
@@ -52,7 +58,7 @@ func TestWalkEqualsTryingEveryOrder(t *testing.T) {
 		p := problem()
 		// Only hard order and the gaps bind the walk. A monitor tests the numbering afterwards.
 		knowsAllRules := len(p.Rules.Numberings) == 0
-		if r.IntN(2) == 0 {
+		if hasExample {
 			p.Example = orderWithoutGaps(problem())
 		}
 		result := walk.New(p).Run(budget.Budget{})
