@@ -94,7 +94,7 @@ func TestKitsOfTheDocs(t *testing.T) {
 		wantText(t, runIn(t, dir, k.check(), 0), "linearizable, with oracle stock (60 operations, 2 pending)")
 
 		runIn(t, dir, k.record+" --faulty", 0)
-		wantText(t, runIn(t, dir, k.check(), 1), "not linearizable", "take 5 = true", "the stock is ")
+		wantText(t, runIn(t, dir, k.check(), 1), "not linearizable", "take 5 = true", "it should have returned false")
 
 		testModelOfKit(t, k, dir)
 	})

@@ -60,6 +60,8 @@ func (t *machine) fresh() Machine {
 	other := *t
 	other.cursor = t.model.newCursor()
 	other.memo = newTransitions()
+	other.results = nil
+	other.stepCount = 0
 	other.stateCount = 0
 	other.scratch = call{}
 	return trying{&other}

@@ -17,12 +17,10 @@ func (t *machine) FailedSteps(key string) (steps []func(state int32) (next int32
 		}
 		steps = append(steps, func(state int32) (int32, bool) {
 			t.cursor.load(state)
-			if !t.model.step(t.ctx, t.cursor.state, c) { // changes the cursor's state in place
+			if !t.model.step(t, c) { // changes the cursor's state in place
 				return -1, false
 			}
-			next := t.cursor.number()
-			t.stateCount = max(t.stateCount, next+1) // for the estimate of the machine's memory
-			return next, true
+			return t.numberState(), true
 		})
 	}
 	return steps, true

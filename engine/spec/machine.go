@@ -73,6 +73,9 @@ type machine struct {
 	stateCount int32
 	// memo caches steps. It maps a state and a class to the next state, or to -1 if the step is illegal.
 	memo *transitions
+	// results is nil until stepCount is high enough. See results.go.
+	results   *resultCache
+	stepCount int
 	// scratch holds the variables into which an operation is decoded, if the operations are not kept in decoded
 	// form.
 	scratch call
@@ -162,19 +165,30 @@ func (t *machine) Step(state, op int32) (int32, bool) {
 	return next, next >= 0
 }
 
-// step is Step without the cache. It returns the state after op, or -1 if op is illegal.
+// step is Step without the memo. It returns the state after op, or -1 if op is illegal.
 func (t *machine) step(state, op int32) (next int32) {
 	defer t.blamePanicOn(op)
+	if t.results == nil {
+		t.countStep()
+	} else if slot, _ := t.slotFor(state, op); slot != nil {
+		return t.stepWithSlot(slot, state, op)
+	}
 	t.cursor.load(state)
 	next = -1
 	if t.advance(op) {
-		next = t.cursor.number()
-		t.stateCount = max(t.stateCount, next+1)
+		next = t.numberState()
 	}
 	if t.debug {
 		t.checkStep(state, op, next) // no state was modified in place
 	}
 	return next
+}
+
+// numberState returns the number of the state in the cursor.
+func (t *machine) numberState() int32 {
+	state := t.cursor.number()
+	t.stateCount = max(t.stateCount, state+1)
+	return state
 }
 
 // advance applies op to the state in the cursor, and reports whether op was legal. If not, the cursor's state is
@@ -186,7 +200,7 @@ func (t *machine) advance(op int32) bool {
 		given = deref(t.cursor.state)
 		before = fingerprint(given) // a deep hash
 	}
-	ok := t.model.step(t.ctx, t.cursor.state, t.call(op))
+	ok := t.model.step(t, t.call(op))
 	if t.model.slow {
 		// A StepContext whose context is done may return any result, which must not be used.
 		t.checkInterrupt()
@@ -194,14 +208,19 @@ func (t *machine) advance(op int32) bool {
 	if t.debug && fingerprint(given) != before {
 		panic(errMutated)
 	}
+	t.chargeForStep(op, ok)
+	return ok
+}
+
+// chargeForStep tells the Meter of the check, if there is one, about a step that the model has just taken.
+func (t *machine) chargeForStep(op int32, legal bool) {
 	switch {
 	case t.stateMeter.charge == nil:
-	case ok:
+	case legal:
 		t.chargeForStates(op, 1)
 	default:
 		t.chargeForStates(op, 0)
 	}
-	return ok
 }
 
 // branching is the Machine of a nondeterministic model: one with Model.Steps.

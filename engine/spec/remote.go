@@ -5,6 +5,7 @@ package spec
 
 import (
 	"context"
+	"reflect"
 
 	"pinyon/engine/history"
 )
@@ -16,6 +17,14 @@ type Remote struct {
 	Step func(ctx context.Context, step RemoteStep) (next []string, why string, err error)
 	// Prefetch announces calls of Step, and leaves it to them to report any failure. It may be nil.
 	Prefetch func(ctx context.Context, steps []RemoteStep)
+
+	// Apply is set, besides Step, if the state and the input determine the next state and the result. It returns those,
+	// and fails as Step does. Step then only has to say why a step is illegal.
+	Apply func(ctx context.Context, step RemoteStep) (next string, result history.Value, err error)
+	// Input and Output are required with Apply, and divide the RemoteStep.In of a completed operation. Input returns the
+	// part that Apply uses. Output returns what the result must be, or Absent if it may be anything.
+	Input  func(in any) any
+	Output func(in any) history.Value
 }
 
 // RemoteStep is an operation in a state.
@@ -31,8 +40,36 @@ func EraseRemote[In, Out any](
 ) (*Subject, error) {
 	u := eraseModel(&m)
 	u.remote = remote
-	u.steps = (*machine).remoteSteps
+	if remote.Apply == nil {
+		u.steps = (*machine).remoteSteps
+	} else {
+		u.setRemoteApply()
+	}
 	return erase(h, v, u, eraseSource(from, nil))
+}
+
+// setRemoteApply makes u a deterministic model whose steps Remote.Apply takes.
+func (u *untyped) setRemoteApply() {
+	fits := func(result history.Value, c call) bool {
+		recorded := u.remote.Output(c.in)
+		return c.out == nil || recorded == history.Absent || recorded == result
+	}
+	u.step = func(t *machine, c call) bool { return fits(t.applyRemote(c), c) }
+	u.resultType = reflect.TypeFor[history.Value]()
+	u.inputOf = u.remote.Input
+	u.fits = func(result any, c call) bool { return fits(*result.(*history.Value), c) }
+	u.stepAndKeep = func(t *machine, c call, result any) (legal, isKept bool) {
+		*result.(*history.Value) = t.applyRemote(c)
+		return u.fits(result, c), true
+	}
+}
+
+// applyRemote moves the cursor to the state after c, and returns the model's result.
+func (t *machine) applyRemote(c call) history.Value {
+	next, result, err := t.model.remote.Apply(t.ctx, t.remoteStep(c))
+	t.panicIfGivenUp(err)
+	*t.cursor.state.(*string) = next
+	return result
 }
 
 // remoteStep returns the step of c in the state of the cursor.
@@ -43,12 +80,17 @@ func (t *machine) remoteStep(c call) RemoteStep {
 // askRemote takes the step of c in the state of the cursor.
 func (t *machine) askRemote(c call) (next []string, why string) {
 	next, why, err := t.model.remote.Step(t.ctx, t.remoteStep(c))
+	t.panicIfGivenUp(err)
+	return next, why
+}
+
+// panicIfGivenUp handles the error of a remote step.
+func (t *machine) panicIfGivenUp(err error) {
 	if err != nil {
 		t.checkInterrupt()
 		// The machine is not Interruptible, as in an explanation. Its user expects only that the model may fail.
 		panic(err)
 	}
-	return next, why
 }
 
 // remoteSteps returns the numbers of the states that c may lead to from the state of the cursor.
@@ -74,7 +116,16 @@ func Prefetcher(m Machine) func(moves []Move) {
 	case *sets:
 		return m.prefetcher()
 	case *branching:
-		return m.prefetcher()
+		return m.prefetcher(func(move Move) bool {
+			_, known := m.nextStates[transition(move.State, m.Class(move.Op))]
+			return !known
+		})
+	}
+	if t := baseMachine(m); t != nil {
+		return t.prefetcher(func(move Move) bool {
+			slot, isNew := t.slotFor(move.State, move.Op)
+			return slot == nil || isNew
+		})
 	}
 	return nil
 }
@@ -96,22 +147,23 @@ func (s *sets) prefetcher() func([]Move) {
 	}
 }
 
-func (b *branching) prefetcher() func([]Move) {
-	if b.model.remote.Prefetch == nil {
+// prefetcher returns a function that passes on the moves for which isNew reports true.
+func (t *machine) prefetcher(isNew func(Move) bool) func([]Move) {
+	if t.model.remote.Prefetch == nil {
 		return nil
 	}
 	var steps []RemoteStep
 	return func(moves []Move) {
 		steps = steps[:0]
 		for _, move := range moves {
-			if _, known := b.nextStates[transition(move.State, b.Class(move.Op))]; !known {
-				b.cursor.load(move.State)
+			if isNew(move) {
+				t.cursor.load(move.State)
 				// EraseRemote takes decoded operations, so the pointer to each input stays valid.
-				steps = append(steps, b.remoteStep(b.call(move.Op)))
+				steps = append(steps, t.remoteStep(t.call(move.Op)))
 			}
 		}
 		if len(steps) > 1 {
-			b.model.remote.Prefetch(b.ctx, steps)
+			t.model.remote.Prefetch(t.ctx, steps)
 		}
 	}
 }

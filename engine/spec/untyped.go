@@ -8,7 +8,6 @@ package spec
 // are compiled once.
 
 import (
-	"context"
 	"iter"
 	"reflect"
 
@@ -49,8 +48,8 @@ type untyped struct {
 	newCursor func() cursor
 	// init sets *s to *start or, if start is nil, to the initial state of the object named keys[key].
 	init func(s any, start *any, keys []string, key int32)
-	// step replaces *s by the next state, using Apply, Step or StepContext, and reports whether c is legal.
-	step func(ctx context.Context, s any, c call) (ok bool)
+	// step moves the cursor of t to the next state, using Apply, Step or StepContext, and reports whether c is legal.
+	step func(t *machine, c call) (ok bool)
 	// steps moves the cursor of t to each next state, and returns their numbers.
 	steps    func(t *machine, c call) []int32
 	apply    func(s any, c call) (out any, ok bool) // the output that c should have had
@@ -69,6 +68,7 @@ type untyped struct {
 	values                  func(call) ValueUse
 
 	descriptions
+	resultFunctions
 
 	newValues newValues // of the one history for which the model was erased
 }
@@ -143,8 +143,8 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 		}
 	})
 	hasStep := m.Apply != nil || m.Step != nil || m.StepContext != nil
-	u.step = provided(hasStep, func(ctx context.Context, state any, c call) (ok bool) {
-		s := state.(*S)
+	u.step = provided(hasStep, func(t *machine, c call) (ok bool) {
+		s := t.cursor.state.(*S)
 		in := c.in.(*In)
 		switch out, _ := c.out.(*Out); {
 		case m.Apply != nil:
@@ -159,10 +159,28 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 		case m.Step != nil:
 			*s, ok = m.Step(*s, *in, out)
 		default:
-			*s, ok = m.StepContext(ctx, *s, *in, out)
+			*s, ok = m.StepContext(t.ctx, *s, *in, out)
 		}
 		return ok
 	})
+	if _, ok := any((*In)(nil)).(valueInput); ok {
+		u.resultFunctions = valueResults
+	}
+	if m.Apply != nil {
+		u.resultType = reflect.TypeOf((*Out)(nil)).Elem()
+		u.inputOf = deref
+		u.fits = func(result any, c call) bool {
+			if m.Equal != nil {
+				return m.Equal(*result.(*Out), *c.out.(*Out))
+			}
+			return any(*result.(*Out)) == any(*c.out.(*Out))
+		}
+		u.stepAndKeep = func(t *machine, c call, result any) (legal, possible bool) {
+			s := t.cursor.state.(*S)
+			*s, *result.(*Out), possible = m.Apply(*s, *c.in.(*In))
+			return possible && u.fits(result, c), possible
+		}
+	}
 	u.steps = provided(m.Steps != nil, func(t *machine, c call) (numbers []int32) {
 		s := t.cursor.state.(*S)
 		in, out := unpack[In, Out](c)

@@ -33,6 +33,9 @@ func Content[T any](x T) (b []byte) {
 
 // Equal reports whether a and b have the same Content.
 func Equal[T any](a, b T) bool {
+	if plainlyDiffer(reflect.ValueOf(&a).Elem(), reflect.ValueOf(&b).Elem(), maxPlainDepth) {
+		return false
+	}
 	x := Content(a)
 	y := Content(b)
 	if x != nil && y != nil {
@@ -40,6 +43,40 @@ func Equal[T any](a, b T) bool {
 	}
 	// A cyclic value has no Content.
 	return reflect.DeepEqual(a, b)
+}
+
+// maxPlainDepth is how deep plainlyDiffer looks, since a value may be cyclic.
+const maxPlainDepth = 5
+
+// plainlyDiffer reports whether two values of one type differ in an integer, a string or a length. Most results that a
+// search compares do, and this finds that without making their keys.
+func plainlyDiffer(a, b reflect.Value, depth int) bool {
+	switch kind := a.Kind(); {
+	case a.CanInt():
+		return a.Int() != b.Int()
+	case a.CanUint():
+		return a.Uint() != b.Uint()
+	case kind == reflect.String:
+		return a.String() != b.String()
+	case kind == reflect.Map:
+		return a.Len() != b.Len()
+	case depth == 0:
+	case kind == reflect.Interface && !a.IsNil() && !b.IsNil():
+		return a.Elem().Type() != b.Elem().Type() || plainlyDiffer(a.Elem(), b.Elem(), depth-1)
+	case kind == reflect.Slice, kind == reflect.Array:
+		differ := a.Len() != b.Len()
+		for i := 0; !differ && i < a.Len(); i++ {
+			differ = plainlyDiffer(a.Index(i), b.Index(i), depth-1)
+		}
+		return differ
+	case kind == reflect.Struct && a.Type() != timeType:
+		for _, f := range infoOf(a.Type()).fields {
+			if plainlyDiffer(a.FieldByIndex(f.Index), b.FieldByIndex(f.Index), depth-1) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // keyWriter writes keys: those of Content if byContent is set, and otherwise those of AppendKey.

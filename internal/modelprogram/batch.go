@@ -25,7 +25,8 @@ const (
 // question is a request for a step, with room for the answer.
 type question struct {
 	request   string
-	readState string // the state, if the step must not change it, and otherwise ""
+	f         string
+	readState string // the state, if the step may be a read, and otherwise ""
 	answer    answer
 }
 
@@ -63,7 +64,7 @@ func (p *Program) ask(ctx context.Context, batch []question) error {
 	if err != nil {
 		return p.fail(string(p.line), err)
 	}
-	if err := parseAnswers(reply, batch); err != nil {
+	if err := p.parseAnswers(reply, batch); err != nil {
 		if _, notDescription := parseDescription(reply); notDescription == nil {
 			err = fmt.Errorf("replied with its description, %s, when a step was due; write exactly one reply to "+
 				"each request", excerpt(string(reply)))
@@ -71,7 +72,7 @@ func (p *Program) ask(ctx context.Context, batch []question) error {
 		return p.fail(string(p.line), err)
 	}
 	for i := range batch {
-		if err := batch[i].checkRead(); err != nil {
+		if err := p.checkRead(&batch[i]); err != nil {
 			return p.fail(batch[i].request, err)
 		}
 	}
@@ -94,8 +95,15 @@ func appendBatch(line []byte, batch []question) []byte {
 }
 
 // checkRead returns an error if the answer says that a read changes the state.
-func (q *question) checkRead() error {
+func (d *description) checkRead(q *question) error {
 	if q.readState == "" || len(q.answer.next) == 0 {
+		return nil
+	}
+	// The answer to apply serves calls with any recorded result, so its own result says whether the step is a read.
+	selects := func(one selector) bool {
+		return one.f == q.f && (one.out == history.Absent || foldNumbers(one.out) == q.answer.out)
+	}
+	if d.applies && !slices.ContainsFunc(d.reads, selects) {
 		return nil
 	}
 	for _, next := range q.answer.next {

@@ -18,7 +18,7 @@ import (
 const batching = `{"name":"m","initial":-1,"batches":true}`
 
 // running starts f until the test ends.
-func (f *fake) running(t *testing.T) *Program {
+func (f *fake) running(t testing.TB) *Program {
 	p, err := f.connect(t)
 	if err != nil {
 		t.Fatal(err)

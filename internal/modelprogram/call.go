@@ -5,6 +5,7 @@ package modelprogram
 import (
 	"cmp"
 	"strconv"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -16,7 +17,25 @@ type call struct {
 	F                string
 	key, in, process history.Value
 	out              history.Value // Absent if none was recorded
+	expected         history.Value // for a program that applies: out, with its numbers folded
 	invoke, ret      int64
+}
+
+// inputOf is the Input of spec.Remote.
+func inputOf(in any) any {
+	c := *in.(*call)
+	c.out = history.Absent
+	c.expected = history.Absent
+	return c
+}
+
+// foldNumbers returns the form in which results are compared. 1 and 1.0 are equal in it, because many languages do not
+// let a program choose which of them to write.
+func foldNumbers(v history.Value) history.Value {
+	if v.Kind() == history.KindInt || !strings.Contains(v.Text(), ".0") {
+		return v
+	}
+	return v.FoldNumbers()
 }
 
 // completion is the output of the model.
@@ -33,12 +52,18 @@ func (c *call) result(completed bool) history.Value {
 
 // appendRequest appends the line that asks for the step of c in a state.
 func (d *description) appendRequest(line []byte, state string, c *call, completed bool) []byte {
-	line = append(line, `{"call":"step","state":`...)
+	if d.applies {
+		line = append(line, `{"call":"apply","state":`...)
+	} else {
+		line = append(line, `{"call":"step","state":`...)
+	}
 	line = append(line, state...)
 	line = appendField(line, `,"f":`, history.String(c.F))
 	line = appendField(line, `,"key":`, c.key)
 	line = appendField(line, `,"in":`, cmp.Or(c.in, history.Null))
-	line = appendField(line, `,"out":`, c.result(completed))
+	if !d.applies {
+		line = appendField(line, `,"out":`, c.result(completed))
+	}
 	line = appendField(line, `,"process":`, c.process)
 	if d.needsTimes {
 		line = strconv.AppendInt(append(line, `,"invoke":`...), c.invoke, 10)

@@ -63,6 +63,11 @@ func (p *Program) bind(h *history.Raw, o models.Options) (*spec.Subject, error) 
 		return nil, err
 	}
 	remote := spec.Remote{Step: p.step}
+	if p.applies {
+		remote.Apply = p.apply
+		remote.Input = inputOf
+		remote.Output = func(in any) history.Value { return in.(*call).expected }
+	}
 	if p.takesBatches {
 		remote.Prefetch = p.prefetch
 	}
@@ -94,6 +99,9 @@ func (p *Program) callsOf(h *history.Raw, v *history.View, nilIsUnknown bool) *s
 		mayBeRead := p.reads == nil || p.isRead(c.F, history.Absent)
 		if nilIsUnknown && c.out == history.Null && mayBeRead {
 			c.out = history.Absent
+		}
+		if p.applies {
+			c.expected = foldNumbers(c.out)
 		}
 		if p.keys == "shared" {
 			c.key = cmp.Or(history.ParseLabel(h.Key(i)), history.Null)

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/definitions"
@@ -22,7 +23,7 @@ const describeRequest = `{"call":"describe"}` + "\n"
 // The answers are kept in two generations, so that an endless check needs bounded memory.
 const (
 	generationBytes = 128 << 20
-	bytesPerAnswer  = 160 // besides the texts
+	bytesPerAnswer  = 190 // besides the texts
 )
 
 // Program is a model program that is running. It is safe for concurrent use.
@@ -116,6 +117,25 @@ func (p *Program) fail(request string, problem error) error {
 
 // step is the Step of spec.Remote.
 func (p *Program) step(ctx context.Context, step spec.RemoteStep) (next []string, why string, err error) {
+	a, err := p.answerTo(ctx, step)
+	expected := step.In.(*call).expected
+	if err == nil && step.Completed && expected != history.Absent && expected != a.out {
+		return nil, "it should have returned " + a.out.Label(), nil
+	}
+	return a.next, a.why, err
+}
+
+// apply is the Apply of spec.Remote.
+func (p *Program) apply(ctx context.Context, step spec.RemoteStep) (next string, result history.Value, err error) {
+	a, err := p.answerTo(ctx, step)
+	if err != nil {
+		return "", history.Absent, err
+	}
+	return a.next[0], a.out, nil
+}
+
+// answerTo returns the program's answer for a step. It fails as spec.Remote describes.
+func (p *Program) answerTo(ctx context.Context, step spec.RemoteStep) (a answer, err error) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	p.isReliedOn = p.isReliedOn || !traits.HasOptionalSteps(ctx)
@@ -129,12 +149,12 @@ func (p *Program) step(ctx context.Context, step spec.RemoteStep) (next []string
 	case p.failure != nil:
 		panic(p.failure)
 	case err != nil:
-		return nil, "", err
+		return a, err
 	case a.err != "":
 		panic(errs.Malformedf("the model program %s reports an error: %s\n  request: %s",
 			p.command, phrase.PrintableLines(a.err), phrase.Printable(excerpt(string(p.request)))))
 	}
-	return a.next, a.why, nil
+	return a, nil
 }
 
 // lookUp returns the answer for a step, if it is remembered. It leaves the request in p.request.
@@ -152,8 +172,9 @@ func (p *Program) lookUp(step spec.RemoteStep) (a answer, known bool) {
 
 // newQuestion returns the question for the step that lookUp has just missed.
 func (p *Program) newQuestion(step spec.RemoteStep) question {
-	q := question{request: string(p.request)}
-	if c := step.In.(*call); p.isRead(c.F, c.result(step.Completed)) {
+	c := step.In.(*call)
+	q := question{request: string(p.request), f: c.F}
+	if p.isRead(c.F, c.result(step.Completed)) || p.applies && p.reads.names(c.F) {
 		q.readState = step.State
 	}
 	return q
@@ -190,7 +211,7 @@ func (p *Program) remember(request string, a answer) {
 		p.recentBytes = 0
 	}
 	p.recent[request] = a
-	p.recentBytes += bytesPerAnswer + len(request) + len(a.why) + len(a.err)
+	p.recentBytes += bytesPerAnswer + len(request) + len(a.why) + len(a.err) + a.outBytes
 	for _, state := range a.next {
 		p.recentBytes += len(state)
 	}

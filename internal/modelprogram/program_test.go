@@ -35,11 +35,11 @@ const crash = "crash"
 func replies(text string) func(string) string { return func(string) string { return text } }
 
 // connect starts f.
-func (f *fake) connect(t *testing.T) (*Program, error) {
+func (f *fake) connect(t testing.TB) (*Program, error) {
 	return Connect(f.start(t), "fake", f.debug)
 }
 
-func (f *fake) start(t *testing.T) Process {
+func (f *fake) start(t testing.TB) Process {
 	requests, stdin, _ := os.Pipe()
 	stdout, out, _ := os.Pipe()
 	t.Cleanup(func() { stdout.Close() })

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"pinyon/engine/history"
 	"pinyon/internal/jsonstate"
 )
 
@@ -26,19 +27,23 @@ type description struct {
 	reads, readsWhole, deletes, unnumbered, refusable selection
 
 	needsProcess, needsTimes bool
+	applies                  bool // it gets the call apply in place of step
 	takesBatches             bool
 	acceptsEditedStates      bool
 }
 
-// answer is the reply to the call step.
+// answer is the reply to the call step or apply.
 type answer struct {
 	next []string // the possible states, as JSON
 	why  string   // why there is none; may be ""
 	err  string   // if not "", the program cannot judge the step
+
+	out      history.Value // the result of apply, with its numbers folded
+	outBytes int           // the memory that out keeps in use
 }
 
 // maxFields is the number of fields that a description may have. An answer has fewer.
-const maxFields = 11
+const maxFields = 12
 
 // compactObject returns a line, which must be a JSON object, without the spaces between its tokens.
 func compactObject(line []byte) (string, error) {
@@ -73,13 +78,17 @@ func decodeField(value string, target any) bool {
 }
 
 // parseAnswers reads the reply to the line that appendBatch wrote, and fills in the answers of batch.
-func parseAnswers(line []byte, batch []question) error {
+func (d *description) parseAnswers(line []byte, batch []question) error {
+	parse := parseAnswer
+	if d.applies {
+		parse = parseResult
+	}
 	reply, err := compactObject(line)
 	if err != nil {
 		return err
 	}
 	if len(batch) == 1 {
-		batch[0].answer, err = parseAnswer(reply)
+		batch[0].answer, err = parse(reply)
 		return err
 	}
 	fields, err := fieldsOf(reply, "replies")
@@ -96,7 +105,7 @@ func parseAnswers(line []byte, batch []question) error {
 	}
 	for i := range batch {
 		// Without the copy, one state that is kept would keep the whole line in memory.
-		batch[i].answer, err = parseAnswer(strings.Clone(replies[i]))
+		batch[i].answer, err = parse(strings.Clone(replies[i]))
 		if err != nil {
 			return err
 		}
@@ -108,6 +117,9 @@ func parseAnswers(line []byte, batch []question) error {
 func parseAnswer(reply string) (a answer, err error) {
 	fields, err := fieldsOf(reply, "next", "why", "error")
 	if err != nil {
+		if _, notResult := fieldsOf(reply, "state", "out"); notResult == nil {
+			err = fmt.Errorf(`%w. To reply with "state" and "out", add "applies": true to the description`, err)
+		}
 		return a, err
 	}
 	next := fields[0]
@@ -130,6 +142,40 @@ func parseAnswer(reply string) (a answer, err error) {
 		}
 	}
 	return a, nil
+}
+
+// parseResult reads the compact reply to apply.
+func parseResult(reply string) (a answer, err error) {
+	fields, err := fieldsOf(reply, "state", "out", "error")
+	if err != nil {
+		return a, fmt.Errorf(`%w, since its description has "applies": true`, err)
+	}
+	state := fields[0]
+	out := fields[1]
+	var isErrorValid bool
+	a.err, isErrorValid = decodeString(fields[2])
+	switch {
+	case !isErrorValid:
+		return a, fmt.Errorf(`replied %s, but "error" must be a string`, excerpt(reply))
+	case a.err != "":
+		return a, nil
+	case state == "":
+		return a, fmt.Errorf(`replied %s, but "state" is missing; it is the state after the operation, even if `+
+			"nothing has changed", excerpt(reply))
+	case out == "":
+		return a, fmt.Errorf(`replied %s, but "out" is missing; it is the result of the operation, or null if `+
+			"that returns nothing", excerpt(reply))
+	}
+	state, err = sortState(state)
+	if err != nil {
+		return a, fmt.Errorf("replied %s, but %w", excerpt(reply), err)
+	}
+	result, err := history.ParseValue(out)
+	if err != nil {
+		return a, fmt.Errorf(`replied %s, but "out" is not a value that a history can have: %w`, excerpt(reply), err)
+	}
+	// The result is held twice: as a Value, and in the reply, of which the state may be a part.
+	return answer{next: []string{state}, out: foldNumbers(result), outBytes: 2 * len(out)}, nil
 }
 
 // sortState returns a state in the form in which the program gets it back.
@@ -161,12 +207,12 @@ func parseDescription(reply []byte) (d description, err error) {
 	if err != nil {
 		return d, err
 	}
-	names := []string{"name", "initial", "keys", "needs", "batches", "accepts_edited_states"}
+	names := []string{"name", "initial", "keys", "needs", "batches", "accepts_edited_states", "applies"}
 	fields, err := fieldsOf(text, append(names, effectFields...)...)
 	if err != nil {
 		return d, err
 	}
-	err = d.set(fields[0], fields[1], fields[2], fields[3], fields[4], fields[5])
+	err = d.set(fields[0], fields[1], fields[2], fields[3], fields[4], fields[5], fields[6])
 	if err == nil {
 		err = d.setEffects(fields[len(names):])
 	}
@@ -177,7 +223,7 @@ func parseDescription(reply []byte) (d description, err error) {
 }
 
 // set fills d from the values of its fields, as JSON.
-func (d *description) set(name, initial, keys, needs, batches, acceptsEditedStates string) error {
+func (d *description) set(name, initial, keys, needs, batches, acceptsEditedStates, applies string) error {
 	if !decodeField(name, &d.name) || !regexp.MustCompile(`^[\w.-]+$`).MatchString(d.name) {
 		return errors.New(`"name" must be a string of letters, digits, "-", "_" and "."`)
 	}
@@ -198,6 +244,9 @@ func (d *description) set(name, initial, keys, needs, batches, acceptsEditedStat
 	}
 	d.needsProcess = slices.Contains(needed, "process")
 	d.needsTimes = slices.Contains(needed, "times")
+	if !decodeField(applies, &d.applies) {
+		return errors.New(`"applies" must be true or false`)
+	}
 	if !decodeField(batches, &d.takesBatches) {
 		return errors.New(`"batches" must be true or false`)
 	}

@@ -125,6 +125,10 @@ func (p *Program) askAgain() error {
 			return err
 		}
 		second := again[0].answer
+		if first.out != second.out && second.err == first.err {
+			return p.fail(request, fmt.Errorf("gave two results for the same step, first %s and then %s; a reply must "+
+				"depend only on its request", excerpt(first.out.Text()), excerpt(second.out.Text())))
+		}
 		if !containsAll(first.next, second.next) || !containsAll(second.next, first.next) {
 			return p.fail(request, fmt.Errorf("gave two answers to the same step, first %s and then %s; a reply must "+
 				"depend only on its request", listOf(first.next), listOf(second.next)))

@@ -18,7 +18,7 @@ public class Model {
         if (field(request, "call").equals("\"describe\"")) {
             return """
                 {"name":"stock","initial":0,"keys":"separate","reads":["count",{"f":"take","out":false}],\
-                "accepts_edited_states":true}""";
+                "applies":true,"accepts_edited_states":true}""";
         }
         long items = Long.parseLong(field(request, "state"));
         long after = items;
@@ -35,11 +35,7 @@ public class Model {
                 return "{\"error\":\"unknown operation\"}";
             }
         }
-        String out = field(request, "out");
-        if (out != null && !out.equals(String.valueOf(result))) { // A pending operation has no "out".
-            return "{\"next\":[],\"why\":\"the stock is " + items + "\"}";
-        }
-        return "{\"next\":[" + after + "]}";
+        return "{\"state\":" + after + ",\"out\":" + result + "}";
     }
 
     public static void main(String[] args) {

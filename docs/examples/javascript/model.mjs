@@ -2,13 +2,13 @@
 
 import { createInterface } from "node:readline";
 
-/** @typedef {{call: "describe"} | {call: "step", state: number, f: string, in: number, out?: unknown}} Request */
+/** @typedef {{call: "describe"} | {call: "apply", state: number, f: string, in: number}} Request */
 
 /** @param {Request} request */
 function answer(request) {
   if (request.call === "describe") {
     const reads = ["count", { f: "take", out: false }];
-    return { name: "stock", initial: 0, keys: "separate", reads, accepts_edited_states: true };
+    return { name: "stock", initial: 0, keys: "separate", reads, applies: true, accepts_edited_states: true };
   }
   if (["add", "take"].includes(request.f) && !Number.isSafeInteger(request.in)) {
     return { error: '"in" must be an integer' };
@@ -26,10 +26,7 @@ function answer(request) {
   } else {
     return { error: "unknown operation" };
   }
-  if ("out" in request && request.out !== result) { // A pending operation has no "out".
-    return { next: [], why: `the stock is ${items}` };
-  }
-  return { next: [after] };
+  return { state: after, out: result };
 }
 
 for await (const line of createInterface({ input: process.stdin })) {

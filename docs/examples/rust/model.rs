@@ -16,7 +16,7 @@ fn answer(request: &str) -> String {
     if field(request, "call") == Some(r#""describe""#) {
         return concat!(
             r#"{"name":"stock","initial":0,"keys":"separate","reads":["count",{"f":"take","out":false}],"#,
-            r#""accepts_edited_states":true}"#
+            r#""applies":true,"accepts_edited_states":true}"#
         )
         .into();
     }
@@ -30,10 +30,7 @@ fn answer(request: &str) -> String {
         Some(r#""count""#) => (items, items.to_string()),
         _ => return r#"{"error":"unknown operation"}"#.into(),
     };
-    match field(request, "out") {
-        Some(out) if out != result => format!(r#"{{"next":[],"why":"the stock is {items}"}}"#),
-        _ => format!(r#"{{"next":[{after}]}}"#), // A pending operation has no "out".
-    }
+    format!(r#"{{"state":{after},"out":{result}}}"#)
 }
 
 fn main() -> std::io::Result<()> {

@@ -68,3 +68,35 @@ func TestSetsHaveNoOrder(t *testing.T) {
 		t.Errorf("a set that is replaced by a list: %v", err)
 	}
 }
+
+// A machine that keeps the results of reads takes the same steps as one that evaluates each, as with debug.
+func TestKeptResultsChangeNoStep(t *testing.T) {
+	const text = `model: m
+version: 1
+initial: []
+operations:
+  - {f: find, when: 'has(state, input)', output: 'has(state, 3)', else: {output: any}}
+  - {f: add, next: 'insert(state, input)'}
+`
+	h := &history.Records{}
+	for i := range int64(40) {
+		h.Ops = append(h.Ops, history.Op[history.Value, history.Value]{
+			F: "find", In: history.Int(i % 3), Out: history.Bool(i%2 == 0), Invoke: 2 * i, Return: 2*i + 1,
+		})
+	}
+	s, err := bind(loadModel(t, text), h)
+	if err != nil {
+		t.Fatal(err)
+	}
+	keeping := s.Machine(t.Context(), s.View, false)
+	plain := s.Machine(t.Context(), s.View, true)
+	for n := range int64(300) {
+		state := history.Array(history.Int(n%3), history.Int(3+n%2), history.Int(5+n))
+		for op := range int32(s.View.N) {
+			_, got := spec.Trying(keeping).Try(spec.StateNumber(keeping, state), op)
+			if _, want := plain.Step(spec.StateNumber(plain, state), op); got != want {
+				t.Fatalf("%s in %s: got %v", s.Text(op), state.Label(), got)
+			}
+		}
+	}
+}

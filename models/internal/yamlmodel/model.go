@@ -246,6 +246,23 @@ func (l *modelLoader) model(name string, initial history.Value) spec.Model[histo
 // fileStep panics where a value has the wrong kind; spec turns that into an
 // error that names the operation.
 func fileStep(s history.Value, in fileIn, out *fileOut) (history.Value, bool) {
+	next, _, legal := in.step(s, out)
+	return next, legal
+}
+
+// StepAndResult and ResultFits let package spec evaluate an output once for all reads of a state that have this input.
+func (in *fileIn) StepAndResult(s history.Value, out any) (next, result history.Value, legal bool) {
+	return in.step(s, out.(*fileOut))
+}
+
+// ResultFits reports whether a result of StepAndResult agrees with a recorded output.
+func (*fileIn) ResultFits(result history.Value, out any) bool {
+	recorded := out.(*fileOut)
+	return recorded.any || recorded.v == result
+}
+
+// step is fileStep. It also returns the value of the output, or Absent if it did not evaluate one.
+func (in *fileIn) step(s history.Value, out *fileOut) (next, result history.Value, legal bool) {
 	check := func(err error) {
 		if err != nil {
 			panic(fmt.Errorf("%s: %w", in.op.F, err))
@@ -254,34 +271,40 @@ func fileStep(s history.Value, in fileIn, out *fileOut) (history.Value, bool) {
 	for i := range in.op.cases {
 		c := &in.op.cases[i]
 		if c.when != nil {
-			holds, err := c.when.truth(s, &in)
+			holds, err := c.when.truth(s, in)
 			check(err)
 			if !holds {
 				continue
 			}
 		}
-		fits, err := c.fits(s, &in, out)
+		result, legal, err := c.result(s, in, out)
 		check(err)
-		if !fits || c.next == nil {
-			return s, fits
+		if !legal || c.next == nil {
+			return s, result, legal
 		}
-		next, err := c.next.eval(s, &in)
+		next, err := c.next.eval(s, in)
 		check(err)
-		return next, true
+		return next, result, true
 	}
-	return s, false
+	return s, history.Absent, false
 }
 
 // fits reports whether the case answers *out in state s.
 func (c *fileCase) fits(s history.Value, in *fileIn, out *fileOut) (bool, error) {
+	_, fits, err := c.result(s, in, out)
+	return fits, err
+}
+
+// result is fits, and also returns the value of the output, or Absent if it did not evaluate one.
+func (c *fileCase) result(s history.Value, in *fileIn, out *fileOut) (history.Value, bool, error) {
 	switch {
 	case out == nil || out.any || c.output.any:
-		return true, nil
+		return history.Absent, true, nil
 	case c.output.value == nil:
-		return in.nothing(out.v), nil
+		return history.Absent, in.nothing(out.v), nil
 	}
 	v, err := c.output.value.eval(s, in)
-	return v == out.v, err
+	return v, v == out.v, err
 }
 
 func fileText(in fileIn, out *fileOut) string {

@@ -223,3 +223,21 @@
   old: 'Vacuous: 0}'
   new: 'Vacuous: 2}'
   test: TestWorse
+
+- rule: A kept result serves only its own state and input.
+  file: results.go
+  old: 'slot.isKept = false'
+  new: ''
+  test: TestOneResultServesEqualInputs
+
+- rule: A kept result has no next state until an output has fit it.
+  file: results.go
+  old: 'slot.next = -1'
+  new: ''
+  test: TestOneResultServesEqualInputs
+
+- rule: A machine that numbers its states anew keeps no results.
+  file: contents.go
+  old: 'other.results = nil'
+  new: ''
+  test: TestOneResultServesEqualInputs

@@ -33,3 +33,21 @@
   old: 'range p.unsettled {'
   new: 'range p.unsettled[:0] {'
   test: TestInterruptionHidesNoExtraReply
+
+- rule: The result of apply is compared with the recorded one.
+  file: entry.go
+  old: 'c.expected = foldNumbers(c.out)'
+  new: ''
+  test: TestResultsAreComparedAsValues
+
+- rule: A program may write the result 1 as 1.0.
+  file: replies.go
+  old: 'out: foldNumbers(result)'
+  new: 'out: result'
+  test: TestResultsAreComparedAsValues
+
+- rule: The result of apply says whether the step is a read, which must not change the state.
+  file: program.go
+  old: ' || p.applies && p.reads.names(c.F)'
+  new: ''
+  test: TestMalformedResultsGetNoVerdict
