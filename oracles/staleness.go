@@ -36,7 +36,7 @@ func (s *staleness) apply(v *history.View, in scope, r *order.Rules) error {
 	}
 	write := func(i int32) bool { return !v.Read[i] }
 	read := func(i int32) bool { return v.Read[i] }
-	into, seen := order.Span{To: write}, order.Span{From: write, To: read}
+	into, seen := order.Span{To: write}, order.Span{From: v.MakesVersion, To: read}
 	seen.Early = func(i int32) (int64, bool) { return int64(s.time), v.Read[i] }
 	if s.time == 0 {
 		seen.Early = nil
@@ -72,7 +72,7 @@ func (s *staleness) latest(v *history.View, c *order.Clock, last []int32) {
 	}
 	rows := map[int32]*row{}
 	for i := range int32(v.N) {
-		if _, ok := v.Hints[s.write].Int(i); !ok || v.Read[i] || v.Info[i] || within(i) < 0 {
+		if _, ok := v.Hints[s.write].Int(i); !ok || !v.MakesVersion(i) || v.Info[i] || within(i) < 0 {
 			continue
 		}
 		if rows[within(i)] == nil {

@@ -83,7 +83,11 @@ func (p *pasts) step(state, op int32) (int32, bool) {
 			continue
 		}
 		for _, version := range p.steps(h[len(h)-1], op) {
-			next = append(next, p.then(h, version))
+			if p.versions > 0 && p.view.IsRewrite(op) {
+				next = append(next, h)
+			} else {
+				next = append(next, p.then(h, version))
+			}
 		}
 	}
 	if len(next) == 0 {
@@ -95,7 +99,7 @@ func (p *pasts) step(state, op int32) (int32, bool) {
 // age is what op, which has another key, does to a state at a level that counts
 // the writes of all keys: a write makes a new version with the same value.
 func (p *pasts) age(state, op int32) int32 {
-	if p.view.Read[op] {
+	if !p.view.MakesVersion(op) {
 		return state
 	}
 	var next []past

@@ -28,6 +28,7 @@ type View struct {
 	Info           []bool
 	Read           []bool // read-only by input and output; Info is never one; nil: the model cannot tell
 	Idle           []bool // Info, and read-only whatever the answer: never worth placing; nil: none
+	Rewrite        []bool // kept the value, and is no Read only because an oracle numbers it as a write; nil: none
 
 	// Effects is the model's answer for View.Effect, or nil. It takes an index in the history, so that every Slice
 	// can share it.
@@ -219,6 +220,7 @@ func (v *View) Slice(keep []int32) *View {
 		w.Call, w.Ret = pick(v.Call, keep), pick(v.Ret, keep)
 	}
 	w.Read, w.Idle, w.PartOf = pick(v.Read, keep), pick(v.Idle, keep), pick(v.PartOf, keep)
+	w.Rewrite = pick(v.Rewrite, keep)
 	w.In, w.Out = v.In.pick(keep), v.Out.pick(keep)
 	w.Hints = make(Columns, len(v.Hints))
 	for name, c := range v.Hints {

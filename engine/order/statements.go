@@ -81,8 +81,11 @@ func WithNumberedRewrites(v *history.View, oracles []Oracle) *history.View {
 			if seen == v {
 				seen = new(*v)
 				seen.Read = slices.Clone(v.Read)
+				seen.Rewrite = make([]bool, v.N)
+				copy(seen.Rewrite, v.Rewrite)
 			}
 			seen.Read[op] = false
+			seen.Rewrite[op] = true
 		}
 	}
 	return seen

@@ -336,6 +336,9 @@ func (s *Subject) Cut(keep []int32, lost []bool) *history.View {
 		if v.Read != nil {
 			v.Read[j], v.Idle[j] = false, s.Asks(i)
 		}
+		if v.Rewrite != nil {
+			v.Rewrite[j] = false
+		}
 	}
 	return v
 }

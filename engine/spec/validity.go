@@ -93,14 +93,18 @@ func (s *kStale) Step(state, op int32) (int32, bool) {
 	if !ok {
 		return 0, false
 	}
-	return s.push(list, next), true
+	return s.push(state, op, next), true
 }
 
 // Versions implements Recent.
 func (s *kStale) Versions() (k int, base Machine) { return s.k, s.base }
 
-// push returns the list with one version more, in an array of its own.
-func (s *kStale) push(list []int32, next int32) int32 {
+// push returns the state after the write op has led to next: a list with one version more, in an array of its own.
+func (s *kStale) push(state, op, next int32) int32 {
+	if s.view.IsRewrite(op) {
+		return state
+	}
+	list := s.lists[state]
 	if len(list) == s.k {
 		list = list[1:]
 	}
@@ -135,7 +139,7 @@ func (s *kStaleSets) Steps(state, op int32) (next []int32) {
 		return nil
 	}
 	for _, n := range s.nd.Steps(list[len(list)-1], op) {
-		next = append(next, s.push(list, n))
+		next = append(next, s.push(state, op, n))
 	}
 	return next
 }

@@ -18,7 +18,7 @@ func (p *piece) newLag() *lag {
 		return l
 	}
 	for x := range int32(p.view.N) {
-		if !p.view.Read[x] && !p.view.Info[x] {
+		if p.view.MakesVersion(x) && !p.view.Info[x] {
 			l.left = append(l.left, x)
 		}
 	}
@@ -62,7 +62,7 @@ func (l *lag) place(x int32) {
 	for len(l.left) > 0 && l.placed[l.left[0]] {
 		l.left = l.left[1:]
 	}
-	if l.piece.LogVersions > 0 && !l.piece.view.Read[x] {
+	if l.piece.LogVersions > 0 && l.piece.view.MakesVersion(x) {
 		l.log++
 		l.since[l.piece.view.Key[x]] = append(l.since[l.piece.view.Key[x]], l.log)
 	}

@@ -34,7 +34,8 @@ type staleCounterexample struct {
 // refutesBound reports whether the counterexample core shows that a key breaks the bound of max-staleness. members
 // are all operations of the key. Both hold positions in the whole history.
 func (c *checker) refutesBound(core, members []int32) bool {
-	v := c.subject.View.Slice(members)
+	// No read can miss a rewrite. To take it for a read only drops order, so a violation remains one.
+	v := c.subject.View.Slice(members).WithRewritesAsReads()
 	if c.Kind() != leveldef.MaxStale || slices.ContainsFunc(v.Key, func(k int32) bool { return k != v.Key[0] }) {
 		return false
 	}

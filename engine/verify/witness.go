@@ -175,10 +175,12 @@ func (p *piece) replay(placed []int32) error {
 // past, window are left where the level counts those of all keys.
 func (p *piece) follow(m spec.Machine, pasts [][]int32, x int32, window int) (next [][]int32) {
 	for _, past := range pasts {
-		if p.Versions+p.LogVersions > 0 && p.view.Read[x] {
-			// A read sees any of the versions and leaves them as they are.
+		if p.Versions+p.LogVersions > 0 && !p.view.MakesVersion(x) {
+			// A read sees any of the versions and leaves them as they are. A rewrite sees the newest.
 			seen := past
-			if p.LogVersions > 0 {
+			if p.view.IsRewrite(x) {
+				seen = past[len(past)-1:]
+			} else if p.LogVersions > 0 {
 				seen = past[len(past)-window:]
 			}
 			if slices.ContainsFunc(seen, func(s int32) bool { return len(steps(m, s, x)) > 0 }) {

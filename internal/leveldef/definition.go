@@ -236,7 +236,7 @@ func (d Definition) Misses(v *history.View, x int32, behind func(w int32) bool) 
 	}
 	n := 0
 	for w := range int32(v.N) {
-		if !v.Read[w] && behind(w) && (d.MissingAll || v.Key[w] == v.Key[x]) && d.old(v, w, x) {
+		if v.MakesVersion(w) && behind(w) && (d.MissingAll || v.Key[w] == v.Key[x]) && d.old(v, w, x) {
 			n++
 		}
 	}
@@ -387,6 +387,8 @@ func (d Definition) inSession(v *history.View, a, b int32) bool {
 //	cosmos-tla2018: before(any, write), before(read, read of its node)
 //	cosmos-tla2022: before(any, any)
 //	sequential, per-key-sequential, prefix-sequential, single-order: none
+//
+// Where only writes come before a read, those are the writes that make a version (View.MakesVersion).
 func (d Definition) inTime(v *history.View, a, b int32) bool {
 	if d.readsFloat && v.Read[b] {
 		return false
@@ -395,7 +397,7 @@ func (d Definition) inTime(v *history.View, a, b int32) bool {
 	case Linearizable, StaleByVersions, cosmosLog:
 		return d.before(v, a, b)
 	case prefixStale:
-		return !v.Read[b] && d.before(v, a, b) || d.Missing == 0 && !v.Read[a] && v.Read[b] && d.beforeBound(v, a, b)
+		return !v.Read[b] && d.before(v, a, b) || d.Missing == 0 && v.MakesVersion(a) && v.Read[b] && d.beforeBound(v, a, b)
 	case CosmosRegions:
 		return (!v.Read[b] || v.Read[a] && v.Node[a] == v.Node[b]) && d.before(v, a, b)
 	case orderedSequential:
@@ -403,7 +405,7 @@ func (d Definition) inTime(v *history.View, a, b int32) bool {
 	case realTimeWrites:
 		return !v.Read[a] && !v.Read[b] && d.before(v, a, b)
 	case RegularSequential:
-		return !v.Read[a] && (!v.Read[b] || v.Key[a] == v.Key[b]) && d.before(v, a, b)
+		return !v.Read[a] && (!v.Read[b] || v.MakesVersion(a) && v.Key[a] == v.Key[b]) && d.before(v, a, b)
 	case ByOperation:
 		return d.beforeEntitled(v, a, b)
 	case StaleByTime:
@@ -415,7 +417,7 @@ func (d Definition) inTime(v *history.View, a, b int32) bool {
 	case MaxStale:
 		return v.Key[a] == v.Key[b] && (!v.Read[b] && d.before(v, a, b) || v.Read[b] && d.overdue(v, a, b))
 	case regular, safe:
-		return v.Key[a] == v.Key[b] && !(v.Read[a] && v.Read[b]) && d.before(v, a, b)
+		return v.Key[a] == v.Key[b] && (v.MakesVersion(a) || !v.Read[b]) && d.before(v, a, b)
 	}
 	return false
 }
@@ -554,7 +556,7 @@ func (d *Definition) maxStaleness(bounds string) error {
 // overdue reports whether w returned or expired more than Bound before the read x was invoked. A gap of
 // exactly Bound is allowed, however ties fall.
 func (d Definition) overdue(v *history.View, w, x int32) bool {
-	if !d.Timed || v.Read[w] || !d.before(v, w, x) {
+	if !d.Timed || !v.MakesVersion(w) || !d.before(v, w, x) {
 		return false
 	}
 	if v.Order == history.ByLine {

@@ -85,9 +85,9 @@ func (d Definition) readsByExpiry(v *history.View, order []int32) map[int][]int3
 			scope = 0
 		}
 		writes := laterWrites[scope]
-		if !v.Read[x] {
+		if v.MakesVersion(x) {
 			laterWrites[scope] = append(writes, i)
-		} else if len(writes) >= k {
+		} else if v.Read[x] && len(writes) >= k {
 			at := writes[len(writes)-k]
 			expiring[at] = append(expiring[at], x)
 		}

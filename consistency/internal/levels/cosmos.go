@@ -30,7 +30,7 @@ func buildPrefixStaleness(p params) (Level, error) {
 // that were invoked more than t after it returned.
 func orderPrefixWithin(t time.Duration) func(v *history.View, r *order.Rules) error {
 	return func(v *history.View, r *order.Rules) error {
-		return inSessionsAndTime(v, r, order.Span{To: writes(v)}, order.Span{From: writes(v), To: reads(v), Early: readsEarlier(v, t)})
+		return inSessionsAndTime(v, r, order.Span{To: writes(v)}, order.Span{From: v.MakesVersion, To: reads(v), Early: readsEarlier(v, t)})
 	}
 }
 

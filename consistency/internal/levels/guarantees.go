@@ -77,8 +77,9 @@ func orderTimeline(v *history.View, r *order.Rules) error {
 }
 
 func orderRegularRegister(v *history.View, r *order.Rules) error {
-	return addRealTime(v, r, order.Span{From: writes(v), Within: v.Key, PerKey: true},
-		order.Span{From: reads(v), To: writes(v), Within: v.Key, PerKey: true})
+	keepsVersion := func(x int32) bool { return !v.MakesVersion(x) }
+	return addRealTime(v, r, order.Span{From: v.MakesVersion, Within: v.Key, PerKey: true},
+		order.Span{From: keepsVersion, To: writes(v), Within: v.Key, PerKey: true})
 }
 
 // freeReads lets the reads that overlap a write return anything.

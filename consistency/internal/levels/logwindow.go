@@ -45,7 +45,7 @@ func (w *window) Placed(op int32)   { w.count(op, 1) }
 func (w *window) Unplaced(op int32) { w.count(op, -1) }
 
 func (w *window) count(op, n int32) {
-	if !w.view.Read[op] {
+	if w.view.MakesVersion(op) {
 		w.length += n
 	}
 }
@@ -90,11 +90,15 @@ func (w *window) Step(state, op int32) (int32, bool) {
 	if !ok {
 		return 0, false
 	}
-	return w.push(list, next), true
+	return w.push(state, op, next), true
 }
 
-// push returns the list with one version more, in an array of its own.
-func (w *window) push(list []version, next int32) int32 {
+// push returns the state after the write op has led to next: a list with one version more, in an array of its own.
+func (w *window) push(state, op, next int32) int32 {
+	if w.view.IsRewrite(op) {
+		return state
+	}
+	list := w.lists[state]
 	kept := w.seen(append(append([]version(nil), list...), version{next, w.length + 1}), w.length+1)
 	return w.number(kept)
 }
@@ -127,7 +131,7 @@ func (w *windowSets) Steps(state, op int32) (next []int32) {
 		return nil
 	}
 	for _, n := range w.nd.Steps(list[len(list)-1].state, op) {
-		next = append(next, w.push(list, n))
+		next = append(next, w.push(state, op, n))
 	}
 	return next
 }

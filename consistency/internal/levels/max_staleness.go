@@ -90,7 +90,7 @@ func WithinLag(b history.Lag) Level {
 		}
 		// A write precedes the reads of its key that were called more than the bound after it returned. A Span
 		// limits real time to pairs From some operations To others, Within one group, and moves calls Early.
-		span := order.Span{From: writes(v), To: reads(v), Early: readsEarlier(v, early), Within: v.Key, PerKey: true}
+		span := order.Span{From: v.MakesVersion, To: reads(v), Early: readsEarlier(v, early), Within: v.Key, PerKey: true}
 		return addRealTime(v, r, span)
 	}
 	return l

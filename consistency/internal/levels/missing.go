@@ -48,7 +48,7 @@ type counter interface {
 }
 
 func (b staleBy) newMissCounter(v *history.View) counter {
-	span := order.Span{From: writes(v), To: reads(v)}
+	span := order.Span{From: v.MakesVersion, To: reads(v)}
 	if b.aged {
 		span.Early = func(i int32) (int64, bool) { return int64(b.age), v.Read[i] }
 	}
@@ -131,7 +131,7 @@ func clockCounter(v *history.View, c *order.Clock) *byClock {
 	}
 	lists := make([][]int32, groups)
 	for x := range int32(v.N) {
-		if !v.Read[x] && !v.Info[x] {
+		if v.MakesVersion(x) && !v.Info[x] {
 			lists[b.group[x]] = append(lists[b.group[x]], x)
 		}
 	}

@@ -74,10 +74,10 @@ func orderWrites(v *history.View, r *order.Rules) error {
 }
 
 func orderRegular(v *history.View, r *order.Rules) error {
-	if len(v.KeyName) == 1 { // every read is one of the same key: one clock says it all
+	if len(v.KeyName) == 1 && v.Rewrite == nil { // every read could miss every write: one clock says it all
 		return inSessionsAndTime(v, r, order.Span{From: writes(v)})
 	}
-	return cmp.Or(orderWrites(v, r), addRealTime(v, r, order.Span{From: writes(v), To: reads(v), Within: v.Key}))
+	return cmp.Or(orderWrites(v, r), addRealTime(v, r, order.Span{From: v.MakesVersion, To: reads(v), Within: v.Key}))
 }
 
 // orderEarlyReads moves the calls of reads back by t. Reads leave their

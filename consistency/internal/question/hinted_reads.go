@@ -242,7 +242,7 @@ func (m *windowMonitor) Admit(op int32) (obstacle int32, ok bool) {
 		return op, false
 	}
 	added := int32(1)
-	if isRead {
+	if !m.view.MakesVersion(op) {
 		added = 0
 	}
 	for _, reads := range [][]agingRead{m.expired, scope.reads} {
@@ -256,11 +256,14 @@ func (m *windowMonitor) Admit(op int32) (obstacle int32, ok bool) {
 		scope.reads = m.withRead(scope.reads, agingRead{op: op})
 		return -1, true
 	}
-	if !m.view.Info[op] {
-		scope.completedWrites++
-	}
 	if m.hasChains {
 		m.expired = m.withRead(m.expired, agingRead{op: op, writes: limit})
+	}
+	if m.view.IsRewrite(op) {
+		return -1, true
+	}
+	if !m.view.Info[op] {
+		scope.completedWrites++
 	}
 	aged := scope.reads
 	scope.reads = make([]agingRead, 0, len(aged)+1)

@@ -100,6 +100,8 @@ type Key struct {
 // New measures the reads of v by values and real time. m is the model, as a machine for v, or nil
 // if values are to be ignored. Unless known is set, the object may start with any value.
 func New(v *history.View, m spec.Machine, known bool) *Key {
+	// No read can miss a rewrite. To take it for a read only drops order, so the lower bounds hold.
+	v = v.WithRewritesAsReads()
 	// The first clock of real time holds for all pairs of operations. A second, if the clock error is given by
 	// node, only orders those of one node.
 	clock := order.RealTime(v, order.Span{})[0].Relation.(*order.Clock)

@@ -223,7 +223,7 @@ func staleByOrder(e *cores.Explorer, x int32, bound history.Lag) *story.Story {
 	// The first relation of real time is the one that applies to all pairs of operations.
 	realTime := order.RealTime(e.View, order.Span{})[0]
 	missed := e.Returns(opset.Filter(e.Updates[e.View.Key[x]],
-		func(w int32) bool { return realTime.Precedes(w, x) && e.Precedes(x, w) }))
+		func(w int32) bool { return !e.View.IsRewrite(w) && realTime.Precedes(w, x) && e.Precedes(x, w) }))
 	clock := e.View.Clock()
 	if len(missed) == 0 || clock.ByNode() {
 		return nil

@@ -28,7 +28,7 @@ func ageOf(e *cores.Explorer, x int32) consistency.Age {
 // measurement of the whole history (Case.MeasureReads) may know of more.
 func Measure(s *story.Story, u int32, newer []int32) {
 	e, x := s.Explorer, s.Culprit
-	newer = opset.Union(newer, []int32{u})
+	newer = opset.Union(slices.DeleteFunc(slices.Clone(newer), e.View.IsRewrite), []int32{u})
 	s.Stale = &story.Stale{Versions: len(newer)}
 	first := slices.MinFunc(newer, e.ByReturn)
 	if e.Gap(first, x) != "" {

@@ -561,3 +561,10 @@
   new: 'if false {'
   test: TestSeenWithoutAnswerBoundsWhatPrecedes
   package: engine/solver/paths
+
+- rule: No read is stale for missing a write that kept the value.
+  file: statements.go
+  old: 'seen.Rewrite[op] = true'
+  new: ''
+  test: TestNoReadIsStaleForMissingARewrite
+  package: internal/pipeline

@@ -149,8 +149,8 @@
 
 - rule: A write of the value that is there makes a version.
   file: validity.go
-  old: "\treturn s.push(list, next), true"
-  new: "\tif next == list[len(list)-1] {\n\t\treturn state, true\n\t}\n\treturn s.push(list, next), true"
+  old: "\treturn s.push(state, op, next), true"
+  new: "\tif next == list[len(list)-1] {\n\t\treturn state, true\n\t}\n\treturn s.push(state, op, next), true"
   test: TestEngineEqualsTwin
   package: consistency
   args: [-fuzz.n=10000]

@@ -116,7 +116,7 @@
 
 - rule: Regular keeps a read before a later write.
   file: guarantees.go
-  old: 'order.Span{From: reads(v), To: writes(v), Within: v.Key, PerKey: true}'
+  old: 'order.Span{From: keepsVersion, To: writes(v), Within: v.Key, PerKey: true}'
   new: ''
   test: TestOrdersEqualTwin
   package: consistency
@@ -405,7 +405,7 @@
 
 - rule: Regular-sequential does not order reads by real time.
   file: orders.go
-  old: 'order.Span{From: writes(v), To: reads(v)'
+  old: 'order.Span{From: v.MakesVersion, To: reads(v)'
   new: 'order.Span{To: reads(v)'
   test: TestEngineEqualsTwin
   package: consistency
