@@ -3,6 +3,7 @@ module pinyon
 go 1.26.0
 
 require (
+	github.com/bits-and-blooms/bitset v1.30.0 // sets of operations
 	github.com/hanwen/go-fuse/v2 v2.12.1 // the laboratory only: power failures
 	github.com/itchyny/gojq v0.12.21 // the HTTP client only: the expressions of cluster files
 	github.com/spf13/cobra v1.10.2

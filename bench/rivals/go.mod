@@ -7,6 +7,9 @@ require (
 	pinyon v0.0.0
 )
 
-require gopkg.in/yaml.v3 v3.0.1 // indirect
+require (
+	github.com/bits-and-blooms/bitset v1.30.0 // indirect
+	gopkg.in/yaml.v3 v3.0.1 // indirect
+)
 
 replace pinyon => ../..

@@ -91,4 +91,6 @@ require (
 	pinyon v0.0.0
 )
 
+require github.com/bits-and-blooms/bitset v1.30.0 // indirect
+
 replace pinyon => ../../..

@@ -64,16 +64,17 @@ var restrictions = map[string][]string{
 
 // external says which directories may import each module from outside.
 var external = map[string][]string{
-	"github.com/hanwen/go-fuse/v2":   {"harness/internal/disk"},
-	"github.com/itchyny/gojq":        {"harness/httpadapter"},
-	"github.com/spf13/cobra":         {"cmd"},
-	"github.com/spf13/pflag":         {"cmd"},
-	"github.com/vishvananda/netlink": {"harness/internal/privatenet"},
-	"go.etcd.io/raft/v3":             {"kvstores"},
-	"golang.org/x/sys":               {"harness"},
-	"golang.org/x/term":              {"cmd"},
-	"google.golang.org/protobuf":     {"kvstores"},
-	"gopkg.in/yaml.v3":               {"engine/history/strictyaml"},
+	"github.com/bits-and-blooms/bitset": {"engine", "internal/leveldef"},
+	"github.com/hanwen/go-fuse/v2":      {"harness/internal/disk"},
+	"github.com/itchyny/gojq":           {"harness/httpadapter"},
+	"github.com/spf13/cobra":            {"cmd"},
+	"github.com/spf13/pflag":            {"cmd"},
+	"github.com/vishvananda/netlink":    {"harness/internal/privatenet"},
+	"go.etcd.io/raft/v3":                {"kvstores"},
+	"golang.org/x/sys":                  {"harness"},
+	"golang.org/x/term":                 {"cmd"},
+	"google.golang.org/protobuf":        {"kvstores"},
+	"gopkg.in/yaml.v3":                  {"engine/history/strictyaml"},
 }
 
 // deepest returns the longest of the directories that contains path, or "" if none does.
@@ -142,6 +143,9 @@ func lintImports(t *testing.T, files []source) {
 	}
 }
 
+// coreLibraries are the modules that the command must keep using.
+var coreLibraries = []string{"github.com/bits-and-blooms/bitset", "github.com/spf13/cobra", "gopkg.in/yaml.v3"}
+
 // lintRequirements finds modules in go.mod that the command does not need. "go get pinyon" would raise a user's
 // version of such a module all the same.
 func lintRequirements(t *testing.T) {
@@ -150,6 +154,11 @@ func lintRequirements(t *testing.T) {
 		t.Setenv("GOOS", system)
 		modules := goOutput(t, "list", "-deps", "-f", "{{with .Module}}{{.Path}}{{end}}", "./cmd/pinyon")
 		needed = append(needed, strings.Fields(string(modules))...)
+	}
+	for _, module := range coreLibraries {
+		if !slices.Contains(needed, module) {
+			t.Errorf("the command no longer imports %s, which is part of its design", module)
+		}
 	}
 	text, err := os.ReadFile("go.mod")
 	if err != nil {
