@@ -90,6 +90,8 @@ type job struct {
 	cells           lazy[*spec.CellUses]
 	register        lazy[*inferred]
 	takingTurns     lazy[bool]
+	jitLeads        lazy[bool]
+	realTime        lazy[*order.Clock]
 	allStates       int64  // Budget.States, before it is shared out
 	discardedStates int64  // states of a search that could not go on
 	resembles       string // see guided.Search.Resembles

@@ -230,9 +230,9 @@ func (f *fixing) violation(suspects []int32) plan.Outcome {
 // explainLateWrite lets a JIT search, or else the general search, find the violation again.
 // It returns nil if that is slow.
 func (j *job) explainLateWrite() *spec.Explanation {
-	if j.jitClock() != nil {
+	if j.suitsJIT() {
 		s := j.newJIT(j.expiry())
-		isSlow := func() bool { return s.Steps > 10*maxStatesToExplain || j.isBehind(s, j.jitShare()) }
+		isSlow := func() bool { return s.Steps() > 10*maxStatesToExplain || j.isBehind(s, j.jitShare()) }
 		if o := j.continueJIT(s, isSlow); o.Kind == spec.Violation {
 			return o.Later.Explain()
 		}

@@ -18,7 +18,7 @@ import (
 )
 
 // withTurnsWithoutHints appends the strategy "ignoring-hints" to a table, and makes the others pause for it. They
-// also pause for the strategies that come before them if pending writes expire.
+// also pause for the strategies that come before them if pending writes expire or reads may be late.
 func withTurnsWithoutHints(table []strategy) []strategy {
 	table = append(table, strategy{
 		Name: "ignoring-hints", Proves: plan.Both, Guesses: true,
@@ -31,7 +31,7 @@ func withTurnsWithoutHints(table []strategy) []strategy {
 			if ownShare != nil {
 				states = ownShare(j)
 			}
-			if states == 0 && (j.mayIgnoreHints() || j.Engine.Has(plan.Auto) && j.hasExpiry()) {
+			if states == 0 && (j.mayIgnoreHints() || j.Engine.Has(plan.Auto) && (j.hasExpiry() || j.leadsWithJIT())) {
 				return j.shareWithHints()
 			}
 			return states

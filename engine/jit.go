@@ -1,8 +1,8 @@
 package engine
 
-// This file makes two strategies of package jit. "configurations" decides a subhistory whose pending writes expire.
-// "short-limits" is for one whose pending writes expire late or never. It assumes ever longer limits, since a pass
-// under a limit is a true pass, and names what fails under them as suspects.
+// This file makes two strategies of package jit. "configurations" decides a subhistory whose reads may be late, or
+// whose pending writes expire. "short-limits" is for one whose pending writes expire late or never. It assumes ever
+// longer limits, since a pass under a limit is a true pass, and names what fails under them as suspects.
 
 import (
 	"math"
@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/solver/jit"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/threshold"
 )
 
 // JITEngine is the Engine of a verdict from a JIT search.
@@ -46,59 +47,39 @@ const (
 	maxKeptConfigurations = 1000
 )
 
-// jitClock returns real time, if the level makes that an interval order of all operations. Otherwise, or if the
-// Machine does not suit a JIT search, it returns nil.
-func (j *job) jitClock() *order.Clock {
-	if j.can.Watcher != nil || !j.oneKey() {
-		return nil
-	}
-	for _, s := range j.Rules.Hard {
-		if s.Name != order.RealTimeName || s.Hint {
-			continue
-		}
-		if _, _, ok := order.Intervals(&order.Rules{View: j.Rules.View, Hard: []order.Source{s}}); ok {
-			return s.Relation.(*order.Clock)
-		}
-	}
-	return nil
-}
+// mayUseJIT reports whether the strategy "configurations" applies.
+func (j *job) mayUseJIT() bool { return j.leadsWithJIT() || j.hasExpiry() && j.suitsJIT() }
 
-// newJIT returns a JIT search in which the pending writes end as the sources from order.Expiry say.
-func (j *job) newJIT(expiry []order.Source) *jit.Search {
-	v := j.Rules.View
-	clock := j.jitClock()
-	p := jit.Problem{
-		Ops:     slices.DeleteFunc(algo.Identity(v.N), func(x int32) bool { return isSet(v.Idle, x) }),
-		In:      clock.In,
-		Out:     withDeadlines(clock, expiry),
-		Pending: v.Info,
-		Machine: j.Machine,
-		Starts:  []jit.Configuration{{State: j.Machine.Init(v.Key[0])}},
-	}
-	if j.Eager {
-		p.Read = v.Read
-	}
-	rest := j.rulesWithoutExpiry()
-	if in, out, ok := order.Intervals(rest); !ok || !slices.Equal(in, clock.In) || !slices.Equal(out, clock.Out) {
-		p.Precedes = func(a, b int32) bool {
-			return slices.ContainsFunc(rest.Hard, func(s order.Source) bool { return s.Precedes(a, b) })
-		}
-	}
-	return jit.New(p)
+// leadsWithJIT reports whether reads may be late, where a JIT search usually does far better than the other searches.
+// The general search keeps the short histories, which it explains in more detail.
+func (j *job) leadsWithJIT() bool {
+	return j.jitLeads.get(func() bool { return j.Rules.View.N > threshold.LateReads && j.suitsJIT() && j.hasLateReads() })
 }
-
-func (j *job) mayUseJIT() bool { return j.hasExpiry() && j.jitClock() != nil }
 
 // jitShare returns the steps for the first turn of either strategy.
-func (j *job) jitShare() int64 { return 8 * stepsPerStage * int64(headStartStages+j.Rules.View.N) }
+func (j *job) jitShare() int64 {
+	return 8 * j.jitEffort() * stepsPerStage * int64(headStartStages+j.Rules.View.N)
+}
+
+// jitEffort returns a factor for the steps that a JIT search earns by its progress. With late reads, a state
+// of the general search costs as much as dozens of its steps.
+func (j *job) jitEffort() int64 {
+	if j.leadsWithJIT() {
+		return 8
+	}
+	return 1
+}
 
 // isBehind reports whether s has taken more steps of a share than it has earned by making progress.
 func (j *job) isBehind(s *jit.Search, share int64) bool {
-	return s.Steps > share/int64(headStartStages+j.Rules.View.N)*int64(headStartStages+s.Progress())
+	return s.Steps() > share/int64(headStartStages+j.Rules.View.N)*int64(headStartStages+s.Progress())
 }
 
 // byJIT is the strategy "configurations".
 func (j *job) byJIT() (plan.Outcome, error) {
+	if j.needsLimitsAtOnce() {
+		return j.byShortLimits()
+	}
 	s := j.jit
 	j.jit = nil // a JIT search that the budget interrupts must not be continued
 	if s == nil {
@@ -107,43 +88,46 @@ func (j *job) byJIT() (plan.Outcome, error) {
 	o := j.continueJIT(s, func() bool {
 		if share := j.maxSteps(); share > 0 {
 			// In a long history, an early hard spot must not cost it the turn, since the other turns are long too.
-			return s.Steps > share/16 && j.isBehind(s, share)
+			return s.Steps() > share/16/j.jitEffort() && j.isBehind(s, share)
 		}
-		return j.Budget.States > 0 && s.Steps > j.Budget.States
+		return j.Budget.States > 0 && s.Steps() > j.Budget.States
 	})
 	if o.Budget == budget.States {
 		j.jit = s
+	}
+	if o.Kind == spec.Violation && !j.hasExpiry() {
+		o.NeedsNoExpiry = true // only hints can have ended the chance of a pending write
 	}
 	return o, nil
 }
 
 // continueJIT runs s until it has a verdict, cannot go on, or is paused. A pause counts as running out of states.
 func (j *job) continueJIT(s *jit.Search, pause func() bool) (o plan.Outcome) {
-	stepsBefore := s.Steps
+	stepsBefore := s.Steps()
 	// A JIT search cannot forget anything, so it leaves most of the memory to the searches that can.
 	isTooLarge := func() bool { return j.Budget.Crowded() || j.Budget.Spent(0, 2*maxRunningJITs*s.Bytes()) }
 	o.Kind = s.Decide(func() bool { return isTooLarge() || pause() })
-	j.Budget.Report(s.Steps-stepsBefore, 0)
-	o.States = s.Steps
+	j.Budget.Report(s.Steps()-stepsBefore, 0)
+	o.States = s.Steps()
 	o.Engine = JITEngine
 	switch {
 	case o.Kind == spec.Consistent:
 		o.Witness = s.Order()
 	case o.Kind == spec.Violation:
 		o.Proof = &spec.Proof{Kind: spec.ProofExhausted}
-		o.NeedsNoExpiry = !slices.ContainsFunc(s.Ended(), func(x int32) bool { return s.Pending[x] })
+		o.NeedsNoExpiry = !s.HasOvertaken()
 		// A JIT search stops at the first impossible return, so there is no shorter prefix to look for.
 		o.Later = plan.Later{Searched: true, Costly: true, Stuck: []int32{s.Stuck()}}
 		o.Later.Explain = func() *spec.Explanation { return j.explainJIT(s) }
 	case j.Budget.Stopped():
 		o.Budget = j.Budget.Why(0)
-	case s.IsTooWide() || isTooLarge():
+	case isTooLarge():
 		o.Reason = "too many operations overlap"
 	default:
 		o.Budget = budget.States
 	}
 	if o.Budget != "" {
-		o.Placed = len(s.Order())
+		o.Placed = s.Placed()
 		o.Later.Stuck = []int32{s.Stuck()}
 	}
 	return o
@@ -158,7 +142,7 @@ func (j *job) explainJIT(s *jit.Search) *spec.Explanation {
 	all := s.Configurations()
 	all = all[:min(len(all), maxKeptConfigurations)]
 	e.Configurations = algo.Map(all, func(c jit.Configuration) spec.Configuration {
-		return spec.Configuration{State: spec.DescribeState(j.Machine, c.State), Placed: c.Placed}
+		return spec.Configuration{State: spec.DescribeState(s.Machine, c.State), Placed: c.Placed}
 	})
 	return e
 }
@@ -167,8 +151,16 @@ func (j *job) explainJIT(s *jit.Search) *spec.Explanation {
 func (j *job) mayAssumeLimits() bool {
 	v := j.Rules.View
 	return j.LevelOrder != nil && j.Engine.Has(plan.Auto) && !j.hasHints() && !v.Untimed && !v.NoRealTime() &&
-		slices.ContainsFunc(v.Positions(), v.Expires) && j.jitClock() != nil
+		slices.ContainsFunc(v.Positions(), v.Expires) && j.suitsJIT()
 }
+
+// needsLimitsAtOnce reports whether short-limits takes the turns of "configurations", which would have to try every
+// pending write in every later configuration.
+func (j *job) needsLimitsAtOnce() bool {
+	return j.leadsWithJIT() && !j.hasExpiry() && j.mayAssumeLimits()
+}
+
+func (j *job) mayAssumeLimitsLater() bool { return j.mayAssumeLimits() && !j.needsLimitsAtOnce() }
 
 // RoundLimit rounds a limit up to 1, 2 or 4 times a power of ten, since users will read it and type it.
 func RoundLimit(ns int64) time.Duration {
@@ -198,7 +190,7 @@ func (j *job) byShortLimits() (plan.Outcome, error) {
 	l := j.limits
 	j.limits = shortLimits{} // searches that the budget interrupts must not be continued
 	if l.nextLimit == 0 {
-		l = shortLimits{nextLimit: firstLimit(j.Rules.View), effort: 1}
+		l = shortLimits{nextLimit: firstLimit(j.Rules.View), effort: j.jitEffort()}
 	}
 	for {
 		o := j.tryLimits(&l)
@@ -217,13 +209,13 @@ func (j *job) tryLimits(l *shortLimits) plan.Outcome {
 	farthest := plan.CannotTell("")
 	for i := 0; i < maxRunningJITs && (i < len(l.running) || j.startNextLimit(l)); {
 		s := l.running[i]
-		others := l.steps - s.Steps
+		others := l.steps - s.Steps()
 		o := j.continueJIT(s.Search, func() bool {
 			// Each longer limit gets half as much, since the shortest is the first to name a suspect.
 			earned := l.effort * stepsPerStage * int64(headStartStages+s.Progress()) >> i
-			return s.Steps > earned || j.Budget.Spent(others+s.Steps, 0)
+			return s.Steps() > earned || j.Budget.Spent(others+s.Steps(), 0)
 		})
-		l.steps = others + s.Steps
+		l.steps = others + s.Steps()
 		switch {
 		case o.Kind == spec.Violation && !o.NeedsNoExpiry:
 			j.onSuspect(spec.Suspect{Op: s.Stuck(), Limit: s.limit})

@@ -32,7 +32,7 @@ var Strategies []strategy
 func init() {
 	mayTakeLong := withTurnsWithoutHints(slices.Concat(solvers(), searches())) // see ignoring_hints.go
 	Strategies = slices.Concat(obvious(), withoutDeadlines(), beforeOrderStep(), initialValues(), fastPaths(),
-		alongLog(), withinDeadlines(), mayTakeLong)
+		alongLog(), configurations(), mayTakeLong)
 }
 
 // autoOrSearch are the engines that use the general search with all its rules.
@@ -57,12 +57,13 @@ func withoutDeadlines() []strategy {
 	}}
 }
 
-// withinDeadlines is the first strategy of jit.go.
-func withinDeadlines() []strategy {
+// configurations is the first strategy of jit.go.
+func configurations() []strategy {
 	return []strategy{{
 		Name: JITEngine, Proves: plan.Both, Guesses: true,
 		Applies: plan.If((*job).mayUseJIT), Share: (*job).jitShare, Run: (*job).byJIT,
-		Doc: "pending writes expire: goes through the history with the set of possible configurations (section 32)",
+		Doc: "writes follow real time, and either pending writes expire, or reads may be late and there are over 50 " +
+			"operations: goes through the history with the set of possible configurations (section 32)",
 	}}
 }
 
@@ -191,7 +192,7 @@ func searches() []strategy {
 			"a register under `bounded-staleness:k`, with unique values")),
 		{
 			Name: "short-limits", Proves: plan.Both, Guesses: true,
-			Applies: plan.If((*job).mayAssumeLimits), Share: (*job).jitShare, Run: (*job).byShortLimits,
+			Applies: plan.If((*job).mayAssumeLimitsLater), Share: (*job).jitShare, Run: (*job).byShortLimits,
 			Doc: "pending writes, times and no hints: assumes ever longer limits for those writes, and names " +
 				"what fails under them (section 32)",
 		}, {

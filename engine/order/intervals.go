@@ -59,10 +59,12 @@ func (c *Clock) covers(d *Clock) bool {
 	if covers, known := c.coversQueues(d); known {
 		return covers
 	}
-	// Clocks that disagree usually do so about two neighbors, which saves the sorting.
+	// Clocks that disagree usually do so about two neighbors, or two operations far apart, which saves the sorting.
 	for b := int32(1); int(b) < len(d.In); b++ {
-		if a := b - 1; d.Precedes(a, b) && c.Out[a] >= c.In[b] {
-			return false
+		for _, a := range [...]int32{b - 1, b / 2} {
+			if d.Precedes(a, b) && c.Out[a] >= c.In[b] {
+				return false
+			}
 		}
 	}
 	for _, group := range d.members() {

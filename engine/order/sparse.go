@@ -35,3 +35,15 @@ func (g *Graph) Sparse() (hard []Source, ok bool) {
 	}
 	return hard, true
 }
+
+// AppendPredecessors appends some of the required operations that precede x. An order that puts these first for every
+// x obeys all edges from required operations, apart from those of clocks.
+func (g *Graph) AppendPredecessors(list []int32, x int32) []int32 {
+	if g.chain[x] >= 0 && g.pos[x] > 0 {
+		list = append(list, g.Chains[g.chain[x]][g.pos[x]-1])
+	}
+	for _, n := range g.needs(x) {
+		list = append(list, g.Chains[n.chain][n.count-1])
+	}
+	return list
+}

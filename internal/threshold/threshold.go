@@ -11,10 +11,12 @@ var (
 	// Interleave is the size above which the orders of single keys are first merged by time, since building a graph of
 	// hard order then costs more.
 	Interleave = 1000
+	// LateReads is the size above which a history whose reads may be late goes to package jit before the general search.
+	LateReads = 50
 	// PlainReplay is the size above which the order of a container or a set is replayed on a plain, mutable one. The
 	// immutable states of the model cost several microseconds a step.
 	PlainReplay = 50_000
 )
 
 // All lists the thresholds.
-var All = []*int{&Linearize, &FollowHints, &AddRealTime, &Interleave, &PlainReplay}
+var All = []*int{&Linearize, &FollowHints, &AddRealTime, &Interleave, &LateReads, &PlainReplay}

@@ -30,7 +30,7 @@ func (b staleBy) validity(name string) spec.Validity {
 		if v.Read == nil {
 			return nil, spec.ErrCannotTell
 		}
-		g := &missing{Machine: m, counter: b.newMissCounter(v), view: v, may: b.writes}
+		g := &missing{Machine: m, counter: b.newMissCounter(v), view: v, may: b.writes, bound: b}
 		switch can := spec.CapabilitiesOf(m); {
 		case can.Nondeterministic != nil:
 			return &missingSets{g, can.Nondeterministic}, nil
@@ -47,7 +47,8 @@ type counter interface {
 	missed(read int32) int
 }
 
-func (b staleBy) newMissCounter(v *history.View) counter {
+// missable returns the clocks that put before each read the writes which count if it misses them.
+func (b staleBy) missable(v *history.View) []order.Source {
 	span := order.Span{From: v.MakesVersion, To: reads(v)}
 	if b.aged {
 		span.Early = func(i int32) (int64, bool) { return int64(b.age), v.Read[i] }
@@ -55,7 +56,11 @@ func (b staleBy) newMissCounter(v *history.View) counter {
 	if !b.all {
 		span.Within = v.Key
 	}
-	sources := order.RealTime(v, span)
+	return order.RealTime(v, span)
+}
+
+func (b staleBy) newMissCounter(v *history.View) counter {
+	sources := b.missable(v)
 	if len(sources) > 1 {
 		return &byPairs{make([]bool, v.N), sources, map[int32][]int32{}}
 	}
@@ -66,8 +71,14 @@ func (b staleBy) newMissCounter(v *history.View) counter {
 type missing struct {
 	spec.Machine
 	counter
-	view *history.View
-	may  int
+	view  *history.View
+	may   int
+	bound staleBy
+}
+
+// MissBound lets the engine count the missed writes by itself.
+func (g *missing) MissBound() (base spec.Machine, clocks []order.Source, mayMiss int) {
+	return g.Machine, g.bound.missable(g.view), g.may
 }
 
 func (g *missing) Step(state, op int32) (int32, bool) {

@@ -1,6 +1,6 @@
 package jit
 
-// This file keeps the set of configurations of each stage.
+// This file keeps the configurations of each layer, without the redundant ones.
 
 import (
 	"slices"
@@ -8,137 +8,156 @@ import (
 	"pinyon/internal/algo"
 )
 
-// node is a configuration, with the way to it. Nodes are named by their index in Search.nodes, and 0 stands for none.
+// summary is the part of a configuration that has a fixed size.
+type summary struct {
+	state int32 // of all objects
+	// How many completed writes, completed reads and pending operations are placed.
+	writeCount, readCount, pendingCount int32
+	writesHash                          uint32
+	// lateness adds up, over the placed writes, how many operations were called earlier and how many ended earlier.
+	// Only differences within a layer matter, so it may overflow.
+	lateness int32
+}
+
+// node is a configuration, with the way to it.
 type node struct {
-	placed slotSet // the open operations that have taken effect
-	state  int32
-	stage  int32
-	// parent is the configuration from which this one follows by placing op.
-	parent, op int32
-	cost       int32 // how many pending operations were placed on the way
-	next       int32 // in the same bucket
-	isDropped  bool  // a configuration that has placed fewer pending operations has replaced it
+	// The node follows from parent by placing choice, and then the reads that fit.
+	parent *node
+	choice rank
+	summary
+	ofCompleted, ofPending savedWindow
+	next                   int32 // in the same bucket of its layer
+	isRedundant            bool
 }
 
 // Estimates of the memory that a search holds.
 const (
-	bytesPerNode  = 96
-	bytesPerStage = 120
+	bytesPerNode  = 160
+	bytesPerLayer = 120
 )
 
-// enter adds a configuration that has just reached its stage, or has just placed the operation that ends there. It
-// moves on to the first stage whose operation it must still place.
-func (s *Search) enter(n node) {
-	for int(n.stage) < len(s.ends) && !s.isTooWide {
-		ending := s.ends[n.stage]
-		if !n.placed.has(s.slotOf[ending]) {
-			if !s.Pending[ending] {
-				break
-			}
-			s.add(n) // this is the last chance to place the pending operation, but it may also be left out
-		}
-		n.placed.remove(s.slotOf[ending])
-		n.stage++
-		if int(n.stage) == len(s.stages) {
-			s.addStage(nil)
-		}
-	}
-	s.add(n)
+func (n *node) bytes() int64 {
+	return bytesPerNode + 8*int64(len(n.ofCompleted.words)+len(n.ofPending.words))
 }
 
-// add inserts n into the set of its stage, unless it is redundant, and drops the members that n makes redundant. A
-// pending operation need never be placed, so having placed fewer of them allows every continuation.
-func (s *Search) add(n node) {
-	at := &s.stages[n.stage]
-	if at.count >= len(at.buckets) {
-		s.grow(at)
+// dominates reports whether other is redundant, because n can be completed whenever other can. If both have placed as
+// many writes, and n has placed all that other has, they differ only in reads.
+func (n *node) dominates(other *node) bool {
+	return n.state == other.state && n.writeCount == other.writeCount &&
+		n.ofCompleted.covers(&other.ofCompleted) && other.ofPending.covers(&n.ofPending)
+}
+
+// layer has the configurations that have placed the same number of completed writes.
+type layer struct {
+	nodes []*node
+	// buckets is a hash table of the nodes that are not redundant. Like node.next, it has their indexes plus one.
+	buckets []int32
+	tasks   algo.Heap // see postpone
+}
+
+// mix is a hash function.
+func mix(x int32) uint32 {
+	const golden = 0x9e3779b97f4a7c15
+	hash := uint64(x+1) * golden
+	return uint32((hash ^ hash>>29) * golden >> 32)
+}
+
+// bucketOf hashes only the state and the completed writes, so that n meets the nodes that may dominate it.
+func (l *layer) bucketOf(n *node) *int32 {
+	return &l.buckets[(n.writesHash+mix(^n.state))&uint32(len(l.buckets)-1)]
+}
+
+// insert adds a copy of n, and marks the nodes that it dominates. It returns that copy, or nil if n is redundant.
+func (l *layer) insert(n *node) *node {
+	if len(l.nodes) == len(l.buckets) {
+		l.grow()
 	}
-	bucket := at.bucketOf(&n)
+	bucket := l.bucketOf(n)
 	for link := bucket; *link != 0; {
-		other := &s.nodes[*link]
-		isComparable := other.state == n.state && other.placed.without(at.pending) == n.placed.without(at.pending)
-		switch {
-		case isComparable && other.placed.subsetOf(n.placed):
-			return
-		case isComparable && n.placed.subsetOf(other.placed):
-			other.isDropped = true
+		switch other := l.nodes[*link-1]; {
+		case other.dominates(n):
+			return nil
+		case n.dominates(other):
+			other.isRedundant = true
 			*link = other.next
-			at.count--
 		default:
 			link = &other.next
 		}
 	}
-	n.next = *bucket
-	*bucket = int32(len(s.nodes))
-	at.count++
-	if len(s.nodes) == cap(s.nodes) { // doubling leaves less garbage than append does
-		s.nodes = slices.Grow(s.nodes, len(s.nodes))
-	}
-	s.nodes = append(s.nodes, n)
-	s.bytes += bytesPerNode
-	if int(n.stage) < len(s.ends) {
-		s.postpone(task{node: *bucket})
-	}
+	added := *n
+	words := slices.Concat(n.ofCompleted.words, n.ofPending.words)
+	added.ofCompleted.words = words[:len(n.ofCompleted.words)]
+	added.ofPending.words = words[len(n.ofCompleted.words):]
+	added.next = *bucket
+	l.nodes = append(l.nodes, &added)
+	*bucket = int32(len(l.nodes))
+	return &added
 }
 
-// bucketOf hashes n without its pending operations, so that it meets the configurations that may make it redundant.
-func (at *stage) bucketOf(n *node) *int32 {
-	const golden = 0x9e3779b97f4a7c15
-	hash := uint64(n.state) * golden
-	for _, word := range n.placed.without(at.pending) {
-		hash = (hash ^ hash>>29 ^ word) * golden
-	}
-	return &at.buckets[hash>>32&uint64(len(at.buckets)-1)]
-}
-
-// grow enlarges the hash table of a stage.
-func (s *Search) grow(at *stage) {
-	members := s.members(at)
-	at.buckets = make([]int32, max(4, 4*len(at.buckets)))
-	for _, member := range members {
-		bucket := at.bucketOf(&s.nodes[member])
-		s.nodes[member].next = *bucket
-		*bucket = member
-	}
-}
-
-func (s *Search) members(at *stage) []int32 {
-	members := make([]int32, 0, at.count)
-	for _, first := range at.buckets {
-		for member := first; member != 0; member = s.nodes[member].next {
-			members = append(members, member)
+// grow makes room for more nodes.
+func (l *layer) grow() {
+	l.buckets = make([]int32, max(4, 4*len(l.buckets)))
+	l.nodes = slices.Grow(l.nodes, len(l.buckets)-len(l.nodes))
+	for i, n := range l.nodes {
+		if !n.isRedundant {
+			bucket := l.bucketOf(n)
+			n.next = *bucket
+			*bucket = int32(i + 1)
 		}
 	}
-	return members
 }
 
-// Configuration is a state, with the open operations that have been placed.
-type Configuration struct {
-	State  int32
-	Placed []int32
+// load moves the cursor to n.
+func (s *Search) load(n *node) {
+	s.at.summary = n.summary
+	s.at.ofCompleted.load(&n.ofCompleted)
+	s.at.ofPending.load(&n.ofPending)
 }
 
-// Configurations returns those of the farthest stage, in the order in which they were found.
-func (s *Search) Configurations() []Configuration {
-	at := &s.stages[s.Progress()]
-	return algo.Map(algo.SortedSet(s.members(at)), func(member int32) Configuration {
-		n := &s.nodes[member]
-		c := Configuration{State: n.state}
-		for _, op := range at.open {
-			if n.placed.has(s.slotOf[op]) {
-				c.Placed = append(c.Placed, op)
-			}
-		}
-		return c
-	})
+// save returns the cursor as a node, which is valid until the next call.
+func (s *Search) save(parent *node, choice rank) *node {
+	n := &s.saved
+	n.parent = parent
+	n.choice = choice
+	n.summary = s.at.summary
+	n.ofCompleted = s.at.ofCompleted.save(n.ofCompleted.words)
+	n.ofPending = s.at.ofPending.save(n.ofPending.words)
+	return n
 }
 
-// Order returns a legal order that leads to the farthest stage. After a pass, that is a linearization.
-func (s *Search) Order() (ops []int32) {
-	first := slices.Min(s.members(&s.stages[s.Progress()]))
-	for n := &s.nodes[first]; n.parent != 0; n = &s.nodes[n.parent] {
-		ops = append(ops, n.op)
+// add puts the configuration of the cursor into its layer, unless it is redundant.
+func (s *Search) add(parent *node, choice rank) {
+	for len(s.layers) <= int(s.at.writeCount) {
+		s.layers = algo.AppendDoubling(s.layers, &layer{})
+		s.bytes += bytesPerLayer
 	}
-	slices.Reverse(ops)
-	return ops
+	l := s.layers[s.at.writeCount]
+	n := l.insert(s.save(parent, choice))
+	if n == nil {
+		return
+	}
+	s.bytes += n.bytes()
+	stage := min(n.ofCompleted.first, s.goal)
+	if stage > s.stage {
+		s.stage = stage
+		s.farthest = s.farthest[:0]
+	}
+	if stage == s.stage {
+		s.farthest = append(s.farthest, n)
+	}
+	if stage < s.goal || n.ofPending.first < s.pendingGoal {
+		l.postpone(task{index: int32(len(l.nodes) - 1)})
+	}
+}
+
+// forgetOldestLayer frees a layer that can get no more nodes. Those on the way to later nodes stay alive as parents.
+func (s *Search) forgetOldestLayer() {
+	for i, n := range s.layers[s.oldest].nodes {
+		if i > 0 { // about one node of each layer is such a parent
+			s.bytes -= n.bytes()
+		}
+	}
+	s.bytes -= bytesPerLayer
+	s.layers[s.oldest] = nil
+	s.oldest++
 }

@@ -1,25 +1,27 @@
-// Package jit decides one object of any model by going through its history with the set of possible configurations.
-// The method is just-in-time (JIT) linearization (Lowe, "Testing for linearizability", 2017).
+// Package jit decides a history of any model whose writes follow real time, by going through it with the set of
+// possible configurations. It extends just-in-time (JIT) linearization (Lowe, "Testing for linearizability", 2017) to
+// reads that may be late, to further hard order, and to several keys.
 //
-// An operation is open from its call to its end, which is its return or, if it is pending, its deadline. Each end is a
-// stage. An operation is placed only when it ends, or when one that ends needs it first. So the whole past of a stage
-// is summed up by a set of configurations, each a state with the open operations that have been placed. The invariant:
-// every linearization passes through one of these, and each of them is the end of a legal prefix.
+// A configuration is the set of placed operations, with the state after them. Real time lets only a few writes come
+// next. Reads are another matter: under a bound of 100 ms, dozens are ready at once, and a read refutes a wrong order
+// of two writes only when it ends, dozens of writes later. So only writes are choices:
 //
-// For example, enqueue(a) and enqueue(b) overlap, and enqueue(a) returns first. Two configurations follow: the queue
-// [a] with nothing else placed, and the queue [b a] with enqueue(b) placed.
+//   - A read is placed as soon as it is ready and fits the state. It changes nothing, and only frees its successors.
+//   - Of two configurations with the same completed writes and the same state, one is redundant if the other has placed
+//     all its reads, and can still place all the pending operations that it can.
+//   - Of the writes that step alike, only the one that precedes most is tried.
 //
-// At its deadline, a pending operation is forgotten, whether or not it was placed. Configurations that differed only
-// in that then merge, which is why the work grows only linearly with the history. It is still exponential in the
-// number of operations that are open at once.
+// For example, add(1) and add(2) overlap on a counter, and a late read returns 2. Both orders end in the state 3, but
+// only the one that begins with add(2) has placed the read. The other order is dropped there, and not when the read
+// ends. The invariant: if there is a linearization, some configuration that is not redundant can be extended to one.
 //
-// Three rules keep the sets small, and lose no linearization:
+// A pending operation loses its chance when a successor is placed, as happens after its deadline. Configurations that
+// differed only in that operation then merge. So the work grows linearly with the history, although it is exponential
+// in the number of writes that are in flight at once.
 //
-//   - A legal read is placed at once, and nothing else is tried in its place.
-//   - A configuration is dropped if it differs from another only by having placed more pending operations.
-//   - Of the completed writes that step alike, only the one that ends first is tried, and likewise of the pending ones.
+// A pass needs only one path. So [Search.Decide] extends the most promising configurations first (sweep.go), and has
+// extended all of them by the time that it reports a violation.
 //
-// A pass needs only one configuration of each stage. So [Search.Decide] fills the sets lazily: it extends the
-// configuration that has come farthest with the fewest pending operations, and returns to the others only if it is
-// stuck. It extends none twice, and has filled all sets by the time that it reports a violation.
+// Read problem.go and search.go first. precedence.go follows hard order, reads.go has the first rule, and
+// configurations.go the second.
 package jit

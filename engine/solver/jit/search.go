@@ -1,259 +1,245 @@
 package jit
 
+// This file starts a search, and extends its configurations.
+
 import (
 	"slices"
+	"sort"
+
+	"github.com/bits-and-blooms/bitset"
 
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
 )
-
-// Problem is the history of one object. Its slices are indexed by operation.
-type Problem struct {
-	Ops []int32 // the operations that take part
-	// In and Out are the call and the end of each operation: a precedes b if Out[a] < In[b]. In must not exceed Out.
-	In, Out []int64
-	Pending []bool
-	Read    []bool // may be nil
-	// Precedes is any further hard order, or nil. The search obeys it only from a completed operation to one that
-	// overlaps it. If there are other edges, a violation holds all the more, but the order of a pass may break them.
-	Precedes func(a, b int32) bool
-
-	// Machine may be nondeterministic, but must have no Watcher.
-	Machine spec.Machine
-	Starts  []Configuration
-}
 
 // Search is the work on one Problem. It can be continued after a pause, but not after a panic of the model.
 type Search struct {
 	Problem
-	Steps int64 // of the model, so far
+	ranking
+	afterCompleted, afterPending []*precedence
+	objects                      objects
 
-	schedule
-	nodes []node
-	bytes int64
+	// The search must place the completed operations below goal, and give the pending ones below pendingGoal their
+	// chance. It places nothing that is called after lastCall.
+	goal, pendingGoal rank
+	lastCall          int64
+	fillsAll          bool // every configuration at the goal is wanted
 
-	tasks algo.Heap
-	// fillsAll says that every configuration is wanted, so that the stages are best finished one by one.
-	fillsAll bool
+	layers []*layer
+	oldest int // the layers before this one are finished, and nil
+	sweep  sweep
+	// stage is the greatest rank, up to goal, below which some node has placed everything. farthest has those nodes.
+	stage    rank
+	farthest []*node
+	at       cursor
+
+	choicesTried, smallSteps, bytes int64
+	hasOvertaken                    bool
 
 	tryer    spec.Tryer
 	many     spec.Nondeterministic // nil if the Machine is deterministic
 	prefetch func([]spec.Move)     // nil if the Machine gains nothing from it
+	answers  answerCache
+	classes  []int32 // by rank, for those in hasClass
+	hasClass *bitset.BitSet
+
 	// Buffers.
-	states, candidates []int32
-	moves              []spec.Move
+	saved                  node
+	batch                  []task
+	choices, successors    []choice
+	possible, overtakenOps []rank
+	oneState               [1]int32
+	moves                  []spec.Move
 }
 
-// task is the extension of a configuration, by a completed operation or by a pending one.
-type task struct {
-	node      int32
-	byPending bool
+// choice is an operation to place after a node.
+type choice struct {
+	from  *node
+	op    rank
+	state int32 // after op, once the model has been asked
 }
+
+// noChoice is the choice of a node that only adds reads to a start.
+const noChoice rank = -1
 
 // New returns a search that is to Decide p.
-func New(p Problem) *Search { return start(p, order.OutNever, false) }
-
-// start returns a search up to the last completed operation that ends no later than until.
-func start(p Problem, until int64, fillsAll bool) *Search {
-	s := &Search{Problem: p, nodes: make([]node, 1, 64), fillsAll: fillsAll}
-	s.tryer = spec.Trying(p.Machine)
-	s.many = spec.CapabilitiesOf(p.Machine).Nondeterministic
-	s.prefetch = spec.Prefetcher(p.Machine)
-	s.byCall = slices.Clone(p.Ops)
-	order.SortBy(s.byCall, p.In)
-	s.ends = slices.DeleteFunc(slices.Clone(p.Ops), func(op int32) bool { return p.Out[op] > until })
-	order.SortBy(s.ends, p.Out)
-	for len(s.ends) > 0 && p.Pending[s.ends[len(s.ends)-1]] {
-		s.ends = s.ends[:len(s.ends)-1]
-	}
-	s.isOpen = make([]bool, len(p.In))
-	s.slotOf = make([]uint8, len(p.In))
-	s.class = make([]int32, len(p.In))
-	s.predecessors = map[int32][]int32{}
-	var placedEarly []int32
-	for _, c := range p.Starts {
-		placedEarly = append(placedEarly, c.Placed...)
-	}
-	s.addStage(placedEarly)
-	for _, c := range p.Starts {
-		n := node{state: c.State}
-		for _, op := range c.Placed {
-			n.placed.add(s.slotOf[op])
-		}
-		s.enter(n)
-	}
+func New(p Problem) *Search {
+	s := prepare(p)
+	s.start()
 	return s
 }
 
-// Progress returns the farthest stage, which is how many operations have ended before it.
-func (s *Search) Progress() int { return len(s.stages) - 1 }
-
-// Ended returns those operations.
-func (s *Search) Ended() []int32 { return slices.Clone(s.ends[:s.Progress()]) }
-
-// Stuck returns the operation that no configuration of the farthest stage has placed. The search must not have passed.
-func (s *Search) Stuck() int32 { return s.ends[s.Progress()] }
-
-// IsTooWide reports whether the search has given up, because too many operations are open at once.
-func (s *Search) IsTooWide() bool { return s.isTooWide }
-
-// Bytes estimates the memory that the search holds.
-func (s *Search) Bytes() int64 { return s.bytes }
-
-// Decide goes on until there is a verdict, or until pause returns true.
-func (s *Search) Decide(pause func() bool) spec.Kind {
-	var batch []task
-	sinceProgress := 0
-	for !s.isTooWide {
-		progress := s.Progress()
-		switch isThrough := progress == len(s.ends); {
-		case isThrough && (!s.fillsAll || len(s.tasks) == 0):
-			return spec.Consistent
-		case len(s.tasks) == 0:
-			return spec.Violation
-		case pause():
-			return spec.Unknown
-		}
-		// The longer the search is stuck, the likelier it will need all tasks. Taking many at once lets a model program
-		// answer without waiting for each request.
-		batch = batch[:0]
-		for len(s.tasks) > 0 && len(batch) <= min(sinceProgress/8, maxBatch) {
-			value := s.tasks.Pop()
-			if t := (task{node: value / 2, byPending: value%2 == 1}); !s.nodes[t.node].isDropped {
-				batch = append(batch, t)
-			}
-		}
-		sinceProgress += len(batch)
-		s.extend(batch)
-		if s.Progress() > progress {
-			sinceProgress = 0
-		}
-	}
-	return spec.Unknown
-}
-
-// All finds every configuration after the last completed operation that ends no later than until. It returns nil if
-// there is none, or if giveUp returns true first.
+// All finds every configuration after the last completed operation that ends no later than until, apart from redundant
+// ones. It returns nil if there is none, or if giveUp returns true first.
 func All(p Problem, until int64, giveUp func(*Search) bool) *Search {
-	s := start(p, until, true)
+	s := prepare(p)
+	s.goal = rank(sort.Search(int(s.completed), func(x int) bool { return p.Out[s.opAt[x]] > until }))
+	s.pendingGoal = s.firstUnexpired(s.goal)
+	s.lastCall = order.InNever
+	if s.goal > 0 {
+		s.lastCall = p.Out[s.opAt[s.goal-1]]
+	}
+	s.fillsAll = true
+	s.sweep = sweep{depth: unlimited, width: unlimited, credit: unlimited}
+	s.start()
 	if s.Decide(func() bool { return giveUp(s) }) != spec.Consistent {
 		return nil
 	}
 	return s
 }
 
-const (
-	maxBatch = 256 // tasks
-	// stagesPerPending is how many stages a stuck search goes back, before it places one more pending operation.
-	stagesPerPending = 12
-)
-
-// postpone queues a task.
-func (s *Search) postpone(t task) {
-	n := &s.nodes[t.node]
-	cost := int64(n.cost)
-	if t.byPending || s.Pending[s.ends[n.stage]] {
-		cost++
+// prepare returns a search of the whole history that has no configurations yet.
+func prepare(p Problem) *Search {
+	s := &Search{
+		Problem: p, ranking: newRanking(&p), lastCall: order.OutNever,
+		sweep:    sweep{depth: minDepth, width: 1, credit: 1},
+		tryer:    spec.Trying(p.Machine),
+		many:     spec.CapabilitiesOf(p.Machine).Nondeterministic,
+		prefetch: spec.Prefetcher(p.Machine),
+		classes:  make([]int32, len(p.Ops)), hasClass: bitset.New(uint(len(p.Ops))),
 	}
-	rank := cost*stagesPerPending - int64(n.stage)
-	if s.fillsAll {
-		rank = int64(n.stage)
+	s.goal = s.completed
+	for _, c := range p.Clocks {
+		if part := s.newPrecedence(c, 0, s.completed); part != nil {
+			s.afterCompleted = append(s.afterCompleted, part)
+		}
+		if part := s.newPrecedence(c, s.completed, rank(len(p.Ops))); part != nil {
+			s.afterPending = append(s.afterPending, part)
+		}
 	}
-	value := 2 * t.node
-	if t.byPending {
-		value++
-	}
-	s.tasks.Push(rank, value)
+	return s
 }
 
-// extend carries out some tasks. It overwrites the list.
-func (s *Search) extend(tasks []task) {
-	const reads, writes = true, false
-	s.announce(tasks, reads)
-	tasks = slices.DeleteFunc(tasks, func(t task) bool { return s.placeEach(t, reads) })
-	s.announce(tasks, writes)
+// start adds the first configurations.
+func (s *Search) start() {
+	starts := s.Starts
+	if starts == nil {
+		starts = []Configuration{{State: s.initialState()}}
+	}
+	for _, c := range starts {
+		s.at = cursor{summary: summary{state: c.State}, ofPending: window{first: s.completed, offset: s.completed}}
+		for _, op := range c.Placed {
+			s.count(s.rankOf[op])
+		}
+		for x := range rank(len(s.opAt)) {
+			s.offer(x, nil)
+		}
+		root := &node{summary: s.at.summary, ofCompleted: s.at.ofCompleted.save(nil), ofPending: s.at.ofPending.save(nil)}
+		s.placeReads()
+		s.add(root, noChoice)
+	}
+}
+
+// Decide goes on until there is a verdict, or until pause returns true.
+func (s *Search) Decide(pause func() bool) spec.Kind {
+	for s.stage < s.goal || s.fillsAll {
+		if pause() {
+			return spec.Unknown
+		}
+		l, tasks := s.nextTasks()
+		if l == nil {
+			break
+		}
+		s.extend(l, tasks)
+	}
+	if s.stage < s.goal {
+		return spec.Violation
+	}
+	return spec.Consistent
+}
+
+// extend carries out some tasks of a layer.
+func (s *Search) extend(l *layer, tasks []task) {
+	s.choices = s.choices[:0]
 	for _, t := range tasks {
-		s.placeEach(t, writes)
-		n := &s.nodes[t.node]
-		if !t.byPending && !s.stages[n.stage].pending.subsetOf(n.placed) {
-			s.postpone(task{node: t.node, byPending: true})
+		s.listChoices(l.nodes[t.index], t.byPending)
+		if !t.byPending && s.at.ofPending.ready.Any() {
+			l.postpone(task{index: t.index, byPending: true})
+		}
+	}
+	s.choicesTried += int64(len(s.choices))
+	s.announce(s.choices, func(c choice) { s.moves = append(s.moves, s.move(c.from.state, c.op)) })
+	s.successors = s.successors[:0]
+	for _, c := range s.choices {
+		for _, state := range s.step(s.objects.stateFor(c.from.state, c.op), c.op) {
+			c.state = s.objects.with(c.from.state, s.objects.height, c.op, state)
+			s.successors = append(s.successors, c)
+		}
+	}
+	s.announce(s.successors, func(c choice) {
+		s.follow(c)
+		s.moves = s.appendReadMoves(s.moves)
+	})
+	for _, c := range s.successors {
+		s.follow(c)
+		s.placeReads()
+		s.add(c.from, c.op)
+	}
+}
+
+// listChoices moves the cursor to n, and appends its pending choices or its completed ones to s.choices. A read is
+// among them only if placing it gives something up: the chance of a pending operation, or some of the possible states.
+func (s *Search) listChoices(n *node, pending bool) {
+	s.load(n)
+	var ops []rank
+	if pending {
+		ops = slices.AppendSeq(s.possible[:0], s.at.ofPending.readyOps())
+	} else {
+		ops = s.possibleOps()
+	}
+	first := len(s.choices)
+	for _, x := range ops {
+		standsForX := func(c choice) bool { return !s.isRead(c.op) && s.standsFor(c.op, x) }
+		if !s.isBlocked(x) && (s.isRead(x) || !slices.ContainsFunc(s.choices[first:], standsForX)) {
+			s.choices = append(s.choices, choice{from: n, op: x})
 		}
 	}
 }
 
-// announce tells the model which reads, or which writes, the tasks will try.
-func (s *Search) announce(tasks []task, reads bool) {
+// follow moves the cursor to the configuration just after a choice.
+func (s *Search) follow(c choice) {
+	s.load(c.from)
+	s.place(c.op)
+	s.at.state = c.state
+}
+
+// announce tells a model program which steps it will be asked for. addMoves appends those of a choice to s.moves.
+func (s *Search) announce(choices []choice, addMoves func(choice)) {
 	if s.prefetch == nil {
 		return
 	}
 	s.moves = s.moves[:0]
-	for _, t := range tasks {
-		for _, op := range s.candidatesOf(t, reads) {
-			s.moves = append(s.moves, spec.Move{State: s.nodes[t.node].state, Op: op})
-		}
+	for _, c := range choices {
+		addMoves(c)
 	}
 	if len(s.moves) > 1 {
 		s.prefetch(s.moves)
 	}
 }
 
-// candidatesOf returns the reads, or the writes, that a task tries. The list is valid until the next call.
-func (s *Search) candidatesOf(t task, reads bool) []int32 {
-	n := &s.nodes[t.node]
-	s.candidates = s.candidates[:0]
-	for _, op := range s.stages[n.stage].open {
-		isRead := s.Read != nil && s.Read[op]
-		if s.Pending[op] != t.byPending || isRead != reads || !s.isReady(n, op) {
-			continue
-		}
-		// Further hard order may tell two completed operations apart.
-		if !reads && (t.byPending || s.Precedes == nil) {
-			class := s.class[op]
-			if slices.ContainsFunc(s.candidates, func(earlier int32) bool { return s.class[earlier] == class }) {
-				continue
-			}
-		}
-		s.candidates = append(s.candidates, op)
-	}
-	return s.candidates
+// move returns the step of x, given the state of all objects.
+func (s *Search) move(state int32, x rank) spec.Move {
+	return spec.Move{State: s.objects.stateFor(state, x), Op: s.opAt[x]}
 }
 
-// placeEach adds the configurations that follow from placing one of a task's reads, or one of its writes. isSettled
-// says that a read was legal and changed nothing, so that no other choice need be tried.
-func (s *Search) placeEach(t task, reads bool) (isSettled bool) {
-	from := s.nodes[t.node]
-	for _, op := range s.candidatesOf(t, reads) {
-		n := node{placed: from.placed, stage: from.stage, parent: t.node, op: op, cost: from.cost}
-		n.placed.add(s.slotOf[op])
-		if t.byPending {
-			n.cost++
-		}
-		states := s.step(from.state, op)
-		for _, state := range states {
-			n.state = state
-			if op == s.ends[n.stage] {
-				s.enter(n)
-			} else {
-				s.add(n)
-			}
-		}
-		if reads && len(states) == 1 && states[0] == from.state {
-			return true
-		}
-	}
-	return false
-}
-
-// step returns the states to which op can lead. The list is valid until the next call.
-func (s *Search) step(state, op int32) []int32 {
-	s.Steps++
+// step returns the states to which x can lead from a state of its key. The list is valid until the next call.
+func (s *Search) step(state int32, x rank) []int32 {
 	if s.many != nil {
-		return s.many.Steps(state, op)
+		return s.many.Steps(state, s.opAt[x])
 	}
-	s.states = s.states[:0]
-	if next, legal := s.tryer.Try(state, op); legal {
-		s.states = append(s.states, next)
+	next, isLegal := s.tryer.Try(state, s.opAt[x])
+	if !isLegal {
+		return nil
 	}
-	return s.states
+	s.oneState[0] = next
+	return s.oneState[:]
+}
+
+// classOf returns a number that is equal for operations that step alike.
+func (s *Search) classOf(x rank) int32 {
+	if !s.hasClass.Test(uint(x)) {
+		s.classes[x] = spec.ClassOf(s.Machine, s.opAt[x])
+		s.hasClass.Set(uint(x))
+	}
+	return s.classes[x]
 }

@@ -30,8 +30,8 @@ func problemOf(ctx context.Context, s *spec.Subject) (jit.Problem, *order.Rules)
 	m := s.Machine(ctx, v, false)
 	return jit.Problem{
 		Ops: v.Positions(), In: clock.In, Out: clock.Out, Pending: v.Info, Read: v.Read, Machine: m,
-		Precedes: rules.Hard[1].Precedes,
-		Starts:   []jit.Configuration{{State: m.Init(v.Key[0])}},
+		Clocks: []jit.Clock{{Clock: clock}, {Clock: rules.Hard[1].Relation.(*order.Clock)}},
+		Starts: []jit.Configuration{{State: m.Init(v.Key[0])}},
 	}, rules
 }
 
@@ -55,13 +55,13 @@ func TestSweepEqualsReference(t *testing.T) {
 		p, rules := problemOf(t.Context(), s)
 		in, out, _ := order.Intervals(&order.Rules{View: s.View.WithDeadlines(1), Hard: rules.Hard})
 		if slices.Equal(in, p.In) && slices.Equal(out, p.Out) { // real time implies the order of the sessions
-			p.Precedes = nil // which lets a completed write stand for others
+			p.Clocks = p.Clocks[:1] // which lets a completed write stand for others
 		}
 		lazy := jit.New(p)
 		kind := spec.Unknown
 		for kind == spec.Unknown { // with a pause after each batch
-			steps := lazy.Steps
-			kind = lazy.Decide(func() bool { return lazy.Steps > steps })
+			steps := lazy.Steps()
+			kind = lazy.Decide(func() bool { return lazy.Steps() > steps })
 		}
 		all := jit.All(p, order.OutNever, func(*jit.Search) bool { return false })
 		if (kind == spec.Consistent) != want || (all != nil) != want {

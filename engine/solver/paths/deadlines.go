@@ -199,7 +199,7 @@ func searchMembers(p *Problem, ends []int64) Answer {
 			continue
 		}
 		s := m.newJIT(ops, isPresent, ends)
-		switch s.Decide(func() bool { return p.Budget.Stopped() || s.Steps > stepsPerMemberOp*int64(len(ops)) }) {
+		switch s.Decide(func() bool { return p.Budget.Stopped() || s.Steps() > stepsPerMemberOp*int64(len(ops)) }) {
 		case spec.Unknown:
 			return cannotTell("")
 		case spec.Violation:
@@ -220,10 +220,13 @@ func (m *membership) newJIT(ops []int32, isPresent bool, ends []int64) *jit.Sear
 	if isPresent {
 		start.State = memberPresent
 	}
+	in := algo.Map(ops, func(x int32) int64 { return m.in[x] })
+	out := algo.Map(ops, func(x int32) int64 { return ends[x] })
 	return jit.New(jit.Problem{
 		Ops:     algo.Identity(len(ops)),
-		In:      algo.Map(ops, func(x int32) int64 { return m.in[x] }),
-		Out:     algo.Map(ops, func(x int32) int64 { return ends[x] }),
+		In:      in,
+		Out:     out,
+		Clocks:  jit.RealTime(in, out),
 		Pending: algo.Map(ops, func(x int32) bool { return m.info[x] }),
 		Read:    algo.Map(ops, func(x int32) bool { return !m.changes(x) }),
 		Machine: oneMember(algo.Map(ops, func(x int32) spec.MemberKind { return m.kind[x] })),

@@ -32,7 +32,7 @@ func (o object) enumerate() Cut {
 		return Cut{TooManyStates: true}
 	}
 	s := jit.All(p, limit-1, func(s *jit.Search) bool {
-		return s.Steps > initialSteps+stepsPerReturn*int64(s.Progress())
+		return s.Steps() > initialSteps+stepsPerReturn*int64(s.Progress())
 	})
 	if s == nil {
 		return Cut{TooManyStates: true}
@@ -119,7 +119,7 @@ func (o object) jitProblem() jit.Problem {
 	}
 	p := jit.Problem{
 		Ops: o.Ops, In: o.view.Invoke, Out: o.ends, Pending: o.view.Info, Read: o.view.Read, Machine: o.machine,
-		Precedes: func(a, b int32) bool { return precedes(o.hardOrder(), a, b) },
+		Clocks: jit.RealTime(o.view.Invoke, o.ends), Before: o.overlappingPredecessors(),
 	}
 	if o.Starts == nil {
 		p.Starts = []jit.Configuration{{State: o.initialState()}}
@@ -133,6 +133,29 @@ func (o object) jitProblem() jit.Problem {
 		p.Starts = append(p.Starts, c)
 	}
 	return p
+}
+
+// overlappingPredecessors returns a function that lists the completed operations which overlap an operation, but which
+// hard order puts before it. o.ends must be set.
+func (o object) overlappingPredecessors() func(op int32) []int32 {
+	byCall := slices.Clone(o.Ops)
+	order.SortBy(byCall, o.view.Invoke)
+	before := map[int32][]int32{}
+	addIfOrdered := func(a, b int32) {
+		if !o.view.Info[a] && precedes(o.hardOrder(), a, b) {
+			before[b] = append(before[b], a)
+		}
+	}
+	for i, a := range byCall {
+		for _, b := range byCall[i+1:] {
+			if o.view.Invoke[b] > o.ends[a] {
+				break
+			}
+			addIfOrdered(a, b)
+			addIfOrdered(b, a)
+		}
+	}
+	return func(op int32) []int32 { return before[op] }
 }
 
 // hintsBindPending reports whether the hints order a pending operation that was called before limit in a way that a

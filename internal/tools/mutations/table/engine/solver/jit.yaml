@@ -1,41 +1,41 @@
-- rule: "Just in time: a pending write may be left out."
-  file: configurations.go
-  old: 'if !s.Pending[ending] {'
-  new: 'if true {'
+- rule: "Just in time: a pending write loses its chance when a successor is placed."
+  file: precedence.go
+  old: 's.at.ofPending.setDone(y)'
+  new: '_ = y'
   test: TestSweepEqualsReference
 
-- rule: "Just in time: a pending write may be placed at its deadline."
-  file: configurations.go
-  old: 's.add(n) // this is'
-  new: '_ = n // this is'
+- rule: "Just in time: a read that ends the chance of a pending write is a choice."
+  file: reads.go
+  old: ' && len(s.overtaken(x)) == 0 {'
+  new: ' {'
   test: TestSweepEqualsReference
 
 - rule: "Just in time: having placed more pending writes is no gain."
   file: configurations.go
-  old: 'case isComparable && other.placed.subsetOf(n.placed):'
-  new: 'case isComparable:'
+  old: ' && other.ofPending.covers(&n.ofPending)'
+  new: ''
   test: TestSweepEqualsReference
 
-- rule: "Just in time: only a read is placed without a choice."
-  file: search.go
-  old: 'if reads && len(states) == 1'
-  new: 'if len(states) == 1'
+- rule: "Just in time: a configuration that has placed other reads is not redundant."
+  file: configurations.go
+  old: 'n.ofCompleted.covers(&other.ofCompleted) &&'
+  new: 'n.writesHash == other.writesHash &&'
   test: TestSweepEqualsReference
 
 - rule: "Just in time: a write stands only for those that step alike."
-  file: search.go
-  old: 's.class[earlier] == class'
-  new: 'class >= 0'
+  file: precedence.go
+  old: 's.classOf(x) != s.classOf(y) || '
+  new: ''
   test: TestSweepEqualsReference
 
 - rule: "Just in time: a call overlaps an end at the same instant."
-  file: stages.go
-  old: '|| s.In[op] > now {'
-  new: '|| s.In[op] >= now {'
+  file: precedence.go
+  old: 'out[p.sources[last+1]] < in[x]'
+  new: 'out[p.sources[last+1]] <= in[x]'
   test: TestSweepEqualsReference
 
-- rule: "Just in time: further hard order is obeyed."
-  file: stages.go
-  old: 'if s.Precedes != nil {'
-  new: 'if false {'
+- rule: "Just in time: every clock is obeyed."
+  file: precedence.go
+  old: 'if p != passed && '
+  new: 'if passed == nil && '
   test: TestSweepEqualsReference
