@@ -10,7 +10,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/opset"
-	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/consistency/internal/subset"
 	"pinyon/engine/brute"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
@@ -114,7 +114,7 @@ func (c *Case) positions(indexes []int32) (ops []int32) {
 // possible asks the brute-force reference about a part of the history.
 func (c *Case) possible(t *testing.T, ops, inFlight []int32) (ok bool) {
 	var err error
-	if s := scope.Subset(c.Subject, ops, inFlight); slices.Contains(viewLevels, c.Level.Name) {
+	if s := subset.Of(c.Subject, ops, inFlight); slices.Contains(viewLevels, c.Level.Name) {
 		ok, err = brute.DecideViews(s, c.Level.Name)
 	} else {
 		ok, _, err = brute.Decide(s, c.Level.Name, nil)

@@ -13,6 +13,7 @@ package report
 // reads that may have seen any of several writes, and Unmeasured the completed reads that are in no table.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -58,7 +59,7 @@ func (t *text) lags() {
 	case m.Lags == nil:
 		t.line("staleness was not measured: %s", m.Why)
 	default:
-		t.lagTable("Read lag behind the acknowledged writes of the same key (lower bounds):", m.Lags, &m.Key)
+		t.lagTable(m.Title()+":", m.Lags, &m.Key)
 		if m.Replica != nil {
 			t.lagTable("Replica lag across all keys (from hints):", m.Lags, m.Replica)
 		}
@@ -66,6 +67,18 @@ func (t *text) lags() {
 			t.wrapped("", s)
 		}
 	}
+}
+
+// Title returns the heading of the table Key. m.Lags must not be nil.
+func (m Staleness) Title() string {
+	const title = "Read lag behind the acknowledged writes of the same key"
+	switch {
+	case len(m.Unconfirmed) > 0:
+		return title + " (estimates)"
+	case m.Estimated > 0:
+		return title + " (estimates; each max is a lower bound)"
+	}
+	return title + " (lower bounds)"
 }
 
 // lagTable writes one of the tables of l, with the names of nodes aligned left and the figures right.
@@ -146,7 +159,7 @@ func percent(part, whole int) string {
 // LagSentences returns m.Sentences. If the explanation of the violation has greater figures than the tables of m, a
 // sentence that says why comes first. m.Lags must not be nil.
 func (in *Input) LagSentences(m Staleness) []string {
-	if m.Key.Total.Reads == 0 || !in.explainsGreaterLag(&m.Key) {
+	if m.Key.Total.Reads == 0 || m.Estimated > 0 || !in.explainsGreaterLag(&m.Key) {
 		return m.Sentences()
 	}
 	return slices.Insert(m.Sentences(), 0, "The table gives only a lower bound on the lag of each read. The "+
@@ -173,10 +186,10 @@ func (m Staleness) Sentences() (list []string) {
 	measured := m.Key.Total.Reads > 0
 	switch {
 	case measured:
-		list = m.sentencesOnHints()
-	case m.Unmeasured > 0:
+		list = append(m.sentencesOnHints(), m.sentencesOnEstimates()...)
+	case m.Unmeasured > 0 && m.Versions != nil && m.Versions.Holds < 0:
 		list = append(list, "There is no table of lags, because no read identifies a single write that it saw (as "+
-			"with a counter or a set). Pinyon can still check a bound for the history as a whole.")
+			"with a counter or a set). Such reads are measured in an order that passes at some bound, and none was found.")
 	default:
 		list = append(list, "No read could be measured.")
 	}
@@ -221,11 +234,30 @@ func (m Staleness) sentencesOnHints() (list []string) {
 	return list
 }
 
+// sentencesOnEstimates says which figures of the table are only estimates.
+func (m Staleness) sentencesOnEstimates() []string {
+	if m.Estimated == 0 {
+		return nil
+	}
+	how := fmt.Sprintf("For %s, the result does not identify a write, so Pinyon took the freshest state that it "+
+		"found to fit.", counted(m.Estimated, "read", "reads"))
+	if len(m.Unconfirmed) == 0 {
+		return []string{how + " In every possible order of the writes, each node lagged by at least its max."}
+	}
+	names := algo.Map(m.Unconfirmed, func(node string) string {
+		return cmp.Or(printable(node), "the reads without a node")
+	})
+	return []string{how + " The budget ran out before it had confirmed the max of " + phrase.And(names) +
+		", so the true lag there may be smaller. Any other node lagged by at least its max."}
+}
+
 // compareHintsWithValues says how many stale reads the values alone show, and how many more the hints do.
 func (m Staleness) compareHintsWithValues() string {
 	byValues := m.staleReads(m.ByValues)
 	s := "Without hints, Pinyon finds " + byValues
-	if m.Oracles != nil {
+	if m.Oracles != nil && m.ByValues.Reads == 0 { // values alone identify no write, so there is nothing to compare
+		s = "With hints (oracle " + phrase.And(m.Oracles) + "), Pinyon finds " + m.staleReads(m.Key.Total)
+	} else if m.Oracles != nil {
 		byHints := m.staleReads(m.Key.Total)
 		if byHints == byValues {
 			byHints = "the same"

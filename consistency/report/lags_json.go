@@ -17,10 +17,12 @@ type lagsReport struct {
 type measuredLags struct {
 	Hints []string `json:"hints"` // the oracles whose hints were used
 	lagTableReport
-	ByValues   lagRowReport    `json:"by_values"` // the total, had there been no hints
-	Replica    *lagTableReport `json:"replica"`
-	Ambiguous  int             `json:"ambiguous"`  // reads that may have seen any of several writes
-	Unmeasured int             `json:"unmeasured"` // completed reads that are in no table
+	ByValues    lagRowReport    `json:"by_values"` // the total, had there been no hints
+	Replica     *lagTableReport `json:"replica"`
+	Ambiguous   int             `json:"ambiguous"`             // reads that may have seen any of several writes
+	Unmeasured  int             `json:"unmeasured"`            // completed reads that are in no table
+	Estimated   int             `json:"estimated,omitempty"`   // reads whose lags are no lower bounds
+	Unconfirmed []string        `json:"unconfirmed,omitempty"` // nodes whose greatest lags are none either
 	// SmallestTime and SmallestVersion are the smallest values of --max-staleness at which the history passes, as
 	// a time and as a number of versions. They are null if they were not looked for.
 	SmallestTime    *smallestReport `json:"smallest_time_ns"`
@@ -63,6 +65,8 @@ func lagsReportOf(m Staleness) *lagsReport {
 		ByValues:        lagRowReportOf(m, m.ByValues),
 		Ambiguous:       m.Ambiguous,
 		Unmeasured:      m.Unmeasured,
+		Estimated:       m.Estimated,
+		Unconfirmed:     m.Unconfirmed,
 		SmallestTime:    smallestReportOf(m.Time),
 		SmallestVersion: smallestReportOf(m.Versions),
 	}

@@ -125,11 +125,10 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 	u := &untyped{
 		name: m.Name, family: m.Family, learns: m.Learns, namesAnomalies: m.NamesAnomalies,
 		state: reflect.TypeOf(m.Unknown).Elem(), ownStates: m.States != nil, slow: m.StepContext != nil,
+		resultFunctions: eraseResults(m),
 	}
 	u.like = m.Like
-	if m.Unknown != nil {
-		u.unknown = m.Unknown
-	}
+	u.unknown = provided[any](m.Unknown != nil, m.Unknown)
 	u.newCursor = func() cursor { return newCursor(m.States) }
 	u.init = provided(m.Init != nil || m.InitFor != nil, func(state any, start *any, keys []string, key int32) {
 		switch s := state.(*S); {
@@ -163,24 +162,6 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 		}
 		return ok
 	})
-	if _, ok := any((*In)(nil)).(valueInput); ok {
-		u.resultFunctions = valueResults
-	}
-	if m.Apply != nil {
-		u.resultType = reflect.TypeOf((*Out)(nil)).Elem()
-		u.inputOf = deref
-		u.fits = func(result any, c call) bool {
-			if m.Equal != nil {
-				return m.Equal(*result.(*Out), *c.out.(*Out))
-			}
-			return any(*result.(*Out)) == any(*c.out.(*Out))
-		}
-		u.stepAndKeep = func(t *machine, c call, result any) (legal, possible bool) {
-			s := t.cursor.state.(*S)
-			*s, *result.(*Out), possible = m.Apply(*s, *c.in.(*In))
-			return possible && u.fits(result, c), possible
-		}
-	}
 	u.steps = provided(m.Steps != nil, func(t *machine, c call) (numbers []int32) {
 		s := t.cursor.state.(*S)
 		in, out := unpack[In, Out](c)
@@ -218,6 +199,29 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 	eraseCallFunctions(&rest, u)
 	eraseDescriptions(&rest, &u.descriptions)
 	return u
+}
+
+// eraseResults wraps the functions with which m computes and compares results.
+func eraseResults[S, In, Out any](m *Model[S, In, Out]) (f resultFunctions) {
+	if _, ok := any((*In)(nil)).(valueInput); ok {
+		return valueResults
+	}
+	if m.Apply != nil {
+		f.resultType = reflect.TypeOf((*Out)(nil)).Elem()
+		f.inputOf = deref
+		f.fits = func(result any, c call) bool {
+			if m.Equal != nil {
+				return m.Equal(*result.(*Out), *c.out.(*Out))
+			}
+			return any(*result.(*Out)) == any(*c.out.(*Out))
+		}
+		f.stepAndKeep = func(t *machine, c call, result any) (legal, possible bool) {
+			s := t.cursor.state.(*S)
+			*s, *result.(*Out), possible = m.Apply(*s, *c.in.(*In))
+			return possible && f.fits(result, c), possible
+		}
+	}
+	return f
 }
 
 // stateless has the fields of a Model whose types do not mention the state; cases is that of its Revisions. The

@@ -20,10 +20,9 @@
 // nondeterministic if it answers step. A request for apply lacks the recorded result, so one reply serves all calls
 // with the same input.
 //
-// The command starts the program
-// under the supervisor that adapters have, and registers it as program:NAME while it runs. So headers, proofs and
-// the harness name it like any other model, and no name can start it. One cache of replies serves all checks of a
-// command. Replies have no ids, so before each verdict the trait Settle repeats the first request, which exposes a
-// reply that is left over. For the same reason only one request is ever under way. A sweep announces the steps that it
-// will need (spec.Prefetcher), and a program that offers batches gets them in one request.
+// The command starts the program under the supervisor that adapters have, and registers it as program:NAME while it
+// runs. So headers, proofs and the harness name it like any other model, and no name can start it. One cache of replies
+// serves all checks of a command. Replies have no ids, so before each verdict the trait Settle repeats the first
+// request, which exposes a reply that is left over. For the same reason only one request is ever under way. A sweep
+// announces the steps that it will need (spec.Prefetcher), and a program that offers batches gets them in one request.
 package modelprogram

@@ -5,14 +5,13 @@ package measure
 // return of the first of them to the read's call. For example, if write(1) returned at 10 ms and write(2) at 20
 // ms, and a read that was called at 50 ms returned 1, its lag is 1 version and 30 ms.
 //
-// Package lag measures the reads of one key. This file runs it for all keys, summarizes the results by node, and
-// finds the smallest bounds at which the level max-staleness holds.
+// Package lag measures the reads of one key. This file runs it for all keys, and summarizes the results by node.
+// smallest.go finds the smallest bounds that hold, and with them the lags of the reads that identify no write.
 
 import (
 	"cmp"
 	"context"
 	"fmt"
-	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -30,7 +29,8 @@ import (
 )
 
 // Lags say how far the reads of a history were behind, judging by values, times and hints. The lag of each read is
-// a lower bound: it is the least that any order of the writes gives that read.
+// a lower bound: it is the least that any order of the writes gives that read. The exceptions are counted in
+// Estimated.
 type Lags struct {
 	NoTimes string   // why the lags are given only in versions, or ""
 	Oracles []string // the oracles whose hints the tables use
@@ -46,6 +46,12 @@ type Lags struct {
 
 	Ambiguous  int // measured reads that may have seen several writes; each counts as seeing the freshest
 	Unmeasured int // completed reads that are in no table
+	// Estimated counts the reads in Key whose results identify no write, as with a counter. They are measured only with
+	// LagOptions.Smallest, in orders of the writes that pass, so the true lag of one may be smaller or greater. The
+	// greatest lags of each node are lower bounds all the same, unless the node is in Unconfirmed.
+	Estimated int
+	// Unconfirmed has the nodes for which the budget ran out before that was shown. "" stands for reads without a node.
+	Unconfirmed []string
 
 	// The smallest bounds at which MaxStaleness holds, each without a bound on the other. They are nil unless
 	// LagOptions.Smallest is set. Time is in nanoseconds.
@@ -148,6 +154,7 @@ func MeasureLags(ctx context.Context, s *spec.Subject, o LagOptions) (l *Lags, e
 	if o.Smallest {
 		// An order for each key proves no bound if the history as a whole breaks a rule of the model.
 		m.highUnknown = m.highUnknown || q.BrokenRule() != nil
+		m.estimates = make([]Age, s.View.N)
 		err = m.findSmallestBounds()
 	}
 	return m.Lags, err
@@ -169,6 +176,8 @@ type lagMeasurement struct {
 	// because no order was found for some key.
 	low, high   history.Lag
 	highUnknown bool
+	searches    []*boundSearch
+	estimates   []Age // by operation; Sight is Measured once a read has an estimate
 }
 
 // measure fills in the tables.
@@ -260,6 +269,8 @@ func (m *lagMeasurement) measureKey(t question.Key) {
 			m.Unmeasured++
 		}
 	}
+	// Estimates come from the order of a check, so one must run even if an order is known.
+	m.highUnknown = m.highUnknown || m.o.Smallest && slices.ContainsFunc(t.Ops, m.needsEstimate)
 	m.low.Time = max(m.low.Time, low.Time)
 	m.low.Versions = max(m.low.Versions, low.Versions)
 	if len(orders) == 0 {
@@ -354,67 +365,4 @@ func quantiles(nonZero []int64, n int) Quantiles {
 		return 0
 	}
 	return Quantiles{Median: at(50), P99: at(99), Max: at(100)}
-}
-
-// Limits on the checks of bisectBound. Both are divided by the number of operations, since one state of a search
-// may look at every read.
-const (
-	bisectStates = 2_000_000 // the states of one check
-	bisectChecks = 500_000   // the number of checks after the first
-)
-
-// findSmallestBounds sets Lags.Versions and Lags.Time.
-func (m *lagMeasurement) findSmallestBounds() (err error) {
-	// No order holds if hints contradict each other. And the lag of an order allows for the clock error between
-	// any two operations, whereas the level may treat the clocks within one node as exact.
-	m.highUnknown = m.highUnknown || len(m.question.Rules.Findings) > 0 || m.question.View.ClockError.ByNode != nil
-	m.Versions, err = m.bisectBound(m.low.Versions, m.high.Versions, min(int64(m.question.View.N), math.MaxInt32),
-		func(n int64) history.Lag { return history.Lag{Time: -1, Versions: n} })
-	if err != nil || m.NoTimes != "" {
-		return err
-	}
-	// No lag can be longer than the whole history.
-	first, last := firstAndLastTime(m.question.View, m.question.View.Invoke, m.question.View.Return)
-	m.Time, err = m.bisectBound(int64(m.low.Time), int64(m.high.Time), last-first,
-		func(n int64) history.Lag { return history.Lag{Time: time.Duration(n), Versions: -1} })
-	return err
-}
-
-// bisectBound finds the smallest bound that holds, by checking the level max-staleness at bounds between low and
-// high. If the limits are reached first, the result is a range. high holds, unless m.highUnknown is set. most is
-// so great that it bounds nothing: if it does not hold, no bound does. bound turns a number into the level's
-// parameter.
-func (m *lagMeasurement) bisectBound(low, high, most int64, bound func(int64) history.Lag) (*Smallest, error) {
-	s := &Smallest{AtLeast: low, Holds: high}
-	o := m.o.Options
-	if m.highUnknown {
-		s.Holds = -1
-	}
-	o.MaxStates = cmp.Or(o.MaxStates, int64(1+bisectStates/(m.question.View.N+1)))
-	o.Mute = true
-	o.FailFast = true
-	o.Progress = nil
-	for turn := 0; s.AtLeast != s.Holds && !s.None && turn*m.question.View.N <= bisectChecks; turn++ {
-		n := s.AtLeast + (s.Holds-s.AtLeast)/2
-		switch {
-		// Most often the stalest read decides, so that the lower bound holds.
-		case turn == 0:
-			n = s.AtLeast
-		case s.Holds < 0:
-			n = max(most, s.AtLeast)
-		}
-		v, err := strategy.CheckSubject(m.budget.Context(), m.question.Subject, levels.WithinLag(bound(n)), o)
-		switch {
-		case err != nil:
-			return nil, err
-		case v.Kind == spec.Unknown:
-			return s, nil
-		case v.Kind == spec.Violation:
-			s.AtLeast = n + 1
-			s.None = n >= most
-		default:
-			s.Holds = n
-		}
-	}
-	return s, nil
 }

@@ -132,7 +132,7 @@ func (b builder) lagSection() (*lagSection, *lagPlots) {
 	addTable := func(title string, table *consistency.LagTable) {
 		section.Tables = append(section.Tables, lagTable{Title: title, Rows: report.LagRows(s.Lags, table)})
 	}
-	addTable("Read lag behind the acknowledged writes of the same key (lower bounds)", &s.Key)
+	addTable(s.Title(), &s.Key)
 	if section.Replicas {
 		addTable("Replica lag across all keys (from hints)", s.Replica)
 	}

@@ -395,18 +395,20 @@ func (k *Key) measureTime(l *writeIndex, q readQuery) {
 	}
 }
 
-// timeBetween returns the nanoseconds from the return of w to the call of r, less the clock error.
-// It is 0 in a history without times.
-func (k *Key) timeBetween(w, r int32) int64 {
+func (k *Key) timeBetween(w, r int32) int64 { return TimeBetween(k.view, k.begin, k.end, w, r) }
+
+// TimeBetween returns the nanoseconds from the return of w to the call of r, less the clock error.
+// It is 0 in a history without times. begin and end are the columns of the clock of real time.
+func TimeBetween(v *history.View, begin, end []int64, w, r int32) int64 {
 	switch {
-	case k.view.Untimed:
+	case v.Untimed:
 		return 0
-	case k.view.Order == history.ByLine:
+	case v.Order == history.ByLine:
 		// The order of the records is the clock here, so begin and end are not times. Invoke and Return
 		// are the recorded ones.
-		return max(0, k.view.Invoke[r]-k.view.Return[w])
+		return max(0, v.Invoke[r]-v.Return[w])
 	}
-	return (k.begin[r] - k.end[w]) >> 2 // the clock has four steps to the nanosecond
+	return (begin[r] - end[w]) >> 2 // the clock has four steps to the nanosecond
 }
 
 // measureVersions raises the lags in versions of the stale reads of l. It sweeps through real time.

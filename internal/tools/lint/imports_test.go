@@ -23,7 +23,7 @@ var layers = [][]string{
 	{"engine/spec", "engine/order", "internal/govalue", "internal/traits", "oracles/rule"},
 	{"engine/budget", "engine/plan", "engine/verify", "internal/allowance", "internal/leveldef", "internal/witness"},
 	{"engine", "internal/taxonomy"},
-	{"consistency/internal/levels"},
+	{"consistency/internal/levels", "consistency/internal/subset"},
 	{"consistency/internal/question"},
 	{"consistency/internal/strategy"},
 	{"consistency/internal/measure"},

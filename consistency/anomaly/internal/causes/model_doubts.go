@@ -15,6 +15,7 @@ import (
 	"pinyon/consistency/anomaly/internal/repair"
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/consistency/internal/subset"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -184,7 +185,7 @@ func diagnoseBeginning(c *scope.Case, b budget.Budget, p *spec.Part) *diagnosis 
 	}
 	brief := &scope.Case{Subject: c.Subject, Level: c.Level, Budget: b}
 	e := &cores.Explorer{Case: brief, Effort: &cores.Effort{}, Context: b.Context(),
-		Scope: brief.NewScope(scope.Subset(c.Subject, ops, nil))}
+		Scope: brief.NewScope(subset.Of(c.Subject, ops, nil))}
 	e.Pool = e.View.Positions()
 	if !IsCustom(e) {
 		return nil

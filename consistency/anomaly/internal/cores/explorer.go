@@ -10,6 +10,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/consistency/internal/subset"
 	"pinyon/engine/budget"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
@@ -56,7 +57,7 @@ func NewExplorer(c *scope.Case, b budget.Budget, p *spec.Part) *Explorer {
 	}
 	local := func(x int32) int32 { return x }
 	if ops := e.Pool; len(ops) < c.Subject.View.N && len(c.Oracles) == 0 { // an oracle may need other keys
-		e.Scope = c.NewScope(scope.Subset(c.Subject, ops, nil))
+		e.Scope = c.NewScope(subset.Of(c.Subject, ops, nil))
 		e.Pool = e.View.Positions()
 		local = func(x int32) int32 { return opset.IndexOf(ops, x) }
 	} else {

@@ -10,6 +10,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/consistency/internal/subset"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -36,7 +37,7 @@ func (e *Explorer) Check(c Core) *spec.Verdict {
 			return nil
 		}}}
 	}
-	return e.Run(scope.Subset(e.Subject, c.Ops, c.InFlight), known)
+	return e.Run(subset.Of(e.Subject, c.Ops, c.InFlight), known)
 }
 
 // PassesAt reports whether the core is no violation at another level.
@@ -200,7 +201,7 @@ func (e *Explorer) SupportOracles() {
 		// If the core itself stayed undecided, it would grow for no reason, perhaps to the whole history.
 		checker := e.Fork()
 		checker.isPatient = len(more) == 0 && len(c.Ops) <= LargeCore
-		return c, checker.Run(scope.Subset(e.Subject, c.Ops, c.InFlight), e.Case.Oracles).Kind == spec.Violation
+		return c, checker.Run(subset.Of(e.Subject, c.Ops, c.InFlight), e.Case.Oracles).Kind == spec.Violation
 	})
 }
 

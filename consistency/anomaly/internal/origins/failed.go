@@ -12,6 +12,7 @@ import (
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/consistency/internal/subset"
 	"pinyon/engine/history"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
@@ -112,11 +113,11 @@ func findFailed(e *cores.Explorer, all *spec.Subject, x int32, value history.Val
 		}
 	}
 	ops, inFlight := e.Indexes(e.Core.Ops), e.Indexes(e.Core.InFlight)
-	if len(failed) == 0 || e.Run(scope.Subset(all, ops, inFlight), nil).Kind != spec.Violation {
+	if len(failed) == 0 || e.Run(subset.Of(all, ops, inFlight), nil).Kind != spec.Violation {
 		return -1
 	}
 	for _, f := range slices.Backward(opset.Last(failed, tries)) {
-		if cores.Allowed(e.Run(scope.Subset(all, opset.Union(ops, []int32{f}), inFlight), nil)) {
+		if cores.Allowed(e.Run(subset.Of(all, opset.Union(ops, []int32{f}), inFlight), nil)) {
 			return f
 		}
 	}

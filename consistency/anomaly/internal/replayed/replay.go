@@ -8,6 +8,7 @@ import (
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/consistency/internal/subset"
 	"pinyon/engine/spec"
 )
 
@@ -49,7 +50,7 @@ func New(e *cores.Explorer, x int32) *Replay {
 		return nil
 	}
 	r := &Replay{Explorer: e, Culprit: x, ops: e.Core.Ops}
-	view := scope.Subset(e.Subject, r.ops, rest.InFlight).View
+	view := subset.Of(e.Subject, r.ops, rest.InFlight).View
 	r.Base = e.Subject.Machine(e.Context, view, false)
 	r.machine = spec.Deterministic(r.Base)
 	state := r.machine.Init(view.Key[opset.IndexOf(r.ops, x)])

@@ -49,7 +49,7 @@ type Scope struct {
 	HasCounters   bool              // Txns shows counters as registers
 }
 
-// NewScope returns the Scope of s, which is c.Subject or a Subset of it.
+// NewScope returns the Scope of s, which is c.Subject or a subset of it.
 func (c *Case) NewScope(s *spec.Subject) *Scope {
 	sc := Scope{Subject: s, View: s.View, Family: s.TraitsFor(s.View).Family,
 		Hints: order.NewRules(s.View), Pace: c.Pace(s.View.N)}
@@ -155,40 +155,6 @@ func (sc *Scope) Returns(ops []int32) []int32 {
 	ops = opset.Filter(ops, sc.Completed)
 	algo.Sort32Func(ops, sc.ByReturn)
 	return ops
-}
-
-// Subset is the history of ops alone, with those of inFlight pending.
-func Subset(s *spec.Subject, ops, inFlight []int32) *spec.Subject {
-	lost := make([]bool, len(ops))
-	for i, x := range ops {
-		lost[i] = opset.Has(inFlight, x)
-	}
-	sub := *s
-	sub.View = s.Cut(ops, lost)
-	v, codes := sub.View, map[int32]int32{}
-	v.KeyName = nil // a check pays for every key, also for one without operations
-	for i, k := range v.Key {
-		if _, ok := codes[k]; !ok {
-			codes[k], v.KeyName = int32(len(codes)), append(v.KeyName, s.View.KeyName[k])
-		}
-		v.Key[i] = codes[k]
-	}
-	sub.Asks, sub.ID, sub.Where = through(s.Asks, ops), through(s.ID, ops), through(s.Where, ops)
-	sub.Text, sub.CallText = through(s.Text, ops), through(s.CallText, ops)
-	sub.Refusable, sub.Verb = through(s.Refusable, ops), through(s.Verb, ops)
-	if s.NormalForms != nil {
-		sub.NormalForms = func(i int32) (in, out history.Value) { return s.NormalForms(ops[i]) }
-	}
-	sub.Origin = func(i int32) (history.Origin, bool) { return s.Origin(ops[i]) }
-	sub.Index = func(i int32) (int64, bool) { return s.Index(ops[i]) }
-	return &sub
-}
-
-func through[T any](f func(int32) T, ops []int32) func(int32) T {
-	if f == nil {
-		return nil
-	}
-	return func(i int32) T { return f(ops[i]) }
 }
 
 // Source says where a story.Link comes from.

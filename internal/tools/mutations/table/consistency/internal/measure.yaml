@@ -35,3 +35,10 @@
   new: 'min(int64(most)/2, maxLadderK)'
   test: TestLadderBoundsAreSmallest
   package: consistency
+
+- rule: A node is not blamed for a lag that only one order of the writes gives it.
+  file: smallest.go
+  old: 'if verdict.Kind == spec.Violation {'
+  new: 'if true {'
+  test: TestLagsOfAnyModelEqualReference
+  package: consistency

@@ -152,15 +152,15 @@
 
 - rule: Without else an operation is impossible where its condition fails.
   file: model.go
-  old: "\treturn s, false\n}\n\n// fits"
-  new: "\treturn s, true\n}\n\n// fits"
+  old: "\treturn s, history.Absent, false\n}\n\n// fits"
+  new: "\treturn s, history.Absent, true\n}\n\n// fits"
   test: TestModelFileStories
   package: models
 
 - rule: An answer must be the model's, in a file too.
   file: model.go
-  old: 'return v == out.v, err'
-  new: 'return v == out.v || true, err'
+  old: 'return v, v == out.v, err'
+  new: 'return v, v == out.v || true, err'
   test: TestModelFileStories
   package: models
 

@@ -1,0 +1,2 @@
+// Package subset makes a history of some operations of another, so that they can be checked by themselves.
+package subset
