@@ -100,7 +100,11 @@ func RealTime(v *history.View, s Span) []Source {
 	}
 	times := v.Clock()
 	if !times.ByNode() {
-		return []Source{{Relation: s.clock(v, times, s.Within), Name: RealTimeName, PerKey: s.PerKey}}
+		source := Source{Relation: s.clock(v, times, s.Within), Name: RealTimeName, PerKey: s.PerKey}
+		if s.Early != nil && v.Order == history.ByLine {
+			source.span = &s
+		}
+		return []Source{source}
 	}
 	within := v.Node
 	if s.Within != nil {

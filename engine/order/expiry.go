@@ -44,7 +44,30 @@ func Expiry(v *history.View, limit time.Duration, levelOrder func(*history.View,
 			s.Relation = clock
 			s.Name = ExpiryName
 			sources = append(sources, s)
+			if s.span != nil {
+				s.Relation = s.span.splitOffMovedCalls(r.View, clock)
+				sources = append(sources, s)
+			}
 		}
 	}
 	return sources, nil
+}
+
+// splitOffMovedCalls removes from byLines the edges to the calls that s moves back, and returns them as a clock of
+// times. Neither a deadline nor a moved call has a line of its own, so lines cannot tell which of the two is earlier.
+// In v, the pending writes have returned at their deadlines.
+func (s *Span) splitOffMovedCalls(v *history.View, byLines *Clock) *Clock {
+	byTime := *byLines
+	byTime.In = slices.Repeat([]int64{InNever}, v.N)
+	byTime.Out = slices.Clone(byLines.Out)
+	for x := range int32(v.N) {
+		if byTime.Out[x] != OutNever {
+			byTime.Out[x] = v.Return[x]
+		}
+		if early, isMoved := s.Early(x); isMoved && byLines.In[x] != InNever {
+			byTime.In[x] = add(v.Invoke[x], -early)
+			byLines.In[x] = InNever
+		}
+	}
+	return &byTime
 }

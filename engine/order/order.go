@@ -86,6 +86,7 @@ type Source struct {
 	NamesSources bool
 
 	seenBy *Filter // see SeenBy; a pointer keeps Source comparable
+	span   *Span   // from which RealTime made the relation, if that moves calls in a history ordered by its lines
 }
 
 // RepeatsRealTime reports whether s is real time that an oracle has added, and so says nothing about the hints.

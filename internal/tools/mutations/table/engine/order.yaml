@@ -568,3 +568,10 @@
   new: ''
   test: TestNoReadIsStaleForMissingARewrite
   package: internal/pipeline
+
+- rule: "Times, and not lines, say whether a deadline precedes a call that was moved back."
+  file: expiry.go
+  old: 'if s.span != nil {'
+  new: 'if false {'
+  test: TestDeadlinesEqualDefinitionByLines
+  package: consistency
