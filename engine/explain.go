@@ -25,7 +25,7 @@ func Explain(p Problem, res Result, focus int32) *spec.Explanation {
 		}
 	}
 	for j := range p.Graph.Chains {
-		if head := x.f.Head(j); head >= 0 && head != e.Op {
+		if head := x.f.Head(j); head >= 0 && head != e.Op && !x.isRemote(head, e.Op) {
 			e.Refused = append(e.Refused, x.refusal(head))
 		}
 	}
@@ -76,6 +76,13 @@ func newExplainer(p Problem, res Result) *explainer {
 		}
 	}
 	return x
+}
+
+// isRemote reports whether the next operation of a chain is too far from op to be worth listing. There is normally at
+// most one chain for each process. But reads that are in no session have chains of their own, to the end of the history.
+func (x *explainer) isRemote(head, op int32) bool {
+	v := x.View
+	return len(x.Graph.Chains) > len(v.ProcessName) && v.Call[head] > v.Ret[op]
 }
 
 // forced follows hard order back from op through updates at the end of the

@@ -40,6 +40,40 @@ type chainEnds interface {
 	set(chain int, x int32) // x is the end of a chain, which may be the next new one
 }
 
+// newChainEnds avoids asking every chain where it can. If reads are in no session, many of them need a chain of their
+// own, and that would take quadratic time.
+func (g *Graph) newChainEnds() chainEnds {
+	var ends endsByClock
+	for _, c := range g.clocks {
+		if c.Within == nil {
+			ends = append(ends, clockEnds{clock: c.Clock})
+		}
+	}
+	if len(ends) < len(g.Sources) {
+		return &anyEnds{graph: g}
+	}
+	return ends
+}
+
+// endsByClock are ends under several clocks without groups.
+type endsByClock []clockEnds
+
+func (e endsByClock) first(x int32) int {
+	first := -1
+	for i := range e {
+		if chain := e[i].first(x); chain >= 0 && (first < 0 || chain < first) {
+			first = chain
+		}
+	}
+	return first
+}
+
+func (e endsByClock) set(chain int, x int32) {
+	for i := range e {
+		e[i].set(chain, x)
+	}
+}
+
 // anyEnds asks every chain.
 type anyEnds struct{ graph *Graph }
 

@@ -73,7 +73,7 @@ func NewGraph(n int, sources []Source, optional []bool, call []int64, stop func(
 			g.general = append(g.general, i)
 		}
 	}
-	g.cover(call, &anyEnds{graph: g}, stop)
+	g.cover(call, g.newChainEnds(), stop)
 	g.starts = make([][]need, n)
 	b := &starter{Graph: g, stop: stop}
 	b.direct()

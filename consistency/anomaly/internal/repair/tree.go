@@ -106,9 +106,14 @@ func (d *Diagnosis) moveTo(target *node) {
 	}
 }
 
+// chainsPerWork is how many chains of hard order can be looked at for one unit of work. Under a bound on staleness,
+// there are hundreds of them.
+const chainsPerWork = 24
+
 // ready returns the completed operations that hard order allows after the node n.
 func (d *Diagnosis) ready(n *node) (ops []int32) {
 	d.moveTo(n)
+	d.Work -= d.chains / chainsPerWork
 	for chain := range d.chains {
 		if x := d.frontier.Head(chain); x >= 0 && d.frontier.Ready(x) {
 			ops = append(ops, x)

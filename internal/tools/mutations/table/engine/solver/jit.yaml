@@ -39,3 +39,31 @@
   old: 'if p != passed && '
   new: 'if passed == nil && '
   test: TestSweepEqualsReference
+
+- rule: "Just in time: a read is released once it misses few enough writes."
+  file: precedence.go
+  old: 'if missed > p.mayMiss {'
+  new: 'if missed > 0 {'
+  test: TestLongLateReadsEqualReference
+  package: consistency
+
+- rule: "Just in time: a write stands only for those of its key."
+  file: precedence.go
+  old: ' || s.objects.of(x) != s.objects.of(y)'
+  new: ''
+  test: TestLateReadsEqualBrute
+  package: consistency
+
+- rule: "Just in time: a write stands only for those that precede no more than it does."
+  file: precedence.go
+  old: 'if p.indexOf[y] > 0 && !precedesAsMuch {'
+  new: 'if false && !precedesAsMuch {'
+  test: TestLongLateReadsEqualReference
+  package: consistency
+
+- rule: "Just in time: sets with different offsets are compared rank by rank."
+  file: window.go
+  old: 'bitset.From(others[skipped:])'
+  new: 'bitset.From(others[len(others):])'
+  test: TestLongLateReadsEqualReference
+  package: consistency
