@@ -131,6 +131,7 @@ func MeasureLags(ctx context.Context, s *spec.Subject, o LagOptions) (l *Lags, e
 	m := &lagMeasurement{
 		question:     q,
 		budget:       b,
+		started:      time.Now(),
 		o:            o,
 		Lags:         &Lags{},
 		agesByValues: make([]Age, s.View.N),
@@ -164,6 +165,7 @@ func MeasureLags(ctx context.Context, s *spec.Subject, o LagOptions) (l *Lags, e
 type lagMeasurement struct {
 	question *question.Question
 	budget   budget.Budget
+	started  time.Time
 	*Lags
 	o            LagOptions
 	agesByValues []Age // by operation: its lag without hints

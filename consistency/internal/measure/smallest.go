@@ -56,12 +56,6 @@ func (u unit) limit(a Age, n int64) Age {
 	return a
 }
 
-// In the first round, a check has few states, so that a hard one does not take the time of all the others.
-const (
-	firstRoundStates      = 20_000
-	firstRoundStatesPerOp = 100
-)
-
 // boundSearch is the search for the smallest bound in one unit.
 type boundSearch struct {
 	*Smallest
@@ -90,16 +84,10 @@ func (m *lagMeasurement) findSmallestBounds() error {
 	m.Versions = &Smallest{AtLeast: m.low.Versions, Holds: m.high.Versions}
 	m.addSearch(inVersions, m.Versions, min(int64(v.N), math.MaxInt32))
 
-	rounds := []int64{m.o.MaxStates}
-	if few := firstRoundStates + firstRoundStatesPerOp*int64(v.N); m.o.MaxStates == 0 || m.o.MaxStates > few {
-		rounds = []int64{few, m.o.MaxStates}
-	}
-	for _, maxStates := range rounds {
-		for _, step := range []func(*boundSearch, int64) error{m.narrow, m.confirmNodes} {
-			for _, s := range m.searches {
-				if err := step(s, maxStates); err != nil {
-					return err
-				}
+	for _, step := range []func(*boundSearch) error{m.narrow, m.confirmNodes} {
+		for _, s := range m.searches {
+			if err := step(s); err != nil {
+				return err
 			}
 		}
 	}
@@ -119,8 +107,11 @@ func (m *lagMeasurement) addSearch(u unit, smallest *Smallest, most int64) {
 	})
 }
 
-// check checks s at a bound.
+// check checks s at a bound. It gets a third of the time that is left, so that a hard check leaves some for the others.
 func (m *lagMeasurement) check(s *spec.Subject, bound history.Lag, o strategy.Options) (*spec.Verdict, error) {
+	if timeout := strategy.WithDefaults(o).Timeout; timeout > 0 {
+		o.Timeout = max((timeout-time.Since(m.started))/3, time.Nanosecond)
+	}
 	o.Mute = true
 	o.NoAdvice = true
 	o.FailFast = true
@@ -128,17 +119,18 @@ func (m *lagMeasurement) check(s *spec.Subject, bound history.Lag, o strategy.Op
 	return strategy.CheckSubject(m.budget.Context(), s, levels.WithinLag(bound), o)
 }
 
-// narrow brings s.AtLeast and s.Holds together, as far as checks with so many states can.
-func (m *lagMeasurement) narrow(s *boundSearch, maxStates int64) error {
-	const maxUndecided = 4
-	o := m.o.Options
-	o.MaxStates = maxStates
+// narrow brings s.AtLeast and s.Holds together, as far as the budget allows.
+func (m *lagMeasurement) narrow(s *boundSearch) error {
+	const maxUndecided = 2
 	// A pass is often easier to find than a violation, so the search goes on above a bound that stays undecided.
 	from := s.AtLeast
 	undecided := 0
 	for turn := 1; from != s.Holds && !s.None && undecided < maxUndecided && !m.budget.Stopped(); turn++ {
+		if s.Holds < 0 {
+			turn = 0 // turns count from the first pass, whose guesses are usually right
+		}
 		n := s.next(from, turn)
-		verdict, err := m.check(m.question.Subject, s.unit.bound(n), o)
+		verdict, err := m.check(m.question.Subject, s.unit.bound(n), m.o.Options)
 		switch {
 		case err != nil:
 			return err
@@ -214,11 +206,10 @@ func (m *lagMeasurement) estimatedReads() [][]int32 {
 	return byNode
 }
 
-// confirmNodes confirms or lowers the greatest estimate of each node, as far as checks with so many states can.
-func (m *lagMeasurement) confirmNodes(s *boundSearch, maxStates int64) error {
+// confirmNodes confirms or lowers the greatest estimate of each node, as far as the budget allows.
+func (m *lagMeasurement) confirmNodes(s *boundSearch) error {
 	v := m.question.View
 	o := m.o.Options
-	o.MaxStates = maxStates
 	o.Oracles = nil // an oracle may take the absence of the other reads for a violation
 	o.HasOnlyKey = false
 	for node, reads := range m.estimatedReads() {
