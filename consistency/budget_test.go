@@ -223,7 +223,7 @@ func busyInputs(t *testing.T) []input {
 		{name: "stack", subject: of(gen.Shape{Model: "stack"}), level: "linearizable"},
 		{name: "priorities", subject: of(gen.Shape{Model: "priority-queue"}), level: "linearizable"},
 		{name: "log", subject: of(gen.Shape{Model: "log"}), level: "linearizable"},
-		{name: "sequential log", subject: of(gen.Shape{Model: "log"}), level: "sequential"},
+		{name: "sequential log", subject: of(gen.Shape{Model: "log"}, skewed), level: "sequential"},
 		{name: "register", subject: of(register), level: "linearizable"},
 		{name: "cas", subject: of(gen.Shape{Model: "cas-register", Cas: 0.5}), level: "linearizable"},
 		{name: "convergence", subject: of(register), level: "eventual:t=0s"},

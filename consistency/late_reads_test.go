@@ -6,6 +6,7 @@ package consistency_test
 import (
 	"flag"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -46,9 +47,12 @@ func (onlyJIT) Enabled(_, strategy string) bool {
 func useOnlyJIT(t *testing.T) {
 	size := threshold.LateReads
 	threshold.LateReads = 0
+	strongerSize := threshold.StrongerLevels
+	threshold.StrongerLevels = math.MaxInt
 	plan.ActiveAblation = onlyJIT{}
 	t.Cleanup(func() {
 		threshold.LateReads = size
+		threshold.StrongerLevels = strongerSize
 		plan.ActiveAblation = nil
 	})
 }

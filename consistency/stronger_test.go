@@ -2,15 +2,20 @@ package consistency_test
 
 import (
 	"cmp"
+	"errors"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 
+	"pinyon/bench/gen"
 	"pinyon/consistency"
+	"pinyon/consistency/internal/levels"
 	"pinyon/consistency/internal/strategy"
 	"pinyon/engine/brute"
 	"pinyon/engine/plan"
+	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
@@ -22,8 +27,8 @@ import (
 // verifier accepts what it is turned into.
 func TestLinearizationsAreConverted(t *testing.T) {
 	effort.Slow(t)
-	defer func(n int) { threshold.Linearize = n }(threshold.Linearize)
-	threshold.Linearize = 0
+	defer func(n int) { threshold.StrongerLevels = n }(threshold.StrongerLevels)
+	threshold.StrongerLevels = 0
 	var converted, all atomic.Int64
 	table := newBreadth(slices.DeleteFunc(slices.Clone(viewLevels), func(l string) bool { return l == "regular-weak" }))
 	for _, o := range []histgen.Options{{Lines: true, RegisterLike: true, MaxOps: 6, WriteHeavy: true, ManyKeys: true}, {Weak: true, Squeezed: true, MaxOps: 6}} {
@@ -49,30 +54,113 @@ func TestLinearizationsAreConverted(t *testing.T) {
 	}
 }
 
-// A level that does not suit the model must be refused before any search. Otherwise a short budget would end the
-// check as unknown, and hide the mistake.
-func TestUnsuitableModelIsRefusedBeforeAnySearch(t *testing.T) {
-	tried := recordAttempts(t, strategy.Strategies)
-	queue := repeated(t, "queue", "enqueue # -", "dequeue - #")
-	_, err := consistency.CheckSubject(t.Context(), queue, must("causal"), consistency.Options{})
-	if want := []string{"linearizable", "views"}; err == nil || !slices.Equal(*tried, want) {
-		t.Errorf("the strategies %v ended in the error %v; want only %v, and an error", *tried, err, want)
+// At the levels with a single order, too, the stronger levels decide many histories, and change no verdict.
+func TestStrongerLevelsAreOnlyTried(t *testing.T) {
+	effort.Slow(t)
+	defer func(n int) { threshold.StrongerLevels = n }(threshold.StrongerLevels)
+	threshold.StrongerLevels = 0
+	var passed, failed, all atomic.Int64
+	table := newBreadth([]string{"sequential", "per-key-sequential", "regular", "bounded-staleness:k=2"})
+	shape := histgen.Options{Lines: true, MaxOps: 6, ManyKeys: true}
+	table.run(t, shape, func(c *histgen.Case, level string, _ *rand.Rand) (want, got bool, err error) {
+		s, err := c.Subject()
+		if err != nil {
+			return false, false, err
+		}
+		v, err := consistency.CheckSubject(t.Context(), s, must(level), consistency.Options{Timeout: -1, Workers: 1})
+		if err != nil {
+			return false, false, err
+		}
+		all.Add(1)
+		for _, a := range v.Plan {
+			if a.Decider == "linearizable" && a.Kind == spec.Consistent {
+				passed.Add(1)
+			} else if a.Decider == "linearizable" {
+				failed.Add(1)
+			}
+		}
+		want, _, err = brute.Decide(s, level, nil)
+		return want, v.Kind == spec.Consistent || v.Kind == spec.Vacuous, cmp.Or(err, mistake(v), evidence(s, level, v, nil))
+	})
+	if 10*min(passed.Load(), failed.Load()) < all.Load() {
+		t.Errorf("of %d histories, %d passed at the stronger level and %d failed", all.Load(), passed.Load(), failed.Load())
 	}
 }
 
-// recordAttempts returns a list to which the name of each strategy is added when it runs, until the test ends.
-func recordAttempts[P plan.Problem](t *testing.T, strategies []plan.Strategy[P]) *[]string {
-	var names []string
-	for i := range strategies {
-		s := &strategies[i]
-		run := s.Run
-		t.Cleanup(func() { s.Run = run })
-		s.Run = func(p P) (plan.Outcome, error) {
-			names = append(names, s.Name)
-			return run(p)
+// A model that the level cannot check passes exactly if its history is ordered-sequential, and is otherwise refused.
+func TestAnyModelPassesByAStrongerLevel(t *testing.T) {
+	effort.Slow(t)
+	table := newBreadth([]string{"causal", "causal-memory", "causal-convergence", "session", "read-your-writes"})
+	shape := histgen.Options{Models: []string{"counter", "queue"}, MaxOps: 6}
+	table.run(t, shape, func(c *histgen.Case, level string, _ *rand.Rand) (want, got bool, err error) {
+		s, err := c.Subject()
+		if err != nil || s.OK == 0 {
+			return false, false, err
 		}
+		if want, _, err = brute.Decide(s, "ordered-sequential", nil); err != nil {
+			return false, false, err
+		}
+		v, err := consistency.CheckSubject(t.Context(), s, must(level), consistency.Options{Timeout: -1, Workers: 1})
+		switch {
+		case errors.Is(err, views.ErrModel) && strings.Contains(err.Error(), "ordered-sequential, which fails at "):
+			return want, false, nil
+		case err != nil:
+			return want, false, err
+		}
+		return want, v.Kind == spec.Consistent || v.Kind == spec.Vacuous, cmp.Or(mistake(v), evidence(s, level, v, nil))
+	})
+}
+
+// If a short budget ended such a check as unknown, it would hide that the level does not suit the model.
+func TestUnsuitableModelIsRefusedWhateverTheBudget(t *testing.T) {
+	stack := repeated(t, "stack", "push 1 -", "push 1 -", "peek - 1", "pop - 1")
+	_, err := consistency.CheckSubject(t.Context(), stack, must("causal"), consistency.Options{MaxStates: 1})
+	if !errors.Is(err, views.ErrModel) || !strings.Contains(err.Error(), "reached no verdict") {
+		t.Errorf("the error is %v", err)
 	}
-	return &names
+}
+
+func TestUnknownVerdictNamesTheStrongerLevelThatFails(t *testing.T) {
+	h := busyHistory(t, gen.Shape{Model: "counter", Clients: 6, Ops: 300, Reads: 0.5, Values: 9}, skewed)
+	counter, _ := models.Lookup("counter")
+	s, err := counter.Bind(h, models.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	v, err := consistency.CheckSubject(t.Context(), s, must("sequential"), consistency.Options{MaxStates: 100})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if v.Kind != spec.Unknown || !strings.Contains(strings.Join(v.Notices, ""), "ordered-sequential, which fails at ") {
+		t.Errorf("the verdict is %v, with the notices %q", v.Kind, v.Notices)
+	}
+}
+
+// An order stands for a level without a single order only if it is legal and keeps every session.
+func TestOnlyASequentialOrderShowsAWeakerLevel(t *testing.T) {
+	s := repeated(t, "counter", "add 1 -", "add -1 -", "read - 0")
+	v, err := consistency.CheckSubject(t.Context(), s, must("causal"), consistency.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if evidence(s, "causal", v, nil) != nil || evidence(s, "regular-weak", v, nil) == nil {
+		t.Error("the verifier must accept the order at causal, but not at a level with real time")
+	}
+	slices.Reverse(v.Parts[0].Witness)
+	if evidence(s, "causal", v, nil) == nil {
+		t.Error("the verifier accepts an order that breaks a session")
+	}
+
+	illegal := repeated(t, "counter", "add 1 -", "read - 0")
+	causal, _ := levels.LookupLevel("causal")
+	q, b, end, err := strategy.Start(t.Context(), illegal, causal, strategy.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer end()
+	if q.Test(b, &plan.Outcome{Part: spec.Part{Witness: q.All()}, Decider: "a test"}) == nil {
+		t.Error("the gate accepts an illegal order")
+	}
 }
 
 // TestWrongEvidenceIsNoPass spoils what the strategies of the weaker levels have found.
@@ -81,7 +169,8 @@ func TestWrongEvidenceIsNoPass(t *testing.T) {
 		row, model, level string
 		ops               []string
 	}{
-		{"linearizable", "register", "causal", []string{"write # -", "read - #"}},
+		{"stronger-levels", "counter", "causal", []string{"add 1 -", "add -1 -", "read - 0"}},
+		{"stronger-levels", "register", "causal", []string{"write # -", "read - #"}},
 		{"views", "register", "regular-weak", []string{"write # -", "read - #"}},
 		{"transactions", "rw-register", "snapshot-isolation", []string{`txn [["w",1,#]] [["w",1,#]]`, `txn [["r",1,null]] [["r",1,#]]`}},
 	} {

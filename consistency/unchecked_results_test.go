@@ -70,25 +70,29 @@ func TestRefusalsAtLevelsWithoutASingleOrder(t *testing.T) {
 			}
 			return v
 		}
-		linearizable := check("linearizable").Kind == spec.Consistent
+		isStronger := check("ordered-sequential").Kind == spec.Consistent
 		for _, level := range []string{
 			"session", "monotonic-reads", "read-your-writes+writes-follow-reads", "causal", "causal-memory",
 			"causal-convergence", "regular-weak", "pram",
 		} {
 			allowed, err := brute.DecideViews(s, level)
 			if level == "causal-memory" && errors.Is(err, brute.ErrNotRegister) {
-				// Only a linearization can show that the level holds.
+				// Only a stronger level can show that the level holds.
 				v, err := consistency.CheckSubject(t.Context(), s, must(level), consistency.Options{})
-				if passes := err == nil && v.Kind != spec.Violation; passes != linearizable {
+				if passes := err == nil && v.Kind != spec.Violation; passes != isStronger {
 					t.Fatalf("seed %d: causal-memory gave the error %v", seed, err)
 				}
 				continue
 			}
 			v := check(level)
-			if err != nil || allowed == (v.Kind == spec.Violation) || linearizable && !allowed {
+			isImplied := isStronger
+			if level == "regular-weak" {
+				isImplied = check("linearizable").Kind == spec.Consistent
+			}
+			if err != nil || allowed == (v.Kind == spec.Violation) || isImplied && !allowed {
 				t.Fatalf("seed %d, %s: got %v, but the reference says %v (%v)", seed, level, v.Kind, allowed, err)
 			}
-			checksRefusals := level == "pram" || linearizable && level != "regular-weak"
+			checksRefusals := level == "pram" || isStronger && level != "regular-weak"
 			if warned := len(v.Warnings) > 0; warned != (v.Kind == spec.Consistent && !checksRefusals) {
 				t.Fatalf("seed %d, %s: %v with the warnings %v", seed, level, v.Kind, v.Warnings)
 			}
@@ -102,6 +106,9 @@ func TestRefusalsAtLevelsWithoutASingleOrder(t *testing.T) {
 			// The verifier accepts a violation, but does not vouch for refusals that nobody has checked.
 			if err := evidence(s, level, v, nil); v.Kind == spec.Violation && err != nil || v.Warnings != nil && err == nil {
 				t.Fatalf("seed %d, %s: the verifier says %v of the verdict %v", seed, level, err, v.Kind)
+			}
+			if isStronger && checksRefusals && evidence(s, level, v, nil) != nil {
+				t.Fatalf("seed %d, %s: the verifier does not accept the pass", seed, level)
 			}
 			seen[fmt.Sprint(v.Kind, len(v.Warnings))]++
 		}

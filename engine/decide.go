@@ -25,8 +25,7 @@ type Task struct {
 	Focus   int32 // the operation to explain, or -1; see Explain
 	Mute    bool  // leave the explanation of a violation out
 
-	Acyclic        bool // the caller knows that hard order has no cycle
-	PreferRealTime bool // a linearization that obeys real time is worth a brief look; see Interleave
+	Acyclic bool // the caller knows that hard order has no cycle
 	// ShowsChanges says that a write leads to another state of the Machine only if it changes the object.
 	ShowsChanges bool
 	// Gate tests a witness against the question that was asked. If it is nil, Confirm tests it against the Task.
@@ -63,12 +62,12 @@ func Run(t Task) (plan.Outcome, error) {
 	}
 	j := newJob(t)
 	j.callOrder = takeFirstTry(t.Budget.Context())
-	o, err := plan.Run(OrderStep, strategiesFor(t), t.Engine, j, t.Budget)
+	o, err := plan.Run(OrderStep, Strategies, t.Engine, j, t.Budget)
 	if j.checkClaim(&o); o.Budget != "" && o.Budget != budget.Cancelled {
 		o.Advice = j.advice()
 	}
 	if o.Ops, o.Tried = v.N, plan.Tried(o.Plan); t.Mute {
-		o.Later = plan.Later{}
+		o.Later = plan.Later{Stuck: o.Later.Stuck}
 	}
 	return o, err
 }

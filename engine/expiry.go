@@ -257,7 +257,7 @@ func (f *fixing) run(assumptions []assumption) plan.Outcome {
 	f.runsLeft--
 	t := Task{
 		Rules: f.rulesWith(assumptions), Machine: f.Machine, Eager: f.Eager, Engine: f.Engine, Budget: f.Budget, Focus: -1,
-		Mute: true, PreferRealTime: f.PreferRealTime, Guess: f.Guess,
+		Mute: true, Guess: f.Guess,
 	}
 	o, err := Run(t)
 	if err != nil { // a deadline has closed a cycle, which is no fault of the recording

@@ -85,7 +85,6 @@ func (j *job) alongHintedOrder() (plan.Outcome, error) {
 	// These three would bring back the order of the level.
 	t.Window = nil
 	t.Lags = nil
-	t.PreferRealTime = false
 	o, _ := Run(t)
 	result := plan.CannotTell("")
 	if o.Kind == spec.Consistent {

@@ -164,12 +164,6 @@ func solvers() []strategy {
 // one in which any result is legal, so that a check can start in the middle of a history (window.go).
 func searches() []strategy {
 	return []strategy{{
-		// For some tasks, strategiesFor (realtime.go) moves this entry before the fast paths.
-		Name: "linearizable", Proves: plan.Pass,
-		Applies: plan.If((*job).shouldTryRealTime), Share: (*job).realTimeShare, Run: (*job).inRealTime,
-		Doc: "over 100 operations without hints or full real time: runs this table briefly with real time added; " +
-			"before the fast paths for a key that is to be merged with others, or may be stale",
-	}, {
 		Name: "first-try", Proves: plan.Both,
 		Applies: plan.If((*job).takesTurns), Run: (*job).firstTry,
 		Doc: "one object of a plain step function, under one interval order: searches in call order, " +

@@ -71,7 +71,6 @@ func (t Task) checkWindow(first, last int32) spec.Part {
 	t.Machine = spec.Forget(m) // starts in the unknown state
 	t.Guess = nil
 	t.Window = nil
-	t.PreferRealTime = false // it asks for a witness that also obeys real time, and no witness is wanted here
 	// A window gets four times the usual states for each operation, since a violation must exhaust all orders.
 	t.Budget = t.Budget.Share(statesBeforeStuck(4 * len(ops)))
 	var part spec.Part

@@ -65,12 +65,21 @@ var cases = []benchCase{
 		history: generated(gen.Shape{Model: "register", Clients: 1, Ops: 100, Reads: 0.9}),
 	},
 	{
-		name: "causal, three values", needs: []string{"history/linearizable"}, level: "causal",
+		name: "causal, three values", needs: []string{"history/stronger-levels", "history/linearizable"}, level: "causal",
 		history: generated(gen.Shape{Model: "register", Clients: 8, Ops: 300, Reads: 0.4, Values: 3}),
 	},
 	{
 		name: "causal, lagging reads", needs: []string{"history/views"}, level: "causal",
-		history: generated(gen.Shape{Model: "register", Clients: 4, Ops: 100, Reads: 0.5, Lag: 5}),
+		history: generated(gen.Shape{Model: "register", Clients: 4, Ops: 100, Reads: 0.5, Lag: 5}, skewedClocks),
+	},
+	{
+		name: "causal, lagging reads of three values", level: "causal",
+		needs:   []string{"history/ordered-sequential", "history/whole"},
+		history: generated(gen.Shape{Model: "register", Clients: 6, Ops: 600, Reads: 0.5, Values: 3, Lag: 20}),
+	},
+	{
+		name: "lagging reads of three values", needs: []string{"history/without-search"}, level: "max-staleness:1s",
+		history: generated(gen.Shape{Model: "register", Clients: 12, Ops: 3000, Reads: 0.5, Values: 3, Lag: 1}),
 	},
 
 	// Isolation levels.
@@ -127,19 +136,19 @@ var cases = []benchCase{
 	},
 	{
 		name: "three queues", level: "sequential",
-		needs:   []string{"history/each-key", "history/merge", "subhistory/linearizable"},
-		history: generated(gen.Shape{Model: "queue", Clients: 6, Ops: 600, Reads: 0.2, Keys: 3}),
+		needs:   []string{"history/each-key", "history/merge"},
+		history: generated(gen.Shape{Model: "queue", Clients: 6, Ops: 600, Reads: 0.2, Keys: 3}, oneTie),
 	},
 	{
 		name: "three registers", needs: []string{"history/interleave"}, level: "sequential",
-		history: generated(gen.Shape{Model: "register", Clients: 8, Ops: 3000, Reads: 0.4, Keys: 3}),
+		history: generated(gen.Shape{Model: "register", Clients: 8, Ops: 3000, Reads: 0.4, Keys: 3}, oneTie),
 	},
 	{
 		// Without all-keys, the check first tries to merge the orders of the two keys, which is bound to fail. That
 		// costs mostly time, which the test cannot rely on. It shows in memory only if the rest is cheap. So there
-		// are few writes, and there is an oracle that forbids nothing: with any oracle, the keys skip their search
-		// for an order that obeys real time.
-		name: "two lagging registers", needs: []string{"history/all-keys"}, level: "real-time-writes",
+		// are few writes, and there is an oracle that forbids nothing: with any oracle, the level that was asked
+		// comes before the stronger ones.
+		name: "two lagging registers", needs: []string{"history/all-keys", "history/asked-level"}, level: "real-time-writes",
 		oracles: preferCallOrder(),
 		history: generated(gen.Shape{Model: "register", Clients: 64, Ops: 80_000, Reads: 0.98, Keys: 2, Lag: 5}),
 	},
@@ -271,7 +280,7 @@ var cases = []benchCase{
 	},
 	{
 		name: "transactions, pending", level: "real-time-writes",
-		needs:   []string{"history/whole", "subhistory/transactions"},
+		needs:   []string{"subhistory/transactions"},
 		history: generated(gen.Shape{Model: "rw-register", Clients: 12, Ops: 300, Reads: 0.4, Keys: 9, Crash: 0.1}),
 	},
 	{
@@ -285,7 +294,7 @@ var cases = []benchCase{
 	{
 		name: "register, bounded staleness", needs: []string{"subhistory/stale-register"},
 		level:   "bounded-staleness:k=2",
-		history: generated(gen.Shape{Model: "register", Clients: 12, Ops: 2000, Reads: 0.4}),
+		history: generated(gen.Shape{Model: "register", Clients: 12, Ops: 2000, Reads: 0.4, Lag: 1}),
 	},
 
 	// Custom models, of which the engine sees only a step function.

@@ -39,6 +39,22 @@ func unknownStart(h *history.Raw) {
 	h.Header.InitialUnknown = true
 }
 
+// oneTie is an edit that lets a process call on another key at the instant at which its previous call returned. Real
+// time then no longer implies session order, so the keys cannot be decided apart even at linearizable.
+func oneTie(h *history.Raw) {
+	previous := 0
+	for i := 1; i < h.Len(); i++ {
+		if h.Process(i) != h.Process(previous) {
+			continue
+		}
+		if h.Op(i).Key != h.Op(previous).Key {
+			h.SetTimes(i, h.Return(previous), h.Return(i))
+			return
+		}
+		previous = i
+	}
+}
+
 // skewedClocks is an edit that gives each process a clock of its own, 50 microseconds ahead of that of
 // the previous process. A linearizable history then stays sequential, but ceases to be linearizable.
 func skewedClocks(h *history.Raw) {

@@ -114,7 +114,7 @@ type Part struct {
 	Budget  string // unknown: "states", "time", "memory", or "cancelled"
 	Advice  string // unknown: what may help, or ""
 	Placed  int    // unknown: most operations placed
-	Stuck   string // unknown: where to find the operation that the longest order needed next, or ""
+	Stuck   string // unknown or unexplained: where to find the operation that the longest order needed next, or ""
 	Culprit string // violation of the whole that one key's operations show alone: the key
 	// Analysis names the analysis that gave this answer in place of the level, or is "".
 	Analysis string

@@ -75,7 +75,7 @@ func proofOf(key string) string {
 //	  orders of a consistent history must fit into one (see join).
 //
 // At a level without a single order there is one part for all, with the evidence
-// of docs/ARCHITECTURE.md, section 15.
+// of docs/ARCHITECTURE.md, section 15, or with a witness for sequential, which implies the level.
 //
 // Refusals outrank what is not checkable. The error is not about the proof: a
 // model that failed or cannot tell reads from writes.
@@ -102,6 +102,11 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 	}
 	f = f.withPositions(s)
 	if l, ok := f.weakLevel(); ok && !isolated {
+		if f.hasSequentialOrder() {
+			sequential := *f
+			sequential.Level = "sequential"
+			return sequential.checkEvidence(s, extra)
+		}
 		return f.checkWeak(s, l, extra)
 	}
 	d, err := f.define()

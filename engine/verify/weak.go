@@ -62,6 +62,16 @@ func (f *File) weakLevel() (l weakLevel, ok bool) {
 	return l, ok && f.LevelOrder == nil && f.LevelText == "" && f.Entitled == nil
 }
 
+// hasSequentialOrder reports whether the only evidence for a level without a single order is one order of all
+// operations. If that order is sequential, it satisfies every such level that ignores real time.
+func (f *File) hasSequentialOrder() bool {
+	if f.Level == "regular-weak" || f.Split || len(f.Parts) != 1 {
+		return false
+	}
+	p := &f.Parts[0]
+	return p.Verdict != spec.Violation.String() && len(p.Order) > 0 && len(p.Saw)+len(p.Arbitration)+len(p.Views) == 0
+}
+
 // checkWeak is Check for a level without a single order. Its files are not
 // split: causality crosses keys.
 func (f *File) checkWeak(s *spec.Subject, l weakLevel, extra func(a, b int32) bool) (r Result, err error) {

@@ -1,13 +1,11 @@
 package threshold
 
 var (
-	// Linearize is the size above which a level without a single order is first checked for linearizability.
-	Linearize = 30
+	// StrongerLevels is the size above which a weak level takes turns with stronger ones.
+	StrongerLevels = 30
 	// FollowHints is the size above which the order that hints suggest is tried first. Below it, the other strategies
 	// take no noticeable time.
 	FollowHints = 50
-	// AddRealTime is the size above which a search at a weaker level first tries the orders that obey real time.
-	AddRealTime = 100
 	// Interleave is the size above which the orders of single keys are first merged by time, since building a graph of
 	// hard order then costs more.
 	Interleave = 1000
@@ -19,4 +17,4 @@ var (
 )
 
 // All lists the thresholds.
-var All = []*int{&Linearize, &FollowHints, &AddRealTime, &Interleave, &LateReads, &PlainReplay}
+var All = []*int{&StrongerLevels, &FollowHints, &Interleave, &LateReads, &PlainReplay}

@@ -81,6 +81,10 @@ func (l Level) IsLinearizable(v *history.View) bool {
 // isolation level. A level such as causal does not, because its processes may see different orders.
 func (l Level) HasSingleOrder() bool { return l.Views == nil && !l.IsEventual() }
 
+// FollowsFromSequential reports whether l has no single order, and yet is satisfied by any legal order that keeps every
+// session. That is true of pram, the causal levels and the session guarantees.
+func (l Level) FollowsFromSequential() bool { return l.Evidence != 0 }
+
 // NeedsKnownState reports whether a model cannot learn its state from reads at this level, because reads may see
 // earlier states or are not all in one order.
 func (l Level) NeedsKnownState() bool { return l.Views != nil || l.Validity.OldStates }

@@ -41,6 +41,7 @@ func (l *Ladder) bounds(ctx context.Context, s *spec.Subject, o strategy.Options
 		l.NoK, l.NoT = "nothing was tested", "nothing was tested"
 		return nil
 	}
+	o = strategy.ForLadder(o, l.verdictAt("linearizable") == spec.Violation)
 	k, t := l.start(s, o.VariantAt != nil)
 	ask := func(b *search) error {
 		level, end := budget.Start(ctx, cmp.Or(o.Timeout, strategy.DefaultTimeout), 0, 0) // all its bounds are one level

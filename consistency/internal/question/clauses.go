@@ -72,6 +72,9 @@ func aboutOrder() []*clause {
 			if e.commits {
 				return testLevelOrder(b, q.Subhistory(q.All()), e.order)
 			}
+			if e.isSequential {
+				return witness.Obeys(b, q.View, []order.Source{order.Session(q.View, nil, false)}, e.order)
+			}
 			return errNeedsDecider
 		},
 		omits: (*Question).untestedSessions,

@@ -191,6 +191,20 @@ func (q *Question) Variant(level levels.Level, rules *order.Rules) *Question {
 	return variant
 }
 
+// AtLevel returns the question with the same terms at another level. With byKey, it asks only whether each key passes
+// by itself. As with Variant, its answer counts for q only through the gate of q.
+func (q *Question) AtLevel(level levels.Level, byKey bool) (*Question, error) {
+	terms := q.Terms
+	terms.Level = level
+	other, err := New(terms)
+	if err != nil {
+		return nil, err
+	}
+	other.Split = other.Split || byKey
+	other.keys = q.keys
+	return other, nil
+}
+
 // OfGroup returns the question for the operations of g alone, which must all be of one model. Its positions are the
 // indexes in g.Ops.
 func (q *Question) OfGroup(g spec.Group) *Question {

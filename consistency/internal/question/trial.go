@@ -23,6 +23,8 @@ type evidence struct {
 	serial  []int32
 	saw     []spec.SawEdge
 	decider string
+	// isSequential says that order is a witness although the level has no single order. It must keep every session.
+	isSequential bool
 }
 
 // The results of a test that neither confirm nor refute a clause.
@@ -79,7 +81,8 @@ func (s *Subhistory) newTrial(e evidence) *trial {
 func (s *Subhistory) trialOf(o *plan.Outcome, p *spec.Part) (*trial, error) {
 	q := s.question
 	offered := p.Witness
-	if !q.Level.HasSingleOrder() {
+	isSequential := q.Level.FollowsFromSequential() && len(p.Witness) > 0
+	if !q.Level.HasSingleOrder() && !isSequential {
 		offered = p.Arbitration
 	}
 	q.mu.Lock()
@@ -87,6 +90,7 @@ func (s *Subhistory) trialOf(o *plan.Outcome, p *spec.Part) (*trial, error) {
 	q.mu.Unlock()
 	isSameOp := func(inSubhistory, inQuestion int32) bool { return s.ops[inSubhistory] == inQuestion }
 	if t != nil && slices.Equal(t.ops, s.ops) && slices.EqualFunc(t.order, offered, isSameOp) &&
+		t.isSequential == isSequential &&
 		t.commits == o.Commits && t.decider == o.Decider && slices.Equal(t.serial, o.Serial) && slices.Equal(t.saw, p.Saw) {
 		return t, nil
 	}
@@ -99,6 +103,7 @@ func (s *Subhistory) trialOf(o *plan.Outcome, p *spec.Part) (*trial, error) {
 	}
 	return s.newTrial(evidence{
 		order: positions, commits: o.Commits, serial: slices.Clone(o.Serial), saw: slices.Clone(p.Saw), decider: o.Decider,
+		isSequential: isSequential,
 	}), nil
 }
 

@@ -24,6 +24,9 @@ func (q *Question) ViewsProblem(b budget.Budget) views.Problem {
 // testSources tests that each read returned the value of the write that it is said to have seen. The levels pram and
 // eventual name no such writes.
 func (q *Question) testSources(b budget.Budget, e *evidence) error {
+	if e.isSequential {
+		return q.Subhistory(q.All()).testLinearization(b, e.order)
+	}
 	if e.serial != nil && q.UncheckedResults(b) != nil { // only the linearization accounts for those results
 		if err := q.Subhistory(q.All()).testLinearization(b, e.serial); err != nil {
 			return err
@@ -35,7 +38,7 @@ func (q *Question) testSources(b budget.Budget, e *evidence) error {
 	return q.ViewsProblem(b).Confirm(e.saw)
 }
 
-// UncheckedResults lists the operations whose results the level cannot check, unless the history is linearizable.
+// UncheckedResults lists the operations whose results the level cannot check, unless a stronger level holds.
 func (q *Question) UncheckedResults(b budget.Budget) []int32 {
 	// pram replays each operation on the model.
 	if q.Level.Views == nil || q.Level.Evidence == views.Views {

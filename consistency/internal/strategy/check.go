@@ -40,6 +40,7 @@ type checker struct {
 	isOneOfSeveralModels bool // byGroups will combine its verdict with those of the other models
 	isVariant            bool // the question is not the one that the user asked
 	triesLikeliestStart  bool // byLikeliestStart is running
+	keepsToLevel         bool // withStrongerLevels is running, or is not to run
 
 	// These go to the gate; see question.Answer.
 	warnings     []spec.Warning
@@ -49,10 +50,14 @@ type checker struct {
 	// What rows leave for later ones.
 	acyclic   bool        // hard order has no cycle, and hints do not contradict each other
 	undecided string      // why the isolation checker cannot tell
-	stalled   bool        // the search for a linearization ran out of states
 	unserial  bool        // the history has no serial order
 	passed    []spec.Part // the keys, if each passes alone
 	keyStates int64       // what it took to decide them
+
+	// What withStrongerLevels has found.
+	keyPasses       []*spec.Part // by key: its latest pass at any of the levels, or nil
+	isSequential    bool         // a stronger level has passed in place of one without a single order
+	strongerFailure string       // the notice for an unknown verdict, or ""
 }
 
 // progress counts the parts to decide, and those decided.
@@ -87,6 +92,9 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level levels.Level, o Op
 	if v, err = q.Gate(b, answer); err != nil {
 		return nil, err
 	}
+	if v.Kind == spec.Unknown && c.strongerFailure != "" {
+		v.Notices = append(v.Notices, c.strongerFailure)
+	}
 	c.findLateWrite(v)
 	for i := 0; o.HasOnlyKey && i < len(v.Parts); i++ {
 		v.Parts[i].Translate(func(x int32) int32 { return c.whole[x] })
@@ -115,6 +123,8 @@ func (c *checker) asking(q *question.Question) *checker {
 	other := *c
 	other.ask(q)
 	other.isVariant = true
+	other.keepsToLevel = true
+	other.keyPasses = nil
 	return &other
 }
 

@@ -8,7 +8,6 @@ package strategy
 // Only if it does not, the general search looks for one that does (conditions_search.go).
 
 import (
-	"cmp"
 	"slices"
 
 	"pinyon/consistency/internal/levels"
@@ -20,7 +19,6 @@ import (
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
-	"pinyon/internal/threshold"
 )
 
 // ConditionsEngine is the Engine of a verdict that needed the search for an order which meets the conditions.
@@ -32,11 +30,10 @@ const statesToSearchTransactions = 10_000
 
 // runWithConditions decides the history, with its conditions.
 func (c *checker) runWithConditions() (plan.Outcome, error) {
-	if fresh := cmp.Or(c.withoutStaleReads(), c.withWritesInRealTime()); fresh != nil {
+	if fresh := c.withWritesInRealTime(); fresh != nil {
 		if o, err := fresh.runWithConditions(); err == nil && o.Kind == spec.Consistent {
 			c.gaveUp = fresh.gaveUp
-			err = c.meetConditions(&o) // a pending write may still come too late for the window
-			return o, err
+			return o, nil
 		}
 	}
 	o, err := c.run()
@@ -347,26 +344,4 @@ func (c *checker) decideWithinBound(b budget.Budget, t task, writes int) (spec.P
 		}
 	}
 	return spec.Part{Kind: spec.Unknown}, nil
-}
-
-// withoutStaleReads returns a brief check of whether every read of c saw the latest version, or nil if that is not
-// worth trying. Such a history passes whatever the window, and real time then also guides the reads that have no hints.
-func (c *checker) withoutStaleReads() *checker {
-	if !c.question.HasWindow() || c.engine != plan.Auto || c.view.N <= threshold.FollowHints || c.opts.HasOnlyKey {
-		return nil
-	}
-	full := order.NewRules(c.view)
-	if c.level.Window.FullOrder(c.view, full) != nil {
-		return nil
-	}
-	rules := *c.rules
-	// The level's order comes first, and has as many sources in either form.
-	rules.Hard = append(full.Hard, rules.Hard[len(full.Hard):]...)
-	level := c.level
-	level.Window = nil
-	fresh := c.brieflyAsking(c.question.Variant(level, &rules))
-	if fresh.split != c.split {
-		return nil
-	}
-	return fresh
 }

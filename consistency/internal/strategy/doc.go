@@ -4,6 +4,7 @@
 //
 // Read check.go first, and then strategies.go, whose table package plan runs. The kinds of levels are decided in
 // keys.go (each key by itself), together.go (all keys in one order), views.go, isolation.go and eventual.go.
+// stronger.go lets a weak level take turns with stronger ones, which are often cheaper to check.
 // conditions.go then repairs an order that breaks a condition, or searches for another.
 //
 // Names that check.go and parts.go describe only briefly:

@@ -13,12 +13,14 @@ func (c *checker) byEveryLevel() (plan.Outcome, error) {
 	for _, q := range c.question.Each {
 		l := q.Level
 		k := c.asking(q)
+		k.keepsToLevel = c.keepsToLevel
 		k.budget = c.budget.Renew()
 		one, err := k.runWithConditions()
 		if err != nil {
 			return plan.Outcome{}, err
 		}
 		c.gaveUp = c.gaveUp || k.gaveUp
+		c.strongerFailure = k.strongerFailure
 		p := one.Part
 		p.States, p.Plan = p.States+whole.States, append(whole.Plan, one.Plan...)
 		switch {

@@ -29,6 +29,12 @@ func (c *checker) decidesKeysApart() bool { return c.oneOrder() && c.split && !c
 
 // byKeys is the strategy "keys".
 func (c *checker) byKeys() (plan.Outcome, error) {
+	parts, err := c.decideKeys()
+	return splitOutcome(parts), err
+}
+
+// decideKeys returns a verdict for each key. It searches only the keys for which no order is known yet.
+func (c *checker) decideKeys() ([]spec.Part, error) {
 	tasks := c.tasks()
 	parts := make([]spec.Part, len(tasks))
 	var open []task
@@ -44,22 +50,28 @@ func (c *checker) byKeys() (plan.Outcome, error) {
 	decided, err := c.decideInParallel(open)
 	for j := range decided {
 		parts[indexes[j]] = decided[j]
+		if c.keyPasses != nil && decided[j].Kind == spec.Consistent {
+			c.keyPasses[indexes[j]] = &decided[j]
+		}
 	}
-	return splitOutcome(parts), err
+	return parts, err
 }
 
-// earlierPass returns the part of Options.Stricter for task i, if that key passed there. Otherwise it returns nil.
+// earlierPass returns a pass of task i from an earlier turn of the levels, or from Options.Stricter. It returns nil if
+// there is none.
 func (c *checker) earlierPass(i int) *spec.Part {
-	stricter := c.opts.Stricter
-	// With one key, the verdict has other positions than the checker.
-	if stricter == nil || !stricter.Split || c.opts.HasOnlyKey || len(stricter.Parts) != len(c.question.Keys()) {
+	var part *spec.Part
+	switch stricter := c.opts.Stricter; {
+	case c.keyPasses != nil && c.keyPasses[i] != nil:
+		part = c.keyPasses[i]
+		// With one key, the verdict has other positions than the checker.
+	case stricter != nil && stricter.Split && !c.opts.HasOnlyKey && len(stricter.Parts) == len(c.question.Keys()):
+		part = &stricter.Parts[i]
+	}
+	if part == nil || part.Kind != spec.Consistent {
 		return nil
 	}
-	part := &stricter.Parts[i]
-	if part.Kind != spec.Consistent {
-		return nil
-	}
-	// Other oracles may place the reads differently, and then the order is of no use here.
+	// Another level or other oracles may place the reads differently, and then the order is of no use here.
 	sub := c.question.Subhistory(c.question.Keys()[i].Ops)
 	if ops, ok := sub.Positions(part.Witness); !ok || sub.TestOrder(c.budget, ops) != nil {
 		return nil

@@ -24,8 +24,7 @@ type task struct {
 	key  string
 	keep []int32
 
-	fastOnly       bool // ask the fast paths alone
-	preferRealTime bool // see engine.Task
+	fastOnly bool // ask the fast paths alone
 }
 
 // all are the positions in the view.
@@ -61,7 +60,8 @@ func (c *checker) decide(b budget.Budget, t task) (o plan.Outcome, err error) {
 			spec.Speculate(func() { o.Explain = o.Later.Explain() })
 		}
 	})
-	if o.Kind == spec.Unknown && len(o.Later.Stuck) > 0 {
+	isUnexplained := o.Kind == spec.Violation && c.opts.Mute
+	if (o.Kind == spec.Unknown && !c.opts.Mute || isUnexplained) && len(o.Later.Stuck) > 0 {
 		o.Stuck = c.subject.Where(c.whole[t.keep[o.Later.Stuck[0]]])
 	}
 	if o.Kind == spec.Unknown {
@@ -91,7 +91,7 @@ func (c *checker) runEngine(b budget.Budget, t task, sub *question.Subhistory, s
 	job.LevelOrder = c.level.Order
 	job.OnSuspect = suspects.add
 	job.Mute, job.Acyclic = c.opts.Mute, c.acyclic
-	job.Lags, job.PreferRealTime = c.maxStalenessDecider(), t.preferRealTime || c.level.IsMaxStaleness
+	job.Lags = c.maxStalenessDecider()
 	switch {
 	case t.fastOnly:
 		job.Engine = plan.Fast

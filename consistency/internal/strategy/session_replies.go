@@ -7,7 +7,6 @@ package strategy
 
 import (
 	"fmt"
-	"slices"
 
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
@@ -28,13 +27,8 @@ func (c *checker) noteMissedPost(v *spec.Verdict) {
 	if !c.level.HasGuaranteeAboutOthers() || v.Kind != spec.Consistent || c.opts.Mute || !c.question.SeveralKeys() {
 		return
 	}
-	// Was the pass found by the strategy "linearizable"? Depth 0 leaves out the attempts nested in other
-	// strategies.
-	foundLinearization := func(a spec.Attempt) bool {
-		return a.Depth == 0 && a.Decider == "linearizable" && a.Kind == spec.Consistent
-	}
-	if slices.ContainsFunc(v.Plan, foundLinearization) {
-		return // a linearizable history is causal
+	if c.isSequential {
+		return // such a history is causal
 	}
 	if c.level.IsInOneOrder() && c.view.N > maxOpsAfterPositions {
 		return // the notice would cost more than the check

@@ -43,8 +43,8 @@ const (
 	allEngines  = allButBrute | plan.Brute
 )
 
-// beforeOrderStep lists the strategies that do not need the order step to have run. The first two run the table again
-// (guess.go, every.go), and the third checks its order against every edge of hard order (together.go).
+// beforeOrderStep lists the strategies that do not need the order step to have run. The first three run the table
+// again (guess.go, every.go, stronger.go), and the last checks its order against all hard order (together.go).
 func beforeOrderStep() []strategy {
 	isSeveralLevels := func(c *checker) bool { return c.level.All != nil }
 	return []strategy{{
@@ -56,25 +56,25 @@ func beforeOrderStep() []strategy {
 		Applies: plan.If(isSeveralLevels), Run: (*checker).byEveryLevel,
 		Doc: "a level that is several levels at once: runs this table for each",
 	}, {
+		Name: "stronger-levels", Proves: plan.Both, Final: true, ChecksOrderItself: true,
+		Applies: plan.If((*checker).mayTryStrongerLevels), Run: (*checker).withStrongerLevels,
+		Doc: "a level below linearizable, and over 30 timed operations or results that the level cannot " +
+			"check: runs this table in turns for that level (`without-search`, `asked-level`), and for " +
+			"`linearizable` and `ordered-sequential` if they imply it. Of these two, only a pass counts",
+	}, {
 		Name: "hints", Proves: plan.Pass, ChecksOrderItself: true,
 		Applies: plan.If((*checker).mayFollowHints), Run: (*checker).byHints,
 		Doc: "several keys in one order, hints, and over 50 operations: tries the hinted order of all keys",
 	}}
 }
 
-// forViewLevels lists the strategies for the levels without a single order, such as causal (stronger.go, views.go)
+// forViewLevels lists the strategies for the levels without a single order, such as causal (views.go)
 // and eventual (eventual.go).
 func forViewLevels() []strategy {
 	isViewLevel := func(c *checker) bool { return c.level.Views != nil }
 	return []strategy{{
-		Name: "linearizable", Proves: plan.Pass, Vouches: true,
-		Applies: plan.If((*checker).mayBeLinearizable), Share: (*checker).linearizationShare,
-		Run: (*checker).asLinearizable,
-		Doc: "most levels without a single order, recorded times, and over 30 operations or a refusal: runs this " +
-			"table for a linearization, and converts it",
-	}, {
 		Name: "views", Proves: plan.Both, Engines: allButBrute, Final: true, Vouches: true,
-		Applies: plan.If(isViewLevel), Share: (*checker).viewsShare, Run: (*checker).byViews,
+		Applies: plan.If(isViewLevel), Run: (*checker).byViews,
 		Doc: "a level without a single order (section 15)",
 	}, {
 		Name: "settled-reads", Proves: plan.Both, Engines: allButBrute, Final: true, Vouches: true,

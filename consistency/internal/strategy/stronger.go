@@ -1,84 +1,360 @@
 package strategy
 
-// This file has the strategy "linearizable", a shortcut for the levels without a single order, such as causal. A
-// linearization satisfies all of these levels. Most stores keep more than they are checked for, and real time
-// leaves a search far fewer choices than session order does. So the strategy first checks the history for
-// linearizability. A pass is converted into the evidence of the weaker level, and a violation means nothing.
+// This file has the strategy "stronger-levels". A weaker level allows more orders, so a search for one can take far
+// longer, and some levels cannot check every model. But most stores keep more than they are checked for. So the level
+// that was asked takes turns with two stronger levels, at which real time leaves few choices. An order that one of
+// them finds is offered as evidence for the question that was asked. Their violations prove nothing, but are worth a
+// sentence if there is no verdict.
 
 import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
 	"pinyon/consistency/internal/levels"
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
+	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
 	"pinyon/internal/threshold"
+	"pinyon/internal/witness"
 )
 
-// mayBeLinearizable reports whether the shortcut is worth trying. Level.Evidence is a set of bits that says what a
-// pass at the level comes with, and is 0 if a linearization is not to be converted for it. If the check is part of
-// a Climb, linearizability may already have failed. A short
-// history is worth it only if a linearization would account for what the level leaves unchecked.
-func (c *checker) mayBeLinearizable() bool {
-	return c.level.Evidence != 0 && c.question.Ordered == nil && !c.view.NoRealTime() && !c.opts.isNotLinearizable &&
-		(c.view.N > threshold.Linearize || c.question.HasConditions() || c.question.UncheckedResults(c.budget) != nil)
+// strongerLevel is a level that is cheap to check, and implies many others.
+type strongerLevel struct {
+	name   string
+	stores string // those that promise it
 }
 
-// linearizationShare returns the states that each key gets in the first attempt: enough for most linearizable
-// histories.
-func (c *checker) linearizationShare() int64 {
+var (
+	linearizable      = strongerLevel{"linearizable", "a store whose reads always see the latest write"}
+	orderedSequential = strongerLevel{"ordered-sequential", "a store in which one primary or log orders all writes, " +
+		"and each client sees its own writes and never goes back to an older state"}
+)
+
+// strongerLevels lists the levels to try beside that of c, the strongest first. A ladder has checked both before it
+// comes to a weaker level. All that it can still gain is the orders of those keys that are linearizable.
+func (c *checker) strongerLevels() (list []strongerLevel) {
+	if !c.opts.isNotLinearizable || c.oneOrder() && c.question.SeveralKeys() {
+		list = append(list, linearizable)
+	}
+	isRealTime := func(s order.Source) bool { return s.Name == order.RealTimeName }
+	// Every level that ignores real time follows from sequential, whatever its parameters.
+	isImplied := !slices.ContainsFunc(c.rules.Hard, isRealTime) || levels.Implies(orderedSequential.name, c.level.Name)
+	if isImplied && c.level.Name != orderedSequential.name && c.view.Read != nil && !c.opts.isRung {
+		list = append(list, orderedSequential)
+	}
+	return list
+}
+
+// mayTryStrongerLevels reports whether the strategy applies. A short history needs it only for what a level without a
+// single order cannot check.
+func (c *checker) mayTryStrongerLevels() bool {
+	switch {
+	case c.keepsToLevel || c.rules.Findings != nil || !slices.Contains(c.view.Info, false):
+		return false
+	case c.level.IsLinearizable(c.view) || c.strongerLevels() == nil:
+		return false
+	case c.oneOrder():
+		return c.view.N > threshold.StrongerLevels && !c.view.NoRealTime()
+	case !c.level.FollowsFromSequential():
+		return false
+	}
+	if _, err := c.viewsProblem().Converter(c.level.Evidence); err != nil {
+		// Transactions have levels of their own for these guarantees, which the refusal names.
+		return errors.Is(err, views.ErrModel) && !c.subject.Transactional
+	}
+	return !c.view.NoRealTime() && (c.view.N > threshold.StrongerLevels || c.leavesClausesOpen())
+}
+
+// leavesClausesOpen reports whether the strategies for the level of c may pass a history without regard to some
+// clause. That clause then takes a slow search, or gets a reservation.
+func (c *checker) leavesClausesOpen() bool {
+	if c.oneOrder() {
+		return c.question.HasWindow() || len(c.rules.Numberings) > 0
+	}
+	return c.question.Ordered == nil && (c.question.HasConditions() || c.question.UncheckedResults(c.budget) != nil)
+}
+
+// levelTurns is the state of one run of the strategy.
+type levelTurns struct {
+	open    []strongerLevel // those that may still pass
+	asked   plan.Outcome    // the best outcome so far at the level that was asked
+	refusal error           // why that level cannot check the model, or nil
+	failure string          // a sentence about the weakest of the stronger levels that fails, or ""
+}
+
+// withStrongerLevels is the strategy.
+func (c *checker) withStrongerLevels() (plan.Outcome, error) {
+	c.keepsToLevel = true
+	c.keyPasses = make([]*spec.Part, len(c.question.Keys()))
+	t := &levelTurns{open: c.strongerLevels(), asked: plan.CannotTell("")}
+	var table []strategy
+	for _, level := range t.open {
+		table = append(table, strategy{
+			Name: level.name, Proves: plan.Pass, Vouches: !c.oneOrder(), ChecksOrderItself: true,
+			Share: (*checker).shareOfLevel,
+			Run:   func(c *checker) (plan.Outcome, error) { return t.tryStronger(c, level), nil },
+		})
+	}
+	table = slices.Insert(table, min(c.levelsBeforeAsked(), len(table)), strategy{
+		Name: "asked-level", Proves: plan.Both, ChecksOrderItself: true, Share: t.shareOfAsked, Run: t.tryAsked,
+	})
+	table = slices.Insert(table, 0, strategy{
+		Name: "without-search", Proves: plan.Both, ChecksOrderItself: true,
+		Applies: plan.If((*checker).mayNeedNoSearch), Run: t.tryWithoutSearch,
+	})
+	o, err := plan.Run(OrderStep, table, c.engine, c, c.budget)
+	switch {
+	case err != nil || o.Kind != spec.Unknown:
+		c.isSequential = o.Serial != nil && t.asked.Kind != spec.Consistent
+		return o, err
+	case t.refusal != nil && len(t.open) > 0:
+		return o, fmt.Errorf("%w. A pass at the stronger level %s would do, but that check reached no verdict",
+			t.refusal, t.open[len(t.open)-1].name)
+	case t.refusal != nil && t.failure != "":
+		return o, fmt.Errorf("%w. %s", t.refusal, t.failure)
+	case t.refusal != nil:
+		return o, t.refusal
+	}
+	c.strongerFailure = t.failure
+	return t.unfinished(o), nil
+}
+
+// levelsBeforeAsked returns how many stronger levels get their first turn before the level that was asked.
+func (c *checker) levelsBeforeAsked() int {
+	switch {
+	case c.leavesClausesOpen():
+		return 2
+	case !c.oneOrder():
+		if _, err := c.viewsProblem().Converter(c.level.Evidence); err != nil || c.question.Ordered != nil {
+			return 0 // a refusal must not get lost if the time runs out, and exact positions need no search
+		}
+	case len(c.opts.Oracles) > 0:
+		return 0 // hints usually give the order away
+	}
+	return 1
+}
+
+// shareOfLevel returns the states for the first turn of a level: enough for a search that seldom backtracks.
+func (c *checker) shareOfLevel() int64 {
 	largestKey := 0
-	for _, t := range c.tasks() {
-		largestKey = max(largestKey, len(t.keep))
+	for _, key := range c.question.Keys() {
+		largestKey = max(largestKey, len(key.Ops))
 	}
-	return 2000 + 10*int64(largestKey)
+	return 2000 + 4*int64(largestKey)
 }
 
-// asLinearizable looks for one linearization of all keys, and converts it into the evidence of the level, such as
-// which write each read saw.
-func (c *checker) asLinearizable() (o plan.Outcome, err error) {
-	defer c.question.Blame(c.all(), &err)
-	// p is the history as package views takes it. convert turns a linearization into a pass at this level.
-	p := c.viewsProblem()
-	convert, convertErr := p.Converter(c.level.Evidence)
-	// The inner check looks for one order (serial) of all keys together (NoSplit), and stops at the first key that
-	// fails.
-	level, _ := levels.LookupLevel("linearizable")
-	rules := order.NewRules(c.view)
-	if convertErr != nil || level.Order(c.view, rules) != nil {
-		// The strategy "views" will report what is wrong.
-		return plan.CannotTell(""), nil
+// shareOfAsked is shareOfLevel for the level that was asked. 0 stands for the whole budget.
+func (t *levelTurns) shareOfAsked(c *checker) int64 {
+	switch {
+	case len(t.open) == 0:
+		return 0
+	case !c.oneOrder() && c.question.Ordered == nil:
+		return 16 // each state of the strategy "views" takes a pass over the whole history
+	case len(c.opts.Oracles) == 0 && slices.Contains(t.open, orderedSequential):
+		return c.shareOfLevel()
 	}
-	// The hints of the oracles must hold too.
-	rules.Hard = append(rules.Hard, c.rules.Hard...)
-	rules.Numberings = c.rules.Numberings
-	rules.Logs = c.rules.Logs
-	strict := c.asking(c.question.Variant(level, rules))
-	strict.serial = true
-	strict.opts.NoSplit = true
+	// Hints or real time order the writes, so this search is likely to end, and each turn starts it anew.
+	return statesForAttempt(c.view.N)
+}
+
+// mayNeedNoSearch reports whether c has registers that are decided one by one, without hints. Their values usually
+// give the order away, so that a stronger level would only add work.
+func (c *checker) mayNeedNoSearch() bool {
+	if !c.oneOrder() || c.checksKeysFirst() || len(c.opts.Oracles) > 0 {
+		return false
+	}
+	return spec.CapabilitiesOf(c.subject.Machine(c.budget.Context(), c.view, false)).Tokens != nil
+}
+
+// tryWithoutSearch is tryAsked with so few states that only the strategies which need none can succeed.
+func (t *levelTurns) tryWithoutSearch(c *checker) (plan.Outcome, error) {
+	c.budget = c.budget.Share(1)
+	o, err := t.tryAsked(c)
+	if o.Budget == budget.States {
+		return plan.CannotTell(""), err
+	}
+	return o, err
+}
+
+// tryAsked runs the other strategies, at the level that was asked.
+func (t *levelTurns) tryAsked(c *checker) (plan.Outcome, error) {
+	c.passed = nil
+	c.keyStates = 0
+	o, err := c.run()
+	if errors.Is(err, views.ErrModel) {
+		t.refusal = err
+		return plan.CannotTell("it cannot check this model"), nil
+	}
+	if o.Kind != spec.Unknown || t.asked.Kind == spec.Unknown {
+		t.asked = o
+	}
+	// Even if one key is a violation, the others are to get their verdicts.
+	if err == nil && (o.Kind == spec.Unknown || ranOutOfStates(o)) {
+		return withoutVerdict(o), nil
+	}
+	return o, err
+}
+
+// unfinished returns what is known at the level that was asked, once the turns have ended in the unknown outcome last.
+func (t *levelTurns) unfinished(last plan.Outcome) plan.Outcome {
+	o := t.asked
+	o.Plan = last.Plan
+	if o.Kind == spec.Unknown && o.Keys == nil && (o.Budget != "" || o.Reason == "") {
+		o.Budget = cmp.Or(last.Budget, o.Budget)
+	}
+	for i := range o.Keys {
+		if o.Keys[i].Budget == budget.States { // that may have been only a share
+			o.Keys[i].Budget = cmp.Or(last.Budget, budget.Time)
+		}
+	}
+	return o
+}
+
+// tryStronger returns a pass of c if the history passes at the stronger level, and otherwise no verdict.
+func (t *levelTurns) tryStronger(c *checker, level strongerLevel) plan.Outcome {
+	if !slices.Contains(t.open, level) {
+		return plan.CannotTell("")
+	}
+	o, err := c.checkAt(level)
+	if err == nil && o.Kind == spec.Consistent {
+		return o
+	}
+	result := withoutVerdict(o)
+	at := slices.Index(t.open, level)
+	switch {
+	case err != nil: // such as a cycle with real time, which is no fault at the level that was asked
+		t.open = slices.Delete(t.open, at, at+1)
+		if _, isFromModel := errors.AsType[*spec.StepError](err); isFromModel && t.refusal != nil {
+			t.refusal = err // no other check will report it
+			t.open = nil
+		}
+		return plan.CannotTell("")
+	case o.Kind == spec.Violation:
+		t.open = t.open[at+1:]        // the levels that imply this one fail too
+		if !c.question.GuessesStart { // otherwise the guess may be what fails
+			t.failure = c.describeFailure(level, o)
+		}
+		result.Budget = ""
+		result.Reason = "the history fails at this stronger level"
+	}
+	return result
+}
+
+// ranOutOfStates reports whether o, or one of its keys, might be decided with more states.
+func ranOutOfStates(o plan.Outcome) bool {
+	ranOut := func(p spec.Part) bool { return p.Budget == budget.States }
+	return ranOut(o.Part) || slices.ContainsFunc(o.Keys, ranOut)
+}
+
+// withoutVerdict returns only the work that went into o, and what ran out.
+func withoutVerdict(o plan.Outcome) plan.Outcome {
+	work := plan.CannotTell("")
+	work.Plan = o.Plan
+	work.States = o.States
+	work.Budget = o.Budget
+	for i := range o.Keys {
+		work.States += o.Keys[i].States
+		work.Budget = cmp.Or(work.Budget, o.Keys[i].Budget)
+	}
+	if ranOutOfStates(o) {
+		work.Budget = budget.States
+	}
+	return work
+}
+
+// checkAt decides the history at a stronger level. A pass comes with evidence in the form that the level of c needs.
+func (c *checker) checkAt(stronger strongerLevel) (o plan.Outcome, err error) {
+	defer c.question.Blame(c.all(), &err)
+	level, _ := levels.LookupLevel(stronger.name)
+	q, err := c.question.AtLevel(level, c.decidesKeysApart())
+	if err != nil {
+		return o, err
+	}
+	strict := &checker{
+		budget: c.budget, opts: c.opts, engine: c.engine, progress: &progress{}, keyPasses: c.keyPasses,
+		serial: true, isVariant: true, keepsToLevel: true,
+	}
+	strict.ask(q)
 	strict.opts.Mute = true
-	strict.opts.FailFast = true
-	// An error, such as a cycle with the added real time, is no fault of the history.
-	o, _ = strict.run()
-	c.stalled = o.Budget == budget.States
-	if o.Kind != spec.Consistent {
+	strict.opts.NoSplit = false
+	strict.opts.FailFast = !c.oneOrder() // a level with a single order can use each key that passes
+	if o, err = strict.run(); err != nil || o.Kind != spec.Consistent {
+		return o, err
+	}
+	met := o
+	met.Keys = slices.Clone(o.Keys)
+	if err = strict.meetConditions(&met); err != nil {
+		return o, err
+	}
+	// A level without a single order needs no order that meets the conditions, though it then gets a reservation.
+	if met.Kind == spec.Consistent || c.oneOrder() {
+		o = met
+	}
+	if o.Kind != spec.Consistent || c.decidesKeysApart() {
 		return o, nil
 	}
-	// The level needs no linearization, so one that cannot be made to meet the conditions still counts.
-	if better := o; strict.meetConditions(&better) == nil && better.Kind == spec.Consistent {
-		o = better
+	if o.Keys != nil {
+		o, err = strict.joinKeys(o)
 	}
-	part := convert(o.Witness)
-	part.States = o.States
-	part.Plan = o.Plan
-	return plan.Outcome{Part: part, Serial: o.Witness}, nil
+	if err != nil || o.Kind != spec.Consistent || c.oneOrder() {
+		return o, err
+	}
+	return c.asViews(o), nil
 }
 
-// viewsShare returns the first share of the strategy "views". If the search for a linearization has paused, the
-// two take turns. The share is small because each state of that strategy takes a pass over the whole history.
-// Otherwise it is 0, the whole budget.
-func (c *checker) viewsShare() int64 {
-	if c.stalled {
-		return 16
+// joinKeys returns the pass o, which has a linearization for each key, with one linearization of them all.
+func (c *checker) joinKeys(o plan.Outcome) (plan.Outcome, error) {
+	if len(o.Keys) == 1 {
+		return plan.Outcome{Part: o.Keys[0]}, nil
 	}
-	return 0
+	c.passed = o.Keys
+	c.keyStates = withoutVerdict(o).States
+	joined, err := c.byInterleaving()
+	if witness.Obeys(c.budget, c.view, c.rules.Hard, joined.Witness) != nil { // as with a clock error
+		joined, err = c.byMerging()
+	}
+	joined.Plan = o.Plan
+	return joined, err
+}
+
+// asViews turns a pass whose order keeps every session into one at the level of c, which has no single order. If the
+// model cannot say which write each operation saw, the order itself is the evidence.
+func (c *checker) asViews(o plan.Outcome) plan.Outcome {
+	part := spec.Part{Witness: o.Witness}
+	convert, err := c.viewsProblem().Converter(c.level.Evidence)
+	if err == nil && c.question.UncheckedResults(c.budget) == nil {
+		part = convert(o.Witness)
+	}
+	part.States = o.States
+	part.Plan = o.Plan
+	return plan.Outcome{Part: part, Serial: o.Witness}
+}
+
+// describeFailure returns the sentences about the violation o of a stronger level.
+func (c *checker) describeFailure(level strongerLevel, o plan.Outcome) string {
+	p := o.Part
+	if o.Keys != nil {
+		p = o.Keys[slices.IndexFunc(o.Keys, func(key spec.Part) bool { return key.Kind == spec.Violation })]
+	}
+	where := p.Stuck
+	if p.Proof != nil {
+		ops := slices.Clone(p.Proof.Ops)
+		for _, edge := range p.Proof.Cycle {
+			ops = append(ops, edge.From)
+		}
+		ops = slices.DeleteFunc(ops, func(op int32) bool { return c.view.Info[op] })
+		if len(ops) > 0 { // the last to return completes the violation
+			order.SortBy(ops, c.view.Ret)
+			where = c.subject.Where(c.whole[ops[len(ops)-1]])
+		}
+	}
+	if where != "" {
+		where = " at " + where
+	}
+	return fmt.Sprintf("Pinyon also tried the stronger level %s, which fails%s. That is the level to check for %s. "+
+		"To see the violation, use --level %[1]s", level.name, where, level.stores)
 }

@@ -49,22 +49,10 @@ func (c *checker) byHints() (o plan.Outcome, err error) {
 	return engine.ByHints(job)
 }
 
-// triesRealTime reports whether each key should first look for a linearization that obeys real time. If all keys
-// have one, byInterleaving succeeds, which is much cheaper than the other ways. That is not tried with hints,
-// which order the keys in their own way, or at a level that changes what is legal (Validity.Over).
-func (c *checker) triesRealTime() bool {
-	return c.view.N > threshold.Interleave && c.engine == plan.Auto && len(c.opts.Oracles) == 0 &&
-		c.level.Validity.Over == nil && !c.level.Spans
-}
-
 // byEachKey looks for a key that is a violation by itself. If all keys pass, it keeps their linearizations in
 // c.passed.
 func (c *checker) byEachKey() (plan.Outcome, error) {
-	tasks := c.tasks()
-	for i := range tasks {
-		tasks[i].preferRealTime = c.triesRealTime()
-	}
-	parts, err := c.decideInParallel(tasks)
+	parts, err := c.decideKeys()
 	for i := range parts {
 		c.keyStates += parts[i].States
 	}
@@ -89,15 +77,27 @@ func (c *checker) tooLongToMerge() bool {
 }
 
 // mayInterleave is false if hard order has a relation that is neither a clock nor a list of edges (paths.General),
-// because checking the merged order would then need the graph after all.
+// because checking the merged order would then need the graph after all. Hints order the keys in their own way, and not
+// by time.
 func (c *checker) mayInterleave() bool {
-	return c.mayMerge() && c.triesRealTime() && !slices.ContainsFunc(c.rules.Hard, paths.General)
+	return c.mayMerge() && c.view.N > threshold.Interleave && len(c.opts.Oracles) == 0 &&
+		c.level.Validity.Over == nil && !slices.ContainsFunc(c.rules.Hard, paths.General)
 }
 
 // byInterleaving merges the linearizations of the keys by time. That is a guess, which the plan checks against
 // hard order.
 func (c *checker) byInterleaving() (plan.Outcome, error) {
-	return c.mergedOutcome(engine.Interleave(c.rules, c.passed, c.budget)), nil
+	return c.mergedOutcome(interleave(c.rules, c.passed, c.budget)), nil
+}
+
+// interleave merges the witnesses of all keys by time. Each key keeps its order, so the result is legal. The caller
+// must check that it obeys hard order.
+func interleave(r *order.Rules, keys []spec.Part, b budget.Budget) []int32 {
+	linearizations := make([][]int32, len(keys))
+	for i := range keys {
+		linearizations[i] = keys[i].Witness
+	}
+	return (&paths.Problem{Rules: r, Budget: b}).Interleave(linearizations)
 }
 
 // mayMergeAlongHints reports whether byKeysAlongHints can find anything that byHints has not.
@@ -122,10 +122,10 @@ func (c *checker) byKeysAlongHints() (plan.Outcome, error) {
 	if err != nil || question.WorstVerdict(parts) != spec.Consistent {
 		return plan.CannotTell(""), err
 	}
-	// Interleave merges by the times of a view, so it gets a view whose times are those of the interval order.
+	// interleave merges by the times of a view, so it gets a view whose times are those of the interval order.
 	timed := *c.view
 	timed.Call, timed.Ret, _ = order.Intervals(along.rules)
-	merged := engine.Interleave(order.NewRules(&timed), parts, c.budget)
+	merged := interleave(order.NewRules(&timed), parts, c.budget)
 	return c.mergedOutcome(merged), nil
 }
 

@@ -62,7 +62,7 @@ var tampers = map[string]func(t *tampering) bool{
 	"other verdict":   func(t *tampering) bool { return flip(t) },
 	"a file's word":   func(t *tampering) bool { t.Verdict = "unknown"; return true },
 	"vacuous":         func(t *tampering) bool { t.Verdict, t.part.Verdict = "vacuous", "vacuous"; return true },
-	"one order":       func(t *tampering) bool { t.part.Order = []int64{t.ID(0)}; return true },
+	"one order":       addOrder,
 	"two proofs":      func(t *tampering) bool { t.part.Exhausted = true; return true },
 	"saw less":        func(t *tampering) bool { return dropSaw(t) },
 	"saw twice":       func(t *tampering) bool { return copySaw(t) },
@@ -295,6 +295,15 @@ func eachEvidence(t *testing.T, count int, f func(c *histgen.Case, s *spec.Subje
 			f(c, s, l, file(s, l.name, part))
 		}
 	}
+}
+
+// addOrder adds an order that is no witness.
+func addOrder(t *tampering) bool {
+	t.part.Order = []int64{t.ID(0)}
+	if t.OK == 1 { // that operation alone may be a sequential order, which is good evidence
+		t.part.Order = append(t.part.Order, t.ID(0))
+	}
+	return true
 }
 
 // TestTamperedEvidence: no change to any piece of what is accepted is accepted.

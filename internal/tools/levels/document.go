@@ -79,6 +79,18 @@ Where a level name is required, as in the header of a history, write '--max-stal
 
 // positions ends the page. A ' stands for a backquote.
 var positions = strings.ReplaceAll(`
+# Stronger levels
+
+A weak level allows more orders, so it can take far longer to check than a strong one. Pinyon therefore also tries
+`+"`linearizable`"+` and `+"`ordered-sequential`"+`, if they imply the level that you asked for.
+If one of them holds, the history passes. That is also how a counter, a queue or a custom model can pass the causal
+levels and the session guarantees, which otherwise need to know which write each read saw.
+
+A violation of a stronger level says nothing about yours. But if yours stays unknown, or cannot check the model, Pinyon
+names the stronger level that fails, and the line. That is a bug if your store promises the stronger level. A store
+promises `+"`ordered-sequential`"+` if one primary or log orders all writes, and each client sees its own writes
+and never goes back to an older state.
+
 # Positions
 
 If an [oracle](oracles.md) has 'reads: exact', a read at position p returns the state after exactly the writes up to p.

@@ -446,19 +446,6 @@
   package: engine/solver/paths
   args: [-fuzz.n=20000]
 
-- rule: A violation of real time says nothing about a weaker level.
-  file: strategies.go
-  old: '"linearizable", Proves: plan.Pass'
-  new: '"linearizable", Proves: plan.Both'
-  test: TestManyKeysBeforeMerge
-  package: consistency
-
-- rule: A part that is not linearizable may keep its own level.
-  file: strategies.go
-  old: 'Name: "linearizable", Proves: plan.Pass,'
-  new: 'Name: "linearizable", Proves: plan.Both,'
-  test: TestRealTimeIsOnlyTried
-
 - rule: Of what is old, what fewer unanswered operations could not do stays known, not what more could not.
   file: memo.go
   old: 'if m.within(m.set(m.key(n-1)), m.set(key)) {'

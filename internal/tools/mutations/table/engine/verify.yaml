@@ -516,3 +516,10 @@
   old: 'for _, s := range steps(m, past[len(past)-1], x) {'
   new: 'for _, s := range steps(m, past[len(past)-1], x)[:min(1, len(steps(m, past[len(past)-1], x)))] {'
   test: TestNondeterministicWitness
+
+- rule: A sequential order does not show a level that has real time.
+  file: weak.go
+  old: 'f.Level == "regular-weak" || f.Split'
+  new: 'f.Split'
+  test: TestOnlyASequentialOrderShowsAWeakerLevel
+  package: consistency

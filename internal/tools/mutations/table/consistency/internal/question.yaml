@@ -268,3 +268,17 @@
   new: 'true'
   test: TestASettingDoesNotHideAWrongRefusal
   package: internal/pipeline/positions
+
+- rule: An order that stands for a level without a single order keeps every session.
+  file: clauses.go
+  old: 'if e.isSequential {'
+  new: 'if false {'
+  test: TestWrongEvidenceIsNoPass
+  package: consistency
+
+- rule: An order that stands for a level without a single order is legal.
+  file: views.go
+  old: 'if e.isSequential {'
+  new: 'if false {'
+  test: TestOnlyASequentialOrderShowsAWeakerLevel
+  package: consistency

@@ -57,13 +57,6 @@
   test: TestKeysOverTheirShareOfMemory
   package: consistency
 
-- rule: A history that is not linearizable may keep a weaker level.
-  file: strategies.go
-  old: 'Name: "linearizable", Proves: plan.Pass,'
-  new: 'Name: "linearizable", Proves: plan.Both,'
-  test: TestLinearizationsAreConverted
-  package: consistency
-
 - rule: A key that is vacuous alone convicts nobody.
   file: together.go
   old: 'return p.Kind == spec.Violation })]'
@@ -92,4 +85,11 @@
   old: 'case spec.Consistent:'
   new: 'case spec.Consistent, spec.Unknown:'
   test: TestUnknownKeyIsNoPass
+  package: consistency
+
+- rule: A violation of a stronger level is no verdict.
+  file: stronger.go
+  old: "\tresult := withoutVerdict(o)\n"
+  new: "\tresult := withoutVerdict(o)\n\tt.asked = o\n\tt.refusal = nil\n"
+  test: TestAnyModelPassesByAStrongerLevel
   package: consistency
