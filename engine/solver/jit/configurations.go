@@ -32,19 +32,19 @@ type node struct {
 
 // Estimates of the memory that a search holds.
 const (
-	bytesPerNode  = 160
+	bytesPerNode  = 120
 	bytesPerLayer = 120
 )
 
-func (n *node) bytes() int64 {
-	return bytesPerNode + 8*int64(len(n.ofCompleted.words)+len(n.ofPending.words))
-}
-
-// dominates reports whether other is redundant, because n can be completed whenever other can. If both have placed as
-// many writes, and n has placed all that other has, they differ only in reads.
-func (n *node) dominates(other *node) bool {
-	return n.state == other.state && n.writeCount == other.writeCount &&
-		n.ofCompleted.covers(&other.ofCompleted) && other.ofPending.covers(&n.ofPending)
+// compare reports whether the cursor is redundant, because n can be completed whenever the cursor can, and whether n is
+// redundant. If both have placed as many writes, and one has placed all that the other has, they differ only in reads.
+func (c *cursor) compare(n *node) (isRedundant, replacesNode bool) {
+	if c.state != n.state || c.writeCount != n.writeCount || c.writesHash != n.writesHash {
+		return false, false
+	}
+	placedMore, placedLess := c.ofCompleted.compare(n.ofCompleted)
+	usedMore, usedLess := c.ofPending.compare(n.ofPending)
+	return !placedMore && !usedLess, !placedLess && !usedMore
 }
 
 // layer has the configurations that have placed the same number of completed writes.
@@ -53,6 +53,7 @@ type layer struct {
 	// buckets is a hash table of the nodes that are not redundant. Like node.next, it has their indexes plus one.
 	buckets []int32
 	tasks   algo.Heap // see postpone
+	bytes   int64     // of the nodes
 }
 
 // mix is a hash function.
@@ -62,36 +63,37 @@ func mix(x int32) uint32 {
 	return uint32((hash ^ hash>>29) * golden >> 32)
 }
 
-// bucketOf hashes only the state and the completed writes, so that n meets the nodes that may dominate it.
-func (l *layer) bucketOf(n *node) *int32 {
+// bucketOf hashes only the state and the completed writes, so that n meets the nodes that may make it redundant.
+func (l *layer) bucketOf(n *summary) *int32 {
 	return &l.buckets[(n.writesHash+mix(^n.state))&uint32(len(l.buckets)-1)]
 }
 
-// insert adds a copy of n, and marks the nodes that it dominates. It returns that copy, or nil if n is redundant.
-func (l *layer) insert(n *node) *node {
+// insert adds the cursor to l, and marks the nodes that it replaces. It returns the new node, or nil if that would be
+// redundant. The cursor must have been loaded from parent.
+func (s *Search) insert(l *layer, parent *node, choice rank) *node {
 	if len(l.nodes) == len(l.buckets) {
 		l.grow()
 	}
-	bucket := l.bucketOf(n)
-	for link := bucket; *link != 0; {
-		switch other := l.nodes[*link-1]; {
-		case other.dominates(n):
+	bucket := l.bucketOf(&s.at.summary)
+	for link := bucket; *link != 0; s.smallSteps++ {
+		other := l.nodes[*link-1]
+		switch isRedundant, replacesOther := s.at.compare(other); {
+		case isRedundant:
 			return nil
-		case n.dominates(other):
+		case replacesOther:
 			other.isRedundant = true
 			*link = other.next
 		default:
 			link = &other.next
 		}
 	}
-	added := *n
-	words := slices.Concat(n.ofCompleted.words, n.ofPending.words)
-	added.ofCompleted.words = words[:len(n.ofCompleted.words)]
-	added.ofPending.words = words[len(n.ofCompleted.words):]
-	added.next = *bucket
-	l.nodes = append(l.nodes, &added)
+	n, bytes := s.save(parent, choice)
+	l.bytes += bytes
+	s.bytes += bytes
+	n.next = *bucket
+	l.nodes = append(l.nodes, n)
 	*bucket = int32(len(l.nodes))
-	return &added
+	return n
 }
 
 // grow makes room for more nodes.
@@ -100,7 +102,7 @@ func (l *layer) grow() {
 	l.nodes = slices.Grow(l.nodes, len(l.buckets)-len(l.nodes))
 	for i, n := range l.nodes {
 		if !n.isRedundant {
-			bucket := l.bucketOf(n)
+			bucket := l.bucketOf(&n.summary)
 			n.next = *bucket
 			*bucket = int32(i + 1)
 		}
@@ -110,19 +112,16 @@ func (l *layer) grow() {
 // load moves the cursor to n.
 func (s *Search) load(n *node) {
 	s.at.summary = n.summary
-	s.at.ofCompleted.load(&n.ofCompleted)
-	s.at.ofPending.load(&n.ofPending)
+	s.at.ofCompleted.load(n.ofCompleted)
+	s.at.ofPending.load(n.ofPending)
 }
 
-// save returns the cursor as a node, which is valid until the next call.
-func (s *Search) save(parent *node, choice rank) *node {
-	n := &s.saved
-	n.parent = parent
-	n.choice = choice
-	n.summary = s.at.summary
-	n.ofCompleted = s.at.ofCompleted.save(n.ofCompleted.words)
-	n.ofPending = s.at.ofPending.save(n.ofPending.words)
-	return n
+// save returns the cursor as a node, with the memory that this takes.
+func (s *Search) save(parent *node, choice rank) (n *node, bytes int64) {
+	completed, completedWords := s.at.ofCompleted.save(parent.ofCompleted)
+	pending, pendingWords := s.at.ofPending.save(parent.ofPending)
+	n = &node{parent: parent, choice: choice, summary: s.at.summary, ofCompleted: completed, ofPending: pending}
+	return n, bytesPerNode + bytesPerWord*int64(completedWords+pendingWords)
 }
 
 // add puts the configuration of the cursor into its layer, unless it is redundant.
@@ -132,11 +131,10 @@ func (s *Search) add(parent *node, choice rank) {
 		s.bytes += bytesPerLayer
 	}
 	l := s.layers[s.at.writeCount]
-	n := l.insert(s.save(parent, choice))
+	n := s.insert(l, parent, choice)
 	if n == nil {
 		return
 	}
-	s.bytes += n.bytes()
 	stage := min(n.ofCompleted.first, s.goal)
 	if stage > s.stage {
 		s.stage = stage
@@ -152,12 +150,9 @@ func (s *Search) add(parent *node, choice rank) {
 
 // forgetOldestLayer frees a layer that can get no more nodes. Those on the way to later nodes stay alive as parents.
 func (s *Search) forgetOldestLayer() {
-	for i, n := range s.layers[s.oldest].nodes {
-		if i > 0 { // about one node of each layer is such a parent
-			s.bytes -= n.bytes()
-		}
-	}
-	s.bytes -= bytesPerLayer
+	l := s.layers[s.oldest]
+	keptBytes := l.bytes / int64(max(1, len(l.nodes))) // about one node of each layer is such a parent
+	s.bytes -= bytesPerLayer + l.bytes - keptBytes
 	s.layers[s.oldest] = nil
 	s.oldest++
 }

@@ -7,6 +7,7 @@
 // of two writes only when it ends, dozens of writes later. So only writes are choices:
 //
 //   - A read is placed as soon as it is ready and fits the state. It changes nothing, and only frees its successors.
+//     It is a choice only if a pending write may still precede it, or if it rules out some of several possible states.
 //   - Of two configurations with the same completed writes and the same state, one is redundant if the other has placed
 //     all its reads, and can still place all the pending operations that it can.
 //   - Of the writes that step alike, only the one that precedes most is tried.

@@ -13,10 +13,10 @@ import (
 
 // Problem is a history to search. Its slices are indexed by operation.
 type Problem struct {
-	Ops     []int32 // the operations that take part
+	Ops     []int32 // the operations that take part, of which there must be some
 	Pending []bool
 	Read    []bool  // may be nil
-	Key     []int32 // nil if there is one object
+	Key     []int32 // may be nil if there are Starts
 	// In and Out are the call and the end of each operation. They say how far a search has come, but are no hard order
 	// unless one of the Clocks has them too.
 	In, Out []int64
@@ -54,7 +54,7 @@ type rank = int32
 type ranking struct {
 	opAt        []int32 // by rank
 	rankOf      []rank  // by operation
-	callsBefore []int32 // by operation
+	callsBefore []int32 // by operation: how many were called before it
 	completed   rank    // how many operations have completed
 	reads       *bitset.BitSet
 }

@@ -3,17 +3,13 @@ package jit
 // This file places the reads that fit a state. Many configurations have the same state and nearly the same ready reads,
 // so the model's answers are cached, for one word of ranks at a time.
 
-import (
-	"math/bits"
-
-	"pinyon/engine/spec"
-)
+import "pinyon/engine/spec"
 
 // answers says what the model makes of 64 reads in one state. A read with neither bit has not been tried, or narrows
 // down a state that stands for several.
 type answers struct {
 	state   int32
-	offset  rank // the read of bit 0
+	index   int32 // of the word
 	illegal uint64
 	fitting uint64 // legal, and the state stays the same
 }
@@ -31,46 +27,44 @@ const (
 )
 
 // get returns the entry for a state and a word of reads. It is valid until the next call.
-func (c *answerCache) get(state int32, offset rank) *answers {
+func (c *answerCache) get(state int32, index int32) *answers {
 	if c.misses >= len(c.entries) && len(c.entries) < maxCachedAnswers {
 		c.entries = make([]answers, max(minCachedAnswers, 4*len(c.entries)))
 	}
 	// States that were numbered at about the same time get neighboring entries, so they seldom collide.
-	entry := &c.entries[(uint32(state)+mix(offset))&uint32(len(c.entries)-1)]
-	if entry.state != state || entry.offset != offset {
-		*entry = answers{state: state, offset: offset}
+	entry := &c.entries[(uint32(state)+mix(index))&uint32(len(c.entries)-1)]
+	if entry.state != state || entry.index != index {
+		*entry = answers{state: state, index: index}
 		c.misses++
 	}
 	return entry
 }
 
-// readyReads returns the reads in word i of the cursor's ready operations, and the rank of bit 0.
-func (s *Search) readyReads(i int) (reads uint64, offset rank) {
-	w := &s.at.ofCompleted
-	offset = w.offset + rank(i)*wordBits
-	return w.ready.Words()[i] & s.reads.Words()[offset/wordBits], offset
+// readyReads returns a word of the reads that are ready at the cursor.
+func (s *Search) readyReads(index int32) uint64 {
+	return s.at.ofCompleted.ready.Words()[index] & s.reads.Words()[index]
 }
 
 // placeReads places every read that fits the state of the cursor, and that no pending operation may still precede.
 func (s *Search) placeReads() {
 	for before := int32(-1); before != s.at.readCount; { // a read may release one of a lower rank
 		before = s.at.readCount
-		for i := 0; i < len(s.at.ofCompleted.ready.Words()); i++ {
-			s.placeReadsOfWord(i)
+		for i := 0; i < len(s.at.ofCompleted.inUse); i++ {
+			s.placeReadsOfWord(s.at.ofCompleted.inUse[i])
 		}
 	}
 }
 
-func (s *Search) placeReadsOfWord(i int) {
+func (s *Search) placeReadsOfWord(index int32) {
 	s.smallSteps++
-	reads, offset := s.readyReads(i)
+	reads := s.readyReads(index)
 	if reads == 0 {
 		return
 	}
-	known := s.answers.get(s.at.state, offset)
+	known := s.answers.get(s.at.state, index)
 	for tried := known.illegal; reads&^tried != 0; {
-		x := offset + rank(bits.TrailingZeros64(reads&^tried))
-		bit := uint64(1) << (x - offset)
+		x := firstIn(index, reads&^tried)
+		bit := uint64(1) << (x % wordBits)
 		tried |= bit
 		if s.isBlocked(x) {
 			continue
@@ -86,7 +80,7 @@ func (s *Search) placeReadsOfWord(i int) {
 		}
 		if known.fitting&bit != 0 && len(s.overtaken(x)) == 0 {
 			s.place(x)
-			reads, _ = s.readyReads(i)
+			reads = s.readyReads(index)
 		}
 	}
 }
@@ -95,13 +89,13 @@ func (s *Search) placeReadsOfWord(i int) {
 // illegal. The list is valid until the next call.
 func (s *Search) possibleOps() []rank {
 	s.possible = s.possible[:0]
-	for i, ready := range s.at.ofCompleted.ready.Words() {
-		reads, offset := s.readyReads(i)
-		if reads != 0 {
-			ready &^= s.answers.get(s.at.state, offset).illegal
+	for _, index := range s.at.ofCompleted.inUse {
+		ready := s.at.ofCompleted.ready.Words()[index]
+		if s.readyReads(index) != 0 {
+			ready &^= s.answers.get(s.at.state, index).illegal
 		}
 		for ; ready != 0; ready &= ready - 1 {
-			s.possible = append(s.possible, offset+rank(bits.TrailingZeros64(ready)))
+			s.possible = append(s.possible, firstIn(index, ready))
 		}
 	}
 	return s.possible

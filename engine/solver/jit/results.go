@@ -34,7 +34,8 @@ func (s *Search) HasOvertaken() bool { return s.hasOvertaken }
 // Bytes estimates the memory that the search holds.
 func (s *Search) Bytes() int64 { return s.bytes + bytesPerTree*int64(len(s.objects.children)) }
 
-// Steps returns the work so far, in choices that were tried. Testing a read counts as a fraction of that.
+// Steps returns the work so far, in choices that were tried. Testing a read or comparing two configurations counts as
+// a fraction of that.
 func (s *Search) Steps() int64 { return s.choicesTried + s.smallSteps/smallStepsPerChoice }
 
 const smallStepsPerChoice = 8
@@ -50,22 +51,25 @@ func (s *Search) Configurations() (list []Configuration) {
 		for s.at.ofPending.first < unexpired {
 			s.at.ofPending.setDone(s.at.ofPending.first)
 		}
-		distinct.insert(s.save(nil, noChoice))
+		s.insert(&distinct, n, noChoice)
 	}
 	for _, n := range distinct.nodes {
 		if !n.isRedundant {
-			placed := slices.Concat(s.doneFrom(&n.ofCompleted, s.stage), s.doneFrom(&n.ofPending, unexpired))
+			placed := slices.Concat(s.doneFrom(n.ofCompleted, s.stage), s.doneFrom(n.ofPending, unexpired))
 			list = append(list, Configuration{State: s.objects.stateFor(n.state, min(s.stage, s.goal-1)), Placed: placed})
 		}
 	}
 	return list
 }
 
-// doneFrom returns the operations that are done in w, from a rank on.
-func (s *Search) doneFrom(w *savedWindow, from rank) (ops []int32) {
-	for x := from; x < w.offset+rank(len(w.doneWords()))*wordBits; x++ {
-		if w.isDone(x) {
-			ops = append(ops, s.opAt[x])
+// doneFrom returns the operations that are done in w, from a rank on that is at most w.first.
+func (s *Search) doneFrom(w savedWindow, from rank) []int32 {
+	ops := slices.Clone(s.opAt[from:w.first])
+	for each := w.words; each != nil; each = each.next {
+		for done := each.done; done != 0; done &= done - 1 {
+			if x := firstIn(each.index, done); x > w.first {
+				ops = append(ops, s.opAt[x])
+			}
 		}
 	}
 	return ops
@@ -89,7 +93,9 @@ func (s *Search) Order() []int32 {
 		path = append(path, n)
 	}
 	ops := make([]int32, 0, s.Placed())
+	target := newWindow(len(s.opAt))
 	for _, n := range slices.Backward(path) {
+		target.load(n.ofCompleted)
 		s.load(n.parent)
 		if n.choice != noChoice {
 			s.place(n.choice)
@@ -98,7 +104,7 @@ func (s *Search) Order() []int32 {
 		// A node has only the set of its reads, so they are placed again, as hard order releases them.
 		for s.at.readCount < n.readCount {
 			for x := range s.at.ofCompleted.readyOps() {
-				if n.ofCompleted.isDone(x) && !s.isBlocked(x) {
+				if target.isDone(x) && !s.isBlocked(x) {
 					s.place(x)
 					ops = append(ops, s.opAt[x])
 				}

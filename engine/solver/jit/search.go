@@ -44,7 +44,6 @@ type Search struct {
 	hasClass *bitset.BitSet
 
 	// Buffers.
-	saved                  node
 	batch                  []task
 	choices, successors    []choice
 	possible, overtakenOps []rank
@@ -116,15 +115,18 @@ func (s *Search) start() {
 	if starts == nil {
 		starts = []Configuration{{State: s.initialState()}}
 	}
+	s.at = cursor{ofCompleted: newWindow(len(s.opAt)), ofPending: newWindow(len(s.opAt))}
 	for _, c := range starts {
-		s.at = cursor{summary: summary{state: c.State}, ofPending: window{first: s.completed, offset: s.completed}}
+		empty := &node{summary: summary{state: c.State}, ofPending: savedWindow{first: s.completed}}
+		s.load(empty)
 		for _, op := range c.Placed {
 			s.count(s.rankOf[op])
 		}
 		for x := range rank(len(s.opAt)) {
 			s.offer(x, nil)
 		}
-		root := &node{summary: s.at.summary, ofCompleted: s.at.ofCompleted.save(nil), ofPending: s.at.ofPending.save(nil)}
+		root, _ := s.save(empty, noChoice)
+		root.parent = nil
 		s.placeReads()
 		s.add(root, noChoice)
 	}
@@ -153,7 +155,7 @@ func (s *Search) extend(l *layer, tasks []task) {
 	s.choices = s.choices[:0]
 	for _, t := range tasks {
 		s.listChoices(l.nodes[t.index], t.byPending)
-		if !t.byPending && s.at.ofPending.ready.Any() {
+		if !t.byPending && s.at.ofPending.hasReady() {
 			l.postpone(task{index: t.index, byPending: true})
 		}
 	}
@@ -183,7 +185,8 @@ func (s *Search) listChoices(n *node, pending bool) {
 	s.load(n)
 	var ops []rank
 	if pending {
-		ops = slices.AppendSeq(s.possible[:0], s.at.ofPending.readyOps())
+		s.possible = slices.AppendSeq(s.possible[:0], s.at.ofPending.readyOps())
+		ops = s.possible
 	} else {
 		ops = s.possibleOps()
 	}

@@ -136,7 +136,7 @@ func (o object) jitProblem() jit.Problem {
 }
 
 // overlappingPredecessors returns a function that lists the completed operations which overlap an operation, but which
-// hard order puts before it. o.ends must be set.
+// hard order puts before it. It returns nil if there are none. o.ends must be set.
 func (o object) overlappingPredecessors() func(op int32) []int32 {
 	byCall := slices.Clone(o.Ops)
 	order.SortBy(byCall, o.view.Invoke)
@@ -154,6 +154,9 @@ func (o object) overlappingPredecessors() func(op int32) []int32 {
 			addIfOrdered(a, b)
 			addIfOrdered(b, a)
 		}
+	}
+	if len(before) == 0 {
+		return nil
 	}
 	return func(op int32) []int32 { return before[op] }
 }

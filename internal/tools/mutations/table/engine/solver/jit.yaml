@@ -12,14 +12,14 @@
 
 - rule: "Just in time: having placed more pending writes is no gain."
   file: configurations.go
-  old: ' && other.ofPending.covers(&n.ofPending)'
-  new: ''
+  old: '!placedMore && !usedLess,'
+  new: '!placedMore && (true || usedLess),'
   test: TestSweepEqualsReference
 
 - rule: "Just in time: a configuration that has placed other reads is not redundant."
   file: configurations.go
-  old: 'n.ofCompleted.covers(&other.ofCompleted) &&'
-  new: 'n.writesHash == other.writesHash &&'
+  old: 'return !placedMore &&'
+  new: 'return (true || placedMore) &&'
   test: TestSweepEqualsReference
 
 - rule: "Just in time: a write stands only for those that step alike."
@@ -61,9 +61,9 @@
   test: TestLongLateReadsEqualReference
   package: consistency
 
-- rule: "Just in time: sets with different offsets are compared rank by rank."
+- rule: "Just in time: a node shares only unchanged words with its parent."
   file: window.go
-  old: 'bitset.From(others[skipped:])'
-  new: 'bitset.From(others[len(others):])'
+  old: ' && old.ready == ready[index]'
+  new: ''
   test: TestLongLateReadsEqualReference
   package: consistency
