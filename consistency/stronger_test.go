@@ -106,6 +106,8 @@ func TestAnyModelPassesByAStrongerLevel(t *testing.T) {
 			return want, false, nil
 		case err != nil:
 			return want, false, err
+		case v.Kind == spec.Violation:
+			return want, false, errors.New("a violation at a level that cannot check the model")
 		}
 		return want, v.Kind == spec.Consistent || v.Kind == spec.Vacuous, cmp.Or(mistake(v), evidence(s, level, v, nil))
 	})

@@ -116,8 +116,8 @@
 
 - rule: Regular keeps a read before a later write.
   file: guarantees.go
-  old: 'order.Span{From: keepsVersion, To: writes(v), Within: v.Key, PerKey: true}'
-  new: ''
+  old: 'return !v.MakesVersion(x)'
+  new: 'return false'
   test: TestOrdersEqualTwin
   package: consistency
 
