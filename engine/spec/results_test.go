@@ -2,6 +2,7 @@ package spec_test
 
 import (
 	"math/rand/v2"
+	"reflect"
 	"testing"
 
 	"pinyon/engine/history"
@@ -64,4 +65,41 @@ func tryAllRemainders(t *testing.T, m spec.Machine, state int) {
 			t.Fatalf("operation %d in state %d: got the state number %d, %v", op, state, next, legal)
 		}
 	}
+}
+
+// reusedResult checks a model that returns its state in the same memory each time. Operation i has returned i.
+func reusedResult[Out any](t *testing.T, wrap func([]int) Out) {
+	const count = 5
+	h := &history.Of[int, Out]{}
+	for i := range count {
+		h.Ops = append(h.Ops, history.Op[int, Out]{Process: i, Out: wrap([]int{i}), Return: 1})
+	}
+	buffer := []int{0}
+	s, err := spec.Erase(h, spec.Model[int, int, Out]{
+		Init:  func() int { return 0 },
+		Equal: func(a, b Out) bool { return reflect.DeepEqual(a, b) },
+		Apply: func(state, _ int) (int, Out, bool) {
+			buffer[0] = state
+			return state, wrap(buffer), true
+		},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	m := spec.Trying(s.Machine(t.Context(), s.View, false))
+	for i := range 5000 {
+		state := i % count
+		op := i / count % count
+		if _, legal := m.Try(spec.StateNumber(m, state), int32(op)); legal != (op == state) {
+			t.Fatalf("%T, step %d: operation %d in state %d: got %v", wrap, i, op, state, legal)
+		}
+	}
+}
+
+func TestApplyMayReuseItsResult(t *testing.T) {
+	type hidden struct{ list []int }
+	reusedResult(t, func(list []int) []int { return list })
+	reusedResult(t, func(list []int) any { return struct{ Lists [][]int }{[][]int{list}} })
+	reusedResult(t, func(list []int) hidden { return hidden{list} })
+	reusedResult(t, func(list []int) *int { return &list[0] })
 }

@@ -25,8 +25,7 @@ type Model[S, In, Out any] struct {
 
 	// Apply is for operations whose answer is a function of the state: it
 	// returns the next state, the answer, and whether the operation is possible
-	// in s at all. One answer may serve several operations with the same input,
-	// so a later call must not change it.
+	// in s at all. One answer may serve several operations with the same input.
 	Apply func(s S, in In) (next S, out Out, ok bool)
 	// Step reports whether in may return *out in state s, and the next state.
 	// out is nil when the answer is not known: no answer came back, or it was

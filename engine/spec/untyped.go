@@ -215,10 +215,13 @@ func eraseResults[S, In, Out any](m *Model[S, In, Out]) (f resultFunctions) {
 			}
 			return any(*result.(*Out)) == any(*c.out.(*Out))
 		}
-		f.stepAndKeep = func(t *machine, c call, result any) (legal, possible bool) {
+		f.stepAndKeep = func(t *machine, c call, result any) (legal, isKept bool) {
+			var possible bool
 			s := t.cursor.state.(*S)
 			*s, *result.(*Out), possible = m.Apply(*s, *c.in.(*In))
-			return possible && f.fits(result, c), possible
+			// Without Equal, nothing behind a pointer is compared.
+			isKept = possible && (m.Equal == nil || detach(reflect.ValueOf(result).Elem()))
+			return possible && f.fits(result, c), isKept
 		}
 	}
 	return f
