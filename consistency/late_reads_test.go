@@ -1,6 +1,6 @@
 package consistency_test
 
-// These tests compare the strategy "configurations" with references, at the levels whose reads may be late. All other
+// These tests compare the JIT search with references, at the levels whose reads may be late. All other
 // strategies for a subhistory are turned off, so that none can decide in its place.
 
 import (
@@ -39,9 +39,11 @@ var (
 // onlyJIT is an ablation under which a history goes to the JIT search, either whole or key by key.
 type onlyJIT struct{}
 
+var jitStrategies = []string{engine.JITEngine, "late-reads"}
+
 func (onlyJIT) Listed(_, _ string) {}
 func (onlyJIT) Enabled(_, strategy string) bool {
-	return slices.Contains([]string{engine.JITEngine, "keys", "whole"}, strategy)
+	return slices.Contains(jitStrategies, strategy) || slices.Contains([]string{"missed-writes", "keys", "whole"}, strategy)
 }
 
 func useOnlyJIT(t *testing.T) {
@@ -83,7 +85,7 @@ func lateLevel(t *testing.T, name string, bound time.Duration) (consistency.Leve
 func gaveUp(v *spec.Verdict) bool {
 	return slices.ContainsFunc(v.Parts, func(p spec.Part) bool {
 		return p.Kind == spec.Unknown &&
-			slices.ContainsFunc(p.Plan, func(a spec.Attempt) bool { return a.Decider == engine.JITEngine })
+			slices.ContainsFunc(p.Plan, func(a spec.Attempt) bool { return slices.Contains(jitStrategies, a.Decider) })
 	})
 }
 
@@ -94,6 +96,7 @@ func TestLateReadsEqualBrute(t *testing.T) {
 		"max-staleness:2ns", "max-staleness:0", "max-staleness:1", "max-staleness:1,3ns", "bounded-staleness:t=2ns",
 		"bounded-staleness:k=2,t=1ns", "prefix-staleness:t=2ns", "prefix-staleness:k=2", "ordered-sequential",
 		"real-time-writes", "regular", "regular-sequential", "safe", "timeline", mixedReads,
+		"bounded-staleness:k=2", "bounded-staleness:k=4",
 	}
 	cases := histgen.New(1, histgen.Options{Oracles: true, Lines: true, MaxKeys: 2})
 	rng := rand.New(rand.NewPCG(1, 2))

@@ -103,6 +103,7 @@ type job struct {
 	queue                  queueTurns
 	jit                    *jit.Search
 	limits                 shortLimits
+	missed                 missedWrites
 	hasYielded             bool // see byFixingTimeouts
 	yieldedToWalk          bool // see alongHintedOrder
 }

@@ -61,6 +61,13 @@
 // With hints, hard order is seldom one interval order, which many strategies need. So that hints do not hurt, the
 // solvers and searches take turns with "ignoring-hints", the check without hints, whose violations count too.
 //
+// # Late reads
+//
+// If reads may be stale, dozens are open at once, and the memo of the general search tells apart configurations that
+// differ only in those. Package jit drops such configurations, and needs only that writes follow real time. The strategy
+// "late-reads" runs it before the other searches (jit.go). It takes any validity whose reads change no state, but merges
+// few configurations if a state lists old versions. missed_writes.go avoids those lists for bounded-staleness:k.
+//
 // # Unknown initial states
 //
 // If the initial state is unknown, reads narrow it (spec.Model.Learns). A register instead tries each value that it can
@@ -76,7 +83,7 @@
 //   - "fixing-timeouts" keeps the fast paths, which decline bridges. A write with a deadline either never happens or is
 //     like a completed one, and neither case has a bridge. So it decides without the deadlines first, and then chooses
 //     a case for each write that came too late (expiry.go).
-//   - "configurations" goes through the history once, with the set of possible configurations at each return
+//   - "configurations" goes through the history once, with the set of possible configurations
 //     (engine/solver/jit; Lowe, 2017). A write is forgotten at its deadline, so the work is linear in the length of
 //     the history. The sets are filled lazily, so a pass costs little more than a depth-first search. The searches take
 //     turns with it, and win where many operations overlap.

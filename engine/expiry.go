@@ -39,9 +39,6 @@ const (
 // maxFixingRuns limits how often the strategy runs the table. Where more would be needed, a JIT search does better.
 const maxFixingRuns = 12
 
-// statesWithoutSearch is a share that ends any search at once.
-const statesWithoutSearch = 100
-
 func (j *job) hasExpiry() bool { return slices.ContainsFunc(j.Rules.Hard, order.IsExpiry) }
 
 func (j *job) expiry() []order.Source {
@@ -95,12 +92,6 @@ func (j *job) byFixingTimeouts() (plan.Outcome, error) {
 		if j.mayWalk() {
 			t.Budget = t.Budget.Share(smoothWalkStates(j.Rules.View.N))
 		}
-	}
-	// Under a bound on staleness, the first turn is for the strategies that hardly search. A state of the others costs
-	// as much as many steps of the JIT search, which uses the deadlines.
-	if !j.hasYielded && j.maxSteps() > 0 && j.Lags != nil && j.leadsWithJIT() && !j.hasHints() {
-		j.hasYielded = true
-		t.Budget = t.Budget.Share(statesWithoutSearch)
 	}
 	t.Rules = j.rulesWithoutExpiry()
 	t.LevelOrder = nil // short-limits has its own turn

@@ -32,7 +32,7 @@ func withTurnsWithoutHints(table []strategy) []strategy {
 				states = ownShare(j)
 			}
 			if states == 0 && (j.mayIgnoreHints() || j.Engine.Has(plan.Auto) && (j.hasExpiry() || j.leadsWithJIT())) {
-				return j.shareWithHints()
+				return j.firstShare()
 			}
 			return states
 		}
@@ -40,8 +40,17 @@ func withTurnsWithoutHints(table []strategy) []strategy {
 	return table
 }
 
-// shareWithHints returns the states for the first turn of a strategy. They are enough wherever hints really help.
-func (j *job) shareWithHints() int64 { return statesBeforeStuck(j.Rules.View.N) }
+// firstShare returns the states for the first turn of a strategy. They are enough wherever hints really help.
+func (j *job) firstShare() int64 {
+	n := j.Rules.View.N
+	// Under --max-staleness, a state of the general search costs time in proportion to the length of the history, since
+	// many reads have a chain of their own.
+	const longestAtFullShare = 500
+	if j.Lags != nil && n > longestAtFullShare && !j.hasHints() {
+		return statesBeforeStuck(n) * longestAtFullShare / int64(n)
+	}
+	return statesBeforeStuck(n)
+}
 
 // hasHints reports whether hints give any order, hard or soft.
 func (j *job) hasHints() bool {

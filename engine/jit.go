@@ -1,8 +1,9 @@
 package engine
 
-// This file makes two strategies of package jit. "configurations" decides a subhistory whose reads may be late, or
-// whose pending writes expire. "short-limits" is for one whose pending writes expire late or never. It assumes ever
-// longer limits, since a pass under a limit is a true pass, and names what fails under them as suspects.
+// This file makes three strategies of package jit. "configurations" decides a subhistory whose pending writes expire.
+// "short-limits" is for one whose pending writes expire late or never. It assumes ever longer limits, since a pass
+// under a limit is a true pass, and names what fails under them as suspects. "late-reads" runs one of these two ahead
+// of the other searches, if reads may be late.
 
 import (
 	"math"
@@ -33,22 +34,21 @@ type shortLimits struct {
 	running   []limitedJIT  // from the shortest limit on
 	nextLimit time.Duration // 0 before the first turn; negative if no further limit is worth trying
 	effort    int64         // grows with each round
-	steps     int64
+	states    int64
 }
 
 const (
 	limitGrowth    = 4 // from one limit to the next
 	maxRunningJITs = 3
-	// In the first round, a JIT search may take stepsPerStage for each stage that it has passed, and for headStartStages
+	// In the first round, a JIT search may take statesPerStage for each stage that it has passed, and for headStartStages
 	// more. So one that is stuck early costs little.
-	stepsPerStage   = 32
+	statesPerStage  = 32
 	headStartStages = 100
 	// maxKeptConfigurations limits those that an explanation lists.
 	maxKeptConfigurations = 1000
 )
 
-// mayUseJIT reports whether the strategy "configurations" applies.
-func (j *job) mayUseJIT() bool { return j.leadsWithJIT() || j.hasExpiry() && j.suitsJIT() }
+func (j *job) mayUseJIT() bool { return j.hasExpiry() && j.suitsJIT() }
 
 // leadsWithJIT reports whether reads may be late, where a JIT search usually does far better than the other searches.
 // The general search keeps the short histories, which it explains in more detail.
@@ -56,30 +56,40 @@ func (j *job) leadsWithJIT() bool {
 	return j.jitLeads.get(func() bool { return j.Rules.View.N > threshold.LateReads && j.suitsJIT() && j.hasLateReads() })
 }
 
-// jitShare returns the steps for the first turn of either strategy.
-func (j *job) jitShare() int64 {
-	return 8 * j.jitEffort() * stepsPerStage * int64(headStartStages+j.Rules.View.N)
+// startsWithLateReads reports whether the strategy "late-reads" applies.
+func (j *job) startsWithLateReads() bool { return !j.hasExpiry() && j.leadsWithJIT() }
+
+// byLateReads is that strategy. Without limits, it would try every pending write in every later configuration.
+func (j *job) byLateReads() (plan.Outcome, error) {
+	if j.mayAssumeLimits() {
+		return j.byShortLimits()
+	}
+	return j.byJIT()
 }
 
-// jitEffort returns a factor for the steps that a JIT search earns by its progress. With late reads, a state
-// of the general search costs as much as dozens of its steps.
-func (j *job) jitEffort() int64 {
-	if j.leadsWithJIT() {
-		return 8
+// stepsPerState returns how many steps of a JIT search count as one state of the budget. If reads may be stale, a state
+// of the general search tries dozens of reads or versions.
+func (j *job) stepsPerState() int64 {
+	const withStaleReads = 16
+	if j.can.Recent != nil || j.leadsWithJIT() {
+		return withStaleReads
 	}
 	return 1
 }
 
-// isBehind reports whether s has taken more steps of a share than it has earned by making progress.
+// statesOf returns the work of s so far.
+func (j *job) statesOf(s *jit.Search) int64 { return s.Steps() / j.stepsPerState() }
+
+// jitShare returns the states for the first turn of these strategies.
+func (j *job) jitShare() int64 { return 8 * statesPerStage * int64(headStartStages+j.Rules.View.N) }
+
+// isBehind reports whether s has taken more of a share than it has earned by making progress.
 func (j *job) isBehind(s *jit.Search, share int64) bool {
-	return s.Steps() > share/int64(headStartStages+j.Rules.View.N)*int64(headStartStages+s.Progress())
+	return j.statesOf(s) > share/int64(headStartStages+j.Rules.View.N)*int64(headStartStages+s.Progress())
 }
 
 // byJIT is the strategy "configurations".
 func (j *job) byJIT() (plan.Outcome, error) {
-	if j.needsLimitsAtOnce() {
-		return j.byShortLimits()
-	}
 	s := j.jit
 	j.jit = nil // a JIT search that the budget interrupts must not be continued
 	if s == nil {
@@ -88,9 +98,9 @@ func (j *job) byJIT() (plan.Outcome, error) {
 	o := j.continueJIT(s, func() bool {
 		if share := j.maxSteps(); share > 0 {
 			// In a long history, an early hard spot must not cost it the turn, since the other turns are long too.
-			return s.Steps() > share/16/j.jitEffort() && j.isBehind(s, share)
+			return s.Steps() > share/16 && j.isBehind(s, share)
 		}
-		return j.Budget.States > 0 && s.Steps() > j.Budget.States
+		return j.Budget.States > 0 && j.statesOf(s) > j.Budget.States
 	})
 	if o.Budget == budget.States {
 		j.jit = s
@@ -103,12 +113,12 @@ func (j *job) byJIT() (plan.Outcome, error) {
 
 // continueJIT runs s until it has a verdict, cannot go on, or is paused. A pause counts as running out of states.
 func (j *job) continueJIT(s *jit.Search, pause func() bool) (o plan.Outcome) {
-	stepsBefore := s.Steps()
-	// A JIT search cannot forget anything, so it leaves most of the memory to the searches that can.
+	statesBefore := j.statesOf(s)
+	// A JIT search must keep its unfinished layers, so it leaves most of the memory to the searches that can forget.
 	isTooLarge := func() bool { return j.Budget.Crowded() || j.Budget.Spent(0, 2*maxRunningJITs*s.Bytes()) }
 	o.Kind = s.Decide(func() bool { return isTooLarge() || pause() })
-	j.Budget.Report(s.Steps()-stepsBefore, 0)
-	o.States = s.Steps()
+	j.Budget.Report(j.statesOf(s)-statesBefore, 0)
+	o.States = j.statesOf(s)
 	o.Engine = JITEngine
 	switch {
 	case o.Kind == spec.Consistent:
@@ -154,13 +164,7 @@ func (j *job) mayAssumeLimits() bool {
 		slices.ContainsFunc(v.Positions(), v.Expires) && j.suitsJIT()
 }
 
-// needsLimitsAtOnce reports whether short-limits takes the turns of "configurations", which would have to try every
-// pending write in every later configuration.
-func (j *job) needsLimitsAtOnce() bool {
-	return j.leadsWithJIT() && !j.hasExpiry() && j.mayAssumeLimits()
-}
-
-func (j *job) mayAssumeLimitsLater() bool { return j.mayAssumeLimits() && !j.needsLimitsAtOnce() }
+func (j *job) mayAssumeLimitsLater() bool { return j.mayAssumeLimits() && !j.startsWithLateReads() }
 
 // RoundLimit rounds a limit up to 1, 2 or 4 times a power of ten, since users will read it and type it.
 func RoundLimit(ns int64) time.Duration {
@@ -190,14 +194,14 @@ func (j *job) byShortLimits() (plan.Outcome, error) {
 	l := j.limits
 	j.limits = shortLimits{} // searches that the budget interrupts must not be continued
 	if l.nextLimit == 0 {
-		l = shortLimits{nextLimit: firstLimit(j.Rules.View), effort: j.jitEffort()}
+		l = shortLimits{nextLimit: firstLimit(j.Rules.View), effort: 1}
 	}
 	for {
 		o := j.tryLimits(&l)
-		o.States = l.steps
+		o.States = l.states
 		l.effort *= 4
 		// A turn is one round, unless the strategy has been given the whole budget.
-		if o.Budget != budget.States || j.maxSteps() > 0 || j.Budget.Spent(l.steps, 0) {
+		if o.Budget != budget.States || j.maxSteps() > 0 || j.Budget.Spent(l.states, 0) {
 			j.limits = l
 			return o, nil
 		}
@@ -209,13 +213,13 @@ func (j *job) tryLimits(l *shortLimits) plan.Outcome {
 	farthest := plan.CannotTell("")
 	for i := 0; i < maxRunningJITs && (i < len(l.running) || j.startNextLimit(l)); {
 		s := l.running[i]
-		others := l.steps - s.Steps()
+		others := l.states - j.statesOf(s.Search)
 		o := j.continueJIT(s.Search, func() bool {
 			// Each longer limit gets half as much, since the shortest is the first to name a suspect.
-			earned := l.effort * stepsPerStage * int64(headStartStages+s.Progress()) >> i
-			return s.Steps() > earned || j.Budget.Spent(others+s.Steps(), 0)
+			earned := l.effort * statesPerStage * int64(headStartStages+s.Progress()) >> i
+			return j.statesOf(s.Search) > earned || j.Budget.Spent(others+j.statesOf(s.Search), 0)
 		})
-		l.steps = others + s.Steps()
+		l.states = others + j.statesOf(s.Search)
 		switch {
 		case o.Kind == spec.Violation && !o.NeedsNoExpiry:
 			j.onSuspect(spec.Suspect{Op: s.Stuck(), Limit: s.limit})

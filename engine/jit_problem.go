@@ -23,20 +23,23 @@ func (j *job) suitsJIT() bool {
 	if _, isBound := j.can.Watcher.(missBound); j.can.Watcher != nil && !isBound {
 		return false
 	}
+	return j.writesClock() != nil
+}
+
+// writesClock returns a clock of the level that puts all writes in real time, or nil.
+func (j *job) writesClock() *order.Clock {
 	v := j.Rules.View
-	return slices.ContainsFunc(j.Rules.Hard, func(s order.Source) bool {
+	for _, s := range j.Rules.Hard {
 		clock, isClock := s.Relation.(*order.Clock)
-		if !isClock || s.Name != order.RealTimeName || s.Hint {
-			return false
-		}
-		for x := range int32(v.N) {
+		isLeftOut := func(x int32) bool {
 			isApart := clock.Within != nil && clock.Within[x] != clock.Within[0]
-			if isApart || clock.Out[x] == order.OutNever && !v.Info[x] && !isSet(v.Read, x) {
-				return false
-			}
+			return isApart || clock.Out[x] == order.OutNever && !v.Info[x] && !isSet(v.Read, x)
 		}
-		return true
-	})
+		if isClock && s.Name == order.RealTimeName && !s.Hint && !slices.ContainsFunc(v.Positions(), isLeftOut) {
+			return clock
+		}
+	}
+	return nil
 }
 
 // fullRealTime returns real time between all operations, whatever the level requires.
@@ -65,7 +68,9 @@ func (j *job) hasLateReads() bool {
 }
 
 // newJIT returns a JIT search in which the pending writes end as the sources from order.Expiry say.
-func (j *job) newJIT(expiry []order.Source) *jit.Search {
+func (j *job) newJIT(expiry []order.Source) *jit.Search { return jit.New(j.jitProblem(expiry)) }
+
+func (j *job) jitProblem(expiry []order.Source) jit.Problem {
 	v := j.Rules.View
 	p := jit.Problem{
 		Ops:     slices.DeleteFunc(algo.Identity(v.N), func(x int32) bool { return isSet(v.Idle, x) }),
@@ -88,7 +93,7 @@ func (j *job) newJIT(expiry []order.Source) *jit.Search {
 		}
 	}
 	p.Clocks = append(p.Clocks, jitClocks(expiry, 0)...)
-	if len(expiry) > 0 {
+	if len(expiry) > 0 { // the first source has every deadline, on the scale of real time
 		p.Out = slices.Clone(p.Out)
 		for x, deadline := range expiry[0].Relation.(*order.Clock).Out {
 			p.Out[x] = min(p.Out[x], deadline)
@@ -99,7 +104,7 @@ func (j *job) newJIT(expiry []order.Source) *jit.Search {
 		p.Machine = spec.Deterministic(base)
 		p.Clocks = append(p.Clocks, jitClocks(clocks, mayMiss)...)
 	}
-	return jit.New(p)
+	return p
 }
 
 // jitClocks returns those of the sources that are clocks.

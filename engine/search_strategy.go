@@ -32,8 +32,9 @@ func (j *job) searchShare() int64 {
 		// With pending operations, the rules of this search often beat the search in call order (callorder.go). So
 		// it gets half of that search's share, which is more than the next case gives.
 		return j.callOrderShare() / 2
-	case j.takesTurns() || j.hasWindows() || j.canBeGuided() || j.mayAssumeLimits():
-		return statesBeforeStuck(v.N) // a few states for each operation
+	case j.takesTurns() || j.hasWindows() || j.canBeGuided() || j.mayAssumeLimits(),
+		j.Engine.Has(plan.Auto) && j.mayCountMissedWrites():
+		return j.firstShare() // a few states for each operation
 	}
 	return 0
 }

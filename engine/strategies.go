@@ -32,7 +32,7 @@ var Strategies []strategy
 func init() {
 	mayTakeLong := withTurnsWithoutHints(slices.Concat(solvers(), searches())) // see ignoring_hints.go
 	Strategies = slices.Concat(obvious(), withoutDeadlines(), beforeOrderStep(), initialValues(), fastPaths(),
-		alongLog(), configurations(), mayTakeLong)
+		alongLog(), withinDeadlines(), mayTakeLong)
 }
 
 // autoOrSearch are the engines that use the general search with all its rules.
@@ -51,19 +51,18 @@ func obvious() []strategy {
 func withoutDeadlines() []strategy {
 	return []strategy{{
 		Name: "fixing-timeouts", Proves: plan.Both, Guesses: true, ChecksOrderItself: true,
-		Applies: plan.If((*job).hasExpiry), Share: (*job).shareWithHints, Run: (*job).byFixingTimeouts,
+		Applies: plan.If((*job).hasExpiry), Share: (*job).firstShare, Run: (*job).byFixingTimeouts,
 		Doc: "pending writes expire: runs this table without their deadlines, and then with late writes taken " +
 			"as completed or as lost (section 32)",
 	}}
 }
 
-// configurations is the first strategy of jit.go.
-func configurations() []strategy {
+// withinDeadlines is the first strategy of jit.go.
+func withinDeadlines() []strategy {
 	return []strategy{{
 		Name: JITEngine, Proves: plan.Both, Guesses: true,
 		Applies: plan.If((*job).mayUseJIT), Share: (*job).jitShare, Run: (*job).byJIT,
-		Doc: "writes follow real time, and either pending writes expire, or reads may be late and there are over 50 " +
-			"operations: goes through the history with the set of possible configurations (section 32)",
+		Doc: "pending writes expire: goes through the history with the set of possible configurations (section 32)",
 	}}
 }
 
@@ -87,7 +86,7 @@ func beforeOrderStep() []strategy {
 			"hints allow, and inserts pending operations",
 	}, {
 		Name: "along-hints", Proves: plan.Pass, Engines: autoOrHints, Guesses: true, ChecksOrderItself: true,
-		Applies: plan.If((*job).mayFitPendingOps), Share: (*job).shareWithHints, Run: (*job).alongHintedOrder,
+		Applies: plan.If((*job).mayFitPendingOps), Share: (*job).firstShare, Run: (*job).alongHintedOrder,
 		Doc: "the hinted order is illegal, not on a register: runs the fast paths to insert pending operations " +
 			"into it, or this table if the hints are no numbers or `walk` has had its turn",
 	}}
@@ -164,6 +163,11 @@ func solvers() []strategy {
 // one in which any result is legal, so that a check can start in the middle of a history (window.go).
 func searches() []strategy {
 	return []strategy{{
+		Name: "late-reads", Proves: plan.Both, Guesses: true,
+		Applies: plan.If((*job).startsWithLateReads), Share: (*job).jitShare, Run: (*job).byLateReads,
+		Doc: "over 50 operations, and writes follow real time but some reads do not: runs `configurations`, or " +
+			"`short-limits` if that applies (section 33)",
+	}, {
 		Name: "first-try", Proves: plan.Both,
 		Applies: plan.If((*job).takesTurns), Run: (*job).firstTry,
 		Doc: "one object of a plain step function, under one interval order: searches in call order, " +
@@ -185,6 +189,10 @@ func searches() []strategy {
 		afterSearch(fastPath("stale-register", paths.Stale,
 			"a register under `bounded-staleness:k`, with unique values")),
 		{
+			Name: "missed-writes", Proves: plan.Both, Guesses: true,
+			Applies: plan.If((*job).mayCountMissedWrites), Share: (*job).missedWritesShare, Run: (*job).byMissedWrites,
+			Doc: "one key under `bounded-staleness:k`: runs `configurations` with a bound on missed writes instead",
+		}, {
 			Name: "short-limits", Proves: plan.Both, Guesses: true,
 			Applies: plan.If((*job).mayAssumeLimitsLater), Share: (*job).jitShare, Run: (*job).byShortLimits,
 			Doc: "pending writes, times and no hints: assumes ever longer limits for those writes, and names " +

@@ -296,6 +296,14 @@ var cases = []benchCase{
 		level:   "bounded-staleness:k=2",
 		history: generated(gen.Shape{Model: "register", Clients: 12, Ops: 2000, Reads: 0.4, Lag: 1}),
 	},
+	{
+		name: "stalled replica", needs: []string{"subhistory/late-reads"}, level: "max-staleness:40",
+		history: stalledCounter,
+	},
+	{
+		name: "stalled replica, last versions", needs: []string{"subhistory/missed-writes"},
+		level: "bounded-staleness:k=40", history: stalledCounter,
+	},
 
 	// Custom models, of which the engine sees only a step function.
 	{

@@ -9,6 +9,7 @@ import (
 
 	"pinyon/bench/gen"
 	"pinyon/bench/own"
+	"pinyon/bench/replicas"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -71,6 +72,20 @@ func recorded(model string, records []string) source {
 		text := header + "\n{" + strings.Join(records, "}\n{") + "}\n"
 		return history.ParseNative(context.Background(), model, text)
 	}
+}
+
+// stalledCounter is the history of a counter behind read replicas, one of which stalls.
+func stalledCounter() (*history.Raw, error) {
+	var records []string
+	for _, op := range replicas.Counter.Simulate(replicas.Options{Calls: 800, Clients: 5, Stall: true}).Ops {
+		call := fmt.Sprintf(`"f":"add","in":%d`, op.In.Value)
+		if op.In.IsRead {
+			call = fmt.Sprintf(`"f":"read","out":%d`, op.Out[0])
+		}
+		records = append(records,
+			fmt.Sprintf(`"process":%d,"outcome":"ok","invoke":%d,"return":%d,%s`, op.Process, op.Invoke, op.Return, call))
+	}
+	return recorded("counter", records)()
 }
 
 // inRounds returns the records of one client that repeats some operations for a number of rounds. Each

@@ -25,16 +25,19 @@ type Model struct {
 	readsOne bool
 }
 
+// Counter is one of the Models.
+var Counter = Model{
+	Name:  "counter",
+	draw:  func(r *rand.Rand, _ int32) In { return In{Value: 1 + r.Int32N(5)} },
+	write: func(s State, in In) (State, int32) { return State{s[0] + in.Value}, 0 },
+}
+
 // Models are the data types. Each starts with the zero State.
 var Models = []Model{{
 	Name:  "register",
 	draw:  func(r *rand.Rand, _ int32) In { return In{Value: r.Int32N(20)} },
 	write: assign,
-}, {
-	Name:  "counter",
-	draw:  func(r *rand.Rand, _ int32) In { return In{Value: 1 + r.Int32N(5)} },
-	write: func(s State, in In) (State, int32) { return State{s[0] + in.Value}, 0 },
-}, {
+}, Counter, {
 	Name:  "set", // of twelve elements, each of which is a bit
 	draw:  func(r *rand.Rand, _ int32) In { return In{At: r.Int32N(12), Value: r.Int32N(2)} },
 	write: func(s State, in In) (State, int32) { return State{s[0]&^(1<<in.At) | in.Value<<in.At}, 0 },

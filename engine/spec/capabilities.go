@@ -6,8 +6,8 @@ package spec
 import "fmt"
 
 // Capabilities are what a Machine can do besides stepping. Each field is the Machine itself if it implements that
-// interface, and nil otherwise; only a machine over sets of states has the Watcher of its members. Call CapabilitiesOf
-// once, and then read the fields.
+// interface, and nil otherwise; only a machine over sets of states has the Watcher and Recent of its members. Call
+// CapabilitiesOf once, and then read the fields.
 //
 // A Machine that wraps another has only the capabilities that it implements itself. So a Validity that changes
 // what a read may see turns off every fast path and every rule of the search, unless its wrapper implements the
@@ -46,6 +46,7 @@ func CapabilitiesOf(m Machine) (can Capabilities) {
 	// Sets of states have a Watcher only if their members do, since one turns off hints and rules of the search.
 	if s, ok := m.(*sets); ok {
 		can.Watcher = s.watcher
+		can.Recent, _ = s.base.(Recent)
 	}
 	if c, ok := m.(Recent); ok {
 		can.Recent = c

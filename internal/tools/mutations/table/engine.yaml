@@ -451,3 +451,17 @@
   old: 'if m.within(m.set(m.key(n-1)), m.set(key)) {'
   new: 'if m.within(m.set(key), m.set(m.key(n-1))) {'
   test: TestForgettingChangesNoVerdict
+
+- rule: "A read of one of the last k versions may miss k-1 writes."
+  file: missed_writes.go
+  old: 'versions - 1 - m.margin'
+  new: 'max(0, versions-2-m.margin)'
+  test: TestLateReadsEqualBrute
+  package: consistency
+
+- rule: "A violation of a tighter bound on missed writes proves nothing."
+  file: missed_writes.go
+  old: ' && m.margin > 0:'
+  new: ' && false:'
+  test: TestLateReadsEqualBrute
+  package: consistency
