@@ -79,6 +79,17 @@ func TestAppliedCallsWithoutAResult(t *testing.T) {
 	}
 }
 
+func TestMisspelledReadGetsANotice(t *testing.T) {
+	const line = `{"process":0,"f":"get","out":0,"invoke":0,"return":1,"outcome":"ok"}` + "\n"
+	for name, want := range map[string]bool{"get": false, "gte": true} {
+		f := fake{description: strings.Replace(applying, "get", name, 1), step: counterReply}
+		r, err := f.check(t, line, pipeline.Options{})
+		if err != nil || strings.Contains(fmt.Sprint(r.Notices), `the calls of "get" count as writes`) != want {
+			t.Errorf("%s: got %v, %v", name, r, err)
+		}
+	}
+}
+
 func TestMalformedResultsGetNoVerdict(t *testing.T) {
 	count := 0
 	counting := func(string) string {

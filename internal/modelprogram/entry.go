@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/suggest"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
@@ -78,7 +79,7 @@ func (p *Program) bind(h *history.Raw, o models.Options) (*spec.Subject, error) 
 	s.Traits.Settle = p.Settle
 	s.Traits.AcceptsEditedStates = p.acceptsEditedStates
 	s.ReadsTimes = p.needsTimes
-	s.Notices = notices
+	s.Notices = append(notices, p.noteMisspelledReads(v)...)
 	s.Warnings = append(p.warnOfMissingResults(h, v, calls.In), p.warnOfDroppedNulls(h, v, calls.In)...)
 	// A growing history is pruned key by key, which would tear shared keys apart.
 	s.Separable = p.keys != "shared"
@@ -175,6 +176,19 @@ func (p *Program) warnOfMissingResults(h *history.Raw, v *history.View, calls []
 		Text: "some calls of " + phrase.Printable(strings.Join(names, ", ")) + " completed without a recorded " +
 			`result, so any result was accepted. If a call returned nothing, record "out": null`,
 	}}
+}
+
+// noteMisspelledReads returns a notice for each read that does not occur in v, although a similar name does. Calls with
+// that name count as writes, and so may not be stale.
+func (p *Program) noteMisspelledReads(v *history.View) (notices []string) {
+	writes := slices.DeleteFunc(slices.Clone(v.FName), p.reads.names)
+	for _, read := range p.reads {
+		if near := suggest.Closest(read.f, writes); near != "" && !slices.Contains(v.FName, read.f) {
+			notices = append(notices, fmt.Sprintf(`model %s lists %q under "reads", but no call has that name; `+
+				"the calls of %q count as writes", p.Name(), read.f, near))
+		}
+	}
+	return slices.Compact(notices)
 }
 
 // warnOfDroppedNulls warns if --nil-read unknown has removed results of operations that are not known to be reads.
