@@ -16,7 +16,8 @@ type summary struct {
 	writesHash                          uint32
 	// lateness adds up, over the placed writes, how many operations were called earlier and how many ended earlier.
 	// Only differences within a layer matter, so it may overflow.
-	lateness int32
+	lateness    int32
+	lastPending int32 // writeCount when the last pending operation was placed
 }
 
 // node is a configuration, with the way to it.
@@ -79,6 +80,12 @@ func (s *Search) insert(l *layer, parent *node, choice rank) *node {
 		other := l.nodes[*link-1]
 		switch isRedundant, replacesOther := s.at.compare(other); {
 		case isRedundant:
+			// Of two ways to one configuration, explanations get the one that assumes a pending write later.
+			if replacesOther && s.at.pendingCount == other.pendingCount && s.at.lastPending > other.lastPending {
+				other.parent = parent
+				other.choice = choice
+				other.lastPending = s.at.lastPending
+			}
 			return nil
 		case replacesOther:
 			other.isRedundant = true

@@ -197,6 +197,7 @@ func (s *Search) count(x rank) {
 	switch {
 	case s.isPending(x):
 		s.at.pendingCount++
+		s.at.lastPending = s.at.writeCount
 	case s.isRead(x):
 		s.at.readCount++
 	default:
