@@ -153,8 +153,9 @@ func (d *diagnosis) otherStates(f *focus) (differences []string) {
 // chooseSteps returns the indexes of the Steps to show. If no cause is known, the reader has to find it. It probably
 // lies after the last right answer to the culprit's call, so that answer is shown, with the relevant writes since.
 func (d *diagnosis) chooseSteps(f *focus, fits []repair.Fit, blamed []int32) (shown []int32) {
-	const maxLookBack = 2000
+	const maxLookBack, maxAnswers = 2000, 6
 	call := d.CallText(d.Refused[0])
+	answers := 0
 	changes := 0
 	relevant := 0
 	isSearching := len(fits) == 0 || !algo.All(fits, explainsState)
@@ -172,7 +173,9 @@ func (d *diagnosis) chooseSteps(f *focus, fits []repair.Fit, blamed []int32) (sh
 			relevant++
 		case isSearching && !step.Changes() && d.e.Completed(d.e.Pool[step.Op]) && d.CallText(step.Op) == call:
 			// One that overlaps the culprit may have been moved before the fault.
-			isSearching = !d.e.Precedes(d.e.Pool[step.Op], d.culprit())
+			// Under a bound on staleness, no read precedes another, so their number has a limit too.
+			answers++
+			isSearching = !d.e.Precedes(d.e.Pool[step.Op], d.culprit()) && answers < maxAnswers
 		// A write that changes nothing in the model may still have done so in the store.
 		case isSearching && relevant < shownRelevant && d.IsWrite(step.Op) && (distance <= cores.MaxOps || f.isRelevant(step)):
 			relevant++
