@@ -126,6 +126,9 @@ func (t *machine) numberInput(op int32) int32 {
 		cache.numbers[input] = op + 1
 		return op + 1
 	}
+	if !detach(reflect.ValueOf(&input).Elem()) {
+		return notShared
+	}
 	for _, earlier := range cache.deepInputs {
 		if reflect.DeepEqual(earlier.input, input) {
 			return earlier.number

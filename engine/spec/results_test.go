@@ -103,3 +103,16 @@ func TestApplyMayReuseItsResult(t *testing.T) {
 	reusedResult(t, func(list []int) hidden { return hidden{list} })
 	reusedResult(t, func(list []int) *int { return &list[0] })
 }
+
+func TestInputsMayDifferOnlyInAddresses(t *testing.T) {
+	divisors := map[*int]int{}
+	wrap := func(divisor int) []*int {
+		address := new(int)
+		divisors[address] = divisor
+		return []*int{address}
+	}
+	m := remainders(t, wrap, func(in []*int) int { return divisors[in[0]] }, new(int))
+	for state := range 100 {
+		tryAllRemainders(t, m, state)
+	}
+}
