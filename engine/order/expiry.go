@@ -18,8 +18,11 @@ func IsExpiry(s Source) bool { return s.Name == ExpiryName && !s.Hint }
 
 // Expiry returns the real-time order that a level would give the pending writes of v, if each had returned limit after
 // its call. Like all hard order, it binds only the pending writes that take effect. levelOrder is the Order of the
-// level. The result is empty if the level puts nothing after a write in real time.
+// level, or nil. The result is empty if the level puts nothing after a write in real time.
 func Expiry(v *history.View, limit time.Duration, levelOrder func(*history.View, *Rules) error) ([]Source, error) {
+	if levelOrder == nil {
+		return nil, nil
+	}
 	r := NewRules(v.WithDeadlines(int64(limit)))
 	if err := levelOrder(r.View, r); err != nil {
 		return nil, err

@@ -25,7 +25,7 @@ func (q *Question) limit() time.Duration { return time.Duration(q.View.PendingEx
 // addExpiry adds the deadlines to the Rules. It must follow the oracles, which may derive order from that of the level,
 // but never through a pending operation.
 func (q *Question) addExpiry() error {
-	if !q.hasExpiry() || q.Level.Order == nil {
+	if !q.hasExpiry() {
 		return nil
 	}
 	sources, err := order.Expiry(q.View, q.limit(), q.Level.Order)
