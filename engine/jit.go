@@ -98,7 +98,9 @@ func (j *job) byJIT() (plan.Outcome, error) {
 	o := j.continueJIT(s, func() bool {
 		if share := j.maxSteps(); share > 0 {
 			// In a long history, an early hard spot must not cost it the turn, since the other turns are long too.
-			return s.Steps() > share/16 && j.isBehind(s, share)
+			const statesPerFreeStep = 16
+			freeSteps := share / statesPerFreeStep
+			return s.Steps() > freeSteps && j.isBehind(s, share)
 		}
 		return j.Budget.States > 0 && j.statesOf(s) > j.Budget.States
 	})

@@ -20,7 +20,8 @@ import (
 // missedWrites is what the strategy keeps between its turns.
 type missedWrites struct {
 	search *jit.Search
-	margin int // by how many writes the bound is tighter than the level implies
+	margin int   // by how many writes the bound is tighter than the level implies
+	states int64 // of the searches with smaller margins
 }
 
 func (j *job) mayCountMissedWrites() bool {
@@ -35,15 +36,17 @@ func (j *job) byMissedWrites() (plan.Outcome, error) {
 	m := j.missed
 	j.missed = missedWrites{} // a search that the budget interrupts must not be continued
 	versions, _ := j.can.Recent.Versions()
-	for ; m.margin < versions; m = (missedWrites{margin: 2*m.margin + 1}) {
+	for m.margin < versions {
 		if m.search == nil {
 			m.search = jit.New(j.atVersions(versions - 1 - m.margin))
 		}
-		o := j.continueJIT(m.search, func() bool { return j.Budget.Spent(j.statesOf(m.search), 0) })
+		o := j.continueJIT(m.search, func() bool { return j.Budget.Spent(m.states+j.statesOf(m.search), 0) })
+		o.States += m.states
 		switch {
 		case o.Kind == spec.Consistent:
 			j.delayReads(o.Witness)
 			if Confirm(j.Task, o.Witness) != nil {
+				m = missedWrites{margin: 2*m.margin + 1, states: o.States}
 				continue
 			}
 		case o.Kind == spec.Violation && m.margin > 0:
@@ -58,7 +61,7 @@ func (j *job) byMissedWrites() (plan.Outcome, error) {
 	return plan.CannotTell(""), nil
 }
 
-// atVersions returns the problem in which a read follows nothing, but may miss only so many writes.
+// atVersions returns the problem in which hard order puts nothing before a read, but it may miss only so many writes.
 func (j *job) atVersions(mayMiss int) jit.Problem {
 	v := j.Rules.View
 	p := j.jitProblem(j.expiry())
@@ -85,7 +88,7 @@ func (j *job) atVersions(mayMiss int) jit.Problem {
 	return p
 }
 
-// delayReads moves each read of an order back to its place in real time.
+// delayReads moves each read of an order from the version that it saw to its place in real time.
 func (j *job) delayReads(ops []int32) {
 	calls := j.writesClock().In
 	times := make([]int64, len(calls))

@@ -22,7 +22,7 @@ type measuredLags struct {
 	Ambiguous   int             `json:"ambiguous"`             // reads that may have seen any of several writes
 	Unmeasured  int             `json:"unmeasured"`            // completed reads that are in no table
 	Estimated   int             `json:"estimated,omitempty"`   // reads whose lags are no lower bounds
-	Unconfirmed []string        `json:"unconfirmed,omitempty"` // nodes whose greatest lags are none either
+	Unconfirmed []string        `json:"unconfirmed,omitempty"` // nodes whose greatest lags are only estimates too
 	// SmallestTime and SmallestVersion are the smallest values of --max-staleness at which the history passes, as
 	// a time and as a number of versions. They are null if they were not looked for.
 	SmallestTime    *smallestReport `json:"smallest_time_ns"`

@@ -42,7 +42,7 @@ type Lags struct {
 	// Replica is the lag behind the acknowledged writes of all keys, which shows how far the replica that served a
 	// read was behind. It is nil unless there are several keys, and hints order operations across them.
 	Replica  *LagTable
-	ByValues LagRow // what Key.Total would be without hints
+	ByValues LagRow // what Key.Total would be without hints; if there are hints, it has no estimates
 
 	Ambiguous  int // measured reads that may have seen several writes; each counts as seeing the freshest
 	Unmeasured int // completed reads that are in no table

@@ -60,7 +60,7 @@ func (u unit) limit(a Age, n int64) Age {
 type boundSearch struct {
 	*Smallest
 	unit unit
-	// first is the least positive bound worth trying blindly. most bounds nothing: if it does not hold, no bound does.
+	// first is the least positive bound worth trying blindly. most allows any lag, so if it fails, all bounds do.
 	first, most int64
 	// guesses are bounds that may well be the smallest, the likeliest first.
 	guesses []int64
@@ -251,13 +251,13 @@ func (m *lagMeasurement) confirmNodes(s *boundSearch) error {
 
 // withWrites returns some reads and all other operations of their keys that are not reads, in ascending order.
 func withWrites(v *history.View, reads []int32) []int32 {
-	isRead := make([]bool, len(v.KeyName))
+	keyIsRead := make([]bool, len(v.KeyName))
 	for _, x := range reads {
-		isRead[v.Key[x]] = true
+		keyIsRead[v.Key[x]] = true
 	}
 	ops := slices.Clone(reads)
 	for x := range int32(v.N) {
-		if !v.Read[x] && isRead[v.Key[x]] {
+		if !v.Read[x] && keyIsRead[v.Key[x]] {
 			ops = append(ops, x)
 		}
 	}

@@ -64,7 +64,7 @@ func (c *checker) earlierPass(i int) *spec.Part {
 	switch stricter := c.opts.Stricter; {
 	case c.keyPasses != nil && c.keyPasses[i] != nil:
 		part = c.keyPasses[i]
-		// With one key, the verdict has other positions than the checker.
+	// With one key, the verdict has other positions than the checker.
 	case stricter != nil && stricter.Split && !c.opts.HasOnlyKey && len(stricter.Parts) == len(c.question.Keys()):
 		part = &stricter.Parts[i]
 	}

@@ -112,8 +112,8 @@ func (c *checker) withStrongerLevels() (plan.Outcome, error) {
 		c.isSequential = o.Serial != nil && t.asked.Kind != spec.Consistent
 		return o, err
 	case t.refusal != nil && len(t.open) > 0:
-		return o, fmt.Errorf("%w. A pass at the stronger level %s would do, but that check reached no verdict",
-			t.refusal, t.open[len(t.open)-1].name)
+		return o, fmt.Errorf("%w. A pass at the stronger level %s would do, but that check reached no verdict; "+
+			"a larger --budget may help", t.refusal, t.open[len(t.open)-1].name)
 	case t.refusal != nil && t.failure != "":
 		return o, fmt.Errorf("%w. %s", t.refusal, t.failure)
 	case t.refusal != nil:
@@ -350,6 +350,9 @@ func (c *checker) describeFailure(level strongerLevel, o plan.Outcome) string {
 		if len(ops) > 0 { // the last to return completes the violation
 			order.SortBy(ops, c.view.Ret)
 			where = c.subject.Where(c.whole[ops[len(ops)-1]])
+			if p.Proof.Kind == spec.ProofExhausted { // such a proof may list more operations than it needs
+				where = "or before " + where
+			}
 		}
 	}
 	if where != "" {
