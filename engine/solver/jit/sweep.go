@@ -105,7 +105,7 @@ func (s *Search) layersWaited() int {
 func (w *sweep) widen(stage rank) {
 	if w.leftTasks {
 		w.width = min(2*w.width, unlimited)
-		w.depth = min(w.depth+w.depth/3, unlimited)
+		w.depth = min(w.depth+w.depth/2, unlimited)
 	} else {
 		// The mistake lies farther back, if there is one. The depth grows fast, because a violation is proved most
 		// cheaply by one sweep from the start, which frees each layer behind it.
