@@ -58,6 +58,13 @@ func (c *Claim) sampleHistory() []byte {
 // canCheck reports whether a history gets a verdict, of whatever kind, with a level and oracles.
 func canCheck(sample []byte, level string, oracles []string) bool {
 	options := pinyon.Options{Level: level, Oracles: oracles, Stdin: bytes.NewReader(sample), NoAdvice: true, Workers: 1}
-	_, err := pinyon.CheckFile(context.Background(), "-", options)
+	result, err := pinyon.CheckFile(context.Background(), "-", options)
+	if err == nil && !result.Definitions.Level.HasSingleOrder() {
+		// The sample may have passed only because a stronger level holds, which the run's history need not do. This
+		// engine tries no stronger level.
+		options.Engine = "search"
+		options.Stdin = bytes.NewReader(sample)
+		_, err = pinyon.CheckFile(context.Background(), "-", options)
+	}
 	return err == nil
 }
