@@ -233,6 +233,9 @@ func TestModelFilesEqualGo(t *testing.T) {
 				continue
 			}
 			t.Logf("%s at %s: %d consistent, %d violations", m.name, level, n[0], n[1])
+			if level == "causal" && !m.views {
+				continue // such a model passes by way of a stronger level, and is otherwise refused
+			}
 			if least := (n[0] + n[1]) * 15 / 100; min(n[0], n[1]) < least {
 				t.Errorf("%s at %s: %d consistent and %d violations are too uneven", m.name, level, n[0], n[1])
 			}

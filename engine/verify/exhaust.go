@@ -85,6 +85,21 @@ func (f *File) exhaustWeak(s *spec.Subject, extra func(a, b int32) bool, r Resul
 		if extra != nil {
 			return f.TrySession(part, f.Level, func(a, b int32) bool { return extra(ops[a], ops[b]) })
 		}
-		return f.TryViews(part, f.Level)
+		allowed, err := f.TryViews(part, f.Level)
+		if err != nil && f.allowsAsSequential(part) {
+			return true, nil
+		}
+		return allowed, err
 	}, r)
+}
+
+// allowsAsSequential reports whether a level without a single order allows s because s is sequential. That needs only
+// the steps of the model, whereas the level itself needs to know which values the operations read and write.
+func (f *File) allowsAsSequential(s *spec.Subject) bool {
+	if f.TryOrders == nil || !f.followsFromSequential() {
+		return false
+	}
+	sequential, _ := Define("sequential") // a built-in level
+	allowed, err := f.TryOrders(s, sequential, nil)
+	return allowed && err == nil
 }

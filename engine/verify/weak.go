@@ -62,10 +62,13 @@ func (f *File) weakLevel() (l weakLevel, ok bool) {
 	return l, ok && f.LevelOrder == nil && f.LevelText == "" && f.Entitled == nil
 }
 
+// followsFromSequential reports whether the level, which must have no single order, ignores real time.
+func (f *File) followsFromSequential() bool { return f.Level != "regular-weak" }
+
 // hasSequentialOrder reports whether the only evidence for a level without a single order is one order of all
 // operations. If that order is sequential, it satisfies every such level that ignores real time.
 func (f *File) hasSequentialOrder() bool {
-	if f.Level == "regular-weak" || f.Split || len(f.Parts) != 1 {
+	if !f.followsFromSequential() || f.Split || len(f.Parts) != 1 {
 		return false
 	}
 	p := &f.Parts[0]

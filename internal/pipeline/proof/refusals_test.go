@@ -27,7 +27,8 @@ func TestProofsOfHistoriesWithRefusals(t *testing.T) {
 					t.Fatalf("level %s, FailCas %q: got %v, error %v; want %v", level, failCas, r, err, want)
 				}
 				answer := verify.Accepted
-				if want == pinyon.Consistent && failCas == "" { // the pass left the refusal unchecked
+				// At the other levels, the proof is a legal order, which accounts for the refusal too.
+				if want == pinyon.Consistent && failCas == "" && level == "regular-weak" {
 					answer = verify.NotCheckable
 				}
 				wantAnswer(t, dir, path, proofOf(t, r), answer)

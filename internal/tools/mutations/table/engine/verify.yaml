@@ -519,7 +519,7 @@
 
 - rule: A sequential order does not show a level that has real time.
   file: weak.go
-  old: 'f.Level == "regular-weak" || f.Split'
+  old: '!f.followsFromSequential() || f.Split'
   new: 'f.Split'
   test: TestOnlyASequentialOrderShowsAWeakerLevel
   package: consistency
