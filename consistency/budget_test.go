@@ -219,10 +219,6 @@ func busyInputs(t *testing.T) []input {
 	versions.Complete(versions.Len()-1, history.Info, history.Never)
 	zxid, _ := oracles.Lookup("zookeeper")
 	register, keys := gen.Shape{Model: "register"}, gen.Shape{Model: "register", Keys: 3, Ops: 1100}
-	lagging, err := spec.Erase(standby.Counter.Simulate(standby.Options{Calls: 500, Clients: 5}), standby.Counter.Spec())
-	if err != nil {
-		t.Fatal(err)
-	}
 	return []input{
 		{name: "queue", subject: of(gen.Shape{Model: "queue"}), level: "linearizable"},
 		{name: "stack", subject: of(gen.Shape{Model: "stack"}), level: "linearizable"},
@@ -276,11 +272,19 @@ func busyInputs(t *testing.T) []input {
 			level: "strong-session-transactional-prefix"},
 		{name: "few transactions", level: "read-atomic",
 			subject: bind(entry("counter"), rounds(t, 1, []string{"add 1 -", "add 2 -", "add 4 -", "add 8 -", "read - 1", "read - 2"}))},
-		{name: "late reads", subject: lagging, level: "max-staleness:100ms"},
-		{name: "last versions", subject: lagging, level: "bounded-staleness:k=60"},
+		{name: "late reads", subject: laggingCounter(t), level: "max-staleness:100ms"},
+		{name: "last versions", subject: laggingCounter(t), level: "bounded-staleness:k=60"},
 		{name: "brute", subject: of(gen.Shape{Model: "register", Ops: 20}), level: "linearizable", options: consistency.Options{Engine: "brute"}},
 		{name: "wing-gong", subject: of(register), level: "linearizable", options: consistency.Options{Engine: "wing-gong"}},
 	}
+}
+
+func laggingCounter(t *testing.T) *spec.Subject {
+	s, err := spec.Erase(standby.Counter.Simulate(standby.Options{Calls: 500, Clients: 5}), standby.Counter.Spec())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
 }
 
 func lookUpModel(t *testing.T, name string) models.Entry {

@@ -16,6 +16,7 @@ func TestDeadlinesEqualDefinitionByLines(t *testing.T) {
 	names := []string{"max-staleness:2ns", "bounded-staleness:t=1ns", "prefix-staleness:t=3ns", mixedReads}
 	cases := histgen.New(2, histgen.Options{Lines: true})
 	rng := rand.New(rand.NewPCG(2, 2))
+	edgesToReads := 0
 	for n := 0; n < 1000; {
 		c := cases.Next()
 		s, err := c.Subject()
@@ -40,7 +41,13 @@ func TestDeadlinesEqualDefinitionByLines(t *testing.T) {
 				if v.Expires(a) && a != b && got != want.Has(a, b) {
 					t.Fatalf("%s, limit %d: %d precedes %d: got %v\n%s", level.Name, v.PendingExpires, a, b, got, c.Text())
 				}
+				if got && v.Read[b] {
+					edgesToReads++
+				}
 			}
 		}
+	}
+	if edgesToReads < 20 {
+		t.Errorf("only %d deadlines precede a read", edgesToReads)
 	}
 }

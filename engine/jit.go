@@ -97,7 +97,8 @@ func (j *job) byJIT() (plan.Outcome, error) {
 	}
 	o := j.continueJIT(s, func() bool {
 		if share := j.maxSteps(); share > 0 {
-			// In a long history, an early hard spot must not cost it the turn, since the other turns are long too.
+			// The search gets some steps regardless of its progress. Otherwise, an early hard spot in a long history
+			// would make it wait out the long turns of the other strategies.
 			const statesPerFreeStep = 16
 			freeSteps := share / statesPerFreeStep
 			return s.Steps() > freeSteps && j.isBehind(s, share)

@@ -50,7 +50,7 @@ func (j *job) byMissedWrites() (plan.Outcome, error) {
 				continue
 			}
 		case o.Kind == spec.Violation && m.margin > 0:
-			return plan.CannotTell(""), nil
+			o = plan.Outcome{Part: spec.Part{Kind: spec.Unknown, States: o.States}}
 		case o.Kind == spec.Violation:
 			o.Later.Explain = func() *spec.Explanation { return j.explainMissedWrites(m.search) }
 		case o.Budget == budget.States:
@@ -58,10 +58,10 @@ func (j *job) byMissedWrites() (plan.Outcome, error) {
 		}
 		return o, nil
 	}
-	return plan.CannotTell(""), nil
+	return plan.Outcome{Part: spec.Part{Kind: spec.Unknown, States: m.states}}, nil
 }
 
-// atVersions returns the problem in which hard order puts nothing before a read, but it may miss only so many writes.
+// atVersions returns the problem in which a read has no predecessors, but may miss at most mayMiss writes.
 func (j *job) atVersions(mayMiss int) jit.Problem {
 	v := j.Rules.View
 	p := j.jitProblem(j.expiry())

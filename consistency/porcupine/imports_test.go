@@ -27,8 +27,8 @@ func TestImportsStaySmall(t *testing.T) {
 		"oracles",
 	}
 	for _, path := range imported {
-		// Package consistency uses this library for level files.
-		if path == "gopkg.in/yaml.v3" {
+		// Package consistency uses the first library for level files, and the engine the second for sets of operations.
+		if path == "gopkg.in/yaml.v3" || path == "github.com/bits-and-blooms/bitset" {
 			continue
 		}
 		if name, own := strings.CutPrefix(path, module); !own {

@@ -109,6 +109,7 @@ func (t *machine) slotFor(state, op int32) (slot *resultSlot, isNew bool) {
 }
 
 // numberInput returns the entry of resultCache.inputs for op. Writes are left out, since few of them are open at once.
+// So is an input that can be neither compared with == nor copied by detach.
 func (t *machine) numberInput(op int32) int32 {
 	c := t.call(op)
 	if c.out == nil || t.view.Read != nil && !t.view.Read[op] {

@@ -184,8 +184,8 @@ func (p *Program) noteMisspelledReads(v *history.View) (notices []string) {
 	writes := slices.DeleteFunc(slices.Clone(v.FName), p.reads.names)
 	for _, read := range p.reads {
 		if near := suggest.Closest(read.f, writes); near != "" && !slices.Contains(v.FName, read.f) {
-			notices = append(notices, fmt.Sprintf(`model %s lists %q under "reads", but no call has that name; `+
-				"the calls of %q count as writes", p.Name(), read.f, near))
+			notices = append(notices, fmt.Sprintf(`model %s lists %q under "reads", but no call has that name. `+
+				"If you meant %q, correct it, since those calls now count as writes", p.Name(), read.f, near))
 		}
 	}
 	return slices.Compact(notices)

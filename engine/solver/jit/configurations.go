@@ -80,7 +80,8 @@ func (s *Search) insert(l *layer, parent *node, choice rank) *node {
 		other := l.nodes[*link-1]
 		switch isRedundant, replacesOther := s.at.compare(other); {
 		case isRedundant:
-			// Of two ways to one configuration, explanations get the one that assumes a pending write later.
+			// Of two ways to one configuration, keep the one whose last pending write comes later, since the search for
+			// causes starts from Order. Both have placed as many operations, so the parents form no cycle.
 			if replacesOther && s.at.pendingCount == other.pendingCount && s.at.lastPending > other.lastPending {
 				other.parent = parent
 				other.choice = choice

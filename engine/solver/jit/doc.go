@@ -17,8 +17,8 @@
 // ends. The invariant: if there is a linearization, some configuration that is not redundant can be extended to one.
 //
 // A pending operation loses its chance when a successor is placed, as happens after its deadline. Configurations that
-// differed only in that operation then merge. So the work grows linearly with the history, although it is exponential
-// in the number of writes that are in flight at once.
+// differed only in that operation then merge. So if pending writes expire and staleness is bounded, the work grows
+// linearly with the history. It is exponential in the number of writes that are in flight at once.
 //
 // A pass needs only one path. So [Search.Decide] extends the most promising configurations first (sweep.go), and has
 // extended all of them by the time that it reports a violation.

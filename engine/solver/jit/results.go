@@ -43,7 +43,7 @@ const smallStepsPerChoice = 8
 // Configurations returns those that have come farthest, in the order in which they were found. If there are several
 // keys, each has the state of the key at which the search is stuck.
 func (s *Search) Configurations() (list []Configuration) {
-	// Some differ only in the pending operations that have ended.
+	// Merge the configurations that differ only in pending operations that have ended.
 	var distinct layer
 	unexpired := s.firstUnexpired(s.stage)
 	for _, n := range s.farthest {
