@@ -210,7 +210,7 @@ func (s *Search) count(x rank) {
 // standsFor reports whether any order that goes on with y could as well go on with x, and have y in the place of x.
 // Both must be ready, and both completed or both pending.
 func (s *Search) standsFor(x, y rank) bool {
-	if s.classOf(x) != s.classOf(y) || s.objects.of(x) != s.objects.of(y) {
+	if s.classOf(x) != s.classOf(y) || s.keyOf(x) != s.keyOf(y) {
 		return false
 	}
 	clocks := s.afterCompleted

@@ -71,7 +71,7 @@ func (s *Search) placeReadsOfWord(index int32) {
 		}
 		if known.fitting&bit == 0 {
 			s.smallSteps++
-			state := s.objects.stateFor(s.at.state, x)
+			state := s.stateFor(s.at.state, x)
 			if next := s.step(state, x); len(next) == 0 {
 				known.illegal |= bit
 			} else if len(next) == 1 && next[0] == state {

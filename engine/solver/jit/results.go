@@ -32,7 +32,7 @@ func (s *Search) firstUnexpired(stage rank) rank {
 func (s *Search) HasOvertaken() bool { return s.hasOvertaken }
 
 // Bytes estimates the memory that the search holds.
-func (s *Search) Bytes() int64 { return s.bytes + bytesPerTree*int64(len(s.objects.children)) }
+func (s *Search) Bytes() int64 { return s.bytes + s.states.Bytes() }
 
 // Steps returns the work so far, in choices that were tried. Testing a read or comparing two configurations counts as
 // a fraction of that.
@@ -56,7 +56,7 @@ func (s *Search) Configurations() (list []Configuration) {
 	for _, n := range distinct.nodes {
 		if !n.isRedundant {
 			placed := slices.Concat(s.doneFrom(n.ofCompleted, s.stage), s.doneFrom(n.ofPending, unexpired))
-			list = append(list, Configuration{State: s.objects.stateFor(n.state, min(s.stage, s.goal-1)), Placed: placed})
+			list = append(list, Configuration{State: s.stateFor(n.state, min(s.stage, s.goal-1)), Placed: placed})
 		}
 	}
 	return list

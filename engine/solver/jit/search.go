@@ -9,7 +9,9 @@ import (
 	"github.com/bits-and-blooms/bitset"
 
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/joint"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // Search is the work on one Problem. It can be continued after a pause, but not after a panic of the model.
@@ -17,7 +19,7 @@ type Search struct {
 	Problem
 	ranking
 	afterCompleted, afterPending []*precedence
-	objects                      objects
+	states                       joint.States
 
 	// The search must place the completed operations below goal, and give the pending ones below pendingGoal their
 	// chance. It places nothing that is called after lastCall.
@@ -113,7 +115,8 @@ func prepare(p Problem) *Search {
 func (s *Search) start() {
 	starts := s.Starts
 	if starts == nil {
-		starts = []Configuration{{State: s.initialState()}}
+		s.states = *joint.New(algo.Map(s.opAt, func(op int32) int32 { return s.Key[op] }), s.Machine)
+		starts = []Configuration{{State: s.states.Initial}}
 	}
 	s.at = cursor{ofCompleted: newWindow(len(s.opAt)), ofPending: newWindow(len(s.opAt))}
 	for _, c := range starts {
@@ -163,8 +166,8 @@ func (s *Search) extend(l *layer, tasks []task) {
 	s.announce(s.choices, func(c choice) { s.moves = append(s.moves, s.move(c.from.state, c.op)) })
 	s.successors = s.successors[:0]
 	for _, c := range s.choices {
-		for _, state := range s.step(s.objects.stateFor(c.from.state, c.op), c.op) {
-			c.state = s.objects.with(c.from.state, s.objects.height, c.op, state)
+		for _, state := range s.step(s.stateFor(c.from.state, c.op), c.op) {
+			c.state = s.states.With(c.from.state, s.keyOf(c.op), state)
 			s.successors = append(s.successors, c)
 		}
 	}
@@ -220,9 +223,20 @@ func (s *Search) announce(choices []choice, addMoves func(choice)) {
 	}
 }
 
+// keyOf returns the key of x, or 0 if there is only one.
+func (s *Search) keyOf(x rank) int32 {
+	if s.states.HasOneKey() {
+		return 0
+	}
+	return s.Key[s.opAt[x]]
+}
+
+// stateFor returns the state of the key of x, given the state of all objects.
+func (s *Search) stateFor(state int32, x rank) int32 { return s.states.Of(state, s.keyOf(x)) }
+
 // move returns the step of x, given the state of all objects.
 func (s *Search) move(state int32, x rank) spec.Move {
-	return spec.Move{State: s.objects.stateFor(state, x), Op: s.opAt[x]}
+	return spec.Move{State: s.stateFor(state, x), Op: s.opAt[x]}
 }
 
 // step returns the states to which x can lead from a state of its key. The list is valid until the next call.

@@ -34,7 +34,7 @@
 //
 // # Several keys
 //
-// Keys that share a log compete for its free positions. A walk over all of them (states.go) gets that right, but the
+// Keys that share a log compete for its free positions. A walk over all of them (package joint) gets that right, but the
 // open choices of different keys multiply. So it is cheaper to walk each key alone, within the [Bounds] that the other
 // keys give it, and to let [Fit] hand out the positions.
 //

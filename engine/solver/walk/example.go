@@ -64,7 +64,7 @@ func (e *example) isDeparture(c *configuration, op, after int32) bool {
 	if len(overtaken) == 0 {
 		return false
 	}
-	before := e.states.of(c.state, e.view.Key[op])
+	before := e.states.Of(c.state, e.view.Key[op])
 	// The replays leave out the reads, so they may lead to states that the model does not expect.
 	commutes := false
 	spec.Speculate(func() { commutes = e.replay(after, overtaken) == e.replay(before, append(overtaken, op)) })

@@ -20,7 +20,7 @@ const maxUncertainWrites = 4
 func (m *mover) startsInTheMiddle(order []int32, latest int) []configuration {
 	const maxDistance, maxAttempts = 256, 8
 	// A watcher would have to know what was placed before.
-	if m.watcher != nil || m.view.Read == nil || !m.states.hasOneKey() {
+	if m.watcher != nil || m.view.Read == nil || !m.states.HasOneKey() {
 		return nil
 	}
 	attempts := 0

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/joint"
 	"pinyon/engine/spec"
 )
 
@@ -35,7 +36,7 @@ type mover struct {
 	step      func(state, op int32) (int32, bool)
 	watcher   spec.Watcher // may be nil
 	example   *example     // may be nil
-	states    *jointStates
+	states    *joint.States
 	orders    *listTree
 	usedLists *listTree
 	// isUsed and usedOfClass describe the current list of usedLists, by operation and by class.
@@ -51,7 +52,7 @@ func newMover(l *layout) *mover {
 		layout:      l,
 		step:        spec.Trying(l.Machine).Try,
 		watcher:     spec.CapabilitiesOf(l.Machine).Watcher,
-		states:      newJointStates(l.view, l.Machine),
+		states:      joint.New(l.view.Key, l.Machine),
 		orders:      newListTree(),
 		usedLists:   newListTree(),
 		isUsed:      make([]bool, l.view.N),
@@ -66,7 +67,7 @@ func newMover(l *layout) *mover {
 // start returns the configuration in which nothing is placed.
 func (m *mover) start() configuration {
 	return configuration{
-		state:   m.states.initial,
+		state:   m.states.Initial,
 		cursor:  beforeLog,
 		waiting: slices.Clone(m.releases.Of(0)),
 	}
@@ -112,7 +113,7 @@ func (m *mover) stepIn(c *configuration, op int32) (before, after int32, legal b
 	if m.watcher != nil {
 		m.orders.moveTo(c.placed, m.watcher.Unplaced, m.watcher.Placed)
 	}
-	before = m.states.of(c.state, m.view.Key[op])
+	before = m.states.Of(c.state, m.view.Key[op])
 	after, legal = m.step(before, op)
 	return before, after, legal
 }
@@ -164,7 +165,7 @@ func (m *mover) place(c *configuration, op int32) (placed, fits bool) {
 	}
 	if after != before {
 		c.followsExample = c.followsExample && !m.example.isDeparture(c, op, after)
-		c.state = m.states.with(c.state, m.view.Key[op], after)
+		c.state = m.states.With(c.state, m.view.Key[op], after)
 	}
 	if m.gapsBind {
 		c.isOpen = m.log.Need(op) == order.NeedsShared || cursor == c.cursor && m.staysOpen(c, op)

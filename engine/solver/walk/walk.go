@@ -144,7 +144,7 @@ func (w *Walk) states() int64 {
 
 func (w *Walk) bytes() int64 {
 	const perListNode = 12
-	bytes := w.exact.bytes() + w.mover.states.bytes() + spec.BytesOf(w.mover.Machine)
+	bytes := w.exact.bytes() + w.mover.states.Bytes() + spec.BytesOf(w.mover.Machine)
 	bytes += perListNode * int64(len(w.mover.orders.nodes)+len(w.mover.usedLists.nodes))
 	if w.relaxed != nil {
 		bytes += w.relaxed.bytes()
@@ -168,6 +168,6 @@ func (w *Walk) violation(c *configuration) Result {
 			result.Stuck = op
 		}
 	}
-	result.State = m.states.of(w.exact.furthest.state, m.view.Key[result.Stuck])
+	result.State = m.states.Of(w.exact.furthest.state, m.view.Key[result.Stuck])
 	return result
 }

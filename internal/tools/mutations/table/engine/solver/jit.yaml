@@ -49,7 +49,7 @@
 
 - rule: "Just in time: a write stands only for those of its key."
   file: precedence.go
-  old: ' || s.objects.of(x) != s.objects.of(y)'
+  old: ' || s.keyOf(x) != s.keyOf(y)'
   new: ''
   test: TestLateReadsEqualBrute
   package: consistency
