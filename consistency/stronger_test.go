@@ -113,12 +113,16 @@ func TestAnyModelPassesByAStrongerLevel(t *testing.T) {
 	})
 }
 
-// If a short budget ended such a check as unknown, it would hide that the level does not suit the model.
-func TestUnsuitableModelIsRefusedWhateverTheBudget(t *testing.T) {
+// A larger budget gives a pass, so a small one must not give an error. It still says that the model does not suit.
+func TestUnsuitableModelIsUnknownIfTheBudgetRunsOut(t *testing.T) {
 	stack := repeated(t, "stack", "push 1 -", "push 1 -", "peek - 1", "pop - 1")
-	_, err := consistency.CheckSubject(t.Context(), stack, must("causal"), consistency.Options{MaxStates: 1})
-	if !errors.Is(err, views.ErrModel) || !strings.Contains(err.Error(), "reached no verdict") {
-		t.Errorf("the error is %v", err)
+	v, err := consistency.CheckSubject(t.Context(), stack, must("causal"), consistency.Options{MaxStates: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	notices := strings.Join(v.Notices, "")
+	if v.Kind != spec.Unknown || v.Parts[0].Budget != "states" || !strings.Contains(notices, views.ErrModel.Error()) {
+		t.Errorf("the verdict is %+v, with the notices %q", v.Parts[0], notices)
 	}
 }
 

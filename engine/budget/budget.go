@@ -32,6 +32,8 @@ type Budget struct {
 	// entries of its memo and go on. Without Forget it should stop, and will be run again with more; see Divide.
 	Forget bool
 
+	// givenStates is the limit that the caller of Start has set. If States is less, it is only a share.
+	givenStates int64
 	// shared is nil if there is no deadline and the heap is not watched.
 	shared *shared
 	// alarmsAtStart is how often the heap had been found full before this piece of work began.
@@ -46,6 +48,8 @@ type shared struct {
 	meter *Meter // may be nil
 	// The sums of what was given to Report.
 	states, bytes atomic.Int64
+	// These say that some work has needed more than the caller of Start allows; see Reached.
+	lackedStates, lackedMemory atomic.Bool
 }
 
 // heapKey is the context key under which a shared provides its *heapWatcher.
@@ -79,7 +83,7 @@ func Start(ctx context.Context, timeout time.Duration, states, memory int64) (b 
 	if timeout > 0 {
 		s.Context, cancel = context.WithTimeout(ctx, timeout)
 	}
-	b = Budget{States: states, Memory: memory, Forget: true, shared: s}
+	b = Budget{States: states, Memory: memory, Forget: true, givenStates: states, shared: s}
 	if outer, ok := ctx.Value(heapKey{}).(*heapWatcher); ok && outer.budget > 0 {
 		s.heap = outer
 		if memory <= 0 || memory > outer.budget {
@@ -135,7 +139,41 @@ func (b Budget) Stopped() bool {
 
 // Spent reports whether work that has taken so many states and holds so many bytes must end.
 func (b Budget) Spent(states, bytes int64) bool {
-	return b.States > 0 && states > b.States || b.Memory > 0 && bytes > b.Memory || b.Stopped()
+	switch {
+	case b.States > 0 && states > b.States:
+		b.Note(States)
+	case b.Memory > 0 && bytes > b.Memory:
+		b.Note(Memory)
+	default:
+		return b.Stopped()
+	}
+	return true
+}
+
+// Note records, for Reached, that the named limit of b has ended some work. Work that asks Spent or Fits need not call
+// it.
+func (b Budget) Note(ranOut string) {
+	switch {
+	case b.shared == nil:
+	case ranOut == States && b.States > 0 && b.States == b.givenStates:
+		b.shared.lackedStates.Store(true)
+	case ranOut == Memory && b.Forget:
+		b.shared.lackedMemory.Store(true)
+	}
+}
+
+// Reached names a limit given to Start that has cut some work short, or returns "". A Share that runs out does
+// not count, since it would do so under any larger limits too. Nor does a heap that was full before b was renewed.
+func (b Budget) Reached() string {
+	switch {
+	case b.shared == nil:
+		return ""
+	case b.Stopped() || b.shared.lackedMemory.Load():
+		return b.Why(0)
+	case b.shared.lackedStates.Load():
+		return States
+	}
+	return ""
 }
 
 // Why names the limit that ended a piece of work after so many states. Call it only if the work had to end: it
@@ -188,7 +226,14 @@ func (b Budget) Check() {
 // Fits reports whether so many more bytes can be allocated. Ask before an allocation that can be much larger than
 // the history, because the watcher of the heap would notice it too late.
 func (b Budget) Fits(bytes int64) bool {
-	return !b.Spent(0, bytes) && (b.shared == nil || b.shared.heap.fits(bytes))
+	if b.Spent(0, bytes) {
+		return false
+	}
+	fits := b.shared == nil || b.shared.heap.fits(bytes)
+	if !fits {
+		b.Note(Memory)
+	}
+	return fits
 }
 
 // Reserve ends the enclosing Run unless so many more bytes fit.

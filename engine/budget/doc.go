@@ -10,5 +10,8 @@
 // unit. Unlike time, the count is the same on every machine. A search keeps the nodes that it has visited in a
 // memo, which is what mostly fills the memory. It can drop old entries, at the cost of visiting them again.
 //
+// A search that may give up gets a Share of the states. Reached tells the end of a share, which is Pinyon's choice,
+// from the end of the user's limits, after which no result may rest on having given up.
+//
 // Read budget.go first. heap.go measures the memory, and grace.go lets work finish after an interrupt.
 package budget

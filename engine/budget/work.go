@@ -62,5 +62,9 @@ func (b Budget) ForPart(ops, all int) Budget {
 	if b.States <= 0 || b.shared == nil || b.shared.meter == nil {
 		return b
 	}
-	return b.Share(leastStates + b.States*int64(ops)/int64(max(all, 1)))
+	part := b.Share(leastStates + b.States*int64(ops)/int64(max(all, 1)))
+	if b.States == b.givenStates {
+		part.givenStates = part.States
+	}
+	return part
 }

@@ -132,6 +132,7 @@ func (l *loop[P]) try(t turn[P]) {
 	if ranOut := b.Run(func() { o, l.err = l.runGuarded(t.strategy) }); ranOut != "" {
 		o = outOfBudget(ranOut)
 	}
+	b.Note(o.Budget)
 	l.record(t, o)
 }
 

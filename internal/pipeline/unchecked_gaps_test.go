@@ -41,7 +41,6 @@ func (l *loggedCalls) timeOut(f string, key, value int) {
 	l.record(f, key, fmt.Sprintf(`"in":%d`, value), "")
 }
 
-// check leaves the gaps undecided if they take more than maxStates.
 func (l *loggedCalls) check(t *testing.T, model string, maxStates int64) *pinyon.Result {
 	o := withOracle("applied-index")
 	o.Model = model
@@ -67,7 +66,7 @@ func TestUncheckedGapsExcuseNoViolation(t *testing.T) {
 	}
 }
 
-// In this correct store, an add that changes nothing keeps the index. Only the first five operations show that, and only
+// In this store, an add that changes nothing keeps the index. Only the first five operations show that, and only
 // by leaving the timed-out add no gap.
 func TestUncheckedGapsElsewhereDoNotRuleOutADesign(t *testing.T) {
 	var l loggedCalls
@@ -78,15 +77,18 @@ func TestUncheckedGapsElsewhereDoNotRuleOutADesign(t *testing.T) {
 	l.write("add", 1, "in", 2)
 	l.replyDelay = 0
 	l.find(0, 5)
-	// Each timed-out add has a gap, but only the walk can move it there, past the other adds of its key.
-	for round := range 600 {
-		l.timeOut("add", 2, 10_000+round)
-		l.write("add", 2, "in", 2*round)
-		l.index++
-		l.write("add", 2, "in", 2*round+1)
-		l.find(2, 10_000+round)
+	// The gap before the reads of another key can be filled in more ways than the walk tries.
+	for element := range 1000 {
+		l.write("add", 3, "in", element)
 	}
-	result := l.check(t, "set", 100)
+	for element := range 24 {
+		l.timeOut("add", 2, element)
+	}
+	l.index += 11
+	for element := range 12 {
+		l.find(2, element)
+	}
+	result := l.check(t, "set", 0)
 	if result.Kind != pinyon.Consistent || !result.Report.Verdict.IgnoresGaps || !strings.Contains(result.String(), "only if") {
 		t.Errorf("got %s", result)
 	}

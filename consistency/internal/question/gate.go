@@ -18,7 +18,7 @@ import (
 type Answer struct {
 	plan.Outcome
 	// GaveUp says that a search for an order which meets the conditions was too hard. A pass that breaks a condition
-	// then stands with a reservation, which says more than no verdict.
+	// then stands with a reservation, which says more than no verdict, unless the user's budget was too small.
 	GaveUp bool
 	// Reservations are what a strategy that vouches for a clause has left unchecked.
 	Reservations []Reservation
@@ -88,6 +88,7 @@ func (q *Question) Gate(b budget.Budget, a Answer) (*spec.Verdict, error) {
 	if WorstVerdict(v.Parts) == spec.Consistent {
 		g.judgeTogether(b, v.Parts)
 	}
+	g.withdrawIfCutShort(b, v.Parts)
 	g.markVacuous(v, keys)
 	q.onlyConvicts(v)
 	g.conclude(v)
@@ -127,6 +128,20 @@ func (g *gate) judgeTogether(b budget.Budget, keys []spec.Part) {
 	if ranOut != "" {
 		overrule(&keys[0], spec.Part{Kind: spec.Unknown, Budget: ranOut})
 		finishPart(&keys[0])
+	}
+}
+
+// withdrawIfCutShort takes back a pass whose evidence leaves something unchecked, if one of the user's limits has ended
+// a search. With a larger budget, that search might have found better evidence, or a violation.
+func (g *gate) withdrawIfCutShort(b budget.Budget, parts []spec.Part) {
+	if WorstVerdict(parts) != spec.Consistent || len(g.reservations)+len(g.unchecked) == 0 {
+		return
+	}
+	ranOut := b.Reached()
+	for i := range parts {
+		if ranOut != "" && parts[i].Kind == spec.Consistent {
+			overrule(&parts[i], spec.Part{Kind: spec.Unknown, Budget: ranOut, Reason: budget.Reason(ranOut)})
+		}
 	}
 }
 

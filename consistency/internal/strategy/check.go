@@ -41,6 +41,7 @@ type checker struct {
 	isVariant            bool // the question is not the one that the user asked
 	triesLikeliestStart  bool // byLikeliestStart is running
 	keepsToLevel         bool // withStrongerLevels is running, or is not to run
+	neverGivesUp         bool // see Options.Exhaustive
 
 	// These go to the gate; see question.Answer.
 	warnings     []spec.Warning
@@ -85,11 +86,15 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level levels.Level, o Op
 	c.ask(q)
 	c.budget = b
 	defer c.watch()()
-	answer, err := c.answer()
-	if err != nil {
-		return nil, err
+	// The brief searches come first in any case, because one without a limit would keep the later ones from running.
+	patient := *c
+	patient.neverGivesUp = true
+	v, err = c.verdict()
+	if err == nil && o.Exhaustive && c.mayGainFromPatience(v) {
+		c = &patient
+		v, err = c.verdict()
 	}
-	if v, err = q.Gate(b, answer); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	if v.Kind == spec.Unknown && c.strongerFailure != "" {
@@ -105,6 +110,30 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level levels.Level, o Op
 	}
 	v.Elapsed = time.Since(c.started)
 	return v, nil
+}
+
+// verdict decides the question, and has the gate judge the answer.
+func (c *checker) verdict() (*spec.Verdict, error) {
+	b := c.budget // the strategies replace it
+	answer, err := c.answer()
+	if err != nil {
+		return nil, err
+	}
+	return c.question.Gate(b, answer)
+}
+
+// mayGainFromPatience reports whether v is a pass with a reservation that a longer search might remove.
+func (c *checker) mayGainFromPatience(v *spec.Verdict) bool {
+	searched := []spec.ClauseKind{spec.ClauseGaps, spec.ClauseNumbering, spec.ClauseRules}
+	return v.Kind == spec.Consistent && (c.gaveUp || slices.ContainsFunc(searched, v.LeavesUnchecked))
+}
+
+// untilGivingUp returns the budget of a search whose failure leaves the pass with a reservation.
+func (c *checker) untilGivingUp(b budget.Budget, states int64) budget.Budget {
+	if c.neverGivesUp {
+		return b
+	}
+	return b.Share(states)
 }
 
 // ask makes q the question that c decides.

@@ -31,7 +31,8 @@ const statesToSearchTransactions = 10_000
 // runWithConditions decides the history, with its conditions.
 func (c *checker) runWithConditions() (plan.Outcome, error) {
 	if fresh := c.withWritesInRealTime(); fresh != nil {
-		if o, err := fresh.runWithConditions(); err == nil && o.Kind == spec.Consistent {
+		o, err := fresh.runWithConditions()
+		if err == nil && o.Kind == spec.Consistent && !(fresh.gaveUp && c.neverGivesUp) {
 			c.gaveUp = fresh.gaveUp
 			return o, nil
 		}
@@ -81,7 +82,7 @@ func (c *checker) preferSerialOrder(o *plan.Outcome) {
 	strict := c.asking(c.question.Variant(level, c.rules))
 	strict.opts.Mute = true
 	strict.undecided = ""
-	strict.budget = c.budget.Share(statesToSearchTransactions + int64(c.view.N))
+	strict.budget = c.untilGivingUp(c.budget, statesToSearchTransactions+int64(c.view.N))
 	c.budget.Run(func() {
 		if c.question.ShowsConditions(c.budget, o) {
 			return
@@ -98,7 +99,7 @@ func (c *checker) preferSerialOrder(o *plan.Outcome) {
 func (c *checker) decideKeysTogether(o *plan.Outcome) error {
 	together := c.asking(c.question)
 	together.opts.NoSplit = true
-	together.budget = c.budget.Share(statesForAttempt(c.view.N))
+	together.budget = c.untilGivingUp(c.budget, statesForAttempt(c.view.N))
 	whole, err := together.runWithConditions()
 	switch {
 	case err != nil:
@@ -214,13 +215,13 @@ func (c *checker) decideWithConditions(
 			fitted.Translate(func(x int32) int32 { return t.keep[x] })
 			return fitted, err
 		}
-		if view.N > maxOpsToSearchGaps {
+		if view.N > maxOpsToSearchGaps && !c.neverGivesUp {
 			return spec.Part{Kind: spec.Unknown, Engine: ConditionsEngine, Budget: budget.States}, nil
 		}
-		b = b.Share(statesToSearchGaps)
+		b = c.untilGivingUp(b, statesToSearchGaps)
 	}
 	if c.checksIsolation() {
-		b = b.Share(statesToSearchTransactions)
+		b = c.untilGivingUp(b, statesToSearchTransactions)
 	}
 	if c.question.HasWindow() && !c.level.Window.Aged {
 		// A check within a bound puts each read as early as the bound allows, so the order for a tighter bound is more

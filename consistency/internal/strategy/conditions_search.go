@@ -54,6 +54,7 @@ func (c *checker) searchWithConditions(b budget.Budget, t task, r *order.Rules, 
 	machine := newMonitoredMachine(v, job.Machine, start)
 	problem.Machine = machine.forSearch()
 	result := engine.Search(problem, b)
+	b.Note(result.Budget)
 	part.Kind = result.Kind
 	part.States += result.States
 	part.Witness = result.Witness

@@ -130,7 +130,7 @@ func (c *checker) walk(b budget.Budget, r *order.Rules, ops []int32, adjust func
 	if len(ops) < r.View.N {
 		r = r.Slice(ops, r.View.Slice(ops))
 	}
-	job, err := c.engineTask(b.Share(statesForLongGaps+engine.WalkStates(len(ops))), r)
+	job, err := c.engineTask(c.untilGivingUp(b, statesForLongGaps+engine.WalkStates(len(ops))), r)
 	if err != nil {
 		return spec.Part{Kind: spec.Unknown}, err
 	}

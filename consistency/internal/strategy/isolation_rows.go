@@ -72,7 +72,7 @@ func (c *checker) decideWithRowClaims(rows []spec.RowClaims, states int64) spec.
 		return spec.Part{Kind: spec.Unknown}
 	}
 	p.Uses = p.Uses.WithRowClaims(rows)
-	p.Budget = c.budget.Share(states)
+	p.Budget = c.untilGivingUp(c.budget, states)
 	// A statement finds the latest state of its row. Only at a level without lost updates is that also the state
 	// that its transaction reads.
 	if !p.Strength.KeepsUpdates() {

@@ -28,6 +28,9 @@ type Options struct {
 	Debug      bool // check that steps leave their argument alone
 	Mute       bool // verdicts and proofs alone, no explanations, which can take longer than the verdict
 	NoAdvice   bool // after a pass, skip the further checks that can only add a notice about a stricter level
+	// Exhaustive lets a search use the whole budget where it would otherwise give up, and leave the pass with a
+	// warning that something was not checked. If the budget runs out, the verdict is unknown.
+	Exhaustive bool
 	// Progress, where set, is called now and then from one goroutine.
 	Progress func(Progress)
 	// Known, where set, is a verdict of CheckSubject for the same history and options, at a

@@ -106,14 +106,22 @@ func (c *checker) withStrongerLevels() (plan.Outcome, error) {
 		Name: "without-search", Proves: plan.Both, ChecksOrderItself: true,
 		Applies: plan.If((*checker).mayNeedNoSearch), Run: t.tryWithoutSearch,
 	})
-	o, err := plan.Run(OrderStep, table, c.engine, c, c.budget)
+	whole := c.budget
+	o, err := plan.Run(OrderStep, table, c.engine, c, whole)
 	switch {
 	case err != nil || o.Kind != spec.Unknown:
 		c.isSequential = o.Serial != nil && t.asked.Kind != spec.Consistent
 		return o, err
 	case t.refusal != nil && len(t.open) > 0:
-		return o, fmt.Errorf("%w. A pass at the stronger level %s would do, but that check reached no verdict; "+
-			"a larger --budget may help", t.refusal, t.open[len(t.open)-1].name)
+		err = fmt.Errorf("%w. A pass at the stronger level %s would do, but that check reached no verdict",
+			t.refusal, t.open[len(t.open)-1].name)
+		o.Budget = whole.Reached()
+		if o.Budget == "" {
+			return o, err
+		}
+		o.Reason = ""
+		c.strongerFailure = err.Error()
+		return o, nil
 	case t.refusal != nil && t.failure != "":
 		return o, fmt.Errorf("%w. %s", t.refusal, t.failure)
 	case t.refusal != nil:

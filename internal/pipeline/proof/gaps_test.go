@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/consistency"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 	"pinyon/internal/pipeline"
@@ -90,9 +91,10 @@ func TestAWriteWithoutRoomIsShown(t *testing.T) {
 	}
 }
 
-func TestUndecidedGapsLeaveAPassWithAWarning(t *testing.T) {
+// narrowGap returns a history in which half of the timed-out additions could explain a read, but the gap holds one
+// less. The walk must try many ways to fill it.
+func narrowGap(t *testing.T, additions int) *logFiles {
 	dir := t.TempDir()
-	// Six timed-out additions could explain the read, but the gap holds five. The walk must try many ways to fill it.
 	var b strings.Builder
 	b.WriteString(`{"pinyon": "history", "version": 1, "model": "counter", "oracle": "applied-index"}` + "\n")
 	const read = `{"process": 0, "f": "read", "out": %d, "invoke": %d, "return": %d, "outcome": "ok", ` +
@@ -100,15 +102,27 @@ func TestUndecidedGapsLeaveAPassWithAWarning(t *testing.T) {
 	for i := range 1200 {
 		fmt.Fprintf(&b, read, 0, 10*i, 10*i+5, 0)
 	}
-	for i := range 12 {
+	for i := range additions {
 		fmt.Fprintf(&b, `{"process": %d, "f": "add", "in": %d, "invoke": 20000, "outcome": "info"}`+"\n", i+1, 1<<i)
 	}
-	fmt.Fprintf(&b, read, 0b111111, 30_000, 30_005, 5)
-	files := &logFiles{dir: dir, path: writeFile(t, dir, "history.jsonl", b.String())}
+	fmt.Fprintf(&b, read, 1<<(additions/2)-1, 30_000, 30_005, additions/2-1)
+	return &logFiles{dir: dir, path: writeFile(t, dir, "history.jsonl", b.String())}
+}
+
+func TestGapsThatTheUsersLimitLeavesUndecidedAreUnknown(t *testing.T) {
+	files := narrowGap(t, 12)
 	if got := files.check(t).Report.Verdict.Kind; got != spec.Violation {
 		t.Fatalf("with the whole budget, got %v", got)
 	}
 	files.options = pinyon.Options{MaxStates: 100}
+	if got := files.check(t).Report.Verdict; got.Kind != spec.Unknown || got.Parts[0].Budget != "states" {
+		t.Errorf("with 100 states, got %+v", got)
+	}
+}
+
+func TestUndecidedGapsLeaveAPassWithAWarning(t *testing.T) {
+	files := narrowGap(t, 17)
+	files.options = pinyon.Options{MaxStates: 1_000_000} // far more than the share of the walk
 	result := files.check(t)
 	verdict := result.Report.Verdict
 	isAboutGaps := func(w spec.Warning) bool { return w.Brief == "the gaps in the log were not checked" }
@@ -122,6 +136,12 @@ func TestUndecidedGapsLeaveAPassWithAWarning(t *testing.T) {
 	proof.IgnoresGaps = false
 	if got := files.verify(t, proof); got.Answer != verify.Refused {
 		t.Errorf("a proof that claims to fit the gaps got %+v", got)
+	}
+	level, _ := consistency.LookupLevel("linearizable")
+	exhaustive := consistency.Options{Oracles: result.Report.CheckedOracles, Exhaustive: true, Mute: true}
+	verdict, err := consistency.CheckSubject(t.Context(), result.Report.Subject, level, exhaustive)
+	if err != nil || verdict.Kind != spec.Violation {
+		t.Errorf("the exhaustive check got %+v, with the error %v", verdict, err)
 	}
 }
 
