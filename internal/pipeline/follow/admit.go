@@ -5,6 +5,7 @@ package follow
 // late that its key has been cut on the assumption that no such call would come.
 
 import (
+	"cmp"
 	"time"
 
 	"pinyon/engine/history"
@@ -36,20 +37,28 @@ func (s *stream) admitLines() (*window, error) {
 			if w.call(i) < k.horizon {
 				late = append(late, lateOp{key: k, call: w.call(i), end: w.end(i)})
 			}
+			if op, ok := s.reviveRequest(w, i); ok {
+				late = append(late, op)
+			}
 		}
 		// A completion is new until noteCompletion has marked its line as counted.
 		if !w.inFlight(i) && !w.doneLine(i).counted {
 			s.noteCompletion(w, i)
 			if w.callLine(i).overdue && w.Outcome(i) != history.Info {
 				// Every cut since the call took it for a timeout, so all of them are contradicted.
-				late = append(late, lateOp{key: w.key(i), call: w.call(i), end: w.call(i)})
+				late = append(late, lateOp{key: w.key(i), call: w.joinedCall(i), end: w.joinedCall(i)})
 			}
 		}
 	}
-	if s.accommodateLateOps(late) {
-		return s.parse(s.lines)
+	lateRetries, err := s.admitRequests(w)
+	if changed := s.accommodateLateOps(append(late, lateRetries...)); !changed || err != nil {
+		return w, err
 	}
-	return w, nil
+	if w, err = s.parse(s.lines); err != nil {
+		return nil, err
+	}
+	_, err = s.admitRequests(w) // the earlier attempts of some retries may be back
+	return w, err
 }
 
 // noteCall takes note of the new operation i of w, and returns its key.
@@ -108,6 +117,7 @@ func (s *stream) noteCompletion(w *window, i int) {
 type lateOp struct {
 	key       *keyState
 	call, end int64
+	why       string // replaces the usual reason for giving the key up
 }
 
 // accommodateLateOps takes back the cuts that late operations contradict, as far as the undo log allows. It reports
@@ -120,7 +130,8 @@ func (s *stream) accommodateLateOps(late []lateOp) (changed bool) {
 		}
 		switch {
 		case op.end < k.horizon:
-			s.giveUp([]*keyState{k}, "a line arrived after the operations from its time had been discarded")
+			why := cmp.Or(op.why, "a line arrived after the operations from its time had been discarded")
+			s.giveUp([]*keyState{k}, why)
 			changed = true
 		case op.call < k.horizon:
 			// The operation may be placed after the cut, so a pass is still true. But it may also belong before the

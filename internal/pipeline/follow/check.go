@@ -27,7 +27,7 @@ type windowCheck struct {
 	ops    []int32 // the operations of the window that are checked, in ascending order
 	// joinedOps are those of ops that the result has: one for all the attempts of a request.
 	joinedOps []int32
-	// recordedEnds has the window.end of every operation of the window, from before hideResults made some pending.
+	// recordedEnds has the window.joinedEnd of every operation of the window, from before hideResults made some pending.
 	recordedEnds []int64
 	// plainSubject has the model's own initial state. Report.Subject is the same, unless some keys continue from a cut.
 	plainSubject *spec.Subject
@@ -70,9 +70,6 @@ const (
 // checkWindow checks each group of operations of w. Unless there is an error, it returns at least one check.
 // final says that no more lines will come.
 func (s *stream) checkWindow(ctx context.Context, w *window, final bool) (checks []*windowCheck, err error) {
-	if err := s.keepRequests(w); err != nil {
-		return nil, err
-	}
 	groups, recordedEnds := s.hideResults(w, final)
 	for g, ops := range groups {
 		unknownStart := g == unknownStartGroup
@@ -129,17 +126,17 @@ func (s *stream) hideResults(w *window, final bool) (groups [2][]int32, recorded
 			k.restart.pendingUntil = s.lastDependentCall(w, k, k.restart.skipUntil)
 			triedKeys[k] = true
 		}
-		recordedEnds[i] = w.end(i)
+		recordedEnds[i] = w.joinedEnd(i)
 	}
 	for i, end := range recordedEnds {
 		k := w.key(i)
-		if k.abandoned || k.restart != nil && end <= k.restart.skipUntil {
+		if k.abandoned || w.callLine(i).isLateRetry || k.restart != nil && end <= k.restart.skipUntil {
 			if !w.inFlight(i) { // a call must stay until its completion has come, which could not be parsed without it
 				w.mark(i, toNowhere)
 			}
 			continue
 		}
-		if end >= tooRecent || k.restart != nil && w.call(i) <= k.restart.pendingUntil {
+		if end >= tooRecent || k.restart != nil && w.joinedCall(i) <= k.restart.pendingUntil {
 			s.makePending(w, i)
 		}
 		if s.expiry > 0 && w.inFlight(i) && !s.isComplete {
@@ -220,6 +217,7 @@ func (s *stream) runCheck(ctx context.Context, w *window, c *windowCheck, quiet 
 	// Package pipeline calls Resume just before it checks. withStarts begins each key where its last cut left it.
 	o.Resume = func(plain *spec.Subject) *spec.Subject {
 		c.plainSubject = plain
+		c.shared.indexByID = nil
 		return s.withStarts(w, h, c)
 	}
 	c.shared = sharedFacts{}

@@ -121,7 +121,7 @@ func (s *stream) makeDependentsPending(w *window, keys []*keyState) {
 		pendingUntil[s.keys[""]] = latest
 	}
 	for i := range w.Len() {
-		if until, isCut := pendingUntil[w.key(i)]; isCut && w.call(i) <= until {
+		if until, isCut := pendingUntil[w.key(i)]; isCut && w.joinedCall(i) <= until {
 			s.makePending(w, i)
 		}
 	}

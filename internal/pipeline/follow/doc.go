@@ -20,8 +20,8 @@
 //     fails, decide whether later lines could explain that (verdict.go), and if not, report it (confirm.go).
 //
 // finish.go ends the check. totals.go and warnings.go make the result of the last window speak for the whole history.
-// reading.go, queue.go, spanning.go, requests.go and guess.go see to it that a window is interpreted as the whole
-// history would be.
+// reading.go, queue.go, spanning.go, attempts.go, requests.go and guess.go see to it that a window is interpreted as
+// the whole history would be.
 //
 // # Windows and cuts
 //

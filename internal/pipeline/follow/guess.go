@@ -304,7 +304,9 @@ func (s *stream) makePendingForAnyLag(ctx context.Context, c *windowCheck, k *ke
 	// A read stays only if its hints put it after a write that was certainly called after the cut.
 	for _, x := range ops {
 		if v.Read[x] && !hints.followsWrite(x) || !v.Read[x] && !allBlind && !afterCut(x) {
-			s.makePending(c.window, c.windowOp(x))
+			for _, i := range c.window.attemptsOf(c.windowOp(x)) {
+				s.makePending(c.window, i)
+			}
 		}
 	}
 }

@@ -157,7 +157,10 @@ func (s *stream) lastDependentCall(w *window, k *keyState, returned int64) int64
 		if subject.View.PartOf != nil { // operations that span keys were split, and x is a piece of one
 			i = int(subject.View.PartOf[x])
 		}
-		if w.key(i) == k && w.Outcome(i) == history.OK && !subject.View.Read[x] && w.call(i) > returned {
+		if r := w.requestOf(i); r != nil && (i != r.answer || w.callLine(i).isLateRetry) { // a request counts once
+			continue
+		}
+		if w.key(i) == k && w.Outcome(i) == history.OK && !subject.View.Read[x] && w.joinedCall(i) > returned {
 			laterWriteEnds = append(laterWriteEnds, w.end(i))
 		}
 	}

@@ -54,6 +54,7 @@ func (s *stream) prune(
 		c = hinted
 		passed = s.alsoPassed(hinted, passed)
 	}
+	s.abandonOldRequests(w)
 	p := &pruner{stream: s, window: w, check: c, view: c.plainSubject.View, readHorizon: s.horizon(), before: before}
 	p.dropped = make([]bool, p.view.N)
 	// The model may panic in a state that the check never reached. Then the remaining operations are kept, since
@@ -134,16 +135,25 @@ func (s *stream) newCutter(ctx context.Context, c *windowCheck) *discard.Window 
 }
 
 // mayComplete reports whether x, which was checked as pending, may count as completed in a later check. That is so if
-// x is in flight and not overdue, or if its result was hidden from this check only (see stream.hideResults).
+// x is in flight and not overdue, if it awaits a retry, or if its result was hidden from this check only (see
+// stream.hideResults).
 func (p *pruner) mayComplete(x int32) bool {
 	i := p.check.windowOp(x)
-	if p.window.inFlight(i) {
-		return !p.isOverdue(p.window, i)
+	if p.isUnsettledRequest(x) || p.window.inFlight(i) && !p.isOverdue(p.window, i) {
+		return true
 	}
 	// recordedEnds has the return times as they were before any result was hidden.
 	restart := p.window.key(i).restart
 	hiddenForGood := restart != nil && restart.pendingUntil != history.Never && p.window.call(i) <= restart.pendingUntil
 	return p.check.recordedEnds[i] != history.Never && !hiddenForGood
+}
+
+func (p *pruner) isUnsettledRequest(x int32) bool {
+	if p.window.requests == nil {
+		return false
+	}
+	r := p.window.requestOf(p.check.windowOp(x))
+	return r != nil && p.isUnsettled(p.window, r)
 }
 
 // expires is the time by which x, which was checked as pending, has taken effect if it ever does.
@@ -152,7 +162,9 @@ func (p *pruner) expires(x int32) int64 {
 	if end := p.check.recordedEnds[i]; end != history.Never {
 		return end + p.skew
 	}
-	if p.expiry > 0 && !p.mayComplete(x) {
+	// A request with several pending attempts does not expire.
+	isPending := func(attempt int) bool { return p.window.Outcome(attempt) == history.Info }
+	if p.expiry > 0 && !p.mayComplete(x) && algo.Count(p.window.attemptsOf(i), isPending) <= 1 {
 		return p.window.call(i) + min(int64(p.expiry), history.MaxTime) + p.skew
 	}
 	return history.Never
@@ -190,7 +202,7 @@ func (p *pruner) pruneKey(k passedKey) {
 	var pendingReads []int32
 	hasPendingUpdate := false
 	for _, x := range k.ops {
-		open := p.view.Info[x] && p.mayComplete(x)
+		open := p.view.Info[x] && p.mayComplete(x) || p.isUnsettledRequest(x)
 		if open && p.window.call(p.check.windowOp(x)) < horizon {
 			oldestOpen = p.check.windowOp(x)
 			horizon = p.window.call(oldestOpen)
@@ -257,7 +269,7 @@ func (p *pruner) applyCut(k *keyState, cut *discard.Cut, horizon int64) {
 	}
 	// The cut of a register fixes its value. Any other object continues in states of its model for an unknown start.
 	k.unknownStart = k.unknownStart && !p.cutter.IsRegister()
-	callPos := func(i int32) linePos { return p.window.callLine(int(p.check.ops[i])).linePos }
+	callPos := func(i int32) linePos { return p.window.callLine(int(p.check.joinedOps[i])).linePos }
 	k.starts = algo.Map(cut.Starts, func(s discard.Start) savedStart {
 		return savedStart{state: s.State, placed: algo.Map(s.Placed, callPos)}
 	})
@@ -277,7 +289,7 @@ func (p *pruner) applyCut(k *keyState, cut *discard.Cut, horizon int64) {
 func (p *pruner) markDropped() {
 	for x, dropped := range p.dropped {
 		if dropped {
-			p.window.mark(p.check.windowOp(int32(x)), toUndoLog)
+			p.window.markJoined(p.check.windowOp(int32(x)), toUndoLog)
 		}
 	}
 }
@@ -291,11 +303,11 @@ func (p *pruner) dropFailed(passed []passedKey) {
 	for _, k := range passed {
 		hasPassed[k.keyState] = true
 	}
-	for inCheck, inWindow := range p.check.ops {
+	for inCheck, inWindow := range p.check.joinedOps {
 		k := p.window.key(int(inWindow))
 		if p.check.Report.Raw.Outcome(inCheck) == history.Fail && hasPassed[k] {
 			p.beginChange(k)
-			p.window.mark(int(inWindow), toUndoLog)
+			p.window.markJoined(int(inWindow), toUndoLog)
 		}
 	}
 }
@@ -309,6 +321,8 @@ func (p *pruner) noteLargeKey(k *keyState, ops int, tooManyStates bool, oldestOp
 		why = "the object has too many possible states"
 	case oldestOpen >= 0 && p.window.inFlight(oldestOpen):
 		why = "a call is still in flight (complete it with the outcome info, or try --pending-expires)"
+	case oldestOpen >= 0 && p.window.requestOf(oldestOpen) != nil:
+		why = "a request may still be retried"
 	case len(p.files) > 1 && slowest.idle:
 		why = slowest.path + " is behind (try --pending-expires)"
 	case p.level.Bound != nil:
@@ -339,15 +353,20 @@ func (s *stream) freeMemoryIfNeeded() {
 // startsIn returns the starts of k for the check c. The placed operations of a start are those that are still in
 // the window, although their effect is already part of its state. startsIn finds them again by their lines.
 func startsIn(w *window, c *windowCheck, k *keyState) []discard.Start {
-	indexOf := func(call linePos) int32 {
-		at, _ := slices.BinarySearchFunc(c.ops, call, func(i int32, call linePos) int {
-			return w.callLine(int(i)).compare(call)
-		})
-		// The index changes if the model has split operations that span keys.
-		return c.indexAfterSplit(int32(at))
-	}
 	return algo.Map(k.starts, func(s savedStart) discard.Start {
-		return discard.Start{State: s.state, Placed: algo.Map(s.placed, indexOf)}
+		start := discard.Start{State: s.state}
+		for _, call := range s.placed {
+			i, found := slices.BinarySearchFunc(w.opLines, call, func(op opLines, call linePos) int {
+				return w.lines[op.call].compare(call)
+			})
+			if !found { // only a read that has turned out to be a late retry can be gone
+				continue
+			}
+			if index, ok := c.boundIndex(i); ok {
+				start.Placed = append(start.Placed, index)
+			}
+		}
+		return start
 	})
 }
 

@@ -166,17 +166,19 @@ func sameTime(a, b string) bool { return timeField.FindString(a) == timeField.Fi
 // With guesses, starting over and lines to take back, a verdict may be unknown, but not wrong.
 func TestGuessesAreNeverWrong(t *testing.T) {
 	effort.Slow(t)
-	eachShape(t, *histories/6, 3**length, func(t *testing.T, lines []string, count map[string]int) {
-		s := eager(t, lines[0], Options{KeepGoing: len(strings.Join(lines, ""))%2 == 1}, 4)
-		s.limits.undoLines = len(lines[len(lines)-1]) % 2 * 8
-		got, want := followAll(t, s, lines), offline(t, lines, quickly)
-		if got.Report.Err != nil || got.Kind != want && got.Kind != spec.Unknown {
-			t.Errorf("%s\nwant %v", pipeline.Explain(&got.Report), want)
-		}
-		if count[got.Kind.String()]++; got.Kind == spec.Violation && pipeline.Explain(&got.Report) == "" {
-			t.Error("no explanation")
-		}
-	}, "consistent", "violation")
+	eachShape(t, *histories/6, 3**length, compareWithGuesses, "consistent", "violation")
+}
+
+func compareWithGuesses(t *testing.T, lines []string, count map[string]int) {
+	s := eager(t, lines[0], Options{KeepGoing: len(strings.Join(lines, ""))%2 == 1}, 4)
+	s.limits.undoLines = len(lines[len(lines)-1]) % 2 * 8
+	got, want := followAll(t, s, lines), offline(t, lines, quickly)
+	if got.Report.Err != nil || got.Kind != want && got.Kind != spec.Unknown {
+		t.Errorf("%s\nwant %v", pipeline.Explain(&got.Report), want)
+	}
+	if count[got.Kind.String()]++; got.Kind == spec.Violation && pipeline.Explain(&got.Report) == "" {
+		t.Error("no explanation")
+	}
 }
 
 // Whichever model of the registry says that it can forget, can.

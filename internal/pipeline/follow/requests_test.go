@@ -1,9 +1,11 @@
 package follow
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -147,15 +149,114 @@ func TestRequestOutlivesItsLimitIfItIsRetried(t *testing.T) {
 	}
 }
 
-func TestRequestAfterDiscarding(t *testing.T) {
-	for earlier, want := range map[int]error{40: nil, 400: errReadingChanged} {
-		l := newEventLog("kv")
-		l.repeat(earlier, func(i int) { l.add(`"f":"put","key":"k","in":%d`, "", i) })
-		l.repeat(2, func(int) { l.add(`"f":"put","key":"k","in":0,"request":"r"`, "") })
-		if r := followPipes(t, tinyWindows, pipeline.Options{}, Options{}, l.String()); !errors.Is(r.Report.Err, want) {
-			t.Errorf("after %d operations: %s", earlier, pipeline.Explain(&r.Report))
+func TestRetryOfADiscardedRequest(t *testing.T) {
+	const add = `"process":%d,"f":"add-and-get","in":%d,"request":"r"`
+	for name, c := range map[string]struct {
+		first, retry string // the fields that complete the two attempts
+		amount, sum  int    // what the retry asks to add, and what the counter has in the end
+		want         spec.Kind
+		wantText     string
+	}{
+		"ignored":        {`"out":201`, `"out":201`, 1, 601, spec.Consistent, ""},
+		"applied again":  {`"out":201`, `"out":201`, 1, 602, spec.Violation, ""},
+		"pending":        {`"out":201`, `"outcome":"info"`, 1, 602, spec.Violation, ""},
+		"another result": {`"out":201`, `"out":602`, 1, 602, spec.Unknown, "applied the request twice"},
+		"another call":   {`"out":201`, `"out":201`, 2, 601, spec.Unknown, "another operation, key or input"},
+		"first answer":   {`"outcome":"info"`, `"out":201`, 1, 601, spec.Consistent, ""},
+		"wrong answer":   {`"outcome":"info"`, `"out":200`, 1, 601, spec.Violation, ""},
+	} {
+		l := newEventLog("counter")
+		l.repeat(200, func(int) { l.add(`"f":"add","in":1`, "") })
+		l.add(add, c.first, 1, 1)
+		l.repeat(400, func(i int) { l.add(`"f":"add","in":1,"request":%d`, "", i) })
+		l.add(add, c.retry, 2, c.amount)
+		l.add(`"f":"read"`, `"out":%d`, c.sum)
+		r := followPipes(t, tinyWindows, pipeline.Options{}, Options{Punctual: true}, l.String())
+		if text := pipeline.Explain(&r.Report); r.Kind != c.want || !r.discarded || !strings.Contains(text, c.wantText) {
+			t.Errorf("%s: want %v after discarding, got %s", name, c.want, text)
 		}
 	}
+}
+
+func TestUnansweredRequestIsAwaitedForAMinute(t *testing.T) {
+	const add = `"process":%d,"f":"add","in":1,"request":"r"`
+	l := newEventLog("counter")
+	l.add(add, `"outcome":"info"`, 1)
+	l.ops += 1_000_000 // this moves the clock on
+	l.repeat(400, func(i int) { l.add(`"f":"add-and-get","in":1`, `"out":%d`, i) })
+	for _, want := range []spec.Kind{spec.Consistent, spec.Unknown} {
+		if r := followPipes(t, tinyWindows, pipeline.Options{}, Options{}, l.String()); r.Kind != want || !r.discarded {
+			t.Errorf("want %v after discarding, got %s", want, pipeline.Explain(&r.Report))
+		}
+		l.add(add, "", 2)
+	}
+}
+
+func TestRequestIDsCountTowardsTheMemoryLimit(t *testing.T) {
+	l := newEventLog("counter")
+	l.repeat(100, func(i int) { l.add(`"f":"add","in":1,"request":%d`, "", i) })
+	header, body, _ := strings.Cut(l.String(), "\n")
+	s := eager(t, header+"\n", Options{}, 0)
+	s.windowOptions.Engine.MaxMemory = 10_000
+	s.addLines(0, body)
+	if r := s.round(t.Context()); r == nil || !errors.Is(r.Report.Err, context.Canceled) {
+		t.Errorf("want an undecided end, got %v", r)
+	}
+}
+
+// withRetries gives each operation of a simulated history a request id, and adds further attempts at random later
+// times. If such an attempt is answered, it gets the original's answer, and the original may time out instead.
+func withRetries(lines []string) []string {
+	random := rand.New(rand.NewPCG(uint64(len(strings.Join(lines, ""))), 1))
+	idField := regexp.MustCompile(`"id":\d+`)
+	caller := regexp.MustCompile(`"process":\d+,"client":\d+`)
+	after := make([][]string, len(lines)) // each line, followed by the new ones that have its time
+	after[0] = lines[:1]
+	calls := map[string]int{}
+	for n := 1; n < len(lines); n++ {
+		id := idField.FindString(lines[n])
+		after[n] = slices.Insert(after[n], 0, strings.Replace(lines[n], `"f":`, fmt.Sprintf(`"request":%d,"f":`, n), 1))
+		called, isCompletion := calls[id]
+		calls[id] = n
+		if !isCompletion || random.IntN(2) == 0 {
+			continue
+		}
+		add := func(at int, text string) {
+			text = idField.ReplaceAllString(text, fmt.Sprintf(`"id":%d`, 1000+n))
+			after[at] = append(after[at], timeField.ReplaceAllString(text, timeField.FindString(lines[at])))
+		}
+		timeout := fmt.Sprintf(`{"event":"complete",%s,"outcome":"info",%s}`+"\n", id, timeField.FindString(lines[n]))
+		start := called + random.IntN(len(lines)-called)
+		end := min(max(start, n)+random.IntN(4), len(lines)-1)
+		add(start, caller.ReplaceAllString(after[called][0], fmt.Sprintf(`"process":%d`, 1000+n)))
+		add(end, []string{lines[n], lines[n], timeout}[random.IntN(3)])
+		if random.IntN(4) == 0 {
+			after[called][0] = caller.ReplaceAllString(after[called][0], fmt.Sprintf(`"process":%d`, 2000+n))
+			after[n][0] = timeout
+		}
+	}
+	return slices.Concat(after...)
+}
+
+func TestWindowEqualsWholeWithRetries(t *testing.T) {
+	effort.Slow(t)
+	eachShape(t, *histories/6, *length, func(t *testing.T, lines []string, count map[string]int) {
+		lines = withRetries(lines)
+		if compare(t, lines, count); t.Failed() {
+			t.Logf("with retries:\n%s", strings.Join(lines, ""))
+		}
+	}, "consistent after forgetting")
+}
+
+func TestGuessesAreNeverWrongWithRetries(t *testing.T) {
+	effort.Slow(t)
+	eachShape(t, *histories/12, 2**length, func(t *testing.T, lines []string, count map[string]int) {
+		lines = withRetries(lines)
+		// The new timeouts can leave open what a result such as false means, and then there is no verdict to compare.
+		if checkFinished(t, quickly, strings.Join(lines, "")).Report.Err == nil {
+			compareWithGuesses(t, lines, count)
+		}
+	})
 }
 
 func TestRequestDelaysOnlyTheViolationsOfItsKey(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 type sharedFacts struct {
 	hintsAreOrdered *bool
 	opsByKey        map[string][]int32
+	indexByID       map[int64]int32
 	hintRules       *order.Rules
 }
 
@@ -48,4 +49,21 @@ func (c *windowCheck) hintRules() *order.Rules {
 		_ = c.Definitions.Oracles[0].Apply(c.shared.hintRules) // the check has applied it without error
 	}
 	return c.shared.hintRules
+}
+
+// boundIndex returns the index that operation i of the window has in the history that the model has bound. The two
+// differ if the check has left out operations, joined attempts, or split operations that span keys.
+func (c *windowCheck) boundIndex(i int) (index int32, ok bool) {
+	if c.shared.indexByID == nil {
+		c.shared.indexByID = make(map[int64]int32, c.plainSubject.View.N)
+		for x, index := range c.plainSubject.View.Ops {
+			c.shared.indexByID[c.plainSubject.ID(int32(x))] = index
+		}
+	}
+	for _, attempt := range c.window.attemptsOf(i) {
+		if index, ok := c.shared.indexByID[c.window.ID(attempt)]; ok {
+			return index, true
+		}
+	}
+	return 0, false
 }

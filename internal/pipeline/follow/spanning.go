@@ -10,8 +10,6 @@ package follow
 // horizon, and a key never loses its last line, so a listing still finds every key. noteSpanning, which runs after
 // every check, finds the exceptions.
 
-import "slices"
-
 // joinsKeys reports whether the model of c has made one object of several keys.
 func joinsKeys(c *windowCheck) bool {
 	names := c.plainSubject.View.KeyName
@@ -59,15 +57,4 @@ func (c *windowCheck) windowOp(x int32) int {
 		return int(c.joinedOps[v.PartOf[x]])
 	}
 	return int(c.joinedOps[v.Ops[x]])
-}
-
-// indexAfterSplit converts an index into c.ops to an index into the history that the model has bound. The two
-// differ if operations were split into pieces.
-func (c *windowCheck) indexAfterSplit(at int32) int32 {
-	v := c.plainSubject.View
-	if v.PartOf == nil {
-		return at
-	}
-	x, _ := slices.BinarySearch(v.PartOf, at)
-	return v.Ops[x]
 }

@@ -74,6 +74,7 @@ type stream struct {
 	namesByFile bool // the name of every process includes that of its file
 
 	overdueCalls map[callID]line // see overdue.go
+	requests     knownRequests   // see requests.go
 
 	guess   guessState // about an oracle that nobody named; see guess.go
 	remarks remarks    // the warnings and notices of earlier windows
@@ -158,6 +159,7 @@ func newStream(ctx context.Context, f *follower, title string, tails []*tail, he
 		s.windowOptions.Definitions.Model.Bind = s.bindWithSamples
 	}
 	s.overdueCalls = map[callID]line{}
+	s.requests = newKnownRequests()
 	s.guess = newGuessState()
 	s.queue = newQueuedLists()
 	s.expiry = time.Duration(empty.Header.PendingExpires)
@@ -307,9 +309,17 @@ func (s *stream) hasOneLineOps() bool {
 // bytesPerLine is about how much memory a line of the window takes while it is checked.
 const bytesPerLine = 1 << 10
 
-// outOfMemory reports whether the window has reached the limit on memory.
+func (s *stream) windowBytes() int64 { return int64(len(s.lines)) * bytesPerLine }
+
+// outOfMemory reports whether the window and the request ids have reached the limit on memory.
 func (s *stream) outOfMemory() bool {
-	return int64(len(s.lines))*bytesPerLine > s.windowOptions.Engine.MaxMemory
+	return s.windowBytes()+s.requests.bytes() > s.windowOptions.Engine.MaxMemory
+}
+
+// outOfMemoryError ends a stream that has no room for what it must remember. It has the exit status of an unknown
+// verdict.
+func outOfMemoryError(what string) error {
+	return errs.In(context.Canceled, fmt.Errorf("undecided: too little memory for %s; raise --max-memory", what))
 }
 
 // assume records something that the verdict rests on, beyond the history. The result shows it as a notice.

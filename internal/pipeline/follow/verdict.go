@@ -232,9 +232,13 @@ func (s *stream) skipViolation(keys []*keyState, c *windowCheck, explanation *an
 	readLines := map[linePos]bool{} // the call and the completion of each read
 	blamesRead := false
 	for x := 0; x < v.N && v.Read != nil; x++ {
-		if i := c.windowOp(int32(x)); v.Read[x] && c.window.end(i) <= skipUntil {
-			readLines[c.window.callLine(i).linePos] = true
-			readLines[c.window.doneLine(i).linePos] = true
+		if i := c.windowOp(int32(x)); v.Read[x] && c.window.joinedEnd(i) <= skipUntil {
+			for _, attempt := range c.window.attemptsOf(i) {
+				if !c.window.inFlight(attempt) {
+					readLines[c.window.callLine(attempt).linePos] = true
+					readLines[c.window.doneLine(attempt).linePos] = true
+				}
+			}
 			// The Culprit is the operation with the impossible result. At is its index in the history.
 			isBlamed := func(op anomaly.Op) bool { return op.Culprit && op.At == v.Ops[x] }
 			blamesRead = blamesRead || slices.ContainsFunc(explanation.Ops, isBlamed)

@@ -49,6 +49,9 @@ type line struct {
 	ownsText    bool // text shares no memory with other lines
 	counted     bool // it completes an operation whose outcome has been added to the totals
 	lagMeasured bool // it calls a read whose lag has been added to the totals
+
+	isRemembered bool // it calls an attempt whose answer is in stream.requests
+	isLateRetry  bool // it calls a retry of a request that was answered and discarded, and is not checked
 }
 
 // destination says where stream.removeMarkedLines sends a line after a check.
@@ -71,6 +74,9 @@ type window struct {
 	// destinations says, by line, where the lines go after the check. It is a list of its own so that marking and
 	// counting need not touch the lines, which are too large for the processor's cache.
 	destinations []destination
+
+	// Both are nil if no operation has a request id; see attempts.go.
+	requests, requestByOp []*windowRequest
 }
 
 // opLines are the lines of one operation, as indexes into window.lines. done is -1 while the operation is in flight,
@@ -109,6 +115,7 @@ func (s *stream) parse(lines []line) (w *window, err error) {
 	}
 	if err == nil {
 		s.userOptions.SettleExpiry(&w.Header)
+		s.findRequests(w)
 	}
 	return w, err
 }
@@ -254,11 +261,20 @@ func (w *window) mark(i int, to destination) {
 	}
 }
 
-// markPending is mark for a pending operation that is withheld or consumed. It also sets the time of expiry.
+// markJoined is mark for operation i and the other attempts of its request.
+func (w *window) markJoined(i int, to destination) {
+	for _, attempt := range w.attemptsOf(i) {
+		w.mark(attempt, to)
+	}
+}
+
+// markPending is markJoined for a pending operation that is withheld or consumed. It also sets the time of expiry.
 func (w *window) markPending(i int, to destination, expires int64) {
-	w.mark(i, to)
-	w.callLine(i).expires = expires
-	if !w.inFlight(i) {
-		w.doneLine(i).expires = expires
+	for _, attempt := range w.attemptsOf(i) {
+		w.mark(attempt, to)
+		w.callLine(attempt).expires = expires
+		if !w.inFlight(attempt) {
+			w.doneLine(attempt).expires = expires
+		}
 	}
 }
