@@ -84,6 +84,11 @@ func (s *stream) handleFinalProblems(ctx context.Context, problems []problem, un
 		return s.checkAsWhole(ctx), false
 	}
 	for _, p := range problems {
+		// The other reading has passed only this window, so the finished history need not be ambiguous.
+		if p.Ambiguity != nil && s.totals.Partial && s.firstViolation == nil {
+			s.giveUp(p.keys, "without the discarded operations, "+p.Ambiguity.Error())
+			continue
+		}
 		if p.Ambiguity != nil && s.firstViolation == nil {
 			r, _ = pipeline.Failed(s.title, p.Ambiguity)
 			return r, false

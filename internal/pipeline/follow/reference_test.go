@@ -215,3 +215,8 @@ func TestLackOfRoomUnderAnotherDesign(t *testing.T) {
 		t.Error(pipeline.Explain(&r.Report))
 	}
 }
+
+// The last window also passes if false means success. Only discarded results rule that reading out.
+func TestAmbiguityOfOneWindow(t *testing.T) {
+	compareWithGuesses(t, simulate(shape{"mutex", "linearizable", 0, false}, 10, 36), map[string]int{})
+}
