@@ -83,11 +83,11 @@
   new: '!maps.Equal(found(alone, 0), found(alone, 0))'
   test: TestLateChanges
 
-- rule: A stream keeps all requests.
+- rule: A stream leaves out the retry of a discarded request.
   file: requests.go
-  old: 'if !w.HasRequests() {'
-  new: 'if true {'
-  test: TestRequestsAgreeWithTheFinishedHistory
+  old: 'isLateRetry = isDiscarded'
+  new: 'isLateRetry = false'
+  test: TestRetryOfADiscardedRequest
 
 - rule: A scan cannot start from the states of keys.
   file: spanning.go
