@@ -97,7 +97,32 @@ func (d *document) readHints(v *history.View) (read *history.View, ranked []stri
 		}
 	}
 	notation.Rank(copied.Hints, ranked, d.notationOf)
+	if f := d.readsFrom; f != nil && d.declared.Fields[f.write] == rule.Str {
+		numberStrings(copied.Hints, slices.Compact([]string{f.write, f.read}))
+	}
 	return &copied, ranked
+}
+
+// numberStrings replaces the strings of the named hints by integers that keep only their equality. They count from 1
+// in the order of appearance, so a name that is used again after a delete looks like a version that starts again.
+func numberStrings(hints history.Columns, names []string) {
+	numbers := map[string]int64{}
+	for _, name := range names {
+		column := hints[name]
+		if column == nil {
+			continue
+		}
+		hints[name] = column.WithInts(func(op int32) (int64, bool) {
+			text, isString := column.Str(op)
+			if !isString || saysNone(column, op) {
+				return 0, false
+			}
+			if numbers[text] == 0 {
+				numbers[text] = int64(len(numbers)) + 1
+			}
+			return numbers[text], true
+		})
+	}
 }
 
 // checkHints finds the first unreadable value of each declared hint. It returns it as an error if the hint has a

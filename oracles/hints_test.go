@@ -264,6 +264,29 @@ func TestVerdictsDoNotDependOnSpelling(t *testing.T) {
 	}
 }
 
+func TestReadsFromTakesStrings(t *testing.T) {
+	plain := spelling{"int", func(n, _ int64) history.Value { return history.Int(n) }}
+	// These names are all the same integer, and sort in reverse.
+	opaque := spelling{"string", func(n, _ int64) history.Value { return history.String(fmt.Sprintf("%0*d", n+1, 1)) }}
+	for _, more := range []string{"", "unique: p", "idle_writes: same"} {
+		body := "scope: {same: shard}\nreads_from: {read: q, write: p}\n" + more
+		verdicts := map[spec.Kind]int{}
+		for seed := range uint64(effort.Cases(100, 1000)) {
+			kindOf := func(s spelling) spec.Kind {
+				return kindWith(t, shardedRun(seed, s, seed%2 == 0, seed%3 > 0), loadSpelled(t, s, body))
+			}
+			want := kindOf(plain)
+			if got := kindOf(opaque); got != want {
+				t.Fatalf("seed %d, %s: got %v with strings, and %v with integers", seed, body, got, want)
+			}
+			verdicts[want]++
+		}
+		if verdicts[spec.Violation] == 0 || verdicts[spec.Consistent] == 0 {
+			t.Errorf("%s: one verdict never occurs: %v", body, verdicts)
+		}
+	}
+}
+
 // puts returns a View of puts, which have the given JSON objects as their hints. A pending put follows them.
 func puts(t *testing.T, objects ...string) *history.View {
 	h := &history.Of[int, int]{}

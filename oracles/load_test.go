@@ -39,7 +39,7 @@ var loadErrors = []struct{ name, text, want string }{
 	{"reads_from half", head + "reads_from: {read: rev}\n", "o.yaml:4:13: reads_from must have the form {read: mod_revision, write: revision}; write is missing"},
 	{"reads_from typo", head + "reads_from: {raed: rev, write: rev}\n", "o.yaml:4:14: reads_from has no key raed (did you mean read?); its keys are read, write"},
 	{"reads_from a text", head + "reads_from: rev\n", "o.yaml:4:13: reads_from must be a mapping, e.g. {read: mod_revision, write: revision}, got a single value"},
-	{"reads_from an array", head + "reads_from: {read: seq, write: rev}\n", "o.yaml:4:20: reads_from needs an integer here, but seq is an array of integers"},
+	{"reads_from an array", head + "reads_from: {read: seq, write: rev}\n", "o.yaml:4:20: reads_from needs an integer or a string here, but seq is an array of integers"},
 	{"deps half", head + "deps: {inst: rev}\n", "o.yaml:4:7: deps must have the form {replica: replica, inst: inst, deps: deps, seq: seq}; replica is missing"},
 	{"deps type", head + "deps: {replica: rev, inst: idx, deps: idx, seq: rev}\n", "o.yaml:4:39: deps needs an array of integers here, but idx is an integer"},
 	{"deps undeclared", head + "deps: {replica: rev, inst: idx, deps: seqs, seq: rev}\n", "o.yaml:4:39: undeclared field seqs (did you mean seq?); declare it under fields, e.g. {seqs: int}"},

@@ -153,7 +153,11 @@ func (l *loader) field(n *strictyaml.Node, what string, types ...rule.Type) (str
 		return "", 0, l.At(n, "undeclared field %s%s; declare it under fields, e.g. {%s: int}", name, rule.DidYouMean(name, known), name)
 	}
 	if len(types) > 0 && !slices.Contains(types, typ) {
-		return "", 0, l.At(n, "%s needs %s here, but %s is %s", what, types[0], name, typ)
+		wanted := types[0].String()
+		if slices.Contains(types[1:], rule.Str) {
+			wanted += " or " + rule.Str.String()
+		}
+		return "", 0, l.At(n, "%s needs %s here, but %s is %s", what, wanted, name, typ)
 	}
 	return name, typ, nil
 }
@@ -167,7 +171,7 @@ func (l *loader) readsFrom(root *strictyaml.Node) (err error) {
 		return err
 	}
 	f := &readsFrom{}
-	if f.write, f.read, err = l.writeAndRead(n, "reads_from"); err != nil {
+	if f.write, f.read, err = l.writeAndRead(n, "reads_from", rule.Int, rule.Position, rule.Str); err != nil {
 		return err
 	}
 	o := l.doc.orderBy
@@ -177,11 +181,11 @@ func (l *loader) readsFrom(root *strictyaml.Node) (err error) {
 }
 
 // writeAndRead reads the keys write and read of n, which name two hints that are compared with each other.
-func (l *loader) writeAndRead(n *strictyaml.Node, what string) (write, read string, err error) {
-	if read, _, err = l.field(n.Get("read"), what, rule.Int, rule.Position); err != nil {
+func (l *loader) writeAndRead(n *strictyaml.Node, what string, types ...rule.Type) (write, read string, err error) {
+	if read, _, err = l.field(n.Get("read"), what, types...); err != nil {
 		return "", "", err
 	}
-	if write, _, err = l.field(n.Get("write"), what, rule.Int, rule.Position); err != nil {
+	if write, _, err = l.field(n.Get("write"), what, types...); err != nil {
 		return "", "", err
 	}
 	if !l.sameType(write, read) {
@@ -260,7 +264,7 @@ func (l *loader) staleness(root *strictyaml.Node) (err error) {
 		return err
 	}
 	s := &staleness{}
-	if s.write, s.read, err = l.writeAndRead(n, "staleness"); err != nil {
+	if s.write, s.read, err = l.writeAndRead(n, "staleness", rule.Int, rule.Position); err != nil {
 		return err
 	}
 	if entries := n.Get("entries"); entries != nil {
