@@ -355,24 +355,51 @@ func TestConcurrentPairs(t *testing.T) {
 	}
 }
 
-// If reads start only after their write has returned, no concurrent pair shows how ties are ordered.
-func TestOmittedTiesAreMentioned(t *testing.T) {
-	lines := usual.run(0, func(s state) hints {
-		return byKind(s, hints{"index": s.revision}, hints{"seen": s.modified})
-	})
-	if s := suggest(t, lines); strings.Contains(s.YAML, "# ties") || !strings.Contains(s.YAML, "\nties") {
-		t.Errorf("the draft should have ties:\n%s%s", s.YAML, s.Why)
+// behindReplicas returns a run whose reads are made, and answered, so much later that they overlap no write they saw.
+func behindReplicas(hint func(state) hints) []line {
+	const lag = 10_000
+	lines := load{ops: 600, clients: 6, values: 3}.run(0, hint)
+	for i := range lines {
+		if read := &lines[i]; read.F == "get" {
+			read.Process += 6
+			read.Invoke += lag
+			read.Return += lag
+		}
 	}
-	lines = slices.DeleteFunc(slices.Clone(lines), func(read line) bool {
-		return read.F == "get" && slices.ContainsFunc(lines, func(write line) bool {
-			return write.F == "put" && write.Key == read.Key && write.Hints["index"] == read.Hints["seen"] &&
-				write.Return >= read.Invoke
-		})
-	})
+	return lines
+}
+
+func suggestWithBound(t *testing.T, lines []line) string {
 	o := options(lines)
 	o.MaxStaleness = "1s"
 	s, err := Suggest(t.Context(), "-", o)
-	if err != nil || !strings.HasSuffix(s.YAML, "\n# ties: write_before_read\n") {
-		t.Errorf("the draft should mention ties: %v\n%s%s", err, s.YAML, s.Why)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s.YAML + s.Why
+}
+
+func TestTiesBehindLaggingReplicas(t *testing.T) {
+	for name, hint := range map[string]func(state) hints{
+		"two hints": func(s state) hints { return byKind(s, hints{"index": s.revision}, hints{"applied": s.revision}) },
+		"a pair":    func(s state) hints { return hints{"epoch": s.epoch, "slot": s.slot} },
+		"by key":    func(s state) hints { return hints{"version": 7 * s.version} },
+	} {
+		draft := suggestWithBound(t, behindReplicas(hint))
+		if !strings.Contains(draft, "\nties: write_before_read") || !strings.Contains(draft, "\nreads: exact") {
+			t.Errorf("%s: the draft should have ties and exact reads:\n%s", name, draft)
+		}
+	}
+}
+
+func TestOmittedTiesAreMentioned(t *testing.T) {
+	draft := suggestWithBound(t, behindReplicas(func(s state) hints {
+		if s.write || s.revision < minEvidence {
+			return hints{"position": 2 * s.revision}
+		}
+		return hints{"position": 2*s.revision + 1}
+	}))
+	if !strings.HasSuffix(draft, "\n# ties: write_before_read\n") {
+		t.Errorf("the draft should mention ties:\n%s", draft)
 	}
 }

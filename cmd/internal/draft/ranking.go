@@ -74,7 +74,44 @@ func (s *suggester) countPairs(key *sortKey) (same, across pairCounts) {
 			}
 		}
 	}
+	// A read at a lagging replica ties with a write that returned long before, and so is in no sampled pair. Such ties
+	// are evidence too. They count only as far as the entry ties needs, because they spare a check no search.
+	const enoughTies = 2 * minEvidence
+	if same.tiedReadWrite < enoughTies {
+		same.tiedReadWrite = max(same.tiedReadWrite, min(s.countTiedWrites(key), enoughTies))
+	}
 	return same, across
+}
+
+// countTiedWrites returns how many writes have the same hints as some read of their store key, however far apart the
+// two are. Writes that share their hints do not count, since those may be too coarse to say what a read saw.
+func (s *suggester) countTiedWrites(key *sortKey) (count int) {
+	if key.read == nil || key.uncertainty != nil {
+		return 0
+	}
+	type place struct {
+		storeKey int32
+		hints    string
+	}
+	const maxOps = 50_000 // bounds the work for each sort key
+	writes := map[place]int{}
+	reads := map[place]bool{}
+	for op := range int32(min(s.view.N, maxOps)) {
+		text, ok := s.placeText(key, op)
+		switch at := (place{s.view.Key[op], text}); {
+		case !ok || s.view.Info[op]:
+		case s.isRead(op):
+			reads[at] = true
+		default:
+			writes[at]++
+		}
+	}
+	for at := range reads {
+		if writes[at] == 1 {
+			count++
+		}
+	}
+	return count
 }
 
 // Limits on the search for sort keys.

@@ -96,6 +96,22 @@ func (s *suggester) compare(key *sortKey, p pair) (sign int, consecutive, ok boo
 	return sign, consecutive, true
 }
 
+// placeText returns the hints by which key places op, as one text. ok is false if op lacks one of them.
+func (s *suggester) placeText(key *sortKey, op int32) (text string, ok bool) {
+	hints := key.write
+	if s.isRead(op) {
+		hints = key.read
+	}
+	for _, h := range hints {
+		value, ok := h.Text(op)
+		if !ok {
+			return "", false
+		}
+		text += value + " "
+	}
+	return text, true
+}
+
 // isVectorClock reports whether the key is a single hint whose values are objects.
 func (key *sortKey) isVectorClock() bool {
 	return len(key.write) == 1 && key.write[0].counterNames != nil

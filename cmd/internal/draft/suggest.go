@@ -196,9 +196,8 @@ func (s *suggester) suggest(ctx context.Context) (Suggestion, error) {
 }
 
 // remarkOnTies returns a comment for a candidate that lacks the entry ties, although some read has the same hints as a
-// write, and the history would pass if the write came first. Otherwise it returns "". That happens if few such pairs
-// are concurrent, as when replicas lag. The entry matters all the same: without it, a read may miss the very write
-// that its hint names.
+// write, and the history would pass if the write came first. Otherwise it returns "". That happens if there are few
+// such reads. The entry matters all the same: without it, a read may miss the very write that its hint names.
 func (s *suggester) remarkOnTies(ctx context.Context, c candidate) string {
 	if c.read == nil || c.ties != oracles.Concurrent || c.hardRules() != nil {
 		return ""
