@@ -30,7 +30,8 @@ function isOpaque(value) {
  */
 function replacer(field, value) {
   const raw = this[field]; // The argument has been through the method toJSON already.
-  if (types.isDate(raw)) return mark + BigInt(raw.getTime()) * 1_000_000n + mark;
+  // Spanner's PreciseDate is a Date whose method getFullTime has the nanoseconds.
+  if (types.isDate(raw)) return mark + (Object(raw).getFullTime?.() ?? BigInt(raw.getTime()) * 1_000_000n) + mark;
   if (types.isAnyArrayBuffer(raw)) return Buffer.from(raw).toString("latin1");
   if (ArrayBuffer.isView(raw)) return Buffer.from(raw.buffer, raw.byteOffset, raw.byteLength).toString("latin1");
   if (isOpaque(value)) {

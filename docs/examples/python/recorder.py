@@ -20,7 +20,9 @@ def _json(value: object) -> str:
     if isinstance(value, Decimal) and value.is_finite():
         return str(value)
     if isinstance(value, datetime):  # One without a time zone raises a TypeError.
-        return str((value - datetime.fromtimestamp(0, timezone.utc)) // timedelta(microseconds=1) * 1000)
+        microseconds = (value - datetime.fromtimestamp(0, timezone.utc)) // timedelta(microseconds=1)
+        # Spanner's subclass counts nanoseconds from the second, and that of pandas from the microsecond.
+        return str(microseconds * 1000 + getattr(value, "nanosecond", 0) % 1000)
     if isinstance(value, (bytes, bytearray, memoryview)):
         return json.dumps(bytes(value).decode("latin-1"))
     if type(value).__module__ == "bson.timestamp":  # MongoDB's cluster time

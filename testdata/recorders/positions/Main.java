@@ -27,6 +27,6 @@ public final class Main {
     public static void main(String[] args) throws Exception {
         write("history", "cluster_time", new BsonTimestamp(1L << 31, 1), new BsonTimestamp(1700000000, 2), null);
         write("epoch", "commit_ts", new BigDecimal("1700000000.900000"), new BigDecimal("1700000000.123456"));
-        write("instant", "commit_ts", instant(2000), instant(1000));
+        write("instant", "commit_ts", instant(1002), instant(1001));
     }
 }

@@ -26,6 +26,18 @@ class Timestamp extends Long {
   }
 }
 
+/** Stands for the class of Spanner's driver. */
+class PreciseDate extends Date {
+  /** @param {bigint} nanoseconds */
+  constructor(nanoseconds) {
+    super(Number(nanoseconds / 1_000_000n));
+    this.nanoseconds = nanoseconds;
+  }
+  getFullTime() {
+    return this.nanoseconds;
+  }
+}
+
 /**
  * @param {string} name
  * @param {string} hint
@@ -44,3 +56,4 @@ await record("history", "cluster_time", new Timestamp(1700000001, 1), new Timest
 await record("long", "commit_ts", new Long(1700000000, 2), new Long(1700000000, 1));
 await record("integer", "commit_ts", 2n ** 64n + 1n, 2n ** 64n, null);
 await record("instant", "commit_ts", new Date(1700000000002), new Date(1700000000001));
+await record("precise", "commit_ts", new PreciseDate(1700000000000000002n), new PreciseDate(1700000000000000001n));

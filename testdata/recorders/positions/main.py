@@ -23,6 +23,18 @@ class Int64(int):
         return f"Int64({int(self)})"
 
 
+class DatetimeWithNanoseconds(datetime):
+    """Stands for the class of Spanner's driver."""
+
+    nanosecond = 0
+
+
+def precise(nanosecond: int) -> datetime:
+    value = DatetimeWithNanoseconds(2026, 1, 1, microsecond=nanosecond // 1000, tzinfo=timezone.utc)
+    value.nanosecond = nanosecond
+    return value
+
+
 def record(name: str, hint: str, *positions: object) -> None:
     client = Recorder(f"{name}.jsonl", "kv").client("c")
     for value, position in enumerate(positions):
@@ -39,3 +51,5 @@ record("clock", "commit_ts", Decimal("1700000000123456789.0000000010"), Decimal(
 record("epoch", "commit_ts", Decimal("1700000000.900000"), Decimal("1700000000.123456"), None)
 record("instant", "commit_ts", instant(2), instant(1))
 record("integer", "commit_ts", Int64(2**53 + 1), Int64(2**53))
+record("precise", "commit_ts", precise(5002), precise(5001))
+record("mixed", "commit_ts", instant(6), precise(5999))
