@@ -8,7 +8,9 @@ var MongoDB = Register(Store{
 	Claim: adapter.Claim{
 		Name: "mongodb", Model: "kv", Level: "linearizable", Oracles: []string{"mongodb:deletes=continue"},
 		Ops: []string{"get", "put", "cas", "delete"}, Read: "get", StartMS: 120_000,
-		Converges:     true,
+		Converges: true,
+		// With majority concerns, MongoDB's causally consistent sessions hold at every member. But the adapter starts no
+		// such session, so it cannot test that. Only reads that are not linearizable need one.
 		MovingClients: adapter.SessionPerNode,
 		Durable:       true,
 		// A new primary's writes need the acknowledgement of a secondary, and that secondary first spends about six
@@ -37,7 +39,8 @@ var MongoDB = Register(Store{
 			writableOption,
 		},
 	},
-	Doc:     "A MongoDB replica set. The election timeout is shortened to 700 ms.",
+	Doc: "A MongoDB replica set. The election timeout is shortened to 700 ms. " +
+		"MongoDB promises causal sessions across members, but this adapter does not use them.",
 	Hints:   "cluster_time",
 	Schemes: []string{"mongodb"},
 	Servers: []string{"mongod"},

@@ -10,7 +10,9 @@ var ZooKeeper = Register(Store{
 	Claim: adapter.Claim{
 		Name: "zookeeper", Model: "kv", Level: "ordered-sequential", Oracles: []string{"zookeeper"},
 		Ops: []string{"get", "put", "delete"}, Read: "get", Ports: []string{"quorum", "election"}, StartMS: 90_000,
-		Converges:     true,
+		Converges: true,
+		// ZooKeeper keeps its guarantees for a session that fails over to another server. But the adapter opens a new
+		// session at each server, so it cannot test that.
 		MovingClients: adapter.SessionPerNode,
 		Durable:       true,
 		Options: []adapter.Option{
@@ -31,7 +33,8 @@ var ZooKeeper = Register(Store{
 			writableOption,
 		},
 	},
-	Doc:     "A ZooKeeper ensemble, whose servers read locally. --server names its jar file.",
+	Doc: "A ZooKeeper ensemble, whose servers read locally. --server names its jar file. " +
+		"ZooKeeper promises a session across servers, but this adapter cannot move one.",
 	Hints:   "zxid, mzxid",
 	Schemes: []string{"zookeeper"},
 	Servers: []string{"/usr/share/java/zookeeper.jar"},
