@@ -63,9 +63,16 @@ func positionsClause() *clause {
 // hasExactPositions reports whether the source gives some read of v an exact position. A causal level takes any source
 // that could, since it has no other way to use the hints of the writes.
 func hasExactPositions(l levels.Level, v *history.View, source *order.Source) bool {
+	if source.Positions == nil || v.Read == nil {
+		return false
+	}
 	isPlacedRead := func(op int32) bool { return v.Read[op] && source.HasPosition(op) }
-	return source.Positions != nil && v.Read != nil &&
-		(l.Causal != nil || slices.ContainsFunc(v.Positions(), isPlacedRead))
+	// Without reads, no read lacks a position. The writes of a counterexample must get the single order that they had in
+	// the whole history, or the session guarantees would refuse most models.
+	if l.Guarantees != nil && !slices.Contains(v.Read, true) && slices.ContainsFunc(v.Positions(), source.HasPosition) {
+		return true
+	}
+	return l.Causal != nil || slices.ContainsFunc(v.Positions(), isPlacedRead)
 }
 
 // excusedReads returns a reservation if the position of some read could not be taken as exact.

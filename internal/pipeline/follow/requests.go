@@ -163,5 +163,6 @@ func (s *stream) isUnsettled(w *window, r *windowRequest) bool {
 		_, isAbandoned := s.requests.abandoned[digestOf(r.id.Text())]
 		return !isAbandoned
 	}
-	return r.isDisputed || slices.ContainsFunc(r.attempts, func(i int) bool { return w.inFlight(i) && !s.isOverdue(w, i) })
+	mayBeAnswered := func(i int) bool { return w.inFlight(i) && !s.isOverdue(w, i) }
+	return r.isDisputed || slices.ContainsFunc(r.attempts, mayBeAnswered)
 }
