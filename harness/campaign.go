@@ -24,6 +24,7 @@ import (
 	"pinyon/internal/commandline"
 	"pinyon/internal/phrase"
 	"pinyon/internal/reading"
+	"pinyon/internal/remark"
 	"pinyon/kvstores"
 )
 
@@ -403,7 +404,7 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	r.Events = sum.activity(cfg.Target.Claim()).Events()
 	r.Applied = sweep.FaultsBefore(faults, failedAt)
 	if c.Kept != nil && c.keeps(*r) {
-		checked.Report.Notices = append(checked.Report.Notices, run.Notices...)
+		remark.Run.Note(&checked.Report, run.Notices...)
 		c.Kept(k, checked)
 	}
 	if v.Kind != spec.Violation {

@@ -8,16 +8,16 @@ package models
 import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 	"pinyon/models/internal/decode"
 )
 
 // totalFromReads is the warning that qualifies a pass in either case, unless the user asked for an unknown start.
-var totalFromReads = spec.Warning{
-	Brief: "the total was taken from the reads",
-	Text: "the initial balances were not given, so the bank's total was taken from the reads. Money that was lost " +
-		"or created before the first read goes unnoticed. Give the balances with --init, or pass --init unknown to " +
-		"accept any total",
-}
+var totalFromReads = remark.TotalFromReads.Warning(
+	"the total was taken from the reads",
+	"the initial balances were not given, so the bank's total was taken from the reads. Money that was lost "+
+		"or created before the first read goes unnoticed. Give the balances with --init, or pass --init unknown to "+
+		"accept any total")
 
 // firstReads returns the first read to return on each key, by index, and the initial balances that follow from it. They
 // follow only if there is one key, and no transfer that may have moved money was called before that read returned;

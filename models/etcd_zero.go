@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/opname"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 	"pinyon/models/internal/decode"
 )
 
@@ -68,12 +69,11 @@ func warnOfZeroNumbers(s *spec.Subject, h *history.Raw, startsAtZero bool) {
 	if len(ops) == 0 {
 		return
 	}
-	s.Warnings = append(s.Warnings, spec.Warning{
-		Brief: "revisions or versions of 0 were not checked",
-		Text: fmt.Sprintf("a revision or version is 0 in %s, such as that of %s. etcd counts from 1, so Pinyon "+
+	s.Warnings = append(s.Warnings, remark.ZeroRevisions.Warning(
+		"revisions or versions of 0 were not checked",
+		fmt.Sprintf("a revision or version is 0 in %s, such as that of %s. etcd counts from 1, so Pinyon "+
 			"assumed that the client did not fill in these fields, and did not check them. Record the real numbers, "+
-			"or leave the fields out", phrase.Count(len(ops), "answer"), decode.Where(h, ops[0])),
-	})
+			"or leave the fields out", phrase.Count(len(ops), "answer"), decode.Where(h, ops[0]))))
 }
 
 // hasZeroNumber reports whether an answer, as it was recorded, has a revision or version of 0 where the model would

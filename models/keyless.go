@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 	"pinyon/models/internal/decode"
 	"pinyon/models/internal/yamlmodel"
 )
@@ -46,11 +47,10 @@ func checkKeyless(h *history.Raw, s *spec.Subject, model string, ops []decode.De
 		}
 	}
 	if first >= 0 {
-		s.Warnings = append(s.Warnings, spec.Warning{
-			Brief: "some operations have no key",
-			Text: decode.Where(h, first) + " has no key, although other operations do. Operations without a key were " +
-				"checked as a separate object, so they affect no key. Record the key of each",
-		})
+		s.Warnings = append(s.Warnings, remark.KeylessOperations.Warning(
+			"some operations have no key",
+			decode.Where(h, first)+" has no key, although other operations do. Operations without a key were "+
+				"checked as a separate object, so they affect no key. Record the key of each"))
 	}
 	return nil
 }

@@ -29,6 +29,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 	"pinyon/models/internal/decode"
 )
 
@@ -109,12 +110,11 @@ func addRowRule(s *spec.Subject, h *history.Raw, initial initials) {
 		return
 	}
 	if found := firstConflict(rowHistories(h, clock, initial, true), byTimeOrSession); found != nil {
-		s.Warnings = append(s.Warnings, spec.Warning{
-			Brief: "a delete found a row that was gone",
-			Text: fmt.Sprintf(`a delete of key %s answered true, although the row had been deleted. That answer is not `+
+		s.Warnings = append(s.Warnings, remark.DeletedRowFound.Warning(
+			"a delete found a row that was gone",
+			fmt.Sprintf(`a delete of key %s answered true, although the row had been deleted. That answer is not `+
 				`checked, since a weak level may give it from an old snapshot. If this store counts rows in its latest `+
-				`state, as SQL databases do, record such steps as "delete-existing"`, phrase.Printable(found.key.Label())),
-		})
+				`state, as SQL databases do, record such steps as "delete-existing"`, phrase.Printable(found.key.Label()))))
 	}
 }
 
@@ -130,11 +130,10 @@ func warnOfRowOrder(s *spec.Subject, h *history.Raw, rows []*rowHistory) {
 	if found.state == rowAbsent {
 		what = "found again after it was deleted"
 	}
-	s.Warnings = append(s.Warnings, spec.Warning{
-		Brief: "only if the rows of different sessions are out of order",
-		Text: fmt.Sprintf("in the order of the rows, key %s was %s. The table has no times, so that order was not "+
-			"checked; if the statements ran in it, use --order file", phrase.Printable(found.key.Label()), what),
-	})
+	s.Warnings = append(s.Warnings, remark.RowOrderUnchecked.Warning(
+		"only if the rows of different sessions are out of order",
+		fmt.Sprintf("in the order of the rows, key %s was %s. The table has no times, so that order was not "+
+			"checked; if the statements ran in it, use --order file", phrase.Printable(found.key.Label()), what)))
 }
 
 // findRowSteps is a cheap test before parsing. hasClaims is true if h has a step that says whether it found its

@@ -310,7 +310,7 @@ func (p *partition) checkWithEngine(ctx context.Context, m *Model, h *engineHist
 	}
 	p.result = verdict.Parts[0] // h has one key
 	if p.oracles != nil {
-		p.notices = verdict.Notices
+		p.notices = verdict.NoticeCodes.Label(verdict.Notices)
 		p.warnings = verdict.Warnings
 	}
 	return nil

@@ -21,6 +21,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // LinearizationInfo holds the details of a check. Print it for an explanation, or pass it to [Visualize].
@@ -40,6 +41,7 @@ func newInfo(m Model, parts []partition, timeout time.Duration) LinearizationInf
 	li := LinearizationInfo{model: m, parts: parts, timeout: max(0, timeout), orders: make([][][]int, len(parts))}
 	v := &li.verdict
 	opsSoFar := 0
+	var notices []spec.Notice
 	for i, p := range parts {
 		if len(p.ops) == 0 {
 			continue
@@ -55,10 +57,11 @@ func newInfo(m Model, parts []partition, timeout time.Duration) LinearizationInf
 		part.Translate(func(op int32) int32 { return op + int32(opsSoFar) }) // to indexes in the joined history
 		v.Parts = append(v.Parts, part)
 		v.Kind = spec.Worse(v.Kind, part.Kind)
-		v.Notices = appendNew(v.Notices, p.notices)
+		notices = appendNew(notices, p.notices)
 		v.Warnings = appendNew(v.Warnings, p.warnings)
 		opsSoFar += len(p.ops)
 	}
+	v.AddNotices(notices...)
 	warnIfUnordered(v, parts)
 	m.noteLimit(v, parts)
 	// In Porcupine, every operation has completed (OK) and has an output that is checked (Constrained).
@@ -244,7 +247,7 @@ func Visualize(model Model, info LinearizationInfo, output io.Writer) error {
 		return err
 	}
 	if isGuess && len(timedOut) > 0 {
-		in.Notices = append(in.Notices, "operations that returned very late, after all calls, are drawn as pending "+
+		remark.ModelReading.Note(in, "operations that returned very late, after all calls, are drawn as pending "+
 			"because they look like timeouts; that guess does not affect the verdict")
 	}
 	in.Verdict.Counts.OK -= len(options.TimedOut)

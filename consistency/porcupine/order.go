@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // Ordering is what [Model.Order] knows about the order of two operations a and b. It is not in Porcupine.
@@ -107,7 +108,7 @@ func warnIfUnordered(v *spec.Verdict, parts []partition) {
 	}
 	const brief = "Model.Order puts no operation before another"
 	text := brief + ", so the check has not tested it. Make sure that Metadata has the type that Order expects"
-	v.Warnings = append(v.Warnings, spec.Warning{Brief: brief, Text: text})
+	v.Warnings = append(v.Warnings, remark.OracleUnused.Warning(brief, text))
 }
 
 // withEarlyTimeouts returns witness with the pending operations of h that it lacks, each as early as real time allows.

@@ -33,6 +33,9 @@ type DryRun struct {
 	Unused   []Unused `json:"unused"`
 	Notices  []string `json:"notices"`
 	Warnings []string `json:"warnings"`
+	// These have the code of each notice and of each warning.
+	NoticeCodes  []string `json:"notice_codes,omitempty"`
+	WarningCodes []string `json:"warning_codes,omitempty"`
 
 	Err     error `json:"-"`
 	ErrCode int   `json:"-"` // the exit status for Err

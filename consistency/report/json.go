@@ -51,6 +51,9 @@ type fileReport struct {
 	Lags     *lagsReport   `json:"staleness,omitempty"` // with --staleness
 	Stream   *Stream       `json:"stream,omitempty"`    // with --follow
 
+	NoticeCodes  []string `json:"notice_codes,omitempty"`  // one for each of Notices
+	WarningCodes []string `json:"warning_codes,omitempty"` // one for each of Warnings
+
 	Clauses       []clauseReport    `json:"clauses,omitempty"`        // of a pass
 	Statements    []statementReport `json:"statements,omitempty"`     // of the oracles
 	Suspects      []suspectReport   `json:"suspects,omitempty"`       // of an unknown verdict or a pass
@@ -226,14 +229,14 @@ func reportOf(in *Input) fileReport {
 		return f
 	}
 	v, c, r := in.Verdict, in.Verdict.Counts, in.Rules
-	f.Model, f.Verdict, f.Summary, f.Split, f.Notices = v.Model, v.Kind.String(), history.Readable(Summary(v)), v.Split, orEmpty(in.notices())
+	f.Model, f.Verdict, f.Summary, f.Split = v.Model, v.Kind.String(), history.Readable(Summary(v)), v.Split
 	f.Rules = &rulesReport{r.Initial, r.NilRead, r.FailCas, r.Ties, r.ClockError, r.Order, r.Numeric, r.PendingExpires}
 	f.Counts = &counts{c.OK + c.Fail + c.Info, c.OK, c.Fail, c.Info, r.Observed, c.Constrained, c.Keys}
 	f.Budget = &limits{in.Budget.Time.String(), in.Budget.States, in.Budget.Memory}
 	f.Stats = &stats{ElapsedNS: v.Elapsed.Nanoseconds(), KeysNS: []int64{}}
 	f.Repeat, f.Unmet, f.Stream = in.repeat(), v.Unmet, in.Stream
 	f.Ladder, f.Census, f.Lags = ladderOf(in.Ladder), censusReportOf(in), lagsReportOf(in.Staleness)
-	f.Warnings = in.warnings()
+	f.addRemarks(in)
 	f.Suspects = suspectReportsOf(in)
 	f.Clauses = clauseReportsOf(v)
 	f.Statements = statementReportsOf(v)

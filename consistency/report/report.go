@@ -26,6 +26,7 @@ type Input struct {
 	Budget       Budget
 	Import       []string            // what the importer said
 	Notices      []string            // what a reader must know, beside the verdict's own
+	NoticeCodes  spec.NoticeCodes    // of the Notices
 	Dispute      string              // the one of Notices that says that the recording test found otherwise, or ""
 	Ladder       *consistency.Ladder // every level's verdict, where asked for
 	Census       *consistency.Census // all anomalies of transactions, where asked for
@@ -70,50 +71,12 @@ type Input struct {
 	explained *explanations
 }
 
-// notices are all that a reader must know.
-func (in *Input) notices() []string {
-	list := slices.Clone(in.Notices)
-	if in.Verdict != nil {
-		list = slices.Concat(list, in.Verdict.Notices, in.ladderReservations(), in.suspectNotices())
-		for i := range in.Verdict.Parts {
-			if advice := in.Verdict.Parts[i].Advice; advice != "" && in.Verdict.Kind == spec.Unknown {
-				return in.reworded(readable(append(list, advice)))
-			}
-		}
-	}
-	return in.reworded(readable(list))
-}
-
 // reworded returns what in.Reword makes of texts.
 func (in *Input) reworded(texts []string) []string {
 	if in.Reword == nil {
 		return texts
 	}
 	return slices.DeleteFunc(phrase.Each(texts, in.Reword), func(text string) bool { return text == "" })
-}
-
-// warnings are the texts of the verdict's warnings.
-func (in *Input) warnings() (texts []string) {
-	if in.Verdict == nil {
-		return nil
-	}
-	for _, w := range in.Verdict.Warnings {
-		texts = append(texts, w.Text)
-	}
-	return readable(texts)
-}
-
-// WarningLines returns a line that begins with "warning:" for each assumption on which the verdict
-// rests. Text does not write them, since they belong on standard error.
-func (in *Input) WarningLines() (lines []string) {
-	prefix := "warning: "
-	if in.Path != "" {
-		prefix += in.Path + ": "
-	}
-	for _, text := range in.warnings() {
-		lines = append(lines, printable(prefix+text))
-	}
-	return lines
 }
 
 // Rules are the readings in force, whoever named them: a flag, the header, the

@@ -24,7 +24,7 @@ func Text(w io.Writer, in *Input, o Options) error {
 	}
 	noticeLabel := pad("notice  ", o.NoticeColumn)
 	for _, n := range in.notices() {
-		t.wrapped(noticeLabel, n)
+		t.wrapped(noticeLabel, n.Text)
 	}
 	if advice := in.budgetAdvice(); advice != "" {
 		t.wrapped(noticeLabel, advice)

@@ -56,6 +56,8 @@ type Verdict struct {
 	Notices []string // what a reader must know: hints missing, soft conflicts
 	Unmet   []string // requirements that the run did not meet; they make a pass Vacuous, whatever its Parts
 	Elapsed time.Duration
+	// NoticeCodes are the codes of the Notices.
+	NoticeCodes NoticeCodes
 	// NoWrites says of a pass that writes were tried, and none was acknowledged or
 	// seen; otherwise it is "". Package pipeline sets it. A run or a recorder treats
 	// it as an unmet requirement.

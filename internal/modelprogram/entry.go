@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 	"pinyon/internal/traits"
 	"pinyon/models"
 )
@@ -171,11 +172,10 @@ func (p *Program) warnOfMissingResults(h *history.Raw, v *history.View, calls []
 	if len(names) == 0 {
 		return nil
 	}
-	return []spec.Warning{{
-		Brief: "some results were not recorded",
-		Text: "some calls of " + phrase.Printable(strings.Join(names, ", ")) + " completed without a recorded " +
-			`result, so any result was accepted. If a call returned nothing, record "out": null`,
-	}}
+	return []spec.Warning{remark.ResultsMissing.Warning(
+		"some results were not recorded",
+		"some calls of "+phrase.Printable(strings.Join(names, ", "))+" completed without a recorded "+
+			`result, so any result was accepted. If a call returned nothing, record "out": null`)}
 }
 
 // noteMisspelledReads returns a notice for each read that does not occur in v, although a similar name does. Calls with
@@ -206,10 +206,9 @@ func (p *Program) warnOfDroppedNulls(h *history.Raw, v *history.View, calls []ca
 		return nil
 	}
 	names := phrase.Printable(strings.Join(algo.SortedKeys(dropped), ", "))
-	return []spec.Warning{{
-		Brief: "results of null were not checked",
-		Text: "under --nil-read unknown, any result was accepted for the calls of " + names + " that returned null, " +
-			"because model " + p.Name() + ` does not say which operations are reads. Add "reads" to the program's ` +
-			"description",
-	}}
+	return []spec.Warning{remark.NullResults.Warning(
+		"results of null were not checked",
+		"under --nil-read unknown, any result was accepted for the calls of "+names+" that returned null, "+
+			"because model "+p.Name()+` does not say which operations are reads. Add "reads" to the program's `+
+			"description")}
 }

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"pinyon/consistency"
@@ -57,7 +56,7 @@ var errNotApplicable = errors.New("the change does not apply to this history")
 // checkAgain returns the answer to the question of a, with a change. It charges the allowance, and leaves a as it is.
 // The verdict is unknown if there is an error, or if the allowance is spent.
 func (a answer) checkAgain(ctx context.Context, c change) (answer, error) {
-	other := a.fork()
+	other := a
 	other.hasUndecidedDesign = false // that was about the verdict of a
 	if c.effort.IsMetered() {        // a model program that fails must not cost the verdict
 		ctx = traits.WithOptionalSteps(ctx)
@@ -77,12 +76,6 @@ func (a answer) checkAgain(ctx context.Context, c change) (answer, error) {
 	other.Report.Verdict = verdict
 	other.options = a.options
 	return other, err
-}
-
-// fork returns a copy of a whose notices are its own.
-func (a answer) fork() answer {
-	a.Report.Notices = slices.Clone(a.Report.Notices)
-	return a
 }
 
 // decideChanged repeats the stages of a check from the first one that the change affects.

@@ -39,7 +39,7 @@ type trial struct {
 type amendment struct {
 	adopt    *answer // replaces the answer
 	warnings []spec.Warning
-	notices  []string
+	notices  []spec.Notice
 	err      error // there is no verdict
 	// isFinal says that the other changes of the alternative no longer matter, and isUndecided that this one is for
 	// ifUnknown after all.
@@ -175,7 +175,7 @@ func (a answer) amended(m amendment) answer {
 	}
 	a.Report.Verdict = new(*a.Report.Verdict)
 	a.Report.Verdict.Warnings = append(slices.Clip(a.Report.Verdict.Warnings), m.warnings...)
-	a.Report.Notices = append(slices.Clip(a.Report.Notices), m.notices...)
+	a.Report.AddNotices(m.notices...)
 	return a
 }
 

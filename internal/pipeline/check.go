@@ -19,6 +19,7 @@ import (
 	"pinyon/internal/pipeline/internal/effects"
 	"pinyon/internal/pipeline/internal/require"
 	guessed "pinyon/internal/reading"
+	"pinyon/internal/remark"
 	"pinyon/models"
 )
 
@@ -72,7 +73,7 @@ func File(ctx context.Context, path string, o Options) (*Result, error) {
 		}
 		r.Report.Format = input.imported.Format
 		r.Report.Import = input.imported.Lines()
-		r.Report.Notices = input.notices()
+		remark.FileReading.Note(&r.Report, input.notices()...)
 		if err := r.runStages(ctx, path, input, &o); err != nil {
 			return withRestOfMapping(ctx, path, o, err)
 		}

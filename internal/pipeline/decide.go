@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -21,6 +20,7 @@ import (
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/infer"
 	guessed "pinyon/internal/reading"
+	"pinyon/internal/remark"
 	"pinyon/models"
 )
 
@@ -64,7 +64,7 @@ func (a answer) decide(ctx context.Context) (answer, error) {
 	if a.allowance == nil { // a repeated check stays on the clock of the first
 		a.options.started = time.Now()
 	}
-	a.undecided = new(a.fork().Result)
+	a.undecided = new(a.Result)
 	if err := a.define(ctx, a.input, a.options); err != nil {
 		return a, err
 	}
@@ -99,7 +99,6 @@ func (a answer) decideWithModel(ctx context.Context, model models.Entry) (answer
 
 // bindAndCheck lets the model decode the history, and reaches the verdict.
 func (a answer) bindAndCheck(ctx context.Context, model models.Entry) (_ answer, err error) {
-	a = a.fork()
 	a.Definitions.Model = model
 	if a.bound, err = a.bind(a.input, a.options); err != nil {
 		return a, err
@@ -132,9 +131,9 @@ func (r *Result) define(ctx context.Context, input *Input, o *Options) error {
 	if r.Definitions, err = o.Resolve(&input.Raw.About); err != nil {
 		return err
 	}
-	// AdoptHints renames hints that are spelled differently than the oracles expect, and returns notices.
-	r.Report.Notices = slices.Concat(r.Report.Notices, inferred, input.AdoptHints(r.Definitions.Oracles))
-	r.Report.Notices = append(r.Report.Notices, input.DropRefusals(r.Definitions.Level, o)...)
+	r.Report.AddNotices(inferred...)
+	remark.HintRenamed.Note(&r.Report, input.AdoptHints(r.Definitions.Oracles)...)
+	remark.RefusalsDropped.Note(&r.Report, input.DropRefusals(r.Definitions.Level, o)...)
 	r.Inferred = input.Raw.Header.Model != named
 	return nil
 }
@@ -168,10 +167,8 @@ func (r *Result) settleLevel(s *spec.Subject, h *history.Header, o *Options) {
 			name = "strong-session-serializable"
 		}
 		d.Level, _ = consistency.LookupLevel(name)
-		rep.Notices = slices.DeleteFunc(rep.Notices, func(notice string) bool {
-			return notice == infer.DefaultLevelNotice
-		})
-		rep.Notices = append(rep.Notices, "the history has no real-time order, so the level is "+name+
+		rep.DropNotices(remark.DefaultLevel.IsNotice)
+		remark.InferredSetting.Note(rep, "the history has no real-time order, so the level is "+name+
 			" instead of the default, linearizable; use --level to choose another")
 	}
 }

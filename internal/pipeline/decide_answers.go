@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	guessed "pinyon/internal/reading"
+	"pinyon/internal/remark"
 )
 
 // warnOfUnusedAnswers adds a warning for each statement that gives meaning to a result which the model does not check.
@@ -26,11 +27,10 @@ func (r *Result) warnOfUnusedAnswers(input *Input, o *Options) {
 			continue
 		}
 		if x := firstUnchecked(s, input.Raw, statement); x >= 0 {
-			r.warn(spec.Warning{
-				Brief: "a statement of --answer had no effect",
-				Text: fmt.Sprintf("--answer: %s had no effect on %s, because the model %s does not check that result",
-					statement, s.Where(x), s.ModelFor(s.View.Slice([]int32{x}))),
-			})
+			r.warn(remark.AnswerUnused.About(statement.String()).Warning(
+				"a statement of --answer had no effect",
+				fmt.Sprintf("--answer: %s had no effect on %s, because the model %s does not check that result",
+					statement, s.Where(x), s.ModelFor(s.View.Slice([]int32{x})))))
 		}
 	}
 }

@@ -20,17 +20,17 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/allowance"
+	"pinyon/internal/remark"
 	"pinyon/internal/traits"
 	"pinyon/models"
 )
 
 // missesUnchecked qualifies a pass for which misses were ignored.
-var missesUnchecked = spec.Warning{
-	Brief: "misses were not checked",
-	Text: "misses were not checked, because some are impossible as evictions, and may have come from a replica that " +
-		"was behind. So Pinyon may have overlooked an entry that came back after its eviction. If the cache evicted " +
-		"nothing, use --model kv. Otherwise record the exact position of each read, and name an oracle",
-}
+var missesUnchecked = remark.MissesUnchecked.Warning(
+	"misses were not checked",
+	"misses were not checked, because some are impossible as evictions, and may have come from a replica that "+
+		"was behind. So Pinyon may have overlooked an entry that came back after its eviction. If the cache evicted "+
+		"nothing, use --model kv. Otherwise record the exact position of each read, and name an oracle")
 
 // The limits on testing the violations of one check.
 const (

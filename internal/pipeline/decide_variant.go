@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 	"pinyon/internal/traits"
 	"pinyon/models"
 )
@@ -103,7 +104,7 @@ func (r *Result) noteIgnoredMisses(ladder *consistency.Ladder, ignoresMisses map
 		rung.Unchecked += missesUnchecked.Brief
 	}
 	if bound := fmt.Sprint("bounded-staleness:k=", ladder.SmallestK); ignoresMisses[bound] {
-		r.Report.Notices = append(r.Report.Notices, "at "+bound+", "+missesUnchecked.Brief)
+		remark.LevelIncomplete.Note(&r.Report, "at "+bound+", "+missesUnchecked.Brief)
 	}
 }
 

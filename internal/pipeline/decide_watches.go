@@ -10,6 +10,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // checkWatches follows the check of an etcd report's operations with a check of its watches. If those fail or stay
@@ -21,10 +22,10 @@ func (r *Result) checkWatches(ctx context.Context, path string, input *Input, o 
 	case input.imported.UnreadWatches == 0: // the files of watches that the importer skipped
 		return nil
 	case o.Definitions.HasModel(): // that is how a user asks for the operations alone
-		r.Report.Notices = append(r.Report.Notices, unchecked+"; use --model watch")
+		remark.OtherCheck.Note(&r.Report, unchecked+"; use --model watch")
 		return nil
 	case operations.Kind == spec.Violation:
-		r.warn(spec.Warning{Brief: unchecked, Text: unchecked + ", since the operations already fail; use --model watch"})
+		r.warn(remark.WatchesUnchecked.Warning(unchecked, unchecked+", since the operations already fail; use --model watch"))
 		return nil
 	}
 	watches, err := File(ctx, path, o.forWatches())
@@ -35,12 +36,12 @@ func (r *Result) checkWatches(ctx context.Context, path string, input *Input, o 
 	switch {
 	case watches.Kind == spec.Violation, watches.Kind == spec.Unknown && operations.Kind != spec.Unknown:
 		*r = *watches
-		r.Report.Notices = append(r.Report.Notices, "operations: "+report.Summary(operations))
+		remark.OtherCheck.Note(&r.Report, "operations: "+report.Summary(operations))
 	case watches.Kind == spec.Consistent:
-		r.Report.Notices = append(r.Report.Notices, summary)
+		remark.OtherCheck.Note(&r.Report, summary)
 		r.warn(watches.Report.Verdict.Warnings...)
 	default:
-		r.warn(spec.Warning{Brief: unchecked, Text: summary})
+		r.warn(remark.WatchesUnchecked.Warning(unchecked, summary))
 	}
 	return nil
 }

@@ -22,7 +22,7 @@ import (
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
-	"pinyon/internal/pipeline/internal/infer"
+	"pinyon/internal/remark"
 	"pinyon/models"
 )
 
@@ -65,15 +65,14 @@ func (d *dryRun) run(ctx context.Context, path string) (err error) {
 	if err == nil && d.out.Level != "" {
 		err = d.describeOracles()
 	}
+	var idle []spec.Warning
 	if d.subject != nil {
 		d.result.Report.Format = d.out.Format
-		for _, w := range d.result.noteIdleSettings(d.options, &d.input.Claim, d.subject.View) {
-			d.out.Warnings = append(d.out.Warnings, w.Text)
-		}
+		idle = d.result.noteIdleSettings(d.options, &d.input.Claim, d.subject.View)
 	}
 	d.listKinds()
 	d.listUnused()
-	d.listRemarks()
+	d.listRemarks(idle)
 	return withRestOfMapping(ctx, path, *d.options, err)
 }
 
@@ -211,7 +210,7 @@ func (d *dryRun) describeOracles() error {
 		if err := oracle.Apply(rules); err != nil {
 			return errs.Located(d.out.Path, fmt.Errorf("oracle %s: %w", oracle.Name, err))
 		}
-		r.Report.Notices = append(r.Report.Notices, rules.Notices...)
+		remark.Ordering.Note(&r.Report, rules.Notices...)
 		isMissing := func(name string) bool { return v.Hints[name] == nil }
 		d.out.Oracles = append(d.out.Oracles, report.DryRunOracle{
 			Name:    oracle.Name,
@@ -342,33 +341,34 @@ func (d *dryRun) relevantRules() report.Rules {
 
 // listRemarks reports the assumptions, notices and warnings of reading. A check warns only of what its verdict may rest
 // on. There is no verdict here, so whatever could decide either verdict is a warning.
-func (d *dryRun) listRemarks() {
+func (d *dryRun) listRemarks(warnings []spec.Warning) {
 	r := &d.result
 	imported := d.input.imported
-	notices := slices.Concat(imported.Warnings, r.Report.Notices)
-	warnings := slices.Concat(imported.MayAccuse, imported.MayHide)
+	r.Report.DropNotices(remark.DefaultLevel.IsNotice) // LevelIsAssumed says that
+	notices := slices.Concat(remark.FileReading.Notices(imported.Warnings...), r.Report.NoticeCodes.Label(r.Report.Notices))
+	warnings = append(warnings, algo.Map(slices.Concat(imported.MayAccuse, imported.MayHide), warningOfColumn)...)
 	if d.subject != nil {
 		d.out.Assumptions = append(d.out.Assumptions, phrase.Each(d.relevantRules().Meanings(), history.Readable)...)
-		notices = append(notices, d.subject.Notices...)
-		for _, w := range slices.Concat(d.subject.Warnings, r.missingHints()) {
-			warnings = append(warnings, w.Text)
-		}
+		notices = append(notices, remark.ModelReading.Notices(d.subject.Notices...)...)
+		warnings = slices.Concat(warnings, d.subject.Warnings, r.missingHints())
 	}
 	if imported.Keyed {
 		d.out.Assumptions = append(d.out.Assumptions, "values are pairs [key value]")
 	}
-	told := map[string]bool{infer.DefaultLevelNotice: true} // LevelIsAssumed says that
-	appendNew := func(list, texts []string) []string {
-		for _, text := range texts {
-			if !told[text] {
-				told[text] = true
-				list = append(list, history.Readable(text))
-			}
+	told := map[string]bool{}
+	tellOnce := func(texts, codes *[]string, text, code string) {
+		if !told[text] {
+			told[text] = true
+			*texts = append(*texts, history.Readable(text))
+			*codes = append(*codes, remark.KindOf(code).Code)
 		}
-		return list
 	}
-	d.out.Warnings = appendNew(d.out.Warnings, warnings)
-	d.out.Notices = appendNew(d.out.Notices, notices)
+	for _, w := range warnings {
+		tellOnce(&d.out.Warnings, &d.out.WarningCodes, w.Text, w.Code)
+	}
+	for _, n := range notices {
+		tellOnce(&d.out.Notices, &d.out.NoticeCodes, n.Text, n.Code)
+	}
 }
 
 // someCounts is like someNames, and says how often each name occurred.

@@ -12,7 +12,9 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // Explain returns the text that pinyon check prints for a result: its warnings, the verdict and the explanation.
@@ -60,7 +62,7 @@ func (r *Result) noteOriginalChecker(imported *importers.Report, o *Options) {
 	default:
 		return
 	}
-	r.Report.Notices = append(r.Report.Notices, r.Report.Dispute)
+	remark.OtherCheck.Note(&r.Report, r.Report.Dispute)
 }
 
 // warnOfImport turns those notices of the import on which this verdict may rest into warnings, which are shown
@@ -74,12 +76,20 @@ func (r *Result) warnOfImport(imported *importers.Report) {
 	case spec.Consistent:
 		texts = imported.MayHide
 	}
-	for _, text := range texts {
-		// Brief is for the verdict line, which mentions warnings only after a pass.
-		r.warn(spec.Warning{Brief: "the way the table was read can hide a violation", Text: text})
-	}
-	isWarning := func(notice string) bool { return slices.Contains(texts, notice) }
-	r.Report.Notices = slices.DeleteFunc(r.Report.Notices, isWarning)
+	r.warn(algo.Map(texts, warningOfColumn)...)
+	r.dropNoticesOfReading(texts)
+}
+
+// warningOfColumn returns the warning for one of the importer's guesses.
+func warningOfColumn(text string) spec.Warning {
+	// Brief is for the verdict line, which mentions warnings only after a pass.
+	return remark.ColumnGuessed.Warning("the way the table was read can hide a violation", text)
+}
+
+// dropNoticesOfReading takes back some of the importer's notices, which the user gets in another form.
+func (r *Result) dropNoticesOfReading(texts []string) {
+	dropped := remark.FileReading.Notices(texts...)
+	r.Report.DropNotices(func(n spec.Notice) bool { return slices.Contains(dropped, n) })
 }
 
 // noteUncheckedReads tells the user if a pass ignored results that a log of SQL statements records. Isolation
@@ -92,7 +102,7 @@ func (r *Result) noteUncheckedReads(imported *importers.Report) {
 	}
 	if n := imported.AbortedReads; n > 0 {
 		notice := "not checked: " + phrase.Count(n, "read") + " in transactions that were rolled back or failed"
-		r.Report.Notices = append(r.Report.Notices, notice)
+		remark.AbortedReads.Note(&r.Report, notice)
 	}
 	lines := imported.UnfinishedReads
 	if len(lines) == 0 {
@@ -102,9 +112,8 @@ func (r *Result) noteUncheckedReads(imported *importers.Report) {
 	if len(lines) == 1 {
 		ignored = "1 read of an unfinished transaction was ignored"
 	}
-	r.warn(spec.Warning{
-		Brief: ignored,
-		Text: fmt.Sprintf("%s (see line %d). Reads are checked only in transactions that are known to have committed; "+
-			"if the log lacks their commits, add those rows", ignored, slices.Min(lines)),
-	})
+	r.warn(remark.UnfinishedReads.Warning(
+		ignored,
+		fmt.Sprintf("%s (see line %d). Reads are checked only in transactions that are known to have committed; "+
+			"if the log lacks their commits, add those rows", ignored, slices.Min(lines))))
 }

@@ -20,6 +20,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 	"pinyon/oracles"
 )
 
@@ -122,12 +123,11 @@ func (g *OracleGuess) Warnings() (warnings []spec.Warning) {
 		if len(c.Contradicting) == 0 && !c.KeysClash {
 			advice = "If that oracle is right for your store, pass --oracle " + c.Oracle
 		}
-		warnings = append(warnings, spec.Warning{
-			Brief: fmt.Sprintf("the inferred oracle %s was not used%s", c.Oracle, where),
-			Text: fmt.Sprintf("oracle %s fits the hint names, but %s, so it was not used%s. "+
+		warnings = append(warnings, remark.InferredOracleDropped.OfOracle(c.Oracle).Warning(
+			fmt.Sprintf("the inferred oracle %s was not used%s", c.Oracle, where),
+			fmt.Sprintf("oracle %s fits the hint names, but %s, so it was not used%s. "+
 				"Pinyon may therefore miss stale reads. %s. If not, pass --oracle none",
-				c.Oracle, why, where, advice),
-		})
+				c.Oracle, why, where, advice)))
 	}
 	return warnings
 }
@@ -212,24 +212,20 @@ func (r *Result) warnOfUnusedHints(ctx context.Context, guess func() *OracleGues
 		advice = fmt.Sprintf("Check that every read has the hints that the oracle needs (the history has %s), "+
 			"and that they tell the writes of a key apart, also after a delete", names)
 	}
-	r.warn(spec.Warning{
-		Brief: reads,
-		Text: fmt.Sprintf("%s. Pinyon assumed the newest write, so it may have missed stale reads. %s",
-			reads, advice),
-	})
+	r.warn(remark.AmbiguousReads.Warning(
+		reads,
+		fmt.Sprintf("%s. Pinyon assumed the newest write, so it may have missed stale reads. %s",
+			reads, advice)))
 }
 
 // dropNoticeOfNoHints removes the check's own notice that it used no hints, if the notice or a warning about the
 // guess already says why. Otherwise the user would read the same news twice.
 func (r *Result) dropNoticeOfNoHints() {
 	rep := &r.Report
-	if len(r.Guess.Warnings()) == 0 && !slices.Contains(rep.Notices, r.Guess.Notice(rep.Subject.View.Hints)) {
-		return
+	if len(r.Guess.Warnings()) > 0 || slices.ContainsFunc(rep.NoticeCodes.Label(rep.Notices), remark.InferredOracle.IsNotice) {
+		rep.Verdict.DropNotices(remark.NoHintsUsed.IsNotice)
 	}
-	rep.Verdict.Notices = slices.DeleteFunc(rep.Verdict.Notices, saysNoHintsWereUsed)
 }
-
-func saysNoHintsWereUsed(notice string) bool { return strings.HasPrefix(notice, "no hints were used") }
 
 // boundsStaleness reports whether a level is one of those that limit how stale a read may be.
 func boundsStaleness(level string) bool {
@@ -246,11 +242,10 @@ func ignoredHintsWarning(level string, bound *history.Lag, oracle string) spec.W
 	} else if bound != nil {
 		flag += fmt.Sprintf(" %d", bound.Versions)
 	}
-	return spec.Warning{
-		Brief: "the hints were not used",
-		Text: fmt.Sprintf("level %s was checked without the hints, so it may have missed stale reads. "+
-			"%s would use them (oracle %s); to check without hints, pass --oracle none", level, flag, oracle),
-	}
+	return remark.HintsIgnored.Warning(
+		"the hints were not used",
+		fmt.Sprintf("level %s was checked without the hints, so it may have missed stale reads. "+
+			"%s would use them (oracle %s); to check without hints, pass --oracle none", level, flag, oracle))
 }
 
 // countAmbiguousReads counts the completed reads whose value several writes may have left, and on
@@ -300,12 +295,11 @@ func (r *Result) warnOfMissingHints() {
 	// They would now say the same again, without naming the hint that was meant.
 	v := r.Report.Verdict
 	v.Warnings = slices.DeleteFunc(v.Warnings, func(w spec.Warning) bool {
-		return strings.HasPrefix(w.Brief, "oracle ") && strings.Contains(w.Brief, " orders no ")
+		isOfSameOracle := func(missing spec.Warning) bool { return missing.Oracle == w.Oracle }
+		return remark.OperationsUnordered.Is(w) && slices.ContainsFunc(warnings, isOfSameOracle)
 	})
 	r.warn(warnings...)
-	v.Notices = slices.DeleteFunc(v.Notices, func(notice string) bool {
-		return strings.HasPrefix(notice, "oracle ") && strings.Contains(notice, `: the history has "`)
-	})
+	v.DropNotices(remark.HintMisspelled.IsNotice)
 }
 
 // missingHints returns a warning for each hint of an oracle that no operation has, provided that the history has some
@@ -330,11 +324,10 @@ func (r *Result) missingHints() (warnings []spec.Warning) {
 			} else if _, err := oracles.Lookup(oracle.Name); err == nil {
 				continue // some hints of the built-in oracles are optional, such as etcd's mod_revision
 			}
-			warnings = append(warnings, spec.Warning{
-				Brief: fmt.Sprintf("no operation has the hint %q", name),
-				Text: fmt.Sprintf("oracle %s needs the hint %q, but no operation has it (%s), "+
-					"so the check may have missed a violation", oracle.Name, name, instead),
-			})
+			warnings = append(warnings, remark.HintMissing.OfOracle(oracle.Name).About(name).Warning(
+				fmt.Sprintf("no operation has the hint %q", name),
+				fmt.Sprintf("oracle %s needs the hint %q, but no operation has it (%s), "+
+					"so the check may have missed a violation", oracle.Name, name, instead)))
 		}
 	}
 	return warnings
@@ -362,6 +355,6 @@ func (r *Result) noteHintsWithoutOracle() {
 	if len(names) == 0 {
 		return
 	}
-	rep.Notices = append(rep.Notices, fmt.Sprintf("no oracle was named, so nothing checks %s; "+
+	remark.NoOracle.Note(rep, fmt.Sprintf("no oracle was named, so nothing checks %s; "+
 		"pinyon oracles --suggest FILE can propose one from a correct run", anomaly.Clip(quotedHints(names), 80)))
 }

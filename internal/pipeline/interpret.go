@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/order"
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/internal/infer"
@@ -43,8 +44,6 @@ func prepare(h *history.Raw, imported *importers.Report, o *Options) (*Input, er
 			const msg = `--keyed field: no operation has a field "key" that is not its key already; leave the flag out`
 			return nil, &history.Error{Path: h.Path, Msg: msg}
 		}
-		advisesThat := func(notice string) bool { return strings.HasSuffix(notice, "--keyed "+keyedByField) }
-		imported.Warnings = slices.DeleteFunc(imported.Warnings, advisesThat)
 	}
 	if o.Unfinished && h.Header.PendingExpires > 0 {
 		exemptOpenCalls(h)
@@ -212,7 +211,7 @@ func (input *Input) ignore(patterns []string) {
 
 // inferHeader completes the header with the model, level and initial value that neither it nor the options name.
 // It returns the notices that tell the user, and the other models that fit.
-func (input *Input) inferHeader(o *Options) (notices, rivals []string, err error) {
+func (input *Input) inferHeader(o *Options) (notices []spec.Notice, rivals []string, err error) {
 	// NeedsModel rules out inferring an analysis, to which those options do not apply.
 	return infer.Complete(input.Raw, input.imported.Path, infer.Given{
 		Set:        o.Definitions,

@@ -10,11 +10,11 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
-	"pinyon/engine/spec"
 	"pinyon/internal/opname"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/internal/retries"
 	guessed "pinyon/internal/reading"
+	"pinyon/internal/remark"
 )
 
 // answerRemarks are what the user must know about the effect of their statements.
@@ -102,14 +102,12 @@ func (r *Result) reportUnknownOperations(input *Input, o *Options, err error) er
 	if len(unknown) == 0 || o.Resume != nil { // later lines of a growing history may have the operation
 		return err
 	}
-	r.Report.Notices = slices.DeleteFunc(r.Report.Notices, func(notice string) bool {
-		return slices.Contains(unknown, notice)
-	})
+	r.dropNoticesOfReading(unknown)
 	if err != nil {
 		return fmt.Errorf("%w\n  %s", err, phrase.Join(unknown, "\n  ", phrase.Printable))
 	}
 	for _, text := range unknown {
-		r.warn(spec.Warning{Brief: "a statement of --answer had no effect", Text: text})
+		r.warn(remark.AnswerUnused.Warning("a statement of --answer had no effect", text))
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	guessed "pinyon/internal/reading"
+	"pinyon/internal/remark"
 )
 
 // losses collects the operations whose results lose something, each with one example.
@@ -81,11 +82,10 @@ func (r *Result) warnOfUnchecked(all []guessed.Unchecked) {
 	}
 	names := phrase.And(slices.Compact(algo.Sorted(algo.Map(all, func(u guessed.Unchecked) string { return u.Operation }))))
 	example := all[0]
-	r.warn(spec.Warning{
-		Brief: "results of " + names + " were not fully checked",
-		Text: fmt.Sprintf("results of %s were not fully checked, such as %s at %s. If they say more than success or "+
+	r.warn(remark.ResultsDiscarded.Warning(
+		"results of "+names+" were not fully checked",
+		fmt.Sprintf("results of %s were not fully checked, such as %s at %s. If they say more than success or "+
 			"refusal, such as a length, a version or an old value, a fault may show only there. If they do not, name them "+
 			"in --answer by one value or range, such as 200..299",
-			names, anomaly.Clip(example.Example.Text(), 60), example.Where),
-	})
+			names, anomaly.Clip(example.Example.Text(), 60), example.Where)))
 }

@@ -13,6 +13,7 @@ import (
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/internal/retries"
 	"pinyon/internal/reading"
+	"pinyon/internal/remark"
 )
 
 // joinRetries replaces the history with one in which the attempts of each request are one operation.
@@ -152,7 +153,7 @@ func blameRetries(ctx context.Context, t trial) amendment {
 	separate := t.other
 	if len(t.first.input.repeated) > 0 {
 		if t.disagrees() {
-			return amendment{notices: []string{onlyAnswersNotice}}
+			return amendment{notices: remark.RetriesExplain.Notices(onlyAnswersNotice)}
 		}
 		if !t.first.ordersSessionsByTime() {
 			return amendment{}
@@ -162,7 +163,7 @@ func blameRetries(ctx context.Context, t trial) amendment {
 	if separate.Report.Verdict.Kind != spec.Consistent {
 		return amendment{}
 	}
-	return amendment{notices: []string{appliedTwiceNotice}}
+	return amendment{notices: remark.RetriesExplain.Notices(appliedTwiceNotice)}
 }
 
 // whyRetriesMayUndo returns one of the reasons, which are by key, or "" if none bears on a violation in r. A request
@@ -199,7 +200,7 @@ func sharedIDWarning(where string) string {
 // warnOfRetries adds a warning for each doubt about a retried request that bears on the verdict.
 func (r *Result) warnOfRetries(input *Input) {
 	if input.disputedResult != nil {
-		r.Report.Notices = append(r.Report.Notices, "a request with different answers is shown as pending, because "+
+		remark.RetryResultsDiffer.Note(&r.Report, "a request with different answers is shown as pending, because "+
 			"the violation does not depend on which is right", input.disputedResult.Error())
 	}
 	doubts := input.retryDoubts
@@ -207,34 +208,30 @@ func (r *Result) warnOfRetries(input *Input) {
 		s.Provisional = cmp.Or(r.whyRetriesMayUndo(doubts.Provisional), s.Provisional)
 	}
 	if doubts.SeveralClients != "" {
-		r.warn(spec.Warning{
-			Brief: "different clients share a request id",
-			Text:  sharedIDWarning(doubts.SeveralClients),
-		})
+		r.warn(remark.SharedRequestID.Warning(
+			"different clients share a request id",
+			sharedIDWarning(doubts.SeveralClients)))
 	}
 	if r.Report.Verdict.Kind != spec.Consistent {
 		return
 	}
 	if doubts.LeftSession != "" && !r.ordersSessionsByTime() {
-		r.warn(spec.Warning{
-			Brief: "some retries lack session order",
-			Text: "a request is not in the session that got its answer, because that session made other calls since the " +
-				"first attempt, or is another client's, as for " + doubts.LeftSession +
-				". The check may have missed that the session's later calls do not see the request",
-		})
+		r.warn(remark.RetryOutsideSession.Warning(
+			"some retries lack session order",
+			"a request is not in the session that got its answer, because that session made other calls since the "+
+				"first attempt, or is another client's, as for "+doubts.LeftSession+
+				". The check may have missed that the session's later calls do not see the request"))
 	}
 	if doubts.Unlimited != "" && input.Raw.Header.PendingExpires > 0 {
-		r.warn(spec.Warning{
-			Brief: "retried requests do not expire",
-			Text: "--pending-expires was not applied to requests with several pending attempts and no answer, such as " +
-				doubts.Unlimited + ", so the check may have missed that one took effect too late",
-		})
+		r.warn(remark.RetryNeverExpires.Warning(
+			"retried requests do not expire",
+			"--pending-expires was not applied to requests with several pending attempts and no answer, such as "+
+				doubts.Unlimited+", so the check may have missed that one took effect too late"))
 	}
 	if doubts.DisputedHints != "" && len(r.Definitions.Oracles) > 0 {
-		r.warn(spec.Warning{
-			Brief: "the hints of some retries were not used",
-			Text: "the answers to one request have different hints, as for " + doubts.DisputedHints +
-				". Those hints were not used, so the check may have missed that the store applied the request twice",
-		})
+		r.warn(remark.RetryHintsDiffer.Warning(
+			"the hints of some retries were not used",
+			"the answers to one request have different hints, as for "+doubts.DisputedHints+
+				". Those hints were not used, so the check may have missed that the store applied the request twice"))
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"pinyon/consistency"
@@ -17,10 +16,8 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/allowance"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
-
-// restsOnAssumption begins the Brief of the warning that names a setting.
-const restsOnAssumption = "the violation rests on an assumption of oracle "
 
 // unlikelyDesigns returns a change for each departure that a check must not adopt, and then one for all those together
 // that are OnlyIfStated.
@@ -63,8 +60,7 @@ func nameSettings(ctx context.Context, t trial) amendment {
 	if consistency.LeavesResultsUnchecked(t.other.Report.Verdict) { // such a design may only hide the wrong result
 		excused = withoutUncheckedSuspects(ctx, a.subject, excused)
 	}
-	namesSetting := func(w spec.Warning) bool { return strings.HasPrefix(w.Brief, restsOnAssumption) }
-	if len(excused) == 0 || len(design) > 1 && slices.ContainsFunc(a.Report.Verdict.Warnings, namesSetting) {
+	if len(excused) == 0 || len(design) > 1 && slices.ContainsFunc(a.Report.Verdict.Warnings, remark.RestsOnAssumption.Is) {
 		return amendment{}
 	}
 	objection := ". But"
@@ -73,12 +69,11 @@ func nameSettings(ctx context.Context, t trial) amendment {
 	}
 	name := oracles[design[0].oracle].Name
 	assumed := phrase.Join(design, " ", func(d departure) string { return d.assumption.Text })
-	return warning(spec.Warning{
-		Brief: restsOnAssumption + name,
-		Text: fmt.Sprintf("the hints fail%s. They would fit if %s%s oracle %s assumes: %s "+
+	return warning(remark.RestsOnAssumption.OfOracle(name).Warning(
+		"the violation rests on an assumption of oracle "+name,
+		fmt.Sprintf("the hints fail%s. They would fit if %s%s oracle %s assumes: %s "+
 			"If that is not how the store works, %s",
-			describeFailures(a.subject, excused), designText(design), objection, name, assumed, howToAdopt(oracles, design)),
-	})
+			describeFailures(a.subject, excused), designText(design), objection, name, assumed, howToAdopt(oracles, design))))
 }
 
 // withoutUncheckedSuspects drops the violations that may be due to a result which some levels cannot check, such as a

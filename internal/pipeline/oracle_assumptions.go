@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/pipeline/definitions"
+	"pinyon/internal/remark"
 )
 
 // findBreaches tests the assumptions of an oracle on s. It returns the keys whose hints must not be used, the rules
@@ -45,13 +46,11 @@ func findBreaches(s *spec.Subject, oracle order.Oracle) (keys map[string]bool, r
 			lost = "that rule shows"
 		}
 		evidence := fmt.Sprintf(breach.Evidence, algo.Map(breach.Ops, func(op int32) any { return s.Where(op) })...)
-		// All that varies with the history is in the first sentence, as package follow expects.
-		warnings = append(warnings, spec.Warning{
-			Brief: "the history breaks an assumption of oracle " + oracle.Name,
-			Text: fmt.Sprintf("%s break an assumption of oracle %s: %s. "+
+		warnings = append(warnings, remark.AssumptionBroken.OfOracle(oracle.Name).About(assumption.Text).Warning(
+			"the history breaks an assumption of oracle "+oracle.Name,
+			fmt.Sprintf("%s break an assumption of oracle %s: %s. "+
 				"The assumption is: %s Pinyon may miss a violation that only %s. %s",
-				unused, oracle.Name, evidence, assumption.Text, lost, breach.Remedy),
-		})
+				unused, oracle.Name, evidence, assumption.Text, lost, breach.Remedy)))
 	}
 	return keys, rules, warnings
 }

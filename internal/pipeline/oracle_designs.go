@@ -19,13 +19,11 @@ import (
 	"pinyon/internal/allowance"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/definitions"
+	"pinyon/internal/remark"
 )
 
 // fewTimeouts is the number of pending operations up to which they hardly slow a check down.
 const fewTimeouts = 12
-
-// onlyIf begins the Brief of the warning about a pass that needs another design.
-const onlyIf = "only if "
 
 // departure is one way in which a store may differ from what an oracle assumes.
 type departure struct {
@@ -225,29 +223,27 @@ func withDepartures(oracles []order.Oracle, design []departure) (weaker []order.
 	return weaker, nil
 }
 
-// excusedByDesign returns the warning for a history that passes only with this design. All that varies with the history
-// is in the first sentence, as package follow expects.
+// excusedByDesign returns the warning for a history that passes only with this design.
 func excusedByDesign(oracles []order.Oracle, design []departure, where string) spec.Warning {
 	assumed := phrase.Join(design, " ", func(d departure) string { return d.assumption.Text })
-	return spec.Warning{
-		Brief: onlyIf + designText(design),
-		Text: fmt.Sprintf("the hints break an assumption of oracle %s%s. It assumes: %s The hints fit if %s. "+
+	settings := phrase.Join(design, ",", func(d departure) string { return d.Setting })
+	return remark.OtherDesign.OfOracle(oracles[design[0].oracle].Name).About(settings).Warning(
+		"only if "+designText(design),
+		fmt.Sprintf("the hints break an assumption of oracle %s%s. It assumes: %s The hints fit if %s. "+
 			"If that is how the store works, %s. If it works as assumed, this is a violation; to have it reported, %s",
 			oracles[design[0].oracle].Name, where, assumed, designText(design), howToAdopt(oracles, design),
-			howToState(oracles, design, func(d departure) string { return d.assumption.Setting })),
-	}
+			howToState(oracles, design, func(d departure) string { return d.assumption.Setting })))
 }
 
 // undecidedDesign returns the warning for a violation that this design may or may not explain.
 func undecidedDesign(oracles []order.Oracle, design []departure, where string) spec.Warning {
-	return spec.Warning{
-		Brief: "the violation may rest on an assumption of oracle " + oracles[design[0].oracle].Name,
-		Text: fmt.Sprintf("the violation%s may rest on an assumption of oracle %s. "+
+	return remark.RestsOnAssumption.Warning(
+		"the violation may rest on an assumption of oracle "+oracles[design[0].oracle].Name,
+		fmt.Sprintf("the violation%s may rest on an assumption of oracle %s. "+
 			"A brief check could not tell whether the hints fit if %s. If that is how the store works, %s. "+
 			"If it works as assumed, %s",
 			where, oracles[design[0].oracle].Name, designText(design), howToAdopt(oracles, design),
-			howToState(oracles, design, func(d departure) string { return d.assumption.Setting })),
-	}
+			howToState(oracles, design, func(d departure) string { return d.assumption.Setting })))
 }
 
 func designText(design []departure) string {

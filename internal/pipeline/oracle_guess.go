@@ -26,7 +26,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly"
@@ -35,6 +34,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/pipeline/definitions"
+	"pinyon/internal/remark"
 	"pinyon/oracles"
 )
 
@@ -271,9 +271,7 @@ func testCandidate(ctx context.Context, s *spec.Subject, oracle order.Oracle, o 
 	hinted := test.Report.Verdict
 	o.Oracles = test.measuringOracles
 	c.Settings = o.Oracles[0].Settings
-	c.Breaches = slices.DeleteFunc(hinted.Warnings, func(w spec.Warning) bool {
-		return !strings.HasPrefix(w.Brief, onlyIf)
-	})
+	c.Breaches = slices.DeleteFunc(hinted.Warnings, func(w spec.Warning) bool { return !remark.OtherDesign.Is(w) })
 	withHintedRead := keysWithHintedRead(s.View, oracle, placed)
 	failed := map[string]*spec.Part{}
 	for key, part := range partsByKey(s.View, hinted) {

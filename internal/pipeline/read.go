@@ -59,7 +59,9 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 		return input.Raw, input.imported, nil
 	}
 	if notices, _, err := input.inferHeader(&o); err == nil { // else a check will ask for the model or the level
-		input.imported.Warnings = append(input.imported.Warnings, notices...)
+		for _, n := range notices {
+			input.imported.Warnings = append(input.imported.Warnings, n.Text)
+		}
 	}
 	return input.Raw, input.imported, nil
 }
@@ -115,6 +117,7 @@ func Load(ctx context.Context, path string, o *Options) (*Input, error) {
 	how.MeasuresTime = o.measuresTime() && !o.triesUnits
 	if how.Keyed == keyedByField { // the values are no pairs, and prepare moves the field
 		how.Keyed = "no"
+		how.TakesKeyField = true
 	}
 	how.EqualNumbers = o.Numeric == "equal"
 	if how.Stdin == nil {

@@ -63,7 +63,7 @@ func otherUnits(ctx context.Context, a answer) (changes []change) {
 	}
 	guess := a.input.guessOfUnit(a.options)
 	for _, alternative := range guess.Alternatives {
-		c := otherReading{basis: guess.Basis, alternatives: []guessed.Alternative{alternative}}.change(a)
+		c := otherReading{basis: guess.Basis, alternatives: []guessed.Alternative{alternative}, isUnit: true}.change(a)
 		c.edit = func(input *Input, o *Options) error {
 			o.Parse.Map = alternative.Other.Value
 			o.Parse.Transcript = nil

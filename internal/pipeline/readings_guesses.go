@@ -21,6 +21,7 @@ import (
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/require"
 	guessed "pinyon/internal/reading"
+	"pinyon/internal/remark"
 	"pinyon/models"
 )
 
@@ -37,6 +38,7 @@ type otherReading struct {
 	basis        guessed.Basis
 	alternatives []guessed.Alternative
 	misread      string
+	isUnit       bool // it is another unit of the times
 }
 
 // change returns the change that checks the history under this reading.
@@ -110,7 +112,7 @@ func adviseReading(_ context.Context, t trial) amendment {
 	if t.other.Report.Verdict.Kind == spec.Vacuous {
 		return amendment{}
 	}
-	return amendment{notices: []string{t.reading.alternatives[0].Other.Text}}
+	return amendment{notices: remark.LenientModelPasses.Notices(t.reading.alternatives[0].Other.Text)}
 }
 
 // warnOfGuesses adds the warnings about guesses that need no second check.
@@ -123,10 +125,7 @@ func (a answer) warnOfGuesses() {
 	if !a.isLastWord(a.options) {
 		return
 	}
-	isAboutReading := func(w spec.Warning) bool {
-		isAboutUnit := strings.Contains(w.Brief, "unit=")
-		return !isAboutUnit && (strings.HasPrefix(w.Brief, notWith) || strings.HasSuffix(w.Brief, wasNotTried))
-	}
+	isAboutReading := func(w spec.Warning) bool { return remark.DefaultReading.Is(w) || remark.ReadingUntried.Is(w) }
 	if a.Ambiguity == nil && !slices.ContainsFunc(verdict.Warnings, isAboutReading) {
 		a.warnOfMisreadResults(a.guesses)
 	}
@@ -383,9 +382,6 @@ func outcomeOf(choices []guessed.Choice, kind spec.Kind) string {
 	return fmt.Sprintf("If %s, %s: %s", conditionOf(choices), outcome, flagsOf(choices))
 }
 
-// The beginning and the end by which the Brief of a warning about another reading is known.
-const notWith, wasNotTried = "not with ", " was not tried"
-
 // reportDisagreement is for a reading that gives the opposite verdict. There is then no verdict if the guess was
 // inferred from the data, and a warning if it is a documented default.
 func (t trial) reportDisagreement() amendment {
@@ -397,22 +393,29 @@ func (t trial) reportDisagreement() amendment {
 		return amendment{err: errs.Malformedf("%s: the verdict depends on %s. %s\n  %s\n  %s", t.first.Report.Path,
 			phrase.Printable(other.question()), phrase.Printable(request), phrase.Printable(first), phrase.Printable(second))}
 	}
-	return warning(spec.Warning{
-		Brief: notWith + flagsOf(other.choices(false)),
-		Text: fmt.Sprintf("the verdict depends on %s. Pinyon assumed that %s (%s). %s", other.question(),
-			conditionOf(other.choices(true)), flagsOf(other.choices(true)), second),
-	})
+	kind := remark.DefaultReading
+	if other.isUnit {
+		kind = remark.DefaultUnit
+	}
+	flags := flagsOf(other.choices(false))
+	return warning(kind.About(flags).Warning(
+		"not with "+flags,
+		fmt.Sprintf("the verdict depends on %s. Pinyon assumed that %s (%s). %s", other.question(),
+			conditionOf(other.choices(true)), flagsOf(other.choices(true)), second)))
 }
 
 // untriedWarning is for a reading that was not decided. why completes the clause "because they ...".
 func (other otherReading) untriedWarning(why string) spec.Warning {
 	flags := flagsOf(other.choices(false))
-	return spec.Warning{
-		Brief: flags + wasNotTried,
-		Text: fmt.Sprintf("the verdict may depend on %s. Pinyon assumed that %s (%s). Other readings were not tried to the "+
-			"end, because they %s. If %s, pass %s", other.question(), conditionOf(other.choices(true)),
-			flagsOf(other.choices(true)), why, conditionOf(other.choices(false)), flags),
+	kind := remark.ReadingUntried
+	if other.isUnit {
+		kind = remark.UnitUntried
 	}
+	return kind.About(flags).Warning(
+		flags+" was not tried",
+		fmt.Sprintf("the verdict may depend on %s. Pinyon assumed that %s (%s). Other readings were not tried to the "+
+			"end, because they %s. If %s, pass %s", other.question(), conditionOf(other.choices(true)),
+			flagsOf(other.choices(true)), why, conditionOf(other.choices(false)), flags))
 }
 
 // warnOfMisreadResults is for a violation under every reading. Its explanation may still be about a misread result.
@@ -420,11 +423,10 @@ func (r *Result) warnOfMisreadResults(guesses []guessed.Guess) {
 	for _, g := range guesses {
 		if g.Misread != "" {
 			likeliest := g.Alternatives[0].Other
-			r.warn(spec.Warning{
-				Brief: "a result is probably misread",
-				Text: fmt.Sprintf("the explanation may be about the wrong operations. %s %s", g.Misread,
-					outcomeOf([]guessed.Choice{likeliest}, spec.Violation)),
-			})
+			r.warn(remark.ResultMisread.Warning(
+				"a result is probably misread",
+				fmt.Sprintf("the explanation may be about the wrong operations. %s %s", g.Misread,
+					outcomeOf([]guessed.Choice{likeliest}, spec.Violation))))
 		}
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"pinyon/internal/allowance"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/internal/retries"
+	"pinyon/internal/remark"
 	"pinyon/internal/taxonomy"
 )
 
@@ -71,7 +72,7 @@ func reportTwoRuns(ctx context.Context, t trial) amendment {
 		notice += fmt.Sprintf(". Such results are a violation on %d keys (%s); use --key to see each", len(input.twoRuns),
 			report.Clipped(keys))
 	}
-	return amendment{adopt: &a, notices: []string{notice}}
+	return amendment{adopt: &a, notices: remark.RetryResultsDiffer.Notices(notice)}
 }
 
 // rankTwoRuns sets KeyNeedsTwoRuns from the verdict on the joined attempts, and puts the most certain pairs first.

@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/remark"
 )
 
 // Taker is a way in which a history reaches a check, or a kind of check.
@@ -122,7 +123,7 @@ func (r *Result) noteIdleSettings(o *Options, h *history.Header, v *history.View
 			if strings.HasSuffix(s.field, ".ClockError") && v.Order == history.ByLine && !v.Untimed {
 				brief += " on the order of events"
 			}
-			warnings = append(warnings, spec.Warning{Brief: brief, Text: brief + ", because " + why})
+			warnings = append(warnings, remark.SettingUnused.About(s.shown).Warning(brief, brief+", because "+why))
 		}
 	}
 	if whyTimesAreIdle(v) != "" {

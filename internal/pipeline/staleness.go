@@ -21,6 +21,7 @@ import (
 	"pinyon/internal/allowance"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/remark"
 )
 
 // setStalenessLevel turns Options.MaxStaleness into the name of a level, and sets Options.Level to it.
@@ -109,9 +110,9 @@ func (r *Result) stalenessOracles(s *spec.Subject, o *Options, guess func() *Ora
 	r.Guess = guess()
 	hinted := r.Guess.Oracles()
 	if !bounded && hinted != nil {
-		r.Report.Notices = append(r.Report.Notices, r.Guess.Used().measuringNotice())
-	} else if notice := r.Guess.Notice(s.View.Hints); notice != "" {
-		r.Report.Notices = append(r.Report.Notices, notice)
+		remark.InferredOracle.Note(&r.Report, r.Guess.Used().measuringNotice())
+	} else {
+		remark.InferredOracle.Note(&r.Report, r.Guess.Notice(s.View.Hints))
 	}
 	if bounded && hinted != nil {
 		d.Oracles = hinted
@@ -156,12 +157,10 @@ func dropGuess(_ context.Context, t trial) amendment {
 			"If the store promises that order, pass --oracle %[2]s; if the hints mean something else, pass --oracle none",
 			rep.Path, c.Oracle, c.Doubt())}
 	}
-	rep.Notices = slices.DeleteFunc(rep.Notices, func(notice string) bool {
-		return notice == plain.Guess.Notice(rep.Subject.View.Hints)
-	})
+	rep.DropNotices(remark.InferredOracle.IsNotice)
 	if doubted && plain.options.Staleness { // the measurements still use the guess
-		rep.Notices = append(rep.Notices, c.measuringNotice())
-		rep.Verdict.Notices = slices.DeleteFunc(rep.Verdict.Notices, saysNoHintsWereUsed)
+		remark.InferredOracle.Note(rep, c.measuringNotice())
+		rep.Verdict.DropNotices(remark.NoHintsUsed.IsNotice)
 	}
 	plain.Definitions.Oracles = nil // the user has not declined them
 	return amendment{adopt: &plain}
@@ -227,7 +226,7 @@ func (r *Result) measureStaleness(
 		err = nil
 	}
 	if lags := rep.Staleness.Lags; lags != nil && lags.Replica != nil && bounded && rep.Verdict.Kind == spec.Consistent {
-		rep.Notices = append(rep.Notices, laggingReplicas(lags, *bound)...)
+		remark.LaggingReplica.Note(rep, laggingReplicas(lags, *bound)...)
 	}
 	if o.Staleness && bound == nil && rep.Ladder == nil {
 		rep.Staleness.WhyPasses = r.whyStaleReadsPass()

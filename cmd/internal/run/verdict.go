@@ -23,6 +23,7 @@ import (
 	"pinyon/harness"
 	"pinyon/internal/commandline"
 	"pinyon/internal/reading"
+	"pinyon/internal/remark"
 )
 
 // VerdictFile is the name of the verdict's file in a run's directory.
@@ -36,7 +37,7 @@ func addRunFacts(ctx context.Context, result *report.Input, dir string) {
 	}
 	if result.Run != nil {
 		harness.ExplainDivergence(ctx, result)
-		result.Notices = append(result.Notices, result.Run.Notices...)
+		remark.Run.Note(result, result.Run.Notices...)
 	}
 	result.ErrCode = check.ExitCode(result, "")
 }
@@ -56,7 +57,7 @@ func CompleteAdvice(result *report.Input, recheck string) {
 		texts = slices.Concat(texts, a.Context, []string{a.Conclusion}, a.Advice)
 	}
 	if advice := reading.AdviceForRun(recheck, texts...); advice != "" {
-		result.Notices = append(result.Notices, advice)
+		remark.Run.Note(result, advice)
 	}
 }
 
@@ -109,7 +110,7 @@ func NoteVerdict(console *cli.Console, result *report.Input) {
 	if why != "" {
 		verdict += ": " + why
 	}
-	result.Notices = append(result.Notices, fmt.Sprintf(
+	remark.Run.Note(result, fmt.Sprintf(
 		"this checks only the history; the verdict of the whole run (see %s) is %s",
 		console.WithModel(cli.Command("report", dir)), verdict))
 }

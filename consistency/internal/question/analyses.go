@@ -9,6 +9,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // OfAnalysis returns the verdict on s, all of whose operations one analysis has judged. No level applies to them.
@@ -87,7 +88,10 @@ func (q *Question) untestedByAnalyses() (list []Reservation) {
 	for _, a := range q.Subject.Analyses {
 		if at := slices.IndexFunc(a.Parts, func(p spec.Part) bool { return p.Partly }); at >= 0 && q.OnlyKey == nil {
 			what := "the " + a.Name + " analysis was not applied in full"
-			list = append(list, Reservation{Kind: spec.ClauseAnalysis, Name: a.Name, What: what, Why: a.Parts[at].Reason})
+			list = append(list, Reservation{
+				Warning: remark.AnalysisIncomplete.About(a.Name),
+				Kind:    spec.ClauseAnalysis, Name: a.Name, What: what, Why: a.Parts[at].Reason,
+			})
 		}
 	}
 	return list

@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 	"pinyon/internal/witness"
 )
 
@@ -22,6 +23,7 @@ type clause struct {
 	// unchecked is what a warning says if the clause was not checked, such as "the gaps in the log were not checked".
 	// By default it names the kind.
 	unchecked string
+	warning   remark.Kind // of that warning
 	// requiredBy names the level, model, oracles or analyses that impose the clause. It returns nil if q lacks it.
 	requiredBy func(q *Question) []string
 
@@ -95,6 +97,7 @@ func aboutOrder() []*clause {
 	}, {
 		kind: spec.ClauseExpiry, allowsPlainSearch: true,
 		unchecked: expiryUnchecked,
+		warning:   remark.ExpiryUnchecked,
 		requiredBy: func(q *Question) []string {
 			if q.View.PendingExpires == 0 || !slices.Contains(q.View.Info, true) {
 				return nil
@@ -151,6 +154,7 @@ func conditions() []*clause {
 	return []*clause{{
 		kind: spec.ClauseNumbering, allowsPlainSearch: true,
 		unchecked: "the numbering of the writes was not checked",
+		warning:   remark.NumberingUnchecked,
 		requiredBy: func(q *Question) []string {
 			return nameIf(len(q.Rules.Numberings) > 0, phrase.And(oracleNames(q)))
 		},
@@ -161,6 +165,7 @@ func conditions() []*clause {
 	}, {
 		kind: spec.ClauseGaps, allowsPlainSearch: true,
 		unchecked: "the gaps in the log were not checked",
+		warning:   remark.GapsUnchecked,
 		requiredBy: func(q *Question) []string {
 			hasGaps := slices.ContainsFunc(q.Rules.Logs, func(log order.Log) bool { return log.OwnPositions })
 			return nameIf(hasGaps, phrase.And(oracleNames(q)))

@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 	"pinyon/internal/witness"
 )
 
@@ -63,7 +64,7 @@ const expiryUnchecked = "the limit of --pending-expires was not applied"
 
 // unusedLimit returns a reservation if the limit does not bind every pending write.
 func (q *Question) unusedLimit() []Reservation {
-	r := Reservation{Kind: spec.ClauseExpiry, What: expiryUnchecked}
+	r := Reservation{Warning: remark.ExpiryUnchecked, Kind: spec.ClauseExpiry, What: expiryUnchecked}
 	isOfAnalysis := func(op int32) bool {
 		_, answer := q.analysisOf(op)
 		return q.View.Info[op] && answer != nil
@@ -98,10 +99,9 @@ func (q *Question) settleExpiry(p *spec.Part, ops []int32) {
 func (q *Question) warnIfRestsOnLimit(v *spec.Verdict) {
 	mayRestOnLimit := func(p spec.Part) bool { return p.Kind == spec.Violation && !p.NeedsNoExpiry }
 	if q.hasDeadlines() && slices.ContainsFunc(v.Parts, mayRestOnLimit) {
-		v.Warnings = append(v.Warnings, spec.Warning{
-			Brief: "the violation may rest on --pending-expires",
-			Text: fmt.Sprintf("the violation may rest on --pending-expires %v. The history may be possible if a "+
-				"timed-out write took effect more than %[1]v after its call", q.limit()),
-		})
+		v.Warnings = append(v.Warnings, remark.RestsOnExpiry.Warning(
+			"the violation may rest on --pending-expires",
+			fmt.Sprintf("the violation may rest on --pending-expires %v. The history may be possible if a "+
+				"timed-out write took effect more than %[1]v after its call", q.limit())))
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // Answer is what the strategies have found.
@@ -28,8 +29,9 @@ type Answer struct {
 
 // Reservation says that a clause, or a part of one, was not checked.
 type Reservation struct {
-	Kind spec.ClauseKind
-	Name string // of what requires the clause; "" stands for all
+	Warning remark.Kind // of the warning that a pass gets
+	Kind    spec.ClauseKind
+	Name    string // of what requires the clause; "" stands for all
 	// Statement is the name of the oracle's statement that it concerns; "" stands for all that the clause tests.
 	Statement string
 	What      string // such as "the gaps in the log were not checked"
@@ -43,7 +45,19 @@ func (r Reservation) warning() spec.Warning {
 	if r.Advice != "" {
 		text += ". " + r.Advice
 	}
-	return spec.Warning{Brief: r.What, Text: text, Unchecked: r.Kind}
+	w := r.Warning.Warning(r.What, text)
+	w.Unchecked = r.Kind
+	return w
+}
+
+// reservation says that c was not checked, and why.
+func (c *clause) reservation(why string) Reservation {
+	return Reservation{
+		Warning: cmp.Or(c.warning, remark.ClauseUnchecked.About(string(c.kind))),
+		Kind:    c.kind,
+		What:    cmp.Or(c.unchecked, fmt.Sprintf("the clause %s was not checked", c.kind)),
+		Why:     why,
+	}
 }
 
 // gate is the state of one call of Gate.
@@ -210,20 +224,18 @@ func (g *gate) record(t *trial) {
 		if r.err == nil {
 			continue
 		}
-		kind := r.clause.kind
-		what := cmp.Or(r.clause.unchecked, fmt.Sprintf("the clause %s was not checked", kind))
 		switch open, isOpen := r.err.(*leftOpen); {
 		case isOpen:
 			if !slices.ContainsFunc(g.reservations, func(r Reservation) bool { return r.What == open.What }) {
 				g.reservations = append(g.reservations, open.Reservation)
 			}
 		case r.err == errNeedsDecider:
-			g.vouchedFor = appendNew(g.vouchedFor, kind)
+			g.vouchedFor = appendNew(g.vouchedFor, r.clause.kind)
 		case r.err == errCannotTest:
-			g.reservations = appendNew(g.reservations, Reservation{Kind: kind, What: what, Why: r.err.Error()})
+			g.reservations = appendNew(g.reservations, r.clause.reservation(r.err.Error()))
 		default:
 			const why = "an order fits everything else, but a brief search could not tell whether one fits that too"
-			g.reservations = appendNew(g.reservations, Reservation{Kind: kind, What: what, Why: why})
+			g.reservations = appendNew(g.reservations, r.clause.reservation(why))
 		}
 	}
 }

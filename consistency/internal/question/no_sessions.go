@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // untestedSessions returns a reservation if the level rests on session order, and the history has none.
@@ -16,10 +17,11 @@ func (q *Question) untestedSessions() []Reservation {
 		return nil
 	}
 	return []Reservation{{
-		Kind:   spec.ClauseOrder,
-		What:   "the order within sessions was not tested",
-		Why:    "no process has two operations",
-		Advice: "Record which client made each call, or name its column with --map process=COLUMN",
+		Warning: remark.SessionsUntested,
+		Kind:    spec.ClauseOrder,
+		What:    "the order within sessions was not tested",
+		Why:     "no process has two operations",
+		Advice:  "Record which client made each call, or name its column with --map process=COLUMN",
 	}}
 }
 

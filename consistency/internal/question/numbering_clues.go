@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // updateClues records what op, which found the key's value unknown, tells about it. isNews says that op changed the
@@ -56,10 +57,11 @@ func (g *gate) reservePresumedIdleness(b budget.Budget, p *spec.Part, ops []int3
 		}
 		if n.MayBeIdle != nil && !fits(true) && fits(false) {
 			g.reservations = appendNew(g.reservations, Reservation{
-				Kind:   spec.ClauseNumbering,
-				What:   "a write without a new number was assumed to change nothing",
-				Why:    "the value before it is not fully known",
-				Advice: "Give the initial value with --init, or read each key before its first write",
+				Warning: remark.NumberingUnchecked,
+				Kind:    spec.ClauseNumbering,
+				What:    "a write without a new number was assumed to change nothing",
+				Why:     "the value before it is not fully known",
+				Advice:  "Give the initial value with --init, or read each key before its first write",
 			})
 		}
 	}

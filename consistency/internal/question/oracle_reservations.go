@@ -12,11 +12,14 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // reservation returns a Reservation about the oracle. what has a %s for its name.
-func (u oracleUse) reservation(what, why string) Reservation {
-	return Reservation{Kind: spec.ClauseHints, Name: u.Name, What: fmt.Sprintf(what, u.Name), Why: why}
+func (u oracleUse) reservation(warning remark.Kind, what, why string) Reservation {
+	return Reservation{
+		Warning: warning.OfOracle(u.Name), Kind: spec.ClauseHints, Name: u.Name, What: fmt.Sprintf(what, u.Name), Why: why,
+	}
 }
 
 // unusedHints returns a reservation for each kind of operation that an oracle does not order, and for each part of the
@@ -24,7 +27,11 @@ func (u oracleUse) reservation(what, why string) Reservation {
 func (q *Question) unusedHints() (list []Reservation) {
 	for _, u := range q.oracleUses {
 		for _, omission := range u.omissions {
-			r := u.reservation("oracle %s was not applied in full", omission.why)
+			warning := remark.OracleIncomplete.About(omission.statement)
+			if omission.statement == order.GapsStatement {
+				warning = remark.GapsUnusable
+			}
+			r := u.reservation(warning, "oracle %s was not applied in full", omission.why)
 			r.Statement = omission.statement
 			list = append(list, r)
 		}
@@ -33,7 +40,7 @@ func (q *Question) unusedHints() (list []Reservation) {
 		}
 		list = append(list, u.aboutLostHints(q.Whole)...)
 		for _, unused := range u.unused {
-			r := u.reservation("oracle %s"+order.NeverApplies, unused.Why)
+			r := u.reservation(remark.RuleNeverApplies.About(unused.Rule), "oracle %s"+order.NeverApplies, unused.Why)
 			r.What = unused.Rule + " of " + r.What
 			r.Statement = unused.Statement
 			list = append(list, r)
@@ -64,7 +71,7 @@ func (u oracleUse) aboutLostHints(ops []int32) []Reservation {
 		if with[f] > 0 && without[f] > max(with[f], few) {
 			why := fmt.Sprintf("%d calls of %s completed without its hints, and only %d with them",
 				without[f], phrase.Printable(name), with[f])
-			return []Reservation{u.reservation("oracle %s orders only a part of the history", why)}
+			return []Reservation{u.reservation(remark.HintsSparse, "oracle %s orders only a part of the history", why)}
 		}
 	}
 	return nil
@@ -80,7 +87,8 @@ func (u oracleUse) aboutGap(gap order.Gap) Reservation {
 	if samples := u.hintSamples(ops); samples != "" {
 		recorded = "they have hints such as " + samples
 	}
-	return u.reservation("oracle %s orders no "+kind, fmt.Sprintf("%ss need %s, but %s", kind, gap.Needs, recorded))
+	return u.reservation(remark.OperationsUnordered.About(kind), "oracle %s orders no "+kind,
+		fmt.Sprintf("%ss need %s, but %s", kind, gap.Needs, recorded))
 }
 
 // unusableHints returns a reservation for each hint that an oracle reads, and that some operation has in a form that it
@@ -88,7 +96,8 @@ func (u oracleUse) aboutGap(gap order.Gap) Reservation {
 func (q *Question) unusableHints() (list []Reservation) {
 	for _, u := range q.oracleUses {
 		for _, hint := range u.unreadableHints(q.Whole) {
-			r := u.reservation("oracle %s cannot use some values of the hint ", hint.At(whereHintsAre(q.Subject, hint.Op)))
+			r := u.reservation(remark.HintUnreadable.About(hint.Name), "oracle %s cannot use some values of the hint ",
+				hint.At(whereHintsAre(q.Subject, hint.Op)))
 			r.What += hint.Name
 			r.Advice = hint.Advice
 			list = append(list, r)

@@ -14,7 +14,9 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/suggest"
 	"pinyon/engine/order"
+	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // oracleUse is an oracle with the order that it made from one history. Operations are positions in the subject's
@@ -247,18 +249,20 @@ func HintClock(s order.Source) *order.Clock {
 	return nil
 }
 
-// hintsNotice returns the notice that tells the user whether hints showed which version each read saw.
-func (q *Question) hintsNotice() string {
+// noteUseOfHints tells the user whether hints showed which version each read saw.
+func (q *Question) noteUseOfHints(v *spec.Verdict) {
 	placing, others := q.UsedOracles(func(clock *order.Clock, x int32) bool {
 		return q.Subject.View.Read[x] && clock.Out[x] != order.OutNever
 	})
 	switch {
 	case placing != nil:
-		return "hints were used to tell which version each read saw (oracle " + phrase.And(append(placing, others...)) + ")"
+		names := phrase.And(append(placing, others...))
+		remark.HintsUsed.Note(v, "hints were used to tell which version each read saw (oracle "+names+")")
 	case others != nil:
-		return "hints were used to order operations (oracle " + phrase.And(others) + ")"
+		remark.HintsUsed.Note(v, "hints were used to order operations (oracle "+phrase.And(others)+")")
+	default:
+		remark.NoHintsUsed.Note(v, "no hints were used, so Pinyon inferred from values and times which version each read saw")
 	}
-	return "no hints were used, so Pinyon inferred from values and times which version each read saw"
 }
 
 // UsedOracles returns the names of the oracles that found hints from which they made hard order. with has those

@@ -25,6 +25,7 @@ import (
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/remark"
 )
 
 // placement is what exact positions require beyond hard order. It names operations by their indexes in the history, so
@@ -89,7 +90,7 @@ func (q *Question) excusedReads() []Reservation {
 		return nil
 	}
 	what := "the reads at " + at + " were not held to one state"
-	return []Reservation{{Kind: spec.ClausePositions, What: what, Why: why}}
+	return []Reservation{{Warning: remark.PositionsUnchecked, Kind: spec.ClausePositions, What: what, Why: why}}
 }
 
 // firstDoubtfulPosition is for a level that cannot apply exact positions. It describes a position whose reads may have

@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/remark"
 )
 
 // testPositionsAcrossKeys leaves an order open if it needs an unplaced write between two reads at one position. The
@@ -34,8 +35,9 @@ func (s *Subhistory) testPositionsAcrossKeys(b budget.Budget, ops []int32) error
 		if write, read := s.findSplitPosition(b, source, ops); write >= 0 {
 			q := s.question
 			return &leftOpen{Reservation{
-				Kind: spec.ClausePositions,
-				What: "the reads at " + source.Positions.Describe(read) + " were not held to one state",
+				Warning: remark.PositionsUnchecked,
+				Kind:    spec.ClausePositions,
+				What:    "the reads at " + source.Positions.Describe(read) + " were not held to one state",
 				Why: fmt.Sprintf("the pass rests on an execution in which %s takes effect between two of them",
 					q.Subject.Where(q.Whole[s.ops[write]])),
 			}}

@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 func readsClause() *clause {
@@ -68,7 +69,9 @@ func hintedReads(r *order.Rules) (isHinted []bool, areAllStated bool) {
 
 // readsNotHeld returns the result of a test which has found that some read may not fit its hints.
 func readsNotHeld(why, advice string) error {
-	return &leftOpen{Reservation{Kind: spec.ClauseReads, What: readsNotHeldText, Why: why, Advice: advice}}
+	return &leftOpen{Reservation{
+		Warning: remark.ReadHintsUnchecked, Kind: spec.ClauseReads, What: readsNotHeldText, Why: why, Advice: advice,
+	}}
 }
 
 const readsNotHeldText = "some reads were not checked against their hints"
@@ -170,7 +173,8 @@ func (q *Question) testDirtyReads(b budget.Budget, e *evidence) error {
 		return nil
 	}
 	return &leftOpen{Reservation{
-		Kind: spec.ClauseHints, What: readsNotHeldText,
+		Warning: remark.ReadHintsUnchecked,
+		Kind:    spec.ClauseHints, What: readsNotHeldText,
 		Why: "a transaction may have seen a write that the hints put after it, which level " + q.Level.Name + " allows",
 	}}
 }

@@ -21,7 +21,7 @@ func (q *Question) BrokenAcrossKeys(b budget.Budget, keys []spec.Part) (broken [
 	for _, c := range q.clauses {
 		if c.holdsAcrossKeys != nil && !c.holdsAcrossKeys(b, q, keys) {
 			const why = "each key passes alone, but a brief search could not tell whether the keys fit together"
-			broken = append(broken, Reservation{Kind: c.kind, What: c.unchecked, Why: why})
+			broken = append(broken, c.reservation(why))
 		}
 	}
 	return broken

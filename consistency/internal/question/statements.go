@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // clauseOfAspect has the kind of clause that tests each aspect of a statement.
@@ -41,7 +42,8 @@ func clausesTesting(s order.Statement) (kinds []spec.ClauseKind) {
 func (q *Question) unappliedStatements() (list []Reservation) {
 	for _, o := range q.unapplied {
 		list = append(list, Reservation{
-			Kind: spec.ClauseHints, Name: o.Name, What: "oracle " + o.Name + " was not used",
+			Warning: remark.OracleUnused.OfOracle(o.Name),
+			Kind:    spec.ClauseHints, Name: o.Name, What: "oracle " + o.Name + " was not used",
 			Why:    "level " + q.Level.Name + " does not depend on the order of operations",
 			Advice: "To check without it, pass --oracle none",
 		})
@@ -49,7 +51,7 @@ func (q *Question) unappliedStatements() (list []Reservation) {
 	for _, u := range q.oracleUses {
 		for _, s := range u.Statements {
 			if why := lackOfHints(q.Subject.View, s); why != "" && !s.IsOptional {
-				r := u.reservation("oracle %s"+order.NeverApplies, why)
+				r := u.reservation(remark.RuleNeverApplies.About(s.Name), "oracle %s"+order.NeverApplies, why)
 				r.What = s.Name + " of " + r.What
 				r.Statement = s.Name
 				list = append(list, r)

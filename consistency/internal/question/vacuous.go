@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // markVacuous is the one place that decides that a pass tested nothing. That is so if an oracle found no hints to
@@ -19,17 +20,23 @@ func (g *gate) markVacuous(v *spec.Verdict, keys []Key) {
 	for _, u := range g.oracleUses {
 		// An oracle that was used may have a notice too, if the names of some hints look misspelled.
 		notice, unused := u.describeUnused(g.Whole)
-		if unused && unusedOracle == "" {
+		isFirstUnused := unused && unusedOracle == ""
+		if isFirstUnused {
 			unusedOracle = notice
 		}
-		if notice != "" {
-			v.Notices = append(v.Notices, notice)
+		switch {
+		case !unused:
+			remark.HintMisspelled.Note(v, notice)
+		case isFirstUnused && len(v.Parts) == 1 && v.Parts[0].Kind == spec.Consistent:
+			// The notice becomes the reason of the only part, which is printed anyway.
+		default:
+			remark.NoUsableHints.Note(v, notice)
 		}
 	}
 	// Hints can show that a read lagged further than its value alone does. So at this level, the user is always
 	// told whether hints were used.
 	if g.Level.IsMaxStaleness {
-		v.Notices = append(v.Notices, g.hintsNotice())
+		g.noteUseOfHints(v)
 	}
 	noTimes := g.lacksRealTime()
 	for i := range v.Parts {
@@ -48,10 +55,6 @@ func (g *gate) markVacuous(v *spec.Verdict, keys []Key) {
 			p.Reason = g.whyNoRealTime()
 			p.Partly = true // the rest of the level was tested
 		}
-	}
-	// The reason of the only part is printed anyway, so it is not repeated as a notice.
-	if len(v.Parts) == 1 {
-		v.Notices = slices.DeleteFunc(v.Notices, func(n string) bool { return n == v.Parts[0].Reason })
 	}
 }
 

@@ -4,11 +4,11 @@ package question
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // newVerdict returns a verdict on q that has no parts yet, and so is no pass.
@@ -19,16 +19,15 @@ func (q *Question) newVerdict() *spec.Verdict {
 		Model:          s.Model,
 		Level:          strings.Join(append(oracleNames(q), q.Level.Name), "-"),
 		Oracles:        oracleNames(q),
-		Notices:        slices.Concat(s.Notices, q.Rules.Notices),
 		ExactPositions: q.placed != nil,
 		ReadsByHints:   q.HasWindow(),
 		Counts: spec.Counts{
 			OK: s.OK, Fail: s.Failed, Info: s.Unanswered, Constrained: s.Constrained, Keys: len(s.View.KeyName),
 		},
 	}
-	if q.Level.Notice != "" {
-		v.Notices = append(v.Notices, q.Level.Notice)
-	}
+	remark.ModelReading.Note(v, s.Notices...)
+	remark.Ordering.Note(v, q.Rules.Notices...)
+	remark.LevelMeaning.Note(v, q.Level.Notice)
 	return v
 }
 

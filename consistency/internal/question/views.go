@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 	"pinyon/internal/witness"
 )
 
@@ -61,14 +62,15 @@ const UncheckedBrief = "refusals and other results that name no value were not c
 
 // LeavesResultsUnchecked implements consistency.LeavesResultsUnchecked.
 func LeavesResultsUnchecked(v *spec.Verdict) bool {
-	return slices.ContainsFunc(v.Warnings, func(w spec.Warning) bool { return w.Brief == UncheckedBrief })
+	return slices.ContainsFunc(v.Warnings, remark.RefusalsUnchecked.Is)
 }
 
 // aboutUncheckedResults returns the reservation for some UncheckedResults.
 func (q *Question) aboutUncheckedResults(ops []int32) Reservation {
 	return Reservation{
-		Kind: spec.ClauseSteps,
-		What: UncheckedBrief,
+		Warning: remark.RefusalsUnchecked,
+		Kind:    spec.ClauseSteps,
+		What:    UncheckedBrief,
 		Why: fmt.Sprintf("level %s needs to know which value each operation saw, and a refusal or \"found\" does not "+
 			"say that. So %s could not be checked, such as that of the %s in %s", q.Level.Name,
 			phrase.Count(len(ops), "result"), phrase.Printable(q.View.FName[q.View.F[ops[0]]]),

@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // checker is one check on its way, and the problem that the table of strategies decides.
@@ -98,7 +99,7 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level levels.Level, o Op
 		return nil, err
 	}
 	if v.Kind == spec.Unknown && c.strongerFailure != "" {
-		v.Notices = append(v.Notices, c.strongerFailure)
+		remark.StrongerLevelFails.Note(v, c.strongerFailure)
 	}
 	c.findLateWrite(v)
 	for i := 0; o.HasOnlyKey && i < len(v.Parts); i++ {

@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/solver/converge"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/remark"
 	"pinyon/internal/taxonomy"
 )
 
@@ -22,9 +23,10 @@ func (c *checker) bySettledReads() (plan.Outcome, error) {
 	o, err := c.byKeys()
 	if slices.ContainsFunc(o.Keys, func(p spec.Part) bool { return p.Reason == approximateCounts }) {
 		c.reservations = append(c.reservations, question.Reservation{
-			Kind: spec.ClauseSteps,
-			What: "some early counts were not checked exactly",
-			Why:  "the adds have too many different sums. Settled reads were checked exactly, but " + approximateCounts,
+			Warning: remark.CountsApproximate,
+			Kind:    spec.ClauseSteps,
+			What:    "some early counts were not checked exactly",
+			Why:     "the adds have too many different sums. Settled reads were checked exactly, but " + approximateCounts,
 		})
 	}
 	if err != nil || !c.opts.NoSplit || len(o.Keys) == 0 {

@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/remark"
 )
 
 // The second check may take as many states as the first, plus rowCheckStates, plus rowCheckStatesEach for each
@@ -34,7 +35,10 @@ func (c *checker) warnOfRowCounts(o *plan.Outcome) {
 	}
 	const partly = "the row counts of its statements were only partly checked"
 	if c.opts.Mute {
-		r := question.Reservation{Kind: spec.ClauseRules, What: partly, Why: "this check was asked only for its verdict"}
+		r := question.Reservation{
+			Warning: remark.RowCountsUnchecked,
+			Kind:    spec.ClauseRules, What: partly, Why: "this check was asked only for its verdict",
+		}
 		c.reservations = append(c.reservations, r)
 		return
 	}
@@ -48,16 +52,16 @@ func (c *checker) warnOfRowCounts(o *plan.Outcome) {
 	case spec.Violation:
 		suspects := algo.Map(part.Proof.Ops[:min(len(part.Proof.Ops), maxRowSuspects)],
 			func(x int32) string { return c.subject.Where(c.whole[x]) })
-		c.warnings = append(c.warnings, spec.Warning{
-			Brief: "the rows that its statements say they found contradict that",
-			Text: fmt.Sprintf("at level %s, no order explains which rows the inserts, updates and deletes found; "+
+		c.warnings = append(c.warnings, remark.RowCountsContradict.Warning(
+			"the rows that its statements say they found contradict that",
+			fmt.Sprintf("at level %s, no order explains which rows the inserts, updates and deletes found; "+
 				"see %s. That is a violation, unless a read of null found a row that holds NULL, or a row existed "+
-				"at the start and is not listed in --init", c.level.Name, strings.Join(suspects, ", ")),
-		})
+				"at the start and is not listed in --init", c.level.Name, strings.Join(suspects, ", "))))
 	case spec.Unknown:
 		c.reservations = append(c.reservations, question.Reservation{
-			Kind: spec.ClauseRules,
-			What: partly,
+			Warning: remark.RowCountsUnchecked,
+			Kind:    spec.ClauseRules,
+			What:    partly,
 			Why: "Pinyon gave up the search for an order that also explains which rows the inserts, updates and " +
 				"deletes found, and has only counted these statements",
 			Advice: "A shorter history, or fewer deletes of each key, makes that search easier",

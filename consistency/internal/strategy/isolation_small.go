@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/solver/txn/exhaustive"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 	"pinyon/internal/traits"
 )
 
@@ -80,10 +81,9 @@ func (c *checker) explainWeakPass() {
 			c.rules.Notice("%s", why)
 			continue
 		}
-		c.warnings = append(c.warnings, spec.Warning{
-			Brief: "this level lets " + effect,
-			Text: fmt.Sprintf("%s. That level allows lost updates, and so lets %s. "+
-				"To rule that out, check this model with --level linearizable", why, effect),
-		})
+		c.warnings = append(c.warnings, remark.LostUpdateAllowed.Warning(
+			"this level lets "+effect,
+			fmt.Sprintf("%s. That level allows lost updates, and so lets %s. "+
+				"To rule that out, check this model with --level linearizable", why, effect)))
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // convergenceWork limits the extra check of causal convergence, in operations looked at. If values repeat, that
@@ -54,7 +55,7 @@ func (c *checker) noteMissedPost(v *spec.Verdict) {
 		// Certain says that the stricter level is known to reject the history. But if values repeat, the reads may
 		// have seen other writes than in the witness, and then only a check of that level can tell.
 		if missed.Certain || breaksConvergence(p) {
-			v.Notices = append(v.Notices, "a client saw a write but missed an earlier write that it depends on, "+
+			remark.StrongerLevelFails.Note(v, "a client saw a write but missed an earlier write that it depends on, "+
 				"like a reply without its post. This level allows that, "+
 				"but --level causal-convergence rejects the history. "+c.describeMissedPost(missed))
 		}

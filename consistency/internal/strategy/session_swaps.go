@@ -9,6 +9,7 @@ import (
 	"pinyon/consistency/internal/levels"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // noteSwappedWrites adds a notice to a pass that needs two writes of one process to take effect in reverse order.
@@ -49,7 +50,7 @@ func (c *checker) noteSwappedWrites(v *spec.Verdict) {
 		process := s.View.ProcessName[s.View.Process[first]]
 		example = fmt.Sprintf(", such as %s and %s of process %s", s.Where(first), s.Where(second), process)
 	}
-	v.Notices = append(v.Notices, fmt.Sprintf("the history passes only if a client's own writes are swapped%s; "+
+	remark.StrongerLevelFails.Note(v, fmt.Sprintf("the history passes only if a client's own writes are swapped%s; "+
 		"--level %s keeps them in order, and finds a violation", example, name))
 }
 

@@ -44,6 +44,8 @@ type Options struct {
 	MeasuresTime bool
 	// RefuseRangeKeys refuses a key that stands for several keys in every format, and not only in tables.
 	RefuseRangeKeys bool
+	// TakesKeyField says that the caller makes keys of the field :key in a Jepsen history, which then needs no warning.
+	TakesKeyField bool
 	// Transcript, if set, gets the text of the file, and how the columns of a table were used.
 	Transcript *Transcript
 
@@ -225,7 +227,9 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	history.Rebase(h)
 	if jepsenValues[name] && !src.exact { // an exact file has its own header
 		h.Header.Completions = "jepsen"
-		warnOfKeyField(h, r)
+		if !o.TakesKeyField {
+			warnOfKeyField(h, r)
+		}
 	}
 	r.count(h)
 	o.Transcript.add(src, &o)

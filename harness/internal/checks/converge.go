@@ -31,6 +31,7 @@ import (
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 	"pinyon/internal/traits"
 )
 
@@ -336,7 +337,9 @@ func ExplainDivergence(ctx context.Context, in *report.Input) {
 	explained := result.Report
 	explained.Run = in.Run
 	explained.Context = in.Context
-	explained.Notices = append(slices.Clip(in.Notices), fmt.Sprintf(
+	explained.Notices = in.Notices
+	explained.NoticeCodes = in.NoticeCodes
+	remark.OtherCheck.Note(&explained, fmt.Sprintf(
 		"at the level %s the history is %s; it was also checked at %s, because the nodes must converge",
 		in.Level, in.Verdict.Kind, eventualLevel))
 	if in.Repeat != "" {

@@ -6,7 +6,6 @@ package follow
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/pipeline"
+	"pinyon/internal/remark"
 )
 
 // currentTotals returns a copy of the totals, with the counts of failed and undecided keys filled in.
@@ -182,14 +182,13 @@ func (s *stream) setCounts(r *pipeline.Result) {
 
 // withAssumptions adds a notice to r for each assumption of the stream, and returns r.
 func (s *stream) withAssumptions(r *pipeline.Result) *pipeline.Result {
+	r.Report.DropNotices(remark.FollowAssumption.IsNotice) // from an earlier call
 	for _, what := range s.totals.Assumptions {
 		// Only a pass assumes that no violation needs order between operations of different windows.
 		if what == orderWithinWindows && r.Kind == spec.Violation {
 			continue
 		}
-		if notice := fmt.Sprintf("the verdict assumes that %s", what); !slices.Contains(r.Report.Notices, notice) {
-			r.Report.Notices = append(r.Report.Notices, notice)
-		}
+		remark.FollowAssumption.Note(&r.Report, "the verdict assumes that "+what)
 	}
 	return r
 }

@@ -181,7 +181,7 @@ func (s *stream) reportViolation(ctx context.Context, p problem) *pipeline.Resul
 	case !s.isComplete:
 		s.giveUp(p.keys, laterLinesMayShowRoom)
 		return nil
-	case s.remarks.gapsAreUnusable:
+	case s.remarks.gapsAreUnusable():
 		s.giveUp(p.keys, "discarded operations show that the log may have had room for a pending write; "+
 			"check the finished history without --follow")
 		return nil

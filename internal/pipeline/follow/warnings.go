@@ -2,81 +2,67 @@ package follow
 
 // A pass of a stream rests on everything that the pass of any window has assumed. This file carries the warnings
 // and notices of discarded windows to the final result. stream.prune calls keepRemarks before it discards
-// anything, and stream.resultForWhole calls addRemarks. Remarks about a guessed oracle are not kept, because the
-// stream's evidence (guess.go) gives them again at the end.
+// anything, and stream.resultForWhole calls addRemarks. Each kind of remark says how it is merged (remark.Merge).
 
 import (
 	"context"
 	"slices"
-	"strings"
-	"unicode"
 
 	"pinyon/engine/history"
-	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // remarks are what earlier windows have said.
 type remarks struct {
 	warnings []spec.Warning // one of each kind, except those about a guessed oracle
-	notices  []string       // of the first window that was cut, except the one about a guessed oracle
+	notices  []spec.Notice  // of the first window that was cut
 
 	// sawHints is set if some window had hints.
 	sawHints bool
 	// ambiguous is set if a read matched several writes while the history had no hints yet.
 	ambiguous bool
-	// gapsAreUnusable is set if some window has shown that the gaps in the log prove nothing, as when two writes share
-	// a position.
-	gapsAreUnusable bool
 }
 
-// warningKind is the same for warnings that differ only in their counts, which are in the first sentence.
-func warningKind(w spec.Warning) string {
-	if w.Unchecked != "" {
-		return w.Brief
-	}
-	if _, rest, found := strings.Cut(w.Text, ". "); found {
-		return rest
-	}
-	return w.Text
+// gapsAreUnusable reports whether some window has shown that the gaps in the log prove nothing, as when two writes
+// share a position.
+func (r *remarks) gapsAreUnusable() bool {
+	return slices.ContainsFunc(r.warnings, remark.GapsUnusable.Is)
 }
 
-// qualifiesViolation reports whether w names an assumption on which a violation rests, or may rest.
-func qualifiesViolation(w spec.Warning) bool { return strings.HasPrefix(w.Brief, "the violation ") }
-
-// keepWarnings remembers each warning of c that is of a new kind.
-func (s *stream) keepWarnings(c *windowCheck) {
-	var aboutGuess []spec.Warning
-	if c.Guess != nil {
-		aboutGuess = c.Guess.Warnings() // the evidence at the end gives these again
-	}
-	// That a rule never applies is true of the whole history only if it is true of every window.
-	isAboutUnusedRule := func(w spec.Warning) bool { return strings.HasSuffix(w.Brief, order.NeverApplies) }
-	s.remarks.warnings = slices.DeleteFunc(s.remarks.warnings, func(old spec.Warning) bool {
-		return isAboutUnusedRule(old) &&
-			!slices.ContainsFunc(c.Report.Verdict.Warnings, func(w spec.Warning) bool { return w.Brief == old.Brief })
+// ownWarnings returns the warnings of c without those about a guessed oracle, which the evidence of the whole stream
+// gives again (guess.go).
+func (c *windowCheck) ownWarnings() []spec.Warning {
+	return slices.DeleteFunc(slices.Clone(c.Report.Verdict.Warnings), func(w spec.Warning) bool {
+		return c.Guess != nil && slices.ContainsFunc(c.Guess.Warnings(), remark.SameAs(w))
 	})
-	for _, w := range c.Report.Verdict.Warnings {
-		if strings.Contains(w.Text, "the gaps in the log are not used") {
-			s.remarks.gapsAreUnusable = true
-		}
-		if isAboutUnusedRule(w) && s.totals.Partial {
-			continue
-		}
-		known := slices.ContainsFunc(s.remarks.warnings, func(old spec.Warning) bool {
-			return warningKind(old) == warningKind(w)
-		})
-		if known || qualifiesViolation(w) || slices.Contains(aboutGuess, w) {
-			continue
-		}
-		// A count at the start covers only one window, and so is a lower bound for the whole history.
-		// Brief is the short form of the warning, for the verdict line.
-		if unicode.IsDigit(rune(w.Text[0])) {
+}
+
+// noticesMergedBy returns the notices of c whose kinds are merged in this way.
+func (c *windowCheck) noticesMergedBy(merge remark.Merge) []spec.Notice {
+	in := &c.Report
+	all := slices.Concat(in.NoticeCodes.Label(in.Notices), in.Verdict.NoticeCodes.Label(in.Verdict.Notices))
+	return slices.DeleteFunc(all, func(n spec.Notice) bool { return remark.KindOf(n.Code).Merge != merge })
+}
+
+// keepWarnings merges the warnings of c with those of earlier windows.
+func (s *stream) keepWarnings(c *windowCheck) {
+	current := c.ownWarnings()
+	kept := slices.DeleteFunc(s.remarks.warnings, func(old spec.Warning) bool {
+		return remark.KindOf(old.Code).Merge == remark.EveryWindow && !slices.ContainsFunc(current, remark.SameAs(old))
+	})
+	for _, w := range current {
+		switch merge := remark.KindOf(w.Code).Merge; {
+		case slices.ContainsFunc(kept, remark.SameAs(w)):
+		case merge == remark.AnyWindow, merge == remark.EveryWindow && !s.totals.Partial:
+			kept = append(kept, w)
+		case merge == remark.AtLeast:
 			w.Brief = "at least " + w.Brief
 			w.Text = "at least " + w.Text
+			kept = append(kept, w)
 		}
-		s.remarks.warnings = append(s.remarks.warnings, w)
 	}
+	s.remarks.warnings = kept
 }
 
 // keepRemarks remembers what the check c has said, before some of its operations are discarded.
@@ -84,9 +70,7 @@ func (s *stream) keepRemarks(ctx context.Context, c *windowCheck) {
 	s.keepWarnings(c)
 	v := c.plainSubject.View
 	if !s.totals.Partial {
-		s.remarks.notices = slices.DeleteFunc(slices.Clone(c.Report.Notices), func(notice string) bool {
-			return c.Guess != nil && notice == c.Guess.Notice(v.Hints)
-		})
+		s.remarks.notices = c.noticesMergedBy(remark.FirstWindow)
 	}
 	// A check warns of ambiguous reads only if the history has hints, and these may start later.
 	if hasHints(v) {
@@ -127,31 +111,32 @@ func repeatsValues(v *history.View) bool {
 func (s *stream) addRemarks(c *windowCheck) {
 	in := &c.Report // the input of the text that the user sees
 	s.keepWarnings(c)
-	in.Notices = slices.Clone(s.remarks.notices)
-	in.Verdict.Notices = nil
-	// What a violation rests on does not depend on the other windows.
-	in.Verdict.Warnings = slices.DeleteFunc(slices.Clone(in.Verdict.Warnings), func(w spec.Warning) bool {
-		return c.Kind != spec.Violation || !qualifiesViolation(w)
-	})
-	if c.Guess != nil {
-		if notice := s.guess.evidence.Notice(c.plainSubject.View.Hints); notice != "" {
-			in.Notices = append(in.Notices, notice)
-		}
-		in.Verdict.Warnings = append(in.Verdict.Warnings, s.guess.evidence.Warnings()...)
+	notices := slices.Concat(s.remarks.notices, c.noticesMergedBy(remark.LastWindow))
+	warnings := s.remarks.warnings
+	if c.Kind == spec.Violation { // what it rests on does not depend on the other windows
+		warnings = c.ownWarnings()
 	}
-	// The other warnings say why a pass may be wrong.
+	if c.Guess != nil {
+		notices = append(notices, remark.InferredOracle.Notices(s.guess.evidence.Notice(c.plainSubject.View.Hints))...)
+		warnings = slices.Concat(s.guess.evidence.Warnings(), warnings)
+	}
+	in.Notices = nil
+	in.Verdict.Notices = nil
+	in.AddNotices(notices...)
+	in.DropNotices(func(n spec.Notice) bool { return !remark.KindOf(n.Code).Verdicts.Include(c.Kind) })
+	in.Verdict.Warnings = slices.DeleteFunc(slices.Clone(warnings), func(w spec.Warning) bool {
+		return !remark.KindOf(w.Code).Verdicts.Include(c.Kind)
+	})
 	if c.Kind == spec.Violation {
 		return
 	}
-	in.Verdict.Warnings = append(in.Verdict.Warnings, s.remarks.warnings...)
 	named := s.windowOptions.Definitions.Oracles
 	declined := named != nil && len(named) == 0 // by --oracle none
 	if s.remarks.ambiguous && !declined && (s.remarks.sawHints || hasHints(c.plainSubject.View)) {
-		in.Verdict.Warnings = append(in.Verdict.Warnings, spec.Warning{
-			Brief: "only a part of the history has hints",
-			Text: "only a part of the history has hints, and some reads in the rest match several writes. " +
-				"Pinyon assumed the newest write, so it may have missed stale reads. " +
-				"Record hints throughout",
-		})
+		in.Verdict.Warnings = append(in.Verdict.Warnings, remark.HintsStartLate.Warning(
+			"only a part of the history has hints",
+			"only a part of the history has hints, and some reads in the rest match several writes. "+
+				"Pinyon assumed the newest write, so it may have missed stale reads. "+
+				"Record hints throughout"))
 	}
 }

@@ -20,7 +20,7 @@ var layers = [][]string{
 	{"internal/algo", "internal/faultkind", "internal/phrase", "internal/lazyregexp", "internal/opname",
 		"internal/commandline", "internal/jsonstate", "internal/statetext", "internal/threshold", "internal/yamlkey"},
 	{"engine/history", "internal/logtext", "internal/formatrules", "internal/notation", "internal/reading"},
-	{"engine/spec", "engine/order", "internal/govalue", "internal/traits", "oracles/rule"},
+	{"engine/spec", "engine/order", "internal/govalue", "internal/remark", "internal/traits", "oracles/rule"},
 	{"engine/budget", "engine/plan", "engine/verify", "internal/allowance", "internal/leveldef", "internal/witness"},
 	{"engine", "internal/taxonomy"},
 	{"consistency/internal/levels", "consistency/internal/subset"},

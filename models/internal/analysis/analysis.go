@@ -10,6 +10,7 @@ import (
 	"pinyon/internal/algo"
 	"pinyon/internal/opname"
 	"pinyon/internal/reading"
+	"pinyon/internal/remark"
 	"pinyon/internal/traits"
 	"pinyon/models/internal/decode"
 )
@@ -102,13 +103,15 @@ func (r *Result) Verdict(analysis string) *spec.Verdict {
 	for _, p := range r.Parts {
 		v.Parts = append(v.Parts, spec.Part{Key: p.Key, Kind: p.Kind, Ops: p.Ops, Engine: "analysis", Reason: p.Reason, Budget: r.Budget})
 	}
+	var findings []string
 	for _, bad := range []bool{true, false} {
 		for _, f := range r.Findings {
 			if f.Bad == bad {
-				v.Notices = append(v.Notices, f.Name+": "+f.Text)
+				findings = append(findings, f.Name+": "+f.Text)
 			}
 		}
 	}
+	remark.ModelReading.Note(v, findings...)
 	return v
 }
 

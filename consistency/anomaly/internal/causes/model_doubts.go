@@ -20,6 +20,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/remark"
 	"pinyon/internal/statetext"
 	"pinyon/internal/traits"
 )
@@ -166,7 +167,7 @@ func DoubtModel(ctx context.Context, c *scope.Case, v *spec.Verdict) {
 		case v.Kind == spec.Consistent:
 			v.Warnings = append(v.Warnings, d.warnOfUncheckedResults()...)
 		default:
-			v.Notices = append(v.Notices, d.noteOrderOfLists()...)
+			remark.StatesMultiply.Note(v, d.noteOrderOfLists()...)
 		}
 	})
 }
@@ -214,12 +215,11 @@ func (d *diagnosis) warnOfUncheckedResults() []spec.Warning {
 		case len(d.Next(first.Before, step.Op)) == 0:
 			return nil
 		default:
-			return []spec.Warning{{
-				Brief: "the model seems to accept any result",
-				Text: fmt.Sprintf("the model accepts both %s and %s in the same state, and refused none of the other "+
+			return []spec.Warning{remark.ModelAcceptsAnything.Warning(
+				"the model seems to accept any result",
+				fmt.Sprintf("the model accepts both %s and %s in the same state, and refused none of the other "+
 					"results that were tried out of order. Check that it compares its result with the recorded one",
-					d.cite(first.Op), d.cite(step.Op)),
-			}}
+					d.cite(first.Op), d.cite(step.Op)))}
 		}
 	}
 	return nil

@@ -12,10 +12,12 @@ import (
 	"unicode"
 
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/remark"
 	"pinyon/internal/traits"
 	"pinyon/models"
 )
@@ -37,7 +39,8 @@ type Given struct {
 // Complete fills the header of h, which was read from path, with what neither it nor
 // the options say: the model, from the operations, and what a Jepsen store records
 // of its test. It returns the notices that tell the user, and the models that fit too but promise something else.
-func Complete(h *history.Raw, path string, o Given) (notices, rivals []string, err error) {
+func Complete(h *history.Raw, path string, o Given) (notices []spec.Notice, rivals []string, err error) {
+	note := func(kind remark.Kind, text string) { notices = append(notices, kind.Notices(text)...) }
 	model := o.Model
 	inferred := !o.HasModel()
 	store := storeOf(path)
@@ -51,7 +54,7 @@ func Complete(h *history.Raw, path string, o Given) (notices, rivals []string, e
 		}
 		h.Header.Model = model.Name
 		rivals = inf.alternatives
-		notices = []string{inf.notice(model.Name)}
+		notices = remark.InferredSetting.Notices(inf.notice(model.Name))
 	}
 	// What follows is only for a built-in model: not for an analysis, a model from a YAML file or a program.
 	if model.Bind == nil || model.Text != "" || model.Traits.IsProgram() {
@@ -61,7 +64,7 @@ func Complete(h *history.Raw, path string, o Given) (notices, rivals []string, e
 	// any.
 	if v := store.initial(model); v != history.Absent && h.Header.Initial == history.Absent && !h.Header.InitialUnknown {
 		h.Header.Initial = v
-		notices = append(notices, "initial value "+v.Text()+", as recorded in jepsen.log")
+		note(remark.InferredSetting, "initial value "+v.Text()+", as recorded in jepsen.log")
 	}
 	// A level that is given, by name or as a function (Order), stands. If the user named the model, the recorded
 	// level is used only for transactions.
@@ -75,18 +78,15 @@ func Complete(h *history.Raw, path string, o Given) (notices, rivals []string, e
 		h.Header.Model = "" // or a converted file would be checked at the default level
 		return nil, nil, errs.Usagef("%s: %v; choose one with --level", h.Path, err)
 	case err != nil:
-		notices = append(notices, fmt.Sprintf("%v; level linearizable was assumed", err))
+		note(remark.InferredSetting, fmt.Sprintf("%v; level linearizable was assumed", err))
 	case level != "" && (inferred || level != "linearizable"):
 		h.Header.Level = level
-		notices = append(notices, "level "+level+", as recorded in "+source)
+		note(remark.InferredSetting, "level "+level+", as recorded in "+source)
 	case inferred:
-		notices = append(notices, DefaultLevelNotice)
+		note(remark.DefaultLevel, "level linearizable was assumed; use --level to choose another")
 	}
 	return notices, rivals, nil
 }
-
-// DefaultLevelNotice is for a history whose model was inferred, and for which nothing names a level.
-const DefaultLevelNotice = "level linearizable was assumed; use --level to choose another"
 
 // inference narrows the built-in models down to the one for a history.
 type inference struct {

@@ -19,6 +19,7 @@ import (
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/remark"
 )
 
 // requirement is one of Options.Require: how many operations must have an outcome.
@@ -113,7 +114,7 @@ func Apply(requirements []string, v *spec.Verdict, calls Calls, about *history.A
 	}
 	switch {
 	case v.Kind == spec.Violation || v.Kind == spec.Unknown:
-		v.Notices = append(v.Notices, v.Unmet...)
+		remark.RequirementUnmet.Note(v, v.Unmet...)
 	case v.Unmet != nil:
 		v.Kind = spec.Vacuous
 	}

@@ -1,0 +1,131 @@
+package remark
+
+// This file has the type of the table's rows, which makes and recognizes remarks.
+
+import (
+	"cmp"
+	"slices"
+
+	"pinyon/engine/spec"
+)
+
+// Kind is a kind of warning or notice.
+type Kind struct {
+	Code      string
+	IsWarning bool
+	Verdicts  Verdicts
+	Merge     Merge
+	Meaning   string // a sentence for the manual
+
+	// oracle and about become the data of a warning.
+	oracle, about string
+}
+
+// Verdicts are the verdicts that a remark can qualify.
+type Verdicts uint8
+
+const (
+	// AnyVerdict includes unknown.
+	AnyVerdict Verdicts = iota
+	// Passes means that a violation may have been missed. So it also fits a vacuous or unknown verdict.
+	Passes
+	// Violations means that a correct store may have been blamed.
+	Violations
+)
+
+// Include reports whether the verdict is one of v.
+func (v Verdicts) Include(verdict spec.Kind) bool {
+	return v == AnyVerdict || (v == Violations) == (verdict == spec.Violation)
+}
+
+// Merge says how --follow gets a remark on the whole history from those on its windows, once it has discarded
+// operations.
+type Merge uint8
+
+const (
+	// AnyWindow keeps the remark of the first window that has it.
+	AnyWindow Merge = iota
+	// AtLeast is AnyWindow for a remark that begins with a count, which is a lower bound for the whole history.
+	AtLeast
+	// EveryWindow keeps a remark only if all windows have it.
+	EveryWindow
+	// FirstWindow takes the remark from the beginning of the history.
+	FirstWindow
+	// LastWindow takes the remark from the window that has the verdict.
+	LastWindow
+	// WholeHistory makes the remark anew at the end, from the evidence of all windows.
+	WholeHistory
+	// NoWindow drops the remark, because what is true of a window may be false of the history.
+	NoWindow
+)
+
+var kinds []Kind
+
+func declare(k Kind) Kind {
+	kinds = append(kinds, k)
+	return k
+}
+
+// Kinds returns all kinds, sorted by code.
+func Kinds() []Kind {
+	return slices.SortedFunc(slices.Values(kinds), func(a, b Kind) int { return cmp.Compare(a.Code, b.Code) })
+}
+
+// KindOf returns the kind that has the code, or else Custom.
+func KindOf(code string) Kind {
+	if at := slices.IndexFunc(kinds, func(k Kind) bool { return k.Code == code }); at >= 0 {
+		return kinds[at]
+	}
+	return Custom
+}
+
+// Reword is applied to the sentences of every new remark. A test replaces it, to show that nothing depends on them.
+var Reword = func(text string) string { return text }
+
+// OfOracle returns k for the warnings about one oracle.
+func (k Kind) OfOracle(name string) Kind {
+	k.oracle = name
+	return k
+}
+
+// About returns k for the warnings about one thing; see spec.Warning.About.
+func (k Kind) About(thing string) Kind {
+	k.about = thing
+	return k
+}
+
+// Warning returns a warning of this kind.
+func (k Kind) Warning(brief, text string) spec.Warning {
+	return spec.Warning{Code: k.Code, Oracle: k.oracle, About: k.about, Brief: Reword(brief), Text: Reword(text)}
+}
+
+// Is reports whether w is of this kind.
+func (k Kind) Is(w spec.Warning) bool { return w.Code == k.Code }
+
+// SameAs returns a function that reports whether a warning says what w does, apart from its counts and examples.
+func SameAs(w spec.Warning) func(spec.Warning) bool {
+	return func(other spec.Warning) bool {
+		if w.Code == "" { // a warning from a user's code has only its words
+			return other.Brief == w.Brief
+		}
+		return other.Code == w.Code && other.Oracle == w.Oracle && other.About == w.About
+	}
+}
+
+// Notices returns a notice of this kind for each text that is not empty.
+func (k Kind) Notices(texts ...string) (notices []spec.Notice) {
+	for _, text := range texts {
+		if text != "" {
+			notices = append(notices, spec.Notice{Code: k.Code, Text: Reword(text)})
+		}
+	}
+	return notices
+}
+
+// Note adds notices of this kind to a verdict or a report.
+func (k Kind) Note(to interface{ AddNotices(...spec.Notice) }, texts ...string) {
+	to.AddNotices(k.Notices(texts...)...)
+}
+
+// IsNotice reports whether n is of this kind.
+func (k Kind) IsNotice(n spec.Notice) bool { return n.Code == k.Code }

@@ -1,0 +1,77 @@
+package remark
+
+// This file is the table of the kinds of notices.
+
+func notice(code string, verdicts Verdicts, merge Merge, meaning string) Kind {
+	return declare(Kind{Code: code, Verdicts: verdicts, Merge: merge, Meaning: meaning})
+}
+
+// The notices about the recording and the question.
+var (
+	FileReading = notice("file-reading", AnyVerdict, FirstWindow,
+		"How the file was read, such as which lines or fields were skipped.")
+	ModelReading = notice("model-reading", AnyVerdict, NoWindow,
+		"How the model understood the operations, or what an analysis noticed.")
+	InferredSetting = notice("inferred-setting", AnyVerdict, FirstWindow,
+		"The model, the level or the initial value was inferred.")
+	DefaultLevel = notice("default-level", AnyVerdict, FirstWindow,
+		"Nothing names a level, so it is `linearizable`.")
+	LevelMeaning = notice("level-meaning", AnyVerdict, NoWindow,
+		"The level may mean something else than its name suggests.")
+	HintRenamed = notice("hint-renamed", AnyVerdict, FirstWindow,
+		"A hint was read from a field with another spelling.")
+	RefusalsDropped = notice("refusals-dropped", AnyVerdict, FirstWindow,
+		"Refused writes were ignored, as `--fail-cas drop` asks.")
+	AbortedReads = notice("aborted-reads", Passes, FirstWindow,
+		"The reads of transactions that failed were not checked.")
+	RetryResultsDiffer = notice("retry-results-differ", AnyVerdict, FirstWindow,
+		"The attempts of one request got different results.")
+)
+
+// The notices about hints.
+var (
+	Ordering = notice("ordering", AnyVerdict, NoWindow,
+		"What the level or an oracle noticed as it ordered the operations, such as missing hints.")
+	HintMisspelled = notice("hint-misspelled", AnyVerdict, NoWindow,
+		"The history has a hint whose name resembles one that the oracle needs.")
+	NoUsableHints = notice("no-usable-hints", AnyVerdict, NoWindow,
+		"An oracle found nothing to work with.")
+	NoOracle = notice("no-oracle", Passes, FirstWindow,
+		"The history has hints, but no oracle checks them.")
+	InferredOracle = notice("inferred-oracle", AnyVerdict, WholeHistory,
+		"Which oracle was inferred from the hint names, or why none was.")
+	HintsUsed = notice("hints-used", AnyVerdict, NoWindow,
+		"Hints were used to check a bound on staleness.")
+	NoHintsUsed = notice("no-hints-used", AnyVerdict, NoWindow,
+		"A bound on staleness was checked by values and times alone.")
+	RepeatedValues = notice("repeated-values", Passes, WholeHistory,
+		"Reads match several writes, and the history has no hints that would show a stale one.")
+	LaggingReplica = notice("lagging-replica", Passes, FirstWindow,
+		"A replica was further behind than the bound, but not on the key that was read.")
+)
+
+// The notices about the verdict.
+var (
+	StrongerLevelFails = notice("stronger-level-fails", Passes, NoWindow,
+		"The history fails a stronger level.")
+	LenientModelPasses = notice("lenient-model-passes", Violations, NoWindow,
+		"The history passes with a more lenient model.")
+	RetriesExplain = notice("retries-explain", Violations, NoWindow,
+		"The history passes if the store does not recognize retries.")
+	LateWrite = notice("late-write", Passes, LastWindow,
+		"The history fails unless a timed-out write took effect unusually late.")
+	LevelIncomplete = notice("level-incomplete", AnyVerdict, NoWindow,
+		"A pass in the table of `--level all` left something unchecked.")
+	StatesMultiply = notice("states-multiply", AnyVerdict, LastWindow,
+		"A custom model has states that differ only in the order of a list, which slows the search.")
+	UndecidedAdvice = notice("undecided-advice", Passes, LastWindow,
+		"What may decide an unknown verdict.")
+	RequirementUnmet = notice("requirement-unmet", AnyVerdict, NoWindow,
+		"A condition of `--require` does not hold.")
+	OtherCheck = notice("other-check", AnyVerdict, FirstWindow,
+		"The result of a related check: of etcd's watches, of convergence, or by the test's own checker.")
+	FollowAssumption = notice("follow-assumption", AnyVerdict, WholeHistory,
+		"What `--follow` assumed in order to discard old operations.")
+	Run = notice("run", AnyVerdict, NoWindow,
+		"A fact about the run that recorded the history.")
+)

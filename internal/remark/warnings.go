@@ -1,0 +1,137 @@
+package remark
+
+// This file is the table of the kinds of warnings.
+
+func warning(code string, verdicts Verdicts, merge Merge, meaning string) Kind {
+	return declare(Kind{Code: code, IsWarning: true, Verdicts: verdicts, Merge: merge, Meaning: meaning})
+}
+
+// The warnings about how a recording was read.
+var (
+	ColumnGuessed = warning("column-guessed", AnyVerdict, AnyWindow,
+		"A guess about the columns of a table may have decided the verdict.")
+	DefaultReading = warning("default-reading", AnyVerdict, AnyWindow,
+		"The verdict changes if the recording is read in another way than the documented default.")
+	DefaultUnit = warning("default-unit", AnyVerdict, AnyWindow,
+		"The verdict changes if the times of a table are not nanoseconds.")
+	ReadingUntried = warning("reading-untried", AnyVerdict, AnyWindow,
+		"Another reading of the recording was not checked, and might change the verdict.")
+	UnitUntried = warning("unit-untried", AnyVerdict, AnyWindow,
+		"Another unit of the times was not checked, and might change the verdict.")
+	ResultMisread = warning("result-misread", Violations, LastWindow,
+		"Every reading gives a violation, but the explanation may be about a misread result.")
+	ResultsDiscarded = warning("results-discarded", Passes, AnyWindow,
+		"The model or `--answer` dropped a part of some results, such as a length or a version.")
+	ResultsMissing = warning("results-missing", Passes, AnyWindow,
+		"Calls completed without a recorded result, so a model program accepted any.")
+	NullResults = warning("null-results", Passes, AnyWindow,
+		"A model program accepted any result in place of null, because it does not name its reads.")
+	UnfinishedReads = warning("unfinished-reads", Passes, AtLeast,
+		"The reads of transactions without a recorded end were ignored.")
+	AnswerUnused = warning("answer-unused", AnyVerdict, AnyWindow,
+		"A statement of `--answer` had no effect.")
+	SettingUnused = warning("setting-unused", AnyVerdict, AnyWindow,
+		"A flag, an option or a field of the header had no effect.")
+	KeylessOperations = warning("keyless-operations", Passes, AnyWindow,
+		"Some operations have no key, and were checked as an object of their own.")
+	WatchesUnchecked = warning("watches-unchecked", AnyVerdict, AnyWindow,
+		"An etcd report has watches, which were not checked.")
+)
+
+// The warnings about retries and timeouts.
+var (
+	SharedRequestID = warning("shared-request-id", AnyVerdict, AnyWindow,
+		"Several clients use one request id, which could be each client's own count.")
+	RetryOutsideSession = warning("retry-outside-session", Passes, AnyWindow,
+		"A retried request lacks the order of the session that got its answer.")
+	RetryNeverExpires = warning("retry-never-expires", Passes, AnyWindow,
+		"`--pending-expires` was not applied to a request with several pending attempts.")
+	RetryHintsDiffer = warning("retry-hints-differ", Passes, AnyWindow,
+		"The answers to one request have different hints, which were not used.")
+	ExpiryUnchecked = warning("expiry-unchecked", Passes, AnyWindow,
+		"`--pending-expires` was not applied to all pending writes.")
+	RestsOnExpiry = warning("rests-on-expiry", Violations, LastWindow,
+		"The history may be possible if a write took effect later than `--pending-expires` allows.")
+)
+
+// The warnings about models and levels.
+var (
+	ModelAcceptsAnything = warning("model-accepts-anything", Passes, AnyWindow,
+		"A custom model seems not to compare its result with the recorded one.")
+	TotalFromReads = warning("total-from-reads", Passes, AnyWindow,
+		"A bank's total was taken from its reads, because no initial balances were given.")
+	ZeroRevisions = warning("zero-revisions", Passes, AnyWindow,
+		"Revisions or versions of 0 in an etcd history were taken as not recorded.")
+	MissesUnchecked = warning("misses-unchecked", Passes, AnyWindow,
+		"A cache's misses were ignored, because they may have come from a late replica.")
+	RefusalsUnchecked = warning("refusals-unchecked", Passes, AnyWindow,
+		"The level cannot check results that name no value, such as refusals.")
+	CountsApproximate = warning("counts-approximate", Passes, AnyWindow,
+		"Some early reads of a counter were only checked against the least and the greatest sum.")
+	SessionsUntested = warning("sessions-untested", Passes, EveryWindow,
+		"No process has two operations, so the order within sessions was not tested.")
+	AnalysisIncomplete = warning("analysis-incomplete", Passes, AnyWindow,
+		"An analysis, such as `set-full`, could apply only some of its tests.")
+	DeletedRowFound = warning("deleted-row-found", Passes, AnyWindow,
+		"A delete found a row that had been deleted, which a weak level may allow.")
+	RowOrderUnchecked = warning("row-order-unchecked", Passes, AnyWindow,
+		"A table without times passes only if its rows are out of order.")
+	RowCountsContradict = warning("row-counts-contradict", Passes, AnyWindow,
+		"No order explains which rows the inserts, updates and deletes found.")
+	RowCountsUnchecked = warning("row-counts-unchecked", Passes, AnyWindow,
+		"It was not fully checked which rows the inserts, updates and deletes found.")
+	FracturedReadAllowed = warning("fractured-read-allowed", Passes, AnyWindow,
+		"The history has a fractured read that the level's definition allows.")
+	LostUpdateAllowed = warning("lost-update-allowed", Passes, AnyWindow,
+		"The level allows lost updates, and so allows behavior that the model is meant to forbid.")
+	ClauseUnchecked = warning("clause-unchecked", Passes, AnyWindow,
+		"The evidence for the pass could not be tested against one of the check's `clauses`.")
+)
+
+// The warnings about hints and oracles.
+var (
+	HintMissing = warning("hint-missing", Passes, AnyWindow,
+		"No operation has a hint that the oracle needs, but some have one that may have been meant.")
+	HintUnreadable = warning("hint-unreadable", AnyVerdict, AnyWindow,
+		"An oracle cannot read some values of a hint.")
+	HintsSparse = warning("hints-sparse", Passes, AnyWindow,
+		"Most calls of some operation lack the hints that its other calls have.")
+	HintsStartLate = warning("hints-start-late", Passes, WholeHistory,
+		"Only a part of a followed history has hints, and reads in the rest match several writes.")
+	HintsIgnored = warning("hints-ignored", Passes, AnyWindow,
+		"A level that bounds staleness was checked without hints that `--max-staleness` would use.")
+	AmbiguousReads = warning("ambiguous-reads", Passes, AtLeast,
+		"The history has hints, but some reads have no usable one, and match several writes.")
+	OracleUnused = warning("oracle-unused", Passes, AnyWindow,
+		"The level has no use for an oracle, or `Model.Order` ordered nothing.")
+	OracleIncomplete = warning("oracle-incomplete", Passes, AnyWindow,
+		"A part of an oracle cannot be applied to this model, level or history.")
+	OperationsUnordered = warning("operations-unordered", Passes, AnyWindow,
+		"An oracle orders no read, or no write, because they lack its hints.")
+	RuleNeverApplies = warning("rule-never-applies", Passes, EveryWindow,
+		"A rule or a setting of an oracle applies to no operations.")
+	ReadHintsUnchecked = warning("read-hints-unchecked", Passes, AnyWindow,
+		"Some reads were not checked against their hints.")
+	PositionsUnchecked = warning("positions-unchecked", Passes, AnyWindow,
+		"Some reads were not checked against the state at their exact position in the log.")
+	NumberingUnchecked = warning("numbering-unchecked", Passes, AnyWindow,
+		"It was not fully checked that each write which changed something got a new number.")
+	GapsUnchecked = warning("gaps-unchecked", Passes, AnyWindow,
+		"It was not decided whether the log has a free position for each pending write.")
+	GapsUnusable = warning("gaps-unusable", Passes, AnyWindow,
+		"The gaps in the log prove nothing for this history, and were not used.")
+	OtherDesign = warning("other-design", AnyVerdict, AnyWindow,
+		"Some keys pass only if the store numbers its writes in another way than the oracle assumes.")
+	RestsOnAssumption = warning("rests-on-assumption", Violations, LastWindow,
+		"The violation would vanish under a setting of the oracle that Pinyon does not adopt unasked.")
+	AssumptionBroken = warning("assumption-broken", AnyVerdict, AnyWindow,
+		"The history fails a Go oracle's test of its assumption, so some hints were not used.")
+	InferredOracleDropped = warning("inferred-oracle-dropped", AnyVerdict, WholeHistory,
+		"An oracle fits the hint names, but was not used on some keys, or on any.")
+)
+
+// The kind of a warning or a notice that has no code.
+var (
+	Custom = warning("custom", AnyVerdict, AnyWindow,
+		"Your own Go code added the warning. A notice from your code has this code too.")
+)
