@@ -25,7 +25,7 @@ type Joined struct {
 
 // Doubts say where the first request is that gives each reason to doubt a verdict. They are "" if there is none.
 type Doubts struct {
-	SeveralClients string // sent its attempts, so their ids may be equal by accident
+	SeveralClients string // sent its attempts, and its id could be each one's own count
 	DisputedHints  string // its answers have different hints, which were dropped
 	LeftSession    string // it is not in the process of a client that got an answer and made other calls
 	Unlimited      string // it is pending and may write, but no limit on pending operations applies to it
@@ -84,6 +84,7 @@ func Join(h *history.Raw) (*Joined, error) {
 		j.join(r, out, at)
 	}
 	j.assignSessions(requests, kept, out)
+	out.SeveralClients = j.firstWithOwnCount(requests)
 	out.Unlimited = firstUnlimited(out.Raw)
 	out.Provisional = j.whyProvisional(requests, out.Raw)
 	return out, history.Validate(out.Raw)
@@ -239,9 +240,6 @@ func (j joiner) checkCalls(r request) error {
 
 // join makes operation at of out, which is a copy of the first attempt of r, stand for the whole request.
 func (j joiner) join(r request, out *Joined, at int) {
-	if j.hasSeveralClients(r) {
-		out.SeveralClients = cmp.Or(out.SeveralClients, j.Where(r.first))
-	}
 	op := j.Op(r.first)
 	if r.dispute != nil {
 		out.DisputedResult = cmp.Or(out.DisputedResult, r.dispute)
