@@ -262,7 +262,7 @@ func (a answer) measure(ctx context.Context) (answer, error) {
 	a.addWarnings(ctx, o, a.oracleGuess)
 	// A muted check, which is asked only for its verdict, usually skips this warning. But this one is a window
 	// of a growing history, whose warnings go into the final result.
-	if o.Engine.Mute && o.EarlierGuess != nil {
+	if o.Engine.Mute && o.EarlierGuess != nil && hintNames(a.subject.View.Hints) != "" {
 		a.warnOfUnusedHints(ctx, a.oracleGuess)
 	}
 	// The checks of all levels and of anomalies can reuse this verdict (Known), if they would compute the same:

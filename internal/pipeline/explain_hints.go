@@ -13,6 +13,7 @@ import (
 	"unicode"
 
 	"pinyon/consistency/anomaly"
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/history/suggest"
 	"pinyon/engine/order"
@@ -179,12 +180,19 @@ func (r *Result) addWarnings(ctx context.Context, o *Options, guess func() *Orac
 }
 
 // warnOfUnusedHints warns if a bound on staleness holds only as far as values and times can tell,
-// although the history has hints that might show a stale read.
+// although the history has hints that might show a stale read. If it has none, that is only a notice.
 func (r *Result) warnOfUnusedHints(ctx context.Context, guess func() *OracleGuess) {
 	rep := &r.Report
 	names := hintNames(rep.Subject.View.Hints)
 	declined := r.Definitions.Oracles != nil && len(r.Definitions.Oracles) == 0 // by --oracle none
-	if rep.Verdict.Kind != spec.Consistent || names == "" || declined || !boundsStaleness(rep.Level) {
+	if rep.Verdict.Kind != spec.Consistent || declined || !boundsStaleness(rep.Level) {
+		return
+	}
+	if names == "" {
+		if r.HasAmbiguousReads(ctx) {
+			rep.Verdict.DropNotices(remark.NoHintsUsed.IsNotice)
+			NoteRepeatedValues(rep)
+		}
 		return
 	}
 	// exact is false for a level that bounds staleness, but is not --max-staleness itself, and so guesses no
@@ -218,6 +226,13 @@ func (r *Result) warnOfUnusedHints(ctx context.Context, guess func() *OracleGues
 			reads, advice)))
 }
 
+// NoteRepeatedValues says why a history without hints may hide a stale read, and what to record.
+func NoteRepeatedValues(rep *report.Input) {
+	remark.RepeatedValues.Note(rep, "some reads match several writes, and no hints say which one they saw. "+
+		"Pinyon assumed the newest write, so it may have missed stale reads. Write unique values, or record "+
+		"positions in the store's log as the hints index (on writes) and applied (on reads)")
+}
+
 // dropNoticeOfNoHints removes the check's own notice that it used no hints, if the notice or a warning about the
 // guess already says why. Otherwise the user would read the same news twice.
 func (r *Result) dropNoticeOfNoHints() {
@@ -246,6 +261,33 @@ func ignoredHintsWarning(level string, bound *history.Lag, oracle string) spec.W
 		"the hints were not used",
 		fmt.Sprintf("level %s was checked without the hints, so it may have missed stale reads. "+
 			"%s would use them (oracle %s); to check without hints, pass --oracle none", level, flag, oracle))
+}
+
+// HasAmbiguousReads reports whether several writes may have left the value of some completed read. It ignores hints.
+func (r *Result) HasAmbiguousReads(ctx context.Context) bool {
+	return repeatsValues(r.Report.Subject.View) && countAmbiguousReads(ctx, r.Report.Subject, nil) > 0
+}
+
+// repeatsValues reports whether two updates of one key have the same input, or one has none. It is a
+// quick test that spares histories of unique values the search for ambiguous reads.
+func repeatsValues(v *history.View) bool {
+	type update struct {
+		key int32
+		in  history.Value
+	}
+	seen := map[update]bool{}
+	// v.In has the inputs as they were recorded.
+	for x := 0; v.Read != nil && v.In != nil && x < v.N; x++ {
+		if v.Read[x] || v.Idle != nil && v.Idle[x] {
+			continue
+		}
+		u := update{v.Key[x], v.In.At(x)}
+		if seen[u] || u.in == history.Absent {
+			return true
+		}
+		seen[u] = true
+	}
+	return false
 }
 
 // countAmbiguousReads counts the completed reads whose value several writes may have left, and on

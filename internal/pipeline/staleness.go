@@ -166,12 +166,6 @@ func dropGuess(_ context.Context, t trial) amendment {
 	return amendment{adopt: &plain}
 }
 
-// CountAmbiguousReads counts the completed reads whose value several writes may have left, without the help of any
-// oracle.
-func (r *Result) CountAmbiguousReads(ctx context.Context) int {
-	return countAmbiguousReads(ctx, r.Report.Subject, nil)
-}
-
 // remeasureAllLevels measures the stale reads of --level all again, with the oracles' hints. The ladder itself has
 // used only values and times, which is all that its levels may assume.
 func (r *Result) remeasureAllLevels(

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/pipeline"
 	"pinyon/internal/remark"
 )
 
@@ -75,36 +76,14 @@ func (s *stream) keepRemarks(ctx context.Context, c *windowCheck) {
 	// A check warns of ambiguous reads only if the history has hints, and these may start later.
 	if hasHints(v) {
 		s.remarks.sawHints = true
-	} else if s.level.Bound != nil && !s.remarks.ambiguous && repeatsValues(v) {
-		s.remarks.ambiguous = c.CountAmbiguousReads(ctx) > 0
+	} else if s.level.Bound != nil && !s.remarks.ambiguous {
+		s.remarks.ambiguous = c.HasAmbiguousReads(ctx)
 	}
 }
 
 // hasHints reports whether v has any hint other than "server", which only names the node that answered.
 func hasHints(v *history.View) bool {
 	return len(v.Hints) > 1 || len(v.Hints) == 1 && v.Hints["server"] == nil
-}
-
-// repeatsValues reports whether two updates of one key have the same input, or one has none. It is a
-// quick test that spares histories of unique values the search for ambiguous reads.
-func repeatsValues(v *history.View) bool {
-	type update struct {
-		key int32
-		in  history.Value
-	}
-	seen := map[update]bool{}
-	// v.In has the inputs as they were recorded.
-	for x := 0; v.Read != nil && v.In != nil && x < v.N; x++ {
-		if v.Read[x] || v.Idle != nil && v.Idle[x] {
-			continue
-		}
-		u := update{v.Key[x], v.In.At(x)}
-		if seen[u] || u.in == history.Absent {
-			return true
-		}
-		seen[u] = true
-	}
-	return false
 }
 
 // addRemarks replaces what the check c says of its own window with what holds for the whole history.
@@ -132,7 +111,11 @@ func (s *stream) addRemarks(c *windowCheck) {
 	}
 	named := s.windowOptions.Definitions.Oracles
 	declined := named != nil && len(named) == 0 // by --oracle none
-	if s.remarks.ambiguous && !declined && (s.remarks.sawHints || hasHints(c.plainSubject.View)) {
+	switch {
+	case !s.remarks.ambiguous || declined:
+	case !s.remarks.sawHints && !hasHints(c.plainSubject.View):
+		pipeline.NoteRepeatedValues(in)
+	default:
 		in.Verdict.Warnings = append(in.Verdict.Warnings, remark.HintsStartLate.Warning(
 			"only a part of the history has hints",
 			"only a part of the history has hints, and some reads in the rest match several writes. "+
