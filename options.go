@@ -30,6 +30,9 @@ type Options struct {
 	// Require lists what must have happened for a pass, such as "ok(put) > 100" or
 	// "ok during faults". A history that falls short is Vacuous.
 	Require []string
+	// Allow has the codes of warnings that a pass may have although Require has "complete", such as "gaps-unchecked".
+	// docs/reference/warnings.md lists them.
+	Allow []string
 
 	// How to parse a file.
 
@@ -122,6 +125,7 @@ func (f Following) internal(notice func(string)) follow.Options {
 func (o Options) internal() pipeline.Options {
 	return pipeline.Options{
 		Model: o.Model, Level: o.Level, Oracles: o.Oracles, Definitions: o.Definitions.internal(), Require: o.Require,
+		Allow:    o.Allow,
 		Parse:    importers.Options{Format: o.Format, Map: o.Map, Keyed: o.Keyed, Order: o.Order, Strict: o.Strict, Async: o.Async, Stdin: o.Stdin},
 		Together: o.Together, Init: o.Init, InitUnknown: o.InitUnknown, Ignore: o.Ignore, Answers: o.Answers,
 		NilRead: o.NilRead, FailCas: o.FailCas, Numeric: o.Numeric, Ties: o.Ties, ClockError: o.ClockError,

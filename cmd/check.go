@@ -22,6 +22,7 @@ type checkFlags struct {
 	maxStale  []string
 	staleness bool
 	require   []string
+	allow     []string
 	oracles   []string
 	split     *cli.Choice
 	engine    *cli.Choice
@@ -41,7 +42,8 @@ type checkFlags struct {
 
 // verdictFlags are the flags of check that are about the search or its verdict, of which a dry run has neither.
 var verdictFlags = slices.Concat([]string{
-	"follow", "expect", "require", "html", "junit", "proof", "counterexample", "explain", "anomalies", "staleness",
+	"follow", "expect", "require", "allow",
+	"html", "junit", "proof", "counterexample", "explain", "anomalies", "staleness",
 	"quiet", "fail-fast", "engine", "split", "max-states", "workers", "debug",
 }, check.FollowFlagNames)
 
@@ -129,6 +131,7 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	fs.StringArrayVar(&f.maxStale, "max-staleness", nil, cli.MaxStalenessHelp)
 	fs.BoolVar(&f.staleness, "staleness", false, cli.StalenessHelp)
 	fs.StringArrayVar(&f.require, "require", nil, cli.RequireHelp)
+	fs.StringArrayVar(&f.allow, "allow", nil, cli.AllowHelp)
 	f.split = cli.AddChoice(fs, "split", "auto",
 		"when to check each key separately (auto does so if the level allows it)", "auto", "never")
 	fs.StringVar(&f.key, "key", "", "check only this key")
@@ -198,6 +201,7 @@ func (f *checkFlags) parse(console *cli.Console, cmd *cobra.Command) error {
 	o.Level, o.Oracles, o.Engine, o.NoSplit, o.FailFast = f.level, f.oracles, f.engine.Value, f.split.Value == "never", f.failFast
 	o.Budget, o.MaxStates, o.MaxMemory, o.Workers, o.Debug = cli.TimeLimit(f.budget), f.maxStates, f.memory, f.workers, f.debug
 	o.Require = f.require
+	o.Allow = f.allow
 	o.Anomalies = f.anomalies
 	o.Staleness = f.staleness
 	if o.MaxStaleness, err = cli.StalenessBound(f.maxStale); err != nil {

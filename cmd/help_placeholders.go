@@ -60,6 +60,7 @@ var placeholders = map[string]string{
 	"peer":           "NAME=ADDRESS",
 	"proof":          "FILE",
 	"record":         "DIR",
+	"allow":          "CODE",
 	"require":        "CONDITION",
 	"rival":          "PROGRAM",
 	"sbatch":         "OPTIONS",

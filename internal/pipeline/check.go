@@ -187,7 +187,7 @@ func check(path string, o *Options, fill func(*Result) error) (r *Result, err er
 	r.Report.DoubtModel()
 	if h := r.Report.Raw; h != nil {
 		// Requirements count the operations as they were recorded, before the model split any (Raw.Whole).
-		require.Apply(o.Require, r.Report.Verdict, h.Whole(), &h.Whole().About)
+		require.Apply(o.Require, o.Allow, r.Report.Verdict, h.Whole(), &h.Whole().About)
 	}
 	r.Kind = r.Report.Verdict.Kind
 	return r, nil

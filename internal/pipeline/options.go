@@ -34,6 +34,7 @@ type Options struct {
 	MaxStaleness string // a bound such as "2s" or "3", in place of Level
 	Oracles      []string
 	Require      []string        // conditions for a pass, such as "ok(put) > 100"
+	Allow        require.Allowed // the warnings that the condition "complete" accepts
 	Definitions  definitions.Set // definitions that are already loaded; they win over the names
 
 	// How to read the file. Together lists more files of the same run, to be merged with it.
@@ -107,6 +108,9 @@ func (o *Options) Validate() error {
 		if err := require.Validate(text); err != nil {
 			return err
 		}
+	}
+	if err := o.Allow.Validate(o.Require); err != nil {
+		return err
 	}
 	if _, err := guessed.ParseAnswers(o.Answers); err != nil {
 		return errs.Usagef("--answer: %v", err)

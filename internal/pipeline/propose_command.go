@@ -29,7 +29,8 @@ func (o *Options) command(ctx context.Context, path string) commandline.Line {
 	if o.MaxStaleness == "" {
 		line = line.WithDefault("level", o.Definitions.Level.Name)
 	}
-	line = line.With("oracle", o.Oracles...).With("require", o.Require...).With("ignore", o.Ignore...)
+	line = line.With("oracle", o.Oracles...).With("require", o.Require...).With("allow", o.Allow...)
+	line = line.With("ignore", o.Ignore...)
 	if !line.Has("oracle") {
 		for _, oracle := range o.Definitions.Oracles {
 			line = line.With("oracle", oracle.Name)

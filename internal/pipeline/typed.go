@@ -63,7 +63,7 @@ func Typed[S, In, Out any](
 		r.reportSettings(&o, &h.Header)
 		// No initial value is given, so describe the model's own.
 		r.Report.Rules.Initial = initialText(s, history.Absent)
-		require.Apply(o.Require, r.Report.Verdict, typedCalls[In, Out]{ops: h.Ops, text: m.Text}, &h.About)
+		require.Apply(o.Require, o.Allow, r.Report.Verdict, typedCalls[In, Out]{ops: h.Ops, text: m.Text}, &h.About)
 		return nil
 	})
 }

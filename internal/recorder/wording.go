@@ -118,6 +118,7 @@ var recorderOptionNames = map[string]string{
 	"init": "Options.Init", "init unknown": "Options.InitUnknown", "key": "Options.Key", "level": "Options.Level",
 	"max-memory": "Options.MaxMemory", "max-staleness": "Options.MaxStaleness", "max-states": "Options.MaxStates",
 	"model": "Options.Model", "nil-read": "Options.NilRead", "numeric": "Options.Numeric",
+	"allow":  "Options.Allow",
 	"oracle": "Options.Oracles", "require": "Options.Require", "staleness": "Options.Staleness",
 	"workers": "Options.Workers",
 }

@@ -64,6 +64,9 @@ func DidYouMean(word string, known []string, otherwise string) string {
 	return "; " + otherwise
 }
 
+// AllowHelp is the help of --allow.
+const AllowHelp = "let --require complete accept the warning with this code, such as gaps-unchecked; repeatable"
+
 // RequireHelp is the help of --require.
 const RequireHelp = "report a pass as vacuous unless this condition holds, " +
 	"such as 'ok(put) > 100', 'ok during faults', or 'complete' for a pass without any warning; repeatable"

@@ -105,7 +105,7 @@ func File(ctx context.Context, path string, o pipeline.Options, how Options) (*p
 	// Only a stream can merge several files, so it also takes those of which it can discard nothing.
 	r, err := s.run(ctx)
 	if err == nil && slices.ContainsFunc(o.Require, require.IsComplete) {
-		require.Complete(r.Report.Verdict)
+		require.Complete(r.Report.Verdict, o.Allow)
 		r.Kind = r.Report.Verdict.Kind
 	}
 	return r, err

@@ -134,6 +134,7 @@ func newStream(ctx context.Context, f *follower, title string, tails []*tail, he
 	s.windowOptions.Together = nil
 	// Whether the check is complete is known only at the end.
 	s.windowOptions.Require = slices.DeleteFunc(slices.Clone(f.userOptions.Require), require.IsComplete)
+	s.windowOptions.Allow = nil
 	s.windowOptions.Engine.FailFast = false // every key needs its verdict
 	s.windowOptions.Engine.MaxMemory = cmp.Or(f.userOptions.Engine.MaxMemory, consistency.DefaultMemory())
 

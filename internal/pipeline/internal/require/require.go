@@ -17,7 +17,6 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
-	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/remark"
 )
@@ -78,18 +77,6 @@ type Calls interface {
 	Return(i int) int64
 }
 
-// IsComplete reports whether text is the requirement that a pass has no warning. It counts no operations.
-func IsComplete(text string) bool { return strings.EqualFold(strings.TrimSpace(text), "complete") }
-
-// Complete makes a pass vacuous if it has a warning.
-func Complete(v *spec.Verdict) {
-	if v.Kind == spec.Consistent && len(v.Warnings) > 0 {
-		reservations := phrase.Join(v.Warnings, ", and ", func(w spec.Warning) string { return w.Brief })
-		v.Unmet = append(v.Unmet, "required a complete check, but "+reservations)
-		v.Kind = spec.Vacuous
-	}
-}
-
 // Validate returns an error if text is not a requirement.
 func Validate(text string) error {
 	if IsComplete(text) {
@@ -101,10 +88,10 @@ func Validate(text string) error {
 
 // Apply makes a pass vacuous if the history does not meet one of the requirements, which must be valid. It lists
 // those in v.Unmet. The verdicts of single keys stay as they are. about has the notes of the history.
-func Apply(requirements []string, v *spec.Verdict, calls Calls, about *history.About) {
+func Apply(requirements []string, allowed Allowed, v *spec.Verdict, calls Calls, about *history.About) {
 	for _, text := range requirements {
 		if IsComplete(text) {
-			Complete(v)
+			Complete(v, allowed)
 			continue
 		}
 		req, _ := parseRequirement(text)

@@ -1,0 +1,47 @@
+package remark
+
+// This file checks a code that a user has written.
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"pinyon/engine/history/suggest"
+	"pinyon/internal/algo"
+)
+
+// ValidateCode returns an error unless code is that of a warning.
+func ValidateCode(code string) error {
+	switch kind := KindOf(code); {
+	case kind.Code == code && kind.IsWarning:
+		return nil
+	case kind.Code == code:
+		return fmt.Errorf("%s is the code of a notice, which never makes a check incomplete; remove it", code)
+	}
+	advice := ""
+	if nearest := nearestCodes(code); nearest != nil {
+		advice = " (nearest: " + strings.Join(nearest, ", ") + ")"
+	}
+	return fmt.Errorf("no warning has the code %q%s; each warning ends with its code, and "+
+		"docs/reference/warnings.md lists them all", code, advice)
+}
+
+// nearestCodes returns a few codes of warnings that have words like those of an unknown code, the most similar first.
+func nearestCodes(unknown string) (nearest []string) {
+	words := strings.FieldsFunc(strings.ToLower(unknown), func(c rune) bool { return !unicode.IsLetter(c) })
+	similarity := map[string]int{}
+	for _, kind := range Kinds() {
+		known := append(strings.Split(kind.Code, "-"), kind.Code)
+		similarity[kind.Code] = algo.Count(words, func(word string) bool {
+			return slices.Contains(known, word) || suggest.Closest(word, known) != ""
+		})
+		if kind.IsWarning && similarity[kind.Code] > 0 {
+			nearest = append(nearest, kind.Code)
+		}
+	}
+	slices.SortStableFunc(nearest, func(a, b string) int { return similarity[b] - similarity[a] })
+	const most = 3
+	return nearest[:min(len(nearest), most)]
+}
