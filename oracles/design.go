@@ -215,12 +215,6 @@ func (d *document) assumesNewNumbers() bool {
 		(d.readsFrom != nil || d.unique != nil || d.orderBy.ties == WriteBeforeRead || d.statesOwnPositions())
 }
 
-// mayHaveIdleWrite reports whether some write of v may have changed nothing.
-func (d *document) mayHaveIdleWrite(v *history.View) bool {
-	mayChangeNothing := func(e history.Effect) bool { return e.Change != history.Changes }
-	return hasWrite(mayChangeNothing)(v) || len(d.numberedRewrites(v)) > 0
-}
-
 // openAssumptions returns an assumption for each setting that has not been stated and can matter to d.
 func (d *document) openAssumptions() (open []order.Assumption) {
 	if d.choices(idleWrites) == nil {
@@ -240,7 +234,8 @@ func (d *document) openAssumptions() (open []order.Assumption) {
 				Setting:   idleWrites + "=" + idleSame,
 				Text:      "a write that changes nothing keeps the " + hint,
 				Unchecked: "whether such a write gets a new " + hint,
-				Applies:   d.mayHaveIdleWrite,
+				Applies:   d.mayKeepNumbers,
+				WhyNot:    d.whyNoKeptNumbers,
 			}},
 		}
 		if d.mayHaveUnseenWrites {
@@ -264,6 +259,7 @@ func (d *document) openAssumptions() (open []order.Assumption) {
 				Text:      "a deleted key has the " + hint + " 0 until it is stored again",
 				Unchecked: "the order of the operations that report 0 after a delete",
 				Applies:   d.testOfDeletes(keyNumbers.mayReportZero),
+				Affects:   mayFollowDelete,
 			}}
 		}
 		if !d.design.neverRestarts {
@@ -272,6 +268,7 @@ func (d *document) openAssumptions() (open []order.Assumption) {
 				Text:      "deleting a key resets its " + hint,
 				Unchecked: "whether the " + hint + " falls across a delete",
 				Applies:   d.testOfDeletes(keyNumbers.mayAlwaysRestart),
+				Affects:   mayFollowDelete,
 				WhyNot:    d.whyNoRestarts,
 				Guess:     restartAtLowest,
 			}

@@ -58,6 +58,17 @@ func (d *document) numbersAroundDeletes(recorded *history.View) (_ keyNumbers, h
 	return d.keyNumbersIn(v, effects), true
 }
 
+// mayFollowDelete is the order.Alternative.Affects of the designs for deletes. It leaves out the operations that had
+// returned before the first delete of their key was called.
+func mayFollowDelete(recorded *history.View) []bool {
+	v := order.WithRecordedKeys(recorded)
+	realTime := realTimeOf(v)
+	first := effectsOfWrites(v).firstRemovals(v, realTime)
+	return algo.Map(v.Positions(), func(op int32) bool {
+		return first[v.Key[op]] >= 0 && !realTime.Precedes(op, first[v.Key[op]])
+	})
+}
+
 // whyNoRestarts is the order.Alternative.WhyNot of deletesRestart.
 func (d *document) whyNoRestarts(v *history.View) string {
 	k, hasDelete := d.numbersAroundDeletes(v)

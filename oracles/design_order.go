@@ -340,14 +340,19 @@ func (n *numberedView) loosenReads(c *order.Clock, place []int64) {
 // firstRemovals returns, by key, the first write to be called that may make its numbers start again, or -1. From then
 // on, one number may name several writes.
 func (n *numberedView) firstRemovals() []int32 {
-	first := slices.Repeat([]int32{-1}, len(n.KeyName))
 	if n.design.deletes != deletesRestart {
-		return first
+		return slices.Repeat([]int32{-1}, len(n.KeyName))
 	}
-	for op, removal := range n.effects().removal {
-		other := first[n.Key[op]]
-		if !n.Read[op] && removal != history.Keeps && (other < 0 || n.realTime().In[op] < n.realTime().In[other]) {
-			first[n.Key[op]] = int32(op)
+	return n.effects().firstRemovals(n.View, n.realTime())
+}
+
+// firstRemovals returns, by key, the first write of v to be called that may remove it, or -1.
+func (w *writeEffects) firstRemovals(v *history.View, realTime *order.Clock) []int32 {
+	first := slices.Repeat([]int32{-1}, len(v.KeyName))
+	for op, removal := range w.removal {
+		other := first[v.Key[op]]
+		if !v.Read[op] && removal != history.Keeps && (other < 0 || realTime.In[op] < realTime.In[other]) {
+			first[v.Key[op]] = int32(op)
 		}
 	}
 	return first

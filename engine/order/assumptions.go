@@ -39,8 +39,11 @@ type Alternative struct {
 	Unchecked string
 	// NeedsSerialOrder says that the design makes sense only at the levels at which transactions do not overlap.
 	NeedsSerialOrder bool
-	// Applies reports whether the design can make a difference to v. If it is nil, the design is always tried.
+	// Applies reports whether v looks like a history of such a store. If it is nil, the design is always tried.
 	Applies func(v *history.View) bool
+	// Affects marks the operations of v whose hints mean something else under the design. The design is not tried for a
+	// violation among the other operations. If Affects is nil, it marks all.
+	Affects func(v *history.View) []bool
 	// WhyNot is for a View that Applies refuses. It returns a clause that says what in v speaks against the design, or
 	// "" if the design just makes no difference. It may be nil.
 	WhyNot func(v *history.View) string

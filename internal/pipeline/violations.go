@@ -51,6 +51,22 @@ func explainsMore(v *history.View, other, best *spec.Verdict) bool {
 	return !slices.Contains(earlier, lastOfLater) && v.Call[lastOfLater] > v.Call[lastOfEarlier]
 }
 
+// mayRestOn reports whether some violation of the verdict may depend on one of the marked operations of v.
+func mayRestOn(marked []bool, v *history.View, verdict *spec.Verdict) bool {
+	isMarked := func(op int32) bool { return marked[op] }
+	hasMarked := map[string]bool{} // by key
+	for op, key := range v.Key {
+		hasMarked[v.KeyName[key]] = hasMarked[v.KeyName[key]] || marked[op]
+	}
+	return slices.ContainsFunc(violatedParts(verdict), func(p *spec.Part) bool {
+		// These kinds of proof name all that they need. A failed search names only where it ended.
+		if p.Proof != nil && (p.Proof.Kind == spec.ProofCycle || p.Proof.Kind == spec.ProofHints) && !p.MayRestOnGaps {
+			return slices.ContainsFunc(suspects(p), isMarked)
+		}
+		return !verdict.Split || hasMarked[p.Key]
+	})
+}
+
 // suspects returns the operations that the evidence of a violation names.
 func suspects(p *spec.Part) (ops []int32) {
 	if p.Proof != nil {
