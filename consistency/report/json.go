@@ -54,11 +54,12 @@ type fileReport struct {
 	NoticeCodes  []string `json:"notice_codes,omitempty"`  // one for each of Notices
 	WarningCodes []string `json:"warning_codes,omitempty"` // one for each of Warnings
 
-	Clauses       []clauseReport    `json:"clauses,omitempty"`        // of a pass
-	Statements    []statementReport `json:"statements,omitempty"`     // of the oracles
-	Suspects      []suspectReport   `json:"suspects,omitempty"`       // of an unknown verdict or a pass
-	Extent        *anomaly.Extent   `json:"extent,omitempty"`         // of the leading violation
-	PendingWrites *placementsReport `json:"pending_writes,omitempty"` // of a pass
+	Clauses       []clauseReport    `json:"clauses,omitempty"`           // of a pass
+	Statements    []statementReport `json:"statements,omitempty"`        // of the oracles
+	Suspects      []suspectReport   `json:"suspects,omitempty"`          // of an unknown verdict or a pass
+	Suspected     *anomaly.Anomaly  `json:"suspected_anomaly,omitempty"` // of an unknown verdict
+	Extent        *anomaly.Extent   `json:"extent,omitempty"`            // of the leading violation
+	PendingWrites *placementsReport `json:"pending_writes,omitempty"`    // of a pass
 	runReport
 }
 
@@ -238,6 +239,7 @@ func reportOf(in *Input) fileReport {
 	f.Ladder, f.Census, f.Lags = ladderOf(in.Ladder), censusReportOf(in), lagsReportOf(in.Staleness)
 	f.addRemarks(in)
 	f.Suspects = suspectReportsOf(in)
+	f.Suspected = in.suspectedAnomaly()
 	f.Clauses = clauseReportsOf(v)
 	f.Statements = statementReportsOf(v)
 	f.PendingWrites = placementsReportOf(in)

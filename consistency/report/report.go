@@ -33,6 +33,10 @@ type Input struct {
 	Staleness    Staleness           // how far the reads were behind, where measured
 	Repeat       string              // the command that repeats the check, without a key; "": none
 
+	// Suspected is the violation that was found, if Verdict is unknown only because a check that might have explained it
+	// away was undecided.
+	Suspected *spec.Verdict
+
 	// Reword, if set, rewrites each notice and piece of advice. These name the flags of the command and the
 	// fields of spec.Model, so it is for a caller whose users have other settings. It returns "" to drop a text.
 	Reword func(text string) string

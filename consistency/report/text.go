@@ -34,6 +34,7 @@ func Text(w io.Writer, in *Input, o Options) error {
 	t.lags()
 	t.painted(Line(in, o))
 	t.violations()
+	t.suspectedViolation()
 	for _, line := range in.diskLines() {
 		t.painted(line)
 	}

@@ -19,10 +19,10 @@ const (
 	Guided
 	// Fair is for a check on which a warning depends. It gets as much as leaves something for the next.
 	Fair
-	// Decisive is for a check that can change the exit status. It may take the rest of the user's time, but
-	// none is begun once such checks have taken many times the Allowance.
+	// Decisive is for the first turn of a check that can change the exit status. Its states are limited, so that the
+	// next such check gets a turn too. None is begun once such checks have taken many times the Allowance.
 	Decisive
-	// Whole is for a check whose verdict replaces the first in any case. Only the user's budget limits it.
+	// Whole is for a check without which there is no verdict. Only the user's budget limits it.
 	Whole
 )
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"pinyon/consistency"
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
@@ -42,6 +43,12 @@ type change struct {
 	// purpose is shown to a user who has to wait. It completes "checking again, ".
 	purpose string
 
+	// A change whose effort is not metered can alter the exit status, and must say what to tell the user if it stays
+	// undecided. condition completes "the history may pass if", and advice names the setting that would settle that.
+	condition, advice string
+	// isMoot may be nil. It reports whether a cheaper check shows that an undecided change cannot matter.
+	isMoot func() bool
+
 	// The rows of alternatives keep here what a change stands for, to word their warnings.
 	design  []departure
 	reading otherReading
@@ -57,11 +64,13 @@ var errNotApplicable = errors.New("the change does not apply to this history")
 // The verdict is unknown if there is an error, or if the allowance is spent.
 func (a answer) checkAgain(ctx context.Context, c change) (answer, error) {
 	other := a
-	other.hasUndecidedDesign = false // that was about the verdict of a
-	if c.effort.IsMetered() {        // a model program that fails must not cost the verdict
+	if c.effort.IsMetered() { // a model program that fails must not cost the verdict
 		ctx = traits.WithOptionalSteps(ctx)
 	}
 	check := func(ctx context.Context, maxStates int64) (*spec.Verdict, error) {
+		if a.options.isOutOfTime() { // a short check would not notice, and might build on an earlier one that was cut short
+			return &spec.Verdict{Kind: spec.Unknown, Parts: []spec.Part{{Kind: spec.Unknown, Budget: budget.Time}}}, nil
+		}
 		other.options = a.options.forChange(c, maxStates)
 		err := errs.Guarded(func() (err error) {
 			other, err = other.decideChanged(ctx, c)
@@ -121,9 +130,6 @@ func (a answer) decideEdited(ctx context.Context, edit func(*Input, *Options) er
 	}
 	if err == nil && edited.endsTooEarly() { // that is no violation either
 		edited.Report.Verdict.Kind = spec.Vacuous
-	}
-	if edited.hasUndecidedDesign {
-		edited.Report.Verdict.Kind = spec.Unknown
 	}
 	return edited, err
 }

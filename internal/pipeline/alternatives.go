@@ -3,11 +3,13 @@ package pipeline
 // This file has the table of the questions that a check asks beside the user's own, and the loop that tries them.
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/allowance"
 )
 
 // alternative is a reason to check a history again.
@@ -22,9 +24,11 @@ type alternative struct {
 	// changes returns those to try, in order. There are none if the alternative does not apply.
 	changes func(context.Context, answer) []change
 	// These say what the verdict under one change does to the answer. Nil does nothing. A vacuous verdict counts as a
-	// pass. An error counts as unknown, and so does a pass of which trial.onlySkipsGaps is true.
-	// ifUnknown is called last, and only for the first change that was left undecided.
-	ifPass, ifViolation, ifUnknown func(context.Context, trial) amendment
+	// pass. A pass of which trial.onlySkipsGaps is true counts as no verdict.
+	ifPass, ifViolation func(context.Context, trial) amendment
+	// ifUntried is called last, for the first change that ended in an error, or that was undecided but cannot change the
+	// exit status. A row has no say about one that can; see try.
+	ifUntried func(context.Context, trial) amendment
 }
 
 // trial is a change that has been checked.
@@ -41,8 +45,8 @@ type amendment struct {
 	warnings []spec.Warning
 	notices  []spec.Notice
 	err      error // there is no verdict
-	// isFinal says that the other changes of the alternative no longer matter, and isUndecided that this one is for
-	// ifUnknown after all.
+	// isFinal says that the other changes of the alternative no longer matter, and isUndecided that this one has no
+	// verdict after all.
 	isFinal, isUndecided bool
 }
 
@@ -54,22 +58,22 @@ func alternatives() []alternative {
 		purpose: "without the oracle that was inferred",
 		after:   []spec.Kind{spec.Violation, spec.Vacuous}, mayBeAdopted: true,
 		changes: withoutMisleadingGuess,
-		ifPass:  dropGuess, ifViolation: dropGuess, ifUnknown: dropGuess,
+		ifPass:  dropGuess, ifViolation: dropGuess, ifUntried: failWithError,
 	}, {
 		purpose: "in case the cache's misses came from a late replica",
 		after:   violation, mayBeAdopted: true,
 		changes: withoutStaleMisses,
-		ifPass:  ignoreMisses, ifViolation: ignoreMisses, ifUnknown: ignoreMisses,
+		ifPass:  ignoreMisses, ifViolation: ignoreMisses, ifUntried: failWithError,
 	}, requestRanTwice(), {
 		purpose: "in case the times have another unit",
 		after:   []spec.Kind{spec.Violation, spec.Consistent, spec.Vacuous},
 		changes: otherUnits,
-		ifPass:  compareUnits, ifViolation: compareUnits, ifUnknown: warnOfUntriedReading,
+		ifPass:  compareUnits, ifViolation: compareUnits, ifUntried: warnOfUntriedReading,
 	}, {
 		purpose: "in case the recording means something else",
 		after:   decided,
 		changes: otherReadings,
-		ifPass:  compareReadings, ifViolation: compareReadings, ifUnknown: warnOfUntriedReading,
+		ifPass:  compareReadings, ifViolation: compareReadings, ifUntried: warnOfUntriedReading,
 	}, {
 		purpose: "with other settings of the oracle",
 		after:   violation,
@@ -94,7 +98,7 @@ func otherDesign() alternative {
 		purpose: "in case the store numbers its writes in another way",
 		after:   []spec.Kind{spec.Violation}, mayBeAdopted: true,
 		changes: likelyDesigns,
-		ifPass:  adoptPassingDesign, ifViolation: keepBetterViolation, ifUnknown: warnOfUndecidedDesign,
+		ifPass:  adoptPassingDesign, ifViolation: keepBetterViolation, ifUntried: failWithError,
 	}
 }
 
@@ -105,7 +109,7 @@ func requestRanTwice() alternative {
 		purpose: "in case a request ran twice",
 		after:   []spec.Kind{spec.Violation, spec.Consistent, spec.Vacuous, spec.Unknown},
 		changes: separateResults,
-		ifPass:  reportTwoRuns, ifUnknown: sayTwoRunsAreUntested,
+		ifPass:  reportTwoRuns,
 	}
 }
 
@@ -120,36 +124,51 @@ func (a answer) tryAlternatives(ctx context.Context, mayBeAdopted bool) (_ answe
 }
 
 // try checks each change of the alternative, and returns the amended answer.
+//
+// A smaller budget must never reverse a verdict. So an undecided change that can alter the exit status gets a second
+// turn after the others, with all that is left of the user's budget. If it is still undecided, so is the answer.
 func (row alternative) try(ctx context.Context, first answer) (answer, error) {
 	if !slices.Contains(row.after, first.Report.Verdict.Kind) {
 		return first, nil
 	}
 	current := first
-	var undecided []trial
-	for _, c := range row.changes(ctx, first) {
-		c.purpose = row.purpose
-		c.needsEvidence = row.mayBeAdopted
-		t := trial{change: c, first: first, current: current}
-		t.other, t.err = first.checkAgain(ctx, c)
+	var untried, unsettled *trial
+	for queue := row.changes(ctx, first); len(queue) > 0; queue = queue[1:] {
+		t := trial{change: queue[0], first: first, current: current}
+		t.purpose = row.purpose
+		t.needsEvidence = row.mayBeAdopted
+		t.other, t.err = first.checkAgain(ctx, t.change)
 		if errors.Is(t.err, errNotApplicable) {
 			continue
 		}
 		outcome := row.judge(ctx, t)
 		current = current.amended(outcome)
-		if outcome.isFinal || outcome.err != nil {
+		switch {
+		case outcome.isFinal || outcome.err != nil:
 			return current, outcome.err
-		}
-		if outcome.isUndecided {
-			undecided = append(undecided, t)
+		case !outcome.isUndecided:
+		case t.err != nil || t.effort.IsMetered():
+			untried = cmp.Or(untried, &t)
+		case t.isMoot != nil && t.isMoot():
+		case t.effort == allowance.Decisive && !dependsOnMachine(t.other.Report.Verdict):
+			t.effort = allowance.Whole
+			queue = append(queue, t.change)
+		default:
+			unsettled = cmp.Or(unsettled, &t)
 		}
 	}
-	if undecided == nil || row.ifUnknown == nil {
+	if t := unsettled; t != nil {
+		return current.withhold(t.condition, t.advice, limitThatRanOut(t.other.Report.Verdict)), nil
+	}
+	if untried == nil || row.ifUntried == nil {
 		return current, nil
 	}
-	undecided[0].current = current
-	outcome := row.ifUnknown(ctx, undecided[0])
+	untried.current = current
+	outcome := row.ifUntried(ctx, *untried)
 	return current.amended(outcome), outcome.err
 }
+
+func failWithError(_ context.Context, t trial) amendment { return amendment{err: t.err} }
 
 func (row alternative) judge(ctx context.Context, t trial) amendment {
 	amend := row.ifPass

@@ -22,6 +22,8 @@ func (o *Options) timeLeft() time.Duration {
 	return max(whole-time.Since(o.started), time.Nanosecond)
 }
 
+func (o *Options) isOutOfTime() bool { return o.timeLeft() == time.Nanosecond }
+
 // timeToCountAnomalies is timeLeft, less a reserve for explaining the first anomaly: a quarter, and at most 2
 // seconds.
 func (o *Options) timeToCountAnomalies() time.Duration {

@@ -99,7 +99,8 @@ func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Op
 		return err
 	}
 	input = a.input // an alternative may have replaced it
-	if input.disputedResult != nil && r.Report.Verdict.Kind != spec.Violation {
+	// A larger budget might still find a violation, which would take the place of this error.
+	if v := r.Report.Verdict; input.disputedResult != nil && v.Kind != spec.Violation && limitThatRanOut(v) == "" {
 		return input.disputedResult
 	}
 	r.explainImport(input.imported, o)

@@ -39,8 +39,6 @@ type answer struct {
 	// measuringOracles are for measuring staleness: those of the verdict, or else a guess.
 	measuringOracles []order.Oracle
 	guesses          []guessed.Guess // about the recording, if they may have decided the verdict
-	// hasUndecidedDesign says that the verdict is a violation only because another design could not be decided.
-	hasUndecidedDesign bool
 	// These do their work when they are first called.
 	oracleGuess func() *OracleGuess
 	designs     func() *storeDesigns
@@ -186,6 +184,9 @@ func (a answer) reachVerdict(ctx context.Context) (answer, error) {
 		return a, err
 	}
 	a, err = a.tryAlternatives(ctx, true /* mayBeAdopted */)
+	if _, bounded := a.Definitions.Level.StalenessBound(); bounded && a.Guess != nil && a.Guess.ranOut != "" {
+		a = a.withhold("the hints are used in another way", "name an oracle with --oracle, or pass --oracle none", a.Guess.ranOut)
+	}
 	a.Report.Verdict.Elapsed = time.Since(started)
 	if isUsersQuestion {
 		a.allowance.Settle()

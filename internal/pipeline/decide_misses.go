@@ -66,12 +66,16 @@ func withoutStaleMisses(ctx context.Context, a answer) []change {
 	if !check.mayBlameStaleMiss(ctx, a.Report.Verdict) {
 		return nil
 	}
-	return []change{{model: &lenient, effort: allowance.Whole}}
+	return []change{{
+		model: &lenient, effort: allowance.Whole,
+		condition: "the misses came from a replica that was behind",
+		advice:    "if the cache evicted nothing, use --model kv",
+	}}
 }
 
 // ignoreMisses adopts the answer without misses, whatever it is.
 func ignoreMisses(_ context.Context, t trial) amendment {
-	outcome := amendment{adopt: &t.other, err: t.err}
+	outcome := amendment{adopt: &t.other}
 	if t.other.Report.Verdict.Kind == spec.Consistent {
 		outcome.warnings = []spec.Warning{missesUnchecked}
 	}

@@ -201,7 +201,7 @@ func sharedIDWarning(where string) string {
 func (r *Result) warnOfRetries(input *Input) {
 	if input.disputedResult != nil {
 		remark.RetryResultsDiffer.Note(&r.Report, "a request with different answers is shown as pending, because "+
-			"the violation does not depend on which is right", input.disputedResult.Error())
+			"a violation then does not depend on which is right", input.disputedResult.Error())
 	}
 	doubts := input.retryDoubts
 	if s := r.Report.Subject; s != nil && len(doubts.Provisional) > 0 {

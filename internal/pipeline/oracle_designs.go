@@ -46,7 +46,7 @@ type storeDesigns struct {
 // findDesigns returns the designs for the first answer of a check, which must be a violation.
 func (a answer) findDesigns(ctx context.Context) *storeDesigns {
 	d := &storeDesigns{oracles: a.Report.CheckedOracles, strict: a.Report.Verdict}
-	d.likely, d.unlikely = otherDesigns(a.subject.View, d.oracles)
+	d.likely, d.unlikely = otherDesigns(a.subject.View, d.oracles, d.strict)
 	d.needsNoHints = sync.OnceValue(func() bool {
 		plain, _ := a.checkAgain(ctx, change{oracles: noOracles, stricter: d.strict})
 		return plain.Report.Verdict.Kind == spec.Violation && failsWherever(plain.Report.Verdict, d.strict)
@@ -60,7 +60,11 @@ func (a answer) findDesigns(ctx context.Context) *storeDesigns {
 
 // changeTo returns the change that checks a design.
 func (d *storeDesigns) changeTo(design []departure, effort allowance.Effort) change {
-	c := change{design: design, stricter: d.strict, effort: effort}
+	c := change{design: design, stricter: d.strict, effort: effort, isMoot: d.needsNoHints}
+	c.condition = designText(design)
+	c.advice = fmt.Sprintf("if the store works as oracle %s assumes, %s. If %s, %s", d.oracles[design[0].oracle].Name,
+		howToState(d.oracles, design, func(d departure) string { return d.assumption.Setting }),
+		c.condition, howToAdopt(d.oracles, design))
 	c.oracles, c.failure = withDepartures(d.oracles, design)
 	if isExclusive(design) {
 		c.stricter = nil
@@ -129,17 +133,6 @@ func warnOfExcuse(t trial) []spec.Warning {
 	return []spec.Warning{excusedByDesign(t.first.designs().oracles, t.design, describeFailures(t.first.subject, excused))}
 }
 
-// warnOfUndecidedDesign lets the violation stand, with a warning.
-func warnOfUndecidedDesign(_ context.Context, t trial) amendment {
-	d := t.first.designs()
-	if t.err != nil || d.needsNoHints() {
-		return amendment{err: t.err}
-	}
-	where := describeFailures(t.first.subject, violatedParts(t.current.Report.Verdict))
-	t.current.hasUndecidedDesign = true
-	return amendment{adopt: &t.current, warnings: []spec.Warning{undecidedDesign(d.oracles, t.design, where)}}
-}
-
 // withoutIdleRewrites returns s as if every transaction that writes a value changed something.
 func withoutIdleRewrites(s *spec.Subject) *spec.Subject {
 	view := *s.View
@@ -170,10 +163,12 @@ func isExclusive(design []departure) bool {
 	return slices.ContainsFunc(design, func(d departure) bool { return d.Exclusive })
 }
 
-// otherDesigns returns every combination of the departures that can matter to v, with at most one for each assumption.
-// The ones that excuse the least come first. unlikely has the departures that a check must not adopt: those
+// otherDesigns returns every combination of the departures that can matter to a violation of v, with at most one for
+// each assumption. The ones that excuse the least come first. unlikely has the departures that a check must not adopt: those
 // that v speaks against, as a user would state them, and those that are OnlyIfStated.
-func otherDesigns(v *history.View, oracles []order.Oracle) (designs [][]departure, unlikely []departure) {
+func otherDesigns(
+	v *history.View, oracles []order.Oracle, violation *spec.Verdict,
+) (designs [][]departure, unlikely []departure) {
 	designs = [][]departure{nil}
 	if v.Read == nil { // the model cannot tell which operations write
 		return nil, nil
@@ -182,7 +177,7 @@ func otherDesigns(v *history.View, oracles []order.Oracle) (designs [][]departur
 		for _, assumption := range oracle.Assumptions {
 			without := slices.Clone(designs)
 			for _, alternative := range assumption.Alternatives {
-				if oracle.WithSettings == nil {
+				if oracle.WithSettings == nil || alternative.Affects != nil && !mayRestOn(alternative.Affects(v), v, violation) {
 					continue
 				}
 				if alternative.Applies != nil && !alternative.Applies(v) {
@@ -232,17 +227,6 @@ func excusedByDesign(oracles []order.Oracle, design []departure, where string) s
 		fmt.Sprintf("the hints break an assumption of oracle %s%s. It assumes: %s The hints fit if %s. "+
 			"If that is how the store works, %s. If it works as assumed, this is a violation; to have it reported, %s",
 			oracles[design[0].oracle].Name, where, assumed, designText(design), howToAdopt(oracles, design),
-			howToState(oracles, design, func(d departure) string { return d.assumption.Setting })))
-}
-
-// undecidedDesign returns the warning for a violation that this design may or may not explain.
-func undecidedDesign(oracles []order.Oracle, design []departure, where string) spec.Warning {
-	return remark.RestsOnAssumption.Warning(
-		"the violation may rest on an assumption of oracle "+oracles[design[0].oracle].Name,
-		fmt.Sprintf("the violation%s may rest on an assumption of oracle %s. "+
-			"A brief check could not tell whether the hints fit if %s. If that is how the store works, %s. "+
-			"If it works as assumed, %s",
-			where, oracles[design[0].oracle].Name, designText(design), howToAdopt(oracles, design),
 			howToState(oracles, design, func(d departure) string { return d.assumption.Setting })))
 }
 

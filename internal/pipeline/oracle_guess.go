@@ -20,6 +20,7 @@ package pipeline
 // one key does not hide a stale read on another.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -55,6 +56,8 @@ const (
 // OracleGuess is what a history says for and against each oracle that fits the names of its hints.
 type OracleGuess struct {
 	Candidates []*Candidate // in order of preference
+	// ranOut is the limit on time or memory that cut the test of a candidate short, or "". Add does not copy it.
+	ranOut string
 }
 
 // Candidate is an oracle that nobody named, but that fits the names of the hints, with the evidence about it.
@@ -87,6 +90,8 @@ type Candidate struct {
 	// nobody writes in between, while a client's request counter never does.
 	RisingReads int
 	Stalls      bool
+
+	ranOut string // see OracleGuess
 }
 
 // Used returns the candidate whose hints are used, or nil if no key confirms any. g may be nil.
@@ -225,6 +230,7 @@ func guessOracle(ctx context.Context, s *spec.Subject, o consistency.Options, ea
 		}
 		if c := testCandidate(ctx, s, oracle, brief); c != nil {
 			guess.Add(&OracleGuess{Candidates: []*Candidate{c}})
+			guess.ranOut = cmp.Or(guess.ranOut, c.ranOut)
 		}
 		if used := guess.Used(); used != nil && used.Oracle == name {
 			break
@@ -269,6 +275,9 @@ func testCandidate(ctx context.Context, s *spec.Subject, oracle order.Oracle, o 
 		return nil
 	}
 	hinted := test.Report.Verdict
+	if dependsOnMachine(hinted) {
+		c.ranOut = limitThatRanOut(hinted)
+	}
 	o.Oracles = test.measuringOracles
 	c.Settings = o.Oracles[0].Settings
 	c.Breaches = slices.DeleteFunc(hinted.Warnings, func(w spec.Warning) bool { return !remark.OtherDesign.Is(w) })

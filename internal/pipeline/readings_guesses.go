@@ -50,6 +50,9 @@ func (other otherReading) change(first answer) change {
 	if other.basis == guessed.Inferred || other.basis == guessed.Default && refusesWarning {
 		c.effort = allowance.Decisive
 	}
+	c.condition = conditionOf(other.choices(false))
+	c.advice = fmt.Sprintf("say which reading is right. If %s, pass %s. If %s, pass %s",
+		conditionOf(other.choices(true)), flagsOf(other.choices(true)), c.condition, flagsOf(other.choices(false)))
 	c.edit = func(input *Input, o *Options) error { return input.choose(other.choices(false), o) }
 	return c
 }

@@ -30,10 +30,15 @@ func separateResults(_ context.Context, a answer) []change {
 	if a.Report.Verdict.Kind == spec.Violation && !a.options.Verifying { // only its explanation can change
 		effort = allowance.Fair
 	}
-	return []change{{effort: effort, edit: func(input *Input, o *Options) error {
-		o.Resume = nil // a window with request ids is the whole history
-		return input.joinByResult()
-	}}}
+	return []change{{
+		effort:    effort,
+		condition: "a request ran twice",
+		advice:    `if one result only means "duplicate", state that with --answer OP:RESULT=duplicate`,
+		edit: func(input *Input, o *Options) error {
+			o.Resume = nil // a window with request ids is the whole history
+			return input.joinByResult()
+		},
+	}}
 }
 
 func (input *Input) joinByResult() (err error) {
@@ -49,7 +54,7 @@ func reportTwoRuns(ctx context.Context, t trial) amendment {
 	input := new(*first.input)
 	input.twoRuns = t.other.findTwoRuns(ctx)
 	if input.twoRuns == nil {
-		return amendment{}
+		return amendment{isUndecided: first.options.isOutOfTime()}
 	}
 	rankTwoRuns(input.twoRuns, first.Report.Verdict)
 	if err := input.joinByResult(); err != nil {
@@ -94,15 +99,6 @@ func rankTwoRuns(pairs []retries.TwoRuns, joined *spec.Verdict) {
 		return 2
 	}
 	algo.SortStableFunc(pairs, func(a, b retries.TwoRuns) int { return doubt(a) - doubt(b) })
-}
-
-// sayTwoRunsAreUntested adds to the refusal of the history that a larger budget may decide it.
-func sayTwoRunsAreUntested(_ context.Context, t trial) amendment {
-	if t.err != nil || t.first.Report.Verdict.Kind == spec.Violation {
-		return amendment{}
-	}
-	return amendment{err: fmt.Errorf("%w. The test of whether both attempts ran was undecided; a larger --budget may help",
-		t.first.input.disputedResult)}
 }
 
 // findTwoRuns returns the attempts that both ran in the orders of a pass. Some levels have no such orders.

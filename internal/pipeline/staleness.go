@@ -139,14 +139,15 @@ func withoutMisleadingGuess(_ context.Context, a answer) []change {
 	if a.Report.Verdict.Kind == spec.Violation && (c.Doubt() == "" || a.options.EarlierGuess != nil) {
 		return nil
 	}
-	return []change{{oracles: noOracles, effort: allowance.Whole}}
+	return []change{{
+		oracles: noOracles, effort: allowance.Whole,
+		condition: "the hints do not mean what oracle " + c.Oracle + " says",
+		advice:    "if the store promises that order, pass --oracle " + c.Oracle + "; if not, pass --oracle none",
+	}}
 }
 
 // dropGuess adopts the answer without the guessed oracle, unless a violation would vanish.
 func dropGuess(_ context.Context, t trial) amendment {
-	if t.err != nil {
-		return amendment{err: t.err}
-	}
 	plain := t.other
 	rep := &plain.Report
 	c := plain.Guess.Used()

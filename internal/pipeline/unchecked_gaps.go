@@ -13,7 +13,7 @@ import (
 	"pinyon/internal/algo"
 )
 
-// onlySkipsGaps reports whether t has passed with its gaps unchecked, although the first violation is shown to
+// onlySkipsGaps reports whether t has passed with its gaps unchecked, although the first violation may
 // vanish without the gaps, and nothing shows that the change explains it.
 func (t trial) onlySkipsGaps(ctx context.Context) bool {
 	mayRestOnGaps := func(p *spec.Part) bool { return p.MayRestOnGaps }
@@ -22,7 +22,7 @@ func (t trial) onlySkipsGaps(ctx context.Context) bool {
 	}
 	lenient := change{oracles: algo.Map(t.first.Report.CheckedOracles, withoutGaps), effort: t.effort, purpose: t.purpose}
 	control, _ := t.first.checkAgain(ctx, lenient)
-	return control.Report.Verdict.Kind == spec.Consistent && !t.explainsBeginning(ctx)
+	return control.Report.Verdict.Kind != spec.Violation && !t.explainsBeginning(ctx)
 }
 
 // explainsBeginning reports whether the history up to the first violation fails without the change, but passes with it,
