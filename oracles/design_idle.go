@@ -20,22 +20,23 @@ const fewIdleWrites = 8
 type idleEvidence struct {
 	// exists says that there is such a write, and repeatsNumber that one has a number which was already in use.
 	exists, repeatsNumber bool
-	// sameValue counts those with a number that store what the previous write of their key did. unknownValue counts
-	// those with a number of which the model cannot say that.
-	sameValue, unknownValue int
+	// sameValue counts those with a number that store what the previous write of their key did. If the model does not
+	// say what a write stores, sameCall counts it if the previous write with its key and input had the same name, as when
+	// a set gets an element twice.
+	sameValue, sameCall int
 }
 
 // mayKeepNumbers is the order.Alternative.Applies of idleSame.
 func (d *document) mayKeepNumbers(v *history.View) bool {
 	e := d.idleEvidenceIn(v)
-	return e.repeatsNumber || e.exists && e.sameValue+e.unknownValue <= fewIdleWrites
+	return e.repeatsNumber || e.exists && e.sameValue+e.sameCall <= fewIdleWrites
 }
 
 // whyNoKeptNumbers is the order.Alternative.WhyNot of idleSame. The design is still worth a mention if the writes that
 // speak against it may not have been idle at all.
 func (d *document) whyNoKeptNumbers(v *history.View) string {
 	e := d.idleEvidenceIn(v)
-	if e.unknownValue == 0 || e.sameValue > fewIdleWrites || !slices.Contains(v.Info, true) {
+	if e.sameCall == 0 || e.sameValue > fewIdleWrites || !slices.Contains(v.Info, true) {
 		return ""
 	}
 	return "no acknowledged write repeats a number"
@@ -67,7 +68,14 @@ func (d *document) idleEvidenceIn(recorded *history.View) (e idleEvidence) {
 	})
 	e.repeatsNumber = e.exists && d.unique != nil && !allDiffer(v, d.allKeys, partNames(d.unique))
 
-	lastWrite := map[int32]int32{} // by key
+	lastValue := make([]history.Value, len(v.KeyName))
+	lastName := map[keyAndValue]int32{} // by input
+	inputOf := func(op int32) keyAndValue {
+		if v.In == nil {
+			return keyAndValue{key: v.Key[op]}
+		}
+		return keyAndValue{v.Key[op], v.In.At(int(op))}
+	}
 	realTime := realTimeOf(v)
 	for _, ops := range d.groupByNumber(v, numberOf) {
 		writes := algo.Count(ops, func(op int32) bool { return isWrite[op] })
@@ -77,14 +85,15 @@ func (d *document) idleEvidenceIn(recorded *history.View) (e idleEvidence) {
 					return realTime.Precedes(other, op) || v.Process[other] == v.Process[op] && v.Call[other] < v.Call[op]
 				}
 				e.repeatsNumber = e.repeatsNumber || writes > 1 || numberOf[op].isZero() || slices.ContainsFunc(ops, cameFirst)
-				if previous, ok := lastWrite[v.Key[op]]; stores[op] == history.Absent {
-					e.unknownValue++
-				} else if ok && stores[previous] == stores[op] {
+				if stores[op] != history.Absent && stores[op] == lastValue[v.Key[op]] {
 					e.sameValue++
+				} else if name, ok := lastName[inputOf(op)]; ok && name == v.F[op] && stores[op] == history.Absent {
+					e.sameCall++
 				}
 			}
 			if isWrite[op] {
-				lastWrite[v.Key[op]] = op
+				lastValue[v.Key[op]] = stores[op]
+				lastName[inputOf(op)] = v.F[op]
 			}
 		}
 	}

@@ -25,7 +25,7 @@ func (t *text) suspectedViolation() {
 		return
 	}
 	p := in.FirstViolation()
-	t.line("suspected %s", in.title(p))
+	t.line("suspected: %s", in.title(p))
 	(&text{Writer: t.Writer, in: in, o: t.o}).violation(p)
 }
 

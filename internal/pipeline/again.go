@@ -38,6 +38,8 @@ type change struct {
 	// stricter is a verdict under oracles that allow no more than these. Its passing keys are not searched again.
 	stricter *spec.Verdict
 	effort   allowance.Effort // Brief by default
+	// isExhaustive sets consistency.Options.Exhaustive.
+	isExhaustive bool
 	// needsEvidence says that the verdict may be reported, and so must come with all that an explanation needs.
 	needsEvidence bool
 	// purpose is shown to a user who has to wait. It completes "checking again, ".
@@ -144,6 +146,7 @@ func (o Options) forChange(c change, maxStates int64) *Options {
 		o.Engine.Progress = nil
 	}
 	o.Engine.Stricter = c.stricter
+	o.Engine.Exhaustive = c.isExhaustive || o.Engine.Exhaustive && !c.effort.IsMetered()
 	if show := o.Engine.Progress; show != nil {
 		started := o.started
 		o.Engine.Progress = func(at consistency.Progress) {

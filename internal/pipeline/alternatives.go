@@ -152,6 +152,7 @@ func (row alternative) try(ctx context.Context, first answer) (answer, error) {
 		case t.isMoot != nil && t.isMoot():
 		case t.effort == allowance.Decisive && !dependsOnMachine(t.other.Report.Verdict):
 			t.effort = allowance.Whole
+			t.isExhaustive = t.other.Report.Verdict.IgnoresGaps
 			queue = append(queue, t.change)
 		default:
 			unsettled = cmp.Or(unsettled, &t)

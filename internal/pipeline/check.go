@@ -172,6 +172,7 @@ func check(path string, o *Options, fill func(*Result) error) (r *Result, err er
 		States: o.Engine.MaxStates,
 		Memory: o.Engine.MaxMemory,
 	}
+	o.SearchAsRequired()
 	if o.Definitions, err = o.Resolve(nil); err == nil {
 		err = errs.Guarded(func() error { return fill(r) })
 	}

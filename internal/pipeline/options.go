@@ -24,6 +24,7 @@ import (
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/require"
 	guessed "pinyon/internal/reading"
+	"pinyon/internal/remark"
 )
 
 // Options are pinyon.Options, which describes each in full, grouped by the step that reads them. A zero field
@@ -82,6 +83,13 @@ type Options struct {
 	isDraft        bool      // the options come from a proposal, so an error needs no further one
 	triesUnits     bool      // the check itself finds out whether the unit of the times matters; see read_units.go
 	started        time.Time // when the history had been read
+}
+
+// SearchAsRequired lets the search use the whole budget, if the requirements would refuse a pass with unchecked gaps.
+func (o *Options) SearchAsRequired() {
+	if slices.ContainsFunc(o.Require, require.IsComplete) && !o.Allow.Has(remark.GapsUnchecked) {
+		o.Engine.Exhaustive = true
+	}
 }
 
 // Validate checks everything but the names of definitions.

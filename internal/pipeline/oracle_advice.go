@@ -64,8 +64,8 @@ func nameSettings(ctx context.Context, t trial) amendment {
 		return amendment{}
 	}
 	objection := ". But"
-	if !design[0].OnlyIfStated {
-		objection = ", but " + design[0].WhyNot(a.subject.View) + ". So"
+	if design[0].objection != "" {
+		objection = ", but " + design[0].objection + ". So"
 	}
 	name := oracles[design[0].oracle].Name
 	assumed := phrase.Join(design, " ", func(d departure) string { return d.assumption.Text })

@@ -30,6 +30,7 @@ type departure struct {
 	oracle     int // its index among the oracles of the check
 	assumption order.Assumption
 	order.Alternative
+	objection string // what in the history speaks against it, or ""
 }
 
 // storeDesigns are the designs that might explain a violation under the strictest one.
@@ -82,11 +83,14 @@ func likelyDesigns(_ context.Context, a answer) []change {
 func adoptPassingDesign(ctx context.Context, t trial) amendment {
 	pass := t.other.Report.Verdict
 	// Nothing has tested which transactions were idle, and hard order lets any be that writes a common value. So
-	// the design is undecided if the pass depends on such a transaction.
+	// the design is only named if the pass depends on such a transaction.
 	if s := t.first.subject; pass.Kind == spec.Consistent && s.Transactional && pass.LeavesUnchecked(spec.ClauseNumbering) {
 		cautious, err := t.other.checkAgain(ctx, change{subject: withoutIdleRewrites(s), effort: t.effort, purpose: t.purpose})
-		if cautious.Report.Verdict.Kind != spec.Consistent {
+		if cautious.Report.Verdict.Kind == spec.Unknown {
 			return amendment{isUndecided: true, err: err}
+		}
+		if cautious.Report.Verdict.Kind == spec.Violation {
+			return nameSettings(ctx, t)
 		}
 	}
 	return amendment{adopt: &t.other, warnings: warnOfExcuse(t), isFinal: true}
@@ -180,19 +184,23 @@ func otherDesigns(
 				if oracle.WithSettings == nil || alternative.Affects != nil && !mayRestOn(alternative.Affects(v), v, violation) {
 					continue
 				}
+				d := departure{oracle: i, assumption: assumption, Alternative: alternative}
 				if alternative.Applies != nil && !alternative.Applies(v) {
-					if alternative.WhyNot != nil && alternative.WhyNot(v) != "" {
-						alternative.Guess = ""
-						unlikely = append(unlikely, departure{i, assumption, alternative})
+					if alternative.WhyNot != nil {
+						d.objection = alternative.WhyNot(v)
+					}
+					if d.objection != "" {
+						d.Guess = ""
+						unlikely = append(unlikely, d)
 					}
 					continue
 				}
 				if alternative.OnlyIfStated {
-					unlikely = append(unlikely, departure{i, assumption, alternative})
+					unlikely = append(unlikely, d)
 					continue
 				}
 				for _, design := range without {
-					designs = append(designs, append(slices.Clip(design), departure{i, assumption, alternative}))
+					designs = append(designs, append(slices.Clip(design), d))
 				}
 			}
 		}

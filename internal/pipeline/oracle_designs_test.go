@@ -462,13 +462,15 @@ func TestWrongSettingsAreRefused(t *testing.T) {
 	}
 }
 
-func TestViolationStandsIfAnotherDesignIsUndecided(t *testing.T) {
+func TestVerdictIsUnknownIfAnotherDesignIsUndecided(t *testing.T) {
 	o := withOracle("key-version")
 	o.MaxStates = 1
 	result := checkText(t, o, timedHistory(`1-9 put a 1 "version":2`, `1-9 put a 2 "version":3`, `10-30 delete a - -`,
 		`10-30 put a 1 "version":1`, `10-30 put a 1 "version":4`, `10-30 put a 1 "version":2`, "40-41 get a 1 -"))
-	if result.Kind != pinyon.Violation || !strings.Contains(result.String(), "may rest on an assumption") {
-		t.Errorf("got %s", result)
+	for _, want := range []string{"deletes=continue", "deletes=restart", "suspected: key a", "line 7"} {
+		if result.Kind != pinyon.Unknown || !strings.Contains(result.String(), want) {
+			t.Errorf("want an unknown verdict with %q, got %s", want, result)
+		}
 	}
 }
 

@@ -140,8 +140,8 @@ func TestWarningIfAReadingWasNotTried(t *testing.T) {
 		text += fmt.Sprintf(write+swap, 10+i, 1+i%3, 30+i, 1+i%3, 1+(i+1)%3)
 	}
 	got := reportOf(t, text, pinyon.Options{MaxStates: 3})
-	if !strings.Contains(got, saysViolation) || !strings.Contains(got, "because they ran out of budget") {
-		t.Errorf("want a violation with a warning, got %s", got)
+	if !strings.Contains(got, "unknown: a violation is suspected") || !strings.Contains(got, "pass --init 0") {
+		t.Errorf("want an unknown verdict that names the reading, got %s", got)
 	}
 	deletes := strings.Repeat("put 1 -; delete - true; ", 5001) + "get - null"
 	checkReports(t, []reportCase{

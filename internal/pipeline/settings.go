@@ -107,6 +107,7 @@ var settings = []setting{
 	{"Options.Anomalies", "--anomalies", aboutMeasurements, func(g given) bool { return g.Anomalies }},
 	{"Options.Require", "--require", aboutRequirements,
 		func(g given) bool { return !algo.All(g.Require, require.IsComplete) }}, // every check can be complete
+	{"Options.Allow", "--allow", aboutRequirements, func(given) bool { return false }}, // it only qualifies "complete"
 	{"Options.Key", "--key", aboutKey, func(g given) bool { return g.Key != nil }},
 	{"Options.Ignore", "--ignore", aboutIgnoring, func(g given) bool { return len(g.Ignore) > 0 }},
 

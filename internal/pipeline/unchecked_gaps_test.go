@@ -61,7 +61,13 @@ func TestUncheckedGapsExcuseNoViolation(t *testing.T) {
 	}
 	l.write("dequeue", 0, "out", 1000)
 	result := l.check(t, "queue", 2000)
-	if result.Kind != pinyon.Violation || !strings.Contains(result.String(), "may rest on an assumption") {
+	if result.Kind != pinyon.Violation {
+		t.Errorf("got %s", result)
+	}
+	// Now the history shows a repeated index, so the other design must be checked.
+	l.write("enqueue", 1, "in", 1)
+	l.record("dequeue", 1, `"out":1`, "index")
+	if result = l.check(t, "queue", 2000); result.Kind == pinyon.Consistent {
 		t.Errorf("got %s", result)
 	}
 }

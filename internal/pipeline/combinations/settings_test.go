@@ -38,6 +38,7 @@ var settings = []setting{
 	{flag: "oracle", option: "Oracles", engineOption: "Oracles"},
 	{flag: "max-staleness", option: "MaxStaleness"},
 	{flag: "require", option: "Require"},
+	{flag: "allow", option: "Allow", whyNoFlag: "it only chooses which warnings --require complete refuses"},
 	{flag: "format", option: "Format"},
 	{flag: "map", option: "Map"},
 	{flag: "keyed", option: "Keyed"},
@@ -79,6 +80,7 @@ var settings = []setting{
 	{flag: "dry-run", whyNoFlag: "it gives no verdict"},
 	{flag: "help", whyNoFlag: "it gives no verdict"},
 	{engineOption: "Known", whyNoFlag: "the pipeline sets it for --anomalies"},
+	{engineOption: "Exhaustive", whyNoFlag: "the pipeline sets it for --require complete"},
 	{engineOption: "Stricter", whyNoFlag: "the pipeline sets it when it tries another design"},
 	{engineOption: "VariantAt", whyNoFlag: "package pipeline sets it for --level all"},
 

@@ -26,7 +26,7 @@ func compareUnderLimit(t *testing.T, lines []string, count map[string]int) {
 	s.windowOptions.ExactAnswers = true
 	got := followAll(t, s, lines)
 	want := offline(t, lines, s.userOptions)
-	if got.Kind == spec.Unknown && s.remarks.gapsAreUnusable { // as TestLackOfRoomInOneWindow requires
+	if got.Kind == spec.Unknown && s.remarks.gapsAreUnusable() { // as TestLackOfRoomInOneWindow requires
 		count["gaps unusable"]++
 		if count["gaps unusable"] > 1+(count["consistent"]+count["violation"])/25 {
 			t.Errorf("too many are unknown: %v", count)

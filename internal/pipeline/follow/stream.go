@@ -133,6 +133,7 @@ func newStream(ctx context.Context, f *follower, title string, tails []*tail, he
 	// Together lists further files to merge, which the stream reads itself.
 	s.windowOptions.Together = nil
 	// Whether the check is complete is known only at the end.
+	s.windowOptions.SearchAsRequired()
 	s.windowOptions.Require = slices.DeleteFunc(slices.Clone(f.userOptions.Require), require.IsComplete)
 	s.windowOptions.Allow = nil
 	s.windowOptions.Engine.FailFast = false // every key needs its verdict

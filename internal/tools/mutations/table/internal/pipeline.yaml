@@ -4,11 +4,11 @@
   new: ''
   test: TestOtherReadingsOfResults
 
-- rule: A violation that another design may explain has a warning.
+- rule: A violation that another design may explain is withheld.
   file: alternatives.go
-  old: ', ifUnknown: warnOfUndecidedDesign'
+  old: 'unsettled = cmp.Or(unsettled, &t)'
   new: ''
-  test: TestViolationStandsIfAnotherDesignIsUndecided
+  test: TestFewerStatesGiveTheSameVerdictOrUnknown
 
 - rule: A result without a verdict is not a pass.
   file: check.go

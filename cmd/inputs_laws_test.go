@@ -1,0 +1,95 @@
+package cmd
+
+// These laws hold for every case of testdata/inputs/CASES.tsv. PINYON_INPUTS can name another directory with such a file.
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"pinyon/cmd/internal/cli"
+	"pinyon/engine/spec"
+	"pinyon/internal/remark"
+	"pinyon/internal/testkit/effort"
+)
+
+// inputCases enters the directory of the cases, and returns the arguments of each.
+func inputCases(t *testing.T) (cases [][]string) {
+	t.Chdir(cmp.Or(os.Getenv("PINYON_INPUTS"), "../testdata/inputs"))
+	for _, line := range linesOf(t, "CASES.tsv")[1:] {
+		cases = append(cases, strings.Fields(strings.ReplaceAll(strings.Split(line, "\t")[2], "'", "")))
+	}
+	return cases
+}
+
+// stableOutput is what a script may rely on in the output of a check.
+type stableOutput struct {
+	Status int
+	Files  []struct {
+		Verdict  string
+		Warnings []string `json:"warning_codes"`
+		Notices  []string `json:"notice_codes"`
+	}
+}
+
+func checkAsScript(args []string, flags ...string) (result stableOutput) {
+	var out bytes.Buffer
+	result.Status = execute(slices.Concat([]string{"check", "--json"}, args, flags), strings.NewReader(""), &out, io.Discard)
+	_ = json.Unmarshal(out.Bytes(), &result) // there is no JSON after a mistake in the flags
+	return result
+}
+
+func TestFewerStatesGiveTheSameStatusOrUnknown(t *testing.T) {
+	effort.Slow(t)
+	unknown := 0
+	for _, args := range inputCases(t) {
+		want := checkAsScript(args).Status
+		for _, limit := range []string{"1", "2", "4", "10", "30", "200"} {
+			switch got := checkAsScript(args, "--max-states", limit).Status; got {
+			case want:
+			case cli.ExitUnknown:
+				unknown++
+			default:
+				t.Errorf("%v: the exit status is %d, but %d with --max-states %s", args, want, got, limit)
+			}
+		}
+	}
+	if unknown < 50 {
+		t.Errorf("the limits ended only %d checks", unknown)
+	}
+}
+
+func TestNoStatusOrCodeDependsOnWording(t *testing.T) {
+	effort.Slow(t)
+	plain := remark.Reword
+	defer func() { remark.Reword = plain }()
+	seen := map[string]bool{}
+	for _, args := range inputCases(t) {
+		remark.Reword = plain
+		want := checkAsScript(args)
+		remark.Reword = func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
+		if got := checkAsScript(args); !reflect.DeepEqual(got, want) {
+			t.Errorf("%v: got %+v with scrambled sentences, and otherwise %+v", args, got, want)
+		}
+		for _, file := range want.Files {
+			verdict, err := spec.ParseKind(file.Verdict) // a dry run has none
+			for _, code := range slices.Concat(file.Warnings, file.Notices) {
+				seen[code] = true
+				if kind := remark.KindOf(code); kind == remark.Custom || err == nil && !kind.Verdicts.Include(verdict) {
+					t.Errorf("%v: the verdict %s has a remark of the kind %s", args, file.Verdict, code)
+				}
+			}
+		}
+	}
+	if t.Logf("%d of %d kinds were seen", len(seen), len(remark.Kinds())); len(seen) < 20 {
+		t.Error("that is too few")
+	}
+}

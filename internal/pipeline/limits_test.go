@@ -1,0 +1,77 @@
+package pipeline_test
+
+// These tests are about the second checks after a violation: which are made, and what happens if one is cut short.
+
+import (
+	"math/rand/v2"
+	"testing"
+
+	"pinyon"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
+	"pinyon/oracles"
+)
+
+func TestFewerStatesGiveTheSameVerdictOrUnknown(t *testing.T) {
+	withheld := 0
+	forEachStore(t, effort.Cases(6, 100), func(t *testing.T, store hintedStore, random *rand.Rand) {
+		calls := randomCalls(random, 10+random.IntN(50), 0.1)
+		if random.IntN(3) == 0 {
+			calls = withStaleReads(random, calls, 500)
+		}
+		text := recorded(store.run(calls), asItIs)
+		o := withOracle(store.oracle)
+		o.Level = []string{"linearizable", "linearizable", "sequential", "session"}[random.IntN(4)]
+		o.Require = [][]string{nil, nil, {"complete"}}[random.IntN(3)]
+		o.MaxStates = 100_000
+		want := checkText(t, o, text).Kind
+		for o.MaxStates = 1; o.MaxStates < 1000; o.MaxStates *= 3 {
+			got := checkText(t, o, text)
+			if got.Kind != want && got.Kind != pinyon.Unknown && want != pinyon.Unknown {
+				t.Fatalf("want %s at %s, but %d states give %s\n%s", want, o.Level, o.MaxStates, got, text)
+			}
+			if got.Report.Suspected != nil {
+				withheld++
+			}
+		}
+	})
+	if withheld == 0 {
+		t.Error("no limit ended the check of another design")
+	}
+}
+
+// The read needs a timed-out put for which no index is free, unless the last put of b changed nothing and repeated the
+// index of that put.
+func TestIdleWritesWithNewIndexesRuleOutThatDesign(t *testing.T) {
+	for idleWrites, want := range map[int]spec.Kind{1: pinyon.Consistent, 20: pinyon.Violation} {
+		var l loggedCalls
+		for range idleWrites {
+			l.write("put", 1, "in", 1)
+		}
+		l.timeOut("put", 0, 5)
+		l.write("put", 1, "in", 1)
+		l.record("get", 0, `"out":5`, "applied")
+		if got := l.check(t, "kv", 0); got.Kind != want {
+			t.Errorf("with %d idle writes, want %s, got %s", idleWrites, want, got)
+		}
+	}
+}
+
+func TestRestartsAreNotTriedBeforeTheFirstDelete(t *testing.T) {
+	const first, second = `3-4 put a 1 "version":1`, `7-8 put a 2 "version":1`
+	for deleteRow, want := range map[string]bool{"5-6 delete a - -": true, "9-10 delete a - -": false} {
+		oracle, _ := oracles.Lookup("key-version:idle-writes=new")
+		isTried := false
+		withSettings := oracle.WithSettings
+		oracle.WithSettings = func(settings []string) (order.Oracle, error) {
+			isTried = true
+			return withSettings(settings)
+		}
+		o := pinyon.Options{Definitions: pinyon.Definitions{Oracles: []order.Oracle{oracle}}}
+		got := checkText(t, o, timedHistory(first, second, deleteRow))
+		if isTried != want || (got.Kind == pinyon.Consistent) != want {
+			t.Errorf("%s: another design was tried: %v; got %s", deleteRow, isTried, got)
+		}
+	}
+}
