@@ -97,10 +97,10 @@ func (a answer) decideChanged(ctx context.Context, c change) (answer, error) {
 	case a.input == nil && (c.edit != nil || c.model != nil):
 		return a, errNotApplicable
 	case c.edit != nil:
-		return a.decideEdited(ctx, c.edit)
+		return a.decideEdited(ctx, c)
 	case c.model != nil:
 		a.Result = *a.unbound
-		return a.bindAndCheck(ctx, *c.model)
+		return a.settleWithModel(ctx, *c.model)
 	}
 	a.subject = cmp.Or(c.subject, a.subject)
 	if c.level != nil {
@@ -109,21 +109,22 @@ func (a answer) decideChanged(ctx context.Context, c change) (answer, error) {
 	if c.oracles != nil {
 		a.Definitions.Oracles = c.oracles
 	}
-	return a.runEngine(ctx)
+	err := a.runEngine(ctx)
+	return a, err
 }
 
-func (a answer) decideEdited(ctx context.Context, edit func(*Input, *Options) error) (answer, error) {
+func (a answer) decideEdited(ctx context.Context, c change) (answer, error) {
 	o := a.options
-	if o.Resume != nil && a.bound != nil {
+	if o.Resume != nil && a.bound != nil && !c.needsEvidence {
 		defer o.Resume(a.bound) // package follow remembers the Subject that it was given last
 	}
-	edited := answer{input: new(*a.input), options: o, allowance: a.allowance}
+	edited := answer{Check: Check{Result: *a.undefined, path: a.path, input: new(*a.input), options: o}, allowance: a.allowance}
 	edited.input.Raw = new(*a.input.Raw.Whole())
-	o.Engine.FailFast = true
+	o.Engine.FailFast = o.Engine.FailFast || !c.needsEvidence
 	model := o.Model
-	err := edit(edited.input, o)
+	err := c.edit(edited.input, o)
 	if err == nil {
-		edited, err = edited.decide(ctx)
+		edited, err = edited.settle(ctx)
 	}
 	err = errs.Classify(err)
 	isModelRuledOut := o.Model != model && errors.Is(err, errs.ErrOptions)

@@ -19,7 +19,7 @@ type alternative struct {
 	// after has the verdicts after which the alternative is tried.
 	after []spec.Kind
 	// mayBeAdopted says that the answer under a change may replace the first.
-	// Such rows are tried before anything is measured.
+	// Such rows are tried first, and also under each other reading of the history.
 	mayBeAdopted bool
 	// changes returns those to try, in order. There are none if the alternative does not apply.
 	changes func(context.Context, answer) []change
@@ -103,7 +103,7 @@ func otherDesign() alternative {
 }
 
 // requestRanTwice is a row that the verifier of a proof also tries by itself. It lacks mayBeAdopted, because it
-// does not adopt the pass under its change, but decides and measures the history anew.
+// does not adopt the pass under its change, but decides the history anew.
 func requestRanTwice() alternative {
 	return alternative{
 		purpose: "in case a request ran twice",

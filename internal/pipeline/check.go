@@ -86,47 +86,26 @@ func File(ctx context.Context, path string, o Options) (*Result, error) {
 // in memory.
 func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Options) (err error) {
 	defer func() { err = r.reportUnknownOperations(input, o, err) }()
-	a, err := answer{Result: *r, path: path, input: input, options: o}.decide(ctx)
+	c := &Check{Result: *r, path: path, input: input, options: o}
+	err = Verdict(ctx, c)
+	if err == nil {
+		err = c.measure(ctx)
+	}
+	*r = c.Result
 	if path != "" {
 		// The beginning of an endless run may have been dropped, which changes the result or the error.
-		err = a.adaptToTruncation(path, input, err)
+		err = r.adaptToTruncation(path, input, err)
 	}
-	if err == nil {
-		a, err = a.reconsider(ctx)
-	}
-	*r = a.Result
 	if err != nil {
 		return err
 	}
-	input = a.input // an alternative may have replaced it
+	input = c.input // an alternative may have replaced it
 	// A larger budget might still find a violation, which would take the place of this error.
 	if v := r.Report.Verdict; input.disputedResult != nil && v.Kind != spec.Violation && limitThatRanOut(v) == "" {
 		return input.disputedResult
 	}
-	r.explainImport(input.imported, o)
-	r.warnOfRetries(input)
-	r.reportSettings(o, &input.Claim)
+	r.explainInput(input, o)
 	return nil
-}
-
-// reconsider tries the alternatives that follow the measurements, and leaves the rest of the allowance to the explanations.
-func (a answer) reconsider(ctx context.Context) (answer, error) {
-	if a.input != nil {
-		a.warnOfUnusedAnswers(a.input, a.options)
-		a.guesses = a.openGuesses(a.input, a.options)
-	}
-	a, err := a.tryAlternatives(ctx, false /* mayBeAdopted */)
-	if err != nil {
-		return a, err
-	}
-	if a.input != nil {
-		a.warnOfGuesses()
-	}
-	if a.input != nil && a.input.disputedResult == nil { // otherwise no initial value lets the history pass
-		a.Report.Recording.Restart = a.recheckFromInitial()
-	}
-	a.Report.Recording.Allowance = *a.allowance
-	return a, nil
 }
 
 // Raw checks a history in memory, to which it applies the options in place.

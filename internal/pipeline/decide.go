@@ -24,30 +24,59 @@ import (
 	"pinyon/models"
 )
 
-// answer is what the stages of a check hand on: the Result so far, and all that it takes to ask the question again.
-type answer struct {
+// Check is one question about a history, with its Result so far. Each stage hands it to the next.
+type Check struct {
 	Result
-	path      string // "" for a history in memory
-	input     *Input // nil for a history of Go values
-	options   *Options
-	undecided *Result       // before decide
-	unbound   *Result       // before a model was bound
-	subject   *spec.Subject // as the engine gets it
-	// allowance is shared with all answers that are derived from this one.
-	allowance *allowance.Allowance
+	path    string // "" for a history in memory
+	input   *Input // nil for a history of Go values
+	options *Options
+	subject *spec.Subject // as the engine gets it
 
 	// measuringOracles are for measuring staleness: those of the verdict, or else a guess.
 	measuringOracles []order.Oracle
-	guesses          []guessed.Guess // about the recording, if they may have decided the verdict
-	// These do their work when they are first called.
-	oracleGuess func() *OracleGuess
-	designs     func() *storeDesigns
+	// guessOracle does its work when it is first called.
+	guessOracle func() *OracleGuess
 }
 
-// Decide checks a history that has been read, and fills in r, except for r.Kind. If a request ran twice, it changes the
-// input so that it has both runs.
-func (r *Result) Decide(ctx context.Context, input *Input, o *Options) error {
-	a, err := answer{Result: *r, input: input, options: o}.decide(ctx)
+// answer is a check that has a verdict, with all that it takes to ask its question again.
+type answer struct {
+	Check
+	undefined *Result // before the definitions were completed
+	unbound   *Result // before a model was bound
+	// allowance is shared with all answers that are derived from this one.
+	allowance *allowance.Allowance
+	guesses   []guessed.Guess // about the recording, if they may have decided the verdict
+	// designs does its work when it is first called.
+	designs func() *storeDesigns
+}
+
+// Verdict decides the check, and then tries all alternatives. It leaves the rest of the allowance to the explanations.
+func Verdict(ctx context.Context, c *Check) error {
+	a, err := answer{Check: *c}.settle(ctx)
+	defer func() { *c = a.Check }()
+	if err != nil {
+		return err
+	}
+	if a.input != nil {
+		a.guesses = a.openGuesses(a.input, a.options)
+	}
+	if a, err = a.tryAlternatives(ctx, false /* mayBeAdopted */); err != nil {
+		return err
+	}
+	if a.input != nil {
+		a.warnOfGuesses()
+	}
+	if a.input != nil && a.input.disputedResult == nil { // otherwise no initial value lets the history pass
+		a.Report.Recording.Restart = a.recheckFromInitial()
+	}
+	a.Report.Recording.Allowance = *a.allowance
+	return nil
+}
+
+// ForProof fills in r, except for r.Kind, but tries no other reading of the input, because a proof has settled that. If a
+// request ran twice, it changes the input so that it has both runs.
+func ForProof(ctx context.Context, r *Result, input *Input, o *Options) error {
+	a, err := answer{Check: Check{Result: *r, input: input, options: o}}.settle(ctx)
 	if err == nil {
 		a, err = requestRanTwice().try(ctx, a)
 		*input = *a.input
@@ -56,38 +85,41 @@ func (r *Result) Decide(ctx context.Context, input *Input, o *Options) error {
 	return err
 }
 
-// decide completes the definitions from the header or by inference, binds the model, and runs the engine or the
-// analysis.
-func (a answer) decide(ctx context.Context) (answer, error) {
+// settle reaches the verdict under one reading of the history. It completes the definitions, and runs the analysis, or
+// else the engine and the alternatives that may be adopted.
+func (a answer) settle(ctx context.Context) (answer, error) {
+	if a.input == nil { // Go values come with their model
+		return a.reachVerdict(ctx)
+	}
 	if a.allowance == nil { // a repeated check stays on the clock of the first
 		a.options.started = time.Now()
 	}
-	a.undecided = new(a.Result)
-	if err := a.define(ctx, a.input, a.options); err != nil {
+	a.undefined = new(a.Result)
+	if err := a.define(ctx); err != nil {
 		return a, err
 	}
 	model := a.Definitions.Model
 	if analysis, ok := model.Analysis(); ok {
-		if err := a.analyse(analysis, a.input, a.options); err != nil {
+		if err := a.analyse(analysis); err != nil {
 			return a, err
 		}
-		a.subject = a.Report.Subject
 		return a.withAllowance(), nil
 	}
 	a.unbound = new(a.Result)
 	if variant, ok := variantOf(model, forStaleReads); ok && prefersVariant(a.Definitions.Level, a.Definitions.Oracles) {
-		if decided, err := a.decideWithModel(ctx, variant); !errors.Is(err, consistency.ErrLearns) {
-			return decided, err
+		if settled, err := a.settleWithModel(ctx, variant); !errors.Is(err, consistency.ErrLearns) {
+			return settled, err
 		}
 	}
-	return a.decideWithModel(ctx, model)
+	return a.settleWithModel(ctx, model)
 }
 
-func (a answer) decideWithModel(ctx context.Context, model models.Entry) (answer, error) {
-	a, err := a.bindAndCheck(ctx, model)
-	if err == nil {
-		a, err = a.measure(ctx)
+func (a answer) settleWithModel(ctx context.Context, model models.Entry) (answer, error) {
+	a.Definitions.Model = model
+	if err := a.bind(); err != nil {
+		return a, err
 	}
+	a, err := a.reachVerdict(ctx)
 	if err != nil {
 		return a, err
 	}
@@ -95,28 +127,14 @@ func (a answer) decideWithModel(ctx context.Context, model models.Entry) (answer
 	return a, a.unsuitedModelError()
 }
 
-// bindAndCheck lets the model decode the history, and reaches the verdict.
-func (a answer) bindAndCheck(ctx context.Context, model models.Entry) (_ answer, err error) {
-	a.Definitions.Model = model
-	if a.bound, err = a.bind(a.input, a.options); err != nil {
-		return a, err
-	}
-	a.guesser = a.bound.Guesses
-	a.subject = a.bound
-	// Package follow starts the keys in the states that discarded operations left.
-	if a.options.Resume != nil {
-		a.subject = a.options.Resume(a.bound)
-	}
-	a.settleLevel(a.subject, &a.input.Raw.Header, a.options)
-	return a.reachVerdict(ctx)
-}
-
 // define completes the definitions from the header or by inference.
-func (r *Result) define(ctx context.Context, input *Input, o *Options) error {
-	r.Report.Raw = input.Raw
-	r.Report.Rules = input.rules
-	r.Answers = input.answers
-	r.KeyedByField = o.Parse.Keyed == keyedByField
+func (c *Check) define(ctx context.Context) error {
+	input := c.input
+	o := c.options
+	c.Report.Raw = input.Raw
+	c.Report.Rules = input.rules
+	c.Answers = input.answers
+	c.KeyedByField = o.Parse.Keyed == keyedByField
 	o.Parse.Context = ctx
 	// inferHeader adds the model, level and initial value that nobody named to the header. inferred has the
 	// notices that say so.
@@ -125,41 +143,52 @@ func (r *Result) define(ctx context.Context, input *Input, o *Options) error {
 	if err != nil {
 		return err
 	}
-	r.rivalModels = rivals
-	if r.Definitions, err = o.Resolve(&input.Raw.About); err != nil {
+	c.rivalModels = rivals
+	if c.Definitions, err = o.Resolve(&input.Raw.About); err != nil {
 		return err
 	}
-	r.Report.AddNotices(inferred...)
-	remark.HintRenamed.Note(&r.Report, input.AdoptHints(r.Definitions.Oracles)...)
-	remark.RefusalsDropped.Note(&r.Report, input.DropRefusals(r.Definitions.Level, o)...)
-	r.Inferred = input.Raw.Header.Model != named
+	c.Report.AddNotices(inferred...)
+	remark.HintRenamed.Note(&c.Report, input.AdoptHints(c.Definitions.Oracles)...)
+	remark.RefusalsDropped.Note(&c.Report, input.DropRefusals(c.Definitions.Level, o)...)
+	c.Inferred = input.Raw.Header.Model != named
 	return nil
 }
 
 // bind lets the model decode the history.
-func (r *Result) bind(input *Input, o *Options) (*spec.Subject, error) {
+func (c *Check) bind() error {
+	input := c.input
+	o := c.options
 	// Under --key, this tolerates other keys that the model cannot decode.
-	s, model, err := input.bindForKey(r.Definitions.Model, o)
+	s, model, err := input.bindForKey(c.Definitions.Model, o)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	r.Report.Raw = input.Raw // binding may have replaced it
-	r.Report.Rules.Initial = initialText(s, input.Raw.Header.Initial)
+	c.Report.Raw = input.Raw // binding may have replaced it
+	c.Report.Rules.Initial = initialText(s, input.Raw.Header.Initial)
 	if input.Raw.Header.InitialUnknown {
-		r.Report.Rules.Initial = "unknown"
+		c.Report.Rules.Initial = "unknown"
 	} else if model.Bind == nil && input.Raw.Header.Initial == history.Absent { // an empty history
-		r.Report.Rules.Initial = "none"
+		c.Report.Rules.Initial = "none"
 	}
-	r.Report.Recording = rawRecording(input.Raw, model)
-	return s, nil
+	c.Report.Recording = rawRecording(input.Raw, model)
+	c.bound = s
+	c.guesser = s.Guesses
+	c.subject = s
+	// Package follow starts the keys in the states that discarded operations left.
+	if o.Resume != nil {
+		c.subject = o.Resume(s)
+	}
+	c.settleLevel(&input.Raw.Header)
+	return nil
 }
 
-// settleLevel adapts the default level to s. h is the header of the history.
-func (r *Result) settleLevel(s *spec.Subject, h *history.Header, o *Options) {
-	rep := &r.Report
-	d := &r.Definitions
+// settleLevel adapts the default level to the subject. h is the header of the history.
+func (c *Check) settleLevel(h *history.Header) {
+	s := c.subject
+	rep := &c.Report
+	d := &c.Definitions
 	// The default level requires real-time order. If the history has no times, use what is left of that level.
-	if o.Definitions.Level.Name == "" && h.Level == "" && s.View.NoRealTime() {
+	if c.options.Definitions.Level.Name == "" && h.Level == "" && s.View.NoRealTime() {
 		name := "sequential"
 		if s.Transactional {
 			name = "strong-session-serializable"
@@ -174,8 +203,8 @@ func (r *Result) settleLevel(s *spec.Subject, h *history.Header, o *Options) {
 // reachVerdict checks the subject, and then tries the alternatives that may take the place of that verdict.
 func (a answer) reachVerdict(ctx context.Context) (answer, error) {
 	// At the level max-staleness, a guessed oracle also joins the Definitions.
-	a.oracleGuess = lazyGuess(ctx, a.subject, a.options)
-	a.measuringOracles = a.stalenessOracles(a.subject, a.options, a.oracleGuess)
+	a.guessOracle = lazyGuess(ctx, a.subject, a.options)
+	a.measuringOracles = a.stalenessOracles(a.subject, a.options, a.guessOracle)
 	a.decodingTime = time.Since(a.options.started)
 	started := time.Now()
 	isUsersQuestion := a.allowance == nil
@@ -196,8 +225,7 @@ func (a answer) reachVerdict(ctx context.Context) (answer, error) {
 
 // firstCheck is runEngine, and prepares for checking again.
 func (a answer) firstCheck(ctx context.Context) (answer, error) {
-	a, err := a.runEngine(ctx)
-	if err != nil {
+	if err := a.runEngine(ctx); err != nil {
 		return a, err
 	}
 	a = a.withAllowance()
@@ -214,29 +242,29 @@ func (a answer) withAllowance() answer {
 }
 
 // runEngine checks the subject once, with the level and the oracles of the Definitions.
-func (a answer) runEngine(ctx context.Context) (answer, error) {
-	rep := &a.Report
-	d := &a.Definitions
-	rep.Subject = a.subject
+func (c *Check) runEngine(ctx context.Context) error {
+	rep := &c.Report
+	d := &c.Definitions
+	rep.Subject = c.subject
 	rep.Level = d.Level.Name
 	rep.CheckedLevel = d.Level
-	a.reportOracles()
+	c.reportOracles()
 	if len(d.Oracles) > 0 {
-		a.measuringOracles = d.Oracles
+		c.measuringOracles = d.Oracles
 	}
-	opts, err := a.options.engineOptions(a.subject.View, rep.CheckedOracles)
+	opts, err := c.options.engineOptions(c.subject.View, rep.CheckedOracles)
 	if err != nil {
-		return a, err
+		return err
 	}
-	opts.Timeout = a.options.timeLeft()
-	if rep.Verdict, err = checkLevel(ctx, a.subject, d.Level, opts); err != nil {
-		return a, errs.Located(rep.Path, err)
+	opts.Timeout = c.options.timeLeft()
+	if rep.Verdict, err = checkLevel(ctx, c.subject, d.Level, opts); err != nil {
+		return errs.Located(rep.Path, err)
 	}
 	if len(d.Oracles) > 0 && len(rep.Verdict.Oracles) == 0 { // the level has no use for them, as the verdict says
 		d.Oracles = noOracles
-		a.reportOracles()
+		c.reportOracles()
 	}
-	return a, nil
+	return nil
 }
 
 // reportOracles copies the oracles from the Definitions into the Report.
@@ -251,20 +279,23 @@ func (r *Result) reportOracles() {
 
 // measure adds the warnings about hints to a verdict, and does the extra work that the options ask for: all levels, the
 // count of anomalies, and the measurement of staleness.
-func (a answer) measure(ctx context.Context) (answer, error) {
-	rep := &a.Report
-	d := &a.Definitions
-	o := a.options
-	opts, err := o.engineOptions(a.subject.View, rep.CheckedOracles)
+func (c *Check) measure(ctx context.Context) error {
+	if _, isAnalysis := c.Definitions.Model.Analysis(); isAnalysis {
+		return nil
+	}
+	rep := &c.Report
+	d := &c.Definitions
+	o := c.options
+	opts, err := o.engineOptions(c.subject.View, rep.CheckedOracles)
 	if err != nil {
-		return a, err
+		return err
 	}
 	o.announceViolation(rep.Verdict)
-	a.addWarnings(ctx, o, a.oracleGuess)
+	c.addWarnings(ctx, o, c.guessOracle)
 	// A muted check, which is asked only for its verdict, usually skips this warning. But this one is a window
 	// of a growing history, whose warnings go into the final result.
-	if o.Engine.Mute && o.EarlierGuess != nil && hintNames(a.subject.View.Hints) != "" {
-		a.warnOfUnusedHints(ctx, a.oracleGuess)
+	if o.Engine.Mute && o.EarlierGuess != nil && hintNames(c.subject.View.Hints) != "" {
+		c.warnOfUnusedHints(ctx, c.guessOracle)
 	}
 	// The checks of all levels and of anomalies can reuse this verdict (Known), if they would compute the same:
 	// the level must be built in, and the algorithm (opts.Engine) must not be forced.
@@ -276,28 +307,28 @@ func (a answer) measure(ctx context.Context) (answer, error) {
 		// Climb checks the levels of the ladder. Each gets the whole time budget anew.
 		opts.Progress = nil
 		opts.Timeout = o.Engine.Timeout
-		rep.Ladder, err = a.climb(ctx, a.input, o, opts)
+		rep.Ladder, err = c.climb(ctx, opts)
 	}
 	if err == nil {
-		a.showRewritesAsWrites()
+		c.showRewritesAsWrites()
 		// The ladder has measured stale reads without hints. Measure them again with the oracles.
-		err = a.remeasureAllLevels(ctx, opts, a.measuringOracles)
+		err = c.remeasureAllLevels(ctx, opts, c.measuringOracles)
 	}
 	if err == nil && o.Anomalies {
 		if rep.Ladder == nil {
 			opts.Timeout = o.timeToCountAnomalies()
 		}
-		rep.Census, err = consistency.CountAnomalies(ctx, a.subject, d.Level, opts)
+		rep.Census, err = consistency.CountAnomalies(ctx, c.subject, d.Level, opts)
 	}
 	rep.Budget.Spent = time.Since(o.started)
 	if err == nil {
-		err = a.measureStaleness(ctx, o, opts, a.measuringOracles)
+		err = c.measureStaleness(ctx, o, opts, c.measuringOracles)
 	}
 	if err == nil && o.Anomalies {
 		// Make sure that the census lists the kind of the anomaly that the report explains.
 		addExplainedToCensus(ctx, rep)
 	}
-	return a, errs.Located(rep.Path, err)
+	return errs.Located(rep.Path, err)
 }
 
 // showRewritesAsWrites gives explanations and measurements the writes that the check had: the oracles may count some

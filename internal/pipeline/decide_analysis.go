@@ -16,10 +16,12 @@ import (
 	"pinyon/models"
 )
 
-// analyse runs the analysis a on the input, and fills in r.Report.
-func (r *Result) analyse(a models.Analysis, input *Input, o *Options) error {
-	rep := &r.Report
-	if err := r.refuseSettings(o); err != nil {
+// analyse runs the analysis a on the input, and fills in c.Report.
+func (c *Check) analyse(a models.Analysis) error {
+	input := c.input
+	o := c.options
+	rep := &c.Report
+	if err := c.refuseSettings(o); err != nil {
 		return err
 	}
 	s, result, err := o.limitToKey(a).Bind(input.Raw, o.withBudget(input.decodingOptions()))
@@ -27,8 +29,9 @@ func (r *Result) analyse(a models.Analysis, input *Input, o *Options) error {
 		return err
 	}
 	s.View.Hints = nil // no oracle uses them, so reports must not show them
-	r.findings = result.Findings
-	r.guesser = s.Guesses
+	c.findings = result.Findings
+	c.guesser = s.Guesses
+	c.subject = s
 	rep.Subject = s
 	rep.Level = "none"
 	rep.Verdict = consistency.AnalysisVerdict(s)

@@ -22,7 +22,6 @@ import (
 	"pinyon/internal/allowance"
 	"pinyon/internal/remark"
 	"pinyon/internal/traits"
-	"pinyon/models"
 )
 
 // missesUnchecked qualifies a pass for which misses were ignored.
@@ -40,16 +39,6 @@ const (
 
 type rawOp = history.Op[history.Value, history.Value]
 
-// cacheCheck is a check of a model that has the trait WithoutMisses, or of a mix with such a model.
-type cacheCheck struct {
-	input   *Input
-	options *Options
-	model   models.Entry
-	subject *spec.Subject // the history under model
-	level   consistency.Level
-	engine  consistency.Options
-}
-
 // withoutStaleMisses returns the change to the variant of the model that ignores misses, if the violation of a may only
 // be a stale miss.
 func withoutStaleMisses(ctx context.Context, a answer) []change {
@@ -58,12 +47,7 @@ func withoutStaleMisses(ctx context.Context, a answer) []change {
 	if !hasVariant || a.input == nil || model.Name != a.unbound.Definitions.Model.Name || !mayLackVariant(a.Definitions.Level) {
 		return nil
 	}
-	opts, _ := a.options.engineOptions(a.subject.View, a.Report.CheckedOracles) // the first check had the same
-	opts.Timeout = a.options.timeLeft()
-	check := cacheCheck{
-		input: a.input, options: a.options, model: model, subject: a.subject, level: a.Definitions.Level, engine: opts,
-	}
-	if !check.mayBlameStaleMiss(ctx, a.Report.Verdict) {
+	if !a.mayBlameStaleMiss(ctx) {
 		return nil
 	}
 	return []change{{
@@ -82,61 +66,54 @@ func ignoreMisses(_ context.Context, t trial) amendment {
 	return outcome
 }
 
-// verdictOf checks s, which is the history under some variant. The verdict is unknown if the check fails.
-func (c cacheCheck) verdictOf(ctx context.Context, s *spec.Subject) *spec.Verdict {
-	c.engine.Progress = nil
-	c.engine.NoAdvice = true
-	v, err := consistency.CheckSubject(ctx, s, c.level, c.engine)
-	if err != nil {
-		return &spec.Verdict{Kind: spec.Unknown}
-	}
-	return v
-}
-
-// accepts reports whether the level can be checked for s, although that learns its state from reads.
-func (c cacheCheck) accepts(ctx context.Context, s *spec.Subject) bool {
-	if !c.level.NeedsKnownState() {
+// accepts reports whether the level of a can be checked for s, although that learns its state from reads.
+func (a answer) accepts(ctx context.Context, s *spec.Subject) bool {
+	if !a.Definitions.Level.NeedsKnownState() {
 		return true
 	}
-	c.engine.MaxStates = 1
-	c.engine.Mute = true
-	_, err := consistency.CheckSubject(ctx, s, c.level, c.engine)
+	a.options = new(*a.options)
+	a.options.Engine.MaxStates = 1
+	_, err := a.checkAgain(ctx, change{subject: s, effort: allowance.Whole})
 	return !errors.Is(err, consistency.ErrLearns)
 }
 
-// mayBlameStaleMiss reports whether v, the verdict of c, is a violation that must give way to a check without misses.
-func (c cacheCheck) mayBlameStaleMiss(ctx context.Context, v *spec.Verdict) bool {
+// mayBlameStaleMiss reports whether a is a violation that must give way to a check without misses. Its model has the
+// trait WithoutMisses, or is a mix with such a model.
+func (a answer) mayBlameStaleMiss(ctx context.Context) bool {
+	v := a.Report.Verdict
 	if v.Kind != spec.Violation {
 		return false
 	}
-	variant, _ := variantOf(c.model, withoutMisses)
-	lenient, _, err := c.input.bindForKey(variant, c.options)
+	variant, _ := variantOf(a.Definitions.Model, withoutMisses)
+	lenient, _, err := a.input.bindForKey(variant, a.options)
 	if err != nil {
 		return false
 	}
-	if slices.Equal(lenient.View.Read, c.subject.View.Read) { // there are no misses
+	if slices.Equal(lenient.View.Read, a.subject.View.Read) { // there are no misses
 		return false
 	}
 	explainer := anomaly.Case{
-		Subject: c.subject, Level: c.level, Oracles: c.engine.Oracles, Recording: rawRecording(c.input.Raw, c.model),
+		Subject: a.subject, Level: a.Definitions.Level, Oracles: a.Report.CheckedOracles,
+		Recording: rawRecording(a.input.Raw, a.Definitions.Model),
 	}
 	var stands []bool // by violation
 	for i := range v.Parts {
 		if v.Parts[i].Kind == spec.Violation && len(stands) < maxRetestedViolations {
-			stands = append(stands, c.failsWithAnyEvictions(ctx, explainer.Explain(ctx, &v.Parts[i]), lenient.View))
+			stands = append(stands, a.failsWithAnyEvictions(ctx, explainer.Explain(ctx, &v.Parts[i]), lenient.View))
 		}
 	}
 	if slices.Contains(stands, true) && slices.Contains(stands, false) {
 		// The history is a violation either way. Prefer the verdict that blames no other key by mistake.
-		return c.verdictOf(ctx, lenient).Kind == spec.Violation
+		other, _ := a.checkAgain(ctx, change{subject: lenient, effort: allowance.Whole, purpose: "without the misses"})
+		return other.Report.Verdict.Kind == spec.Violation
 	}
 	return !slices.Contains(stands, true)
 }
 
 // possibleEvictions returns the pending operations of a key-value store that the misses among ops may have seen. ops
 // are ascending indexes into the history, and in the View lenient a miss is a read.
-func (c cacheCheck) possibleEvictions(ops []int32, lenient *history.View) (evictions []rawOp) {
-	h := c.input.Raw
+func (a answer) possibleEvictions(ops []int32, lenient *history.View) (evictions []rawOp) {
+	h := a.input.Raw
 	var missedKeys []string
 	stored := map[string][]history.Value{} // by key: the values that ops put
 	hasOtherWrites := map[string]bool{}    // by key
@@ -144,7 +121,7 @@ func (c cacheCheck) possibleEvictions(ops []int32, lenient *history.View) (evict
 		key := h.Key(int(i))
 		_, isAmongOps := slices.BinarySearch(ops, i)
 		switch value := h.In(int(i)); {
-		case c.subject.View.Read[x]: // a hit
+		case a.subject.View.Read[x]: // a hit
 		case lenient.Read[x]:
 			if isAmongOps {
 				missedKeys = append(missedKeys, key)
@@ -169,13 +146,13 @@ func (c cacheCheck) possibleEvictions(ops []int32, lenient *history.View) (evict
 	return evictions
 }
 
-// failsWithAnyEvictions reports whether the operations that show the anomaly a are certainly a violation, whenever
+// failsWithAnyEvictions reports whether the operations that show an anomaly are certainly a violation, whenever
 // entries were evicted. It checks them as a key-value store. lenient is as for possibleEvictions.
-func (c cacheCheck) failsWithAnyEvictions(ctx context.Context, a *anomaly.Anomaly, lenient *history.View) bool {
-	if len(a.Needs) == 0 {
+func (a answer) failsWithAnyEvictions(ctx context.Context, found *anomaly.Anomaly, lenient *history.View) bool {
+	if len(found.Needs) == 0 {
 		return false
 	}
-	h := excerpt(c.input.Raw, a.Needs, a.InFlight)
+	h := excerpt(a.input.Raw, found.Needs, found.InFlight)
 	// The evictions have no names, no place in a file and no deadline.
 	h.IDs = nil
 	h.Origins = nil
@@ -188,12 +165,12 @@ func (c cacheCheck) failsWithAnyEvictions(ctx context.Context, a *anomaly.Anomal
 		start = min(start, h.Invoke(i))
 		lastProcess = max(lastProcess, h.Process(i))
 	}
-	for k, eviction := range c.possibleEvictions(a.Needs, lenient) {
+	for k, eviction := range a.possibleEvictions(found.Needs, lenient) {
 		eviction.Process = lastProcess + 1 + k
 		eviction.Invoke = start
 		h.Add(&eviction)
 	}
-	store, _ := variantOf(c.model, func(t traits.Of) string {
+	store, _ := variantOf(a.Definitions.Model, func(t traits.Of) string {
 		if t.WithoutMisses == "" {
 			return ""
 		}
@@ -203,6 +180,8 @@ func (c cacheCheck) failsWithAnyEvictions(ctx context.Context, a *anomaly.Anomal
 	if err != nil { // some operation, such as a put with a time to live, is not one of a key-value store
 		return false
 	}
-	c.engine = consistency.Options{Timeout: c.engine.Timeout, MaxStates: maxStatesOfRetest, Mute: true}
-	return c.verdictOf(ctx, s).Kind == spec.Violation
+	// The user's limit on states must not apply, because an unknown verdict here lets the history pass.
+	a.options = &Options{Engine: consistency.Options{Timeout: a.options.timeLeft(), MaxStates: maxStatesOfRetest}}
+	retest, _ := a.checkAgain(ctx, change{subject: s, oracles: noOracles, effort: allowance.Whole})
+	return retest.Report.Verdict.Kind == spec.Violation
 }

@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/allowance"
 	"pinyon/internal/remark"
 	"pinyon/internal/traits"
 	"pinyon/models"
@@ -51,14 +52,13 @@ func VariantNamed(e models.Entry, name string) (variant models.Entry, ok bool) {
 }
 
 // climb checks all levels, each with the variant that a check of that level alone would use.
-// input is nil for a history of Go values, whose model has no variants.
-func (r *Result) climb(
-	ctx context.Context, input *Input, o *Options, opts consistency.Options,
-) (*consistency.Ladder, error) {
-	model := r.Definitions.Model
+func (c *Check) climb(ctx context.Context, opts consistency.Options) (*consistency.Ladder, error) {
+	input := c.input
+	o := c.options
+	model := c.Definitions.Model
 	variant, ok := variantOf(model, forStaleReads)
-	if !ok || input == nil {
-		return consistency.Climb(ctx, r.Report.Subject, opts)
+	if !ok || input == nil { // the model of Go values has no variants
+		return consistency.Climb(ctx, c.Report.Subject, opts)
 	}
 	stale, _, err := input.bindForKey(variant, o)
 	if err != nil {
@@ -70,22 +70,28 @@ func (r *Result) climb(
 		return nil, err
 	}
 	ignoresMisses := map[string]bool{} // by level
-	check := cacheCheck{input: input, options: o, model: model, subject: r.Report.Subject, engine: opts}
+	rung := answer{Check: *c}.withAllowance()
+	rung.options = &Options{Engine: opts, Key: o.Key, Parse: o.Parse, NoAdvice: true} // each check gets the whole time
 	opts.VariantAt = func(name string, oracles []order.Oracle) *spec.Subject {
-		check.level, _ = consistency.LookupLevel(name) // the names of the ladder are built in
-		check.engine.Oracles = oracles
-		switch {
-		case prefersVariant(check.level, oracles) && check.accepts(ctx, stale):
+		level, _ := consistency.LookupLevel(name) // the names of the ladder are built in
+		rung.Definitions.Level = level
+		rung.Definitions.Oracles = oracles
+		if prefersVariant(level, oracles) && rung.accepts(ctx, stale) {
 			return stale
-		case mayLackVariant(check.level) && check.mayBlameStaleMiss(ctx, check.verdictOf(ctx, check.subject)):
-			ignoresMisses[name] = true
-			return lenient
 		}
-		return nil
+		if !mayLackVariant(level) {
+			return nil
+		}
+		strict, _ := rung.checkAgain(ctx, change{effort: allowance.Whole, needsEvidence: true})
+		if !strict.mayBlameStaleMiss(ctx) {
+			return nil
+		}
+		ignoresMisses[name] = true
+		return lenient
 	}
-	ladder, err := consistency.Climb(ctx, r.Report.Subject, opts)
+	ladder, err := consistency.Climb(ctx, c.Report.Subject, opts)
 	if err == nil {
-		r.noteIgnoredMisses(ladder, ignoresMisses)
+		c.noteIgnoredMisses(ladder, ignoresMisses)
 	}
 	return ladder, err
 }

@@ -28,17 +28,15 @@ import (
 
 // dryRun is the state of one call of DryRun.
 type dryRun struct {
-	out     *report.DryRun
-	options *Options
-	input   *Input
-	result  Result        // as a check has it just before the search
-	subject *spec.Subject // nil unless the history could be decoded
+	out *report.DryRun
+	// Check is as it would be just before the search. Its subject is nil unless the history could be decoded.
+	Check
 }
 
 // DryRun reports how the history at path is understood. It implements pinyon.DryRun. The report is never nil, and
 // also has the error.
 func DryRun(ctx context.Context, path string, o Options) (*report.DryRun, error) {
-	d := &dryRun{options: &o, out: &report.DryRun{
+	d := &dryRun{Check: Check{options: &o}, out: &report.DryRun{
 		Path:    o.Title(path),
 		Oracles: []report.DryRunOracle{}, Kinds: []report.OperationKind{}, Unused: []report.Unused{},
 		Assumptions: []string{}, Notices: []string{}, Warnings: []string{},
@@ -67,8 +65,8 @@ func (d *dryRun) run(ctx context.Context, path string) (err error) {
 	}
 	var idle []spec.Warning
 	if d.subject != nil {
-		d.result.Report.Format = d.out.Format
-		idle = d.result.noteIdleSettings(d.options, &d.input.Claim, d.subject.View)
+		d.Report.Format = d.out.Format
+		idle = d.noteIdleSettings(d.options, &d.input.Claim, d.subject.View)
 	}
 	d.listKinds()
 	d.listUnused()
@@ -143,12 +141,12 @@ func describeTime(h *history.Raw, file *importers.WrittenFile) *report.DryRunTim
 	return t
 }
 
-// decode finds the definitions and sets d.subject, as Result.Decide does.
+// decode finds the definitions and sets d.subject, as a check does.
 func (d *dryRun) decode(ctx context.Context) error {
-	r := &d.result
+	r := &d.Result
 	o := d.options
 	o.started = time.Now()
-	if err := r.define(ctx, d.input, o); err != nil {
+	if err := d.define(ctx); err != nil {
 		return err
 	}
 	d.out.Model = cmp.Or(r.Definitions.Model.Name, NoModel)
@@ -164,12 +162,9 @@ func (d *dryRun) decode(ctx context.Context) error {
 		d.out.IsAnalysis = true
 		return d.decodeForAnalysis(a)
 	}
-	s, err := r.bind(d.input, o)
-	if err != nil {
+	if err := d.bind(); err != nil {
 		return err
 	}
-	r.settleLevel(s, &d.input.Raw.Header, o)
-	d.subject = s
 	d.out.Level = r.Definitions.Level.Name
 	d.out.LevelIsAssumed = o.Definitions.Level.Name == "" && d.input.Raw.Header.Level == ""
 	if o.Level == definitions.AllLevels {
@@ -181,11 +176,10 @@ func (d *dryRun) decode(ctx context.Context) error {
 // decodeForAnalysis sets d.subject. An analysis decodes and judges in one pass, without a search, so it is run and its
 // findings are dropped.
 func (d *dryRun) decodeForAnalysis(a models.Analysis) error {
-	r := &d.result
-	if err := r.analyse(a, d.input, d.options); err != nil {
+	r := &d.Result
+	if err := d.analyse(a); err != nil {
 		return err
 	}
-	d.subject = r.Report.Subject
 	r.Report.Rules.Initial = "" // the report has only a placeholder
 	if header := &d.input.Raw.Header; header.InitialUnknown {
 		r.Report.Rules.Initial = "unknown"
@@ -197,7 +191,7 @@ func (d *dryRun) decodeForAnalysis(a models.Analysis) error {
 
 // describeOracles applies each oracle to the history, and reports how many operations it orders.
 func (d *dryRun) describeOracles() error {
-	r := &d.result
+	r := &d.Result
 	v := d.subject.View
 	r.Report.Subject = d.subject
 	r.Report.CheckedOracles = r.Definitions.Oracles
@@ -278,7 +272,7 @@ func (d *dryRun) listUnusedHints() {
 	if d.subject == nil {
 		return
 	}
-	set := &d.result.Definitions
+	set := &d.Definitions
 	converges := func(rule models.Rule) bool { return rule.Model.Traits.Workload.Converging }
 	judgesFinalReads := set.Level.IsEventual() || set.Model.Traits.Workload.Converging ||
 		slices.ContainsFunc(set.Model.Rules, converges)
@@ -325,7 +319,7 @@ func (d *dryRun) listUncheckedResults() {
 
 // relevantRules returns the reading rules without those that have nothing to apply to, or that surprise nobody.
 func (d *dryRun) relevantRules() report.Rules {
-	rules := d.result.Report.Rules
+	rules := d.Report.Rules
 	if !slices.ContainsFunc(d.input.Raw.OperationNames(), history.IsConditional) {
 		rules.FailCas = ""
 	}
@@ -342,7 +336,7 @@ func (d *dryRun) relevantRules() report.Rules {
 // listRemarks reports the assumptions, notices and warnings of reading. A check warns only of what its verdict may rest
 // on. There is no verdict here, so whatever could decide either verdict is a warning.
 func (d *dryRun) listRemarks(warnings []spec.Warning) {
-	r := &d.result
+	r := &d.Result
 	imported := d.input.imported
 	r.Report.DropNotices(remark.DefaultLevel.IsNotice) // LevelIsAssumed says that
 	notices := slices.Concat(remark.FileReading.Notices(imported.Warnings...), r.Report.NoticeCodes.Label(r.Report.Notices))

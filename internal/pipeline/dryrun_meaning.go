@@ -65,7 +65,7 @@ func (d *dryRun) newMeanings() *meanings {
 	for x, i := range m.s.View.Ops {
 		m.position[i] = int32(x)
 	}
-	model := d.result.Definitions.Model
+	model := d.Definitions.Model
 	for _, rule := range append([]models.Rule{{Model: model}}, model.Rules...) {
 		_, m.analyses[rule.Model.Name] = rule.Model.Analysis()
 	}

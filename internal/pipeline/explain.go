@@ -35,11 +35,14 @@ func Explain(rep *report.Input) string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// explainImport adds the remarks that follow from the verdict and from how the file was read.
-func (r *Result) explainImport(imported *importers.Report, o *Options) {
-	r.noteOriginalChecker(imported, o)
-	r.warnOfImport(imported)
-	r.noteUncheckedReads(imported)
+// explainInput adds the remarks that follow from the verdict and from how the history was read.
+func (r *Result) explainInput(input *Input, o *Options) {
+	r.warnOfUnusedAnswers(input, o)
+	r.noteOriginalChecker(input.imported, o)
+	r.warnOfImport(input.imported)
+	r.noteUncheckedReads(input.imported)
+	r.warnOfRetries(input)
+	r.reportSettings(o, &input.Claim)
 }
 
 // warn adds warnings to the verdict.

@@ -34,6 +34,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/allowance"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/remark"
 	"pinyon/oracles"
@@ -265,7 +266,7 @@ func testCandidate(ctx context.Context, s *spec.Subject, oracle order.Oracle, o 
 	o.Oracles = []order.Oracle{definitions.OracleScope{WithinKeys: true}.Limit(oracle)}
 	// This level lets a read miss any number of writes.
 	anyLag, _ := consistency.MaxStaleness(strconv.Itoa(math.MaxInt32))
-	test := answer{options: &Options{Engine: o}, subject: s}
+	test := answer{Check: Check{options: &Options{Engine: o}, subject: s}}
 	test.Definitions = definitions.Set{Level: anyLag, Oracles: o.Oracles}
 	test, err := test.firstCheck(ctx)
 	if err == nil {
@@ -275,11 +276,8 @@ func testCandidate(ctx context.Context, s *spec.Subject, oracle order.Oracle, o 
 		return nil
 	}
 	hinted := test.Report.Verdict
-	if dependsOnMachine(hinted) {
-		c.ranOut = limitThatRanOut(hinted)
-	}
-	o.Oracles = test.measuringOracles
-	c.Settings = o.Oracles[0].Settings
+	c.noteLimit(hinted)
+	c.Settings = test.measuringOracles[0].Settings
 	c.Breaches = slices.DeleteFunc(hinted.Warnings, func(w spec.Warning) bool { return !remark.OtherDesign.Is(w) })
 	withHintedRead := keysWithHintedRead(s.View, oracle, placed)
 	failed := map[string]*spec.Part{}
@@ -294,7 +292,7 @@ func testCandidate(ctx context.Context, s *spec.Subject, oracle order.Oracle, o 
 			c.Confirming[key] = true
 		}
 	}
-	c.classifyFailedKeys(ctx, &anomaly.Case{Subject: s, Level: anyLag, Oracles: o.Oracles}, failed, o)
+	test.classifyFailedKeys(ctx, c, failed)
 	if oracle.AllKeys {
 		c.testAcrossKeys(s.View)
 	}
@@ -327,18 +325,17 @@ func (c *Candidate) compareWithCounter(v *history.View, hint *history.Column) {
 }
 
 // classifyFailedKeys sorts the keys that failed with the oracle into those that contradict it, and those that fail
-// without it too and so say nothing about it. check describes the check that failed, and can explain its parts.
-func (c *Candidate) classifyFailedKeys(
-	ctx context.Context, check *anomaly.Case, failed map[string]*spec.Part, o consistency.Options,
-) {
+// without it too and so say nothing about it. a is the check that failed.
+func (a answer) classifyFailedKeys(ctx context.Context, c *Candidate, failed map[string]*spec.Part) {
 	if len(failed) == 0 {
 		return
 	}
 	var withoutOracle map[string]*spec.Part
-	o.Oracles = nil
-	if plain, err := consistency.CheckSubject(ctx, check.Subject, check.Level, o); err == nil {
-		withoutOracle = partsByKey(check.Subject.View, plain)
+	if plain, err := a.checkAgain(ctx, change{oracles: noOracles, effort: allowance.Whole}); err == nil {
+		withoutOracle = partsByKey(a.subject.View, plain.Report.Verdict)
+		c.noteLimit(plain.Report.Verdict)
 	}
+	check := anomaly.Case{Subject: a.subject, Level: a.Definitions.Level, Oracles: a.measuringOracles}
 	for _, key := range algo.SortedKeys(failed) {
 		if part := withoutOracle[key]; part != nil && part.Kind == spec.Violation {
 			c.Untested[key] = true
@@ -348,6 +345,13 @@ func (c *Candidate) classifyFailedKeys(
 		if c.Objection == "" {
 			c.Objection = blamedPlace(check.Explain(ctx, failed[key]))
 		}
+	}
+}
+
+// noteLimit records in c if time or memory has cut short the test that gave the verdict v.
+func (c *Candidate) noteLimit(v *spec.Verdict) {
+	if dependsOnMachine(v) {
+		c.ranOut = limitThatRanOut(v)
 	}
 }
 

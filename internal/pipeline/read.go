@@ -94,43 +94,11 @@ func Load(ctx context.Context, path string, o *Options) (*Input, error) {
 	if _, err := o.Parse.Mapping(); err != nil {
 		return nil, errs.Usagef("--map: %w", err)
 	}
-	how := o.Parse
-	how.Context = ctx
-	model := o.Definitions.Model
-	if len(model.Rules) == 1 { // a list of one model
-		model = model.Rules[0].Model
-	}
-	// The importer needs some facts about the model. The output of etcd's robustness tests has both operations and
-	// watches (subscriptions to changes), and the watches are read only for their own model.
-	how.Watches = model.Traits.Watches
-	// A table, such as a CSV file, may be read as SQL statements that form transactions, unless the model takes
-	// only operations on one key. NeverSplit says that an operation may touch several.
-	how.Statements = how.Statements || !o.Definitions.HasModel() || model.NeverSplit
-	how.Transactional = takesOnlyTransactions(model)
-	// The importer knows some built-in models by name. A model from a YAML file, whose source is Text, may have
-	// any name, so that name is not passed on.
-	if model.Text == "" {
-		how.Model = model.Name
-	}
-	how.Vocabulary = vocabulary(model.Ops)
-	how.RefuseRangeKeys = !o.Verifying
-	how.MeasuresTime = o.measuresTime() && !o.triesUnits
-	if how.Keyed == keyedByField { // the values are no pairs, and prepare moves the field
-		how.Keyed = "no"
-		how.TakesKeyField = true
-	}
-	how.EqualNumbers = o.Numeric == "equal"
-	if how.Stdin == nil {
-		how.Stdin = os.Stdin
-	}
-	if o.ClockError != nil {
-		how.ClockError = int64(*o.ClockError)
-	}
 	var input *Input
 	done := make(chan error, 1)
 	go func() {
 		done <- errs.Guarded(func() error {
-			h, imported, err := o.read(path, how)
+			h, imported, err := readHistory(ctx, path, o)
 			if err != nil {
 				return errs.Unreadable(err)
 			}
@@ -158,9 +126,10 @@ func takesOnlyTransactions(model models.Entry) bool {
 	return model.NeverSplit && len(model.Ops) == 1 && model.Ops[0].F == "txn"
 }
 
-// read reads the segments of an endless run, one file, or the merged files of Options.Together. how.Content, if
+// readHistory reads the segments of an endless run, one file, or the merged files of Options.Together. Parse.Content, if
 // set, is a reader that takes the place of the file at path.
-func (o *Options) read(path string, how importers.Options) (*history.Raw, *importers.Report, error) {
+func readHistory(ctx context.Context, path string, o *Options) (*history.Raw, *importers.Report, error) {
+	how := importerOptions(ctx, o)
 	if dir := segments.Find(path); len(o.Together) == 0 && how.Content == nil && dir != "" {
 		return o.readSegments(dir, how)
 	}
@@ -220,4 +189,41 @@ func (o *Options) measuresTime() bool {
 	return bound != nil && bound.Time > 0 || o.ClockError != nil && *o.ClockError > 0 || o.PendingExpires > 0 ||
 		hasDuration(d.Level.Name) || hasDuration(o.Model) ||
 		slices.ContainsFunc(d.Oracles, func(oracle order.Oracle) bool { return hasDuration(oracle.Name) })
+}
+
+// importerOptions adds to o.Parse what the importer must know of the model and the level.
+func importerOptions(ctx context.Context, o *Options) importers.Options {
+	how := o.Parse
+	how.Context = ctx
+	model := o.Definitions.Model
+	if len(model.Rules) == 1 { // a list of one model
+		model = model.Rules[0].Model
+	}
+	// The importer needs some facts about the model. The output of etcd's robustness tests has both operations and
+	// watches (subscriptions to changes), and the watches are read only for their own model.
+	how.Watches = model.Traits.Watches
+	// A table, such as a CSV file, may be read as SQL statements that form transactions, unless the model takes
+	// only operations on one key. NeverSplit says that an operation may touch several.
+	how.Statements = how.Statements || !o.Definitions.HasModel() || model.NeverSplit
+	how.Transactional = takesOnlyTransactions(model)
+	// The importer knows some built-in models by name. A model from a YAML file, whose source is Text, may have
+	// any name, so that name is not passed on.
+	if model.Text == "" {
+		how.Model = model.Name
+	}
+	how.Vocabulary = vocabulary(model.Ops)
+	how.RefuseRangeKeys = !o.Verifying
+	how.MeasuresTime = o.measuresTime() && !o.triesUnits
+	if how.Keyed == keyedByField { // the values are no pairs, and prepare moves the field
+		how.Keyed = "no"
+		how.TakesKeyField = true
+	}
+	how.EqualNumbers = o.Numeric == "equal"
+	if how.Stdin == nil {
+		how.Stdin = os.Stdin
+	}
+	if o.ClockError != nil {
+		how.ClockError = int64(*o.ClockError)
+	}
+	return how
 }

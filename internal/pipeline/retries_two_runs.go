@@ -51,30 +51,25 @@ func (input *Input) joinByResult() (err error) {
 // reportTwoRuns replaces the answer with a violation if the pass of separateResults shows that a request ran twice.
 func reportTwoRuns(ctx context.Context, t trial) amendment {
 	first := t.first
-	input := new(*first.input)
-	input.twoRuns = t.other.findTwoRuns(ctx)
-	if input.twoRuns == nil {
+	pairs := t.other.findTwoRuns(ctx)
+	if pairs == nil {
 		return amendment{isUndecided: first.options.isOutOfTime()}
 	}
-	rankTwoRuns(input.twoRuns, first.Report.Verdict)
-	if err := input.joinByResult(); err != nil {
-		return amendment{err: err}
-	}
+	rankTwoRuns(pairs, first.Report.Verdict)
 	// The report must have both runs, so all its parts are made anew. The rule decides before any search.
-	a := answer{Result: *first.undecided, path: first.path, input: input, options: first.options, allowance: first.allowance}
-	a, err := a.decide(ctx)
-	if err != nil {
-		return amendment{err: err}
+	withBothRuns := func(input *Input, _ *Options) error {
+		input.twoRuns = pairs
+		return input.joinByResult()
 	}
+	a, err := first.checkAgain(ctx, change{edit: withBothRuns, effort: allowance.Whole, needsEvidence: true})
 	if a.Report.Verdict.Kind != spec.Violation { // the time ran out; separate attempts must never yield a pass
-		return amendment{isUndecided: true}
+		return amendment{isUndecided: true, err: err}
 	}
-	a.warnOfUnusedAnswers(input, a.options)
-	a.guesses = a.openGuesses(input, a.options)
+	a.guesses = a.openGuesses(a.input, a.options)
 	notice := "as an exception, attempts of one request count as separate operations if their results differ"
-	if len(input.twoRuns) > 1 {
-		keys := phrase.Join(input.twoRuns, ", ", func(pair retries.TwoRuns) string { return history.Readable(pair.Key) })
-		notice += fmt.Sprintf(". Such results are a violation on %d keys (%s); use --key to see each", len(input.twoRuns),
+	if len(pairs) > 1 {
+		keys := phrase.Join(pairs, ", ", func(pair retries.TwoRuns) string { return history.Readable(pair.Key) })
+		notice += fmt.Sprintf(". Such results are a violation on %d keys (%s); use --key to see each", len(pairs),
 			report.Clipped(keys))
 	}
 	return amendment{adopt: &a, notices: remark.RetryResultsDiffer.Notices(notice)}

@@ -55,9 +55,8 @@ func Typed[S, In, Out any](
 		if err != nil {
 			return err
 		}
-		r.settleLevel(s, &copied.Header, &o)
 		r.Report.Recording = typedRecording(&copied, view, m)
-		if err := r.runTypedStages(ctx, s, &o); err != nil {
+		if err := r.runTypedStages(ctx, s, &copied.Header, &o); err != nil {
 			return err
 		}
 		r.reportSettings(&o, &h.Header)
@@ -69,15 +68,14 @@ func Typed[S, In, Out any](
 }
 
 // runTypedStages is runStages for a history that needs no decoding.
-func (r *Result) runTypedStages(ctx context.Context, s *spec.Subject, o *Options) error {
-	a, err := answer{Result: *r, options: o, subject: s}.reachVerdict(ctx)
+func (r *Result) runTypedStages(ctx context.Context, s *spec.Subject, h *history.Header, o *Options) error {
+	c := &Check{Result: *r, options: o, subject: s}
+	c.settleLevel(h)
+	err := Verdict(ctx, c)
 	if err == nil {
-		a, err = a.measure(ctx)
+		err = c.measure(ctx)
 	}
-	if err == nil {
-		a, err = a.reconsider(ctx)
-	}
-	*r = a.Result
+	*r = c.Result
 	return err
 }
 

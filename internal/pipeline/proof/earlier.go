@@ -139,7 +139,7 @@ func (v *verifier) repeatCheck(ctx context.Context, r verify.Result, ignored str
 	}
 	again := pipeline.Result{Details: pipeline.Details{Ignore: v.proof.Ignore, Async: v.proof.Async}}
 	if err == nil {
-		err = again.Decide(ctx, v.Input, &v.options)
+		err = pipeline.ForProof(ctx, &again, v.Input, &v.options)
 	}
 	if err != nil {
 		return r, err

@@ -480,7 +480,7 @@ func (v *verifier) comparableName(claim, name, text string) string {
 // implementation, so it repeats the analysis and says so.
 func (v *verifier) reanalyse(ctx context.Context) (verify.Result, error) {
 	again := pipeline.Result{Details: pipeline.Details{Ignore: v.proof.Ignore, Async: v.proof.Async}}
-	if err := again.Decide(ctx, v.Input, &v.options); err != nil {
+	if err := pipeline.ForProof(ctx, &again, v.Input, &v.options); err != nil {
 		return verify.Result{}, err
 	}
 	want, err := Of(&again)
