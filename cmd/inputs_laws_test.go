@@ -51,8 +51,9 @@ func TestFewerStatesGiveTheSameStatusOrUnknown(t *testing.T) {
 	effort.Slow(t)
 	unknown := 0
 	for _, args := range inputCases(t) {
-		want := checkAsScript(args).Status
-		for _, limit := range []string{"1", "2", "4", "10", "30", "200"} {
+		// The reference has the flag too, because some checks refuse it or warn of it.
+		want := checkAsScript(args, "--max-states", "1000000000").Status
+		for _, limit := range []string{"1", "2", "5", "15", "100"} {
 			switch got := checkAsScript(args, "--max-states", limit).Status; got {
 			case want:
 			case cli.ExitUnknown:
@@ -62,7 +63,7 @@ func TestFewerStatesGiveTheSameStatusOrUnknown(t *testing.T) {
 			}
 		}
 	}
-	if unknown < 50 {
+	if unknown < 30 {
 		t.Errorf("the limits ended only %d checks", unknown)
 	}
 }
@@ -72,7 +73,16 @@ func TestNoStatusOrCodeDependsOnWording(t *testing.T) {
 	plain := remark.Reword
 	defer func() { remark.Reword = plain }()
 	seen := map[string]bool{}
-	for _, args := range inputCases(t) {
+	// Each case is also checked with one of these, to reach more kinds of remarks.
+	variations := []string{
+		"--max-staleness=1", "--oracle=applied-index", "--level=causal", "--pending-expires=1ns", "--level=all",
+		"--require=complete", "--dry-run", "--answer=*:*=ok", "--level=bounded-staleness:k=2",
+	}
+	cases := inputCases(t)
+	for i, args := range cases {
+		cases = append(cases, append(slices.Clip(args), variations[i%len(variations)]))
+	}
+	for _, args := range cases {
 		remark.Reword = plain
 		want := checkAsScript(args)
 		remark.Reword = func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }

@@ -20,23 +20,25 @@ const fewIdleWrites = 8
 type idleEvidence struct {
 	// exists says that there is such a write, and repeatsNumber that one has a number which was already in use.
 	exists, repeatsNumber bool
-	// sameValue counts those with a number that store what the previous write of their key did. If the model does not
-	// say what a write stores, sameCall counts it if the previous write with its key and input had the same name, as when
-	// a set gets an element twice.
-	sameValue, sameCall int
+	// sameValue counts those with a number that store what the previous write of their key did.
+	sameValue int
+	// unknownValue counts those with a number of which the model does not say what they store. sameCall counts the
+	// likeliest among them: the previous write with that key and input had the same name, as when a set gets an element
+	// twice.
+	unknownValue, sameCall int
 }
 
 // mayKeepNumbers is the order.Alternative.Applies of idleSame.
 func (d *document) mayKeepNumbers(v *history.View) bool {
 	e := d.idleEvidenceIn(v)
-	return e.repeatsNumber || e.exists && e.sameValue+e.sameCall <= fewIdleWrites
+	return e.repeatsNumber || e.exists && e.sameValue+cmp.Or(e.sameCall, e.unknownValue) <= fewIdleWrites
 }
 
 // whyNoKeptNumbers is the order.Alternative.WhyNot of idleSame. The design is still worth a mention if the writes that
 // speak against it may not have been idle at all.
 func (d *document) whyNoKeptNumbers(v *history.View) string {
 	e := d.idleEvidenceIn(v)
-	if e.sameCall == 0 || e.sameValue > fewIdleWrites || !slices.Contains(v.Info, true) {
+	if e.unknownValue == 0 || e.sameValue > fewIdleWrites || !slices.Contains(v.Info, true) {
 		return ""
 	}
 	return "no acknowledged write repeats a number"
@@ -85,10 +87,14 @@ func (d *document) idleEvidenceIn(recorded *history.View) (e idleEvidence) {
 					return realTime.Precedes(other, op) || v.Process[other] == v.Process[op] && v.Call[other] < v.Call[op]
 				}
 				e.repeatsNumber = e.repeatsNumber || writes > 1 || numberOf[op].isZero() || slices.ContainsFunc(ops, cameFirst)
-				if stores[op] != history.Absent && stores[op] == lastValue[v.Key[op]] {
+				switch stores[op] {
+				case history.Absent:
+					e.unknownValue++
+					if name, ok := lastName[inputOf(op)]; ok && name == v.F[op] {
+						e.sameCall++
+					}
+				case lastValue[v.Key[op]]:
 					e.sameValue++
-				} else if name, ok := lastName[inputOf(op)]; ok && name == v.F[op] && stores[op] == history.Absent {
-					e.sameCall++
 				}
 			}
 			if isWrite[op] {

@@ -3,12 +3,16 @@ package pipeline_test
 // These tests are about the second checks after a violation: which are made, and what happens if one is cut short.
 
 import (
+	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"pinyon"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 	"pinyon/oracles"
 )
@@ -74,4 +78,27 @@ func TestRestartsAreNotTriedBeforeTheFirstDelete(t *testing.T) {
 			t.Errorf("%s: another design was tried: %v; got %s", deleteRow, isTried, got)
 		}
 	}
+}
+
+// The law of the same name in package cmd has few histories with hints.
+func TestNoStatusOrCodeDependsOnWording(t *testing.T) {
+	plain := remark.Reword
+	defer func() { remark.Reword = plain }()
+	forEachStore(t, effort.Cases(6, 100), func(t *testing.T, store hintedStore, random *rand.Rand) {
+		text := recorded(store.run(withStaleReads(random, randomCalls(random, 25, 0.1), 1+random.IntN(200))), asItIs)
+		o := []pinyon.Options{withOracle(store.oracle), {MaxStaleness: "1"}, {Staleness: true}}[random.IntN(3)]
+		outcome := func() string {
+			rep := checkText(t, o, text).Report
+			v := rep.Verdict
+			notices := slices.Concat(rep.NoticeCodes.Label(rep.Notices), v.NoticeCodes.Label(v.Notices))
+			return fmt.Sprint(v.Kind, algo.Map(v.Warnings, func(w spec.Warning) string { return w.Code }),
+				algo.Map(notices, func(n spec.Notice) string { return n.Code }))
+		}
+		remark.Reword = plain
+		want := outcome()
+		remark.Reword = func(text string) string { return fmt.Sprintf("%x", text) }
+		if got := outcome(); got != want {
+			t.Fatalf("got %s with scrambled sentences, and otherwise %s\n%s", got, want, text)
+		}
+	})
 }

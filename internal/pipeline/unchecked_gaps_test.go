@@ -64,12 +64,6 @@ func TestUncheckedGapsExcuseNoViolation(t *testing.T) {
 	if result.Kind != pinyon.Violation {
 		t.Errorf("got %s", result)
 	}
-	// Now the history shows a repeated index, so the other design must be checked.
-	l.write("enqueue", 1, "in", 1)
-	l.record("dequeue", 1, `"out":1`, "index")
-	if result = l.check(t, "queue", 2000); result.Kind == pinyon.Consistent {
-		t.Errorf("got %s", result)
-	}
 }
 
 // In this store, an add that changes nothing keeps the index. Only the first five operations show that, and only
