@@ -130,6 +130,16 @@ func TestFailedOperationOnLock(t *testing.T) {
 	}
 }
 
+func TestFailedOperationOnLockWithoutOwners(t *testing.T) {
+	for f, want := range map[string]spec.Kind{"acquire": spec.Consistent, "release": spec.Violation} {
+		failed := fmt.Sprintf(`{"process":0,"f":%q,"invoke":-2,"return":-1,"outcome":"fail"}`+"\n", f)
+		h := sample{text: script("1 release - -") + failed, options: pinyon.Options{Model: "mutex"}}
+		if r := h.check(t, "read-uncommitted"); r.Kind != want {
+			t.Errorf("after a failed %s: want %v, got %v", f, want, r)
+		}
+	}
+}
+
 // A history passes from an unknown state exactly if it passes from some known one.
 func TestUnknownStart(t *testing.T) {
 	effort.Slow(t)

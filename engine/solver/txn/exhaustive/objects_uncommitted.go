@@ -11,6 +11,7 @@ package exhaustive
 import (
 	"slices"
 
+	"pinyon/engine/spec"
 	"pinyon/internal/traits"
 )
 
@@ -44,7 +45,7 @@ func (t *objectTranslator) listDirtyUpdates() {
 		}
 		// The input of a failed operation on a lock lacks the owner that the model derives from its
 		// client.
-		lacksOwners := len(failed) > 0 && (t.family == traits.Lock || t.family == traits.Semaphore)
+		lacksOwners := len(failed) > 0 && t.hasOwners(machine)
 		if !known || lacksOwners || len(steps)+len(failed) > maxDirtyUpdates {
 			failed = nil
 			t.lacksFailedUpdates = t.Subject.Failed > 0
@@ -54,6 +55,16 @@ func (t *objectTranslator) listDirtyUpdates() {
 		}
 		t.dirtyUpdates = append(t.dirtyUpdates, steps)
 	}
+}
+
+// hasOwners reports whether the object is a lock or a semaphore that may know who holds it. A lock that anyone may
+// release describes itself as a set with one member.
+func (t *objectTranslator) hasOwners(machine spec.Machine) bool {
+	if t.family != traits.Lock && t.family != traits.Semaphore {
+		return false
+	}
+	effects := spec.CapabilitiesOf(machine).Effects
+	return effects == nil || effects.Members() == nil
 }
 
 // guarded catches a panic in the step of a failed operation. No other check performs these, so a
