@@ -143,7 +143,6 @@ func (a answer) changeOfRetries(edit func(*Input)) change {
 	return change{edit: func(input *Input, o *Options) error {
 		edit(input)
 		o.Definitions = a.Definitions
-		o.Resume = nil // a window with request ids is the whole history
 		return nil
 	}}
 }

@@ -34,10 +34,7 @@ func separateResults(_ context.Context, a answer) []change {
 		effort:    effort,
 		condition: "a request ran twice",
 		advice:    `if one result only means "duplicate", state that with --answer OP:RESULT=duplicate`,
-		edit: func(input *Input, o *Options) error {
-			o.Resume = nil // a window with request ids is the whole history
-			return input.joinByResult()
-		},
+		edit:      func(input *Input, _ *Options) error { return input.joinByResult() },
 	}}
 }
 

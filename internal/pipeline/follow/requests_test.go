@@ -282,3 +282,15 @@ func TestRequestDelaysOnlyTheViolationsOfItsKey(t *testing.T) {
 		}
 	}
 }
+
+// Only the two results show the fault, and they fit two updates only from the state that the last cut left.
+func TestRequestRunsTwiceAfterACut(t *testing.T) {
+	const add = `"f":"add-and-get","in":1,"request":%d`
+	l := newEventLog("counter")
+	l.repeat(400, func(i int) { l.add(add, `"out":%d`, i, i) })
+	l.add(add, `"out":401`, 400)
+	r := followPipes(t, tinyWindows, pipeline.Options{}, Options{}, l.String())
+	if r.Kind != spec.Violation || !r.discarded {
+		t.Error(pipeline.Explain(&r.Report))
+	}
+}
