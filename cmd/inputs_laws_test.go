@@ -76,11 +76,11 @@ func TestNoStatusOrCodeDependsOnWording(t *testing.T) {
 	// Each case is also checked with one of these, to reach more kinds of remarks.
 	variations := []string{
 		"--max-staleness=1", "--oracle=applied-index", "--level=causal", "--pending-expires=1ns", "--level=all",
-		"--require=complete", "--dry-run", "--answer=*:*=ok", "--level=bounded-staleness:k=2",
+		"--require=complete", "--answer=*:*=ok", "--level=bounded-staleness:k=2",
 	}
 	cases := inputCases(t)
 	for i, args := range cases {
-		cases = append(cases, append(slices.Clip(args), variations[i%len(variations)]))
+		cases = append(cases, append(slices.Clip(args), variations[i%len(variations)], "--max-states=1000"))
 	}
 	for _, args := range cases {
 		remark.Reword = plain
