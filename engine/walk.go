@@ -71,8 +71,11 @@ func (j *job) walkOutcome(result walk.Result) (o plan.Outcome) {
 	case spec.Consistent:
 		o.Witness = result.Order
 	case spec.Violation:
-		o.Proof = &spec.Proof{Kind: spec.ProofExhausted}
+		o.Proof = result.Proof
 		o.Later = plan.Later{Searched: true, Stuck: []int32{result.Stuck}, Explain: func() *spec.Explanation {
+			if result.EndsEarly {
+				return nil
+			}
 			longest := Result{Kind: spec.Violation, Deepest: result.Order, DeepestState: j.statesAfter(result.Order)}
 			problem := j.problem()
 			problem.NoPins = true
@@ -106,8 +109,21 @@ func (j *job) statesAfter(ops []int32) map[int32]int32 {
 // Walk runs only the walk along the log, on a task whose hard order has no cycle. adjust may change the
 // problem first. The caller must check the witness of a pass. Call it within t.Budget.Run.
 func Walk(t Task, adjust func(*walk.Problem)) walk.Result {
-	problem := newJob(t).walkProblem()
+	j := newJob(t)
+	problem := j.walkProblem()
 	adjust(&problem)
+	result := walkWithExample(t, problem)
+	if result.Kind == spec.Violation && result.Proof.Words != "" { // the sweep relies on the model's description
+		o := j.walkOutcome(result)
+		j.checkClaim(&o)
+		result.Kind = o.Kind
+		result.Budget = o.Budget
+	}
+	return result
+}
+
+// walkWithExample decides a problem, and uses its example if it has one.
+func walkWithExample(t Task, problem walk.Problem) walk.Result {
 	if problem.Example == nil {
 		return walk.New(problem).Run(t.Budget)
 	}

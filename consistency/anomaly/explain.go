@@ -6,6 +6,7 @@ import (
 	"context"
 
 	"pinyon/consistency"
+	"pinyon/consistency/anomaly/internal/causes"
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/origins"
 	"pinyon/consistency/anomaly/internal/patterns"
@@ -69,6 +70,7 @@ func (c *Case) Explain(ctx context.Context, p *spec.Part) *Anomaly {
 	defer end()
 	shared := c.current()
 	s := patterns.Tell(cores.NewExplorer(shared, b, p))
+	causes.AddRoomInLog(s)
 	origins.SuggestInitialValue(s)
 	// Each of these is nil once it has been used, also for whoever copies the Recording.
 	c.Revive = shared.Revive

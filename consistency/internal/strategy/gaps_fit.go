@@ -112,11 +112,17 @@ func (c *checker) walkEachKey(b budget.Budget, r *order.Rules, keys [][]int32, e
 				p.Bounds = bounds.Slice(ops)
 			}
 		})
-		if err != nil || part.Kind != spec.Consistent {
+		if err != nil || part.Kind == spec.Violation {
 			part.Culprit = r.View.KeyName[r.View.Key[ops[0]]]
 			return part, err
 		}
+		if part.Kind == spec.Unknown { // there can be no pass now, but a later key may show a violation quickly
+			b = b.Share(statesToPassOnce(len(ops)))
+		}
 		parts = append(parts, part)
+	}
+	if question.WorstVerdict(parts) == spec.Unknown {
+		return spec.Part{Kind: spec.Unknown}, nil
 	}
 	merged, err := mergeKeys(b, r, parts, c.readsCommute())
 	if merged == nil {
@@ -140,7 +146,10 @@ func (c *checker) walk(b budget.Budget, r *order.Rules, ops []int32, adjust func
 	case spec.Consistent:
 		part.Witness = result.Order
 	case spec.Violation:
-		part.Proof = &spec.Proof{Kind: spec.ProofExhausted}
+		part.Proof = result.Proof
+		if result.EndsEarly {
+			break
+		}
 		state := spec.DescribeState(job.Machine, result.State)
 		part.Explain = &spec.Explanation{Prefix: result.Order, Op: result.Stuck, Before: -1, State: state}
 	}

@@ -32,6 +32,12 @@
 // If the oracle does not say that each write has a position of its own, the gaps only guide the exact search. So does
 // an order that another strategy has found without regard to the gaps (example.go).
 //
+// # The sweep
+//
+// Both searches keep whole states, which multiply if pending writes change different accounts, or wait in a queue. So
+// if they take long, the object is divided into cells by what its model describes (cells.go). The sweep then follows
+// the possible values of each cell alone, in linear time (sweep.go). It can prove only a violation.
+//
 // # Several keys
 //
 // Keys that share a log compete for its free positions. A walk over all of them (package joint) gets that right, but the
@@ -42,5 +48,5 @@
 //
 // The relaxed search can start shortly before a dead end only at a result that shows the whole state
 // (spec.Model.HoldsAll). The work still grows exponentially with the length of one gap, if every order of its writes
-// gives another state.
+// gives another state. A model that describes nothing but its steps has no cells.
 package walk

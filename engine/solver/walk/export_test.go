@@ -35,3 +35,9 @@ func (b *Bounds) Range(op int32) (low, high int64) { return b.low[op], b.high[op
 
 // The cursors of an operation that nothing bounds.
 const BeforeLog, AfterLog = beforeLog, afterLog
+
+// RefutesByCells runs the sweep alone, which Run starts only on hard problems.
+func RefutesByCells(p Problem) bool {
+	w := New(p)
+	return w.maySweep && w.mover.refuteByCells(budget.Budget{}) != nil
+}

@@ -25,6 +25,8 @@ type Walk struct {
 	// stage is the furthest that the exact search has reached, and exactWorkAtStage its work up to then.
 	stage            int32
 	exactWorkAtStage int64
+	// maySweep says that the sweep applies, and has not run yet.
+	maySweep bool
 }
 
 // Result is a verdict with its evidence.
@@ -37,6 +39,10 @@ type Result struct {
 	Order []int32
 	// Stuck is, for a violation, an operation that no order gets past, and State the state of its key after Order.
 	Stuck, State int32
+	// Proof is that of a violation. Only the sweep gives it Words, and Ops, of which the first is Stuck.
+	Proof *spec.Proof
+	// EndsEarly says that the violation was proved before Order had come as far as Stuck.
+	EndsEarly bool
 }
 
 // New prepares a walk. It calls the model, so it must run within a budget.
@@ -46,12 +52,16 @@ func New(p Problem) *Walk {
 	w := &Walk{mover: m, exact: newSearch(m, newGuide(m), m.start())}
 	if m.example == nil { // an example is for finding a pass, to which the relaxed search adds nothing
 		w.lookBack = firstLookBack
+		w.maySweep = m.gapsBind && m.states.HasOneKey()
 	}
 	return w
 }
 
 // workBeforeStuck is how much work the exact search may do at one stage before the relaxed search helps.
 const workBeforeStuck = 2000
+
+// statesBeforeSweep returns how long the searches go on alone, on n operations. They decide most histories by then.
+func statesBeforeSweep(n int) int64 { return 2000 + int64(n)/4 }
 
 // Run walks on until there is a verdict or b has run out.
 func (w *Walk) Run(b budget.Budget) Result {
@@ -71,7 +81,15 @@ func (w *Walk) run(b budget.Budget) Result {
 	for turn := 0; !w.exact.complete && !w.exact.isExhausted(); turn++ {
 		b.Charge(2 * (m.work - charged))
 		charged = m.work
-		if turn%64 == 0 && b.Spent(w.states(), w.bytes()) {
+		isSpent := turn%64 == 0 && b.Spent(w.states(), w.bytes())
+		if w.maySweep && (isSpent || w.states() > statesBeforeSweep(m.view.N)) {
+			w.maySweep = false
+			b.Check()
+			if proof := m.refuteByCells(b); proof != nil {
+				return w.violationOfCell(proof)
+			}
+		}
+		if isSpent {
 			result := w.result(spec.Unknown)
 			result.Budget = b.Why(w.states())
 			return result
@@ -157,10 +175,20 @@ func (w *Walk) result(kind spec.Kind) Result {
 	return Result{Kind: kind, States: w.states(), Order: w.mover.orders.ops(c.placed), Stuck: -1}
 }
 
+// violationOfCell returns the result for the proof of a sweep.
+func (w *Walk) violationOfCell(proof *spec.Proof) Result {
+	result := w.violation(&w.exact.furthest)
+	result.Proof = proof
+	result.EndsEarly = !slices.Contains(w.exact.furthest.waiting, proof.Ops[0])
+	result.Stuck = proof.Ops[0]
+	return result
+}
+
 // violation returns the result for a search whose furthest configuration is c.
 func (w *Walk) violation(c *configuration) Result {
 	m := w.mover
 	result := w.result(spec.Violation)
+	result.Proof = &spec.Proof{Kind: spec.ProofExhausted}
 	// The target is stuck, unless it only waits for another operation. That one is then stuck, or waits in turn.
 	result.Stuck = m.target(c)
 	for _, op := range slices.Backward(c.waiting) {

@@ -16,8 +16,13 @@ import (
 
 // smallProblem returns a small case of one key whose hard order has no cycle, and a function that makes its problem.
 func smallProblem(t *testing.T, r *rand.Rand) (*boundCase, func() walk.Problem) {
+	return problemOf(t, r, loggen.SmallShape)
+}
+
+// problemOf is smallProblem for the shapes that a function draws.
+func problemOf(t *testing.T, r *rand.Rand, draw func(*rand.Rand) loggen.Shape) (*boundCase, func() walk.Problem) {
 	for {
-		shape := loggen.SmallShape(r)
+		shape := draw(r)
 		shape.Keys = 1
 		c := bind(t, loggen.Generate(r, shape))
 		// The window of such a level is a condition, which the walk does not know.

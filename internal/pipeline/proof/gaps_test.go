@@ -121,8 +121,8 @@ func TestGapsThatTheUsersLimitLeavesUndecidedAreUnknown(t *testing.T) {
 }
 
 func TestUndecidedGapsLeaveAPassWithAWarning(t *testing.T) {
-	files := narrowGap(t, 17)
-	files.options = pinyon.Options{MaxStates: 1_000_000} // far more than the share of the walk
+	files := narrowGap(t, 6)
+	files.options = pinyon.Options{Engine: "search", MaxStates: 1_000_000} // without the walk, Pinyon gives up at once
 	result := files.check(t)
 	verdict := result.Report.Verdict
 	isAboutGaps := func(w spec.Warning) bool { return w.Brief == "the gaps in the log were not checked" }
@@ -138,7 +138,7 @@ func TestUndecidedGapsLeaveAPassWithAWarning(t *testing.T) {
 		t.Errorf("a proof that claims to fit the gaps got %+v", got)
 	}
 	level, _ := consistency.LookupLevel("linearizable")
-	exhaustive := consistency.Options{Oracles: result.Report.CheckedOracles, Exhaustive: true, Mute: true}
+	exhaustive := consistency.Options{Oracles: result.Report.CheckedOracles, Engine: "search", Exhaustive: true}
 	verdict, err := consistency.CheckSubject(t.Context(), result.Report.Subject, level, exhaustive)
 	if err != nil || verdict.Kind != spec.Violation {
 		t.Errorf("the exhaustive check got %+v, with the error %v", verdict, err)

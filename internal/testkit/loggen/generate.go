@@ -22,7 +22,7 @@ type Shape struct {
 	Exempt         bool // one kind of update takes no position, and the oracle says so
 	Sparse         bool // positions grow in leaps, as timestamps do
 	UnhintedReads  bool // no read has a hint
-	UnknownInitial bool // of a Register
+	UnknownInitial bool // of a Register or a bank
 	StartsWithRead bool // a read of position 0 returns before all other calls
 
 	Timeouts     float64 // an update is pending; it then takes effect more often than not

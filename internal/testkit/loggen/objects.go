@@ -58,6 +58,15 @@ var (
 	Coin = &Object{Model: "coin", read: "read", updates: []string{"toss", "toss", "double"}, apply: applyToCoin}
 
 	Objects = []*Object{Checksum, Account, Register, Queue, Coin}
+
+	// Described are the objects whose models say what each operation does to a number, a member or a container.
+	Described = []*Object{
+		Queue,
+		{Model: "stack", read: "peek", updates: []string{"push", "pop"}, apply: applyToQueue},
+		{Model: "counter", read: "read", updates: []string{"add", "add-and-get"}, apply: applyToCounter},
+		{Model: "set", read: "read", updates: []string{"add", "remove"}, apply: applyToSet},
+		{Model: "bank", read: "read", updates: []string{"transfer", "transfer"}, apply: applyToBank},
+	}
 )
 
 const checksumYAML = `model: checksum
@@ -116,16 +125,54 @@ func applyToRegister(s state, c call) []outcome {
 	return []outcome{{s, strconv.Itoa(s.number)}}
 }
 
+// applyToQueue is also for a stack.
 func applyToQueue(s state, c call) []outcome {
 	switch {
 	case c.f == "enqueue":
 		return []outcome{{next: state{items: s.items + strconv.Itoa(c.in)}}}
+	case c.f == "push":
+		return []outcome{{next: state{items: strconv.Itoa(c.in) + s.items}}}
 	case s.items == "":
 		return []outcome{{s, "null"}}
-	case c.f == "dequeue":
+	case c.f == "dequeue" || c.f == "pop":
 		return []outcome{{state{items: s.items[1:]}, s.items[:1]}}
 	}
 	return []outcome{{s, s.items[:1]}}
+}
+
+func applyToCounter(s state, c call) []outcome {
+	s.number += c.in
+	if c.f == "add" {
+		return []outcome{{next: s}}
+	}
+	return []outcome{{s, strconv.Itoa(s.number)}}
+}
+
+// applyToBank has two accounts, whose total is 0. A transfer of 1 goes from b to a, and the others from a to b.
+func applyToBank(s state, c call) []outcome {
+	switch {
+	case c.f == "read":
+		return []outcome{{s, balances(s.number)}}
+	case c.in == 1:
+		return []outcome{{next: state{number: s.number - 1}}}
+	}
+	return []outcome{{next: state{number: s.number + c.in}}}
+}
+
+func balances(b int) string { return fmt.Sprintf(`{"a":%d,"b":%d}`, -b, b) }
+
+// subsets has the result of a read for each state of a set, whose number has a bit for each element.
+var subsets = [1 << values]string{"[]", "[1]", "[2]", "[1,2]", "[3]", "[1,3]", "[2,3]", "[1,2,3]"}
+
+func applyToSet(s state, c call) []outcome {
+	switch c.f {
+	case "add":
+		return []outcome{{next: state{number: s.number | 1<<(c.in-1)}}}
+	case "remove":
+		next := state{number: s.number &^ (1 << (c.in - 1))}
+		return []outcome{{next, strconv.FormatBool(next != s)}}
+	}
+	return []outcome{{s, subsets[s.number]}}
 }
 
 func applyToCoin(s state, c call) []outcome {
@@ -178,7 +225,7 @@ const values = 3
 // randomUpdate returns a call that may write.
 func (o *Object) randomUpdate(r *rand.Rand) call {
 	c := call{f: o.updates[r.IntN(len(o.updates))]}
-	if c.f != "delete" && c.f != "dequeue" {
+	if c.f != "delete" && c.f != "dequeue" && c.f != "pop" {
 		c.in = 1 + r.IntN(values)
 	}
 	if c.f == "cas" {
@@ -197,6 +244,12 @@ func (o *Object) wrongResult(r *rand.Rand, result string) string {
 	case "false":
 		return "true"
 	}
+	switch result[0] {
+	case '{':
+		return balances(r.IntN(values))
+	case '[':
+		return subsets[r.IntN(len(subsets))]
+	}
 	number, _ := strconv.Atoi(result) // null counts as 0
 	if o == Register || o == Queue {
 		return strconv.Itoa(1 + (number+r.IntN(values-1))%values)
@@ -209,6 +262,10 @@ func (c call) input() string {
 	switch {
 	case c.f == "cas":
 		return fmt.Sprintf(`,"in":[%d,%d]`, c.in, c.swap)
+	case c.f == "transfer" && c.in == 1:
+		return `,"in":{"from":"b","to":"a","amount":1}`
+	case c.f == "transfer":
+		return fmt.Sprintf(`,"in":{"from":"a","to":"b","amount":%d}`, c.in)
 	case c.in != 0:
 		return fmt.Sprintf(`,"in":%d`, c.in)
 	}

@@ -13,6 +13,7 @@ import (
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/engine"
 	"pinyon/engine/spec"
 	"pinyon/internal/taxonomy"
 )
@@ -22,6 +23,9 @@ import (
 func Sums(e *cores.Explorer) *story.Story {
 	ops := e.Returns(e.Proof.Ops)
 	if len(e.Core.Ops) <= cores.MaxOps || len(ops) == 0 || numberCount(e) == 0 {
+		return nil
+	}
+	if e.Part.Engine == engine.WalkEngine { // its proofs name writes too
 		return nil
 	}
 	x := ops[len(ops)-1]
