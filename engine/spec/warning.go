@@ -6,8 +6,8 @@ package spec
 // hints mean. Unlike the informational lines in Verdict.Notices, it is shown even if the user asked only for the
 // verdict.
 type Warning struct {
-	// Code names the kind of the warning, and stays the same in later releases; docs/reference/warnings.md lists the codes.
-	// Leave it empty in a warning of your own.
+	// Code names the kind of the warning, and stays the same in later releases. docs/reference/warnings.md lists
+	// the codes. Leave it empty in a warning of your own.
 	Code string
 	// Oracle is the name of the oracle that the warning concerns, or "".
 	Oracle string

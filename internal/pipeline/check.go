@@ -7,104 +7,79 @@ package pipeline
 import (
 	"cmp"
 	"context"
-	"time"
+	"strings"
 
 	"pinyon/consistency"
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
-	"pinyon/internal/pipeline/definitions"
+	"pinyon/internal/pipeline/decide"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/pipeline/explain"
 	"pinyon/internal/pipeline/internal/effects"
 	"pinyon/internal/pipeline/internal/require"
-	guessed "pinyon/internal/reading"
+	"pinyon/internal/pipeline/interpret"
+	"pinyon/internal/pipeline/reconsider"
+	"pinyon/internal/pipeline/settings"
 	"pinyon/internal/remark"
-	"pinyon/models"
 )
 
-// Result is the outcome of a check.
-type Result struct {
-	Kind        spec.Kind       // the verdict; Unknown after an error
-	Report      report.Input    // the details, or the error
-	Definitions definitions.Set // the model, level and oracles that were used
-	Details
-}
-
-// Details are what a Result holds beyond the fields of pinyon.Result. Most are needed to write a proof.
-type Details struct {
-	Ignore  []string // Options.Ignore
-	Answers string   // what the options and the header state that results mean
-	// KeyedByField says that the option Keyed took the keys from the field key.
-	KeyedByField bool
-	Async        bool // Options.Parse.Async
-	Partial      bool // some keys may not have been checked
-	Inferred     bool // nobody named the model
-
-	// Guess is the evidence about the oracles that fit the hint names. It is nil unless an oracle
-	// was needed and none was named.
-	Guess *OracleGuess
-	// OracleScope is the part of the history on which a guessed oracle was in force.
-	OracleScope definitions.OracleScope
-
-	// Ambiguity is set for a violation in a window of a growing history, if another reading passes. It is the error
-	// that the check of a finished history would give.
-	Ambiguity error
-
-	bound        *spec.Subject    // the history with its model, before Options.Resume
-	guesser      guessed.Guesser  // of the model or the analysis; may be nil
-	rivalModels  []string         // fit the history as well as the inferred model
-	findings     []models.Finding // of an analysis
-	decodingTime time.Duration    // how long it took to bind the history to its model
-}
+// These are what the callers of this package give and get.
+type (
+	Options = settings.Options
+	Result  = decide.Result
+	Details = decide.Details
+)
 
 // File checks the history at path. It implements pinyon.CheckFile. The Result is never nil, and also has the
 // error.
 func File(ctx context.Context, path string, o Options) (*Result, error) {
 	return check(o.Title(path), &o, func(r *Result) error {
-		if err := fromFile.Refuse(&o, nil); err != nil {
+		if err := settings.FromFile.Refuse(&o, nil); err != nil {
 			return err
 		}
-		o.seeksViolation = true
-		o.triesUnits = o.canReadAgain(path)
-		input, err := Load(ctx, path, &o)
+		o.SeeksViolation = true
+		o.TriesUnits = o.CanReadAgain(path)
+		input, err := interpret.Load(ctx, path, &o)
 		if err != nil {
 			return withProposal(ctx, path, o, err)
 		}
-		r.Report.Format = input.imported.Format
-		r.Report.Import = input.imported.Lines()
-		remark.FileReading.Note(&r.Report, input.notices()...)
-		if err := r.runStages(ctx, path, input, &o); err != nil {
+		r.Report.Format = input.Imported.Format
+		r.Report.Import = input.Imported.Lines()
+		remark.FileReading.Note(&r.Report, input.Notices()...)
+		if err := runStages(ctx, r, path, input, &o); err != nil {
 			return withRestOfMapping(ctx, path, o, err)
 		}
 		// The output of etcd's robustness tests also records watches, which need a check of their own.
-		return r.checkWatches(ctx, path, input, &o)
+		return checkWatches(ctx, r, path, input, &o)
 	})
 }
 
 // runStages takes a history that has been read and interpreted through the remaining stages. path is "" for a history
 // in memory.
-func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Options) (err error) {
-	defer func() { err = r.reportUnknownOperations(input, o, err) }()
-	c := &Check{Result: *r, path: path, input: input, options: o}
-	err = Verdict(ctx, c)
+func runStages(ctx context.Context, r *Result, path string, input *interpret.Input, o *Options) (err error) {
+	defer func() { err = explain.ReportUnknownOperations(r, input, o, err) }()
+	c := &decide.Check{Result: *r, Path: path, Input: input, Options: o}
+	err = reconsider.Verdict(ctx, c)
 	if err == nil {
-		err = c.measure(ctx)
+		err = explain.Measure(ctx, c)
 	}
 	*r = c.Result
 	if path != "" {
 		// The beginning of an endless run may have been dropped, which changes the result or the error.
-		err = r.adaptToTruncation(path, input, err)
+		err = explain.AdaptToTruncation(r, path, input, err)
 	}
 	if err != nil {
 		return err
 	}
-	input = c.input // an alternative may have replaced it
+	input = c.Input // an alternative may have replaced it
 	// A larger budget might still find a violation, which would take the place of this error.
-	if v := r.Report.Verdict; input.disputedResult != nil && v.Kind != spec.Violation && limitThatRanOut(v) == "" {
-		return input.disputedResult
+	v := r.Report.Verdict
+	if input.DisputedResult != nil && v.Kind != spec.Violation && reconsider.LimitThatRanOut(v) == "" {
+		return input.DisputedResult
 	}
-	r.explainInput(input, o)
+	explain.Input(r, input, o)
 	return nil
 }
 
@@ -114,17 +89,18 @@ func Raw(ctx context.Context, h *history.Raw, o Options) (*Result, error) {
 		return check("", &o, nilHistory)
 	}
 	return check(h.Path, &o, func(r *Result) error {
-		// Refuse the options that apply only to files. prepare then chooses and applies the reading rules.
-		if err := fromMemory.Refuse(&o, &h.Header); err != nil {
+		// Refuse the options that apply only to files. Prepare then chooses and applies the reading rules.
+		if err := settings.FromMemory.Refuse(&o, &h.Header); err != nil {
 			return err
 		}
-		o.seeksViolation = true
-		input, err := prepare(h, &importers.Report{Format: h.Format, Defaults: formatDefaults(h.Format)}, &o)
+		o.SeeksViolation = true
+		imported := &importers.Report{Format: h.Format, Defaults: interpret.FormatDefaults(h.Format)}
+		input, err := interpret.Prepare(h, imported, &o)
 		if err != nil {
 			return err
 		}
 		r.Report.Format = h.Format
-		return r.runStages(ctx, "", input, &o)
+		return runStages(ctx, r, "", input, &o)
 	})
 }
 
@@ -172,4 +148,22 @@ func check(path string, o *Options, fill func(*Result) error) (r *Result, err er
 	}
 	r.Kind = r.Report.Verdict.Kind
 	return r, nil
+}
+
+// Explain returns the text that pinyon check prints for a result: its warnings, the verdict and the explanation.
+func Explain(rep *report.Input) string {
+	if rep.Err != nil {
+		return "no verdict: " + rep.Err.Error()
+	}
+	if rep.Verdict == nil {
+		return "no verdict"
+	}
+	var b strings.Builder
+	for _, line := range rep.WarningLines() {
+		b.WriteString(line + "\n")
+	}
+	if err := report.Text(&b, rep, report.Options{}); err != nil {
+		return rep.Verdict.Kind.String() + ": " + err.Error()
+	}
+	return strings.TrimSuffix(b.String(), "\n")
 }

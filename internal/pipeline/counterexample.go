@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline/definitions"
+	"pinyon/internal/pipeline/internal/inflight"
 	"pinyon/internal/traits"
 )
 
@@ -41,7 +42,7 @@ func WriteCounterexample(ctx context.Context, in *report.Input, d definitions.Se
 	for _, ops := range candidates(in.Subject.View, a) {
 		h := in.Raw.Whole()
 		if ops != nil {
-			h = excerpt(in.Raw, ops, a.InFlight)
+			h = inflight.Excerpt(in.Raw, ops, a.InFlight)
 			h.Notes = faultNotes(in.Raw.Notes, a.Faults)
 		}
 		own := *h
@@ -81,43 +82,6 @@ func reproduces(ctx context.Context, in *report.Input, d definitions.Set, text [
 		again, _ = check(false)
 	}
 	return again.Kind == spec.Violation && again.Report.Rules.Initial == in.Rules.Initial
-}
-
-// excerpt returns the operations ops of h, with their ids, and those of inFlight
-// pending. Both are ascending indexes.
-func excerpt(h *history.Raw, ops, inFlight []int32) *history.Raw {
-	part := history.NewRaw(len(ops))
-	part.About = h.About
-	part.Notes, part.IDs, part.Origins, part.Indexes, part.Parts = nil, nil, nil, nil, nil
-	part.Processes = slices.Clip(h.Processes)
-	last, spare := map[int]int32{}, max(len(h.Processes), len(h.Clients))
-	for _, i := range ops {
-		op := h.Op(int(i))
-		if j, ok := last[op.Process]; !ok || h.Op(int(j)).Invoke <= op.Invoke {
-			last[op.Process], spare = i, max(spare, op.Process+1)
-		}
-	}
-	for _, i := range ops {
-		op := h.Op(int(i))
-		_, pending := slices.BinarySearch(inFlight, i)
-		if pending {
-			if op.Outcome != history.Info {
-				showInFlight(&op, &h.Header)
-			}
-			if i != last[op.Process] { // a pending operation ends its process
-				op.Process, spare = spare, spare+1
-				if part.Processes != nil {
-					part.Processes = append(part.Processes, history.String(fmt.Sprintf("op %d", h.ID(int(i)))))
-				}
-			}
-		}
-		part.Add(&op)
-		part.IDs = append(part.IDs, h.ID(int(i)))
-		if h.Origins != nil {
-			part.Origins = append(part.Origins, h.Origins[i])
-		}
-	}
-	return part
 }
 
 // faultNotes keeps the notes from the time of the faults.

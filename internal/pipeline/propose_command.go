@@ -6,11 +6,12 @@ import (
 	"context"
 
 	"pinyon/internal/commandline"
+	"pinyon/internal/pipeline/interpret"
 )
 
 // command returns the command that the user gave. A Go program gave none, so it gets one that asks the question of o
 // about the history at path.
-func (o *Options) command(ctx context.Context, path string) commandline.Line {
+func command(ctx context.Context, o *Options, path string) commandline.Line {
 	if given, ok := commandline.Given(ctx); ok {
 		return given
 	}
@@ -22,7 +23,7 @@ func (o *Options) command(ctx context.Context, path string) commandline.Line {
 		{"model", o.Model}, {"model", o.Definitions.Model.Name}, {"level", o.Level}, {"max-staleness", o.MaxStaleness},
 		{"init", o.Init.Text()}, {"nil-read", o.NilRead}, {"fail-cas", o.FailCas}, {"numeric", o.Numeric},
 		{"ties", o.Ties}, {"order", o.Parse.Order}, {"keyed", o.Parse.Keyed}, {"answer", o.Answers},
-		{"pending-expires", expiryText(o.PendingExpires)},
+		{"pending-expires", interpret.ExpiryText(o.PendingExpires)},
 	} {
 		line = line.WithDefault(flag[0], flag[1])
 	}

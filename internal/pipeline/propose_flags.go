@@ -100,7 +100,7 @@ func addsNothing(proposed, given string) bool {
 
 // readLog reads the files of the history as one table. It returns nil if they are none, or cannot be read again.
 func readLog(ctx context.Context, path string, o Options) *propose.Log {
-	if !o.canReadAgain(path) || o.isDraft {
+	if !o.CanReadAgain(path) || o.IsDraft {
 		return nil
 	}
 	how := importers.Options{Context: ctx, MaxUnpacked: o.Parse.MaxUnpacked, Map: o.Parse.Map}
@@ -114,7 +114,7 @@ const maxColumnsToList = 40
 func advise(ctx context.Context, path string, o Options, log *propose.Log) (text string, proposed *propose.Draft) {
 	draft, err := chooseDraft(ctx, path, o, log)
 	if err == nil {
-		return "Pinyon proposes:\n\n" + draft.Advice(o.command(ctx, path)), &draft
+		return "Pinyon proposes:\n\n" + draft.Advice(command(ctx, &o, path)), &draft
 	}
 	var lines []string
 	if columns := log.Columns(); columns != nil {
@@ -126,7 +126,7 @@ func advise(ctx context.Context, path string, o Options, log *propose.Log) (text
 	lines = append(lines, "Pinyon cannot propose a command: "+err.Error()+".")
 	switch {
 	case draft.Map != "":
-		flags := draft.Command(o.command(ctx, path)).Flags()
+		flags := draft.Command(command(ctx, &o, path)).Flags()
 		lines = append(lines, "Once you have settled that, these flags are a start: "+flags)
 	case !strings.Contains(err.Error(), "--"): // every question names the flag that answers it
 	case o.Parse.Map != "":
@@ -151,7 +151,7 @@ const (
 func chooseDraft(ctx context.Context, path string, o Options, log *propose.Log) (propose.Draft, error) {
 	given := propose.Given{Model: o.Model, Level: cmp.Or(o.Level, o.MaxStaleness), InOrder: o.Parse.Order == "file"}
 	given.HasInit = o.InitUnknown || o.Init != history.Absent
-	given.MeasuresTime = o.measuresTime()
+	given.MeasuresTime = o.MeasuresTime()
 	model := o.Definitions.Model
 	if _, isRegistered := definitions.Models.Registered()[model.Name]; isRegistered || model.Text != "" {
 		given.Custom = &model
@@ -227,8 +227,8 @@ func AdoptOptions(draft *propose.Draft, o Options) Options {
 	o.Parse.Map = draft.Map
 	o.Parse.Transcript = nil
 	o.ExactAnswers = true // the proposed command will ask about doubtful results
-	o.isDraft = true
-	o.triesUnits = false
+	o.IsDraft = true
+	o.TriesUnits = false
 	// Only the verdict is needed, and the same on every machine.
 	o.Engine = consistency.Options{MaxStates: maxStatesToCompare, MaxMemory: o.Engine.MaxMemory}
 	o.NoAdvice = true

@@ -10,7 +10,7 @@ import (
 
 	"pinyon"
 	"pinyon/engine/history"
-	"pinyon/internal/pipeline"
+	"pinyon/internal/pipeline/settings"
 	"pinyon/models"
 )
 
@@ -20,14 +20,14 @@ func TestEverySettingIsInTheTable(t *testing.T) {
 		for field := range typ.Fields() {
 			name := typ.Name() + "." + field.Name
 			fields = append(fields, name)
-			if field.IsExported() && !slices.Contains(pipeline.SettingFields(), name) {
-				t.Errorf("%s needs a row in settings.go, so that a check which does not take it says so", name)
+			if field.IsExported() && !slices.Contains(settings.SettingFields(), name) {
+				t.Errorf("%s needs a row in settings/table.go, so that a check which does not take it says so", name)
 			}
 		}
 	}
-	for _, name := range pipeline.SettingFields() {
+	for _, name := range settings.SettingFields() {
 		if !slices.Contains(fields, name) {
-			t.Errorf("settings.go lists %s, which does not exist", name)
+			t.Errorf("settings/table.go lists %s, which does not exist", name)
 		}
 	}
 }

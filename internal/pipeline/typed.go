@@ -15,8 +15,14 @@ import (
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
 	"pinyon/internal/gomodel"
+	"pinyon/internal/pipeline/decide"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/pipeline/explain"
+	"pinyon/internal/pipeline/internal/inflight"
 	"pinyon/internal/pipeline/internal/require"
+	"pinyon/internal/pipeline/interpret"
+	"pinyon/internal/pipeline/reconsider"
+	"pinyon/internal/pipeline/settings"
 )
 
 // Typed checks a typed history against a Go model, and does not change h. It implements pinyon.Check. S is the
@@ -29,17 +35,17 @@ func Typed[S, In, Out any](
 	}
 	return check(h.Path, &o, func(r *Result) (err error) {
 		// Refuse the options that apply only to files or to recorded values.
-		if err := fromGo.Refuse(&o, &h.Header); err != nil {
+		if err := settings.FromGo.Refuse(&o, &h.Header); err != nil {
 			return err
 		}
-		o.started = time.Now()
+		o.Started = time.Now()
 		copied := *h
 		// This lets states and results contain slices and maps.
 		m := gomodel.ByContent(m)
 		// m replaces the header's model and initial value.
 		copied.Header.Model = ""
 		copied.Header.Initial = history.Absent
-		r.Report.Rules = o.chooseReadingRules(&copied.About, importers.Defaults{})
+		r.Report.Rules = interpret.ChooseReadingRules(&o, &copied.About, importers.Defaults{})
 		if r.Definitions, err = o.Resolve(&copied.About); err != nil {
 			return err
 		}
@@ -56,24 +62,24 @@ func Typed[S, In, Out any](
 			return err
 		}
 		r.Report.Recording = typedRecording(&copied, view, m)
-		if err := r.runTypedStages(ctx, s, &copied.Header, &o); err != nil {
+		if err := runTypedStages(ctx, r, s, &copied.Header, &o); err != nil {
 			return err
 		}
-		r.reportSettings(&o, &h.Header)
+		explain.ReportSettings(r, &o, &h.Header)
 		// No initial value is given, so describe the model's own.
-		r.Report.Rules.Initial = initialText(s, history.Absent)
+		r.Report.Rules.Initial = decide.InitialText(s, history.Absent)
 		require.Apply(o.Require, o.Allow, r.Report.Verdict, typedCalls[In, Out]{ops: h.Ops, text: m.Text}, &h.About)
 		return nil
 	})
 }
 
 // runTypedStages is runStages for a history that needs no decoding.
-func (r *Result) runTypedStages(ctx context.Context, s *spec.Subject, h *history.Header, o *Options) error {
-	c := &Check{Result: *r, options: o, subject: s}
-	c.settleLevel(h)
-	err := Verdict(ctx, c)
+func runTypedStages(ctx context.Context, r *Result, s *spec.Subject, h *history.Header, o *Options) error {
+	c := &decide.Check{Result: *r, Options: o, Subject: s}
+	c.SettleLevel(h)
+	err := reconsider.Verdict(ctx, c)
 	if err == nil {
-		err = c.measure(ctx)
+		err = explain.Measure(ctx, c)
 	}
 	*r = c.Result
 	return err
@@ -98,7 +104,7 @@ func typedRecording[S, In, Out any](
 	revive := func() (*spec.Subject, error) {
 		all := history.Of[In, Out]{About: h.About}
 		for _, op := range h.Ops {
-			all.Ops = append(all.Ops, *failedAsPending(op, &h.Header))
+			all.Ops = append(all.Ops, *inflight.FailedAsPending(op, &h.Header))
 		}
 		return spec.Erase(&all, m)
 	}
@@ -112,10 +118,13 @@ type typedCalls[In, Out any] struct {
 	text func(In, *Out) string // the model's; may be nil
 }
 
-func (c typedCalls[In, Out]) Len() int                      { return len(c.ops) }
+func (c typedCalls[In, Out]) Len() int { return len(c.ops) }
+
 func (c typedCalls[In, Out]) Outcome(i int) history.Outcome { return c.ops[i].Outcome }
-func (c typedCalls[In, Out]) Invoke(i int) int64            { return c.ops[i].Invoke }
-func (c typedCalls[In, Out]) Return(i int) int64            { return c.ops[i].Return }
+
+func (c typedCalls[In, Out]) Invoke(i int) int64 { return c.ops[i].Invoke }
+
+func (c typedCalls[In, Out]) Return(i int) int64 { return c.ops[i].Return }
 
 // F is the name of operation i. If it has none, the first word of the model's text for it stands in.
 func (c typedCalls[In, Out]) F(i int) string {

@@ -20,6 +20,7 @@ import (
 	"pinyon/internal/govalue"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/pipeline/settings"
 )
 
 // TB is the part of testing.TB that this package needs. Package pinyon has the same interface.
@@ -108,7 +109,7 @@ func recorderOptions(options []pipeline.Options) (o pipeline.Options, err error)
 	if o.Definitions, err = o.Resolve(nil); err != nil {
 		return o, err
 	}
-	return o, pipeline.FromRecorder.Refuse(&o, nil)
+	return o, settings.FromRecorder.Refuse(&o, nil)
 }
 
 // misused records a misuse of the recorder, which replaces the verdict by an error. If the test is already over,

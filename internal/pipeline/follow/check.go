@@ -17,6 +17,7 @@ import (
 	"pinyon/internal/algo"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/pipeline/internal/inflight"
 	"pinyon/internal/traits"
 )
 
@@ -144,7 +145,7 @@ func (s *stream) hideResults(w *window, final bool) (groups [2][]int32, recorded
 				s.noteOverdue(w.callLine(i))
 				s.assume(fmt.Sprintf("a call that is not completed within %v has timed out", s.longestCall()))
 			} else {
-				pipeline.ShowInFlight(w.Raw, i)
+				inflight.Show(w.Raw, i)
 			}
 		}
 		g := knownStartGroup
@@ -165,7 +166,7 @@ func (s *stream) hidesRecentResults() bool {
 // makePending makes operation i of w pending, unless it is so already or has failed and tells nothing.
 func (s *stream) makePending(w *window, i int) {
 	if w.Outcome(i) != history.Info && !s.isIgnoredFailure(w, i) {
-		pipeline.ShowInFlight(w.Raw, i)
+		inflight.Show(w.Raw, i)
 	}
 }
 

@@ -1,7 +1,7 @@
 package follow
 
 // This file lets a stream use an oracle that nobody named. Under --max-staleness, such a history is checked with
-// an oracle that is guessed from the names of its hints (pipeline.OracleGuess). Each oracle that fits the names is
+// an oracle that is guessed from the names of its hints (hints.OracleGuess). Each oracle that fits the names is
 // a candidate. A key confirms a candidate if a read of that key agrees with the hints. A key contradicts the
 // candidate if it fails with it even when reads may be as stale as they like; the hints of that key are then not
 // used. The guess is doubtful if, for example, several keys contradict it. A guessed oracle has nothing to do with a
@@ -22,7 +22,7 @@ package follow
 // stream.checkAndPrune calls takeEvidence after each check, and judgeGuess at its end. stream.prune calls
 // checkForCut and noteCut. The parameter final always says that no more lines will come.
 //
-// A pipeline.Candidate has the name of its Oracle, and the sets of keys that are Contradicting or Untested. Limited
+// A hints.Candidate has the name of its Oracle, and the sets of keys that are Contradicting or Untested. Limited
 // returns the oracle without the hints of those keys. WithinKeys also limits it to operations of the same key, and
 // Doubt says why the guess is doubtful, or is "".
 
@@ -41,6 +41,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/pipeline"
+	"pinyon/internal/pipeline/hints"
 )
 
 // Reasons for the user: why a violation is provisional, and why a key is undecided.
@@ -54,7 +55,7 @@ const (
 // guessState is what a stream knows of the oracles that fit its hints.
 type guessState struct {
 	// evidence is that of all windows so far, without the contradictions that are still disputed.
-	evidence *pipeline.OracleGuess
+	evidence *hints.OracleGuess
 	// unsureKeys are the keys that were given up because they may contradict a candidate.
 	unsureKeys map[string]bool
 	// hintsInCuts has the names of the hints in the windows that were cut, by the name of the oracle that was in
@@ -64,7 +65,7 @@ type guessState struct {
 
 func newGuessState() guessState {
 	return guessState{
-		evidence:    &pipeline.OracleGuess{},
+		evidence:    &hints.OracleGuess{},
 		unsureKeys:  map[string]bool{},
 		hintsInCuts: map[string]map[string]bool{},
 	}
@@ -74,18 +75,18 @@ func newGuessState() guessState {
 func (s *stream) isGuessing(c *windowCheck) bool { return c.Guess != nil && s.level.Bound != nil }
 
 // candidateNamed returns the evidence about an oracle, which is empty if there is none.
-func candidateNamed(g *pipeline.OracleGuess, oracle string) *pipeline.Candidate {
+func candidateNamed(g *hints.OracleGuess, oracle string) *hints.Candidate {
 	for _, candidate := range g.Candidates {
 		if candidate.Oracle == oracle {
 			return candidate
 		}
 	}
-	return &pipeline.Candidate{Oracle: oracle}
+	return &hints.Candidate{Oracle: oracle}
 }
 
 // favorite returns the candidate that is used, or else the one that would be if a read confirmed it.
 // It is nil if no oracle fits the hints.
-func favorite(g *pipeline.OracleGuess) *pipeline.Candidate {
+func favorite(g *hints.OracleGuess) *hints.Candidate {
 	if used := g.Used(); used != nil || len(g.Candidates) == 0 {
 		return used
 	}
@@ -175,7 +176,7 @@ func (s *stream) takeEvidence(c *windowCheck, passedKeys []passedKey) (undispute
 	for _, p := range passedKeys {
 		passed[p.name] = true
 	}
-	evidence := &pipeline.OracleGuess{}
+	evidence := &hints.OracleGuess{}
 	evidence.Add(c.Guess) // a copy
 	disputed := map[*keyState]bool{}
 	for _, candidate := range evidence.Candidates {
@@ -238,7 +239,7 @@ func (s *stream) judgeGuess(ctx context.Context, problems []problem, final bool)
 
 // noteContradiction takes the disputed oracle off the key of p, for good.
 func (s *stream) noteContradiction(p problem) {
-	s.guess.evidence.Add(&pipeline.OracleGuess{Candidates: []*pipeline.Candidate{{
+	s.guess.evidence.Add(&hints.OracleGuess{Candidates: []*hints.Candidate{{
 		Oracle:        p.disputedOracle,
 		Contradicting: map[string]bool{p.keys[0].name: true},
 		Objection:     candidateNamed(p.Guess, p.disputedOracle).Objection,
@@ -265,7 +266,7 @@ func (s *stream) contradicts(ctx context.Context, p problem, final bool) bool {
 	if c == nil {
 		return false
 	}
-	oracle := (&pipeline.Candidate{Oracle: p.disputedOracle, WithinKeys: true}).Limited()
+	oracle := (&hints.Candidate{Oracle: p.disputedOracle, WithinKeys: true}).Limited()
 	c.adjust = func(o *pipeline.Options) {
 		withOracles(oracle)(o)
 		limitSearch(o, len(c.ops))

@@ -23,6 +23,7 @@ import (
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/follow/discard"
 	"pinyon/internal/pipeline/internal/require"
+	"pinyon/internal/pipeline/settings"
 	"pinyon/internal/reading"
 	"pinyon/models"
 )
@@ -191,7 +192,7 @@ func (s *stream) setLevel(r *pipeline.Result) (whyKeepAll string) {
 	// Order is the level's function that orders operations. OldStates says that the level lets a stale read see an
 	// earlier state, instead of moving the read back in time.
 	s.level = discard.Level{Order: d.Level.Order, Bound: bound, OldStates: d.Level.Validity.OldStates}
-	if flag := pipeline.FromWindows.RefusedFlag(o); flag != "" {
+	if flag := settings.FromWindows.RefusedFlag(o); flag != "" {
 		return flag + " needs the whole history"
 	}
 	return ""

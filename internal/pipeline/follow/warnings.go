@@ -10,7 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
-	"pinyon/internal/pipeline"
+	"pinyon/internal/pipeline/explain"
 	"pinyon/internal/remark"
 )
 
@@ -77,7 +77,7 @@ func (s *stream) keepRemarks(ctx context.Context, c *windowCheck) {
 	if hasHints(v) {
 		s.remarks.sawHints = true
 	} else if s.level.Bound != nil && !s.remarks.ambiguous {
-		s.remarks.ambiguous = c.HasAmbiguousReads(ctx)
+		s.remarks.ambiguous = explain.HasAmbiguousReads(ctx, c.Result)
 	}
 }
 
@@ -114,7 +114,7 @@ func (s *stream) addRemarks(c *windowCheck) {
 	switch {
 	case !s.remarks.ambiguous || declined:
 	case !s.remarks.sawHints && !hasHints(c.plainSubject.View):
-		pipeline.NoteRepeatedValues(in)
+		explain.NoteRepeatedValues(in)
 	default:
 		in.Verdict.Warnings = append(in.Verdict.Warnings, remark.HintsStartLate.Warning(
 			"only a part of the history has hints",

@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/verify"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/definitions"
+	"pinyon/internal/pipeline/reconsider"
 	"pinyon/internal/traits"
 	"pinyon/models"
 )
@@ -139,7 +140,7 @@ func (v *verifier) repeatCheck(ctx context.Context, r verify.Result, ignored str
 	}
 	again := pipeline.Result{Details: pipeline.Details{Ignore: v.proof.Ignore, Async: v.proof.Async}}
 	if err == nil {
-		err = pipeline.ForProof(ctx, &again, v.Input, &v.options)
+		err = reconsider.ForProof(ctx, &again, v.Input, &v.options)
 	}
 	if err != nil {
 		return r, err

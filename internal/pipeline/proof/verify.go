@@ -28,6 +28,9 @@ import (
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/pipeline/interpret"
+	"pinyon/internal/pipeline/reconsider"
+	"pinyon/internal/pipeline/settings"
 	"pinyon/models"
 )
 
@@ -52,7 +55,7 @@ type verifier struct {
 	proofPath string
 	options   pipeline.Options
 	proof     *verify.File
-	*pipeline.Input
+	*interpret.Input
 	// ignoresHintsOfRefusals leaves refused writes unordered by the oracles, and usesEarlierHints changes what the other
 	// hints mean; see checkWithEarlierHints.
 	ignoresHintsOfRefusals, usesEarlierHints bool
@@ -65,7 +68,7 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 	if *d, err = o.Resolve(nil /* header */); err != nil {
 		return r, err
 	}
-	if err := pipeline.FromProof.Refuse(o, nil); err != nil {
+	if err := settings.FromProof.Refuse(o, nil); err != nil {
 		return r, err
 	}
 	if v.proof, err = readProof(v.proofPath); err != nil {
@@ -74,10 +77,10 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 	if err := v.adoptOptions(); err != nil {
 		return r, err
 	}
-	if v.Input, err = pipeline.Load(ctx, path, o); err != nil {
+	if v.Input, err = interpret.Load(ctx, path, o); err != nil {
 		return r, err
 	}
-	if err := v.DisputedResult(); err != nil && v.proof.Verdict != spec.Violation.String() {
+	if err := v.DisputedResult; err != nil && v.proof.Verdict != spec.Violation.String() {
 		return r, err
 	}
 	// If neither the options nor the proof name a model, take that of the header, but not its level or oracles.
@@ -87,9 +90,9 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 		}
 	}
 	r, err = v.check(ctx, path)
-	if err == nil && r.Reason == verify.DigestMismatch && v.DisputedResult() != nil {
+	if err == nil && r.Reason == verify.DigestMismatch && v.DisputedResult != nil {
 		// The proof may be about a request that ran twice. Only a check can tell, and then puts both runs into v.Input.
-		if _, err = v.repeatCheck(ctx, r, "its retries"); err == nil && v.DisputedResult() == nil {
+		if _, err = v.repeatCheck(ctx, r, "its retries"); err == nil && v.DisputedResult == nil {
 			r, err = v.check(ctx, path)
 			r.Notes = append(r.Notes, "not an independent check: the history was checked again, to find the request that ran twice")
 		}
@@ -186,14 +189,14 @@ func readProof(path string) (*verify.File, error) {
 }
 
 // adoptOptions takes the model and the reading rules from the proof, wherever the options leave them unspecified.
-// The proof of an empty history may have no model (pipeline.NoModel). The YAML text of a model is in ModelText or,
+// The proof of an empty history may have no model (interpret.NoModel). The YAML text of a model is in ModelText or,
 // for a mix, in ModelTexts under the pattern of its keys.
 func (v *verifier) adoptOptions() (err error) {
 	o := &v.options
 	p := v.proof
-	namesModel := p.Model != pipeline.NoModel || p.ModelText != ""
+	namesModel := p.Model != interpret.NoModel || p.ModelText != ""
 	// The check may have chosen a variant of the model that the user names.
-	if variant, ok := pipeline.VariantNamed(o.Definitions.Model, p.Model); ok && p.ModelText == "" {
+	if variant, ok := reconsider.VariantNamed(o.Definitions.Model, p.Model); ok && p.ModelText == "" {
 		o.Definitions.Model = variant
 	}
 	if !o.Definitions.HasModel() && namesModel || o.Definitions.IsProgramIn(p.Model) {
@@ -480,7 +483,7 @@ func (v *verifier) comparableName(claim, name, text string) string {
 // implementation, so it repeats the analysis and says so.
 func (v *verifier) reanalyse(ctx context.Context) (verify.Result, error) {
 	again := pipeline.Result{Details: pipeline.Details{Ignore: v.proof.Ignore, Async: v.proof.Async}}
-	if err := pipeline.ForProof(ctx, &again, v.Input, &v.options); err != nil {
+	if err := reconsider.ForProof(ctx, &again, v.Input, &v.options); err != nil {
 		return verify.Result{}, err
 	}
 	want, err := Of(&again)

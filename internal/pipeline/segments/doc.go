@@ -1,5 +1,5 @@
 // Package segments keeps the latest part of an endless history in a directory of bounded size. The test harness
-// writes it with a [Writer] (write.go), and package pipeline reads it with [Open] (segments.go, the file to read
+// writes it with a [Writer] (write.go), and package read opens it with [Open] (segments.go, the file to read
 // first). It is not public: use package pinyon.
 //
 // A history is a header line, followed by one JSON line for each call and each completion. The lines go into

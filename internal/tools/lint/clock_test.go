@@ -17,7 +17,7 @@ var mayReadClockError = regexp.MustCompile(`^(` + strings.Join([]string{
 	`engine/verify/`, `engine/brute/`, `internal/leveldef/`, `internal/testkit/`,
 	// These pass the setting on, or print it.
 	`options\.go`, `cmd/verify\.go`, `consistency/report/\w+\.go`,
-	`internal/pipeline/(options|settings|interpret|read|read_truncated|propose_command|decide_watches)\.go`,
+	`internal/pipeline/(settings/(options|table|reading)|interpret/rules|read/\w+|propose_command|watches)\.go`,
 	`internal/pipeline/(proof|internal/merge|internal/propose)/`,
 }, "|") + `)`)
 

@@ -1,5 +1,5 @@
 // Package infer finds the model, the level and the initial value of a history that names none, so that a file from
-// Jepsen or from a user's own logger can be checked without flags. Package pipeline calls [Complete], in infer.go,
+// Jepsen or from a user's own logger can be checked without flags. Package interpret calls [Complete], in infer.go,
 // the file to read first.
 //
 // The model is found by elimination, and never by looking at a verdict:

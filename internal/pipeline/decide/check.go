@@ -1,0 +1,174 @@
+package decide
+
+// This file is the stage that reaches a verdict under one reading of the history. It completes the definitions, binds
+// the history to its model, and runs the engine. analysis.go runs an analysis instead.
+
+import (
+	"context"
+	"strings"
+
+	"pinyon/consistency"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/pipeline/hints"
+	"pinyon/internal/pipeline/interpret"
+	"pinyon/internal/pipeline/settings"
+	"pinyon/internal/remark"
+)
+
+// Check is one question about a history, with its Result so far. Each stage hands it to the next.
+type Check struct {
+	Result
+	Path    string           // "" for a history in memory
+	Input   *interpret.Input // nil for a history of Go values
+	Options *settings.Options
+	Subject *spec.Subject // as the engine gets it
+
+	// MeasuringOracles are for measuring staleness: those of the verdict, or else a guess.
+	MeasuringOracles []order.Oracle
+	// GuessOracle does its work when it is first called.
+	GuessOracle func() *hints.OracleGuess
+}
+
+// Define completes the definitions from the header or by inference.
+func (c *Check) Define(ctx context.Context) error {
+	input := c.Input
+	o := c.Options
+	c.Report.Raw = input.Raw
+	c.Report.Rules = input.Rules
+	c.Answers = input.Answers
+	c.KeyedByField = o.Parse.Keyed == settings.KeyedByField
+	o.Parse.Context = ctx
+	// InferHeader adds the model, level and initial value that nobody named to the header. inferred has the
+	// notices that say so.
+	named := input.Raw.Header.Model
+	inferred, rivals, err := input.InferHeader(o)
+	if err != nil {
+		return err
+	}
+	c.RivalModels = rivals
+	if c.Definitions, err = o.Resolve(&input.Raw.About); err != nil {
+		return err
+	}
+	c.Report.AddNotices(inferred...)
+	remark.HintRenamed.Note(&c.Report, input.AdoptHints(c.Definitions.Oracles)...)
+	remark.RefusalsDropped.Note(&c.Report, input.DropRefusals(c.Definitions.Level, o)...)
+	c.Inferred = input.Raw.Header.Model != named
+	return nil
+}
+
+// Bind lets the model decode the history.
+func (c *Check) Bind() error {
+	input := c.Input
+	o := c.Options
+	// Under --key, this tolerates other keys that the model cannot decode.
+	s, model, err := input.BindForKey(c.Definitions.Model, o)
+	if err != nil {
+		return err
+	}
+	c.Report.Raw = input.Raw // binding may have replaced it
+	c.Report.Rules.Initial = InitialText(s, input.Raw.Header.Initial)
+	if input.Raw.Header.InitialUnknown {
+		c.Report.Rules.Initial = "unknown"
+	} else if model.Bind == nil && input.Raw.Header.Initial == history.Absent { // an empty history
+		c.Report.Rules.Initial = "none"
+	}
+	c.Report.Recording = RawRecording(input.Raw, model)
+	c.Bound = s
+	c.Guesser = s.Guesses
+	c.Subject = s
+	// Package follow starts the keys in the states that discarded operations left.
+	if o.Resume != nil {
+		c.Subject = o.Resume(s)
+	}
+	c.SettleLevel(&input.Raw.Header)
+	return nil
+}
+
+// SettleLevel adapts the default level to the subject. h is the header of the history.
+func (c *Check) SettleLevel(h *history.Header) {
+	s := c.Subject
+	rep := &c.Report
+	d := &c.Definitions
+	// The default level requires real-time order. If the history has no times, use what is left of that level.
+	if c.Options.Definitions.Level.Name == "" && h.Level == "" && s.View.NoRealTime() {
+		name := "sequential"
+		if s.Transactional {
+			name = "strong-session-serializable"
+		}
+		d.Level, _ = consistency.LookupLevel(name)
+		rep.DropNotices(remark.DefaultLevel.IsNotice)
+		remark.InferredSetting.Note(rep, "the history has no real-time order, so the level is "+name+
+			" instead of the default, linearizable; use --level to choose another")
+	}
+}
+
+// RunEngine checks the subject once, with the level and the oracles of the Definitions.
+func (c *Check) RunEngine(ctx context.Context) error {
+	rep := &c.Report
+	d := &c.Definitions
+	rep.Subject = c.Subject
+	rep.Level = d.Level.Name
+	rep.CheckedLevel = d.Level
+	c.reportOracles()
+	if len(d.Oracles) > 0 {
+		c.MeasuringOracles = d.Oracles
+	}
+	opts, err := c.Options.EngineOptions(c.Subject.View, rep.CheckedOracles)
+	if err != nil {
+		return err
+	}
+	opts.Timeout = c.Options.TimeLeft()
+	if rep.Verdict, err = checkLevel(ctx, c.Subject, d.Level, opts); err != nil {
+		return errs.Located(rep.Path, err)
+	}
+	if len(d.Oracles) > 0 && len(rep.Verdict.Oracles) == 0 { // the level has no use for them, as the verdict says
+		d.Oracles = []order.Oracle{}
+		c.reportOracles()
+	}
+	return nil
+}
+
+// reportOracles copies the oracles from the Definitions into the Report.
+func (r *Result) reportOracles() {
+	r.Report.Oracles = nil
+	r.Report.CheckedOracles = nil
+	for _, oracle := range r.Definitions.Oracles {
+		r.Report.Oracles = append(r.Report.Oracles, oracle.Name)
+		r.Report.CheckedOracles = append(r.Report.CheckedOracles, oracle)
+	}
+}
+
+// checkLevel is consistency.CheckSubject, with an error in place of a violation that only shows that the level and
+// an oracle do not go together. For example, a level may allow a stale read at its place in real time, while the
+// oracle moves that read back to the state that it saw.
+func checkLevel(
+	ctx context.Context, s *spec.Subject, level consistency.Level, o consistency.Options,
+) (*spec.Verdict, error) {
+	v, err := consistency.CheckSubject(ctx, s, level, o)
+	if err != nil {
+		return nil, err
+	}
+	// Misplaced describes such a conflict, or is "".
+	if why := level.Misplaced(s.View, v); why != "" {
+		return nil, errs.Usagef("this history cannot be checked at level %s with oracle %s: %s",
+			level.Name, strings.Join(v.Oracles, ", "), why)
+	}
+	return v, nil
+}
+
+// InitialText describes the initial value for the report: the given one, or else the model's initial state.
+func InitialText(s *spec.Subject, given history.Value) string {
+	switch {
+	case given != history.Absent:
+		return given.Text()
+	// There is no key to ask about, or the keys have different models.
+	case len(s.View.KeyName) == 0 || s.ModelOf != nil:
+		return "the model's"
+	}
+	m := s.Machine(context.Background(), s.View, false)
+	// Init(0) is the initial state of the first key.
+	return spec.DescribeState(m, m.Init(0))
+}

@@ -1,0 +1,72 @@
+package explain
+
+// This file tells the user what the joining of retries has left unchecked.
+
+import (
+	"cmp"
+
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/pipeline/decide"
+	"pinyon/internal/pipeline/interpret"
+	"pinyon/internal/remark"
+)
+
+// whyRetriesMayUndo returns one of the reasons, which are by key, or "" if none bears on a violation in r. A request
+// cannot undo the violation of another key if the keys were checked separately.
+func whyRetriesMayUndo(r *decide.Result, reasons map[string]string) string {
+	isUnrelated := map[string]bool{}
+	for _, key := range r.Report.Subject.View.KeyName {
+		isUnrelated[key] = r.Report.Verdict.Split && key != "" // an operation without a key may touch any
+	}
+	for _, part := range r.Report.Verdict.Parts {
+		if part.Kind == spec.Violation {
+			isUnrelated[part.Key] = false
+		}
+	}
+	for _, key := range algo.SortedKeys(reasons) {
+		if !isUnrelated[key] {
+			return reasons[key]
+		}
+	}
+	return ""
+}
+
+// warnOfRetries adds a warning for each doubt about a retried request that bears on the verdict.
+func warnOfRetries(r *decide.Result, input *interpret.Input) {
+	if input.DisputedResult != nil {
+		remark.RetryResultsDiffer.Note(&r.Report, "a request with different answers is shown as pending, because "+
+			"a violation then does not depend on which is right", input.DisputedResult.Error())
+	}
+	doubts := input.RetryDoubts
+	if s := r.Report.Subject; s != nil && len(doubts.Provisional) > 0 {
+		s.Provisional = cmp.Or(whyRetriesMayUndo(r, doubts.Provisional), s.Provisional)
+	}
+	if doubts.SeveralClients != "" {
+		r.Warn(remark.SharedRequestID.Warning(
+			"different clients share a request id",
+			interpret.SharedIDWarning(doubts.SeveralClients)))
+	}
+	if r.Report.Verdict.Kind != spec.Consistent {
+		return
+	}
+	if doubts.LeftSession != "" && !r.OrdersSessionsByTime() {
+		r.Warn(remark.RetryOutsideSession.Warning(
+			"some retries lack session order",
+			"a request is not in the session that got its answer, because that session made other calls since the "+
+				"first attempt, or is another client's, as for "+doubts.LeftSession+
+				". The check may have missed that the session's later calls do not see the request"))
+	}
+	if doubts.Unlimited != "" && input.Raw.Header.PendingExpires > 0 {
+		r.Warn(remark.RetryNeverExpires.Warning(
+			"retried requests do not expire",
+			"--pending-expires was not applied to requests with several pending attempts and no answer, such as "+
+				doubts.Unlimited+", so the check may have missed that one took effect too late"))
+	}
+	if doubts.DisputedHints != "" && len(r.Definitions.Oracles) > 0 {
+		r.Warn(remark.RetryHintsDiffer.Warning(
+			"the hints of some retries were not used",
+			"the answers to one request have different hints, as for "+doubts.DisputedHints+
+				". Those hints were not used, so the check may have missed that the store applied the request twice"))
+	}
+}

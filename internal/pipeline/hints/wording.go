@@ -1,0 +1,149 @@
+package hints
+
+// This file tells the user which oracle was guessed, or why none was.
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
+	"pinyon/oracles"
+)
+
+// Notice says which oracle was guessed, or why none was, for a history with these hints.
+// It is "" if there are no hints, or if Warnings says it all.
+func (g *OracleGuess) Notice(hints history.Columns) string {
+	const override = "override with --oracle NAME or --oracle none"
+	if c := g.Used(); c != nil && c.WithinKeys {
+		return fmt.Sprintf("using oracle %s, inferred from the hint names, but only within each key, "+
+			"since the hints do not order different keys; %s", c.Oracle, override)
+	} else if c != nil {
+		return fmt.Sprintf("using oracle %s, inferred from the hint names; %s", c.Oracle, override)
+	}
+	names := Names(hints)
+	switch {
+	case len(g.Warnings()) > 0:
+		return ""
+	case len(g.Candidates) > 0 && len(g.Candidates[0].Untested) > 0:
+		return fmt.Sprintf("oracle %s fits the hint names, but was not used: "+
+			"it cannot be confirmed on a history that fails even without hints",
+			g.Candidates[0].Oracle)
+	case len(g.Candidates) > 0:
+		return g.Candidates[0].unconfirmedNotice(hints)
+	case names != "":
+		return fmt.Sprintf("the hints (%s) were not used, because no oracle says what they mean; "+
+			"name one with --oracle (pinyon oracles --suggest FILE can propose one), "+
+			"or call your hints index (on writes) and applied (on reads)", names)
+	}
+	return ""
+}
+
+// MeasuringNotice says that the candidate is used to measure staleness, but not for the verdict.
+func (c *Candidate) MeasuringNotice() string {
+	scope := ""
+	if c.WithinKeys {
+		scope = ", and only within each key"
+	}
+	return fmt.Sprintf("using oracle %s (inferred from the hint names) only to measure staleness%s; "+
+		"to use it for the verdict too, name it with --oracle", c.Oracle, scope)
+}
+
+// unconfirmedNotice says which hints a history lacks in which no key confirms or contradicts the candidate. It puts
+// the condition of KeysWithHintedRead into words.
+func (c *Candidate) unconfirmedNotice(hints history.Columns) string {
+	oracle, _ := oracles.Lookup(c.Oracle) // candidates are built in
+	var lack string
+	switch {
+	case oracle.Name == "applied-index":
+		lack = "no key has both a completed write with an integer index and a completed read with an integer applied"
+	case oracle.AllKeys:
+		lack = "no key has both a completed write and a completed read with usable hints (it reads " +
+			strings.Join(oracle.Hints, ", ") + ")"
+	default:
+		lack = "no read has the same " + phrase.And(oracle.Hints) + " as a write of its key"
+	}
+	notice := fmt.Sprintf("oracle %s fits the hint names, but was not used, because %s", c.Oracle, lack)
+	unknown := slices.DeleteFunc(Ordering(hints), func(name string) bool {
+		return slices.Contains(oracle.Hints, name)
+	})
+	if len(unknown) > 0 {
+		return notice + ". That oracle does not know " + anomaly.Clip(Quoted(unknown), 80) +
+			"; to write your own, see pinyon help oracles"
+	}
+	return notice + "; to use it anyway, pass --oracle " + c.Oracle
+}
+
+// Quoted returns 'the hint "a"' or 'the hints "a" and "b"'.
+func Quoted(names []string) string {
+	list := phrase.And(phrase.Each(names, strconv.Quote))
+	if len(names) == 1 {
+		return "the hint " + list
+	}
+	return "the hints " + list
+}
+
+// Warnings has a warning for each candidate that was dropped, on some keys or on all. A candidate's Objection is
+// the place of the first operation that contradicts it, such as "line 7". Contradicting and Untested are sets of
+// keys, and Undecided says that the check of the candidate ran out of states or time on some key.
+func (g *OracleGuess) Warnings() (warnings []spec.Warning) {
+	for _, c := range g.Candidates {
+		warnings = append(warnings, c.Breaches...)
+		var why, where string
+		switch {
+		case len(c.Contradicting) > 0:
+			why = c.Objection + " contradicts it"
+			where = OnKeys(c.Contradicting)
+		case c.KeysClash:
+			why = "the hints of different keys contradict it"
+			where = " across keys"
+		case c.Undecided:
+			why = "a brief check could not confirm that the history agrees with it"
+			where = OnKeys(c.Untested)
+		default:
+			continue
+		}
+		if c != g.Used() {
+			where = ""
+		}
+		advice := "If that oracle is right for your store, this is a bug, and --oracle " + c.Oracle + " reports it"
+		if len(c.Contradicting) == 0 && !c.KeysClash {
+			advice = "If that oracle is right for your store, pass --oracle " + c.Oracle
+		}
+		warnings = append(warnings, remark.InferredOracleDropped.OfOracle(c.Oracle).Warning(
+			fmt.Sprintf("the inferred oracle %s was not used%s", c.Oracle, where),
+			fmt.Sprintf("oracle %s fits the hint names, but %s, so it was not used%s. "+
+				"Pinyon may therefore miss stale reads. %s. If not, pass --oracle none",
+				c.Oracle, why, where, advice)))
+	}
+	return warnings
+}
+
+// OnKeys is " on key a", or " on 3 keys". It is "" for the one object of a history without keys.
+func OnKeys(keys map[string]bool) string {
+	if len(keys) != 1 {
+		return " on " + phrase.Count(len(keys), "key")
+	}
+	if key := algo.SortedKeys(keys)[0]; key != "" {
+		return " on key " + anomaly.Clip(key, 40)
+	}
+	return ""
+}
+
+// Names lists the hints that may say something about order, or is "" if there are none.
+func Names(hints history.Columns) string {
+	return anomaly.Clip(strings.Join(Ordering(hints), ", "), 80)
+}
+
+// Ordering returns the names of the hints that may say something about order.
+func Ordering(hints history.Columns) []string {
+	// Pinyon's clients for stores record the node that served a request as the hint "server", and "final" marks the
+	// last reads of a test.
+	return slices.DeleteFunc(hints.Names(), func(name string) bool { return name == "server" || name == "final" })
+}

@@ -1,0 +1,83 @@
+package read
+
+// This file chooses the reader for a history, and tells it what it must know of the model and the level.
+
+import (
+	"context"
+	"os"
+
+	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
+	"pinyon/internal/opname"
+	"pinyon/internal/pipeline/internal/merge"
+	"pinyon/internal/pipeline/segments"
+	"pinyon/internal/pipeline/settings"
+	"pinyon/models"
+)
+
+// takesOnlyTransactions reports whether the model's one operation is a transaction over several keys.
+func takesOnlyTransactions(model models.Entry) bool {
+	return model.NeverSplit && len(model.Ops) == 1 && model.Ops[0].F == "txn"
+}
+
+// History reads the segments of an endless run, one file, or the merged files of Options.Together. Parse.Content, if
+// set, is a reader that takes the place of the file at path.
+func History(ctx context.Context, path string, o *settings.Options) (*history.Raw, *importers.Report, error) {
+	how := importerOptions(ctx, o)
+	if dir := segments.Find(path); len(o.Together) == 0 && how.Content == nil && dir != "" {
+		return readSegments(o, dir, how)
+	}
+	if len(o.Together) == 0 {
+		return importers.Load(path, how)
+	}
+	return merge.Files(append([]string{path}, o.Together...), how, o.OverriddenFields())
+}
+
+// vocabulary is the operations of a model, as the reader of tables asks for them.
+type vocabulary []models.OpDoc
+
+// Operation implements importers.Vocabulary.
+func (ops vocabulary) Operation(f string) (importers.Operation, bool) {
+	at := opname.Find(f, len(ops), func(i int) (string, []string) { return ops[i].F, ops[i].Aliases })
+	if at < 0 {
+		return importers.Operation{}, false
+	}
+	return importers.Operation{Name: ops[at].F, HasInput: ops[at].In != "", HasOutput: ops[at].Out != ""}, true
+}
+
+// importerOptions adds to o.Parse what the importer must know of the model and the level.
+func importerOptions(ctx context.Context, o *settings.Options) importers.Options {
+	how := o.Parse
+	how.Context = ctx
+	model := o.Definitions.Model
+	if len(model.Rules) == 1 { // a list of one model
+		model = model.Rules[0].Model
+	}
+	// The importer needs some facts about the model. The output of etcd's robustness tests has both operations and
+	// watches (subscriptions to changes), and the watches are read only for their own model.
+	how.Watches = model.Traits.Watches
+	// A table, such as a CSV file, may be read as SQL statements that form transactions, unless the model takes
+	// only operations on one key. NeverSplit says that an operation may touch several.
+	how.Statements = how.Statements || !o.Definitions.HasModel() || model.NeverSplit
+	how.Transactional = takesOnlyTransactions(model)
+	// The importer knows some built-in models by name. A model from a YAML file, whose source is Text, may have
+	// any name, so that name is not passed on.
+	if model.Text == "" {
+		how.Model = model.Name
+	}
+	how.Vocabulary = vocabulary(model.Ops)
+	how.RefuseRangeKeys = !o.Verifying
+	how.MeasuresTime = o.MeasuresTime() && !o.TriesUnits
+	if how.Keyed == settings.KeyedByField { // the values are no pairs, and package interpret moves the field
+		how.Keyed = "no"
+		how.TakesKeyField = true
+	}
+	how.EqualNumbers = o.Numeric == "equal"
+	if how.Stdin == nil {
+		how.Stdin = os.Stdin
+	}
+	if o.ClockError != nil {
+		how.ClockError = int64(*o.ClockError)
+	}
+	return how
+}

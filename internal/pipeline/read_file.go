@@ -1,0 +1,85 @@
+package pipeline
+
+// This file has the entry points that read a history without checking it.
+
+import (
+	"context"
+
+	"pinyon/consistency/report"
+	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
+	"pinyon/internal/pipeline/definitions"
+	"pinyon/internal/pipeline/dryrun"
+	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/pipeline/internal/infer"
+	"pinyon/internal/pipeline/interpret"
+	"pinyon/models"
+)
+
+// ReadFile reads a history without checking it, as for converting it to another format. It implements
+// pinyon.ReadFile.
+func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *importers.Report, error) {
+	var err error
+	if o.Definitions, err = o.Resolve(nil); err != nil {
+		return nil, nil, err
+	}
+	o.KeepsRequests = true
+	input, err := interpret.Load(ctx, path, &o)
+	if err != nil {
+		return nil, nil, errs.Classify(err)
+	}
+	input.KeepDuplicateStatements()
+	// Reject a header that names an unknown model, or a model file in another directory. The header may list
+	// several models, for different keys, and EachModel visits each.
+	_, err = definitions.EachModel(input.Raw.Header.Model, func(r definitions.ModelRule) (e models.Entry, err error) {
+		switch name := r.Model; {
+		case name == "" || o.Model != "":
+		case definitions.IsFile(name): // it need not exist yet
+			_, err = definitions.PathBeside(&input.Raw.About, "model", name)
+		default:
+			_, err = definitions.Models.Resolve(name, &input.Raw.About, nil /* loaded files */)
+		}
+		return e, err
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	// Inference can wait for the check, unless the history is in the output directory ("store") of a Jepsen run.
+	// It then needs the other files there, which a converted history would no longer have beside it.
+	if !infer.InStore(input.Imported.Path) {
+		return input.Raw, input.Imported, nil
+	}
+	if notices, _, err := input.InferHeader(&o); err == nil { // else a check will ask for the model or the level
+		for _, n := range notices {
+			input.Imported.Warnings = append(input.Imported.Warnings, n.Text)
+		}
+	}
+	return input.Raw, input.Imported, nil
+}
+
+// DryRun reports how the history at path is understood. It implements pinyon.DryRun. The report is never nil, and
+// also has the error.
+func DryRun(ctx context.Context, path string, o Options) (*report.DryRun, error) {
+	out := &report.DryRun{
+		Path:    o.Title(path),
+		Oracles: []report.DryRunOracle{}, Kinds: []report.OperationKind{}, Unused: []report.Unused{},
+		Assumptions: []string{}, Notices: []string{}, Warnings: []string{},
+	}
+	o.Parse.Transcript = &importers.Transcript{}
+	run := func() error {
+		input, err := interpret.Load(ctx, path, &o)
+		if err != nil {
+			return withProposal(ctx, path, o, err)
+		}
+		err = dryrun.Describe(ctx, out, input, &o)
+		return withRestOfMapping(ctx, path, o, err)
+	}
+	var err error
+	if o.Definitions, err = o.Resolve(nil); err == nil {
+		err = errs.Guarded(run)
+	}
+	if err != nil {
+		out.Err = errs.Classify(err)
+	}
+	return out, out.Err
+}

@@ -1,0 +1,145 @@
+package reconsider
+
+// This file chooses between the variants of a model that differ only in which operations they call reads.
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"pinyon/consistency"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/allowance"
+	"pinyon/internal/pipeline/decide"
+	"pinyon/internal/pipeline/settings"
+	"pinyon/internal/remark"
+	"pinyon/internal/traits"
+	"pinyon/models"
+)
+
+func forStaleReads(t traits.Of) string { return t.ForStaleReads }
+
+func withoutMisses(t traits.Of) string { return t.WithoutMisses }
+
+// variantOf returns the built-in model that nameIn finds in the traits of e. In a mix, it replaces each model that has
+// such a variant. ok is false if nameIn returns "" for all.
+func variantOf(e models.Entry, nameIn func(traits.Of) string) (variant models.Entry, ok bool) {
+	if name := nameIn(e.Traits); name != "" {
+		variant, err := models.Lookup(name)
+		return variant, err == nil
+	}
+	rules := slices.Clone(e.Rules)
+	for i := range rules {
+		if part, has := variantOf(rules[i].Model, nameIn); has {
+			rules[i].Model = part
+			ok = true
+		}
+	}
+	if !ok {
+		return e, false
+	}
+	return models.Mixed(rules...), true
+}
+
+// VariantNamed returns the variant of e that has this name, if a check may have chosen it in place of e.
+func VariantNamed(e models.Entry, name string) (variant models.Entry, ok bool) {
+	for _, nameIn := range []func(traits.Of) string{forStaleReads, withoutMisses} {
+		if variant, ok := variantOf(e, nameIn); ok && variant.Name == name {
+			return variant, true
+		}
+	}
+	return e, false
+}
+
+// Climb checks all levels, each with the variant that a check of that level alone would use.
+func Climb(ctx context.Context, c *decide.Check, opts consistency.Options) (*consistency.Ladder, error) {
+	input := c.Input
+	o := c.Options
+	model := c.Definitions.Model
+	variant, ok := variantOf(model, forStaleReads)
+	if !ok || input == nil { // the model of Go values has no variants
+		return consistency.Climb(ctx, c.Report.Subject, opts)
+	}
+	stale, _, err := input.BindForKey(variant, o)
+	if err != nil {
+		return nil, err
+	}
+	variant, _ = variantOf(model, withoutMisses)
+	lenient, _, err := input.BindForKey(variant, o)
+	if err != nil {
+		return nil, err
+	}
+	ignoresMisses := map[string]bool{} // by level
+	rung := answer{Check: *c}.withAllowance()
+	// These options have no start, so each check gets the whole time limit, as each level does.
+	rung.Options = &settings.Options{Engine: opts, Key: o.Key, Parse: o.Parse, NoAdvice: true}
+	opts.VariantAt = func(name string, oracles []order.Oracle) *spec.Subject {
+		level, _ := consistency.LookupLevel(name) // the names of the ladder are built in
+		rung.Definitions.Level = level
+		rung.Definitions.Oracles = oracles
+		if prefersVariant(level, oracles) && rung.accepts(ctx, stale) {
+			return stale
+		}
+		if !mayLackVariant(level) {
+			return nil
+		}
+		strict, _ := rung.checkAgain(ctx, change{effort: allowance.Whole, needsEvidence: true})
+		if !strict.mayBlameStaleMiss(ctx) {
+			return nil
+		}
+		ignoresMisses[name] = true
+		return lenient
+	}
+	ladder, err := consistency.Climb(ctx, c.Report.Subject, opts)
+	if err == nil {
+		noteIgnoredMisses(&c.Result, ladder, ignoresMisses)
+	}
+	return ladder, err
+}
+
+// noteIgnoredMisses qualifies the passes of ladder that rest on a level in ignoresMisses.
+func noteIgnoredMisses(r *decide.Result, ladder *consistency.Ladder, ignoresMisses map[string]bool) {
+	for i := range ladder.Rungs {
+		rung := &ladder.Rungs[i]
+		if rung.Kind != spec.Consistent || !ignoresMisses[rung.Level] && !ignoresMisses[rung.By] {
+			continue
+		}
+		ignoresMisses[rung.Level] = true
+		if rung.Unchecked != "" {
+			rung.Unchecked += "; "
+		}
+		rung.Unchecked += missesUnchecked.Brief
+	}
+	if bound := fmt.Sprint("bounded-staleness:k=", ladder.SmallestK); ignoresMisses[bound] {
+		remark.LevelIncomplete.Note(&r.Report, "at "+bound+", "+missesUnchecked.Brief)
+	}
+}
+
+// mayLackVariant reports whether reads may be stale at a level, although it may be checked without the variant for
+// stale reads.
+func mayLackVariant(level consistency.Level) bool {
+	if consistency.IsIsolation(level.Name) {
+		return !consistency.Implies(level.Name, "serializable")
+	}
+	// A level that joins others, such as cosmos-docs, has no Order of its own.
+	return level.NeedsKnownState() || level.Order == nil && !level.IsEventual()
+}
+
+// prefersVariant reports whether to try the variant for stale reads. It learns its state from reads, so a level that
+// needs a known state supports it only if hints place the reads. Only the check can tell whether they do.
+func prefersVariant(level consistency.Level, oracles []order.Oracle) bool {
+	if level.NeedsKnownState() {
+		return len(oracles) > 0
+	}
+	return ordersReadsDifferently(level)
+}
+
+// ordersReadsDifferently reports whether the order of a level depends on which operations are reads. Such a level
+// refuses a history that does not say.
+func ordersReadsDifferently(level consistency.Level) bool {
+	empty := history.NewView(history.NewRaw(0))
+	return level.Order != nil && errors.Is(level.Order(empty, order.NewRules(empty)), spec.ErrCannotTell)
+}

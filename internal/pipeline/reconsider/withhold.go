@@ -1,0 +1,64 @@
+package reconsider
+
+// This file makes a verdict unknown because another check, which might have overturned it, was undecided.
+
+import (
+	"cmp"
+	"slices"
+
+	"pinyon/engine/budget"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/remark"
+)
+
+// withhold returns a with the verdict unknown. condition is a clause that says what the other check assumed, advice
+// says how to do without that check, and RanOut is the limit that ended it, or "".
+func (a answer) withhold(condition, advice, ranOut string) answer {
+	first := a.Report.Verdict
+	if first.Kind == spec.Unknown {
+		return a
+	}
+	reason := "no violation was found, but there may be one if " + condition
+	if first.Kind == spec.Violation {
+		a.Report.Suspected = first
+		reason = "a violation is suspected, but the history may pass if " + condition
+	}
+	if ranOut == "" {
+		reason += "; a check of that was undecided"
+	} else {
+		reason += "; in a check of that, " + budget.Reason(ranOut)
+	}
+	v := new(*first)
+	v.Kind = spec.Unknown
+	v.Warnings = slices.DeleteFunc(slices.Clone(v.Warnings), func(w spec.Warning) bool {
+		return !remark.KindOf(w.Code).Verdicts.Include(spec.Unknown)
+	})
+	v.Parts = algo.Map(v.Parts, func(p spec.Part) spec.Part {
+		if p.Kind != first.Kind || p.Skipped {
+			return p
+		}
+		return spec.Part{
+			Kind: spec.Unknown, Reason: reason, Advice: advice, Budget: ranOut,
+			Key: p.Key, Ops: p.Ops, Engine: p.Engine, States: p.States, Plan: p.Plan, Elapsed: p.Elapsed,
+		}
+	})
+	a.Report.Verdict = v
+	return a
+}
+
+// LimitThatRanOut returns the limit that has left a part of v undecided, or "". Time and memory come before states,
+// whose limit may have been Pinyon's own.
+func LimitThatRanOut(v *spec.Verdict) (ranOut string) {
+	for i := range v.Parts {
+		if ranOut == "" || ranOut == budget.States {
+			ranOut = cmp.Or(v.Parts[i].Budget, ranOut)
+		}
+	}
+	return ranOut
+}
+
+// dependsOnMachine reports whether time or memory has left a part of v undecided.
+func dependsOnMachine(v *spec.Verdict) bool {
+	return cmp.Or(LimitThatRanOut(v), budget.States) != budget.States
+}

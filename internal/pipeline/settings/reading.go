@@ -1,0 +1,58 @@
+package settings
+
+// This file answers the questions that reading a history has about the options.
+
+import (
+	"cmp"
+	"os"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/internal/lazyregexp"
+)
+
+// OverriddenFields tells, by the name of its flag, whether the options override each field of a header. Files that
+// are merged may disagree only on such a field. While a proof is verified (Verifying), the proof supplies the
+// level and the oracles.
+func (o *Options) OverriddenFields() map[string]bool {
+	d := &o.Definitions
+	return map[string]bool{
+		"model": d.HasModel(), "level": d.Level.Name != "" || o.Verifying, "oracle": d.Oracles != nil || o.Verifying,
+		"init": o.Init != history.Absent || o.InitUnknown, "nil-read": o.NilRead != "", "fail-cas": o.FailCas != "",
+		"ties": o.Ties != "", "clock-error": o.ClockError != nil, "pending-expires": o.PendingExpires != 0,
+	}
+}
+
+// durationParameter matches a name that has a length of time as a parameter, such as eventual:t=5s or lease:ttl=1.5s.
+var durationParameter = lazyregexp.New(`[:=][\d.]*[1-9][\d.]*(ns|us|µs|ms|s|m|h)`)
+
+// MeasuresTime reports whether the options make the verdict depend on lengths of time, and not only on their order.
+func (o *Options) MeasuresTime() bool {
+	if o.Verifying { // the proof has settled how the times are read
+		return false
+	}
+	d := &o.Definitions
+	hasDuration := durationParameter().MatchString
+	bound, _ := d.Level.StalenessBound()
+	return bound != nil && bound.Time > 0 || o.ClockError != nil && *o.ClockError > 0 || o.PendingExpires > 0 ||
+		hasDuration(d.Level.Name) || hasDuration(o.Model) ||
+		slices.ContainsFunc(d.Oracles, func(oracle order.Oracle) bool { return hasDuration(oracle.Name) })
+}
+
+// CanReadAgain reports whether the history at path comes from files, and not from a pipe or from memory.
+func (o *Options) CanReadAgain(path string) bool {
+	isOther := func(path string) bool {
+		info, err := os.Stat(path)
+		return path == "-" || err != nil || !info.Mode().IsRegular()
+	}
+	return o.Parse.Content == nil && !isOther(path) && !slices.ContainsFunc(o.Together, isOther)
+}
+
+// SettleExpiry writes the limit that is in force into the header.
+func (o *Options) SettleExpiry(head *history.Header) {
+	head.PendingExpires = max(0, cmp.Or(int64(o.PendingExpires), head.PendingExpires))
+}
+
+// KeyedByField is the value of --keyed that makes the field "key" of Jepsen's events the key of their operation.
+const KeyedByField = "field"

@@ -1,0 +1,13 @@
+- rule: A guess that several keys contradict shows no violation.
+  file: guess.go
+  old: 'len(c.Contradicting) > 1:'
+  new: 'len(c.Contradicting) > 2:'
+  test: TestScripts/guesses
+  package: cmd
+
+- rule: A hint that grows like a request counter shows no violation.
+  file: guess.go
+  old: 'c.RisingReads >= minReadsOfCounter && !c.Stalls'
+  new: 'false'
+  test: TestRequestCountersFailNoLinearizableHistory
+  package: internal/pipeline

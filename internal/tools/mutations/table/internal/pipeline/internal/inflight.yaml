@@ -1,0 +1,6 @@
+- rule: A hidden attempt keeps its id.
+  file: inflight.go
+  old: 'h.SetRequest(i, request)'
+  new: '_ = request'
+  test: TestRequestKeepsAnAttemptWhoseResultIsHidden
+  package: internal/pipeline/follow

@@ -1,0 +1,69 @@
+- rule: An inferred guess that decides the verdict leaves none.
+  file: alternatives.go
+  old: 'ifPass:  compareReadings, ifViolation: compareReadings, '
+  new: ''
+  test: TestOtherReadingsOfResults
+  package: internal/pipeline
+
+- rule: A violation that another design may explain is withheld.
+  file: alternatives.go
+  old: 'unsettled = cmp.Or(unsettled, &t)'
+  new: ''
+  test: TestFewerStatesGiveTheSameVerdictOrUnknown
+  package: internal/pipeline
+
+- rule: A violation that no eviction explains stands.
+  file: misses.go
+  old: 'return !slices.Contains(stands, true)'
+  new: 'return true'
+  test: TestStaleMissesHideNoViolation
+  package: internal/pipeline
+
+- rule: A named oracle is not used on keys that break its assumptions.
+  file: assumptions.go
+  old: 'exempt[key] = true'
+  new: '_ = key'
+  test: TestOracleIsNotUsedWhereItsOwnTestFindsABreach
+  package: internal/pipeline
+
+- rule: A violation is checked again under the other designs.
+  file: designs.go
+  old: 'return algo.Map(d.likely, '
+  new: 'return algo.Map(d.likely[:0], '
+  test: TestBrokenAssumptionsAreNotBlamedOnTheStore
+  package: internal/pipeline
+
+- rule: A check never assumes batches by itself.
+  file: designs.go
+  old: 'if alternative.OnlyIfStated {'
+  new: 'if false {'
+  test: TestSharedPositionsAllowABatch
+  package: internal/pipeline
+
+- rule: A guessed oracle needs a read that confirms it.
+  file: oracle_guess.go
+  old: 'case withHintedRead[key]:'
+  new: 'case withHintedRead != nil:'
+  test: TestScripts/guesses
+  package: cmd
+
+- rule: A pass names the results that were discarded.
+  file: readings.go
+  old: 'unchecked = append(unchecked, *g.Unchecked)'
+  new: '_ = g'
+  test: TestPassSaysWhichResultsWereNotChecked
+  package: internal/pipeline
+
+- rule: A pass that has skipped the gaps excuses no violation that rests on them.
+  file: alternatives.go
+  old: 'if t.onlySkipsGaps(ctx) {'
+  new: 'if false {'
+  test: TestUncheckedGapsExcuseNoViolation
+  package: internal/pipeline
+
+- rule: Hard gaps elsewhere do not rule out a design that explains the violation.
+  file: unchecked_gaps.go
+  old: ' && !t.explainsBeginning(ctx)'
+  new: ''
+  test: TestUncheckedGapsElsewhereDoNotRuleOutADesign
+  package: internal/pipeline
