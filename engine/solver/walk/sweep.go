@@ -39,7 +39,7 @@ type sweep struct {
 	limits *Bounds
 	// chain has the completed operations whose order is certain, apart from that of reads which see the same value.
 	chain []visit
-	// uncalled has the other writes, by their least cursor, until the sweep gets there. They then join one of two lists.
+	// uncalled has the other writes, by their least cursor, until the sweep gets there.
 	uncalled []visit
 	// inGaps has the pending writes that need a free position, without those that repeat an action.
 	inGaps  []visit

@@ -92,7 +92,8 @@ func (s *sweep) describeMember(failed int) (text string, shown []int32) {
 	state := [...]string{"absent", "present"}[s.values[0]]
 	for _, v := range slices.Backward(s.chain[:failed]) {
 		if v.writes() {
-			return fmt.Sprintf("the element of the write at %s must then be %s", s.where(v.op()), state), []int32{v.op()}
+			text = fmt.Sprintf("the element of the write at %s must then be %s", s.where(v.op()), state)
+			return text, []int32{v.op()}
 		}
 	}
 	return "an element must then be " + state + ", contrary to this result", nil
