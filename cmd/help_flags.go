@@ -41,7 +41,7 @@ var flagGroups = []flagGroup{
 	{"Reading the history", "format map together ignore keyed async strict"},
 	{"What the history means", "init answer nil-read fail-cas numeric order ties clock-error"},
 	{"Checking", "model model-command level oracle max-staleness pending-expires key " +
-		"require expect online shrink fail-fast"},
+		"require allow expect online shrink fail-fast"},
 	{"Continuous checking", "follow keep-going metrics max-history"},
 	{"Output", "json verbose quiet explain anomalies staleness junit counterexample proof color keep-data csv svg out"},
 	{"Limits and algorithms", "budget max-memory max-states workers engine split debug"},

@@ -49,10 +49,9 @@ faults, and links to the report of each run. Any of those reports that are
 missing are written too.`,
 		Args: args(cobra.MinimumNArgs(1), "at least one directory of a run or sweep"),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			if err := f.parse(a.Console, cmd); err != nil {
+			if err := f.parseForRuns(a.Console, cmd); err != nil {
 				return err
 			}
-			f.Options.Checker = f.options
 			for _, other := range ofCheck {
 				if cmd.Flags().Changed(other) {
 					return cli.Usagef("--%s is a flag of pinyon check; use --as text, json, junit or html", other)
@@ -77,6 +76,17 @@ missing are written too.`,
 	}
 	a.completeFlags(cmd)
 	return cmd
+}
+
+// parseForRuns sets the options for checking runs again. Unlike in pinyon check, --allow may stand alone, since a run
+// may have its own --require complete. So that flag is only validated when a run is checked.
+func (f *reportFlags) parseForRuns(console *cli.Console, cmd *cobra.Command) error {
+	allow := f.allow
+	f.allow = nil
+	err := f.parse(console, cmd)
+	f.Options.Checker = f.options
+	f.Options.Checker.Allow = allow
+	return err
 }
 
 // onlySweeps refuses other folders beside those of sweeps, and flags that ask for another check.

@@ -94,7 +94,7 @@ func (a *app) sweepCommand() *cobra.Command {
 		Duration: &f.Duration, Timeout: &f.Timeout, Rate: &f.Rate, Mix: &f.Mix, StrictFsync: &f.StrictFsync,
 		AllowCrashes: &f.AllowCrashes, Recovery: &f.RecoveryFlags, Model: &f.Model, Level: &f.Level,
 		ModelCommand: &f.ModelCommand, Oracles: &f.Oracles, MovingClients: &f.MovingClients,
-		MaxStaleness: &f.MaxStaleness, Require: &f.Require, Online: &f.Online, Budget: &f.Budget,
+		MaxStaleness: &f.MaxStaleness, Require: &f.Require, Allow: &f.Allow, Online: &f.Online, Budget: &f.Budget,
 	}.Add(fs)
 	run.ExtendHelp(fs, "level", "; it turns off the claim's oracles")
 	fs.StringVar(&f.Seeds, "seeds", "", "the range of seeds to try (default: 1-10, or 1-300 with swarm)")

@@ -122,6 +122,7 @@ type Campaign struct {
 	Mix       Mix           // nil: that of each store
 	Timeout   time.Duration // of one operation
 	Require   []string      // of each run, see pinyon.Options
+	Allow     []string      // likewise; a cluster file adds its own
 	Strongest bool          // find which levels still hold, of a violation
 	First     bool          // find the first impossible return
 	Nodes     int           // 0: each store's default
@@ -162,6 +163,9 @@ type Campaign struct {
 // order of cases. When ctx ends, the time is up, or a result cannot be saved, what has not begun is left out.
 func (c *Campaign) Run(ctx context.Context, cases []Case) ([]CaseResult, error) {
 	if err := distinctLevels(cases); err != nil {
+		return nil, err
+	}
+	if _, err := (pinyon.Options{Require: c.Require, Allow: c.Allow}).Resolve(nil); err != nil {
 		return nil, err
 	}
 	done, err := c.earlier(cases)
@@ -362,13 +366,14 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	// An interrupted run gets a moment to show a violation. Otherwise it is repeated when the campaign resumes.
 	ctx, release := budget.Grace(ctx)
 	defer release()
-	checker := Checker{Require: c.Require, Budget: c.Budget, Workers: 1}
+	checker := Checker{Require: c.Require, Allow: c.allowedFor(cfg.Target), Budget: c.Budget, Workers: 1}
 	if len(cfg.Oracles) == 0 { // an empty list must be passed on, since a header cannot forbid guessing an oracle
 		checker.Oracles = cfg.Oracles
 	}
 	checked, err := pinyon.CheckFile(ctx, sum.History, checker.options())
 	if err != nil && c.Dir != "" { // the run is kept
 		recheck := commandline.Line{Command: "pinyon check", Args: []string{cfg.Dir}}.With("require", c.Require...)
+		recheck = recheck.With("allow", checker.Allow...)
 		recheck = recheck.WithDefault("model-command", Redact(c.ModelCommand))
 		if c.Budget != 0 {
 			recheck = recheck.With("budget", max(0, c.Budget).String())
@@ -420,6 +425,14 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 		return nil // the violation stands without these details
 	}
 	return err
+}
+
+// allowedFor returns the codes of the warnings that a run of t may have.
+func (c *Campaign) allowedFor(t Target) []string {
+	if cluster, ok := t.(*clusterFileTarget); ok {
+		return slices.Concat(c.Allow, cluster.file.AlsoAllows(c.Require, c.Allow))
+	}
+	return c.Allow
 }
 
 // reasonOf is why a verdict is undecided, of the first key that is.

@@ -18,6 +18,7 @@ type Checker struct {
 	Budget  time.Duration // 0: consistency.DefaultTimeout
 	Workers int
 	Require []string // see pinyon.Options
+	Allow   []string // see pinyon.Options
 	_       struct{}
 }
 
@@ -30,6 +31,7 @@ func (c Checker) Check(ctx context.Context, path string) (*spec.Verdict, *spec.S
 
 func (c Checker) options() pinyon.Options {
 	o := pinyon.Options{Level: c.Level, Oracles: c.Oracles, Require: c.Require, Budget: c.Budget, Workers: max(0, c.Workers)}
+	o.Allow = c.Allow
 	if c.Oracles != nil && len(c.Oracles) == 0 {
 		o.Oracles = []string{"none"}
 	}

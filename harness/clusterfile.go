@@ -13,6 +13,7 @@ import (
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/clusterfile"
 	"pinyon/harness/internal/redact"
+	"pinyon/internal/remark"
 )
 
 // ClusterFile is a cluster file that has been read and validated. ClusterTarget makes a Target of it.
@@ -41,6 +42,16 @@ func (f *ClusterFile) Level() string { return f.parsed.Claim.Level }
 // ModelCommand returns the command line of the file's model program, or "". A caller that uses the file must pass it to
 // [StartModelProgram], and name that model in its [Config]. The HTTP client gets both from adapter.Config.
 func (f *ClusterFile) ModelCommand() string { return f.parsed.Claim.ModelCommand }
+
+// AlsoAllows returns the codes that the file's key allow adds to a check with the given Require and Allow (see
+// [Checker]). There are none unless the check must be complete. A [Campaign] adds them by itself.
+func (f *ClusterFile) AlsoAllows(require, allow []string) []string {
+	if !slices.ContainsFunc(require, remark.RefusesWarnings) {
+		return nil
+	}
+	given := remark.SplitCodes(allow)
+	return slices.DeleteFunc(slices.Clone(f.parsed.Allow), func(code string) bool { return slices.Contains(given, code) })
+}
 
 // Options returns the adapter's options that the file sets. The caller may modify the result, which is never nil.
 func (f *ClusterFile) Options() map[string]string { return maps.Clone(f.parsed.Options) }

@@ -1,6 +1,6 @@
 package remark
 
-// This file checks a code that a user has written.
+// This file reads what a user has written about warnings: the requirement that refuses them, and their codes.
 
 import (
 	"fmt"
@@ -11,6 +11,20 @@ import (
 	"pinyon/engine/history/suggest"
 	"pinyon/internal/algo"
 )
+
+// RefusesWarnings reports whether a value of --require is "complete".
+func RefusesWarnings(requirement string) bool {
+	return strings.EqualFold(strings.TrimSpace(requirement), "complete")
+}
+
+// SplitCodes returns the distinct codes in the values of --allow, sorted. A value may have several, with commas.
+func SplitCodes(lists []string) (codes []string) {
+	for _, list := range lists {
+		codes = append(codes, algo.Map(strings.Split(list, ","), strings.TrimSpace)...)
+	}
+	slices.Sort(codes)
+	return slices.Compact(codes)
+}
 
 // ValidateCode returns an error unless code is that of a warning.
 func ValidateCode(code string) error {

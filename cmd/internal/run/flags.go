@@ -39,7 +39,8 @@ type Flags struct {
 	mix, schedule, out                string
 	modelCommand                      string
 	model, level, maxHistory          string
-	oracles, require, maxStaleness    []string
+	oracles, maxStaleness             []string
+	require, allow                    []string
 	staleness, online, shrink         bool
 	json, verbose                     bool
 	keepData                          bool
@@ -80,7 +81,7 @@ func (f *Flags) Add(cmd *cobra.Command) {
 		Duration: &f.duration, Timeout: &f.timeout, Rate: &f.rate, Mix: &f.mix, StrictFsync: &f.strictFsync,
 		AllowCrashes: &f.allowCrashes, Recovery: &f.RecoveryFlags, Model: &f.model, Level: &f.level,
 		ModelCommand: &f.modelCommand, Oracles: &f.oracles, MovingClients: &f.movingClients,
-		MaxStaleness: &f.maxStaleness, Require: &f.require, Online: &f.online, Budget: &f.budget,
+		MaxStaleness: &f.maxStaleness, Require: &f.require, Allow: &f.allow, Online: &f.online, Budget: &f.budget,
 	}.Add(fs)
 	ExtendHelp(fs, "duration", "; 0 runs until Ctrl-C, and a long --schedule lengthens the default")
 	ExtendHelp(fs, "online", "; the nodes are frozen so that you can inspect them")
@@ -184,7 +185,7 @@ func (f *Flags) config() (c harness.Config, err error) {
 			return c, cli.Usagef("--mix: %v", err)
 		}
 	}
-	o := pinyon.Options{Model: f.model, Level: f.level, Oracles: f.oracles, Require: f.require}
+	o := pinyon.Options{Model: f.model, Level: f.level, Oracles: f.oracles, Require: f.require, Allow: f.allow}
 	if o.MaxStaleness, err = cli.StalenessBound(f.maxStaleness); err != nil {
 		return c, err
 	}

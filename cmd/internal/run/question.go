@@ -6,6 +6,8 @@ package run
 import (
 	"slices"
 
+	"github.com/spf13/cobra"
+
 	"pinyon"
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency"
@@ -14,13 +16,26 @@ import (
 
 // checkOptions returns the options for checking a run's history.
 func (f *Flags) checkOptions() pinyon.Options {
-	o := pinyon.Options{Budget: cli.TimeLimit(f.budget), Require: f.require, Staleness: f.staleness}
+	o := pinyon.Options{Budget: cli.TimeLimit(f.budget), Require: f.require, Allow: f.allow, Staleness: f.staleness}
 	// If the header names no oracle, the check may guess one, or remark on unused hints. A header cannot forbid either,
 	// so --oracle none must be passed on.
 	if slices.Equal(f.oracles, []string{"none"}) {
 		o.Oracles = f.oracles
 	}
 	return o
+}
+
+// adoptClusterAllow adds the warnings that the cluster file allows to --allow. They then reach run.yaml, so that the
+// run can be checked again without that file.
+func (f *Flags) adoptClusterAllow(cmd *cobra.Command) error {
+	if f.Cluster == "" {
+		return nil
+	}
+	file, err := f.LoadCluster()
+	if err != nil {
+		return err
+	}
+	return setFlags(cmd, prefixed("allow=", file.AlsoAllows(f.require, f.allow)))
 }
 
 // CheckCommand returns the command that checks the history of a run, at path, with the run's options o.
@@ -40,6 +55,7 @@ func withOptions(line commandline.Line, o pinyon.Options) commandline.Line {
 		line = line.WithDefault("budget", max(0, o.Budget).String())
 	}
 	line = line.Without("require").With("require", o.Require...)
+	line = line.Without("allow").With("allow", o.Allow...)
 	if o.Staleness && !line.Has("staleness") {
 		line = line.WithSwitch("staleness", true)
 	}

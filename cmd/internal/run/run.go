@@ -55,6 +55,9 @@ func runWithText(console *cli.Console, cmd *cobra.Command, f *Flags, args []stri
 	if err := f.startModel(console); err != nil {
 		return err
 	}
+	if err := f.adoptClusterAllow(cmd); err != nil {
+		return err
+	}
 	if f.draws && !f.IsRunningStore() {
 		if err := drawSettings(cmd.Context(), console, cmd, f); err != nil {
 			return err

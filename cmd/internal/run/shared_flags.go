@@ -17,7 +17,7 @@ import (
 type SharedFlags struct {
 	Cluster, Bug, Server, Target, Workload, Mix, Model, Level *string
 	ModelCommand                                              *string
-	Options, Upgrades, Oracles, MaxStaleness, Require         *[]string
+	Options, Upgrades, Oracles, MaxStaleness, Require, Allow  *[]string
 	Nodes, Clients, Keys                                      *int
 	Duration, Timeout, Budget                                 *time.Duration
 	Rate                                                      *float64
@@ -69,6 +69,7 @@ func (s SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
 		"what the hints mean: an oracle's name, a YAML file, or none; repeatable (default: the store's claim)")
 	fs.StringArrayVar(s.MaxStaleness, "max-staleness", nil, cli.MaxStalenessHelp)
 	fs.StringArrayVar(s.Require, "require", nil, cli.RequireHelp)
+	fs.StringArrayVar(s.Allow, "allow", nil, cli.AllowHelp)
 	fs.BoolVar(s.Online, "online", false,
 		"check the history during a run, and end the run at its first violation, unless the model needs the final reads")
 	fs.DurationVar(s.Budget, "budget", time.Minute, "time limit for the check of a run")

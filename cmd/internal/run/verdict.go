@@ -160,7 +160,7 @@ func (v *SavedVerdict) Anomalies() (list []report.SweepAnomaly) {
 }
 
 // Recheck checks the history of the run in dir again, and returns the result for the whole run. It applies the
-// run's own --require, --budget and --oracle none, unless o sets others.
+// run's own --require, --budget and --oracle none, unless o sets others. The run's --allow goes with its --require.
 func Recheck(ctx context.Context, console *cli.Console, o check.Options, dir string) report.Input {
 	f := &Flags{}
 	cmd := &cobra.Command{} // never executed; it only parses the recorded flags into f
@@ -168,6 +168,7 @@ func Recheck(ctx context.Context, console *cli.Console, o check.Options, dir str
 	_ = again(cmd, dir) // reads run.yaml, which the runs of early releases may lack
 	if o.Checker.Require == nil {
 		o.Checker.Require = f.require
+		o.Checker.Allow = slices.Concat(f.allow, o.Checker.Allow)
 	}
 	if o.Checker.Oracles == nil {
 		o.Checker.Oracles = f.checkOptions().Oracles

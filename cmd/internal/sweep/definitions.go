@@ -18,6 +18,7 @@ import (
 // loadDefinitions sets opts.definitions, and refuses flags that do not suit the model of one of the stores.
 func (opts *Options) loadDefinitions() (err error) {
 	named := pinyon.Options{Model: opts.Model, Level: opts.Level, Oracles: opts.Oracles, Require: opts.Require}
+	named.Allow = opts.Allow
 	if named.MaxStaleness, err = cli.StalenessBound(opts.MaxStaleness); err != nil {
 		return err
 	}

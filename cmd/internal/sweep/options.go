@@ -53,11 +53,13 @@ type Options struct {
 	MaxStaleness []string
 	Level        string
 	Require      []string      // conditions without which a pass is vacuous
+	Allow        []string      // the warnings that --require complete accepts
 	Budget       time.Duration // its time limit
 	Online       bool          // check during the run, and end it at the first violation
 	Shrink       bool          // afterwards, search for fewer faults that still cause a violation
 
-	modelProgram string // its command line, from --model-command or the cluster file
+	modelProgram  string   // its command line, from --model-command or the cluster file
+	clusterAllows []string // the warnings that the cluster file adds to Allow
 
 	// The sweep as a whole.
 	TimeLimit time.Duration // after which no run begins; 0: none

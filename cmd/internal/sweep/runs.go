@@ -64,6 +64,9 @@ func (opts *Options) runFlags(c harness.Case) (flags []string) {
 	for _, condition := range opts.Require {
 		add("require", condition, true)
 	}
+	for _, code := range slices.Concat(opts.Allow, opts.clusterAllows) {
+		add("allow", code, true)
+	}
 	add("strict-fsync", true, opts.StrictFsync)
 	add("allow-crashes", true, opts.AllowCrashes)
 	add("recover-within", opts.RecoverWithin, opts.RecoverWithin != 0)
@@ -100,7 +103,7 @@ func saveRunYAML(console *cli.Console, opts *Options, r harness.CaseResult) {
 func saveRunReport(console *cli.Console, opts *Options, c harness.Case, r *pinyon.Result) {
 	result := &r.Report
 	dir := filepath.Dir(r.Report.Path)
-	o := pinyon.Options{Require: opts.Require}
+	o := pinyon.Options{Require: opts.Require, Allow: slices.Concat(opts.Allow, opts.clusterAllows)}
 	if opts.BudgetGiven {
 		o.Budget = cli.TimeLimit(opts.Budget)
 	}

@@ -29,6 +29,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/harness"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // sweepSettings is the content of settings.json. Each field holds the flag of the same name, except that
@@ -43,6 +44,7 @@ type sweepSettings struct {
 	Nodes    int           `json:"nodes,omitempty"`
 	Timeout  time.Duration `json:"timeout_ns,omitempty"`
 	Require  string        `json:"require,omitempty"`
+	Allow    string        `json:"allow,omitempty"` // sorted, with commas
 
 	StrictFsync  bool `json:"strict_fsync,omitempty"`
 	AllowCrashes bool `json:"allow_crashes,omitempty"`
@@ -145,6 +147,7 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 		Nodes:        opts.Nodes,
 		Timeout:      opts.Timeout,
 		Require:      strings.Join(opts.Require, "; "),
+		Allow:        strings.Join(remark.SplitCodes(opts.Allow), ","),
 		StrictFsync:  opts.StrictFsync,
 		AllowCrashes: opts.AllowCrashes,
 
@@ -262,6 +265,7 @@ func (s sweepSettings) list() []setting {
 		{flag: "rate", value: unlessDrawn(s.Rate, s.DrawsRate)},
 		{flag: "mix", value: orUnset(s.Mix)},
 		{flag: "require", value: orUnset(s.Require)},
+		{flag: "allow", value: orUnset(s.Allow)},
 		{flag: "cluster", value: orUnset(s.Cluster)},
 		{flag: "network", value: orUnset(s.Network)},
 		{flag: "target", value: orUnset(s.Target)},

@@ -165,6 +165,7 @@ func newCampaign(console *cli.Console, opts *Options) *harness.Campaign {
 		Online:       opts.Online,
 		KeepData:     opts.KeepData,
 		Require:      opts.Require,
+		Allow:        opts.Allow,
 		StrictFsync:  opts.StrictFsync,
 		AllowCrashes: opts.AllowCrashes,
 

@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/history/strictyaml"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/faultsupport"
+	"pinyon/internal/remark"
 )
 
 // The defaults of the keys nodes and start_timeout.
@@ -44,6 +45,7 @@ type File struct {
 	Secrets []string      // those that the key http declares, or has in its headers
 
 	Claim    Overrides
+	Allow    []string // the codes of the warnings that --require complete accepts
 	Workload string
 	Options  map[string]string // of the adapter
 
@@ -118,6 +120,7 @@ func Parse(path string, data []byte, parseURLs ParseURLs) (*File, error) {
 	}
 	r.readNodes(file)
 	r.readClaim(file)
+	r.readAllow(file)
 	r.readRecovery(file)
 	r.readFaults(file)
 	r.readSettings(file)
@@ -385,4 +388,14 @@ func (g *Group) URLs(nodes []string, placeOf func(node string) string) (urls, en
 		return perNode, nil
 	}
 	return []string{expand(g.URL, nodes[0])}, perNode
+}
+
+// readAllow reads the codes of the warnings that are expected of the store.
+func (r *reader) readAllow(file *File) {
+	file.Allow = r.list("allow")
+	for i, code := range file.Allow {
+		if err := remark.ValidateCode(code); err != nil {
+			r.rejectAt(r.root.Get("allow").Items[i], "allow: %v", err)
+		}
+	}
 }

@@ -72,6 +72,10 @@ var fileKeys = yamlkey.List{
 		Doc:     "Assume that a pending write takes effect within this time or never, as with `--pending-expires`.",
 		Default: "no limit",
 	},
+	{
+		Name: "allow",
+		Doc:  "A list of [warning codes](warnings.md) that `--require complete` accepts, in addition to those of `--allow`.",
+	},
 	{Name: "keys", Doc: "The number of keys, as with `--keys`.", Default: "the adapter's"},
 	{Name: "rate", Doc: "The number of operations per second, as with `--rate`.", Default: "the adapter's"},
 	{

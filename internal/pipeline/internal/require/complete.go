@@ -14,24 +14,17 @@ import (
 )
 
 // IsComplete reports whether text is the requirement that a pass has no warning. It counts no operations.
-func IsComplete(text string) bool { return strings.EqualFold(strings.TrimSpace(text), "complete") }
+func IsComplete(text string) bool { return remark.RefusesWarnings(text) }
 
 // Allowed has the values of --allow. Each is the code of a warning, or several with commas between them.
 type Allowed []string
 
-func (a Allowed) codes() (codes []string) {
-	for _, list := range a {
-		codes = append(codes, algo.Map(strings.Split(list, ","), strings.TrimSpace)...)
-	}
-	return codes
-}
-
 // Has reports whether the user accepts the warnings of a kind.
-func (a Allowed) Has(kind remark.Kind) bool { return slices.Contains(a.codes(), kind.Code) }
+func (a Allowed) Has(kind remark.Kind) bool { return slices.Contains(remark.SplitCodes(a), kind.Code) }
 
 // Validate returns an error if a code is unknown, or if none of the requirements would refuse a warning.
 func (a Allowed) Validate(requirements []string) error {
-	for _, code := range a.codes() {
+	for _, code := range remark.SplitCodes(a) {
 		if err := remark.ValidateCode(code); err != nil {
 			return errs.Usagef("--allow: %v", err)
 		}
