@@ -90,6 +90,8 @@ type CaseResult struct {
 
 	Crashes []report.Crash `json:"crashes,omitempty"`
 	Caveat  string         `json:"caveat,omitempty"` // of a pass: see report.Run
+	// Untested goes with Caveat. The results of earlier releases lack it, so read it through LeftUntested.
+	Untested *Untested `json:"untested,omitempty"`
 
 	Unavailable []report.Unavailability `json:"unavailable,omitempty"`
 	Symptom     string                  `json:"symptom,omitempty"` // see the function Symptom
@@ -399,8 +401,9 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	if r.Verdict, r.Why = run.Verdict(v); r.Why == "" {
 		r.Why = reasonOf(v)
 	}
-	if checked.Report.Run = run; r.Passed() {
+	if checked.Report.Run = run; r.Passed() && run.Caveat != "" {
 		r.Caveat = run.Caveat
+		r.Untested = untestedBy(sum)
 	}
 	checked.Report.Context = ctx
 	ExplainDivergence(ctx, &checked.Report)
@@ -501,7 +504,7 @@ func TallyOf(list []CaseResult) (t Tally) {
 		if r.Crashes != nil && r.Verdict != report.Crashed {
 			t.AlsoCrashed++
 		}
-		if strings.Contains(r.Caveat, noWriteInFaults) || strings.Contains(r.Caveat, noOperationInFaults) {
+		if r.LeftUntested().WritesInFaults {
 			t.Caveats++
 		}
 		for _, f := range r.Effects {

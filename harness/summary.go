@@ -235,24 +235,29 @@ func (c *Config) markIncomplete() {
 	_ = (&Summary{undecided: rundir.Incomplete}).save(c.Dir, nil) // the final summary reports a disk that is full
 }
 
-// toRun returns what the run's verdict depends on, besides its history. failure is the error of Record, or nil.
-func (s *Summary) toRun(failure error) *report.Run {
-	// faultCaveat gives a caveat if no operation, or no write, succeeded inside the faults.
+// faultCaveats returns the caveats that no write succeeded inside the faults, and that they caused no failover. Each is
+// "" if it does not apply.
+func (s *Summary) faultCaveats() (noWrites, noFailover string) {
 	faults := s.Evidence
 	// A continuous run keeps the evidence of only its latest faults, but has the total of all.
 	if s.inside != nil {
 		faults = []Evidence{{Inside: s.inside}}
 	}
+	if s.leaderWatched { // otherwise the faults may have hit mere stand-ins for a leader
+		noFailover = observer.FailoverCaveat(s.Statistics, leadersHit(s.Evidence))
+	}
+	return faultCaveat(faults), noFailover
+}
+
+// toRun returns what the run's verdict depends on, besides its history. failure is the error of Record, or nil.
+func (s *Summary) toRun(failure error) *report.Run {
 	// untested says what an attached store left untested. violation and undecided come from the check during a
 	// continuous run, whose directory may have lost that part of the history. Unknown turns a pass into no
 	// verdict.
 	run := &s.findings().Run
 	run.Vacuous = s.Vacuous()
-	var noFailover string
-	if s.leaderWatched { // otherwise the faults may have hit mere stand-ins for a leader
-		noFailover = observer.FailoverCaveat(s.Statistics, leadersHit(s.Evidence))
-	}
-	run.Caveat = phrase.JoinNonEmpty(", and ", faultCaveat(faults), noFailover, s.untested, run.Caveat, s.writeCaveat,
+	noWrites, noFailover := s.faultCaveats()
+	run.Caveat = phrase.JoinNonEmpty(", and ", noWrites, noFailover, s.untested, run.Caveat, s.writeCaveat,
 		s.moveCaveat())
 	run.Violation = s.violation
 	run.Unknown = cmp.Or(s.undecided, run.Unknown)

@@ -159,6 +159,8 @@ type Error struct {
 	Line, Col int // 1-based; 0: not known
 	Msg       string
 	Initial   bool // the fault is in the initial value
+	NoCall    bool // the line completes an operation that no line invokes
+	NoFormat  bool // the file is in no known format
 }
 
 func (e *Error) Error() string {

@@ -390,7 +390,7 @@ func a(o Outcome) string {
 func (n *nativeReader) finish() (*Raw, error) {
 	if len(n.early) > 0 {
 		first := slices.MinFunc(slices.Collect(maps.Values(n.early)), func(a, b *record) int { return a.line - b.line })
-		return nil, &Error{Path: n.h.Path, Line: first.line, Col: first.at(fID) + 1,
+		return nil, &Error{Path: n.h.Path, Line: first.line, Col: first.at(fID) + 1, NoCall: true,
 			Msg: fmt.Sprintf("op %d completes, but no line invokes it", first.num(fID))}
 	}
 	for i, id := range n.h.IDs {

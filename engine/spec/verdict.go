@@ -120,6 +120,8 @@ type Part struct {
 	Culprit string // violation of the whole that one key's operations show alone: the key
 	// Analysis names the analysis that gave this answer in place of the level, or is "".
 	Analysis string
+	// Approximate says of a pass that some counts were only checked against their bounds.
+	Approximate bool
 	// NeedsNoExpiry says of a violation that it also holds if pending operations never expire.
 	NeedsNoExpiry bool
 	// Suspects are, for an unknown verdict, what fails under limits on pending operations, from the shortest limit on.

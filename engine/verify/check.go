@@ -34,6 +34,8 @@ type Result struct {
 	// keys. OnlyAnalyses says that it was confirmed for no other key either.
 	Analyses     []string
 	OnlyAnalyses bool
+	// DigestDiffers says that the proof was refused because it was made for other operations.
+	DigestDiffers bool
 }
 
 func refuse(format string, args ...any) Result {
@@ -165,7 +167,7 @@ func (f *File) belongs(s *spec.Subject) Result {
 	rules := rulesOf(s.View)
 	switch {
 	case f.Digest != Digest(s):
-		return refuse("%s", DigestMismatch)
+		return Result{Answer: Refused, Reason: DigestMismatch, DigestDiffers: true}
 	case f.Model != s.Model:
 		return refuse("the model is %s, but the proof says %s", s.Model, f.Model)
 	case f.Rules.Ties != rules.Ties:

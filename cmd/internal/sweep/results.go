@@ -76,7 +76,7 @@ func printResults(console *cli.Console, recorded *recordedSweeps, expect string)
 // summaryOf counts the verdicts, and the passes that tested no failover, for which a harness.Tally has no field.
 func summaryOf(results []harness.CaseResult) string {
 	summary := harness.TallyOf(results).String()
-	noFailover := func(r harness.CaseResult) bool { return strings.Contains(r.Caveat, report.NoFailover) }
+	noFailover := func(r harness.CaseResult) bool { return r.LeftUntested().Failover }
 	if n := algo.Count(results, noFailover); n > 0 {
 		summary += fmt.Sprintf("; in %s that passed, no failover was tested", phrase.Count(n, "run"))
 	}

@@ -21,7 +21,7 @@ func (c *checker) checksConvergence() bool { return c.level.IsEventual() }
 // bySettledReads is the strategy settled-reads.
 func (c *checker) bySettledReads() (plan.Outcome, error) {
 	o, err := c.byKeys()
-	if slices.ContainsFunc(o.Keys, func(p spec.Part) bool { return p.Reason == approximateCounts }) {
+	if slices.ContainsFunc(o.Keys, func(p spec.Part) bool { return p.Approximate }) {
 		c.reservations = append(c.reservations, question.Reservation{
 			Warning: remark.CountsApproximate,
 			Kind:    spec.ClauseSteps,
@@ -58,6 +58,7 @@ func (c *checker) decideConvergence(b budget.Budget, t task) (plan.Outcome, erro
 	part := spec.Part{Kind: r.Kind, Reason: r.Reason, Budget: ranOut, Ops: len(ops), Engine: "settled-reads"}
 	part.Plan = []spec.Attempt{{Decider: part.Engine, Kind: part.Kind, Budget: ranOut, Reason: part.Reason}}
 	if r.Kind == spec.Consistent && r.Approximate {
+		part.Approximate = true
 		part.Reason = approximateCounts
 	}
 	if r.Violation != nil {

@@ -46,7 +46,7 @@ func detect(src *source) (name, why string, err error) {
 		}
 	}
 	if (name == "knossos" || name == "jepsen-edn") && isJSON(text) {
-		return "", "", src.errorOn(1, "the file is JSON, but not in a known format; "+
+		return "", "", src.noFormat("the file is JSON, but not in a known format; " +
 			"write one object for each operation, and name its fields with --map (pinyon help formats)")
 	}
 	if name == "" && err == nil {
@@ -56,10 +56,15 @@ func detect(src *source) (name, why string, err error) {
 		name, why, err = detectLog(src)
 	}
 	if name == "" && err == nil {
-		err = &history.Error{Path: src.path, Line: 1, Msg: "unknown history format; formats tried: " + formatNames() +
-			"; to read a CSV table or JSON Lines, name the columns with --map (pinyon help formats)"}
+		err = src.noFormat("unknown history format; formats tried: " + formatNames() +
+			"; to read a CSV table or JSON Lines, name the columns with --map (pinyon help formats)")
 	}
 	return name, why, err
+}
+
+// noFormat returns the error for a file in no known format.
+func (s *source) noFormat(message string) error {
+	return &history.Error{Path: s.path, Line: 1, Msg: message, NoFormat: true}
 }
 
 // isJSON reports whether the start of text is JSON with at least one value in it. EDN may start with the same

@@ -34,6 +34,7 @@ type Report struct {
 	MayAccuse         []string        // those of Warnings that tell of a reading which can cause a false violation
 	MayHide           []string        // those of Warnings that tell of a reading which can hide a violation
 	Unmatched         []string        // those of Warnings that tell of a part of the mapping which matches nothing
+	AboutOrigin       string          // the one of Warnings that gives Header.TimeOrigin, or ""
 	RowCounts         bool            // SQL statements became operations of kv, so their results are row counts
 	KeyField          string          // where an operation has a field "key" that was not taken as its key, or ""
 	BareTime          BareTime        // about a table whose times have no unit
@@ -124,7 +125,8 @@ func (r *Report) count(h *history.Raw) {
 	}
 	r.Keys, r.Notes = h.KeyCount(), len(h.Notes)
 	if origin := h.Header.TimeOrigin; origin != 0 && startsAtOrigin {
-		r.warn("%s%d", OriginWarning, origin)
+		r.AboutOrigin = fmt.Sprintf("%s%d", OriginWarning, origin)
+		r.warn("%s", r.AboutOrigin)
 	}
 	if r.Inversions > 0 {
 		r.warn("times run backwards %s, first at line %d; using the order of %s", phrase.Count(int(r.Inversions), "time"), r.FirstInversion, trusted(r.Order))
