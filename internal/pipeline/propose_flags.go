@@ -39,8 +39,7 @@ func withProposal(ctx context.Context, path string, o Options, cause error) erro
 	case mapping.HasColumns():
 		return withRestOfMapping(ctx, path, o, cause)
 	}
-	isUnknown := o.Parse.Format == "table" || strings.HasPrefix(malformed.Msg, "unknown history format") ||
-		strings.Contains(malformed.Msg, "not in a known format")
+	isUnknown := o.Parse.Format == "table" || malformed.NoFormat
 	log := readLog(ctx, path, o)
 	reworded := *malformed
 	switch {
@@ -128,7 +127,7 @@ func advise(ctx context.Context, path string, o Options, log *propose.Log) (text
 	case draft.Map != "":
 		flags := draft.Command(command(ctx, &o, path)).Flags()
 		lines = append(lines, "Once you have settled that, these flags are a start: "+flags)
-	case !strings.Contains(err.Error(), "--"): // every question names the flag that answers it
+	case propose.IsDeadEnd(err):
 	case o.Parse.Map != "":
 		lines = append(lines, "Run the command again with your answer, and Pinyon will propose the rest. Keep --map "+
 			phrase.ShellWord(o.Parse.Map)+", and add to it after a comma.")

@@ -90,7 +90,7 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 		}
 	}
 	r, err = v.check(ctx, path)
-	if err == nil && r.Reason == verify.DigestMismatch && v.DisputedResult != nil {
+	if err == nil && r.DigestDiffers && v.DisputedResult != nil {
 		// The proof may be about a request that ran twice. Only a check can tell, and then puts both runs into v.Input.
 		if _, err = v.repeatCheck(ctx, r, "its retries"); err == nil && v.DisputedResult == nil {
 			r, err = v.check(ctx, path)
@@ -505,6 +505,7 @@ func (v *verifier) reanalyse(ctx context.Context) (verify.Result, error) {
 	// Digest is a hash of the history as it was read.
 	case p.Digest != want.Digest:
 		r.Reason = verify.DigestMismatch
+		r.DigestDiffers = true
 	// The analysis ran out of time or memory.
 	case slices.ContainsFunc(again.Report.Verdict.Parts, func(p spec.Part) bool { return p.Budget != "" }):
 		r.Answer = verify.NotCheckable

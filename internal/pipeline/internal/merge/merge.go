@@ -275,9 +275,7 @@ func (l nodeLog) addReport(all *importers.Report, first nodeLog) {
 	own := l.report
 	named := func(text string) string { return l.raw.Path + ": " + text }
 	// The warning that gives a file's time origin does not apply once the files are merged.
-	own.Warnings = slices.DeleteFunc(own.Warnings, func(w string) bool {
-		return strings.HasPrefix(w, importers.OriginWarning)
-	})
+	own.Warnings = slices.DeleteFunc(own.Warnings, func(w string) bool { return w == own.AboutOrigin })
 	all.OK += own.OK
 	all.Fail += own.Fail
 	all.Info += own.Info

@@ -35,7 +35,7 @@ func readFile(path string, o importers.Options) *Log {
 	switch {
 	case err != nil && l.stated.has("header"): // so the user says that it is a table
 		l.sample = &importers.Sample{}
-		l.question = err
+		l.question = deadEnd{err}
 		return l
 	case err != nil:
 		return nil
@@ -58,7 +58,7 @@ func readFile(path string, o importers.Options) *Log {
 func (l *Log) readAgain(path string, o importers.Options) error {
 	sample, err := importers.ReadSample(path, o)
 	if err != nil || sample.Total == 0 {
-		return cmp.Or(err, errors.New("the list of rows is empty"))
+		return deadEnd{cmp.Or(err, errors.New("the list of rows is empty"))}
 	}
 	l.sample = sample
 	return nil
@@ -85,7 +85,7 @@ func (l *Log) findListOfRows() error {
 	case l.stated.has("rows") && !slices.Contains(otherLists, l.stated.one("rows")):
 	// The operations are more likely to be in such a list than the whole file to be one operation.
 	case l.stated.has("rows"), len(lists) == 0 && len(otherLists) > 0:
-		return fmt.Errorf("the elements of %s are not objects with named fields, so the file must be converted",
+		return deadEndf("the elements of %s are not objects with named fields, so the file must be converted",
 			cmp.Or(l.stated.one("rows"), strings.Join(otherLists, " and ")))
 	case len(lists) == 0:
 		l.beside = nil

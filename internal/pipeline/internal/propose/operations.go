@@ -108,14 +108,14 @@ func (t *table) splitStatements() error {
 	for i, r := range t.rows {
 		var err error
 		if statements[i], err = logtext.ParseStatement(r.text(t.f), logtext.Parts(r.cells[parameters])); err != nil {
-			return fmt.Errorf("the statement on line %v: %w", r.line, err)
+			return deadEndf("the statement on line %v: %w", r.line, err)
 		}
 		schema.Learn(statements[i])
 	}
 	for i, r := range t.rows {
 		name, key, input, err := schema.Split(statements[i])
 		if err != nil {
-			return fmt.Errorf("the statement on line %v: %w", r.line, err)
+			return deadEndf("the statement on line %v: %w", r.line, err)
 		}
 		r.name = name
 		r.cells[statementKey] = history.String(key)
@@ -282,7 +282,7 @@ func (t *table) doubtVerbs() error {
 		}
 		op.verb = "skip"
 		if len(t.checked()) == 0 {
-			return fmt.Errorf("%w: every operation is left out", errImpossible)
+			return deadEndf("%w: every operation is left out", errImpossible)
 		}
 	}
 	return nil
@@ -293,7 +293,7 @@ func (t *table) askForVerbs(unknown []*operation) error {
 	const most = 8
 	first := unknown[0]
 	if stated := t.stated.one("op." + first.name); stated != "" && !isOperation(stated) {
-		return fmt.Errorf("it knows no operation like %s, so you must write the whole mapping", stated)
+		return deadEndf("it knows no operation like %s, so you must write the whole mapping", stated)
 	}
 	renaming := func(operations []*operation) string {
 		return phrase.ShellWord(phrase.Join(operations[:min(len(operations), most)], ",", func(op *operation) string {

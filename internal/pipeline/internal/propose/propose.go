@@ -48,8 +48,18 @@ type Given struct {
 // maxDrafts limits the combinations of answers that are tried.
 const maxDrafts = 96
 
-// errImpossible ends a draft that the log itself refutes. Any other error of a draft is a question.
+// errImpossible ends a draft that the log itself refutes. Any other error is a question or a deadEnd.
 var errImpossible = errors.New("its guess cannot be right")
+
+// deadEnd is an error that asks the user nothing, so no answer will lead to a draft.
+type deadEnd struct{ error }
+
+func (d deadEnd) Unwrap() error { return d.error }
+
+func deadEndf(format string, args ...any) error { return deadEnd{fmt.Errorf(format, args...)} }
+
+// IsDeadEnd reports whether an error of Drafts is no question that a flag could answer.
+func IsDeadEnd(err error) bool { return errors.As(err, new(deadEnd)) }
 
 // Drafts returns the ways to read a table, the likeliest first. If there is none, the error says what is in the way.
 func (l *Log) Drafts(given Given) ([]Draft, error) {

@@ -5,7 +5,6 @@ package propose
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -17,7 +16,7 @@ func (t *table) assignStatuses() error {
 	meanings := map[*operation]map[string]string{}
 	for _, op := range t.checked() {
 		if meanings[op] = t.orderStatusColumns(op); meanings[op] == nil {
-			return fmt.Errorf("the outcome of %s depends on a combination of %s, which a mapping cannot express",
+			return deadEndf("the outcome of %s depends on a combination of %s, which a mapping cannot express",
 				op.name, strings.Join(op.columns["outcome"], " and "))
 		}
 	}

@@ -49,7 +49,7 @@ func (t *table) findValues() error {
 	for _, text := range written {
 		pieces := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" ,;|", r) })
 		if len(pieces) > 1 && (overlap(pieces, read) > 0 && !slices.Contains(read, text) || t.family == sets) {
-			return fmt.Errorf("%s may be several values, but an operation can have only one; log a row for each", text)
+			return deadEndf("%s may be several values, but an operation can have only one; log a row for each", text)
 		}
 	}
 	for _, op := range t.checked() {
