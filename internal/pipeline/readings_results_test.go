@@ -54,6 +54,16 @@ func TestReadsOfWhatNobodyStored(t *testing.T) {
 	})
 }
 
+func TestGeneratedResultsNeedNotBeStored(t *testing.T) {
+	checkReports(t, []reportCase{
+		{"unique-ids", "generate - 403; generate - 404; generate - 403", "", "duplicate"},
+		{"unique-ids", "generate - 403; generate - 404; generate - 403", "", "!No operation stored"},
+		{"unique-ids", "generate - -1; generate - 7; generate - 7", "", "!No operation stored"},
+		{"monotonic-ids", "generate - 203; read - 204; generate - 202", "", "!No operation stored"},
+		{"kv", "get - 404; put 1 -; put 2 -; get - 1", "", "No operation stored 404"},
+	})
+}
+
 func TestAnswersThatMayBeInverted(t *testing.T) {
 	const testAndSet = "try-lock - false; try-lock - true"
 	const exchanges = "write 0 -; cas [0,1] 0; cas [1,0] 1"

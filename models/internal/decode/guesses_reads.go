@@ -120,8 +120,13 @@ func (b *Binder) otherThanStored(t *tally, r result, statements, text string) re
 	return b.alternative(t, r, "*="+reading.Value, "is a stored value", statements, text)
 }
 
-// neverStored returns the reading.Guess.Misread for the result r.
-func neverStored(t *tally, r result) string {
+// neverStored returns the reading.Guess.Misread for the result r. It is "" for a model that uses no input, such as a
+// generator of ids, because none of its results is a stored value.
+func (b *Binder) neverStored(t *tally, r result) string {
+	usesInput := func(o Decoder) bool { return o.takes.form != Nothing.form && o.takes.form != Irrelevant.form }
+	if !slices.ContainsFunc(b.Ops, usesInput) {
+		return ""
+	}
 	return fmt.Sprintf("No operation stored %s, so it contradicts the model every time that %s returns it, "+
 		"and is probably misread.", Brief(r.value), t.f)
 }
@@ -178,7 +183,7 @@ func (b *Binder) addNothingAlternatives(g *reading.Guess, t *tally, u unstored, 
 		statements := strings.Join(meaningNothing(misses), ",")
 		alternatives = append(alternatives, b.otherThanStored(t, misses[0], statements, "means that there was nothing"))
 		if first := misses[0].value; meansNothing(first) && !b.Options.StartsUnknown(b.History) && !b.computesNumbers() {
-			g.Misread = cmp.Or(g.Misread, neverStored(t, misses[0]))
+			g.Misread = cmp.Or(g.Misread, b.neverStored(t, misses[0]))
 		}
 	}
 	// A store may also treat an absent key as if it held the zero value, which clients can then write or compare with.

@@ -29,7 +29,7 @@ func (b *Binder) addWrapperAlternatives(g *reading.Guess, t *tally, u unstored) 
 	w.results = resultsWhere(u.results, reading.IsCompound)
 	offer := func(r result, statements []string, text string) {
 		g.Alternatives = append(g.Alternatives, b.otherThanStored(t, r, strings.Join(statements, ","), text))
-		g.Misread = cmp.Or(g.Misread, neverStored(t, r))
+		g.Misread = cmp.Or(g.Misread, b.neverStored(t, r))
 	}
 	paths := w.paths()
 	for _, path := range paths {
