@@ -54,6 +54,7 @@ func folderStore() {
 			Options: []adapter.Option{{Name: "flags", Server: true}}, Workloads: []adapter.Workload{{Name: "stream"}}},
 		Connect: func(_ context.Context, s adapter.Session) (adapter.Client, error) {
 			return &folderClient{mutex: &mutex, folder: folder, idle: strings.Contains(s.Address, "idle"),
+				steady: strings.Contains(s.Address, "steady"),
 				behind: strings.Contains(s.Address, "replica") || strings.Contains(s.Address, "stale")}, nil
 		}})
 }
@@ -69,6 +70,7 @@ func refusal(u *url.URL, step string) error {
 }
 
 type folderClient struct {
+	steady bool // even its first call succeeds
 	mutex  *sync.Mutex
 	folder string
 	behind bool
@@ -87,7 +89,7 @@ func (c *folderClient) Do(_ context.Context, op adapter.Op) adapter.Result {
 		hints = adapter.Hints{"server": "n1"}
 	}
 	switch c.calls++; {
-	case c.calls == 1:
+	case c.calls == 1 && !c.steady:
 		return adapter.Fail(errors.New("busy: " + secrets))
 	case op.F == "put":
 		if err := os.WriteFile(path, op.In, 0o644); err != nil {

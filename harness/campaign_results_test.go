@@ -22,6 +22,15 @@ func refusingCampaign(dir string, started func(Case)) *Campaign {
 	}}
 }
 
+func TestUnknownWarningCodeStartsNoRun(t *testing.T) {
+	c := refusingCampaign(t.TempDir(), func(Case) { t.Error("a run started") })
+	c.Require = []string{"complete"}
+	c.Allow = []string{"oracle-unusd"}
+	if _, err := c.Run(t.Context(), quickCases()); err == nil {
+		t.Error("the code was accepted")
+	}
+}
+
 func TestResumeRepeatsFailedRuns(t *testing.T) {
 	var started []uint64
 	c := refusingCampaign(t.TempDir(), func(k Case) { started = append(started, k.Seed) })

@@ -79,6 +79,25 @@ func wantKind(t *testing.T, r *pinyon.Result, want pinyon.Kind) {
 	}
 }
 
+func TestRecorderAllowsAWarning(t *testing.T) {
+	for code, want := range map[string]string{
+		"oracle-unused": "^$",
+		"custom":        "Options.Allow oracle-unused",
+		"oracle-unusd":  "Options.Allow: .*nearest: oracle-unused",
+	} {
+		got := failureOf(t, func(t pinyon.TB) {
+			c := pinyon.RecordKV[string, int](t, pinyon.Options{
+				Level: "eventual", Oracles: []string{"etcd"}, Require: []string{"complete"}, Allow: []string{code},
+			}).Client()
+			c.Put("k", 1, succeeds)
+			c.Get("k", finds(1))
+		})
+		if !regexp.MustCompile(want).MatchString(got) {
+			t.Errorf("%s: want %q, got %q", code, want, got)
+		}
+	}
+}
+
 func TestRecordManyGoroutines(t *testing.T) {
 	for _, level := range []string{"linearizable", "bounded-staleness:t=1ms"} {
 		t.Run(level, func(t *testing.T) {
