@@ -49,8 +49,8 @@ func (f *ClusterFile) AlsoAllows(require, allow []string) []string {
 	if !slices.ContainsFunc(require, remark.RefusesWarnings) {
 		return nil
 	}
-	given := remark.SplitCodes(allow)
-	return slices.DeleteFunc(slices.Clone(f.parsed.Allow), func(code string) bool { return slices.Contains(given, code) })
+	isGiven := func(code string) bool { return slices.Contains(remark.SplitCodes(allow), code) }
+	return slices.DeleteFunc(slices.Clone(f.parsed.Allow), isGiven)
 }
 
 // Options returns the adapter's options that the file sets. The caller may modify the result, which is never nil.

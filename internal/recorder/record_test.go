@@ -85,16 +85,20 @@ func TestRecorderAllowsAWarning(t *testing.T) {
 		"custom":        "Options.Allow oracle-unused",
 		"oracle-unusd":  "Options.Allow: .*nearest: oracle-unused",
 	} {
-		got := failureOf(t, func(t pinyon.TB) {
-			c := pinyon.RecordKV[string, int](t, pinyon.Options{
-				Level: "eventual", Oracles: []string{"etcd"}, Require: []string{"complete"}, Allow: []string{code},
-			}).Client()
-			c.Put("k", 1, succeeds)
-			c.Get("k", finds(1))
+		t.Run(code, func(t *testing.T) {
+			got := failureOf(t, func(t pinyon.TB) {
+				c := pinyon.RecordKV[string, int](t, pinyon.Options{
+					Level: "eventual:t=1ns", Oracles: []string{"etcd"},
+					Require: []string{"complete"}, Allow: []string{code},
+				}).Client()
+				c.Put("k", 1, succeeds)
+				time.Sleep(time.Millisecond) // lets the write settle
+				c.Get("k", finds(1))
+			})
+			if !regexp.MustCompile(want).MatchString(got) {
+				t.Errorf("want %q, got %q", want, got)
+			}
 		})
-		if !regexp.MustCompile(want).MatchString(got) {
-			t.Errorf("%s: want %q, got %q", code, want, got)
-		}
 	}
 }
 

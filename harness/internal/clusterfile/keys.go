@@ -74,7 +74,8 @@ var fileKeys = yamlkey.List{
 	},
 	{
 		Name: "allow",
-		Doc:  "A list of [warning codes](warnings.md) that `--require complete` accepts, in addition to those of `--allow`.",
+		Doc: "A list of [warning codes](warnings.md) that `--require complete` accepts, in addition to " +
+			"those of `--allow`.",
 	},
 	{Name: "keys", Doc: "The number of keys, as with `--keys`.", Default: "the adapter's"},
 	{Name: "rate", Doc: "The number of operations per second, as with `--rate`.", Default: "the adapter's"},
