@@ -53,7 +53,7 @@ var (
 // The notices about the verdict.
 var (
 	StrongerLevelFails = notice("stronger-level-fails", Passes, NoWindow,
-		"The history fails a stronger level.")
+		"The history fails a stronger level, or was undecided at one.")
 	LenientModelPasses = notice("lenient-model-passes", Violations, NoWindow,
 		"The history passes with a more lenient model.")
 	RetriesExplain = notice("retries-explain", Violations, NoWindow,

@@ -34,7 +34,10 @@ func (c *checker) withWritesInRealTime() *checker {
 	}
 	rules := *c.rules
 	rules.Hard = slices.Concat(order.RealTime(v, order.Span{To: isUnplaced}), rules.Hard)
-	return c.brieflyAsking(c.question.Variant(c.level, &rules))
+	brief := c.brieflyAsking(c.question.Variant(c.level, &rules))
+	// The search for a numbering is slow over all keys together, but quick at a stronger level that splits them.
+	brief.keepsToLevel = c.keepsToLevel || len(rules.Numberings) == 0
+	return brief
 }
 
 // withSharedStates decides t again if its witness gives two reads of one position different states. The result is
