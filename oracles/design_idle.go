@@ -13,13 +13,16 @@ import (
 	"pinyon/internal/algo"
 )
 
-// fewIdleWrites is how many idle writes may all have repeated the numbers of pending writes.
-const fewIdleWrites = 8
+const (
+	// fewIdleWrites is how many idle writes may all have repeated the numbers of pending writes.
+	fewIdleWrites = 8
+	// fewWrites takes its place where nothing shows which writes were idle.
+	fewWrites = 100
+)
 
-// idleEvidence is what a history says about the numbers of its completed writes that may have changed nothing.
-type idleEvidence struct {
-	// exists says that there is such a write, and repeatsNumber that one has a number which was already in use.
-	exists, repeatsNumber bool
+// idleCounts is about some completed writes that may have changed nothing.
+type idleCounts struct {
+	exists bool // there is such a write
 	// sameValue counts those with a number that store what the previous write of their key did.
 	sameValue int
 	// unknownValue counts those with a number of which the model does not say what they store. sameCall counts the
@@ -28,20 +31,34 @@ type idleEvidence struct {
 	unknownValue, sameCall int
 }
 
+// mayAllBeHidden reports whether the idle writes are so few that all may have the numbers of pending writes.
+func (c idleCounts) mayAllBeHidden() bool {
+	return c.exists && c.sameValue+c.sameCall <= fewIdleWrites && (c.sameCall > 0 || c.unknownValue <= fewWrites)
+}
+
+// idleEvidence is what a history says about the numbers of its idle writes.
+type idleEvidence struct {
+	// repeatsNumber says that a write which may be idle has a number that was already in use.
+	repeatsNumber bool
+	// Deletes are counted apart, because a store such as etcd numbers every put, but not the delete of an absent key.
+	deletes, others idleCounts
+}
+
 // mayKeepNumbers is the order.Alternative.Applies of idleSame.
 func (d *document) mayKeepNumbers(v *history.View) bool {
 	e := d.idleEvidenceIn(v)
-	return e.repeatsNumber || e.exists && e.sameValue+cmp.Or(e.sameCall, e.unknownValue) <= fewIdleWrites
+	return e.repeatsNumber || e.deletes.mayAllBeHidden() || e.others.mayAllBeHidden()
 }
 
 // whyNoKeptNumbers is the order.Alternative.WhyNot of idleSame. The design is still worth a mention if the writes that
 // speak against it may not have been idle at all.
 func (d *document) whyNoKeptNumbers(v *history.View) string {
 	e := d.idleEvidenceIn(v)
-	if e.unknownValue == 0 || e.sameValue > fewIdleWrites || !slices.Contains(v.Info, true) {
-		return ""
+	isUncertain := func(c idleCounts) bool { return c.unknownValue > 0 && c.sameValue <= fewIdleWrites }
+	if slices.Contains(v.Info, true) && (isUncertain(e.deletes) || isUncertain(e.others)) {
+		return "no acknowledged write repeats a number"
 	}
-	return "no acknowledged write repeats a number"
+	return ""
 }
 
 func (d *document) idleEvidenceIn(recorded *history.View) (e idleEvidence) {
@@ -50,12 +67,18 @@ func (d *document) idleEvidenceIn(recorded *history.View) (e idleEvidence) {
 	}
 	v, _ := d.readHints(order.WithRecordedKeys(recorded))
 	k := d.keyNumbersIn(v, effectsOfWrites(v))
+	stores := k.effects.stores
 	isWrite := algo.Map(v.Read, func(isRead bool) bool { return !isRead })
 	for _, op := range d.numberedRewrites(v) {
 		isWrite[op] = true
 	}
 	mayBeIdle := func(op int32) bool { return isWrite[op] && !v.Info[op] && k.effects.change[op] != history.Changes }
-	stores := k.effects.stores
+	countsFor := func(op int32) *idleCounts {
+		if isDelete(v, op, k.effects.removal[op]) {
+			return &e.deletes
+		}
+		return &e.others
+	}
 	writers := map[keyAndValue]int{}
 	numberOf := make([]number, v.N)
 	for op := range int32(v.N) {
@@ -64,43 +87,42 @@ func (d *document) idleEvidenceIn(recorded *history.View) (e idleEvidence) {
 			writers[keyAndValue{v.Key[op], stores[op]}]++
 		}
 	}
-	e.exists = slices.ContainsFunc(v.Positions(), func(op int32) bool {
+	for op := range int32(v.N) {
 		hasRival := writers[keyAndValue{v.Key[op], stores[op]}] > 1 || writers[keyAndValue{v.Key[op], history.Absent}] > 0
-		return mayBeIdle(op) && (hasRival || k.effects.removal[op] != history.Keeps)
-	})
-	e.repeatsNumber = e.exists && d.unique != nil && !allDiffer(v, d.allKeys, partNames(d.unique))
+		if mayBeIdle(op) && (hasRival || k.effects.removal[op] != history.Keeps) {
+			countsFor(op).exists = true
+		}
+	}
+	e.repeatsNumber = (e.deletes.exists || e.others.exists) && d.unique != nil &&
+		!allDiffer(v, d.allKeys, partNames(d.unique))
 
 	lastValue := make([]history.Value, len(v.KeyName))
-	lastName := map[keyAndValue]int32{} // by input
-	inputOf := func(op int32) keyAndValue {
-		if v.In == nil {
-			return keyAndValue{key: v.Key[op]}
-		}
-		return keyAndValue{v.Key[op], v.In.At(int(op))}
-	}
+	lastName := map[keyAndValue]string{} // by input
 	realTime := realTimeOf(v)
 	for _, ops := range d.groupByNumber(v, numberOf) {
-		writes := algo.Count(ops, func(op int32) bool { return isWrite[op] })
-		for _, op := range ops {
-			if mayBeIdle(op) {
-				cameFirst := func(other int32) bool {
-					return realTime.Precedes(other, op) || v.Process[other] == v.Process[op] && v.Call[other] < v.Call[op]
-				}
-				e.repeatsNumber = e.repeatsNumber || writes > 1 || numberOf[op].isZero() || slices.ContainsFunc(ops, cameFirst)
-				switch stores[op] {
-				case history.Absent:
-					e.unknownValue++
-					if name, ok := lastName[inputOf(op)]; ok && name == v.F[op] {
-						e.sameCall++
-					}
-				case lastValue[v.Key[op]]:
-					e.sameValue++
-				}
+		writes := slices.DeleteFunc(slices.Clone(ops), func(op int32) bool { return !isWrite[op] })
+		for _, op := range writes {
+			input := keyAndValue{key: v.Key[op]}
+			if v.In != nil {
+				input.value = v.In.At(int(op))
 			}
-			if isWrite[op] {
-				lastValue[v.Key[op]] = stores[op]
-				lastName[inputOf(op)] = v.F[op]
+			cameFirst := func(other int32) bool {
+				return realTime.Precedes(other, op) || v.Process[other] == v.Process[op] && v.Call[other] < v.Call[op]
 			}
+			switch {
+			case !mayBeIdle(op):
+			case len(writes) > 1 || numberOf[op].isZero() || slices.ContainsFunc(ops, cameFirst):
+				e.repeatsNumber = true
+			case stores[op] == history.Absent:
+				countsFor(op).unknownValue++
+				if v.In != nil && lastName[input] == v.CanonicalName(op) {
+					countsFor(op).sameCall++
+				}
+			case stores[op] == lastValue[v.Key[op]]:
+				countsFor(op).sameValue++
+			}
+			lastValue[v.Key[op]] = stores[op]
+			lastName[input] = v.CanonicalName(op)
 		}
 	}
 	return e

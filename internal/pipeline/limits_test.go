@@ -102,3 +102,21 @@ func TestNoStatusOrCodeDependsOnWording(t *testing.T) {
 		}
 	})
 }
+
+func TestADesignForDeletesJoinsOneThatExplainsAnEarlierViolation(t *testing.T) {
+	text := timedHistory(`1-2 put a 1 "version":1`, `3-4 put a 1 "version":1`, "5-6 delete a - -", `7-8 put a 2 "version":1`)
+	wantWarning(t, checkText(t, withOracle("key-version"), text), pinyon.Consistent, "idle-writes=same,deletes=restart")
+}
+
+// Like etcd, this store numbers every put, but not the delete of an absent key.
+func TestNumberedPutsSayNothingAboutIdleDeletes(t *testing.T) {
+	var l loggedCalls
+	for range 20 {
+		l.write("put", 1, "in", 1)
+	}
+	l.timeOut("put", 0, 5)
+	l.index++
+	l.record("delete", 2, `"in":null`, "index")
+	l.record("get", 0, `"out":5`, "applied")
+	wantWarning(t, l.check(t, "kv", 0), pinyon.Consistent, "idle-writes=same")
+}

@@ -28,6 +28,8 @@ type Check struct {
 
 	// MeasuringOracles are for measuring staleness: those of the verdict, or else a guess.
 	MeasuringOracles []order.Oracle
+	// IsWithheld says that the verdict is unknown because it is open whether this is the right question.
+	IsWithheld bool
 	// GuessOracle does its work when it is first called.
 	GuessOracle func() *hints.OracleGuess
 }

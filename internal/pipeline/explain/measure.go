@@ -19,6 +19,7 @@ import (
 	"pinyon/internal/pipeline/hints"
 	"pinyon/internal/pipeline/reconsider"
 	"pinyon/internal/pipeline/settings"
+	"pinyon/internal/remark"
 )
 
 // Measure adds the warnings about hints to a verdict, and does the extra work that the options ask for: all levels, the
@@ -40,6 +41,10 @@ func Measure(ctx context.Context, c *decide.Check) error {
 	// of a growing history, whose warnings go into the final result.
 	if o.Engine.Mute && o.EarlierGuess != nil && hints.Names(c.Subject.View.Hints) != "" {
 		warnOfUnusedHints(ctx, &c.Result, c.GuessOracle)
+	}
+	if c.IsWithheld && hasMoreWork(o) { // any result would rest on the same doubtful assumption
+		remark.UndecidedAdvice.Note(rep, "--level all, --staleness and --anomalies are skipped while an assumption is in doubt")
+		return nil
 	}
 	// The checks of all levels and of anomalies can reuse this verdict (Known), if they would compute the same:
 	// the level must be built in, and the algorithm (opts.Engine) must not be forced.
@@ -86,11 +91,15 @@ func showRewritesAsWrites(r *decide.Result) {
 	}
 }
 
+// hasMoreWork reports whether the options ask for more than the verdict.
+func hasMoreWork(o *settings.Options) bool {
+	return o.Anomalies || o.Staleness || o.Level == definitions.AllLevels
+}
+
 // announceViolation passes a violation to o.ViolationFound, if the options ask for work that will delay the
 // result. A pass is not announced, because it may still turn out to be vacuous.
 func announceViolation(o *settings.Options, v *spec.Verdict) {
-	hasMoreWork := o.Anomalies || o.Staleness || o.Level == definitions.AllLevels
-	if hasMoreWork && v.Kind == spec.Violation && o.ViolationFound != nil {
+	if hasMoreWork(o) && v.Kind == spec.Violation && o.ViolationFound != nil {
 		o.ViolationFound(v)
 	}
 }

@@ -69,12 +69,16 @@ func (s *stream) keepWarnings(c *windowCheck) {
 // keepRemarks remembers what the check c has said, before some of its operations are discarded.
 func (s *stream) keepRemarks(ctx context.Context, c *windowCheck) {
 	s.keepWarnings(c)
-	v := c.plainSubject.View
 	if !s.totals.Partial {
 		s.remarks.notices = c.noticesMergedBy(remark.FirstWindow)
 	}
-	// A check warns of ambiguous reads only if the history has hints, and these may start later.
-	if hasHints(v) {
+	s.lookForAmbiguousReads(ctx, c)
+}
+
+// lookForAmbiguousReads updates sawHints and ambiguous. Such reads get a warning in place of a notice if the history has
+// hints, and these may start later.
+func (s *stream) lookForAmbiguousReads(ctx context.Context, c *windowCheck) {
+	if hasHints(c.plainSubject.View) {
 		s.remarks.sawHints = true
 	} else if s.level.Bound != nil && !s.remarks.ambiguous {
 		s.remarks.ambiguous = explain.HasAmbiguousReads(ctx, c.Result)
@@ -92,8 +96,10 @@ func (s *stream) addRemarks(c *windowCheck) {
 	s.keepWarnings(c)
 	notices := slices.Concat(s.remarks.notices, c.noticesMergedBy(remark.LastWindow))
 	warnings := s.remarks.warnings
-	if c.Kind == spec.Violation { // what it rests on does not depend on the other windows
-		warnings = c.ownWarnings()
+	if c.Kind == spec.Violation { // its own window says best what it rests on
+		own := c.ownWarnings()
+		isRepeated := func(w spec.Warning) bool { return slices.ContainsFunc(own, remark.SameAs(w)) }
+		warnings = slices.Concat(own, slices.DeleteFunc(slices.Clone(warnings), isRepeated))
 	}
 	if c.Guess != nil {
 		notices = append(notices, remark.InferredOracle.Notices(s.guess.evidence.Notice(c.plainSubject.View.Hints))...)
@@ -109,11 +115,12 @@ func (s *stream) addRemarks(c *windowCheck) {
 	if c.Kind == spec.Violation {
 		return
 	}
+	s.lookForAmbiguousReads(context.Background(), c) // the usual end of a stream is that its context is cancelled
 	named := s.windowOptions.Definitions.Oracles
 	declined := named != nil && len(named) == 0 // by --oracle none
 	switch {
 	case !s.remarks.ambiguous || declined:
-	case !s.remarks.sawHints && !hasHints(c.plainSubject.View):
+	case !s.remarks.sawHints:
 		explain.NoteRepeatedValues(in)
 	default:
 		in.Verdict.Warnings = append(in.Verdict.Warnings, remark.HintsStartLate.Warning(

@@ -68,6 +68,7 @@ var errNotApplicable = errors.New("the change does not apply to this history")
 // The verdict is unknown if there is an error, or if the allowance is spent.
 func (a answer) checkAgain(ctx context.Context, c change) (answer, error) {
 	other := a
+	other.IsWithheld = false  // that was about the verdict of a
 	if c.effort.IsMetered() { // a model program that fails must not cost the verdict
 		ctx = traits.WithOptionalSteps(ctx)
 	}

@@ -31,6 +31,9 @@ type departure struct {
 	assumption order.Assumption
 	order.Alternative
 	objection string // what in the history speaks against it, or ""
+	// isUnrelated says that it cannot explain the first violation. It may still be needed for a later one, once another
+	// departure has explained the first.
+	isUnrelated bool
 }
 
 // storeDesigns are the designs that might explain a violation under the strictest one.
@@ -182,10 +185,11 @@ func otherDesigns(
 		for _, assumption := range oracle.Assumptions {
 			without := slices.Clone(designs)
 			for _, alternative := range assumption.Alternatives {
-				if oracle.WithSettings == nil || alternative.Affects != nil && !mayRestOn(alternative.Affects(v), v, violation) {
+				if oracle.WithSettings == nil {
 					continue
 				}
 				d := departure{oracle: i, assumption: assumption, Alternative: alternative}
+				d.isUnrelated = alternative.Affects != nil && !mayRestOn(alternative.Affects(v), v, violation)
 				if alternative.Applies != nil && !alternative.Applies(v) {
 					if alternative.WhyNot != nil {
 						d.objection = alternative.WhyNot(v)
@@ -213,7 +217,9 @@ func otherDesigns(
 		return len(design)
 	}
 	slices.SortStableFunc(designs, func(a, b []departure) int { return rank(a) - rank(b) })
-	return designs[1:], unlikely
+	isUnrelated := func(d departure) bool { return d.isUnrelated }
+	designs = slices.DeleteFunc(designs[1:], func(design []departure) bool { return algo.All(design, isUnrelated) })
+	return designs, slices.DeleteFunc(unlikely, isUnrelated)
 }
 
 // withDepartures returns the oracles for a store with this design.

@@ -21,7 +21,6 @@ import (
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/decide"
 	"pinyon/internal/pipeline/errs"
-	"pinyon/internal/pipeline/internal/require"
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/pipeline/settings"
 	guessed "pinyon/internal/reading"
@@ -48,8 +47,9 @@ type otherReading struct {
 func (other otherReading) change(first answer) change {
 	c := change{reading: other, effort: allowance.Fair}
 	// A documented default leads only to a warning, but --require complete refuses a pass that has one.
+	differs, untried := other.warningKinds()
 	refusesWarning := first.Report.Verdict.Kind == spec.Consistent &&
-		slices.ContainsFunc(first.Options.Require, require.IsComplete)
+		(first.Options.Refuses(differs) || first.Options.Refuses(untried))
 	if other.basis == guessed.Inferred || other.basis == guessed.Default && refusesWarning {
 		c.effort = allowance.Decisive
 	}
@@ -58,6 +58,14 @@ func (other otherReading) change(first answer) change {
 		conditionOf(other.choices(true)), flagsOf(other.choices(true)), c.condition, flagsOf(other.choices(false)))
 	c.edit = func(input *interpret.Input, o *settings.Options) error { return input.Choose(other.choices(false), o) }
 	return c
+}
+
+// warningKinds returns the warnings that this reading gives another verdict, and that it was not decided.
+func (other otherReading) warningKinds() (differs, untried remark.Kind) {
+	if other.isUnit {
+		return remark.DefaultUnit, remark.UnitUntried
+	}
+	return remark.DefaultReading, remark.ReadingUntried
 }
 
 // errTooManyReadings is the failure of the readings beyond maxCombinations.
@@ -345,10 +353,7 @@ func (t trial) reportDisagreement() amendment {
 		return amendment{err: errs.Malformedf("%s: the verdict depends on %s. %s\n  %s\n  %s", t.first.Report.Path,
 			phrase.Printable(other.question()), phrase.Printable(request), phrase.Printable(first), phrase.Printable(second))}
 	}
-	kind := remark.DefaultReading
-	if other.isUnit {
-		kind = remark.DefaultUnit
-	}
+	kind, _ := other.warningKinds()
 	flags := flagsOf(other.choices(false))
 	return warning(kind.About(flags).Warning(
 		"not with "+flags,
@@ -359,10 +364,7 @@ func (t trial) reportDisagreement() amendment {
 // untriedWarning is for a reading that was not decided. why completes the clause "because they ...".
 func (other otherReading) untriedWarning(why string) spec.Warning {
 	flags := flagsOf(other.choices(false))
-	kind := remark.ReadingUntried
-	if other.isUnit {
-		kind = remark.UnitUntried
-	}
+	_, kind := other.warningKinds()
 	return kind.About(flags).Warning(
 		flags+" was not tried",
 		fmt.Sprintf("the verdict may depend on %s. Pinyon assumed that %s (%s). Other readings were not tried to the "+

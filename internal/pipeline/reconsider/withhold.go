@@ -13,7 +13,7 @@ import (
 )
 
 // withhold returns a with the verdict unknown. condition is a clause that says what the other check assumed, advice
-// says how to do without that check, and RanOut is the limit that ended it, or "".
+// says how to do without that check, and ranOut is the limit that ended it, or "".
 func (a answer) withhold(condition, advice, ranOut string) answer {
 	first := a.Report.Verdict
 	if first.Kind == spec.Unknown {
@@ -44,6 +44,7 @@ func (a answer) withhold(condition, advice, ranOut string) answer {
 		}
 	})
 	a.Report.Verdict = v
+	a.IsWithheld = true
 	return a
 }
 

@@ -86,9 +86,14 @@ type Options struct {
 	Started        time.Time // when the history had been read
 }
 
+// Refuses reports whether a warning of this kind makes a pass vacuous.
+func (o *Options) Refuses(kind remark.Kind) bool {
+	return slices.ContainsFunc(o.Require, require.IsComplete) && !o.Allow.Has(kind)
+}
+
 // SearchAsRequired lets the search use the whole budget, if the requirements would refuse a pass with unchecked gaps.
 func (o *Options) SearchAsRequired() {
-	if slices.ContainsFunc(o.Require, require.IsComplete) && !o.Allow.Has(remark.GapsUnchecked) {
+	if o.Refuses(remark.GapsUnchecked) {
 		o.Engine.Exhaustive = true
 	}
 }
