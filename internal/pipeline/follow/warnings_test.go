@@ -1,0 +1,30 @@
+package follow
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"pinyon/engine/spec"
+	"pinyon/internal/pipeline"
+	"pinyon/internal/remark"
+)
+
+func TestLackOfRoomDoesNotDependOnWording(t *testing.T) {
+	defer func(plain func(string) string) { remark.Reword = plain }(remark.Reword)
+	remark.Reword = func(text string) string { return fmt.Sprintf("%x", text) }
+	TestLackOfRoomInOneWindow(t)
+}
+
+func TestRepeatedValuesOfAnyWindowGetANotice(t *testing.T) {
+	const ops = 2000
+	for at, want := range map[int]bool{10: true, ops - 4: true, ops: false} {
+		repeats := map[int]string{at: "write 0", at + 1: "write -1", at + 2: "write 0", at + 3: "read = 0"}
+		text := script(`"model":"register"`, ops, except(repeats, inTurn("write N", "read = N")))
+		r := follow(t, pipeline.Options{MaxStaleness: "1"}, Options{}, text)
+		got := slices.ContainsFunc(r.Report.NoticeCodes.Label(r.Report.Notices), remark.RepeatedValues.IsNotice)
+		if got != want || r.Kind != spec.Consistent || !r.Report.Stream.Partial {
+			t.Errorf("with repeats at %d, got %s", at, r.text)
+		}
+	}
+}
