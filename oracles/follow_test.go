@@ -120,7 +120,11 @@ func TestHintsSpareTheSearch(t *testing.T) {
 		{gen.Shape{Model: "cas-register", Values: 5, Cas: .3, FailedCas: .5, Crash: .1}, "linearizable", "near-hints"},
 	} {
 		c.shape.Clients, c.shape.Ops, c.shape.Reads, c.shape.Hint = 16, 1000, .4, "zxid"
-		if got := deciders(t, shaped(t, c.shape), c.level, "zookeeper"); !slices.Equal(got, []string{c.want}) {
+		oracle := "zookeeper"
+		if c.shape.Crash > 0 { // to fit the timeouts into the gaps of the log may take a search
+			oracle += ":positions=shared"
+		}
+		if got := deciders(t, shaped(t, c.shape), c.level, oracle); !slices.Equal(got, []string{c.want}) {
 			t.Errorf("%+v: decided by %v", c.shape, got)
 		}
 	}
