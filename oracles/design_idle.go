@@ -125,6 +125,12 @@ func (d *document) idleEvidenceIn(recorded *history.View) (e idleEvidence) {
 			lastName[input] = v.CanonicalName(op)
 		}
 	}
+	// A model that says nothing makes every write a candidate. That is not worth a check if no call is repeated, and every
+	// write shows its own number.
+	lacksNumber := func(op int32) bool { return isWrite[op] && numberOf[op] == nil }
+	if c := &e.others; c.unknownValue > 0 && c.sameValue+c.sameCall == 0 && v.In != nil {
+		c.exists = slices.ContainsFunc(v.Positions(), lacksNumber)
+	}
 	return e
 }
 
