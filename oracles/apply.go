@@ -66,7 +66,9 @@ func (d *document) addParts(recorded *history.View, r *order.Rules) error {
 		}
 	}
 	if d.unique != nil {
-		d.findDuplicates(n.forUnique(), r, n.scope)
+		compared := *n
+		compared.View = d.withRecordedStrings(n.View, recorded)
+		d.findDuplicates(compared.forUnique(), r, n.scope)
 	}
 	if d.readsFrom != nil {
 		if err := d.readsFrom.apply(n, byHints, r); err != nil {

@@ -93,14 +93,14 @@ func (d *document) domains(v, recorded *history.View) []domain {
 	for _, p := range d.rules {
 		bySoft[p.soft] = append(bySoft[p.soft], p.domain(recorded))
 	}
-	if hard := append(bySoft[false], d.factDomains(v)...); hard != nil {
+	if hard := append(bySoft[false], d.factDomains(v, recorded)...); hard != nil {
 		return hard
 	}
 	return bySoft[true]
 }
 
 // factDomains returns the domains of the parts deps, unique, readsFrom and staleness, which are always hard.
-func (d *document) factDomains(v *history.View) (parts []domain) {
+func (d *document) factDomains(v, recorded *history.View) (parts []domain) {
 	write := func(i int32) bool { return !v.Read[i] && !v.Info[i] } // a completed one
 	writeToRead := func(ofWrite, ofRead string) domain {
 		return needing(write, func(i int32) bool { return v.Read[i] }, hasInt(v, ofWrite), hasInt(v, ofRead))
@@ -110,8 +110,9 @@ func (d *document) factDomains(v *history.View) (parts []domain) {
 	}
 	if d.unique != nil {
 		names := partNames(d.unique)
+		compared := d.withRecordedStrings(v, recorded)
 		has := func(i int32) bool {
-			_, ok := d.identity(v, i, names)
+			_, ok := d.identity(compared, i, names)
 			return ok
 		}
 		parts = append(parts, needing(write, write, has, has))

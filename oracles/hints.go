@@ -125,6 +125,23 @@ func numberStrings(hints history.Columns, names []string) {
 	}
 }
 
+// withRecordedStrings undoes numberStrings, for the parts that compare strings themselves. To those, a word such as
+// "null" is a name like any other.
+func (d *document) withRecordedStrings(v, recorded *history.View) *history.View {
+	f := d.readsFrom
+	if f == nil || d.declared.Fields[f.write] != rule.Str {
+		return v
+	}
+	copied := *v
+	copied.Hints = maps.Clone(v.Hints)
+	for _, name := range []string{f.write, f.read} {
+		if column := recorded.Hints[name]; column != nil {
+			copied.Hints[name] = column
+		}
+	}
+	return &copied
+}
+
 // checkHints finds the first unreadable value of each declared hint. It returns it as an error if the hint has a
 // notation. The other types have always taken such a value for a missing one, and files rely on that, so for them it
 // adds the value to r, which makes it a warning.

@@ -287,6 +287,17 @@ func TestReadsFromTakesStrings(t *testing.T) {
 	}
 }
 
+func TestReadsFromDoesNotWeakenUnique(t *testing.T) {
+	for _, hints := range []string{`{"p":"a"}`, `{"p":"null"}`, `{"p":""}`, `{"p":7}`} {
+		for _, body := range []string{"unique: p", "unique: p\nreads_from: {read: p, write: p}"} {
+			r, err := apply(loadSpelled(t, spelling{typ: "string"}, body), puts(t, hints, hints))
+			if err != nil || len(r.Findings) == 0 {
+				t.Errorf("%s: no finding for two writes with %s; the error is %v", body, hints, err)
+			}
+		}
+	}
+}
+
 // puts returns a View of puts, which have the given JSON objects as their hints. A pending put follows them.
 func puts(t *testing.T, objects ...string) *history.View {
 	h := &history.Of[int, int]{}
