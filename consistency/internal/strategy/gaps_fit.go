@@ -102,8 +102,13 @@ func (c *checker) walkEachKey(b budget.Budget, r *order.Rules, keys [][]int32, e
 	}
 	examples := algo.Group(len(r.View.KeyName), example, func(op int32) int32 { return r.View.Key[op] })
 	var parts []spec.Part
+	isUndecided := false
 	for _, ops := range keys {
-		part, err := c.walk(b, r, ops, func(p *walk.Problem) {
+		share := b
+		if isUndecided { // there can be no pass now, but this key may show a violation quickly
+			share = b.Share(statesToPassOnce(len(ops)))
+		}
+		part, err := c.walk(share, r, ops, func(p *walk.Problem) {
 			for _, op := range examples.Of(r.View.Key[ops[0]]) {
 				position, _ := slices.BinarySearch(ops, op)
 				p.Example = append(p.Example, int32(position))
@@ -116,12 +121,10 @@ func (c *checker) walkEachKey(b budget.Budget, r *order.Rules, keys [][]int32, e
 			part.Culprit = r.View.KeyName[r.View.Key[ops[0]]]
 			return part, err
 		}
-		if part.Kind == spec.Unknown { // there can be no pass now, but a later key may show a violation quickly
-			b = b.Share(statesToPassOnce(len(ops)))
-		}
+		isUndecided = isUndecided || part.Kind == spec.Unknown
 		parts = append(parts, part)
 	}
-	if question.WorstVerdict(parts) == spec.Unknown {
+	if isUndecided {
 		return spec.Part{Kind: spec.Unknown}, nil
 	}
 	merged, err := mergeKeys(b, r, parts, c.readsCommute())
