@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/pipeline/decide"
+	"pinyon/internal/pipeline/internal/retries"
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/remark"
 )
@@ -42,31 +43,40 @@ func warnOfRetries(r *decide.Result, input *interpret.Input) {
 	if s := r.Report.Subject; s != nil && len(doubts.Provisional) > 0 {
 		s.Provisional = cmp.Or(whyRetriesMayUndo(r, doubts.Provisional), s.Provisional)
 	}
+	if input.Raw.Header.PendingExpires <= 0 {
+		doubts.Unlimited = ""
+	}
+	r.Warn(RetryWarnings(r, doubts)...)
+}
+
+// RetryWarnings returns a warning for each of the doubts that bears on the verdict of r.
+func RetryWarnings(r *decide.Result, doubts retries.Doubts) (warnings []spec.Warning) {
 	if doubts.SeveralClients != "" {
-		r.Warn(remark.SharedRequestID.Warning(
+		warnings = append(warnings, remark.SharedRequestID.Warning(
 			"different clients share a request id",
 			interpret.SharedIDWarning(doubts.SeveralClients)))
 	}
 	if r.Report.Verdict.Kind != spec.Consistent {
-		return
+		return warnings
 	}
 	if doubts.LeftSession != "" && !r.OrdersSessionsByTime() {
-		r.Warn(remark.RetryOutsideSession.Warning(
+		warnings = append(warnings, remark.RetryOutsideSession.Warning(
 			"some retries lack session order",
 			"a request is not in the session that got its answer, because that session made other calls since the "+
 				"first attempt, or is another client's, as for "+doubts.LeftSession+
 				". The check may have missed that the session's later calls do not see the request"))
 	}
-	if doubts.Unlimited != "" && input.Raw.Header.PendingExpires > 0 {
-		r.Warn(remark.RetryNeverExpires.Warning(
+	if doubts.Unlimited != "" {
+		warnings = append(warnings, remark.RetryNeverExpires.Warning(
 			"retried requests do not expire",
 			"--pending-expires was not applied to requests with several pending attempts and no answer, such as "+
 				doubts.Unlimited+", so the check may have missed that one took effect too late"))
 	}
 	if doubts.DisputedHints != "" && len(r.Definitions.Oracles) > 0 {
-		r.Warn(remark.RetryHintsDiffer.Warning(
+		warnings = append(warnings, remark.RetryHintsDiffer.Warning(
 			"the hints of some retries were not used",
 			"the answers to one request have different hints, as for "+doubts.DisputedHints+
 				". Those hints were not used, so the check may have missed that the store applied the request twice"))
 	}
+	return warnings
 }

@@ -117,6 +117,7 @@ func (s *stream) noteCompletion(w *window, i int) {
 type lateOp struct {
 	key       *keyState
 	call, end int64
+	isLost    bool   // its lines are gone for good
 	why       string // replaces the usual reason for giving the key up
 }
 
@@ -129,7 +130,7 @@ func (s *stream) accommodateLateOps(late []lateOp) (changed bool) {
 			changed = s.restoreKeys([]*keyState{k}) || changed // which may lower k.horizon
 		}
 		switch {
-		case op.end < k.horizon:
+		case op.isLost || op.end < k.horizon:
 			why := cmp.Or(op.why, "a line arrived after the operations from its time had been discarded")
 			s.giveUp([]*keyState{k}, why)
 			changed = true

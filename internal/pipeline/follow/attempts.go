@@ -13,6 +13,7 @@ import (
 // windowRequest is the attempts of one request that are in a window, as they were recorded.
 type windowRequest struct {
 	id         history.Value
+	digest     digest // of id
 	attempts   []int
 	call       int64 // the first call of an attempt that did not fail, or history.Never
 	end        int64 // the first answer, or history.Never
@@ -38,7 +39,7 @@ func (s *stream) findRequests(w *window) {
 		}
 		r := byID[id]
 		if r == nil {
-			r = &windowRequest{id: id, call: history.Never, end: history.Never, answer: -1}
+			r = &windowRequest{id: id, digest: digestOf(id.Text()), call: history.Never, end: history.Never, answer: -1}
 			r.isRead = opname.KindOf(w.F(i)) == opname.Read
 			byID[id] = r
 			w.requests = append(w.requests, r)
@@ -57,6 +58,22 @@ func (s *stream) findRequests(w *window) {
 		} else if !w.NoOut(i) && s.normalized(w.Out(i)) != s.normalized(w.Out(r.answer)) {
 			r.isDisputed = true
 		}
+	}
+	for _, r := range w.requests {
+		if r.isRead && s.requests.all[r.digest].staysApart {
+			w.separate(r)
+		}
+	}
+}
+
+// separate keeps a check from joining the attempts of the read r, although those in w may agree.
+func (w *window) separate(r *windowRequest) {
+	if r.isDisputed {
+		return
+	}
+	r.isDisputed = true
+	for _, i := range r.attempts {
+		w.SetRequest(i, history.Absent)
 	}
 }
 

@@ -121,7 +121,8 @@ func (s *stream) makeDependentsPending(w *window, keys []*keyState) {
 		pendingUntil[s.keys[""]] = latest
 	}
 	for i := range w.Len() {
-		if until, isCut := pendingUntil[w.key(i)]; isCut && w.joinedCall(i) <= until {
+		until, isCut := pendingUntil[w.key(i)]
+		if r := w.requestOf(i); isCut && w.joinedCall(i) <= until || r != nil && s.lacksFirstCall(r) {
 			s.makePending(w, i)
 		}
 	}

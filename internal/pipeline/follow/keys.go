@@ -42,6 +42,8 @@ type keyState struct {
 
 	cutWithPending bool // it had a pending update when it was cut
 
+	lastLateRetry string // where the latest retry of an update is that was left out (requests.go), or ""
+
 	// For a guessed oracle; see guess.go.
 	cutWithGuessedOracle bool  // the oracle was in force when some of its operations were discarded
 	agreedUntil          int64 // the operations that returned before this time have passed without a dispute

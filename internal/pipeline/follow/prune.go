@@ -216,7 +216,11 @@ func (p *pruner) pruneKey(k passedKey) {
 	}
 	request.Horizon = p.viewTime(horizon)
 	cut := p.cutter.FindCut(request)
-	cut.Drop = append(cut.Drop, pendingReads...)
+	for _, x := range pendingReads {
+		if p.releasePendingRead(p.window, p.check.windowOp(x), horizon) {
+			cut.Drop = append(cut.Drop, x)
+		}
+	}
 	if len(cut.Drop) > 0 || cut.NewStart {
 		p.applyCut(k.keyState, &cut, horizon)
 		k.cutWithPending = k.cutWithPending || hasPendingUpdate

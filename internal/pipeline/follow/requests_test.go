@@ -51,9 +51,11 @@ func TestRequestsAgreeWithTheFinishedHistory(t *testing.T) {
 		texts := retriedPuts(random, 1+random.IntN(2), n%2 == 0)
 		o := pipeline.Options{PendingExpires: time.Duration(random.IntN(2)) * time.Millisecond}
 		how := Options{Punctual: true, KeepGoing: n%3 == 0, Totals: func(*report.Stream) {}}
-		want := checkFinished(t, o, texts...).Kind
-		if r := followPipes(t, tinyWindows, o, how, texts...); r.Kind != want {
-			t.Fatalf("history %d is %v, but got %s", n, want, pipeline.Explain(&r.Report))
+		whole := checkFinished(t, o, texts...)
+		want := whole.Kind
+		r := followPipes(t, tinyWindows, o, how, texts...)
+		if r.Kind != want || want == spec.Consistent && !slices.Equal(retryCodes(r.Result), retryCodes(whole)) {
+			t.Fatalf("history %d is %v %v, but got %s", n, want, retryCodes(whole), pipeline.Explain(&r.Report))
 		}
 		verdicts[want]++
 	}

@@ -101,6 +101,8 @@ func (s *stream) addRemarks(c *windowCheck) {
 		isRepeated := func(w spec.Warning) bool { return slices.ContainsFunc(own, remark.SameAs(w)) }
 		warnings = slices.Concat(own, slices.DeleteFunc(slices.Clone(warnings), isRepeated))
 	}
+	warnings = s.withRetryWarnings(c, warnings)
+	notices = append(notices, s.lateRetryNotices(c)...)
 	if c.Guess != nil {
 		notices = append(notices, remark.InferredOracle.Notices(s.guess.evidence.Notice(c.plainSubject.View.Hints))...)
 		warnings = slices.Concat(s.guess.evidence.Warnings(), warnings)

@@ -68,6 +68,7 @@ const (
 // window is some lines, parsed as a history.
 type window struct {
 	*history.Raw
+	pieces    []*history.Raw // by file, what Raw was merged from
 	lines     []line
 	opLines   []opLines // by operation
 	noteLines []int32   // the notes, as indexes into lines
@@ -107,6 +108,7 @@ func (s *stream) parse(lines []line) (w *window, err error) {
 		pieces = append(pieces, h)
 		from = to
 	}
+	w.pieces = pieces
 	w.Raw = pieces[0]
 	if len(pieces) > 1 {
 		// The headers may disagree only on what the options override. namesByFile puts the file's name into that

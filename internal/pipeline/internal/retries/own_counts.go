@@ -3,66 +3,65 @@ package retries
 // This file tells whether two clients may have used one request id by accident, because each numbers its own requests.
 
 import (
+	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"unicode"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
-// numberedID is a request id that is split around its last number, as "req-7" is into "req-", 7 and "".
-type numberedID struct {
-	before string
-	number int
-	after  string
-}
-
-// splitID splits an id. ok is false if it has no number that a client could have counted up to.
-func splitID(id string) (_ numberedID, ok bool) {
+// MayBeOwnCount reports whether a request id, which several clients sent, could be each one's own count. hasSent says
+// whether a client sent some other id. The ids are given as their Text.
+//
+// An id with one number, such as 7 or "req-7", could always be a count. One with more digits, such as a UUID, was
+// probably made to be unique. It could be a count only if two of the clients also used the number before or after it.
+func MayBeOwnCount[Client comparable](id string, clients []Client, hasSent func(Client, string) bool) bool {
 	const digits = "0123456789"
 	end := strings.LastIndexAny(id, digits) + 1
 	before := strings.TrimRight(id[:end], digits)
 	number, err := strconv.ParseInt(id[len(before):end], 10, 32)
-	return numberedID{before: before, number: int(number), after: id[end:]}, err == nil
+	if err != nil { // it has no number that a client could have counted up to
+		return false
+	}
+	if !strings.ContainsFunc(before, unicode.IsDigit) {
+		return true
+	}
+	var neighbors []string
+	for _, width := range []int{1, end - len(before)} { // a count may be padded with zeros
+		for _, n := range []int64{number - 1, number + 1} {
+			neighbors = append(neighbors, fmt.Sprintf("%s%0*d%s", before, width, n, id[end:]))
+		}
+	}
+	counting := map[Client]bool{}
+	for _, client := range clients {
+		if slices.ContainsFunc(neighbors, func(neighbor string) bool { return hasSent(client, neighbor) }) {
+			counting[client] = true
+		}
+	}
+	return len(counting) > 1
 }
 
 // firstWithOwnCount returns where the first request is that several clients sent, and whose id could be each one's own
 // count. It returns "" if there is none.
-//
-// An id with one number, such as 7 or "req-7", could always be a count. One with more digits, such as a UUID, was
-// probably made to be unique. It could be a count only if two of the clients also used the number before or after it.
 func (j joiner) firstWithOwnCount(requests []request) string {
 	type use struct {
 		client history.Value
-		id     numberedID
+		id     string
 	}
 	uses := sync.OnceValue(func() map[use]bool {
 		all := map[use]bool{}
 		for i := range j.Len() {
-			if id, ok := splitID(j.Request(i).Text()); ok {
-				all[use{j.client(i), id}] = true
-			}
+			all[use{j.client(i), j.Request(i).Text()}] = true
 		}
 		return all
 	})
+	hasSent := func(client history.Value, id string) bool { return uses()[use{client, id}] }
 	for _, r := range requests {
-		id, ok := splitID(j.Request(r.first).Text())
-		if !ok || !j.hasSeveralClients(r) {
-			continue
-		}
-		if !strings.ContainsFunc(id.before, unicode.IsDigit) {
-			return j.Where(r.first)
-		}
-		counting := map[history.Value]bool{} // by client
-		for _, i := range r.attempts {
-			for _, neighbor := range []int{id.number - 1, id.number + 1} {
-				if uses()[use{j.client(i), numberedID{id.before, neighbor, id.after}}] {
-					counting[j.client(i)] = true
-				}
-			}
-		}
-		if len(counting) > 1 {
+		if j.hasSeveralClients(r) && MayBeOwnCount(j.Request(r.first).Text(), algo.Map(r.attempts, j.client), hasSent) {
 			return j.Where(r.first)
 		}
 	}
