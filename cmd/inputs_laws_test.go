@@ -1,15 +1,13 @@
 package cmd
 
-// These laws hold for every case of testdata/inputs/CASES.tsv. PINYON_INPUTS can name another directory with such a file.
+// These laws hold for every case of testdata/inputs/CASES.tsv.
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -23,7 +21,7 @@ import (
 
 // inputCases enters the directory of the cases, and returns the arguments of each.
 func inputCases(t *testing.T) (cases [][]string) {
-	t.Chdir(cmp.Or(os.Getenv("PINYON_INPUTS"), "../testdata/inputs"))
+	t.Chdir("../testdata/inputs")
 	for _, line := range linesOf(t, "CASES.tsv")[1:] {
 		cases = append(cases, strings.Fields(strings.ReplaceAll(strings.Split(line, "\t")[2], "'", "")))
 	}
