@@ -57,7 +57,7 @@ var (
 	LenientModelPasses = notice("lenient-model-passes", Violations, NoWindow,
 		"The history passes with a more lenient model.")
 	RetriesExplain = notice("retries-explain", Violations, NoWindow,
-		"The history passes if the store does not recognize retries. With `--follow`, it may.")
+		"A store that does not recognize retries could explain the violation.")
 	LateWrite = notice("late-write", Passes, LastWindow,
 		"The history fails unless a timed-out write took effect unusually late.")
 	LevelIncomplete = notice("level-incomplete", AnyVerdict, NoWindow,

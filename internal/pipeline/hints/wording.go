@@ -112,11 +112,13 @@ func (g *OracleGuess) Warnings() (warnings []spec.Warning) {
 		if c != g.Used() {
 			where = ""
 		}
+		kind := remark.InferredOracleContradicted
 		advice := "If that oracle is right for your store, this is a bug, and --oracle " + c.Oracle + " reports it"
 		if len(c.Contradicting) == 0 && !c.KeysClash {
+			kind = remark.InferredOracleUntested
 			advice = "If that oracle is right for your store, pass --oracle " + c.Oracle
 		}
-		warnings = append(warnings, remark.InferredOracleDropped.OfOracle(c.Oracle).Warning(
+		warnings = append(warnings, kind.OfOracle(c.Oracle).Warning(
 			fmt.Sprintf("the inferred oracle %s was not used%s", c.Oracle, where),
 			fmt.Sprintf("oracle %s fits the hint names, but %s, so it was not used%s. "+
 				"Pinyon may therefore miss stale reads. %s. If not, pass --oracle none",

@@ -45,7 +45,8 @@ func Complete(v *spec.Verdict, allowed Allowed) {
 		}
 	}
 	if v.Kind == spec.Consistent && briefs != nil {
-		v.Unmet = append(v.Unmet, fmt.Sprintf("required a complete check, but %s; to accept that, add --allow %s",
+		v.Unmet = append(v.Unmet, fmt.Sprintf(
+			"required a complete check, but %s; do as the warning says, or if you accept the risk, add --allow %s",
 			strings.Join(briefs, ", and "), strings.Join(slices.Compact(algo.Sorted(codes)), ",")))
 		v.Kind = spec.Vacuous
 	}
