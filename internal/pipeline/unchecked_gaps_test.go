@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"pinyon"
 )
@@ -49,8 +50,8 @@ func (l *loggedCalls) check(t *testing.T, model string, maxStates int64) *pinyon
 }
 
 // The last dequeue returns a timed-out element, although no index is free. But if any write may be idle, every index
-// may be free, and the walk needs many more states to refute that.
-func TestUncheckedGapsExcuseNoViolation(t *testing.T) {
+// may be free, and the walk needs many more states to refute that. Nothing in the history suggests such a store.
+func TestUnlikelyDesignCostsNoViolation(t *testing.T) {
 	var l loggedCalls
 	for i := range 500 {
 		l.write("enqueue", 0, "in", i)
@@ -62,6 +63,30 @@ func TestUncheckedGapsExcuseNoViolation(t *testing.T) {
 	l.write("dequeue", 0, "out", 1000)
 	result := l.check(t, "queue", 2000)
 	if result.Kind != pinyon.Violation {
+		t.Errorf("got %s", result)
+	}
+}
+
+// The reads need nine timed-out adds, and no index is free. If idle writes keep the index, eight are free. That is still
+// too few, but there are more ways to fill them than the walk tries.
+func TestUncheckedGapsExcuseNoViolation(t *testing.T) {
+	var l loggedCalls
+	for element := range 1000 {
+		l.write("add", 1, "in", element)
+	}
+	for element := range 30 {
+		l.timeOut("add", 0, element)
+	}
+	for element := range 8 {
+		l.write("add", 1, "in", element)
+	}
+	l.replyDelay = 100 // so the reads overlap, and none fails before the others
+	for element := range 9 {
+		l.find(0, element)
+	}
+	// The check of the other design takes all the time that it gets. No budget may let the history pass.
+	o := pinyon.Options{Model: "set", Oracles: []string{"applied-index"}, Budget: 5 * time.Second}
+	if result := checkText(t, o, `{"pinyon":"history","version":1}`+"\n"+l.lines.String()); result.Kind == pinyon.Consistent {
 		t.Errorf("got %s", result)
 	}
 }

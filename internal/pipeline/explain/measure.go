@@ -43,7 +43,8 @@ func Measure(ctx context.Context, c *decide.Check) error {
 		warnOfUnusedHints(ctx, &c.Result, c.GuessOracle)
 	}
 	if c.IsWithheld && hasMoreWork(o) { // any result would rest on the same doubtful assumption
-		remark.UndecidedAdvice.Note(rep, "--level all, --staleness and --anomalies are skipped while an assumption is in doubt")
+		remark.UndecidedAdvice.Note(rep,
+			"--level all, --staleness and --anomalies are skipped while an assumption is in doubt")
 		return nil
 	}
 	// The checks of all levels and of anomalies can reuse this verdict (Known), if they would compute the same:

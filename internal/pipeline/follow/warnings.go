@@ -75,8 +75,8 @@ func (s *stream) keepRemarks(ctx context.Context, c *windowCheck) {
 	s.lookForAmbiguousReads(ctx, c)
 }
 
-// lookForAmbiguousReads updates sawHints and ambiguous. Such reads get a warning in place of a notice if the history has
-// hints, and these may start later.
+// lookForAmbiguousReads updates sawHints and ambiguous. Such reads get a warning in place of a notice if the history
+// has hints, and these may start later.
 func (s *stream) lookForAmbiguousReads(ctx context.Context, c *windowCheck) {
 	if hasHints(c.plainSubject.View) {
 		s.remarks.sawHints = true

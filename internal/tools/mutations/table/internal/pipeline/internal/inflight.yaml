@@ -2,5 +2,5 @@
   file: inflight.go
   old: 'h.SetRequest(i, request)'
   new: '_ = request'
-  test: TestRequestKeepsAnAttemptWhoseResultIsHidden
-  package: internal/pipeline/follow
+  test: TestRetries
+  package: internal/pipeline
