@@ -96,7 +96,7 @@ func TestEveryKeyOfAClusterFileHasAnEffect(t *testing.T) {
 		config := f.parsed.AdapterConfig(adapter.Config{})
 		p := f.parsed
 		nodes := []any{p.Setup, p.Start, p.Ready, p.Bootstrap, p.OneByOne, p.Env, p.URL, p.Endpoint, p.Services,
-			p.Through, f.ModelCommand()}
+			p.Through, f.ModelCommand(), f.AlsoAllows([]string{"complete"}, nil)}
 		return fmt.Sprintf("%#v %#v %#v", claim, config, nodes), nil
 	}
 	// These keys are accepted only beside others.
@@ -105,7 +105,7 @@ func TestEveryKeyOfAClusterFileHasAnEffect(t *testing.T) {
 		"connect_through": {"services": `{proxy: {start: x, url: "redis://$PINYON_IP:2"}}`},
 	}
 	samples := []string{"7", "7s", "true", "one-by-one", "set", "sequential", "[etcd]", "[power]", "{sample: x}",
-		"{SAMPLE: [1, 2]}", "redis://$PINYON_IP:2", "{sample: {start: x}}", "proxy", "never"}
+		"{SAMPLE: [1, 2]}", "redis://$PINYON_IP:2", "{sample: {start: x}}", "proxy", "never", "[gaps-unchecked]"}
 	for _, key := range clusterfile.KnownKeys {
 		base := maps.Clone(plain)
 		maps.Copy(base, needs[key])

@@ -127,9 +127,9 @@ var (
 	AssumptionBroken = warning("assumption-broken", AnyVerdict, AnyWindow,
 		"The history fails a Go oracle's test of its assumption, so some hints were not used.")
 	InferredOracleUntested = warning("inferred-oracle-untested", AnyVerdict, WholeHistory,
-"An oracle fits the hint names, but was not used where a brief check could not confirm it.")
-InferredOracleContradicted = warning("inferred-oracle-contradicted", AnyVerdict, WholeHistory,
-"An oracle fits the hint names, but the history contradicts it. If the oracle is right, the store has a bug.")
+		"An oracle fits the hint names, but was not used where a brief check could not confirm it.")
+	InferredOracleContradicted = warning("inferred-oracle-contradicted", AnyVerdict, WholeHistory,
+		"An oracle fits the hint names, but the history contradicts it. If the oracle is right, the store has a bug.")
 )
 
 // The kind of a warning or a notice that has no code.
