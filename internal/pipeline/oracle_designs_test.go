@@ -468,8 +468,13 @@ func TestVerdictIsUnknownIfAnotherDesignIsUndecided(t *testing.T) {
 	o.Level = "all"
 	result := checkText(t, o, timedHistory(`1-9 put a 1 "version":2`, `1-9 put a 2 "version":3`, `10-30 delete a - -`,
 		`10-30 put a 1 "version":1`, `10-30 put a 1 "version":4`, `10-30 put a 1 "version":2`, "40-41 get a 1 -"))
+	for _, rung := range result.Report.Ladder.Rungs {
+		if rung.Kind != pinyon.Unknown {
+			t.Errorf("level %s is %s under the doubtful design", rung.Level, rung.Kind)
+		}
+	}
 	for _, want := range []string{"deletes=continue", "deletes=restart", "suspected: key a", "line 7"} {
-		if result.Kind != pinyon.Unknown || !strings.Contains(result.String(), want) || result.Report.Ladder != nil {
+		if result.Kind != pinyon.Unknown || !strings.Contains(result.String(), want) {
 			t.Errorf("want an unknown verdict with %q, got %s", want, result)
 		}
 	}

@@ -86,7 +86,8 @@ func TestUncheckedGapsExcuseNoViolation(t *testing.T) {
 	}
 	// The check of the other design takes all the time that it gets. No budget may let the history pass.
 	o := pinyon.Options{Model: "set", Oracles: []string{"applied-index"}, Budget: 5 * time.Second}
-	if result := checkText(t, o, `{"pinyon":"history","version":1}`+"\n"+l.lines.String()); result.Kind == pinyon.Consistent {
+	result := checkText(t, o, `{"pinyon":"history","version":1}`+"\n"+l.lines.String())
+	if result.Kind != pinyon.Violation && result.Report.Suspected == nil {
 		t.Errorf("got %s", result)
 	}
 }

@@ -1,6 +1,6 @@
 package decide
 
-// This file is the stage that reaches a verdict under one reading of the history. It completes the definitions, binds
+// This file reaches a verdict under one reading of the history. It completes the definitions, binds
 // the history to its model, and runs the engine. analysis.go runs an analysis instead.
 
 import (

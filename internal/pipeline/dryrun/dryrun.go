@@ -50,7 +50,7 @@ func Describe(ctx context.Context, out *report.DryRun, input *interpret.Input, o
 	var idle []spec.Warning
 	if d.Subject != nil {
 		d.Report.Format = d.out.Format
-		idle = explain.NoteIdleSettings(&d.Result, d.Options, &d.Input.Claim, d.Subject.View)
+		idle = explain.WarnOfIdleSettings(&d.Result, d.Options, &d.Input.Claim, d.Subject.View)
 	}
 	d.listKinds()
 	d.listUnused()
@@ -125,7 +125,7 @@ func describeTime(h *history.Raw, file *importers.WrittenFile) *report.DryRunTim
 	return t
 }
 
-// decode finds the definitions and sets d.subject, as a check does.
+// decode finds the definitions and sets d.Subject, as a check does.
 func (d *dryRun) decode(ctx context.Context) error {
 	r := &d.Result
 	o := d.Options
@@ -157,7 +157,7 @@ func (d *dryRun) decode(ctx context.Context) error {
 	return nil
 }
 
-// decodeForAnalysis sets d.subject. An analysis decodes and judges in one pass, without a search, so it is run and its
+// decodeForAnalysis sets d.Subject. An analysis decodes and judges in one pass, without a search, so it is run and its
 // findings are dropped.
 func (d *dryRun) decodeForAnalysis(a models.Analysis) error {
 	r := &d.Result

@@ -108,7 +108,7 @@ func noteUncheckedReads(r *decide.Result, imported *importers.Report) {
 // the whole history.
 func AdaptToTruncation(r *decide.Result, path string, input *interpret.Input, err error) error {
 	switch {
-	// readSegments sets InitialUnknown if something was dropped. Find is "" unless path has segments.
+	// Package read sets InitialUnknown if something was dropped. Find is "" unless path has segments.
 	case !input.Claim.InitialUnknown || segments.Find(path) == "":
 	case errors.Is(err, models.ErrNeedsInitial):
 		return read.NeedsBeginningError(path, "model "+r.Definitions.Model.Name)

@@ -13,13 +13,13 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/pipeline/decide"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/hints"
 	"pinyon/internal/pipeline/reconsider"
 	"pinyon/internal/pipeline/settings"
-	"pinyon/internal/remark"
 )
 
 // Measure adds the warnings about hints to a verdict, and does the extra work that the options ask for: all levels, the
@@ -42,10 +42,8 @@ func Measure(ctx context.Context, c *decide.Check) error {
 	if o.Engine.Mute && o.EarlierGuess != nil && hints.Names(c.Subject.View.Hints) != "" {
 		warnOfUnusedHints(ctx, &c.Result, c.GuessOracle)
 	}
-	if c.IsWithheld && hasMoreWork(o) { // any result would rest on the same doubtful assumption
-		remark.UndecidedAdvice.Note(rep,
-			"--level all, --staleness and --anomalies are skipped while an assumption is in doubt")
-		return nil
+	if c.IsWithheld {
+		return errs.Located(rep.Path, withholdMeasurements(ctx, c))
 	}
 	// The checks of all levels and of anomalies can reuse this verdict (Known), if they would compute the same:
 	// the level must be built in, and the algorithm (opts.Engine) must not be forced.
@@ -81,6 +79,35 @@ func Measure(ctx context.Context, c *decide.Check) error {
 	return errs.Located(rep.Path, err)
 }
 
+// withholdMeasurements gives each measurement that was asked for an unknown result. Any other would rest on the
+// assumption for which the verdict was withheld.
+func withholdMeasurements(ctx context.Context, c *decide.Check) error {
+	const why = "an assumption is in doubt"
+	rep := &c.Report
+	o := c.Options
+	rep.Budget.Spent = time.Since(o.Started)
+	if o.Staleness {
+		rep.Staleness.Asked = true
+		rep.Staleness.Why = why
+	}
+	if o.Anomalies {
+		rep.Census = &consistency.Census{Reason: why}
+	}
+	if o.Level != definitions.AllLevels {
+		return nil
+	}
+	// Only the names of the levels are needed, which depend on the model.
+	named, err := consistency.Climb(ctx, c.Subject, consistency.Options{MaxStates: 1, Mute: true})
+	if err != nil {
+		return err
+	}
+	rep.Ladder = &consistency.Ladder{SmallestT: -1, NoK: why, NoT: why, NoStaleness: why}
+	rep.Ladder.Rungs = algo.Map(named.Rungs, func(r consistency.Rung) consistency.Rung {
+		return consistency.Rung{Level: r.Level, Kind: spec.Unknown, Reason: why, Undecided: true}
+	})
+	return nil
+}
+
 // showRewritesAsWrites gives explanations and measurements the writes that the check had: the oracles may count some
 // operations as writes that the model calls reads.
 func showRewritesAsWrites(r *decide.Result) {
@@ -92,15 +119,11 @@ func showRewritesAsWrites(r *decide.Result) {
 	}
 }
 
-// hasMoreWork reports whether the options ask for more than the verdict.
-func hasMoreWork(o *settings.Options) bool {
-	return o.Anomalies || o.Staleness || o.Level == definitions.AllLevels
-}
-
 // announceViolation passes a violation to o.ViolationFound, if the options ask for work that will delay the
 // result. A pass is not announced, because it may still turn out to be vacuous.
 func announceViolation(o *settings.Options, v *spec.Verdict) {
-	if hasMoreWork(o) && v.Kind == spec.Violation && o.ViolationFound != nil {
+	hasMoreWork := o.Anomalies || o.Staleness || o.Level == definitions.AllLevels
+	if hasMoreWork && v.Kind == spec.Violation && o.ViolationFound != nil {
 		o.ViolationFound(v)
 	}
 }

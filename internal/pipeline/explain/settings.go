@@ -13,12 +13,12 @@ import (
 // ReportSettings ends a check that has a verdict, and reports each setting that it did not take. h is the header as
 // the history has it.
 func ReportSettings(r *decide.Result, o *settings.Options, h *history.Header) {
-	r.Warn(NoteIdleSettings(r, o, h, r.Report.Subject.View)...)
+	r.Warn(WarnOfIdleSettings(r, o, h, r.Report.Subject.View)...)
 }
 
-// NoteIdleSettings returns a warning for each setting that has no effect on the check of v. It also takes such settings
+// WarnOfIdleSettings returns a warning for each setting that has no effect on the check of v. It also takes such settings
 // out of the rules that r reports as assumptions.
-func NoteIdleSettings(
+func WarnOfIdleSettings(
 	r *decide.Result, o *settings.Options, h *history.Header, v *history.View,
 ) (warnings []spec.Warning) {
 	warnings = r.KindOfCheck().WarnOfIdle(o, h, r.Definitions.Model.Name, v)

@@ -48,10 +48,10 @@ func (w *window) processOf(i int) caller {
 	return caller(fingerprintOf(piece.Path, piece.Processes[process].Text()))
 }
 
-func (w *window) hintsOf(i int) (sum fingerprint) {
+func (s *stream) hintsFingerprint(w *window, i int) (sum fingerprint) {
 	_, _, hints := w.Details(i)
 	for _, hint := range hints {
-		sum += fingerprintOf(hint.Name, hint.Value.Text()) // a sum does not depend on their order
+		sum += fingerprintOf(hint.Name, s.normalized(hint.Value).Text()) // a sum does not depend on their order
 	}
 	return sum
 }
@@ -84,7 +84,7 @@ func (s *stream) noteDoubts(w *window, r *windowRequest, known knownRequest) (la
 			s.requests.doubt(w, r, i).leftSession = true
 		}
 		isDuplicate := w.NoOut(i) && known.result != 0 // a check ignores its hints
-		if isDuplicate || w.hintsOf(i) == known.hints {
+		if isDuplicate || s.hintsFingerprint(w, i) == known.hints {
 			continue
 		}
 		s.requests.doubt(w, r, i).hintsDiffer = true

@@ -134,7 +134,7 @@ func (s *stream) admitAnswers(w *window, r *windowRequest, known *knownRequest) 
 	switch {
 	case r.answer < 0:
 	case !isDiscarded:
-		known.rememberAnswer(w, r, result)
+		known.rememberAnswer(w, r, result, s.hintsFingerprint(w, r.answer))
 	case hasOtherResult:
 		why := "the result of " + w.Where(r.answer) + " differs from that of a discarded attempt, " +
 			"so the store may have applied the request twice; check the finished history without --follow"
@@ -145,11 +145,11 @@ func (s *stream) admitAnswers(w *window, r *windowRequest, known *knownRequest) 
 	return nil
 }
 
-func (known *knownRequest) rememberAnswer(w *window, r *windowRequest, result fingerprint) {
+func (known *knownRequest) rememberAnswer(w *window, r *windowRequest, result, hints fingerprint) {
 	known.rememberCall(r)
 	known.isAnswered = true
 	known.result = result
-	known.hints = w.hintsOf(r.answer)
+	known.hints = hints
 	known.process = w.processOf(r.answer)
 	known.isJoined = slices.ContainsFunc(r.attempts, func(i int) bool {
 		return w.Outcome(i) == history.OK && w.call(i) != r.call

@@ -18,7 +18,7 @@ import (
 	guessed "pinyon/internal/reading"
 )
 
-// AnswerRemarks are what the user must know about the effect of their statements.
+// answerRemarks are what the user must know about the effect of their statements.
 type answerRemarks struct {
 	notices   []string            // about statements whose result the history lacks
 	Unknown   []string            // about statements whose operation the history lacks, which may be misspelled

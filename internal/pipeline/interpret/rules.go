@@ -1,6 +1,6 @@
 package interpret
 
-// This file is the stage that settles what a history means. Prepare chooses the reading rules (an option, else the
+// This file settles what a history means. Prepare chooses the reading rules (an option, else the
 // header, else the format's default), writes them into the header, applies them, and validates the result, which is an
 // Input. InferHeader later adds the model and the level that nobody named.
 

@@ -1,7 +1,7 @@
 package read
 
-// This file checks the directory of an endless run of the test harness. Such a run keeps only the latest part of
-// its history, in compressed segments (package segments), so the beginning may have been dropped. Load calls
+// This file reads the directory of an endless run of the test harness. Such a run keeps only the latest part of
+// its history, in compressed segments (package segments), so the beginning may have been dropped. History calls
 // readSegments, which returns a history that cannot fail for the lack of that beginning.
 //
 // Take a linearization of the whole, and cut it after the last dropped operation. What follows is legal from some

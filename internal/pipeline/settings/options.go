@@ -80,7 +80,7 @@ type Options struct {
 	EarlierGuess *hints.OracleGuess
 
 	KeepsRequests  bool      // the history is to be written, and may later be merged with other attempts
-	SeeksViolation bool      // runStages follows, and will return Input.DisputedResult unless it finds one
+	SeeksViolation bool      // a check follows, which refuses a disputed result unless it finds one
 	IsDraft        bool      // the options come from a proposal, so an error needs no further one
 	TriesUnits     bool      // the check itself finds out whether the unit of the times matters
 	Started        time.Time // when the history had been read
@@ -138,7 +138,7 @@ func (o *Options) Validate() error {
 	// --map assigns the columns of a table to the parts of an operation, or only renames operations.
 	if o.Parse.Map != "" {
 		m, err := o.Parse.Mapping()
-		if err != nil && !errors.Is(err, importers.ErrIncomplete) { // Load refuses that, and a proposal completes it
+		if err != nil && !errors.Is(err, importers.ErrIncomplete) { // reading refuses that, and a proposal completes it
 			return errs.Usagef("--map: %v", err)
 		}
 		if m.HasColumns() && o.Parse.Format != "" && o.Parse.Format != "table" {
