@@ -26,6 +26,9 @@ func Climb(ctx context.Context, s *spec.Subject, o Options) (*Ladder, error) {
 	return measure.Climb(ctx, s, o)
 }
 
+// LevelsToClimb returns the levels of the rungs that [Climb] would return, without checking any.
+func LevelsToClimb(s *spec.Subject) []string { return measure.LevelsToClimb(s) }
+
 // ClimbIsolation is Climb for the isolation levels alone. It fills in Rungs, in the order of txn.Levels with
 // stronger levels first, and Strongest: the levels that hold, and that no other such level implies. known are
 // verdicts that the caller already has.

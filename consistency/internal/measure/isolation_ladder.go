@@ -42,6 +42,10 @@ func ClimbIsolationBriefly(
 	})
 }
 
+func isolationLevels() []string {
+	return phrase.Each(txn.Levels, func(l txn.Level) string { return l.Name })
+}
+
 // climbIsolation is ClimbIsolation, with the function that checks one level.
 func climbIsolation(
 	s *spec.Subject, o strategy.Options, known []Rung, check func(level string, o strategy.Options) (Rung, error),
@@ -52,7 +56,7 @@ func climbIsolation(
 	for _, r := range known {
 		l.recordIsolationVerdict(r)
 	}
-	names := phrase.Each(txn.Levels, func(l txn.Level) string { return l.Name })
+	names := isolationLevels()
 	o.Mute = true
 	o.Engine = "" // auto, since the other engines do not support the weaker isolation levels
 	for _, name := range slices.Concat(firstAsked, names) {

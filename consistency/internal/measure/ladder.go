@@ -71,6 +71,14 @@ func Climb(ctx context.Context, s *spec.Subject, o strategy.Options) (*Ladder, e
 	return l, nil
 }
 
+// LevelsToClimb implements consistency.LevelsToClimb.
+func LevelsToClimb(s *spec.Subject) []string {
+	if s.Transactional || s.Groups != nil {
+		return append(levels.WithoutParameters(), isolationLevels()...)
+	}
+	return levels.WithoutParameters()
+}
+
 func climbSingleOperations(ctx context.Context, s *spec.Subject, o strategy.Options) (*Ladder, error) {
 	l := &Ladder{SmallestT: -1, Oracles: oracleNames(o)}
 	for _, name := range levels.WithoutParameters() {

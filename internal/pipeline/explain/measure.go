@@ -43,7 +43,8 @@ func Measure(ctx context.Context, c *decide.Check) error {
 		warnOfUnusedHints(ctx, &c.Result, c.GuessOracle)
 	}
 	if c.IsWithheld {
-		return errs.Located(rep.Path, withholdMeasurements(ctx, c))
+		withholdMeasurements(c)
+		return nil
 	}
 	// The checks of all levels and of anomalies can reuse this verdict (Known), if they would compute the same:
 	// the level must be built in, and the algorithm (opts.Engine) must not be forced.
@@ -81,7 +82,7 @@ func Measure(ctx context.Context, c *decide.Check) error {
 
 // withholdMeasurements gives each measurement that was asked for an unknown result. Any other would rest on the
 // assumption for which the verdict was withheld.
-func withholdMeasurements(ctx context.Context, c *decide.Check) error {
+func withholdMeasurements(c *decide.Check) {
 	const why = "an assumption is in doubt"
 	rep := &c.Report
 	o := c.Options
@@ -93,19 +94,12 @@ func withholdMeasurements(ctx context.Context, c *decide.Check) error {
 	if o.Anomalies {
 		rep.Census = &consistency.Census{Reason: why}
 	}
-	if o.Level != definitions.AllLevels {
-		return nil
+	if o.Level == definitions.AllLevels {
+		rep.Ladder = &consistency.Ladder{SmallestT: -1, NoK: why, NoT: why, NoStaleness: why}
+		rep.Ladder.Rungs = algo.Map(consistency.LevelsToClimb(c.Subject), func(level string) consistency.Rung {
+			return consistency.Rung{Level: level, Kind: spec.Unknown, Reason: why, Undecided: true}
+		})
 	}
-	// Only the names of the levels are needed, which depend on the model.
-	named, err := consistency.Climb(ctx, c.Subject, consistency.Options{MaxStates: 1, Mute: true})
-	if err != nil {
-		return err
-	}
-	rep.Ladder = &consistency.Ladder{SmallestT: -1, NoK: why, NoT: why, NoStaleness: why}
-	rep.Ladder.Rungs = algo.Map(named.Rungs, func(r consistency.Rung) consistency.Rung {
-		return consistency.Rung{Level: r.Level, Kind: spec.Unknown, Reason: why, Undecided: true}
-	})
-	return nil
 }
 
 // showRewritesAsWrites gives explanations and measurements the writes that the check had: the oracles may count some

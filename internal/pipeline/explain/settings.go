@@ -16,8 +16,8 @@ func ReportSettings(r *decide.Result, o *settings.Options, h *history.Header) {
 	r.Warn(WarnOfIdleSettings(r, o, h, r.Report.Subject.View)...)
 }
 
-// WarnOfIdleSettings returns a warning for each setting that has no effect on the check of v. It also takes such settings
-// out of the rules that r reports as assumptions.
+// WarnOfIdleSettings returns a warning for each setting that has no effect on the check of v. It also takes such
+// settings out of the rules that r reports as assumptions.
 func WarnOfIdleSettings(
 	r *decide.Result, o *settings.Options, h *history.Header, v *history.View,
 ) (warnings []spec.Warning) {
