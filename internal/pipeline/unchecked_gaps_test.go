@@ -7,9 +7,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"pinyon"
+	"pinyon/engine/budget"
 )
 
 // loggedCalls records calls that follow each other, with the hints of the oracle applied-index.
@@ -84,9 +84,14 @@ func TestUncheckedGapsExcuseNoViolation(t *testing.T) {
 	for element := range 9 {
 		l.find(0, element)
 	}
-	// The check of the other design takes all the time that it gets. No budget may let the history pass.
-	o := pinyon.Options{Model: "set", Oracles: []string{"applied-index"}, Budget: 5 * time.Second}
-	result := checkText(t, o, `{"pinyon":"history","version":1}`+"\n"+l.lines.String())
+	// The check of the other design takes all the work that it gets. No budget may let the history pass.
+	ctx := budget.WithMeter(t.Context(), &budget.Meter{Limit: 30_000_000, StepWork: 1})
+	o := pinyon.Options{Model: "set", Oracles: []string{"applied-index"}, Workers: 1}
+	o.Stdin = strings.NewReader(`{"pinyon":"history","version":1}` + "\n" + l.lines.String())
+	result, err := pinyon.CheckFile(ctx, "-", o)
+	if err != nil {
+		t.Fatal(err)
+	}
 	if result.Kind != pinyon.Violation && result.Report.Suspected == nil {
 		t.Errorf("got %s", result)
 	}

@@ -143,3 +143,28 @@ func TestViolationMentionsALateRetry(t *testing.T) {
 		}
 	}
 }
+
+func TestLateRetryComparesHintsAsTheFinishedHistoryDoes(t *testing.T) {
+	for numeric, want := range map[string][]string{"equal": nil, "exact": {"retry-hints-differ"}} {
+		l := newEventLog("kv")
+		for process, lease := range []string{"7", "7.0"} {
+			l.ops += 1_000_000
+			l.add(`"process":%d,"client":1,"f":"put","key":"r","in":1,"request":"r"`,
+				`"hints":{"index":1,"lease":%s}`, process+1, lease)
+			l.ops += 1_000_000
+			l.repeat(200, func(i int) {
+				index := 1 + 200*process + i
+				l.put("r", index, index)
+				l.get("r", index, index)
+			})
+		}
+		var o pipeline.Options
+		o.Numeric = numeric
+		o.Oracles = []string{"applied-index"}
+		finished := retryCodes(checkFinished(t, o, l.String()))
+		followed := retryCodes(followPipes(t, tinyWindows, o, Options{Punctual: true}, l.String()).Result)
+		if !slices.Equal(finished, want) || !slices.Equal(followed, want) {
+			t.Errorf("--numeric %s: want %v, got %v when finished and %v when followed", numeric, want, finished, followed)
+		}
+	}
+}
