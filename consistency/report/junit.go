@@ -95,7 +95,7 @@ func suiteOf(in *Input) junitSuite {
 			whole.Failure = failureOf(in, &v.Parts[0], anomalies[&v.Parts[0]])
 		}
 	case spec.Unknown, spec.Vacuous:
-		whole.Error = &junitReason{Message: summary}
+		whole.Error = &junitReason{Message: summary, Text: strings.Join(in.UndecidedNotes(), "\n")}
 	}
 	s.add(whole)
 	addRunCase(in, &s)

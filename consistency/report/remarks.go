@@ -27,9 +27,8 @@ func (in *Input) notices() (shown []spec.Notice) {
 	if v := in.Verdict; v != nil {
 		all = slices.Concat(all, v.NoticeCodes.Label(v.Notices),
 			remark.LevelIncomplete.Notices(in.ladderReservations()...), remark.LateWrite.Notices(in.suspectNotices()...))
-		advised := slices.IndexFunc(v.Parts, func(p spec.Part) bool { return p.Advice != "" })
-		if advised >= 0 && v.Kind == spec.Unknown {
-			all = append(all, remark.UndecidedAdvice.Notices(v.Parts[advised].Advice)...)
+		if advice := in.undecidedAdvice(); advice != "" {
+			all = append(all, remark.UndecidedAdvice.Notices(advice)...)
 		}
 	}
 	for _, n := range all {

@@ -3,8 +3,13 @@ package report
 // This file shows the violation behind an unknown verdict (Input.Suspected).
 
 import (
+	"fmt"
+	"slices"
+
 	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // asSuspected returns the report that in would be if its suspected violation were certain, or nil if it has none.
@@ -36,4 +41,28 @@ func (in *Input) suspectedAnomaly() *anomaly.Anomaly {
 		return nil
 	}
 	return certain.Anomaly(certain.FirstViolation())
+}
+
+// UndecidedNotes returns what to say beside an unknown verdict: the suspected violation, if there is one, and what may
+// decide the history.
+func (in *Input) UndecidedNotes() (notes []string) {
+	if in.Verdict == nil || in.Verdict.Kind != spec.Unknown {
+		return nil
+	}
+	if a := in.suspectedAnomaly(); a != nil {
+		certain := in.asSuspected()
+		notes = append(notes, fmt.Sprintf("suspected: %s. %s", certain.title(certain.FirstViolation()), a.Conclusion))
+	}
+	notes = append(notes, in.undecidedAdvice(), in.budgetAdvice())
+	return in.reworded(algo.Map(withoutEmpty(notes), history.Readable))
+}
+
+// undecidedAdvice returns the first advice of an unknown verdict, or "".
+func (in *Input) undecidedAdvice() string {
+	v := in.Verdict
+	advised := slices.IndexFunc(v.Parts, func(p spec.Part) bool { return p.Advice != "" })
+	if advised < 0 || v.Kind != spec.Unknown {
+		return ""
+	}
+	return v.Parts[advised].Advice
 }

@@ -103,6 +103,8 @@ func (t *text) census() {
 	switch {
 	case c.Complete:
 		t.line("anomalies:")
+	case c.Reason != "" && c.Classes == nil:
+		t.line("no anomalies were counted, because %s", c.Reason)
 	case c.Reason != "":
 		t.line("anomalies (there may be more, because %s):", c.Reason)
 	default:

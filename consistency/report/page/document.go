@@ -72,7 +72,7 @@ func (b builder) document(o Options) (doc *document, err error) {
 		warnings = append(warnings, w.Text)
 	}
 	doc = &document{Source: b.source(o), Summary: l.Long(capital(report.Summary(b.in.Verdict))), Facts: b.facts(o), Record: l.Long(o.Record),
-		Notices: l.Sentences(slices.Concat(warnings, b.in.Notices, b.in.Verdict.Notices)...)}
+		Notices: l.Sentences(slices.Concat(warnings, b.in.Notices, b.in.Verdict.Notices, b.in.UndecidedNotes())...)}
 	for i, p := range parts {
 		t := b.article(p, &d.Scenes[i])
 		if o.Vacuous != "" && b.in.Verdict.Kind == spec.Consistent {
