@@ -462,34 +462,6 @@ func TestWrongSettingsAreRefused(t *testing.T) {
 	}
 }
 
-func TestVerdictIsUnknownIfAnotherDesignIsUndecided(t *testing.T) {
-	o := withOracle("key-version")
-	o.Level = "all"
-	o.Staleness = true
-	text := timedHistory(`1-9 put a 1 "version":2`, `1-9 put a 2 "version":3`, `10-30 delete a - -`,
-		`10-30 put a 1 "version":1`, `10-30 put a 1 "version":4`, `10-30 put a 1 "version":2`, "40-41 get a 1 -")
-	decided := checkText(t, o, text).Report.Ladder.Rungs
-	o.MaxStates = 1
-	result := checkText(t, o, text)
-	rep := result.Report
-	if len(rep.Ladder.Rungs) != len(decided) {
-		t.Fatalf("got %d levels, want %d", len(rep.Ladder.Rungs), len(decided))
-	}
-	for i, rung := range rep.Ladder.Rungs {
-		if rung.Kind != pinyon.Unknown || rung.Level != decided[i].Level {
-			t.Errorf("level %s is %s under the doubtful design", rung.Level, rung.Kind)
-		}
-	}
-	if !strings.Contains(rep.Staleness.Why, "in doubt") {
-		t.Errorf("got the staleness %+v under the doubtful design", rep.Staleness)
-	}
-	for _, want := range []string{"deletes=continue", "deletes=restart", "suspected: key a", "line 7"} {
-		if result.Kind != pinyon.Unknown || !strings.Contains(result.String(), want) {
-			t.Errorf("want an unknown verdict with %q, got %s", want, result)
-		}
-	}
-}
-
 func TestViolationThatNoDesignExplainsIsTheOneReported(t *testing.T) {
 	result := checkText(t, withOracle("key-version"), timedHistory(`1-2 put a 1 "version":4`, `3-4 put a 1 "version":4`,
 		`10-11 put a 2 "version":6`, `12-13 put a 3 "version":5`, "14-15 get a 3 -"))

@@ -28,7 +28,7 @@ type Check struct {
 
 	// MeasuringOracles are for measuring staleness: those of the verdict, or else a guess.
 	MeasuringOracles []order.Oracle
-	// IsWithheld says that the verdict is unknown because it is open whether this is the right question.
+	// IsWithheld says that the verdict, or that of a key, is unknown because this may be the wrong question.
 	IsWithheld bool
 	// GuessOracle does its work when it is first called.
 	GuessOracle func() *hints.OracleGuess

@@ -43,8 +43,7 @@ func Measure(ctx context.Context, c *decide.Check) error {
 		warnOfUnusedHints(ctx, &c.Result, c.GuessOracle)
 	}
 	if c.IsWithheld {
-		withholdMeasurements(c)
-		return nil
+		return errs.Located(rep.Path, withholdMeasurements(ctx, c))
 	}
 	// The checks of all levels and of anomalies can reuse this verdict (Known), if they would compute the same:
 	// the level must be built in, and the algorithm (opts.Engine) must not be forced.
@@ -82,17 +81,21 @@ func Measure(ctx context.Context, c *decide.Check) error {
 
 // withholdMeasurements gives each measurement that was asked for an unknown result. Any other would rest on the
 // assumption for which the verdict was withheld.
-func withholdMeasurements(c *decide.Check) {
+func withholdMeasurements(ctx context.Context, c *decide.Check) (err error) {
 	const why = "an assumption is in doubt"
 	rep := &c.Report
 	o := c.Options
 	rep.Budget.Spent = time.Since(o.Started)
-	if o.Staleness {
-		rep.Staleness.Asked = true
-		rep.Staleness.Why = why
-	}
+	rep.Staleness.Asked = o.Staleness
+	rep.Staleness.Why = why // this also keeps the HTML report from measuring
 	if o.Anomalies {
-		rep.Census = &consistency.Census{Reason: why}
+		// Given an unknown verdict, this counts nothing, but still refuses a model that has no transactions.
+		unknown := &spec.Verdict{Kind: spec.Unknown, Level: c.Definitions.Level.Name}
+		rep.Census, err = consistency.CountAnomalies(ctx, c.Subject, c.Definitions.Level, consistency.Options{Known: unknown})
+		if err != nil {
+			return err
+		}
+		rep.Census.Reason = why
 	}
 	if o.Level == definitions.AllLevels {
 		rep.Ladder = &consistency.Ladder{SmallestT: -1, NoK: why, NoT: why, NoStaleness: why}
@@ -100,6 +103,7 @@ func withholdMeasurements(c *decide.Check) {
 			return consistency.Rung{Level: level, Kind: spec.Unknown, Reason: why, Undecided: true}
 		})
 	}
+	return nil
 }
 
 // showRewritesAsWrites gives explanations and measurements the writes that the check had: the oracles may count some

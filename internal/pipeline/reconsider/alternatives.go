@@ -127,12 +127,14 @@ func (a answer) tryAlternatives(ctx context.Context, mayBeAdopted bool) (_ answe
 //
 // A smaller budget must never reverse a verdict. So an undecided change that can alter the exit status gets a second
 // turn after the others, with all that is left of the user's budget. If it is still undecided, so is the answer.
+// The same holds for a single key, if other keys fail in any case.
 func (row alternative) try(ctx context.Context, first answer) (answer, error) {
 	if !slices.Contains(row.after, first.Report.Verdict.Kind) {
 		return first, nil
 	}
 	current := first
-	var untried, unsettled *trial
+	var untried *trial
+	var unsettled []trial
 	for queue := row.changes(ctx, first); len(queue) > 0; queue = queue[1:] {
 		t := trial{change: queue[0], first: first, current: current}
 		t.purpose = row.purpose
@@ -143,10 +145,11 @@ func (row alternative) try(ctx context.Context, first answer) (answer, error) {
 		}
 		outcome := row.judge(ctx, t)
 		current = current.amended(outcome)
+		leavesKeysOpen := row.mayBeAdopted && len(t.openKeys(current.Report.Verdict)) > 0
 		switch {
 		case outcome.isFinal || outcome.err != nil:
 			return current, outcome.err
-		case !outcome.isUndecided:
+		case !outcome.isUndecided && !leavesKeysOpen:
 		case t.err != nil || t.effort.IsMetered():
 			untried = cmp.Or(untried, &t)
 		case t.isMoot != nil && t.isMoot():
@@ -155,13 +158,13 @@ func (row alternative) try(ctx context.Context, first answer) (answer, error) {
 			t.isExhaustive = t.other.Report.Verdict.IgnoresGaps
 			queue = append(queue, t.change)
 		default:
-			unsettled = cmp.Or(unsettled, &t)
+			unsettled = append(unsettled, t)
 		}
 	}
-	if t := unsettled; t != nil {
-		return current.withhold(t.condition, t.advice, LimitThatRanOut(t.other.Report.Verdict)), nil
+	for _, t := range unsettled {
+		current = current.withholdAfter(t)
 	}
-	if untried == nil || row.ifUntried == nil {
+	if untried == nil || row.ifUntried == nil || current.Report.Verdict.Kind == spec.Unknown && unsettled != nil {
 		return current, nil
 	}
 	untried.current = current

@@ -63,3 +63,46 @@ func LimitThatRanOut(v *spec.Verdict) (ranOut string) {
 func dependsOnMachine(v *spec.Verdict) bool {
 	return cmp.Or(LimitThatRanOut(v), budget.States) != budget.States
 }
+
+// openKeys returns the keys that fail in v but are undecided under the change of t, where some other key fails.
+func (t trial) openKeys(v *spec.Verdict) map[string]bool {
+	other := t.other.Report.Verdict
+	if other.Kind != spec.Violation || !other.Split || !v.Split {
+		return nil
+	}
+	isUndecided := map[string]bool{}
+	for i := range other.Parts {
+		if p := &other.Parts[i]; p.Kind == spec.Unknown && !p.Skipped {
+			isUndecided[p.Key] = true
+		}
+	}
+	open := map[string]bool{}
+	for _, p := range violatedParts(v) {
+		if isUndecided[p.Key] {
+			open[p.Key] = true
+		}
+	}
+	return open
+}
+
+// withholdAfter makes as much of the verdict unknown as the undecided trial t might have overturned.
+func (a answer) withholdAfter(t trial) answer {
+	v := a.Report.Verdict
+	withheld := a.withhold(t.condition, t.advice, LimitThatRanOut(t.other.Report.Verdict))
+	open := t.openKeys(v)
+	switch {
+	case t.other.Report.Verdict.Kind != spec.Violation || len(open) == len(violatedParts(v)):
+		return withheld
+	case len(open) == 0: // a later trial has settled those keys
+		return a
+	}
+	a.Report.Verdict = new(*v)
+	a.Report.Verdict.Parts = slices.Clone(v.Parts)
+	for i := range v.Parts {
+		if open[v.Parts[i].Key] {
+			a.Report.Verdict.Parts[i] = withheld.Report.Verdict.Parts[i]
+		}
+	}
+	a.IsWithheld = true
+	return a
+}

@@ -7,7 +7,7 @@
 
 - rule: A violation that another design may explain is withheld.
   file: alternatives.go
-  old: 'unsettled = cmp.Or(unsettled, &t)'
+  old: 'unsettled = append(unsettled, t)'
   new: ''
   test: TestFewerStatesGiveTheSameVerdictOrUnknown
   package: internal/pipeline
