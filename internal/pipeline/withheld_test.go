@@ -56,6 +56,10 @@ func TestKeyIsUnknownIfAnotherDesignIsUndecidedForIt(t *testing.T) {
 			t.Errorf("the limit makes level %s %s", rung.Level, rung.Kind)
 		}
 	}
+	o.FailFast = true
+	if result := checkText(t, o, text); result.Kind != pinyon.Violation || result.Report.FirstViolation().Key != "b" {
+		t.Errorf("want key b to fail first, got %s", result)
+	}
 }
 
 func TestAnomaliesOfASuspectedViolation(t *testing.T) {

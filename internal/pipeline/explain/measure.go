@@ -100,6 +100,9 @@ func withholdMeasurements(ctx context.Context, c *decide.Check) (err error) {
 	if o.Level == definitions.AllLevels {
 		rep.Ladder = &consistency.Ladder{SmallestT: -1, NoK: why, NoT: why, NoStaleness: why}
 		rep.Ladder.Rungs = algo.Map(consistency.LevelsToClimb(c.Subject), func(level string) consistency.Rung {
+			if level == c.Definitions.Level.Name && rep.Verdict.Kind == spec.Violation {
+				return consistency.Rung{Level: level, Kind: spec.Violation, Oracles: rep.Verdict.Oracles}
+			}
 			return consistency.Rung{Level: level, Kind: spec.Unknown, Reason: why, Undecided: true}
 		})
 	}

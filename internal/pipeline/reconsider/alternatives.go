@@ -127,7 +127,7 @@ func (a answer) tryAlternatives(ctx context.Context, mayBeAdopted bool) (_ answe
 //
 // A smaller budget must never reverse a verdict. So an undecided change that can alter the exit status gets a second
 // turn after the others, with all that is left of the user's budget. If it is still undecided, so is the answer.
-// The same holds for a single key, if other keys fail in any case.
+// If some key fails in any case, the exit status is settled. An undecided key is then unknown without a second turn.
 func (row alternative) try(ctx context.Context, first answer) (answer, error) {
 	if !slices.Contains(row.after, first.Report.Verdict.Kind) {
 		return first, nil
@@ -153,7 +153,7 @@ func (row alternative) try(ctx context.Context, first answer) (answer, error) {
 		case t.err != nil || t.effort.IsMetered():
 			untried = cmp.Or(untried, &t)
 		case t.isMoot != nil && t.isMoot():
-		case t.effort == allowance.Decisive && !dependsOnMachine(t.other.Report.Verdict):
+		case outcome.isUndecided && t.effort == allowance.Decisive && !dependsOnMachine(t.other.Report.Verdict):
 			t.effort = allowance.Whole
 			t.isExhaustive = t.other.Report.Verdict.IgnoresGaps
 			queue = append(queue, t.change)

@@ -91,10 +91,13 @@ func (a answer) withholdAfter(t trial) answer {
 	withheld := a.withhold(t.condition, t.advice, LimitThatRanOut(t.other.Report.Verdict))
 	open := t.openKeys(v)
 	switch {
-	case t.other.Report.Verdict.Kind != spec.Violation || len(open) == len(violatedParts(v)):
+	case t.other.Report.Verdict.Kind != spec.Violation:
 		return withheld
 	case len(open) == 0: // a later trial has settled those keys
 		return a
+	case len(open) == len(violatedParts(v)): // the first check has stopped before it came to the key that fails in t
+		t.other.IsWithheld = true
+		return t.other
 	}
 	a.Report.Verdict = new(*v)
 	a.Report.Verdict.Parts = slices.Clone(v.Parts)
