@@ -63,7 +63,7 @@ func newHistory(parts []partition) (*engineHistory, []endpoint) {
 			endpoints = append(endpoints,
 				endpoint{time: called, isReturn: 0, op: index, client: op.ClientId},
 				endpoint{time: returned, isReturn: 1, op: index, client: op.ClientId})
-			// F is the name of the operation. Porcupine's operations have none, so all get the same.
+			// F is the name of the operation. Porcupine's operations have none until a report calls nameOperations.
 			h.Ops = append(h.Ops, history.Op[*engineInput, struct{}]{F: "call", Key: key, In: input})
 		}
 	}

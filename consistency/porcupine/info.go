@@ -21,6 +21,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/govalue"
 	"pinyon/internal/remark"
 )
 
@@ -174,9 +175,27 @@ func (li LinearizationInfo) String() string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
+// nameOperations names the operations of the illegal partitions as DescribeOperation does, so that a cause can say which
+// operation has the bug. h must come from newHistory(li.parts).
+func (li *LinearizationInfo) nameOperations(h *engineHistory) {
+	describe := li.model.DescribeOperation
+	first := 0
+	for _, p := range li.parts {
+		if describe != nil && p.result.Kind == spec.Violation {
+			for i, op := range p.ops {
+				text := describeSafely(func() string { return describe(op.Input, op.Output) }, op.Input, op.Output)
+				named := &h.Ops[first+i]
+				named.F = cmp.Or(govalue.DescribedVerb(text, op.Input), named.F)
+			}
+		}
+		first += len(p.ops)
+	}
+}
+
 // reportInput returns what the packages report and page need. h must come from newHistory(li.parts).
 func (li *LinearizationInfo) reportInput(h *engineHistory) (*report.Input, error) {
 	li.model.applyLimit(h, li.parts...)
+	li.nameOperations(h)
 	s, err := newSubject(li.model, h)
 	if err != nil {
 		return nil, err
@@ -211,9 +230,9 @@ const pageExplanationWork = 12_000
 // Describe functions of model. For a violation, the page shows the longest legal order, and the cause
 // if a brief search finds one. Printing info searches for longer.
 func Visualize(model Model, info LinearizationInfo, output io.Writer) error {
-	model = model.withDescriptions()
 	info.model.DescribeOperation = model.DescribeOperation
 	info.model.DescribeState = model.DescribeState
+	model = model.withDescriptions()
 	// endpoints are all calls and returns, sorted by time.
 	h, endpoints := newHistory(info.parts)
 	index := 0
