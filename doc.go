@@ -32,7 +32,7 @@
 //
 // There are also [StressMap], [StressCache], [StressQueue], [StressStack], [StressSet],
 // [StressMutex], [StressSemaphore], [StressLease], [StressIDs], and [StressStore] for
-// transactions. [Stress] takes a [Model] of your own, or a [Sequential] implementation.
+// transactions. [Stress] tests any other object, against itself (see [Sequential]) or a [Model].
 //
 // A test that makes its own calls, as to a cluster under faults, wraps each of them:
 //

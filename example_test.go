@@ -264,17 +264,12 @@ func ExampleStress() {
 	// Output:
 }
 
-// A plain map is the model of a concurrent one. Both report whether they have seen a number.
+// A concurrent map is its own model. Each call reports whether the map has seen a number.
 func ExampleSequential() {
 	var t exampleTest
-	plain := pinyon.Sequential(func() map[int]bool { return map[int]bool{} }, func(m map[int]bool, n int) (bool, error) {
-		seen := m[n]
-		m[n] = true
-		return seen, nil
-	})
-	pinyon.Stress(t, plain, func() *sync.Map { return new(sync.Map) },
-		func(m *sync.Map, n int) (bool, error) { _, seen := m.LoadOrStore(n, true); return seen, nil },
-		func(r *rand.Rand) int { return r.IntN(3) }, briefly)
+	fresh := func() *sync.Map { return new(sync.Map) }
+	call := func(m *sync.Map, n int) (bool, error) { _, seen := m.LoadOrStore(n, true); return seen, nil }
+	pinyon.Stress(t, pinyon.Sequential(fresh, call), fresh, call, func(r *rand.Rand) int { return r.IntN(3) }, briefly)
 	// Output:
 }
 

@@ -50,8 +50,8 @@ type StressOptions struct {
 	AllowUnchecked string
 }
 
-// Stress tests a concurrent object against a model of your own. [StressMap] and the
-// like have built-in models.
+// Stress tests a concurrent object against a model, which [Sequential] can make from the object itself.
+// [StressMap] and the like have built-in models.
 //
 // It runs many short rounds. Each round makes an object with fresh, and lets a few goroutines
 // call it at the same moment, with inputs from input. The results must fit m, whose
@@ -64,7 +64,8 @@ type StressOptions struct {
 //
 // The first round whose results do not fit, or in which a call panics, fails the test. Its scenario
 // is shrunk to as few calls as possible, and printed with an explanation and a command that repeats
-// it. A call that hangs also fails the test, without shrinking, so call must not wait for another call
+// it. The first lines say which calls must overlap for it to fail, as tested by making them one at a time.
+// A call that hangs also fails the test, without shrinking, so call must not wait for another call
 // that may never come.
 //
 // If call returns an error, it may or may not have taken effect, unless the error is marked with [Failed].
@@ -89,8 +90,18 @@ func Stress[Object, S, In, Out any](t TB, m Model[S, In, Out], fresh func() Obje
 	runStress(t, recorder.CustomSpec(m, untypedFresh, untypedCall, input), o)
 }
 
-// Sequential makes a model from a single-threaded implementation, such as a map without a lock. Its
-// results must depend only on the earlier calls. If it returns an error, the call cannot succeed at
+// Sequential makes a model from an implementation that is called one call at a time. That may be the
+// tested object itself:
+//
+//	pinyon.Stress(t, pinyon.Sequential(NewAccount, call), NewAccount, call, input)
+//
+// Such a test finds races, but no wrong result that one goroutine gets too. To find those, give
+// Sequential a second implementation, such as a map without a lock.
+//
+// Results must depend only on the earlier calls. Before [Stress] reports a violation, it repeats the
+// calls on this implementation. If two runs answer differently, it fails with that error instead.
+//
+// If the implementation returns an error, the call must have had no effect, and cannot succeed at
 // that point. If the tested object returns an error where this implementation succeeds, [Stress]
 // fails, but only if no calls have overlapped yet in that round. To have errors compared during races
 // too, make them part of Out.
@@ -123,7 +134,7 @@ func Sequential[Object, In, Out any](fresh func() Object, call func(Object, In) 
 			return append(calls[:len(calls):len(calls)], in), out, possible
 		},
 		Describe: func(calls []In) (text string) {
-			replay(calls, func(object Object) { text = govalue.Text(object) })
+			replay(calls, func(object Object) { text = recorder.SequentialState(object, len(calls)) })
 			return text
 		},
 	}

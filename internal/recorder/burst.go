@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"runtime/debug"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -39,6 +40,8 @@ type burst struct {
 	// rotation is a random offset in the assignment of lanes to goroutines; see runConcurrentLane.
 	rotation int
 	starter
+	// turnsTaken counts the steps of script.turns that have ended, over all rounds.
+	turnsTaken gate
 
 	object any // of the current round
 	// roundStarts has the number of the first event of each round. Only the leader writes it.
@@ -192,6 +195,7 @@ func (b *burst) releaseAll() {
 	b.stopped.Store(true)
 	b.opened.add(releasedCount)
 	b.finished.add(releasedCount)
+	b.turnsTaken.add(releasedCount)
 }
 
 // runConcurrentLane runs the lane of a goroutine in round n. The assignment of lanes rotates every eight rounds,
@@ -222,9 +226,22 @@ func (b *burst) runLane(c *Caller, lane int) {
 		if c.pausing && i > 0 {
 			c.Pause()
 		}
-		step.Run(b.object, c)
+		if turn := slices.Index(b.script.turns, c.step); turn < 0 {
+			step.Run(b.object, c)
+		} else if b.awaitTurn(turn) {
+			step.Run(b.object, c)
+			b.turnsTaken.add(1)
+		}
 		c.step++
 	}
+}
+
+// awaitTurn waits until so many steps of script.turns have ended in this round. It returns false if the burst has
+// stopped instead.
+func (b *burst) awaitTurn(turn int) bool {
+	earlierRounds := int(b.roundsBegun.Load()) - 1
+	b.await(&b.turnsTaken, int64(earlierRounds*len(b.script.turns)+turn))
+	return !b.stopped.Load()
 }
 
 // catchCrash runs f, and stops the burst with a failure if f panics or ends its goroutine. Afterwards it always
@@ -247,6 +264,7 @@ func (b *burst) catchCrash(f, then func()) {
 // stop makes the burst end after this round, with the failure f unless there is an earlier one.
 func (b *burst) stop(f *failure) {
 	b.stopped.Store(true)
+	b.turnsTaken.add(releasedCount) // a step that has crashed never ends its turn
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.crash == nil {

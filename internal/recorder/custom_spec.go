@@ -8,6 +8,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"reflect"
+	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -49,26 +50,46 @@ func CustomSpec[S, In, Out any](m spec.Model[S, In, Out], newObject func() any,
 			})
 		}}
 	}}
+	var ref *reference
+	if m.Name == SequentialName {
+		m, ref = asReference(m)
+	}
 	model := customStressModel[S, In,
 		Out]{customModel[S, In, Out]{model: spec.Wrap(m, gomodel.WithDefaults), codec: govalue.NewCodec()}}
 	objectSpec := ObjectSpec{
 		custom:    model,
+		reference: ref,
 		New:       withCloser(newObject),
 		StepKinds: func(any) []StepKind { return []StepKind{kind} },
 	}
 	if m.Apply != nil {
 		objectSpec.returnsZero = model.returnsZero
 	}
-	// With a sequential implementation, the stress tester also checks errors. reference makes a call on that
-	// implementation, and reports whether it succeeds.
-	if m.Name == SequentialName {
-		objectSpec.reference = func(state any, op *Op) (any, bool) {
-			s, _ := state.(S)
-			s, _, ok := m.Apply(s, *op.customIn.(*In))
-			return s, ok
-		}
-	}
 	return objectSpec
+}
+
+// asReference returns the model of a sequential implementation with steps that cannot hang, and its reference.
+func asReference[S, In, Out any](m spec.Model[S, In, Out]) (spec.Model[S, In, Out], *reference) {
+	ref := &reference{}
+	apply := m.Apply
+	m.Apply = func(s S, in In) (next S, out Out, ok bool) {
+		ref.watch(func() { next, out, ok = apply(s, in) }, func() string {
+			earlier, _ := any(s).([]In)
+			return govalue.Text(append(slices.Clip(earlier), in))
+		})
+		return next, out, ok
+	}
+	ref.apply = func(state any, op *Op) (any, result, bool) {
+		s, _ := state.(S)
+		next, out, ok := m.Apply(s, *op.customIn.(*In))
+		return next, result{customOut: &out}, ok
+	}
+	equal := m.Equal
+	if equal == nil {
+		equal = govalue.Equal[Out]
+	}
+	ref.equal = func(a, b result) bool { return equal(*a.customOut.(*Out), *b.customOut.(*Out)) }
+	return m, ref
 }
 
 // withCloser returns an ObjectSpec.New whose objects are closed after each round, if they have a Close method.

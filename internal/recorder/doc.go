@@ -23,7 +23,8 @@
 //
 // A script is a scenario that can be generated again from a token. A round runs a script once, on a new object. A burst
 // runs many rounds of one script without a pause, and a trial runs bursts of one script and checks their rounds. To
-// shrink a failing script is to remove or simplify steps while it still fails.
+// shrink a failing script is to remove or simplify steps while it still fails. An experiment then compares the script
+// with a control, in which the goroutines take turns, to find out whether the failure needs calls to overlap.
 //
 // Most of the stress tester's timing code serves one aim: waking a thread takes far longer than a call, so calls
 // overlap only if their goroutines are already running, and start within nanoseconds of each other. See start.go,

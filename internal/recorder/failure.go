@@ -1,8 +1,8 @@
 package recorder
 
 // This file describes a failed round of the stress tester, and writes the message of the failed test. The message
-// has the explanation or the stack traces, a listing of the calls by goroutine, how often the failure recurs, and
-// the command that runs the script again.
+// has the result of the experiment, the explanation or the stack traces, a listing of the calls by goroutine, and the
+// command that runs the script again.
 
 import (
 	"cmp"
@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline"
@@ -51,37 +52,71 @@ type failure struct {
 }
 
 // report returns the message for a failure, after shrinking it if shrink is set. For a violation, it also saves
-// the history and the HTML report.
-func (st *stressTester) report(f *failure, shrink bool) string {
+// the history and the HTML report. It returns an error if the model is not fit to judge the round.
+func (st *stressTester) report(f *failure, shrink bool) (string, error) {
 	facts := fmt.Sprintf("\nfound   in round %s, with seed %d", phrase.Number(f.round), st.options.Seed)
+	e := &experiment{failure: f}
 	// If a call of the round never returned, the script is not run again.
 	if !f.leftHanging() {
 		s := st.newShrinker(f)
-		if first := len(f.calls); shrink {
-			f = s.shrink()
-			if len(f.calls) < first {
-				facts += fmt.Sprintf(", and shrunk from %d calls", first)
-			}
+		if shrink {
+			s.shrink()
 		}
-		// recurrence runs the final script for a moment, and counts its rounds and failures.
-		if p := s.recurrence(); p.rounds > 0 {
-			facts += fmt.Sprintf("\nrecurs  in %s of %s", phrase.Number(p.failed), counted(p.rounds, "more round"))
+		e = s.experiment()
+		if len(e.failure.calls) < len(f.calls) {
+			facts += fmt.Sprintf(", and shrunk from %d calls", len(f.calls))
 		}
+		f = e.failure
+	}
+	if err := st.checkRepeatable(e); err != nil {
+		return "", err
 	}
 	for _, warning := range st.warnings {
 		facts = "\nwarning: " + warning + facts
 	}
-	if f.kind == wrongError {
-		return fmt.Sprintf("%q returned an error, "+
-			"though it ran alone and the sequential implementation succeeds there:\n%s%s\nrerun   %s",
-			f.value, st.listing(f), facts, st.repeatCommand(f))
-	} else if f.kind == wrongLen {
-		return fmt.Sprintf("%s\n\n%s%s\nrerun   %s", f.value, st.scenarioText(f), facts, st.repeatCommand(f))
-	} else if f.kind != inconsistent {
-		return fmt.Sprintf("%s\n%s\n%s\n%s\nrerun   %s",
-			st.crashText(f), st.listing(f), f.stacks, facts, st.repeatCommand(f))
+	tested := st.headline(e) + "\n" + e.evidence()
+	var text string
+	switch f.kind {
+	case inconsistent:
+		return st.reportViolation(e, facts), nil
+	case wrongError:
+		text = fmt.Sprintf("%q returned an error, though it ran alone and the sequential implementation succeeds there%s\n%s",
+			f.value, tested, st.listing(f))
+	case wrongLen:
+		text = fmt.Sprintf("%s%s\n\n%s", f.value, tested, st.scenarioText(f))
+	case hung:
+		text = fmt.Sprintf("%s\n%s\n%s\n", st.crashText(f), st.listing(f), f.stacks)
+	default:
+		text = fmt.Sprintf("%s%s\n%s\n%s\n", st.crashText(f), tested, st.listing(f), f.stacks)
 	}
-	f.adaptAdvice()
+	return text + facts + "\nrerun   " + st.repeatCommand(f), nil
+}
+
+// explainViolation returns the explanation of the violation of e, which leads with the result of e. It edits the
+// anomaly that the check has kept, so that the HTML report says the same.
+func (st *stressTester) explainViolation(e *experiment) string {
+	checked := &e.failure.result.Report
+	a := checked.Anomaly(checked.FirstViolation())
+	if a == nil {
+		return pipeline.Explain(checked) + "\n" + e.evidence()
+	}
+	dropRefuted(a, e.finding())
+	e.failure.adaptAdvice(a)
+	if st.objectSpec.reference != nil {
+		dropCallCounts(a.Facts)
+	}
+	a.Title += st.headline(e)
+	lines := strings.Split(pipeline.Explain(checked), "\n")
+	leadWith(a, e.evidence())
+	title := len(checked.WarningLines())
+	return strings.Join(slices.Insert(lines, title+1, "  "+e.evidence()), "\n")
+}
+
+// reportViolation saves the violation of e, and returns its message. facts are the lines that follow the scenario.
+func (st *stressTester) reportViolation(e *experiment, facts string) string {
+	f := e.failure
+	// The checker's text names flags of the command, which withGoOptions replaces by options of the test.
+	explanation := withGoOptions(st.explainViolation(e), stressOptionNames)
 	// save writes the files. It returns lines with their paths, and with the command to repeat unless saving
 	// failed.
 	test := &Test{id: st.id, encoded: func() (*history.Raw, error) { return st.model.encode(f.history) }}
@@ -89,8 +124,6 @@ func (st *stressTester) report(f *failure, shrink bool) string {
 	if !strings.Contains(files, "\nrerun ") {
 		files += "\nrerun   " + st.repeatCommand(f)
 	}
-	// The checker's text names flags of the command, which withGoOptions replaces by options of the test.
-	explanation := withGoOptions(pipeline.Explain(&f.result.Report), stressOptionNames)
 	scenario := st.scenarioText(f)
 	if f.hang != nil {
 		scenario += fmt.Sprintf("The round then hung for %v, perhaps only because of this violation.\n", f.hang.waited)
@@ -112,12 +145,7 @@ func (st *stressTester) scenarioText(f *failure) string {
 // missing from the recording, which cannot be, since the stress tester made every call. The stress tester makes
 // each value from one number, and records it as that number, or as a string if it comes back damaged (values.go).
 // If no result is such a string, the object may be shared between rounds.
-func (f *failure) adaptAdvice() {
-	a := f.result.Report.Anomaly(f.result.Report.FirstViolation())
-	if a == nil {
-		return
-	}
-	doubtsRecording := func(s string) bool { return strings.Contains(s, "missing from the recording") }
+func (f *failure) adaptAdvice(a *anomaly.Anomaly) {
 	switch i := slices.IndexFunc(a.Advice, doubtsRecording); {
 	case i < 0:
 	case slices.ContainsFunc(f.calls,
@@ -129,6 +157,10 @@ func (f *failure) adaptAdvice() {
 	default: // a value from an earlier round would have shown in a short script
 		a.Advice = slices.Delete(a.Advice, i, i+1)
 	}
+}
+
+func doubtsRecording(advice string) bool {
+	return strings.Contains(advice, "missing from the recording")
 }
 
 // repeatCommand returns the shell command that runs only the script of f: "go test" for this test (st.id), with
@@ -149,7 +181,7 @@ func (st *stressTester) crashText(f *failure) string {
 	case f.kind == hung:
 		return fmt.Sprintf("%s has not returned after %v (StressOptions.Timeout):", what, f.waited)
 	case f.value == nil:
-		return what + " ended its goroutine:"
+		return what + " ended its goroutine"
 	}
 	return fmt.Sprintf("%s panicked: %v", what, f.value)
 }

@@ -45,7 +45,7 @@ func (t *trial) wrongLength(ops round) *failure {
 		}
 		want, evidence := lengthAt(ops, i)
 		if op.out.value != history.Int(int64(want)) {
-			text := fmt.Sprintf("wrong length: Len() returned %s while no other call ran, but %s %s.",
+			text := fmt.Sprintf("wrong length: Len() returned %s while no other call ran, but %s %s",
 				op.out.value.Label(), evidence, counted(want, "element"))
 			return &failure{kind: wrongLen, script: t.script, calls: ops, value: text}
 		}

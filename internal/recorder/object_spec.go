@@ -37,9 +37,8 @@ type ObjectSpec struct {
 
 	// custom, if set, is a model in Go that is used in place of Model.
 	custom stressModel
-	// reference is set if the custom model is a sequential implementation of the object. It makes a call on that
-	// implementation, whose first state is nil. succeeds is false if the call returns an error.
-	reference func(state any, op *Op) (next any, succeeds bool)
+	// reference is set if the custom model is a sequential implementation of the object.
+	reference *reference
 	// returnsZero, if set, makes calls on a custom model in its initial state, and reports for each
 	// whether it returns the zero value. It stops before a call that is not possible.
 	returnsZero func(calls []*Op) []bool

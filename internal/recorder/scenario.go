@@ -20,6 +20,9 @@ type script struct {
 	scale int
 	// lanes has the steps before, those of each goroutine, and those after.
 	lanes [][]namedStep
+	// turns, if set, makes the goroutines take turns. It lists their steps, counted through all lanes, in the order in
+	// which they run. Only the control of an experiment has it.
+	turns []Site
 }
 
 // namedStep is a step with a name for tokens.

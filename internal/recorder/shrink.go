@@ -40,8 +40,8 @@ func (st *stressTester) newShrinker(f *failure) *shrinker {
 // shortScript is the size up to which a failure is easy to read.
 const shortScript = 6
 
-// shrink returns the failure of the smallest script that it finds.
-func (s *shrinker) shrink() *failure {
+// shrink makes s.best the failure of the smallest script that it finds.
+func (s *shrinker) shrink() {
 	for !s.mustStop() {
 		before := s.best
 		s.serialize()
@@ -65,7 +65,23 @@ func (s *shrinker) shrink() *failure {
 			s.timePerCandidate *= 2
 		}
 	}
-	return s.best
+	s.isolatePair()
+}
+
+// isolatePair tries to leave only two steps concurrent, so that the report can name them. It has time of its own,
+// because a slow object or a busy machine may have ended the other passes early.
+func (s *shrinker) isolatePair() {
+	s.watch = s.tester.stopwatch()
+	f := s.best
+	// Each try places the other steps anew.
+	for tries := 16; tries > 0 && f.script.concurrentSteps() > 2; tries-- {
+		for _, pair := range f.calls.overlappingSteps() {
+			if !s.mustStop() && s.try(f.concurrentOnly(pair, s.tester.timingRand)) {
+				s.dropSteps()
+				return
+			}
+		}
+	}
 }
 
 // mustStop reports whether shrinking must end. It allows three fifths of the test's duration. A script that is
@@ -264,21 +280,15 @@ func (s *shrinker) tryFor(candidate script, limit time.Duration) bool {
 func (s *shrinker) run(candidate script, limit time.Duration, done func(*failure) bool) {
 	t := s.tester.newTrial(candidate, &s.tried)
 	for watch := s.tester.stopwatch(); !s.mustStop(); {
-		f := t.runAndCheckBurst()
-		s.aborted = f != nil && (f.leftHanging() || f.kind == interrupted)
-		if done(f) || watch.elapsed() >= limit {
+		if done(s.runBurst(t)) || watch.elapsed() >= limit {
 			return
 		}
 	}
 }
 
-// recurrence runs the best script again, for 200 ms at most, and counts its rounds and failures for the report.
-func (s *shrinker) recurrence() progress {
-	const usual = 50 * time.Millisecond
-	s.tried = progress{}
-	s.watch = s.tester.stopwatch()
-	s.run(s.best.script, 4*usual, func(*failure) bool {
-		return s.tried.failed >= 50 || s.tried.failed > 0 && s.tried.rounds >= 10 && s.watch.elapsed() > usual
-	})
-	return s.tried
+// runBurst runs and checks one burst of t, and notes whether another may follow.
+func (s *shrinker) runBurst(t *trial) *failure {
+	f := t.runAndCheckBurst()
+	s.aborted = f != nil && (f.leftHanging() || f.kind == interrupted)
+	return f
 }

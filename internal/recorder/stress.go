@@ -151,6 +151,9 @@ func (st *stressTester) configure(options []StressOptions) (err error) {
 	o.Timeout = cmp.Or(o.Timeout, 10*time.Second)
 	o.Goroutines = cmp.Or(o.Goroutines, DefaultGoroutines)
 	o.Keys = cmp.Or(o.Keys, 4)
+	if ref := st.objectSpec.reference; ref != nil {
+		ref.timeout = o.Timeout
+	}
 	if testFlag("short") {
 		o.Duration /= 5
 		o.MinRounds = (o.MinRounds + 4) / 5
@@ -240,13 +243,17 @@ func (st *stressTester) searchAndReport() (err error) {
 	case f == nil:
 		st.conclude()
 	case f.kind == unusable:
-		return f.err
+		return cmp.Or(st.checkRepeatable(&experiment{failure: f}), f.err)
 	case f.kind == interrupted:
 		st.t.Logf("the test ended during this scenario, with seed %d:\n%srerun   %s",
 			st.options.Seed, st.listing(f), st.repeatCommand(f))
 	default:
 		// The second argument asks for shrinking, which a given script does not get.
-		st.t.Errorf("%s", st.report(f, st.givenScript.lanes == nil))
+		message, err := st.report(f, st.givenScript.lanes == nil)
+		if err != nil {
+			return err
+		}
+		st.t.Errorf("%s", message)
 	}
 	return nil
 }

@@ -69,7 +69,8 @@ func TestStressShrinksAndRepeats(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a yield then always lets the other goroutine in
 	text := failureOf(t, func(t pinyon.TB) { pinyon.StressCounter(t, yielding(true), patient) })
 	wantText(t, text, `^\S+ the history is not linearizable: lost update`,
-		`a violation, in a scenario of 3 calls:\n  at once  p1  Add\(\d+\)\n  at once  p2  Add\(\d+\)\n  then     p0  Load\(\) = \d+\n`, `\nrecurs  in [1-9]`)
+		`a violation, in a scenario of 3 calls:\n  at once  p1  Add\(\d+\)\n  at once  p2  Add\(\d+\)\n  then     p0  Load\(\) = \d+\n`,
+		`^.*; fails only when Add overlaps another Add\n  Run again, this scenario failed in [1-9]`)
 	r, _ := pinyon.CheckFile(t.Context(), printed(t, text, "history"), pinyon.Options{})
 	wantKind(t, r, pinyon.Violation)
 
@@ -163,7 +164,7 @@ func TestSequentialComparesErrors(t *testing.T) {
 	plain := pinyon.Sequential(fresh, upTo(7))
 	wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.Stress(t, plain, fresh, upTo(7), digit, brief) }), `^$`)
 	wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.Stress(t, plain, fresh, upTo(6), digit, patient) }),
-		`^"7" returned an error, though it ran alone.*\n  first    p0  7: error: EOF\n\nfound`)
+		`^"7" returned an error, though it ran alone.*; fails with one client too\n.* 20 of 20 rounds .* disagree.\n  first    p0  7: error: EOF\n\nfound`)
 }
 
 // account is an object with a model of its own, adder.
@@ -241,7 +242,7 @@ func TestStressPanic(t *testing.T) {
 			}}
 		}, patient)
 	})
-	wantText(t, text, `^a call panicked: not zero\n  first    p0  Add\(\d+\)\n +Load\(\)   <- did not return\n\ngoroutine \d+ \[running\]:\n.*TestStressPanic.*\n.*stress_test.go:\d+`, `PINYON_SCENARIO=`)
+	wantText(t, text, `^a call panicked: not zero; fails with one client too\n.* 20 of 20 rounds on one goroutine.\n  first    p0  Add\(\d+\)\n +Load\(\)   <- did not return\n\ngoroutine \d+ \[running\]:\n.*TestStressPanic.*\n.*stress_test.go:\d+`, `PINYON_SCENARIO=`)
 }
 
 // deadlined is a test with a deadline.

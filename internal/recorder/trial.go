@@ -40,6 +40,8 @@ type progress struct {
 	// noWrites counts the rounds whose pass shows little, because no write was acknowledged or seen.
 	noWrites          int
 	undecided, failed int
+	// failedWithoutOverlap counts the failed rounds in which no two steps overlapped.
+	failedWithoutOverlap int
 	// whyUndecided is the reason for the latest undecided round, and level is the level that was checked.
 	whyUndecided, level string
 	// everSucceeded says, by the name of an operation, whether it has ever returned without an error.
@@ -48,6 +50,17 @@ type progress struct {
 	results resultsByMethod
 	// twoGoroutinesCalled says that in some round two goroutines made calls, whether or not these overlapped.
 	twoGoroutinesCalled bool
+}
+
+// decided counts the rounds that are known to have passed or failed.
+func (p *progress) decided() int { return p.rounds - p.undecided }
+
+// countFailure counts a round as failed.
+func (p *progress) countFailure(ops round) {
+	p.failed++
+	if ops.overlappingSteps() == nil {
+		p.failedWithoutOverlap++
+	}
 }
 
 // overlapsOften reports whether a race has had a fair chance: calls overlapped in a tenth of the rounds, or in
@@ -122,7 +135,7 @@ func (t *trial) runAndCheckBurst() (first *failure) {
 	}
 	if crash != nil {
 		t.progress.rounds += int(b.roundsBegun.Load())
-		t.progress.failed++
+		t.progress.countFailure(crash.calls)
 		crash.round = t.progress.rounds
 		if crash.kind == hung {
 			// A wrong result may have caused the hang, so the calls so far are checked.
@@ -181,7 +194,11 @@ func (t *trial) countAndCheck(log *opLog[*Op, result], ops round) (f *failure) {
 	// noteResults adds the calls to p.results, and wrongLength checks the results of Len, which the model lacks.
 	if len(ops.modeled()) == 0 {
 		t.noteResults(ops)
-		return t.wrongLength(ops)
+		f = t.wrongLength(ops)
+		if f != nil {
+			p.countFailure(ops)
+		}
+		return f
 	}
 	v, known := t.cache.lookup(ops)
 	if !known {
@@ -193,7 +210,7 @@ func (t *trial) countAndCheck(log *opLog[*Op, result], ops round) (f *failure) {
 	}
 	switch {
 	case f != nil, v.kind == spec.Violation:
-		p.failed++
+		p.countFailure(ops)
 	case v.kind == spec.Unknown:
 		p.undecided++
 		t.undecided = true
@@ -293,8 +310,7 @@ func (t *trial) wrongRefusal(ops round, h *history.Of[*Op, result]) (f *failure)
 	_ = errs.Guarded(func() error { // the check reports a model that panics
 		var state any
 		for i := 0; i+1 == len(ops) || i < len(ops) && ops[i].retSeq < ops[i+1].callSeq; i++ {
-			// reference makes one call on the sequential implementation, whose first state is nil.
-			switch next, succeeds := t.tester.objectSpec.reference(state, ops[i].in); {
+			switch next, _, succeeds := t.tester.objectSpec.reference.apply(state, ops[i].in); {
 			case ops[i].err == nil:
 				state = next
 			case succeeds:

@@ -54,6 +54,12 @@ var balance = pinyon.Model[int, int, bool]{
 }
 
 func TestAccount(t *testing.T) {
+	call := func(a *Account, amount int) (bool, error) { return a.Transfer(amount), nil }
+	input := func(r *rand.Rand) int { return r.IntN(200) - 100 }
+	pinyon.Stress(t, pinyon.Sequential(NewAccount, call), NewAccount, call, input)
+}
+
+func TestBalance(t *testing.T) {
 	pinyon.Stress(t, balance, NewAccount,
 		func(a *Account, amount int) (bool, error) { return a.Transfer(amount), nil },
 		func(r *rand.Rand) int { return r.IntN(200) - 100 })
