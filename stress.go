@@ -29,7 +29,7 @@ type StressOptions struct {
 	// These are the sizes of the largest scenarios. Most are much smaller.
 
 	Goroutines int // default 4
-	Calls      int // by each goroutine; default 12, and more if an object is slow to make
+	Calls      int // by each goroutine; default 12, and more if an object is slow to make, except with Sequential
 	Keys       int // for the tests with a built-in model, such as StressMap; default 4
 
 	// Seed chooses the scenarios, but cannot fix their timing. 0 means a new seed for each run,

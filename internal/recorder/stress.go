@@ -282,6 +282,9 @@ func (st *stressTester) explore() *failure {
 	serialSeeds := rand.New(rand.NewPCG(st.options.Seed, 2))
 	scale := firstScale
 	ceiling := maxScale
+	if st.objectSpec.reference != nil {
+		ceiling = firstScale // each step of such a model makes an object, so longer rounds would save nothing
+	}
 	serials := 0
 	serialTime := time.Duration(0)
 	for watch := st.stopwatch(); !st.shouldStop(watch); {
@@ -298,8 +301,8 @@ func (st *stressTester) explore() *failure {
 			continue
 		}
 		s := st.generate(seeds.Uint64(), scale)
-		if !st.legal(s) || s.size() > 4*scale && watch.elapsed() < min(st.options.Duration, time.Second)/8 {
-			continue // short scripts come first, as they are quicker to shrink
+		if !st.legal(s) || s.size() > 4*scale && st.wantsShortScripts(watch) {
+			continue
 		}
 		t := st.newTrial(s, &st.total)
 		st.total.scripts++
@@ -319,6 +322,16 @@ func (st *stressTester) explore() *failure {
 		scale = min(scale, ceiling)
 	}
 	return nil
+}
+
+// wantsShortScripts reports whether it is too early for long concurrent scripts, which are slower to shrink. With a
+// sequential implementation no two orders share a state, so that one long script can use up the whole duration. These
+// then wait until many short ones have run, unless the user has chosen their size.
+func (st *stressTester) wantsShortScripts(watch stopwatch) bool {
+	if st.objectSpec.reference != nil && st.options.Calls == 0 && st.total.scripts < fewScripts {
+		return true
+	}
+	return watch.elapsed() < min(st.options.Duration, time.Second)/8
 }
 
 // givenSerial reports whether the user has given a script without concurrent steps, so that nothing can overlap.
