@@ -175,8 +175,8 @@ func (li LinearizationInfo) String() string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// nameOperations names the operations of the illegal partitions as DescribeOperation does, so that a cause can say which
-// operation has the bug. h must come from newHistory(li.parts).
+// nameOperations names the operations of the illegal partitions as DescribeOperation does, so that a cause can say
+// which operation has the bug. h must come from newHistory(li.parts).
 func (li *LinearizationInfo) nameOperations(h *engineHistory) {
 	describe := li.model.DescribeOperation
 	first := 0

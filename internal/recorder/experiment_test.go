@@ -49,11 +49,13 @@ func TestExperimentNamesThePairAndDropsOtherCauses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantText(t, text, `^.*: race; fails only when Delete overlaps Replace\n  Run again, .* every possible order, it failed in 0 of`,
+	wantText(t, text, `^.*: race; fails only when Delete overlaps Replace\n`+
+		`  Run again, .* every possible order, it failed in 0 of`,
 		`In the state after 2 calls,`)
 	evidence := strings.TrimSpace(strings.Split(text, "\n")[1])
 	wantText(t, string(page), `Race; fails only when Delete overlaps Replace</h1>\s*<p class="lead">`+evidence)
-	refuted := regexp.MustCompile(`never applied|was stale|a wrong result|Any one of|single client|more often|after 1 call`)
+	refuted := regexp.MustCompile(
+		`never applied|was stale|a wrong result|Any one of|single client|more often|after 1 call`)
 	if found := refuted.FindString(text + string(page)); found != "" {
 		t.Errorf("the text or the page still has %q:\n%s", found, text)
 	}
@@ -82,7 +84,8 @@ func TestExperimentCountsItsRounds(t *testing.T) {
 	panics.Store(0)
 	text := failureOf(t, test)
 	match := regexp.MustCompile(`^a call panicked: busy; fails only when Add overlaps another Add\n` +
-		`.* failed in (\d+) of (\d+) rounds.* failed in 0 of (\d+) rounds(?s:.*)in round (\d+)`).FindStringSubmatch(text)
+		`.* failed in (\d+) of (\d+) rounds.* failed in 0 of (\d+) rounds` +
+		`(?s:.*)in round (\d+)`).FindStringSubmatch(text)
 	if match == nil {
 		t.Fatal(text)
 	}
@@ -112,7 +115,8 @@ func TestRaceThatNeverRecursProvesNothing(t *testing.T) {
 		})
 	}
 	giveScenario(t, test(patient, false))
-	wantText(t, test(patient, true), `^[^;\n]*\n  Run again, this scenario failed in 0 of .* too rare to repeat, so that proves nothing`)
+	wantText(t, test(patient, true),
+		`^[^;\n]*\n  Run again, this scenario failed in 0 of .* too rare to repeat, so that proves nothing`)
 }
 
 // Each client has a count of its own, so one client never fails, and two fail even in turn.
@@ -125,7 +129,8 @@ func TestSecondClientIsNoRace(t *testing.T) {
 			return history.Int(object.([]atomic.Int64)[c.ID()].Add(1)), nil
 		})
 	}}
-	kind := recorder.StepKind{Name: "Add", Implemented: true, Generate: func(*recorder.Generator) recorder.Step { return step }}
+	kind := recorder.StepKind{Name: "Add", Implemented: true,
+		Generate: func(*recorder.Generator) recorder.Step { return step }}
 	object := recorder.ObjectSpec{
 		Model:     "counter",
 		New:       func() (any, func() error) { return make([]atomic.Int64, 1+recorder.DefaultGoroutines), nil },
@@ -167,7 +172,8 @@ func TestSequentialBlamesOnlyAFailureThatRecurs(t *testing.T) {
 	}
 	giveScenario(t, test(func(int64) bool { return true }))
 	wantText(t, test(func(call int64) bool { return call%3 == 0 }),
-		`^.*not linearizable.*; fails with one client too\n.* 20 of 60 rounds on one goroutine, so the outcome also depends on`)
+		`^.*not linearizable.*; fails with one client too\n`+
+			`.* 20 of 60 rounds on one goroutine, so the outcome also depends on`)
 	wantText(t, test(func(call int64) bool { return call == 1 }),
 		`^no verdict: the tested object or the one given to Sequential answered differently .* only 0 of`)
 }
@@ -178,7 +184,7 @@ func TestSequentialThatHangs(t *testing.T) {
 	defer close(release)
 	stuck := pinyon.Sequential(newNumber, func(*atomic.Int64, string) (bool, error) { return <-release, nil })
 	wantText(t, failureOf(t, func(t pinyon.TB) {
-		pinyon.Stress(t, stuck, newNumber, func(*atomic.Int64, string) (bool, error) { return false, nil }, oneOf("Get"),
-			pinyon.StressOptions{Timeout: 200 * time.Millisecond, Duration: time.Minute})
+		pinyon.Stress(t, stuck, newNumber, func(*atomic.Int64, string) (bool, error) { return false, nil },
+			oneOf("Get"), pinyon.StressOptions{Timeout: 200 * time.Millisecond, Duration: time.Minute})
 	}), `^no verdict: .*the calls \[Get\], made one at a time, have not returned after 200ms`)
 }

@@ -80,7 +80,8 @@ func (st *stressTester) report(f *failure, shrink bool) (string, error) {
 	case inconsistent:
 		return st.reportViolation(e, facts), nil
 	case wrongError:
-		text = fmt.Sprintf("%q returned an error, though it ran alone and the sequential implementation succeeds there%s\n%s",
+		text = fmt.Sprintf("%q returned an error, "+
+			"though it ran alone and the sequential implementation succeeds there%s\n%s",
 			f.value, tested, st.listing(f))
 	case wrongLen:
 		text = fmt.Sprintf("%s%s\n\n%s", f.value, tested, st.scenarioText(f))

@@ -16,7 +16,7 @@ import (
 	"pinyon/internal/phrase"
 )
 
-// headline returns the finding of e for the end of a failure's first line, after a semicolon. It is "" if there is none.
+// headline returns the finding of e for the end of a failure's first line, after a semicolon, or "" for none.
 func (st *stressTester) headline(e *experiment) string {
 	switch e.finding() {
 	case needsOverlap:
@@ -132,8 +132,8 @@ func dropRefuted(a *anomaly.Anomaly, found finding) {
 		return strings.Contains(advice, "single client") || found == needsOverlap &&
 			(strings.Contains(advice, "read the state more often") || doubtsRecording(advice))
 	})
-	// Without Facts, the title and the conclusion are proved by the round itself. A doubt about the model concerns calls
-	// that returned errors, which the control may never have had.
+	// Without Facts, the title and the conclusion are proved by the round itself. A doubt about the model concerns
+	// calls that returned errors, which the control may never have had.
 	if found == unproven || a.Facts == nil || strings.Contains(a.Title, "the model may be wrong") {
 		return
 	}

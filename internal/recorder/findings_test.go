@@ -11,8 +11,8 @@ import (
 	"pinyon/internal/algo"
 )
 
-// failureOfLanes makes a failure from lanes such as "a/bc/d/", with a letter for each step, and the first and last event
-// of each step.
+// failureOfLanes makes a failure from lanes such as "a/bc/d/", with a letter for each step, and the first and last
+// event of each step.
 func failureOfLanes(lanes string, events ...[2]int32) *failure {
 	f := &failure{}
 	for lane := range strings.SplitSeq(lanes, "/") {
@@ -52,8 +52,8 @@ func TestFindingFollowsFromTheCounts(t *testing.T) {
 		{tried(raced, of(0, 100), of(0, 9000), of(0, 9000)), "", "too rare to repeat, so that proves nothing"},
 		{tried(raced, of(0, 0)), "", "The scenario could not be run again."},
 		{experiment{failure: raced, again: of(20, 20), control: []progress{clean}}, "", "too many orders"},
-		{experiment{failure: raced, again: of(20, 20), control: []progress{clean}, hasAllOrders: true, isCutShort: true},
-			"", "went wrong in another way"},
+		{experiment{failure: raced, again: of(20, 20), control: []progress{clean},
+			hasAllOrders: true, isCutShort: true}, "", "went wrong in another way"},
 		{tried(raced, of(20, 100), clean, of(1, 7)), noOverlap, "1 of 107 rounds."},
 		{tried(raced, progress{rounds: 50, failed: 20, failedWithoutOverlap: 2}, clean, clean), noOverlap,
 			"20 of 50 rounds. No calls overlapped in 2 of these failures."},

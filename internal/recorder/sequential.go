@@ -29,8 +29,8 @@ type reference struct {
 	hang atomic.Pointer[string]
 }
 
-// watch runs a step of the model, and panics if it hangs, which the check reports as an error. A check tries orders that
-// no round has had, so it may be the first to meet a deadlock. calls describes the calls that the step makes.
+// watch runs a step of the model, and panics if it hangs, which the check reports as an error. A check tries orders
+// that no round has had, so it may be the first to meet a deadlock. calls describes the step's calls.
 func (r *reference) watch(step func(), calls func() string) {
 	if hang := r.hang.Load(); hang != nil {
 		panic(*hang)
@@ -85,12 +85,13 @@ func (r *reference) answers(calls []*Op) (answers []answer) {
 }
 
 const (
-	// minReplays is how often the calls of a failure are repeated at least, given time. The order of a small Go map, for
-	// one, is the same in seven of eight runs.
+	// minReplays is how often the calls of a failure are repeated at least, given time. The order of a small Go map,
+	// for one, can be the same in seven of eight runs.
 	minReplays = 100
 
-	unrepeatableAdvice = "Sequential needs results that depend only on the earlier calls. Make a new object each time, " +
-		"and keep times, random values, the order of a map and background work out of the results, or write a Model."
+	unrepeatableAdvice = "Sequential needs results that depend only on the earlier calls. " +
+		"Make a new object each time, and keep times, random values, the order of a map and " +
+		"background work out of the results, or write a Model."
 )
 
 // checkRepeatable returns an error if the model is a sequential implementation whose answers vary, so that the failure
@@ -157,7 +158,8 @@ func (st *stressTester) firstDifference(calls []*Op, one, other []answer) (lines
 	}
 	for i := range min(len(one), len(other)) {
 		if one[i].succeeds != other[i].succeeds || one[i].succeeds && !equal(one[i].out, other[i].out) {
-			return fmt.Sprintf("%s  one run    %s\n  the other  %s\n", lines, text(calls[i], one[i]), text(calls[i], other[i]))
+			return fmt.Sprintf("%s  one run    %s\n  the other  %s\n",
+				lines, text(calls[i], one[i]), text(calls[i], other[i]))
 		}
 		lines += "  both runs  " + text(calls[i], one[i]) + "\n"
 	}
