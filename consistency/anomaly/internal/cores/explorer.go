@@ -7,7 +7,6 @@ import (
 	"context"
 	"slices"
 
-	"pinyon/consistency"
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/internal/subset"
@@ -40,8 +39,7 @@ type Explorer struct {
 	Flaw *txn.Flaw // the impossible read of a transaction that is being told, or nil
 	*Effort
 
-	otherLevel *consistency.Level // if set, cores are checked at this level instead of Case.Level
-	isPatient  bool               // see CheckPatiently
+	isPatient bool // see CheckPatiently
 }
 
 // Fork returns a copy of e, in which another core can be chosen without changing e.

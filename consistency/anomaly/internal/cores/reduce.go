@@ -7,7 +7,6 @@ import (
 	"slices"
 	"sort"
 
-	"pinyon/consistency"
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/internal/subset"
@@ -27,7 +26,11 @@ func (e *Explorer) Check(c Core) *spec.Verdict {
 	if e.Spent() {
 		return &spec.Verdict{Kind: spec.Unknown}
 	}
-	var known []order.Oracle
+	return e.Run(subset.Of(e.Subject, c.Ops, c.InFlight), e.knownOrder(c))
+}
+
+// knownOrder returns an oracle that gives c the order which the oracles found in the whole history, if they found any.
+func (e *Explorer) knownOrder(c Core) (known []order.Oracle) {
 	if len(e.Hints.Hard) > 0 {
 		known = []order.Oracle{{Name: "hints", AllKeys: true, Order: func(v *history.View, r *order.Rules) error {
 			e.Work -= e.View.N / scansPerUnit
@@ -37,14 +40,7 @@ func (e *Explorer) Check(c Core) *spec.Verdict {
 			return nil
 		}}}
 	}
-	return e.Run(subset.Of(e.Subject, c.Ops, c.InFlight), known)
-}
-
-// PassesAt reports whether the core is no violation at another level.
-func (e *Explorer) PassesAt(level consistency.Level) bool {
-	other := e.Fork()
-	other.otherLevel = &level
-	return Allowed(other.Check(e.Core))
+	return known
 }
 
 // Violates reports whether c is a violation. It is false if the work has run out.

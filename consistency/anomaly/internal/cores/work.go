@@ -4,9 +4,10 @@ package cores
 // search. Both have a limit of their own, so that a few hopeless searches do not prevent the many easy checks.
 
 import (
-	"cmp"
-
 	"pinyon/consistency"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/consistency/internal/strategy"
+	"pinyon/consistency/internal/subset"
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -56,6 +57,8 @@ type Effort struct {
 	Undecided int
 	// patience is how much of patientWork the next check may take, if it is positive.
 	patience int64
+	// otherLevelWork is what is left for CheckAt.
+	otherLevelWork int64
 	// violations has the last few cores that were found to be violations, since different seeds often have one closure.
 	violations []Core
 	// These say that a search stopped early: for a more severe anomaly, and for a smaller core.
@@ -73,7 +76,11 @@ func (e *Explorer) newEffort() *Effort {
 	for _, attempt := range e.Part.Plan {
 		states += attempt.States
 	}
-	return &Effort{Work: work, fullWork: work, searchWork: leastSearchWork + searchWorkPerState*states, patience: patientWork}
+	return &Effort{
+		Work: work, fullWork: work, patience: patientWork,
+		searchWork:     leastSearchWork + searchWorkPerState*states,
+		otherLevelWork: patientWork + searchWorkPerState*states,
+	}
 }
 
 // workOfPairs returns the work of the hints that can only be compared pair by pair, in a check of n operations.
@@ -101,6 +108,40 @@ func (e *Explorer) CheckPatiently(c Core) *spec.Verdict {
 	return patient.Check(c)
 }
 
+// CheckAt checks c at any level. c may be as large as the pool, so these checks have a limit of their own, of which
+// each may take half of what is left. An error counts as unknown.
+func (e *Explorer) CheckAt(level consistency.Level, c Core) *spec.Verdict {
+	setup := meterUnits * int64(CheckWork+len(c.Ops)+e.workOfPairs(len(c.Ops)))
+	meter := &budget.Meter{Limit: e.otherLevelWork/2 - setup, StepWork: stepWork}
+	if meter.Limit < setup || e.IsUnexamined || e.Case.Budget.Stopped() {
+		return &spec.Verdict{Kind: spec.Unknown}
+	}
+	s := subset.Of(e.Subject, c.Ops, c.InFlight)
+	const skipsLinearizable = true // that stronger level would be tried in vain
+	options := strategy.ForLadder(consistency.Options{
+		Oracles: e.knownOrder(c), MaxStates: meter.Limit, MaxMemory: CheckMemory, Timeout: -1, Workers: 1,
+	}, skipsLinearizable)
+	v, err := CheckWithinLimit(budget.WithMeter(e.Context, meter), e.Case, s, level, options)
+	e.otherLevelWork -= setup + meter.Used()
+	if err != nil || meter.Used() > meter.Limit {
+		return &spec.Verdict{Kind: spec.Unknown}
+	}
+	return v
+}
+
+// ForDetail returns a fork of e whose calls of CheckAt share a smaller limit. It is for checks that an explanation can
+// do without.
+func (e *Explorer) ForDetail() *Explorer {
+	fork := e.Fork()
+	fork.Effort = new(*e.Effort)
+	fork.otherLevelWork = min(e.otherLevelWork, leastSearchWork)
+	// Timeouts multiply the states, and each new step of a program takes a round trip through a pipe.
+	if e.Subject.Traits.IsProgram() && !opset.Every(e.Pool, e.Completed) {
+		fork.otherLevelWork /= searchShare
+	}
+	return fork
+}
+
 // Spent reports whether the search for a smaller core must end.
 func (e *Explorer) Spent() bool {
 	return e.Work <= 0 || e.IsUnexamined || e.Case.Budget.Stopped() || e.Case.OverLimit()
@@ -124,8 +165,7 @@ func (e *Explorer) Run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
 	if isPatient {
 		meter.Limit = easy + max(share, e.patience)
 	}
-	level := *cmp.Or(e.otherLevel, &e.Case.Level)
-	v, err := CheckWithinLimit(budget.WithMeter(e.Context, meter), e.Case, s, level, consistency.Options{
+	v, err := CheckWithinLimit(budget.WithMeter(e.Context, meter), e.Case, s, e.Case.Level, consistency.Options{
 		Oracles: oracles, MaxStates: states, MaxMemory: CheckMemory, Timeout: -1, Workers: 1, Mute: true,
 	})
 	e.Work -= max(0, int(min(meter.Used(), easy)/meterUnits)-s.View.N)

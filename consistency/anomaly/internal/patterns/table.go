@@ -3,6 +3,7 @@ package patterns
 // This file has the table of patterns, and the conditions that its rows name.
 
 import (
+	"pinyon/consistency"
 	"pinyon/consistency/anomaly/internal/causes"
 	"pinyon/consistency/anomaly/internal/containers"
 	"pinyon/consistency/anomaly/internal/cores"
@@ -34,7 +35,8 @@ type pattern struct {
 	revise func(*story.Story) *story.Story
 }
 
-// stage says how much work has been done when a pattern is tried. A story from a stage before reduced is told as it is.
+// stage says how much work has been done when a pattern is tried. A story from a stage before reduced goes straight to
+// the stage whole.
 type stage uint8
 
 const (
@@ -52,10 +54,13 @@ const (
 	stepped
 	// final is for revising the story of a reduced core, even of one that has fitted no pattern.
 	final
+	// whole is for revising any story, by checks of the whole history.
+	whole
 )
 
 // table has the patterns in the order in which they are tried.
 var table = []pattern{
+	{name: "late replica", stage: costly, when: needsLateReads, tell: staleness.LateReplica},
 	{name: "expired write", stage: costly, when: restsOnExpiry, tell: causes.WithoutPatterns},
 	{name: "end of the log", stage: costly, tell: causes.AlongLog},
 
@@ -101,6 +106,8 @@ var table = []pattern{
 
 	{name: "stale in every order", stage: final, revise: staleness.RetellAsBeyondBound},
 	{name: "lost write", stage: final, revise: losses.WithLosses},
+
+	{name: "later reads", stage: whole, when: isByValues, revise: staleness.WithLaterReads},
 }
 
 // ifUnnamed returns a function for pattern.revise, which calls tell if the story says only that a result is impossible.
@@ -126,6 +133,23 @@ func restsOnExpiry(e *cores.Explorer) bool {
 	p := e.Part
 	return p.Explain != nil && p.Explain.Configurations != nil && e.Stuck >= 0 && !p.NeedsNoExpiry
 }
+
+// needsLateReads reports whether it takes a check with late reads to recognize a late replica. Other patterns do that
+// more cheaply for a register, and by hints under a bound. They also have more precise names for the anomalies of
+// locks, containers and caches, and at levels whose writes need not follow real time.
+func needsLateReads(e *cores.Explorer) bool {
+	bound, _ := e.Case.Level.StalenessBound()
+	switch {
+	case e.IsUnexamined, hasFinding(e), isByOrder(e) && bound != nil:
+		return false
+	case restsOnExpiry(e), hasUnknownOperations(e):
+		return true
+	}
+	hasNoBetterNames := computes(e) || collects(e) || causes.IsCustom(e) && !writesKnownValues(e)
+	return hasNoBetterNames && (bound != nil || consistency.Implies(e.Case.Level.Name, "timeline"))
+}
+
+func isByValues(e *cores.Explorer) bool { return !hasFinding(e) && !isByOrder(e) }
 
 func hasFinding(e *cores.Explorer) bool { return e.Proof.Finding != nil }
 

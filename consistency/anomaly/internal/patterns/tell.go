@@ -17,6 +17,12 @@ import (
 
 // Tell returns the story of a violation. The story's own Explorer has the core that goes with it.
 func Tell(e *cores.Explorer) *story.Story {
+	unreduced := e.Fork()
+	return whole.try(unreduced, firstStory(e))
+}
+
+// firstStory tries all stages but the last.
+func firstStory(e *cores.Explorer) *story.Story {
 	if s := costly.try(e, nil); s != nil {
 		return s
 	}

@@ -104,7 +104,8 @@ func (r *Replay) OldState() *story.Story {
 		s.Name = taxonomy.LostElement
 	default:
 		staleness.Measure(s, u, newer)
-		staleness.SayUndrawn(s, len(opset.Without(opset.Union(newer), opset.Union(s.Ops))), wording.InWrites)
+		drawn := opset.Filter(s.Ops, func(w int32) bool { return w == u || slices.Contains(newer, w) })
+		staleness.SayUndrawn(s, s.Stale.Versions-len(drawn), wording.InWrites)
 	}
 	return s
 }

@@ -15,12 +15,9 @@ package staleness
 
 import (
 	"fmt"
-	"math"
 	"slices"
-	"strconv"
 	"time"
 
-	"pinyon/consistency"
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/scope"
@@ -36,7 +33,6 @@ import (
 // setLag records in s that the culprit had this lag, which exceeds bound, and puts both into the title. A bound in
 // time counts from the return of boundWrite. A bound in versions is used up when boundWrite returns.
 func setLag(s *story.Story, lag, bound history.Lag, boundWrite int32, unit wording.LagUnit) {
-	v := s.Explorer.View
 	late := wording.Duration(int64(lag.Time))
 	if late == wording.Duration(int64(bound.Time)) { // rounding would hide the difference
 		late = wording.ExactDuration(lag.Time)
@@ -66,9 +62,16 @@ func setLag(s *story.Story, lag, bound history.Lag, boundWrite int32, unit wordi
 	if unit == wording.InVersions && bound.Time >= 0 && bound.Versions >= 0 && lag.Exceeds(bound) {
 		s.Detail = wording.LagText(lag, late, unit) + " behind, which breaks " + brokenBounds(lag, bound)
 	}
+	s.Detail = nodeWas(s) + s.Detail
+}
+
+// nodeWas returns the words that precede the lag in a title, such as "n2 was ", or "" if the culprit has no node.
+func nodeWas(s *story.Story) string {
+	v := s.Explorer.View
 	if node := v.NodeName[v.Node[s.Culprit]]; node != "" {
-		s.Detail = wording.Clip(node, wording.MaxQuoted) + " was " + s.Detail
+		return wording.Clip(node, wording.MaxQuoted) + " was "
 	}
+	return ""
 }
 
 // brokenBounds names those of a bound in time and a bound in versions that lag exceeds. It does not say that the other
@@ -180,9 +183,7 @@ func RetellAsBeyondBound(s *story.Story) *story.Story {
 		}
 	}
 	// No single read stands out. Check the core again, with a bound so large that it allows any lag.
-	anyLag, _ := consistency.MaxStaleness(strconv.Itoa(math.MaxInt32))
-	e.RenewWork()
-	if !e.PassesAt(anyLag) {
+	if !cores.Allowed(e.CheckAt(anyLag, e.Core)) {
 		return s
 	}
 	if s.Name == taxonomy.Impossible {
@@ -309,14 +310,7 @@ func tellMissed(e *cores.Explorer, x int32, source, missed []int32, lag history.
 			s.SayHidden([]story.Link{story.HardLink(e.Scope, w, boundWrite)})
 		}
 	}
-	gap := e.Gap(boundWrite, x)
-	late := story.Link{
-		From:   boundWrite,
-		To:     x,
-		Source: scope.RealTime,
-		Why:    wording.StartedAfter(gap),
-		Short:  gap + "later",
-	}
+	late := realTimeLink(e, boundWrite, x)
 	s.Links = append(s.Links, late, story.Closing(x, boundWrite, "but "+wording.FromName+" did not see "+wording.ToName))
 	if hinted {
 		s.SayHidden([]story.Link{story.HardLink(e.Scope, x, boundWrite)})

@@ -5,6 +5,7 @@ package staleness
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly/internal/cores"
@@ -13,6 +14,8 @@ import (
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/solver/txn"
 	"pinyon/internal/taxonomy"
 )
 
@@ -28,15 +31,16 @@ func ageOf(e *cores.Explorer, x int32) consistency.Age {
 // measurement of the whole history (Case.MeasureReads) may know of more.
 func Measure(s *story.Story, u int32, newer []int32) {
 	e, x := s.Explorer, s.Culprit
+	if e.Subject.Transactional && e.Txns != nil && !e.HasCounters && e.Txns.Flaws == nil && !e.View.NoRealTime() {
+		newer = slices.Concat(newer, missedTransactions(e, x))
+	}
 	newer = opset.Union(slices.DeleteFunc(slices.Clone(newer), e.View.IsRewrite), []int32{u})
 	s.Stale = &story.Stale{Versions: len(newer)}
 	first := slices.MinFunc(newer, e.ByReturn)
 	if e.Gap(first, x) != "" {
 		s.Stale.Late = e.View.Invoke[x] - e.View.Return[first]
 	}
-	if age := ageOf(e, x); int(age.Versions) >= len(newer) {
-		s.Stale = &story.Stale{Versions: int(age.Versions), Late: age.Time}
-	}
+	isComplete := countAllMissed(s)
 	s.Detail = wording.Count(s.Stale.Versions, "version") + " behind"
 	shownGap := e.Gap(u, x)
 	isLonger := shownGap == "" || s.Stale.Late > e.View.Invoke[x]-e.View.Return[u]
@@ -49,6 +53,51 @@ func Measure(s *story.Story, u int32, newer []int32) {
 		s.Context = append(s.Context, fmt.Sprintf(format, late))
 	}
 	mentionBound(s, first)
+	if !isComplete {
+		count := wording.InVersions.Count(int64(s.Stale.Versions))
+		s.Detail = strings.Replace(s.Detail, count, "at least "+count, 1)
+	}
+}
+
+// countAllMissed corrects s.Stale, which counts only the writes of a core, by the whole history. It reports whether
+// that was possible.
+func countAllMissed(s *story.Story) bool {
+	e := s.Explorer
+	if age := ageOf(e, s.Culprit); int(age.Versions) >= s.Stale.Versions {
+		s.Stale = &story.Stale{Versions: int(age.Versions), Late: age.Time}
+		return true
+	}
+	least, ok := lagAmongAllWrites(e, s.Culprit)
+	// For a register or a transaction, the pattern has searched all writes, and other reads may prove a greater lag.
+	knowsVersions := e.Registers != nil || s.Cells != nil && e.Subject.Transactional
+	if ok && least.Versions > 0 && (!knowsVersions || int(least.Versions) > s.Stale.Versions) {
+		s.Stale = &story.Stale{Versions: int(least.Versions), Late: int64(least.Time)}
+		return true
+	}
+	return knowsVersions
+}
+
+// missedTransactions lists the transactions that had returned before x was called, and had certainly replaced a version
+// that x read, on any key. That includes the rows that a scan did not find.
+func missedTransactions(e *cores.Explorer, x int32) (missed []int32) {
+	realTime := order.RealTime(e.View, order.Span{})[0]
+	earlier := opset.Filter(e.Pool, func(w int32) bool { return realTime.Precedes(w, x) })
+	for _, read := range slices.Concat(e.Txns.Reads[x], e.Txns.MissesOf(x, earlier)) {
+		cell := &e.Txns.Cells[read.Cell]
+		source, isKnown := read.Source()
+		for _, w := range cell.Writes {
+			var isNewer bool
+			if cell.Grows {
+				isNewer = read.Version != txn.Unplaced && (w.Version == txn.Unplaced || w.Version > read.Version)
+			} else if isKnown {
+				isNewer = (source == txn.Initial || realTime.Precedes(source, w.Txn)) && !cell.Fits(read, w.Value)
+			}
+			if isNewer && opset.Has(earlier, w.Txn) {
+				missed = append(missed, w.Txn)
+			}
+		}
+	}
+	return missed
 }
 
 // NameOldRead names the read of an old value by the path to it from the operation

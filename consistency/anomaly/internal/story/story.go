@@ -30,6 +30,7 @@ type Story struct {
 	Advice     []string
 	Doubt      string // advice, unless there is a better suspicion
 	AnyStart   bool   // no other initial state would explain it, so none is suggested
+	IsOnlyLag  bool   // all results of the key are explained if reads may be late
 	Stale      *Stale
 	Facts      *Facts
 	Causes     []Cause

@@ -1,0 +1,215 @@
+package staleness
+
+// This file recognizes a late replica with any model, by checking the whole key again with reads that may be late.
+//
+// A pass alone proves little. Where states repeat, each result after a lost write fits some old state by chance. But a
+// replica applies the writes in order, so its reads move forward through the states, and chance matches do not. That
+// rule also makes the check cheap, because only a few reads of each node can come next.
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"pinyon/consistency"
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/consistency/anomaly/internal/story"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
+	"pinyon/internal/taxonomy"
+)
+
+// LateReplica fits a key whose results are all explained if each node applies the writes in order, but late. Some
+// evidence must speak against a lost write: a hint, another result, or that the late node is a read replica.
+func LateReplica(e *cores.Explorer) *story.Story {
+	suspect := suspectedRead(e)
+	if suspect < 0 {
+		return nil
+	}
+	late, _ := findLateRead(e, replicaLevel(anyLag, -1), suspect)
+	if late == nil || late.mayBeLost && !isAtReadReplica(e, late.read) {
+		return nil
+	}
+	return late.tell()
+}
+
+// WithLaterReads revises a story that has found no cause, or a stale read, in the light of later reads. A core ends at
+// the first wrong result, and so cannot show whether the node caught up.
+func WithLaterReads(s *story.Story) *story.Story {
+	e := s.Explorer.Fork()
+	isStale := s.Name == taxonomy.StaleRead && !s.IsOnlyLag && e.Registers == nil
+	isUnnamed := s.Name == taxonomy.Impossible && s.Detail == ""
+	if !isStale && !isUnnamed {
+		return nil
+	}
+	suspect := suspectedRead(e)
+	// A cause that explains only some results is no rival to a read replica that explains all.
+	isRival := func(c story.Cause) bool {
+		return c.Kind != "wrong-result" && (c.Explained == s.Facts.Results || !isAtReadReplica(e, suspect))
+	}
+	if suspect < 0 || slices.ContainsFunc(s.Causes, isRival) {
+		return nil
+	}
+	// At anyLag, a check of all reads would be costly.
+	later := e.Returns(completedReads(e, e.Pool))
+	later = later[slices.Index(later, suspect):]
+	sample := opset.Union(later[:min(len(later), cores.MaxOps)], opset.Last(later, cores.MaxOps))
+	o, kind := findOrder(e.ForDetail(), anyLag, withWrites(e, sample...))
+	switch {
+	case kind == spec.Violation && isStale:
+		s.Detail = phrase.JoinNonEmpty("; ", s.Detail, "but lag alone does not explain the history")
+		s.Advice = append(s.Advice, "No lag, however great, explains all results of this key. "+
+			"A write may have been lost, or applied out of order.")
+		return s
+	case o != nil && s.Stale == nil:
+		_, lagOfSample := o.stalest()
+		return goesBack(e, suspect, lagOfSample)
+	}
+	return nil
+}
+
+// goesBack asks for less than LateReplica: the node of the suspect may also go back to older states, as after a
+// restore, or if its name stands for several replicas. That check is cheap only under a bound near the true lag.
+func goesBack(e *cores.Explorer, suspect int32, likelyLag time.Duration) *story.Story {
+	for _, margin := range []int64{2, 8} {
+		bounded := anyLag
+		if !e.View.Untimed && len(e.Pool) > cores.LargeCore {
+			bounded = withinTime(margin * int64(likelyLag))
+		}
+		late, kind := findLateRead(e, replicaLevel(bounded, e.View.Node[suspect]), suspect)
+		if late != nil {
+			return late.tell()
+		}
+		if kind != spec.Violation {
+			break
+		}
+	}
+	return nil
+}
+
+// suspectedRead returns the last read that the engine has named, or -1 if there is no reason to try late reads.
+func suspectedRead(e *cores.Explorer) int32 {
+	if !canMeasure(e) || len(e.Findings) > 0 {
+		return -1
+	}
+	reads := completedReads(e, opset.Filter(e.Suspects(), func(x int32) bool { return opset.Has(e.Pool, x) }))
+	if len(reads) == 0 && e.Stuck >= 0 {
+		reads = awaitedReads(e)
+	}
+	if len(reads) == 0 {
+		return -1
+	}
+	read := slices.MaxFunc(reads, e.ByReturn)
+	allShare := func(column []int32) bool {
+		return opset.Every(e.Pool, func(x int32) bool { return column[x] == column[read] })
+	}
+	// If nothing hints at replicas, a stale result is just one of the hypotheses of package causes.
+	mayHaveReplicas := !allShare(e.View.Node) || len(e.Hints.Hard) > 0 || !e.Case.ForbidsStaleReads()
+	if !allShare(e.View.Key) || !mayHaveReplicas {
+		return -1
+	}
+	return read
+}
+
+// awaitedReads lists the reads that precede the operation at which the engine got stuck, and that it could not place.
+func awaitedReads(e *cores.Explorer) []int32 {
+	placed := opset.Union(e.Part.Explain.Prefix)
+	return opset.Filter(completedReads(e, e.Pool), func(x int32) bool {
+		return e.Precedes(x, e.Stuck) && !opset.Has(placed, int32(e.Case.PositionOf(e.HistoryIndexOf(x))))
+	})
+}
+
+// replicaLevel returns a level for one key. It has the order of base, and the reads of each node must move forward.
+// freeNode is exempt, or -1. A client whose node is not recorded is assumed to stay with one.
+func replicaLevel(base consistency.Level, freeNode int32) consistency.Level {
+	return consistency.Level{Name: "late replicas", Local: true, Order: func(v *history.View, r *order.Rules) error {
+		if err := base.Order(v, r); err != nil {
+			return err
+		}
+		replica := slices.Clone(v.Node)
+		firstCall := int64(history.Never)
+		for x, node := range v.Node {
+			if v.NodeName[node] == "" {
+				replica[x] = int32(len(v.NodeName)) + v.Process[x]
+			}
+			if v.Read[x] {
+				firstCall = min(firstCall, v.Call[x])
+			}
+		}
+		movesForward := func(x int32) bool { return v.Read[x] && v.Node[x] != freeNode }
+		// The first read follows no other. If one clock had all reads, the engine would not expect late ones.
+		follows := func(x int32) bool { return movesForward(x) && v.Call[x] > firstCall }
+		forward := order.Span{From: movesForward, To: follows, Within: replica, PerKey: true}
+		r.Hard = append(r.Hard, order.RealTime(v, forward)...)
+		return nil
+	}}
+}
+
+// findLateRead checks the pool at a level. It returns the read to show, or nil, and the kind of the verdict.
+func findLateRead(e *cores.Explorer, level consistency.Level, suspect int32) (*lateRead, spec.Kind) {
+	o, kind := findOrder(e, level, e.Pool)
+	if o == nil {
+		return nil, kind
+	}
+	stalest, bound := o.stalest()
+	// Under a bound, a read of a healthy node may look late only because of the order found.
+	late := ifTooLate(o, suspect)
+	if stalest >= 0 && (late == nil || e.Case.ForbidsStaleReads() || e.View.Node[stalest] == e.View.Node[suspect]) {
+		late = cmp.Or(ifTooLate(o, stalest), late)
+	}
+	if late == nil {
+		return nil, kind
+	}
+	late.boundThatHolds = bound
+	late.isHinted = hintsOrder(e, late.read, late.missed[0])
+	late.mayBeLost = !late.isHinted && !isNeeded(o, level, late.missed[0], late.read)
+	return late, kind
+}
+
+// ifTooLate returns nil unless the read misses a write in o, and the level of the case forbids its place there.
+func ifTooLate(o *lateOrder, read int32) *lateRead {
+	e := o.e
+	late := &lateRead{e: e, sighting: o.sightingOf(read), overtaken: -1}
+	if len(late.missed) == 0 || !e.IsWrite(late.missed[0]) {
+		return nil
+	}
+	if forbidsLag(e, late.lag) {
+		return late
+	}
+	for _, x := range slices.Backward(late.unseen) {
+		if e.Precedes(x, read) {
+			late.overtaken = x
+			return late
+		}
+	}
+	return nil
+}
+
+// forbidsLag reports whether a read with this lag violates the level, whatever its client has seen.
+func forbidsLag(e *cores.Explorer, lag history.Lag) bool {
+	bound, _ := e.Case.Level.StalenessBound()
+	return lag.Versions > 0 && (e.Case.ForbidsStaleReads() || bound != nil && lag.Exceeds(*bound))
+}
+
+// isNeeded reports whether the pool, which has the order o at a level, violates it without a write that a read missed.
+func isNeeded(o *lateOrder, level consistency.Level, write, read int32) bool {
+	e := o.e
+	omitted := []int32{write}
+	// A node that takes writes may lose one that was seen, as in a failover. So only later reads count there.
+	if !isAtReadReplica(e, read) {
+		sawWrite := completedReads(e, o.ops[o.place[write]:])
+		omitted = opset.Union(omitted, opset.Filter(sawWrite, func(x int32) bool { return !o.isBefore(read, x) }))
+	}
+	return e.CheckAt(level, cores.Core{Ops: opset.Without(e.Pool, omitted)}).Kind == spec.Violation
+}
+
+// isAtReadReplica reports whether a read was served by a named node that got no write of any key.
+func isAtReadReplica(e *cores.Explorer, read int32) bool {
+	node := e.View.NodeName[e.View.Node[read]]
+	v := e.Case.Subject.View
+	isWriteThere := func(x int32) bool { return !v.Read[x] && v.NodeName[v.Node[x]] == node }
+	return node != "" && !slices.ContainsFunc(v.Positions(), isWriteThere)
+}

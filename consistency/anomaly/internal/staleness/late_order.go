@@ -1,0 +1,199 @@
+package staleness
+
+// This file finds legal orders of one key in which reads may be late, and measures the reads in them. It needs nothing
+// of a model but its steps.
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strconv"
+	"time"
+
+	"pinyon/consistency"
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/solver/lag"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+)
+
+// anyLag is the level at which writes follow real time, and a read may see any earlier state.
+var anyLag = withinVersions(math.MaxInt32)
+
+func withinVersions(n int64) consistency.Level {
+	level, _ := consistency.MaxStaleness(strconv.FormatInt(n, 10))
+	return level
+}
+
+func withinTime(nanoseconds int64) consistency.Level {
+	level, _ := consistency.MaxStaleness(time.Duration(nanoseconds).String())
+	return level
+}
+
+// canMeasure reports whether the history has what it takes to check it with late reads.
+func canMeasure(e *cores.Explorer) bool {
+	v := e.View
+	return !e.IsUnexamined && e.HasOneOrder && e.Case.Finds == nil && !e.Subject.Transactional && e.Case.MaxWork == 0 &&
+		v.Read != nil && !v.NoRealTime() && !v.Clock().ByNode()
+}
+
+// lateOrder is a legal order of one key, in which writes follow real time.
+type lateOrder struct {
+	e        *cores.Explorer
+	ops      []int32 // as positions in the scope
+	place    []int32 // by position in the scope: the index in ops
+	realTime *order.Clock
+	states   []int32 // before each of ops, and after the last
+	step     func(state, x int32) (next int32, isLegal bool)
+}
+
+// findOrder checks a set of operations of one key at a level. It returns their order, or nil unless they pass.
+func findOrder(e *cores.Explorer, level consistency.Level, ops []int32) (*lateOrder, spec.Kind) {
+	verdict := e.CheckAt(level, cores.Core{Ops: ops})
+	if verdict.Kind != spec.Consistent || len(verdict.Parts) != 1 || len(verdict.Parts[0].Witness) == 0 {
+		return nil, verdict.Kind
+	}
+	o := &lateOrder{
+		e:        e,
+		ops:      algo.Map(verdict.Parts[0].Witness, func(at int32) int32 { return ops[at] }),
+		realTime: order.RealTime(e.View, order.Span{})[0].Relation.(*order.Clock),
+	}
+	o.place = order.Places(o.ops, e.View.N)
+	machine := spec.Deterministic(e.Subject.Machine(e.Context, e.View.Slice(ops), false))
+	o.step = func(state, x int32) (next int32, isLegal bool) {
+		spec.Speculate(func() { next, isLegal = machine.Step(state, opset.IndexOf(ops, x)) })
+		return next, isLegal
+	}
+	o.states = []int32{machine.Init(e.View.Key[ops[0]])}
+	for i, x := range o.ops {
+		next, isLegal := o.step(o.states[i], x)
+		if !isLegal { // the check has used another machine, as for an unknown initial state
+			return nil, verdict.Kind
+		}
+		o.states = append(o.states, next)
+	}
+	return o, verdict.Kind
+}
+
+// isBefore reports whether a returned before b was called.
+func (o *lateOrder) isBefore(a, b int32) bool { return o.realTime.Out[a] < o.realTime.In[b] }
+
+// sighting is a read at the last place of an order at which its result is right.
+type sighting struct {
+	read   int32
+	unseen []int32 // the rest of the order
+	missed []int32 // those of unseen that are writes, and returned before the read was called
+	lag    history.Lag
+}
+
+// sightingOf moves a read as far towards the end of the order as it can go. A search places it as early as it can.
+func (o *lateOrder) sightingOf(read int32) sighting {
+	e := o.e
+	first := int(o.place[read]) + 1
+	mustFollow := func(x int32) bool { return !e.View.Read[x] && o.isBefore(read, x) || hintsOrder(e, read, x) }
+	// A read that rules out some states of a nondeterministic model must stay where it is.
+	mayMove := o.states[first-1] == o.states[first]
+	at := first
+	for mayMove && at < len(o.ops) && !mustFollow(o.ops[at]) {
+		at++
+	}
+	for refused := int32(-1); o.states[at] != o.states[first]; at-- {
+		if o.states[at] == refused {
+			continue
+		}
+		if next, isLegal := o.step(o.states[at], read); isLegal && next == o.states[at] {
+			break
+		}
+		refused = o.states[at]
+	}
+	s := sighting{read: read, unseen: o.ops[at:]}
+	s.missed = opset.Filter(s.unseen, func(w int32) bool { return e.View.MakesVersion(w) && o.isBefore(w, read) })
+	s.lag.Versions = int64(len(s.missed))
+	if len(s.missed) > 0 {
+		oldest := slices.MinFunc(s.missed, e.ByReturn)
+		s.lag.Time = time.Duration(lag.TimeBetween(e.View, o.realTime.In, o.realTime.Out, oldest, read))
+	}
+	return s
+}
+
+// hintsOrder reports whether the hints put a directly before b.
+func hintsOrder(e *cores.Explorer, a, b int32) bool {
+	return slices.ContainsFunc(e.Hints.Hard, func(s order.Source) bool { return s.Precedes(a, b) })
+}
+
+// stalest returns the read with the greatest lag in time, or -1, and a bound in time that the order keeps.
+func (o *lateOrder) stalest() (read int32, bound time.Duration) {
+	v := o.e.View
+	// due[i] is the earliest time at which a write of ops[i:] had returned or expired.
+	due := slices.Repeat([]int64{math.MaxInt64}, len(o.ops)+1)
+	for i, w := range slices.Backward(o.ops) {
+		due[i] = due[i+1]
+		if v.MakesVersion(w) && !v.Info[w] {
+			due[i] = min(due[i], v.Return[w])
+		} else if v.PendingExpires > 0 && v.Expires(w) {
+			due[i] = min(due[i], v.Invoke[w]+int64(v.PendingExpires))
+		}
+	}
+	lagAt := func(x int32, at int) time.Duration { return time.Duration(v.Invoke[x] - min(due[at], v.Invoke[x])) }
+	lagAsPlaced := func(x int32) time.Duration { return lagAt(x, int(o.place[x])) }
+	// Moving a read takes steps of the model, and only lowers its lag. So most reads need not be moved.
+	reads := completedReads(o.e, o.ops)
+	algo.Sort32StableFunc(reads, func(a, b int32) int { return cmp.Compare(lagAsPlaced(b), lagAsPlaced(a)) })
+	read = -1
+	for moved, x := range reads {
+		if lagAsPlaced(x) <= bound || moved*len(o.ops) > cores.WorkLimit {
+			return read, max(bound, lagAsPlaced(x))
+		}
+		if late := lagAt(x, len(o.ops)-len(o.sightingOf(x).unseen)); late > bound {
+			read = x
+			bound = late
+		}
+	}
+	return read, bound
+}
+
+func completedReads(e *cores.Explorer, ops []int32) []int32 {
+	return opset.Filter(ops, func(x int32) bool { return e.View.Read[x] && e.Completed(x) })
+}
+
+// withWrites returns the set of some reads of one key, and of all updates of that key.
+func withWrites(e *cores.Explorer, reads ...int32) []int32 {
+	return opset.Union(reads, e.Updates[e.View.Key[reads[0]]])
+}
+
+// leastLag returns the lag that a read has in every order of the writes, whatever the other reads saw. It lowers the
+// lag of s until the next smaller bound is violated. ok is false if a check stays undecided.
+func leastLag(e *cores.Explorer, s sighting) (least history.Lag, ok bool) {
+	least = s.lag
+	e = e.ForDetail()
+	lower := func(figure *int64, within func(int64) consistency.Level) bool {
+		for *figure > 0 {
+			o, kind := findOrder(e, within(*figure-1), withWrites(e, s.read))
+			if o == nil {
+				return kind == spec.Violation
+			}
+			*figure--
+			found := o.sightingOf(s.read).lag
+			least.Versions = min(least.Versions, found.Versions)
+			least.Time = min(least.Time, found.Time)
+		}
+		return true
+	}
+	ok = lower(&least.Versions, withinVersions) && lower((*int64)(&least.Time), withinTime)
+	return least, ok
+}
+
+// lagAmongAllWrites is leastLag for a read that has no order yet.
+func lagAmongAllWrites(e *cores.Explorer, read int32) (least history.Lag, ok bool) {
+	if !canMeasure(e) || !e.View.Read[read] {
+		return least, false
+	}
+	o, _ := findOrder(e.ForDetail(), anyLag, withWrites(e, read))
+	if o == nil {
+		return least, false
+	}
+	return leastLag(e, o.sightingOf(read))
+}

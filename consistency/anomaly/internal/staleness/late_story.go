@@ -1,0 +1,157 @@
+package staleness
+
+// This file tells the story of a late replica.
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/consistency/anomaly/internal/story"
+	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/taxonomy"
+)
+
+// lateRead is a read that is later than the level allows, in an order that explains all results.
+type lateRead struct {
+	e *cores.Explorer
+	sighting
+	// isCertain says that the lag is the least in any order. Otherwise it is that in the order found.
+	isCertain bool
+	// overtaken is an operation that the level puts before the read, but the order after it. It is -1 if the lag is
+	// reason enough.
+	overtaken int32
+	// isHinted says that the hints put the read before the first write that it missed.
+	isHinted bool
+	// mayBeLost says that neither the hints nor other results were found to need that write.
+	mayBeLost      bool
+	boundThatHolds time.Duration
+}
+
+func (l *lateRead) tell() *story.Story {
+	e := l.e
+	lagInOrder := l.lag
+	if least, ok := leastLag(e, l.sighting); ok && least.Versions > 0 && forbidsLag(e, least) == forbidsLag(e, l.lag) {
+		l.lag = least
+		l.isCertain = true
+	}
+	first := l.missed[0]
+	drawn := opset.Union([]int32{first, l.read, l.boundWrite()})
+	if l.overtaken >= 0 {
+		drawn = opset.Union(drawn, []int32{l.overtaken})
+	}
+	l.chooseCore(drawn)
+	if len(e.Core.Ops) <= cores.MaxOps/2 {
+		drawn = e.Core.Ops
+	}
+	s := story.New(e, taxonomy.StaleRead, l.read, algo.SortedFunc(drawn, e.ByCall)...)
+	s.IsOnlyLag = true
+	s.AnyStart = true
+	l.setTitle(s)
+
+	acknowledged := realTimeLink(e, first, l.read)
+	s.Links = []story.Link{
+		acknowledged,
+		story.Closing(l.read, first, "but "+wording.FromName+" fits the state before "+wording.ToName),
+	}
+	s.Conclusion = s.Clause(acknowledged) + ", yet the result fits a state from before that write."
+	if l.overtaken >= 0 {
+		link := story.HardLink(e.Scope, l.overtaken, l.read)
+		s.Links = append(s.Links, link)
+		s.Context = append(s.Context, s.Clause(link)+", so the level requires a state at least that new.")
+	}
+	if l.isHinted {
+		s.SayHidden([]story.Link{story.HardLink(e.Scope, l.read, first)})
+	}
+	if l.isCertain {
+		drawnWrites := algo.Count(l.missed, func(w int32) bool { return opset.Has(drawn, w) })
+		SayUndrawn(s, int(l.lag.Versions)-drawnWrites, wording.InWrites)
+	} else {
+		s.Conclusion += " The lag is an estimate, from one order that explains all results."
+	}
+	if wording.Duration(int64(l.lag.Time)) != wording.Duration(int64(lagInOrder.Time)) {
+		s.Conclusion += " The lag is the least that any order of the writes gives."
+	}
+	l.sayEvidence(s)
+	story.AddSupport(s)
+	return s
+}
+
+// boundWrite returns the missed write at which the level's bound was broken, or else the one that returned first.
+func (l *lateRead) boundWrite() int32 {
+	byReturn := l.e.Returns(l.missed)
+	bound, _ := l.e.Case.Level.StalenessBound()
+	if bound != nil && l.lag.Exceeds(*bound) && (bound.Time < 0 || l.lag.Time <= bound.Time) {
+		return byReturn[bound.Versions]
+	}
+	return byReturn[0]
+}
+
+// chooseCore makes the core a violation that has the drawn operations.
+func (l *lateRead) chooseCore(drawn []int32) {
+	e := l.e
+	short := e.Cut(e.Closure(drawn))
+	switch {
+	case len(short.Ops) <= cores.LargeCore && e.CheckAt(e.Case.Level, short).Kind == spec.Violation:
+		e.Core = short
+	case l.isCertain && forbidsLag(e, l.lag):
+		e.Core = cores.Core{Ops: withWrites(e, drawn...), Seeds: drawn}
+	default:
+		e.Core = cores.Core{Ops: e.Pool, Seeds: drawn, IsWhole: true}
+	}
+	e.SupportOracles()
+}
+
+// setTitle names the node, the lag, and the bound if the lag exceeds one.
+func (l *lateRead) setTitle(s *story.Story) {
+	e := l.e
+	shown := l.lag
+	shown.Time = cmp.Or(shown.Time, -1)
+	lagText := wording.LagText(shown, wording.Duration(int64(l.lag.Time)), wording.InVersions)
+	s.Stale = &story.Stale{Versions: int(l.lag.Versions), Late: int64(l.lag.Time)}
+	s.Detail = nodeWas(s) + lagText + " behind"
+	if bound, exact := e.Case.Level.StalenessBound(); bound != nil && l.lag.Exceeds(*bound) {
+		setLag(s, l.lag, *bound, l.boundWrite(), wording.InVersions)
+		s.Bound.Whole = exact
+	}
+	if !l.isCertain {
+		s.Stale = nil // it holds only lower bounds
+		s.Detail = nodeWas(s) + "about " + strings.TrimPrefix(s.Detail, nodeWas(s))
+	}
+}
+
+// sayEvidence says why this is a stale read, and whether a loss would look the same.
+func (l *lateRead) sayEvidence(s *story.Story) {
+	explained := "All results of this key are explained if reads may be late"
+	if !l.e.View.Untimed && l.boundThatHolds > 0 {
+		explained += ": they fit --max-staleness " + strings.Replace(roundUp(l.boundThatHolds).String(), "µ", "u", 1)
+	}
+	s.Advice = append(s.Advice, explained+".")
+	if l.mayBeLost {
+		s.Advice = append(s.Advice, fmt.Sprintf("Pinyon found no later result that depends on %s, "+
+			"so it cannot tell whether that write was late or lost.", s.Ref(l.missed[0])))
+	}
+}
+
+// roundUp rounds d up to two significant digits.
+func roundUp(d time.Duration) time.Duration {
+	unit := time.Duration(1)
+	for d/unit >= 100 {
+		unit *= 10
+	}
+	return (d + unit - 1) / unit * unit
+}
+
+// realTimeLink is the link from a write to a read that was called later, whether or not the level orders the two.
+func realTimeLink(e *cores.Explorer, write, read int32) story.Link {
+	gap := e.Gap(write, read)
+	return story.Link{
+		From: write, To: read, Source: scope.RealTime, Why: wording.StartedAfter(gap), Short: gap + "later",
+	}
+}
