@@ -93,15 +93,6 @@ func writesUpTo(e *cores.Explorer, source *order.Source, x int32) (writes []plac
 	if !ok {
 		return nil, ""
 	}
-	// A source may rank its hints, or pack several into one number. Its gaps then mean nothing to the reader.
-	for _, name := range e.View.Hints.Names() {
-		if text, _ := e.View.Hints[name].Text(x); text == strconv.FormatInt(end, 10) {
-			hint = name
-		}
-	}
-	if hint == "" {
-		return nil, ""
-	}
 	// A write that was refused counts as a read, but may have a position all the same.
 	isNameOfWrite := make([]bool, len(e.View.FName))
 	for _, y := range opset.Filter(e.View.Positions(), e.IsUpdate) {
@@ -112,6 +103,20 @@ func writesUpTo(e *cores.Explorer, source *order.Source, x int32) (writes []plac
 			isNameOfWrite[e.View.F[y]] && e.Completed(y) {
 			writes = append(writes, placedOp{op: y, position: at})
 		}
+	}
+	if len(writes) == 0 {
+		return nil, ""
+	}
+	// Reads may have their positions in another hint. And a source may rank its hints, or pack several into one number,
+	// so that its gaps mean nothing to the reader.
+	last := writes[len(writes)-1]
+	for _, name := range e.View.Hints.Names() {
+		if text, _ := e.View.Hints[name].Text(last.op); text == strconv.FormatInt(last.position, 10) {
+			hint = name
+		}
+	}
+	if hint == "" {
+		return nil, ""
 	}
 	if !e.IsUpdate(x) {
 		writes = append(writes, placedOp{op: x, position: end + 1})
