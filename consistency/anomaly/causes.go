@@ -32,6 +32,8 @@ type Cause struct {
 	// If there are several cases, Example describes one, and Others says where the next ones are.
 	Example string `json:"example,omitempty"`
 	Others  string `json:"others,omitempty"`
+	// Control says what the cases have in common, such as a node, and counts the calls with and without it. It may be "".
+	Control string `json:"control,omitempty"`
 
 	_ struct{}
 }
@@ -40,10 +42,10 @@ type Cause struct {
 // causes, or else the sentences about the only one, without any that the Conclusion has already.
 func (a *Anomaly) CauseSentences() []string {
 	if len(a.Causes) != 1 {
-		return algo.Map(a.Causes, func(c Cause) string { return phrase.JoinNonEmpty(" ", c.Text, c.Example) })
+		return algo.Map(a.Causes, func(c Cause) string { return phrase.JoinNonEmpty(" ", c.Text, c.Control, c.Example) })
 	}
 	only := a.Causes[0]
-	return slices.DeleteFunc([]string{only.Text, only.Example, only.Others}, func(sentence string) bool {
+	return slices.DeleteFunc([]string{only.Text, only.Control, only.Example, only.Others}, func(sentence string) bool {
 		return sentence == "" || sentence == a.Conclusion
 	})
 }
@@ -51,7 +53,7 @@ func (a *Anomaly) CauseSentences() []string {
 func publicCause(c story.Cause) Cause {
 	return Cause{
 		Kind: c.Kind, F: c.F, Cases: c.Cases, Ops: c.Ops, Explained: c.Explained,
-		Text: c.Text, Example: c.Example, Others: c.Others,
+		Text: c.Text, Example: c.Example, Others: c.Others, Control: c.Control,
 	}
 }
 

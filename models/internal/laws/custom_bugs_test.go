@@ -88,12 +88,12 @@ func TestCausesThatEndEarlyAreTrue(t *testing.T) {
 // Two drains pass the check together, and overdraw the tank. No step of the model leads to a negative level.
 func TestOnlyAProgramThatAsksGetsEditedStates(t *testing.T) {
 	ops := []tankOp{
-		{tankCall{"fill", 70}, 0, 0, 5, "ok", 0},
-		{tankCall{"drain", 50}, 50, 10, 20, "ok", 0},
-		{tankCall{"drain", 40}, 40, 12, 22, "ok", 0},
-		{tankCall{"level", 0}, -20, 30, 35, "ok", 0},
-		{tankCall{"fill", 100}, 0, 40, 45, "ok", 0},
-		{tankCall{"level", 0}, 80, 50, 55, "ok", 0},
+		{tankCall{"fill", 70}, 0, 0, 5, "ok", 0, ""},
+		{tankCall{"drain", 50}, 50, 10, 20, "ok", 0, ""},
+		{tankCall{"drain", 40}, 40, 12, 22, "ok", 0, ""},
+		{tankCall{"level", 0}, -20, 30, 35, "ok", 0, ""},
+		{tankCall{"fill", 100}, 0, 40, 45, "ok", 0, ""},
+		{tankCall{"level", 0}, 80, 50, 55, "ok", 0, ""},
 	}
 	for _, accepts := range []bool{false, true} {
 		var gotEditedState atomic.Bool

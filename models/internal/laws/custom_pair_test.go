@@ -47,7 +47,7 @@ func mixesOf(a, b int) []int {
 // mergesOf returns the states after the change from seen to written has hit current. Each field is overwritten, kept, or
 // gets the difference.
 func mergesOf(seen, written, current int) (levels []int) {
-	choices := []pair{unpack(written), unpack(current), unpack(current + written - seen)}
+	choices := []pair{unpack(written), unpack(seen), unpack(current), unpack(current + written - seen)}
 	for _, p := range choices {
 		for _, q := range choices {
 			levels = append(levels, pair{p.Left, q.Right}.pack())

@@ -301,7 +301,8 @@ func causeHolds(ops []tankOp, c anomaly.Cause, facts *anomaly.Facts, mayEdit boo
 			isPossible = isPossible && (c.F == "" || ops[ids[0]].op == c.F) && w.addFault(c.Kind, ids, sentence)
 		}
 		endsAsTold := func(order []tankStep, level, results int) bool {
-			return results == c.Explained && (until == nil || w.mayFollow(order, until[0]) && len(w.step(order, level, until[0])) == 0)
+			return results == c.Explained && controlHolds(ops, c, order) &&
+				(until == nil || w.mayFollow(order, until[0]) && len(w.step(order, level, until[0])) == 0)
 		}
 		if isPossible && w.exists(nil, 0, endsAsTold) {
 			return true
@@ -346,6 +347,13 @@ func (w *tankOrders) addFault(kind string, ids []int64, sentence string) bool {
 			for _, seen := range views {
 				levels = append(levels, levelsIf(isLegal(seen), effect(seen), effect(level), level)...)
 				levels = append(levels, levelsIf(isLegal(seen) && w.mayEdit, mergesOf(seen, effect(seen), level)...)...)
+			}
+			if seen := order[at].before; isLegal(seen) && effect(seen) == seen && maySay("wrote back what it had read") {
+				restored := append(levelsIf(w.mayEdit, mixesOf(seen, level)...), seen)
+				if sentence != "" {
+					return restored
+				}
+				levels = append(levels, restored...)
 			}
 			slices.Sort(levels)
 			return slices.DeleteFunc(slices.Compact(levels), func(next int) bool {

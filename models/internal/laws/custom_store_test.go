@@ -127,6 +127,7 @@ type tankOp struct {
 	result, call, ret int
 	outcome           string
 	seq               int // the position in the log, or 0 in a history without hints
+	node              string
 }
 
 // tankLimit is how long after its call a pending write may take effect, in nanoseconds. Histories with hints have no limit.
@@ -192,6 +193,9 @@ func tankHistory(ops []tankOp) string {
 		}
 		if op.outcome == "ok" && op.seq > 0 {
 			line += fmt.Sprintf(`,"hints":{"seq":%d}`, op.seq)
+		}
+		if op.node != "" {
+			line += fmt.Sprintf(`,"node":%q`, op.node)
 		}
 		lines = append(lines, line+"}")
 	}

@@ -73,9 +73,12 @@ func OpsOf(f repair.Fit, c repair.Case) []int32 {
 }
 
 // blamedBy returns the operations of the pool that the examples of the listed causes name.
-func blamedBy(fits []repair.Fit) (ops []int32) {
+func (d *diagnosis) blamedBy(fits []repair.Fit) (ops []int32) {
 	for _, f := range fits[:min(len(fits), maxCauses)] {
 		named := OpsOf(f, f.Cases[f.Example])
+		if partner := d.Partner(f); len(named) == 1 && partner >= 0 {
+			named = append(named, partner)
+		}
 		ops = append(ops, named[:min(len(named), 2)]...)
 	}
 	return ops
@@ -109,7 +112,7 @@ func (d *diagnosis) sayCauses(s *story.Story, causes repair.Causes) {
 // howToTellApart says what to change in a test that leaves the cause open. It returns "" for any other test.
 func howToTellApart(fits []repair.Fit) string {
 	const moreReads = "read the state more often, and in full"
-	races := algo.Count(fits, func(f repair.Fit) bool { return causeKinds[f.Kind].name == taxonomy.Race })
+	races := algo.Count(fits, repair.Fit.IsTiedToOverlaps)
 	switch {
 	case races > 0 && races < len(fits):
 		return "To tell the causes apart, run the test with a single client, which rules out a race, or " + moreReads + "."
@@ -127,23 +130,15 @@ func howToTellApart(fits []repair.Fit) string {
 // nameAfter names s after the causes, if they agree on the kind of anomaly, and all others are ruled out.
 func (d *diagnosis) nameAfter(s *story.Story, causes repair.Causes) {
 	fits := causes.Fits
-	if len(fits) == 0 || !causes.IsSettled ||
-		!algo.All(fits, func(f repair.Fit) bool { return f.Kind == fits[0].Kind && explainsState(f) }) {
+	agrees := func(f repair.Fit) bool { return anomalyOf(f) == anomalyOf(fits[0]) && explainsState(f) }
+	if len(fits) == 0 || !causes.IsSettled || !algo.All(fits, agrees) {
 		return
 	}
-	kind := fits[0].Kind
-	s.Name = causeKinds[kind].name
-	names := algo.Map(fits, func(f repair.Fit) string { return wording.Clip(f.Name, wording.MaxQuoted) })
-	switch {
-	case s.Name == taxonomy.Impossible || kind == repair.Rollback || slices.Contains(names, repair.AnyName):
-	case kind == repair.Race:
-		s.Detail = strings.Join(names, " or ") + " is not atomic"
-	case kind == repair.Torn:
-		s.Detail = strings.Join(names, " or ") + " sees a write half done"
-	default:
-		s.Detail = "in " + strings.Join(names, " or ")
+	s.Name = anomalyOf(fits[0])
+	if s.Name != taxonomy.Impossible {
+		s.Detail = sharedTitle(fits)
 	}
-	if f := fits[0]; kind == repair.Failed {
+	if f := fits[0]; f.Kind == repair.Failed {
 		origins.ShowFailed(s, d.failed[f.Cases[f.Example].Op])
 	}
 }
@@ -181,6 +176,7 @@ func (d *diagnosis) cause(f repair.Fit) story.Cause {
 	if len(f.Cases) > 1 {
 		c.Text = outcome + " if " + conditionOfAll(f) + "."
 		c.Example = history.Readable("For example, " + example + ".")
+		c.Control = history.Readable(d.sayControl(f))
 		c.Others = history.Readable(d.otherCases(f))
 	}
 	if f.ConfirmedBy >= 0 {
@@ -203,7 +199,11 @@ func conditionOfAll(f repair.Fit) string {
 	if f.Kind == repair.Rollback {
 		return fmt.Sprintf("the store went back to an earlier state %s times", phrase.Number(len(f.Cases)))
 	}
-	return fmt.Sprintf("%s %s %s", phrase.Number(len(f.Cases)), callsOf(f), causeKinds[f.Kind].did)
+	did := causeKinds[f.Kind].did
+	if f.WritesBack {
+		did = "wrote back what they had read, and so undid other calls"
+	}
+	return fmt.Sprintf("%s %s %s", phrase.Number(len(f.Cases)), callsOf(f), did)
 }
 
 // otherCases returns a sentence that cites the first cases of f, apart from its example.
@@ -242,7 +242,9 @@ func (d *diagnosis) condition(f repair.Fit, c repair.Case) string {
 			seen = "a part of the state"
 		}
 		effect := "but took effect after it"
-		if !c.Changes() {
+		if c.WroteBack {
+			effect = "and afterwards wrote back what it had read"
+		} else if !c.Changes() {
 			effect = "and the two had the effect of one"
 		}
 		return fmt.Sprintf("%s saw %s from before %s, which it overlaps, %s", call, seen, d.cite(c.Ignored[0]), effect)
@@ -289,7 +291,7 @@ func (d *diagnosis) sayTried(tried []repair.Hypothesis) string {
 		wasTried := false
 		for _, h := range tried {
 			wasTried = wasTried || h.Kind == repair.Kind(kind)
-			if h.Kind == repair.Kind(kind) && h.Name != repair.AnyName {
+			if h.Kind == repair.Kind(kind) && h.Name != repair.AnyName && !slices.Contains(names, h.Name) {
 				names = append(names, wording.Clip(h.Name, wording.MaxQuoted))
 			}
 		}

@@ -29,7 +29,7 @@ import (
 // The work of a diagnosis, in the units of cores.WorkLimit. It aims at three seconds for a program, or three times the
 // verdict.
 const (
-	firstDiagnosisWork = 1_800_000
+	firstDiagnosisWork = 1_600_000
 	laterDiagnosisWork = 60_000 // for each further key that fails
 	maxDiagnosisWork   = 8_000_000
 	// slowModelTime ends the search for causes if the model's steps take far longer than is assumed.
@@ -270,7 +270,7 @@ func (d *diagnosis) story() *story.Story {
 	if doubt == "" && causes.Fits == nil {
 		doubt = d.doubtAboutName()
 	}
-	blamed := blamedBy(causes.Fits)
+	blamed := d.blamedBy(causes.Fits)
 	rival := d.refusalOverlaps()
 	if rival >= 0 {
 		blamed = append(blamed, rival)
@@ -313,8 +313,8 @@ func (d *diagnosis) sayRace(s *story.Story, rival int32, fits []repair.Fit) {
 		s.Facts.Race = history.Readable(fmt.Sprintf("%s was still legal just before %s, which it overlaps.",
 			d.cite(d.Refused[0]), d.cite(rival)))
 	}
-	if len(fits) > 0 && causeKinds[fits[0].Kind].name == taxonomy.Race {
-		pair = blamedBy(fits[:1])
+	if len(fits) > 0 && anomalyOf(fits[0]) == taxonomy.Race && len(d.blamedBy(fits[:1])) == 2 {
+		pair = d.blamedBy(fits[:1])
 	}
 	s.Overlap = algo.Map(pair, func(x int32) int32 { return d.e.Pool[x] })
 }

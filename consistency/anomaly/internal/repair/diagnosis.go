@@ -88,8 +88,9 @@ type Diagnosis struct {
 	firstChange *node // in Steps, or nil
 	// statesRepeat says that the object often comes back to an earlier state by itself, as a count does.
 	statesRepeat bool
-	writers      int            // how many names the writes have
-	resultBits   map[string]int // by name; see bitsOfResult
+	writers      int              // how many names the writes have
+	resultBits   map[string]int   // by name; see bitsOfResult
+	timesOf      map[string]times // by name
 	splits       splitStates
 }
 
@@ -116,6 +117,7 @@ func New(p Problem) *Diagnosis {
 		d.log = &p.Rules.Logs[0]
 	}
 	d.edits = map[edit][]outcome{}
+	d.timesOf = map[string]times{}
 	d.resultBits = map[string]int{}
 	byReturn := slices.DeleteFunc(algo.Identity(v.N), func(x int32) bool { return v.Info[x] })
 	order.SortBy(byReturn, v.Ret)

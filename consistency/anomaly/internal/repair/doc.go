@@ -10,7 +10,8 @@
 //
 // Often several hypotheses fit. They are compared by description length (Rissanen, 1978): the bits that it takes to say
 // which calls had the fault, among those that could have had it. Only a call that overlaps a write can be in a race,
-// for example, so a race is the better explanation if few calls overlap, and yet all the faulty ones do.
+// for example, so a race is the better explanation if few calls overlap, and yet all the faulty ones do. A node or a
+// stretch of time can be such a condition too (conditions.go), and a fit states it with a [Control].
 //
 // Read kinds.go first, which defines the faults. search.go has the search under one hypothesis, trials.go shares the
 // work among the searches, ranking.go compares their results, and leaders.go chooses those to report.

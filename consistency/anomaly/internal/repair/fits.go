@@ -22,6 +22,8 @@ type Fit struct {
 	// Explained counts the results of the order. Next is the first result that it does not explain, or -1 if there is none.
 	Explained int
 	Next      int32
+	// Control is nil unless the cases have something in common that is unlikely to be chance.
+	Control *Control
 	// MayBeChance says of a Rollback that any small damage might look like it, because states repeat, or because the
 	// changes that it undid amount to one, or to one part of the state.
 	MayBeChance bool
@@ -45,14 +47,31 @@ type Case struct {
 	Ignored []int32
 	// IsMixed says that the call of a Race saw a part of those changes.
 	IsMixed bool
+	// WroteBack says that the call of a Race had nothing to change in the state that it saw.
+	WroteBack bool
 	// Following is, for a kind that adds a step, the operation that followed the step.
 	Following int32
 	// IsBeforeResult says that the added step of Twice came before the step that gave the call's result.
 	IsBeforeResult bool
 
-	// showsInResult says that the call of a Race has a result which only the earlier state allows, and no effect
-	// beyond that of the other call.
-	showsInResult bool
+	// needsEarlierState says that the call of a Race has a result which only the earlier state allows.
+	needsEarlierState bool
+}
+
+// victim returns the call whose effect or result has suffered.
+func (c Case) victim() int32 {
+	if c.WroteBack {
+		return c.Ignored[0]
+	}
+	return c.Op
+}
+
+// showsInResult reports whether c needs the earlier state, and has no effect beyond that of the other call.
+func (c Case) showsInResult() bool { return c.needsEarlierState && !c.Changes() }
+
+// showsInOwnResults reports whether f is a race, most of whose calls have results that need it.
+func (f Fit) showsInOwnResults() bool {
+	return 2*algo.Count(f.Cases, func(c Case) bool { return c.needsEarlierState }) > len(f.Cases)
 }
 
 // addsNothingTo reports whether f only tells a likelier fit in other words.
@@ -61,7 +80,8 @@ func (f Fit) addsNothingTo(likelier Fit) bool {
 	switch {
 	case f.Hypothesis == likelier.Hypothesis, f.Kind == likelier.Kind && f.Name == AnyName && f.Explained <= likelier.Explained:
 		return true
-	case likelier.Kind == Race && f.Kind != Race && f.Kind != Failed && algo.All(f.Cases, likelier.hasEvidentRaceOf):
+	case likelier.Kind == Race && (f.Kind != Race || f.WritesBack) && f.Kind != Failed &&
+		algo.All(f.Cases, likelier.hasEvidentRaceOf):
 		return true
 	case f.Kind == Rollback:
 		return likelier.Kind == Lost && slices.Contains(f.Cases[0].Ignored, likelier.Cases[0].Op)
@@ -69,28 +89,32 @@ func (f Fit) addsNothingTo(likelier Fit) bool {
 	return f.Kind == WrongResult && likelier.Kind == Lost && blamesSameCalls
 }
 
-// onlyLosesWritesOf reports whether f is a single race that erases all the writes which another fit takes for lost.
-// One overlap proves little, because a fault that loses a write also makes its call slow.
+// onlyLosesWritesOf reports whether f is a race that erases the writes which another fit takes for lost, and whose
+// overlaps may be chance.
 func (f Fit) onlyLosesWritesOf(lost Fit) bool {
-	return f.Kind == Race && lost.Kind == Lost && len(f.Cases) == 1 && f.evidentRaces() == 0 &&
-		algo.All(lost.Cases, func(c Case) bool { return slices.Contains(f.Cases[0].Ignored, c.Op) })
+	isErased := func(write Case) bool {
+		return slices.ContainsFunc(f.Cases, func(race Case) bool { return slices.Contains(race.Ignored, write.Op) })
+	}
+	return f.Kind == Race && lost.Kind == Lost && f.Control == nil && len(f.Cases) < manyCases && f.evidentRaces() == 0 &&
+		2*algo.Count(lost.Cases, isErased) >= len(lost.Cases)
 }
 
 // evidentRaces counts the cases that show in the results of their two calls.
 func (f Fit) evidentRaces() int {
-	return algo.Count(f.Cases, func(c Case) bool { return c.showsInResult })
+	return algo.Count(f.Cases, Case.showsInResult)
 }
 
 // hasEvidentRaceOf reports whether the call of c is in a race of f that shows in the results of the two calls. That one
 // of them was lost, or answered wrongly, is then just what the race did.
 func (f Fit) hasEvidentRaceOf(c Case) bool {
 	return slices.ContainsFunc(f.Cases, func(race Case) bool {
-		return race.showsInResult && (c.Op == race.Op || c.Op == race.Ignored[0])
+		return race.showsInResult() && (c.victim() == race.Op || c.victim() == race.Ignored[0])
 	})
 }
 
-// fit examines the order that s has kept, and reports whether it shows that the hypothesis fits.
-func (s *search) fit() (fit Fit, ok bool) {
+// fit examines the order that s has kept, and reports whether it shows that the hypothesis fits. An order
+// with horizon results has explained all that is asked of it.
+func (s *search) fit(horizon int32) (fit Fit, ok bool) {
 	d := s.d
 	path := s.kept.path()
 	fit = Fit{Hypothesis: s.Hypothesis, Explained: int(s.kept.results), Next: -1, ConfirmedBy: -1}
@@ -114,6 +138,7 @@ func (s *search) fit() (fit Fit, ok bool) {
 	if slices.ContainsFunc(fit.Cases, func(c Case) bool { return s.nameOf(c) != fit.Name }) {
 		fit.Name = AnyName
 	}
+	fit.Control = s.control(fit, ops)
 	steps := algo.Map(path[last.length:], (*node).step) // from the last fault on
 	switch {
 	case s.Kind == Rollback:
@@ -141,13 +166,13 @@ func (s *search) fit() (fit Fit, ok bool) {
 	}
 	order.SortBy(next, d.view.Ret)
 	fit.Next = next[0]
-	return fit, s.endsAtSeparateFailure(fit, steps)
+	return fit, s.kept.results >= horizon || s.endsAtSeparateFailure(fit, steps)
 }
 
 // caseAt describes the fault at the node n of a path.
 func (s *search) caseAt(path []*node, n *node) Case {
 	f := n.fault
-	c := Case{Step: n.step(), IsMixed: f.isMixed, Following: -1}
+	c := Case{Step: n.step(), IsMixed: f.isMixed, WroteBack: f.wroteBack, Following: -1}
 	c.Op = f.op
 	if f.since != nil {
 		for _, earlier := range path[f.since.length:n.length] {
@@ -163,7 +188,7 @@ func (s *search) caseAt(path []*node, n *node) Case {
 			return m.op == c.Op && !s.d.view.Info[m.op]
 		})
 	}
-	c.showsInResult = s.Kind == Race && !n.changes() && s.d.isRefused(n.parent, c.Op)
+	c.needsEarlierState = s.Kind == Race && !c.WroteBack && s.d.isRefused(n.parent, c.Op)
 	return c
 }
 

@@ -40,6 +40,8 @@ const (
 type Hypothesis struct {
 	Kind Kind
 	Name string // or AnyName
+	// WritesBack says of a Race that its calls should change nothing, but store what they have read.
+	WritesBack bool
 }
 
 // AnyName stands for the calls of all operations, as when the fault is in code that they share.
@@ -67,8 +69,11 @@ type chance struct {
 // fault is a chance that an order has taken.
 type fault struct {
 	chance
-	manner  string // that of a jsonstate.Edit
-	earlier *fault
+	outcome
+	// earlier is the fault before this one in the order, or nil. first is never nil.
+	earlier, first *fault
+	// results counts those of the order before this fault.
+	results int32
 	// count and detail are totals, up to and including this fault. detail counts the bits that it takes to describe the
 	// faults, apart from saying which calls had them.
 	count, detail int
@@ -79,13 +84,17 @@ type fault struct {
 // outcome is a state to which a fault can lead.
 type outcome struct {
 	state  int32
-	manner string
+	manner string // that of a jsonstate.Edit
+	// wroteBack is Case.WroteBack.
+	wroteBack bool
 }
 
 // How far the chances reach.
 const (
-	maxRaceDepth  = 8
-	maxStaleDepth = 64
+	// A call that misses more changes than usualRaceDepth has stalled, and one stall is as likely as another. A pending
+	// call overlaps all later ones, so its chances end there.
+	usualRaceDepth = 8
+	maxStaleDepth  = 64
 	// maxRollbackDepth is lower if states repeat, since nearly any damage then equals a rollback that is long enough.
 	maxRollbackDepth, maxRollbackDepthIfStatesRepeat = 200, 16
 	// nearSteps limits the steps that a call is taken to overlap.
@@ -98,6 +107,8 @@ const (
 func log2(n int32) int32 { return int32(max(0, bits.Len32(uint32(n))-1)) }
 
 func (s *search) isNamed(x int32) bool { return s.Name == AnyName || s.d.nameOf(x) == s.Name }
+
+func (s *search) mayRace(x int32) bool { return s.isNamed(x) && (s.WritesBack || !s.d.isRead(x)) }
 
 // chances lists those after the node n, where the frontier is. ready has the operations that may come next.
 func (s *search) chances(n *node, ready []int32) (list []chance) {
@@ -120,10 +131,10 @@ func (s *search) chances(n *node, ready []int32) (list []chance) {
 	for _, x := range ready {
 		switch isRead := d.isRead(x); {
 		case !s.isNamed(x), d.view.Info[x] && s.Kind != Race && s.Kind != Partly:
-		case s.Kind == Race && !isRead, s.Kind == Torn && d.isRefused(n, x):
+		case s.Kind == Race && s.mayRace(x), s.Kind == Torn && d.isRefused(n, x):
 			list = append(list, s.chancesOfRaces(n, x)...)
 		case s.Kind == Stale && d.isRefused(n, x):
-			list = append(list, d.earlierStates(n, x, maxStaleDepth)...)
+			list = append(list, d.chancesOfStaleResults(n, x)...)
 		case s.Kind == Lost && !isRead, s.Kind == WrongResult && (!isRead || d.isRefused(n, x)):
 			list = append(list, chance{op: x})
 		case s.Kind == Partly && !isRead && !isSplit(n.state):
@@ -159,12 +170,36 @@ func (d *Diagnosis) earlierStates(n *node, op, most int32) (list []chance) {
 	return list
 }
 
+// chancesOfStaleResults is earlierStates for x. The likeliest state is the one that the last stale call saw, however old
+// it is, since a node that has stalled goes on answering from it.
+func (d *Diagnosis) chancesOfStaleResults(n *node, x int32) []chance {
+	list := d.earlierStates(n, x, maxStaleDepth)
+	last := n.fault
+	if last == nil || n.results-last.results > nearSteps {
+		return list
+	}
+	stalled := chance{op: x, since: last.since, depth: last.depth}
+	for past := n; past.fault == last; past = past.parent {
+		if past.changes() {
+			stalled.depth++
+		}
+	}
+	list = slices.DeleteFunc(list, func(c chance) bool { return c.continuesStall(last) })
+	return slices.Insert(list, 0, stalled)
+}
+
+// continuesStall reports whether c sees the same state as the fault before it, which may be nil.
+func (c chance) continuesStall(earlier *fault) bool {
+	return earlier != nil && earlier.since == c.since
+}
+
 // chancesOfRaces returns a chance for each state before the node n that x may have seen while it was running.
 func (s *search) chancesOfRaces(n *node, x int32) (list []chance) {
 	d := s.d
 	depth := int32(0)
-	for past := n; past.parent != nil && depth < maxRaceDepth && n.length-past.length < nearSteps; past = past.parent {
-		if d.view.Ret[past.op] < d.view.Call[x] {
+	for past := n; past.parent != nil; past = past.parent {
+		isFar := depth == usualRaceDepth || n.length-past.length == nearSteps
+		if d.view.Ret[past.op] < d.view.Call[x] || isFar && d.view.Info[x] {
 			break
 		}
 		if !past.changes() {
@@ -181,12 +216,13 @@ func (s *search) chancesOfRaces(n *node, x int32) (list []chance) {
 		if s.Kind == Race {
 			list = append(list, c)
 		}
-		if d.Editor != nil {
+		if d.Editor != nil && !s.WritesBack {
 			c.isMixed = true
 			c.cost += detourCost
 			list = append(list, c)
 		}
 	}
+	d.Work -= len(list) / 4
 	return list
 }
 
@@ -297,7 +333,13 @@ func (s *search) outcomes(n *node, c chance) (list []outcome) {
 	case WrongResult:
 		states = d.nextWithAnyResult(n.state, c.op)
 	case Race:
-		list = d.outcomesOfRace(n, c)
+		if !s.WritesBack {
+			list = d.outcomesOfRace(n, c)
+		}
+		// A write that finds nothing to do may write back too, as when it takes from an empty list.
+		if s.Name != AnyName && !c.isMixed && !d.view.Info[c.op] {
+			list = append(list, d.outcomesOfWritingBack(n, c)...)
+		}
 	case Partly:
 		list = d.outcomesOfPartialWrite(n.state, c.op)
 	}
@@ -353,6 +395,10 @@ func (d *Diagnosis) outcomesOfRace(n *node, c chance) (list []outcome) {
 			if !isRefused {
 				continue
 			}
+			// The call may write some parts back as it saw them, such as a version that it leaves to the store.
+			for _, mix := range d.mixes(base.state, changed) {
+				list = append(list, outcome{state: mix.state, manner: "back " + mix.manner})
+			}
 			// Only the result may come from the earlier state.
 			for _, state := range d.Next(n.state, d.Unanswered(c.op)) {
 				list = append(list, outcome{state: state, manner: "again"})
@@ -365,11 +411,30 @@ func (d *Diagnosis) outcomesOfRace(n *node, c chance) (list []outcome) {
 	return list
 }
 
+// outcomesOfWritingBack returns the states after the node n if c.op reads an earlier state, and stores that again:
+// either all of it, or a part on which its result depends.
+func (d *Diagnosis) outcomesOfWritingBack(n *node, c chance) (list []outcome) {
+	earlier := c.since.parent.state
+	if !d.fitsUnchanged(earlier, c.op) {
+		return nil
+	}
+	list = []outcome{{state: earlier, manner: "whole", wroteBack: true}}
+	if d.isRefused(n, c.op) {
+		for _, mix := range d.mixes(earlier, n.state) {
+			if d.fitsUnchanged(mix.state, c.op) {
+				mix.wroteBack = true
+				list = append(list, mix)
+			}
+		}
+	}
+	return list
+}
+
 // erasesOtherWrite reports whether a fault after the node n is a race that shows only in that a write of another name
 // has left no trace.
 func (s *search) erasesOtherWrite(n *node, c chance, o outcome) bool {
 	d := s.d
-	return s.Kind == Race && d.nameOf(c.op) != d.nameOf(c.since.op) && !d.isRefused(n, c.op) &&
+	return o.wroteBack || s.Kind == Race && d.nameOf(c.op) != d.nameOf(c.since.op) && !d.isRefused(n, c.op) &&
 		slices.Contains(d.Next(c.since.parent.state, c.op), o.state)
 }
 
@@ -379,13 +444,15 @@ func (s *search) detailOf(c chance, o outcome, earlier *fault) (detail int) {
 	switch s.Kind {
 	case Race:
 		if earlier == nil { // the first case shows how many writes a call can miss
-			detail = int(log2(c.depth))
+			detail = int(log2(min(c.depth, usualRaceDepth)))
 		}
 		if s.d.view.Info[c.op] { // that it overlaps the other call is no evidence, since it overlaps all later calls
 			detail += clearLead
 		}
 	case Stale:
-		detail = 1 + int(log2(c.depth))
+		if !c.continuesStall(earlier) {
+			detail = 1 + int(log2(c.depth))
+		}
 	case Rollback:
 		detail = 2 + int(log2(c.depth))
 	case WrongResult:

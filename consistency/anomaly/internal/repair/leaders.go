@@ -20,15 +20,17 @@ const (
 // contest is the comparison of all searches.
 type contest struct {
 	searches []*search
-	fitting  []*search // the keys of fitOf, in the order of searches
-	fitOf    map[*search]Fit
+	// horizon is how many results a hypothesis must explain to be complete.
+	horizon int32
+	fitting []*search // the keys of fitOf, in the order of searches
+	fitOf   map[*search]Fit
 }
 
 // rank returns the Causes without Tried.
-func (d *Diagnosis) rank(searches []*search) (causes Causes) {
+func (d *Diagnosis) rank(searches []*search) Causes {
 	// If an order gets much further without a fault, the failure is not where the longest order ends.
 	needsNoFault := func(end deadEnd) bool { return end.fault == nil && end.results > d.longest.results+sameFailure }
-	c := contest{searches: searches, fitOf: map[*search]Fit{}}
+	furthest := d.longest.results
 	for _, s := range searches {
 		if s.best != s.guideEnd() {
 			s.beginRound()
@@ -37,10 +39,32 @@ func (d *Diagnosis) rank(searches []*search) (causes Causes) {
 		if slices.ContainsFunc(s.deadEnds, needsNoFault) {
 			return Causes{}
 		}
-		if !s.isCredible() {
+		furthest = max(furthest, s.reach())
+	}
+	causes := compare(searches, d.completed)
+	if causes.IsSettled || furthest == d.completed {
+		return causes
+	}
+	// A failure that no hypothesis gets past says nothing for or against any of them, so the history might as well have
+	// ended there. Most kinds of fault can patch a few results by chance, and need the later ones as their evidence.
+	// But a race can show in the results of its own calls.
+	for _, s := range searches {
+		s.keepOrderUpTo(furthest)
+	}
+	if early := compare(searches, furthest); early.IsSettled && algo.All(early.Fits, Fit.showsInOwnResults) {
+		return early
+	}
+	return causes
+}
+
+// compare returns the Causes without Tried, for a history that is taken to end after horizon results.
+func compare(searches []*search, horizon int32) (causes Causes) {
+	c := contest{searches: searches, horizon: horizon, fitOf: map[*search]Fit{}}
+	for _, s := range searches {
+		if s.kept == nil || !s.isCredible() && s.reach() < horizon {
 			continue
 		}
-		if fit, ok := s.fit(); ok {
+		if fit, ok := s.fit(horizon); ok {
 			c.fitOf[s] = fit
 			c.fitting = append(c.fitting, s)
 		}
@@ -80,6 +104,8 @@ func (c *contest) beats(s, rival *search) bool {
 		return false
 	case c.overwhelms(s, rival):
 		return true
+	case rivalFits && c.overwhelms(rival, s):
+		return false
 	case rivalFit.Kind == Race && rivalFit.Name == fit.Name && c.mayImitate(s, rival):
 		return false
 	case !rivalFits:
@@ -127,7 +153,7 @@ func (c *contest) overwhelms(s, rival *search) bool {
 		return true
 	case rivalFit.Kind == Race && len(rivalFit.Cases) >= manyCases:
 		return false
-	case rivalFits && s.reach() < s.d.completed && (rival.Kind == Race || !rival.isOver()):
+	case rivalFits && s.reach() < c.horizon && (rival.Kind == Race || !rival.isOver()):
 		return false
 	}
 	enough := overwhelmingWorth
@@ -140,11 +166,19 @@ func (c *contest) overwhelms(s, rival *search) bool {
 // isConvincing reports whether a fit is more than an imitation of the real bug. An imitation tends to fail soon, or to
 // blame calls of several names for the races of one.
 func (c *contest) isConvincing(s *search) bool {
-	isOpenRace := func(other *search) bool { return other.Kind == Race && other.kept != nil && !other.isOver() }
+	isOpenRace := func(other *search) bool {
+		return other.Kind == Race && other.kept != nil && (!other.isOver() || other.reach() >= s.reach())
+	}
 	blamesSeveralNames := c.fitOf[s].Name == AnyName && s.Kind != Rollback
 	if blamesSeveralNames && s.Kind != Race && slices.ContainsFunc(c.searches, isOpenRace) {
 		return false
 	}
+	// On a busy store, nearly all calls overlap, so there is no control that could tell lost writes from their races.
+	overlapsItsLike := func(one Case) bool { return s.d.overlapsCallOf(one.Op, s.d.nameOf(one.Op)) }
+	if fit := c.fitOf[s]; s.Kind == Lost && fit.Control == nil && len(fit.Cases) >= manyCases &&
+		algo.All(fit.Cases, overlapsItsLike) {
+		return false
+	}
 	isRecurringRace := s.Kind == Race && len(c.fitOf[s].Cases) >= manyCases
-	return s.reach() == s.d.completed || s.worth >= convincingWorth || isRecurringRace
+	return s.reach() >= c.horizon || s.worth >= convincingWorth || isRecurringRace
 }

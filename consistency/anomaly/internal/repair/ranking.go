@@ -7,8 +7,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-
-	"pinyon/internal/algo"
 )
 
 // All of these are in bits. Each result that is explained is worth one.
@@ -39,12 +37,9 @@ type standing struct {
 	// isHopeless says that the best order is worth far less than kept.
 	isHopeless bool
 	// chancesUpTo has, for each node of the guide that was counted, how many calls up to there could have had the fault.
-	chancesUpTo []int32
+	chancesUpTo []tally
 	counted     []*node
-	// partners has the names of the writes with which the calls have raced. Only those make for a chance.
-	partners []string
-	// fillsGaps says that the log had a free position for each repeated call. Only such positions then make for a chance.
-	fillsGaps bool
+	condition
 }
 
 // isCredible reports whether the search has explained enough to be more than luck.
@@ -56,9 +51,8 @@ func (s *search) isCredible() bool {
 func (s *search) updateStanding() {
 	d := s.d
 	n := s.best
-	s.updatePartners()
-	s.updateFillsGaps()
-	worth := int(n.results-d.longest.results) - s.bits(n, n.results)
+	s.updateCondition()
+	worth := s.worthOf(n)
 	if n.results == d.completed {
 		worth += failureBits
 	}
@@ -70,109 +64,37 @@ func (s *search) updateStanding() {
 	s.isHopeless = worth < s.worth-maxLoss
 }
 
-// updatePartners sets partners from the guide.
-func (s *search) updatePartners() {
-	if s.Kind != Race && s.Kind != Torn {
+// keepOrderUpTo keeps the order that s would have kept if the history had ended after so many results.
+func (s *search) keepOrderUpTo(results int32) {
+	later := s.deadEndsFrom(results)
+	if len(later) == 0 || later[0].fault == nil {
 		return
 	}
-	var partners []string
-	for f := s.best.fault; f != nil; f = f.earlier {
-		if name := s.d.nameOf(f.since.op); !slices.Contains(partners, name) {
-			partners = append(partners, name)
-		}
-	}
-	s.d.Work -= s.best.faults() / 8
-	if partners = algo.Sorted(partners); !slices.Equal(partners, s.partners) {
-		s.partners = partners
-		s.counted = nil
+	n := later[0].node
+	if worth := s.worthOf(n); worth+failureBits > s.worth {
+		s.kept = n
+		s.worth = worth
 	}
 }
 
-// updateFillsGaps sets fillsGaps from the guide.
-func (s *search) updateFillsGaps() {
-	fillsGaps := true
-	for f := s.best.fault; f != nil && fillsGaps; f = f.earlier {
-		fillsGaps = f.isInGap
-	}
-	if fillsGaps != s.fillsGaps {
-		s.fillsGaps = fillsGaps
-		s.counted = nil
-	}
+// worthOf returns the results that the order which ends at n has gained, less the bits of its faults.
+func (s *search) worthOf(n *node) int {
+	return int(n.results-s.d.longest.results) - s.bits(n, n.results)
 }
 
 // bits returns what it takes to describe the faults of the order that ends at n, if only so many results are known.
 func (s *search) bits(n *node, results int32) int {
-	faults := n.faults()
-	if faults == 0 {
+	if n.fault == nil {
 		return 0
 	}
-	logFactorial := func(n int) float64 {
-		value, _ := math.Lgamma(float64(n + 1))
-		return value / math.Ln2
+	bits := s.cheapestSelection(n, results).bits
+	if n.fault.onlyErases { // lost writes overlap some operation or other by chance, so this one has to be named
+		bits += bitsToChoose(1, len(s.d.view.FName))
 	}
-	chances := max(faults, s.countChances(results))
-	choice := logFactorial(chances) - logFactorial(faults) - logFactorial(chances-faults)
-	choice += float64(len(s.partners)) * math.Log2(float64(max(1, s.d.writers)))
-	perFault := bitsPerFault
-	if n.fault.onlyErases { // on a busy store, some rare operation overlaps the lost writes by chance
-		perFault += 2
+	if n.fault.wroteBack && n.faults() == 1 { // a single lost write nearly always overlaps some read
+		bits += clearLead
 	}
-	return int(math.Round(choice)) + perFault*min(faults, chargedFaults) + n.fault.detail
-}
-
-// countChances returns how many calls could have had the fault, up to so many results of the guide.
-func (s *search) countChances(results int32) int {
-	d := s.d
-	if s.Kind == Failed {
-		return len(d.Failed) * int(results) / int(d.completed)
-	}
-	valid := min(len(s.counted), len(s.guide))
-	for valid > 0 && s.counted[valid-1] != s.guide[valid-1] {
-		valid--
-	}
-	valid = max(0, valid-sameFailure) // whether a call overlaps a write also depends on the steps after it
-	s.counted = append(s.counted[:valid], s.guide[valid:]...)
-	s.chancesUpTo = s.chancesUpTo[:valid]
-	total := int32(0)
-	for _, last := range s.chancesUpTo[max(0, valid-1):] {
-		total = last
-	}
-	for _, n := range s.guide[valid:] {
-		if n.op != inserted && s.hadChance(n) {
-			total++
-		}
-		s.chancesUpTo = append(s.chancesUpTo, total)
-	}
-	d.Work -= (len(s.guide) - valid) / 8
-	at, _ := slices.BinarySearchFunc(s.guide, results, func(n *node, results int32) int { return cmp.Compare(n.results, results) })
-	return int(s.chancesUpTo[min(at, len(s.guide)-1)])
-}
-
-// hadChance reports whether the call at a node of the guide could have had the fault.
-func (s *search) hadChance(n *node) bool {
-	d := s.d
-	switch {
-	case s.fillsGaps && s.Kind == Twice:
-		return n.filled > n.parent.filled && !d.view.Info[n.op]
-	case !s.isNamed(n.op):
-		return false
-	case n.isFaulty() || s.Kind == WrongResult:
-		return true
-	case s.Kind == Late:
-		return d.view.Info[n.op]
-	case s.Kind == Stale:
-		return !n.changes()
-	case s.Kind != Race && s.Kind != Torn:
-		return n.changes()
-	case n.changes() != (s.Kind == Race):
-		return false
-	}
-	near := s.guide[max(0, n.length-sameFailure):min(len(s.guide), int(n.length)+sameFailure+1)]
-	return slices.ContainsFunc(near, func(other *node) bool {
-		// A pending write overlaps all later calls, but most likely took effect soon after its own call.
-		return other != n && other.changes() && !d.view.Info[other.op] && d.Overlap(n.op, other.op) &&
-			slices.Contains(s.partners, d.nameOf(other.op))
-	})
+	return int(math.Round(bits)) + n.fault.detail
 }
 
 // bitsOfResult returns what it takes to say which result a call like x has returned.

@@ -73,6 +73,7 @@ type configuration struct {
 	state  int32
 	// earlier is a hash of the last few states, if a fault may go back to them.
 	earlier uint64
+	delayed *node
 }
 
 // task is a way to continue the order that ends at a node.
@@ -86,6 +87,8 @@ type task struct {
 	ops    []int32
 	chance chance
 	rank   int32 // of a relevant step
+	// delayed is the node of the guide whose call waits, or nil; see delays.go.
+	delayed *node
 }
 
 func (d *Diagnosis) newSearch(h Hypothesis) *search {
@@ -216,7 +219,8 @@ func (s *search) costOfFault(n *node) int32 {
 // goBack offers the departures from one node of the guide, and then goes on with the node before.
 func (s *search) goBack(t task) {
 	n := t.node
-	s.visit(n)
+	s.visit(n, nil)
+	s.offerDelay(n)
 	if n.parent != nil && s.guideEnd().length-n.length < maxLookBack || n.parent != nil && s.Kind == none {
 		s.push(task{run: (*search).goBack, node: n.parent, cost: s.distanceCost(n.parent) - faultCost})
 	}
@@ -248,8 +252,8 @@ func (s *search) goBackToRelevant(t task) {
 }
 
 // visit reports whether n is the best order so far of its configuration, and remembers it.
-func (s *search) visit(n *node) bool {
-	c := configuration{placed: n.placed, state: n.state}
+func (s *search) visit(n, delayed *node) bool {
+	c := configuration{placed: n.placed, state: n.state, delayed: delayed}
 	switch s.Kind {
 	case Race, Torn, Stale:
 		c.earlier = n.hashOfEarlierStates(1)
@@ -267,7 +271,10 @@ func (s *search) visit(n *node) bool {
 func (s *search) add(t task, op, state int32, f *fault) {
 	n := s.d.child(t.node, op, state)
 	n.fault = cmp.Or(f, n.fault)
-	if !s.visit(&n) {
+	if t.delays(op) {
+		t.delayed = nil
+	}
+	if !s.visit(&n, t.delayed) {
 		return
 	}
 	if s.onNewNode != nil {
@@ -282,7 +289,7 @@ func (s *search) add(t task, op, state int32, f *fault) {
 	if op != inserted && s.place[op] >= 0 {
 		next = s.place[op] + 1
 	}
-	s.push(task{run: (*search).extend, node: &n, cost: t.cost, next: next})
+	s.push(task{run: (*search).extend, node: &n, cost: t.cost, next: next, delayed: t.delayed})
 }
 
 // readyAfter returns the completed operations that may follow the node n, the likeliest first.
@@ -315,8 +322,9 @@ func (s *search) extend(t task) {
 	d := s.d
 	n := t.node
 	t.ops = s.readyAfter(n)
+	t.delay()
 	distance := s.distanceCost(n)
-	if len(d.pending) > 0 {
+	if len(d.pending) > 0 && t.delayed == nil {
 		cost := int32(pendingCost)
 		if d.log != nil && d.hasRoom(n, t.ops) {
 			cost = inGapCost + 1
@@ -326,7 +334,8 @@ func (s *search) extend(t task) {
 		s.push(task{run: (*search).listPending, node: n, cost: t.cost + cost + distance, next: t.next})
 	}
 	if s.Kind != none {
-		s.push(task{run: (*search).listFaults, node: n, cost: t.cost + s.costOfFault(n) + distance, next: t.next})
+		cost := t.cost + s.costOfFault(n) + distance
+		s.push(task{run: (*search).listFaults, node: n, cost: cost, next: t.next, delayed: t.delayed})
 	}
 	if cost, isFollowed := s.followDeparture(t); isFollowed {
 		t.run = (*search).tryCompleted
@@ -431,10 +440,16 @@ func (s *search) listFaults(t task) {
 	if isSplit(n.state) {
 		return
 	}
-	ready := s.readyAfter(n)
+	t.ops = s.readyAfter(n)
+	t.delay()
+	ready := t.ops
 	// A call can have its fault just as well after a legal read.
-	if !s.Kind.inserts() && len(ready) > 0 && s.d.isRead(ready[0]) && !s.d.isRefused(n, ready[0]) {
+	if !s.Kind.inserts() && len(ready) > 0 && s.d.isRead(ready[0]) && !t.delays(ready[0]) && !s.d.isRefused(n, ready[0]) {
 		return
+	}
+	ready = slices.Concat(ready, s.readyPending(n, ready))
+	if t.delayed != nil {
+		ready = slices.DeleteFunc(ready, func(x int32) bool { return !t.delays(x) })
 	}
 	cost := t.cost
 	t.run = func(s *search, t task) {
@@ -444,7 +459,7 @@ func (s *search) listFaults(t task) {
 		}
 		s.strike(t, manner)
 	}
-	for _, c := range slices.Backward(s.chances(n, slices.Concat(ready, s.readyPending(n, ready)))) {
+	for _, c := range slices.Backward(s.chances(n, ready)) {
 		t.chance = c
 		t.cost = cost + c.cost
 		s.push(t)
@@ -462,11 +477,13 @@ func (s *search) strike(t task, manner string) bool {
 		op = inserted
 	}
 	for i, o := range slices.Backward(outcomes) {
-		f := &fault{chance: t.chance, manner: o.manner, earlier: n.fault, count: n.faults() + 1}
+		f := &fault{chance: t.chance, outcome: o, earlier: n.fault, count: n.faults() + 1, results: n.results}
+		f.first = f
 		f.detail = s.detailOf(t.chance, o, n.fault)
 		f.onlyErases = (n.fault == nil || n.fault.onlyErases) && s.erasesOtherWrite(n, t.chance, o)
 		if n.fault != nil {
 			f.detail += n.fault.detail
+			f.first = n.fault.first
 		}
 		choice := t
 		if i != likeliest {

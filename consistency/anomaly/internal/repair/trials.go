@@ -13,7 +13,7 @@ const (
 	maxLookBack  = 5000
 	tasksPerTurn = 24
 	// patience is the number of tasks in one round after which a search is given up.
-	patience = 100_000
+	patience = 50_000
 )
 
 // Causes is what the tests of hypotheses have found.
@@ -49,7 +49,7 @@ func (d *Diagnosis) Causes(isRelevant func(refused int32, change Step) bool) Cau
 // hypotheses returns those that may explain the first failure.
 func (d *Diagnosis) hypotheses() (list []Hypothesis) {
 	// Calls from long after the failure may have other names.
-	var writers, readers, all []string
+	var writers, readers, changers, all []string
 	lastReturn := d.view.Ret[d.Refused[len(d.Refused)-1]]
 	for _, x := range d.view.Positions() {
 		if d.view.Call[x] > lastReturn || d.view.Idle != nil && d.view.Idle[x] {
@@ -62,6 +62,9 @@ func (d *Diagnosis) hypotheses() (list []Hypothesis) {
 			}
 		}
 		add(&all)
+		if d.IsWrite(x) {
+			add(&changers)
+		}
 		if !d.isRead(x) && (d.view.Read != nil || d.IsWrite(x) || d.view.Info[x] || slices.Contains(d.Refused, x)) {
 			add(&writers)
 		}
@@ -80,6 +83,11 @@ func (d *Diagnosis) hypotheses() (list []Hypothesis) {
 	d.writers = len(writers)
 	anyName := []string{AnyName}
 	addKind(Race, writers)
+	for _, name := range algo.Sorted(readers) {
+		if name != AnyName && !slices.Contains(changers, name) {
+			list = append(list, Hypothesis{Kind: Race, Name: name, WritesBack: true})
+		}
+	}
 	addKind(Lost, writers)
 	addKind(Twice, writers)
 	if len(d.Failed) > 0 {
@@ -162,7 +170,7 @@ func (s *search) isStuckBeside(rival *search) bool { return s.spentStalled > 8*r
 func (s *search) priority() int64 {
 	const headStart, maxWorth = 500, 64
 	weight := 16
-	if s.Kind > Stale {
+	if s.Kind > Stale || s.WritesBack {
 		weight *= 2
 	}
 	if s.Name == AnyName {

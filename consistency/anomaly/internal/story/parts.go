@@ -42,4 +42,5 @@ type Cause struct {
 	Ops                   []int64
 	Explained             int
 	Text, Example, Others string
+	Control               string
 }
