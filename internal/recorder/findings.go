@@ -14,6 +14,7 @@ import (
 	"pinyon/internal/algo"
 	"pinyon/internal/govalue"
 	"pinyon/internal/phrase"
+	"pinyon/internal/taxonomy"
 )
 
 // headline returns the finding of e for the end of a failure's first line, after a semicolon, or "" for none.
@@ -129,12 +130,12 @@ func (e *experiment) evidence() string {
 func dropRefuted(a *anomaly.Anomaly, found finding) {
 	a.Advice = slices.DeleteFunc(a.Advice, func(advice string) bool {
 		// The experiment was such a run, and has also shown that the calls work if they run alone.
-		return strings.Contains(advice, "single client") || found == needsOverlap &&
-			(strings.Contains(advice, "read the state more often") || doubtsRecording(advice))
+		return strings.Contains(advice, taxonomy.TrySingleClient) || found == needsOverlap &&
+			(strings.Contains(advice, taxonomy.TryMoreReads) || doubtsRecording(advice))
 	})
 	// Without Facts, the title and the conclusion are proved by the round itself. A doubt about the model concerns
 	// calls that returned errors, which the control may never have had.
-	if found == unproven || a.Facts == nil || strings.Contains(a.Title, "the model may be wrong") {
+	if found == unproven || a.Facts == nil || strings.Contains(a.Title, taxonomy.ModelMayBeWrong) {
 		return
 	}
 	listed := len(a.Causes)

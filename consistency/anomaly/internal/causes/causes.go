@@ -111,11 +111,11 @@ func (d *diagnosis) sayCauses(s *story.Story, causes repair.Causes) {
 
 // howToTellApart says what to change in a test that leaves the cause open. It returns "" for any other test.
 func howToTellApart(fits []repair.Fit) string {
-	const moreReads = "read the state more often, and in full"
+	const moreReads = taxonomy.TryMoreReads
 	races := algo.Count(fits, repair.Fit.IsTiedToOverlaps)
 	switch {
 	case races > 0 && races < len(fits):
-		return "To tell the causes apart, run the test with a single client, which rules out a race, or " + moreReads + "."
+		return "To tell the causes apart, " + taxonomy.TrySingleClient + ", which rules out a race, or " + moreReads + "."
 	case len(fits) > 1:
 		return "To tell the causes apart, run the test for longer, or " + moreReads + "."
 	case len(fits) == 1 && fits[0].MayBeChance:

@@ -290,7 +290,7 @@ func (d *diagnosis) story() *story.Story {
 	s.Facts = d.facts(s, focus, shown, others)
 	d.sayRace(s, rival, causes.Fits)
 	if doubt != "" {
-		s.Detail = "but the model may be wrong"
+		s.Detail = "but " + taxonomy.ModelMayBeWrong
 		s.Conclusion = doubt
 		s.Causes = algo.Map(causes.Fits, d.cause)
 	} else {
