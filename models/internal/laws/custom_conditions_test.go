@@ -3,7 +3,9 @@ package laws
 // This file tests the causes whose cases have something in common, and counts their controls anew.
 
 import (
+	"encoding/json"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -171,15 +173,29 @@ func TestLaterFailureKeepsTheNameOfARace(t *testing.T) {
 	})
 }
 
+// documentProgram is the model of a document with an optimistic lock.
+func documentProgram(requests io.Reader, replies io.Writer) {
+	var q struct {
+		Call, F        string
+		State, In, Out struct{ Text, Version int }
+	}
+	const next = `{"next":[{"text":%d,"version":%d}]}` + "\n"
+	for decoder := json.NewDecoder(requests); decoder.Decode(&q) == nil; {
+		switch {
+		case q.Call == "describe":
+			fmt.Fprintln(replies, `{"name":"doc","initial":{"text":0,"version":1},"reads":["load"],"accepts_edited_states":true}`)
+		case q.F == "save" && q.In.Version == q.State.Version:
+			fmt.Fprintf(replies, next, q.In.Text, q.State.Version+1)
+		case q.F == "load" && q.Out == q.State:
+			fmt.Fprintf(replies, next, q.State.Text, q.State.Version)
+		default:
+			fmt.Fprintln(replies, `{"next":[]}`)
+		}
+	}
+}
+
 // The second of two saves of one version either raises the version once more, or sets it back to the one that it saw.
 func TestRaceMayHaveTwoEffects(t *testing.T) {
-	model := writeYAML(t, `model: document
-version: 1
-initial: {text: 0, version: 1}
-operations:
-  - {f: save, input: d, when: d.version == state.version, next: {text: d.text, version: d.version + 1}}
-  - {f: load, output: state}
-`)
 	text := `{"pinyon":"history","version":1}` + "\n"
 	version := 1
 	record := func(f, field string, process, time int) {
@@ -192,7 +208,7 @@ operations:
 		version += 2 * (round % 2)
 		record("load", "out", 1, 10*round+5)
 	}
-	r, err := checkText(text, pinyon.Options{Model: model})
+	r, err := checkText(text, pinyon.Options{Definitions: startProgram(t, documentProgram)})
 	if err != nil || !strings.Contains(r.String(), `All results are explained if 6 calls of "save" were not atomic`) {
 		t.Errorf("got %v, %v", r, err)
 	}

@@ -317,12 +317,7 @@ func (w *tankOrders) addFault(kind string, ids []int64, sentence string) bool {
 	x := int(ids[0])
 	missed := int(ids[len(ids)-1]) // the first write that a race or a stale or torn read did not see
 	cited := citedIn(sentence)
-	maySay := func(words ...any) bool { return sentence == "" || strings.Contains(sentence, fmt.Sprint(words...)) }
-	isLegal := func(level int) bool { return newTankOrders(w.ops).step(nil, level, x) != nil }
-	effect := func(level int) int {
-		next, _ := applyToTank(level, w.ops[x].tankCall)
-		return next
-	}
+	maySay, isLegal, effect := w.questionsAbout(x, sentence)
 	switch kind {
 	case "lost":
 		w.replaceStep(x, func(_ []tankStep, level int) []int { return levelsIf(isLegal(level), level) })
@@ -334,32 +329,7 @@ func (w *tankOrders) addFault(kind string, ids []int64, sentence string) bool {
 	case "wrong-result":
 		w.replaceStep(x, func(_ []tankStep, level int) []int { return []int{level, effect(level)} })
 	case "same-state":
-		w.replaceStep(x, func(order []tankStep, level int) []int {
-			at := indexIn(order, missed)
-			if at < 0 {
-				return nil
-			}
-			views := levelsIf(maySay("saw the state from before"), order[at].before)
-			if w.mayEdit && maySay("saw a part of the state from before") {
-				views = append(views, mixesOf(order[at].before, level)...)
-			}
-			var levels []int
-			for _, seen := range views {
-				levels = append(levels, levelsIf(isLegal(seen), effect(seen), effect(level), level)...)
-				levels = append(levels, levelsIf(isLegal(seen) && w.mayEdit, mergesOf(seen, effect(seen), level)...)...)
-			}
-			if seen := order[at].before; isLegal(seen) && effect(seen) == seen && maySay("wrote back what it had read") {
-				restored := append(levelsIf(w.mayEdit, mixesOf(seen, level)...), seen)
-				if sentence != "" {
-					return restored
-				}
-				levels = append(levels, restored...)
-			}
-			slices.Sort(levels)
-			return slices.DeleteFunc(slices.Compact(levels), func(next int) bool {
-				return next == level && !maySay("had the effect of one") || next != level && !maySay("took effect after it")
-			})
-		})
+		w.addRace(x, missed, sentence)
 		return overlap(w.ops[x], w.ops[missed]) && (cited == nil || cited[1] == missed)
 	case "torn":
 		w.replaceStep(x, func(order []tankStep, level int) []int {
@@ -397,6 +367,49 @@ func (w *tankOrders) addFault(kind string, ids []int64, sentence string) bool {
 		})
 	}
 	return true
+}
+
+// questionsAbout returns whether the sentence, if any, has some words, and what x does at a level.
+func (w *tankOrders) questionsAbout(
+	x int, sentence string,
+) (maySay func(...any) bool, isLegal func(int) bool, effect func(int) int) {
+	maySay = func(words ...any) bool { return sentence == "" || strings.Contains(sentence, fmt.Sprint(words...)) }
+	isLegal = func(level int) bool { return newTankOrders(w.ops).step(nil, level, x) != nil }
+	effect = func(level int) int {
+		next, _ := applyToTank(level, w.ops[x].tankCall)
+		return next
+	}
+	return maySay, isLegal, effect
+}
+
+func (w *tankOrders) addRace(x, missed int, sentence string) {
+	maySay, isLegal, effect := w.questionsAbout(x, sentence)
+	w.replaceStep(x, func(order []tankStep, level int) []int {
+		at := indexIn(order, missed)
+		if at < 0 {
+			return nil
+		}
+		views := levelsIf(maySay("saw the state from before"), order[at].before)
+		if w.mayEdit && maySay("saw a part of the state from before") {
+			views = append(views, mixesOf(order[at].before, level)...)
+		}
+		var levels []int
+		for _, seen := range views {
+			levels = append(levels, levelsIf(isLegal(seen), effect(seen), effect(level), level)...)
+			levels = append(levels, levelsIf(isLegal(seen) && w.mayEdit, mergesOf(seen, effect(seen), level)...)...)
+		}
+		if seen := order[at].before; isLegal(seen) && effect(seen) == seen && maySay("wrote back what it had read") {
+			restored := append(levelsIf(w.mayEdit, mixesOf(seen, level)...), seen)
+			if sentence != "" {
+				return restored
+			}
+			levels = append(levels, restored...)
+		}
+		slices.Sort(levels)
+		return slices.DeleteFunc(slices.Compact(levels), func(next int) bool {
+			return next == level && !maySay("had the effect of one") || next != level && !maySay("took effect after it")
+		})
+	})
 }
 
 func (w *tankOrders) replaceStep(x int, step func(order []tankStep, level int) []int) {

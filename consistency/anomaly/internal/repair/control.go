@@ -56,7 +56,8 @@ func (s *search) control(fit Fit, ops []int32) *Control {
 		c.Overlaps = []string{fit.Name}
 	}
 	affected = slices.Compact(algo.Sorted(affected))
-	if len(affected) == 1 { // one overlap proves little, because a fault that loses a write also makes its call slow
+	// A single event proves little, because a fault that loses writes also makes their calls slow.
+	if algo.All(affected, func(x int32) bool { return d.Overlap(x, affected[0]) }) {
 		return nil
 	}
 	c.Names = slices.Compact(algo.Sorted(algo.Map(affected, d.nameOf)))
