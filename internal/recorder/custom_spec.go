@@ -73,8 +73,8 @@ func asReference[S, In, Out any](m spec.Model[S, In, Out]) (spec.Model[S, In, Ou
 	ref := &reference{}
 	apply := m.Apply
 	m.Apply = func(s S, in In) (next S, out Out, ok bool) {
-		ref.watch(func() { next, out, ok = apply(s, in) }, func() string {
-			earlier, _ := any(s).([]In)
+		earlier, _ := any(s).([]In)
+		ref.watch(func() { next, out, ok = apply(s, in) }, len(earlier)+1, func() string {
 			return govalue.Text(append(slices.Clip(earlier), in))
 		})
 		return next, out, ok

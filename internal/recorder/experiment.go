@@ -62,8 +62,8 @@ func (s *shrinker) experiment() *experiment {
 	e := &experiment{failure: s.best}
 	t := s.tester.newTrial(s.best.script, &e.again)
 	mustEnd := s.tester.experimentLimit()
-	for !s.aborted && e.again.failed < wantedFailures && !mustEnd(e.again.rounds) {
-		s.runBurst(t)
+	for !s.aborted && !e.isCutShort && e.again.failed < wantedFailures && !mustEnd(e.again.rounds) {
+		s.runCounted(e, t)
 	}
 	if s.best.script.concurrentSteps() == 0 {
 		return e
@@ -82,28 +82,36 @@ func (s *shrinker) runControl(e *experiment) *failure {
 	orders, isAll := e.failure.script.orders()
 	orders = slices.DeleteFunc(orders, func(order script) bool { return !s.tester.legal(order.serialInTurn()) })
 	e.hasAllOrders = isAll
-	e.isCutShort = s.aborted
+	e.isCutShort = e.isCutShort || s.aborted
 	e.control = make([]progress, len(orders))
 	var trials []*trial
 	for i, order := range orders {
 		trials = append(trials, s.tester.newTrial(order, &e.control[i]))
 	}
 	mustEnd := s.tester.experimentLimit()
-	for len(trials) > 0 && !s.aborted {
+	for len(trials) > 0 && !e.isCutShort {
 		t := slices.MinFunc(trials, func(a, b *trial) int { return a.progress.decided() - b.progress.decided() })
 		if e.isLongEnough(t.progress.decided()) || mustEnd(t.progress.rounds) {
 			break
 		}
-		before := *t.progress
-		if f := s.runBurst(t); f != nil && f.kind == e.failure.kind {
+		if f := s.runCounted(e, t); f != nil {
 			return f
-		} else if f != nil {
-			*t.progress = before
-			e.isCutShort = true
-			break
 		}
 	}
 	return nil
+}
+
+// runCounted runs a burst for e, and returns its failure, or nil. A burst with another kind of failure is not counted,
+// and cuts the experiment short.
+func (s *shrinker) runCounted(e *experiment, t *trial) *failure {
+	before := *t.progress
+	f := s.runBurst(t)
+	if f != nil && f.kind != e.failure.kind {
+		*t.progress = before
+		e.isCutShort = true
+		return nil
+	}
+	return f
 }
 
 // isLongEnough reports whether a control may end after it has passed so many rounds.

@@ -30,8 +30,9 @@ type reference struct {
 }
 
 // watch runs a step of the model, and panics if it hangs, which the check reports as an error. A check tries orders
-// that no round has had, so it may be the first to meet a deadlock. calls describes the step's calls.
-func (r *reference) watch(step func(), calls func() string) {
+// that no round has had, so it may be the first to meet a deadlock. The step makes count calls, each of
+// which may take the timeout, and calls describes them.
+func (r *reference) watch(step func(), count int, calls func() string) {
 	if hang := r.hang.Load(); hang != nil {
 		panic(*hang)
 	}
@@ -47,8 +48,9 @@ func (r *reference) watch(step func(), calls func() string) {
 		step()
 		problem = ""
 	}()
+	limit := time.Duration(count) * r.timeout
 	// As in runBurst, counting ticks keeps a pause of the whole process from looking like a hang.
-	for waited := time.Duration(0); waited < r.timeout; waited += watchdogTick {
+	for waited := time.Duration(0); waited < limit; waited += watchdogTick {
 		select {
 		case problem := <-crash:
 			if problem != "" {
@@ -58,8 +60,8 @@ func (r *reference) watch(step func(), calls func() string) {
 		case <-time.After(watchdogTick):
 		}
 	}
-	hang := fmt.Sprintf("the calls %s, made one at a time, have not returned after %v (StressOptions.Timeout)",
-		calls(), r.timeout)
+	hang := fmt.Sprintf("the calls %s, made one at a time, have not returned after %v (StressOptions.Timeout for each)",
+		calls(), limit)
 	r.hang.Store(&hang)
 	panic(hang)
 }
@@ -123,8 +125,9 @@ func (st *stressTester) checkRepeatable(e *experiment) error {
 	}
 	if e.finding() == needsOneClient && e.again.failed < e.again.decided() && !e.rulesOutChance(replays) {
 		return fmt.Errorf("the tested object or the one given to Sequential answered differently in two sequential "+
-			"runs. They disagreed on these calls, and then in only %d of %s:\n%s%s",
-			e.again.failed, counted(e.again.decided(), "more round"), st.listing(f), unrepeatableAdvice)
+			"runs. They disagreed on these calls, and then in only %d of %s:\n%s"+
+			"If the results should not vary, that is a rare bug. %s\nrerun   %s",
+			e.again.failed, counted(e.again.decided(), "more round"), st.listing(f), unrepeatableAdvice, st.repeatCommand(f))
 	}
 	return nil
 }
