@@ -182,14 +182,29 @@ func (li *LinearizationInfo) nameOperations(h *engineHistory) {
 	first := 0
 	for _, p := range li.parts {
 		if describe != nil && p.result.Kind == spec.Violation {
-			for i, op := range p.ops {
-				text := describeSafely(func() string { return describe(op.Input, op.Output) }, op.Input, op.Output)
-				named := &h.Ops[first+i]
-				named.F = cmp.Or(govalue.DescribedVerb(text, op.Input), named.F)
+			for i, name := range describedNames(describe, p.ops) {
+				h.Ops[first+i].F = cmp.Or(name, h.Ops[first+i].F)
 			}
 		}
 		first += len(p.ops)
 	}
+}
+
+// describedNames returns the name of each operation, or "" for one without. It returns nil if there are so many
+// different names that they must be data.
+func describedNames(describe func(input, output any) string, ops []Operation) (names []string) {
+	const mostNames = 32
+	isKnown := map[string]bool{}
+	for _, op := range ops {
+		text := describeSafely(func() string { return describe(op.Input, op.Output) }, op.Input, op.Output)
+		name := govalue.DescribedVerb(text, op.Input)
+		isKnown[name] = true
+		if len(isKnown) > mostNames {
+			return nil
+		}
+		names = append(names, name)
+	}
+	return names
 }
 
 // reportInput returns what the packages report and page need. h must come from newHistory(li.parts).

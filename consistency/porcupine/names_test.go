@@ -12,6 +12,8 @@ func TestCauseNamesTheOperationAsItIsDescribed(t *testing.T) {
 		"make-dir %v: %v":           "make-dir",
 		"node 2: fs.Mkdir(%v) = %v": "Mkdir",
 		"%q -> Some(%v)":            "call",
+		"%v -> %v":                  "call",
+		"client 3: put %v %v":       "call",
 		"nil -> %v %v":              "call",
 		"x := %v, %v":               "call",
 	} {

@@ -3,9 +3,12 @@ package govalue
 // This file finds the name of an operation in the text that a user's model writes for it.
 
 import (
+	"fmt"
 	"reflect"
 	"regexp"
 	"slices"
+	"strconv"
+	"strings"
 )
 
 var (
@@ -25,11 +28,18 @@ func DescribedVerb(description string, in any) string {
 	if field != "" && slices.Contains(word.FindAllString(call, -1), verb) {
 		return verb
 	}
-	for _, pattern := range []*regexp.Regexp{calledWord, leadingWord} {
-		match := pattern.FindStringSubmatch(call)
-		if match != nil && !slices.Contains([]string{"nil", "true", "false"}, match[1]) {
-			return match[1]
-		}
+	if match := calledWord.FindStringSubmatch(call); match != nil {
+		return match[1]
 	}
-	return ""
+	match := leadingWord.FindStringSubmatch(call)
+	if match == nil || slices.Contains(neverVerbs, strings.ToLower(match[1])) {
+		return ""
+	}
+	if isData := strings.Contains(fmt.Sprintf("%#v", in), strconv.Quote(match[1])); isData {
+		return ""
+	}
+	return match[1]
 }
+
+// neverVerbs are words that often begin a description, but name no operation.
+var neverVerbs = []string{"nil", "true", "false", "client", "node", "key"}
