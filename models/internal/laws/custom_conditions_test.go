@@ -63,10 +63,10 @@ var conditionalBugs = []struct {
 	title, control string
 	play           func(s *scriptedTank, round int)
 }{
-	{"race, level undoes writes that it overlaps", `all 6 calls of "fill" that overlap a call of "level", and none`,
+	{"race, level undoes writes that it overlaps", `all 9 calls of "fill" that overlap a call of "level", and none`,
 		func(s *scriptedTank, round int) {
 			if round%5 == 2 {
-				s.writeBack(1)
+				s.writeBack(1 + round%2)
 			}
 		}},
 	{"race, level goes wrong when it overlaps drain", `all 6 calls of "level" that overlap a call of "drain", and none`,
@@ -225,9 +225,17 @@ func controlHolds(ops []tankOp, c anomaly.Cause, order []tankStep) bool {
 		return c.Control == ""
 	}
 	names, node, partners, stretch := told[2], told[3], told[4], citedIn(told[5])
-	victim := 0 // the place in a case of the call that is counted
-	if strings.Contains(c.Text, "wrote back") {
-		victim = 1
+	isAffected := map[int]bool{}
+	for _, ids := range c.Cases {
+		if !strings.Contains(c.Text, "wrote back") {
+			isAffected[int(ids[0])] = true
+			continue
+		}
+		isAffected[int(ids[1])] = true
+		write, read := indexIn(order, int(ids[1])), indexIn(order, int(ids[0]))
+		for at := write; at >= 0 && at < read && order[read].after == order[write].before; at++ {
+			isAffected[order[at].op] = isAffected[order[at].op] || order[at].before != order[at].after
+		}
 	}
 	all, affected := map[bool]int{}, map[bool]int{}
 	for _, step := range order {
@@ -242,12 +250,12 @@ func controlHolds(ops []tankOp, c anomaly.Cause, order []tankStep) bool {
 		meets = meets && (node == "" || node == x.node)
 		meets = meets && (stretch == nil || ops[stretch[0]].call <= x.call && x.call <= ops[stretch[1]].call)
 		all[meets]++
-		if slices.ContainsFunc(c.Cases, func(ids []int64) bool { return ids[victim] == int64(step.op) }) {
+		if isAffected[step.op] {
 			affected[meets]++
 		}
 	}
 	counts := func(text string, meets bool) bool {
-		text = strings.NewReplacer("none", "0", "all", fmt.Sprint(all[meets], " of the")).Replace(text)
+		text = strings.NewReplacer("not the only", "0 of the 1", "none", "0", "all", fmt.Sprint(all[meets], " of the")).Replace(text)
 		return text == fmt.Sprintf("%d of the %d", affected[meets], all[meets])
 	}
 	return counts(told[1], true) && counts(told[6], false) && (told[7] != "") == (c.Explained < completedOf(ops))

@@ -259,7 +259,7 @@ func (d *diagnosis) condition(f repair.Fit, c repair.Case) string {
 		return fmt.Sprintf("%s took effect more than %s after its call", call, wording.Duration(d.e.View.PendingExpires))
 	case repair.Stale:
 		return fmt.Sprintf("%s was stale, and answered from the state of %s earlier, before %s",
-			call, wording.Count(len(c.Ignored), "write"), d.cite(c.Ignored[0]))
+			call, wording.Count(c.Depth, "write"), d.cite(c.Ignored[0]))
 	case repair.Torn:
 		return fmt.Sprintf("%s saw only a part of the effect of %s, which it overlaps, so that one of the two is not atomic",
 			call, d.cite(c.Ignored[0]))

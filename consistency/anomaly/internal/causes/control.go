@@ -32,7 +32,11 @@ func (d *diagnosis) sayControl(f repair.Fit) string {
 	if c.Stretch != nil {
 		calls += fmt.Sprintf(" in the time from %s to %s", d.place(c.Stretch[0]), d.place(c.Stretch[1]))
 	}
-	text := fmt.Sprintf("This affects %s %s, and %s others", sayShare(c.Inside), calls, sayShare(c.Outside))
+	others := sayShare(c.Outside) + " others"
+	if c.Outside.All == 1 { // if it were affected, there would be no Control
+		others = "not the only other"
+	}
+	text := fmt.Sprintf("This affects %s %s, and %s", sayShare(c.Inside), calls, others)
 	if f.Next >= 0 {
 		text += ", as far as the results are explained"
 	}

@@ -19,7 +19,7 @@ type condition struct {
 	includesIdle bool
 	// fillsGaps says that the log had a free position for each repeated call.
 	fillsGaps bool
-	// node is the one that got all the faulty calls, or anyNode.
+	// node is the one that got the first faulty call, or anyNode. fault.isElsewhere says whether it got the others.
 	node int32
 }
 
@@ -47,7 +47,9 @@ func (s *search) conditionOf(n *node) condition {
 	d := s.d
 	c := condition{fillsGaps: s.Kind == Twice, node: anyNode}
 	if n.fault != nil && s.Kind.mayBeConfined() && len(d.view.NodeName) > 1 {
-		c.node = d.view.Node[n.fault.op]
+		if node := d.view.Node[n.fault.first.op]; d.view.NodeName[node] != "" {
+			c.node = node
+		}
 	}
 	for f := n.fault; f != nil; f = f.earlier {
 		if s.Kind.isAboutOverlaps() && !slices.Contains(c.partners, d.nameOf(f.since.op)) {
@@ -55,9 +57,6 @@ func (s *search) conditionOf(n *node) condition {
 		}
 		c.includesIdle = c.includesIdle || f.wroteBack
 		c.fillsGaps = c.fillsGaps && f.isInGap
-		if c.node != anyNode && (c.node != d.view.Node[f.op] || d.view.NodeName[c.node] == "") {
-			c.node = anyNode
-		}
 	}
 	d.Work -= n.faults() / 8
 	c.partners = algo.Sorted(c.partners)
@@ -108,7 +107,7 @@ func (s *search) cheapestSelection(n *node, results int32) selection {
 	before := s.countChances(n.fault.first.results)
 	through := s.countChances(n.fault.results + 1)
 	consider(selection{bits: charge + inStretch(chances.all, through.all-before.all), isInStretch: true})
-	if s.node == anyNode {
+	if n.fault.isElsewhere || s.d.view.Node[n.fault.op] != s.node {
 		return best
 	}
 	naming := bitsToChoose(1, len(s.d.view.NodeName))

@@ -52,12 +52,12 @@ func (s *search) control(fit Fit, ops []int32) *Control {
 	affected := algo.Map(fit.Cases, func(c Case) int32 { return c.Op })
 	c := Control{Overlaps: s.conditionOf(s.kept).partners}
 	if fit.WritesBack { // the reads themselves are right, and the writes suffer
-		affected = algo.Map(fit.Cases, Case.victim)
+		affected = d.undoneBy(fit)
 		c.Overlaps = []string{fit.Name}
 	}
 	affected = slices.Compact(algo.Sorted(affected))
 	// A single event proves little, because a fault that loses writes also makes their calls slow.
-	if algo.All(affected, func(x int32) bool { return d.Overlap(x, affected[0]) }) {
+	if len(fit.Cases) == 1 || algo.All(affected, func(x int32) bool { return d.Overlap(x, affected[0]) }) {
 		return nil
 	}
 	c.Names = slices.Compact(algo.Sorted(algo.Map(affected, d.nameOf)))
@@ -79,6 +79,18 @@ func (s *search) control(fit Fit, ops []int32) *Control {
 		return d.sharedOverlap(c.Names, calls, affected)
 	}
 	return nil
+}
+
+// undoneBy returns the writes that the reads of f are known to have undone.
+func (d *Diagnosis) undoneBy(f Fit) (writes []int32) {
+	for _, c := range f.Cases {
+		if c.restoresAll {
+			writes = append(writes, c.Ignored...)
+		} else {
+			writes = append(writes, c.victim())
+		}
+	}
+	return slices.DeleteFunc(writes, func(x int32) bool { return d.nameOf(x) == f.Name })
 }
 
 // sharedOverlap returns the Control for the operation that the affected calls tend to overlap, or nil. It must stand out

@@ -44,7 +44,9 @@ type Case struct {
 	// For Partly without an Editor, its After is no state.
 	Step
 	// Ignored has the changes that a Rollback undoes, or that the call did not see, or not wholly.
+	// For Stale, it has only the first, since a long stall would repeat them all for each read. Depth counts them all.
 	Ignored []int32
+	Depth   int
 	// IsMixed says that the call of a Race saw a part of those changes.
 	IsMixed bool
 	// WroteBack says that the call of a Race had nothing to change in the state that it saw.
@@ -56,6 +58,8 @@ type Case struct {
 
 	// needsEarlierState says that the call of a Race has a result which only the earlier state allows.
 	needsEarlierState bool
+	// restoresAll says that the call wrote back the whole state, and so undid all of Ignored.
+	restoresAll bool
 }
 
 // victim returns the call whose effect or result has suffered.
@@ -174,7 +178,11 @@ func (s *search) caseAt(path []*node, n *node) Case {
 	f := n.fault
 	c := Case{Step: n.step(), IsMixed: f.isMixed, WroteBack: f.wroteBack, Following: -1}
 	c.Op = f.op
-	if f.since != nil {
+	c.Depth = int(f.depth)
+	c.restoresAll = f.wroteBack && n.state == f.since.parent.state
+	if s.Kind == Stale {
+		c.Ignored = []int32{f.since.op}
+	} else if f.since != nil {
 		for _, earlier := range path[f.since.length:n.length] {
 			if earlier.changes() && earlier.op != inserted {
 				c.Ignored = append(c.Ignored, earlier.op)

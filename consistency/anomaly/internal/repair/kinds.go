@@ -79,6 +79,8 @@ type fault struct {
 	count, detail int
 	// onlyErases says that erasesOtherWrite is true of this fault and of all earlier ones.
 	onlyErases bool
+	// isElsewhere says that this fault or an earlier one was at another node than the first.
+	isElsewhere bool
 }
 
 // outcome is a state to which a fault can lead.

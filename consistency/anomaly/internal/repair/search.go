@@ -484,6 +484,7 @@ func (s *search) strike(t task, manner string) bool {
 		if n.fault != nil {
 			f.detail += n.fault.detail
 			f.first = n.fault.first
+			f.isElsewhere = n.fault.isElsewhere || s.Kind.mayBeConfined() && s.d.view.Node[f.op] != s.d.view.Node[f.first.op]
 		}
 		choice := t
 		if i != likeliest {
