@@ -30,9 +30,10 @@ func SayMove(calls []Call, active []Fault, v *history.View, about *history.About
 		if !found || op.Node == "" {
 			continue
 		}
-		for _, earlier := range previousCalls(v, clients, position) {
+		previous := previousCalls(v, clients, position)
+		for i, earlier := range previous[:min(len(previous), callsAfterMove)] {
 			from := v.NodeName[v.Node[earlier]]
-			if from == "" || from == op.Node {
+			if from == "" || from == op.Node || !wouldHaveServed(v, position, previous[i:]) {
 				continue
 			}
 			when := "after"
@@ -65,15 +66,35 @@ func clientsOfProcesses(v *history.View, about *history.About) []string {
 	return clients
 }
 
-// previousCalls returns the positions in v of the last few calls that a client made before the one at the given
+// previousCalls returns the positions in v of the calls that a client made before the one at the given
 // position, latest first. clients is the result of clientsOfProcesses.
 func previousCalls(v *history.View, clients []string, position int) (calls []int) {
 	for other := range v.N {
 		if v.Call[other] < v.Call[position] && clients[v.Process[other]] == clients[v.Process[position]] {
 			calls = append(calls, other)
-			slices.SortFunc(calls, func(x, y int) int { return cmp.Compare(v.Call[y], v.Call[x]) })
-			calls = calls[:min(len(calls), callsAfterMove)]
 		}
 	}
+	slices.SortFunc(calls, func(x, y int) int { return cmp.Compare(v.Call[y], v.Call[x]) })
 	return calls
+}
+
+// wouldHaveServed reports whether the node of previous[0] would then have got the call at the given position too.
+// previous are earlier calls of the same client, latest first. A client can use several nodes without ever moving: it
+// may write at a primary and read at a replica, or send each key to its shard. So that node must have got the client's
+// last call of the same kind, and somebody's call of that kind on the same key.
+func wouldHaveServed(v *history.View, position int, previous []int) bool {
+	node := v.Node[previous[0]]
+	// All transactions have one name, whether or not they write.
+	isReadOnly := func(x int) bool { return v.Read != nil && v.Read[x] || v.Idle != nil && v.Idle[x] }
+	isSameKind := func(x int) bool { return v.F[x] == v.F[position] && isReadOnly(x) == isReadOnly(position) }
+	last := slices.IndexFunc(previous, isSameKind)
+	if last < 0 || v.Node[previous[last]] != node {
+		return false
+	}
+	for x := range v.N {
+		if v.Node[x] == node && v.Key[x] == v.Key[position] && isSameKind(x) {
+			return true
+		}
+	}
+	return false
 }
