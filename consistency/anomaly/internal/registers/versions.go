@@ -112,7 +112,14 @@ func Overwritten(e *cores.Explorer) *story.Story {
 			}
 		}
 		if after != nil && len(opset.Union(story.Ends(before), story.Ends(after))) < cores.MaxOps {
-			return tellOverwritten(e, g, before, after)
+			if s := tellCaughtUp(e, g, before, after); s != nil {
+				return s
+			}
+			s := tellOverwritten(e, g, before, after)
+			if followsOwnRead(e, after) && !g.wentBackward(e, after[0].From, x) {
+				s.Detail = "" // either read may be the wrong one
+			}
+			return s
 		}
 	}
 	return nil
