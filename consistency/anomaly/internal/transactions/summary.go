@@ -65,7 +65,7 @@ func summarizeCycle(s *story.Story, cycle []*txn.Edge) string {
 // sayFollowed takes an edge of hard order, and says how edge.To followed edge.From, as in "started after T1 had
 // finished".
 func sayFollowed(s *story.Story, edge *txn.Edge) string {
-	switch first := s.TxnRef(edge.From); story.HardLink(s.Explorer.Scope, edge.From, edge.To).Source {
+	switch first := s.TxnRef(edge.From); hardLink(s.Explorer, edge).Source {
 	case scope.RealTime:
 		return "started after " + first + " had finished"
 	case scope.Session:

@@ -154,6 +154,8 @@ func abortedRead(e *cores.Explorer, x, cell int32, value history.Value) *story.S
 // tellTxnCycle returns the story of a cycle. It states the cycle edge by edge, each after the edges that it
 // follows from. The last edge closes the cycle, and the transaction of its read is the culprit.
 func tellTxnCycle(e *cores.Explorer, cycle []*txn.Edge, shape txn.Shape) *story.Story {
+	isPair := len(cycle) == 2 // before joining, since missedWrites does not follow chains
+	cycle = joinHintChains(e, cycle)
 	final := cycle[len(cycle)-1]
 	culprit := final.From
 	if final.Read != nil {
@@ -187,7 +189,7 @@ func tellTxnCycle(e *cores.Explorer, cycle []*txn.Edge, shape txn.Shape) *story.
 	case s.Name == taxonomy.LostUpdate:
 		s.Conclusion = fmt.Sprintf("The later of %s and %s changed %s without seeing the other's change.",
 			s.TxnRef(final.To), s.TxnRef(culprit), story.CellName(e, final.Cell))
-	case len(cycle) != 2 || final.Kind != txn.Missed:
+	case !isPair || final.Kind != txn.Missed:
 	case s.Name == taxonomy.SessionBroken:
 		s.Detail = "a client missed its own write"
 	case s.Name == taxonomy.StaleRead:
@@ -295,7 +297,7 @@ func plainLink(s *story.Story, edge *txn.Edge) (l story.Link, clause string) {
 	a := s.TxnRef(edge.From)
 	b := s.TxnRef(edge.To)
 	if edge.Kind == txn.Hard {
-		l = story.HardLink(e.Scope, edge.From, edge.To)
+		l = hardLink(e, edge)
 		if l.Source == scope.RealTime {
 			return l, fmt.Sprintf("%s finished %sbefore %s started", a, e.Gap(edge.From, edge.To), b)
 		}
