@@ -66,6 +66,8 @@ type coreOp struct {
 	op
 	At      int32 `json:"at"` // in data.Ops; -1: not there
 	Culprit bool  `json:"culprit"`
+	// Citation is how the sentences refer to the operation, such as "line 7".
+	Citation string `json:"citation"`
 	// Label and Steps are those of a transaction.
 	Label string   `json:"label,omitempty"`
 	Steps []string `json:"steps,omitempty"`

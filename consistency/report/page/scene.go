@@ -119,8 +119,10 @@ func (b builder) scene(p *spec.Part, ops []int32, steps int) scene {
 		return s
 	}
 	found := false // a culprit
-	for _, o := range a.Ops {
+	citations := anomaly.Places(a.Ops)
+	for i, o := range a.Ops {
 		c := b.coreOp(o)
+		c.Citation = short(citations[i])
 		if c.At >= 0 && (c.Culprit || !found) {
 			s.Focus, found = c.At, c.Culprit
 		}

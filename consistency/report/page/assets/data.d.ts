@@ -11,7 +11,7 @@ interface Op {
   behind?: number; late?: number; skipped?: number;
   place?: number; point?: { time?: number; order?: number };
 }
-interface CoreOp extends Op { at: number; culprit: boolean; steps?: string[] }
+interface CoreOp extends Op { at: number; culprit: boolean; citation: string; steps?: string[] }
 interface Edge {
   from: number; to: number; source: string; why: string; short?: string; closes?: boolean;
   kind?: string; key?: string; fromStep?: number; toStep?: number; supports?: boolean;

@@ -54,7 +54,8 @@ function drawTransaction(s, o, [left, right], { top, bottom }, linked) {
   const indent = width(name, coreFont) + 24;
   box(s, left, top, right - left, bottom - top, `txn ${role} ${o.outcome}`, 8);
   label(s, left + 12, top + 21, name, "strong large " + role);
-  const facts = [o.outcome !== "ok" && o.outcome, processName(o.process), o.node && "node " + o.node, o.line ? "line " + o.line : "op " + o.id, ...o.hints ?? []];
+  const facts = [o.citation, o.outcome !== "ok" && o.outcome, processName(o.process), o.node && "node " + o.node,
+    ...o.hints ?? []];
   label(s, left + indent, top + 21, fit(facts.filter(Boolean).join(" · "), right - left - indent - 12));
   o.steps?.forEach((step, i) => {
     const y = top + headHeight + stepHeight * i, joined = linked.includes(i + 1);

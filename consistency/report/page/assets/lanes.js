@@ -14,6 +14,18 @@ function roleOf(i) {
   return c ? (c.culprit ? "culprit" : "core") : key === data.ops[focus]?.key || core?.some(o => o.key === key) ? "near" : "quiet";
 }
 
+/** How the sentences of a violation refer to an operation, such as "line 7", or "". @param {number} i */
+function citationOf(i) {
+  const { core } = scene(), { line } = data.ops[i];
+  return core?.find(o => o.at === i)?.citation ?? (line && core?.[0].citation.startsWith("line ") ? "line " + line : "");
+}
+
+/** The text of an operation after its citation, in at most w pixels. @param {number} i */
+function citedText(i, w = Infinity, font = "650 12px") {
+  const o = data.ops[i], start = citationOf(i) ? fit(citationOf(i), w * .7, font) + ": " : numberOf(o);
+  return start + fit(o.text, w - width(start, font), font);
+}
+
 /** Where a bar ends. A pending operation fades out, past its point. @param {number} i */
 const barEnd = i => spanOf(i)[1] < Infinity ? Math.max(...spanOf(i)) : Math.max(spanOf(i)[0] + view.span / 4, (pointOf(i) ?? -Infinity) + view.span / 8);
 
@@ -87,7 +99,7 @@ function layOutside(inside, left, right, top) {
   for (const side of ["earlier", "later"]) {
     let a = Infinity;
     for (const i of ops.filter(i => (spanOf(i)[0] < view.at) === (side === "earlier"))) {
-      const w = Math.min(width(data.ops[i].text, "650 12px") + 16, 150);
+      const w = Math.min(width(citedText(i), "650 12px") + 16, 210);
       if (a + w > right) {
         a = left;
         names.push([side, (top += 30) - 14]);
@@ -115,6 +127,20 @@ function drawBar(s, i, { a, b, y }) {
   if (i === view.op) box(s, a - 2.5, top - 2.5, b - a + 5, barHeight + 5, "ring", 5);
 }
 
+/**
+ * The fullest text that fits on a bar, or "". Only a bar outside the core gives up its citation to make room.
+ * @param {number} i @param {number} room @param {string} font @param {boolean} isCore
+ */
+function textOnBar(i, room, font, isCore) {
+  const o = data.ops[i], cited = citedText(i), plain = numberOf(o) + o.text;
+  const texts = (isCore ? [cited] : [cited, plain]).flatMap(t => [[t, ...o.hints ?? []].join(" · "), t]);
+  const whole = texts.find(t => width(t, font) <= room);
+  if (whole) return whole;
+  if (room > 90) return isCore ? citedText(i, room) : fit(plain, room, font);
+  const mark = o.label ?? numberOf(o);
+  return width(mark, font) <= room + 8 ? mark : "";
+}
+
 /** Writes on the bars that have room. The core always has its text, if need be beside the bar. @param {Element} s @param {Map<number, Bar>} bars @param {number} left @param {number} right */
 function labelBars(s, bars, left, right) {
   const space = freeSpace(left, right), strong = (/** @type {number} */ i) => scene().core?.some(o => o.at === i) ?? false;
@@ -124,12 +150,13 @@ function labelBars(s, bars, left, right) {
   for (const [i, { a, b, y }] of [...bars].sort(([i], [j]) => +strong(j) - +strong(i))) {
     const o = data.ops[i], font = strong(i) ? "650 12px" : "12px", room = b - a - 10;
     if (!strong(i) && (room < 16 || covered.some(c => c.y === y && c.a < b && a < c.b))) continue;
-    const own = numberOf(o) + o.text, whole = [[own, ...o.hints ?? []].join(" · "), own].find(t => width(t, font) <= room);
-    const mark = o.label ?? numberOf(o), text = whole ?? (room > 90 ? fit(own, room, font) : width(mark, font) <= room + 8 ? mark : "");
+    const text = textOnBar(i, room, font, strong(i));
     if (text && (!strong(i) || o.outcome === "ok")) {
       label(s, a + 5, y + 4, text, `in ${roleOf(i)} ${o.outcome}${strong(i) ? " strong" : ""}`);
     } else if (strong(i)) {
-      const short = fit(o.text, 160, font), w = width(short, font), x = text ? a + 8 : space.claim(b, y + 4, w, b - a + 20);
+      const short = text || [citedText(i, 220), citationOf(i)]
+        .find(t => space.find(b, y + 4, width(t, font), b - a + 20) !== undefined) || citationOf(i);
+      const w = width(short, font), x = text ? a + 8 : space.claim(b, y + 4, w, b - a + 20);
       if (x === undefined) continue;
       box(s, x - 4, y - 8, w + 8, 16, "blank", 3);
       label(s, x, y + 4, short, "beside strong " + roleOf(i));

@@ -60,6 +60,22 @@ async function tabTo(page, selector) {
   }
 }
 
+test("the bars of a counterexample have the line numbers of the terminal's text", async t => {
+  for (const name of ["stale", "queue"]) {
+    const { file, terminal } = check(name);
+    const cited = terminal.match(/(?<=^  )line \d+/gm);
+    for (const width of [1400, 390]) {
+      const page = await tab(t, { viewport: { width, height: 900 } });
+      await load(page, file);
+      const rows = (await boxes(page, "figure rect.op")).length, lines = cited.slice(0, rows);
+      assert.ok(rows > 1);
+      assert.deepEqual(await page.locator("figure .citation:visible").allTextContents(), lines);
+      const onLanes = (await page.locator("#lanes text.strong").allTextContents()).map(text => text.split(":")[0]);
+      assert.deepEqual(lines.filter(line => !onLanes.includes(line)), [], `${name} at ${width} px`);
+    }
+  }
+});
+
 test("every kind of page draws, fits its window and refers to nothing outside", async t => {
   const page = await tab(t);
   for (const [name, [status]] of Object.entries(histories)) {
