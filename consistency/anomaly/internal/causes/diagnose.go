@@ -276,7 +276,7 @@ func (d *diagnosis) story() *story.Story {
 		blamed = append(blamed, rival)
 	}
 	var others []string
-	if leader(causes) == nil {
+	if leader(causes) == nil && !d.isUnderBound() {
 		others = d.otherStates(focus)
 	} else {
 		focus.notes = focus.notes[:1]

@@ -150,6 +150,13 @@ func (d *diagnosis) otherStates(f *focus) (differences []string) {
 	return differences[:min(len(differences), 1)]
 }
 
+// isUnderBound reports whether the level bounds staleness. An order then has each read wherever it fits, so the reads
+// and the other states near its end say little about the fault.
+func (d *diagnosis) isUnderBound() bool {
+	bound, _ := d.e.Case.Level.StalenessBound()
+	return bound != nil
+}
+
 // chooseSteps returns the indexes of the Steps to show. If no cause is known, the reader has to find it. It probably
 // lies after the last right answer to the culprit's call, so that answer is shown, with the relevant writes since.
 func (d *diagnosis) chooseSteps(f *focus, fits []repair.Fit, blamed []int32) (shown []int32) {
@@ -158,7 +165,7 @@ func (d *diagnosis) chooseSteps(f *focus, fits []repair.Fit, blamed []int32) (sh
 	answers := 0
 	changes := 0
 	relevant := 0
-	isSearching := len(fits) == 0 || !algo.All(fits, explainsState)
+	isSearching := !d.isUnderBound() && (len(fits) == 0 || !algo.All(fits, explainsState))
 	mostChanges := shownChanges
 	if isSearching {
 		mostChanges++
@@ -173,7 +180,7 @@ func (d *diagnosis) chooseSteps(f *focus, fits []repair.Fit, blamed []int32) (sh
 			relevant++
 		case isSearching && !step.Changes() && d.e.Completed(d.e.Pool[step.Op]) && d.CallText(step.Op) == call:
 			// One that overlaps the culprit may have been moved before the fault.
-			// Under a bound on staleness, no read precedes another, so their number has a limit too.
+			// At a weak level, few reads precede each other, so their number has a limit too.
 			answers++
 			isSearching = !d.e.Precedes(d.e.Pool[step.Op], d.culprit()) && answers < maxAnswers
 		// A write that changes nothing in the model may still have done so in the store.
