@@ -87,7 +87,7 @@ func (f Fit) addsNothingTo(likelier Fit) bool {
 	case likelier.Kind == Race && (f.Kind != Race || f.WritesBack) && f.Kind != Failed &&
 		algo.All(f.Cases, likelier.hasEvidentRaceOf):
 		return true
-	case f.Kind == Rollback:
+	case f.Kind == Rollback, f.WritesBack && len(f.Cases) == 1:
 		return likelier.Kind == Lost && slices.Contains(f.Cases[0].Ignored, likelier.Cases[0].Op)
 	}
 	return f.Kind == WrongResult && likelier.Kind == Lost && blamesSameCalls

@@ -173,9 +173,10 @@ func (c *contest) isConvincing(s *search) bool {
 	if blamesSeveralNames && s.Kind != Race && slices.ContainsFunc(c.searches, isOpenRace) {
 		return false
 	}
-	// On a busy store, nearly all calls overlap, so there is no control that could tell lost writes from their races.
+	// On a busy store, nearly all calls overlap, so no control can tell lost or partial writes from their races.
 	overlapsItsLike := func(one Case) bool { return s.d.overlapsCallOf(one.Op, s.d.nameOf(one.Op)) }
-	if fit := c.fitOf[s]; s.Kind == Lost && fit.Control == nil && len(fit.Cases) >= manyCases &&
+	fit := c.fitOf[s]
+	if (s.Kind == Lost || s.Kind == Partly) && fit.Control == nil && len(fit.Cases) >= manyCases &&
 		algo.All(fit.Cases, overlapsItsLike) {
 		return false
 	}
