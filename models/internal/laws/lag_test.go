@@ -279,3 +279,33 @@ func TestLagsAreTrue(t *testing.T) {
 	}
 	requireSentences(t, told.String(), "replica was", "versions behind", "they fit", "late or lost", "No lag, however")
 }
+
+// The second of two writes is missing from all later reads. Those go to the given nodes in turn.
+func TestLostWriteIsNotBlamedOnAReplica(t *testing.T) {
+	for _, kind := range replicatedTypes(t)[:3] {
+		explain := func(firstRead []int, nodes ...string) *anomaly.Anomaly {
+			h := replicatedHistory{replicatedType: kind}
+			record := func(fields, node string) {
+				now := 10 * len(h.ops)
+				h.ops = append(h.ops, replicatedOp{call: now, end: now + 1, fields: fmt.Sprintf(`%s,"node":%q`, fields, node)})
+			}
+			record(kind.write(1), "a")
+			record(kind.write(2), "a")
+			record(kind.read(firstRead), "a")
+			for i := range 12 {
+				record(kind.read([]int{1}), nodes[i%len(nodes)])
+			}
+			r, err := checkText(h.text(false, false), pinyon.Options{Model: kind.model})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return r.Report.Anomaly(r.Report.FirstViolation())
+		}
+		if a := explain([]int{1}, "a", "b"); !strings.Contains(a.Title, "lost") {
+			t.Errorf("%s: the primary lacks the write too, but got %q", kind.model, a.Title)
+		}
+		if a := explain([]int{1, 2}, "b"); !strings.Contains(fmt.Sprint(a.Title, a.Advice), "lost") {
+			t.Errorf("%s: this may be a failover, but got %q with %q", kind.model, a.Title, a.Advice)
+		}
+	}
+}

@@ -7,8 +7,8 @@ package staleness
 // rule also makes the check cheap, because only a few reads of each node can come next.
 
 import (
-	"cmp"
 	"slices"
+	"sync"
 	"time"
 
 	"pinyon/consistency"
@@ -29,8 +29,8 @@ func LateReplica(e *cores.Explorer) *story.Story {
 	if suspect < 0 {
 		return nil
 	}
-	late, _ := findLateRead(e, replicaLevel(anyLag, -1), suspect)
-	if late == nil || late.mayBeLost && !isAtReadReplica(e, late.read) {
+	late, _ := findLateRead(e, replicaLevel(e, anyLag, -1), suspect)
+	if late == nil {
 		return nil
 	}
 	return late.tell()
@@ -79,7 +79,7 @@ func goesBack(e *cores.Explorer, suspect int32, likelyLag time.Duration) *story.
 		if !e.View.Untimed && len(e.Pool) > cores.LargeCore {
 			bounded = withinTime(margin * int64(likelyLag))
 		}
-		late, kind := findLateRead(e, replicaLevel(bounded, e.View.Node[suspect]), suspect)
+		late, kind := findLateRead(e, replicaLevel(e, bounded, e.View.Node[suspect]), suspect)
 		if late != nil {
 			return late.tell()
 		}
@@ -124,7 +124,11 @@ func awaitedReads(e *cores.Explorer) []int32 {
 
 // replicaLevel returns a level for one key. It has the order of base, and the reads of each node must move forward.
 // freeNode is exempt, or -1. A client whose node is not recorded is assumed to stay with one.
-func replicaLevel(base consistency.Level, freeNode int32) consistency.Level {
+//
+// If there are read replicas, the other nodes must not be late, unless hints show how far they have got. A write that
+// the primary lacks too is lost.
+func replicaLevel(e *cores.Explorer, base consistency.Level, freeNode int32) consistency.Level {
+	isReplica := readReplicas(e)
 	return consistency.Level{Name: "late replicas", Local: true, Order: func(v *history.View, r *order.Rules) error {
 		if err := base.Order(v, r); err != nil {
 			return err
@@ -144,6 +148,11 @@ func replicaLevel(base consistency.Level, freeNode int32) consistency.Level {
 		follows := func(x int32) bool { return movesForward(x) && v.Call[x] > firstCall }
 		forward := order.Span{From: movesForward, To: follows, Within: replica, PerKey: true}
 		r.Hard = append(r.Hard, order.RealTime(v, forward)...)
+		isWrite := func(x int32) bool { return !v.Read[x] }
+		readsPrimary := func(x int32) bool { return v.Read[x] && !isReplica[v.NodeName[v.Node[x]]] }
+		if len(isReplica) > 0 && len(e.Hints.Hard) == 0 && slices.ContainsFunc(v.Positions(), readsPrimary) {
+			r.Hard = append(r.Hard, order.RealTime(v, order.Span{From: isWrite, To: readsPrimary, PerKey: true})...)
+		}
 		return nil
 	}}
 }
@@ -158,7 +167,10 @@ func findLateRead(e *cores.Explorer, level consistency.Level, suspect int32) (*l
 	// Under a bound, a read of a healthy node may look late only because of the order found.
 	late := ifTooLate(o, suspect)
 	if stalest >= 0 && (late == nil || e.Case.ForbidsStaleReads() || e.View.Node[stalest] == e.View.Node[suspect]) {
-		late = cmp.Or(ifTooLate(o, stalest), late)
+		// The stalest read may be late only because of how o has ordered two concurrent writes.
+		if other := ifTooLate(o, stalest); other != nil && (late == nil || !other.mayBeFresh()) {
+			late = other
+		}
 	}
 	if late == nil {
 		return nil, kind
@@ -166,6 +178,9 @@ func findLateRead(e *cores.Explorer, level consistency.Level, suspect int32) (*l
 	late.boundThatHolds = bound
 	late.isHinted = hintsOrder(e, late.read, late.missed[0])
 	late.mayBeLost = !late.isHinted && !isNeeded(o, level, late.missed[0], late.read)
+	if late.mayBeLost && !isAtReadReplica(e, late.read) {
+		return nil, kind
+	}
 	return late, kind
 }
 
@@ -173,6 +188,7 @@ func findLateRead(e *cores.Explorer, level consistency.Level, suspect int32) (*l
 func ifTooLate(o *lateOrder, read int32) *lateRead {
 	e := o.e
 	late := &lateRead{e: e, sighting: o.sightingOf(read), overtaken: -1}
+	late.leastLag = sync.OnceValues(func() (history.Lag, bool) { return leastLag(e, late.sighting) })
 	if len(late.missed) == 0 || !e.IsWrite(late.missed[0]) {
 		return nil
 	}
@@ -197,19 +213,33 @@ func forbidsLag(e *cores.Explorer, lag history.Lag) bool {
 // isNeeded reports whether the pool, which has the order o at a level, violates it without a write that a read missed.
 func isNeeded(o *lateOrder, level consistency.Level, write, read int32) bool {
 	e := o.e
-	omitted := []int32{write}
-	// A node that takes writes may lose one that was seen, as in a failover. So only later reads count there.
-	if !isAtReadReplica(e, read) {
-		sawWrite := completedReads(e, o.ops[o.place[write]:])
-		omitted = opset.Union(omitted, opset.Filter(sawWrite, func(x int32) bool { return !o.isBefore(read, x) }))
-	}
+	isReplica := readReplicas(e)
+	atReplica := func(x int32) bool { return isReplica[e.View.NodeName[e.View.Node[x]]] }
+	// A node that takes writes may lose one that was seen, as in a failover. So an earlier read counts only if both reads
+	// were at replicas.
+	isNoEvidence := func(x int32) bool { return !o.isBefore(read, x) && !(atReplica(x) && atReplica(read)) }
+	omitted := opset.Union([]int32{write}, opset.Filter(completedReads(e, o.ops[o.place[write]:]), isNoEvidence))
 	return e.CheckAt(level, cores.Core{Ops: opset.Without(e.Pool, omitted)}).Kind == spec.Violation
 }
 
-// isAtReadReplica reports whether a read was served by a named node that got no write of any key.
 func isAtReadReplica(e *cores.Explorer, read int32) bool {
-	node := e.View.NodeName[e.View.Node[read]]
+	return readReplicas(e)[e.View.NodeName[e.View.Node[read]]]
+}
+
+// readReplicas returns the set of the named nodes that got reads, but no write of any key.
+func readReplicas(e *cores.Explorer) map[string]bool {
 	v := e.Case.Subject.View
-	isWriteThere := func(x int32) bool { return !v.Read[x] && v.NodeName[v.Node[x]] == node }
-	return node != "" && !slices.ContainsFunc(v.Positions(), isWriteThere)
+	gotRead := make([]bool, len(v.NodeName))
+	gotWrite := make([]bool, len(v.NodeName))
+	for x, node := range v.Node {
+		gotRead[node] = gotRead[node] || v.Read[x]
+		gotWrite[node] = gotWrite[node] || !v.Read[x]
+	}
+	replicas := map[string]bool{}
+	for node, name := range v.NodeName {
+		if name != "" && gotRead[node] && !gotWrite[node] {
+			replicas[name] = true
+		}
+	}
+	return replicas
 }

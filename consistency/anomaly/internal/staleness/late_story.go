@@ -13,6 +13,7 @@ import (
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
@@ -22,6 +23,7 @@ import (
 type lateRead struct {
 	e *cores.Explorer
 	sighting
+	leastLag func() (history.Lag, bool) // calls the function of that name once
 	// isCertain says that the lag is the least in any order. Otherwise it is that in the order found.
 	isCertain bool
 	// overtaken is an operation that the level puts before the read, but the order after it. It is -1 if the lag is
@@ -34,10 +36,16 @@ type lateRead struct {
 	boundThatHolds time.Duration
 }
 
+// mayBeFresh reports whether the read misses no write in some order of the writes.
+func (l *lateRead) mayBeFresh() bool {
+	least, _ := l.leastLag()
+	return least.Versions == 0
+}
+
 func (l *lateRead) tell() *story.Story {
 	e := l.e
 	lagInOrder := l.lag
-	if least, ok := leastLag(e, l.sighting); ok && least.Versions > 0 && forbidsLag(e, least) == forbidsLag(e, l.lag) {
+	if least, ok := l.leastLag(); ok && least.Versions > 0 && forbidsLag(e, least) == forbidsLag(e, l.lag) {
 		l.lag = least
 		l.isCertain = true
 	}
@@ -131,9 +139,13 @@ func (l *lateRead) sayEvidence(s *story.Story) {
 	explained := "All results of this key are explained if reads may be late"
 	if !l.e.View.Untimed && l.boundThatHolds > 0 {
 		explained += ": they fit --max-staleness " + strings.Replace(roundUp(l.boundThatHolds).String(), "µ", "u", 1)
+		if len(l.e.Case.Oracles) == 0 && len(l.e.View.Hints) > 0 { // that flag would infer an oracle
+			explained += " --oracle none"
+		}
 	}
 	s.Advice = append(s.Advice, explained+".")
 	if l.mayBeLost {
+		s.Detail += "; the write may never have arrived"
 		s.Advice = append(s.Advice, fmt.Sprintf("Pinyon found no later result that depends on %s, "+
 			"so it cannot tell whether that write was late or lost.", s.Ref(l.missed[0])))
 	}
