@@ -48,9 +48,13 @@ func sliceAll(sources []Source, keep []int32) []Source {
 		if s.seenBy != nil {
 			out[i] = out[i].SeenBy(func(op int32) bool { return (*s.seenBy)(keep[op]) })
 		}
-		if c, ok := s.Relation.(*Clock); ok {
-			out[i].Relation = c.slice(keep)
-		} else {
+		// Clocks and edges keep their forms, because some solvers take no other.
+		switch relation := s.Relation.(type) {
+		case *Clock:
+			out[i].Relation = relation.slice(keep)
+		case *Edges:
+			out[i].Relation = relation.slice(keep)
+		default:
 			out[i].Relation = &part{s.Relation, keep}
 		}
 	}
@@ -67,6 +71,26 @@ func (c *Clock) slice(keep []int32) *Clock {
 	}
 	d.Reason = func(a, b int32) string { return c.Why(keep[a], keep[b]) }
 	return d
+}
+
+func (e *Edges) slice(keep []int32) Relation {
+	at := make(map[int32]int32, len(keep))
+	for j, i := range keep {
+		at[i] = int32(j)
+	}
+	var pairs [][2]int32
+	for from, a := range keep {
+		for _, b := range e.To[a] {
+			if to, isKept := at[b]; isKept {
+				pairs = append(pairs, [2]int32{int32(from), to})
+			}
+		}
+	}
+	sliced, err := NewEdges(len(keep), pairs, func(a, b int32) string { return e.Why(keep[a], keep[b]) })
+	if err != nil { // e was not made by NewEdges, and orders an operation before itself
+		return &part{e, keep}
+	}
+	return sliced
 }
 
 func pick[T any](column []T, keep []int32) []T {
