@@ -452,7 +452,9 @@ func (s *search) detailOf(c chance, o outcome, earlier *fault) (detail int) {
 			detail += clearLead
 		}
 	case Stale:
-		if !c.continuesStall(earlier) {
+		v := s.d.view
+		isStalledNode := c.continuesStall(earlier) && len(v.NodeName) > 1 && v.Node[c.op] == v.Node[earlier.op]
+		if !isStalledNode {
 			detail = 1 + int(log2(c.depth))
 		}
 	case Rollback:
