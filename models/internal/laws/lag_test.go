@@ -289,7 +289,7 @@ func TestLostWriteIsNotBlamedOnAReplica(t *testing.T) {
 				now := 10 * len(h.ops)
 				h.ops = append(h.ops, replicatedOp{call: now, end: now + 1, fields: fmt.Sprintf(`%s,"node":%q`, fields, node)})
 			}
-			record(kind.write(1), "a")
+			record(kind.write(1), "b") // so b is a former primary
 			record(kind.write(2), "a")
 			record(kind.read(firstRead), "a")
 			for i := range 12 {
@@ -304,7 +304,7 @@ func TestLostWriteIsNotBlamedOnAReplica(t *testing.T) {
 		if a := explain([]int{1}, "a", "b"); !strings.Contains(a.Title, "lost") {
 			t.Errorf("%s: the primary lacks the write too, but got %q", kind.model, a.Title)
 		}
-		if a := explain([]int{1, 2}, "b"); !strings.Contains(fmt.Sprint(a.Title, a.Advice), "lost") {
+		if a := explain([]int{1, 2}, "b"); !strings.Contains(fmt.Sprint(a.Advice), "late or lost") {
 			t.Errorf("%s: this may be a failover, but got %q with %q", kind.model, a.Title, a.Advice)
 		}
 	}

@@ -23,13 +23,13 @@ import (
 )
 
 // LateReplica fits a key whose results are all explained if each node applies the writes in order, but late. Some
-// evidence must speak against a lost write: a hint, another result, or that the late node is a read replica.
+// evidence must speak against a lost write: a hint, another result, or that only nodes without writes are late.
 func LateReplica(e *cores.Explorer) *story.Story {
 	suspect := suspectedRead(e)
 	if suspect < 0 {
 		return nil
 	}
-	late, _ := findLateRead(e, replicaLevel(e, anyLag, -1), suspect)
+	late, _ := findLateRead(e, replicaLevel(anyLag, -1), suspect)
 	if late == nil {
 		return nil
 	}
@@ -79,7 +79,7 @@ func goesBack(e *cores.Explorer, suspect int32, likelyLag time.Duration) *story.
 		if !e.View.Untimed && len(e.Pool) > cores.LargeCore {
 			bounded = withinTime(margin * int64(likelyLag))
 		}
-		late, kind := findLateRead(e, replicaLevel(e, bounded, e.View.Node[suspect]), suspect)
+		late, kind := findLateRead(e, replicaLevel(bounded, e.View.Node[suspect]), suspect)
 		if late != nil {
 			return late.tell()
 		}
@@ -124,11 +124,7 @@ func awaitedReads(e *cores.Explorer) []int32 {
 
 // replicaLevel returns a level for one key. It has the order of base, and the reads of each node must move forward.
 // freeNode is exempt, or -1. A client whose node is not recorded is assumed to stay with one.
-//
-// If there are read replicas, the other nodes must not be late, unless hints show how far they have got. A write that
-// the primary lacks too is lost.
-func replicaLevel(e *cores.Explorer, base consistency.Level, freeNode int32) consistency.Level {
-	isReplica := readReplicas(e)
+func replicaLevel(base consistency.Level, freeNode int32) consistency.Level {
 	return consistency.Level{Name: "late replicas", Local: true, Order: func(v *history.View, r *order.Rules) error {
 		if err := base.Order(v, r); err != nil {
 			return err
@@ -148,11 +144,6 @@ func replicaLevel(e *cores.Explorer, base consistency.Level, freeNode int32) con
 		follows := func(x int32) bool { return movesForward(x) && v.Call[x] > firstCall }
 		forward := order.Span{From: movesForward, To: follows, Within: replica, PerKey: true}
 		r.Hard = append(r.Hard, order.RealTime(v, forward)...)
-		isWrite := func(x int32) bool { return !v.Read[x] }
-		readsPrimary := func(x int32) bool { return v.Read[x] && !isReplica[v.NodeName[v.Node[x]]] }
-		if len(isReplica) > 0 && len(e.Hints.Hard) == 0 && slices.ContainsFunc(v.Positions(), readsPrimary) {
-			r.Hard = append(r.Hard, order.RealTime(v, order.Span{From: isWrite, To: readsPrimary, PerKey: true})...)
-		}
 		return nil
 	}}
 }
@@ -178,10 +169,39 @@ func findLateRead(e *cores.Explorer, level consistency.Level, suspect int32) (*l
 	late.boundThatHolds = bound
 	late.isHinted = hintsOrder(e, late.read, late.missed[0])
 	late.mayBeLost = !late.isHinted && !isNeeded(o, level, late.missed[0], late.read)
-	if late.mayBeLost && !isAtReadReplica(e, late.read) {
+	if late.mayBeLost && !late.isOnlyAtFollower(level) {
 		return nil, kind
 	}
 	return late, kind
+}
+
+// isOnlyAtFollower reports whether the read went to a node that has got no write since the one that it missed, and the
+// node that got that write is never late. A write that its own node lacks too is lost.
+func (l *lateRead) isOnlyAtFollower(level consistency.Level) bool {
+	e := l.e
+	write := l.missed[0]
+	follower := e.View.NodeName[e.View.Node[l.read]]
+	all := e.Case.Subject.View
+	since := all.Call[e.Case.PositionOf(e.HistoryIndexOf(write))]
+	isLaterWriteThere := func(x int32) bool {
+		return !all.Read[x] && all.Call[x] >= since && all.NodeName[all.Node[x]] == follower
+	}
+	if follower == "" || slices.ContainsFunc(all.Positions(), isLaterWriteThere) {
+		return false
+	}
+	primary := e.View.Node[write]
+	if !slices.ContainsFunc(completedReads(e, e.Pool), func(x int32) bool { return e.View.Node[x] == primary }) {
+		return true
+	}
+	withFreshPrimary := level
+	withFreshPrimary.Order = func(v *history.View, r *order.Rules) error {
+		isWrite := func(x int32) bool { return !v.Read[x] && v.Node[x] == primary }
+		isRead := func(x int32) bool { return v.Read[x] && v.Node[x] == primary }
+		err := level.Order(v, r)
+		r.Hard = append(r.Hard, order.RealTime(v, order.Span{From: isWrite, To: isRead, PerKey: true})...)
+		return err
+	}
+	return e.CheckAt(withFreshPrimary, cores.Core{Ops: e.Pool}).Kind == spec.Consistent
 }
 
 // ifTooLate returns nil unless the read misses a write in o, and the level of the case forbids its place there.
