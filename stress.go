@@ -100,7 +100,7 @@ func Stress[Object, S, In, Out any](t TB, m Model[S, In, Out], fresh func() Obje
 //
 // Results must depend only on the earlier calls. Before [Stress] reports a violation, it repeats the
 // calls on this implementation. If two runs answer differently, it fails with that error instead. So it
-// does if the two objects disagree on one goroutine too rarely to tell which of them varies.
+// does if the two objects disagree without any overlap, but too rarely to tell which of them varies.
 //
 // If the implementation returns an error, the call must have had no effect, and cannot succeed at
 // that point. If the tested object returns an error where this implementation succeeds, [Stress]

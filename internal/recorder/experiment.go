@@ -40,6 +40,8 @@ type experiment struct {
 	again progress
 	// control has the rounds of each order. An order in which a correct object would block is left out.
 	control []progress
+	// failedInTurn is the trial of the order that failed, or nil.
+	failedInTurn *trial
 	// hasAllOrders is false if the script has more than maxOrders.
 	hasAllOrders bool
 	// isCutShort says that the experiment ended in another kind of failure, which says nothing about this one.
@@ -95,6 +97,7 @@ func (s *shrinker) runControl(e *experiment) *failure {
 			break
 		}
 		if f := s.runCounted(e, t); f != nil {
+			e.failedInTurn = t
 			return f
 		}
 	}

@@ -178,6 +178,26 @@ func TestSequentialBlamesOnlyAFailureThatRecurs(t *testing.T) {
 		`^no verdict: the tested object or the one given to Sequential answered differently .* only 0 of`)
 }
 
+// The object stands for one whose results depend on time: now and then, it notices the switch to another goroutine.
+func TestSequentialRefusesAnswersThatVaryInTurn(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	type object struct {
+		caller  atomic.Value
+		notices bool
+	}
+	var made atomic.Int64
+	tested := func() *object { return &object{notices: made.Add(1)%3 == 0} }
+	call := func(o *object, _ string) (bool, error) {
+		stack := make([]byte, 32)
+		goroutine := strings.Fields(string(stack[:runtime.Stack(stack, false)]))[1]
+		last := o.caller.Swap(goroutine)
+		return o.notices && last != nil && last != goroutine, nil
+	}
+	wantText(t, failureOf(t, func(t pinyon.TB) {
+		pinyon.Stress(t, pinyon.Sequential(func() *object { return &object{} }, call), tested, call, oneOf("Age"), patient)
+	}), `^no verdict: .* answered differently in two sequential runs`)
+}
+
 func TestSequentialThatHangs(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	release := make(chan bool)

@@ -105,6 +105,9 @@ func (st *stressTester) explainViolation(e *experiment) string {
 	e.failure.adaptAdvice(a)
 	if st.objectSpec.reference != nil {
 		dropCallCounts(a.Facts)
+		if e.finding() == unproven {
+			a.Advice = append(a.Advice, "If a result depends on time, as with an expiry, a slow round can fail without a bug.")
+		}
 	}
 	a.Title += st.headline(e)
 	lines := strings.Split(pipeline.Explain(checked), "\n")

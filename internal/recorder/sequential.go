@@ -123,13 +123,32 @@ func (st *stressTester) checkRepeatable(e *experiment) error {
 			}
 		}
 	}
-	if e.finding() == needsOneClient && e.again.failed < e.again.decided() && !e.rulesOutChance(replays) {
+	isRareWithOneClient := e.finding() == needsOneClient && e.again.failed < e.again.decided() && !e.rulesOutChance(replays)
+	// Goroutines that take turns are slower than the replays above, which is enough to change a result that depends on time.
+	variesInTurn := e.finding() == needsNoOverlap && e.again.failed < e.again.decided() && !st.alwaysFailsInSomeOrder(e)
+	if isRareWithOneClient || variesInTurn {
 		return fmt.Errorf("the tested object or the one given to Sequential answered differently in two sequential "+
 			"runs. They disagreed on these calls, and then in only %d of %s:\n%s"+
 			"If the results should not vary, that is a rare bug. %s\nrerun   %s",
 			e.again.failed, counted(e.again.decided(), "more round"), st.listing(f), unrepeatableAdvice, st.repeatCommand(f))
 	}
 	return nil
+}
+
+// alwaysFailsInSomeOrder reports whether the order that ended the control of e fails each time that it runs again.
+func (st *stressTester) alwaysFailsInSomeOrder(e *experiment) bool {
+	t := e.failedInTurn
+	if t == nil {
+		return !e.hasAllOrders || e.isCutShort // such an order may not have had its turn
+	}
+	s := st.newShrinker(e.failure)
+	p := t.progress
+	for range wantedFailures {
+		if p.failed == p.decided() && !s.aborted && !e.isCutShort && !st.pastDeadline() {
+			s.runCounted(e, t)
+		}
+	}
+	return p.failed == p.decided()
 }
 
 // callOrders returns the calls of f in each order of its script, or only as they began if the orders are too many.
