@@ -23,7 +23,8 @@ function citationOf(i) {
 /** The text of an operation after its citation, in at most w pixels. @param {number} i */
 function citedText(i, w = Infinity, font = "650 12px") {
   const o = data.ops[i], start = citationOf(i) ? fit(citationOf(i), w * .7, font) + ": " : numberOf(o);
-  return start + fit(o.text, w - width(start, font), font);
+  const text = fit(o.text, w - width(start, font), font);
+  return text ? start + text : start.replace(/: $/, "");
 }
 
 /** Where a bar ends. A pending operation fades out, past its point. @param {number} i */
