@@ -274,7 +274,8 @@ func causeHolds(ops []tankOp, c anomaly.Cause, facts *anomaly.Facts, mayEdit boo
 	until := citedIn(reach) // the first result that is left unexplained, if any
 	tellsReach := reach == "All results" && c.Explained == completedOf(ops)
 	if until != nil {
-		tellsReach = reach == fmt.Sprintf("The next %d results, until line %d,", c.Explained-facts.Explained, until[0]+2)
+		tellsReach = reach == fmt.Sprintf("From the first failure on, %d results, until line %d,",
+			c.Explained-facts.Explained, until[0]+2)
 	}
 	example := cmp.Or(c.Example, condition)
 	words, isKnown := wordsOfCauses[c.Kind]

@@ -168,7 +168,7 @@ func (d *diagnosis) cause(f repair.Fit) story.Cause {
 	}
 	if f.Next >= 0 {
 		explained, _ := d.Explained()
-		outcome = fmt.Sprintf("The next %s results, until %s, are explained",
+		outcome = fmt.Sprintf("From the first failure on, %s results, until %s, are explained",
 			phrase.Number(f.Explained-explained), d.place(f.Next))
 	}
 	example := d.condition(f, f.Cases[f.Example])

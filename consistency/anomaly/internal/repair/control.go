@@ -42,6 +42,14 @@ func (f Fit) IsTiedToOverlaps() bool {
 	return f.Kind.isAboutOverlaps() || f.Control != nil && len(f.Control.Overlaps) > 0
 }
 
+// evidenceOfRace returns the bits that f saves by an overlap which its search has not counted.
+func (f Fit) evidenceOfRace() int {
+	if f.Kind.isAboutOverlaps() || !f.IsTiedToOverlaps() {
+		return 0
+	}
+	return int(f.Control.evidence())
+}
+
 // control returns the Control of a fit whose order has these operations, or nil if it would show nothing.
 func (s *search) control(fit Fit, ops []int32) *Control {
 	d := s.d

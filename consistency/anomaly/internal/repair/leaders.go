@@ -70,7 +70,8 @@ func compare(searches []*search, horizon int32) (causes Causes) {
 		}
 	}
 	leaders := slices.DeleteFunc(slices.Clone(c.fitting), c.isBeaten)
-	algo.SortStableFunc(leaders, func(a, b *search) int { return b.worth - a.worth })
+	worth := func(s *search) int { return s.worth + c.fitOf[s].evidenceOfRace() }
+	algo.SortStableFunc(leaders, func(a, b *search) int { return worth(b) - worth(a) })
 	for _, s := range leaders {
 		if !slices.ContainsFunc(causes.Fits, c.fitOf[s].addsNothingTo) {
 			causes.Fits = append(causes.Fits, c.fitOf[s])
