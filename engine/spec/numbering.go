@@ -90,16 +90,19 @@ func (t *numbering) next() int32 {
 	return t.count - 1
 }
 
+// listSlack is small because each key has its own numbering, and a key may have only a few operations.
+const listSlack = 4
+
 // expect makes room for integers up to about n, which costs nothing until they come.
 func (t *numbering) expect(n int) {
 	if t.small == nil {
-		t.small = make([]int32, 0, n+n/64+64)
+		t.small = make([]int32, 0, n+n/64+listSlack)
 	}
 }
 
 // list makes the list long enough for i, unless that is too great for it.
 func (t *numbering) list(i int64) bool {
-	most := 4 * (int64(t.count) + 64)
+	most := max(4*(int64(t.count)+listSlack), int64(cap(t.small)))
 	if i < 0 || i >= most {
 		return false
 	}

@@ -143,10 +143,19 @@ func TokenColumns(t Tokens, v *history.View) (finds, leaves []int32) {
 	return finds, leaves
 }
 
+// HasTokenColumns reports whether TokenColumns costs nothing, because the columns were noted while the history was
+// decoded. Any earlier question about a token spoils that, since it numbers the values in another order.
+func HasTokenColumns(t Tokens) bool {
+	k, ok := t.(*tokened)
+	return ok && k.mayTakeColumns() && k.values.Load() != nil
+}
+
+func (k *tokened) mayTakeColumns() bool { return k.view == k.whole && k.numbers.count == 0 }
+
 // columns is TokenColumns in one pass, without a call through an interface or a
 // box for each operation.
 func (k *tokened) columns() (finds, leaves []int32) {
-	if k.view == k.whole && k.numbers.count == 0 {
+	if k.mayTakeColumns() {
 		if c := k.values.Swap(nil); c != nil {
 			k.numbers = c.numbers
 			return c.finds, c.leaves

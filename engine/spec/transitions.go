@@ -10,12 +10,14 @@ type transitions struct {
 }
 
 const (
-	maxTransitions  = 1 << 20 // slots
-	transitionProbe = 8       // slots that are looked at
-	transitionBytes = 12      // memory of a slot
+	firstTransitions = 1 << 6  // slots
+	maxTransitions   = 1 << 20 // slots
+	transitionProbe  = 8       // slots that are looked at
+	transitionBytes  = 12      // memory of a slot
 )
 
-func newTransitions() *transitions { return newTransitionsOf(1 << 6) }
+// newTransitions allocates no slots yet, since a key that a fast path decides never needs any.
+func newTransitions() *transitions { return &transitions{} }
 
 func newTransitionsOf(slots int) *transitions {
 	return &transitions{keys: make([]uint64, slots), next: make([]int32, slots)}
@@ -27,6 +29,9 @@ func (t *transitions) home(key uint64) int {
 }
 
 func (t *transitions) get(key uint64) (next int32, ok bool) {
+	if t.used == 0 {
+		return 0, false
+	}
 	h, mask := t.home(key), len(t.keys)-1
 	for i := range transitionProbe {
 		switch s := (h + i) & mask; t.keys[s] {
@@ -41,6 +46,9 @@ func (t *transitions) get(key uint64) (next int32, ok bool) {
 
 // put adds key, which is not there.
 func (t *transitions) put(key uint64, next int32) {
+	if t.keys == nil {
+		*t = *newTransitionsOf(firstTransitions)
+	}
 	if 2*t.used > len(t.keys) && len(t.keys) < maxTransitions {
 		t.double()
 	}

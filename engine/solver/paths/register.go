@@ -20,6 +20,7 @@ import (
 	"slices"
 
 	"pinyon/engine/order"
+	"pinyon/engine/spec"
 )
 
 // Register decides register-like objects in which each answer names one
@@ -132,7 +133,7 @@ func newRegister(p *Problem) *register {
 func earlyUpdateIsUnknown(p *Problem) bool {
 	const sample, longHistory = 64, 1000
 	v := p.Rules.View
-	if v.N < longHistory || p.can().Appends != nil {
+	if v.N < longHistory || p.can().Appends != nil || spec.HasTokenColumns(p.can().Tokens) {
 		return false
 	}
 	return slices.ContainsFunc(v.Positions()[:sample], func(x int32) bool {
