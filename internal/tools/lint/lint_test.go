@@ -32,22 +32,12 @@ const maxRootFiles = 12
 // undocumented are the methods that fmt and errors call; their names say all.
 var undocumented = []string{"String", "Error", "Unwrap"}
 
-// forbidden must not stand in any tracked file: paths of somebody's machine,
-// unfinished work, and notes that no reader of this repository has. The words
-// are cut in two so that this file does not hold them.
+// forbidden must not stand in any tracked file: paths of somebody's machine, and
+// marks of unfinished work. The words are cut in two so that this file does not hold them.
 var forbidden = []*regexp.Regexp{
 	regexp.MustCompile(`(^|[^A-Za-z0-9_.-])/(work|tmp|root|home)` + `/`),
 	regexp.MustCompile(`\b(TO` + `DO|FIX` + `ME|XX` + `X)\b`),
-	regexp.MustCompile(`\b(DESIGN|STYLE|OBJECTS)` + `\.md`),
-	regexp.MustCompile(`\bALGORITHMS` + `\.md`),
-	regexp.MustCompile(`\bshared/` + `([a-z]|$)`),
-	regexp.MustCompile(regexp.QuoteMeta(ciData)),
-	regexp.MustCompile(`proxy\.` + `golang`),
-	regexp.MustCompile(`helper ` + `agent`),
 }
-
-// ciData is where .ci/run looks for recorded histories. No other file may name that directory.
-const ciData = "../" + "shared"
 
 // source is one Go file.
 type source struct {
@@ -257,9 +247,6 @@ func lintWords(t *testing.T) {
 			continue
 		}
 		for i, line := range strings.Split(string(text), "\n") {
-			if path == ".ci/run" {
-				line = strings.ReplaceAll(line, ciData, "")
-			}
 			for _, re := range forbidden {
 				if word := re.FindString(line); word != "" {
 					t.Errorf("%s:%d: %q", path, i+1, word)
