@@ -17,6 +17,14 @@
 // violation says that there is none. The plan checks the witness, so a strategy may guess (package question lists
 // the gaps in that check). To place an operation is to append it to the order under construction.
 //
+// # Validity
+//
+// A level has two parts: its order, which arrives in Task.Rules, and its spec.Validity, which says what is legal.
+// Usually each result must fit the latest state, but bounded-staleness:k, for example, lets a read see an older one.
+// Validity plugs in through Task.Machine: package question wraps the model's machine with Validity.Over, and the
+// searches step that wrapper as they would any model. The wrapper inherits none of the model's spec.Capabilities, so
+// no fast path runs where it would be wrong. Validity.EagerReads permits rule 3 below.
+//
 // # The general search
 //
 // The search generalizes Wing and Gong ("Testing and Verifying Concurrent Objects", JPDC 1993) from real time to any
