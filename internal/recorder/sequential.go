@@ -139,7 +139,8 @@ func (st *stressTester) checkRepeatable(e *experiment) error {
 func (st *stressTester) alwaysFailsInSomeOrder(e *experiment) bool {
 	t := e.failedInTurn
 	if t == nil {
-		return !e.hasAllOrders || e.isCutShort // such an order may not have had its turn
+		_, _, tried := e.controlTotals()
+		return !e.hasAllOrders || e.isCutShort || tried < len(e.control) // such an order may not have had its turn
 	}
 	s := st.newShrinker(e.failure)
 	p := t.progress
