@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"runtime"
-	"runtime/debug"
 	"time"
 
 	"github.com/anishathalye/porcupine"
@@ -20,12 +18,8 @@ import (
 // result is what is printed. Seconds and megabytes are those of the check
 // alone: from operations in memory to the verdict.
 type result struct {
-	Checker string  `json:"checker"`
-	Verdict string  `json:"verdict"` // consistent, violation, or unknown: the time was up
-	CPU     float64 `json:"cpu_s"`
-	Wall    float64 `json:"wall_s"`
-	PeakMB  float64 `json:"peak_mb"` // most resident memory of the process while it checked
-	BaseMB  float64 `json:"base_mb"` // resident memory before
+	Checker string `json:"checker"`
+	usage.Cost
 }
 
 // The exit statuses are those of pinyon check.
@@ -103,13 +97,7 @@ func ownModel(raw *history.Raw, m own.Untyped) (porcupine.Model, []porcupine.Ope
 
 // measure checks with everything else out of the way.
 func measure(m porcupine.Model, ops []porcupine.Operation, timeout time.Duration) result {
-	runtime.GC()
-	debug.FreeOSMemory()
-	r := result{Checker: "porcupine v1.3.1", BaseMB: usage.ResetPeak()}
-	cpu, start := usage.CPU(), time.Now()
-	verdict := porcupine.CheckOperationsTimeout(m, ops, timeout)
-	r.CPU, r.Wall = (usage.CPU() - cpu).Seconds(), time.Since(start).Seconds()
-	r.PeakMB = usage.Peak()
-	r.Verdict = map[porcupine.CheckResult]string{porcupine.Ok: "consistent", porcupine.Illegal: "violation", porcupine.Unknown: "unknown"}[verdict]
-	return r
+	return result{Checker: "porcupine v1.3.1", Cost: usage.Measure(func() string {
+		return usage.PorcupineVerdicts[string(porcupine.CheckOperationsTimeout(m, ops, timeout))]
+	})}
 }

@@ -2,11 +2,11 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"flag"
-	"fmt"
 	"log"
-	"regexp"
-	"runtime"
+	"os"
+	"slices"
 	"time"
 
 	"github.com/anishathalye/porcupine"
@@ -20,55 +20,39 @@ import (
 const bound = 100 * time.Millisecond
 
 var (
-	calls     = flag.Int("calls", 20_000, "the length of each history")
-	clients   = flag.Int("clients", 5, "the number of clients")
-	only      = flag.String("only", "", "a regular expression that selects rows, such as feed/stall")
-	level     = flag.String("level", "max-staleness:"+bound.String(), "the level that Pinyon checks")
-	timeout   = flag.Duration("timeout", time.Minute, "the time limit of each check")
-	seed      = flag.Uint64("seed", 1, "the seed of the histories")
-	withRival = flag.Bool("porcupine", true, "time Porcupine too")
+	calls    = flag.Int("calls", 20_000, "the length of the history")
+	clients  = flag.Int("clients", 5, "the number of clients")
+	name     = flag.String("model", "stock", "register, counter, set, bank, stock, feed or profile")
+	stall    = flag.Bool("stall", false, "let one replica stall, which breaks the bound")
+	level    = flag.String("level", "max-staleness:"+bound.String(), "the level that Pinyon checks")
+	timeout  = flag.Duration("timeout", time.Minute, "the time limit of the check")
+	seed     = flag.Uint64("seed", 1, "the seed of the history")
+	useRival = flag.Bool("porcupine", false, "time Porcupine instead of Pinyon")
 )
 
 func main() {
 	flag.Parse()
-	selected, err := regexp.Compile(*only)
-	if err != nil {
-		log.Fatal(err)
+	i := slices.IndexFunc(replicas.Models, func(m replicas.Model) bool { return m.Name == *name })
+	if i < 0 {
+		log.Fatalf("unknown model %q", *name)
 	}
-	fmt.Println("| history | Pinyon | Porcupine |\n|---|---|---|")
-	for i := range replicas.Models {
-		m := &replicas.Models[i]
-		for _, store := range []string{"correct", "stall"} {
-			if name := m.Name + "/" + store; selected.MatchString(name) {
-				o := replicas.Options{Calls: *calls, Clients: *clients, Stall: store == "stall", Seed: *seed}
-				printRow(name, m, m.Simulate(o))
-			}
+	m := &replicas.Models[i]
+	h := m.Simulate(replicas.Options{Calls: *calls, Clients: *clients, Stall: *stall, Seed: *seed})
+	cost := usage.Measure(func() string {
+		if *useRival {
+			return byPorcupine(m, h).String()
+		}
+		return byPinyon(m, h, *level).String()
+	})
+	if *useRival && cost.Verdict != spec.Unknown.String() {
+		ours := byPinyon(m, h, "bounded-staleness:t="+bound.String())
+		if ours != spec.Unknown && ours.String() != cost.Verdict {
+			log.Fatalf("Pinyon says %v, but Porcupine says %v", ours, cost.Verdict)
 		}
 	}
-}
-
-func printRow(name string, m *replicas.Model, h *replicas.History) {
-	_, ours := measure(func() spec.Kind { return byPinyon(m, h, *level) })
-	if !*withRival {
-		fmt.Printf("| %s | %s | |\n", name, ours)
-		return
+	if err := json.NewEncoder(os.Stdout).Encode(cost); err != nil {
+		log.Fatal(err)
 	}
-	verdict, theirs := measure(func() spec.Kind { return byPorcupine(m, h) })
-	fmt.Printf("| %s | %s | %s |\n", name, ours, theirs)
-	if verdict == spec.Unknown {
-		return
-	}
-	if same := byPinyon(m, h, "bounded-staleness:t="+bound.String()); same != verdict && same != spec.Unknown {
-		log.Fatalf("%s: Pinyon says %v, but Porcupine says %v", name, same, verdict)
-	}
-}
-
-// measure returns the verdict of a check, and a cell with that verdict and the processor time.
-func measure(check func() spec.Kind) (spec.Kind, string) {
-	runtime.GC()
-	start := usage.CPU()
-	verdict := check()
-	return verdict, fmt.Sprintf("%v, %.2f s", verdict, (usage.CPU() - start).Seconds())
 }
 
 func byPinyon(m *replicas.Model, h *replicas.History, levelName string) spec.Kind {

@@ -1,8 +1,8 @@
-// Command timeouts times Porcupine and Pinyon's drop-in on simulated fault tests of four small custom models, and
-// prints a table in Markdown. The store gives no hints, and forgets a few acknowledged writes late in the test.
+// Command timeouts times Pinyon's drop-in or Porcupine on a simulated fault test of a small custom model, and prints
+// the cost as one line of JSON. The store gives no hints, and forgets a few acknowledged writes late in the test.
 //
-//	go run -C bench/rivals ./timeouts -timeout 10s
+//	go run -C bench/rivals ./timeouts [-model NAME] [-outages N] [-porcupine | -expires]
 //
-// The last column uses Model.PendingExpires, and so answers an easier question than the others. models.go has the
-// models, simulate.go the store and its clients, and main.go the measurement.
+// -expires sets Model.PendingExpires, and so asks an easier question. models.go has the models, simulate.go the store
+// and its clients, and main.go the measurement.
 package main

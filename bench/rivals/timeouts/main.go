@@ -1,62 +1,62 @@
 package main
 
 import (
+	"encoding/json"
 	"flag"
-	"fmt"
-	"runtime"
+	"log"
+	"os"
 	"slices"
+	"strings"
 	"time"
 
 	rival "github.com/anishathalye/porcupine"
 
+	"pinyon/bench/usage"
 	"pinyon/consistency/porcupine"
 )
 
 var (
-	timeout = flag.Duration("timeout", 10*time.Second, "the time limit of each check")
-	seed    = flag.Uint64("seed", 1, "the seed of the histories")
+	name     = flag.String("model", "locks", "locks, seats, accounts or files")
+	outages  = flag.Int("outages", 8, "how often a call of every client times out")
+	useRival = flag.Bool("porcupine", false, "time Porcupine instead of the drop-in")
+	expires  = flag.Bool("expires", false, "tell the drop-in that no write takes effect after its timeout")
+	timeout  = flag.Duration("timeout", 10*time.Second, "the time limit of the check")
+	seed     = flag.Uint64("seed", 1, "the seed of the history")
 )
 
 func main() {
 	flag.Parse()
-	fmt.Println("| model | timeouts | Porcupine | drop-in | drop-in with a limit |\n|---|---|---|---|---|")
-	for _, m := range models {
-		for _, outages := range []int{0, 8} {
-			ops := simulate(m, outages, *seed)
-			fmt.Printf("| %s | %d | %s | %s | %s |\n", m.name, outages*clients,
-				timeRival(m, ops), timeDropIn(m, ops, 0), timeDropIn(m, ops, clientTimeout))
-		}
+	i := slices.IndexFunc(models, func(m model) bool { return strings.HasPrefix(m.name, *name) })
+	if i < 0 {
+		log.Fatalf("unknown model %q", *name)
+	}
+	measure := timeDropIn
+	if *useRival {
+		measure = timeRival
+	}
+	cost := measure(models[i], simulate(models[i], *outages, *seed))
+	if err := json.NewEncoder(os.Stdout).Encode(cost); err != nil {
+		log.Fatal(err)
 	}
 }
 
-func timeRival(m model, ops []porcupine.Operation) string {
+func timeRival(m model, ops []porcupine.Operation) usage.Cost {
 	var history []rival.Operation
 	for _, op := range ops {
 		history = append(history, rival.Operation{Input: op.Input, Output: op.Output, Call: op.Call, Return: op.Return})
 	}
 	model := rival.Model{Init: m.start, Step: m.step}
-	return measure(func() string { return string(rival.CheckOperationsTimeout(model, history, *timeout)) })
+	return usage.Measure(func() string {
+		return usage.PorcupineVerdicts[string(rival.CheckOperationsTimeout(model, history, *timeout))]
+	})
 }
 
-func timeDropIn(m model, ops []porcupine.Operation, limit int64) string {
-	model := porcupine.Model{Init: m.start, Step: m.step, PendingExpires: limit}
-	return measure(func() string { return string(porcupine.CheckOperationsTimeout(model, ops, *timeout)) })
-}
-
-// measure returns the least wall-clock time of five checks in milliseconds, and the verdict unless it is a violation.
-func measure(check func() (verdict string)) string {
-	var times []time.Duration
-	remark := ""
-	for range 5 {
-		runtime.GC()
-		start := time.Now()
-		switch porcupine.CheckResult(check()) {
-		case porcupine.Unknown:
-			return "undecided"
-		case porcupine.Ok:
-			remark = " (passes)"
-		}
-		times = append(times, time.Since(start))
+func timeDropIn(m model, ops []porcupine.Operation) usage.Cost {
+	model := porcupine.Model{Init: m.start, Step: m.step}
+	if *expires {
+		model.PendingExpires = clientTimeout
 	}
-	return fmt.Sprint(slices.Min(times).Milliseconds(), remark)
+	return usage.Measure(func() string {
+		return usage.PorcupineVerdicts[string(porcupine.CheckOperationsTimeout(model, ops, *timeout))]
+	})
 }

@@ -1,0 +1,38 @@
+//go:build linux
+
+package main
+
+import (
+	"testing"
+
+	"pinyon/bench/usage"
+)
+
+func TestUndecidedCheckRunsOnceAndWrongVerdictFails(t *testing.T) {
+	runs := 0
+	cost := usage.Cost{Verdict: "unknown", CPU: 5, Wall: 3.1}
+	r := row{verdict: "consistent", checks: []check{func(string) (usage.Cost, error) {
+		runs++
+		return cost, nil
+	}}}
+	if figures, err := r.measure(""); err != nil || runs != 1 || figures[0].time() != "undecided after 3 s" {
+		t.Errorf("got %v, %v after %d runs", figures, err, runs)
+	}
+	cost.Verdict = "violation"
+	if _, err := r.measure(""); err == nil {
+		t.Error("a wrong verdict got a figure")
+	}
+}
+
+func TestFiguresMoveOnlyBeyondTheNoise(t *testing.T) {
+	for f, want := range map[figure]bool{
+		{Seconds: 3.3, MB: 90}:        false,
+		{Seconds: 1, MB: 100}:         true,
+		{Seconds: 3, MB: 300}:         true,
+		{Seconds: 3, Undecided: true}: true,
+	} {
+		if text, moved := f.compare(figure{Seconds: 3, MB: 100}, true); moved != want {
+			t.Errorf("%s: moved is %v", text, moved)
+		}
+	}
+}
