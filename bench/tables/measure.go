@@ -23,10 +23,11 @@ import (
 	"pinyon/engine/history"
 )
 
-// A row is repeated until it has had maxTurns, or its checks with a verdict have taken timePerRow.
+// After minTurns, a row is repeated until it has had maxTurns, or its checks with a verdict have taken timePerRow.
 const (
+	minTurns   = 3
 	maxTurns   = 31
-	timePerRow = 4 * time.Second
+	timePerRow = 3 * time.Second
 )
 
 const historyFile = "history.jsonl"
@@ -45,7 +46,7 @@ func (r row) measure(dir string) ([]figure, error) {
 	seconds := make([][]float64, len(r.checks))
 	megabytes := make([][]float64, len(r.checks))
 	var spent time.Duration
-	for turn := 0; turn < maxTurns && spent < timePerRow; turn++ {
+	for turn := 0; turn < minTurns || turn < maxTurns && spent < timePerRow; turn++ {
 		for i, check := range r.checks {
 			if figures[i].Undecided {
 				continue

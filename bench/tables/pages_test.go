@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,11 +21,17 @@ func TestManualHasBenchmarks(t *testing.T) {
 	for _, table := range tables {
 		parts[table.name] = r.markdown(t, table)
 	}
+	var runs []int
+	for _, f := range r.Figures {
+		if !f.Undecided {
+			runs = append(runs, f.Runs)
+		}
+	}
 	manual.Generated(t, "bench-method", fmt.Sprintf(
 		"The tables were measured at commit %s, with Porcupine %s, on %s.\n"+
-			"The checkers take turns on each history for %.0f s, at least once and at most %d times, and a figure is "+
-			"the median.\nTreat differences below a factor of %v as noise.\n",
-		r.Commit, r.Porcupine, r.Machine, timePerRow.Seconds(), maxTurns, noise))
+			"The checkers take turns. A figure is the median of %d to %d runs, with more for the quicker rows.\n"+
+			"Treat differences below a factor of %v as noise.\n",
+		r.Commit, r.Porcupine, r.Machine, slices.Min(runs), slices.Max(runs), noise))
 	manual.Generated(t, "bench-built-in", parts["built-in"])
 	manual.Generated(t, "bench-custom", parts["custom"])
 	manual.Generated(t, "bench-fault-test", parts["fault-test"])

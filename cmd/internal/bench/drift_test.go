@@ -1,0 +1,161 @@
+package bench
+
+// This file notices when the checks in the README's table of times grow more costly. It compares with recorded values
+// instead of the last commit, so that many small steps add up.
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"math"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	"pinyon/bench/gen"
+	"pinyon/bench/replicas"
+	"pinyon/consistency"
+	"pinyon/engine/budget"
+	"pinyon/engine/spec"
+)
+
+var update = flag.Bool("update", false, "record the costs in "+driftFile+" anew")
+
+const (
+	driftFile = "../../../bench/testdata/drift.json"
+	// maxDrift leaves room for other versions of Go. It holds both ways, or a gain could be lost again unnoticed.
+	maxDrift = 1.1
+)
+
+// countedCost is the cost of a check in units that do not depend on the speed of the machine.
+type countedCost struct {
+	Verdict string
+	Bytes   int64 // allocated, including those that were freed again
+	Work    int64 // as a budget.Meter counts it
+}
+
+// preparer makes a history, and returns its check under ctx.
+type preparer func(ctx context.Context) (benchedCheck, error)
+
+// driftCases are the README's rows (see bench/tables) at a small size, and the long register at its other two levels.
+func driftCases() map[string]preparer {
+	register := gen.Shape{Model: "register", Clients: 16, Ops: 2000}
+	long := gen.Shape{Model: "register", Clients: 16, Ops: 100_000}
+	bank := gen.Shape{Model: "own-bank", Clients: 16, Ops: 2000, Crash: .1}
+	hinted := bank
+	hinted.Hint = "instance"
+	return map[string]preparer{
+		"register":                         generated(register, benchJob{}),
+		"long register":                    generated(long, benchJob{}),
+		"long register, sequential":        generated(long, benchJob{Level: "sequential"}),
+		"long register, bounded staleness": generated(long, benchJob{Level: "bounded-staleness:t=1ms"}),
+		"bank with hints":                  generated(hinted, benchJob{Oracles: []string{"holipaxos"}}),
+		"bank without hints":               generated(bank, benchJob{MaxStates: 2000}),
+		"replicas":                         stockBehindReplicas,
+		"easy":                             generated(gen.Shape{Model: "kv", Clients: 20, Ops: 1000, Keys: 100}, benchJob{}),
+	}
+}
+
+func generated(s gen.Shape, job benchJob) preparer {
+	s.Seed = 1
+	s.Reads = .5
+	job.Budget = time.Hour // so that no share of it runs out on a slow machine
+	return func(ctx context.Context) (benchedCheck, error) {
+		h, err := s.History()
+		if err != nil {
+			return nil, err
+		}
+		if typedChecks[s.Model] != nil {
+			return prepareCustomCheck(ctx, h, &job)
+		}
+		return builtinCheck(ctx, h, &job)
+	}
+}
+
+func stockBehindReplicas(ctx context.Context) (benchedCheck, error) {
+	m := replicas.Models[slices.IndexFunc(replicas.Models, func(m replicas.Model) bool { return m.Name == "stock" })]
+	h := m.Simulate(replicas.Options{Calls: 2000, Clients: 5, Seed: 1})
+	level, err := consistency.LookupLevel("max-staleness:100ms")
+	return func() (*spec.Verdict, error) {
+		return consistency.Check(ctx, h, m.Spec(), level, consistency.Options{Timeout: time.Hour, Mute: true})
+	}, err
+}
+
+// This test must not be parallel, because it counts the allocations of the whole process.
+func TestCostsDoNotDrift(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // the number of workers follows this
+	costs := map[string]countedCost{}
+	for name, prepare := range driftCases() {
+		countCost(t, prepare) // fills the tables that are built on first use
+		costs[name] = countCost(t, prepare)
+	}
+	if *update {
+		recordCosts(t, costs)
+	}
+	text, err := os.ReadFile(driftFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var recorded map[string]countedCost
+	if err := json.Unmarshal(text, &recorded); err != nil {
+		t.Fatal(err)
+	}
+	for name, got := range costs {
+		want := recorded[name]
+		t.Logf("%s: %+v", name, got)
+		bytesDrifted := allocatesAsRecorded() && drifted(got.Bytes, want.Bytes)
+		if got.Verdict != want.Verdict || drifted(got.Work, want.Work) || bytesDrifted {
+			t.Errorf("%s: got %+v, but %+v is recorded", name, got, want)
+		}
+	}
+	if t.Failed() {
+		t.Log("if that is intended, run this test with -update, and go run ./bench/tables for the published figures")
+	}
+}
+
+func drifted(a, b int64) bool { return float64(max(a, b)) > maxDrift*float64(min(a, b)) }
+
+// allocatesAsRecorded is false with 32-bit words, and with the race detector, which turns off optimizations that save
+// allocations.
+func allocatesAsRecorded() bool {
+	info, ok := debug.ReadBuildInfo()
+	hasRace := ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
+	return !hasRace && strconv.IntSize == 64
+}
+
+func countCost(t *testing.T, prepare preparer) countedCost {
+	meter := &budget.Meter{Limit: math.MaxInt64, StepWork: 1}
+	check, err := prepare(budget.WithMeter(t.Context(), meter))
+	if err != nil {
+		t.Fatal(err)
+	}
+	// Two collections empty every sync.Pool. A further one during the check would do so at a random moment.
+	runtime.GC()
+	runtime.GC()
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	v, err := check()
+	runtime.ReadMemStats(&after)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return countedCost{Verdict: v.Kind.String(), Bytes: int64(after.TotalAlloc - before.TotalAlloc), Work: meter.Used()}
+}
+
+func recordCosts(t *testing.T, costs map[string]countedCost) {
+	if !allocatesAsRecorded() {
+		t.Fatal("-update needs a 64-bit build without -race")
+	}
+	text, err := json.MarshalIndent(costs, "", "\t")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(driftFile, append(text, '\n'), 0o666); err != nil {
+		t.Fatal(err)
+	}
+}
