@@ -5,16 +5,22 @@ package main
 // This file builds the checkers, measures every row, and has the pages rewritten.
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log"
 	"os"
+	"os/signal"
 	"regexp"
 	"runtime"
 	"strings"
+	"syscall"
 
 	"pinyon/internal/testkit/manual"
 )
+
+// running ends at an interrupt, so that the checks are killed and their directory is removed.
+var running = context.Background()
 
 func main() {
 	log.SetFlags(0)
@@ -27,6 +33,9 @@ func main() {
 }
 
 func run() error {
+	var stop func()
+	running, stop = signal.NotifyContext(running, os.Interrupt, syscall.SIGTERM)
+	defer stop()
 	old, err := readResults()
 	if err != nil {
 		return err

@@ -56,6 +56,8 @@ func (r row) measure(dir string) ([]figure, error) {
 			switch {
 			case err != nil:
 				return nil, err
+			case cost.Verdict == "unknown" && (turn > 0 || len(r.checks) == 1):
+				return nil, fmt.Errorf("check %d should have had a verdict; measure again on an idle machine", i+1)
 			case cost.Verdict == "unknown":
 				figures[i] = figure{Undecided: true, Seconds: math.Floor(cost.Wall)}
 			case cost.Verdict != r.verdict:
@@ -143,7 +145,7 @@ func follow(ops string) check {
 }
 
 func command(dir, program string, args ...string) *exec.Cmd {
-	cmd := exec.Command(program, args...)
+	cmd := exec.CommandContext(running, program, args...)
 	cmd.Dir = dir
 	cmd.Stderr = os.Stderr
 	return cmd

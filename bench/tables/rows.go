@@ -64,6 +64,7 @@ var tables = []table{{
 			gen.Shape{Model: "own-appends", Ops: 3e4, Clients: 20, Keys: 3000}),
 		custom("compare-and-set, 10 clients, timeouts", gen.Shape{Model: "own-cas", Ops: 2000, Clients: 10, Crash: .1}),
 		custom("map with scans, 5 clients, timeouts", gen.Shape{Model: "own-scans", Ops: 2000, Clients: 5, Crash: .1}),
+		custom("map with scans, 5 clients, one stale read", gen.Shape{Model: "own-scans", Ops: 2000, Clients: 5, Stale: true}),
 		custom("job queue, 5 clients", gen.Shape{Model: "own-jobs", Ops: 2000, Clients: 5}),
 		custom("bank, 16 clients, timeouts", gen.Shape{Model: "own-bank", Ops: 2000, Clients: 16, Crash: .1}),
 	},
@@ -109,14 +110,17 @@ var tables = []table{{
 func builtIn(name string, s gen.Shape) row {
 	s.Seed = 1
 	s.Reads = .5
-	r := row{name: name, verdict: "consistent", shape: &s, checks: []check{
+	return row{name: name, verdict: verdictOf(s), shape: &s, checks: []check{
 		benchOne(job{Shape: s, File: historyFile, Budget: limit}),
 		limited("./rivals", historyFile),
 	}}
+}
+
+func verdictOf(s gen.Shape) string {
 	if s.Impossible() {
-		r.verdict = "violation"
+		return "violation"
 	}
-	return r
+	return "consistent"
 }
 
 // custom checks a model of package own. The hints number the operations in the order of their execution.
@@ -125,7 +129,7 @@ func custom(name string, s gen.Shape) row {
 	s.Reads = .5
 	hinted := s
 	hinted.Hint = "instance"
-	return row{name: name, verdict: "consistent", shape: &s, checks: []check{
+	return row{name: name, verdict: verdictOf(s), shape: &s, checks: []check{
 		benchOne(job{Shape: s, Budget: limit}),
 		benchOne(job{Shape: hinted, Oracles: []string{"holipaxos"}, Budget: limit}),
 		benchOne(job{Shape: s, DropIn: true, Budget: limit}),
@@ -143,7 +147,7 @@ func faultTest(name, outages string) row {
 
 func replicated(name, verdict string, flags ...string) row {
 	return row{name: name, verdict: verdict, checks: []check{
-		limited("./replicas", flags...),
+		limited("./replicas", append([]string{"-level=bounded-staleness:t=100ms"}, flags...)...),
 		limited("./replicas", append([]string{"-porcupine"}, flags...)...),
 	}}
 }

@@ -38,9 +38,10 @@ func main() {
 	}
 	m := &replicas.Models[i]
 	h := m.Simulate(replicas.Options{Calls: *calls, Clients: *clients, Stall: *stall, Seed: *seed})
+	converted := forPorcupine(h)
 	cost := usage.Measure(func() string {
 		if *useRival {
-			return byPorcupine(m, h).String()
+			return byPorcupine(m, converted).String()
 		}
 		return byPinyon(m, h, *level).String()
 	})
@@ -67,7 +68,7 @@ func byPinyon(m *replicas.Model, h *replicas.History, levelName string) spec.Kin
 	return v.Kind
 }
 
-func byPorcupine(m *replicas.Model, h *replicas.History) spec.Kind {
+func forPorcupine(h *replicas.History) []porcupine.Operation {
 	ops := make([]porcupine.Operation, len(h.Ops))
 	for i, op := range h.Ops {
 		ops[i] = porcupine.Operation{Input: op.In, Output: op.Out, Call: op.Invoke, Return: op.Return}
@@ -75,6 +76,10 @@ func byPorcupine(m *replicas.Model, h *replicas.History) spec.Kind {
 			ops[i].Call -= int64(bound)
 		}
 	}
+	return ops
+}
+
+func byPorcupine(m *replicas.Model, ops []porcupine.Operation) spec.Kind {
 	model := porcupine.Model{
 		Init: func() any { return replicas.State{} },
 		Step: func(state, in, out any) (bool, any) {

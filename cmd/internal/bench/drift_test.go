@@ -79,7 +79,7 @@ func generated(s gen.Shape, job benchJob) preparer {
 func stockBehindReplicas(ctx context.Context) (benchedCheck, error) {
 	m := replicas.Models[slices.IndexFunc(replicas.Models, func(m replicas.Model) bool { return m.Name == "stock" })]
 	h := m.Simulate(replicas.Options{Calls: 2000, Clients: 5, Seed: 1})
-	level, err := consistency.LookupLevel("max-staleness:100ms")
+	level, err := consistency.LookupLevel("bounded-staleness:t=100ms")
 	return func() (*spec.Verdict, error) {
 		return consistency.Check(ctx, h, m.Spec(), level, consistency.Options{Timeout: time.Hour, Mute: true})
 	}, err
