@@ -209,7 +209,8 @@ func ifTooLate(o *lateOrder, read int32) *lateRead {
 	e := o.e
 	late := &lateRead{e: e, sighting: o.sightingOf(read), overtaken: -1}
 	late.leastLag = sync.OnceValues(func() (history.Lag, bool) { return leastLag(e, late.sighting) })
-	if len(late.missed) == 0 || !e.IsWrite(late.missed[0]) {
+	// A cache's miss changes the model's state, but nobody would count it as a version.
+	if len(late.missed) == 0 || !opset.Every(late.missed, e.IsWrite) {
 		return nil
 	}
 	if forbidsLag(e, late.lag) {
