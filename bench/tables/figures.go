@@ -13,7 +13,7 @@ import (
 const resultsFile = "bench/testdata/tables.json"
 
 // noise is the factor by which a figure may differ between two runs of one commit. The page states it.
-const noise = 1.5
+const noise = 2.0
 
 // results are all that one run has measured.
 type results struct {

@@ -47,12 +47,12 @@ func TestManualHasTheTimesOfTheReadme(t *testing.T) {
 	pair := func(name, table, row string) string {
 		return line(name, cell(table, row, "Pinyon"), cell(table, row, "Porcupine"))
 	}
-	const bank = "bank, 16 clients, timeouts"
+	const bank = "bank, 16 clients, 10,000 operations, timeouts"
 	head := header("history", "Pinyon", "Porcupine")
 	want := head +
 		pair("a register with unique values: 2,000 operations of 16 clients", "built-in", "unique values, 16 clients") +
 		line("the same with 10 million operations", cell("long", "register, 10 million operations", "time"), "not run") +
-		line("a custom model of a bank with timeouts: 2,000 operations",
+		line("a custom model of a bank with timeouts: 10,000 operations",
 			cell("custom", bank, "typed, with hints")+" with hints, "+cell("custom", bank, "typed")+" without",
 			cell("custom", bank, "Porcupine")) +
 		pair("a custom model behind lagging replicas: 20,000 operations", "replicas", "stock of three products") +

@@ -66,7 +66,8 @@ var tables = []table{{
 		custom("map with scans, 5 clients, timeouts", gen.Shape{Model: "own-scans", Ops: 2000, Clients: 5, Crash: .1}),
 		custom("map with scans, 5 clients, one stale read", gen.Shape{Model: "own-scans", Ops: 2000, Clients: 5, Stale: true}),
 		custom("job queue, 5 clients", gen.Shape{Model: "own-jobs", Ops: 2000, Clients: 5}),
-		custom("bank, 16 clients, timeouts", gen.Shape{Model: "own-bank", Ops: 2000, Clients: 16, Crash: .1}),
+		custom("bank, 16 clients, 10,000 operations, timeouts",
+			gen.Shape{Model: "own-bank", Ops: 1e4, Clients: 16, Crash: .1}),
 	},
 }, {
 	name:    "fault-test",
