@@ -15,6 +15,11 @@ func TestUndecidedCheckRunsOnceAndWrongVerdictFails(t *testing.T) {
 		runs++
 		return cost, nil
 	}}}
+	if _, err := r.measure(""); err == nil {
+		t.Error("a row without a rival stayed undecided, and got a figure")
+	}
+	runs = 0
+	r.checks = append(r.checks, func(string) (usage.Cost, error) { return usage.Cost{Verdict: "consistent"}, nil })
 	if figures, err := r.measure(""); err != nil || runs != 1 || figures[0].time() != "undecided after 3 s" {
 		t.Errorf("got %v, %v after %d runs", figures, err, runs)
 	}
