@@ -29,8 +29,14 @@ type arranger struct {
 type entryRef struct{ group, entry int32 }
 
 // arrange returns all operations in an order, or operations that form a circle
-// of chains.
+// of chains. Once it has returned an order, b is of no further use.
 func (b *blocks) arrange() (line, circle []int32) {
+	if c := b.register.hard.interval(); c != nil {
+		if chains := b.sortByZone(c); chains != nil {
+			b.register.p.Budget.Charge(int64(len(chains)))
+			return b.concatenate(chains), nil
+		}
+	}
 	n := len(b.from) - 1
 	a := &arranger{blocks: b, wait: make([]int32, n), gone: make([]bool, n), ready: make([]int32, 0, n)}
 	for _, c := range b.register.hard.clocks {
@@ -47,6 +53,16 @@ func (b *blocks) arrange() (line, circle []int32) {
 	a.index()
 	a.explicit()
 	return a.run()
+}
+
+// concatenate lists the operations of the chains. To save memory, the list takes the place of b.chain.
+func (b *blocks) concatenate(chains []int32) []int32 {
+	line := b.chain[:0]
+	b.chain = nil
+	for _, k := range chains {
+		line = append(line, b.members[b.from[k]:b.from[k+1]]...)
+	}
+	return line
 }
 
 // index lists the entries of each chain.
@@ -108,17 +124,14 @@ func (a *arranger) run() (line, circle []int32) {
 			a.ready = append(a.ready, int32(k))
 		}
 	}
-	line = make([]int32, 0, len(a.members))
 	for i := 0; i < len(a.ready); i++ {
 		a.register.p.Budget.Check()
-		k := a.ready[i]
-		line = append(line, a.members[a.from[k]:a.from[k+1]]...)
-		a.remove(k)
+		a.remove(a.ready[i])
 	}
-	if len(line) < len(a.members) {
+	if len(a.ready) < len(a.wait) {
 		return nil, a.circle()
 	}
-	return line, nil
+	return a.concatenate(a.ready), nil
 }
 
 // remove takes a chain out and opens what it held back.

@@ -33,11 +33,7 @@ func (a *arranger) addWhole(c *order.Clock) {
 	n := len(a.from) - 1
 	g := &group{clock: c, number: -1, out: make([]int64, n), in: make([]int64, n)}
 	for k := range n {
-		out, in := int64(order.OutNever), int64(order.InNever)
-		for _, x := range a.members[a.from[k]:a.from[k+1]] {
-			out, in = min(out, c.Out[x]), max(in, c.In[x])
-		}
-		g.out[k], g.in[k] = out, in
+		g.out[k], g.in[k] = a.zone(c, int32(k))
 		a.wait[k]++
 	}
 	g.sort()

@@ -17,10 +17,15 @@ func (r *register) plainBlocks() *blocks {
 		count = 1
 	}
 	for _, x := range r.rank {
-		if b.chain[x] = -1; r.live[x] && r.write[x] >= 0 {
-			b.chain[x] = count
-			count++
+		chain := int32(-1)
+		if r.live[x] {
+			// As a test of its own, this compiles without a jump, which the processor would often mispredict.
+			if r.write[x] >= 0 {
+				chain = count
+			}
+			count = max(count, chain+1)
 		}
+		b.chain[x] = chain
 	}
 	members := algo.NewBuilder(int(count))
 	for _, x := range r.rank {
@@ -70,7 +75,7 @@ func (b *blocks) readTooSoon(c *order.Clock) (bad []int32) {
 			continue // the start
 		}
 		for _, x := range ops[1:] {
-			if c.Out[x] < c.In[w] && c.Precedes(x, w) && (soonest < 0 || c.Out[x] < c.Out[soonest]) {
+			if c.Precedes(x, w) && (soonest < 0 || c.Out[x] < c.Out[soonest]) {
 				soonest = x
 			}
 		}

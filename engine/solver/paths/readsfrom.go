@@ -131,8 +131,8 @@ type writeIndex interface {
 // If done is true, an operation has no source or several, and a is the final answer of the path.
 func (r *readsFrom) link(writes writeIndex) (a Answer, done bool) {
 	for first := range int32(r.v.N) {
-		r.p.Budget.Check()
 		for x := first; r.live[x] && r.demand[x] >= 0 && r.from[x] == fromNobody; {
+			r.p.Budget.Check()
 			from, many := writes.of(x)
 			switch {
 			case many:

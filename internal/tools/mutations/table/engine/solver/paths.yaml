@@ -994,3 +994,15 @@
   new: '; false && next >= 0 {'
   test: TestStaleEqualsTwin
   args: [-fuzz.n=3000]
+
+- rule: Chains that are sorted by zone must obey the clock.
+  file: zones.go
+  old: 'if out < latest {'
+  new: 'if out < latest && false {'
+  test: TestSortByZoneEqualsTopologicalSort
+
+- rule: The sort by zone keeps the initial value first.
+  file: zones.go
+  old: 'if b.start {'
+  new: 'if false {'
+  test: TestSortByZoneEqualsTopologicalSort
