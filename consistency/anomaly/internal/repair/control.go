@@ -63,7 +63,7 @@ func (s *search) control(fit Fit, ops []int32) *Control {
 		affected = d.undoneBy(fit)
 		c.Overlaps = []string{fit.Name}
 	}
-	affected = slices.Compact(algo.Sorted(affected))
+	affected = algo.SortedSet(affected)
 	// A single event proves little, because a fault that loses writes also makes their calls slow.
 	if len(fit.Cases) == 1 || algo.All(affected, func(x int32) bool { return d.Overlap(x, affected[0]) }) {
 		return nil

@@ -67,3 +67,10 @@
   new: ''
   test: TestUncheckedGapsElsewhereDoNotRuleOutADesign
   package: internal/pipeline
+
+- rule: A key is unknown if another design is undecided for it.
+  file: alternatives.go
+  old: 'leavesKeysOpen := row.mayBeAdopted &&'
+  new: 'leavesKeysOpen := false &&'
+  test: TestKeyIsUnknownIfAnotherDesignIsUndecidedForIt
+  package: internal/pipeline
