@@ -115,7 +115,7 @@ func newJob(t Task) *job {
 	j.Gate = nil
 	j.onSuspect = t.OnSuspect
 	j.OnSuspect = func(spec.Suspect) {}
-	j.fast = paths.Problem{Rules: t.Rules, Machine: t.Machine, Budget: t.Budget, Graph: j.graph}
+	j.fast = paths.Problem{Rules: t.Rules, Machine: t.Machine, Budget: t.Budget, Graph: j.graph, Capabilities: &j.can}
 	return j
 }
 
@@ -136,7 +136,7 @@ func (l *lazy[T]) get(compute func() T) T {
 func (j *job) SetBudget(b budget.Budget) { j.Budget, j.fast.Budget = b, b }
 
 // Confirm implements plan.Problem.
-func (j *job) Confirm(o *plan.Outcome) error {
+func (j *job) Confirm(o plan.Outcome) error {
 	if j.gate != nil {
 		return j.gate(j.Budget, o.Witness)
 	}

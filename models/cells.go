@@ -116,7 +116,7 @@ func kvCells(initial []history.Member, gone history.Value) *spec.Cells[KVIn, his
 	return &spec.Cells[KVIn, history.Value]{
 		Initial: func(key string, _ history.Value) history.Value {
 			// initialUnder looks up the key's initial value, which is null if it has none.
-			return number(initialUnder(initial, history.ParseLabel(key)))
+			return number(initialUnderLabel(initial, key))
 		},
 		Steps: func(steps []spec.CellStep, in KVIn, out *history.Value) ([]spec.CellStep, bool) {
 			switch in.F {

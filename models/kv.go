@@ -54,7 +54,7 @@ func KV(initial history.Value) spec.Model[history.Value, KVIn, history.Value] {
 	return spec.Model[history.Value, KVIn, history.Value]{
 		Name: "kv", Family: traits.Computed,
 		InitFor: func(key string) history.Value {
-			return replaceNull(initialUnder(members, history.ParseLabel(key)), gone)
+			return replaceNull(initialUnderLabel(members, key), gone)
 		},
 		Apply: func(s history.Value, in KVIn) (history.Value, history.Value, bool) { return kvApply(s, in, gone) },
 		ReadOnly: func(in KVIn, out *history.Value) bool {
@@ -243,6 +243,14 @@ func initialUnder(members []history.Member, key history.Value) history.Value {
 	return found
 }
 
+// initialUnderLabel is initialUnder for the label of a key, which it parses only if there are members.
+func initialUnderLabel(members []history.Member, label string) history.Value {
+	if len(members) == 0 {
+		return history.Null
+	}
+	return initialUnder(members, history.ParseLabel(label))
+}
+
 // canMeanKey reports whether name, written in an initial value, means the key. A
 // JSON object can only name keys by strings, so there "x" also means the
 // keyword :x, and "7" the integer.
@@ -263,7 +271,7 @@ func kvOps() []decode.Operation[KVIn, history.Value] {
 	add := func(n history.Value) KVIn { return KVIn{F: "add", Value: n} }
 	return slices.Concat([]decode.Operation[KVIn, history.Value]{{
 		OpDoc: OpDoc{F: "put", Aliases: []string{"write", "set", "store"}},
-		Takes: decode.Anything.Noting("null deletes the key"), Input: decode.From(Put), Returns: decode.Done,
+		Takes: decode.Anything.Noting("null deletes the key"), Input: kvInput("put"), Returns: decode.Done,
 	}, {
 		OpDoc: OpDoc{F: "get", Aliases: []string{"read", "load", "fetch", "lookup"}},
 		Takes: decode.Nothing, Input: decode.Always(Get()),

@@ -213,7 +213,7 @@ func keysWithText(r *decode.Reading, name func(i int) string) map[string]bool {
 			continue
 		}
 		if byKey {
-			initial = initialUnder(members, history.ParseLabel(key))
+			initial = initialUnderLabel(members, key)
 		}
 		isText := name(i) == "put" || name(i) == "append" && h.In(i).Kind() == history.KindString
 		if isText && numberAsText(initial) == initial {

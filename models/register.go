@@ -62,7 +62,9 @@ func registerText(in RegisterIn, out *history.Value) string {
 func registerOps() []decode.Operation[RegisterIn, history.Value] {
 	return []decode.Operation[RegisterIn, history.Value]{{
 		OpDoc: OpDoc{F: "write", Aliases: []string{"put", "set", "store", "w"}},
-		Takes: decode.Anything, Input: decode.From(Write), Returns: decode.Done,
+		Takes: decode.Anything, Returns: decode.Done,
+		// decode.From(Write) would copy each input once more, which shows in a long history.
+		Input: func(v history.Value) (RegisterIn, string) { return RegisterIn{F: "write", Value: v}, "" },
 	}, {
 		OpDoc: OpDoc{F: "read", Aliases: []string{"get", "load", "r"}},
 		Takes: decode.Nothing, Input: decode.Always(Read()), Returns: decode.Anything, NilRead: true,

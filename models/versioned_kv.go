@@ -51,7 +51,7 @@ func VersionedKV(initial history.Value) spec.Model[Versioned, VersionedIn, Versi
 	return spec.Model[Versioned, VersionedIn, Versioned]{
 		Name: "versioned-kv", Family: traits.Computed,
 		InitFor: func(key string) Versioned {
-			s, _ := versionedPair(initialUnder(members, history.ParseLabel(key)))
+			s, _ := versionedPair(initialUnderLabel(members, key))
 			return s
 		},
 		Step:      versionedStep,

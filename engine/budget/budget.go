@@ -132,9 +132,17 @@ func (b Budget) Renew() Budget {
 
 // Stopped reports whether time is up, the check is cancelled, or the heap has been full
 // since Start or Renew. Once true, it stays true. It takes a few nanoseconds.
-func (b Budget) Stopped() bool {
-	b.Charge(1)
-	return b.shared != nil && (b.shared.Err() != nil || b.shared.heap.alarms.Load() != b.alarmsAtStart)
+func (b Budget) Stopped() bool { return b.shared.stoppedSince(b.alarmsAtStart) }
+
+// stoppedSince is Budget.Stopped without a copy of the Budget, which would take longer than the rest. m may be nil.
+func (m *shared) stoppedSince(alarms int64) bool {
+	if m == nil {
+		return false
+	}
+	if m.meter != nil {
+		m.meter.used.Add(1)
+	}
+	return m.Err() != nil || m.heap.alarms.Load() != alarms
 }
 
 // Spent reports whether work that has taken so many states and holds so many bytes must end.
@@ -218,7 +226,7 @@ func Catch() {
 
 // Check ends the enclosing Run if b is stopped.
 func (b Budget) Check() {
-	if b.Stopped() {
+	if b.shared.stoppedSince(b.alarmsAtStart) {
 		panic(spec.ErrInterrupted)
 	}
 }

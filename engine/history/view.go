@@ -94,7 +94,9 @@ func newView(about *About, c *calls) *View {
 	}
 	v.Info = make([]bool, v.N)
 	for j, i := range v.Ops {
-		v.Info[j] = c.outcome[i] == Info
+		if c.outcome[i] == Info { // pages that are never written take no memory
+			v.Info[j] = true
+		}
 	}
 	alike := make([]int32, c.n) // the numbers of a column in which all are
 	v.Process, v.ProcessName = c.process.named(there, about)

@@ -101,8 +101,8 @@ func (c *Clock) coversQueues(d *Clock) (covers, known bool) {
 		return false, false
 	}
 	within, n := dense(d.Within)
-	last := slices.Repeat([]int64{InNever}, int(n)) // by group: the greatest In, or Out of what precedes anything
-	ends := slices.Repeat([]int64{InNever}, int(n)) // by group: the greatest Out on c of what precedes anything
+	last := earliestTimes(n) // by group: the greatest In, or Out of what precedes anything
+	ends := earliestTimes(n) // by group: the greatest Out on c of what precedes anything
 	covers = true
 	for x, g := range within {
 		in, out := d.In[x], d.Out[x]
@@ -157,4 +157,14 @@ func dense(within []int32) (numbers []int32, n int32) {
 		}
 	}
 	return numbers, int32(len(known))
+}
+
+// earliestTimes returns InNever for each of so many groups. Every key of a history needs several such lists. The
+// compiler inlines this function, so a short list stays on the caller's stack.
+func earliestTimes(groups int32) []int64 {
+	times := append(make([]int64, 0, 64), make([]int64, groups)...)
+	for g := range times {
+		times[g] = InNever
+	}
+	return times
 }

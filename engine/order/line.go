@@ -136,7 +136,7 @@ func (c *Clock) Obeyed(line []int32) bool {
 		return true
 	}
 	within, n := dense(c.Within)
-	latest := slices.Repeat([]int64{InNever}, int(n))
+	latest := earliestTimes(n)
 	for _, x := range line {
 		g := within[x]
 		if g < 0 {

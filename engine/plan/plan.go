@@ -175,7 +175,7 @@ func (l *loop[P]) runAndConfirm(strategy *Strategy[P]) (Outcome, error) {
 	case o.Kind == spec.Vacuous:
 		return o, nil
 	}
-	err = l.problem.Confirm(&o)
+	err = l.problem.Confirm(o)
 	if err == nil {
 		return o, nil
 	}

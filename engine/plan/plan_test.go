@@ -25,7 +25,7 @@ var orderStep = plan.OrderStep(
 
 func (p *problem) SetBudget(b budget.Budget) { p.budget = b }
 
-func (p *problem) Confirm(o *plan.Outcome) error {
+func (p *problem) Confirm(o plan.Outcome) error {
 	if o.Witness[0] != 1 {
 		return errors.New("wrong")
 	}

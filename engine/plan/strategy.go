@@ -61,8 +61,8 @@ func OrderStep[P Problem](mayContradict func(P) bool, findContradiction func(P) 
 type Problem interface {
 	// SetBudget sets the budget of the next attempt.
 	SetBudget(b budget.Budget)
-	// Confirm returns nil if the evidence of the pass o holds.
-	Confirm(o *Outcome) error
+	// Confirm returns nil if the evidence of the pass o holds. A pointer would move every outcome to the heap.
+	Confirm(o Outcome) error
 }
 
 // Proves says which verdicts of a strategy count.

@@ -11,6 +11,7 @@ type numbering struct {
 	recorded map[history.Value]int32
 	other    map[any]int32
 	count    int32
+	null     int32 // the number of null plus one, or 0; most keys start as null, which is not worth a map for each
 }
 
 // of is the number of what; fresh says that it is a new one.
@@ -33,6 +34,13 @@ func (t *numbering) of(what any) (n int32, fresh bool) {
 func (t *numbering) ofValue(v history.Value) (n int32, fresh bool) {
 	if i, integer := v.Int64(); integer {
 		return t.ofInt(i)
+	}
+	if v == history.Null {
+		fresh = t.null == 0
+		if fresh {
+			t.null = t.next() + 1
+		}
+		return t.null - 1, fresh
 	}
 	if n, known := t.recorded[v]; known {
 		return n, false
@@ -75,6 +83,9 @@ func (t *numbering) all() []any {
 		if s.number > 0 {
 			values[s.number-1] = history.Int(s.key)
 		}
+	}
+	if t.null > 0 {
+		values[t.null-1] = history.Null
 	}
 	for v, n := range t.recorded {
 		values[n] = v

@@ -112,14 +112,15 @@ func (m *untyped) derivedEffect(c call) (effect history.Effect) {
 // registerEffect is derivedEffect for a model that says which values an operation requires and writes. Such a write is
 // never claimed to store something, because the model may use any value to stand for an absent key.
 func (m *untyped) registerEffect(c call) (effect history.Effect) {
+	var use ValueUse
 	if m.values != nil {
-		effect = m.values(c).Effect()
+		demands, writes := m.values(c)
+		use = ValueUse{Demands: demands.value, Demanding: demands.isSet, Writes: writes.value, Writing: writes.isSet}
 	} else {
-		var use ValueUse
 		use.Demands, use.Demanding = asValue(m.demands(c))
 		use.Writes, use.Writing = asValue(m.writes(c))
-		effect = use.Effect()
 	}
+	effect = use.Effect()
 	if effect.Change == history.Writes {
 		effect.Change = history.MayChangeNothing
 	}

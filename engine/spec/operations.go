@@ -154,12 +154,16 @@ func (e *erased) surveyRange(lo, hi int, values *valueColumns, get func(i int32)
 		if c.out != nil {
 			constrained++
 		}
-		if e.model.readOnly != nil {
-			readOnly := e.model.readOnly(c)
-			v.Read[i], v.Idle[i] = readOnly && !v.Info[i], readOnly && v.Info[i]
+		switch {
+		case e.model.readOnly == nil || !e.model.readOnly(c):
+		case v.Info[i]:
+			v.Idle[i] = true
+		default:
+			v.Read[i] = true
 		}
 		if values != nil {
-			values.note(i, e.model.values(c), v.Read != nil && v.Read[i], c.out != nil)
+			demands, writes := e.model.values(c)
+			values.note(i, demands, writes, v.Read != nil && v.Read[i], c.out != nil)
 		}
 	}
 	return constrained, nil

@@ -21,6 +21,13 @@ type ValueUse struct {
 	Demanding, Writing bool // Demands, and Writes, is set
 }
 
+// optionalValue is one half of a ValueUse. Go keeps it in registers, whereas it copies a whole ValueUse through memory
+// at every call, which would take a tenth of the time of a long check.
+type optionalValue struct {
+	value history.Value
+	isSet bool
+}
+
 // tokened is the Machine of a register-like model, and numbers its values.
 type tokened struct {
 	replaying
@@ -42,8 +49,9 @@ func (k *tokened) ask(op int32) tokenUse {
 	c := k.call(op)
 	u := tokenUse{known: c.out != nil, filled: true}
 	if k.model.values != nil {
-		use := k.model.values(c)
-		u.wants, u.writes = k.numberValue(use.Demands, use.Demanding), k.numberValue(use.Writes, use.Writing)
+		demands, writes := k.model.values(c)
+		u.wants = k.numberValue(demands.value, demands.isSet)
+		u.writes = k.numberValue(writes.value, writes.isSet)
 	} else {
 		u.wants, u.writes = k.number(k.model.demands(c)), k.number(k.model.writes(c))
 	}
@@ -192,13 +200,13 @@ func newValueColumns(n int) *valueColumns {
 }
 
 // note adds an operation.
-func (c *valueColumns) note(op int32, use ValueUse, read, known bool) {
+func (c *valueColumns) note(op int32, demands, writes optionalValue, read, known bool) {
 	c.finds[op], c.leaves[op] = -1, -1
-	if use.Demanding && (known || !read) {
-		c.finds[op], _ = c.numbers.ofValue(use.Demands)
+	if demands.isSet && (known || !read) {
+		c.finds[op], _ = c.numbers.ofValue(demands.value)
 	}
-	if use.Writing && !read {
-		c.leaves[op], _ = c.numbers.ofValue(use.Writes)
+	if writes.isSet && !read {
+		c.leaves[op], _ = c.numbers.ofValue(writes.value)
 	}
 }
 

@@ -65,7 +65,7 @@ type untyped struct {
 	holdsAll                bool
 	holds                   func(s any) any
 	demands, writes, avoids func(call) (what any, ok bool)
-	values                  func(call) ValueUse
+	values                  func(call) (demands, writes optionalValue)
 
 	descriptions
 	resultFunctions
@@ -254,7 +254,11 @@ func eraseCallFunctions[In, Out any](m *stateless[In, Out], to *untyped) {
 		to.text = func(c call) string { return f(unpack[In, Out](c)) }
 	}
 	if f := m.values; f != nil {
-		to.values = func(c call) ValueUse { return f(unpack[In, Out](c)) }
+		to.values = func(c call) (demands, writes optionalValue) {
+			out, _ := c.out.(*Out)
+			use := f(*c.in.(*In), out)
+			return optionalValue{use.Demands, use.Demanding}, optionalValue{use.Writes, use.Writing}
+		}
 	}
 	if f := m.effect; f != nil {
 		to.effect = func(c call) history.Effect { return f(unpack[In, Out](c)) }

@@ -148,8 +148,8 @@ func (s *kStaleSets) Steps(state, op int32) (next []int32) {
 // Nondeterministic: a set holds every state that the operations placed so far
 // may have led to, and an operation is legal when it is in one of them.
 func Deterministic(m Machine) Machine {
-	if can := CapabilitiesOf(m); can.Nondeterministic != nil {
-		return &sets{base: can.Nondeterministic, watcher: can.Watcher}
+	if base, ok := m.(Nondeterministic); ok {
+		return &sets{base: base, watcher: CapabilitiesOf(m).Watcher}
 	}
 	return m
 }

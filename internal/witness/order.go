@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/bits-and-blooms/bitset"
+
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -25,15 +27,18 @@ func Check(b budget.Budget, r *order.Rules, m spec.Machine, ops []int32) error {
 
 // Complete returns nil if ops has every completed operation of v, and no operation twice.
 func Complete(v *history.View, ops []int32) error {
-	seen := make([]bool, v.N)
+	seen := bitset.New(uint(v.N))
 	for _, x := range ops {
-		if seen[x] {
+		if x < 0 || int(x) >= v.N {
+			return fmt.Errorf("operation %d does not exist", x)
+		}
+		if seen.Test(uint(x)) {
 			return fmt.Errorf("operation %d appears twice", x)
 		}
-		seen[x] = true
+		seen.Set(uint(x))
 	}
 	for x, pending := range v.Info {
-		if !pending && !seen[x] {
+		if !pending && !seen.Test(uint(x)) {
 			return fmt.Errorf("operation %d is missing", x)
 		}
 	}

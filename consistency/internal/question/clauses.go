@@ -218,7 +218,8 @@ func testLevelOrder(b budget.Budget, s *Subhistory, ops []int32) error {
 		return err
 	}
 	hasOwnClause := func(source order.Source) bool { return source.Hint || order.IsExpiry(source) }
-	return witness.Obeys(b, r.View, slices.DeleteFunc(slices.Clone(r.Hard), hasOwnClause), ops)
+	sources := append(make([]order.Source, 0, 2), r.Hard...) // the usual two stay on the stack
+	return witness.Obeys(b, r.View, slices.DeleteFunc(sources, hasOwnClause), ops)
 }
 
 func testHintedOrder(b budget.Budget, s *Subhistory, ops []int32) error {

@@ -245,6 +245,7 @@ func (q *Question) listKeys() (keys []Key) {
 		return []Key{{Name: names[0], Ops: q.All()}}
 	}
 	byKey := q.View.Keys()
+	keys = slices.Grow(keys, len(names))
 	for _, code := range q.View.KeyOrder() {
 		keys = append(keys, Key{Name: names[code], Ops: byKey[code]})
 	}

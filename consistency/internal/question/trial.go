@@ -67,6 +67,11 @@ func (s *Subhistory) trialID() trialID {
 	return trialID{int(s.ops[0]), len(s.ops)}
 }
 
+// hasOps reports whether ops are the operations of s. They are usually the very same slice.
+func (s *Subhistory) hasOps(ops []int32) bool {
+	return len(ops) == len(s.ops) && (len(ops) == 0 || &ops[0] == &s.ops[0] || slices.Equal(ops, s.ops))
+}
+
 // newTrial starts a trial of e, which replaces the one that the question remembers for s.
 func (s *Subhistory) newTrial(e evidence) *trial {
 	q := s.question
@@ -89,7 +94,7 @@ func (s *Subhistory) trialOf(o *plan.Outcome, p *spec.Part) (*trial, error) {
 	t := q.trials[s.trialID()]
 	q.mu.Unlock()
 	isSameOp := func(inSubhistory, inQuestion int32) bool { return s.ops[inSubhistory] == inQuestion }
-	if t != nil && slices.Equal(t.ops, s.ops) && slices.EqualFunc(t.order, offered, isSameOp) &&
+	if t != nil && s.hasOps(t.ops) && slices.EqualFunc(t.order, offered, isSameOp) &&
 		t.isSequential == isSequential &&
 		t.commits == o.Commits && t.decider == o.Decider && slices.Equal(t.serial, o.Serial) && slices.Equal(t.saw, p.Saw) {
 		return t, nil

@@ -206,7 +206,7 @@ func (c *checker) run() (plan.Outcome, error) {
 func (c *checker) SetBudget(b budget.Budget) { c.budget = b }
 
 // Confirm implements plan.Problem.
-func (c *checker) Confirm(o *plan.Outcome) error { return c.question.Test(c.budget, o) }
+func (c *checker) Confirm(o plan.Outcome) error { return c.question.Test(c.budget, &o) }
 
 // oneOrder reports whether the check looks for one legal order of all operations.
 func (c *checker) oneOrder() bool { return c.level.HasSingleOrder() && !c.checksIsolation() }

@@ -88,7 +88,7 @@ func (c *checker) preferSerialOrder(o *plan.Outcome) {
 			return
 		}
 		serial, err := strict.runWithConditions()
-		if err == nil && serial.Kind == spec.Consistent && !strict.gaveUp && c.Confirm(&serial) == nil {
+		if err == nil && serial.Kind == spec.Consistent && !strict.gaveUp && c.Confirm(serial) == nil {
 			*o = serial
 		}
 	})

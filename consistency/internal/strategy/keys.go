@@ -36,6 +36,9 @@ func (c *checker) byKeys() (plan.Outcome, error) {
 // decideKeys returns a verdict for each key. It searches only the keys for which no order is known yet.
 func (c *checker) decideKeys() ([]spec.Part, error) {
 	tasks := c.tasks()
+	if c.keyPasses == nil && c.opts.Stricter == nil { // no key can have an earlier pass
+		return c.decideInParallel(tasks)
+	}
 	parts := make([]spec.Part, len(tasks))
 	var open []task
 	var indexes []int // of the open tasks, in tasks

@@ -21,10 +21,11 @@ type Path struct {
 
 // Problem is one history of one object under an order.
 type Problem struct {
-	Rules   *order.Rules
-	Machine spec.Machine
-	Graph   func() *order.Graph // makes the hard order ready, or has; nil: there may be a circle in it
-	Budget  budget.Budget
+	Rules        *order.Rules
+	Machine      spec.Machine
+	Graph        func() *order.Graph // makes the hard order ready, or has; nil: there may be a circle in it
+	Budget       budget.Budget
+	Capabilities *spec.Capabilities // of the Machine; if nil, they are looked up when needed
 
 	timed    int8 // 1: in and out are known, -1: there are none
 	in, out  []int64
@@ -32,7 +33,6 @@ type Problem struct {
 	line     []int32
 	thinned  int8 // 1: thin is known, -1: there is none
 	thin     []order.Source
-	resolved *spec.Capabilities
 	accesses *spec.Accesses
 	locks    *spec.Locks
 	members  *spec.Memberships
@@ -195,10 +195,10 @@ func (p *Problem) memberships() *spec.Memberships {
 
 // can returns the capabilities of the Machine.
 func (p *Problem) can() *spec.Capabilities {
-	if p.resolved == nil {
-		p.resolved = new(spec.CapabilitiesOf(p.Machine))
+	if p.Capabilities == nil {
+		p.Capabilities = new(spec.CapabilitiesOf(p.Machine))
 	}
-	return p.resolved
+	return p.Capabilities
 }
 
 // several reports whether the operations are of several keys.

@@ -42,7 +42,9 @@ func registerApplies(p *Problem) (ok bool, reason string) {
 	if p.several() {
 		return false, "" // they are for ManyKeys
 	}
-	_, reason = p.hard()
+	if _, _, ok := p.Intervals(); !ok {
+		_, reason = p.hard()
+	}
 	return reason == "", reason
 }
 

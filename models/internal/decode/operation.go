@@ -108,9 +108,12 @@ func Decoders[In, Out any](ops []Operation[In, Out]) []Decoder {
 		d.nilRead = o.NilRead
 		d.completion = o.Completion
 		d.asks = o.Asks
-		d.makeIn = func(v history.Value, to any) string {
-			in, want := o.Input(v)
-			store(to, in)
+		d.makeIn = func(v history.Value, to any) (want string) {
+			if in, ok := to.(*In); ok { // store would copy each input twice more
+				*in, want = o.Input(v)
+			} else {
+				_, want = o.Input(v)
+			}
 			return want
 		}
 		d.makeOut = func(r Recorded, to any) (bool, string) {
@@ -175,7 +178,7 @@ func (d *Decoder) in(v history.Value, to any, unused *unusedFields) *mismatch {
 
 // out decodes a recorded output into to. known says that the output can be compared with the model's.
 func (d *Decoder) out(r Recorded, to any) (known bool, problem *mismatch) {
-	if d.returns.IsDeclared() {
+	if d.returns.read != nil {
 		r.Out, problem = d.returns.read(r)
 		if problem != nil || r.Out == history.Absent {
 			return false, problem
