@@ -153,8 +153,7 @@ func MeasureLags(ctx context.Context, s *spec.Subject, o LagOptions) (l *Lags, e
 		return nil, err
 	}
 	if o.Smallest {
-		// An order for each key proves no bound if the history as a whole breaks a rule of the model.
-		m.highUnknown = m.highUnknown || q.BrokenRule() != nil
+		m.highUnknown = m.highUnknown || !q.OrdersSuffice()
 		m.estimates = make([]Age, s.View.N)
 		err = m.findSmallestBounds()
 	}

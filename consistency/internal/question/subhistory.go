@@ -64,6 +64,14 @@ func (s *Subhistory) TestOrder(b budget.Budget, ops []int32) error {
 	return s.newTrial(evidence{order: slices.Clone(ops)}).run(b, s, isNoCondition)
 }
 
+// OrdersSuffice reports whether every clause that TestOrder leaves out is known to hold. Otherwise orders that pass
+// that test do not yet show that the history is consistent.
+func (q *Question) OrdersSuffice() bool {
+	return !slices.ContainsFunc(q.clauses, func(c *clause) bool {
+		return q.mustFollow(c) || c.decide != nil && c.decide(q, q.All()) != nil
+	})
+}
+
 // TestConditions returns nil if p, which is the pass of s in o, meets the conditions. Call it within b.Run.
 func (s *Subhistory) TestConditions(b budget.Budget, o *plan.Outcome, p *spec.Part) error {
 	t, err := s.trialOf(o, p)

@@ -282,3 +282,10 @@
   new: 'if false {'
   test: TestOnlyASequentialOrderShowsAWeakerLevel
   package: consistency
+
+- rule: A bound on staleness holds only if its order meets the conditions too.
+  file: subhistory.go
+  old: 'return q.mustFollow(c) || '
+  new: 'return '
+  test: TestScripts/smallest-bound-gaps
+  package: cmd
