@@ -56,11 +56,12 @@ func beforeOrderStep() []strategy {
 		Applies: plan.If(isSeveralLevels), Run: (*checker).byEveryLevel,
 		Doc: "a level that is several levels at once: runs this table for each",
 	}, {
-		Name: "stronger-levels", Proves: plan.Both, Final: true, ChecksOrderItself: true,
+		Name: "stronger-levels", Proves: plan.Both, Engines: allButBrute, Final: true, ChecksOrderItself: true,
 		Applies: plan.If((*checker).mayTryStrongerLevels), Run: (*checker).withStrongerLevels,
 		Doc: "a level below linearizable, and over 30 timed operations or results that the level cannot " +
 			"check: runs this table in turns for that level (`without-search`, `asked-level`), and for " +
-			"`linearizable` and `ordered-sequential` if they imply it. Of these two, only a pass counts",
+			"`linearizable` and `ordered-sequential` if they imply it. Of these two, only a pass counts. " +
+			"Engines other than `auto` use it only for such results",
 	}, {
 		Name: "hints", Proves: plan.Pass, ChecksOrderItself: true,
 		Applies: plan.If((*checker).mayFollowHints), Run: (*checker).byHints,

@@ -57,6 +57,8 @@ func (c *checker) mayTryStrongerLevels() bool {
 		return false
 	case c.level.IsLinearizable(c.view) || c.strongerLevels() == nil:
 		return false
+	case !c.engine.Has(plan.Auto) && c.question.UncheckedResults(c.budget) == nil:
+		return false // the other engines take no shortcuts, but must check as many results
 	case c.oneOrder():
 		return c.view.N > threshold.StrongerLevels && !c.view.NoRealTime()
 	case !c.level.FollowsFromSequential():
@@ -107,7 +109,7 @@ func (c *checker) withStrongerLevels() (plan.Outcome, error) {
 		Applies: plan.If((*checker).mayNeedNoSearch), Run: t.tryWithoutSearch,
 	})
 	whole := c.budget
-	o, err := plan.Run(OrderStep, table, c.engine, c, whole)
+	o, err := plan.Run(OrderStep, table, plan.Auto, c, whole) // c.engine selects the strategies within each turn
 	switch {
 	case err != nil || o.Kind != spec.Unknown:
 		c.isSequential = o.Serial != nil && t.asked.Kind != spec.Consistent
