@@ -48,17 +48,18 @@ func (r row) measure(dir string) ([]figure, error) {
 	var spent time.Duration
 	for turn := 0; turn < minTurns || turn < maxTurns && spent < timePerRow; turn++ {
 		for i, check := range r.checks {
-			if figures[i].Undecided {
+			if figures[i].Undecided && turn > 1 { // a single timeout may be due to a busy machine
 				continue
 			}
 			start := time.Now()
 			cost, err := check(dir)
+			isUndecided := cost.Verdict == "unknown"
 			switch {
 			case err != nil:
 				return nil, err
-			case cost.Verdict == "unknown" && (turn > 0 || len(r.checks) == 1):
+			case isUndecided && len(r.checks) == 1, turn > 0 && isUndecided != figures[i].Undecided:
 				return nil, fmt.Errorf("check %d should have had a verdict; measure again on an idle machine", i+1)
-			case cost.Verdict == "unknown":
+			case isUndecided:
 				figures[i] = figure{Undecided: true, Seconds: math.Floor(cost.Wall)}
 			case cost.Verdict != r.verdict:
 				return nil, fmt.Errorf("check %d says %s, want %s", i+1, cost.Verdict, r.verdict)

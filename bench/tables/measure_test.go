@@ -8,7 +8,7 @@ import (
 	"pinyon/bench/usage"
 )
 
-func TestUndecidedCheckRunsOnceAndWrongVerdictFails(t *testing.T) {
+func TestUndecidedCheckRunsTwiceAndWrongVerdictFails(t *testing.T) {
 	runs := 0
 	cost := usage.Cost{Verdict: "unknown", CPU: 5, Wall: 3.1}
 	r := row{verdict: "consistent", checks: []check{func(string) (usage.Cost, error) {
@@ -20,12 +20,29 @@ func TestUndecidedCheckRunsOnceAndWrongVerdictFails(t *testing.T) {
 	}
 	runs = 0
 	r.checks = append(r.checks, func(string) (usage.Cost, error) { return usage.Cost{Verdict: "consistent"}, nil })
-	if figures, err := r.measure(""); err != nil || runs != 1 || figures[0].time() != "undecided after 3 s" {
+	if figures, err := r.measure(""); err != nil || runs != 2 || figures[0].time() != "undecided after 3 s" {
 		t.Errorf("got %v, %v after %d runs", figures, err, runs)
 	}
 	cost.Verdict = "violation"
 	if _, err := r.measure(""); err == nil {
 		t.Error("a wrong verdict got a figure")
+	}
+}
+
+func TestStrayTimeoutGetsNoFigure(t *testing.T) {
+	passes := func(string) (usage.Cost, error) { return usage.Cost{Verdict: "consistent"}, nil }
+	for stray := 1; stray <= minTurns; stray++ {
+		runs := 0
+		r := row{verdict: "consistent", checks: []check{passes, func(dir string) (usage.Cost, error) {
+			runs++
+			if runs == stray {
+				return usage.Cost{Verdict: "unknown"}, nil
+			}
+			return passes(dir)
+		}}}
+		if figures, err := r.measure(""); err == nil {
+			t.Errorf("a timeout in run %d gave %v", stray, figures)
+		}
 	}
 }
 
