@@ -61,7 +61,7 @@ func beforeOrderStep() []strategy {
 		Doc: "a level below linearizable, and over 30 timed operations or results that the level cannot " +
 			"check: runs this table in turns for that level (`without-search`, `asked-level`), and for " +
 			"`linearizable` and `ordered-sequential` if they imply it. Of these two, only a pass counts. " +
-			"Engines other than `auto` use it only for such results",
+			"Engines other than `auto` use it only for such results, and leave those two levels to `auto`",
 	}, {
 		Name: "hints", Proves: plan.Pass, ChecksOrderItself: true,
 		Applies: plan.If((*checker).mayFollowHints), Run: (*checker).byHints,

@@ -58,7 +58,7 @@ func (c *checker) mayTryStrongerLevels() bool {
 	case c.level.IsLinearizable(c.view) || c.strongerLevels() == nil:
 		return false
 	case !c.engine.Has(plan.Auto) && c.question.UncheckedResults(c.budget) == nil:
-		return false // the other engines take no shortcuts, but must check as many results
+		return false // the other engines use a stronger level only to account for such results
 	case c.oneOrder():
 		return c.view.N > threshold.StrongerLevels && !c.view.NoRealTime()
 	case !c.level.FollowsFromSequential():
@@ -109,7 +109,7 @@ func (c *checker) withStrongerLevels() (plan.Outcome, error) {
 		Applies: plan.If((*checker).mayNeedNoSearch), Run: t.tryWithoutSearch,
 	})
 	whole := c.budget
-	o, err := plan.Run(OrderStep, table, plan.Auto, c, whole) // c.engine selects the strategies within each turn
+	o, err := plan.Run(OrderStep, table, plan.Auto, c, whole) // c.engine applies within the turns of the asked level
 	switch {
 	case err != nil || o.Kind != spec.Unknown:
 		c.isSequential = o.Serial != nil && t.asked.Kind != spec.Consistent
@@ -284,8 +284,10 @@ func (c *checker) checkAt(stronger strongerLevel) (o plan.Outcome, err error) {
 	if err != nil {
 		return o, err
 	}
+	// A slower engine could use up the time before the level that was asked has had its turn. Nobody need trust this
+	// one, since only its pass counts, and the gate tests that.
 	strict := &checker{
-		budget: c.budget, opts: c.opts, engine: c.engine, progress: &progress{}, keyPasses: c.keyPasses,
+		budget: c.budget, opts: c.opts, engine: plan.Auto, progress: &progress{}, keyPasses: c.keyPasses,
 		serial: true, isVariant: true, keepsToLevel: true,
 	}
 	strict.ask(q)
