@@ -274,8 +274,10 @@ func (b *Binder) mayHideFault(t *tally, c convention, chosen map[history.Value]s
 	if t.has(isKnownSuccess) && !areExitStatuses {
 		return false
 	}
-	// Beside the status of a success, that of an error is no id, even if its call took effect.
-	if c.named == httpStatuses.named && t.has(between(200, 204)) {
+	// Beside the status of a success, that of an error is no id, even if its call took effect. Nor does it
+	// look like one if there is no other result.
+	isLoneError := len(t.results) == 1 && t.all(IsErrorStatus)
+	if c.named == httpStatuses.named && (isLoneError || t.has(between(200, 204))) {
 		return true
 	}
 	h := b.recorded
