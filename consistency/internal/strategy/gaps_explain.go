@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"pinyon/engine"
+	"pinyon/engine/order"
 	"pinyon/engine/solver/walk"
 	"pinyon/engine/spec"
 )
@@ -36,8 +37,8 @@ func (c *checker) explainLackOfRoom(p *spec.Part, t task) {
 			lenient, err := c.walk(b, rules, ops, func(p *walk.Problem) { p.IgnoreGaps = true })
 			p.MayRestOnGaps = err != nil || lenient.Kind != spec.Violation
 			if err == nil && lenient.Kind == spec.Consistent {
-				untilStuck := lenient.Witness[:slices.Index(lenient.Witness, stuck)+1]
-				proof = sub.LastOverflow(b.Context(), walk.LogOf(rules), untilStuck)
+				log := walk.LogOf(rules)
+				proof = sub.LastOverflow(b.Context(), log, throughPositionOf(stuck, log, lenient.Witness))
 			}
 		})
 	})
@@ -45,6 +46,18 @@ func (c *checker) explainLackOfRoom(p *spec.Part, t task) {
 		proof.Translate(func(x int32) int32 { return t.keep[x] })
 		p.Proof = proof
 	}
+}
+
+// throughPositionOf returns the start of an order, up to op and the operations that share its position. Those may come
+// in any order, so the write that has no room may precede any of them.
+func throughPositionOf(op int32, log *order.Log, ops []int32) []int32 {
+	end := slices.Index(ops, op) + 1
+	for i := end; end > 0 && i < len(ops); i++ {
+		if log.Position[op] != order.InNever && log.Position[ops[i]] == log.Position[op] {
+			end = i + 1
+		}
+	}
+	return ops[:end]
 }
 
 // statesToPassOnce returns enough states for a walk over n operations that seldom goes back.
