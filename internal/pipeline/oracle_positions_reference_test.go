@@ -114,3 +114,19 @@ func TestPositionsAcrossKeysAgreeWithAllOrders(t *testing.T) {
 		t.Error("too few of one kind")
 	}
 }
+
+// The order of the calls has the put of 6 between two reads at one position, but it can also come before them all.
+func TestAnotherOrderKeepsAPositionTogether(t *testing.T) {
+	o := modelAndOracle("kv", "commit-order")
+	o.Level = "sequential"
+	result := checkText(t, o, callHistory(positionedRows([]positionedCall{
+		{process: 1, key: 2, position: 100},
+		{process: 1, isPut: true, value: 3},
+		{process: 4, value: 3},
+		{process: 2, isPut: true, value: 6},
+		{process: 3, value: 6, position: 100},
+	})))
+	if result.Kind != pinyon.Consistent || len(result.Report.WarningLines()) > 0 {
+		t.Errorf("want a complete pass, got %s", result)
+	}
+}

@@ -175,6 +175,7 @@ func (c *checker) answer() (a question.Answer, err error) {
 	} else if a.Outcome, err = c.runWithConditions(); err != nil {
 		return a, err
 	}
+	c.keepPositionsTogether(&a.Outcome)
 	if a.Keys == nil {
 		a.Key = c.opts.OnlyKey
 		a.Ops = c.view.N

@@ -5,6 +5,7 @@ package strategy
 import (
 	"slices"
 
+	"pinyon/consistency/internal/question"
 	"pinyon/engine"
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
@@ -83,4 +84,30 @@ func (c *checker) withSharedSnapshots(o plan.Outcome) plan.Outcome {
 		}
 	}
 	return o
+}
+
+// keepPositionsTogether briefly looks for another order for the pass o, if its own would get a reservation for a write
+// between two reads at one position.
+func (c *checker) keepPositionsTogether(o *plan.Outcome) {
+	together := question.KeepingPositionsTogether(c.rules)
+	hasOneOrder := o.Kind == spec.Consistent && o.Keys == nil && c.oneOrder()
+	if together == nil || !hasOneOrder || c.view.N > maxOpsToSearchGaps {
+		return
+	}
+	b := c.budget.Renew().Share(statesForAttempt(c.view.N))
+	whole := c.question.Subhistory(c.all())
+	search := func() {
+		if !whole.SplitsPosition(b, o.Witness) {
+			return
+		}
+		conditions, err := c.question.NewMonitors(b.Context(), c.rules)
+		if err != nil {
+			return
+		}
+		found, err := c.searchWithConditions(b, task{keep: c.all()}, c.rules, append(conditions, together...))
+		if err == nil && found.Kind == spec.Consistent && !whole.SplitsPosition(b, found.Witness) {
+			o.Witness = found.Witness
+		}
+	}
+	b.Run(func() { spec.Speculate(search) }) // the pass stands, even if the model panics here
 }

@@ -93,3 +93,10 @@
   new: "\tresult := withoutVerdict(o)\n\tt.asked = o\n\tt.refusal = nil\n"
   test: TestAnyModelPassesByAStrongerLevel
   package: consistency
+
+- rule: A pass looks for an order that keeps the reads at one position together.
+  file: check.go
+  old: 'c.keepPositionsTogether(&a.Outcome)'
+  new: ''
+  test: TestAnotherOrderKeepsAPositionTogether
+  package: internal/pipeline
