@@ -58,6 +58,7 @@ func TestEveryStatementCounts(t *testing.T) {
 	ofControls := map[outcome]int{}
 	// A cell shows the most if the control is a complete pass, since only the fault can then have prevented one.
 	hasSharpCell := map[string]bool{}
+	sampled := 0 // the cells beyond the basic ones, which every run takes
 	for _, f := range faults {
 		control := withEnding(f.ops)
 		faulty := withFaults(control)
@@ -83,6 +84,11 @@ func TestEveryStatementCounts(t *testing.T) {
 				q.ops = faulty
 				ofFault := q.check(t)
 				ofFaults[ofFault]++
+				if !isBasic {
+					sampled++
+				} else if ofFault == undecided {
+					failed.add(q, "no verdict although %s", f.name)
+				}
 				if ofFault == completePass {
 					failed.add(q, "a complete pass although %s, at %s", f.name, kinds[p.level])
 				}
@@ -98,12 +104,13 @@ func TestEveryStatementCounts(t *testing.T) {
 			t.Errorf("no control of the row %q is a complete pass", r.name)
 		}
 	}
-	t.Logf("%d rows; with faults: %v; controls: %v", len(rows), ofFaults, ofControls)
+	t.Logf("%d rows, %d sampled cells; with faults: %v; controls: %v", len(rows), sampled, ofFaults, ofControls)
 	cells := 0
 	for _, count := range ofControls {
 		cells += count
 	}
-	if ofFaults[violation] <= cells/2 || ofFaults[undecided] > cells/100 {
+	// Nearly all undecided cells are custom models at weak isolation levels, which need to know the keys of an operation.
+	if ofFaults[violation] <= cells/2 || ofFaults[undecided] > sampled/55 {
 		t.Errorf("too few of %d faults are found: %v", cells, ofFaults)
 	}
 	if ofControls[completePass] <= cells/2 {
