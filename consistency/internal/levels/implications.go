@@ -61,6 +61,11 @@ func Implies(stronger, weaker string) bool { return impliesWithout(nil, stronger
 
 // ImpliesWithOracles is Implies for two checks that have the same oracles.
 func ImpliesWithOracles(stronger, weaker string) bool {
+	// For single operations, transactional-causal lets the positions of a client's reads fall if nothing changed between
+	// them. The other levels with sessions put those reads into the commit order, which must obey the hints.
+	if stronger == "transactional-causal" && IsIsolation(weaker) && txn.LevelNamed(weaker).Binding == txn.Sessions {
+		return weaker == stronger
+	}
 	return impliesWithout(needFreeWriteOrder, stronger, weaker)
 }
 

@@ -53,8 +53,12 @@ func climbIsolation(
 	// SmallestT is the least bound on staleness that holds, and -1 says that none was found. A rung with an empty
 	// Level has no verdict yet.
 	l := &Ladder{SmallestT: -1, Rungs: make([]Rung, len(txn.Levels))}
+	implies := levels.Implies
+	if len(o.Oracles) > 0 && !s.Transactional {
+		implies = levels.ImpliesWithOracles
+	}
 	for _, r := range known {
-		l.recordIsolationVerdict(r)
+		l.recordIsolationVerdict(implies, r)
 	}
 	names := isolationLevels()
 	o.Mute = true
@@ -66,7 +70,7 @@ func climbIsolation(
 		}
 		// Without scans, repeatable read is serializability, which is checked before it.
 		if serial := l.Rungs[slices.Index(names, "serializable")]; name == levels.RepeatableRead && !levels.HasScans(s) {
-			l.recordIsolationVerdict(Rung{
+			l.recordIsolationVerdict(implies, Rung{
 				Level:     name,
 				Kind:      serial.Kind,
 				By:        serial.Level,
@@ -81,7 +85,7 @@ func climbIsolation(
 		if err != nil {
 			return nil, err
 		}
-		l.recordIsolationVerdict(r)
+		l.recordIsolationVerdict(implies, r)
 	}
 	// The levels that are left need real time, and the history has no times. In txn.Levels, each of them is
 	// followed by the same level without real time.
@@ -101,7 +105,7 @@ func climbIsolation(
 // recordIsolationVerdict stores the verdict r of an isolation level, and derives the verdicts that follow from it.
 // Their field By names the level that was checked, and Oracles the oracles of that check. A rung that already has
 // a verdict keeps it, unless it is Undecided: unknown for lack of budget.
-func (l *Ladder) recordIsolationVerdict(r Rung) {
+func (l *Ladder) recordIsolationVerdict(implies func(stronger, weaker string) bool, r Rung) {
 	at := txn.LevelNamed(r.Level)
 	for i, other := range txn.Levels {
 		switch rung := &l.Rungs[i]; {
@@ -109,7 +113,8 @@ func (l *Ladder) recordIsolationVerdict(r Rung) {
 		case other == *at:
 			*rung = r
 			rung.Level = at.Name
-		case r.Kind == spec.Consistent && at.Implies(other), r.Kind == spec.Violation && other.Implies(*at):
+		case r.Kind == spec.Consistent && implies(at.Name, other.Name),
+			r.Kind == spec.Violation && implies(other.Name, at.Name):
 			*rung = Rung{Level: other.Name, Kind: r.Kind, By: at.Name, Oracles: r.Oracles, Unchecked: r.Unchecked}
 		}
 	}

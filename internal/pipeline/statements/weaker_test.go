@@ -15,10 +15,14 @@ import (
 // randomForm prefers the built-in models, which most levels support.
 func randomForm(r *rand.Rand) form { return pick(r, builtInForm, builtInForm, pick(r, forms...)) }
 
-// weakerThan lists the levels that the given one implies.
-func weakerThan(level string) []string {
+// weakerThan lists the levels that the given one implies for a form of model.
+func weakerThan(level string, f form) []string {
+	implies := consistency.ImpliesWithOracles
+	if kinds[level] == isolationKind && f.name == transactionForm.name {
+		implies = consistency.Implies
+	}
 	return slices.DeleteFunc(slices.Clone(levels), func(other string) bool {
-		return other == level || !consistency.ImpliesWithOracles(level, other)
+		return other == level || !implies(level, other)
 	})
 }
 
@@ -42,12 +46,10 @@ func randomQuestion(r *rand.Rand) question {
 
 func TestAPassHoldsAtWeakerLevels(t *testing.T) {
 	effort.Slow(t)
-	weaker := map[string][]string{}
 	// Each kind of level is drawn equally often, since each has algorithms of its own.
 	byKind := map[string][]string{}
 	for _, level := range levels {
-		weaker[level] = weakerThan(level)
-		if len(weaker[level]) > 0 {
+		if len(weakerThan(level, builtInForm)) > 0 {
 			byKind[kinds[level]] = append(byKind[kinds[level]], level)
 		}
 	}
@@ -66,7 +68,7 @@ func TestAPassHoldsAtWeakerLevels(t *testing.T) {
 			if got != completePass && got != assumingPass {
 				continue
 			}
-			candidates := weaker[q.level]
+			candidates := weakerThan(q.level, q.form)
 			for _, i := range r.Perm(len(candidates))[:min(3, len(candidates))] {
 				weak := q
 				weak.level = candidates[i]
