@@ -108,11 +108,17 @@ func dropsOracle(r *pipeline.Result) bool {
 	})
 }
 
+// asksForReading reports whether err says that the verdict depends on what some results mean. A well-formed history
+// can get that error, and its stream must then have no verdict either.
+func asksForReading(err error) bool {
+	return strings.Contains(err.Error(), "Say which reading is right")
+}
+
 // disagreement says how the result of a stream is wrong, or returns "". It may be unknown.
 func disagreement(stream followed, finished *pipeline.Result) string {
 	streamErr, finishedErr := stream.Report.Err, finished.Report.Err
 	switch {
-	case finishedErr != nil && !errors.Is(finishedErr, errs.ErrOptions):
+	case finishedErr != nil && !errors.Is(finishedErr, errs.ErrOptions) && !asksForReading(finishedErr):
 		return "the simulation wrote a bad history"
 	case streamErr != nil && finishedErr == nil && !errors.Is(streamErr, context.Canceled):
 		return "only the stream has an error"
