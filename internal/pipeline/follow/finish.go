@@ -86,7 +86,7 @@ func (s *stream) handleFinalProblems(ctx context.Context, problems []problem, un
 	for _, p := range problems {
 		// The other reading has passed only this window, so the finished history need not be ambiguous.
 		if p.Ambiguity != nil && s.totals.Partial && s.firstViolation == nil {
-			s.giveUp(p.keys, "without the discarded operations, "+p.Ambiguity.Error())
+			s.giveUp(p.keys, "without the discarded operations, "+p.ambiguityInOneLine())
 			continue
 		}
 		if p.Ambiguity != nil && s.firstViolation == nil {
@@ -106,6 +106,12 @@ func (s *stream) handleFinalProblems(ctx context.Context, problems []problem, un
 	// The result is built from the last check. So that check must not have a violation, even one that has just been
 	// given up as undecided. p.Kind is the verdict of the whole check, and not just of p.part.
 	return nil, slices.ContainsFunc(problems, func(p problem) bool { return p.Kind == spec.Violation })
+}
+
+// ambiguityInOneLine words c.Ambiguity as the reason for an unknown verdict, whose line already names the file.
+func (c *windowCheck) ambiguityInOneLine() string {
+	text := strings.TrimPrefix(c.Ambiguity.Error(), c.window.Path+": ")
+	return strings.NewReplacer(":\n  ", ". ", "\n  ", ". ").Replace(text)
 }
 
 // checkAsWhole checks a history of which nothing was discarded, exactly as if it had not been followed.

@@ -78,7 +78,9 @@ func (s *stream) checkAndPrune(ctx context.Context, final bool) (checks []*windo
 			passed, disputes := s.takeEvidence(c, passed) // for or against a guessed oracle; see guess.go
 			problems = slices.Concat(problems, failed, disputes)
 			s.measureLags(ctx, w, c) // how stale the reads were, for the totals
-			if !final && turn < maxPruningTurns {
+			// A cut holds only under the chosen reading of the results. It could make another reading fail, and so
+			// turn an ambiguity into a violation.
+			if !final && turn < maxPruningTurns && c.Ambiguity == nil {
 				s.prune(ctx, w, c, passed, before)
 			}
 		}
