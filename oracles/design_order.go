@@ -132,13 +132,20 @@ func (n *numberedView) unmarkEvidentChanges(place []int64, unique bool, mayBeIdl
 		}
 	}
 	var writes []int32
-	unplaced := map[keyAndValue]bool{} // the value is Absent if it is not known
+	unplaced := map[keyAndValue]bool{}   // the value is Absent if it is not known
+	unnumbered := map[keyAndValue]bool{} // those of unplaced that may lie between two writes with one number
+	mayStoreSame := func(rivals map[keyAndValue]bool, op int32) bool {
+		return rivals[keyAndValue{n.Key[op], stores[op]}] || rivals[keyAndValue{n.Key[op], history.Absent}]
+	}
 	for op := range int32(n.N) {
 		switch {
 		case n.Read[op]:
 		case restarts && n.effects().removal[op] != history.Keeps: // it lies between two epochs
 		case n.Info[op] || place[op] == order.InNever || epochs[op] < 0 || n.isExcepted(op) || n.effects().incidental[op]:
 			unplaced[keyAndValue{n.Key[op], stores[op]}] = true
+			if !n.Info[op] || n.needsNoPosition(op) {
+				unnumbered[keyAndValue{n.Key[op], stores[op]}] = true
+			}
 		default:
 			writes = append(writes, op)
 		}
@@ -149,13 +156,14 @@ func (n *numberedView) unmarkEvidentChanges(place []int64, unique bool, mayBeIdl
 	var evident []int32
 	tied := make([]bool, n.N) // another write of its key has the same place
 	for _, op := range writes {
-		key := n.Key[op]
 		other := last[epochs[op]]
 		last[epochs[op]] = op
 		if other >= 0 && place[other] == place[op] {
 			tied[other] = true
 			tied[op] = true
-			if unique && differ(stores[other], stores[op]) { // one number cannot stand for two states
+			// One number stands for two states only if a write without a number has made the change.
+			hasRival := mayStoreSame(unnumbered, op) || mayStoreSame(unnumbered, other)
+			if unique && differ(stores[other], stores[op]) && !hasRival {
 				mayBeIdle[other] = false
 				mayBeIdle[op] = false
 			}
@@ -164,8 +172,7 @@ func (n *numberedView) unmarkEvidentChanges(place []int64, unique bool, mayBeIdl
 		if !mayBeIdle[op] || other < 0 || tied[other] && !unique || !differ(stores[other], stores[op]) {
 			continue
 		}
-		hasRival := unplaced[keyAndValue{key, stores[op]}] || unplaced[keyAndValue{key, history.Absent}]
-		if !hasRival || !restarts && leavesNoRoom(place[other], place[op]) {
+		if !mayStoreSame(unplaced, op) || !restarts && leavesNoRoom(place[other], place[op]) {
 			evident = append(evident, op)
 		}
 	}
