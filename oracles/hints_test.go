@@ -254,7 +254,13 @@ func TestVerdictsDoNotDependOnSpelling(t *testing.T) {
 				t.Fatalf("seed %d: a correct store violates %s", seed, body)
 			}
 			s := spellings()[int(seed/6)%len(spellings())]
-			if got := kindWith(t, shardedRun(seed, s, moves, faulty), loadSpelled(t, s, body)); got != want {
+			// A zero may stand for no number. Only the hexadecimal spellings keep it, and the others add to each number.
+			if !strings.HasPrefix(s.typ, "hex") {
+				positive := spelling{"int", func(n, _ int64) history.Value { return history.Int(n + 1) }}
+				want = kindWith(t, shardedRun(seed, positive, moves, faulty), loadSpelled(t, positive, body))
+			}
+			got := kindWith(t, shardedRun(seed, s, moves, faulty), loadSpelled(t, s, body))
+			if got != want || got == spec.Violation && !faulty {
 				t.Fatalf("seed %d, %s: got %v with %s, and %v with integers", seed, body, got, s.typ, want)
 			}
 		}
