@@ -16,7 +16,7 @@ type Level struct {
 	Versions int
 	// Missed, if not 0, is how many of the writes of its key that returned before its call a read must not miss.
 	Missed int
-	// perKey says that each key has an order of its own.
+	// perKey says that the level relates only operations of one key. The keys still compete for the positions of a log.
 	perKey   bool
 	precedes func(a, b *operation) bool
 }
@@ -97,15 +97,11 @@ func (c *Case) Allows(rule Rule) bool {
 	if c.OwnPositions && c.hasBatch() {
 		return false
 	}
-	groups := make([][]int, c.Keys)
-	for i, op := range c.ops {
-		group := 0
-		if c.Level.perKey {
-			group = op.key
-		}
-		groups[group] = append(groups[group], i)
+	all := make([]int, len(c.ops))
+	for i := range all {
+		all[i] = i
 	}
-	return !slices.ContainsFunc(groups, func(members []int) bool { return !c.newJudge(rule, members).decide() })
+	return c.newJudge(rule, all).decide()
 }
 
 // AllowsOrder reports whether order is a witness, under the rule Lenient, for the keys that it has operations of. If
@@ -242,7 +238,8 @@ func (j *judge) isReady(p *progress, i int) bool {
 
 func (j *judge) precedes(a, b *operation) bool {
 	byHints := a.hinted && b.hinted && j.logOf(a) == j.logOf(b) && a.position < b.position
-	return byHints || j.tie(a, b) && !a.isRead() && !j.mayBeIdle(a) && b.isRead() || j.Level.precedes(a, b)
+	byLevel := (!j.Level.perKey || a.key == b.key) && j.Level.precedes(a, b)
+	return byHints || j.tie(a, b) && !a.isRead() && !j.mayBeIdle(a) && b.isRead() || byLevel
 }
 
 // takePosition gives op its position in the log, and reports whether it can have one.
@@ -326,7 +323,7 @@ func (j *judge) isRecent(p *progress, i int) bool {
 	missed := 0
 	for _, k := range j.members {
 		other := &j.ops[k]
-		if !p.placed[k] && !other.isRead() && inRealTime(other, op) {
+		if !p.placed[k] && !other.isRead() && other.key == op.key && inRealTime(other, op) {
 			missed++
 		}
 		if j.Level.Versions == 0 || !p.placed[k] || !other.isRead() {

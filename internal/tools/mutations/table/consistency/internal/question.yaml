@@ -289,3 +289,10 @@
   new: 'return '
   test: TestScripts/smallest-bound-gaps
   package: cmd
+
+- rule: The hint of a pending write limits its free positions across keys.
+  file: shared_numbers.go
+  old: 'most = min(most, log.FreeUpTo(neighbor))'
+  new: ''
+  test: TestScripts/gaps-pending-hint
+  package: cmd
