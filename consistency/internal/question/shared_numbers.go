@@ -6,12 +6,10 @@ package question
 import (
 	"cmp"
 	"slices"
-	"sort"
-	"sync"
 
-	"pinyon/consistency/internal/levels"
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
+	"pinyon/engine/solver/walk"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -65,10 +63,10 @@ func logHasRoom(b budget.Budget, q *Question, keys []spec.Part) bool {
 			continue
 		}
 		occupies := OccupationTest(q.Subject, q.Rules, log, q.PlainMachines(b.Context(), q.View))
-		placeOf := placesInLog(log, q.Rules.Hard)
+		bounds := walk.BoundsOf(q.Rules, log)
 		var demands []demand
 		for k := range keys {
-			demands = appendDemands(demands, log, keys[k].Witness, placeOf, occupies)
+			demands = appendDemands(demands, log, keys[k].Witness, bounds, occupies)
 		}
 		if !canMeet(demands) {
 			return false
@@ -80,59 +78,26 @@ func logHasRoom(b budget.Budget, q *Question, keys []spec.Part) bool {
 // demand asks for one free position in a range. Positions are counted as by order.Log.FreeUpTo.
 type demand struct{ first, last int64 }
 
-// placesInLog returns a function that says how many free positions come before an operation, at least and at most. The
-// hint of a pending write may order it against the completed operations of any key.
-func placesInLog(log *order.Log, hard []order.Source) func(op int32) (least, most int64) {
-	byPosition := sync.OnceValue(func() []int32 {
-		isUnplaced := func(op int32) bool { return log.FreeUpTo(op) == order.InNever }
-		ops := slices.DeleteFunc(algo.Identity(len(log.Position)), isUnplaced)
-		order.SortBy(ops, log.Position)
-		return ops
-	})
-	return func(op int32) (least, most int64) {
-		if upTo := log.FreeUpTo(op); upTo != order.InNever {
-			return upTo, upTo
-		}
-		least, most = order.InNever, order.OutNever
-		position := log.Position[op]
-		if position == order.InNever || log.Need(op) != order.NeedsAny {
-			return least, most
-		}
-		placed := byPosition()
-		from := sort.Search(len(placed), func(i int) bool { return log.Position[placed[i]] >= position })
-		to := sort.Search(len(placed), func(i int) bool { return log.Position[placed[i]] > position })
-		for _, neighbor := range placed[max(from-1, 0):min(to+1, len(placed))] {
-			if _, precedes := levels.Edge(hard, neighbor, op); precedes {
-				least = max(least, log.FreeUpTo(neighbor))
-			}
-			if _, follows := levels.Edge(hard, op, neighbor); follows {
-				most = min(most, log.FreeUpTo(neighbor))
-			}
-		}
-		return least, most
-	}
-}
-
-// appendDemands appends what the order of one key needs of the log. A pending write before the key's first position, or
-// after its last, can always find room beyond the ends of the log.
+// appendDemands appends what the order of one key needs of the log. The bounds matter for a pending write whose own
+// hint orders it against other keys.
 func appendDemands(
-	demands []demand, log *order.Log, ops []int32, placeOf func(int32) (least, most int64), occupies func(int32) bool,
+	demands []demand, log *order.Log, ops []int32, bounds *walk.Bounds, occupies func(int32) bool,
 ) []demand {
 	limits := make([]int64, len(ops)) // the last free position that each operation can take
 	limit := int64(order.OutNever)
 	for i, op := range slices.Backward(ops) {
-		_, most := placeOf(op)
+		_, most := bounds.Of(op)
 		limit = min(limit, most)
 		limits[i] = limit
 	}
 	passed := int64(order.InNever)
 	for i, op := range ops {
-		least, _ := placeOf(op)
+		least, _ := bounds.Of(op)
 		passed = max(passed, least)
 		if occupies(op) {
 			demands = append(demands, demand{first: least, last: least})
 		}
-		if log.Need(op) == order.NeedsAny && passed != order.InNever && limits[i] != order.OutNever {
+		if log.Need(op) == order.NeedsAny {
 			demands = append(demands, demand{first: passed + 1, last: limits[i]})
 		}
 	}

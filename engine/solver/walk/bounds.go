@@ -72,6 +72,9 @@ func reversed(c *order.Clock) *order.Clock {
 	return &order.Clock{In: algo.Map(c.Out, complement), Out: algo.Map(c.In, complement), Within: c.Within}
 }
 
+// Of returns the bounds of op.
+func (b *Bounds) Of(op int32) (least, most int64) { return b.low[op], b.high[op] }
+
 // Slice returns the bounds of the operations keep.
 func (b *Bounds) Slice(keep []int32) *Bounds {
 	return &Bounds{

@@ -182,8 +182,9 @@ func RetellAsBeyondBound(s *story.Story) *story.Story {
 			return stale
 		}
 	}
-	// No single read stands out. Check the core again, with a bound so large that it allows any lag.
-	if !cores.Allowed(e.CheckAt(anyLag, e.Core)) {
+	// No single read stands out. Check the core again, with a bound so large that it allows any lag. That says nothing
+	// if the core also passes within the bound, as when the violation needs the hints of other keys.
+	if !cores.Allowed(e.CheckAt(anyLag, e.Core)) || cores.Allowed(e.Check(e.Core)) {
 		return s
 	}
 	if s.Name == taxonomy.Impossible {

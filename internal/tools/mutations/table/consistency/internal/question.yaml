@@ -292,7 +292,7 @@
 
 - rule: The hint of a pending write limits its free positions across keys.
   file: shared_numbers.go
-  old: 'most = min(most, log.FreeUpTo(neighbor))'
-  new: ''
+  old: 'limit = min(limit, most)'
+  new: 'if log.Need(op) != order.NeedsAny { limit = min(limit, most) }'
   test: TestScripts/gaps-pending-hint
   package: cmd
