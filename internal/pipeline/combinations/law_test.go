@@ -116,7 +116,7 @@ func (tr trial) run(t *testing.T) ([]answer, *failure) {
 		}
 		for i, b := range answers {
 			other := tr.phrasings[i]
-			if a.isUnreserved() && b.isUnreserved() && a.verdict != b.verdict && sayTheSame(d, other) {
+			if a.isUnreserved() && b.isUnreserved() && a.verdict != b.verdict && tr.saysTheSame(d, other) {
 				return answers, &failure{"two phrasings disagree", fmt.Sprint(newRequest(other, tr.ops), b, "\n", q, a)}
 			}
 		}
@@ -137,8 +137,12 @@ func (d *draw) mayStayUnknown() bool {
 	return !d.isPlain(onlyKey) || d[initial] == "unknown" && d.level().isWeaker
 }
 
-// sayTheSame reports whether two phrasings tell the checker the same, even where the manual leaves the verdict open.
-func sayTheSame(a, b draw) bool {
+// saysTheSame reports whether two phrasings tell the checker the same, even where the manual leaves the verdict open.
+func (tr trial) saysTheSame(a, b draw) bool {
+	differsInKind := func(o operation) bool { return a.ordersAsWrite(&o, strictly) != b.ordersAsWrite(&o, strictly) }
+	if slices.ContainsFunc(tr.ops, differsInKind) {
+		return false
+	}
 	if a[oracle] == "times" && !a.isPlain(clockError) { // see oracleOrders
 		return a[oracleForm] == b[oracleForm]
 	}

@@ -41,7 +41,23 @@ type hinted struct {
 
 func (d *draw) hinted(o *operation) hinted {
 	widening := d.clockErrorOf(o)
-	return hinted{o.number, o.isRead(), o.call - widening, o.latest() + widening}
+	return hinted{o.number, !d.ordersAsWrite(o, strictly), o.call - widening, o.latest() + widening}
+}
+
+// ordersAsWrite reports whether o is a write, or a compare-and-set from a value to itself that counts as one. That
+// takes an oracle which numbers every write, and a model which says what the operation stores.
+func (d *draw) ordersAsWrite(o *operation, how reading) bool {
+	if !o.isRead() {
+		return true
+	}
+	if !o.stores() || o.pending || o.number == 0 || !d.meets(builtInModel) && d[modelForm] != "YAML" {
+		return false
+	}
+	if !d.meets(storeOracle) {
+		return !d.isPlain(oracle) && d[oracleForm] == "YAML" // only sortedYAML states idle_writes
+	}
+	n := newNumbering(d, nil, how)
+	return !n.idleKeeps && !n.countsChanges
 }
 
 func sortsBefore(a, b hinted) bool {
@@ -155,6 +171,9 @@ func (d *draw) oracleYAML() string {
 		text += "reads: exact\n"
 	}
 	for _, setting := range d.designSettings() {
+		if setting == "positions=shared" { // for these built-in oracles, it means what a file calls batches
+			setting = "positions=batches"
+		}
 		text += strings.NewReplacer("-", "_", "=", ": ").Replace(setting) + "\n"
 	}
 	if d.isPlain(design) && s.ownPositions {
