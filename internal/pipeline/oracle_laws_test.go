@@ -167,11 +167,34 @@ func hintsShowStaleRead(store hintedStore, calls []storeCall) bool {
 		comesBack := func(c storeCall) bool {
 			return onKey(c) && c.leaves == read.found && (c.leaves == 0 || reflect.DeepEqual(c.hints, read.hints))
 		}
-		if missed >= 0 && !(store.reusesNumbers && slices.ContainsFunc(later[missed:], comesBack)) {
+		if missed < 0 {
+			continue
+		}
+		later = later[missed:]
+		if !store.reusesNumbers || !slices.ContainsFunc(later, comesBack) && !fitsRestartedVersions(read, later) {
 			return true
 		}
 	}
 	return false
+}
+
+// fitsRestartedVersions reports whether a stale read returned the current value of its key, with a version above the
+// current one. Entries of no client may explain that, unless the next operation on the key has a lower version again.
+// later has the calls that took effect after the read.
+func fitsRestartedVersions(read storeCall, later []storeCall) bool {
+	version, _ := read.hints["version"].(int)
+	fits := false
+	for _, c := range later {
+		other, hasVersion := c.hints["version"].(int)
+		switch {
+		case c.key != read.key || c.ret == 0 || !hasVersion:
+		case c.call < read.call:
+			fits = c.leaves == read.found && other < version
+		default:
+			return fits && (c.leaves == 0 || other >= version)
+		}
+	}
+	return fits
 }
 
 func TestStaleReadIsAViolationOnceTheDesignIsStated(t *testing.T) {
