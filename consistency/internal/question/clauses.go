@@ -175,7 +175,8 @@ func conditions() []*clause {
 		},
 		holdsAcrossKeys: logHasRoom,
 		testOther: func(_ budget.Budget, q *Question, e *evidence) error {
-			if slices.ContainsFunc(e.order, func(op int32) bool { return q.View.Info[op] }) {
+			// A sequential order goes into the proof, which must not claim that it fits the gaps.
+			if e.isSequential || slices.ContainsFunc(e.order, func(op int32) bool { return q.View.Info[op] }) {
 				return errCannotTest
 			}
 			return nil // no pending write takes effect

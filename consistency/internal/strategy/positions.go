@@ -56,6 +56,9 @@ func (c *checker) withSharedStates(b budget.Budget, t task, witness []int32) (sp
 	job.Machine = c.question.SharingStates(job.Machine, job.Rules)
 	job.ShowsChanges = false // the wrapper hides whether the states are sets
 	job.Acyclic = true
+	if job.Engine == plan.Brute { // it takes only whole histories, and leaves every condition to the search
+		job.Engine = plan.Search
+	}
 	o, err := engine.Run(job)
 	part := spec.Part{Kind: o.Kind, Engine: ConditionsEngine, States: o.States, Budget: o.Budget, Witness: o.Witness}
 	if o.Kind == spec.Violation {

@@ -18,20 +18,39 @@ func (c *checker) byPositions(p views.Problem) (plan.Outcome, error) {
 	if err != nil {
 		return plan.Outcome{}, err
 	}
-	ordered := c.question.Ordered
 	// An order that keeps every session satisfies each causal level, whichever pending writes it uses.
-	rules := *ordered.Rules
-	rules.Hard = append(slices.Clip(rules.Hard), order.Session(c.view, nil, false))
-	sequential := c.brieflyAsking(ordered.Variant(ordered.Level, &rules))
-	if o, err := sequential.runWithConditions(); err == nil && o.Kind == spec.Consistent {
+	if o, found := c.orderThatKeeps(order.Session(c.view, nil, false)); found {
 		part := convert(o.Witness)
 		part.States = o.States
 		return plan.Outcome{Part: part, Serial: o.Witness}, nil
 	}
-	o, err := c.asking(ordered).runWithConditions()
+	o, err := c.asking(c.question.Ordered).runWithConditions()
 	if err != nil || o.Kind != spec.Consistent {
 		return o, err
 	}
+	o, err = c.causalAlong(p, o)
+	if err != nil || o.Kind != spec.Unknown || o.Budget != "" {
+		return o, err
+	}
+	// Where positions tie, that order may have put a read before an earlier write of its own process.
+	if other, found := c.orderThatKeeps(order.Session(c.view, nil, true)); found {
+		other.States += o.States
+		return c.causalAlong(p, other)
+	}
+	return o, nil
+}
+
+// orderThatKeeps briefly looks for a legal order that obeys both the hints and sessions.
+func (c *checker) orderThatKeeps(sessions order.Source) (_ plan.Outcome, found bool) {
+	ordered := c.question.Ordered
+	rules := *ordered.Rules
+	rules.Hard = append(slices.Clip(rules.Hard), sessions)
+	o, err := c.brieflyAsking(ordered.Variant(ordered.Level, &rules)).runWithConditions()
+	return o, err == nil && o.Kind == spec.Consistent
+}
+
+// causalAlong decides the level with the sources that the witness of o gives the reads.
+func (c *checker) causalAlong(p views.Problem, o plan.Outcome) (plan.Outcome, error) {
 	part, err := views.CausalAlong(p, *c.level.Causal, o.Witness, c.leavesNoRoom)
 	part.States += o.States
 	return plan.Outcome{Part: part, Serial: o.Witness}, err
