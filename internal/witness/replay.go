@@ -51,7 +51,7 @@ func replayKey(b budget.Budget, v *history.View, m spec.Machine, ops []int32) in
 	if len(ops) == 0 {
 		return 0
 	}
-	if replayer, ok := m.(spec.Replayer); ok {
+	if replayer := spec.CapabilitiesOf(m).Replayer; replayer != nil {
 		return replayer.Replay(ops)
 	}
 	legal := spec.Trying(m).Perform(m.Init(v.Key[ops[0]]), ops, b.Stopped)

@@ -34,6 +34,7 @@ func (b *blocks) arrange() (line, circle []int32) {
 	if c := b.register.hard.interval(); c != nil {
 		if chains := b.sortByZone(c); chains != nil {
 			b.register.p.Budget.Charge(int64(len(chains)))
+			b.register.p.Budget.Check()
 			return b.concatenate(chains), nil
 		}
 	}

@@ -73,7 +73,7 @@ var restrictions = map[string][]string{
 
 // external says which directories may import each module from outside.
 var external = map[string][]string{
-	"github.com/bits-and-blooms/bitset": {"engine", "internal/leveldef"},
+	"github.com/bits-and-blooms/bitset": {"engine", "internal/leveldef", "internal/witness"},
 	"github.com/hanwen/go-fuse/v2":      {"harness/internal/disk"},
 	"github.com/itchyny/gojq":           {"harness/httpadapter"},
 	"github.com/spf13/cobra":            {"cmd"},
