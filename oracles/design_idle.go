@@ -99,10 +99,6 @@ func (d *document) idleEvidenceIn(recorded *history.View) (e idleEvidence) {
 	lastValue := make([]history.Value, len(v.KeyName))
 	lastName := map[keyAndValue]string{} // by input
 	realTime := realTimeOf(v)
-	timeout := int32(-1)
-	if d.allKeys || d.design.hasOneLog {
-		timeout = firstPendingWrite(v, realTime)
-	}
 	for _, ops := range d.groupByNumber(v, numberOf) {
 		writes := slices.DeleteFunc(slices.Clone(ops), func(op int32) bool { return !isWrite[op] })
 		for _, op := range writes {
@@ -124,9 +120,6 @@ func (d *document) idleEvidenceIn(recorded *history.View) (e idleEvidence) {
 				}
 			case stores[op] == lastValue[v.Key[op]]:
 				countsFor(op).sameValue++
-			case lastValue[v.Key[op]] == history.Absent && timeout >= 0 && !realTime.Precedes(op, timeout):
-				// The first write of a key may store its initial value, and repeat the number of a write to another.
-				countsFor(op).exists = true
 			}
 			lastValue[v.Key[op]] = stores[op]
 			lastName[input] = v.CanonicalName(op)
@@ -139,17 +132,6 @@ func (d *document) idleEvidenceIn(recorded *history.View) (e idleEvidence) {
 		c.exists = slices.ContainsFunc(v.Positions(), lacksNumber)
 	}
 	return e
-}
-
-// firstPendingWrite returns the pending write of v that was called first, or -1.
-func firstPendingWrite(v *history.View, realTime *order.Clock) int32 {
-	first := int32(-1)
-	for op := range int32(v.N) {
-		if v.Info[op] && (v.Idle == nil || !v.Idle[op]) && (first < 0 || realTime.In[op] < realTime.In[first]) {
-			first = op
-		}
-	}
-	return first
 }
 
 // groupByNumber returns the operations that have each number, from the lowest on. If each key counts by itself, a group

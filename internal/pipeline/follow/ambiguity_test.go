@@ -34,4 +34,12 @@ func TestAmbiguityOutlastsOtherKeys(t *testing.T) {
 	if stream.Kind != spec.Unknown || !strings.Contains(text, "operations, "+question) || strings.Contains(text, `\n`) {
 		t.Errorf("stream: %s\n%q", text, stream.notices)
 	}
+
+	l.repeat(3000, put)
+	o.Engine.MaxMemory = 4 << 20
+	stream = followPipes(t, smallWindows, o, Options{}, l.String())
+	text = pipeline.Explain(&stream.Report)
+	if stream.Kind != spec.Unknown || !strings.Contains(text, "ran out, "+question) {
+		t.Errorf("with little memory: %s\n%q", text, stream.notices)
+	}
 }

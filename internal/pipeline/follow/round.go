@@ -27,11 +27,25 @@ func (s *stream) round(ctx context.Context) *pipeline.Result {
 		// error is gone now.
 		s.linesAtError = 0
 		// For each key that did not pass: wait for more lines, report the violation, or give the key up.
-		result, checkAgain := s.handleProblems(ctx, problems)
+		result, checkAgain := s.handleProblems(ctx, s.giveUpAmbiguitiesIfFull(problems))
 		if !checkAgain {
 			return result
 		}
 	}
+}
+
+// giveUpAmbiguitiesIfFull gives up the keys whose violations are ambiguous, if memory has run out, since nothing is
+// discarded while they last. It returns the other problems.
+func (s *stream) giveUpAmbiguitiesIfFull(problems []problem) (left []problem) {
+	isFull := s.outOfMemory()
+	for _, p := range problems {
+		if isFull && p.Ambiguity != nil {
+			s.giveUp(p.keys, "when memory ran out, "+p.ambiguityInOneLine())
+		} else {
+			left = append(left, p)
+		}
+	}
+	return left
 }
 
 // endRound resets recheckedOps of the keys that had a violation in this round. That field counts the operations
