@@ -175,8 +175,10 @@ func conditions() []*clause {
 		},
 		holdsAcrossKeys: logHasRoom,
 		testOther: func(_ budget.Budget, q *Question, e *evidence) error {
+			isPending := func(op int32) bool { return op >= 0 && q.View.Info[op] }
+			sawPending := func(edge spec.SawEdge) bool { return isPending(edge.Write) }
 			// A sequential order goes into the proof, which must not claim that it fits the gaps.
-			if e.isSequential || slices.ContainsFunc(e.order, func(op int32) bool { return q.View.Info[op] }) {
+			if e.isSequential || slices.ContainsFunc(e.order, isPending) || slices.ContainsFunc(e.saw, sawPending) {
 				return errCannotTest
 			}
 			return nil // no pending write takes effect
