@@ -120,6 +120,8 @@ func (d *document) idleEvidenceIn(recorded *history.View) (e idleEvidence) {
 				}
 			case stores[op] == lastValue[v.Key[op]]:
 				countsFor(op).sameValue++
+			case lastValue[v.Key[op]] == history.Absent && v.InitialOf != nil && stores[op] == v.InitialOf(v.Ops[op]):
+				countsFor(op).exists = true
 			}
 			lastValue[v.Key[op]] = stores[op]
 			lastName[input] = v.CanonicalName(op)

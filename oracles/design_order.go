@@ -132,19 +132,25 @@ func (n *numberedView) unmarkEvidentChanges(place []int64, unique bool, mayBeIdl
 		}
 	}
 	var writes []int32
-	unplaced := map[keyAndValue]bool{}   // the value is Absent if it is not known
-	unnumbered := map[keyAndValue]bool{} // those of unplaced that may lie between two writes with one number
-	mayStoreSame := func(rivals map[keyAndValue]bool, op int32) bool {
-		return rivals[keyAndValue{n.Key[op], stores[op]}] || rivals[keyAndValue{n.Key[op], history.Absent}]
+	unplaced := map[keyAndValue]bool{} // the value is Absent if it is not known
+	// unnumbered has, of the unplaced writes that need no number, the first to be called.
+	unnumbered := map[keyAndValue]int32{}
+	mayBeMadeIdle := func(op int32) bool {
+		return slices.ContainsFunc([]history.Value{stores[op], history.Absent}, func(value history.Value) bool {
+			rival, exists := unnumbered[keyAndValue{n.Key[op], value}]
+			return exists && !n.realTime().Precedes(op, rival)
+		})
 	}
 	for op := range int32(n.N) {
 		switch {
 		case n.Read[op]:
 		case restarts && n.effects().removal[op] != history.Keeps: // it lies between two epochs
 		case n.Info[op] || place[op] == order.InNever || epochs[op] < 0 || n.isExcepted(op) || n.effects().incidental[op]:
-			unplaced[keyAndValue{n.Key[op], stores[op]}] = true
-			if !n.Info[op] || n.needsNoPosition(op) {
-				unnumbered[keyAndValue{n.Key[op], stores[op]}] = true
+			write := keyAndValue{n.Key[op], stores[op]}
+			unplaced[write] = true
+			first, exists := unnumbered[write]
+			if (!n.Info[op] || n.needsNoPosition(op)) && (!exists || n.realTime().In[op] < n.realTime().In[first]) {
+				unnumbered[write] = op
 			}
 		default:
 			writes = append(writes, op)
@@ -162,8 +168,7 @@ func (n *numberedView) unmarkEvidentChanges(place []int64, unique bool, mayBeIdl
 			tied[other] = true
 			tied[op] = true
 			// One number stands for two states only if a write without a number has made the change.
-			hasRival := mayStoreSame(unnumbered, op) || mayStoreSame(unnumbered, other)
-			if unique && differ(stores[other], stores[op]) && !hasRival {
+			if unique && differ(stores[other], stores[op]) && !mayBeMadeIdle(op) && !mayBeMadeIdle(other) {
 				mayBeIdle[other] = false
 				mayBeIdle[op] = false
 			}
@@ -172,7 +177,8 @@ func (n *numberedView) unmarkEvidentChanges(place []int64, unique bool, mayBeIdl
 		if !mayBeIdle[op] || other < 0 || tied[other] && !unique || !differ(stores[other], stores[op]) {
 			continue
 		}
-		if !mayStoreSame(unplaced, op) || !restarts && leavesNoRoom(place[other], place[op]) {
+		hasRival := unplaced[keyAndValue{n.Key[op], stores[op]}] || unplaced[keyAndValue{n.Key[op], history.Absent}]
+		if !hasRival || !restarts && leavesNoRoom(place[other], place[op]) {
 			evident = append(evident, op)
 		}
 	}

@@ -60,6 +60,14 @@ func (e *erased) position(index int32) int32 {
 	return int32(position)
 }
 
+// initialOf is View.InitialOf.
+func (e *erased) initialOf(index int32) history.Value {
+	state := e.model.newCursor().state
+	e.model.init(state, nil, e.whole.KeyName, e.whole.Key[e.position(index)])
+	value, _ := asValue(e.model.holds(state), true)
+	return value
+}
+
 // borrow returns operation i of the whole View. If the operations are not kept in decoded form, it decodes this one
 // into variables that the caller must give back to e.spareVariables. Unlike at, it never causes all operations to be
 // decoded and kept, which would cost more memory than an oracle's one pass is worth.
