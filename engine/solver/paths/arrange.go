@@ -33,8 +33,6 @@ type entryRef struct{ group, entry int32 }
 func (b *blocks) arrange() (line, circle []int32) {
 	if c := b.register.hard.interval(); c != nil {
 		if chains := b.sortByZone(c); chains != nil {
-			b.register.p.Budget.Charge(int64(len(chains)))
-			b.register.p.Budget.Check()
 			return b.concatenate(chains), nil
 		}
 	}

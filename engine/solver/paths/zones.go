@@ -29,6 +29,7 @@ func (b *blocks) sortByZone(c *order.Clock) (chains []int32) {
 	order.SortBy(chains, begins)
 	latest := int64(order.InNever)
 	for _, k := range chains {
+		b.register.p.Budget.Check()
 		out, in := b.zone(c, k)
 		if out < latest {
 			return nil

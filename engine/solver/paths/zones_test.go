@@ -13,6 +13,7 @@ import (
 // numbers.
 func randomChains(random *rand.Rand) (*blocks, *order.Clock) {
 	b := &blocks{from: []int32{0}, start: random.IntN(8) == 0}
+	b.register = &register{readsFrom: readsFrom{p: &Problem{}}}
 	c := &order.Clock{}
 	count := 1 + random.IntN(12)
 	for range count {
