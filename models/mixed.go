@@ -285,6 +285,7 @@ func (m *mixture) makeView(h *history.Raw) {
 	v := history.NewView(h)
 	v.In, v.Out = h.Recorded(v)
 	v.Effects = m.effect
+	v.InitialOf = m.initialOf
 	v.CanonicalF = slices.Clone(v.FName)
 	m.view = v
 	m.ownKey = map[string]string{}
@@ -329,6 +330,14 @@ func (m *mixture) makeView(h *history.Raw) {
 			v.Idle[x] = s.View.Idle[at]
 		}
 	}
+}
+
+// initialOf is View.InitialOf for the mixture.
+func (m *mixture) initialOf(index int32) history.Value {
+	if initialOf := m.groups[m.group[index]].View.InitialOf; initialOf != nil {
+		return initialOf(m.index[index])
+	}
+	return history.Absent
 }
 
 // effect is View.Effects for the mixture.

@@ -36,7 +36,7 @@ type View struct {
 	// HasPlainWrites says that no Effect is Incidental, MayWait or MayBeRefused. It spares an oracle the asking.
 	HasPlainWrites bool
 	// InitialOf returns the value with which the register of an operation starts. Like Effects, it takes an index in
-	// the history. It is nil if the model has no registers, or does not know their initial values.
+	// the history. It is nil, or returns Absent, unless the model says what a state holds, and knows the first one.
 	InitialOf func(index int32) Value
 	// Typed returns pointers to the input and the output of an operation of a history of Go values. out is nil if the
 	// output is not known. Like Effects, it takes an index in the history. It may be nil.
