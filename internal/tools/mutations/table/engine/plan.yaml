@@ -12,7 +12,7 @@
 
 - rule: A pass counts only if its witness holds.
   file: plan.go
-  old: 'err = l.problem.Confirm(&o)'
+  old: 'err = l.problem.Confirm(o)'
   new: 'err = nil'
   test: TestLoop
 

@@ -81,8 +81,8 @@
 
 - rule: An operation without an answer is never a read.
   file: operations.go
-  old: 'readOnly && !v.Info[i], readOnly && v.Info[i]'
-  new: 'readOnly, readOnly && v.Info[i]'
+  old: 'v.Idle[i] = true'
+  new: 'v.Read[i], v.Idle[i] = true, true'
   test: TestEraseUnanswered
 
 - rule: "scans: a limit ends the range."

@@ -56,14 +56,14 @@
 
 - rule: A linearization holds every answered operation.
   file: order.go
-  old: '!pending && !seen[x]'
+  old: '!pending && !seen.Test(uint(x))'
   new: '!pending && x < 0'
   test: TestOnlyOrdersStand
   package: engine
 
 - rule: A linearization holds no operation twice.
   file: order.go
-  old: 'if seen[x] {'
+  old: 'if seen.Test(uint(x)) {'
   new: 'if false {'
   test: TestOnlyOrdersStand
   package: engine

@@ -4,7 +4,7 @@
 
 - rule: A history's witness is checked.
   file: check.go
-  old: 'return c.question.Test(c.budget, o)'
+  old: 'return c.question.Test(c.budget, &o)'
   new: 'return nil'
   test: TestWitnessOfANewStrategyIsChecked
 
