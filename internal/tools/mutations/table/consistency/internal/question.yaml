@@ -296,10 +296,3 @@
   new: 'if log.Need(op) != order.NeedsAny { limit = min(limit, most) }'
   test: TestScripts/gaps-pending-hint
   package: cmd
-
-- rule: A pass in which a read saw a pending write does not claim to fit the gaps.
-  file: clauses.go
-  old: 'return isPending(edge.Write)'
-  new: 'return false'
-  test: TestCausalPassSaysThatGapsAreUnchecked
-  package: internal/pipeline
