@@ -52,6 +52,12 @@ func (l Line) Without(names ...string) Line {
 	return l
 }
 
+// Only removes all flags but these.
+func (l Line) Only(names ...string) Line {
+	l.flags = slices.DeleteFunc(slices.Clone(l.flags), func(f flag) bool { return !slices.Contains(names, f.name) })
+	return l
+}
+
 // Has reports whether the command has a flag.
 func (l Line) Has(name string) bool {
 	return slices.ContainsFunc(l.flags, func(f flag) bool { return f.name == name })

@@ -15,6 +15,7 @@ import (
 
 	"pinyon"
 	"pinyon/cmd/internal/cli"
+	"pinyon/internal/commandline"
 )
 
 // Options are the flags of "pinyon bench".
@@ -43,6 +44,8 @@ type Options struct {
 	Read    pinyon.Options // how to read the history, and any bound on staleness
 	Level   string
 	Oracles []string
+	// Question has the flags that the user gave for reading and checking a history, without those for measuring.
+	Question commandline.Line
 
 	// Given reports whether the user set a flag. The hints suite has other defaults for those that are not set.
 	Given func(flag string) bool

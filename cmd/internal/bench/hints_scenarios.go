@@ -250,6 +250,7 @@ func (r *runner) userScenario(ctx context.Context, path string) (s hintScenario,
 	o.Level = r.flags.Level
 	o.Oracles = r.flags.Oracles
 	o.Budget = r.flags.Budget
+	files := append([]string{path}, o.Together...)
 	result, err := pinyon.CheckFile(ctx, path, o)
 	switch {
 	case err != nil:
@@ -259,7 +260,7 @@ func (r *runner) userScenario(ctx context.Context, path string) (s hintScenario,
 		return s, cli.Usagef("%s: %s is an analysis, which uses no hints", path, result.Definitions.Model.Name)
 	case len(result.Definitions.Oracles) == 0:
 		return s, cli.Usagef("%s: an oracle is needed to interpret the hints; name one with --oracle, "+
-			"or draft one with pinyon oracles --suggest", path)
+			"or draft one with %s", path, cli.Repeat(r.flags.Question.Without("oracle"), "oracles --suggest", files...))
 	case result.Kind == pinyon.Vacuous:
 		return s, &cli.Status{
 			Code: cli.ExitVacuous,
@@ -277,6 +278,7 @@ func (r *runner) userScenario(ctx context.Context, path string) (s hintScenario,
 		return s, err
 	}
 	s.Name = path
+	s.Recheck = cli.Repeat(r.flags.Question, "check", files...).String()
 	s.files = []string{filepath.Join(dir, "history.jsonl")}
 	for _, name := range h.Header.Oracles {
 		// The oracle is a YAML file, which Save has put into dir, and not a built-in one.

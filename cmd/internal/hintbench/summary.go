@@ -156,9 +156,8 @@ func (t Table) describeVerdicts() string {
 		default:
 			changes = append(changes, fmt.Sprintf("on %s from %s to %s", r.Name, without.Verdict, with.Verdict))
 		}
-		if without.Verdict == "consistent" && with.Verdict == "violation" {
-			advice = ", so either the store or the oracle is wrong. To see the violation, run pinyon check " +
-				"with the same oracle."
+		if r.failsOnlyWithHints() {
+			advice = ", so either the store or the oracle is wrong."
 		}
 	}
 	var sentences []string
@@ -180,4 +179,18 @@ func (t Table) describeVerdicts() string {
 		return "The verdict is the same with and without hints: " + t.Rows[0].Cells[Pinyon].Verdict + "."
 	}
 	return "Hints change no verdict."
+}
+
+func (r Row) failsOnlyWithHints() bool {
+	return r.Cells[Pinyon].Verdict == "consistent" && r.Cells[PinyonHints].Verdict == "violation"
+}
+
+// Rechecks returns a command for each violation that only hints reveal.
+func (t Table) Rechecks() (commands []string) {
+	for _, r := range t.Rows {
+		if r.failsOnlyWithHints() && r.Recheck != "" {
+			commands = append(commands, r.Recheck)
+		}
+	}
+	return commands
 }

@@ -72,6 +72,7 @@ type Row struct {
 	Series  string // a name shared by the rows that differ only in Clients; "": none
 	Clients int    // the number of concurrent clients
 	Cells   map[Column]Cell
+	Recheck string // the command that checks a user's own history with hints
 }
 
 // Cell is the result of checking one row in the way of one column.
@@ -193,6 +194,9 @@ func (t Table) Text() string {
 			}
 			b.WriteString(wrap(history.Readable(sentence)) + "\n")
 		}
+	}
+	for _, command := range t.Rechecks() { // not wrapped, so that it can be pasted
+		b.WriteString("recheck  " + command + "\n")
 	}
 	return b.String()
 }

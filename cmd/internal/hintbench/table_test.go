@@ -68,7 +68,7 @@ func TestMeaningFollowsTheFigures(t *testing.T) {
 	}{
 		{[]Row{convicted}, "With hints, Pinyon is about as fast as without them. " + baseline +
 			"about as fast as without them. Hints change the verdict on h.jsonl from consistent to violation, " +
-			"so either the store or the oracle is wrong. To see the violation, run pinyon check with the same oracle."},
+			"so either the store or the oracle is wrong."},
 		{[]Row{row("", "h", 0, -2, -2, -2, -2)}, "With hints, Pinyon is " + unmeasured + baseline + unmeasured +
 			"Pinyon reached no verdict in time; raise --budget."},
 		{[]Row{row("", "h", 0, -2, -2, .002, .005)}, "With hints, Pinyon is 2.5 times slower. " + baseline + unmeasured +
