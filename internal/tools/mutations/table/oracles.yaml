@@ -382,3 +382,17 @@
   new: 'incidental ='
   test: TestAYAMLModelStatesEffects
   package: internal/pipeline
+
+- rule: A write of the initial value may repeat a number.
+  file: design_idle.go
+  old: 'v.InitialOf != nil &&'
+  new: 'false &&'
+  test: TestWriteOfTheInitialValueMayRepeatANumber
+  package: internal/pipeline
+
+- rule: A write that was called too late excuses no repeated number.
+  file: design_order.go
+  old: 'return exists && !n.realTime().Precedes(op, rival)'
+  new: 'return exists && rival >= 0'
+  test: TestScripts/idle-tie-later-write
+  package: cmd

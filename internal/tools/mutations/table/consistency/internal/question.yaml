@@ -296,3 +296,10 @@
   new: 'if log.Need(op) != order.NeedsAny { limit = min(limit, most) }'
   test: TestScripts/gaps-pending-hint
   package: cmd
+
+- rule: A causal pass leaves the gaps unchecked if a read saw a pending write.
+  file: clauses.go
+  old: 'return isPending(edge.Write)'
+  new: 'return false'
+  test: TestScripts/causal-gaps-unchecked
+  package: cmd
