@@ -267,7 +267,10 @@ func eraseCallFunctions[In, Out any](m *stateless[In, Out], to *untyped) {
 	predicates := [...]*func(call) bool{&to.readOnly, &to.refusable}
 	for i, f := range [...]func(In, *Out) bool{m.readOnly, m.refusable} {
 		if f != nil {
-			*predicates[i] = func(c call) bool { return f(unpack[In, Out](c)) }
+			*predicates[i] = func(c call) bool {
+				out, _ := c.out.(*Out) // unpack would copy each input once more
+				return f(*c.in.(*In), out)
+			}
 		}
 	}
 	getters := [...]*func(call) (any, bool){&to.demands, &to.writes, &to.avoids}

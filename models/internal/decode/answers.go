@@ -47,9 +47,12 @@ func isStatus(v history.Value) bool {
 
 // Done is the output of an operation that returns nothing. Formats differ in what they record then: nothing, null, the
 // input once more, or a word or status for success.
-var Done = Custom(`nothing, null, true, "ok", or the input repeated`, func(r Recorded) (history.Value, bool) {
-	return history.Absent, IsNil(r.Out) || r.Acknowledges() // the first test is only quicker
-}).Unlisted()
+var Done = Shape{
+	form: `nothing, null, true, "ok", or the input repeated`,
+	read: func(r Recorded) (history.Value, *mismatch) {
+		return ifValid(history.Absent, IsNil(r.Out) || r.Acknowledges()) // the first test is only quicker
+	},
+}.Unlisted()
 
 // Answer is an output that must say whether the operation succeeded. Its normal form is a boolean.
 var Answer = Custom(AnswerDoc, func(r Recorded) (history.Value, bool) {

@@ -169,9 +169,12 @@ func Declare(names OpDoc, takes, returns Shape) Decoder {
 
 // in decodes a recorded input into to. If the input is not valid, the result says why.
 func (d *Decoder) in(v history.Value, to any, unused *unusedFields) *mismatch {
-	v, problem := d.takes.readAny(Recorded{Out: v, unused: unused})
-	if problem != nil {
-		return problem
+	if d.takes.read != nil { // readAny would copy the Recorded once more
+		var problem *mismatch
+		v, problem = d.takes.read(Recorded{Out: v, unused: unused})
+		if problem != nil {
+			return problem
+		}
 	}
 	return wanting(d.makeIn(v, to))
 }

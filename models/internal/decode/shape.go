@@ -207,12 +207,16 @@ func (s Shape) NotNull() Shape {
 // Custom returns a shape that a function defines. read returns the normal form of r.Out, and whether r.Out is valid.
 // For an output, r.In is the input as it was recorded. The function must account for every part of the value.
 func Custom(form string, read func(r Recorded) (normal history.Value, ok bool)) Shape {
-	return Shape{form: form, read: func(r Recorded) (history.Value, *mismatch) {
-		if normal, ok := read(r); ok {
-			return normal, nil
-		}
-		return history.Absent, doesNotFit
-	}}
+	return Shape{form: form, read: func(r Recorded) (history.Value, *mismatch) { return ifValid(read(r)) }}
+}
+
+// ifValid returns the result of a reader. The shapes that nearly every operation has call it directly, because Custom
+// copies the Recorded once more, which shows in a long history.
+func ifValid(normal history.Value, isValid bool) (history.Value, *mismatch) {
+	if isValid {
+		return normal, nil
+	}
+	return history.Absent, doesNotFit
 }
 
 // InText returns the shape of values that are too long or too many to parse, such as the records of a poll.
@@ -259,12 +263,14 @@ func Word(words ...string) Shape {
 // The shapes of single values.
 var (
 	// Nothing is the input of an operation without an argument: no value, or null.
-	Nothing = Custom("nothing", func(r Recorded) (history.Value, bool) {
-		return history.Absent, IsNil(r.Out)
-	}).Unlisted()
+	Nothing = Shape{form: "nothing", read: func(r Recorded) (history.Value, *mismatch) {
+		return ifValid(history.Absent, IsNil(r.Out))
+	}}.Unlisted()
 
 	// Anything is a value that the store treats as opaque. It is compared whole. Null is such a value.
-	Anything = Custom("a value", func(r Recorded) (history.Value, bool) { return r.Out, r.Out != history.Absent })
+	Anything = Shape{form: "a value", read: func(r Recorded) (history.Value, *mismatch) {
+		return ifValid(r.Out, r.Out != history.Absent)
+	}}
 
 	// Null is null itself, and not a missing value.
 	Null = Custom("null", func(r Recorded) (history.Value, bool) { return r.Out, r.Out == history.Null })
