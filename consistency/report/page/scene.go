@@ -63,7 +63,7 @@ func (b builder) data(parts []*spec.Part) *data {
 	return d
 }
 
-// showExplainedAges gives each stale read that is explained the least age that was found. The explanation may know
+// showExplainedAges gives each stale read that is explained the age that its title states. The explanation may know
 // more than the measurement of all reads, or may count by another order than real time.
 func (b builder) showExplainedAges(parts []*spec.Part, ops []op, at drawnIndex) {
 	for _, p := range parts {

@@ -44,10 +44,8 @@ func (l *lateRead) mayBeFresh() bool {
 
 func (l *lateRead) tell() *story.Story {
 	e := l.e
-	least, ok := l.leastLag()
-	hasLeast := ok && least.Versions > 0 && forbidsLag(e, least) == forbidsLag(e, l.lag)
-	// The title must give the lag that is drawn. Where states repeat, the read alone may fit a much later one.
-	if hasLeast && wording.Duration(int64(least.Time)) == wording.Duration(int64(l.lag.Time)) {
+	lagInOrder := l.lag
+	if least, ok := l.leastLag(); ok && least.Versions > 0 && forbidsLag(e, least) == forbidsLag(e, l.lag) {
 		l.lag = least
 		l.isCertain = true
 	}
@@ -56,7 +54,7 @@ func (l *lateRead) tell() *story.Story {
 	if l.overtaken >= 0 {
 		drawn = opset.Union(drawn, []int32{l.overtaken})
 	}
-	l.chooseCore(drawn, hasLeast && forbidsLag(e, least))
+	l.chooseCore(drawn)
 	if len(e.Core.Ops) <= cores.MaxOps/2 {
 		drawn = e.Core.Ops
 	}
@@ -64,10 +62,6 @@ func (l *lateRead) tell() *story.Story {
 	s.IsOnlyLag = true
 	s.AnyStart = true
 	l.setTitle(s)
-	s.Stale = nil // it holds only lower bounds
-	if hasLeast {
-		s.Stale = &story.Stale{Versions: int(least.Versions), Late: int64(least.Time)}
-	}
 
 	acknowledged := realTimeLink(e, first, l.read)
 	s.Links = []story.Link{
@@ -89,6 +83,11 @@ func (l *lateRead) tell() *story.Story {
 	} else {
 		s.Conclusion += " The lag is an estimate, from one order that explains all results."
 	}
+	lagOfTitle := wording.Duration(int64(l.lag.Time))
+	if drawnLag := wording.Duration(int64(lagInOrder.Time)); drawnLag != lagOfTitle {
+		s.Conclusion += " The lag is " + drawnLag + " in the order that is drawn, and at least " + lagOfTitle +
+			" in any order of the writes."
+	}
 	l.sayEvidence(s)
 	story.AddSupport(s)
 	return s
@@ -104,15 +103,14 @@ func (l *lateRead) boundWrite() int32 {
 	return byReturn[0]
 }
 
-// chooseCore makes the core a violation that has the drawn operations. failsAlone says that the read is too late
-// whatever the other reads saw.
-func (l *lateRead) chooseCore(drawn []int32, failsAlone bool) {
+// chooseCore makes the core a violation that has the drawn operations.
+func (l *lateRead) chooseCore(drawn []int32) {
 	e := l.e
 	short := e.Cut(e.Closure(drawn))
 	switch {
 	case len(short.Ops) <= cores.LargeCore && e.CheckAt(e.Case.Level, short).Kind == spec.Violation:
 		e.Core = short
-	case failsAlone:
+	case l.isCertain && forbidsLag(e, l.lag):
 		e.Core = cores.Core{Ops: withWrites(e, drawn...), Seeds: drawn}
 	default:
 		e.Core = cores.Core{Ops: e.Pool, Seeds: drawn, IsWhole: true}
@@ -126,12 +124,14 @@ func (l *lateRead) setTitle(s *story.Story) {
 	shown := l.lag
 	shown.Time = cmp.Or(shown.Time, -1)
 	lagText := wording.LagText(shown, wording.Duration(int64(l.lag.Time)), wording.InVersions)
+	s.Stale = &story.Stale{Versions: int(l.lag.Versions), Late: int64(l.lag.Time)}
 	s.Detail = nodeWas(s) + lagText + " behind"
 	if bound, exact := e.Case.Level.StalenessBound(); bound != nil && l.lag.Exceeds(*bound) {
 		setLag(s, l.lag, *bound, l.boundWrite(), wording.InVersions)
 		s.Bound.Whole = exact
 	}
 	if !l.isCertain {
+		s.Stale = nil // it holds only lower bounds
 		s.Detail = nodeWas(s) + "about " + strings.TrimPrefix(s.Detail, nodeWas(s))
 	}
 }
