@@ -107,7 +107,7 @@ func (a *app) benchCommand() *cobra.Command {
 				return err
 			}
 			f.Given = cmd.Flags().Changed
-			f.Question = cli.Given(cmd).Only(f.reading...)
+			f.Question = cli.Given(cmd).Only(append([]string{"budget"}, f.reading...)...)
 			return bench.Run(cmd.Context(), a.Console, &f.Options, hints, files, names)
 		},
 		ValidArgsFunction: cobra.FixedCompletions(bench.SuiteNames(), cobra.ShellCompDirectiveDefault),

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
+	"pinyon/internal/commandline"
 )
 
 // verboseExplained is how many violations Text explains with Verbose; else one.
@@ -134,10 +135,7 @@ func (t *text) violations() {
 		t.wrapped("assumptions  ", strings.Join(rules, ", "))
 	}
 	if t.in.Repeat != "" {
-		pipe := ""
-		if t.in.Path == "-" || t.in.Path == "/dev/stdin" {
-			pipe = "... | " // alone, the command would wait for the keyboard
-		}
+		pipe := commandline.PipeInto(t.in.Path)
 		t.line("recheck  %s%s", pipe, t.in.repeat())
 		if !t.o.HasPage {
 			t.line("report   %s%s", pipe, t.in.pageCommand(parts[0]))

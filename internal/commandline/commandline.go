@@ -81,6 +81,15 @@ func (l Line) String() string {
 	return strings.Join(words, " ")
 }
 
+// PipeInto returns what to print before a command that reads the files. That is a pipe if one of them is standard
+// input, because the command alone would wait for the keyboard.
+func PipeInto(files ...string) string {
+	if slices.Contains(files, "-") || slices.Contains(files, "/dev/stdin") {
+		return "... | "
+	}
+	return ""
+}
+
 type givenKey struct{}
 
 // NewContext returns a context for the work that the user has asked for with the command given. That takes the command

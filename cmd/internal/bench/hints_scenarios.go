@@ -26,6 +26,7 @@ import (
 	"pinyon/cmd/internal/hintbench"
 	"pinyon/consistency/report"
 	"pinyon/harness"
+	"pinyon/internal/commandline"
 	"pinyon/internal/phrase"
 	"pinyon/kvstores"
 	"pinyon/models"
@@ -251,6 +252,7 @@ func (r *runner) userScenario(ctx context.Context, path string) (s hintScenario,
 	o.Oracles = r.flags.Oracles
 	o.Budget = r.flags.Budget
 	files := append([]string{path}, o.Together...)
+	pipe := commandline.PipeInto(files...)
 	result, err := pinyon.CheckFile(ctx, path, o)
 	switch {
 	case err != nil:
@@ -259,8 +261,9 @@ func (r *runner) userScenario(ctx context.Context, path string) (s hintScenario,
 	case result.Definitions.Model.Bind == nil && result.Kind != pinyon.Vacuous:
 		return s, cli.Usagef("%s: %s is an analysis, which uses no hints", path, result.Definitions.Model.Name)
 	case len(result.Definitions.Oracles) == 0:
+		suggest := cli.Repeat(r.flags.Question.Without("oracle", "budget"), "oracles --suggest", files...)
 		return s, cli.Usagef("%s: an oracle is needed to interpret the hints; name one with --oracle, "+
-			"or draft one with %s", path, cli.Repeat(r.flags.Question.Without("oracle"), "oracles --suggest", files...))
+			"or draft one with %s%s", path, pipe, suggest)
 	case result.Kind == pinyon.Vacuous:
 		return s, &cli.Status{
 			Code: cli.ExitVacuous,
@@ -278,7 +281,7 @@ func (r *runner) userScenario(ctx context.Context, path string) (s hintScenario,
 		return s, err
 	}
 	s.Name = path
-	s.Recheck = cli.Repeat(r.flags.Question, "check", files...).String()
+	s.Recheck = pipe + cli.Repeat(r.flags.Question, "check", files...).String()
 	s.files = []string{filepath.Join(dir, "history.jsonl")}
 	for _, name := range h.Header.Oracles {
 		// The oracle is a YAML file, which Save has put into dir, and not a built-in one.
