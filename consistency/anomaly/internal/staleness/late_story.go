@@ -84,9 +84,9 @@ func (l *lateRead) tell() *story.Story {
 		s.Conclusion += " The lag is an estimate, from one order that explains all results."
 	}
 	lagOfTitle := wording.Duration(int64(l.lag.Time))
-	if drawnLag := wording.Duration(int64(lagInOrder.Time)); drawnLag != lagOfTitle {
-		s.Conclusion += " The lag is " + drawnLag + " in the order that is drawn, and at least " + lagOfTitle +
-			" in any order of the writes."
+	if lagOfTitle != wording.Duration(int64(lagInOrder.Time)) {
+		s.Conclusion += " The drawing follows one order of the writes. In any order, the lag is at least " +
+			lagOfTitle + "."
 	}
 	l.sayEvidence(s)
 	story.AddSupport(s)
