@@ -70,7 +70,7 @@ type Bug struct {
 	// Faults are the fault profiles under which it shows, the quickest first;
 	// "none" where it shows without a fault.
 	Faults []string
-	// Hidden: the basic level accepts it, only the hints show it.
+	// Hidden: some or all runs show it only in their hints.
 	Hidden bool
 	// Unavailable: it makes the store stop serving, and need not cause a violation.
 	Unavailable bool
