@@ -27,9 +27,9 @@ func (b *blocks) sortByZone(c *order.Clock) (chains []int32) {
 		begins[0] = order.InNever
 	}
 	order.SortBy(chains, begins)
-	b.register.p.Budget.Check()
 	latest := int64(order.InNever)
 	for _, k := range chains {
+		b.register.p.Budget.Check()
 		out, in := b.zone(c, k)
 		if out < latest {
 			return nil
