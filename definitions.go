@@ -38,9 +38,14 @@ type Model[S, In, Out any] = spec.Model[S, In, Out]
 //		op string
 //	}
 //
-// The operation took effect at some moment between them, so allow what any of those
-// moments allows. The Return of a pending operation is over a century away. A clock error
-// moves Call back and Return forward, so the model need not allow for it.
+// The operation took effect at some moment between them. The Return of a pending operation
+// is over a century away. A clock error moves Call back and Return forward, so the model
+// need not allow for it.
+//
+// Those moments must follow the order of the steps, so keep a clock in the state, as the
+// example does. If a step needs something to have expired, move the clock forward to that
+// expiry, and refuse every step whose Return is before the clock. Otherwise, one pending
+// operation can make anything expire early, which hides violations.
 type Times = history.Times
 
 // Definitions are a model, a level and oracles, ready to use. A zero field is

@@ -227,6 +227,38 @@ func ExampleModel_like() {
 	// Output: violation
 }
 
+// A lease of ten seconds is granted twice within three seconds. The call that timed out could have found the first lease
+// expired, but the clock would then be too late for the second grant.
+func ExampleTimes() {
+	const ttl = 10 * time.Second
+	type acquire struct{ pinyon.Times }
+	type lease struct {
+		ends time.Duration // the earliest time at which the lease can be free
+		now  time.Duration // the clock: the earliest time that it can be
+	}
+	m := pinyon.Model[lease, acquire, bool]{
+		Init: func() lease { return lease{} },
+		Step: func(s lease, in acquire, granted *bool) (lease, bool) {
+			if granted == nil || *granted {
+				s.now = max(s.now, s.ends)
+				s.ends = in.Call + ttl
+			}
+			return s, s.now <= in.Return
+		},
+	}
+	const second = int64(time.Second)
+	r, err := pinyon.Check(context.Background(), &history.Of[acquire, bool]{Ops: []history.Op[acquire, bool]{
+		{Process: 0, Invoke: 0, Return: history.Never, Outcome: history.Info},
+		{Process: 1, Invoke: 20 * second, Return: 21 * second, Out: true},
+		{Process: 2, Invoke: 22 * second, Return: 23 * second, Out: true},
+	}}, m, pinyon.Options{})
+	if err != nil {
+		panic(err)
+	}
+	fmt.Println(r.Kind)
+	// Output: violation
+}
+
 // exampleTest stands in for the *testing.T of a test, and prints only a failure.
 type exampleTest struct{}
 
