@@ -91,8 +91,7 @@ func (d *diagnosis) doubtAboutMissingResults(hasCause bool) string {
 			if hasCause && d.storesReturnedID(step) {
 				continue
 			}
-			if spec.Opaque(d.Machine) && !slices.Contains(d.Next(step.Before, d.Unanswered(step.Op)), step.After) &&
-				d.Failure == nil && d.mayNeed(pending) {
+			if spec.Opaque(d.Machine) && !d.hasEffectWithoutResult(step) && d.Failure == nil && d.mayNeed(pending) {
 				return fmt.Sprintf("The model does not let %s have its effect if its result is left out. So it may also have "+
 					"kept a pending call like %s from taking effect. %s", d.cite(step.Op), latest, howResultsAreLeftOut)
 			}
@@ -103,6 +102,17 @@ func (d *diagnosis) doubtAboutMissingResults(hasCause bool) string {
 		}
 	}
 	return ""
+}
+
+// hasEffectWithoutResult reports whether a step that changed the state can also do so if its result is left out.
+func (d *diagnosis) hasEffectWithoutResult(step repair.Step) bool {
+	next := d.Next(step.Before, d.Unanswered(step.Op))
+	if d.IsProgram && d.e.Subject.ReadsTimes {
+		// Without the result, a program does not get the time of the return either. If it keeps that time in its
+		// state, it is right to reach a different state, so any change counts.
+		return slices.ContainsFunc(next, func(state int32) bool { return state != step.Before })
+	}
+	return slices.Contains(next, step.After)
 }
 
 // storesReturnedID reports whether a step puts into the state a random id from its result, such as a UUID. No model can
