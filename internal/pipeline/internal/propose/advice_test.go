@@ -326,6 +326,34 @@ func TestAConstantColumnIsAskedAboutOnlyIfItIsAnOption(t *testing.T) {
 	}
 }
 
+func TestAProposalMapsTheNode(t *testing.T) {
+	const log = "start,end,op,key,value,NAMES\n1,2,put,k,x,a,n1\n3,4,get,k,x,b,n2\n5,6,get,k,x,a,n2\n"
+	mapping := regexp.MustCompile(`[ ,]node=(\w+)`)
+	for _, c := range []struct{ names, answers, want string }{
+		{"client,node", "", "node"},
+		{"client,node_id", "", "node_id"},
+		{"client,Server", "", "Server"},
+		{"client,replica", "", "replica"},
+		{"host,node", "process=host", "node"},
+		{"trace,node", "", "node"}, // the node is also the client
+		{"client,zone", "node=zone", "zone"},
+		{"client,node", "unused=node", ""},
+		{"client,node", "key=key+node --init=null", ""},
+		{"client,client_host", "", ""},
+		{"client,replica_lag", "", ""},
+	} {
+		message := exampleOf(t, strings.Replace(log, "NAMES", c.names, 1)).ask(t, strings.Fields(c.answers))
+		proposal := command.FindString(message)
+		got := ""
+		for _, match := range mapping.FindAllStringSubmatch(proposal, -1) {
+			got += match[1]
+		}
+		if proposal == "" || got != c.want {
+			t.Errorf("%v: the node is %q in\n%s", c, got, message)
+		}
+	}
+}
+
 func TestAColumnIsNotTheKeyJustBecauseItIsCalledOne(t *testing.T) {
 	const retried = "start,end,client,op,NAMES,value,status\n1,,a,put,r1,k,x,timeout\n3,4,a,put,r1,k,x,ok\n" +
 		"5,6,b,put,r2,j,y,ok\n7,8,b,get,r3,k,x,ok\n9,10,b,get,r4,j,y,ok\n"

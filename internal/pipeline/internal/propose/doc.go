@@ -4,7 +4,8 @@
 // It first finds the rows (log.go, pairs.go, steps.go) and takes them apart into simple cells (cells.go). Then each
 // step of table.draft gives some columns their role: the operation (operations.go, options.go, verbs.go), the times and
 // the client (times.go), the key (keys.go), the condition (conditions.go), the values (values.go, others.go) and the
-// status (signals.go, statuses.go, statuswords.go). The model and its initial value come last (models.go, initial.go).
+// status (signals.go, statuses.go, statuswords.go). The model, its initial value and the node come last (models.go,
+// initial.go, nodes.go).
 //
 // The steps know little about any store. Three rules keep a wrong guess from becoming a wrong verdict:
 //

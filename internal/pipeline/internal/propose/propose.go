@@ -124,7 +124,7 @@ func (t *table) draft() error {
 		t.takeStatedColumns, t.pairRows, t.findOperationColumn, t.findTimes, t.groupRows, t.setStatedRoles,
 		t.findProcess, t.takeStatedRequest, t.findKeys, t.findConditions, t.findValues, t.findOtherRoles,
 		t.readStatuses, t.findVersions, t.doubtVerbs, t.chooseModel, t.chooseInitialValue, t.askForHints,
-		t.askAboutRetries, t.accountForLeftovers, t.assignOperations, t.assignStatuses,
+		t.askAboutRetries, t.findNode, t.accountForLeftovers, t.assignOperations, t.assignStatuses,
 	} {
 		if err := step(); err != nil {
 			return err
