@@ -56,8 +56,9 @@ func Load(ctx context.Context, path string, o *settings.Options) (*Input, error)
 			if err != nil {
 				return errs.Unreadable(err)
 			}
-			// Without recorded times, the positions of the events in the file serve as times.
-			h.Untimed = !imported.Timed
+			// Without recorded times, the positions of the events in the file serve as times. An empty history
+			// has no event that lacks a time.
+			h.Untimed = !imported.Timed && h.Len() > 0
 			input, err = Prepare(h, imported, o)
 			return err
 		})
