@@ -74,6 +74,7 @@ func KV(initial history.Value) spec.Model[history.Value, KVIn, history.Value] {
 			}
 			return replaceNull(in.Value, gone), in.F == "cas" && out != nil && *out == history.False
 		},
+		Why:      func(s history.Value, in KVIn, out *history.Value) string { return kvWhy(s, in, out, gone) },
 		Text:     kvText,
 		Describe: func(s history.Value) string { return orNull(s, "absent") },
 
@@ -138,6 +139,18 @@ func kvApply(s history.Value, in KVIn, gone history.Value) (next, out history.Va
 		return s, history.Absent, true
 	}
 	panic(noSuch("kv", in.F))
+}
+
+// kvWhy says why an operation was refused while its key held s.
+func kvWhy(s history.Value, in KVIn, out *history.Value, gone history.Value) string {
+	if spansKeys(in) {
+		return whyRowsAreWrong(in, out)
+	}
+	_, want, ok := kvApply(s, in, gone)
+	if !ok || out == nil || want == history.Absent {
+		return ""
+	}
+	return shouldReturn(want.Label())
 }
 
 func kvReadOnly(in KVIn, out *history.Value, gone history.Value) bool {

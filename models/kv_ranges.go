@@ -100,6 +100,15 @@ func decodeRangeResult(in KVIn, out history.Value) (r rangeResult, want string) 
 	return r, want
 }
 
+// whyRowsAreWrong returns the reason to refuse a scan or listing whose rows no state can give, and otherwise "".
+func whyRowsAreWrong(in KVIn, out *history.Value) string {
+	if out == nil {
+		return ""
+	}
+	r, _ := decodeRangeResult(in, *out)
+	return decode.Unless(r.fault == "", "no state can give this result, because it "+r.fault)
+}
+
 // rangeCallText writes a scan or listing with its rows.
 func rangeCallText(in KVIn, out *history.Value) string {
 	if out == nil {

@@ -128,7 +128,7 @@ func (w *wholeStore) why(s Map, in *storeIn, out *history.Value) string {
 	if spansKeys(in.KVIn) {
 		key = w.firstMismatch(s, in)
 		if in.fault != "" || key == history.Absent {
-			return "" // the text of the operation already states the fault
+			return whyRowsAreWrong(in.KVIn, out)
 		}
 	}
 	return key.Label() + " is " + orNull(w.get(s, key), "absent")

@@ -81,6 +81,13 @@ func (learn learner[S, C, In, Out]) erase(h *history.About, v *history.View, fro
 			}
 			return all
 		},
+		Why: func(p partlyKnown[S, C], _ In, _ *Out) string {
+			nothingIsKnown := p == partlyKnown[S, C]{}
+			if nothingIsKnown {
+				return "no state can give this result"
+			}
+			return ""
+		},
 		Describe: func(p partlyKnown[S, C]) string {
 			if p.known {
 				return m.Describe(p.state)

@@ -171,9 +171,12 @@ func (in *Input) anomalies() map[*spec.Part]*anomaly.Anomaly {
 
 // Headline says what a violation breaks: "key k0 is not linearizable".
 func (in *Input) Headline(p *spec.Part) string {
-	c, subject := claimOfPart(in.Verdict, p), name(in.Verdict, p)
-	if c.synonym = in.levelSynonym(); p.Culprit != "" {
-		subject = "key " + history.Readable(p.Culprit)
+	c := claimOfPart(in.Verdict, p)
+	c.synonym = in.levelSynonym()
+	// Operations without a key need not be an object of their own: a listing spans the keys of the others.
+	subject := "the history"
+	if key := cmp.Or(p.Culprit, p.Key); key != "" {
+		subject = "key " + history.Readable(key)
 	}
 	if in.Raw != nil && anomaly.HasBodies(&in.Raw.Header) && in.Anomaly(p) != nil && in.Anomaly(p).Title == anomaly.TornBody {
 		return anomaly.Clip(subject, 84) + " returned data that nobody wrote" // whatever the level

@@ -19,7 +19,7 @@ func name(v *spec.Verdict, p *spec.Part) string {
 	case p.Key != "":
 		return "key " + history.Readable(p.Key)
 	case len(v.Parts) > 1:
-		return "the object without a key"
+		return "the operations without a key"
 	}
 	return "the history"
 }
