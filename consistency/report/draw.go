@@ -138,6 +138,14 @@ func labelsOf(a *anomaly.Anomaly, width int) []string {
 	for rest := widths[1:]; widths[0]+rest[0]+rest[1]+rest[2]+rest[3]+8 > width && slices.Max(rest) > 12; {
 		rest[slices.Index(rest, slices.Max(rest))]--
 	}
+	for c := 1; c <= 3; c++ { // process, node and key
+		names := algo.Map(cells, func(row [5]string) string { return row[c] })
+		short := phrase.ClipApart(names, widths[c], anomaly.Clip, "...")
+		for i, name := range names {
+			cells[i][c] = short[name]
+			widths[c] = max(widths[c], length(short[name]))
+		}
+	}
 	labels := make([]string, len(cells))
 	for i := range cells {
 		cells[i][4] = printable(a.Ops[i].Brief(widths[4]))

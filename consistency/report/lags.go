@@ -132,9 +132,12 @@ func LagRows(l *consistency.Lags, table *consistency.LagTable) (rows [][]string)
 		return anomaly.Duration(ns)
 	}
 	const maxNameLength = 24
-	for _, r := range append(nodes, total) {
+	nodes = append(nodes, total)
+	names := algo.Map(nodes, func(r consistency.LagRow) string { return r.Node })
+	labels := phrase.ClipApart(names, maxNameLength, anomaly.Clip, "...")
+	for _, r := range nodes {
 		rows = append(rows, []string{
-			printable(anomaly.Clip(r.Node, maxNameLength)), number(r.Reads), percent(r.Stale, r.Reads),
+			printable(labels[r.Node]), number(r.Reads), percent(r.Stale, r.Reads),
 			duration(r.Time.Median), duration(r.Time.P99), duration(r.Time.Max),
 			number(r.Versions.Median), number(r.Versions.P99), number(r.Versions.Max),
 		})

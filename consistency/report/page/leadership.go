@@ -60,7 +60,13 @@ func leaderStrips(leadership *report.Leadership, a *report.Availability, l limit
 	visible := slices.DeleteFunc(slices.Clone(leadership.Periods), func(p report.LeaderPeriod) bool {
 		return p.To < a.From || p.From > a.To
 	})
-	for _, p := range head(visible, l.Rows) {
+	visible = head(visible, l.Rows)
+	var leaders []string
+	for _, p := range visible {
+		leaders = append(leaders, p.Nodes...)
+	}
+	labels := l.labels(leaders, 4)
+	for _, p := range visible {
 		from := max(p.From, a.From)
 		drawn := segment{
 			X:     percent(from-a.From, a.To-a.From),
@@ -71,7 +77,7 @@ func leaderStrips(leadership *report.Leadership, a *report.Availability, l limit
 			drawn.Class = "contested"
 		}
 		for _, node := range head(p.Nodes, l.Rows/4) {
-			name := clip(node, 4) + " led"
+			name := labels[node] + " led"
 			i := slices.IndexFunc(strips, func(s strip) bool { return s.Name == name })
 			if i < 0 {
 				i = len(strips)

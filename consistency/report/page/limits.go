@@ -36,6 +36,16 @@ func (l limits) Short(s string) string { return clip(s, l.Label) }
 // Long clips a sentence or a command.
 func (l limits) Long(s string) string { return clip(s, l.sentence) }
 
+// labels returns the label of each of some names that are shown together. A label is clipped to about width bytes, or
+// is longer if it would otherwise equal another.
+func (l limits) labels(names []string, width int) map[string]string {
+	labels := phrase.ClipApart(names, width, clip, "…")
+	for name, label := range labels {
+		labels[name] = l.Short(label)
+	}
+	return labels
+}
+
 // Sentences bounds a list of sentences.
 func (l limits) Sentences(all ...string) (list []string) {
 	for _, s := range head(all, l.Rows) {

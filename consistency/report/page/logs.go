@@ -13,6 +13,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // openLogLines is how many lines on each side of the moment are not folded.
@@ -47,7 +48,9 @@ func (b builder) logExcerpts(timeline iter.Seq[report.TimelineLine]) (excerpts [
 			continue
 		}
 		marker := logRow{When: logTime(moment.at), Text: b.limits.Long(moment.text), Class: "moment"}
-		rows := slices.Concat(b.logRows(before), []logRow{marker}, b.logRows(after))
+		sources := algo.Map(slices.Concat(before, after), func(line shownLine) string { return line.Source })
+		labels := b.limits.labels(sources, 24)
+		rows := slices.Concat(b.logRows(before, labels), []logRow{marker}, b.logRows(after, labels))
 		from := max(0, len(before)-openLogLines)
 		to := min(len(rows), len(before)+1+openLogLines)
 		excerpts = append(excerpts, logExcerpt{Earlier: rows[:from], Near: rows[from:to], Later: rows[to:]})
@@ -161,10 +164,11 @@ func linesAround(timeline iter.Seq[report.TimelineLine], at int64, share int) (b
 	return before, after
 }
 
-func (b builder) logRows(lines []shownLine) (rows []logRow) {
+// logRows returns a row for each line. labels has the label of each source.
+func (b builder) logRows(lines []shownLine, labels map[string]string) (rows []logRow) {
 	for _, line := range lines {
 		text := strings.ReplaceAll(line.Text, "\t", "    ") // clip would spell a tab out
-		row := logRow{When: logTime(line.At), Source: clip(line.Source, 24), Text: clip(text, 2*b.limits.Label)}
+		row := logRow{When: logTime(line.At), Source: labels[line.Source], Text: clip(text, 2*b.limits.Label)}
 		switch {
 		case line.isRemark:
 			row.Class = "soft"

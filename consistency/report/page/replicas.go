@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"pinyon/consistency/report"
+	"pinyon/internal/algo"
 )
 
 const (
@@ -69,6 +70,7 @@ func (chart *availabilityChart) addPositions(r *report.Replicas, a *report.Avail
 		Highest: strconv.FormatUint(highest, 10),
 		Summary: l.Long(capital(r.Summary())),
 	}
+	labels := l.labels(algo.Map(r.Nodes, func(track report.ReplicaTrack) string { return track.Node }), 8)
 	for i, track := range tracks {
 		var path strings.Builder
 		for j, sample := range head(samplesSince(track, a.From), 1000) {
@@ -79,7 +81,7 @@ func (chart *availabilityChart) addPositions(r *report.Replicas, a *report.Avail
 			path.WriteString("L" + point)
 		}
 		plot.Lines = append(plot.Lines, positionLine{
-			Node:  clip(track.Node, 8),
+			Node:  labels[track.Node],
 			Path:  path.String(),
 			Color: i % replicaColors,
 			Width: 1.5 + 2.5*float64(min(len(tracks)-1-i, 2)),
@@ -92,7 +94,7 @@ func (chart *availabilityChart) addPositions(r *report.Replicas, a *report.Avail
 		mark(r.Diverged.At, r.Diverged.Position, "diverged")
 	}
 	for _, stuck := range head(r.Stuck, len(tracks)) {
-		mark(stuck.Since, stuck.Position, clip(stuck.Node, 8)+" stuck")
+		mark(stuck.Since, stuck.Position, labels[stuck.Node]+" stuck")
 	}
 	for _, failure := range head(r.Failures(), len(tracks)) {
 		plot.Failures = append(plot.Failures, l.Long(capital(failure.Text)))

@@ -328,8 +328,9 @@ func newAvailabilityChart(s *report.Statistics, l limits) *availabilityChart {
 	add("reads", algo.Map(head(a.ReadOutages, l.Rows), outage))
 	chart.Bottom += 8 // sets the whole store apart from its nodes
 	nodes := head(a.Nodes, l.Rows/4)
+	labels := l.labels(algo.Map(nodes, func(n report.NodeAvailability) string { return n.Node }), 8)
 	for _, n := range nodes {
-		add(clip(n.Node, 8), segmentsOf(n.States))
+		add(labels[n.Node], segmentsOf(n.States))
 	}
 	for i, led := range leaderStrips(s.Leadership, a, l) {
 		if i == 0 {

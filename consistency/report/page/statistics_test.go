@@ -60,3 +60,23 @@ func TestStatisticsOfARun(t *testing.T) {
 		}
 	}
 }
+
+func TestNodesWithLongNamesKeepTheirOwnStrips(t *testing.T) {
+	effort.Slow(t)
+	const first, second = "store-0.example.com", "store-1.example.com"
+	in := checked(t, pipeline.Options{Model: "register"}, "0 write 1 _ 1 2", "1 read _ 1 3 4")
+	in.Run = &report.Run{Statistics: &report.Statistics{
+		Availability: &report.Availability{To: 2e9, Nodes: []report.NodeAvailability{
+			{Node: first, States: "++"}, {Node: second, States: "+-"},
+		}},
+		Leadership: &report.Leadership{Changes: 1, Periods: []report.LeaderPeriod{
+			{To: 1e9, Nodes: []string{first}}, {From: 1e9, To: 2e9, Nodes: []string{second}},
+		}},
+	}}
+	html := written(t, in, page.Options{})
+	for _, want := range []string{">store-0…<", ">store-1…<", ">st…0… led<", ">st…1… led<"} {
+		if !strings.Contains(html, want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+}

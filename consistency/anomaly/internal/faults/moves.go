@@ -10,6 +10,7 @@ import (
 
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
+	"pinyon/internal/phrase"
 )
 
 // callsAfterMove is how many of a client's first calls at a node count as coming just after its move.
@@ -40,8 +41,9 @@ func SayMove(calls []Call, active []Fault, v *history.View, about *history.About
 			if gap := op.Invoke - v.Invoke[earlier]; op.IsTimed && gap > 0 {
 				when = wording.Duration(gap) + " after"
 			}
+			labels := phrase.ClipApart([]string{op.Node, from}, wording.MaxQuoted, wording.Clip, "...")
 			return fmt.Sprintf("A client had just moved: it sent %s to %s, %s a call to %s.",
-				op.Name, wording.Clip(op.Node, wording.MaxQuoted), when, wording.Clip(from, wording.MaxQuoted))
+				op.Name, labels[op.Node], when, labels[from])
 		}
 	}
 	return ""

@@ -64,6 +64,35 @@ function fit(text, room, font = "13px", fromEnd = 1 / 3) {
   return "";
 }
 
+/**
+ * Fits names that are shown together, so that different names get different labels. Names that would look alike lose
+ * the end that they share, such as the domain of some hosts. If they still look alike, they are numbered.
+ * @param {string[]} names @param {number} room
+ */
+function fitApart(names, room, font = "13px") {
+  const labels = new Map(names.map(name => [name, fit(name, room, font)]));
+  const lookAlike = () => {
+    /** @type {Map<string, number>} */
+    const uses = new Map();
+    for (const text of labels.values()) uses.set(text, (uses.get(text) ?? 0) + 1);
+    return [...labels].filter(([, text]) => uses.get(text) !== 1).map(([name]) => name);
+  };
+  const alike = lookAlike();
+  const words = alike[0]?.split(/(?=[^\p{L}\p{N}])/u) ?? [];
+  let sharedEnd = "";
+  while (words.length > 1 && alike.every(name => name.endsWith(words[words.length - 1] + sharedEnd))) {
+    sharedEnd = words.pop() + sharedEnd;
+  }
+  for (const name of sharedEnd ? alike : []) {
+    labels.set(name, fit(name.slice(0, -sharedEnd.length), room - width("…", font), font, 2 / 3) + "…");
+  }
+  lookAlike().sort().forEach((name, i) => {
+    const number = ` #${i + 1}`;
+    labels.set(name, fit(name, room - width(number, font), font) + number);
+  });
+  return names.map(name => labels.get(name) ?? name);
+}
+
 /** @param {number} x @param {number} low @param {number} high */
 const clamp = (x, low, high) => Math.max(low, Math.min(x, high));
 /** The last instant that is known. @param {Span} s */

@@ -28,10 +28,12 @@ function drawCore(figure, w) {
   for (const { a, b, y } of bars) space.take(a, y - 6, b, y + 6);
   const routes = [...round.map((e, i) => routeRound(s, e, bars, margin + i * track, round)),
     ...links.filter(e => !round.includes(e)).map(e => routeDown(s, e, bars, space))];
+  const processLabels = fitApart(names.map(([process]) => process), left - 6, coreFont);
+  const nodeLabels = fitApart(names.map(([, node]) => node), left - 6);
   core.forEach((o, i) => {
     const { a, b, y } = bars[i], role = o.culprit ? "culprit" : "core";
-    label(s, 0, y + (o.node ? -2 : 5), fit(names[i][0], left - 6, coreFont), "strong large");
-    label(s, 0, y + 16, fit(names[i][1], left - 6));
+    label(s, 0, y + (o.node ? -2 : 5), processLabels[i], "strong large");
+    label(s, 0, y + 16, nodeLabels[i]);
     box(s, a, y - 6, b - a, 12, `op ${role} ${o.outcome}`, 3);
     const words = (keyed && o.key ? o.key + ": " : "") + o.text + (o.outcome === "ok" ? "" : ` (${o.outcome})`);
     const widest = Math.min(space.widest(y - 14), 700) - 2;

@@ -27,7 +27,7 @@ function drawLagPlot(parent, w, nodes, { inTime, key, replica, bound, label: wor
   const top = roundUp(Math.max(most, near ? bound : 0)), bottom = bands.height + nodes.length * pitch, s = drawing(parent, w, bottom + 26);
   const cw = (w - runLeft) / key[0].length, amount = inTime ? duration(top) : count(top);
   bands.draw(s, bottom);
-  nodes.forEach((name, n) => {
+  fitApart(nodes, runLeft - 8, coreFont).forEach((name, n) => {
     const base = bands.height + (n + 1) * pitch, y = (/** @type {number} */ lag) => base - lag / top * height;
     /** A column with reads has at least a sliver. @param {number[]} lags @param {string} style @param {boolean} bounded */
     function bars(lags, style, bounded) {
@@ -40,7 +40,7 @@ function drawLagPlot(parent, w, nodes, { inTime, key, replica, bound, label: wor
     }
     path(s, `M${runLeft} ${y(top)}H${w}M${runLeft} ${base}H${w}`, "grid");
     label(s, runLeft - 10, y(top) + 4.5, amount, "soft end");
-    label(s, 0, base - height / 2 + 12, fit(name, runLeft - 8, coreFont), "strong large");
+    label(s, 0, base - height / 2 + 12, name, "strong large");
     if (replica) bars(replica[n], "near", !!ofReplica);
     bars(key[n], "core", true);
     if (near) path(s, `M${runLeft} ${y(bound)}H${w}`, "limit");
@@ -66,11 +66,12 @@ function drawFreshness(parent, nodes, curves, bound) {
   const decades = Array.from({ length: Math.floor(high) - low + 1 }, (_, i) => 10 ** (low + i));
   drawAxis(s, decades.map(t => ({ t, text: duration(t) })), x, [left, w], bottom);
   if (bound && x(bound) >= left && x(bound) <= w) path(s, `M${x(bound)} ${top}V${bottom}`, "limit");
+  const legend = fitApart(nodes, 60);
   curves.forEach((points, n) => {
     const g = svg(s, "g", { class: "curve c" + n }), at = left + n % perRow * 96, row = bottom + 42 + Math.floor(n / perRow) * 20;
     path(g, `M${at} ${row}h24` + points.map(([t, p], i) => `${i ? "L" : "M"}${x(t)} ${y(p)}`).join(""));
     for (const [t, p] of points) svg(g, "circle", { cx: x(t), cy: y(p), r: 2.2 });
-    label(s, at + 30, row + 4.5, fit(nodes[n], 60));
+    label(s, at + 30, row + 4.5, legend[n]);
   });
 }
 

@@ -72,8 +72,9 @@ function drawLanes() {
   const bars = new Map(outside.bars);
   for (const [text, y] of outside.names) label(s, 0, y + 4.5, text);
   let y = top + rowPitch / 2;
+  const labels = fitApart(names, left - 6, "650 13px");
   lanes.forEach(([name, rows], lane) => {
-    label(s, 0, y + 4.5, fit(names[lane], left - 6, "650 13px"), scene().core?.some(o => o[view.by] === name) ? "strong" : "soft");
+    label(s, 0, y + 4.5, labels[lane], scene().core?.some(o => o[view.by] === name) ? "strong" : "soft");
     for (const row of rows) {
       for (const i of row) {
         const a = clamp(x(spanOf(i)[0]), left, w - 3);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import fs from "node:fs";
 import { after, test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { header, histories, longValue, markup, note, staleRead, traffic } from "./histories.js";
+import { header, histories, longValue, markup, note, replicas, staleRead, traffic } from "./histories.js";
 import { launch, load, pinyon, pinyonTo } from "./tools.js";
 
 const browser = await launch();
@@ -59,6 +59,20 @@ async function tabTo(page, selector) {
     await press(page, "Tab");
   }
 }
+
+test("nodes with long names get different labels", async t => {
+  const host = (n, site) => `postgres-replica-${n}.postgres.svc.${site}.cluster.local`;
+  const differInOnePlace = [host(0, "east"), host(1, "east")];
+  const differInTwoPlaces = [...differInOnePlace, host(0, "west"), host(1, "west")];
+  for (const nodes of [differInOnePlace, differInTwoPlaces]) {
+    const page = await tab(t);
+    await load(page, check("hosts", [0, [header("kv"), ...replicas(nodes)], "--max-staleness", "100ms", "--staleness"]).file);
+    for (const selector of ["#lags text.strong.large", "#fresh g.curve + text"]) {
+      const labels = await page.locator(selector).allTextContents();
+      assert.equal(new Set(labels).size, nodes.length, labels.join());
+    }
+  }
+});
 
 test("the bars of a counterexample have the line numbers of the terminal's text", async t => {
   for (const name of ["stale", "queue"]) {
