@@ -15,6 +15,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -25,6 +26,7 @@ import (
 	"pinyon/cmd/internal/target"
 	"pinyon/consistency"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -121,6 +123,9 @@ func TestCompatFlags(t *testing.T) {
 			name, _, _ = strings.Cut(name, ":") // without parameters
 			now = append(now, kind+" "+name)
 		}
+	}
+	for _, kind := range remark.Kinds() {
+		now = append(now, "code "+kind.Code)
 	}
 	eachBaseline(t, "flags.txt", func(t *testing.T, dir string) { keepsFacts(t, dir+"/flags.txt", now) })
 }
@@ -272,6 +277,7 @@ var machineForbids = regexp.MustCompile(`need /dev/fuse|does not allow a private
 func TestCompatRun(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
+	var repeated sync.Map // by inputsOfRepetition
 	eachBaseline(t, "run", func(t *testing.T, dir string) {
 		t.Parallel()
 		runs, _ := fs.Glob(os.DirFS(dir), "run*/run.yaml")
@@ -284,6 +290,10 @@ func TestCompatRun(t *testing.T) {
 		}
 		skipWithoutLaboratory(t)
 		for _, old := range runs {
+			// A repetition takes seconds, and most baselines have the same flags and schedules as the one before.
+			if _, seen := repeated.LoadOrStore(inputsOfRepetition(t, old), true); seen {
+				continue
+			}
 			scratch := t.TempDir()
 			t.Run(filepath.Base(old), func(t *testing.T) {
 				t.Parallel()
@@ -297,6 +307,18 @@ func TestCompatRun(t *testing.T) {
 			})
 		}
 	})
+}
+
+// inputsOfRepetition returns the text of the files from which a recorded run is repeated: its schedule, its run.yaml,
+// and the copies of its definitions.
+func inputsOfRepetition(t *testing.T, run string) string {
+	names, _ := fs.Glob(os.DirFS(run), "*.yaml")
+	var lines []string
+	for _, name := range append(names, "schedule.jsonl") {
+		lines = append(lines, name)
+		lines = append(lines, linesOf(t, filepath.Join(run, name))...)
+	}
+	return strings.Join(lines, "\n")
 }
 
 // A sweep can be merged and resumed, and the runs that it kept can be summarized.
