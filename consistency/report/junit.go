@@ -129,13 +129,15 @@ func failureOf(in *Input, p *spec.Part, a *anomaly.Anomaly) *junitReason {
 	if in.Repeat != "" {
 		lines = append(lines, "recheck  "+in.RepeatOf(p))
 	}
-	return &junitReason{Message: in.Headline(p) + ": " + in.reason(p, a), Text: "\n" + strings.Join(lines, "\n") + "\n"}
+	return &junitReason{Message: in.Headline(p) + ": " + in.reason(p, a), Text: strings.Join(lines, "\n")}
 }
 
 func (s *junitSuite) add(c junitCase) {
 	s.Tests++
 	if r := cmp.Or(c.Failure, c.Error, c.Skipped); r != nil {
 		r.Message = history.Readable(r.Message)
+		// GitLab shows only the text, and some other servers show only the message.
+		r.Text = strings.TrimSuffix(r.Message+"\n"+r.Text, "\n")
 	}
 	switch {
 	case c.Failure != nil:

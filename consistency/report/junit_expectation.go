@@ -4,7 +4,6 @@ package report
 
 import (
 	"cmp"
-	"strings"
 
 	"pinyon/engine/spec"
 )
@@ -64,7 +63,7 @@ func (s *junitSuite) passAll() {
 	for i := range s.Cases {
 		c := &s.Cases[i]
 		if reason := cmp.Or(c.Failure, c.Error); reason != nil {
-			c.Output = strings.TrimSpace(reason.Message + "\n" + strings.TrimPrefix(reason.Text, "\n"))
+			c.Output = reason.Text
 			c.Failure = nil
 			c.Error = nil
 		}

@@ -249,7 +249,10 @@ func (r *SweepRun) junitCase() junitCase {
 	var titles, lines []string
 	for _, a := range r.Anomalies {
 		titles = append(titles, a.Title)
-		lines = slices.Concat(lines, []string{a.Title}, a.Text)
+		if len(r.Anomalies) > 1 { // the title of a single one is in the message, which begins the text
+			lines = append(lines, a.Title)
+		}
+		lines = append(lines, a.Text...)
 	}
 	if r.Folder != "" {
 		lines = append(lines, "saved in  "+r.Folder)
