@@ -34,8 +34,8 @@ Each finding comes with a command that replays its shortest run. See
 docs/guides/searching-for-bugs.md.
 
 To resume an interrupted sweep, repeat the command with the same --out. The
-settings must match those in OUT/settings.json, and any cluster file must be
-named again and be unchanged. Runs that could not be carried out, as on a full
+settings must match those in OUT/settings.json, and any cluster file, server or
+adapter must be unchanged. Runs that could not be carried out, as on a full
 disk, are tried again.
 
 With --on slurm, the sweep is split into shards that run as a job array. The

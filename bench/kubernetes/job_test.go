@@ -48,7 +48,9 @@ func TestManifest(t *testing.T) {
 		"the exit codes are valid":     codes.Operator == batch.PodFailurePolicyOnExitCodesOpIn && *codes.ContainerName == container.Name && slices.IsSorted(codes.Values) && codes.Values[0] > 0,
 		"each run has a processor":     container.Resources.Requests.Cpu().Value() == 2,
 		"the claim is mounted":         pod.Volumes[0].PersistentVolumeClaim.ClaimName == "123" && container.VolumeMounts[0].Name == pod.Volumes[0].Name,
-		"the results go there":         slices.Contains(container.Args, "--out="+container.VolumeMounts[0].MountPath+"/sweep"),
+		"the results go there":         slices.Contains(container.Args, "--out="+container.VolumeMounts[0].MountPath+"/sweep/"+job.Name),
+		"it needs no privileges":       *pod.SecurityContext.RunAsNonRoot && *pod.SecurityContext.RunAsUser != 0 && !*container.SecurityContext.AllowPrivilegeEscalation,
+		"a quota can count it":         len(container.Resources.Requests) == 2 && len(container.Resources.Limits) == 2,
 		"text stays text":              slices.Contains(container.Args, "--target="+strings.ReplaceAll(target, "$", "$$")),
 	} {
 		if !holds {

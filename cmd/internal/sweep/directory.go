@@ -85,6 +85,9 @@ type recordedSweeps struct {
 type shardedSweep struct {
 	id    string // from sweepID; "" if an earlier release of Pinyon wrote the shard
 	count int    // of shards
+
+	// The ID covers only the names of the runs. Sweeps that differ in a flag such as --workload have the same ID.
+	settings string // from settingsOfShard
 }
 
 // readRecordedSweeps reads the directories of sweeps or shards, which may have been moved since they were
@@ -116,7 +119,7 @@ func readRecordedSweeps(dirs []string) (*recordedSweeps, error) {
 // the gap, even if it has the right number.
 func (s *recordedSweeps) countAbsentShards() {
 	sweeps := slices.SortedFunc(maps.Keys(s.shards), func(a, b shardedSweep) int {
-		return cmp.Or(a.count-b.count, cmp.Compare(a.id, b.id))
+		return cmp.Or(a.count-b.count, cmp.Compare(a.id, b.id), cmp.Compare(a.settings, b.settings))
 	})
 	for _, sweep := range sweeps {
 		// found has the numbers of the sweep's shards that are present, each once.
@@ -129,7 +132,7 @@ func (s *recordedSweeps) countAbsentShards() {
 		}
 	}
 	if s.absentShards > 0 && len(s.shards) > 1 {
-		s.notice("the shards belong to %d sweeps, which differ in their runs or in their number of shards",
+		s.notice("the shards belong to %d sweeps, which differ in their runs, settings or number of shards",
 			len(s.shards))
 	}
 }
@@ -156,7 +159,7 @@ func (s *recordedSweeps) read(dir string) ([]harness.Case, error) {
 		return nil, fmt.Errorf("%w; remove the file to see the results without it", err)
 	}
 	if found, ok := parseShard(plan.Shard); ok {
-		sweep := shardedSweep{id: plan.Sweep, count: found.count}
+		sweep := shardedSweep{id: plan.Sweep, count: found.count, settings: settingsOfShard(dir)}
 		s.shards[sweep] = append(s.shards[sweep], found.number)
 	}
 	path := filepath.Join(dir, ResultsFile)
@@ -188,6 +191,14 @@ func (s *recordedSweeps) read(dir string) ([]harness.Case, error) {
 		s.countInterruptedRuns(dir)
 	}
 	return plan.Cases, nil
+}
+
+// settingsOfShard returns a text that is equal for shards with the same settings. It leaves out the hashes of the
+// servers and adapters, because each machine may have built its own from the same source.
+func settingsOfShard(dir string) string {
+	var settings sweepSettings
+	_ = cli.ReadJSON(filepath.Join(dir, settingsFile), &settings) // compareSettings reports what is wrong with it
+	return fmt.Sprint(settings.list(), settings.DefinitionsSHA256)
 }
 
 // runDirName matches the end of the name of a run's directory.

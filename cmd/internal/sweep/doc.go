@@ -6,7 +6,7 @@
 //
 // The directory of a sweep (--out) is its only state, so the same command resumes a sweep that was interrupted:
 //
-//	settings.json   the flags that all results depend on (settings.go)
+//	settings.json   the flags and files that all results depend on (settings.go)
 //	planned.json    the runs that the latest command asked for
 //	results.jsonl   one line for each finished run
 //	report.html     the HTML report, also called the page

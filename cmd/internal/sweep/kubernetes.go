@@ -9,6 +9,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"io"
 	"path"
 	"path/filepath"
 	"slices"
@@ -25,14 +26,25 @@ import (
 // sweepsMount is the path at which each pod mounts the shared volume.
 const sweepsMount = "/sweeps"
 
-// jobManifest is the format of the manifest; printKubernetesJob supplies the arguments. It describes an Indexed
+// For each of its parallel runs, a pod requests one processor and 1 GiB of memory, and may use this much. The limits
+// are higher because a run has several nodes, which should not be slowed down or killed in a short peak.
+const (
+	cpuLimitPerRun       = 2
+	memoryLimitPerRunGiB = 4
+)
+
+// jobManifest is the format of the manifest; Options.manifest supplies the arguments. It describes an Indexed
 // Job, in which the pod with index I runs shard I+1.
 //
 // A pod that is lost is replaced, but only once it has ended (podReplacementPolicy), because its successor
 // resumes in the same directory. A pod that the cluster evicts does not use up an attempt (Ignore). A shard is
 // not retried (FailIndex) after an exit status that another attempt would only repeat: violation (1), vacuous
-// (3), a usage error (64) or a malformed file (65). Unknown (2) is retried, because an interrupted sweep also
-// exits with it.
+// (3), a usage error (64) or a malformed file (65). Unknown (2) is retried, because an interrupted shard exits
+// with it, even after a violation. Nothing else tells a pod that was deleted from one that finished.
+//
+// The security contexts are what the pod security level "restricted" demands. That level forbids root, which is the
+// user of most images, so the pod names the user nobody (65534). A quota refuses a pod that lacks a request or a limit
+// for a resource that the quota counts.
 const jobManifest = `apiVersion: batch/v1
 kind: Job
 metadata:
@@ -58,15 +70,31 @@ spec:
     spec:
       restartPolicy: Never
       automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65534
+        runAsGroup: 65534
+        fsGroup: 65534
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
       containers:
         - name: sweep
           image: %+[4]q
           command: [pinyon]
           args:
 %[5]s
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
           resources:
             requests:
               cpu: "%[6]d"
+              memory: %[6]dGi
+            limits:
+              cpu: "%[10]d"
+              memory: %[11]dGi
           volumeMounts:
             - name: sweeps
               mountPath: %[7]s
@@ -95,30 +123,49 @@ func printKubernetesJob(ctx context.Context, console *cli.Console, opts *Options
 		return err
 	}
 	// The inner Join removes any leading "..", so that the directory stays on the volume.
-	out := path.Join(sweepsMount, path.Join("/", filepath.ToSlash(opts.Out)))
-	// These are the arguments of pinyon in each pod. TaskArgs is "sweep --shard=auto", followed by the user's flags.
-	words := append(opts.TaskArgs, "--out="+out)
-	cpus := max(opts.Parallel, 1)
-	if !opts.ParallelGiven { // by default, a pod would start a run for every processor of its node
-		words = append(words, "--parallel=1")
-		cpus = 1
-	}
-	// The same command gives the same name, so applying its manifest twice starts no second Job.
-	name := fmt.Sprintf("pinyon-%.6x", sha256.Sum256(fmt.Appendf(nil, "%q", words)))
-	argsYAML := phrase.Join(words, "\n", func(word string) string {
-		// A quoted Go string is also valid YAML. Kubernetes would expand $(NAME), so each $ is escaped as $$.
-		return "            - " + strconv.QuoteToASCII(strings.ReplaceAll(word, "$", "$$"))
-	})
+	parent := path.Join(sweepsMount, path.Join("/", filepath.ToSlash(opts.Out)))
+	name := opts.jobName(parent)
+	out := path.Join(parent, name)
 	podsAtOnce := min(cmp.Or(opts.MaxRunning, opts.Shards), opts.Shards)
-	// Here maxShardAttempts limits how often a shard whose pod failed is started again.
-	_, err := fmt.Fprintf(console.Stdout, jobManifest, name, opts.Shards, maxShardAttempts, opts.Image, argsYAML, cpus,
-		sweepsMount, opts.Volume, podsAtOnce)
-	if err != nil {
+	if _, err := io.WriteString(console.Stdout, opts.manifest(name, out, podsAtOnce)); err != nil {
 		return cli.Unwritten(err)
 	}
 	console.Say("when the Job %s has ended, run this where %s is mounted at %s: pinyon merge %s", name, opts.Volume,
 		sweepsMount, report.ShellWord(out))
 	return nil
+}
+
+// jobName returns the name of both the Job and its directory in parent. It is a hash of all that defines the sweep, so
+// the same sweep resumes in the same directory, and no other sweep finds its results.
+//
+// The hash covers the whole manifest, apart from the number of pods at a time. That changes no result, and is the only
+// part that Kubernetes lets a later manifest change. The pods read the image's files, which cannot be seen from here.
+// But if this machine has files under the same names, the image was probably built from them, so they count too.
+func (opts *Options) jobName(parent string) string {
+	definition := fmt.Appendf(nil, "%q %q %q %q",
+		opts.manifest("", parent, 0),
+		opts.hashFiles(),
+		opts.hashOfDefinitionFiles(),
+		opts.sweepID(nil)) // covers the level's file
+	return fmt.Sprintf("pinyon-%.6x", sha256.Sum256(definition))
+}
+
+// manifest returns the manifest of a Job whose pods write to the directory out.
+func (opts *Options) manifest(name, out string, podsAtOnce int) string {
+	// These are the arguments of pinyon in each pod. TaskArgs is "sweep --shard=auto", followed by the user's flags.
+	words := append(slices.Clone(opts.TaskArgs), "--out="+out)
+	runs := max(opts.Parallel, 1)
+	if !opts.ParallelGiven { // by default, a pod would start a run for every processor of its node
+		words = append(words, "--parallel=1")
+		runs = 1
+	}
+	argsYAML := phrase.Join(words, "\n", func(word string) string {
+		// A quoted Go string is also valid YAML. Kubernetes would expand $(NAME), so each $ is escaped as $$.
+		return "            - " + strconv.QuoteToASCII(strings.ReplaceAll(word, "$", "$$"))
+	})
+	// Here maxShardAttempts limits how often a shard whose pod failed is started again.
+	return fmt.Sprintf(jobManifest, name, opts.Shards, maxShardAttempts, opts.Image, argsYAML, runs, sweepsMount,
+		opts.Volume, podsAtOnce, runs*cpuLimitPerRun, runs*memoryLimitPerRunGiB)
 }
 
 // validateForImage refuses options that would fail in any container image. Servers, adapters and level files

@@ -78,6 +78,7 @@ type Options struct {
 	upgradePaths   []string                 // Upgrades, as absolute paths
 	privateNetwork bool                     // the runs use a private network in place of the proxies
 	resolvedStores map[string]resolvedStore // by the store's name
+	fileHashes     fileHashes               // as the files were when this command began
 	definitions    pinyon.Definitions       // holds the model, the level and the oracles that the flags name
 }
 

@@ -3,6 +3,7 @@ package sweep
 // This file keeps secrets out of the files of a sweep, and out of what it hands to a scheduler.
 
 import (
+	"slices"
 	"strings"
 
 	"pinyon/cmd/internal/cli"
@@ -19,7 +20,11 @@ func (opts *Options) refuseSecrets() error {
 			return cli.Usagef("--option %q has a secret, which the results of a sweep would show; %s", hidden, advice)
 		}
 	}
-	for _, argument := range opts.TaskArgs {
+	if opts.On == "" {
+		return nil
+	}
+	others := []string{"--out=" + opts.Out, "--image=" + opts.Image, "--volume=" + opts.Volume}
+	for _, argument := range slices.Concat(opts.TaskArgs, others) {
 		flag, value, _ := strings.Cut(argument, "=")
 		if hidden := harness.HideSecrets(value); hidden != value {
 			return cli.Usagef("%s %q has a secret, which --on %s would write into the job; %s",

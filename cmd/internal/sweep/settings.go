@@ -4,7 +4,8 @@ package sweep
 //
 // A run is skipped if a result with its name exists. The name has the store, the faults, the seed and a few
 // more values, but not every flag that the result depends on. The other flags are the sweep's settings. They
-// are kept in settings.json, and a directory with results refuses a command with other settings.
+// are kept in settings.json, with hashes of the files that they name, and a directory with results refuses a command
+// with other settings or files.
 //
 // The settings are only ever compared. The directory may be somebody else's, so it never supplies a cluster file, an
 // adapter or a server.
@@ -17,6 +18,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -65,6 +67,8 @@ type sweepSettings struct {
 	Oracles           string `json:"oracles,omitempty"` // one a line
 	MaxStaleness      string `json:"max_staleness,omitempty"`
 	DefinitionsSHA256 string `json:"definitions_sha256,omitempty"` // of the YAML files among the model and the oracles
+
+	Files fileHashes `json:"files_sha256,omitempty"` // the servers, the adapter and other files; see hashFiles
 
 	// These say that the user left the duration or the rate open, so that the runs of swarm draw their own.
 	DrawsDuration bool `json:"draws_duration,omitempty"`
@@ -115,6 +119,18 @@ func recordPlan(console *cli.Console, opts *Options, id string, cases []harness.
 	return finished, console.WriteTo(context.Background(), path, write)
 }
 
+// isOtherSweep reports whether the shard in opts.Out was begun with other runs, settings or files than this command
+// has. id is that of this command's sweep.
+func (opts *Options) isOtherSweep(id string) bool {
+	var plan sweepPlan
+	if cli.ReadJSON(filepath.Join(opts.Out, plannedFile), &plan) == nil && plan.Sweep != id {
+		return true
+	}
+	var recorded sweepSettings
+	err := cli.ReadJSON(filepath.Join(opts.Out, settingsFile), &recorded)
+	return err == nil && recorded.withoutSecrets().differences(opts.settings()) != nil
+}
+
 // refuseChangedCluster returns an error if opts.Out has results from another text of the same cluster file.
 func (opts *Options) refuseChangedCluster() error {
 	var recorded sweepSettings
@@ -137,6 +153,40 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 	if err := opts.copyLevelFile(cases); err != nil {
 		return 0, err
 	}
+	current := opts.settings()
+	earlier, err := harness.ReadResults(filepath.Join(opts.Out, ResultsFile))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return 0, err
+	}
+	path := filepath.Join(opts.Out, settingsFile)
+	if len(earlier) == 0 {
+		return 0, current.save(path)
+	}
+	var recorded sweepSettings
+	switch err := cli.ReadJSON(path, &recorded); {
+	case errors.Is(err, fs.ErrNotExist):
+		return 0, cli.Usagef("%s has results from an older version that did not record --duration, "+
+			"--rate and --mix; choose another --out", opts.Out)
+	case err != nil:
+		return 0, err
+	}
+	// An earlier release may have recorded a secret.
+	if differences := recorded.withoutSecrets().differences(current); differences != nil {
+		return 0, cli.Usagef("%s was made with %s; choose another --out", opts.Out, strings.Join(differences, " and "))
+	}
+	// The runs of this command may depend on files that the earlier ones did not, such as the server of a further store.
+	files := fileHashes{}
+	maps.Copy(files, recorded.Files)
+	maps.Copy(files, current.Files)
+	if len(files) > len(recorded.Files) {
+		recorded.Files = files
+		err = recorded.withoutSecrets().save(path)
+	}
+	return countFinished(earlier, cases), err
+}
+
+// settings returns the settings of this command, without secrets.
+func (opts *Options) settings() sweepSettings {
 	current := sweepSettings{
 		Duration:     opts.Duration.String(),
 		Rate:         opts.Rate,
@@ -164,6 +214,8 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 		Oracles:           strings.Join(opts.Oracles, "\n"),
 		MaxStaleness:      strings.Join(opts.MaxStaleness, ","),
 		DefinitionsSHA256: opts.hashOfDefinitionFiles(),
+
+		Files: opts.fileHashes,
 	}
 	if !opts.firstSwarm { // also without swarm, which a later command may add to the sweep
 		current.SwarmVersion = swarmVersion
@@ -181,31 +233,16 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 	if opts.privateNetwork && opts.Cluster == "" { // for a cluster file, a private network is the default
 		current.Network = "private"
 	}
-	earlier, err := harness.ReadResults(filepath.Join(opts.Out, ResultsFile))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return 0, err
+	return current.withoutSecrets()
+}
+
+// save writes the settings to a file.
+func (s sweepSettings) save(path string) error {
+	text, err := json.Marshal(s)
+	if err != nil {
+		return err
 	}
-	path := filepath.Join(opts.Out, settingsFile)
-	if len(earlier) == 0 {
-		text, err := json.Marshal(current.withoutSecrets())
-		if err == nil {
-			err = cli.ReplaceFile(path, append(text, '\n'))
-		}
-		return 0, err
-	}
-	var recorded sweepSettings
-	switch err := cli.ReadJSON(path, &recorded); {
-	case errors.Is(err, fs.ErrNotExist):
-		return 0, cli.Usagef("%s has results from an older version that did not record --duration, "+
-			"--rate and --mix; choose another --out", opts.Out)
-	case err != nil:
-		return 0, err
-	}
-	// An earlier release may have recorded a secret.
-	if differences := recorded.withoutSecrets().differences(current.withoutSecrets()); differences != nil {
-		return 0, cli.Usagef("%s was made with %s; choose another --out", opts.Out, strings.Join(differences, " and "))
-	}
-	return countFinished(earlier, cases), nil
+	return cli.ReplaceFile(path, append(text, '\n'))
 }
 
 // copyLevelFile copies the level into the sweep's directory, if the level is a YAML file, and points the cases
@@ -309,6 +346,9 @@ func (s sweepSettings) differences(other sweepSettings) (list []string) {
 	}
 	if s.Model == other.Model && s.Oracles == other.Oracles && s.DefinitionsSHA256 != other.DefinitionsSHA256 {
 		list = append(list, "another version of the file that --model, --model-command or --oracle names")
+	}
+	for _, name := range s.Files.changedSince(other.Files) {
+		list = append(list, "another version of "+phrase.Printable(name))
 	}
 	return list
 }

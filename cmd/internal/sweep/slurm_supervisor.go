@@ -102,11 +102,20 @@ func (sv *slurmSupervisor) prepare(ctx context.Context, opts *Options, all, runn
 	if err != nil {
 		return err
 	}
+	id := opts.sweepID(all) // a hash that all shards of this sweep record
+	task := *opts           // the options as the task of each shard will see them
 	if len(queue) > 0 {
-		// The script holds the command line of the tasks, so the same script means the same sweep.
-		if script, _ := os.ReadFile(filepath.Join(sv.out, scriptFile)); string(script) != sv.job.script {
-			return cli.Usagef("another sweep is running in %s; repeat its command, choose another --out, "+
-				"or end it with scancel --name %s", sv.out, sv.job.name)
+		// The script holds the command line of the tasks, but the files that it names may have changed too.
+		script, _ := os.ReadFile(filepath.Join(sv.out, scriptFile))
+		differs := string(script) != sv.job.script
+		for number := range queue {
+			task.Out = shard{number: number, count: opts.Shards}.dir(sv.out)
+			differs = differs || task.isOtherSweep(id)
+		}
+		if differs {
+			return cli.Usagef("another sweep is running in %s, with other flags or other versions of its files; "+
+				"repeat its command with those, choose another --out, or end it with scancel --name %s",
+				sv.out, sv.job.name)
 		}
 		sv.Say("following the job %s, which already exists", sv.job.name)
 	}
@@ -114,8 +123,6 @@ func (sv *slurmSupervisor) prepare(ctx context.Context, opts *Options, all, runn
 	for _, c := range runnable {
 		planned[c.Name()] = true
 	}
-	id := opts.sweepID(all) // a hash that all shards of this sweep record
-	task := *opts           // the options as the task of each shard will see them
 	task.Shard = "auto"
 	// The tasks of the job array are numbered 1, 2, ..., like the shards.
 	task.slurmArray = &taskArray{First: 1, Step: 1, Count: opts.Shards}

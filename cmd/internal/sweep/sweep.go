@@ -40,6 +40,7 @@ func Run(ctx context.Context, console *cli.Console, opts *Options) error {
 	if err != nil {
 		return err
 	}
+	opts.fileHashes = opts.hashFiles()
 	campaign := newCampaign(console, opts)
 	chooseCases := runnableCases
 	if opts.TimeLimit > 0 {
@@ -120,6 +121,11 @@ func sweepHere(
 	if opts.Shrink {
 		shrinkFirstViolations(ctx, console, opts, cases, results)
 		shrinkFindings(ctx, console, opts, cases, results)
+	}
+	// A scheduler knows only the exit status of a task. Kubernetes takes that of a violation to mean that the shard is
+	// finished, and would not replace the pod. The violation stays in the results, where "pinyon merge" finds it.
+	if opts.Shard == "auto" && ctx.Err() != nil {
+		return &cli.Status{Code: cli.ExitUnknown}
 	}
 	return status
 }

@@ -66,3 +66,14 @@ func (sel Selection) ResolveUpgrades() (paths []string, err error) {
 	}
 	return paths, nil
 }
+
+// ServerPath returns the path of the server with which a run begins: the one that --server names, or else the
+// installed server of a real store. It returns "" if there is none.
+func (sel Selection) ServerPath() string {
+	store, _ := catalog.Lookup(sel.Store)
+	if sel.Server == "" {
+		return findServer(store)
+	}
+	path, _ := resolveServerFlag(sel.Server, store) // Resolve reports the error
+	return path
+}

@@ -25,3 +25,38 @@
   new: 'tally.Crashed > 0'
   test: TestScripts/findings
   package: cmd
+
+- rule: A shard with other settings does not count for a missing one.
+  file: directory.go
+  old: 'settings: settingsOfShard(dir)}'
+  new: 'settings: ""}'
+  test: TestScripts/sweep-report
+  package: cmd
+
+- rule: A sweep on Kubernetes does not find the results of another.
+  file: kubernetes.go
+  old: 'out := path.Join(parent, name)'
+  new: 'out := parent'
+  test: TestScripts/sweep-kubernetes
+  package: cmd
+
+- rule: A rebuilt server does not get the results of the old one.
+  file: file_hashes.go
+  old: 'known && hash != h[name]'
+  new: 'known && hash == ""'
+  test: TestScripts/sweep-rebuilt
+  package: cmd
+
+- rule: A running job of Slurm is not followed once its files have changed.
+  file: slurm_supervisor.go
+  old: 'differs = differs || task.isOtherSweep(id)'
+  new: ''
+  test: TestScripts/sweep-slurm
+  package: cmd
+
+- rule: A task that is stopped after a violation does not look finished.
+  file: sweep.go
+  old: 'opts.Shard == "auto" && ctx.Err() != nil'
+  new: 'false'
+  test: TestScripts/sweep-rebuilt
+  package: cmd

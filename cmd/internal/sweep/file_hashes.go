@@ -1,0 +1,101 @@
+package sweep
+
+// This file hashes the programs and other files that the runs of a sweep depend on. A rebuilt server or adapter keeps
+// its name, so only its content shows that the results in a directory are no longer about it.
+//
+// Pinyon itself is left out, with its example stores and its own adapters, because a later release must be able to
+// resume a sweep.
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"pinyon"
+	"pinyon/cmd/internal/cli"
+	"pinyon/harness"
+)
+
+// fileHashes maps the name by which the user knows a file to the SHA-256 of its content.
+type fileHashes map[string]string
+
+// hashFiles hashes the servers, the files that --target, --model-command and --option name, and the YAML files in the
+// stores' claims. It leaves out what this machine does not have, as it may with --on kubernetes.
+func (opts *Options) hashFiles() fileHashes {
+	hashes := fileHashes{}
+	hashes.addCommand(opts.Target)
+	hashes.addCommand(cmp.Or(opts.modelProgram, opts.ModelCommand))
+	for _, option := range opts.StoreOptions {
+		_, value, _ := strings.Cut(option, "=")
+		hashes.add(value, value)
+	}
+	for _, server := range append([]string{opts.Server}, opts.Upgrades...) {
+		hashes.add(server, server)
+	}
+	for i, path := range opts.upgradePaths { // --server may also name a directory, or a program on PATH
+		hashes.add(opts.Upgrades[i], path)
+	}
+	for name, store := range opts.resolvedStores {
+		hashes.add(cmp.Or(opts.Server, "the server of "+name), store.selection.ServerPath())
+		claim := store.closedTarget.Claim()
+		for _, definition := range append([]string{claim.Model, claim.Level}, claim.Oracles...) {
+			if pinyon.IsFile(definition) {
+				hashes.add(definition, definition)
+			}
+		}
+	}
+	return hashes
+}
+
+// addCommand adds the program of a command line, and those of its arguments that name files.
+func (h fileHashes) addCommand(line string) {
+	words, _ := cli.SplitCommand(line) // whoever starts the command reports an error
+	if len(words) == 0 {
+		return
+	}
+	// A program of the system, such as sh or python3, only runs the user's code. It may well differ between the
+	// machine that submits a sweep and those that carry it out.
+	program, _ := exec.LookPath(words[0])
+	if dir := filepath.Dir(program); dir != "/bin" && dir != "/usr/bin" {
+		h.add(words[0], cmp.Or(program, words[0]))
+	}
+	for _, argument := range words[1:] {
+		h.add(argument, argument)
+	}
+}
+
+// add records the hash of the file at path under the given name, if that is a regular file that can be read.
+func (h fileHashes) add(name, path string) {
+	name = harness.HideSecrets(name)
+	// To read a pipe would take its content away from the program that it is meant for.
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || h[name] != "" {
+		return
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return
+	}
+	defer file.Close()
+	sum := sha256.New()
+	if _, err := io.Copy(sum, file); err == nil {
+		h[name] = fmt.Sprintf("%x", sum.Sum(nil))
+	}
+}
+
+// changedSince returns the names of the files that have another hash in earlier. A file that only one side has is not
+// among them, because a later command may add a store to a sweep, and earlier releases recorded no hashes.
+func (h fileHashes) changedSince(earlier fileHashes) (names []string) {
+	for _, name := range slices.Sorted(maps.Keys(h)) {
+		if hash, known := earlier[name]; known && hash != h[name] {
+			names = append(names, name)
+		}
+	}
+	return names
+}
