@@ -9,6 +9,9 @@ import (
 // Guess is one question that a recording leaves open, and that Pinyon has answered for the user.
 type Guess struct {
 	Basis Basis
+	// Operation is set if the guess is about the answers of an operation, and is its name in the history. Such answers
+	// may fit the model under either reading, and yet leave the store in different states.
+	Operation string
 	// Alternatives are the other answers, the likeliest first. They exclude each other.
 	Alternatives []Alternative
 	// Misread, if not "", is a sentence that says why the chosen reading is probably wrong.

@@ -18,6 +18,7 @@
 //     lines (prune.go, undo.go). The stream remembers how each key continues (keys.go).
 //  4. For each key that did not pass, bring back the lines that were removed last, and check again. If the key still
 //     fails, decide whether later lines could explain that (verdict.go), and if not, report it (confirm.go).
+//     If the key might pass under another reading of the results, give it up instead (other_readings.go).
 //
 // finish.go ends the check. totals.go and warnings.go make the result of the last window speak for the whole history.
 // reading.go, queue.go, spanning.go, attempts.go, requests.go and guess.go see to it that a window is interpreted as

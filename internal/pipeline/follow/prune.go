@@ -47,6 +47,7 @@ func (s *stream) prune(
 	if !s.isLong || s.whyKeepAll != "" || len(passed) == 0 {
 		return
 	}
+	s.keepBeginning(w)
 	// Save the warnings and notices of c for the final result.
 	s.keepRemarks(ctx, c)
 	// If an oracle may be guessed later, a key is cut only if it passes with that oracle too; see guess.go.
@@ -251,6 +252,9 @@ func (p *pruner) applyCut(k *keyState, cut *discard.Cut, horizon int64) {
 	k.horizon = max(k.horizon, horizon)
 	k.guessed = k.guessed || cut.Guessed
 	for _, x := range cut.Drop {
+		if !p.view.Info[x] {
+			k.noteDiscarded(p.view.FName[p.view.F[x]], p.check.recordedEnds[p.check.windowOp(x)])
+		}
 		if p.view.Info[x] && k.guessed && !p.isPendingRead(x) {
 			p.window.markPending(p.check.windowOp(x), toConsumed, p.expires(x))
 		} else {

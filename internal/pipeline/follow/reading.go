@@ -57,12 +57,14 @@ type opShape struct {
 	result       history.Result
 	repeatsInput bool
 	isZeroOrOne  bool
+	isNegative   bool
 }
 
 // samples holds the first completed operation of each shape.
 type samples struct {
 	ops          []rawOp
 	shapes       []opShape // of each of ops; the common shapes come early, so a search is faster than a map
+	calls        []int     // for each of ops, how many operations have had its shape
 	decodedCount int       // how many of ops were there when they were last read together
 
 	// What the last decoding found. meanings has the model's text for each sample, such as "write 1", by its index
@@ -80,6 +82,7 @@ func (s *stream) noteShape(w *window, i int) {
 	if n, isInt := out.Int64(); !isInt || n < 1000 { // a larger number is no status code
 		shape.result = history.ResultOf(out)
 		shape.isZeroOrOne = isInt && (n == 0 || n == 1)
+		shape.isNegative = isInt && n < 0
 	}
 	if len(s.windowOptions.Definitions.Oracles) > 0 {
 		_, _, hints := w.Details(i)
@@ -87,13 +90,18 @@ func (s *stream) noteShape(w *window, i int) {
 			shape.hints += hintPaths(hint.Name, hint.Value)
 		}
 	}
-	if len(s.samples.ops) >= maxSamples || slices.Contains(s.samples.shapes, shape) {
+	if known := slices.Index(s.samples.shapes, shape); known >= 0 {
+		s.samples.calls[known]++
+		return
+	}
+	if len(s.samples.ops) >= maxSamples {
 		return
 	}
 	op := w.Op(i)
 	op.Process = len(s.samples.ops) // so that no sample can overlap another of its process
 	s.samples.ops = append(s.samples.ops, op)
 	s.samples.shapes = append(s.samples.shapes, shape)
+	s.samples.calls = append(s.samples.calls, 1)
 }
 
 // hintPaths spells out the name of a hint, with the names that are nested in it: "meta(revision,term)".

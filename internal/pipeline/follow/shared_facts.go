@@ -8,6 +8,7 @@ import (
 	"context"
 
 	"pinyon/engine/order"
+	"pinyon/internal/pipeline/reconsider"
 )
 
 // sharedFacts is the cache in a windowCheck. A field is nil until the function of the same purpose has filled it.
@@ -16,6 +17,8 @@ type sharedFacts struct {
 	opsByKey        map[string][]int32
 	indexByID       map[int64]int32
 	hintRules       *order.Rules
+	answerReadings  *[]reconsider.AnswerReading
+	unrefuted       map[string]bool // by their flags: the readings that isRefuted has tried in vain
 }
 
 // hintsAreOrdered reports whether the hints of c are a total order, which package discard requires to cut its

@@ -172,6 +172,10 @@ func (s *stream) reportViolation(ctx context.Context, p problem) *pipeline.Resul
 		s.giveUp(p.keys, whyUnconfirmed)
 		return nil
 	}
+	if why := s.whyAmbiguous(ctx, p); why != "" {
+		s.giveUp(p.keys, why)
+		return nil
+	}
 	// Only a check that explains may tell that another design of the store fails just for lack of room in the log.
 	switch {
 	case !mayRestOnGaps(c.Result):

@@ -39,6 +39,7 @@ const adviceBesidePath = "Statements are about whole results. If the question is
 type otherReading struct {
 	basis        guessed.Basis
 	alternatives []guessed.Alternative
+	operations   []string // the Operation of each guess
 	misread      string
 	isUnit       bool // it is another unit of the times
 }
@@ -166,7 +167,6 @@ func openGuesses(r *decide.Result, input *interpret.Input, o *settings.Options) 
 		return nil
 	}
 	violated := r.Report.Verdict.Kind == spec.Violation
-	h := input.Raw
 	if r.Guesser != nil {
 		guesses = r.Guesser(violated)
 	}
@@ -174,12 +174,9 @@ func openGuesses(r *decide.Result, input *interpret.Input, o *settings.Options) 
 	if violated && !o.NoAdvice {
 		guesses = append(guesses, guessesOfModel(r)...)
 	}
-	isOwnRecording := slices.ContainsFunc([]string{"pinyon run:", "pinyon probe:", "recorder "}, func(prefix string) bool {
-		return strings.HasPrefix(h.Header.Source, prefix)
-	})
 	isStated := map[guessed.Flag]bool{
-		// SQL's grammar, the adapter protocol of runs and probes, and the Go recorders define what results mean.
-		guessed.Answer:  o.ExactAnswers || input.Imported.RowCounts || isOwnRecording,
+		// SQL's grammar defines what row counts mean.
+		guessed.Answer:  AnswersAreDefined(input.Raw, o) || input.Imported.RowCounts,
 		guessed.NilRead: o.NilRead != "" || input.Claim.NilRead != "" && !input.Claim.NilReadAssumed,
 		guessed.Model:   r.Definitions.Model.Rules != nil, // one name cannot stand for a mix of models
 	}
@@ -192,6 +189,40 @@ func openGuesses(r *decide.Result, input *interpret.Input, o *settings.Options) 
 		}
 		return isStated[g.Alternatives[0].Chosen.Flag] || isStated[g.Alternatives[0].Other.Flag]
 	})
+}
+
+// AnswersAreDefined reports whether the results of h leave nothing to guess. The adapter protocol of runs and probes
+// defines what they mean, and so do the Go recorders.
+func AnswersAreDefined(h *history.Raw, o *settings.Options) bool {
+	isSource := func(prefix string) bool { return strings.HasPrefix(h.Header.Source, prefix) }
+	return o.ExactAnswers || slices.ContainsFunc([]string{"pinyon run:", "pinyon probe:", "recorder "}, isSource)
+}
+
+// AnswerReading is another way to read the answers of some operations. A finished history that passes under it gets a
+// question in place of a violation.
+type AnswerReading struct {
+	Operations []string         // the names of those operations
+	Choices    []guessed.Choice // the flags that state the reading
+	Flags      string           // the same, as the user would type them
+	Advice     string           // says what follows for a violation that the reading might explain, and what to do
+}
+
+// AnswerReadings returns the readings of answers that the guesses about a violation leave open. Package follow tries
+// them itself, because it has discarded some of the answers.
+func AnswerReadings(guesses []guessed.Guess) (readings []AnswerReading) {
+	isIrrelevant := func(g guessed.Guess) bool { return g.Operation == "" || g.Basis != guessed.Inferred }
+	all := combinations(slices.DeleteFunc(slices.Clone(guesses), isIrrelevant))
+	for _, other := range all[:min(len(all), maxCombinations)] {
+		choices := other.choices(false)
+		readings = append(readings, AnswerReading{
+			Operations: other.operations,
+			Choices:    choices,
+			Flags:      flagsOf(choices),
+			Advice: fmt.Sprintf("%s. If %s, there may be none: %s",
+				outcomeOf(other.choices(true), spec.Violation), conditionOf(choices), flagsOf(choices)),
+		})
+	}
+	return readings
 }
 
 // hasLongLegalOrder reports whether every violation of the verdict comes only after a long order that is legal.
@@ -284,6 +315,7 @@ func combinations(guesses []guessed.Guess) []otherReading {
 			}
 			for _, other := range without {
 				other.alternatives = append(slices.Clip(other.alternatives), a)
+				other.operations = append(slices.Clip(other.operations), g.Operation)
 				other.misread = cmp.Or(other.misread, g.Misread)
 				combined = append(combined, other)
 			}

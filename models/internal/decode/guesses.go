@@ -25,6 +25,10 @@ func (b *Binder) Guesses(violated bool) (guesses []reading.Guess) {
 	stated, _ := reading.ParseAnswers(b.recorded.Header.Answers) // package pipeline reports a mistake in them
 	add := func(more ...reading.Guess) { guesses = append(guesses, more...) }
 	for _, t := range b.tallyResults(stated, violated) {
+		addAboutAnswers := func(g reading.Guess) {
+			g.Operation = t.f
+			add(g)
+		}
 		g := b.guessRefusals(t, violated)
 		if violated {
 			b.addStatusAlternative(&g, t)
@@ -32,14 +36,14 @@ func (b *Binder) Guesses(violated bool) (guesses []reading.Guess) {
 			b.addInvalidTokenAlternatives(&g, t)
 			b.addOldValueAlternative(&g, t)
 			b.addPresenceAlternative(&g, t)
-			add(b.guessOtherCount(t))
+			addAboutAnswers(b.guessOtherCount(t))
 			add(b.guessesAboutReads(t)...)
 		} else {
 			add(b.guessDropped(t))
 		}
-		add(g)
-		add(b.guessInverted(t, stated, violated))
-		add(b.guessConstantSuccess(t, violated))
+		addAboutAnswers(g)
+		addAboutAnswers(b.guessInverted(t, stated, violated))
+		addAboutAnswers(b.guessConstantSuccess(t, violated))
 	}
 	if violated {
 		add(b.guessDigits(stated))

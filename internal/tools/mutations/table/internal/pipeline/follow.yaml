@@ -131,3 +131,27 @@
   old: 'o.Unfinished = !f.isComplete'
   new: 'o.Unfinished = false'
   test: TestCallInFlightDoesNotExpire
+
+- rule: A stream reports no violation that another reading of discarded answers might explain.
+  file: verdict.go
+  old: 'why := s.whyAmbiguous(ctx, p); why != ""'
+  new: 'why := s.whyAmbiguous(ctx, p); why == "never"'
+  test: TestDiscardedAnswersMayBeMisread
+
+- rule: Under another reading, a discarded refusal may have overwritten the writes that are still in memory.
+  file: other_readings.go
+  old: 'return max(k.lastCutReturn, k.lastDiscardedReturn)'
+  new: 'return k.lastCutReturn'
+  test: TestDiscardedAnswersMayBeMisread
+
+- rule: A reading under which the beginning of a stream fails explains no later violation.
+  file: other_readings.go
+  old: 'isRefuted := s.beginningFailsUnder(ctx, r)'
+  new: 'isRefuted := false'
+  test: TestDiscardedAnswersMayBeMisread
+
+- rule: A reading under which another key of a stream fails explains no violation.
+  file: other_readings.go
+  old: 'isRefuted = s.keysFailUnder(ctx, keys, r, true /* lenient */)'
+  new: 'isRefuted = false'
+  test: TestDiscardedAnswersMayBeMisread
