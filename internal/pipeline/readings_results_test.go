@@ -98,6 +98,34 @@ func TestAnswersThatMayBeInverted(t *testing.T) {
 	})
 }
 
+// However a client says no, a success that is always 1 may be the count of changed rows.
+func TestRowCountIsNoVersion(t *testing.T) {
+	var cases []reportCase
+	for _, model := range []string{"versioned-kv", "versioned-kv:gaps"} {
+		for refusal, statements := range map[string]string{
+			`"conflict"`:      "conflict=refused,*=ok",
+			`"version-error"`: "version-error=refused,*=ok",
+			`"maybe"`:         "maybe=value,*=ok",
+			"false":           "*=ok",
+			"null":            "null=refused,*=ok",
+			"-1":              "..-1=refused,*=ok",
+		} {
+			script := `put ["a",0] 1; put ["b",1] 1; put ["c",1] ` + refusal + `; get - ["b",2]`
+			lostUpdate := `put ["a",0] 1; put ["b",1] 1; put ["c",1] ` + refusal + `; put ["d",1] 1`
+			cases = append(cases,
+				reportCase{model, script, "", "there is no violation: --answer 'put:" + statements + "'"},
+				reportCase{model, script, "put:" + statements, "consistent: "},
+				reportCase{model, script, "put:*=value", saysViolation},
+				reportCase{model, lostUpdate, "", saysViolation})
+		}
+	}
+	const wrongVersion = `put ["a",0] 1; put ["b",1] 2; put ["c",1] "conflict"; put ["d",2] 2`
+	checkReports(t, append(cases,
+		reportCase{"versioned-kv", wrongVersion, "", saysViolation},
+		reportCase{"versioned-kv", `put ["a",3] "no-key"; put ["a",0] 1; put ["b",1] 1`, "", "put:no-key=value,*=ok"},
+		reportCase{"versioned-kv", `put ["a",0] 0; put ["b",1] 0; put ["c",1] "conflict"`, "", "there is no violation"}))
+}
+
 func TestPassSaysWhichResultsWereNotChecked(t *testing.T) {
 	const lengths = `enqueue "a" 1; enqueue "b" 1; dequeue - "a"`
 	const oldValues = `put "a" null; put "b" "z"; get - "b"`

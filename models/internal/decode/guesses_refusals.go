@@ -17,6 +17,7 @@ type convention struct {
 	named      string // as the RESULT of a statement
 	isNamed    func(history.Value) bool
 	namesGrant bool // the named results are the successes
+	dropsData  bool // a success says no more than that, although the model would check it as a number
 }
 
 func (c convention) refuses(v history.Value) bool { return c.isNamed(v) != c.namesGrant }
@@ -81,7 +82,51 @@ func (t *tally) conventions(returnsData bool) (fitting []convention) {
 			}
 		}
 	}
+	if returnsData {
+		return t.withPlainSuccesses(fitting)
+	}
 	return fitting
+}
+
+// withPlainSuccesses is for an operation whose successes return data. Under some of the conventions, every success in t
+// is 0 or 1, and so may be a row count or an exit status. It returns the conventions, with that reading of those.
+func (t *tally) withPlainSuccesses(conventions []convention) (all []convention) {
+	for _, c := range conventions {
+		isData := func(v history.Value) bool { return !c.refuses(v) && !IsZeroOrOne(v) }
+		isPlain := c.named == "*" || t.all(IsZeroOrOne)
+		if !isPlain {
+			all = append(all, c)
+		}
+		if isPlain || !c.namesGrant && !t.hasMore && !t.has(isData) {
+			c.dropsData = true
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// withoutKnownWords returns t without the words whose meaning the model knows. It also returns statements that keep
+// those meanings, each followed by a comma.
+func (b *Binder) withoutKnownWords(t *tally) (rest *tally, statements string) {
+	rest = new(*t)
+	rest.results = nil
+	for _, r := range t.results {
+		_, isText := r.value.Str()
+		// Decoding has accepted every word, so an unknown one is the model's own, unless it was taken for an id.
+		if !isText || IsInt(Unquoted(r.value)) || history.ResultOf(r.value) == history.ResultOther && b.dropsResults(t.o) {
+			rest.results = append(rest.results, r)
+			continue
+		}
+		meaning := reading.Value
+		switch history.ResultOf(r.value) {
+		case history.ResultSucceeded:
+			rest.hasSuccess = true
+		case history.ResultRefused:
+			meaning = reading.Refused
+		}
+		statements += nameOf(r.value) + "=" + meaning + ","
+	}
+	return rest, statements
 }
 
 // isAdd reports whether o adds an element to a container.
@@ -131,14 +176,20 @@ func (b *Binder) guessRefusals(t *tally, violated bool) (g reading.Guess) {
 		chosen[r.value] = meaning
 		returnsData = returnsData || isData
 	}
+	// A word such as "conflict" leaves no more to guess than false does, so it must not hide what the numbers may mean.
+	// That matters if they were read as data, or if a 0 beside such a word was read as one more way to say no.
+	chosenStatements := t.statementsOf(chosen)
+	wordStatements := ""
+	if returnsData || violated && t.has(between(0, 0)) {
+		t, wordStatements = b.withoutKnownWords(t)
+	}
 	// A pass stands against a reading in which no call succeeded, or which contradicts the table of answers.
 	if !violated {
 		g.Basis = reading.Default
 	}
 	for _, c := range t.conventions(returnsData) {
 		at := slices.IndexFunc(t.results, func(r result) bool {
-			return c.refuses(r.value) != (chosen[r.value] == reading.Refused) || returnsData && c.named == "*" ||
-				returnsData && t.all(IsZeroOrOne) && !c.refuses(r.value)
+			return c.refuses(r.value) != (chosen[r.value] == reading.Refused) || c.dropsData && !c.refuses(r.value)
 		})
 		someSucceed := t.hasSuccess || t.hasMore || t.has(func(v history.Value) bool { return !c.refuses(v) })
 		// A container without a capacity refuses nothing, so it takes more than a number to suspect that it did.
@@ -157,8 +208,8 @@ func (b *Binder) guessRefusals(t *tally, violated bool) (g reading.Guess) {
 		if returnsData && chosen[r.value] == reading.Value {
 			chosenText = "is a number that the store assigned"
 		}
-		a := b.alternative(t, r, t.statementsOf(chosen), chosenText,
-			t.statementsFor(c, returnsData), meaningInWords(c.refuses(r.value)))
+		a := b.alternative(t, r, chosenStatements, chosenText,
+			wordStatements+t.statementsFor(c, returnsData), meaningInWords(c.refuses(r.value)))
 		a.Chosen.Keeps = b.zerosThatSucceed(t.f)
 		a.Other.Keeps = a.Chosen.Keeps
 		g.Alternatives = append(g.Alternatives, a)
@@ -242,7 +293,7 @@ func (t *tally) statementsFor(c convention, returnsData bool) string {
 		return "*=" + reading.OK
 	case c.namesGrant:
 		return c.named + "=" + reading.OK + ",*=" + refused
-	case returnsData && !t.all(IsZeroOrOne) && c.named != httpStatuses.named:
+	case returnsData && !c.dropsData && c.named != httpStatuses.named:
 		return c.named + "=" + refused + ",*=" + reading.Value
 	}
 	return c.named + "=" + refused + ",*=" + reading.OK

@@ -137,3 +137,10 @@
   new: 'isOpen := '
   test: TestReadsOfWhatNobodyStored
   package: internal/pipeline
+
+- rule: A refusal in words does not hide that a constant 1 may be a row count.
+  file: guesses_refusals.go
+  old: 'if returnsData || violated && t.has(between(0, 0)) {'
+  new: 'if violated && t.has(between(0, 0)) {'
+  test: TestRowCountIsNoVersion
+  package: internal/pipeline
