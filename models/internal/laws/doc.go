@@ -24,6 +24,7 @@
 //   - The sentences of an explanation are true of the recording.
 //   - A counterexample is a violation by itself, and has every operation that is drawn. It omits none that would
 //     explain it, unless it would be too large or comes from an analysis.
+//   - At every level, a read that an explanation blames is one that the level forbids.
 //
 // Every built-in oracle has a simulated store too, with timeouts, idle writes, deletes and deposed leaders
 // (internal/pipeline/oracle_laws_test.go). The correct store is never blamed, the spelling of operations changes no

@@ -24,7 +24,10 @@ type Measurement struct {
 }
 
 // ForbidsStaleReads reports whether the level is at least linearizable.
-func (c *Case) ForbidsStaleReads() bool { return consistency.Implies(c.Level.Name, "linearizable") }
+func (c *Case) ForbidsStaleReads() bool {
+	// A copy of a built-in level may have kept its name, and got a validity that allows old states.
+	return consistency.Implies(c.Level.Name, "linearizable") && !c.Level.Validity.OldStates
+}
 
 // MeasureReads measures the reads if the level limits how stale they may be. Otherwise the result has no ages.
 func (c *Case) MeasureReads() *Measurement {

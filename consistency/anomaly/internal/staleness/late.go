@@ -218,11 +218,27 @@ func ifTooLate(o *lateOrder, read int32) *lateRead {
 	}
 	for _, x := range slices.Backward(late.unseen) {
 		if e.Precedes(x, read) {
-			late.overtaken = x
-			return late
+			return late.ifMustSee(x)
 		}
 	}
 	return nil
+}
+
+// ifMustSee is given an operation that the level orders before the read, although the read saw an older state. It
+// returns l if the level forbids that, and otherwise nil.
+func (l *lateRead) ifMustSee(earlier int32) *lateRead {
+	e := l.e
+	validity := e.Case.Level.Validity
+	reads := []int32{l.read}
+	if validity.Over == nil || validity.EagerReads && !validity.OldStates { // a read stands at the state that it saw
+		l.overtaken = earlier
+		reads = opset.Union(reads, []int32{earlier})
+	}
+	// A validity may allow an old result, or any result, whatever precedes the read. Only a check can tell.
+	if validity.Over != nil && e.CheckAt(e.Case.Level, cores.Core{Ops: withWrites(e, reads...)}).Kind != spec.Violation {
+		return nil
+	}
+	return l
 }
 
 // forbidsLag reports whether a read with this lag violates the level, whatever its client has seen.
