@@ -58,81 +58,91 @@ func (l *eventLog) call(f, key, in, out string) {
 	l.add("%s", "%s", fields, out)
 }
 
-// Each history has some early calls, then enough others for those to be discarded, and then a result that is
-// impossible as Pinyon reads the early ones. The stream must blame the store exactly if the finished history does.
+// loadOtherKey writes another key for so long that everything before it is discarded.
+func loadOtherKey(l *eventLog) {
+	l.repeat(manyOps, func(i int) { l.call("put", "load", fmt.Sprint(i), "") })
+}
+
+// swaps shows that the client answers 1 for a success and 0 for a refusal.
+func swaps(l *eventLog) {
+	l.call("put", "other", "5", "")
+	l.call("cas", "other", "[5,6]", "1")
+	l.call("cas", "other", "[7,8]", "0")
+	l.call("put", "other", "9", "")
+}
+
+func swapOfEpoch(l *eventLog, answer string) {
+	l.call("put", "epoch", "11", "")
+	l.call("cas", "epoch", "[11,12]", answer)
+	loadOtherKey(l)
+}
+
+func readEpoch(l *eventLog) { l.call("get", "epoch", "", "12") }
+
+// Each of these histories has some early calls, then enough others for those to be discarded, and then a result that is
+// impossible as Pinyon reads the early ones.
+var discardedAnswers = []struct {
+	name, model, level, answers string
+	write                       func(l *eventLog)
+	question                    string // the flag that both checks offer, or "" for a violation
+}{
+	{"an exit status", "kv", "max-staleness:20ms", "", func(l *eventLog) {
+		swapOfEpoch(l, "0")
+		readEpoch(l)
+	}, "cas:0=ok"},
+	{"an exit status of a delete", "kv", "bounded-staleness:t=20ms", "", func(l *eventLog) {
+		l.call("put", "lease", `"ann"`, "")
+		l.call("compare-and-delete", "lease", `"ann"`, "0")
+		loadOtherKey(l)
+		l.call("get", "lease", "", "null")
+	}, "compare-and-delete:0=ok"},
+	{"a bound in versions", "kv", "max-staleness:2", "", func(l *eventLog) {
+		swapOfEpoch(l, "0")
+		readEpoch(l)
+	}, "cas:0=ok"},
+	{"an answer that fits either way at linearizable", "kv", "", "", func(l *eventLog) {
+		l.add(`"f":"put","key":"epoch","in":11,"process":1`, `"outcome":"info"`)
+		l.call("cas", "epoch", "[11,12]", "0")
+		loadOtherKey(l)
+		readEpoch(l)
+	}, "cas:0=ok"},
+	{"a stated answer", "kv", "max-staleness:20ms", "cas:*=value", func(l *eventLog) {
+		swapOfEpoch(l, "0")
+		readEpoch(l)
+	}, ""},
+	{"an answer that leaves nothing to guess", "kv", "max-staleness:20ms", "", func(l *eventLog) {
+		swapOfEpoch(l, `"conflict"`)
+		readEpoch(l)
+	}, ""},
+	{"a doubtful answer on another key", "kv", "max-staleness:20ms", "", func(l *eventLog) {
+		l.call("put", "idle", "1", "")
+		swapOfEpoch(l, "0")
+		l.call("get", "idle", "", "12")
+	}, ""},
+	{"the beginning settles the reading", "kv", "max-staleness:20ms", "", func(l *eventLog) {
+		swaps(l)
+		swapOfEpoch(l, "0")
+		readEpoch(l)
+	}, ""},
+	{"another key in memory settles the reading", "kv", "max-staleness:20ms", "", func(l *eventLog) {
+		swapOfEpoch(l, "0")
+		swaps(l)
+		l.repeat(300, func(i int) { l.call("put", "other", fmt.Sprint(100+i), "") })
+		readEpoch(l)
+	}, ""},
+	{"a model without an unknown start", "versioned-kv", "", "", func(l *eventLog) {
+		l.repeat(manyOps, func(i int) {
+			l.call("put", "doc", fmt.Sprintf(`["v",%d]`, i-1), "true")
+			l.call("put", "doc", `["v",0]`, "false")
+		})
+		l.call("get", "doc", "", `["v",7]`)
+	}, ""},
+}
+
+// The stream must blame the store only if the finished history does, and should whenever it can tell.
 func TestDiscardedAnswersMayBeMisread(t *testing.T) {
 	effort.Slow(t)
-	load := func(l *eventLog) { l.repeat(manyOps, func(i int) { l.call("put", "load", fmt.Sprint(i), "") }) }
-	// swaps shows that the client answers 1 for a success and 0 for a refusal.
-	swaps := func(l *eventLog) {
-		l.call("put", "other", "5", "")
-		l.call("cas", "other", "[5,6]", "1")
-		l.call("cas", "other", "[7,8]", "0")
-		l.call("put", "other", "9", "")
-	}
-	swapOfEpoch := func(l *eventLog, answer string) {
-		l.call("put", "epoch", "11", "")
-		l.call("cas", "epoch", "[11,12]", answer)
-		load(l)
-	}
-	readEpoch := func(l *eventLog) { l.call("get", "epoch", "", "12") }
-	for _, c := range []struct {
-		name, model, level, answers string
-		write                       func(l *eventLog)
-		question                    string // the flag that both checks offer, or "" for a violation
-	}{
-		{"an exit status", "kv", "max-staleness:20ms", "", func(l *eventLog) {
-			swapOfEpoch(l, "0")
-			readEpoch(l)
-		}, "cas:0=ok"},
-		{"an exit status of a delete", "kv", "bounded-staleness:t=20ms", "", func(l *eventLog) {
-			l.call("put", "lease", `"ann"`, "")
-			l.call("compare-and-delete", "lease", `"ann"`, "0")
-			load(l)
-			l.call("get", "lease", "", "null")
-		}, "compare-and-delete:0=ok"},
-		{"a bound in versions", "kv", "max-staleness:2", "", func(l *eventLog) {
-			swapOfEpoch(l, "0")
-			readEpoch(l)
-		}, "cas:0=ok"},
-		{"an answer that fits either way at linearizable", "kv", "", "", func(l *eventLog) {
-			l.add(`"f":"put","key":"epoch","in":11,"process":1`, `"outcome":"info"`)
-			l.call("cas", "epoch", "[11,12]", "0")
-			load(l)
-			readEpoch(l)
-		}, "cas:0=ok"},
-		{"a stated answer", "kv", "max-staleness:20ms", "cas:*=value", func(l *eventLog) {
-			swapOfEpoch(l, "0")
-			readEpoch(l)
-		}, ""},
-		{"an answer that leaves nothing to guess", "kv", "max-staleness:20ms", "", func(l *eventLog) {
-			swapOfEpoch(l, `"conflict"`)
-			readEpoch(l)
-		}, ""},
-		{"a doubtful answer on another key", "kv", "max-staleness:20ms", "", func(l *eventLog) {
-			l.call("put", "idle", "1", "")
-			swapOfEpoch(l, "0")
-			l.call("get", "idle", "", "12")
-		}, ""},
-		{"the beginning settles the reading", "kv", "max-staleness:20ms", "", func(l *eventLog) {
-			swaps(l)
-			swapOfEpoch(l, "0")
-			readEpoch(l)
-		}, ""},
-		{"another key in memory settles the reading", "kv", "max-staleness:20ms", "", func(l *eventLog) {
-			swapOfEpoch(l, "0")
-			swaps(l)
-			l.repeat(300, func(i int) { l.call("put", "other", fmt.Sprint(100+i), "") })
-			readEpoch(l)
-		}, ""},
-		{"a model without an unknown start", "versioned-kv", "", "", func(l *eventLog) {
-			l.repeat(manyOps, func(i int) {
-				l.call("put", "doc", fmt.Sprintf(`["v",%d]`, i-1), "true")
-				l.call("put", "doc", `["v",0]`, "false")
-			})
-			l.call("get", "doc", "", `["v",7]`)
-		}, ""},
-	} {
+	for _, c := range discardedAnswers {
 		t.Run(c.name, func(t *testing.T) {
 			l := newEventLog(c.model)
 			c.write(l)

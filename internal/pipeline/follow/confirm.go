@@ -49,7 +49,7 @@ func (s *stream) findViolation(ctx context.Context, keys []*keyState, lenient, f
 		return nil
 	}
 	if lenient {
-		s.makeDependentsPending(c.window, keys, lastCutReturnOf)
+		s.makeDependentsPending(c.window, keys)
 	}
 	// Without a guess, confirm can fall back on the check that is not lenient, so this one gets only briefTimeout.
 	c.brief = lenient && !anyGuessed(keys)
@@ -105,18 +105,15 @@ func (s *stream) newCheckOfKeys(keys []*keyState, lenient, final bool) *windowCh
 	return c
 }
 
-func lastCutReturnOf(k *keyState) int64 { return k.lastCutReturn }
-
 // makeDependentsPending makes the operations of w pending that may have seen a discarded operation of the keys.
-// lastReturn gives the time by which the discarded operations that matter had returned, or longAgo if there are none.
-func (s *stream) makeDependentsPending(w *window, keys []*keyState, lastReturn func(*keyState) int64) {
+func (s *stream) makeDependentsPending(w *window, keys []*keyState) {
 	pendingUntil := map[*keyState]int64{}
 	latest := int64(longAgo)
 	for _, k := range keys {
-		if lastReturn(k) != longAgo {
+		if k.lastCutReturn != longAgo {
 			// This is the latest time at which a call can still precede, or read from, an operation before the
 			// cut.
-			pendingUntil[k] = s.lastDependentCall(w, k, lastReturn(k))
+			pendingUntil[k] = s.lastDependentCall(w, k, k.lastCutReturn)
 			latest = max(latest, pendingUntil[k])
 		}
 	}

@@ -340,7 +340,7 @@ func (s *stream) failsWithoutHints(ctx context.Context, keys []*keyState, lenien
 		return false
 	}
 	if lenient {
-		s.makeDependentsPending(c.window, keys, lastCutReturnOf)
+		s.makeDependentsPending(c.window, keys)
 	}
 	c.adjust = func(o *pipeline.Options) {
 		withOracles()(o)

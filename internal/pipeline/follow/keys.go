@@ -58,9 +58,9 @@ type cutState struct {
 	lastCutReturn int64        // the latest return before the last cut; longAgo if there was no cut
 	horizon       int64        // the cuts assumed that no operation still to come was called before this time
 
-	// These tell whether another reading of the results could have left the key in other states; see other_readings.go.
-	discardedNames      []string // of the completed operations that were discarded, each name once
-	lastDiscardedReturn int64    // the latest return of those operations, if there are any
+	// discardedNames has the name of each completed operation that was discarded, once. Another reading of their results
+	// could have left the key in other states; see other_readings.go.
+	discardedNames []string
 }
 
 // savedStart is a state of the model from which a key continues. Unlike a discard.Start, it stays valid in later

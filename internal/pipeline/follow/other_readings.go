@@ -32,11 +32,8 @@ const (
 	maxSampleCopies = 8
 )
 
-// noteDiscarded records that an operation of the key with the name f, which returned at the given time, is discarded.
-func (c *cutState) noteDiscarded(f string, returned int64) {
-	if c.discardedNames == nil || returned > c.lastDiscardedReturn {
-		c.lastDiscardedReturn = returned
-	}
+// noteDiscarded records that a completed operation of the key with the name f is discarded.
+func (c *cutState) noteDiscarded(f string) {
 	if !slices.Contains(c.discardedNames, f) {
 		// The undo log may share the list, so it must not grow in place.
 		c.discardedNames = append(slices.Clip(c.discardedNames), f)
@@ -154,13 +151,7 @@ func (s *stream) keysFailUnder(ctx context.Context, keys []*keyState, r reconsid
 		return false
 	}
 	if lenient {
-		s.makeDependentsPending(c.window, keys, func(k *keyState) int64 {
-			// Under a bound, a refused update is discarded like a read, ahead of older writes. Under r it may be a write.
-			if k.restsOn(r) {
-				return max(k.lastCutReturn, k.lastDiscardedReturn)
-			}
-			return k.lastCutReturn
-		})
+		s.makeDependentsPending(c.window, keys)
 	}
 	reread, err := s.reread(c.window.Raw, r)
 	if err != nil {

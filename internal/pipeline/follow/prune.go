@@ -253,7 +253,7 @@ func (p *pruner) applyCut(k *keyState, cut *discard.Cut, horizon int64) {
 	k.guessed = k.guessed || cut.Guessed
 	for _, x := range cut.Drop {
 		if !p.view.Info[x] {
-			k.noteDiscarded(p.view.FName[p.view.F[x]], p.check.recordedEnds[p.check.windowOp(x)])
+			k.noteDiscarded(p.view.FName[p.view.F[x]])
 		}
 		if p.view.Info[x] && k.guessed && !p.isPendingRead(x) {
 			p.window.markPending(p.check.windowOp(x), toConsumed, p.expires(x))

@@ -138,10 +138,10 @@
   new: 'why := s.whyAmbiguous(ctx, p); why == "never"'
   test: TestDiscardedAnswersMayBeMisread
 
-- rule: Under another reading, a discarded refusal may have overwritten the writes that are still in memory.
+- rule: Under another reading of its discarded answers, a key may start in any state.
   file: other_readings.go
-  old: 'return max(k.lastCutReturn, k.lastDiscardedReturn)'
-  new: 'return k.lastCutReturn'
+  old: 'return k.restsOn(r)'
+  new: 'return false'
   test: TestDiscardedAnswersMayBeMisread
 
 - rule: A reading under which the beginning of a stream fails explains no later violation.
