@@ -23,6 +23,11 @@ type About struct {
 	Order     OrderBy
 	Untimed   bool   // times are positions of events: no level with a bound in time applies
 	Format    string // the format it was read from; "" or "native"
+
+	// SplitAtTimeouts says that some process of the file went on after a pending operation, and was given a new name.
+	SplitAtTimeouts bool
+
+	outOfSession map[int]bool // by process number; see KeepOutOfSession
 }
 
 // ID returns the id of operation i.

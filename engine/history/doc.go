@@ -13,8 +13,10 @@
 //   - Info: it is pending. No answer came, so it may take effect at any later time, or never. It has no return.
 //
 // A process makes one call at a time, and the order of its operations is session order. One client may be several
-// processes, for example before and after a timeout. A [Hint] is a named value that the store returned with a
-// result, such as a revision. An oracle (package oracles) derives order between operations from hints.
+// processes, for example before and after a timeout. [SessionsByClient] makes one session of these.
+//
+// A [Hint] is a named value that the store returned with a result, such as a revision. An oracle (package oracles)
+// derives order between operations from hints.
 //
 // Times are nanoseconds as they were recorded (but see [Rebase] and [AbsorbClockSteps]). Nothing is silently
 // sorted, defaulted or dropped. A [Clock] says what the times mean, given the clock error and the rule for ties.

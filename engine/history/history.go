@@ -121,6 +121,9 @@ type Header struct {
 	Answers string
 	// LiteralKeys says that a key is one key even if it looks like a range, as keys=literal does in --map.
 	LiteralKeys bool
+	// Sessions says whether a timeout ends a session. It is SessionsByProcess, SessionsByClient, or "", which means the
+	// first, but leaves it open whether the store promises more.
+	Sessions string
 }
 
 // Note is something that happened around the operations, such as a fault.

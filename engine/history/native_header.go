@@ -53,6 +53,7 @@ var headerFields = []headerField{
 		}
 		return Int(h.PendingExpires).Text()
 	}},
+	textField("sessions", func(h *Header) *string { return &h.Sessions }, SessionsByClient, SessionsByProcess),
 	{"nodes", func(h *Header, v Value) (err error) {
 		h.Nodes, err = stringList(v, "a list of strings")
 		return err

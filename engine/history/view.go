@@ -56,6 +56,11 @@ type View struct {
 	Untimed    bool
 	TimeOrigin int64 // added to Invoke or Return, it gives the recorded time
 
+	// Sessions is that of the Header. Under SessionsByClient, Process has one code for all processes of a session, and
+	// so a pending operation need not be the last with its code. It still precedes none of the others.
+	Sessions string
+	recorded *recording // for WithSessionsByClient; nil if the history names no clients
+
 	// PendingExpires is that of the Header; see Expires.
 	PendingExpires int64
 	outcomes       []Outcome // as they were recorded, by index in the history
@@ -102,7 +107,7 @@ func newView(about *About, c *calls) *View {
 		}
 	}
 	alike := make([]int32, c.n) // the numbers of a column in which all are
-	v.Process, v.ProcessName = c.process.named(there, about)
+	v.setSessions(about, c, there)
 	v.Node, v.NodeName = c.node.inOrder(there, alike)
 	v.F, v.FName = c.f.inOrder(there, alike)
 	v.Key, v.KeyName = c.key.inOrder(nil, alike) // a key whose operations all failed is still a key
@@ -173,10 +178,10 @@ func (w *words) inOrder(ops, alike []int32) (codes []int32, names []string) {
 
 // named returns the numbers of the processes of the operations ops (nil: all), and
 // their names, in the order in which they come there. Processes of one name are one.
-func (p *processes) named(ops []int32, about *About) (codes []int32, names []string) {
+func (p *processes) named(ops []int32, nameOf func(code int32) string) (codes []int32, names []string) {
 	var w words
 	codes, old := renumber(p.code, ops, p.count)
-	again := algo.Map(old, func(code int32) int32 { return w.number(about.nameOf(p.numberOf(code))) })
+	again := algo.Map(old, func(code int32) int32 { return w.number(nameOf(code)) })
 	if len(w.names) < len(old) {
 		codes = pick(again, codes)
 	}

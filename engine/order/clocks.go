@@ -30,7 +30,7 @@ func SessionRank(v *history.View) []int64 {
 	rank, next := make([]int64, v.N), make([]int64, len(v.ProcessName))
 	line := v.Positions()
 	if !inSessionOrder(v) {
-		line = byCall(v)
+		line = bySession(v)
 	}
 	for k, i := range line {
 		if k > 0 && v.Siblings(line[k-1], i) {
@@ -43,12 +43,25 @@ func SessionRank(v *history.View) []int64 {
 	return rank
 }
 
+// takesTurnBefore reports whether the times put a before b, if both are of one session.
+func takesTurnBefore(v *history.View, a, b int32) bool {
+	return v.Call[a] < v.Call[b] || v.Call[a] == v.Call[b] && v.SessionTurnEnd(a) < v.SessionTurnEnd(b)
+}
+
+// bySession sorts all operations so that those of each session are in its order.
+func bySession(v *history.View) []int32 {
+	ops := algo.Identity(v.N)
+	SortBy(ops, algo.Map(ops, v.SessionTurnEnd))
+	SortBy(ops, v.Call)
+	return ops
+}
+
 // inSessionOrder reports whether the operations of each process stand in its order
 // already.
 func inSessionOrder(v *history.View) bool {
 	last := make([]int32, len(v.ProcessName)) // plus one
 	for i, p := range v.Process {
-		if last[p] > 0 && calledBefore(v, int32(i), last[p]-1) {
+		if last[p] > 0 && takesTurnBefore(v, int32(i), last[p]-1) {
 			return false
 		}
 		last[p] = int32(i) + 1

@@ -1,12 +1,14 @@
 package verify
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
 
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/leveldef"
 )
@@ -165,7 +167,10 @@ const DigestMismatch = "these are not the operations that the proof was made for
 // belongs checks that the file is about s, under the rules of s.
 func (f *File) belongs(s *spec.Subject) Result {
 	rules := rulesOf(s.View)
+	sessions := func(r Rules) string { return cmp.Or(r.Sessions, history.SessionsByProcess) }
 	switch {
+	case sessions(f.Rules) != sessions(rules): // this changes the digest too
+		return refuse("--sessions is %s, but the proof says %s", sessions(rules), sessions(f.Rules))
 	case f.Digest != Digest(s):
 		return Result{Answer: Refused, Reason: DigestMismatch, DigestDiffers: true}
 	case f.Model != s.Model:

@@ -127,6 +127,8 @@ type Rules struct {
 	// PendingExpires, if positive, assumes that a pending operation takes effect within so many nanoseconds of its
 	// call, or never.
 	PendingExpires int64 `json:"pending_expires,omitempty"`
+	// Sessions is history.SessionsByClient, or "" if each process is a session.
+	Sessions string `json:"sessions,omitempty"`
 }
 
 // FilePart is the verdict of one key, or of the whole history.
@@ -283,6 +285,9 @@ func (f *FilePart) weak(s *spec.Subject, p *spec.Part) {
 func rulesOf(v *history.View) Rules {
 	r := Rules{Ties: v.Ties.String(), Order: v.Order.String(), ByNode: v.ClockError.ByNode}
 	r.PendingExpires = v.PendingExpires
+	if v.Sessions == history.SessionsByClient {
+		r.Sessions = v.Sessions
+	}
 	if r.ByNode == nil {
 		r.ClockError = v.ClockError.All
 	}

@@ -73,9 +73,17 @@ func (c *checker) joinIntervals() Result {
 		list = slices.DeleteFunc(list, func(x int32) bool { // the level takes these out of their sessions
 			return c.Kind() == leveldef.ByOperation && c.Entitled(v, x).Sessionless || c.Kind() == leveldef.StaleByTime && v.Read[x]
 		})
+		previous := -1 // the index of the last completed operation, since a pending one precedes nothing
 		for i := 1; i < len(list); i++ {
-			a, b := list[i-1], list[i]
-			crosses := v.Key[a] != v.Key[b] || i > 1 && v.Siblings(list[i-2], a) || i+1 < len(list) && v.Siblings(b, list[i+1])
+			if !v.Info[list[i-1]] {
+				previous = i - 1
+			}
+			if previous < 0 {
+				continue
+			}
+			a, b := list[previous], list[i]
+			crosses := v.Key[a] != v.Key[b] || previous > 0 && v.Siblings(list[previous-1], a) ||
+				i+1 < len(list) && v.Siblings(b, list[i+1])
 			if c.InSession(v, a, b) && crosses && !c.InTime(v, a, b) {
 				return cannot("%s and %s are ordered by their session only, and there are too many operations to join the orders of the keys",
 					name(c.subject, a), name(c.subject, b))

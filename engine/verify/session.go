@@ -150,7 +150,7 @@ func (w *witness) afterOwnReads(ops []int32) error {
 			read = max(read, written[key])
 		case w.place[x] > 0 && w.place[x] < read:
 			return fmt.Errorf("the write order puts %s before a write that its process must have read earlier", w.name(x))
-		default:
+		case !w.view.Info[x]: // a pending write binds no later read
 			written[key] = max(written[key], w.place[x])
 		}
 	}

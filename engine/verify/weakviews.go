@@ -70,9 +70,9 @@ func (w *witness) views() error {
 	for process, ops := range w.session {
 		name := v.ProcessName[process]
 		order, ok := orders[name]
-		last := slices.IndexFunc(ops, func(x int32) bool { return v.Info[x] })
-		if last < 0 {
-			last = len(ops)
+		last := len(ops)
+		for last > 0 && v.Info[ops[last-1]] {
+			last--
 		}
 		if ok != (last > 0) {
 			return fmt.Errorf("process %s needs an order exactly if it has a completed operation (order: %v, completed: %v)", name, ok, last > 0)

@@ -438,13 +438,20 @@ func Session(v *history.View, a, b int32) bool {
 	return v.Process[a] == v.Process[b] && !v.Info[a] && first(v, a, b) && !v.Siblings(a, b)
 }
 
-// first reports whether a comes before b by call, then return, then position.
+// first reports whether a comes before b by call, then return, then position. If sessions go on after timeouts, a
+// pending operation sorts as if it had taken no time, since its client may make the next call at the same instant.
 func first(v *history.View, a, b int32) bool {
 	if v.Call[a] != v.Call[b] {
 		return v.Call[a] < v.Call[b]
 	}
-	if v.Ret[a] != v.Ret[b] {
-		return v.Ret[a] < v.Ret[b]
+	end := func(x int32) int64 {
+		if v.Info[x] && v.Sessions == history.SessionsByClient {
+			return v.Call[x]
+		}
+		return v.Ret[x]
+	}
+	if end(a) != end(b) {
+		return end(a) < end(b)
 	}
 	return a < b
 }

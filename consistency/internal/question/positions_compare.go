@@ -245,6 +245,9 @@ func (c *comparison) findSetbacks(s *order.Source, g views.Guarantees) (setbacks
 		lowest := map[sequence]future{}
 		unplaced := map[int32][]int32{} // by key: the reads without a position that are still to come
 		for _, op := range slices.Backward(sessions.Of(process)) {
+			if v.Info[op] { // it binds no later read
+				continue
+			}
 			in, position, ok := c.locate(s, op)
 			if !ok && v.Read[op] && g.MonotonicReads {
 				unplaced[in.key] = append(unplaced[in.key], op)

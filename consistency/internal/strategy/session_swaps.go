@@ -66,7 +66,7 @@ func (c *checker) findSwappedWrites(linearization []int32) (first, second int32,
 		if v.Read[x] {
 			continue
 		}
-		if y, ok := latest[v.Process[x]]; ok && rank[x] < rank[y] && !isArbitrary(y, x) {
+		if y, ok := latest[v.Process[x]]; ok && !v.Info[x] && rank[x] < rank[y] && !isArbitrary(y, x) {
 			return x, y, true
 		}
 		latest[v.Process[x]] = x

@@ -431,7 +431,8 @@ func (h *History) mayBeVisible(x int32, place []int32, rules *order.Rules) func(
 		slices.ContainsFunc(rules.Hard, func(s order.Source) bool { return !s.Hint })
 	return func(w int32) bool {
 		_, ok := slices.BinarySearch(seen, w)
-		return place[w] < place[x] && (ok || sessions && rules.View.Process[w] == rules.View.Process[x])
+		isOwn := rules.View.Process[w] == rules.View.Process[x] && !rules.View.Info[w]
+		return place[w] < place[x] && (ok || sessions && isOwn)
 	}
 }
 

@@ -158,7 +158,7 @@ func (r *reader) diverging(k *causalPasts) (bad *spec.Proof, writes []int32) {
 		switch {
 		case line == nil:
 			return t.round(spec.CyclicCF, "the reads force opposite orders of the same writes", t.circle()), nil
-		case k.width == len(r.session):
+		case k.width == len(r.chains):
 			return nil, r.writesOf(line)
 		}
 		*k = *r.pasts(line)
@@ -170,9 +170,9 @@ func (r *reader) diverging(k *causalPasts) (bad *spec.Proof, writes []int32) {
 func (r *reader) causalOrder() ([]int32, *spec.Proof) {
 	pairs := make([][2]int32, 0, 2*r.v.N)
 	for _, ops := range r.session {
-		for i, x := range ops {
-			if i > 0 {
-				pairs = append(pairs, [2]int32{ops[i-1], x})
+		for _, x := range ops {
+			if r.previous[x] >= 0 {
+				pairs = append(pairs, [2]int32{r.previous[x], x})
 			}
 			if r.saw[x] >= 0 {
 				pairs = append(pairs, [2]int32{r.saw[x], x})
@@ -213,12 +213,6 @@ func (c *causal) memory() (spec.Part, error) {
 // memoryView is the view of causal memory under the assignment: the completed operations
 // of a process and the updates in their causal past, under causality.
 func (r *reader) memoryView(p Problem) view {
-	at := make([]int, r.v.N) // by operation: its index in its session
-	for _, ops := range r.session {
-		for i, x := range ops {
-			at[x] = i
-		}
-	}
 	return view{
 		Problem: p,
 		members: func(first, end int32) []bool {
@@ -231,12 +225,14 @@ func (r *reader) memoryView(p Problem) view {
 			if queue == nil {
 				return nil
 			}
-			members, reached := make([]bool, r.v.N), make([]int, len(r.session)) // how much of each session is in the past
+			members := make([]bool, r.v.N)
+			isInPast := make([]bool, r.v.N)
 			for ; len(queue) > 0; queue = queue[1:] {
 				process := r.v.Process[queue[0]]
-				for ; reached[process] <= at[queue[0]]; reached[process]++ {
-					x := r.session[process][reached[process]]
-					if members[x] = !r.v.Read[x] || first <= process && process < end; r.saw[x] >= 0 {
+				for x := queue[0]; x >= 0 && !isInPast[x]; x = r.previous[x] {
+					isInPast[x] = true
+					members[x] = !r.v.Read[x] || first <= process && process < end
+					if r.saw[x] >= 0 {
 						queue = append(queue, r.saw[x])
 					}
 				}
@@ -250,18 +246,29 @@ func (r *reader) memoryView(p Problem) view {
 }
 
 // seenAmong returns the edges from writes to the members of a view that saw them. A read
-// that is left out passes its edge on to the next member of its session.
+// that is left out passes its edge on to the next members of its session.
 func (r *reader) seenAmong(keep []int32, sub *history.View) order.Source {
 	at := order.Places(keep, r.v.N)
 	var pairs [][2]int32
 	for _, ops := range r.session {
-		next := int32(-1)
+		var next []int32 // the later members, up to the first completed one, which precedes the rest
 		for _, x := range slices.Backward(ops) {
-			if at[x] >= 0 {
-				next = at[x]
+			var followers []int32 // of the write that x saw
+			switch {
+			case at[x] >= 0:
+				if !r.v.Info[x] {
+					next = next[:0]
+				}
+				next = append(next, at[x])
+				followers = next[len(next)-1:]
+			case !r.v.Info[x]:
+				followers = next
 			}
-			if next >= 0 && r.saw[x] >= 0 {
-				pairs = append(pairs, [2]int32{at[r.saw[x]], next})
+			if r.saw[x] < 0 {
+				continue
+			}
+			for _, follower := range followers {
+				pairs = append(pairs, [2]int32{at[r.saw[x]], follower})
 			}
 		}
 	}

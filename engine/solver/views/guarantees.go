@@ -161,11 +161,17 @@ func (s *sessionWalk) step(x int32) *spec.Proof {
 	if bad := s.mustHaveSeen(must, x, w); bad != nil {
 		return bad
 	}
+	if r.write[x] >= 0 {
+		s.wrote(x, w)
+	}
+	if r.v.Info[x] { // it binds no later operation of the session
+		return nil
+	}
 	if w >= 0 && s.g.MonotonicReads {
 		must.add(seen{w, x}, true)
 	}
 	if r.write[x] >= 0 {
-		s.wrote(x, w)
+		s.lastWrite = x
 		if s.g.ReadYourWrites {
 			must.add(seen{x, -1}, false)
 		}
@@ -204,7 +210,6 @@ func (s *sessionWalk) wrote(x, w int32) {
 	if s.g.WritesFollowReads {
 		s.seen.before(x, -1, spec.StepFollows)
 	}
-	s.lastWrite = x
 }
 
 // mustHaveSeen adds what the guarantees say about x, which saw w.

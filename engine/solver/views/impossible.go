@@ -69,12 +69,12 @@ func (t *trace) impossible(member func(x int32) bool) *spec.Proof {
 	}
 }
 
-// noLater adds what follows of what comes before x: of each session the last
+// noLater adds what follows of what comes before x: of each chain the last
 // write to its key.
 func (t *trace) noLater(x int32, member func(x int32) bool) *spec.Proof {
 	r := t.r
 	reached := t.reach(x, func(s spec.Step) (at, on int32) { return s.To, s.From })
-	for _, ops := range r.session {
+	for _, ops := range r.chains {
 		for i := len(ops) - 1; i >= 0; i-- {
 			w := ops[i]
 			if !reached[w] || !t.rival(x, w, member) {
@@ -94,14 +94,14 @@ func (t *trace) noLater(x int32, member func(x int32) bool) *spec.Proof {
 }
 
 // noEarlier adds what follows of what comes after the write that x saw: of each
-// session the first write to its key.
+// chain the first write to its key.
 func (t *trace) noEarlier(x int32, member func(x int32) bool) *spec.Proof {
 	r := t.r
 	var reached []bool // nil: everything comes after the initial value
 	if r.saw[x] >= 0 {
 		reached = t.reach(r.saw[x], func(s spec.Step) (at, on int32) { return s.From, s.To })
 	}
-	for _, ops := range r.session {
+	for _, ops := range r.chains {
 		for _, w := range ops {
 			if reached != nil && !reached[w] || !t.rival(x, w, member) {
 				continue

@@ -6,7 +6,8 @@ package views
 // A causal past is a vector clock. The operations are first put in one order that obeys causality,
 // and the place of an operation is its index there. The vector of an operation says, for each
 // session, up to which place that session is in its past. It is the maximum of the vectors of its
-// predecessor in the session and of its source.
+// predecessor in the session and of its source. A session here means one of reader.chains, so a
+// pending operation after which its client went on is a session of its own.
 //
 // Every timeout starts a new session, so there can be nearly as many sessions as operations, and
 // full vectors would take quadratic memory. But a read can only be wrong about writes that are
@@ -35,7 +36,7 @@ type causalPasts struct {
 	order []int32
 	// place has, by operation, its index in order.
 	place []int32
-	// slot has, by process, its index in the vectors.
+	// slot has, by chain, its index in the vectors.
 	slot []int32
 	// width is the number of slots.
 	width int
@@ -63,13 +64,13 @@ func (r *reader) pasts(causalOrder []int32) *causalPasts {
 		r:     r,
 		order: causalOrder,
 		place: make([]int32, r.v.N),
-		slot:  algo.Identity(len(r.session)),
-		width: len(r.session),
+		slot:  algo.Identity(len(r.chains)),
+		width: len(r.chains),
 	}
 	for at, x := range causalOrder {
 		p.place[x] = int32(at)
 	}
-	if len(r.session) > fewSessions {
+	if len(r.chains) > fewSessions {
 		p.shareSlots()
 	}
 	// r.vectors keeps the memory from one call to the next. If it is too small, it is let go before more is
@@ -81,14 +82,11 @@ func (r *reader) pasts(causalOrder []int32) *causalPasts {
 	}
 	p.vectors = r.vectors[:len(causalOrder)*p.width]
 	p.nothing = make([]int32, p.width)
-	// By process: its last operation so far.
-	latest := slices.Repeat([]int32{-1}, len(r.session))
 	for at, x := range causalOrder {
 		r.budget.Check()
 		own := p.vector(x)
-		process := r.v.Process[x]
-		if latest[process] >= 0 {
-			copy(own, p.vector(latest[process]))
+		if r.previous[x] >= 0 {
+			copy(own, p.vector(r.previous[x]))
 		} else {
 			clear(own)
 		}
@@ -97,8 +95,7 @@ func (r *reader) pasts(causalOrder []int32) *causalPasts {
 				own[i] = max(own[i], place)
 			}
 		}
-		own[p.slot[process]] = int32(at + 1)
-		latest[process] = x
+		own[p.slot[r.chain[x]]] = int32(at + 1)
 	}
 	p.listWrites()
 	return p
@@ -128,18 +125,18 @@ func (p *causalPasts) shareSlots() {
 	var taken algo.Heap
 	p.width = 0
 	for at, x := range p.order {
-		process := r.v.Process[x]
-		ops := r.session[process]
+		chain := r.chain[x]
+		ops := r.chains[chain]
 		switch {
 		case ops[0] != x:
 			continue
 		case len(taken) > 0 && taken[0].Key < int64(at):
-			p.slot[process] = taken.Pop()
+			p.slot[chain] = taken.Pop()
 		default:
-			p.slot[process] = int32(p.width)
+			p.slot[chain] = int32(p.width)
 			p.width++
 		}
-		taken.Push(int64(horizon[p.place[ops[len(ops)-1]]+1]), p.slot[process])
+		taken.Push(int64(horizon[p.place[ops[len(ops)-1]]+1]), p.slot[chain])
 	}
 }
 
@@ -148,7 +145,7 @@ func (p *causalPasts) listWrites() {
 	v := p.r.v
 	places := slices.DeleteFunc(algo.Identity(len(p.order)), func(at int32) bool { return p.r.write[p.order[at]] < 0 })
 	key := func(at int32) int32 { return v.Key[p.order[at]] }
-	slot := func(at int32) int32 { return p.slot[v.Process[p.order[at]]] }
+	slot := func(at int32) int32 { return p.slot[p.r.chain[p.order[at]]] }
 	// Grouping keeps the order within each group, so this sorts by key, then by slot, and then by place.
 	places = algo.Group(p.width, places, slot).All
 	places = algo.Group(len(p.r.initial), places, key).All
@@ -179,9 +176,9 @@ func (p *causalPasts) sourcePlace(x int32) int32 {
 // precedes reports whether a is in the causal past of b, and is not b. It may be false by mistake
 // if b lies beyond the horizon of the session of a, where another session has the slot.
 func (p *causalPasts) precedes(a, b int32) bool {
-	process := p.r.v.Process
-	known := p.vector(b)[p.slot[process[a]]]
-	return a != b && known > p.place[a] && process[p.order[known-1]] == process[a]
+	chain := p.r.chain
+	known := p.vector(b)[p.slot[chain[a]]]
+	return a != b && known > p.place[a] && chain[p.order[known-1]] == chain[a]
 }
 
 // rivals calls visit with the writes that x may have missed: for each session, its last write of

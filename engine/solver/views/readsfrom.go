@@ -36,6 +36,14 @@ type reader struct {
 	sure      []bool    // operations that happened for sure
 	saw       []int32   // the assignment: by operation, writer, initially or undecided
 
+	// A pending operation precedes nothing, so the order of a session that goes on after timeouts is a tree. previous has
+	// the parent of each operation: the last completed one before it in its session, or -1.
+	previous []int32
+	// chains divides the operations into totally ordered lists. There is one for each session, and another for each
+	// pending operation after which its session went on. chain has the index of each operation's list.
+	chains [][]int32
+	chain  []int32
+
 	// conditional names some write whose condition is left unchecked, or is "".
 	conditional string
 
@@ -147,11 +155,37 @@ func (r *reader) sessions() {
 	for x, p := range r.v.Process {
 		r.session[p][r.rank[x]] = int32(x)
 	}
+	r.branchAtTimeouts()
 }
 
-// after reports whether b stands later than a in the session of both.
+// branchAtTimeouts sets previous, chains and chain.
+func (r *reader) branchAtTimeouts() {
+	r.previous = make([]int32, r.v.N)
+	r.chains = slices.Clone(r.session)
+	r.chain = slices.Clone(r.v.Process)
+	for process, ops := range r.session {
+		last := int32(-1)
+		hasBranches := false
+		for i, x := range ops {
+			r.previous[x] = last
+			if !r.v.Info[x] {
+				last = x
+			} else if i+1 < len(ops) {
+				hasBranches = true
+				r.chain[x] = int32(len(r.chains))
+				r.chains = append(r.chains, ops[i:i+1])
+			}
+		}
+		if hasBranches {
+			isBranch := func(x int32) bool { return r.chain[x] != int32(process) }
+			r.chains[process] = slices.DeleteFunc(slices.Clone(ops), isBranch)
+		}
+	}
+}
+
+// after reports whether session order puts b after a.
 func (r *reader) after(a, b int32) bool {
-	return r.v.Process[a] == r.v.Process[b] && r.rank[a] < r.rank[b]
+	return !r.v.Info[a] && r.v.Process[a] == r.v.Process[b] && r.rank[a] < r.rank[b]
 }
 
 // statesForCandidates returns the budget that it takes to call candidates. If values repeat, its

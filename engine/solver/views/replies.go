@@ -125,7 +125,8 @@ func (r *reader) valuesAreUnique() bool {
 // firstToLearnOf returns the read by which a write of another client entered the causal past of the
 // client of x, if that read came before x. Otherwise it returns -1.
 func (p *causalPasts) firstToLearnOf(write, x int32) int32 {
-	earlier := p.r.session[p.r.v.Process[x]][:p.r.rank[x]]
+	chain := p.r.chains[p.r.chain[x]]
+	earlier := chain[:sort.Search(len(chain), func(i int) bool { return p.r.rank[chain[i]] >= p.r.rank[x] })]
 	first := sort.Search(len(earlier), func(i int) bool { return p.precedes(write, earlier[i]) })
 	// precedes tests for the causal past, but may be false by mistake (past.go). So make sure that this operation
 	// read what led to the write.

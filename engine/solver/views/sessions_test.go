@@ -19,8 +19,8 @@ var sessionsN = flag.Int("sessions.n", 1000, "histories for TestManySessions")
 
 // shortSessions is a history of two registers, whose few clients often start a new
 // session, and read any of the last few values. Its times say little. Values repeat in
-// some of the shorter ones.
-func shortSessions(t *testing.T, rng *rand.Rand, n int) *spec.Subject {
+// some of the shorter ones. With byClient, a session instead goes on after each of its many timeouts.
+func shortSessions(t *testing.T, rng *rand.Rand, n int, byClient bool) *spec.Subject {
 	distinct := int64(n + 1)
 	if n <= 10 && rng.IntN(2) == 0 {
 		distinct = 2 + rng.Int64N(2)
@@ -37,7 +37,15 @@ func shortSessions(t *testing.T, rng *rand.Rand, n int) *spec.Subject {
 		} else {
 			op.F, op.In, written[key] = "write", models.Write(history.Int((i+1)%distinct)), append(values, (i+1)%distinct)
 		}
-		if rng.IntN(4) == 0 {
+		if byClient && rng.IntN(2) == 0 {
+			op.Outcome = history.Info
+			h.Header.Sessions = history.SessionsByClient
+			if err := h.SetClient(next, history.Int(int64(client))); err != nil {
+				t.Fatal(err)
+			}
+			clients[client] = next
+			next++
+		} else if !byClient && rng.IntN(4) == 0 {
 			if clients[client], skew[next], next = next, rng.Int64N(12), next+1; rng.IntN(2) == 0 {
 				op.Outcome, op.Return = history.Info, history.Never
 			}
@@ -56,9 +64,10 @@ func shortSessions(t *testing.T, rng *rand.Rand, n int) *spec.Subject {
 func TestManySessions(t *testing.T) {
 	effort.Slow(t)
 	counts := map[string]*[2]int{}
-	for i := range *sessionsN {
+	for i := range 2 * *sessionsN {
+		byClient := i >= *sessionsN
 		rng := rand.New(rand.NewPCG(*evidenceSeed, uint64(i)))
-		s, l := shortSessions(t, rng, 6+rng.IntN(1+[...]int{0, 4, 80, 80}[rng.IntN(4)])), levels[i%4]
+		s, l := shortSessions(t, rng, 6+rng.IntN(1+[...]int{0, 4, 80, 80}[rng.IntN(4)]), byClient), levels[i%4]
 		p, restore := problem(s), views.SetFewSessions(0)
 		p.Mute = true
 		got, err := l.decide(p)

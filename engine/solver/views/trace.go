@@ -74,9 +74,9 @@ func (t *trace) has(a, b int32) bool {
 // causality adds the sessions and what was seen.
 func (t *trace) causality() {
 	for _, ops := range t.r.session {
-		for i, x := range ops {
-			if i > 0 {
-				t.before(ops[i-1], x, spec.StepSession)
+		for _, x := range ops {
+			if previous := t.r.previous[x]; previous >= 0 {
+				t.before(previous, x, spec.StepSession)
 			}
 			if w := t.r.saw[x]; w >= 0 {
 				t.before(w, x, spec.StepSaw)

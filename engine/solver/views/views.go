@@ -223,10 +223,11 @@ func (w view) search(members []bool, b budget.Budget, mute bool) (spec.Part, err
 	if err != nil {
 		return spec.Part{}, err
 	}
+	session := order.Session(sub, nil, false) // while sub still says which operations are pending
 	if w.causes != nil {
 		m, sub = w.required(m, sub, keep)
 	}
-	rules := &order.Rules{View: sub, Hard: []order.Source{order.Session(sub, nil, false)}}
+	rules := &order.Rules{View: sub, Hard: []order.Source{session}}
 	if w.edges != nil {
 		rules.Hard = append(rules.Hard, w.edges(keep, sub))
 	}

@@ -107,7 +107,7 @@ func unchanged(*verify.File) {}
 // shortHistory returns a history that may break any guarantee. Some read and some completed write have a position.
 func shortHistory(r *rand.Rand, s store) []operation {
 	w := workload{store: s, ops: 4 + r.IntN(6), clients: 1 + r.IntN(3), keys: 1 + r.IntN(2), values: 2, lag: 2,
-		timeouts: 0.3, lostHints: pick(r, 0, 0, 0.3), waitsForKey: r.IntN(3) == 0}
+		timeouts: 0.3, lostHints: pick(r, 0, 0, 0.3), waitsForKey: r.IntN(3) == 0, keepsSessions: r.IntN(2) == 0}
 	ops := w.run(r)
 	switch a, b := &ops[r.IntN(len(ops))], &ops[r.IntN(len(ops))]; {
 	case a.isRead && r.IntN(2) == 0:

@@ -94,10 +94,15 @@ func (e *execution) has(guarantee string) bool {
 
 func (e *execution) happened(x int) bool { return e.ops[x].isRead || e.rank(x) >= 0 }
 
+// precedesInSession is for a later operation of the list.
+func (o operation) precedesInSession(later operation) bool {
+	return o.process == later.process && !o.isPending
+}
+
 func (e *execution) keepsGuarantees() bool {
 	for b, later := range e.ops {
 		for a, earlier := range e.ops[:b] {
-			if earlier.process == later.process && e.happened(b) && !slices.Contains(isolationLevels, e.level) &&
+			if earlier.precedesInSession(later) && e.happened(b) && !slices.Contains(isolationLevels, e.level) &&
 				!e.keepsPair(a, b) {
 				return false
 			}
@@ -131,7 +136,7 @@ func (e *execution) isCausal() bool {
 	for range e.ops {
 		for b, later := range e.ops {
 			for a, earlier := range e.ops {
-				if a < b && earlier.process == later.process || later.isRead && e.source[b] == a {
+				if a < b && earlier.precedesInSession(later) || later.isRead && e.source[b] == a {
 					past[b] |= past[a] | 1<<a
 				}
 			}

@@ -51,6 +51,7 @@ type workload struct {
 	deletes                         bool
 	// A client waits for the last version of the key that it knows, or for the last position of the log.
 	waitsForKey, waitsForLog bool
+	keepsSessions            bool // a process goes on after a timeout
 }
 
 type version struct{ position, value int }
@@ -106,7 +107,7 @@ func (w workload) run(r *rand.Rand) (ops []operation) {
 		case o.isPending, o.isRead && r.Float64() < w.lostHints:
 			o.position = noHint
 		}
-		if o.isPending {
+		if o.isPending && !w.keepsSessions {
 			process[client] += w.clients
 		}
 		ops = append(ops, o)
@@ -115,13 +116,16 @@ func (w workload) run(r *rand.Rand) (ops []operation) {
 }
 
 // text returns a history file. Each operation is called soon after the last one of its process, so that they overlap.
+// A process that goes on after a timeout is written as a client with several processes, which are one session.
 func (s store) text(ops []operation, model string) string {
 	var b strings.Builder
-	b.WriteString(`{"pinyon":"history","version":1}` + "\n")
+	b.WriteString(`{"pinyon":"history","version":1,"sessions":"client"}` + "\n")
 	free := map[int]int{}
+	timeouts := map[int]int{}
 	for i, o := range ops {
 		now := 1000 * (i + 10)
-		fmt.Fprintf(&b, `{"process":%d,%s,"invoke":%d`, o.process, o.call(model), max(free[o.process], now-8000))
+		fmt.Fprintf(&b, `{"client":%d,"process":"%[1]d.%d",%s,"invoke":%d`,
+			o.process, timeouts[o.process], o.call(model), max(free[o.process], now-8000))
 		free[o.process] = now + 200
 		hint := s.writeHint
 		if o.isRead {
@@ -131,6 +135,7 @@ func (s store) text(ops []operation, model string) string {
 			fmt.Fprintf(&b, `,"hints":{%q:%d}`, hint, o.position)
 		}
 		if o.isPending {
+			timeouts[o.process]++
 			b.WriteString(`,"outcome":"info"}` + "\n")
 		} else {
 			fmt.Fprintf(&b, `,"return":%d,"outcome":"ok"}`+"\n", now+100)

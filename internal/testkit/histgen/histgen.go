@@ -87,6 +87,9 @@ func (g *Gen) Next() *Case {
 	c.Model = g.o.Models[g.r.IntN(len(g.o.Models))]
 	c.Raw.Header.Model = c.Model
 	g.header(c.Raw)
+	if c.Number%3 == 2 {
+		c.Raw.Header.Sessions = history.SessionsByClient
+	}
 	g.shape(c.Raw, c.Model)
 	var order []int
 	if g.o.Weak {

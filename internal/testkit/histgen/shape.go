@@ -28,6 +28,7 @@ func (g *Gen) intervals(raw *history.Records, n int) {
 		unanswered = []int{1, 4, 8}[g.r.IntN(3)]
 	}
 	process := len(lanes)
+	clients := make([]history.Value, len(lanes)) // by process; Absent stands for the process itself
 	for lane, count := range lanes {
 		p := lane
 		for _, at := range g.times(count, span) {
@@ -40,11 +41,15 @@ func (g *Gen) intervals(raw *history.Records, n int) {
 				op.Outcome, op.Return = history.Info, 0
 				p = process // the client goes on as another process
 				process++
+				clients = append(clients, history.Int(int64(lane)))
 			case g.chance(1, 14):
 				op.Outcome = history.Fail
 			}
 			raw.Ops = append(raw.Ops, op)
 		}
+	}
+	if raw.Header.Sessions == history.SessionsByClient {
+		raw.Clients = clients
 	}
 }
 

@@ -109,7 +109,8 @@ func tellStep(s *story.Story, step spec.Step) (l story.Link, said string) {
 		if step.After >= 0 {
 			before = step.After
 		}
-		if e.View.Process[before] == e.View.Process[step.Read] && e.ByCall(before, step.Read) < 0 {
+		isOwn := e.View.Process[before] == e.View.Process[step.Read] && !e.View.Info[before]
+		if isOwn && e.ByCall(before, step.Read) < 0 {
 			return l, fmt.Sprintf("%s ran %s before %s, so %s is the later write",
 				e.Client(before), s.Ref(before), s.Ref(step.Read), to)
 		}

@@ -288,3 +288,15 @@
   new: ''
   test: TestUntimedFiles
   package: cmd
+
+- rule: Processes of a client whose calls overlap stay separate sessions.
+  file: sessions.go
+  old: 'isSequential := h.areSequential(ops, clock)'
+  new: 'isSequential := true'
+  test: TestSessionsByClient
+
+- rule: A timeout sorts before the next call of its session, even at the same instant.
+  file: sessions.go
+  old: 'if v.Info[x] && v.Sessions == SessionsByClient {'
+  new: 'if false {'
+  test: TestSessionsByClient

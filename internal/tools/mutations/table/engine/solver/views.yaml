@@ -308,3 +308,17 @@
   test: TestViewsEqualTwin
   package: consistency
   args: [-breadth.n=20000]
+
+- rule: A pending operation binds no later operation of its session.
+  file: guarantees.go
+  old: 'if r.v.Info[x] { // it binds no later operation of the session'
+  new: 'if false {'
+  test: TestViewsEqualTwin
+  package: consistency
+
+- rule: A pending operation is not in the causal past of the rest of its session.
+  file: readsfrom.go
+  old: 'hasBranches = true'
+  new: 'hasBranches, last = true, x'
+  test: TestViewsEqualTwin
+  package: consistency
