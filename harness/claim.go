@@ -60,6 +60,7 @@ func claimOf(sent adapter.Claim, name string) (c Claim, err error) {
 		Converges:        sent.Converges,
 		Durable:          sent.Durable,
 		MovingClients:    sent.MovingClients,
+		Sessions:         sent.Sessions,
 		LogErrors:        sent.LogErrors,
 		Actions:          sent.Actions,
 		Survives:         algo.Map(sent.Survives, func(name string) faultnet.Kind { return faultnet.Kind(name) }),
@@ -106,6 +107,8 @@ func (c Claim) checkValues(sent adapter.Claim) error {
 	case !slices.Contains([]string{"", adapter.OneSession, adapter.SessionPerNode, adapter.NoMoves}, c.MovingClients):
 		return fmt.Errorf("claim: moving_clients is %q; expected %s, %s or %s",
 			c.MovingClients, adapter.OneSession, adapter.SessionPerNode, adapter.NoMoves)
+	case !slices.Contains([]string{"", history.SessionsByClient, history.SessionsByProcess}, c.Sessions):
+		return fmt.Errorf("claim: sessions is %q; expected client or process", c.Sessions)
 	case sent.FailoverMS < 0 || sent.FailoverMS > time.Hour.Milliseconds():
 		return fmt.Errorf("claim: failover_ms is %d; expected milliseconds, up to an hour", sent.FailoverMS)
 	}

@@ -61,6 +61,8 @@ func (c *Config) newLoad(
 		Clock:    clock,
 		Recorder: rec,
 		Moves:    c.moves(),
+
+		KeepsTokens: c.sessions() == history.SessionsByClient,
 	}}
 	if l.observer, err = c.observe(cl, l.Load); err != nil {
 		return nil, err

@@ -95,6 +95,10 @@ func (f *ClusterFile) overrideClaim(c Claim) Claim {
 		c.MovingClients = ""
 	}
 	c.MovingClients = cmp.Or(f.parsed.Claim.MovingClients, c.MovingClients)
+	if f.Level() != "" && f.Level() != c.Level { // so is what it promises after a timeout
+		c.Sessions = ""
+	}
+	c.Sessions = cmp.Or(f.parsed.Claim.Sessions, c.Sessions)
 	c.Level = cmp.Or(f.parsed.Claim.Level, c.Level)
 	if f.parsed.Claim.Oracles != nil {
 		c.Oracles = f.parsed.Claim.Oracles

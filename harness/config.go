@@ -127,6 +127,7 @@ func (c *Config) header(t faultnet.Topology, granularity int64) *history.Header 
 	return &history.Header{Model: cmp.Or(c.Model, claim.Model), Level: cmp.Or(c.Level, claim.Level), Oracles: c.oracles(claim), Initial: claim.Initial, NilRead: claim.NilRead,
 		ClockError: history.ClockError{All: granularity}, Nodes: t.Dialed(), Seed: history.Int(int64(c.Seed)),
 		PendingExpires: int64(c.expiry()),
+		Sessions:       c.sessionsInHeader(),
 		Source:         "pinyon run: " + claim.Name, Started: time.Now().UTC().Format(time.RFC3339)}
 }
 

@@ -6,9 +6,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 
+	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/clients"
@@ -39,6 +39,9 @@ func (c *Config) whyNoClientCanMove() error {
 	case claim.MovingClients != adapter.OneSession && workload.ModelEntry(model).Traits.Workload.FollowsClients:
 		return fmt.Errorf("the model %s compares the calls of a client across its connections, so --moving-clients needs "+
 			"a claim whose moving_clients is %s", model, adapter.OneSession)
+	case claim.MovingClients != adapter.OneSession && claim.Sessions == history.SessionsByClient:
+		return fmt.Errorf("with sessions: client, all connections of a client are one session, so --moving-clients needs "+
+			"a claim whose moving_clients is %s", adapter.OneSession)
 	case nodes == 1:
 		return errors.New("there is only one node; add nodes, or leave out --moving-clients")
 	case c.Clients <= nodes:
@@ -78,21 +81,18 @@ func (s *Summary) moveCaveat() string {
 // moveNotices says how the run has treated the sessions of moving clients, where a user might expect otherwise.
 func (c *Config) moveNotices() []string {
 	claim := c.Target.Claim()
-	claimed := filepath.Base(cmp.Or(claim.Level, "linearizable")) // the run has its own copy of a level in a file
-	// Real time orders the calls of a client even if they are in different sessions.
-	hasRealTime := slices.Contains([]string{"linearizable", "strict-serializable"}, cmp.Or(c.Level, claimed))
 	switch {
 	case !c.clientsMove():
 	case claim.MovingClients == "":
 		return []string{fmt.Sprintf("the claim of %s does not say whether it holds for clients that move, so each had a "+
 			"separate session at each node; to check sessions across nodes, set its moving_clients to %s",
 			claim.Name, adapter.OneSession)}
-	case claim.MovingClients == adapter.SessionPerNode && !hasRealTime:
+	case claim.MovingClients == adapter.SessionPerNode && !c.ordersSessionsByTime():
 		return []string{"no session guarantee was checked across nodes, because the claim's moving_clients is " +
 			adapter.SessionPerNode + " and not " + adapter.OneSession}
-	case claim.MovingClients == adapter.OneSession && filepath.Base(cmp.Or(c.Level, claimed)) != claimed:
+	case claim.MovingClients == adapter.OneSession && !c.checksClaimedLevel():
 		return []string{fmt.Sprintf("each client kept its session when it moved, as %s allows at its own level, %s; "+
-			"to keep sessions at one node, use --moving-clients=false", claim.Name, claimed)}
+			"to keep sessions at one node, use --moving-clients=false", claim.Name, c.claimedLevel())}
 	}
 	return nil
 }

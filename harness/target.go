@@ -95,6 +95,7 @@ type Claim struct {
 	Converges        bool
 	Durable          bool
 	MovingClients    string
+	Sessions         string
 	LogErrors        []string
 	Actions          []adapter.Action // if there are any, the Target is an Actor
 	Survives         []faultnet.Kind

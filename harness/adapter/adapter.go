@@ -100,6 +100,9 @@ type Claim struct {
 	// MovingClients says how far the claim holds for a client that goes on at another node: OneSession,
 	// SessionPerNode or NoMoves. With "", clients move only if the user asks for that, and have a session per node.
 	MovingClients string `json:"moving_clients,omitempty"`
+	// Sessions is "client" if a client's session goes on after a timeout, on its next connection, and "process" if it
+	// ends there. The default is "client" with OneSession, and otherwise "process".
+	Sessions string `json:"sessions,omitempty"`
 }
 
 // The values of Claim.MovingClients.

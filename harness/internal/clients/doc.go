@@ -6,8 +6,9 @@
 //
 // A client knows three outcomes, and never claims more than it can prove: history.OK, history.Fail (certainly no
 // effect) and history.Info (pending: nobody knows). After a pending operation it goes on as a new process, with a new
-// connection, so that a late effect cannot break its session order. An operation for which it could not connect was
-// never sent, and is in no history.
+// connection, so that a late effect cannot break its session order. The history names the client of each process, so a
+// check can still keep its completed operations in order. An operation for which it could not connect was never sent,
+// and is in no history.
 //
 // With Moves, the first client of each node stays there, so that every node is under load whatever the others do. The
 // others change nodes at random and after failures (moves.go), and visit a paused or isolated node just before it comes

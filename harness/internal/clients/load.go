@@ -41,6 +41,8 @@ type Load struct {
 	Clock    runclock.Clock
 	Recorder *history.Recorder
 	Moves    *Moves // nil: each client stays with its node
+	// KeepsTokens says that a client's SessionToken outlives a timeout, because the store's session does.
+	KeepsTokens bool
 
 	Listeners []func(Attempt) // are told of every attempt, from many goroutines at once
 	Behind    func() bool     // whether to wait before the next operation; may be nil

@@ -41,11 +41,17 @@ type process struct {
 	token    json.RawMessage // see SessionToken
 }
 
+func (p *process) begin(number int) {
+	p.hasBegun = true
+	p.number = number
+}
+
 // tokenKey is the key under which a context carries the result of SessionToken.
 type tokenKey struct{}
 
 // SessionToken returns, from the context of a ConnectFunc, the variable in which a connection can keep what a store's
-// driver would take along to another node, such as the last position that it saw. It is cleared when the process ends.
+// driver would take along to another node, such as the last position that it saw. It is cleared when the process ends,
+// except by a timeout under Load.KeepsTokens.
 func SessionToken(ctx context.Context) *json.RawMessage {
 	token, _ := ctx.Value(tokenKey{}).(*json.RawMessage)
 	return cmp.Or(token, new(json.RawMessage))
@@ -106,7 +112,7 @@ func (s *Session) connect() error {
 	}
 	s.client = client
 	if !s.process.hasBegun {
-		*s.process = process{hasBegun: true, number: number}
+		s.process.begin(number)
 	}
 	return nil
 }
@@ -125,7 +131,7 @@ func (s *Session) Do(op workload.Operation) workload.Result {
 		}
 	}
 	if !s.process.hasBegun { // the last one has ended with a timeout at another node
-		*s.process = process{hasBegun: true, number: l.nextProcess()}
+		s.process.begin(l.nextProcess())
 	}
 	id := l.ids.Add(1) - 1
 	ctx, cancel := s.limit(s.Timeout)
@@ -142,7 +148,11 @@ func (s *Session) Do(op workload.Operation) workload.Result {
 	l.counts[r.Outcome].Add(1)
 	s.publish(Attempt{Op: op, Result: r, Called: called, Sent: true})
 	if r.Outcome == history.Info {
-		s.Close() // the process retires: whether its operation happens later, nobody knows
+		token := s.process.token
+		s.Close()                                       // the process retires: whether its operation happens later, nobody knows
+		if l.KeepsTokens && s.owner != history.Absent { // the admin's processes belong to no client
+			s.process.token = token
+		}
 	}
 	return r
 }

@@ -74,6 +74,7 @@ func ParseClient(path string, data []byte) (*Client, error) {
 
 		AllowUnavailable: given.AllowUnavailable,
 		MovingClients:    given.MovingClients,
+		Sessions:         given.Sessions,
 	}
 	// In a built-in workload, a store cannot tell one client at several nodes from several clients.
 	if given.MovingClients == "" && client.HTTP != nil && client.HTTP.Get("workload") == nil {

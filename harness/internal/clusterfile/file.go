@@ -78,7 +78,7 @@ type Overrides struct {
 	Model, ModelCommand, Level                   string
 	Oracles                                      []string
 
-	MovingClients                   string
+	MovingClients, Sessions         string
 	PrimaryOnly, Converges, Durable *bool // nil leaves that part of the claim to the adapter
 
 	faultsupport.Declarations

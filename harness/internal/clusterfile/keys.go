@@ -90,6 +90,11 @@ var fileKeys = yamlkey.List{
 		Doc:     "What holds for [clients that move](runs.md#moving-clients): `one-session`, `session-per-node` or `never`.",
 		Default: "the adapter's, unless the file sets another `level`",
 	},
+	{
+		Name:    "sessions",
+		Doc:     "`client` if a [session goes on after a timeout](runs.md#sessions-and-timeouts), or `process` if it ends there.",
+		Default: "the adapter's, or else `client` with `moving_clients: one-session`",
+	},
 	{Name: "primary_only", Doc: "`true` if only a primary serves reads.", Default: "the adapter's"},
 	{
 		Name:    "converges",

@@ -26,6 +26,7 @@ func (r *reader) readRecovery(file *File) {
 	file.Claim.Converges = r.optionalBool("converges")
 	file.Claim.Durable = r.optionalBool("durable")
 	file.Claim.MovingClients = r.choice("moving_clients", adapter.OneSession, adapter.SessionPerNode, adapter.NoMoves)
+	file.Claim.Sessions = r.choice("sessions", "client", "process")
 	file.Claim.LogErrors = r.list("log_errors")
 	r.checkPartOfClaim("log_errors", faultsupport.Declarations{LogErrors: file.Claim.LogErrors})
 }

@@ -58,3 +58,9 @@
   old: 'Client: s.owner, '
   new: ''
   test: TestClientOutlivesItsProcesses
+
+- rule: A client whose session survives a timeout keeps its token.
+  file: session.go
+  old: 'if l.KeepsTokens && s.owner != history.Absent {'
+  new: 'if false {'
+  test: TestATokenOutlivesATimeoutOnlyIfClaimed
