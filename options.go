@@ -66,6 +66,10 @@ type Options struct {
 	// Default: the header's limit, or none; negative: none.
 	PendingExpires time.Duration
 
+	// Sessions says whether a timeout ends a session. With "process", the default, it does. With "client", a client's
+	// completed calls stay in order across its timeouts.
+	Sessions string
+
 	// How to run the check.
 
 	Key       *string       // check only this key, e.g. new("k1")
@@ -131,7 +135,7 @@ func (o Options) internal() pipeline.Options {
 		NilRead: o.NilRead, FailCas: o.FailCas, Numeric: o.Numeric, Ties: o.Ties, ClockError: o.ClockError,
 		Following: o.Following.KeepGoing || o.Following.PendingExpires != 0 || o.Following.Violation != nil || o.Following.Totals != nil,
 		Key:       o.Key, Anomalies: o.Anomalies, MaxStaleness: o.MaxStaleness, Staleness: o.Staleness,
-		NoAdvice: o.NoAdvice, ViolationFound: o.ViolationFound, PendingExpires: o.PendingExpires,
+		NoAdvice: o.NoAdvice, ViolationFound: o.ViolationFound, PendingExpires: o.PendingExpires, Sessions: o.Sessions,
 		Engine: consistency.Options{
 			Engine: o.Engine, NoSplit: o.NoSplit, FailFast: o.FailFast, Workers: o.Workers, Debug: o.Debug, Progress: o.Progress,
 			Timeout: o.Budget, MaxStates: o.MaxStates, MaxMemory: o.MaxMemory,

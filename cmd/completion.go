@@ -81,7 +81,7 @@ func (a *app) completeFlags(cmd *cobra.Command) {
 			_ = cmd.RegisterFlagCompletionFunc(name, words)
 		}
 	}
-	for _, name := range []string{"keyed", "numeric", "nil-read", "ties", "order", "fail-cas", "split", "engine", "expect", "color", "to", "network"} {
+	for _, name := range []string{"keyed", "numeric", "nil-read", "ties", "order", "fail-cas", "sessions", "split", "engine", "expect", "color", "to", "network"} {
 		if f := cmd.Flags().Lookup(name); f != nil {
 			_ = cmd.RegisterFlagCompletionFunc(name, fixed(f.Value.(*cli.Choice).Words...))
 		}

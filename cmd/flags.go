@@ -33,6 +33,7 @@ type readFlags struct {
 	keyed, numeric *cli.Choice
 	nilRead, ties  *cli.Choice
 	order, failCas *cli.Choice
+	sessions       *cli.Choice
 	clockError     string
 	pendingExpires time.Duration
 	strict, async  bool
@@ -79,6 +80,9 @@ func (f *readFlags) add(cmd *cobra.Command) {
 	fs.StringVar(&f.clockError, "clock-error", "",
 		"assume that two clocks differ, or one steps back, by at most this much, such as 5ms")
 	cli.AddPendingExpires(fs, &f.pendingExpires, "the header")
+	f.sessions = cli.AddChoice(fs, "sessions", "",
+		"whose calls form a session (with process, a timeout ends the session; with client, the session goes on)",
+		"client", "process")
 	fs.BoolVar(&f.async, "async", false, "allow a client to have several calls in flight at once")
 	fs.BoolVar(&f.strict, "strict", false,
 		"reject a history in which a process continues after an operation with an unknown outcome")
@@ -107,7 +111,7 @@ func (f *readFlags) parse(console *cli.Console, cmd *cobra.Command) (err error) 
 		Model: f.model.String(), Ignore: f.ignore, InitUnknown: f.init == "unknown",
 		Format: f.format, Map: f.mapping, Keyed: f.keyed.Value, Order: f.order.Value, Strict: f.strict, Async: f.async,
 		Stdin: cmd.InOrStdin(), NilRead: f.nilRead.Value, FailCas: f.failCas.Value, Ties: f.ties.Value,
-		Answers: strings.Join(f.answers, ","), PendingExpires: f.pendingExpires,
+		Answers: strings.Join(f.answers, ","), PendingExpires: f.pendingExpires, Sessions: f.sessions.Value,
 	}
 	// The default "exact" is not passed on, because "pinyon verify" would let it override the proof's own setting.
 	if f.numeric.Value == "equal" {

@@ -39,7 +39,7 @@ var flagGroups = []flagGroup{
 	{"Measuring", "seeds rival rival-seeds rival-timeout quick update baseline one"},
 	{"Measuring hints", "paper long record-for record"},
 	{"Reading the history", "format map together ignore keyed async strict"},
-	{"What the history means", "init answer nil-read fail-cas numeric order ties clock-error"},
+	{"What the history means", "init answer nil-read fail-cas numeric order ties clock-error sessions"},
 	{"Checking", "model model-command level oracle max-staleness pending-expires key " +
 		"require allow expect online shrink fail-fast"},
 	{"Continuous checking", "follow keep-going metrics max-history"},

@@ -27,6 +27,7 @@ var placeholders = map[string]string{
 	"engine":         "NAME",
 	"expect":         "VERDICT",
 	"fail-cas":       "RULE",
+	"sessions":       "OWNER",
 	"faults":         "FAULTS",
 	"format":         "FORMAT",
 	"html":           "FILE",

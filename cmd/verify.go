@@ -97,7 +97,7 @@ func proofRules(p *verify.File) string {
 	}
 	for _, w := range [][2]string{
 		{"ignore", strings.Join(p.Ignore, ",")}, {"answer", p.Answers}, {"nil-read", p.NilRead},
-		{"fail-cas", p.Rules.FailCas}, {"numeric", p.Rules.Numeric},
+		{"fail-cas", p.Rules.FailCas}, {"numeric", p.Rules.Numeric}, {"sessions", p.Rules.Sessions},
 	} {
 		if w[1] != "" {
 			words = append(words, w[0]+" "+w[1])

@@ -125,6 +125,12 @@ func SettlingOf(l Level) *converge.Settling { return l.builtIn.Settling }
 // isolation level. A level such as causal does not, because its processes may see different orders.
 func (l Level) HasSingleOrder() bool { return l.builtIn.HasSingleOrder() }
 
+// OrdersAcrossProcesses reports whether l may require more of joined, which is recorded.WithSessionsByClient(), than of
+// recorded. It does not if l ignores sessions, or if real time gives the same order.
+func (l Level) OrdersAcrossProcesses(recorded, joined *history.View) bool {
+	return l.internal().OrdersAcrossProcesses(recorded, joined)
+}
+
 // IsEventual reports whether l is the built-in level eventual, with or without a time.
 func (l Level) IsEventual() bool { return l.builtIn.IsEventual() }
 

@@ -81,6 +81,7 @@ type rulesReport struct {
 	Numeric    string `json:"numeric"`
 
 	PendingExpires string `json:"pending_expires,omitempty"`
+	Sessions       string `json:"sessions,omitempty"`
 }
 
 type counts struct {
@@ -231,7 +232,8 @@ func reportOf(in *Input) fileReport {
 	}
 	v, c, r := in.Verdict, in.Verdict.Counts, in.Rules
 	f.Model, f.Verdict, f.Summary, f.Split = v.Model, v.Kind.String(), history.Readable(Summary(v)), v.Split
-	f.Rules = &rulesReport{r.Initial, r.NilRead, r.FailCas, r.Ties, r.ClockError, r.Order, r.Numeric, r.PendingExpires}
+	f.Rules = &rulesReport{r.Initial, r.NilRead, r.FailCas, r.Ties, r.ClockError, r.Order, r.Numeric, r.PendingExpires,
+		r.Sessions}
 	f.Counts = &counts{c.OK + c.Fail + c.Info, c.OK, c.Fail, c.Info, r.Observed, c.Constrained, c.Keys}
 	f.Budget = &limits{in.Budget.Time.String(), in.Budget.States, in.Budget.Memory}
 	f.Stats = &stats{ElapsedNS: v.Elapsed.Nanoseconds(), KeysNS: []int64{}}

@@ -96,6 +96,8 @@ type Rules struct {
 
 	// PendingExpires is the time within which a pending operation takes effect, if it ever does; "": no limit.
 	PendingExpires string
+	// Sessions is "client" or "process", or "" if nobody has said whether a timeout ends a session.
+	Sessions string
 	// Observed counts the refused compare-and-sets that became observations
 	// (FailCas observe).
 	Observed int
@@ -115,6 +117,7 @@ func (r Rules) Meanings() []string {
 	for _, rule := range [][2]string{
 		{"nil-read", r.NilRead}, {"fail-cas", r.FailCas}, {"numeric", r.Numeric}, {"order", r.Order},
 		{"ties", r.Ties}, {"clock-error", r.ClockError}, {"pending-expires", r.PendingExpires},
+		{"sessions", r.Sessions},
 	} {
 		if rule[1] != "" && rule[1] != "0s" && (rule[0] != "ties" || r.Order != "file") {
 			list = append(list, r.meaning(rule[0], rule[1]))
@@ -155,6 +158,8 @@ var meanings = map[string]string{
 	"order file":          "events are ordered by line",
 	"ties concurrent":     "events at one instant are concurrent",
 	"ties precede":        "a return precedes a call at the same instant",
+	"sessions client":     "a session goes on after a timeout",
+	"sessions process":    "a timeout ends a session",
 	"clock-error by node": "clock error given for each node",
 }
 

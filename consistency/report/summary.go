@@ -129,7 +129,7 @@ func (in *Input) unusualRules() (list []string) {
 	for _, rule := range [][3]string{
 		{"nil-read", r.NilRead, d.NilRead}, {"fail-cas", r.FailCas, d.FailCas}, {"order", r.Order, d.Order.String()},
 		{"ties", r.Ties, d.Ties.String()}, {"clock-error", r.ClockError, "0s"}, {"numeric", r.Numeric, "exact"},
-		{"pending-expires", r.PendingExpires, ""},
+		{"pending-expires", r.PendingExpires, ""}, {"sessions", r.Sessions, history.SessionsByProcess},
 	} {
 		if rule[1] != "" && rule[1] != rule[2] {
 			list = append(list, r.meaning(rule[0], rule[1]))

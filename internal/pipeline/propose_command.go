@@ -23,7 +23,7 @@ func command(ctx context.Context, o *Options, path string) commandline.Line {
 		{"model", o.Model}, {"model", o.Definitions.Model.Name}, {"level", o.Level}, {"max-staleness", o.MaxStaleness},
 		{"init", o.Init.Text()}, {"nil-read", o.NilRead}, {"fail-cas", o.FailCas}, {"numeric", o.Numeric},
 		{"ties", o.Ties}, {"order", o.Parse.Order}, {"keyed", o.Parse.Keyed}, {"answer", o.Answers},
-		{"pending-expires", interpret.ExpiryText(o.PendingExpires)},
+		{"pending-expires", interpret.ExpiryText(o.PendingExpires)}, {"sessions", o.Sessions},
 	} {
 		line = line.WithDefault(flag[0], flag[1])
 	}

@@ -13,7 +13,7 @@ import (
 // flagsThatRunsLack are the flags with which "pinyon check" reads a history, other than those for the model.
 var flagsThatRunsLack = []string{
 	"--answer", "--async", "--clock-error", "--fail-cas", "--format", "--ignore", "--init", "--keyed", "--map",
-	"--nil-read", "--numeric", "--order", "--strict", "--ties", "--together",
+	"--nil-read", "--numeric", "--order", "--sessions", "--strict", "--ties", "--together",
 }
 
 // AdviceForRun says how to follow the advice in texts, which are about a run. recheck is the command that checks

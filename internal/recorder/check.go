@@ -173,7 +173,7 @@ func (l *opLog[In, Out]) finish(o pipeline.Options) (result *pipeline.Result) {
 	}
 	ops := l.byCall()
 	h := l.history(ops)
-	o.SettleExpiry(&h.Header) // so that a saved history has the limit
+	o.SettleTimeouts(&h.Header) // so that a saved history has these settings
 	saved, err := l.id.historyToReplay(l.t)
 	outsideBubble(func() {
 		switch {

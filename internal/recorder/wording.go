@@ -120,7 +120,7 @@ var recorderOptionNames = map[string]string{
 	"model": "Options.Model", "nil-read": "Options.NilRead", "numeric": "Options.Numeric",
 	"allow":  "Options.Allow",
 	"oracle": "Options.Oracles", "require": "Options.Require", "staleness": "Options.Staleness",
-	"workers": "Options.Workers",
+	"workers": "Options.Workers", "sessions": "Options.Sessions",
 }
 
 // stressOptionNames is like recorderOptionNames, for pinyon.StressOptions.

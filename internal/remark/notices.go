@@ -54,6 +54,8 @@ var (
 var (
 	StrongerLevelFails = notice("stronger-level-fails", Passes, NoWindow,
 		"The history fails a stronger level, or was undecided at one.")
+	ClientSessionsFail = notice("client-sessions-fail", Passes, FirstWindow,
+		"A client went on as a new process, and with `--sessions client` the history fails or was undecided.")
 	LenientModelPasses = notice("lenient-model-passes", Violations, NoWindow,
 		"The history passes with a more lenient model.")
 	RetriesExplain = notice("retries-explain", Violations, NoWindow,

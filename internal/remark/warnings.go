@@ -48,6 +48,8 @@ var (
 		"`--pending-expires` was not applied to a request with several pending attempts.")
 	RetryHintsDiffer = warning("retry-hints-differ", Passes, AnyWindow,
 		"The answers to one request have different hints, which were not used.")
+	SessionsSplit = warning("sessions-split", Passes, AnyWindow,
+		"Pinyon ended a session at a timeout, and with `--sessions client` the history fails or was undecided.")
 	ExpiryUnchecked = warning("expiry-unchecked", Passes, AnyWindow,
 		"`--pending-expires` was not applied to all pending writes.")
 	RestsOnExpiry = warning("rests-on-expiry", Violations, LastWindow,

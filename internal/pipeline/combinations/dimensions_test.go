@@ -22,6 +22,7 @@ const (
 	sources
 	timeouts
 	expiry
+	sessions
 	keys
 	clockError
 	ties
@@ -66,8 +67,9 @@ var dimensions = [dimensionCount]struct {
 	sources:  {name: "sources", inQuestion: true, values: []string{"unrecorded", "recorded"}},
 	timeouts: {name: "timeouts", inQuestion: true, plain: 20, values: []string{"none", "some", "with hints"}},
 	// Some completed operations take longer than either limit.
-	expiry: {name: "expiry", inQuestion: true, plain: 30, values: []string{"never", "2ms", "7ms"}},
-	keys:   {name: "keys", inQuestion: true, values: []string{"1", "2", "3"}},
+	expiry:   {name: "expiry", inQuestion: true, plain: 30, values: []string{"never", "2ms", "7ms"}},
+	sessions: {name: "sessions", inQuestion: true, plain: 40, values: []string{"unstated", "client"}},
+	keys:     {name: "keys", inQuestion: true, values: []string{"1", "2", "3"}},
 	clockError: {name: "clock error", inQuestion: true, plain: 35, warning: "clock.error",
 		values: []string{"none", "all", "by node"}},
 	ties:    {name: "ties", inQuestion: true, plain: 70, values: []string{"concurrent", "precede"}, warning: "ties"},
@@ -194,7 +196,8 @@ var needs = [][]condition{
 	{is(initial, "given"), not(is(modelForm, "several"))},
 	{is(format, "table without times"), plain(ties)},
 	{is(dialect, "guessed answers"), is(modelForm, "built in", "several", "YAML"), plain(nilRead), plain(initial)},
-	{plain(timeouts), plain(expiry)},
+	{plain(timeouts), plain(expiry), plain(sessions)},
+	{is(sessions, "client"), not(is(way, "drop-in")), not(is(extra, "strict=true"))},
 	{is(clockError, "by node"), nativeFormat},
 	{is(statedIn, "header"), nativeFormat},
 	{is(extra, "anomalies=true"), is(object, "transactions")},

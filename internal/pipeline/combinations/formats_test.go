@@ -103,6 +103,19 @@ func (d *draw) record(o operation) record {
 	return r
 }
 
+// lifeOfProcess returns a number for the process of r that changes after each of its timeouts.
+func (r *record) lifeOfProcess() int { return r.process + 100*r.earlierTimeouts }
+
+// nativeCallFields is callFields for the native format, in which a process must not go on after a timeout.
+func (r *record) nativeCallFields() []field {
+	fields := r.callFields()
+	if r.earlierTimeouts > 0 {
+		fields[0].name = "client"
+		fields = append(fields, field{"process", fmt.Sprint(r.lifeOfProcess())})
+	}
+	return fields
+}
+
 func (r *record) callFields() []field {
 	return []field{{"process", fmt.Sprint(r.process)}, {"node", quoted(r.node())},
 		{"f", quoted(r.f)}, {"key", quoted(r.keyName)}, {"in", r.in}}
@@ -119,7 +132,7 @@ func (r *record) resultFields() []field {
 func nativeLines(records []record) (text string) {
 	for _, r := range records {
 		times := []field{{"invoke", nanoseconds(r.call)}, {"return", r.returnText()}}
-		text += jsonObject(slices.Concat(r.callFields(), r.resultFields(), times)...) + "\n"
+		text += jsonObject(slices.Concat(r.nativeCallFields(), r.resultFields(), times)...) + "\n"
 	}
 	return text
 }
@@ -148,7 +161,7 @@ func eventLines(records []record) (text string) {
 		r := records[e.id]
 		fields := append(r.resultFields(), field{"event", `"complete"`})
 		if e.isCall {
-			fields = append(r.callFields(), field{"event", `"invoke"`})
+			fields = append(r.nativeCallFields(), field{"event", `"invoke"`})
 		}
 		if e.isCall || !r.pending || r.hints != nil {
 			fields = append(fields, field{"id", fmt.Sprint(e.id)}, field{"time", nanoseconds(e.time)})

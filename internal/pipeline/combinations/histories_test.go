@@ -30,7 +30,7 @@ func (d *draw) keyCount() int { return d.index(keys) + 1 }
 func decisiveHistory(r *rand.Rand, d draw) ([]operation, dimension) {
 	const attempts = 100
 	candidates := []dimension{
-		analysis, level, oracle, oracle, design, sources, timeouts, expiry, expiry, expiry,
+		analysis, level, oracle, oracle, design, sources, timeouts, expiry, expiry, expiry, sessions, sessions,
 		clockError, ties, initial, nilRead, onlyKey,
 	}
 	candidates = slices.DeleteFunc(candidates, d.isPlain)
@@ -76,7 +76,7 @@ func randomHistory(r *rand.Rand, d *draw) []operation {
 		ops[i].sawNumber = namedWrite(ops, &ops[i])
 	}
 	slices.SortStableFunc(ops, func(a, b operation) int { return cmp.Compare(a.call, b.call) })
-	assignProcesses(r, ops)
+	assignProcesses(r, d, ops)
 	return ops
 }
 
@@ -237,14 +237,21 @@ func disturb(r *rand.Rand, d *draw, ops []operation) {
 }
 
 // assignProcesses gives each operation a process that is idle at its call. ops must be sorted by their calls.
-func assignProcesses(r *rand.Rand, ops []operation) {
+// If sessions go on after timeouts, so do the processes. The formats that do not allow that use lifeOfProcess.
+func assignProcesses(r *rand.Rand, d *draw, ops []operation) {
 	last := make([]*operation, len(ops)+3)
 	for i := range ops {
 		p := pick(r, 0, 0, 1, 2)
-		for last[p] != nil && (last[p].pending || last[p].ret >= ops[i].call) {
+		for last[p] != nil && (last[p].pending && d.isPlain(sessions) || last[p].ret >= ops[i].call) {
 			p++
 		}
 		ops[i].process = p
+		if last[p] != nil {
+			ops[i].earlierTimeouts = last[p].earlierTimeouts
+			if last[p].pending {
+				ops[i].earlierTimeouts++
+			}
+		}
 		last[p] = &ops[i]
 	}
 }

@@ -31,11 +31,15 @@ func (d *draw) limit() time.Duration {
 	return must(time.ParseDuration(d[expiry]))
 }
 
+func (d *draw) inOneSession(a, b *operation) bool {
+	return a.process == b.process && (a.earlierTimeouts == b.earlierTimeouts || !d.isPlain(sessions))
+}
+
 // A pair has what a level needs to say whether an operation a must come before an operation b.
 type pair struct {
 	realTime         bool // a returned or expired before b started
 	longAgo          bool // a returned more than stalenessBound before b started
-	session          bool // a came before b in their process
+	session          bool // a came before b in their session
 	sameKey          bool
 	aWrites, bWrites bool
 }
@@ -53,7 +57,7 @@ func (d *draw) pairOf(a, b *operation, how reading) pair {
 	return pair{
 		realTime: gap > 0 || gap == 0 && d[ties] == "precede",
 		longAgo:  longAgo,
-		session:  a.process == b.process && a.call < b.call && !a.pending,
+		session:  d.inOneSession(a, b) && a.call < b.call && !a.pending,
 		sameKey:  a.key() == b.key(),
 		aWrites:  !a.isRead() || bWrites && d.ordersAsWrite(a, how), // a read may miss a write that kept the value
 		bWrites:  bWrites,

@@ -37,10 +37,12 @@ type operation struct {
 	actions       []action // exactly one, unless it is a transaction
 	isTransaction bool
 	process       int
-	call, ret     time.Duration
-	pending       bool
-	number        int // the hint, or 0
-	sawNumber     int // the number of the write that a get saw, or 0
+	// earlierTimeouts counts those of the process, which is 0 unless its session goes on after them.
+	earlierTimeouts int
+	call, ret       time.Duration
+	pending         bool
+	number          int // the hint, or 0
+	sawNumber       int // the number of the write that a get saw, or 0
 }
 
 func (o *operation) key() int { return o.actions[0].key }

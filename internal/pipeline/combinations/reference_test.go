@@ -166,7 +166,7 @@ func (s *search) oracleOrders(scheme *scheme, a, b *operation) bool {
 		return false
 	}
 	// A function compares the times of one process exactly, and a rule those of one node.
-	if scheme.name == "times" && s.d[oracleForm] == "Go" && a.process == b.process {
+	if scheme.name == "times" && s.d[oracleForm] == "Go" && s.d.inOneSession(a, b) {
 		return a.latest() < b.call
 	}
 	if scheme.name == "times" && s.d[oracleForm] != "Go" && s.d[clockError] == "by node" && a.node() == b.node() {

@@ -54,6 +54,9 @@ func newRequest(d draw, ops []operation) *request {
 	if !d.isPlain(expiry) {
 		q.state("pending-expires", d[expiry], field{"pending_expires", nanoseconds(d.limit())})
 	}
+	if !d.isPlain(sessions) {
+		q.state("sessions", d[sessions], field{"sessions", quoted(d[sessions])})
+	}
 	if !d.isPlain(ties) {
 		q.state("ties", d[ties], field{"ties", quoted(d[ties])})
 	}

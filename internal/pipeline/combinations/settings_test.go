@@ -65,6 +65,7 @@ var settings = []setting{
 	{flag: "debug", option: "Debug", engineOption: "Debug"},
 	{flag: "keep-going", option: "Following.KeepGoing"},
 	{flag: "pending-expires", option: "PendingExpires"},
+	{flag: "sessions", option: "Sessions"},
 
 	{option: "InitUnknown", whyNoFlag: "it is a value of --init"},
 	{option: "Following.PendingExpires", whyNoFlag: "it is the default of PendingExpires"},

@@ -192,12 +192,15 @@ func askTyped[In call](ctx context.Context, q *request, input func(plainCall) In
 	h.Header = must(history.ParseNative(ctx, h.Path, q.logs[0].value)).Header
 	for _, r := range q.records(q.ops) {
 		op := history.Op[In, history.Value]{
-			Process: r.process, Node: r.node(), F: r.f, Key: r.keyName, Invoke: int64(r.call), Return: int64(r.ret),
+			Process: r.lifeOfProcess(), Node: r.node(), F: r.f, Key: r.keyName, Invoke: int64(r.call), Return: int64(r.ret),
 			In: input(plainCall{r.f, parseValue(r.in)}), Out: parseValue(r.out),
 			Hints: must(history.ParseHints(jsonObject(r.hints...))),
 		}
 		if r.pending {
 			op.Outcome = history.Info
+		}
+		if r.earlierTimeouts > 0 {
+			mustSucceed(h.SetClient(op.Process, history.Int(int64(r.process))))
 		}
 		h.Ops = append(h.Ops, op)
 	}

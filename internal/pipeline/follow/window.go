@@ -116,7 +116,7 @@ func (s *stream) parse(lines []line) (w *window, err error) {
 		w.Raw, err = merge.Pieces(pieces, s.userOptions.OverriddenFields(), s.namesByFile)
 	}
 	if err == nil {
-		s.userOptions.SettleExpiry(&w.Header)
+		s.userOptions.SettleTimeouts(&w.Header)
 		s.findRequests(w)
 	}
 	return w, err

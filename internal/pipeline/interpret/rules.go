@@ -137,12 +137,13 @@ func ChooseReadingRules(o *settings.Options, h *history.About, d importers.Defau
 	if o.ClockByNode != nil {
 		head.ClockError = history.ClockError{ByNode: o.ClockByNode}
 	}
-	o.SettleExpiry(head)
+	o.SettleTimeouts(head)
 	return report.Rules{
 		NilRead: head.NilRead, FailCas: head.FailCas, Ties: head.Ties.String(), Order: h.Order.String(),
 		Numeric: cmp.Or(o.Numeric, "exact"), ClockError: ClockErrorText(head.ClockError),
 		ClockResolution: o.ClockError == nil && settings.IsOfRun(head),
 		PendingExpires:  ExpiryText(time.Duration(head.PendingExpires)),
+		Sessions:        head.Sessions,
 	}
 }
 

@@ -225,6 +225,7 @@ func (v *verifier) adoptOptions() (err error) {
 	}
 	// If the proof has no limit, -1 removes that of the header.
 	o.PendingExpires = cmp.Or(o.PendingExpires, time.Duration(p.Rules.PendingExpires), -1)
+	o.Sessions = cmp.Or(o.Sessions, p.Rules.Sessions, history.SessionsByProcess)
 	o.Answers = cmp.Or(o.Answers, p.Answers)
 	if p.KeyedByField {
 		o.Parse.Keyed = "field"
@@ -431,6 +432,7 @@ func (v *verifier) differences() (list []string) {
 	if h.ClockError.ByNode == nil && h.ClockError.All != p.Rules.ClockError {
 		say("clock_error", time.Duration(h.ClockError.All).String(), time.Duration(p.Rules.ClockError).String())
 	}
+	say("sessions", h.Sessions, cmp.Or(p.Rules.Sessions, history.SessionsByProcess))
 	if h.PendingExpires > 0 {
 		limit := "no limit"
 		if p.Rules.PendingExpires > 0 {

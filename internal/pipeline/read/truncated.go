@@ -62,7 +62,7 @@ func readSegments(
 		skew = min(int64(*o.ClockError), history.MaxTime)
 	}
 	renumber(h, cut)
-	o.SettleExpiry(&h.Header)
+	o.SettleTimeouts(&h.Header)
 	if t := how.Transcript; t != nil {
 		t.Files[path].FirstLine += int(cut.Lines - int64(cut.Carried))
 	}

@@ -75,6 +75,11 @@ func alternatives() []alternative {
 		changes: otherReadings,
 		ifPass:  compareReadings, ifViolation: compareReadings, ifUntried: warnOfUntriedReading,
 	}, {
+		purpose:     "in case a session goes on after a timeout",
+		after:       []spec.Kind{spec.Consistent},
+		changes:     sessionsByClient,
+		ifViolation: reportBrokenSession, ifUntried: reportUntriedSessions,
+	}, {
 		purpose: "with other settings of the oracle",
 		after:   violation,
 		changes: unlikelyDesigns,

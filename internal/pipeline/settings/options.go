@@ -54,6 +54,7 @@ type Options struct {
 	ExactAnswers bool
 	// PendingExpires limits how late a pending operation takes effect. A negative value removes the header's limit.
 	PendingExpires time.Duration
+	Sessions       string // see history.Header.Sessions
 	// Unfinished says that the history is still being written, so that a call without a completion has not timed out.
 	Unfinished bool
 
@@ -108,6 +109,7 @@ func (o *Options) Validate() error {
 		{"fail-cas", o.FailCas, "drop, observe"},
 		{"numeric", o.Numeric, "exact, equal"},
 		{"ties", o.Ties, "concurrent, precede"},
+		{"sessions", o.Sessions, "client, process"},
 		{"engine", o.Engine.Engine, "auto, search, sweep, wing-gong, brute"},
 	} {
 		if c.value != "" && !slices.Contains(strings.Split(c.allowed, ", "), c.value) {

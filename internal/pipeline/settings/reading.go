@@ -21,6 +21,7 @@ func (o *Options) OverriddenFields() map[string]bool {
 		"model": d.HasModel(), "level": d.Level.Name != "" || o.Verifying, "oracle": d.Oracles != nil || o.Verifying,
 		"init": o.Init != history.Absent || o.InitUnknown, "nil-read": o.NilRead != "", "fail-cas": o.FailCas != "",
 		"ties": o.Ties != "", "clock-error": o.ClockError != nil, "pending-expires": o.PendingExpires != 0,
+		"sessions": o.Sessions != "",
 	}
 }
 
@@ -49,8 +50,9 @@ func (o *Options) CanReadAgain(path string) bool {
 	return o.Parse.Content == nil && !isOther(path) && !slices.ContainsFunc(o.Together, isOther)
 }
 
-// SettleExpiry writes the limit that is in force into the header.
-func (o *Options) SettleExpiry(head *history.Header) {
+// SettleTimeouts writes into the header how late a pending operation can take effect, and whether it ends its session.
+func (o *Options) SettleTimeouts(head *history.Header) {
+	head.Sessions = cmp.Or(o.Sessions, head.Sessions)
 	head.PendingExpires = max(0, cmp.Or(int64(o.PendingExpires), head.PendingExpires))
 }
 

@@ -26,6 +26,7 @@ const (
 	aboutIgnoring                        // which operations to leave out
 	aboutTimes                           // how to compare times
 	aboutTimeouts                        // how late a pending operation can take effect
+	aboutSessions                        // whether a timeout ends a session
 	aboutLevel                           // the level and the oracles that the options name
 	aboutClaim                           // those that the header names
 	aboutNoOracles                       // turning off the header's oracles
@@ -64,6 +65,11 @@ var settings = []setting{
 	{"Options.PendingExpires", "--pending-expires", aboutTimeouts, func(g given) bool { return g.PendingExpires > 0 }},
 	{"Header.PendingExpires", "the header's pending_expires", aboutTimeouts,
 		func(g given) bool { return g.PendingExpires == 0 && g.header.PendingExpires > 0 }},
+	{"Options.Sessions", "--sessions client", aboutSessions,
+		func(g given) bool { return g.Sessions == history.SessionsByClient }},
+	{"Header.Sessions", "the header's sessions", aboutSessions, func(g given) bool {
+		return g.Sessions == "" && g.header.Sessions == history.SessionsByClient && !IsOfRun(g.header)
+	}},
 
 	{"Options.Format", "--format", aboutFiles, func(g given) bool { return g.Parse.Format != "" }},
 	{"Options.Map", "--map", aboutFiles, func(g given) bool { return g.Parse.Map != "" }},

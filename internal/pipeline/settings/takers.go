@@ -5,6 +5,7 @@ package settings
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -25,7 +26,7 @@ const (
 	// aboutReading are the topics that make a history of a file, and aboutChecking those that ask a question about it.
 	aboutReading  = aboutFiles | aboutValues | aboutIgnoring | aboutTimes | aboutTimeouts
 	aboutChecking = aboutLevel | aboutClaim | aboutNoOracles | aboutKey | aboutMeasurements | aboutRequirements |
-		aboutSearch | aboutTimeouts
+		aboutSearch | aboutTimeouts | aboutSessions
 )
 
 // The ways in.
@@ -40,12 +41,12 @@ var (
 	FromWindows = Taker{
 		Name: "a window of a growing history",
 		takes: aboutFiles | aboutValues | aboutTimes | aboutLevel | aboutClaim | aboutNoOracles |
-			aboutSearch | aboutTimeouts | aboutFollowing,
+			aboutSearch | aboutTimeouts | aboutSessions | aboutFollowing,
 	}
 	// FromProof is the verification of a proof, which decides the level and the oracles, and covers every key.
 	FromProof = Taker{
 		Name:      "a proof",
-		takes:     aboutReading | aboutClaim,
+		takes:     aboutReading | aboutClaim | aboutSessions,
 		tolerates: aboutMeasurements | aboutRequirements | aboutSearch,
 	}
 )
@@ -56,7 +57,7 @@ var (
 	ByAnalysis = Taker{
 		Name:      "an analysis, which has its own rules instead of a level, oracles and a search",
 		takes:     aboutReading | aboutNoOracles | aboutKey | aboutRequirements,
-		tolerates: aboutClaim | aboutSearch,
+		tolerates: aboutClaim | aboutSearch | aboutSessions,
 	}
 )
 
@@ -112,8 +113,24 @@ func (t Taker) whyIdle(s setting, model string, v *history.View) string {
 		return "model " + model + " is " + t.Name + "; remove the setting, or choose another model"
 	case s.topic == aboutTimes:
 		return WhyTimesAreIdle(v)
+	case s.topic == aboutSessions && !v.NamesClients() && beginsProcessAfterTimeout(v):
+		return "the history does not say which process continues one that timed out; " +
+			"give both the same name, or in the native format the same client"
 	}
 	return ""
+}
+
+// beginsProcessAfterTimeout reports whether some process makes its first call after a pending call of another.
+func beginsProcessAfterTimeout(v *history.View) bool {
+	firstTimeout := int64(history.Never)
+	firstCall := slices.Repeat([]int64{history.Never}, len(v.ProcessName))
+	for x, process := range v.Process {
+		firstCall[process] = min(firstCall[process], v.Call[x])
+		if v.Info[x] {
+			firstTimeout = min(firstTimeout, v.Call[x])
+		}
+	}
+	return slices.ContainsFunc(firstCall, func(call int64) bool { return call > firstTimeout && call != history.Never })
 }
 
 // WhyTimesAreIdle is whyIdle for the settings that say how to compare times.

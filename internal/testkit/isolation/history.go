@@ -73,6 +73,7 @@ type Step struct {
 // A Pending transaction is the last of its process; Return is when it timed out.
 type Txn struct {
 	Process      int
+	Client       int // the same for all processes of a client; only the random histories set it
 	Call, Return int
 	Status       Status
 	Steps        []Step

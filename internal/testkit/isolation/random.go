@@ -109,7 +109,7 @@ func (g *generator) schedule() {
 				timeouts[c]++
 			}
 		case called < len(g.txns):
-			g.txns[called] = Txn{Process: c + clients*timeouts[c], Call: now}
+			g.txns[called] = Txn{Process: c + clients*timeouts[c], Client: c, Call: now}
 			running[c] = &g.txns[called]
 			called++
 		default:

@@ -209,6 +209,7 @@ func mergeField[T comparable](all *T, own T) bool {
 
 // addHeader merges the header of l into that of the merged history.
 func (l nodeLog) addHeader(to *history.About, overridden map[string]bool) error {
+	to.SplitAtTimeouts = to.SplitAtTimeouts || l.raw.SplitAtTimeouts
 	all := &to.Header
 	own := &l.raw.Header
 	if all.Model == "" && own.Model != "" {
@@ -243,6 +244,7 @@ func (l nodeLog) addHeader(to *history.About, overridden map[string]bool) error 
 		{"ties", !own.HasTies || own.Ties == all.Ties},
 		{"clock-error", widenClockError(&all.ClockError, own.ClockError)},
 		{"pending-expires", mergeField(&all.PendingExpires, own.PendingExpires)},
+		{"sessions", mergeField(&all.Sessions, own.Sessions)},
 	} {
 		if !field.agrees && !overridden[field.flag] {
 			return fmt.Errorf("its header contradicts that of another file; decide with --%s", field.flag)

@@ -30,6 +30,7 @@ func (j joiner) assignSessions(requests []request, kept []int32, out *Joined) {
 		if r.dispute != nil || r.answer >= 0 && j.client(r.answer) != j.client(r.first) {
 			sizes[out.Process(at)]--
 			detach(out.Raw, at)
+			out.KeepOutOfSession(out.Process(at))
 		} else if r.answer >= 0 && sizes[out.Process(at)] == 1 {
 			// An attempt that --answer has made pending is alone in its process, and its client goes on in the old one.
 			session := sessionOf(j.Process(r.answer))

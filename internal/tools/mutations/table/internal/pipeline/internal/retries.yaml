@@ -46,3 +46,10 @@
   new: '; firstFitsToo && false {'
   test: TestRetriesWithTwoResults
   package: internal/pipeline
+
+- rule: A request that another client's retry completed is in no client's session.
+  file: sessions.go
+  old: 'out.KeepOutOfSession(out.Process(at))'
+  new: ''
+  test: TestScripts/sessions
+  package: cmd
