@@ -24,6 +24,7 @@ type flagGroup struct {
 var commonFlags = map[string]string{
 	"bench":   "only html budget oracle level max-staleness model",
 	"check":   "model level dry-run oracle max-staleness staleness init key html json verbose",
+	"convert": "out to model map",
 	"oracles": "suggest try explain-plan model level",
 	"report":  "as level oracle max-staleness staleness verbose",
 	"run":     "store cluster url target workload faults duration seed expect out",

@@ -36,6 +36,7 @@ var (
 		"model": {"register", "kv", "queue", "x=kv"}, "map": {"op.read=get"}, "expect": {"violation"}, "max-staleness": {"1", "20ns", "0,1ms"},
 		"allow":           nil, // testdata/script/allow.txtar has its tests
 		"pending-expires": {"5ns", "1ms"},
+		"sessions":        {"client", "process"},
 	}
 	// methodFlags only choose how to work, and what to write.
 	methodFlags = map[string][]string{

@@ -29,7 +29,13 @@ func sessionsByClient(_ context.Context, a answer) []change {
 	if joined.View == nil || !a.Definitions.Level.OrdersAcrossProcesses(view, joined.View) {
 		return nil
 	}
-	return []change{{subject: joined, effort: allowance.Fair}}
+	c := change{subject: joined, effort: allowance.Fair}
+	if a.hasSplitProcesses() && a.Options.Refuses(remark.SessionsSplit) { // the warning would change the exit status
+		c.effort = allowance.Decisive
+		c.condition = "a session goes on after a timeout"
+		c.advice = "state whether it does, with --sessions client or --sessions process"
+	}
+	return []change{c}
 }
 
 // hasSplitProcesses reports whether the user recorded one process where Pinyon has made several.
