@@ -12,7 +12,11 @@ import (
 
 // Machine returns a deterministic machine for v under the level's validity. It stops when ctx is done.
 func (q *Question) Machine(ctx context.Context, v *history.View) (spec.Machine, error) {
-	m := spec.Interruptible(q.Subject.Machine(ctx, v, q.Debug))
+	return q.underValidity(q.PlainMachines(ctx, v)(), v)
+}
+
+// underValidity returns a deterministic machine that applies the level's validity to m, which is a machine for v.
+func (q *Question) underValidity(m spec.Machine, v *history.View) (spec.Machine, error) {
 	if q.Level.Validity.Over == nil {
 		return spec.Deterministic(m), nil
 	}

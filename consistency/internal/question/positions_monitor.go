@@ -72,17 +72,13 @@ func (m *sharingMachine) Class(op int32) int32 {
 // Bytes implements spec.Sizer.
 func (m *sharingMachine) Bytes() int64 { return spec.BytesOf(m.Machine) }
 
-// SharingStates returns the machine m for the subhistory with the rules r, changed so that any strategy for a plain
-// step function gives the reads of one position the same state.
-func (q *Question) SharingStates(m spec.Machine, r *order.Rules) spec.Machine {
-	sharing := &sharingMachine{m, r.View, q.placed.followers(r)}
-	if watcher := spec.CapabilitiesOf(m).Watcher; watcher != nil {
-		return &struct {
-			*sharingMachine
-			spec.Watcher
-		}{sharing, watcher}
-	}
-	return sharing
+// MachineSharingStates is Machine for the subhistory with the rules r, changed so that any strategy for a plain step
+// function gives the reads of one position the same state.
+func (q *Question) MachineSharingStates(ctx context.Context, r *order.Rules) (spec.Machine, error) {
+	// Only the state of a follower is tested where its leader stands. The level judges it at its own place, where it may
+	// have missed fewer writes.
+	plain := spec.Deterministic(q.PlainMachines(ctx, r.View)())
+	return q.underValidity(&sharingMachine{plain, r.View, q.placed.followers(r)}, r.View)
 }
 
 // sameStateMonitor steps a sharingMachine along an order.

@@ -49,11 +49,11 @@ func (c *checker) withSharedStates(b budget.Budget, t task, witness []int32) (sp
 	if sub.DisagreementIn(b.Context(), local, nil) == nil {
 		return spec.Part{Witness: witness}, nil
 	}
-	job, err := c.engineTask(b, sub.Rules())
+	machine, err := c.question.MachineSharingStates(b.Context(), sub.Rules())
 	if err != nil {
 		return spec.Part{}, err
 	}
-	job.Machine = c.question.SharingStates(job.Machine, job.Rules)
+	job := c.taskWith(b, sub.Rules(), machine)
 	job.ShowsChanges = false // the wrapper hides whether the states are sets
 	job.Acyclic = true
 	if job.Engine == plan.Brute { // it takes only whole histories, and leaves every condition to the search

@@ -303,3 +303,10 @@
   new: 'return false'
   test: TestScripts/causal-gaps-unchecked
   package: cmd
+
+- rule: A read that shares a state misses writes at its own place, and not at that of its leader.
+  file: positions_monitor.go
+  old: 'plain := spec.Deterministic(q.PlainMachines(ctx, r.View)())'
+  new: 'plain, _ := q.Machine(ctx, r.View)'
+  test: TestAReadMissesWritesAtItsOwnPlace
+  package: internal/pipeline
