@@ -257,6 +257,7 @@ func (n *numberedView) weaken(c *order.Clock, p *places, allKeys, unique bool, r
 	c.Out = slices.Clone(c.Out)
 	if epochs != nil {
 		n.limitToEpochs(c, epochs)
+		n.putFirstEpochsFirst(place, epochs, r)
 	}
 	if n.mayBeIdle != nil {
 		n.loosenIdleWrites(c, place, numbering, p.o.ties)
@@ -417,6 +418,20 @@ func (n *numberedView) limitToEpochs(c *order.Clock, epochs []int32) {
 		if n.Read[op] && epoch != n.Key[op] {
 			c.In[op] = order.InNever
 		}
+	}
+}
+
+// putFirstEpochsFirst keeps a numbered write that comes after the first epoch of its key from explaining a result of
+// that epoch. The numbers cannot do so, since they may start again, and a level such as sequential has no real time.
+func (n *numberedView) putFirstEpochsFirst(place []int64, epochs []int32, r *order.Rules) {
+	isNumbered := func(op int32) bool { return !n.Info[op] && place[op] != order.InNever }
+	span := order.Span{
+		From:   func(op int32) bool { return isNumbered(op) && epochs[op] == n.Key[op] },
+		To:     func(op int32) bool { return isNumbered(op) && epochs[op] != n.Key[op] && !n.Read[op] },
+		Within: n.Key,
+	}
+	for _, source := range order.RealTime(n.View, span) {
+		r.AddHard(order.RealTimeName, source.Relation)
 	}
 }
 

@@ -65,7 +65,7 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 		return
 	}
 	own := n.design.positions == positionsOwn
-	restarts := n.keysThatMayRestart() // their numbers need not grow along their order
+	mayHaveRestarted := n.mayFollowRestart() // such numbers need not grow along the order of their key
 	last := p.o.write[len(p.o.write)-1].name
 	if slices.Contains(n.ranked, last) {
 		if own {
@@ -75,7 +75,7 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 	}
 	position := p.lastNumbers(clock)
 	for op := range position {
-		if restarts[n.Key[op]] {
+		if mayHaveRestarted(int32(op)) {
 			position[op] = order.InNever
 		}
 	}
@@ -91,7 +91,7 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 	isNeverNumbered := n.neverNumbered(clock.In)
 	expiries := n.possibleExpiries()
 	isExempt := func(op int32) bool {
-		return !p.about(op) || isNeverNumbered[n.F[op]] || restarts[n.Key[op]] || n.needsNoPosition(op)
+		return !p.about(op) || isNeverNumbered[n.F[op]] || n.needsNoPosition(op)
 	}
 	r.Logs = append(r.Logs, order.Log{
 		Position:     position,
@@ -104,22 +104,27 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 	})
 }
 
-// keysThatMayRestart says by key whether some write may make its numbers start again.
-func (n *numberedView) keysThatMayRestart() []bool {
-	if n.allKeys {
-		return make([]bool, len(n.KeyName))
+// mayFollowRestart returns a function that reports whether the numbers of a key may have started again before an
+// operation took effect. They cannot if it had returned before the first delete of the key was called.
+func (n *numberedView) mayFollowRestart() func(op int32) bool {
+	firstRemovals := n.firstRemovals()
+	return func(op int32) bool {
+		first := firstRemovals[n.Key[op]]
+		return !n.allKeys && first >= 0 && !n.realTime().Precedes(op, first)
 	}
-	return algo.Map(n.firstRemovals(), func(op int32) bool { return op >= 0 })
 }
 
 // omitForRestarts says what is not checked of the pending writes to keys whose numbers may start again.
 func (n *numberedView) omitForRestarts(r *order.Rules) {
-	restarts := n.keysThatMayRestart()
-	isUnplaced := func(op int32) bool { return n.Info[op] && !n.Read[op] && restarts[n.Key[op]] && !n.needsNoPosition(op) }
+	mayHaveRestarted := n.mayFollowRestart()
+	isUnplaced := func(op int32) bool {
+		return n.Info[op] && !n.Read[op] && mayHaveRestarted(op) && !n.needsNoPosition(op)
+	}
 	switch {
 	case !slices.ContainsFunc(n.Positions(), isUnplaced):
 	case n.design.positions == positionsOwn:
-		r.OmitFrom(order.GapsStatement, "the numbers of a key may start again, so their gaps are not used")
+		r.OmitFrom(order.GapsStatement, "the numbers of a key may start again, so their gaps are not used "+
+			"from its first delete on")
 	case n.design.reads == readsExact:
 		r.OmitFrom(readsSetting, "the numbers of a key may start again, so two reads of one number may disagree about "+
 			"a pending write")
