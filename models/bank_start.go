@@ -81,7 +81,8 @@ func bankFromUnknown() spec.Model[unreadBank, BankIn, BankOut] {
 	m := Bank(history.Absent)
 	return spec.Model[unreadBank, BankIn, BankOut]{
 		Name: m.Name, ReadOnly: m.ReadOnly, Refusable: m.Refusable, Text: m.Text, Learns: true,
-		Init: func() (none unreadBank) { return none },
+		Effect: spec.EffectsOf(m),
+		Init:   func() (none unreadBank) { return none },
 		Step: func(s unreadBank, in BankIn, out *BankOut) (_ unreadBank, ok bool) {
 			switch {
 			case s.read:

@@ -163,6 +163,8 @@ func eraseRegisters[In RegisterIn | KVIn](h *history.About, v *history.View, fro
 	if err != nil || !someKey(v, isUncertain) {
 		return guessed, err
 	}
+	// Making guessed has given the View the guesses as its initial values, but an oracle must not take them for facts.
+	v.InitialOf = nil
 	// A Machine is the step function for a part of the history, usually one key.
 	learningMachine := s.Machine
 	s.Machine = func(ctx context.Context, part *history.View, debug bool) spec.Machine {

@@ -235,7 +235,6 @@ func (d *document) openAssumptions() (open []order.Assumption) {
 				Text:      "a write that changes nothing keeps the " + hint,
 				Unchecked: "whether such a write gets a new " + hint,
 				Applies:   d.mayKeepNumbers,
-				WhyNot:    d.whyNoKeptNumbers,
 			}},
 		}
 		if d.mayHaveUnseenWrites {

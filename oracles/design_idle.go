@@ -1,11 +1,14 @@
 package oracles
 
-// This file tells from a whole history whether its idle writes may have kept their numbers. A store that does so shows
-// it at nearly every idle write, which repeats a number. The exception is a number that belongs to a pending write,
-// and so appears nowhere else. That can hide a few idle writes, but hardly many.
+// This file tells whether a history may be that of a store whose idle writes keep their numbers.
+//
+// In such a store, an idle write reports a number that was in use already. The history need not show that, because the
+// number may be that of a write which timed out, or of another application's entry in the log. So one idle write with
+// a number that looks new says nothing against the design. It takes more of them than such hidden entries can explain.
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"pinyon/engine/history"
@@ -13,127 +16,236 @@ import (
 	"pinyon/internal/algo"
 )
 
-const (
-	// fewIdleWrites is how many idle writes may all have repeated the numbers of pending writes.
-	fewIdleWrites = 8
-	// fewWrites takes its place where nothing shows which writes were idle.
-	fewWrites = 100
-)
+// fewIdleWrites is how many idle writes may each follow just one entry of another application by chance, although the
+// log has no gap that betrays that application.
+const fewIdleWrites = 8
 
-// idleCounts is about some completed writes that may have changed nothing.
-type idleCounts struct {
-	exists bool // there is such a write
-	// sameValue counts those with a number that store what the previous write of their key did.
-	sameValue int
-	// unknownValue counts those with a number of which the model does not say what they store. sameCall counts the
-	// likeliest among them: the previous write with that key and input had the same name, as when a set gets an element
-	// twice.
-	unknownValue, sameCall int
+// cell is what a write stores its value in: a key, or one member of the set that the key holds.
+type cell struct {
+	key    int32
+	member history.Value
 }
 
-// mayAllBeHidden reports whether the idle writes are so few that all may have the numbers of pending writes.
-func (c idleCounts) mayAllBeHidden() bool {
-	return c.exists && c.sameValue+c.sameCall <= fewIdleWrites && (c.sameCall > 0 || c.unknownValue <= fewWrites)
+// assignment says what a write stores. The value is Absent if the model does not say.
+type assignment struct {
+	cell
+	value history.Value
 }
 
-// idleEvidence is what a history says about the numbers of its idle writes.
-type idleEvidence struct {
-	// repeatsNumber says that a write which may be idle has a number that was already in use.
-	repeatsNumber bool
-	// Deletes are counted apart, because a store such as etcd numbers every put, but not the delete of an absent key.
-	deletes, others idleCounts
+// writeHistory has what the writes of a history store, and their numbers. Each column is indexed by operation.
+type writeHistory struct {
+	keyNumbers
+	isWrite     []bool // also true of the reads that the strictest design numbers like writes
+	assignments []assignment
+	numbers     []number // nil for an operation that is pending or has no hints
+	// mayBeIdle marks the completed writes that may have changed nothing.
+	mayBeIdle []bool
+	realTime  *order.Clock
+	sharesLog bool // all keys draw their numbers from one sequence
 }
 
 // mayKeepNumbers is the order.Alternative.Applies of idleSame.
-func (d *document) mayKeepNumbers(v *history.View) bool {
-	e := d.idleEvidenceIn(v)
-	return e.repeatsNumber || e.deletes.mayAllBeHidden() || e.others.mayAllBeHidden()
-}
-
-// whyNoKeptNumbers is the order.Alternative.WhyNot of idleSame. The design is still worth a mention if the writes that
-// speak against it may not have been idle at all.
-func (d *document) whyNoKeptNumbers(v *history.View) string {
-	e := d.idleEvidenceIn(v)
-	isUncertain := func(c idleCounts) bool { return c.unknownValue > 0 && c.sameValue <= fewIdleWrites }
-	if slices.Contains(v.Info, true) && (isUncertain(e.deletes) || isUncertain(e.others)) {
-		return "no acknowledged write repeats a number"
-	}
-	return ""
-}
-
-func (d *document) idleEvidenceIn(recorded *history.View) (e idleEvidence) {
+func (d *document) mayKeepNumbers(recorded *history.View) bool {
 	if recorded.Read == nil {
-		return e
+		return false
 	}
-	v, _ := d.readHints(order.WithRecordedKeys(recorded))
-	k := d.keyNumbersIn(v, effectsOfWrites(v))
-	stores := k.effects.stores
-	isWrite := algo.Map(v.Read, func(isRead bool) bool { return !isRead })
-	for _, op := range d.numberedRewrites(v) {
-		isWrite[op] = true
+	v, ranked := d.readHints(order.WithRecordedKeys(recorded))
+	h := d.writeHistoryOf(v)
+	if !slices.Contains(h.mayBeIdle, true) {
+		return false
 	}
-	mayBeIdle := func(op int32) bool { return isWrite[op] && !v.Info[op] && k.effects.change[op] != history.Changes }
-	countsFor := func(op int32) *idleCounts {
-		if isDelete(v, op, k.effects.removal[op]) {
-			return &e.deletes
+	groups := d.groupByNumber(v, h.numbers)
+	if slices.ContainsFunc(groups, h.repeatsNumber) || d.unique != nil && !allDiffer(v, d.allKeys, partNames(d.unique)) {
+		return true
+	}
+	// If every write shows a number of its own, the design makes a difference only to a read that lacks some of them.
+	// Such a number may be the entry of another application, which an idle write has reported.
+	if !slices.ContainsFunc(v.Positions(), h.isHidden) && !h.hasLateRead(d.groupByNumber(v, d.numbersSeen(h))) {
+		return false
+	}
+	// Without an order, no number comes next after another. Ranks do, but hide the gaps between the true numbers.
+	if !d.hasHardOrderBy() || len(ranked) > 0 {
+		return true
+	}
+	numbered, gaps := h.idleWritesWithNextNumber(groups)
+	// Deletes are judged apart, because a store such as etcd numbers every put, but not the delete of an absent key.
+	for _, deletes := range []bool{true, false} {
+		isOfOtherKind := func(op int32) bool { return isDelete(v, op, h.effects.removal[op]) != deletes }
+		mayBeIdle := func(op int32) bool { return h.mayBeIdle[op] && !isOfOtherKind(op) }
+		evidence := slices.DeleteFunc(slices.Clone(numbered), isOfOtherKind)
+		if slices.ContainsFunc(v.Positions(), mayBeIdle) && h.hiddenEntriesExplain(evidence, gaps) {
+			return true
 		}
-		return &e.others
 	}
-	writers := map[keyAndValue]int{}
-	numberOf := make([]number, v.N)
-	for op := range int32(v.N) {
-		numberOf[op], _ = k.numberOf(op)
-		if isWrite[op] {
-			writers[keyAndValue{v.Key[op], stores[op]}]++
-		}
-	}
-	for op := range int32(v.N) {
-		hasRival := writers[keyAndValue{v.Key[op], stores[op]}] > 1 || writers[keyAndValue{v.Key[op], history.Absent}] > 0
-		if mayBeIdle(op) && (hasRival || k.effects.removal[op] != history.Keeps) {
-			countsFor(op).exists = true
-		}
-	}
-	e.repeatsNumber = (e.deletes.exists || e.others.exists) && d.unique != nil &&
-		!allDiffer(v, d.allKeys, partNames(d.unique))
+	return false
+}
 
-	lastValue := make([]history.Value, len(v.KeyName))
-	lastName := map[keyAndValue]string{} // by input
-	realTime := realTimeOf(v)
-	for _, ops := range d.groupByNumber(v, numberOf) {
-		writes := slices.DeleteFunc(slices.Clone(ops), func(op int32) bool { return !isWrite[op] })
-		for _, op := range writes {
-			input := keyAndValue{key: v.Key[op]}
-			if v.In != nil {
-				input.value = v.In.At(int(op))
-			}
-			cameFirst := func(other int32) bool {
-				return realTime.Precedes(other, op) || v.Process[other] == v.Process[op] && v.Call[other] < v.Call[op]
-			}
-			switch {
-			case !mayBeIdle(op):
-			case len(writes) > 1 || numberOf[op].isZero() || slices.ContainsFunc(ops, cameFirst):
-				e.repeatsNumber = true
-			case stores[op] == history.Absent:
-				countsFor(op).unknownValue++
-				if v.In != nil && lastName[input] == v.CanonicalName(op) {
-					countsFor(op).sameCall++
-				}
-			case stores[op] == lastValue[v.Key[op]]:
-				countsFor(op).sameValue++
-			case lastValue[v.Key[op]] == history.Absent && v.InitialOf != nil && stores[op] == v.InitialOf(v.Ops[op]):
-				countsFor(op).exists = true
-			}
-			lastValue[v.Key[op]] = stores[op]
-			lastName[input] = v.CanonicalName(op)
+// sharesLog reports whether all keys draw their numbers from one sequence.
+func (d *document) sharesLog() bool { return d.allKeys || d.design.hasOneLog }
+
+// writeHistoryOf describes the writes of v, whose hints have been through readHints.
+func (d *document) writeHistoryOf(v *history.View) *writeHistory {
+	h := &writeHistory{
+		keyNumbers:  d.keyNumbersIn(v, effectsOfWrites(v)),
+		isWrite:     algo.Map(v.Positions(), func(op int32) bool { return !v.Read[op] && (v.Idle == nil || !v.Idle[op]) }),
+		assignments: make([]assignment, v.N),
+		numbers:     make([]number, v.N),
+		mayBeIdle:   make([]bool, v.N),
+		realTime:    realTimeOf(v),
+		sharesLog:   d.sharesLog(),
+	}
+	for _, op := range d.numberedRewrites(v) {
+		h.isWrite[op] = true
+	}
+	writers := map[assignment]int{}
+	for op := range int32(v.N) {
+		h.numbers[op], _ = h.numberOf(op)
+		if h.isWrite[op] {
+			h.assignments[op] = assignmentOf(v, op)
+			writers[h.assignments[op]]++
 		}
 	}
-	// A model that says nothing makes every write a candidate. That is not worth a check if no call is repeated, and every
-	// write shows its own number.
-	lacksNumber := func(op int32) bool { return isWrite[op] && numberOf[op] == nil }
-	if c := &e.others; c.unknownValue > 0 && c.sameValue+c.sameCall == 0 && v.In != nil {
-		c.exists = slices.ContainsFunc(v.Positions(), lacksNumber)
+	for op := range int32(v.N) {
+		if !h.isWrite[op] || v.Info[op] || h.effects.change[op] == history.Changes {
+			continue
+		}
+		stored := h.assignments[op]
+		hasRival := writers[stored] > 1 || writers[assignment{cell: cell{key: stored.key}}] > 0
+		mayDelete := stored.member == history.Absent && h.effects.removal[op] != history.Keeps
+		mayBeInitial := v.InitialOf == nil || !differ(stored.value, v.InitialOf(v.Ops[op]))
+		h.mayBeIdle[op] = hasRival || mayDelete || mayBeInitial
 	}
-	return e
+	return h
+}
+
+// numbersSeen returns the numbers of h, except that a read which may name the write that it saw has the number of that
+// write. If it names none, it may have seen none.
+func (d *document) numbersSeen(h *writeHistory) []number {
+	if d.readsFrom == nil {
+		return h.numbers
+	}
+	byName := keyNumbers{newPlaces(numberLine(d.readsFrom.write, d.readsFrom.read), h.v), h.effects}
+	return algo.Map(h.v.Positions(), func(op int32) number {
+		n, ok := byName.numberOf(op)
+		if !ok && h.v.Read[op] {
+			return number{math.MinInt64}
+		}
+		return n
+	})
+}
+
+func assignmentOf(v *history.View, write int32) assignment {
+	effect := v.Effect(write)
+	if effect.Member != history.Absent {
+		return assignment{cell{v.Key[write], effect.Member}, history.Bool(effect.IsMember)}
+	}
+	return assignment{cell{key: v.Key[write]}, effect.Stores}
+}
+
+// logOf returns the same number for the operations whose numbers can be compared.
+func (h *writeHistory) logOf(op int32) int32 {
+	if h.sharesLog {
+		return 0
+	}
+	return h.v.Key[op]
+}
+
+// isHidden reports whether op is a write whose number the history does not show, such as one that timed out.
+func (h *writeHistory) isHidden(op int32) bool { return h.isWrite[op] && h.numbers[op] == nil }
+
+// hasLateRead reports whether a read may have been called after an operation with a higher number had returned. groups
+// are those of groupByNumber.
+func (h *writeHistory) hasLateRead(groups [][]int32) bool {
+	v := h.v
+	lastCall := map[int32]int64{} // by log, of the reads with lower numbers than the current group
+	for _, ops := range groups {
+		log := h.logOf(ops[0])
+		call, hasRead := lastCall[log]
+		if hasRead && slices.ContainsFunc(ops, func(op int32) bool { return v.Ret[op] <= call || v.NoRealTime() }) {
+			return true
+		}
+		for _, op := range ops {
+			if latest, isKnown := lastCall[log]; v.Read[op] && (!isKnown || v.Call[op] > latest) {
+				lastCall[log] = v.Call[op]
+			}
+		}
+	}
+	return false
+}
+
+// repeatsNumber reports whether a write that may be idle has a number that was already in use. ops are all operations
+// with that number.
+func (h *writeHistory) repeatsNumber(ops []int32) bool {
+	v := h.v
+	writes := algo.Count(ops, func(op int32) bool { return h.isWrite[op] })
+	return slices.ContainsFunc(ops, func(write int32) bool {
+		cameFirst := func(other int32) bool {
+			return h.realTime.Precedes(other, write) || v.Process[other] == v.Process[write] && v.Call[other] < v.Call[write]
+		}
+		return h.mayBeIdle[write] && (writes > 1 || h.numbers[write].isZero() || slices.ContainsFunc(ops, cameFirst))
+	})
+}
+
+// idleWritesWithNextNumber returns the writes that store what the previous write of their cell did, and yet have the
+// very next number of the log. It leaves out those that follow a gap, since the log then has entries that the history
+// does not show, and the write may report the last of them. It also counts the gaps. groups are those of groupByNumber.
+func (h *writeHistory) idleWritesWithNextNumber(groups [][]int32) (writes []int32, gaps int) {
+	lastNumber := map[int32]number{} // by log
+	lastValue := map[cell]history.Value{}
+	for _, ops := range groups {
+		log := h.logOf(ops[0])
+		previous, hasPrevious := lastNumber[log]
+		lastNumber[log] = h.numbers[ops[0]]
+		isNext := hasPrevious && h.numbers[ops[0]].comesNextAfter(previous)
+		if hasPrevious && !isNext {
+			gaps++
+		}
+		for _, op := range ops {
+			if !h.isWrite[op] {
+				continue
+			}
+			stored := h.assignments[op]
+			if isNext && h.mayBeIdle[op] && stored.value != history.Absent && stored.value == lastValue[stored.cell] {
+				writes = append(writes, op)
+			}
+			lastValue[stored.cell] = stored.value
+		}
+	}
+	return writes, gaps
+}
+
+// hiddenEntriesExplain reports whether a store that keeps the numbers of its idle writes can have shown these results
+// of idleWritesWithNextNumber.
+//
+// A hidden write explains at most two of those that returned after its call: one
+// may report its number, and another may have undone its change, and so not have been idle. An entry of another
+// application explains one. The history does not count those entries, but they also come before the writes that change
+// something, where they leave gaps.
+func (h *writeHistory) hiddenEntriesExplain(writes []int32, gaps int) bool {
+	var hiddenCalls []int64
+	for op := range int32(h.v.N) {
+		if h.isHidden(op) {
+			hiddenCalls = append(hiddenCalls, h.realTime.In[op])
+		}
+	}
+	algo.Sort64(hiddenCalls)
+	order.SortBy(writes, h.realTime.Out)
+	hidden := 0
+	for i, op := range writes {
+		for hidden < len(hiddenCalls) && hiddenCalls[hidden] <= h.realTime.Out[op] {
+			hidden++
+		}
+		if i+1 > max(fewIdleWrites, 2*hidden+gaps) {
+			return false
+		}
+	}
+	return true
+}
+
+// comesNextAfter reports whether n differs from previous only in its last part, which is greater by one.
+func (n number) comesNextAfter(previous number) bool {
+	last := len(n) - 1
+	return len(previous) == len(n) && slices.Equal(n[:last], previous[:last]) && n[last]-1 == previous[last]
 }
 
 // groupByNumber returns the operations that have each number, from the lowest on. If each key counts by itself, a group
@@ -141,7 +253,7 @@ func (d *document) idleEvidenceIn(recorded *history.View) (e idleEvidence) {
 func (d *document) groupByNumber(v *history.View, numberOf []number) (groups [][]int32) {
 	compare := func(a, b int32) int {
 		byNumber := slices.Compare(numberOf[a], numberOf[b])
-		if d.allKeys || d.design.hasOneLog {
+		if d.sharesLog() {
 			return byNumber
 		}
 		return cmp.Or(byNumber, cmp.Compare(v.Key[a], v.Key[b]))

@@ -170,8 +170,9 @@ func (n *numberedView) takeOutBounds(c *order.Clock, p *places) (bounds []bound)
 		case place == order.InNever:
 		case n.design.reads == readsAtMost && n.Read[op]:
 			bounds = append(bounds, bound{op: op, in: order.InNever, out: place})
-		case n.design.hasBatches && p.o.ties == WriteBeforeRead && n.Read[op] && triedToWrite(n.View, op):
-			// A refused write may stand anywhere among the writes of its batch.
+		case n.design.hasBatches && p.o.ties == WriteBeforeRead && n.Read[op] &&
+			(triedToWrite(n.View, op) || p.usesWriteHints(op)):
+			// An entry of the log that changed nothing, such as a refused write, may stand anywhere in its batch.
 			bounds = append(bounds, bound{op: op, in: place - 1, out: place})
 			if n.design.reads == readsAtLeast {
 				bounds[len(bounds)-1].out = order.OutNever

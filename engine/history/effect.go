@@ -13,6 +13,10 @@ type Effect struct {
 	Stores Value
 	// Finds is the value that the whole object must have had before, or Absent if that is not known.
 	Finds Value
+	// Member is the one element of a set that the operation adds or removes, or Absent. IsMember says whether the set has
+	// that element afterwards.
+	Member   Value
+	IsMember bool
 	// SeesWhole says that the result depends on the whole object, as a register's does, so that the operation must have
 	// seen the last write. It need not be set if Finds is.
 	SeesWhole bool
@@ -25,8 +29,8 @@ type Effect struct {
 	// MayWait says that the operation may block until another lets it go on, as an acquire does. It counts as
 	// Incidental in a store whose clients wait in a queue, and then get their turn without a write of their own.
 	MayWait bool
-	// Refused says that the operation could have written, but its result shows that it did not, as with a
-	// compare-and-set that returned false. The View sets it; a model need not.
+	// Refused says that the operation could have written, but did not, like a compare-and-set that returned false, or an
+	// addition of 0. The View sets it wherever the result alone makes the operation a read, so a model need not.
 	Refused bool
 	// MayBeRefused says that the result does not show by itself whether the operation was refused. It then needs no
 	// number wherever its step leaves the state as it is.

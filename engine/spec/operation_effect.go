@@ -27,7 +27,7 @@ func (e *erased) effectOf(index int32, pending bool) history.Effect {
 		effect.Change = history.Changes
 	}
 	isRead := !pending && e.whole.Read != nil && e.whole.Read[i]
-	effect.Refused = isRead && e.model.wasRefused(c, effect)
+	effect.Refused = isRead && (effect.Refused || e.model.wasRefused(c, effect))
 	return effect
 }
 
@@ -60,8 +60,21 @@ func (e *erased) position(index int32) int32 {
 	return int32(position)
 }
 
-// initialOf is View.InitialOf.
+// initialOf is View.InitialOf. Each member of a set counts as a register that holds whether it is there.
 func (e *erased) initialOf(index int32) history.Value {
+	if e.model.memberUse != nil {
+		c, borrowed := e.borrow(e.position(index))
+		if borrowed != nil {
+			defer e.spareVariables.Put(borrowed)
+		}
+		if e.model.effectOf(c).Member != history.Absent {
+			isInitial := e.model.members.Initial
+			return history.Bool(isInitial != nil && isInitial(e.model.memberUse(c).Member))
+		}
+	}
+	if e.model.holds == nil {
+		return history.Absent
+	}
 	state := e.model.newCursor().state
 	e.model.init(state, nil, e.whole.KeyName, e.whole.Key[e.position(index)])
 	value, _ := asValue(e.model.holds(state), true)
@@ -111,10 +124,45 @@ func (m *untyped) derivedEffect(c call) (effect history.Effect) {
 	if m.cells.Transactions {
 		return m.transactionEffect(c)
 	}
+	if m.memberUse != nil {
+		addMemberEffect(&effect, m.memberUse(c))
+	}
+	if m.cellSteps != nil {
+		m.addEffectOfAdditions(&effect, c)
+	}
 	effect.SeesWhole = m.countUse != nil && m.countUse(c).Kind == CountRead
 	hasParts := m.cellSteps != nil || m.memberUse != nil || m.access != nil
 	effect.SeesPart = hasParts && !effect.SeesWhole && effect.Finds == history.Absent
 	return effect
+}
+
+// addMemberEffect adds to effect which member an operation on a set adds or removes.
+func addMemberEffect(effect *history.Effect, use MemberUse) {
+	effect.IsMember = use.Kind == MemberEnter || use.Kind == MemberPut
+	if effect.IsMember || use.Kind == MemberLeave || use.Kind == MemberDrop {
+		effect.Member, _ = asValue(use.Member, true)
+	}
+}
+
+// addEffectOfAdditions adds to effect what follows if the operation c adds to numbers, as a transfer does.
+func (m *untyped) addEffectOfAdditions(effect *history.Effect, c call) {
+	steps, _ := m.cellSteps(nil, c)
+	for i, step := range steps {
+		if step.Kind != CellAdd {
+			continue
+		}
+		// The model may call an addition of 0 a read, but a store takes it for a write.
+		if m.readOnly != nil && m.readOnly(c) {
+			effect.Refused = true
+			return
+		}
+		mayUndo := func(other CellStep) bool { return other.Key == step.Key && other.Kind.Updates() }
+		isAlone := !slices.ContainsFunc(steps[:i], mayUndo) && !slices.ContainsFunc(steps[i+1:], mayUndo)
+		// Without its output, the operation may have been refused.
+		if c.out != nil && step.Value != history.Int(0) && isAlone {
+			effect.Change = history.Changes
+		}
+	}
 }
 
 // registerEffect is derivedEffect for a model that says which values an operation requires and writes. Such a write is
@@ -177,12 +225,12 @@ func asValue(what any, ok bool) (history.Value, bool) {
 }
 
 // certainlyChanges reports whether the description of a container, a lock, a set or a counter shows that the
-// operation c changes it. Without its output, an operation on a container or a lock may have been refused.
+// operation c changes it. Without its output, an operation on a lock may have been refused.
 func (m *untyped) certainlyChanges(c call) bool {
 	switch {
 	case m.access != nil:
 		kind := m.access(c).Kind
-		return c.out != nil && (kind == AccessAdd || kind == AccessTake)
+		return kind == AccessAdd || kind == AccessTake
 	case m.lockUse != nil:
 		kind := m.lockUse(c).Kind
 		return c.out != nil && (kind == LockTake || kind == LockGive)

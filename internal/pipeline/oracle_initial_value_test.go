@@ -12,7 +12,7 @@ func TestWriteOfTheInitialValueMayRepeatANumber(t *testing.T) {
 		`"kv"`:                        blamed,
 		`"kv","initial":{"a":1}`:      blamed,
 		`"kv","initial":{"a":2}`:      excused,
-		`"kv","initial_unknown":true`: blamed, // nothing suggests that design, which could excuse a bug at every key
+		`"kv","initial_unknown":true`: excused,
 	} {
 		result := checkText(t, withOracle("applied-index"), strings.Replace(text, `"kv"`, header, 1))
 		if got := (outcome{result.Kind, needsAnotherDesign(result)}); got != want {

@@ -521,3 +521,10 @@
   old: ' && !s.ruledOut.has(version)'
   new: ''
   test: TestVersionsWithGaps
+
+- rule: A guess at an unknown initial value rules out no design of the store.
+  file: unknown_register.go
+  old: 'v.InitialOf = nil'
+  new: ''
+  test: TestWriteOfTheInitialValueMayRepeatANumber
+  package: internal/pipeline

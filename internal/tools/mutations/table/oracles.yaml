@@ -385,8 +385,8 @@
 
 - rule: A write of the initial value may repeat a number.
   file: design_idle.go
-  old: 'v.InitialOf != nil &&'
-  new: 'false &&'
+  old: 'hasRival || mayDelete || mayBeInitial'
+  new: 'hasRival || mayDelete || mayBeInitial && false'
   test: TestWriteOfTheInitialValueMayRepeatANumber
   package: internal/pipeline
 
@@ -396,3 +396,66 @@
   new: 'return exists && rival >= 0'
   test: TestScripts/idle-tie-later-write
   package: cmd
+
+- rule: An idle write whose number follows a gap says nothing against kept numbers.
+  file: design_idle.go
+  old: 'isNext := hasPrevious && h.numbers[ops[0]].comesNextAfter(previous)'
+  new: 'isNext := hasPrevious && previous != nil'
+  test: TestNoDesignIsRuledOutByWhatItsStoresShow
+  package: internal/pipeline
+
+- rule: A timed-out write explains two writes that seem idle and have new numbers.
+  file: design_idle.go
+  old: '2*hidden+gaps'
+  new: 'hidden+gaps'
+  test: TestNoDesignIsRuledOutByWhatItsStoresShow
+  package: internal/pipeline
+
+- rule: Gaps show that idle writes may report the entries of another application.
+  file: design_idle.go
+  old: '2*hidden+gaps'
+  new: '2*hidden'
+  test: TestNoDesignIsRuledOutByWhatItsStoresShow
+  package: internal/pipeline
+
+- rule: Many idle writes that each have the next number rule out kept numbers.
+  file: design_idle.go
+  old: 'if i+1 > max('
+  new: 'if i < 0 && i+1 > max('
+  test: TestIdleWritesWithNewIndexesRuleOutThatDesign
+  package: internal/pipeline
+
+- rule: The gaps of a key count up to its first delete, even if its numbers may restart.
+  file: positions.go
+  old: 'first >= 0 && !n.realTime().Precedes(op, first)'
+  new: 'first >= 0'
+  test: TestALaterDeleteExcusesNoViolation
+  package: internal/pipeline
+
+- rule: A write whose number may have restarted explains no result before the first delete.
+  file: design_order.go
+  old: 'n.putFirstEpochsFirst(place, epochs, r)'
+  new: ''
+  test: TestALaterDeleteExcusesNoViolation
+  package: internal/pipeline
+
+- rule: A read with the hints of a write may stand anywhere in its batch.
+  file: unnumbered.go
+  old: '(triedToWrite(n.View, op) || p.usesWriteHints(op))'
+  new: 'triedToWrite(n.View, op)'
+  test: TestAWriteOfNothingMayStandInsideABatch
+  package: internal/pipeline
+
+- rule: A late read may have missed only idle writes, although no number is in doubt.
+  file: design_idle.go
+  old: '&& !h.hasLateRead(d.groupByNumber(v, d.numbersSeen(h))) {'
+  new: '{'
+  test: TestALateReadMayLackOnlyTheEntryThatAnIdleWriteReports
+  package: internal/pipeline
+
+- rule: A read that names an older write may have missed only idle ones.
+  file: design_idle.go
+  old: 'if d.readsFrom == nil {'
+  new: 'if d.readsFrom == nil || true {'
+  test: TestALateReadMayLackOnlyTheEntryThatAnIdleWriteReports
+  package: internal/pipeline

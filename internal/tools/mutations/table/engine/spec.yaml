@@ -241,3 +241,17 @@
   old: 'other.results = nil'
   new: ''
   test: TestOneResultServesEqualInputs
+
+- rule: An addition of 0 asked the store to write.
+  file: operation_effect.go
+  old: 'effect.Refused = true'
+  new: 'effect.Refused = false'
+  test: TestAWriteOfNothingMayStandInsideABatch
+  package: internal/pipeline
+
+- rule: An operation on a set says which member it adds or removes.
+  file: operation_effect.go
+  old: 'addMemberEffect(&effect, m.memberUse(c))'
+  new: ''
+  test: TestOnlyWritesThatAreKnownToBeIdleRuleOutThatDesign
+  package: internal/pipeline
