@@ -81,7 +81,8 @@ func (f *readFlags) add(cmd *cobra.Command) {
 		"assume that two clocks differ, or one steps back, by at most this much, such as 5ms")
 	cli.AddPendingExpires(fs, &f.pendingExpires, "the header")
 	f.sessions = cli.AddChoice(fs, "sessions", "",
-		"whose calls form a session (with process, a timeout ends the session; with client, the session goes on)",
+		"whose calls form a session (with process, the default, a timeout ends the session; "+
+			"with client, the session goes on)",
 		"client", "process")
 	fs.BoolVar(&f.async, "async", false, "allow a client to have several calls in flight at once")
 	fs.BoolVar(&f.strict, "strict", false,

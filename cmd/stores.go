@@ -171,6 +171,7 @@ func (a *app) describeTarget(ctx context.Context, program string) error {
 		Converges:        c.Converges,
 		Durable:          c.Durable,
 		MovingClients:    c.MovingClients,
+		Sessions:         c.Sessions,
 		Actions:          c.Actions,
 		Survives:         phrase.Each(c.Survives, func(kind faultnet.Kind) string { return string(kind) }),
 	}, workloadsRow(c.Workloads))
@@ -191,6 +192,9 @@ func (a *app) printClaim(c adapter.Claim, more ...[2]string) {
 	}
 	if c.MovingClients != "" {
 		more = append(more, [2]string{"moves", c.MovingClients})
+	}
+	if c.Sessions != "" {
+		more = append(more, [2]string{"sessions", c.Sessions})
 	}
 	more = append(more, faultRows(c)...)
 	a.PrintList(append([][2]string{

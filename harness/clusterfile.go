@@ -90,14 +90,15 @@ func (f *ClusterFile) overrideClaim(c Claim) Claim {
 	c.Keys = cmp.Or(f.parsed.Claim.Keys, c.Keys)
 	c.Rate = cmp.Or(f.parsed.Claim.Rate, c.Rate)
 	c.Model = cmp.Or(f.parsed.Claim.Model, c.Model)
-	// What the adapter promises moving clients is about its own level.
-	if f.Level() != "" && f.Level() != c.Level && c.MovingClients != adapter.NoMoves {
+	// What the adapter promises clients that move or time out is about its own level.
+	hasOtherLevel := f.Level() != "" && f.Level() != c.Level
+	if hasOtherLevel && c.MovingClients != adapter.NoMoves {
 		c.MovingClients = ""
 	}
-	c.MovingClients = cmp.Or(f.parsed.Claim.MovingClients, c.MovingClients)
-	if f.Level() != "" && f.Level() != c.Level { // so is what it promises after a timeout
+	if hasOtherLevel {
 		c.Sessions = ""
 	}
+	c.MovingClients = cmp.Or(f.parsed.Claim.MovingClients, c.MovingClients)
 	c.Sessions = cmp.Or(f.parsed.Claim.Sessions, c.Sessions)
 	c.Level = cmp.Or(f.parsed.Claim.Level, c.Level)
 	if f.parsed.Claim.Oracles != nil {

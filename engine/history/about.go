@@ -27,7 +27,7 @@ type About struct {
 	// SplitAtTimeouts says that some process of the file went on after a pending operation, and was given a new name.
 	SplitAtTimeouts bool
 
-	outOfSession map[int]bool // by process number; see KeepOutOfSession
+	outOfSession *processList // see KeepOutOfSession
 }
 
 // ID returns the id of operation i.

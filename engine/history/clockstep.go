@@ -119,6 +119,7 @@ func (s *stepper) repair(ops []int32, listed bool) {
 func (s *stepper) detach(i int32) {
 	s.detached++
 	s.process.code[i] = s.sibling(s.process.code[i], "~"+strconv.Itoa(s.detached))
+	s.KeepOutOfSession(s.process.numberOf(s.process.code[i]))
 }
 
 // siblings adds processes to a history.

@@ -1,12 +1,10 @@
 package history
 
-// This file decides which operations form a session. Normally each process is one, so a timeout ends a session. With
-// SessionsByClient, the processes of one client are joined. Only the View shows that: the history keeps its recorded
-// processes, and with them the rule that a pending operation is the last of its process.
+// This file tells a View which operations form a session. Normally each process is one, so a timeout ends a session.
+// With SessionsByClient, the processes of one client are joined (sessions_join.go). Only the View shows that. The
+// history keeps its recorded processes, and with them the rule that a pending operation is the last of its process.
 
 import (
-	"cmp"
-	"maps"
 	"slices"
 
 	"pinyon/internal/algo"
@@ -23,11 +21,31 @@ const (
 
 // KeepOutOfSession makes a process a session of its own, even under SessionsByClient.
 func (a *About) KeepOutOfSession(process int) {
-	a.outOfSession = maps.Clone(a.outOfSession) // copies of the history share the map
-	if a.outOfSession == nil {
-		a.outOfSession = map[int]bool{}
+	a.outOfSession = &processList{process: process, rest: a.outOfSession}
+}
+
+// processList is a list of process numbers that never changes, so that copies of a history can share it.
+type processList struct {
+	process int
+	rest    *processList
+}
+
+// NoticeOfSeparateSessions returns a notice if h is under SessionsByClient, and some client has several sessions.
+func NoticeOfSeparateSessions(h *Raw) string {
+	if h.Header.Sessions != SessionsByClient || h.Clients == nil {
+		return ""
 	}
-	a.outOfSession[process] = true
+	recorded := &recording{About: &h.About, calls: &h.calls}
+	sessionOf := map[Value]int32{} // by client
+	for process, session := range recorded.firstProcesses() {
+		client := recorded.client(int32(process))
+		if other, isKnown := sessionOf[client]; isKnown && other != session {
+			return "client " + client.Label() + " has several sessions, because some of its calls overlap, " +
+				"or are in no certain order"
+		}
+		sessionOf[client] = session
+	}
+	return ""
 }
 
 // NamesClients reports whether the history of v says which client some process is. Without that, SessionsByClient
@@ -36,7 +54,7 @@ func (v *View) NamesClients() bool { return v.recorded != nil }
 
 // WithSessionsByClient returns v as it would be under SessionsByClient, or nil if that joins none of its sessions.
 func (v *View) WithSessionsByClient() *View {
-	if !v.NamesClients() || v.Sessions == SessionsByClient {
+	if v.recorded == nil || v.recorded.Clients == nil || v.Sessions == SessionsByClient {
 		return nil
 	}
 	joined := *v
@@ -62,11 +80,12 @@ func (v *View) setSessions(about *About, c *calls, ops []int32) {
 	h := &recording{About: about, calls: c}
 	nameOf := h.processName
 	v.Sessions = about.Header.Sessions
-	if about.Clients != nil {
+	// In a table, a client keeps its name after a timeout, and so Clients is nil only if none went on.
+	if about.Clients != nil || about.Format == "table" {
 		v.recorded = h
-		if v.Sessions == SessionsByClient {
-			nameOf = h.clientSessionNames()
-		}
+	}
+	if about.Clients != nil && v.Sessions == SessionsByClient {
+		nameOf = h.clientSessionNames()
 	}
 	v.Process, v.ProcessName = c.process.named(ops, nameOf)
 }
@@ -105,81 +124,4 @@ func (h *recording) clientSessionNames() func(process int32) string {
 		}
 		return h.processName(session)
 	}
-}
-
-// firstProcesses returns, by process, the process that begins its session under SessionsByClient.
-//
-// A client that makes one call at a time is one session. If calls of a client overlap, as under SplitAsync, its
-// processes ran side by side. A new process then continues only a session that has ended in a timeout.
-func (h *recording) firstProcesses() []int32 {
-	first := algo.Identity(h.process.count)
-	clock := (&Raw{About: *h.About, calls: *h.calls}).Clock()
-	hasBegun := make([]bool, len(first))
-	for _, ops := range h.callsOfClients(clock) {
-		isSequential := h.areSequential(ops, clock)
-		var timedOut []int32 // the sessions that wait for a process, with the latest on top
-		for _, i := range ops {
-			process := h.process.code[i]
-			switch {
-			case hasBegun[process]:
-			case isSequential:
-				first[process] = h.process.code[ops[0]]
-			case len(timedOut) > 0:
-				first[process] = timedOut[len(timedOut)-1]
-				timedOut = timedOut[:len(timedOut)-1]
-			}
-			hasBegun[process] = true
-			if h.outcome[i] == Info {
-				timedOut = append(timedOut, first[process])
-			}
-		}
-	}
-	return first
-}
-
-// callsOfClients lists the operations of each client in session order. Of the parts of one operation, it has the first.
-func (h *recording) callsOfClients(clock *Clock) (byClient [][]int32) {
-	numbers := map[Value]int{}
-	clientOf := make([]int, h.process.count) // by process: one more than its index in byClient, or 0
-	for i, code := range h.process.code {
-		isLaterPart := h.Parts != nil && i > 0 && h.Parts.Of[i] == h.Parts.Of[i-1]
-		if isLaterPart || h.outOfSession[h.process.numberOf(code)] {
-			continue
-		}
-		if clientOf[code] == 0 {
-			client := h.client(code)
-			if numbers[client] == 0 {
-				byClient = append(byClient, nil)
-				numbers[client] = len(byClient)
-			}
-			clientOf[code] = numbers[client]
-		}
-		ops := &byClient[clientOf[code]-1]
-		*ops = append(*ops, int32(i))
-	}
-	turnEnd := func(i int32) int64 { // as View.SessionTurnEnd
-		if h.outcome[i] == Info {
-			return clock.CallTime(int(i))
-		}
-		return clock.ReturnTime(int(i))
-	}
-	for _, ops := range byClient {
-		algo.Sort32StableFunc(ops, func(a, b int32) int {
-			byCall := cmp.Compare(clock.CallTime(int(a)), clock.CallTime(int(b)))
-			return cmp.Or(byCall, cmp.Compare(turnEnd(a), turnEnd(b)))
-		})
-	}
-	return byClient
-}
-
-// areSequential reports whether the operations of a client, in session order, change to another process only after a
-// timeout, or after a call that had certainly returned.
-func (h *recording) areSequential(ops []int32, clock *Clock) bool {
-	for k := 1; k < len(ops); k++ {
-		a, b := ops[k-1], ops[k]
-		if h.process.code[a] != h.process.code[b] && h.outcome[a] != Info && !clock.ReturnedBefore(int(a), int(b)) {
-			return false
-		}
-	}
-	return true
 }

@@ -25,6 +25,7 @@ func clientHistory(t *testing.T, header, ops string) *history.Raw {
 	if err != nil {
 		t.Fatal(err)
 	}
+	history.AbsorbClockSteps(h)
 	return h
 }
 
@@ -61,8 +62,16 @@ func TestSessionsByClient(t *testing.T) {
 			"p1 ann 0 5, p1 ann 6 ?, p2 bob 9 12", "p1 p1 p2 0<1"},
 		{"overlapping processes stay apart, and the one that timed out goes on", "",
 			"p1 ann 0 10, p2 ann 5 8, p2 ann 11 ?, p3 ann 20 25, p1 ann 30 35", "p1 p2 p2 p2 p1 0<4 1<2 1<3"},
-		{"only a timeout orders two processes within the clock error", `,"clock_error":10`,
-			"p1 ann 0 1, p2 ann 2 3, p2 ann 4 ?, p3 ann 5 6", "p1 p2 p2 p2 1<2 1<3"},
+		{"a process continues the session that was busy last", "",
+			"p1 ann 0 10, p2 ann 5 ?, p3 ann 20 25", "p1 p2 p1 0<2"},
+		{"an overlap separates only its own processes", "",
+			"p1 ann 0 1, p2 ann 1 2, p2 ann 5 9, p3 ann 6 7", "p1 p1 p1 p3 0<1 0<2 1<2"},
+		{"within the clock error, the lines confirm the times", `,"clock_error":10`,
+			"p1 ann 0 1, p2 ann 2 3", "ann ann 0<1"},
+		{"the clock may have stepped back at a timeout", `,"clock_error":20`,
+			"p1 ann 100 101, p1 ann 102 ?, p2 ann 90 91", "p1 p1 p2 0<1"},
+		{"a step of the clock leaves the place of a call open", `,"clock_error":10`,
+			"p1 ann 20 24, p1 ann 22 23, p1 ann 50 ?, p2 ann 70 71", "p1 p1~1 p1 p1 0<2 0<3"},
 		{"a client has the name of another client's process", "",
 			"p1 ann 0 ?, p2 ann 2 3, ann bob 4 5", "p1 p1 ann"},
 	} {
@@ -91,7 +100,7 @@ func TestKeepOutOfSession(t *testing.T) {
 	if got := sessionOrder(history.NewView(&changed)); got != "p1 p2 p1 0<2" {
 		t.Errorf("got %q", got)
 	}
-	if got := sessionOrder(history.NewView(h)); got != "p1 p2 p3" {
+	if got := sessionOrder(history.NewView(h)); got != "p1 p1 p3 0<1" {
 		t.Errorf("the original has changed to %q", got)
 	}
 }

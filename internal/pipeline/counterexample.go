@@ -15,7 +15,6 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/internal/inflight"
 	"pinyon/internal/traits"
@@ -59,8 +58,8 @@ func WriteCounterexample(ctx context.Context, in *report.Input, d definitions.Se
 }
 
 // candidates lists what a counterexample may hold, smallest first: the core; the
-// core and the first read, from which some models take their initial value; the
-// core with the timeouts that link its sessions; and nil for everything.
+// core and the first read, from which some models take their initial value; and
+// nil for everything.
 func candidates(v *history.View, a *anomaly.Anomaly) [][]int32 {
 	list := [][]int32{a.Needs}
 	if x := slices.Index(v.Read, true); x >= 0 {
@@ -68,35 +67,7 @@ func candidates(v *history.View, a *anomaly.Anomaly) [][]int32 {
 			list = append(list, slices.Insert(slices.Clone(a.Needs), at, v.Ops[x]))
 		}
 	}
-	if v.Sessions == history.SessionsByClient {
-		list = append(list, algo.SortedSet(append(timeoutsWithin(v, a.Needs), a.Needs...)))
-	}
 	return append(list, nil)
-}
-
-// timeoutsWithin returns the pending operations that stand between two of ops in their session. Without them, an
-// overlap or the clock error may leave it open whether one process continues another. Both lists have indexes in the
-// history, and ascend.
-func timeoutsWithin(v *history.View, ops []int32) (timeouts []int32) {
-	type span struct{ first, last int64 }
-	calls := map[int32]span{} // by session
-	for x, index := range v.Ops {
-		if _, isListed := slices.BinarySearch(ops, index); !isListed {
-			continue
-		}
-		s, isKnown := calls[v.Process[x]]
-		if !isKnown {
-			s = span{v.Call[x], v.Call[x]}
-		}
-		calls[v.Process[x]] = span{min(s.first, v.Call[x]), max(s.last, v.Call[x])}
-	}
-	for x, index := range v.Ops {
-		s, isKnown := calls[v.Process[x]]
-		if isKnown && v.Info[x] && s.first <= v.Call[x] && v.Call[x] <= s.last {
-			timeouts = append(timeouts, index)
-		}
-	}
-	return timeouts
 }
 
 // reproduces reports whether a native history is a violation, starting from the

@@ -127,7 +127,8 @@ func (id recorderID) historyToReplay(t TB) (*history.Raw, error) {
 		t.Logf("%s names a history of %s, so %v checks this run as usual", replayVariable, h.Header.Source, id)
 		return nil, nil
 	}
-	// The test's options decide the level, the oracles and the limit on pending operations.
+	// The test's options decide the level, the oracles and what a timeout means.
+	h.Header.Sessions = ""
 	h.Header.PendingExpires = 0
 	h.Header.Level = ""
 	h.Header.Oracles = nil

@@ -54,8 +54,8 @@ var (
 var (
 	StrongerLevelFails = notice("stronger-level-fails", Passes, NoWindow,
 		"The history fails a stronger level, or was undecided at one.")
-	ClientSessionsFail = notice("client-sessions-fail", Passes, FirstWindow,
-		"A client went on as a new process, and with `--sessions client` the history fails or was undecided.")
+	ClientSessionsFail = notice("client-sessions-fail", AnyVerdict, FirstWindow,
+		"A client went on as a new process, and a level that holds would fail or be undecided with `--sessions client`.")
 	LenientModelPasses = notice("lenient-model-passes", Violations, NoWindow,
 		"The history passes with a more lenient model.")
 	RetriesExplain = notice("retries-explain", Violations, NoWindow,

@@ -91,8 +91,8 @@ func (r *Report) skip(line int32, text string) {
 
 func (r *Report) warnRenamed() {
 	if n := len(r.Renamed); n > 0 {
-		r.warn("a process continued after a pending operation (%s), and counts as a new process of the same client "+
-			"from then on (%s)", phrase.Count(int(n), "time"), first(r.Renamed))
+		r.warn("a process continued after a pending operation (%s), and counts as a new process from then on (%s); "+
+			"its session goes on only with --sessions client", phrase.Count(int(n), "time"), first(r.Renamed))
 	}
 }
 

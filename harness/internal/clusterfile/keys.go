@@ -93,7 +93,7 @@ var fileKeys = yamlkey.List{
 	{
 		Name:    "sessions",
 		Doc:     "`client` if a [session goes on after a timeout](runs.md#sessions-and-timeouts), or `process` if it ends there.",
-		Default: "the adapter's, or else `client` with `moving_clients: one-session`",
+		Default: "the adapter's at its own `level`, or else `client` with `moving_clients: one-session`",
 	},
 	{Name: "primary_only", Doc: "`true` if only a primary serves reads.", Default: "the adapter's"},
 	{

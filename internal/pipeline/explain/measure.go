@@ -56,6 +56,9 @@ func Measure(ctx context.Context, c *decide.Check) error {
 		opts.Progress = nil
 		opts.Timeout = o.Engine.Timeout
 		rep.Ladder, err = reconsider.Climb(ctx, c, opts)
+		if err == nil {
+			reconsider.TrySessionsAtAllLevels(ctx, c)
+		}
 	}
 	if err == nil {
 		showRewritesAsWrites(&c.Result)

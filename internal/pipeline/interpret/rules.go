@@ -80,6 +80,9 @@ func Prepare(h *history.Raw, imported *importers.Report, o *settings.Options) (*
 	if err := history.Validate(h); err != nil {
 		return input, err
 	}
+	if notice := history.NoticeOfSeparateSessions(h); notice != "" {
+		imported.Warnings = append(imported.Warnings, notice)
+	}
 	if o.Numeric == "equal" {
 		input.foldHints(o)
 	}

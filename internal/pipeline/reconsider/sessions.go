@@ -5,8 +5,10 @@ package reconsider
 import (
 	"context"
 
+	"pinyon/consistency"
 	"pinyon/engine/spec"
 	"pinyon/internal/allowance"
+	"pinyon/internal/pipeline/decide"
 	"pinyon/internal/remark"
 )
 
@@ -41,6 +43,32 @@ func sessionsByClient(_ context.Context, a answer) []change {
 // hasSplitProcesses reports whether the user recorded one process where Pinyon has made several.
 func (a answer) hasSplitProcesses() bool { return a.Input != nil && a.Input.Raw.SplitAtTimeouts }
 
+// TrySessionsAtAllLevels adds a notice if a level that holds in the ladder of c would fail with --sessions client.
+func TrySessionsAtAllLevels(ctx context.Context, c *decide.Check) {
+	a := answer{Check: *c}.withAllowance()
+	for _, rung := range c.Report.Ladder.Rungs {
+		level, err := consistency.LookupLevel(rung.Level)
+		if err != nil || rung.Kind != spec.Consistent {
+			continue
+		}
+		a.Definitions.Level = level
+		for _, change := range sessionsByClient(ctx, a) {
+			change.effort = allowance.Brief
+			if rung.Oracles == nil {
+				change.oracles = noOracles
+			}
+			if other, _ := a.checkAgain(ctx, change); other.Report.Verdict.Kind == spec.Violation {
+				finding := "level " + rung.Level + " fails if a session goes on after a timeout"
+				remark.ClientSessionsFail.Note(&c.Report, finding+sessionsAdvice)
+				return
+			}
+		}
+	}
+}
+
+const sessionsAdvice = ". If your store keeps a client's session when it reconnects, check with --sessions client; " +
+	"if it does not, state that with --sessions process"
+
 func reportBrokenSession(_ context.Context, t trial) amendment {
 	const brief = "the history fails if a session goes on after a timeout"
 	return t.first.remarkOnSessions(brief, brief)
@@ -54,8 +82,7 @@ func reportUntriedSessions(_ context.Context, t trial) amendment {
 // remarkOnSessions returns a warning if Pinyon has ended the sessions. If the user has recorded separate processes,
 // they may well be meant as separate sessions, so the remark is only a notice.
 func (a answer) remarkOnSessions(brief, finding string) amendment {
-	text := finding + ". If your store keeps a client's session when it reconnects, check with --sessions client; " +
-		"if it does not, state that with --sessions process"
+	text := finding + sessionsAdvice
 	if a.hasSplitProcesses() {
 		return amendment{warnings: []spec.Warning{remark.SessionsSplit.Warning(brief, text)}}
 	}

@@ -352,7 +352,9 @@ func (l nodeLog) addEvents(all *history.Raw, qualify bool) {
 			}
 			numbers[op.Process] = len(all.Processes)
 			all.Processes = append(all.Processes, who[0])
-			all.Clients = append(all.Clients, who[1])
+			if l.raw.Clients != nil {
+				_ = all.SetClient(numbers[op.Process], who[1]) // this cannot fail for a new process
+			}
 		}
 		op.Process = numbers[op.Process]
 		op.Node = cmp.Or(op.Node, node)

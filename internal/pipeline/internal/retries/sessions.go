@@ -30,7 +30,6 @@ func (j joiner) assignSessions(requests []request, kept []int32, out *Joined) {
 		if r.dispute != nil || r.answer >= 0 && j.client(r.answer) != j.client(r.first) {
 			sizes[out.Process(at)]--
 			detach(out.Raw, at)
-			out.KeepOutOfSession(out.Process(at))
 		} else if r.answer >= 0 && sizes[out.Process(at)] == 1 {
 			// An attempt that --answer has made pending is alone in its process, and its client goes on in the old one.
 			session := sessionOf(j.Process(r.answer))
@@ -41,10 +40,18 @@ func (j joiner) assignSessions(requests []request, kept []int32, out *Joined) {
 				out.SetProcess(at, session)
 			}
 		}
-		for _, i := range j.having(history.OK, r) {
-			if session := sessionOf(j.Process(i)); session != out.Process(at) && sizes[session] > 0 {
-				out.LeftSession = cmp.Or(out.LeftSession, j.Where(r.first))
-			}
+		isElsewhere := func(i int) bool {
+			session := sessionOf(j.Process(i))
+			return session != out.Process(at) && sizes[session] > 0
+		}
+		if !slices.ContainsFunc(j.having(history.OK, r), isElsewhere) {
+			continue
+		}
+		out.LeftSession = cmp.Or(out.LeftSession, j.Where(r.first))
+		// The request overlaps later calls of its client, and would keep their process from joining the earlier one.
+		if j.Header.Sessions == history.SessionsByClient && sizes[out.Process(at)] > 1 {
+			sizes[out.Process(at)]--
+			detach(out.Raw, at)
 		}
 	}
 }
@@ -79,12 +86,13 @@ func (s schedules) reserve(process, i int, mayFollow func(int) bool) bool {
 	return true
 }
 
-// detach gives operation i a new process of the same client.
+// detach gives operation i a new process of the same client, which is a session of its own.
 func detach(h *history.Raw, i int) {
 	client := h.ClientOf(h.Process(i))
 	h.SetProcess(i, len(h.Processes))
 	h.Processes = append(h.Processes, history.String(fmt.Sprintf("%s (op %d)", client.Label(), h.ID(i))))
 	_ = h.SetClient(h.Process(i), client) // this cannot fail for a new process
+	h.KeepOutOfSession(h.Process(i))
 }
 
 // continuedSessions returns a function that gives the earliest process whose session a process continues.

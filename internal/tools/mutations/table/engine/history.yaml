@@ -290,9 +290,15 @@
   package: cmd
 
 - rule: Processes of a client whose calls overlap stay separate sessions.
-  file: sessions.go
-  old: 'isSequential := h.areSequential(ops, clock)'
-  new: 'isSequential := true'
+  file: sessions_join.go
+  old: 'earlier.end > t.call || slack > 0'
+  new: 'slack > 0'
+  test: TestSessionsByClient
+
+- rule: Processes whose order a step of the clock leaves open stay separate sessions.
+  file: sessions_join.go
+  old: 'slack > 0 && earlier.op > t.op'
+  new: 'false'
   test: TestSessionsByClient
 
 - rule: A timeout sorts before the next call of its session, even at the same instant.

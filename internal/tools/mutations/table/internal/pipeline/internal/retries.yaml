@@ -49,7 +49,7 @@
 
 - rule: A request that another client's retry completed is in no client's session.
   file: sessions.go
-  old: 'out.KeepOutOfSession(out.Process(at))'
+  old: 'h.KeepOutOfSession(h.Process(i))'
   new: ''
   test: TestScripts/sessions
   package: cmd
