@@ -141,7 +141,11 @@ func simulateLease(seed uint64, fault leaseFault) string {
 			continue
 		}
 		lastReturn[client] = now + random.IntN(15)
-		lines = append(lines, call+fmt.Sprintf(`"return":%d,"out":%t,"outcome":"ok"}`, lastReturn[client], succeeds))
+		result := fmt.Sprintf(`"out":%t,`, succeeds)
+		if f == "release" && i < calls/4 { // some clients do not record it
+			result = ""
+		}
+		lines = append(lines, call+fmt.Sprintf(`"return":%d,%s"outcome":"ok"}`, lastReturn[client], result))
 	}
 	return strings.Join(lines, "\n") + "\n"
 }

@@ -31,11 +31,11 @@ def acquire(state: dict[str, Any], request: dict[str, Any]) -> list[dict[str, An
 
 def release(state: dict[str, Any], request: dict[str, Any]) -> list[dict[str, Any]]:
     """The result says whether the caller still held the lease."""
-    was_refused = request.get("out") is False
+    result = request.get("out")  # None if it is not known
     if state["holder"] != request["process"]:
-        return [state] if was_refused else []
+        return [] if result is True else [state]
     now = state["now"]
-    if was_refused:
+    if result is False:
         now = max(now, state["ends"])  # the caller's own lease must have expired
     return [{"holder": None, "ends": 0, "now": now}]
 

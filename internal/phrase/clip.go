@@ -1,6 +1,8 @@
 package phrase
 
 import (
+	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -21,24 +23,25 @@ func Clip(text string, n int) string {
 // of each name. clip shortens one name to a width, as Clip does, and ellipsis is the mark that clip uses.
 //
 // Names that clip would make alike first lose the end that they share, such as the domain of some hosts. An ellipsis
-// takes its place, and does not count toward the width. If that does not tell them apart, their labels grow.
+// takes its place, and does not count toward the width. If that does not tell them apart, their labels grow, up to
+// twice the width. Those that are still alike are then numbered.
 func ClipApart(names []string, width int, clip func(string, int) string, ellipsis string) map[string]string {
 	labels := map[string]string{}
-	longest := 0
 	for _, name := range names {
 		labels[name] = clip(name, width)
-		longest = max(longest, len(name))
 	}
 	alike := withSameLabel(labels)
 	end := sharedEnd(alike)
 	if end == "" {
 		ellipsis = ""
 	}
-	// The width grows by less than a factor of two, so the last round leaves nothing out.
-	for ; width <= 2*longest && len(withSameLabel(labels)) > 0; width += width/4 + 1 {
+	for grown := width; grown <= 2*width && len(withSameLabel(labels)) > 0; grown += grown/4 + 1 {
 		for _, name := range alike {
-			labels[name] = clip(strings.TrimSuffix(name, end), width) + ellipsis
+			labels[name] = clip(strings.TrimSuffix(name, end), grown) + ellipsis
 		}
+	}
+	for i, name := range slices.Sorted(slices.Values(withSameLabel(labels))) {
+		labels[name] = clip(name, width) + " #" + strconv.Itoa(i+1)
 	}
 	return labels
 }

@@ -23,6 +23,8 @@ func TestClipApart(t *testing.T) {
 		{"labels grow if names differ in two places", 7,
 			[]string{"db-1.site.east", "db-2.site.east", "db-1.site.west", "db-2.site.west"},
 			[]string{"db-1....east", "db-2....east", "db-1....west", "db-2....west"}},
+		{"a difference deep inside gives numbers", 5,
+			[]string{"abcdefghi2jklmnopq", "abcdefghi1jklmnopq"}, []string{"a...q #2", "a...q #1"}},
 		{"or within one word", 5, []string{"ééé1ééé", "ééé2ééé"}, []string{"ééé1ééé", "ééé2ééé"}},
 	} {
 		labels := phrase.ClipApart(c.names, c.width, phrase.Clip, "...")
