@@ -116,17 +116,37 @@ func TestPositionsAcrossKeysAgreeWithAllOrders(t *testing.T) {
 }
 
 // The order of the calls has the put of 6 between two reads at one position, but it can also come before them all.
+var splitPositionCalls = []positionedCall{
+	{process: 1, key: 2, position: 100},
+	{process: 1, isPut: true, value: 3},
+	{process: 4, value: 3},
+	{process: 2, isPut: true, value: 6},
+	{process: 3, value: 6, position: 100},
+}
+
 func TestAnotherOrderKeepsAPositionTogether(t *testing.T) {
 	o := modelAndOracle("kv", "commit-order")
 	o.Level = "sequential"
-	result := checkText(t, o, callHistory(positionedRows([]positionedCall{
-		{process: 1, key: 2, position: 100},
-		{process: 1, isPut: true, value: 3},
-		{process: 4, value: 3},
-		{process: 2, isPut: true, value: 6},
-		{process: 3, value: 6, position: 100},
-	})))
+	result := checkText(t, o, callHistory(positionedRows(splitPositionCalls)))
 	if result.Kind != pinyon.Consistent || len(result.Report.WarningLines()) > 0 {
 		t.Errorf("want a complete pass, got %s", result)
+	}
+}
+
+// In a long history, that other order is looked for only if its lack would make the check fail.
+func TestPaddingKeepsAPassComplete(t *testing.T) {
+	rows := positionedRows(splitPositionCalls)
+	for i := range 1100 {
+		rows += fmt.Sprintf(`; 9 put padding %d - "commit_ts":%d`, 10+i, 200+i)
+	}
+	for allowed, wantsWarning := range map[string]bool{"": false, "gaps-unchecked": false, "positions-unchecked": true} {
+		o := modelAndOracle("kv", "commit-order")
+		o.Level = "sequential"
+		o.Require = []string{"complete"}
+		o.Allow = strings.Fields(allowed)
+		result := checkText(t, o, callHistory(rows))
+		if hasWarning := len(result.Report.WarningLines()) > 0; result.Kind != pinyon.Consistent || hasWarning != wantsWarning {
+			t.Errorf("allowing %q: want a pass (with a warning: %v), got %s", allowed, wantsWarning, result)
+		}
 	}
 }

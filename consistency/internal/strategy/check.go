@@ -42,7 +42,9 @@ type checker struct {
 	isVariant            bool // the question is not the one that the user asked
 	triesLikeliestStart  bool // byLikeliestStart is running
 	keepsToLevel         bool // withStrongerLevels is running, or is not to run
-	neverGivesUp         bool // see Options.Exhaustive
+	neverGivesUp         bool // the searches for the conditions may use the whole budget; see Options.Exhaustive
+	insistsOnPositions   bool // so may keepPositionsTogether
+	gaveUpOnPositions    bool // keepPositionsTogether has left an order that a longer search might replace
 
 	// These go to the gate; see question.Answer.
 	warnings     []spec.Warning
@@ -89,11 +91,14 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level levels.Level, o Op
 	defer c.watch()()
 	// The brief searches come first in any case, because one without a limit would keep the later ones from running.
 	patient := *c
-	patient.neverGivesUp = true
 	v, err = c.verdict()
-	if err == nil && o.Exhaustive && c.mayGainFromPatience(v) {
-		c = &patient
-		v, err = c.verdict()
+	if err == nil && v.Kind == spec.Consistent {
+		patient.neverGivesUp = c.conditionsNeedPatience(v)
+		patient.insistsOnPositions = o.isExhaustiveFor(remark.PositionsUnchecked.Code)
+		if patient.neverGivesUp || patient.insistsOnPositions && c.gaveUpOnPositions {
+			c = &patient
+			v, err = c.verdict()
+		}
 	}
 	if err != nil {
 		return nil, err
@@ -123,10 +128,14 @@ func (c *checker) verdict() (*spec.Verdict, error) {
 	return c.question.Gate(b, answer)
 }
 
-// mayGainFromPatience reports whether v is a pass with a reservation that a longer search might remove.
-func (c *checker) mayGainFromPatience(v *spec.Verdict) bool {
+// conditionsNeedPatience reports whether the pass v has a reservation that the caller does not accept, and that a
+// longer search for the conditions might remove.
+func (c *checker) conditionsNeedPatience(v *spec.Verdict) bool {
 	searched := []spec.ClauseKind{spec.ClauseGaps, spec.ClauseNumbering, spec.ClauseRules}
-	return v.Kind == spec.Consistent && (c.gaveUp || slices.ContainsFunc(searched, v.LeavesUnchecked))
+	return slices.ContainsFunc(v.Warnings, func(w spec.Warning) bool {
+		mayGain := slices.Contains(searched, w.Unchecked) || c.gaveUp && w.Unchecked != ""
+		return mayGain && c.opts.isExhaustiveFor(w.Code)
+	})
 }
 
 // untilGivingUp returns the budget of a search whose failure leaves the pass with a reservation.

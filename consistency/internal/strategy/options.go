@@ -31,6 +31,8 @@ type Options struct {
 	// Exhaustive lets a search use the whole budget where it would otherwise give up, and leave the pass with a
 	// warning that something was not checked. If the budget runs out, the verdict is unknown.
 	Exhaustive bool
+	// ExhaustiveFor, where set, limits Exhaustive to the searches that may remove a warning for whose code it returns true.
+	ExhaustiveFor func(code string) bool
 	// Progress, where set, is called now and then from one goroutine.
 	Progress func(Progress)
 	// Known, where set, is a verdict of CheckSubject for the same history and options, at a
@@ -48,6 +50,11 @@ type Options struct {
 	isRung, isNotLinearizable bool
 
 	_ struct{}
+}
+
+// isExhaustiveFor reports whether a search that may remove the warning with this code can use the whole budget.
+func (o *Options) isExhaustiveFor(code string) bool {
+	return o.Exhaustive && (o.ExhaustiveFor == nil || o.ExhaustiveFor(code))
 }
 
 // Progress is how far a check has come.

@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 	"pinyon/internal/threshold"
 )
 
@@ -89,18 +90,28 @@ func (c *checker) withSharedSnapshots(o plan.Outcome) plan.Outcome {
 	return o
 }
 
-// keepPositionsTogether briefly looks for another order for the pass o, if its own would get a reservation for a write
-// between two reads at one position.
+// keepPositionsTogether looks for another order for the pass o, if its own would get a reservation for a write between
+// two reads at one position. The search is brief, unless the caller does not accept that reservation.
 func (c *checker) keepPositionsTogether(o *plan.Outcome) {
 	together := question.KeepingPositionsTogether(c.rules)
 	hasOneOrder := o.Kind == spec.Consistent && o.Keys == nil && c.oneOrder()
-	if together == nil || !hasOneOrder || c.view.N > maxOpsToSearchGaps {
+	if together == nil || !hasOneOrder {
 		return
 	}
-	b := c.budget.Renew().Share(statesForAttempt(c.view.N))
+	if c.view.N > maxOpsToSearchGaps && !c.opts.isExhaustiveFor(remark.PositionsUnchecked.Code) {
+		return // no search will follow, so there is no need to test the order
+	}
+	b := c.budget.Renew()
+	if !c.insistsOnPositions {
+		b = b.Share(statesForAttempt(c.view.N))
+	}
 	whole := c.question.Subhistory(c.all())
 	search := func() {
 		if !whole.SplitsPosition(b, o.Witness) {
+			return
+		}
+		c.gaveUpOnPositions = true // until the search has a verdict
+		if c.view.N > maxOpsToSearchGaps && !c.insistsOnPositions {
 			return
 		}
 		conditions, err := c.question.NewMonitors(b.Context(), c.rules)
@@ -108,6 +119,7 @@ func (c *checker) keepPositionsTogether(o *plan.Outcome) {
 			return
 		}
 		found, err := c.searchWithConditions(b, task{keep: c.all()}, c.rules, append(conditions, together...))
+		c.gaveUpOnPositions = found.Kind == spec.Unknown
 		if err == nil && found.Kind == spec.Consistent && !whole.SplitsPosition(b, found.Witness) {
 			o.Witness = found.Witness
 		}

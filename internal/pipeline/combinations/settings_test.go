@@ -82,6 +82,7 @@ var settings = []setting{
 	{flag: "help", whyNoFlag: "it gives no verdict"},
 	{engineOption: "Known", whyNoFlag: "the pipeline sets it for --anomalies"},
 	{engineOption: "Exhaustive", whyNoFlag: "the pipeline sets it for --require complete"},
+	{engineOption: "ExhaustiveFor", whyNoFlag: "the pipeline sets it for --allow"},
 	{engineOption: "Stricter", whyNoFlag: "the pipeline sets it when it tries another design"},
 	{engineOption: "VariantAt", whyNoFlag: "package pipeline sets it for --level all"},
 

@@ -18,6 +18,7 @@ import (
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/pipeline/settings"
+	"pinyon/internal/remark"
 	"pinyon/internal/traits"
 	"pinyon/models"
 )
@@ -154,6 +155,11 @@ func forChange(o settings.Options, c change, maxStates int64) *settings.Options 
 	}
 	o.Engine.Stricter = c.stricter
 	o.Engine.Exhaustive = c.isExhaustive || o.Engine.Exhaustive && !c.effort.IsMetered()
+	if c.isExhaustive { // the gaps decide whether the first verdict stands, whichever warnings the user allows
+		o.Engine.ExhaustiveFor = func(code string) bool {
+			return code == remark.GapsUnchecked.Code || o.Refuses(remark.KindOf(code))
+		}
+	}
 	if show := o.Engine.Progress; show != nil {
 		started := o.Started
 		o.Engine.Progress = func(at consistency.Progress) {

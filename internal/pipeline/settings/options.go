@@ -92,10 +92,13 @@ func (o *Options) Refuses(kind remark.Kind) bool {
 	return slices.ContainsFunc(o.Require, require.IsComplete) && !o.Allow.Has(kind)
 }
 
-// SearchAsRequired lets the search use the whole budget, if the requirements would refuse a pass with unchecked gaps.
+// SearchAsRequired lets a search use the whole budget, if the requirements would refuse the warning that it leaves when
+// it gives up.
 func (o *Options) SearchAsRequired() {
-	if o.Refuses(remark.GapsUnchecked) {
+	if slices.ContainsFunc(o.Require, require.IsComplete) {
+		allowed := o.Allow // a stream clears o.Allow afterwards
 		o.Engine.Exhaustive = true
+		o.Engine.ExhaustiveFor = func(code string) bool { return !allowed.Has(remark.KindOf(code)) }
 	}
 }
 

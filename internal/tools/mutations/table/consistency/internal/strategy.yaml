@@ -100,3 +100,10 @@
   new: ''
   test: TestAnotherOrderKeepsAPositionTogether
   package: internal/pipeline
+
+- rule: With --require complete, the search that keeps a position together goes on in a long history.
+  file: check.go
+  old: 'patient.neverGivesUp || patient.insistsOnPositions && c.gaveUpOnPositions'
+  new: 'patient.neverGivesUp'
+  test: TestPaddingKeepsAPassComplete
+  package: internal/pipeline
