@@ -35,8 +35,8 @@
 
 - rule: A model that follows clients allows moves only within one session.
   file: moves.go
-  old: 'case claim.MovingClients != adapter.OneSession &&'
-  new: 'case false &&'
+  old: 'case claim.MovingClients != adapter.OneSession && workload'
+  new: 'case false && workload'
   test: TestMovesThatCannotBeMadeAreRefused
 
 - rule: Swarm moves clients only if the claim covers moves.

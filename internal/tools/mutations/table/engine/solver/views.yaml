@@ -32,7 +32,7 @@
 
 - rule: With shared slots, conflicts are sought again in each new order.
   file: causal.go
-  old: 'case k.width == len(r.session):'
+  old: 'case k.width == len(r.chains):'
   new: 'case true:'
   test: TestConflictHiddenByASharedSlot
 
@@ -44,8 +44,8 @@
 
 - rule: A view keeps the order that others' reads give to its writes.
   file: causal.go
-  old: 'if next >= 0 && r.saw[x] >= 0 {'
-  new: 'if at[x] >= 0 && r.saw[x] >= 0 {'
+  old: "followers = next\n"
+  new: ''
   test: TestManySessions
 
 - rule: Reads agree on one order of the writes in their past.
@@ -191,7 +191,7 @@
 
 - rule: A later session in a slot says nothing about an earlier one.
   file: past.go
-  old: ' && process[p.order[known-1]] == process[a]'
+  old: ' && chain[p.order[known-1]] == chain[a]'
   new: ''
   test: TestManySessions
 
