@@ -31,10 +31,11 @@ func (h *recording) firstProcesses() []int32 {
 		var sessions []int32
 		for _, t := range turns {
 			if !hasBegun[t.process] {
-				candidates := slices.Clone(sessions)
-				for _, other := range clashes[t.process] {
-					candidates = slices.DeleteFunc(candidates, func(session int32) bool { return session == first[other] })
+				hasClash := map[int32]bool{} // by session
+				for other := range clashes[t.process] {
+					hasClash[first[other]] = true
 				}
+				candidates := slices.DeleteFunc(slices.Clone(sessions), func(session int32) bool { return hasClash[session] })
 				if len(candidates) == 0 {
 					sessions = append(sessions, t.process)
 				} else {
@@ -91,16 +92,17 @@ func (h *recording) turnsOfClients() (byClient [][]turn) {
 	return byClient
 }
 
-// clashesAmong returns, by process, those that clash with it. turns are those of one client, in session order.
+// clashesAmong returns, by process, the set of those that clash with it. turns are those of one client, in session
+// order.
 //
 // As in AbsorbClockSteps, the times of two calls within the clock error are trusted only if the history lists the
 // calls in the same order.
-func (h *recording) clashesAmong(turns []turn) map[int32][]int32 {
+func (h *recording) clashesAmong(turns []turn) map[int32]map[int32]bool {
 	var slack int64 // how far the client's clock may have stepped back
 	if h.Order == ByTime && h.Header.ClockError.ByNode == nil {
 		slack = h.Header.ClockError.All
 	}
-	clashes := map[int32][]int32{}
+	clashes := map[int32]map[int32]bool{}
 	// recent has one turn for each process that a further call may still clash with. That is its latest, but with the
 	// highest index of any as op.
 	var recent []turn
@@ -114,11 +116,15 @@ func (h *recording) clashesAmong(turns []turn) map[int32][]int32 {
 			// Without slack, this also drops a call that ends at the instant of t, of which there may be very many.
 			return earlier.end+slack < t.call || slack == 0 && earlier.end == t.call
 		})
+		if clashes[t.process] == nil {
+			clashes[t.process] = map[int32]bool{}
+		}
+		known := clashes[t.process]
 		for _, earlier := range recent {
 			doesClash := earlier.end > t.call || slack > 0 && earlier.op > t.op
-			if doesClash && !slices.Contains(clashes[t.process], earlier.process) {
-				clashes[t.process] = append(clashes[t.process], earlier.process)
-				clashes[earlier.process] = append(clashes[earlier.process], t.process)
+			if doesClash && !known[earlier.process] {
+				known[earlier.process] = true
+				clashes[earlier.process][t.process] = true
 			}
 		}
 		recent = append(recent, latest)
