@@ -33,8 +33,7 @@ func (opts *Options) hashFiles() fileHashes {
 	hashes.addCommand(opts.Target)
 	hashes.addCommand(cmp.Or(opts.modelProgram, opts.ModelCommand))
 	for _, option := range opts.StoreOptions {
-		_, value, _ := strings.Cut(option, "=")
-		hashes.add(value, value)
+		hashes.addValueOf(option)
 	}
 	for _, server := range append([]string{opts.Server}, opts.Upgrades...) {
 		hashes.add(server, server)
@@ -54,7 +53,7 @@ func (opts *Options) hashFiles() fileHashes {
 	return hashes
 }
 
-// addCommand adds the program of a command line, and those of its arguments that name files.
+// addCommand adds the program of a command line, and the files that its arguments name, also as in --config=FILE.
 func (h fileHashes) addCommand(line string) {
 	words, _ := cli.SplitCommand(line) // whoever starts the command reports an error
 	if len(words) == 0 {
@@ -68,7 +67,14 @@ func (h fileHashes) addCommand(line string) {
 	}
 	for _, argument := range words[1:] {
 		h.add(argument, argument)
+		h.addValueOf(argument)
 	}
+}
+
+// addValueOf adds the file that a text of the form NAME=FILE names.
+func (h fileHashes) addValueOf(assignment string) {
+	_, value, _ := strings.Cut(assignment, "=")
+	h.add(value, value)
 }
 
 // add records the hash of the file at path under the given name, if that is a regular file that can be read.

@@ -172,7 +172,11 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 	}
 	// An earlier release may have recorded a secret.
 	if differences := recorded.withoutSecrets().differences(current); differences != nil {
-		return 0, cli.Usagef("%s was made with %s; choose another --out", opts.Out, strings.Join(differences, " and "))
+		advice := "choose another --out"
+		if len(differences) == len(recorded.Files.changedSince(current.Files)) { // an adapter's log looks like an input
+			advice += ". To resume instead, move away any of these files that the runs themselves write"
+		}
+		return 0, cli.Usagef("%s was made with %s; %s", opts.Out, strings.Join(differences, " and "), advice)
 	}
 	// The runs of this command may depend on files that the earlier ones did not, such as the server of a further store.
 	files := fileHashes{}

@@ -60,3 +60,10 @@
   new: 'false'
   test: TestScripts/sweep-rebuilt
   package: cmd
+
+- rule: A file that an adapter gets as the value of a flag is hashed too.
+  file: file_hashes.go
+  old: 'h.addValueOf(argument)'
+  new: ''
+  test: TestScripts/sweep-rebuilt
+  package: cmd
