@@ -341,12 +341,11 @@ func (d *document) strictAssumptions() (open []order.Assumption) {
 	return open
 }
 
-// mayShowBatch reports whether a write of v is pending or refused, or has the position of another.
+// mayShowBatch reports whether a write of v is pending or has the position of another, or a read may be in the log.
 func (d *document) mayShowBatch(v *history.View) bool {
-	isRefused := func(op int32) bool { return v.Read[op] && v.Effect(op).Refused }
 	hints := partNames(d.orderBy.write)
 	return slices.Contains(v.Info, true) || !allDiffer(v, d.allKeys, hints[len(hints)-1:]) ||
-		slices.ContainsFunc(v.Positions(), isRefused)
+		slices.ContainsFunc(v.Positions(), newPlaces(d.orderBy, v).isReadInLog)
 }
 
 // hasWrite returns a function that reports whether some write of a View has an effect that passes the test.

@@ -86,22 +86,21 @@ func (d *document) sharesLog() bool { return d.allKeys || d.design.hasOneLog }
 // writeHistoryOf describes the writes of v, whose hints have been through readHints.
 func (d *document) writeHistoryOf(v *history.View) *writeHistory {
 	h := &writeHistory{
-		keyNumbers:  d.keyNumbersIn(v, effectsOfWrites(v)),
-		isWrite:     algo.Map(v.Positions(), func(op int32) bool { return !v.Read[op] && (v.Idle == nil || !v.Idle[op]) }),
-		assignments: make([]assignment, v.N),
-		numbers:     make([]number, v.N),
-		mayBeIdle:   make([]bool, v.N),
-		realTime:    realTimeOf(v),
-		sharesLog:   d.sharesLog(),
+		keyNumbers: d.keyNumbersIn(v, effectsOfWrites(v)),
+		isWrite:    algo.Map(v.Positions(), func(op int32) bool { return !v.Read[op] && (v.Idle == nil || !v.Idle[op]) }),
+		numbers:    make([]number, v.N),
+		mayBeIdle:  make([]bool, v.N),
+		realTime:   realTimeOf(v),
+		sharesLog:  d.sharesLog(),
 	}
 	for _, op := range d.numberedRewrites(v) {
 		h.isWrite[op] = true
 	}
+	h.assignments = assignmentsOf(v, h.isWrite)
 	writers := map[assignment]int{}
 	for op := range int32(v.N) {
 		h.numbers[op], _ = h.numberOf(op)
 		if h.isWrite[op] {
-			h.assignments[op] = assignmentOf(v, op)
 			writers[h.assignments[op]]++
 		}
 	}
@@ -134,12 +133,29 @@ func (d *document) numbersSeen(h *writeHistory) []number {
 	})
 }
 
-func assignmentOf(v *history.View, write int32) assignment {
-	effect := v.Effect(write)
-	if effect.Member != history.Absent {
-		return assignment{cell{v.Key[write], effect.Member}, history.Bool(effect.IsMember)}
+// assignmentsOf returns what each write stores. The members of a set are cells only if all its writes name one. Any
+// other write, such as a clear, may change every member, so adding the same member again need not be idle.
+func assignmentsOf(v *history.View, isWrite []bool) []assignment {
+	assignments := make([]assignment, v.N)
+	isOneCell := make([]bool, len(v.KeyName))
+	for op := range int32(v.N) {
+		if !isWrite[op] {
+			continue
+		}
+		key := v.Key[op]
+		if effect := v.Effect(op); effect.Member != history.Absent {
+			assignments[op] = assignment{cell{key, effect.Member}, history.Bool(effect.IsMember)}
+		} else {
+			assignments[op] = assignment{cell{key: key}, effect.Stores}
+			isOneCell[key] = true
+		}
 	}
-	return assignment{cell{key: v.Key[write]}, effect.Stores}
+	for op, stored := range assignments {
+		if stored.member != history.Absent && isOneCell[stored.key] {
+			assignments[op] = assignment{cell: cell{key: stored.key}}
+		}
+	}
+	return assignments
 }
 
 // logOf returns the same number for the operations whose numbers can be compared.
@@ -217,10 +233,10 @@ func (h *writeHistory) idleWritesWithNextNumber(groups [][]int32) (writes []int3
 // hiddenEntriesExplain reports whether a store that keeps the numbers of its idle writes can have shown these results
 // of idleWritesWithNextNumber.
 //
-// A hidden write explains at most two of those that returned after its call: one
-// may report its number, and another may have undone its change, and so not have been idle. An entry of another
-// application explains one. The history does not count those entries, but they also come before the writes that change
-// something, where they leave gaps.
+// A hidden write explains at most two of those that returned after its call: one may report its number, and another may
+// have undone its change, and so not have been idle. An entry of another application explains one. The history does not
+// count those entries, so their number is an estimate: they usually also come before the writes that change something,
+// where they leave gaps.
 func (h *writeHistory) hiddenEntriesExplain(writes []int32, gaps int) bool {
 	var hiddenCalls []int64
 	for op := range int32(h.v.N) {

@@ -52,7 +52,7 @@ func (n *numberedView) sourceOf(name string, relation order.Relation) order.Sour
 func (n *numberedView) exactPositions(p *places, c *order.Clock) *order.Positions {
 	unnumbered := sync.OnceValue(func() *unnumberedWrites { return n.findUnnumberedWrites(p, c) })
 	isExact := func(op int32) bool {
-		if !n.Read[op] || n.Info[op] {
+		if !n.Read[op] || n.Info[op] || n.mayStandInBatch(p, op) {
 			return false
 		}
 		u := unnumbered()

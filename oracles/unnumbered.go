@@ -159,6 +159,16 @@ type bound struct {
 	in, out int64
 }
 
+// isReadInLog reports whether op changed nothing, but may have been an entry of the log, like a refused write.
+func (p *places) isReadInLog(op int32) bool {
+	return p.v.Read[op] && (triedToWrite(p.v, op) || p.usesWriteHints(op))
+}
+
+// mayStandInBatch reports whether op is a read that may have run before some of the writes that have its number.
+func (n *numberedView) mayStandInBatch(p *places, op int32) bool {
+	return n.design.hasBatches && p.o.ties == WriteBeforeRead && p.isReadInLog(op)
+}
+
 // takeOutBounds removes such operations from c, the clock of p, so that no other rule takes their places for exact.
 func (n *numberedView) takeOutBounds(c *order.Clock, p *places) (bounds []bound) {
 	readsAreBounds := n.design.reads == readsAtLeast || n.design.reads == readsAtMost
@@ -170,9 +180,7 @@ func (n *numberedView) takeOutBounds(c *order.Clock, p *places) (bounds []bound)
 		case place == order.InNever:
 		case n.design.reads == readsAtMost && n.Read[op]:
 			bounds = append(bounds, bound{op: op, in: order.InNever, out: place})
-		case n.design.hasBatches && p.o.ties == WriteBeforeRead && n.Read[op] &&
-			(triedToWrite(n.View, op) || p.usesWriteHints(op)):
-			// An entry of the log that changed nothing, such as a refused write, may stand anywhere in its batch.
+		case n.mayStandInBatch(p, op):
 			bounds = append(bounds, bound{op: op, in: place - 1, out: place})
 			if n.design.reads == readsAtLeast {
 				bounds[len(bounds)-1].out = order.OutNever

@@ -163,6 +163,24 @@ operations:
 	}
 }
 
+// The store logs only changes. Its last add is idle, and so reports the index of the add that timed out.
+func TestRefillingAClearedSetRulesOutNoDesign(t *testing.T) {
+	tags := writeTemp(t, "tags.yaml", `model: tags
+version: 1
+initial: []
+operations:
+  - {f: add, input: x, next: "insert(state, x)"}
+  - {f: clear, next: []}
+  - {f: contains, input: x, output: "has(state, x)"}
+`)
+	var rows strings.Builder
+	for index := 1; index < 40; index += 2 {
+		fmt.Fprintf(&rows, `0 clear - - - "index":%d; 0 add - 1 - "index":%d; `, index, index+1)
+	}
+	rows.WriteString(`1 add - 5 ? -; 0 add - 1 - "index":41; 0 contains - 5 true "applied":41`)
+	wantVerdict(t, modelAndOracle(tags, "applied-index"), "consistent: idle-writes=same", rows.String())
+}
+
 // Some hints and results of these histories are wrong, and no key is deleted before the end.
 func TestALaterDeleteExcusesNoViolation(t *testing.T) {
 	effort.Slow(t)
@@ -226,6 +244,16 @@ operations:
 	wantVerdict(t, o, "consistent", strings.Replace(rows, "HINT", "index", 1))
 	if r := checkText(t, o, callHistory(strings.Replace(rows, "HINT", "applied", 1))); r.Kind != pinyon.Violation {
 		t.Errorf("a read of the whole entry may lack a part of it: %s", r)
+	}
+	wantVerdict(t, modelAndOracle(peek, "applied-index"), "violation: positions=shared",
+		strings.Replace(rows, "HINT", "index", 1))
+
+	// The timed-out add ran between the two peeks, in the same batch.
+	const around = `0 add - 5 - "index":1; 0 peek - - 5 "applied":1; 1 add - 2 ? -; 0 peek - - 5 "HINT":2; &2 peek - - 7 "HINT":2`
+	for hint, want := range map[string]pinyon.Kind{"index": pinyon.Consistent, "applied": pinyon.Violation} {
+		if r := checkText(t, o, callHistory(strings.ReplaceAll(around, "HINT", hint))); r.Kind != want {
+			t.Errorf("with the hint %s: want %s, got %s", hint, want, r)
+		}
 	}
 }
 

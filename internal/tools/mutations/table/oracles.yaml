@@ -441,9 +441,23 @@
 
 - rule: A read with the hints of a write may stand anywhere in its batch.
   file: unnumbered.go
-  old: '(triedToWrite(n.View, op) || p.usesWriteHints(op))'
-  new: 'triedToWrite(n.View, op)'
+  old: '(triedToWrite(p.v, op) || p.usesWriteHints(op))'
+  new: 'triedToWrite(p.v, op)'
   test: TestAWriteOfNothingMayStandInsideABatch
+  package: internal/pipeline
+
+- rule: Two reads inside one batch need not have seen the same state.
+  file: read_positions.go
+  old: ' || n.mayStandInBatch(p, op)'
+  new: ''
+  test: TestAWriteOfNothingMayStandInsideABatch
+  package: internal/pipeline
+
+- rule: Adding a member again need not be idle if the set may have been cleared.
+  file: design_idle.go
+  old: 'isOneCell[key] = true'
+  new: ''
+  test: TestRefillingAClearedSetRulesOutNoDesign
   package: internal/pipeline
 
 - rule: A late read may have missed only idle writes, although no number is in doubt.
