@@ -105,7 +105,8 @@ func TestEveryKeyOfAClusterFileHasAnEffect(t *testing.T) {
 		"connect_through": {"services": `{proxy: {start: x, url: "redis://$PINYON_IP:2"}}`},
 	}
 	samples := []string{"7", "7s", "true", "one-by-one", "set", "sequential", "[etcd]", "[power]", "{sample: x}",
-		"{SAMPLE: [1, 2]}", "redis://$PINYON_IP:2", "{sample: {start: x}}", "proxy", "never", "[gaps-unchecked]"}
+		"{SAMPLE: [1, 2]}", "redis://$PINYON_IP:2", "{sample: {start: x}}", "proxy", "never", "[gaps-unchecked]",
+		"client"}
 	for _, key := range clusterfile.KnownKeys {
 		base := maps.Clone(plain)
 		maps.Copy(base, needs[key])
