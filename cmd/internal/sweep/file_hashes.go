@@ -23,8 +23,31 @@ import (
 	"pinyon/harness"
 )
 
-// fileHashes maps the name by which the user knows a file to the SHA-256 of its content.
+// fileHashes maps the name by which the user knows a file to the SHA-256 of its content, or to writtenByRuns.
 type fileHashes map[string]string
+
+// writtenByRuns marks a file that is no input of the runs, such as an adapter's log. It may change at any time.
+const writtenByRuns = "written by the runs"
+
+// markOutputs notes in the sweep's settings which files have changed while its runs were carried out. Nothing else
+// tells an adapter's log from its configuration. A program that has changed was rebuilt, and so is not marked.
+func (opts *Options) markOutputs() {
+	path := filepath.Join(opts.Out, settingsFile)
+	var recorded sweepSettings
+	if cli.ReadJSON(path, &recorded) != nil {
+		return
+	}
+	hasMarked := false
+	for _, name := range opts.hashFiles().changedSince(opts.fileHashes) {
+		if info, err := os.Stat(name); err == nil && info.Mode()&0o111 == 0 && recorded.Files[name] != "" {
+			recorded.Files[name] = writtenByRuns
+			hasMarked = true
+		}
+	}
+	if hasMarked {
+		_ = recorded.save(path) // without the marks, the next command is refused with advice
+	}
+}
 
 // hashFiles hashes the servers, the files that --target, --model-command and --option name, and the YAML files in the
 // stores' claims. It leaves out what this machine does not have, as it may with --on kubernetes.
@@ -99,7 +122,8 @@ func (h fileHashes) add(name, path string) {
 // among them, because a later command may add a store to a sweep, and earlier releases recorded no hashes.
 func (h fileHashes) changedSince(earlier fileHashes) (names []string) {
 	for _, name := range slices.Sorted(maps.Keys(h)) {
-		if hash, known := earlier[name]; known && hash != h[name] {
+		hash, known := earlier[name]
+		if known && hash != h[name] && hash != writtenByRuns && h[name] != writtenByRuns {
 			names = append(names, name)
 		}
 	}

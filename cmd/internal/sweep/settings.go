@@ -180,8 +180,8 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 	}
 	// The runs of this command may depend on files that the earlier ones did not, such as the server of a further store.
 	files := fileHashes{}
-	maps.Copy(files, recorded.Files)
 	maps.Copy(files, current.Files)
+	maps.Copy(files, recorded.Files) // last, because it may mark a file as writtenByRuns
 	if len(files) > len(recorded.Files) {
 		recorded.Files = files
 		err = recorded.withoutSecrets().save(path)

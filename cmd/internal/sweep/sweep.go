@@ -76,6 +76,7 @@ func sweepHere(
 	if err != nil {
 		return err
 	}
+	defer opts.markOutputs()
 	sayReused(console, opts.Out, finished, cmp.Or(total, finished))
 	if total > 0 && opts.Seeds == "" && slices.ContainsFunc(cases, isSwarm) {
 		console.Say("trying %s; press Ctrl-C to stop and see the findings so far, or set --time-limit",
