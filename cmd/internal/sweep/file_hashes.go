@@ -21,6 +21,7 @@ import (
 	"pinyon"
 	"pinyon/cmd/internal/cli"
 	"pinyon/harness"
+	"pinyon/internal/phrase"
 )
 
 // fileHashes maps the name by which the user knows a file to the SHA-256 of its content, or to writtenByRuns.
@@ -29,35 +30,48 @@ type fileHashes map[string]string
 // writtenByRuns marks a file that is no input of the runs, such as an adapter's log. It may change at any time.
 const writtenByRuns = "written by the runs"
 
-// markOutputs notes in the sweep's settings which files have changed while its runs were carried out. Nothing else
-// tells an adapter's log from its configuration. A program that has changed was rebuilt, and so is not marked.
-func (opts *Options) markOutputs() {
+// markOutputs is called when the first run of a command has ended. It notes in the sweep's settings which of the
+// adapter's files have changed or appeared since the command began, because nothing else tells a log from a
+// configuration. A later change is more likely the user's edit. A program that has changed was rebuilt.
+func (opts *Options) markOutputs(console *cli.Console) {
 	path := filepath.Join(opts.Out, settingsFile)
 	var recorded sweepSettings
 	if cli.ReadJSON(path, &recorded) != nil {
 		return
 	}
-	hasMarked := false
-	for _, name := range opts.hashFiles().changedSince(opts.fileHashes) {
-		if info, err := os.Stat(name); err == nil && info.Mode()&0o111 == 0 && recorded.Files[name] != "" {
-			recorded.Files[name] = writtenByRuns
-			hasMarked = true
+	marked := fileHashes{}
+	maps.Copy(marked, recorded.Files)
+	now := opts.hashAdapterFiles()
+	for _, name := range slices.Sorted(maps.Keys(now)) {
+		info, err := os.Stat(name)
+		isData := err == nil && info.Mode()&0o111 == 0
+		if isData && now[name] != opts.fileHashes[name] && marked[name] != writtenByRuns {
+			console.Say("%s changed during the first run, so it counts as an output, and the sweep resumes whatever it "+
+				"holds; if you have edited it, use another --out", phrase.Printable(name))
+			marked[name] = writtenByRuns
 		}
 	}
-	if hasMarked {
+	if !maps.Equal(marked, recorded.Files) {
+		recorded.Files = marked
 		_ = recorded.save(path) // without the marks, the next command is refused with advice
 	}
+}
+
+// hashAdapterFiles hashes the files that --target and --option name.
+func (opts *Options) hashAdapterFiles() fileHashes {
+	hashes := fileHashes{}
+	hashes.addCommand(opts.Target)
+	for _, option := range opts.StoreOptions {
+		hashes.addValueOf(option)
+	}
+	return hashes
 }
 
 // hashFiles hashes the servers, the files that --target, --model-command and --option name, and the YAML files in the
 // stores' claims. It leaves out what this machine does not have, as it may with --on kubernetes.
 func (opts *Options) hashFiles() fileHashes {
-	hashes := fileHashes{}
-	hashes.addCommand(opts.Target)
+	hashes := opts.hashAdapterFiles()
 	hashes.addCommand(cmp.Or(opts.modelProgram, opts.ModelCommand))
-	for _, option := range opts.StoreOptions {
-		hashes.addValueOf(option)
-	}
 	for _, server := range append([]string{opts.Server}, opts.Upgrades...) {
 		hashes.add(server, server)
 	}

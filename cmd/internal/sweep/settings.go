@@ -173,7 +173,8 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 	// An earlier release may have recorded a secret.
 	if differences := recorded.withoutSecrets().differences(current); differences != nil {
 		advice := "choose another --out"
-		if len(differences) == len(recorded.Files.changedSince(current.Files)) { // an adapter's log looks like an input
+		// A log that the first run did not write looks like an input.
+		if len(differences) == len(opts.hashAdapterFiles().changedSince(recorded.Files)) {
 			advice += ". To resume instead, move away any of these files that the runs themselves write"
 		}
 		return 0, cli.Usagef("%s was made with %s; %s", opts.Out, strings.Join(differences, " and "), advice)

@@ -11,6 +11,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"pinyon"
@@ -76,7 +77,6 @@ func sweepHere(
 	if err != nil {
 		return err
 	}
-	defer opts.markOutputs()
 	sayReused(console, opts.Out, finished, cmp.Or(total, finished))
 	if total > 0 && opts.Seeds == "" && slices.ContainsFunc(cases, isSwarm) {
 		console.Say("trying %s; press Ctrl-C to stop and see the findings so far, or set --time-limit",
@@ -86,7 +86,9 @@ func sweepHere(
 	pace := pace{began: time.Now(), reused: finished, parallel: opts.Parallel, limit: opts.TimeLimit}
 	runCtx, stopRuns := context.WithCancel(ctx)
 	defer stopRuns()
+	markOutputs := sync.OnceFunc(func() { opts.markOutputs(console) })
 	campaign.Done = func(r harness.CaseResult) { // called after each new run
+		markOutputs()
 		if console.ModelErr() != nil { // no further run could be checked
 			stopRuns()
 		}

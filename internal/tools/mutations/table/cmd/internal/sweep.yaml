@@ -67,3 +67,10 @@
   new: ''
   test: TestScripts/sweep-rebuilt
   package: cmd
+
+- rule: Only a file that the first run changes counts as an output.
+  file: sweep.go
+  old: 'sync.OnceFunc(func() { opts.markOutputs(console) })'
+  new: 'func() { sync.OnceFunc(func() { opts.markOutputs(console) })() }'
+  test: TestScripts/sweep-rebuilt
+  package: cmd
