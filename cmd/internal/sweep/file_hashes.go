@@ -45,7 +45,9 @@ func (opts *Options) markOutputs(console *cli.Console) {
 	for _, name := range slices.Sorted(maps.Keys(now)) {
 		info, err := os.Stat(name)
 		isData := err == nil && info.Mode()&0o111 == 0
-		if isData && now[name] != opts.fileHashes[name] && marked[name] != writtenByRuns {
+		// Earlier runs have left such a file as it was, so this change is an edit. The next command will be refused.
+		isKnownInput := opts.unchangedFiles[name] != "" && opts.fileHashes[name] != ""
+		if isData && !isKnownInput && now[name] != opts.fileHashes[name] && marked[name] != writtenByRuns {
 			console.Say("%s changed during the first run, so it counts as an output, and the sweep resumes whatever it "+
 				"holds; if you have edited it, use another --out", phrase.Printable(name))
 			marked[name] = writtenByRuns

@@ -79,6 +79,7 @@ type Options struct {
 	privateNetwork bool                     // the runs use a private network in place of the proxies
 	resolvedStores map[string]resolvedStore // by the store's name
 	fileHashes     fileHashes               // as the files were when this command began
+	unchangedFiles fileHashes               // those that an earlier command with results has recorded
 	definitions    pinyon.Definitions       // holds the model, the level and the oracles that the flags name
 }
 

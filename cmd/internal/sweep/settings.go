@@ -179,6 +179,7 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 		}
 		return 0, cli.Usagef("%s was made with %s; %s", opts.Out, strings.Join(differences, " and "), advice)
 	}
+	opts.unchangedFiles = recorded.Files
 	// The runs of this command may depend on files that the earlier ones did not, such as the server of a further store.
 	files := fileHashes{}
 	maps.Copy(files, current.Files)

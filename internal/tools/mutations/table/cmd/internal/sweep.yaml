@@ -74,3 +74,10 @@
   new: 'func() { sync.OnceFunc(func() { opts.markOutputs(console) })() }'
   test: TestScripts/sweep-rebuilt
   package: cmd
+
+- rule: A file that earlier runs left alone never becomes an output.
+  file: file_hashes.go
+  old: 'isData && !isKnownInput &&'
+  new: 'isData && (isKnownInput || true) &&'
+  test: TestScripts/sweep-rebuilt
+  package: cmd
