@@ -17,7 +17,7 @@ import (
 // layers lists the directories from the bottom up. A package may import its own layer and those before it.
 // If several directories contain a package, the deepest one gives its layer.
 var layers = [][]string{
-	{"internal/algo", "internal/faultkind", "internal/phrase", "internal/lazyregexp", "internal/opname",
+	{"internal/algo", "internal/faultkind", "internal/invariant", "internal/phrase", "internal/lazyregexp", "internal/opname",
 		"internal/commandline", "internal/jsonstate", "internal/statetext", "internal/threshold", "internal/yamlkey"},
 	{"engine/history", "internal/logtext", "internal/formatrules", "internal/notation", "internal/reading"},
 	{"engine/spec", "engine/order", "internal/govalue", "internal/remark", "internal/traits", "oracles/rule"},
