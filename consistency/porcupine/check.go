@@ -64,7 +64,7 @@ func checkPartitions(m Model, parts []partition, timeout time.Duration, verbose 
 	startConcurrently(len(parts), func(i int) {
 		errs[i] = errGoexit // stays if decide never returns
 		defer func() { done <- i }()
-		errs[i] = parts[i].decide(b, &m, verbose)
+		errs[i] = parts[i].decide(b.Fork(), &m, verbose)
 	})
 	worst := spec.Consistent
 	for left := len(parts); left > 0 && (verbose || worst != spec.Violation); left-- {

@@ -40,12 +40,18 @@ type Budget struct {
 	alarmsAtStart int64
 }
 
-// shared is what all the work of one check has in common. It is also a context, which ends at the deadline. Start
-// recognizes such a context, so the limits carry over through functions that take only a context.
+// shared is what all the work of one check, or of one Fork, has in common. It is also a context, which ends at the
+// deadline. Start recognizes such a context, so the limits carry over through functions that take only a context.
 type shared struct {
 	context.Context
-	heap  *heapWatcher
-	meter *Meter // may be nil
+	*totals
+	heap    *heapWatcher
+	meter   Meter
+	running *Search // the innermost one that is running, or nil
+}
+
+// totals is what a check has in common with all its forks.
+type totals struct {
 	// The sums of what was given to Report.
 	states, bytes atomic.Int64
 	// These say that some work has needed more than the caller of Start allows; see Reached.
@@ -57,8 +63,11 @@ type heapKey struct{}
 
 // Value implements context.Context.
 func (m *shared) Value(key any) any {
-	if key == (heapKey{}) {
+	switch key {
+	case heapKey{}:
 		return m.heap
+	case meterKey{}:
+		return &m.meter
 	}
 	return m.Context.Value(key)
 }
@@ -67,21 +76,24 @@ func (m *shared) Value(key any) any {
 // for this method on its context, and asks it before each step. Unlike Budget.Stopped it can become false again,
 // because one model may serve several pieces of work.
 func (m *shared) Stopped() bool {
-	if m.meter != nil {
-		m.meter.used.Add(m.meter.StepWork)
-	}
+	m.Charge(m.meter.StepWork)
 	return m.Err() != nil || m.heap.full.Load()
 }
 
 // Start starts the clock, and watches the heap until end is called. memory is in bytes. A limit that is not
-// positive does not apply. If ctx comes from the Context of another Budget, the time and memory limits of that
-// Budget hold too.
+// positive does not apply. If ctx comes from the Context of another Budget, the limits of that Budget on time, work
+// and memory hold too, and end charges the work to it.
 func Start(ctx context.Context, timeout time.Duration, states, memory int64) (b Budget, end func()) {
-	s := &shared{Context: ctx}
-	s.meter, _ = ctx.Value(meterKey{}).(*Meter)
+	s := &shared{Context: ctx, totals: &totals{}}
+	outerMeter, _ := ctx.Value(meterKey{}).(*Meter)
+	s.meter.startWithin(outerMeter)
 	cancel := func() {}
 	if timeout > 0 {
 		s.Context, cancel = context.WithTimeout(ctx, timeout)
+	}
+	finish := func() {
+		s.meter.chargeOuter()
+		cancel()
 	}
 	b = Budget{States: states, Memory: memory, Forget: true, givenStates: states, shared: s}
 	if outer, ok := ctx.Value(heapKey{}).(*heapWatcher); ok && outer.budget > 0 {
@@ -89,10 +101,10 @@ func Start(ctx context.Context, timeout time.Duration, states, memory int64) (b 
 		if memory <= 0 || memory > outer.budget {
 			b.Memory = outer.budget
 		}
-		return b.Renew(), cancel
+		return b.Renew(), finish
 	}
 	s.heap = watchHeap(memory)
-	return b, func() { s.heap.stop(); cancel() }
+	return b, func() { s.heap.stop(); finish() }
 }
 
 // Context is done when time is up or the check is cancelled.
@@ -131,7 +143,7 @@ func (b Budget) Renew() Budget {
 }
 
 // Stopped reports whether time is up, the check is cancelled, or the heap has been full
-// since Start or Renew. Once true, it stays true. It takes a few nanoseconds.
+// since Start, Renew or the last Pause. Once true, it stays true. It takes a few nanoseconds.
 func (b Budget) Stopped() bool { return b.shared.stoppedSince(b.alarmsAtStart) }
 
 // stoppedSince is Budget.Stopped without a copy of the Budget, which would take longer than the rest. m may be nil.
@@ -139,8 +151,9 @@ func (m *shared) stoppedSince(alarms int64) bool {
 	if m == nil {
 		return false
 	}
-	if m.meter != nil {
-		m.meter.used.Add(1)
+	m.Charge(1)
+	if m.running != nil {
+		alarms = max(alarms, m.running.alarmsAtResume)
 	}
 	return m.Err() != nil || m.heap.alarms.Load() != alarms
 }

@@ -10,9 +10,24 @@ import (
 	"pinyon/engine/history"
 )
 
+// StepWork is the work of one step of a model in Go, with what a search does around it, in the units of a budget.Meter.
+const StepWork = 15
+
+// programStepWork is the same for a model program, whose steps take a round trip through a pipe.
+const programStepWork = 500
+
+// StepWork returns the work of one step of the model of s, apart from the size of its states. The unit is about a tenth
+// of a microsecond.
+func (s *Subject) StepWork() int64 {
+	if s.Traits.IsProgram() {
+		return programStepWork
+	}
+	return StepWork
+}
+
 // stateMeter charges for the states that one machine makes.
 type stateMeter struct {
-	charge func(work int64) // nil if the check has no Meter
+	charge func(work int64) // nil if the machine's context is not that of a budget
 	made   int              // how many states so far
 	work   int64            // of the state that was measured last
 	// measureAt is the value of made at which a state is measured again.
@@ -34,8 +49,8 @@ func (t *machine) chargeForStates(op int32, count int) {
 		changesPerState = 3
 	}
 	m.made += count
-	// It is free to find one order and to test it. Limits are multiples of the first verdict's work, which had no Meter,
-	// and so was estimated without the size of its states.
+	// It is free to find one order and to test it. Otherwise a search that never backtracks would use up its turns
+	// and limits, which grow with the number of operations but not with the size of the states.
 	if m.made <= 2*t.view.N {
 		return
 	}

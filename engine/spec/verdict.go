@@ -78,6 +78,9 @@ type Verdict struct {
 	IgnoresGaps bool
 	// ExactPositions says that the check had the clause ClausePositions.
 	ExactPositions bool
+	// Work is what the check has cost, in units of about a tenth of a microsecond. It is counted, and never measured, so
+	// it is the same on every machine.
+	Work int64
 	// Plan is how the history was decided. If it was split, each Part has the rest.
 	Plan []Attempt
 }
@@ -88,7 +91,8 @@ type Attempt struct {
 	Depth   int // 1 more than that of the decider that called on it, which is listed before it
 	Kind    Kind
 	States  int64
-	Budget  string // unknown: what ran out, if only its share of the states
+	Work    int64  // of all its turns; see Verdict.Work
+	Budget  string // unknown: what ran out, or "cancelled" if another decider ended the check
 	Reason  string // unknown: why it could not tell, or does not apply; may be ""
 	Filter  bool   // the decider looks only for violations
 
@@ -111,6 +115,7 @@ type Part struct {
 	Engine  string // what decided: "search", "order", "brute", "merge", or the name of a fast path
 	Tried   string // the deciders that could not tell, and why; "" if none knows the object
 	States  int64  // configurations visited
+	Work    int64  // of a key: what its verdict has cost; see Verdict.Work
 	Reason  string // why unknown or vacuous; "" otherwise
 	Partly  bool   // vacuous: the rest of the level holds, and Reason says what was not tested
 	Budget  string // unknown: "states", "time", "memory", or "cancelled"

@@ -114,6 +114,7 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level levels.Level, o Op
 		c.noteSwappedWrites(v)
 		c.noteMissedPost(v)
 	}
+	v.Work = b.Work()
 	v.Elapsed = time.Since(c.started)
 	return v, nil
 }

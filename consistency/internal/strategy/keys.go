@@ -93,7 +93,9 @@ func (c *checker) decideInParallel(tasks []task) ([]spec.Part, error) {
 	parts := make([]spec.Part, len(tasks))
 	errs := make([]error, len(tasks))
 	decide := func(b budget.Budget, i int) (stop bool) {
+		b = b.Fork()
 		o, err := c.decide(b, tasks[i])
+		b.Settle()
 		parts[i] = o.Part
 		errs[i] = err
 		return err != nil || c.opts.FailFast && o.Kind == spec.Violation

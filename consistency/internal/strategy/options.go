@@ -112,5 +112,6 @@ func Start(
 		left = max(left-time.Since(started), time.Nanosecond)
 	}
 	b, end = budget.Start(ctx, left, o.MaxStates, o.MaxMemory)
+	b.SetStepWork(s.StepWork())
 	return q, b, end, nil
 }

@@ -33,6 +33,7 @@ func (c *checker) all() []int32 { return c.question.All() }
 // decide decides one part with the rules of the level. The outcome has positions in the view.
 func (c *checker) decide(b budget.Budget, t task) (o plan.Outcome, err error) {
 	start := time.Now()
+	workBefore := b.Work()
 	defer c.question.Blame(t.keep, &err)
 	b = b.Renew().ForPart(len(t.keep), c.view.N)
 	sub := c.question.Subhistory(t.keep)
@@ -45,6 +46,7 @@ func (c *checker) decide(b budget.Budget, t task) (o plan.Outcome, err error) {
 	if err != nil {
 		return o, c.malformed(t.keep, o.Proof, err)
 	}
+	o.Work = b.Work() - workBefore
 	b.Run(func() { // the verdict stands without its explanation
 		told := o.Later.Explain != nil || o.Proof != nil && o.Proof.Kind == spec.ProofPattern
 		// The prefixes are checked without deadlines.

@@ -96,7 +96,12 @@ func (s *Search) Chains() int { return len(s.starts) }
 func (s *Search) Run(b budget.Budget) Result {
 	const reportInterval = 1024 // states between two reports of progress
 	reported := s.states
+	charged := s.states
+	workPerState := 5 + int64(s.Chains())/4
 	for len(s.open) > 0 {
+		b.Charge((s.states - charged) * workPerState)
+		charged = s.states
+		b.Pause()
 		if b.Spent(s.states, s.bytes()) {
 			return Result{Kind: spec.Unknown, States: s.states, Budget: b.Why(s.states)}
 		}

@@ -176,6 +176,9 @@ func New(p Problem) *Search {
 	return s
 }
 
+// workPerBranch is what it takes to make one child, apart from the steps of the model, in the units of a budget.Meter.
+const workPerBranch = 20
+
 // Run continues the search within the budget b. It reports whether it found a linearization, which
 // Farthest then returns. Otherwise ranOut names the limit that was reached, and Run can be called
 // again; ranOut is "" if the search has given up for good. Spending stall states without progress
@@ -183,6 +186,8 @@ func New(p Problem) *Search {
 func (s *Search) Run(b budget.Budget, stall int64) (found bool, ranOut string) {
 	s.Budget = b
 	for int(s.nodes[s.farthest].due) < len(s.byReturn) {
+		b.Charge(workPerBranch)
+		b.Pause()
 		switch stalled := s.States - s.statesAtFarthest; {
 		case len(s.queue) == 0, stalled > patience, s.States > patience+statesPerOp*int64(s.nodes[s.farthest].due):
 			return false, ""

@@ -278,6 +278,8 @@ func (s *search) descend(n node) *deadEnd {
 // gaveUp.
 func (s *search) mustGiveUp(n node) bool {
 	s.states++
+	s.store.Budget.Charge(5 + int64(len(n.open)))
+	s.store.Budget.Pause()
 	s.bytes += 12 * int64(len(n.open)) // an estimate for the copies of the list
 	switch {
 	case s.work > baseWork+workPerOp*int64(len(s.store.ops)),

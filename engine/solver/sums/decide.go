@@ -70,6 +70,7 @@ func arithmeticProof(words string, reads ...int32) *spec.Proof {
 // isSpent reports whether the budget has run out, if the work holds so many bytes.
 func (p *problem) isSpent(bytes int64) bool {
 	p.charge()
+	p.budget.Pause()
 	return p.budget.Spent(p.states(), bytes)
 }
 

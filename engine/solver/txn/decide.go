@@ -95,6 +95,7 @@ func (b *workMeter) spent() bool {
 		b.budget.Report(more, 0)
 		b.budget.Charge(20 * more)
 		b.reported += more
+		b.budget.Pause()
 	}
 	return b.limit > 0 && b.work > b.limit || b.budget.Spent(b.states(), b.bytes)
 }

@@ -127,6 +127,7 @@ func (s *sweep) run(b budget.Budget) *spec.Proof {
 	cursor := beforeLog
 	settled := -1 // the index in chain of the last operation that has left only one value
 	for i, v := range s.chain {
+		b.Pause()
 		b.Check()
 		next := s.log.FreeUpTo(v.op())
 		if !s.callUpTo(cursor, next) {

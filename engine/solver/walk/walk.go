@@ -81,6 +81,9 @@ func (w *Walk) run(b budget.Budget) Result {
 	for turn := 0; !w.exact.complete && !w.exact.isExhausted(); turn++ {
 		b.Charge(2 * (m.work - charged))
 		charged = m.work
+		if b.Pause() {
+			m.restartWatcher() // another search may have used it
+		}
 		isSpent := turn%64 == 0 && b.Spent(w.states(), w.bytes())
 		if w.maySweep && (isSpent || w.states() > statesBeforeSweep(m.view.N)) {
 			w.maySweep = false
@@ -88,6 +91,7 @@ func (w *Walk) run(b budget.Budget) Result {
 			if proof := m.refuteByCells(b); proof != nil {
 				return w.violationOfCell(proof)
 			}
+			m.restartWatcher() // the sweep may have paused
 		}
 		if isSpent {
 			result := w.result(spec.Unknown)

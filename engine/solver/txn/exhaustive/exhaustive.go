@@ -79,6 +79,7 @@ func (m *workMeter) states() int64 { return 1 + m.attempts/attemptsPerState }
 // count records one attempt. If the budget is spent, it ends the enclosing budget.Run.
 func (m *workMeter) count() {
 	m.attempts++
+	m.budget.Pause()
 	// The 0 is the memory held, which is negligible.
 	if m.budget.Spent(m.states(), 0) {
 		panic(spec.ErrInterrupted)
