@@ -42,6 +42,9 @@ type Search struct {
 	states           int64 // the work so far: the number of moves made
 	farthest         int32 // the node with the latest deadline at the front
 	farthestDeadline int64
+	// scanned counts the numbers that were compared or copied, and not yet charged. With many pending operations, a
+	// move is compared with many nodes, and each has a number for each pool.
+	scanned int64
 
 	// Space that is reused from move to move.
 	current            configuration
@@ -97,10 +100,13 @@ func (s *Search) Run(b budget.Budget) Result {
 	const reportInterval = 1024 // states between two reports of progress
 	reported := s.states
 	charged := s.states
+	const numbersPerUnit = 64 // of the budget's Meter
 	workPerState := 5 + int64(s.Chains())/4
 	for len(s.open) > 0 {
 		b.Charge((s.states - charged) * workPerState)
 		charged = s.states
+		b.Charge(s.scanned / numbersPerUnit)
+		s.scanned %= numbersPerUnit
 		b.Pause()
 		if b.Spent(s.states, s.bytes()) {
 			return Result{Kind: spec.Unknown, States: s.states, Budget: b.Why(s.states)}
@@ -149,6 +155,7 @@ func (s *Search) expand(i int32) {
 		c := &s.current
 		copy(c.next, from.next)
 		copy(c.used, from.used)
+		s.scanned += int64(len(c.used))
 		c.progress = from.progress
 		stepsBefore := len(s.steps)
 		s.place(c, m)
@@ -196,6 +203,7 @@ func (s *Search) store(c *configuration, usedAt int32, penalty int64) bool {
 // isKnown reports whether node first, or an earlier node with the same hash, is at least as good as c.
 func (s *Search) isKnown(c *configuration, first int32) bool {
 	for i := first; i != none; i = s.nodes[i].sameHash {
+		s.scanned += int64(len(c.used) + len(c.next))
 		if other := s.configurationOf(i); other.isAsGoodAs(c) {
 			return true
 		}

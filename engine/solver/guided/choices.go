@@ -16,6 +16,7 @@ import (
 	"sort"
 
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/internal/algo"
 	"pinyon/internal/govalue"
 )
@@ -45,6 +46,7 @@ func (s *Search) nextChoice(n *node) (x, next int32, ok bool) {
 		for n.spares[i] > 0 {
 			n.spares[i]--
 			if s.placed[spares[n.spares[i]]] {
+				s.scanned++
 				continue
 			}
 			x = spares[n.spares[i]]
@@ -198,6 +200,7 @@ func (s *Search) preferOverwritten(n *node, next int32) (best, after int32) {
 	if s.isLongList || !s.changesState[x] && s.sameState(n.state, next) || s.isUnread(x) {
 		return x, next
 	}
+	turn.AfterScan(&s.Budget, len(n.choices))
 	neededUntil := s.neededUntil(x)
 	for i, y := range n.choices {
 		if i == 0 || !s.isUnread(y) && !s.isShownBefore(n.state, y, neededUntil) {
@@ -256,7 +259,9 @@ func (s *Search) nextReader(state, x int32) int32 {
 			to, _ := slices.BinarySearch(values, v+1)
 			copies = to - from
 		}
+		scanned := 0
 		for _, r := range readers {
+			scanned++
 			if s.placed[r] || r == x {
 				continue
 			}
@@ -273,6 +278,7 @@ func (s *Search) nextReader(state, x int32) int32 {
 				break
 			}
 		}
+		turn.AfterScan(&s.Budget, scanned)
 	}
 	return best
 }
@@ -297,7 +303,10 @@ func (s *Search) dropsNeededValue(x, state, next int32) bool {
 	if s.statesTooLarge || s.isLongList {
 		return false
 	}
-	isUnplaced := func(y int32) bool { return y != x && !s.placed[y] }
+	isUnplaced := func(y int32) bool {
+		s.scanned++
+		return y != x && !s.placed[y]
+	}
 	for _, v := range before {
 		for len(after) > 0 && after[0] < v {
 			after = after[1:]

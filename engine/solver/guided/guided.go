@@ -18,6 +18,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -105,6 +106,8 @@ type Search struct {
 	// first.
 	retried int32
 	hurried []int32
+	// scanned counts the items of lists that were looked at since branch last told the budget.
+	scanned int
 }
 
 // node is an order: that of its parent, followed by op. depth is its length.
@@ -219,6 +222,8 @@ func (s *Search) bytes() int64 {
 // branch makes the next child of n, which must be the current node. It puts the child in the queue,
 // and n too if it has choices left.
 func (s *Search) branch(n int32) {
+	turn.AfterScan(&s.Budget, s.scanned)
+	s.scanned = 0
 	parent := &s.nodes[n]
 	x, next, ok := s.nextChoice(parent)
 	if !ok {
@@ -274,6 +279,7 @@ func (s *Search) moveTo(n int32) {
 	down := s.pathBuffer[:0]
 	// A retry may copy the root, so two different nodes can both be the empty order.
 	for to := n; to != s.current && s.nodes[to].depth+s.nodes[s.current].depth > 0; {
+		s.scanned++
 		if from := &s.nodes[s.current]; from.depth >= s.nodes[to].depth {
 			s.placed[from.op] = false
 			s.current = from.parent

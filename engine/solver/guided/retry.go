@@ -55,6 +55,7 @@ func (s *Search) retryEarlier() {
 	s.queue.Push(start.cost-int64(start.due), -int32(len(s.nodes)-1))
 	limit := s.States + retryStatesPerOp*int64(stuck.depth-start.depth)
 	for len(s.queue) > 0 && s.States < limit && s.nodes[s.farthest].due == stuck.due {
+		s.Budget.Pause()
 		s.moveTo(-s.queue.Pop())
 		s.branch(s.current)
 	}

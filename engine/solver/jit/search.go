@@ -37,6 +37,7 @@ type Search struct {
 
 	choicesTried, smallSteps, bytes int64
 	hasOvertaken                    bool
+	followed                        int // how many of successors have been added
 
 	tryer    spec.Tryer
 	many     spec.Nondeterministic // nil if the Machine is deterministic
@@ -141,11 +142,14 @@ func (s *Search) Decide(pause func() bool) spec.Kind {
 		if pause() {
 			return spec.Unknown
 		}
-		l, tasks := s.nextTasks()
-		if l == nil {
-			break
+		if s.followed == len(s.successors) {
+			l, tasks := s.nextTasks()
+			if l == nil {
+				break
+			}
+			s.extend(l, tasks)
 		}
-		s.extend(l, tasks)
+		s.addSuccessors()
 	}
 	if s.stage < s.goal {
 		return spec.Violation
@@ -153,10 +157,20 @@ func (s *Search) Decide(pause func() bool) spec.Kind {
 	return spec.Consistent
 }
 
-// extend carries out some tasks of a layer.
+// stepsBetweenPauses is about how many choices, or small steps, Decide takes before it asks again whether to pause. In
+// a long history, one node can have a choice for each pending write, and each choice a step for each late read.
+const stepsBetweenPauses = 1 << 13
+
+// extend lists the successors for some tasks of a layer. It puts back the tasks that would take too long.
 func (s *Search) extend(l *layer, tasks []task) {
 	s.choices = s.choices[:0]
+	limit := s.smallSteps + stepsBetweenPauses
 	for _, t := range tasks {
+		if s.smallSteps+int64(len(s.choices)) > limit {
+			l.postpone(t)
+			s.sweep.credit++
+			continue
+		}
 		s.listChoices(l.nodes[t.index], t.byPending)
 		if !t.byPending && s.at.ofPending.hasReady() {
 			l.postpone(task{index: t.index, byPending: true})
@@ -165,6 +179,7 @@ func (s *Search) extend(l *layer, tasks []task) {
 	s.choicesTried += int64(len(s.choices))
 	s.announce(s.choices, func(c choice) { s.moves = append(s.moves, s.move(c.from.state, c.op)) })
 	s.successors = s.successors[:0]
+	s.followed = 0
 	for _, c := range s.choices {
 		for _, state := range s.step(s.stateFor(c.from.state, c.op), c.op) {
 			c.state = s.states.With(c.from.state, s.keyOf(c.op), state)
@@ -175,7 +190,13 @@ func (s *Search) extend(l *layer, tasks []task) {
 		s.follow(c)
 		s.moves = s.appendReadMoves(s.moves)
 	})
-	for _, c := range s.successors {
+}
+
+// addSuccessors makes nodes of the next successors that extend has listed.
+func (s *Search) addSuccessors() {
+	limit := s.smallSteps + stepsBetweenPauses
+	for ; s.followed < len(s.successors) && s.smallSteps < limit; s.followed++ {
+		c := s.successors[s.followed]
 		s.follow(c)
 		s.placeReads()
 		s.add(c.from, c.op)
@@ -194,12 +215,18 @@ func (s *Search) listChoices(n *node, pending bool) {
 		ops = s.possibleOps()
 	}
 	first := len(s.choices)
+	comparisons := 0
 	for _, x := range ops {
-		standsForX := func(c choice) bool { return !s.isRead(c.op) && s.standsFor(c.op, x) }
+		standsForX := func(c choice) bool {
+			comparisons++
+			return !s.isRead(c.op) && s.standsFor(c.op, x)
+		}
 		if !s.isBlocked(x) && (s.isRead(x) || !slices.ContainsFunc(s.choices[first:], standsForX)) {
 			s.choices = append(s.choices, choice{from: n, op: x})
 		}
 	}
+	const comparisonsPerSmallStep = 32
+	s.smallSteps += int64(comparisons / comparisonsPerSmallStep)
 }
 
 // follow moves the cursor to the configuration just after a choice.

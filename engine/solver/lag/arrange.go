@@ -28,6 +28,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/internal/algo"
 )
 
@@ -168,7 +169,7 @@ func (s *sources) arrange(b budget.Budget, limit history.Lag, mayRaise bool) (a 
 	}
 	for len(a.placed) < len(s.writes) {
 		b.Check()
-		least, moved := a.placeNext()
+		least, moved := a.placeNext(&b)
 		if !moved && (least == nil || !mayRaise) {
 			return a, false
 		} else if !moved {
@@ -198,10 +199,12 @@ func (a *writeOrder) forEachReady(f func(w int32) bool) {
 // placeNext places the first write that can come next within the limit, and reports whether there is one. If not,
 // least is the smallest lag that some write would cause, or nil if none can come next at all. Lags are compared in
 // time if the limit has a time, and otherwise in versions.
-func (a *writeOrder) placeNext() (least *history.Lag, moved bool) {
+func (a *writeOrder) placeNext(b *budget.Budget) (least *history.Lag, moved bool) {
 	from := len(a.placed)
+	tried := 0
 	a.forEachReady(func(w int32) bool {
 		lag, ok := a.placeChain(w)
+		tried += 1 + len(a.placed) - from
 		moved = ok && !lag.Exceeds(a.limit)
 		if moved {
 			a.byBegin.remove(w)
@@ -213,6 +216,8 @@ func (a *writeOrder) placeNext() (least *history.Lag, moved bool) {
 		}
 		return true
 	})
+	const itemsPerWrite = 8 // to place a write and take it back costs as much as a look at so many items
+	turn.AfterScan(b, itemsPerWrite*tried)
 	return least, moved
 }
 
@@ -276,10 +281,12 @@ func (a *writeOrder) withReads(b budget.Budget) (o Order, late []int32) {
 		} else if w == unknownSource {
 			b.Check()
 			i := sort.Search(len(versions), func(i int) bool { return latest[i] > a.key.end[r] }) - 1
+			latestVersion := i
 			// accepts reports whether r can get its result right after that write.
 			for i >= 0 && !a.key.accepts(r, versions[i]) {
 				i--
 			}
+			turn.AfterScan(&b, latestVersion-i)
 			slot[r] = int32(i)
 			if i < 0 {
 				late = append(late, r)

@@ -21,7 +21,7 @@ import (
 // two orders, one that aims at the least time and one at the fewest versions. If each read has one
 // candidate, or hints name its source, the orders reach those lags.
 func (k *Key) Least(b budget.Budget) (low history.Lag, orders []Order) {
-	return k.least(b, k.findSources(k.source))
+	return k.least(b, k.findSources(b, k.source))
 }
 
 // least is Least for the given sources. s is nil if no order can exist.
@@ -54,7 +54,7 @@ func (k *Key) Decide(b budget.Budget, bound history.Lag) spec.Part {
 	if p := k.proveByOneRead(bound); p != nil {
 		return spec.Part{Kind: spec.Violation, Proof: p}
 	}
-	s := k.findSources(k.source)
+	s := k.findSources(b, k.source)
 	if s == nil {
 		return spec.Part{Kind: spec.Unknown}
 	}

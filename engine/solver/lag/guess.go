@@ -33,7 +33,7 @@ func (a *writeOrder) improve(b budget.Budget, mayRaise bool) Order {
 		if !g.add(late, limit) {
 			break
 		}
-		s := a.key.findSources(g.sourceOf)
+		s := a.key.findSources(b, g.sourceOf)
 		if s == nil {
 			break
 		}

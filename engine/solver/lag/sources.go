@@ -12,7 +12,9 @@ package lag
 import (
 	"slices"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/turn"
 )
 
 // sources says which write each operation read from, and what that demands of the order of the
@@ -53,7 +55,7 @@ type sources struct {
 
 // findSources completes the given sources, which are Key.source or guesses, and derives the
 // constraints. It returns nil if two updates replaced the same version, which no order allows.
-func (k *Key) findSources(sourceOf []int32) *sources {
+func (k *Key) findSources(b budget.Budget, sourceOf []int32) *sources {
 	n := k.view.N
 	s := &sources{
 		key:            k,
@@ -77,7 +79,7 @@ func (k *Key) findSources(sourceOf []int32) *sources {
 		}
 	}
 	if k.hint != nil {
-		s.followHints()
+		s.followHints(b)
 		order.SortBy(s.reads, k.hint.In)
 	}
 	for x := range int32(n) {
@@ -171,6 +173,7 @@ func (k *Key) accepts(x, w int32) bool {
 // the last write before it, or else an update without a hint, which is then placed in between.
 type hintWalk struct {
 	*sources
+	budget budget.Budget
 	// lastWrite is the write that was placed last, or initialSource or unknownSource.
 	lastWrite int32
 	// placed says, by update, that it has a hint or has been placed.
@@ -185,9 +188,10 @@ type hintWalk struct {
 }
 
 // followHints runs a hintWalk, which fills in sourceOf and afterInHints.
-func (s *sources) followHints() {
+func (s *sources) followHints(b budget.Budget) {
 	w := &hintWalk{
 		sources:   s,
+		budget:    b,
 		lastWrite: initialSource,
 		placed:    make([]bool, s.key.view.N),
 		unhinted:  map[int32][]int32{},
@@ -275,6 +279,7 @@ func (w *hintWalk) insert(u, deadline int32) {
 func (w *hintWalk) place(u int32) {
 	w.afterInHints[u] = w.lastWrite
 	w.lastWrite = u
+	turn.AfterScan(&w.budget, len(w.refusals))
 	w.refusals = slices.DeleteFunc(w.refusals, func(r int32) bool {
 		if !w.key.accepts(r, u) {
 			return false
@@ -291,6 +296,7 @@ func (w *hintWalk) explainRefusals() {
 		return
 	}
 	r := w.refusals[0]
+	turn.AfterScan(&w.budget, len(w.blind))
 	w.blind = slices.DeleteFunc(w.blind, func(u int32) bool { return w.tookEffect[u] })
 	if i := slices.IndexFunc(w.blind, func(u int32) bool { return w.key.accepts(r, u) }); i >= 0 {
 		w.insert(w.blind[i], r)

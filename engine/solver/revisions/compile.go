@@ -17,6 +17,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -150,6 +151,7 @@ func (c *compiler) compileWrite(change spec.Change, x int32) write {
 	if list := c.store.writers[w.value]; len(list) == 0 || list[len(list)-1] != x {
 		c.store.writers[w.value] = append(list, x)
 	}
+	turn.AfterScan(&c.store.Budget, len(c.owned[w.owner]))
 	if w.owner != 0 && !slices.Contains(c.owned[w.owner], w.key) {
 		c.owned[w.owner] = append(c.owned[w.owner], w.key)
 	}
@@ -229,6 +231,7 @@ func (c *compiler) finish(x int32, deferred []spec.Case) {
 	}
 	o.cases = cases
 	for _, w := range cases {
+		turn.AfterScan(&c.store.Budget, len(w.writes)+len(w.conditions)) // an expiry has some for each key of its owner
 		for i, wr := range w.writes {
 			k := &c.store.keys[wr.key]
 			k.changesWithinRevision = k.changesWithinRevision || w.adds == 0
@@ -266,6 +269,7 @@ func (c *compiler) addSpan(w *opCase, span spec.Span, x int32) {
 				named[cond.key] = true
 			}
 		}
+		turn.AfterScan(&c.store.Budget, len(keys))
 		others := slices.DeleteFunc(slices.Clone(keys), func(k int32) bool { return named[k] })
 		if int64(len(keys)-len(others)) == span.Count {
 			for _, k := range others {

@@ -8,6 +8,8 @@ import (
 	"cmp"
 	"slices"
 	"sort"
+
+	"pinyon/engine/solver/internal/turn"
 )
 
 // pendingClass holds the pending operations that have the same description. They differ only in how
@@ -71,6 +73,7 @@ func (s *search) pendingMovesNear(revision int64) []move {
 			}
 		}
 	}
+	turn.AfterScan(&s.store.Budget, len(s.classes))
 	s.pendingMoveCache[from] = moves
 	s.bytes += 64 * int64(len(moves)) // about the size of a move
 	return moves
@@ -121,6 +124,7 @@ func (s *search) moves(n node) (moves []move) {
 // start, nor write a key that is observed to stay the same. x is none for a pending operation.
 func (s *search) positionAllows(n node, w *opCase, x int32) bool {
 	s.work++
+	s.chargeWork()
 	if !w.canStartFrom(n.revision) {
 		return false
 	}
@@ -225,5 +229,6 @@ func (s *search) countExisting(c keyCount) (n int64) {
 	for _, k := range c.keys {
 		n += s.keyStates[k][exists]
 	}
+	turn.AfterScan(&s.store.Budget, len(c.keys))
 	return n
 }

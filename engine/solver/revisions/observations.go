@@ -19,6 +19,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
@@ -359,12 +360,15 @@ func (s *storeHistory) limitToBeforeChange(o *operation, w *opCase) {
 		if cond.field != modified || !cond.exact() || cond.lo <= s.start {
 			continue
 		}
+		scanned := 0
 		for _, obs := range s.keys[cond.key].observationsFrom(cond.lo) {
 			if m := obs.state[modified]; m != none && m != cond.lo {
 				o.limit(w, 0, obs.from-1, obs.by[modified])
 				break
 			}
+			scanned++
 		}
+		turn.AfterScan(&s.Budget, scanned)
 	}
 }
 
@@ -373,11 +377,14 @@ func (s *storeHistory) limitToBeforeChange(o *operation, w *opCase) {
 func (s *storeHistory) limitToAfterAbsence(o *operation, w *opCase) {
 	for _, wr := range w.writes {
 		k := &s.keys[wr.key]
+		scanned := 0
 		for _, obs := range k.observationsFrom(w.lo) {
 			if k.deletable || obs.state[exists] != 0 {
 				break
 			}
 			o.limit(w, obs.to, infinity, obs.by[exists])
+			scanned++
 		}
+		turn.AfterScan(&s.Budget, scanned)
 	}
 }

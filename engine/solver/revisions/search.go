@@ -39,6 +39,7 @@ import (
 	"sort"
 
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
@@ -106,8 +107,8 @@ type search struct {
 	modelDeadEnds int
 	// states counts the nodes visited.
 	states int64
-	// work counts toward baseWork.
-	work int64
+	// work counts toward baseWork. charged is the part of it that the budget knows of.
+	work, charged int64
 	// bytes estimates the memory in use.
 	bytes int64
 	// lastPendingSet is the last number given out as a node.pendingSet.
@@ -292,6 +293,16 @@ func (s *search) mustGiveUp(n node) bool {
 	return s.gaveUp != ""
 }
 
+// chargeWork tells the budget of the new work, once there is enough. A single visit can take work that is quadratic in
+// the number of open operations or of moves.
+func (s *search) chargeWork() {
+	const batch = 1024
+	if items := s.work - s.charged; items >= batch {
+		s.charged = s.work
+		turn.AfterScan(&s.store.Budget, int(items))
+	}
+}
+
 // placeReads places the open operations of n that are legal and can change nothing, and returns the
 // others. It repeats, as hard order may allow more reads once some are placed.
 func (s *search) placeReads(n node) []int32 {
@@ -300,6 +311,7 @@ func (s *search) placeReads(n node) []int32 {
 	for before := none; before != len(open); {
 		before = len(open)
 		s.work += int64(before)
+		s.chargeWork()
 		open = slices.DeleteFunc(open, func(x int32) bool {
 			if !s.frontier.Ready(x) || !s.isLegalRead(x, n.revision) {
 				return false
@@ -362,6 +374,7 @@ func (s *search) branch(n node) *deadEnd {
 	// failure.
 	matters := func(m move) bool { return m.class == nil || m.adds > 0 || end.mentions(m.writes) }
 	for i := slices.IndexFunc(moves, matters); i >= 0; i = slices.IndexFunc(moves, matters) {
+		turn.AfterScan(&s.store.Budget, i*(1+len(end.conditions)))
 		moveEnd := s.try(n, moves[i])
 		if moveEnd == nil {
 			return nil
@@ -414,6 +427,7 @@ func (s *search) branchAll(n node, end *deadEnd, moves []move, tried move) *dead
 // would only reach a known dead end, then whatever makes it illegal need not be among the
 // conditions.
 func (s *search) try(n node, m move) *deadEnd {
+	s.chargeWork()
 	to := s.advance(n, m.op, m.adds)
 	writes := m.writes
 	if m.class != nil {

@@ -90,6 +90,7 @@ func (p *problem) allCellBounds(yield func(g *cellBounds) bool) {
 	snapshots := make([]snapshot, p.v.N)
 	for cell := range called.Len() {
 		for _, sign := range []int64{1, -1} {
+			p.budget.Pause() // each takes a pass over the operations of its cell
 			g := &cellBounds{
 				problem: p,
 				cell:    cell,

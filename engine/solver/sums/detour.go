@@ -17,6 +17,8 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+
+	"pinyon/engine/solver/internal/turn"
 )
 
 // Where a pending addition can be assigned.
@@ -35,9 +37,12 @@ const (
 // tryDetours queues children that get past the most outlying read near the point where the search has stalled. It
 // reports whether it found any within the limit work. It supports only hard order that is one interval order.
 func (s *search) tryDetours(work int64, random *rand.Rand) (found bool) {
+	if len(s.otherOrder) > 0 {
+		return false
+	}
 	starts := s.detourStarts()
-	r := s.outlier(starts)
-	if r < 0 || len(s.otherOrder) > 0 {
+	r := s.outlier(s.wholeReadsAt(starts), work)
+	if r < 0 {
 		return false
 	}
 	var routes []*route
@@ -78,30 +83,38 @@ func (s *search) detourStarts() (nodes []*node) {
 	return nodes
 }
 
-// outlier returns the read whose numbers are farthest from those of the most similar read that was called at about
-// the same time, or -1. It considers only operations that read all cells, change nothing, and may come next at one
-// of the nodes.
-func (s *search) outlier(nodes []*node) int32 {
-	var reads []int32
+// wholeReadsAt lists the operations that read all cells, change nothing, and may come next at one of the nodes.
+func (s *search) wholeReadsAt(nodes []*node) (reads []int32) {
+	isListed := map[int32]bool{}
 	for _, n := range nodes {
 		for _, r := range s.nextAnchors(n) {
 			e := &s.effects[r]
-			if len(e.reads) == len(s.initial) && len(e.adds) == 0 && !e.resets && !slices.Contains(reads, r) {
+			if len(e.reads) == len(s.initial) && len(e.adds) == 0 && !e.resets && !isListed[r] {
+				isListed[r] = true
 				reads = append(reads, r)
 			}
 		}
+		turn.AfterScan(&s.budget, len(n.open))
 	}
+	return reads
+}
+
+// outlier returns the one of the reads whose numbers are farthest from those of the most similar read that was called
+// at about the same time. It returns -1 if there is none, or if the comparisons take more than the limit work. That
+// limit matters if reads may be arbitrarily late, since all reads of the history may then come next.
+func (s *search) outlier(reads []int32, work int64) int32 {
+	limit := s.work + work
 	best := int32(-1)
 	farthest := 0.0
 	for _, r := range reads {
+		if s.work > limit || s.outOfBudget() {
+			return -1
+		}
+		s.work += int64(len(reads) * len(s.initial) / 8)
 		nearest := math.Inf(1)
 		for _, other := range reads {
-			distance := 0.0
-			for cell, t := range s.effects[other].reads {
-				distance += math.Abs(float64(t.amount - s.effects[r].reads[cell].amount))
-			}
 			if apart := int(s.position[other] - s.position[r]); apart != 0 && max(apart, -apart) <= s.oldAfter/2 {
-				nearest = min(nearest, distance)
+				nearest = min(nearest, s.distance(r, other))
 			}
 		}
 		if nearest > farthest && !math.IsInf(nearest, 1) {
@@ -110,6 +123,14 @@ func (s *search) outlier(nodes []*node) int32 {
 		}
 	}
 	return best
+}
+
+// distance adds up the differences between two reads of all cells.
+func (s *search) distance(a, b int32) (sum float64) {
+	for cell, t := range s.effects[b].reads {
+		sum += math.Abs(float64(t.amount - s.effects[a].reads[cell].amount))
+	}
+	return sum
 }
 
 // route is the state of the tabu search for one detour.

@@ -46,3 +46,14 @@ func TakeSteps(uses *spec.CellUses, r *order.Rules, random *rand.Rand) *Steps {
 
 // ImpliedClock is impliedClock.
 var ImpliedClock = impliedClock
+
+// DetourWork returns the work that is counted for an attempt at a detour from the start of a history.
+func DetourWork(uses *spec.CellUses, r *order.Rules, limit int64) int64 {
+	p := &problem{v: r.View, keys: uses.Key, impossibleRead: -1, maxCellsPerOp: 1}
+	p.computeEffects(uses)
+	p.setHardOrder(r)
+	s := p.newSearch(p.v.Positions())
+	before := p.work
+	s.tryDetours(limit, rand.New(rand.NewPCG(1, 1)))
+	return p.work - before
+}

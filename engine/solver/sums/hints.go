@@ -12,6 +12,7 @@ import (
 
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/internal/algo"
 )
 
@@ -148,6 +149,7 @@ func delayCalls(g *order.Graph, in, out []int64, b budget.Budget) (delayed *orde
 		if at < 0 {
 			return nil, nil
 		}
+		turn.AfterScan(&b, at)
 		next := rest[at]
 		copy(rest[1:], rest[:at])
 		rest[0] = next

@@ -30,6 +30,7 @@ import (
 	"slices"
 
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -129,6 +130,7 @@ func (p *problem) newSearch(reads []int32) *search {
 			s.anchorCount++
 		}
 	}
+	turn.AfterScan(&p.budget, p.v.N)
 	s.subsets = newSubsets(p, s.outOfBudget)
 	s.deepest = &node{state: p.initial}
 	s.enqueue(s.deepest)
@@ -183,6 +185,7 @@ func (s *search) numbersUnknown(n *node) bool { return s.unknownInitial && n.par
 // other children, and so is done.
 func (s *search) expand(n *node) (done bool) {
 	anchors := s.nextAnchors(n)
+	turn.AfterScan(&s.budget, len(n.open))
 	e := s.subsets
 	each := s.subsets.each
 	// Any set fits the first read if the initial numbers are unknown.
@@ -193,6 +196,9 @@ func (s *search) expand(n *node) (done bool) {
 		op := &s.effects[r]
 		differs := func(t term) bool { return n.state[t.cell] != t.amount }
 		fits := !s.numbersUnknown(n) && !slices.ContainsFunc(op.reads, differs)
+		if fits && s.outOfBudget() {
+			return false
+		}
 		// start takes the unplaced predecessors of r. If there are none, r is the only child.
 		if fits && len(op.adds) == 0 && !op.resets && e.start(n.state, n.open, r, s.isAnchor) && len(e.taken()) == 0 {
 			s.branch(n, nil, r)
@@ -209,8 +215,11 @@ func (s *search) expand(n *node) (done bool) {
 	poolIsComplete := len(pool) == len(n.open)+len(n.oldPending)
 	// One expansion about doubles the number of children, so that the new ones get their turn.
 	maxChildren := 2*n.children + 1
-	for _, r := range anchors {
-		if s.skipsSmallerRead(r, anchors) || !e.start(n.state, pool, r, s.isAnchor) {
+	for _, r := range s.withoutGreaterReads(anchors) {
+		if s.outOfBudget() {
+			return false
+		}
+		if !e.start(n.state, pool, r, s.isAnchor) {
 			continue
 		}
 		hit |= each(within, func() bool {
@@ -256,11 +265,17 @@ func (s *search) candidatePool(n *node) []int32 {
 	return s.pool
 }
 
-// skipsSmallerRead reports whether the only number only grows, and one of others read a smaller value than r. That
-// read would be impossible after r.
-func (s *search) skipsSmallerRead(r int32, others []int32) bool {
-	readsLess := func(x int32) bool { return s.effects[x].reads[0].amount < s.effects[r].reads[0].amount }
-	return s.onlyGrows && slices.ContainsFunc(others, readsLess)
+// withoutGreaterReads returns the anchors that are worth placing next, and overwrites the list. If the only number
+// only grows, these are the reads of the least value, which would be impossible after any of the others.
+func (s *search) withoutGreaterReads(anchors []int32) []int32 {
+	if !s.onlyGrows {
+		return anchors
+	}
+	least := int64(math.MaxInt64)
+	for _, r := range anchors {
+		least = min(least, s.effects[r].reads[0].amount)
+	}
+	return slices.DeleteFunc(anchors, func(r int32) bool { return s.effects[r].reads[0].amount > least })
 }
 
 // forcedCost returns the cost of the additions that precede all of the anchors. Every set has them, so they should
@@ -294,6 +309,9 @@ func (s *search) isDead(n *node, anchors []int32) bool {
 		later := s.byIn[n.entered:]
 		if len(later) > maxAhead && s.in[later[maxAhead]] <= s.out[r] {
 			continue
+		}
+		if s.outOfBudget() {
+			return false
 		}
 		// The pool has every unplaced operation that is called before r returns.
 		s.pool = append(append(s.pool[:0], n.open...), n.oldPending...)
@@ -378,6 +396,7 @@ func (s *search) child(n *node, adds []int32, r int32) *node {
 		isPlaced := func(x int32) bool { return slices.Contains(adds, x) }
 		child.oldPending = slices.DeleteFunc(slices.Clone(n.oldPending), isPlaced)
 		s.bytes += 4 * int64(len(n.oldPending))
+		turn.AfterScan(&s.budget, len(n.oldPending)*(1+len(adds)/8))
 	}
 	for _, x := range adds {
 		apply(x)
@@ -417,6 +436,7 @@ func (s *search) openOperations(n *node) {
 	if old < len(n.open) {
 		n.oldPending = slices.Concat(n.open[old:], n.oldPending)
 		n.open = n.open[:old]
+		turn.AfterScan(&s.budget, len(n.oldPending)/8) // copying is faster than looking
 		s.bytes += 4 * int64(len(n.oldPending))
 	}
 }

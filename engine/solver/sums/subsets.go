@@ -23,6 +23,7 @@ import (
 	"slices"
 
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/turn"
 )
 
 // limits bound one enumeration.
@@ -194,6 +195,7 @@ func (e *subsets) extend(rest []int32) {
 	case !e.yield():
 		e.hit |= hitEnough
 	}
+	turn.AfterScan(&e.budget, len(rest))
 	start := e.progress
 	for i, x := range rest {
 		if e.status[x] != free || e.v.Info[x] || len(e.effects[x].adds) == 0 {
@@ -281,6 +283,7 @@ func (e *subsets) takeBefore(x int32) bool {
 	e.work += int64(len(e.pool)-e.forced) / 4
 	// One call of take can come here for every operation of the pool, which takes seconds in a long history.
 	e.charge()
+	e.budget.Pause()
 	e.budget.Check()
 	for _, y := range e.pool[e.forced:] {
 		precedes := func(s order.Source) bool { return s.Precedes(y, x) }
@@ -343,6 +346,7 @@ func (e *subsets) closeGap(c *column) {
 		return
 	}
 	e.tabulate(c)
+	turn.AfterScan(&e.budget, len(c.addends)/8) // the loop skips most of them
 	start := e.progress
 	skipped := false
 	for i, a := range c.addends {

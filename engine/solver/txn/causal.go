@@ -19,6 +19,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/internal/algo"
 )
 
@@ -168,6 +169,7 @@ func (c *causality) pastEnd(x, chain int32) int32 {
 // linkChain adds the arcs for the writes of one cell by one chain, which are sorted by place.
 func (c *causality) linkChain(writes []chainWrite) {
 	c.budget.Check()
+	turn.AfterScan(&c.budget, len(c.events.h.Cells[writes[0].cell].Reads))
 	chain := writes[0].chain
 	for _, r := range c.events.h.Cells[writes[0].cell].Reads {
 		// The writes before this place are in the past of the reader. Its own write does not count.

@@ -89,6 +89,12 @@ func (b *workMeter) states() int64 { return 1 + b.work/visitsPerState }
 
 // spent reports whether the current attempt must stop, for its own limit or for the budget.
 func (b *workMeter) spent() bool {
+	b.report()
+	return b.limit > 0 && b.work > b.limit || b.budget.Spent(b.states(), b.bytes)
+}
+
+// report charges the new work to the budget, and waits for the next turn if this one is over.
+func (b *workMeter) report() {
 	// Progress is reported in batches, which costs less.
 	if more := b.states() - b.reported; more >= 256 {
 		// The 0 is the change in the bytes held.
@@ -97,7 +103,6 @@ func (b *workMeter) spent() bool {
 		b.reported += more
 		b.budget.Pause()
 	}
-	return b.limit > 0 && b.work > b.limit || b.budget.Spent(b.states(), b.bytes)
 }
 
 // Decide looks for a commit order. With explain, the Proof of a violation lists the few

@@ -15,6 +15,7 @@ import (
 	"slices"
 
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/internal/algo"
 )
 
@@ -171,6 +172,7 @@ func (g *graph) path(from, to int32, until literal) (path []arc) {
 	if from == to {
 		return nil
 	}
+	g.report()
 	// The search goes against the arcs. It labels each step with the index of its arc in into.
 	back := algo.ShortestPath(to, from, func(x int32, visit func(y, label int32)) {
 		g.work++
@@ -190,6 +192,7 @@ func (g *graph) path(from, to int32, until literal) (path []arc) {
 // the fewest literals or, with countAll, with the fewest arcs other than hard order. If there is
 // none, it has marked in visitedBy a.from and its ancestors that are placed after a.to.
 func (g *graph) findCycle(a arc, countAll bool) (cycle []arc) {
+	g.report() // one step of a search may call this for each of its arcs
 	g.searchNumber++
 	if g.visitedBy == nil {
 		g.visitedBy = make([]int64, len(g.into))
@@ -255,6 +258,7 @@ func (g *graph) insert(a arc) []arc {
 		}
 		g.nonAncestors = others
 		g.firstChanged = min(g.firstChanged, low)
+		turn.AfterScan(&g.budget, len(span))
 	}
 	g.link(a.from, a.to, a.why)
 	return nil

@@ -17,6 +17,7 @@ import (
 
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
 )
 
@@ -515,7 +516,9 @@ func (h *History) Sources(r *Access, o Order, writes []*Access) (sources []int32
 	if cover == Initial && c.Fits(r, c.Initial) {
 		sources = append(sources, Initial)
 	}
-	for _, w := range c.Candidates(r) {
+	candidates := c.Candidates(r)
+	turn.AfterScan(&h.budget, len(writes)+len(candidates))
+	for _, w := range candidates {
 		if w.Txn != r.Txn && !o.Precedes(r.Txn, w.Txn) && (cover == Initial || !o.Precedes(w.Txn, cover)) {
 			sources = append(sources, w.Txn)
 		}

@@ -16,6 +16,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
 )
 
@@ -139,6 +140,7 @@ func (h *History) findLongest(c *Cell, reads []*Access) {
 func (h *History) nextVersion(c *Cell, at int) (next *Access) {
 	rest := c.Longest.List[at:]
 	writers := c.Writers(rest[0])
+	turn.AfterScan(&h.budget, len(writers))
 	// The flaw, in case no write fits.
 	kind := Duplicate
 	other := writers[0]

@@ -20,6 +20,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -213,10 +214,12 @@ func (p *parallelSearch) depend(x, from int32, why literal) {
 // part of that past. If every source misses such a write, it returns the latest.
 func (p *parallelSearch) guessSource(r *Access) int32 {
 	c := &p.h.Cells[r.Cell]
+	p.report()
 	best := severalSources
 	reachedPast := false
 	// p.choices has the possible sources of r only once a clause has needed them.
 	allowed := func(source int32) bool {
+		turn.AfterScan(&p.budget, len(p.choices[r]))
 		return p.choices[r] == nil || slices.ContainsFunc(p.choices[r], func(k choice) bool {
 			return k.source == source && !p.isFalse(k.chosen)
 		})

@@ -26,6 +26,8 @@ import (
 	"cmp"
 	"slices"
 	"sort"
+
+	"pinyon/engine/solver/internal/turn"
 )
 
 // choice is one possible source of a read, with the literal which says that the read has this
@@ -66,6 +68,7 @@ func (s *orderSearch) repair(r *Access) (conflict *clause) {
 	}
 	// r is ambiguous. If a source is chosen, rule 2 applies to it. Otherwise the nearest one is
 	// chosen now.
+	turn.AfterScan(&s.budget, len(s.choices[r]))
 	var best *choice
 	for i, c := range s.choices[r] {
 		if s.isTrue[c.chosen] {

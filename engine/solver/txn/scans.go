@@ -31,6 +31,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/solver/txn/internal/rows"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
@@ -203,6 +204,7 @@ func (h *History) lacksSource(r *Access) bool {
 	if c.countSources(r) > 0 {
 		return false
 	}
+	turn.AfterScan(&h.budget, len(c.Writes))
 	for _, w := range c.Writes {
 		for _, s := range h.uses.Steps[w.Txn] {
 			if w.Txn != r.Txn && s.Cell == r.Cell && s.Kind.Updates() && c.Fits(r, s.Value) {
@@ -244,6 +246,7 @@ func (h *History) missedRows(s *scan, visible func(writer int32) bool) iter.Seq[
 		h.budget.Check()
 		for _, cell := range h.uses.Sorted[s.From:s.To] {
 			c := &h.Cells[cell]
+			turn.AfterScan(&h.budget, len(c.Writes))
 			shows := func(w *Access) bool {
 				return w.Txn != s.txn && visible(w.Txn) && rows.Matches(s.Scan, c.Key, w.Value)
 			}
@@ -426,6 +429,7 @@ func (h *History) mayBeVisible(x int32, place []int32, rules *order.Rules) func(
 			}
 		}
 	}
+	turn.AfterScan(&h.budget, len(seen))
 	seen = algo.SortedSet(seen)
 	sessions := h.Strength == ReadAtomic &&
 		slices.ContainsFunc(rules.Hard, func(s order.Source) bool { return !s.Hint })

@@ -22,6 +22,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/solver/txn/internal/rows"
 	"pinyon/engine/spec"
 )
@@ -242,7 +243,12 @@ func (s *orderSearch) legal(r *Access) bool {
 		fit, rest := matchAppends(written, r.List)
 		return fit == len(written) && len(rest) == 0
 	case s.h.readsAnyVersion(r):
-		return c.Fits(r, c.Initial) || slices.ContainsFunc(written, func(w *Access) bool { return c.Fits(r, w.Value) })
+		if c.Fits(r, c.Initial) {
+			return true
+		}
+		first := slices.IndexFunc(written, func(w *Access) bool { return c.Fits(r, w.Value) })
+		turn.AfterScan(&s.budget, first) // if there is none, the replay ends
+		return first >= 0
 	default:
 		return c.Fits(r, s.value(r.Cell))
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
 )
 
@@ -155,6 +156,7 @@ func (r *reader) certainSources(p Problem, line []int32, leavesNoRoom func(write
 		if source >= 0 {
 			following = next[source]
 		}
+		turn.AfterScan(&r.budget, len(loose[r.demand[x]]))
 		mayBeSource := func(w int32) bool {
 			isElsewhere := source >= 0 && (v.Info[w] && leavesNoRoom(source, w, x) || p.hintsOrder(w, source))
 			return !isElsewhere && !p.hintsOrder(x, w)

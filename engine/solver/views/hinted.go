@@ -10,6 +10,7 @@ import (
 	"sort"
 
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -57,6 +58,7 @@ func pendingPrecedes(r *reader, rel order.Relation) bool {
 			return len(rel.To[x]) > 0
 		}
 		r.budget.Check()
+		turn.AfterScan(&r.budget, r.v.N)
 		return slices.ContainsFunc(r.v.Positions(), func(y int32) bool { return x != y && rel.Precedes(x, y) })
 	})
 }

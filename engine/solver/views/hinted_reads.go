@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -187,6 +188,7 @@ func (h *hintedReads) walkSessions(r *reader, g Guarantees, choose func(x int32,
 			}
 			if r.demand[x] >= 0 {
 				r.budget.Check()
+				turn.AfterScan(&r.budget, len(r.choices[x]))
 				must := slices.Concat(floors[key], h.mustSee[x])
 				left := choose(x, slices.DeleteFunc(slices.Clone(r.choices[x]), func(w int32) bool {
 					isTooOld := slices.ContainsFunc(must, func(floor int32) bool { return h.isOlder(w, floor) })

@@ -1,6 +1,9 @@
 package views
 
-import "pinyon/engine/spec"
+import (
+	"pinyon/engine/solver/internal/turn"
+	"pinyon/engine/spec"
+)
 
 // mostSteps bounds the work of one round of impossible: readers times steps.
 const mostSteps = 200_000_000
@@ -101,6 +104,7 @@ func (t *trace) noEarlier(x int32, member func(x int32) bool) *spec.Proof {
 	if r.saw[x] >= 0 {
 		reached = t.reach(r.saw[x], func(s spec.Step) (at, on int32) { return s.From, s.To })
 	}
+	turn.AfterScan(&r.budget, r.v.N)
 	for _, ops := range r.chains {
 		for _, w := range ops {
 			if reached != nil && !reached[w] || !t.rival(x, w, member) {
@@ -124,6 +128,8 @@ func (t *trace) rival(x, w int32, member func(x int32) bool) bool {
 
 // reach returns what the steps lead to from x, in the direction that ends gives.
 func (t *trace) reach(x int32, ends func(s spec.Step) (at, on int32)) []bool {
+	const itemsPerStep = 8 // building the lists costs as much as a look at so many items
+	turn.AfterScan(&t.r.budget, t.r.v.N+itemsPerStep*len(t.steps))
 	next := make([][]int32, t.r.v.N)
 	for _, s := range t.steps {
 		at, on := ends(s)

@@ -22,6 +22,7 @@ package views
 import (
 	"slices"
 
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/internal/algo"
 )
 
@@ -84,6 +85,7 @@ func (r *reader) pasts(causalOrder []int32) *causalPasts {
 	p.nothing = make([]int32, p.width)
 	for at, x := range causalOrder {
 		r.budget.Check()
+		turn.AfterScan(&r.budget, p.width/8) // maxima of vectors are faster than looks at items
 		own := p.vector(x)
 		if r.previous[x] >= 0 {
 			copy(own, p.vector(r.previous[x]))
@@ -194,6 +196,7 @@ func (p *causalPasts) rivals(x int32, visit func(w int32)) {
 		sourcePast = p.vector(source)
 	}
 	runs := p.writes[p.r.v.Key[x]]
+	turn.AfterScan(&p.r.budget, len(runs))
 	for i := range runs {
 		run := &runs[i]
 		// Of this slot, x knows the places from start to just before end, and its source does not.

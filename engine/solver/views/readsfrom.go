@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -222,6 +223,7 @@ func (r *reader) candidates() {
 			continue
 		}
 		r.budget.Check()
+		turn.AfterScan(&r.budget, len(r.writers[r.demand[x]]))
 		var cs []int32
 		if r.initial[r.v.Key[x]] == r.demand[x] {
 			cs = append(cs, initially)
@@ -264,6 +266,7 @@ func (r *reader) settle(counts func(x int32) bool) {
 	}
 	for ; len(queue) > 0; queue = queue[1:] {
 		r.budget.Check()
+		turn.AfterScan(&r.budget, len(r.choices[queue[0]]))
 		for _, w := range r.choices[queue[0]] {
 			if w >= 0 && !wanted[w] {
 				wanted[w] = true

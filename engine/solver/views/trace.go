@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"pinyon/engine/budget"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -102,13 +103,16 @@ func (t *trace) path(a, b, limit int32) (steps []int32) {
 	if a == b {
 		return nil
 	}
+	scanned := 0
 	back := algo.ShortestPath(b, a, func(x int32, visit func(y, label int32)) {
 		for _, i := range t.into(x) {
+			scanned++
 			if i < limit {
 				visit(t.steps[i].From, i)
 			}
 		}
 	})
+	turn.AfterScan(&t.r.budget, scanned)
 	for _, arc := range slices.Backward(back) {
 		steps = append(steps, arc.Label)
 	}

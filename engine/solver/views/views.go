@@ -9,6 +9,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
 )
 
@@ -122,6 +123,7 @@ func (w view) eachProcess() (spec.Part, error) {
 	whole, processes := spec.Part{Kind: spec.Consistent, Ops: v.N, Engine: "views"}, int32(len(v.ProcessName))
 	for first, many := int32(0), int32(1); first < processes; {
 		w.Budget.Check()
+		turn.AfterScan(&w.Budget, v.N)
 		end := min(first+many, processes)
 		part, err := w.decide(first, end)
 		switch whole.States += part.States; {
@@ -149,6 +151,7 @@ func (w view) eachProcess() (spec.Part, error) {
 func (w view) project(line []int32, first, end int32) (orders []spec.ViewOrder) {
 	for process := first; process < end && !w.NoOrders; process++ {
 		w.Budget.Check()
+		turn.AfterScan(&w.Budget, w.View.N)
 		if members := w.members(process, process+1); members != nil {
 			own := slices.DeleteFunc(slices.Clone(line), func(x int32) bool { return !members[x] })
 			orders = append(orders, spec.ViewOrder{Process: w.View.ProcessName[process], Order: slices.Clone(own)})

@@ -5,6 +5,7 @@ import (
 	"sort"
 
 	"pinyon/engine/order"
+	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -50,6 +51,7 @@ type weak struct {
 	r       *reader
 	sources []order.Source
 	writes  map[int32][]int32 // by key: answered writes, by call
+	scanned int               // how many writes between has looked at that the budget does not know of
 }
 
 func newWeak(r *reader) *weak {
@@ -77,12 +79,15 @@ func (w *weak) source(x int32) (saw, over int32, ok bool) {
 			return initially, -1, true
 		}
 	}
+	turn.AfterScan(&w.r.budget, len(w.r.writers[w.r.demand[x]]))
 	for _, y := range w.r.writers[w.r.demand[x]] {
 		if y == x || w.before(x, y) {
 			continue
 		}
 		w.r.budget.Check()
 		between := w.between(y, x)
+		turn.AfterScan(&w.r.budget, w.scanned)
+		w.scanned = 0
 		if between < 0 {
 			return y, -1, true
 		}
@@ -98,6 +103,7 @@ func (w *weak) between(y, x int32) int32 {
 	writes := w.writes[w.r.v.Key[x]]
 	later := sort.Search(len(writes), func(i int) bool { return w.r.v.Call[writes[i]] > w.r.v.Call[x] })
 	for i := later - 1; i >= 0; i-- {
+		w.scanned++
 		z := writes[i]
 		if y != initially && w.r.v.Call[z] < w.r.v.Call[y] {
 			break

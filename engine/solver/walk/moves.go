@@ -5,6 +5,7 @@ package walk
 import (
 	"slices"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/solver/internal/joint"
 	"pinyon/engine/spec"
@@ -45,6 +46,9 @@ type mover struct {
 	surplus     []int32 // by class; zero between calls of compareUse
 	// work counts the steps of the model, and other work of about that size.
 	work int64
+	// budget is that of the current Walk.Run, and charged is the part of work that it has been told of.
+	budget  budget.Budget
+	charged int64
 }
 
 func newMover(l *layout) *mover {
@@ -78,6 +82,25 @@ func (m *mover) restartWatcher() {
 	if m.watcher != nil {
 		m.watcher.Restart()
 		m.orders.current = emptyList
+	}
+}
+
+// takeTurns charges the new work to the budget, and waits for the next turn if this one is over.
+func (m *mover) takeTurns() {
+	m.budget.Charge(2 * (m.work - m.charged))
+	m.charged = m.work
+	if m.budget.Pause() {
+		m.restartWatcher() // another search may have used it
+	}
+}
+
+// countScan counts a look at so many operations. One move can take such a look for each waiting operation, so a long
+// one also takes turns, and ends the enclosing budget.Run if the budget is stopped.
+func (m *mover) countScan(ops int) {
+	m.work += int64(ops / waitingPerStep)
+	if ops >= 4*waitingPerStep {
+		m.takeTurns()
+		m.budget.Check()
 	}
 }
 
@@ -223,6 +246,7 @@ func (m *mover) advance(c *configuration) {
 		for at > 0 && m.rank[c.waiting[at-1]] > m.rank[op] {
 			at--
 		}
+		m.countScan(len(c.waiting) - at)
 		c.waiting = slices.Insert(c.waiting, at, op)
 	}
 }
@@ -255,11 +279,11 @@ func (m *mover) isHarmlessRead(c *configuration, op int32, earlier []int32) bool
 	}
 	for i, other := range earlier {
 		if m.precedes(other, op) {
-			m.work += int64(i / waitingPerStep)
+			m.countScan(i)
 			return false
 		}
 	}
-	m.work += int64(len(earlier) / waitingPerStep)
+	m.countScan(len(earlier))
 	if before, after, legal := m.stepIn(c, op); !legal || after != before {
 		return false
 	}
@@ -297,6 +321,7 @@ func (m *mover) bestOfClass(c *configuration, class int32) int {
 			continue
 		}
 		unusedLeft--
+		m.countScan(len(c.waiting))
 		switch {
 		case !m.isReady(op, c.waiting):
 		case m.log == nil || c.hasPassed(m.bounds.low[op]):
@@ -305,6 +330,7 @@ func (m *mover) bestOfClass(c *configuration, class int32) int {
 			best = i
 		}
 	}
+	m.countScan(released - int(m.usedOfClass[class]))
 	return best
 }
 
@@ -319,7 +345,7 @@ func (m *mover) compareUse(a, b int32) (aUsesLess, bUsesLess bool, common int32)
 		}
 	}
 	common = m.usedLists.commonPrefix(a, b, tally(1), tally(-1))
-	m.work += int64(len(classes) / waitingPerStep)
+	m.countScan(len(classes))
 	aUsesLess = !slices.ContainsFunc(classes, func(class int32) bool { return m.surplus[class] > 0 })
 	bUsesLess = !slices.ContainsFunc(classes, func(class int32) bool { return m.surplus[class] < 0 })
 	for _, class := range classes {

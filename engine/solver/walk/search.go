@@ -212,7 +212,7 @@ func (s *search) offerLikelyOps(from int32) {
 	c := &s.nodes[from].configuration
 	s.work++
 	for i, op := range slices.Backward(c.waiting) {
-		s.work += int64(i / waitingPerStep)
+		s.countScan(i)
 		if op != s.target(c) && s.isReady(op, c.waiting) {
 			s.offer(from, op, s.guide.leastCost())
 		}

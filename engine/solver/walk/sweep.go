@@ -61,6 +61,9 @@ func (l *layout) refuteByCells(b budget.Budget) (first *spec.Proof) {
 	for c := range cellsOf(l.Machine, l.view) {
 		s := &sweep{layout: l, cell: c, limits: limits, actions: map[action]bool{}, values: []int64{c.initial}}
 		s.arrange()
+		b.Charge(int64(len(c.uses)))
+		b.Pause()
+		b.Check()
 		proof := s.run(b)
 		if proof != nil && (first == nil || l.rank[proof.Ops[0]] < l.rank[first.Ops[0]]) {
 			first = proof

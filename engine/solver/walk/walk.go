@@ -49,7 +49,7 @@ type Result struct {
 func New(p Problem) *Walk {
 	m := newMover(newLayout(p))
 	m.restartWatcher()
-	w := &Walk{mover: m, exact: newSearch(m, newGuide(m), m.start())}
+	w := &Walk{mover: m, exact: newSearch(m, newGuide(m))}
 	if m.example == nil { // an example is for finding a pass, to which the relaxed search adds nothing
 		w.lookBack = firstLookBack
 		w.maySweep = m.gapsBind && m.states.HasOneKey()
@@ -77,13 +77,12 @@ func (w *Walk) Run(b budget.Budget) Result {
 func (w *Walk) run(b budget.Budget) Result {
 	m := w.mover
 	m.restartWatcher()
-	charged := m.work
+	m.budget = b
+	if w.exact.furthest.stage < 0 { // this is the first call
+		w.exact.arrive(m.start(), 0)
+	}
 	for turn := 0; !w.exact.complete && !w.exact.isExhausted(); turn++ {
-		b.Charge(2 * (m.work - charged))
-		charged = m.work
-		if b.Pause() {
-			m.restartWatcher() // another search may have used it
-		}
+		m.takeTurns()
 		isSpent := turn%64 == 0 && b.Spent(w.states(), w.bytes())
 		if w.maySweep && (isSpent || w.states() > statesBeforeSweep(m.view.N)) {
 			w.maySweep = false
