@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"context"
 	"strings"
+	"time"
 
 	"pinyon/consistency"
 	"pinyon/consistency/report"
@@ -60,8 +61,12 @@ func File(ctx context.Context, path string, o Options) (*Result, error) {
 // in memory.
 func runStages(ctx context.Context, r *Result, path string, input *interpret.Input, o *Options) (err error) {
 	defer func() { err = explain.ReportUnknownOperations(r, input, o, err) }()
+	o.Started = time.Now()
 	c := &decide.Check{Result: *r, Path: path, Input: input, Options: o}
-	err = reconsider.Verdict(ctx, c)
+	err = decide.Verdict(ctx, c, reconsider.ChooseOracles)
+	if err == nil {
+		err = reconsider.Verdict(ctx, c)
+	}
 	if err == nil {
 		err = explain.Measure(ctx, c)
 	}

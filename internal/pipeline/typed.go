@@ -77,7 +77,10 @@ func Typed[S, In, Out any](
 func runTypedStages(ctx context.Context, r *Result, s *spec.Subject, h *history.Header, o *Options) error {
 	c := &decide.Check{Result: *r, Options: o, Subject: s}
 	c.SettleLevel(h)
-	err := reconsider.Verdict(ctx, c)
+	err := decide.Verdict(ctx, c, reconsider.ChooseOracles)
+	if err == nil {
+		err = reconsider.Verdict(ctx, c)
+	}
 	if err == nil {
 		err = explain.Measure(ctx, c)
 	}

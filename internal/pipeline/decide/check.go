@@ -5,7 +5,9 @@ package decide
 
 import (
 	"context"
+	"errors"
 	"strings"
+	"time"
 
 	"pinyon/consistency"
 	"pinyon/engine/history"
@@ -16,6 +18,7 @@ import (
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/pipeline/settings"
 	"pinyon/internal/remark"
+	"pinyon/models"
 )
 
 // Check is one question about a history, with its Result so far. Each stage hands it to the next.
@@ -32,6 +35,51 @@ type Check struct {
 	IsWithheld bool
 	// GuessOracle does its work when it is first called.
 	GuessOracle func() *hints.OracleGuess
+
+	// Undefined is the Result before Define, and Unbound that before Bind. A second check may start from either.
+	Undefined, Unbound *Result
+}
+
+// OracleChooser settles the oracles of a check whose history has been decoded. It is a parameter of this stage, because
+// it tests its candidates by checks of its own.
+type OracleChooser func(context.Context, *Check)
+
+// Verdict is the whole stage. It completes the definitions, and runs the analysis, or else the engine.
+func Verdict(ctx context.Context, c *Check, chooseOracles OracleChooser) error {
+	if c.Input == nil { // Go values come with their model
+		return c.decideSubject(ctx, chooseOracles)
+	}
+	c.Undefined = new(c.Result)
+	if err := c.Define(ctx); err != nil {
+		return err
+	}
+	d := c.Definitions
+	if analysis, ok := d.Model.Analysis(); ok {
+		return c.Analyse(analysis)
+	}
+	c.Unbound = new(c.Result)
+	if variant, ok := VariantOf(d.Model, ForStaleReads); ok && PrefersVariant(d.Level, d.Oracles) {
+		if err := VerdictWithModel(ctx, c, variant, chooseOracles); !errors.Is(err, consistency.ErrLearns) {
+			return err
+		}
+	}
+	return VerdictWithModel(ctx, c, d.Model, chooseOracles)
+}
+
+// VerdictWithModel does the part of Verdict that depends on the model. It discards the result of any earlier model.
+func VerdictWithModel(ctx context.Context, c *Check, model models.Entry, chooseOracles OracleChooser) error {
+	c.Result = *c.Unbound
+	c.Definitions.Model = model
+	if err := c.Bind(); err != nil {
+		return err
+	}
+	return c.decideSubject(ctx, chooseOracles)
+}
+
+func (c *Check) decideSubject(ctx context.Context, chooseOracles OracleChooser) error {
+	chooseOracles(ctx, c)
+	c.DecodingTime = time.Since(c.Options.Started)
+	return c.RunEngine(ctx)
 }
 
 // Define completes the definitions from the header or by inference.

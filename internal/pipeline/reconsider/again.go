@@ -103,8 +103,10 @@ func (a answer) decideChanged(ctx context.Context, c change) (answer, error) {
 	case c.edit != nil:
 		return a.decideEdited(ctx, c)
 	case c.model != nil:
-		a.Result = *a.unbound
-		return a.settleWithModel(ctx, *c.model)
+		if err := decide.VerdictWithModel(ctx, &a.Check, *c.model, ChooseOracles); err != nil {
+			return a, err
+		}
+		return a.adoptAlternatives(ctx)
 	}
 	a.Subject = cmp.Or(c.subject, a.Subject)
 	if c.level != nil {
@@ -123,7 +125,7 @@ func (a answer) decideEdited(ctx context.Context, c change) (answer, error) {
 		defer o.Resume(a.Bound) // package follow remembers the Subject that it was given last
 	}
 	edited := answer{
-		Check:     decide.Check{Result: *a.undefined, Path: a.Path, Input: new(*a.Input), Options: o},
+		Check:     decide.Check{Result: *a.Undefined, Path: a.Path, Input: new(*a.Input), Options: o},
 		allowance: a.allowance,
 	}
 	edited.Input.Raw = new(*a.Input.Raw.Whole())

@@ -1,4 +1,4 @@
-// Package reconsider is the fourth stage of a check. [Verdict] has package decide answer the user's question, and then
+// Package reconsider is the fourth stage of a check. Package decide has answered the user's question, and [Verdict]
 // asks the other questions on which that answer may depend.
 //
 // # Alternatives
@@ -19,6 +19,6 @@
 //
 // # Inferred oracles
 //
-// Under a bound on staleness, an oracle is inferred before the first check (oracle_choice.go). That belongs here,
-// because each candidate is tested by a check under all its designs.
+// Under a bound on staleness, an oracle is inferred before the first check ([ChooseOracles]). That belongs here,
+// because each candidate is tested by a check under all its designs. Package decide gets it as an argument.
 package reconsider

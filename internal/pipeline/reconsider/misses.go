@@ -47,8 +47,8 @@ type rawOp = history.Op[history.Value, history.Value]
 // be a stale miss.
 func withoutStaleMisses(ctx context.Context, a answer) []change {
 	model := a.Definitions.Model
-	lenient, hasVariant := variantOf(model, withoutMisses)
-	if !hasVariant || a.Input == nil || model.Name != a.unbound.Definitions.Model.Name ||
+	lenient, hasVariant := decide.VariantOf(model, withoutMisses)
+	if !hasVariant || a.Input == nil || model.Name != a.Unbound.Definitions.Model.Name ||
 		!mayLackVariant(a.Definitions.Level) {
 		return nil
 	}
@@ -89,7 +89,7 @@ func (a answer) mayBlameStaleMiss(ctx context.Context) bool {
 	if v.Kind != spec.Violation {
 		return false
 	}
-	variant, _ := variantOf(a.Definitions.Model, withoutMisses)
+	variant, _ := decide.VariantOf(a.Definitions.Model, withoutMisses)
 	lenient, _, err := a.Input.BindForKey(variant, a.Options)
 	if err != nil {
 		return false
@@ -175,7 +175,7 @@ func (a answer) failsWithAnyEvictions(ctx context.Context, found *anomaly.Anomal
 		eviction.Invoke = start
 		h.Add(&eviction)
 	}
-	store, _ := variantOf(a.Definitions.Model, func(t traits.Of) string {
+	store, _ := decide.VariantOf(a.Definitions.Model, func(t traits.Of) string {
 		if t.WithoutMisses == "" {
 			return ""
 		}

@@ -19,6 +19,13 @@ import (
 	"pinyon/internal/remark"
 )
 
+// ChooseOracles is the decide.OracleChooser of every check. At the level max-staleness, a guessed oracle joins the
+// Definitions.
+func ChooseOracles(ctx context.Context, c *decide.Check) {
+	c.GuessOracle = lazyGuess(ctx, c.Subject, c.Options)
+	c.MeasuringOracles = stalenessOracles(&c.Result, c.Subject, c.Options, c.GuessOracle)
+}
+
 // lazyGuess returns a function that guesses an oracle for s on its first call, and remembers the result. Most
 // checks never need the guess, which costs about as much as a check.
 func lazyGuess(ctx context.Context, s *spec.Subject, o *settings.Options) func() *hints.OracleGuess {

@@ -101,9 +101,9 @@ func testCandidate(ctx context.Context, s *spec.Subject, oracle order.Oracle, o 
 	anyLag, _ := consistency.MaxStaleness(strconv.Itoa(math.MaxInt32))
 	test := answer{Check: decide.Check{Options: &settings.Options{Engine: o}, Subject: s}}
 	test.Definitions = definitions.Set{Level: anyLag, Oracles: o.Oracles}
-	test, err := test.firstCheck(ctx)
+	err := test.RunEngine(ctx)
 	if err == nil {
-		test, err = otherDesign().try(ctx, test)
+		test, err = otherDesign().try(ctx, test.withDesigns(ctx))
 	}
 	if err != nil {
 		return nil

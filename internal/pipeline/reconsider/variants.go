@@ -4,12 +4,9 @@ package reconsider
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"slices"
 
 	"pinyon/consistency"
-	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/allowance"
@@ -20,34 +17,12 @@ import (
 	"pinyon/models"
 )
 
-func forStaleReads(t traits.Of) string { return t.ForStaleReads }
-
 func withoutMisses(t traits.Of) string { return t.WithoutMisses }
-
-// variantOf returns the built-in model that nameIn finds in the traits of e. In a mix, it replaces each model that has
-// such a variant. ok is false if nameIn returns "" for all.
-func variantOf(e models.Entry, nameIn func(traits.Of) string) (variant models.Entry, ok bool) {
-	if name := nameIn(e.Traits); name != "" {
-		variant, err := models.Lookup(name)
-		return variant, err == nil
-	}
-	rules := slices.Clone(e.Rules)
-	for i := range rules {
-		if part, has := variantOf(rules[i].Model, nameIn); has {
-			rules[i].Model = part
-			ok = true
-		}
-	}
-	if !ok {
-		return e, false
-	}
-	return models.Mixed(rules...), true
-}
 
 // VariantNamed returns the variant of e that has this name, if a check may have chosen it in place of e.
 func VariantNamed(e models.Entry, name string) (variant models.Entry, ok bool) {
-	for _, nameIn := range []func(traits.Of) string{forStaleReads, withoutMisses} {
-		if variant, ok := variantOf(e, nameIn); ok && variant.Name == name {
+	for _, nameIn := range []func(traits.Of) string{decide.ForStaleReads, withoutMisses} {
+		if variant, ok := decide.VariantOf(e, nameIn); ok && variant.Name == name {
 			return variant, true
 		}
 	}
@@ -59,7 +34,7 @@ func Climb(ctx context.Context, c *decide.Check, opts consistency.Options) (*con
 	input := c.Input
 	o := c.Options
 	model := c.Definitions.Model
-	variant, ok := variantOf(model, forStaleReads)
+	variant, ok := decide.VariantOf(model, decide.ForStaleReads)
 	if !ok || input == nil { // the model of Go values has no variants
 		return consistency.Climb(ctx, c.Report.Subject, opts)
 	}
@@ -67,7 +42,7 @@ func Climb(ctx context.Context, c *decide.Check, opts consistency.Options) (*con
 	if err != nil {
 		return nil, err
 	}
-	variant, _ = variantOf(model, withoutMisses)
+	variant, _ = decide.VariantOf(model, withoutMisses)
 	lenient, _, err := input.BindForKey(variant, o)
 	if err != nil {
 		return nil, err
@@ -80,7 +55,7 @@ func Climb(ctx context.Context, c *decide.Check, opts consistency.Options) (*con
 		level, _ := consistency.LookupLevel(name) // the names of the ladder are built in
 		rung.Definitions.Level = level
 		rung.Definitions.Oracles = oracles
-		if prefersVariant(level, oracles) && rung.accepts(ctx, stale) {
+		if decide.PrefersVariant(level, oracles) && rung.accepts(ctx, stale) {
 			return stale
 		}
 		if !mayLackVariant(level) {
@@ -126,20 +101,4 @@ func mayLackVariant(level consistency.Level) bool {
 	}
 	// A level that joins others, such as cosmos-docs, has no Order of its own.
 	return level.NeedsKnownState() || level.Order == nil && !level.IsEventual()
-}
-
-// prefersVariant reports whether to try the variant for stale reads. It learns its state from reads, so a level that
-// needs a known state supports it only if hints place the reads. Only the check can tell whether they do.
-func prefersVariant(level consistency.Level, oracles []order.Oracle) bool {
-	if level.NeedsKnownState() {
-		return len(oracles) > 0
-	}
-	return ordersReadsDifferently(level)
-}
-
-// ordersReadsDifferently reports whether the order of a level depends on which operations are reads. Such a level
-// refuses a history that does not say.
-func ordersReadsDifferently(level consistency.Level) bool {
-	empty := history.NewView(history.NewRaw(0))
-	return level.Order != nil && errors.Is(level.Order(empty, order.NewRules(empty)), spec.ErrCannotTell)
 }
