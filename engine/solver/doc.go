@@ -20,7 +20,8 @@
 //   - views decides the levels that have no single order of all operations: PRAM, the causal levels
 //     and the session guarantees.
 //   - converge decides the level eventual, by comparing the last reads of a key.
-//   - jit decides one object of any model whose pending writes expire, by just-in-time linearization.
+//   - jit decides a history of any model by just-in-time linearization, if its writes follow real time.
+//     It serves where reads may be late, as behind read replicas, and where pending writes expire.
 //   - guided needs no description of the model. It guesses a linearization from the values in
 //     inputs and outputs, so it can prove only a pass.
 //

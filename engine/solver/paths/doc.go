@@ -1,7 +1,7 @@
 // Package paths has the fast paths: algorithms that each decide one kind of object in polynomial time, where a
 // general search for a legal order may take exponential time. Package engine tries each [Path] that applies to a
 // [Problem], before it searches. The [Answer] is a pass with a linearization, a violation with a counterexample, or
-// "cannot tell" with a reason. The engine checks that evidence, with the functions in witness.go and direct.go.
+// "cannot tell" with a reason. The engine checks that evidence (engine/fastpath.go), so a path may guess an order.
 //
 // A path works only on what the model says of its object ([spec.Capabilities]), such as which element each operation
 // adds to a queue. Most paths also need hard order to be one interval order, as real time is ([Problem.Intervals]).

@@ -57,6 +57,7 @@ func TestLint(t *testing.T) {
 	t.Run("directories", func(t *testing.T) { lintListedDirectories(t) })
 	t.Run("yaml", func(t *testing.T) { lintYAML(t, files) })
 	t.Run("docs", func(t *testing.T) { lintDocs(t, fset, files) })
+	t.Run("citations", func(t *testing.T) { lintCitedFiles(t, files) })
 	t.Run("length", func(t *testing.T) { lintLength(t, fset, files) })
 	t.Run("models", func(t *testing.T) { lintModelNames(t, fset, files) })
 	t.Run("capabilities", func(t *testing.T) { lintCapabilities(t, fset, files) })
@@ -138,6 +139,25 @@ func lintDocs(t *testing.T, fset *token.FileSet, files []source) {
 		for _, d := range f.file.Decls {
 			for _, name := range bare(d) {
 				t.Errorf("%s: exported %s has no doc comment", fset.Position(name.Pos()), name.Name)
+			}
+		}
+	}
+}
+
+// citedFile matches the name of a Go file in a comment, but no pattern such as "_json.go" or "kvNAME.go".
+var citedFile = regexp.MustCompile(`[\s(]([a-z][a-z0-9_/]*\.go)\b`)
+
+// lintCitedFiles finds a doc.go that names a file which exists nowhere. The file may be in another package, because the
+// words around the name often say which.
+func lintCitedFiles(t *testing.T, files []source) {
+	for _, f := range files {
+		if filepath.Base(f.path) != "doc.go" {
+			continue
+		}
+		for _, match := range citedFile.FindAllSubmatch(f.text, -1) {
+			isCited := func(other source) bool { return strings.HasSuffix("/"+other.path, "/"+string(match[1])) }
+			if !slices.ContainsFunc(files, isCited) {
+				t.Errorf("%s names %s, which does not exist", f.path, match[1])
 			}
 		}
 	}
