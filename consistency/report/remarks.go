@@ -11,21 +11,29 @@ import (
 	"pinyon/internal/remark"
 )
 
+// CodedNotices returns in.Notices with their codes.
+func (in *Input) CodedNotices() []spec.Notice {
+	return in.NoticeCodes.Current(in.Notices, in.addedNotices)
+}
+
 // AddNotices adds to in.Notices and in.NoticeCodes.
 func (in *Input) AddNotices(notices ...spec.Notice) {
+	in.addedNotices = append(in.CodedNotices(), notices...)
 	in.Notices = in.NoticeCodes.Append(in.Notices, notices...)
 }
 
 // DropNotices removes those of in.Notices for which drop is true.
 func (in *Input) DropNotices(drop func(spec.Notice) bool) {
-	in.Notices = in.NoticeCodes.Without(in.Notices, drop)
+	kept := slices.DeleteFunc(in.CodedNotices(), drop)
+	in.Notices = nil
+	in.AddNotices(kept...)
 }
 
 // notices returns all notices as they are shown.
 func (in *Input) notices() (shown []spec.Notice) {
-	all := in.NoticeCodes.Label(in.Notices)
+	all := in.CodedNotices()
 	if v := in.Verdict; v != nil {
-		all = slices.Concat(all, v.NoticeCodes.Label(v.Notices),
+		all = slices.Concat(all, v.CodedNotices(),
 			remark.LevelIncomplete.Notices(in.ladderReservations()...), remark.LateWrite.Notices(in.suspectNotices()...))
 		if advice := in.undecidedAdvice(); advice != "" {
 			all = append(all, remark.UndecidedAdvice.Notices(advice)...)

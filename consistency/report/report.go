@@ -72,7 +72,8 @@ type Input struct {
 	Err     error
 	ErrCode int // the exit status for Err, for the JSON document
 
-	explained *explanations
+	explained    *explanations
+	addedNotices []spec.Notice // see CodedNotices
 }
 
 // reworded returns what in.Reword makes of texts.

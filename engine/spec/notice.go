@@ -1,7 +1,7 @@
 package spec
 
-// This file gives codes to notices. Lists of notices are plain texts, which any program may change, so the codes stand
-// beside them.
+// This file gives codes to notices. A verdict or a report keeps each notice together with its code. It also exports
+// the plain texts, which any program may change.
 
 import (
 	"maps"
@@ -17,7 +17,8 @@ type Notice struct {
 	_ struct{}
 }
 
-// NoticeCodes has the code of each notice in a list, by its text.
+// NoticeCodes has the code of each notice in a list, by its text. It is for programs that work with such a list. It
+// cannot tell two notices with the same text apart, so prefer CodedNotices.
 type NoticeCodes map[string]string
 
 // Append records the codes of the notices, and returns the list with their texts. It writes neither to the old list nor
@@ -50,6 +51,18 @@ func (c NoticeCodes) Without(list []string, drop func(Notice) bool) []string {
 	return slices.DeleteFunc(slices.Clone(list), func(text string) bool { return drop(Notice{Code: c[text], Text: text}) })
 }
 
+// Current returns a copy of the notices that were added to a list. Only if a program has changed the list since then
+// does it fall back on Label.
+func (c NoticeCodes) Current(list []string, added []Notice) []Notice {
+	if slices.EqualFunc(list, added, func(text string, n Notice) bool { return text == n.Text }) {
+		return slices.Clone(added)
+	}
+	return c.Label(list)
+}
+
+// CodedNotices returns v.Notices with their codes.
+func (v *Verdict) CodedNotices() []Notice { return v.NoticeCodes.Label(v.Notices) }
+
 // AddNotices adds to v.Notices and v.NoticeCodes.
 func (v *Verdict) AddNotices(notices ...Notice) {
 	v.Notices = v.NoticeCodes.Append(v.Notices, notices...)
@@ -57,5 +70,7 @@ func (v *Verdict) AddNotices(notices ...Notice) {
 
 // DropNotices removes the notices for which drop is true.
 func (v *Verdict) DropNotices(drop func(Notice) bool) {
-	v.Notices = v.NoticeCodes.Without(v.Notices, drop)
+	kept := slices.DeleteFunc(v.CodedNotices(), drop)
+	v.Notices = nil
+	v.AddNotices(kept...)
 }

@@ -337,8 +337,8 @@ func ExplainDivergence(ctx context.Context, in *report.Input) {
 	explained := result.Report
 	explained.Run = in.Run
 	explained.Context = in.Context
-	explained.Notices = in.Notices
-	explained.NoticeCodes = in.NoticeCodes
+	explained.Notices = nil
+	explained.AddNotices(in.CodedNotices()...)
 	remark.OtherCheck.Note(&explained, fmt.Sprintf(
 		"at the level %s the history is %s; it was also checked at %s, because the nodes must converge",
 		in.Level, in.Verdict.Kind, eventualLevel))

@@ -313,7 +313,7 @@ func (d *dryRun) listRemarks(warnings []spec.Warning) {
 	r := &d.Result
 	imported := d.Input.Imported
 	r.Report.DropNotices(remark.DefaultLevel.IsNotice) // LevelIsAssumed says that
-	notices := append(remark.FileReading.Notices(imported.Warnings...), r.Report.NoticeCodes.Label(r.Report.Notices)...)
+	notices := append(remark.FileReading.Notices(imported.Warnings...), r.Report.CodedNotices()...)
 	warnings = append(warnings, algo.Map(slices.Concat(imported.MayAccuse, imported.MayHide), explain.WarningOfColumn)...)
 	if d.Subject != nil {
 		d.out.Assumptions = append(d.out.Assumptions, phrase.Each(d.relevantRules().Meanings(), history.Readable)...)

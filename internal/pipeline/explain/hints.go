@@ -104,7 +104,7 @@ func NoteRepeatedValues(rep *report.Input) {
 // guess already says why. Otherwise the user would read the same news twice.
 func dropNoticeOfNoHints(r *decide.Result) {
 	rep := &r.Report
-	notices := rep.NoticeCodes.Label(rep.Notices)
+	notices := rep.CodedNotices()
 	if len(r.Guess.Warnings()) > 0 || slices.ContainsFunc(notices, remark.InferredOracle.IsNotice) {
 		rep.Verdict.DropNotices(remark.NoHintsUsed.IsNotice)
 	}

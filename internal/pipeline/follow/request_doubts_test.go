@@ -136,7 +136,7 @@ func TestViolationMentionsALateRetry(t *testing.T) {
 		l.add(put, "", 2)
 		l.add(`"f":"get","key":%q`, `"out":777`, key)
 		r := followPipes(t, tinyWindows, pipeline.Options{}, Options{Punctual: true}, l.String())
-		hasNotice := slices.ContainsFunc(r.Report.NoticeCodes.Label(r.Report.Notices), remark.RetriesExplain.IsNotice)
+		hasNotice := slices.ContainsFunc(r.Report.CodedNotices(), remark.RetriesExplain.IsNotice)
 		hasWarning := slices.ContainsFunc(r.Report.Verdict.Warnings, remark.SharedRequestID.Is)
 		if r.Kind != spec.Violation || hasNotice != wantNotice || !hasWarning {
 			t.Errorf("key %s: %s", key, pipeline.Explain(&r.Report))

@@ -42,7 +42,7 @@ func (c *windowCheck) ownWarnings() []spec.Warning {
 // noticesMergedBy returns the notices of c whose kinds are merged in this way.
 func (c *windowCheck) noticesMergedBy(merge remark.Merge) []spec.Notice {
 	in := &c.Report
-	all := slices.Concat(in.NoticeCodes.Label(in.Notices), in.Verdict.NoticeCodes.Label(in.Verdict.Notices))
+	all := slices.Concat(in.CodedNotices(), in.Verdict.CodedNotices())
 	return slices.DeleteFunc(all, func(n spec.Notice) bool { return remark.KindOf(n.Code).Merge != merge })
 }
 
