@@ -6,6 +6,7 @@ import (
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/internal/taxonomy"
 )
 
 // MaxOps is the most operations that an Anomaly shows.
@@ -55,6 +56,10 @@ type Anomaly struct {
 	// InFlight are those of Needs that returned only after the violation was
 	// certain, or that only supply a value to a transaction. They count as pending.
 	InFlight []int32 `json:"-"`
+	// DoubtsModel says that the Title and the Conclusion suspect a mistake in the model.
+	DoubtsModel bool `json:"-"`
+
+	adviceKinds []taxonomy.AdviceKind // by index in Advice, which may have more sentences
 
 	_ struct{}
 }

@@ -3,6 +3,7 @@ package anomaly
 // This file has the Case, and its entry point Explain.
 
 import (
+	"cmp"
 	"context"
 
 	"pinyon/consistency"
@@ -57,6 +58,8 @@ type Recording struct {
 	// one if that is Absent, and returns the flag that says so. checked is false if the
 	// model does not take the value.
 	Restart func(ctx context.Context, initial history.Value) (flag string, passes, checked bool)
+	// InitialName is what a conclusion calls the initial value of a key, if the history continues an earlier one.
+	InitialName string
 	// Allowance limits the further checks of the whole history, such as those at weaker levels.
 	Allowance allowance.Allowance
 
@@ -89,6 +92,7 @@ func (c *Case) current() *scope.Case {
 	c.shared.Recording = scope.Recording{
 		About: c.About, Revive: c.Revive, Excerpt: c.Excerpt, Returned: c.Returned, Failure: c.Failure,
 		Finds: c.Finds, Involved: c.Involved, Restart: c.Restart,
+		InitialName: cmp.Or(c.InitialName, "the initial value"),
 	}
 	return &c.shared
 }

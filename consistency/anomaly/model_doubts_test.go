@@ -121,7 +121,8 @@ func TestIDsThatTheStoreChoosesAreNoMistake(t *testing.T) {
 		h.Ops[1].Outcome = history.Info
 		h.Ops[1].Return = history.Never
 		r, err := pinyon.Check(t.Context(), h, sessions, pinyon.Options{})
-		if err != nil || r.Kind != pinyon.Violation || strings.Contains(r.String(), "model may be wrong") != isDoubted {
+		if err != nil || r.Kind != pinyon.Violation || strings.Contains(r.String(), "model may be wrong") != isDoubted ||
+			r.Report.Anomaly(r.Report.FirstViolation()).DoubtsModel != isDoubted {
 			t.Error(used, r, err)
 		}
 	}

@@ -17,6 +17,8 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/remark"
+	"pinyon/internal/taxonomy"
 )
 
 // write makes the Anomaly of a story.
@@ -24,7 +26,7 @@ func write(s *story.Story) *Anomaly {
 	e := s.Explorer
 	a := &Anomaly{Name: Name(s.Name), Code: s.Code, Title: cmp.Or(s.Title, Titled(Name(s.Name), s.Code)), Key: e.Key,
 		Ops: []Op{}, Links: []Link{}, Faults: []Fault{},
-		Context: readable(s.Context), Conclusion: history.Readable(s.Conclusion),
+		Context: readable(s.Context), Conclusion: remark.Reword(history.Readable(s.Conclusion)), DoubtsModel: s.DoubtsModel,
 		Needs: e.Indexes(e.Core.Ops), InFlight: e.Indexes(e.Core.InFlight)}
 	a.Facts = publicFacts(s.Facts)
 	a.Causes = algo.Map(s.Causes, publicCause)
@@ -35,7 +37,7 @@ func write(s *story.Story) *Anomaly {
 	if s.Bound != nil {
 		a.Title += ": " + s.Detail
 	} else if s.Detail != "" {
-		a.Title += ", " + s.Detail
+		a.Title += ", " + remark.Reword(s.Detail)
 	}
 	if s.Failed != nil {
 		a.Ops = append(a.Ops, describeFailed(e.Case, s.Failed))
@@ -90,7 +92,11 @@ func write(s *story.Story) *Anomaly {
 	case len(s.Ops) > len(a.Ops): // the rest of the core only supplies values
 		a.Omitted = fmt.Sprintf("Only %d of the %d transactions are drawn.", len(a.Ops), len(s.Ops))
 	}
-	a.Advice = readable(append(s.Advice, cmp.Or(a.addressAdvice(), s.Doubt)))
+	a.advise(s.NextTest)
+	for _, text := range s.Advice {
+		a.advise(taxonomy.Advice{Text: text})
+	}
+	a.advise(cmp.Or(taxonomy.Advice{Text: a.addressAdvice()}, s.Doubt))
 	if a.chooseAxis(e.View.Untimed); s.Bound != nil {
 		a.Bound = placeBound(e, a, *s.Bound)
 	}
@@ -100,12 +106,33 @@ func write(s *story.Story) *Anomaly {
 	return a
 }
 
+// advise adds advice to a, unless it has no text.
+func (a *Anomaly) advise(advice taxonomy.Advice) {
+	if advice.Text != "" {
+		a.Advice = append(a.Advice, remark.Reword(history.Readable(advice.Text)))
+		a.adviceKinds = append(a.adviceKinds, advice.Kind)
+	}
+}
+
+// ReplaceAdvice puts text in place of the advice of this kind, if a has any. An empty text removes that advice. It is
+// for Pinyon's stress tester, and does not work once a program has removed sentences from a.Advice by itself.
+func (a *Anomaly) ReplaceAdvice(kind taxonomy.AdviceKind, text string) {
+	switch at := slices.Index(a.adviceKinds, kind); {
+	case at < 0:
+	case text != "":
+		a.Advice[at] = text
+	default:
+		a.Advice = slices.Delete(a.Advice, at, at+1)
+		a.adviceKinds = slices.Delete(a.adviceKinds, at, at+1)
+	}
+}
+
 // readable lists the sentences that are not empty, as people read them.
 func readable(sentences []string) []string {
 	list := []string{}
 	for _, s := range sentences {
 		if s != "" {
-			list = append(list, history.Readable(s))
+			list = append(list, remark.Reword(history.Readable(s)))
 		}
 	}
 	return list

@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -15,6 +14,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/remark"
 	"pinyon/internal/traits"
 )
 
@@ -29,7 +29,7 @@ type explanations struct {
 	byPart  map[*spec.Part]*anomaly.Anomaly
 	left    time.Duration // for all of them together
 	memory  int64
-	holds   string
+	holds   holdsNote
 	holding sync.Once
 
 	extent        *anomaly.Extent // see Input.Extent
@@ -37,11 +37,12 @@ type explanations struct {
 	extentIsByKey bool // it was made from one explanation for each key
 
 	// The same history without its oracles, and the parts of its verdict; see verdictWithoutHints.
-	unhinted      *anomaly.Case
-	unhintedParts []spec.Part
-	needsHints    bool                     // the check without hints was refused
-	ofUnhinted    []*anomaly.Anomaly       // the explanations that unhinted has made
-	hintRoles     map[*spec.Part]*hintRole // of the violations that Anomaly has returned, if oracles are in force
+	unhinted       *anomaly.Case
+	unhintedParts  []spec.Part
+	needsHints     bool                     // the check without hints was refused
+	ofUnhinted     []*anomaly.Anomaly       // the explanations that unhinted has made
+	secondProblems map[*spec.Part][]string  // the advice from explainWithoutHints
+	hintRoles      map[*spec.Part]*hintRole // of the violations that Anomaly has returned, if oracles are in force
 
 	unhintedSubject *spec.Subject // Input.UnhintedSubject
 }
@@ -63,7 +64,8 @@ func (in *Input) explanations() *explanations {
 		}
 		in.explained = &explanations{of: &c, byPart: map[*spec.Part]*anomaly.Anomaly{},
 			hintRoles: map[*spec.Part]*hintRole{}, unhintedSubject: in.UnhintedSubject,
-			left: in.timeToExplain(), memory: cmp.Or(in.Budget.Memory, consistency.DefaultMemory())}
+			secondProblems: map[*spec.Part][]string{},
+			left:           in.timeToExplain(), memory: cmp.Or(in.Budget.Memory, consistency.DefaultMemory())}
 	}
 	return in.explained
 }
@@ -121,9 +123,11 @@ func (in *Input) anomalyWithoutHintRole(p *spec.Part) (a *anomaly.Anomaly) {
 			}
 			// A stream discards operations by their hints, so the rest proves nothing without them.
 			if blamesHints(a) && !in.Stream.isPartial() {
-				a = x.explainWithoutHints(ctx, p, a)
+				var secondProblem []string
+				a, secondProblem = x.explainWithoutHints(ctx, p, a)
+				x.secondProblems[p] = in.reworded(secondProblem)
 			}
-			a.Advice = in.reworded(a.Advice)
+			a.Advice = append(in.reworded(a.Advice), x.secondProblems[p]...)
 			x.byPart[p] = a
 		}
 	})
@@ -184,21 +188,43 @@ func (in *Input) Headline(p *spec.Part) string {
 	return anomaly.Clip(subject, 84) + " " + c.violatedText()
 }
 
-// passesAtWeaker begins a sentence of StillHolds about a level that may not be the strongest.
-const passesAtWeaker = "The history does pass at "
+// holdsNote is the sentence of StillHolds, with what a text needs to put it after one about the other keys.
+type holdsNote struct {
+	sentence string
+	// ofWholeHistory is the same news, worded so that nobody takes it to be about one key. It is "" unless the news is
+	// only that a weaker level holds.
+	ofWholeHistory string
+}
+
+// strongestNote returns the note that the strongest levels that hold are these. count is their number.
+func strongestNote(levels string, count int) holdsNote {
+	rest := "strongest level that still holds is " + levels + "."
+	if count > 1 {
+		rest = "strongest levels that still hold are " + levels + "."
+	}
+	return holdsNote{sentence: "The " + rest, ofWholeHistory: "For the whole history, the " + rest}
+}
+
+// weakerNote returns the note that the history passes at levels which may not be the strongest.
+func weakerNote(levels string) holdsNote {
+	sentence := "The history does pass at " + levels + "."
+	return holdsNote{sentence: sentence, ofWholeHistory: sentence}
+}
 
 // StillHolds is a sentence about the strongest level that a history with a
 // violation keeps, or "" if short checks find none.
-func (in *Input) StillHolds() string {
+func (in *Input) StillHolds() string { return in.stillHolds().sentence }
+
+func (in *Input) stillHolds() holdsNote {
 	first := in.FirstViolation()
 	a := in.Anomaly(first)
 	switch {
 	case a == nil || in.Ladder != nil || in.Stream.isPartial():
-		return ""
+		return holdsNote{}
 	case a.Bound != nil && a.Bound.Whole && in.Staleness.Asked:
-		return ""
+		return holdsNote{}
 	case a.Bound != nil && a.Bound.Whole:
-		return "To measure every read and find the smallest bound that holds, add --staleness."
+		return holdsNote{sentence: "To measure every read and find the smallest bound that holds, add --staleness."}
 	}
 	x := in.explanations()
 	x.holding.Do(func() {
@@ -206,23 +232,24 @@ func (in *Input) StillHolds() string {
 		x.spend(in.Context, consistency.DefaultTimeout, func(ctx context.Context) {
 			// Below serializable, the levels of single operations say little even about a bank.
 			if in.transactional() || consistency.IsIsolation(in.Level) && !consistency.Implies(in.Level, "serializable") {
-				x.holds = in.strongestIsolationSentence(ctx)
+				x.holds = in.strongestIsolationNote(ctx)
 				return
 			}
 			switch level, exact := x.of.Holds(ctx, a); {
 			case level == "":
 			case len(in.Oracles) > 0:
-				x.holds = in.holdsWithoutHints(ctx, x, first, level)
+				x.holds.sentence = in.holdsWithoutHints(ctx, x, first, level)
 			case exact && !x.of.HoldsAlone(ctx, level):
-				x.holds = passesAtWeaker + "some weaker levels, such as " + glossed(level) + "."
+				x.holds = weakerNote("some weaker levels, such as " + glossed(level))
 			case exact:
-				x.holds = fmt.Sprintf("The strongest level that still holds is %s.", glossed(level))
+				x.holds = strongestNote(glossed(level), 1)
 			default:
-				x.holds = passesAtWeaker + "a weaker level: " + glossed(level) + "."
+				x.holds = weakerNote("a weaker level: " + glossed(level))
 			}
 		})
 	})
-	return strings.Join(in.reworded([]string{x.holds}), "")
+	reworded := func(text string) string { return strings.Join(in.reworded([]string{remark.Reword(text)}), "") }
+	return holdsNote{sentence: reworded(x.holds.sentence), ofWholeHistory: reworded(x.holds.ofWholeHistory)}
 }
 
 // answer returns the sentences that stand before the drawing. Only an anomaly with facts has any. Its drawing does not

@@ -126,7 +126,7 @@ func (t *text) violations() {
 	otherKeys := t.otherKeys(parts)
 	stillHolds := t.in.StillHolds()
 	if otherKeys != "" {
-		stillHolds = t.besideOtherKeys(stillHolds)
+		stillHolds = t.besideOtherKeys(t.in.stillHolds())
 	}
 	if rest := strings.TrimSpace(otherKeys + " " + stillHolds); rest != "" {
 		t.wrapped("", rest)
@@ -158,8 +158,10 @@ func (t *text) violation(p *spec.Part) {
 			t.wrapped("  ", l)
 		}
 	}
+	// A second problem is often about operations that are not drawn, and the user needs only one violation to act on.
+	secondProblem := t.in.secondProblem(p)
 	for _, s := range sentences(a) {
-		if t.o.Verbose || !strings.HasPrefix(s, secondProblem) {
+		if t.o.Verbose || !slices.Contains(secondProblem, s) {
 			t.wrapped("  ", s)
 		}
 	}
@@ -225,14 +227,9 @@ func (t *text) otherKeys(told []*spec.Part) string {
 //
 // If other keys fail too, the news that a weaker level holds would read as a contradiction, so only -v prints it.
 // Otherwise the sentence must make clear that it is about all keys, and not about the one that was explained.
-func (t *text) besideOtherKeys(stillHolds string) string {
-	rest, isStrongest := strings.CutPrefix(stillHolds, "The strongest ")
-	namesLevel := isStrongest || strings.HasPrefix(stillHolds, passesAtWeaker)
-	switch {
-	case namesLevel && !t.o.Verbose && len(t.in.violations(2)) > 1:
+func (t *text) besideOtherKeys(holds holdsNote) string {
+	if holds.ofWholeHistory != "" && !t.o.Verbose && len(t.in.violations(2)) > 1 {
 		return ""
-	case isStrongest:
-		return "For the whole history, the strongest " + rest
 	}
-	return stillHolds
+	return cmp.Or(holds.ofWholeHistory, holds.sentence)
 }

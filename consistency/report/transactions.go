@@ -53,13 +53,14 @@ func countScannedRows(ctx context.Context, s *spec.Subject) (n int) {
 	return n
 }
 
-// strongestIsolationSentence checks a violating history at the other isolation levels, and returns a sentence
+// strongestIsolationNote checks a violating history at the other isolation levels, and returns a sentence
 // that names the strongest ones that hold. If those short checks cannot tell, the sentence says so, or is "".
-func (in *Input) strongestIsolationSentence(ctx context.Context) string {
+func (in *Input) strongestIsolationNote(ctx context.Context) holdsNote {
 	n := in.Subject.View.N // the number of transactions
 	if n > maxTransactionsForOtherLevels ||
 		n+countScannedRows(ctx, in.Subject)/rowsPerTransaction > maxTransactionsForOtherLevels {
-		return "Weaker levels were not tried, because the history is long; use --level all to see which hold."
+		return holdsNote{sentence: "Weaker levels were not tried, because the history is long; " +
+			"use --level all to see which hold."}
 	}
 	// The checks get a number of states that grows with the history, and no time limit of their own (-1), so
 	// that the sentence does not depend on the speed of the machine.
@@ -70,19 +71,16 @@ func (in *Input) strongestIsolationSentence(ctx context.Context) string {
 	ladder, err := consistency.ClimbIsolationBriefly(ctx, in.Subject, o, allowance, known)
 	switch {
 	case err != nil:
-		return ""
+		return holdsNote{}
 	case ladder.Strongest == nil && ladder.Rungs[len(ladder.Rungs)-1].Kind != spec.Violation:
 		// No level is known to hold, but not even the weakest, which is the last, is known to fail.
-		return ""
+		return holdsNote{}
 	case ladder.Strongest == nil:
-		return "No isolation level holds."
+		return holdsNote{sentence: "No isolation level holds."}
 	}
 	// glossed adds a short explanation to a level's name, and undecided a remark on levels without a verdict.
 	levels := phrase.And(phrase.Each(ladder.Strongest, glossed)) + undecided(ladder)
-	if len(ladder.Strongest) == 1 {
-		return "The strongest level that still holds is " + levels + "."
-	}
-	return "The strongest levels that still hold are " + levels + "."
+	return strongestNote(levels, len(ladder.Strongest))
 }
 
 // isolationOnly returns a copy of a ladder without the levels that are not isolation levels.

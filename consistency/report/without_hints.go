@@ -19,14 +19,11 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/spec"
 	"pinyon/internal/allowance"
+	"pinyon/internal/remark"
 )
 
 // maxOpsWithoutHints is the length of the longest history that is checked again.
 const maxOpsWithoutHints = 200_000
-
-// secondProblem begins the remark on the contradiction of the hints. The text report prints that remark only with -v,
-// because it is often about operations that are not drawn, and the user needs only one violation to act on.
-const secondProblem = "There is also a second problem"
 
 // blamesHints reports whether the anomaly shows only that hints contradict each other, real time, the order of a
 // client's own operations, or the values.
@@ -81,17 +78,25 @@ func (x *explanations) verdictWithoutHints(ctx context.Context, p *spec.Part) (s
 // a remark about hinted, which is p's own explanation. If a short check finds no such violation, it returns
 // hinted.
 func (x *explanations) explainWithoutHints(ctx context.Context, p *spec.Part,
-	hinted *anomaly.Anomaly) *anomaly.Anomaly {
+	hinted *anomaly.Anomaly) (a *anomaly.Anomaly, secondProblem []string) {
 	_, plain := x.verdictWithoutHints(ctx, p)
 	if plain == nil {
-		return hinted
+		return hinted, nil
 	}
-	a := x.unhinted.Explain(ctx, plain)
+	a = x.unhinted.Explain(ctx, plain)
 	x.ofUnhinted = append(x.ofUnhinted, a)
 	places := strings.Join(anomaly.Places(hinted.Ops), ", ")
 	sentences := strings.Join(append(hinted.Context, hinted.Conclusion), " ")
-	a.Advice = append(a.Advice, fmt.Sprintf("%s: the %s (%s). %s", secondProblem, hinted.Title, places, sentences))
-	return a
+	text := fmt.Sprintf("There is also a second problem: the %s (%s). %s", hinted.Title, places, sentences)
+	return a, []string{remark.Reword(text)}
+}
+
+// secondProblem returns the advice of in.Anomaly(p) that is about a contradiction of the hints, if there is any.
+func (in *Input) secondProblem(p *spec.Part) []string {
+	x := in.explanations()
+	x.Lock()
+	defer x.Unlock()
+	return x.secondProblems[p]
 }
 
 // caseOf returns the Case that has explained a.

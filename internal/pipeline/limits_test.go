@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"pinyon"
@@ -87,18 +88,23 @@ func TestNoStatusOrCodeDependsOnWording(t *testing.T) {
 	forEachStore(t, effort.Cases(6, 100), func(t *testing.T, store hintedStore, random *rand.Rand) {
 		text := recorded(store.run(withStaleReads(random, randomCalls(random, 25, 0.1), 1+random.IntN(200))), asItIs)
 		o := []pinyon.Options{withOracle(store.oracle), {MaxStaleness: "1"}, {Staleness: true}}[random.IntN(3)]
-		outcome := func() string {
-			rep := checkText(t, o, text).Report
-			v := rep.Verdict
-			notices := slices.Concat(rep.NoticeCodes.Label(rep.Notices), v.NoticeCodes.Label(v.Notices))
-			return fmt.Sprint(v.Kind, algo.Map(v.Warnings, func(w spec.Warning) string { return w.Code }),
+		outcome := func(reword func(string) string) (codes, explanation string) {
+			remark.Reword = reword
+			result := checkText(t, o, text)
+			v := result.Report.Verdict
+			notices := slices.Concat(result.Report.CodedNotices(), v.CodedNotices())
+			codes = fmt.Sprint(v.Kind, algo.Map(v.Warnings, func(w spec.Warning) string { return w.Code }),
 				algo.Map(notices, func(n spec.Notice) string { return n.Code }))
+			v.Elapsed = 0
+			return codes, result.String()
 		}
-		remark.Reword = plain
-		want := outcome()
-		remark.Reword = func(text string) string { return fmt.Sprintf("%x", text) }
-		if got := outcome(); got != want {
-			t.Fatalf("got %s with scrambled sentences, and otherwise %s\n%s", got, want, text)
+		wantCodes, wantExplanation := outcome(plain)
+		if got, _ := outcome(func(text string) string { return fmt.Sprintf("%x", text) }); got != wantCodes {
+			t.Fatalf("got %s with scrambled sentences, and otherwise %s\n%s", got, wantCodes, text)
+		}
+		// Code that looks for a phrase does not find it in capitals, and then prints something else.
+		if _, got := outcome(strings.ToUpper); !strings.EqualFold(got, wantExplanation) {
+			t.Fatalf("with sentences in capitals, got\n%s\nand otherwise\n%s", got, wantExplanation)
 		}
 	})
 }

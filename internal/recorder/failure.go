@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline"
+	"pinyon/internal/taxonomy"
 )
 
 // failureKind says how a round went wrong.
@@ -102,7 +102,7 @@ func (st *stressTester) explainViolation(e *experiment) string {
 		return pipeline.Explain(checked) + "\n" + e.evidence()
 	}
 	dropRefuted(a, e.finding())
-	e.failure.adaptAdvice(a)
+	a.ReplaceAdvice(taxonomy.MissingWrite, e.failure.unwrittenValueAdvice())
 	if st.objectSpec.reference != nil {
 		dropCallCounts(a.Facts)
 		if e.finding() == unproven {
@@ -124,8 +124,12 @@ func (st *stressTester) reportViolation(e *experiment, facts string) string {
 	// save writes the files. It returns lines with their paths, and with the command to repeat unless saving
 	// failed.
 	test := &Test{id: st.id, encoded: func() (*history.Raw, error) { return st.model.encode(f.history) }}
-	files := test.save(artifactDir(st.t), f.result, "rerun", func(string) string { return st.repeatCommand(f) })
-	if !strings.Contains(files, "\nrerun ") {
+	hasCommand := false
+	files := test.save(artifactDir(st.t), f.result, "rerun", func(string) string {
+		hasCommand = true
+		return st.repeatCommand(f)
+	})
+	if !hasCommand {
 		files += "\nrerun   " + st.repeatCommand(f)
 	}
 	scenario := st.scenarioText(f)
@@ -145,26 +149,19 @@ func (st *stressTester) scenarioText(f *failure) string {
 		alone, counted(len(f.calls), "call"), st.listing(f))
 }
 
-// adaptAdvice rewrites the explanation's advice for a value that nobody wrote. The checker asks whether a write is
+// unwrittenValueAdvice returns the advice for a value that nobody wrote, or "". The checker asks whether a write is
 // missing from the recording, which cannot be, since the stress tester made every call. The stress tester makes
 // each value from one number, and records it as that number, or as a string if it comes back damaged (values.go).
 // If no result is such a string, the object may be shared between rounds.
-func (f *failure) adaptAdvice(a *anomaly.Anomaly) {
-	switch i := slices.IndexFunc(a.Advice, doubtsRecording); {
-	case i < 0:
-	case slices.ContainsFunc(f.calls,
-		func(op loggedOp[*Op, result]) bool { return op.out.value.Kind() == history.KindString }):
-		a.Advice[i] = "The stress tester puts the same number into every part of a value. " +
-			"Does the object keep them all?"
+func (f *failure) unwrittenValueAdvice() string {
+	isDamaged := func(op loggedOp[*Op, result]) bool { return op.out.value.Kind() == history.KindString }
+	switch {
+	case slices.ContainsFunc(f.calls, isDamaged):
+		return "The stress tester puts the same number into every part of a value. Does the object keep them all?"
 	case len(f.calls) <= shortScript: // a handful of calls
-		a.Advice[i] = "Does the test's function return a new, empty object each time?"
-	default: // a value from an earlier round would have shown in a short script
-		a.Advice = slices.Delete(a.Advice, i, i+1)
+		return "Does the test's function return a new, empty object each time?"
 	}
-}
-
-func doubtsRecording(advice string) bool {
-	return strings.Contains(advice, "missing from the recording")
+	return "" // a value from an earlier round would have shown in a short script
 }
 
 // repeatCommand returns the shell command that runs only the script of f: "go test" for this test (st.id), with

@@ -128,14 +128,14 @@ func (e *experiment) evidence() string {
 
 // dropRefuted removes the causes and the advice that do not fit a finding from a, which was made from one round alone.
 func dropRefuted(a *anomaly.Anomaly, found finding) {
-	a.Advice = slices.DeleteFunc(a.Advice, func(advice string) bool {
-		// The experiment was such a run, and has also shown that the calls work if they run alone.
-		return strings.Contains(advice, taxonomy.TrySingleClient) || found == needsOverlap &&
-			(strings.Contains(advice, taxonomy.TryMoreReads) || doubtsRecording(advice))
-	})
+	a.ReplaceAdvice(taxonomy.TrySingleClient, "") // the experiment was such a run
+	if found == needsOverlap {                    // it has also shown that the calls work if they run alone
+		a.ReplaceAdvice(taxonomy.TryMoreReads, "")
+		a.ReplaceAdvice(taxonomy.MissingWrite, "")
+	}
 	// Without Facts, the title and the conclusion are proved by the round itself. A doubt about the model concerns
 	// calls that returned errors, which the control may never have had.
-	if found == unproven || a.Facts == nil || strings.Contains(a.Title, taxonomy.ModelMayBeWrong) {
+	if found == unproven || a.Facts == nil || a.DoubtsModel {
 		return
 	}
 	listed := len(a.Causes)

@@ -111,3 +111,10 @@ func TestOnlyRefutedCausesAreDropped(t *testing.T) {
 		}
 	}
 }
+
+func TestDoubtAboutTheModelSurvivesAnExperiment(t *testing.T) {
+	a := &anomaly.Anomaly{Facts: &anomaly.Facts{}, Conclusion: "the doubt", DoubtsModel: true}
+	if dropRefuted(a, needsOverlap); a.Conclusion != "the doubt" || a.Name == anomaly.Race {
+		t.Errorf("got %+v", a)
+	}
+}

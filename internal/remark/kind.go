@@ -79,7 +79,8 @@ func KindOf(code string) Kind {
 	return Custom
 }
 
-// Reword is applied to the sentences of every new remark. A test replaces it, to show that nothing depends on them.
+// Reword is applied to the sentences of every new remark and explanation. Tests replace it, to show that nothing
+// depends on them.
 var Reword = func(text string) string { return text }
 
 // OfOracle returns k for the warnings about one oracle.

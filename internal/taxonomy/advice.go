@@ -1,9 +1,19 @@
 package taxonomy
 
-// These phrases are parts of explanations that an experiment can make obsolete. The stress tester finds them by these
-// names, since an anomaly's advice is a list of plain strings.
+// AdviceKind marks the advice of an explanation that an experiment can make obsolete. Other advice has the zero value.
+type AdviceKind uint8
+
 const (
-	TrySingleClient = "run the test with a single client"
-	TryMoreReads    = "read the state more often, and in full"
-	ModelMayBeWrong = "the model may be wrong"
+	// TrySingleClient suggests a test without concurrency, to rule out a race.
+	TrySingleClient AdviceKind = iota + 1
+	// TryMoreReads suggests a test that reads more, to settle the cause.
+	TryMoreReads
+	// MissingWrite asks whether the recording lacks a write.
+	MissingWrite
 )
+
+// Advice is a sentence with its kind.
+type Advice struct {
+	Kind AdviceKind
+	Text string
+}

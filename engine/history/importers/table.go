@@ -179,7 +179,7 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 		}
 	}
 	r.warnOfWhatIsLeftOut()
-	if strings.HasPrefix(r.clock.way, "a date") && !m.noClock {
+	if isDate(r.clock.way) && !m.noClock {
 		history.CountFromFirstCall(h)
 	}
 	if m.goStructs() && m.columns["found"] == nil {

@@ -36,6 +36,11 @@ const (
 	wayDate     = "a date with a zone"
 )
 
+// isDate reports whether a way to write a time has a date. way is "" if there are no times.
+func isDate(way string) bool {
+	return way != "" && way != wayNumber && way != wayDuration && way != wayOfDay
+}
+
 // isNoTime reports whether a cell is what programs write where there is no time: a word for null, a missing time of
 // pandas, infinity, or Go's zero time.
 func isNoTime(text string) bool {

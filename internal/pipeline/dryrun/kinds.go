@@ -316,7 +316,7 @@ func (s *sorter) typeAndDetail(p recordedPart) (typ, detail string) {
 	case history.KindDecimal, history.KindRatio:
 		typ = "a fraction"
 	default:
-		typ = "a text"
+		typ = anyText
 	}
 	if p.part == inputPart || s.supplied[v] {
 		return typ, ""
@@ -372,12 +372,15 @@ func (k kindKey) describe(withInput bool) string {
 	return text
 }
 
+// anyText is the form of a text whose content is not shown.
+const anyText = "a text"
+
 // withError returns the words for the form of an error message, to follow those for the outcome.
 func withError(form string) string {
 	switch form {
 	case noValue:
 		return ""
-	case "a text":
+	case anyText:
 		return ", with an error"
 	}
 	return ", with the error " + form

@@ -12,7 +12,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"pinyon/consistency/anomaly"
@@ -141,10 +140,10 @@ func (s *stream) adaptExplanation(c *windowCheck, keys []*keyState) {
 		report.Recording.Revive = nil // it would try the failed operations as pending, from the model's initial state
 		report.Rules.Initial = "as discarded operations left it"
 	}
-	a := report.Anomaly(report.FirstViolation()) // the report keeps this value, so the changes below stay
 	if c.unknownStart || continuesFromCut {
-		a.Conclusion = strings.ReplaceAll(a.Conclusion, "the initial value", "a value from before "+windowStart(report.Raw))
+		report.Recording.InitialName = "a value from before " + windowStart(report.Raw)
 	}
+	a := report.Anomaly(report.FirstViolation()) // the report keeps this value, so the changes below stay
 	// The read may have seen a discarded write. Impossible is the name for a violation of no particular kind.
 	if a.Name == anomaly.NeverWritten && len(a.Ops) == 1 {
 		a.Name = anomaly.Impossible

@@ -3,6 +3,7 @@ package follow
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"pinyon/engine/spec"
@@ -16,13 +17,25 @@ func TestLackOfRoomDoesNotDependOnWording(t *testing.T) {
 	TestLackOfRoomInOneWindow(t)
 }
 
+// The write that the stale read saw has been discarded, so its value is the one with which the window begins.
+func TestNameOfAWindowsStartDoesNotDependOnWording(t *testing.T) {
+	defer func(plain func(string) string) { remark.Reword = plain }(remark.Reword)
+	remark.Reword = strings.ToUpper
+	steps := map[int]string{0: "write 1", 3000: "write 5", 3001: "read = 1"}
+	text := script(`"model":"cas-register"`, 4000, except(steps, inTurn("cas [2,3] = false")))
+	r := follow(t, pipeline.Options{}, Options{}, text)
+	if !strings.Contains(strings.Join(strings.Fields(r.text), " "), "STILL SAW A VALUE FROM BEFORE LINE") {
+		t.Error(r.text)
+	}
+}
+
 func TestRepeatedValuesOfAnyWindowGetANotice(t *testing.T) {
 	const ops = 2000
 	for at, want := range map[int]bool{10: true, ops - 4: true, ops: false} {
 		repeats := map[int]string{at: "write 0", at + 1: "write -1", at + 2: "write 0", at + 3: "read = 0"}
 		text := script(`"model":"register"`, ops, except(repeats, inTurn("write N", "read = N")))
 		r := follow(t, pipeline.Options{MaxStaleness: "1"}, Options{}, text)
-		got := slices.ContainsFunc(r.Report.NoticeCodes.Label(r.Report.Notices), remark.RepeatedValues.IsNotice)
+		got := slices.ContainsFunc(r.Report.CodedNotices(), remark.RepeatedValues.IsNotice)
 		if got != want || r.Kind != spec.Consistent || !r.Report.Stream.Partial {
 			t.Errorf("with repeats at %d, got %s", at, r.text)
 		}

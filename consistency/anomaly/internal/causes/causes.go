@@ -106,25 +106,27 @@ func (d *diagnosis) sayCauses(s *story.Story, causes repair.Causes) {
 	default:
 		s.Conclusion = fmt.Sprintf("%s Any one of %d causes would explain that, such as these.", refusal, len(fits))
 	}
-	s.Advice = append(s.Advice, howToTellApart(fits))
+	s.NextTest = howToTellApart(fits)
 }
 
-// howToTellApart says what to change in a test that leaves the cause open. It returns "" for any other test.
-func howToTellApart(fits []repair.Fit) string {
-	const moreReads = taxonomy.TryMoreReads
+// howToTellApart says what to change in a test that leaves the cause open. It has no text for any other test.
+func howToTellApart(fits []repair.Fit) taxonomy.Advice {
+	const moreReads = "read the state more often, and in full."
+	advice := taxonomy.Advice{Kind: taxonomy.TryMoreReads}
 	races := algo.Count(fits, repair.Fit.IsTiedToOverlaps)
 	switch {
 	case races > 0 && races < len(fits):
-		return "To tell the causes apart, " + taxonomy.TrySingleClient + ", which rules out a race, or " + moreReads + "."
+		advice.Kind = taxonomy.TrySingleClient
+		advice.Text = "To tell the causes apart, run the test with a single client, which rules out a race, or " + moreReads
 	case len(fits) > 1:
-		return "To tell the causes apart, run the test for longer, or " + moreReads + "."
+		advice.Text = "To tell the causes apart, run the test for longer, or " + moreReads
 	case len(fits) == 1 && fits[0].MayBeChance:
-		return "A single write that went wrong could also have led to that state. To find out, " + moreReads + "."
+		advice.Text = "A single write that went wrong could also have led to that state. To find out, " + moreReads
 	case len(fits) == 1 && isUnconfirmed(fits[0]):
-		return "No later result confirms that, so a write may instead have done something else than it does in the " +
-			"model. To find out, " + moreReads + "."
+		advice.Text = "No later result confirms that, so a write may instead have done something else than it does in " +
+			"the model. To find out, " + moreReads
 	}
-	return ""
+	return advice
 }
 
 // nameAfter names s after the causes, if they agree on the kind of anomaly, and all others are ruled out.

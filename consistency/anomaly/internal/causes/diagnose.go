@@ -290,7 +290,8 @@ func (d *diagnosis) story() *story.Story {
 	s.Facts = d.facts(s, focus, shown, others)
 	d.sayRace(s, rival, causes.Fits)
 	if doubt != "" {
-		s.Detail = "but " + taxonomy.ModelMayBeWrong
+		s.DoubtsModel = true
+		s.Detail = "but the model may be wrong"
 		s.Conclusion = doubt
 		s.Causes = algo.Map(causes.Fits, d.cause)
 	} else {

@@ -224,7 +224,7 @@ func (d *diagnosis) facts(s *story.Story, f *focus, shown []int32, otherStates [
 // chooseCitations makes the sentences name operations as the drawing of the given ones does.
 func (d *diagnosis) chooseCitations(drawn []int32) {
 	ops := algo.Map(drawn, func(x int32) story.Op { return story.Describe(d.e.Subject, x) })
-	d.citesIDs = strings.HasPrefix(story.Places(ops)[0], "op ")
+	_, d.citesIDs = story.PlacesAndForm(ops)
 }
 
 func (d *diagnosis) placeOf(op story.Op) string {

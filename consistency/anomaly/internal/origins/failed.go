@@ -5,7 +5,6 @@ package origins
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/opset"
@@ -36,10 +35,11 @@ func FailedWrite(e *cores.Explorer, x int32, value history.Value) *story.Story {
 	concerns(s, value)
 	op := ShowFailed(s, f)
 	failure := SayFailure(e.Case, op.At)
-	place := story.Places([]story.Op{op, story.Describe(e.Subject, x)})[0] // as the drawing labels its rows
+	places, areIDs := story.PlacesAndForm([]story.Op{op, story.Describe(e.Subject, x)}) // as the drawing labels its rows
+	place := places[0]
 	writer := "The operation on " + place
-	if number, isNumbered := strings.CutPrefix(place, "op "); isNumbered {
-		writer = "Op " + number
+	if areIDs {
+		writer = fmt.Sprintf("Op %d", op.ID)
 	}
 	s.Conclusion = fmt.Sprintf("%s (%s) %s, but %s saw its effect.", wording.Quote(op.Text), place, failure, s.Ref(x))
 	if value != history.Absent && !appendsOnly(e, all, f, value) {

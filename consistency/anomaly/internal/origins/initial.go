@@ -52,7 +52,7 @@ func SuggestInitialValue(s *story.Story) {
 	}
 	if advice := initialAdvice(c, s); advice != "" {
 		s.Advice = append(s.Advice, advice)
-		s.Doubt = ""
+		s.Doubt = taxonomy.Advice{}
 	}
 }
 

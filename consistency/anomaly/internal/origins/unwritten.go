@@ -185,11 +185,11 @@ func Advise(s *story.Story, value history.Value) {
 			}
 		}
 	}
-	s.Doubt = "Is a write missing from the recording?"
+	s.Doubt = taxonomy.Advice{Kind: taxonomy.MissingWrite, Text: "Is a write missing from the recording?"}
 	first := opset.Every(earlier, func(w int32) bool { return e.View.Ret[w] >= e.View.Call[x] })
 	if a := e.Case.About; e.Subject.Transactional && first && a != nil && a.Header.Initial == history.Absent &&
 		!a.Header.InitialUnknown && e.Case.MayCopy() && !accountedFor(e.Case, value) {
-		s.Doubt = "Is a write missing from the recording, or did the store start with data (--init)?"
+		s.Doubt.Text = "Is a write missing from the recording, or did the store start with data (--init)?"
 	}
 	if r := e.Registers; r != nil && e.Case.About != nil && e.Case.About.Header.InitialUnknown &&
 		len(e.LatestBefore(x, e.IsUpdate)) == 0 {
@@ -200,8 +200,8 @@ func Advise(s *story.Story, value history.Value) {
 		if slices.ContainsFunc(e.Pool, isEarlierResult) {
 			witness = "An earlier"
 		}
-		s.Doubt = witness + " result shows that the initial value was " +
-			wording.Clip(spec.DescribeState(r.Machine, r.Machine.Init(e.View.Key[x])), wording.MaxQuoted) + "."
+		s.Doubt = taxonomy.Advice{Text: witness + " result shows that the initial value was " +
+			wording.Clip(spec.DescribeState(r.Machine, r.Machine.Init(e.View.Key[x])), wording.MaxQuoted) + "."}
 	}
 }
 

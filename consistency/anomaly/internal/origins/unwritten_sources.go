@@ -101,5 +101,8 @@ func mentionOtherKey(s *story.Story, value history.Value) {
 	s.Context = append(s.Context,
 		fmt.Sprintf("%s (%s) has that value, but is on key %s.",
 			wording.Quote(op.Text), place, wording.Clip(op.Key, wording.MaxQuoted)))
-	s.Doubt = "Were two keys mixed up, or is a write missing from the recording?"
+	s.Doubt = taxonomy.Advice{
+		Kind: taxonomy.MissingWrite,
+		Text: "Were two keys mixed up, or is a write missing from the recording?",
+	}
 }

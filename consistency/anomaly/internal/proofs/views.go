@@ -51,7 +51,8 @@ func ProofSteps(e *cores.Explorer) *story.Story {
 		s.Culprit = final
 		s.Links = append(s.Links, story.Closing(final, first, "but "+wording.FromName+" saw the initial value, "+
 			"so it must come before "+wording.ToName))
-		s.Conclusion = fmt.Sprintf("So %s comes before %s, which still saw the initial value.", s.Ref(first), s.Ref(final))
+		s.Conclusion = fmt.Sprintf("So %s comes before %s, which still saw %s.",
+			s.Ref(first), s.Ref(final), s.Explorer.Case.InitialName)
 	case spec.CyclicCO, spec.CyclicCF, spec.CyclicHB, spec.CyclicWrites:
 		closes := &s.Links[len(s.Links)-1] // the last step completes the cycle
 		closes.Closes = true

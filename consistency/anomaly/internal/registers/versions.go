@@ -209,7 +209,7 @@ func tellOverwritten(e *cores.Explorer, g *versions, before, after []story.Link)
 	}
 	switch {
 	case len(writers) == 0:
-		s.Conclusion = s.Clause(final) + ", yet " + s.RefAgain(x, final.From) + " still saw the initial value."
+		s.Conclusion = s.Clause(final) + ", yet " + s.RefAgain(x, final.From) + " still saw " + e.Case.InitialName + "."
 	case !e.IsUpdate(u) || len(after) > 1 || origins.SwappedForItself(e, x, e.Seen(x)):
 		s.Conclusion = s.Clause(final) + ", yet " + s.RefAgain(x, final.From) + " saw the older value."
 	case e.Registers.Written[u] >= 0 &&

@@ -45,6 +45,8 @@ type Recording struct {
 	Finds    func(key string, ops []int32) bool
 	Involved func(key string) (named, support []int)
 	Restart  func(ctx context.Context, initial history.Value) (flag string, passes, checked bool)
+
+	InitialName string // has its default filled in
 }
 
 const (

@@ -51,6 +51,12 @@ func Describe(s *spec.Subject, x int32) Op {
 // Places says where to find each operation: by its line, or by its id if lines do
 // not tell them apart.
 func Places(ops []Op) []string {
+	places, _ := PlacesAndForm(ops)
+	return places
+}
+
+// PlacesAndForm is Places, and also reports whether the operations are named by their ids.
+func PlacesAndForm(ops []Op) (places []string, areIDs bool) {
 	byID, byLine := make([]string, len(ops)), make([]string, len(ops))
 	seen := map[string]bool{"line 0": true}
 	for i, op := range ops {
@@ -64,9 +70,9 @@ func Places(ops []Op) []string {
 		seen[byLine[i]] = true
 	}
 	if len(seen) <= len(ops) {
-		return byID
+		return byID, true
 	}
-	return byLine
+	return byLine, false
 }
 
 // Ref names x so that no other operation of the story is meant.

@@ -15,6 +15,7 @@ import (
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
 	"pinyon/engine/solver/txn"
+	"pinyon/internal/taxonomy"
 )
 
 // sayCounterRead states the read r by x, as in "T1 read 7 from key a after adding 2".
@@ -58,7 +59,7 @@ func tellUnreachedCounter(e *cores.Explorer, f *txn.Flaw) *story.Story {
 	}
 	s.Conclusion += fmt.Sprintf(", but the counter started at %s and no other transaction left it at %d.",
 		wording.ValueText(e.Txns.Cells[f.Cell].Initial), found)
-	s.Doubt = "Is an addition missing from the recording?"
+	s.Doubt = taxonomy.Advice{Kind: taxonomy.MissingWrite, Text: "Is an addition missing from the recording?"}
 	return s
 }
 
