@@ -83,30 +83,43 @@ func TestRestartsAreNotTriedBeforeTheFirstDelete(t *testing.T) {
 
 // The law of the same name in package cmd has few histories with hints.
 func TestNoStatusOrCodeDependsOnWording(t *testing.T) {
-	plain := remark.Reword
-	defer func() { remark.Reword = plain }()
 	forEachStore(t, effort.Cases(6, 100), func(t *testing.T, store hintedStore, random *rand.Rand) {
 		text := recorded(store.run(withStaleReads(random, randomCalls(random, 25, 0.1), 1+random.IntN(200))), asItIs)
 		o := []pinyon.Options{withOracle(store.oracle), {MaxStaleness: "1"}, {Staleness: true}}[random.IntN(3)]
-		outcome := func(reword func(string) string) (codes, explanation string) {
-			remark.Reword = reword
-			result := checkText(t, o, text)
-			v := result.Report.Verdict
-			notices := slices.Concat(result.Report.CodedNotices(), v.CodedNotices())
-			codes = fmt.Sprint(v.Kind, algo.Map(v.Warnings, func(w spec.Warning) string { return w.Code }),
-				algo.Map(notices, func(n spec.Notice) string { return n.Code }))
-			v.Elapsed = 0
-			return codes, result.String()
-		}
-		wantCodes, wantExplanation := outcome(plain)
-		if got, _ := outcome(func(text string) string { return fmt.Sprintf("%x", text) }); got != wantCodes {
-			t.Fatalf("got %s with scrambled sentences, and otherwise %s\n%s", got, wantCodes, text)
-		}
-		// Code that looks for a phrase does not find it in capitals, and then prints something else.
-		if _, got := outcome(strings.ToUpper); !strings.EqualFold(got, wantExplanation) {
-			t.Fatalf("with sentences in capitals, got\n%s\nand otherwise\n%s", got, wantExplanation)
-		}
+		wantIndependenceOfWording(t, o, text)
 	})
+	// The text leaves out a second problem with the hints, and rewords the news of a weaker level beside another key.
+	wantIndependenceOfWording(t, withOracle("etcd"),
+		timedHistory(`1-2 put a 1 "revision":3`, `3-4 put a 2 "revision":2`, `5-6 get a 1 "revision":3`))
+	wantIndependenceOfWording(t, pinyon.Options{}, `{"pinyon":"history","version":1,"model":"kv"}
+{"process":0,"f":"put","key":"a","in":1,"invoke":1,"return":2,"outcome":"ok"}
+{"process":1,"f":"get","key":"a","out":null,"invoke":3,"return":4,"outcome":"ok"}
+{"process":2,"f":"get","key":"b","out":null,"invoke":5,"return":6,"outcome":"ok"}
+`)
+}
+
+func wantIndependenceOfWording(t *testing.T, o pinyon.Options, text string) {
+	t.Helper()
+	plain := remark.Reword
+	defer func() { remark.Reword = plain }()
+	outcome := func(reword func(string) string) (codes, explanation string) {
+		remark.Reword = reword
+		result := checkText(t, o, text)
+		v := result.Report.Verdict
+		notices := slices.Concat(result.Report.CodedNotices(), v.CodedNotices())
+		codes = fmt.Sprint(v.Kind, algo.Map(v.Warnings, func(w spec.Warning) string { return w.Code }),
+			algo.Map(notices, func(n spec.Notice) string { return n.Code }))
+		v.Elapsed = 0
+		return codes, result.String()
+	}
+	wantCodes, wantExplanation := outcome(plain)
+	if got, _ := outcome(func(text string) string { return fmt.Sprintf("%x", text) }); got != wantCodes {
+		t.Fatalf("got %s with scrambled sentences, and otherwise %s\n%s", got, wantCodes, text)
+	}
+	// Code that looks for a phrase does not find it in capitals, and then prints something else.
+	if _, got := outcome(strings.ToUpper); !strings.EqualFold(got, wantExplanation) {
+		t.Fatalf("with sentences in capitals, got\n%s\nand otherwise\n%s", got, wantExplanation)
+	}
 }
 
 func TestADesignForDeletesJoinsOneThatExplainsAnEarlierViolation(t *testing.T) {

@@ -128,8 +128,9 @@ func (e *experiment) evidence() string {
 
 // dropRefuted removes the causes and the advice that do not fit a finding from a, which was made from one round alone.
 func dropRefuted(a *anomaly.Anomaly, found finding) {
-	a.ReplaceAdvice(taxonomy.TrySingleClient, "") // the experiment was such a run
-	if found == needsOverlap {                    // it has also shown that the calls work if they run alone
+	// The experiment was a run with a single client.
+	a.ReplaceAdvice(taxonomy.TrySingleClient, "")
+	if found == needsOverlap { // it has also shown that the calls work if they run alone
 		a.ReplaceAdvice(taxonomy.TryMoreReads, "")
 		a.ReplaceAdvice(taxonomy.MissingWrite, "")
 	}

@@ -8,7 +8,11 @@ import (
 	"testing"
 
 	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/pipeline"
+	"pinyon/internal/remark"
 )
 
 // failureOfLanes makes a failure from lanes such as "a/bc/d/", with a letter for each step, and the first and last
@@ -116,5 +120,48 @@ func TestDoubtAboutTheModelSurvivesAnExperiment(t *testing.T) {
 	a := &anomaly.Anomaly{Facts: &anomaly.Facts{}, Conclusion: "the doubt", DoubtsModel: true}
 	if dropRefuted(a, needsOverlap); a.Conclusion != "the doubt" || a.Name == anomaly.Race {
 		t.Errorf("got %+v", a)
+	}
+}
+
+// Code that looked for a phrase in an explanation would not find it in capitals.
+func TestRefutedAdviceDoesNotDependOnWording(t *testing.T) {
+	defer func(plain func(string) string) { remark.Reword = plain }(remark.Reword)
+	remark.Reword = strings.ToUpper
+	type call struct {
+		Op     string
+		Amount int
+	}
+	counter := spec.Model[int, call, int]{Apply: func(sum int, c call) (int, int, bool) {
+		if c.Op == "get" {
+			return sum, sum, true
+		}
+		return sum + c.Amount, 0, true
+	}}
+	counter.Init = func() int { return 0 }
+	for _, c := range []struct {
+		secondCall int64 // the first call returns at 10
+		found      finding
+		advice     string
+		isRefuted  bool
+	}{
+		{5, unproven, "A SINGLE CLIENT", true},
+		{15, unproven, "MORE OFTEN", false},
+		{15, needsOverlap, "MORE OFTEN", true},
+	} {
+		h := &history.Of[call, int]{Ops: []history.Op[call, int]{
+			{Process: 0, In: call{"add", 1}, Invoke: 0, Return: 10, Outcome: history.OK},
+			{Process: 1, In: call{"add", 2}, Invoke: c.secondCall, Return: 20, Outcome: history.OK},
+			{Process: 2, In: call{"get", 0}, Out: 1, Invoke: 30, Return: 40, Outcome: history.OK},
+		}}
+		r, err := pipeline.Typed(t.Context(), h, counter, pipeline.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		a := r.Report.Anomaly(r.Report.FirstViolation())
+		before := fmt.Sprint(a.Advice)
+		dropRefuted(a, c.found)
+		if !strings.Contains(before, c.advice) || strings.Contains(fmt.Sprint(a.Advice), c.advice) == c.isRefuted {
+			t.Errorf("%+v: the advice %s became %s", c, before, a.Advice)
+		}
 	}
 }
