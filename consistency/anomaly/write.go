@@ -26,8 +26,8 @@ func write(s *story.Story) *Anomaly {
 	e := s.Explorer
 	a := &Anomaly{Name: Name(s.Name), Code: s.Code, Title: cmp.Or(s.Title, Titled(Name(s.Name), s.Code)), Key: e.Key,
 		Ops: []Op{}, Links: []Link{}, Faults: []Fault{},
-		Context: readable(s.Context), Conclusion: remark.Reword(history.Readable(s.Conclusion)), DoubtsModel: s.DoubtsModel,
-		Needs: e.Indexes(e.Core.Ops), InFlight: e.Indexes(e.Core.InFlight)}
+		Context: readable(s.Context), Conclusion: remark.Reword(history.Readable(s.Conclusion)),
+		Needs: e.Indexes(e.Core.Ops), InFlight: e.Indexes(e.Core.InFlight), DoubtsModel: s.DoubtsModel}
 	a.Facts = publicFacts(s.Facts)
 	a.Causes = algo.Map(s.Causes, publicCause)
 	if s.Stale != nil {
@@ -92,11 +92,7 @@ func write(s *story.Story) *Anomaly {
 	case len(s.Ops) > len(a.Ops): // the rest of the core only supplies values
 		a.Omitted = fmt.Sprintf("Only %d of the %d transactions are drawn.", len(a.Ops), len(s.Ops))
 	}
-	a.advise(s.NextTest)
-	for _, text := range s.Advice {
-		a.advise(taxonomy.Advice{Text: text})
-	}
-	a.advise(cmp.Or(taxonomy.Advice{Text: a.addressAdvice()}, s.Doubt))
+	a.addAdvice(s)
 	if a.chooseAxis(e.View.Untimed); s.Bound != nil {
 		a.Bound = placeBound(e, a, *s.Bound)
 	}
@@ -106,11 +102,18 @@ func write(s *story.Story) *Anomaly {
 	return a
 }
 
-// advise adds advice to a, unless it has no text.
-func (a *Anomaly) advise(advice taxonomy.Advice) {
-	if advice.Text != "" {
-		a.Advice = append(a.Advice, remark.Reword(history.Readable(advice.Text)))
-		a.adviceKinds = append(a.adviceKinds, advice.Kind)
+// addAdvice gives a all the advice of s that has a text. It needs a.Ops.
+func (a *Anomaly) addAdvice(s *story.Story) {
+	all := []taxonomy.Advice{s.NextTest}
+	for _, text := range s.Advice {
+		all = append(all, taxonomy.Advice{Text: text})
+	}
+	all = append(all, cmp.Or(taxonomy.Advice{Text: a.addressAdvice()}, s.Doubt))
+	for _, advice := range all {
+		if advice.Text != "" {
+			a.Advice = append(a.Advice, remark.Reword(history.Readable(advice.Text)))
+			a.adviceKinds = append(a.adviceKinds, advice.Kind)
+		}
 	}
 }
 

@@ -150,13 +150,14 @@ var citedFile = regexp.MustCompile(`[\s(]([a-z][a-z0-9_/]*\.go)\b`)
 // lintCitedFiles finds a doc.go that names a file which exists nowhere. The file may be in another package, because the
 // words around the name often say which.
 func lintCitedFiles(t *testing.T, files []source) {
+	paths := gitFiles(t, "--others", "--exclude-standard") // also those of other modules
 	for _, f := range files {
 		if filepath.Base(f.path) != "doc.go" {
 			continue
 		}
 		for _, match := range citedFile.FindAllSubmatch(f.text, -1) {
-			isCited := func(other source) bool { return strings.HasSuffix("/"+other.path, "/"+string(match[1])) }
-			if !slices.ContainsFunc(files, isCited) {
+			isCited := func(path string) bool { return strings.HasSuffix("/"+path, "/"+string(match[1])) }
+			if !slices.ContainsFunc(paths, isCited) {
 				t.Errorf("%s names %s, which does not exist", f.path, match[1])
 			}
 		}

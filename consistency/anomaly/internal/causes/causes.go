@@ -117,7 +117,8 @@ func howToTellApart(fits []repair.Fit) taxonomy.Advice {
 	switch {
 	case races > 0 && races < len(fits):
 		advice.Kind = taxonomy.TrySingleClient
-		advice.Text = "To tell the causes apart, run the test with a single client, which rules out a race, or " + moreReads
+		advice.Text = "To tell the causes apart, run the test with a single client, which rules out a race, or " +
+			moreReads
 	case len(fits) > 1:
 		advice.Text = "To tell the causes apart, run the test for longer, or " + moreReads
 	case len(fits) == 1 && fits[0].MayBeChance:
