@@ -5,7 +5,8 @@
 //
 //	go test -tags invariants ./models/internal/laws
 //
-// Put any condition that is more than a comparison under "if invariant.Enabled", so that the compiler leaves it out of
-// a normal build. A condition must have no effect: it must not count work, ask the budget or step the model, because
-// the build with the tag must reach the same verdicts by the same way.
+// Put a condition that is more than a comparison into a function that returns at once unless assertions are [Enabled],
+// so that the compiler leaves it out of a normal build. Each solver keeps those in its file invariants.go. A condition
+// must have no effect: it must not count work, ask the budget or step the model, because the build with the tag must
+// reach the same verdicts by the same way.
 package invariant

@@ -6,6 +6,10 @@ import (
 	"runtime/debug"
 )
 
+// FewOps is the size of the longest history for which a solver checks the conditions that take far longer than the
+// step that they guard. The histories that are compared with a reference implementation are all shorter.
+const FewOps = 64
+
 // Assert ends the process if assertions are Enabled and holds is false. claim says what should have been true.
 func Assert(holds bool, claim string) {
 	if Enabled && !holds {

@@ -78,6 +78,7 @@ func (k *key) firstImpossibleSum(t *spec.Tallies, adds []int32) (culprit int32, 
 		for !counts.has(t.Uses[x].Sum) {
 			k.budget.Check()
 			if included == len(adds) || k.precedesFrom(x, adds[included]) {
+				k.assertNoSubsetGives(t, t.Initial, adds, x)
 				return x, isExact
 			}
 			allowance -= len(counts.ranges)
@@ -119,6 +120,7 @@ func (k *key) firstOutOfBounds(t *spec.Tallies, adds []int32) int32 {
 		if use := t.Uses[x]; use.Kind == spec.CountRead || use.Kind == spec.CountAddGet {
 			n := sort.Search(len(adds), func(i int) bool { return k.precedesFrom(x, adds[i]) })
 			if use.Sum < least[n] || use.Sum > greatest[n] {
+				k.assertNoSubsetGives(t, t.Initial, adds, x)
 				return x
 			}
 		}
@@ -145,6 +147,7 @@ func (k *key) compareCounts(t *spec.Tallies, adds []int32) Result {
 		for !counts.has(t.Uses[x].Sum) {
 			k.budget.Check()
 			if included == len(open) || k.precedesFrom(x, open[included]) {
+				k.assertNoSubsetGives(t, expected, open, x)
 				v := &Violation{Culprit: x, Missed: -1, Needs: adds, OfCounter: true, Expected: expected, OpenAdds: included}
 				k.describeCounts(v, t, settled, open)
 				return violated(v)

@@ -140,6 +140,7 @@ func (k *key) findSources(r *register, results []result) *Violation {
 		}
 		switch sources := k.sources(r.writes, seen); {
 		case len(sources) == 0:
+			k.assertHasNoSource(r.writes, seen)
 			return k.unwritten(r, seen, startShownBy)
 		case len(sources) == 1 && k.view.Info[sources[0].op]:
 			if w := sources[0]; w.news < 0 || k.view.Ret[seen.op] < k.view.Ret[w.news] {
@@ -193,6 +194,7 @@ func (k *key) compareSettled(r *register, settledWhole, wholeReads []int32) *Vio
 	for _, seen := range bound {
 		endings = slices.DeleteFunc(endings, func(value int32) bool { return !seen.fits(value) })
 		if len(endings) == 0 {
+			k.assertHasNoEnding(r, bound)
 			return k.describeEnding(r, seen, bound, closed, missed, wholeReads)
 		}
 	}

@@ -54,6 +54,7 @@ func (s *Search) boundsOf(c *configuration) bounds {
 		firstEmpty = min(firstEmpty, s.entries[i].nextEmpty)
 	}
 	b.harmless = min(b.front, max(b.adds, c.latest, firstEmpty))
+	s.assertIsHarmless(c, b)
 	return b
 }
 

@@ -129,6 +129,7 @@ func chainsOf(p Problem, ops []int32) (chains [][]int32) {
 }
 
 func (l *layout) appendChain(p Problem, chain []int32) {
+	assertIsChain(p, chain)
 	start := len(l.entries)
 	l.starts = append(l.starts, int32(start))
 	for _, x := range chain {

@@ -122,6 +122,7 @@ func (s *Search) Run(b budget.Budget) Result {
 			s.expand(i)
 		}
 	}
+	s.assertExhausted()
 	return Result{Kind: spec.Violation, States: s.states, Order: s.linearization(s.farthest)}
 }
 
@@ -205,6 +206,7 @@ func (s *Search) isKnown(c *configuration, first int32) bool {
 	for i := first; i != none; i = s.nodes[i].sameHash {
 		s.scanned += int64(len(c.used) + len(c.next))
 		if other := s.configurationOf(i); other.isAsGoodAs(c) {
+			other.assertCanDoAllOf(c)
 			return true
 		}
 	}
@@ -217,6 +219,7 @@ func (s *Search) dropWorseThan(i int32) {
 	for link := &s.nodes[i].sameHash; *link != none; {
 		n := &s.nodes[*link]
 		if other := s.configurationOf(*link); c.isAsGoodAs(&other) {
+			c.assertCanDoAllOf(&other)
 			n.dropped = true
 			*link = n.sameHash
 		} else {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"pinyon/internal/algo"
+	"pinyon/internal/invariant"
 )
 
 // summary is the part of a configuration that has a fixed size.
@@ -80,6 +81,7 @@ func (s *Search) insert(l *layer, parent *node, choice rank) *node {
 		other := l.nodes[*link-1]
 		switch isRedundant, replacesOther := s.at.compare(other); {
 		case isRedundant:
+			s.assertOneCanDoAllOfOther(other, true /* keepsNode */)
 			// Of two ways to one configuration, keep the one whose last pending write comes later, since the search for
 			// causes starts from Order. Both have placed as many operations, so the parents form no cycle.
 			if replacesOther && s.at.pendingCount == other.pendingCount && s.at.lastPending > other.lastPending {
@@ -89,6 +91,7 @@ func (s *Search) insert(l *layer, parent *node, choice rank) *node {
 			}
 			return nil
 		case replacesOther:
+			s.assertOneCanDoAllOfOther(other, false /* keepsNode */)
 			other.isRedundant = true
 			*link = other.next
 		default:
@@ -138,6 +141,7 @@ func (s *Search) add(parent *node, choice rank) {
 		s.layers = algo.AppendDoubling(s.layers, &layer{})
 		s.bytes += bytesPerLayer
 	}
+	s.assertNoneIsHeldBack()
 	l := s.layers[s.at.writeCount]
 	n := s.insert(l, parent, choice)
 	if n == nil {
@@ -159,6 +163,8 @@ func (s *Search) add(parent *node, choice rank) {
 // forgetOldestLayer frees a layer that can get no more nodes. Those on the way to later nodes stay alive as parents.
 func (s *Search) forgetOldestLayer() {
 	l := s.layers[s.oldest]
+	// A violation means that every task was done. The sweeps leave some for later, and must lose none.
+	invariant.Assert(len(l.tasks) == 0 && s.followed == len(s.successors), "only a finished layer is freed")
 	keptBytes := l.bytes / int64(max(1, len(l.nodes))) // about one node of each layer is such a parent
 	s.bytes -= bytesPerLayer + l.bytes - keptBytes
 	s.layers[s.oldest] = nil

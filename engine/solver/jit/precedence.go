@@ -177,6 +177,7 @@ func (s *Search) overtaken(x rank) []rank {
 // place moves the cursor past x, but leaves its state to the caller.
 func (s *Search) place(x rank) {
 	for _, y := range s.overtaken(x) {
+		s.assertPrecedes(y, x)
 		s.at.ofPending.setDone(y)
 		s.hasOvertaken = true
 	}

@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/solver/internal/joint"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/invariant"
 )
 
 // Search is the work on one Problem. It can be continued after a pause, but not after a panic of the model.
@@ -152,6 +153,7 @@ func (s *Search) Decide(pause func() bool) spec.Kind {
 		s.addSuccessors()
 	}
 	if s.stage < s.goal {
+		invariant.Assert(s.oldest == len(s.layers), "a violation is reported only once all layers are finished")
 		return spec.Violation
 	}
 	return spec.Consistent

@@ -87,6 +87,7 @@ func (k *Key) proveByOneRead(bound history.Lag) *spec.Proof {
 	for x, r := range k.Reads {
 		switch {
 		case r.Sight == Unwritten:
+			k.assertUnwritten(int32(x))
 			return &spec.Proof{
 				Kind:  spec.ProofCore,
 				Ops:   []int32{int32(x)},
@@ -102,6 +103,7 @@ func (k *Key) proveByOneRead(bound history.Lag) *spec.Proof {
 	}
 	ops := []int32{worst}
 	missed := k.missedWrites(worst)
+	k.assertLagIsShown(worst, missed)
 	if w := k.source[worst]; w >= 0 && !slices.Contains(missed, w) {
 		ops = append(ops, w)
 	}
@@ -128,6 +130,7 @@ func (a *writeOrder) proveStuck(b budget.Budget) *spec.Proof {
 	if _, complete := a.arrange(b, history.Lag{Time: -1, Versions: -1}, false); !complete {
 		return nil
 	}
+	a.assertStuckForCertain()
 	// The proof has each write that real time allows to come next (forEachReady), with the readers that constrain it.
 	// With chains it also has the last placed write, whose chain may be what cannot continue.
 	var writes, ops []int32

@@ -115,6 +115,7 @@ func (a *arranger) run() (line, circle []int32) {
 	}
 	if a.blocks.start && a.wait[0] > 0 { // nothing comes before the initial value
 		before, first := a.holding(0)
+		a.assertHoldsBack(before, first, 0)
 		return nil, []int32{before, first}
 	}
 	a.ready = a.ready[:0]
@@ -167,6 +168,7 @@ func (a *arranger) circle() (ops []int32) {
 	holder := func(k int32) int32 { from, _ := a.holding(k); return a.chain[from] }
 	for _, k := range algo.WalkToCycle(a.foremost(), holder) {
 		from, to := a.holding(k)
+		a.assertHoldsBack(from, to, k)
 		ops = append(ops, from, to)
 	}
 	return algo.SortedSet(ops)

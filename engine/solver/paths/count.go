@@ -231,6 +231,7 @@ func (c *count) line() (line []int32, bad *clash) {
 	for v := 1; v < len(c.pinned); v++ {
 		c.budget.Check()
 		if v <= c.highest && c.from[v] > c.to[v] {
+			c.assertWentBack(v)
 			return nil, &clash{"a later operation saw fewer adds than an earlier one", []int32{c.lastRead[v], c.nextRead[v]}}
 		}
 		for ; next < len(c.adds) && c.in[c.adds[next]] <= c.to[v]; next++ {

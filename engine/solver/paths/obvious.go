@@ -49,6 +49,7 @@ func canCountElements(p *Problem) (ok bool, reason string) {
 func countElements(p *Problem) Answer {
 	for _, c := range p.clocksOfAll() {
 		if s, found := p.firstShortage(c); found {
+			p.assertIsShortage(s, c)
 			return p.proveShortage(s)
 		}
 	}

@@ -110,7 +110,9 @@ func (q *queueOrder) turns() (turns []int32, bad *conflict) {
 			k = 1
 		}
 		if len(ready[k]) == 0 {
-			return nil, &conflict{items: algo.SortedSet([]int32{q.byLo[lo], first, q.byOut[second]})}
+			items := algo.SortedSet([]int32{q.byLo[lo], first, q.byOut[second]})
+			q.assertExcludeEachOther(items)
+			return nil, &conflict{items: items}
 		}
 		x := ready[k][0]
 		ready[k] = ready[k][1:]

@@ -171,6 +171,7 @@ func (r *register) decide() Answer {
 	b, bad := r.blocks()
 	if bad == nil {
 		bad = b.backwards()
+		b.assertLeadsBack(bad)
 	}
 	if bad != nil {
 		return r.refuted(bad)

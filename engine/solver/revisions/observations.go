@@ -206,6 +206,7 @@ func (s *storeHistory) mergeObservations(k *key) *spec.Proof {
 		obs.extend(&other)
 	}
 	k.observations = merged
+	k.assertObservationsAreDisjoint()
 	return nil
 }
 

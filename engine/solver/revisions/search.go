@@ -206,6 +206,7 @@ func (s *search) run() spec.Part {
 		case end == nil:
 			return spec.Part{Kind: spec.Consistent, States: s.states, Witness: s.linearization}
 		case !end.modelDependent || !s.truncated:
+			s.assertExhausted(end)
 			p := newProof(taxonomy.Impossible, end.involved,
 				"whichever pending writes took effect, the results cannot be explained beyond %s",
 				s.store.revisionText(s.furthest))
@@ -238,6 +239,7 @@ func (s *search) visit(n node) *deadEnd {
 	if s.mustGiveUp(n) {
 		return nil
 	}
+	s.assertClassesAreCounted()
 	s.furthest = max(s.furthest, n.revision)
 	mark := len(s.linearization)
 	rest := n
@@ -251,6 +253,7 @@ func (s *search) visit(n node) *deadEnd {
 		return nil
 	}
 	s.unplaceFrom(mark)
+	s.assertInDeadEnd(end)
 	if end.modelDependent {
 		s.modelDeadEnds++
 	}

@@ -49,6 +49,7 @@ func Decide(uses *spec.CellUses, r *order.Rules, g *order.Graph, b budget.Budget
 	case !p.resetsAlone():
 		return unknown("a write overlaps another operation")
 	default:
+		p.assertIntervalsFollowFrom(r)
 		part = p.decide()
 	}
 	part.States = p.states()

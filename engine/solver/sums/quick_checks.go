@@ -60,6 +60,7 @@ func (p *problem) findDecrease() *spec.Proof {
 	if !p.onlyGrows {
 		return nil
 	}
+	p.assertOnlyGrows()
 	valueRead := func(x int32) int64 { return p.effects[x].reads[0].amount }
 	valueAfter := func(x int32) int64 { return valueRead(x) + total(p.effects[x].adds) }
 	cannotPrecede := func(a, b int32) bool { return valueAfter(a) > valueRead(b) || p.out[b] < p.in[a] }

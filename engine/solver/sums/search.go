@@ -444,6 +444,7 @@ func (s *search) openOperations(n *node) {
 // enqueue completes the new node n and queues it, unless an equal node is known. It reports whether n was queued.
 func (s *search) enqueue(n *node) bool {
 	s.openOperations(n)
+	s.assertNodeIsComplete(n)
 	hash := uint64(n.entered)
 	for _, x := range n.open {
 		if !s.v.Info[x] {

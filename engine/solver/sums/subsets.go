@@ -317,6 +317,7 @@ func (e *subsets) halted() bool {
 // walk yields the current set if it closes all gaps. Otherwise it extends the set, for the cell with a gap that
 // has the fewest free additions.
 func (e *subsets) walk() {
+	e.assertColumnsMatchStatus()
 	var next *column
 	for _, t := range e.reads {
 		switch c := &e.columns[t.cell]; {
@@ -398,7 +399,11 @@ func (c *column) reachable(k int) bool {
 		return true
 	}
 	fewest, ok := c.fewest[c.gap]
-	return ok && int(fewest) <= k
+	isReachable := ok && int(fewest) <= k
+	if !isReachable {
+		c.assertUnreachable(k)
+	}
+	return isReachable
 }
 
 // tabulate extends the table of sums of c by one more addend, once the visits to c have cost as much as that does.

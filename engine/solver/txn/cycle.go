@@ -240,6 +240,7 @@ func (h *History) Cycle(txns []int32, o Order) []*Edge {
 	if cycle == nil {
 		return nil
 	}
+	assertEdgesJoin(cycle)
 	// Prefer a cycle among the same transactions that needs less of hard order.
 	if n := greatestNeed(cycle); n != ByValues {
 		if plainer := h.Cycle(Txns(cycle), o.upTo(n-1)); plainer != nil {

@@ -105,6 +105,7 @@ func (h *History) newEventGraph(r *order.Rules, b *workMeter) *eventGraph {
 			return nil
 		}
 	}
+	e.assertHardArcsAreHardOrder()
 	return e
 }
 
@@ -235,6 +236,7 @@ func (e *eventGraph) linkSources(reads []*Access) {
 		// A negative source is Initial or severalSources. A read with a Version is of a list or
 		// set, and is left to linkVersions.
 		if r.source >= 0 && r.Version == Unplaced {
+			e.h.assertSourceWroteValue(r)
 			e.link(r.source, e.start[r.Txn], byValue)
 		}
 	}
@@ -392,6 +394,7 @@ func (e *eventGraph) traceBack(arcs []arc) (txns []int32, reads []*Access) {
 // cycleOutcome returns the violation for a graph in which the backward arcs back close cycles. The
 // cycles are only worked out if the suspects are asked for.
 func (e *eventGraph) cycleOutcome(back []arc) outcome {
+	e.assertCyclesExist(back)
 	return outcome{kind: spec.Violation, commitOrder: e.commits(), suspects: func(most int) (list [][]int32) {
 		for _, cycle := range e.shortestCycles(back, most) {
 			if txns, _ := e.traceBack(cycle); list == nil || !e.spent() {

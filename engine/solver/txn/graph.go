@@ -214,7 +214,9 @@ func (g *graph) findCycle(a arc, countAll bool) (cycle []arc) {
 				for ; x != a.from; x = g.via[x].to {
 					cycle = append(cycle, g.via[x])
 				}
-				return append(cycle, a)
+				cycle = append(cycle, a)
+				g.assertIsCycle(cycle)
+				return cycle
 			}
 			for _, b := range g.into[x] {
 				switch {
@@ -261,5 +263,6 @@ func (g *graph) insert(a arc) []arc {
 		turn.AfterScan(&g.budget, len(span))
 	}
 	g.link(a.from, a.to, a.why)
+	g.assertIsSorted()
 	return nil
 }

@@ -16,7 +16,11 @@ package txn
 // this file, a level is not an isolation level, but a decision together with its consequences. The
 // worst case is exponential.
 
-import "slices"
+import (
+	"slices"
+
+	"pinyon/internal/invariant"
+)
 
 // literal is twice the number of a variable, plus one if it is negated.
 type literal int32
@@ -128,7 +132,8 @@ func (s *learner) backjump(level int) {
 	keep := s.decisions[level]
 	for i, l := range slices.Backward(s.trail[keep:]) {
 		if a, ok := s.arc(l); ok && keep+i < s.applied {
-			// This removes the last arc into a.to, which is a.
+			// An arc that stayed behind would close cycles that no assignment has.
+			invariant.Assert(s.into[a.to][len(s.into[a.to])-1] == a, "the arc to take back is the last into its node")
 			s.unlink(a.to)
 		}
 		s.isTrue[l] = false
@@ -230,12 +235,14 @@ func (s *learner) visitWatchers(l literal) (conflict *clause) {
 // implication point), and adds the result, which reverses that literal. It reports false if the
 // conflict rests on no decision.
 func (s *learner) learn(c *clause) bool {
+	s.assertAllFalse(c)
 	level := 0
 	for _, l := range c.literals {
 		level = max(level, s.variable(l).level)
 	}
 	s.backjump(level)
 	if level == 0 {
+		s.assertRestsOnNoDecision(c)
 		return false
 	}
 	learned := &clause{}
@@ -269,6 +276,7 @@ func (s *learner) learn(c *clause) bool {
 		s.variable(l).marked = false
 	}
 	learned.literals = append(learned.literals, pivot.not())
+	s.assertAllFalse(learned)
 	s.backjump(level - 1)
 	s.addClause(learned)
 	return true

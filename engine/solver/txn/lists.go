@@ -107,6 +107,7 @@ func (h *History) orderListVersions(c *Cell) {
 			h.addFlaw(Intermediate, r, c.Versions[version-1].Txn, r.List[len(r.List)-1])
 		default:
 			c.setVersion(r, version)
+			c.assertListIsItsVersion(r)
 			// The read saw appends that its own transaction had yet to make.
 			if w := c.WriteBy(r.Txn); w != nil && r.includes(w) {
 				h.addFlaw(Internal, r, r.Txn, w.List[0])

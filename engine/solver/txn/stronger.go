@@ -21,6 +21,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/txn/internal/size"
 	"pinyon/engine/spec"
+	"pinyon/internal/invariant"
 )
 
 // trial is a short attempt at a level that implies the one to be checked.
@@ -74,6 +75,7 @@ func (p Problem) decideWithTrials(h *History, b *workMeter) outcome {
 			return outcome{kind: spec.Unknown}
 		}
 	}
+	invariant.Assert(!b.freshSourcesOnly, "the attempt whose violation counts gives each read all its sources")
 	return h.decide(p.Rules, lastOrder, b)
 }
 

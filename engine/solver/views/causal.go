@@ -322,6 +322,7 @@ func (r *reader) stale(x, w int32) *spec.Proof {
 	if seen == initially {
 		return t.proof(spec.WriteCOInitRead, "the last operation read the initial value, although the first wrote to that key in its causal past", []int32{w, x}, t.path(w, x, t.base))
 	}
+	r.assertIsInPast(seen, w)
 	return t.proof(spec.WriteCORead, "the last operation read the first one's value, although the middle one overwrote it causally between them",
 		[]int32{seen, w, x}, t.path(seen, w, t.base), t.path(w, x, t.base))
 }

@@ -207,6 +207,7 @@ func (p *causalPasts) rivals(x int32, visit func(w int32)) {
 		}
 		n, _ := slices.BinarySearch(run.places, min(end, p.place[x]))
 		if n > 0 && run.places[n-1] >= start && p.precedes(p.order[run.places[n-1]], x) {
+			p.r.assertIsInPast(p.order[run.places[n-1]], x)
 			visit(p.order[run.places[n-1]])
 		}
 	}

@@ -355,6 +355,8 @@ func (r *reader) try(fits func(complete bool) (*spec.Proof, error)) (found bool,
 	}
 	if found = walk(0); found {
 		proof = nil
+	} else {
+		r.assertAllChoicesUndone()
 	}
 	return found, proof, states, budget, err
 }

@@ -180,6 +180,7 @@ func (t *trace) proof(name spec.Pattern, words string, ops []int32, ways ...[]in
 	steps := algo.SortedFunc(slices.Collect(maps.Keys(age)), func(a, b spec.Step) int {
 		return cmp.Or(cmp.Compare(age[a], age[b]), cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
 	})
+	t.r.assertStepsHold(steps)
 	return &spec.Proof{Kind: spec.ProofPattern, Name: name, Words: words, Ops: ops, Steps: steps}
 }
 
@@ -202,6 +203,7 @@ func (t *trace) reasons(i int32) []int32 {
 
 // round is the proof by a circle of steps.
 func (t *trace) round(name spec.Pattern, words string, circle []int32) *spec.Proof {
+	t.assertIsCycle(circle)
 	for i := range circle { // so that no session runs over its end
 		if t.steps[circle[i]].Why != spec.StepSession {
 			circle = slices.Concat(circle[i:], circle[:i])

@@ -38,6 +38,7 @@ func WeakRegular(p Problem) (spec.Part, error) {
 		}
 		saw, over, ok := w.source(x)
 		if !ok {
+			w.assertHasNoSource(x)
 			part.Kind, part.Saw, part.Proof = spec.Violation, nil, w.proof(x, over)
 			return part, nil
 		}

@@ -152,6 +152,7 @@ func newLayout(p Problem) *layout {
 		}
 	}
 	l.findReleases(completed, waiting)
+	l.assertReleasesAreNotLate(completed)
 	l.groupPendingWrites()
 	return l
 }

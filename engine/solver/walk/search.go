@@ -165,6 +165,7 @@ func (s *search) remember(n *node) bool {
 		earlierUsesLess, usesLess, common := s.compareUse(earlier.used, n.used)
 		switch {
 		case earlierUsesLess && (earlier.spent() <= n.spent() || !s.gapsBind):
+			s.assertCanDoAllOf(earlier, n)
 			return false
 		case usesLess && (n.spent() <= earlier.spent() || !s.gapsBind):
 			weaker = append(weaker, earlier)
@@ -180,6 +181,7 @@ func (s *search) remember(n *node) bool {
 		}
 	}
 	for _, earlier := range weaker {
+		s.assertCanDoAllOf(n, earlier)
 		earlier.replaced = true
 		n.cost = min(n.cost, earlier.cost)
 	}

@@ -112,6 +112,7 @@ func (s *sweep) arrange() {
 		}
 	}
 	s.chain = append(s.chain, reads...)
+	s.assertChainIsOrdered()
 	algo.SortFunc(s.uncalled, func(a, b visit) int { return cmp.Compare(s.leastCursor(a), s.leastCursor(b)) })
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
+	"pinyon/internal/invariant"
 )
 
 // Walk decides one Problem. It can be continued after its budget of states has run out.
@@ -125,6 +126,9 @@ func (w *Walk) stepRelaxed() bool {
 	}
 	w.relaxedWork += w.mover.work - before
 	if w.relaxed.isExhausted() {
+		// This proves a violation only because the relaxed search allows all that the exact one does.
+		invariant.Assert(w.relaxed.furthest.stage >= w.exact.furthest.stage,
+			"the relaxed search gets at least as far as the exact one")
 		return true
 	}
 	if w.relaxed.complete || w.relaxed.furthest.stage > w.relaxedUntil {

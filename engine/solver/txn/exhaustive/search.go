@@ -68,6 +68,9 @@ func (m *translation) findCommitOrder(strength txn.Strength, work *workMeter) (c
 	}
 	s.prepareRules()
 	found = s.extend()
+	if !found {
+		s.assertRestored()
+	}
 	return s.order, found
 }
 
