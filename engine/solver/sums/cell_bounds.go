@@ -182,7 +182,7 @@ func (g *cellBounds) firstOutOfBounds(remember bool) (r int32, most int64) {
 			minIncreases := atCall.decreases + value - called.up - atCall.returned.down
 			minDecreases := atCall.increases - value + called.down + atCall.returned.up
 			if minIncreases > now.pendingIncreases {
-				g.assertReadsFollowEachOther(x)
+				g.assertOutOfBounds(x)
 				return x, value - (minIncreases - now.pendingIncreases)
 			}
 			if minIncreases > now.increases && remember {

@@ -121,14 +121,80 @@ func (p *problem) assertOnlyGrows() {
 	}
 }
 
-// assertReadsFollowEachOther checks the reads from which a bound for the read r follows. A read binds another only if
-// it certainly came first.
-func (g *cellBounds) assertReadsFollowEachOther(r int32) {
+// assertOutOfBounds checks a read r that is refuted for its value. A read binds another only if it certainly came
+// first. If no read binds r, the bound must follow from the additions alone.
+func (g *cellBounds) assertOutOfBounds(r int32) {
 	if !invariant.Enabled {
 		return
 	}
+	p := g.problem
+	later := r
 	for _, earlier := range g.atCall[r].decreasesFrom.reads() {
-		invariant.Assert(g.problem.out[earlier] < g.problem.in[r], "a bound comes from a read that had returned")
-		r = earlier
+		invariant.Assert(p.out[earlier] < p.in[later], "a bound comes from a read that had returned")
+		later = earlier
 	}
+	most := g.sign * p.initial[g.cell]
+	for _, x := range g.byIn {
+		if p.out[x] < p.in[r] || p.in[x] <= p.out[r] && g.adds(x) > 0 {
+			most += g.adds(x)
+		}
+	}
+	value, _ := g.valueRead(r)
+	invariant.Assert(later != r || !p.unknownInitial && value > most, "no choice of additions reaches a refuted read")
+}
+
+// assertExhausted checks a search whose queue is empty, by trying all sets of additions where there are few. The
+// enumeration skips most sets, and has limits that must all have been lifted.
+func (s *search) assertExhausted() {
+	if !invariant.Enabled || s.v.N > invariant.FewOps {
+		return
+	}
+	for _, nodes := range s.seen {
+		for _, n := range nodes {
+			unplaced := slices.Concat(n.open, n.oldPending, s.byIn[n.entered:])
+			if r := n.unsatisfiable; r >= 0 {
+				invariant.Assert(!s.someSetLeadsTo(r, n, unplaced, nil), "no set of additions fits the read of a dead node")
+			} else if n.depth == s.deepest.depth && !s.numbersUnknown(n) {
+				for _, r := range s.withoutGreaterReads(s.nextAnchors(n)) {
+					invariant.Assert(!s.someSetLeadsTo(r, n, unplaced, s.isAnchor), "no anchor can follow a deepest node")
+				}
+			}
+		}
+	}
+}
+
+// someSetLeadsTo reports whether r can come after n and some of the unplaced operations. forbidden, which may be nil,
+// marks those that the set must not have. It reports false if there are too many sets to try.
+func (s *search) someSetLeadsTo(r int32, n *node, unplaced []int32, forbidden []bool) bool {
+	const maxCandidates = 8
+	candidates := slices.DeleteFunc(slices.Clone(unplaced), func(x int32) bool {
+		return x == r || s.in[x] > s.out[r] || forbidden != nil && forbidden[x]
+	})
+	for subset := 0; subset < 1<<len(candidates) && len(candidates) <= maxCandidates; subset++ {
+		set := []int32{r}
+		state := slices.Clone(n.state)
+		for i, x := range candidates {
+			if subset&(1<<i) != 0 {
+				set = append(set, x)
+				for _, t := range s.effects[x].adds {
+					state[t.cell] += t.amount
+				}
+			}
+		}
+		isMissing := func(y int32) bool {
+			precedesMember := slices.ContainsFunc(set, func(x int32) bool { return s.precedes(y, x) })
+			return precedesMember && (y == r || !slices.Contains(set, y))
+		}
+		differs := func(t term) bool { return state[t.cell] != t.amount }
+		if !slices.ContainsFunc(s.effects[r].reads, differs) && !slices.ContainsFunc(unplaced, isMissing) {
+			return true
+		}
+	}
+	return false
+}
+
+// precedes reports whether hard order puts a directly before b.
+func (p *problem) precedes(a, b int32) bool {
+	byOtherOrder := slices.ContainsFunc(p.otherOrder, func(s order.Source) bool { return s.Precedes(a, b) })
+	return a != b && (p.out[a] < p.in[b] || byOtherOrder)
 }

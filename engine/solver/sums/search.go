@@ -149,6 +149,7 @@ func (s *search) run(workLimit int64) spec.Kind {
 			since = s.work
 		}
 		if len(s.queue) == 0 {
+			s.assertExhausted()
 			return spec.Violation
 		}
 		if s.work-since > workLimit || s.outOfBudget() {
