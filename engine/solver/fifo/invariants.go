@@ -27,8 +27,11 @@ func (c *configuration) assertCanDoAllOf(dropped *configuration) {
 	}
 	invariant.Assert(c.head == dropped.head && c.frontLeft == dropped.frontLeft && slices.Equal(c.next, dropped.next),
 		"a configuration is dropped only for one with the same head and completed operations")
-	invariant.Assert(c.latest <= dropped.latest && c.pending <= dropped.pending,
-		"a configuration is dropped only for one that has as many empty results and pending operations left")
+	invariant.Assert(c.latest <= dropped.latest, "a configuration is dropped only for one that allows its empty results")
+	for pool, used := range c.used {
+		invariant.Assert(used <= dropped.used[pool],
+			"a configuration is dropped only for one that has all its pending operations left")
+	}
 }
 
 // assertIsHarmless checks the instant up to which rules 3 and 4 try no alternative to a move.
