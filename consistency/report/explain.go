@@ -213,9 +213,11 @@ func weakerNote(levels string) holdsNote {
 
 // StillHolds is a sentence about the strongest level that a history with a
 // violation keeps, or "" if short checks find none.
-func (in *Input) StillHolds() string { return in.stillHolds().sentence }
+func (in *Input) StillHolds() string { return in.stillHolds(true).sentence }
 
-func (in *Input) stillHolds() holdsNote {
+// stillHolds makes the note of StillHolds. Unless namesLevel is set, it saves the checks whose only news can be that a
+// weaker level holds.
+func (in *Input) stillHolds(namesLevel bool) holdsNote {
 	first := in.FirstViolation()
 	a := in.Anomaly(first)
 	switch {
@@ -226,12 +228,17 @@ func (in *Input) stillHolds() holdsNote {
 	case a.Bound != nil && a.Bound.Whole:
 		return holdsNote{sentence: "To measure every read and find the smallest bound that holds, add --staleness."}
 	}
+	// Below serializable, the levels of single operations say little even about a bank.
+	triesIsolation := in.transactional() ||
+		consistency.IsIsolation(in.Level) && !consistency.Implies(in.Level, "serializable")
+	if !namesLevel && !triesIsolation && len(in.Oracles) == 0 {
+		return holdsNote{}
+	}
 	x := in.explanations()
 	x.holding.Do(func() {
 		// The checks are limited by states, so that the sentence does not depend on the speed of the machine.
 		x.spend(in.Context, consistency.DefaultTimeout, func(ctx context.Context) {
-			// Below serializable, the levels of single operations say little even about a bank.
-			if in.transactional() || consistency.IsIsolation(in.Level) && !consistency.Implies(in.Level, "serializable") {
+			if triesIsolation {
 				x.holds = in.strongestIsolationNote(ctx)
 				return
 			}

@@ -124,9 +124,11 @@ func (t *text) violations() {
 		}
 	}
 	otherKeys := t.otherKeys(parts)
-	stillHolds := t.in.StillHolds()
-	if otherKeys != "" {
-		stillHolds = t.besideOtherKeys(t.in.stillHolds())
+	var stillHolds string
+	if otherKeys == "" {
+		stillHolds = t.in.StillHolds()
+	} else {
+		stillHolds = t.holdsBesideOtherKeys()
 	}
 	if rest := strings.TrimSpace(otherKeys + " " + stillHolds); rest != "" {
 		t.wrapped("", rest)
@@ -223,12 +225,14 @@ func (t *text) otherKeys(told []*spec.Part) string {
 	return fmt.Sprintf("Of the %s other keys, %s (-v lists them).", number(others), strings.Join(clauses, ", "))
 }
 
-// besideOtherKeys returns what to print of the sentence from StillHolds, after a sentence on the other keys.
+// holdsBesideOtherKeys returns what to print of the sentence from StillHolds, after a sentence on the other keys.
 //
 // If other keys fail too, the news that a weaker level holds would read as a contradiction, so only -v prints it.
 // Otherwise the sentence must make clear that it is about all keys, and not about the one that was explained.
-func (t *text) besideOtherKeys(holds holdsNote) string {
-	if holds.ofWholeHistory != "" && !t.o.Verbose && len(t.in.violations(2)) > 1 {
+func (t *text) holdsBesideOtherKeys() string {
+	namesLevel := t.o.Verbose || len(t.in.violations(2)) < 2
+	holds := t.in.stillHolds(namesLevel)
+	if holds.ofWholeHistory != "" && !namesLevel {
 		return ""
 	}
 	return cmp.Or(holds.ofWholeHistory, holds.sentence)
