@@ -5,6 +5,7 @@ package anomaly
 import (
 	"cmp"
 	"context"
+	"math"
 
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly/internal/causes"
@@ -88,7 +89,9 @@ func (c *Case) current() *scope.Case {
 	c.shared.Subject = c.Subject
 	c.shared.Level = c.Level
 	c.shared.Oracles = c.Oracles
-	c.shared.MaxWork = c.MaxWork
+	// A cheap explanation consists of easy checks, whose steps take a third of the time that a meter assumes.
+	const workPerMicrosecond = 30
+	c.shared.MaxWork = workPerMicrosecond * min(int64(c.MaxWork), math.MaxInt32)
 	c.shared.Recording = scope.Recording{
 		About: c.About, Revive: c.Revive, Excerpt: c.Excerpt, Returned: c.Returned, Failure: c.Failure,
 		Finds: c.Finds, Involved: c.Involved, Restart: c.Restart,

@@ -72,9 +72,14 @@ func (c *Case) HoldsAlone(ctx context.Context, level string) bool {
 // brief makes a short check of the whole history, without its oracles.
 func (c *Case) brief(ctx context.Context, l consistency.Level) spec.Kind {
 	check := func(ctx context.Context, maxStates int64) (*spec.Verdict, error) {
-		return cores.CheckWithinLimit(ctx, c.current(), c.Subject, l, consistency.Options{
+		options := consistency.Options{
 			MaxStates: maxStates, MaxMemory: cores.CheckMemory, Timeout: -1, Workers: 1, Mute: true, FailFast: true,
-		})
+		}
+		if c.MaxWork > 0 { // this limit takes the place of the allowance
+			shared := c.current()
+			return cores.CheckWithinLimit(ctx, shared, c.Subject, l, options, shared.WorkLeft())
+		}
+		return consistency.CheckSubject(ctx, c.Subject, l, options)
 	}
 	verdict, err := c.Allowance.Run(ctx, c.Subject, allowance.Glance, check)
 	if err != nil || consistency.LeavesResultsUnchecked(verdict) { // the level cannot judge this history

@@ -26,12 +26,12 @@ import (
 	"pinyon/internal/traits"
 )
 
-// The work of a diagnosis, in the units of cores.WorkLimit. It aims at three seconds for a program, or three times the
-// verdict.
+// The work of a diagnosis, in the units of a budget.Meter. It aims at three seconds for a program, and grows with the
+// work of the verdict.
 const (
-	firstDiagnosisWork = 1_600_000
-	laterDiagnosisWork = 60_000 // for each further key that fails
-	maxDiagnosisWork   = 8_000_000
+	firstDiagnosisWork = 17_000_000
+	laterDiagnosisWork = 700_000 // for each further key that fails
+	maxDiagnosisWork   = 80_000_000
 	// slowModelTime ends the search for causes if the model's steps take far longer than is assumed.
 	slowModelTime = 5 * time.Second
 )
@@ -62,7 +62,7 @@ func SuitsPatterns(e *cores.Explorer) bool {
 
 // newDiagnosis returns nil unless the pool is one object, whose operations all see the latest state of one order.
 // start is an order to begin with, in positions of the Subject's View.
-func newDiagnosis(ctx context.Context, e *cores.Explorer, start []int32, work int) *diagnosis {
+func newDiagnosis(ctx context.Context, e *cores.Explorer, start []int32, work int64) *diagnosis {
 	isOneObject := opset.Every(e.Pool, func(x int32) bool { return e.View.Key[x] == e.View.Key[e.Pool[0]] })
 	if !e.SeesLatest || e.IsUnexamined || len(e.Pool) == 0 || !isOneObject {
 		return nil
@@ -76,7 +76,10 @@ func newDiagnosis(ctx context.Context, e *cores.Explorer, start []int32, work in
 		ResultText: func(x int32) string {
 			return strings.TrimPrefix(e.Subject.ShownText(e.Pool[x]), scope.TextOf(e.Subject, e.Pool[x], true))
 		},
-		Work: work,
+		Work:     work,
+		StepWork: e.Subject.StepWork(),
+		// The diagnosis has a limit of its own under MaxWork, so that it cannot discard the story that it is for.
+		Charge: e.Case.Budget.Charge,
 		// The rest of the time is for Pinyon's share of the search, and for describing what it has found.
 		MaxModelTime: timeForCauses(e) * 3 / 4,
 		Stopped:      func() bool { return ctx.Err() != nil || e.Case.Budget.Stopped() },
@@ -168,7 +171,7 @@ func Diagnose(e *cores.Explorer) (s *story.Story) {
 
 // withDiagnosis calls use with a diagnosis that may do so much work, unless the longest order does not show the
 // violation.
-func withDiagnosis(e *cores.Explorer, work int, use func(*diagnosis)) {
+func withDiagnosis(e *cores.Explorer, work int64, use func(*diagnosis)) {
 	var start []int32
 	if e.Part.Explain != nil {
 		start = e.Part.Explain.Prefix
@@ -199,15 +202,16 @@ func timeForCauses(e *cores.Explorer) time.Duration {
 	return max(slowModelTime, 3*e.Part.Elapsed)
 }
 
-func diagnosisWork(e *cores.Explorer) int {
-	work := firstDiagnosisWork
+func diagnosisWork(e *cores.Explorer) int64 {
+	work := int64(firstDiagnosisWork)
 	if e.Case.Diagnoses > 0 {
 		work = laterDiagnosisWork
 	}
 	if e.Case.MaxWork > 0 {
-		return min(work, e.Case.MaxWork/(1+e.Case.Diagnoses))
+		const share = 3 // MaxWork is meant for easy checks, which take less time for the same work
+		return min(work, e.Case.MaxWork/share/int64(1+e.Case.Diagnoses))
 	}
-	work = int(min(int64(work)+cores.StateWork*e.Part.States, maxDiagnosisWork))
+	work = min(work+e.VerdictWork(), maxDiagnosisWork)
 	// Without a pipe in between, a fraction of the time pays for more steps than a program gets.
 	if !isProgram(e) {
 		return work / 6
@@ -342,7 +346,7 @@ func (d *diagnosis) prefix(drawn []int32) cores.Core {
 	// A sweep or a walk has shown that no order places the operation at which it got stuck.
 	isKnown := e.Stuck == d.culprit() && (e.Part.Explain.Configurations != nil || e.Part.Engine == engine.WalkEngine)
 	e.RenewWork()
-	e.Work += len(e.Pool)
+	e.AllowChecks(1)
 	if len(c.Ops) < len(e.Pool) && (isKnown || e.Case.MaxWork == 0 && d.Failure == nil && e.Violates(c)) {
 		return c
 	}
@@ -351,8 +355,8 @@ func (d *diagnosis) prefix(drawn []int32) cores.Core {
 
 // FittingCauses returns the hypotheses that lead after a short search.
 func FittingCauses(e *cores.Explorer) (fits []repair.Fit) {
-	const workPerOp, mostWork = 500, 100_000
-	withDiagnosis(e, min(diagnosisWork(e), workPerOp*len(e.Pool), mostWork), func(d *diagnosis) {
+	const workPerOp, mostWork = 5000, 1_000_000
+	withDiagnosis(e, min(diagnosisWork(e), workPerOp*int64(len(e.Pool)), mostWork), func(d *diagnosis) {
 		fits = d.Causes(func(int32, repair.Step) bool { return false }).Fits
 	})
 	// Any last result may simply be wrong. That is no rival to a cause which says how it came about.

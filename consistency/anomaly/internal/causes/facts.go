@@ -85,8 +85,8 @@ func (f *focus) isRelevantTo(refused int32, step repair.Step) bool {
 		f.wordsOf[refused].Add(f.e.Subject.Text(f.e.Pool[refused]))
 		delete(f.wordsOf[refused], f.e.View.FName[f.e.View.F[f.e.Pool[refused]]])
 	}
-	const workOfMatching = 8
-	f.Work -= workOfMatching
+	const workOfMatching = 80
+	f.Spend(workOfMatching)
 	return f.wordsOf[refused].AreValuesIn(f.e.Subject.Text(f.e.Pool[step.Op]))
 }
 

@@ -36,7 +36,7 @@ func (e *Explorer) Closure(seeds []int32) Core {
 	default:
 		c.Ops = e.withUpdates(c.Seeds)
 	}
-	e.Work -= len(c.Ops)
+	e.Charge(OpWork * int64(len(c.Ops)))
 	return c
 }
 

@@ -13,7 +13,7 @@ import (
 // pending takes, too, if there is an element left for them to have taken.
 func (e *Explorer) withElements(seeds []int32) []int32 {
 	el, all := e.Elements, e.withUpdates(seeds)
-	e.Work -= len(all) / 8
+	e.Charge(int64(len(all)))
 	if slices.ContainsFunc(all, func(x int32) bool { return el.Opaque[x] }) {
 		return all
 	}

@@ -39,7 +39,8 @@ type Explorer struct {
 	Flaw *txn.Flaw // the impossible read of a transaction that is being told, or nil
 	*Effort
 
-	isPatient bool // see CheckPatiently
+	isPatient   bool // see CheckPatiently
+	isForDetail bool // see ForDetail
 }
 
 // Fork returns a copy of e, in which another core can be chosen without changing e.

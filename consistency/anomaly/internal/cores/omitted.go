@@ -21,7 +21,7 @@ import (
 func (e *Explorer) TrimFaithfully(mayOmit func(x int32) bool, trim func(keep []int32)) {
 	base := e.Core
 	fallback := base
-	work := e.Work
+	work := e.work
 	var keep []int32
 	for round := range MaxOps {
 		trim(keep)
@@ -33,7 +33,7 @@ func (e *Explorer) TrimFaithfully(mayOmit func(x int32) bool, trim func(keep []i
 		}
 		// Allow some work for the checks below and for another round. The allowance halves in each round, so the
 		// total stays bounded.
-		e.Work = max(e.Work, work/2)
+		e.work = max(e.work, work/2)
 		x, isCertain := e.wronglyOmitted(base, mayOmit)
 		if x < 0 && !isCertain {
 			e.Core = fallback
@@ -62,7 +62,7 @@ func (e *Explorer) wronglyOmitted(base Core, mayOmit func(x int32) bool) (_ int3
 	omitted := slices.DeleteFunc(opset.Without(base.Ops, e.Core.Ops), mayOmit)
 	algo.Sort32Func(omitted, e.ByCall)
 	isCertain = true
-	reservedWork := e.Work / 3
+	reservedWork := e.work / 3
 	isBaseCheap := len(base.Ops) <= LargeCore
 	for _, x := range slices.Backward(opset.Last(omitted, MaxExamined)) {
 		undecidedBefore := e.Undecided
@@ -75,7 +75,7 @@ func (e *Explorer) wronglyOmitted(base Core, mayOmit func(x int32) bool) (_ int3
 			return x, true
 		}
 		// A base that is hard to decide is as costly as a large one, and must leave work for the other tests.
-		isBaseCheap = isBaseCheap && e.Undecided == undecidedBefore && e.Work > reservedWork
+		isBaseCheap = isBaseCheap && e.Undecided == undecidedBefore && e.work > reservedWork
 	}
 	return -1, isCertain && !e.Spent()
 }

@@ -33,7 +33,7 @@ func (e *Explorer) Check(c Core) *spec.Verdict {
 func (e *Explorer) knownOrder(c Core) (known []order.Oracle) {
 	if len(e.Hints.Hard) > 0 {
 		known = []order.Oracle{{Name: "hints", AllKeys: true, Order: func(v *history.View, r *order.Rules) error {
-			e.Work -= e.View.N / scansPerUnit
+			e.chargeScan(e.View.N)
 			sliced := e.Hints.Slice(c.Ops, v)
 			r.Hard = sliced.Hard
 			r.Logs = sliced.Logs

@@ -25,7 +25,7 @@ func (e *Explorer) Writers(x int32) []int32 {
 	if r.ByValue != nil && r.Found[x] >= 0 && r.ByValue[[2]int32{key, -1}] == nil {
 		all = r.ByValue[[2]int32{key, r.Found[x]}]
 	}
-	e.Work -= len(all) / scansPerUnit
+	e.chargeScan(len(all))
 	return opset.Filter(all, func(w int32) bool { return w != x && e.Registers.Supplies(w, x) })
 }
 
@@ -58,7 +58,7 @@ func (e *Explorer) WithSources(seeds []int32) []int32 {
 // stale value would look like one that nobody wrote.
 func (e *Explorer) Sources(x int32) []int32 {
 	if ops, ok := e.Registers.Needs[x]; ok || e.Blind(x) {
-		e.Work -= len(ops) / scansPerUnit
+		e.chargeScan(len(ops))
 		return ops
 	}
 	ops := e.Writers(x)
@@ -77,7 +77,7 @@ func (e *Explorer) Sources(x int32) []int32 {
 // precede x.
 func (e *Explorer) Between(from []int32, x int32) []int32 {
 	all := e.Updates[e.View.Key[x]]
-	e.Work -= len(all) / scansPerUnit
+	e.chargeScan(len(all))
 	return e.Returns(opset.Filter(all, func(u int32) bool {
 		return e.Precedes(u, x) && opset.Every(from, func(w int32) bool { return e.Precedes(w, u) })
 	}))

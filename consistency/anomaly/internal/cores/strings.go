@@ -21,7 +21,7 @@ func (e *Explorer) stringSources(x int32) []int32 {
 	r := e.Registers
 	ops, known := m.SourcesCache[x]
 	if known || r.Found[x] < 0 {
-		e.Work -= len(ops) / scansPerUnit
+		e.chargeScan(len(ops))
 		return ops
 	}
 	text, _ := r.Appends.Text(r.Found[x])
@@ -42,7 +42,7 @@ func (e *Explorer) stringSources(x int32) []int32 {
 			live = earlier
 		}
 		ops = append(ops, live...)
-		e.Work -= 1 + len(all)/8 // a rough cost of the filters above
+		e.Charge(OpWork + int64(len(all))) // a rough cost of the filters above
 	}
 	m.SourcesCache[x] = ops
 	return ops

@@ -109,7 +109,7 @@ func (l *lossFinder) evaluateObservations() {
 		adder[a.Element] = a.op
 	}
 	algo.SortStableFunc(l.observations, func(a, b observation) int { return l.e.ByReturn(b.op, a.op) })
-	for i, work := 0, cores.WorkLimit; i < len(l.observations) && work > 0 && !l.e.Case.Budget.Stopped(); i++ {
+	for i, work := 0, cores.MaxPass; i < len(l.observations) && work > 0 && !l.e.Case.Budget.Stopped(); i++ {
 		s := &evaluatedObservation{
 			observation:    &l.observations[i],
 			newestAddition: -1,

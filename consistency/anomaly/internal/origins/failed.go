@@ -148,7 +148,7 @@ func failedWriters(e *cores.Explorer, all *spec.Subject, failed []int32, x int32
 // u replaced. Compare-and-sets fail all the time, so they do not count.
 func MentionFailed(s *story.Story, u int32) {
 	e := s.Explorer
-	if e.Case.Subject.View.N > cores.WorkLimit/10 || e.Case.WithFailed() == nil {
+	if e.Case.Subject.View.N > cores.MaxPass/10 || e.Case.WithFailed() == nil {
 		return
 	}
 	all := e.Case.Revived

@@ -17,7 +17,6 @@ import (
 	"slices"
 	"strings"
 
-	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/engine/history"
@@ -106,7 +105,7 @@ func initialAdvice(c *scope.Case, s *story.Story) string {
 			c.InitialAdvice = "The history passes with " + flag + ". Is that what the store started with?"
 			return c.InitialAdvice
 		case checked:
-			work += cores.CheckWork + n
+			work += n
 		}
 	}
 	return ""

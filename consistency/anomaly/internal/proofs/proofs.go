@@ -63,7 +63,7 @@ func Finding(e *cores.Explorer) *story.Story {
 	support, failed := involved(e)
 	e.Grow(e.Pool, func(more []int32) (cores.Core, bool) {
 		c := cores.Core{Ops: opset.Union(seeds, support, more), Seeds: seeds}
-		e.Work -= cores.CheckWork + 20*len(c.Ops) // its results are long lists
+		e.Charge(cores.CheckWork + 60*cores.OpWork*int64(len(c.Ops))) // its results are long lists
 		return c, e.Case.Finds(e.Key, opset.Union(e.Indexes(c.Ops), failed))
 	})
 	s := story.TellWords(e, taxonomy.OfFinding(f.Name), e.Shown(seeds), wording.FirstLine(wording.Clip(f.Text, maxFinding))+".")

@@ -58,7 +58,7 @@ func (s *search) conditionOf(n *node) condition {
 		c.includesIdle = c.includesIdle || f.wroteBack
 		c.fillsGaps = c.fillsGaps && f.isInGap
 	}
-	d.Work -= n.faults() / 8
+	d.Spend(int64(n.faults()))
 	c.partners = algo.Sorted(c.partners)
 	return c
 }
@@ -174,7 +174,7 @@ func (s *search) countChances(results int32) tally {
 		}
 		s.chancesUpTo = append(s.chancesUpTo, total)
 	}
-	d.Work -= (len(s.guide) - valid) / 8
+	d.Spend(int64(len(s.guide) - valid))
 	at := sort.Search(len(s.guide), func(i int) bool { return s.guide[i].results >= results })
 	return s.chancesUpTo[min(at, len(s.guide)-1)]
 }

@@ -21,7 +21,7 @@ func (s *search) offerDelay(n *node) {
 		last = later
 		passesChange = passesChange || later.changes()
 	}
-	d.Work -= int(last.length-n.length) / 16
+	d.Spend(int64(last.length-n.length) / 2)
 	isOneDetour := last.parent == n && !d.isRead(n.op)
 	if passesChange && !isOneDetour {
 		cost := s.startCost(n.parent) + detourCost

@@ -29,13 +29,16 @@ type Problem struct {
 	// Start is an order to begin with. It is used as far as it is legal.
 	Start []int32
 	// StepsPerResult is what New may spend, beyond Work, for each result by which it lengthens Start.
-	StepsPerResult int
+	StepsPerResult int64
 	// FailsAfter reports whether the verdict has placed the violation later than x. It may be nil.
 	FailsAfter func(x int32) bool
 
-	// Work is what may still be spent, in units of roughly a microsecond. New adds WorkPerStep times the work of one
+	// Work is what may still be spent, in the units of a budget.Meter. New adds WorkPerStep times the work of one
 	// step for each operation of Start, since the verdict took at least one step for each.
-	Work, WorkPerStep int
+	Work, WorkPerStep int64
+	// StepWork is the work of one step of the model in a small state. Charge is told of all work.
+	StepWork int64
+	Charge   func(work int64)
 	// MaxModelTime ends the searches once the model's steps have taken so long, whatever Work is left. What they have
 	// found by then still counts. Stopped ends all work.
 	MaxModelTime time.Duration
@@ -72,7 +75,7 @@ type Diagnosis struct {
 
 	tryer     spec.Tryer
 	branching spec.Nondeterministic // nil if the Machine is deterministic
-	stepWork  int
+	stepWork  int64
 	modelTime time.Duration
 	cache     map[spec.Move][]int32
 	edits     map[edit][]outcome
@@ -132,7 +135,7 @@ func New(p Problem) *Diagnosis {
 		return nil
 	}
 	d.estimateStepWork(d.State())
-	d.Work += p.WorkPerStep * d.stepWork * len(d.Steps)
+	d.Work += p.WorkPerStep * d.stepWork * int64(len(d.Steps))
 	work := d.Work
 	d.lengthen()
 	d.Work = min(d.Work, work)
@@ -181,7 +184,7 @@ func (d *Diagnosis) lengthen() {
 	mostWork := 2 * d.Work
 	patience := 1000 // tasks without progress
 	if d.StartIsTooLenient {
-		patience = max(patience, d.Work/d.stepWork/2)
+		patience = max(patience, int(d.Work/d.stepWork/2))
 	}
 	s := d.newSearch(Hypothesis{Kind: none})
 	s.onNewNode = func(n *node) {
@@ -201,7 +204,7 @@ func (d *Diagnosis) lengthen() {
 		resultsBefore := s.best.results
 		s.runTask()
 		// Work is earned by progress, so a search that cannot keep pace ends early, however long the history is.
-		d.Work = min(d.Work+d.StepsPerResult*d.stepWork*int(s.best.results-resultsBefore), mostWork)
+		d.Work = min(d.Work+d.StepsPerResult*d.stepWork*int64(s.best.results-resultsBefore), mostWork)
 	}
 	d.IsExhaustive = s.isOver() && s.best.results < d.completed
 	d.setLongest(s.best)

@@ -25,7 +25,6 @@ func (d *Diagnosis) mixes(a, b int32) []outcome { return d.edited(edit{base: -1,
 
 // edited returns nil if there is no Editor. The caller must not change the list.
 func (d *Diagnosis) edited(e edit) []outcome {
-	const bytesPerWork = 16
 	list, isCached := d.edits[e]
 	if isCached || d.Editor == nil {
 		return list
@@ -40,7 +39,7 @@ func (d *Diagnosis) edited(e edit) []outcome {
 	default:
 		edits = jsonstate.Merges(d.Editor.Text(e.base), mine, theirs)
 	}
-	d.Work -= (2 + len(edits)) * (1 + len(theirs)/bytesPerWork)
+	d.Spend(int64(2+len(edits)) * int64(taskWork+len(theirs)/2))
 	for _, one := range edits {
 		if state := d.Editor.State(one.Text); state >= 0 {
 			list = append(list, outcome{state: state, manner: one.Manner})

@@ -168,7 +168,7 @@ func (d *Diagnosis) earlierStates(n *node, op, most int32) (list []chance) {
 			list = append(list, chance{op: op, since: past, depth: depth, cost: log2(depth)})
 		}
 	}
-	d.Work -= len(list) / 4
+	d.Spend(2 * int64(len(list)))
 	return list
 }
 
@@ -224,7 +224,7 @@ func (s *search) chancesOfRaces(n *node, x int32) (list []chance) {
 			list = append(list, c)
 		}
 	}
-	d.Work -= len(list) / 4
+	d.Spend(2 * int64(len(list)))
 	return list
 }
 
@@ -263,7 +263,7 @@ func (s *search) chancesOfRepeats(n *node, ready []int32) (list []chance) {
 			add(x, 1)
 		}
 	}
-	d.Work -= 2
+	d.Spend(2 * taskWork)
 	return list
 }
 

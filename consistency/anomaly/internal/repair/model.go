@@ -9,28 +9,31 @@ import (
 	"pinyon/engine/spec"
 )
 
-// The work of a task of a search, and of a step that is not cached. A unit is roughly a microsecond.
+// Work is in the units of a budget.Meter.
 const (
-	taskWork        = 1
-	localStepWork   = 3
-	programStepWork = 45
+	taskWork = 10 // of a task of a search
+	// cachingWork is what Next adds to the work of a step.
+	cachingWork = 15
 	// bytesPerStep is the size of a state that doubles the work of a step.
 	bytesPerStep = 600
 	// restartWork is charged when a program fails, since it may have to be started again.
-	restartWork = 100_000
+	restartWork = 1_000_000
 )
+
+// Spend counts work against the limit, and on the meter of the caller.
+func (d *Diagnosis) Spend(work int64) {
+	d.Work -= work
+	d.Charge(work)
+}
 
 // estimateStepWork sets the work of a step to that in a state like the given one.
 func (d *Diagnosis) estimateStepWork(state int32) {
 	if isSplit(state) {
 		return
 	}
-	d.stepWork = localStepWork
-	if d.IsProgram {
-		d.stepWork = programStepWork
-	}
-	d.stepWork += d.stepWork * len(d.Describe(state)) / bytesPerStep
-	d.Work -= d.stepWork
+	d.stepWork = d.StepWork + cachingWork
+	d.stepWork += d.stepWork * int64(len(d.Describe(state))) / bytesPerStep
+	d.Spend(d.stepWork)
 }
 
 func (d *Diagnosis) isRead(x int32) bool { return d.view.Read != nil && d.view.Read[x] }
@@ -57,7 +60,7 @@ func (d *Diagnosis) Next(state, op int32) []int32 {
 	move := spec.Move{State: state, Op: spec.ClassOf(d.Machine, op)}
 	next, isCached := d.cache[move]
 	if !isCached {
-		d.Work -= d.stepWork
+		d.Spend(d.stepWork)
 		// If the step also fails with its result, it is the state that the model does not expect.
 		if !d.guard(func() { next = d.step(state, op) }) && lacksResult && op < d.firstFailed() &&
 			d.guard(func() { d.step(state, op-int32(d.view.N)) }) {
@@ -85,7 +88,7 @@ func (d *Diagnosis) step(state, op int32) []int32 {
 // Why returns the model's reason to refuse op in a state. It is "" if op is legal there, or if the model gives none.
 func (d *Diagnosis) Why(state, op int32) (why string) {
 	if !d.isSpent() || state == d.State() {
-		d.Work -= d.stepWork
+		d.Spend(d.stepWork)
 		d.guard(func() { why = spec.WhyRefused(d.Machine, state, op) })
 	}
 	return why
@@ -109,7 +112,7 @@ func (d *Diagnosis) guard(ask func()) (finished bool) {
 				d.Failure = cause
 			}
 			if d.IsProgram {
-				d.Work -= restartWork
+				d.Spend(restartWork)
 			}
 		default:
 			panic(cause)

@@ -54,7 +54,7 @@ type search struct {
 	stalled      int // the tasks of this round that were run before a better order was found
 	hardestRound int // the most tasks of any of deadEnds
 	// spent is the work of all rounds, and spentStalled that of this one.
-	spent, spentStalled int
+	spent, spentStalled int64
 	standing
 	// onNewNode, unless it is nil, is called with each order that is tried.
 	onNewNode func(*node)
@@ -158,7 +158,7 @@ func (s *search) setGuide() {
 			s.place[n.op] = n.length
 		}
 	}
-	s.d.Work -= len(added) / 16
+	s.d.Spend(int64(len(added) / 2))
 }
 
 func (s *search) guideEnd() *node { return s.guide[len(s.guide)-1] }
@@ -174,7 +174,7 @@ func (s *search) isOver() bool { return len(s.queue) == 0 }
 // runTask runs the cheapest task, and reports whether that has ended a round. The search must not be over.
 func (s *search) runTask() (hasAdvanced bool) {
 	before := s.d.Work
-	s.d.Work -= taskWork
+	s.d.Spend(taskWork)
 	t := s.tasks[s.queue.Pop()]
 	t.run(s, t)
 	if s.best == s.guideEnd() {
@@ -236,7 +236,7 @@ func (s *search) goBackToRelevant(t task) {
 		if n.parent == nil || s.guideEnd().length-n.length >= maxLookBack {
 			return
 		}
-		s.d.Work--
+		s.d.Spend(taskWork)
 		if n.op != inserted && n.changes() && s.d.isRelevant(s.culprit, n.step()) {
 			s.push(task{run: (*search).listFaults, node: n.parent, cost: t.cost, next: n.length})
 			s.push(task{run: (*search).listFaults, node: n, cost: t.cost, next: n.length + 1})

@@ -80,7 +80,7 @@ func newTree(graph *order.Graph, initial int32, byReturn []int32) tree {
 
 // moveTo takes the frontier to another node, through the last ancestor that the two have in common.
 func (d *Diagnosis) moveTo(target *node) {
-	const movesPerWork = 16
+	const movesPerWork = 2
 	d.descent = d.descent[:0]
 	moves := 0
 	for ancestor := target; d.current != ancestor; moves++ {
@@ -100,7 +100,7 @@ func (d *Diagnosis) moveTo(target *node) {
 		}
 	}
 	d.current = target
-	d.Work -= moves / movesPerWork
+	d.Spend(int64(moves / movesPerWork))
 	for int(target.returned) < len(d.byReturn) && d.frontier.Placed[d.byReturn[target.returned]] {
 		target.returned++
 	}
@@ -108,12 +108,12 @@ func (d *Diagnosis) moveTo(target *node) {
 
 // chainsPerWork is how many chains of hard order can be looked at for one unit of work. Under a bound on staleness,
 // there are hundreds of them.
-const chainsPerWork = 24
+const chainsPerWork = 3
 
 // ready returns the completed operations that hard order allows after the node n.
 func (d *Diagnosis) ready(n *node) (ops []int32) {
 	d.moveTo(n)
-	d.Work -= d.chains / chainsPerWork
+	d.Spend(int64(d.chains / chainsPerWork))
 	for chain := range d.chains {
 		if x := d.frontier.Head(chain); x >= 0 && d.frontier.Ready(x) {
 			ops = append(ops, x)

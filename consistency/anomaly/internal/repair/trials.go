@@ -168,13 +168,13 @@ func (s *search) isStuckBeside(rival *search) bool { return s.spentStalled > 8*r
 
 // priority is least for the search that should have the next turn. One that has explained much gets more of the work.
 func (s *search) priority() int64 {
-	const headStart, maxWorth = 500, 64
-	weight := 16
+	const headStart, maxWorth = 5000, 64
+	weight := int64(16)
 	if s.Kind > Stale || s.WritesBack {
 		weight *= 2
 	}
 	if s.Name == AnyName {
 		weight *= 2
 	}
-	return int64((headStart + s.spentStalled + s.spent/8) * weight / (8 + min(s.worth, maxWorth)))
+	return (headStart + s.spentStalled + s.spent/8) * weight / int64(8+min(s.worth, maxWorth))
 }

@@ -25,8 +25,8 @@ func NamedAtSearchStop(e *cores.Explorer) *story.Story {
 	if x < 0 || !e.SeesLatest || !e.Completed(x) || !spec.NamesAnomalies(e.Subject.Machine(e.Context, e.View, false)) {
 		return nil
 	}
-	// Allow enough work for the two checks, however large the history is.
-	e.Work = max(e.Work, 100*e.View.N)
+	const checks = 25 // the story then trims the core, which takes more than the two
+	e.AllowChecks(checks)
 	e.Core = e.Cut(e.Closure(opset.Filter(e.Pool, func(y int32) bool { return e.ByReturn(y, x) <= 0 })))
 	if r := New(e, x); r != nil && e.Violates(e.Core) {
 		return r.Named()

@@ -72,8 +72,8 @@ func New(e *cores.Explorer, x int32) *Replay {
 }
 
 func (r *Replay) step(state, x int32) (int32, bool) {
-	r.Explorer.Case.Worked++
-	if r.Explorer.Work--; r.Explorer.Spent() {
+	r.Explorer.Charge(spec.StepWork)
+	if r.Explorer.Spent() {
 		return 0, false
 	}
 	return r.machine.Step(state, opset.IndexOf(r.ops, x))

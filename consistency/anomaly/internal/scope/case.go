@@ -4,6 +4,7 @@ package scope
 
 import (
 	"context"
+	"math"
 
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly/internal/opset"
@@ -20,9 +21,9 @@ type Case struct {
 	Level   consistency.Level
 	Oracles []order.Oracle
 	Recording
-	MaxWork int
+	MaxWork int64 // in the units of a budget.Meter
 
-	Worked        int           // towards MaxWork
+	Worked        int64         // towards MaxWork
 	Budget        budget.Budget // of the current explanation
 	Whole         *Scope        // of all keys; nil until it is needed
 	Revived       *spec.Subject // the result of WithFailed, once that has been called
@@ -30,6 +31,7 @@ type Case struct {
 	// HardWithoutHints says that a brief check without the hints would be in vain.
 	HardWithoutHints bool
 	Diagnoses        int // how often package causes has begun a search
+	DetailsInVain    int // how many of the checks that an explanation can do without have run out of work
 
 	keys  map[string][]int32 // positions in the Subject's View
 	reads *Measurement       // see MeasureReads
@@ -115,8 +117,22 @@ func (c *Case) WithFailed() *spec.Subject {
 	return c.Revived
 }
 
+// Charge counts work towards MaxWork, and on the meter of the current explanation.
+func (c *Case) Charge(work int64) {
+	c.Worked += work
+	c.Budget.Charge(work)
+}
+
+// WorkLeft returns what is left of MaxWork. Without that limit, it returns more than any check takes.
+func (c *Case) WorkLeft() int64 {
+	if c.MaxWork <= 0 {
+		return math.MaxInt64
+	}
+	return c.MaxWork - c.Worked
+}
+
 // OverLimit reports whether the explanations of c have used up MaxWork.
-func (c *Case) OverLimit() bool { return c.MaxWork > 0 && c.Worked >= c.MaxWork }
+func (c *Case) OverLimit() bool { return c.WorkLeft() <= 0 }
 
 // The most operations for which weaker levels are tried unasked: of registers,
 // which have fast paths at these levels, and of other objects.

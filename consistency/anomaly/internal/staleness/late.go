@@ -57,7 +57,7 @@ func WithLaterReads(s *story.Story) *story.Story {
 	later := e.Returns(completedReads(e, e.Pool))
 	later = later[slices.Index(later, suspect):]
 	sample := opset.Union(later[:min(len(later), cores.MaxOps)], opset.Last(later, cores.MaxOps))
-	o, kind := findOrder(e.ForDetail(), anyLag, withWrites(e, sample...))
+	o, kind := findOrder(e.ForDetail(sampleWork), anyLag, withWrites(e, sample...))
 	switch {
 	case kind == spec.Violation && isStale:
 		s.Detail = phrase.JoinNonEmpty("; ", s.Detail, "but lag alone does not explain the history")

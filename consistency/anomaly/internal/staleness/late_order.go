@@ -20,6 +20,12 @@ import (
 	"pinyon/internal/algo"
 )
 
+// The spare work of the checks that only make a lag exact, and of the one that tells whether lag is worth a closer look.
+const (
+	lagWork    = 3_000_000
+	sampleWork = 10_000_000
+)
+
 // anyLag is the level at which writes follow real time, and a read may see any earlier state.
 var anyLag = withinVersions(math.MaxInt32)
 
@@ -144,7 +150,7 @@ func (o *lateOrder) stalest() (read int32, bound time.Duration) {
 	algo.Sort32StableFunc(reads, func(a, b int32) int { return cmp.Compare(lagAsPlaced(b), lagAsPlaced(a)) })
 	read = -1
 	for moved, x := range reads {
-		if lagAsPlaced(x) <= bound || moved*len(o.ops) > cores.WorkLimit {
+		if lagAsPlaced(x) <= bound || moved*len(o.ops) > cores.MaxPass {
 			return read, max(bound, lagAsPlaced(x))
 		}
 		if late := lagAt(x, len(o.ops)-len(o.sightingOf(x).unseen)); late > bound {
@@ -168,7 +174,7 @@ func withWrites(e *cores.Explorer, reads ...int32) []int32 {
 // lag of s until the next smaller bound is violated. ok is false if a check stays undecided.
 func leastLag(e *cores.Explorer, s sighting) (least history.Lag, ok bool) {
 	least = s.lag
-	e = e.ForDetail()
+	e = e.ForDetail(lagWork)
 	lower := func(figure *int64, within func(int64) consistency.Level) bool {
 		for *figure > 0 {
 			o, kind := findOrder(e, within(*figure-1), withWrites(e, s.read))
@@ -186,14 +192,19 @@ func leastLag(e *cores.Explorer, s sighting) (least history.Lag, ok bool) {
 	return least, ok
 }
 
-// lagAmongAllWrites is leastLag for a read that has no order yet.
-func lagAmongAllWrites(e *cores.Explorer, read int32) (least history.Lag, ok bool) {
+// lagAmongAllWrites is leastLag for a read that has no order yet. The caller already knows that the read missed
+// knownVersions, so ok is also false if it has missed no more than those in some order.
+func lagAmongAllWrites(e *cores.Explorer, read int32, knownVersions int) (least history.Lag, ok bool) {
 	if !canMeasure(e) || !e.View.Read[read] {
 		return least, false
 	}
-	o, _ := findOrder(e.ForDetail(), anyLag, withWrites(e, read))
+	o, _ := findOrder(e.ForDetail(lagWork), anyLag, withWrites(e, read))
 	if o == nil {
 		return least, false
 	}
-	return leastLag(e, o.sightingOf(read))
+	s := o.sightingOf(read)
+	if s.lag.Versions <= int64(knownVersions) {
+		return least, false
+	}
+	return leastLag(e, s)
 }

@@ -34,7 +34,7 @@ func Measure(s *story.Story, u int32, newer []int32) {
 	if e.Subject.Transactional && e.Txns != nil && !e.HasCounters && e.Txns.Flaws == nil && !e.View.NoRealTime() {
 		newer = slices.Concat(newer, missedTransactions(e, x))
 	}
-	newer = opset.Union(slices.DeleteFunc(slices.Clone(newer), e.View.IsRewrite), []int32{u})
+	newer = opset.Union(slices.DeleteFunc(slices.Concat(newer, missedInString(e, x)), e.View.IsRewrite), []int32{u})
 	s.Stale = &story.Stale{Versions: len(newer)}
 	first := slices.MinFunc(newer, e.ByReturn)
 	if e.Gap(first, x) != "" {
@@ -67,10 +67,13 @@ func countAllMissed(s *story.Story) bool {
 		s.Stale = &story.Stale{Versions: int(age.Versions), Late: age.Time}
 		return true
 	}
-	least, ok := lagAmongAllWrites(e, s.Culprit)
 	// For a register or a transaction, the pattern has searched all writes, and other reads may prove a greater lag.
 	knowsVersions := e.Registers != nil || s.Cells != nil && e.Subject.Transactional
-	if ok && least.Versions > 0 && (!knowsVersions || int(least.Versions) > s.Stale.Versions) {
+	known := 0
+	if knowsVersions {
+		known = s.Stale.Versions
+	}
+	if least, ok := lagAmongAllWrites(e, s.Culprit, known); ok && int(least.Versions) > known {
 		s.Stale = &story.Stale{Versions: int(least.Versions), Late: int64(least.Time)}
 		return true
 	}
@@ -98,6 +101,32 @@ func missedTransactions(e *cores.Explorer, x int32) (missed []int32) {
 		}
 	}
 	return missed
+}
+
+// missedInString lists the writes that precede x, and are not in the string that x read, although they follow an update
+// that is. They can neither have been overwritten, nor have overwritten that update.
+func missedInString(e *cores.Explorer, x int32) []int32 {
+	r := e.Registers
+	if e.StringUpdates == nil || r.Found[x] < 0 {
+		return nil
+	}
+	key := e.View.Key[x]
+	text, _ := r.Appends.Text(r.Found[x])
+	initial, _ := r.Appends.Text(r.Held(r.Machine.Init(key)))
+	pieces, isUnique := e.StringUpdates.Split(text)
+	var mayBeSeen, seen []int32
+	for _, piece := range pieces {
+		updates := e.StringUpdates.ByPiece[scope.Element{Cell: key, Value: piece}]
+		mayBeSeen = append(mayBeSeen, updates...)
+		if isUnique && len(updates) == 1 && e.Completed(updates[0]) && piece != history.String(initial) {
+			seen = append(seen, updates[0])
+		}
+	}
+	if seen == nil {
+		return nil
+	}
+	later := e.Between([]int32{slices.MinFunc(seen, e.ByReturn)}, x)
+	return opset.Without(opset.Union(opset.Filter(later, e.IsWrite)), opset.Union(mayBeSeen))
 }
 
 // NameOldRead names the read of an old value by the path to it from the operation
