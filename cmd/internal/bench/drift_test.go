@@ -7,6 +7,7 @@ import (
 	"context"
 	"encoding/json"
 	"flag"
+	"io"
 	"math"
 	"os"
 	"runtime"
@@ -16,9 +17,11 @@ import (
 	"testing"
 	"time"
 
+	"pinyon"
 	"pinyon/bench/gen"
 	"pinyon/bench/replicas"
 	"pinyon/consistency"
+	"pinyon/consistency/report"
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
 )
@@ -41,13 +44,16 @@ type countedCost struct {
 // preparer makes a history, and returns its check under ctx.
 type preparer func(ctx context.Context) (benchedCheck, error)
 
-// driftCases are the README's rows (see bench/tables) at a small size, and the long register at its other two levels.
+// driftCases are the README's rows (see bench/tables) at a small size, the long register at its other two levels, and
+// violations with their explanations.
 func driftCases() map[string]preparer {
 	register := gen.Shape{Model: "register", Clients: 16, Ops: 2000}
 	long := gen.Shape{Model: "register", Clients: 16, Ops: 100_000}
 	bank := gen.Shape{Model: "own-bank", Clients: 16, Ops: 2000, Crash: .1}
 	hinted := bank
 	hinted.Hint = "instance"
+	appends := gen.Shape{Model: "kv", Clients: 50, Ops: 2000, Keys: 10, Appends: .95, Stale: true}
+	counter := gen.Shape{Model: "counter", Clients: 5, Ops: 2000, Slip: "lost"}
 	return map[string]preparer{
 		"register":                         generated(register, benchJob{}),
 		"long register":                    generated(long, benchJob{}),
@@ -57,6 +63,8 @@ func driftCases() map[string]preparer {
 		"bank without hints":               generated(bank, benchJob{MaxStates: 2000}),
 		"replicas":                         stockBehindReplicas,
 		"easy":                             generated(gen.Shape{Model: "kv", Clients: 20, Ops: 1000, Keys: 100}, benchJob{}),
+		"appends, explained":               explained(appends),
+		"counter, explained":               explained(counter),
 	}
 }
 
@@ -73,6 +81,23 @@ func generated(s gen.Shape, job benchJob) preparer {
 			return prepareCustomCheck(ctx, h, &job)
 		}
 		return builtinCheck(ctx, h, &job)
+	}
+}
+
+// explained does the work of "pinyon check" on a history that has been read: the verdict, and the text that explains it.
+func explained(s gen.Shape) preparer {
+	s.Seed = 1
+	s.Reads = .5
+	return func(ctx context.Context) (benchedCheck, error) {
+		h, err := s.History()
+		return func() (*spec.Verdict, error) {
+			r, err := pinyon.CheckRaw(ctx, h, pinyon.Options{Budget: time.Hour})
+			if err != nil {
+				return nil, err
+			}
+			r.Report.Context = ctx
+			return r.Report.Verdict, report.Text(io.Discard, &r.Report, report.Options{})
+		}, err
 	}
 }
 
@@ -128,7 +153,7 @@ func allocatesAsRecorded() bool {
 }
 
 func countCost(t *testing.T, prepare preparer) countedCost {
-	meter := &budget.Meter{Limit: math.MaxInt64, StepWork: 1}
+	meter := &budget.Meter{Limit: math.MaxInt64, StepWork: spec.StepWork}
 	check, err := prepare(budget.WithMeter(t.Context(), meter))
 	if err != nil {
 		t.Fatal(err)
