@@ -33,6 +33,7 @@ func TestManualHasBenchmarks(t *testing.T) {
 			"Treat differences below a factor of %v as noise.\n",
 		r.Commit, r.Porcupine, r.Machine, slices.Min(runs), slices.Max(runs), noise))
 	manual.Generated(t, "bench-built-in", parts["built-in"])
+	manual.Generated(t, "bench-explained", parts["explained"])
 	manual.Generated(t, "bench-custom", parts["custom"])
 	manual.Generated(t, "bench-fault-test", parts["fault-test"])
 	manual.Generated(t, "bench-replicas", parts["replicas"])

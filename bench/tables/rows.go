@@ -38,6 +38,7 @@ type job struct {
 	Level   string        `json:"level,omitempty"`
 	Oracles []string      `json:"oracles,omitempty"`
 	DropIn  bool          `json:"drop_in,omitempty"`
+	Whole   bool          `json:"whole,omitempty"`
 	Budget  time.Duration `json:"budget"`
 }
 
@@ -54,6 +55,13 @@ var tables = []table{{
 			gen.Shape{Model: "register", Ops: 2000, Clients: 8, Values: 5, Stale: true}),
 		builtIn("100 keys, 20 clients, 1,000 operations", gen.Shape{Model: "kv", Ops: 1000, Clients: 20, Keys: 100}),
 		builtIn("100 keys, 20 clients, 100,000 operations", gen.Shape{Model: "kv", Ops: 1e5, Clients: 20, Keys: 100}),
+	},
+}, {
+	name:    "explained",
+	columns: []string{"verdict", "whole command"},
+	rows: []row{
+		explained("five values, 8 clients", gen.Shape{Model: "register", Ops: 2000, Clients: 8, Values: 5}),
+		explained("appends on 10 keys, 50 clients", gen.Shape{Model: "kv", Ops: 2000, Clients: 50, Keys: 10, Appends: .95}),
 	},
 }, {
 	name:    "custom",
@@ -114,6 +122,17 @@ func builtIn(name string, s gen.Shape) row {
 	return row{name: name, verdict: verdictOf(s), shape: &s, checks: []check{
 		benchOne(job{Shape: s, File: historyFile, Budget: limit}),
 		limited("./rivals", historyFile),
+	}}
+}
+
+// explained plants a stale read, and measures the verdict alone beside all of "pinyon check".
+func explained(name string, s gen.Shape) row {
+	s.Seed = 1
+	s.Reads = .5
+	s.Stale = true
+	return row{name: name, verdict: "violation", checks: []check{
+		benchOne(job{Shape: s, Budget: longLimit}),
+		benchOne(job{Shape: s, Whole: true, Budget: longLimit}),
 	}}
 }
 
