@@ -22,9 +22,9 @@ func (j *job) advice() string {
 	switch {
 	case !spec.Opaque(j.Machine):
 		return ""
-	case j.resembles != "" && like == "": // the guided search has noticed that the model acts like a queue, say
+	case j.learned.resembles != "" && like == "": // the guided search has noticed that the model acts like a queue, say
 		return fmt.Sprintf("the model acts like a %s; if it is one, use the built-in model, or in Go set Like and "+
-			"Items, to get a fast path (docs/reference/models.md)", j.resembles)
+			"Items, to get a fast path (docs/reference/models.md)", j.learned.resembles)
 	case j.Rules.View.Read == nil && lacksHints:
 		return markReads + "; and " + recordHints
 	case j.Rules.View.Read == nil:

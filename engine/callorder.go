@@ -2,7 +2,7 @@ package engine
 
 // This file has the search in call order, which is Porcupine's algorithm: the depth-first search of Wing and Gong
 // ("Testing and Verifying Concurrent Objects", 1993) with the memo of Lowe ("Testing for linearizability", 2017). It
-// decides one object under one interval order. turns.go runs it, in turns with the general search.
+// decides one object under one interval order. callorder_strategy.go makes a strategy of it.
 //
 // The search keeps the unplaced operations in a linked list, sorted by call. An operation may come next if it was
 // called no later than the earliest return in the list. The search places the first such operation that is legal, and
@@ -33,12 +33,11 @@ type Calls struct {
 	// Step performs an operation, as in a spec.Machine. Equal states need equal numbers only if the same set of
 	// operations has led to them, because the memo compares no others.
 	Step func(state, op int32) (next int32, ok bool)
-	// WantedSteps is the number of further steps for which the caller will continue this search unless the history
-	// passes, to get its longest order. The search may take so many steps ahead of its turn.
-	WantedSteps int64
 
 	// The columns Info, Read and Idle of a history.View. Nil means false for every operation.
 	pending, read, idle []bool
+	// stepWork is the work of one call of Step, or 0 if Step charges the budget itself.
+	stepWork int64
 }
 
 // pauseIfSlowerThan returns a pause condition for run. It holds once the search has visited more than statesPerOp
@@ -128,7 +127,13 @@ func (s *callOrderSearch) run(b budget.Budget, pause func(*callOrderSearch) bool
 	if s.nextRank < 0 {
 		s.enterConfiguration()
 	}
+	const workPerTry = 2 // the step may be cached, and then reaches no model
+	charged := s.steps
 	for s.remaining > 0 {
+		b.Charge((s.steps - charged) * (workPerTry + s.stepWork))
+		charged = s.steps
+		b.Advance(len(s.trail), len(s.byRank))
+		b.Pause()
 		switch {
 		case b.Stopped():
 			return s.result(spec.Unknown, b.Why(0))

@@ -22,8 +22,8 @@ var callOrderN = flag.Int("callorder.n", 3000, "histories on which the search in
 func TestCallOrderEqualsBruteForce(t *testing.T) {
 	effort.Slow(t)
 	rng, count := rand.New(rand.NewPCG(21, 1)), map[bool]int{}
-	strategies := slices.DeleteFunc(slices.Clone(Strategies), func(r strategy) bool { return r.Name != "first-try" && r.Name != "call-order" })
-	later := slices.DeleteFunc(slices.Clone(Strategies), func(r strategy) bool { return r.Name == "first-try" })
+	strategies := slices.DeleteFunc(slices.Clone(Strategies), func(r strategy) bool { return r.Name != "call-order" })
+	later := slices.DeleteFunc(slices.Clone(Strategies), func(r strategy) bool { return r.Name == "call-order" })
 	for i := range *callOrderN {
 		m := spec.Model[int, deed, int]{Init: func() int { return 0 }, Step: func(s int, in deed, _ *int) (int, bool) { return odd(s, in) }}
 		if i%2 == 0 {

@@ -7,10 +7,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
-	"pinyon/engine/solver/guided"
-	"pinyon/engine/solver/jit"
 	"pinyon/engine/solver/paths"
-	"pinyon/engine/solver/walk"
 	"pinyon/engine/spec"
 	"pinyon/internal/witness"
 )
@@ -61,7 +58,7 @@ func Run(t Task) (plan.Outcome, error) {
 		return plan.Outcome{Part: spec.Part{Kind: spec.Vacuous, Ops: v.N, Reason: "no operation completed"}}, nil
 	}
 	j := newJob(t)
-	j.callOrder = takeFirstTry(t.Budget.Context())
+	j.firstTry = takeFirstTry(t.Budget.Context())
 	o, err := plan.Run(OrderStep, Strategies, t.Engine, j, t.Budget)
 	if j.checkClaim(&o); o.Budget != "" && o.Budget != budget.Cancelled {
 		o.Advice = j.advice()
@@ -79,37 +76,30 @@ func Confirm(t Task, ops []int32) error { return witness.Check(t.Budget, t.Rules
 // job is a Task with what its deciders have found out, so that none repeats the work.
 type job struct {
 	Task
-	gate            func(budget.Budget, []int32) error // Task.Gate
-	onSuspect       func(spec.Suspect)                 // Task.OnSuspect
-	can             spec.Capabilities                  // of the Machine
-	fast            paths.Problem                      // also knows the forms of hard order
-	built           *order.Graph
-	hinted          lazy[[]int32] // see hintedOrder
-	guessed         spec.Machine  // with the likeliest initial values
-	cells           lazy[*spec.CellUses]
-	register        lazy[*inferred]
-	takingTurns     lazy[bool]
-	jitLeads        lazy[bool]
-	realTime        lazy[*order.Clock]
-	allStates       int64  // Budget.States, before it is shared out
-	discardedStates int64  // states of a search that could not go on
-	resembles       string // see guided.Search.Resembles
+	gate        func(budget.Budget, []int32) error // Task.Gate
+	onSuspect   func(spec.Suspect)                 // Task.OnSuspect
+	can         spec.Capabilities                  // of the Machine
+	fast        paths.Problem                      // also knows the forms of hard order
+	built       *order.Graph
+	hinted      lazy[[]int32]      // see hintedOrder
+	guessed     lazy[spec.Machine] // with the likeliest initial values
+	cells       lazy[*spec.CellUses]
+	register    lazy[*inferred]
+	plainObject lazy[bool]
+	jitLeads    lazy[bool]
+	realTime    lazy[*order.Clock]
+	firstTry    *callOrderSearch // the search that the caller has begun, or nil; see FirstTry
+	learned     facts
+}
 
-	// Searches that ran out of their share.
-	paused, pausedRegister *search
-	callOrder              *callOrderSearch
-	guided                 *guided.Search
-	walk                   *walk.Walk
-	queue                  queueTurns
-	jit                    *jit.Search
-	limits                 shortLimits
-	missed                 missedWrites
-	hasYielded             bool // see byFixingTimeouts
-	yieldedToWalk          bool // see alongHintedOrder
+// facts are what the strategies have learned about a subhistory. They hold whichever strategy has found them.
+type facts struct {
+	longestOrder int    // the length of the longest legal order that has led to a dead end
+	resembles    string // the plain object that the model acts like, such as "queue", or ""
 }
 
 func newJob(t Task) *job {
-	j := &job{Task: t, can: spec.CapabilitiesOf(t.Machine), allStates: t.Budget.States}
+	j := &job{Task: t, can: spec.CapabilitiesOf(t.Machine)}
 	// Strategies copy j.Task to ask other questions, whose orders and suspects say nothing about this one.
 	j.gate = t.Gate
 	j.Gate = nil
@@ -132,6 +122,9 @@ func (l *lazy[T]) get(compute func() T) T {
 	return l.value
 }
 
+// Operations implements plan.Problem.
+func (j *job) Operations() int { return j.Rules.View.N }
+
 // SetBudget implements plan.Problem.
 func (j *job) SetBudget(b budget.Budget) { j.Budget, j.fast.Budget = b, b }
 
@@ -153,8 +146,20 @@ func (j *job) graph() *order.Graph {
 	r, v := j.Rules, j.Rules.View
 	if in, out, ok := j.fast.Intervals(); ok {
 		j.built = order.NewIntervalGraph(r.Hard, v.Info, v.Call, in, out)
-	} else if j.built = order.NewGraph(v.N, r.Hard, v.Info, v.Call, j.Budget.Stopped); j.built == nil {
-		j.Budget.Check()
+		return j.built
+	}
+	// With bridges this takes far more than a pass over the history, so it must keep to the turns. Another search may
+	// finish the graph during a pause.
+	b := j.Budget
+	mustStop := func() bool {
+		b.Pause()
+		return j.built != nil || b.Stopped()
+	}
+	if g := order.NewGraph(v.N, r.Hard, v.Info, v.Call, mustStop); g != nil {
+		j.built = g
+	}
+	if j.built == nil {
+		b.Check()
 	}
 	return j.built
 }

@@ -52,10 +52,9 @@
 //
 // # Custom models
 //
-// A custom model may offer nothing but its steps, and no order of search wins on all such models. So several take turns
-// (turns.go): this search, Porcupine's, the guided search, and a search of a register that is guessed from a few steps
-// (inferred.go). The general and the guided search get more of a turn the farther they are ahead of Porcupine's, so
-// that they add little to a violation that only Porcupine's search can prove.
+// A custom model may offer nothing but its steps, and no order of search wins on all such models. So several take
+// turns: this search, Porcupine's (callorder.go), the guided search, and a search of a register that is guessed from a few
+// steps (inferred.go).
 //
 // Such guesses step the model in states that perhaps no legal order reaches. They run inside spec.Speculate, where a
 // panic ends the attempt and never counts as a rejected step.
@@ -107,8 +106,8 @@ package engine
 //
 //   - Task.Engine selects the strategies to try. Task.Acyclic says that the order step (contradiction.go) need not run.
 //     Task.Guess, if set, makes a machine with guessed initial values (initial.go). Task.Window serves window.go.
-//   - Strategies are methods of job. job.can holds the machine's capabilities, and job.paused the general search while
-//     it is paused. job.fast is the subhistory as the fast paths take it; it also checks witnesses, and knows whether
+//   - Strategies are methods of job. job.can holds the machine's capabilities.
+//     job.fast is the subhistory as the fast paths take it; it also checks witnesses, and knows whether
 //     hard order is one interval order (Intervals). A field with a method get, such as job.hinted, is computed on first
 //     use and then kept in its field value.
 //   - Result.Deepest is the longest legal order that a search found. Result.Hopeless is a read that no write explains,

@@ -240,7 +240,7 @@ func randomOps(rng *rand.Rand) []op {
 	return ops
 }
 
-// TestResumedSearchGoesOn: a search that a limit stopped goes on as if it had
+// TestResumedSearchGoesOn: a search that was paused goes on as if it had
 // not been stopped, however often.
 func TestResumedSearchGoesOn(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 9))
@@ -250,11 +250,9 @@ func TestResumedSearchGoesOn(t *testing.T) {
 		p := Problem{View: r.View, Graph: order.NewGraph(r.View.N, r.Hard, r.View.Info, r.View.Call, nil), Machine: machine(ctx), Eager: true}
 		whole := Search(p, budget.Budget{})
 		b, _ := budget.Start(ctx, 0, 0, 0)
-		s := newSearch(p, b.Share(1))
-		part := s.run()
-		for limit := int64(2); part.Kind == spec.Unknown; limit += 1 + rng.Int64N(5) {
+		var part Result
+		for s := b.NewSearch(func() { part = Search(p, b) }); !s.Resume(1 + rng.Int64N(200)); {
 			stopped++
-			part = s.resume(b.Share(limit))
 		}
 		states, bytes := b.Progress()
 		if part.Kind != whole.Kind || part.States != whole.States || !slices.Equal(part.Witness, whole.Witness) || states != whole.States || bytes != 0 {

@@ -17,7 +17,6 @@ import (
 	"cmp"
 	"slices"
 
-	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
@@ -80,18 +79,9 @@ type fixing struct {
 // byFixingTimeouts is the strategy.
 func (j *job) byFixingTimeouts() (plan.Outcome, error) {
 	t := j.Task
-	// A plain step function has no fast path to keep, so the strategies that use the deadlines must not wait long.
-	like, _ := spec.Claim(j.Machine)
-	if !j.hasYielded && j.maxSteps() > 0 && spec.Opaque(j.Machine) && like == "" {
-		j.hasYielded = true
-		if !j.hasHints() {
-			return plan.Outcome{Part: spec.Part{Kind: spec.Unknown, Budget: budget.States}}, nil
-		}
-		// The walk is faster without deadlines as long as it gets ahead. But at a dead end, it then has to try every
-		// pending write since the start of the history.
-		if j.mayWalk() {
-			t.Budget = t.Budget.Share(smoothWalkStates(j.Rules.View.N))
-		}
+	// A plain step function has no fast path to keep, and without deadlines each timeout can double its search.
+	if like, _ := spec.Claim(j.Machine); spec.Opaque(j.Machine) && like == "" && !j.hasHints() {
+		j.Budget.EndTurn()
 	}
 	t.Rules = j.rulesWithoutExpiry()
 	t.LevelOrder = nil // short-limits has its own turn
@@ -232,7 +222,8 @@ func (f *fixing) violation(suspects []int32) plan.Outcome {
 func (j *job) explainLateWrite() *spec.Explanation {
 	if j.suitsJIT() {
 		s := j.newJIT(j.expiry())
-		isSlow := func() bool { return s.Steps() > 10*maxStatesToExplain || j.isBehind(s, j.jitShare()) }
+		const effort = 8
+		isSlow := func() bool { return s.Steps() > 10*maxStatesToExplain || j.statesOf(s) > earnedStates(s, effort) }
 		if o := j.continueJIT(s, isSlow); o.Kind == spec.Violation {
 			return o.Later.Explain()
 		}

@@ -47,19 +47,18 @@ func growingSet(path strategy) strategy {
 // are searched for an explanation. Its path explains only in words.
 const mostStale = 1000
 
-// afterSearch keeps a path for the histories at which the search has paused.
-func afterSearch(path strategy) strategy {
+// staleRegister adapts the strategy of the path for stale registers, which does not count as a fast path for
+// plan.Fast, and gives no reason if it declines.
+func staleRegister(path strategy) strategy {
 	r := path
 	r.Engines = plan.Auto
 	r.Applies = func(j *job) (bool, string) {
 		ok, _ := path.Applies(j)
-		return ok && j.paused != nil, ""
+		return ok, ""
 	}
 	r.Run = func(j *job) (plan.Outcome, error) {
 		o, err := path.Run(j)
-		if o.Kind != spec.Unknown {
-			o.States, o.Later.Costly = j.paused.memo.seen, j.Rules.View.N > mostStale
-		}
+		o.Later.Costly = j.Rules.View.N > mostStale
 		return o, err
 	}
 	return r

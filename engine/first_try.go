@@ -20,6 +20,7 @@ const firstTryStatesPerOp = 16
 // gives up. The first Task that is run under the returned context continues this search, and so must have the same
 // operations.
 func FirstTry(c Calls, b budget.Budget) (Result, context.Context) {
+	c.stepWork = b.StepWork()
 	s := newCallOrderSearch(c)
 	var res Result
 	if ranOut := b.Run(func() { res = s.run(b, pauseIfSlowerThan(firstTryStatesPerOp)) }); ranOut != "" {

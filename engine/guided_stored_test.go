@@ -70,7 +70,7 @@ func TestGuidedFollowsStoredValues(t *testing.T) {
 		h := o.history(rand.New(rand.NewPCG(46, 1)), workload{ops: ops, width: 8, pending: 0.02})
 		_, task := o.task(t, h, "", false)
 		j := newJob(task)
-		j.Budget.States = stallDivisor * statesPerOp * ops
+		j.Budget.States = statesPerOp * ops
 		got, _ := j.byGuidedSearch()
 		if got.Kind != spec.Consistent || got.States > statesPerOp*ops {
 			t.Errorf("object %d (%s): %v after %d states", i, o.name, got.Kind, got.States)
@@ -131,7 +131,7 @@ func TestProbeMayPanic(t *testing.T) {
 	h.Ops = append(h.Ops, history.Op[request, answer]{Process: ops, F: "call", In: setUp, Invoke: 0, Return: 0})
 	_, task := o.task(t, h, "", false)
 	j := newJob(task)
-	j.Budget.States = stallDivisor * ops
+	j.Budget.States = ops
 	if got, _ := j.byGuidedSearch(); got.Kind != spec.Consistent {
 		t.Errorf("%v after %d states", got.Kind, got.States)
 	}
@@ -153,7 +153,7 @@ func TestGuidedRetriesSlowRead(t *testing.T) {
 	}
 	_, task := ownObjects[5].task(t, h, "", false)
 	j := newJob(task)
-	j.Budget.States = stallDivisor * 10 * others
+	j.Budget.States = 10 * others
 	if got, _ := j.byGuidedSearch(); got.Kind != spec.Consistent {
 		t.Errorf("%v after %d states", got.Kind, got.States)
 	}
@@ -165,7 +165,7 @@ func TestGuidedReadsLongText(t *testing.T) {
 	o := encodingObjects[5]
 	_, task := o.task(t, o.history(rand.New(rand.NewPCG(46, 5)), workload{ops: ops, width: 12}), "", false)
 	j := newJob(task)
-	j.Budget.States = stallDivisor * ops
+	j.Budget.States = ops
 	if got, _ := j.byGuidedSearch(); got.Kind != spec.Consistent || got.States > ops {
 		t.Errorf("%v after %d states", got.Kind, got.States)
 	}

@@ -213,10 +213,10 @@ func TestGuidedGoesNearlyStraight(t *testing.T) {
 		o := ownObjects[c.object]
 		_, task := o.task(t, o.history(rand.New(rand.NewPCG(25, 2)), c.workload), "", false)
 		j := newJob(task)
-		j.Budget.States = stallDivisor * c.states * int64(c.ops)
+		j.Budget.States = c.states * int64(c.ops)
 		got, _ := j.byGuidedSearch()
-		if got.Kind != spec.Consistent || got.States > c.states*int64(c.ops) || j.resembles != c.resembles {
-			t.Errorf("%s %+v: %v after %d states; it resembles %q", o.name, c.workload, got.Kind, got.States, j.resembles)
+		if got.Kind != spec.Consistent || got.States > c.states*int64(c.ops) || j.learned.resembles != c.resembles {
+			t.Errorf("%s %+v: %v after %d states; it resembles %q", o.name, c.workload, got.Kind, got.States, j.learned.resembles)
 		}
 	}
 }

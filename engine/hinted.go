@@ -1,15 +1,16 @@
 package engine
 
-// This file has the three strategies that follow hints. Hints, such as the revision of each write, tell most of the
+// This file has the strategies that follow hints. Hints, such as the revision of each write, tell most of the
 // order in which a store executed the operations. Reading that order off them and replaying it on the model needs
 // neither a graph nor a search. The strategies are tried in this order:
 //
 //  1. inHintedOrder proposes the completed operations in the hinted order. job.hintedOrder (hinted_order.go) returns
 //     that order, or nil if it finds none.
 //  2. nearHintedOrder makes local changes where that order is illegal (hinted_repair.go).
-//  3. alongHintedOrder keeps the order, and lets the other strategies insert the pending operations.
+//  3. pathsAlongHints keeps the order, and lets the fast paths insert the pending operations.
+//  4. searchAlongHints lets all strategies do that.
 //
-// All three only guess, and the plan checks the guess. If the hints contradict each other, the times or the values,
+// They all only guess, and the plan checks the guess. If the hints contradict each other, the times or the values,
 // no guess holds, and the later strategies find the violation.
 
 import (
@@ -51,35 +52,27 @@ func (j *job) mayRepairHintedOrder() bool {
 
 func (j *job) nearHintedOrder() (plan.Outcome, error) { return j.propose(newOrderRepair(j).run()), nil }
 
-// mayFitPendingOps reports whether alongHintedOrder applies. It is false for registers, whose pending updates
+// mayFitPendingOps reports whether pathsAlongHints applies. It is false for registers, whose pending updates
 // nearHintedOrder has already tried.
 func (j *job) mayFitPendingOps() bool {
 	return j.mayFollowHints() && j.can.Tokens == nil && slices.Contains(j.Rules.View.Info, true) && j.oneKey() &&
 		j.hintedOrder() != nil
 }
 
-// alongHintedOrder lets the other strategies place the pending operations. Many of them need hard order to be one
+func (j *job) pathsAlongHints() (plan.Outcome, error) { return j.alongHintedOrder(plan.Fast), nil }
+
+// maySearchAlongHints is false if a solver takes the hints as they are, since that can prove a violation too.
+func (j *job) maySearchAlongHints() bool { return j.mayFitPendingOps() && !j.solverTakesHints() }
+
+func (j *job) searchAlongHints() (plan.Outcome, error) { return j.alongHintedOrder(plan.Auto), nil }
+
+// alongHintedOrder lets the strategies of an engine place the pending operations. Many of them need hard order to be one
 // interval order, which hints and real time together are not. So it runs the table again, under an interval order that
 // follows the hints.
-func (j *job) alongHintedOrder() (plan.Outcome, error) {
+func (j *job) alongHintedOrder(engine plan.Engine) plan.Outcome {
 	t := j.Task
 	t.Rules = j.rulesAlongHints()
-	t.Engine = plan.Auto
-	yields := false
-	switch {
-	case j.solverTakesHints():
-		t.Engine = plan.Fast // the solver will get its turn anyway, and can then prove a violation too
-	case j.yieldedToWalk:
-		if share := j.maxSteps(); share > 0 {
-			t.Budget = t.Budget.Share(share / 4) // the searches start one turn late, and cannot prove a violation
-		}
-	case j.mayWalk():
-		// The same goes for the walk. But it gets lost where a wrong choice shows only much later, as in a queue. So
-		// this strategy asks for another turn, in which it runs the whole table.
-		t.Engine = plan.Fast
-		yields = j.Engine.Has(plan.Auto) && j.maxSteps() > 0
-		j.yieldedToWalk = yields
-	}
+	t.Engine = engine
 	t.Mute = true // a violation of this stricter order means nothing, and needs no explanation
 	t.Guess = nil // nor are unknown initial values guessed here
 	// These three would bring back the order of the level.
@@ -92,10 +85,7 @@ func (j *job) alongHintedOrder() (plan.Outcome, error) {
 	}
 	result.States = o.States
 	result.Budget = o.Budget
-	if yields && o.Kind == spec.Unknown && o.Budget == "" {
-		result.Budget = budget.States
-	}
-	return result, nil
+	return result
 }
 
 // solverTakesHints reports whether one of the solvers can work with hard order as it is. That for sums can if the

@@ -20,8 +20,8 @@ func (j *job) seemsRegister() bool {
 		in, out, ok := j.fast.Intervals()
 		// The guess serves the search's rules about reads, which are off unless Eager is set. A model that marks
 		// its reads already helps the search. It is worth a guess only if it is a custom model that says nothing
-		// else, which is when several searches take turns (turns.go).
-		if !ok || !j.Eager || j.Rules.View.Read != nil && !j.takesTurns() {
+		// else.
+		if !ok || !j.Eager || j.Rules.View.Read != nil && !j.isPlainObject() {
 			return nil
 		}
 		// Inference tries operations in states that they may never meet. Speculate gives up if the model panics there.
@@ -29,16 +29,6 @@ func (j *job) seemsRegister() bool {
 		spec.Speculate(func() { register = infer(j.Rules.View, j.Machine, in, out, j.Budget) })
 		return register
 	}) != nil
-}
-
-// registerShare returns the states for the first turn: enough for an easy history, or 0 for the whole budget if no
-// other search is waiting. It counts configurations, where the other searches of turns.go count steps of the model,
-// because the guessed register takes no such steps.
-func (j *job) registerShare() int64 {
-	if !j.takesTurns() {
-		return 0
-	}
-	return 1000 + 3*int64(j.Rules.View.N)
 }
 
 // registerProblem returns the input of the general search, with the guessed register as its machine.
@@ -49,7 +39,7 @@ func (j *job) registerProblem() Problem {
 	return Problem{View: &view, Graph: j.graph(), Soft: j.Rules.Soft, Machine: register, Eager: true}
 }
 
-// asRegister starts or continues the search of the guessed register.
+// asRegister searches the guessed register.
 func (j *job) asRegister() (o plan.Outcome, err error) {
 	register := j.register.value
 	if register.hopeless() && j.Mute {
@@ -60,9 +50,7 @@ func (j *job) asRegister() (o plan.Outcome, err error) {
 		o.Proof = &spec.Proof{Kind: spec.ProofExhausted}
 	} else {
 		register.size = spec.BytesOf(j.Machine) // the model's tables still count against the memory budget
-		const noStepLimit = 0
-		// This runs the general search, and keeps it in j.pausedRegister if it runs out of its share.
-		o = j.startOrResume(&j.pausedRegister, j.registerProblem, noStepLimit)
+		o = j.search(j.registerProblem())
 	}
 	// prove compares the guess with the model, in every state that each operation can meet.
 	if o.Kind == spec.Violation && !register.prove(j.Budget) {

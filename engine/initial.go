@@ -25,14 +25,13 @@ func (j *job) canGuessInitialValue() bool {
 		return false
 	}
 	// The result is nil if the model has no initial values to guess.
-	j.guessed = j.Guess(spec.GuessLikeliest)
-	return j.guessed != nil
+	return j.guessed.get(func() spec.Machine { return j.Guess(spec.GuessLikeliest) }) != nil
 }
 
 // byInitialValues decides the subhistory with the likeliest initial values, and if that fails, with each other value.
 func (j *job) byInitialValues() (plan.Outcome, error) {
 	task := j.Task
-	task.Machine = j.guessed
+	task.Machine = j.guessed.value
 	task.Mute = true // an explanation would hold for one value only
 	task.Guess = nil
 	task.Acyclic = true // the order step has run
@@ -43,7 +42,7 @@ func (j *job) byInitialValues() (plan.Outcome, error) {
 	case !j.oneKey():
 		return plan.CannotTell(""), nil // every combination of values would have to be tried
 	}
-	for _, guess := range otherInitialValues(j.guessed, j.Rules) {
+	for _, guess := range otherInitialValues(j.guessed.value, j.Rules) {
 		task.Machine = j.Guess(guess)
 		o, err := Run(task)
 		if err != nil || o.Kind != spec.Violation {

@@ -29,10 +29,10 @@ type limitedJIT struct {
 	limit time.Duration
 }
 
-// shortLimits is what that strategy keeps between its turns.
+// shortLimits is the state of that strategy.
 type shortLimits struct {
 	running   []limitedJIT  // from the shortest limit on
-	nextLimit time.Duration // 0 before the first turn; negative if no further limit is worth trying
+	nextLimit time.Duration // negative if no further limit is worth trying
 	effort    int64         // grows with each round
 	states    int64
 }
@@ -40,8 +40,10 @@ type shortLimits struct {
 const (
 	limitGrowth    = 4 // from one limit to the next
 	maxRunningJITs = 3
-	// In the first round, a JIT search may take statesPerStage for each stage that it has passed, and for headStartStages
-	// more. So one that is stuck early costs little.
+	// workPerJITStep is in the units of a budget.Meter. The steps of the model come on top.
+	workPerJITStep = 5
+	// In the first round of short-limits, a JIT search may take statesPerStage for each stage that it has passed, and for
+	// headStartStages more. So one that is stuck early costs little.
 	statesPerStage  = 32
 	headStartStages = 100
 	// maxKeptConfigurations limits those that an explanation lists.
@@ -80,47 +82,40 @@ func (j *job) stepsPerState() int64 {
 // statesOf returns the work of s so far.
 func (j *job) statesOf(s *jit.Search) int64 { return s.Steps() / j.stepsPerState() }
 
-// jitShare returns the states for the first turn of these strategies.
-func (j *job) jitShare() int64 { return 8 * statesPerStage * int64(headStartStages+j.Rules.View.N) }
-
-// isBehind reports whether s has taken more of a share than it has earned by making progress.
-func (j *job) isBehind(s *jit.Search, share int64) bool {
-	return j.statesOf(s) > share/int64(headStartStages+j.Rules.View.N)*int64(headStartStages+s.Progress())
+// earnedStates returns how many states s may have taken for its progress so far, at some multiple of the usual effort.
+func earnedStates(s *jit.Search, effort int64) int64 {
+	return effort * statesPerStage * int64(headStartStages+s.Progress())
 }
 
 // byJIT is the strategy "configurations".
 func (j *job) byJIT() (plan.Outcome, error) {
-	s := j.jit
-	j.jit = nil // a JIT search that the budget interrupts must not be continued
-	if s == nil {
-		s = j.newJIT(j.expiry())
-	}
-	o := j.continueJIT(s, func() bool {
-		if share := j.maxSteps(); share > 0 {
-			// The search gets some steps regardless of its progress. Otherwise, an early hard spot in a long history
-			// would make it wait out the long turns of the other strategies.
-			const statesPerFreeStep = 16
-			freeSteps := share / statesPerFreeStep
-			return s.Steps() > freeSteps && j.isBehind(s, share)
-		}
-		return j.Budget.States > 0 && j.statesOf(s) > j.Budget.States
-	})
-	if o.Budget == budget.States {
-		j.jit = s
-	}
+	s := j.newJIT(j.expiry())
+	o := j.continueJIT(s, func() bool { return j.Budget.Spent(j.statesOf(s), 0) })
 	if o.Kind == spec.Violation && !j.hasExpiry() {
 		o.NeedsNoExpiry = true // only hints can have ended the chance of a pending write
 	}
 	return o, nil
 }
 
-// continueJIT runs s until it has a verdict, cannot go on, or is paused. A pause counts as running out of states.
-func (j *job) continueJIT(s *jit.Search, pause func() bool) (o plan.Outcome) {
-	statesBefore := j.statesOf(s)
+// continueJIT runs s until it has a verdict, cannot go on, or isEnough returns true, which counts as running out of
+// states.
+func (j *job) continueJIT(s *jit.Search, isEnough func() bool) (o plan.Outcome) {
+	charged := s.Steps()
+	reported := j.statesOf(s)
 	// A JIT search must keep its unfinished layers, so it leaves most of the memory to the searches that can forget.
 	isTooLarge := func() bool { return j.Budget.Crowded() || j.Budget.Spent(0, 2*maxRunningJITs*s.Bytes()) }
-	o.Kind = s.Decide(func() bool { return isTooLarge() || pause() })
-	j.Budget.Report(j.statesOf(s)-statesBefore, 0)
+	o.Kind = s.Decide(func() bool {
+		const reportInterval = 1024 // states between two reports of progress
+		if states := j.statesOf(s); states >= reported+reportInterval {
+			j.Budget.Report(states-reported, 0)
+			reported = states
+		}
+		j.Budget.Charge(workPerJITStep * (s.Steps() - charged))
+		charged = s.Steps()
+		j.Budget.Advance(s.Progress(), j.Rules.View.N)
+		j.Budget.Pause()
+		return isTooLarge() || isEnough()
+	})
 	o.States = j.statesOf(s)
 	o.Engine = JITEngine
 	switch {
@@ -194,18 +189,12 @@ func firstLimit(v *history.View) time.Duration {
 
 // byShortLimits is the strategy "short-limits".
 func (j *job) byShortLimits() (plan.Outcome, error) {
-	l := j.limits
-	j.limits = shortLimits{} // searches that the budget interrupts must not be continued
-	if l.nextLimit == 0 {
-		l = shortLimits{nextLimit: firstLimit(j.Rules.View), effort: 1}
-	}
+	l := shortLimits{nextLimit: firstLimit(j.Rules.View), effort: 1}
 	for {
 		o := j.tryLimits(&l)
 		o.States = l.states
 		l.effort *= 4
-		// A turn is one round, unless the strategy has been given the whole budget.
-		if o.Budget != budget.States || j.maxSteps() > 0 || j.Budget.Spent(l.states, 0) {
-			j.limits = l
+		if o.Budget != budget.States || j.Budget.Spent(l.states, 0) {
 			return o, nil
 		}
 	}
@@ -219,7 +208,7 @@ func (j *job) tryLimits(l *shortLimits) plan.Outcome {
 		others := l.states - j.statesOf(s.Search)
 		o := j.continueJIT(s.Search, func() bool {
 			// Each longer limit gets half as much, since the shortest is the first to name a suspect.
-			earned := l.effort * statesPerStage * int64(headStartStages+s.Progress()) >> i
+			earned := earnedStates(s.Search, l.effort) >> i
 			return j.statesOf(s.Search) > earned || j.Budget.Spent(others+j.statesOf(s.Search), 0)
 		})
 		l.states = others + j.statesOf(s.Search)

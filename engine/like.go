@@ -52,8 +52,12 @@ func (j *job) checkClaim(o *plan.Outcome) {
 	}
 }
 
-// claimStallStates is the number of states that longLegalOrder may spend without getting further.
-const claimStallStates = 1000
+// The states that longLegalOrder may spend: in all, for each operation, and without getting further.
+const (
+	claimStates      = 16_000
+	claimStatesPerOp = 8
+	claimStallStates = 1000
+)
 
 // longLegalOrder returns the longest order that the guided search (guided.go) finds to be legal in the model. That
 // search guesses an order from the values that outputs show. Here it follows real time, whatever the level is,
@@ -68,7 +72,7 @@ func (j *job) longLegalOrder(unlimited bool) []int32 {
 		}
 	}
 	b := j.Budget
-	b.States = j.guidedShare() // what the guided search gets for its first turn as a strategy
+	b.States = claimStates + claimStatesPerOp*int64(v.N)
 	stall := int64(claimStallStates)
 	if unlimited {
 		b.States = 0

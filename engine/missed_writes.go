@@ -10,55 +10,39 @@ package engine
 import (
 	"slices"
 
-	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/jit"
 	"pinyon/engine/spec"
 )
 
-// missedWrites is what the strategy keeps between its turns.
-type missedWrites struct {
-	search *jit.Search
-	margin int   // by how many writes the bound is tighter than the level implies
-	states int64 // of the searches with smaller margins
-}
-
 func (j *job) mayCountMissedWrites() bool {
 	return j.can.Recent != nil && j.Eager && j.oneKey() && j.writesClock() != nil
 }
 
-func (j *job) missedWritesShare() int64 {
-	return statesPerStage * int64(headStartStages+j.Rules.View.N)
-}
-
 func (j *job) byMissedWrites() (plan.Outcome, error) {
-	m := j.missed
-	j.missed = missedWrites{} // a search that the budget interrupts must not be continued
 	versions, _ := j.can.Recent.Versions()
-	for m.margin < versions {
-		if m.search == nil {
-			m.search = jit.New(j.atVersions(versions - 1 - m.margin))
-		}
-		o := j.continueJIT(m.search, func() bool { return j.Budget.Spent(m.states+j.statesOf(m.search), 0) })
-		o.States += m.states
+	var states int64 // of the searches that have ended
+	// The margin is the number of writes by which the bound is tighter than the level implies.
+	for margin := 0; margin < versions; margin = 2*margin + 1 {
+		s := jit.New(j.atVersions(versions - 1 - margin))
+		o := j.continueJIT(s, func() bool { return j.Budget.Spent(states+j.statesOf(s), 0) })
+		states += o.States
+		o.States = states
 		switch {
 		case o.Kind == spec.Consistent:
 			j.delayReads(o.Witness)
 			if Confirm(j.Task, o.Witness) != nil {
-				m = missedWrites{margin: 2*m.margin + 1, states: o.States}
 				continue
 			}
-		case o.Kind == spec.Violation && m.margin > 0:
-			o = plan.Outcome{Part: spec.Part{Kind: spec.Unknown, States: o.States}}
+		case o.Kind == spec.Violation && margin > 0:
+			o = plan.Outcome{Part: spec.Part{Kind: spec.Unknown, States: states}}
 		case o.Kind == spec.Violation:
-			o.Later.Explain = func() *spec.Explanation { return j.explainMissedWrites(m.search) }
-		case o.Budget == budget.States:
-			j.missed = m
+			o.Later.Explain = func() *spec.Explanation { return j.explainMissedWrites(s) }
 		}
 		return o, nil
 	}
-	return plan.Outcome{Part: spec.Part{Kind: spec.Unknown, States: m.states}}, nil
+	return plan.Outcome{Part: spec.Part{Kind: spec.Unknown, States: states}}, nil
 }
 
 // atVersions returns the problem in which a read has no predecessors, but may miss at most mayMiss writes.

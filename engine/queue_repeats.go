@@ -5,11 +5,10 @@ package engine
 //
 // The fast path for queues also copes with repeated elements, by trying matchings of dequeues to enqueues. That does
 // not depend on the number of clients, and it gives a small counterexample, which `pinyon verify` can check. But if the
-// elements have many copies, it seldom succeeds, and is slow to give up. Then it is put off until the first turn of
-// package fifo has found no linearization.
+// elements have many copies, it seldom succeeds, and is slow to give up. It then has a later place in the table, under
+// the name queue-copies.
 
 import (
-	"pinyon/engine/budget"
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/fifo"
 	"pinyon/engine/solver/paths"
@@ -20,18 +19,11 @@ import (
 // manyCopies is the average number of enqueues of one element above which the fast path is put off.
 const manyCopies = 8
 
-// queueTurns is what the strategy keeps between its turns.
-type queueTurns struct {
-	search       *fifo.Search
-	pathIsPutOff bool // the fast path has yet to be tried
-}
-
-// unlessManyCopies adapts the strategy of the fast path for queues, so that it can be put off.
+// unlessManyCopies adapts the strategy of the fast path for queues, so that it leaves such queues to queue-copies.
 func unlessManyCopies(path strategy) strategy {
 	r := path
 	r.Applies = func(j *job) (bool, string) {
-		j.queue.pathIsPutOff = j.Engine.Has(plan.Auto) && j.isQueueWithRepeats() && j.hasManyCopies()
-		if j.queue.pathIsPutOff {
+		if j.Engine.Has(plan.Auto) && j.isQueueWithManyCopies() {
 			return false, ""
 		}
 		return path.Applies(j)
@@ -39,10 +31,15 @@ func unlessManyCopies(path strategy) strategy {
 	return r
 }
 
-func (j *job) hasManyCopies() bool {
+func (j *job) isQueueWithManyCopies() bool {
+	if !j.isQueueWithRepeats() {
+		return false
+	}
 	a := j.fast.Accesses()
 	return algo.Count(a.Kind, func(kind spec.AccessKind) bool { return kind == spec.AccessAdd }) > manyCopies*a.Count
 }
+
+func (j *job) byQueuePath() (plan.Outcome, error) { return j.byPath(paths.Queue), nil }
 
 // isQueueWithRepeats reports whether the subhistory is one queue, under one interval order, to which some element is
 // added twice. It gives no reason if not, because the fast path has the same conditions and gives one.
@@ -56,26 +53,14 @@ func (j *job) queueProblem() fifo.Problem {
 	return fifo.Problem{Accesses: j.fast.Accesses(), Pending: j.Rules.View.Info, In: in, Out: out}
 }
 
-// queueShare prepares the search, and returns the states for its first turn. With few clients, a state costs far less
-// than one of the general search, so it gets up to four times as many.
-func (j *job) queueShare() int64 {
-	const chainsThatDoubleTheCost = 32
-	j.queue.search = fifo.New(j.queueProblem())
-	chains := int64(j.queue.search.Chains())
-	return 1 + 4*statesBeforeStuck(j.Rules.View.N)*chainsThatDoubleTheCost/(chainsThatDoubleTheCost+chains)
-}
-
-// byQueueSearch continues the search for one turn.
+// byQueueSearch is the strategy "queue-repeats".
 func (j *job) byQueueSearch() (plan.Outcome, error) {
-	found := j.queue.search.Run(j.Budget)
-	if found.Budget != budget.States {
-		j.queue.search = nil // frees its memory
-	}
-	wantsPath := found.Kind == spec.Unknown || found.Kind == spec.Violation && !j.Mute
-	if j.queue.pathIsPutOff && wantsPath {
-		j.queue.pathIsPutOff = false
+	found := fifo.New(j.queueProblem()).Run(j.Budget)
+	if found.Kind == spec.Violation && !j.Mute && j.isQueueWithManyCopies() { // the path has a better counterexample
 		o := plan.CannotTell("")
-		j.Budget.Run(func() { o = j.byPath(paths.Queue) }) // if it is interrupted, a violation still stands
+		j.Budget.WithoutPause(func() {
+			j.Budget.Run(func() { o = j.byPath(paths.Queue) }) // if it is interrupted, the violation still stands
+		})
 		if o.Kind != spec.Unknown {
 			return o, nil
 		}

@@ -88,7 +88,7 @@ type search struct {
 	frames                  []frame
 	childs                  []child // of all frames, one after the other
 	result                  Result
-	steps, maxSteps         int64 // of the machine; it pauses beyond maxSteps, unless that is 0
+	longestOrder            *int // if not nil, it is raised to the length of result.Deepest
 	reported, reportedBytes int64
 }
 
@@ -148,11 +148,9 @@ func (s *search) objects() {
 	}
 }
 
-func (s *search) run() Result { return s.inTime(s.begin) }
-
-// inTime runs a part of the search, which a step may interrupt.
-func (s *search) inTime(part func() Result) (r Result) {
-	if ranOut := s.budget.Run(func() { r = part() }); ranOut != "" {
+// run runs the search, which a step may interrupt.
+func (s *search) run() (r Result) {
+	if ranOut := s.budget.Run(func() { r = s.begin() }); ranOut != "" {
 		return s.finish(spec.Unknown, ranOut)
 	}
 	return r
@@ -170,12 +168,17 @@ func (s *search) begin() Result {
 	return s.walk()
 }
 
-// resume goes on where a limit stopped the search, with another budget. That a
-// machine that watches saw nothing else meanwhile is for the caller to know.
-func (s *search) resume(b budget.Budget) Result {
-	s.budget = b
-	b.Report(0, s.memo.held()) // finish gave it back
-	return s.inTime(s.walk)
+// pause waits for the next turn if this one is over. Other searches may use the machine's Watcher in the meantime, so it
+// is then told again what is placed.
+func (s *search) pause() {
+	s.budget.Advance(len(s.trail), s.View.N)
+	if !s.budget.Pause() || s.watcher == nil {
+		return
+	}
+	s.watcher.Restart()
+	for _, p := range s.trail {
+		s.watcher.Placed(p.op)
+	}
 }
 
 func (s *search) walk() Result {
@@ -206,6 +209,11 @@ func (s *search) advance() bool {
 		fr := &s.frames[len(s.frames)-1]
 		s.undo(int(fr.trail))
 		if fr.next == fr.end && !fr.widened {
+			if lanes := len(s.optional.lanes); lanes > 0 { // it may go back a long way, and look at all of them each time
+				s.budget.Charge(int64(lanes) / 4)
+				s.pause()
+				s.budget.Check()
+			}
 			s.childs = append(s.childs[:fr.first], s.optionalChildren(s.childs[fr.first:], fr.blocked)...)
 			fr.end, fr.widened = int32(len(s.childs)), true
 		}
@@ -258,7 +266,6 @@ func (s *search) isDead(x int32) bool {
 }
 
 func (s *search) step(state, op int32) (int32, bool) {
-	s.steps++
 	s.budget.Charge(2) // the step may be cached, and then reaches no model
 	return s.Machine.Step(state, op)
 }
@@ -463,8 +470,9 @@ func (s *search) pack() []byte {
 func (s *search) over() string {
 	n := s.memo.seen
 	s.budget.Charge(10 + int64(len(s.Graph.Chains))/2) // for each state, the search looks at every chain
+	s.pause()
 	switch {
-	case s.maxSteps > 0 && s.steps > s.maxSteps, s.budget.States > 0 && n >= s.budget.States:
+	case s.budget.States > 0 && n >= s.budget.States:
 		return budget.States
 	case s.budget.Stopped():
 		return s.budget.Why(0)
@@ -517,6 +525,9 @@ func (s *search) deepest() {
 	}
 	s.result.Deepest = s.order(s.result.Deepest[:s.kept]) // a search that goes back a little copies a little
 	s.kept = len(s.trail)
+	if s.longestOrder != nil {
+		*s.longestOrder = max(*s.longestOrder, len(s.trail))
+	}
 	s.result.DeepestState = make(map[int32]int32, len(s.state))
 	for o, code := range s.codes {
 		s.result.DeepestState[code] = s.state[o]

@@ -100,7 +100,7 @@ func (j *job) byCells(solve func(r *order.Rules) spec.Part) plan.Outcome {
 // violation in its place, if it has a chance to.
 func (j *job) solved(part spec.Part, retell bool) plan.Outcome {
 	if part.Kind == spec.Unknown && part.Budget == "" && j.Budget.States > 0 && part.States > j.Budget.States {
-		part.Budget = budget.States // if that was only a share, the solver gets another turn
+		part.Budget = budget.States
 	}
 	o := plan.Outcome{Part: part}
 	if o.Placed = 0; retell && narrow(j.graph()) {

@@ -8,8 +8,8 @@ package engine
 //	Engines            the values of Task.Engine that include it; by default only plan.Auto
 //	Guesses            its orders may well be wrong: a wrong witness or a panic of the model ends only the attempt
 //	ChecksOrderItself  it may run before the order step
+//	Searches           it may take long, and so takes turns with the other searches
 //	Applies            whether to run it; by default always. plan.If adapts a plain predicate
-//	Share              the states for its first turn; by default the whole budget
 //	Run                the algorithm
 
 import (
@@ -30,9 +30,8 @@ var Strategies []strategy
 
 // Some strategies run the table again, so as an initializer of the variable it would refer to itself.
 func init() {
-	mayTakeLong := withTurnsWithoutHints(slices.Concat(solvers(), searches())) // see ignoring_hints.go
 	Strategies = slices.Concat(obvious(), withoutDeadlines(), beforeOrderStep(), initialValues(), fastPaths(),
-		alongLog(), withinDeadlines(), mayTakeLong)
+		alongLog(), withinDeadlines(), solvers(), searches())
 }
 
 // autoOrSearch are the engines that use the general search with all its rules.
@@ -50,8 +49,8 @@ func obvious() []strategy {
 // withoutDeadlines is the strategy of expiry.go. It comes early, because the tables that it runs have no bridges.
 func withoutDeadlines() []strategy {
 	return []strategy{{
-		Name: "fixing-timeouts", Proves: plan.Both, Guesses: true, ChecksOrderItself: true,
-		Applies: plan.If((*job).hasExpiry), Share: (*job).firstShare, Run: (*job).byFixingTimeouts,
+		Name: "fixing-timeouts", Proves: plan.Both, Guesses: true, ChecksOrderItself: true, Searches: true,
+		Applies: plan.If((*job).hasExpiry), Run: (*job).byFixingTimeouts,
 		Doc: "pending writes expire: runs this table without their deadlines, and then with late writes taken " +
 			"as completed or as lost (section 32)",
 	}}
@@ -60,8 +59,8 @@ func withoutDeadlines() []strategy {
 // withinDeadlines is the first strategy of jit.go.
 func withinDeadlines() []strategy {
 	return []strategy{{
-		Name: JITEngine, Proves: plan.Both, Guesses: true,
-		Applies: plan.If((*job).mayUseJIT), Share: (*job).jitShare, Run: (*job).byJIT,
+		Name: JITEngine, Proves: plan.Both, Guesses: true, Searches: true,
+		Applies: plan.If((*job).mayUseJIT), Run: (*job).byJIT,
 		Doc: "pending writes expire: goes through the history with the set of possible configurations (section 32)",
 	}}
 }
@@ -86,18 +85,22 @@ func beforeOrderStep() []strategy {
 			"hints allow, and inserts pending operations",
 	}, {
 		Name: "along-hints", Proves: plan.Pass, Engines: autoOrHints, Guesses: true, ChecksOrderItself: true,
-		Applies: plan.If((*job).mayFitPendingOps), Share: (*job).firstShare, Run: (*job).alongHintedOrder,
-		Doc: "the hinted order is illegal, not on a register: runs the fast paths to insert pending operations " +
-			"into it, or this table if the hints are no numbers or `walk` has had its turn",
+		Applies: plan.If((*job).mayFitPendingOps), Run: (*job).pathsAlongHints,
+		Doc: "the hinted order is illegal, not on a register: runs the fast paths to insert pending operations into it",
 	}}
 }
 
-// alongLog is the strategy of walk.go. It follows the fast paths, which explain a violation better.
+// alongLog lists the searches that fit pending operations into the order of the hints (walk.go, hinted.go). They follow
+// the fast paths, which explain a violation better.
 func alongLog() []strategy {
 	return []strategy{{
-		Name: "walk", Proves: plan.Both, Guesses: true,
-		Applies: plan.If((*job).mayWalk), Share: (*job).walkShare, Run: (*job).byWalk,
+		Name: "walk", Proves: plan.Both, Guesses: true, Searches: true,
+		Applies: plan.If((*job).mayWalk), Run: (*job).byWalk,
 		Doc: "over 50 operations, some pending, that hints sort: walks along the log (section 31)",
+	}, {
+		Name: "search-along-hints", Proves: plan.Pass, Engines: plan.Auto | plan.Hints, Guesses: true, Searches: true,
+		ChecksOrderItself: true, Applies: plan.If((*job).maySearchAlongHints), Run: (*job).searchAlongHints,
+		Doc: "as for `along-hints`, and no solver takes the hints: runs this table under the hinted order",
 	}}
 }
 
@@ -140,75 +143,79 @@ func fastPaths() []strategy {
 // solvers lists the strategies of solvers.go, which know one kind of object but may have to search.
 func solvers() []strategy {
 	return []strategy{{
-		Name: "revisions", Proves: plan.Both,
+		Name: "revisions", Proves: plan.Both, Searches: true,
 		Applies: plan.If((*job).hasRevisions), Run: (*job).byRevisions,
 		Doc: "the store numbers its writes; not for a short history of few clients without pending writes",
 	}, {
-		Name: "transactions", Proves: plan.Both,
+		Name: "transactions", Proves: plan.Both, Searches: true,
 		Applies: plan.If((*job).hasTransactions), Run: (*job).byTransactions,
 		Doc: "transactions on keys that hold values, lists or sets",
 	}, {
-		Name: "sums", Proves: plan.Both,
+		Name: "sums", Proves: plan.Both, Searches: true,
 		Applies: plan.If((*job).hasSums), Run: (*job).bySums,
 		Doc: "operations on counters and accounts",
 	}, {
-		Name: "queue-repeats", Proves: plan.Both,
-		Applies: plan.If((*job).isQueueWithRepeats), Share: (*job).queueShare, Run: (*job).byQueueSearch,
+		Name: "queue-repeats", Proves: plan.Both, Searches: true,
+		Applies: plan.If((*job).isQueueWithRepeats), Run: (*job).byQueueSearch,
 		Doc: "a queue in which elements repeat: matches the enqueues and the dequeues in step (section 19)",
+	}, {
+		Name: "queue-copies", Proves: plan.Both,
+		Applies: plan.If((*job).isQueueWithManyCopies), Run: (*job).byQueuePath,
+		Doc: "a queue whose elements have many copies: runs the fast path `queue`, which is slow to give up there",
 	}}
 }
 
-// searches lists the searches that suit any model, and the strategies that help if the general search has paused.
+// searches lists the searches that suit any model, and the strategies that help if these need a second turn.
 // The search in call order (callorder.go) is the algorithm of the checker Porcupine. A model's unknown state is
 // one in which any result is legal, so that a check can start in the middle of a history (window.go).
 func searches() []strategy {
 	return []strategy{{
-		Name: "late-reads", Proves: plan.Both, Guesses: true,
-		Applies: plan.If((*job).startsWithLateReads), Share: (*job).jitShare, Run: (*job).byLateReads,
+		Name: "late-reads", Proves: plan.Both, Guesses: true, Searches: true,
+		Applies: plan.If((*job).startsWithLateReads), Run: (*job).byLateReads,
 		Doc: "over 50 operations, and writes follow real time but some reads do not: runs `configurations`, or " +
 			"`short-limits` if that applies (section 33)",
 	}, {
-		Name: "first-try", Proves: plan.Both,
-		Applies: plan.If((*job).takesTurns), Run: (*job).firstTry,
-		Doc: "one object of a plain step function, under one interval order: searches in call order, " +
-			"as long as that needs little backtracking",
+		Name: "call-order", Proves: plan.Both, Searches: true,
+		Applies: plan.If((*job).maySearchInCallOrder), Run: (*job).byCallOrder,
+		Doc: "one object of a plain step function, under one interval order: searches in call order, and ends its " +
+			"first turn as soon as that needs backtracking",
 	}, {
-		Name: "inferred-register", Proves: plan.Both, Engines: autoOrSearch, Guesses: true,
-		Applies: plan.If((*job).seemsRegister), Share: (*job).registerShare, Run: (*job).asRegister,
+		Name: "inferred-register", Proves: plan.Both, Engines: autoOrSearch, Guesses: true, Searches: true,
+		Applies: plan.If((*job).seemsRegister), Run: (*job).asRegister,
 		Doc: "a plain step function that acts like a register: searches that register in its place",
 	}, {
-		Name: "call-order", Proves: plan.Both,
-		Applies: plan.If((*job).pausedInCallOrder), Share: (*job).callOrderShare, Run: (*job).byCallOrder,
-		Doc: "`first-try` gave up: continues its search, in turns with the other searches",
-	}, {
-		Name: "search", Proves: plan.Both, Engines: autoOrSearch,
-		Share: (*job).searchShare, Run: (*job).bySearch,
-		Doc: "always: the general search, which pauses if another strategy can help",
+		Name: "search", Proves: plan.Both, Engines: autoOrSearch, Searches: true,
+		Run: (*job).bySearch,
+		Doc: "always: the general search",
 	},
-		// afterSearch makes the path apply only once the general search has paused.
-		afterSearch(fastPath("stale-register", paths.Stale,
+		// The path decides more histories than the general search does, but the search explains a violation better.
+		staleRegister(fastPath("stale-register", paths.Stale,
 			"a register under `bounded-staleness:k`, with unique values")),
 		{
-			Name: "missed-writes", Proves: plan.Both, Guesses: true,
-			Applies: plan.If((*job).mayCountMissedWrites), Share: (*job).missedWritesShare, Run: (*job).byMissedWrites,
+			Name: "missed-writes", Proves: plan.Both, Guesses: true, Searches: true,
+			Applies: plan.If((*job).mayCountMissedWrites), Run: (*job).byMissedWrites,
 			Doc: "one key under `bounded-staleness:k`: runs `configurations` with a bound on missed writes instead",
 		}, {
-			Name: "short-limits", Proves: plan.Both, Guesses: true,
-			Applies: plan.If((*job).mayAssumeLimitsLater), Share: (*job).jitShare, Run: (*job).byShortLimits,
+			Name: "short-limits", Proves: plan.Both, Guesses: true, Searches: true,
+			Applies: plan.If((*job).mayAssumeLimitsLater), Run: (*job).byShortLimits,
 			Doc: "pending writes, times and no hints: assumes ever longer limits for those writes, and names " +
 				"what fails under them (section 32)",
 		}, {
-			Name: "guided", Proves: plan.Pass,
-			Applies: plan.If((*job).needsGuidance), Share: (*job).guidedShare, Run: (*job).byGuidedSearch,
-			Doc: "the search has paused: guesses an order from the values that outputs show (section 19)",
+			Name: "guided", Proves: plan.Pass, Searches: true,
+			Applies: plan.If((*job).canBeGuided), Run: (*job).byGuidedSearch,
+			Doc: "one object under one interval order: guesses an order from the values that outputs show (section 19)",
 		}, {
-			Name: "window", Proves: plan.Violation, Engines: autoOrSearch,
-			Applies: plan.If((*job).mayTryWindows), Run: (*job).byWindows,
-			Doc: "the search has paused, and the model has an unknown state: checks the operations near that point",
+			Name: "window", Proves: plan.Violation, Engines: autoOrSearch, Searches: true,
+			Applies: plan.If((*job).hasWindows), Run: (*job).byWindows,
+			Doc: "the model has an unknown state: checks the operations near the point where the longest order ends",
 		}, {
-			Name: "wing-gong", Proves: plan.Both, Engines: plan.WingGong,
+			Name: "wing-gong", Proves: plan.Both, Engines: plan.WingGong, Searches: true,
 			Run: (*job).bySearch,
 			Doc: "always: the general search without any rule about reads, values or equal steps",
+		}, {
+			Name: "ignoring-hints", Proves: plan.Both, Guesses: true, Searches: true,
+			Applies: plan.If((*job).hasHints), Run: (*job).ignoringHints,
+			Doc: "hints: runs this table without them",
 		},
 	}
 }

@@ -24,9 +24,6 @@ func (j *job) mayWalk() bool {
 		walk.SortingClock(j.Rules) != nil
 }
 
-// walkShare returns the states for the first turn of the walk.
-func (j *job) walkShare() int64 { return WalkStates(j.Rules.View.N) }
-
 // WalkStates returns how many states suffice for a walk over n operations, unless the hints leave very much open.
 func WalkStates(n int) int64 { return statesBeforeStuck(n) }
 
@@ -37,18 +34,9 @@ func smoothWalkStates(n int) int64 { return 500 + int64(n)/4 }
 // statesWithExample returns how many states suffice for a walk over n operations whose example is a good one.
 func statesWithExample(n int) int64 { return 15_000 + int64(n) }
 
-// byWalk starts the walk, or continues it where it paused.
+// byWalk is the strategy "walk".
 func (j *job) byWalk() (plan.Outcome, error) {
-	w := j.walk
-	j.walk = nil
-	if w == nil {
-		w = walk.New(j.walkProblem())
-	}
-	result := w.Run(j.Budget)
-	if result.Budget == budget.States {
-		j.walk = w
-	}
-	return j.walkOutcome(result), nil
+	return j.walkOutcome(walk.New(j.walkProblem()).Run(j.Budget)), nil
 }
 
 // walkProblem returns the subhistory, whose hard order must have no cycle, as the walk takes it.

@@ -25,13 +25,11 @@ func statesBeforeStuck(n int) int64 { return 5000 + 3*int64(n) }
 // hints, so with hints it is left to the strategy ignoring-hints.
 func (j *job) hasWindows() bool { return j.Window != nil && spec.CanForget(j.Machine) && !j.hasHints() }
 
-func (j *job) mayTryWindows() bool { return j.paused != nil && j.hasWindows() }
-
-// byWindows looks for a violation in ever wider windows around the point where the general search is stuck.
+// byWindows looks for a violation in ever wider windows around the point where the longest order ends.
 func (j *job) byWindows() (plan.Outcome, error) {
 	byReturn := order.ByReturn(j.Rules.View)
-	// The length of the search's longest order is roughly the index in byReturn of the operation that it cannot place.
-	stuck := len(j.paused.result.Deepest)
+	// The length of that order is roughly the index in byReturn of the operation that cannot follow it.
+	stuck := j.learned.longestOrder
 	for radius := 1; radius < stuck; radius *= 2 {
 		j.Budget.Check()
 		first := byReturn[min(stuck-radius, len(byReturn)-1)]
@@ -40,7 +38,6 @@ func (j *job) byWindows() (plan.Outcome, error) {
 			last = byReturn[stuck+radius]
 		}
 		if found := j.checkWindow(first, last); found.Kind == spec.Violation {
-			found.States += j.paused.memo.seen // the states of the general search
 			return plan.Outcome{Part: found}, nil
 		}
 	}

@@ -169,8 +169,15 @@ var cases = []benchCase{
 		}),
 	},
 	{
-		name: "queue, pending, hints", needs: []string{"subhistory/along-hints"}, oracles: executionOrder(),
-		history: generated(gen.Shape{Model: "queue", Clients: 12, Ops: 600, Reads: 0.2, Crash: 0.1, Hint: "zxid"}),
+		name: "stack, pending, hints", needs: []string{"subhistory/along-hints"}, oracles: executionOrder(),
+		history: generated(gen.Shape{Model: "stack", Clients: 48, Ops: 600, Reads: 0.2, Crash: 0.1, Hint: "zxid"}),
+	},
+	{
+		name: "queue, three values, pending, hints", needs: []string{"subhistory/search-along-hints"},
+		oracles: executionOrder(),
+		history: generated(gen.Shape{
+			Model: "queue", Clients: 12, Ops: 600, Reads: 0.2, Values: 3, Crash: 0.1, Hint: "zxid",
+		}),
 	},
 	{
 		name: "custom bank, pending, hints", needs: []string{"subhistory/walk"}, oracles: executionOrder(),
@@ -233,6 +240,10 @@ var cases = []benchCase{
 	{
 		name: "queue, three values", needs: []string{"subhistory/queue-repeats"},
 		history: generated(gen.Shape{Model: "queue", Clients: 4, Ops: 600, Reads: 0.2, Values: 3}),
+	},
+	{
+		name: "queue, 25 values", needs: []string{"subhistory/queue-copies"},
+		history: generated(gen.Shape{Model: "queue", Clients: 24, Ops: 1000, Reads: 0.1, Values: 25}),
 	},
 	{
 		name: "stack, an element that nobody pushed", needs: []string{"subhistory/obvious"},
@@ -307,7 +318,7 @@ var cases = []benchCase{
 
 	// Custom models, of which the engine sees only a step function.
 	{
-		name: "custom bank, no reads", needs: []string{"subhistory/first-try"}, model: customModel(own.Bank),
+		name: "custom bank, no reads", needs: []string{"subhistory/call-order"}, model: customModel(own.Bank),
 		history: generated(gen.Shape{Model: "own-bank", Clients: 16, Ops: 600}),
 	},
 	{
@@ -315,7 +326,7 @@ var cases = []benchCase{
 		history: generated(gen.Shape{Model: "register", Clients: 16, Ops: 300, Reads: 0.4, Stale: true}),
 	},
 	{
-		name: "custom checksum", needs: []string{"subhistory/first-try", "subhistory/call-order"}, model: customChecksum,
+		name: "custom checksum", needs: []string{"subhistory/call-order"}, model: customChecksum,
 		history: recorded("checksum", nearlyInCallOrder()),
 	},
 	{

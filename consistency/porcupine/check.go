@@ -137,7 +137,7 @@ func (p *partition) decide(b budget.Budget, m *Model, verbose bool) (err error) 
 	if m.limits(*p) { // the call-order search would let a timeout take effect at any time
 		return p.decideWithoutFirstTry(b.Context(), m, verbose, func(int32) bool { return true })
 	}
-	ctx := p.firstTry(b, m, verbose)
+	ctx := p.firstTry(b, m)
 	// A fast path finds the few operations that show a violation, so it is worth asking even if the verdict is known.
 	explain := verbose && m.Like != ""
 	firstResult := p.result
@@ -185,7 +185,7 @@ func (p *partition) findLongestOrder(ctx context.Context, m *Model) {
 // firstTry runs the call-order search for as long as it makes quick progress, and sets p.result, which
 // is Unknown if it gave up. Most partitions are so easy that this takes less time than translating them
 // for the engine. The returned context carries the state of the search, for the engine to continue.
-func (p *partition) firstTry(b budget.Budget, m *Model, verbose bool) context.Context {
+func (p *partition) firstTry(b budget.Budget, m *Model) context.Context {
 	n := len(p.ops)
 	ctx := b.Context()
 	table := &stateTable{
@@ -200,9 +200,6 @@ func (p *partition) firstTry(b budget.Budget, m *Model, verbose bool) context.Co
 	for i := range p.ops {
 		calls.In[i] = p.ops[i].Call
 		calls.Out[i] = p.ops[i].Return
-	}
-	if verbose {
-		calls.WantedSteps = maxStepsForLongestOrder
 	}
 	calls.Step = func(stateNumber, op int32) (int32, bool) {
 		defer wrapStepPanic(op)
@@ -310,7 +307,7 @@ func (p *partition) checkWithEngine(ctx context.Context, m *Model, h *engineHist
 	}
 	p.result = verdict.Parts[0] // h has one key
 	if p.oracles != nil {
-		p.notices = verdict.NoticeCodes.Label(verdict.Notices)
+		p.notices = verdict.CodedNotices()
 		p.warnings = verdict.Warnings
 	}
 	return nil
@@ -327,7 +324,7 @@ func (p *partition) decideInCallOrder(b budget.Budget, m *Model, engineErr error
 		return engineErr
 	}
 	// The panic may have interrupted the first try in the middle of a step, so the search starts again.
-	result := resumeFirstTry(p.firstTry(b, m, false), 0, 0)
+	result := resumeFirstTry(p.firstTry(b, m), 0, 0)
 	if result.Kind == spec.Unknown {
 		return engineErr
 	}

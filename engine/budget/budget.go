@@ -76,7 +76,7 @@ func (m *shared) Value(key any) any {
 // for this method on its context, and asks it before each step. Unlike Budget.Stopped it can become false again,
 // because one model may serve several pieces of work.
 func (m *shared) Stopped() bool {
-	m.Charge(m.meter.StepWork)
+	m.charge(1)
 	return m.Err() != nil || m.heap.full.Load()
 }
 
@@ -137,13 +137,13 @@ func (b Budget) Divide(workers int) Budget {
 // work must not rely on anything that was cut short then.
 func (b Budget) Renew() Budget {
 	if b.shared != nil {
-		b.alarmsAtStart = b.shared.heap.clearAlarm()
+		b.alarmsAtStart = b.shared.heap.clearAlarm() - b.shared.missedAlarms()
 	}
 	return b
 }
 
 // Stopped reports whether time is up, the check is cancelled, or the heap has been full
-// since Start, Renew or the last Pause. Once true, it stays true. It takes a few nanoseconds.
+// since Start or Renew, other than during a Pause. Once true, it stays true. It takes a few nanoseconds.
 func (b Budget) Stopped() bool { return b.shared.stoppedSince(b.alarmsAtStart) }
 
 // stoppedSince is Budget.Stopped without a copy of the Budget, which would take longer than the rest. m may be nil.
@@ -151,11 +151,8 @@ func (m *shared) stoppedSince(alarms int64) bool {
 	if m == nil {
 		return false
 	}
-	m.Charge(1)
-	if m.running != nil {
-		alarms = max(alarms, m.running.alarmsAtResume)
-	}
-	return m.Err() != nil || m.heap.alarms.Load() != alarms
+	m.charge(1)
+	return m.Err() != nil || m.heap.alarms.Load()-m.missedAlarms() != alarms
 }
 
 // Spent reports whether work that has taken so many states and holds so many bytes must end.

@@ -10,19 +10,38 @@ type Search struct {
 	shared *shared
 	next   func() (struct{}, bool) // runs it until it pauses (true) or ends (false)
 	yield  func(struct{}) bool     // returns from next
-	work   int64
-	// turnEnd is the reading of the Meter at which the search must pause.
-	turnEnd int64
+	work   int64                   // up to its last pause
+	// While it runs: the Search that has resumed it or nil, and the reading of the Meter at that time.
+	caller *Search
+	start  int64
+	// turn is the length of the current turn, and turnEnd the work of all turns at which it ends at the latest.
+	turn, turnEnd int64
+	// stuckAt is the work of all turns at which the search ends this turn unless it advances; see Budget.Advance.
+	stuckAt int64
+	// progress is the part of the operations that it has placed, in units of 1/wholeWay, or -1 if it does not say.
+	progress int64
 	// hasPassed says that the search has called EndTurn in this turn.
 	hasPassed bool
-	// alarmsAtResume is how often the heap had been found full before this turn. Those alarms stopped other work.
-	alarmsAtResume int64
+	// mustFinish says that WithoutPause is running.
+	mustFinish bool
+	// missedAlarms is how often the heap was found full during its pauses. Those alarms have stopped other work.
+	missedAlarms int64
+	// alarmsAtPause is the number of all alarms when it last paused.
+	alarmsAtPause int64
 }
 
-// NewSearch returns a Search that will call run, which must use b or a copy of it. b must come from Start or Fork.
+const (
+	wholeWay = 1 << 20
+	// A search that gets no farther ends its turn after 1/stuckDivisor of it.
+	stuckDivisor = 32
+)
+
+// NewSearch returns a Search that will call run, which must use b or a copy of it. b must be Metered.
 // A panic of run comes out of Resume.
 func (b Budget) NewSearch(run func()) *Search {
-	s := &Search{shared: b.shared}
+	s := &Search{shared: b.shared, progress: -1}
+	s.missedAlarms = b.shared.missedAlarms()
+	s.alarmsAtPause = b.shared.heap.alarms.Load()
 	s.next, _ = iter.Pull(func(yield func(struct{}) bool) {
 		s.yield = yield
 		run()
@@ -33,37 +52,63 @@ func (b Budget) NewSearch(run func()) *Search {
 // Work returns the work of all turns so far.
 func (s *Search) Work() int64 { return s.work }
 
-// Resume gives s a turn, which lasts until the work of all its turns exceeds total. It reports whether s has ended.
-// b is the budget of the caller. If the caller is a Search too, it pauses whenever its own turn ends.
-func (s *Search) Resume(b Budget, total int64) (hasEnded bool) {
+// Resume gives s a turn of so much work, less what its last turn has overrun. It reports whether s has ended. If the
+// caller is a Search too, it pauses whenever its own turn ends.
+func (s *Search) Resume(turn int64) (hasEnded bool) {
+	start := min(s.work, s.limit())
+	s.turn = turn
+	s.turnEnd = start + turn
+	s.stuckAt = start + turn/stuckDivisor
 	s.hasPassed = false
-	for !s.hasPassed && s.work <= total {
-		b.Pause()
-		if s.step(b, total-s.work) {
+	for !s.hasPassed && s.work <= s.limit() {
+		Budget{shared: s.shared}.Pause()
+		if s.step() {
 			return true
 		}
 	}
 	return false
 }
 
-// step runs s for about so much work, or until the turn of the calling Search ends. It reports whether s has ended.
-func (s *Search) step(b Budget, work int64) (hasEnded bool) {
-	m := s.shared
-	caller := m.running
-	start := m.meter.Used()
-	s.turnEnd = start + work
-	s.alarmsAtResume = b.alarmsAtStart
-	if caller != nil {
-		s.turnEnd = min(s.turnEnd, caller.turnEnd)
-		s.alarmsAtResume = max(s.alarmsAtResume, caller.alarmsAtResume)
+// limit returns the work of all turns after which the current one is over.
+func (s *Search) limit() int64 {
+	if s.progress < 0 {
+		return s.turnEnd
 	}
+	return min(s.turnEnd, s.stuckAt)
+}
+
+// isDue reports whether the turn of s, which is running, or of a Search that has resumed it is over.
+func (s *Search) isDue() bool {
+	for now := s.shared.meter.Used(); s != nil && !s.mustFinish; s = s.caller {
+		if s.work+now-s.start > s.limit() {
+			return true
+		}
+	}
+	return false
+}
+
+// step runs s until it pauses, and reports whether it has ended instead.
+func (s *Search) step() (hasEnded bool) {
+	m := s.shared
+	s.caller = m.running
+	s.start = m.meter.Used()
+	s.missedAlarms += m.heap.alarms.Load() - s.alarmsAtPause
 	m.running = s
 	defer func() {
-		m.running = caller
-		s.work += m.meter.Used() - start
+		m.running = s.caller
+		s.alarmsAtPause = m.heap.alarms.Load()
+		s.work += m.meter.Used() - s.start
 	}()
 	_, isPaused := s.next()
 	return !isPaused
+}
+
+// missedAlarms returns how many alarms of the heap do not concern the work that is running.
+func (m *shared) missedAlarms() int64 {
+	if m.running == nil {
+		return 0
+	}
+	return m.running.missedAlarms
 }
 
 // Cancel lets s run to its end with a budget that is Stopped. It then returns as it would after an interrupt, and can
@@ -73,9 +118,12 @@ func (s *Search) Cancel() {
 	wasCancelled := meter.isCancelled
 	meter.isCancelled = true
 	defer func() { meter.isCancelled = wasCancelled }()
-	for !s.step(Budget{}, unlimited) {
+	for !s.step() {
 	}
 }
+
+// Placed returns the most operations that s has said to have placed, given the number of all.
+func (s *Search) Placed(all int) int { return int(max(s.progress, 0) * int64(all) / wholeWay) }
 
 // TakesTurns reports whether the caller runs as a Search.
 func (b Budget) TakesTurns() bool { return b.shared != nil && b.shared.running != nil }
@@ -88,14 +136,30 @@ func (b Budget) Pause() bool {
 		return false
 	}
 	m := b.shared
-	if m.meter.Used() <= m.running.turnEnd || m.meter.isCancelled {
+	if !m.running.isDue() || m.meter.isCancelled {
 		return false
 	}
 	m.running.yield(struct{}{})
 	return true
 }
 
-// EndTurn is Pause for a search that expects little of the rest of its turn. It can do that work in its next turn.
+// Advance says that the caller has placed so many of all operations. A Search that says this ends its turn early when it
+// is stuck: it begins the turn with a small credit of work, and each operation beyond its earlier best refills that
+// credit by the operation's part of the turn. The same then holds for the searches that have resumed it.
+func (b Budget) Advance(placed, all int) {
+	if !b.TakesTurns() {
+		return
+	}
+	progress := int64(placed) * wholeWay / int64(max(all, 1))
+	for s := b.shared.running; s != nil && s.progress < progress; s = s.caller {
+		earned := int64(float64(s.turn) * float64(progress-s.progress) / wholeWay)
+		work := s.work + s.shared.meter.Used() - s.start
+		s.stuckAt = min(s.stuckAt+earned, work+s.turn/stuckDivisor)
+		s.progress = progress
+	}
+}
+
+// EndTurn is Pause for a search that expects little of the rest of its turn.
 func (b Budget) EndTurn() {
 	if b.TakesTurns() && !b.shared.meter.isCancelled {
 		b.shared.running.hasPassed = true
@@ -108,9 +172,9 @@ func (b Budget) EndTurn() {
 func (b Budget) WithoutPause(f func()) {
 	if b.TakesTurns() {
 		running := b.shared.running
-		turnEnd := running.turnEnd
-		running.turnEnd = unlimited
-		defer func() { running.turnEnd = turnEnd }()
+		mustFinish := running.mustFinish
+		running.mustFinish = true
+		defer func() { running.mustFinish = mustFinish }()
 	}
 	f()
 }

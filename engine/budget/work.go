@@ -89,13 +89,17 @@ func (m *shared) Err() error {
 // Charge adds work to the Meter of b.
 func (b Budget) Charge(work int64) {
 	if b.shared != nil {
-		b.shared.Charge(work)
+		b.shared.charge(work)
 	}
 }
 
-// Charge adds work to the Meter. A model that was wrapped by spec.Interruptible looks for this method on its context,
-// and charges for large states.
-func (m *shared) Charge(work int64) { m.meter.used.Add(work) }
+func (m *shared) charge(work int64) { m.meter.used.Add(work) }
+
+// Charger returns a function that adds work to the Meter, and the work of one step of the model. A model that was
+// wrapped by spec.Interruptible looks for this method on its context.
+func (m *shared) Charger() (charge func(work int64), stepWork int64) {
+	return m.charge, m.meter.StepWork
+}
 
 // Work returns what the Meter of b has counted since Start or Fork.
 func (b Budget) Work() int64 {
@@ -120,14 +124,19 @@ func (b Budget) SetStepWork(work int64) {
 	}
 }
 
+// Metered returns b, or if b does not come from Start, a Budget with the same limits that counts its work.
+func (b Budget) Metered() Budget {
+	if b.shared == nil {
+		b.shared = &shared{Context: context.Background(), heap: watchHeap(0), totals: &totals{}}
+		b.shared.meter.startWithin(nil)
+	}
+	return b
+}
+
 // Fork returns b with a Meter of its own, for work that runs in parallel with other work. What it counts then does not
 // depend on the other goroutines. Call Settle on the result when the work ends, and around each of its turns.
 func (b Budget) Fork() Budget {
-	outer := b.shared
-	if outer == nil {
-		outer = &shared{Context: context.Background(), heap: watchHeap(0), totals: &totals{}}
-		outer.meter.startWithin(nil)
-	}
+	outer := b.Metered().shared
 	b.shared = &shared{Context: outer.Context, heap: outer.heap, totals: outer.totals}
 	b.shared.meter.startWithin(&outer.meter)
 	return b

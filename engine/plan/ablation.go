@@ -21,6 +21,13 @@ type Ablation interface {
 	Enabled(table, strategy string) bool
 }
 
+// TurnWatcher is an Ablation that also sets the length of all turns, and is told the work that each has really taken.
+type TurnWatcher interface {
+	Ablation
+	TurnLength() int64
+	TurnEnded(strategy string, work int64)
+}
+
 // ActiveAblation is nil except in bench/ablation. It must not be changed while a check is running.
 var ActiveAblation Ablation
 

@@ -15,9 +15,6 @@ import (
 // ErrEngine says that the selected engine has no strategy that could show a pass for this problem.
 var ErrEngine = errors.New("the engine has no strategy for it")
 
-// shareGrowth is the factor by which a strategy's share of states grows from one attempt to the next.
-const shareGrowth = 4
-
 // Run decides p by the strategies that engine includes. orderStep comes from OrderStep.
 //
 // If no strategy reaches a verdict, the outcome is the most informative failure: that of the last strategy that
@@ -25,7 +22,8 @@ const shareGrowth = 4
 func Run[P Problem](
 	orderStep *Strategy[P], strategies []Strategy[P], engine Engine, p P, b budget.Budget,
 ) (Outcome, error) {
-	l := loop[P]{problem: p, budget: b, result: CannotTell("")}
+	l := loop[P]{problem: p, budget: b.Metered(), result: CannotTell("")}
+	defer l.cancelSearches()                                  // some are left only if a strategy panics
 	l.firstRound(orderStep, withAblation(strategies), engine) // the table is unchanged, except in one benchmark
 	l.laterRounds()
 	// The engines Fast (only the fast paths) and Hints (only the strategies that follow hints) are tried only as
@@ -43,8 +41,8 @@ func Run[P Problem](
 // loop is the state of one call of Run.
 type loop[P Problem] struct {
 	problem   P
-	budget    budget.Budget  // the whole budget, of which an attempt may get a share
-	waiting   []turn[P]      // strategies that used up their share, in the order in which they run again
+	budget    budget.Budget
+	paused    []*search[P]   // in the order of their next turns
 	attempts  []spec.Attempt // so far
 	result    Outcome        // the verdict, or the most informative failure so far
 	farthest  Outcome        // of the attempts without a verdict, the one that placed the most operations
@@ -53,13 +51,7 @@ type loop[P Problem] struct {
 	done      bool // nothing more is to be tried
 }
 
-// turn is one attempt of a strategy.
-type turn[P Problem] struct {
-	strategy *Strategy[P]
-	share    int64 // the states that it may use; 0: the whole budget
-}
-
-// firstRound gives each strategy that applies one attempt, in the order of the table.
+// firstRound runs each strategy that applies, a search only for one turn, in the order of the table.
 func (l *loop[P]) firstRound(orderStep *Strategy[P], strategies []Strategy[P], engine Engine) {
 	orderChecked := false
 	for i := 0; i < len(strategies) && !l.done; i++ {
@@ -70,33 +62,21 @@ func (l *loop[P]) firstRound(orderStep *Strategy[P], strategies []Strategy[P], e
 		if !orderChecked && !strategy.ChecksOrderItself {
 			orderChecked = true
 			if l.applies(orderStep) {
-				l.try(turn[P]{strategy: orderStep})
+				l.runOnce(orderStep)
 			}
 		}
 		if l.done || !l.applies(strategy) {
 			continue
 		}
-		t := turn[P]{strategy: strategy}
-		if strategy.Share != nil {
-			t.share = strategy.Share(l.problem)
+		if strategy.Searches {
+			l.giveTurn(l.newSearch(strategy))
+		} else {
+			l.runOnce(strategy)
 		}
-		l.try(t)
 		l.couldPass = l.couldPass || strategy.Proves&Pass != 0
 		if strategy.Final {
 			return
 		}
-	}
-}
-
-// laterRounds lets the strategies that used up their share take turns.
-func (l *loop[P]) laterRounds() {
-	for len(l.waiting) > 0 && !l.done {
-		t := l.waiting[0]
-		l.waiting = l.waiting[1:]
-		if len(l.waiting) == 0 {
-			t.share = 0 // no other strategy is left to pause for
-		}
-		l.try(t)
 	}
 }
 
@@ -109,7 +89,7 @@ func (l *loop[P]) applies(strategy *Strategy[P]) bool {
 	var ok bool
 	var reason string
 	if ranOut := l.budget.Run(func() { ok, reason = strategy.Applies(l.problem) }); ranOut != "" {
-		l.record(turn[P]{strategy: strategy}, outOfBudget(ranOut))
+		l.record(attempt[P]{strategy: strategy, outcome: outOfBudget(ranOut)})
 		return false
 	}
 	if !ok && reason != "" && !strategy.Guesses {
@@ -118,22 +98,30 @@ func (l *loop[P]) applies(strategy *Strategy[P]) bool {
 	return ok
 }
 
-// try makes one attempt, and records its outcome.
-func (l *loop[P]) try(t turn[P]) {
+// attempt is a run of a strategy, with all its turns.
+type attempt[P Problem] struct {
+	strategy *Strategy[P]
+	outcome  Outcome
+	err      error
+	work     int64
+}
+
+// runOnce runs a strategy that is no search to its end, and records its outcome.
+func (l *loop[P]) runOnce(strategy *Strategy[P]) {
+	workBefore := l.budget.Work()
+	a := attempt[P]{strategy: strategy}
+	l.run(&a)
+	a.work = l.budget.Work() - workBefore
+	l.record(a)
+}
+
+// run runs the strategy of a, and sets the outcome or the error.
+func (l *loop[P]) run(a *attempt[P]) {
 	b := l.budget
-	if t.share > 0 {
-		b = b.Share(t.share)
+	if ranOut := b.Run(func() { a.outcome, a.err = l.runGuarded(a.strategy) }); ranOut != "" {
+		a.outcome = outOfBudget(ranOut)
 	}
-	if b.States == l.budget.States {
-		t.share = 0 // the share has reached the whole budget, so a further attempt would get no more
-	}
-	l.problem.SetBudget(b)
-	var o Outcome
-	if ranOut := b.Run(func() { o, l.err = l.runGuarded(t.strategy) }); ranOut != "" {
-		o = outOfBudget(ranOut)
-	}
-	b.Note(o.Budget)
-	l.record(t, o)
+	b.Note(a.outcome.Budget)
 }
 
 // runGuarded is runAndConfirm, except that a panic of the model ends only the attempt if the strategy may have led the
@@ -185,8 +173,9 @@ func (l *loop[P]) runAndConfirm(strategy *Strategy[P]) (Outcome, error) {
 	return discarded, nil
 }
 
-// record adds an attempt to the list, and decides how the loop goes on after its outcome o.
-func (l *loop[P]) record(t turn[P], o Outcome) {
+// record adds an attempt that has ended to the list, and decides whether the loop goes on.
+func (l *loop[P]) record(a attempt[P]) {
+	o := &a.outcome
 	// This is read before Stopped, so that whenever the loop ends for lack of time, o.Budget says so.
 	timeIsUp := l.budget.Context().Err() != nil
 	if l.budget.Stopped() {
@@ -199,45 +188,52 @@ func (l *loop[P]) record(t turn[P], o Outcome) {
 		l.budget = l.budget.Renew() // the next strategy may need less memory
 	}
 	if o.Kind != spec.Vacuous {
-		o.Engine = cmp.Or(o.Engine, t.strategy.Name)
+		o.Engine = cmp.Or(o.Engine, a.strategy.Name)
 	}
+	// Forget says that the problem has all the memory. Without it, the problem is one of several that share the
+	// memory (see budget.Budget.Divide). If it needs more than its part, the caller will decide it again with all
+	// the memory.
+	willBeRetried := o.Budget == budget.Memory && !l.budget.Forget
+	hasDetails := o.Reason != "" || o.Budget != "" || o.Keys != nil
+	switch {
+	case a.err != nil || o.Kind != spec.Unknown || timeIsUp || willBeRetried:
+		l.result = *o
+		l.err = a.err
+		l.done = true
+		l.cancelSearches() // first, so that the list ends with the attempt that decided
+	case o.Budget != "" && a.strategy.Proves == Both, l.result.Budget == "" && hasDetails:
+		l.result = *o
+	}
+	l.list(&a)
+}
+
+// list adds an attempt to the list, and notes how far it came.
+func (l *loop[P]) list(a *attempt[P]) {
+	o := &a.outcome
 	l.attempts = append(l.attempts, spec.Attempt{
-		Decider: t.strategy.Name,
+		Decider: a.strategy.Name,
 		Kind:    o.Kind,
 		States:  o.States,
+		Work:    a.work,
 		Budget:  o.Budget,
 		Reason:  o.Reason,
-		Filter:  t.strategy.Proves == Violation, // it looks only for violations
+		Filter:  a.strategy.Proves == Violation, // it looks only for violations
 	})
 	// If the strategy ran a table itself, those attempts follow its own, nested one level deeper.
 	for _, inner := range o.Plan {
 		inner.Depth++
 		l.attempts = append(l.attempts, inner)
 	}
-	// Forget says that the problem has all the memory. Without it, the problem is one of several that share the
-	// memory (see budget.Budget.Divide). If it needs more than its part, the caller will decide it again with all
-	// the memory.
-	willBeRetried := o.Budget == budget.Memory && !l.budget.Forget
 	if o.Kind == spec.Unknown && o.Placed > l.farthest.Placed {
-		l.farthest = o
-	}
-	hasDetails := o.Reason != "" || o.Budget != "" || o.Keys != nil
-	switch {
-	case l.err != nil || o.Kind != spec.Unknown || timeIsUp || willBeRetried:
-		l.result = o
-		l.done = true
-	case o.Budget == budget.States && t.share > 0:
-		l.waiting = append(l.waiting, turn[P]{strategy: t.strategy, share: t.share * shareGrowth})
-	case o.Budget != "" && t.strategy.Proves == Both, l.result.Budget == "" && hasDetails:
-		l.result = o
+		l.farthest = *o
 	}
 }
 
-// describeProgress lets a result that ran out of budget say how far the check came. An attempt that was interrupted in
-// a step of the model knows nothing of that, but the earlier ones do.
+// describeProgress lets a result that ran out of budget say how far the check came. The attempt that happened to end
+// last need not have come farthest.
 func (l *loop[P]) describeProgress() {
 	o := &l.result
-	if o.Kind != spec.Unknown || o.Budget == "" || o.Placed > 0 {
+	if o.Kind != spec.Unknown || o.Budget == "" || o.Placed > 0 && o.Placed >= l.farthest.Placed {
 		return
 	}
 	o.Placed = l.farthest.Placed

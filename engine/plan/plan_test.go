@@ -23,6 +23,8 @@ var orderStep = plan.OrderStep(
 	func(p *problem) bool { return p.cyclic },
 	func(*problem) (plan.Outcome, error) { return plan.Outcome{Part: spec.Part{Kind: spec.Violation}}, nil })
 
+func (p *problem) Operations() int { return 0 }
+
 func (p *problem) SetBudget(b budget.Budget) { p.budget = b }
 
 func (p *problem) Confirm(o plan.Outcome) error {
@@ -34,11 +36,16 @@ func (p *problem) Confirm(o plan.Outcome) error {
 
 type strategy = plan.Strategy[*problem]
 
-// needs is a strategy that has its verdict after so many states.
+// needs is a strategy that has its verdict after so many states. A first turn has room for ten of them.
 func needs(name string, states int64, kind spec.Kind, witness int32, changes ...func(*strategy)) strategy {
 	r := strategy{Name: name, Proves: plan.Both, Run: func(p *problem) (plan.Outcome, error) {
-		if p.budget.Spent(states, 0) {
-			return plan.Outcome{Part: spec.Part{Kind: spec.Unknown, States: p.budget.States, Budget: budget.States}}, nil
+		b := p.budget
+		for n := range states {
+			b.Pause()
+			if b.Spent(n+1, 0) {
+				return plan.Outcome{Part: spec.Part{Kind: spec.Unknown, States: n, Budget: b.Why(n + 1)}}, nil
+			}
+			b.Charge(plan.TurnLength(b, 0, 0) / 10)
 		}
 		return plan.Outcome{Part: spec.Part{Kind: kind, States: states, Witness: []int32{witness}}}, nil
 	}}
@@ -56,9 +63,7 @@ func refutes(name string, states int64, changes ...func(*strategy)) strategy {
 	return needs(name, states, spec.Violation, 0, changes...)
 }
 
-func share(n int64) func(*strategy) {
-	return func(r *strategy) { r.Share = func(*problem) int64 { return n } }
-}
+func searches(r *strategy)                  { r.Searches = true }
 func proves(p plan.Proves) func(*strategy)  { return func(r *strategy) { r.Proves = p } }
 func engines(e plan.Engine) func(*strategy) { return func(r *strategy) { r.Engines = e } }
 func final(r *strategy)                     { r.Final = true }
@@ -74,18 +79,22 @@ func runs(f func(p *problem) (plan.Outcome, error)) func(*strategy) {
 	return func(r *strategy) { r.Run = f }
 }
 
-func TestLoop(t *testing.T) {
-	stronger := runs(func(p *problem) (plan.Outcome, error) {
-		return plan.Run(orderStep, []strategy{passes("inner", 30)}, plan.Auto, p, p.budget)
+var (
+	stronger = runs(func(p *problem) (plan.Outcome, error) {
+		return plan.Run(orderStep, []strategy{passes("x", 1000, searches), passes("y", 25, searches)}, plan.Auto, p, p.budget)
 	})
-	panics := runs(func(*problem) (plan.Outcome, error) { panic(&spec.StepError{Cause: "empty"}) })
-	failsWith := func(cause any) func(*strategy) {
+	panics    = runs(func(*problem) (plan.Outcome, error) { panic(&spec.StepError{Cause: "empty"}) })
+	failsWith = func(cause any) func(*strategy) {
 		return runs(func(*problem) (plan.Outcome, error) {
 			return plan.Outcome{}, fmt.Errorf("line 1: %w", &spec.StepError{Cause: cause})
 		})
 	}
-	const afterPanic = "consistent by b: a unknown 0 the model panicked in a state that the history may never reach, " +
-		"b consistent 1"
+)
+
+const afterPanic = "consistent by b: a unknown 0 the model panicked in a state that the history may never reach, " +
+	"b consistent 1"
+
+func TestLoop(t *testing.T) {
 	for name, c := range map[string]struct {
 		strategies []strategy
 		engine     plan.Engine
@@ -103,14 +112,18 @@ func TestLoop(t *testing.T) {
 			want: "unknown by a: a unknown 1 the order that it found does not hold: wrong"},
 		"unless it was a guess": {strategies: []strategy{needs("a", 1, spec.Consistent, 0, guesses), refutes("b", 2)},
 			want: "violation by b: a unknown 1, b violation 2"},
-		"shares grow in turn": {strategies: []strategy{passes("a", 1000, share(10)), refutes("b", 50, share(5))},
-			want: "violation by b: a unknown 10 states, b unknown 5 states, a unknown 40 states, b unknown 20 states, a unknown 160 states, b violation 50"},
-		"the last strategy gets all": {strategies: []strategy{passes("a", 1000, share(10)), passes("b", 1, proves(plan.Violation))},
-			want: "consistent by a: a unknown 10 states, b unknown 1, a consistent 1000"},
-		"no share exceeds the budget": {strategies: []strategy{passes("a", 1000, share(10)), passes("b", 1000, share(20), proves(plan.Pass))}, states: 30,
-			want: "unknown by a: a unknown 10 states, b unknown 20 states, a unknown 30 states, b unknown 30 states"},
-		"a strategy runs a table": {strategies: []strategy{passes("a", 0, stronger, share(10), proves(plan.Pass))},
-			want: "consistent by inner: a unknown 10 states, >inner unknown 10 states, a consistent 30, >inner consistent 30"},
+		"turns are equal, and double": {strategies: []strategy{passes("a", 1000, searches), refutes("b", 50, searches)},
+			want: "violation by b: a unknown 70 cancelled, b violation 50"},
+		"a cheap strategy runs after one turn": {strategies: []strategy{passes("a", 1000, searches), passes("b", 500)},
+			want: "consistent by b: a unknown 10 cancelled, b consistent 500"},
+		"the last search goes on alone": {strategies: []strategy{passes("a", 1000, searches), passes("b", 1, proves(plan.Violation))},
+			want: "consistent by a: b unknown 1, a consistent 1000"},
+		"each search has all states": {strategies: []strategy{passes("a", 1000, searches), passes("b", 1000, searches, proves(plan.Pass))}, states: 45,
+			want: "unknown by a: a unknown 45 states, b unknown 45 states"},
+		"a table within a search resumes": {strategies: []strategy{passes("a", 0, stronger, searches), passes("b", 1000, searches)},
+			want: "consistent by y: b unknown 30 cancelled, a consistent 25, >x unknown 30 cancelled, >y consistent 25"},
+		"and is cancelled with it": {strategies: []strategy{passes("a", 0, stronger, searches), refutes("b", 15, searches)},
+			want: "violation by b: a unknown 20 cancelled, >y unknown 10 cancelled, >x unknown 20 cancelled, b violation 15"},
 		"a final strategy": {strategies: []strategy{passes("a", 1000, final), passes("b", 1)}, states: 10,
 			want: "unknown by a: a unknown 10 states"},
 		"an engine filters": {strategies: []strategy{passes("a", 1), refutes("b", 2, engines(plan.Search|plan.Brute))}, engine: plan.Search,

@@ -22,6 +22,9 @@ type Strategy[P Problem] struct {
 	// Vouches says that the strategy decides a level whose passes have no evidence, or too little to show that all of
 	// the level holds. Only such a strategy can pass there, and the verdict names it.
 	Vouches bool
+	// Searches says that the strategy may take long, and so takes turns with the others that do. It must count its work
+	// and call budget.Budget.Pause, or run a table whose strategies do.
+	Searches bool
 	// Final says that no later strategy is tried if this one applies.
 	Final bool
 	// ChecksOrderItself says that the strategy never passes a history whose hard order contradicts itself, even if
@@ -31,8 +34,6 @@ type Strategy[P Problem] struct {
 	// Applies reports whether to run the strategy; nil means always. If ok is false, reason tells the user what
 	// stands in the way, or is "" if the problem is of another kind altogether.
 	Applies func(p P) (ok bool, reason string)
-	// Share returns the number of states for the first attempt. Nil or 0 means the whole budget.
-	Share func(p P) int64
 	// Run decides p, unless the budget interrupts it. An error ends the whole check.
 	Run func(p P) (Outcome, error)
 }
@@ -59,6 +60,8 @@ func OrderStep[P Problem](mayContradict func(P) bool, findContradiction func(P) 
 
 // Problem is what the strategies of a table decide: a history or a subhistory, with its model and level.
 type Problem interface {
+	// Operations returns their number, with which the turns grow.
+	Operations() int
 	// SetBudget sets the budget of the next attempt.
 	SetBudget(b budget.Budget)
 	// Confirm returns nil if the evidence of the pass o holds. A pointer would move every outcome to the heap.

@@ -39,8 +39,8 @@ func (t *machine) allowInterrupts() {
 	} else {
 		t.stopped = func() bool { return t.ctx.Err() != nil }
 	}
-	if check, ok := t.ctx.(interface{ Charge(work int64) }); ok {
-		t.stateMeter.charge = check.Charge
+	if check, ok := t.ctx.(interface{ Charger() (func(int64), int64) }); ok {
+		t.stateMeter.charge, t.stateMeter.stepWork = check.Charger()
 	}
 }
 

@@ -61,10 +61,11 @@ func (c NoticeCodes) Current(list []string, added []Notice) []Notice {
 }
 
 // CodedNotices returns v.Notices with their codes.
-func (v *Verdict) CodedNotices() []Notice { return v.NoticeCodes.Label(v.Notices) }
+func (v *Verdict) CodedNotices() []Notice { return v.NoticeCodes.Current(v.Notices, v.addedNotices) }
 
 // AddNotices adds to v.Notices and v.NoticeCodes.
 func (v *Verdict) AddNotices(notices ...Notice) {
+	v.addedNotices = append(v.CodedNotices(), notices...)
 	v.Notices = v.NoticeCodes.Append(v.Notices, notices...)
 }
 

@@ -164,6 +164,7 @@ func (t *machine) prefetcher(isNew func(Move) bool) func([]Move) {
 		}
 		if len(steps) > 1 {
 			t.model.remote.Prefetch(t.ctx, steps)
+			t.stateMeter.announced = len(steps) - 1 // the first pays for the round trip
 		}
 	}
 }

@@ -25,11 +25,13 @@ func (s *Subject) StepWork() int64 {
 	return StepWork
 }
 
-// stateMeter charges for the states that one machine makes.
+// stateMeter charges for the steps of one machine.
 type stateMeter struct {
-	charge func(work int64) // nil if the machine's context is not that of a budget
-	made   int              // how many states so far
-	work   int64            // of the state that was measured last
+	charge    func(work int64) // nil if the machine's context is not that of a budget
+	stepWork  int64            // of one step in a small state
+	announced int              // how many of the next steps have been sent to a model program in a batch
+	made      int              // how many states so far
+	work      int64            // of the state that was measured last
 	// measureAt is the value of made at which a state is measured again.
 	measureAt int
 }
@@ -37,10 +39,22 @@ type stateMeter struct {
 // chargeForStates is called after a step of op that has led to count states, of which the last is in the cursor. The
 // check must have a Meter.
 func (t *machine) chargeForStates(op int32, count int) {
+	const stepsPerRoundTrip = 8 // so many steps of a batch take as long as a single one
+	m := &t.stateMeter
+	work := m.stepWork
+	if m.announced > 0 {
+		m.announced--
+		work = max(work/stepsPerRoundTrip, min(work, StepWork))
+	}
+	m.charge(work + t.workOfStates(op, count))
+}
+
+// workOfStates returns what the size of those states has added to the work of the step.
+func (t *machine) workOfStates(op int32, count int) int64 {
 	const statesPerMeasurement = 64
 	m := &t.stateMeter
 	if t.view.Read != nil && t.view.Read[op] {
-		return
+		return 0
 	}
 	isLegal := count > 0
 	changesPerState := int64(1)
@@ -52,13 +66,13 @@ func (t *machine) chargeForStates(op int32, count int) {
 	// It is free to find one order and to test it. Otherwise a search that never backtracks would use up its turns
 	// and limits, which grow with the number of operations but not with the size of the states.
 	if m.made <= 2*t.view.N {
-		return
+		return 0
 	}
 	if isLegal && m.made >= m.measureAt {
 		m.work = workOfChange(reflect.ValueOf(t.cursor.state).Elem(), maxMeasuredDepth)
 		m.measureAt = m.made + statesPerMeasurement
 	}
-	m.charge(int64(count) * changesPerState * m.work)
+	return int64(count) * changesPerState * m.work
 }
 
 // maxMeasuredDepth is how many references workOfChange follows, since a state may refer to itself.

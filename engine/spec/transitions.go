@@ -2,7 +2,7 @@ package spec
 
 // transitions remembers steps: (state, class) to the next state, or -1. This
 // look-up is on the search's hottest path. It is a cache: beyond maxTransitions
-// a new step may take the place of an old one, so its memory is bounded.
+// it starts afresh, so its memory is bounded.
 type transitions struct {
 	keys []uint64 // plus one; 0: free
 	next []int32
@@ -12,7 +12,6 @@ type transitions struct {
 const (
 	firstTransitions = 1 << 6  // slots
 	maxTransitions   = 1 << 20 // slots
-	transitionProbe  = 8       // slots that are looked at
 	transitionBytes  = 12      // memory of a slot
 )
 
@@ -28,39 +27,41 @@ func (t *transitions) home(key uint64) int {
 	return int((key+1)*0x9e3779b97f4a7c15>>32) & (len(t.keys) - 1)
 }
 
+// slotOf returns the slot that has key, or else the free one in which it belongs.
+func (t *transitions) slotOf(key uint64) int {
+	s := t.home(key)
+	for t.keys[s] != 0 && t.keys[s] != key+1 {
+		s = (s + 1) & (len(t.keys) - 1)
+	}
+	return s
+}
+
 func (t *transitions) get(key uint64) (next int32, ok bool) {
 	if t.used == 0 {
 		return 0, false
 	}
-	h, mask := t.home(key), len(t.keys)-1
-	for i := range transitionProbe {
-		switch s := (h + i) & mask; t.keys[s] {
-		case key + 1:
-			return t.next[s], true
-		case 0:
-			return 0, false
-		}
-	}
-	return 0, false
+	s := t.slotOf(key)
+	return t.next[s], t.keys[s] != 0
 }
 
 // put adds key, which is not there.
 func (t *transitions) put(key uint64, next int32) {
-	if t.keys == nil {
+	switch {
+	case t.keys == nil:
 		*t = *newTransitionsOf(firstTransitions)
-	}
-	if 2*t.used > len(t.keys) && len(t.keys) < maxTransitions {
+	case 2*t.used <= len(t.keys):
+	case len(t.keys) < maxTransitions:
 		t.double()
+	default:
+		// Which entries are lost must not depend on their hashes. The number of a class depends on which worker has
+		// asked for it first, and the steps that are taken again count as work, which must be deterministic.
+		clear(t.keys)
+		t.used = 0
 	}
-	h, mask := t.home(key), len(t.keys)-1
-	for i := range transitionProbe {
-		if s := (h + i) & mask; t.keys[s] == 0 {
-			t.keys[s], t.next[s] = key+1, next
-			t.used++
-			return
-		}
-	}
-	t.keys[h], t.next[h] = key+1, next
+	s := t.slotOf(key)
+	t.keys[s] = key + 1
+	t.next[s] = next
+	t.used++
 }
 
 func (t *transitions) double() {

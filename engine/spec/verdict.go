@@ -58,6 +58,8 @@ type Verdict struct {
 	Elapsed time.Duration
 	// NoticeCodes are the codes of the Notices.
 	NoticeCodes NoticeCodes
+	// addedNotices has each notice together with its code; see CodedNotices.
+	addedNotices []Notice
 	// NoWrites says of a pass that writes were tried, and none was acknowledged or
 	// seen; otherwise it is "". Package pipeline sets it. A run or a recorder treats
 	// it as an unmet requirement.

@@ -34,8 +34,6 @@ const (
 	leastWork      = 6_000_000 // under a second, with room for work that is counted too low
 	timesOfVerdict = 3
 	overdraft      = 30 // in whole allowances
-	// A step of a model program takes a round trip through a pipe.
-	stepWork, programStepWork = 15, 500
 	// setupWork is what any check does for each operation, apart from the steps.
 	setupWork = 20
 	// readingWork is what only the first check does for each operation.
@@ -54,7 +52,7 @@ type Allowance struct {
 
 // After returns the allowance that follows the verdict v on s.
 func After(s *spec.Subject, v *spec.Verdict) Allowance {
-	a := Allowance{verdictWork: estimatedWork(s, v)}
+	a := Allowance{verdictWork: workOf(s, v)}
 	for i := range v.Parts {
 		a.verdictStates += v.Parts[i].States
 	}
@@ -74,7 +72,7 @@ type Check func(ctx context.Context, maxStates int64) (*spec.Verdict, error)
 // and has no parts.
 func (a *Allowance) Run(ctx context.Context, s *spec.Subject, effort Effort, check Check) (*spec.Verdict, error) {
 	setup := setupWork * int64(s.View.N)
-	verdictWork := readingWork*int64(s.View.N) + max(a.verdictWork, estimatedWork(s, nil))
+	verdictWork := readingWork*int64(s.View.N) + max(a.verdictWork, workOf(s, nil))
 	total := max(leastWork, timesOfVerdict*verdictWork)
 	left := total - a.spent - setup
 	switch {
@@ -82,15 +80,15 @@ func (a *Allowance) Run(ctx context.Context, s *spec.Subject, effort Effort, che
 		return &spec.Verdict{Kind: spec.Unknown}, nil
 	case !effort.IsMetered():
 		v, err := check(ctx, a.maxStates(s, effort))
-		a.overdrawn += estimatedWork(s, v)
+		a.overdrawn += workOf(s, v)
 		return v, err
 	}
-	meter := &budget.Meter{Limit: left / 2, StepWork: workOfStep(s)}
+	meter := &budget.Meter{Limit: left / 2, StepWork: s.StepWork()}
 	switch effort {
 	case Fair:
 		meter.Limit = left * 3 / 4
 	case Guided:
-		meter.Limit = min(meter.Limit, max(leastWork/4, estimatedWork(s, nil)*3/2))
+		meter.Limit = min(meter.Limit, max(leastWork/4, workOf(s, nil)*3/2))
 	}
 	v, err := check(budget.WithMeter(ctx, meter), a.maxStates(s, effort))
 	a.spent += setup + meter.Used()
@@ -115,35 +113,13 @@ func (a *Allowance) maxStates(s *spec.Subject, effort Effort) int64 {
 	return 200_000 + 100*ops + 4*a.verdictStates
 }
 
-func workOfStep(s *spec.Subject) int64 {
-	if s.Traits.IsProgram() {
-		return programStepWork
-	}
-	return stepWork
-}
-
-// estimatedWork returns the work of a check of s that had no Meter. Its verdict v may be nil.
-func estimatedWork(s *spec.Subject, v *spec.Verdict) int64 {
-	steps := 2 * int64(s.View.N) // to find an order, and to test it
+// workOf returns the work of a check of s whose verdict is v, or if v is nil, of one that needs no search. The Meter
+// does not count the setup, nor the fast paths that take no steps of the model.
+func workOf(s *spec.Subject, v *spec.Verdict) int64 {
+	ops := int64(s.View.N)
+	work := 2 * ops * s.StepWork() // to find an order, and to test it
 	if v != nil {
-		steps += statesOf(v)
+		work = max(work, v.Work)
 	}
-	return setupWork*int64(s.View.N) + steps*workOfStep(s)
-}
-
-// statesOf adds up the states of all attempts that led to v.
-func statesOf(v *spec.Verdict) (states int64) {
-	add := func(attempts []spec.Attempt) {
-		for i, attempt := range attempts {
-			// An attempt that ran a table itself is left out, since its own attempts follow.
-			if i+1 == len(attempts) || attempts[i+1].Depth <= attempt.Depth {
-				states += attempt.States
-			}
-		}
-	}
-	add(v.Plan)
-	for i := range v.Parts {
-		add(v.Parts[i].Plan)
-	}
-	return states
+	return setupWork*ops + work
 }

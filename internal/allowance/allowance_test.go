@@ -30,8 +30,8 @@ const endless = 100 * leastWork
 var subject = &spec.Subject{View: &history.View{N: 1000}}
 
 func TestChecksShareOneAllowance(t *testing.T) {
-	for states, want := range map[int64]int64{0: leastWork, 2_000_000: timesOfVerdict * 2_010_000 * stepWork} {
-		a := After(subject, &spec.Verdict{Plan: []spec.Attempt{{States: states}}})
+	for verdictWork, want := range map[int64]int64{0: leastWork, 30_000_000: timesOfVerdict * 30_150_000} {
+		a := After(subject, &spec.Verdict{Work: verdictWork})
 		var total int64
 		for i := range 100 {
 			work := spin(t, &a, []Effort{Fair, Brief, Glance}[i%3])
@@ -41,7 +41,7 @@ func TestChecksShareOneAllowance(t *testing.T) {
 			total += work
 		}
 		if total > want || total < want*9/10 {
-			t.Errorf("after %d states, the checks did %d units of work, want nearly %d", states, total, want)
+			t.Errorf("after a verdict of %d units, the checks did %d, want nearly %d", verdictWork, total, want)
 		}
 		if work := spin(t, &a, Decisive); work < endless {
 			t.Errorf("a check that can change the exit status was stopped after %d units", work)

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/consistency/report"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
@@ -113,12 +114,28 @@ func wantIndependenceOfWording(t *testing.T, o pinyon.Options, text string) {
 		return codes, result.String()
 	}
 	wantCodes, wantExplanation := outcome(plain)
-	if got, _ := outcome(func(text string) string { return fmt.Sprintf("%x", text) }); got != wantCodes {
+	// If all sentences are the same, no code can be found by its text either.
+	if got, _ := outcome(func(string) string { return "scrambled" }); got != wantCodes {
 		t.Fatalf("got %s with scrambled sentences, and otherwise %s\n%s", got, wantCodes, text)
 	}
 	// Code that looks for a phrase does not find it in capitals, and then prints something else.
 	if _, got := outcome(strings.ToUpper); !strings.EqualFold(got, wantExplanation) {
 		t.Fatalf("with sentences in capitals, got\n%s\nand otherwise\n%s", got, wantExplanation)
+	}
+}
+
+func TestNoticesWithOneTextKeepTheirCodes(t *testing.T) {
+	for _, list := range []interface {
+		AddNotices(...spec.Notice)
+		DropNotices(func(spec.Notice) bool)
+		CodedNotices() []spec.Notice
+	}{&spec.Verdict{}, &report.Input{}} {
+		remark.Ordering.Note(list, "the same")
+		remark.HintsUsed.Note(list, "the same")
+		list.DropNotices(remark.HintsUsed.IsNotice)
+		if got := list.CodedNotices(); !slices.Equal(got, remark.Ordering.Notices("the same")) {
+			t.Errorf("%T has the notices %v", list, got)
+		}
 	}
 }
 

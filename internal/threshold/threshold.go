@@ -11,10 +11,13 @@ var (
 	Interleave = 1000
 	// LateReads is the size above which a history whose reads may be late goes to package jit before the general search.
 	LateReads = 50
+	// HeadStart is added to the size when the turns of the searches are computed, so that most short histories need only
+	// one turn.
+	HeadStart = 1000
 	// PlainReplay is the size above which the order of a container or a set is replayed on a plain, mutable one. The
 	// immutable states of the model cost several microseconds a step.
 	PlainReplay = 50_000
 )
 
 // All lists the thresholds.
-var All = []*int{&StrongerLevels, &FollowHints, &Interleave, &LateReads, &PlainReplay}
+var All = []*int{&StrongerLevels, &FollowHints, &Interleave, &LateReads, &HeadStart, &PlainReplay}

@@ -213,6 +213,9 @@ func (c *checker) run() (plan.Outcome, error) {
 	return o, err
 }
 
+// Operations implements plan.Problem.
+func (c *checker) Operations() int { return c.view.N }
+
 // SetBudget implements plan.Problem.
 func (c *checker) SetBudget(b budget.Budget) { c.budget = b }
 

@@ -47,7 +47,7 @@ func (c *checker) decide(b budget.Budget, t task) (o plan.Outcome, err error) {
 		return o, c.malformed(t.keep, o.Proof, err)
 	}
 	o.Work = b.Work() - workBefore
-	b.Run(func() { // the verdict stands without its explanation
+	explain := func() {
 		told := o.Later.Explain != nil || o.Proof != nil && o.Proof.Kind == spec.ProofPattern
 		// The prefixes are checked without deadlines.
 		o.Later.Costly = o.Later.Costly || !o.NeedsNoExpiry && slices.ContainsFunc(rules.Hard, order.IsExpiry)
@@ -61,7 +61,8 @@ func (c *checker) decide(b budget.Budget, t task) (o plan.Outcome, err error) {
 			// The strategy may have decided without the hints, or on a few operations, and so will its explanation.
 			spec.Speculate(func() { o.Explain = o.Later.Explain() })
 		}
-	})
+	}
+	b.WithoutPause(func() { b.Run(explain) }) // the verdict stands without its explanation
 	isUnexplained := o.Kind == spec.Violation && c.opts.Mute
 	if (o.Kind == spec.Unknown && !c.opts.Mute || isUnexplained) && len(o.Later.Stuck) > 0 {
 		o.Stuck = c.subject.Where(c.whole[t.keep[o.Later.Stuck[0]]])

@@ -12,7 +12,6 @@ package strategy
 //	Final              if it applies, no later strategy is tried
 //	ChecksOrderItself  it may run before the order step, below
 //	Applies            whether to run it; plan.If adapts a plain predicate
-//	Share              the states for its first turn; by default the whole budget
 //	Run                the algorithm
 
 import (

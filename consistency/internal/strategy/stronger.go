@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"pinyon/consistency/internal/levels"
+	"pinyon/consistency/internal/question"
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
@@ -96,13 +97,12 @@ func (c *checker) withStrongerLevels() (plan.Outcome, error) {
 	var table []strategy
 	for _, level := range t.open {
 		table = append(table, strategy{
-			Name: level.name, Proves: plan.Pass, Vouches: !c.oneOrder(), ChecksOrderItself: true,
-			Share: (*checker).shareOfLevel,
-			Run:   func(c *checker) (plan.Outcome, error) { return t.tryStronger(c, level), nil },
+			Name: level.name, Proves: plan.Pass, Vouches: !c.oneOrder(), ChecksOrderItself: true, Searches: true,
+			Run: func(c *checker) (plan.Outcome, error) { return t.tryStronger(c, level), nil },
 		})
 	}
 	table = slices.Insert(table, min(c.levelsBeforeAsked(), len(table)), strategy{
-		Name: "asked-level", Proves: plan.Both, ChecksOrderItself: true, Share: t.shareOfAsked, Run: t.tryAsked,
+		Name: "asked-level", Proves: plan.Both, ChecksOrderItself: true, Searches: true, Run: t.tryAsked,
 	})
 	table = slices.Insert(table, 0, strategy{
 		Name: "without-search", Proves: plan.Both, ChecksOrderItself: true,
@@ -112,7 +112,7 @@ func (c *checker) withStrongerLevels() (plan.Outcome, error) {
 	o, err := plan.Run(OrderStep, table, plan.Auto, c, whole) // c.engine applies within the turns of the asked level
 	switch {
 	case err != nil || o.Kind != spec.Unknown:
-		c.isSequential = o.Serial != nil && t.asked.Kind != spec.Consistent
+		c.isSequential = o.Serial != nil && (o.Decider == linearizable.name || o.Decider == orderedSequential.name)
 		return o, err
 	case t.refusal != nil && len(t.open) > 0:
 		err = fmt.Errorf("%w. A pass at the stronger level %s would do, but that check reached no verdict",
@@ -130,7 +130,7 @@ func (c *checker) withStrongerLevels() (plan.Outcome, error) {
 		return o, t.refusal
 	}
 	c.strongerFailure = t.failure
-	return t.unfinished(o), nil
+	return c.withPassesOfOtherLevels(t.unfinished(o)), nil
 }
 
 // levelsBeforeAsked returns how many stronger levels get their first turn before the level that was asked.
@@ -146,29 +146,6 @@ func (c *checker) levelsBeforeAsked() int {
 		return 0 // hints usually give the order away
 	}
 	return 1
-}
-
-// shareOfLevel returns the states for the first turn of a level: enough for a search that seldom backtracks.
-func (c *checker) shareOfLevel() int64 {
-	largestKey := 0
-	for _, key := range c.question.Keys() {
-		largestKey = max(largestKey, len(key.Ops))
-	}
-	return 2000 + 4*int64(largestKey)
-}
-
-// shareOfAsked is shareOfLevel for the level that was asked. 0 stands for the whole budget.
-func (t *levelTurns) shareOfAsked(c *checker) int64 {
-	switch {
-	case len(t.open) == 0:
-		return 0
-	case !c.oneOrder() && c.question.Ordered == nil:
-		return 16 // each state of the strategy "views" takes a pass over the whole history
-	case len(c.opts.Oracles) == 0 && slices.Contains(t.open, orderedSequential):
-		return c.shareOfLevel()
-	}
-	// Hints or real time order the writes, so this search is likely to end, and each turn starts it anew.
-	return statesForAttempt(c.view.N)
 }
 
 // mayNeedNoSearch reports whether c has registers that are decided one by one, without hints. Their values usually
@@ -216,9 +193,18 @@ func (t *levelTurns) unfinished(last plan.Outcome) plan.Outcome {
 	if o.Kind == spec.Unknown && o.Keys == nil && (o.Budget != "" || o.Reason == "") {
 		o.Budget = cmp.Or(last.Budget, o.Budget)
 	}
+	return o
+}
+
+// withPassesOfOtherLevels gives a verdict to each key of o that ran out of states, and later passed at a stronger level.
+func (c *checker) withPassesOfOtherLevels(o plan.Outcome) plan.Outcome {
 	for i := range o.Keys {
-		if o.Keys[i].Budget == budget.States { // that may have been only a share
-			o.Keys[i].Budget = cmp.Or(last.Budget, budget.Time)
+		if o.Keys[i].Budget != budget.States {
+			continue
+		}
+		if pass := c.earlierPass(i); pass != nil {
+			o.Keys[i] = *pass
+			o.Kind = question.WorstVerdict(o.Keys)
 		}
 	}
 	return o
@@ -236,6 +222,7 @@ func (t *levelTurns) tryStronger(c *checker, level strongerLevel) plan.Outcome {
 	result := withoutVerdict(o)
 	at := slices.Index(t.open, level)
 	switch {
+	case at < 0: // a weaker level has failed in the meantime
 	case err != nil: // such as a cycle with real time, which is no fault at the level that was asked
 		t.open = slices.Delete(t.open, at, at+1)
 		if _, isFromModel := errors.AsType[*spec.StepError](err); isFromModel && t.refusal != nil {

@@ -118,7 +118,7 @@ func (c *checker) byKeysAlongHints() (plan.Outcome, error) {
 	along.opts.Mute = true // a violation of this order means nothing
 	along.opts.FailFast = true
 	along.budget = c.budget.Share(statesAlongHints + statesAlongHintsPerOp*int64(c.view.N))
-	parts, err := along.decideInParallel(c.tasks())
+	parts, err := along.newKeyPool().decide()
 	if err != nil || question.WorstVerdict(parts) != spec.Consistent {
 		return plan.CannotTell(""), err
 	}

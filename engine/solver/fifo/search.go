@@ -90,9 +90,9 @@ func New(p Problem) *Search {
 	return s
 }
 
-// Chains returns the most enqueues that overlap, plus the most operations at the front that do. The time and memory
+// chains returns the most enqueues that overlap, plus the most operations at the front that do. The time and memory
 // that a state takes grow in proportion.
-func (s *Search) Chains() int { return len(s.starts) }
+func (s *Search) chains() int { return len(s.starts) }
 
 // Run searches until there is a verdict or b is spent. If only the states ran out, a later call continues the search,
 // and counts the earlier states too.
@@ -101,12 +101,13 @@ func (s *Search) Run(b budget.Budget) Result {
 	reported := s.states
 	charged := s.states
 	const numbersPerUnit = 64 // of the budget's Meter
-	workPerState := 5 + int64(s.Chains())/4
+	workPerState := 5 + int64(s.chains())/4
 	for len(s.open) > 0 {
 		b.Charge((s.states - charged) * workPerState)
 		charged = s.states
 		b.Charge(s.scanned / numbersPerUnit)
 		s.scanned %= numbersPerUnit
+		b.Advance(int(s.frontOps-s.nodes[s.farthest].frontLeft), int(s.frontOps))
 		b.Pause()
 		if b.Spent(s.states, s.bytes()) {
 			return Result{Kind: spec.Unknown, States: s.states, Budget: b.Why(s.states)}

@@ -141,6 +141,7 @@ type node struct {
 // the enclosing budget.Run.
 func New(p Problem) *Search {
 	v := p.View
+	p.Budget.Advance(0, v.N)
 	recent := p.keepOnlyRecentStates()
 	s := &Search{
 		Problem:      p,
@@ -190,6 +191,7 @@ func (s *Search) Run(b budget.Budget, stall int64) (found bool, ranOut string) {
 	s.Budget = b
 	for int(s.nodes[s.farthest].due) < len(s.byReturn) {
 		b.Charge(workPerBranch)
+		b.Advance(int(s.nodes[s.farthest].due), len(s.byReturn))
 		b.Pause()
 		switch stalled := s.States - s.statesAtFarthest; {
 		case len(s.queue) == 0, stalled > patience, s.States > patience+statesPerOp*int64(s.nodes[s.farthest].due):

@@ -35,9 +35,12 @@ func chooseReading(p *Problem, byCall []int32) *clues {
 	if !probe.findsNewValues(updates) {
 		return inputs
 	}
+	const workPerProbe = 150 // it takes several steps, and lists the values of each state
 	added := make([]addition, p.View.N)
 	hasSeparators := false
 	for _, x := range updates {
+		p.Budget.Charge(workPerProbe)
+		p.Budget.Pause()
 		added[x] = probe.addedBy(x)
 		hasSeparators = hasSeparators || slices.ContainsFunc(added[x].Texts, hasSeparator)
 	}

@@ -77,7 +77,8 @@ func (p *problem) isSpent(bytes int64) bool {
 
 // charge tells the budget of the work since the last call.
 func (p *problem) charge() {
-	p.budget.Charge(p.work - p.charged)
+	const workPerUnit = 4 // of a budget.Meter
+	p.budget.Charge(p.work/workPerUnit - p.charged/workPerUnit)
 	p.charged = p.work
 }
 

@@ -308,6 +308,7 @@ func (r *reader) try(fits func(complete bool) (*spec.Proof, error)) (found bool,
 	walk = func(depth int) bool {
 		states++
 		r.budget.Charge(3 * int64(r.v.N)) // fits takes a pass over the history
+		r.budget.Advance(depth, len(r.open))
 		r.budget.Pause()
 		if r.budget.Spent(states, 0) {
 			budget = r.budget.Why(states)

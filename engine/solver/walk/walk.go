@@ -83,6 +83,7 @@ func (w *Walk) run(b budget.Budget) Result {
 		w.exact.arrive(m.start(), 0)
 	}
 	for turn := 0; !w.exact.complete && !w.exact.isExhausted(); turn++ {
+		b.Advance(int(w.exact.furthest.stage), len(m.backbone))
 		m.takeTurns()
 		isSpent := turn%64 == 0 && b.Spent(w.states(), w.bytes())
 		if w.maySweep && (isSpent || w.states() > statesBeforeSweep(m.view.N)) {

@@ -62,6 +62,7 @@ func TestLint(t *testing.T) {
 	t.Run("models", func(t *testing.T) { lintModelNames(t, fset, files) })
 	t.Run("capabilities", func(t *testing.T) { lintCapabilities(t, fset, files) })
 	t.Run("gate", func(t *testing.T) { lintGate(t, fset, files) })
+	t.Run("strategies", func(t *testing.T) { lintStrategies(t, fset, files) })
 	t.Run("clock", func(t *testing.T) { lintClockError(t, fset, files) })
 	t.Run("gofmt", func(t *testing.T) { lintFormat(t, files) })
 	t.Run("words", lintWords)

@@ -1,0 +1,105 @@
+package engine
+
+// This file makes a strategy of the search in call order (callorder.go). It is for a custom model that offers little
+// besides its step function.
+
+import (
+	"pinyon/engine/budget"
+	"pinyon/engine/plan"
+	"pinyon/engine/spec"
+)
+
+// isPlainObject reports whether the subhistory is one object of such a custom model (spec.Opaque), under one interval
+// order, and without soft order, which the search in call order would not follow.
+func (j *job) isPlainObject() bool {
+	return j.plainObject.get(func() bool { // computed once
+		if !j.Engine.Has(plan.Auto) || len(j.Rules.Soft) > 0 || !spec.Opaque(j.Machine) || !j.oneKey() {
+			return false
+		}
+		_, _, ok := j.fast.Intervals()
+		return ok
+	})
+}
+
+func (j *job) maySearchInCallOrder() bool { return j.firstTry != nil || j.isPlainObject() }
+
+// newCallOrder returns a search in call order, which the caller of Run may have begun.
+func (j *job) newCallOrder() *callOrderSearch {
+	if j.firstTry != nil {
+		return j.firstTry
+	}
+	v := j.Rules.View
+	c := Calls{
+		Initial: j.Machine.Init(v.Key[0]),
+		Step:    spec.Trying(j.Machine).Try, // a step that the machine does not cache
+		pending: v.Info,
+		idle:    v.Idle,
+	}
+	c.In, c.Out, _ = j.fast.Intervals()
+	if j.Eager {
+		c.read = v.Read
+	}
+	return newCallOrderSearch(c)
+}
+
+// byCallOrder is the strategy call-order. The search is fastest where it hardly backtracks, so it ends its first turn
+// once it has taken more than two states for each placed operation.
+func (j *job) byCallOrder() (plan.Outcome, error) {
+	const statesPerOp = 2
+	s := j.newCallOrder()
+	res := j.inCallOrder(s, pauseIfSlowerThan(statesPerOp))
+	if res.Budget == budget.States {
+		j.Budget.EndTurn()
+		res = j.inCallOrder(s, func(*callOrderSearch) bool { return false })
+	}
+	// The caller that began the search may go on with it, to get its longest order.
+	if res.Budget != budget.States && res.Budget != budget.Cancelled {
+		s.release(res)
+	}
+	// The function is called later, and only if a violation is to be explained.
+	o := j.outcome(res, func() *spec.Explanation { return j.explainByOrder(res) })
+	o.Engine = "search" // verdicts do not tell the searches apart
+	return o, nil
+}
+
+// inCallOrder runs s until it ends or isEnough returns true. It also ends if memory runs short, since its memo cannot
+// drop old configurations.
+func (j *job) inCallOrder(s *callOrderSearch, isEnough func(*callOrderSearch) bool) Result {
+	const reportInterval = 64 // states between two reports of progress, and two looks at the memory
+	shortOfMemory := false
+	reported := s.memo.count
+	res := s.run(j.Budget, func(s *callOrderSearch) bool {
+		if s.memo.count >= reported+reportInterval {
+			// Report feeds the display of progress, with the new states and (here 0) the new bytes.
+			j.Budget.Report(s.memo.count-reported, 0)
+			reported = s.memo.count
+			// Crowded says that the heap is nearly full. Spent compares states (here 0) and bytes with the
+			// budget's limits.
+			shortOfMemory = j.Budget.Crowded() || j.Budget.Spent(0, s.memo.bytes()+spec.BytesOf(j.Machine))
+		}
+		return shortOfMemory || isEnough(s)
+	})
+	if shortOfMemory {
+		res.Budget = j.Budget.Why(0)
+	}
+	return res
+}
+
+// explainByOrder explains a violation that another search than the general one found. A small history is explained by
+// the general search, if that is quick. Otherwise the explanation shows res.Deepest, the longest legal order.
+func (j *job) explainByOrder(res Result) *spec.Explanation {
+	// retell is that explanation by the general search, or nil.
+	if e := j.retell(); e != nil {
+		return e
+	}
+	// A search that the Porcupine drop-in began (FirstTry) numbers states in its own way, so the state after the
+	// order is computed again.
+	key := j.Rules.View.Key[0]
+	state := j.Machine.Init(key)
+	for _, x := range res.Deepest {
+		state, _ = j.Machine.Step(state, x)
+	}
+	res.DeepestState = map[int32]int32{key: state}
+	// j.problem is the subhistory as the general search takes it.
+	return Explain(j.problem(), res, j.Focus)
+}
