@@ -114,7 +114,7 @@ func TestPanicOutsideHardOrderEndsOnlyItsStrategy(t *testing.T) {
 		oracles         []order.Oracle
 		want            spec.Kind
 	}{
-		{"along-hints", "linearizable", pendingAddsBeforeOpen(), hints, spec.Consistent},
+		{"search-along-hints", "linearizable", pendingAddsBeforeOpen(), hints, spec.Consistent},
 		{"ignoring-hints", "linearizable", hardViolationAfterOpen(), hints, spec.Violation},
 		{"each-key", "sequential", openedByWayOfAnotherKey(), nil, spec.Consistent},
 	} {

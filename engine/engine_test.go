@@ -264,6 +264,40 @@ func TestResumedSearchGoesOn(t *testing.T) {
 	}
 }
 
+// trailWatcher is a machine with a Watcher, which knows whether it has been told of every operation that is placed.
+type trailWatcher struct {
+	spec.Machine
+	placed  []int32
+	isWrong bool
+}
+
+func (w *trailWatcher) Restart()        { w.placed = nil }
+func (w *trailWatcher) Placed(op int32) { w.placed = append(w.placed, op) }
+func (w *trailWatcher) Unplaced(op int32) {
+	if slices.Index(w.placed, op) != len(w.placed)-1 || len(w.placed) == 0 {
+		w.isWrong = true
+		return
+	}
+	w.placed = w.placed[:len(w.placed)-1]
+}
+
+func TestResumedSearchRestoresItsWatcher(t *testing.T) {
+	rng := rand.New(rand.NewPCG(5, 11))
+	for range 300 {
+		r, machine := problem(t, randomOps(rng), register())
+		w := &trailWatcher{Machine: machine(t.Context())}
+		p := Problem{View: r.View, Graph: order.NewGraph(r.View.N, r.Hard, r.View.Info, r.View.Call, nil), Machine: w}
+		b := budget.Budget{}.Metered()
+		var got Result
+		for s := b.NewSearch(func() { got = Search(p, b) }); !s.Resume(100); {
+			w.Restart() // as another search would
+		}
+		if w.isWrong || got.Kind == spec.Consistent && !slices.Equal(w.placed, got.Witness) {
+			t.Fatalf("the watcher has %v after the result %+v", w.placed, got)
+		}
+	}
+}
+
 // TestForgettingChangesNoVerdict: a search with hardly any room for
 // configurations searches some again, and says the same.
 func TestForgettingChangesNoVerdict(t *testing.T) {

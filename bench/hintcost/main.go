@@ -124,8 +124,8 @@ func (c comparison) String() string {
 // stateLimit is the budget of a check without hints: several times that of a search which seldom backtracks.
 func stateLimit(ops int) int64 { return 5000 + 10*int64(ops) }
 
-// allowedStates is the most that the check with hints may take. Strategies take turns with growing shares, so it can
-// repeat the work of the check without hints a few times, and the strategies that follow hints get a turn first.
+// allowedStates is the most that the check with hints may take. Strategies take turns, so it can repeat the work
+// of the check without hints a few times, and the strategies that follow hints get a turn first.
 func (c comparison) allowedStates() int64 { return 4*c.without.states + 2*stateLimit(c.ops) }
 
 // fault says what is wrong with the comparison, or is "".

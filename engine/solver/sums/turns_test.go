@@ -47,10 +47,10 @@ func TestATurnEndsSoonAlthoughAllReadsMayComeNext(t *testing.T) {
 	defer end()
 	search := b.NewSearch(func() { sums.Decide(uses, rules, nil, b) })
 	defer search.Cancel()
-	search.Resume(b, 0) // the first turn has the passes that prepare the search
+	search.Resume(0) // the first turn has the passes that prepare the search
 	for turn := range turns {
 		total := search.Work() + turnWork
-		if search.Resume(b, total) {
+		if search.Resume(turnWork) {
 			t.Fatalf("the search has ended in turn %d, so the history is too easy", turn)
 		}
 		if beyond := search.Work() - total; beyond > 4*longHistory {

@@ -174,8 +174,8 @@
 
 - rule: A violation needs every possible initial value.
   file: initial.go
-  old: 'range otherInitialValues(j.guessed, j.Rules)'
-  new: 'range otherInitialValues(j.guessed, j.Rules)[:1]'
+  old: 'range otherInitialValues(j.guessed.value, j.Rules)'
+  new: 'range otherInitialValues(j.guessed.value, j.Rules)[:1]'
   test: TestObjectRules
   package: models
 
@@ -454,14 +454,20 @@
 
 - rule: "A read of one of the last k versions may miss k-1 writes."
   file: missed_writes.go
-  old: 'versions - 1 - m.margin'
-  new: 'max(0, versions-2-m.margin)'
+  old: 'versions - 1 - margin'
+  new: 'max(0, versions-2-margin)'
   test: TestLateReadsEqualBrute
   package: consistency
 
 - rule: "A violation of a tighter bound on missed writes proves nothing."
   file: missed_writes.go
-  old: ' && m.margin > 0:'
+  old: ' && margin > 0:'
   new: ' && false:'
   test: TestLateReadsEqualBrute
   package: consistency
+
+- rule: A search that was paused tells the watcher again what it has placed.
+  file: search.go
+  old: 'if !s.budget.Pause() || s.watcher == nil {'
+  new: 'if !s.budget.Pause() || true {'
+  test: TestResumedSearchRestoresItsWatcher

@@ -51,8 +51,8 @@
   package: internal/pipeline
 
 - rule: A key over its share of the memory is decided again with all of it.
-  file: keys.go
-  old: 'if workers > 1 && parts[i].Budget == budget.Memory {'
+  file: key_pool.go
+  old: 'if workers > 1 && p.parts[i].Budget == budget.Memory {'
   new: 'if false {'
   test: TestKeysOverTheirShareOfMemory
   package: consistency
