@@ -199,6 +199,9 @@ func busyHistory(t *testing.T, s gen.Shape, edits ...func(*history.Raw)) *histor
 	return h
 }
 
+func unknownStart(h *history.Raw) { h.Header.Initial, h.Header.InitialUnknown = history.Absent, true }
+func expire(h *history.Raw)       { h.Header.PendingExpires = 8000 }
+
 // busyInputs has an input for every decider.
 func busyInputs(t *testing.T) []input {
 	made := func(s gen.Shape, edits ...func(*history.Raw)) *history.Raw { return busyHistory(t, s, edits...) }
@@ -213,8 +216,6 @@ func busyInputs(t *testing.T) []input {
 	of := func(s gen.Shape, edits ...func(*history.Raw)) *spec.Subject {
 		return bind(entry(s.Model), made(s, edits...))
 	}
-	unknownStart := func(h *history.Raw) { h.Header.Initial, h.Header.InitialUnknown = history.Absent, true }
-	expire := func(h *history.Raw) { h.Header.PendingExpires = 8000 }
 	versions := rounds(t, 150, []string{"put [#,@] #"})
 	versions.Complete(versions.Len()-1, history.Info, history.Never)
 	zxid, _ := oracles.Lookup("zookeeper")

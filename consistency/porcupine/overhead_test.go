@@ -37,8 +37,8 @@ func TestEndlessPartitionsDoNotHideAnIllegalOne(t *testing.T) {
 	}
 }
 
-// If the search in call order retreats steadily from a violation, no other search gets to waste steps of the model.
-func TestSteadyRetreatIsNotInterrupted(t *testing.T) {
+// The other searches take turns with the one in call order, but add less than half to the steps of this violation.
+func TestTurnsAddLittleToASteadyRetreat(t *testing.T) {
 	raw, err := gen.Shape{Model: "own-bank", Clients: 8, Ops: 600, Reads: .5, Stale: true, Seed: 1}.History()
 	if err != nil {
 		t.Fatal(err)
@@ -66,7 +66,7 @@ func TestSteadyRetreatIsNotInterrupted(t *testing.T) {
 	}
 	alone := steps
 	steps = 0
-	if legal := CheckOperations(m, ops); legal || steps > alone+len(ops) {
+	if legal := CheckOperations(m, ops); legal || steps > alone*3/2 {
 		t.Errorf("legal: %v, after %d steps; the search in call order alone takes %d", legal, steps, alone)
 	}
 }

@@ -200,10 +200,10 @@ func TestManyStatesAfterTheSameCalls(t *testing.T) {
 // The engine goes on with the first try, rather than start again.
 func TestFirstTryGoesOn(t *testing.T) {
 	var ops []Operation
-	for i := range 7 {
-		ops = append(ops, Operation{Input: i, Call: int64(i), Return: 9})
+	for i := range 7 { // they return in reverse, so that the other searches begin with other orders
+		ops = append(ops, Operation{Input: i, Call: int64(i), Return: int64(19 - i)})
 	}
-	ops = append(ops, Operation{Output: []int{1, 0, 6, 5, 4, 3, 2}, Call: 10, Return: 11})
+	ops = append(ops, Operation{Output: []int{1, 0, 6, 5, 4, 3, 2}, Call: 20, Return: 21})
 	m, firstReads := list, 0
 	m.Step = func(s, in, out any) (bool, any) {
 		if in == nil && slices.Equal(s.([]int), []int{0, 2, 1, 3, 4, 5, 6}) {
