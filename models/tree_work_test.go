@@ -30,16 +30,18 @@ func workOfUpdate(t *testing.T, modelName, f string, updates int32) int64 {
 	defer end()
 	machine := spec.Interruptible(s.Machine(b.Context(), s.View, false))
 	const orders = 6
+	var steps int64 // each asks once whether it must stop, which counts one unit
 	for first := range int32(orders) {
-		if first == 2 && meter.Used() > 0 {
-			t.Errorf("%s: two orders cost %d, but should be free", modelName, meter.Used())
+		if first == 2 && b.Work() > steps {
+			t.Errorf("%s: two orders cost %d, but should be free", modelName, b.Work()-steps)
 		}
 		state := machine.Init(0)
 		for op := first; op < updates; op++ {
 			state, _ = machine.Step(state, op)
+			steps++
 		}
 	}
-	return meter.Used() / int64(orders*updates)
+	return (b.Work() - steps) / int64(orders*updates)
 }
 
 // Package spec finds the size of a Tree by reflection, which a change to the Tree or to package unique could defeat.

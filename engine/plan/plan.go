@@ -110,15 +110,14 @@ type attempt[P Problem] struct {
 func (l *loop[P]) runOnce(strategy *Strategy[P]) {
 	workBefore := l.budget.Work()
 	a := attempt[P]{strategy: strategy}
-	l.run(&a)
+	a.run(l.problem, l.budget)
 	a.work = l.budget.Work() - workBefore
 	l.record(a)
 }
 
 // run runs the strategy of a, and sets the outcome or the error.
-func (l *loop[P]) run(a *attempt[P]) {
-	b := l.budget
-	if ranOut := b.Run(func() { a.outcome, a.err = l.runGuarded(a.strategy) }); ranOut != "" {
+func (a *attempt[P]) run(p P, b budget.Budget) {
+	if ranOut := b.Run(func() { a.outcome, a.err = a.strategy.runGuarded(p) }); ranOut != "" {
 		a.outcome = outOfBudget(ranOut)
 	}
 	b.Note(a.outcome.Budget)
@@ -127,11 +126,11 @@ func (l *loop[P]) run(a *attempt[P]) {
 // runGuarded is runAndConfirm, except that a panic of the model ends only the attempt if the strategy may have led the
 // model to a state that no legal order reaches. If a legal order does reach that state, a later strategy can still
 // meet the panic, and report it.
-func (l *loop[P]) runGuarded(strategy *Strategy[P]) (o Outcome, err error) {
-	if !strategy.mayLeaveHardOrder() {
-		return l.runAndConfirm(strategy)
+func (s *Strategy[P]) runGuarded(p P) (o Outcome, err error) {
+	if !s.mayLeaveHardOrder() {
+		return s.runAndConfirm(p)
 	}
-	finished := spec.Speculate(func() { o, err = l.runAndConfirm(strategy) })
+	finished := spec.Speculate(func() { o, err = s.runAndConfirm(p) })
 	if !finished || isModelPanic(err) {
 		return CannotTell("the model panicked in a state that the history may never reach"), nil
 	}
@@ -147,27 +146,27 @@ func isModelPanic(err error) bool {
 
 // runAndConfirm runs a strategy. It replaces the verdict by "cannot tell" if the strategy cannot prove that kind of
 // verdict, or if the witness of a pass does not hold.
-func (l *loop[P]) runAndConfirm(strategy *Strategy[P]) (Outcome, error) {
-	o, err := strategy.Run(l.problem)
-	if strategy.Vouches {
-		o.Decider = cmp.Or(o.Decider, strategy.Name)
+func (s *Strategy[P]) runAndConfirm(p P) (Outcome, error) {
+	o, err := s.Run(p)
+	if s.Vouches {
+		o.Decider = cmp.Or(o.Decider, s.Name)
 	}
 	discarded := CannotTell("")
 	discarded.States = o.States
 	discarded.Plan = o.Plan
 	switch {
-	case err != nil || o.Kind == spec.Unknown || o.Kind == spec.Violation && strategy.Proves&Violation != 0:
+	case err != nil || o.Kind == spec.Unknown || o.Kind == spec.Violation && s.Proves&Violation != 0:
 		return o, err
-	case o.Kind == spec.Violation || strategy.Proves&Pass == 0:
+	case o.Kind == spec.Violation || s.Proves&Pass == 0:
 		return discarded, nil
 	case o.Kind == spec.Vacuous:
 		return o, nil
 	}
-	err = l.problem.Confirm(o)
+	err = p.Confirm(o)
 	if err == nil {
 		return o, nil
 	}
-	if !strategy.Guesses {
+	if !s.Guesses {
 		discarded.Reason = "the order that it found does not hold: " + err.Error()
 	}
 	return discarded, nil

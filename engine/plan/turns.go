@@ -38,7 +38,10 @@ type search[P Problem] struct {
 
 func (l *loop[P]) newSearch(strategy *Strategy[P]) *search[P] {
 	s := &search[P]{attempt: attempt[P]{strategy: strategy}}
-	s.coroutine = l.budget.NewSearch(func() { l.run(&s.attempt) })
+	// The closure gets copies, since it would otherwise move the loop to the heap even where no search is needed.
+	problem := l.problem
+	b := l.budget
+	s.coroutine = b.NewSearch(func() { s.run(problem, b) })
 	return s
 }
 
