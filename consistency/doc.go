@@ -40,7 +40,7 @@
 // # How a check works
 //
 // A check asks the level and the oracles for hard order, and then tries a table of strategies until one has a verdict.
-// A strategy may answer "cannot tell", and may get only a share of the budget at first. Most strategies cut the history
+// A strategy may answer "cannot tell", and those that search take turns. Most strategies cut the history
 // into subhistories, such as the operations of one key, and decide each of these. The evidence for a pass is then
 // tested against each requirement of the check, and spec.Verdict.Clauses lists these. Last, a pass that tested nothing
 // is marked as vacuous.

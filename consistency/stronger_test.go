@@ -14,6 +14,7 @@ import (
 	"pinyon/consistency/internal/levels"
 	"pinyon/consistency/internal/strategy"
 	"pinyon/engine/brute"
+	"pinyon/engine/budget"
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
@@ -229,5 +230,34 @@ func TestKnownVerdictIsNotChecked(t *testing.T) {
 	}
 	if l.Rungs[0].Kind != spec.Unknown || l.Rungs[1].Kind != spec.Consistent {
 		t.Errorf("got %+v", l.Rungs[:2])
+	}
+}
+
+// The level causal cannot check a refused compare-and-set, whereas the order of a stronger level accounts for it.
+func TestAPassWithAReservationWaitsForAStrongerLevel(t *testing.T) {
+	s := repeated(t, "cas-register", "write # -", "cas [-1,-2] false", "read - #")
+	endTurnsFirst(t, strategy.Strategies, "keys", "whole") // which causal does not use
+	v, err := consistency.CheckSubject(t.Context(), s, must("causal"), consistency.Options{})
+	if err != nil || v.Kind != spec.Consistent || len(v.Warnings) > 0 {
+		t.Errorf("%+v, error %v", v, err)
+	}
+}
+
+// endTurnsFirst makes the named strategies give three turns away before they run, until the test ends.
+func endTurnsFirst[P plan.Problem](t *testing.T, rows []plan.Strategy[P], names ...string) {
+	for i, row := range rows {
+		if !slices.Contains(names, row.Name) {
+			continue
+		}
+		rows[i].Run = func(p P) (plan.Outcome, error) {
+			b := p.SetBudget(budget.Budget{})
+			p.SetBudget(b)
+			for range 3 {
+				b.Charge(1)
+				b.EndTurn()
+			}
+			return row.Run(p)
+		}
+		t.Cleanup(func() { rows[i] = row })
 	}
 }

@@ -126,7 +126,12 @@ func (l *lazy[T]) get(compute func() T) T {
 func (j *job) Operations() int { return j.Rules.View.N }
 
 // SetBudget implements plan.Problem.
-func (j *job) SetBudget(b budget.Budget) { j.Budget, j.fast.Budget = b, b }
+func (j *job) SetBudget(b budget.Budget) (old budget.Budget) {
+	old = j.Budget
+	j.Budget = b
+	j.fast.Budget = b
+	return old
+}
 
 // Confirm implements plan.Problem.
 func (j *job) Confirm(o plan.Outcome) error {

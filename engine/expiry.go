@@ -84,7 +84,7 @@ func (j *job) byFixingTimeouts() (plan.Outcome, error) {
 		j.Budget.EndTurn()
 	}
 	t.Rules = j.rulesWithoutExpiry()
-	t.LevelOrder = nil // short-limits has its own turn
+	t.LevelOrder = nil // to assume deadlines again would defeat the purpose
 	o, err := Run(t)
 	o.Reason = "" // its attempts have the reasons
 	o.NeedsNoExpiry = o.Kind == spec.Violation

@@ -25,12 +25,27 @@ func statesBeforeStuck(n int) int64 { return 5000 + 3*int64(n) }
 // hints, so with hints it is left to the strategy ignoring-hints.
 func (j *job) hasWindows() bool { return j.Window != nil && spec.CanForget(j.Machine) && !j.hasHints() }
 
-// byWindows looks for a violation in ever wider windows around the point where the longest order ends.
+// byWindows looks for a violation near the point where the longest order ends, and again whenever that has moved.
 func (j *job) byWindows() (plan.Outcome, error) {
 	byReturn := order.ByReturn(j.Rules.View)
-	// The length of that order is roughly the index in byReturn of the operation that cannot follow it.
-	stuck := j.learned.longestOrder
-	for radius := 1; radius < stuck; radius *= 2 {
+	for {
+		// The length of that order is roughly the index in byReturn of the operation that cannot follow it.
+		stuck := j.learned.longestOrder
+		if found := j.checkWindowsAround(byReturn, stuck); found.Kind == spec.Violation {
+			return plan.Outcome{Part: found}, nil
+		}
+		for j.learned.longestOrder == stuck {
+			if !j.Budget.EndTurn() {
+				return plan.CannotTell(""), nil
+			}
+		}
+	}
+}
+
+// checkWindowsAround checks ever wider windows around byReturn[stuck], as long as no order has got past them. The result
+// is a violation or unknown.
+func (j *job) checkWindowsAround(byReturn []int32, stuck int) spec.Part {
+	for radius := 1; radius < stuck && j.learned.longestOrder <= stuck+radius; radius *= 2 {
 		j.Budget.Check()
 		first := byReturn[min(stuck-radius, len(byReturn)-1)]
 		last := int32(-1)
@@ -38,10 +53,10 @@ func (j *job) byWindows() (plan.Outcome, error) {
 			last = byReturn[stuck+radius]
 		}
 		if found := j.checkWindow(first, last); found.Kind == spec.Violation {
-			return plan.Outcome{Part: found}, nil
+			return found
 		}
 	}
-	return plan.CannotTell(""), nil
+	return spec.Part{Kind: spec.Unknown}
 }
 
 // checkWindow decides the window between the operations first and last, or from first to the end if last is -1. The

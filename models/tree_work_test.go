@@ -54,3 +54,27 @@ func TestMeterChargesForTheDepthOfATree(t *testing.T) {
 		t.Errorf("a number costs %d, a list %d, a small tree %d and a large tree %d", number, list, smallTree, largeTree)
 	}
 }
+
+// The replies of a model program are kept, so a search that repeats few steps must not lose its turns for them.
+func TestMeterChargesACostlyStepOnlyOnce(t *testing.T) {
+	text := `{"pinyon":"history","version":1}` + "\n" + `{"process":0,"f":"write","in":1,"invoke":0,"return":1,"outcome":"ok"}`
+	h, err := history.ParseNative(t.Context(), "one write", text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	model, _ := models.Lookup("register")
+	s, err := model.Bind(h, models.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	const stepWork = 1000
+	b, end := budget.Start(budget.WithMeter(t.Context(), &budget.Meter{Limit: 1 << 40, StepWork: stepWork}), 0, 0, 0)
+	defer end()
+	machine := spec.Interruptible(s.Machine(b.Context(), s.View, false))
+	for range 50 {
+		spec.Trying(machine).Try(machine.Init(0), 0)
+	}
+	if b.Work() < stepWork+50 || b.Work() > 2*stepWork {
+		t.Errorf("50 equal steps cost %d", b.Work())
+	}
+}

@@ -159,12 +159,27 @@ func (b Budget) Advance(placed, all int) {
 	}
 }
 
-// EndTurn is Pause for a search that expects little of the rest of its turn.
-func (b Budget) EndTurn() {
-	if b.TakesTurns() && !b.shared.meter.isCancelled {
-		b.shared.running.hasPassed = true
-		b.shared.running.yield(struct{}{})
+// EndTurn is Pause for a search that expects little of the rest of its turn. It waits until other work has been done, and
+// reports false if there is none left, or if the search has been cancelled.
+func (b Budget) EndTurn() bool {
+	// Another search may sit out some turns after it has overrun one. But turns double, so it cannot sit out this many.
+	const mostIdleTurns = 64
+	if !b.TakesTurns() {
+		return false
 	}
+	m := b.shared
+	workBefore := m.meter.Used()
+	for range mostIdleTurns {
+		if m.meter.isCancelled {
+			break
+		}
+		m.running.hasPassed = true
+		m.running.yield(struct{}{})
+		if m.meter.Used() > workBefore {
+			return true
+		}
+	}
+	return false
 }
 
 // WithoutPause calls f, and lets it finish even if the turn of the caller ends. It is for work after a verdict, which

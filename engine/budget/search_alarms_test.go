@@ -17,6 +17,7 @@ func TestAFullHeapStopsOnlyTheSearchThatIsRunning(t *testing.T) {
 	})
 	for !s.Resume(100) {
 		alarms.Add(1)
+		b.Charge(1)
 	}
 	if stopped != [3]bool{false, true, false} {
 		t.Errorf("stopped after a pause, after an alarm and a pause, and after Renew: %v", stopped)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"pinyon/engine/budget"
 	"pinyon/engine/plan"
@@ -25,9 +26,14 @@ var orderStep = plan.OrderStep(
 
 func (p *problem) Operations() int { return 0 }
 
-func (p *problem) SetBudget(b budget.Budget) { p.budget = b }
+func (p *problem) SetBudget(b budget.Budget) (old budget.Budget) {
+	old = p.budget
+	p.budget = b
+	return old
+}
 
 func (p *problem) Confirm(o plan.Outcome) error {
+	p.budget.Check()
 	if o.Witness[0] != 1 {
 		return errors.New("wrong")
 	}
@@ -165,5 +171,24 @@ func TestLoop(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s:\n got %s\nwant %s", name, got, c.want)
 		}
+	}
+}
+
+func TestAPausedSearchOutlivesOneThatFillsTheHeap(t *testing.T) {
+	frugal := passes("frugal", 25, searches)
+	greedy := passes("greedy", 0, searches, runs(func(p *problem) (plan.Outcome, error) {
+		var kept [][]byte
+		for len(kept) < 4000 {
+			p.budget.Check()
+			kept = append(kept, make([]byte, 1<<18))
+			time.Sleep(time.Millisecond) // the heap is measured by a timer
+		}
+		return plan.Outcome{}, errors.New("the heap was never full")
+	}))
+	b, end := budget.Start(t.Context(), 0, 0, 64<<20)
+	defer end()
+	o, err := plan.Run(orderStep, []strategy{frugal, greedy}, plan.Auto, &problem{}, b)
+	if err != nil || o.Kind != spec.Consistent || o.Plan[0].Budget != budget.Memory {
+		t.Errorf("%v, error %v, after %+v", o.Kind, err, o.Plan)
 	}
 }

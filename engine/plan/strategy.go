@@ -62,8 +62,8 @@ func OrderStep[P Problem](mayContradict func(P) bool, findContradiction func(P) 
 type Problem interface {
 	// Operations returns their number, with which the turns grow.
 	Operations() int
-	// SetBudget sets the budget of the next attempt.
-	SetBudget(b budget.Budget)
+	// SetBudget sets the budget of the next attempt or turn, and returns the one that it replaces.
+	SetBudget(b budget.Budget) (old budget.Budget)
 	// Confirm returns nil if the evidence of the pass o holds. A pointer would move every outcome to the heap.
 	Confirm(o Outcome) error
 }

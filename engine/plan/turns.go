@@ -33,11 +33,12 @@ func TurnLength(b budget.Budget, ops, turn int) int64 {
 type search[P Problem] struct {
 	attempt[P]
 	coroutine *budget.Search
-	turns     int // how many it has had
+	budget    budget.Budget // what the problem had when the search paused; a renewed one would count other alarms of the heap
+	turns     int           // how many it has had
 }
 
 func (l *loop[P]) newSearch(strategy *Strategy[P]) *search[P] {
-	s := &search[P]{attempt: attempt[P]{strategy: strategy}}
+	s := &search[P]{attempt: attempt[P]{strategy: strategy}, budget: l.budget}
 	// The closure gets copies, since it would otherwise move the loop to the heap even where no search is needed.
 	problem := l.problem
 	b := l.budget
@@ -47,8 +48,9 @@ func (l *loop[P]) newSearch(strategy *Strategy[P]) *search[P] {
 
 // giveTurn resumes s. It records the outcome if s ends, and otherwise puts s at the end of the queue.
 func (l *loop[P]) giveTurn(s *search[P]) {
-	l.problem.SetBudget(l.budget)
+	l.problem.SetBudget(s.budget)
 	hasEnded := s.coroutine.Resume(TurnLength(l.budget, l.problem.Operations(), s.turns))
+	s.budget = l.problem.SetBudget(l.budget)
 	s.turns++
 	if watcher, isWatched := ActiveAblation.(TurnWatcher); isWatched {
 		watcher.TurnEnded(s.strategy.Name, s.coroutine.Work()-s.work)
@@ -56,9 +58,10 @@ func (l *loop[P]) giveTurn(s *search[P]) {
 	s.work = s.coroutine.Work()
 	if hasEnded {
 		l.record(s.attempt)
-	} else {
-		l.paused = append(l.paused, s)
+		return
 	}
+	l.paused = append(l.paused, s)
+	l.budget = l.budget.Renew() // if s has filled the heap just before its pause, that must not stop the next
 }
 
 // laterRounds lets the paused searches take turns.
@@ -75,6 +78,7 @@ func (l *loop[P]) cancelSearches() {
 	for len(l.paused) > 0 {
 		s := l.paused[0]
 		l.paused = l.paused[1:]
+		l.problem.SetBudget(s.budget)
 		s.coroutine.Cancel()
 		s.outcome.Kind = spec.Unknown
 		s.outcome.Reason = ""

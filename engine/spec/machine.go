@@ -168,6 +168,7 @@ func (t *machine) Step(state, op int32) (int32, bool) {
 // step is Step without the memo. It returns the state after op, or -1 if op is illegal.
 func (t *machine) step(state, op int32) (next int32) {
 	defer t.blamePanicOn(op)
+	t.noteStep(state, op)
 	if t.results == nil {
 		t.countStep()
 	} else if slot, _ := t.slotFor(state, op); slot != nil {

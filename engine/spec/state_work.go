@@ -16,6 +16,9 @@ const StepWork = 15
 // programStepWork is the same for a model program, whose steps take a round trip through a pipe.
 const programStepWork = 500
 
+// repeatWork is the work of looking up a reply that a model program has already given.
+const repeatWork = 3
+
 // StepWork returns the work of one step of the model of s, apart from the size of its states. The unit is about a tenth
 // of a microsecond.
 func (s *Subject) StepWork() int64 {
@@ -30,6 +33,8 @@ type stateMeter struct {
 	charge    func(work int64) // nil if the machine's context is not that of a budget
 	stepWork  int64            // of one step in a small state
 	announced int              // how many of the next steps have been sent to a model program in a batch
+	asked     transitions      // the steps that a model program has been asked for
+	isRepeat  bool             // the step under way is one of them
 	made      int              // how many states so far
 	work      int64            // of the state that was measured last
 	// measureAt is the value of made at which a state is measured again.
@@ -46,7 +51,25 @@ func (t *machine) chargeForStates(op int32, count int) {
 		m.announced--
 		work = max(work/stepsPerRoundTrip, min(work, StepWork))
 	}
+	if m.isRepeat {
+		m.isRepeat = false
+		work = repeatWork
+	}
 	m.charge(work + t.workOfStates(op, count))
+}
+
+// noteStep is called before a step from a numbered state. A model program is asked only once for each step, since its
+// replies are kept. But all workers share those, so only the steps of this machine can be counted deterministically.
+func (t *machine) noteStep(state, op int32) {
+	m := &t.stateMeter
+	if m.stepWork <= StepWork {
+		return
+	}
+	key := transition(state, t.Class(op))
+	_, m.isRepeat = m.asked.get(key)
+	if !m.isRepeat {
+		m.asked.put(key, 0)
+	}
 }
 
 // workOfStates returns what the size of those states has added to the work of the step.

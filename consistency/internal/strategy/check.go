@@ -217,7 +217,11 @@ func (c *checker) run() (plan.Outcome, error) {
 func (c *checker) Operations() int { return c.view.N }
 
 // SetBudget implements plan.Problem.
-func (c *checker) SetBudget(b budget.Budget) { c.budget = b }
+func (c *checker) SetBudget(b budget.Budget) (old budget.Budget) {
+	old = c.budget
+	c.budget = b
+	return old
+}
 
 // Confirm implements plan.Problem.
 func (c *checker) Confirm(o plan.Outcome) error { return c.question.Test(c.budget, &o) }

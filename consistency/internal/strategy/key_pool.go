@@ -4,11 +4,12 @@ package strategy
 // keys: each undecided key gets a turn in every round, and the check can pause between two rounds.
 //
 // Neither the outcome nor the counted work depends on the number of workers. Each key has its own limit of states, and
-// its own meter. A key that exceeds its worker's part of the memory is decided again at the end, alone. With
+// its own meter. A key that runs out of memory beside others is decided again at the end, alone. With
 // Options.FailFast, every key after the first violation in key order is reported as skipped, even if a worker had
 // already decided it.
 
 import (
+	"errors"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -17,6 +18,8 @@ import (
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 )
+
+var errGoexit = errors.New("the model ended its goroutine (runtime.Goexit, as in t.Fatal); let it return or panic instead")
 
 // keyPool decides all keys of a checker.
 type keyPool struct {
@@ -27,6 +30,9 @@ type keyPool struct {
 	earlierPass func(key int) *spec.Part
 	// passes, unless it is nil, gets the pass of each key at the end of the round in which it was found.
 	passes []*spec.Part
+	// needsOneViolation says that any key's violation answers the question, so no paused key is resumed after one.
+	needsOneViolation bool
+	hasViolation      bool
 }
 
 // keyCheck is the check of one key.
@@ -58,6 +64,7 @@ func (p *keyPool) decide() ([]spec.Part, error) {
 	for i := range all {
 		all[i] = i
 	}
+	sharesMemory := workers > 1 || len(all) > 1 && c.budget.TakesTurns() // paused keys keep their memory
 	p.inRounds(all, workers)
 	skip := false
 	for i := range p.keys {
@@ -72,8 +79,9 @@ func (p *keyPool) decide() ([]spec.Part, error) {
 			}
 			continue
 		}
-		if workers > 1 && p.parts[i].Budget == budget.Memory {
+		if sharesMemory && p.parts[i].Budget == budget.Memory && !p.isAnswered() {
 			key.hasEnded = false
+			c.progress.done.Add(-1)
 			p.inRounds([]int{i}, 1)
 		}
 		if key.err != nil {
@@ -82,6 +90,11 @@ func (p *keyPool) decide() ([]spec.Part, error) {
 		skip = p.endsCheck(i)
 	}
 	return p.parts, nil
+}
+
+// isAnswered reports whether the keys without a verdict need none.
+func (p *keyPool) isAnswered() bool {
+	return p.needsOneViolation && p.checker.budget.TakesTurns() && p.hasViolation
 }
 
 // endsCheck reports whether key i has ended so that the later keys are not wanted.
@@ -93,7 +106,7 @@ func (p *keyPool) endsCheck(i int) bool {
 // inRounds gives turns to the open keys, which are in ascending order, until all have ended or are not wanted.
 func (p *keyPool) inRounds(open []int, workers int) {
 	b := p.checker.budget
-	defer func() { // keys are left only if the model panics in earlierPass
+	defer func() { // keys are left if the question is answered, or if the model panics in earlierPass
 		for _, i := range open {
 			p.cancel(i)
 		}
@@ -112,9 +125,10 @@ func (p *keyPool) inRounds(open []int, workers int) {
 			if p.passes != nil && p.keys[i].hasEnded && p.parts[i].Kind == spec.Consistent {
 				p.passes[i] = new(p.parts[i])
 			}
+			p.hasViolation = p.hasViolation || p.parts[i].Kind == spec.Violation
 		}
 		open = slices.DeleteFunc(open, func(i int) bool { return p.keys[i].hasEnded })
-		if len(open) == 0 {
+		if len(open) == 0 || p.isAnswered() {
 			return
 		}
 		placed := p.checker.view.N
@@ -132,9 +146,11 @@ func (p *keyPool) takeEarlierPass(i int) bool {
 	if p.earlierPass == nil {
 		return false
 	}
-	var pass *spec.Part
-	p.checker.budget.Run(func() { pass = p.earlierPass(i) }) // if that is interrupted, the key still ends by itself
+	pass := p.earlierPass(i)
 	if pass != nil {
+		if p.keys[i].search == nil { // otherwise it counts as done when it is cancelled
+			p.checker.progress.done.Add(1)
+		}
 		p.cancel(i)
 		p.parts[i] = *pass
 		p.keys[i].err = nil
@@ -198,6 +214,14 @@ func (p *keyPool) giveTurn(i, workers, round int) {
 			key.search = key.budget.NewSearch(run)
 		}
 	}
+	hasReturned := false
+	defer func() {
+		if !hasReturned {
+			key.err = errGoexit
+			key.hasEnded = true
+			key.search = nil
+		}
+	}()
 	workBefore := key.budget.Work()
 	key.budget.Settle()
 	if key.search == nil {
@@ -205,6 +229,7 @@ func (p *keyPool) giveTurn(i, workers, round int) {
 	} else if key.search.Resume(plan.TurnLength(key.budget, len(key.keep), round)) {
 		key.search = nil
 	}
+	hasReturned = true
 	key.budget.Settle()
 	key.lastWork = key.budget.Work() - workBefore
 }

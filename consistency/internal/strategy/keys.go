@@ -21,13 +21,14 @@ func (c *checker) decidesKeysApart() bool { return c.oneOrder() && c.split && !c
 
 // byKeys is the strategy "keys".
 func (c *checker) byKeys() (plan.Outcome, error) {
-	parts, err := c.decideKeys()
+	parts, err := c.decideKeys(c.isVariant && c.opts.FailFast)
 	return splitOutcome(parts), err
 }
 
 // decideKeys returns a verdict for each key. It searches only the keys for which no order is known.
-func (c *checker) decideKeys() ([]spec.Part, error) {
+func (c *checker) decideKeys(needsOneViolation bool) ([]spec.Part, error) {
 	pool := c.newKeyPool()
+	pool.needsOneViolation = needsOneViolation
 	if c.keyPasses != nil || c.opts.Stricter != nil {
 		pool.earlierPass = c.earlierPass
 		pool.passes = c.keyPasses
@@ -35,8 +36,8 @@ func (c *checker) decideKeys() ([]spec.Part, error) {
 	return pool.decide()
 }
 
-// earlierPass returns a pass of task i from another of the levels that take turns, or from Options.Stricter. It returns nil if
-// there is none.
+// earlierPass returns a pass of task i from another of the levels that take turns, or from Options.Stricter. It returns
+// nil if there is none, or if the budget runs out.
 func (c *checker) earlierPass(i int) *spec.Part {
 	var part *spec.Part
 	switch stricter := c.opts.Stricter; {
@@ -51,7 +52,8 @@ func (c *checker) earlierPass(i int) *spec.Part {
 	}
 	// Another level or other oracles may place the reads differently, and then the order is of no use here.
 	sub := c.question.Subhistory(c.question.Keys()[i].Ops)
-	if ops, ok := sub.Positions(part.Witness); !ok || sub.TestOrder(c.budget, ops) != nil {
+	ops, ok := sub.Positions(part.Witness)
+	if !ok || c.budget.Run(func() { ok = sub.TestOrder(c.budget, ops) == nil }) != "" || !ok {
 		return nil
 	}
 	return part

@@ -58,7 +58,7 @@ func beforeOrderStep() []strategy {
 		Name: "stronger-levels", Proves: plan.Both, Engines: allButBrute, Final: true, ChecksOrderItself: true,
 		Applies: plan.If((*checker).mayTryStrongerLevels), Run: (*checker).withStrongerLevels,
 		Doc: "a level below linearizable, and over 30 timed operations or results that the level cannot " +
-			"check: runs this table in turns for that level (`without-search`, `asked-level`), and for " +
+			"check: runs this table in turns for that level (`without-search`, `asked-level`, `whole`), and for " +
 			"`linearizable` and `ordered-sequential` if they imply it. Of these two, only a pass counts. " +
 			"Engines other than `auto` use it only for such results, and leave those two levels to `auto`",
 	}, {

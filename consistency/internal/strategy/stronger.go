@@ -83,10 +83,11 @@ func (c *checker) leavesClausesOpen() bool {
 
 // levelTurns is the state of one run of the strategy.
 type levelTurns struct {
-	open    []strongerLevel // those that may still pass
-	asked   plan.Outcome    // the best outcome so far at the level that was asked
-	refusal error           // why that level cannot check the model, or nil
-	failure string          // a sentence about the weakest of the stronger levels that fails, or ""
+	open     []strongerLevel // those that may still pass
+	asked    plan.Outcome    // the best outcome so far at the level that was asked
+	isAsking bool            // the check at that level has begun, and not ended
+	refusal  error           // why that level cannot check the model, or nil
+	failure  string          // a sentence about the weakest of the stronger levels that fails, or ""
 }
 
 // withStrongerLevels is the strategy.
@@ -107,6 +108,9 @@ func (c *checker) withStrongerLevels() (plan.Outcome, error) {
 	table = slices.Insert(table, 0, strategy{
 		Name: "without-search", Proves: plan.Both, ChecksOrderItself: true,
 		Applies: plan.If((*checker).mayNeedNoSearch), Run: t.tryWithoutSearch,
+	})
+	table = append(table, strategy{
+		Name: "whole", Proves: plan.Both, Searches: true, Applies: plan.If(t.waitsForAKey), Run: (*checker).byWhole,
 	})
 	whole := c.budget
 	o, err := plan.Run(OrderStep, table, plan.Auto, c, whole) // c.engine applies within the turns of the asked level
@@ -130,7 +134,8 @@ func (c *checker) withStrongerLevels() (plan.Outcome, error) {
 		return o, t.refusal
 	}
 	c.strongerFailure = t.failure
-	return c.withPassesOfOtherLevels(t.unfinished(o)), nil
+	t.asked = c.withPassesOfOtherLevels(t.asked)
+	return t.unfinished(o), nil
 }
 
 // levelsBeforeAsked returns how many stronger levels get their first turn before the level that was asked.
@@ -146,6 +151,12 @@ func (c *checker) levelsBeforeAsked() int {
 		return 0 // hints usually give the order away
 	}
 	return 1
+}
+
+// waitsForAKey reports whether the level that was asked has yet to get past the check of each key. The order across
+// keys can make all of them easier than one alone.
+func (t *levelTurns) waitsForAKey(c *checker) bool {
+	return t.isAsking && c.checksKeysFirst() && c.passed == nil
 }
 
 // mayNeedNoSearch reports whether c has registers that are decided one by one, without hints. Their values usually
@@ -171,13 +182,22 @@ func (t *levelTurns) tryWithoutSearch(c *checker) (plan.Outcome, error) {
 func (t *levelTurns) tryAsked(c *checker) (plan.Outcome, error) {
 	c.passed = nil
 	c.keyStates = 0
+	t.isAsking = true
 	o, err := c.run()
+	t.isAsking = false
 	if errors.Is(err, views.ErrModel) {
 		t.refusal = err
 		return plan.CannotTell("it cannot check this model"), nil
 	}
 	if o.Kind != spec.Unknown || t.asked.Kind == spec.Unknown {
 		t.asked = o
+	}
+	if err == nil && o.Kind == spec.Consistent && c.leavesClausesOpen() {
+		// The order of a stronger level would leave nothing unchecked, and so is worth waiting for. In so many turns, a
+		// search that is stuck does the work of one whole turn.
+		const turnsToWait = 5
+		for turn := 0; turn < turnsToWait && c.budget.EndTurn(); turn++ {
+		}
 	}
 	// Even if one key is a violation, the others are to get their verdicts.
 	if err == nil && (o.Kind == spec.Unknown || ranOutOfStates(o)) {
@@ -192,6 +212,11 @@ func (t *levelTurns) unfinished(last plan.Outcome) plan.Outcome {
 	o.Plan = last.Plan
 	if o.Kind == spec.Unknown && o.Keys == nil && (o.Budget != "" || o.Reason == "") {
 		o.Budget = cmp.Or(last.Budget, o.Budget)
+	}
+	for i := range o.Keys {
+		if o.Keys[i].Budget == budget.States { // that may have been the limit of tryWithoutSearch
+			o.Keys[i].Budget = cmp.Or(last.Budget, budget.States)
+		}
 	}
 	return o
 }

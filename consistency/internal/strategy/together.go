@@ -52,7 +52,8 @@ func (c *checker) byHints() (o plan.Outcome, err error) {
 // byEachKey looks for a key that is a violation by itself. If all keys pass, it keeps their linearizations in
 // c.passed.
 func (c *checker) byEachKey() (plan.Outcome, error) {
-	parts, err := c.decideKeys()
+	const needsOneViolation = true
+	parts, err := c.decideKeys(needsOneViolation)
 	for i := range parts {
 		c.keyStates += parts[i].States
 	}

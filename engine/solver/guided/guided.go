@@ -299,9 +299,6 @@ func (s *Search) moveTo(n int32) {
 	s.pathBuffer = down
 }
 
-// Depth returns the length of Farthest.
-func (s *Search) Depth() int { return int(s.nodes[s.farthest].depth) }
-
 // Farthest returns the legal order that has come farthest.
 func (s *Search) Farthest() []int32 {
 	n := s.farthest

@@ -52,7 +52,7 @@
 
 - rule: A key over its share of the memory is decided again with all of it.
   file: key_pool.go
-  old: 'if workers > 1 && p.parts[i].Budget == budget.Memory {'
+  old: 'if sharesMemory && p.parts[i].Budget == budget.Memory && !p.isAnswered() {'
   new: 'if false {'
   test: TestKeysOverTheirShareOfMemory
   package: consistency
