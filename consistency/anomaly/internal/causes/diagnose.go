@@ -29,9 +29,9 @@ import (
 // The work of a diagnosis, in the units of a budget.Meter. It aims at three seconds for a program, and grows with the
 // work of the verdict.
 const (
-	firstDiagnosisWork = 17_000_000
-	laterDiagnosisWork = 700_000 // for each further key that fails
-	maxDiagnosisWork   = 80_000_000
+	firstDiagnosisWork = 19_000_000
+	laterDiagnosisWork = 750_000 // for each further key that fails
+	maxDiagnosisWork   = 92_000_000
 	// slowModelTime ends the search for causes if the model's steps take far longer than is assumed.
 	slowModelTime = 5 * time.Second
 )
@@ -355,7 +355,7 @@ func (d *diagnosis) prefix(drawn []int32) cores.Core {
 
 // FittingCauses returns the hypotheses that lead after a short search.
 func FittingCauses(e *cores.Explorer) (fits []repair.Fit) {
-	const workPerOp, mostWork = 5000, 1_000_000
+	const workPerOp, mostWork = 7500, 1_250_000
 	withDiagnosis(e, min(diagnosisWork(e), workPerOp*int64(len(e.Pool)), mostWork), func(d *diagnosis) {
 		fits = d.Causes(func(int32, repair.Step) bool { return false }).Fits
 	})

@@ -151,7 +151,7 @@ func (d *diagnosis) doubtAboutName() string {
 // The first doubtOps operations of an object are examined if there is no violation, with doubtWork.
 const (
 	doubtOps  = 200
-	doubtWork = 1_700_000
+	doubtWork = 1_900_000
 )
 
 // DoubtModel looks for a mistake in a custom model that would account for a pass or an unknown. It adds what it finds

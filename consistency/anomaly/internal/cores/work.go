@@ -6,6 +6,7 @@ package cores
 
 import (
 	"pinyon/consistency"
+	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/internal/strategy"
 	"pinyon/consistency/internal/subset"
 	"pinyon/engine/order"
@@ -129,6 +130,9 @@ func (e *Explorer) CheckPatiently(c Core) *spec.Verdict {
 func (e *Explorer) CheckAt(level consistency.Level, c Core) *spec.Verdict {
 	setup := e.setupWork(len(c.Ops))
 	limit := e.otherLevelWork/2 - setup
+	if e.isForDetail { // a detail needs all its checks, so there is no use in saving work for later ones
+		limit = e.otherLevelWork - setup
+	}
 	if limit < setup || e.IsUnexamined || e.Case.Budget.Stopped() {
 		return &spec.Verdict{Kind: spec.Unknown}
 	}
@@ -156,6 +160,11 @@ func (e *Explorer) ForDetail(spareWork int64) *Explorer {
 	// ones, and all keys together waste little more than one may. The last few halvings would only cost easy checks.
 	const maxHalvings = 5
 	spareWork >>= min(e.Case.DetailsInVain, maxHalvings)
+	// Timeouts multiply the states, and each new step of a program takes a round trip through a pipe.
+	const programShare = 4
+	if e.Subject.Traits.IsProgram() && !opset.Every(e.Pool, e.Completed) {
+		spareWork /= programShare
+	}
 	fork := e.Fork()
 	fork.isForDetail = true
 	fork.Effort = new(*e.Effort)

@@ -20,10 +20,14 @@ import (
 	"pinyon/internal/algo"
 )
 
-// The spare work of the checks that only make a lag exact, and of the one that tells whether lag is worth a closer look.
+// The spare work of the checks that measure a lag; see ForDetail.
 const (
-	lagWork    = 3_000_000
-	sampleWork = 10_000_000
+	// lagWork also decides which read is shown, since one with a great lag in the first order may have none in another.
+	lagWork = 32_000_000
+	// sampleWork is for the one check that tells whether lag is worth a closer look.
+	sampleWork = 8_000_000
+	// recountWork is for a read whose missed writes a pattern has counted already. The checks seldom find more.
+	recountWork = 1_500_000
 )
 
 // anyLag is the level at which writes follow real time, and a read may see any earlier state.
@@ -172,9 +176,9 @@ func withWrites(e *cores.Explorer, reads ...int32) []int32 {
 
 // leastLag returns the lag that a read has in every order of the writes, whatever the other reads saw. It lowers the
 // lag of s until the next smaller bound is violated. ok is false if a check stays undecided.
-func leastLag(e *cores.Explorer, s sighting) (least history.Lag, ok bool) {
+func leastLag(e *cores.Explorer, s sighting, spareWork int64) (least history.Lag, ok bool) {
 	least = s.lag
-	e = e.ForDetail(lagWork)
+	e = e.ForDetail(spareWork)
 	lower := func(figure *int64, within func(int64) consistency.Level) bool {
 		for *figure > 0 {
 			o, kind := findOrder(e, within(*figure-1), withWrites(e, s.read))
@@ -198,7 +202,11 @@ func lagAmongAllWrites(e *cores.Explorer, read int32, knownVersions int) (least 
 	if !canMeasure(e) || !e.View.Read[read] {
 		return least, false
 	}
-	o, _ := findOrder(e.ForDetail(lagWork), anyLag, withWrites(e, read))
+	spareWork := int64(lagWork)
+	if knownVersions > 0 {
+		spareWork = recountWork
+	}
+	o, _ := findOrder(e.ForDetail(spareWork), anyLag, withWrites(e, read))
 	if o == nil {
 		return least, false
 	}
@@ -206,5 +214,5 @@ func lagAmongAllWrites(e *cores.Explorer, read int32, knownVersions int) (least 
 	if s.lag.Versions <= int64(knownVersions) {
 		return least, false
 	}
-	return leastLag(e, s)
+	return leastLag(e, s, spareWork)
 }

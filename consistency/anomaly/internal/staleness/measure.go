@@ -104,7 +104,8 @@ func missedTransactions(e *cores.Explorer, x int32) (missed []int32) {
 }
 
 // missedInString lists the writes that precede x, and are not in the string that x read, although they follow an update
-// that is. They can neither have been overwritten, nor have overwritten that update.
+// that is. They can neither have been overwritten, nor have overwritten that update. It returns nil if the
+// string skips one of them and has a later update, because no lag explains that.
 func missedInString(e *cores.Explorer, x int32) []int32 {
 	r := e.Registers
 	if e.StringUpdates == nil || r.Found[x] < 0 {
@@ -115,10 +116,15 @@ func missedInString(e *cores.Explorer, x int32) []int32 {
 	initial, _ := r.Appends.Text(r.Held(r.Machine.Init(key)))
 	pieces, isUnique := e.StringUpdates.Split(text)
 	var mayBeSeen, seen []int32
+	var sources [][]int32 // for each piece that an update must have written, those that may have
 	for _, piece := range pieces {
 		updates := e.StringUpdates.ByPiece[scope.Element{Cell: key, Value: piece}]
 		mayBeSeen = append(mayBeSeen, updates...)
-		if isUnique && len(updates) == 1 && e.Completed(updates[0]) && piece != history.String(initial) {
+		if !isUnique || len(updates) == 0 || piece == history.String(initial) {
+			continue
+		}
+		sources = append(sources, updates)
+		if len(updates) == 1 && e.Completed(updates[0]) {
 			seen = append(seen, updates[0])
 		}
 	}
@@ -126,7 +132,14 @@ func missedInString(e *cores.Explorer, x int32) []int32 {
 		return nil
 	}
 	later := e.Between([]int32{slices.MinFunc(seen, e.ByReturn)}, x)
-	return opset.Without(opset.Union(opset.Filter(later, e.IsWrite)), opset.Union(mayBeSeen))
+	missed := opset.Without(opset.Union(opset.Filter(later, e.IsWrite)), opset.Union(mayBeSeen))
+	for _, w := range missed {
+		followsMissed := func(u int32) bool { return e.Precedes(w, u) }
+		if slices.ContainsFunc(sources, func(updates []int32) bool { return opset.Every(updates, followsMissed) }) {
+			return nil
+		}
+	}
+	return missed
 }
 
 // NameOldRead names the read of an old value by the path to it from the operation

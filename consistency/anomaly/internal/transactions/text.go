@@ -338,7 +338,7 @@ func plainLink(s *story.Story, edge *txn.Edge) (l story.Link, clause string) {
 			return l, fmt.Sprintf("%s read %s without %s", a, key, written(edge.To))
 		}
 		if edge.Because == nil || edge.Lasted { // for Lasted, txnLink replaces this clause
-			return l, fmt.Sprintf("%s read the initial value of %s, not %s", a, key, written(edge.To))
+			return l, fmt.Sprintf("%s read %s of %s, not %s", a, e.Case.InitialName, key, written(edge.To))
 		}
 		return l, fmt.Sprintf("%s read %s to %s, which is older than %s",
 			a, written(edge.Because[0].From), key, written(edge.To))
