@@ -59,10 +59,13 @@ type Anomaly struct {
 	// DoubtsModel says that the Title and the Conclusion suspect a mistake in the model.
 	DoubtsModel bool `json:"-"`
 
-	adviceKinds []taxonomy.AdviceKind // by index in Advice, which may have more sentences
+	adviceKinds
 
 	_ struct{}
 }
+
+// adviceKinds lets Pinyon's stress tester pass an Anomaly to taxonomy.ReplaceAdvice, without a public name for that.
+type adviceKinds = taxonomy.AdviceKinds
 
 // OverlapSpan returns when both calls of Overlap were running, on the axis of Op.From. ok is false if there is no
 // Overlap.

@@ -109,25 +109,12 @@ func (a *Anomaly) addAdvice(s *story.Story) {
 		all = append(all, taxonomy.Advice{Text: text})
 	}
 	all = append(all, cmp.Or(taxonomy.Advice{Text: a.addressAdvice()}, s.Doubt))
-	for _, advice := range all {
-		if advice.Text != "" {
-			a.Advice = append(a.Advice, remark.Reword(history.Readable(advice.Text)))
-			a.adviceKinds = append(a.adviceKinds, advice.Kind)
-		}
+	all = slices.DeleteFunc(all, func(advice taxonomy.Advice) bool { return advice.Text == "" })
+	for i := range all {
+		all[i].Text = remark.Reword(history.Readable(all[i].Text))
+		a.Advice = append(a.Advice, all[i].Text)
 	}
-}
-
-// ReplaceAdvice puts text in place of the advice of this kind, if a has any. An empty text removes that advice. It is
-// for Pinyon's stress tester, and does not work once a program has removed sentences from a.Advice by itself.
-func (a *Anomaly) ReplaceAdvice(kind taxonomy.AdviceKind, text string) {
-	switch at := slices.Index(a.adviceKinds, kind); {
-	case at < 0:
-	case text != "":
-		a.Advice[at] = text
-	default:
-		a.Advice = slices.Delete(a.Advice, at, at+1)
-		a.adviceKinds = slices.Delete(a.adviceKinds, at, at+1)
-	}
+	a.adviceKinds = taxonomy.KindsOf(all)
 }
 
 // readable lists the sentences that are not empty, as people read them.

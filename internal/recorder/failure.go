@@ -102,7 +102,7 @@ func (st *stressTester) explainViolation(e *experiment) string {
 		return pipeline.Explain(checked) + "\n" + e.evidence()
 	}
 	dropRefuted(a, e.finding())
-	a.ReplaceAdvice(taxonomy.MissingWrite, e.failure.unwrittenValueAdvice())
+	replaceAdvice(a, taxonomy.MissingWrite, e.failure.unwrittenValueAdvice())
 	if st.objectSpec.reference != nil {
 		dropCallCounts(a.Facts)
 		if e.finding() == unproven {

@@ -126,13 +126,18 @@ func (e *experiment) evidence() string {
 	return text + ". That may be chance, and proves nothing about the cause."
 }
 
+// replaceAdvice puts text in place of the advice of this kind, if a has any. An empty text removes that advice.
+func replaceAdvice(a *anomaly.Anomaly, kind taxonomy.AdviceKind, text string) {
+	a.Advice = taxonomy.ReplaceAdvice(a, a.Advice, kind, text)
+}
+
 // dropRefuted removes the causes and the advice that do not fit a finding from a, which was made from one round alone.
 func dropRefuted(a *anomaly.Anomaly, found finding) {
 	// The experiment was a run with a single client.
-	a.ReplaceAdvice(taxonomy.TrySingleClient, "")
+	replaceAdvice(a, taxonomy.TrySingleClient, "")
 	if found == needsOverlap { // it has also shown that the calls work if they run alone
-		a.ReplaceAdvice(taxonomy.TryMoreReads, "")
-		a.ReplaceAdvice(taxonomy.MissingWrite, "")
+		replaceAdvice(a, taxonomy.TryMoreReads, "")
+		replaceAdvice(a, taxonomy.MissingWrite, "")
 	}
 	// Without Facts, the title and the conclusion are proved by the round itself. A doubt about the model concerns
 	// calls that returned errors, which the control may never have had.
