@@ -34,8 +34,6 @@ func (a answer) recheckFromInitial() func(context.Context, history.Value) (strin
 	if a.Definitions.Model.Traits.IsProgram() {
 		return nil
 	}
-	// An explanation may come long after the check, and has its own deadline.
-	o.Started = time.Time{}
 	o.Engine.Progress = nil
 	a.Options = &o
 	var charging sync.Mutex // copies of a Result may be explained at the same time
@@ -52,17 +50,24 @@ func (a answer) recheckFromInitial() func(context.Context, history.Value) (strin
 		}
 		charging.Lock()
 		defer charging.Unlock()
-		other, err := a.checkAgain(ctx, change{edit: func(input *interpret.Input, _ *settings.Options) error {
-			input.Raw.Header.Initial = initial
-			input.Raw.Header.InitialUnknown = initial == history.Absent
-			return nil
-		}})
+		other, err := a.checkFromInitial(ctx, initial)
 		if err != nil {
 			return "", false, false
 		}
 		flag = "--init " + report.ShellWord(cmp.Or(history.Readable(initial.Text()), "unknown"))
 		return flag, other.Report.Verdict.Kind == spec.Consistent, true
 	}
+}
+
+// checkFromInitial checks the history from another initial value, or from an unknown one if that is Absent.
+func (a answer) checkFromInitial(ctx context.Context, initial history.Value) (answer, error) {
+	a.Options = new(*a.Options)
+	a.Options.Started = time.Now() // an explanation may come long after the check, and has its own deadline
+	return a.checkAgain(ctx, change{edit: func(input *interpret.Input, _ *settings.Options) error {
+		input.Raw.Header.Initial = initial
+		input.Raw.Header.InitialUnknown = initial == history.Absent
+		return nil
+	}})
 }
 
 // mayShowOldData reports whether an unknown start is worth suggesting. For a model, which has no findings, it
