@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 )
 
 // suspectReport is a spec.Suspect in JSON.
@@ -53,8 +54,15 @@ func (in *Input) suspectNotices() []string {
 	if repeat == "" {
 		return []string{text + " If no request can be delayed that long, check with " + flag}
 	}
-	return []string{text + " If no request can be delayed that long, see the violation with: " + repeat + " " + flag}
+	return []string{text + " If no request can be delayed that long, see the violation with: " +
+		withoutExpiry(repeat) + " " + flag}
 }
+
+// withoutExpiry removes --pending-expires from a command.
+func withoutExpiry(command string) string { return expiryFlag().ReplaceAllString(command, "$1") }
+
+// expiryFlag matches --pending-expires and its value in a command. Its group matches quoted text, which is no flag.
+var expiryFlag = lazyregexp.New(`(\\'|'[^']*')| --pending-expires \S+`)
 
 func suspectReportsOf(in *Input) []suspectReport {
 	list, _ := in.suspects()
