@@ -154,21 +154,21 @@ func (e *Explorer) CheckAt(level consistency.Level, c Core) *spec.Verdict {
 }
 
 // ForDetail returns a fork of e whose calls of CheckAt share a smaller limit. It is for checks that an explanation can
-// do without. The limit is the work of the verdict, and at most spareWork more.
+// do without. The limit is spareWork, or half the work of the verdict if that is more.
 func (e *Explorer) ForDetail(spareWork int64) *Explorer {
 	// The keys of a history tend to be alike. So each such check that runs out of work halves the spare work of the later
 	// ones, and all keys together waste little more than one may. The last few halvings would only cost easy checks.
 	const maxHalvings = 5
 	spareWork >>= min(e.Case.DetailsInVain, maxHalvings)
 	// Timeouts multiply the states, and each new step of a program takes a round trip through a pipe.
-	const programShare = 4
+	const programShare = 3
 	if e.Subject.Traits.IsProgram() && !opset.Every(e.Pool, e.Completed) {
 		spareWork /= programShare
 	}
 	fork := e.Fork()
 	fork.isForDetail = true
 	fork.Effort = new(*e.Effort)
-	fork.otherLevelWork = min(e.otherLevelWork, spareWork+e.VerdictWork())
+	fork.otherLevelWork = min(e.otherLevelWork, max(spareWork, e.VerdictWork()/2))
 	return fork
 }
 

@@ -208,7 +208,7 @@ func (l *lateRead) isOnlyAtFollower(level consistency.Level) bool {
 func ifTooLate(o *lateOrder, read int32) *lateRead {
 	e := o.e
 	late := &lateRead{e: e, sighting: o.sightingOf(read), overtaken: -1}
-	late.leastLag = sync.OnceValues(func() (history.Lag, bool) { return leastLag(e, late.sighting, lagWork) })
+	late.leastLag = sync.OnceValues(func() (history.Lag, bool) { return leastLag(e, late.sighting, workForLag(e)) })
 	// The lag would count a cache's miss as a version, so a read that passes over one is left to other patterns.
 	if len(late.missed) == 0 || !opset.Every(late.missed, e.IsWrite) {
 		return nil

@@ -24,11 +24,21 @@ import (
 const (
 	// lagWork also decides which read is shown, since one with a great lag in the first order may have none in another.
 	lagWork = 32_000_000
+	// boundedLagWork takes its place under a bound on staleness, where it matters most that the bound was broken.
+	boundedLagWork = 6_000_000
 	// sampleWork is for the one check that tells whether lag is worth a closer look.
 	sampleWork = 8_000_000
 	// recountWork is for a read whose missed writes a pattern has counted already. The checks seldom find more.
 	recountWork = 1_500_000
 )
+
+// workForLag returns the spare work for making the lag of one read exact.
+func workForLag(e *cores.Explorer) int64 {
+	if bound, _ := e.Case.Level.StalenessBound(); bound != nil {
+		return boundedLagWork
+	}
+	return lagWork
+}
 
 // anyLag is the level at which writes follow real time, and a read may see any earlier state.
 var anyLag = withinVersions(math.MaxInt32)
@@ -202,7 +212,7 @@ func lagAmongAllWrites(e *cores.Explorer, read int32, knownVersions int) (least 
 	if !canMeasure(e) || !e.View.Read[read] {
 		return least, false
 	}
-	spareWork := int64(lagWork)
+	spareWork := workForLag(e)
 	if knownVersions > 0 {
 		spareWork = recountWork
 	}
