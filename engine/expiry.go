@@ -76,12 +76,20 @@ type fixing struct {
 	states   int64
 }
 
+// hasOnlySteps reports whether the model is a plain step function without hints, and so has no fast path to keep.
+func (j *job) hasOnlySteps() bool {
+	like, _ := spec.Claim(j.Machine)
+	return spec.Opaque(j.Machine) && like == "" && !j.hasHints()
+}
+
+// mayFixTimeouts is false where only a JIT search has a chance, since to drop the deadlines makes that harder.
+func (j *job) mayFixTimeouts() bool { return j.hasExpiry() && !(j.hasOnlySteps() && j.leadsWithJIT()) }
+
 // byFixingTimeouts is the strategy.
 func (j *job) byFixingTimeouts() (plan.Outcome, error) {
 	t := j.Task
-	// A plain step function has no fast path to keep, and without deadlines each timeout can double its search.
-	if like, _ := spec.Claim(j.Machine); spec.Opaque(j.Machine) && like == "" && !j.hasHints() {
-		j.Budget.EndTurn()
+	if j.hasOnlySteps() {
+		j.Budget.EndTurn() // without deadlines, each timeout can double the search
 	}
 	t.Rules = j.rulesWithoutExpiry()
 	t.LevelOrder = nil // to assume deadlines again would defeat the purpose

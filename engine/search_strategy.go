@@ -15,7 +15,12 @@ func (j *job) problem() Problem {
 }
 
 // bySearch is the strategy "search".
-func (j *job) bySearch() (plan.Outcome, error) { return j.search(j.problem()), nil }
+func (j *job) bySearch() (plan.Outcome, error) {
+	if j.can.Recent != nil && j.Rules.View.N > mostStale {
+		j.Budget.EndTurn() // states that list old versions seldom merge, so it is slow even where it gets ahead
+	}
+	return j.search(j.problem()), nil
+}
 
 // search runs the general search on p, which has the operations of the subhistory.
 func (j *job) search(p Problem) plan.Outcome {

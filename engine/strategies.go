@@ -50,7 +50,7 @@ func obvious() []strategy {
 func withoutDeadlines() []strategy {
 	return []strategy{{
 		Name: "fixing-timeouts", Proves: plan.Both, Guesses: true, ChecksOrderItself: true, Searches: true,
-		Applies: plan.If((*job).hasExpiry), Run: (*job).byFixingTimeouts,
+		Applies: plan.If((*job).mayFixTimeouts), Run: (*job).byFixingTimeouts,
 		Doc: "pending writes expire: runs this table without their deadlines, and then with late writes taken " +
 			"as completed or as lost (section 32)",
 	}}

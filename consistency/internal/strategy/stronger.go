@@ -147,10 +147,11 @@ func (c *checker) levelsBeforeAsked() int {
 		if _, err := c.viewsProblem().Converter(c.level.Evidence); err != nil || c.question.Ordered != nil {
 			return 0 // a refusal must not get lost if the time runs out, and exact positions need no search
 		}
+		return 1
 	case len(c.opts.Oracles) > 0:
 		return 0 // hints usually give the order away
 	}
-	return 1
+	return 2 // without real time, even a search that gets ahead is slow
 }
 
 // waitsForAKey reports whether the level that was asked has yet to get past the check of each key. The order across

@@ -1,7 +1,7 @@
 - rule: A heap that was full stops no later work.
   file: budget.go
   old: 'b.alarmsAtStart = b.shared.heap.clearAlarm()'
-  new: 'b.shared.heap.clearAlarm()'
+  new: '_ = b.shared.heap.clearAlarm()'
   test: TestFullHeapStopsOnlyCurrentWork
 
 - rule: A full heap stops the work that runs.

@@ -1,18 +1,18 @@
 - rule: A violation counts only if its strategy can prove one.
   file: plan.go
-  old: '&& strategy.Proves&Violation != 0'
+  old: '&& s.Proves&Violation != 0'
   new: ''
   test: TestLoop
 
 - rule: A pass counts only if its strategy can prove one.
   file: plan.go
-  old: ' || strategy.Proves&Pass == 0'
+  old: ' || s.Proves&Pass == 0'
   new: ''
   test: TestLoop
 
 - rule: A pass counts only if its witness holds.
   file: plan.go
-  old: 'err = l.problem.Confirm(o)'
+  old: 'err = p.Confirm(o)'
   new: 'err = nil'
   test: TestLoop
 

@@ -53,7 +53,7 @@
 - rule: A key over its share of the memory is decided again with all of it.
   file: key_pool.go
   old: 'if sharesMemory && p.parts[i].Budget == budget.Memory && !p.isAnswered() {'
-  new: 'if false {'
+  new: 'if sharesMemory && false {'
   test: TestKeysOverTheirShareOfMemory
   package: consistency
 
