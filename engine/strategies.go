@@ -51,8 +51,8 @@ func withoutDeadlines() []strategy {
 	return []strategy{{
 		Name: "fixing-timeouts", Proves: plan.Both, Guesses: true, ChecksOrderItself: true, Searches: true,
 		Applies: plan.If((*job).mayFixTimeouts), Run: (*job).byFixingTimeouts,
-		Doc: "pending writes expire: runs this table without their deadlines, and then with late writes taken " +
-			"as completed or as lost (section 32)",
+		Doc: "pending writes expire, unless a plain step function has late reads and no hints: runs this table without " +
+			"their deadlines, and then with late writes taken as completed or as lost (section 32)",
 	}}
 }
 

@@ -176,7 +176,7 @@ func (b Budget) EndTurn() bool {
 		m.running.hasPassed = true
 		m.running.yield(struct{}{})
 		if m.meter.Used() > workBefore {
-			return true
+			return !m.meter.isCancelled
 		}
 	}
 	return false

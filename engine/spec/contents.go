@@ -58,6 +58,7 @@ func ContentsOf(m Machine) *Contents {
 // fresh returns a copy of t without its states and cached steps.
 func (t *machine) fresh() Machine {
 	other := *t
+	other.stateMeter.asked = transitions{} // its states get other numbers
 	other.cursor = t.model.newCursor()
 	other.memo = newTransitions()
 	other.results = nil

@@ -149,7 +149,8 @@ const stateBytes = 120
 // Bytes implements Sizer. It counts each state twice, for the map and the list, and only guesses what lies behind
 // the pointers in a state.
 func (t *machine) Bytes() int64 {
-	return t.memo.bytes() + int64(t.stateCount)*(stateBytes+2*int64(t.model.state.Size()))
+	return t.memo.bytes() + t.stateMeter.asked.bytes() +
+		int64(t.stateCount)*(stateBytes+2*int64(t.model.state.Size()))
 }
 
 // transition is the key under which a step is memoized.
@@ -172,7 +173,9 @@ func (t *machine) step(state, op int32) (next int32) {
 	if t.results == nil {
 		t.countStep()
 	} else if slot, _ := t.slotFor(state, op); slot != nil {
-		return t.stepWithSlot(slot, state, op)
+		next = t.stepWithSlot(slot, state, op)
+		t.stateMeter.isRepeat = false // a cached result is not charged, and would leave it set
+		return next
 	}
 	t.cursor.load(state)
 	next = -1

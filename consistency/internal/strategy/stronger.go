@@ -83,11 +83,12 @@ func (c *checker) leavesClausesOpen() bool {
 
 // levelTurns is the state of one run of the strategy.
 type levelTurns struct {
-	open     []strongerLevel // those that may still pass
-	asked    plan.Outcome    // the best outcome so far at the level that was asked
-	isAsking bool            // the check at that level has begun, and not ended
-	refusal  error           // why that level cannot check the model, or nil
-	failure  string          // a sentence about the weakest of the stronger levels that fails, or ""
+	open  []strongerLevel // those that may still pass
+	asked plan.Outcome    // the best outcome so far at the level that was asked
+	// hasOnlyTriedWithoutSearch says that asked has run out of states only because tryWithoutSearch gave it none.
+	hasOnlyTriedWithoutSearch bool
+	refusal                   error  // why that level cannot check the model, or nil
+	failure                   string // a sentence about the weakest of the stronger levels that fails, or ""
 }
 
 // withStrongerLevels is the strategy.
@@ -110,7 +111,7 @@ func (c *checker) withStrongerLevels() (plan.Outcome, error) {
 		Applies: plan.If((*checker).mayNeedNoSearch), Run: t.tryWithoutSearch,
 	})
 	table = append(table, strategy{
-		Name: "whole", Proves: plan.Both, Searches: true, Applies: plan.If(t.waitsForAKey), Run: (*checker).byWhole,
+		Name: "whole", Proves: plan.Both, Searches: true, Applies: plan.If((*checker).waitsForAKey), Run: (*checker).byWhole,
 	})
 	whole := c.budget
 	o, err := plan.Run(OrderStep, table, plan.Auto, c, whole) // c.engine applies within the turns of the asked level
@@ -156,9 +157,7 @@ func (c *checker) levelsBeforeAsked() int {
 
 // waitsForAKey reports whether the level that was asked has yet to get past the check of each key. The order across
 // keys can make all of them easier than one alone.
-func (t *levelTurns) waitsForAKey(c *checker) bool {
-	return t.isAsking && c.checksKeysFirst() && c.passed == nil
-}
+func (c *checker) waitsForAKey() bool { return c.isCheckingEachKey }
 
 // mayNeedNoSearch reports whether c has registers that are decided one by one, without hints. Their values usually
 // give the order away, so that a stronger level would only add work.
@@ -174,6 +173,7 @@ func (t *levelTurns) tryWithoutSearch(c *checker) (plan.Outcome, error) {
 	c.budget = c.budget.Share(1)
 	o, err := t.tryAsked(c)
 	if o.Budget == budget.States {
+		t.hasOnlyTriedWithoutSearch = true
 		return plan.CannotTell(""), err
 	}
 	return o, err
@@ -183,9 +183,8 @@ func (t *levelTurns) tryWithoutSearch(c *checker) (plan.Outcome, error) {
 func (t *levelTurns) tryAsked(c *checker) (plan.Outcome, error) {
 	c.passed = nil
 	c.keyStates = 0
-	t.isAsking = true
+	t.hasOnlyTriedWithoutSearch = false
 	o, err := c.run()
-	t.isAsking = false
 	if errors.Is(err, views.ErrModel) {
 		t.refusal = err
 		return plan.CannotTell("it cannot check this model"), nil
@@ -194,10 +193,9 @@ func (t *levelTurns) tryAsked(c *checker) (plan.Outcome, error) {
 		t.asked = o
 	}
 	if err == nil && o.Kind == spec.Consistent && c.leavesClausesOpen() {
-		// The order of a stronger level would leave nothing unchecked, and so is worth waiting for. In so many turns, a
-		// search that is stuck does the work of one whole turn.
-		const turnsToWait = 5
-		for turn := 0; turn < turnsToWait && c.budget.EndTurn(); turn++ {
+		// The order of a stronger level would leave nothing unchecked, and so is worth the work of a whole turn.
+		enough := c.budget.Work() + plan.TurnLength(c.budget, c.view.N, 0)
+		for len(t.open) > 0 && c.budget.Work() < enough && c.budget.EndTurn() {
 		}
 	}
 	// Even if one key is a violation, the others are to get their verdicts.
@@ -215,7 +213,7 @@ func (t *levelTurns) unfinished(last plan.Outcome) plan.Outcome {
 		o.Budget = cmp.Or(last.Budget, o.Budget)
 	}
 	for i := range o.Keys {
-		if o.Keys[i].Budget == budget.States { // that may have been the limit of tryWithoutSearch
+		if t.hasOnlyTriedWithoutSearch && o.Keys[i].Budget == budget.States {
 			o.Keys[i].Budget = cmp.Or(last.Budget, budget.States)
 		}
 	}

@@ -53,6 +53,8 @@ func (c *checker) byHints() (o plan.Outcome, err error) {
 // c.passed.
 func (c *checker) byEachKey() (plan.Outcome, error) {
 	const needsOneViolation = true
+	c.isCheckingEachKey = true
+	defer func() { c.isCheckingEachKey = false }()
 	parts, err := c.decideKeys(needsOneViolation)
 	for i := range parts {
 		c.keyStates += parts[i].States

@@ -126,7 +126,7 @@ func (e *Explorer) CheckPatiently(c Core) *spec.Verdict {
 }
 
 // CheckAt checks c at any level. c may be as large as the pool, so these checks have a limit of their own, of which
-// each may take half of what is left. An error counts as unknown.
+// each may take half of what is left, or all of it for a detail. An error counts as unknown.
 func (e *Explorer) CheckAt(level consistency.Level, c Core) *spec.Verdict {
 	setup := e.setupWork(len(c.Ops))
 	limit := e.otherLevelWork/2 - setup
