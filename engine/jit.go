@@ -113,6 +113,12 @@ func (j *job) continueJIT(s *jit.Search, isEnough func() bool) (o plan.Outcome) 
 		j.Budget.Charge(workPerJITStep * (s.Steps() - charged))
 		charged = s.Steps()
 		j.Budget.Advance(s.Progress(), j.Rules.View.N)
+		// Once it has passed half the history, few enough operations overlap. It will then get through all the
+		// configurations of a dead end too, and have a violation or a suspect.
+		if 2*s.Progress() > j.Rules.View.N {
+			const patience = 4
+			j.Budget.SetPatience(patience)
+		}
 		j.Budget.Pause()
 		return isTooLarge() || isEnough()
 	})

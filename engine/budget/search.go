@@ -20,6 +20,7 @@ type Search struct {
 	stuckAt int64
 	// progress is the part of the operations that it has placed, in units of 1/wholeWay, or -1 if it does not say.
 	progress int64
+	patience int64 // see Budget.SetPatience
 	// hasPassed says that the search has called EndTurn in this turn.
 	hasPassed bool
 	// mustFinish says that WithoutPause is running.
@@ -39,7 +40,7 @@ const (
 // NewSearch returns a Search that will call run, which must use b or a copy of it. b must be Metered.
 // A panic of run comes out of Resume.
 func (b Budget) NewSearch(run func()) *Search {
-	s := &Search{shared: b.shared, progress: -1}
+	s := &Search{shared: b.shared, progress: -1, patience: 1}
 	s.missedAlarms = b.shared.missedAlarms()
 	s.alarmsAtPause = b.shared.heap.alarms.Load()
 	s.next, _ = iter.Pull(func(yield func(struct{}) bool) {
@@ -58,7 +59,7 @@ func (s *Search) Resume(turn int64) (hasEnded bool) {
 	start := min(s.work, s.limit())
 	s.turn = turn
 	s.turnEnd = start + turn
-	s.stuckAt = start + turn/stuckDivisor
+	s.stuckAt = start + turn/stuckDivisor*s.patience
 	s.hasPassed = false
 	for !s.hasPassed && s.work <= s.limit() {
 		Budget{shared: s.shared}.Pause()
@@ -154,8 +155,17 @@ func (b Budget) Advance(placed, all int) {
 	for s := b.shared.running; s != nil && s.progress < progress; s = s.caller {
 		earned := int64(float64(s.turn) * float64(progress-s.progress) / wholeWay)
 		work := s.work + s.shared.meter.Used() - s.start
-		s.stuckAt = min(s.stuckAt+earned, work+s.turn/stuckDivisor)
+		s.stuckAt = min(s.stuckAt+earned, work+s.turn/stuckDivisor*s.patience)
 		s.progress = progress
+	}
+}
+
+// SetPatience multiplies the credit of the caller, if it runs as a Search; see Advance.
+func (b Budget) SetPatience(factor int64) {
+	if b.TakesTurns() {
+		s := b.shared.running
+		s.stuckAt += s.turn / stuckDivisor * (factor - s.patience)
+		s.patience = factor
 	}
 }
 

@@ -81,3 +81,18 @@ func TestForksShareTheLimitOfTheirCheck(t *testing.T) {
 		t.Errorf("the meter has counted %d", meter.Used())
 	}
 }
+
+func TestAPatientSearchWaitsLonger(t *testing.T) {
+	b := budget.Budget{}.Metered()
+	s := b.NewSearch(func() {
+		for !b.Stopped() {
+			b.Advance(0, 1000)
+			b.SetPatience(4)
+			b.Pause()
+		}
+	})
+	defer s.Cancel()
+	if s.Resume(32_000); s.Work() != 4001 {
+		t.Errorf("its turn took %d", s.Work())
+	}
+}
