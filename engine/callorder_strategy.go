@@ -42,14 +42,16 @@ func (j *job) newCallOrder() *callOrderSearch {
 	return newCallOrderSearch(c)
 }
 
-// byCallOrder is the strategy call-order. The search is fastest where it hardly backtracks, so it ends its first turn
-// once it has taken more than two states for each placed operation.
+// byCallOrder is the strategy call-order. Once the search has taken more than two states for each placed operation, it
+// asks whether the model acts like a register. It knows no rule about values, and so then ends its first turn.
 func (j *job) byCallOrder() (plan.Outcome, error) {
 	const statesPerOp = 2
 	s := j.newCallOrder()
 	res := j.inCallOrder(s, pauseIfSlowerThan(statesPerOp))
 	if res.Budget == budget.States {
-		j.Budget.EndTurn()
+		if j.seemsRegister() {
+			j.Budget.EndTurn()
+		}
 		res = j.inCallOrder(s, func(*callOrderSearch) bool { return false })
 	}
 	// The caller that began the search may go on with it, to get its longest order.

@@ -177,8 +177,7 @@ func searches() []strategy {
 	}, {
 		Name: "call-order", Proves: plan.Both, Searches: true,
 		Applies: plan.If((*job).maySearchInCallOrder), Run: (*job).byCallOrder,
-		Doc: "one object of a plain step function, under one interval order: searches in call order, and ends its " +
-			"first turn as soon as that needs backtracking",
+		Doc: "one object of a plain step function, under one interval order: searches in call order",
 	}, {
 		Name: "inferred-register", Proves: plan.Both, Engines: autoOrSearch, Guesses: true, Searches: true,
 		Applies: plan.If((*job).seemsRegister), Run: (*job).asRegister,
