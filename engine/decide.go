@@ -73,6 +73,10 @@ func Run(t Task) (plan.Outcome, error) {
 // and is legal in the Machine of t, if it has one.
 func Confirm(t Task, ops []int32) error { return witness.Check(t.Budget, t.Rules, t.Machine, ops) }
 
+// patienceAtBoundedDeadEnds is the argument of budget.Budget.SetPatience for a search that has only so many choices at a
+// dead end, and so is likely to get past it.
+const patienceAtBoundedDeadEnds = 4
+
 // job is a Task with what its deciders have found out, so that none repeats the work.
 type job struct {
 	Task

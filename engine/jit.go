@@ -116,8 +116,7 @@ func (j *job) continueJIT(s *jit.Search, isEnough func() bool) (o plan.Outcome) 
 		// Once it has passed half the history, few enough operations overlap. It will then get through all the
 		// configurations of a dead end too, and have a violation or a suspect.
 		if 2*s.Progress() > j.Rules.View.N {
-			const patience = 4
-			j.Budget.SetPatience(patience)
+			j.Budget.SetPatience(patienceAtBoundedDeadEnds)
 		}
 		j.Budget.Pause()
 		return isTooLarge() || isEnough()
