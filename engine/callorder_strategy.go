@@ -43,7 +43,7 @@ func (j *job) newCallOrder() *callOrderSearch {
 }
 
 // byCallOrder is the strategy call-order. Once the search has taken more than two states for each placed operation, it
-// asks whether the model acts like a register. It knows no rule about values, and so then ends its first turn.
+// asks whether the model acts like a register. If so, it ends its turn, since it knows no rule about values.
 func (j *job) byCallOrder() (plan.Outcome, error) {
 	const statesPerOp = 2
 	s := j.newCallOrder()

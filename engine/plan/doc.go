@@ -11,8 +11,9 @@
 //  2. The paused searches then take turns. All get the same amount of work, which doubles in each round ([TurnLength]).
 //     Work is counted (budget.Meter), and never timed, so the outcome is deterministic.
 //  3. A search may end a turn early, for reasons of its own. Most do so when they have got no farther for a 32nd
-//     of it (Budget.Advance). The walk, and a JIT search that has come far, wait for an eighth. The solvers for sums,
-//     transactions and revisions take their whole turns. A search may also give turns away (Budget.EndTurn).
+//     of it (Budget.Advance). The walk, and a JIT search that has come far, wait for an eighth within their own table.
+//     The solvers for sums, transactions and revisions take their whole turns. A search may also give turns away
+//     (Budget.EndTurn).
 //  4. The first verdict cancels the paused searches. So does the end of the user's time.
 //
 // A search is a coroutine (budget.Search), and so needs no code for being resumed. If it runs a table itself, that

@@ -41,7 +41,7 @@ type checker struct {
 	isOneOfSeveralModels bool // byGroups will combine its verdict with those of the other models
 	isVariant            bool // the question is not the one that the user asked
 	triesLikeliestStart  bool // byLikeliestStart is running
-	isCheckingEachKey    bool // byEachKey is running, or is paused
+	isBeforeMerge        bool // byHints or byEachKey is running, or is paused
 	keepsToLevel         bool // withStrongerLevels is running, or is not to run
 	neverGivesUp         bool // the searches for the conditions may use the whole budget; see Options.Exhaustive
 	insistsOnPositions   bool // so may keepPositionsTogether

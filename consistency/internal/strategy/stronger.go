@@ -157,7 +157,7 @@ func (c *checker) levelsBeforeAsked() int {
 
 // waitsForAKey reports whether the level that was asked has yet to get past the check of each key. The order across
 // keys can make all of them easier than one alone.
-func (c *checker) waitsForAKey() bool { return c.isCheckingEachKey }
+func (c *checker) waitsForAKey() bool { return c.isBeforeMerge }
 
 // mayNeedNoSearch reports whether c has registers that are decided one by one, without hints. Their values usually
 // give the order away, so that a stronger level would only add work.
@@ -183,7 +183,6 @@ func (t *levelTurns) tryWithoutSearch(c *checker) (plan.Outcome, error) {
 func (t *levelTurns) tryAsked(c *checker) (plan.Outcome, error) {
 	c.passed = nil
 	c.keyStates = 0
-	t.hasOnlyTriedWithoutSearch = false
 	o, err := c.run()
 	if errors.Is(err, views.ErrModel) {
 		t.refusal = err
@@ -191,6 +190,7 @@ func (t *levelTurns) tryAsked(c *checker) (plan.Outcome, error) {
 	}
 	if o.Kind != spec.Unknown || t.asked.Kind == spec.Unknown {
 		t.asked = o
+		t.hasOnlyTriedWithoutSearch = false
 	}
 	if err == nil && o.Kind == spec.Consistent && c.leavesClausesOpen() {
 		// The order of a stronger level would leave nothing unchecked, and so is worth the work of a whole turn.

@@ -41,6 +41,8 @@ func (c *checker) mayFollowHints() bool {
 
 // byHints tries the order that the hints suggest for the operations of all keys.
 func (c *checker) byHints() (o plan.Outcome, err error) {
+	c.isBeforeMerge = true
+	defer func() { c.isBeforeMerge = false }()
 	defer c.question.Blame(c.all(), &err)
 	job, err := c.gatedTask(c.budget, c.question.Subhistory(c.all()))
 	if err != nil {
@@ -53,8 +55,8 @@ func (c *checker) byHints() (o plan.Outcome, err error) {
 // c.passed.
 func (c *checker) byEachKey() (plan.Outcome, error) {
 	const needsOneViolation = true
-	c.isCheckingEachKey = true
-	defer func() { c.isCheckingEachKey = false }()
+	c.isBeforeMerge = true
+	defer func() { c.isBeforeMerge = false }()
 	parts, err := c.decideKeys(needsOneViolation)
 	for i := range parts {
 		c.keyStates += parts[i].States
