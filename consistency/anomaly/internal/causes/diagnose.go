@@ -29,7 +29,7 @@ import (
 // The work of a diagnosis, in the units of a budget.Meter. It aims at three seconds for a program, and grows with the
 // work of the verdict.
 const (
-	firstDiagnosisWork = 16_000_000
+	firstDiagnosisWork = 17_000_000
 	laterDiagnosisWork = 750_000 // for each further key that fails
 	maxDiagnosisWork   = 92_000_000
 	// slowModelTime ends the search for causes if the model's steps take far longer than is assumed.
