@@ -47,6 +47,9 @@ func CapabilitiesOf(m Machine) (can Capabilities) {
 	if s, ok := m.(*sets); ok {
 		can.Watcher = s.watcher
 		can.Recent, _ = s.base.(Recent)
+		if keyed := keyedMachineOf(s); keyed != nil { // its replay keeps the possible states itself
+			can.Replayer = keyed
+		}
 	}
 	if c, ok := m.(Recent); ok {
 		can.Recent = c

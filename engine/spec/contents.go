@@ -30,7 +30,7 @@ func ContentsOf(m Machine) *Contents {
 		return s.contents()
 	}
 	t := baseMachine(m)
-	if t == nil {
+	if t == nil || t.model.keyed != nil { // to look at the whole state of a service would take too long
 		return nil
 	}
 	contents := &Contents{State: t.load, Operation: func(op int32) (in, out any) {

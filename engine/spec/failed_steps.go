@@ -6,9 +6,9 @@ package spec
 
 // FailedSteps returns a step function for each failed operation on the object with this key. The function gives
 // the state that the operation would have left, which a read may see at read-uncommitted. known is false if the
-// history does not say what its failed operations were, or if the model is nondeterministic.
+// history does not say what its failed operations were, or if the model is nondeterministic or has keys on demand.
 func (t *machine) FailedSteps(key string) (steps []func(state int32) (next int32, ok bool), known bool) {
-	if t.from.failed == nil || t.model.steps != nil {
+	if t.from.failed == nil || t.model.steps != nil || t.model.keyed != nil {
 		return nil, false
 	}
 	for object, c := range t.from.failed {

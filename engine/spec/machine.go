@@ -33,6 +33,8 @@ func (e *erased) newMachine(ctx context.Context, v *history.View, debug bool) Ma
 		}
 	}
 	switch m := e.model; {
+	case m.keyed != nil:
+		return newKeyedMachine(t)
 	case m.steps != nil:
 		return &branching{machine: t}
 	// A queue, stack, priority queue or log.

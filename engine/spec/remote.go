@@ -5,9 +5,11 @@ package spec
 
 import (
 	"context"
+	"iter"
 	"reflect"
 
 	"pinyon/engine/history"
+	"pinyon/internal/ondemand"
 )
 
 // Remote takes the place of Model.Steps and Model.Why for a model in another process. Its states are texts.
@@ -25,6 +27,11 @@ type Remote struct {
 	// part that Apply uses. Output returns what the result must be, or Absent if it may be anything.
 	Input  func(in any) any
 	Output func(in any) history.Value
+
+	// OnDemand takes the place of Step and Apply for a model that asks for its keys, and fails as Step does. The model's
+	// states are then JSON objects. If it computes results, Output must be set too. The type of the reply is not public,
+	// and may change.
+	OnDemand func(ctx context.Context, step RemoteStep) (ondemand.Reply, error)
 }
 
 // RemoteStep is an operation in a state.
@@ -32,6 +39,8 @@ type RemoteStep struct {
 	State     string
 	In        any  // a pointer to the operation's input
 	Completed bool // false if the operation is pending
+	// HasAllKeys is for Remote.OnDemand. Unless it is set, State has only the keys that the step has asked for.
+	HasAllKeys bool
 }
 
 // EraseRemote is EraseOperations for a model that leaves its steps to remote.
@@ -40,10 +49,16 @@ func EraseRemote[In, Out any](
 ) (*Subject, error) {
 	u := eraseModel(&m)
 	u.remote = remote
-	if remote.Apply == nil {
+	if remote.Apply == nil && (remote.OnDemand == nil || remote.Output == nil) {
 		u.steps = (*machine).remoteSteps
 	} else {
 		u.setRemoteApply()
+	}
+	if remote.OnDemand != nil {
+		u.keyed = &keyedFunctions{keyedStates: keyedStates{
+			split: func(state any) iter.Seq2[string, any] { return ondemand.SplitObject(*state.(*string)) },
+			join:  func(state any, keys iter.Seq2[string, any]) { *state.(*string) = ondemand.JoinObject(keys) },
+		}}
 	}
 	return erase(h, v, u, eraseSource(from, nil))
 }
@@ -115,6 +130,8 @@ func Prefetcher(m Machine) func(moves []Move) {
 	switch m := m.(type) {
 	case *sets:
 		return m.prefetcher()
+	case *keyedMachine, keyedBranching:
+		return keyedMachineOf(m).prefetcher()
 	case *branching:
 		return m.prefetcher(func(move Move) bool {
 			_, known := m.nextStates[transition(move.State, m.Class(move.Op))]

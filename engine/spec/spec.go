@@ -136,6 +136,8 @@ type Model[S, In, Out any] struct {
 	// "overdraft: account 3 holds only 5". It does not apply to Steps.
 	NamesAnomalies bool
 
+	keyed *keyedModel[In, Out] // set by ApplyOnDemand and StepOnDemand
+
 	_ struct{}
 }
 
@@ -250,6 +252,9 @@ type Subject struct {
 	// RowClaims returns what the transactions of v, the View or a Slice of it, say about whether their rows existed.
 	// The Machine does not check that. RowClaims may be nil.
 	RowClaims func(v *history.View) []RowClaims
+	// OnDemand says that the model asks for keys as its steps need them. The View then has the whole service as one
+	// object, and ServiceOf gives the keys.
+	OnDemand bool
 	// Transactional says that the operations are transactions (Cells.Transactions).
 	Transactional bool
 	// ReadsTimes says that the model's steps use the times of operations. They take a pending one never to return.

@@ -44,18 +44,23 @@ type stateMeter struct {
 // chargeForStates is called after a step of op that has led to count states, of which the last is in the cursor. The
 // check must have a Meter.
 func (t *machine) chargeForStates(op int32, count int) {
-	const stepsPerRoundTrip = 8 // so many steps of a batch take as long as a single one
 	m := &t.stateMeter
-	work := m.stepWork
-	if m.announced > 0 {
-		m.announced--
-		work = max(work/stepsPerRoundTrip, min(work, StepWork))
-	}
+	work := m.workOfStep()
 	if m.isRepeat {
 		m.isRepeat = false
 		work = repeatWork
 	}
 	m.charge(work + t.workOfStates(op, count))
+}
+
+// workOfStep returns the work of the step that the model has just taken, apart from the size of its states.
+func (m *stateMeter) workOfStep() int64 {
+	const stepsPerRoundTrip = 8 // so many steps of a batch take as long as a single one
+	if m.announced == 0 {
+		return m.stepWork
+	}
+	m.announced--
+	return max(m.stepWork/stepsPerRoundTrip, min(m.stepWork, StepWork))
 }
 
 // noteStep is called before a step from a numbered state. A model program is asked only once for each step, since its

@@ -9,7 +9,7 @@ func Opaque(m Machine) bool {
 	switch t := m.(type) {
 	case *sets:
 		return Opaque(t.base)
-	case *branching, trying, *machine:
+	case *branching, trying, *machine, *keyedMachine, keyedBranching:
 		return baseMachine(m).model.family == traits.Other && !baseMachine(m).debug
 	}
 	like, debug := Claim(m)

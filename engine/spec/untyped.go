@@ -44,6 +44,8 @@ type untyped struct {
 	unknown any // the Unknown state, or nil
 	// remote is set only by EraseRemote.
 	remote Remote
+	// keyed is nil unless the model has keys on demand.
+	keyed *keyedFunctions
 
 	newCursor func() cursor
 	// init sets *s to *start or, if start is nil, to the initial state of the object named keys[key].
@@ -128,6 +130,7 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 		resultFunctions: eraseResults(m),
 	}
 	u.like = m.Like
+	u.keyed = eraseKeyed(m)
 	u.unknown = provided[any](m.Unknown != nil, m.Unknown)
 	u.newCursor = func() cursor { return newCursor(m.States) }
 	u.init = provided(m.Init != nil || m.InitFor != nil, func(state any, start *any, keys []string, key int32) {

@@ -1,0 +1,263 @@
+package spec
+
+// This file has the Machine of a model with keys on demand, in Go or in a program. To the rest of Pinyon, the service
+// is one object. Only its steps are cheaper, because they neither copy nor compare a whole state.
+
+import (
+	"fmt"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/internal/govalue"
+	"pinyon/internal/ondemand"
+)
+
+// ServiceOf returns the keys behind m, or nil unless its model has keys on demand. m is a Machine that Subject.Machine
+// returned, or Deterministic of one. The states of the service have the numbers that the model's own Machine gives
+// them. The type of the result is not public, and may change.
+func ServiceOf(m Machine) *ondemand.Service {
+	if k := keyedMachineOf(m); k != nil {
+		return k.service()
+	}
+	return nil
+}
+
+// keyedMachineOf is like ServiceOf, but builds nothing.
+func keyedMachineOf(m Machine) *keyedMachine {
+	switch m := m.(type) {
+	case *sets:
+		return keyedMachineOf(m.base)
+	case *keyedMachine:
+		return m
+	case keyedBranching:
+		return m.keyedMachine
+	}
+	return nil
+}
+
+// keyedMachine is that Machine. Its cursor converts whole states, and so serves only those who ask for one.
+type keyedMachine struct {
+	*machine
+	built *ondemand.Service // see service
+}
+
+// keyedBranching is a keyedMachine whose steps may have several outcomes.
+type keyedBranching struct{ *keyedMachine }
+
+func newKeyedMachine(t *machine) Machine {
+	k := &keyedMachine{machine: t}
+	t.cursor.load = func(state int32) {
+		s := k.service()
+		t.model.keyed.join(t.cursor.state, s.Existing(s.ValuesIn(state)))
+	}
+	t.cursor.number = k.numberWholeState
+	if t.model.steps != nil {
+		return keyedBranching{k}
+	}
+	return k
+}
+
+// service returns the keys of k. They are built on first use, since that goes through all of the initial state.
+func (k *keyedMachine) service() *ondemand.Service {
+	if k.built != nil {
+		return k.built
+	}
+	initial := k.model.newCursor().state
+	k.model.init(initial, k.start, []string{""}, 0)
+	k.built = &ondemand.Service{Table: ondemand.NewTable(k.model.keyed.split(initial), k.model.keyed.identity)}
+	if k.model.keyed.isLegal != nil {
+		k.stepInGo(k.built)
+	} else {
+		k.stepInProgram(k.built)
+	}
+	return k.built
+}
+
+// numberWholeState returns the number of the state in the cursor.
+func (k *keyedMachine) numberWholeState() int32 {
+	s := k.service()
+	values := map[int32]int32{}
+	for name, value := range k.model.keyed.split(k.cursor.state) {
+		values[s.Key(name)] = s.Number(value)
+	}
+	state := ondemand.InitialState
+	for key := range s.KeyCount() {
+		state = s.After(state, []ondemand.Change{{Key: key, Value: values[key]}})
+	}
+	return state
+}
+
+// charge tells the Meter of the check, if there is one, about some work.
+func (k *keyedMachine) charge(work int64) {
+	if k.stateMeter.charge != nil {
+		k.stateMeter.charge(work)
+	}
+}
+
+// The work of a step apart from the call of the model, in the units of a budget.Meter.
+const (
+	workPerNamedKey     = 1
+	listedKeysPerUnit   = 2
+	workPerChangedKey   = 8 // in a numbered state
+	programBytesPerUnit = 2 // of a state that a program has to read
+)
+
+// stepInGo gives s its functions for a model in Go.
+func (k *keyedMachine) stepInGo(s *ondemand.Service) {
+	model := k.model.keyed
+	access := ondemand.NewAccess(s.Table)
+	s.Step = func(values ondemand.Values, op int32) *ondemand.Step {
+		defer k.blamePanicOn(op)
+		c := k.call(op)
+		step := access.Run(values, func() bool { return model.isLegal(access, c) })
+		if access.HasChosen() && model.result != nil {
+			panic(errChoiceInApply)
+		}
+		k.chargeForKeys(step, StepWork/3)
+		return k.withoutChangesOfRead(step, values, op)
+	}
+	s.Why = func(ondemand.Values, int32) string { return "" }
+	if model.result == nil {
+		return
+	}
+	s.Results = func(values ondemand.Values, op int32) (computed, recorded string) {
+		defer k.blamePanicOn(op)
+		c := k.call(op)
+		step := access.Run(values, func() bool {
+			computed = govalue.Text(model.result(access, c))
+			return false
+		})
+		k.chargeForKeys(step, StepWork+int64(len(computed)))
+		if c.out != nil {
+			recorded = govalue.Text(deref(c.out))
+		}
+		return computed, recorded
+	}
+	s.Why = func(values ondemand.Values, op int32) string {
+		computed, _ := s.Results(values, op)
+		return "it should have returned " + computed
+	}
+}
+
+// chargeForKeys charges for a step that takes some work besides its keys.
+func (k *keyedMachine) chargeForKeys(step *ondemand.Step, work int64) {
+	work += workPerNamedKey * int64(len(step.Read))
+	if step.ReadsAll {
+		work += int64(k.built.KeyCount()) / listedKeysPerUnit
+	}
+	k.charge(work)
+}
+
+// withoutChangesOfRead returns step, but without any changes if op is a read. A read may only set a key to the value
+// that it has.
+func (k *keyedMachine) withoutChangesOfRead(step *ondemand.Step, values ondemand.Values, op int32) *ondemand.Step {
+	hasChanges := func(changes []ondemand.Change) bool { return len(changes) > 0 }
+	if k.view.Read == nil || !k.view.Read[op] || !slices.ContainsFunc(step.Next, hasChanges) {
+		return step
+	}
+	for _, c := range slices.Concat(step.Next...) {
+		// A program has been checked where it replied, since it may write the same value in another form.
+		if c.Value != values(c.Key) && k.model.keyed.isLegal != nil {
+			panic(Misuse(fmt.Sprintf("ReadOnly is true for this operation, but it changed the key %q", k.built.Name(c.Key))))
+		}
+	}
+	return &ondemand.Step{Read: step.Read, ReadsAll: step.ReadsAll, Next: [][]ondemand.Change{nil}}
+}
+
+// stepInProgram gives s its functions for a model program.
+func (k *keyedMachine) stepInProgram(s *ondemand.Service) {
+	remote := k.model.remote
+	stepOf := func(q ondemand.Question) RemoteStep {
+		c := k.call(q.Op)
+		return RemoteStep{State: q.State, HasAllKeys: q.HasAll, In: c.in, Completed: c.out != nil}
+	}
+	program := &ondemand.Program{Table: s.Table, Class: k.Class}
+	program.Ask = func(q ondemand.Question) ondemand.Reply {
+		defer k.blamePanicOn(q.Op)
+		reply, err := remote.OnDemand(k.ctx, stepOf(q))
+		k.panicIfGivenUp(err)
+		k.charge(k.stateMeter.workOfStep() + int64(len(q.State))/programBytesPerUnit)
+		return reply
+	}
+	s.Step = func(values ondemand.Values, op int32) *ondemand.Step {
+		k.checkInterrupt()
+		step := program.Step(values, op)
+		k.chargeForKeys(step, repeatWork)
+		return k.withoutChangesOfRead(step, values, op)
+	}
+	s.Why = func(values ondemand.Values, op int32) string { return program.FinalReply(values, op).Why }
+	s.Results = provided(remote.Output != nil, func(values ondemand.Values, op int32) (computed, recorded string) {
+		if out := remote.Output(k.call(op).in); out != history.Absent {
+			recorded = out.Text()
+		}
+		return program.FinalReply(values, op).Result.Text(), recorded
+	})
+	program.Announce = func(questions []ondemand.Question) {
+		var steps []RemoteStep
+		for _, q := range questions {
+			steps = append(steps, stepOf(q))
+		}
+		remote.Prefetch(k.ctx, steps)
+		k.stateMeter.announced = max(0, len(steps)-1) // the first pays for the round trip
+	}
+	// A step that is only announced may never be taken, so an error of the program in it does not count.
+	s.Prefetch = provided(remote.Prefetch != nil, func(requests []ondemand.Request) {
+		program.Prefetch(requests, Speculate)
+	})
+}
+
+// Init implements Machine.
+func (k *keyedMachine) Init(int32) int32 { return ondemand.InitialState }
+
+// Step implements Machine.
+func (k *keyedMachine) Step(state, op int32) (next int32, isLegal bool) {
+	s := k.service()
+	step := s.Step(s.ValuesIn(state), op)
+	if len(step.Next) == 0 {
+		return -1, false
+	}
+	return k.after(state, step.Next[0]), true
+}
+
+// Steps implements Nondeterministic.
+func (k keyedBranching) Steps(state, op int32) (next []int32) {
+	s := k.service()
+	for _, changes := range s.Step(s.ValuesIn(state), op).Next {
+		next = append(next, k.after(state, changes))
+	}
+	return next
+}
+
+func (k *keyedMachine) after(state int32, changes []ondemand.Change) int32 {
+	k.charge(workPerChangedKey * int64(len(changes)))
+	return k.built.After(state, changes)
+}
+
+// Why implements Explainer.
+func (k *keyedMachine) Why(state, op int32) string {
+	s := k.service()
+	return s.Why(s.ValuesIn(state), op)
+}
+
+// Replay implements Replayer.
+func (k *keyedMachine) Replay(order []int32) int { return k.service().Replay(order) }
+
+// Bytes implements Sizer.
+func (k *keyedMachine) Bytes() int64 {
+	if k.built == nil {
+		return 0
+	}
+	return k.built.Bytes()
+}
+
+// prefetcher is Prefetcher for k.
+func (k *keyedMachine) prefetcher() func([]Move) {
+	return provided(k.model.remote.Prefetch != nil, func(moves []Move) {
+		s := k.service()
+		requests := make([]ondemand.Request, len(moves))
+		for i, move := range moves {
+			requests[i] = ondemand.Request{Values: s.ValuesIn(move.State), Op: move.Op}
+		}
+		s.Prefetch(requests)
+	})
+}
