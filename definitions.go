@@ -28,6 +28,8 @@ import (
 // and each step gets its own copy of them, which it may modify. It must not
 // modify its input, or anything behind a pointer. Unless Equal is set, results
 // are compared by content, through pointers, and nil equals empty.
+//
+// For a service with many keys, of which one call may touch several, use [ApplyOnDemand].
 type Model[S, In, Out any] = spec.Model[S, In, Out]
 
 // Times lets a model see when an operation ran, as expiry needs. Embed it in the input,

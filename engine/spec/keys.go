@@ -1,8 +1,10 @@
 package spec
 
-// This file lets a model in Go ask for keys on demand. keys_machine.go has its Machine.
+// This file lets a model in Go ask for keys on demand. keys_erase.go removes its types, and keys_machine.go has its
+// Machine.
 
 import (
+	"bytes"
 	"fmt"
 	"iter"
 	"maps"
@@ -16,10 +18,50 @@ import (
 // A step sees its own changes, which are dropped if it is illegal. Keys is valid only during that step.
 //
 // Get and All return copies of the slices and maps in a value, so a step may modify those and then Set the value. It
-// must not modify anything behind a pointer.
+// must not modify anything behind a pointer. Pointers are compared by their addresses, so prefer values without them.
 type Keys[V any] struct {
-	access      *ondemand.Access
-	needsCopies bool
+	access *ondemand.Access
+	parts  govalue.Parts   // of V
+	lent   *[]lentValue[V] // nil unless V may have pointers
+}
+
+// lentValue is a value that a step has seen, and its govalue.Content at that time.
+type lentValue[V any] struct {
+	key     string
+	value   V
+	content []byte
+}
+
+// newKeys returns the Keys for one step, which must end with checkLentValues.
+func newKeys[V any](access *ondemand.Access, parts govalue.Parts) Keys[V] {
+	keys := Keys[V]{access: access, parts: parts}
+	if parts&govalue.Pointers != 0 {
+		keys.lent = new([]lentValue[V])
+	}
+	return keys
+}
+
+// lend returns the stored value of a key for the step to use.
+func (k Keys[V]) lend(key string, stored any) V {
+	value := stored.(storedValue[V]).value
+	if k.lent != nil {
+		*k.lent = append(*k.lent, lentValue[V]{key, value, govalue.Content(value)})
+	}
+	return k.copyOf(value)
+}
+
+// checkLentValues panics if the step has modified a stored value through a pointer. Earlier states share that value, so
+// the verdict could be wrong.
+func (k Keys[V]) checkLentValues() {
+	if k.lent == nil {
+		return
+	}
+	for _, lent := range *k.lent {
+		if !bytes.Equal(lent.content, govalue.Content(lent.value)) {
+			panic(Misuse(fmt.Sprintf("the step modified the value of the key %q through a pointer; "+
+				"use values without pointers, or Set a modified copy", lent.key)))
+		}
+	}
 }
 
 // Get returns the value of a key, or the zero value if the key does not exist.
@@ -34,7 +76,7 @@ func (k Keys[V]) Lookup(key string) (value V, exists bool) {
 	if stored == nil {
 		return value, false
 	}
-	return k.copyOf(stored.(storedValue[V]).value), true
+	return k.lend(key, stored), true
 }
 
 // Set creates a key or changes its value.
@@ -49,7 +91,7 @@ func (k Keys[V]) All() iter.Seq2[string, V] {
 	all := k.access.All()
 	return func(yield func(string, V) bool) {
 		for key, stored := range all {
-			if !yield(key, k.copyOf(stored.(storedValue[V]).value)) {
+			if !yield(key, k.lend(key, stored)) {
 				return
 			}
 		}
@@ -66,7 +108,7 @@ func (k Keys[V]) Choose(n int) int {
 }
 
 func (k Keys[V]) copyOf(value V) V {
-	if k.needsCopies {
+	if k.parts&govalue.Collections != 0 {
 		return govalue.Clone(value)
 	}
 	return value
@@ -96,22 +138,28 @@ type keyedStates struct {
 // ApplyOnDemand returns the model of a service whose results are a function of its keys. apply reads and changes the
 // keys that a call touches, and returns the result. The model starts without any key, unless its Init is set.
 //
-// The check then takes time only for the calls that touch the same keys at the same time. That advantage is lost if the
-// model's Apply is replaced.
+// Of the model's other fields, Name, Init, InitFor, ReadOnly, Refusable, Equal, Effect, Text, Describe, Why and
+// NamesAnomalies may be set. Why gets a map of only those keys that the step has read. It is an error to set any other
+// field, or to replace Apply.
 func ApplyOnDemand[V, In, Out any](apply func(keys Keys[V], in In) Out) Model[map[string]V, In, Out] {
-	needsCopies := govalue.PartsOf[V]()&govalue.Collections != 0
+	parts := govalue.PartsOf[V]()
 	keyed := &keyedModel[In, Out]{keyedStates: mapStates[V]()}
-	keyed.apply = func(access *ondemand.Access, in In) Out { return apply(Keys[V]{access, needsCopies}, in) }
+	keyed.apply = func(access *ondemand.Access, in In) Out {
+		keys := newKeys[V](access, parts)
+		out := apply(keys, in)
+		keys.checkLentValues()
+		return out
+	}
 	m := Model[map[string]V, In, Out]{Init: func() map[string]V { return map[string]V{} }, keyed: keyed}
 	m.Apply = func(state map[string]V, in In) (map[string]V, Out, bool) {
 		var out Out
 		next := stepWholeMap(state, func(access *ondemand.Access) bool {
 			out = keyed.apply(access, in)
+			if access.HasChosen() {
+				panic(errChoiceInApply)
+			}
 			return true
 		})
-		if len(next) > 1 {
-			panic(errChoiceInApply)
-		}
 		return next[0], out, true
 	}
 	keyed.of = stepsOf(&m)
@@ -123,10 +171,13 @@ const errChoiceInApply = Misuse("a model from ApplyOnDemand has called Choose; u
 // StepOnDemand is like [ApplyOnDemand], for a service whose results the model cannot compute, such as ids that the
 // server chooses. step reports whether a call may return *out. out is nil if the result is not known.
 func StepOnDemand[V, In, Out any](step func(keys Keys[V], in In, out *Out) bool) Model[map[string]V, In, Out] {
-	needsCopies := govalue.PartsOf[V]()&govalue.Collections != 0
+	parts := govalue.PartsOf[V]()
 	keyed := &keyedModel[In, Out]{keyedStates: mapStates[V]()}
 	keyed.step = func(access *ondemand.Access, in In, out *Out) bool {
-		return step(Keys[V]{access, needsCopies}, in, out)
+		keys := newKeys[V](access, parts)
+		isLegal := step(keys, in, out)
+		keys.checkLentValues()
+		return isLegal
 	}
 	m := Model[map[string]V, In, Out]{Init: func() map[string]V { return map[string]V{} }, keyed: keyed}
 	m.Steps = func(state map[string]V, in In, out *Out) []map[string]V {
@@ -136,8 +187,36 @@ func StepOnDemand[V, In, Out any](step func(keys Keys[V], in In, out *Out) bool)
 	return m
 }
 
+// HasKeysOnDemand reports whether m comes from [ApplyOnDemand] or [StepOnDemand].
+func (m Model[S, In, Out]) HasKeysOnDemand() bool { return m.keyed != nil }
+
+// ObserveResults returns m, but with a call of observe for each result that its Apply computes.
+func ObserveResults[S, In, Out any](m Model[S, In, Out], observe func(In, Out)) Model[S, In, Out] {
+	apply := m.Apply
+	m = Wrap(m, func(m Model[S, In, Out]) Model[S, In, Out] {
+		m.Apply = func(state S, in In) (S, Out, bool) {
+			next, out, isPossible := apply(state, in)
+			if isPossible {
+				observe(in, out)
+			}
+			return next, out, isPossible
+		}
+		return m
+	})
+	if m.keyed != nil && m.keyed.apply != nil {
+		applyToKeys := m.keyed.apply
+		m.keyed.apply = func(access *ondemand.Access, in In) Out { // Wrap has copied m.keyed
+			out := applyToKeys(access, in)
+			observe(in, out)
+			return out
+		}
+	}
+	return m
+}
+
 // mapStates returns the conversions for states of type map[string]V.
 func mapStates[V any]() keyedStates {
+	copier := Keys[V]{parts: govalue.PartsOf[V]()}
 	states := keyedStates{
 		split: func(state any) iter.Seq2[string, any] {
 			return func(yield func(string, any) bool) {
@@ -152,13 +231,15 @@ func mapStates[V any]() keyedStates {
 		join: func(state any, keys iter.Seq2[string, any]) {
 			values := map[string]V{}
 			for key, stored := range keys {
-				values[key] = stored.(storedValue[V]).value
+				values[key] = copier.copyOf(stored.(storedValue[V]).value) // a user's Why may modify it
 			}
 			*state.(*map[string]V) = values
 		},
 	}
-	if govalue.PartsOf[V]() != 0 {
-		states.identity = func(stored any) any { return string(govalue.Content(stored.(storedValue[V]).value)) }
+	if copier.parts&govalue.Collections != 0 {
+		// A model can tell a nil slice from an empty one, and a pointer from another with the same content. So
+		// govalue.Content, which cannot, would merge values that lead to different results.
+		states.identity = func(stored any) any { return string(govalue.AppendKey(nil, stored.(storedValue[V]).value)) }
 	}
 	return states
 }
@@ -182,38 +263,4 @@ func stepWholeMap[V any](state map[string]V, isLegal func(*ondemand.Access) bool
 		next = append(next, changed)
 	}
 	return next
-}
-
-// keyedFunctions is a keyedModel without its type parameters. The functions are nil for a model program.
-type keyedFunctions struct {
-	keyedStates
-	isLegal func(*ondemand.Access, call) bool
-	result  func(*ondemand.Access, call) any // nil unless the model computes results
-}
-
-// eraseKeyed wraps the description of m, or returns nil if it has none that holds for its steps.
-func eraseKeyed[S, In, Out any](m *Model[S, In, Out]) *keyedFunctions {
-	keyed := m.keyed
-	if keyed == nil || *keyed.of != *stepsOf(m) {
-		return nil
-	}
-	f := &keyedFunctions{keyedStates: keyed.keyedStates}
-	f.result = provided(keyed.apply != nil, func(access *ondemand.Access, c call) any {
-		return keyed.apply(access, *c.in.(*In))
-	})
-	f.isLegal = func(access *ondemand.Access, c call) bool {
-		in, out := unpack[In, Out](c)
-		if keyed.apply == nil {
-			return keyed.step(access, in, out)
-		}
-		switch result := keyed.apply(access, in); {
-		case out == nil:
-			return true
-		case m.Equal != nil:
-			return m.Equal(result, *out)
-		default:
-			return any(result) == any(*out)
-		}
-	}
-	return f
 }

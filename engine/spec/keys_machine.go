@@ -63,7 +63,11 @@ func (k *keyedMachine) service() *ondemand.Service {
 		return k.built
 	}
 	initial := k.model.newCursor().state
-	k.model.init(initial, k.start, []string{""}, 0)
+	name := "" // of the one object
+	if len(k.view.KeyName) > 0 {
+		name = k.view.KeyName[0]
+	}
+	k.model.init(initial, k.start, []string{name}, 0)
 	k.built = &ondemand.Service{Table: ondemand.NewTable(k.model.keyed.split(initial), k.model.keyed.identity)}
 	if k.model.keyed.isLegal != nil {
 		k.stepInGo(k.built)
@@ -116,11 +120,8 @@ func (k *keyedMachine) stepInGo(s *ondemand.Service) {
 		k.chargeForKeys(step, StepWork/3)
 		return k.withoutChangesOfRead(step, values, op)
 	}
-	s.Why = func(ondemand.Values, int32) string { return "" }
-	if model.result == nil {
-		return
-	}
-	s.Results = func(values ondemand.Values, op int32) (computed, recorded string) {
+	s.Why = k.whyInGo
+	s.Results = provided(model.result != nil, func(values ondemand.Values, op int32) (computed, recorded string) {
 		defer k.blamePanicOn(op)
 		c := k.call(op)
 		step := access.Run(values, func() bool {
@@ -132,11 +133,24 @@ func (k *keyedMachine) stepInGo(s *ondemand.Service) {
 			recorded = govalue.Text(deref(c.out))
 		}
 		return computed, recorded
-	}
-	s.Why = func(values ondemand.Values, op int32) string {
+	})
+}
+
+// whyInGo is Service.Why for a model in Go. The model's own Why gets a state with only the keys that the step reads.
+func (k *keyedMachine) whyInGo(values ondemand.Values, op int32) string {
+	s := k.built
+	if k.model.why == nil {
+		if s.Results == nil {
+			return ""
+		}
 		computed, _ := s.Results(values, op)
 		return "it should have returned " + computed
 	}
+	step := s.Step(values, op)
+	defer k.blamePanicOn(op)
+	state := k.model.newCursor().state
+	k.model.keyed.join(state, s.ExistingOf(step, values))
+	return k.model.why(state, k.call(op))
 }
 
 // chargeForKeys charges for a step that takes some work besides its keys.

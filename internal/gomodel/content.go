@@ -30,8 +30,9 @@ func comparingContent[S, In, Out any](m spec.Model[S, In, Out]) spec.Model[S, In
 		m.Equal = govalue.Equal[Out]
 	}
 	parts := govalue.PartsOf[S]()
-	// A state without collections and pointers is copied by assignment, and == suits it.
-	if m.States != nil || parts&^govalue.Times == 0 {
+	// A state without collections and pointers is copied by assignment, and == suits it. Keys on demand are copied and
+	// compared one by one.
+	if m.States != nil || m.HasKeysOnDemand() || parts&^govalue.Times == 0 {
 		return m
 	}
 	if parts&govalue.Collections != 0 {
@@ -152,7 +153,7 @@ func WithDefaults[S, In, Out any](m spec.Model[S, In, Out]) spec.Model[S, In, Ou
 	if m.Describe == nil {
 		m.Describe = govalue.Text[S]
 	}
-	if apply := m.Apply; m.Why == nil && apply != nil {
+	if apply := m.Apply; m.Why == nil && apply != nil && !m.HasKeysOnDemand() {
 		m.Why = func(s S, in In, out *Out) string {
 			if _, want, ok := apply(s, in); ok && out != nil {
 				return "it should have returned " + govalue.Text(want)

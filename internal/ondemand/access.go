@@ -2,10 +2,7 @@ package ondemand
 
 // This file takes the step of a model in Go, and records which keys it reads and changes.
 
-import (
-	"iter"
-	"slices"
-)
+import "iter"
 
 // Access is what a step in Go sees of the keys. Its values are in the model's type, and nil is a key that does not
 // exist. The step sees its own changes.
@@ -21,6 +18,8 @@ type Access struct {
 	// readIn has, by key, the value of stepCount when the key was last added to step.Read.
 	readIn    []int64
 	stepCount int64
+	// changeAt has, by key, the index in changes of its latest change. It is not cleared, so the entry may be stale.
+	changeAt []int
 }
 
 // NewAccess returns an Access to the keys of a table, which serves one step after another.
@@ -43,21 +42,27 @@ func (a *Access) Run(values Values, isLegal func() bool) *Step {
 
 // ownChange returns the change that the step has made to a key, or nil.
 func (a *Access) ownChange(key int32) *Change {
-	own := a.changes[a.first:]
-	if i := slices.IndexFunc(own, func(c Change) bool { return c.Key == key }); i >= 0 {
-		return &own[i]
+	if i := a.changeAt[key]; a.first <= i && i < len(a.changes) && a.changes[i].Key == key {
+		return &a.changes[i]
 	}
 	return nil
 }
 
-// Get returns the value of a key. The caller must not change it.
-func (a *Access) Get(name string) any {
+// key returns the number of a key, for which readIn and changeAt then have an entry.
+func (a *Access) key(name string) int32 {
 	key := a.table.Key(name)
-	if change := a.ownChange(key); change != nil {
-		return a.table.Value(change.Value)
-	}
 	for int(key) >= len(a.readIn) {
 		a.readIn = append(a.readIn, 0)
+		a.changeAt = append(a.changeAt, 0)
+	}
+	return key
+}
+
+// Get returns the value of a key. The caller must not change it.
+func (a *Access) Get(name string) any {
+	key := a.key(name)
+	if change := a.ownChange(key); change != nil {
+		return a.table.Value(change.Value)
 	}
 	if a.readIn[key] != a.stepCount {
 		a.readIn[key] = a.stepCount
@@ -68,12 +73,13 @@ func (a *Access) Get(name string) any {
 
 // Set gives a key a value, which the caller must not change afterwards.
 func (a *Access) Set(name string, value any) {
-	key := a.table.Key(name)
+	key := a.key(name)
 	number := a.table.Number(value)
 	if change := a.ownChange(key); change != nil {
 		change.Value = number
 		return
 	}
+	a.changeAt[key] = len(a.changes)
 	a.changes = append(a.changes, Change{Key: key, Value: number})
 }
 

@@ -102,6 +102,20 @@ func (t *Table) Existing(values Values) iter.Seq2[string, any] {
 	}
 }
 
+// ExistingOf is like Existing, but yields only the keys that a step has read, in any order.
+func (t *Table) ExistingOf(step *Step, values Values) iter.Seq2[string, any] {
+	if step.ReadsAll {
+		return t.Existing(values)
+	}
+	return func(yield func(string, any) bool) {
+		for _, key := range step.Read {
+			if number := values(key); number != Absent && !yield(t.names[key], t.values[number]) {
+				return
+			}
+		}
+	}
+}
+
 // sortedKeys returns all keys, sorted by name. Keys that are numbered later do not change the list.
 func (t *Table) sortedKeys() []int32 {
 	old := t.byName

@@ -46,17 +46,8 @@ func (m customModel[S, In, Out]) check(h *history.Of[In, Out], o pipeline.Option
 	model := m.model
 	types := resultTypes{byVerb: map[string][]reflect.Type{}}
 	// Apply computes the expected result, which is compared with the recorded one by Equal if that is set.
-	if apply := model.Apply; apply != nil && model.Equal == nil && reflect.TypeFor[Out]() == reflect.TypeFor[any]() {
-		model = spec.Wrap(model, func(m spec.Model[S, In, Out]) spec.Model[S, In, Out] {
-			m.Apply = func(s S, in In) (S, Out, bool) {
-				next, out, ok := apply(s, in)
-				if ok {
-					types.add(govalue.Verb(in), reflect.TypeOf(out))
-				}
-				return next, out, ok
-			}
-			return m
-		})
+	if model.Apply != nil && model.Equal == nil && reflect.TypeFor[Out]() == reflect.TypeFor[any]() {
+		model = spec.ObserveResults(model, func(in In, out Out) { types.add(govalue.Verb(in), reflect.TypeOf(out)) })
 	}
 	r, err := pipeline.Typed(context.Background(), h, model, o)
 	if r.Kind != spec.Violation || len(types.byVerb) == 0 {
