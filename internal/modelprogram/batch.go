@@ -24,10 +24,12 @@ const (
 
 // question is a request for a step, with room for the answer.
 type question struct {
-	request   string
-	f         string
-	readState string // the state, if the step may be a read, and otherwise ""
-	answer    answer
+	request    string
+	f          string
+	state      string
+	hasAllKeys bool
+	mayBeRead  bool
+	answer     answer
 }
 
 // prefetch is the Prefetch of spec.Remote.
@@ -65,14 +67,14 @@ func (p *Program) ask(ctx context.Context, batch []question) error {
 		return p.fail(string(p.line), err)
 	}
 	if err := p.parseAnswers(reply, batch); err != nil {
-		if _, notDescription := parseDescription(reply); notDescription == nil {
+		if p.isDescription(reply) {
 			err = fmt.Errorf("replied with its description, %s, when a step was due; write exactly one reply to "+
 				"each request", excerpt(string(reply)))
 		}
 		return p.fail(string(p.line), err)
 	}
 	for i := range batch {
-		if err := p.checkRead(&batch[i]); err != nil {
+		if err := p.checkAnswer(&batch[i]); err != nil {
 			return p.fail(batch[i].request, err)
 		}
 	}
@@ -94,9 +96,13 @@ func appendBatch(line []byte, batch []question) []byte {
 	return append(line, "]}\n"...)
 }
 
-// checkRead returns an error if the answer says that a read changes the state.
-func (d *description) checkRead(q *question) error {
-	if q.readState == "" || len(q.answer.next) == 0 {
+// checkAnswer returns an error if an answer cannot be right for its request: if it needs no new key, or says that a
+// read changes the state.
+func (d *description) checkAnswer(q *question) error {
+	if q.answer.needsKeys() {
+		return q.checkNeed()
+	}
+	if !q.mayBeRead || len(q.answer.next) == 0 {
 		return nil
 	}
 	// The answer to apply serves calls with any recorded result, so its own result says whether the step is a read.
@@ -106,13 +112,25 @@ func (d *description) checkRead(q *question) error {
 	if d.applies && !slices.ContainsFunc(d.reads, selects) {
 		return nil
 	}
+	unchanged, checkRead := q.state, q.checkStateOfRead
+	if d.keys == keysOnDemand {
+		unchanged, checkRead = noChanges, q.checkKeysOfRead
+	}
 	for _, next := range q.answer.next {
-		if !sameValue(next, q.readState) {
-			return fmt.Errorf(`lists this operation under "reads", but changed the state to %s`, excerpt(next))
+		if err := checkRead(next); err != nil {
+			return err
 		}
 	}
 	// The program may have written a number or a string in another form.
-	q.answer.next = append(q.answer.next[:0], q.readState)
+	q.answer.next = append(q.answer.next[:0], unchanged)
+	return nil
+}
+
+// checkStateOfRead returns an error unless next is the state of the request.
+func (q *question) checkStateOfRead(next string) error {
+	if !sameValue(next, q.state) {
+		return fmt.Errorf(`lists this operation under "reads", but changed the state to %s`, excerpt(next))
+	}
 	return nil
 }
 

@@ -50,25 +50,29 @@ func (c *call) result(completed bool) history.Value {
 	return history.Absent
 }
 
-// appendRequest appends the line that asks for the step of c in a state.
-func (d *description) appendRequest(line []byte, state string, c *call, completed bool) []byte {
+// appendRequest appends the line that asks for a step.
+func (d *description) appendRequest(line []byte, step spec.RemoteStep) []byte {
+	c := step.In.(*call)
 	if d.applies {
 		line = append(line, `{"call":"apply","state":`...)
 	} else {
 		line = append(line, `{"call":"step","state":`...)
 	}
-	line = append(line, state...)
+	line = append(line, step.State...)
+	if step.HasAllKeys {
+		line = append(line, `,"all":true`...)
+	}
 	line = appendField(line, `,"f":`, history.String(c.F))
 	line = appendField(line, `,"key":`, c.key)
 	line = appendField(line, `,"in":`, cmp.Or(c.in, history.Null))
 	if !d.applies {
-		line = appendField(line, `,"out":`, c.result(completed))
+		line = appendField(line, `,"out":`, c.result(step.Completed))
 	}
 	line = appendField(line, `,"process":`, c.process)
 	if d.needsTimes {
 		line = strconv.AppendInt(append(line, `,"invoke":`...), c.invoke, 10)
 	}
-	if d.needsTimes && completed {
+	if d.needsTimes && step.Completed {
 		line = strconv.AppendInt(append(line, `,"return":`...), c.ret, 10)
 	}
 	return append(line, "}\n"...)

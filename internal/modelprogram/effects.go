@@ -109,7 +109,7 @@ func (d *description) effect(c call, done *completion) history.Effect {
 
 // removal says whether a write with the result out removes its object.
 func (d *description) removal(c call, out history.Value) history.Removal {
-	namesNoPart := d.keys != "shared" && (c.in == history.Absent || c.in == history.Null)
+	namesNoPart := !d.isOneObject() && (c.in == history.Absent || c.in == history.Null)
 	switch {
 	case d.deletes.mayHave(c.F, out):
 		return history.Removes

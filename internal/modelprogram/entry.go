@@ -24,10 +24,52 @@ func (p *Program) Entry() models.Entry {
 	return models.Entry{
 		Name:    p.Name(),
 		Doc:     "The model of the program " + p.command + ".",
-		Initial: "The state starts as " + p.initial + ". To change that, give --init any value.",
+		Initial: p.describeInitial(),
 		Traits:  traits.Of{Settle: p.Settle, AcceptsEditedStates: p.acceptsEditedStates},
 		Bind:    p.bind,
 	}
+}
+
+// describeInitial says how the state starts, for the list of models.
+func (p *Program) describeInitial() string {
+	if p.keys == keysOnDemand {
+		return "The keys start as " + excerpt(p.initial) + ". To change that, give --init an object with a field for each key."
+	}
+	return "The state starts as " + excerpt(p.initial) + ". To change that, give --init any value."
+}
+
+// initialState returns the first state for a check of h.
+func (p *Program) initialState(h *history.Raw, o models.Options) (string, error) {
+	given := cmp.Or(o.Initial, h.Header.Initial)
+	if given == history.Absent {
+		return p.initial, nil
+	}
+	if p.keys == keysOnDemand && given.Kind() != history.KindObject {
+		return "", fmt.Errorf(`model %s asks for its keys on demand, so --init, or "initial" in the history's header, `+
+			`must be an object with a field for each key, as in {"ann": 100}; it is %s`,
+			p.Name(), phrase.Printable(excerpt(given.Text())))
+	}
+	return p.normalizeInitial(given.Text())
+}
+
+// remote returns the functions with which the engine asks for steps.
+func (p *Program) remote() (remote spec.Remote) {
+	if p.keys == keysOnDemand {
+		remote.OnDemand = p.stepOnDemand
+	} else {
+		remote.Step = p.step
+	}
+	if p.applies && p.keys != keysOnDemand {
+		remote.Apply = p.apply
+	}
+	if p.applies {
+		remote.Input = inputOf
+		remote.Output = func(in any) history.Value { return in.(*call).expected }
+	}
+	if p.takesBatches {
+		remote.Prefetch = p.prefetch
+	}
+	return remote
 }
 
 // model returns the specification without its steps, which the program answers. A state is its JSON text.
@@ -60,20 +102,11 @@ func (p *Program) bind(h *history.Raw, o models.Options) (*spec.Subject, error) 
 		return nil, err
 	}
 	calls := p.callsOf(h, v, cmp.Or(o.NilRead, h.Header.NilRead) == "unknown")
-	initial, err := sortState(cmp.Or(o.Initial.Text(), h.Header.Initial.Text(), p.initial))
+	initial, err := p.initialState(h, o)
 	if err != nil {
 		return nil, err
 	}
-	remote := spec.Remote{Step: p.step}
-	if p.applies {
-		remote.Apply = p.apply
-		remote.Input = inputOf
-		remote.Output = func(in any) history.Value { return in.(*call).expected }
-	}
-	if p.takesBatches {
-		remote.Prefetch = p.prefetch
-	}
-	s, err := spec.EraseRemote(&h.About, v, calls, p.model(initial), remote)
+	s, err := spec.EraseRemote(&h.About, v, calls, p.model(initial), p.remote())
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +116,7 @@ func (p *Program) bind(h *history.Raw, o models.Options) (*spec.Subject, error) 
 	s.Notices = append(notices, p.noteMisspelledReads(v)...)
 	s.Warnings = append(p.warnOfMissingResults(h, v, calls.In), p.warnOfDroppedNulls(h, v, calls.In)...)
 	// A growing history is pruned key by key, which would tear shared keys apart.
-	s.Separable = p.keys != "shared"
+	s.Separable = !p.isOneObject()
 	return s, nil
 }
 
@@ -105,7 +138,7 @@ func (p *Program) callsOf(h *history.Raw, v *history.View, nilIsUnknown bool) *s
 		if p.applies {
 			c.expected = foldNumbers(c.out)
 		}
-		if p.keys == "shared" {
+		if p.isOneObject() {
 			c.key = cmp.Or(history.ParseLabel(h.Key(i)), history.Null)
 		}
 		if p.needsProcess {
@@ -128,7 +161,7 @@ func (p *Program) callsOf(h *history.Raw, v *history.View, nilIsUnknown bool) *s
 // history in which only some operations have a key. It returns notices about what was assumed.
 func (p *Program) settleKeys(h *history.Raw, v *history.View) (notices []string, err error) {
 	hasSeveralKeys := len(v.KeyName) > 1
-	if p.keys == "shared" {
+	if p.isOneObject() {
 		v.Key = make([]int32, v.N)
 		v.KeyName = make([]string, min(1, len(v.KeyName))) // an empty history has no key at all
 		if hasSeveralKeys && len(v.Hints) > 0 {
@@ -141,12 +174,12 @@ func (p *Program) settleKeys(h *history.Raw, v *history.View) (notices []string,
 	if hasSeveralKeys && keyless >= 0 {
 		i := int(v.Ops[keyless])
 		return nil, h.Errorf(i, `%s has no key, but other operations do, and model %s checks each key as a separate `+
-			`object. Record its key or, if it acts on several keys, add "keys": "shared" to the program's description`,
+			`object. Record its key or, if it acts on several keys, add "keys": "on-demand" to the program's description`,
 			h.F(i), p.Name())
 	}
 	if hasSeveralKeys && p.keys == "" {
 		notices = append(notices, "each key was checked as a separate object; "+
-			`to confirm or change that, add "keys": "separate" or "shared" to the program's description`)
+			`to confirm or change that, add "keys": "separate" or "on-demand" to the program's description`)
 	}
 	return notices, nil
 }

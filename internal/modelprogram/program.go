@@ -3,6 +3,7 @@ package modelprogram
 // This file asks a program for its description and its steps, and remembers the answers.
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -22,8 +23,9 @@ const describeRequest = `{"call":"describe"}` + "\n"
 
 // The answers are kept in two generations, so that an endless check needs bounded memory.
 const (
-	generationBytes = 128 << 20
-	bytesPerAnswer  = 190 // besides the texts
+	generationBytes   = 128 << 20
+	bytesPerAnswer    = 190 // besides the texts
+	bytesPerNeededKey = 20  // besides its name
 )
 
 // Program is a model program that is running. It is safe for concurrent use.
@@ -42,8 +44,11 @@ type Program struct {
 	// unsettled has the batches that were answered since the last describe. None is older than unsettledSince.
 	unsettled      [][]question
 	unsettledSince time.Time
-	unrepeated     []string // with debug, the requests since the last call of Settle
-	failure        error    // how the program broke the protocol, or nil
+	unrepeated     []question // with debug, those since the last call of Settle
+	// described is the process's first reply to describe, and describeTime is how long the latest one took.
+	described    []byte
+	describeTime time.Duration
+	failure      error // how the program broke the protocol, or nil
 	// isReliedOn says that a verdict may rest on an answer that was used since the last call of Settle.
 	isReliedOn bool
 }
@@ -81,6 +86,7 @@ func (p *Program) open(ctx context.Context, process Process) (d description, err
 	if err != nil {
 		return d, p.fail(describeRequest, err)
 	}
+	p.described = bytes.Clone(reply)
 	return d, nil
 }
 
@@ -118,11 +124,20 @@ func (p *Program) fail(request string, problem error) error {
 // step is the Step of spec.Remote.
 func (p *Program) step(ctx context.Context, step spec.RemoteStep) (next []string, why string, err error) {
 	a, err := p.answerTo(ctx, step)
-	expected := step.In.(*call).expected
-	if err == nil && step.Completed && expected != history.Absent && expected != a.out {
-		return nil, "it should have returned " + a.out.Label(), nil
+	if err != nil {
+		return nil, "", err
 	}
-	return a.next, a.why, err
+	next, why = a.outcomesOf(step)
+	return next, why, nil
+}
+
+// outcomesOf returns the states that may follow a step with its recorded result, or why there are none.
+func (a *answer) outcomesOf(step spec.RemoteStep) (next []string, why string) {
+	expected := step.In.(*call).expected
+	if step.Completed && expected != history.Absent && expected != a.out {
+		return nil, "it should have returned " + a.out.Label()
+	}
+	return a.next, a.why
 }
 
 // apply is the Apply of spec.Remote.
@@ -159,7 +174,7 @@ func (p *Program) answerTo(ctx context.Context, step spec.RemoteStep) (a answer,
 
 // lookUp returns the answer for a step, if it is remembered. It leaves the request in p.request.
 func (p *Program) lookUp(step spec.RemoteStep) (a answer, known bool) {
-	p.request = p.appendRequest(p.request[:0], step.State, step.In.(*call), step.Completed)
+	p.request = p.appendRequest(p.request[:0], step)
 	if a, known := p.recent[string(p.request)]; known {
 		return a, true
 	}
@@ -173,11 +188,13 @@ func (p *Program) lookUp(step spec.RemoteStep) (a answer, known bool) {
 // newQuestion returns the question for the step that lookUp has just missed.
 func (p *Program) newQuestion(step spec.RemoteStep) question {
 	c := step.In.(*call)
-	q := question{request: string(p.request), f: c.F}
-	if p.isRead(c.F, c.result(step.Completed)) || p.applies && p.reads.names(c.F) {
-		q.readState = step.State
+	return question{
+		request:    string(p.request),
+		f:          c.F,
+		state:      step.State,
+		hasAllKeys: step.HasAllKeys,
+		mayBeRead:  p.isRead(c.F, c.result(step.Completed)) || p.applies && p.reads.names(c.F),
 	}
-	return q
 }
 
 // learn asks questions that are new, and remembers the answers. It keeps batch.
@@ -196,9 +213,9 @@ func (p *Program) learn(ctx context.Context, batch []question) error {
 	p.unsettled = append(p.unsettled, batch)
 	for _, q := range batch {
 		p.remember(q.request, q.answer)
-		if p.debug {
-			p.unrepeated = append(p.unrepeated, q.request)
-		}
+	}
+	if p.debug {
+		p.unrepeated = append(p.unrepeated, batch...)
 	}
 	return nil
 }
@@ -214,5 +231,8 @@ func (p *Program) remember(request string, a answer) {
 	p.recentBytes += bytesPerAnswer + len(request) + len(a.why) + len(a.err) + a.outBytes
 	for _, state := range a.next {
 		p.recentBytes += len(state)
+	}
+	for _, name := range a.need {
+		p.recentBytes += bytesPerNeededKey + len(name)
 	}
 }

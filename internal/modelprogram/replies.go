@@ -21,7 +21,7 @@ import (
 type description struct {
 	name    string
 	initial string // the state, as JSON
-	keys    string // "separate", "shared", or "" if the program does not say
+	keys    string // separateKeys, sharedKeys, keysOnDemand, or "" if the program does not say
 
 	// These say what the operations do. Each is nil if the program does not say.
 	reads, readsWhole, deletes, unnumbered, refusable selection
@@ -34,12 +34,16 @@ type description struct {
 
 // answer is the reply to the call step or apply.
 type answer struct {
-	next []string // the possible states, as JSON
+	next []string // the possible states, as JSON; with keys on demand, only their changes
 	why  string   // why there is none; may be ""
 	err  string   // if not "", the program cannot judge the step
 
 	out      history.Value // the result of apply, with its numbers folded
 	outBytes int           // the memory that out keeps in use
+
+	// These say which keys the program needs before it can take the step. The names are sorted.
+	need     []string
+	needsAll bool
 }
 
 // maxFields is the number of fields that a description may have. An answer has fewer.
@@ -79,9 +83,9 @@ func decodeField(value string, target any) bool {
 
 // parseAnswers reads the reply to the line that appendBatch wrote, and fills in the answers of batch.
 func (d *description) parseAnswers(line []byte, batch []question) error {
-	parse := parseAnswer
+	parse := d.parseAnswer
 	if d.applies {
-		parse = parseResult
+		parse = d.parseResult
 	}
 	reply, err := compactObject(line)
 	if err != nil {
@@ -114,8 +118,8 @@ func (d *description) parseAnswers(line []byte, batch []question) error {
 }
 
 // parseAnswer reads the compact reply to a step.
-func parseAnswer(reply string) (a answer, err error) {
-	fields, err := fieldsOf(reply, "next", "why", "error")
+func (d *description) parseAnswer(reply string) (a answer, err error) {
+	fields, err := fieldsOf(reply, "next", "why", "error", "need")
 	if err != nil {
 		if _, notResult := fieldsOf(reply, "state", "out"); notResult == nil {
 			err = fmt.Errorf(`%w. To reply with "state" and "out", add "applies": true to the description`, err)
@@ -123,6 +127,7 @@ func parseAnswer(reply string) (a answer, err error) {
 		return a, err
 	}
 	next := fields[0]
+	need := fields[3]
 	var isWhyValid, isErrorValid bool
 	a.why, isWhyValid = decodeString(fields[1])
 	a.err, isErrorValid = decodeString(fields[2])
@@ -131,13 +136,15 @@ func parseAnswer(reply string) (a answer, err error) {
 		return a, fmt.Errorf(`replied %s, but "why" and "error" must be strings`, excerpt(reply))
 	case a.err != "":
 		return a, nil
+	case isGiven(need):
+		return d.parseNeed(reply, need, next)
 	case !strings.HasPrefix(next, "["):
 		return a, fmt.Errorf(`replied %s, but "next" must be a list of states: [STATE] if the step is possible, `+
 			"and [] if not", excerpt(reply))
 	}
 	a.next = jsonstate.Items(next)
 	for i, state := range a.next {
-		if a.next[i], err = sortState(state); err != nil {
+		if a.next[i], err = d.normalizeNext(state); err != nil {
 			return a, fmt.Errorf("replied %s, but %w", excerpt(reply), err)
 		}
 	}
@@ -145,13 +152,14 @@ func parseAnswer(reply string) (a answer, err error) {
 }
 
 // parseResult reads the compact reply to apply.
-func parseResult(reply string) (a answer, err error) {
-	fields, err := fieldsOf(reply, "state", "out", "error")
+func (d *description) parseResult(reply string) (a answer, err error) {
+	fields, err := fieldsOf(reply, "state", "out", "error", "need")
 	if err != nil {
 		return a, fmt.Errorf(`%w, since its description has "applies": true`, err)
 	}
 	state := fields[0]
 	out := fields[1]
+	need := fields[3]
 	var isErrorValid bool
 	a.err, isErrorValid = decodeString(fields[2])
 	switch {
@@ -159,6 +167,11 @@ func parseResult(reply string) (a answer, err error) {
 		return a, fmt.Errorf(`replied %s, but "error" must be a string`, excerpt(reply))
 	case a.err != "":
 		return a, nil
+	case isGiven(need):
+		return d.parseNeed(reply, need, state, out)
+	case state == "" && d.keys == keysOnDemand:
+		return a, fmt.Errorf(`replied %s, but "state" is missing; it has the keys that the operation changes, and `+
+			"is {} if there are none", excerpt(reply))
 	case state == "":
 		return a, fmt.Errorf(`replied %s, but "state" is missing; it is the state after the operation, even if `+
 			"nothing has changed", excerpt(reply))
@@ -166,7 +179,7 @@ func parseResult(reply string) (a answer, err error) {
 		return a, fmt.Errorf(`replied %s, but "out" is missing; it is the result of the operation, or null if `+
 			"that returns nothing", excerpt(reply))
 	}
-	state, err = sortState(state)
+	state, err = d.normalizeNext(state)
 	if err != nil {
 		return a, fmt.Errorf("replied %s, but %w", excerpt(reply), err)
 	}
@@ -227,15 +240,19 @@ func (d *description) set(name, initial, keys, needs, batches, acceptsEditedStat
 	if !decodeField(name, &d.name) || !regexp.MustCompile(`^[\w.-]+$`).MatchString(d.name) {
 		return errors.New(`"name" must be a string of letters, digits, "-", "_" and "."`)
 	}
+	if !decodeField(keys, &d.keys) || d.keys != "" && d.keys != separateKeys && !d.isOneObject() {
+		return errors.New(`"keys" must be "separate", "on-demand" or "shared"`)
+	}
+	if d.keys == keysOnDemand && !strings.HasPrefix(initial, "{") {
+		return errors.New(`with "keys": "on-demand", "initial" must be an object with a field for each key that ` +
+			"exists at the start, which is {} if none does")
+	}
 	if initial == "" {
 		return errors.New(`"initial" is missing; it is the first state, which may be null`)
 	}
 	var err error
-	if d.initial, err = sortState(initial); err != nil {
+	if d.initial, err = d.normalizeInitial(initial); err != nil {
 		return err
-	}
-	if !decodeField(keys, &d.keys) || !slices.Contains([]string{"", "separate", "shared"}, d.keys) {
-		return errors.New(`"keys" must be "separate" or "shared"`)
 	}
 	var needed []string
 	isUnknown := func(word string) bool { return word != "process" && word != "times" }

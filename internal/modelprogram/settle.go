@@ -7,6 +7,7 @@ package modelprogram
 // The answers before it are then settled.
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -14,8 +15,12 @@ import (
 	"time"
 )
 
-// settleInterval is how long answers stay unsettled while steps are asked for. It bounds the work of a restart.
-const settleInterval = 100 * time.Millisecond
+// Answers stay unsettled for settleInterval while steps are asked for, which bounds the work of a restart. A
+// description with a large initial state is slow, so the interval is at least intervalPerDescribe times what it takes.
+const (
+	settleInterval      = 100 * time.Millisecond
+	intervalPerDescribe = 50
+)
 
 // Settle returns an error if the answers that a verdict may rest on cannot be trusted.
 func (p *Program) Settle() error {
@@ -42,7 +47,7 @@ func (p *Program) prepare(ctx context.Context) error {
 	if err := p.restartIfKilled(ctx); err != nil {
 		return err
 	}
-	if time.Since(p.unsettledSince) > settleInterval {
+	if time.Since(p.unsettledSince) > max(settleInterval, intervalPerDescribe*p.describeTime) {
 		if err := p.settle(ctx); err != nil {
 			return err
 		}
@@ -59,11 +64,13 @@ func (p *Program) settle(ctx context.Context) error {
 	if err := p.restartIfKilled(ctx); err != nil {
 		return err
 	}
+	start := time.Now()
 	reply, err := p.connection.exchange(ctx, []byte(describeRequest), 1)
+	p.describeTime = time.Since(start)
 	if err != nil {
 		return p.fail(describeRequest, fmt.Errorf("%w\n  Pinyon repeats the call describe from time to time", err))
 	}
-	if _, err := parseDescription(reply); err != nil {
+	if !p.isDescription(reply) {
 		last := appendBatch(nil, p.unsettled[len(p.unsettled)-1])
 		return p.fail(string(last), fmt.Errorf("gave more replies than it got requests: "+
 			"%s is left over after the request below. Write exactly one line for each request, and answer "+
@@ -71,6 +78,15 @@ func (p *Program) settle(ctx context.Context) error {
 	}
 	p.unsettled = p.unsettled[:0]
 	return nil
+}
+
+// isDescription reports whether a reply is one to describe. It nearly always equals the first, and is then not parsed.
+func (p *Program) isDescription(reply []byte) bool {
+	if bytes.Equal(reply, p.described) {
+		return true
+	}
+	_, err := parseDescription(reply)
+	return err == nil
 }
 
 // forgive treats a failure in a step that no verdict needs like an interruption, so that the program is started again.
@@ -115,16 +131,21 @@ func (p *Program) restartIfKilled(ctx context.Context) error {
 // askAgain sends the unrepeated requests, backwards, and fails the program if an answer differs. That exposes a
 // program which keeps some of its state to itself.
 func (p *Program) askAgain() error {
-	for _, request := range slices.Backward(p.unrepeated) {
+	for _, q := range slices.Backward(p.unrepeated) {
+		request := q.request
 		first, known := p.recent[request]
 		if !known {
 			break
 		}
-		again := []question{{request: request}}
+		again := []question{q}
 		if err := p.ask(context.Background(), again); err != nil {
 			return err
 		}
 		second := again[0].answer
+		if first.needsAll != second.needsAll || !slices.Equal(first.need, second.need) {
+			return p.fail(request, fmt.Errorf("asked for different keys in the same step, first for %s and then for %s; "+
+				"a reply must depend only on its request", first.neededKeys(), second.neededKeys()))
+		}
 		if first.out != second.out && second.err == first.err {
 			return p.fail(request, fmt.Errorf("gave two results for the same step, first %s and then %s; a reply must "+
 				"depend only on its request", excerpt(first.out.Text()), excerpt(second.out.Text())))
