@@ -6,8 +6,8 @@ package spec
 import "fmt"
 
 // Capabilities are what a Machine can do besides stepping. Each field is the Machine itself if it implements that
-// interface, and nil otherwise; only a machine over sets of states has the Watcher and Recent of its members. Call
-// CapabilitiesOf once, and then read the fields.
+// interface, and nil otherwise; only a machine over sets of states has the Watcher, Recent and Replayer of its
+// members. Call CapabilitiesOf once, and then read the fields.
 //
 // A Machine that wraps another has only the capabilities that it implements itself. So a Validity that changes
 // what a read may see turns off every fast path and every rule of the search, unless its wrapper implements the
@@ -47,9 +47,7 @@ func CapabilitiesOf(m Machine) (can Capabilities) {
 	if s, ok := m.(*sets); ok {
 		can.Watcher = s.watcher
 		can.Recent, _ = s.base.(Recent)
-		if keyed := keyedMachineOf(s); keyed != nil { // its replay keeps the possible states itself
-			can.Replayer = keyed
-		}
+		can.Replayer, _ = s.base.(Replayer) // the replay of such a machine keeps the possible states itself
 	}
 	if c, ok := m.(Recent); ok {
 		can.Recent = c

@@ -154,6 +154,14 @@ func Deterministic(m Machine) Machine {
 	return m
 }
 
+// WithoutSets is the inverse of Deterministic.
+func WithoutSets(m Machine) Machine {
+	if s, ok := m.(*sets); ok {
+		return s.base
+	}
+	return m
+}
+
 // sets is the subset construction (Rabin and Scott, 1959), built as needed.
 type sets struct {
 	base    Nondeterministic

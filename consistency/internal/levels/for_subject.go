@@ -17,9 +17,11 @@ import (
 // Three levels have one name for transactions and another (txn.Level.Single) for single operations:
 // strict-serializable is linearizable, strong-session-serializable is sequential, and transactional-causal is
 // causal-convergence. The model decides which definition applies. And without scans, repeatable read is
-// serializability.
+// serializability. A model with keys on demand has definitions of its own too (on_demand.go).
 func (l Level) ForSubject(s *spec.Subject) Level {
 	switch iso := l.Isolation; {
+	case s.OnDemand && l.writesToReads != nil && l.Validity.Over == nil:
+		return l.bindingConflicts()
 	case iso != nil && iso.Strength == txn.Repeatable && !HasScans(s):
 		// Serial is the serializable level with the same Binding.
 		return l.withDefinitionOf(iso.Serial().Name)

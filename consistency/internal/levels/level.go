@@ -42,6 +42,12 @@ type Level struct {
 	// FreeReads marks the reads that may return anything, or is nil if the level has none.
 	FreeReads func(v *history.View) []bool
 
+	// writesToReads is the part of Order that puts a write before some reads of its key, and otherOrder is the rest.
+	// Both are nil unless the level can apply that part to keys on demand.
+	writesToReads, otherOrder orderFunc
+	// BindsConflicts says that the level is in that form: writesToReads has moved from Order into the Validity.
+	BindsConflicts bool
+
 	All    []Level // the level is all of these at once, each with an order of its own
 	Spans  bool    // the validity counts over all keys, so the orders of single keys do not merge
 	Prefix bool    // every prefix of an allowed history is allowed, so a violation has a first bad return

@@ -69,20 +69,31 @@ func WithinLag(b history.Lag) Level {
 		bounds = append(bounds, strings.Replace(b.Time.String(), "µ", "u", 1))
 	}
 	l.Name = maxStalenessName + ":" + strings.Join(bounds, ",")
-	l.Order = func(v *history.View, r *order.Rules) error {
-		first := len(r.Hard)
-		// orderTimeline puts each write after the operations of its key that returned before its call.
-		if err := orderTimeline(v, r); err != nil {
-			return err
-		}
-		if writesOverlap(v, r.Hard[first].Relation.(*order.Clock)) {
-			const perKey = true
-			addHardOrder(r, order.Session(v, writes(v), perKey))
-		}
-		if b.Time < 0 {
-			return nil
-		}
-		early := b.Time
+	l.Order = orderTowardsWrites
+	if b.Time >= 0 {
+		l = l.withWritesToReads(orderOverdueWrites(b.Time))
+	}
+	return l
+}
+
+// orderTowardsWrites is the order of max-staleness, apart from its bounds.
+func orderTowardsWrites(v *history.View, r *order.Rules) error {
+	first := len(r.Hard)
+	// orderTimeline puts each write after the operations of its key that returned before its call.
+	if err := orderTimeline(v, r); err != nil {
+		return err
+	}
+	if writesOverlap(v, r.Hard[first].Relation.(*order.Clock)) {
+		const perKey = true
+		addHardOrder(r, order.Session(v, writes(v), perKey))
+	}
+	return nil
+}
+
+// orderOverdueWrites returns the order for a bound in time.
+func orderOverdueWrites(bound time.Duration) orderFunc {
+	return func(v *history.View, r *order.Rules) error {
+		early := bound
 		// In this history, a return precedes a call at the same instant. But a lag of exactly the bound is
 		// allowed.
 		if v.Ties == history.TiesPrecede && v.Order == history.ByTime && early < math.MaxInt64 {
@@ -93,7 +104,6 @@ func WithinLag(b history.Lag) Level {
 		span := order.Span{From: v.MakesVersion, To: reads(v), Early: readsEarlier(v, early), Within: v.Key, PerKey: true}
 		return addRealTime(v, r, span)
 	}
-	return l
 }
 
 // writesOverlap reports whether real time leaves two writes of one process unordered, as it may at a tie or within

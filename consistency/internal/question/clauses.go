@@ -235,11 +235,11 @@ func testHintedOrder(b budget.Budget, s *Subhistory, ops []int32) error {
 }
 
 // testSteps replays an order on the model. The level's validity says in which state a read is stepped, so it is part
-// of the replay. Only the bound of max-staleness is left to testValidity, which is much quicker.
+// of the replay. Only a bound on versions at max-staleness is left to testValidity, which is much quicker.
 func testSteps(b budget.Budget, s *Subhistory, ops []int32) error {
 	q := s.question
 	v := s.Rules().View
-	if q.Level.IsMaxStaleness {
+	if q.Level.IsMaxStaleness && !q.Level.BindsConflicts {
 		return witness.Legal(b, v, spec.Deterministic(q.PlainMachines(b.Context(), v)()), ops)
 	}
 	m, err := s.Machine(b.Context())

@@ -18,9 +18,10 @@ import (
 )
 
 // maxStalenessDecider returns the function with which the engine's strategy "lags" decides one key, or nil if the
-// level is not max-staleness.
+// level is not max-staleness. Package lag takes every write to change what a read has read, which is false of keys on
+// demand.
 func (c *checker) maxStalenessDecider() func(budget.Budget, *order.Rules) plan.Outcome {
-	if !c.level.IsMaxStaleness {
+	if !c.level.IsMaxStaleness || c.subject.OnDemand {
 		return nil
 	}
 	return func(b budget.Budget, r *order.Rules) plan.Outcome {
