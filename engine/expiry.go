@@ -83,7 +83,9 @@ func (j *job) hasOnlySteps() bool {
 }
 
 // mayFixTimeouts is false where only a JIT search has a chance, since to drop the deadlines makes that harder.
-func (j *job) mayFixTimeouts() bool { return j.hasExpiry() && !(j.hasOnlySteps() && j.leadsWithJIT()) }
+func (j *job) mayFixTimeouts() bool {
+	return j.hasExpiry() && !j.hasKeysOnDemand() && !(j.hasOnlySteps() && j.leadsWithJIT())
+}
 
 // byFixingTimeouts is the strategy.
 func (j *job) byFixingTimeouts() (plan.Outcome, error) {
@@ -229,7 +231,7 @@ func (f *fixing) violation(suspects []int32) plan.Outcome {
 // It returns nil if that is slow.
 func (j *job) explainLateWrite() *spec.Explanation {
 	if j.suitsJIT() {
-		s := j.newJIT(j.expiry())
+		s := j.newJIT(j.expiry(), false /* isAssumed */)
 		const effort = 8
 		isSlow := func() bool { return s.Steps() > 10*maxStatesToExplain || j.statesOf(s) > earnedStates(s, effort) }
 		if o := j.continueJIT(s, isSlow); o.Kind == spec.Violation {

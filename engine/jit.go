@@ -25,7 +25,7 @@ const JITEngine = "configurations"
 
 // limitedJIT is a JIT search under a limit that the strategy short-limits has assumed.
 type limitedJIT struct {
-	*jit.Search
+	jit.Decider
 	limit time.Duration
 }
 
@@ -50,7 +50,9 @@ const (
 	maxKeptConfigurations = 1000
 )
 
-func (j *job) mayUseJIT() bool { return j.hasExpiry() && j.suitsJIT() }
+// mayUseJIT reports whether the strategy "configurations" applies. With keys on demand, a pending write that never
+// expires makes only the calls on its own keys harder.
+func (j *job) mayUseJIT() bool { return (j.hasExpiry() || j.hasKeysOnDemand()) && j.suitsJIT() }
 
 // leadsWithJIT reports whether reads may be late, where a JIT search usually does far better than the other searches.
 // The general search keeps the short histories, which it explains in more detail.
@@ -59,7 +61,7 @@ func (j *job) leadsWithJIT() bool {
 }
 
 // startsWithLateReads reports whether the strategy "late-reads" applies.
-func (j *job) startsWithLateReads() bool { return !j.hasExpiry() && j.leadsWithJIT() }
+func (j *job) startsWithLateReads() bool { return !j.mayUseJIT() && j.leadsWithJIT() }
 
 // byLateReads is that strategy. Without limits, it would try every pending write in every later configuration.
 func (j *job) byLateReads() (plan.Outcome, error) {
@@ -80,16 +82,16 @@ func (j *job) stepsPerState() int64 {
 }
 
 // statesOf returns the work of s so far.
-func (j *job) statesOf(s *jit.Search) int64 { return s.Steps() / j.stepsPerState() }
+func (j *job) statesOf(s jit.Decider) int64 { return s.Steps() / j.stepsPerState() }
 
 // earnedStates returns how many states s may have taken for its progress so far, at some multiple of the usual effort.
-func earnedStates(s *jit.Search, effort int64) int64 {
+func earnedStates(s jit.Decider, effort int64) int64 {
 	return effort * statesPerStage * int64(headStartStages+s.Progress())
 }
 
 // byJIT is the strategy "configurations".
 func (j *job) byJIT() (plan.Outcome, error) {
-	s := j.newJIT(j.expiry())
+	s := j.newJIT(j.expiry(), false /* isAssumed */)
 	o := j.continueJIT(s, func() bool { return j.Budget.Spent(j.statesOf(s), 0) })
 	if o.Kind == spec.Violation && !j.hasExpiry() {
 		o.NeedsNoExpiry = true // only hints can have ended the chance of a pending write
@@ -99,7 +101,7 @@ func (j *job) byJIT() (plan.Outcome, error) {
 
 // continueJIT runs s until it has a verdict, cannot go on, or isEnough returns true, which counts as running out of
 // states.
-func (j *job) continueJIT(s *jit.Search, isEnough func() bool) (o plan.Outcome) {
+func (j *job) continueJIT(s jit.Decider, isEnough func() bool) (o plan.Outcome) {
 	charged := s.Steps()
 	reported := j.statesOf(s)
 	// A JIT search must keep its unfinished layers, so it leaves most of the memory to the searches that can forget.
@@ -147,15 +149,19 @@ func (j *job) continueJIT(s *jit.Search, isEnough func() bool) (o plan.Outcome) 
 }
 
 // explainJIT explains the violation that s has found.
-func (j *job) explainJIT(s *jit.Search) *spec.Explanation {
+func (j *job) explainJIT(s jit.Decider) *spec.Explanation {
 	ops := s.Order()
 	problem := j.problem()
 	problem.NoPins = true
 	e := Explain(problem, Result{Kind: spec.Violation, Deepest: ops, DeepestState: j.statesAfter(ops)}, s.Stuck())
-	all := s.Configurations()
+	search, hasOneFactor := s.(*jit.Search)
+	if !hasOneFactor { // a product has too many configurations to list, and they differ mostly in bystanders
+		return e
+	}
+	all := search.Configurations()
 	all = all[:min(len(all), maxKeptConfigurations)]
 	e.Configurations = algo.Map(all, func(c jit.Configuration) spec.Configuration {
-		return spec.Configuration{State: spec.DescribeState(s.Machine, c.State), Placed: c.Placed}
+		return spec.Configuration{State: spec.DescribeState(search.Machine, c.State), Placed: c.Placed}
 	})
 	return e
 }
@@ -210,13 +216,13 @@ func (j *job) tryLimits(l *shortLimits) plan.Outcome {
 	farthest := plan.CannotTell("")
 	for i := 0; i < maxRunningJITs && (i < len(l.running) || j.startNextLimit(l)); {
 		s := l.running[i]
-		others := l.states - j.statesOf(s.Search)
-		o := j.continueJIT(s.Search, func() bool {
+		others := l.states - j.statesOf(s.Decider)
+		o := j.continueJIT(s.Decider, func() bool {
 			// Each longer limit gets half as much, since the shortest is the first to name a suspect.
-			earned := earnedStates(s.Search, l.effort) >> i
-			return j.statesOf(s.Search) > earned || j.Budget.Spent(others+j.statesOf(s.Search), 0)
+			earned := earnedStates(s.Decider, l.effort) >> i
+			return j.statesOf(s.Decider) > earned || j.Budget.Spent(others+j.statesOf(s.Decider), 0)
 		})
-		l.states = others + j.statesOf(s.Search)
+		l.states = others + j.statesOf(s.Decider)
 		switch {
 		case o.Kind == spec.Violation && !o.NeedsNoExpiry:
 			j.onSuspect(spec.Suspect{Op: s.Stuck(), Limit: s.limit})
@@ -256,6 +262,6 @@ func (j *job) startNextLimit(l *shortLimits) bool {
 	if err != nil { // the level cannot order this subhistory by itself
 		return false
 	}
-	l.running = append(l.running, limitedJIT{Search: j.newJIT(expiry), limit: limit})
+	l.running = append(l.running, limitedJIT{Decider: j.newJIT(expiry, true /* isAssumed */), limit: limit})
 	return true
 }

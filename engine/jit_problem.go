@@ -67,8 +67,16 @@ func (j *job) hasLateReads() bool {
 	})
 }
 
-// newJIT returns a JIT search in which the pending writes end as the sources from order.Expiry say.
-func (j *job) newJIT(expiry []order.Source) *jit.Search { return jit.New(j.jitProblem(expiry)) }
+// newJIT returns a JIT search in which the pending writes end as the sources from order.Expiry say. isAssumed says that
+// their limit is not the one that the history states.
+func (j *job) newJIT(expiry []order.Source, isAssumed bool) jit.Decider {
+	p := j.jitProblem(expiry)
+	if !j.hasKeysOnDemand() {
+		return jit.New(p)
+	}
+	j.addKeys(&p, expiry, isAssumed)
+	return jit.NewProduct(p)
+}
 
 func (j *job) jitProblem(expiry []order.Source) jit.Problem {
 	v := j.Rules.View
@@ -88,7 +96,7 @@ func (j *job) jitProblem(expiry []order.Source) jit.Problem {
 		p.Clocks = jit.RealTime(in, out)
 	} else {
 		p.Clocks = jitClocks(rest.Hard, 0)
-		if len(p.Clocks) < len(rest.Hard) {
+		if len(p.Clocks) < len(rest.Hard) && !j.hasKeysOnDemand() {
 			p.Before = j.predecessors()
 		}
 	}

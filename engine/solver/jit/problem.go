@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/ondemand"
 )
 
 // Problem is a history to search. Its slices are indexed by operation.
@@ -29,7 +30,33 @@ type Problem struct {
 	Machine spec.Machine
 	// Starts is for one object. If it is nil, the search starts from the initial state of each Key.
 	Starts []Configuration
+
+	Keys Keys // only for a Product, which uses neither Key, Before, Machine nor Starts
 }
+
+// Keys is the rest of a Problem whose model has keys on demand.
+type Keys struct {
+	*ondemand.Service
+	// Precedes is all of hard order, and Linear has the completed operations in an order that obeys it. Both are nil if
+	// hard order is only the interval order in Problem.Clocks[0], and the Deadlines.
+	Precedes func(a, b int32) bool
+	Linear   []int32
+	// Deadlines is hard order from the pending writes that expire, without groups. It may be nil.
+	Deadlines *order.Clock
+
+	// Overdue puts a write before a read only if it changes a key that the read has read.
+	Overdue []*order.Clock
+	// IsHinted reports whether a read may precede anything but the writes that are called after its return. It is needed
+	// only with Overdue.
+	IsHinted func(read int32) bool
+}
+
+// overdueInRealTime returns those clocks of Overdue that have no groups.
+func (k *Keys) overdueInRealTime() []*order.Clock {
+	return slices.DeleteFunc(slices.Clone(k.Overdue), func(c *order.Clock) bool { return c.Within != nil })
+}
+
+func (p *Problem) isCompletedRead(op int32) bool { return p.Read != nil && p.Read[op] && !p.Pending[op] }
 
 // Clock is hard order that may allow exceptions, as a bound on staleness in versions does.
 type Clock struct {
@@ -79,7 +106,7 @@ func newRanking(p *Problem) ranking {
 	r.opAt = append(r.opAt, pending...)
 	for x, op := range r.opAt {
 		r.rankOf[op] = rank(x)
-		r.reads.SetTo(uint(x), p.Read != nil && p.Read[op] && !p.Pending[op])
+		r.reads.SetTo(uint(x), p.isCompletedRead(op))
 	}
 	return r
 }

@@ -1,0 +1,113 @@
+package engine
+
+// This file completes the problem of a JIT search for a model with keys on demand.
+
+import (
+	"slices"
+
+	"pinyon/engine/order"
+	"pinyon/engine/solver/jit"
+	"pinyon/engine/spec"
+	"pinyon/internal/witness"
+)
+
+// conflictOrder is a machine whose validity puts a write before a read only if it changes a key that the read has read.
+// A JIT search applies that rule by itself.
+type conflictOrder interface {
+	// ConflictOrder returns the machine without the rule, and the clocks that lead from writes to reads.
+	ConflictOrder() (base spec.Machine, clocks []order.Source)
+}
+
+// keysAndOverdueWrites returns the machine that may have keys on demand, and the clocks of its conflictOrder, if any.
+func (j *job) keysAndOverdueWrites() (spec.Machine, []order.Source) {
+	if rule, ok := j.Machine.(conflictOrder); ok {
+		return rule.ConflictOrder()
+	}
+	return j.Machine, nil
+}
+
+// hasKeysOnDemand reports whether the model asks for its keys, and the level lets a search use them.
+func (j *job) hasKeysOnDemand() bool {
+	m, _ := j.keysAndOverdueWrites()
+	return spec.ServiceOf(m) != nil
+}
+
+// addKeys sets p.Keys. The other arguments are those of newJIT.
+func (j *job) addKeys(p *jit.Problem, expiry []order.Source, isAssumed bool) {
+	m, overdue := j.keysAndOverdueWrites()
+	p.Read = j.Rules.View.Read
+	p.Keys = jit.Keys{Service: spec.ServiceOf(m), IsHinted: j.mayHintsOrder}
+	if len(expiry) > 0 && expiry[0].Relation.(*order.Clock).Within == nil {
+		p.Keys.Deadlines = expiry[0].Relation.(*order.Clock)
+	}
+	for _, c := range jitClocks(overdue, 0) {
+		p.Keys.Overdue = append(p.Keys.Overdue, c.Clock)
+	}
+	if isAssumed && p.Keys.Deadlines != nil && len(overdue) > 0 {
+		// Otherwise each later read might have to stand before a pending write, and so would begin with it.
+		p.Keys.Overdue = append(p.Keys.Overdue, &order.Clock{In: p.Keys.Overdue[0].In, Out: p.Keys.Deadlines.Out})
+	}
+	rest := j.rulesWithoutExpiry()
+	_, _, isIntervalOrder := order.Intervals(rest)
+	if isIntervalOrder && (len(expiry) == 0 || len(expiry) == 1 && p.Keys.Deadlines != nil) {
+		return
+	}
+	hard := slices.Concat(rest.Hard, expiry)
+	p.Keys.Precedes = func(a, b int32) bool {
+		return slices.ContainsFunc(hard, func(s order.Source) bool { return s.Precedes(a, b) })
+	}
+	p.Keys.Linear = j.likelyOrder(rest)
+}
+
+// mayHintsOrder reports whether the hints may put op before another operation.
+func (j *job) mayHintsOrder(op int32) bool {
+	return slices.ContainsFunc(j.Rules.Hard, func(s order.Source) bool {
+		clock, isClock := s.Relation.(*order.Clock)
+		return s.Hint && (!isClock || clock.Out[op] != order.OutNever)
+	})
+}
+
+// likelyOrder returns the completed operations in an order that obeys some rules without deadlines. It follows the
+// hints or the returns, if it can.
+func (j *job) likelyOrder(rules *order.Rules) []int32 {
+	v := rules.View
+	if j.hasHints() {
+		if ops := j.hintedOrder(); ops != nil && witness.Obeys(j.Budget, v, rules.Hard, ops) == nil {
+			return ops
+		}
+	}
+	byReturn := order.ByReturn(v)
+	if witness.Obeys(j.Budget, v, rules.Hard, byReturn) == nil {
+		return byReturn
+	}
+	return j.afterPredecessors(byReturn, newJob(Task{Rules: rules, Budget: j.Budget}).graph())
+}
+
+// afterPredecessors returns the completed operations in the given order, except that each is preceded by all that the
+// graph puts before it.
+func (j *job) afterPredecessors(ops []int32, g *order.Graph) (sorted []int32) {
+	f := g.NewFrontier()
+	for first := range ops {
+		for stack := []int32{ops[first]}; !f.Placed[ops[first]]; {
+			x := stack[len(stack)-1]
+			if f.Ready(x) {
+				f.Place(x)
+				sorted = append(sorted, x)
+				stack = stack[:len(stack)-1]
+				continue
+			}
+			distance := slices.IndexFunc(ops[first:], func(y int32) bool {
+				if f.Placed[y] || y == x {
+					return false
+				}
+				_, precedes := g.Edge(y, x)
+				return precedes
+			})
+			stack = append(stack, ops[first+distance])
+			j.Budget.Charge(int64(distance) / 8)
+			j.Budget.Pause()
+			j.Budget.Check()
+		}
+	}
+	return sorted
+}
