@@ -15,6 +15,8 @@
 //     reference implementation of those levels. Use it for anything that depends on an isolation level.
 //   - loggen makes histories of a replicated log whose clients time out, and has reference implementations of the
 //     rule that a pending write needs a free position. Use it for anything that depends on the gaps in a log.
+//   - servicegen makes histories of a service whose calls touch several keys, and has its model in two forms. Use it
+//     for anything that depends on keys on demand.
 //   - simulated has a correct store for every model and analysis. Its histories pass by construction, and
 //     can be given a certain violation. Use it for a property that all models must have.
 //   - soak writes a history of any length as text, in constant memory. Use it for --follow.
