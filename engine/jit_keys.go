@@ -20,7 +20,7 @@ type conflictOrder interface {
 
 // keysAndOverdueWrites returns the machine that may have keys on demand, and the clocks of its conflictOrder, if any.
 func (j *job) keysAndOverdueWrites() (spec.Machine, []order.Source) {
-	if rule, ok := j.Machine.(conflictOrder); ok {
+	if rule, ok := spec.WithoutSets(j.Machine).(conflictOrder); ok {
 		return rule.ConflictOrder()
 	}
 	return j.Machine, nil
@@ -36,7 +36,7 @@ func (j *job) hasKeysOnDemand() bool {
 func (j *job) addKeys(p *jit.Problem, expiry []order.Source, isAssumed bool) {
 	m, overdue := j.keysAndOverdueWrites()
 	p.Read = j.Rules.View.Read
-	p.Keys = jit.Keys{Service: spec.ServiceOf(m), IsHinted: j.mayHintsOrder}
+	p.Keys = jit.Keys{Service: spec.ServiceOf(m), MayLieFarBack: j.mayLieFarBack}
 	if len(expiry) > 0 && expiry[0].Relation.(*order.Clock).Within == nil {
 		p.Keys.Deadlines = expiry[0].Relation.(*order.Clock)
 	}
@@ -59,11 +59,13 @@ func (j *job) addKeys(p *jit.Problem, expiry []order.Source, isAssumed bool) {
 	p.Keys.Linear = j.likelyOrder(rest)
 }
 
-// mayHintsOrder reports whether the hints may put op before another operation.
-func (j *job) mayHintsOrder(op int32) bool {
-	return slices.ContainsFunc(j.Rules.Hard, func(s order.Source) bool {
+// mayLieFarBack is the function of jit.Keys. Only hints can put a read that far back, but they can do so by way of a
+// later read in its session.
+func (j *job) mayLieFarBack(read int32) bool {
+	return j.hasHints() && slices.ContainsFunc(j.Rules.Hard, func(s order.Source) bool {
 		clock, isClock := s.Relation.(*order.Clock)
-		return s.Hint && (!isClock || clock.Out[op] != order.OutNever)
+		isLevelsRealTime := s.Name == order.RealTimeName && !s.Hint
+		return !isClock || !isLevelsRealTime && clock.Out[read] != order.OutNever
 	})
 }
 

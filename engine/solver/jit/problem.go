@@ -46,9 +46,9 @@ type Keys struct {
 
 	// Overdue puts a write before a read only if it changes a key that the read has read.
 	Overdue []*order.Clock
-	// IsHinted reports whether a read may precede anything but the writes that are called after its return. It is needed
-	// only with Overdue.
-	IsHinted func(read int32) bool
+	// MayLieFarBack reports whether hard order may put a read before a write that is overdue for it. It is needed only with
+	// Overdue.
+	MayLieFarBack func(read int32) bool
 }
 
 // overdueInRealTime returns those clocks of Overdue that have no groups.
@@ -56,7 +56,9 @@ func (k *Keys) overdueInRealTime() []*order.Clock {
 	return slices.DeleteFunc(slices.Clone(k.Overdue), func(c *order.Clock) bool { return c.Within != nil })
 }
 
-func (p *Problem) isCompletedRead(op int32) bool { return p.Read != nil && p.Read[op] && !p.Pending[op] }
+func (p *Problem) isCompletedRead(op int32) bool {
+	return p.Read != nil && p.Read[op] && !p.Pending[op]
+}
 
 // Clock is hard order that may allow exceptions, as a bound on staleness in versions does.
 type Clock struct {

@@ -123,7 +123,9 @@ func (r *round) admit(op int32) {
 	if r.guide != nil && r.Pending[op] && r.guide.choices[op] == withdrawn {
 		return
 	}
-	r.hasMetDeadline = r.hasMetDeadline || r.Pending[op] && r.Keys.Deadlines != nil
+	if r.Pending[op] && (r.Keys.Deadlines != nil || len(r.excludes[op]) > 0) {
+		r.hasMetDeadline = true
+	}
 	if r.isCompletedRead(op) && r.isListing(op) {
 		r.admitListing(op)
 	}

@@ -125,7 +125,9 @@ func (p *Problem) delayReads(byEnd, endsBefore []int32) (isDelayed []bool) {
 	}
 	writes := slices.DeleteFunc(slices.Clone(p.Ops), p.isCompletedRead)
 	algo.Sort32StableFunc(writes, func(a, b int32) int { return int(endsBefore[a] - endsBefore[b]) })
-	reads := slices.DeleteFunc(slices.Clone(p.Ops), func(x int32) bool { return !p.isCompletedRead(x) || p.Keys.IsHinted(x) })
+	reads := slices.DeleteFunc(slices.Clone(p.Ops), func(x int32) bool {
+		return !p.isCompletedRead(x) || p.Keys.MayLieFarBack(x)
+	})
 	for _, c := range slices.Backward(clocks) {
 		order.SortBy(reads, c.In)
 	}
