@@ -166,10 +166,12 @@ func (j *job) explainJIT(s jit.Decider) *spec.Explanation {
 	return e
 }
 
-// mayAssumeLimits reports whether the strategy short-limits can help. With hints, the walk along the log does better.
+// mayAssumeLimits reports whether the strategy short-limits can help. With hints, the walk along the log does better,
+// unless the model has keys on demand.
 func (j *job) mayAssumeLimits() bool {
 	v := j.Rules.View
-	return j.LevelOrder != nil && j.Engine.Has(plan.Auto) && !j.hasHints() && !v.Untimed && !v.NoRealTime() &&
+	isLeftToWalk := j.hasHints() && !j.hasKeysOnDemand()
+	return j.LevelOrder != nil && j.Engine.Has(plan.Auto) && !isLeftToWalk && !v.Untimed && !v.NoRealTime() &&
 		slices.ContainsFunc(v.Positions(), v.Expires) && j.suitsJIT()
 }
 

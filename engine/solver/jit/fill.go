@@ -176,6 +176,7 @@ func (r *round) tryWrite(i int, op int32) {
 		changed := bitOf(op)
 		for _, c := range changes {
 			v := r.keyVariable(c.Key)
+			r.watch(op, v) // even if it has not read the key, it must be tried again after another write of it
 			if r.variables[v].inWork == 0 {
 				w.lacking = append(w.lacking, v)
 				continue
