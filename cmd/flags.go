@@ -59,7 +59,8 @@ func (f *readFlags) add(cmd *cobra.Command) {
 		"whether the values in an imported history are [key value] pairs, or have their key in the field key",
 		"auto", "yes", "no", "field")
 	fs.StringVar(&f.init, "init", "",
-		"the initial value of each object as JSON, or unknown (default: from the header, the format or the model)")
+		"the initial value of each object as JSON, or @FILE to read that from a file, or unknown "+
+			"(default: from the header, the format or the model)")
 	f.nilRead = cli.AddChoice(fs, "nil-read", "",
 		"what a read of null means (unknown if its result was not recorded, absent if there was no value)",
 		"unknown", "absent")
@@ -87,6 +88,29 @@ func (f *readFlags) add(cmd *cobra.Command) {
 	fs.BoolVar(&f.async, "async", false, "allow a client to have several calls in flight at once")
 	fs.BoolVar(&f.strict, "strict", false,
 		"reject a history in which a process continues after an operation with an unknown outcome")
+}
+
+// readInitial returns the value that the argument of --init stands for. No value of JSON or EDN begins with "@", so
+// that can mark the name of a file.
+func readInitial(argument string) (history.Value, error) {
+	path, isFile := strings.CutPrefix(argument, "@")
+	if !isFile {
+		v, err := initialValue(argument)
+		if err == nil {
+			return v, nil
+		}
+		const advice = `quote strings: --init '"a"'; name a file as --init @FILE`
+		return v, cli.Usagef("--init %q is not JSON: %v (%s)", argument, err, advice)
+	}
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return history.Absent, cli.Usagef("--init %q: cannot read the initial value: %v", argument, err)
+	}
+	v, err := initialValue(string(text))
+	if err != nil {
+		return v, cli.Usagef("--init %q: the file must hold one JSON value: %v", argument, err)
+	}
+	return v, nil
 }
 
 // initialValue parses the value of --init. That is JSON, or a value that only EDN (the notation of Jepsen's
@@ -119,8 +143,8 @@ func (f *readFlags) parse(console *cli.Console, cmd *cobra.Command) (err error) 
 		o.Numeric = f.numeric.Value
 	}
 	if cmd.Flags().Changed("init") && !o.InitUnknown {
-		if o.Init, err = initialValue(f.init); err != nil {
-			return cli.Usagef("--init %q is not JSON: %v (quote strings: --init '\"a\"')", f.init, err)
+		if o.Init, err = readInitial(f.init); err != nil {
+			return err
 		}
 	}
 	if cmd.Flags().Changed("clock-error") {

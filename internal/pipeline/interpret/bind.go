@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/infer"
 	"pinyon/internal/pipeline/settings"
@@ -39,7 +40,8 @@ func (input *Input) Bind(e models.Entry, o *settings.Options) (*spec.Subject, er
 	s, err := e.Bind(input.Raw, o.WithBudget(input.DecodingOptions()))
 	// Initial marks an error about the initial value, which here came from the flag.
 	if bad, ok := errors.AsType[*history.Error](err); ok && bad.Initial && o.Init != history.Absent {
-		return nil, errs.Usagef("--init %q: %w", history.Readable(o.Init.Text()), err)
+		const maxShown = 100 // a value from a file may be of any length
+		return nil, errs.Usagef("--init %q: %w", phrase.Clip(history.Readable(o.Init.Text()), maxShown), err)
 	}
 	if err == nil && input.TwoRuns != nil {
 		input.forbidTwoRuns(s)
