@@ -105,7 +105,23 @@ func (m customModel[S, In, Out]) encode(h *history.Of[In, Out]) (*history.Raw, e
 	if err != nil {
 		return nil, err
 	}
+	records.Header.Initial = m.initialKeys()
 	return history.Pack(records), nil
+}
+
+// initialKeys returns the keys with which a service starts, since a test usually makes those up itself. It returns
+// history.Absent for any other model, and for values that the command could not read back, such as a test's own type
+// in an interface.
+func (m customModel[S, In, Out]) initialKeys() history.Value {
+	if !m.model.HasKeysOnDemand() || m.model.InitFor != nil {
+		return history.Absent
+	}
+	keys := m.model.Init()
+	initial, err := m.codec.Encode(&keys)
+	if err != nil || govalue.NewCodec().Read(initial, new(S)) != nil {
+		return history.Absent
+	}
+	return initial
 }
 
 // recheck decodes a saved history into the user's types, and checks it.

@@ -13,7 +13,10 @@ public final class Recorder {
     private final long start = System.nanoTime();
     private long last;
 
-    public Recorder(String path, String model) throws IOException {
+    public Recorder(String path, String model) throws IOException { this(path, model, null); }
+
+    /** Unless initial is null, it takes the place of the model's initial state. */
+    public Recorder(String path, String model, Object initial) throws IOException {
         file = new FileOutputStream(path);
         // The Unix time of the start lets Pinyon merge this history with those of other programs.
         // Each sample is too small by the delay between its two readings, so the largest is the best.
@@ -21,12 +24,11 @@ public final class Recorder {
         for (int i = 0; i < 100_000; i++) {
             origin = Math.max(origin, unixNanos(Instant.now()) - (System.nanoTime() - start));
         }
-        write("{\"pinyon\":\"history\",\"version\":1,\"model\":" + json(model) + ",\"time_origin\":" + origin + "}");
+        String fields = "\"model\":" + json(model) + (initial == null ? "" : ",\"initial\":" + json(initial));
+        write("{\"pinyon\":\"history\",\"version\":1," + fields + ",\"time_origin\":" + origin + "}");
     }
 
-    private static long unixNanos(Instant instant) {
-        return Duration.between(Instant.EPOCH, instant).toNanos();
-    }
+    private static long unixNanos(Instant instant) { return Duration.between(Instant.EPOCH, instant).toNanos(); }
 
     private synchronized void write(String line) throws IOException {
         file.write((line + "\n").getBytes(ISO_8859_1)); // The line is ASCII.
@@ -86,9 +88,7 @@ public final class Recorder {
         private final String name;
         private int errors; // After a pending operation, the client continues as a new process.
 
-        public Client(String name) {
-            this.name = name;
-        }
+        public Client(String name) { this.name = name; }
 
         /** Records a call without hints. Pass null if the operation has no key or no input. */
         public <T> T call(String f, Object key, Object in, Callable<T> action) throws Exception {

@@ -60,12 +60,13 @@ function json(line) {
  * Starts a history, which all clients share.
  * @param {string} path
  * @param {string} model
+ * @param {unknown} [initial] takes the place of the model's initial state
  */
-export function recorder(path, model) {
+export function recorder(path, model, initial) {
   const file = openSync(path, "w");
   const start = process.hrtime.bigint();
   let last = 0;
-  appendFileSync(file, json({ pinyon: "history", version: 1, model, time_origin: unixTime(start) }) + "\n");
+  appendFileSync(file, json({ pinyon: "history", version: 1, model, time_origin: unixTime(start), initial }) + "\n");
 
   /**
    * Writes an event, and returns its time. Times are unique, so a call's time is also its id.

@@ -45,9 +45,9 @@ def _hints(hints: Mapping[str, object]) -> dict[str, object]:
 
 
 class Recorder:
-    """Writes one history. All clients share it."""
+    """Writes one history. All clients share it. `initial` takes the place of the model's initial state."""
 
-    def __init__(self, path: str, model: str) -> None:
+    def __init__(self, path: str, model: str, initial: object = None) -> None:
         self.file = open(path, "w", encoding="utf-8")
         self.lock = threading.RLock()  # The garbage collector may end an abandoned task's call during another event.
         self.start = time.perf_counter_ns()
@@ -55,7 +55,8 @@ class Recorder:
         # The Unix time of the start lets Pinyon merge this history with those of other programs.
         # Each sample is too small by the delay between its two readings, so the largest is the best.
         origin = self.start + max(time.time_ns() - time.perf_counter_ns() for _ in range(100_000))
-        self._write({"pinyon": "history", "version": 1, "model": model, "time_origin": origin})
+        header = {"pinyon": "history", "version": 1, "model": model, "time_origin": origin}
+        self._write(header if initial is None else {**header, "initial": initial})
 
     def client(self, name: str) -> Client:
         return Client(self, name)

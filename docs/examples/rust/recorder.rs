@@ -50,12 +50,21 @@ impl Hints {
 
 impl Recorder {
     pub fn new(path: &str, model: &str) -> std::io::Result<Self> {
+        Self::with_header(path, &format!(r#""model":{}"#, quote(model)))
+    }
+
+    /// `initial` takes the place of the model's initial state, and must display as JSON.
+    pub fn with_initial(path: &str, model: &str, initial: impl Display) -> std::io::Result<Self> {
+        Self::with_header(path, &format!(r#""model":{},"initial":{initial}"#, quote(model)))
+    }
+
+    fn with_header(path: &str, fields: &str) -> std::io::Result<Self> {
         let mut file = File::create(path)?;
         let start = Instant::now();
         // The Unix time of the start lets Pinyon merge this history with those of other programs.
         // Each sample is too small by the delay between its two readings, so the largest is the best.
         let origin = instant((0..100_000).map(|_| SystemTime::now() - start.elapsed()).max().unwrap());
-        let header = format!(r#"{{"pinyon":"history","version":1,"model":{},"time_origin":{origin}}}"#, quote(model));
+        let header = format!(r#"{{"pinyon":"history","version":1,{fields},"time_origin":{origin}}}"#);
         file.write_all((header + "\n").as_bytes())?;
         Ok(Self { log: Mutex::new((file, 0)), start })
     }
