@@ -33,6 +33,9 @@ var buildCommand = sync.OnceValue(func() error {
 	return nil
 })
 
+// startsPython matches a command of a console block whose model is a program in Python.
+var startsPython = regexp.MustCompile(`(?m)^\$ .*python3 `)
+
 // Every command of a console block runs, and what it prints on stdout and stderr is what
 // the page shows. With -update the page is rewritten.
 func TestCommandsOfTheDocs(t *testing.T) {
@@ -46,6 +49,9 @@ func TestCommandsOfTheDocs(t *testing.T) {
 	}
 	eachPage(t, func(t *testing.T, page, text string) {
 		t.Parallel()
+		if _, err := exec.LookPath("python3"); err != nil && startsPython.MatchString(text) {
+			t.Skip("no python3:", err)
+		}
 		s := newShell(t, commandDir)
 		got := blocks("console").ReplaceAllStringFunc(text, func(block string) string {
 			block, err := s.console(block)
@@ -111,7 +117,7 @@ func TestWarningsMustBeShown(t *testing.T) {
 }
 
 // shell runs the commands of one page in a folder of its own, in which the
-// histories of testdata are found.
+// histories of testdata and the examples of docs are found.
 type shell struct {
 	dir, bin string
 	status   int // of the last command
@@ -119,12 +125,14 @@ type shell struct {
 
 func newShell(t *testing.T, bin string) *shell {
 	dir := t.TempDir()
-	here, err := filepath.Abs("testdata")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Symlink(here, filepath.Join(dir, "testdata")); err != nil {
-		t.Skip("no symbolic links:", err)
+	for _, name := range []string{"testdata", "docs"} {
+		here, err := filepath.Abs(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := os.Symlink(here, filepath.Join(dir, name)); err != nil {
+			t.Skip("no symbolic links:", err)
+		}
 	}
 	return &shell{dir: dir, bin: bin}
 }
@@ -197,7 +205,8 @@ func (s *shell) run(command string) (string, error) {
 	}
 	cmd := exec.Command("sh", "-c", watched+command)
 	cmd.Dir = s.dir
-	cmd.Env = append(os.Environ(), "GITHUB_ACTIONS=", "PATH="+s.bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	cmd.Env = append(os.Environ(), "GITHUB_ACTIONS=", "PYTHONDONTWRITEBYTECODE=1",
+		"PATH="+s.bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 	out, err := cmd.CombinedOutput()
 	if s.status = cmd.ProcessState.ExitCode(); s.status < 0 || s.status > 3 || erred.Match(out) {
 		return "", errors.Join(err, errors.New(string(out)))
