@@ -37,6 +37,7 @@ type operation struct {
 	mayRefuse bool // if it returns Missing, it has changed nothing
 	oneKey    bool // it touches only A
 	chooses   bool // the state and the input do not determine what it does
+	joinsAll  bool // it is a write that lists the keys
 }
 
 // operations are all kinds of call. A call that adds to a missing key takes it for 0. The target of a key is the key
@@ -46,7 +47,7 @@ var operations = []operation{
 	{name: "has", isRead: true, oneKey: true},         // returns 1 if A exists
 	{name: "sum", isRead: true},                       // returns A + B
 	{name: "follow", isRead: true},                    // returns the target of A, or Missing if A is
-	{name: "get-many", isRead: true},                  // returns a checksum of all MaxKeys keys, which it asks for by name
+	{name: "get-many", isRead: true},                  // returns a checksum of all keys, which it asks for by name
 	{name: "list", isRead: true},                      // returns that checksum, from a listing
 	{name: "count", isRead: true},                     // returns the number of keys that exist
 	{name: "get-either", isRead: true, chooses: true}, // returns A or B
@@ -62,9 +63,10 @@ var operations = []operation{
 	{name: "swap"},                                  // exchanges the values of A and B
 	{name: "move", mayRefuse: true},                 // moves N from A to B, if A has that much
 	{name: "add-to-target", mayRefuse: true},        // adds N to the target of A, if A exists
-	{name: "evict", mayRefuse: true},                // deletes the first key with the greatest value, and returns the key
-	{name: "raise-all"},                             // adds 1 to every key that exists
-	{name: "put-count"},                             // sets A to 0, and then to the number of keys that exist
+
+	{name: "evict", mayRefuse: true, joinsAll: true}, // deletes the first key with the greatest value, and returns it
+	{name: "raise-all", joinsAll: true},              // adds 1 to every key that exists
+	{name: "put-count", joinsAll: true},              // sets A to 0, and then to the number of keys that exist
 
 	{name: "maybe-put", oneKey: true, chooses: true}, // sets A to N, or does nothing
 	{name: "add-to-either", chooses: true},           // adds N to A or to B

@@ -68,7 +68,7 @@ func (c *Case) HintOrder(v *history.View) func(a, b int32) bool {
 func (c *Case) String() string {
 	var text strings.Builder
 	h := c.History.Header
-	fmt.Fprintf(&text, "initial %v, %d keys in use, step %v, ReadOnly %v, ties %v, clock error %v, pending expires %d\n",
+	fmt.Fprintf(&text, "initial %v, %d keys in use, step %v, ReadOnly %v, ties %v, clock error %v, expiry %d\n",
 		c.Initial, c.KeysInUse, c.UsesStep, c.KnowsReads, h.Ties, h.ClockError, h.PendingExpires)
 	for i, op := range c.History.Ops {
 		end := fmt.Sprintf("%d] = %d", op.Return, op.Out)
@@ -175,6 +175,10 @@ func (g *generator) drawHeader() {
 	}
 }
 
+// maxCostlyCalls keeps two kinds of call rare in a long history, so that it can still be decided: a choice may double
+// the states of the shared model, and a write that lists the keys conflicts with all others.
+const maxCostlyCalls = 20
+
 // schedule draws the calls, with their times and outcomes.
 func (g *generator) schedule() {
 	type client struct {
@@ -191,8 +195,13 @@ func (g *generator) schedule() {
 	for range calls {
 		slices.SortStableFunc(clients, func(a, b client) int { return cmp.Compare(a.free, b.free) })
 		c := &clients[0]
+		kind := g.kinds[g.rng.IntN(len(g.kinds))]
+		isCostly := kind.chooses || kind.joinsAll
+		if isCostly && calls > maxCostlyCalls && g.rng.IntN(calls) >= maxCostlyCalls {
+			kind = g.kinds[0]
+		}
 		call := Call{
-			Op: g.kinds[g.rng.IntN(len(g.kinds))].name,
+			Op: kind.name,
 			A:  g.rng.IntN(g.KeysInUse), B: g.rng.IntN(g.KeysInUse), N: 1 + g.rng.IntN(g.values),
 		}
 		duration := 1 + g.rng.Int64N(MaxDuration)
