@@ -255,3 +255,33 @@
   new: ''
   test: TestOnlyWritesThatAreKnownToBeIdleRuleOutThatDesign
   package: internal/pipeline
+
+- rule: Recorded keys do not split a service with keys on demand.
+  file: keys_erase.go
+  old: 'len(v.KeyName) <= 1'
+  new: 'len(v.KeyName) <= 9'
+  test: TestRecordedKeysDoNotSplitAService
+
+- rule: A model with keys on demand is refused if its step was replaced.
+  file: keys_erase.go
+  old: '*seal != *stepsOf(model)'
+  new: 'seal == nil'
+  test: TestKeysHonorTheFieldsOfTheModel
+
+- rule: Values of keys that a model can tell apart get different numbers.
+  file: keys.go
+  old: 'govalue.AppendKey(nil, stored.(storedValue[V]).value)'
+  new: 'govalue.Content(stored.(storedValue[V]).value)'
+  test: TestSimilarValuesStayDifferent
+
+- rule: A step gets its own copy of the slices in the value of a key.
+  file: keys.go
+  old: 'return k.copyOf(value)'
+  new: 'return value'
+  test: TestAStepMayModifyItsSlices
+
+- rule: A step that modifies the value of a key through a pointer is an error.
+  file: keys.go
+  old: '!bytes.Equal(lent.content, govalue.Content(lent.value))'
+  new: '!bytes.Equal(lent.content, lent.content)'
+  test: TestAChangeBehindAPointerIsAnError
