@@ -136,7 +136,8 @@ type Model[S, In, Out any] struct {
 	// "overdraft: account 3 holds only 5". It does not apply to Steps.
 	NamesAnomalies bool
 
-	keyed *keyedModel[In, Out] // set by ApplyOnDemand and StepOnDemand
+	keyed     *keyedModel[In, Out] // set by ApplyOnDemand and StepOnDemand
+	hasLabels bool                 // set by WithLabels
 
 	_ struct{}
 }
@@ -281,7 +282,9 @@ type Subject struct {
 	// NormalForms returns the recorded input and output of operation i as the model understood them, with one
 	// spelling for each meaning. The output is Absent if the model uses none. NormalForms may be nil.
 	NormalForms func(i int32) (in, out history.Value)
-	// CallText is Text without the output.
+	// Label, if set, takes the place of Text for display; see ShownText.
+	Label func(i int32) string
+	// CallText is ShownText without the output.
 	CallText func(i int32) string
 	// Text writes operation i of the View (its input and output).
 	Text   func(i int32) string

@@ -24,7 +24,7 @@ type Configuration struct {
 // Text says in a sentence what fails under the limit. Op must be a position in the View of s.
 func (suspect Suspect) Text(s *Subject) string {
 	const maxLength = 80
-	text := s.Text(suspect.Op)
+	text := s.ShownText(suspect.Op)
 	if runes := []rune(text); len(runes) > maxLength { // the end has the result
 		text = string(runes[:maxLength/2]) + "..." + string(runes[len(runes)-maxLength/2:])
 	}

@@ -46,6 +46,8 @@ type untyped struct {
 	remote Remote
 	// keyed is nil unless the model has keys on demand.
 	keyed *keyedFunctions
+	// hasLabels is set by WithLabels.
+	hasLabels bool
 
 	newCursor func() cursor
 	// init sets *s to *start or, if start is nil, to the initial state of the object named keys[key].
@@ -130,6 +132,7 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 		resultFunctions: eraseResults(m),
 	}
 	u.like = m.Like
+	u.hasLabels = m.hasLabels
 	u.keyed = eraseKeyed(m)
 	u.unknown = provided[any](m.Unknown != nil, m.Unknown)
 	u.newCursor = func() cursor { return newCursor(m.States) }

@@ -30,8 +30,8 @@ func comparingContent[S, In, Out any](m spec.Model[S, In, Out]) spec.Model[S, In
 		m.Equal = govalue.Equal[Out]
 	}
 	parts := govalue.PartsOf[S]()
-	// A state without collections and pointers is copied by assignment, and == suits it. Keys on demand are copied and
-	// compared one by one.
+	// A state without collections and pointers is copied by assignment, and == suits it. Keys on demand are copied
+	// and compared one by one.
 	if m.States != nil || m.HasKeysOnDemand() || parts&^govalue.Times == 0 {
 		return m
 	}
@@ -148,7 +148,8 @@ func WithDefaults[S, In, Out any](m spec.Model[S, In, Out]) spec.Model[S, In, Ou
 		m.Init = govalue.Empty[S]
 	}
 	if m.Text == nil {
-		m.Text = govalue.Call[In, Out]
+		m = spec.WithLabels(m)
+		m.Text = govalue.Call[In, Out] // for the digest in proofs
 	}
 	if m.Describe == nil {
 		m.Describe = govalue.Text[S]

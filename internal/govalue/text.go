@@ -126,7 +126,7 @@ func appendText(b []byte, v reflect.Value, depth int) []byte {
 	case reflect.Pointer:
 		return appendText(b, v.Elem(), depth)
 	case reflect.Struct:
-		b = appendFields(append(b, '{'), v, "", depth)
+		b = appendFields(append(b, '{'), v, nil, depth)
 		return append(b, '}')
 	case reflect.String:
 		return append(b, stringText(v.String())...)
@@ -228,18 +228,18 @@ func stringText(s string) string {
 // structText formats the struct v as name{field:value ...}, without the field named omit. If no field is left, a
 // name stands alone.
 func structText(name string, v reflect.Value, omit string, depth int) string {
-	fields := appendFields(nil, v, omit, depth)
+	fields := appendFields(nil, v, func(f reflect.StructField) bool { return f.Name == omit }, depth)
 	if name != "" && len(fields) == 0 {
 		return name
 	}
 	return name + "{" + string(fields) + "}"
 }
 
-// appendFields appends "field:value ..." for the struct v, without the field named omit.
-func appendFields(b []byte, v reflect.Value, omit string, depth int) []byte {
+// appendFields appends "field:value ..." for the struct v, without the fields that omit selects. omit may be nil.
+func appendFields(b []byte, v reflect.Value, omit func(reflect.StructField) bool, depth int) []byte {
 	start := len(b)
 	for _, f := range infoOf(v.Type()).fields {
-		if f.Name == omit {
+		if omit != nil && omit(f) {
 			continue
 		}
 		if len(b) > start {

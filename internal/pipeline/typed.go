@@ -42,6 +42,9 @@ func Typed[S, In, Out any](
 		copied := *h
 		// This lets states and results contain slices and maps.
 		m := gomodel.ByContent(m)
+		if m.Text == nil {
+			m = spec.WithLabels(m)
+		}
 		// m replaces the header's model and initial value.
 		copied.Header.Model = ""
 		copied.Header.Initial = history.Absent

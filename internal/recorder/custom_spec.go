@@ -54,8 +54,10 @@ func CustomSpec[S, In, Out any](m spec.Model[S, In, Out], newObject func() any,
 	if m.Name == SequentialName {
 		m, ref = asReference(m)
 	}
-	model := customStressModel[S, In,
-		Out]{customModel[S, In, Out]{model: spec.Wrap(m, gomodel.WithDefaults), codec: govalue.NewCodec()}}
+	model := customStressModel[S, In, Out]{
+		custom:     customModel[S, In, Out]{model: spec.Wrap(m, gomodel.WithDefaults), codec: govalue.NewCodec()},
+		usesLabels: m.Text == nil,
+	}
 	objectSpec := ObjectSpec{
 		custom:    model,
 		reference: ref,
@@ -114,19 +116,29 @@ func Closer(object any) func() error {
 // customStressModel is the stressModel of a custom model: a recordedModel for the stress tester's calls, which can
 // also write them as text. It converts the calls to the user's types, and leaves the rest to the recordedModel
 // custom.
-type customStressModel[S, In, Out any] struct{ custom customModel[S, In, Out] }
+type customStressModel[S, In, Out any] struct {
+	custom     customModel[S, In, Out]
+	usesLabels bool // in place of the default Text
+}
+
+// label writes a call as its explanation does. out is a *Out, or nil.
+func (m customStressModel[S, In, Out]) label(op *Op, out any) string {
+	if label := new(govalue.Labeler).Label("", op.customIn, out); label != "" && m.usesLabels {
+		return label
+	}
+	result, _ := out.(*Out)
+	return m.custom.model.Text(*op.customIn.(*In), result)
+}
 
 // text writes a call without its result, for which nil stands.
-func (m customStressModel[S, In, Out]) text(op *Op) string {
-	return m.custom.model.Text(*op.customIn.(*In), nil)
-}
+func (m customStressModel[S, In, Out]) text(op *Op) string { return m.label(op, nil) }
 
 // describeCall and describeResult write a call for the listing of a failure. They ignore the name of the user's
 // method, since a custom model has its own Text.
 func (m customStressModel[S, In, Out]) describeCall(_ string, op *Op) string { return m.text(op) }
 
 func (m customStressModel[S, In, Out]) describeResult(_ string, op *Op, out result) string {
-	return m.custom.model.Text(*op.customIn.(*In), out.customOut.(*Out))
+	return m.label(op, out.customOut)
 }
 
 // returnsZero runs calls on the model from its initial state, and reports for each whether it returns the zero

@@ -136,7 +136,7 @@ func PoolSpec(first *Pool, next func() (any, func() error)) ObjectSpec {
 	}
 	objectSpec := ObjectSpec{
 		// customModel and customStressModel adapt a Go model, first to the recorder and then to the stress tester.
-		custom:     customStressModel[[]int, poolCall, int]{model},
+		custom:     customStressModel[[]int, poolCall, int]{custom: model},
 		New:        next,
 		WhyVacuous: "every TryGet was refused",
 	}

@@ -188,7 +188,7 @@ func (s *Subhistory) LastOverflow(ctx context.Context, log *order.Log, ops []int
 		return nil
 	}
 	text := func(x int32) string {
-		return `"` + strings.TrimSuffix(phrase.Printable(q.Subject.Text(q.Whole[s.ops[x]])), " (no answer)") + `"`
+		return `"` + strings.TrimSuffix(phrase.Printable(q.Subject.ShownText(q.Whole[s.ops[x]])), spec.NoResult) + `"`
 	}
 	free := "no free position"
 	if room > 0 {

@@ -46,7 +46,7 @@ func (s *Subhistory) DisagreementAt(suspects []int32) *spec.Proof {
 
 func (s *Subhistory) proofOfDisagreement(ops []int32) *spec.Proof {
 	q := s.question
-	text := func(x int32) string { return `"` + phrase.Printable(q.Subject.Text(q.Whole[s.ops[x]])) + `"` }
+	text := func(x int32) string { return `"` + phrase.Printable(q.Subject.ShownText(q.Whole[s.ops[x]])) + `"` }
 	return q.placed.disagreement(s.Rules(), ops, text)
 }
 

@@ -61,7 +61,7 @@ func (c *checker) searchWithConditions(b budget.Budget, t task, r *order.Rules, 
 	part.Budget = result.Budget
 	part.Placed = len(result.Deepest)
 	if result.Kind == spec.Violation {
-		text := func(x int32) string { return `"` + phrase.Printable(c.subject.Text(c.whole[t.keep[x]])) + `"` }
+		text := func(x int32) string { return `"` + phrase.Printable(c.subject.ShownText(c.whole[t.keep[x]])) + `"` }
 		part.Proof = machine.explainDeadEnd(problem, result.Deepest, text)
 	}
 	return part, nil

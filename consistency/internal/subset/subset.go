@@ -29,6 +29,7 @@ func Of(s *spec.Subject, ops, inFlight []int32) *spec.Subject {
 	sub.ID = through(s.ID, ops)
 	sub.Where = through(s.Where, ops)
 	sub.Text = through(s.Text, ops)
+	sub.Label = through(s.Label, ops)
 	sub.CallText = through(s.CallText, ops)
 	sub.Refusable = through(s.Refusable, ops)
 	sub.Verb = through(s.Verb, ops)

@@ -277,7 +277,7 @@ func (r *run) text(x int32, pending bool) string {
 		if pending {
 			text = r.in.Subject.CallText(x)
 		} else {
-			text = r.in.Subject.Text(x)
+			text = r.in.Subject.ShownText(x)
 		}
 	})
 	text = strings.TrimSuffix(text, spec.NoResult)

@@ -184,7 +184,7 @@ func (m *meanings) keyOf(i int) string {
 func (m *meanings) decoded(i int) (key, text string) {
 	if m.s != nil && m.position[i] >= 0 {
 		// Some models also append NoResult to an operation whose answer only acknowledges it.
-		text = strings.TrimSuffix(m.s.Text(m.position[i]), spec.NoResult)
+		text = strings.TrimSuffix(m.s.ShownText(m.position[i]), spec.NoResult)
 	}
 	return history.Readable(m.keyOf(i)), anomaly.Clip(history.Readable(text), maxLineKept)
 }
