@@ -8,6 +8,7 @@ import (
 
 	"pinyon"
 	"pinyon/cmd/internal/cli"
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
@@ -90,7 +91,7 @@ func (a *app) answer(path string, p *verify.File, r verify.Result) error {
 func proofRules(p *verify.File) string {
 	words := []string{"model " + modelWords(p), "order " + p.Rules.Order, "ties " + p.Rules.Ties}
 	if p.Initial != nil {
-		words = append(words, "initial "+string(p.Initial))
+		words = append(words, "initial "+report.Clipped(string(p.Initial)))
 	}
 	if p.InitialUnknown {
 		words = append(words, "initial unknown")

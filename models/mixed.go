@@ -230,6 +230,11 @@ func bindMixed(
 		if part.Len() == h.Len() {
 			return soleSubject(name, s), nil
 		}
+		if s.OnDemand { // levels and explanations would not treat its keys as keys
+			other := slices.IndexFunc(m.group, func(group int32) bool { return int(group) != g })
+			return nil, h.Errorf(other, "%s is kept from model %s, which asks for its keys on demand, and so must get "+
+				"every operation. Let it model the other objects too, or record them in another file", h.F(other), s.Model)
+		}
 		// Parts and PartOf are set once operations have been replaced by several (Entry.Spread). If this model has
 		// done so only now, m.index does not fit.
 		if h.Parts == nil && s.View.PartOf != nil {

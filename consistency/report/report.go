@@ -113,7 +113,7 @@ type Rules struct {
 func (r Rules) Meanings() []string {
 	var list []string
 	if r.Initial != "" {
-		list = append(list, "the initial value is "+r.Initial)
+		list = append(list, "the initial value is "+Clipped(r.Initial))
 	}
 	for _, rule := range [][2]string{
 		{"nil-read", r.NilRead}, {"fail-cas", r.FailCas}, {"numeric", r.Numeric}, {"order", r.Order},

@@ -20,6 +20,9 @@
 // nondeterministic if it answers step. A request for apply lacks the recorded result, so one reply serves all calls
 // with the same input.
 //
+// If a program asks for its keys on demand, package ondemand repeats a request with more keys until the step is taken.
+// This package sees each of those requests as a step, and keys.go tests that every reply makes progress.
+//
 // The command starts the program under the supervisor that adapters have, and registers it as program:NAME while it
 // runs. So headers, proofs and the harness name it like any other model, and no name can start it. One cache of replies
 // serves all checks of a command. Replies have no ids, so before each verdict the trait Settle repeats the first

@@ -5,9 +5,11 @@ package modelprogram
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/suggest"
@@ -33,7 +35,7 @@ func (p *Program) Entry() models.Entry {
 // describeInitial says how the state starts, for the list of models.
 func (p *Program) describeInitial() string {
 	if p.keys == keysOnDemand {
-		return "The keys start as " + excerpt(p.initial) + ". To change that, give --init an object with a field for each key."
+		return "The keys start as " + excerpt(p.initial) + ". To change that, give --init an object of keys and values."
 	}
 	return "The state starts as " + excerpt(p.initial) + ". To change that, give --init any value."
 }
@@ -45,22 +47,29 @@ func (p *Program) initialState(h *history.Raw, o models.Options) (string, error)
 		return p.initial, nil
 	}
 	if p.keys == keysOnDemand && given.Kind() != history.KindObject {
-		return "", fmt.Errorf(`model %s asks for its keys on demand, so --init, or "initial" in the history's header, `+
-			`must be an object with a field for each key, as in {"ann": 100}; it is %s`,
-			p.Name(), phrase.Printable(excerpt(given.Text())))
+		msg := fmt.Sprintf(`initial value for model %s: with keys on demand, it must be an object with a field for each `+
+			`key, as in {"ann": 100}, but it is %s`, p.Name(), phrase.Printable(excerpt(given.Text())))
+		return "", &history.Error{Path: h.Path, Initial: true, Msg: msg}
 	}
 	return p.normalizeInitial(given.Text())
 }
 
-// remote returns the functions with which the engine asks for steps.
-func (p *Program) remote() (remote spec.Remote) {
+// remote returns the functions with which the engine asks for steps. They add the size of each whole state to
+// stateBytes, even if the answer is remembered, so that the sum does not depend on earlier checks.
+func (p *Program) remote(stateBytes *atomic.Int64) (remote spec.Remote) {
 	if p.keys == keysOnDemand {
 		remote.OnDemand = p.stepOnDemand
 	} else {
-		remote.Step = p.step
+		remote.Step = func(ctx context.Context, step spec.RemoteStep) ([]string, string, error) {
+			stateBytes.Add(int64(len(step.State)))
+			return p.step(ctx, step)
+		}
 	}
 	if p.applies && p.keys != keysOnDemand {
-		remote.Apply = p.apply
+		remote.Apply = func(ctx context.Context, step spec.RemoteStep) (string, history.Value, error) {
+			stateBytes.Add(int64(len(step.State)))
+			return p.apply(ctx, step)
+		}
 	}
 	if p.applies {
 		remote.Input = inputOf
@@ -106,16 +115,20 @@ func (p *Program) bind(h *history.Raw, o models.Options) (*spec.Subject, error) 
 	if err != nil {
 		return nil, err
 	}
-	s, err := spec.EraseRemote(&h.About, v, calls, p.model(initial), p.remote())
+	var stateBytes atomic.Int64
+	s, err := spec.EraseRemote(&h.About, v, calls, p.model(initial), p.remote(&stateBytes))
 	if err != nil {
 		return nil, err
 	}
 	s.Traits.Settle = p.Settle
 	s.Traits.AcceptsEditedStates = p.acceptsEditedStates
+	if p.keys == sharedKeys {
+		s.Traits.SharedStateWork = stateBytes.Load // a byte takes about one unit on its way there and back
+	}
 	s.ReadsTimes = p.needsTimes
 	s.Notices = append(notices, p.noteMisspelledReads(v)...)
 	s.Warnings = append(p.warnOfMissingResults(h, v, calls.In), p.warnOfDroppedNulls(h, v, calls.In)...)
-	// A growing history is pruned key by key, which would tear shared keys apart.
+	// A growing history is pruned key by key, which would tear one object of several keys apart.
 	s.Separable = !p.isOneObject()
 	return s, nil
 }

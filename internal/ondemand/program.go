@@ -45,7 +45,6 @@ type Program struct {
 	// its class.
 	children map[[2]int32]int32
 	replies  []*treeReply // by node; nil unless the program has been asked there
-	quoted   []string     // by key: its name as JSON, or ""
 }
 
 // treeReply is a Reply in numbers.
@@ -194,30 +193,26 @@ func (p *Program) question(values Values, op int32, at place) Question {
 	for _, key := range keys {
 		text, exists := p.Table.Value(values(key)).(string)
 		if exists {
-			state = appendMember(state, p.quotedName(key), text)
+			state = appendMember(state, p.Table.Name(key), text)
 		} else if !at.needsAll {
-			state = appendMember(state, p.quotedName(key), "null")
+			state = appendMember(state, p.Table.Name(key), "null")
 		}
 	}
 	return Question{Op: op, State: string(append(state, '}')), HasAll: at.needsAll}
 }
 
-func (p *Program) quotedName(key int32) string {
-	for int(key) >= len(p.quoted) {
-		p.quoted = append(p.quoted, "")
-	}
-	if p.quoted[key] == "" {
-		p.quoted[key] = history.String(p.Table.Name(key)).Text()
-	}
-	return p.quoted[key]
-}
-
 // appendMember appends a member to the beginning of a JSON object.
-func appendMember(object []byte, quotedName, value string) []byte {
+func appendMember(object []byte, name, value string) []byte {
 	if len(object) > 1 {
 		object = append(object, ',')
 	}
-	object = append(object, quotedName...)
+	if strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r == '"' || r == '\\' }) {
+		object = history.String(name).AppendText(object) // slow, because it interns the name
+	} else {
+		object = append(object, '"')
+		object = append(object, name...)
+		object = append(object, '"')
+	}
 	object = append(object, ':')
 	return append(object, value...)
 }
@@ -253,7 +248,7 @@ func SplitObject(object string) iter.Seq2[string, any] {
 func JoinObject(members iter.Seq2[string, any]) string {
 	object := []byte{'{'}
 	for name, value := range members {
-		object = appendMember(object, history.String(name).Text(), value.(string))
+		object = appendMember(object, name, value.(string))
 	}
 	return string(append(object, '}'))
 }

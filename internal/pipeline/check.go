@@ -146,6 +146,7 @@ func check(path string, o *Options, fill func(*Result) error) (r *Result, err er
 		r.Report.Err = errs.Classify(err)
 		return r, r.Report.Err
 	}
+	recommendKeysOnDemand(&r.Report) // before DoubtModel, whose steps a time limit ends
 	r.Report.DoubtModel()
 	if h := r.Report.Raw; h != nil {
 		// Requirements count the operations as they were recorded, before the model split any (Raw.Whole).

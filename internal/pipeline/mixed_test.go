@@ -44,6 +44,7 @@ func TestMixPassesOnEveryField(t *testing.T) {
 		s, err := bind(h, o)
 		if err == nil {
 			fillZeroFields(reflect.ValueOf(s).Elem())
+			s.OnDemand = false
 		}
 		return s, err
 	}
@@ -53,8 +54,8 @@ func TestMixPassesOnEveryField(t *testing.T) {
 		if other, ok := carriedBy[name]; ok {
 			name = other
 		}
-		// Separable only allows a shortcut, which does not hold for a mix.
-		if field.IsExported() && name != "Separable" && mix.FieldByName(name).IsZero() {
+		// Separable only allows a shortcut, which does not hold for a mix. A mix refuses a model that is OnDemand.
+		if field.IsExported() && name != "Separable" && name != "OnDemand" && mix.FieldByName(name).IsZero() {
 			t.Errorf("models.Mixed drops Subject.%s; pass it on in mixture.subject", field.Name)
 		}
 	}

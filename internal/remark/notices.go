@@ -66,6 +66,8 @@ var (
 		"A pass in the table of `--level all` left something unchecked.")
 	StatesMultiply = notice("states-multiply", AnyVerdict, LastWindow,
 		"A custom model has states that differ only in the order of a list, which slows the search.")
+	SharedKeysSlow = notice("shared-keys-slow", AnyVerdict, LastWindow,
+		"A model program with shared keys was slow or undecided, and could ask for its keys on demand.")
 	UndecidedAdvice = notice("undecided-advice", Passes, LastWindow,
 		"What may decide an unknown verdict.")
 	RequirementUnmet = notice("requirement-unmet", AnyVerdict, NoWindow,

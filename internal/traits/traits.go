@@ -17,6 +17,9 @@ type Of struct {
 	Settle func() error
 	// Reads names the operations that a program declares to change nothing, whatever they return.
 	Reads []string
+	// SharedStateWork is set in the Subject of a program with shared keys. It returns the work of passing whole states to
+	// that program so far, in the units of spec.Verdict.Work, which leaves most of it out.
+	SharedStateWork func() int64
 
 	// How a history is read.
 

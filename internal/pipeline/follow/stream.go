@@ -185,10 +185,12 @@ func newStream(ctx context.Context, f *follower, title string, tails []*tail, he
 func (s *stream) setLevel(r *pipeline.Result) (whyKeepAll string) {
 	o := &s.userOptions
 	d := &r.Definitions
+	subject := r.Report.Subject
 	bound, _ := d.Level.StalenessBound()
 	isFromFile := d.Level.Text() != "" // such a level may mean anything, whatever its name
 	switch {
-	case d.Model.Traits.NeedsWhole || !r.Report.Subject.Separable || r.Report.Subject.Transactional:
+	// With keys on demand, a cut would have to list every combination of the values that are still open.
+	case d.Model.Traits.NeedsWhole, !subject.Separable, subject.Transactional, subject.OnDemand:
 		return "model " + d.Model.Name + " needs the whole history"
 	case bound == nil && d.Level.Name != "linearizable" || isFromFile:
 		return "level " + d.Level.Name + " needs the whole history"

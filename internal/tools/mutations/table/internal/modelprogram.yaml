@@ -1,12 +1,12 @@
 - rule: A read must not change the state.
   file: batch.go
-  old: 'if !sameValue(next, q.readState) {'
+  old: 'if !sameValue(next, q.state) {'
   new: 'if false {'
   test: TestBrokenProgramsGetNoVerdict
 
 - rule: A pending operation has no time of return.
   file: call.go
-  old: 'if d.needsTimes && completed {'
+  old: 'if d.needsTimes && step.Completed {'
   new: 'if d.needsTimes {'
   test: TestRequests
 
@@ -51,3 +51,27 @@
   old: ' || p.applies && p.reads.names(c.F)'
   new: ''
   test: TestMalformedResultsGetNoVerdict
+
+- rule: A read must not change a key.
+  file: keys.go
+  old: '!sameValue(textOfKey(old), textOfKey(value))'
+  new: 'old == ""'
+  test: TestBrokenProgramsOnDemandGetNoVerdict
+
+- rule: A read must not set a key that it has not asked for.
+  file: keys.go
+  old: '!isSent && !q.hasAllKeys ||'
+  new: '!isSent && false ||'
+  test: TestBrokenProgramsOnDemandGetNoVerdict
+
+- rule: With keys on demand, the result of apply is compared with the recorded one.
+  file: keys.go
+  old: 'next, why := a.outcomesOf(step)'
+  new: 'next, why := a.next, a.why'
+  test: TestResultIsComparedOnDemand
+
+- rule: Two names that are not valid Unicode must not become one key.
+  file: keys.go
+  old: 'if replaced > 0 &&'
+  new: 'if false &&'
+  test: TestBrokenProgramsOnDemandGetNoVerdict
