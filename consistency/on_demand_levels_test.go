@@ -3,15 +3,31 @@ package consistency_test
 // These tests are about what the levels mean for a model with keys on demand.
 
 import (
+	"errors"
+	"flag"
 	"fmt"
+	"math"
 	"math/rand/v2"
+	"slices"
+	"strings"
 	"testing"
 
 	"pinyon/consistency"
+	"pinyon/engine"
+	"pinyon/engine/brute"
 	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/plan"
+	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
+	"pinyon/engine/verify"
 	"pinyon/internal/testkit/effort"
+	"pinyon/internal/testkit/servicegen"
+	"pinyon/internal/threshold"
+	"pinyon/oracles"
 )
+
+var conflictCases = flag.Int("conflicts.n", effort.Cases(2000, 40_000), "histories for the levels of keys on demand")
 
 // registerCall is a call of the model kv, with its key in the input.
 type registerCall struct {
@@ -65,28 +81,246 @@ func withKeysOnDemand(t *testing.T, h *history.Records) *spec.Subject {
 	return s
 }
 
-func TestStalenessOnDemandIsThatOfSeparateKeys(t *testing.T) {
+// levelsOfSeveralKinds has every level without parameters, and examples of the others.
+func levelsOfSeveralKinds() (names []string) {
+	for _, info := range consistency.Levels() {
+		if info.Params == "" {
+			names = append(names, info.Name)
+		}
+	}
+	return append(names, "max-staleness:0s", "max-staleness:8ns", "max-staleness:20ns", "max-staleness:1",
+		"max-staleness:1,8ns", "bounded-staleness:k=1", "bounded-staleness:k=2", "bounded-staleness:t=8ns",
+		"bounded-staleness:k=1,t=8ns", "bounded-staleness:k=2,t=8ns", "single-order:read-your-writes",
+		"single-order:monotonic-reads+monotonic-writes", "k-linearizability:k=2", "prefix-staleness:k=2",
+		"prefix-staleness:t=8ns", "cosmos-docs:k=1,t=8ns", "cosmos-tla2018:k=1", "cosmos-tla2022:k=2")
+}
+
+// If each call touches one key, the verdict is that of separate keys, at every level that is not refused.
+func TestKeysOnDemandMeanSeparateKeys(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(*fuzzSeed, 28))
-	counts := map[spec.Kind]int{}
-	for range effort.Cases(200, 1000) {
+	names := levelsOfSeveralKinds()
+	violations := map[string]int{}
+	for range *conflictCases / 10 {
 		store := replicas{
-			ops: 12, keys: 3, clients: 3, values: r.IntN(2) * 3, cas: r.IntN(2) == 0, timeouts: r.IntN(2) == 0,
-			hints: r.IntN(2) == 0,
+			ops: 10, keys: 3, clients: 3, values: r.IntN(2) * 3, cas: r.IntN(2) == 0, timeouts: r.IntN(2) == 0,
+			hints: r.IntN(2) == 0, lies: r.IntN(3) == 0,
 		}
 		separate, h := store.next(t, r)
-		level, _ := consistency.MaxStaleness(fmt.Sprint(r.IntN(20), "ns"))
+		service := withKeysOnDemand(t, h.Records)
 		options := consistency.Options{Oracles: separate.oracles, Workers: 1, Mute: true}
-		want, err := consistency.CheckSubject(t.Context(), separate.s, level, options)
-		if err != nil {
-			t.Fatal(err)
+		for _, name := range names {
+			want, err := consistency.CheckSubject(t.Context(), separate.s, must(name), options)
+			if err != nil || want.Kind == spec.Unknown {
+				continue
+			}
+			got, err := consistency.CheckSubject(t.Context(), service, must(name), options)
+			if errors.Is(err, views.ErrModel) || errors.Is(err, consistency.ErrNoConvergence) {
+				continue
+			}
+			if err != nil || got.Kind == spec.Unknown || (got.Kind == spec.Violation) != (want.Kind == spec.Violation) {
+				t.Fatalf("%s: %v, %+v, but separate keys give %v\n%s", name, err, got, want.Kind, separate.text())
+			}
+			violations[name] += toInt(got.Kind == spec.Violation)
 		}
-		got, err := consistency.CheckSubject(t.Context(), withKeysOnDemand(t, h.Records), level, options)
-		if err != nil || (got.Kind == spec.Violation) != (want.Kind == spec.Violation) || got.Kind == spec.Unknown {
-			t.Fatalf("%s: %v, %+v, but separate keys give %v\n%s", level.Name, err, got, want.Kind, separate.text())
-		}
-		counts[got.Kind]++
 	}
-	if min(counts[spec.Consistent], counts[spec.Violation]) < 20 {
-		t.Errorf("too few of some verdict: %v", counts)
+	for _, name := range slices.Concat(conflictLevels, []string{"timeline", "pram", "cosmos-tla2022:k=2"}) {
+		if count, isChecked := violations[name]; isChecked && count < 3 || !isChecked && slices.Contains(names, name) {
+			t.Errorf("%s: only %d violations", name, count)
+		}
+	}
+}
+
+func TestLevelsThatNeedFixedKeysAreRefused(t *testing.T) {
+	h := replicas{ops: 6, keys: 2, clients: 2}.run(rand.New(rand.NewPCG(1, 1)))
+	service := withKeysOnDemand(t, h.Records)
+	for name, advice := range map[string]string{
+		"max-staleness:3": "--max-staleness 200ms", "max-staleness:3,1s": "--max-staleness 200ms",
+		"bounded-staleness:k=2": "--max-staleness 200ms", "k-linearizability:k=2": "--max-staleness 200ms",
+		"prefix-staleness:k=2": "--max-staleness 200ms", "cosmos-docs:k=1,t=1s": "--max-staleness 200ms",
+		"safe": "level regular", "per-key-sequential": "level sequential",
+		"snapshot-isolation": "level serializable", "repeatable-read": "level serializable",
+	} {
+		_, err := consistency.CheckSubject(t.Context(), service, must(name), consistency.Options{})
+		if !errors.Is(err, views.ErrModel) || !strings.Contains(err.Error(), advice) {
+			t.Errorf("%s: got the error %v, want one that recommends %s", name, err, advice)
+		}
+	}
+}
+
+// conflictLevels are levels at which a write precedes a read only if the two conflict.
+var conflictLevels = []string{
+	"max-staleness:0s", "max-staleness:3ns", "max-staleness:8ns", "regular", "regular-sequential",
+}
+
+// conflictCase is a history of a service at one of conflictLevels.
+type conflictCase struct {
+	*servicegen.Case
+	t     *testing.T
+	level string
+}
+
+func newConflictCase(t *testing.T, seed uint64, o servicegen.Options) conflictCase {
+	c := conflictCase{servicegen.Generate(seed, o), t, conflictLevels[seed%uint64(len(conflictLevels))]}
+	c.KnowsReads = true
+	return c
+}
+
+func (c conflictCase) subject() *spec.Subject {
+	s, err := spec.Erase(c.History, c.OnDemand())
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return s
+}
+
+// hints returns the order of the hints in s, or nil if there are none.
+func (c conflictCase) hints(s *spec.Subject) func(a, b int32) bool {
+	if !c.HasHints {
+		return nil
+	}
+	return c.HintOrder(s.View)
+}
+
+func (c conflictCase) check(s *spec.Subject) *spec.Verdict {
+	o := consistency.Options{Workers: 1, MaxStates: 300_000, Timeout: -1, NoAdvice: true}
+	if c.HasHints {
+		const source = "oracle: seq\nversion: 1\nfields: {log: int, seq: int}\nscope: {same: log}\n" +
+			"order_by: seq\nties: write_before_read\n"
+		oracle, _ := oracles.Load("seq.yaml", []byte(source))
+		o.Oracles = []order.Oracle{oracle}
+	}
+	v, err := consistency.CheckSubject(c.t.Context(), s, must(c.level), o)
+	if err != nil {
+		c.t.Fatalf("%s: %v\n%v", c.level, err, c.Case)
+	}
+	return v
+}
+
+// productAlone is an ablation that leaves a history to the JIT search, so that no other strategy can hide its mistakes.
+type productAlone struct{}
+
+func (productAlone) Listed(_, _ string) {}
+func (productAlone) Enabled(_, strategy string) bool {
+	return slices.Contains([]string{engine.JITEngine, "short-limits", "late-reads", "keys", "whole"}, strategy)
+}
+
+func (c conflictCase) checkByJIT(s *spec.Subject) *spec.Verdict {
+	defer func(size int) { threshold.StrongerLevels = size }(threshold.StrongerLevels)
+	defer func() { plan.ActiveAblation = nil }()
+	threshold.StrongerLevels = math.MaxInt
+	plan.ActiveAblation = productAlone{}
+	return c.check(s)
+}
+
+// fault compares the checks and the verifier with the reference implementation, and returns what is wrong, or "".
+func (c conflictCase) fault() (fault string, verdict spec.Kind) {
+	s := c.subject()
+	holds, _, err := brute.Decide(s, c.level, c.hints(s))
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	v := c.check(s)
+	if v.Kind == spec.Unknown || holds == (v.Kind == spec.Violation) {
+		return fmt.Sprintf("the verdict is %v by %s", v.Kind, v.Parts[0].Engine), v.Kind
+	}
+	// The search may miss an order if hints or sessions lead from one key to another.
+	byJIT := c.checkByJIT(s).Kind
+	mayGiveUp := c.HasHints || c.level == "regular-sequential"
+	if byJIT != v.Kind && !(byJIT == spec.Unknown && mayGiveUp) {
+		return fmt.Sprintf("the JIT search alone says %v, and not %v", byJIT, v.Kind), v.Kind
+	}
+	proof := verify.NewFile(s, c.level, v)
+	if c.HasHints {
+		proof.Oracles = []verify.OracleText{{Name: "seq"}}
+	}
+	proof.TryCore = brute.Core
+	proof.TryOrders = brute.Allows
+	if r, err := proof.Check(s, c.hints(s)); err != nil || r.Answer != verify.Accepted {
+		return fmt.Sprintf("the proof of %v is %v: %s, %v", v.Kind, r.Answer, r.Reason, err), v.Kind
+	}
+	return "", v.Kind
+}
+
+func TestConflictsEqualBrute(t *testing.T) {
+	effort.Slow(t)
+	o := servicegen.Small
+	o.Hints = true
+	o.MaxLag = 20
+	counts := map[spec.Kind]int{}
+	for seed := range uint64(*conflictCases) {
+		c := newConflictCase(t, seed, o)
+		fault, verdict := c.fault()
+		counts[verdict]++
+		if fault != "" {
+			c.Shrink(func() bool {
+				other, _ := c.fault()
+				return other == fault
+			})
+			t.Fatalf("seed %d at %s: %s. Shrunk:\n%v", seed, c.level, fault, c.Case)
+		}
+	}
+	if min(counts[spec.Consistent], counts[spec.Violation]) < *conflictCases/10 {
+		t.Errorf("one verdict is too rare: %v", counts)
+	}
+}
+
+// The orders that hold without a bound include many that break one. The verifier must accept just those that the
+// reference implementation allows as the only order.
+func TestVerifierTestsConflicts(t *testing.T) {
+	o := servicegen.Small
+	o.MaxLag = 20
+	counts := map[bool]int{}
+	for seed := range uint64(*conflictCases / 2) {
+		c := newConflictCase(t, seed, o)
+		s := c.subject()
+		holds, witness, _ := brute.Decide(s, "timeline", nil)
+		// The reference could leave out a pending operation of the witness.
+		if !holds || slices.ContainsFunc(witness, func(op int32) bool { return s.View.Info[op] }) {
+			continue
+		}
+		// An operation that precedes itself cannot take effect.
+		onlyWitness := func(a, b int32) bool {
+			at := slices.Index(witness, a)
+			return at < 0 && a == b || at >= 0 && at < slices.Index(witness, b)
+		}
+		want, _, _ := brute.Decide(s, c.level, onlyWitness)
+		if err := verify.Witness(s, c.level, nil, nil, witness); (err == nil) != want {
+			t.Fatalf("seed %d at %s: the order %v gives the error %v\n%v", seed, c.level, witness, err, c.Case)
+		}
+		counts[want]++
+	}
+	if min(counts[true], counts[false]) < *conflictCases/50 {
+		t.Errorf("one answer is too rare: %v", counts)
+	}
+}
+
+// With unique values or hints, kv measures each read exactly, and so must the same keys on demand.
+func TestLagsOnDemandAreThoseOfSeparateKeys(t *testing.T) {
+	effort.Slow(t)
+	r := rand.New(rand.NewPCG(*fuzzSeed, 29))
+	staleReads := 0
+	for range *conflictCases / 20 {
+		store := replicas{ops: 30, keys: 3, clients: 3, hints: r.IntN(2) == 0}
+		separate, h := store.next(t, r)
+		want := separate.measure()
+		service := separate
+		service.s = withKeysOnDemand(t, h.Records)
+		got := service.measure()
+		if *got.Time != *want.Time || got.Versions != nil || got.Key.Total.Reads != want.Key.Total.Reads {
+			t.Fatalf("got %+v and %+v, want %+v and %+v\n%s",
+				got.Time, got.Key.Total, want.Time, want.Key.Total, separate.text())
+		}
+		// Without hints, the order of concurrent writes is open, and the lags of kv are only lower bounds.
+		for op, lag := range want.Key.Reads {
+			estimate := got.Key.Reads[op]
+			if store.hints && estimate != lag || estimate.Time < lag.Time {
+				t.Fatalf("operation %d: got the lag %+v, want %+v\n%s", op, estimate, lag, separate.text())
+			}
+		}
+		staleReads += got.Key.Total.Stale
+	}
+	if staleReads < *conflictCases/40 {
+		t.Errorf("only %d stale reads", staleReads)
 	}
 }

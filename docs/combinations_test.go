@@ -37,6 +37,9 @@ var (
 		[]string{"--model-command", "python3 docs/examples/python/model.py"},
 		counter.write, `"f":"count","out":%s`, "1", "3",
 	}
+	service = object{
+		[]string{"--model-command", "python3 docs/testdata/count_on_demand.py"}, stock.write, stock.read, "1", "3",
+	}
 	transactions = object{
 		modelFlag("rw-register"),
 		`"f":"txn","in":[["w","x",%d]]`, `"f":"txn","in":[["r","x",null]],"out":[["r","x",%s]]`, "1", "2",
@@ -64,6 +67,8 @@ var features = []feature{
 	{title: "transactions with hints", object: &transactions, flags: withHints},
 	{title: "a model program", object: &stock},
 	{title: "a model program with hints", object: &stock, flags: withHints},
+	{title: "[keys on demand](levels.md#keys-on-demand)", object: &service},
+	{title: "keys on demand with hints", object: &service, flags: withHints},
 	{title: "`--oracle`", flags: withHints},
 	{title: "`--pending-expires`", flags: "--pending-expires 1s"},
 	{title: "`--clock-error`", flags: "--clock-error 1ns"},

@@ -75,6 +75,8 @@ func (m Staleness) Title() string {
 	switch {
 	case len(m.Unconfirmed) > 0:
 		return title + " (estimates)"
+	case m.Estimated > 0 && m.Versions == nil:
+		return title + " (estimates; each max in time is a lower bound)"
 	case m.Estimated > 0:
 		return title + " (estimates; each max is a lower bound)"
 	}
@@ -190,7 +192,9 @@ func (m Staleness) Sentences() (list []string) {
 	switch {
 	case measured:
 		list = append(m.sentencesOnHints(), m.sentencesOnEstimates()...)
-	case m.Unmeasured > 0 && m.Versions != nil && m.Versions.Holds < 0:
+	case m.Unmeasured > 0 && m.Versions == nil && m.Time != nil && m.Time.Holds >= 0:
+		list = append(list, "There is no table of lags, because they depend on which choices the model has made.")
+	case m.Unmeasured > 0 && cmp.Or(m.Versions, m.Time) != nil && cmp.Or(m.Versions, m.Time).Holds < 0:
 		list = append(list, "There is no table of lags, because no read identifies a single write that it saw (as "+
 			"with a counter or a set). Such reads are measured in an order that passes at some bound, and none was found.")
 	default:
@@ -244,14 +248,18 @@ func (m Staleness) sentencesOnEstimates() []string {
 	}
 	how := fmt.Sprintf("For %s, the result does not identify a write, so Pinyon took the freshest state that it "+
 		"found to fit.", counted(m.Estimated, "read", "reads"))
+	itsMax := "its max."
+	if m.Versions == nil { // as with keys on demand
+		itsMax = "its max in time."
+	}
 	if len(m.Unconfirmed) == 0 {
-		return []string{how + " In every possible order of the writes, each node lagged by at least its max."}
+		return []string{how + " In every possible order of the writes, each node lagged by at least " + itsMax}
 	}
 	names := algo.Map(m.Unconfirmed, func(node string) string {
 		return cmp.Or(printable(node), "the reads without a node")
 	})
 	return []string{how + " The budget ran out before it had confirmed the max of " + phrase.And(names) +
-		", so the true lag there may be smaller. Any other node lagged by at least its max."}
+		", so the true lag there may be smaller. Any other node lagged by at least " + itsMax}
 }
 
 // compareHintsWithValues says how many stale reads the values alone show, and how many more the hints do.

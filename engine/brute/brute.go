@@ -63,6 +63,9 @@ func decide(s *spec.Subject, d leveldef.Definition, extra func(a, b int32) bool,
 	if free := d.Free(s.View); free != nil {
 		o = lenient{o, free}
 	}
+	if leveldef.Detail(d).HasConflicts(s.View) {
+		o = newConflicting(m, s, d)
+	}
 	by := &searcher{object: o, level: d, limit: limit}
 	if d.LogVersions > 0 {
 		by.age = o.(*pasts).age

@@ -35,6 +35,8 @@ type View struct {
 	Effects func(index int32, pending bool) Effect
 	// HasPlainWrites says that no Effect is Incidental, MayWait or MayBeRefused. It spares an oracle the asking.
 	HasPlainWrites bool
+	// OnDemand says that the model asks for keys as it needs them, so Key has a whole service as one object.
+	OnDemand bool
 	// InitialOf returns the value with which the register of an operation starts. Like Effects, it takes an index in
 	// the history. It is nil, or returns Absent, unless the model says what a state holds, and knows the first one.
 	InitialOf func(index int32) Value

@@ -111,6 +111,7 @@ func (s *source) newVariables() call {
 // returned something. What each finds and leaves is noted in passing where that is
 // likely to decide; with several keys, the operations themselves are kept.
 func (e *erased) survey(v *history.View) (constrained int, err error) {
+	v.OnDemand = e.model.keyed != nil
 	if e.model.readOnly != nil {
 		v.Read, v.Idle = make([]bool, v.N), make([]bool, v.N)
 	}

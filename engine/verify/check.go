@@ -104,6 +104,9 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 		single := *f
 		single.Level, f, isolated = "causal-convergence", &single, false
 	}
+	if isolated && iso.rule != latestVersion && s.OnDemand {
+		return cannot("level %s is not defined for a model with keys on demand", f.Level), nil
+	}
 	f = f.withPositions(s)
 	if l, ok := f.weakLevel(); ok && !isolated {
 		if f.hasSequentialOrder() {

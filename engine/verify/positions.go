@@ -49,6 +49,9 @@ func (f *File) positioned(s *spec.Subject) *positioned {
 	}
 	p := &positioned{subject: s, view: s.View, positions: f.Positions}
 	if l, ok := f.weakLevel(); ok {
+		if s.OnDemand { // the guarantees are about the key of a read
+			return nil
+		}
 		p.findAhead()
 		p.isWeak = true
 		p.isCausal = l.promises == 0

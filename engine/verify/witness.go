@@ -148,13 +148,14 @@ func (p *piece) replay(placed []int32) error {
 	free := p.Free(p.view)
 	byKey := map[int32][][]int32{} // the possible pasts of a key: versions, newest last
 	lag := p.newLag()
+	service := p.serviceToReplay(m)
 	for _, x := range placed {
 		if n := lag.missed(x); p.Missing > 0 && n >= p.Missing {
 			return fmt.Errorf("%s misses %d writes, but must miss fewer than %d", p.name(x), n, p.Missing)
 		}
 		window := lag.window(x)
 		lag.place(x)
-		if free != nil && free[x] {
+		if service != nil || free != nil && free[x] {
 			continue
 		}
 		k := p.view.Key[x]
@@ -164,11 +165,18 @@ func (p *piece) replay(placed []int32) error {
 		}
 		next := p.follow(m, pasts, x, window)
 		if len(next) == 0 {
-			return fmt.Errorf("%s is not legal there: the state is %s", p.name(x), describe(m, pasts))
+			return p.illegal(x, "the state is "+describe(m, pasts))
 		}
 		byKey[k] = next
 	}
+	if service != nil {
+		return p.replayKeys(service, placed)
+	}
 	return nil
+}
+
+func (p *piece) illegal(x int32, why string) error {
+	return fmt.Errorf("%s is not legal there: %s", p.name(x), why)
 }
 
 // follow returns the pasts that operation x may lead to. Of the versions of a

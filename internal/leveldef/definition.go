@@ -324,8 +324,12 @@ func (d Definition) perKey() bool {
 	return false
 }
 
-// Usable refuses a View whose model cannot tell reads where the level asks.
+// Usable refuses a View whose model cannot tell reads where the level asks, or has keys on demand where the
+// level needs fixed ones.
 func Usable(d Definition, v *history.View) error {
+	if v.OnDemand && d.needsFixedKeys() {
+		return errKeysOnDemand
+	}
 	if v.Read != nil {
 		return nil
 	}
@@ -390,9 +394,14 @@ func (d Definition) inSession(v *history.View, a, b int32) bool {
 //
 // Where only writes come before a read, those are the writes that make a version (View.MakesVersion).
 func (d Definition) inTime(v *history.View, a, b int32) bool {
-	if d.readsFloat && v.Read[b] {
+	if (d.readsFloat || d.hasConflicts(v)) && v.Read[b] {
 		return false
 	}
+	return d.inTimeByKeys(v, a, b)
+}
+
+// inTimeByKeys is inTime as if View.Key had the keys of the operations, and no hints placed the reads.
+func (d Definition) inTimeByKeys(v *history.View, a, b int32) bool {
 	switch d.level {
 	case Linearizable, StaleByVersions, cosmosLog:
 		return d.before(v, a, b)

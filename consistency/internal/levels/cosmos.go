@@ -13,7 +13,8 @@ import (
 // bounded-staleness:k, which places it in real time and lets it look back.
 
 func buildKLinearizability(p params) (Level, error) {
-	return Level{Order: orderTimeline, Validity: staleBy{writes: p.k - 1}.validity("KRealTimeReads")}, p.only(true, false)
+	validity := staleBy{writes: p.k - 1}.validity("KRealTimeReads")
+	return Level{Order: orderTimeline, Validity: validity, countsVersions: true}, p.only(true, false)
 }
 
 func buildPrefixStaleness(p params) (Level, error) {
@@ -23,7 +24,8 @@ func buildPrefixStaleness(p params) (Level, error) {
 	if p.k == 0 {
 		return Level{Order: orderPrefixWithin(p.t), timed: true}, nil
 	}
-	return Level{Order: orderUpdates, timed: p.hasT, Validity: staleBy{writes: p.k - 1, aged: p.hasT, age: p.t}.validity("KRealTimeReads")}, nil
+	validity := staleBy{writes: p.k - 1, aged: p.hasT, age: p.t}.validity("KRealTimeReads")
+	return Level{Order: orderUpdates, timed: p.hasT, Validity: validity, countsVersions: true}, nil
 }
 
 // orderPrefixWithin is ordered-sequential with every write before the reads
@@ -43,7 +45,7 @@ func buildCosmosDocs(p params) (Level, error) {
 	if p.k == maxK {
 		return Level{}, fmt.Errorf("k=%d: must be an integer from 1 to %d", p.k, maxK-1)
 	}
-	var l Level
+	l := Level{countsVersions: true}
 	for _, bound := range []params{{k: p.k + 1}, {t: p.t, hasT: true}} {
 		part, _ := buildPrefixStaleness(bound) // it fails only on words
 		part.Name = "prefix-staleness" + bound.String()

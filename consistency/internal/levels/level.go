@@ -42,11 +42,11 @@ type Level struct {
 	// FreeReads marks the reads that may return anything, or is nil if the level has none.
 	FreeReads func(v *history.View) []bool
 
-	// writesToReads is the part of Order that puts a write before some reads of its key, and otherOrder is the rest.
-	// Both are nil unless the level can apply that part to keys on demand.
-	writesToReads, otherOrder orderFunc
-	// BindsConflicts says that the level is in that form: writesToReads has moved from Order into the Validity.
+	// writesToReads is the part of Order that puts a write before reads of its key, or nil. Order leaves it out for keys
+	// on demand, and BindsConflicts says that ForSubject has put it into the Validity instead.
+	writesToReads  orderFunc
 	BindsConflicts bool
+	countsVersions bool // the level limits how many writes of its own key a read may miss
 
 	All    []Level // the level is all of these at once, each with an order of its own
 	Spans  bool    // the validity counts over all keys, so the orders of single keys do not merge

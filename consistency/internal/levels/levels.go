@@ -81,7 +81,7 @@ var singleFamilies = []family{
 		source: "Named after Helt, Burke, Levy, Lloyd, \"Regular Sequential Serializability and Regular " +
 			"Sequential Consistency\", SOSP 2021",
 		whyLocal: "sessions and writes of different keys are ordered; it composes only with real-time fences",
-		build:    withoutParameters(orderRegular),
+		build:    buildRegular(orderRegular, orderWrites),
 	},
 	{
 		name: "bounded-staleness", params: ":k=K | :t=DURATION | :k=K,t=DURATION", example: "bounded-staleness:k=2",
@@ -137,7 +137,7 @@ var singleFamilies = []family{
 			"operations, unless both are reads. The order of a process's own operations is ignored.",
 		source: "Lamport, \"On Interprocess Communication\", 1986; for several writers with one order of the writes, Shao, Welch, Pierce, Lee, \"Multiwriter Consistency Conditions for Shared Memory Registers\", 2011 (write-order)", local: true,
 		whyLocal: "defined per key",
-		build:    withoutParameters(orderRegularRegister),
+		build:    buildRegular(orderRegularRegister, orderTimeline),
 	},
 	{
 		name: "regular-weak",
@@ -458,6 +458,11 @@ func withoutParameters(o func(v *history.View, r *order.Rules) error) func(param
 	return func(params) (Level, error) { return Level{Order: o}, nil }
 }
 
+// buildRegular builds a level whose whole order consists of orderCompletedWrites and the rest.
+func buildRegular(whole, rest orderFunc) func(params) (Level, error) {
+	return func(params) (Level, error) { return Level{Order: whole}.withConflicts(rest, orderCompletedWrites), nil }
+}
+
 func buildGuarantees(p params) (Level, error) {
 	chosen, err := parseGuarantees(p.words)
 	return Level{Order: orderGuarantees(chosen)}, err
@@ -490,6 +495,7 @@ func buildStaleness(p params) (Level, error) {
 		l.Validity = spec.KStale(p.k)
 	}
 	if p.k > 1 {
+		l.countsVersions = true
 		l.Window = &VersionWindow{Versions: p.k, Age: p.t, Aged: p.hasT}
 	}
 	return l, nil

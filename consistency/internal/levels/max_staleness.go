@@ -13,6 +13,7 @@ package levels
 // the general search decides the rest.
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -63,6 +64,7 @@ func WithinLag(b history.Lag) Level {
 	// the name of that rule. A bound on time is just more hard order.
 	if b.Versions >= 0 {
 		l.Validity = staleBy{writes: int(b.Versions)}.validity("KRealTimeReads")
+		l.countsVersions = true
 		bounds = []string{strconv.FormatInt(b.Versions, 10)}
 	}
 	if b.Time >= 0 {
@@ -71,7 +73,9 @@ func WithinLag(b history.Lag) Level {
 	l.Name = maxStalenessName + ":" + strings.Join(bounds, ",")
 	l.Order = orderTowardsWrites
 	if b.Time >= 0 {
-		l = l.withWritesToReads(orderOverdueWrites(b.Time))
+		overdue := orderOverdueWrites(b.Time)
+		l.Order = func(v *history.View, r *order.Rules) error { return cmp.Or(orderTowardsWrites(v, r), overdue(v, r)) }
+		l = l.withConflicts(orderTowardsWrites, overdue)
 	}
 	return l
 }

@@ -77,7 +77,12 @@ func orderRegular(v *history.View, r *order.Rules) error {
 	if len(v.KeyName) == 1 && v.Rewrite == nil { // every read could miss every write: one clock says it all
 		return inSessionsAndTime(v, r, order.Span{From: writes(v)})
 	}
-	return cmp.Or(orderWrites(v, r), addRealTime(v, r, order.Span{From: v.MakesVersion, To: reads(v), Within: v.Key}))
+	return cmp.Or(orderWrites(v, r), orderCompletedWrites(v, r))
+}
+
+// orderCompletedWrites puts a write before the reads of its key that were called after it returned.
+func orderCompletedWrites(v *history.View, r *order.Rules) error {
+	return addRealTime(v, r, order.Span{From: v.MakesVersion, To: reads(v), Within: v.Key})
 }
 
 // orderEarlyReads moves the calls of reads back by t. Reads leave their

@@ -57,6 +57,9 @@ func (m *lagMeasurement) estimateKey(witness []int32) (greatest Age) {
 	if len(witness) == 0 {
 		return greatest
 	}
+	if m.question.Subject.OnDemand {
+		return m.estimateService(witness)
+	}
 	ops := algo.SortedSet(slices.Clone(witness))
 	local := algo.Map(witness, func(x int32) int32 {
 		position, _ := slices.BinarySearch(ops, x)

@@ -54,7 +54,8 @@ type Lags struct {
 	Unconfirmed []string
 
 	// The smallest bounds at which MaxStaleness holds, each without a bound on the other. They are nil unless
-	// LagOptions.Smallest is set. Time is in nanoseconds.
+	// LagOptions.Smallest is set. Time is in nanoseconds. With keys on demand, no bound in versions can be checked, so
+	// Versions is nil, and the greatest estimates in versions are not confirmed.
 	Time, Versions *Smallest
 
 	_ struct{}
@@ -241,12 +242,16 @@ func (m *lagMeasurement) measureKey(t question.Key) {
 	for i, x := range t.Ops {
 		m.agesByValues[x] = m.age(k.Reads[i])
 	}
-	strategy.AddHints(k, rules.Hard)
+	// Package lag takes a read to have missed every write that the hints put after it, whichever keys that has changed.
+	isOneKey := !m.question.Subject.OnDemand
+	if isOneKey {
+		strategy.AddHints(k, rules.Hard)
+	}
 	var low history.Lag
 	var orders []lag.Order
 	// A key whose operations are all pending passes at any bound.
 	needsBounds := m.o.Smallest && slices.Contains(rules.View.Info, false)
-	if needsBounds {
+	if needsBounds && isOneKey {
 		// Least gives lower bounds, and up to two orders of the key: one that aims at the least time, and one at
 		// the fewest versions. The lag of an order that holds is an upper bound.
 		low, orders = k.Least(m.budget)
@@ -293,7 +298,7 @@ func (m *lagMeasurement) acrossKeys() []lag.Read {
 	// CrossKey says that a source relates different keys. HintClock is nil unless it is a clock of hints.
 	isUnusable := func(s order.Source) bool { return !s.CrossKey || question.HintClock(s) == nil }
 	across := slices.DeleteFunc(slices.Concat(m.replicaRules.Hard, m.question.Rules.Hard), isUnusable)
-	if len(across) == 0 || !m.question.SeveralKeys() {
+	if len(across) == 0 || !m.question.SeveralKeys() && !m.question.Subject.OnDemand {
 		return nil
 	}
 	k := lag.New(m.question.View, nil, false) // without a model, and so without a known initial value

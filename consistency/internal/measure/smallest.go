@@ -81,8 +81,10 @@ func (m *lagMeasurement) findSmallestBounds() error {
 		first, last := firstAndLastTime(v, v.Invoke, v.Return) // no lag is longer than the whole history
 		m.addSearch(inTime, m.Time, last-first)
 	}
-	m.Versions = &Smallest{AtLeast: m.low.Versions, Holds: m.high.Versions}
-	m.addSearch(inVersions, m.Versions, min(int64(v.N), math.MaxInt32))
+	if !v.OnDemand {
+		m.Versions = &Smallest{AtLeast: m.low.Versions, Holds: m.high.Versions}
+		m.addSearch(inVersions, m.Versions, min(int64(v.N), math.MaxInt32))
+	}
 
 	for _, step := range []func(*boundSearch) error{m.narrow, m.confirmNodes} {
 		for _, s := range m.searches {
@@ -210,7 +212,11 @@ func (m *lagMeasurement) estimatedReads() [][]int32 {
 func (m *lagMeasurement) confirmNodes(s *boundSearch) error {
 	v := m.question.View
 	o := m.o.Options
-	o.Oracles = nil // an oracle may take the absence of the other reads for a violation
+	// An oracle may take the absence of the other reads for a violation. But with keys on demand, the estimates rest on
+	// the hints, and an oracle that only numbers the operations does not do that.
+	if !v.OnDemand || m.Ignored != nil {
+		o.Oracles = nil
+	}
 	o.HasOnlyKey = false
 	for node, reads := range m.estimatedReads() {
 		confirmed := &s.confirmed[node]

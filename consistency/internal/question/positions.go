@@ -149,7 +149,7 @@ func placeReads(l levels.Level, r *order.Rules) *placement {
 func readsOneState(l levels.Level, r *order.Rules) bool {
 	switch v := r.View; {
 	case l.Guarantees != nil: // they are about the key of a read, so each operation must have just one
-		return v.PartOf == nil && order.WithRecordedKeys(v) == v
+		return v.PartOf == nil && !v.OnDemand && order.WithRecordedKeys(v) == v
 	case !l.HasSingleOrder():
 		return false
 	case l.Validity.Over != nil:

@@ -77,6 +77,10 @@ func (m *sharingMachine) Bytes() int64 { return spec.BytesOf(m.Machine) }
 func (q *Question) MachineSharingStates(ctx context.Context, r *order.Rules) (spec.Machine, error) {
 	// Only the state of a follower is tested where its leader stands. The level judges it at its own place, where it may
 	// have missed fewer writes.
+	if q.Level.BindsConflicts { // that validity needs the model's own machine, and refuses no read
+		m, err := q.Machine(ctx, r.View)
+		return &sharingMachine{m, r.View, q.placed.followers(r)}, err
+	}
 	plain := spec.Deterministic(q.PlainMachines(ctx, r.View)())
 	return q.underValidity(&sharingMachine{plain, r.View, q.placed.followers(r)}, r.View)
 }

@@ -84,6 +84,9 @@ func New(t Terms) (*Question, error) {
 		t.Subject.View = v
 	}
 	s := t.Subject
+	if err := t.refuseKeysOnDemand(); err != nil {
+		return nil, err
+	}
 	t.Level = forHints(t.Level.ForSubject(s), s.View, t.Oracles)
 	if err := t.validate(); err != nil {
 		return nil, err
@@ -139,6 +142,34 @@ func (t Terms) validate() error {
 		return fmt.Errorf("level %s: %w; a listing does not show in which order it read the keys", l.Name, views.ErrModel)
 	case l.NeedsTimes(v) && !v.NoRealTime(): // without any times, a pass is vacuous
 		return usableTimes(t.Subject, l)
+	}
+	return nil
+}
+
+// refuseKeysOnDemand returns an error if the model has keys on demand, and the level or an oracle would take the whole
+// service for one key.
+func (t Terms) refuseKeysOnDemand() error {
+	if !t.Subject.OnDemand {
+		return nil
+	}
+	if err := t.Level.RefuseKeysOnDemand(); err != nil {
+		return err
+	}
+	if len(t.Oracles) > 0 && t.Level.Causal != nil {
+		return &levels.OnDemandError{
+			Refused: "level " + t.Level.Name + " with an oracle",
+			Why:     "takes the source of a read from the last write of its key",
+			Advice:  "use the level sequential instead",
+		}
+	}
+	for i := range t.Oracles {
+		if oracle := &t.Oracles[i]; oracle.Bound != nil && !oracle.AllKeys {
+			return &levels.OnDemandError{
+				Refused: "oracle " + oracle.Name,
+				Why:     "bounds the lag in a log of each key",
+				Advice:  "use --max-staleness instead, or state scope: all to bound the lag behind the whole log",
+			}
+		}
 	}
 	return nil
 }

@@ -32,6 +32,8 @@ func (c *checker) byViews() (o plan.Outcome, err error) {
 		return o, fmt.Errorf("level %s: %w; for transactions, use transactional-causal", c.level.Name, err)
 	case errors.Is(err, views.ErrModel) && c.subject.Transactional:
 		return o, fmt.Errorf("level %s: %w; for transactions, strong-session-read-atomic and transactional-causal have session guarantees", c.level.Name, err)
+	case errors.Is(err, views.ErrModel) && c.subject.OnDemand:
+		return o, fmt.Errorf("level %s: %w; for keys on demand, use sequential or --max-staleness", c.level.Name, err)
 	case errors.Is(err, views.ErrModel) && c.level.Guarantees != nil && c.level.Causal == nil:
 		return o, fmt.Errorf("level %s: %w; other models need hints on their reads, and an oracle with reads=exact",
 			c.level.Name, err)

@@ -69,7 +69,8 @@ func guessOracle(
 	}
 	for _, name := range hints.PositionOracles {
 		oracle, _ := oracles.Lookup(name)
-		if !hints.FitsNames(oracle, s.View.Hints) {
+		// With keys on demand, an oracle orders the whole service, which the numbers of single keys do not.
+		if !hints.FitsNames(oracle, s.View.Hints) || s.OnDemand && !oracle.AllKeys {
 			continue
 		}
 		if c := testCandidate(ctx, s, oracle, brief); c != nil {
@@ -99,6 +100,9 @@ func testCandidate(ctx context.Context, s *spec.Subject, oracle order.Oracle, o 
 	o.Oracles = []order.Oracle{definitions.OracleScope{WithinKeys: true}.Limit(oracle)}
 	// This level lets a read miss any number of writes.
 	anyLag, _ := consistency.MaxStaleness(strconv.Itoa(math.MaxInt32))
+	if s.OnDemand { // a bound in versions is refused
+		anyLag, _ = consistency.LookupLevel("timeline")
+	}
 	test := answer{Check: decide.Check{Options: &settings.Options{Engine: o}, Subject: s}}
 	test.Definitions = definitions.Set{Level: anyLag, Oracles: o.Oracles}
 	err := test.RunEngine(ctx)

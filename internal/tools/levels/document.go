@@ -101,7 +101,7 @@ the read, state 'reads=at-least'. If it is only an upper bound, state 'reads=at-
 | level | what exact positions add |
 |---|---|
 | those with one order of the operations, and those in the next rows | Two reads of one key and position see the same state, whenever a pending write took effect. A pass has a warning if, in the execution that was found, the level forces a pending write between two reads of different keys at one position. The same holds for a completed write without a position, if it changed its key and a read with a position saw it. |
-| the session guarantees | A client may not go back across a change of the key that it reads. Under 'writes-follow-reads', its writes come after the positions of its earlier reads. Any model whose operations each have one key can be checked, but no transactions. |
+| the session guarantees | A client may not go back across a change of the key that it reads. Under 'writes-follow-reads', its writes come after the positions of its earlier reads. Any model whose operations each have one key can be checked, but no transactions, and no [keys on demand](#keys-on-demand). |
 | the causal levels | A read has the last write of its key up to its position as its source. If a pending write of the same value could be that source, the verdict may be unknown. Other oracles are refused. |
 | 'transactional-prefix', 'snapshot-isolation' and stronger ones | The snapshot of a read-only transaction has exactly the commits up to its position. |
 
@@ -113,6 +113,25 @@ Other hints of reads count too. A read that they put before a write did not see 
 writes that they put before it, at the session guarantees and in a snapshot. 'reads=ordered' does not state that, so a
 read that misses such a write only gives the pass a warning there. Whatever the oracle states, such a read gives only a
 warning at 'cosmos-tla2022', and at the isolation levels without one snapshot, such as 'read-committed'.
+
+# Keys on demand
+
+A model with [keys on demand](model-programs.md#keys-on-demand) has one order of all its operations, because a call may
+touch any keys. But its keys mean what they mean for 'kv'. A read is stale only if it misses a write that changed a key
+which it read. A write changes each key that it sets or deletes, even to the same value. A listing reads every key.
+
+| level | for keys on demand |
+|---|---|
+| '--max-staleness' with a time, 'regular', 'regular-sequential' | A write must come before a read only if it changes a key that the read has read. |
+| a bound on the versions of a key: '--max-staleness N', 'k-linearizability', 'cosmos-docs', 'prefix-staleness' with 'k', and 'bounded-staleness' with 'k' above 1 | Refused. Use a bound in time. |
+| 'safe', 'per-key-sequential', 'regular-weak', 'eventual', and the isolation levels below 'serializable' | Refused. |
+| the session guarantees and the causal levels | They pass if a [stronger level](#stronger-levels) holds, and are otherwise refused. The causal levels take no oracle. |
+| all others, and [level files](custom-levels.md) | As for any other model. |
+
+Where a level puts the writes of a key in real time or in the order of their process, it does so for the writes of all
+keys. Likewise, an oracle orders the whole service, even if its scope is one key. So its hints must come from one
+sequence for all keys, such as a revision or a log position. A version that each key counts by itself would give a
+false violation.
 `, "'", "`")
 
 // markdown returns the text of docs/reference/levels.md.

@@ -51,9 +51,9 @@ var layers = [][]string{
 // If several directories contain a package, the deepest one applies.
 var restrictions = map[string][]string{
 	// The verifier and the reference implementations must find the engine's bugs, so they share no code with it.
-	"engine/verify":              {"engine/history", "engine/spec", "internal/leveldef", "internal/traits"},
+	"engine/verify":              {"engine/history", "engine/spec", "internal/leveldef", "internal/ondemand", "internal/traits"},
 	"internal/leveldef":          {"engine/history", "engine/spec"},
-	"engine/brute":               {"engine/history", "engine/spec", "internal/leveldef"},
+	"engine/brute":               {"engine/history", "engine/spec", "internal/leveldef", "internal/ondemand"},
 	"internal/testkit":           {"engine/history", "engine/spec", "internal/govalue"},
 	"internal/testkit/isolation": nil,
 

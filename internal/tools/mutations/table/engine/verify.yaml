@@ -523,3 +523,10 @@
   new: 'f.Split'
   test: TestOnlyASequentialOrderShowsAWeakerLevel
   package: consistency
+
+- rule: A witness for keys on demand must put a read after the overdue writes of its keys.
+  file: on_demand.go
+  old: 'if !p.HasConflicts(p.view) {'
+  new: 'if true {'
+  test: TestVerifierTestsConflicts
+  package: consistency

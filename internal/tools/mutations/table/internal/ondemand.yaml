@@ -21,3 +21,10 @@
   old: 'p.child(at.node, values(key))'
   new: 'p.child(at.node, min(values(key), 1))'
   test: TestAProgramIsAskedOnlyWhatIsNew
+
+- rule: A listing has read every key, also those that do not exist yet.
+  file: conflicts.go
+  old: 'if step.ReadsAll {'
+  new: 'if false {'
+  test: TestVerifierTestsConflicts
+  package: consistency

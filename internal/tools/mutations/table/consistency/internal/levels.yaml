@@ -481,3 +481,31 @@
   test: TestPerOperationEqualsTwin
   package: consistency
   args: [-breadth.n=5000]
+
+- rule: With keys on demand, a read need not follow the writes of other keys.
+  file: on_demand.go
+  old: 'if v.OnDemand {'
+  new: 'if false {'
+  test: TestKeysOnDemandMeanSeparateKeys
+  package: consistency
+
+- rule: With keys on demand, a read must follow the overdue writes of its own keys.
+  file: on_demand.go
+  old: 'l.Validity = conflictValidity(l.writesToReads)'
+  new: ''
+  test: TestKeysOnDemandMeanSeparateKeys
+  package: consistency
+
+- rule: With keys on demand, a pending write becomes overdue after its deadline.
+  file: conflicts.go
+  old: 'err != nil || v.PendingExpires <= 0 {'
+  new: 'err != nil || true {'
+  test: TestConflictsEqualBrute
+  package: consistency
+
+- rule: A bound in versions is refused for keys on demand.
+  file: on_demand.go
+  old: 'case l.countsVersions:'
+  new: 'case false:'
+  test: TestLevelsThatNeedFixedKeysAreRefused
+  package: consistency

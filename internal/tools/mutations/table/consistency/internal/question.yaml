@@ -310,3 +310,10 @@
   new: 'plain, _ := q.Machine(ctx, r.View)'
   test: TestAReadMissesWritesAtItsOwnPlace
   package: internal/pipeline
+
+- rule: The session guarantees do not take a service with keys on demand for one key.
+  file: positions.go
+  old: '&& !v.OnDemand &&'
+  new: '&&'
+  test: TestKeysOnDemandMeanSeparateKeys
+  package: consistency

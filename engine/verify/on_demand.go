@@ -1,0 +1,70 @@
+package verify
+
+// This file replays a witness on a model with keys on demand. It steps the keys, and not whole states, because the set
+// of whole states grows with the product of all choices that are still open.
+
+import (
+	"sort"
+
+	"pinyon/engine/spec"
+	"pinyon/internal/leveldef"
+	"pinyon/internal/ondemand"
+)
+
+// replayKeys is replay for a level at which each read sees the state at its place. It ignores Definition.Missing.
+func (p *piece) replayKeys(service *ondemand.Service, placed []int32) error {
+	if legal := service.Replay(placed); legal < len(placed) {
+		return p.illegal(placed[legal], "the keys do not have values that allow it")
+	}
+	if !p.HasConflicts(p.view) {
+		return nil
+	}
+	if legal := ondemand.NewMarked(service, p.view.Read, p.dueTimes()).Replay(placed); legal < len(placed) {
+		return p.illegal(placed[legal], "an earlier read has missed a change that it had to see")
+	}
+	return nil
+}
+
+// serviceToReplay returns the keys of m if replayKeys applies, and otherwise nil.
+func (p *piece) serviceToReplay(m spec.Machine) *ondemand.Service {
+	if p.LogVersions > 0 {
+		return nil
+	}
+	return spec.ServiceOf(m)
+}
+
+// dueTimes expresses the pairs of OnConflict in clocks, one for each kin of reads. A write that precedes a read also
+// precedes its later kin. So the time of a read is its rank among its kin, from 1, and that of a write is the number of
+// these reads that it does not precede.
+func (p *piece) dueTimes() func(op int32) []ondemand.Due {
+	v := p.view
+	byCall := append([]int32{}, v.Positions()...)
+	leveldef.SortByCall(v, byCall)
+	clocksDisagree := p.clocksDisagree(p.promises())
+	clockOf := map[kin]int32{}
+	var reads [][]int32 // by clock
+	dueOfRead := make([]ondemand.Due, v.N)
+	for _, op := range byCall {
+		if !v.Read[op] {
+			continue
+		}
+		clock, isKnown := clockOf[p.kinOf(op)]
+		if !isKnown || clocksDisagree {
+			clock = int32(len(reads))
+			clockOf[p.kinOf(op)] = clock
+			reads = append(reads, nil)
+		}
+		reads[clock] = append(reads[clock], op)
+		dueOfRead[op] = ondemand.Due{Clock: clock, Time: int32(len(reads[clock]))}
+	}
+	return func(op int32) (times []ondemand.Due) {
+		if v.Read[op] {
+			return dueOfRead[op : op+1]
+		}
+		for clock, kin := range reads {
+			first := sort.Search(len(kin), func(i int) bool { return p.OnConflict(v, op, kin[i]) })
+			times = append(times, ondemand.Due{Clock: int32(clock), Time: int32(first)})
+		}
+		return times
+	}
+}

@@ -1,0 +1,35 @@
+package leveldef
+
+// This file defines the levels for a model with keys on demand (View.OnDemand). Such a model is one object, and has one
+// order of all operations. Where a level puts a write before the reads of its key, that pair binds only if the two
+// conflict in the order at hand: the write changes a key that the read has read. A listing has read every key.
+
+import (
+	"errors"
+
+	"pinyon/engine/history"
+)
+
+var errKeysOnDemand = errors.New("the level is not defined for a model with keys on demand")
+
+// needsFixedKeys reports whether the level has no meaning unless each operation has one key, whatever the order.
+func (d Definition) needsFixedKeys() bool {
+	if d.withoutHints != nil {
+		return d.withoutHints.needsFixedKeys()
+	}
+	return d.Versions > 1 || d.Missing > 0 && !d.MissingAll || d.Parts != nil ||
+		d.level == safe || d.level == perKeySequential
+}
+
+// hasConflicts reports whether all that real time puts before a read binds only in a conflict.
+func (d Definition) hasConflicts(v *history.View) bool {
+	return v.OnDemand && (d.level == MaxStale || d.level == regular || d.level == RegularSequential)
+}
+
+// HasConflicts reports whether OnConflict can be true for some operations of v.
+func (d Detailed) HasConflicts(v *history.View) bool { return d.hasConflicts(v) }
+
+// OnConflict reports whether the write must come before the read, if the two conflict.
+func (d Detailed) OnConflict(v *history.View, write, read int32) bool {
+	return d.hasConflicts(v) && v.Read[read] && d.inTimeByKeys(v, write, read)
+}
