@@ -51,7 +51,7 @@ func run() error {
 	defer os.RemoveAll(dir)
 	if err := errors.Join(
 		command(".", "go", "build", "-o", dir, "./cmd/pinyon", "./bench/stream").Run(),
-		command("bench/rivals", "go", "build", "-o", dir, ".", "./replicas", "./timeouts").Run(),
+		command("bench/rivals", "go", "build", "-o", dir, ".", "./replicas", "./timeouts", "./wallet").Run(),
 	); err != nil {
 		return err
 	}

@@ -37,6 +37,7 @@ func TestManualHasBenchmarks(t *testing.T) {
 	manual.Generated(t, "bench-custom", parts["custom"])
 	manual.Generated(t, "bench-fault-test", parts["fault-test"])
 	manual.Generated(t, "bench-replicas", parts["replicas"])
+	manual.Generated(t, "bench-wallet", parts["wallet"])
 	manual.Generated(t, "bench-long", parts["long"])
 	manual.Generated(t, "bench-streams", parts["streams"])
 }
@@ -57,6 +58,8 @@ func TestManualHasTheTimesOfTheReadme(t *testing.T) {
 			cell("custom", bank, "typed, with hints")+" with hints, "+cell("custom", bank, "typed")+" without",
 			cell("custom", bank, "Porcupine")) +
 		pair("a custom model behind lagging replicas: 20,000 operations", "replicas", "stock of three products") +
+		pair("a wallet with 200 accounts that loses a transfer: 2,000 operations of 32 clients",
+			"wallet", "32 clients, one lost transfer") +
 		pair("an easy history: 1,000 operations on 100 keys", "built-in", "100 keys, 20 clients, 1,000 operations")
 
 	readme, err := os.ReadFile("README.md")

@@ -91,6 +91,14 @@ var tables = []table{{
 		replicated("stock of three products, a replica stalls", "violation", "-model=stock", "-stall"),
 	},
 }, {
+	name:    "wallet",
+	columns: []string{"Pinyon", "Porcupine"},
+	rows: []row{
+		wallet("8 clients", "consistent", "-clients=8"),
+		wallet("32 clients", "consistent", "-clients=32"),
+		wallet("32 clients, one lost transfer", "violation", "-clients=32", "-lost"),
+	},
+}, {
 	name:       "long",
 	columns:    []string{"time"},
 	showMemory: true,
@@ -169,6 +177,13 @@ func replicated(name, verdict string, flags ...string) row {
 	return row{name: name, verdict: verdict, checks: []check{
 		limited("./replicas", append([]string{"-level=bounded-staleness:t=100ms"}, flags...)...),
 		limited("./replicas", append([]string{"-porcupine"}, flags...)...),
+	}}
+}
+
+func wallet(name, verdict string, flags ...string) row {
+	return row{name: name, verdict: verdict, checks: []check{
+		limited("./wallet", flags...),
+		limited("./wallet", append([]string{"-porcupine"}, flags...)...),
 	}}
 }
 
