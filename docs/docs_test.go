@@ -62,7 +62,7 @@ func TestCodeOfTheDocs(t *testing.T) {
 			"doc.go", "example_test.go", "models/example_test.go", "engine/solver/revisions/revisions_test.go",
 			"internal/recorder/testdata/manual_test.go", "cmd/example_test.go", "harness/simulate/example_test.go",
 			"bench/rivals/jobqueue/pinyon_test.go", "bench/libraries/caches_test.go", "bench/libraries/badger_test.go",
-			"consistency/porcupine/example_test.go", "keys_example_test.go"),
+			"consistency/porcupine/example_test.go"),
 		"yaml": append(append(glob(t, "testdata/oracles-docs/*.yaml"), glob(t, "testdata/levels/*.yaml")...), glob(t, "testdata/models/*.yaml")...),
 		"json": append(glob(t, "testdata/*/*.jsonl"), glob(t, "testdata/examples/*.json")...),
 		"csv":  glob(t, "testdata/examples/*.csv"),

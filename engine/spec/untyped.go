@@ -129,10 +129,9 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 	u := &untyped{
 		name: m.Name, family: m.Family, learns: m.Learns, namesAnomalies: m.NamesAnomalies,
 		state: reflect.TypeOf(m.Unknown).Elem(), ownStates: m.States != nil, slow: m.StepContext != nil,
-		resultFunctions: eraseResults(m),
+		resultFunctions: eraseResults(m), hasLabels: m.hasLabels,
 	}
 	u.like = m.Like
-	u.hasLabels = m.hasLabels
 	u.keyed = eraseKeyed(m)
 	u.unknown = provided[any](m.Unknown != nil, m.Unknown)
 	u.newCursor = func() cursor { return newCursor(m.States) }

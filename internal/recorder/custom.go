@@ -4,6 +4,7 @@ package recorder
 // user's Go types, and is encoded only if a failure must be saved.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"reflect"
@@ -34,7 +35,9 @@ func Custom[S, In, Out any](t TB, m spec.Model[S, In, Out], o []pipeline.Options
 }
 
 // text writes a call without its result, for which nil stands.
-func (m customModel[S, In, Out]) text(in In) string { return govalue.Call[In, Out](in, nil) }
+func (m customModel[S, In, Out]) text(in In) string {
+	return cmp.Or(new(govalue.Labeler).Label("", &in, nil), govalue.Call[In, Out](in, nil))
+}
 
 // check checks h against the model. If the model's results have the type any, it also notes which types the model
 // returns. A violation whose impossible result has another type is then reported as a mistake of the test.
