@@ -544,6 +544,10 @@ func (m *mixture) delegateOperations(all *spec.Subject) {
 		}
 		return all.View.In.At(int(x)), all.View.Out.At(int(x))
 	}
+	all.Label = func(x int32) string {
+		s, at := m.find(x)
+		return s.ShownText(at)
+	}
 	all.CallText = func(x int32) string {
 		s, at := m.find(x)
 		return s.CallText(at)
