@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	"pinyon/engine/history"
 	"pinyon/internal/govalue"
 	"pinyon/internal/ondemand"
 )
@@ -69,6 +68,7 @@ func (k *keyedMachine) service() *ondemand.Service {
 	}
 	k.model.init(initial, k.start, []string{name}, 0)
 	k.built = &ondemand.Service{Table: ondemand.NewTable(k.model.keyed.split(initial), k.model.keyed.identity)}
+	k.built.Recorded = k.recordedResult
 	if k.model.keyed.isLegal != nil {
 		k.stepInGo(k.built)
 	} else {
@@ -120,37 +120,47 @@ func (k *keyedMachine) stepInGo(s *ondemand.Service) {
 		k.chargeForKeys(step, StepWork/3)
 		return k.withoutChangesOfRead(step, values, op)
 	}
-	s.Why = k.whyInGo
-	s.Results = provided(model.result != nil, func(values ondemand.Values, op int32) (computed, recorded string) {
+	s.ReadsMoreThan = func(count int, values ondemand.Values, op int32) bool {
+		step := s.Step(values, op)
+		return step.ReadsAll || len(step.Read) > count
+	}
+	s.Why = k.ownWhy
+	if k.model.why != nil {
+		return
+	}
+	s.Why = func(values ondemand.Values, op int32) (why string) {
 		defer k.blamePanicOn(op)
-		c := k.call(op)
 		step := access.Run(values, func() bool {
-			computed = govalue.Text(model.result(access, c))
+			if model.result != nil {
+				why = "it should have returned " + govalue.Text(model.result(access, k.call(op)))
+			}
 			return false
 		})
-		k.chargeForKeys(step, StepWork+int64(len(computed)))
-		if c.out != nil {
-			recorded = govalue.Text(deref(c.out))
-		}
-		return computed, recorded
-	})
+		k.chargeForKeys(step, StepWork+int64(len(why)))
+		return why
+	}
 }
 
-// whyInGo is Service.Why for a model in Go. The model's own Why gets a state with only the keys that the step reads.
-func (k *keyedMachine) whyInGo(values ondemand.Values, op int32) string {
-	s := k.built
-	if k.model.why == nil {
-		if s.Results == nil {
-			return ""
-		}
-		computed, _ := s.Results(values, op)
-		return "it should have returned " + computed
-	}
-	step := s.Step(values, op)
+// ownWhy calls the Why of a model in Go, with a state that has only the keys that the step reads.
+func (k *keyedMachine) ownWhy(values ondemand.Values, op int32) string {
+	step := k.built.Step(values, op)
 	defer k.blamePanicOn(op)
 	state := k.model.newCursor().state
-	k.model.keyed.join(state, s.ExistingOf(step, values))
+	k.model.keyed.join(state, k.built.ExistingOf(step, values))
 	return k.model.why(state, k.call(op))
+}
+
+// recordedResult is Service.Recorded.
+func (k *keyedMachine) recordedResult(op int32) string {
+	c := k.call(op)
+	if both, isProgram := deref(c.in).(interface{ Recorded() (in, out any) }); isProgram {
+		_, out := both.Recorded()
+		return fmt.Sprint(out)
+	}
+	if c.out == nil {
+		return ""
+	}
+	return govalue.Text(deref(c.out))
 }
 
 // chargeForKeys charges for a step that takes some work besides its keys.
@@ -199,13 +209,8 @@ func (k *keyedMachine) stepInProgram(s *ondemand.Service) {
 		k.chargeForKeys(step, repeatWork)
 		return k.withoutChangesOfRead(step, values, op)
 	}
+	s.ReadsMoreThan = program.ReadsMoreThan
 	s.Why = func(values ondemand.Values, op int32) string { return program.FinalReply(values, op).Why }
-	s.Results = provided(remote.Output != nil, func(values ondemand.Values, op int32) (computed, recorded string) {
-		if out := remote.Output(k.call(op).in); out != history.Absent {
-			recorded = out.Text()
-		}
-		return program.FinalReply(values, op).Result.Text(), recorded
-	})
 	program.Announce = func(questions []ondemand.Question) {
 		var steps []RemoteStep
 		for _, q := range questions {

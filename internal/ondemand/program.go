@@ -121,6 +121,18 @@ func (p *Program) Step(values Values, op int32) *Step {
 	return at.step
 }
 
+// ReadsMoreThan is Service.ReadsMoreThan.
+func (p *Program) ReadsMoreThan(count int, values Values, op int32) bool {
+	p.makeRoom()
+	for {
+		at := p.descend(values, op)
+		if isWide := at.needsAll || len(at.read) > count; isWide || at.step != nil {
+			return isWide
+		}
+		p.remember(at, p.Ask(p.question(values, op, at)))
+	}
+}
+
 // FinalReply returns the reply to the last question of a step.
 func (p *Program) FinalReply(values Values, op int32) Reply {
 	p.makeRoom()

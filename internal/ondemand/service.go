@@ -29,9 +29,11 @@ type Service struct {
 
 	// Step returns the step of an operation, which is valid until the next call of any of these functions.
 	Step func(values Values, op int32) *Step
-	// Results returns the text of the result that the model computes for op, and that of the recorded one. It is nil if
-	// the model only says whether a result is legal.
-	Results func(values Values, op int32) (computed, recorded string)
+	// ReadsMoreThan reports whether the step of op lists the keys, or reads more than so many. It may spare the model
+	// the step itself.
+	ReadsMoreThan func(count int, values Values, op int32) bool
+	// Recorded returns a text with the numbers and strings of the result that op had, in their order.
+	Recorded func(op int32) string
 	// Why says in one clause why op is illegal, or returns "". Call it only where op is illegal.
 	Why func(values Values, op int32) string
 	// Prefetch announces calls of Step. It is nil if the model gains nothing from that.

@@ -168,9 +168,6 @@ func (r *round) tryWrite(i int, op int32) {
 		return
 	}
 	for choice, changes := range r.outcomesOf(w.row(i), op) {
-		if r.guide != nil && int32(choice) != r.guide.choices[op] {
-			continue
-		}
 		r.candidate = append(r.candidate[:0], w.row(i)...)
 		r.candidate[column] = 1
 		changed := bitOf(op)
@@ -273,7 +270,7 @@ func (r *round) preferenceOf(v variable) preference {
 		return neither
 	case r.isEager(v):
 		return morePlaced
-	case r.Pending[v] && r.guide == nil: // a guide makes other operations need the pending ones
+	case r.Pending[v]:
 		return fewerPlaced
 	}
 	return neither

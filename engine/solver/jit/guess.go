@@ -2,257 +2,192 @@ package jit
 
 // This file looks for a configuration in which a listing fits, without joining the factors.
 //
-// A configuration is a row of each factor. The search begins with the likeliest rows. If the model shows what the listing
-// should have returned, it changes one factor at a time, and keeps each change that brings this closer to the recorded
-// result. It also tries a few of the next likeliest combinations. It does so whenever rows are about to be dropped, from
-// the beginning of the listing to its end. Once the listing fits, only the rows with those values of its keys are kept.
+// Such a configuration, or cut, is a row of each factor. The search begins with the likeliest rows. If the model says what
+// the listing should have returned, it changes one factor at a time, and keeps each change that brings this closer to the
+// recorded result. It also tries some of the next likeliest combinations. It does so whenever a row that may fit is
+// about to be dropped, and at the end of the listing. Once the listing fits, only the rows that fit it are kept.
 
 import (
 	"slices"
-	"strings"
 
 	"pinyon/internal/algo"
 )
 
 // guesser is the part of a round that places the guessed listings.
 type guesser struct {
-	trials      []*trial // of those that are open and not placed
-	lastGuessed *trial
-	beginnings  int    // how often an operation has begun, which may add rows
-	valuesHash  uint64 // adds up hashOf for the keys, by variableState.value
+	trials     []*trial // of those that are open and not placed
+	valuesHash uint64   // adds up hashOf for the keys, by variableState.value
+	// lastGuess is the listing that was placed last. narrowedBy has the last one that has dropped a value of each key.
+	lastGuess  int32
+	narrowedBy map[variable]int32
+}
+
+// fit says where a listing has fit.
+type fit struct {
+	values map[variable]int32 // of the keys that were in doubt
+	at     moment             // 0 if it has not fit
 }
 
 // trial is the search for one listing.
 type trial struct {
 	op       int32
-	wanted   map[variable]int32 // the values of the closest configuration so far
-	triedAt  int                // guesser.beginnings at the last search
-	fitAt    moment             // when the listing has fit, or 0
-	recorded map[string]int     // see piecesOf
-	// distances has the configurations that were tried, by their hashes. rejected has the options that led no closer.
-	distances map[uint64]int
+	recorded *result
+	lastFit  fit
+	triedAt  moment // the last end before which it has been sought
+	// distances has the cuts that were tried, by their hashes. rejected has the identities of options that were wrong.
+	distances map[uint64]distance
 	rejected  map[uint64]bool
 }
 
-// option is a row of a factor. It stands for all rows with the same values of the keys.
-type option struct {
-	factor *factor
-	row    []int32
-	hash   uint64 // what its keys add to valuesHash
-	cost   int    // low if it is likely
-	placed int
-}
+// cut has an option for each factor, in the order of round.factors.
+type cut []option
 
-func hashOf(v variable, value int32) uint64 {
-	return uint64(mix(v^int32(mix(value))))<<32 | uint64(mix(value+int32(mix(^v))))
-}
-
-// setValue sets the value of a variable that has no owner.
-func (r *round) setValue(v variable, value int32) {
-	if old := r.variables[v].value; r.hasPassed && r.isKey(v) && old != value {
-		r.valuesHash += hashOf(v, value) - hashOf(v, old)
+// with returns a copy of c that has other options for some factors.
+func (c cut) with(options ...option) cut {
+	changed := slices.Clone(c)
+	for _, o := range options {
+		changed[o.factor.index] = o
 	}
-	r.variables[v].value = value
+	return changed
 }
 
-func (r *round) startGuessing(op int32) {
-	t := &trial{op: op, wanted: map[variable]int32{}, distances: map[uint64]int{}, rejected: map[uint64]bool{}}
-	if earlier := r.cuts[op]; earlier != nil {
-		t.wanted = earlier.wanted
-		t.fitAt = earlier.fitAt
-		delete(r.cuts, op) // if it does not fit there again, the next round starts afresh
-	}
-	r.trials = append(r.trials, t)
-}
-
-// mustGuessBefore reports whether guessBefore has anything to do before an end.
-func (r *round) mustGuessBefore(e event) bool {
-	mayFitNow := func(t *trial) bool { return r.mayFitBefore(t, e) }
-	return r.variables[e.op].owner != nil && slices.ContainsFunc(r.trials, mayFitNow) || r.lastChance(e) >= 0
-}
-
-// mayFitBefore reports whether it is worth a search for the listing of t before an end.
-func (r *round) mayFitBefore(t *trial, e event) bool {
-	// A listing that stands before an overdue write would most likely miss it.
-	earliest := min(max(r.due[t.op]+1, t.fitAt), r.ends[t.op])
-	return t.triedAt != r.beginnings && e.at >= earliest
-}
-
-// lastChance returns the index of a trial whose listing cannot be placed after an event, or -1.
-func (r *round) lastChance(e event) int {
-	return slices.IndexFunc(r.trials, func(t *trial) bool { return r.ends[t.op] <= e.at })
-}
-
-// guessBefore places a listing if one fits, or else leaves out one whose time is up. It reports false if it has to stop.
-func (r *round) guessBefore(e event) bool {
-	var best []option
-	var bestTrial *trial
-	for _, t := range r.trials {
-		if !r.mayFitBefore(t, e) {
-			continue
-		}
-		cut, fits := r.findCut(t)
-		if r.mustStop() {
-			return false
-		}
-		t.triedAt = r.beginnings
-		// The listings must be placed in the order of their configurations.
-		if fits && (bestTrial == nil || placedBy(cut) < placedBy(best)) {
-			best = cut
-			bestTrial = t
-		}
-	}
-	if bestTrial != nil {
-		bestTrial.fitAt = e.at
-		r.commit(bestTrial, best)
-		return true
-	}
-	if i := r.lastChance(e); i >= 0 {
-		op := r.trials[i].op
-		r.trials = slices.Delete(r.trials, i, i+1)
-		r.leaveOut(op)
-		r.suspend(op)
-		r.toBegin = append(r.toBegin, op)
-	}
-	return true
-}
-
-func placedBy(cut []option) (count int) {
-	for _, o := range cut {
-		count += o.placed
+func (c cut) placedWrites() (count int) {
+	for _, o := range c {
+		count += o.placedWrites
 	}
 	return count
 }
 
-// findCut returns an option for each factor, and whether the listing fits the configuration that they make.
-func (r *round) findCut(t *trial) (cut []option, fits bool) {
-	var others []option // the less likely options, with the cost that each adds
-	indexOf := map[*factor]int{}
-	for _, earlier := range r.needs[t.op] {
-		if state := &r.variables[earlier]; state.owner == nil && state.value == 0 {
-			return nil, false
-		}
+func (r *round) startGuessing(op int32) {
+	t := &trial{
+		op: op, recorded: parseResult(r.Keys.Recorded(op)), lastFit: r.lastFits[op],
+		distances: map[uint64]distance{}, rejected: map[uint64]bool{},
 	}
-	for _, f := range r.factors {
-		options := r.optionsOf(f, t)
-		if len(options) == 0 {
-			return nil, false
-		}
-		indexOf[f] = len(cut)
-		cut = append(cut, options[0])
-		for _, o := range options[1:] {
-			o.cost -= options[0].cost
-			others = append(others, o)
-		}
-	}
-	algo.SortStableFunc(others, func(a, b option) int { return a.cost - b.cost })
-	with := func(changes ...option) []option {
-		changed := slices.Clone(cut)
-		for _, o := range changes {
-			changed[indexOf[o.factor]] = o
-		}
-		return changed
-	}
-	distance := r.distance(t, cut)
-	for _, o := range others {
-		if distance == 0 || distance == unknownDistance || r.mustStop() {
-			break
-		}
-		if t.rejected[o.identity(r)] {
+	delete(r.lastFits, op) // if it does not fit there again, the next round starts afresh
+	r.trials = append(r.trials, t)
+	r.ops[op].role = guessed
+}
+
+// guessBefore takes one step with the listings that an end concerns. It reports false if there is nothing left to do
+// before that end.
+//
+// A listing is placed as late as its cut allows, since another listing that has yet to begin may have to come first.
+func (r *round) guessBefore(e event) bool {
+	for i, t := range r.trials {
+		isLastChance := r.ends[t.op] <= e.at
+		if !isLastChance && (t.triedAt == e.at || !r.mayLoseCut(t, e)) {
 			continue
 		}
-		if closer := r.distance(t, with(o)); closer < distance {
-			t.rejected[cut[indexOf[o.factor]].identity(r)] = true
-			cut = with(o)
-			distance = closer
-		} else {
-			t.rejected[o.identity(r)] = true
+		c, fits := r.findCut(t)
+		switch {
+		case r.mustStop():
+		case fits && (isLastChance || r.isLost(c[r.variables[e.op].owner.index], e.op)):
+			r.placeFirst(t, c, e)
+		case isLastChance:
+			r.trials = slices.Delete(r.trials, i, i+1)
+			r.leaveOut(t.op)
+			r.beginAgain(t.op)
+		default:
+			t.triedAt = e.at
+		}
+		return true
+	}
+	return false
+}
+
+// mayLoseCut reports whether an end drops a row in which the listing may fit.
+func (r *round) mayLoseCut(t *trial, e event) bool {
+	f := r.variables[e.op].owner
+	// A listing that stands before an overdue write would most likely miss it.
+	if f == nil || e.at <= r.due[t.op] || e.at < t.lastFit.at {
+		return false
+	}
+	options := r.optionsOf(f, t)
+	if t.lastFit.values != nil {
+		options = options[:min(1, len(options))]
+	}
+	return slices.ContainsFunc(options, func(o option) bool { return r.isWorthTrying(t, o) && r.isLost(o, e.op) })
+}
+
+func (r *round) isWorthTrying(t *trial, o option) bool {
+	return !t.rejected[o.identity] && (!o.isRefuted || r.guesses > 0)
+}
+
+// isLost reports whether an option cannot wait until after the end of op, which is in its factor.
+func (r *round) isLost(o option, op int32) bool {
+	for i := range o.factor.count {
+		row := o.factor.row(i)
+		if row[r.variables[op].column] == 1 && r.identityOf(o.factor, row) == o.identity {
+			return false
 		}
 	}
-	if distance != unknownDistance {
-		t.want(r, cut)
+	return true
+}
+
+// placeFirst places the listing of t at its cut, or else another one whose cut comes earlier.
+func (r *round) placeFirst(t *trial, c cut, before event) {
+	for _, other := range r.trials {
+		if other == t || before.at <= r.due[other.op] {
+			continue
+		}
+		if earlier, fits := r.findCut(other); fits && earlier.placedWrites() < c.placedWrites() {
+			t = other
+			c = earlier
+		}
 	}
-	if distance == 0 {
-		return cut, true
+	r.lastFits[t.op] = fit{values: t.lastFit.values, at: before.at}
+	r.place(t, c)
+}
+
+// findCut looks for a cut in which a listing fits.
+func (r *round) findCut(t *trial) (c cut, fits bool) {
+	c, others, isPossible := r.likeliestCut(t)
+	if !isPossible {
+		return nil, false
 	}
-	for changes := range likeliestSubsets(others, r.guesses-1) {
-		if r.mustStop() {
+	best := r.distance(t, c)
+	for _, o := range others {
+		if best.fits || !best.isKnown || r.mustStop() {
 			break
 		}
-		if r.distance(t, with(changes...)) == 0 {
-			t.want(r, with(changes...))
-			return with(changes...), true
+		if !r.isWorthTrying(t, o) {
+			continue
+		}
+		d := r.distance(t, c.with(o))
+		// More wrong words speak against an option whatever the other factors do. A sum that is off does not.
+		t.rejected[o.identity] = d.isKnown && d.words > best.words
+		if d.isLess(best) {
+			t.rejected[c[o.factor.index].identity] = d.words < best.words
+			c = c.with(o)
+			best = d
 		}
 	}
-	return nil, false
-}
-
-// identity is the same for options that give the same values to the same keys.
-func (o option) identity(r *round) (hash uint64) {
-	for column, v := range o.factor.columns {
-		if r.isKey(v) {
-			hash += hashOf(v, o.row[column])
+	for changes := range likeliestSubsets(others, r.guesses) {
+		if best.fits || r.mustStop() {
+			break
+		}
+		if d := r.distance(t, c.with(changes...)); d.fits {
+			c = c.with(changes...)
+			best = d
 		}
 	}
-	return hash
+	if best.fits {
+		t.lastFit.values = r.valuesOf(c)
+	}
+	return c, best.fits
 }
 
-// want makes the values of a cut the ones that later searches begin with.
-func (t *trial) want(r *round, cut []option) {
-	for _, o := range cut {
+// valuesOf returns the values that a cut gives to the keys.
+func (r *round) valuesOf(c cut) map[variable]int32 {
+	values := map[variable]int32{}
+	for _, o := range c {
 		for column, v := range o.factor.columns {
 			if r.isKey(v) {
-				t.wanted[v] = o.row[column]
+				values[v] = o.row[column]
 			}
 		}
 	}
-}
-
-// The costs of a row. A write is the likelier to have taken effect, the more of its interval has passed.
-const (
-	costOfWholeInterval = 100
-	costOfUnwantedValue = 1000
-)
-
-// optionsOf returns the options of f that have all that the listing needs, the likeliest first.
-func (r *round) optionsOf(f *factor, t *trial) (options []option) {
-	indexOf := map[uint64]int{}
-	for i := range f.count {
-		o := option{factor: f, row: f.row(i)}
-		if !r.hasNeeds(f, o.row, t.op) {
-			continue
-		}
-		for column, v := range f.columns {
-			value := o.row[column]
-			switch wanted, isWanted := t.wanted[v]; {
-			case r.isKey(v):
-				o.hash += hashOf(v, value) - hashOf(v, r.variables[v].value)
-				if isWanted && wanted != value {
-					o.cost += costOfUnwantedValue
-				}
-			case !r.isCompletedRead(v):
-				elapsed := int(costOfWholeInterval * int64(r.now-r.begins[v]) / int64(r.ends[v]-r.begins[v]))
-				o.cost += int(value) * (costOfWholeInterval - 2*elapsed)
-				o.placed += int(value)
-			}
-		}
-		if earlier, isListed := indexOf[o.hash]; !isListed {
-			indexOf[o.hash] = len(options)
-			options = append(options, o)
-		} else if o.cost < options[earlier].cost {
-			options[earlier] = o
-		}
-	}
-	r.cellsHandled += 8 * int64(len(f.cells))
-	algo.SortStableFunc(options, func(a, b option) int { return a.cost - b.cost })
-	return options
-}
-
-// hasNeeds reports whether a row of f has placed those operations of f that op needs.
-func (r *round) hasNeeds(f *factor, row []int32, op int32) bool {
-	return algo.All(r.needs[op], func(earlier int32) bool {
-		return r.variables[earlier].owner != f || row[r.variables[earlier].column] == 1
-	})
+	return values
 }
 
 // likeliestSubsets yields up to so many subsets of options, which are sorted by cost, in the order of their total costs.
@@ -283,91 +218,76 @@ func likeliestSubsets(options []option, count int) func(yield func([]option) boo
 	}
 }
 
-// unknownDistance is that of a configuration in which the listing does not fit, if the model says no more.
-const unknownDistance = 1 << 30
-
-// distance returns 0 if the listing fits the configuration of a cut, and otherwise how much its result is off.
-func (r *round) distance(t *trial, cut []option) int {
+// distance returns how much the result of a listing is off at a cut.
+func (r *round) distance(t *trial, c cut) distance {
 	hash := r.valuesHash
-	rowOf := map[*factor][]int32{}
-	for _, o := range cut {
-		hash += o.hash
-		rowOf[o.factor] = o.row
+	for _, o := range c {
+		hash += o.addedHash
 	}
+	r.cellsHandled += int64(len(c))
 	if known, isKnown := t.distances[hash]; isKnown {
 		return known
 	}
 	values := func(key int32) int32 {
 		state := &r.variables[r.keyVariable(key)]
 		if state.owner != nil {
-			return rowOf[state.owner][state.column]
+			return c[state.owner.index].row[state.column]
 		}
 		return state.value
 	}
 	r.stepsTaken++
-	distance := 0
-	if len(r.Keys.Step(values, t.op).Next) == 0 {
-		distance = unknownDistance
-		if r.Keys.Results != nil {
-			distance = 1 + t.differences(r.Keys.Results(values, t.op))
+	d := distance{fits: len(r.Keys.Step(values, t.op).Next) > 0}
+	if !d.fits {
+		d = t.recorded.distanceTo(r.Keys.Why(values, t.op))
+	}
+	t.distances[hash] = d
+	return d
+}
+
+// place puts a listing at a cut. The writes that are still open then begin again, from the rows that are left.
+func (r *round) place(t *trial, c cut) {
+	kept := make([]map[uint64]bool, len(c))
+	for i, chosen := range c {
+		kept[i] = map[uint64]bool{chosen.identity: true}
+		if !chosen.departs {
+			continue
+		}
+		// The guide does not say where this factor must go, so it keeps every option that the listing allows.
+		for _, o := range r.optionsOf(chosen.factor, t) {
+			if !o.isRefuted && r.distance(t, c.with(o)).fits {
+				kept[i][o.identity] = true
+			}
 		}
 	}
-	t.distances[hash] = distance
-	return distance
-}
-
-// differences counts the pieces that only one of two results has.
-func (t *trial) differences(computed, recorded string) (count int) {
-	if t.recorded == nil {
-		t.recorded = piecesOf(recorded)
-	}
-	pieces := piecesOf(computed)
-	for piece, times := range t.recorded {
-		count += max(0, times-pieces[piece])
-	}
-	for piece, times := range pieces {
-		count += max(0, times-t.recorded[piece])
-	}
-	return count
-}
-
-// piecesOf counts how often each item occurs in the text of a result, alone and together with the item before it.
-func piecesOf(text string) map[string]int {
-	pieces := map[string]int{}
-	previous := 0
-	for start := 0; start < len(text); {
-		length := strings.IndexAny(text[start:], ", ")
-		if length < 0 {
-			length = len(text) - start
-		}
-		pieces[text[start:start+length]]++
-		pieces[text[previous:start+length]]++
-		previous = start
-		start += length + 1
-	}
-	return pieces
-}
-
-// commit places a listing at a cut. The writes that are still open then begin again, from the rows that are left.
-func (r *round) commit(t *trial, cut []option) {
-	for _, o := range cut {
-		f := o.factor
+	for i, chosen := range c {
+		f := chosen.factor
 		for _, v := range f.columns {
-			if !r.isKey(v) && !r.isEager(v) && r.ops[v].phase == open && v != t.op {
-				r.suspend(v)
-				r.toBegin = append(r.toBegin, v)
+			if r.isKey(v) {
+				r.narrowedBy[v] = t.op
+			} else if !r.isEager(v) && r.ops[v].phase == open {
+				r.beginAgain(v)
 			}
 		}
 		r.load(f)
-		r.keepRows(func(row []int32) bool {
-			return r.hasNeeds(f, row, t.op) && option{factor: f, row: row}.identity(r) == o.identity(r)
-		})
+		r.keepRows(func(row []int32) bool { return r.hasNeeds(f, row, t.op) && kept[i][r.identityOf(f, row)] })
 		r.settle()
 	}
 	r.trials = slices.DeleteFunc(r.trials, func(other *trial) bool { return other == t })
-	r.lastGuessed = t
-	r.cuts[t.op] = &trial{wanted: t.wanted, fitAt: t.fitAt}
+	r.lastGuess = t.op
 	r.ops[t.op].role = fitted
-	r.suspend(t.op)
-	r.toBegin = append(r.toBegin, t.op)
+	r.beginAgain(t.op)
+}
+
+// lastGuessBefore returns the listing that is likeliest to have led to the dead end at op.
+func (r *round) lastGuessBefore(op int32) int32 {
+	blamed := int32(-1)
+	for _, v := range r.ops[op].touched.list {
+		if listing, isNarrowed := r.narrowedBy[v]; isNarrowed && (blamed < 0 || r.begins[listing] > r.begins[blamed]) {
+			blamed = listing
+		}
+	}
+	if blamed < 0 || r.hard[blamed] {
+		return r.lastGuess
+	}
+	return blamed
 }

@@ -3,106 +3,84 @@ package jit
 // This file keeps listings, which are the reads of very many keys, from joining all factors.
 //
 // To leave out a read can hide a violation, but cannot cause one. So the first round leaves out every listing. If it
-// passes, further rounds look for a pass with the listings, in this cycle:
+// passes, two kinds of rounds take turns:
 //
-//  1. A guided round keeps the order that the last round has found between operations that share a key. It places each
-//     listing at the first configuration in which it finds it to fit (guess.go). That cannot lead to a dead end, but the
-//     order may leave no room for some listings, which are then called hard.
-//  2. A free round allows any order, and guesses only the hard listings, which evidently say something about it.
-//  3. Another guided round follows that order.
-//  4. A complete round joins the hard listings like any other operation, and so can prove a violation. It leaves out
-//     those that need too many rows.
+//   - A guided round looks for a pass. It places each listing at the first configuration in which it finds it to fit
+//     (guess.go), and keeps as close as it can to the order that the last round has found. A listing that fits nowhere, or
+//     that leads to a dead end, is called hard.
+//   - A complete round joins the hard listings like any other operation, and so can prove a violation. It leaves out the
+//     others, and those that need too many rows.
 //
-// Each cycle allows more guesses and more rows, so that in the end no listing is left out.
+// Each turn allows more guesses and more rows, so that in the end no listing is left out.
 
-import "slices"
+import (
+	"slices"
+)
 
 // maxKeysOfPlainRead is the most keys that a read can have without being a listing.
 const maxKeysOfPlainRead = 32
 
-// stage is the place of a round in that cycle.
-type stage uint8
-
-const (
-	complete stage = iota
-	firstGuided
-	free
-	secondGuided
-)
-
 // plan says how a round treats the listings.
 type plan struct {
-	stage         stage
-	guide         *guide // nil unless the round is guided
+	guide         *guide // nil in a complete round
 	maxJoinedRows int64
 	guesses       int // how many combinations of rows are tried blindly at each moment
-	// omitted has the listings that the round has left out so far.
-	omitted []int32
-	// joinedListings has those that it has joined, and may still have open.
-	joinedListings []int32
-	hasOverflowed  bool // a joined listing has needed more than maxJoinedRows
+
+	// omitted has the listings that the round has left out so far, and joinedListings the latest that it has joined.
+	omitted, joinedListings []int32
+	hasOverflowed           bool // one of those has needed more than maxJoinedRows
 }
 
-// listings is what the rounds of a Product have learned about them.
+// listings is what the rounds of a Product have learned about them, by operation.
 type listings struct {
-	hasPassed bool             // the first round is over
-	isWide    map[int32]bool   // by operation
-	hard      map[int32]bool   // true if the last complete round could join it
-	cuts      map[int32]*trial // where each has fit last
+	hasPassed bool // the first round is over
+	isWide    map[int32]bool
+	hard      map[int32]bool // true if the last complete round could join it
+	lastFits  map[int32]fit
 }
 
 func (p *Product) firstPlan() plan {
-	p.listings = listings{isWide: map[int32]bool{}, hard: map[int32]bool{}, cuts: map[int32]*trial{}}
-	return plan{maxJoinedRows: 256, guesses: 1}
+	p.listings = listings{isWide: map[int32]bool{}, hard: map[int32]bool{}, lastFits: map[int32]fit{}}
+	return plan{maxJoinedRows: 256}
 }
 
 // planAfter returns the plan for the round that follows r.
 func (p *Product) planAfter(r *round) plan {
 	const growth = 4
 	p.hasPassed = true
-	for op := range p.hard {
-		p.hard[op] = p.hard[op] || r.stage == complete
+	if r.guide == nil {
+		for op := range p.hard {
+			p.hard[op] = r.ops[op].role == joined
+		}
+		return plan{guide: r.newGuide(), maxJoinedRows: r.maxJoinedRows, guesses: r.guesses}
 	}
 	for _, op := range r.omitted {
-		if _, isHard := p.hard[op]; isHard || r.guide != nil {
-			p.hard[op] = false
-		}
+		p.hard[op] = false
 	}
-	next := plan{stage: r.stage + 1, maxJoinedRows: r.maxJoinedRows, guesses: r.guesses}
-	switch {
-	case r.isStuck || r.stage == secondGuided:
-		next.stage = complete
-		next.maxJoinedRows = min(growth*next.maxJoinedRows, tooManyRows)
-		next.guesses = min(growth*next.guesses, tooManyRows)
-		if r.isStuck && r.lastGuessed != nil {
-			p.hard[r.lastGuessed.op] = false
-		}
-	case next.stage != free:
-		next.guide = r.newGuide()
+	if r.isStuck {
+		p.hard[r.lastGuessBefore(r.events[r.nextEvent].op)] = false
 	}
-	return next
+	return plan{
+		maxJoinedRows: min(growth*r.maxJoinedRows, tooManyRows),
+		guesses:       min(growth*(r.guesses+1), tooManyRows),
+	}
 }
 
 // isListing reports whether a read, which is about to begin, has very many keys.
 func (r *round) isListing(read int32) bool {
-	if !r.hasPassed {
-		step := r.Keys.Step(r.lookedUp, read)
-		if step.ReadsAll || len(step.Read) > maxKeysOfPlainRead {
-			r.isWide[read] = true
-		}
+	if !r.hasPassed && r.Keys.ReadsMoreThan(maxKeysOfPlainRead, r.lookedUp, read) {
+		r.isWide[read] = true
 	}
 	return r.isWide[read]
 }
 
 // admitListing gives a listing its role in the round.
 func (r *round) admitListing(op int32) {
-	wasJoined, isHard := r.hard[op]
-	switch {
-	case wasJoined || isHard && r.stage == complete:
+	switch wasJoined, isHard := r.hard[op]; {
+	case wasJoined || isHard && r.guide == nil:
 		r.joinedListings = slices.DeleteFunc(r.joinedListings, func(x int32) bool { return r.ops[x].phase == ended })
 		r.joinedListings = append(r.joinedListings, op)
-	case r.guide != nil || isHard:
-		r.ops[op].role = guessed
+	case r.guide != nil:
 		r.startGuessing(op)
 	default:
 		r.leaveOut(op)
@@ -122,72 +100,97 @@ func (r *round) leaveOutJoinedListings() bool {
 	}
 	r.hasOverflowed = false
 	for _, op := range r.joinedListings {
-		if r.ops[op].phase == ended {
-			continue
-		}
-		r.leaveOut(op)
-		r.suspend(op)
-		if !slices.Contains(r.toBegin, op) {
-			r.toBegin = append(r.toBegin, op)
+		if r.ops[op].phase != ended {
+			r.leaveOut(op)
+			r.beginAgain(op)
 		}
 	}
 	r.joinedListings = nil
 	return true
 }
 
-// guide makes a round follow the order of an earlier one, wherever two operations share a key that one of them changes.
+// guide is a linearization of all but some listings. A configuration that agrees with it can lead to no dead end.
 type guide struct {
-	timeline *timeline
-	choices  []int32 // by operation; withdrawn for one that the order does not have
+	// needs has, by operation, those that share a key with it and come first, unless they end before it begins.
+	needs    [][]int32
+	isPlaced []bool // by operation
+	// versions has the changes of each key in order, from the last one whose write has ended in the guided round.
+	versions map[int32][]version
 }
+
+type version struct{ write, value int32 }
 
 // newGuide returns the guide for the order of r, which has passed.
 func (r *round) newGuide() *guide {
-	t := *r.hardOrder
-	t.needs = slices.Clone(t.needs)
-	g := &guide{timeline: &t, choices: slices.Repeat([]int32{withdrawn}, len(r.ops))}
-	// By key: its value, its last write, and the operations that have read that value.
-	values := map[int32]int32{}
-	lastWrite := map[int32]int32{}
-	readers := map[int32][]int32{}
-	valueOf := func(key int32) int32 {
-		if value, isChanged := values[key]; isChanged {
-			return value
+	g := &guide{needs: make([][]int32, len(r.ops)), isPlaced: make([]bool, len(r.ops)), versions: map[int32][]version{}}
+	latest := func(key int32) version {
+		if versions := g.versions[key]; versions != nil {
+			return versions[len(versions)-1]
 		}
-		return r.Keys.Initial(key)
+		return version{write: -1, value: r.Keys.Initial(key)}
 	}
+	readers := map[int32][]int32{} // of the latest version of each key
 	for _, one := range r.placements() {
 		op := one.op
-		g.choices[op] = one.choice
+		g.isPlaced[op] = true
 		if r.isWide[op] {
 			continue
 		}
-		step := r.Keys.Step(valueOf, op)
-		changes := step.Next[one.choice]
+		var earlier []int32
+		step := r.Keys.Step(func(key int32) int32 { return latest(key).value }, op)
 		for _, key := range step.Read {
-			if write, isWritten := lastWrite[key]; isWritten {
-				t.addNeeds(op, write)
-			}
+			earlier = append(earlier, latest(key).write)
 			readers[key] = append(readers[key], op)
 		}
-		for _, c := range changes {
-			if write, isWritten := lastWrite[c.Key]; isWritten {
-				t.addNeeds(op, write)
-			}
-			t.addNeeds(op, readers[c.Key]...)
+		for _, c := range step.Next[one.choice] {
+			earlier = append(earlier, latest(c.Key).write)
+			earlier = append(earlier, readers[c.Key]...)
 			delete(readers, c.Key)
-			lastWrite[c.Key] = op
-			values[c.Key] = c.Value
+			if g.versions[c.Key] == nil {
+				g.versions[c.Key] = []version{latest(c.Key)}
+			}
+			g.versions[c.Key] = append(g.versions[c.Key], version{write: op, value: c.Value})
 		}
+		g.needs[op] = slices.DeleteFunc(earlier, func(x int32) bool { return x < 0 || r.ends[x] < r.begins[op] })
 	}
 	return g
 }
 
-// addNeeds puts some operations before op, unless they end before it begins anyway.
-func (t *timeline) addNeeds(op int32, earlier ...int32) {
-	for _, x := range earlier {
-		if x != op && t.ends[x] > t.begins[op] && !slices.Contains(t.needs[op], x) {
-			t.needs[op] = append(slices.Clip(t.needs[op]), x)
+// departures counts the columns in which a row of f disagrees with the guide.
+func (r *round) departures(f *factor, row []int32) (count int) {
+	isMissing := func(op int32) bool {
+		state := &r.variables[op]
+		if state.owner == f {
+			return row[state.column] == 0
+		}
+		return state.owner == nil && state.value == 0 && r.ops[op].phase != ended
+	}
+	for column, v := range f.columns {
+		agrees := true
+		if r.isKey(v) {
+			agrees = row[column] == r.guidedValue(v-r.firstKey, isMissing)
+		} else if row[column] == 1 && !r.isEager(v) {
+			agrees = r.guide.isPlaced[v] && !slices.ContainsFunc(r.guide.needs[v], isMissing)
+		}
+		if !agrees {
+			count++
 		}
 	}
+	return count
+}
+
+// guidedValue returns the value that a key has in the guide, just before the first of its writes that is missing.
+func (r *round) guidedValue(key int32, isMissing func(write int32) bool) int32 {
+	versions := r.guide.versions[key]
+	if versions == nil {
+		return r.Keys.Initial(key)
+	}
+	for len(versions) > 1 && r.ops[versions[1].write].phase == ended {
+		versions = versions[1:]
+	}
+	r.guide.versions[key] = versions
+	for len(versions) > 1 && !isMissing(versions[1].write) {
+		versions = versions[1:]
+	}
+	return versions[0].value
 }

@@ -25,7 +25,7 @@ type Decider interface {
 // Product is the work on a Problem with Keys. It can be continued after a pause, but not after a panic of the model.
 type Product struct {
 	Problem
-	hardOrder *timeline // nil until Decide has made it
+	*timeline // nil until Decide has made it
 	current   *round
 	listings
 
@@ -45,19 +45,19 @@ func (p *Product) mustStop() bool { return p.pause() }
 // Decide implements Decider.
 func (p *Product) Decide(pause func() bool) spec.Kind {
 	p.pause = pause
-	if p.hardOrder == nil {
-		p.hardOrder = newTimeline(&p.Problem, func(pairs int) bool {
+	if p.timeline == nil {
+		p.timeline = newTimeline(&p.Problem, func(pairs int) bool {
 			p.cellsHandled += cellsPerPair * int64(pairs)
 			return pause()
 		})
-		if p.hardOrder == nil {
+		if p.timeline == nil {
 			return spec.Unknown
 		}
 		p.current = p.newRound(p.firstPlan())
 	}
 	for p.current.run() {
 		switch r := p.current; {
-		case r.isStuck && r.stage == complete:
+		case r.isStuck && r.guide == nil:
 			return spec.Violation
 		case !r.isStuck && len(r.omitted) == 0:
 			return spec.Consistent

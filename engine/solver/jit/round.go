@@ -40,7 +40,6 @@ type opState struct {
 // round is one pass through the timeline.
 type round struct {
 	*Product
-	*timeline // that of the Product, perhaps with the edges of a guide
 	plan
 	nextEvent int
 	now       moment
@@ -66,12 +65,10 @@ type round struct {
 func (p *Product) newRound(plan plan) *round {
 	n := len(p.In)
 	r := &round{
-		Product: p, timeline: p.hardOrder, plan: plan,
+		Product: p, plan: plan,
 		ops: make([]opState, n), variables: make([]variableState, n), firstKey: variable(n),
 	}
-	if plan.guide != nil {
-		r.timeline = plan.guide.timeline
-	}
+	r.narrowedBy = map[variable]int32{}
 	r.lookedUp = func(key int32) int32 { return r.valueIn(r.looked, r.keyVariable(key)) }
 	return r
 }
@@ -110,19 +107,15 @@ func (r *round) advance() bool {
 		r.nextEvent++
 		return true
 	}
-	if r.mustGuessBefore(e) {
-		return r.guessBefore(e)
+	if !r.guessBefore(e) {
+		r.now = e.at
+		r.end(e.op)
 	}
-	r.now = e.at
-	r.end(e.op)
 	return true
 }
 
 // admit decides how to treat an operation whose interval begins.
 func (r *round) admit(op int32) {
-	if r.guide != nil && r.Pending[op] && r.guide.choices[op] == withdrawn {
-		return
-	}
 	if r.Pending[op] && (r.Keys.Deadlines != nil || len(r.excludes[op]) > 0) {
 		r.hasMetDeadline = true
 	}
@@ -140,7 +133,6 @@ func (r *round) begin(op int32) bool {
 		return false
 	}
 	r.settle()
-	r.beginnings++
 	return true
 }
 
@@ -150,13 +142,21 @@ func (r *round) suspend(op int32) {
 	r.ops[op].touched = variableSet{}
 }
 
+// beginAgain makes op begin again before the next event.
+func (r *round) beginAgain(op int32) {
+	r.suspend(op)
+	if !slices.Contains(r.toBegin, op) {
+		r.toBegin = append(r.toBegin, op)
+	}
+}
+
 // end keeps only the configurations that have placed op, unless it is pending.
 func (r *round) end(op int32) {
 	owner := r.variables[op].owner
 	switch {
 	case owner == nil:
 		r.isStuck = r.variables[op].value == 0 && !r.Pending[op]
-	case r.Pending[op] && r.guide == nil:
+	case r.Pending[op]:
 		r.load(owner)
 		r.forget(op)
 	default:
