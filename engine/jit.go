@@ -46,6 +46,8 @@ const (
 	// headStartStages more. So one that is stuck early costs little.
 	statesPerStage  = 32
 	headStartStages = 100
+	// usualStepsPerStage is more than a product needs unless its factors grow large.
+	usualStepsPerStage = 8
 	// maxKeptConfigurations limits those that an explanation lists.
 	maxKeptConfigurations = 1000
 )
@@ -61,7 +63,12 @@ func (j *job) leadsWithJIT() bool {
 }
 
 // startsWithLateReads reports whether the strategy "late-reads" applies.
-func (j *job) startsWithLateReads() bool { return !j.mayUseJIT() && j.leadsWithJIT() }
+func (j *job) startsWithLateReads() bool {
+	if j.hasKeysOnDemand() { // "configurations" has had its turn, and any other search would multiply the keys
+		return j.mayAssumeLimits()
+	}
+	return !j.hasExpiry() && j.leadsWithJIT()
+}
 
 // byLateReads is that strategy. Without limits, it would try every pending write in every later configuration.
 func (j *job) byLateReads() (plan.Outcome, error) {
@@ -92,7 +99,17 @@ func earnedStates(s jit.Decider, effort int64) int64 {
 // byJIT is the strategy "configurations".
 func (j *job) byJIT() (plan.Outcome, error) {
 	s := j.newJIT(j.expiry(), false /* isAssumed */)
-	o := j.continueJIT(s, func() bool { return j.Budget.Spent(j.statesOf(s), 0) })
+	// A product that keeps more and more pending writes open still gets ahead, and so would keep its turn. But it gets
+	// ever slower, and a pass is much cheaper under a short limit.
+	mayYield := j.hasKeysOnDemand() && j.mayAssumeLimits()
+	stepsPerStage := int64(usualStepsPerStage)
+	o := j.continueJIT(s, func() bool {
+		if mayYield && s.Steps() > stepsPerStage*int64(headStartStages+s.Progress()) {
+			stepsPerStage *= limitGrowth
+			j.Budget.EndTurn()
+		}
+		return j.Budget.Spent(j.statesOf(s), 0)
+	})
 	if o.Kind == spec.Violation && !j.hasExpiry() {
 		o.NeedsNoExpiry = true // only hints can have ended the chance of a pending write
 	}

@@ -51,8 +51,9 @@ func withoutDeadlines() []strategy {
 	return []strategy{{
 		Name: "fixing-timeouts", Proves: plan.Both, Guesses: true, ChecksOrderItself: true, Searches: true,
 		Applies: plan.If((*job).mayFixTimeouts), Run: (*job).byFixingTimeouts,
-		Doc: "pending writes expire, unless a plain step function has late reads and no hints: runs this table without " +
-			"their deadlines, and then with late writes taken as completed or as lost (section 32)",
+		Doc: "pending writes expire, unless the model has keys on demand, or is a plain step function with late reads " +
+			"and no hints: runs this table without their deadlines, and then with late writes taken as completed or " +
+			"as lost (section 32)",
 	}}
 }
 
@@ -61,7 +62,8 @@ func withinDeadlines() []strategy {
 	return []strategy{{
 		Name: JITEngine, Proves: plan.Both, Guesses: true, Searches: true,
 		Applies: plan.If((*job).mayUseJIT), Run: (*job).byJIT,
-		Doc: "pending writes expire: goes through the history with the set of possible configurations (section 32)",
+		Doc: "pending writes expire, or the model has keys on demand: goes through the history with the set of " +
+			"possible configurations (sections 32 and 33)",
 	}}
 }
 
@@ -173,7 +175,7 @@ func searches() []strategy {
 		Name: "late-reads", Proves: plan.Both, Guesses: true, Searches: true,
 		Applies: plan.If((*job).startsWithLateReads), Run: (*job).byLateReads,
 		Doc: "over 50 operations, and writes follow real time but some reads do not: runs `configurations`, or " +
-			"`short-limits` if that applies (section 33)",
+			"`short-limits` if that applies; with keys on demand, only the latter (section 33)",
 	}, {
 		Name: "call-order", Proves: plan.Both, Searches: true,
 		Applies: plan.If((*job).maySearchInCallOrder), Run: (*job).byCallOrder,
