@@ -41,7 +41,7 @@ func Explain(p Problem, res Result, focus int32) *spec.Explanation {
 	e.Forced = x.forced(e.Op)
 	if e.Op >= 0 {
 		if state, ok := res.DeepestState[v.Key[e.Op]]; ok {
-			e.State = spec.DescribeState(p.Machine, state)
+			e.State = spec.DescribeFor(p.Machine, state, state, e.Op)
 		}
 	}
 	return e
@@ -133,7 +133,7 @@ func (x *explainer) refusal(op int32) spec.Refusal {
 	next, ok := x.Machine.Step(now, op)
 	switch {
 	case !ok:
-		no.Why = "not legal when the state is " + spec.DescribeState(x.Machine, now)
+		no.Why = "not legal when the state is " + spec.DescribeFor(x.Machine, now, now, op)
 	case x.pins != nil && x.pins.strands(op, x.object[op], now, next):
 		no.Demander = x.demander(op, now)
 		no.Why = fmt.Sprintf("would permanently overwrite %s", spec.DescribeState(x.Machine, now))

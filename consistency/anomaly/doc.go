@@ -14,6 +14,7 @@
 // The patterns cannot know what the operations of a custom model do, and the states of a core are not the real ones.
 // So such a model gets the [Facts] of the whole history instead, and each [Cause] that a test confirms.
 // So does any model if the search for a core would be too costly, as with many timeouts.
+// If the model has keys on demand, the facts and the tests cover only the keys that went wrong.
 //
 // Lost writes are a fact about the whole history, so they are looked for last. An initial value is
 // suggested only if the history passes with it, and no recorded operation accounts for it.
@@ -32,7 +33,8 @@
 //	faults                               relating an anomaly to faults
 //	cores                                choosing the operations to show
 //	story                                what a pattern returns
-//	origins, losses, staleness, repair   unwritten values, lost writes, stale reads; the test of causes
+//	origins, losses, staleness, repair,  unwritten values, lost writes, stale reads; the test of causes;
+//	keyed                                the part of a service that bears on a violation
 //	causes, replayed                     explanations from the model's steps
 //	registers, containers, counters,     the other families of patterns, which do not import each other
 //	transactions, proofs

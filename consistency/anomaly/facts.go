@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pinyon/consistency/anomaly/internal/story"
+	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -17,6 +18,9 @@ type Facts struct {
 	// The order has Explained of the object's Results, which are its completed operations.
 	Explained int `json:"explained"`
 	Results   int `json:"results"`
+	// Keys is set for a model with keys on demand, and has those that went wrong. Steps then has the calls that touched
+	// them since a result last confirmed their values, and State has only these keys.
+	Keys []string `json:"keys,omitempty"`
 	// Steps are the last steps of the order that change the state, and other steps that seem to matter.
 	Steps []Step `json:"steps"`
 	// State is the state after the order. A large one is shortened.
@@ -48,7 +52,12 @@ type Step struct {
 func (f *Facts) StepsSentence() string {
 	length := fmt.Sprintf("The longest legal order found explains %s of the %s results",
 		phrase.Number(f.Explained), phrase.Number(f.Results))
+	keys := phrase.And(algo.Map(f.Keys, func(key string) string { return wording.Clip(key, wording.MaxQuoted) }))
 	switch {
+	case f.Keys != nil && len(f.Steps) == 0:
+		return length + ", and has no call that touches " + keys + "."
+	case f.Keys != nil:
+		return length + ". Its last calls on " + keys + " are:"
 	case f.Explained == 0:
 		return "No result was found that can come first."
 	case len(f.Steps) == 0:
@@ -77,6 +86,7 @@ func publicFacts(f *story.Facts) *Facts {
 	}
 	return &Facts{
 		Explained: f.Explained, Results: f.Results, State: f.State, OtherStates: f.OtherStates, Race: f.Race,
+		Keys:    f.Keys,
 		Steps:   append([]Step{}, algo.Map(f.Steps, publicStep)...), // never null in JSON
 		Refused: algo.Map(f.Refused, publicStep),
 	}

@@ -159,3 +159,9 @@ func (m *conflictMachine) Describe(state int32) string {
 	}
 	return spec.DescribeState(m.base, service.After(ondemand.InitialState, changes))
 }
+
+// DescribeKeys implements spec.KeyDescriber.
+func (m *conflictMachine) DescribeKeys(state, from, op int32) string {
+	values := ondemand.Unmarked(m.marked().ValuesIn(state))
+	return spec.ServiceOf(m.base).DescribeKeysOf(values, ondemand.Unmarked(m.marked().ValuesIn(from)), op)
+}

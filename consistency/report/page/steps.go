@@ -85,10 +85,12 @@ func (b builder) stepping(p *spec.Part, ops []int32, most int) *stepping {
 	}
 	// state is the text of the state with the number described. Many steps leave the state as it is.
 	described, state := int32(-1), ""
-	add := func(x int32, pending, refused bool) {
-		if described != stateOf(x) {
+	// add appends the step of x from the state before. With keys on demand, each step shows its own keys.
+	add := func(x, before int32, pending, refused bool) {
+		if described != stateOf(x) || b.in.Subject.OnDemand {
 			described = stateOf(x)
-			state = spec.DescribeState(m, described)
+			inView, _ := slices.BinarySearch(ops, x)
+			state = spec.DescribeFor(m, described, before, int32(inView))
 			if p.Kind == spec.Violation && s.Total-s.Skipped-len(s.Steps) < stepsNearFailure {
 				state = shortState(state, b.text(x, pending))
 			}
@@ -110,7 +112,8 @@ func (b builder) stepping(p *spec.Part, ops []int32, most int) *stepping {
 		if !known || spec.BytesOf(m) > maxReplay {
 			return nil
 		}
-		next, legal := uncached.Try(stateOf(x), int32(j))
+		before := stateOf(x)
+		next, legal := uncached.Try(before, int32(j))
 		if !legal {
 			return nil
 		}
@@ -119,11 +122,11 @@ func (b builder) stepping(p *spec.Part, ops []int32, most int) *stepping {
 			watcher.Placed(int32(j))
 		}
 		if i >= s.Skipped {
-			add(x, view.Info[j], false)
+			add(x, before, view.Info[j], false)
 		}
 	}
 	if refused >= 0 && !slices.Contains(found, refused) {
-		add(refused, b.v.Info[refused], true)
+		add(refused, stateOf(refused), b.v.Info[refused], true)
 	}
 	if len(s.Steps) == 0 {
 		return nil

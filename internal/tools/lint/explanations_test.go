@@ -16,7 +16,7 @@ var explanationLayers = [][]string{
 	{"faults"},
 	{"cores"},
 	{"story"},
-	{"origins", "losses", "staleness", "repair"},
+	{"origins", "losses", "staleness", "repair", "keyed"},
 	{"causes", "replayed"},
 	{"registers", "containers", "counters", "transactions", "proofs"},
 	{"patterns"},

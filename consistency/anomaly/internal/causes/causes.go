@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/origins"
 	"pinyon/consistency/anomaly/internal/repair"
 	"pinyon/consistency/anomaly/internal/scope"
@@ -89,7 +90,7 @@ func (d *diagnosis) sayCauses(s *story.Story, causes repair.Causes) {
 	fits := causes.Fits
 	s.Causes = algo.Map(fits[:min(len(fits), maxCauses)], d.cause)
 	s.Tried = d.sayTried(causes.Tried)
-	refusal := d.cite(d.Refused[0]) + " cannot come next."
+	refusal := d.cite(opset.IndexOf(d.e.Pool, s.Culprit)) + " cannot come next."
 	switch {
 	case len(fits) == 0:
 		s.Conclusion = refusal + " No simple cause was found: there may be several bugs, or a call may do something " +
@@ -130,11 +131,17 @@ func howToTellApart(fits []repair.Fit) taxonomy.Advice {
 	return advice
 }
 
-// nameAfter names s after the causes, if they agree on the kind of anomaly, and all others are ruled out.
-func (d *diagnosis) nameAfter(s *story.Story, causes repair.Causes) {
+// haveOneName reports whether the causes agree on the kind of anomaly, and all others are ruled out.
+func haveOneName(causes repair.Causes) bool {
 	fits := causes.Fits
 	agrees := func(f repair.Fit) bool { return anomalyOf(f) == anomalyOf(fits[0]) && explainsState(f) }
-	if len(fits) == 0 || !causes.IsSettled || !algo.All(fits, agrees) {
+	return len(fits) > 0 && causes.IsSettled && algo.All(fits, agrees)
+}
+
+// nameAfter names s after the causes, if they have one name.
+func (d *diagnosis) nameAfter(s *story.Story, causes repair.Causes) {
+	fits := causes.Fits
+	if !haveOneName(causes) {
 		return
 	}
 	s.Name = anomalyOf(fits[0])
@@ -166,7 +173,9 @@ func (d *diagnosis) cause(f repair.Fit) story.Cause {
 		}
 	}
 	outcome := "All results are explained"
-	if len(d.e.Pool) < d.e.Case.Subject.View.N {
+	if d.Keys != nil {
+		outcome = fmt.Sprintf("All %s on the keys involved are explained", wording.Count(f.Explained, "nearby result"))
+	} else if len(d.e.Pool) < d.e.Case.Subject.View.N {
 		outcome = "All results of this key are explained"
 	}
 	if f.Next >= 0 {
@@ -261,6 +270,9 @@ func (d *diagnosis) condition(f repair.Fit, c repair.Case) string {
 	case repair.Late:
 		return fmt.Sprintf("%s took effect more than %s after its call", call, wording.Duration(d.e.View.PendingExpires))
 	case repair.Stale:
+		if d.Keys != nil { // c.Depth counts only the writes that the part happens to have
+			return fmt.Sprintf("%s was stale, and answered from the state before %s", call, d.cite(c.Ignored[0]))
+		}
 		return fmt.Sprintf("%s was stale, and answered from the state of %s earlier, before %s",
 			call, wording.Count(c.Depth, "write"), d.cite(c.Ignored[0]))
 	case repair.Torn:

@@ -43,6 +43,18 @@ type diagnosis struct {
 	failed []int32 // as indexes into the history
 	// citesIDs says that lines do not tell the operations apart.
 	citesIDs bool
+	// isOpaque is spec.Opaque of the model's own Machine.
+	isOpaque bool
+}
+
+// model is the Machine that a diagnosis steps, as repair.Problem describes it.
+type model struct {
+	machine spec.Machine
+	editor  *repair.Editor // or nil
+	failed  []int32        // as indexes into the history
+	// own is the Machine that the Subject has made. For keys on demand, machine is that of a part.
+	own  spec.Machine
+	keys repair.Keys // nil unless machine is that of a part
 }
 
 // IsCustom reports whether the model belongs to no known family, and does not name its own anomalies.
@@ -61,21 +73,30 @@ func SuitsPatterns(e *cores.Explorer) bool {
 }
 
 // newDiagnosis returns nil unless the pool is one object, whose operations all see the latest state of one order.
-// start is an order to begin with, in positions of the Subject's View.
-func newDiagnosis(ctx context.Context, e *cores.Explorer, start []int32, work int64) *diagnosis {
+// start is an order to begin with, in positions of the Subject's View. modelOf makes the model of the pool.
+func newDiagnosis(ctx context.Context, e *cores.Explorer, start []int32, work int64, modelOf func() model) *diagnosis {
 	isOneObject := opset.Every(e.Pool, func(x int32) bool { return e.View.Key[x] == e.View.Key[e.Pool[0]] })
 	if !e.SeesLatest || e.IsUnexamined || len(e.Pool) == 0 || !isOneObject {
 		return nil
 	}
-	d := &diagnosis{e: e}
+	m := modelOf()
+	d := &diagnosis{e: e, failed: m.failed, isOpaque: spec.Opaque(m.own)}
 	view := e.View.Slice(e.Pool)
 	p := repair.Problem{
+		Machine: m.machine,
+		Keys:    m.keys,
+		Editor:  m.editor,
+		Failed: algo.Map(m.failed, func(f int32) repair.FailedCall {
+			all := e.Case.Revived.View
+			return repair.FailedCall{Name: all.FName[all.F[f]], Call: all.Call[f]}
+		}),
 		Rules:     (&order.Rules{View: e.View, Hard: e.Hard, Logs: e.Hints.Logs}).Slice(e.Pool, view),
 		IsProgram: e.Subject.TraitsFor(view).IsProgram(),
 		CallText:  func(x int32) string { return scope.TextOf(e.Subject, e.Pool[x], true) },
 		ResultText: func(x int32) string {
 			return strings.TrimPrefix(e.Subject.ShownText(e.Pool[x]), scope.TextOf(e.Subject, e.Pool[x], true))
 		},
+		Start:    inPool(e, start),
 		Work:     work,
 		StepWork: e.Subject.StepWork(),
 		// The diagnosis has a limit of its own under MaxWork, so that it cannot discard the story that it is for.
@@ -99,38 +120,47 @@ func newDiagnosis(ctx context.Context, e *cores.Explorer, start []int32, work in
 			return nil
 		}
 	}
-	for _, at := range start {
-		if x := opset.IndexOf(view.Ops, e.Case.Subject.View.Ops[at]); x >= 0 {
-			p.Start = append(p.Start, x)
-		}
-	}
-	d.addMachine(ctx, &p)
-	if e.Subject.TraitsFor(view).AcceptsEditedStates {
-		p.Editor = editorOf(p.Machine, p.Machine.Init(view.Key[0]))
-	}
 	if d.Diagnosis = repair.New(p); d.Diagnosis == nil {
 		return nil
 	}
 	return d
 }
 
-// addMachine gives p its Machine and its failed operations.
-func (d *diagnosis) addMachine(ctx context.Context, p *repair.Problem) {
-	e := d.e
+// ownModel returns the Subject's own model of the pool, without an editor.
+func ownModel(ctx context.Context, e *cores.Explorer) (m model) {
 	subject := e.Subject
 	ops := e.Pool
 	if all := e.Case.WithFailed(); all != nil {
 		subject = all
 		ops = e.Indexes(e.Pool)
-		d.failed = origins.FailedBefore(e, all, slices.MaxFunc(e.Pool, e.ByReturn))
-		order.SortBy(d.failed, all.View.Call)
-		p.Failed = algo.Map(d.failed, func(f int32) repair.FailedCall {
-			return repair.FailedCall{Name: all.View.FName[all.View.F[f]], Call: all.View.Call[f]}
-		})
+		m.failed = origins.FailedBefore(e, all, slices.MaxFunc(e.Pool, e.ByReturn))
+		order.SortBy(m.failed, all.View.Call)
 	}
-	isUnanswered := slices.Repeat([]bool{true}, 2*len(ops)+len(d.failed))
+	isUnanswered := slices.Repeat([]bool{true}, 2*len(ops)+len(m.failed))
 	clear(isUnanswered[:len(ops)])
-	p.Machine = subject.Machine(ctx, subject.Cut(slices.Concat(ops, ops, d.failed), isUnanswered), false)
+	m.own = subject.Machine(ctx, subject.Cut(slices.Concat(ops, ops, m.failed), isUnanswered), false)
+	m.machine = m.own
+	return m
+}
+
+// editableModel is ownModel, with an editor if the model accepts edited states.
+func editableModel(ctx context.Context, e *cores.Explorer) model {
+	m := ownModel(ctx, e)
+	if e.Subject.TraitsFor(e.View.Slice(e.Pool)).AcceptsEditedStates {
+		m.editor = editorOf(m.own, m.own.Init(e.View.Key[e.Pool[0]]))
+	}
+	return m
+}
+
+// inPool converts positions in the Subject's View to indexes into the pool, and leaves out those that the pool lacks.
+func inPool(e *cores.Explorer, ops []int32) (indexes []int32) {
+	pool := e.Indexes(e.Pool)
+	for _, at := range ops {
+		if x := opset.IndexOf(pool, e.Case.Subject.View.Ops[at]); x >= 0 {
+			indexes = append(indexes, x)
+		}
+	}
+	return indexes
 }
 
 // editorOf returns the editor for the states of a model that accepts edited ones, or nil if m does not show its states.
@@ -172,23 +202,30 @@ func Diagnose(e *cores.Explorer) (s *story.Story) {
 // withDiagnosis calls use with a diagnosis that may do so much work, unless the longest order does not show the
 // violation.
 func withDiagnosis(e *cores.Explorer, work int64, use func(*diagnosis)) {
+	if e.Subject.OnDemand { // StoryOfKeys diagnoses a part of it instead
+		return
+	}
 	var start []int32
 	if e.Part.Explain != nil {
 		start = e.Part.Explain.Prefix
 	}
-	ctx := e.Context
-	if isProgram(e) { // it may hang in a step. That of any other model cannot be interrupted.
-		var cancel func()
-		ctx, cancel = context.WithTimeout(ctx, timeForCauses(e))
-		defer cancel()
-	}
+	ctx, cancel := contextForCauses(e)
+	defer cancel()
 	spec.Speculate(func() {
-		d := newDiagnosis(ctx, e, start, work)
+		d := newDiagnosis(ctx, e, start, work, func() model { return editableModel(ctx, e) })
 		if d != nil && d.showsViolation() {
 			e.Case.Diagnoses++
 			use(d)
 		}
 	})
+}
+
+// contextForCauses limits the time of a program, which may hang in a step. That of any other model cannot be interrupted.
+func contextForCauses(e *cores.Explorer) (ctx context.Context, cancel func()) {
+	if isProgram(e) {
+		return context.WithTimeout(e.Context, timeForCauses(e))
+	}
+	return e.Context, func() {}
 }
 
 func isProgram(e *cores.Explorer) bool {
@@ -262,18 +299,7 @@ func (d *diagnosis) story() *story.Story {
 	e := d.e
 	s := story.New(e, taxonomy.Impossible, d.culprit())
 	focus := d.newFocus()
-	doubt := d.doubtAboutMissingResults(false)
-	doubtDespiteCause := d.doubtAboutMissingResults(true) // the search for causes may leave no work for this
-	causes := d.Causes(focus.isRelevantTo)
-	if slices.ContainsFunc(causes.Fits, explainsState) {
-		doubt = doubtDespiteCause
-	}
-	if doubt != "" && leader(causes) == nil { // such causes may only make up for the model's mistake
-		causes = repair.Causes{}
-	}
-	if doubt == "" && causes.Fits == nil {
-		doubt = d.doubtAboutName()
-	}
+	causes, doubt := d.findCauses(focus.isRelevantTo)
 	blamed := d.blamedBy(causes.Fits)
 	rival := d.refusalOverlaps()
 	if rival >= 0 {
@@ -293,6 +319,34 @@ func (d *diagnosis) story() *story.Story {
 	s.SayHidden(slices.DeleteFunc(slices.Clone(s.Links), func(l story.Link) bool { return l.To != s.Culprit }))
 	s.Facts = d.facts(s, focus, shown, others)
 	d.sayRace(s, rival, causes.Fits)
+	d.conclude(s, causes, doubt)
+	if doubt == "" {
+		s.Context = append(s.Context, d.sayFreePositions())
+	}
+	// After many right results, a wrong initial value is no likely cause.
+	s.AnyStart = len(d.Steps) > cores.MaxExamined || doubt != ""
+	return s
+}
+
+// findCauses tests the hypotheses. doubt is advice if the model itself looks wrong, and otherwise "".
+func (d *diagnosis) findCauses(isRelevant func(int32, repair.Step) bool) (causes repair.Causes, doubt string) {
+	doubt = d.doubtAboutMissingResults(false)
+	doubtDespiteCause := d.doubtAboutMissingResults(true) // the search for causes may leave no work for this
+	causes = d.Causes(isRelevant)
+	if slices.ContainsFunc(causes.Fits, explainsState) {
+		doubt = doubtDespiteCause
+	}
+	if doubt != "" && leader(causes) == nil { // such causes may only make up for the model's mistake
+		causes = repair.Causes{}
+	}
+	if doubt == "" && causes.Fits == nil {
+		doubt = d.doubtAboutName()
+	}
+	return causes, doubt
+}
+
+// conclude puts the results of findCauses into s.
+func (d *diagnosis) conclude(s *story.Story, causes repair.Causes, doubt string) {
 	if doubt != "" {
 		s.DoubtsModel = true
 		s.Detail = "but the model may be wrong"
@@ -301,27 +355,26 @@ func (d *diagnosis) story() *story.Story {
 	} else {
 		d.sayCauses(s, causes)
 		d.nameAfter(s, causes)
-		s.Context = append(s.Context, d.sayFreePositions())
 	}
 	s.Advice = append(s.Advice, d.sayUntested(causes))
-	// After many right results, a wrong initial value is no likely cause.
-	s.AnyStart = len(d.Steps) > cores.MaxExamined || doubt != ""
-	return s
 }
 
 // sayRace states that the culprit was legal before rival, which is what refusalOverlaps returns. It marks their
 // overlap, unless the likeliest cause is a race of two other calls.
 func (d *diagnosis) sayRace(s *story.Story, rival int32, fits []repair.Fit) {
-	var pair []int32
 	if rival >= 0 {
-		pair = []int32{d.Refused[0], rival}
+		s.Overlap = []int32{d.culprit(), d.e.Pool[rival]}
 		s.Facts.Race = history.Readable(fmt.Sprintf("%s was still legal just before %s, which it overlaps.",
 			d.cite(d.Refused[0]), d.cite(rival)))
 	}
+	d.markRace(s, fits)
+}
+
+// markRace marks the overlap of two calls if the likeliest cause is their race.
+func (d *diagnosis) markRace(s *story.Story, fits []repair.Fit) {
 	if len(fits) > 0 && anomalyOf(fits[0]) == taxonomy.Race && len(d.blamedBy(fits[:1])) == 2 {
-		pair = d.blamedBy(fits[:1])
+		s.Overlap = algo.Map(d.blamedBy(fits[:1]), func(x int32) int32 { return d.e.Pool[x] })
 	}
-	s.Overlap = algo.Map(pair, func(x int32) int32 { return d.e.Pool[x] })
 }
 
 // chooseDrawn returns the operations to draw, as positions in the scope. shown has indexes into Steps, and refusals is

@@ -199,13 +199,8 @@ func (d *diagnosis) facts(s *story.Story, f *focus, shown []int32, otherStates [
 	facts := &story.Facts{OtherStates: otherStates}
 	facts.Explained, facts.Results = d.Explained()
 	s.Reason = history.Readable(f.notes[0])
-	stepOf := func(x int32, note string) story.Step {
-		op := story.Describe(d.e.Subject, d.e.Pool[x])
-		return story.Step{Op: op, Text: s.Excerpt(op.Text), Place: d.placeOf(op),
-			Note: s.Excerpt(note).ShortenTo(4 * wording.MaxQuoted)}
-	}
 	for i, at := range shown {
-		step := stepOf(d.Steps[at].Op, d.change(d.Steps[at].Before, d.Steps[at].After))
+		step := d.stepOf(s, d.Steps[at].Op, d.change(d.Steps[at].Before, d.Steps[at].After))
 		if !d.Steps[at].Changes() && d.e.Completed(step.Op.Position) && d.CallText(d.Steps[at].Op) == d.CallText(d.Refused[0]) {
 			step.Note = "this result was still right"
 		}
@@ -215,10 +210,16 @@ func (d *diagnosis) facts(s *story.Story, f *focus, shown []int32, otherStates [
 		facts.Steps = append(facts.Steps, step)
 	}
 	for i, note := range f.notes {
-		facts.Refused = append(facts.Refused, stepOf(d.Refused[i], note))
+		facts.Refused = append(facts.Refused, d.stepOf(s, d.Refused[i], note))
 	}
 	facts.State = history.Readable(statetext.Shorten(d.Describe(d.State()), f.words, maxStateLength))
 	return facts
+}
+
+func (d *diagnosis) stepOf(s *story.Story, x int32, note string) story.Step {
+	op := story.Describe(d.e.Subject, d.e.Pool[x])
+	return story.Step{Op: op, Text: s.Excerpt(op.Text), Place: d.placeOf(op),
+		Note: s.Excerpt(note).ShortenTo(4 * wording.MaxQuoted)}
 }
 
 // chooseCitations makes the sentences name operations as the drawing of the given ones does.

@@ -51,7 +51,7 @@ func (d *diagnosis) tryInManyStates(ops []int32, isLegal bool) bool {
 
 // refusesAll reports whether the model has refused each of ops wherever it was tried.
 func (d *diagnosis) refusesAll(ops []int32) bool {
-	return spec.Opaque(d.Machine) && !slices.ContainsFunc(ops, d.WasAccepted) && d.tryInManyStates(ops, false)
+	return d.isOpaque && !slices.ContainsFunc(ops, d.WasAccepted) && d.tryInManyStates(ops, false)
 }
 
 // howResultsAreLeftOut ends the advice about a model that does not expect a call without a result.
@@ -91,7 +91,7 @@ func (d *diagnosis) doubtAboutMissingResults(hasCause bool) string {
 			if hasCause && d.storesReturnedID(step) {
 				continue
 			}
-			if spec.Opaque(d.Machine) && !d.hasEffectWithoutResult(step) && d.Failure == nil && d.mayNeed(pending) {
+			if d.isOpaque && !d.hasEffectWithoutResult(step) && d.Failure == nil && d.mayNeed(pending) {
 				return fmt.Sprintf("The model does not let %s have its effect if its result is left out. So it may also have "+
 					"kept a pending call like %s from taking effect. %s", d.cite(step.Op), latest, howResultsAreLeftOut)
 			}
@@ -201,7 +201,12 @@ func diagnoseBeginning(c *scope.Case, b budget.Budget, p *spec.Part) *diagnosis 
 	if !IsCustom(e) {
 		return nil
 	}
-	return newDiagnosis(e.Context, e, start, doubtWork)
+	return newDiagnosis(e.Context, e, start, doubtWork, func() model {
+		if e.Subject.OnDemand {
+			return modelOfTouchedKeys(e, inPool(e, start))
+		}
+		return editableModel(e.Context, e)
+	})
 }
 
 // warnOfUncheckedResults warns if the model accepts two results for one call in the same state, and refuses nothing.

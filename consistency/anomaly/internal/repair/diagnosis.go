@@ -22,6 +22,8 @@ type Problem struct {
 	IsProgram bool
 	// Editor is nil unless the model accepts edited states.
 	Editor *Editor
+	// Keys is nil unless the states consist of keys, of which each operation touches only some.
+	Keys Keys
 	// Failed is sorted by the calls.
 	Failed []FailedCall
 	// CallText returns the text of an operation without its result, and ResultText that of the result.
@@ -43,6 +45,14 @@ type Problem struct {
 	// found by then still counts. Stopped ends all work.
 	MaxModelTime time.Duration
 	Stopped      func() bool
+}
+
+// Keys says where a race can strike, in an object that consists of keys.
+type Keys interface {
+	// AreIndependent reports whether two operations have no key in common.
+	AreIndependent(x, y int32) bool
+	// IsConfinedTo reports whether two states differ only in keys that x touches.
+	IsConfinedTo(x, before, after int32) bool
 }
 
 // FailedCall is an operation that was recorded as failed.

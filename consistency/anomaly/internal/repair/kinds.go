@@ -204,7 +204,7 @@ func (s *search) chancesOfRaces(n *node, x int32) (list []chance) {
 		if d.view.Ret[past.op] < d.view.Call[x] || isFar && d.view.Info[x] {
 			break
 		}
-		if !past.changes() {
+		if !past.changes() || d.areIndependent(x, past.op) {
 			continue
 		}
 		if !d.Overlap(x, past.op) {
@@ -341,6 +341,9 @@ func (s *search) outcomes(n *node, c chance) (list []outcome) {
 		// A write that finds nothing to do may write back too, as when it takes from an empty list.
 		if s.Name != AnyName && !c.isMixed && !d.view.Info[c.op] {
 			list = append(list, d.outcomesOfWritingBack(n, c)...)
+		}
+		if d.Keys != nil {
+			list = slices.DeleteFunc(list, func(o outcome) bool { return !d.Keys.IsConfinedTo(c.op, n.state, o.state) })
 		}
 	case Partly:
 		list = d.outcomesOfPartialWrite(n.state, c.op)

@@ -185,7 +185,11 @@ func (d *Diagnosis) now() int64 {
 	return d.view.Ret[d.byReturn[d.current.returned]]
 }
 
-// Overlap reports whether each of two operations was called before the other returned.
+// Overlap reports whether each of two operations was called before the other returned, unless they are independent.
 func (d *Diagnosis) Overlap(x, y int32) bool {
-	return d.view.Call[x] <= d.view.Ret[y] && d.view.Call[y] <= d.view.Ret[x]
+	return d.view.Call[x] <= d.view.Ret[y] && d.view.Call[y] <= d.view.Ret[x] && !d.areIndependent(x, y)
+}
+
+func (d *Diagnosis) areIndependent(x, y int32) bool {
+	return d.Keys != nil && d.Keys.AreIndependent(x, y)
 }

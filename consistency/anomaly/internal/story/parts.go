@@ -24,7 +24,7 @@ type Facts struct {
 	Explained, Results int
 	Steps, Refused     []Step
 	State, Race        string
-	OtherStates        []string
+	OtherStates, Keys  []string
 }
 
 // Step is an operation in Facts.

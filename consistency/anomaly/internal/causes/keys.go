@@ -1,0 +1,300 @@
+package causes
+
+// This file explains a violation of a model with keys on demand, as the story of the keys that went wrong. Package keyed
+// chooses the calls. The search for causes is the usual one, but gets only those.
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/keyed"
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/consistency/anomaly/internal/repair"
+	"pinyon/consistency/anomaly/internal/story"
+	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+	"pinyon/internal/statetext"
+	"pinyon/internal/taxonomy"
+)
+
+// laterWork is what the steps after the longest order may take, in the units of a budget.Meter.
+const laterWork = 4_000_000
+
+// mostSearches is how often the search for causes may run.
+const mostSearches = 4
+
+// keyStory is the work on one violation. The pool of e is the whole history, so its positions are those of the timeline.
+type keyStory struct {
+	e       *cores.Explorer
+	ctx     context.Context
+	model   model
+	part    *keyed.Part
+	culprit int32
+}
+
+// finding is what the search for causes has found in a part. d is nil if the part does not show the violation.
+type finding struct {
+	d      *diagnosis
+	causes repair.Causes
+	doubt  string
+	blamed []int32 // positions in the scope
+}
+
+// StoryOfKeys returns the story of a violation at which the engine has got stuck.
+func StoryOfKeys(e *cores.Explorer) (s *story.Story) {
+	ctx, cancel := contextForCauses(e)
+	defer cancel()
+	k := &keyStory{e: e, ctx: ctx, model: ownModel(ctx, e)}
+	spec.Speculate(func() { s = k.tell() })
+	if s == nil {
+		e.Core = cores.Core{Ops: e.Pool, Seeds: e.Suspects(), IsWhole: true}
+		s = story.New(e, taxonomy.Impossible, e.Stuck, e.Stuck)
+		s.Conclusion = "No order explains all results. The longest legal order found cannot continue with " +
+			s.Ref(e.Stuck) + "."
+	}
+	// A guess at an initial value names no key, and each would take a check of the whole history.
+	s.AnyStart = true
+	return s
+}
+
+// tell returns nil if it is stopped before it knows the keys.
+func (k *keyStory) tell() *story.Story {
+	e := k.e
+	legal := e.Part.Explain.Prefix
+	if at := slices.Index(legal, e.Stuck); at >= 0 {
+		legal = legal[:at]
+	}
+	timeline := newTimeline(k.ctx, e, k.model, legal)
+	if k.ctx.Err() != nil || e.Case.Budget.Stopped() {
+		return nil
+	}
+	k.culprit = refusedCall(e, timeline)
+	k.part = timeline.Around(k.culprit)
+	k.addOverdueWrites()
+	// The search for causes may use up the time in which the model can be asked.
+	reason := k.part.Reason()
+	excerpt := k.part.Excerpt(nil)
+	var found finding
+	var late *keyed.Lateness
+	spec.Speculate(func() {
+		if late = k.part.Lateness(); late != nil {
+			found.blamed = []int32{late.Missed}
+		} else {
+			found = k.findCauses()
+		}
+		excerpt = k.part.Excerpt(found.blamed)
+	})
+	s := k.draw(excerpt, found)
+	s.Reason = history.Readable(reason)
+	s.About = strings.Join(excerpt.Keys, " ")
+	s.Facts.Explained = algo.Count(legal, e.Completed)
+	s.Facts.Results = algo.Count(e.Pool, e.Completed)
+	k.addFacts(s, excerpt)
+	if late != nil {
+		k.sayLate(s, late)
+		return s
+	}
+	if found.d == nil {
+		s.Conclusion = s.Ref(k.culprit) + " cannot come next."
+		return s
+	}
+	found.d.chooseCitations(s.Ops)
+	found.d.markRace(s, found.causes.Fits)
+	found.d.conclude(s, found.causes, found.doubt)
+	return s
+}
+
+// newTimeline replays a legal order of the pool, which must be the whole scope. m is its ownModel.
+func newTimeline(ctx context.Context, e *cores.Explorer, m model, legal []int32) *keyed.Timeline {
+	toReads := orderOfConflicts(e, m)
+	return keyed.NewTimeline(keyed.History{
+		View:                e.View,
+		Service:             spec.ServiceOf(m.own),
+		HasChoices:          spec.CapabilitiesOf(m.own).Nondeterministic != nil,
+		AcceptsEditedValues: isProgram(e) && e.Subject.Traits.AcceptsEditedStates,
+		FailedCalls:         algo.Map(m.failed, func(f int32) int64 { return e.Case.Revived.View.Call[f] }),
+		Precedes: func(a, b int32) bool {
+			return e.Precedes(a, b) || slices.ContainsFunc(toReads, func(s order.Source) bool { return s.Precedes(a, b) })
+		},
+		MaxLaterCalls: int(laterWork / e.Subject.StepWork()),
+		Stopped:       func() bool { return ctx.Err() != nil || e.Case.Budget.Stopped() },
+	}, legal)
+}
+
+// orderOfConflicts returns the order from writes to reads that the level applies only where they share a key, as under a
+// bound on staleness. It returns nil if the level has no such order.
+func orderOfConflicts(e *cores.Explorer, m model) []order.Source {
+	over := e.Case.Level.Validity.Over
+	if over == nil {
+		return nil
+	}
+	underLevel, _ := over(m.own, e.View) // nil after an error
+	if binding, ok := underLevel.(interface {
+		ConflictOrder() (spec.Machine, []order.Source)
+	}); ok {
+		_, sources := binding.ConflictOrder()
+		return sources
+	}
+	return nil
+}
+
+// addOverdueWrites turns orderOfConflicts into hard order, now that the keys of each call are known.
+func (k *keyStory) addOverdueWrites() {
+	sources := orderOfConflicts(k.e, k.model)
+	if sources == nil {
+		return
+	}
+	sc := *k.e.Scope
+	sc.SeesLatest = true
+	sc.Hard = slices.Clone(sc.Hard)
+	for _, source := range sources {
+		isDue := func(write, read int32) bool {
+			return source.Precedes(write, read) && sc.Completed(write) && k.part.Conflict(write, read)
+		}
+		sc.Hard = append(sc.Hard, order.Source{Name: source.Name, Relation: &order.Pair{Before: isDue, Reason: source.Why}})
+	}
+	k.e.Scope = &sc
+}
+
+// refusedCall returns the call whose story is told. That is the one at which the engine got stuck, unless it only waits
+// for another, as it may with hints.
+func refusedCall(e *cores.Explorer, t *keyed.Timeline) int32 {
+	var ready []int32
+	isWaiting := false
+	for _, r := range e.Part.Explain.Refused {
+		isWaiting = isWaiting || r.Op == e.Stuck && r.After >= 0
+		if r.After < 0 && e.Completed(r.Op) {
+			ready = append(ready, r.Op)
+		}
+	}
+	if !isWaiting && t.Refuses(e.Stuck) {
+		return e.Stuck
+	}
+	ready = e.Returns(ready)
+	if i := slices.IndexFunc(ready, t.Refuses); i >= 0 {
+		return ready[i]
+	}
+	return e.Stuck
+}
+
+// ofPart returns the model of a part of the keys. failed has the indexes into m.failed that the part has.
+func (m model) ofPart(machine *keyed.Machine, failed []int32) model {
+	return model{
+		own: m.own, machine: machine, editor: &repair.Editor{Text: machine.Text, State: machine.State},
+		keys:   machine,
+		failed: algo.Map(failed, func(f int32) int32 { return m.failed[f] }),
+	}
+}
+
+// modelOfTouchedKeys returns the model of a short history, whose states have only the keys that its calls touch.
+func modelOfTouchedKeys(e *cores.Explorer, legal []int32) model {
+	m := ownModel(e.Context, e)
+	failed := algo.Identity(len(m.failed))
+	return m.ofPart(newTimeline(e.Context, e, m, legal).Everything().Machine(e.Pool, failed), failed)
+}
+
+// sayLate tells s as a stale read.
+func (k *keyStory) sayLate(s *story.Story, late *keyed.Lateness) {
+	citing := &diagnosis{e: k.e}
+	citing.chooseCitations(s.Ops)
+	v := k.e.View
+	s.Name = taxonomy.StaleRead
+	if lag := v.Invoke[k.culprit] - v.Return[late.Missed]; !v.Untimed && k.e.Completed(late.Missed) && lag > 0 {
+		s.Detail = "about " + wording.Duration(lag) + " behind"
+		if node := v.NodeName[v.Node[k.culprit]]; node != "" {
+			s.Detail = wording.Clip(node, wording.MaxQuoted) + " was " + s.Detail
+		}
+	}
+	s.Conclusion = fmt.Sprintf("%s was stale, and answered from the state before %s.",
+		citing.cite(k.culprit), citing.cite(late.Missed))
+	s.Context = append(s.Context, fmt.Sprintf("That write does not seem to be lost: the node had shown no later write "+
+		"either, and the next failures are also its reads of old values (%s).",
+		phrase.Some(algo.Map(late.OtherReads, citing.place))))
+}
+
+// findCauses searches the part, and widens it where that may give more evidence.
+func (k *keyStory) findCauses() finding {
+	found := k.searchBefore(history.Never)
+	if k.part.Widen(found.blamed) {
+		found = k.searchBefore(history.Never)
+	}
+	if !k.part.AddLaterFailures() {
+		return found
+	}
+	wider := k.searchBefore(history.Never)
+	// After the first failure, the values of other keys are a guess, which gets worse with each fault. So a result that the
+	// likeliest cause cannot explain may only show that the part is too long.
+	if fits := wider.causes.Fits; !haveOneName(wider.causes) && len(fits) > 0 && fits[0].Next >= 0 {
+		wider = k.searchBefore(k.e.View.Call[wider.d.e.Pool[fits[0].Next]])
+	}
+	if haveOneName(wider.causes) {
+		return wider
+	}
+	return found
+}
+
+// searchBefore searches the part as it is now, up to a time.
+func (k *keyStory) searchBefore(end int64) finding {
+	ops, failed := k.part.Calls()
+	v := k.e.View
+	ops = opset.Filter(ops, func(x int32) bool {
+		return x == k.culprit || v.Call[x] < end && (k.e.IsUpdate(x) || v.Ret[x] < end)
+	})
+	e := k.e.Fork()
+	e.Pool = ops
+	d := newDiagnosis(k.ctx, e, e.Part.Explain.Prefix, diagnosisWork(e)/mostSearches, func() model {
+		return k.model.ofPart(k.part.Machine(ops, failed), failed)
+	})
+	// The part lacks the order that other keys force, so it may get past the culprit. A later failure is another story.
+	if d == nil || len(d.Refused) == 0 || e.View.Ret[k.culprit] < e.View.Call[d.culprit()] {
+		return finding{}
+	}
+	found := finding{d: d}
+	found.causes, found.doubt = d.findCauses(func(refused int32, change repair.Step) bool {
+		return k.part.Conflict(ops[change.Op], ops[refused])
+	})
+	found.blamed = algo.Map(d.blamedBy(found.causes.Fits), func(x int32) int32 { return ops[x] })
+	return found
+}
+
+// draw begins the story with the culprit, the blamed calls and the last others.
+func (k *keyStory) draw(excerpt keyed.Excerpt, found finding) *story.Story {
+	const leastDrawn, mostBlamed = 4, 4
+	e := k.e
+	drawn := opset.Union([]int32{k.culprit}, found.blamed[:min(len(found.blamed), mostBlamed)])
+	for _, row := range slices.Backward(excerpt.Rows) {
+		if len(drawn) < leastDrawn {
+			drawn = opset.Union(drawn, []int32{row.Op})
+		}
+	}
+	// The part is no violation by itself, since its calls read other keys.
+	e.Core = cores.Core{Ops: e.Pool, Seeds: drawn, IsWhole: true}
+	s := story.New(e, taxonomy.Impossible, k.culprit, algo.SortedFunc(drawn, e.ByCall)...)
+	s.LinkInOrder()
+	s.SayHidden(slices.DeleteFunc(slices.Clone(s.Links), func(l story.Link) bool { return l.To != s.Culprit }))
+	s.Facts = &story.Facts{}
+	return s
+}
+
+// addFacts puts the excerpt into s.Facts.
+func (k *keyStory) addFacts(s *story.Story, excerpt keyed.Excerpt) {
+	citing := &diagnosis{e: k.e}
+	citing.chooseCitations(s.Ops)
+	for _, row := range excerpt.Rows {
+		step := citing.stepOf(s, row.Op, row.Note)
+		step.Omitted = row.Omitted
+		s.Facts.Steps = append(s.Facts.Steps, step)
+	}
+	s.Facts.Refused = []story.Step{citing.stepOf(s, k.culprit, s.Reason)}
+	s.Facts.Keys = algo.Map(excerpt.Keys, history.Readable)
+	words := statetext.Words{}
+	words.Add(k.e.Subject.Text(k.culprit) + " " + s.Reason)
+	s.Facts.State = history.Readable(statetext.Shorten(excerpt.State, words, maxStateLength))
+}

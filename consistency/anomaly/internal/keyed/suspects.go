@@ -1,0 +1,111 @@
+package keyed
+
+// This file finds the keys that went wrong, among those that the refused call has read.
+
+import (
+	"slices"
+
+	"pinyon/internal/algo"
+)
+
+// maxWrongKeys is the most keys whose story is told.
+const maxWrongKeys = 4
+
+// wrongKeys returns the keys that seem to have gone wrong for a refused entry. If older values of them make it legal,
+// oldest is the point at which they had those values, and otherwise it is the entry itself.
+func (t *Timeline) wrongKeys(refused int32) (keys []int32, oldest int32) {
+	culprit := t.entries[refused]
+	changes := t.changesReadBy(refused)
+	now := t.valuesAt(refused)
+	for i, point := range changes {
+		then := t.valuesAt(point)
+		changed := t.entries[point].changed
+		// The culprit may have missed a change of one key, a whole call, or everything since that call.
+		candidates := algo.Map(changed, func(key int32) []int32 { return []int32{key} })
+		candidates = append(candidates, changed, t.keysChangedBy(changes[:i+1]))
+		for _, missed := range slices.CompactFunc(candidates, slices.Equal) {
+			if t.isLegal(replacing(now, missed, then), culprit.op) {
+				return firstKeys(slices.DeleteFunc(slices.Clone(missed), culprit.ignores)), point
+			}
+		}
+	}
+	// No single value shows which key is wrong, but one that a result has confirmed since its last change is unlikely to be.
+	for _, key := range slices.DeleteFunc(t.keysChangedBy(changes), culprit.ignores) {
+		if len(keys) < maxWrongKeys && len(t.unconfirmedChanges(refused, key)) > 0 {
+			keys = append(keys, key)
+		}
+	}
+	if keys == nil {
+		keys = firstKeys(culprit.keys())
+	}
+	return keys, refused
+}
+
+// firstKeys returns the first few different keys of a list.
+func firstKeys(keys []int32) (first []int32) {
+	for _, key := range keys {
+		if len(first) < maxWrongKeys && !slices.Contains(first, key) {
+			first = append(first, key)
+		}
+	}
+	return first
+}
+
+// changesReadBy returns the last entries before a given one that change a key which it has read, the latest first.
+func (t *Timeline) changesReadBy(reader int32) (changes []int32) {
+	e := t.entries[reader]
+	// Each of them takes a few steps of e to test, and a step of a listing costs as much as its keys.
+	const mostChanges, leastChanges, mostListedKeys = 64, 8, 100_000
+	count := mostChanges
+	if e.isListing() {
+		count = max(leastChanges, min(4*mostChanges, mostListedKeys/int(t.Service.KeyCount()+1)))
+	}
+	keys := e.read
+	if e.readsAll {
+		keys = algo.Identity(len(t.keys))
+	}
+	for _, key := range keys {
+		earlier := before(t.record(key).changes, reader)
+		changes = append(changes, earlier[max(0, len(earlier)-count):]...)
+	}
+	changes = algo.SortedSet(changes)
+	slices.Reverse(changes)
+	return changes[:min(len(changes), count)]
+}
+
+// isFailure reports whether an entry is refused, also without the last changes that need not precede it.
+func (t *Timeline) isFailure(point int32) bool {
+	e := t.entries[point]
+	if !e.isRefused || e.isListing() {
+		return false
+	}
+	for _, change := range t.changesReadBy(point) {
+		if t.Precedes(t.entries[change].op, e.op) {
+			break
+		}
+		if t.isLegal(t.valuesAt(change), e.op) {
+			return false
+		}
+	}
+	return true
+}
+
+// keysChangedBy returns each key that some of the entries change, in their order.
+func (t *Timeline) keysChangedBy(entries []int32) (keys []int32) {
+	for _, point := range entries {
+		for _, key := range t.entries[point].changed {
+			if !slices.Contains(keys, key) {
+				keys = append(keys, key)
+			}
+		}
+	}
+	return keys
+}
+
+// unconfirmedChanges returns the entries before a point that have changed a key since it was last confirmed. A call that
+// confirms a key sees it before its own change.
+func (t *Timeline) unconfirmedChanges(point, key int32) []int32 {
+	confirmation := t.lastConfirmation(point, key)
+	changes := before(t.record(key).changes, point)
+	return changes[len(before(changes, confirmation)):]
+}
