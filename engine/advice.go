@@ -20,6 +20,12 @@ func (j *job) advice() string {
 		"of the reads (docs/reference/models.md)"
 	lacksHints := !slices.ContainsFunc(j.Rules.Hard, isHint) && len(j.Rules.Soft) == 0
 	switch {
+	case j.hasKeysOnDemand() && j.mayAssumeLimits() && !j.hasExpiry():
+		return "each write that timed out keeps its keys in doubt for the rest of the history; if you know how late one " +
+			"can take effect, state that with --pending-expires (docs/guides/handling-timeouts.md)"
+	case j.hasKeysOnDemand() && j.Rules.View.Read != nil:
+		return "too many calls that overlap may depend on the same keys; use fewer clients, more or smaller keys, or " +
+			"fewer listings (docs/guides/modeling-a-service.md)"
 	case !spec.Opaque(j.Machine):
 		return ""
 	case j.learned.resembles != "" && like == "": // the guided search has noticed that the model acts like a queue, say

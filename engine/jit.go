@@ -46,8 +46,6 @@ const (
 	// headStartStages more. So one that is stuck early costs little.
 	statesPerStage  = 32
 	headStartStages = 100
-	// usualStepsPerStage is more than a product needs unless its factors grow large.
-	usualStepsPerStage = 8
 	// maxKeptConfigurations limits those that an explanation lists.
 	maxKeptConfigurations = 1000
 )
@@ -99,15 +97,12 @@ func earnedStates(s jit.Decider, effort int64) int64 {
 // byJIT is the strategy "configurations".
 func (j *job) byJIT() (plan.Outcome, error) {
 	s := j.newJIT(j.expiry(), false /* isAssumed */)
-	// A product that keeps more and more pending writes open still gets ahead, and so would keep its turn. But it gets
-	// ever slower, and a pass is much cheaper under a short limit.
-	mayYield := j.hasKeysOnDemand() && j.mayAssumeLimits()
-	stepsPerStage := int64(usualStepsPerStage)
+	yieldIfSlow := func() {}
+	if j.hasKeysOnDemand() && j.mayAssumeLimits() {
+		yieldIfSlow = j.yieldingWhenSlow(s)
+	}
 	o := j.continueJIT(s, func() bool {
-		if mayYield && s.Steps() > stepsPerStage*int64(headStartStages+s.Progress()) {
-			stepsPerStage *= limitGrowth
-			j.Budget.EndTurn()
-		}
+		yieldIfSlow()
 		return j.Budget.Spent(j.statesOf(s), 0)
 	})
 	if o.Kind == spec.Violation && !j.hasExpiry() {

@@ -113,3 +113,22 @@ func (j *job) afterPredecessors(ops []int32, g *order.Graph) (sorted []int32) {
 	}
 	return sorted
 }
+
+// yieldingWhenSlow returns a function that ends the turn if s has lately needed many steps for each operation. A product
+// that keeps ever more pending writes open still gets ahead, and so would keep its turn. But it gets ever slower, and a
+// pass is much cheaper under a short limit.
+func (j *job) yieldingWhenSlow(s jit.Decider) func() {
+	const savedStages = 1000 // for how many operations the steps that were not needed are remembered
+	stepsPerStage := int64(5)
+	var allowed int64
+	progress := -savedStages
+	return func() {
+		allowed = min(allowed+stepsPerStage*int64(s.Progress()-progress), s.Steps()+stepsPerStage*savedStages)
+		progress = s.Progress()
+		if s.Steps() > allowed {
+			stepsPerStage *= limitGrowth
+			progress -= savedStages
+			j.Budget.EndTurn()
+		}
+	}
+}

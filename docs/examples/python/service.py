@@ -7,6 +7,7 @@ So it must change nothing but the keys.
 from __future__ import annotations
 
 import json
+import marshal
 import sys
 import traceback
 from collections.abc import Callable, Iterator, MutableMapping
@@ -25,7 +26,7 @@ class Keys(MutableMapping[str, Any]):
     def __init__(self, state: dict[str, Any], has_all: bool, choices: list[int]) -> None:
         self._state = state
         self._has_all = has_all
-        self._values = json.loads(json.dumps(state))
+        self._values = _copy(state)
         self._written: set[str] = set()
         self._need: list[str] | str | None = None
         self._choices = choices  # what choose must return at first
@@ -91,12 +92,21 @@ def _name(key: object) -> str:
     return key
 
 
+def _copy(value: Any) -> Any:
+    return marshal.loads(marshal.dumps(value))  # This is many times faster than copy.deepcopy.
+
+
+def _number(digits: str) -> float:
+    return int(float(digits)) if float(digits).is_integer() else float(digits)
+
+
+_DECODER = json.JSONDecoder(parse_float=_number)
+_ENCODER = json.JSONEncoder(sort_keys=True, ensure_ascii=False)
+
+
 def _text(value: object) -> str:
     """Returns the same JSON for results that Pinyon counts as equal, such as 1 and 1.0."""
-    def number(digits: str) -> float:
-        return int(float(digits)) if float(digits).is_integer() else float(digits)
-
-    return json.dumps(json.loads(json.dumps(value), parse_float=number), sort_keys=True, ensure_ascii=False)
+    return _ENCODER.encode(_DECODER.decode(json.dumps(value)))
 
 
 def _step(model: Model, request: dict[str, Any]) -> dict[str, object]:
@@ -106,7 +116,7 @@ def _step(model: Model, request: dict[str, Any]) -> dict[str, object]:
     while untried:
         db = Keys(state, request.get("all", False), untried.pop())
         try:
-            out = model(db, json.loads(json.dumps(request)))
+            out = model(db, _copy(request))
         except (_Interrupt, Exception) as error:
             if not db._need:
                 return {"error": f"{error!r} in {traceback.format_tb(error.__traceback__)[-1].strip().splitlines()[0]}"}

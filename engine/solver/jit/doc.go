@@ -25,4 +25,25 @@
 //
 // Read problem.go and search.go first. precedence.go follows hard order, reads.go has the first rule, and
 // configurations.go the second.
+//
+// # Keys on demand
+//
+// In a service, most calls that overlap touch different keys, and the configurations are all combinations of what may
+// have happened to each. A [Product] therefore keeps them as independent factors, of which one object would be a single
+// one. A factor is a table. Its columns are some keys and open operations, and its rows are their possible values.
+//
+//   - When an operation begins, its factor is filled with all that it can lead to, by the first two rules above
+//     (fill.go). If a step turns out to read or change a key of another factor, the two are multiplied (factors.go).
+//   - When an operation ends, the rows that lack it are dropped. If none is left, that is a violation.
+//   - After each event, a factor falls apart into any parts whose product it is (split.go). A key that has one value in
+//     all rows belongs to no factor, so any number of operations can read it and stay independent.
+//
+// The invariant: the product of the factors has every configuration that is possible by now, apart from redundant ones.
+// So the work is linear in the history, and exponential only in the open writes that are connected by shared keys.
+//
+// Unlike a Search, a Product cannot put off any configuration. Which keys an operation touches may depend on the state,
+// so only a full factor shows that it is independent of the others.
+//
+// Read round.go first. timeline.go turns hard order into its events, trail.go finds the order of a pass, and listings.go
+// keeps a read of all keys from joining all factors.
 package jit

@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/hints"
 	"pinyon/internal/pipeline/interpret"
@@ -211,11 +212,14 @@ func checkLevel(
 
 // InitialText describes the initial value for the report: the given one, or else the model's initial state.
 func InitialText(s *spec.Subject, given history.Value) string {
-	switch {
+	const maxShownKeys = 3 // of a service, which may have many thousands
+	switch keys, _ := given.Members(); {
+	case s.OnDemand && len(keys) > maxShownKeys:
+		return "{" + phrase.Count(len(keys), "key") + "}"
 	case given != history.Absent:
 		return given.Text()
-	// There is no key to ask about, or the keys have different models.
-	case len(s.View.KeyName) == 0 || s.ModelOf != nil:
+	// There is no key to ask about, or the keys have different models, or there are too many.
+	case len(s.View.KeyName) == 0 || s.ModelOf != nil || s.OnDemand:
 		return "the model's"
 	}
 	m := s.Machine(context.Background(), s.View, false)
