@@ -27,7 +27,8 @@ import (
 // laterWork is what the steps after the longest order may take, in the units of a budget.Meter.
 const laterWork = 4_000_000
 
-// mostSearches is how often the search for causes may run.
+// mostSearches is how often the search for causes may run. For a program, they share the work of one diagnosis. Any
+// other model gets so little for a diagnosis that each search needs all of it.
 const mostSearches = 4
 
 // keyStory is the work on one violation. The pool of e is the whole history, so its positions are those of the timeline.
@@ -71,6 +72,8 @@ func (k *keyStory) tell() *story.Story {
 	if at := slices.Index(legal, e.Stuck); at >= 0 {
 		legal = legal[:at]
 	}
+	// If reads may be late, the order may have reads from after the failure, which have missed writes that it lacks.
+	legal = opset.Filter(legal, func(x int32) bool { return e.IsUpdate(x) || e.View.Call[x] <= e.View.Ret[e.Stuck] })
 	timeline := newTimeline(k.ctx, e, k.model, legal)
 	if k.ctx.Err() != nil || e.Case.Budget.Stopped() {
 		return nil
@@ -113,7 +116,7 @@ func (k *keyStory) tell() *story.Story {
 
 // newTimeline replays a legal order of the pool, which must be the whole scope. m is its ownModel.
 func newTimeline(ctx context.Context, e *cores.Explorer, m model, legal []int32) *keyed.Timeline {
-	toReads := orderOfConflicts(e, m)
+	toReads := orderOfConflicts(e)
 	return keyed.NewTimeline(keyed.History{
 		View:                e.View,
 		Service:             spec.ServiceOf(m.own),
@@ -128,35 +131,30 @@ func newTimeline(ctx context.Context, e *cores.Explorer, m model, legal []int32)
 	}, legal)
 }
 
-// orderOfConflicts returns the order from writes to reads that the level applies only where they share a key, as under a
-// bound on staleness. It returns nil if the level has no such order.
-func orderOfConflicts(e *cores.Explorer, m model) []order.Source {
-	over := e.Case.Level.Validity.Over
-	if over == nil {
+// orderOfConflicts returns the order that the level gives two operations on one key. With keys on demand, the hard order
+// of a level such as max-staleness lacks its edges from writes to reads, since it cannot know their keys.
+func orderOfConflicts(e *cores.Explorer) []order.Source {
+	if e.Case.ForbidsStaleReads() { // all of real time is hard order already
 		return nil
 	}
-	underLevel, _ := over(m.own, e.View) // nil after an error
-	if binding, ok := underLevel.(interface {
-		ConflictOrder() (spec.Machine, []order.Source)
-	}); ok {
-		_, sources := binding.ConflictOrder()
-		return sources
-	}
-	return nil
+	ofOneKey := e.View.Slice(e.View.Positions())
+	ofOneKey.OnDemand = false
+	sources, _, _ := e.Case.Level.OrderWith(ofOneKey, nil) // the check has applied this level without an error
+	return sources
 }
 
 // addOverdueWrites turns orderOfConflicts into hard order, now that the keys of each call are known.
 func (k *keyStory) addOverdueWrites() {
-	sources := orderOfConflicts(k.e, k.model)
+	sources := orderOfConflicts(k.e)
 	if sources == nil {
 		return
 	}
 	sc := *k.e.Scope
-	sc.SeesLatest = true
 	sc.Hard = slices.Clone(sc.Hard)
 	for _, source := range sources {
 		isDue := func(write, read int32) bool {
-			return source.Precedes(write, read) && sc.Completed(write) && k.part.Conflict(write, read)
+			return source.Precedes(write, read) && sc.Completed(write) && !sc.IsUpdate(read) &&
+				k.part.Conflict(write, read)
 		}
 		sc.Hard = append(sc.Hard, order.Source{Name: source.Name, Relation: &order.Pair{Before: isDue, Reason: source.Why}})
 	}
@@ -249,7 +247,11 @@ func (k *keyStory) searchBefore(end int64) finding {
 	})
 	e := k.e.Fork()
 	e.Pool = ops
-	d := newDiagnosis(k.ctx, e, e.Part.Explain.Prefix, diagnosisWork(e)/mostSearches, func() model {
+	work := diagnosisWork(e)
+	if isProgram(e) {
+		work /= mostSearches
+	}
+	d := newDiagnosis(k.ctx, e, e.Part.Explain.Prefix, work, func() model {
 		return k.model.ofPart(k.part.Machine(ops, failed), failed)
 	})
 	// The part lacks the order that other keys force, so it may get past the culprit. A later failure is another story.

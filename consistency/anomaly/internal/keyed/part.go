@@ -40,6 +40,11 @@ const (
 
 // Around returns the part for a call that cannot follow the longest order. It can be called only once.
 func (t *Timeline) Around(culprit int32) *Part {
+	if !t.Refuses(culprit) { // the order may have ended before a write that the culprit had to see
+		t.later = slices.DeleteFunc(t.later, func(op int32) bool { return op == culprit })
+		t.advancePast(t.View.Call[culprit])
+		t.failure = t.end()
+	}
 	t.addRefused(culprit)
 	t.advancePast(t.View.Ret[culprit])
 	p := &Part{Timeline: t, spans: map[int32]span{}, chosen: map[int32]bool{t.failure: true}}

@@ -15,22 +15,23 @@ const maxWrongKeys = 4
 // oldest is the point at which they had those values, and otherwise it is the entry itself.
 func (t *Timeline) wrongKeys(refused int32) (keys []int32, oldest int32) {
 	culprit := t.entries[refused]
-	changes := t.changesReadBy(refused)
-	now := t.valuesAt(refused)
-	for i, point := range changes {
-		then := t.valuesAt(point)
-		changed := t.entries[point].changed
-		// The culprit may have missed a change of one key, a whole call, or everything since that call.
-		candidates := algo.Map(changed, func(key int32) []int32 { return []int32{key} })
-		candidates = append(candidates, changed, t.keysChangedBy(changes[:i+1]))
-		for _, missed := range slices.CompactFunc(candidates, slices.Equal) {
-			if t.isLegal(replacing(now, missed, then), culprit.op) {
-				return firstKeys(slices.DeleteFunc(slices.Clone(missed), culprit.ignores)), point
-			}
+	all := t.changesReadBy(refused)
+	changes := all
+	// The culprit need not have seen the last changes, and one of its keys may be wrong besides.
+	const mostUnseen = 8
+	for seen := refused; ; {
+		if keys, oldest = t.missedKeys(culprit, seen, changes); keys != nil {
+			return keys, oldest
 		}
+		if len(changes) == 0 || culprit.isListing() || len(all)-len(changes) == mostUnseen ||
+			t.Precedes(t.entries[changes[0]].op, culprit.op) {
+			break
+		}
+		seen = changes[0]
+		changes = changes[1:]
 	}
 	// No single value shows which key is wrong, but one that a result has confirmed since its last change is unlikely to be.
-	for _, key := range slices.DeleteFunc(t.keysChangedBy(changes), culprit.ignores) {
+	for _, key := range slices.DeleteFunc(t.keysChangedBy(all), culprit.ignores) {
 		if len(keys) < maxWrongKeys && len(t.unconfirmedChanges(refused, key)) > 0 {
 			keys = append(keys, key)
 		}
@@ -39,6 +40,23 @@ func (t *Timeline) wrongKeys(refused int32) (keys []int32, oldest int32) {
 		keys = firstKeys(culprit.keys())
 	}
 	return keys, refused
+}
+
+// missedKeys returns keys whose older values make an entry legal, if its other keys are as they were at the point seen.
+// changes are the entries to undo, the latest first, and oldest is the one that did it. The keys are nil if none does.
+func (t *Timeline) missedKeys(culprit entry, seen int32, changes []int32) (keys []int32, oldest int32) {
+	for i, point := range changes {
+		changed := t.entries[point].changed
+		// The culprit may have missed a change of one key, a whole call, or everything since that call.
+		candidates := algo.Map(changed, func(key int32) []int32 { return []int32{key} })
+		candidates = append(candidates, changed, t.keysChangedBy(changes[:i+1]))
+		for _, missed := range slices.CompactFunc(candidates, slices.Equal) {
+			if t.isLegal(replacing(t.valuesAt(seen), missed, t.valuesAt(point)), culprit.op) {
+				return firstKeys(slices.DeleteFunc(slices.Clone(missed), culprit.ignores)), point
+			}
+		}
+	}
+	return nil, seen
 }
 
 // firstKeys returns the first few different keys of a list.
