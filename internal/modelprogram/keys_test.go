@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/remark"
@@ -242,6 +243,18 @@ func adds(ctx context.Context, t *testing.T, p *Program, count int) spec.Machine
 		t.Fatal(err)
 	}
 	return spec.Interruptible(s.Machine(ctx, s.View, false))
+}
+
+// Each step takes two rounds: one names its key, and one has the value.
+func TestReplayAsksInBatches(t *testing.T) {
+	const batches = 3
+	f := fake{description: strings.Replace(appliesOnDemand, `"applies"`, `"batches":true,"applies"`, 1)}
+	f.step = countersReply
+	m := adds(t.Context(), t, f.running(t), batches*maxBatchSteps)
+	order := algo.Identity(batches * maxBatchSteps)
+	if legal := spec.ServiceOf(m).Replay(order); legal != len(order) || len(f.requests) != 2*batches {
+		t.Errorf("%d steps were legal, after %d requests", legal, len(f.requests))
+	}
 }
 
 func TestSlowStepOnDemandIsInterrupted(t *testing.T) {

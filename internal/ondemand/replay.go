@@ -10,6 +10,8 @@ import (
 	"cmp"
 	"encoding/binary"
 	"slices"
+
+	"pinyon/internal/algo"
 )
 
 // doubt lists the combinations of values that some keys may have.
@@ -62,11 +64,32 @@ func (s *Service) Outcomes(ops []int32) map[int]int {
 func (s *Service) replay(ops []int32) (r *replayer, legal int) {
 	r = &replayer{Service: s, doubtOf: map[int32]*doubt{}, outcomes: map[int]int{}}
 	for i, op := range ops {
+		if s.Prefetch != nil && i%prefetchedSteps == 0 {
+			r.prefetch(ops[i:min(len(ops), i+prefetchedSteps)])
+		}
 		if !r.advance(i, op) {
 			return r, i
 		}
 	}
 	return r, len(ops)
+}
+
+// prefetchedSteps is how many steps of a replay are announced together.
+const prefetchedSteps = 64
+
+// prefetch announces the steps of ops, as if each came next. That is a guess, but a step stays the same unless one of
+// the others changes a key that it reads.
+func (r *replayer) prefetch(ops []int32) {
+	values := r.possibleValue
+	r.Prefetch(algo.Map(ops, func(op int32) Request { return Request{Values: values, Op: op} }))
+}
+
+// possibleValue returns the value of a key in one of the possible states.
+func (r *replayer) possibleValue(key int32) int32 {
+	if d := r.doubtOf[key]; d != nil {
+		return d.rows[0].values[slices.Index(d.keys, key)]
+	}
+	return r.certainValue(key)
 }
 
 // adopt notes that a tree of choices is settled.
@@ -119,9 +142,8 @@ func (r *replayer) stepInEachRow(d *doubt, at int, op int32) (next []row, lackin
 			}
 			if other := r.doubtOf[key]; other != nil {
 				lacking = other
-				return other.rows[0].values[slices.Index(other.keys, key)] // the model gets a state that is possible
 			}
-			return r.certainValue(key)
+			return r.possibleValue(key)
 		}, op)
 		for i, changes := range step.Next {
 			chosen := from
