@@ -68,6 +68,8 @@ var (
 		"A custom model has states that differ only in the order of a list, which slows the search.")
 	SharedKeysSlow = notice("shared-keys-slow", AnyVerdict, LastWindow,
 		"A model program with shared keys was slow or undecided, and could ask for its keys on demand.")
+	OracleScopeUnclear = notice("oracle-scope-unclear", AnyVerdict, LastWindow,
+		"A violation of a model with keys on demand is shown without an oracle whose scope is one key.")
 	UndecidedAdvice = notice("undecided-advice", Passes, LastWindow,
 		"What may decide an unknown verdict.")
 	RequirementUnmet = notice("requirement-unmet", AnyVerdict, NoWindow,

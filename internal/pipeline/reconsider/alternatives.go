@@ -54,7 +54,7 @@ type amendment struct {
 func alternatives() []alternative {
 	violation := []spec.Kind{spec.Violation}
 	decided := []spec.Kind{spec.Violation, spec.Consistent}
-	return []alternative{otherDesign(), {
+	return []alternative{oraclePerKey(), otherDesign(), {
 		purpose: "without the oracle that was inferred",
 		after:   []spec.Kind{spec.Violation, spec.Vacuous}, mayBeAdopted: true,
 		changes: withoutMisleadingGuess,
