@@ -64,7 +64,10 @@ func (j *job) pathsAlongHints() (plan.Outcome, error) { return j.alongHintedOrde
 // maySearchAlongHints is false if a solver takes the hints as they are, since that can prove a violation too.
 func (j *job) maySearchAlongHints() bool { return j.mayFitPendingOps() && !j.solverTakesHints() }
 
-func (j *job) searchAlongHints() (plan.Outcome, error) { return j.alongHintedOrder(plan.Auto), nil }
+func (j *job) searchAlongHints() (plan.Outcome, error) {
+	j.letProductGoFirst()
+	return j.alongHintedOrder(plan.Auto), nil
+}
 
 // alongHintedOrder lets the strategies of an engine place the pending operations. Many of them need hard order to be one
 // interval order, which hints and real time together are not. So it runs the table again, under an interval order that

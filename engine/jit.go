@@ -54,6 +54,14 @@ const (
 // expires makes only the calls on its own keys harder.
 func (j *job) mayUseJIT() bool { return (j.hasExpiry() || j.hasKeysOnDemand()) && j.suitsJIT() }
 
+// letProductGoFirst gives the first turn of a search along the hints away, if the model has keys on demand. Only the JIT
+// search under the true order keeps the pending writes of different keys apart, and can prove a violation too.
+func (j *job) letProductGoFirst() {
+	if j.hasKeysOnDemand() && j.mayUseJIT() {
+		j.Budget.EndTurn()
+	}
+}
+
 // leadsWithJIT reports whether reads may be late, where a JIT search usually does far better than the other searches.
 // The general search keeps the short histories, which it explains in more detail.
 func (j *job) leadsWithJIT() bool {

@@ -36,9 +36,7 @@ func statesWithExample(n int) int64 { return 15_000 + int64(n) }
 
 // byWalk is the strategy "walk".
 func (j *job) byWalk() (plan.Outcome, error) {
-	if j.hasKeysOnDemand() && j.mayUseJIT() {
-		j.Budget.EndTurn() // the walk multiplies the pending writes of different keys, which the JIT search keeps apart
-	}
+	j.letProductGoFirst()
 	j.Budget.SetPatience(patienceAtBoundedDeadEnds) // the hints leave a choice only at the gaps of the log
 	return j.walkOutcome(walk.New(j.walkProblem()).Run(j.Budget)), nil
 }
