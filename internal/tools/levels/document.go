@@ -129,9 +129,9 @@ which it read. A write changes each key that it sets or deletes, even to the sam
 | all others, and [level files](custom-levels.md) | As for any other model. |
 
 Where a level puts the writes of a key in real time or in the order of their process, it does so for the writes of all
-keys. Likewise, an oracle orders the whole service, even if its scope is one key. So its hints must come from one
-sequence for all keys, such as a revision or a log position. A version that each key counts by itself would give a
-false violation.
+keys. Likewise, an oracle orders the whole service. So its hints must come from one sequence for all keys, such as a
+revision or a log position, and it should state `scope: all`. An oracle whose scope is one key still makes a pass
+quicker, but a violation that needs it is an error that asks for the scope.
 `, "'", "`")
 
 // markdown returns the text of docs/reference/levels.md.
