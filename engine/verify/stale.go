@@ -36,6 +36,9 @@ type staleCounterexample struct {
 func (c *checker) refutesBound(core, members []int32) bool {
 	// No read can miss a rewrite. To take it for a read only drops order, so a violation remains one.
 	v := c.subject.View.Slice(members).WithRewritesAsReads()
+	if v.OnDemand { // a write that the read has missed may have changed only other keys
+		return false
+	}
 	if c.Kind() != leveldef.MaxStale || slices.ContainsFunc(v.Key, func(k int32) bool { return k != v.Key[0] }) {
 		return false
 	}
