@@ -359,5 +359,8 @@ func ReadFile(r io.Reader) (*File, error) {
 	if same, err := history.ParseValue(string(again)); err != nil || same != value {
 		return nil, errors.New("the proof file has a field that is missing, empty or misspelled")
 	}
+	if initial, err := history.ParseValue(string(f.Initial)); err == nil && f.Initial != nil {
+		f.Initial = json.RawMessage(initial.Text()) // WriteFile has indented it, and escaped some characters
+	}
 	return f, nil
 }

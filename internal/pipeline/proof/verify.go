@@ -25,6 +25,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
@@ -405,7 +406,9 @@ func (v *verifier) differences() (list []string) {
 	p := v.proof
 	say := func(what, header, proof string) {
 		if header != "" && header != proof {
-			list = append(list, fmt.Sprintf("the history's header says %s %s, the proof is for %s", what, header, proof))
+			const maxShown = 200 // an initial value may be of any length
+			list = append(list, fmt.Sprintf("the history's header says %s %s, the proof is for %s",
+				what, phrase.Clip(header, maxShown), phrase.Clip(proof, maxShown)))
 		}
 	}
 	// Rewrite the name of the header's model, or of each model of a mix, so that it can be compared with the
