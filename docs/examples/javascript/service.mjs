@@ -18,6 +18,9 @@ function copy(value) {
   return JSON.parse(JSON.stringify(value ?? null, (_, part) => {
     const isOpaque = typeof part === "object" && !/Object|Array|Null/.test(Object.prototype.toString.call(part));
     if (isOpaque || (typeof part === "number" && !Number.isFinite(part))) throw new TypeError(`${part} is not JSON`);
+    if (Number.isInteger(part) && !Number.isSafeInteger(part)) {
+      throw new RangeError(`${part} may have been rounded; record such a large number as a string`);
+    }
     return part;
   }));
 }
