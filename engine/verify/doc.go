@@ -64,3 +64,6 @@ package verify
 // stays simple by allowing more than the history does: it ignores reads without a position, and lets any other write
 // without one take effect several times or never. So an empty set proves the violation, at any length. If no set
 // becomes empty, or the walk reaches its limit on steps, it proves nothing.
+//
+// For a model with keys on demand, it next sweeps with a set of states for each of those keys (sweep_keys.go). That too
+// allows more than the history does. Below linearizable, it leaves out the reads.

@@ -56,7 +56,7 @@ func (c *checker) violation(p *FilePart, members []int32) Result {
 	if r.Answer != NotCheckable || c.file.TryOrders == nil || len(p.Hints) > 0 {
 		return r
 	}
-	if c.contradicted(members) || c.refutesAlongLog(members) {
+	if c.contradicted(members) || c.refutesAlongLog(members) || c.refutesByKeys(members) {
 		return Result{}
 	}
 	again := exhaust(c.subject, p.Key, members, func(part *spec.Subject, ops []int32) (bool, error) {

@@ -1,5 +1,10 @@
 package verify
 
+import (
+	"pinyon/engine/spec"
+	"pinyon/internal/leveldef"
+)
+
 // SetClosureLimit lets a test take the way of large histories on small ones.
 func SetClosureLimit(n int) (restore func()) {
 	old := closureLimit
@@ -9,3 +14,9 @@ func SetClosureLimit(n int) (restore func()) {
 
 // AllowsBySweep lets a test sweep a history that is small enough to try every order.
 var AllowsBySweep = allowsBySweep
+
+// RefutesByKeys lets a test try the sweep of single keys alone.
+func RefutesByKeys(d Definition, s *spec.Subject, extra func(a, b int32) bool) bool {
+	c := &checker{Detailed: leveldef.Detail(leveldef.ForHistory(d, s.View)), subject: s, extra: extra}
+	return c.refutesByKeys(s.View.Positions())
+}

@@ -80,9 +80,7 @@ func allowsBySweep(d Definition, s *spec.Subject, extra func(a, b int32) bool, o
 	w.Versions = max(w.Versions, w.LogVersions)
 	w.LogVersions = 0
 	possible := []configuration{w.start()}
-	completed := slices.DeleteFunc(slices.Clone(w.view.Positions()), func(op int32) bool { return w.view.Info[op] })
-	slices.SortStableFunc(completed, func(a, b int32) int { return cmp.Compare(w.view.Ret[a], w.view.Ret[b]) })
-	for _, op := range completed {
+	for _, op := range w.completedByReturn() {
 		w.credit = min(w.credit+creditPerOperation, maxSweepCredit)
 		w.openUntilReturnOf(op)
 		possible = w.extendTo(op, possible)
@@ -103,6 +101,12 @@ func allowsBySweep(d Definition, s *spec.Subject, extra func(a, b int32) bool, o
 		return false, errNeedsCondition
 	}
 	return true, nil
+}
+
+func (w *sweep) completedByReturn() []int32 {
+	completed := slices.DeleteFunc(slices.Clone(w.view.Positions()), func(op int32) bool { return w.view.Info[op] })
+	slices.SortStableFunc(completed, func(a, b int32) int { return cmp.Compare(w.view.Ret[a], w.view.Ret[b]) })
+	return completed
 }
 
 // start prepares the sweep, and returns the configuration of the empty order.

@@ -530,3 +530,21 @@
   new: 'if true {'
   test: TestVerifierTestsConflicts
   package: consistency
+
+- rule: With keys on demand, a read and a write that it has missed are no counterexample by themselves.
+  file: stale.go
+  old: 'if v.OnDemand {'
+  new: 'if false {'
+  test: TestMissedWriteOfAnotherKeyIsNoCounterexample
+
+- rule: An operation rules out a state of a key only if all its legal steps touch that key.
+  file: sweep_keys.go
+  old: 'if a.alwaysTouched == nil || a.alwaysTouched[key] {'
+  new: 'if true {'
+  test: TestSweepOfKeysRefutesOnlyViolations
+
+- rule: An open operation is stepped again when one of its keys gains a state.
+  file: sweep_keys.go
+  old: 'a.isCurrent = false'
+  new: '_ = a'
+  test: TestSweepOfKeysRefutesOnlyViolations

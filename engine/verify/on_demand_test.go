@@ -1,0 +1,85 @@
+package verify_test
+
+// These tests are about the violations of a model with keys on demand.
+
+import (
+	"testing"
+
+	"pinyon/engine/brute"
+	"pinyon/engine/spec"
+	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
+	"pinyon/internal/testkit/servicegen"
+)
+
+// serviceCase returns a history of a service, and the order of its hints or nil.
+func serviceCase(t *testing.T, c *servicegen.Case) (*spec.Subject, func(a, b int32) bool) {
+	s, err := spec.Erase(c.History, c.OnDemand())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if c.HasHints {
+		return s, c.HintOrder(s.View)
+	}
+	return s, nil
+}
+
+func TestSweepOfKeysRefutesOnlyViolations(t *testing.T) {
+	levels := []string{"linearizable", "sequential", "max-staleness:3ns", "linearizable", "real-time-writes"}
+	o := servicegen.Small
+	o.Hints = true
+	var violations, confirmed int // at linearizable, without hints
+	for seed := range uint64(effort.Cases(5000, 200_000)) {
+		level := levels[seed%uint64(len(levels))]
+		c := servicegen.Generate(seed, o)
+		c.KnowsReads = c.KnowsReads || level != "linearizable"
+		s, hints := serviceCase(t, c)
+		d, _ := verify.Define(level)
+		isAllowed, _, err := brute.Decide(s, level, hints)
+		isRefuted := verify.RefutesByKeys(d, s, hints)
+		if err != nil || isAllowed && isRefuted {
+			t.Fatalf("seed %d at %s: the history is allowed, but was refuted; error %v\n%v", seed, level, err, c)
+		}
+		if !isAllowed && level == "linearizable" && hints == nil {
+			violations++
+			if isRefuted {
+				confirmed++
+			}
+		}
+	}
+	t.Logf("%d of %d violations were confirmed", confirmed, violations)
+	if violations < 100 || 2*confirmed < violations { // many have a listing, which the sweep cannot follow
+		t.Error("too few violations were confirmed")
+	}
+}
+
+// Hints may put a read before an overdue write that has changed only other keys. The two are then no counterexample.
+func TestMissedWriteOfAnotherKeyIsNoCounterexample(t *testing.T) {
+	const level = "max-staleness:0s"
+	o := servicegen.Small
+	o.Hints = true
+	o.MaxLag = 20
+	forged := 0
+	for seed := range uint64(1000) {
+		c := servicegen.Generate(seed, o)
+		c.KnowsReads = true
+		s, hints := serviceCase(t, c)
+		if isAllowed, _, _ := brute.Decide(s, level, hints); !isAllowed || hints == nil {
+			continue
+		}
+		proof := verify.NewFile(s, level, &spec.Verdict{Kind: spec.Violation, Parts: []spec.Part{{Kind: spec.Violation}}})
+		proof.Oracles = []verify.OracleText{{Name: "seq"}}
+		proof.TryCore = brute.Core
+		proof.Parts[0].Exhausted = false
+		for _, op := range s.View.Positions() {
+			proof.Parts[0].Core = append(proof.Parts[0].Core, s.ID(op))
+		}
+		if r, err := proof.Check(s, hints); err != nil || r.Answer == verify.Accepted {
+			t.Fatalf("seed %d: the false proof is %v; error %v\n%v", seed, r.Answer, err, c)
+		}
+		forged++
+	}
+	if forged < 100 {
+		t.Errorf("only %d proofs were forged", forged)
+	}
+}
