@@ -36,7 +36,7 @@ func (j *job) hasKeysOnDemand() bool {
 func (j *job) addKeys(p *jit.Problem, expiry []order.Source, isAssumed bool) {
 	m, overdue := j.keysAndOverdueWrites()
 	p.Read = j.Rules.View.Read
-	p.Keys = jit.Keys{Service: spec.ServiceOf(m), MayLieFarBack: j.mayLieFarBack}
+	p.Keys = jit.Keys{Service: spec.ServiceOf(m), MayLieFarBack: j.mayLieFarBack()}
 	if len(expiry) > 0 && expiry[0].Relation.(*order.Clock).Within == nil {
 		p.Keys.Deadlines = expiry[0].Relation.(*order.Clock)
 	}
@@ -59,14 +59,17 @@ func (j *job) addKeys(p *jit.Problem, expiry []order.Source, isAssumed bool) {
 	p.Keys.Linear = j.likelyOrder(rest)
 }
 
-// mayLieFarBack is the function of jit.Keys. Only hints can put a read that far back, but they can do so by way of a
-// later read in its session.
-func (j *job) mayLieFarBack(read int32) bool {
-	return j.hasHints() && slices.ContainsFunc(j.Rules.Hard, func(s order.Source) bool {
-		clock, isClock := s.Relation.(*order.Clock)
-		isLevelsRealTime := s.Name == order.RealTimeName && !s.Hint
-		return !isClock || !isLevelsRealTime && clock.Out[read] != order.OutNever
-	})
+// mayLieFarBack returns the function of jit.Keys. A read lies that far back only if it precedes an operation that seems
+// to have been called earlier. Hints can say so, and so can a session that moves to a node with a worse clock.
+func (j *job) mayLieFarBack() func(read int32) bool {
+	mayLeadBack := j.hasHints() || j.Rules.View.Clock().ByNode()
+	return func(read int32) bool {
+		return mayLeadBack && slices.ContainsFunc(j.Rules.Hard, func(s order.Source) bool {
+			clock, isClock := s.Relation.(*order.Clock)
+			isLevelsRealTime := s.Name == order.RealTimeName && !s.Hint
+			return !isClock || !isLevelsRealTime && clock.Out[read] != order.OutNever
+		})
+	}
 }
 
 // likelyOrder returns the completed operations in an order that obeys some rules without deadlines. It follows the

@@ -27,6 +27,7 @@ type filler struct {
 	preferences []preference // by column
 	writes      []int32      // the open operations that are choices
 	reads       []int32      // the others
+	spoilable   []int32      // the joined reads among both that an overdue write may still spoil
 	// slots and next are the chains of a hash table, by the columns without a preference. They hold indexes plus one.
 	slots, next []int32
 
@@ -38,9 +39,6 @@ type filler struct {
 
 // isEager reports whether op is placed as soon as it fits.
 func (r *round) isEager(op int32) bool { return r.isCompletedRead(op) && !r.followsPending[op] }
-
-// mayBeSpoiled reports whether a write can still come that the read must not miss.
-func (r *round) mayBeSpoiled(read int32) bool { return r.now <= r.due[read] }
 
 // fill makes a workspace with op and all that it depends on. The rows of their factors must have all that the other
 // open operations can lead to. fill reports false if it has to stop.
@@ -134,16 +132,17 @@ func (r *round) step(row []int32, op int32) *ondemand.Step {
 
 // fits reports whether a read can come next in a row.
 func (r *round) fits(row []int32, read int32) bool {
-	state := &r.ops[read]
-	if state.role != joined {
-		return state.role != guessed && r.isFree(row, read)
+	if role := r.ops[read].role; role != joined {
+		return role != guessed && r.isFree(row, read)
 	}
-	if r.now > r.ends[read] || !r.isFree(row, read) {
-		return false
-	}
+	return r.now <= r.ends[read] && r.isFree(row, read) && r.hasRightResult(row, read)
+}
+
+// hasRightResult reports whether the keys of a row allow the result of a read.
+func (r *round) hasRightResult(row []int32, read int32) bool {
 	step := r.step(row, read)
 	if len(step.Next) > 0 && r.mayBeSpoiled(read) {
-		state.noteFit(step)
+		r.noteFit(read, step)
 	}
 	return len(step.Next) > 0
 }
@@ -164,7 +163,7 @@ func (r *round) tryRead(i int, read int32) {
 func (r *round) tryWrite(i int, op int32) {
 	w := &r.work
 	column := r.variables[op].inWork - 1
-	if w.isDropped[i] || w.row(i)[column] == 1 || r.ops[op].role == guessed || !r.isFree(w.row(i), op) {
+	if w.isDropped[i] || w.row(i)[column] == 1 {
 		return
 	}
 	for choice, changes := range r.outcomesOf(w.row(i), op) {
@@ -185,17 +184,21 @@ func (r *round) tryWrite(i int, op int32) {
 			return
 		}
 		trail := r.link(w.trails[i], op, int32(choice))
-		trail = r.spoilReads(trail, op, changes, changed)
-		r.insert(r.placeReads(trail, changed))
+		if r.spoilReads(&trail, op, changes, changed) {
+			r.insert(r.placeReads(trail, changed))
+		}
 	}
 }
 
-// outcomesOf returns a copy of the Next of a step, which stays valid while reads are stepped.
+// outcomesOf returns the changes of each way in which op can come next in a row. They stay valid while reads are stepped.
 func (r *round) outcomesOf(row []int32, op int32) [][]ondemand.Change {
 	r.outcomes = r.outcomes[:0]
 	r.changes = r.changes[:0]
-	if r.ops[op].role != joined {
+	switch isRead := r.isCompletedRead(op); {
+	case isRead && r.fits(row, op):
 		return append(r.outcomes, nil)
+	case isRead || !r.isFree(row, op):
+		return nil
 	}
 	for _, changes := range r.step(row, op).Next {
 		r.changes = append(r.changes, changes...)
@@ -224,41 +227,25 @@ func (r *round) placeReads(trail trailEnd, changed uint64) trailEnd {
 	return trail
 }
 
-// spoilReads handles the placed reads whose keys a write has changed in the candidate. One that still fits moves behind
-// the write. One that would now miss an overdue write is no longer placed.
-func (r *round) spoilReads(trail trailEnd, write int32, changes []ondemand.Change, changed uint64) trailEnd {
-	if len(r.Keys.Overdue) == 0 {
-		return trail
-	}
-	for _, read := range r.reads {
-		state := &r.ops[read]
-		cell := &r.candidate[r.variables[read].inWork-1]
-		switch {
-		case *cell == 0 || !r.mayBeSpoiled(read) || state.touched.mask&changed == 0 || state.role != joined:
-		case r.fits(r.candidate, read):
-			trail = r.link(trail, read, 0)
-		case anyPrecedes(r.Keys.Overdue, write, read) && state.hasSurelyRead(changes):
-			*cell = 0
-			trail = r.link(trail, read, withdrawn)
-		}
-	}
-	return trail
-}
-
 // indexRows sorts the columns of the workspace, and puts its rows into the hash table.
 func (r *round) indexRows() {
 	w := &r.work
 	r.preferences = r.preferences[:0]
 	r.writes = r.writes[:0]
 	r.reads = r.reads[:0]
+	r.spoilable = r.spoilable[:0]
 	for _, v := range w.columns {
 		r.preferences = append(r.preferences, r.preferenceOf(v))
-		switch {
-		case r.isKey(v) || r.ops[v].phase != open:
-		case r.isEager(v):
+		if r.isKey(v) || r.ops[v].phase != open {
+			continue
+		}
+		if r.isEager(v) {
 			r.reads = append(r.reads, v)
-		default:
+		} else {
 			r.writes = append(r.writes, v)
+		}
+		if r.mayBeSpoiled(v) && r.ops[v].role == joined {
+			r.spoilable = append(r.spoilable, v)
 		}
 	}
 	r.rehash(w.count)
@@ -360,25 +347,4 @@ func (r *round) forget(v variable) {
 		r.candidate[r.variables[v].inWork-1] = 0
 		r.insert(trails[i])
 	}
-}
-
-// noteFit notes the keys of a step in which the read has fit.
-func (s *opState) noteFit(step *ondemand.Step) {
-	switch {
-	case step.ReadsAll:
-	case !s.hasNamedKeys:
-		s.surelyRead = slices.Clone(step.Read)
-		s.hasNamedKeys = true
-	case !slices.Equal(s.surelyRead, step.Read):
-		s.surelyRead = slices.DeleteFunc(s.surelyRead, func(key int32) bool { return !slices.Contains(step.Read, key) })
-	}
-}
-
-// hasSurelyRead reports whether the read has read one of the changed keys, wherever it has fit. If its keys differ from
-// place to place, the answer may be false where it should be true. That keeps a configuration too many, so a violation
-// holds all the more, and the order of a pass is tested anyway.
-func (s *opState) hasSurelyRead(changes []ondemand.Change) bool {
-	return slices.ContainsFunc(changes, func(c ondemand.Change) bool {
-		return !s.hasNamedKeys || slices.Contains(s.surelyRead, c.Key)
-	})
 }

@@ -17,8 +17,8 @@ import (
 type guesser struct {
 	trials     []*trial // of those that are open and not placed
 	valuesHash uint64   // adds up hashOf for the keys, by variableState.value
-	// lastGuess is the listing that was placed last. narrowedBy has the last one that has dropped a value of each key.
-	lastGuess  int32
+	sought     []int32  // all listings that have had a trial, in the order of their beginnings
+	// narrowedBy has the last listing that has dropped a value of each key.
 	narrowedBy map[variable]int32
 }
 
@@ -65,17 +65,18 @@ func (r *round) startGuessing(op int32) {
 	}
 	delete(r.lastFits, op) // if it does not fit there again, the next round starts afresh
 	r.trials = append(r.trials, t)
+	r.sought = append(r.sought, op)
 	r.ops[op].role = guessed
 }
 
-// guessBefore takes one step with the listings that an end concerns. It reports false if there is nothing left to do
-// before that end.
+// guessBefore takes one step with the listings that an event concerns. It reports false if there is nothing left to do
+// before that event.
 //
 // A listing is placed as late as its cut allows, since another listing that has yet to begin may have to come first.
 func (r *round) guessBefore(e event) bool {
 	for i, t := range r.trials {
-		isLastChance := r.ends[t.op] <= e.at
-		if !isLastChance && (t.triedAt == e.at || !r.mayLoseCut(t, e)) {
+		isLastChance := r.ends[t.op] <= e.at // the event of its own end may wait for overdue writes
+		if !isLastChance && (!e.isEnd || t.triedAt == e.at || !r.mayLoseCut(t, e)) {
 			continue
 		}
 		c, fits := r.findCut(t)
@@ -273,21 +274,18 @@ func (r *round) place(t *trial, c cut) {
 		r.settle()
 	}
 	r.trials = slices.DeleteFunc(r.trials, func(other *trial) bool { return other == t })
-	r.lastGuess = t.op
 	r.ops[t.op].role = fitted
 	r.beginAgain(t.op)
 }
 
-// lastGuessBefore returns the listing that is likeliest to have led to the dead end at op.
-func (r *round) lastGuessBefore(op int32) int32 {
-	blamed := int32(-1)
+// guessesToBlame returns the listings that may have led to the dead end at op: those that have narrowed its keys, and
+// so many of the latest.
+func (r *round) guessesToBlame(op int32, latest int) []int32 {
+	blamed := slices.Clone(r.sought[max(0, len(r.sought)-latest):])
 	for _, v := range r.ops[op].touched.list {
-		if listing, isNarrowed := r.narrowedBy[v]; isNarrowed && (blamed < 0 || r.begins[listing] > r.begins[blamed]) {
-			blamed = listing
+		if listing, isNarrowed := r.narrowedBy[v]; isNarrowed {
+			blamed = append(blamed, listing)
 		}
-	}
-	if blamed < 0 || r.hard[blamed] {
-		return r.lastGuess
 	}
 	return blamed
 }

@@ -2,7 +2,11 @@ package jit
 
 // This file asserts what a violation rests on. See package invariant.
 
-import "pinyon/internal/invariant"
+import (
+	"slices"
+
+	"pinyon/internal/invariant"
+)
 
 // isDone is window.isDone for the form that a node keeps.
 func (w savedWindow) isDone(x rank) bool {
@@ -73,4 +77,66 @@ func (s *Search) assertPrecedes(y, x rank) {
 		precedes = precedes || c.Precedes(s.opAt[y], s.opAt[x])
 	}
 	invariant.Assert(precedes, "a pending operation loses its chance only to a successor")
+}
+
+// assertNoOrderIsAdded checks that an operation ends before another begins only if hard order says so, directly or by
+// way of others. Only a delayed read may begin later than that.
+func (t *timeline) assertNoOrderIsAdded(p *Problem, isDelayed []bool) {
+	if !invariant.Enabled || len(p.Ops) > invariant.FewOps {
+		return
+	}
+	precedes := p.Keys.Precedes
+	if precedes == nil {
+		precedes = p.Clocks[0].Precedes
+	}
+	for _, later := range p.Ops {
+		found := []int32{later}
+		for i := 0; i < len(found); i++ {
+			for _, x := range p.Ops {
+				if !p.Pending[x] && precedes(x, found[i]) && !slices.Contains(found, x) {
+					found = append(found, x)
+				}
+			}
+		}
+		for _, x := range p.Ops {
+			isAdded := !p.Pending[x] && t.ends[x] < t.begins[later] && !slices.Contains(found, x)
+			invariant.Assert(!isAdded || isDelayed[later], "an operation waits only for the ends of its predecessors")
+		}
+	}
+}
+
+// assertRowsAreCombinations checks, after settle has made its factors, that they have each row of the workspace.
+func (r *round) assertRowsAreCombinations() {
+	if !invariant.Enabled {
+		return
+	}
+	for i, row := range r.rows {
+		for column, v := range r.work.columns {
+			state := r.variables[v]
+			value := state.value
+			for k, f := range r.factors[len(r.factors)-len(r.groups):] {
+				if f == state.owner {
+					value = f.row(int(r.groups[k].ids[i]))[state.column]
+				}
+			}
+			invariant.Assert(value == r.work.row(int(row))[column], "splitting a table loses no configuration")
+		}
+	}
+}
+
+// assertWatchersAreListed checks that an operation which may still be placed will be tried again after a change of any
+// variable that it has depended on.
+func (r *round) assertWatchersAreListed() {
+	if !invariant.Enabled || len(r.ops) > invariant.FewOps {
+		return
+	}
+	for op, state := range r.ops {
+		own := r.variables[op]
+		if state.phase != open || own.owner == nil && own.value == 1 && !r.mayBeSpoiled(int32(op)) {
+			continue
+		}
+		for _, v := range state.touched.list {
+			invariant.Assert(slices.Contains(r.variables[v].watchers, int32(op)), "an open operation watches its variables")
+		}
+	}
 }

@@ -11,14 +11,20 @@ package jit
 //   - A complete round joins the hard listings like any other operation, and so can prove a violation. It leaves out the
 //     others, and those that need too many rows.
 //
-// Each turn allows more guesses and more rows, so that in the end no listing is left out.
+// A turn that gets no farther than to a new dead end has only the blamed listings to join. Any other allows more guesses
+// and more rows. So the turns come to an end: at the latest, every listing is hard and none is left out.
 
 import (
 	"slices"
 )
 
-// maxKeysOfPlainRead is the most keys that a read can have without being a listing.
-const maxKeysOfPlainRead = 32
+const (
+	maxKeysOfPlainRead = 32      // a read of more keys is a listing
+	maxGuesses         = 1 << 20 // each guess stays in memory until its listing is placed
+)
+
+// firstJoinedRows is the maxJoinedRows of the first plan. Tests lower it.
+var firstJoinedRows int64 = 256
 
 // plan says how a round treats the listings.
 type plan struct {
@@ -31,39 +37,56 @@ type plan struct {
 	hasOverflowed           bool // one of those has needed more than maxJoinedRows
 }
 
-// listings is what the rounds of a Product have learned about them, by operation.
+// listings is what the rounds of a Product have learned about them. Its maps are by operation.
 type listings struct {
-	hasPassed bool // the first round is over
-	isWide    map[int32]bool
-	hard      map[int32]bool // true if the last complete round could join it
-	lastFits  map[int32]fit
+	hasPassed  bool // the first round is over
+	isWide     map[int32]bool
+	isHard     map[int32]bool
+	isJoinable map[int32]bool // it is hard, and the last complete round could join it
+	lastFits   map[int32]fit
+
+	// farthestDeadEnd is the last event at which a guided round has been stuck, and blameCount how many of the latest
+	// guesses have been blamed for that.
+	farthestDeadEnd, blameCount int
 }
 
 func (p *Product) firstPlan() plan {
-	p.listings = listings{isWide: map[int32]bool{}, hard: map[int32]bool{}, lastFits: map[int32]fit{}}
-	return plan{maxJoinedRows: 256}
+	p.listings = listings{isWide: map[int32]bool{}, isHard: map[int32]bool{}, lastFits: map[int32]fit{}}
+	return plan{maxJoinedRows: firstJoinedRows}
 }
 
 // planAfter returns the plan for the round that follows r.
 func (p *Product) planAfter(r *round) plan {
 	const growth = 4
 	p.hasPassed = true
+	next := plan{maxJoinedRows: r.maxJoinedRows, guesses: r.guesses}
 	if r.guide == nil {
-		for op := range p.hard {
-			p.hard[op] = r.ops[op].role == joined
+		p.isJoinable = map[int32]bool{}
+		for op := range p.isHard {
+			p.isJoinable[op] = r.ops[op].role == joined
 		}
-		return plan{guide: r.newGuide(), maxJoinedRows: r.maxJoinedRows, guesses: r.guesses}
+		next.guide = r.newGuide()
+		return next
 	}
-	for _, op := range r.omitted {
-		p.hard[op] = false
+	hard := r.omitted
+	isNewDeadEnd := r.isStuck && r.nextEvent > p.farthestDeadEnd
+	if isNewDeadEnd {
+		p.farthestDeadEnd = r.nextEvent
+		p.blameCount = 1
+	} else if r.isStuck {
+		p.blameCount = min(growth*p.blameCount, len(r.ops))
 	}
 	if r.isStuck {
-		p.hard[r.lastGuessBefore(r.events[r.nextEvent].op)] = false
+		hard = slices.Concat(hard, r.guessesToBlame(r.events[r.nextEvent].op, p.blameCount))
 	}
-	return plan{
-		maxJoinedRows: min(growth*r.maxJoinedRows, tooManyRows),
-		guesses:       min(growth*(r.guesses+1), tooManyRows),
+	for _, op := range hard {
+		p.isHard[op] = true
 	}
+	if !isNewDeadEnd || len(r.omitted) > 0 {
+		next.maxJoinedRows = min(growth*r.maxJoinedRows, tooManyRows)
+		next.guesses = min(growth*(r.guesses+1), maxGuesses)
+	}
+	return next
 }
 
 // isListing reports whether a read, which is about to begin, has very many keys.
@@ -76,8 +99,8 @@ func (r *round) isListing(read int32) bool {
 
 // admitListing gives a listing its role in the round.
 func (r *round) admitListing(op int32) {
-	switch wasJoined, isHard := r.hard[op]; {
-	case wasJoined || isHard && r.guide == nil:
+	switch {
+	case r.isJoinable[op] || r.isHard[op] && r.guide == nil:
 		r.joinedListings = slices.DeleteFunc(r.joinedListings, func(x int32) bool { return r.ops[x].phase == ended })
 		r.joinedListings = append(r.joinedListings, op)
 	case r.guide != nil:
@@ -99,6 +122,7 @@ func (r *round) leaveOutJoinedListings() bool {
 		return false
 	}
 	r.hasOverflowed = false
+	r.workBytes = 0 // or the rows that were never made would stop the search for lack of memory
 	for _, op := range r.joinedListings {
 		if r.ops[op].phase != ended {
 			r.leaveOut(op)
@@ -107,6 +131,46 @@ func (r *round) leaveOutJoinedListings() bool {
 	}
 	r.joinedListings = nil
 	return true
+}
+
+// omitWrongGuesses replays the order of a guided round that has passed, and counts the guessed listings that do not fit
+// there as left out. A guess tests only one cut of those that it keeps, and knows nothing of overdue writes.
+func (r *round) omitWrongGuesses() {
+	current := map[int32]int32{}
+	values := func(key int32) int32 {
+		if value, isChanged := current[key]; isChanged {
+			return value
+		}
+		return r.Keys.Initial(key)
+	}
+	var spoilable []int32 // the listings so far for which a write may yet be overdue
+	keysOf := map[int32]*sureKeys{}
+	for _, one := range r.placements() {
+		spoilable = slices.DeleteFunc(spoilable, func(listing int32) bool { return r.due[listing] < r.begins[one.op] })
+		isGuess := r.ops[one.op].role == fitted
+		if r.isCompletedRead(one.op) && !isGuess {
+			continue
+		}
+		step := r.Keys.Step(values, one.op)
+		switch {
+		case isGuess && len(step.Next) == 0:
+			r.omitted = append(r.omitted, one.op)
+		case isGuess:
+			spoilable = append(spoilable, one.op)
+			keysOf[one.op] = &sureKeys{}
+			keysOf[one.op].add(step)
+		default:
+			changes := step.Next[one.choice]
+			for _, c := range changes {
+				current[c.Key] = c.Value
+			}
+			for _, listing := range spoilable {
+				if anyPrecedes(r.Keys.Overdue, one.op, listing) && keysOf[listing].hasAnyOf(changes) {
+					r.omitted = append(r.omitted, listing)
+				}
+			}
+		}
+	}
 }
 
 // guide is a linearization of all but some listings. A configuration that agrees with it can lead to no dead end.

@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/invariant"
 )
 
 // Decider is a Search or a Product. Search describes the methods.
@@ -56,13 +57,18 @@ func (p *Product) Decide(pause func() bool) spec.Kind {
 		p.current = p.newRound(p.firstPlan())
 	}
 	for p.current.run() {
-		switch r := p.current; {
+		r := p.current
+		if r.guide != nil && !r.isStuck && len(r.omitted) == 0 {
+			r.omitWrongGuesses()
+		}
+		switch {
 		case r.isStuck && r.guide == nil:
+			invariant.Assert(len(r.sought) == 0, "a violation rests on no guess")
 			return spec.Violation
 		case !r.isStuck && len(r.omitted) == 0:
 			return spec.Consistent
 		}
-		p.current = p.newRound(p.planAfter(p.current))
+		p.current = p.newRound(p.planAfter(r))
 	}
 	return spec.Unknown
 }
@@ -73,8 +79,8 @@ func (p *Product) Progress() int { return p.progress }
 // Stuck implements Decider.
 func (p *Product) Stuck() int32 {
 	if r := p.current; r != nil {
-		if len(p.hard) > 0 && !r.isStuck {
-			return slices.Min(algo.SortedKeys(p.hard))
+		if len(p.isHard) > 0 && !r.isStuck {
+			return algo.SortedKeys(p.isHard)[0]
 		}
 		for _, e := range r.events[r.nextEvent:] {
 			if e.isEnd && !p.Pending[e.op] {

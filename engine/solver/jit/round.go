@@ -29,12 +29,10 @@ const (
 
 // opState is what a round knows of one operation.
 type opState struct {
-	phase   phase
-	role    role
-	touched variableSet
-	// surelyRead has the keys that a read has named in every step in which it has fit, once hasNamedKeys is set.
-	surelyRead   []int32
-	hasNamedKeys bool
+	phase    phase
+	role     role
+	touched  variableSet
+	sureKeys sureKeys
 }
 
 // round is one pass through the timeline.
@@ -100,17 +98,18 @@ func (r *round) advance() bool {
 		return true
 	}
 	e := r.events[r.nextEvent]
-	if !e.isEnd {
-		r.now = e.at
-		r.announce()
-		r.admit(e.op)
-		r.nextEvent++
+	if r.guessBefore(e) {
 		return true
 	}
-	if !r.guessBefore(e) {
-		r.now = e.at
+	r.now = e.at
+	if e.isEnd {
+		r.assertWatchersAreListed()
 		r.end(e.op)
+		return true
 	}
+	r.announce()
+	r.admit(e.op)
+	r.nextEvent++
 	return true
 }
 

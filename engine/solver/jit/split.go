@@ -55,6 +55,7 @@ func (r *round) settle() {
 	for _, g := range r.groups {
 		r.addFactor(g)
 	}
+	r.assertRowsAreCombinations()
 	r.clearWorkspace()
 }
 

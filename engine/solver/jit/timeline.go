@@ -37,7 +37,8 @@ type timeline struct {
 	// needs has the completed operations that must be placed first. A pending operation can be placed only while none of
 	// those in excludes is.
 	needs, excludes [][]int32
-	followsPending  []bool // some operation has this one in excludes
+	neededBy        [][]int32 // the inverse of needs
+	followsPending  []bool    // some operation has this one in excludes
 }
 
 // newTimeline returns the timeline of p, or nil if mustStop returns true first. mustStop gets the number of pairs that
@@ -46,7 +47,8 @@ func newTimeline(p *Problem, mustStop func(pairs int) bool) *timeline {
 	n := len(p.In)
 	t := &timeline{
 		begins: make([]moment, n), ends: slices.Repeat([]moment{never}, n), due: make([]moment, n),
-		needs: make([][]int32, n), excludes: make([][]int32, n), followsPending: make([]bool, n),
+		needs: make([][]int32, n), excludes: make([][]int32, n), neededBy: make([][]int32, n),
+		followsPending: make([]bool, n),
 	}
 	byEnd, endsBefore := p.intervalOrder(mustStop)
 	if endsBefore == nil {
@@ -58,6 +60,7 @@ func newTimeline(p *Problem, mustStop func(pairs int) bool) *timeline {
 	if p.Keys.Precedes != nil && !t.addEdges(p, mustStop) {
 		return nil
 	}
+	t.assertNoOrderIsAdded(p, isDelayed)
 	t.waitForOverdueWrites(p)
 	return t
 }
@@ -140,8 +143,11 @@ func (p *Problem) delayReads(byEnd, endsBefore []int32) (isDelayed []bool) {
 		if len(writes) > 0 {
 			latest = min(latest, endsBefore[writes[0]])
 		}
-		endsBefore[read] = max(endsBefore[read], latest)
-		isDelayed[read] = true
+		// A read that its own predecessors hold back even longer may have to precede writes that begin before it.
+		if endsBefore[read] <= latest {
+			endsBefore[read] = latest
+			isDelayed[read] = true
+		}
 	}
 	return isDelayed
 }
@@ -246,6 +252,7 @@ func (t *timeline) addEdgeIfOrdered(p *Problem, from, to int32) {
 		t.followsPending[to] = true
 	default:
 		t.needs[to] = append(t.needs[to], from)
+		t.neededBy[from] = append(t.neededBy[from], to)
 	}
 }
 
@@ -266,7 +273,13 @@ func (t *timeline) waitForOverdueWrites(p *Problem) {
 		}
 	}
 	for i, e := range t.events {
-		if e.isEnd && t.due[e.op] >= e.at {
+		if !e.isEnd || !p.isCompletedRead(e.op) {
+			continue
+		}
+		for _, earlier := range t.needs[e.op] { // if that one is withdrawn, so is this read
+			t.due[e.op] = max(t.due[e.op], t.due[earlier])
+		}
+		if t.due[e.op] >= e.at {
 			t.events[i].at = t.due[e.op] + 1
 		}
 	}
