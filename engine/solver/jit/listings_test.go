@@ -23,7 +23,8 @@ func listSeats(op string, guests map[string]string) string {
 	if op == "count" {
 		return strconv.Itoa(len(guests))
 	}
-	return strings.Join(algo.Map(algo.SortedKeys(guests), func(seat string) string { return seat + "=" + guests[seat] }), " ")
+	items := algo.Map(algo.SortedKeys(guests), func(seat string) string { return seat + "=" + guests[seat] })
+	return strings.Join(items, " ")
 }
 
 func seatsModel() spec.Model[map[string]string, seatCall, string] {
@@ -44,9 +45,10 @@ func seatsModel() spec.Model[map[string]string, seatCall, string] {
 	return m
 }
 
-// crowdedSeats returns a linearizable history with so many clients that no listing can join their factors.
+// crowdedSeats returns a linearizable history with so many clients that no listing can join their factors. The
+// listings are far apart: if two counts are close, the guess for the first may leave no cut for the second.
 func crowdedSeats(seed uint64, listing string) *history.Of[seatCall, string] {
-	const calls, clients, seats, callsPerListing, maxDuration = 600, 40, 400, 50, 1000
+	const calls, clients, seats, callsPerListing, maxDuration = 1000, 40, 400, 125, 1000
 	random := rand.New(rand.NewPCG(seed, 3))
 	h := &history.Of[seatCall, string]{}
 	var free [clients]int64

@@ -42,7 +42,7 @@ func (r *round) mayBeSpoiled(read int32) bool { return r.now <= r.due[read] }
 // noteFit notes the keys of a step in which a read fits.
 func (r *round) noteFit(read int32, step *ondemand.Step) {
 	if r.ops[read].sureKeys.add(step) {
-		// The workspace is filled again, since a row in which the read was withdrawn may also be reached by way of this step.
+		// The workspace is filled again, since this step may also lead to a row in which the read was withdrawn.
 		r.work.lacking = append(r.work.lacking, read)
 	}
 }

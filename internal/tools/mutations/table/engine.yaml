@@ -471,3 +471,10 @@
   old: 'if !s.budget.Pause() || s.watcher == nil {'
   new: 'if !s.budget.Pause() || true {'
   test: TestResumedSearchRestoresItsWatcher
+
+- rule: "Product: a read is not delayed if its session may move to a node with a worse clock."
+  file: jit_keys.go
+  old: ' || j.Rules.View.Clock().ByNode()'
+  new: ''
+  test: TestProductDecidesReadsWithOverdueWrites
+  package: consistency

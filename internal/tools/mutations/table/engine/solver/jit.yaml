@@ -67,3 +67,72 @@
   new: ''
   test: TestLongLateReadsEqualReference
   package: consistency
+
+- rule: "Product: a write of a constant key joins the operations that have read it."
+  file: factors.go
+  old: 'w.lacking = append(w.lacking, r.openAmong(&state.watchers)...)'
+  new: ''
+  test: TestProductEqualsSearch
+
+- rule: "Product: a write of any key joins the operations that have listed the keys."
+  file: factors.go
+  old: 'w.lacking = append(w.lacking, r.openAmong(&r.watchersOfAll)...)'
+  new: ''
+  test: TestProductEqualsSearch
+
+- rule: "Product: a blind write is tried again after another write of its key."
+  file: fill.go
+  old: 'r.watch(op, v) // even'
+  new: '// even'
+  test: TestProductEqualsSearch
+
+- rule: "Product: having placed more pending writes is no gain."
+  file: fill.go
+  old: 'return fewerPlaced'
+  new: 'return morePlaced'
+  test: TestProductEqualsSearch
+
+- rule: "Product: a configuration that has placed a read is not dropped for one that has not."
+  file: fill.go
+  old: 'return morePlaced'
+  new: 'return fewerPlaced'
+  test: TestProductEqualsSearch
+
+- rule: "Product: an open operation stays in one factor with its keys."
+  file: split.go
+  old: 'r.uniteWithTouched(int32(column), &r.ops[v].touched)'
+  new: '_ = v'
+  test: TestProductEqualsSearch
+
+- rule: "Product: a dead end after a guess is no violation."
+  file: product.go
+  old: 'r.isStuck && r.guide == nil'
+  new: 'r.isStuck'
+  test: TestProductEqualsSearch
+
+- rule: "Product: a pending write stays open until its deadline."
+  file: timeline.go
+  old: 'lastBeginningUpTo(deadlines.Out[x]))'
+  new: 'min(0, lastBeginningUpTo(deadlines.Out[x])))'
+  test: TestProductEqualsSearch
+
+- rule: "Product: a pending write waits for a read that its session holds back."
+  file: timeline.go
+  old: 'if endsBefore[read] <= latest {'
+  new: 'if isDelayed[read] = true; endsBefore[read] <= latest {'
+  test: TestProductDecidesReadsWithOverdueWrites
+  package: consistency
+
+- rule: "Product: a read is not delayed past a write that it may miss."
+  file: timeline.go
+  old: 'latest = min(latest, endsBefore[writes[0]])'
+  new: ''
+  test: TestConflictsEqualBrute
+  package: consistency
+
+- rule: "Product: only an overdue write spoils a read."
+  file: overdue.go
+  old: 'anyPrecedes(r.Keys.Overdue, write, read) && '
+  new: ''
+  test: TestConflictsEqualBrute
+  package: consistency
