@@ -54,9 +54,9 @@ func (f *Facts) StepsSentence() string {
 		phrase.Number(f.Explained), phrase.Number(f.Results))
 	keys := phrase.And(algo.Map(f.Keys, func(key string) string { return wording.Clip(key, wording.MaxQuoted) }))
 	switch {
-	case f.Keys != nil && len(f.Steps) == 0:
+	case len(f.Keys) > 0 && len(f.Steps) == 0:
 		return length + ", and has no call that touches " + keys + "."
-	case f.Keys != nil:
+	case len(f.Keys) > 0:
 		return length + ". Its last calls on " + keys + " are:"
 	case f.Explained == 0:
 		return "No result was found that can come first."

@@ -24,6 +24,9 @@ func depots(keys spec.Keys[int], m move) int {
 	if m.To == "" {
 		return keys.Get(m.From)
 	}
+	if m.To == m.From {
+		return 0
+	}
 	keys.Set(m.From, keys.Get(m.From)-m.Crates)
 	keys.Set(m.To, keys.Get(m.To)+m.Crates)
 	return 0
@@ -94,7 +97,8 @@ func TestTheStoryOfAKeyNamesTheFaultAndShowsNoBystander(t *testing.T) {
 					t.Errorf("%s, seed %d: the story of %s shows %s (%s)", bug, seed, key, step.Op.Text, step.Note)
 				}
 			}
-			if first := a.Facts.Steps[0]; !strings.HasPrefix(first.Note, "confirms") || strings.Count(a.Facts.State, ":") != 1 {
+			first := a.Facts.Steps[0]
+			if !strings.HasPrefix(first.Note, "confirms") || strings.Count(a.Facts.State, ":") != 1 {
 				t.Errorf("%s, seed %d: it begins with %q, and ends in %s", bug, seed, first.Note, a.Facts.State)
 			}
 			if a.Size != len(h.Ops) {
@@ -115,5 +119,20 @@ func TestALateNodeIsToldFromALostWriteUnderABound(t *testing.T) {
 				t.Errorf("%s, seed %d: got %q: %s", bug, seed, a.Title, a.Conclusion)
 			}
 		}
+	}
+}
+
+// A move must return 0 in any state, and one to the same depot reads no key at all.
+func TestARefusalThatReadsNoKeyNamesNone(t *testing.T) {
+	h := &history.Of[move, int]{}
+	h.Ops = append(h.Ops, history.Op[move, int]{F: "move", In: move{From: "d0", To: "d0"}, Out: 1,
+		Outcome: history.OK, Invoke: 1, Return: 2})
+	linearizable, _ := consistency.LookupLevel("linearizable")
+	a := explainDepots(t, h, linearizable)
+	if sentence := a.Facts.StepsSentence(); sentence != "No result was found that can come first." {
+		t.Errorf("got %q", sentence)
+	}
+	if len(a.Causes) != 1 || !strings.HasPrefix(a.Causes[0].Text, "That result is explained if") {
+		t.Errorf("got %+v", a.Causes)
 	}
 }

@@ -2,9 +2,9 @@ package ondemand
 
 // This file replays an order of operations, without numbering the states on its way.
 //
-// If a step has several outcomes, the keys that they change are in doubt until later results settle them. A set of whole
-// states would grow with the product of all such doubts. So each doubt is kept by itself, and two are joined only when
-// one step touches both.
+// If a step has several outcomes, the keys that they change are in doubt until later results settle them. A set of
+// whole states would grow with the product of all such doubts. So each doubt is kept by itself, and two are joined only
+// when one step touches both.
 
 import (
 	"cmp"

@@ -153,7 +153,7 @@ func (c *checker) walk(b budget.Budget, r *order.Rules, ops []int32, adjust func
 		if result.EndsEarly {
 			break
 		}
-		state := spec.DescribeState(job.Machine, result.State)
+		state := spec.DescribeFor(job.Machine, result.State, result.State, result.Stuck)
 		part.Explain = &spec.Explanation{Prefix: result.Order, Op: result.Stuck, Before: -1, State: state}
 	}
 	part.Translate(func(x int32) int32 { return ops[x] })

@@ -173,7 +173,9 @@ func (d *diagnosis) cause(f repair.Fit) story.Cause {
 		}
 	}
 	outcome := "All results are explained"
-	if d.Keys != nil {
+	if d.Keys != nil && f.Explained == 1 {
+		outcome = "That result is explained"
+	} else if d.Keys != nil {
 		outcome = fmt.Sprintf("All %s on the keys involved are explained", wording.Count(f.Explained, "nearby result"))
 	} else if len(d.e.Pool) < d.e.Case.Subject.View.N {
 		outcome = "All results of this key are explained"

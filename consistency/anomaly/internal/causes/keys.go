@@ -1,7 +1,7 @@
 package causes
 
-// This file explains a violation of a model with keys on demand, as the story of the keys that went wrong. Package keyed
-// chooses the calls. The search for causes is the usual one, but gets only those.
+// This file explains a violation of a model with keys on demand, as the story of the keys that went wrong. Package
+// keyed chooses the calls. The search for causes is the usual one, but gets only those.
 
 import (
 	"context"
@@ -24,14 +24,16 @@ import (
 	"pinyon/internal/taxonomy"
 )
 
-// laterWork is what the steps after the longest order may take, in the units of a budget.Meter.
+// laterWork is what the steps after the longest order may take, in the units of a budget.Meter. They may also be as
+// many as the steps of that order, since the next result on a key is far away in a service with many keys.
 const laterWork = 4_000_000
 
 // mostSearches is how often the search for causes may run. For a program, they share the work of one diagnosis. Any
 // other model gets so little for a diagnosis that each search needs all of it.
 const mostSearches = 4
 
-// keyStory is the work on one violation. The pool of e is the whole history, so its positions are those of the timeline.
+// keyStory is the work on one violation. The pool of e is the whole history, so its positions are those of the
+// timeline.
 type keyStory struct {
 	e       *cores.Explorer
 	ctx     context.Context
@@ -65,7 +67,7 @@ func StoryOfKeys(e *cores.Explorer) (s *story.Story) {
 	return s
 }
 
-// tell returns nil if it is stopped before it knows the keys.
+// tell returns nil if it is stopped before it knows the keys, or if the model refuses no call.
 func (k *keyStory) tell() *story.Story {
 	e := k.e
 	legal := e.Part.Explain.Prefix
@@ -80,6 +82,9 @@ func (k *keyStory) tell() *story.Story {
 	}
 	k.culprit = refusedCall(e, timeline)
 	k.part = timeline.Around(k.culprit)
+	if !k.part.Refuses(k.culprit) { // only the order rules the call out, so no key went wrong
+		return nil
+	}
 	k.addOverdueWrites()
 	// The search for causes may use up the time in which the model can be asked.
 	reason := k.part.Reason()
@@ -124,15 +129,16 @@ func newTimeline(ctx context.Context, e *cores.Explorer, m model, legal []int32)
 		AcceptsEditedValues: isProgram(e) && e.Subject.Traits.AcceptsEditedStates,
 		FailedCalls:         algo.Map(m.failed, func(f int32) int64 { return e.Case.Revived.View.Call[f] }),
 		Precedes: func(a, b int32) bool {
-			return e.Precedes(a, b) || slices.ContainsFunc(toReads, func(s order.Source) bool { return s.Precedes(a, b) })
+			ordersThem := func(s order.Source) bool { return s.Precedes(a, b) }
+			return e.Precedes(a, b) || slices.ContainsFunc(toReads, ordersThem)
 		},
-		MaxLaterCalls: int(laterWork / e.Subject.StepWork()),
+		MaxLaterCalls: max(int(laterWork/e.Subject.StepWork()), len(legal)),
 		Stopped:       func() bool { return ctx.Err() != nil || e.Case.Budget.Stopped() },
 	}, legal)
 }
 
-// orderOfConflicts returns the order that the level gives two operations on one key. With keys on demand, the hard order
-// of a level such as max-staleness lacks its edges from writes to reads, since it cannot know their keys.
+// orderOfConflicts returns the order that the level gives two operations on one key. With keys on demand, the hard
+// order of a level such as max-staleness lacks its edges from writes to reads, since it cannot know their keys.
 func orderOfConflicts(e *cores.Explorer) []order.Source {
 	if e.Case.ForbidsStaleReads() { // all of real time is hard order already
 		return nil
@@ -156,7 +162,8 @@ func (k *keyStory) addOverdueWrites() {
 			return source.Precedes(write, read) && sc.Completed(write) && !sc.IsUpdate(read) &&
 				k.part.Conflict(write, read)
 		}
-		sc.Hard = append(sc.Hard, order.Source{Name: source.Name, Relation: &order.Pair{Before: isDue, Reason: source.Why}})
+		overdue := &order.Pair{Before: isDue, Reason: source.Why}
+		sc.Hard = append(sc.Hard, order.Source{Name: source.Name, Relation: overdue})
 	}
 	k.e.Scope = &sc
 }
@@ -184,9 +191,12 @@ func refusedCall(e *cores.Explorer, t *keyed.Timeline) int32 {
 
 // ofPart returns the model of a part of the keys. failed has the indexes into m.failed that the part has.
 func (m model) ofPart(machine *keyed.Machine, failed []int32) model {
+	narrow := func(states ...int32) *repair.Editor {
+		editor := machine.Editor(states...)
+		return &repair.Editor{Text: editor.Text, State: editor.State}
+	}
 	return model{
-		own: m.own, machine: machine, editor: &repair.Editor{Text: machine.Text, State: machine.State},
-		keys:   machine,
+		own: m.own, machine: machine, editor: &repair.Editor{Narrow: narrow}, keys: machine,
 		failed: algo.Map(failed, func(f int32) int32 { return m.failed[f] }),
 	}
 }
@@ -227,8 +237,8 @@ func (k *keyStory) findCauses() finding {
 		return found
 	}
 	wider := k.searchBefore(history.Never)
-	// After the first failure, the values of other keys are a guess, which gets worse with each fault. So a result that the
-	// likeliest cause cannot explain may only show that the part is too long.
+	// After the first failure, the values of other keys are a guess, which gets worse with each fault. So a result that
+	// the likeliest cause cannot explain may only show that the part is too long.
 	if fits := wider.causes.Fits; !haveOneName(wider.causes) && len(fits) > 0 && fits[0].Next >= 0 {
 		wider = k.searchBefore(k.e.View.Call[wider.d.e.Pool[fits[0].Next]])
 	}

@@ -34,9 +34,6 @@ type Row struct {
 // result, or is "".
 func (p *Part) Reason() (why string) {
 	culprit := p.entries[p.failure]
-	if !p.Refuses(culprit.op) {
-		return ""
-	}
 	spec.Speculate(func() { why = p.Service.Why(p.valuesAt(p.failure), culprit.op) })
 	if why == "" && len(culprit.changed) > 0 {
 		return "with the right result: " + p.describeChange(p.failure)
@@ -49,8 +46,10 @@ func (p *Part) Excerpt(blamed []int32) Excerpt {
 	blamed = algo.Map(blamed, func(op int32) int32 { return p.entryOf[op] })
 	blamed = slices.DeleteFunc(blamed, func(point int32) bool { return point < 0 || point >= p.failure })
 	keys := p.wrong
-	if changed := p.keysChangedBy(blamed); slices.ContainsFunc(keys, func(key int32) bool { return slices.Contains(changed, key) }) {
-		keys = slices.DeleteFunc(slices.Clone(keys), func(key int32) bool { return !slices.Contains(changed, key) })
+	changed := p.keysChangedBy(blamed)
+	isUnchanged := func(key int32) bool { return !slices.Contains(changed, key) }
+	if !algo.All(keys, isUnchanged) {
+		keys = slices.DeleteFunc(slices.Clone(keys), isUnchanged)
 	}
 	keys = p.byName(keys)
 
@@ -87,7 +86,8 @@ func (p *Part) Excerpt(blamed []int32) Excerpt {
 	excerpt := Excerpt{Keys: algo.Map(keys, p.Service.Name), State: p.Service.Describe(p.valuesAt(p.failure), keys)}
 	for _, point := range points {
 		if slices.Contains(shown, point) {
-			excerpt.Rows = append(excerpt.Rows, Row{Op: p.entries[point].op, Note: p.note(point, keys, confirmed[point])})
+			note := p.note(point, keys, confirmed[point])
+			excerpt.Rows = append(excerpt.Rows, Row{Op: p.entries[point].op, Note: note})
 		} else if changesKeys(point) && excerpt.Rows != nil {
 			excerpt.Rows[len(excerpt.Rows)-1].Omitted++
 		}
@@ -115,6 +115,7 @@ func (p *Part) note(point int32, keys, confirmed []int32) string {
 
 func (t *Timeline) describeChange(point int32) string {
 	keys := t.entries[point].changed
-	change := statetext.Summary(t.Service.Describe(t.valuesAt(point), keys), t.Service.Describe(t.valuesAt(point+1), keys))
-	return cmp.Or(change, "a change that the text of the values does not show")
+	from := t.Service.Describe(t.valuesAt(point), keys)
+	to := t.Service.Describe(t.valuesAt(point+1), keys)
+	return cmp.Or(statetext.Summary(from, to), "a change that the text of the values does not show")
 }

@@ -54,13 +54,15 @@ func (t *Timeline) firstMissed(read int32) int32 {
 	return -1
 }
 
-// hasShownLaterWrite reports whether a read that precedes the culprit at its node needs a write that follows the missed one.
+// hasShownLaterWrite reports whether a read that precedes the culprit at its node needs a write that follows the missed
+// one.
 func (t *Timeline) hasShownLaterWrite(missed int32) bool {
 	v := t.View
 	culprit := t.entries[t.failure].op
 	for point := missed + 1; point < t.failure; point++ {
 		e := t.entries[point]
-		if !t.isRead(e.op) || e.isRefused || e.isListing() || v.Node[e.op] != v.Node[culprit] || v.Ret[e.op] >= v.Call[culprit] {
+		isEarlierAtNode := v.Node[e.op] == v.Node[culprit] && v.Ret[e.op] < v.Call[culprit]
+		if !t.isRead(e.op) || e.isRefused || e.isListing() || !isEarlierAtNode {
 			continue
 		}
 		// Values repeat, so the read must fit none of the states since the missed write.

@@ -3,8 +3,8 @@ package keyed
 // This file has the Machine of a Part.
 
 import (
+	"encoding/binary"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +18,9 @@ type Machine struct {
 	*Part
 	ops  []int32 // the operation of the Service for each of its own
 	keys []int32 // sorted by name
+
+	wasAsked map[string]bool // by an operation and the values that it has read
+	newSteps int64
 }
 
 // Machine returns the machine for what Calls has returned. It has these operations, then the same again without their
@@ -26,7 +29,10 @@ func (p *Part) Machine(ops, failed []int32) *Machine {
 	n := int32(p.View.N)
 	unanswered := algo.Map(ops, func(op int32) int32 { return n + op })
 	failed = algo.Map(failed, func(call int32) int32 { return 2*n + call })
-	return &Machine{Part: p, ops: slices.Concat(ops, unanswered, failed), keys: p.byName(slices.Collect(maps.Keys(p.spans)))}
+	return &Machine{
+		Part: p, ops: slices.Concat(ops, unanswered, failed), keys: p.byName(algo.SortedKeys(p.spans)),
+		wasAsked: map[string]bool{},
+	}
 }
 
 // byName returns some keys, sorted by their names.
@@ -41,7 +47,8 @@ func (m *Machine) Init(int32) int32 {
 	}))
 }
 
-// seenBy returns the values that an operation of the Service sees in a state, and tells which keys come from that state.
+// seenBy returns the values that an operation of the Service sees in a state, and tells which keys come from that
+// state.
 func (m *Machine) seenBy(state, op int32) (values ondemand.Values, isInState func(key int32) bool) {
 	point := m.pointOf(op)
 	// A call that the timeline lacks can take effect at any later point.
@@ -63,7 +70,9 @@ func (m *Machine) seenBy(state, op int32) (values ondemand.Values, isInState fun
 // Steps implements spec.Nondeterministic.
 func (m *Machine) Steps(state, op int32) (next []int32) {
 	values, isInState := m.seenBy(state, m.ops[op])
-	for _, changes := range m.Service.Step(values, m.ops[op]).Next {
+	step := m.Service.Step(values, m.ops[op])
+	m.countIfNew(m.ops[op], step, values)
+	for _, changes := range step.Next {
 		changes = slices.DeleteFunc(slices.Clone(changes), func(c ondemand.Change) bool { return !isInState(c.Key) })
 		if after := m.Service.After(state, changes); !slices.Contains(next, after) {
 			next = append(next, after)
@@ -91,16 +100,33 @@ func (m *Machine) Describe(state int32) string {
 	return m.Service.Describe(m.Service.ValuesIn(state), m.keys)
 }
 
-// Text returns a state as a JSON object for a repair.Editor. Keys are independent, so their values can always be put
-// together anew. A value that must stay whole is replaced by its number, in a string.
-func (m *Machine) Text(state int32) string {
-	values := m.Service.ValuesIn(state)
+// Editor converts states to and from JSON objects for a repair.Editor. The objects have only the keys in which some
+// states differ. Keys are independent, so their values can always be put together anew.
+type Editor struct {
+	machine *Machine
+	keys    []int32
+	others  int32 // a state that has the values of the other keys
+}
+
+// Editor returns the editor for putting together parts of the given states.
+func (m *Machine) Editor(states ...int32) Editor {
+	values := algo.Map(states, m.Service.ValuesIn)
+	isShared := func(key int32) bool {
+		return algo.All(values[1:], func(other ondemand.Values) bool { return other(key) == values[0](key) })
+	}
+	return Editor{machine: m, keys: slices.DeleteFunc(slices.Clone(m.keys), isShared), others: states[0]}
+}
+
+// Text returns a state as a JSON object. A value that must stay whole is replaced by its number, in a string.
+func (e Editor) Text(state int32) string {
+	service := e.machine.Service
+	values := service.ValuesIn(state)
 	var members []string
-	for _, key := range m.keys {
+	for _, key := range e.keys {
 		switch number := values(key); {
 		case number == ondemand.Absent:
-		case m.AcceptsEditedValues:
-			members = append(members, fmt.Sprintf(`"%d":%s`, key, m.Service.Value(number)))
+		case e.machine.AcceptsEditedValues:
+			members = append(members, fmt.Sprintf(`"%d":%s`, key, service.Value(number)))
 		default:
 			members = append(members, fmt.Sprintf(`"%d":"%d"`, key, number))
 		}
@@ -110,19 +136,39 @@ func (m *Machine) Text(state int32) string {
 }
 
 // State is the inverse of Text.
-func (m *Machine) State(text string) int32 {
+func (e Editor) State(text string) int32 {
+	service := e.machine.Service
 	values := map[string]int32{}
 	for name, value := range ondemand.SplitObject(text) {
-		if m.AcceptsEditedValues {
-			values[name] = m.Service.Number(value)
+		if e.machine.AcceptsEditedValues {
+			values[name] = service.Number(value)
 			continue
 		}
 		number, _ := strconv.Atoi(strings.Trim(value.(string), `"`)) // Text has written it
 		values[name] = int32(number)
 	}
-	return m.Service.After(ondemand.InitialState, algo.Map(m.keys, func(key int32) ondemand.Change {
+	return service.After(e.others, algo.Map(e.keys, func(key int32) ondemand.Change {
 		return ondemand.Change{Key: key, Value: values[strconv.Itoa(int(key))]}
 	}))
+}
+
+// NewSteps implements repair.Keys.
+func (m *Machine) NewSteps() int64 {
+	count := m.newSteps
+	m.newSteps = 0
+	return count
+}
+
+// countIfNew counts a step of an operation of the Service, unless that has read the same values before.
+func (m *Machine) countIfNew(op int32, step *ondemand.Step, values ondemand.Values) {
+	question := binary.LittleEndian.AppendUint32(nil, uint32(op))
+	for _, key := range step.Read {
+		question = binary.LittleEndian.AppendUint32(question, uint32(values(key)))
+	}
+	if step.ReadsAll || !m.wasAsked[string(question)] {
+		m.wasAsked[string(question)] = true
+		m.newSteps++
+	}
 }
 
 // AreIndependent implements repair.Keys. Only the keys of the calls in the timeline are known.

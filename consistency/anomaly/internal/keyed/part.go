@@ -52,8 +52,8 @@ func (t *Timeline) Around(culprit int32) *Part {
 	return p
 }
 
-// addFailure adds the keys of a refused entry, and those of the calls that may have spoiled them. It returns the keys that
-// seem to have gone wrong.
+// addFailure adds the keys of a refused entry, and those of the calls that may have spoiled them. It returns the keys
+// that seem to have gone wrong.
 func (p *Part) addFailure(refused int32) (wrong []int32) {
 	p.keyLimit = len(p.spans) + keysPerFailure
 	wrong, oldest := p.wrongKeys(refused)
@@ -67,7 +67,8 @@ func (p *Part) addFailure(refused int32) (wrong []int32) {
 	for _, key := range wrong {
 		p.extendBack(key, oldest)
 	}
-	for _, key := range keys {
+	// The calls on the other keys of a page, say, would only multiply the orders that the search for causes must try.
+	for _, key := range wrong {
 		for _, suspect := range p.suspects(refused, key) {
 			p.followKeysOf(suspect)
 		}
@@ -92,7 +93,8 @@ func (p *Part) AddLaterFailures() bool {
 	return count > 0
 }
 
-// laterFailures yields the entries after the culprit for which isFailure is true, and continues the timeline to find them.
+// laterFailures yields the entries after the culprit for which isFailure is true, and continues the timeline to find
+// them.
 func (t *Timeline) laterFailures() iter.Seq[int32] {
 	return func(yield func(int32) bool) {
 		for point := t.failure + 1; ; point++ {
@@ -132,8 +134,8 @@ func (p *Part) suspects(refused, key int32) []int32 {
 	return suspects
 }
 
-// Widen adds the keys that some calls change, and reports whether the part lacked any of them. A cause that blames a call
-// says what became of all its changes, and so must be tested on all of them.
+// Widen adds the keys that some calls change, and reports whether the part lacked any of them. A cause that blames a
+// call says what became of all its changes, and so must be tested on all of them.
 func (p *Part) Widen(ops []int32) (hasGrown bool) {
 	p.keyLimit = len(p.spans) + keysPerFailure
 	for _, op := range ops {
@@ -174,8 +176,8 @@ func (p *Part) follow(key, point int32) {
 	p.extendForward(key, point)
 }
 
-// extendBack lets the span of a key begin well before a point. The last confirmation is not early enough, since that test
-// can be fooled, and a call in a race may have read the key earlier still.
+// extendBack lets the span of a key begin well before a point. The last confirmation is not early enough, since that
+// test can be fooled, and a call in a race may have read the key earlier still.
 func (p *Part) extendBack(key, point int32) {
 	changes := before(p.record(key).changes, point)
 	first := p.lastConfirmation(point, key)
@@ -189,7 +191,8 @@ func (p *Part) extendBack(key, point int32) {
 	included := append(slices.Clone(changes[len(before(changes, first)):]), point)
 	earlier := before(changes, first)
 	for _, change := range slices.Backward(earlier[max(0, len(earlier)-earlierChanges):]) {
-		if !algo.All(included, func(later int32) bool { return p.Precedes(p.entries[change].op, p.entries[later].op) }) {
+		follows := func(later int32) bool { return p.Precedes(p.entries[change].op, p.entries[later].op) }
+		if !algo.All(included, follows) {
 			first = change
 		}
 	}
@@ -285,8 +288,8 @@ func (p *Part) fitsOlderValues(point int32) bool {
 	})
 }
 
-// thatMayTouch returns those of some calls outside the timeline that would touch a key of the part before its span ends.
-// offset is added to each of them to get an operation of the Service.
+// thatMayTouch returns those of some calls outside the timeline that would touch a key of the part before its span
+// ends. offset is added to each of them to get an operation of the Service.
 func (p *Part) thatMayTouch(calls []int32, offset int32) (touching []int32) {
 	end := int32(0)
 	for _, s := range p.spans {

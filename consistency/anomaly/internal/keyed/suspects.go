@@ -30,7 +30,8 @@ func (t *Timeline) wrongKeys(refused int32) (keys []int32, oldest int32) {
 		seen = changes[0]
 		changes = changes[1:]
 	}
-	// No single value shows which key is wrong, but one that a result has confirmed since its last change is unlikely to be.
+	// No single value shows which key is wrong, but one that a result has confirmed since its last change is unlikely
+	// to be.
 	for _, key := range slices.DeleteFunc(t.keysChangedBy(all), culprit.ignores) {
 		if len(keys) < maxWrongKeys && len(t.unconfirmedChanges(refused, key)) > 0 {
 			keys = append(keys, key)
@@ -48,7 +49,8 @@ func (t *Timeline) missedKeys(culprit entry, seen int32, changes []int32) (keys 
 	for i, point := range changes {
 		changed := t.entries[point].changed
 		// The culprit may have missed a change of one key, a whole call, or everything since that call.
-		candidates := algo.Map(changed, func(key int32) []int32 { return []int32{key} })
+		read := slices.DeleteFunc(slices.Clone(changed), culprit.ignores)
+		candidates := algo.Map(read[:min(len(read), maxReadKeys)], func(key int32) []int32 { return []int32{key} })
 		candidates = append(candidates, changed, t.keysChangedBy(changes[:i+1]))
 		for _, missed := range slices.CompactFunc(candidates, slices.Equal) {
 			if t.isLegal(replacing(t.valuesAt(seen), missed, t.valuesAt(point)), culprit.op) {
@@ -110,9 +112,11 @@ func (t *Timeline) isFailure(point int32) bool {
 
 // keysChangedBy returns each key that some of the entries change, in their order.
 func (t *Timeline) keysChangedBy(entries []int32) (keys []int32) {
+	isListed := map[int32]bool{}
 	for _, point := range entries {
 		for _, key := range t.entries[point].changed {
-			if !slices.Contains(keys, key) {
+			if !isListed[key] {
+				isListed[key] = true
 				keys = append(keys, key)
 			}
 		}
@@ -120,8 +124,8 @@ func (t *Timeline) keysChangedBy(entries []int32) (keys []int32) {
 	return keys
 }
 
-// unconfirmedChanges returns the entries before a point that have changed a key since it was last confirmed. A call that
-// confirms a key sees it before its own change.
+// unconfirmedChanges returns the entries before a point that have changed a key since it was last confirmed. A call
+// that confirms a key sees it before its own change.
 func (t *Timeline) unconfirmedChanges(point, key int32) []int32 {
 	confirmation := t.lastConfirmation(point, key)
 	changes := before(t.record(key).changes, point)

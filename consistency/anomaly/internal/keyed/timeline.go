@@ -1,7 +1,7 @@
 package keyed
 
-// This file has the Timeline. It begins with the longest legal order. A cause needs later results as its evidence, so the
-// timeline goes on past the failure in an order that is only a guess, and only as far as it is asked to.
+// This file has the Timeline. It begins with the longest legal order. A cause needs later results as its evidence, so
+// the timeline goes on past the failure in an order that is only a guess, and only as far as it is asked to.
 
 import (
 	"slices"
@@ -21,7 +21,8 @@ type History struct {
 	Service *ondemand.Service
 	// HasChoices says that a step may have several outcomes.
 	HasChoices bool
-	// AcceptsEditedValues says that the values are JSON, and that the model accepts one that is made from parts of others.
+	// AcceptsEditedValues says that the values are JSON, and that the model accepts one that is made from parts of
+	// others.
 	AcceptsEditedValues bool
 	// FailedCalls has the time of each failed operation, on the clock of View.Call.
 	FailedCalls []int64
@@ -32,8 +33,8 @@ type History struct {
 	Stopped       func() bool
 }
 
-// Timeline is one order of the calls, with the values of all keys at each point of it. The number of an entry also stands
-// for the point just before that entry.
+// Timeline is one order of the calls, with the values of all keys at each point of it. The number of an entry also
+// stands for the point just before that entry.
 type Timeline struct {
 	History
 	entries []entry
@@ -59,8 +60,9 @@ type entry struct {
 	changed []int32 // the keys of written that got another value
 	// latestCall is the greatest View.Call of this entry and the earlier ones that changed a key.
 	latestCall int64
-	isRefused  bool // the recorded result does not fit. The entry has the effect that the model's own result would have.
-	readsAll   bool
+	// isRefused says that the recorded result does not fit. The entry has the effect of the model's own result.
+	isRefused bool
+	readsAll  bool
 }
 
 // keyRecord is what the timeline has for one key.
@@ -214,6 +216,7 @@ func (t *Timeline) advance() bool {
 		t.addRefused(t.waiting[i])
 		t.waiting = slices.Delete(t.waiting, i, i+1)
 	} else {
+		t.prefetch()
 		op := t.later[0]
 		t.later = t.later[1:]
 		if t.entryOf[op] < 0 && !t.isLeftOut(op) && !t.addIfLegal(op) {
@@ -227,6 +230,19 @@ func (t *Timeline) advance() bool {
 		}
 	}
 	return true
+}
+
+// prefetch announces the steps of the next calls, once for each batch of them, as if each came next.
+func (t *Timeline) prefetch() {
+	const batch = 64
+	if t.Service.Prefetch == nil || len(t.later)%batch != 0 {
+		return
+	}
+	values := t.valuesAt(t.end())
+	ops := slices.DeleteFunc(slices.Clone(t.later[:batch]), t.isLeftOut)
+	t.Service.Prefetch(algo.Map(ops, func(op int32) ondemand.Request {
+		return ondemand.Request{Values: values, Op: op}
+	}))
 }
 
 func (t *Timeline) addIfLegal(op int32) bool {
@@ -288,8 +304,9 @@ func (t *Timeline) lastConfirmation(point, key int32) int32 {
 
 // replacing returns values in which some keys have other values instead.
 func replacing(values ondemand.Values, keys []int32, others ondemand.Values) ondemand.Values {
+	keys = algo.Sorted(keys) // a listing asks for every key, and a call may have changed them all
 	return func(key int32) int32 {
-		if slices.Contains(keys, key) {
+		if _, isReplaced := slices.BinarySearch(keys, key); isReplaced {
 			return others(key)
 		}
 		return values(key)

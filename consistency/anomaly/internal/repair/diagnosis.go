@@ -47,12 +47,15 @@ type Problem struct {
 	Stopped      func() bool
 }
 
-// Keys says where a race can strike, in an object that consists of keys.
+// Keys says where a race can strike, and what a step costs, in an object that consists of keys.
 type Keys interface {
 	// AreIndependent reports whether two operations have no key in common.
 	AreIndependent(x, y int32) bool
 	// IsConfinedTo reports whether two states differ only in keys that x touches.
 	IsConfinedTo(x, before, after int32) bool
+	// NewSteps returns how many steps since its last call have read values that their operation had not read before.
+	// Only those cost Problem.StepWork, since one reply of a program serves all states that agree on the keys of a step.
+	NewSteps() int64
 }
 
 // FailedCall is an operation that was recorded as failed.

@@ -10,6 +10,8 @@ type Editor struct {
 	Text func(state int32) string
 	// State returns -1 for a text that is no state.
 	State func(text string) int32
+	// Narrow may be set instead of Text and State. It returns an editor for the parts in which some states differ.
+	Narrow func(states ...int32) *Editor
 }
 
 // edit names a call of merges, or of mixes if base is -1.
@@ -29,19 +31,25 @@ func (d *Diagnosis) edited(e edit) []outcome {
 	if isCached || d.Editor == nil {
 		return list
 	}
-	mine := d.Editor.Text(e.mine)
-	theirs := d.Editor.Text(e.theirs)
+	editor := d.Editor
+	if editor.Narrow != nil && e.base < 0 {
+		editor = editor.Narrow(e.mine, e.theirs)
+	} else if editor.Narrow != nil {
+		editor = editor.Narrow(e.base, e.mine, e.theirs)
+	}
+	mine := editor.Text(e.mine)
+	theirs := editor.Text(e.theirs)
 	var edits []jsonstate.Edit
 	switch {
 	case mine == "" || theirs == "":
 	case e.base < 0:
 		edits = jsonstate.Mixes(mine, theirs)
 	default:
-		edits = jsonstate.Merges(d.Editor.Text(e.base), mine, theirs)
+		edits = jsonstate.Merges(editor.Text(e.base), mine, theirs)
 	}
 	d.Spend(int64(2+len(edits)) * int64(taskWork+len(theirs)/2))
 	for _, one := range edits {
-		if state := d.Editor.State(one.Text); state >= 0 {
+		if state := editor.State(one.Text); state >= 0 {
 			list = append(list, outcome{state: state, manner: one.Manner})
 		}
 	}

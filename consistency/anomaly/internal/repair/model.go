@@ -14,6 +14,8 @@ const (
 	taskWork = 10 // of a task of a search
 	// cachingWork is what Next adds to the work of a step.
 	cachingWork = 15
+	// keyedStepWork is that of a step with Problem.Keys, apart from asking the model.
+	keyedStepWork = 3 * cachingWork
 	// bytesPerStep is the size of a state that doubles the work of a step.
 	bytesPerStep = 600
 	// restartWork is charged when a program fails, since it may have to be started again.
@@ -29,6 +31,10 @@ func (d *Diagnosis) Spend(work int64) {
 // estimateStepWork sets the work of a step to that in a state like the given one.
 func (d *Diagnosis) estimateStepWork(state int32) {
 	if isSplit(state) {
+		return
+	}
+	if d.Keys != nil { // a step does not depend on the size of the state
+		d.stepWork = keyedStepWork
 		return
 	}
 	d.stepWork = d.StepWork + cachingWork
@@ -65,6 +71,9 @@ func (d *Diagnosis) Next(state, op int32) []int32 {
 		if !d.guard(func() { next = d.step(state, op) }) && lacksResult && op < d.firstFailed() &&
 			d.guard(func() { d.step(state, op-int32(d.view.N)) }) {
 			d.NeedsResults = d.Failure
+		}
+		if d.Keys != nil {
+			d.Spend(d.StepWork * d.Keys.NewSteps())
 		}
 		d.cache[move] = next
 	}
