@@ -172,7 +172,9 @@ func (r *round) findCut(t *trial) (c cut, fits bool) {
 			best = d
 		}
 	}
-	if best.fits {
+	if r.isSparing[t.op] { // it remembers nothing, since another cut may let it wait longer
+		clear(t.rejected)
+	} else if best.fits {
 		t.lastFit.values = r.valuesOf(c)
 	}
 	return c, best.fits

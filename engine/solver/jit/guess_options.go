@@ -113,8 +113,7 @@ func (r *round) newOption(f *factor, row []int32, t *trial) option {
 				o.cost += costOfOtherValue
 			}
 		} else if value == 1 && !r.isCompletedRead(v) {
-			elapsed := costOfWholeInterval * int64(r.now-r.begins[v]) / int64(r.ends[v]-r.begins[v])
-			o.cost += costOfWholeInterval - 2*int(elapsed)
+			o.cost += r.costOfWrite(t, v)
 			o.placedWrites++
 		}
 	}
@@ -125,6 +124,16 @@ func (r *round) newOption(f *factor, row []int32, t *trial) option {
 		o.cost += costOfOtherValue
 	}
 	return o
+}
+
+// costOfWrite returns what it adds to the cost of an option that an open write has taken effect.
+func (r *round) costOfWrite(t *trial, write int32) int {
+	past := int64(r.now - r.begins[write])
+	if r.isSparing[t.op] {
+		past = 2*int64(len(r.factors)) + 1 // the same for all writes, and about the usual
+	}
+	left := int64(r.ends[write]) - int64(r.now)
+	return costOfWholeInterval - 2*int(costOfWholeInterval*past/max(1, past+left))
 }
 
 func (r *round) evidenceFor(t *trial, key, value int32) int {

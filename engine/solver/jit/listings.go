@@ -44,6 +44,9 @@ type listings struct {
 	isHard     map[int32]bool
 	isJoinable map[int32]bool // it is hard, and the last complete round could join it
 	lastFits   map[int32]fit
+	// isSparing is set if the next listing has fit nowhere. Of several cuts, this one then prefers the writes that end
+	// soonest. So it can wait longest, and leaves the most to the next.
+	isSparing map[int32]bool
 
 	// farthestDeadEnd is the last event at which a guided round has been stuck, and blameCount how many of the latest
 	// guesses have been blamed for that.
@@ -51,7 +54,9 @@ type listings struct {
 }
 
 func (p *Product) firstPlan() plan {
-	p.listings = listings{isWide: map[int32]bool{}, isHard: map[int32]bool{}, lastFits: map[int32]fit{}}
+	p.listings = listings{
+		isWide: map[int32]bool{}, isHard: map[int32]bool{}, lastFits: map[int32]fit{}, isSparing: map[int32]bool{},
+	}
 	return plan{maxJoinedRows: firstJoinedRows}
 }
 
@@ -68,6 +73,7 @@ func (p *Product) planAfter(r *round) plan {
 		next.guide = r.newGuide()
 		return next
 	}
+	r.spareForOmitted()
 	hard := r.omitted
 	isNewDeadEnd := r.isStuck && r.nextEvent > p.farthestDeadEnd
 	if isNewDeadEnd {
@@ -87,6 +93,21 @@ func (p *Product) planAfter(r *round) plan {
 		next.guesses = min(growth*(r.guesses+1), maxGuesses)
 	}
 	return next
+}
+
+// spareForOmitted makes the listing before each one that has fit nowhere sparing, or else the one before that.
+func (r *round) spareForOmitted() {
+	isWanted := false
+	for _, op := range slices.Backward(r.sought) {
+		switch {
+		case r.ops[op].role == leftOut:
+			isWanted = true
+		case isWanted && !r.isSparing[op]:
+			r.isSparing[op] = true
+			delete(r.lastFits, op)
+			isWanted = false
+		}
+	}
 }
 
 // isListing reports whether a read, which is about to begin, has very many keys.

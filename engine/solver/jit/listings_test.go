@@ -45,10 +45,9 @@ func seatsModel() spec.Model[map[string]string, seatCall, string] {
 	return m
 }
 
-// crowdedSeats returns a linearizable history with so many clients that no listing can join their factors. The
-// listings are far apart: if two counts are close, the guess for the first may leave no cut for the second.
+// crowdedSeats returns a linearizable history with so many clients that no listing can join their factors.
 func crowdedSeats(seed uint64, listing string) *history.Of[seatCall, string] {
-	const calls, clients, seats, callsPerListing, maxDuration = 1000, 40, 400, 125, 1000
+	const calls, clients, seats, callsPerListing, maxDuration = 600, 40, 400, 50, 1000
 	random := rand.New(rand.NewPCG(seed, 3))
 	h := &history.Of[seatCall, string]{}
 	var free [clients]int64
@@ -85,7 +84,7 @@ func TestListingsOfManyClientsPassWithLittleWork(t *testing.T) {
 	effort.Slow(t)
 	const maxStepsPerCall = 50
 	for _, listing := range []string{"list", "count"} {
-		for seed := range uint64(4) {
+		for seed := range uint64(6) {
 			h := crowdedSeats(seed, listing)
 			got := newProductCase(t, h, seatsModel()).decide(t, maxStepsPerCall*int64(len(h.Ops)), never)
 			if got != spec.Consistent {

@@ -17,7 +17,7 @@ import (
 	"pinyon/internal/witness"
 )
 
-var services = flag.Int("product.n", effort.Cases(400, 10_000), "histories of services to compare with a Search")
+var services = flag.Int("product.n", effort.Cases(400, 5000), "histories of services to compare with a Search")
 
 // productCase is a history with keys on demand, at the level linearizable.
 type productCase struct {

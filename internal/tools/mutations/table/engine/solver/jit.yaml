@@ -84,7 +84,8 @@
   file: fill.go
   old: 'r.watch(op, v) // even'
   new: '// even'
-  test: TestProductEqualsSearch
+  test: TestShortServicesEqualBrute
+  package: consistency
 
 - rule: "Product: having placed more pending writes is no gain."
   file: fill.go
@@ -108,13 +109,16 @@
   file: product.go
   old: 'r.isStuck && r.guide == nil'
   new: 'r.isStuck'
-  test: TestProductEqualsSearch
+  test: TestLongServicesEqualSharedModel
+  package: consistency
+  args: [-services.seed=200, -services.long=60]
 
 - rule: "Product: a pending write stays open until its deadline."
   file: timeline.go
   old: 'lastBeginningUpTo(deadlines.Out[x]))'
   new: 'min(0, lastBeginningUpTo(deadlines.Out[x])))'
-  test: TestProductEqualsSearch
+  test: TestShortServicesEqualBrute
+  package: consistency
 
 - rule: "Product: a pending write waits for a read that its session holds back."
   file: timeline.go
