@@ -44,6 +44,6 @@
 // Unlike a Search, a Product cannot put off any configuration. Which keys an operation touches may depend on the state,
 // so only a full factor shows that it is independent of the others.
 //
-// Read round.go first. timeline.go turns hard order into its events, trail.go finds the order of a pass, and listings.go
-// keeps a read of all keys from joining all factors.
+// Read round.go first. timeline.go turns hard order into its events, trail.go finds the order of a pass, overdue.go
+// applies a bound on staleness to each key, and listings.go keeps a read of all keys from joining all factors.
 package jit

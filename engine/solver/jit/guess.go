@@ -18,6 +18,8 @@ type guesser struct {
 	trials     []*trial // of those that are open and not placed
 	valuesHash uint64   // adds up hashOf for the keys, by variableState.value
 	sought     []int32  // all listings that have had a trial, in the order of their beginnings
+	// fitsByEvidence counts the listings that have fit without a refuted option. It is negative once one has not.
+	fitsByEvidence int
 	// narrowedBy has the last listing that has dropped a value of each key.
 	narrowedBy map[variable]int32
 }
@@ -86,6 +88,7 @@ func (r *round) guessBefore(e event) bool {
 			r.placeFirst(t, c, e)
 		case isLastChance:
 			r.trials = slices.Delete(r.trials, i, i+1)
+			r.fitsByEvidence = -len(r.ops)
 			r.leaveOut(t.op)
 			r.beginAgain(t.op)
 		default:
@@ -111,8 +114,13 @@ func (r *round) mayLoseCut(t *trial, e event) bool {
 }
 
 func (r *round) isWorthTrying(t *trial, o option) bool {
-	return !t.rejected[o.identity] && (!o.isRefuted || r.guesses > 0)
+	trustsEvidence := r.guesses == 0 && r.fitsByEvidence >= fitsToTrustEvidence
+	return !t.rejected[o.identity] && !(o.isRefuted && trustsEvidence)
 }
+
+// fitsToTrustEvidence is how many listings must have fit without a refuted option, before those are no longer tried.
+// The words of a result are a sure sign in some services, and misleading in others.
+const fitsToTrustEvidence = 4
 
 // isLost reports whether an option cannot wait until after the end of op, which is in its factor.
 func (r *round) isLost(o option, op int32) bool {
@@ -161,6 +169,9 @@ func (r *round) findCut(t *trial) (c cut, fits bool) {
 			t.rejected[c[o.factor.index].identity] = d.words < best.words
 			c = c.with(o)
 			best = d
+			if o.isRefuted {
+				r.fitsByEvidence = -len(r.ops)
+			}
 		}
 	}
 	for changes := range likeliestSubsets(others, r.guesses) {
@@ -276,6 +287,7 @@ func (r *round) place(t *trial, c cut) {
 		r.settle()
 	}
 	r.trials = slices.DeleteFunc(r.trials, func(other *trial) bool { return other == t })
+	r.fitsByEvidence++
 	r.ops[t.op].role = fitted
 	r.beginAgain(t.op)
 }

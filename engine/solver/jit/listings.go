@@ -29,8 +29,8 @@ var firstJoinedRows int64 = 256
 // plan says how a round treats the listings.
 type plan struct {
 	guide         *guide // nil in a complete round
-	maxJoinedRows int64
-	guesses       int // how many combinations of rows are tried blindly at each moment
+	maxJoinedRows int64  // in a small service; see mayGrowTo
+	guesses       int    // how many combinations of rows are tried blindly at each moment
 
 	// omitted has the listings that the round has left out so far, and joinedListings the latest that it has joined.
 	omitted, joinedListings []int32

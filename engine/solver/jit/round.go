@@ -201,7 +201,10 @@ func (r *round) mayGrowTo(rows int64) bool {
 		return true
 	}
 	isInWork := func(op int32) bool { return r.variables[op].inWork > 0 && r.ops[op].phase == open }
-	r.hasOverflowed = rows > r.maxJoinedRows && slices.ContainsFunc(r.joinedListings, isInWork)
+	// A joined listing is stepped in each row, and such a step takes time for every key.
+	const keysPerRow = 1024
+	r.hasOverflowed = rows*int64(1+r.Keys.KeyCount()/keysPerRow) > r.maxJoinedRows &&
+		slices.ContainsFunc(r.joinedListings, isInWork)
 	return !r.hasOverflowed && rows < tooManyRows && !r.mustStop()
 }
 
