@@ -115,7 +115,8 @@ func (r *round) advance() bool {
 
 // admit decides how to treat an operation whose interval begins.
 func (r *round) admit(op int32) {
-	if r.Pending[op] && (r.Keys.Deadlines != nil || len(r.excludes[op]) > 0) {
+	// Otherwise a deadline plays no part before the end of its operation.
+	if r.Pending[op] && (r.Keys.Deadlines != nil && len(r.Keys.Overdue) > 0 || len(r.excludes[op]) > 0) {
 		r.hasMetDeadline = true
 	}
 	if r.isCompletedRead(op) && r.isListing(op) {
@@ -171,7 +172,9 @@ func (r *round) end(op int32) {
 	if owner != nil {
 		r.settle()
 	}
-	if !r.Pending[op] {
+	if r.Pending[op] {
+		r.hasMetDeadline = true
+	} else {
 		r.progress++
 	}
 	r.nextEvent++
