@@ -33,7 +33,7 @@ func TestRecordInGoTest(t *testing.T) {
 		}
 		return string(out)
 	}
-	const user, stale = "testdata", `get = {value:"old" err:nil}`
+	const user, stale = "testdata", `get = {value:"old"}`
 	for flags, folder := range map[string]string{"TestStore": "pinyon-", `TestBubble -test.artifacts -test.outputdir "$TMPDIR"`: "_artifacts"} {
 		out := fails(user, `BUG=1 "$0" -test.run `+flags, stale)
 		path := printed(t, out, "report")

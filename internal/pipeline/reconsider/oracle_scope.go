@@ -58,14 +58,9 @@ func askForScope(_ context.Context, t trial) amendment {
 		t.first.Report.Path, t.first.oracleWithScopeKey(), scopeAdvice)}
 }
 
-// preferViolationWithoutScope keeps the first violation only if the same call fails without the oracle. Otherwise its
-// explanation might rest on hints that cannot be compared.
+// preferViolationWithoutScope adopts the answer without the oracle. The explanation, and any check of other levels,
+// might otherwise rest on hints that cannot be compared.
 func preferViolationWithoutScope(_ context.Context, t trial) amendment {
-	first := t.first.Report.Verdict.Parts[0].Explain
-	other := t.other.Report.Verdict.Parts[0].Explain
-	if first != nil && other != nil && first.Op == other.Op {
-		return amendment{}
-	}
 	remark.OracleScopeUnclear.Note(&t.other.Report, "the violation was found without oracle "+t.first.oracleWithScopeKey()+
 		", whose scope is one key; "+scopeAdvice)
 	return amendment{adopt: &t.other}

@@ -131,7 +131,8 @@ which it read. A write changes each key that it sets or deletes, even to the sam
 Where a level puts the writes of a key in real time or in the order of their process, it does so for the writes of all
 keys. Likewise, an oracle orders the whole service. So its hints must come from one sequence for all keys, such as a
 revision or a log position, and it should state 'scope: all'. An oracle whose scope is one key still makes a pass
-quicker, but a violation that needs it is an error that asks for the scope.
+quicker, but a violation that needs it is an error that asks for the scope. Only the package consistency, if it is
+called directly, takes every oracle at its word for all keys.
 `, "'", "`")
 
 // markdown returns the text of docs/reference/levels.md.

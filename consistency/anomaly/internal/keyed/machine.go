@@ -70,9 +70,7 @@ func (m *Machine) seenBy(state, op int32) (values ondemand.Values, isInState fun
 // Steps implements spec.Nondeterministic.
 func (m *Machine) Steps(state, op int32) (next []int32) {
 	values, isInState := m.seenBy(state, m.ops[op])
-	// The keys of the part and those outside it need not fit together, so a failure of the model is common here, and
-	// says nothing about the model.
-	step := m.tryStep(values, m.ops[op])
+	step := m.Service.Step(values, m.ops[op])
 	m.countIfNew(m.ops[op], step, values)
 	for _, changes := range step.Next {
 		changes = slices.DeleteFunc(slices.Clone(changes), func(c ondemand.Change) bool { return !isInState(c.Key) })

@@ -222,6 +222,9 @@ func (d *Diagnosis) lengthen() {
 	d.IsExhaustive = s.isOver() && s.best.results < d.completed
 	d.setLongest(s.best)
 	d.Refused = d.ready(s.best)
+	if d.Keys != nil { // the keys of a part need not fit those outside it, so a failure casts no doubt on the dead end
+		d.Failure = nil
+	}
 	if slices.ContainsFunc(d.Refused, func(x int32) bool { return len(d.Next(d.State(), x)) > 0 }) || d.Failure != nil {
 		d.Refused = nil
 	}

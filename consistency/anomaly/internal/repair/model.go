@@ -120,7 +120,8 @@ func (d *Diagnosis) guard(ask func()) (finished bool) {
 			if !d.Stopped() {
 				d.Failure = cause
 			}
-			if d.IsProgram {
+			// The keys of a part need not fit those outside it, so a program often replies with an error there.
+			if d.IsProgram && d.Keys == nil {
 				d.Spend(restartWork)
 			}
 		default:
