@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/engine/solver/jit"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/testkit/effort"
@@ -107,5 +108,35 @@ func TestViolationThatOnlyAListingShows(t *testing.T) {
 	})
 	if got := newProductCase(t, h, seatsModel()).decide(t, 50*int64(len(h.Ops)), never); got != spec.Violation {
 		t.Errorf("got %v", got)
+	}
+}
+
+// Some bookings overlap a listing that has seen none of them. Each new value names the two guests that the listing shows
+// on either side of the seat's name, so the words of the listing speak for the new value, and against the right one.
+func TestMisleadingWordsOfAListingCostNoFurtherRound(t *testing.T) {
+	const seats, overlapping, maxSteps = 40, 12, 100_000 // with fewer seats, the read would be no listing
+	h := &history.Of[seatCall, string]{}
+	add := func(call seatCall, out string, start, end int) {
+		h.Ops = append(h.Ops, history.Op[seatCall, string]{
+			Process: len(h.Ops), F: call.Op, In: call, Out: out, Invoke: int64(start), Return: int64(end),
+		})
+	}
+	seat := func(i int) string { return fmt.Sprintf("s%02d", i) }
+	guests := map[string]string{}
+	for i := range seats {
+		guests[seat(i)] = fmt.Sprint("g", i)
+		add(seatCall{Op: "book", Seat: seat(i), Guest: guests[seat(i)]}, "", 2*i, 2*i+1)
+	}
+	for i := 1; i < 2*overlapping; i += 2 {
+		couple := guests[seat(i-1)] + " and " + guests[seat(i)]
+		add(seatCall{Op: "book", Seat: seat(i), Guest: couple}, guests[seat(i)], 100, 300)
+	}
+	add(seatCall{Op: "list"}, listSeats("list", guests), 150, 200)
+
+	product := jit.NewProduct(newProductCase(t, h, seatsModel()).Problem)
+	got := product.Decide(func() bool { return product.Steps() > maxSteps })
+	// The first round leaves the listing out, and the second must place it.
+	if want := 2 * len(h.Ops); got != spec.Consistent || product.Progress() > want {
+		t.Errorf("got %v after %d ends of operations, want a pass after %d", got, product.Progress(), want)
 	}
 }
