@@ -329,12 +329,14 @@ func (d *diagnosis) sayTried(tried []repair.Hypothesis) string {
 // in a state which only a fault leads to is not worth telling, since a model need not expect such states.
 func (d *diagnosis) sayUntested(causes repair.Causes) string {
 	isCollection := strings.ContainsAny(d.Describe(d.State()), "[{")
+	// The Editor of keys on demand exists in any case, but may only exchange the whole values of keys.
+	canEditValues := d.Editor != nil && (d.Keys == nil || d.e.Subject.Traits.AcceptsEditedStates)
 	switch {
 	case d.NeedsResults != nil:
 		return fmt.Sprintf("Some causes could not be tested, because the model failed on a call without a result, which is "+
 			"also how it would get a timeout: %s. The verdict does not depend on that.",
 			wording.Clip(wording.FirstLine(fmt.Sprint(d.NeedsResults.Cause)), 3*wording.MaxQuoted))
-	case d.IsProgram && d.Editor == nil && leader(causes) == nil && (isCollection || d.refusalOverlaps() >= 0):
+	case d.IsProgram && !canEditValues && leader(causes) == nil && (isCollection || d.refusalOverlaps() >= 0):
 		return `To test races in which both calls take effect, add "accepts_edited_states": true to the program's description.`
 	}
 	return ""

@@ -70,7 +70,9 @@ func (d *Diagnosis) outcomesOfPartialWrite(state, op int32) (list []outcome) {
 		if len(mixes) > 0 && d.Failure == nil {
 			d.Next(mixes[0].state, op)
 		}
-		if (d.Editor == nil || d.Failure != nil) && whole != state {
+		// With Keys a failure is common anyway, and a split would let the calls of a race pass for a partial write.
+		mixesMayFail := d.Failure != nil && d.Keys == nil
+		if (d.Editor == nil || mixesMayFail) && whole != state {
 			list = append(list, outcome{state: d.splits.number(split{with: whole, without: state})})
 		}
 	}
