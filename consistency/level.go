@@ -62,7 +62,8 @@ func LookupLevel(name string) (Level, error) {
 
 // MaxStaleness returns the level at which no read lags further behind the acknowledged writes
 // of its key than a bound: a duration ("200ms"), a number of writes ("3"), or both
-// ("3,200ms"). Its name is "max-staleness:" and the bound.
+// ("3,200ms"). "+monotonic-reads" and "+read-your-writes" may follow. A read then also comes after the earlier reads, or
+// the earlier writes, that its session made on its key. The level's name is "max-staleness:" and that text.
 func MaxStaleness(bound string) (Level, error) {
 	l, err := levels.MaxStaleness(bound)
 	return public(l), err
@@ -75,7 +76,7 @@ func MaxStaleness(bound string) (Level, error) {
 //	fields: {f: int, g: string, h: [int]}   the hints that are used
 //	operations:             the first class whose condition is true decides;
 //	  - when: a.kind == "read" && a.cache == "hit"    what none matches is linearizable
-//	    level: bounded-staleness:t=100ms    or linearizable, or serializable
+//	    level: bounded-staleness:t=100ms    or another name that LookupEntitlement knows
 //	    session: keep | drop                does the order of its process count (default keep)
 //
 // A condition is one of package rule about the operation a; where it lacks a
@@ -90,6 +91,10 @@ func LoadLevel(path string, data []byte) (Level, error) {
 // Entitlement is what one operation is promised; see PerOperation. The zero value is linearizable.
 type Entitlement = spec.Entitlement
 
+// LookupEntitlement returns what a class of a level file promises under this name: "linearizable", "serializable",
+// "bounded-staleness:t=100ms", or any name that [MaxStaleness] gives, such as "max-staleness:200ms+monotonic-reads".
+func LookupEntitlement(name string) (Entitlement, error) { return levels.LookupEntitlement(name) }
+
 // PerOperation returns a level that promises different things to different operations, as a store
 // does that answers some reads from a cache. There must be one order of all operations, in which
 // each output fits the model, and:
@@ -97,6 +102,8 @@ type Entitlement = spec.Entitlement
 //   - An operation that returned before another was invoked comes first, unless one of the two is
 //     Untimed. A read with an Early duration counts as invoked that much earlier.
 //   - The operations of a process keep their order, except for those that are Sessionless.
+//   - A read that is entitled to max-staleness (see [LookupEntitlement]) counts as Sessionless, and follows just what
+//     it would follow at that level.
 //
 // of says what operation i of v is promised, and must depend only on that operation. Relaxing an
 // entitlement never turns a pass into a violation. The level is linearizable if no operation is
@@ -139,9 +146,14 @@ func (l Level) IsEventual() bool { return l.builtIn.IsEventual() }
 func (l Level) NeedsKnownState() bool { return l.internal().NeedsKnownState() }
 
 // StalenessBound returns how far the level lets a read lag behind the writes of its key, or nil if it has no such
-// bound. exact says that the level asks nothing else of reads, as with MaxStaleness.
+// bound. exact says that real time puts nothing else before a read, as with MaxStaleness.
 func (l Level) StalenessBound() (bound *history.Lag, exact bool) {
 	return l.builtIn.Bound, l.builtIn.IsMaxStaleness
+}
+
+// PromiseOf returns the promise of operation i of v, if that is a read at max-staleness, or in a class with that level.
+func (l Level) PromiseOf(v *history.View, i int32) (promise spec.ReadPromise, ok bool) {
+	return l.builtIn.PromiseOf(v, i)
 }
 
 // Text is the file that defines a level per operation, "" for other levels.

@@ -14,8 +14,8 @@ import (
 // missBound is a Watcher that only limits how many writes a read may miss. A JIT search jumps between configurations,
 // so it cannot keep a Watcher informed, and counts those writes by itself.
 type missBound interface {
-	// MissBound returns the machine without the limit, the clocks that put writes before reads, and the limit.
-	MissBound() (base spec.Machine, clocks []order.Source, mayMiss int)
+	// MissBound returns the machine without limits, and for each limit the clocks from writes to the reads that have it.
+	MissBound() (base spec.Machine, clocksByLimit map[int][]order.Source)
 }
 
 // suitsJIT reports whether the writes follow real time, so that only a few can come next in any configuration.
@@ -108,9 +108,11 @@ func (j *job) jitProblem(expiry []order.Source) jit.Problem {
 		}
 	}
 	if bound, ok := j.can.Watcher.(missBound); ok {
-		base, clocks, mayMiss := bound.MissBound()
+		base, clocksByLimit := bound.MissBound()
 		p.Machine = spec.Deterministic(base)
-		p.Clocks = append(p.Clocks, jitClocks(clocks, mayMiss)...)
+		for _, mayMiss := range algo.SortedKeys(clocksByLimit) {
+			p.Clocks = append(p.Clocks, jitClocks(clocksByLimit[mayMiss], mayMiss)...)
+		}
 	}
 	return p
 }

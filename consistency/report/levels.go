@@ -107,13 +107,15 @@ func (c claim) inWords() claim {
 // bound with both parts is not shown as it is typed, because "2,500ms" would read as 2500 ms.
 func spellOutBound(level string) string {
 	bound, isMaxStaleness := strings.CutPrefix(level, "max-staleness:")
+	bound, guarantees, _ := strings.Cut(bound, "+")
 	first, duration, hasBoth := strings.Cut(bound, ",")
 	writes, err := strconv.Atoi(first)
 	switch {
 	case !isMaxStaleness || err != nil:
 		return level
 	case hasBoth:
-		return "max-staleness (at most " + counted(writes, "write", "writes") + " and " + duration + " behind)"
+		return phrase.JoinNonEmpty("+", "max-staleness", guarantees) +
+			" (at most " + counted(writes, "write", "writes") + " and " + duration + " behind)"
 	}
 	return level + " (at most " + counted(writes, "write", "writes") + " behind)"
 }

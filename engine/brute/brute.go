@@ -194,7 +194,7 @@ func (s *searcher) place(placed uint32) bool {
 			continue
 		case s.after[x]&(placed|bit) != 0: // also an optional x that precedes itself
 			continue
-		case s.level.Missing > 0 && s.level.Misses(s.view, x, func(w int32) bool { return placed&(1<<w) == 0 }):
+		case s.level.Misses(s.view, x, func(w int32) bool { return placed&(1<<w) == 0 }):
 			continue
 		}
 		k := s.key[x]

@@ -50,7 +50,7 @@ func Core(s *spec.Subject, d leveldef.Definition, extra func(a, b int32) bool, o
 		}
 		d = leveldef.ForHistory(d, s.View)
 	}
-	if d.Versions > 1 || d.Missing != 0 || d.LogVersions != 0 || d.Parts != nil {
+	if d.Versions > 1 || leveldef.Detail(d).LimitsMisses(s.View) || d.LogVersions != 0 || d.Parts != nil {
 		return fmt.Errorf("%w: level %s lets reads see old versions", ErrCore, d.Name)
 	}
 	if free := d.Free(s.View); free != nil && slices.ContainsFunc(ops, func(x int32) bool { return free[x] }) {

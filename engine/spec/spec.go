@@ -221,6 +221,9 @@ type Validity struct {
 	// OldStates says that Over checks reads against earlier states, which a model
 	// that Learns does not support.
 	OldStates bool
+	// Versions, if not 0, says that those states are only the last so many versions of the read's object, counted as
+	// for KStale. A check can then test the hints of reads.
+	Versions int
 }
 
 // Subject is an erased history under an erased model.

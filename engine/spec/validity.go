@@ -26,7 +26,7 @@ var ErrCannotTell = history.ErrCannotTell
 // sibling appends to, which is how the paper's Listing 2 goes wrong
 // (docs/ARCHITECTURE.md, section 10).
 func KStale(k int) Validity {
-	return Validity{Name: fmt.Sprintf("KStale(%d)", k), OldStates: k > 1, EagerReads: true, Over: func(m Machine, v *history.View) (Machine, error) {
+	return Validity{Name: fmt.Sprintf("KStale(%d)", k), OldStates: k > 1, Versions: k, EagerReads: true, Over: func(m Machine, v *history.View) (Machine, error) {
 		if v.Read == nil {
 			return nil, ErrCannotTell
 		}

@@ -37,7 +37,7 @@ func JudgedReads(name string, k int, newJudge func(v *history.View, sample any) 
 		}
 		return judged, nil
 	}
-	return Validity{Name: name, Over: over, EagerReads: true, OldStates: true}
+	return Validity{Name: name, Over: over, EagerReads: true, OldStates: true, Versions: k}
 }
 
 // judgedReads keeps the versions in a kStale. It does not embed that, because it has none of its capabilities.

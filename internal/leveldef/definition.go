@@ -186,6 +186,8 @@ func (d *Definition) split() error {
 //	session: every pair of a session in which neither is Sessionless
 //	real time: before(any, any) of those that are not Untimed, with the call of
 //	a read so much earlier as it is Early
+//
+// A read with a spec.ReadPromise is in no session, and follows what it would at that level max-staleness.
 func PerOperation(name string, entitled func(v *history.View, i int32) spec.Entitlement) Definition {
 	return Definition{Name: name, level: ByOperation, session: AllClasses, entitled: entitled}
 }
@@ -231,7 +233,8 @@ func (d *Definition) exactly(l Kind, timed bool) error {
 // Misses reports whether x may not stand where behind says which operations
 // come later or never: it is a read and would miss more than the level allows.
 func (d Definition) Misses(v *history.View, x int32, behind func(w int32) bool) bool {
-	if d.Missing == 0 || !v.Read[x] {
+	mayMiss, isLimited := Detail(d).MayMiss(v, x)
+	if !isLimited {
 		return false
 	}
 	n := 0
@@ -240,7 +243,7 @@ func (d Definition) Misses(v *history.View, x int32, behind func(w int32) bool) 
 			n++
 		}
 	}
-	return n >= d.Missing
+	return n > mayMiss
 }
 
 // old reports whether w returned before x, a read, was invoked; with a bound in
@@ -327,14 +330,14 @@ func (d Definition) perKey() bool {
 // Usable refuses a View whose model cannot tell reads where the level asks, or has keys on demand where the
 // level needs fixed ones.
 func Usable(d Definition, v *history.View) error {
-	if v.OnDemand && d.needsFixedKeys() {
+	if v.OnDemand && d.needsFixedKeys(v) {
 		return errKeysOnDemand
 	}
 	if v.Read != nil {
 		return nil
 	}
 	for i := range int32(v.N) {
-		if d.AsksReads() || d.level == ByOperation && d.entitled(v, i).Early > 0 {
+		if d.AsksReads() || d.level == ByOperation && isAboutReads(d.entitled(v, i)) {
 			return spec.ErrCannotTell
 		}
 	}
@@ -357,14 +360,27 @@ func (d Definition) Timely(v *history.View, a, b int32) bool { return a != b && 
 //	bounded-staleness:t, prefix-sequential: the pairs in which neither is a read
 //	single-order: the pairs of the guarantees
 //	per-key-sequential: the pairs of one key
-//	max-staleness: the pairs of one key in which neither is a read
+//	max-staleness: the pairs of one key in which neither is a read, and those of its guarantees
 //	prefix-staleness: every pair of a session
 //	prefix-linearizable, timeline, regular, safe, k-linearizability,
 //	cosmos-tla2018: none
 //	cosmos-tla2022: every pair of a session
 func (d Definition) inSession(v *history.View, a, b int32) bool {
+	if d.level == ByOperation {
+		d = d.forOperation(v, b)
+	}
+	if v.OnDemand && d.level == MaxStale && v.Read[b] { // see OnConflict
+		return false
+	}
+	return d.inSessionByKeys(v, a, b)
+}
+
+// inSessionByKeys is inSession as if View.Key had the keys of the operations. d must be the definition for b.
+func (d Definition) inSessionByKeys(v *history.View, a, b int32) bool {
 	switch {
 	case d.session == 0:
+		return false
+	case d.level == ByOperation && d.forOperation(v, a).level == MaxStale:
 		return false
 	case d.level == ByOperation && (d.entitled(v, a).Sessionless || d.entitled(v, b).Sessionless):
 		return false
@@ -394,6 +410,9 @@ func (d Definition) inSession(v *history.View, a, b int32) bool {
 //
 // Where only writes come before a read, those are the writes that make a version (View.MakesVersion).
 func (d Definition) inTime(v *history.View, a, b int32) bool {
+	if d.level == ByOperation {
+		d = d.forOperation(v, b)
+	}
 	if (d.readsFloat || d.hasConflicts(v)) && v.Read[b] {
 		return false
 	}
@@ -554,9 +573,16 @@ func Plus(t, span int64) int64 {
 	return t + span
 }
 
-// maxStaleness reads the bounds of max-staleness: a count, a duration, or both.
-func (d *Definition) maxStaleness(bounds string) error {
+// maxStaleness reads the bounds of max-staleness: a count, a duration, or both. Guarantees may follow, each after a +.
+func (d *Definition) maxStaleness(text string) error {
 	d.level, d.session = MaxStale, WriteWrite
+	bounds, guarantees, hasGuarantees := strings.Cut(text, "+")
+	if hasGuarantees {
+		if d.guarantee(guarantees) != nil || d.session&^(WriteRead|ReadRead) != 0 {
+			return fmt.Errorf("level %q: only monotonic-reads and read-your-writes can follow a bound", d.Name)
+		}
+		d.session |= WriteWrite
+	}
 	for bound := range strings.SplitSeq(bounds, ",") {
 		if n, err := strconv.Atoi(bound); err == nil && n >= 0 && n < math.MaxInt && d.Missing == 0 {
 			d.Missing = n + 1

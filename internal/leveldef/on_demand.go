@@ -13,12 +13,14 @@ import (
 var errKeysOnDemand = errors.New("the level is not defined for a model with keys on demand")
 
 // needsFixedKeys reports whether the level has no meaning unless each operation has one key, whatever the order.
-func (d Definition) needsFixedKeys() bool {
+func (d Definition) needsFixedKeys(v *history.View) bool {
 	if d.withoutHints != nil {
-		return d.withoutHints.needsFixedKeys()
+		return d.withoutHints.needsFixedKeys(v)
 	}
-	return d.Versions > 1 || d.Missing > 0 && !d.MissingAll || d.Parts != nil ||
-		d.level == safe || d.level == perKeySequential
+	return d.holdsForSome(v, func(d Definition) bool {
+		return d.Versions > 1 || d.Missing > 0 && !d.MissingAll || d.Parts != nil ||
+			d.level == safe || d.level == perKeySequential || d.level == MaxStale && d.session&ReadRead != 0
+	})
 }
 
 // hasConflicts reports whether all that real time puts before a read binds only in a conflict.
@@ -27,9 +29,15 @@ func (d Definition) hasConflicts(v *history.View) bool {
 }
 
 // HasConflicts reports whether OnConflict can be true for some operations of v.
-func (d Detailed) HasConflicts(v *history.View) bool { return d.hasConflicts(v) }
+func (d Detailed) HasConflicts(v *history.View) bool {
+	return v.OnDemand && d.holdsForSome(v, func(d Definition) bool { return d.hasConflicts(v) })
+}
 
 // OnConflict reports whether the write must come before the read, if the two conflict.
 func (d Detailed) OnConflict(v *history.View, write, read int32) bool {
-	return d.hasConflicts(v) && v.Read[read] && d.inTimeByKeys(v, write, read)
+	d = d.ForOperation(v, read)
+	if !d.hasConflicts(v) || !v.Read[read] {
+		return false
+	}
+	return d.inTimeByKeys(v, write, read) || d.level == MaxStale && d.inSessionByKeys(v, write, read)
 }

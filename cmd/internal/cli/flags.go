@@ -73,8 +73,8 @@ const RequireHelp = "report a pass as vacuous unless this condition holds, " +
 
 // The help of --max-staleness and --staleness.
 const (
-	MaxStalenessHelp = "instead of a level, check that no read is staler than this bound: a time (200ms), " +
-		"a number of acknowledged writes (3), or both (200ms,3)"
+	MaxStalenessHelp = "check that no read is staler than this bound: a time (200ms), " +
+		"a number of acknowledged writes (3), or both (200ms,3); --level may add monotonic-reads or read-your-writes"
 	StalenessHelp = "also measure how stale the reads at each node were, and find the smallest bound that holds"
 )
 

@@ -50,9 +50,9 @@ func Suggest(ctx context.Context, path string, o pinyon.Options) (Suggestion, er
 	// With --max-staleness, a bound on how old a read's value may be, the user wants to find reads that are too
 	// stale. The right hint is the very one that exposes them, so the bound must not rule it out. The level
 	// timeline allows any staleness.
-	bounded := o.MaxStaleness != "" && o.Level == ""
+	bounded := o.MaxStaleness != ""
 	if bounded {
-		if _, err := consistency.MaxStaleness(o.MaxStaleness); err != nil {
+		if _, err := consistency.MaxStaleness(phrase.JoinNonEmpty("+", o.MaxStaleness, o.Level)); err != nil {
 			bounded = false // keep the invalid bound, so that the check below reports it
 		} else {
 			o.MaxStaleness = ""

@@ -20,8 +20,10 @@ import (
 // serializability. A model with keys on demand has definitions of its own too (on_demand.go).
 func (l Level) ForSubject(s *spec.Subject) Level {
 	switch iso := l.Isolation; {
-	case s.OnDemand && l.writesToReads != nil && l.Validity.Over == nil:
+	case l.Validity.Over == nil && l.hasConflicts(s.View):
 		return l.bindingConflicts()
+	case l.Validity.Over == nil && l.Entitled != nil && l.promises.include(s.View, boundsVersions):
+		return l.countingMisses()
 	case iso != nil && iso.Strength == txn.Repeatable && !HasScans(s):
 		// Serial is the serializable level with the same Binding.
 		return l.withDefinitionOf(iso.Serial().Name)

@@ -21,8 +21,8 @@ type guarantee struct {
 }
 
 var guarantees = []guarantee{
-	{"read-your-writes", false, true},
-	{"monotonic-reads", true, true},
+	{ReadYourWrites, false, true},
+	{MonotonicReads, true, true},
 	{"monotonic-writes", false, false},
 	{"writes-follow-reads", true, false},
 }

@@ -37,6 +37,7 @@ type Level struct {
 
 	Bound          *history.Lag // on how far a read lags behind its key, or nil
 	IsMaxStaleness bool         // the level comes from MaxStaleness
+	promises       promises
 	// Window is set if a read may see any of the last few versions.
 	Window *VersionWindow
 	// FreeReads marks the reads that may return anything, or is nil if the level has none.

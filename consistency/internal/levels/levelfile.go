@@ -138,6 +138,10 @@ func (f *levelFile) class(n *strictyaml.Node) (c class, err error) {
 	if session == nil {
 		return c, nil
 	}
+	if _, hasPromise := c.what.Promised(); hasPromise {
+		return c, f.At(session, "a class with max-staleness takes no key session; remove it. Such a read follows its "+
+			"session only if you add +monotonic-reads or +read-your-writes to the level")
+	}
 	word, err := f.Word(session, "session")
 	switch {
 	case err != nil:
@@ -163,22 +167,11 @@ func (f *levelFile) promise(n *strictyaml.Node) (e Entitlement, err error) {
 	if err != nil {
 		return e, err
 	}
-	switch base, rest, _ := strings.Cut(word, ":"); {
-	case word == "linearizable":
-		return e, nil
-	case word == "serializable":
-		return Entitlement{Untimed: true}, nil
-	case base == "bounded-staleness":
-		p, err := parseParams(rest)
-		if err == nil {
-			err = p.only(false, true) // no bound in versions, and one in time
-		}
-		if err != nil {
-			return e, f.At(n, "level %s: %v", word, err)
-		}
-		return Entitlement{Early: p.t}, nil
+	e, err = LookupEntitlement(word)
+	if err != nil {
+		return e, f.At(n, "%v", err)
 	}
-	return e, f.At(n, "the level of a class must be linearizable, serializable or bounded-staleness:t=DURATION, got %s", word)
+	return e, nil
 }
 
 // classifier binds the conditions to a View when it is first asked about it.

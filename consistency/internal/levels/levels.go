@@ -342,6 +342,9 @@ func LookupLevel(name string) (Level, error) {
 	if base == maxStalenessName {
 		return MaxStaleness(rest)
 	}
+	if guarantees, isJoined := strings.CutSuffix(base, "+"+maxStalenessName); isJoined {
+		return MaxStaleness(rest + "+" + guarantees)
+	}
 	if long, ok := aliases[strings.ToLower(base)]; ok {
 		base = long
 	}

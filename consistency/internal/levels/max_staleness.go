@@ -9,14 +9,12 @@ package levels
 // if write(1) and then write(2) have returned, a read that starts 30 ms later and returns 1 is allowed by the
 // bound "1,50ms", but not by "0" or "20ms".
 //
-// A bound is a history.Lag, in which a negative field means no limit. Package lag decides most keys directly, and
-// the general search decides the rest.
+// A bound is a history.Lag, in which a negative field means no limit. With the session guarantees that may be joined
+// to it, it is a spec.ReadPromise, whose order is in promises.go.
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,58 +22,89 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/spec"
 )
 
 const maxStalenessName = "max-staleness"
 
 // MaxStaleness implements consistency.MaxStaleness.
-func MaxStaleness(bound string) (Level, error) {
-	b := history.Lag{Time: -1, Versions: -1}
-	for word := range strings.SplitSeq(strings.ReplaceAll(bound, " ", ""), ",") {
+func MaxStaleness(text string) (Level, error) {
+	promise, err := parsePromise(text)
+	if err != nil {
+		return Level{}, err
+	}
+	return Promising(promise), nil
+}
+
+// parsePromise reads what follows "max-staleness:", such as "3,200ms+monotonic-reads".
+func parsePromise(text string) (p spec.ReadPromise, err error) {
+	p.Bound = history.Lag{Time: -1, Versions: -1}
+	for word := range strings.SplitSeq(strings.ReplaceAll(text, " ", ""), ",") {
+		word, joined, hasGuarantees := strings.Cut(strings.TrimPrefix(word, "+"), "+") // a number may have a sign
 		n, notCount := strconv.ParseInt(word, 10, 32)
 		t, notTime := time.ParseDuration(word)
 		switch {
 		case notCount != nil && notTime != nil, n < 0, t < 0:
-			return Level{}, fmt.Errorf("invalid bound %q; expected a duration (200ms), a number of writes (3), or "+
+			return p, fmt.Errorf("invalid bound %q; expected a duration (200ms), a number of writes (3), or "+
 				"both (3,200ms)", word)
-		case notCount == nil && b.Versions < 0:
-			b.Versions = n
-		case notCount != nil && b.Time < 0:
-			b.Time = t
+		case notCount == nil && p.Bound.Versions < 0:
+			p.Bound.Versions = n
+		case notCount != nil && p.Bound.Time < 0:
+			p.Bound.Time = t
 		default:
-			return Level{}, fmt.Errorf("invalid bound %q; give at most one duration and one number of writes", bound)
+			return p, fmt.Errorf("invalid bound %q; give at most one duration and one number of writes", text)
 		}
+		if !hasGuarantees {
+			continue
+		}
+		set := guaranteesOf(joined)
+		if set == 0 || set&^(monotonicReads|readYourWrites) != 0 {
+			return p, fmt.Errorf("a bound can be joined only with monotonic-reads and read-your-writes, not with %q; "+
+				"the writes to each key are linearizable in any case", joined)
+		}
+		p.MonotonicReads = p.MonotonicReads || set&monotonicReads != 0
+		p.ReadYourWrites = p.ReadYourWrites || set&readYourWrites != 0
 	}
-	return WithinLag(b), nil
+	return p, nil
+}
+
+// promiseName returns the name of the level that gives each read the promise p.
+func promiseName(p spec.ReadPromise) string {
+	var bounds []string
+	if p.Bound.Versions >= 0 {
+		bounds = []string{strconv.FormatInt(p.Bound.Versions, 10)}
+	}
+	if p.Bound.Time >= 0 {
+		bounds = append(bounds, strings.Replace(p.Bound.Time.String(), "µ", "u", 1))
+	}
+	name := maxStalenessName + ":" + strings.Join(bounds, ",")
+	if p.MonotonicReads {
+		name += "+" + MonotonicReads
+	}
+	if p.ReadYourWrites {
+		name += "+" + ReadYourWrites
+	}
+	return name
 }
 
 // WithinLag returns the level for the bound b.
-func WithinLag(b history.Lag) Level {
-	// timed makes the check refuse a history whose recorded times contradict the order of its lines.
-	l := Level{Local: true, timed: b.Time >= 0, Bound: &b, IsMaxStaleness: true,
+func WithinLag(b history.Lag) Level { return Promising(spec.ReadPromise{Bound: b}) }
+
+// Promising returns the level that gives each read the promise p.
+func Promising(p spec.ReadPromise) Level {
+	l := Level{Name: promiseName(p), Local: true, Bound: &p.Bound, IsMaxStaleness: true,
 		Doc: "No read is more than N writes or a given time behind its key. A read must not miss more than " +
 			"N acknowledged writes to its key, or any write that was acknowledged more than DURATION before the " +
 			"read started. Each key has one order of writes, which follows real time and each client's order. " +
-			"Reads need not be monotonic. The flag --max-staleness BOUND selects this level. It differs from the " +
+			"With +monotonic-reads after the bound, a read also comes after its client's earlier reads of that key. " +
+			"With +read-your-writes, it comes after its client's earlier writes to that key. " +
+			"The flag --max-staleness BOUND selects this level. It differs from the " +
 			"level bounded-staleness, as docs/reference/levels.md explains.",
 		Source: "docs/guides/checking-staleness.md", WhyLocal: "it is a promise about each key"}
-	var bounds []string
-	// A bound on versions changes what is legal: a read is illegal if it misses too many writes. KRealTimeReads is
-	// the name of that rule. A bound on time is just more hard order.
-	if b.Versions >= 0 {
-		l.Validity = staleBy{writes: int(b.Versions)}.validity("KRealTimeReads")
-		l.countsVersions = true
-		bounds = []string{strconv.FormatInt(b.Versions, 10)}
-	}
-	if b.Time >= 0 {
-		bounds = append(bounds, strings.Replace(b.Time.String(), "µ", "u", 1))
-	}
-	l.Name = maxStalenessName + ":" + strings.Join(bounds, ",")
 	l.Order = orderTowardsWrites
-	if b.Time >= 0 {
-		overdue := orderOverdueWrites(b.Time)
-		l.Order = func(v *history.View, r *order.Rules) error { return cmp.Or(orderTowardsWrites(v, r), overdue(v, r)) }
-		l = l.withConflicts(orderTowardsWrites, overdue)
+	l = l.withPromises(promises{common: &p})
+	if p.Bound.Versions >= 0 {
+		l = l.countingMisses()
 	}
 	return l
 }
@@ -92,22 +121,6 @@ func orderTowardsWrites(v *history.View, r *order.Rules) error {
 		addHardOrder(r, order.Session(v, writes(v), perKey))
 	}
 	return nil
-}
-
-// orderOverdueWrites returns the order for a bound in time.
-func orderOverdueWrites(bound time.Duration) orderFunc {
-	return func(v *history.View, r *order.Rules) error {
-		early := bound
-		// In this history, a return precedes a call at the same instant. But a lag of exactly the bound is
-		// allowed.
-		if v.Ties == history.TiesPrecede && v.Order == history.ByTime && early < math.MaxInt64 {
-			early++
-		}
-		// A write precedes the reads of its key that were called more than the bound after it returned. A Span
-		// limits real time to pairs From some operations To others, Within one group, and moves calls Early.
-		span := order.Span{From: v.MakesVersion, To: reads(v), Early: readsEarlier(v, early), Within: v.Key, PerKey: true}
-		return addRealTime(v, r, span)
-	}
 }
 
 // writesOverlap reports whether real time leaves two writes of one process unordered, as it may at a tie or within

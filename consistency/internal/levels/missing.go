@@ -18,6 +18,21 @@ type staleBy struct {
 	aged   bool // and any that returned no longer than age before its invocation
 	age    time.Duration
 	all    bool // writes of every key count; otherwise those of its own
+	// promises, if not nil, give each read a limit of its own in place of writes.
+	promises *promises
+}
+
+// limits returns a function that says how many writes a read of v may miss, or is negative if it may miss any.
+func (b staleBy) limits(v *history.View) func(read int32) int {
+	switch {
+	case b.promises == nil:
+		return func(int32) int { return b.writes }
+	case b.promises.common != nil:
+		return func(int32) int { return int(b.promises.common.Bound.Versions) }
+	}
+	// The class of an operation is too costly to look up in each step.
+	limits := algo.Map(v.Positions(), func(x int32) int { return int(b.promises.of(v, x).Bound.Versions) })
+	return func(read int32) int { return limits[read] }
 }
 
 // validity is RVal, and no read misses more than it may: of the writes that
@@ -30,7 +45,7 @@ func (b staleBy) validity(name string) spec.Validity {
 		if v.Read == nil {
 			return nil, spec.ErrCannotTell
 		}
-		g := &missing{Machine: m, counter: b.newMissCounter(v), view: v, may: b.writes, bound: b}
+		g := &missing{Machine: m, counter: b.newMissCounter(v), view: v, may: b.limits(v), bound: b}
 		switch can := spec.CapabilitiesOf(m); {
 		case can.Nondeterministic != nil:
 			return &missingSets{g, can.Nondeterministic}, nil
@@ -47,9 +62,9 @@ type counter interface {
 	missed(read int32) int
 }
 
-// missable returns the clocks that put before each read the writes which count if it misses them.
-func (b staleBy) missable(v *history.View) []order.Source {
-	span := order.Span{From: v.MakesVersion, To: reads(v)}
+// missable returns the clocks that put before each of some reads the writes which count if it misses them.
+func (b staleBy) missable(v *history.View, to order.Filter) []order.Source {
+	span := order.Span{From: v.MakesVersion, To: to}
 	if b.aged {
 		span.Early = func(i int32) (int64, bool) { return int64(b.age), v.Read[i] }
 	}
@@ -60,7 +75,7 @@ func (b staleBy) missable(v *history.View) []order.Source {
 }
 
 func (b staleBy) newMissCounter(v *history.View) counter {
-	sources := b.missable(v)
+	sources := b.missable(v, reads(v))
 	if len(sources) > 1 {
 		return &byPairs{make([]bool, v.N), sources, map[int32][]int32{}}
 	}
@@ -72,17 +87,29 @@ type missing struct {
 	spec.Machine
 	counter
 	view  *history.View
-	may   int
+	may   func(read int32) int
 	bound staleBy
 }
 
 // MissBound lets the engine count the missed writes by itself.
-func (g *missing) MissBound() (base spec.Machine, clocks []order.Source, mayMiss int) {
-	return g.Machine, g.bound.missable(g.view), g.may
+func (g *missing) MissBound() (base spec.Machine, clocksByLimit map[int][]order.Source) {
+	clocksByLimit = map[int][]order.Source{}
+	for x, isRead := range g.view.Read {
+		if limit := g.may(int32(x)); isRead && limit >= 0 && clocksByLimit[limit] == nil {
+			hasThatLimit := func(y int32) bool { return g.view.Read[y] && g.may(y) == limit }
+			clocksByLimit[limit] = g.bound.missable(g.view, hasThatLimit)
+		}
+	}
+	return g.Machine, clocksByLimit
+}
+
+// missesTooMany reports whether op is a read that may not come next.
+func (g *missing) missesTooMany(op int32) bool {
+	return g.view.Read[op] && g.may(op) >= 0 && g.missed(op) > g.may(op)
 }
 
 func (g *missing) Step(state, op int32) (int32, bool) {
-	if g.view.Read[op] && g.missed(op) > g.may {
+	if g.missesTooMany(op) {
 		return 0, false
 	}
 	return g.Machine.Step(state, op)
@@ -117,7 +144,7 @@ type missingSets struct {
 }
 
 func (g *missingSets) Steps(state, op int32) []int32 {
-	if g.view.Read[op] && g.missed(op) > g.may {
+	if g.missesTooMany(op) {
 		return nil
 	}
 	return g.nd.Steps(state, op)

@@ -29,6 +29,17 @@ func (l Level) withConflicts(rest, writesToReads orderFunc) Level {
 	return l
 }
 
+// hasConflicts reports whether v has keys on demand, for which l leaves out some of its order.
+func (l Level) hasConflicts(v *history.View) bool {
+	if !v.OnDemand || l.writesToReads == nil {
+		return false
+	}
+	if l.IsMaxStaleness || l.Entitled != nil {
+		return l.promises.include(v, boundsTime) || l.promises.include(v, followsWrites)
+	}
+	return true
+}
+
 // bindingConflicts returns l with the validity that makes up for the order which keys on demand lose.
 func (l Level) bindingConflicts() Level {
 	l.Validity = conflictValidity(l.writesToReads)
@@ -47,11 +58,14 @@ func (e *OnDemandError) Error() string {
 func (e *OnDemandError) Unwrap() error { return views.ErrModel }
 
 // RefuseKeysOnDemand returns an error if l would take the whole service for one key.
-func (l Level) RefuseKeysOnDemand() error {
+func (l Level) RefuseKeysOnDemand(v *history.View) error {
 	refuse := func(why, advice string) error { return &OnDemandError{"level " + l.Name, why, advice} }
 	switch {
-	case l.countsVersions:
+	case l.countsVersions || l.promises.include(v, boundsVersions):
 		return refuse("counts the versions of each key", "use a bound in time instead, such as --max-staleness 200ms")
+	case l.promises.include(v, followsReads):
+		return refuse("keeps the reads of each key in order",
+			"leave out monotonic-reads, or use a level for the whole store, such as prefix-staleness:t=200ms")
 	case l.FreeReads != nil:
 		return refuse("needs to know the key of each operation in advance", "use the level regular instead")
 	case l.Name == "per-key-sequential":

@@ -132,8 +132,9 @@ func OrderWith(
 			err = failure
 		}
 	}
+	placed := placeReads(l, hints)
 	hints.Hard = hints.Hard[len(levelOrder):]
-	if placed := placeReads(l, hints); placed != nil && l.Guarantees != nil && l.Causal == nil {
+	if placed != nil && l.Guarantees != nil && l.Causal == nil {
 		_, guarantees := placed.inOneOrder(l, order.NewRules(v))
 		levelOrder = guarantees.Hard
 	}

@@ -30,7 +30,8 @@ func (q *Question) restsOnSessions() bool {
 	has := func(name string) bool {
 		return slices.ContainsFunc(q.Rules.Hard, func(s order.Source) bool { return s.Name == name })
 	}
-	return q.Level.Evidence != 0 || has(order.SessionName) && !has(order.RealTimeName)
+	return q.Level.Evidence != 0 || q.Level.PromisesSessions(q.View) ||
+		has(order.SessionName) && !has(order.RealTimeName)
 }
 
 // hasSessionOrder reports whether some process has made two calls, including those that failed.

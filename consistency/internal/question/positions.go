@@ -131,9 +131,15 @@ func placeReads(l levels.Level, r *order.Rules) *placement {
 		return nil
 	}
 	c := newComparison(r)
+	isRead := func(op int32) bool { return v.Read[op] }
 	for _, source := range exact {
 		if l.Guarantees != nil {
-			c.compareSessions(source, *l.Guarantees)
+			c.compareSessions(source, sessionRule{*l.Guarantees, levels.Looks(v, *l.Guarantees), isRead})
+		}
+		for _, promised := range r.Hard {
+			if rule, ok := ruleOfPromise(promised, isRead); ok && hasOneKeyEach(v) {
+				c.compareSessions(source, rule)
+			}
 		}
 		c.joinEqualPositions(source)
 		if l.Views == nil && l.Isolation != nil && l.Isolation.Strength < txn.Repeatable {
@@ -141,15 +147,37 @@ func placeReads(l levels.Level, r *order.Rules) *placement {
 		}
 	}
 	placed := c.placement(exact)
+	placed.releasePromises(r)
 	placed.maySeeOwnFuture = l.Guarantees != nil && !l.Guarantees.WritesFollowReads
 	return placed
 }
 
+// hasOneKeyEach reports whether View.Key has the one key of each operation, as the session guarantees need.
+func hasOneKeyEach(v *history.View) bool { return !v.OnDemand && order.WithRecordedKeys(v) == v }
+
+// releasePromises takes the edges from the operations that are ahead out of the guarantees of max-staleness in r.
+func (p *placement) releasePromises(r *order.Rules) {
+	for _, source := range r.Hard {
+		if len(p.ahead) == 0 || levels.GuaranteeOf(source) == "" {
+			continue
+		}
+		for op, index := range r.View.Ops {
+			if _, isAhead := p.ahead[index]; isAhead {
+				source.Relation.(*order.Clock).Out[op] = order.OutNever
+			}
+		}
+	}
+}
+
+// HasSetbacks reports whether hard order lacks some edge of a session, because the session went back to a lower position
+// at which the key may have been the same.
+func (q *Question) HasSetbacks() bool { return q.placed != nil && len(q.placed.ahead) > 0 }
+
 // readsOneState reports whether a read at the level l sees one state, for which its position can stand.
 func readsOneState(l levels.Level, r *order.Rules) bool {
 	switch v := r.View; {
-	case l.Guarantees != nil: // they are about the key of a read, so each operation must have just one
-		return v.PartOf == nil && !v.OnDemand && order.WithRecordedKeys(v) == v
+	case l.Guarantees != nil:
+		return v.PartOf == nil && hasOneKeyEach(v)
 	case !l.HasSingleOrder():
 		return false
 	case l.Validity.Over != nil:

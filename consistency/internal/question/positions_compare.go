@@ -182,8 +182,25 @@ func (c *comparison) joinEqualPositions(s *order.Source) {
 // A setback is an operation, and a later read of its process and key that has a lower position.
 type setback struct{ earlier, read int32 }
 
+// sessionRule is some session guarantees, with the operations that they are about.
+type sessionRule struct {
+	views.Guarantees
+	looks      order.Filter // see levels.Looks
+	isPromised order.Filter // selects the reads that have the guarantees
+}
+
+// ruleOfPromise returns the rule of a source of hard order, if that applies a guarantee of max-staleness.
+func ruleOfPromise(source order.Source, isRead order.Filter) (rule sessionRule, ok bool) {
+	name := levels.GuaranteeOf(source)
+	rule.MonotonicReads = name == levels.MonotonicReads
+	rule.ReadYourWrites = name == levels.ReadYourWrites
+	rule.looks = isRead
+	rule.isPromised = func(op int32) bool { return source.Relation.(*order.Clock).In[op] != order.InNever }
+	return rule, name != ""
+}
+
 // compareSessions applies read-your-writes and monotonic-reads, where g has them.
-func (c *comparison) compareSessions(s *order.Source, g views.Guarantees) {
+func (c *comparison) compareSessions(s *order.Source, g sessionRule) {
 	if !g.ReadYourWrites && !g.MonotonicReads {
 		return
 	}
@@ -231,14 +248,13 @@ func (c *comparison) compareSessions(s *order.Source, g views.Guarantees) {
 
 // findSetbacks returns a setback for each operation that has one, with the read whose position is lowest. It joins the
 // reads without a position to those that they must agree with.
-func (c *comparison) findSetbacks(s *order.Source, g views.Guarantees) (setbacks []setback) {
+func (c *comparison) findSetbacks(s *order.Source, g sessionRule) (setbacks []setback) {
 	v := c.view
 	type future struct {
 		read     int32 // of those still to come, the first with the lowest position
 		position int64
 		unplaced int // how many of the key's reads without a position come after it, or have been joined to it
 	}
-	looks := levels.Looks(v, g)
 	bySession := levels.SortedBySession(v, order.Session(v, nil, false).Relation.(*order.Clock))
 	sessions := algo.Group(len(v.ProcessName), bySession, func(op int32) int32 { return v.Process[op] })
 	for process := range sessions.Len() {
@@ -249,13 +265,13 @@ func (c *comparison) findSetbacks(s *order.Source, g views.Guarantees) (setbacks
 				continue
 			}
 			in, position, ok := c.locate(s, op)
-			if !ok && v.Read[op] && g.MonotonicReads {
+			if !ok && g.isPromised(op) && g.MonotonicReads {
 				unplaced[in.key] = append(unplaced[in.key], op)
 			}
 			later, hasLater := lowest[in]
 			switch isSetBack := hasLater && later.position < position; {
 			case !ok:
-			case !isSetBack && v.Read[op]:
+			case !isSetBack && g.isPromised(op):
 				lowest[in] = future{op, position, len(unplaced[in.key])}
 			case isSetBack && g.BindsLaterReads(v.Read[op]):
 				setbacks = append(setbacks, setback{op, later.read})
@@ -263,7 +279,7 @@ func (c *comparison) findSetbacks(s *order.Source, g views.Guarantees) (setbacks
 					c.join(unplaced[in.key][later.unplaced], later.read)
 				}
 				lowest[in] = later
-			case isSetBack && g.MonotonicReads && looks(op):
+			case isSetBack && g.MonotonicReads && g.looks(op):
 				setbacks = append(setbacks, setback{op, later.read})
 			}
 		}
@@ -273,7 +289,7 @@ func (c *comparison) findSetbacks(s *order.Source, g views.Guarantees) (setbacks
 
 // reportSetback adds a violation, and returns true, if the key certainly changed between the two positions. writes are
 // those of its sequence that occupy their positions, in ascending order.
-func (c *comparison) reportSetback(s *order.Source, g views.Guarantees, back setback, writes []int32) bool {
+func (c *comparison) reportSetback(s *order.Source, g sessionRule, back setback, writes []int32) bool {
 	earlier := back.earlier
 	verb := "wrote"
 	if c.view.Read[earlier] {

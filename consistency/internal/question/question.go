@@ -1,6 +1,7 @@
 package question
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -84,7 +85,7 @@ func New(t Terms) (*Question, error) {
 		t.Subject.View = v
 	}
 	s := t.Subject
-	if err := t.refuseKeysOnDemand(); err != nil {
+	if err := cmp.Or(t.refuseKeysOnDemand(), t.Level.RefuseOwnValidity(s.View)); err != nil {
 		return nil, err
 	}
 	t.Level = forHints(t.Level.ForSubject(s), s.View, t.Oracles)
@@ -152,7 +153,7 @@ func (t Terms) refuseKeysOnDemand() error {
 	if !t.Subject.OnDemand {
 		return nil
 	}
-	if err := t.Level.RefuseKeysOnDemand(); err != nil {
+	if err := t.Level.RefuseKeysOnDemand(t.Subject.View); err != nil {
 		return err
 	}
 	if len(t.Oracles) > 0 && t.Level.Causal != nil {

@@ -44,11 +44,12 @@ func (c *checker) byBruteForce() (o plan.Outcome, err error) {
 // bruteDecide asks the reference by the level's name, so that it builds the order
 // from its own definition; a user's level has none and is taken as it is.
 func (c *checker) bruteDecide(s *spec.Subject) (bool, []int32, error) {
-	if c.level.Entitled != nil {
+	isDefined := !c.level.IsInOneOrder() && !c.question.HasSetbacks() // the definitions know nothing of exact positions
+	if c.level.Entitled != nil && isDefined {
 		definition := leveldef.PerOperation(c.level.Name, c.level.Entitled)
 		return brute.DecideDefinition(s, c.withConditions(definition, s), c.hinted)
 	}
-	if _, err := levels.LookupLevel(c.level.Name); err == nil && !c.level.IsInOneOrder() {
+	if _, err := levels.LookupLevel(c.level.Name); err == nil && isDefined {
 		d, err := leveldef.Define(c.level.Name)
 		if err != nil {
 			return false, nil, err

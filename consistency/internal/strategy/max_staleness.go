@@ -6,6 +6,7 @@ import (
 	"context"
 	"slices"
 
+	"pinyon/consistency/internal/levels"
 	"pinyon/consistency/internal/question"
 	"pinyon/engine"
 	"pinyon/engine/budget"
@@ -72,7 +73,8 @@ func LagsByValues(ctx context.Context, s *spec.Subject, r *order.Rules) *lag.Key
 	// The last argument says that the initial value is known.
 	k := lag.New(r.View, s.Machine(ctx, r.View, false), !s.Learns)
 	for _, s := range r.Hard {
-		if s.Name == order.SessionName && !s.Hint {
+		// Without the guarantees of reads, a violation holds all the more, and the order of a pass is tested anyway.
+		if s.Name == order.SessionName && !s.Hint && levels.GuaranteeOf(s) == "" {
 			k.Session(s.Relation.(*order.Clock))
 		}
 	}

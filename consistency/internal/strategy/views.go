@@ -4,9 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
+	"pinyon/consistency/internal/levels"
+	"pinyon/engine/history"
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/views"
+	"pinyon/engine/spec"
 )
 
 func (c *checker) viewsProblem() views.Problem {
@@ -35,10 +39,23 @@ func (c *checker) byViews() (o plan.Outcome, err error) {
 	case errors.Is(err, views.ErrModel) && c.subject.OnDemand:
 		return o, fmt.Errorf("level %s: %w; for keys on demand, use sequential or --max-staleness", c.level.Name, err)
 	case errors.Is(err, views.ErrModel) && c.level.Guarantees != nil && c.level.Causal == nil:
-		return o, fmt.Errorf("level %s: %w; other models need hints on their reads, and an oracle with reads=exact",
-			c.level.Name, err)
+		return o, fmt.Errorf("level %s: %w; other models need hints on their reads, and an oracle with reads=exact%s",
+			c.level.Name, err, adviseBound(*c.level.Guarantees))
 	case err != nil:
 		return o, fmt.Errorf("level %s: %w", c.level.Name, err)
 	}
 	return o, nil
+}
+
+// adviseBound returns the sentence, with its leading period, that proposes to join g with a bound on staleness. It
+// returns "" if g promises reads nothing.
+func adviseBound(g views.Guarantees) string {
+	if !g.MonotonicReads && !g.ReadYourWrites {
+		return ""
+	}
+	example := levels.Promising(spec.ReadPromise{
+		Bound:          history.Lag{Time: time.Second, Versions: -1},
+		MonotonicReads: g.MonotonicReads, ReadYourWrites: g.ReadYourWrites,
+	})
+	return ". If the writes are linearizable, a bound on the lag of reads will do instead, as in --level " + example.Name
 }

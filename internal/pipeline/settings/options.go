@@ -232,7 +232,8 @@ func FindKey(key string, known []string) (string, bool) {
 	return "", false
 }
 
-// setStalenessLevel turns Options.MaxStaleness into the name of a level, and sets Options.Level to it.
+// setStalenessLevel joins Options.MaxStaleness with any session guarantees in Options.Level, and sets that field to the
+// name of the resulting level.
 func (o *Options) setStalenessLevel() error {
 	if o.MaxStaleness == "" {
 		return nil
@@ -241,8 +242,12 @@ func (o *Options) setStalenessLevel() error {
 	if err != nil {
 		return errs.Usagef("--max-staleness: %v", err)
 	}
-	if given := o.Definitions.Level.Name; o.Level != "" || given != "" && given != level.Name {
-		return errs.Usagef("--max-staleness takes the place of the level; it cannot be used with --level")
+	if o.Level != "" {
+		level, err = consistency.MaxStaleness(o.MaxStaleness + "+" + o.Level)
+	}
+	if given := o.Definitions.Level.Name; err != nil || given != "" && given != level.Name {
+		return errs.Usagef("--max-staleness takes the place of the level; it cannot be used with --level, " +
+			"unless that is monotonic-reads, read-your-writes or both")
 	}
 	o.Level = level.Name
 	return nil
