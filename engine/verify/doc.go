@@ -54,9 +54,10 @@ package verify
 
 // # Violations that only a search found
 //
-// The sweep with all possible configurations (sweep.go) knows only the model's steps and pairs of hard order. So it may
-// fail to confirm a violation, but cannot confirm a false one. For an analysis or the level eventual, the command only
-// repeats the check.
+// The sweep with all possible configurations (sweep.go) knows only the model's steps, pairs of hard order, and how many
+// writes each read may miss. So it may fail to confirm a violation, but cannot confirm a false one. sweep_window.go
+// chooses the operations that can come next, and sweep_frontier.go drops redundant configurations, without which stale
+// reads would make too many. For an analysis or the level eventual, the command only repeats the check.
 //
 // If hints give positions in a log and some writes are pending, the verifier first walks along that log with a set of
 // states for each key (log.go). That needs a level with a single order, in which each read sees the latest state. The

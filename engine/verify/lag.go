@@ -1,6 +1,20 @@
 package verify
 
-import "sort"
+import (
+	"sort"
+
+	"pinyon/engine/history"
+	"pinyon/internal/leveldef"
+)
+
+func mayMiss(d leveldef.Detailed, v *history.View, op int32) (writes int, isLimited bool) {
+	return d.Missing - 1, d.Missing > 0 && v.Read[op]
+}
+
+// countsAsMissed reports whether op counts against the read's limit on missed writes, if the read comes before op.
+func countsAsMissed(d leveldef.Detailed, v *history.View, op, read int32) bool {
+	return v.MakesVersion(op) && (d.MissingAll || v.Key[op] == v.Key[read]) && d.Old(v, op, read)
+}
 
 // lag follows an order and knows what a read at its end would miss, and which
 // versions of a key the log still holds.

@@ -9,6 +9,7 @@ package verify
 // was never legal, there is no such order. Otherwise this proves nothing.
 
 import (
+	"context"
 	"maps"
 	"slices"
 
@@ -38,9 +39,9 @@ type attempts struct {
 	alwaysTouched map[int32]bool
 }
 
-// keySweep is one such pass. Of its sweep, it uses only the open operations and the credit.
+// keySweep is one such pass.
 type keySweep struct {
-	*sweep
+	*window
 	service    *ondemand.Service
 	states     map[int32][]keyState // by key; see statesOf
 	attemptsOf map[int32]*attempts  // by open operation
@@ -57,17 +58,16 @@ func (c *checker) refutesByKeys(members []int32) (refutes bool) {
 		members = slices.DeleteFunc(slices.Clone(members), func(op int32) bool { return v.Read[op] })
 	}
 	w := &keySweep{
-		sweep:      &sweep{piece: newPiece(c.Definition, c.subject, c.extra, members), credit: maxSweepCredit},
+		window:     newWindow(newPiece(c.Definition, c.subject, c.extra, members)),
 		states:     map[int32][]keyState{},
 		attemptsOf: map[int32]*attempts{},
 	}
-	w.start()
-	if w.service = spec.ServiceOf(w.machine); w.service == nil { // the level has replaced the model's steps
+	w.service = spec.ServiceOf(c.subject.Machine(context.Background(), w.view, false))
+	if w.service == nil { // the level has replaced the model's steps
 		return false
 	}
 	for _, op := range w.completedByReturn() {
-		w.credit = min(w.credit+creditPerOperation, maxSweepCredit)
-		w.openUntilReturnOf(op)
+		w.advanceTo(op)
 		if !w.addAllStates() {
 			return false
 		}
@@ -187,7 +187,7 @@ func (w *keySweep) addOutcome(op int32, read map[int32]int32, changes []ondemand
 
 func (w *keySweep) addState(key int32, added keyState) {
 	states := w.statesOf(key)
-	w.credit -= costOfSuccessor + len(states)
+	w.credit -= costOfKeyState + len(states)
 	if slices.ContainsFunc(states, added.equals) {
 		return
 	}
@@ -205,8 +205,8 @@ func (s keyState) equals(other keyState) bool {
 
 // complete keeps the states in which op has taken effect, and reports whether that is possible.
 func (w *keySweep) complete(op int32) bool {
-	i := slices.IndexFunc(w.open, func(o *openOperation) bool { return o.op == op })
-	if i < 0 {
+	returned := w.find(op)
+	if returned == nil {
 		return true
 	}
 	if a := w.attemptsOf[op]; !a.isLeftOut {
@@ -220,16 +220,20 @@ func (w *keySweep) complete(op int32) bool {
 			}
 		}
 	}
-	for _, earlier := range w.open[i].predecessors {
-		if w.view.Info[earlier] && w.attemptsOf[earlier] != nil { // if it has not taken effect by now, it never will
-			w.forget(earlier)
+	// A pending predecessor that has not taken effect by now never will.
+	closed := slices.Clone(returned.predecessors)
+	closed.keepOnly(w.pending)
+	closed.add(returned.slot)
+	for _, o := range w.open {
+		if closed.has(o.slot) {
+			w.forget(o.op)
 		}
 	}
-	w.forget(op)
+	w.closeAll(closed)
 	return true
 }
 
-// forget removes an operation that can no longer take effect.
+// forget removes the traces of an operation that can no longer take effect.
 func (w *keySweep) forget(op int32) {
 	for key := range w.attemptsOf[op].keys {
 		var kept []keyState
@@ -243,5 +247,4 @@ func (w *keySweep) forget(op int32) {
 		w.states[key] = kept
 	}
 	delete(w.attemptsOf, op)
-	w.open = slices.DeleteFunc(w.open, func(o *openOperation) bool { return o.op == op })
 }

@@ -16,7 +16,7 @@ import (
 	"pinyon/internal/testkit/histgen"
 )
 
-// levelsWithConditions limit what a read may miss, which the sweep ignores.
+// levelsWithConditions limit what a read may miss, which pairs of operations cannot express.
 var levelsWithConditions = []string{
 	"k-linearizability:k=2", "prefix-staleness:k=2", "cosmos-tla2018:k=1", "cosmos-tla2022:k=2", "max-staleness:1,2ns",
 }
@@ -61,8 +61,9 @@ func TestSweepAgreesWithTryingEveryOrder(t *testing.T) {
 			t.Fatal(err)
 		}
 		got, err := verify.AllowsBySweep(d, s, extra, s.View.Positions())
-		// The sweep may also overlook a hint that contradicts real time, for which the proof is a cycle.
-		if err != nil && (extra != nil || slices.Contains(levelsWithConditions, level)) {
+		// The sweep may overlook a hint that contradicts real time, for which the proof is a cycle. And it counts the
+		// versions of each key, even if the level counts those of all keys.
+		if err != nil && (extra != nil || d.LogVersions > 0) {
 			return
 		}
 		if err != nil || got != want {

@@ -336,9 +336,105 @@
 
 - rule: The verifier's sweep may leave out a pending predecessor.
   file: sweep.go
-  old: 'return !w.view.Info[op] && '
-  new: 'return '
+  old: 'c.settled.includes(next.predecessors, w.completed)'
+  new: 'c.settled.includes(next.predecessors, next.predecessors)'
   test: TestSweepAgreesWithTryingEveryOrder
+
+- rule: The sweep does not place a read at once if a pending write may still precede it.
+  file: sweep.go
+  old: 'c.settled.includes(o.predecessors, w.pending) && len(w.pastsAfter(c, o)) > 0 {'
+  new: 'len(w.pastsAfter(c, o)) > 0 {'
+  test: TestSweepDecidesStaleReads
+
+- rule: The sweep places only reads at once.
+  file: sweep.go
+  old: '!w.reads.has(o.slot) || !w.isReady(c, o)'
+  new: '!w.isReady(c, o)'
+  test: TestSweepDecidesStaleReads
+
+- rule: The sweep lets a read miss as many writes as the level allows.
+  file: sweep.go
+  old: '<= next.mayMiss'
+  new: '<= max(next.mayMiss-1, 0)'
+  test: TestSweepDecidesStaleReads
+
+- rule: The sweep starts again without pruning if a read changes the state.
+  file: sweep.go
+  old: 'w.prunedWrongly = true'
+  new: 'w.prunedWrongly = false'
+  test: TestSweepNoticesReadsThatChangeTheState
+
+- rule: A configuration of the sweep covers another only if it has placed all its reads.
+  file: sweep_frontier.go
+  old: 'c.settled.includes(rival.settled, w.reads) && '
+  new: ''
+  test: TestSweepDecidesStaleReads
+
+- rule: A configuration of the sweep covers another only if it can still place the same pending writes.
+  file: sweep_frontier.go
+  old: ' && rival.settled.includes(c.settled, w.pending)'
+  new: ''
+  test: TestSweepDecidesStaleReads
+
+- rule: Rivals in the sweep have the same states.
+  file: sweep_frontier.go
+  old: 'append(text, past.code...)'
+  new: 'append(text, past.code[:1]...)'
+  test: TestSweepDecidesStaleReads
+
+- rule: Rivals in the sweep have placed the same completed writes.
+  file: sweep_frontier.go
+  old: 'w.reads.union(w.pending)'
+  new: 'w.completed.union(w.pending)'
+  test: TestSweepDecidesStaleReads
+
+- rule: A pending predecessor does not keep an operation out of the sweep.
+  file: sweep_window.go
+  old: '!w.view.Info[other] && w.precedes(other, op)'
+  new: 'w.precedes(other, op)'
+  test: TestSweepDecidesStaleReads
+
+- rule: A predecessor keeps a whole queue out of the sweep only by real time.
+  file: sweep_window.go
+  old: 'case w.Timely(w.view, blocker, op):'
+  new: 'case true:'
+  test: TestSweepDecidesStaleReads
+
+- rule: The sweep opens a read that misses just as many unopened writes as it may.
+  file: sweep_window.go
+  old: 'isLimited && spare < 0'
+  new: 'isLimited && spare <= 0'
+  test: TestSweepDecidesStaleReads
+
+- rule: The sweep counts the unopened writes again after it has opened some.
+  file: sweep_window.go
+  old: '!hasCounted || len(w.open) == openBefore'
+  new: '!hasCounted || len(w.open) >= openBefore'
+  test: TestSweepDecidesStaleReads
+
+- rule: A read that misses too many writes does not keep the reads of other keys out of the sweep.
+  file: sweep_window.go
+  old: 'k.key = v.Key[op]'
+  new: '_ = k'
+  test: TestSweepDecidesStaleReads
+
+- rule: The sweep counts a missed write only once.
+  file: sweep_window.go
+  old: 'other.mayMiss++'
+  new: '_ = other'
+  test: TestSweepDecidesStaleReads
+
+- rule: A read does not miss an operation that reuses the slot of a closed write.
+  file: sweep_window.go
+  old: 'o.missable.removeAll(closed)'
+  new: '_ = o'
+  test: TestSweepDecidesStaleReads
+
+- rule: The verifier counts only the missed writes of a read's key, unless the level counts all.
+  file: lag.go
+  old: '(d.MissingAll || v.Key[op] == v.Key[read]) && '
+  new: ''
+  test: TestSweepDecidesStaleReads
 
 - rule: A sweep that gives up confirms nothing.
   file: sweep.go
