@@ -392,7 +392,7 @@ func (c *checker) core(p *FilePart, members []int32) Result {
 	switch {
 	case err != nil:
 	case breaksBound, c.refutesBound(core, members):
-	case c.Kind() == leveldef.MaxStale && c.Missing > 0:
+	case (c.Kind() == leveldef.MaxStale || c.Kind() == leveldef.ByOperation) && c.LimitsMisses(c.subject.View):
 		err = ErrUnclear
 	default:
 		// Operations outside the counterexample may be what lets an order meet the conditions.

@@ -15,6 +15,9 @@ func SetClosureLimit(n int) (restore func()) {
 // AllowsBySweep lets a test sweep a history that is small enough to try every order.
 var AllowsBySweep = allowsBySweep
 
+// CheckWitness lets a test check a witness at a level that has no name.
+var CheckWitness = checkWitness
+
 // RefutesByKeys lets a test try the sweep of single keys alone.
 func RefutesByKeys(d Definition, s *spec.Subject, extra func(a, b int32) bool) bool {
 	c := &checker{Detailed: leveldef.Detail(leveldef.ForHistory(d, s.View)), subject: s, extra: extra}

@@ -66,11 +66,28 @@ func (p *piece) misplaced(late, early int32) error {
 	return fmt.Errorf("%s is ordered after %s, which it precedes %s", p.name(late), p.name(early), why)
 }
 
-// sessions checks the session part of the level: along each session, in its
-// own order, every operation must be placed after all that got an answer
-// before it and are of a class that must precede it. (Where a level exempts
-// pairs of two keys, the session's part of one key is walked.)
+// sessions checks the session part of the level. A level per operation has both pairs across keys, and pairs that bind
+// only within a key.
 func (p *piece) sessions(placed []int32) error {
+	if p.Kind() != leveldef.ByOperation {
+		return p.walkSessions(placed, p.PerKey())
+	}
+	isOutside := func(x int32) bool { return isOutsideSession(p.Detailed, p.view, x) }
+	if err := p.walkSessions(slices.DeleteFunc(slices.Clone(placed), isOutside), false /* byKey */); err != nil {
+		return err
+	}
+	return p.walkSessions(placed, true /* byKey */)
+}
+
+// isOutsideSession reports whether d is a level per operation that exempts x from the order of its whole session. The
+// promise of a read may still order x within its key.
+func isOutsideSession(d leveldef.Detailed, v *history.View, x int32) bool {
+	return d.Kind() == leveldef.ByOperation && (d.Entitled(v, x).Sessionless || d.ForOperation(v, x).PerKey())
+}
+
+// walkSessions goes along each session, or along its part for each key. It checks each operation against two of the
+// earlier ones that got an answer: the write and the read that are placed last.
+func (p *piece) walkSessions(placed []int32, byKey bool) error {
 	type session struct{ process, key int32 }
 	v := p.view
 	bySession := map[session][]int32{}
@@ -78,7 +95,7 @@ func (p *piece) sessions(placed []int32) error {
 	for i, x := range placed {
 		place[x] = i
 		s := session{process: v.Process[x]}
-		if p.PerKey() {
+		if byKey {
 			s.key = v.Key[x]
 		}
 		bySession[s] = append(bySession[s], x)
@@ -92,11 +109,8 @@ func (p *piece) sessions(placed []int32) error {
 			if i == 0 || !v.Siblings(list[i-1], x) {
 				before = lasts
 			}
-			if p.promised(x).Sessionless {
-				continue
-			}
-			for class, last := range before {
-				if last >= 0 && place[x] < place[last] && p.SessionClasses()&leveldef.ClassOf(class == 1, read) != 0 {
+			for _, last := range before {
+				if last >= 0 && place[x] < place[last] && p.InSession(v, last, x) {
 					return p.misplaced(last, x)
 				}
 			}
@@ -157,10 +171,16 @@ func (p *piece) kinOf(x int32) kin {
 	if p.nodes() > 1 {
 		k.node = v.Node[x]
 	}
-	if p.Kind() == leveldef.RegularSequential && k.read || p.PerKey() {
+	if p.followsOwnKey(k) {
 		k.key = v.Key[x]
 	}
 	return k
+}
+
+// followsOwnKey reports whether real time puts only operations of the same key before those of a kin.
+func (p *piece) followsOwnKey(k kin) bool {
+	_, hasPromise := k.promised.Promised()
+	return p.PerKey() || k.read && (hasPromise || p.Kind() == leveldef.RegularSequential)
 }
 
 // times checks the real-time part of the level along placed. Among kin, the
@@ -181,7 +201,7 @@ func (p *piece) times(placed []int32) error {
 	for _, x := range placed {
 		for i := range 4 * int(nodes) * len(promises) {
 			k := kin{read: i&1 != 0, instant: i&2 != 0, node: int32(i / 4 % int(nodes)), key: -1, promised: promises[i/4/int(nodes)]}
-			if p.Kind() == leveldef.RegularSequential && k.read || p.PerKey() {
+			if p.followsOwnKey(k) {
 				k.key = v.Key[x]
 			}
 			if early, ok := latest[k]; ok && p.InTime(v, x, early) {

@@ -71,7 +71,7 @@ func (c *checker) joinIntervals() Result {
 	}
 	for _, list := range sessions(v) {
 		list = slices.DeleteFunc(list, func(x int32) bool { // the level takes these out of their sessions
-			return c.Kind() == leveldef.ByOperation && c.Entitled(v, x).Sessionless || c.Kind() == leveldef.StaleByTime && v.Read[x]
+			return isOutsideSession(c.Detailed, v, x) || c.Kind() == leveldef.StaleByTime && v.Read[x]
 		})
 		previous := -1 // the index of the last completed operation, since a pending one precedes nothing
 		for i := 1; i < len(list); i++ {

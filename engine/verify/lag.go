@@ -7,10 +7,6 @@ import (
 	"pinyon/internal/leveldef"
 )
 
-func mayMiss(d leveldef.Detailed, v *history.View, op int32) (writes int, isLimited bool) {
-	return d.Missing - 1, d.Missing > 0 && v.Read[op]
-}
-
 // countsAsMissed reports whether op counts against the read's limit on missed writes, if the read comes before op.
 func countsAsMissed(d leveldef.Detailed, v *history.View, op, read int32) bool {
 	return v.MakesVersion(op) && (d.MissingAll || v.Key[op] == v.Key[read]) && d.Old(v, op, read)
@@ -28,7 +24,7 @@ type lag struct {
 
 func (p *piece) newLag() *lag {
 	l := &lag{piece: p, placed: make([]bool, p.view.N), since: map[int32][]int{}}
-	if p.Missing == 0 {
+	if !p.LimitsMisses(p.view) {
 		return l
 	}
 	for x := range int32(p.view.N) {
@@ -43,15 +39,11 @@ func (p *piece) newLag() *lag {
 // missed counts the writes that precede x, a read, by the bound, and are not
 // placed. None does that returned after x was invoked.
 func (l *lag) missed(x int32) (n int) {
-	if l.piece.Missing == 0 || !l.piece.view.Read[x] {
-		return 0
-	}
 	for _, w := range l.left {
 		if l.piece.view.Ret[w] > l.piece.view.Call[x] {
 			break
 		}
-		counts := l.piece.MissingAll || l.piece.view.Key[w] == l.piece.view.Key[x]
-		if !l.placed[w] && counts && l.piece.Old(l.piece.view, w, x) {
+		if !l.placed[w] && countsAsMissed(l.piece.Detailed, l.piece.view, w, x) {
 			n++
 		}
 	}

@@ -35,23 +35,32 @@ func (p *piece) serviceToReplay(m spec.Machine) *ondemand.Service {
 
 // dueTimes expresses the pairs of OnConflict in clocks, one for each kin of reads. A write that precedes a read also
 // precedes its later kin. So the time of a read is its rank among its kin, from 1, and that of a write is the number of
-// these reads that it does not precede.
+// these reads that it does not precede. If reads follow the writes of their sessions, that holds only within a
+// process, so each process has its own clocks.
 func (p *piece) dueTimes() func(op int32) []ondemand.Due {
 	v := p.view
 	byCall := append([]int32{}, v.Positions()...)
 	leveldef.SortByCall(v, byCall)
 	clocksDisagree := p.clocksDisagree(p.promises())
-	clockOf := map[kin]int32{}
+	type readers struct {
+		kin     kin
+		process int32
+	}
+	clockOf := map[readers]int32{}
 	var reads [][]int32 // by clock
 	dueOfRead := make([]ondemand.Due, v.N)
 	for _, op := range byCall {
 		if !v.Read[op] {
 			continue
 		}
-		clock, isKnown := clockOf[p.kinOf(op)]
+		group := readers{kin: p.kinOf(op)}
+		if d := p.ForOperation(v, op); d.Kind() == leveldef.MaxStale && d.SessionClasses()&leveldef.WriteRead != 0 {
+			group.process = v.Process[op]
+		}
+		clock, isKnown := clockOf[group]
 		if !isKnown || clocksDisagree {
 			clock = int32(len(reads))
-			clockOf[p.kinOf(op)] = clock
+			clockOf[group] = clock
 			reads = append(reads, nil)
 		}
 		reads[clock] = append(reads[clock], op)

@@ -34,7 +34,8 @@ type staleCounterexample struct {
 // refutesBound reports whether the counterexample core shows that a key breaks the bound of max-staleness. members
 // are all operations of the key. Both hold positions in the whole history.
 func (c *checker) refutesBound(core, members []int32) bool {
-	// No read can miss a rewrite. To take it for a read only drops order, so a violation remains one.
+	// No read can miss a rewrite. To take it for a read puts nothing more before a write, and only such
+	// pairs are used here. So a violation remains one.
 	v := c.subject.View.Slice(members).WithRewritesAsReads()
 	if v.OnDemand { // a write that the read has missed may have changed only other keys
 		return false

@@ -82,7 +82,7 @@ func newWindow(p *piece) *window {
 	for i, op := range w.byCall {
 		w.rank[op] = i
 		k := p.kinOf(op)
-		if _, isLimited := mayMiss(w.limits, v, op); isLimited {
+		if _, isLimited := w.limits.MayMiss(v, op); isLimited {
 			k.key = v.Key[op] // reads of different keys miss different writes
 		}
 		if _, known := queueOf[k]; !known || clocksDisagree {
@@ -140,7 +140,7 @@ func (w *window) openFrom(queue []int32, returned int32) (rest []int32, missesTo
 		if w.Timely(w.view, returned, op) {
 			return queue, false
 		}
-		if spare, isLimited := w.spareMisses(op); isLimited && spare < 0 {
+		if limit, isLimited := w.limits.MayMiss(w.view, op); isLimited && w.unopenedMisses(op, limit) > limit {
 			return queue, true
 		}
 		blocker, isBlocked := w.blockerOf(op)
@@ -180,21 +180,17 @@ func (w *window) blockerOf(op int32) (blocker int32, isBlocked bool) {
 	return 0, false
 }
 
-// spareMisses returns how many writes op may miss besides the unopened ones. It is negative if those are too many.
-func (w *window) spareMisses(op int32) (spare int, isLimited bool) {
-	spare, isLimited = mayMiss(w.limits, w.view, op)
-	if !isLimited {
-		return 0, false
-	}
-	for other := range w.unopenedBefore(op, 0) {
-		if w.canMiss(op, other) {
-			spare--
+// unopenedMisses counts the unopened writes that a read would miss. It stops as soon as they are more than enough.
+func (w *window) unopenedMisses(read int32, enough int) (n int) {
+	for other := range w.unopenedBefore(read, 0) {
+		if w.canMiss(read, other) {
+			n++
 		}
-		if spare < 0 {
+		if n > enough {
 			break
 		}
 	}
-	return spare, true
+	return n
 }
 
 func (w *window) canMiss(read, write int32) bool {
@@ -226,7 +222,10 @@ func (w *window) addOpen(op int32) {
 		added.slot = w.freeSlots[last]
 		w.freeSlots = w.freeSlots[:last]
 	}
-	added.mayMiss, added.isLimited = w.spareMisses(op)
+	if limit, isLimited := w.limits.MayMiss(w.view, op); isLimited {
+		added.isLimited = true
+		added.mayMiss = limit - w.unopenedMisses(op, w.view.N)
+	}
 	for _, other := range w.open {
 		if w.precedes(other.op, op) {
 			added.predecessors.add(other.slot)

@@ -150,8 +150,8 @@ func (p *piece) replay(placed []int32) error {
 	lag := p.newLag()
 	service := p.serviceToReplay(m)
 	for _, x := range placed {
-		if n := lag.missed(x); p.Missing > 0 && n >= p.Missing {
-			return fmt.Errorf("%s misses %d writes, but must miss fewer than %d", p.name(x), n, p.Missing)
+		if limit, isLimited := p.MayMiss(p.view, x); isLimited && lag.missed(x) > limit {
+			return fmt.Errorf("%s misses %d writes, but must miss fewer than %d", p.name(x), lag.missed(x), limit+1)
 		}
 		window := lag.window(x)
 		lag.place(x)

@@ -1,3 +1,27 @@
+- rule: In a witness, each read keeps its own limit on missed writes.
+  file: lag.go
+  old: '!p.LimitsMisses(p.view)'
+  new: 'p.Missing == 0'
+  test: TestWitnessKeepsPromisesOfReads
+
+- rule: In a long witness, a read keeps the session guarantees of its promise.
+  file: inorder.go
+  old: 'return p.walkSessions(placed, true /* byKey */)'
+  new: 'return nil'
+  test: TestWitnessKeepsPromisesOfReads
+
+- rule: The verifier treats reads with a promise alike only if they have the same key.
+  file: inorder.go
+  old: '_, hasPromise := k.promised.Promised()'
+  new: 'hasPromise := false'
+  test: TestSweepDecidesStaleReads
+
+- rule: With keys on demand, a witness keeps read-your-writes for each process.
+  file: on_demand.go
+  old: 'group.process = v.Process[op]'
+  new: 'group.process = 0'
+  test: TestWitnessKeepsPromisesOfReads
+
 # These mutants change no verdict, and so have no row:
 # - Letting an operation that never returned precede others in time. Its return is the greatest time.
 # - Accepting unknown fields while a proof file is read. What was read is written again, and must be the same value.
@@ -402,8 +426,8 @@
 
 - rule: The sweep opens a read that misses just as many unopened writes as it may.
   file: sweep_window.go
-  old: 'isLimited && spare < 0'
-  new: 'isLimited && spare <= 0'
+  old: 'w.unopenedMisses(op, limit) > limit'
+  new: 'w.unopenedMisses(op, limit) >= limit'
   test: TestSweepDecidesStaleReads
 
 - rule: The sweep counts the unopened writes again after it has opened some.
