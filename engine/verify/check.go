@@ -129,6 +129,14 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 	if len(f.Oracles) == 0 && extra != nil {
 		return cannot("an oracle order was provided, but the proof uses no oracle"), nil
 	}
+	if f.hidesSetback(s) {
+		return cannot("a session goes back to a lower position, but the proof does not take positions as exact"), nil
+	}
+	levelOrder := f.LevelOrder
+	if f.byPositions.replacesGuarantees() {
+		d = withoutGuarantees(d)
+		levelOrder = f.byPositions.ordersRead
+	}
 	d, notes := f.withHints(leveldef.ForHistory(d, s.View), s)
 	if f.IgnoresNumbering {
 		notes = append(notes, "the proof does not claim that each change has a number of its own")
@@ -140,8 +148,8 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 		notes = append(notes, "the proof does not claim that the log has room for its pending writes")
 	}
 	c := &checker{Detailed: leveldef.Detail(d), file: f, subject: s, extra: extra, at: indexOf(s), notes: notes}
-	if f.LevelOrder != nil {
-		c.extra = func(a, b int32) bool { return a != b && f.LevelOrder(a, b) || extra != nil && extra(a, b) }
+	if levelOrder != nil {
+		c.extra = func(a, b int32) bool { return a != b && levelOrder(a, b) || extra != nil && extra(a, b) }
 	}
 	return c.parts()
 }

@@ -21,7 +21,8 @@ func Define(name string) (Definition, error) { return leveldef.Define(name) }
 // PerOperation returns the definition of a level that promises each operation of a View what
 // entitled says. Two operations of a process keep their order unless one is Sessionless. Two
 // operations keep their real-time order unless one is Untimed, and a read with an Early duration
-// counts as invoked that much earlier.
+// counts as invoked that much earlier. A read with a [spec.ReadPromise] follows only what that promise
+// puts before it.
 func PerOperation(name string, entitled func(v *history.View, i int32) spec.Entitlement) Definition {
 	return leveldef.PerOperation(name, entitled)
 }

@@ -35,8 +35,10 @@ type positioned struct {
 	view      *history.View
 	positions []Positions
 	promises  leveldef.Classes
-	isWeak    bool // the level has a single order only because of the positions
-	isCausal  bool
+	// ofRead has the guarantees of each operation if they come with a bound on staleness, and is otherwise nil.
+	ofRead   []leveldef.Classes
+	isWeak   bool // the level has a single order only because of the positions
+	isCausal bool
 	// isAhead marks the operations that may have changed nothing, and after which their session reads the same key at a
 	// lower position. That is allowed if both saw the same state.
 	isAhead []bool
@@ -52,15 +54,31 @@ func (f *File) positioned(s *spec.Subject) *positioned {
 		if s.OnDemand { // the guarantees are about the key of a read
 			return nil
 		}
-		p.findAhead()
 		p.isWeak = true
 		p.isCausal = l.promises == 0
 		p.promises = l.promises
 		if l.conflict == inPast { // causal convergence implies all four
 			p.promises = leveldef.AllClasses
 		}
+	} else {
+		p.ofRead = f.guaranteesOfReads(s.View)
+	}
+	p.isAhead = make([]bool, s.View.N)
+	if p.isWeak || p.ofRead != nil {
+		p.findAhead(leveldef.WriteRead)
+		p.findAhead(leveldef.ReadRead)
 	}
 	return p
+}
+
+// isPromised reports whether x has the guarantee that orders a class of pairs.
+func (p *positioned) isPromised(x int32, class leveldef.Classes) bool {
+	return p.promises&class != 0 || p.ofRead != nil && p.ofRead[x]&class != 0
+}
+
+// classAfter returns the class of the pairs of x with later reads.
+func (p *positioned) classAfter(x int32) leveldef.Classes {
+	return leveldef.ClassOf(p.view.Read[x], true /* secondIsRead */)
 }
 
 // looks reports whether x names a value that it found.
@@ -71,21 +89,23 @@ func (p *positioned) looks(x int32) bool {
 // mustSee reports whether the guarantees make b see the state that a left, or a later one.
 func (p *positioned) mustSee(a, b int32) bool {
 	v := p.view
-	class := leveldef.WriteRead
-	if v.Read[a] {
-		class = leveldef.ReadRead
-	}
-	return p.promises&class != 0 && v.Key[a] == v.Key[b] && leveldef.Session(v, a, b) && p.looks(b)
+	return p.isPromised(b, p.classAfter(a)) && v.Key[a] == v.Key[b] && leveldef.Session(v, a, b) && p.looks(b)
 }
 
-// orders reports whether the guarantees put a before b. The reads after an operation that isAhead are left to admits.
+// ordersRead is orders for a read. The reads after an operation that isAhead are left to admits.
+func (p *positioned) ordersRead(a, read int32) bool {
+	return p.mustSee(a, read) &&
+		(!p.isAhead[a] || p.isWeak && p.promises&leveldef.ReadRead == 0 && !p.hasPosition(read))
+}
+
+// orders reports whether the guarantees put a before b.
 func (p *positioned) orders(a, b int32) bool {
 	v := p.view
 	switch {
 	case !leveldef.Session(v, a, b):
 		return false
 	case v.Read[b]:
-		return p.mustSee(a, b) && (!p.isAhead[a] || p.promises&leveldef.ReadRead == 0 && !p.hasPosition(b))
+		return p.ordersRead(a, b)
 	}
 	return p.promises&leveldef.WriteWrite != 0 && !v.Read[a] || p.promises&leveldef.ReadWrite != 0 && p.looks(a) ||
 		p.mustSee(a, b) || p.promises&leveldef.ReadRead != 0 && v.Key[a] == v.Key[b] && p.looks(a) && p.looks(b)
@@ -103,10 +123,9 @@ func (p *positioned) hasPosition(x int32) bool {
 	})
 }
 
-// findAhead sets isAhead.
-func (p *positioned) findAhead() {
+// findAhead sets isAhead for the operations that begin the pairs of one class.
+func (p *positioned) findAhead(class leveldef.Classes) {
 	v := p.view
-	p.isAhead = make([]bool, v.N)
 	for _, of := range p.positions {
 		for _, session := range sessions(v) {
 			lowest := map[[2]int32]int64{} // by key and group, among the later reads
@@ -114,8 +133,8 @@ func (p *positioned) findAhead() {
 				group, position, ok := of.PositionOf(x)
 				in := [2]int32{v.Key[x], group}
 				if later, hasLater := lowest[in]; ok && hasLater && later < position {
-					p.isAhead[x] = !p.occupies(x)
-				} else if ok && v.Read[x] {
+					p.isAhead[x] = p.isAhead[x] || p.classAfter(x) == class && !p.occupies(x)
+				} else if ok && v.Read[x] && p.isPromised(x, class) {
 					lowest[in] = position
 				}
 			}
@@ -160,6 +179,7 @@ func (p *positioned) refutedBy(ops []int32) bool {
 type replay struct {
 	*positioned
 	machine spec.Machine
+	ops     map[int32][]int32 // by key, in the order
 	// states has, by key, the state after each of its operations, and epochs counts the writes up to there that occupy
 	// a position. changes counts all that changed the state.
 	states, epochs, changes map[int32][]int32
@@ -171,7 +191,15 @@ type replay struct {
 // since the order of a pass need not have them side by side.
 func (p *positioned) admits(machine spec.Machine, order []int32, isStrict bool) bool {
 	v := p.view
-	r := replay{p, machine, map[int32][]int32{}, map[int32][]int32{}, map[int32][]int32{}, map[int32]int{}}
+	r := replay{
+		positioned: p,
+		machine:    machine,
+		ops:        map[int32][]int32{},
+		states:     map[int32][]int32{},
+		epochs:     map[int32][]int32{},
+		changes:    map[int32][]int32{},
+		index:      map[int32]int{},
+	}
 	lastWrite := map[int32]int32{} // by key
 	for _, x := range order {
 		r.step(x)
@@ -196,14 +224,19 @@ func (p *positioned) admits(machine spec.Machine, order []int32, isStrict bool) 
 			}
 		}
 	}
-	return !slices.ContainsFunc(sessions(v), func(session []int32) bool {
-		return r.goesBack(session, true, isStrict) || r.goesBack(session, false, isStrict)
-	})
+	for _, session := range sessions(v) {
+		for _, class := range []leveldef.Classes{leveldef.WriteRead, leveldef.ReadRead} {
+			if r.goesBack(session, class, true, isStrict) || r.goesBack(session, class, false, isStrict) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
-// goesBack reports whether a read of a session saw an older state than it must. It looks either at the reads that have
-// a position, or at the others.
-func (r *replay) goesBack(session []int32, havePosition, isStrict bool) bool {
+// goesBack reports whether a read of a session saw an older state than it must. Of the reads that are promised the
+// class, it looks either at those that have a position, or at the others.
+func (r *replay) goesBack(session []int32, class leveldef.Classes, havePosition, isStrict bool) bool {
 	v := r.view
 	earliest := map[int32]int32{} // by key: of the later reads, the first in the order
 	for _, x := range slices.Backward(session) {
@@ -214,7 +247,7 @@ func (r *replay) goesBack(session []int32, havePosition, isStrict bool) bool {
 			if r.mustSee(x, read) && !r.agree(read, x, isStrict) {
 				return true
 			}
-		case v.Read[x] && r.hasPosition(x) == havePosition:
+		case v.Read[x] && r.isPromised(x, class) && r.hasPosition(x) == havePosition:
 			earliest[v.Key[x]] = x
 		}
 	}
@@ -241,6 +274,7 @@ func (r *replay) step(x int32) {
 		state = next
 	}
 	r.index[x] = n
+	r.ops[key] = append(r.ops[key], x)
 	r.states[key] = append(r.states[key], state)
 	r.epochs[key] = append(r.epochs[key], epoch)
 	r.changes[key] = append(r.changes[key], changes)
@@ -265,10 +299,29 @@ func (r *replay) agree(read, x int32, isStrict bool) bool {
 	}
 	from, _ := slices.BinarySearch(epochs, epochs[first])
 	to, _ := slices.BinarySearch(epochs, epochs[last]+1)
+	// A key that changed between the two positions, and changed back, was not in the same state.
+	mustFit := []int32{read, x}
+	for _, op := range r.ops[key][first:last] {
+		if r.liesBetween(op, read, x) {
+			mustFit = append(mustFit, op)
+		}
+	}
 	return slices.ContainsFunc(r.states[key][from:to], func(state int32) bool {
-		_, readFits := r.machine.Step(state, read)
-		next, fits := r.machine.Step(state, x)
-		return readFits && fits && (r.view.Read[x] || spec.MayLeaveUnchanged(r.machine, state, x, next))
+		return !slices.ContainsFunc(mustFit, func(op int32) bool { return !r.fitsWithoutChange(state, op) })
+	})
+}
+
+func (r *replay) fitsWithoutChange(state, op int32) bool {
+	next, fits := r.machine.Step(state, op)
+	return fits && (r.view.Read[op] || spec.MayLeaveUnchanged(r.machine, state, op, next))
+}
+
+// liesBetween reports whether the position of op is above that of low, and below that of high.
+func (p *positioned) liesBetween(op, low, high int32) bool {
+	return slices.ContainsFunc(p.positions, func(of Positions) bool {
+		above, hasAbove := p.distance(of, low, op)
+		below, hasBelow := p.distance(of, op, high)
+		return hasAbove && hasBelow && above > 0 && below > 0
 	})
 }
 

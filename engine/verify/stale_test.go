@@ -37,7 +37,9 @@ func randomPromise(r *rand.Rand) spec.ReadPromise {
 
 // mixedLevel returns a level per operation for v, at which most operations have one of two promises.
 func mixedLevel(r *rand.Rand, v *history.View, promises [2]spec.ReadPromise) verify.Definition {
-	others := []spec.Entitlement{{}, {Early: 2}, {Untimed: true}, {Sessionless: true}, {Untimed: true, Sessionless: true}}
+	others := []spec.Entitlement{
+		{}, {Early: 2}, {Untimed: true}, {Sessionless: true}, {Untimed: true, Sessionless: true},
+	}
 	entitled := map[int]spec.Entitlement{}
 	for _, op := range v.Ops {
 		entitled[int(op)] = promises[r.IntN(2)].Entitlement()
@@ -45,7 +47,9 @@ func mixedLevel(r *rand.Rand, v *history.View, promises [2]spec.ReadPromise) ver
 			entitled[int(op)] = others[r.IntN(len(others))]
 		}
 	}
-	return verify.PerOperation("mixed", func(v *history.View, x int32) spec.Entitlement { return entitled[int(v.Ops[x])] })
+	return verify.PerOperation("mixed", func(v *history.View, x int32) spec.Entitlement {
+		return entitled[int(v.Ops[x])]
+	})
 }
 
 func definitionOf(t *testing.T, level string) verify.Definition {
@@ -134,8 +138,8 @@ func promisingLevel(t *testing.T, r *rand.Rand, v *history.View) verify.Definiti
 	return mixedLevel(r, v, promises)
 }
 
-// compareWitness requires that an order is a witness at d exactly if the reference implementation allows that very order,
-// both in the way of short histories and in that of long ones. It returns the answer.
+// compareWitness requires that an order is a witness at d exactly if the reference implementation allows that very
+// order, both in the way of short histories and in that of long ones. It returns the answer.
 func compareWitness(t *testing.T, d verify.Definition, s *spec.Subject, order []int32) bool {
 	t.Helper()
 	isGiven := func(_ *history.View, start []int32) bool {
@@ -154,7 +158,7 @@ func compareWitness(t *testing.T, d verify.Definition, s *spec.Subject, order []
 		_, err := verify.CheckWitness(d, s, nil, nil, order)
 		restore()
 		if want != (err == nil) {
-			t.Fatalf("%s, with all pairs checked up to %d operations: order %v: %v; want %v", d.Name, limit, order, err, want)
+			t.Fatalf("%s, closure limit %d: order %v: %v; want %v", d.Name, limit, order, err, want)
 		}
 	}
 	return want
@@ -192,7 +196,8 @@ func TestNoFalseCounterexampleToPromisesOfReads(t *testing.T) {
 		if isAllowed, _ := brute.Allows(s, d, nil); !isAllowed {
 			return
 		}
-		proof := verify.NewFile(s, d.Name, &spec.Verdict{Kind: spec.Violation, Parts: []spec.Part{{Kind: spec.Violation}}})
+		claim := &spec.Verdict{Kind: spec.Violation, Parts: []spec.Part{{Kind: spec.Violation}}}
+		proof := verify.NewFile(s, d.Name, claim)
 		if details := leveldef.Detail(d); details.Kind() == leveldef.ByOperation {
 			proof.Entitled = details.Entitled
 		}
@@ -204,7 +209,7 @@ func TestNoFalseCounterexampleToPromisesOfReads(t *testing.T) {
 			}
 		}
 		if got, err := proof.Check(s, nil); err != nil || got.Answer == verify.Accepted {
-			t.Fatalf("%s: the false proof %v is %v; error %v\n%s", d.Name, proof.Parts[0].Core, got.Answer, err, c.Text())
+			t.Fatalf("%s: core %v is %v; error %v\n%s", d.Name, proof.Parts[0].Core, got.Answer, err, c.Text())
 		}
 	})
 }

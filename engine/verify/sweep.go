@@ -4,9 +4,9 @@ package verify
 // completed operations in the order of their returns. After each, it has the configuration of every legal beginning of
 // an order that is just long enough to include the operations taken so far. If none is left, there is no order.
 //
-// Where reads may be stale, dozens of them can come next, and each would double the configurations. So the sweep prunes:
-// it places a read as soon as that costs nothing (placeReads), and keeps no configuration that another one covers
-// (sweep_frontier.go). Both rules rely on the model's word that a read leaves the state as it is.
+// Where reads may be stale, dozens of them can come next, and each would double the configurations. So the sweep
+// prunes: it places a read as soon as that costs nothing (placeReads), and keeps no configuration that another one
+// covers (sweep_frontier.go). Both rules rely on the model's word that a read leaves the state as it is.
 //
 // The sweep knows only the model's steps, the pairs of hard order, and how many writes each read may miss. It ignores
 // other conditions on a whole order, such as the numbering of writes, and so allows more than some levels do. It
@@ -212,8 +212,8 @@ func (c *configuration) place(o *openOperation) {
 }
 
 // placeReads appends to c the reads that are ready and fit its state, if the sweep prunes. That only frees their
-// successors. But a read stays a choice if it would end the chance of a pending predecessor. One pass is enough, since a
-// read that it overlooks stays a choice too.
+// successors. But a read stays a choice if it would end the chance of a pending predecessor. One pass is enough, since
+// a read that it overlooks stays a choice too.
 func (w *sweep) placeReads(c *configuration) {
 	if !w.prunes {
 		return

@@ -3,8 +3,8 @@ package verify
 // This file collects the configurations that a sweep reaches at one return, and drops the redundant ones.
 //
 // Two configurations are rivals if they have the same pasts, and have placed the same completed writes. One covers its
-// rival if it has placed all the reads that the rival has, and can still place all the pending operations that the rival
-// can. Whatever may follow the rival may then follow it too, less the reads that it has placed already.
+// rival if it has placed all the reads that the rival has, and can still place all the pending operations that the
+// rival can. Whatever may follow the rival may then follow it too, less the reads that it has placed already.
 
 import (
 	"encoding/binary"

@@ -2,7 +2,8 @@ package verify
 
 // This file chooses the operations that a sweep must consider at each return. An operation is first unopened, then
 // open, and at last closed. Before a sweep takes a returned operation, it opens all that a legal order may have before
-// that one. A stale read is thus opened long before its call. An operation stays unopened only for one of these reasons:
+// that one. A stale read is thus opened long before its call. An operation stays unopened only for one of these
+// reasons:
 //
 //   - Real time puts it after the returned operation.
 //   - Hard order puts it after a completed operation that is unopened too.

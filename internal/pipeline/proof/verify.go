@@ -378,6 +378,8 @@ func (v *verifier) defineLevel(ctx context.Context, level consistency.Level, s *
 	v.proof.TryCore = nil
 	v.proof.Logs = nil
 	s.RefuteLinearizable = nil // whatever its order, such a level is not linearizability
+	// Unless the validity promises otherwise, a read may change its state, as in a model that learns.
+	s.Learns = s.Learns || !level.Validity.EagerReads
 	s.Machine = func(ctx context.Context, v *history.View, debug bool) spec.Machine {
 		m, err := over(plain(ctx, v, debug), v)
 		if err != nil {

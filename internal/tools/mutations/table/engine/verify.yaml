@@ -22,6 +22,27 @@
   new: 'group.process = 0'
   test: TestWitnessKeepsPromisesOfReads
 
+- rule: Under a bound on staleness, the verifier lets a session go back to a position at which its key was the same.
+  file: check.go
+  old: 'if f.byPositions.replacesGuarantees() {'
+  new: 'if false {'
+  test: TestProofsOfBoundsWithGuarantees
+  package: internal/pipeline/positions
+
+- rule: A proof cannot make a violation of a harmless setback by ignoring exact positions.
+  file: check.go
+  old: 'if f.hidesSetback(s) {'
+  new: 'if false {'
+  test: TestProofsOfBoundsWithGuarantees
+  package: internal/pipeline/positions
+
+- rule: In a witness, no session goes back over a change, even if that was undone.
+  file: positions.go
+  old: 'if r.liesBetween(op, read, x) {'
+  new: 'if false {'
+  test: TestNoProofGoesBackOverAChangeThatWasUndone
+  package: internal/pipeline/positions
+
 # These mutants change no verdict, and so have no row:
 # - Letting an operation that never returned precede others in time. Its return is the greatest time.
 # - Accepting unknown fields while a proof file is read. What was read is written again, and must be the same value.
@@ -33,7 +54,7 @@
 
 - rule: A proof must respect the order of a Go level.
   file: check.go
-  old: 'a != b && f.LevelOrder(a, b)'
+  old: 'a != b && levelOrder(a, b)'
   new: 'false'
   test: TestOwnDefinitions
   package: cmd
