@@ -244,3 +244,21 @@ func TestSweepNoticesReadsThatChangeTheState(t *testing.T) {
 		}
 	}
 }
+
+// The read of b must come first, although the read of a, which was called earlier, has to wait for a later write.
+func TestSweepCountsMissedWritesOfEachKey(t *testing.T) {
+	set := dialCall{name: "set", amount: 1}
+	read := dialCall{name: "read"}
+	run := &replicaRun{}
+	run.Ops = []history.Op[dialCall, int]{
+		{Process: 0, Key: "b", In: set, Invoke: 0, Return: 1},
+		{Process: 0, Key: "a", In: set, Invoke: 2, Return: 3},
+		{Process: 0, Key: "a", In: set, Invoke: 4, Return: 5},
+		{Process: 1, Key: "a", In: read, Out: 1, Invoke: 6, Return: 7},
+		{Process: 2, Key: "b", In: read, Out: 0, Invoke: 8, Return: 9},
+	}
+	s := run.subject(t, "read")
+	if ok, err := verify.AllowsBySweep(definitionOf(t, "prefix-staleness:k=2"), s, nil, s.View.Positions()); !ok {
+		t.Errorf("a correct history was not allowed; error %v", err)
+	}
+}

@@ -47,12 +47,7 @@ func TestProofsOfBoundsWithGuarantees(t *testing.T) {
 		if answer := q.verify(t, result, unchanged); answer.Answer != verify.Accepted {
 			t.Errorf("seed %d, %v: the proof of %v is %v: %s\n%s", seed, q, verdict, answer.Answer, answer.Reason, text)
 		}
-		forge := func(f *verify.File) {
-			f.Verdict = spec.Violation.String()
-			f.Split = false
-			f.Parts = []verify.FilePart{{Verdict: f.Verdict, Exhausted: true}}
-			f.ExactPositions = r.IntN(2) == 0
-		}
+		forge := claimsViolation(r.IntN(2) == 0)
 		if verdict == spec.Violation { // pass off an order that only keeps the bound
 			proof, err := result.Proof()
 			if err != nil {
@@ -81,5 +76,25 @@ func TestNoProofGoesBackOverAChangeThatWasUndone(t *testing.T) {
 	answer := q.verify(t, q.check(t, 0), func(f *verify.File) { f.Level += "+read-your-writes" })
 	if answer.Answer != verify.Refused {
 		t.Errorf("the forged proof is %v", answer.Answer)
+	}
+}
+
+func TestNoProofBlamesAHarmlessSetback(t *testing.T) {
+	text := oneLog.text(goesBackUnharmed, "kv")
+	q := newRequest(t, t.TempDir(), text, "kv", "max-staleness:1s+monotonic-reads", oneLog.oracle)
+	for _, isExact := range []bool{true, false} {
+		if q.verify(t, q.check(t, 0), claimsViolation(isExact)).Answer == verify.Accepted {
+			t.Errorf("a forged proof is accepted, with exact positions: %v", isExact)
+		}
+	}
+}
+
+// claimsViolation returns a function that makes a proof say that a search found no order.
+func claimsViolation(hasExactPositions bool) func(*verify.File) {
+	return func(f *verify.File) {
+		f.Verdict = spec.Violation.String()
+		f.Split = false
+		f.Parts = []verify.FilePart{{Verdict: f.Verdict, Exhausted: true}}
+		f.ExactPositions = hasExactPositions
 	}
 }

@@ -14,7 +14,7 @@
   file: inorder.go
   old: '_, hasPromise := k.promised.Promised()'
   new: 'hasPromise := false'
-  test: TestSweepDecidesStaleReads
+  test: TestWitnessKeepsPromisesOfReads
 
 - rule: With keys on demand, a witness keeps read-your-writes for each process.
   file: on_demand.go
@@ -26,14 +26,14 @@
   file: check.go
   old: 'if f.byPositions.replacesGuarantees() {'
   new: 'if false {'
-  test: TestProofsOfBoundsWithGuarantees
+  test: TestNoProofBlamesAHarmlessSetback
   package: internal/pipeline/positions
 
 - rule: A proof cannot make a violation of a harmless setback by ignoring exact positions.
   file: check.go
   old: 'if f.hidesSetback(s) {'
   new: 'if false {'
-  test: TestProofsOfBoundsWithGuarantees
+  test: TestNoProofBlamesAHarmlessSetback
   package: internal/pipeline/positions
 
 - rule: In a witness, no session goes back over a change, even if that was undone.
@@ -461,7 +461,7 @@
   file: sweep_window.go
   old: 'k.key = v.Key[op]'
   new: '_ = k'
-  test: TestSweepDecidesStaleReads
+  test: TestSweepCountsMissedWritesOfEachKey
 
 - rule: The sweep counts a missed write only once.
   file: sweep_window.go
