@@ -33,6 +33,8 @@ type Task struct {
 	OnSuspect  func(spec.Suspect)
 	// Lags decides one key under a bound on staleness, or is nil. Its witness is a guess.
 	Lags func(b budget.Budget, r *order.Rules) plan.Outcome
+	// PrefersFreshReads says to look for an order whose reads miss few writes, before Lags is asked.
+	PrefersFreshReads bool
 	// Guess is spec.Subject.Guess for this part, or nil.
 	Guess func(x int32) spec.Machine
 	// Window returns the rules and a new machine for some of the operations, of which
@@ -178,7 +180,14 @@ func (j *job) hasStalenessBound() bool {
 	return j.Lags != nil && len(j.Rules.Findings) == 0 && j.oneKey()
 }
 
-func (j *job) byLags() (plan.Outcome, error) { return j.Lags(j.Budget, j.Rules), nil }
+func (j *job) byLags() (plan.Outcome, error) {
+	if j.PrefersFreshReads {
+		if o := j.byFreshOrder(); o.Kind == spec.Consistent {
+			return o, nil
+		}
+	}
+	return j.Lags(j.Budget, j.Rules), nil
+}
 
 // oneKey reports whether all operations are on one object.
 func (j *job) oneKey() bool {

@@ -48,6 +48,8 @@ type Options struct {
 
 	// See ForLadder.
 	isRung, isNotLinearizable bool
+	// See PreferringFreshReads.
+	prefersFreshReads bool
 
 	_ struct{}
 }
@@ -77,6 +79,21 @@ func ForLadder(o Options, isNotLinearizable bool) Options {
 	o.Mute = true
 	o.isRung = true
 	o.isNotLinearizable = isNotLinearizable
+	return o
+}
+
+// PreferringFreshReads returns o for a check at max-staleness whose bound may be far greater than most reads need. In
+// place of trying linearizability, the check first looks for an order whose reads miss few writes.
+func PreferringFreshReads(o Options) Options {
+	o.prefersFreshReads = true
+	o.isNotLinearizable = true
+	return o
+}
+
+// ExpectingViolation returns o for a check at max-staleness that tries neither of those two ways to a quick pass.
+func ExpectingViolation(o Options) Options {
+	o.prefersFreshReads = false
+	o.isNotLinearizable = true
 	return o
 }
 

@@ -95,6 +95,7 @@ func (c *checker) runEngine(b budget.Budget, t task, sub *question.Subhistory, s
 	job.OnSuspect = suspects.add
 	job.Mute, job.Acyclic = c.opts.Mute, c.acyclic
 	job.Lags = c.maxStalenessDecider()
+	job.PrefersFreshReads = c.opts.prefersFreshReads
 	switch {
 	case t.fastOnly:
 		job.Engine = plan.Fast

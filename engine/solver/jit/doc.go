@@ -24,7 +24,7 @@
 // extended all of them by the time that it reports a violation.
 //
 // Read problem.go and search.go first. precedence.go follows hard order, reads.go has the first rule, and
-// configurations.go the second.
+// configurations.go the second. fresh.go chains short searches, to find an order without a given bound on staleness.
 //
 // # Keys on demand
 //

@@ -76,7 +76,7 @@ func New(p Problem) *Search {
 // ones. It returns nil if there is none, or if giveUp returns true first.
 func All(p Problem, until int64, giveUp func(*Search) bool) *Search {
 	s := prepare(p)
-	s.goal = rank(sort.Search(int(s.completed), func(x int) bool { return p.Out[s.opAt[x]] > until }))
+	s.goal = s.firstEndingAfter(until)
 	s.pendingGoal = s.firstUnexpired(s.goal)
 	s.lastCall = order.InNever
 	if s.goal > 0 {
@@ -89,6 +89,11 @@ func All(p Problem, until int64, giveUp func(*Search) bool) *Search {
 		return nil
 	}
 	return s
+}
+
+// firstEndingAfter returns the first completed operation that ends after a time, or s.completed if there is none.
+func (s *Search) firstEndingAfter(time int64) rank {
+	return rank(sort.Search(int(s.completed), func(x int) bool { return s.Out[s.opAt[x]] > time }))
 }
 
 // prepare returns a search of the whole history that has no configurations yet.

@@ -65,7 +65,7 @@ func (s *Search) nextTasks() (*layer, []task) {
 		front := int(s.farthest[0].writeCount)
 		if w.layer == len(s.layers) || w.layer > front+w.depth+maxLead {
 			w.widen(s.stage)
-			w.wait = s.layersWaited()
+			w.wait = s.layersWaited(s.oldest)
 			w.layer = max(s.oldest, front-w.wait-w.depth)
 		}
 		l := s.layers[w.layer]
@@ -93,9 +93,10 @@ func (s *Search) nextTasks() (*layer, []task) {
 
 // layersWaited returns for how many layers the operation at which the search is stuck has been ready. A late read
 // refutes a wrong choice only at its end, so the mistake can be anywhere in between.
-func (s *Search) layersWaited() int {
+// Layers before oldest do not count.
+func (s *Search) layersWaited(oldest int) int {
 	n := s.farthest[0]
-	for n.parent != nil && int(n.writeCount) > s.oldest && n.parent.ofCompleted.isReady(s.stage) {
+	for n.parent != nil && int(n.writeCount) > oldest && n.parent.ofCompleted.isReady(s.stage) {
 		n = n.parent
 	}
 	return int(s.farthest[0].writeCount - n.writeCount)
