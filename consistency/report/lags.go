@@ -162,12 +162,21 @@ func percent(part, whole int) string {
 }
 
 // LagSentences returns m.Sentences. If the explanation of the violation has greater figures than the tables of m, a
-// sentence that says why comes first. m.Lags must not be nil.
+// sentence that says why comes first. If the level joins a bound with session guarantees, the last sentence says that
+// they were not measured. m.Lags must not be nil.
 func (in *Input) LagSentences(m Staleness) []string {
-	if m.Key.Total.Reads == 0 || m.Estimated > 0 || !in.explainsGreaterLag(&m.Key) {
-		return m.Sentences()
+	list := m.Sentences()
+	hasReads := m.Key.Total.Reads+m.Unmeasured > 0
+	holds := func(s *consistency.Smallest) bool { return hasReads && s != nil && s.Holds >= 0 }
+	bound, guarantees, isJoined := strings.Cut(in.Level, "+")
+	if isJoined && strings.HasPrefix(bound, "max-staleness:") && (holds(m.Time) || holds(m.Versions)) {
+		list = append(list, "These figures are for a bound alone. With +"+guarantees+
+			", the history may need a greater bound, or fail at every bound.")
 	}
-	return slices.Insert(m.Sentences(), 0, "The table gives only a lower bound on the lag of each read. The "+
+	if m.Key.Total.Reads == 0 || m.Estimated > 0 || !in.explainsGreaterLag(&m.Key) {
+		return list
+	}
+	return slices.Insert(list, 0, "The table gives only a lower bound on the lag of each read. The "+
 		"explanation of the violation considers several operations together, and so finds greater lags.")
 }
 
