@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/effort"
+	"pinyon/internal/threshold"
 )
 
 // mixOp is an operation of mixModel: a read if its input is 0, and otherwise a write.
@@ -103,7 +104,10 @@ func smallestMixBound(placed, rest, reads []mixOp) (bound mixLag) {
 }
 
 // The smallest bounds are those of trying every order, and no node is said to lag more than every order makes it.
-func TestLagsOfAnyModelEqualReference(t *testing.T) {
+func TestLagsOfAnyModelEqualReference(t *testing.T) { compareLagsWithReference(t, 80) }
+
+// compareLagsWithReference also requires the greatest certain lag in the table for some percentage of the nodes.
+func compareLagsWithReference(t *testing.T, minPercent int) {
 	effort.Slow(t)
 	r := rand.New(rand.NewPCG(*fuzzSeed, 29))
 	var lagging, exact int
@@ -140,7 +144,15 @@ func TestLagsOfAnyModelEqualReference(t *testing.T) {
 		}
 	}
 	t.Logf("the table has the greatest certain lag for %d of %d lagging nodes", exact, lagging)
-	if lagging < 100 || exact < lagging*8/10 {
+	if lagging < 100 || exact < lagging*minPercent/100 {
 		t.Error("too few")
 	}
+}
+
+// The same holds if short histories take the shortcuts of long ones. Those take more detours, so that the greatest
+// estimate is more often below the certain lag.
+func TestLagsWithShortcutsEqualReference(t *testing.T) {
+	defer func(usual int) { threshold.LagShortcuts = usual }(threshold.LagShortcuts)
+	threshold.LagShortcuts = 1
+	compareLagsWithReference(t, 70)
 }

@@ -11,6 +11,8 @@ var (
 	Interleave = 1000
 	// LateReads is the size above which a history whose reads may be late goes to package jit before the general search.
 	LateReads = 50
+	// LagShortcuts is the size above which the smallest bounds on staleness are first sought without a full search.
+	LagShortcuts = 1000
 	// HeadStart is added to the size when the turns of the searches are computed, so that most short histories need only
 	// one turn.
 	HeadStart = 1000
@@ -20,4 +22,4 @@ var (
 )
 
 // All lists the thresholds.
-var All = []*int{&StrongerLevels, &FollowHints, &Interleave, &LateReads, &HeadStart, &PlainReplay}
+var All = []*int{&StrongerLevels, &FollowHints, &Interleave, &LateReads, &LagShortcuts, &HeadStart, &PlainReplay}

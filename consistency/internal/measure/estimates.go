@@ -34,10 +34,10 @@ func (m *lagMeasurement) needsEstimate(x int32) bool {
 }
 
 // estimateFrom lowers the estimates with the orders of a pass. ops are the operations that were checked. It returns the
-// greatest lags of any read in those orders.
-func (m *lagMeasurement) estimateFrom(pass *spec.Verdict, ops []int32) (greatest Age) {
+// greatest lags of any read in those orders, and the order of each key as estimateKey leaves it.
+func (m *lagMeasurement) estimateFrom(pass *spec.Verdict, ops []int32) (greatest Age, byKey [][]int32) {
 	v := m.question.View
-	byKey := make([][]int32, len(v.KeyName))
+	byKey = make([][]int32, len(v.KeyName))
 	for i := range pass.Parts {
 		for _, position := range pass.Parts[i].Witness {
 			x := ops[position]
@@ -49,10 +49,11 @@ func (m *lagMeasurement) estimateFrom(pass *spec.Verdict, ops []int32) (greatest
 		greatest.Time = max(greatest.Time, ofKey.Time)
 		greatest.Versions = max(greatest.Versions, ofKey.Versions)
 	}
-	return greatest
+	return greatest, byKey
 }
 
-// estimateKey is estimateFrom for a legal order of one key.
+// estimateKey is estimateFrom for a legal order of one key. It moves each read of witness to the freshest state that
+// fits, without regard to hints.
 func (m *lagMeasurement) estimateKey(witness []int32) (greatest Age) {
 	if len(witness) == 0 {
 		return greatest
@@ -74,11 +75,26 @@ func (m *lagMeasurement) estimateKey(witness []int32) (greatest Age) {
 		machine := spec.Deterministic(spec.Interruptible(m.question.Subject.Machine(m.budget.Context(), v, false)))
 		r := newReplay(v, machine, m.NoTimes == "")
 		r.follow(local, 0)
+		freshest := slices.Clone(local)
+		order.SortBy(freshest, r.places)
+		for i, position := range freshest {
+			witness[i] = ops[position]
+		}
 		for _, a := range r.lags {
 			greatest.Time = max(greatest.Time, a.Time)
 			greatest.Versions = max(greatest.Versions, a.Versions)
 		}
+		for i, x := range ops {
+			if m.needsEstimate(x) {
+				m.lagsInOrder[x] = r.lags[i]
+			}
+		}
 		if isFirst {
+			// In a long history, a few estimates are too high without this, and each costs a check to correct. A short
+			// history can afford those checks, which bring the greatest estimates closer to the certain lags.
+			if m.usesShortcuts {
+				r.lookahead = detourLength
+			}
 			r.follow(local, detourLength)
 		}
 		for i, x := range ops {
@@ -104,6 +120,8 @@ type replay struct {
 	machine  spec.Tryer
 	prefetch func([]spec.Move) // may be nil
 	hasTimes bool
+	// lookahead lets a read take the detours that leave the order up to so many writes before the place of that read.
+	lookahead int
 	// a precedes b in real time if end[a] < begin[b].
 	begin, end []int64
 	// acknowledged has the completed writes that make a version, sorted by end. rank has the index of such a write
@@ -114,10 +132,14 @@ type replay struct {
 	isPlaced      []bool    // by write
 	placedRanks   algo.Sums // counts the placed writes of acknowledged
 	firstUnplaced int       // an index in acknowledged
-	// open has the reads that the order has placed, and that a later state could make fresher.
+	// open has the reads that the order has placed or soon will, and that a later state could make fresher.
 	open  []int32
 	moves []spec.Move // a buffer
 	lags  []Age       // by read: the least found so far
+	// places sorts the operations into the order that was followed, but with each read after the last write at which it
+	// fitted. Detours spoil it. now is the place of a read that fits the current state.
+	places []int64
+	now    int64
 }
 
 func newReplay(v *history.View, machine spec.Machine, hasTimes bool) *replay {
@@ -131,6 +153,7 @@ func newReplay(v *history.View, machine spec.Machine, hasTimes bool) *replay {
 		end:      clock.Out,
 		rank:     make([]int, v.N),
 		lags:     make([]Age, v.N),
+		places:   make([]int64, v.N),
 	}
 	for x := range int32(v.N) {
 		if v.MakesVersion(x) && !v.Info[x] {
@@ -155,16 +178,29 @@ func (r *replay) follow(witness []int32, detour int) {
 	r.open = nil
 	writes := slices.DeleteFunc(slices.Clone(witness), func(x int32) bool { return r.view.Read[x] })
 	state := r.machine.Init(r.view.Key[0])
+	for i, x := range witness {
+		r.places[x] = 2 * int64(i)
+	}
+	opened := 0      // an index in witness
+	writesAhead := 0 // from the current operation up to that index
 	for _, x := range witness {
+		for ; opened < len(witness) && writesAhead <= r.lookahead; opened++ {
+			if ahead := witness[opened]; r.view.Read[ahead] {
+				r.open = append(r.open, ahead)
+			} else {
+				writesAhead++
+			}
+		}
+		r.now = r.places[x] + 1
 		if r.view.Read[x] {
 			r.lags[x] = lesser(r.lags[x], r.lagNow(x))
-			r.open = append(r.open, x)
 		} else {
 			choices := writes[:min(detourChoices, len(writes))]
 			for _, w := range choices[1:] {
 				r.takeDetour(state, w, choices, detour, order.InNever)
 			}
 			writes = writes[1:]
+			writesAhead--
 		}
 		// A read takes its step too, since it may narrow down the states of a nondeterministic model.
 		next, legal := r.machine.Try(state, x)
@@ -235,6 +271,7 @@ func (r *replay) tryReads(state int32, lastBegin int64) {
 		for _, move := range r.moves {
 			if _, fits := r.machine.Try(state, move.Op); fits {
 				r.lags[move.Op] = lesser(r.lags[move.Op], r.lagNow(move.Op))
+				r.places[move.Op] = r.now
 			}
 		}
 	})

@@ -122,8 +122,8 @@ func MeasureLags(ctx context.Context, s *spec.Subject, o LagOptions) (l *Lags, e
 	// key.
 	all := o.Options
 	all.HasOnlyKey = false
-	// The level without any bound (-1 means no limit) gives the order of the writes.
-	level := levels.WithinLag(history.Lag{Time: -1, Versions: -1})
+	// The level without any bound gives the order of the writes.
+	level := levels.WithinLag(noBound)
 	q, b, end, err := strategy.Start(ctx, s, level, all)
 	if err != nil {
 		return nil, err
@@ -156,6 +156,7 @@ func MeasureLags(ctx context.Context, s *spec.Subject, o LagOptions) (l *Lags, e
 	if o.Smallest {
 		m.highUnknown = m.highUnknown || !q.OrdersSuffice()
 		m.estimates = make([]Age, s.View.N)
+		m.lagsInOrder = make([]Age, s.View.N)
 		err = m.findSmallestBounds()
 	}
 	return m.Lags, err
@@ -180,6 +181,13 @@ type lagMeasurement struct {
 	highUnknown bool
 	searches    []*boundSearch
 	estimates   []Age // by operation; Sight is Measured once a read has an estimate
+	lagsInOrder []Age // by operation: the lag of a read in the latest order that had it
+
+	// See shortcuts.go.
+	usesShortcuts     bool
+	statesForFewReads int64 // the limit of a check of a few reads; 0 if none is to be made
+	// latestPass is of the whole history, with its reads at their freshest places. It is nil without the shortcuts.
+	latestPass *spec.Verdict
 }
 
 // measure fills in the tables.

@@ -74,7 +74,7 @@ func (m *lagMeasurement) findSmallestBounds() error {
 	// No order holds if hints contradict each other. And the lag of an order allows for the clock error between
 	// any two operations, whereas the level may treat the clocks within one node as exact.
 	if m.highUnknown || len(m.question.Rules.Findings) > 0 || v.ClockError.ByNode != nil {
-		m.high = history.Lag{Time: -1, Versions: -1}
+		m.high = noBound
 	}
 	if m.NoTimes == "" {
 		m.Time = &Smallest{AtLeast: int64(m.low.Time), Holds: int64(m.high.Time)}
@@ -86,7 +86,10 @@ func (m *lagMeasurement) findSmallestBounds() error {
 		m.addSearch(inVersions, m.Versions, min(int64(v.N), math.MaxInt32))
 	}
 
-	for _, step := range []func(*boundSearch) error{m.narrow, m.confirmNodes} {
+	if err := m.findFirstOrder(); err != nil {
+		return err
+	}
+	for _, step := range []func(*boundSearch) error{m.narrow, m.raiseLowerBound, m.confirmNodes} {
 		for _, s := range m.searches {
 			if err := step(s); err != nil {
 				return err
@@ -109,10 +112,18 @@ func (m *lagMeasurement) addSearch(u unit, smallest *Smallest, most int64) {
 	})
 }
 
+// noBound allows any lag.
+var noBound = history.Lag{Time: -1, Versions: -1}
+
 // check checks s at a bound. It gets a third of the time that is left, so that a hard check leaves some for the others.
+// The check of findFirstOrder gets half, since it spares the others most of their work.
 func (m *lagMeasurement) check(s *spec.Subject, bound history.Lag, o strategy.Options) (*spec.Verdict, error) {
+	shares := time.Duration(3)
+	if bound == noBound {
+		shares = 2
+	}
 	if timeout := strategy.WithDefaults(o).Timeout; timeout > 0 {
-		o.Timeout = max((timeout-time.Since(m.started))/3, time.Nanosecond)
+		o.Timeout = max((timeout-time.Since(m.started))/shares, time.Nanosecond)
 	}
 	o.Mute = true
 	o.NoAdvice = true
@@ -132,7 +143,9 @@ func (m *lagMeasurement) narrow(s *boundSearch) error {
 			turn = 0 // turns count from the first pass, whose guesses are usually right
 		}
 		n := s.next(from, turn)
-		verdict, err := m.check(m.question.Subject, s.unit.bound(n), m.o.Options)
+		o := m.o.Options
+		o.Stricter = m.latestPass // the check searches only the keys whose order there breaks the bound
+		verdict, err := m.tryBound(s, n, m.question.Subject, m.question.Whole, o)
 		switch {
 		case err != nil:
 			return err
@@ -160,10 +173,13 @@ func (m *lagMeasurement) narrow(s *boundSearch) error {
 	return nil
 }
 
+// growth is the factor from a bound that fails to the next one, if nothing suggests a better one.
+const growth = 4
+
 // next returns the bound to check, which is at least from, and below s.Holds.
 func (s *boundSearch) next(from int64, turn int) int64 {
 	// Guesses may gain little each time, so some turns halve the range instead.
-	const turnsPerHalving, growth = 4, 4
+	const turnsPerHalving = 4
 	for _, guess := range s.guesses {
 		for _, n := range []int64{guess, guess - 1} {
 			if n >= from && (s.Holds < 0 || n < s.Holds && turn%turnsPerHalving != 0) {
@@ -183,7 +199,14 @@ func (s *boundSearch) next(from int64, turn int) int64 {
 
 // learnFromPass takes estimates and new guesses from a pass of the whole history.
 func (m *lagMeasurement) learnFromPass(verdict *spec.Verdict) {
-	ofOrder := m.estimateFrom(verdict, m.question.Whole)
+	sameOrder := func(a, b spec.Part) bool { return slices.Equal(a.Witness, b.Witness) }
+	if m.latestPass != nil && slices.EqualFunc(verdict.Parts, m.latestPass.Parts, sameOrder) {
+		return
+	}
+	ofOrder, byKey := m.estimateFrom(verdict, m.question.Whole)
+	if m.usesShortcuts {
+		m.keepPass(verdict, byKey)
+	}
 	for _, s := range m.searches {
 		s.guesses = []int64{max(m.greatestEstimate(s.unit, m.question.Whole), s.AtLeast), s.unit.of(ofOrder)}
 	}
@@ -208,16 +231,24 @@ func (m *lagMeasurement) estimatedReads() [][]int32 {
 	return byNode
 }
 
-// confirmNodes confirms or lowers the greatest estimate of each node, as far as the budget allows.
-func (m *lagMeasurement) confirmNodes(s *boundSearch) error {
-	v := m.question.View
+// partOfHistory returns the history of a result of withWrites, and the options with which to check it.
+func (m *lagMeasurement) partOfHistory(ops []int32) (*spec.Subject, strategy.Options) {
+	part := subset.Of(m.question.Subject, ops, nil)
+	part.Analyses = nil // none of them judges these keys
+	part.Doubt = nil
 	o := m.o.Options
 	// An oracle may take the absence of the other reads for a violation. But with keys on demand, the estimates rest on
 	// the hints, and an oracle that only numbers the operations does not do that.
-	if !v.OnDemand || m.Ignored != nil {
+	if !m.question.View.OnDemand || m.Ignored != nil {
 		o.Oracles = nil
 	}
 	o.HasOnlyKey = false
+	return part, o
+}
+
+// confirmNodes confirms or lowers the greatest estimate of each node, as far as the budget allows.
+func (m *lagMeasurement) confirmNodes(s *boundSearch) error {
+	v := m.question.View
 	for node, reads := range m.estimatedReads() {
 		confirmed := &s.confirmed[node]
 		if m.greatestEstimate(s.unit, reads) <= *confirmed {
@@ -227,15 +258,13 @@ func (m *lagMeasurement) confirmNodes(s *boundSearch) error {
 		if len(ops) == v.N {
 			*confirmed = max(*confirmed, s.AtLeast)
 		}
-		alone := subset.Of(m.question.Subject, ops, nil)
-		alone.Analyses = nil // none of them judges these keys
-		alone.Doubt = nil
+		alone, o := m.partOfHistory(ops)
 		for turn := 0; *confirmed < m.greatestEstimate(s.unit, reads) && !m.budget.Stopped(); turn++ {
 			n := m.greatestEstimate(s.unit, reads) - 1
 			if turn%3 == 2 {
 				n -= (n - *confirmed) / 2
 			}
-			verdict, err := m.check(alone, s.unit.bound(n), o)
+			verdict, err := m.tryBound(s, n, alone, reads, o)
 			if err != nil {
 				return err
 			}

@@ -42,3 +42,27 @@
   new: 'if true {'
   test: TestLagsOfAnyModelEqualReference
   package: consistency
+
+- rule: A few reads refute a bound on staleness only if their check is a violation.
+  file: shortcuts.go
+  old: 'case verdict.Kind == spec.Violation:'
+  new: 'case true:'
+  test: TestLagsOfLongHistoriesEqualOrdinaryChecks
+
+- rule: An undecided check does not raise the lower end of the smallest bound on staleness.
+  file: shortcuts.go
+  old: 'verdict.Kind != spec.Violation {'
+  new: 'verdict.Kind == spec.Consistent {'
+  test: TestUndecidedBoundsOfLongHistory
+
+- rule: A few reads are checked with all the writes of their key.
+  file: smallest.go
+  old: 'if !v.Read[x] && keyIsRead[v.Key[x]] {'
+  new: 'if !v.Read[x] && !v.Info[x] && keyIsRead[v.Key[x]] {'
+  test: TestLagsOfLongHistoriesEqualOrdinaryChecks
+
+- rule: A violation that needs the reads of several nodes confirms the lag of none.
+  file: shortcuts.go
+  old: 'if radius == 0 {'
+  new: 'if true {'
+  test: TestLagsOfLongHistoriesEqualOrdinaryChecks
