@@ -72,6 +72,8 @@ var (
 		"Some early reads of a counter were only checked against the least and the greatest sum.")
 	SessionsUntested = warning("sessions-untested", Passes, EveryWindow,
 		"No process has two operations, so the order within sessions was not tested.")
+	ClassUnused = warning("class-unused", AnyVerdict, EveryWindow,
+		"A class of a level file matches no operation, and the verdict might change if it did.")
 	AnalysisIncomplete = warning("analysis-incomplete", Passes, AnyWindow,
 		"An analysis, such as `set-full`, could apply only some of its tests.")
 	DeletedRowFound = warning("deleted-row-found", Passes, AnyWindow,

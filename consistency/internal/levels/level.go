@@ -30,6 +30,7 @@ type Level struct {
 	// Entitled says what each operation is promised at a level from PerOperation, and Text is that level's file.
 	Entitled func(v *history.View, i int32) Entitlement
 	Text     string
+	file     *levelFile
 
 	Settling  *converge.Settling // which reads the level eventual compares; nil at other levels
 	Isolation *txn.Level         // what the level means for transactions, or nil

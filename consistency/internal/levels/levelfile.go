@@ -17,6 +17,10 @@ type levelFile struct {
 	name    string
 	fields  rule.Fields
 	classes []class
+
+	mutex      sync.Mutex
+	boundTo    *history.View // the last argument of conditionsOn
+	conditions []*rule.Bound // its result
 }
 
 // class is one line of operations: whom it is about, and what it promises.
@@ -35,7 +39,8 @@ func LoadLevel(path string, data []byte) (Level, error) {
 	if err := f.read(root); err != nil {
 		return Level{}, err
 	}
-	l := PerOperation(f.name, f.classifier())
+	l := PerOperation(f.name, f.entitled)
+	l.file = f
 	l.Order = f.ordering(l.Order)
 	l.Text = string(data)
 	return l, nil
@@ -174,34 +179,44 @@ func (f *levelFile) promise(n *strictyaml.Node) (e Entitlement, err error) {
 	return e, nil
 }
 
-// classifier binds the conditions to a View when it is first asked about it.
-func (f *levelFile) classifier() func(v *history.View, i int32) Entitlement {
-	var mutex sync.Mutex
-	var bound *history.View
-	var conditions []*rule.Bound
-	bind := func(v *history.View) []*rule.Bound {
-		mutex.Lock()
-		defer mutex.Unlock()
-		if bound == v {
-			return conditions
-		}
-		var fresh []*rule.Bound
-		for _, c := range f.classes {
-			b, err := c.when.Bind(v)
-			if err != nil {
-				panic(fmt.Errorf("a class of %s: %w", f.name, err))
-			}
-			fresh = append(fresh, b)
-		}
-		bound, conditions = v, fresh
-		return fresh
+// conditionsOn returns the conditions of the classes, bound to v.
+func (f *levelFile) conditionsOn(v *history.View) []*rule.Bound {
+	f.mutex.Lock()
+	defer f.mutex.Unlock()
+	if f.boundTo == v {
+		return f.conditions
 	}
-	return func(v *history.View, i int32) Entitlement {
-		for k, b := range bind(v) {
-			if b.Eval(i, i) == rule.True {
-				return f.classes[k].what
-			}
+	var fresh []*rule.Bound
+	for _, c := range f.classes {
+		b, err := c.when.Bind(v)
+		if err != nil {
+			panic(fmt.Errorf("a class of %s: %w", f.name, err))
 		}
+		fresh = append(fresh, b)
+	}
+	f.boundTo = v
+	f.conditions = fresh
+	return fresh
+}
+
+// firstMatch returns the index of the first condition that the operation x satisfies, or else len(conditions).
+func firstMatch(conditions []*rule.Bound, x int32) int {
+	for k, b := range conditions {
+		if b.Eval(x, x) == rule.True {
+			return k
+		}
+	}
+	return len(conditions)
+}
+
+// entitlementOf takes a result of firstMatch.
+func (f *levelFile) entitlementOf(class int) Entitlement {
+	if class == len(f.classes) {
 		return Entitlement{}
 	}
+	return f.classes[class].what
+}
+
+func (f *levelFile) entitled(v *history.View, x int32) Entitlement {
+	return f.entitlementOf(firstMatch(f.conditionsOn(v), x))
 }
