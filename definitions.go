@@ -319,6 +319,10 @@ func addComparison(v *history.View, rules *order.Rules, reader *gomodel.Operatio
 //
 // S is the type of the model's states, which isLegal must not modify. The model needs ReadOnly. A read whose result was
 // not recorded is always legal. One that lacks a required hint, or has none of the hints in Hints, is an error.
+//
+// With an oracle, the version that a read saw by its hints must be among the last k, as at bounded-staleness:k. That
+// needs the Order of linearizable, and a function that accepts only results which one of its states gives. Otherwise
+// the oracle orders the writes, and a pass with stale reads gets a warning.
 func NewValidity[S, In, Out, Hints any](name string, k int,
 	isLegal func(earlier []S, read Operation[In, Out, Hints]) bool) spec.Validity {
 	return spec.JudgedReads(name, k, func(v *history.View, sample any) (spec.ReadJudge, error) {

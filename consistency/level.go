@@ -38,6 +38,9 @@ func (l Level) internal() levels.Level {
 	full := l.builtIn
 	full.Name = l.Name
 	full.Order = l.Order
+	if l.Validity.Name != full.Validity.Name {
+		full.Window = nil // with hints, it would take the place of the user's validity
+	}
 	full.Validity = l.Validity
 	full.Local = l.Local
 	return full
@@ -163,12 +166,10 @@ func (l Level) Text() string { return l.builtIn.Text }
 // nil at others.
 func (l Level) Entitled() func(v *history.View, i int32) Entitlement { return l.builtIn.Entitled }
 
-// Misplaced returns why a violation of l may be no fault of the store, with advice for the user, or "" if there is
-// no such doubt. The doubt arises if l is a custom level that lets reads see old states, and the proof uses a hint to
-// put a read before another operation.
-func (l Level) Misplaced(v *history.View, verdict *spec.Verdict) string {
-	return l.internal().Misplaced(v, verdict)
-}
+// Misplaced returns "".
+//
+// Deprecated: a check never sets the hints of a stale read against a level that allows it.
+func (l Level) Misplaced(*history.View, *spec.Verdict) string { return "" }
 
 // PlacesReadsByHints reports whether l lets a read see any of the last few versions, and the oracles may tell which one
 // some read of v saw. In the order of a pass, each read then stands at that version, and not at its place in real time.

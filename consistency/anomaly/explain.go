@@ -73,6 +73,9 @@ func (c *Case) Explain(ctx context.Context, p *spec.Part) *Anomaly {
 	b, end := budget.Start(traits.WithOptionalSteps(ctx), 0, 0, 0)
 	defer end()
 	shared := c.current()
+	if implied, err := consistency.LookupLevel(p.Level); p.Level != "" && err == nil && c.Level.Validity.OldStates {
+		shared.Level = implied // the hints of a read break the bound that a custom validity implies
+	}
 	s := patterns.Tell(cores.NewExplorer(shared, b, p))
 	causes.AddRoomInLog(s)
 	origins.SuggestInitialValue(s)

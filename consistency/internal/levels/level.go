@@ -41,6 +41,8 @@ type Level struct {
 	promises       promises
 	// Window is set if a read may see any of the last few versions.
 	Window *VersionWindow
+	// KeepsHintedPlaces makes a read stand where its hints put it, although a custom validity lets it see old states.
+	KeepsHintedPlaces bool
 	// FreeReads marks the reads that may return anything, or is nil if the level has none.
 	FreeReads func(v *history.View) []bool
 

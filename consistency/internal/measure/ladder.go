@@ -150,7 +150,7 @@ func checkRung(ctx context.Context, s *spec.Subject, name string, o strategy.Opt
 	r.Oracles = oracleNames(o)
 	v := knownVerdictAt(o, name)
 	if v == nil {
-		s, v, err = checkBestVariant(ctx, s, level, o)
+		v, err = checkBestVariant(ctx, s, level, o)
 	}
 	switch {
 	case errors.Is(err, views.ErrModel), errors.Is(err, spec.ErrCannotTell), errors.Is(err, question.ErrLearns):
@@ -158,9 +158,6 @@ func checkRung(ctx context.Context, s *spec.Subject, name string, o strategy.Opt
 		return r, nil
 	case err != nil:
 		return r, err
-	}
-	if r.Reason = level.Misplaced(s.View, v); r.Reason != "" {
-		return r, nil
 	}
 	// Such a pass does not show that the level holds, and other rungs would be derived from it.
 	if question.LeavesResultsUnchecked(v) {
@@ -183,19 +180,18 @@ func checkRung(ctx context.Context, s *spec.Subject, name string, o strategy.Opt
 	return r, nil
 }
 
-// checkBestVariant checks the subject that o.VariantAt chooses, or else s, and returns it with its verdict.
+// checkBestVariant checks the subject that o.VariantAt chooses, or else s.
 func checkBestVariant(
 	ctx context.Context, s *spec.Subject, level levels.Level, o strategy.Options,
-) (*spec.Subject, *spec.Verdict, error) {
+) (*spec.Verdict, error) {
 	if o.VariantAt != nil {
 		if variant := o.VariantAt(level.Name, o.Oracles); variant != nil {
 			if v, err := strategy.CheckSubject(ctx, variant, level, o); !errors.Is(err, question.ErrLearns) {
-				return variant, v, err
+				return v, err
 			}
 		}
 	}
-	v, err := strategy.CheckSubject(ctx, s, level, o)
-	return s, v, err
+	return strategy.CheckSubject(ctx, s, level, o)
 }
 
 // knownVerdictAt returns Known if it is of this level.

@@ -79,8 +79,12 @@ func withoutEdgesToReads(v *history.View, c *order.Clock) *order.Clock {
 	return &weaker
 }
 
-// adapt returns the oracle as it applies at l: without the hints of the reads that may return anything.
-func adapt(l levels.Level, o *order.Oracle) *order.Oracle {
+// adapt returns the oracle as it applies to v at l. It lacks the hints of the reads that may return anything, and what
+// old_states.go leaves out.
+func adapt(l levels.Level, v *history.View, o *order.Oracle) *order.Oracle {
+	if leavesOutReadHints(l, v, *o) {
+		return withoutOrderAfterReads(o)
+	}
 	if l.FreeReads == nil {
 		return o
 	}
@@ -128,7 +132,7 @@ func OrderWith(
 	}
 	levelOrder = slices.Clip(hints.Hard)
 	for i := range oracles {
-		if failure := adapt(l, &oracles[i]).Apply(hints); err == nil {
+		if failure := adapt(l, v, &oracles[i]).Apply(hints); err == nil {
 			err = failure
 		}
 	}

@@ -46,7 +46,7 @@ func (q *Question) unusedHints() (list []Reservation) {
 			list = append(list, r)
 		}
 	}
-	return list
+	return append(list, q.readHintsLeftOut()...)
 }
 
 // aboutLostHints returns a reservation if operations of some name have hints, but most of them do not. A few without

@@ -183,7 +183,7 @@ func (q *Question) addOrder() error {
 		}
 	}
 	for i := range q.Oracles {
-		use, err := applyOracle(adapt(q.Level, &q.Oracles[i]), q.Rules)
+		use, err := applyOracle(adapt(q.Level, q.View, &q.Oracles[i]), q.Rules)
 		if err != nil {
 			return withLineOfHint(q.Subject, &q.Oracles[i], err)
 		}

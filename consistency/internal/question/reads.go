@@ -86,6 +86,9 @@ func testReadsInOrder(b budget.Budget, s *Subhistory, ops []int32) error {
 	if level := s.question.Level; level.Validity.Over == nil || level.Validity.EagerReads && !level.Validity.OldStates {
 		return s.testPositionsAcrossKeys(b, ops)
 	}
+	if s.question.LeavesOutReadHints() { // the pass has this reservation anyway
+		return nil
+	}
 	if read := s.firstMisplacedRead(b, ops); read >= 0 {
 		q := s.question
 		why := fmt.Sprintf("level %s lets a read return another state than the one at its place among the hints, "+

@@ -90,16 +90,10 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level levels.Level, o Op
 	c.ask(q)
 	c.budget = b
 	defer c.watch()()
-	// The brief searches come first in any case, because one without a limit would keep the later ones from running.
-	patient := *c
-	v, err = c.verdict()
-	if err == nil && v.Kind == spec.Consistent {
-		patient.neverGivesUp = c.conditionsNeedPatience(v)
-		patient.insistsOnPositions = o.isExhaustiveFor(remark.PositionsUnchecked.Code)
-		if patient.neverGivesUp || patient.insistsOnPositions && c.gaveUpOnPositions {
-			c = &patient
-			v, err = c.verdict()
-		}
+	unused := *c
+	c, v, err = c.patientVerdict()
+	if err == nil && v.Kind == spec.Consistent && q.LeavesOutReadHints() {
+		v, err = unused.withReadHints(v)
 	}
 	if err != nil {
 		return nil, err
@@ -118,6 +112,23 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level levels.Level, o Op
 	v.Work = b.Work()
 	v.Elapsed = time.Since(c.started)
 	return v, nil
+}
+
+// patientVerdict is verdict, with longer searches if the caller does not accept the reservations of the brief ones. It
+// also returns the checker that has reached the verdict.
+func (c *checker) patientVerdict() (_ *checker, v *spec.Verdict, err error) {
+	// The brief searches come first in any case, because one without a limit would keep the later ones from running.
+	patient := *c
+	v, err = c.verdict()
+	if err == nil && v.Kind == spec.Consistent {
+		patient.neverGivesUp = c.conditionsNeedPatience(v)
+		patient.insistsOnPositions = o.isExhaustiveFor(remark.PositionsUnchecked.Code)
+		if patient.neverGivesUp || patient.insistsOnPositions && c.gaveUpOnPositions {
+			c = &patient
+			v, err = c.verdict()
+		}
+	}
+	return c, v, err
 }
 
 // verdict decides the question, and has the gate judge the answer.

@@ -6,7 +6,6 @@ package decide
 import (
 	"context"
 	"errors"
-	"strings"
 	"time"
 
 	"pinyon/consistency"
@@ -172,7 +171,7 @@ func (c *Check) RunEngine(ctx context.Context) error {
 		return err
 	}
 	opts.Timeout = c.Options.TimeLeft()
-	if rep.Verdict, err = checkLevel(ctx, c.Subject, d.Level, opts); err != nil {
+	if rep.Verdict, err = consistency.CheckSubject(ctx, c.Subject, d.Level, opts); err != nil {
 		return errs.Located(rep.Path, err)
 	}
 	if len(d.Oracles) > 0 && len(rep.Verdict.Oracles) == 0 { // the level has no use for them, as the verdict says
@@ -190,24 +189,6 @@ func (r *Result) reportOracles() {
 		r.Report.Oracles = append(r.Report.Oracles, oracle.Name)
 		r.Report.CheckedOracles = append(r.Report.CheckedOracles, oracle)
 	}
-}
-
-// checkLevel is consistency.CheckSubject, with an error in place of a violation that only shows that the level and
-// an oracle do not go together. For example, a level may allow a stale read at its place in real time, while the
-// oracle moves that read back to the state that it saw.
-func checkLevel(
-	ctx context.Context, s *spec.Subject, level consistency.Level, o consistency.Options,
-) (*spec.Verdict, error) {
-	v, err := consistency.CheckSubject(ctx, s, level, o)
-	if err != nil {
-		return nil, err
-	}
-	// Misplaced describes such a conflict, or is "".
-	if why := level.Misplaced(s.View, v); why != "" {
-		return nil, errs.Usagef("this history cannot be checked at level %s with oracle %s: %s",
-			level.Name, strings.Join(v.Oracles, ", "), why)
-	}
-	return v, nil
 }
 
 // InitialText describes the initial value for the report: the given one, or else the model's initial state.

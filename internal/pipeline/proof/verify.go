@@ -157,6 +157,11 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 		return readHintsOf(p, s.View, part.View).DecideSession(part, level, extra)
 	}
 	if level, ok := definitions.Levels.Registered()[p.Level]; ok && p.LevelText == "" {
+		if i := slices.IndexFunc(p.Parts, func(part verify.FilePart) bool { return part.Level != "" }); i >= 0 {
+			reason := "only the code of level " + p.Level + " says that it implies " + phrase.Printable(p.Parts[i].Level) +
+				"; make the proof at that level instead"
+			return verify.Result{Answer: verify.NotCheckable, Reason: reason}, nil
+		}
 		if err := v.defineLevel(ctx, level, s); err != nil {
 			return r, errs.Located(path, err)
 		}
