@@ -3,6 +3,8 @@ package patterns
 // This file has the table of patterns, and the conditions that its rows name.
 
 import (
+	"slices"
+
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly/internal/causes"
 	"pinyon/consistency/anomaly/internal/containers"
@@ -60,6 +62,7 @@ const (
 
 // table has the patterns in the order in which they are tried.
 var table = []pattern{
+	{name: "broken guarantee", stage: costly, when: mayBeAboutSessions, tell: staleness.BrokenGuarantee},
 	{name: "late replica", stage: costly, when: needsLateReads, tell: staleness.LateReplica},
 	{name: "expired write", stage: costly, when: restsOnExpiry, tell: causes.WithoutPatterns},
 	{name: "end of the log", stage: costly, tell: causes.AlongLog},
@@ -134,6 +137,12 @@ func restsOnExpiry(e *cores.Explorer) bool {
 	return p.Explain != nil && p.Explain.Configurations != nil && e.Stuck >= 0 && !p.NeedsNoExpiry
 }
 
+// mayBeAboutSessions is false if the engine has found a read beyond the bound, or hints that contradict each other.
+func mayBeAboutSessions(e *cores.Explorer) bool {
+	isBeyondBound := hasFinding(e) && e.Proof.Finding.Lag != nil
+	return !isBeyondBound && e.Proof.Kind != spec.ProofHints && !e.Subject.OnDemand
+}
+
 // needsLateReads reports whether it takes a check with late reads to recognize a late replica. Other patterns do that
 // more cheaply for a register, and by hints under a bound. They also have more precise names for the anomalies of
 // locks, containers and caches, and at levels whose writes need not follow real time.
@@ -146,7 +155,8 @@ func needsLateReads(e *cores.Explorer) bool {
 		return true
 	}
 	hasNoBetterNames := computes(e) || collects(e) || causes.IsCustom(e) && !writesKnownValues(e)
-	return hasNoBetterNames && (bound != nil || consistency.Implies(e.Case.Level.Name, "timeline"))
+	hasBound := func(x int32) bool { return staleness.BoundOf(e, x) != nil }
+	return hasNoBetterNames && (slices.ContainsFunc(e.Pool, hasBound) || consistency.Implies(e.Case.Level.Name, "timeline"))
 }
 
 // isStuckInService reports whether the model has keys on demand, and the engine has a legal order that ends too early.

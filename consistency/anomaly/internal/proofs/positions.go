@@ -38,6 +38,9 @@ func WrongPosition(e *cores.Explorer) *story.Story {
 		s.Conclusion = fmt.Sprintf("But %s and %s both have %s.", s.Ref(earlier), s.Ref(read), positionText(e, read))
 		return s
 	}
+	if _, hasPromise := e.Case.Level.PromiseOf(e.View, read); hasPromise { // the title must say which part was broken
+		s.NameSetback(earlier)
+	}
 	client := e.Client(read)
 	s.Links = []story.Link{{From: earlier, To: read, Source: scope.Session, Why: wording.RanAfter(client), Short: "same client"}}
 	s.Context = []string{fmt.Sprintf("%s ran %s at %s, and then %s at %s.",

@@ -30,6 +30,15 @@ import (
 	"pinyon/internal/taxonomy"
 )
 
+// BoundOf returns how far the level lets a read lag behind its key, or nil if it has no such bound.
+func BoundOf(e *cores.Explorer, read int32) *history.Lag {
+	if promise, ok := e.Case.Level.PromiseOf(e.View, read); ok {
+		return &promise.Bound
+	}
+	bound, _ := e.Case.Level.StalenessBound()
+	return bound
+}
+
 // setLag records in s that the culprit had this lag, which exceeds bound, and puts both into the title. A bound in
 // time counts from the return of boundWrite. A bound in versions is used up when boundWrite returns.
 func setLag(s *story.Story, lag, bound history.Lag, boundWrite int32, unit wording.LagUnit) {
@@ -89,7 +98,7 @@ func brokenBounds(lag, bound history.Lag) string {
 // mentionBound adds the level's bound to the story of a stale read that another pattern has measured (s.Stale), if
 // that lag exceeds the bound. first is the missed write that returned first.
 func mentionBound(s *story.Story, first int32) {
-	bound, _ := s.Explorer.Case.Level.StalenessBound()
+	bound := BoundOf(s.Explorer, s.Culprit)
 	lag := history.Lag{Time: time.Duration(s.Stale.Late), Versions: int64(s.Stale.Versions)}
 	if bound == nil || !lag.Exceeds(*bound) {
 		return
@@ -185,6 +194,9 @@ func RetellAsBeyondBound(s *story.Story) *story.Story {
 	// No single read stands out. Check the core again, with a bound so large that it allows any lag. That says nothing
 	// if the core also passes within the bound, as when the violation needs the hints of other keys.
 	if !cores.Allowed(e.CheckAt(anyLag, e.Core)) || cores.Allowed(e.Check(e.Core)) {
+		return s
+	}
+	if hasGuarantees(e) && e.CheckAt(withoutGuarantees(e.Case.Level), e.Core).Kind != spec.Violation {
 		return s
 	}
 	if s.Name == taxonomy.Impossible {

@@ -213,7 +213,7 @@ func ifTooLate(o *lateOrder, read int32) *lateRead {
 	if len(late.missed) == 0 || !opset.Every(late.missed, e.IsWrite) {
 		return nil
 	}
-	if forbidsLag(e, late.lag) {
+	if late.isForbidden(late.lag) {
 		return late
 	}
 	for _, x := range slices.Backward(late.unseen) {
@@ -241,9 +241,10 @@ func (l *lateRead) ifMustSee(earlier int32) *lateRead {
 	return l
 }
 
-// forbidsLag reports whether a read with this lag violates the level, whatever its client has seen.
-func forbidsLag(e *cores.Explorer, lag history.Lag) bool {
-	bound, _ := e.Case.Level.StalenessBound()
+// isForbidden reports whether the read would violate the level with this lag, whatever its client has seen.
+func (l *lateRead) isForbidden(lag history.Lag) bool {
+	e := l.e
+	bound := BoundOf(e, l.read)
 	return lag.Versions > 0 && (e.Case.ForbidsStaleReads() || bound != nil && lag.Exceeds(*bound))
 }
 

@@ -45,7 +45,7 @@ func (l *lateRead) mayBeFresh() bool {
 func (l *lateRead) tell() *story.Story {
 	e := l.e
 	lagInOrder := l.lag
-	if least, ok := l.leastLag(); ok && least.Versions > 0 && forbidsLag(e, least) == forbidsLag(e, l.lag) {
+	if least, ok := l.leastLag(); ok && least.Versions > 0 && l.isForbidden(least) == l.isForbidden(l.lag) {
 		l.lag = least
 		l.isCertain = true
 	}
@@ -96,7 +96,7 @@ func (l *lateRead) tell() *story.Story {
 // boundWrite returns the missed write at which the level's bound was broken, or else the one that returned first.
 func (l *lateRead) boundWrite() int32 {
 	byReturn := l.e.Returns(l.missed)
-	bound, _ := l.e.Case.Level.StalenessBound()
+	bound := BoundOf(l.e, l.read)
 	if bound != nil && l.lag.Exceeds(*bound) && (bound.Time < 0 || l.lag.Time <= bound.Time) {
 		return byReturn[bound.Versions]
 	}
@@ -110,7 +110,7 @@ func (l *lateRead) chooseCore(drawn []int32) {
 	switch {
 	case len(short.Ops) <= cores.LargeCore && e.CheckAt(e.Case.Level, short).Kind == spec.Violation:
 		e.Core = short
-	case l.isCertain && forbidsLag(e, l.lag):
+	case l.isCertain && l.isForbidden(l.lag):
 		e.Core = cores.Core{Ops: withWrites(e, drawn...), Seeds: drawn}
 	default:
 		e.Core = cores.Core{Ops: e.Pool, Seeds: drawn, IsWhole: true}
@@ -126,9 +126,9 @@ func (l *lateRead) setTitle(s *story.Story) {
 	lagText := wording.LagText(shown, wording.Duration(int64(l.lag.Time)), wording.InVersions)
 	s.Stale = &story.Stale{Versions: int(l.lag.Versions), Late: int64(l.lag.Time)}
 	s.Detail = nodeWas(s) + lagText + " behind"
-	if bound, exact := e.Case.Level.StalenessBound(); bound != nil && l.lag.Exceeds(*bound) {
+	if bound := BoundOf(e, l.read); bound != nil && l.lag.Exceeds(*bound) {
 		setLag(s, l.lag, *bound, l.boundWrite(), wording.InVersions)
-		s.Bound.Whole = exact
+		_, s.Bound.Whole = e.Case.Level.StalenessBound()
 	}
 	if !l.isCertain {
 		s.Stale = nil // it holds only lower bounds
