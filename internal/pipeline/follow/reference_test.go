@@ -31,6 +31,7 @@ var shapes = []shape{
 	{"cas-register", "linearizable", 0, false}, {"cas-register", "linearizable", 3, false}, {"cas-register", "linearizable", 0, true},
 	{"kv", "linearizable", 0, false},
 	{"register", "max-staleness:3ns", 0, false}, {"register", "max-staleness:3ns", 2, true}, {"cas-register", "max-staleness:2ns", 3, false},
+	{"register", "max-staleness:9ns+monotonic-reads", 0, false}, {"register", "max-staleness:2+read-your-writes", 2, false},
 	{"register", "max-staleness:1", 0, false}, {"register", "max-staleness:1", 2, true}, {"cas-register", "max-staleness:1,5ns", 0, true},
 	{"cas-register", "bounded-staleness:k=2", 3, false}, {"register", "bounded-staleness:k=2", 0, false}, {"register", "bounded-staleness:t=3ns", 0, false},
 	{"register", "bounded-staleness:k=2", 2, true}, {"cas-register", "bounded-staleness:k=3", 0, true},

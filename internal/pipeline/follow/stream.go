@@ -198,6 +198,7 @@ func (s *stream) setLevel(r *pipeline.Result) (whyKeepAll string) {
 	// Order is the level's function that orders operations. OldStates says that the level lets a stale read see an
 	// earlier state, instead of moving the read back in time.
 	s.level = discard.Level{Order: d.Level.Order, Bound: bound, OldStates: d.Level.Validity.OldStates}
+	s.level.PromiseOf = d.Level.PromiseOf
 	if flag := settings.FromWindows.RefusedFlag(o); flag != "" {
 		return flag + " needs the whole history"
 	}

@@ -24,6 +24,8 @@ type Level struct {
 	// OldStates says how the level allows for the lag. If it is set, a read may return any of the last few versions
 	// before its place in the linearization. Otherwise it returns the latest, but may be placed before its call.
 	OldStates bool
+	// PromiseOf is that of consistency.Level. It may be nil if there is no Bound.
+	PromiseOf func(*history.View, int32) (spec.ReadPromise, bool)
 }
 
 // Limits say when one rule gives way to another.

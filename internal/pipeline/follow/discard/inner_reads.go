@@ -8,6 +8,9 @@ package discard
 // clock, the reads with the least and the greatest hint say the same. These are the outermost reads. Any other read
 // fits between them in every linearization. For example, of four reads of 1 that follow each other, the second and
 // the third can go.
+//
+// If a bound on staleness is joined with session guarantees, a read also says what its own client may see next. Real
+// time does not imply that, so each process then keeps its own outermost reads.
 
 import (
 	"slices"
@@ -23,10 +26,11 @@ func (r *register) needlessReads(ops []int32, sources []int) (needless []int32) 
 	if len(r.clocks) > 0 && r.OldStates {
 		return nil
 	}
-	readsBySource := map[int][]int32{}
+	readsBySource := map[[2]int][]int32{} // and by session
 	for i, x := range ops {
 		if r.view.Read[x] && sources[i] != ambiguous {
-			readsBySource[sources[i]] = append(readsBySource[sources[i]], x)
+			group := [2]int{sources[i], r.sessionOf(x)}
+			readsBySource[group] = append(readsBySource[group], x)
 		}
 	}
 	for _, reads := range readsBySource {
@@ -36,6 +40,16 @@ func (r *register) needlessReads(ops []int32, sources []int) (needless []int32) 
 	}
 	algo.Sort32(needless)
 	return needless
+}
+
+// sessionOf returns the process of a read that has a session guarantee together with its bound, and otherwise -1.
+func (r *register) sessionOf(read int32) int {
+	if r.Bound != nil {
+		if promise, _ := r.PromiseOf(r.view, read); promise.MonotonicReads || promise.ReadYourWrites {
+			return int(r.view.Process[read])
+		}
+	}
+	return -1
 }
 
 // innerReads returns those of the reads of one update that are outermost neither by times nor by hints. It reuses
