@@ -305,6 +305,36 @@ func ExampleSequential() {
 	// Output:
 }
 
+// forwardAtEachNode lets reads lag by 200 ms, but the reads at one node must not go back, whoever makes them.
+var forwardAtEachNode = consistency.Level{
+	Name: "forward-at-each-node",
+	Order: func(v *history.View, r *order.Rules) error {
+		lagging, _ := consistency.LookupLevel("bounded-staleness:t=200ms")
+		if err := lagging.Order(v, r); err != nil {
+			return err
+		}
+		isRead := func(op int32) bool { return v.Read[op] }
+		r.Hard = append(r.Hard, order.RealTime(v, order.Span{From: isRead, To: isRead, Within: v.Node})...)
+		return nil
+	},
+}
+
+func Example_laggingOrder() {
+	for _, node := range []string{"near", "far"} {
+		h := &history.Of[call, int]{Ops: []history.Op[call, int]{
+			{Process: 0, F: "write", In: call{write: true, value: 1}, Invoke: 0, Return: 10, Node: "primary"},
+			{Process: 1, F: "read", Out: 1, Invoke: 20, Return: 30, Node: "near"},
+			{Process: 2, F: "read", Out: 0, Invoke: 40, Return: 50, Node: node},
+		}}
+		options := pinyon.Options{Definitions: pinyon.Definitions{Level: forwardAtEachNode}}
+		result, err := pinyon.Check(context.Background(), h, register, options)
+		fmt.Println(node, result.Kind, err)
+	}
+	// Output:
+	// near violation <nil>
+	// far consistent <nil>
+}
+
 // anyOfTheLast is linearizability, except that a read may return any of the last k values of its register.
 func anyOfTheLast(k int) consistency.Level {
 	linearizable, _ := consistency.LookupLevel("linearizable")

@@ -98,7 +98,7 @@ func TestReadModesAndBoundsOfTheGuide(t *testing.T) {
 		read, flags string
 		status      int
 	}{
-		{`"node":"replica"`, modes, 0},
+		{`"node":"replica-1"`, modes, 0},
 		{`"node":"primary"`, modes, 1},
 		{`"hints":{"max_age":150000000}`, bounds, 0},
 		{`"hints":{"max_age":50000000}`, bounds, 1},

@@ -61,7 +61,7 @@ var stalenessCompared = strings.ReplaceAll(`
 | a bound of 200 ms | '--max-staleness 200ms' | 'bounded-staleness:t=200ms' (delta-atomicity) |
 | a bound of 3 missed writes | '--max-staleness 3' | 'bounded-staleness:k=4' (k-atomicity: any of the last 4 versions) |
 | which writes count as missed | only acknowledged writes | with 'k', also those that took effect but have not returned |
-| a read is compared with | writes only | writes and other reads |
+| a read is compared with | writes, and with '+monotonic-reads' its client's reads | writes and other reads |
 | hints | used, with an inferred oracle if you name none | used only if you name an oracle |
 
 At 'bounded-staleness' with 't' alone, once a read has returned a version, reads that start more than 't' later must
@@ -102,6 +102,7 @@ the read, state 'reads=at-least'. If it is only an upper bound, state 'reads=at-
 |---|---|
 | those with one order of the operations, and those in the next rows | Two reads of one key and position see the same state, whenever a pending write took effect. A pass has a warning if, in the execution that was found, the level forces a pending write between two reads of different keys at one position. The same holds for a completed write without a position, if it changed its key and a read with a position saw it. |
 | the session guarantees | A client may not go back across a change of the key that it reads. Under 'writes-follow-reads', its writes come after the positions of its earlier reads. Any model whose operations each have one key can be checked, but no transactions, and no [keys on demand](#keys-on-demand). |
+| '--max-staleness' with session guarantees | Likewise, a client may go back in the log, but not across a change of the key that it reads. |
 | the causal levels | A read has the last write of its key up to its position as its source. If a pending write of the same value could be that source, the verdict may be unknown. Other oracles are refused. |
 | 'transactional-prefix', 'snapshot-isolation' and stronger ones | The snapshot of a read-only transaction has exactly the commits up to its position. |
 
@@ -122,11 +123,11 @@ which it read. A write changes each key that it sets or deletes, even to the sam
 
 | level | for keys on demand |
 |---|---|
-| '--max-staleness' with a time, 'regular', 'regular-sequential' | A write must come before a read only if it changes a key that the read has read. |
+| '--max-staleness' with a time and perhaps 'read-your-writes', 'regular', 'regular-sequential' | A write must come before a read only if it changes a key that the read has read. |
 | a bound on the versions of a key: '--max-staleness N', 'k-linearizability', 'cosmos-docs', 'prefix-staleness' with 'k', and 'bounded-staleness' with 'k' above 1 | Refused. Use a bound in time. |
-| 'safe', 'per-key-sequential', 'regular-weak', 'eventual', and the isolation levels below 'serializable' | Refused. |
+| '--max-staleness' with 'monotonic-reads', 'safe', 'per-key-sequential', 'regular-weak', 'eventual', and the isolation levels below 'serializable' | Refused. |
 | the session guarantees and the causal levels | They pass if a [stronger level](#stronger-levels) holds, and are otherwise refused. The causal levels take no oracle. |
-| all others, and [level files](custom-levels.md) | As for any other model. |
+| all others, and the other classes of [level files](custom-levels.md) | As for any other model. |
 
 Where a level puts the writes of a key in real time or in the order of their process, it does so for the writes of all
 keys. Likewise, an oracle orders the whole service. So its hints must come from one sequence for all keys, such as a
