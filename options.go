@@ -22,7 +22,8 @@ type Options struct {
 	Model   string   // may also name an analysis, or several: "inode/*=extent, dir/*=namespace"; see models.Rule
 	Level   string   // default "linearizable"; "all" also reports every other level
 	Oracles []string // "none" turns off the header's oracles
-	// MaxStaleness takes the place of Level. No read may be further behind the acknowledged
+	// MaxStaleness takes the place of Level, which may only add monotonic-reads, read-your-writes or both.
+	// No read may be further behind the acknowledged
 	// writes of its key than a duration ("200ms"), a number of writes ("3"), or either ("3,200ms").
 	MaxStaleness string
 	// Definitions gives any of the three as Go values, which override the names.

@@ -480,6 +480,26 @@ func TestValidityFunctionEqualsBoundedStaleness(t *testing.T) {
 	}
 }
 
+func TestValidityFunctionUsesHints(t *testing.T) {
+	at := func(name string, position int64) []history.Hint {
+		return []history.Hint{{Name: name, Value: history.Int(position)}}
+	}
+	h := &history.Of[call, int]{Ops: []history.Op[call, int]{
+		{F: "write", In: call{write: true, value: 1}, Invoke: 0, Return: 10, Hints: at("index", 1)},
+		{F: "write", In: call{write: true, value: 2}, Invoke: 20, Return: 30, Hints: at("index", 2)},
+		{F: "write", In: call{write: true, value: 1}, Invoke: 40, Return: 50, Hints: at("index", 3)},
+		{Process: 1, F: "read", Out: 1, Invoke: 60, Return: 70, Hints: at("applied", 1)},
+	}}
+	for k, want := range map[int]string{2: "2 versions behind", 3: "consistent: any-of-the-last-3 holds"} {
+		options := pinyon.Options{Oracles: []string{"applied-index"}, Require: []string{"complete"}}
+		options.Definitions.Level = anyOfTheLast(k)
+		result, err := pinyon.Check(t.Context(), h, register, options)
+		if err != nil || !strings.Contains(result.String(), want) {
+			t.Errorf("k=%d: got %v, %v; want %q", k, result, err, want)
+		}
+	}
+}
+
 func TestFaultyValidityFunctionGivesNoVerdict(t *testing.T) {
 	h, _ := stampedStore{ops: 10, clients: 2, keys: 1}.run(rand.New(rand.NewPCG(1, 2)))
 	otherStates, panics := anyOfTheLast(2), anyOfTheLast(2)

@@ -14,6 +14,7 @@ import (
 // Where lines decide the order, a deadline and the moved call of a read may lie between the same two lines.
 func TestDeadlinesEqualDefinitionByLines(t *testing.T) {
 	names := []string{"max-staleness:2ns", "bounded-staleness:t=1ns", "prefix-staleness:t=3ns", mixedReads}
+	names = append(names, mixedPromises)
 	cases := histgen.New(2, histgen.Options{Lines: true})
 	rng := rand.New(rand.NewPCG(2, 2))
 	edgesToReads := 0

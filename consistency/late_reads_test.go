@@ -62,9 +62,12 @@ func useOnlyJIT(t *testing.T) {
 // mixedReads is a level as a level file makes it: each third read has another promise.
 const mixedReads = "mixed reads"
 
+// mixedPromises is such a level with classes at max-staleness.
+const mixedPromises = "mixed promises"
+
 // lateLevel returns a level with its definition. bound is that of mixedReads.
 func lateLevel(t *testing.T, name string, bound time.Duration) (consistency.Level, verify.Definition) {
-	if name != mixedReads {
+	if name != mixedReads && name != mixedPromises {
 		definition, err := verify.Define(name)
 		if err != nil {
 			t.Fatal(err)
@@ -72,6 +75,12 @@ func lateLevel(t *testing.T, name string, bound time.Duration) (consistency.Leve
 		return must(name), definition
 	}
 	promises := []consistency.Entitlement{{Early: bound}, {Early: 2 * bound, Sessionless: true}, {Untimed: true}}
+	if name == mixedPromises {
+		promises = []consistency.Entitlement{
+			entitledTo("max-staleness:0"), entitledTo("max-staleness:1+monotonic-reads"),
+			entitledTo("max-staleness:" + (3 * bound).String() + "+read-your-writes"),
+		}
+	}
 	of := func(v *history.View, i int32) consistency.Entitlement {
 		if !v.Read[i] {
 			return consistency.Entitlement{}
@@ -97,6 +106,8 @@ func TestLateReadsEqualBrute(t *testing.T) {
 		"bounded-staleness:k=2,t=1ns", "prefix-staleness:t=2ns", "prefix-staleness:k=2", "ordered-sequential",
 		"real-time-writes", "regular", "regular-sequential", "safe", "timeline", mixedReads,
 		"bounded-staleness:k=2", "bounded-staleness:k=4",
+		"max-staleness:9ns+monotonic-reads", "max-staleness:9ns+read-your-writes",
+		"max-staleness:2+monotonic-reads+read-your-writes", mixedPromises,
 	}
 	cases := histgen.New(1, histgen.Options{Oracles: true, Lines: true, MaxKeys: 2})
 	rng := rand.New(rand.NewPCG(1, 2))
@@ -133,7 +144,7 @@ func TestLateReadsEqualBrute(t *testing.T) {
 			t.Fatal(err)
 		}
 		v, err := consistency.CheckSubject(t.Context(), s, level, consistency.Options{Oracles: oracles, Workers: 1})
-		if err == nil && v.Kind == spec.Consistent && name != mixedReads {
+		if err == nil && v.Kind == spec.Consistent && level.Entitled() == nil {
 			err = evidence(s, level.Name, v, hinted)
 		}
 		// The search only assumes limits for writes that never expire, and leaves out some edges that are no clock's.
@@ -168,6 +179,7 @@ func TestLongLateReadsEqualReference(t *testing.T) {
 	const mayMiss = 9
 	byVersions := fmt.Sprint("max-staleness:", mayMiss)
 	names := []string{"max-staleness:65ms", byVersions, "prefix-staleness:t=30ms", "ordered-sequential", mixedReads}
+	names = append(names, "max-staleness:65ms+monotonic-reads+read-your-writes")
 	verdicts := map[string]int{}
 	for n := range *lateLong {
 		rng := rand.New(rand.NewPCG(uint64(n), 3))

@@ -92,6 +92,7 @@ func levelsOfSeveralKinds() (names []string) {
 		"max-staleness:1,8ns", "bounded-staleness:k=1", "bounded-staleness:k=2", "bounded-staleness:t=8ns",
 		"bounded-staleness:k=1,t=8ns", "bounded-staleness:k=2,t=8ns", "single-order:read-your-writes",
 		"single-order:monotonic-reads+monotonic-writes", "k-linearizability:k=2", "prefix-staleness:k=2",
+		"max-staleness:20ns+read-your-writes",
 		"prefix-staleness:t=8ns", "cosmos-docs:k=1,t=8ns", "cosmos-tla2018:k=1", "cosmos-tla2022:k=2")
 }
 
@@ -138,7 +139,8 @@ func TestLevelsThatNeedFixedKeysAreRefused(t *testing.T) {
 		"max-staleness:3": "--max-staleness 200ms", "max-staleness:3,1s": "--max-staleness 200ms",
 		"bounded-staleness:k=2": "--max-staleness 200ms", "k-linearizability:k=2": "--max-staleness 200ms",
 		"prefix-staleness:k=2": "--max-staleness 200ms", "cosmos-docs:k=1,t=1s": "--max-staleness 200ms",
-		"safe": "level regular", "per-key-sequential": "level sequential",
+		"max-staleness:1s+monotonic-reads": "prefix-staleness",
+		"safe":                             "level regular", "per-key-sequential": "level sequential",
 		"snapshot-isolation": "level serializable", "repeatable-read": "level serializable",
 	} {
 		_, err := consistency.CheckSubject(t.Context(), service, must(name), consistency.Options{})
@@ -151,6 +153,7 @@ func TestLevelsThatNeedFixedKeysAreRefused(t *testing.T) {
 // conflictLevels are levels at which a write precedes a read only if the two conflict.
 var conflictLevels = []string{
 	"max-staleness:0s", "max-staleness:3ns", "max-staleness:8ns", "regular", "regular-sequential",
+	"max-staleness:20ns+read-your-writes",
 }
 
 // conflictCase is a history of a service at one of conflictLevels.

@@ -28,6 +28,16 @@ func (c classing) of(v *history.View, i int32) consistency.Entitlement { return 
 // entitlements are what the generated operations are promised.
 var entitlements = []consistency.Entitlement{
 	{}, {}, {Early: 1}, {Early: 3}, {Early: 2, Sessionless: true}, {Untimed: true}, {Untimed: true, Sessionless: true}, {Sessionless: true},
+	entitledTo("max-staleness:2ns"), entitledTo("max-staleness:0+read-your-writes"),
+	entitledTo("max-staleness:1,9ns+monotonic-reads"),
+}
+
+func entitledTo(name string) consistency.Entitlement {
+	e, err := consistency.LookupEntitlement(name)
+	if err != nil {
+		panic(err)
+	}
+	return e
 }
 
 func someClassing(n int, rng *rand.Rand) classing {
@@ -42,6 +52,12 @@ func someClassing(n int, rng *rand.Rand) classing {
 func (c classing) relaxed(rng *rand.Rand) classing {
 	r := append(classing(nil), c...)
 	for i := range r {
+		if promise, hasPromise := r[i].Promised(); hasPromise {
+			promise.MonotonicReads = promise.MonotonicReads && rng.IntN(2) == 0
+			promise.Bound.Time *= time.Duration(1 + rng.IntN(2))
+			r[i] = promise.Entitlement()
+			continue
+		}
 		switch rng.IntN(4) {
 		case 0:
 			r[i].Early += time.Duration(rng.IntN(4))
@@ -227,9 +243,13 @@ func TestLoadLevelRefuses(t *testing.T) {
 		{"version 2", "level: x\nversion: 2\noperations: []\n", "l.yaml:2:10: the version must be 1"},
 		{"no condition", head + "operations:\n  - level: serializable\n", "l.yaml:5:5: a class needs both when and level"},
 		{"mentions b", head + "operations:\n  - {when: a.rev < b.rev, level: serializable}\n", "l.yaml:5:12: the condition of a class can only use a, not b"},
-		{"unknown level", head + "operations:\n  - {when: a.rev < 7, level: causal}\n", "l.yaml:5:30: the level of a class must be linearizable, serializable or bounded-staleness:t=DURATION, got causal"},
+		{"unknown level", head + "operations:\n  - {when: a.rev < 7, level: causal}\n", "l.yaml:5:30: the level of a class must be linearizable, serializable, bounded-staleness:t=DURATION or max-staleness:BOUND, got causal"},
 		{"a bound in versions", head + "operations:\n  - {when: a.rev < 7, level: \"bounded-staleness:k=2\"}\n", "l.yaml:5:30: level bounded-staleness:k=2: it takes t=DURATION alone"},
 		{"session", head + "operations:\n  - {when: a.rev < 7, level: serializable, session: maybe}\n", "l.yaml:5:53: session must be keep or drop, got maybe"},
+		{"session with a promise", head + "operations:\n  - {when: a.rev < 7, level: max-staleness:1s, session: keep}\n",
+			"l.yaml:5:57: a class with max-staleness takes no key session"},
+		{"another guarantee", head + "operations:\n  - {when: a.rev < 7, level: max-staleness:1s+session}\n",
+			"l.yaml:5:30: level max-staleness:1s+session: a bound can be joined only with"},
 		{"unknown field", head + "operations:\n  - {when: a.revision < 7, level: serializable}\n", "l.yaml:5:14: undeclared field revision"},
 	} {
 		_, err := consistency.LoadLevel("l.yaml", []byte(c.text))

@@ -25,6 +25,10 @@ func (opts *Options) loadDefinitions() (err error) {
 	if opts.definitions, err = run.ResolveDefinitions(named); err != nil {
 		return err
 	}
+	if opts.MaxStaleness != nil && opts.Level != "" { // the runs would take the session guarantees for the whole level
+		opts.MaxStaleness = []string{named.MaxStaleness + "+" + opts.Level}
+		opts.Level = ""
+	}
 	if opts.MaxStaleness == nil && len(opts.definitions.Oracles) == 0 {
 		return nil
 	}

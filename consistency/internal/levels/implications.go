@@ -4,7 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/history"
 	"pinyon/engine/solver/txn"
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
 
@@ -96,6 +98,34 @@ func WithoutParameters() (names []string) {
 	}
 	algo.SortStableFunc(names, func(a, b string) int { return reach(b) - reach(a) })
 	return names
+}
+
+// WithBound names the levels max-staleness that have this bound, stronger ones first. It returns nil for nil.
+func WithBound(bound *history.Lag) []string {
+	if bound == nil {
+		return nil
+	}
+	return algo.Map([]spec.ReadPromise{
+		{Bound: *bound, MonotonicReads: true, ReadYourWrites: true},
+		{Bound: *bound, MonotonicReads: true},
+		{Bound: *bound, ReadYourWrites: true},
+		{Bound: *bound},
+	}, promiseName)
+}
+
+// ImpliesByPromise is Implies for two levels of which at least one is max-staleness.
+func ImpliesByPromise(stronger, weaker string) bool {
+	leewayAt := func(level string) (_ leeway, hasPromise bool) {
+		e, _ := LookupEntitlement(level)
+		_, hasPromise = e.Promised()
+		return leewayOf(e, true /* isRead */), hasPromise
+	}
+	less, strongerHasPromise := leewayAt(stronger)
+	more, weakerHasPromise := leewayAt(weaker)
+	if !weakerHasPromise {
+		return strongerHasPromise && Implies("timeline", weaker)
+	}
+	return stronger == "linearizable" || strongerHasPromise && !less.exceeds(more)
 }
 
 // reach counts the levels that a level implies.

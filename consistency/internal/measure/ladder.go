@@ -81,7 +81,10 @@ func LevelsToClimb(s *spec.Subject) []string {
 
 func climbSingleOperations(ctx context.Context, s *spec.Subject, o strategy.Options) (*Ladder, error) {
 	l := &Ladder{SmallestT: -1, Oracles: oracleNames(o)}
-	for _, name := range levels.WithoutParameters() {
+	names := levels.WithoutParameters()
+	// A bound implies timeline, which is much harder to check.
+	names = slices.Insert(names, slices.Index(names, "timeline"), levels.WithBound(o.Bound)...)
+	for _, name := range names {
 		rung, err := l.ask(ctx, s, name, o)
 		if err != nil {
 			return nil, err
@@ -123,7 +126,7 @@ func (l *Ladder) ask(ctx context.Context, s *spec.Subject, name string, o strate
 	plain := len(o.Oracles) == 0 || !level.TakesOracles()
 	if plain && !o.HasOnlyKey { // what one key alone allows implies nothing
 		for _, done := range l.Rungs {
-			if done.Kind == spec.Consistent && levels.Implies(done.Level, name) {
+			if done.Kind == spec.Consistent && (levels.Implies(done.Level, name) || levels.ImpliesByPromise(done.Level, name)) {
 				r.Kind, r.By = spec.Consistent, done.Level
 				if len(done.Oracles) == 0 { // this rung has none, so it does not matter what an oracle has left out
 					r.Unchecked = done.Unchecked
@@ -213,7 +216,8 @@ func (l *Ladder) fillStrongest() {
 		}
 		if !slices.ContainsFunc(l.Rungs, func(o Rung) bool {
 			equal := levels.Implies(r.Level, o.Level) && !slices.Contains(l.Strongest, o.Level) // of equal levels, the first is named
-			return o.Kind == spec.Consistent && !equal && len(o.Oracles) >= len(r.Oracles) && implies(o.Level, r.Level)
+			isStronger := implies(o.Level, r.Level) || levels.ImpliesByPromise(o.Level, r.Level)
+			return o.Kind == spec.Consistent && !equal && len(o.Oracles) >= len(r.Oracles) && isStronger
 		}) {
 			l.Strongest = append(l.Strongest, r.Level)
 		}

@@ -122,7 +122,7 @@ func (c *checker) patientVerdict() (_ *checker, v *spec.Verdict, err error) {
 	v, err = c.verdict()
 	if err == nil && v.Kind == spec.Consistent {
 		patient.neverGivesUp = c.conditionsNeedPatience(v)
-		patient.insistsOnPositions = o.isExhaustiveFor(remark.PositionsUnchecked.Code)
+		patient.insistsOnPositions = c.opts.isExhaustiveFor(remark.PositionsUnchecked.Code)
 		if patient.neverGivesUp || patient.insistsOnPositions && c.gaveUpOnPositions {
 			c = &patient
 			v, err = c.verdict()

@@ -9,6 +9,7 @@ import (
 	"pinyon/consistency/internal/levels"
 	"pinyon/consistency/internal/question"
 	"pinyon/engine/budget"
+	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -45,6 +46,10 @@ type Options struct {
 	// VariantAt is only for Climb, and may be nil. It returns the history under a variant of the model that suits a
 	// level and its oracles better, or nil. A variant that the level refuses with ErrLearns is not used.
 	VariantAt func(level string, oracles []order.Oracle) *spec.Subject
+
+	// Bound is only for Climb, and may be nil. It adds the level max-staleness with this bound, alone and with its
+	// session guarantees.
+	Bound *history.Lag
 
 	// See ForLadder.
 	isRung, isNotLinearizable bool

@@ -52,7 +52,7 @@ func warnOfUnusedHints(ctx context.Context, r *decide.Result, guess func() *hint
 	rep := &r.Report
 	names := hints.Names(rep.Subject.View.Hints)
 	declined := r.Definitions.Oracles != nil && len(r.Definitions.Oracles) == 0 // by --oracle none
-	if rep.Verdict.Kind != spec.Consistent || declined || !boundsStaleness(rep.Level) {
+	if rep.Verdict.Kind != spec.Consistent || declined || !boundsStaleness(rep.Level) && !hasBoundedClass(r) {
 		return
 	}
 	if names == "" {
@@ -116,6 +116,16 @@ func boundsStaleness(level string) bool {
 	return strings.HasSuffix(family, "-staleness")
 }
 
+// hasBoundedClass reports whether a level per operation holds some read to max-staleness.
+func hasBoundedClass(r *decide.Result) bool {
+	level := r.Report.CheckedLevel
+	v := r.Report.Subject.View
+	return level.Entitled() != nil && slices.ContainsFunc(v.Positions(), func(x int32) bool {
+		_, hasPromise := level.PromiseOf(v, x)
+		return hasPromise
+	})
+}
+
 // ignoredHintsWarning is for a level that was checked without the hints that the oracle can read.
 // bound is the nearest bound of --max-staleness, or nil.
 func ignoredHintsWarning(level string, bound *history.Lag, oracle string) spec.Warning {
@@ -124,6 +134,8 @@ func ignoredHintsWarning(level string, bound *history.Lag, oracle string) spec.W
 		flag += " " + strings.Replace(bound.Time.String(), "µ", "u", 1)
 	} else if bound != nil {
 		flag += fmt.Sprintf(" %d", bound.Versions)
+	} else if !boundsStaleness(level) { // the flag cannot replace a level file
+		flag = "--oracle"
 	}
 	return remark.HintsIgnored.Warning(
 		"the hints were not used",

@@ -55,6 +55,9 @@ func Measure(ctx context.Context, c *decide.Check) error {
 		// Climb checks the levels of the ladder. Each gets the whole time budget anew.
 		opts.Progress = nil
 		opts.Timeout = o.Engine.Timeout
+		if bound, isMaxStaleness := d.Level.StalenessBound(); isMaxStaleness {
+			opts.Bound = bound
+		}
 		rep.Ladder, err = reconsider.Climb(ctx, c, opts)
 		if err == nil {
 			reconsider.TrySessionsAtAllLevels(ctx, c)

@@ -176,7 +176,8 @@ func TestCorrectStoresPass(t *testing.T) {
 		r := rand.New(rand.NewPCG(uint64(seed), 1))
 		w := longWorkload(r)
 		model := pick(r, "kv", customModel)
-		level := pick(r, append(sessionLevels, "max-staleness:1s", "max-staleness:30")...)
+		level := pick(r, append(sessionLevels, "max-staleness:1s", "max-staleness:30",
+			"max-staleness:1s+monotonic-reads", "max-staleness:30+monotonic-reads+read-your-writes")...)
 		if w.hasOneLog && r.IntN(4) == 0 {
 			w.waitsForLog = true
 			model = "kv"
@@ -212,7 +213,7 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 		if seed%2 == 0 { // another value at the same position
 			wrong.value = 1 + wrong.value%w.values
 		} else { // the same value at an old position
-			level = pick(r, "monotonic-reads", "session")
+			level = pick(r, "monotonic-reads", "session", "max-staleness:1h+monotonic-reads")
 			wrong.position = ops[slices.IndexFunc(ops, func(o operation) bool {
 				return o.key == wrong.key && o.value == wrong.value && !o.isPending
 			})].position

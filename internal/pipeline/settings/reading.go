@@ -26,7 +26,7 @@ func (o *Options) OverriddenFields() map[string]bool {
 }
 
 // durationParameter matches a name that has a length of time as a parameter, such as eventual:t=5s or lease:ttl=1.5s.
-var durationParameter = lazyregexp.New(`[:=][\d.]*[1-9][\d.]*(ns|us|µs|ms|s|m|h)`)
+var durationParameter = lazyregexp.New(`[:=,][\d.]*[1-9][\d.]*(ns|us|µs|ms|s|m|h)`)
 
 // MeasuresTime reports whether the options make the verdict depend on lengths of time, and not only on their order.
 func (o *Options) MeasuresTime() bool {
@@ -37,7 +37,7 @@ func (o *Options) MeasuresTime() bool {
 	hasDuration := durationParameter().MatchString
 	bound, _ := d.Level.StalenessBound()
 	return bound != nil && bound.Time > 0 || o.ClockError != nil && *o.ClockError > 0 || o.PendingExpires > 0 ||
-		hasDuration(d.Level.Name) || hasDuration(o.Model) ||
+		hasDuration(d.Level.Name) || hasDuration(d.Level.Text()) || hasDuration(o.Model) ||
 		slices.ContainsFunc(d.Oracles, func(oracle order.Oracle) bool { return hasDuration(oracle.Name) })
 }
 

@@ -1,0 +1,106 @@
+package consistency_test
+
+// These tests are about oracles under a custom validity that lets reads see old states.
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"pinyon/consistency"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/remark"
+	"pinyon/internal/testkit/effort"
+	"pinyon/internal/testkit/histgen"
+	"pinyon/oracles"
+)
+
+// recentOrFree is a machine under spec.KStale, except that the reads at one node may return anything.
+type recentOrFree struct {
+	spec.Machine
+	view     *history.View
+	freeNode string
+}
+
+func (m recentOrFree) Step(state, op int32) (int32, bool) {
+	if m.view.Read[op] && m.view.NodeName[m.view.Node[op]] == m.freeNode {
+		return state, true
+	}
+	return m.Machine.Step(state, op)
+}
+
+func recentOrFreeLevel(orderOf string, k int, freeNode string) consistency.Level {
+	validity := spec.KStale(k)
+	validity.Name = "mine"
+	validity.Over = func(m spec.Machine, v *history.View) (spec.Machine, error) {
+		recent, err := spec.KStale(k).Over(m, v)
+		return recentOrFree{recent, v, freeNode}, err
+	}
+	return consistency.Level{Name: "mine", Order: must(orderOf).Order, Validity: validity, Local: must(orderOf).Local}
+}
+
+func TestValidityUsesHintsAsBoundedStalenessDoes(t *testing.T) {
+	r := rand.New(rand.NewPCG(*fuzzSeed, 43))
+	cases := effort.Cases(400, 10_000)
+	passes := 0
+	foundOnlyByHints := 0
+	for range cases {
+		store := replicas{
+			ops: 10 + r.IntN(50), keys: 1 + r.IntN(2), clients: 3, values: 2, cas: r.IntN(2) == 0,
+			timeouts: r.IntN(3) == 0, hints: true, lies: r.IntN(4) == 0,
+		}
+		c, _ := store.next(t, r)
+		k := 2 + r.IntN(3)
+		level := recentOrFreeLevel("linearizable", k, "no node")
+		got := c.verdictAt(level)
+		want := c.verdictAt(must(fmt.Sprint("bounded-staleness:k=", k)))
+		if got.Kind != want.Kind || len(got.Warnings) != len(want.Warnings) {
+			t.Fatalf("k=%d: got %v with %v, want %v with %v\n%s", k, got.Kind, got.Warnings, want.Kind, want.Warnings, c.text())
+		}
+		passes += toInt(got.Kind == spec.Consistent)
+		c.oracles = nil
+		foundOnlyByHints += toInt(got.Kind == spec.Violation && c.verdictAt(level).Kind == spec.Consistent)
+	}
+	if min(passes, foundOnlyByHints) < cases/20 {
+		t.Errorf("only %d passes, and %d violations that need hints", passes, foundOnlyByHints)
+	}
+}
+
+func TestHintsOfReadsThatAValidityMayAllow(t *testing.T) {
+	const writes = "0 write 1 index~1; 0 write 2 index~2; 0 write 3 index~3; 0 write 1 index~4; "
+	copied := must("bounded-staleness:k=2")
+	copied.Validity = recentOrFreeLevel("linearizable", 2, "").Validity
+	for _, c := range []struct {
+		name, ops      string
+		level          consistency.Level
+		want           spec.Kind
+		hasReservation bool
+	}{
+		{"too old", writes + "1 read =1 applied~1", recentOrFreeLevel("linearizable", 2, "none"), spec.Violation, false},
+		{"free", writes + "1 read =1 applied~1", recentOrFreeLevel("linearizable", 2, ""), spec.Consistent, true},
+		{"free and fresh", writes + "1 read =1 applied~4", recentOrFreeLevel("linearizable", 2, ""), spec.Consistent, false},
+		{"free in a copy of a level", writes + "1 read =7 applied~4", copied, spec.Consistent, true},
+		{"no real time", writes + "1 read =1 applied~1", recentOrFreeLevel("sequential", 2, "none"), spec.Consistent, false},
+		{"writes out of order", "0 write 1 index~2; 0 write 2 index~1; 1 read =1 applied~2",
+			recentOrFreeLevel("linearizable", 2, ""), spec.Violation, false},
+	} {
+		text := `{"pinyon":"history","version":1}` + "\n"
+		for n, op := range strings.Split(c.ops, ";") {
+			text += histgen.Shorthand(n, op)
+		}
+		raw, err := history.ReadNative("h.jsonl", strings.NewReader(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		oracle, _ := oracles.Lookup("applied-index")
+		options := consistency.Options{Oracles: []order.Oracle{oracle}}
+		v, err := consistency.CheckSubject(t.Context(), boundTo(t, raw, "register"), c.level, options)
+		if err != nil || v.Kind != c.want || slices.ContainsFunc(v.Warnings, remark.ReadHintsUnchecked.Is) != c.hasReservation {
+			t.Errorf("%s: got %+v, %v", c.name, v, err)
+		}
+	}
+}
