@@ -205,9 +205,10 @@ func TestLongLateReadsEqualReference(t *testing.T) {
 			r.mayMiss = mayMiss
 		}
 		want := spec.Consistent
-		for key := range int32(o.Keys) { // sessions tie the keys together
-			if (!o.Sessions || key == 0) &&
-				!r.allows(func(x int32) bool { return o.Sessions || s.View.Key[x] == key }) {
+		tiesKeys := !strings.HasPrefix(name, "max-staleness") // by its sessions
+		for key := range int32(o.Keys) {
+			if (!tiesKeys || key == 0) &&
+				!r.allows(func(x int32) bool { return tiesKeys || s.View.Key[x] == key }) {
 				want = spec.Violation
 			}
 		}

@@ -153,7 +153,7 @@ func TestLevelsThatNeedFixedKeysAreRefused(t *testing.T) {
 // conflictLevels are levels at which a write precedes a read only if the two conflict.
 var conflictLevels = []string{
 	"max-staleness:0s", "max-staleness:3ns", "max-staleness:8ns", "regular", "regular-sequential",
-	"max-staleness:20ns+read-your-writes",
+	"max-staleness:0s+read-your-writes", "max-staleness:20ns+read-your-writes",
 }
 
 // conflictCase is a history of a service at one of conflictLevels.

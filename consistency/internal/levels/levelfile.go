@@ -199,10 +199,12 @@ func (f *levelFile) conditionsOn(v *history.View) []*rule.Bound {
 	return fresh
 }
 
+func isTrueOf(condition *rule.Bound, x int32) bool { return condition.Eval(x, x) == rule.True }
+
 // firstMatch returns the index of the first condition that the operation x satisfies, or else len(conditions).
 func firstMatch(conditions []*rule.Bound, x int32) int {
 	for k, b := range conditions {
-		if b.Eval(x, x) == rule.True {
+		if isTrueOf(b, x) {
 			return k
 		}
 	}

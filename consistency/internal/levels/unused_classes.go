@@ -11,7 +11,6 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/phrase"
-	"pinyon/oracles/rule"
 )
 
 // UnusedClass describes a class that has no operation.
@@ -33,19 +32,20 @@ func (l Level) UnusedClasses(v *history.View) (unused []UnusedClass) {
 	for x := range classOf {
 		classOf[x] = firstMatch(conditions, int32(x))
 	}
-	for class, when := range conditions {
+	for class := range conditions {
 		if !slices.Contains(classOf, class) {
-			unused = append(unused, l.file.describeUnused(v, class, when, classOf))
+			unused = append(unused, l.file.describeUnused(v, class, classOf))
 		}
 	}
 	return unused
 }
 
-// describeUnused describes an unused class, whose condition is when. classOf has the firstMatch of each operation.
-func (f *levelFile) describeUnused(v *history.View, class int, when *rule.Bound, classOf []int) UnusedClass {
+// describeUnused describes an unused class. classOf has the firstMatch of each operation.
+func (f *levelFile) describeUnused(v *history.View, class int, classOf []int) UnusedClass {
+	when := f.conditionsOn(v)[class]
 	u := UnusedClass{Name: fmt.Sprintf("class %d of level %s", class+1, f.name)}
 	condition := phrase.Printable(strings.Join(strings.Fields(when.Text), " "))
-	satisfies := func(x int32) bool { return when.Eval(x, x) == rule.True }
+	satisfies := func(x int32) bool { return isTrueOf(when, x) }
 	mayBeMeant := satisfies
 	u.Why = "an earlier class takes each one that satisfies " + condition
 	if !slices.ContainsFunc(v.Positions(), satisfies) {

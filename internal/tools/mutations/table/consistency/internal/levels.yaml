@@ -167,8 +167,8 @@
 
 - rule: The first class that matches decides.
   file: levelfile.go
-  old: "for k, b := range bind(v) {\n\t\t\tif b.Eval(i, i) == rule.True {"
-  new: "for k, b := range bind(v) {\n\t\t\tif k == len(f.classes)-1 && b.Eval(i, i) == rule.True {"
+  old: 'if isTrueOf(b, x) {'
+  new: 'if k == len(conditions)-1 && isTrueOf(b, x) {'
   test: TestLoadLevel
   package: consistency
 
@@ -272,8 +272,8 @@
   args: [-breadth.n=20000]
 
 - rule: A lag of exactly the bound is allowed where ties precede.
-  file: max_staleness.go
-  old: "\t\t\tearly++\n"
+  file: promises.go
+  old: "\t\t\tbound++\n"
   new: ''
   test: TestMaxStalenessEqualsBrute
   package: consistency
@@ -287,8 +287,8 @@
 
 - rule: A read misses no more than it may.
   file: missing.go
-  old: "func (g *missing) Step(state, op int32) (int32, bool) {\n\tif g.view.Read[op] && g.missed(op) > g.may {"
-  new: "func (g *missing) Step(state, op int32) (int32, bool) {\n\tif g.view.Read[op] && g.missed(op) > g.may+1 {"
+  old: 'g.missed(op) > g.may(op)'
+  new: 'g.missed(op) > g.may(op)+1'
   test: TestOrdersEqualTwin
   package: consistency
   args: [-breadth.n=20000]
@@ -460,16 +460,16 @@
 
 - rule: Session order does not bind what is sessionless.
   file: peroperation.go
-  old: 'return !list[i].Sessionless }'
-  new: 'return true }'
+  old: 'return !list[i].Sessionless &&'
+  new: 'return'
   test: TestPerOperationEqualsTwin
   package: consistency
   args: [-breadth.n=5000]
 
 - rule: Session order binds all others.
   file: peroperation.go
-  old: 'return !list[i].Sessionless }'
-  new: 'return !list[i].Sessionless && !list[i].Untimed }'
+  old: 'return !list[i].Sessionless &&'
+  new: 'return !list[i].Sessionless && !list[i].Untimed &&'
   test: TestPerOperationEqualsTwin
   package: consistency
   args: [-breadth.n=5000]
@@ -505,7 +505,49 @@
 
 - rule: A bound in versions is refused for keys on demand.
   file: on_demand.go
-  old: 'case l.countsVersions:'
+  old: 'case l.countsVersions || l.promises.include(v, boundsVersions):'
+  new: 'case false:'
+  test: TestLevelsThatNeedFixedKeysAreRefused
+  package: consistency
+
+- rule: A promise of monotonic reads orders the reads of a session.
+  file: promises.go
+  old: 'if p.include(v, followsReads) {'
+  new: 'if false {'
+  test: TestPromisesEqualBruteAndTheirLevelFiles
+  package: consistency
+
+- rule: A promise of read-your-writes orders a read after the writes of its session.
+  file: promises.go
+  old: 'if p.include(v, followsWrites) {'
+  new: 'if false {'
+  test: TestPromisesEqualBruteAndTheirLevelFiles
+  package: consistency
+
+- rule: A promise is only about the key of its read.
+  file: promises.go
+  old: 'true /* perKey */'
+  new: 'false'
+  test: TestPromisesFollowThePositionsOfEachKey
+  package: consistency
+
+- rule: A promise of a class may bound versions.
+  file: for_subject.go
+  old: 'return l.countingMisses()'
+  new: 'return l'
+  test: TestPromisesEqualBruteAndTheirLevelFiles
+  package: consistency
+
+- rule: A promise takes its read out of real time.
+  file: peroperation.go
+  old: 'timed(i) && !isPromisedRead(i)'
+  new: 'timed(i)'
+  test: TestPromisesEqualBruteAndTheirLevelFiles
+  package: consistency
+
+- rule: A promise of monotonic reads is refused for keys on demand.
+  file: on_demand.go
+  old: 'case l.promises.include(v, followsReads):'
   new: 'case false:'
   test: TestLevelsThatNeedFixedKeysAreRefused
   package: consistency

@@ -313,7 +313,21 @@
 
 - rule: The session guarantees do not take a service with keys on demand for one key.
   file: positions.go
-  old: '&& !v.OnDemand &&'
-  new: '&&'
+  old: 'return !v.OnDemand &&'
+  new: 'return'
   test: TestKeysOnDemandMeanSeparateKeys
+  package: consistency
+
+- rule: A promise lets a client go back in the log if its key is the same there.
+  file: positions.go
+  old: 'placed.releasePromises(r)'
+  new: ''
+  test: TestPromisesFollowThePositionsOfEachKey
+  package: consistency
+
+- rule: Under a custom validity, hints put nothing after a stale read.
+  file: old_states.go
+  old: 'weaker.Out[x] = order.OutNever'
+  new: '_ = x'
+  test: TestValidityUsesHintsAsBoundedStalenessDoes
   package: consistency

@@ -107,3 +107,17 @@
   new: 'patient.neverGivesUp'
   test: TestPaddingKeepsAPassComplete
   package: internal/pipeline
+
+- rule: Under a custom validity that accepts more, the hints of reads prove no violation.
+  file: read_hints.go
+  old: 'return fits || !isAccepted'
+  new: 'return fits || !isAccepted || true'
+  test: TestHintsOfReadsThatAValidityMayAllow
+  package: consistency
+
+- rule: Under a custom validity without real time, the hints of reads have no bound.
+  file: read_hints.go
+  old: ' && c.hasOrderOf(level)'
+  new: ''
+  test: TestHintsOfReadsThatAValidityMayAllow
+  package: consistency

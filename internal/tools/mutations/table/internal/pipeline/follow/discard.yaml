@@ -72,3 +72,10 @@
   new: 'false && slices.Contains'
   test: TestWindowEqualsWhole
   package: internal/pipeline/follow
+
+- rule: A promise of a session guarantee keeps the outermost reads of each process.
+  file: inner_reads.go
+  old: 'r.sessionOf(x)}'
+  new: '0}'
+  test: TestAReadThatBindsItsClientIsNotDiscarded
+  package: internal/pipeline/follow
