@@ -10,8 +10,10 @@ import (
 
 	"pinyon/consistency"
 	"pinyon/engine/history"
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/effort"
+	"pinyon/oracles"
 )
 
 var joinedGuarantees = []string{"+monotonic-reads", "+read-your-writes", "+monotonic-reads+read-your-writes"}
@@ -121,4 +123,20 @@ func TestAPromiseTakesNoOtherRelaxation(t *testing.T) {
 	expectError("cannot also be Early, Untimed or Sessionless")
 	level.Validity = spec.KStale(2)
 	expectError("cannot have a Validity of its own")
+}
+
+// The client's write changes nothing, so its last read may have a lower position. Its other read has no position.
+func TestAnIdleWriteBindsAReadWithoutAPosition(t *testing.T) {
+	const ops = "0 write 1 index~1; 0 write 2 index~2; 1 write 2 index~9; 1 read =%d; 1 read =2 applied~5"
+	oracle, _ := oracles.Lookup("applied-index:idle-writes=same")
+	for _, guarantees := range joinedGuarantees[1:] {
+		for value, want := range map[int]spec.Kind{1: spec.Violation, 2: spec.Consistent} {
+			s := registerFromShorthand(t, fmt.Sprintf(ops, value))
+			options := consistency.Options{Oracles: []order.Oracle{oracle}}
+			v, err := consistency.CheckSubject(t.Context(), s, must("max-staleness:1s"+guarantees), options)
+			if err != nil || v.Kind != want {
+				t.Errorf("%s, read of %d: got %+v, %v", guarantees, value, v, err)
+			}
+		}
+	}
 }

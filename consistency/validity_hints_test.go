@@ -88,19 +88,23 @@ func TestHintsOfReadsThatAValidityMayAllow(t *testing.T) {
 		{"writes out of order", "0 write 1 index~2; 0 write 2 index~1; 1 read =1 applied~2",
 			recentOrFreeLevel("linearizable", 2, ""), spec.Violation, false},
 	} {
-		text := `{"pinyon":"history","version":1}` + "\n"
-		for n, op := range strings.Split(c.ops, ";") {
-			text += histgen.Shorthand(n, op)
-		}
-		raw, err := history.ReadNative("h.jsonl", strings.NewReader(text))
-		if err != nil {
-			t.Fatal(err)
-		}
 		oracle, _ := oracles.Lookup("applied-index")
 		options := consistency.Options{Oracles: []order.Oracle{oracle}}
-		v, err := consistency.CheckSubject(t.Context(), boundTo(t, raw, "register"), c.level, options)
+		v, err := consistency.CheckSubject(t.Context(), registerFromShorthand(t, c.ops), c.level, options)
 		if err != nil || v.Kind != c.want || slices.ContainsFunc(v.Warnings, remark.ReadHintsUnchecked.Is) != c.hasReservation {
 			t.Errorf("%s: got %+v, %v", c.name, v, err)
 		}
 	}
+}
+
+func registerFromShorthand(t *testing.T, ops string) *spec.Subject {
+	text := `{"pinyon":"history","version":1}` + "\n"
+	for n, op := range strings.Split(ops, ";") {
+		text += histgen.Shorthand(n, op)
+	}
+	raw, err := history.ReadNative("h.jsonl", strings.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return boundTo(t, raw, "register")
 }

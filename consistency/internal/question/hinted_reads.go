@@ -136,8 +136,11 @@ func OrderWith(
 			err = failure
 		}
 	}
+	ofLevel := len(levelOrder)
+	withHints := len(hints.Hard)
 	placed := placeReads(l, hints)
-	hints.Hard = hints.Hard[len(levelOrder):]
+	levelOrder = append(levelOrder, hints.Hard[withHints:]...)
+	hints.Hard = hints.Hard[ofLevel:withHints]
 	if placed != nil && l.Guarantees != nil && l.Causal == nil {
 		_, guarantees := placed.inOneOrder(l, order.NewRules(v))
 		levelOrder = guarantees.Hard

@@ -131,15 +131,9 @@ func placeReads(l levels.Level, r *order.Rules) *placement {
 		return nil
 	}
 	c := newComparison(r)
-	isRead := func(op int32) bool { return v.Read[op] }
 	for _, source := range exact {
-		if l.Guarantees != nil {
-			c.compareSessions(source, sessionRule{*l.Guarantees, levels.Looks(v, *l.Guarantees), isRead})
-		}
-		for _, promised := range r.Hard {
-			if rule, ok := ruleOfPromise(promised, isRead); ok && hasOneKeyEach(v) {
-				c.compareSessions(source, rule)
-			}
+		for _, rule := range sessionRules(l, r) {
+			c.compareSessions(source, rule)
 		}
 		c.joinEqualPositions(source)
 		if l.Views == nil && l.Isolation != nil && l.Isolation.Strength < txn.Repeatable {
@@ -154,20 +148,6 @@ func placeReads(l levels.Level, r *order.Rules) *placement {
 
 // hasOneKeyEach reports whether View.Key has the one key of each operation, as the session guarantees need.
 func hasOneKeyEach(v *history.View) bool { return !v.OnDemand && order.WithRecordedKeys(v) == v }
-
-// releasePromises takes the edges from the operations that are ahead out of the guarantees of max-staleness in r.
-func (p *placement) releasePromises(r *order.Rules) {
-	for _, source := range r.Hard {
-		if len(p.ahead) == 0 || levels.GuaranteeOf(source) == "" {
-			continue
-		}
-		for op, index := range r.View.Ops {
-			if _, isAhead := p.ahead[index]; isAhead {
-				source.Relation.(*order.Clock).Out[op] = order.OutNever
-			}
-		}
-	}
-}
 
 // HasSetbacks reports whether hard order lacks some edge of a session, because the session went back to a lower position
 // at which the key may have been the same.

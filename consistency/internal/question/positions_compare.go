@@ -12,7 +12,6 @@ import (
 	"pinyon/consistency/internal/levels"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
-	"pinyon/engine/solver/views"
 	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
 )
@@ -182,23 +181,6 @@ func (c *comparison) joinEqualPositions(s *order.Source) {
 // A setback is an operation, and a later read of its process and key that has a lower position.
 type setback struct{ earlier, read int32 }
 
-// sessionRule is some session guarantees, with the operations that they are about.
-type sessionRule struct {
-	views.Guarantees
-	looks      order.Filter // see levels.Looks
-	isPromised order.Filter // selects the reads that have the guarantees
-}
-
-// ruleOfPromise returns the rule of a source of hard order, if that applies a guarantee of max-staleness.
-func ruleOfPromise(source order.Source, isRead order.Filter) (rule sessionRule, ok bool) {
-	name := levels.GuaranteeOf(source)
-	rule.MonotonicReads = name == levels.MonotonicReads
-	rule.ReadYourWrites = name == levels.ReadYourWrites
-	rule.looks = isRead
-	rule.isPromised = func(op int32) bool { return source.Relation.(*order.Clock).In[op] != order.InNever }
-	return rule, name != ""
-}
-
 // compareSessions applies read-your-writes and monotonic-reads, where g has them.
 func (c *comparison) compareSessions(s *order.Source, g sessionRule) {
 	if !g.ReadYourWrites && !g.MonotonicReads {
@@ -265,7 +247,7 @@ func (c *comparison) findSetbacks(s *order.Source, g sessionRule) (setbacks []se
 				continue
 			}
 			in, position, ok := c.locate(s, op)
-			if !ok && g.isPromised(op) && g.MonotonicReads {
+			if !ok && g.isPromised(op) {
 				unplaced[in.key] = append(unplaced[in.key], op)
 			}
 			later, hasLater := lowest[in]
@@ -275,7 +257,7 @@ func (c *comparison) findSetbacks(s *order.Source, g sessionRule) (setbacks []se
 				lowest[in] = future{op, position, len(unplaced[in.key])}
 			case isSetBack && g.BindsLaterReads(v.Read[op]):
 				setbacks = append(setbacks, setback{op, later.read})
-				for ; later.unplaced < len(unplaced[in.key]); later.unplaced++ {
+				for ; g.followsReads(later.read) && later.unplaced < len(unplaced[in.key]); later.unplaced++ {
 					c.join(unplaced[in.key][later.unplaced], later.read)
 				}
 				lowest[in] = later

@@ -19,7 +19,9 @@ func TestAReadThatBindsItsClientIsNotDiscarded(t *testing.T) {
 		for n := range calls {
 			text.WriteString(histgen.Shorthand(n, step(n)))
 		}
-		if r := follow(t, pipeline.Options{}, Options{}, text.String()); r.Kind != want || r.held > calls/3 {
+		r := follow(t, pipeline.Options{}, Options{}, text.String())
+		// A violation brings the last discarded lines back.
+		if r.Kind != want || want == spec.Consistent && r.held > calls/3 {
 			t.Errorf("%s: held %d operations: %s", lastRead, r.held, r.text)
 		}
 	}

@@ -1,0 +1,82 @@
+package question
+
+// This file says which session guarantees a comparison of exact positions must apply. A level either consists of such
+// guarantees, or promises them together with a bound on staleness. In the second case they are already hard order.
+
+import (
+	"slices"
+
+	"pinyon/consistency/internal/levels"
+	"pinyon/engine/order"
+	"pinyon/engine/solver/views"
+)
+
+// sessionRule is some session guarantees, with the operations that they are about.
+type sessionRule struct {
+	views.Guarantees
+	looks        order.Filter // see levels.Looks
+	isPromised   order.Filter // selects the reads that have the guarantees
+	followsReads order.Filter // selects the reads that have monotonic-reads, by this rule or another
+}
+
+// sessionRules returns the rules of l, whose hard order is in r.
+func sessionRules(l levels.Level, r *order.Rules) (rules []sessionRule) {
+	v := r.View
+	isRead := func(op int32) bool { return v.Read[op] }
+	if g := l.Guarantees; g != nil {
+		followsReads := func(int32) bool { return g.MonotonicReads }
+		return []sessionRule{{Guarantees: *g, looks: levels.Looks(v, *g), isPromised: isRead, followsReads: followsReads}}
+	}
+	for _, source := range r.Hard {
+		name := levels.GuaranteeOf(source)
+		if name == "" || !hasOneKeyEach(v) {
+			continue
+		}
+		rule := sessionRule{looks: isRead, isPromised: readsWith(r, name), followsReads: readsWith(r, levels.MonotonicReads)}
+		rule.MonotonicReads = name == levels.MonotonicReads
+		rule.ReadYourWrites = name == levels.ReadYourWrites
+		rules = append(rules, rule)
+	}
+	return rules
+}
+
+// readsWith selects the reads to which the hard order of r promises a guarantee.
+func readsWith(r *order.Rules, guarantee string) order.Filter {
+	at := slices.IndexFunc(r.Hard, func(s order.Source) bool { return levels.GuaranteeOf(s) == guarantee })
+	return func(op int32) bool { return at >= 0 && r.Hard[at].Relation.(*order.Clock).In[op] != order.InNever }
+}
+
+// releasePromises takes the edges from the operations that are ahead out of the promised guarantees in r.
+//
+// Such an operation must still precede the later reads that have no position, so those edges become a source of their
+// own. Under monotonic-reads they would lead on to the read that went back, and findSetbacks has joined them to it instead.
+func (p *placement) releasePromises(r *order.Rules) {
+	v := r.View
+	followsReads := readsWith(r, levels.MonotonicReads)
+	for _, source := range r.Hard {
+		if len(p.ahead) == 0 || levels.GuaranteeOf(source) == "" {
+			continue
+		}
+		clock := source.Relation.(*order.Clock)
+		toUnplaced := *clock
+		toUnplaced.Out = slices.Repeat([]int64{order.OutNever}, v.N)
+		toUnplaced.In = slices.Repeat([]int64{order.InNever}, v.N)
+		for op, index := range v.Ops {
+			if p.unplaced[index] {
+				toUnplaced.In[op] = clock.In[op]
+			}
+			readIndex, isAhead := p.ahead[index]
+			if !isAhead {
+				continue
+			}
+			if read, _ := slices.BinarySearch(v.Ops, readIndex); !followsReads(int32(read)) {
+				toUnplaced.Out[op] = clock.Out[op]
+			}
+			clock.Out[op] = order.OutNever
+		}
+		if len(p.unplaced) > 0 && slices.Min(toUnplaced.Out) != order.OutNever {
+			source.Relation = &toUnplaced
+			r.Hard = append(r.Hard, source)
+		}
+	}
+}
