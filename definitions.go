@@ -321,8 +321,8 @@ func addComparison(v *history.View, rules *order.Rules, reader *gomodel.Operatio
 // not recorded is always legal. One that lacks a required hint, or has none of the hints in Hints, is an error.
 //
 // With an oracle, the version that a read saw by its hints must be among the last k, as at bounded-staleness:k. That
-// needs the Order of linearizable, and a function that accepts only results which one of its states gives. Otherwise
-// the oracle orders the writes, and a pass with stale reads gets a warning.
+// needs the Order of linearizable, and a function that accepts just the results which one of its states gives. For any
+// other level, the oracle still orders the writes, and a pass with stale reads gets a warning.
 func NewValidity[S, In, Out, Hints any](name string, k int,
 	isLegal func(earlier []S, read Operation[In, Out, Hints]) bool) spec.Validity {
 	return spec.JudgedReads(name, k, func(v *history.View, sample any) (spec.ReadJudge, error) {

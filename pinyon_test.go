@@ -23,6 +23,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/order"
+	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
@@ -496,6 +497,20 @@ func TestValidityFunctionUsesHints(t *testing.T) {
 		result, err := pinyon.Check(t.Context(), h, register, options)
 		if err != nil || !strings.Contains(result.String(), want) {
 			t.Errorf("k=%d: got %v, %v; want %q", k, result, err, want)
+		}
+	}
+	// Neither of these says whether the read may have seen the first write.
+	type read = pinyon.Operation[any, int, struct{}]
+	for _, validity := range []spec.Validity{
+		pinyon.NewValidity("newest", 3, func(states []int, r read) bool { return r.Output == states[len(states)-1] }),
+		pinyon.NewValidity("at most", 2, func(states []int, r read) bool { return r.Output <= slices.Max(states) }),
+	} {
+		options := pinyon.Options{Oracles: []string{"applied-index"}}
+		options.Definitions.Level = anyOfTheLast(1)
+		options.Definitions.Level.Validity = validity
+		result, err := pinyon.Check(t.Context(), h, register, options)
+		if err != nil || result.Kind != pinyon.Consistent || !strings.Contains(result.String(), "not checked against their hints") {
+			t.Errorf("%s: got %v, %v", validity.Name, result, err)
 		}
 	}
 }

@@ -82,6 +82,8 @@ func TestHintsOfReadsThatAValidityMayAllow(t *testing.T) {
 	}{
 		{"too old", writes + "1 read =1 applied~1", recentOrFreeLevel("linearizable", 2, "none"), spec.Violation, false},
 		{"free", writes + "1 read =1 applied~1", recentOrFreeLevel("linearizable", 2, ""), spec.Consistent, true},
+		{"free, and always fitting", "0 write null index~1; 0 write null index~2; 1 read =null applied~0",
+			recentOrFreeLevel("linearizable", 2, ""), spec.Consistent, true},
 		{"free and fresh", writes + "1 read =1 applied~4", recentOrFreeLevel("linearizable", 2, ""), spec.Consistent, false},
 		{"free in a copy of a level", writes + "1 read =7 applied~4", copied, spec.Consistent, true},
 		{"no real time", writes + "1 read =1 applied~1", recentOrFreeLevel("sequential", 2, "none"), spec.Consistent, false},

@@ -4,8 +4,9 @@ package strategy
 // first check has only ordered the writes by their hints (question/old_states.go).
 //
 // Most such validities are a variant of bounded-staleness:k: operations follow real time, and a read must return what
-// one of the last k versions gives. The history must then also pass that built-in level, which can use all hints. Under
-// any other validity, the hints are shown to hold if each read can stand where they put it.
+// one of the last k versions gives. That built-in level can use all hints. Its violation counts if the validity accepts
+// no more than it does, and its pass if the validity accepts no less either (validity_probe.go). Otherwise the hints are
+// shown to hold only if each read can stand where they put it.
 
 import (
 	"fmt"
@@ -19,52 +20,77 @@ import (
 	"pinyon/internal/algo"
 )
 
-// withReadHints takes the verdict of the first check, which is a pass, and returns that of both. c must not have been
+// withReadHints takes the verdict of the first check, which is a pass, and returns the final one. c must not have been
 // used yet.
 func (c *checker) withReadHints(first *spec.Verdict) (*spec.Verdict, error) {
-	name := c.level.Name
+	if v, err := c.byBoundedStaleness(first); v != nil || err != nil {
+		return v, err
+	}
+	level := c.level
+	level.KeepsHintedPlaces = true
+	v, err := c.checkAgainAt(level, first)
+	if err == nil && v.Kind == spec.Violation {
+		return first, nil
+	}
+	return v, err
+}
+
+// byBoundedStaleness returns the verdict of that level, or nil if it says nothing about the level of c.
+func (c *checker) byBoundedStaleness(first *spec.Verdict) (*spec.Verdict, error) {
 	level, err := levels.LookupLevel(fmt.Sprint("bounded-staleness:k=", c.level.Validity.Versions))
-	isImplied := err == nil && !c.subject.OnDemand && c.hasOrderOf(level)
-	ranOut := c.budget.Run(func() {
-		isImplied = isImplied && algo.All(first.Parts, func(p spec.Part) bool { return c.needsFittingVersion(p.Witness) })
-	})
-	if ranOut != "" {
+	if err != nil || c.subject.OnDemand || !c.hasOrderOf(level) {
+		return nil, nil
+	}
+	var probe validityProbe
+	if ranOut := c.budget.Run(func() { probe = c.probeValidity(first.Parts) }); ranOut != "" {
 		undecided := spec.Part{Kind: spec.Unknown, Ops: c.view.N, Budget: ranOut}
 		return c.question.Gate(c.budget, question.Answer{Outcome: plan.Outcome{Part: undecided}})
 	}
-	if !isImplied {
-		level = c.level
-		level.KeepsHintedPlaces = true
+	if probe.mayAcceptMore {
+		return nil, nil
 	}
+	v, err := c.checkAgainAt(level, first)
+	if err != nil || v.Kind == spec.Consistent && probe.acceptsLess {
+		return nil, err
+	}
+	for i := range v.Parts {
+		if part := &v.Parts[i]; part.Kind == spec.Violation {
+			if !probe.hasRefusedReadsOf(part, c.view) {
+				return nil, nil
+			}
+			part.Level = level.Name
+		}
+	}
+	return v, nil
+}
+
+// checkAgainAt returns the verdict at another level, under the name of the first. A pass gets the evidence of the first,
+// which is what a proof of that level needs.
+func (c *checker) checkAgainAt(level levels.Level, first *spec.Verdict) (*spec.Verdict, error) {
 	q, err := c.question.AtLevel(level, false /* byKey */)
 	if err != nil {
 		return nil, err
 	}
-	c.ask(q)
-	c.opts.Stricter = nil // its orders are for the first check
-	_, second, err := c.patientVerdict()
-	switch {
-	case err != nil:
+	again := *c
+	again.ask(q)
+	again.opts.Stricter = nil // its orders are for the first check
+	_, v, err := again.patientVerdict()
+	if err != nil {
 		return nil, err
-	case second.Kind == spec.Violation && !isImplied:
-		return first, nil
-	case second.Kind == spec.Violation:
-		for i := range second.Parts {
-			second.Parts[i].Level = level.Name
-		}
-	case second.Kind == spec.Consistent: // the evidence must be for the level that was asked
-		second.Parts = first.Parts
-		second.Split = first.Split
-		second.ReadsByHints = first.ReadsByHints
-		second.ExactPositions = first.ExactPositions
 	}
-	second.Level = first.Level
-	for i, clause := range second.Clauses {
+	v.Level = first.Level
+	for i, clause := range v.Clauses {
 		if clause.Name == level.Name {
-			second.Clauses[i].Name = name
+			v.Clauses[i].Name = c.level.Name
 		}
 	}
-	return second, nil
+	if v.Kind == spec.Consistent {
+		v.Parts = first.Parts
+		v.Split = first.Split
+		v.ReadsByHints = first.ReadsByHints
+		v.ExactPositions = first.ExactPositions
+	}
+	return v, nil
 }
 
 // hasOrderOf reports whether each clock of a built-in level is also one of the level of c.
@@ -83,64 +109,4 @@ func (c *checker) hasOrderOf(level levels.Level) bool {
 				slices.Equal(got.Within, want.Within)
 		})
 	})
-}
-
-// needsFittingVersion reports whether the validity refuses each read of a witness wherever none of the last versions
-// gives its result. It tries the read at its own place, and at ever greater distances from there. That finds a validity
-// which accepts approximate results, or any result of some reads.
-func (c *checker) needsFittingVersion(witness []int32) bool {
-	if len(witness) == 0 {
-		return true
-	}
-	ops := algo.Sorted(witness)
-	v := c.view.Slice(ops)
-	custom, err := c.question.Machine(c.budget.Context(), v)
-	plain, _ := spec.KStale(c.level.Validity.Versions).Over(c.question.PlainMachines(c.budget.Context(), v)(), v)
-	if err != nil || spec.CapabilitiesOf(custom).Watcher != nil {
-		return false
-	}
-	plain = spec.Deterministic(plain)
-	type states struct{ custom, plain int32 }
-	timelines := map[int32][]states{} // by key: the states at the start, and after each write
-	placeOf := make([]int, v.N)       // by read: an index into the timeline of its key
-	for _, op := range witness {
-		c.budget.Check()
-		at, _ := slices.BinarySearch(ops, op)
-		key := v.Key[at]
-		if timelines[key] == nil {
-			timelines[key] = []states{{custom.Init(key), plain.Init(key)}}
-		}
-		placeOf[at] = len(timelines[key]) - 1
-		if v.Read[at] {
-			continue
-		}
-		before := timelines[key][placeOf[at]]
-		afterCustom, isLegal := custom.Step(before.custom, int32(at))
-		afterPlain, isPlainlyLegal := plain.Step(before.plain, int32(at))
-		if !isLegal || !isPlainlyLegal {
-			return false
-		}
-		timelines[key] = append(timelines[key], states{afterCustom, afterPlain})
-	}
-	return algo.All(v.Positions(), func(x int32) bool {
-		c.budget.Check()
-		timeline := timelines[v.Key[x]]
-		return !v.Read[x] || algo.All(placesAround(placeOf[x], len(timeline)), func(place int) bool {
-			var isAccepted, fits bool
-			spec.Speculate(func() { // the user's code need not expect a read at another place
-				_, fits = plain.Step(timeline[place].plain, x)
-				_, isAccepted = custom.Step(timeline[place].custom, x)
-			})
-			return fits || !isAccepted
-		})
-	})
-}
-
-// placesAround returns some indexes into a list of this length: the given one, both ends, and a few between these.
-func placesAround(place, length int) []int {
-	places := []int{place}
-	for distance := 1; distance < 4*length; distance *= 4 {
-		places = append(places, max(place-distance, 0), min(place+distance, length-1))
-	}
-	return places
 }

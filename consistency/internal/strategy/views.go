@@ -57,5 +57,6 @@ func adviseBound(g views.Guarantees) string {
 		Bound:          history.Lag{Time: time.Second, Versions: -1},
 		MonotonicReads: g.MonotonicReads, ReadYourWrites: g.ReadYourWrites,
 	})
-	return ". If the writes are linearizable, a bound on the lag of reads will do instead, as in --level " + example.Name
+	return ". If the writes are linearizable, the reads of each key can be checked under a bound on their lag, " +
+		"as with --level " + example.Name
 }

@@ -167,6 +167,10 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 		}
 	}
 	r, err = p.Check(s, hinted)
+	if p.LevelOrder != nil && level.Validity.OldStates && hinted != nil {
+		r.Notes = append(r.Notes, "under a custom validity, the proof does not cover which version a read saw by its hints, "+
+			"the numbering of the writes, or the gaps in the log")
+	}
 	return r, errs.Located(path, err)
 }
 

@@ -108,16 +108,30 @@
   test: TestPaddingKeepsAPassComplete
   package: internal/pipeline
 
-- rule: Under a custom validity that accepts more, the hints of reads prove no violation.
+- rule: Under a custom validity that never refuses a read, its hints prove no violation.
   file: read_hints.go
-  old: 'return fits || !isAccepted'
-  new: 'return fits || !isAccepted || true'
+  old: '!probe.hasRefusedReadsOf(part, c.view)'
+  new: 'false'
   test: TestHintsOfReadsThatAValidityMayAllow
   package: consistency
 
+- rule: Under a custom validity that accepts more, the hints of reads prove no violation.
+  file: read_hints.go
+  old: 'if probe.mayAcceptMore {'
+  new: 'if false {'
+  test: TestValidityFunctionUsesHints
+  package: .
+
+- rule: Under a custom validity that accepts less, a stale read keeps its reservation.
+  file: read_hints.go
+  old: 'probe.acceptsLess'
+  new: 'false'
+  test: TestValidityFunctionUsesHints
+  package: .
+
 - rule: Under a custom validity without real time, the hints of reads have no bound.
   file: read_hints.go
-  old: ' && c.hasOrderOf(level)'
+  old: ' || !c.hasOrderOf(level)'
   new: ''
   test: TestHintsOfReadsThatAValidityMayAllow
   package: consistency
