@@ -131,7 +131,8 @@ func levelSections() []cli.Section {
 		staleness: {
 			Title: "Bounded staleness (docs/reference/levels.md has the difference)",
 			Rows: [][2]string{{"--max-staleness BOUND", "A flag to use instead of --level. No read is staler than " +
-				"BOUND: a time (200ms), a number of acknowledged writes (3), or both."}},
+				"BOUND: a time (200ms), a number of acknowledged writes (3), or both. " +
+				"Only monotonic-reads and read-your-writes can be added with --level."}},
 		},
 		causal:    {Title: "Causal consistency and session guarantees"},
 		other:     {Title: "Other levels for single operations"},

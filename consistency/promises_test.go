@@ -95,6 +95,7 @@ func TestPromisesFollowThePositionsOfEachKey(t *testing.T) {
 	for range effort.Cases(600, 10_000) {
 		c, h := replicas{ops: 20, keys: 4, clients: 2, values: 2, hints: true}.next(t, r)
 		guarantees := joinedGuarantees[r.IntN(len(joinedGuarantees))]
+		c.oracles[0], _ = oracles.Lookup([]string{"applied-index", "applied-index:reads=ordered"}[r.IntN(2)])
 		inLog, inKey := h.findSetbacks(guarantees)
 		name := "max-staleness:1s" + guarantees
 		for _, level := range []consistency.Level{must(name), levelFileFor(t, name)} {

@@ -75,7 +75,8 @@ func beforeOrderStep() []strategy {
 	return []strategy{{
 		Name: "lags", Proves: plan.Both, Guesses: true, ChecksOrderItself: true,
 		Applies: plan.If((*job).hasStalenessBound), Run: (*job).byLags,
-		Doc: "one key under `--max-staleness`: measures how stale each read is, and orders the writes greedily",
+		Doc: "one key under `--max-staleness`: measures how stale each read is, and orders the writes greedily; " +
+			"for `--staleness`, first searches piece by piece for an order with fresh reads",
 	}, {
 		Name: "hints", Proves: plan.Pass, Engines: autoOrHints, Guesses: true, ChecksOrderItself: true,
 		Applies: plan.If((*job).mayFollowHints), Run: (*job).inHintedOrder,

@@ -39,6 +39,8 @@ type positioned struct {
 	ofRead   []leveldef.Classes
 	isWeak   bool // the level has a single order only because of the positions
 	isCausal bool
+	// hasMonotonicReads says that some read has that guarantee.
+	hasMonotonicReads bool
 	// isAhead marks the operations that may have changed nothing, and after which their session reads the same key at a
 	// lower position. That is allowed if both saw the same state.
 	isAhead []bool
@@ -63,6 +65,8 @@ func (f *File) positioned(s *spec.Subject) *positioned {
 	} else {
 		p.ofRead = f.guaranteesOfReads(s.View)
 	}
+	followsReads := func(x int32) bool { return p.isPromised(x, leveldef.ReadRead) }
+	p.hasMonotonicReads = slices.ContainsFunc(s.View.Positions(), followsReads)
 	p.isAhead = make([]bool, s.View.N)
 	if p.isWeak || p.ofRead != nil {
 		p.findAhead(leveldef.WriteRead)
@@ -95,7 +99,7 @@ func (p *positioned) mustSee(a, b int32) bool {
 // ordersRead is orders for a read. The reads after an operation that isAhead are left to admits.
 func (p *positioned) ordersRead(a, read int32) bool {
 	return p.mustSee(a, read) &&
-		(!p.isAhead[a] || p.isWeak && p.promises&leveldef.ReadRead == 0 && !p.hasPosition(read))
+		(!p.isAhead[a] || !p.hasMonotonicReads && !p.hasPosition(read))
 }
 
 // orders reports whether the guarantees put a before b.

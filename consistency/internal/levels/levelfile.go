@@ -39,7 +39,8 @@ func LoadLevel(path string, data []byte) (Level, error) {
 	if err := f.read(root); err != nil {
 		return Level{}, err
 	}
-	l := PerOperation(f.name, f.entitled)
+	entitled := func(v *history.View, x int32) Entitlement { return f.entitlementOf(firstMatch(f.conditionsOn(v), x)) }
+	l := perOperation(f.name, entitled, f.entitlementsIn)
 	l.file = f
 	l.Order = f.ordering(l.Order)
 	l.Text = string(data)
@@ -219,6 +220,7 @@ func (f *levelFile) entitlementOf(class int) Entitlement {
 	return f.classes[class].what
 }
 
-func (f *levelFile) entitled(v *history.View, x int32) Entitlement {
-	return f.entitlementOf(firstMatch(f.conditionsOn(v), x))
+func (f *levelFile) entitlementsIn(v *history.View) func(x int32) Entitlement {
+	conditions := f.conditionsOn(v)
+	return func(x int32) Entitlement { return f.entitlementOf(firstMatch(conditions, x)) }
 }

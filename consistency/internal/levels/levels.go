@@ -343,7 +343,7 @@ func LookupLevel(name string) (Level, error) {
 		return MaxStaleness(rest)
 	}
 	if guarantees, isJoined := strings.CutSuffix(base, "+"+maxStalenessName); isJoined {
-		return MaxStaleness(rest + "+" + guarantees)
+		return Level{}, fmt.Errorf("level %q: write the bound first, as in %s:%s+%s", name, maxStalenessName, rest, guarantees)
 	}
 	if long, ok := aliases[strings.ToLower(base)]; ok {
 		base = long

@@ -31,7 +31,8 @@ func (b staleBy) limits(v *history.View) func(read int32) int {
 		return func(int32) int { return int(b.promises.common.Bound.Versions) }
 	}
 	// The class of an operation is too costly to look up in each step.
-	limits := algo.Map(v.Positions(), func(x int32) int { return int(b.promises.of(v, x).Bound.Versions) })
+	promiseOf := b.promises.in(v)
+	limits := algo.Map(v.Positions(), func(x int32) int { return int(promiseOf(x).Bound.Versions) })
 	return func(read int32) int { return limits[read] }
 }
 

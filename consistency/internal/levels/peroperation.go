@@ -18,13 +18,24 @@ type Entitlement = spec.Entitlement
 
 // PerOperation implements consistency.PerOperation.
 func PerOperation(name string, of func(v *history.View, i int32) Entitlement) Level {
+	return perOperation(name, of, func(v *history.View) func(int32) Entitlement {
+		return func(i int32) Entitlement { return of(v, i) }
+	})
+}
+
+// A classifier prepares to tell the entitlements of many operations of v. A level file remembers its conditions only for
+// the latest View, so keys that are checked in parallel must not ask it about one operation at a time.
+type classifier func(v *history.View) func(i int32) Entitlement
+
+// perOperation takes the same entitlements in both forms.
+func perOperation(name string, of func(v *history.View, i int32) Entitlement, classify classifier) Level {
 	return Level{
 		Name: name, Local: true, Entitled: of,
 		Doc:      "A single order of all operations. Each operation's class says whether real time and session order constrain it.",
 		Source:   "linearizable, sequential, bounded-staleness:t and max-staleness, each for its own operations",
 		WhyLocal: "the remaining real-time order is an interval order; if session order adds to it, the history is not split",
-		Order:    func(v *history.View, r *order.Rules) error { return orderEntitled(v, r, of) },
-	}.withPromises(promises{entitled: of})
+		Order:    func(v *history.View, r *order.Rules) error { return orderEntitled(v, r, classify(v)) },
+	}.withPromises(promises{classify: classify})
 }
 
 // LookupEntitlement implements consistency.LookupEntitlement.
@@ -53,10 +64,10 @@ func LookupEntitlement(name string) (e Entitlement, err error) {
 }
 
 // orderEntitled is the order of a level per operation, apart from that of its promises.
-func orderEntitled(v *history.View, r *order.Rules, of func(v *history.View, i int32) Entitlement) error {
+func orderEntitled(v *history.View, r *order.Rules, of func(i int32) Entitlement) error {
 	list, early := make([]Entitlement, v.N), false
 	for i := range list {
-		list[i] = of(v, int32(i))
+		list[i] = of(int32(i))
 		early = early || list[i].Early > 0
 		switch promise, hasPromise := list[i].Promised(); {
 		case hasPromise && v.Read == nil:

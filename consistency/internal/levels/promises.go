@@ -32,24 +32,30 @@ func GuaranteeOf(s order.Source) string {
 // promises says what a level promises each read. At most one field is set.
 type promises struct {
 	common   *spec.ReadPromise
-	entitled func(v *history.View, i int32) Entitlement
+	classify classifier
 }
 
 // noPromise puts nothing before a read.
 var noPromise = spec.ReadPromise{Bound: history.Lag{Time: -1, Versions: -1}}
 
-// of returns the promise of the operation x, which may be noPromise.
-func (p promises) of(v *history.View, x int32) spec.ReadPromise {
-	switch {
-	case v.Read == nil || !v.Read[x]:
-	case p.common != nil:
-		return *p.common
-	case p.entitled != nil:
-		if promise, hasPromise := p.entitled(v, x).Promised(); hasPromise {
-			return promise
-		}
+// in returns a function that gives the promise of an operation of v, which may be noPromise.
+func (p promises) in(v *history.View) func(x int32) spec.ReadPromise {
+	var entitled func(int32) Entitlement
+	if p.classify != nil && v.Read != nil {
+		entitled = p.classify(v)
 	}
-	return noPromise
+	return func(x int32) spec.ReadPromise {
+		switch {
+		case v.Read == nil || !v.Read[x]:
+		case p.common != nil:
+			return *p.common
+		case entitled != nil:
+			if promise, hasPromise := entitled(x).Promised(); hasPromise {
+				return promise
+			}
+		}
+		return noPromise
+	}
 }
 
 // A promisePart reports whether a promise has one of its four parts.
@@ -62,7 +68,8 @@ func followsWrites(p spec.ReadPromise) bool  { return p.ReadYourWrites }
 
 // readsWith selects the reads whose promises have the part.
 func (p promises) readsWith(v *history.View, has promisePart) order.Filter {
-	return func(x int32) bool { return has(p.of(v, x)) }
+	promiseOf := p.in(v)
+	return func(x int32) bool { return has(promiseOf(x)) }
 }
 
 // include reports whether the common promise has the part, or else that of some read of v.
@@ -70,12 +77,12 @@ func (p promises) include(v *history.View, has promisePart) bool {
 	if p.common != nil {
 		return has(*p.common)
 	}
-	return p.entitled != nil && slices.ContainsFunc(v.Positions(), p.readsWith(v, has))
+	return p.classify != nil && slices.ContainsFunc(v.Positions(), p.readsWith(v, has))
 }
 
 // PromiseOf implements the method of consistency.Level.
 func (l Level) PromiseOf(v *history.View, x int32) (spec.ReadPromise, bool) {
-	promise := l.promises.of(v, x)
+	promise := l.promises.in(v)(x)
 	return promise, promise != noPromise
 }
 
@@ -117,8 +124,9 @@ func (p promises) orderWritesToReads(v *history.View, r *order.Rules) error {
 // overdueWrites is real time from a write to the reads of its key that were called more than their bound after it
 // returned.
 func (p promises) overdueWrites(v *history.View) order.Span {
+	promiseOf := p.in(v)
 	early := func(x int32) (int64, bool) {
-		bound := int64(p.of(v, x).Bound.Time)
+		bound := int64(promiseOf(x).Bound.Time)
 		if bound < 0 {
 			return 0, false
 		}

@@ -71,6 +71,8 @@ func (p *placement) releasePromises(r *order.Rules) {
 			}
 			if read, _ := slices.BinarySearch(v.Ops, readIndex); !followsReads(int32(read)) {
 				toUnplaced.Out[op] = clock.Out[op]
+			} else if !v.Read[op] { // the read saw the same state, and binds the later ones in the place of the write
+				toUnplaced.Out[read] = clock.In[read]
 			}
 			clock.Out[op] = order.OutNever
 		}

@@ -143,14 +143,15 @@ func (d draw) without(dim dimension) draw {
 }
 
 var (
-	typedWay       = is(way, "Check", "consistency.Check", "drop-in")
-	nativeFormat   = is(format, "native", "events", "two files")
-	goModel        = is(modelForm, "Go", "Go without ReadOnly")
-	builtInModel   = is(modelForm, "built in", "several")
-	storeOracle    = is(oracle, "key-version", "postgres", "applied-index", "etcd")
-	weakIsolation  = is(level, "snapshot-isolation", "read-atomic", "read-committed")
-	levelOfViews   = is(level, "causal", "session")
-	levelOfOneKey  = is(level, "regular-sequential", "per-key-sequential", "regular", "timeline", maxStaleness)
+	typedWay      = is(way, "Check", "consistency.Check", "drop-in")
+	nativeFormat  = is(format, "native", "events", "two files")
+	goModel       = is(modelForm, "Go", "Go without ReadOnly")
+	builtInModel  = is(modelForm, "built in", "several")
+	storeOracle   = is(oracle, "key-version", "postgres", "applied-index", "etcd")
+	weakIsolation = is(level, "snapshot-isolation", "read-atomic", "read-committed")
+	levelOfViews  = is(level, "causal", "session")
+	levelOfOneKey = is(level, "regular-sequential", "per-key-sequential", "regular", "timeline", maxStaleness,
+		stickyReplica)
 	oracleOfOneKey = is(oracle, "key-version", "postgres", "sorted-key")
 )
 

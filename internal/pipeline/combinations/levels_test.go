@@ -7,6 +7,7 @@ import "time"
 const (
 	stalenessBound = 5 * ms
 	maxStaleness   = "max-staleness:5ms"
+	stickyReplica  = maxStaleness + "+monotonic-reads+read-your-writes"
 	errorOfAll     = 4 * ms
 )
 
@@ -103,6 +104,9 @@ var levels = []levelDefinition{
 		return p.longAgo
 	}},
 	{name: "bounded-staleness:k=2", orders: linearizable, isWeaker: true},
+	{name: stickyReplica, isWeaker: true, orders: func(p pair) bool { // hints may go back where a key is the same
+		return p.sameKey && (p.session || p.bWrites && p.realTime || p.aWrites && p.longAgo)
+	}},
 	{name: "causal", orders: sequential, isWeaker: true},
 	{name: "session", orders: sequential, isWeaker: true},
 	{name: "snapshot-isolation", orders: serializable, isWeaker: true},

@@ -61,7 +61,7 @@ var stalenessCompared = strings.ReplaceAll(`
 | a bound of 200 ms | '--max-staleness 200ms' | 'bounded-staleness:t=200ms' (delta-atomicity) |
 | a bound of 3 missed writes | '--max-staleness 3' | 'bounded-staleness:k=4' (k-atomicity: any of the last 4 versions) |
 | which writes count as missed | only acknowledged writes | with 'k', also those that took effect but have not returned |
-| a read is compared with | writes, and with '+monotonic-reads' its client's reads | writes and other reads |
+| a read is compared with | writes, and with '+monotonic-reads' the reads of its client | writes and other reads |
 | hints | used, with an inferred oracle if you name none | used only if you name an oracle |
 
 At 'bounded-staleness' with 't' alone, once a read has returned a version, reads that start more than 't' later must
