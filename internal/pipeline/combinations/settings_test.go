@@ -85,6 +85,7 @@ var settings = []setting{
 	{engineOption: "ExhaustiveFor", whyNoFlag: "the pipeline sets it for --allow"},
 	{engineOption: "Stricter", whyNoFlag: "the pipeline sets it when it tries another design"},
 	{engineOption: "VariantAt", whyNoFlag: "package pipeline sets it for --level all"},
+	{engineOption: "Bound", whyNoFlag: "package pipeline sets it for --level all"},
 
 	{option: "NoAdvice", engineOption: "NoAdvice", whyNoFlag: onlyOutput},
 	{option: "Progress", engineOption: "Progress", whyNoFlag: onlyOutput},
