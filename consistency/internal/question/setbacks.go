@@ -5,11 +5,9 @@ package question
 // Such an oracle may put a read at position 5 before one at position 9. If a client makes them in the other order, that is
 // a cycle, even if the key did not change in between. So once a client has gone back, the hints put a read only before the
 // writes of its key. Such a write between the two positions still makes the cycle. positions_sessions.go is for exact
-// positions.
+// positions. An order that is no clock has no positions, and is taken as it is stated.
 
 import (
-	"slices"
-
 	"pinyon/consistency/internal/levels"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -23,22 +21,18 @@ func allowingSetbacks(l levels.Level, original *history.View, o *order.Oracle) *
 		use := oracleUse{Oracle: o, view: original}
 		hasSetback := false
 		for i, source := range r.Hard {
-			if source.Positions != nil || !use.goesBack(l, source) {
+			clock, isClock := source.Relation.(*order.Clock)
+			if !isClock || source.Positions != nil || !use.goesBack(l, source) {
 				continue
 			}
 			hasSetback = true
-			r.Hard[i].Relation = withoutEdgesFromReads(v, source.Relation)
-			source.Relation = edgesToWrites(v, source.Relation)
+			r.Hard[i].Relation = withoutEdgesFromReads(v, clock)
+			source.Relation = edgesToWrites(v, clock)
 			r.Hard = append(r.Hard, source)
 		}
-		if !hasSetback {
-			return err
-		}
-		r.Logs = nil // a log orders its reads too
-		mayLieBetween := func(x int32) bool { return !v.Read[x] && (v.Info[x] || !use.hasHint(x)) }
-		comparesKeys := o.AllKeys && len(v.KeyName) > 1 && !l.IsMaxStaleness // that level is checked key by key
-		if comparesKeys || slices.ContainsFunc(v.Positions(), mayLieBetween) {
-			r.Omit("a client went back by its hints, so these put a read only before the hinted writes of its key; " +
+		if hasSetback {
+			r.Logs = nil // a log orders its reads too
+			r.Omit("a client went back by its hints, so these put a read only before the writes of its key; " +
 				"if a read sees exactly the writes up to its position, state reads: exact")
 		}
 		return err
@@ -66,13 +60,8 @@ func (u oracleUse) goesBack(l levels.Level, source order.Source) bool {
 	return false
 }
 
-// edgesToWrites returns the edges of a relation that lead to a write of the same key.
-func edgesToWrites(v *history.View, relation order.Relation) order.Relation {
-	clock, isClock := relation.(*order.Clock)
-	if !isClock {
-		before := func(a, b int32) bool { return !v.Read[b] && v.Key[a] == v.Key[b] && relation.Precedes(a, b) }
-		return &order.Pair{Before: before, Reason: relation.Why}
-	}
+// edgesToWrites returns the edges of a clock that lead to a write of the same key.
+func edgesToWrites(v *history.View, clock *order.Clock) order.Relation {
 	oneKey := order.Oracle{Order: func(_ *history.View, r *order.Rules) error {
 		r.AddHard("", withoutEdgesToReads(v, clock))
 		return nil
