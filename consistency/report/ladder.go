@@ -86,7 +86,11 @@ func ladderSummary(l *consistency.Ladder) (lines []string) {
 	}
 	lines = append(lines, "strongest levels that hold: "+strongest+undecided(l))
 	if words := sessionGuarantees(l); words != "" {
-		lines = append(lines, "session guarantees: "+words)
+		label := "session guarantees: "
+		if slices.ContainsFunc(l.Rungs, func(r consistency.Rung) bool { return strings.HasPrefix(r.Level, "max-staleness:") }) {
+			label = "session guarantees without a bound: "
+		}
+		lines = append(lines, label+words)
 	}
 	const bounded = "bounded-staleness:"
 	with := claim{oracles: l.Oracles}.qualifiers()

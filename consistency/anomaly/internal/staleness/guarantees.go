@@ -55,9 +55,11 @@ func sayWhetherBoundHolds(s *story.Story, ofKey []int32) {
 	e := s.Explorer
 	switch e.CheckAt(withoutGuarantees(e.Case.Level), cores.Core{Ops: ofKey}).Kind {
 	case spec.Consistent:
-		s.Advice = append(s.Advice, "The bound on staleness itself holds for this key.")
+		s.Advice = append(s.Advice,
+			"This key keeps the bound on staleness, and fails only because of the session guarantees.")
 	case spec.Violation:
-		s.Advice = append(s.Advice, "This key also fails with the bound alone, so check it without the session guarantees too.")
+		s.Advice = append(s.Advice,
+			"This key also fails with the bound alone, so check it without the session guarantees too.")
 	}
 }
 
@@ -154,7 +156,7 @@ func tellSetback(o *lateOrder, read int32, violation []int32) *story.Story {
 	}
 	write := missed[len(missed)-1]
 	drawn := opset.Union([]int32{write, earlier, read})
-	e.Core = e.Closure(drawn)
+	e.Core = e.Cut(e.Closure(drawn))
 	isSelfContained := e.CheckAt(e.Case.Level, e.Core).Kind == spec.Violation
 	if !isSelfContained {
 		e.Core = cores.Core{Ops: violation, Seeds: drawn}
