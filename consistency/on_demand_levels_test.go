@@ -96,6 +96,25 @@ func levelsOfSeveralKinds() (names []string) {
 		"prefix-staleness:t=8ns", "cosmos-docs:k=1,t=8ns", "cosmos-tla2018:k=1", "cosmos-tla2022:k=2")
 }
 
+// withWritesOfAllKeysInRealTime extends real time towards the writes of one key to those of all keys, as keys on demand
+// do. That makes a difference only if hints compare keys, and contradict real time there.
+func withWritesOfAllKeysInRealTime(level consistency.Level) consistency.Level {
+	byKey := level.Order
+	level.Local = false
+	level.Order = func(v *history.View, r *order.Rules) error {
+		err := byKey(v, r)
+		for _, source := range r.Hard {
+			if clock := source.Relation.(*order.Clock); source.Name == order.RealTimeName && source.PerKey {
+				from := func(x int32) bool { return clock.Out[x] != order.OutNever }
+				to := func(x int32) bool { return !v.Read[x] && clock.In[x] != order.InNever }
+				r.Hard = append(r.Hard, order.RealTime(v, order.Span{From: from, To: to})...)
+			}
+		}
+		return err
+	}
+	return level
+}
+
 // If each call touches one key, the verdict is that of separate keys, at every level that is not refused.
 func TestKeysOnDemandMeanSeparateKeys(t *testing.T) {
 	effort.Slow(t)
@@ -118,6 +137,13 @@ func TestKeysOnDemandMeanSeparateKeys(t *testing.T) {
 			got, err := consistency.CheckSubject(t.Context(), service, must(name), options)
 			if errors.Is(err, views.ErrModel) || errors.Is(err, consistency.ErrNoConvergence) {
 				continue
+			}
+			// The session guarantees cannot apply exact positions to keys on demand, and their pass says so.
+			if err == nil && !must(name).HasSingleOrder() && got.LeavesUnchecked(spec.ClausePositions) {
+				continue
+			}
+			if err == nil && store.hints && store.lies && got.Kind == spec.Violation && want.Kind != spec.Violation {
+				want = separate.verdictAt(withWritesOfAllKeysInRealTime(must(name)))
 			}
 			if err != nil || got.Kind == spec.Unknown || (got.Kind == spec.Violation) != (want.Kind == spec.Violation) {
 				t.Fatalf("%s: %v, %+v, but separate keys give %v\n%s", name, err, got, want.Kind, separate.text())
@@ -229,7 +255,7 @@ func (c conflictCase) fault() (fault string, verdict spec.Kind) {
 	}
 	// The search may miss an order if hints or sessions lead from one key to another.
 	byJIT := c.checkByJIT(s).Kind
-	mayGiveUp := c.HasHints || c.level == "regular-sequential"
+	mayGiveUp := c.HasHints || c.level == "regular-sequential" || strings.HasSuffix(c.level, "+read-your-writes")
 	if byJIT != v.Kind && !(byJIT == spec.Unknown && mayGiveUp) {
 		return fmt.Sprintf("the JIT search alone says %v, and not %v", byJIT, v.Kind), v.Kind
 	}
