@@ -116,7 +116,11 @@ func (m *lagMeasurement) violationOfFewReads(s *boundSearch, n int64, reads []in
 // holds. If that stays undecided, it has not tried the small bounds, which are easier to refute.
 func (m *lagMeasurement) raiseLowerBound(s *boundSearch) error {
 	o := strategy.ExpectingViolation(m.o.Options)
-	for n := s.AtLeast; m.usesShortcuts && n < s.Holds-1 && !m.budget.Stopped(); n = max(s.first, growth*s.AtLeast) {
+	limit := s.Holds - 1
+	if s.Holds < 0 && !s.None { // no bound is known to hold
+		limit = s.most
+	}
+	for n := s.AtLeast; m.usesShortcuts && n < limit && !m.budget.Stopped(); n = max(s.first, growth*s.AtLeast) {
 		verdict, err := m.check(m.question.Subject, s.unit.bound(n), o)
 		if err != nil || verdict.Kind != spec.Violation {
 			return err

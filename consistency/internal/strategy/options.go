@@ -40,7 +40,8 @@ type Options struct {
 	// built-in level. Climb and CountAnomalies do not repeat that check.
 	Known *spec.Verdict
 	// Stricter, where set, is a verdict of CheckSubject for the same history and level, under oracles that allow no
-	// more than these do. If keys are decided apart, those that passed there are not searched again.
+	// more than these do. If keys are decided apart, those that passed there are not searched again. Their orders are
+	// tested first, so any other verdict on this history only wastes that test.
 	Stricter *spec.Verdict
 
 	// VariantAt is only for Climb, and may be nil. It returns the history under a variant of the model that suits a
