@@ -499,10 +499,13 @@ func TestValidityFunctionUsesHints(t *testing.T) {
 			t.Errorf("k=%d: got %v, %v; want %q", k, result, err, want)
 		}
 	}
-	// Neither of these says whether the read may have seen the first write.
+	// None of these says whether the read may have seen the first write.
 	type read = pinyon.Operation[any, int, struct{}]
 	for _, validity := range []spec.Validity{
 		pinyon.NewValidity("newest", 3, func(states []int, r read) bool { return r.Output == states[len(states)-1] }),
+		pinyon.NewValidity("last two", 3, func(states []int, r read) bool {
+			return slices.Contains(states[max(0, len(states)-2):], r.Output)
+		}),
 		pinyon.NewValidity("at most", 2, func(states []int, r read) bool { return r.Output <= slices.Max(states) }),
 	} {
 		options := pinyon.Options{Oracles: []string{"applied-index"}}

@@ -47,6 +47,7 @@ func TestValidityUsesHintsAsBoundedStalenessDoes(t *testing.T) {
 	r := rand.New(rand.NewPCG(*fuzzSeed, 43))
 	cases := effort.Cases(400, 10_000)
 	passes := 0
+	leftOpen := 0
 	foundOnlyByHints := 0
 	for range cases {
 		store := replicas{
@@ -58,12 +59,18 @@ func TestValidityUsesHintsAsBoundedStalenessDoes(t *testing.T) {
 		level := recentOrFreeLevel("linearizable", k, "no node")
 		got := c.verdictAt(level)
 		want := c.verdictAt(must(fmt.Sprint("bounded-staleness:k=", k)))
-		if got.Kind != want.Kind || len(got.Warnings) != len(want.Warnings) {
+		// A read that the validity accepts in every state that was tried may be free to return anything.
+		if want.Kind == spec.Violation && slices.ContainsFunc(got.Warnings, remark.ReadHintsUnchecked.Is) {
+			leftOpen++
+		} else if got.Kind != want.Kind || len(got.Warnings) != len(want.Warnings) {
 			t.Fatalf("k=%d: got %v with %v, want %v with %v\n%s", k, got.Kind, got.Warnings, want.Kind, want.Warnings, c.text())
 		}
 		passes += toInt(got.Kind == spec.Consistent)
 		c.oracles = nil
 		foundOnlyByHints += toInt(got.Kind == spec.Violation && c.verdictAt(level).Kind == spec.Consistent)
+	}
+	if leftOpen > cases/1000 {
+		t.Errorf("%d violations only got a reservation", leftOpen)
 	}
 	if min(passes, foundOnlyByHints) < cases/20 {
 		t.Errorf("only %d passes, and %d violations that need hints", passes, foundOnlyByHints)

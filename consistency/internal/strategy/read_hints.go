@@ -53,13 +53,18 @@ func (c *checker) byBoundedStaleness(first *spec.Verdict) (*spec.Verdict, error)
 	if err != nil || v.Kind == spec.Consistent && probe.acceptsLess {
 		return nil, err
 	}
-	for i := range v.Parts {
-		if part := &v.Parts[i]; part.Kind == spec.Violation {
-			if !probe.hasRefusedReadsOf(part, c.view) {
-				return nil, nil
-			}
-			part.Level = level.Name
+	for i, part := range v.Parts {
+		switch {
+		case part.Kind != spec.Violation:
+		case probe.hasRefusedReadsOf(&part, c.view):
+			v.Parts[i].Level = level.Name
+		default:
+			const reason = "its hints show a stale read, which the validity may allow"
+			v.Parts[i] = spec.Part{Key: part.Key, Ops: part.Ops, Kind: spec.Unknown, Reason: reason}
 		}
+	}
+	if v.Kind == spec.Violation && question.WorstVerdict(v.Parts) != spec.Violation {
+		return nil, nil
 	}
 	return v, nil
 }

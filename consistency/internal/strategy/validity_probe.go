@@ -26,20 +26,30 @@ type statePair struct{ custom, plain int32 }
 // machinePair has the model under both validities.
 type machinePair struct{ custom, plain spec.Machine }
 
-// after returns the states after a write has been repeated some times. ok is false unless both machines accept that.
-func (m machinePair) after(s statePair, write int32, times int) (next statePair, ok bool) {
+// after returns the states after a write. ok is false unless both machines accept it.
+func (m machinePair) after(s statePair, write int32) (next statePair, ok bool) {
 	spec.Speculate(func() {
-		for range times {
-			var isLegal, isPlainlyLegal bool
-			s.custom, isLegal = m.custom.Step(s.custom, write)
-			s.plain, isPlainlyLegal = m.plain.Step(s.plain, write)
-			if !isLegal || !isPlainlyLegal {
-				return
-			}
-		}
-		ok = true
+		custom, isLegal := m.custom.Step(s.custom, write)
+		plain, isPlainlyLegal := m.plain.Step(s.plain, write)
+		next = statePair{custom, plain}
+		ok = isLegal && isPlainlyLegal
 	})
-	return s, ok
+	return next, ok
+}
+
+// appendRepeats appends the new states that follow s if a write is repeated up to so many times. If there are few values,
+// each window of versions in the history may have them all. Repeats push the other values out one by one.
+func (m machinePair) appendRepeats(states []statePair, s statePair, write int32, times int) []statePair {
+	const maxStates = 32
+	for ; times > 0 && len(states) < maxStates; times-- {
+		next, ok := m.after(s, write)
+		if !ok || slices.Contains(states, next) {
+			break
+		}
+		states = append(states, next)
+		s = next
+	}
+	return states
 }
 
 // probeValidity takes the parts of a pass.
@@ -67,10 +77,8 @@ func (c *checker) probeAlong(witness []int32, p *validityProbe) {
 	plain, _ := spec.KStale(k).Over(c.question.PlainMachines(ctx, v)(), v) // it fails only if reads are unknown
 	m := machinePair{custom, spec.Deterministic(plain)}
 	timelines := map[int32][]statePair{} // by key: the states at the start, and after each write
-	// If there are few values, each window of k versions may have them all. So a write also fills a window by itself.
-	const maxFilled = 8
-	filled := map[int32][]statePair{}
-	placeOf := make([]int, v.N) // by read: an index into the timeline of its key
+	repeats := map[int32][]statePair{}   // by key
+	placeOf := make([]int, v.N)          // by read: an index into the timeline of its key
 	for _, op := range witness {
 		c.budget.Check()
 		at, _ := slices.BinarySearch(ops, op)
@@ -82,22 +90,18 @@ func (c *checker) probeAlong(witness []int32, p *validityProbe) {
 		if v.Read[at] {
 			continue
 		}
-		next, ok := m.after(timelines[key][placeOf[at]], int32(at), 1)
+		next, ok := m.after(timelines[key][placeOf[at]], int32(at))
 		if !ok {
 			p.mayAcceptMore = true
 			return
 		}
 		timelines[key] = append(timelines[key], next)
-		if len(filled[key]) < maxFilled {
-			if same, ok := m.after(next, int32(at), k-1); ok && !slices.Contains(filled[key], same) {
-				filled[key] = append(filled[key], same)
-			}
-		}
+		repeats[key] = m.appendRepeats(repeats[key], next, int32(at), k-1)
 	}
 	for x, key := range v.Key {
 		c.budget.Check()
 		if v.Read[x] {
-			p.wasRefused[ops[x]] = p.try(m, int32(x), append(statesAround(timelines[key], placeOf[x]), filled[key]...))
+			p.wasRefused[ops[x]] = p.try(m, int32(x), append(statesAround(timelines[key], placeOf[x]), repeats[key]...))
 		}
 	}
 }

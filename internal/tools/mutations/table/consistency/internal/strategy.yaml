@@ -110,8 +110,8 @@
 
 - rule: Under a custom validity that never refuses a read, its hints prove no violation.
   file: read_hints.go
-  old: '!probe.hasRefusedReadsOf(part, c.view)'
-  new: 'false'
+  old: 'probe.hasRefusedReadsOf(&part, c.view)'
+  new: 'true'
   test: TestHintsOfReadsThatAValidityMayAllow
   package: consistency
 
