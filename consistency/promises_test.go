@@ -95,7 +95,6 @@ func TestPromisesFollowThePositionsOfEachKey(t *testing.T) {
 	for range effort.Cases(600, 10_000) {
 		c, h := replicas{ops: 20, keys: 4, clients: 2, values: 2, hints: true}.next(t, r)
 		guarantees := joinedGuarantees[r.IntN(len(joinedGuarantees))]
-		c.oracles[0], _ = oracles.Lookup([]string{"applied-index", "applied-index:reads=ordered"}[r.IntN(2)])
 		inLog, inKey := h.findSetbacks(guarantees)
 		name := "max-staleness:1s" + guarantees
 		for _, level := range []consistency.Level{must(name), levelFileFor(t, name)} {
@@ -138,6 +137,18 @@ func TestAnIdleWriteBindsAReadWithoutAPosition(t *testing.T) {
 			if err != nil || v.Kind != want {
 				t.Errorf("%s, read of %d: got %+v, %v", guarantees, value, v, err)
 			}
+		}
+	}
+}
+
+func TestASetbackWithoutExactPositionsIsQualified(t *testing.T) {
+	s := registerFromShorthand(t, "0 write 1 index~1; 1 read =1 applied~9; 1 read =1 applied~5")
+	for reads, want := range map[string]spec.Kind{"exact": spec.Consistent, "ordered": spec.Violation} {
+		oracle, _ := oracles.Lookup("applied-index:reads=" + reads)
+		options := consistency.Options{Oracles: []order.Oracle{oracle}}
+		v, err := consistency.CheckSubject(t.Context(), s, must("max-staleness:1s+monotonic-reads"), options)
+		if err != nil || v.Kind != want || len(v.Warnings) != toInt(want == spec.Violation) {
+			t.Errorf("reads=%s: got %+v, %v", reads, v, err)
 		}
 	}
 }

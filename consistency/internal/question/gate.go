@@ -277,6 +277,7 @@ func (g *gate) conclude(v *spec.Verdict) {
 		v.Warnings = append(v.Warnings, r.warning())
 	}
 	g.warnIfRestsOnLimit(v)
+	g.warnOfInexactSetback(v)
 	g.reportUnusedClasses(v)
 }
 

@@ -80,13 +80,10 @@ func withoutEdgesToReads(v *history.View, c *order.Clock) *order.Clock {
 }
 
 // adapt returns the oracle as it applies to v at l. It lacks the hints of the reads that may return anything, and what
-// old_states.go and setbacks.go leave out.
+// old_states.go leaves out.
 func adapt(l levels.Level, v *history.View, o *order.Oracle) *order.Oracle {
 	if leavesOutReadHints(l, v, *o) {
 		return withoutOrderAfterReads(o)
-	}
-	if v.Read != nil && l.PromisesSessions(v) {
-		return allowingSetbacks(l, v, o)
 	}
 	if l.FreeReads == nil {
 		return o

@@ -9,6 +9,8 @@ import (
 	"pinyon/consistency/internal/levels"
 	"pinyon/engine/order"
 	"pinyon/engine/solver/views"
+	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // sessionRule is some session guarantees, with the operations that they are about.
@@ -71,7 +73,8 @@ func (p *placement) releasePromises(r *order.Rules) {
 			}
 			if read, _ := slices.BinarySearch(v.Ops, readIndex); !followsReads(int32(read)) {
 				toUnplaced.Out[op] = clock.Out[op]
-			} else if !v.Read[op] { // the read saw the same state, and binds the later ones in the place of the write
+			} else if _, isReadAhead := p.ahead[readIndex]; !v.Read[op] && !isReadAhead {
+				// The read saw the same state, and binds the later ones in the place of the write.
 				toUnplaced.Out[read] = clock.In[read]
 			}
 			clock.Out[op] = order.OutNever
@@ -79,6 +82,32 @@ func (p *placement) releasePromises(r *order.Rules) {
 		if len(p.unplaced) > 0 && slices.Min(toUnplaced.Out) != order.OutNever {
 			source.Relation = &toUnplaced
 			r.Hard = append(r.Hard, source)
+		}
+	}
+}
+
+// warnOfInexactSetback qualifies a violation in which a client went back by hints that are no exact positions. Such
+// hints order two reads even if their key did not change in between, which the promise alone would allow.
+func (q *Question) warnOfInexactSetback(v *spec.Verdict) {
+	for _, part := range v.Parts {
+		if part.Kind != spec.Violation || part.Proof == nil {
+			continue
+		}
+		isInCycle := func(s order.Source) bool {
+			return slices.ContainsFunc(part.Proof.Cycle, func(e spec.Edge) bool {
+				return e.Source == s.Name && s.Precedes(e.From, e.To)
+			})
+		}
+		isGuarantee := func(s order.Source) bool { return levels.GuaranteeOf(s) != "" && isInCycle(s) }
+		isInexact := func(s order.Source) bool { return s.Hint && s.Positions == nil && isInCycle(s) }
+		isChange := func(e spec.Edge) bool { return !q.View.Read[e.From] && !q.Rules.MayBeIdle(e.From) }
+		if slices.ContainsFunc(q.Rules.Hard, isGuarantee) && slices.ContainsFunc(q.Rules.Hard, isInexact) &&
+			!slices.ContainsFunc(part.Proof.Cycle, isChange) {
+			const brief = "the key may not have changed where the client went back"
+			v.Warnings = append(v.Warnings, remark.RestsOnAssumption.Warning(brief, "the oracle orders all reads by their "+
+				"hints, but "+brief+". If a read sees exactly the writes up to its position, state reads: exact, "+
+				"which lets a client go back where its key is the same"))
+			return
 		}
 	}
 }

@@ -331,10 +331,3 @@
   new: '_ = x'
   test: TestValidityUsesHintsAsBoundedStalenessDoes
   package: consistency
-
-- rule: A promise lets a client go back in the log without exact positions too.
-  file: setbacks.go
-  old: '!use.goesBack(l, source)'
-  new: 'true'
-  test: TestPromisesFollowThePositionsOfEachKey
-  package: consistency
