@@ -138,8 +138,10 @@ func TestKeysOnDemandMeanSeparateKeys(t *testing.T) {
 			if errors.Is(err, views.ErrModel) || errors.Is(err, consistency.ErrNoConvergence) {
 				continue
 			}
-			// The session guarantees cannot apply exact positions to keys on demand, and their pass says so.
-			if err == nil && !must(name).HasSingleOrder() && got.LeavesUnchecked(spec.ClausePositions) {
+			// With keys on demand, the session guarantees do not test whether the log has room for a pending write, and
+			// their pass says so.
+			mayNeedGaps := store.lies && store.timeouts && !must(name).HasSingleOrder()
+			if err == nil && mayNeedGaps && got.LeavesUnchecked(spec.ClauseGaps) {
 				continue
 			}
 			if err == nil && store.hints && store.lies && got.Kind == spec.Violation && want.Kind != spec.Violation {
@@ -253,7 +255,8 @@ func (c conflictCase) fault() (fault string, verdict spec.Kind) {
 	if v.Kind == spec.Unknown || holds == (v.Kind == spec.Violation) {
 		return fmt.Sprintf("the verdict is %v by %s", v.Kind, v.Parts[0].Engine), v.Kind
 	}
-	// The search may miss an order if hints or sessions lead from one key to another.
+	// The search may miss an order if hints or sessions lead from one key to another. Under read-your-writes it may too,
+	// since it knows only the keys that a read has read wherever it has fit.
 	byJIT := c.checkByJIT(s).Kind
 	mayGiveUp := c.HasHints || c.level == "regular-sequential" || strings.HasSuffix(c.level, "+read-your-writes")
 	if byJIT != v.Kind && !(byJIT == spec.Unknown && mayGiveUp) {
