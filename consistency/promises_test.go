@@ -102,6 +102,11 @@ func TestPromisesFollowThePositionsOfEachKey(t *testing.T) {
 				t.Fatalf("%s as %s: got %v\n%s", name, level.Name, got, c.text())
 			}
 		}
+		// Without exact positions any setback fails, and a warning says if the key may have been the same.
+		c.oracles[0], _ = oracles.Lookup("applied-index:reads=ordered")
+		if v := c.verdictAt(must(name)); (v.Kind == spec.Violation) != inLog || inLog && !inKey && len(v.Warnings) == 0 {
+			t.Fatalf("%s without exact positions: got %v with %v\n%s", name, v.Kind, v.Warnings, c.text())
+		}
 		counts[fmt.Sprint(inLog, inKey)]++
 	}
 	if counts["true false"] < 10 || counts["true true"] < 10 {
@@ -141,14 +146,12 @@ func TestAnIdleWriteBindsAReadWithoutAPosition(t *testing.T) {
 	}
 }
 
-func TestASetbackWithoutExactPositionsIsQualified(t *testing.T) {
-	s := registerFromShorthand(t, "0 write 1 index~1; 1 read =1 applied~9; 1 read =1 applied~5")
-	for reads, want := range map[string]spec.Kind{"exact": spec.Consistent, "ordered": spec.Violation} {
-		oracle, _ := oracles.Lookup("applied-index:reads=" + reads)
-		options := consistency.Options{Oracles: []order.Oracle{oracle}}
-		v, err := consistency.CheckSubject(t.Context(), s, must("max-staleness:1s+monotonic-reads"), options)
-		if err != nil || v.Kind != want || len(v.Warnings) != toInt(want == spec.Violation) {
-			t.Errorf("reads=%s: got %+v, %v", reads, v, err)
-		}
+func TestASetbackOverAWriteGetsNoWarning(t *testing.T) {
+	s := registerFromShorthand(t, "0 write 1 index~1; 0 write 2 index~7; 1 read =2 applied~9; 1 read =1 applied~5")
+	oracle, _ := oracles.Lookup("applied-index:reads=ordered")
+	options := consistency.Options{Oracles: []order.Oracle{oracle}}
+	v, err := consistency.CheckSubject(t.Context(), s, must("max-staleness:1s+monotonic-reads"), options)
+	if err != nil || v.Kind != spec.Violation || len(v.Warnings) > 0 {
+		t.Errorf("got %+v, %v", v, err)
 	}
 }

@@ -89,25 +89,35 @@ func (p *placement) releasePromises(r *order.Rules) {
 // warnOfInexactSetback qualifies a violation in which a client went back by hints that are no exact positions. Such
 // hints order two reads even if their key did not change in between, which the promise alone would allow.
 func (q *Question) warnOfInexactSetback(v *spec.Verdict) {
-	for _, part := range v.Parts {
-		if part.Kind != spec.Violation || part.Proof == nil {
-			continue
-		}
-		isInCycle := func(s order.Source) bool {
-			return slices.ContainsFunc(part.Proof.Cycle, func(e spec.Edge) bool {
-				return e.Source == s.Name && s.Precedes(e.From, e.To)
-			})
-		}
-		isGuarantee := func(s order.Source) bool { return levels.GuaranteeOf(s) != "" && isInCycle(s) }
-		isInexact := func(s order.Source) bool { return s.Hint && s.Positions == nil && isInCycle(s) }
-		isChange := func(e spec.Edge) bool { return !q.View.Read[e.From] && !q.Rules.MayBeIdle(e.From) }
-		if slices.ContainsFunc(q.Rules.Hard, isGuarantee) && slices.ContainsFunc(q.Rules.Hard, isInexact) &&
-			!slices.ContainsFunc(part.Proof.Cycle, isChange) {
-			const brief = "the key may not have changed where the client went back"
-			v.Warnings = append(v.Warnings, remark.RestsOnAssumption.Warning(brief, "the oracle orders all reads by their "+
-				"hints, but "+brief+". If a read sees exactly the writes up to its position, state reads: exact, "+
-				"which lets a client go back where its key is the same"))
-			return
-		}
+	mayBeHarmless := func(p spec.Part) bool { return p.Proof != nil && q.isSetbackWithoutChange(p.Proof.Cycle) }
+	if v.Kind != spec.Violation || q.placed != nil || !slices.ContainsFunc(v.Parts, mayBeHarmless) {
+		return
 	}
+	const brief = "the key may not have changed where the client went back"
+	v.Warnings = append(v.Warnings, remark.SetbackInexact.Warning(brief, "the oracle puts a read before an earlier call "+
+		"of its client, but "+brief+". If a read sees exactly the writes up to its position, use an oracle with "+
+		"reads: exact, which lets a client go back where its key is the same"))
+}
+
+// isSetbackWithoutChange reports whether a cycle has an edge of a promised guarantee, and neither has nor spans a write
+// that certainly changed the key of that edge.
+func (q *Question) isSetbackWithoutChange(cycle []spec.Edge) bool {
+	v := q.View
+	at := slices.IndexFunc(cycle, func(e spec.Edge) bool {
+		return slices.ContainsFunc(q.Rules.Hard, func(s order.Source) bool {
+			return levels.GuaranteeOf(s) != "" && s.Precedes(e.From, e.To)
+		})
+	})
+	if at < 0 {
+		return false
+	}
+	isHinted := func(a, b int32) bool {
+		return a != b && slices.ContainsFunc(q.Rules.Hard, func(s order.Source) bool { return s.Hint && s.Precedes(a, b) })
+	}
+	return !slices.ContainsFunc(v.Positions(), func(w int32) bool {
+		isChange := v.Key[w] == v.Key[cycle[at].To] && !v.Read[w] && !v.Info[w] && !q.Rules.MayBeIdle(w)
+		return isChange && slices.ContainsFunc(cycle, func(e spec.Edge) bool {
+			return e.From == w || isHinted(e.From, w) && isHinted(w, e.To)
+		})
+	})
 }

@@ -78,7 +78,8 @@ func (c *checker) checkAgainAt(level levels.Level, first *spec.Verdict) (*spec.V
 	}
 	again := *c
 	again.ask(q)
-	again.opts.Stricter = nil // its orders are for the first check
+	again.opts.Stricter = nil   // its orders are for the first check
+	again.opts.FailFast = false // the first violation may not count
 	_, v, err := again.patientVerdict()
 	if err != nil {
 		return nil, err
