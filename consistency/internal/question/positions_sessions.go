@@ -89,8 +89,12 @@ func (p *placement) releasePromises(r *order.Rules) {
 // warnOfInexactSetback qualifies a violation in which a client went back by hints that are no exact positions. Such
 // hints order two reads even if their key did not change in between, which the promise alone would allow.
 func (q *Question) warnOfInexactSetback(v *spec.Verdict) {
-	mayBeHarmless := func(p spec.Part) bool { return p.Proof != nil && q.isSetbackWithoutChange(p.Proof.Cycle) }
-	if v.Kind != spec.Violation || q.placed != nil || !slices.ContainsFunc(v.Parts, mayBeHarmless) {
+	if v.Kind != spec.Violation || len(q.Oracles) == 0 || q.placed != nil || !q.Level.PromisesSessions(q.View) {
+		return
+	}
+	byKey := q.View.Keys()
+	mayBeHarmless := func(p spec.Part) bool { return p.Proof != nil && q.isSetbackWithoutChange(p.Proof.Cycle, byKey) }
+	if !slices.ContainsFunc(v.Parts, mayBeHarmless) {
 		return
 	}
 	const brief = "the key may not have changed where the client went back"
@@ -100,8 +104,8 @@ func (q *Question) warnOfInexactSetback(v *spec.Verdict) {
 }
 
 // isSetbackWithoutChange reports whether a cycle has an edge of a promised guarantee, and neither has nor spans a write
-// that certainly changed the key of that edge.
-func (q *Question) isSetbackWithoutChange(cycle []spec.Edge) bool {
+// that certainly changed the key of that edge. byKey has the operations of each key.
+func (q *Question) isSetbackWithoutChange(cycle []spec.Edge, byKey [][]int32) bool {
 	v := q.View
 	at := slices.IndexFunc(cycle, func(e spec.Edge) bool {
 		return slices.ContainsFunc(q.Rules.Hard, func(s order.Source) bool {
@@ -114,8 +118,8 @@ func (q *Question) isSetbackWithoutChange(cycle []spec.Edge) bool {
 	isHinted := func(a, b int32) bool {
 		return a != b && slices.ContainsFunc(q.Rules.Hard, func(s order.Source) bool { return s.Hint && s.Precedes(a, b) })
 	}
-	return !slices.ContainsFunc(v.Positions(), func(w int32) bool {
-		isChange := v.Key[w] == v.Key[cycle[at].To] && !v.Read[w] && !v.Info[w] && !q.Rules.MayBeIdle(w)
+	return !slices.ContainsFunc(byKey[v.Key[cycle[at].To]], func(w int32) bool {
+		isChange := !v.Read[w] && !v.Info[w] && !q.Rules.MayBeIdle(w)
 		return isChange && slices.ContainsFunc(cycle, func(e spec.Edge) bool {
 			return e.From == w || isHinted(e.From, w) && isHinted(w, e.To)
 		})

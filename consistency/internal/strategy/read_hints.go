@@ -64,6 +64,11 @@ func (c *checker) byBoundedStaleness(first *spec.Verdict) (*spec.Verdict, error)
 		}
 	}
 	if v.Kind == spec.Violation && question.WorstVerdict(v.Parts) != spec.Violation {
+		if c.opts.FailFast { // the check has stopped at a violation that does not count
+			allKeys := *c
+			allKeys.opts.FailFast = false
+			return allKeys.byBoundedStaleness(first)
+		}
 		return nil, nil
 	}
 	return v, nil
@@ -78,8 +83,7 @@ func (c *checker) checkAgainAt(level levels.Level, first *spec.Verdict) (*spec.V
 	}
 	again := *c
 	again.ask(q)
-	again.opts.Stricter = nil   // its orders are for the first check
-	again.opts.FailFast = false // the first violation may not count
+	again.opts.Stricter = nil // its orders are for the first check
 	_, v, err := again.patientVerdict()
 	if err != nil {
 		return nil, err
