@@ -154,6 +154,13 @@ func (l Level) StalenessBound() (bound *history.Lag, exact bool) {
 	return l.builtIn.Bound, l.builtIn.IsMaxStaleness
 }
 
+// WithoutGuarantees returns a level that does not check these session guarantees of a promise, such as
+// "monotonic-reads", for some reads. isFreed takes an index into the history. The result keeps the name and the
+// definition of l, so it is for finding out why a check failed, and not for proofs.
+func (l Level) WithoutGuarantees(guarantees []string, isFreed func(index int32) bool) Level {
+	return public(l.internal().WithoutGuarantees(guarantees, isFreed))
+}
+
 // PromiseOf returns the promise of operation i of v, if that is a read at max-staleness, or in a class with that level.
 func (l Level) PromiseOf(v *history.View, i int32) (promise spec.ReadPromise, ok bool) {
 	return l.builtIn.PromiseOf(v, i)

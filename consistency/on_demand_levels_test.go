@@ -21,6 +21,7 @@ import (
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/servicegen"
 	"pinyon/internal/threshold"
@@ -92,7 +93,7 @@ func levelsOfSeveralKinds() (names []string) {
 		"max-staleness:1,8ns", "bounded-staleness:k=1", "bounded-staleness:k=2", "bounded-staleness:t=8ns",
 		"bounded-staleness:k=1,t=8ns", "bounded-staleness:k=2,t=8ns", "single-order:read-your-writes",
 		"single-order:monotonic-reads+monotonic-writes", "k-linearizability:k=2", "prefix-staleness:k=2",
-		"max-staleness:20ns+read-your-writes",
+		"max-staleness:20ns+read-your-writes", "max-staleness:20ns+monotonic-reads",
 		"prefix-staleness:t=8ns", "cosmos-docs:k=1,t=8ns", "cosmos-tla2018:k=1", "cosmos-tla2022:k=2")
 }
 
@@ -144,6 +145,10 @@ func TestKeysOnDemandMeanSeparateKeys(t *testing.T) {
 			if err == nil && mayNeedGaps && got.LeavesUnchecked(spec.ClauseGaps) {
 				continue
 			}
+			// Hints without exact positions blame a client of separate keys that goes back where its key is unchanged.
+			if err == nil && got.Kind == spec.Consistent && slices.ContainsFunc(want.Warnings, remark.SetbackInexact.Is) {
+				continue
+			}
 			if err == nil && store.hints && store.lies && got.Kind == spec.Violation && want.Kind != spec.Violation {
 				want = separate.verdictAt(withWritesOfAllKeysInRealTime(must(name)))
 			}
@@ -167,8 +172,7 @@ func TestLevelsThatNeedFixedKeysAreRefused(t *testing.T) {
 		"max-staleness:3": "--max-staleness 200ms", "max-staleness:3,1s": "--max-staleness 200ms",
 		"bounded-staleness:k=2": "--max-staleness 200ms", "k-linearizability:k=2": "--max-staleness 200ms",
 		"prefix-staleness:k=2": "--max-staleness 200ms", "cosmos-docs:k=1,t=1s": "--max-staleness 200ms",
-		"max-staleness:1s+monotonic-reads": "prefix-staleness",
-		"safe":                             "level regular", "per-key-sequential": "level sequential",
+		"safe": "level regular", "per-key-sequential": "level sequential",
 		"snapshot-isolation": "level serializable", "repeatable-read": "level serializable",
 	} {
 		_, err := consistency.CheckSubject(t.Context(), service, must(name), consistency.Options{})
@@ -182,6 +186,7 @@ func TestLevelsThatNeedFixedKeysAreRefused(t *testing.T) {
 var conflictLevels = []string{
 	"max-staleness:0s", "max-staleness:3ns", "max-staleness:8ns", "regular", "regular-sequential",
 	"max-staleness:0s+read-your-writes", "max-staleness:20ns+read-your-writes",
+	"max-staleness:0s+monotonic-reads", "max-staleness:3ns+monotonic-reads+read-your-writes",
 }
 
 // conflictCase is a history of a service at one of conflictLevels.
@@ -255,10 +260,10 @@ func (c conflictCase) fault() (fault string, verdict spec.Kind) {
 	if v.Kind == spec.Unknown || holds == (v.Kind == spec.Violation) {
 		return fmt.Sprintf("the verdict is %v by %s", v.Kind, v.Parts[0].Engine), v.Kind
 	}
-	// The search may miss an order if hints or sessions lead from one key to another. Under read-your-writes it may too,
-	// since it knows only the keys that a read has read wherever it has fit.
+	// The search may miss an order if hints or sessions lead from one key to another. Under a session guarantee it may
+	// too, since it knows only the keys that a read has read wherever it has fit.
 	byJIT := c.checkByJIT(s).Kind
-	mayGiveUp := c.HasHints || c.level == "regular-sequential" || strings.HasSuffix(c.level, "+read-your-writes")
+	mayGiveUp := c.HasHints || c.level == "regular-sequential" || strings.Contains(c.level, "+")
 	if byJIT != v.Kind && !(byJIT == spec.Unknown && mayGiveUp) {
 		return fmt.Sprintf("the JIT search alone says %v, and not %v", byJIT, v.Kind), v.Kind
 	}
@@ -274,6 +279,19 @@ func (c conflictCase) fault() (fault string, verdict spec.Kind) {
 	return "", v.Kind
 }
 
+// agreedVerdict ends the test if c has a fault.
+func (c conflictCase) agreedVerdict(seed uint64) spec.Kind {
+	fault, verdict := c.fault()
+	if fault != "" {
+		c.Shrink(func() bool {
+			other, _ := c.fault()
+			return other == fault
+		})
+		c.t.Fatalf("seed %d at %s: %s. Shrunk:\n%v", seed, c.level, fault, c.Case)
+	}
+	return verdict
+}
+
 func TestConflictsEqualBrute(t *testing.T) {
 	effort.Slow(t)
 	o := servicegen.Small
@@ -281,16 +299,7 @@ func TestConflictsEqualBrute(t *testing.T) {
 	o.MaxLag = 20
 	counts := map[spec.Kind]int{}
 	for seed := range uint64(*conflictCases) {
-		c := newConflictCase(t, seed, o)
-		fault, verdict := c.fault()
-		counts[verdict]++
-		if fault != "" {
-			c.Shrink(func() bool {
-				other, _ := c.fault()
-				return other == fault
-			})
-			t.Fatalf("seed %d at %s: %s. Shrunk:\n%v", seed, c.level, fault, c.Case)
-		}
+		counts[newConflictCase(t, seed, o).agreedVerdict(seed)]++
 	}
 	if min(counts[spec.Consistent], counts[spec.Violation]) < *conflictCases/10 {
 		t.Errorf("one verdict is too rare: %v", counts)

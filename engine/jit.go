@@ -173,7 +173,12 @@ func (j *job) explainJIT(s jit.Decider) *spec.Explanation {
 	ops := s.Order()
 	problem := j.problem()
 	problem.NoPins = true
-	e := Explain(problem, Result{Kind: spec.Violation, Deepest: ops, DeepestState: j.statesAfter(ops)}, s.Stuck())
+	// The order of a product obeys the model, but may break a conflictOrder on keys of which the search was not sure.
+	if model, overdue, sessions := j.keysAndConflicts(); overdue != nil || sessions != nil {
+		problem.Machine = spec.Deterministic(model)
+	}
+	longest := Result{Kind: spec.Violation, Deepest: ops, DeepestState: j.statesAfter(problem.Machine, ops)}
+	e := Explain(problem, longest, s.Stuck())
 	search, hasOneFactor := s.(*jit.Search)
 	if !hasOneFactor { // a product has too many configurations to list, and they differ mostly in bystanders
 		return e

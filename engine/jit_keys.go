@@ -8,35 +8,37 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/jit"
 	"pinyon/engine/spec"
+	"pinyon/internal/ondemand"
 	"pinyon/internal/witness"
 )
 
-// conflictOrder is a machine whose validity puts a write before a read only if it changes a key that the read has read.
-// A JIT search applies that rule by itself.
+// conflictOrder is a machine whose validity puts an operation before a read only if the two have a key in common. A JIT
+// search applies that rule by itself.
 type conflictOrder interface {
-	// ConflictOrder returns the machine without the rule, and the clocks that lead from writes to reads.
-	ConflictOrder() (base spec.Machine, clocks []order.Source)
+	// ConflictOrder returns the machine without the rule, the clocks that lead from writes to reads, and the sessions of
+	// jit.Keys.
+	ConflictOrder() (base spec.Machine, clocks []order.Source, sessions []ondemand.SessionPlace)
 }
 
-// keysAndOverdueWrites returns the machine that may have keys on demand, and the clocks of its conflictOrder, if any.
-func (j *job) keysAndOverdueWrites() (spec.Machine, []order.Source) {
+// keysAndConflicts returns the machine that may have keys on demand, and the rest of its conflictOrder, if any.
+func (j *job) keysAndConflicts() (spec.Machine, []order.Source, []ondemand.SessionPlace) {
 	if rule, ok := spec.WithoutSets(j.Machine).(conflictOrder); ok {
 		return rule.ConflictOrder()
 	}
-	return j.Machine, nil
+	return j.Machine, nil, nil
 }
 
 // hasKeysOnDemand reports whether the model asks for its keys, and the level lets a search use them.
 func (j *job) hasKeysOnDemand() bool {
-	m, _ := j.keysAndOverdueWrites()
+	m, _, _ := j.keysAndConflicts()
 	return spec.ServiceOf(m) != nil
 }
 
 // addKeys sets p.Keys. The other arguments are those of newJIT.
 func (j *job) addKeys(p *jit.Problem, expiry []order.Source, isAssumed bool) {
-	m, overdue := j.keysAndOverdueWrites()
+	m, overdue, sessions := j.keysAndConflicts()
 	p.Read = j.Rules.View.Read
-	p.Keys = jit.Keys{Service: spec.ServiceOf(m), MayLieFarBack: j.mayLieFarBack()}
+	p.Keys = jit.Keys{Service: spec.ServiceOf(m), MayLieFarBack: j.mayLieFarBack(), Sessions: sessions}
 	if len(expiry) > 0 && expiry[0].Relation.(*order.Clock).Within == nil {
 		p.Keys.Deadlines = expiry[0].Relation.(*order.Clock)
 	}

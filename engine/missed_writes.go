@@ -98,5 +98,5 @@ func (j *job) explainMissedWrites(s *jit.Search) *spec.Explanation {
 		frontier.Place(ops[length])
 	}
 	ops = ops[:length]
-	return Explain(problem, Result{Kind: spec.Unknown, Deepest: ops, DeepestState: j.statesAfter(ops)}, s.Stuck())
+	return Explain(problem, Result{Kind: spec.Unknown, Deepest: ops, DeepestState: j.statesAfter(j.Machine, ops)}, s.Stuck())
 }

@@ -66,7 +66,7 @@ func (j *job) walkOutcome(result walk.Result) (o plan.Outcome) {
 			if result.EndsEarly {
 				return nil
 			}
-			longest := Result{Kind: spec.Violation, Deepest: result.Order, DeepestState: j.statesAfter(result.Order)}
+			longest := Result{Kind: spec.Violation, Deepest: result.Order, DeepestState: j.statesAfter(j.Machine, result.Order)}
 			problem := j.problem()
 			problem.NoPins = true
 			return Explain(problem, longest, result.Stuck)
@@ -77,18 +77,18 @@ func (j *job) walkOutcome(result walk.Result) (o plan.Outcome) {
 	return o
 }
 
-// statesAfter returns the state of each key after a legal order.
-func (j *job) statesAfter(ops []int32) map[int32]int32 {
+// statesAfter returns the state of each key after an order that is legal for m.
+func (j *job) statesAfter(m spec.Machine, ops []int32) map[int32]int32 {
 	v := j.Rules.View
 	states := map[int32]int32{}
 	for _, key := range v.Key {
 		if _, known := states[key]; !known {
-			states[key] = j.Machine.Init(key)
+			states[key] = m.Init(key)
 		}
 	}
 	watcher := restarted(j.can.Watcher)
 	for _, op := range ops {
-		states[v.Key[op]], _ = j.Machine.Step(states[v.Key[op]], op)
+		states[v.Key[op]], _ = m.Step(states[v.Key[op]], op)
 		if watcher != nil {
 			watcher.Placed(op)
 		}

@@ -1,7 +1,7 @@
 package brute
 
-// This file has the object of a model with keys on demand, at a level that orders a write before a read only if it
-// changes a key that the read has read (leveldef.Detailed.OnConflict).
+// This file has the object of a model with keys on demand, at a level that orders an operation before a read only if the
+// two conflict (leveldef.Detailed.OnConflict).
 
 import (
 	"slices"
@@ -12,7 +12,7 @@ import (
 )
 
 // conflicting is that object. It uses pasts only to number its states. A past here is the state of the model, followed
-// by the sightings so far in ascending order.
+// by its facts, which are the sightings and misses so far in ascending order.
 type conflicting struct {
 	*pasts
 	service *ondemand.Service
@@ -25,6 +25,9 @@ const everyKey = -1
 // sighting returns a number that says that an operation has read a key.
 func sighting(read, key int32) int32 { return (key-everyKey)*MaxOps + read }
 
+// miss returns a number that says that a key has changed since an operation read it.
+func miss(read, key int32) int32 { return -sighting(read, key) }
+
 func newConflicting(m spec.Machine, s *spec.Subject, d leveldef.Definition) *conflicting {
 	numbering := &pasts{machine: m, view: s.View, numbers: map[string]int32{}}
 	return &conflicting{pasts: numbering, service: spec.ServiceOf(m), level: leveldef.Detail(d)}
@@ -34,20 +37,24 @@ func (c *conflicting) step(state, op int32) (int32, bool) {
 	var next []past
 	for _, h := range c.sets[state] {
 		before := h[0]
-		sightings := slices.Clone(h[1:])
+		facts := slices.Clone(h[1:])
 		step := c.service.Step(c.service.ValuesIn(before), op)
 		if c.view.Read[op] {
+			if c.isAheadOfLaterRead(op, step, facts) {
+				continue
+			}
 			for _, key := range step.Read {
-				sightings = append(sightings, sighting(op, key))
+				facts = append(facts, sighting(op, key))
 			}
 			if step.ReadsAll {
-				sightings = append(sightings, sighting(op, everyKey))
+				facts = append(facts, sighting(op, everyKey))
 			}
-			slices.Sort(sightings)
 		}
 		for _, changes := range step.Next {
-			if !c.wasMissed(op, changes, sightings) {
-				next = append(next, slices.Concat(past{c.service.After(before, changes)}, sightings))
+			if misses, isAllowed := c.missesOf(op, changes, facts); isAllowed {
+				after := slices.Concat(facts, misses)
+				slices.Sort(after)
+				next = append(next, slices.Concat(past{c.service.After(before, changes)}, slices.Compact(after)))
 			}
 		}
 	}
@@ -57,13 +64,32 @@ func (c *conflicting) step(state, op int32) (int32, bool) {
 	return c.number(next), true
 }
 
-// wasMissed reports whether some earlier read had to see one of the changes of a write.
-func (c *conflicting) wasMissed(write int32, changes []ondemand.Change, sightings []int32) bool {
+// missesOf returns the misses that the changes of a write add. isAllowed is false if a read had to see one of them.
+func (c *conflicting) missesOf(write int32, changes []ondemand.Change, facts past) (misses past, isAllowed bool) {
 	for read := range int32(c.view.N) {
 		for _, change := range changes {
-			hasRead := slices.Contains(sightings, sighting(read, change.Key)) ||
-				slices.Contains(sightings, sighting(read, everyKey))
-			if hasRead && c.level.OnConflict(c.view, write, read) {
+			if !slices.Contains(facts, sighting(read, change.Key)) && !slices.Contains(facts, sighting(read, everyKey)) {
+				continue
+			}
+			if c.level.OnConflict(c.view, write, read) {
+				return nil, false
+			}
+			if c.level.FollowsReadsOnConflict(c.view, read) { // any other miss would only make more states
+				misses = append(misses, miss(read, change.Key))
+			}
+		}
+	}
+	return misses, true
+}
+
+// isAheadOfLaterRead reports whether a read sees a change that was missed by one that had to follow it.
+func (c *conflicting) isAheadOfLaterRead(read int32, step *ondemand.Step, facts past) bool {
+	for later := range int32(c.view.N) {
+		if !c.level.OnConflict(c.view, read, later) {
+			continue
+		}
+		for _, key := range c.service.KeysRead(step) {
+			if slices.Contains(facts, miss(later, key)) {
 				return true
 			}
 		}

@@ -4,6 +4,7 @@ package verify
 // of whole states grows with the product of all choices that are still open.
 
 import (
+	"slices"
 	"sort"
 
 	"pinyon/engine/spec"
@@ -19,7 +20,8 @@ func (p *piece) replayKeys(service *ondemand.Service, placed []int32) error {
 	if !p.HasConflicts(p.view) {
 		return nil
 	}
-	if legal := ondemand.NewMarked(service, p.view.Read, p.dueTimes()).Replay(placed); legal < len(placed) {
+	conflicts := ondemand.Conflicts{DueOf: p.dueTimes(), Sessions: p.sessionPlaces()}
+	if legal := ondemand.NewMarked(service, p.view.Read, conflicts).Replay(placed); legal < len(placed) {
 		return p.illegal(placed[legal], "an earlier read has missed a change that it had to see")
 	}
 	return nil
@@ -33,7 +35,23 @@ func (p *piece) serviceToReplay(m spec.Machine) *ondemand.Service {
 	return spec.ServiceOf(m)
 }
 
-// dueTimes expresses the pairs of OnConflict in clocks, one for each kin of reads. A write that precedes a read also
+// sessionPlaces expresses the pairs of OnConflict in which both are reads. It returns nil if the level has none.
+func (p *piece) sessionPlaces() []ondemand.SessionPlace {
+	v := p.view
+	reads := slices.DeleteFunc(slices.Clone(v.Positions()), func(op int32) bool { return !v.Read[op] || v.Info[op] })
+	isMonotonic := func(read int32) bool { return p.FollowsReadsOnConflict(v, read) }
+	if !slices.ContainsFunc(reads, isMonotonic) {
+		return nil
+	}
+	leveldef.SortByCall(v, reads)
+	places := make([]ondemand.SessionPlace, v.N)
+	for i, read := range reads {
+		places[read] = ondemand.SessionPlace{Session: v.Process[read], Rank: int32(i) + 1, IsMonotonic: isMonotonic(read)}
+	}
+	return places
+}
+
+// dueTimes expresses the other pairs in clocks, one for each kin of reads. A write that precedes a read also
 // precedes its later kin. So the time of a read is its rank among its kin, from 1, and that of a write is the number of
 // these reads that it does not precede. If reads follow the writes of their sessions, that holds only within a
 // process, so each process has its own clocks.

@@ -3,6 +3,7 @@ package leveldef
 // This file defines the levels for a model with keys on demand (View.OnDemand). Such a model is one object, and has one
 // order of all operations. Where a level puts a write before the reads of its key, that pair binds only if the two
 // conflict in the order at hand: the write changes a key that the read has read. A listing has read every key.
+// Two reads conflict if a write between them changes a key that both have read.
 
 import (
 	"errors"
@@ -19,7 +20,7 @@ func (d Definition) needsFixedKeys(v *history.View) bool {
 	}
 	return d.holdsForSome(v, func(d Definition) bool {
 		return d.Versions > 1 || d.Missing > 0 && !d.MissingAll || d.Parts != nil ||
-			d.level == safe || d.level == perKeySequential || d.level == MaxStale && d.session&ReadRead != 0
+			d.level == safe || d.level == perKeySequential
 	})
 }
 
@@ -33,11 +34,17 @@ func (d Detailed) HasConflicts(v *history.View) bool {
 	return v.OnDemand && d.holdsForSome(v, func(d Definition) bool { return d.hasConflicts(v) })
 }
 
-// OnConflict reports whether the write must come before the read, if the two conflict.
-func (d Detailed) OnConflict(v *history.View, write, read int32) bool {
+// OnConflict reports whether the earlier operation must come before the read, if the two conflict.
+func (d Detailed) OnConflict(v *history.View, earlier, read int32) bool {
 	d = d.ForOperation(v, read)
 	if !d.hasConflicts(v) || !v.Read[read] {
 		return false
 	}
-	return d.inTimeByKeys(v, write, read) || d.level == MaxStale && d.inSessionByKeys(v, write, read)
+	return d.inTimeByKeys(v, earlier, read) || d.level == MaxStale && d.inSessionByKeys(v, earlier, read)
+}
+
+// FollowsReadsOnConflict reports whether OnConflict puts the earlier reads of its session before a read.
+func (d Detailed) FollowsReadsOnConflict(v *history.View, read int32) bool {
+	d = d.ForOperation(v, read)
+	return d.level == MaxStale && d.session&ReadRead != 0
 }

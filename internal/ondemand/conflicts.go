@@ -7,21 +7,26 @@ package ondemand
 // the clock. A write is illegal if it changes a key whose mark is later than the write's own time. Since marks are
 // ordinary keys, they are numbered and replayed like any other, also if the model has choices.
 
-import "slices"
-
 // Due is the time of an operation on one clock. A write precedes a read if both have the same Clock, and the write has
 // the smaller Time.
 type Due struct{ Clock, Time int32 }
 
-// Marked is a service with that rule. Key k of the original service is its key 2k, and the odd keys are marks. Its Table
-// has only the initial values.
+// Conflicts is the order that binds only operations with a key in common.
+type Conflicts struct {
+	DueOf    func(op int32) []Due
+	Sessions []SessionPlace // by operation; nil if no read is monotonic (setbacks.go)
+}
+
+// Marked is a service that obeys some Conflicts. Key k of the original service is its key 2k, and the odd keys are marks.
+// Its Table has only the initial values.
 type Marked struct {
 	Service
+	Conflicts
 	original *Service
 	isRead   []bool
-	dueOf    func(op int32) []Due
 
 	markOf map[markID]int32
+	ranks  States
 	step   Step
 }
 
@@ -30,9 +35,9 @@ type markID struct{ clock, key int32 }
 
 const anyKey = -1
 
-// NewMarked adds the rule to s. isRead is by operation.
-func NewMarked(s *Service, isRead []bool, dueOf func(op int32) []Due) *Marked {
-	m := &Marked{original: s, isRead: isRead, dueOf: dueOf, markOf: map[markID]int32{}}
+// NewMarked makes s obey c. isRead is by operation.
+func NewMarked(s *Service, isRead []bool, c Conflicts) *Marked {
+	m := &Marked{original: s, isRead: isRead, Conflicts: c, markOf: map[markID]int32{}}
 	m.Table = &Table{initial: make([]int32, 2*len(s.initial))}
 	for key, value := range s.initial {
 		m.initial[2*key] = value
@@ -40,6 +45,9 @@ func NewMarked(s *Service, isRead []bool, dueOf func(op int32) []Due) *Marked {
 	m.Step = m.takeStep
 	return m
 }
+
+// Bytes estimates the memory that m holds, apart from the original service.
+func (m *Marked) Bytes() int64 { return m.Service.Bytes() + m.ranks.bytes() }
 
 // Unmarked returns the values of the original keys.
 func Unmarked(values Values) Values { return func(key int32) int32 { return values(2 * key) } }
@@ -60,18 +68,21 @@ func (m *Marked) takeStep(values Values, op int32) *Step {
 	step := m.original.Step(Unmarked(values), op)
 	m.step.Next = m.step.Next[:0]
 	if len(step.Next) > 0 && m.isRead[op] {
-		m.step.Next = append(m.step.Next, m.raiseMarks(values, op, step))
+		if _, isSetback := m.Setback(values, op, step); !isSetback {
+			m.step.Next = append(m.step.Next, m.raiseMarks(values, op, step))
+		}
 		return &m.step
 	}
 	for _, changes := range step.Next {
 		if _, isLate := m.MissedKey(values, op, changes); isLate {
 			continue
 		}
-		changes = slices.Clone(changes)
-		for i := range changes {
-			changes[i].Key *= 2
+		marked := make([]Change, 0, len(changes))
+		for _, c := range changes {
+			marked = append(marked, Change{Key: 2 * c.Key, Value: c.Value})
+			marked = m.appendOutdatedReaders(marked, values, c.Key)
 		}
-		m.step.Next = append(m.step.Next, changes)
+		m.step.Next = append(m.step.Next, marked)
 	}
 	return &m.step
 }
@@ -82,20 +93,20 @@ func (m *Marked) raiseMarks(values Values, read int32, step *Step) (changes []Ch
 	if step.ReadsAll {
 		keys = []int32{anyKey}
 	}
-	for _, due := range m.dueOf(read) {
+	for _, due := range m.DueOf(read) {
 		for _, key := range keys {
 			if mark := m.mark(due.Clock, key); values(mark) < due.Time {
 				changes = append(changes, Change{Key: mark, Value: due.Time})
 			}
 		}
 	}
-	return changes
+	return m.appendCurrentReader(changes, values, read, keys)
 }
 
 // MissedKey looks for one of the changes of a write that an earlier read had to see, and returns its key. The changes
 // and the result are in the numbers of the original service.
 func (m *Marked) MissedKey(values Values, write int32, changes []Change) (key int32, isFound bool) {
-	for _, due := range m.dueOf(write) {
+	for _, due := range m.DueOf(write) {
 		for _, c := range changes {
 			if max(values(m.mark(due.Clock, c.Key)), values(m.mark(due.Clock, anyKey))) > due.Time {
 				return c.Key, true

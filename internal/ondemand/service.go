@@ -2,6 +2,8 @@ package ondemand
 
 // This file has the model as the searches see it.
 
+import "pinyon/internal/algo"
+
 // Absent is the number of the value of a key that does not exist.
 const Absent int32 = 0
 
@@ -48,6 +50,14 @@ type Request struct {
 
 // Bytes estimates the memory that s holds.
 func (s *Service) Bytes() int64 { return s.Table.bytes + s.States.bytes() }
+
+// KeysRead returns step.Read, or for a listing, all keys that are known so far.
+func (s *Service) KeysRead(step *Step) []int32 {
+	if step.ReadsAll {
+		return algo.Identity(int(s.KeyCount()))
+	}
+	return step.Read
+}
 
 // ValuesIn returns the values of the keys in a numbered state.
 func (s *Service) ValuesIn(state int32) Values {

@@ -3,6 +3,7 @@ package levels
 // This file has the validity of a model with keys on demand, at a level that puts a write before the reads of its key.
 // Such a model is one object, and the keys of an operation depend on the state in which it runs. So an edge from a
 // write to a read binds only if, in the order at hand, the two conflict: the write changes a key that the read has read.
+// An edge between two reads binds only if a write between them changes a key that both have read.
 
 import (
 	"fmt"
@@ -19,23 +20,44 @@ import (
 // orderFunc is the type of Level.Order.
 type orderFunc = func(v *history.View, r *order.Rules) error
 
-// conflictValidity returns the validity under which the clocks of writesToReads bind the operations that conflict.
+// conflictValidity returns the validity under which the clocks of toReads bind the operations that conflict.
 //
 // It has EagerReads although a read may lead to another state, as it may over sets of states. A search then takes that
 // read as a choice.
-func conflictValidity(writesToReads orderFunc) spec.Validity {
+func conflictValidity(toReads orderFunc) spec.Validity {
 	over := func(base spec.Machine, v *history.View) (spec.Machine, error) {
-		clocks, err := withDeadlines(v, writesToReads)
+		clocks, err := withDeadlines(v, toReads)
 		if err != nil {
 			return nil, err
 		}
-		m := &conflictMachine{base: base, view: v, clocks: clocks}
+		m := &conflictMachine{base: base, view: v}
+		for _, source := range clocks {
+			if GuaranteeOf(source) == MonotonicReads {
+				m.sessions = sessionPlaces(source.Relation.(*order.Clock))
+			} else {
+				m.clocks = append(m.clocks, source)
+			}
+		}
 		if spec.CapabilitiesOf(base).Nondeterministic != nil {
 			return conflictChoices{m}, nil
 		}
 		return m, nil
 	}
 	return spec.Validity{Name: "RVal by key", EagerReads: true, Over: over}
+}
+
+// sessionPlaces translates the clock of monotonic reads. It returns nil if the clock puts nothing before any read.
+func sessionPlaces(c *order.Clock) []ondemand.SessionPlace {
+	if !slices.ContainsFunc(c.In, func(at int64) bool { return at != order.InNever }) {
+		return nil
+	}
+	places := make([]ondemand.SessionPlace, len(c.Out))
+	for x, at := range c.Out {
+		if at != order.OutNever {
+			places[x] = ondemand.SessionPlace{Session: c.Within[x], Rank: int32(at) + 1, IsMonotonic: c.In[x] != order.InNever}
+		}
+	}
+	return places
 }
 
 // withDeadlines returns the sources of an order, and those that it has for the pending writes that expire.
@@ -50,25 +72,26 @@ func withDeadlines(v *history.View, levelOrder orderFunc) ([]order.Source, error
 
 // conflictMachine is a machine under conflictValidity. Its states are those of an ondemand.Marked.
 type conflictMachine struct {
-	base   spec.Machine
-	view   *history.View
-	clocks []order.Source
-	built  *ondemand.Marked // see marked
+	base     spec.Machine
+	view     *history.View
+	clocks   []order.Source // from writes to reads
+	sessions []ondemand.SessionPlace
+	built    *ondemand.Marked // see marked
 }
 
 // conflictChoices is a conflictMachine over a nondeterministic model.
 type conflictChoices struct{ *conflictMachine }
 
-// ConflictOrder lets the engine apply the rule by itself. It returns the model's own machine, and the clocks from
-// writes to reads.
-func (m *conflictMachine) ConflictOrder() (base spec.Machine, clocks []order.Source) {
-	return m.base, m.clocks
+// ConflictOrder lets the engine apply the rule by itself.
+func (m *conflictMachine) ConflictOrder() (base spec.Machine, clocks []order.Source, sessions []ondemand.SessionPlace) {
+	return m.base, m.clocks, m.sessions
 }
 
 // marked returns the service with the rule. It is built on first use, since many machines never take a step.
 func (m *conflictMachine) marked() *ondemand.Marked {
 	if m.built == nil {
-		m.built = ondemand.NewMarked(spec.ServiceOf(m.base), m.view.Read, dueTimes(m.view, m.clocks))
+		conflicts := ondemand.Conflicts{DueOf: dueTimes(m.view, m.clocks), Sessions: m.sessions}
+		m.built = ondemand.NewMarked(spec.ServiceOf(m.base), m.view.Read, conflicts)
 	}
 	return m.built
 }
@@ -141,7 +164,11 @@ func (m *conflictMachine) Bytes() int64 {
 func (m *conflictMachine) Why(state, op int32) string {
 	service := spec.ServiceOf(m.base)
 	values := m.marked().ValuesIn(state)
-	for _, changes := range service.Step(ondemand.Unmarked(values), op).Next {
+	step := service.Step(ondemand.Unmarked(values), op)
+	if key, isFound := m.marked().Setback(values, op, step); isFound {
+		return fmt.Sprintf("a later read of its client has seen an older version of the key %q", service.Name(key))
+	}
+	for _, changes := range step.Next {
 		if key, isFound := m.marked().MissedKey(values, op, changes); isFound {
 			return fmt.Sprintf("it changes the key %q, and an earlier read had to see that change", service.Name(key))
 		}

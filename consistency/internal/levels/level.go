@@ -46,9 +46,9 @@ type Level struct {
 	// FreeReads marks the reads that may return anything, or is nil if the level has none.
 	FreeReads func(v *history.View) []bool
 
-	// writesToReads is the part of Order that puts a write before reads of its key, or nil. Order leaves it out for keys
+	// toReads is the part of Order that puts an operation before reads of its key, or nil. Order leaves it out for keys
 	// on demand, and BindsConflicts says that ForSubject has put it into the Validity instead.
-	writesToReads  orderFunc
+	toReads        orderFunc
 	BindsConflicts bool
 	countsVersions bool // the level limits how many writes of its own key a read may miss
 

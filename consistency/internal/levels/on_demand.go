@@ -5,7 +5,7 @@ package levels
 //
 //   - It means the same for one object. That is so if it does not speak of keys, or only to limit real time towards
 //     writes to one key: real time is an interval order, so the orders of single keys merge.
-//   - It puts a write before the reads of its key. Those edges then bind only where the two conflict (conflicts.go).
+//   - It puts an operation before the reads of its key. Those edges then bind only in a conflict (conflicts.go).
 //   - It is refused.
 
 import (
@@ -15,11 +15,11 @@ import (
 	"pinyon/engine/solver/views"
 )
 
-// withConflicts returns l for a level whose order is the union of two parts: writesToReads, which leads from a write to
+// withConflicts returns l for a level whose order is the union of two parts: toReads, which leads from an operation to
 // reads of its key, and the rest. For keys on demand, only the rest is hard order.
-func (l Level) withConflicts(rest, writesToReads orderFunc) Level {
+func (l Level) withConflicts(rest, toReads orderFunc) Level {
 	whole := l.Order
-	l.writesToReads = writesToReads
+	l.toReads = toReads
 	l.Order = func(v *history.View, r *order.Rules) error {
 		if v.OnDemand {
 			return rest(v, r)
@@ -31,18 +31,18 @@ func (l Level) withConflicts(rest, writesToReads orderFunc) Level {
 
 // hasConflicts reports whether v has keys on demand, for which l leaves out some of its order.
 func (l Level) hasConflicts(v *history.View) bool {
-	if !v.OnDemand || l.writesToReads == nil {
+	if !v.OnDemand || l.toReads == nil {
 		return false
 	}
 	if l.IsMaxStaleness || l.Entitled != nil {
-		return l.promises.include(v, boundsTime) || l.promises.include(v, followsWrites)
+		return l.promises.include(v, boundsTime) || l.PromisesSessions(v)
 	}
 	return true
 }
 
 // bindingConflicts returns l with the validity that makes up for the order which keys on demand lose.
 func (l Level) bindingConflicts() Level {
-	l.Validity = conflictValidity(l.writesToReads)
+	l.Validity = conflictValidity(l.toReads)
 	l.BindsConflicts = true
 	return l
 }
@@ -63,9 +63,6 @@ func (l Level) RefuseKeysOnDemand(v *history.View) error {
 	switch {
 	case l.countsVersions || l.promises.include(v, boundsVersions):
 		return refuse("counts the versions of each key", "use a bound in time instead, such as --max-staleness 200ms")
-	case l.promises.include(v, followsReads):
-		return refuse("keeps the reads of each key in order",
-			"leave out monotonic-reads, or use a level for the whole store, such as prefix-staleness:t=200ms")
 	case l.FreeReads != nil:
 		return refuse("needs to know the key of each operation in advance", "use the level regular instead")
 	case l.Name == "per-key-sequential":

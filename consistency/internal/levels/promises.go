@@ -11,7 +11,6 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
 )
 
 // The session guarantees that a promise may have. Each is also the Name of the clock that applies it.
@@ -99,17 +98,13 @@ func (l Level) withPromises(p promises) Level {
 		if err := rest(v, r); err != nil {
 			return err
 		}
-		err := p.orderWritesToReads(v, r)
-		if p.include(v, followsReads) {
-			addHardOrder(r, guaranteeOrder(v, MonotonicReads, reads(v), p.readsWith(v, followsReads)))
-		}
-		return err
+		return p.orderToReads(v, r)
 	}
-	return l.withConflicts(rest, p.orderWritesToReads)
+	return l.withConflicts(rest, p.orderToReads)
 }
 
-// orderWritesToReads puts before each read the writes that it must not miss: the overdue ones, and those of its session.
-func (p promises) orderWritesToReads(v *history.View, r *order.Rules) error {
+// orderToReads puts before each read the overdue writes, and the operations of its session that it is promised to follow.
+func (p promises) orderToReads(v *history.View, r *order.Rules) error {
 	if p.include(v, boundsTime) {
 		if err := addRealTime(v, r, p.overdueWrites(v)); err != nil {
 			return err
@@ -118,7 +113,38 @@ func (p promises) orderWritesToReads(v *history.View, r *order.Rules) error {
 	if p.include(v, followsWrites) {
 		addHardOrder(r, guaranteeOrder(v, ReadYourWrites, writes(v), p.readsWith(v, followsWrites)))
 	}
+	if p.include(v, followsReads) {
+		addHardOrder(r, guaranteeOrder(v, MonotonicReads, reads(v), p.readsWith(v, followsReads)))
+	}
 	return nil
+}
+
+// WithoutGuarantees implements the method of consistency.Level.
+func (l Level) WithoutGuarantees(guarantees []string, isFreed func(index int32) bool) Level {
+	weaken := func(whole orderFunc) orderFunc {
+		return func(v *history.View, r *order.Rules) error {
+			err := whole(v, r)
+			for _, source := range r.Hard {
+				if !slices.Contains(guarantees, GuaranteeOf(source)) {
+					continue
+				}
+				for x, index := range v.Ops {
+					if isFreed(index) {
+						source.Relation.(*order.Clock).In[x] = order.InNever
+					}
+				}
+			}
+			return err
+		}
+	}
+	l.Order = weaken(l.Order)
+	if l.toReads != nil {
+		l.toReads = weaken(l.toReads)
+	}
+	if l.BindsConflicts {
+		return l.bindingConflicts()
+	}
+	return l
 }
 
 // overdueWrites is real time from a write to the reads of its key that were called more than their bound after it
@@ -142,28 +168,8 @@ func (p promises) overdueWrites(v *history.View) order.Span {
 // guaranteeOrder returns the order of each session on each key, from some operations to others.
 func guaranteeOrder(v *history.View, name string, from, to order.Filter) order.Source {
 	source := sessionPairs(v, from, to, true /* perKey */)
-	clock := source.Relation.(*order.Clock)
-	clock.Name = name
-	if v.OnDemand {
-		alignSessions(v, clock)
-	}
+	source.Relation.(*order.Clock).Name = name
 	return source
-}
-
-// alignSessions renumbers a clock of sessions by the calls of the whole history, which changes none of its edges. The
-// search for keys on demand keeps a read open until all writes with lower numbers have ended, in whatever session.
-func alignSessions(v *history.View, sessions *order.Clock) {
-	byCall := algo.Identity(v.N)
-	order.SortBy(byCall, order.SessionRank(v))
-	order.SortBy(byCall, v.Call)
-	for place, x := range byCall {
-		if sessions.In[x] != order.InNever {
-			sessions.In[x] = int64(place)
-		}
-		if sessions.Out[x] != order.OutNever {
-			sessions.Out[x] = int64(place)
-		}
-	}
 }
 
 // countingMisses returns l with the rule that a read is illegal if it misses more writes than its promise allows.

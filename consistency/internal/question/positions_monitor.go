@@ -77,7 +77,9 @@ func (m *sharingMachine) Bytes() int64 { return spec.BytesOf(m.Machine) }
 func (q *Question) MachineSharingStates(ctx context.Context, r *order.Rules) (spec.Machine, error) {
 	// Only the state of a follower is tested where its leader stands. The level judges it at its own place, where it may
 	// have missed fewer writes.
-	if q.Level.BindsConflicts { // that validity needs the model's own machine, and refuses no read
+	if q.Level.BindsConflicts {
+		// That validity needs the model's own machine. It refuses a read only for the versions that it saw, which are those
+		// of its leader.
 		m, err := q.Machine(ctx, r.View)
 		return &sharingMachine{m, r.View, q.placed.followers(r)}, err
 	}

@@ -37,7 +37,8 @@ func (c *checker) byViews() (o plan.Outcome, err error) {
 	case errors.Is(err, views.ErrModel) && c.subject.Transactional:
 		return o, fmt.Errorf("level %s: %w; for transactions, strong-session-read-atomic and transactional-causal have session guarantees", c.level.Name, err)
 	case errors.Is(err, views.ErrModel) && c.subject.OnDemand:
-		return o, fmt.Errorf("level %s: %w; for keys on demand, use sequential or --max-staleness", c.level.Name, err)
+		return o, fmt.Errorf("level %s: %w; for keys on demand, use sequential, or a bound on staleness with session "+
+			"guarantees, as in --level max-staleness:1s+monotonic-reads+read-your-writes", c.level.Name, err)
 	case errors.Is(err, views.ErrModel) && c.level.Guarantees != nil && c.level.Causal == nil:
 		return o, fmt.Errorf("level %s: %w; other models need hints on their reads, and an oracle with reads=exact%s",
 			c.level.Name, err, adviseBound(*c.level.Guarantees))

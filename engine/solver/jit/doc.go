@@ -45,5 +45,6 @@
 // so only a full factor shows that it is independent of the others.
 //
 // Read round.go first. timeline.go turns hard order into its events, trail.go finds the order of a pass, overdue.go
-// applies a bound on staleness to each key, and listings.go keeps a read of all keys from joining all factors.
+// applies a bound on staleness to each key, and sessions.go monotonic reads. listings.go keeps a read of all keys from
+// joining all factors.
 package jit

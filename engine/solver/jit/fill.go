@@ -27,7 +27,7 @@ type filler struct {
 	preferences []preference // by column
 	writes      []int32      // the open operations that are choices
 	reads       []int32      // the others
-	spoilable   []int32      // the joined reads among both that an overdue write may still spoil
+	spoilable   []int32      // the joined reads among both that a write may still spoil
 	// slots and next are the chains of a hash table, by the columns without a preference. They hold indexes plus one.
 	slots, next []int32
 
@@ -247,6 +247,9 @@ func (r *round) indexRows() {
 		if r.mayBeSpoiled(v) && r.ops[v].role == joined {
 			r.spoilable = append(r.spoilable, v)
 		}
+	}
+	if r.Keys.Sessions != nil { // to withdraw a read may spoil the later ones
+		slices.SortFunc(r.spoilable, r.Keys.compareRanks)
 	}
 	r.rehash(w.count)
 }

@@ -157,22 +157,16 @@ func (r *round) leaveOutJoinedListings() bool {
 // omitWrongGuesses replays the order of a guided round that has passed, and counts the guessed listings that do not fit
 // there as left out. A guess tests only one cut of those that it keeps, and knows nothing of overdue writes.
 func (r *round) omitWrongGuesses() {
-	current := map[int32]int32{}
-	values := func(key int32) int32 {
-		if value, isChanged := current[key]; isChanged {
-			return value
-		}
-		return r.Keys.Initial(key)
-	}
+	current := newKeyValues(r.Keys.Table)
 	var spoilable []int32 // the listings so far for which a write may yet be overdue
 	keysOf := map[int32]*sureKeys{}
 	for _, one := range r.placements() {
-		spoilable = slices.DeleteFunc(spoilable, func(listing int32) bool { return r.due[listing] < r.begins[one.op] })
+		spoilable = slices.DeleteFunc(spoilable, func(listing int32) bool { return r.stands[listing] < r.begins[one.op] })
 		isGuess := r.ops[one.op].role == fitted
 		if r.isCompletedRead(one.op) && !isGuess {
 			continue
 		}
-		step := r.Keys.Step(values, one.op)
+		step := r.Keys.Step(current.get, one.op)
 		switch {
 		case isGuess && len(step.Next) == 0:
 			r.omitted = append(r.omitted, one.op)
@@ -182,9 +176,7 @@ func (r *round) omitWrongGuesses() {
 			keysOf[one.op].add(step)
 		default:
 			changes := step.Next[one.choice]
-			for _, c := range changes {
-				current[c.Key] = c.Value
-			}
+			current.apply(changes)
 			for _, listing := range spoilable {
 				if anyPrecedes(r.Keys.Overdue, one.op, listing) && keysOf[listing].hasAnyOf(changes) {
 					r.omitted = append(r.omitted, listing)

@@ -5,7 +5,7 @@ package jit
 // A read is placed before it is known which writes will follow. So such a write spoils the read, which is then withdrawn
 // and may be placed again. A row does not say where a read stands, and so not which keys it has read there. Only those
 // count that it has read wherever it has fit. That may keep a configuration too many, so a violation holds all the more,
-// and the order of a pass is tested anyway.
+// and inversions.go looks after the order of a pass.
 
 import (
 	"slices"
@@ -20,8 +20,10 @@ type sureKeys struct {
 	named  []int32 // unless isAll is set
 }
 
+func (s *sureKeys) has(key int32) bool { return s.isAll || slices.Contains(s.named, key) }
+
 func (s *sureKeys) hasAnyOf(changes []ondemand.Change) bool {
-	return slices.ContainsFunc(changes, func(c ondemand.Change) bool { return s.isAll || slices.Contains(s.named, c.Key) })
+	return slices.ContainsFunc(changes, func(c ondemand.Change) bool { return s.has(c.Key) })
 }
 
 // add takes account of one more step, and reports whether that has removed keys.
@@ -37,11 +39,15 @@ func (s *sureKeys) add(step *ondemand.Step) (hasShrunk bool) {
 }
 
 // mayBeSpoiled reports whether a write can still come that the read must not miss.
-func (r *round) mayBeSpoiled(read int32) bool { return r.now <= r.due[read] }
+func (r *round) mayBeSpoiled(read int32) bool { return r.now <= r.stands[read] }
 
 // noteFit notes the keys of a step in which a read fits.
 func (r *round) noteFit(read int32, step *ondemand.Step) {
-	if r.ops[read].sureKeys.add(step) {
+	sure := &r.ops[read].sureKeys
+	hasShrunk := sure.add(step)
+	hasOthers := step.ReadsAll != sure.isAll || len(step.Read) != len(sure.named)
+	r.hasUnsureKeys = r.hasUnsureKeys || hasShrunk || hasOthers
+	if hasShrunk {
 		// The workspace is filled again, since this step may also lead to a row in which the read was withdrawn.
 		r.work.lacking = append(r.work.lacking, read)
 	}
@@ -57,11 +63,14 @@ func (r *round) spoilReads(trail *trailEnd, write int32, changes []ondemand.Chan
 		}
 		// An eager read also stands for itself at this later place, so the keys that it would read here must be noted.
 		fitsHere := r.isEager(read) && r.now <= r.ends[read] && r.hasRightResult(r.candidate, read)
-		if anyPrecedes(r.Keys.Overdue, write, read) && state.sureKeys.hasAnyOf(changes) {
+		isOverdue := anyPrecedes(r.Keys.Overdue, write, read)
+		// A read that moves without need might overtake a later one of its session.
+		mayMove := fitsHere && (isOverdue || r.Keys.Sessions == nil)
+		if isOverdue && state.sureKeys.hasAnyOf(changes) || r.makesSetback(write, read, changes) {
 			if !r.withdraw(trail, read) {
 				return false
 			}
-		} else if fitsHere && !slices.ContainsFunc(r.neededBy[read], r.isInCandidate) {
+		} else if mayMove && !slices.ContainsFunc(r.neededBy[read], r.isInCandidate) {
 			*trail = r.link(*trail, read, 0) // it moves behind the write, where it misses the least
 		}
 	}

@@ -49,6 +49,8 @@ type Keys struct {
 	// MayLieFarBack reports whether hard order may put a read before a write that is overdue for it. It is needed only with
 	// Overdue.
 	MayLieFarBack func(read int32) bool
+	// Sessions is as in ondemand.Conflicts.
+	Sessions []ondemand.SessionPlace
 }
 
 // overdueInRealTime returns those clocks of Overdue that have no groups.

@@ -29,6 +29,8 @@ type Product struct {
 	*timeline // nil until Decide has made it
 	current   *round
 	listings
+	inversions    []pair // all that the orders of the rounds have had
+	hasUnsureKeys bool   // some read has fit with different keys in different places
 
 	pause          func() bool
 	progress       int // how many completed operations have ended, in all rounds together
@@ -66,7 +68,9 @@ func (p *Product) Decide(pause func() bool) spec.Kind {
 			invariant.Assert(len(r.sought) == 0, "a violation rests on no guess")
 			return spec.Violation
 		case !r.isStuck && len(r.omitted) == 0:
-			return spec.Consistent
+			if hasNewInversions := r.addInversions(); !hasNewInversions {
+				return spec.Consistent
+			}
 		}
 		p.current = p.newRound(p.planAfter(r))
 	}

@@ -39,6 +39,7 @@ type opState struct {
 type round struct {
 	*Product
 	plan
+	edges     // those of the timeline, and in a guided round perhaps more
 	nextEvent int
 	now       moment
 	toBegin   []int32 // the operations that must begin, or begin again, before the next event
@@ -63,8 +64,11 @@ type round struct {
 func (p *Product) newRound(plan plan) *round {
 	n := len(p.In)
 	r := &round{
-		Product: p, plan: plan,
+		Product: p, plan: plan, edges: p.edges,
 		ops: make([]opState, n), variables: make([]variableState, n), firstKey: variable(n),
+	}
+	if plan.guide != nil {
+		r.edges = p.edgesForGuidedRound()
 	}
 	r.narrowedBy = map[variable]int32{}
 	r.lookedUp = func(key int32) int32 { return r.valueIn(r.looked, r.keyVariable(key)) }
@@ -168,6 +172,7 @@ func (r *round) end(op int32) {
 		r.clearWorkspace()
 		return
 	}
+	r.learnKeys(op)
 	r.ops[op] = opState{phase: ended, role: r.ops[op].role}
 	if owner != nil {
 		r.settle()

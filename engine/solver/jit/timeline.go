@@ -30,15 +30,34 @@ type event struct {
 // timeline is hard order in that form. Its slices are indexed by operation.
 type timeline struct {
 	events []event
-	// An operation takes effect between begins and ends. Until due, a write may take effect that the read must not
-	// miss. The event of a read's end waits for that, since only then is it known whether the read stands.
+	// An operation takes effect between begins and ends. Until due, a write may take effect that the read must not miss
+	// by its bound.
 	begins, ends, due []moment
+	// Until stands, a write may spoil the read for any reason. The event of a read's end waits for that.
+	stands []moment
 
-	// needs has the completed operations that must be placed first. A pending operation can be placed only while none of
-	// those in excludes is.
-	needs, excludes [][]int32
-	neededBy        [][]int32 // the inverse of needs
-	followsPending  []bool    // some operation has this one in excludes
+	edges
+	// A pending operation can be placed only while none of those in excludes is.
+	excludes       [][]int32
+	followsPending []bool // some operation has this one in excludes
+
+	sessions
+}
+
+// edges is order from operations that must take effect. Its slices are indexed by operation.
+type edges struct {
+	needs    [][]int32 // those that must be placed first
+	neededBy [][]int32 // the inverse of needs
+}
+
+func (e edges) addEdge(from, to int32) {
+	e.needs[to] = append(e.needs[to], from)
+	e.neededBy[from] = append(e.neededBy[from], to)
+}
+
+// clone returns a copy to which edges can be added.
+func (e edges) clone() edges {
+	return edges{needs: algo.Map(e.needs, slices.Clip), neededBy: algo.Map(e.neededBy, slices.Clip)}
 }
 
 // newTimeline returns the timeline of p, or nil if mustStop returns true first. mustStop gets the number of pairs that
@@ -46,9 +65,10 @@ type timeline struct {
 func newTimeline(p *Problem, mustStop func(pairs int) bool) *timeline {
 	n := len(p.In)
 	t := &timeline{
-		begins: make([]moment, n), ends: slices.Repeat([]moment{never}, n), due: make([]moment, n),
-		needs: make([][]int32, n), excludes: make([][]int32, n), neededBy: make([][]int32, n),
-		followsPending: make([]bool, n),
+		begins: make([]moment, n), ends: slices.Repeat([]moment{never}, n),
+		due: make([]moment, n), stands: make([]moment, n),
+		edges:    edges{needs: make([][]int32, n), neededBy: make([][]int32, n)},
+		excludes: make([][]int32, n), followsPending: make([]bool, n),
 	}
 	byEnd, endsBefore := p.intervalOrder(mustStop)
 	if endsBefore == nil {
@@ -61,7 +81,12 @@ func newTimeline(p *Problem, mustStop func(pairs int) bool) *timeline {
 		return nil
 	}
 	t.assertNoOrderIsAdded(p, isDelayed)
-	t.waitForOverdueWrites(p)
+	if len(p.Keys.Overdue) > 0 || p.Keys.Sessions != nil {
+		t.waitForOverdueWrites(p)
+		t.waitForOwnWrites(p)
+		t.waitForEarlierReads(p)
+		t.postponeEnds(p)
+	}
 	return t
 }
 
@@ -251,20 +276,15 @@ func (t *timeline) addEdgeIfOrdered(p *Problem, from, to int32) {
 		t.excludes[from] = append(t.excludes[from], to)
 		t.followsPending[to] = true
 	default:
-		t.needs[to] = append(t.needs[to], from)
-		t.neededBy[from] = append(t.neededBy[from], to)
+		t.addEdge(from, to)
 	}
 }
 
-// waitForOverdueWrites sets due, and moves the ends of the reads that come before it.
+// waitForOverdueWrites sets due and stands for the clocks in real time.
 func (t *timeline) waitForOverdueWrites(p *Problem) {
-	if len(p.Keys.Overdue) == 0 {
-		return
-	}
 	last := t.events[len(t.events)-1].at
 	ends := algo.Map(t.ends, func(at moment) int64 { return int64(min(at, last)) })
-	for _, c := range p.Keys.Overdue {
-		// The groups of a clock are ignored, which can only make a read wait longer.
+	for _, c := range p.Keys.overdueInRealTime() {
 		lastEndUpTo := algo.GreatestUpTo(c.Out, ends)
 		for _, x := range p.Ops {
 			if p.isCompletedRead(x) && c.In[x] != order.InNever {
@@ -272,15 +292,21 @@ func (t *timeline) waitForOverdueWrites(p *Problem) {
 			}
 		}
 	}
+	copy(t.stands, t.due)
+}
+
+// postponeEnds moves the end of each read to where it stands.
+func (t *timeline) postponeEnds(p *Problem) {
 	for i, e := range t.events {
 		if !e.isEnd || !p.isCompletedRead(e.op) {
 			continue
 		}
 		for _, earlier := range t.needs[e.op] { // if that one is withdrawn, so is this read
 			t.due[e.op] = max(t.due[e.op], t.due[earlier])
+			t.stands[e.op] = max(t.stands[e.op], t.stands[earlier])
 		}
-		if t.due[e.op] >= e.at {
-			t.events[i].at = t.due[e.op] + 1
+		if t.stands[e.op] >= e.at {
+			t.events[i].at = t.stands[e.op] + 1
 		}
 	}
 	t.sortEvents()

@@ -5,7 +5,11 @@ package jit
 // Once a factor has split, its parts go on by themselves, and only the choice of a row in each of them says which way led
 // there. So the order is found backward: from a row of each last factor, through every event that made factors of others.
 
-import "slices"
+import (
+	"slices"
+
+	"pinyon/internal/ondemand"
+)
 
 // link is an operation that was placed in the workspace.
 type link struct {
@@ -117,4 +121,27 @@ func (r *round) bestRow(f *factor) (best int32) {
 		}
 	}
 	return best
+}
+
+// keyValues is the state in a replay of placements.
+type keyValues struct {
+	table   *ondemand.Table
+	changed map[int32]int32
+}
+
+func newKeyValues(t *ondemand.Table) keyValues {
+	return keyValues{table: t, changed: map[int32]int32{}}
+}
+
+func (v keyValues) get(key int32) int32 {
+	if value, isChanged := v.changed[key]; isChanged {
+		return value
+	}
+	return v.table.Initial(key)
+}
+
+func (v keyValues) apply(changes []ondemand.Change) {
+	for _, c := range changes {
+		v.changed[c.Key] = c.Value
+	}
 }

@@ -28,6 +28,10 @@ type Options struct {
 	Hints bool
 	// OneKey limits the calls to those that touch only their key A.
 	OneKey bool
+	// OnlyLags gives every case a replica with the whole MaxLag, and no other fault.
+	OnlyLags bool
+	// Sticky keeps a process from reading an older state than it has read or written before.
+	Sticky bool
 }
 
 // MaxDuration is the longest time that a call takes, in nanoseconds. It is short, so that many times are equal.

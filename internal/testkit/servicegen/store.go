@@ -21,6 +21,11 @@ func (g *generator) simulate() {
 	ops := g.History.Ops
 	lag := g.rng.Int64N(2) * g.rng.Int64N(g.MaxLag+1)
 	faults := g.rng.IntN(2) * g.within(Range{1, 2})
+	if g.OnlyLags {
+		lag = g.MaxLag
+		faults = 0
+	}
+	oldestAllowed := map[int]int{} // by process: an index into versions
 	hasLogPerNode := g.oneIn(3)
 	var byMoment []int
 	for i, moment := range g.moments {
@@ -35,7 +40,7 @@ func (g *generator) simulate() {
 		seen := len(versions) - 1
 		if IsRead(op.In, nil) {
 			servedAt := g.moments[i] - g.rng.Int64N(lag+1)
-			for seen > 0 && versions[seen].moment > servedAt {
+			for seen > oldestAllowed[op.Process] && versions[seen].moment > servedAt {
 				seen--
 			}
 		}
@@ -60,6 +65,10 @@ func (g *generator) simulate() {
 			v.moment = g.moments[i]
 			v.seqs[log]++
 			versions = append(versions, v)
+			seen = len(versions) - 1
+		}
+		if g.Sticky {
+			oldestAllowed[op.Process] = seen
 		}
 		if op.Outcome == history.OK {
 			op.Out = o.result
@@ -101,6 +110,9 @@ func (g *generator) spoilHints() {
 	keepsHints := g.Hints && g.oneIn(2)
 	percentMissing := []int{0, 0, 20, 70}[g.rng.IntN(4)]
 	falseHints := g.rng.IntN(2) * g.rng.IntN(3)
+	if g.OnlyLags {
+		falseHints = 0
+	}
 	keepsThoseOfPending := g.oneIn(3)
 	for i := range ops {
 		op := &ops[i]

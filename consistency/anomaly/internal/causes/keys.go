@@ -121,7 +121,7 @@ func (k *keyStory) tell() *story.Story {
 
 // newTimeline replays a legal order of the pool, which must be the whole scope. m is its ownModel.
 func newTimeline(ctx context.Context, e *cores.Explorer, m model, legal []int32) *keyed.Timeline {
-	toReads := orderOfConflicts(e)
+	toReads := e.OrderOfConflicts()
 	return keyed.NewTimeline(keyed.History{
 		View:                e.View,
 		Service:             spec.ServiceOf(m.own),
@@ -137,21 +137,9 @@ func newTimeline(ctx context.Context, e *cores.Explorer, m model, legal []int32)
 	}, legal)
 }
 
-// orderOfConflicts returns the order that the level gives two operations on one key. With keys on demand, the hard
-// order of a level such as max-staleness lacks its edges from writes to reads, since it cannot know their keys.
-func orderOfConflicts(e *cores.Explorer) []order.Source {
-	if e.Case.ForbidsStaleReads() { // all of real time is hard order already
-		return nil
-	}
-	ofOneKey := e.View.Slice(e.View.Positions())
-	ofOneKey.OnDemand = false
-	sources, _, _ := e.Case.Level.OrderWith(ofOneKey, nil) // the check has applied this level without an error
-	return sources
-}
-
-// addOverdueWrites turns orderOfConflicts into hard order, now that the keys of each call are known.
+// addOverdueWrites turns OrderOfConflicts into hard order, now that the keys of each call are known.
 func (k *keyStory) addOverdueWrites() {
-	sources := orderOfConflicts(k.e)
+	sources := k.e.OrderOfConflicts()
 	if sources == nil {
 		return
 	}

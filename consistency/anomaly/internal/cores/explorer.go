@@ -11,6 +11,7 @@ import (
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/internal/subset"
 	"pinyon/engine/budget"
+	"pinyon/engine/order"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
@@ -129,4 +130,16 @@ func (e *Explorer) isOftenOverwritten() bool {
 	updates := opset.Filter(e.Pool, func(x int32) bool { return e.IsUpdate(x) && e.Completed(x) })
 	overwrites := func(x int32) bool { return e.Registers.Written[x] >= 0 && e.Registers.Found[x] < 0 }
 	return maxUpdatesPerOverwrite*algo.Count(updates, overwrites) >= len(updates)
+}
+
+// OrderOfConflicts returns the order that the level gives two operations on one key. With keys on demand, the hard
+// order of a level such as max-staleness lacks its edges to reads, since it cannot know their keys.
+func (e *Explorer) OrderOfConflicts() []order.Source {
+	if e.Case.ForbidsStaleReads() { // all of real time is hard order already
+		return nil
+	}
+	ofOneKey := e.View.Slice(e.View.Positions())
+	ofOneKey.OnDemand = false
+	sources, _, _ := e.Case.Level.OrderWith(ofOneKey, nil) // the check has applied this level without an error
+	return sources
 }

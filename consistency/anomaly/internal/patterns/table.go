@@ -42,8 +42,10 @@ type pattern struct {
 type stage uint8
 
 const (
+	// promised is for telling which of the promises of a level was broken, with any model.
+	promised stage = iota
 	// costly is for a verdict whose cores would be too costly to check.
-	costly stage = iota
+	costly
 	// proved is for evidence that needs no search for a core.
 	proved
 	// transactional is for patterns that search the dependencies between transactions.
@@ -62,7 +64,8 @@ const (
 
 // table has the patterns in the order in which they are tried.
 var table = []pattern{
-	{name: "broken guarantee", stage: costly, when: mayBeAboutSessions, tell: staleness.BrokenGuarantee},
+	{name: "broken guarantee", stage: promised, when: mayBeAboutSessions, tell: staleness.BrokenGuarantee},
+
 	{name: "late replica", stage: costly, when: needsLateReads, tell: staleness.LateReplica},
 	{name: "expired write", stage: costly, when: restsOnExpiry, tell: causes.WithoutPatterns},
 	{name: "end of the log", stage: costly, tell: causes.AlongLog},
@@ -140,7 +143,7 @@ func restsOnExpiry(e *cores.Explorer) bool {
 // mayBeAboutSessions is false if the engine has found a read beyond the bound, or hints that contradict each other.
 func mayBeAboutSessions(e *cores.Explorer) bool {
 	isBeyondBound := hasFinding(e) && e.Proof.Finding.Lag != nil
-	return !isBeyondBound && e.Proof.Kind != spec.ProofHints && !e.Subject.OnDemand
+	return !isBeyondBound && e.Proof.Kind != spec.ProofHints
 }
 
 // needsLateReads reports whether it takes a check with late reads to recognize a late replica. Other patterns do that

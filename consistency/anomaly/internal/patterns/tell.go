@@ -23,7 +23,10 @@ func Tell(e *cores.Explorer) *story.Story {
 
 // firstStory tries all stages but the last.
 func firstStory(e *cores.Explorer) *story.Story {
-	// The patterns would take all keys of a service for one object, and their cores would have all of its updates.
+	if s := promised.try(e, nil); s != nil {
+		return s
+	}
+	// The other patterns would take all keys of a service for one object, and their cores would have all of its updates.
 	if isStuckInService(e) {
 		return causes.StoryOfKeys(e)
 	}

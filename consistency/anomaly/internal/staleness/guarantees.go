@@ -15,7 +15,6 @@ import (
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/consistency/internal/levels"
-	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
@@ -37,8 +36,9 @@ func BrokenGuarantee(e *cores.Explorer) *story.Story {
 	}
 	read := reads[len(reads)-1]
 	ops := withWrites(e, reads...)
+	isThatRead := func(index int32) bool { return index == e.View.Ops[read] }
 	for _, dropped := range guaranteesToDrop(e, read) {
-		level := without(e.Case.Level, dropped, func(index int32) bool { return index == e.View.Ops[read] })
+		level := e.Case.Level.WithoutGuarantees(dropped, isThatRead)
 		if o, _ := findOrder(e, level, ops); o != nil {
 			s := tellSetback(o, read, ops)
 			if s != nil {
@@ -53,18 +53,29 @@ func BrokenGuarantee(e *cores.Explorer) *story.Story {
 // sayWhetherBoundHolds checks the operations of the culprit's key without any guarantee.
 func sayWhetherBoundHolds(s *story.Story, ofKey []int32) {
 	e := s.Explorer
+	subject := "This key"
+	if e.Subject.OnDemand {
+		subject = "The service"
+	}
 	switch e.CheckAt(withoutGuarantees(e.Case.Level), cores.Core{Ops: ofKey}).Kind {
 	case spec.Consistent:
 		s.Advice = append(s.Advice,
-			"This key keeps the bound on staleness, and fails only because of the session guarantees.")
+			subject+" keeps the bound on staleness, and fails only because of the session guarantees.")
 	case spec.Violation:
 		s.Advice = append(s.Advice,
-			"This key also fails with the bound alone, so check it without the session guarantees too.")
+			subject+" also fails with the bound alone, so check it without the session guarantees too.")
 	}
 }
 
-func hasGuarantees(e *cores.Explorer) bool {
-	return slices.ContainsFunc(e.Hard, func(s order.Source) bool { return levels.GuaranteeOf(s) != "" })
+func hasGuarantees(e *cores.Explorer) bool { return len(guaranteesOf(e)) > 0 }
+
+// guaranteesOf returns the order that the session guarantees give two operations on one key.
+func guaranteesOf(e *cores.Explorer) []order.Source {
+	sources := e.Hard
+	if e.Subject.OnDemand {
+		sources = e.OrderOfConflicts()
+	}
+	return slices.DeleteFunc(slices.Clone(sources), func(s order.Source) bool { return levels.GuaranteeOf(s) == "" })
 }
 
 // upToFirstFailure takes the reads of one key in the order of their returns. It returns the shortest prefix that it finds
@@ -108,40 +119,50 @@ func guaranteesToDrop(e *cores.Explorer, read int32) (sets [][]string) {
 	return sets
 }
 
-// without returns the level at which some reads lack these guarantees. isFreed takes an index into the history.
-func without(level consistency.Level, guarantees []string, isFreed func(index int32) bool) consistency.Level {
-	whole := level.Order
-	level.Order = func(v *history.View, r *order.Rules) error {
-		err := whole(v, r)
-		for _, source := range r.Hard {
-			if !slices.Contains(guarantees, levels.GuaranteeOf(source)) {
-				continue
-			}
-			for x, index := range v.Ops {
-				if isFreed(index) {
-					source.Relation.(*order.Clock).In[x] = order.InNever
-				}
-			}
-		}
-		return err
-	}
-	return level
-}
-
 // withoutGuarantees returns the level with its bounds alone.
 func withoutGuarantees(level consistency.Level) consistency.Level {
-	return without(level, bothGuarantees, func(int32) bool { return true })
+	return level.WithoutGuarantees(bothGuarantees, func(int32) bool { return true })
+}
+
+// setback is how far a read is behind an earlier operation of its session.
+type setback struct {
+	missed []int32 // the writes of its key that lie between them, with that operation if it is a write
+	key    string  // only with keys on demand: the first on which the read is behind
+}
+
+// setbackOf compares a read with an operation of seen.unseen.
+func (o *lateOrder) setbackOf(seen sighting, earlier int32) setback {
+	at := len(o.ops) - len(seen.unseen)
+	writes := opset.Filter(o.ops[at:o.place[earlier]+1], o.e.IsUpdate)
+	if o.keysAt == nil {
+		return setback{missed: writes}
+	}
+	keysOf := func(x int32) []string { return o.keysAt(int(o.place[x]), x) }
+	writesOf := map[string][]int32{}
+	for _, write := range writes {
+		for _, key := range keysOf(write) {
+			writesOf[key] = append(writesOf[key], write)
+		}
+	}
+	keysOfRead := o.keysAt(at, seen.read)
+	for _, key := range keysOf(earlier) {
+		if writesOf[key] != nil && slices.Contains(keysOfRead, key) {
+			return setback{missed: writesOf[key], key: key}
+		}
+	}
+	return setback{}
 }
 
 // tellSetback returns the story of a read that stands before an earlier operation of its session in o, or else nil.
 // violation has the operations of o.
 func tellSetback(o *lateOrder, read int32, violation []int32) *story.Story {
 	e := o.e
-	unseen := o.sightingOf(read).unseen
-	overtaken := opset.Filter(unseen, func(x int32) bool {
-		return slices.ContainsFunc(e.Hard, func(s order.Source) bool {
-			return levels.GuaranteeOf(s) != "" && s.Precedes(x, read)
-		})
+	seen := o.sightingOf(read)
+	sessions := *e.Scope
+	sessions.Hard = guaranteesOf(e)
+	overtaken := opset.Filter(seen.unseen, func(x int32) bool {
+		isPromised := slices.ContainsFunc(sessions.Hard, func(s order.Source) bool { return s.Precedes(x, read) })
+		return isPromised && len(o.setbackOf(seen, x).missed) > 0
 	})
 	if ownWrites := opset.Filter(overtaken, e.IsUpdate); len(ownWrites) > 0 { // these need no second result as evidence
 		overtaken = ownWrites
@@ -150,10 +171,8 @@ func tellSetback(o *lateOrder, read int32, violation []int32) *story.Story {
 		return nil
 	}
 	earlier := slices.MaxFunc(overtaken, e.ByCall)
-	missed := opset.Filter(unseen[:slices.Index(unseen, earlier)+1], e.IsUpdate)
-	if len(missed) == 0 {
-		return nil
-	}
+	back := o.setbackOf(seen, earlier)
+	missed := back.missed
 	write := missed[len(missed)-1]
 	drawn := opset.Union([]int32{write, earlier, read})
 	e.Core = e.Cut(e.Closure(drawn))
@@ -171,7 +190,7 @@ func tellSetback(o *lateOrder, read int32, violation []int32) *story.Story {
 	s := story.New(e, taxonomy.SessionBroken, read, algo.SortedFunc(drawn, e.ByCall)...)
 	s.NameSetback(earlier)
 	s.AnyStart = true
-	session := story.HardLink(e.Scope, earlier, read)
+	session := story.HardLink(&sessions, earlier, read)
 	s.Links = []story.Link{
 		session, story.Closing(read, write, "but "+wording.FromName+" fits a state from before "+wording.ToName),
 	}
@@ -179,6 +198,10 @@ func tellSetback(o *lateOrder, read int32, violation []int32) *story.Story {
 	if write != earlier {
 		s.Conclusion = fmt.Sprintf("%s. The first result fits the state after %s, but the second fits a state %s earlier.",
 			s.Clause(session), s.Ref(write), wording.InWrites.Count(int64(len(missed))))
+	}
+	if e.Subject.OnDemand {
+		s.About = back.key
+		s.Conclusion += fmt.Sprintf(" The key that went back is %q.", wording.Clip(back.key, wording.MaxQuoted))
 	}
 	if !isSelfContained {
 		s.Conclusion += " The results of other reads help to fix this order of the writes."

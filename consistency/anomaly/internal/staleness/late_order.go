@@ -18,6 +18,7 @@ import (
 	"pinyon/engine/solver/lag"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/ondemand"
 )
 
 // The spare work of the checks that measure a lag; see ForDetail.
@@ -68,6 +69,9 @@ type lateOrder struct {
 	realTime *order.Clock
 	states   []int32 // before each of ops, and after the last
 	step     func(state, x int32) (next int32, isLegal bool)
+	// keysAt returns the keys that a read reads or a write changes, in one of the states. It is nil unless the model has
+	// keys on demand.
+	keysAt func(place int, x int32) []string
 }
 
 // findOrder checks a set of operations of one key at a level. It returns their order, or nil unless they pass.
@@ -82,12 +86,17 @@ func findOrder(e *cores.Explorer, level consistency.Level, ops []int32) (*lateOr
 		realTime: order.RealTime(e.View, order.Span{})[0].Relation.(*order.Clock),
 	}
 	o.place = order.Places(o.ops, e.View.N)
-	machine := spec.Deterministic(e.Subject.Machine(e.Context, e.View.Slice(ops), false))
-	o.step = func(state, x int32) (next int32, isLegal bool) {
-		spec.Speculate(func() { next, isLegal = machine.Step(state, opset.IndexOf(ops, x)) })
-		return next, isLegal
+	own := e.Subject.Machine(e.Context, e.View.Slice(ops), false)
+	if service := spec.ServiceOf(own); service != nil {
+		o.stepByKeys(service, verdict.Parts[0].Witness)
+	} else {
+		machine := spec.Deterministic(own)
+		o.step = func(state, x int32) (next int32, isLegal bool) {
+			spec.Speculate(func() { next, isLegal = machine.Step(state, opset.IndexOf(ops, x)) })
+			return next, isLegal
+		}
+		o.states = []int32{machine.Init(e.View.Key[ops[0]])}
 	}
-	o.states = []int32{machine.Init(e.View.Key[ops[0]])}
 	for i, x := range o.ops {
 		next, isLegal := o.step(o.states[i], x)
 		if !isLegal { // the check has used another machine, as for an unknown initial state
@@ -96,6 +105,32 @@ func findOrder(e *cores.Explorer, level consistency.Level, ops []int32) (*lateOr
 		o.states = append(o.states, next)
 	}
 	return o, verdict.Kind
+}
+
+// stepByKeys sets step, keysAt and the first state for a model with keys on demand. witness is o.ops as the service
+// numbers them. Each write gets one outcome, since sets of states would multiply the choices of all keys.
+func (o *lateOrder) stepByKeys(service *ondemand.Service, witness []int32) {
+	var outcomes map[int]int
+	spec.Speculate(func() { outcomes = service.Outcomes(witness) })
+	stepOf := func(state, x int32) (step *ondemand.Step, changes []ondemand.Change) { // step is nil if x is illegal
+		spec.Speculate(func() { step = service.Step(service.ValuesIn(state), witness[o.place[x]]) })
+		if step == nil || len(step.Next) == 0 {
+			return nil, nil
+		}
+		return step, step.Next[min(outcomes[int(o.place[x])], len(step.Next)-1)]
+	}
+	o.states = []int32{ondemand.InitialState}
+	o.step = func(state, x int32) (next int32, isLegal bool) {
+		step, changes := stepOf(state, x)
+		return service.After(state, changes), step != nil
+	}
+	o.keysAt = func(place int, x int32) []string {
+		step, changes := stepOf(o.states[place], x)
+		if step != nil && !o.e.IsUpdate(x) {
+			return algo.Map(service.KeysRead(step), service.Name)
+		}
+		return algo.Map(changes, func(c ondemand.Change) string { return service.Name(c.Key) })
+	}
 }
 
 // isBefore reports whether a returned before b was called.

@@ -491,7 +491,7 @@
 
 - rule: With keys on demand, a read must follow the overdue writes of its own keys.
   file: on_demand.go
-  old: 'l.Validity = conflictValidity(l.writesToReads)'
+  old: 'l.Validity = conflictValidity(l.toReads)'
   new: ''
   test: TestKeysOnDemandMeanSeparateKeys
   package: consistency
