@@ -156,13 +156,18 @@ func (e *Explorer) Widen(near, pool []int32, try func(more []int32) bool) bool {
 	return false
 }
 
+// UntilHopeless returns a function that reports whether to end a series of similar checks. Once several have been too
+// hard, the rest would be too.
+func (e *Explorer) UntilHopeless() func() bool {
+	const maxUndecided = 6
+	undecidedBefore := e.Undecided
+	return func() bool { return e.Spent() || e.Undecided-undecidedBefore >= maxUndecided }
+}
+
 // Shrink drops runs of ops as long as enough reports true. Pairs are tried at every
 // offset: an acquire goes with its release.
 func (e *Explorer) Shrink(ops []int32, enough func(ops []int32) bool) {
-	// Fewer results say less about the order, so once several checks have been too hard, the rest would be too.
-	const maxUndecided = 6
-	undecidedBefore := e.Undecided
-	stop := func() bool { return e.Spent() || e.Undecided-undecidedBefore >= maxUndecided }
+	stop := e.UntilHopeless() // fewer results say less about the order, so the checks get no easier
 	algo.Shrinker{Run: 1 << bits.Len(uint(len(ops))), Pairs: true, Stop: stop}.Shrink(ops, enough)
 	e.MayHaveSmallerCore = e.MayHaveSmallerCore || e.Spent() || e.Undecided > 0
 }

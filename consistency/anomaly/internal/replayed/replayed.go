@@ -148,9 +148,10 @@ func (r *Replay) MissedUpdate() int32 {
 	if u := r.Miscounted(0); u >= 0 && r.MustShow(u) {
 		return u
 	}
+	isHopeless := r.Explorer.UntilHopeless()
 	// The replay has one order only, and the culprit may have seen other concurrent updates.
 	for _, u := range slices.Backward(r.lastSeen(opset.Filter(r.Order, r.MustShow), 0, cores.MaxExamined)) {
-		if r.PassesWithout(u) {
+		if !isHopeless() && r.PassesWithout(u) {
 			return u
 		}
 	}
