@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/strictyaml"
 	"pinyon/engine/order"
 	"pinyon/internal/lazyregexp"
 )
@@ -26,7 +27,7 @@ func (o *Options) OverriddenFields() map[string]bool {
 }
 
 // durationParameter matches a name that has a length of time as a parameter, such as eventual:t=5s or lease:ttl=1.5s.
-var durationParameter = lazyregexp.New(`[:=,][\d.]*[1-9][\d.]*(ns|us|µs|ms|s|m|h)`)
+var durationParameter = lazyregexp.New(`[:=,][ +]*[\d.]*[1-9][\d.]*(ns|us|µs|ms|s|m|h)`)
 
 // MeasuresTime reports whether the options make the verdict depend on lengths of time, and not only on their order.
 func (o *Options) MeasuresTime() bool {
@@ -37,8 +38,23 @@ func (o *Options) MeasuresTime() bool {
 	hasDuration := durationParameter().MatchString
 	bound, _ := d.Level.StalenessBound()
 	return bound != nil && bound.Time > 0 || o.ClockError != nil && *o.ClockError > 0 || o.PendingExpires > 0 ||
-		hasDuration(d.Level.Name) || hasDuration(d.Level.Text()) || hasDuration(o.Model) ||
-		slices.ContainsFunc(d.Oracles, func(oracle order.Oracle) bool { return hasDuration(oracle.Name) })
+		hasDuration(d.Level.Name) || slices.ContainsFunc(levelsOfClasses(d.Level.Text()), hasDuration) ||
+		hasDuration(o.Model) || slices.ContainsFunc(d.Oracles, func(oracle order.Oracle) bool { return hasDuration(oracle.Name) })
+}
+
+// levelsOfClasses returns the level of each class. text is a level file that has been loaded, or is empty.
+func levelsOfClasses(text string) (names []string) {
+	file := strictyaml.File{Data: []byte(text)}
+	root, err := file.Parse()
+	if err != nil || root.Get("operations") == nil {
+		return nil
+	}
+	for _, class := range root.Get("operations").Items {
+		if level := class.Get("level"); level != nil {
+			names = append(names, level.Text)
+		}
+	}
+	return names
 }
 
 // CanReadAgain reports whether the history at path comes from files, and not from a pipe or from memory.
