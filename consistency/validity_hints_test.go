@@ -106,6 +106,41 @@ func TestHintsOfReadsThatAValidityMayAllow(t *testing.T) {
 	}
 }
 
+// The first key is too old only for the built-in level, so a check that fails fast must go on to the second.
+func TestFailingFastSkipsAReadThatTheValidityFrees(t *testing.T) {
+	text := `{"pinyon":"history","version":1}` + "\n"
+	index := 0
+	add := func(key, fields string) {
+		index++
+		text += fmt.Sprintf(`{"process":0,"key":%q,"invoke":%d,"return":%d,"outcome":"ok",%s}`+"\n",
+			key, 2*index, 2*index+1, fields)
+	}
+	for _, store := range []struct {
+		key    string
+		values []string
+	}{{"free", []string{"null", "null", "null"}}, {"strict", []string{"1", "2", "3", "1"}}} {
+		first := index + 1
+		for _, value := range store.values {
+			add(store.key, fmt.Sprintf(`"f":"put","in":%s,"hints":{"index":%d}`, value, index+1))
+		}
+		add(store.key, fmt.Sprintf(`"f":"get","node":%q,"out":%s,"hints":{"index":%d}`, store.key, store.values[0], first))
+	}
+	raw, err := history.ReadNative("h.jsonl", strings.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const byKey = "oracle: index\nversion: 1\nfields: {index: int}\norder_by: index\nties: write_before_read\n"
+	oracle, _ := oracles.Load("index.yaml", []byte(byKey))
+	options := consistency.Options{Oracles: []order.Oracle{oracle}, FailFast: true, Workers: 1}
+	v, err := consistency.CheckSubject(t.Context(), boundTo(t, raw, "kv"), recentOrFreeLevel("linearizable", 2, "free"), options)
+	if err != nil || v.Kind != spec.Violation || v.Parts[0].Kind == spec.Violation {
+		t.Fatalf("got %+v, %v", v, err)
+	}
+	if !strings.Contains(strings.Join(v.Notices, " "), "in a sample of states") {
+		t.Errorf("the notices do not say what the verdict rests on: %q", v.Notices)
+	}
+}
+
 func registerFromShorthand(t *testing.T, ops string) *spec.Subject {
 	text := `{"pinyon":"history","version":1}` + "\n"
 	for n, op := range strings.Split(ops, ";") {

@@ -18,6 +18,7 @@ import (
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/remark"
 )
 
 // withReadHints takes the verdict of the first check, which is a pass, and returns the final one. c must not have been
@@ -71,6 +72,9 @@ func (c *checker) byBoundedStaleness(first *spec.Verdict) (*spec.Verdict, error)
 		}
 		return nil, nil
 	}
+	remark.LevelMeaning.Note(v, fmt.Sprintf("the hints of reads were checked as at %s, because the validity of level %s "+
+		"accepted no more than that level in a sample of states. If it can accept an older version, set its Versions to 0",
+		level.Name, c.level.Name))
 	return v, nil
 }
 
