@@ -161,6 +161,18 @@ func percent(part, whole int) string {
 	}
 }
 
+// promisesSessions reports whether the level gives some read a session guarantee together with its bound.
+func (in *Input) promisesSessions() bool {
+	if in.Subject == nil {
+		return false
+	}
+	v := in.Subject.View
+	return slices.ContainsFunc(v.Positions(), func(x int32) bool {
+		promise, _ := in.CheckedLevel.PromiseOf(v, x)
+		return promise.MonotonicReads || promise.ReadYourWrites
+	})
+}
+
 // LagSentences returns m.Sentences. If the explanation of the violation has greater figures than the tables of m, a
 // sentence that says why comes first. If the level joins a bound with session guarantees, the last sentence says that
 // they were not measured. m.Lags must not be nil.
@@ -168,10 +180,9 @@ func (in *Input) LagSentences(m Staleness) []string {
 	list := m.Sentences()
 	hasReads := m.Key.Total.Reads+m.Unmeasured > 0
 	holds := func(s *consistency.Smallest) bool { return hasReads && s != nil && s.Holds >= 0 }
-	bound, guarantees, isJoined := strings.Cut(in.Level, "+")
-	if isJoined && strings.HasPrefix(bound, "max-staleness:") && (holds(m.Time) || holds(m.Versions)) {
-		list = append(list, "These figures are for a bound alone. With +"+guarantees+
-			", the history may need a greater bound, or fail at every bound.")
+	if (holds(m.Time) || holds(m.Versions)) && in.promisesSessions() {
+		list = append(list, "These figures are for a bound alone. With the session guarantees of the level, "+
+			"the history may need a greater bound, or fail at every bound.")
 	}
 	if m.Key.Total.Reads == 0 || m.Estimated > 0 || !in.explainsGreaterLag(&m.Key) {
 		return list
