@@ -90,3 +90,26 @@ func TestProductDecidesReadsWithOverdueWrites(t *testing.T) {
 		}
 	}
 }
+
+// The read misses an overdue write wherever it fits, but on different keys. No edge can repair that, and the listing must
+// not make the search try forever.
+func TestProductGivesUpAnOrderThatItCannotRepair(t *testing.T) {
+	c := conflictCase{t: t, level: "max-staleness:0s", Case: &servicegen.Case{
+		History: &history.Of[servicegen.Call, int]{}, Initial: servicegen.State{1}, KeysInUse: 4, KnowsReads: true,
+	}}
+	for _, op := range []serviceOp{
+		{process: 0, call: servicegen.Call{Op: "put", A: 0, N: 2}, start: 1, end: 20},
+		{process: 1, call: servicegen.Call{Op: "put-both", A: 1, B: 2, N: 5}, start: 5, end: 6},
+		{process: 2, call: servicegen.Call{Op: "follow", A: 0}, start: 10, end: 11, result: 0},
+		{process: 2, call: servicegen.Call{Op: "put", A: 3, N: 1}, start: 30, end: 31},
+		{process: 2, call: servicegen.Call{Op: "count"}, start: 40, end: 41, result: servicegen.MaxKeys},
+	} {
+		c.History.Ops = append(c.History.Ops, op.recorded())
+	}
+	if part := c.checkByJIT(c.subject()).Parts[0]; part.Budget != "" {
+		t.Errorf("the search has used up its budget: %+v", part)
+	}
+	if got := c.check(c.subject()).Kind; got != spec.Violation {
+		t.Errorf("got %v", got)
+	}
+}

@@ -46,5 +46,5 @@
 //
 // Read round.go first. timeline.go turns hard order into its events, trail.go finds the order of a pass, overdue.go
 // applies a bound on staleness to each key, and sessions.go monotonic reads. listings.go keeps a read of all keys from
-// joining all factors.
+// joining all factors, and inversions.go repairs the order of a pass.
 package jit

@@ -3,7 +3,8 @@ package jit
 // This file repairs the order of a pass. A round spoils a read only if that is certain to be right, so its order may
 // still have an inversion: a read before an overdue write of one of its keys, or two reads that make a setback. The search
 // then goes on as it does for listings. The guided rounds, of which only a pass counts, put an edge between the two
-// operations.
+// operations. That may be the wrong repair. If it leads to a dead end, the search ends with an order that the caller's test
+// rejects, and leaves the verdict to other strategies.
 
 import (
 	"slices"
@@ -14,13 +15,20 @@ import (
 // pair is two operations in the order that they should have.
 type pair struct{ earlier, later int32 }
 
+// inversions is what the rounds of a Product have learned about inverted pairs.
+type inversions struct {
+	hasUnsureKeys bool          // some read has fit with different keys in different places
+	wasInverted   map[pair]bool // in the order of some round
+	repairs       []pair        // those of them that get an edge
+}
+
 // missedChange says that a key has changed after a read of it.
 type missedChange struct{ read, key int32 }
 
 // everyKey stands for the keys of a step with ReadsAll.
 const everyKey = -1
 
-// inversionFinder follows the order of a round. It forgets each read once that stands.
+// inversionFinder follows the order of a round. It forgets each read once that is safe.
 type inversionFinder struct {
 	*round
 	readersOf map[int32][]int32        // by key
@@ -51,14 +59,10 @@ func (r *round) addInversions() (hasAdded bool) {
 			f.addChange(one.op, c.Key)
 		}
 	}
-	isKnown := map[pair]bool{}
-	for _, ops := range r.inversions {
-		isKnown[ops] = true
-	}
 	for _, ops := range f.found {
-		if !isKnown[ops] {
-			isKnown[ops] = true
-			r.inversions = append(r.inversions, ops)
+		if !r.wasInverted[ops] {
+			r.wasInverted[ops] = true
+			r.repairs = append(r.repairs, ops)
 			hasAdded = true
 		}
 	}
@@ -77,7 +81,7 @@ func (f *inversionFinder) addRead(read int32, step *ondemand.Step) {
 		return
 	}
 	session := f.Keys.Sessions[read].Session
-	missed := slices.DeleteFunc(f.missedIn[session], func(m missedChange) bool { return f.stands[m.read] < f.begins[read] })
+	missed := slices.DeleteFunc(f.missedIn[session], func(m missedChange) bool { return f.safeAfter[m.read] < f.begins[read] })
 	f.missedIn[session] = missed
 	f.cellsHandled += int64(len(missed))
 	for _, m := range missed {
@@ -89,7 +93,7 @@ func (f *inversionFinder) addRead(read int32, step *ondemand.Step) {
 
 func (f *inversionFinder) addChange(write, key int32) {
 	for _, listedUnder := range []int32{key, everyKey} {
-		readers := slices.DeleteFunc(f.readersOf[listedUnder], func(x int32) bool { return f.stands[x] < f.begins[write] })
+		readers := slices.DeleteFunc(f.readersOf[listedUnder], func(x int32) bool { return f.safeAfter[x] < f.begins[write] })
 		f.readersOf[listedUnder] = readers
 		f.cellsHandled += cellsPerPair * int64(len(readers))
 		for _, read := range readers {
@@ -111,14 +115,14 @@ func (f *inversionFinder) addMissed(m missedChange) {
 	}
 }
 
-// edgesForGuidedRound returns those of the timeline, with one for each inversion so far. No write spoils a guessed listing,
+// edgesForGuidedRound returns those of the timeline, with one for each of the repairs. No write spoils a guessed listing,
 // so edges also keep it in its place in its session.
 func (p *Product) edgesForGuidedRound() edges {
-	if p.readsByRank == nil && p.ownWrites == nil && p.inversions == nil {
+	if p.readsByRank == nil && p.ownWrites == nil && p.repairs == nil {
 		return p.edges
 	}
 	all := p.edges.clone()
-	for _, ops := range p.inversions {
+	for _, ops := range p.repairs {
 		all.addEdge(ops.earlier, ops.later)
 	}
 	isGuessed := func(read int32) bool { return p.isWide[read] && !p.isJoinable[read] }
@@ -135,7 +139,7 @@ func (p *Product) edgesForGuidedRound() edges {
 			if !place.IsMonotonic || !isGuessed(read) && !isGuessed(other) {
 				break
 			}
-			if p.begins[read] < p.stands[other] {
+			if p.begins[read] < p.safeAfter[other] {
 				all.addEdge(other, read)
 			}
 		}

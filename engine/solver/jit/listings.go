@@ -80,6 +80,9 @@ func (p *Product) planAfter(r *round) plan {
 		p.farthestDeadEnd = r.nextEvent
 		p.blameCount = 1
 	} else if r.isStuck {
+		if p.blameCount >= len(r.sought) { // to blame all guesses has not helped, so a repair may be at fault
+			p.repairs = nil
+		}
 		p.blameCount = min(growth*p.blameCount, len(r.ops))
 	}
 	if r.isStuck {
@@ -161,7 +164,7 @@ func (r *round) omitWrongGuesses() {
 	var spoilable []int32 // the listings so far for which a write may yet be overdue
 	keysOf := map[int32]*sureKeys{}
 	for _, one := range r.placements() {
-		spoilable = slices.DeleteFunc(spoilable, func(listing int32) bool { return r.stands[listing] < r.begins[one.op] })
+		spoilable = slices.DeleteFunc(spoilable, func(listing int32) bool { return r.safeAfter[listing] < r.begins[one.op] })
 		isGuess := r.ops[one.op].role == fitted
 		if r.isCompletedRead(one.op) && !isGuess {
 			continue

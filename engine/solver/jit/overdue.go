@@ -39,7 +39,7 @@ func (s *sureKeys) add(step *ondemand.Step) (hasShrunk bool) {
 }
 
 // mayBeSpoiled reports whether a write can still come that the read must not miss.
-func (r *round) mayBeSpoiled(read int32) bool { return r.now <= r.stands[read] }
+func (r *round) mayBeSpoiled(read int32) bool { return r.now <= r.safeAfter[read] }
 
 // noteFit notes the keys of a step in which a read fits.
 func (r *round) noteFit(read int32, step *ondemand.Step) {

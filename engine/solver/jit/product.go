@@ -29,8 +29,7 @@ type Product struct {
 	*timeline // nil until Decide has made it
 	current   *round
 	listings
-	inversions    []pair // all that the orders of the rounds have had
-	hasUnsureKeys bool   // some read has fit with different keys in different places
+	inversions
 
 	pause          func() bool
 	progress       int // how many completed operations have ended, in all rounds together
@@ -41,7 +40,9 @@ type Product struct {
 }
 
 // NewProduct returns a search that is to Decide p.
-func NewProduct(p Problem) *Product { return &Product{Problem: p} }
+func NewProduct(p Problem) *Product {
+	return &Product{Problem: p, inversions: inversions{wasInverted: map[pair]bool{}}}
+}
 
 func (p *Product) mustStop() bool { return p.pause() }
 
@@ -77,7 +78,7 @@ func (p *Product) Decide(pause func() bool) spec.Kind {
 	return spec.Unknown
 }
 
-// Progress implements Decider. It goes on growing if listings make the search go through the history again.
+// Progress implements Decider. It goes on growing if the search has to go through the history again.
 func (p *Product) Progress() int { return p.progress }
 
 // Stuck implements Decider.

@@ -8,6 +8,8 @@ package jit
 //
 // That may keep a configuration too many, so a violation holds all the more. But the order of a pass may still have a
 // setback: on a key that is not sure, or because the earlier read was withdrawn after the write. See inversions.go.
+//
+// Read-your-writes is a clock of Keys.Overdue with a group for each session. This file only says how long it binds a read.
 
 import (
 	"cmp"
@@ -19,7 +21,7 @@ import (
 
 const noRead = -1
 
-// sessions is what a Product knows of them. Only ownWrites can be set without Keys.Sessions.
+// sessions is what a Product knows of the sessions. Only ownWrites can be set without Keys.Sessions.
 type sessions struct {
 	ownWrites    []pair // see waitForOwnWrites
 	readsByRank  []int32
@@ -27,8 +29,8 @@ type sessions struct {
 	learnedKeys  []sureKeys // by operation: those with which it has ended in a complete round
 }
 
-// waitForOwnWrites lets no read stand before the writes have ended that precede it on a clock of Keys.Overdue with
-// groups. It pairs each read with the last of those writes to end, if that has completed.
+// waitForOwnWrites raises safeAfter for the clocks of Keys.Overdue that have groups, which are sessions or nodes. It pairs
+// each read with the last write of its group that it waits for, if that has completed.
 func (t *timeline) waitForOwnWrites(p *Problem) {
 	last := t.events[len(t.events)-1].at
 	for _, c := range p.Keys.Overdue {
@@ -48,7 +50,7 @@ func (t *timeline) waitForOwnWrites(p *Problem) {
 				}
 			}
 			if write, exists := lastToEnd[c.Within[read]]; exists {
-				t.stands[read] = max(t.stands[read], min(t.ends[write], last))
+				t.safeAfter[read] = max(t.safeAfter[read], min(t.ends[write], last))
 				if !p.Pending[write] {
 					t.ownWrites = append(t.ownWrites, pair{earlier: write, later: read})
 				}
@@ -64,8 +66,8 @@ func (k *Keys) compareRanks(a, b int32) int {
 	return cmp.Compare(k.Sessions[a].Rank, k.Sessions[b].Rank)
 }
 
-// waitForEarlierReads lets no read stand before the earlier ones of its session do. A read also
-// waits for its own end, so that its keys are noted wherever it fits.
+// waitForEarlierReads raises safeAfter for each read to that of the earlier reads of its session. It also raises it to the
+// read's own end, so that its keys are noted wherever it fits.
 func (t *timeline) waitForEarlierReads(p *Problem) {
 	places := p.Keys.Sessions
 	if places == nil {
@@ -77,10 +79,10 @@ func (t *timeline) waitForEarlierReads(p *Problem) {
 	t.learnedKeys = make([]sureKeys, len(places))
 	lastRead := map[int32]int32{} // by session
 	for _, read := range t.readsByRank {
-		t.stands[read] = max(t.stands[read], t.ends[read])
+		t.safeAfter[read] = max(t.safeAfter[read], t.ends[read])
 		if previous, exists := lastRead[places[read].Session]; exists {
 			t.previousRead[read] = previous
-			t.stands[read] = max(t.stands[read], t.stands[previous])
+			t.safeAfter[read] = max(t.safeAfter[read], t.safeAfter[previous])
 		}
 		lastRead[places[read].Session] = read
 	}

@@ -33,8 +33,8 @@ type timeline struct {
 	// An operation takes effect between begins and ends. Until due, a write may take effect that the read must not miss
 	// by its bound.
 	begins, ends, due []moment
-	// Until stands, a write may spoil the read for any reason. The event of a read's end waits for that.
-	stands []moment
+	// Until safeAfter, a write may spoil the read for any reason. The event of a read's end waits for that.
+	safeAfter []moment
 
 	edges
 	// A pending operation can be placed only while none of those in excludes is.
@@ -66,7 +66,7 @@ func newTimeline(p *Problem, mustStop func(pairs int) bool) *timeline {
 	n := len(p.In)
 	t := &timeline{
 		begins: make([]moment, n), ends: slices.Repeat([]moment{never}, n),
-		due: make([]moment, n), stands: make([]moment, n),
+		due: make([]moment, n), safeAfter: make([]moment, n),
 		edges:    edges{needs: make([][]int32, n), neededBy: make([][]int32, n)},
 		excludes: make([][]int32, n), followsPending: make([]bool, n),
 	}
@@ -280,7 +280,7 @@ func (t *timeline) addEdgeIfOrdered(p *Problem, from, to int32) {
 	}
 }
 
-// waitForOverdueWrites sets due and stands for the clocks in real time.
+// waitForOverdueWrites sets due and safeAfter for the clocks in real time.
 func (t *timeline) waitForOverdueWrites(p *Problem) {
 	last := t.events[len(t.events)-1].at
 	ends := algo.Map(t.ends, func(at moment) int64 { return int64(min(at, last)) })
@@ -292,10 +292,10 @@ func (t *timeline) waitForOverdueWrites(p *Problem) {
 			}
 		}
 	}
-	copy(t.stands, t.due)
+	copy(t.safeAfter, t.due)
 }
 
-// postponeEnds moves the end of each read to where it stands.
+// postponeEnds moves the end of each read to where it is safe.
 func (t *timeline) postponeEnds(p *Problem) {
 	for i, e := range t.events {
 		if !e.isEnd || !p.isCompletedRead(e.op) {
@@ -303,10 +303,10 @@ func (t *timeline) postponeEnds(p *Problem) {
 		}
 		for _, earlier := range t.needs[e.op] { // if that one is withdrawn, so is this read
 			t.due[e.op] = max(t.due[e.op], t.due[earlier])
-			t.stands[e.op] = max(t.stands[e.op], t.stands[earlier])
+			t.safeAfter[e.op] = max(t.safeAfter[e.op], t.safeAfter[earlier])
 		}
-		if t.stands[e.op] >= e.at {
-			t.events[i].at = t.stands[e.op] + 1
+		if t.safeAfter[e.op] >= e.at {
+			t.events[i].at = t.safeAfter[e.op] + 1
 		}
 	}
 	t.sortEvents()

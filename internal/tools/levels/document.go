@@ -123,9 +123,9 @@ which it read. A write changes each key that it sets or deletes, even to the sam
 
 | level | for keys on demand |
 |---|---|
-| '--max-staleness' with a time and perhaps 'read-your-writes', 'regular', 'regular-sequential' | A write must come before a read only if it changes a key that the read has read. |
+| '--max-staleness' with a time and any session guarantees, 'regular', 'regular-sequential' | A write must come before a read only if it changes a key that the read has read. Under 'monotonic-reads', a client may go back to an older state, unless a key that both reads have read changed in between. |
 | a bound on the versions of a key: '--max-staleness N', 'k-linearizability', 'cosmos-docs', 'prefix-staleness' with 'k', and 'bounded-staleness' with 'k' above 1 | Refused. Use a bound in time. |
-| '--max-staleness' with 'monotonic-reads', 'safe', 'per-key-sequential', 'regular-weak', 'eventual', and the isolation levels below 'serializable' | Refused. |
+| 'safe', 'per-key-sequential', 'regular-weak', 'eventual', and the isolation levels below 'serializable' | Refused. |
 | the session guarantees and the causal levels | They pass if a [stronger level](#stronger-levels) holds, and are otherwise refused. The causal levels take no oracle. |
 | all others, and the other classes of [level files](custom-levels.md) | As for any other model. |
 

@@ -84,6 +84,9 @@ func upToFirstFailure(e *cores.Explorer, reads []int32, suspect int32) []int32 {
 	fails := func(length int) bool {
 		return e.CheckAt(e.Case.Level, cores.Core{Ops: withWrites(e, reads[:length]...)}).Kind == spec.Violation
 	}
+	if e.IsUpdate(suspect) && len(reads) > 0 && fails(1) { // most likely, the writes fail by themselves
+		return reads[:1]
+	}
 	passing := 0
 	failing := len(reads) + 1
 	next := max(1, sort.Search(len(reads), func(i int) bool { return e.ByReturn(reads[i], suspect) > 0 }))
@@ -127,30 +130,33 @@ func withoutGuarantees(level consistency.Level) consistency.Level {
 // setback is how far a read is behind an earlier operation of its session.
 type setback struct {
 	missed []int32 // the writes of its key that lie between them, with that operation if it is a write
-	key    string  // only with keys on demand: the first on which the read is behind
+	key    string  // the first on which the read is behind
 }
 
-// setbackOf compares a read with an operation of seen.unseen.
-func (o *lateOrder) setbackOf(seen sighting, earlier int32) setback {
-	at := len(o.ops) - len(seen.unseen)
-	writes := opset.Filter(o.ops[at:o.place[earlier]+1], o.e.IsUpdate)
-	if o.keysAt == nil {
-		return setback{missed: writes}
-	}
+// setbacksOf returns a function that compares a read with an operation of seen.unseen.
+func (o *lateOrder) setbacksOf(seen sighting) func(earlier int32) setback {
 	keysOf := func(x int32) []string { return o.keysAt(int(o.place[x]), x) }
-	writesOf := map[string][]int32{}
-	for _, write := range writes {
+	missedOn := map[string][]int32{} // by key of the read
+	for _, key := range o.keysAt(len(o.ops)-len(seen.unseen), seen.read) {
+		missedOn[key] = nil
+	}
+	for _, write := range opset.Filter(seen.unseen, o.e.IsUpdate) {
 		for _, key := range keysOf(write) {
-			writesOf[key] = append(writesOf[key], write)
+			if missed, isRead := missedOn[key]; isRead {
+				missedOn[key] = append(missed, write)
+			}
 		}
 	}
-	keysOfRead := o.keysAt(at, seen.read)
-	for _, key := range keysOf(earlier) {
-		if writesOf[key] != nil && slices.Contains(keysOfRead, key) {
-			return setback{missed: writesOf[key], key: key}
+	return func(earlier int32) setback {
+		for _, key := range keysOf(earlier) {
+			missed := missedOn[key]
+			count := sort.Search(len(missed), func(i int) bool { return o.place[missed[i]] > o.place[earlier] })
+			if count > 0 {
+				return setback{missed: missed[:count], key: key}
+			}
 		}
+		return setback{}
 	}
-	return setback{}
 }
 
 // tellSetback returns the story of a read that stands before an earlier operation of its session in o, or else nil.
@@ -158,11 +164,12 @@ func (o *lateOrder) setbackOf(seen sighting, earlier int32) setback {
 func tellSetback(o *lateOrder, read int32, violation []int32) *story.Story {
 	e := o.e
 	seen := o.sightingOf(read)
+	setbackOf := o.setbacksOf(seen)
 	sessions := *e.Scope
 	sessions.Hard = guaranteesOf(e)
 	overtaken := opset.Filter(seen.unseen, func(x int32) bool {
 		isPromised := slices.ContainsFunc(sessions.Hard, func(s order.Source) bool { return s.Precedes(x, read) })
-		return isPromised && len(o.setbackOf(seen, x).missed) > 0
+		return isPromised && len(setbackOf(x).missed) > 0
 	})
 	if ownWrites := opset.Filter(overtaken, e.IsUpdate); len(ownWrites) > 0 { // these need no second result as evidence
 		overtaken = ownWrites
@@ -171,7 +178,7 @@ func tellSetback(o *lateOrder, read int32, violation []int32) *story.Story {
 		return nil
 	}
 	earlier := slices.MaxFunc(overtaken, e.ByCall)
-	back := o.setbackOf(seen, earlier)
+	back := setbackOf(earlier)
 	missed := back.missed
 	write := missed[len(missed)-1]
 	drawn := opset.Union([]int32{write, earlier, read})

@@ -69,8 +69,8 @@ type lateOrder struct {
 	realTime *order.Clock
 	states   []int32 // before each of ops, and after the last
 	step     func(state, x int32) (next int32, isLegal bool)
-	// keysAt returns the keys that a read reads or a write changes, in one of the states. It is nil unless the model has
-	// keys on demand.
+	// keysAt returns the keys that a read reads or a write changes, in one of the states. Without keys on demand,
+	// that is always the one key of the order.
 	keysAt func(place int, x int32) []string
 }
 
@@ -95,6 +95,8 @@ func findOrder(e *cores.Explorer, level consistency.Level, ops []int32) (*lateOr
 			spec.Speculate(func() { next, isLegal = machine.Step(state, opset.IndexOf(ops, x)) })
 			return next, isLegal
 		}
+		onlyKey := []string{e.View.KeyName[e.View.Key[ops[0]]]}
+		o.keysAt = func(int, int32) []string { return onlyKey }
 		o.states = []int32{machine.Init(e.View.Key[ops[0]])}
 	}
 	for i, x := range o.ops {

@@ -545,9 +545,9 @@
   test: TestPromisesEqualBruteAndTheirLevelFiles
   package: consistency
 
-- rule: A promise of monotonic reads is refused for keys on demand.
-  file: on_demand.go
-  old: 'case l.promises.include(v, followsReads):'
-  new: 'case false:'
-  test: TestLevelsThatNeedFixedKeysAreRefused
+- rule: With keys on demand, only a read that is promised monotonic reads must not go back.
+  file: conflicts.go
+  old: 'IsMonotonic: c.In[x] != order.InNever'
+  new: 'IsMonotonic: true'
+  test: TestClassesOfReadsOnDemandEqualBrute
   package: consistency

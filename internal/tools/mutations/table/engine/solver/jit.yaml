@@ -136,7 +136,35 @@
 
 - rule: "Product: only an overdue write spoils a read."
   file: overdue.go
-  old: 'anyPrecedes(r.Keys.Overdue, write, read) && '
+  old: 'isOverdue && '
   new: ''
   test: TestConflictsEqualBrute
+  package: consistency
+
+- rule: "Product: a setback needs a key of the earlier read."
+  file: sessions.go
+  old: 'r.learnedKeys[earlier].has(c.Key) && '
+  new: ''
+  test: TestSetbacksOnDemandEqualBrute
+  package: consistency
+
+- rule: "Product: a setback needs an earlier read that is not placed."
+  file: sessions.go
+  old: 'if !r.isInCandidate(earlier) {'
+  new: 'if true {'
+  test: TestSetbacksOnDemandEqualBrute
+  package: consistency
+
+- rule: "Product: a setback spoils a read."
+  file: overdue.go
+  old: ' || r.makesSetback(write, read, changes)'
+  new: ''
+  test: TestSetbacksOnDemandEqualBrute
+  package: consistency
+
+- rule: "Product: a repair that leads to a dead end is dropped."
+  file: listings.go
+  old: 'p.repairs = nil'
+  new: ''
+  test: TestProductGivesUpAnOrderThatItCannotRepair
   package: consistency
