@@ -132,7 +132,10 @@ func (s *texts) unroll(found map[held]bool) {
 func (s *texts) leaves(x int32, found map[held]bool) bool {
 	piece, _ := s.piece(x)
 	for h := range found {
-		if text, ok := s.ap.Text(h.value); ok && h.key == s.v.Key[x] && strings.HasSuffix(text, piece) {
+		if h.key != s.v.Key[x] { // on a key outside the counterexample, x may be any update, and s.ap nil
+			continue
+		}
+		if text, ok := s.ap.Text(h.value); ok && strings.HasSuffix(text, piece) {
 			return true
 		}
 	}
