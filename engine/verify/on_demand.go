@@ -20,12 +20,33 @@ func (p *piece) replayKeys(service *ondemand.Service, placed []int32) error {
 	if !p.HasConflicts(p.view) {
 		return nil
 	}
-	conflicts := ondemand.Conflicts{DueOf: p.dueTimes(), Sessions: p.sessionPlaces()}
-	if legal := ondemand.NewMarked(service, p.view.Read, conflicts).Replay(placed); legal < len(placed) {
+	if legal := p.withConflicts(service).Replay(placed); legal < len(placed) {
 		return p.illegal(placed[legal], "an earlier read has missed a change that it had to see")
 	}
 	return nil
 }
+
+// withConflicts returns the service in which a step is illegal if it breaks a pair of OnConflict.
+func (p *piece) withConflicts(service *ondemand.Service) *ondemand.Marked {
+	return ondemand.NewMarked(service, p.view.Read, ondemand.Conflicts{DueOf: p.dueTimes(), Sessions: p.sessionPlaces()})
+}
+
+// markedMachine lets a sweep step the whole states of such a service.
+type markedMachine struct{ service *ondemand.Marked }
+
+// Init implements spec.Machine.
+func (m markedMachine) Init(int32) int32 { return ondemand.InitialState }
+
+// Step implements spec.Machine.
+func (m markedMachine) Step(state, op int32) (next int32, isLegal bool) {
+	if all := m.Steps(state, op); len(all) > 0 {
+		return all[0], true
+	}
+	return -1, false
+}
+
+// Steps implements spec.Nondeterministic.
+func (m markedMachine) Steps(state, op int32) []int32 { return m.service.StatesAfter(state, op) }
 
 // serviceToReplay returns the keys of m if replayKeys applies, and otherwise nil.
 func (p *piece) serviceToReplay(m spec.Machine) *ondemand.Service {

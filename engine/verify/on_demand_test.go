@@ -83,3 +83,32 @@ func TestMissedWriteOfAnotherKeyIsNoCounterexample(t *testing.T) {
 		t.Errorf("only %d proofs were forged", forged)
 	}
 }
+
+func TestSweepBindsTheConflictsOfAService(t *testing.T) {
+	levels := []string{
+		"max-staleness:3ns", "regular", "regular-sequential", "max-staleness:31ns+monotonic-reads",
+		"max-staleness:12ns+monotonic-reads+read-your-writes",
+	}
+	o := servicegen.Small
+	o.MaxLag = 30
+	o.OnlyLags = true // so that only a conflict can make a violation
+	cases := effort.Cases(1500, 30_000)
+	confirmed := 0
+	for seed := range uint64(cases) {
+		level := levels[seed%uint64(len(levels))]
+		c := servicegen.Generate(seed, o)
+		c.KnowsReads = true
+		s, _ := serviceCase(t, c)
+		want, _, _ := brute.Decide(s, level, nil)
+		got, err := verify.AllowsBySweep(definitionOf(t, level), s, nil, s.View.Positions())
+		if err != nil || got != want {
+			t.Fatalf("seed %d at %s: got %v, %v; want %v\n%v", seed, level, got, err, want, c)
+		}
+		if !got {
+			confirmed++
+		}
+	}
+	if confirmed < cases/20 {
+		t.Errorf("only %d violations", confirmed)
+	}
+}

@@ -78,6 +78,8 @@ type sweep struct {
 	prunes   bool
 	// prunedWrongly says that the sweep prunes, although a read has changed the state.
 	prunedWrongly bool
+	// bindsConflicts adds the pairs of OnConflict, for a model with keys on demand.
+	bindsConflicts bool
 }
 
 // allowsBySweep reports whether the level d and extra allow the operations ops of s. It fails if it cannot tell.
@@ -89,9 +91,20 @@ func allowsBySweep(d Definition, s *spec.Subject, extra func(a, b int32) bool, o
 	p.LogVersions = 0
 	// At linearizable, few reads are open at once, so the answer need not depend on what the model calls a read.
 	w := &sweep{window: newWindow(p), prunes: !s.Learns && !p.IsLinearizable(p.view)}
+	ok, err = w.allows(d, extra)
+	// With the marks for conflicts, each read changes the state. So they are worth adding only if nothing else decides.
+	if err == errNeedsCondition && p.HasConflicts(p.view) {
+		w = &sweep{window: newWindow(p), bindsConflicts: true}
+		return w.allows(d, extra)
+	}
+	return ok, err
+}
+
+// allows runs the sweep, and tests the order that it finds. The arguments are those of allowsBySweep.
+func (w *sweep) allows(d Definition, extra func(a, b int32) bool) (bool, error) {
 	possible := w.run()
 	if w.prunedWrongly {
-		w = &sweep{window: newWindow(p)}
+		w = &sweep{window: newWindow(w.piece)}
 		possible = w.run()
 	}
 	if w.credit < 0 {
@@ -102,10 +115,10 @@ func allowsBySweep(d Definition, s *spec.Subject, extra func(a, b int32) bool, o
 	}
 	var order []int32
 	for t := possible[0].order; t != nil; t = t.previous {
-		order = append(order, ops[t.op])
+		order = append(order, w.part[t.op])
 	}
 	slices.Reverse(order)
-	if sampled, err := checkWitness(d, s, extra, ops, order); sampled || err != nil {
+	if sampled, err := checkWitness(d, w.subject, extra, w.part, order); sampled || err != nil {
 		return false, errNeedsCondition
 	}
 	return true, nil
@@ -137,6 +150,9 @@ func (w *sweep) run() []*configuration {
 func (w *sweep) start() *configuration {
 	v := w.view
 	w.machine = w.subject.Machine(context.Background(), v, false)
+	if service := spec.ServiceOf(w.machine); w.bindsConflicts && service != nil {
+		w.machine = markedMachine{w.withConflicts(service)}
+	}
 	w.free = w.Free(v)
 	w.keyIndex = make([]int, v.N)
 	initial := &configuration{}

@@ -141,13 +141,7 @@ func (m *conflictMachine) Step(state, op int32) (next int32, isLegal bool) {
 }
 
 // Steps implements spec.Nondeterministic.
-func (m conflictChoices) Steps(state, op int32) (next []int32) {
-	s := m.marked()
-	for _, changes := range s.Step(s.ValuesIn(state), op).Next {
-		next = append(next, s.After(state, changes))
-	}
-	return next
-}
+func (m conflictChoices) Steps(state, op int32) []int32 { return m.marked().StatesAfter(state, op) }
 
 // Replay implements spec.Replayer.
 func (m *conflictMachine) Replay(ops []int32) int { return m.marked().Replay(ops) }
