@@ -113,7 +113,7 @@ var table = []pattern{
 	{name: "stale in every order", stage: final, revise: staleness.RetellAsBeyondBound},
 	{name: "lost write", stage: final, revise: losses.WithLosses},
 
-	{name: "later reads", stage: whole, when: isByValuesOfOneObject, revise: staleness.WithLaterReads},
+	{name: "later reads", stage: whole, when: isByValues, revise: staleness.WithLaterReads},
 }
 
 // ifUnnamed returns a function for pattern.revise, which calls tell if the story says only that a result is impossible.
@@ -167,10 +167,7 @@ func isStuckInService(e *cores.Explorer) bool {
 	return e.Subject.OnDemand && e.Stuck >= 0 && !e.IsUnexamined && !isByOrder(e)
 }
 
-// isByValuesOfOneObject leaves out keys on demand, for which a check of the whole history with late reads is too costly.
-func isByValuesOfOneObject(e *cores.Explorer) bool {
-	return !hasFinding(e) && !isByOrder(e) && !e.Subject.OnDemand
-}
+func isByValues(e *cores.Explorer) bool { return !hasFinding(e) && !isByOrder(e) }
 
 func hasFinding(e *cores.Explorer) bool { return e.Proof.Finding != nil }
 

@@ -208,7 +208,7 @@ func tellSetback(o *lateOrder, read int32, violation []int32) *story.Story {
 	}
 	if e.Subject.OnDemand {
 		s.About = back.key
-		s.Conclusion += fmt.Sprintf(" The key that went back is %q.", wording.Clip(back.key, wording.MaxQuoted))
+		s.Conclusion += fmt.Sprintf(" The key that is out of date is %q.", wording.Clip(back.key, wording.MaxQuoted))
 	}
 	if !isSelfContained {
 		s.Conclusion += " The results of other reads help to fix this order of the writes."

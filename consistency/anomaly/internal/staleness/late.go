@@ -7,6 +7,7 @@ package staleness
 // rule also makes the check cheap, because only a few reads of each node can come next.
 
 import (
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -39,6 +40,9 @@ func LateReplica(e *cores.Explorer) *story.Story {
 // WithLaterReads revises a story that has found no cause, or a stale read, in the light of later reads. A core ends at
 // the first wrong result, and so cannot show whether the node caught up.
 func WithLaterReads(s *story.Story) *story.Story {
+	if s.Explorer.Subject.OnDemand {
+		return withGreaterBound(s)
+	}
 	e := s.Explorer.Fork()
 	isStale := s.Name == taxonomy.StaleRead && !s.IsOnlyLag && e.Registers == nil
 	isUnnamed := s.Name == taxonomy.Impossible && s.Detail == ""
@@ -86,6 +90,38 @@ func goesBack(e *cores.Explorer, suspect int32, likelyLag time.Duration) *story.
 		if kind != spec.Violation {
 			break
 		}
+	}
+	return nil
+}
+
+// withGreaterBound is WithLaterReads for a model with keys on demand, under a bound in time. The story of the keys
+// follows one order of the calls, which need not have the old state that a read of several keys saw.
+func withGreaterBound(s *story.Story) *story.Story {
+	e := s.Explorer.Fork()
+	suspect := suspectedRead(e)
+	if suspect < 0 || s.Name == taxonomy.StaleRead || s.Name == taxonomy.SessionBroken {
+		return nil
+	}
+	bound := BoundOf(e, suspect)
+	if bound == nil || bound.Time <= 0 || bound.Time > math.MaxInt64/8 {
+		return nil
+	}
+	// Without any bound, each read would be open from the start, and the check would be far too costly.
+	for _, greater := range []time.Duration{roundUp(bound.Time + bound.Time/2), roundUp(4 * bound.Time)} {
+		level := withinTime(int64(greater))
+		o, kind := findOrder(e, level, e.Pool)
+		if kind == spec.Violation {
+			continue
+		}
+		if o == nil {
+			return nil
+		}
+		late := ifTooLate(o, suspect)
+		if late == nil || !late.weighEvidence(o, level) {
+			return nil
+		}
+		late.boundThatHolds = greater
+		return late.tell()
 	}
 	return nil
 }
@@ -167,12 +203,18 @@ func findLateRead(e *cores.Explorer, level consistency.Level, suspect int32) (*l
 		return nil, kind
 	}
 	late.boundThatHolds = bound
-	late.isHinted = hintsOrder(e, late.read, late.missed[0])
-	late.mayBeLost = !late.isHinted && !isNeeded(o, level, late.missed[0], late.read)
-	if late.mayBeLost && !late.isOnlyAtFollower(level) {
+	if !late.weighEvidence(o, level) {
 		return nil, kind
 	}
 	return late, kind
+}
+
+// weighEvidence sets isHinted and mayBeLost, and reports whether a lag is likelier than a lost write. o is the order of
+// the pool at the level.
+func (l *lateRead) weighEvidence(o *lateOrder, level consistency.Level) bool {
+	l.isHinted = hintsOrder(l.e, l.read, l.missed[0])
+	l.mayBeLost = !l.isHinted && !isNeeded(o, level, l.missed[0], l.read)
+	return !l.mayBeLost || l.isOnlyAtFollower(level)
 }
 
 // isOnlyAtFollower reports whether the read went to a node that has got no write since the one that it missed, and the

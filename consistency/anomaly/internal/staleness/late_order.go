@@ -142,7 +142,7 @@ func (o *lateOrder) isBefore(a, b int32) bool { return o.realTime.Out[a] < o.rea
 type sighting struct {
 	read   int32
 	unseen []int32 // the rest of the order
-	missed []int32 // those of unseen that are writes, and returned before the read was called
+	missed []int32 // those of unseen that are writes of its keys, and returned before the read was called
 	lag    history.Lag
 }
 
@@ -168,6 +168,16 @@ func (o *lateOrder) sightingOf(read int32) sighting {
 	}
 	s := sighting{read: read, unseen: o.ops[at:]}
 	s.missed = opset.Filter(s.unseen, func(w int32) bool { return e.View.MakesVersion(w) && o.isBefore(w, read) })
+	if e.Subject.OnDemand {
+		keys := slices.Sorted(slices.Values(o.keysAt(at, read)))
+		isRead := func(key string) bool {
+			_, isFound := slices.BinarySearch(keys, key)
+			return isFound
+		}
+		s.missed = opset.Filter(s.missed, func(w int32) bool {
+			return slices.ContainsFunc(o.keysAt(int(o.place[w]), w), isRead)
+		})
+	}
 	s.lag.Versions = int64(len(s.missed))
 	if len(s.missed) > 0 {
 		oldest := slices.MinFunc(s.missed, e.ByReturn)

@@ -139,6 +139,9 @@ func (l *lateRead) setTitle(s *story.Story) {
 // sayEvidence says why this is a stale read, and whether a loss would look the same.
 func (l *lateRead) sayEvidence(s *story.Story) {
 	explained := "All results of this key are explained if reads may be late"
+	if l.e.Subject.OnDemand {
+		explained = "All results are explained if reads may be late"
+	}
 	if !l.e.View.Untimed && l.boundThatHolds > 0 {
 		explained += ": they fit --max-staleness " + strings.Replace(roundUp(l.boundThatHolds).String(), "µ", "u", 1)
 		if len(l.e.Case.Oracles) == 0 && len(l.e.View.Hints) > 0 { // that flag would infer an oracle
