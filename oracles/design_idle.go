@@ -236,7 +236,7 @@ func (h *writeHistory) idleWritesWithNextNumber(groups [][]int32) (writes []int3
 // A hidden write explains at most two of those that returned after its call: one may report its number, and another may
 // have undone its change, and so not have been idle. An entry of another application explains one. The history does not
 // count those entries, so their number is an estimate: they usually also come before the writes that change something,
-// where they leave gaps.
+// where they leave gaps. A short history may have few of those by chance, so each gap stands for two entries.
 func (h *writeHistory) hiddenEntriesExplain(writes []int32, gaps int) bool {
 	var hiddenCalls []int64
 	for op := range int32(h.v.N) {
@@ -251,7 +251,7 @@ func (h *writeHistory) hiddenEntriesExplain(writes []int32, gaps int) bool {
 		for hidden < len(hiddenCalls) && hiddenCalls[hidden] <= h.realTime.Out[op] {
 			hidden++
 		}
-		if i+1 > max(fewIdleWrites, 2*hidden+gaps) {
+		if i+1 > max(fewIdleWrites, 2*(hidden+gaps)) {
 			return false
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/internal/algo"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -62,8 +63,9 @@ func TestNoDesignIsRuledOutByWhatItsStoresShow(t *testing.T) {
 		}
 		t.Run(store.String(), func(t *testing.T) {
 			excused := 0
-			for seed := range uint64(effort.Cases(60, 1000)) {
-				text := withHiddenEntries(rand.New(rand.NewPCG(seed, 68)), store)
+			const withFewGaps = 296 // by chance, most idle writes of this seed follow just one hidden entry
+			for _, seed := range append(algo.Identity(effort.Cases(60, 1000)), withFewGaps) {
+				text := withHiddenEntries(rand.New(rand.NewPCG(uint64(seed), 68)), store)
 				result := checkText(t, withOracle(store.oracle), text)
 				if result.Kind != pinyon.Consistent {
 					t.Fatalf("seed %d:\n%s%s", seed, text, result)

@@ -406,14 +406,14 @@
 
 - rule: A timed-out write explains two writes that seem idle and have new numbers.
   file: design_idle.go
-  old: '2*hidden+gaps'
-  new: 'hidden+gaps'
+  old: '2*(hidden+gaps)'
+  new: 'hidden+2*gaps'
   test: TestNoDesignIsRuledOutByWhatItsStoresShow
   package: internal/pipeline
 
 - rule: Gaps show that idle writes may report the entries of another application.
   file: design_idle.go
-  old: '2*hidden+gaps'
+  old: '2*(hidden+gaps)'
   new: '2*hidden'
   test: TestNoDesignIsRuledOutByWhatItsStoresShow
   package: internal/pipeline
