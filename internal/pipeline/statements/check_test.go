@@ -31,7 +31,7 @@ var levels = func() (names []string) {
 			names = append(names, must(consistency.LookupLevel(info.Name+examples.Replace(parameters))).Name)
 		}
 	}
-	return names
+	return append(names, "max-staleness:5ms+monotonic-reads", "max-staleness:1,5ms+monotonic-reads+read-your-writes")
 }()
 
 const (

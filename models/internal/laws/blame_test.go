@@ -30,7 +30,7 @@ func levelsForBlame(t *testing.T) (levels []consistency.Level) {
 			t.Fatalf("the level %s needs other parameters", info.Name)
 		}
 	}
-	for _, bound := range []string{"1", "25ms"} {
+	for _, bound := range []string{"1", "25ms", "25ms+monotonic-reads", "1+read-your-writes"} {
 		level, _ := consistency.MaxStaleness(bound)
 		levels = append(levels, level)
 	}
