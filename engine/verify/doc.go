@@ -55,7 +55,8 @@ package verify
 // # Violations that only a search found
 //
 // The sweep with all possible configurations (sweep.go) knows only the model's steps, pairs of hard order, and how many
-// writes each read may miss. So it may fail to confirm a violation, but cannot confirm a false one. sweep_window.go
+// writes each read may miss. For keys on demand, it also has the marks of package ondemand, which the checker uses too.
+// So it may fail to confirm a violation, but cannot confirm a false one. sweep_window.go
 // chooses the operations that can come next, and sweep_frontier.go drops redundant configurations, without which stale
 // reads would make too many. For an analysis or the level eventual, the command only repeats the check.
 //

@@ -11,6 +11,7 @@ package verify
 // The sweep knows only the model's steps, the pairs of hard order, and how many writes each read may miss. It ignores
 // other conditions on a whole order, such as the numbering of writes, and so allows more than some levels do. It
 // therefore cannot confirm a false violation, but an order that it finds must still be checked as a witness.
+// For keys on demand, a second sweep adds the pairs that bind only in a conflict, as the check of a witness does.
 
 import (
 	"context"

@@ -72,9 +72,11 @@ func (c *checker) byBoundedStaleness(first *spec.Verdict) (*spec.Verdict, error)
 		}
 		return nil, nil
 	}
-	remark.LevelMeaning.Note(v, fmt.Sprintf("the hints of reads were checked as at %s, because the validity of level %s "+
-		"accepted no more than that level in a sample of states. If it can accept an older version, set its Versions to 0",
-		level.Name, c.level.Name))
+	if v.Kind != spec.Unknown {
+		remark.LevelMeaning.Note(v, fmt.Sprintf("the hints of reads were checked as at %s, since the validity of level %s "+
+			"behaves like that level in a sample of states. If it means something else, set its Versions to 0",
+			level.Name, c.level.Name))
+	}
 	return v, nil
 }
 

@@ -135,20 +135,9 @@ type setback struct {
 
 // setbacksOf returns a function that compares a read with an operation of seen.unseen.
 func (o *lateOrder) setbacksOf(seen sighting) func(earlier int32) setback {
-	keysOf := func(x int32) []string { return o.keysAt(int(o.place[x]), x) }
-	missedOn := map[string][]int32{} // by key of the read
-	for _, key := range o.keysAt(len(o.ops)-len(seen.unseen), seen.read) {
-		missedOn[key] = nil
-	}
-	for _, write := range opset.Filter(seen.unseen, o.e.IsUpdate) {
-		for _, key := range keysOf(write) {
-			if missed, isRead := missedOn[key]; isRead {
-				missedOn[key] = append(missed, write)
-			}
-		}
-	}
+	missedOn := o.byKeyOfRead(seen, opset.Filter(seen.unseen, o.e.IsUpdate))
 	return func(earlier int32) setback {
-		for _, key := range keysOf(earlier) {
+		for _, key := range o.keysOf(earlier) {
 			missed := missedOn[key]
 			count := sort.Search(len(missed), func(i int) bool { return o.place[missed[i]] > o.place[earlier] })
 			if count > 0 {
@@ -206,10 +195,7 @@ func tellSetback(o *lateOrder, read int32, violation []int32) *story.Story {
 		s.Conclusion = fmt.Sprintf("%s. The first result fits the state after %s, but the second fits a state %s earlier.",
 			s.Clause(session), s.Ref(write), wording.InWrites.Count(int64(len(missed))))
 	}
-	if e.Subject.OnDemand {
-		s.About = back.key
-		s.Conclusion += fmt.Sprintf(" The key that is out of date is %q.", wording.Clip(back.key, wording.MaxQuoted))
-	}
+	sayOutdatedKey(s, back.key)
 	if !isSelfContained {
 		s.Conclusion += " The results of other reads help to fix this order of the writes."
 	}

@@ -40,11 +40,8 @@ func LateReplica(e *cores.Explorer) *story.Story {
 // WithLaterReads revises a story that has found no cause, or a stale read, in the light of later reads. A core ends at
 // the first wrong result, and so cannot show whether the node caught up.
 func WithLaterReads(s *story.Story) *story.Story {
-	if s.Explorer.Subject.OnDemand {
-		return withGreaterBound(s)
-	}
 	e := s.Explorer.Fork()
-	isStale := s.Name == taxonomy.StaleRead && !s.IsOnlyLag && e.Registers == nil
+	isStale := s.Name == taxonomy.StaleRead && !s.IsOnlyLag && e.Registers == nil && !e.Subject.OnDemand
 	isUnnamed := s.Name == taxonomy.Impossible && s.Detail == ""
 	if !isStale && !isUnnamed {
 		return nil
@@ -56,6 +53,9 @@ func WithLaterReads(s *story.Story) *story.Story {
 	}
 	if suspect < 0 || slices.ContainsFunc(s.Causes, isRival) {
 		return nil
+	}
+	if e.Subject.OnDemand {
+		return withGreaterBound(e, suspect)
 	}
 	// At anyLag, a check of all reads would be costly.
 	later := e.Returns(completedReads(e, e.Pool))
@@ -94,14 +94,10 @@ func goesBack(e *cores.Explorer, suspect int32, likelyLag time.Duration) *story.
 	return nil
 }
 
-// withGreaterBound is WithLaterReads for a model with keys on demand, under a bound in time. The story of the keys
-// follows one order of the calls, which need not have the old state that a read of several keys saw.
-func withGreaterBound(s *story.Story) *story.Story {
-	e := s.Explorer.Fork()
-	suspect := suspectedRead(e)
-	if suspect < 0 || s.Name == taxonomy.StaleRead || s.Name == taxonomy.SessionBroken {
-		return nil
-	}
+// withGreaterBound takes the place of goesBack for a model with keys on demand, under a bound in time. The story of the
+// keys follows one order of the calls, which need not have the old state that a read of several keys saw. The reads need
+// not move forward here, since that would join all keys. Instead, a bound near the stated one keeps chance matches rare.
+func withGreaterBound(e *cores.Explorer, suspect int32) *story.Story {
 	bound := BoundOf(e, suspect)
 	if bound == nil || bound.Time <= 0 || bound.Time > math.MaxInt64/8 {
 		return nil

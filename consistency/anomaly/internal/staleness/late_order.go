@@ -142,8 +142,9 @@ func (o *lateOrder) isBefore(a, b int32) bool { return o.realTime.Out[a] < o.rea
 type sighting struct {
 	read   int32
 	unseen []int32 // the rest of the order
-	missed []int32 // those of unseen that are writes of its keys, and returned before the read was called
+	missed []int32 // those of unseen that are writes of its key, and returned before the read was called
 	lag    history.Lag
+	key    string // only with keys on demand: the one on which the read lags most
 }
 
 // sightingOf moves a read as far towards the end of the order as it can go. A search places it as early as it can.
@@ -169,14 +170,7 @@ func (o *lateOrder) sightingOf(read int32) sighting {
 	s := sighting{read: read, unseen: o.ops[at:]}
 	s.missed = opset.Filter(s.unseen, func(w int32) bool { return e.View.MakesVersion(w) && o.isBefore(w, read) })
 	if e.Subject.OnDemand {
-		keys := slices.Sorted(slices.Values(o.keysAt(at, read)))
-		isRead := func(key string) bool {
-			_, isFound := slices.BinarySearch(keys, key)
-			return isFound
-		}
-		s.missed = opset.Filter(s.missed, func(w int32) bool {
-			return slices.ContainsFunc(o.keysAt(int(o.place[w]), w), isRead)
-		})
+		s.key, s.missed = o.stalestKey(s)
 	}
 	s.lag.Versions = int64(len(s.missed))
 	if len(s.missed) > 0 {
@@ -184,6 +178,38 @@ func (o *lateOrder) sightingOf(read int32) sighting {
 		s.lag.Time = time.Duration(lag.TimeBetween(e.View, o.realTime.In, o.realTime.Out, oldest, read))
 	}
 	return s
+}
+
+// keysOf is keysAt for an operation at its own place.
+func (o *lateOrder) keysOf(x int32) []string { return o.keysAt(int(o.place[x]), x) }
+
+// byKeyOfRead returns, for each key of a read, those of the writes that change it.
+func (o *lateOrder) byKeyOfRead(seen sighting, writes []int32) map[string][]int32 {
+	byKey := map[string][]int32{}
+	for _, key := range o.keysAt(len(o.ops)-len(seen.unseen), seen.read) {
+		byKey[key] = nil
+	}
+	for _, write := range writes {
+		for _, key := range o.keysOf(write) {
+			if earlier, isRead := byKey[key]; isRead {
+				byKey[key] = append(earlier, write)
+			}
+		}
+	}
+	return byKey
+}
+
+// stalestKey returns the key of a read that has the oldest of the missed writes, and the missed writes of that key.
+func (o *lateOrder) stalestKey(seen sighting) (key string, missed []int32) {
+	byKey := o.byKeyOfRead(seen, seen.missed)
+	for _, write := range o.e.Returns(seen.missed) {
+		for _, key := range o.keysOf(write) {
+			if byKey[key] != nil {
+				return key, byKey[key]
+			}
+		}
+	}
+	return "", nil
 }
 
 // hintsOrder reports whether the hints put a directly before b.
@@ -232,7 +258,8 @@ func withWrites(e *cores.Explorer, reads ...int32) []int32 {
 }
 
 // leastLag returns the lag that a read has in every order of the writes, whatever the other reads saw. It lowers the
-// lag of s until the next smaller bound is violated. ok is false if a check stays undecided.
+// lag of s until the next smaller bound is violated. ok is false if a check stays undecided, or is refused
+// because keys on demand take no bound in versions.
 func leastLag(e *cores.Explorer, s sighting, spareWork int64) (least history.Lag, ok bool) {
 	least = s.lag
 	e = e.ForDetail(spareWork)

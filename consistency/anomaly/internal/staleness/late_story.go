@@ -69,6 +69,7 @@ func (l *lateRead) tell() *story.Story {
 		story.Closing(l.read, first, "but "+wording.FromName+" fits the state before "+wording.ToName),
 	}
 	s.Conclusion = s.Clause(acknowledged) + ", yet the result fits a state from before that write."
+	sayOutdatedKey(s, l.key)
 	if l.overtaken >= 0 {
 		link := story.HardLink(e.Scope, l.overtaken, l.read)
 		s.Links = append(s.Links, link)
@@ -93,6 +94,14 @@ func (l *lateRead) tell() *story.Story {
 	return s
 }
 
+// sayOutdatedKey names the key that a story is about, if the model has keys on demand. Otherwise the title has it.
+func sayOutdatedKey(s *story.Story, key string) {
+	if s.Explorer.Subject.OnDemand {
+		s.About = key
+		s.Conclusion += fmt.Sprintf(" The key that is out of date is %q.", wording.Clip(key, wording.MaxQuoted))
+	}
+}
+
 // boundWrite returns the missed write at which the level's bound was broken, or else the one that returned first.
 func (l *lateRead) boundWrite() int32 {
 	byReturn := l.e.Returns(l.missed)
@@ -107,8 +116,10 @@ func (l *lateRead) boundWrite() int32 {
 func (l *lateRead) chooseCore(drawn []int32) {
 	e := l.e
 	short := e.Cut(e.Closure(drawn))
+	// With keys on demand the lag is never certain, so only a check can lead to less than the whole history.
+	isWorthChecking := len(short.Ops) <= cores.LargeCore || e.Subject.OnDemand
 	switch {
-	case len(short.Ops) <= cores.LargeCore && e.CheckAt(e.Case.Level, short).Kind == spec.Violation:
+	case isWorthChecking && e.CheckAt(e.Case.Level, short).Kind == spec.Violation:
 		e.Core = short
 	case l.isCertain && l.isForbidden(l.lag):
 		e.Core = cores.Core{Ops: withWrites(e, drawn...), Seeds: drawn}

@@ -1,6 +1,6 @@
 - rule: A lost write is not blamed on a replica.
   file: late.go
-  old: 'if late.mayBeLost &&'
-  new: 'if false &&'
+  old: 'return !l.mayBeLost ||'
+  new: 'return true ||'
   test: TestLostWriteIsNotBlamedOnAReplica
   package: models/internal/laws
