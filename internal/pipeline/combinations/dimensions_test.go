@@ -56,7 +56,7 @@ var dimensions = [dimensionCount]struct {
 	object: {name: "object", inQuestion: true,
 		values: []string{"kv", "scans", "transactions", "counter", "mutex", "lease", "none"},
 		common: []string{"kv", "scans", "transactions"}},
-	analysis: {name: "analysis", inQuestion: true, plain: 85,
+	analysis: {name: "analysis", inQuestion: true, plain: 85, warning: "analysis .* the history has no times",
 		values: []string{"none", "monotonic-ids", "counter-bounds"}},
 	level: {name: "level", inQuestion: true, plain: 30, values: levelNames(), common: []string{maxStaleness}},
 	oracle: {name: "oracle", inQuestion: true, plain: 15, values: schemeNames(), warning: "oracle .* not applied",
