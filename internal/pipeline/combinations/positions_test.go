@@ -69,3 +69,27 @@ func TestEveryEngineHoldsAPositionToOneState(t *testing.T) {
 		t.Errorf("%s\n%s", f.kind, f.details)
 	}
 }
+
+// The likeliest initial value has the reads see the pending put. With exact positions, the check may instead learn that
+// the key began with that value, and the verifier must do the same.
+func TestSessionsWithPositionsLearnTheInitialValue(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var d draw
+	for dim := range dimensionCount {
+		d = d.without(dim)
+	}
+	d[level] = "session"
+	d[oracle] = "etcd"
+	d[timeouts] = "some"
+	d[initial] = "unknown"
+	d[thresholds] = "all low"
+	get := []action{{f: "get", result: 3}}
+	tr := trial{phrasings: []draw{d}, ops: []operation{
+		{actions: []action{{f: "put", argument: 3}}, pending: true, call: 86 * ms},
+		{actions: get, process: 2, number: 6, call: 101 * ms, ret: 107 * ms},
+		{actions: get, process: 2, number: 6, call: 115 * ms, ret: 119 * ms},
+	}}
+	if _, f := tr.run(t); f != nil {
+		t.Errorf("%s\n%s", f.kind, f.details)
+	}
+}

@@ -123,7 +123,11 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 	// likeliest values (Guessed). That can prove a pass, but no violation.
 	level, err := definitions.Levels.Named(v.proof.Level)
 	v.proof.ReadsByHints = err == nil && level.PlacesReadsByHints(s.View, d.Oracles)
-	if err == nil && s.Learns && level.NeedsKnownState() && !(v.proof.ReadsByHints && v.proof.ExactHints) {
+	// Exact hints put each read at the state that it saw, and exact positions do so for the session guarantees. The check
+	// has then let the model learn, as at any level with a single order.
+	hasPlacedReads := v.proof.ReadsByHints && v.proof.ExactHints ||
+		v.proof.ExactPositions && !level.HasSingleOrder() && hasOnlyOrders(v.proof)
+	if err == nil && s.Learns && level.NeedsKnownState() && !hasPlacedReads {
 		s = s.Guessed()
 		if s.Learns || v.proof.Verdict == spec.Violation.String() {
 			reason := "level " + level.Name + ": " + consistency.ErrLearns.Error()
@@ -325,6 +329,12 @@ func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b in
 	view := s.View
 	isRefused := algo.Map(view.Positions(), func(op int32) bool { return view.Read[op] && view.Effect(op).Refused })
 	return func(a, b int32) bool { return !isRefused[a] && !isRefused[b] && precedes(a, b) }, nil
+}
+
+// hasOnlyOrders reports whether a proof is of a pass, and has no other evidence than orders of all operations.
+func hasOnlyOrders(proof *verify.File) bool {
+	hasViews := func(p verify.FilePart) bool { return len(p.Saw)+len(p.Arbitration)+len(p.Views) > 0 }
+	return proof.Verdict != spec.Violation.String() && !slices.ContainsFunc(proof.Parts, hasViews)
 }
 
 // seenIn returns a function that reports whether one of the sources says that a read saw a write.
