@@ -311,8 +311,16 @@ func (r *replay) agree(read, x int32, isStrict bool) bool {
 		}
 	}
 	return slices.ContainsFunc(r.states[key][from:to], func(state int32) bool {
-		return !slices.ContainsFunc(mustFit, func(op int32) bool { return !r.fitsWithoutChange(state, op) })
+		return !slices.ContainsFunc(mustFit, func(op int32) bool { return !r.fitsWithoutChange(state, op) }) &&
+			(r.fitsAfter(state, read, x) || r.fitsAfter(state, x, read))
 	})
+}
+
+// fitsAfter reports whether second still fits once first, which must be legal, has seen the state. A state that is
+// partly unknown may fit each of two results that contradict each other.
+func (r *replay) fitsAfter(state, first, second int32) bool {
+	learned, _ := r.machine.Step(state, first)
+	return r.fitsWithoutChange(learned, second)
 }
 
 func (r *replay) fitsWithoutChange(state, op int32) bool {
