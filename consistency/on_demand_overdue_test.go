@@ -91,8 +91,8 @@ func TestProductDecidesReadsWithOverdueWrites(t *testing.T) {
 	}
 }
 
-// The read misses an overdue write wherever it fits, but on different keys. No edge can repair that, and the listing must
-// not make the search try forever.
+// The read misses an overdue write wherever it fits, but on different keys. No edge can repair that, and the listing
+// must not make the search try forever.
 func TestProductGivesUpAnOrderThatItCannotRepair(t *testing.T) {
 	c := conflictCase{t: t, level: "max-staleness:0s", Case: &servicegen.Case{
 		History: &history.Of[servicegen.Call, int]{}, Initial: servicegen.State{1}, KeysInUse: 4, KnowsReads: true,

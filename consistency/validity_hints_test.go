@@ -132,7 +132,8 @@ func TestFailingFastSkipsAReadThatTheValidityFrees(t *testing.T) {
 	const byKey = "oracle: index\nversion: 1\nfields: {index: int}\norder_by: index\nties: write_before_read\n"
 	oracle, _ := oracles.Load("index.yaml", []byte(byKey))
 	options := consistency.Options{Oracles: []order.Oracle{oracle}, FailFast: true, Workers: 1}
-	v, err := consistency.CheckSubject(t.Context(), boundTo(t, raw, "kv"), recentOrFreeLevel("linearizable", 2, "free"), options)
+	level := recentOrFreeLevel("linearizable", 2, "free")
+	v, err := consistency.CheckSubject(t.Context(), boundTo(t, raw, "kv"), level, options)
 	if err != nil || v.Kind != spec.Violation || v.Parts[0].Kind == spec.Violation {
 		t.Fatalf("got %+v, %v", v, err)
 	}

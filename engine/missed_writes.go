@@ -98,5 +98,6 @@ func (j *job) explainMissedWrites(s *jit.Search) *spec.Explanation {
 		frontier.Place(ops[length])
 	}
 	ops = ops[:length]
-	return Explain(problem, Result{Kind: spec.Unknown, Deepest: ops, DeepestState: j.statesAfter(j.Machine, ops)}, s.Stuck())
+	longest := Result{Kind: spec.Unknown, Deepest: ops, DeepestState: j.statesAfter(j.Machine, ops)}
+	return Explain(problem, longest, s.Stuck())
 }

@@ -1,7 +1,7 @@
 package brute
 
-// This file has the object of a model with keys on demand, at a level that orders an operation before a read only if the
-// two conflict (leveldef.Detailed.OnConflict).
+// This file has the object of a model with keys on demand, at a level that orders an operation before a read only if
+// the two conflict (leveldef.Detailed.OnConflict).
 
 import (
 	"slices"

@@ -17,8 +17,8 @@ type Conflicts struct {
 	Sessions []SessionPlace // by operation; nil if no read is monotonic (setbacks.go)
 }
 
-// Marked is a service that obeys some Conflicts. Key k of the original service is its key 2k, and the odd keys are marks.
-// Its Table has only the initial values.
+// Marked is a service that obeys some Conflicts. Key k of the original service is its key 2k, and the odd keys are
+// marks. Its Table has only the initial values.
 type Marked struct {
 	Service
 	Conflicts

@@ -103,7 +103,8 @@ func (l Level) withPromises(p promises) Level {
 	return l.withConflicts(rest, p.orderToReads)
 }
 
-// orderToReads puts before each read the overdue writes, and the operations of its session that it is promised to follow.
+// orderToReads puts before each read the overdue writes, and the operations of its session that it is promised to
+// follow.
 func (p promises) orderToReads(v *history.View, r *order.Rules) error {
 	if p.include(v, boundsTime) {
 		if err := addRealTime(v, r, p.overdueWrites(v)); err != nil {

@@ -74,7 +74,7 @@ func (c *checker) byBoundedStaleness(first *spec.Verdict) (*spec.Verdict, error)
 	}
 	if v.Kind != spec.Unknown {
 		remark.LevelMeaning.Note(v, fmt.Sprintf("the hints of reads were checked as at %s, since the validity of level %s "+
-			"behaves like that level in a sample of states. If it means something else, set its Versions to 0",
+			"is at least as strict in a sample of states. If it means something else, set its Versions to 0",
 			level.Name, c.level.Name))
 	}
 	return v, nil

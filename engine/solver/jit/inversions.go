@@ -1,10 +1,10 @@
 package jit
 
 // This file repairs the order of a pass. A round spoils a read only if that is certain to be right, so its order may
-// still have an inversion: a read before an overdue write of one of its keys, or two reads that make a setback. The search
-// then goes on as it does for listings. The guided rounds, of which only a pass counts, put an edge between the two
-// operations. That may be the wrong repair. If it leads to a dead end, the search ends with an order that the caller's test
-// rejects, and leaves the verdict to other strategies.
+// still have an inversion: a read before an overdue write of one of its keys, or two reads that make a setback. The
+// search then goes on as it does for listings. The guided rounds, of which only a pass counts, put an edge between the
+// two operations. That may be the wrong repair. If it leads to a dead end, the search ends with an order that the
+// caller's test rejects, and leaves the verdict to other strategies.
 
 import (
 	"slices"
@@ -81,7 +81,8 @@ func (f *inversionFinder) addRead(read int32, step *ondemand.Step) {
 		return
 	}
 	session := f.Keys.Sessions[read].Session
-	missed := slices.DeleteFunc(f.missedIn[session], func(m missedChange) bool { return f.safeAfter[m.read] < f.begins[read] })
+	isSafe := func(m missedChange) bool { return f.safeAfter[m.read] < f.begins[read] }
+	missed := slices.DeleteFunc(f.missedIn[session], isSafe)
 	f.missedIn[session] = missed
 	f.cellsHandled += int64(len(missed))
 	for _, m := range missed {
@@ -115,8 +116,8 @@ func (f *inversionFinder) addMissed(m missedChange) {
 	}
 }
 
-// edgesForGuidedRound returns those of the timeline, with one for each of the repairs. No write spoils a guessed listing,
-// so edges also keep it in its place in its session.
+// edgesForGuidedRound returns those of the timeline, with one for each of the repairs. No write spoils a guessed
+// listing, so edges also keep it in its place in its session.
 func (p *Product) edgesForGuidedRound() edges {
 	if p.readsByRank == nil && p.ownWrites == nil && p.repairs == nil {
 		return p.edges

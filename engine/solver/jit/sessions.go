@@ -2,14 +2,15 @@ package jit
 
 // This file applies Keys.Sessions: a read must not see an older version of a key than an earlier read of its session.
 //
-// So a write spoils a placed read, as an overdue write does, if an earlier read of that session has yet to be placed, and
-// both read a key that the write changes. Which keys the earlier read will read is not known at that moment. The first
-// round therefore only learns the sure keys of each read, and the later rounds apply the rule.
+// So a write spoils a placed read, as an overdue write does, if an earlier read of that session has yet to be placed,
+// and both read a key that the write changes. Which keys the earlier read will read is not known at that moment. The
+// first round therefore only learns the sure keys of each read, and the later rounds apply the rule.
 //
 // That may keep a configuration too many, so a violation holds all the more. But the order of a pass may still have a
 // setback: on a key that is not sure, or because the earlier read was withdrawn after the write. See inversions.go.
 //
-// Read-your-writes is a clock of Keys.Overdue with a group for each session. This file only says how long it binds a read.
+// Read-your-writes is a clock of Keys.Overdue with a group for each session. This file only says how long it binds a
+// read.
 
 import (
 	"cmp"
@@ -29,8 +30,8 @@ type sessions struct {
 	learnedKeys  []sureKeys // by operation: those with which it has ended in a complete round
 }
 
-// waitForOwnWrites raises safeAfter for the clocks of Keys.Overdue that have groups, which are sessions or nodes. It pairs
-// each read with the last write of its group that it waits for, if that has completed.
+// waitForOwnWrites raises safeAfter for the clocks of Keys.Overdue that have groups, which are sessions or nodes. It
+// pairs each read with the last write of its group that it waits for, if that has completed.
 func (t *timeline) waitForOwnWrites(p *Problem) {
 	last := t.events[len(t.events)-1].at
 	for _, c := range p.Keys.Overdue {
@@ -66,8 +67,8 @@ func (k *Keys) compareRanks(a, b int32) int {
 	return cmp.Compare(k.Sessions[a].Rank, k.Sessions[b].Rank)
 }
 
-// waitForEarlierReads raises safeAfter for each read to that of the earlier reads of its session. It also raises it to the
-// read's own end, so that its keys are noted wherever it fits.
+// waitForEarlierReads raises safeAfter for each read to that of the earlier reads of its session. It also raises it to
+// the read's own end, so that its keys are noted wherever it fits.
 func (t *timeline) waitForEarlierReads(p *Problem) {
 	places := p.Keys.Sessions
 	if places == nil {

@@ -123,8 +123,8 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 	// likeliest values (Guessed). That can prove a pass, but no violation.
 	level, err := definitions.Levels.Named(v.proof.Level)
 	v.proof.ReadsByHints = err == nil && level.PlacesReadsByHints(s.View, d.Oracles)
-	// Exact hints put each read at the state that it saw, and exact positions do so for the session guarantees. The check
-	// has then let the model learn, as at any level with a single order.
+	// Exact hints put each read at the state that it saw, and exact positions do so for the session guarantees. The
+	// model can then learn its state, as at any level with a single order.
 	hasPlacedReads := v.proof.ReadsByHints && v.proof.ExactHints ||
 		v.proof.ExactPositions && !level.HasSingleOrder() && hasOnlyOrders(v.proof)
 	if err == nil && s.Learns && level.NeedsKnownState() && !hasPlacedReads {

@@ -39,7 +39,8 @@ func (o *Options) MeasuresTime() bool {
 	bound, _ := d.Level.StalenessBound()
 	return bound != nil && bound.Time > 0 || o.ClockError != nil && *o.ClockError > 0 || o.PendingExpires > 0 ||
 		hasDuration(d.Level.Name) || slices.ContainsFunc(levelsOfClasses(d.Level.Text()), hasDuration) ||
-		hasDuration(o.Model) || slices.ContainsFunc(d.Oracles, func(oracle order.Oracle) bool { return hasDuration(oracle.Name) })
+		hasDuration(o.Model) ||
+		slices.ContainsFunc(d.Oracles, func(oracle order.Oracle) bool { return hasDuration(oracle.Name) })
 }
 
 // levelsOfClasses returns the level of each class. text is a level file that has been loaded, or is empty.

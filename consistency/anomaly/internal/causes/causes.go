@@ -154,7 +154,7 @@ func (d *diagnosis) nameAfter(s *story.Story, causes repair.Causes) {
 }
 
 func (d *diagnosis) cause(f repair.Fit) story.Cause {
-	c := story.Cause{Kind: causeKinds[f.Kind].word, F: f.Name, Explained: f.Explained}
+	c := story.Cause{Kind: causeKinds[f.Kind].word, F: f.Name, Explained: f.Explained, ExplainsAll: f.Next < 0}
 	isListed := map[int64]bool{}
 	for _, one := range f.Cases {
 		ids := algo.Map(OpsOf(f, one), func(x int32) int64 { return d.e.Subject.ID(d.e.Pool[x]) })

@@ -49,7 +49,7 @@ func WithLaterReads(s *story.Story) *story.Story {
 	suspect := suspectedRead(e)
 	// A cause that explains only some results is no rival to a read replica that explains all.
 	isRival := func(c story.Cause) bool {
-		return c.Kind != "wrong-result" && (c.Explained == s.Facts.Results || !isAtReadReplica(e, suspect))
+		return c.Kind != "wrong-result" && (c.ExplainsAll || !isAtReadReplica(e, suspect))
 	}
 	if suspect < 0 || slices.ContainsFunc(s.Causes, isRival) {
 		return nil
@@ -95,8 +95,9 @@ func goesBack(e *cores.Explorer, suspect int32, likelyLag time.Duration) *story.
 }
 
 // withGreaterBound takes the place of goesBack for a model with keys on demand, under a bound in time. The story of the
-// keys follows one order of the calls, which need not have the old state that a read of several keys saw. The reads need
-// not move forward here, since that would join all keys. Instead, a bound near the stated one keeps chance matches rare.
+// keys follows one order of the calls, which need not have the old state that a read of several keys saw. The reads
+// need not move forward here, since that would join all keys. Instead, a bound near the stated one keeps chance matches
+// rare.
 func withGreaterBound(e *cores.Explorer, suspect int32) *story.Story {
 	bound := BoundOf(e, suspect)
 	if bound == nil || bound.Time <= 0 || bound.Time > math.MaxInt64/8 {

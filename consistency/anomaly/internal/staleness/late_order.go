@@ -144,7 +144,7 @@ type sighting struct {
 	unseen []int32 // the rest of the order
 	missed []int32 // those of unseen that are writes of its key, and returned before the read was called
 	lag    history.Lag
-	key    string // only with keys on demand: the one on which the read lags most
+	key    string // only with keys on demand: that of the oldest missed write
 }
 
 // sightingOf moves a read as far towards the end of the order as it can go. A search places it as early as it can.

@@ -43,4 +43,5 @@ type Cause struct {
 	Explained             int
 	Text, Example, Others string
 	Control               string
+	ExplainsAll           bool // of the results on which it was tested
 }
