@@ -99,8 +99,14 @@ func (d *reader) line(write, read string, ties, all bool, or func(a, b int32) bo
 		}
 		x, okX := number(a)
 		y, okY := number(b)
-		return okX && okY && (all || d.Key[a] == d.Key[b]) && (x < y || ties && x == y && !d.Read[a] && d.Read[b])
+		winsTie := ties && !d.Read[a] && d.Read[b] && !d.mayBeInBatch(write, read, b)
+		return okX && okY && (all || d.Key[a] == d.Key[b]) && (x < y || x == y && winsTie)
 	}
+}
+
+// mayBeInBatch reports whether op is a read that has only the hint of a write, and so may stand anywhere in a batch.
+func (d *reader) mayBeInBatch(write, read string, op int32) bool {
+	return d.hasBatches && d.Read[op] && d.Hints[write].Has(op) && !d.Hints[read].Has(op)
 }
 
 // twice reports whether two acknowledged writes have one value, and may not be a batch.
@@ -374,7 +380,7 @@ func (l logDefinition) numbersWrites(d *reader) bool {
 func (l logDefinition) isExact(d *reader, sequence []int32) bool {
 	for i, first := range sequence {
 		position := l.position(d, first)
-		if !d.Read[first] || position == nil {
+		if !d.Read[first] || position == nil || d.mayBeInBatch(l.write, l.read, first) {
 			continue
 		}
 		hasChanged := false
@@ -383,7 +389,7 @@ func (l logDefinition) isExact(d *reader, sequence []int32) bool {
 			case d.Key[op] != d.Key[first]:
 			case !d.Read[op]:
 				hasChanged = true
-			case hasChanged && slices.Equal(l.position(d, op), position):
+			case hasChanged && slices.Equal(l.position(d, op), position) && !d.mayBeInBatch(l.write, l.read, op):
 				return false
 			}
 		}
