@@ -311,8 +311,11 @@ func (r *replay) agree(read, x int32, isStrict bool) bool {
 		}
 	}
 	return slices.ContainsFunc(r.states[key][from:to], func(state int32) bool {
-		return !slices.ContainsFunc(mustFit, func(op int32) bool { return !r.fitsWithoutChange(state, op) }) &&
-			(r.fitsAfter(state, read, x) || r.fitsAfter(state, x, read))
+		misfits := func(op int32) bool { return !r.fitsWithoutChange(state, op) }
+		contradictsRead := func(op int32) bool {
+			return op != read && !r.fitsAfter(state, read, op) && !r.fitsAfter(state, op, read)
+		}
+		return !slices.ContainsFunc(mustFit, misfits) && !slices.ContainsFunc(mustFit, contradictsRead)
 	})
 }
 
