@@ -156,7 +156,8 @@ func (l Level) StalenessBound() (bound *history.Lag, exact bool) {
 
 // WithoutGuarantees returns a level that does not check these session guarantees of a promise, such as
 // "monotonic-reads", for some reads. isFreed takes an index into the history. The result keeps the name and the
-// definition of l, so it is for finding out why a check failed, and not for proofs.
+// definition of l, so it is for finding out why a check failed, and not for proofs. A level that is neither
+// max-staleness nor one per operation has no promises, and is returned as it is.
 func (l Level) WithoutGuarantees(guarantees []string, isFreed func(index int32) bool) Level {
 	return public(l.internal().WithoutGuarantees(guarantees, isFreed))
 }

@@ -155,3 +155,13 @@ func TestASetbackOverAWriteGetsNoWarning(t *testing.T) {
 		t.Errorf("got %+v, %v", v, err)
 	}
 }
+
+func TestWithoutGuaranteesKeepsALevelWithoutPromises(t *testing.T) {
+	level, err := consistency.LookupLevel("causal")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if level.WithoutGuarantees([]string{"monotonic-reads"}, func(int32) bool { return true }).Order != nil {
+		t.Error("the level has got an Order, although it has no single order")
+	}
+}

@@ -122,6 +122,9 @@ func (p promises) orderToReads(v *history.View, r *order.Rules) error {
 
 // WithoutGuarantees implements the method of consistency.Level.
 func (l Level) WithoutGuarantees(guarantees []string, isFreed func(index int32) bool) Level {
+	if l.promises.common == nil && l.promises.classify == nil {
+		return l
+	}
 	weaken := func(whole orderFunc) orderFunc {
 		return func(v *history.View, r *order.Rules) error {
 			err := whole(v, r)
