@@ -48,6 +48,8 @@ type finding struct {
 	causes repair.Causes
 	doubt  string
 	blamed []int32 // positions in the scope
+	// isCutShort says that the search left out a result which the likeliest cause could not explain.
+	isCutShort bool
 }
 
 // StoryOfKeys returns the story of a violation at which the engine has got stuck.
@@ -116,6 +118,11 @@ func (k *keyStory) tell() *story.Story {
 	found.d.chooseCitations(s.Ops)
 	found.d.markRace(s, found.causes.Fits)
 	found.d.conclude(s, found.causes, found.doubt)
+	if found.isCutShort {
+		for i := range s.Causes {
+			s.Causes[i].ExplainsAll = false
+		}
+	}
 	return s
 }
 
@@ -256,7 +263,7 @@ func (k *keyStory) searchBefore(end int64) finding {
 	if d == nil || len(d.Refused) == 0 || e.View.Ret[k.culprit] < e.View.Call[d.culprit()] {
 		return finding{}
 	}
-	found := finding{d: d}
+	found := finding{d: d, isCutShort: end != history.Never}
 	found.causes, found.doubt = d.findCauses(func(refused int32, change repair.Step) bool {
 		return k.part.Conflict(ops[change.Op], ops[refused])
 	})
