@@ -12,7 +12,7 @@ package question
 //     position, and those between which a session has gone back (positions_compare.go).
 //   - No read sees a write that its own process makes later.
 //
-// The last two are a condition (positions_monitor.go).
+// The last two are a condition (positions_monitor.go and positions_learning.go).
 
 import (
 	"fmt"

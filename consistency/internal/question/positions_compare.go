@@ -159,7 +159,8 @@ func (c *comparison) joinEqualPositions(s *order.Source) {
 			continue
 		}
 		leader, isKnown := first[place{in, position}]
-		if isKnown && c.areAlike(leader, op) {
+		// A read that is like its leader adds nothing, unless a setback may have tied it to other operations.
+		if isKnown && len(c.ahead) == 0 && c.areAlike(leader, op) {
 			continue
 		}
 		if isKnown && c.excusedAt == "" && (isExcused(c.view, s, leader) || isExcused(c.view, s, op)) && c.differ(leader, op) {
@@ -172,10 +173,21 @@ func (c *comparison) joinEqualPositions(s *order.Source) {
 		case c.foundOtherValues(leader, op):
 			words := fmt.Sprintf("two reads at %s returned different values", s.Positions.Describe(op))
 			c.report(s, taxonomy.Disagreement, words, leader, op)
+		case isBelow(s, c.root(op), c.root(leader)):
+			// A setback has given op a leader further back. That one must go on leading, since it is what the later reads
+			// of its session follow.
+			c.join(leader, op)
 		default:
 			c.join(op, leader)
 		}
 	}
+}
+
+// isBelow reports whether a has a lower position than b.
+func isBelow(s *order.Source, a, b int32) bool {
+	groupA, positionA, hasA := s.PositionOf(a)
+	groupB, positionB, hasB := s.PositionOf(b)
+	return hasA && hasB && groupA == groupB && positionA < positionB
 }
 
 // A setback is an operation, and a later read of its process and key that has a lower position.

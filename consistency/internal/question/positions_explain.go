@@ -23,7 +23,7 @@ func (s *Subhistory) DisagreementIn(ctx context.Context, ops, suspects []int32) 
 	for i := 0; m != nil && i < len(ops); i++ {
 		follower, ok := m.Admit(ops[i])
 		if !ok && (pair == nil || slices.Contains(suspects, ops[i]) || slices.Contains(suspects, follower)) {
-			pair = []int32{ops[i], follower}
+			pair = m.withLeader(follower)
 		}
 	}
 	if pair == nil {

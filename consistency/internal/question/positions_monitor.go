@@ -84,7 +84,12 @@ func (q *Question) MachineSharingStates(ctx context.Context, r *order.Rules) (sp
 		return &sharingMachine{m, r.View, q.placed.followers(r)}, err
 	}
 	plain := spec.Deterministic(q.PlainMachines(ctx, r.View)())
-	return q.underValidity(&sharingMachine{plain, r.View, q.placed.followers(r)}, r.View)
+	sharing := &sharingMachine{plain, r.View, q.placed.followers(r)}
+	hasChoices := spec.CapabilitiesOf(spec.WithoutSets(plain)).Nondeterministic != nil
+	if hasChoices || q.Subject.Learns {
+		return q.underValidity(&learningMachine{sharingMachine: sharing, numbers: map[string]int32{}}, r.View)
+	}
+	return q.underValidity(sharing, r.View)
 }
 
 // sameStateMonitor steps a sharingMachine along an order.
@@ -92,7 +97,16 @@ type sameStateMonitor struct {
 	model  *sharingMachine
 	rules  *order.Rules
 	placed *placement
-	states []int32 // by key; -1 before its first operation
+	keys   []*sharedKey // nil before the first operation of a key
+}
+
+// sharedKey is how far a sameStateMonitor has come with one key. Clones share it, so it is never changed.
+type sharedKey struct {
+	known knowledge
+	// alone is the state that the order gives the model if it learns nothing from the followers.
+	alone int32
+	// lastWaiting is the latest follower that was in known.waiting, or -1.
+	lastWaiting int32
 }
 
 // newSameStateMonitor returns nil if no operation of r has a leader.
@@ -102,36 +116,62 @@ func (q *Question) newSameStateMonitor(ctx context.Context, r *order.Rules) *sam
 		return nil
 	}
 	model := &sharingMachine{spec.Deterministic(q.PlainMachines(ctx, r.View)()), r.View, followers}
-	return &sameStateMonitor{model, r, q.placed, slices.Repeat([]int32{-1}, len(r.View.KeyName))}
+	return &sameStateMonitor{model, r, q.placed, make([]*sharedKey, len(r.View.KeyName))}
 }
 
 // Admit implements Monitor. The obstacle is a follower that does not fit.
 func (m *sameStateMonitor) Admit(op int32) (obstacle int32, ok bool) {
 	key := m.rules.View.Key[op]
-	state := m.states[key]
-	if state < 0 {
-		state = m.model.Init(key)
+	before := m.keys[key]
+	if before == nil {
+		initial := m.model.Init(key)
+		before = &sharedKey{known: knowing(initial), alone: initial, lastWaiting: -1}
 	}
-	next, isLegal := m.model.Machine.Step(state, op)
+	alone, isLegal := m.model.Machine.Step(before.alone, op)
 	if !isLegal { // a read at a level that lets it return anything
 		return -1, true
 	}
-	if obstacle = m.model.misfit(state, op, next); obstacle >= 0 {
-		return obstacle, false
+	known, misfit, ok := m.model.learn(before.known, op)
+	switch {
+	case misfit >= 0:
+		return misfit, false
+	case !ok:
+		return before.lastWaiting, false
 	}
-	m.states[key] = next
+	after := &sharedKey{known: known, alone: alone, lastWaiting: before.lastWaiting}
+	if len(known.waiting) > 0 {
+		after.lastWaiting = known.waiting[len(known.waiting)-1]
+	}
+	m.keys[key] = after
 	return -1, true
 }
 
 func (m *sameStateMonitor) Clone() Monitor {
-	return &sameStateMonitor{m.model, m.rules, m.placed, slices.Clone(m.states)}
+	return &sameStateMonitor{m.model, m.rules, m.placed, slices.Clone(m.keys)}
 }
 
-func (m *sameStateMonitor) AppendState(state []byte) []byte { return appendNumbers(state, m.states) }
-func (m *sameStateMonitor) Distinguishes(op int32) bool     { return m.model.followers[op] != nil }
+func (m *sameStateMonitor) AppendState(state []byte) []byte {
+	for _, key := range m.keys {
+		if key == nil {
+			state = binary.AppendVarint(state, -1)
+		} else {
+			state = key.known.appendTo(binary.AppendVarint(state, int64(key.alone)))
+		}
+	}
+	return state
+}
 
-func (m *sameStateMonitor) Explain(op, follower int32, text func(int32) string) spec.Finding {
-	return *m.placed.disagreement(m.rules, []int32{op, follower}, text).Finding
+func (m *sameStateMonitor) Distinguishes(op int32) bool { return m.model.followers[op] != nil }
+
+func (m *sameStateMonitor) Explain(_, follower int32, text func(int32) string) spec.Finding {
+	return *m.placed.disagreement(m.rules, m.withLeader(follower), text).Finding
+}
+
+// withLeader returns the leader of a follower, and the follower.
+func (m *sameStateMonitor) withLeader(follower int32) []int32 {
+	indexes := m.rules.View.Ops
+	leader, _ := slices.BinarySearch(indexes, m.placed.leaderOf[indexes[follower]])
+	return []int32{int32(leader), follower}
 }
 
 // ownFutureMonitor refuses a read of a version that its own process writes later.

@@ -1,6 +1,7 @@
 package positions
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -51,6 +52,9 @@ func TestMain(m *testing.M) {
 		},
 		ReadOnly: func(in call, _ *history.Value) bool { return in.Op == "get" },
 	})
+	for _, start := range append(singleValues, anyValue) {
+		err = errors.Join(err, pinyon.RegisterModel(vagueRegister(start)))
+	}
 	if err != nil {
 		panic(err)
 	}

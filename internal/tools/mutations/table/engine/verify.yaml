@@ -37,7 +37,7 @@
   package: internal/pipeline/positions
 
 - rule: In a witness, no session goes back over a change, even if that was undone.
-  file: positions.go
+  file: positions_replay.go
   old: 'if r.liesBetween(op, read, x) {'
   new: 'if false {'
   test: TestNoProofGoesBackOverAChangeThatWasUndone
@@ -346,7 +346,7 @@
   test: TestEveryProof
 
 - rule: The verifier compares the reads of one position.
-  file: positions.go
+  file: positions_replay.go
   old: 'case !r.agree(other, x, isStrict):'
   new: 'case other < 0:'
   test: TestFalseProofsAreRefused

@@ -1,0 +1,168 @@
+package verify
+
+// This file replays an order, to test the rules of exact positions that pairs cannot express.
+
+import (
+	"maps"
+	"slices"
+
+	"pinyon/engine/spec"
+	"pinyon/internal/leveldef"
+)
+
+// replay is an order with the states that its operations saw.
+type replay struct {
+	*positioned
+	machine spec.Machine
+	ops     map[int32][]int32 // by key, in the order
+	// states has, by key, the state after each of its operations, and epochs counts the writes up to there that occupy
+	// a position. changes counts all that changed the state.
+	states, epochs, changes map[int32][]int32
+	index                   map[int32]int // by operation, into those lists
+	// sameAs is a union-find forest of the operations that must have seen one state. A root leads to itself.
+	sameAs map[int32]int32
+	// seenBy has, for an operation of sameAs, reads without a position that stand before it, although they must see it.
+	seenBy map[int32][]int32
+}
+
+// admits reports whether an order of some operations meets the rules that pairs cannot express. If isStrict, no change
+// may stand between two operations that must see the same state. Otherwise it is enough that some state fits all such
+// operations (positions_groups.go), since the order of a pass need not have them side by side.
+func (p *positioned) admits(machine spec.Machine, order []int32, isStrict bool) bool {
+	v := p.view
+	r := replay{
+		positioned: p,
+		machine:    machine,
+		ops:        map[int32][]int32{},
+		states:     map[int32][]int32{},
+		epochs:     map[int32][]int32{},
+		changes:    map[int32][]int32{},
+		index:      map[int32]int{},
+		sameAs:     map[int32]int32{},
+		seenBy:     map[int32][]int32{},
+	}
+	lastWrite := map[int32]int32{} // by key
+	for _, x := range order {
+		r.step(x)
+		if write, ok := lastWrite[v.Key[x]]; ok && p.isWeak && v.Read[x] && leveldef.Session(v, x, write) {
+			return false
+		}
+		if !v.Read[x] && (v.Idle == nil || !v.Idle[x]) {
+			lastWrite[v.Key[x]] = x
+		}
+	}
+	for _, of := range p.positions {
+		first := map[[3]int64]int32{} // by key, group and position
+		for _, x := range order {
+			group, position, _ := of.PositionOf(x)
+			at := [3]int64{int64(v.Key[x]), int64(group), position}
+			switch other, isKnown := first[at]; {
+			case !of.IsExactRead(x):
+			case !isKnown:
+				first[at] = x
+			case !r.agree(other, x, isStrict):
+				return false
+			}
+		}
+	}
+	for _, session := range sessions(v) {
+		for _, class := range []leveldef.Classes{leveldef.WriteRead, leveldef.ReadRead} {
+			if r.goesBack(session, class, true, isStrict) || r.goesBack(session, class, false, isStrict) {
+				return false
+			}
+		}
+	}
+	fails := func(key int32) bool { return !r.groupsMeet(key) }
+	return len(r.sameAs) == 0 || !slices.ContainsFunc(slices.Sorted(maps.Keys(r.ops)), fails)
+}
+
+// goesBack reports whether a read of a session saw an older state than it must. Of the reads that are promised the
+// class, it looks either at those that have a position, or at the others.
+func (r *replay) goesBack(session []int32, class leveldef.Classes, havePosition, isStrict bool) bool {
+	v := r.view
+	earliest := map[int32]int32{} // by key: of the later reads, the first in the order
+	for _, x := range slices.Backward(session) {
+		read, hasRead := earliest[v.Key[x]]
+		switch index, isPlaced := r.index[x]; {
+		case !isPlaced:
+		case hasRead && r.index[read] < index:
+			if r.mustSee(x, read) && !r.agree(read, x, isStrict) {
+				return true
+			}
+		case v.Read[x] && r.isPromised(x, class) && r.hasPosition(x) == havePosition:
+			earliest[v.Key[x]] = x
+		}
+	}
+	return false
+}
+
+func (r *replay) step(x int32) {
+	key := r.view.Key[x]
+	n := len(r.states[key])
+	state := r.machine.Init(key)
+	var epoch, changes int32
+	if n > 0 {
+		state = r.states[key][n-1]
+		epoch = r.epochs[key][n-1]
+		changes = r.changes[key][n-1]
+	}
+	if r.occupies(x) {
+		epoch++
+	}
+	if next, isLegal := r.machine.Step(state, x); isLegal {
+		if !r.view.Read[x] && !spec.MayLeaveUnchanged(r.machine, state, x, next) {
+			changes++
+		}
+		state = next
+	}
+	r.index[x] = n
+	r.ops[key] = append(r.ops[key], x)
+	r.states[key] = append(r.states[key], state)
+	r.epochs[key] = append(r.epochs[key], epoch)
+	r.changes[key] = append(r.changes[key], changes)
+}
+
+// agree reports whether the read and the later operation x of its key may have seen the same state. Where their
+// places alone do not decide that, it records them, and groupsMeet will test their results.
+func (r *replay) agree(read, x int32, isStrict bool) bool {
+	key := r.view.Key[read]
+	epochs := r.epochs[key]
+	first := r.index[read]
+	last := r.index[x]
+	switch {
+	case !isStrict && !r.hasPosition(read): // it may as well stand beside x
+		r.join(x, x)
+		r.seenBy[x] = append(r.seenBy[x], read)
+		return true
+	case r.view.Effect(read).OnKey != nil: // the object has other keys, whose writes may stand in between
+	case epochs[first] != epochs[last]:
+		return false
+	case isStrict:
+		return r.changes[key][first] == r.changes[key][last]
+	}
+	wereJoined := r.root(read) == r.root(x)
+	r.join(read, x)
+	areApart := slices.ContainsFunc(r.positions, func(of Positions) bool {
+		distance, ok := r.distance(of, read, x)
+		return ok && distance > 0
+	})
+	if !areApart || wereJoined && r.changes[key][first] == r.changes[key][last] { // this avoids quadratic time
+		return true
+	}
+	// A key that changed between the two positions, and changed back, was not in the same state.
+	for _, op := range r.ops[key][first:last] {
+		if r.liesBetween(op, read, x) {
+			r.join(read, op)
+		}
+	}
+	return true
+}
+
+// liesBetween reports whether the position of op is above that of low, and below that of high.
+func (p *positioned) liesBetween(op, low, high int32) bool {
+	return slices.ContainsFunc(p.positions, func(of Positions) bool {
+		above, hasAbove := p.distance(of, low, op)
+		below, hasBelow := p.distance(of, op, high)
+		return hasAbove && hasBelow && above > 0 && below > 0
+	})
+}
