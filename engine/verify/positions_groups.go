@@ -1,6 +1,6 @@
 package verify
 
-// This file tests the groups of operations that must have seen one state, although an order has writes between them.
+// This file tests the groups of operations that must have seen one state, even if an order has writes between them.
 // A group meets at a place of the order if all its members fit there together. Where reads narrow the state, the rest
 // of the order must go on from what the group has seen. Pairs would not do: a state that is partly unknown may fit any
 // two of three results that contradict each other.
@@ -50,9 +50,21 @@ type keyGroups struct {
 	writes []int
 }
 
-// groupsMeet reports whether each group of a key can meet between its first member and the write after its last.
+// groupsMeet reports whether each group of a key can meet, at the earliest just before its first member, and at the
+// latest before the write that follows its last.
 func (r *replay) groupsMeet(key int32) bool {
 	g := r.groupsOf(key)
+	// To try every place takes quadratic time, and only helps if the order of the reads matters.
+	isBesideWrite := func(place int) bool {
+		return place == 0 || place+1 == len(g.writes) || g.writes[place-1] != g.writes[place+1]
+	}
+	return g.meetAt(key, isBesideWrite) || g.meetAt(key, func(int) bool { return true })
+}
+
+// meetAt is groupsMeet for the places before the first members, and those that isTried selects. The latter must include
+// each group's last chance.
+func (g *keyGroups) meetAt(key int32, isTried func(place int) bool) bool {
+	r := g.replay
 	branches := []branch{{state: r.machine.Init(key)}}
 	alone := branches[0].state // the state without any meeting
 	for place, op := range r.ops[key] {
@@ -66,6 +78,9 @@ func (r *replay) groupsMeet(key int32) bool {
 		}
 		if isLegal { // otherwise op is a read at a level that lets it return anything
 			branches = r.stepBranches(branches, op)
+		}
+		if !isTried(place) {
+			continue
 		}
 		isOverdue := func(root int32) bool { return g.isLastChance(root, place) }
 		branches = slices.DeleteFunc(g.withMeetings(branches, place), func(b branch) bool {

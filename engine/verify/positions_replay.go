@@ -122,8 +122,8 @@ func (r *replay) step(x int32) {
 	r.changes[key] = append(r.changes[key], changes)
 }
 
-// agree reports whether the read and the later operation x of its key may have seen the same state. Where their
-// places alone do not decide that, it records them, and groupsMeet will test their results.
+// agree reports whether the read and the later operation x of its key may have seen the same state. Unless isStrict lets
+// their places decide, it records the pair, and groupsMeet will test their results.
 func (r *replay) agree(read, x int32, isStrict bool) bool {
 	key := r.view.Key[read]
 	epochs := r.epochs[key]

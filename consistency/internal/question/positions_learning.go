@@ -5,8 +5,8 @@ package question
 // saw must also agree with the other reads of that state, and with all that comes later.
 //
 // The follower cannot simply be stepped with its leader, because it may have seen an event, such as an eviction, that
-// the next reads have not seen yet. So it waits, and must keep fitting, until the next write. Only the
-// followers that must come before their leader are tested at once.
+// the next reads have not seen yet. So it waits, and must keep fitting, until the next write that is not idle.
+// A follower that fits only before its leader does not wait.
 
 import "slices"
 

@@ -79,7 +79,7 @@ func (q *Question) MachineSharingStates(ctx context.Context, r *order.Rules) (sp
 	// have missed fewer writes.
 	if q.Level.BindsConflicts {
 		// That validity needs the model's own machine. It refuses a read only for the versions that it saw, which are those
-		// of its leader.
+		// of its leader. Since a read changes the state of that validity, only the monitor can learn from the followers.
 		m, err := q.Machine(ctx, r.View)
 		return &sharingMachine{m, r.View, q.placed.followers(r)}, err
 	}
