@@ -86,10 +86,14 @@ func (p *placement) releasePromises(r *order.Rules) {
 	}
 }
 
-// warnOfInexactSetback qualifies a violation in which a client went back by hints that are no exact positions. Such
-// hints order two reads even if their key did not change in between, which the promise alone would allow.
+// warnOfInexactSetback qualifies a violation in which a client went back by hints that were not compared as exact
+// positions. They then order two reads even if their key did not change in between, which the promise alone would allow.
 func (q *Question) warnOfInexactSetback(v *spec.Verdict) {
-	if v.Kind != spec.Violation || len(q.Oracles) == 0 || q.placed != nil || !q.Level.PromisesSessions(q.View) {
+	if v.Kind != spec.Violation || len(q.Oracles) == 0 || !q.Level.PromisesSessions(q.View) {
+		return
+	}
+	canCompare := hasOneKeyEach(q.View)
+	if q.placed != nil && canCompare {
 		return
 	}
 	byKey := q.View.Keys()
@@ -98,9 +102,14 @@ func (q *Question) warnOfInexactSetback(v *spec.Verdict) {
 		return
 	}
 	const brief = "the key may not have changed where the client went back"
-	v.Warnings = append(v.Warnings, remark.SetbackInexact.Warning(brief, "the oracle puts a read before an earlier call "+
-		"of its client, but "+brief+". If a read sees exactly the writes up to its position, use an oracle with "+
-		"reads: exact, which lets a client go back where its key is the same"))
+	advice := "If a read sees exactly the writes up to its position, use an oracle with reads: exact, which lets a " +
+		"client go back where its key is the same"
+	if !canCompare {
+		advice = "This model joins several keys, so any step back in the hints counts. To judge by the results alone, " +
+			"use --oracle none"
+	}
+	text := "the oracle puts a read before an earlier call of its client, but " + brief + ". " + advice
+	v.Warnings = append(v.Warnings, remark.SetbackInexact.Warning(brief, text))
 }
 
 // isSetbackWithoutChange reports whether a cycle has an edge of a promised guarantee, and neither has nor spans a write

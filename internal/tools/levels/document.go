@@ -102,7 +102,7 @@ the read, state 'reads=at-least'. If it is only an upper bound, state 'reads=at-
 |---|---|
 | those with one order of the operations, and those in the next rows | Two reads of one key and position see the same state, whenever a pending write took effect. A pass has a warning if, in the execution that was found, the level forces a pending write between two reads of different keys at one position. The same holds for a completed write without a position, if it changed its key and a read with a position saw it. |
 | the session guarantees | A client may not go back across a change of the key that it reads. Under 'writes-follow-reads', its writes come after the positions of its earlier reads. Any model whose operations each have one key can be checked, but no transactions, and no [keys on demand](#keys-on-demand). |
-| '--max-staleness' with session guarantees | Likewise, a client may go back in the log, but not across a change of the key that it reads. |
+| '--max-staleness' with session guarantees | Likewise, a client may go back in the log, but not across a change of the key that it reads. Keys that transactions join count as one key. Where scans join them, it may not go back at all. |
 | the causal levels | A read has the last write of its key up to its position as its source. If a pending write of the same value could be that source, the verdict may be unknown. Other oracles are refused. |
 | 'transactional-prefix', 'snapshot-isolation' and stronger ones | The snapshot of a read-only transaction has exactly the commits up to its position. |
 
