@@ -122,3 +122,20 @@ func TestTransactionsUseTheNameOfTheInitialValue(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+// The read has seen just one of three concurrent adds. Only one of the three amounts can come first in any one order.
+func TestStaleReadIsNamedInAnyOrderOfConcurrentUpdates(t *testing.T) {
+	for _, seen := range []int{1, 10, 100} {
+		var records strings.Builder
+		const record = `{"process":%d,"f":%q,%q:%d,"invoke":%d,"return":%d,"outcome":"ok"}` + "\n"
+		for process, amount := range []int{1, 10, 100} {
+			fmt.Fprintf(&records, record, process, "add", "in", amount, 10+process, 20+process)
+		}
+		fmt.Fprintf(&records, record, 0, "add", "in", 1000, 30, 31)
+		fmt.Fprintf(&records, record, 0, "read", "out", seen, 40, 41)
+		fmt.Fprintf(&records, record, 0, "read", "out", 1111, 50, 51)
+		if a := explainRecords(t, "counter", records.String()); a.Stale == nil || a.Stale.Versions != 3 {
+			t.Errorf("read %d: the title is %q", seen, a.Title)
+		}
+	}
+}

@@ -153,6 +153,16 @@ func (e *Explorer) CheckAt(level consistency.Level, c Core) *spec.Verdict {
 	return v
 }
 
+// CheckBrieflyAt is CheckAt with the work of a few easy checks. It leaves the limits of the later checks as they are.
+func (e *Explorer) CheckBrieflyAt(level consistency.Level, c Core) *spec.Verdict {
+	const easyChecks = 4
+	fork := e.Fork()
+	fork.Effort = new(*e.Effort)
+	work := e.setupWork(len(c.Ops)) + easyChecks*easyWork(len(c.Ops))
+	fork.otherLevelWork = min(e.otherLevelWork, 2*work) // CheckAt takes half
+	return fork.CheckAt(level, c)
+}
+
 // ForDetail returns a fork of e whose calls of CheckAt share a smaller limit. It is for checks that an explanation can
 // do without. The limit is spareWork, or half the work of the verdict if that is more.
 func (e *Explorer) ForDetail(spareWork int64) *Explorer {

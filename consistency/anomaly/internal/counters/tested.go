@@ -46,6 +46,9 @@ func Tested(r *replayed.Replay) *story.Story {
 			return s
 		}
 	}
+	if s := oldStateInOtherOrder(r); s != nil {
+		return s
+	}
 	if u := r.MissedUpdate(); u >= 0 && !areAll(repair.Twice) {
 		s := r.Missing(taxonomy.Impossible, []int32{u}, u, "missed that update")
 		switch {
@@ -65,6 +68,20 @@ func Tested(r *replayed.Replay) *story.Story {
 		s.Name = taxonomy.Impossible
 	}
 	return s
+}
+
+// oldStateInOtherOrder is Replay.OldState for a read that saw concurrent updates in another order than r has them.
+func oldStateInOtherOrder(r *replayed.Replay) *story.Story {
+	// An arithmetic proof needs no order. With dozens of clients, measuring a lag instead would take ten times as long.
+	if s := Sums(r.Explorer.Fork()); s != nil && s.Name != taxonomy.Impossible {
+		return nil
+	}
+	other := r.ThroughStateSeen()
+	// Among the states of all orders, one may well fit by chance, so a single miscounted update is left to its own story.
+	if other == nil || r.Miscounted(0) >= 0 || r.Miscounted(2) >= 0 {
+		return nil
+	}
+	return other.OldState()
 }
 
 // staysMissing reports whether the next few reads beside the culprit, if there are any, lack the update u too. Even

@@ -8,6 +8,7 @@ import (
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/consistency/anomaly/internal/staleness"
 	"pinyon/consistency/internal/subset"
 	"pinyon/engine/spec"
 )
@@ -43,21 +44,43 @@ func OfCulprit(e *cores.Explorer) *Replay {
 // New returns the replay with the culprit x. It returns nil if the core is a violation without x, too, if that
 // stays undecided, if the work for explaining is spent, or if x is legal at the end of the order found.
 func New(e *cores.Explorer, x int32) *Replay {
-	rest := e.Core
-	rest.Ops = opset.Filter(rest.Ops, func(y int32) bool { return y != x && !e.Precedes(x, y) })
-	v := e.CheckPatiently(rest)
+	rest := coreUpTo(e, x)
+	rest.Ops = opset.Without(rest.Ops, []int32{x})
+	return alongWitness(e, x, rest, e.CheckPatiently(rest))
+}
+
+// coreUpTo returns the core without the operations that must follow x.
+func coreUpTo(e *cores.Explorer, x int32) cores.Core {
+	c := e.Core
+	c.Ops = opset.Filter(c.Ops, func(y int32) bool { return !e.Precedes(x, y) })
+	return c
+}
+
+// ThroughStateSeen returns a replay whose order of concurrent updates leads through a state that fits the culprit, or
+// nil if a brief search finds none.
+func (r *Replay) ThroughStateSeen() *Replay {
+	e := r.Explorer
+	if e.IsUpdate(r.Culprit) {
+		return nil
+	}
+	checked := coreUpTo(e, r.Culprit)
+	return alongWitness(e, r.Culprit, checked, staleness.CheckWithAnyLag(e, checked))
+}
+
+// alongWitness is New for the order in v, which is the verdict on a part of the core. It leaves x out of that order.
+func alongWitness(e *cores.Explorer, x int32, checked cores.Core, v *spec.Verdict) *Replay {
 	if !cores.Allowed(v) {
 		return nil
 	}
 	r := &Replay{Explorer: e, Culprit: x, ops: e.Core.Ops}
-	view := subset.Of(e.Subject, r.ops, rest.InFlight).View
+	view := subset.Of(e.Subject, r.ops, checked.InFlight).View
 	r.Base = e.Subject.Machine(e.Context, view, false)
 	r.machine = spec.Deterministic(r.Base)
 	state := r.machine.Init(view.Key[opset.IndexOf(r.ops, x)])
 	r.States = []int32{state}
 	for i := range v.Parts {
 		for _, at := range v.Parts[i].Witness {
-			if y := rest.Ops[at]; e.View.Key[y] == e.View.Key[x] {
+			if y := checked.Ops[at]; y != x && e.View.Key[y] == e.View.Key[x] {
 				if next, ok := r.step(state, y); ok { // the level may excuse a read that the model refuses
 					state = next
 					r.Order, r.States = append(r.Order, y), append(r.States, state)

@@ -61,6 +61,14 @@ func canMeasure(e *cores.Explorer) bool {
 		v.Read != nil && !v.NoRealTime() && !v.Clock().ByNode()
 }
 
+// CheckWithAnyLag checks a core in which reads may see any earlier state. It gives up early, with the verdict unknown.
+func CheckWithAnyLag(e *cores.Explorer, c cores.Core) *spec.Verdict {
+	if !canMeasure(e) {
+		return &spec.Verdict{Kind: spec.Unknown}
+	}
+	return e.CheckBrieflyAt(anyLag, c)
+}
+
 // lateOrder is a legal order of one key, in which writes follow real time.
 type lateOrder struct {
 	e        *cores.Explorer
