@@ -5,8 +5,8 @@ package verify
 // of the order must go on from what the group has seen. Pairs would not do: a state that is partly unknown may fit any
 // two of three results that contradict each other.
 //
-// Like the checker, this file does not ask whether a read without a position, which stands between two members, keeps
-// one of them from reaching that place.
+// This file does not ask whether an operation without a position, which stands between two members, keeps one of them
+// from reaching that place. Stored proofs of correct histories may have such orders, and must stay valid.
 
 import (
 	"fmt"

@@ -138,7 +138,7 @@ func OrderWith(
 	}
 	ofLevel := len(levelOrder)
 	withHints := len(hints.Hard)
-	placed := placeReads(l, hints)
+	placed := placeReads(l, hints, false /* usesSpans */)
 	levelOrder = append(levelOrder, hints.Hard[withHints:]...)
 	hints.Hard = hints.Hard[ofLevel:withHints]
 	if placed != nil && l.Guarantees != nil && l.Causal == nil {

@@ -12,7 +12,7 @@ package question
 //     position, and those between which a session has gone back (positions_compare.go).
 //   - No read sees a write that its own process makes later.
 //
-// The last two are a condition (positions_monitor.go and positions_learning.go).
+// The last two are a condition (positions_monitor.go, positions_learning.go and positions_spans.go).
 
 import (
 	"fmt"
@@ -34,6 +34,8 @@ type placement struct {
 	// leaderOf leads from an operation to a read that saw the same state, its leader. The operation must be legal where
 	// its leader stands, and change nothing there.
 	leaderOf map[int32]int32
+	// isInSpan marks the followers that are members of a span (positions_spans.go).
+	isInSpan map[int32]bool
 	// ahead leads from an operation to a later read of its session and key at a lower position. That is harmless if the
 	// key did not change in between, so the operation has a leader in place of an edge to that read.
 	ahead map[int32]int32
@@ -119,7 +121,8 @@ func (q *Question) firstDoubtfulPosition() string {
 
 // placeReads applies exact positions at the level l. r has the order of the oracles, and gets the violations that a
 // comparison of positions shows. The result is nil if there are none, or if the level cannot apply them.
-func placeReads(l levels.Level, r *order.Rules) *placement {
+// usesSpans affects only the result, and not r.
+func placeReads(l levels.Level, r *order.Rules, usesSpans bool) *placement {
 	v := r.View
 	var exact []*order.Source
 	for i := range r.Hard {
@@ -131,6 +134,9 @@ func placeReads(l levels.Level, r *order.Rules) *placement {
 		return nil
 	}
 	c := newComparison(r)
+	if usesSpans {
+		c.hasSpans = c.keysWithSpans(exact)
+	}
 	for _, source := range exact {
 		for _, rule := range sessionRules(l, r) {
 			c.compareSessions(source, rule)
@@ -170,7 +176,9 @@ func readsOneState(l levels.Level, r *order.Rules) bool {
 func (q *Question) addPositions() error {
 	q.placed = nil
 	if q.Level.Guarantees == nil || !q.Subject.Transactional {
-		q.placed = placeReads(q.Level, q.Rules)
+		// The isolation checker knows nothing of spans, and the keys of a transaction may be in different logs.
+		usesSpans := !q.Subject.Transactional && !q.isWeakIsolation()
+		q.placed = placeReads(q.Level, q.Rules, usesSpans)
 	}
 	switch {
 	case q.placed == nil && q.Level.Causal != nil && len(q.Oracles) > 0:

@@ -22,13 +22,18 @@ type comparison struct {
 	view  *history.View
 	// parent is a union-find forest of the operations that saw the same state. A root has no entry, and is a read.
 	parent map[int32]int32
+	// hasSpans is by key; see positions_spans.go.
+	hasSpans []bool
 	// These become fields of the placement.
 	ahead     map[int32]int32
 	excusedAt string
 }
 
 func newComparison(r *order.Rules) *comparison {
-	return &comparison{rules: r, view: r.View, parent: map[int32]int32{}, ahead: map[int32]int32{}}
+	return &comparison{
+		rules: r, view: r.View, parent: map[int32]int32{}, ahead: map[int32]int32{},
+		hasSpans: make([]bool, len(r.View.KeyName)),
+	}
 }
 
 func (c *comparison) root(op int32) int32 {
@@ -60,9 +65,11 @@ func (c *comparison) placement(sources []*order.Source) *placement {
 			p.unplaced[v.Ops[op]] = true
 		}
 	}
+	p.isInSpan = map[int32]bool{}
 	for op := range c.parent {
-		if leader := c.root(op); !c.areAlike(op, leader) {
+		if leader := c.root(op); c.hasSpans[v.Key[op]] || !c.areAlike(op, leader) {
 			p.leaderOf[v.Ops[op]] = v.Ops[leader]
+			p.isInSpan[v.Ops[op]] = c.hasSpans[v.Key[op]] && !p.unplaced[v.Ops[op]]
 		}
 	}
 	return p
@@ -159,8 +166,8 @@ func (c *comparison) joinEqualPositions(s *order.Source) {
 			continue
 		}
 		leader, isKnown := first[place{in, position}]
-		// A read that is like its leader adds nothing, unless a setback may have tied it to other operations.
-		if isKnown && len(c.ahead) == 0 && c.areAlike(leader, op) {
+		// A read that is like its leader adds nothing, unless a setback or a span may tie it to other operations.
+		if isKnown && len(c.ahead) == 0 && !c.hasSpans[in.key] && c.areAlike(leader, op) {
 			continue
 		}
 		if isKnown && c.excusedAt == "" && (isExcused(c.view, s, leader) || isExcused(c.view, s, op)) && c.differ(leader, op) {

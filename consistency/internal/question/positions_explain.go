@@ -32,6 +32,32 @@ func (s *Subhistory) DisagreementIn(ctx context.Context, ops, suspects []int32) 
 	return s.proofOfDisagreement(pair)
 }
 
+// ProofOfBrokenSpan returns the proof that no order keeps all the spans which the order ops breaks. It names the span
+// that is nearest to one of the suspects, with the first few operations of its key that ops has inside it.
+func (s *Subhistory) ProofOfBrokenSpan(ops []int32, broken []BrokenSpan, suspects []int32) *spec.Proof {
+	v := s.Rules().View
+	place := order.Places(ops, v.N)
+	distance := func(span BrokenSpan) int {
+		least := len(ops)
+		for _, suspect := range suspects {
+			if at := int(place[suspect]); !v.Info[suspect] && v.Key[suspect] == v.Key[span.Leader] {
+				least = min(least, max(0, span.first-at, at-span.last))
+			}
+		}
+		return least
+	}
+	span := slices.MinFunc(broken, func(a, b BrokenSpan) int { return distance(a) - distance(b) })
+	proof := s.proofOfDisagreement([]int32{ops[span.first], ops[span.last]})
+	proof.Finding.Text = "the other results need a change of the key here, so " + proof.Finding.Text
+	const mostNamed = 8
+	for _, op := range ops[span.first+1 : span.last] {
+		if v.Key[op] == v.Key[span.Leader] && len(proof.Ops) < mostNamed && !slices.Contains(proof.Ops, op) {
+			proof.Ops = append(proof.Ops, op)
+		}
+	}
+	return proof
+}
+
 // DisagreementAt returns a proof that names the first leader among the suspects, with its followers. It returns nil if
 // there is none.
 func (s *Subhistory) DisagreementAt(suspects []int32) *spec.Proof {

@@ -10,23 +10,29 @@ package question
 
 import "slices"
 
-// knowledge is a state of the model, with the followers that would narrow it.
+// knowledge is a state of the model, with the followers that would narrow it, and the spans that keep it from
+// changing (positions_spans.go).
 type knowledge struct {
 	state    int32
 	waiting  []int32 // those followers
 	narrowed int32   // the state once they have all been stepped
+	open     []openSpan
 }
 
 func knowing(state int32) knowledge { return knowledge{state: state, narrowed: state} }
 
 func (k knowledge) appendTo(text []byte) []byte {
-	text = appendNumbers(text, []int32{k.state, k.narrowed, int32(len(k.waiting))})
+	text = appendNumbers(text, []int32{k.state, k.narrowed, int32(len(k.waiting)), int32(len(k.open))})
+	for _, span := range k.open {
+		text = appendNumbers(text, []int32{span.leader, span.remaining})
+	}
 	return appendNumbers(text, k.waiting)
 }
 
 // learn returns what is known after op. If op cannot come next, misfit is the follower that rules it out, or -1 if op is
 // illegal in the state that earlier followers have narrowed.
 func (m *sharingMachine) learn(k knowledge, op int32) (_ knowledge, misfit int32, ok bool) {
+	open := k.open
 	if !m.view.Read[op] && (m.view.Idle == nil || !m.view.Idle[op]) {
 		k = knowing(k.narrowed)
 	}
@@ -37,7 +43,11 @@ func (m *sharingMachine) learn(k knowledge, op int32) (_ knowledge, misfit int32
 	if misfit = m.misfit(k.state, op, next); misfit >= 0 {
 		return k, misfit, false
 	}
+	if len(open) > 0 && m.changes(k.state, op, next) {
+		return k, m.followers[open[0].leader][0], false
+	}
 	after := knowing(next)
+	after.open = m.spansAfter(open, op)
 	after.waiting = slices.DeleteFunc(slices.Clone(k.waiting), func(follower int32) bool { return follower == op })
 	isSettled := true // after.narrowed is up to date
 	if len(after.waiting) > 0 {

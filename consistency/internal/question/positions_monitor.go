@@ -11,11 +11,13 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
 )
 
 func positionMonitors(ctx context.Context, q *Question, r *order.Rules) (all Monitors, _ error) {
 	if m := q.newSameStateMonitor(ctx, r); m != nil {
+		m.model.holdSpans(q, algo.SortedKeys(m.model.followers))
 		all = append(all, m)
 	}
 	if q.placed != nil && q.placed.maySeeOwnFuture {
@@ -30,6 +32,15 @@ type sharingMachine struct {
 	spec.Machine
 	view      *history.View
 	followers map[int32][]int32
+	// spanOf leads from each member of a span to that span, as it is after one member. Only learn tests spans.
+	spanOf map[int32]openSpan
+	learns bool // Subject.Learns
+}
+
+// distinguishes reports whether op may step differently from another operation with the same call and result.
+func (m *sharingMachine) distinguishes(op int32) bool {
+	_, isInSpan := m.spanOf[op]
+	return isInSpan || m.followers[op] != nil
 }
 
 // misfit returns a follower that fits neither just before nor just after op, or -1. op leads from the state before to
@@ -63,7 +74,7 @@ func (m *sharingMachine) Step(state, op int32) (int32, bool) {
 
 // Class implements spec.Classer.
 func (m *sharingMachine) Class(op int32) int32 {
-	if m.followers[op] != nil {
+	if m.distinguishes(op) {
 		return -1 - op
 	}
 	return spec.ClassOf(m.Machine, op)
@@ -73,20 +84,21 @@ func (m *sharingMachine) Class(op int32) int32 {
 func (m *sharingMachine) Bytes() int64 { return spec.BytesOf(m.Machine) }
 
 // MachineSharingStates is Machine for the subhistory with the rules r, changed so that any strategy for a plain step
-// function gives the reads of one position the same state.
-func (q *Question) MachineSharingStates(ctx context.Context, r *order.Rules) (spec.Machine, error) {
+// function gives the reads of one position the same state. spans has the leaders of the spans that it must keep too.
+func (q *Question) MachineSharingStates(ctx context.Context, r *order.Rules, spans []int32) (spec.Machine, error) {
 	// Only the state of a follower is tested where its leader stands. The level judges it at its own place, where it may
 	// have missed fewer writes.
 	if q.Level.BindsConflicts {
 		// That validity needs the model's own machine. It refuses a read only for the versions that it saw, which are those
 		// of its leader. Since a read changes the state of that validity, only the monitor can learn from the followers.
 		m, err := q.Machine(ctx, r.View)
-		return &sharingMachine{m, r.View, q.placed.followers(r)}, err
+		return &sharingMachine{Machine: m, view: r.View, followers: q.placed.followers(r)}, err
 	}
 	plain := spec.Deterministic(q.PlainMachines(ctx, r.View)())
-	sharing := &sharingMachine{plain, r.View, q.placed.followers(r)}
+	sharing := &sharingMachine{Machine: plain, view: r.View, followers: q.placed.followers(r)}
+	sharing.holdSpans(q, spans)
 	hasChoices := spec.CapabilitiesOf(spec.WithoutSets(plain)).Nondeterministic != nil
-	if hasChoices || q.Subject.Learns {
+	if hasChoices || q.Subject.Learns || len(spans) > 0 {
 		return q.underValidity(&learningMachine{sharingMachine: sharing, numbers: map[string]int32{}}, r.View)
 	}
 	return q.underValidity(sharing, r.View)
@@ -115,7 +127,8 @@ func (q *Question) newSameStateMonitor(ctx context.Context, r *order.Rules) *sam
 	if len(followers) == 0 {
 		return nil
 	}
-	model := &sharingMachine{spec.Deterministic(q.PlainMachines(ctx, r.View)()), r.View, followers}
+	plain := spec.Deterministic(q.PlainMachines(ctx, r.View)())
+	model := &sharingMachine{Machine: plain, view: r.View, followers: followers}
 	return &sameStateMonitor{model, r, q.placed, make([]*sharedKey, len(r.View.KeyName))}
 }
 
@@ -161,7 +174,7 @@ func (m *sameStateMonitor) AppendState(state []byte) []byte {
 	return state
 }
 
-func (m *sameStateMonitor) Distinguishes(op int32) bool { return m.model.followers[op] != nil }
+func (m *sameStateMonitor) Distinguishes(op int32) bool { return m.model.distinguishes(op) }
 
 func (m *sameStateMonitor) Explain(_, follower int32, text func(int32) string) spec.Finding {
 	return *m.placed.disagreement(m.rules, m.withLeader(follower), text).Finding

@@ -134,10 +134,12 @@ func (c *checker) meetConditionsIn(o *plan.Outcome, p *spec.Part, t task) (err e
 			return
 		}
 		shared := spec.Part{Witness: p.Witness}
+		gaveUp := false
 		if !o.Commits { // the isolation checker has seen to that
-			shared, err = c.withSharedStates(b, t, p.Witness)
+			shared, gaveUp, err = c.withSharedStates(b, t, p.Witness)
 		}
-		if err != nil || shared.Kind != spec.Consistent {
+		if err != nil || shared.Kind != spec.Consistent || gaveUp {
+			c.gaveUp = c.gaveUp || gaveUp
 			result = shared
 			return
 		}

@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/remark"
 	"pinyon/internal/threshold"
 )
@@ -43,18 +44,69 @@ func (c *checker) withWritesInRealTime() *checker {
 }
 
 // withSharedStates decides t again if its witness gives two reads of one position different states. The result is
-// otherwise a pass with that witness. Operations are positions in the checker's view.
-func (c *checker) withSharedStates(b budget.Budget, t task, witness []int32) (spec.Part, error) {
+// otherwise a pass with that witness. Operations are positions in the checker's view. gaveUp is as for keepSpans.
+func (c *checker) withSharedStates(b budget.Budget, t task, witness []int32) (part spec.Part, gaveUp bool, err error) {
 	sub := c.question.Subhistory(t.keep)
 	local := c.positionsIn(t, witness)
-	if sub.DisagreementIn(b.Context(), local, nil) == nil {
-		return spec.Part{Witness: witness}, nil
+	part.Witness = local
+	if sub.DisagreementIn(b.Context(), local, nil) != nil {
+		var stuck []int32
+		part, stuck, err = c.runSharingStates(b, sub.Rules(), nil)
+		if part.Kind == spec.Violation {
+			part.Proof = sub.DisagreementIn(b.Context(), local, stuck)
+		}
 	}
-	machine, err := c.question.MachineSharingStates(b.Context(), sub.Rules())
+	if err == nil && part.Kind == spec.Consistent {
+		part, gaveUp, err = c.keepSpans(b, sub, part)
+	}
+	part.Translate(func(x int32) int32 { return t.keep[x] })
+	return part, gaveUp, err
+}
+
+// keepSpans decides sub again until the witness of its pass breaks no span (question/positions_spans.go). A search must
+// branch on every read of a span, so it gets only the spans that an earlier witness has broken. If the searches are too
+// hard, gaveUp is true, and the result is the last pass.
+func (c *checker) keepSpans(
+	b budget.Budget, sub *question.Subhistory, pass spec.Part,
+) (_ spec.Part, gaveUp bool, _ error) {
+	statesLeft := statesForAttempt(sub.Rules().View.N)
+	var spans []int32
+	for {
+		broken := sub.BrokenSpans(b, pass.Witness)
+		known := len(spans)
+		for _, span := range broken {
+			spans = append(spans, span.Leader)
+		}
+		spans = algo.SortedSet(spans)
+		if len(spans) == known {
+			return pass, false, nil
+		}
+		next, stuck, err := c.runSharingStates(c.untilGivingUp(b, max(1, statesLeft)), sub.Rules(), spans)
+		if err == nil && next.Budget == budget.States {
+			return pass, true, nil
+		}
+		statesLeft -= next.States
+		next.States += pass.States
+		if next.Kind == spec.Violation {
+			next.Proof = sub.ProofOfBrokenSpan(pass.Witness, broken, stuck)
+		}
+		if err != nil || next.Kind != spec.Consistent {
+			return next, false, err
+		}
+		pass = next
+	}
+}
+
+// runSharingStates runs the engine with the MachineSharingStates of a subhistory. A violation comes without a proof, but
+// with the operations at which the search got stuck.
+func (c *checker) runSharingStates(
+	b budget.Budget, r *order.Rules, spans []int32,
+) (_ spec.Part, stuck []int32, _ error) {
+	machine, err := c.question.MachineSharingStates(b.Context(), r, spans)
 	if err != nil {
-		return spec.Part{}, err
+		return spec.Part{}, nil, err
 	}
-	job := c.taskWith(b, sub.Rules(), machine)
+	job := c.taskWith(b, r, machine)
 	job.ShowsChanges = false // the wrapper hides whether the states are sets
 	job.Acyclic = true
 	if job.Engine == plan.Brute { // it takes only whole histories, and leaves every condition to the search
@@ -62,11 +114,7 @@ func (c *checker) withSharedStates(b budget.Budget, t task, witness []int32) (sp
 	}
 	o, err := engine.Run(job)
 	part := spec.Part{Kind: o.Kind, Engine: ConditionsEngine, States: o.States, Budget: o.Budget, Witness: o.Witness}
-	if o.Kind == spec.Violation {
-		part.Proof = sub.DisagreementIn(b.Context(), local, o.Later.Stuck)
-	}
-	part.Translate(func(x int32) int32 { return t.keep[x] })
-	return part, err
+	return part, o.Later.Stuck, err
 }
 
 // withSharedSnapshots is withSharedStates for the pass o of the isolation checker.

@@ -689,3 +689,10 @@
   old: 'a.isCurrent = false'
   new: '_ = a'
   test: TestSweepOfKeysRefutesOnlyViolations
+
+- rule: The reads that must see one state fit some place of a proof's order together.
+  file: positions_groups.go
+  old: 'return len(branches) > 0'
+  new: 'return true'
+  test: TestUnknownStartIsSomeKnownStart
+  package: internal/pipeline/positions

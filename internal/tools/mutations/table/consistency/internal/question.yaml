@@ -331,3 +331,24 @@
   new: '_ = x'
   test: TestValidityUsesHintsAsBoundedStalenessDoes
   package: consistency
+
+- rule: A key cannot change and change back between two reads at one position.
+  file: positions_spans.go
+  old: 'hasSpans[key] || !v.Info[op]'
+  new: 'false'
+  test: TestNoChangeWithinOnePosition
+  package: internal/pipeline/positions
+
+- rule: A key may change again after the last read of a position.
+  file: positions_spans.go
+  old: 'open[at].remaining == 0'
+  new: 'false'
+  test: TestReadsWithoutPositionsAgainstReference
+  package: internal/pipeline/positions
+
+- rule: From an unknown start, the reads of one position must fit one state together.
+  file: positions_learning.go
+  old: 'case seen != next:'
+  new: 'case seen < 0:'
+  test: TestUnknownStartIsSomeKnownStart
+  package: internal/pipeline/positions

@@ -1,0 +1,99 @@
+package positions
+
+// This file tests that a key cannot change, and change back, between two reads that must see one state.
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"pinyon/engine/spec"
+	"pinyon/engine/verify"
+	"pinyon/internal/pipeline"
+	"pinyon/internal/testkit/effort"
+)
+
+// flickeringHistory returns some writes that timed out, and then reads of which many lack a position.
+func flickeringHistory(r *rand.Rand) []operation {
+	const readers = 2
+	ops := []operation{put(readers, x, 1, 1), get(0, x, 1, 3)}
+	for i := range 2 + r.IntN(2) {
+		ops = append(ops, put(readers+1+i, x, 2-i%2, noHint))
+	}
+	for range 2 + r.IntN(4) {
+		read := get(r.IntN(readers), x, pick(r, 1, 1, 1, 1, 2), pick(r, 2, 3, 3, 4))
+		if r.IntN(3) == 0 {
+			read = get(read.process, x, pick(r, 1, 2, 2), noHint)
+		}
+		ops = append(ops, read)
+	}
+	return ops
+}
+
+func TestReadsWithoutPositionsAgainstReference(t *testing.T) {
+	effort.Slow(t)
+	dir := t.TempDir()
+	cases := max(*caseCount, effort.Cases(300, 6000))
+	passes := 0
+	for seed := range cases {
+		r := rand.New(rand.NewPCG(uint64(seed), 5))
+		model := pick(r, "kv", customModel)
+		level := pick(r, "session", "monotonic-reads", "read-your-writes")
+		ops := flickeringHistory(r)
+		text := timestamps.text(ops, model)
+		q := newRequest(t, dir, text, model, level, timestamps.oracle)
+		result := q.check(t, 0)
+		want := spec.Violation
+		if allows(timestamps, level, ops) {
+			want = spec.Consistent
+			passes++
+		}
+		answer := q.verify(t, result, unchanged)
+		if got := result.Report.Verdict.Kind; got != want || answer.Answer != verify.Accepted {
+			t.Errorf("seed %d, %v: got %v, want %v; the proof is %v\n%s", seed, q, got, want, answer.Answer, text)
+		}
+	}
+	if min(passes, cases-passes) < cases/5 {
+		t.Errorf("%d of %d histories pass", passes, cases)
+	}
+}
+
+// Hard order lets the read of 2 come first. But it needs a write that was called after the first read of 1.
+func TestNoChangeWithinOnePosition(t *testing.T) {
+	for lastPosition, want := range map[int]spec.Kind{6: spec.Violation, 8: spec.Consistent} {
+		ops := []operation{
+			put(0, x, 1, 1), put(1, x, 1, noHint),
+			get(2, x, 1, 6), put(2, x, 2, noHint),
+			get(3, x, 2, noHint), get(3, x, 1, lastPosition),
+		}
+		q := newRequest(t, t.TempDir(), timestamps.text(ops, "kv"), "kv", "linearizable", timestamps.oracle)
+		result := q.check(t, 0)
+		text := pipeline.Explain(&result.Report)
+		if result.Report.Verdict.Kind != want || want == spec.Violation && !strings.Contains(text, "get = 2") {
+			t.Errorf("position %d: want %v, got\n%s", lastPosition, want, text)
+		}
+	}
+}
+
+// Long histories reach the strategies that follow the hints. Each must pass, and fail once a flicker is planted in it.
+func TestFlickerInLongHistory(t *testing.T) {
+	effort.Slow(t)
+	dir := t.TempDir()
+	for seed := range max(*caseCount/20, effort.Cases(20, 300)) {
+		r := rand.New(rand.NewPCG(uint64(seed), 6))
+		w := workload{store: timestamps, ops: 200, clients: 5, keys: 1, values: 2, timeouts: 0.15, lostHints: 0.1}
+		model := pick(r, "kv", customModel)
+		level := pick(r, "linearizable", "max-staleness:1s+monotonic-reads", "session")
+		correct := w.run(r)
+		at := 100 + slices.IndexFunc(correct[100:], func(o operation) bool { return o.isRead && o.position != noHint })
+		other := get(correct[at].process, x, 1+correct[at].value%w.values, noHint)
+		faulty := slices.Insert(slices.Clone(correct), at+1, other, correct[at])
+		for want, ops := range map[spec.Kind][]operation{spec.Consistent: correct, spec.Violation: faulty} {
+			q := newRequest(t, dir, w.text(ops, model), model, level, w.oracle)
+			if v := q.check(t, 1_000_000).Report.Verdict; v.Kind != want || v.LeavesUnchecked(spec.ClausePositions) {
+				t.Errorf("seed %d, %s at %s: got %v, want %v; %v", seed, model, level, v.Kind, want, v.Warnings)
+			}
+		}
+	}
+}
