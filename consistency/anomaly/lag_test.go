@@ -133,9 +133,17 @@ func TestStaleReadIsNamedInAnyOrderOfConcurrentUpdates(t *testing.T) {
 		}
 		fmt.Fprintf(&records, record, 0, "add", "in", 1000, 30, 31)
 		fmt.Fprintf(&records, record, 0, "read", "out", seen, 40, 41)
-		fmt.Fprintf(&records, record, 0, "read", "out", 1111, 50, 51)
-		if a := explainRecords(t, "counter", records.String()); a.Stale == nil || a.Stale.Versions != 3 {
+		caughtUp := fmt.Sprintf(record, 0, "read", "out", 1111, 50, 51)
+		if a := explainRecords(t, "counter", records.String()+caughtUp); a.Stale == nil || a.Stale.Versions != 3 {
 			t.Errorf("read %d: the title is %q", seen, a.Title)
+		}
+		if seen == 1 { // the order of the calls has this state, so the name needs no evidence from later reads
+			continue
+		}
+		twoAreLost := fmt.Sprintf(record, 0, "read", "out", 1000+seen, 50, 51)
+		a := explainRecords(t, "counter", records.String()+twoAreLost)
+		if a.Name == StaleRead {
+			t.Errorf("read %d, with lost adds: the title is %q", seen, a.Title)
 		}
 	}
 }

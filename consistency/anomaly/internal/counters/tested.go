@@ -46,8 +46,10 @@ func Tested(r *replayed.Replay) *story.Story {
 			return s
 		}
 	}
-	if s := oldStateInOtherOrder(r); s != nil {
-		return s
+	if !isLost {
+		if s := oldStateInOtherOrder(r); s != nil {
+			return s
+		}
 	}
 	if u := r.MissedUpdate(); u >= 0 && !areAll(repair.Twice) {
 		s := r.Missing(taxonomy.Impossible, []int32{u}, u, "missed that update")
@@ -72,16 +74,28 @@ func Tested(r *replayed.Replay) *story.Story {
 
 // oldStateInOtherOrder is Replay.OldState for a read that saw concurrent updates in another order than r has them.
 func oldStateInOtherOrder(r *replayed.Replay) *story.Story {
-	// An arithmetic proof needs no order. With dozens of clients, measuring a lag instead would take ten times as long.
+	// Sums comes later in the table of patterns. If it can name the anomaly, leave that to it: with dozens of clients, it
+	// is ten times as fast as measuring a lag.
 	if s := Sums(r.Explorer.Fork()); s != nil && s.Name != taxonomy.Impossible {
 		return nil
 	}
 	other := r.ThroughStateSeen()
-	// Among the states of all orders, one may well fit by chance, so a single miscounted update is left to its own story.
-	if other == nil || r.Miscounted(0) >= 0 || r.Miscounted(2) >= 0 {
+	// Among the states of all orders, one may well fit by chance. So other results must show that nothing was lost.
+	if other == nil || !endsRight(r) {
 		return nil
 	}
 	return other.OldState()
+}
+
+// endsRight reports whether some reads of the culprit's key began after it, and the last few of them fit all updates.
+func endsRight(r *replayed.Replay) bool {
+	const enough = 32
+	e := r.Explorer
+	v := e.View
+	later := e.Returns(opset.Filter(e.Pool, func(y int32) bool {
+		return v.Key[y] == v.Key[r.Culprit] && !e.IsUpdate(y) && e.Completed(y) && v.Call[y] > v.Ret[r.Culprit]
+	}))
+	return len(later) > 0 && e.CheckBrieflyAt(e.Case.Level, e.Closure(opset.Last(later, enough))).Kind == spec.Consistent
 }
 
 // staysMissing reports whether the next few reads beside the culprit, if there are any, lack the update u too. Even
