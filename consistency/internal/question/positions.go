@@ -121,7 +121,7 @@ func (q *Question) firstDoubtfulPosition() string {
 
 // placeReads applies exact positions at the level l. r has the order of the oracles, and gets the violations that a
 // comparison of positions shows. The result is nil if there are none, or if the level cannot apply them.
-// usesSpans affects only the result, and not r.
+// Unless usesSpans is set, the result has no spans (positions_spans.go).
 func placeReads(l levels.Level, r *order.Rules, usesSpans bool) *placement {
 	v := r.View
 	var exact []*order.Source

@@ -121,7 +121,7 @@ func (m *learningMachine) numberOf(k knowledge) int32 {
 		number = int32(len(m.known))
 		m.numbers[text] = number
 		m.known = append(m.known, k)
-		m.bytes += int64(bytesPerEntry + bytesPerFollower*len(k.waiting))
+		m.bytes += int64(bytesPerEntry + bytesPerFollower*(len(k.waiting)+len(k.open)))
 	}
 	return number
 }

@@ -32,7 +32,7 @@ type sharingMachine struct {
 	spec.Machine
 	view      *history.View
 	followers map[int32][]int32
-	// spanOf leads from each member of a span to that span, as it is after one member. Only learn tests spans.
+	// spanOf has, for each member of a span, what becomes open if that member comes first. Only learn tests spans.
 	spanOf map[int32]openSpan
 	learns bool // Subject.Learns
 }

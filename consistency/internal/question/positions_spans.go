@@ -61,6 +61,15 @@ func (m *sharingMachine) holdSpans(q *Question, leaders []int32) {
 	}
 }
 
+// IgnoreSpans makes new monitors admit orders that break spans.
+func (all Monitors) IgnoreSpans() {
+	for _, monitor := range all {
+		if m, ok := monitor.(*sameStateMonitor); ok {
+			m.model.spanOf = nil
+		}
+	}
+}
+
 // An openSpan is a span that has begun. remaining counts the members that are still to come.
 type openSpan struct{ leader, remaining int32 }
 
@@ -85,7 +94,7 @@ func (m *sharingMachine) spansAfter(open []openSpan, op int32) []openSpan {
 // changes reports whether the step of op from a state to next counts as a change of the key.
 func (m *sharingMachine) changes(state, op, next int32) bool {
 	// Where the state is partly unknown, a write may only have shown what was there already. A pending write of that kind
-	// can be left out of the order, but a completed one cannot.
+	// can be left out of the order, but a completed one cannot. So with such a model, no completed write counts.
 	if m.learns && !m.view.Info[op] {
 		return false
 	}

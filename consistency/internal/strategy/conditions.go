@@ -134,24 +134,27 @@ func (c *checker) meetConditionsIn(o *plan.Outcome, p *spec.Part, t task) (err e
 			return
 		}
 		shared := spec.Part{Witness: p.Witness}
-		gaveUp := false
 		if !o.Commits { // the isolation checker has seen to that
-			shared, gaveUp, err = c.withSharedStates(b, t, p.Witness)
+			shared, err = c.withSharedStates(b, t, p.Witness)
 		}
-		if err != nil || shared.Kind != spec.Consistent || gaveUp {
-			c.gaveUp = c.gaveUp || gaveUp
+		if err != nil || shared.Kind != spec.Consistent {
 			result = shared
 			return
 		}
-		result, err = c.decideWithConditions(b, t, sub.Rules(), shared.Witness)
+		rules := sub.Rules()
+		result, err = c.decideWithConditions(b, t, rules, shared.Witness, false /* keepsSpans */)
 		// Gaps and transactions get only a brief search, and a pass with a reservation says more than no verdict.
-		if err == nil && result.Budget == budget.States && hasGaps(sub.Rules()) {
+		if err == nil && result.Budget == budget.States && hasGaps(rules) {
 			c.gaveUp = true
-			result, err = c.decideWithConditions(b, t, withoutGaps(sub.Rules()), shared.Witness)
+			rules = withoutGaps(rules)
+			result, err = c.decideWithConditions(b, t, rules, shared.Witness, false /* keepsSpans */)
 		}
 		if err == nil && result.Budget == budget.States && c.checksIsolation() {
 			c.gaveUp = true
 			result = spec.Part{Witness: p.Witness}
+		}
+		if err == nil && result.Kind == spec.Consistent {
+			result, err = c.withSpans(b, t, rules, result)
 		}
 	}
 	if ranOut := b.Run(decide); ranOut != "" {
@@ -179,14 +182,17 @@ func (c *checker) meetConditionsIn(o *plan.Outcome, p *spec.Part, t task) (err e
 
 // decideWithConditions decides t, which has the given rules. witness is an order that obeys everything but the
 // conditions. If that order meets them too, at most after a repair, the result has no Engine. Operations are positions
-// in the checker's view.
+// in the checker's view. Unless keepsSpans is set, the spans of exact positions are left to withSpans.
 func (c *checker) decideWithConditions(
-	b budget.Budget, t task, rules *order.Rules, witness []int32,
+	b budget.Budget, t task, rules *order.Rules, witness []int32, keepsSpans bool,
 ) (p spec.Part, err error) {
 	view := rules.View
 	start, err := c.question.NewMonitors(b.Context(), rules)
 	if err != nil {
 		return p, err
+	}
+	if !keepsSpans {
+		start.IgnoreSpans()
 	}
 	// tryOrder reports whether an order can be made to meet the conditions, and then makes it the witness.
 	tryOrder := func(candidate []int32) bool {

@@ -44,57 +44,72 @@ func (c *checker) withWritesInRealTime() *checker {
 }
 
 // withSharedStates decides t again if its witness gives two reads of one position different states. The result is
-// otherwise a pass with that witness. Operations are positions in the checker's view. gaveUp is as for keepSpans.
-func (c *checker) withSharedStates(b budget.Budget, t task, witness []int32) (part spec.Part, gaveUp bool, err error) {
+// otherwise a pass with that witness. Operations are positions in the checker's view.
+func (c *checker) withSharedStates(b budget.Budget, t task, witness []int32) (spec.Part, error) {
 	sub := c.question.Subhistory(t.keep)
 	local := c.positionsIn(t, witness)
-	part.Witness = local
-	if sub.DisagreementIn(b.Context(), local, nil) != nil {
-		var stuck []int32
-		part, stuck, err = c.runSharingStates(b, sub.Rules(), nil)
-		if part.Kind == spec.Violation {
-			part.Proof = sub.DisagreementIn(b.Context(), local, stuck)
-		}
+	if sub.DisagreementIn(b.Context(), local, nil) == nil {
+		return spec.Part{Witness: witness}, nil
 	}
-	if err == nil && part.Kind == spec.Consistent {
-		part, gaveUp, err = c.keepSpans(b, sub, part)
+	part, stuck, err := c.runSharingStates(b, sub.Rules(), nil /* spans */)
+	if part.Kind == spec.Violation {
+		part.Proof = sub.DisagreementIn(b.Context(), local, stuck)
 	}
 	part.Translate(func(x int32) int32 { return t.keep[x] })
-	return part, gaveUp, err
+	return part, err
 }
 
-// keepSpans decides sub again until the witness of its pass breaks no span (question/positions_spans.go). A search must
-// branch on every read of a span, so it gets only the spans that an earlier witness has broken. If the searches are too
-// hard, gaveUp is true, and the result is the last pass.
-func (c *checker) keepSpans(
-	b budget.Budget, sub *question.Subhistory, pass spec.Part,
-) (_ spec.Part, gaveUp bool, _ error) {
-	statesLeft := statesForAttempt(sub.Rules().View.N)
+// withSpans decides t again if the witness of its pass, which meets the other conditions, breaks a span
+// (question/positions_spans.go). If that is too hard, the pass stands with a reservation. Operations are positions in
+// the checker's view.
+func (c *checker) withSpans(b budget.Budget, t task, rules *order.Rules, pass spec.Part) (spec.Part, error) {
+	b = c.untilGivingUp(b, statesForAttempt(len(t.keep)))
+	part, err := c.keepSpans(b, c.question.Subhistory(t.keep), c.positionsIn(t, pass.Witness))
+	if err != nil || part.Engine == "" {
+		return pass, err
+	}
+	part.Translate(func(x int32) int32 { return t.keep[x] })
+	if part.Kind == spec.Consistent {
+		part, err = c.decideWithConditions(b, t, rules, part.Witness, true /* keepsSpans */)
+	}
+	if part.Budget == budget.States {
+		c.gaveUp = true
+		return pass, err
+	}
+	return part, err
+}
+
+// keepSpans decides sub again until the witness breaks no span. If the given witness will do, the result has no Engine.
+// A search must branch on every read of a span, so each round adds only the spans that the last witness has broken.
+func (c *checker) keepSpans(b budget.Budget, sub *question.Subhistory, witness []int32) (spec.Part, error) {
+	// Each round goes through the whole history, even with a strategy that counts no states for that.
+	const leastStatesPerOp = 5
+	part := spec.Part{Witness: witness}
 	var spans []int32
-	for {
-		broken := sub.BrokenSpans(b, pass.Witness)
+	for spent := int64(0); part.Kind == spec.Consistent; {
+		broken := sub.BrokenSpans(b, part.Witness)
 		known := len(spans)
 		for _, span := range broken {
 			spans = append(spans, span.Leader)
 		}
 		spans = algo.SortedSet(spans)
 		if len(spans) == known {
-			return pass, false, nil
+			break
 		}
-		next, stuck, err := c.runSharingStates(c.untilGivingUp(b, max(1, statesLeft)), sub.Rules(), spans)
-		if err == nil && next.Budget == budget.States {
-			return pass, true, nil
+		if b.States > 0 && spent >= b.States {
+			return spec.Part{Kind: spec.Unknown, Engine: ConditionsEngine, Budget: budget.States}, nil
 		}
-		statesLeft -= next.States
-		next.States += pass.States
+		next, stuck, err := c.runSharingStates(b, sub.Rules(), spans)
+		if err != nil {
+			return next, err
+		}
 		if next.Kind == spec.Violation {
-			next.Proof = sub.ProofOfBrokenSpan(pass.Witness, broken, stuck)
+			next.Proof = sub.ProofOfBrokenSpan(part.Witness, broken, stuck)
 		}
-		if err != nil || next.Kind != spec.Consistent {
-			return next, false, err
-		}
-		pass = next
+		spent += max(next.States, leastStatesPerOp*int64(len(witness)))
+		part = next
 	}
+	return part, nil
 }
 
 // runSharingStates runs the engine with the MachineSharingStates of a subhistory. A violation comes without a proof, but
