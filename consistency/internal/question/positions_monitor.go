@@ -127,9 +127,9 @@ func (q *Question) newSameStateMonitor(ctx context.Context, r *order.Rules) *sam
 	if len(followers) == 0 {
 		return nil
 	}
-	plain := spec.Deterministic(q.PlainMachines(ctx, r.View)())
-	model := &sharingMachine{Machine: plain, view: r.View, followers: followers}
-	return &sameStateMonitor{model, r, q.placed, make([]*sharedKey, len(r.View.KeyName))}
+	model := spec.Deterministic(q.PlainMachines(ctx, r.View)())
+	sharing := &sharingMachine{Machine: model, view: r.View, followers: followers}
+	return &sameStateMonitor{sharing, r, q.placed, make([]*sharedKey, len(r.View.KeyName))}
 }
 
 // Admit implements Monitor. The obstacle is a follower that does not fit.

@@ -60,8 +60,8 @@ func (c *checker) withSharedStates(b budget.Budget, t task, witness []int32) (sp
 }
 
 // withSpans decides t again if the witness of its pass, which meets the other conditions, breaks a span
-// (question/positions_spans.go). If that is too hard, the pass stands with a reservation. Operations are positions in
-// the checker's view.
+// (question/positions_spans.go). If that takes too many states, the pass stands with a reservation. Operations are
+// positions in the checker's view.
 func (c *checker) withSpans(b budget.Budget, t task, rules *order.Rules, pass spec.Part) (spec.Part, error) {
 	b = c.untilGivingUp(b, statesForAttempt(len(t.keep)))
 	part, err := c.keepSpans(b, c.question.Subhistory(t.keep), c.positionsIn(t, pass.Witness))
