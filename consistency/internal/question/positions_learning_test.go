@@ -30,7 +30,7 @@ func (cacheEntry) Step(state, op int32) (int32, bool) {
 
 func TestAFollowerWaitsUntilTheNextWrite(t *testing.T) {
 	view := &history.View{Read: []bool{ping: true, hit: true, miss: true, refresh: false}}
-	sharing := &sharingMachine{cacheEntry{}, view, map[int32][]int32{ping: {miss}}}
+	sharing := &sharingMachine{Machine: cacheEntry{}, view: view, followers: map[int32][]int32{ping: {miss}}}
 	m := &learningMachine{sharingMachine: sharing, numbers: map[string]int32{}}
 	state := m.Init(0)
 	for _, op := range []int32{ping, hit} {
