@@ -48,7 +48,7 @@ func (s *Subhistory) ProofOfBrokenSpan(ops []int32, broken []BrokenSpan, suspect
 	}
 	span := slices.MinFunc(broken, func(a, b BrokenSpan) int { return distance(a) - distance(b) })
 	proof := s.proofOfDisagreement([]int32{ops[span.first], ops[span.last]})
-	proof.Finding.Text += ". Their own results agree, but the other operations need a change of the key between the two"
+	proof.Finding.Text += ". The history as a whole needs a change of the key between the two"
 	const mostNamed = 8
 	for _, op := range ops[span.first+1 : span.last] {
 		if v.Key[op] == v.Key[span.Leader] && len(proof.Ops) < mostNamed && !slices.Contains(proof.Ops, op) {
