@@ -2,6 +2,7 @@ package harness
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -52,7 +53,7 @@ func TestCampaignGoesOn(t *testing.T) {
 	}
 	again, err := campaign(dir).Run(t.Context(), quickCases())
 	must(t, err)
-	if len(ran) != 2 || fmt.Sprint(again) != fmt.Sprint(list) {
+	if len(ran) != 2 || describeResults(t, again) != describeResults(t, list) {
 		t.Errorf("once more: ran %v, results %+v, want %+v", ran, again, list)
 	}
 	files, err := os.ReadDir(dir)
@@ -135,4 +136,13 @@ func TestShrunkInWords(t *testing.T) {
 			t.Errorf("got %v and the error %v, want %s", got, gotErr, want)
 		}
 	}
+}
+
+// describeResults returns a text that is the same for equal results. Package fmt would print the addresses of their
+// optional parts, such as what a short run has left untested.
+func describeResults(t *testing.T, results []CaseResult) string {
+	t.Helper()
+	text, err := json.Marshal(results)
+	must(t, err)
+	return string(text)
 }
