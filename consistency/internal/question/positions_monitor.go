@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/consistency/internal/levels"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -84,7 +85,8 @@ func (m *sharingMachine) Class(op int32) int32 {
 func (m *sharingMachine) Bytes() int64 { return spec.BytesOf(m.Machine) }
 
 // MachineSharingStates is Machine for the subhistory with the rules r, changed so that any strategy for a plain step
-// function gives the reads of one position the same state. spans has the leaders of the spans that it must keep too.
+// function gives the reads of one position the same state. spans has the leaders of the spans that it keeps too, if the
+// level's validity lets it. Otherwise they are left to the monitor.
 func (q *Question) MachineSharingStates(ctx context.Context, r *order.Rules, spans []int32) (spec.Machine, error) {
 	// Only the state of a follower is tested where its leader stands. The level judges it at its own place, where it may
 	// have missed fewer writes.
@@ -96,12 +98,17 @@ func (q *Question) MachineSharingStates(ctx context.Context, r *order.Rules, spa
 	}
 	plain := spec.Deterministic(q.PlainMachines(ctx, r.View)())
 	sharing := &sharingMachine{Machine: plain, view: r.View, followers: q.placed.followers(r)}
-	sharing.holdSpans(q, spans)
 	hasChoices := spec.CapabilitiesOf(spec.WithoutSets(plain)).Nondeterministic != nil
-	if hasChoices || q.Subject.Learns || len(spans) > 0 {
-		return q.underValidity(&learningMachine{sharingMachine: sharing, numbers: map[string]int32{}}, r.View)
+	if !hasChoices && !q.Subject.Learns && len(spans) == 0 {
+		return q.underValidity(sharing, r.View)
 	}
-	return q.underValidity(sharing, r.View)
+	learning := &learningMachine{sharingMachine: sharing, numbers: map[string]int32{}}
+	m, err := q.underValidity(learning, r.View)
+	// A span would never close if the validity skipped one of its reads. The monitor sees every operation.
+	if levels.StepsHintedReads(m, learning) {
+		sharing.holdSpans(q, spans)
+	}
+	return m, err
 }
 
 // sameStateMonitor steps a sharingMachine along an order.
@@ -142,6 +149,9 @@ func (m *sameStateMonitor) Admit(op int32) (obstacle int32, ok bool) {
 	}
 	alone, isLegal := m.model.Machine.Step(before.alone, op)
 	if !isLegal { // a read at a level that lets it return anything
+		after := *before
+		after.known.open = m.model.spansAfter(before.known.open, op)
+		m.keys[key] = &after
 		return -1, true
 	}
 	known, misfit, ok := m.model.learn(before.known, op)

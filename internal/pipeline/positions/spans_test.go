@@ -8,6 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon"
+	"pinyon/consistency"
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 	"pinyon/internal/pipeline"
@@ -93,6 +96,70 @@ func TestFlickerInLongHistory(t *testing.T) {
 			q := newRequest(t, dir, w.text(ops, model), model, level, w.oracle)
 			if v := q.check(t, 1_000_000).Report.Verdict; v.Kind != want || v.LeavesUnchecked(spec.ClausePositions) {
 				t.Errorf("seed %d, %s at %s: got %v, want %v; %v", seed, model, level, v.Kind, want, v.Warnings)
+			}
+		}
+	}
+}
+
+// excusingMachine accepts the reads of client 0 without asking the model.
+type excusingMachine struct {
+	spec.Machine
+	view *history.View
+}
+
+func (m excusingMachine) Step(state, op int32) (int32, bool) {
+	// A client with only one process goes by the name of that process.
+	session := m.view.ProcessName[m.view.Process[op]]
+	if m.view.Read[op] && (session == "0" || session == `"0.0"`) {
+		return state, true
+	}
+	return m.Machine.Step(state, op)
+}
+
+// excusingLevel is linearizability with an excusingMachine.
+const excusingLevel = "excusing"
+
+func registerExcusingLevel() error {
+	level, err := consistency.LookupLevel("linearizable")
+	if err != nil {
+		return err
+	}
+	level.Name = excusingLevel
+	over := func(m spec.Machine, v *history.View) (spec.Machine, error) { return excusingMachine{m, v}, nil }
+	level.Validity = spec.Validity{Name: excusingLevel, EagerReads: true, Over: over}
+	return pinyon.RegisterLevel(level)
+}
+
+// garbleExcusedLeaders gives a value that nobody wrote to each excused read that is the first at its position.
+func garbleExcusedLeaders(ops []operation) {
+	for i, o := range ops {
+		readsThere := func(other operation) bool { return other.isRead && other.position == o.position }
+		if o.process == 0 && slices.IndexFunc(ops, readsThere) == i {
+			ops[i].value = 9
+		}
+	}
+}
+
+func TestSpansUnderValidityThatExcusesReads(t *testing.T) {
+	effort.Slow(t)
+	dir := t.TempDir()
+	w := workload{
+		store: timestamps, ops: 30, clients: 3, keys: 1, values: 2, timeouts: 0.3, lostHints: 0.3, keepsSessions: true,
+	}
+	for seed := range max(*caseCount, effort.Cases(200, 2000)) {
+		correct := w.run(rand.New(rand.NewPCG(uint64(seed), 8)))
+		if seed%2 == 1 {
+			garbleExcusedLeaders(correct)
+		}
+		const last = 100 // a position above all of the workload
+		faulty := slices.Concat(correct, []operation{
+			put(3, x, 3, last), put(4, x, 3, noHint), put(5, x, 4, noHint),
+			get(3, x, 3, last+5), get(3, x, 4, noHint), get(3, x, 3, last+5),
+		})
+		for want, ops := range map[spec.Kind][]operation{spec.Consistent: correct, spec.Violation: faulty} {
+			q := newRequest(t, dir, w.text(ops, customModel), customModel, excusingLevel, w.oracle)
+			if v := q.check(t, 0).Report.Verdict; v.Kind != want {
+				t.Errorf("seed %d: got %v, want %v; %v", seed, v.Kind, want, v.Warnings)
 			}
 		}
 	}

@@ -352,3 +352,17 @@
   new: 'case seen < 0:'
   test: TestUnknownStartIsSomeKnownStart
   package: internal/pipeline/positions
+
+- rule: A read that a validity does not hand on to the model keeps no span open.
+  file: positions_monitor.go
+  old: 'levels.StepsHintedReads(m, learning)'
+  new: 'levels.StepsHintedReads(learning, learning)'
+  test: TestSpansUnderValidityThatExcusesReads
+  package: internal/pipeline/positions
+
+- rule: An excused read with a wrong result keeps no span open.
+  file: positions_monitor.go
+  old: 'm.model.spansAfter(before.known.open, op)'
+  new: 'before.known.open'
+  test: TestSpansUnderValidityThatExcusesReads
+  package: internal/pipeline/positions

@@ -1,0 +1,17 @@
+package levels
+
+// This file says which validities are known to hand reads on to the model.
+
+import "pinyon/engine/spec"
+
+// StepsHintedReads reports whether wrapped, which a validity has made of model, steps the model for every read that it
+// accepts and whose hints count. A user's validity need not, since it may excuse some reads.
+func StepsHintedReads(wrapped, model spec.Machine) bool {
+	switch m := wrapped.(type) {
+	case *missing:
+		return m.Machine == model
+	case *freeReads: // the hints of its free reads do not count
+		return m.Machine == model
+	}
+	return wrapped == model
+}
