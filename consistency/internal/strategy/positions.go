@@ -97,6 +97,7 @@ func (c *checker) keepSpans(b budget.Budget, sub *question.Subhistory, witness [
 			break
 		}
 		if b.States > 0 && spent >= b.States {
+			b.Note(budget.States)
 			return spec.Part{Kind: spec.Unknown, Engine: ConditionsEngine, Budget: budget.States}, nil
 		}
 		next, stuck, err := c.runSharingStates(b, sub.Rules(), spans)
