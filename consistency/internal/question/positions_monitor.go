@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"slices"
 
-	"pinyon/consistency/internal/levels"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -105,7 +104,7 @@ func (q *Question) MachineSharingStates(ctx context.Context, r *order.Rules, spa
 	learning := &learningMachine{sharingMachine: sharing, numbers: map[string]int32{}}
 	m, err := q.underValidity(learning, r.View)
 	// A span would never close if the validity skipped one of its reads. The monitor sees every operation.
-	if levels.StepsHintedReads(m, learning) {
+	if q.Level.StepsHintedReads(m, learning) {
 		sharing.holdSpans(q, spans)
 	}
 	return m, err
@@ -149,6 +148,9 @@ func (m *sameStateMonitor) Admit(op int32) (obstacle int32, ok bool) {
 	}
 	alone, isLegal := m.model.Machine.Step(before.alone, op)
 	if !isLegal { // a read at a level that lets it return anything
+		if misfit := m.model.misfit(before.alone, op, before.alone); misfit >= 0 {
+			return misfit, false
+		}
 		after := *before
 		after.known.open = m.model.spansAfter(before.known.open, op)
 		m.keys[key] = &after

@@ -164,3 +164,16 @@ func TestSpansUnderValidityThatExcusesReads(t *testing.T) {
 		}
 	}
 }
+
+func TestFollowersOfAnExcusedReadMustAgree(t *testing.T) {
+	for last, want := range map[int]spec.Kind{1: spec.Consistent, 2: spec.Violation} {
+		ops := []operation{
+			put(1, x, 1, 5), put(2, x, 2, noHint), get(0, x, 9, 6), get(1, x, 1, 6), get(1, x, last, 6),
+		}
+		text := timestamps.text(ops, customModel)
+		q := newRequest(t, t.TempDir(), text, customModel, excusingLevel, timestamps.oracle)
+		if got := q.check(t, 0).Report.Verdict.Kind; got != want {
+			t.Errorf("with a last read of %d: got %v, want %v", last, got, want)
+		}
+	}
+}

@@ -355,8 +355,8 @@
 
 - rule: A read that a validity does not hand on to the model keeps no span open.
   file: positions_monitor.go
-  old: 'levels.StepsHintedReads(m, learning)'
-  new: 'levels.StepsHintedReads(learning, learning)'
+  old: 'q.Level.StepsHintedReads(m, learning)'
+  new: 'true'
   test: TestSpansUnderValidityThatExcusesReads
   package: internal/pipeline/positions
 
@@ -365,4 +365,11 @@
   old: 'm.model.spansAfter(before.known.open, op)'
   new: 'before.known.open'
   test: TestSpansUnderValidityThatExcusesReads
+  package: internal/pipeline/positions
+
+- rule: The reads of one position must agree, even if the first of them is excused.
+  file: positions_monitor.go
+  old: 'before.alone); misfit >= 0'
+  new: 'before.alone); false'
+  test: TestFollowersOfAnExcusedReadMustAgree
   package: internal/pipeline/positions
