@@ -89,11 +89,21 @@ func (p *placement) releasePromises(r *order.Rules) {
 // warnOfInexactSetback qualifies a violation in which a client went back by hints that were not compared as exact
 // positions. They then order two reads even if their key did not change in between, which the promise alone would allow.
 func (q *Question) warnOfInexactSetback(v *spec.Verdict) {
-	if v.Kind != spec.Violation || len(q.Oracles) == 0 || !q.Level.PromisesSessions(q.View) {
+	if v.Kind != spec.Violation || len(q.Oracles) == 0 || !q.Level.IsInOneOrder() && !q.Level.PromisesSessions(q.View) {
 		return
 	}
-	canCompare := hasOneKeyEach(q.View)
-	if q.placed != nil && canCompare {
+	var advice string
+	switch {
+	case !hasOneKeyEach(q.View):
+		advice = "This model joins several keys, so any step back in the hints counts. To judge by the results alone, " +
+			"use --oracle none"
+	case q.placed == nil:
+		advice = "If a read sees exactly the writes up to its position, use an oracle with reads: exact, which lets a " +
+			"client go back where its key is the same"
+	case len(q.Oracles) > 1:
+		advice = "Only the exact positions of one oracle can show that a step back is harmless. Check again with one " +
+			"oracle that has reads: exact"
+	default:
 		return
 	}
 	byKey := q.View.Keys()
@@ -102,12 +112,6 @@ func (q *Question) warnOfInexactSetback(v *spec.Verdict) {
 		return
 	}
 	const brief = "the key may not have changed where the client went back"
-	advice := "If a read sees exactly the writes up to its position, use an oracle with reads: exact, which lets a " +
-		"client go back where its key is the same"
-	if !canCompare {
-		advice = "This model joins several keys, so any step back in the hints counts. To judge by the results alone, " +
-			"use --oracle none"
-	}
 	text := "the oracle puts a read before an earlier call of its client, but " + brief + ". " + advice
 	v.Warnings = append(v.Warnings, remark.SetbackInexact.Warning(brief, text))
 }
@@ -118,7 +122,8 @@ func (q *Question) isSetbackWithoutChange(cycle []spec.Edge, byKey [][]int32) bo
 	v := q.View
 	at := slices.IndexFunc(cycle, func(e spec.Edge) bool {
 		return slices.ContainsFunc(q.Rules.Hard, func(s order.Source) bool {
-			return levels.GuaranteeOf(s) != "" && s.Precedes(e.From, e.To)
+			isGuarantee := levels.GuaranteeOf(s) != "" || q.Level.IsInOneOrder() && !s.Hint && s.Name == order.SessionName
+			return isGuarantee && v.Read[e.To] && s.Precedes(e.From, e.To)
 		})
 	})
 	if at < 0 {
