@@ -413,7 +413,7 @@ func (c *checker) core(p *FilePart, members []int32) Result {
 	case errors.Is(err, ErrUnclear):
 		return cannot("%s: %v", proofOf(p.Key), err)
 	case err != nil:
-		return refuse("%s: %v", proofOf(p.Key), err)
+		return c.refuseUnlessMixed(p, core, err)
 	}
 	return Result{}
 }
@@ -472,8 +472,12 @@ func (c *checker) cycle(p *FilePart, members []int32) Result {
 	switch err := checkCycle(c.Definition, c.subject, c.extra, edges); {
 	case err == errPendingOrder:
 		return cannot("%s: %v", proofOf(p.Key), err)
-	case err != nil:
-		return refuse("%s: %v", proofOf(p.Key), err)
+	case err != nil && !c.goesBackAcrossWrite(edges):
+		var ops []int32
+		for _, e := range edges {
+			ops = append(ops, e.From)
+		}
+		return c.refuseUnlessMixed(p, ops, err)
 	}
 	return Result{}
 }

@@ -44,6 +44,9 @@ type positioned struct {
 	// isAhead marks the operations that may have changed nothing, and after which their session reads the same key at a
 	// lower position. That is allowed if both saw the same state.
 	isAhead []bool
+	// isMixed marks the operations that may be ahead although no comparison shows it (positions_mixed.go).
+	isMixed  []bool
+	hasMixed bool
 }
 
 // positioned returns nil unless the proof claims to follow exact positions.
@@ -68,7 +71,9 @@ func (f *File) positioned(s *spec.Subject) *positioned {
 	followsReads := func(x int32) bool { return p.isPromised(x, leveldef.ReadRead) }
 	p.hasMonotonicReads = slices.ContainsFunc(s.View.Positions(), followsReads)
 	p.isAhead = make([]bool, s.View.N)
+	p.isMixed = make([]bool, s.View.N)
 	if p.isWeak || p.ofRead != nil {
+		p.findMixed()
 		p.findAhead(leveldef.WriteRead)
 		p.findAhead(leveldef.ReadRead)
 	}
@@ -96,9 +101,9 @@ func (p *positioned) mustSee(a, b int32) bool {
 	return p.isPromised(b, p.classAfter(a)) && v.Key[a] == v.Key[b] && leveldef.Session(v, a, b) && p.looks(b)
 }
 
-// ordersRead is orders for a read. The reads after an operation that isAhead are left to admits.
+// ordersRead is orders for a read. The reads after an operation that isAhead or isMixed are left to admits.
 func (p *positioned) ordersRead(a, read int32) bool {
-	return p.mustSee(a, read) &&
+	return p.mustSee(a, read) && !p.isMixed[a] &&
 		(!p.isAhead[a] || !p.hasMonotonicReads && !p.hasPosition(read))
 }
 

@@ -47,7 +47,7 @@ func hasObjectOfSeveralKeys(v *history.View) bool {
 
 // replacesGuarantees reports whether a session goes back at a level whose definition would forbid that. p may be nil.
 func (p *positioned) replacesGuarantees() bool {
-	return p != nil && p.ofRead != nil && slices.Contains(p.isAhead, true)
+	return p != nil && p.ofRead != nil && (p.hasMixed || slices.Contains(p.isAhead, true))
 }
 
 // hidesSetback reports whether the proof of a violation ignores exact positions that may let a session go back.

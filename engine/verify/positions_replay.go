@@ -86,7 +86,8 @@ func (r *replay) goesBack(session []int32, class leveldef.Classes, havePosition,
 		switch index, isPlaced := r.index[x]; {
 		case !isPlaced:
 		case hasRead && r.index[read] < index:
-			if r.mustSee(x, read) && !r.agree(read, x, isStrict) {
+			isInPlace := isStrict || r.isMixed[x] && !r.isAhead[x]
+			if r.mustSee(x, read) && !r.agree(read, x, isInPlace) {
 				return true
 			}
 		case v.Read[x] && r.isPromised(x, class) && r.hasPosition(x) == havePosition:

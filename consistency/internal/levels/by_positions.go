@@ -21,9 +21,50 @@ import (
 	"pinyon/engine/solver/views"
 )
 
-// InOneOrder returns the level that asks for one order with l.Guarantees. A later read need not follow the operations
-// that are keys of ahead. unplaced marks the reads without a position. Both take indexes in the history.
-func (l Level) InOneOrder(ahead map[int32]int32, unplaced map[int32]bool) Level {
+// Setbacks say where a read need not follow an earlier operation of its session, because it may have gone back in a log
+// while its key stayed the same. They name operations by their indexes in the history.
+type Setbacks struct {
+	// Ahead leads from an operation to a later read of its session and key at a lower position.
+	Ahead map[int32]int32
+	// Stretches each have some operations of one session and key, in their order, whose positions are in different logs.
+	Stretches [][]int32
+	// Unplaced marks the reads without a position, unless both other fields are empty.
+	Unplaced map[int32]bool
+}
+
+// StretchesIn returns what v has of the Stretches, as positions in v.
+func (s Setbacks) StretchesIn(v *history.View) (stretches [][]int32) {
+	for _, indexes := range s.Stretches {
+		var ops []int32
+		for _, index := range indexes {
+			if op, found := slices.BinarySearch(v.Ops, index); found {
+				ops = append(ops, int32(op))
+			}
+		}
+		if len(ops) > 1 {
+			stretches = append(stretches, ops)
+		}
+	}
+	return stretches
+}
+
+// ReleaseStretches takes the edges within each stretch out of a source that orders reads by their sessions. A read
+// without a position keeps its edges, since no hint can force it behind a later read.
+func (s Setbacks) ReleaseStretches(v *history.View, source order.Source) {
+	clock := source.Relation.(*order.Clock)
+	for _, ops := range s.StretchesIn(v) {
+		end := int64(order.InNever)
+		for _, op := range slices.Backward(ops) {
+			if !s.Unplaced[v.Ops[op]] {
+				clock.Out[op] = max(clock.Out[op], end)
+			}
+			end = max(end, clock.In[op])
+		}
+	}
+}
+
+// InOneOrder returns the level that asks for one order with l.Guarantees, apart from the setbacks.
+func (l Level) InOneOrder(setbacks Setbacks) Level {
 	g := *l.Guarantees
 	l.Views = nil
 	l.Evidence = 0
@@ -39,13 +80,15 @@ func (l Level) InOneOrder(ahead map[int32]int32, unplaced map[int32]bool) Level 
 			return nil
 		}
 		binds := func(x int32) bool {
-			_, isAhead := ahead[v.Ops[x]]
+			_, isAhead := setbacks.Ahead[v.Ops[x]]
 			return g.BindsLaterReads(v.Read[x]) && !isAhead
 		}
-		addHardOrder(r, sessionPairs(v, binds, reads(v), true))
+		toReads := sessionPairs(v, binds, reads(v), true)
+		setbacks.ReleaseStretches(v, toReads)
+		addHardOrder(r, toReads)
 		// Under monotonic reads, these edges would lead on to the reads with positions, which bind the others anyway.
-		if !g.MonotonicReads && len(ahead) > 0 && len(unplaced) > 0 {
-			addHardOrder(r, sessionPairs(v, writes(v), func(x int32) bool { return unplaced[v.Ops[x]] }, true))
+		if !g.MonotonicReads && len(setbacks.Unplaced) > 0 {
+			addHardOrder(r, sessionPairs(v, writes(v), func(x int32) bool { return setbacks.Unplaced[v.Ops[x]] }, true))
 		}
 		readsAndWrites := func(x int32) bool { return !v.Read[x] && looks(x) }
 		if slices.ContainsFunc(v.Positions(), readsAndWrites) {

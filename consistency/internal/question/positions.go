@@ -9,7 +9,7 @@ package question
 //   - A level without a single order gets one (levels.InOneOrder). At the causal levels, that order only chooses the
 //     sources of the reads. A snapshot of a transaction holds all that stands before it (package txn).
 //   - Some reads must have seen the same state, wherever the writes without a position took effect: those with one
-//     position, and those between which a session has gone back (positions_compare.go).
+//     position, and those between which a session has gone back (positions_compare.go, positions_stretches.go).
 //   - No read sees a write that its own process makes later.
 //
 // The last two are a condition (positions_monitor.go, positions_learning.go and positions_spans.go).
@@ -36,11 +36,12 @@ type placement struct {
 	leaderOf map[int32]int32
 	// isInSpan marks the followers that are members of a span (positions_spans.go).
 	isInSpan map[int32]bool
-	// ahead leads from an operation to a later read of its session and key at a lower position. That is harmless if the
-	// key did not change in between, so the operation has a leader in place of an edge to that read.
-	ahead map[int32]int32
-	// unplaced marks the reads without a position, if some operation is ahead.
-	unplaced map[int32]bool
+	// isChange marks the writes that occupy a position by some oracles only. Hard order may let them into a span.
+	isChange map[int32]bool
+	// An operation that is Ahead has a leader in place of its edges, and the Stretches have a monitor.
+	levels.Setbacks
+	// mustSee reports whether the guarantees bind a read to an earlier operation of its session and key.
+	mustSee func(earlier, read int32) bool
 	// excusedAt is a position whose reads may pass only because some write has no position, or is "".
 	excusedAt string
 	// maySeeOwnFuture says that hard order lets a write come before an earlier read of its process.
@@ -55,7 +56,8 @@ func positionsClause() *clause {
 			return q.oraclesOf(func(source *order.Source) bool { return hasExactPositions(q.Level, q.View, source) })
 		},
 		followsFromOrder: func(q *Question) bool {
-			return q.placed == nil || len(q.placed.leaderOf) == 0 && !q.placed.maySeeOwnFuture && q.Ordered == nil
+			p := q.placed
+			return p == nil || len(p.leaderOf) == 0 && len(p.Stretches) == 0 && !p.maySeeOwnFuture && q.Ordered == nil
 		},
 		isPlainlyMet: positionsArePlainlyMet,
 		omits:        (*Question).excusedReads,
@@ -137,8 +139,9 @@ func placeReads(l levels.Level, r *order.Rules, usesSpans bool) *placement {
 	if usesSpans {
 		c.hasSpans = c.keysWithSpans(exact)
 	}
+	guarantees := sessionRules(l, r)
 	for _, source := range exact {
-		for _, rule := range sessionRules(l, r) {
+		for _, rule := range guarantees {
 			c.compareSessions(source, rule)
 		}
 		c.joinEqualPositions(source)
@@ -146,7 +149,7 @@ func placeReads(l levels.Level, r *order.Rules, usesSpans bool) *placement {
 			c.noteExcusedSnapshot(source)
 		}
 	}
-	placed := c.placement(exact)
+	placed := c.placement(exact, guarantees)
 	placed.releasePromises(r)
 	placed.maySeeOwnFuture = l.Guarantees != nil && !l.Guarantees.WritesFollowReads
 	return placed
@@ -155,9 +158,11 @@ func placeReads(l levels.Level, r *order.Rules, usesSpans bool) *placement {
 // hasOneKeyEach reports whether View.Key has the one key of each operation, as the session guarantees need.
 func hasOneKeyEach(v *history.View) bool { return !v.OnDemand && order.WithRecordedKeys(v) == v }
 
-// HasSetbacks reports whether hard order lacks some edge of a session, because the session went back to a lower position
-// at which the key may have been the same.
-func (q *Question) HasSetbacks() bool { return q.placed != nil && len(q.placed.ahead) > 0 }
+// HasSetbacks reports whether hard order lacks some edge of a session, because the session may have gone back to a
+// position at which the key may have been the same.
+func (q *Question) HasSetbacks() bool {
+	return q.placed != nil && len(q.placed.Ahead)+len(q.placed.Stretches) > 0
+}
 
 // readsOneState reports whether a read at the level l sees one state, for which its position can stand.
 func readsOneState(l levels.Level, r *order.Rules) bool {
@@ -193,7 +198,7 @@ func (q *Question) addPositions() error {
 
 // inOneOrder returns the guarantees of l as a level with a single order, and a copy of r that begins with that order.
 func (p *placement) inOneOrder(l levels.Level, r *order.Rules) (levels.Level, *order.Rules) {
-	l = l.InOneOrder(p.ahead, p.unplaced)
+	l = l.InOneOrder(p.Setbacks)
 	rules := *r
 	rules.Hard = nil
 	_ = l.Order(r.View, &rules) // it cannot fail
@@ -220,7 +225,7 @@ func (p *placement) followers(r *order.Rules) map[int32][]int32 {
 // positionsArePlainlyMet tests the clause without stepping the model.
 func positionsArePlainlyMet(b budget.Budget, s *Subhistory, e *evidence) bool {
 	q := s.question
-	if !q.Level.HasSingleOrder() {
+	if !q.Level.HasSingleOrder() || len(q.placed.Stretches) > 0 {
 		return false
 	}
 	v := s.Rules().View

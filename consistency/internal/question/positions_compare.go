@@ -57,19 +57,33 @@ func (c *comparison) join(op, read int32) {
 }
 
 // placement returns the result of the comparisons.
-func (c *comparison) placement(sources []*order.Source) *placement {
+func (c *comparison) placement(sources []*order.Source, rules []sessionRule) *placement {
 	v := c.view
-	p := &placement{leaderOf: map[int32]int32{}, ahead: c.ahead, unplaced: map[int32]bool{}, excusedAt: c.excusedAt}
-	for op := int32(0); len(c.ahead) > 0 && int(op) < v.N; op++ {
-		if v.Read[op] && !slices.ContainsFunc(sources, func(s *order.Source) bool { return s.HasPosition(op) }) {
-			p.unplaced[v.Ops[op]] = true
+	p := &placement{leaderOf: map[int32]int32{}, excusedAt: c.excusedAt}
+	p.Setbacks = levels.Setbacks{Ahead: c.ahead, Stretches: c.findStretches(sources, rules), Unplaced: map[int32]bool{}}
+	p.mustSee = func(earlierIndex, readIndex int32) bool {
+		earlier, _ := slices.BinarySearch(v.Ops, earlierIndex)
+		read, _ := slices.BinarySearch(v.Ops, readIndex)
+		binds := func(g sessionRule) bool { return g.BindsLaterReads(v.Read[earlier]) && g.isPromised(int32(read)) }
+		return slices.ContainsFunc(rules, binds)
+	}
+	for op := int32(0); len(p.Ahead)+len(p.Stretches) > 0 && int(op) < v.N; op++ {
+		if v.Read[op] && !hasPosition(sources, op) {
+			p.Unplaced[v.Ops[op]] = true
+		}
+	}
+	p.isChange = map[int32]bool{}
+	for op := int32(0); len(sources) > 1 && int(op) < v.N; op++ {
+		doubts := func(s *order.Source) bool { return !s.OccupiesPosition(op) }
+		if !v.Info[op] && occupiesPosition(sources, op) && slices.ContainsFunc(sources, doubts) {
+			p.isChange[v.Ops[op]] = true
 		}
 	}
 	p.isInSpan = map[int32]bool{}
 	for op := range c.parent {
 		if leader := c.root(op); c.hasSpans[v.Key[op]] || !c.areAlike(op, leader) {
 			p.leaderOf[v.Ops[op]] = v.Ops[leader]
-			p.isInSpan[v.Ops[op]] = c.hasSpans[v.Key[op]] && !p.unplaced[v.Ops[op]]
+			p.isInSpan[v.Ops[op]] = c.hasSpans[v.Key[op]] && !p.Unplaced[v.Ops[op]]
 		}
 	}
 	return p

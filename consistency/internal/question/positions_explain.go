@@ -106,7 +106,7 @@ func (p *placement) setbackAcross(r *order.Rules, a, b int32) (_ setback, ok boo
 	v := r.View
 	exact := slices.DeleteFunc(slices.Clone(r.Hard), func(s order.Source) bool { return s.Positions == nil })
 	for earlier := range int32(v.N) {
-		index, isAhead := p.ahead[v.Ops[earlier]]
+		index, isAhead := p.Ahead[v.Ops[earlier]]
 		read, found := slices.BinarySearch(v.Ops, index)
 		encloses := func(op int32) bool {
 			_, isBelow := levels.Edge(exact, op, int32(read))

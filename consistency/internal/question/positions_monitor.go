@@ -20,6 +20,9 @@ func positionMonitors(ctx context.Context, q *Question, r *order.Rules) (all Mon
 		m.model.holdSpans(q, algo.SortedKeys(m.model.followers))
 		all = append(all, m)
 	}
+	if m := q.newStretchMonitor(ctx, r); m != nil {
+		all = append(all, m)
+	}
 	if q.placed != nil && q.placed.maySeeOwnFuture {
 		latest := slices.Repeat([]int32{-1}, len(r.View.KeyName))
 		all = append(all, &ownFutureMonitor{r.View, order.Session(r.View, nil, false), latest})
@@ -33,14 +36,15 @@ type sharingMachine struct {
 	view      *history.View
 	followers map[int32][]int32
 	// spanOf has, for each member of a span, what becomes open if that member comes first. Only learn tests spans.
-	spanOf map[int32]openSpan
-	learns bool // Subject.Learns
+	spanOf   map[int32]openSpan
+	learns   bool           // Subject.Learns
+	isChange map[int32]bool // placement.isChange
 }
 
 // distinguishes reports whether op may step differently from another operation with the same call and result.
 func (m *sharingMachine) distinguishes(op int32) bool {
 	_, isInSpan := m.spanOf[op]
-	return isInSpan || m.followers[op] != nil
+	return isInSpan || m.followers[op] != nil || m.isChange[m.view.Ops[op]]
 }
 
 // misfit returns a follower that fits neither just before nor just after op, or -1. op leads from the state before to

@@ -45,18 +45,23 @@ func sessionRules(l levels.Level, r *order.Rules) (rules []sessionRule) {
 // readsWith selects the reads to which the hard order of r promises a guarantee.
 func readsWith(r *order.Rules, guarantee string) order.Filter {
 	at := slices.IndexFunc(r.Hard, func(s order.Source) bool { return levels.GuaranteeOf(s) == guarantee })
-	return func(op int32) bool { return at >= 0 && r.Hard[at].Relation.(*order.Clock).In[op] != order.InNever }
+	if at < 0 {
+		return func(int32) bool { return false }
+	}
+	clock := r.Hard[at].Relation.(*order.Clock)
+	return func(op int32) bool { return clock.In[op] != order.InNever }
 }
 
-// releasePromises takes the edges from the operations that are ahead out of the promised guarantees in r.
+// releasePromises takes the edges of the setbacks out of the promised guarantees in r.
 //
-// Such an operation must still precede the later reads that have no position, so those edges become a source of their
-// own. Under monotonic-reads they would lead on to the read that went back, and findSetbacks has joined them to it instead.
+// An operation that is ahead must still precede the later reads that have no position, so those edges become a source
+// of their own. Under monotonic-reads they would lead on to the read that went back, and findSetbacks has joined them
+// to it instead.
 func (p *placement) releasePromises(r *order.Rules) {
 	v := r.View
 	followsReads := readsWith(r, levels.MonotonicReads)
 	for _, source := range r.Hard {
-		if len(p.ahead) == 0 || levels.GuaranteeOf(source) == "" {
+		if len(p.Ahead) == 0 || levels.GuaranteeOf(source) == "" {
 			continue
 		}
 		clock := source.Relation.(*order.Clock)
@@ -64,24 +69,29 @@ func (p *placement) releasePromises(r *order.Rules) {
 		toUnplaced.Out = slices.Repeat([]int64{order.OutNever}, v.N)
 		toUnplaced.In = slices.Repeat([]int64{order.InNever}, v.N)
 		for op, index := range v.Ops {
-			if p.unplaced[index] {
+			if p.Unplaced[index] {
 				toUnplaced.In[op] = clock.In[op]
 			}
-			readIndex, isAhead := p.ahead[index]
+			readIndex, isAhead := p.Ahead[index]
 			if !isAhead {
 				continue
 			}
 			if read, _ := slices.BinarySearch(v.Ops, readIndex); !followsReads(int32(read)) {
 				toUnplaced.Out[op] = clock.Out[op]
-			} else if _, isReadAhead := p.ahead[readIndex]; !v.Read[op] && !isReadAhead {
+			} else if _, isReadAhead := p.Ahead[readIndex]; !v.Read[op] && !isReadAhead {
 				// The read saw the same state, and binds the later ones in the place of the write.
 				toUnplaced.Out[read] = clock.In[read]
 			}
 			clock.Out[op] = order.OutNever
 		}
-		if len(p.unplaced) > 0 && slices.Min(toUnplaced.Out) != order.OutNever {
+		if len(p.Unplaced) > 0 && slices.Min(toUnplaced.Out) != order.OutNever {
 			source.Relation = &toUnplaced
 			r.Hard = append(r.Hard, source)
+		}
+	}
+	for _, source := range r.Hard {
+		if levels.GuaranteeOf(source) != "" {
+			p.ReleaseStretches(v, source)
 		}
 	}
 }
@@ -100,9 +110,9 @@ func (q *Question) warnOfInexactSetback(v *spec.Verdict) {
 	case q.placed == nil:
 		advice = "If a read sees exactly the writes up to its position, use an oracle with reads: exact, which lets a " +
 			"client go back where its key is the same"
-	case len(q.Oracles) > 1:
-		advice = "Only the exact positions of one oracle can show that a step back is harmless. Check again with one " +
-			"oracle that has reads: exact"
+	case len(q.oraclesOf(func(s *order.Source) bool { return s.Positions != nil })) < len(q.Oracles):
+		advice = "Only exact positions can show that a step back is harmless. Check again with only the oracles that " +
+			"have reads: exact"
 	default:
 		return
 	}

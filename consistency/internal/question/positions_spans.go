@@ -49,6 +49,7 @@ func (c *comparison) keysWithSpans(sources []*order.Source) []bool {
 // holdSpans makes learn refuse a change within the spans of these leaders.
 func (m *sharingMachine) holdSpans(q *Question, leaders []int32) {
 	m.learns = q.Subject.Learns
+	m.isChange = q.placed.isChange
 	m.spanOf = map[int32]openSpan{}
 	for _, leader := range leaders {
 		isOutside := func(op int32) bool { return !q.placed.isInSpan[m.view.Ops[op]] }
@@ -93,6 +94,9 @@ func (m *sharingMachine) spansAfter(open []openSpan, op int32) []openSpan {
 
 // changes reports whether the step of op from a state to next counts as a change of the key.
 func (m *sharingMachine) changes(state, op, next int32) bool {
+	if m.isChange[m.view.Ops[op]] {
+		return true
+	}
 	// Where the state is partly unknown, a write may only have shown what was there already. A pending write of that kind
 	// can be left out of the order, but a completed one cannot. So with such a model, no completed write counts.
 	if m.learns && !m.view.Info[op] {

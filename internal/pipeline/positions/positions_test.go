@@ -64,7 +64,7 @@ func TestMain(m *testing.M) {
 
 func pick[T any](r *rand.Rand, list ...T) T { return list[r.IntN(len(list))] }
 
-// A request is a history file with what to check it for.
+// A request is a history file with what to check it for. Several oracles stand on separate lines.
 type request struct{ path, model, level, oracle string }
 
 func newRequest(t testing.TB, dir, text, model, level, oracle string) request {
@@ -77,7 +77,8 @@ func newRequest(t testing.TB, dir, text, model, level, oracle string) request {
 
 func (q request) check(t testing.TB, maxStates int64) *pinyon.Result {
 	t.Helper()
-	options := pinyon.Options{Model: q.model, Level: q.level, Oracles: []string{q.oracle}, MaxStates: maxStates}
+	options := pinyon.Options{Model: q.model, Level: q.level, MaxStates: maxStates}
+	options.Oracles = strings.Split(q.oracle, "\n")
 	result, err := pinyon.CheckFile(t.Context(), q.path, options)
 	if err != nil {
 		t.Fatalf("%v: %v", q, err)

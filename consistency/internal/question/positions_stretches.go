@@ -1,0 +1,126 @@
+package question
+
+// This file is for a client whose positions cannot be compared, because they come from different oracles or logs.
+//
+// A session guarantee only says that a read sees the same state as an earlier operation, or a later state. An edge of
+// hard order says more, and is wrong if the read stood further back in a log while the key stayed the same. Within one
+// log, findSetbacks sees where that happened. Across logs it can depend on all other operations, so the search decides:
+// such a stretch of a session loses its edges, and a monitor keeps the key from changing where the session goes back.
+
+import (
+	"slices"
+
+	"pinyon/consistency/internal/levels"
+	"pinyon/engine/order"
+	"pinyon/internal/algo"
+)
+
+// findStretches returns the levels.Setbacks.Stretches of the history.
+func (c *comparison) findStretches(sources []*order.Source, rules []sessionRule) (stretches [][]int32) {
+	v := c.view
+	bindsReads := func(g sessionRule) bool { return g.ReadYourWrites || g.MonotonicReads }
+	isMixed := func(ops []int32) bool { return c.mixesLogs(sources, ops) }
+	if !slices.ContainsFunc(rules, bindsReads) || !slices.ContainsFunc(v.Keys(), isMixed) {
+		return nil
+	}
+	ops := slices.Clone(levels.SortedBySession(v, order.Session(v, nil, false).Relation.(*order.Clock)))
+	ops = slices.DeleteFunc(ops, func(op int32) bool { return v.Info[op] || occupiesPosition(sources, op) })
+	chains := map[int64][]int32{} // by process and key
+	for _, op := range ops {
+		id := int64(v.Process[op])<<32 | int64(v.Key[op])
+		chains[id] = append(chains[id], op)
+	}
+	areApart := c.newChangeTest(sources)
+	mayGoBack := func(op int32) bool { return v.Read[op] && !rules[0].followsReads(op) }
+	for _, id := range algo.SortedKeys(chains) {
+		pieces := [][]int32{chains[id]}
+		if !slices.ContainsFunc(chains[id], mayGoBack) {
+			pieces = c.splitAtChanges(sources, chains[id], areApart)
+		}
+		for _, piece := range pieces {
+			if isMixed(piece) {
+				stretches = append(stretches, algo.Map(piece, func(op int32) int32 { return v.Ops[op] }))
+			}
+		}
+	}
+	return stretches
+}
+
+func occupiesPosition(sources []*order.Source, op int32) bool {
+	return slices.ContainsFunc(sources, func(s *order.Source) bool { return s.OccupiesPosition(op) })
+}
+
+func hasPosition(sources []*order.Source, op int32) bool {
+	return slices.ContainsFunc(sources, func(s *order.Source) bool { return s.HasPosition(op) })
+}
+
+// mixesLogs reports whether two of the operations each have a position in a log in which the other has none.
+func (c *comparison) mixesLogs(sources []*order.Source, ops []int32) bool {
+	hasOwnLog := func(op, other int32) bool {
+		return slices.ContainsFunc(sources, func(s *order.Source) bool {
+			in, _, isPlaced := c.locate(s, op)
+			otherIn, _, isOtherPlaced := c.locate(s, other)
+			return isPlaced && (!isOtherPlaced || in != otherIn)
+		})
+	}
+	var examples []int32 // one operation for each set of logs
+	for _, op := range ops {
+		isNew := true
+		for _, example := range examples {
+			hasMore := hasOwnLog(op, example)
+			hasFewer := hasOwnLog(example, op)
+			if hasMore && hasFewer {
+				return true
+			}
+			isNew = isNew && (hasMore || hasFewer)
+		}
+		if isNew {
+			examples = append(examples, op)
+		}
+	}
+	return false
+}
+
+// newChangeTest returns a function that reports whether two reads of one key certainly saw different versions of it.
+func (c *comparison) newChangeTest(sources []*order.Source) func(a, b int32) bool {
+	nextWrites := make([][]int32, c.view.N) // by operation: the first change of its key after it, in each of its logs
+	for _, s := range sources {
+		sorted := slices.Clone(c.view.Positions())
+		order.SortBy(sorted, s.Relation.(*order.Clock).In)
+		next := map[sequence]int32{}
+		for _, op := range slices.Backward(sorted) {
+			in, _, isPlaced := c.locate(s, op)
+			if write, hasWrite := next[in]; isPlaced && s.OccupiesPosition(op) {
+				next[in] = op
+			} else if isPlaced && hasWrite && s.Precedes(op, write) {
+				nextWrites[op] = append(nextWrites[op], write)
+			}
+		}
+	}
+	isOlder := func(a, b int32) bool {
+		return slices.ContainsFunc(nextWrites[a], func(write int32) bool {
+			return slices.ContainsFunc(sources, func(s *order.Source) bool { return s.Precedes(write, b) })
+		})
+	}
+	return func(a, b int32) bool { return c.foundOtherValues(a, b) || isOlder(a, b) || isOlder(b, a) }
+}
+
+// splitAtChanges cuts the operations of one session and key after each read whose version the next read with a position
+// did not see. Monotonic reads cannot go back across such a cut, so hard order is exact there, and much quicker.
+func (c *comparison) splitAtChanges(
+	sources []*order.Source, chain []int32, areApart func(a, b int32) bool,
+) (pieces [][]int32) {
+	start := 0
+	lastRead := -1
+	for i, op := range chain {
+		if !c.view.Read[op] || !hasPosition(sources, op) {
+			continue
+		}
+		if lastRead >= 0 && areApart(chain[lastRead], op) {
+			pieces = append(pieces, chain[start:lastRead+1])
+			start = lastRead + 1
+		}
+		lastRead = i
+	}
+	return append(pieces, chain[start:])
+}

@@ -1,0 +1,182 @@
+package positions
+
+// This file tests two oracles with exact positions, whose hints are missing independently.
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"pinyon/engine/spec"
+	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
+)
+
+// These bits say which oracles get the position of an operation.
+const (
+	inSeq = 1 << iota
+	inAlt
+	inBoth = inSeq | inAlt
+)
+
+// twoOracles writes the oracles for the hints seq and alt, and returns them in the form of a request.
+func twoOracles(t *testing.T) string {
+	const format = "oracle: %s\nversion: 1\nfields: {%[1]s: int}\norder_by: %[1]s\nscope: all\n" +
+		"ties: write_before_read\nreads: exact\n"
+	var paths []string
+	for _, name := range []string{"seq", "alt"} {
+		path := filepath.Join(t.TempDir(), name+".yaml")
+		if err := os.WriteFile(path, fmt.Appendf(nil, format, name), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		paths = append(paths, path+":idle-writes=new")
+	}
+	return strings.Join(paths, "\n")
+}
+
+// A mixedHistory has operations, and for each the oracles that get its position.
+type mixedHistory struct {
+	ops  []operation
+	logs []int
+}
+
+// mix gives each position to one of the choices of oracles.
+func mix(r *rand.Rand, ops []operation, choices ...int) mixedHistory {
+	h := mixedHistory{ops, make([]int, len(ops))}
+	for i, o := range ops {
+		if o.position != noHint {
+			h.logs[i] = pick(r, choices...)
+		}
+	}
+	return h
+}
+
+var timestampHint = regexp.MustCompile(`"commit_ts":(\d+)`)
+
+func (h mixedHistory) text(model string) string {
+	hints := map[int]string{inSeq: `"seq":$1`, inAlt: `"alt":$1`, inBoth: `"seq":$1,"alt":$1`}
+	lines := strings.Split(timestamps.text(h.ops, model), "\n")
+	for i, logs := range h.logs {
+		lines[i+1] = timestampHint.ReplaceAllString(lines[i+1], hints[logs])
+	}
+	return strings.Join(lines, "\n")
+}
+
+// allowsMonotonicReads is the reference for wanderingHistory. It tries every way to complete an order. versions has, for
+// each placed operation, the last write of its key up to it.
+func (h mixedHistory) allowsMonotonicReads(placed []int, versions map[int]int) bool {
+	isComplete := true
+	for next, o := range h.ops {
+		if slices.Contains(placed, next) {
+			continue
+		}
+		isComplete = isComplete && o.isPending
+		versions[next] = initial
+		value := 0
+		for _, earlier := range placed {
+			if write := h.ops[earlier]; !write.isRead && write.key == o.key {
+				versions[next] = earlier
+				value = write.value
+			}
+		}
+		forbids := func(earlier int) bool {
+			e := h.ops[earlier]
+			isComparable := h.logs[earlier]&h.logs[next] != 0
+			isTie := isComparable && e.position == o.position
+			mustAgree := e.isRead && o.isRead && e.key == o.key && (isTie || e.process == o.process && next < earlier)
+			return isComparable && o.position < e.position || isTie && e.isRead && !o.isRead ||
+				mustAgree && versions[earlier] != versions[next]
+		}
+		fits := (!o.isRead || o.value == value) && !slices.ContainsFunc(placed, forbids)
+		if fits && h.allowsMonotonicReads(append(placed, next), versions) {
+			return true
+		}
+	}
+	return isComplete
+}
+
+// wanderingHistory returns a few writes, each by a client of its own, and reads at random positions.
+func wanderingHistory(r *rand.Rand) mixedHistory {
+	const readers = 3
+	keys := 1 + r.IntN(2)
+	ops := []operation{put(readers, x, 1, 1), get(readers+1, x, 1, 1)}
+	for i := range r.IntN(3) {
+		ops = append(ops, put(readers+2+i, r.IntN(keys), 2-i, 3+2*i))
+	}
+	for range 4 + r.IntN(3) {
+		read := get(r.IntN(readers), r.IntN(keys), 0, 1+r.IntN(7))
+		for _, o := range ops {
+			if !o.isRead && o.key == read.key && o.position <= read.position {
+				read.value = o.value
+			}
+		}
+		ops = append(ops, read)
+	}
+	for i := 2; i < len(ops); i++ {
+		if o := &ops[i]; r.IntN(10) == 0 || !o.isRead && r.IntN(2) == 0 {
+			o.position = noHint
+			o.isPending = !o.isRead
+		}
+	}
+	h := mix(r, ops, inSeq, inAlt, inBoth)
+	copy(h.logs, []int{inBoth, inBoth}) // so that each oracle has a write and a read
+	return h
+}
+
+func TestTwoOraclesAgainstReference(t *testing.T) {
+	effort.Slow(t)
+	dir := t.TempDir()
+	oracles := twoOracles(t)
+	cases := max(*caseCount, effort.Cases(600, 6000))
+	passes := 0
+	for seed := range cases {
+		r := rand.New(rand.NewPCG(uint64(seed), 9))
+		model := pick(r, "kv", customModel)
+		level := pick(r, "session", "monotonic-reads", "max-staleness:1s+monotonic-reads")
+		h := wanderingHistory(r)
+		q := newRequest(t, dir, h.text(model), model, level, oracles)
+		result := q.check(t, 0)
+		want := spec.Violation
+		if h.allowsMonotonicReads(nil, map[int]int{}) {
+			want = spec.Consistent
+			passes++
+		}
+		answer := q.verify(t, result, unchanged)
+		if got := result.Report.Verdict.Kind; got != want || answer.Answer != verify.Accepted {
+			t.Errorf("seed %d at %s: got %v, want %v; the proof is %v\n%s", seed, level, got, want, answer, h.text(model))
+		}
+		if want == spec.Consistent && q.verify(t, result, claimsViolation(true)).Answer == verify.Accepted {
+			t.Errorf("seed %d at %s: a forged proof is accepted\n%s", seed, level, h.text(model))
+		}
+	}
+	if min(passes, cases-passes) < cases/10 {
+		t.Errorf("%d of %d histories pass", passes, cases)
+	}
+}
+
+func TestCorrectStoresPassWithTwoOracles(t *testing.T) {
+	effort.Slow(t)
+	dir := t.TempDir()
+	oracles := twoOracles(t)
+	for seed := range max(*caseCount/10, effort.Cases(40, 400)) {
+		r := rand.New(rand.NewPCG(uint64(seed), 10))
+		w := workload{store: timestamps, ops: pick(r, 40, 400), clients: 3, keys: pick(r, 1, 4), values: 5, lag: 6,
+			timeouts: pick(r, 0, 0.06), lostHints: pick(r, 0, 0.1), waitsForKey: true}
+		model := pick(r, "kv", customModel)
+		level := pick(r, "session", "monotonic-reads", "read-your-writes", "max-staleness:30",
+			"max-staleness:1s+monotonic-reads", "max-staleness:30+monotonic-reads+read-your-writes")
+		h := mix(r, w.run(r), inSeq, inAlt, inBoth, inBoth, inBoth)
+		q := newRequest(t, dir, h.text(model), model, level, oracles)
+		result := q.check(t, 100_000)
+		if v := result.Report.Verdict; v.Kind != spec.Consistent {
+			t.Errorf("seed %d, %s at %s, %+v: got %v", seed, model, level, w, v.Kind)
+		} else if answer := q.verify(t, result, unchanged); answer.Answer != verify.Accepted {
+			t.Errorf("seed %d, %s at %s, %+v: the proof is %v: %s", seed, model, level, w, answer.Answer, answer.Reason)
+		}
+	}
+}
