@@ -3,6 +3,8 @@ package consistency
 // This file offers the levels, which package levels defines.
 
 import (
+	"reflect"
+
 	"pinyon/consistency/internal/levels"
 	"pinyon/consistency/internal/question"
 	"pinyon/engine/history"
@@ -40,6 +42,9 @@ func (l Level) internal() levels.Level {
 	full.Order = l.Order
 	if l.Validity.Name != full.Validity.Name {
 		full.Window = nil // with hints, it would take the place of the user's validity
+	}
+	if reflect.ValueOf(l.Validity.Over).Pointer() != reflect.ValueOf(full.Validity.Over).Pointer() {
+		full.HasOwnValidity = l.Validity.Over != nil
 	}
 	full.Validity = l.Validity
 	full.Local = l.Local

@@ -17,6 +17,7 @@ type Level struct {
 	Name                  string
 	Order                 func(v *history.View, r *order.Rules) error
 	Validity              spec.Validity
+	HasOwnValidity        bool // a user has chosen the Validity
 	Local                 bool
 	Doc, Source, WhyLocal string
 

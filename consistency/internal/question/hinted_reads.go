@@ -43,6 +43,7 @@ func forHints(l levels.Level, v *history.View, oracles []order.Oracle) levels.Le
 	window.FullOrder = l.Order
 	l.Window = &window
 	l.Validity = spec.Validity{}
+	l.HasOwnValidity = false
 	l.Spans = false
 	l.Prefix = false
 	l.Order = func(v *history.View, r *order.Rules) error {

@@ -136,6 +136,7 @@ func placeReads(l levels.Level, r *order.Rules, usesSpans bool) *placement {
 		return nil
 	}
 	c := newComparison(r)
+	c.mayExcuse = l.HasOwnValidity
 	if usesSpans {
 		c.hasSpans = c.keysWithSpans(exact)
 	}
@@ -180,7 +181,8 @@ func readsOneState(l levels.Level, r *order.Rules) bool {
 // addPositions applies exact positions, once the Rules have the order of the oracles.
 func (q *Question) addPositions() error {
 	q.placed = nil
-	if q.Level.Guarantees == nil || !q.Subject.Transactional {
+	canCompare := !q.Level.HasOwnValidity || len(q.Oracles) > 0 && q.canAskValidity()
+	if canCompare && (q.Level.Guarantees == nil || !q.Subject.Transactional) {
 		// The isolation checker knows nothing of spans, and the keys of a transaction may be in different logs.
 		usesSpans := !q.Subject.Transactional && !q.isWeakIsolation()
 		q.placed = placeReads(q.Level, q.Rules, usesSpans)

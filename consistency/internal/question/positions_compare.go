@@ -24,6 +24,8 @@ type comparison struct {
 	parent map[int32]int32
 	// hasSpans is by key; see positions_spans.go.
 	hasSpans []bool
+	// mayExcuse says that a validity may accept any result, so that only a machine can compare two results.
+	mayExcuse bool
 	// These become fields of the placement.
 	ahead     map[int32]int32
 	excusedAt string
@@ -93,7 +95,7 @@ func (c *comparison) placement(sources []*order.Source, rules []sessionRule) *pl
 // other does.
 func (c *comparison) areAlike(a, b int32) bool {
 	v := c.view
-	if v.In == nil || v.Out == nil || v.F[a] != v.F[b] || v.Siblings(a, b) ||
+	if c.mayExcuse || v.In == nil || v.Out == nil || v.F[a] != v.F[b] || v.Siblings(a, b) ||
 		v.In.At(int(a)) != v.In.At(int(b)) || v.Out.At(int(a)) != v.Out.At(int(b)) {
 		return false
 	}
@@ -104,7 +106,7 @@ func (c *comparison) areAlike(a, b int32) bool {
 func (c *comparison) foundOtherValues(a, b int32) bool {
 	first := c.view.Effect(a).Finds
 	second := c.view.Effect(b).Finds
-	return first != second && first != history.Absent && second != history.Absent
+	return !c.mayExcuse && first != second && first != history.Absent && second != history.Absent
 }
 
 // differ reports whether two reads asked the same, and got different results.

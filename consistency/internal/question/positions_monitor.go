@@ -67,7 +67,7 @@ func (m *sharingMachine) misfit(before, op, after int32) int32 {
 
 func (m *sharingMachine) stepWithoutChange(state, op int32) (next int32, fits bool) {
 	next, isLegal := m.Machine.Step(state, op)
-	return next, isLegal && (m.view.Read[op] || spec.MayLeaveUnchanged(m.Machine, state, op, next))
+	return next, isLegal && (m.view.Read[op] || mayLeaveUnchanged(m.Machine, state, op, next))
 }
 
 // Step implements spec.Machine.
@@ -88,8 +88,7 @@ func (m *sharingMachine) Class(op int32) int32 {
 func (m *sharingMachine) Bytes() int64 { return spec.BytesOf(m.Machine) }
 
 // MachineSharingStates is Machine for the subhistory with the rules r, changed so that any strategy for a plain step
-// function gives the reads of one position the same state. spans has the leaders of the spans that it keeps too, if the
-// level's validity lets it. Otherwise they are left to the monitor.
+// function gives the reads of one position the same state. spans has the leaders of the spans that it keeps too.
 func (q *Question) MachineSharingStates(ctx context.Context, r *order.Rules, spans []int32) (spec.Machine, error) {
 	// Only the state of a follower is tested where its leader stands. The level judges it at its own place, where it may
 	// have missed fewer writes.
@@ -99,19 +98,20 @@ func (q *Question) MachineSharingStates(ctx context.Context, r *order.Rules, spa
 		m, err := q.Machine(ctx, r.View)
 		return &sharingMachine{Machine: m, view: r.View, followers: q.placed.followers(r)}, err
 	}
-	plain := spec.Deterministic(q.PlainMachines(ctx, r.View)())
-	sharing := &sharingMachine{Machine: plain, view: r.View, followers: q.placed.followers(r)}
-	hasChoices := spec.CapabilitiesOf(spec.WithoutSets(plain)).Nondeterministic != nil
-	if !hasChoices && !q.Subject.Learns && len(spans) == 0 {
+	model := q.modelForPositions(ctx, r.View)
+	sharing := &sharingMachine{Machine: model, view: r.View, followers: q.placed.followers(r)}
+	hasChoices := spec.CapabilitiesOf(spec.WithoutSets(model)).Nondeterministic != nil
+	if !hasChoices && !q.Subject.Learns && len(spans) == 0 && !q.Level.HasOwnValidity {
 		return q.underValidity(sharing, r.View)
 	}
+	sharing.holdSpans(q, spans)
 	learning := &learningMachine{sharingMachine: sharing, numbers: map[string]int32{}}
-	m, err := q.underValidity(learning, r.View)
-	// A span would never close if the validity skipped one of its reads. The monitor sees every operation.
-	if q.Level.StepsHintedReads(m, learning) {
-		sharing.holdSpans(q, spans)
+	if !q.Level.HasOwnValidity {
+		return q.underValidity(learning, r.View)
 	}
-	return m, err
+	// A user's validity need not hand every read on to the machine that it wraps, and a span would then never close.
+	judged, err := q.Machine(ctx, r.View)
+	return &pairedMachine{first: judged, second: learning, needsBoth: true}, err
 }
 
 // sameStateMonitor steps a sharingMachine along an order.
@@ -137,8 +137,7 @@ func (q *Question) newSameStateMonitor(ctx context.Context, r *order.Rules) *sam
 	if len(followers) == 0 {
 		return nil
 	}
-	model := spec.Deterministic(q.PlainMachines(ctx, r.View)())
-	sharing := &sharingMachine{Machine: model, view: r.View, followers: followers}
+	sharing := &sharingMachine{Machine: q.modelForPositions(ctx, r.View), view: r.View, followers: followers}
 	return &sameStateMonitor{sharing, r, q.placed, make([]*sharedKey, len(r.View.KeyName))}
 }
 
@@ -151,13 +150,7 @@ func (m *sameStateMonitor) Admit(op int32) (obstacle int32, ok bool) {
 		before = &sharedKey{known: knowing(initial), alone: initial, lastWaiting: -1}
 	}
 	alone, isLegal := m.model.Machine.Step(before.alone, op)
-	if !isLegal { // a read at a level that lets it return anything
-		if misfit := m.model.misfit(before.alone, op, before.alone); misfit >= 0 {
-			return misfit, false
-		}
-		after := *before
-		after.known.open = m.model.spansAfter(before.known.open, op)
-		m.keys[key] = &after
+	if !isLegal { // the level lets this read return anything, and ignores its hints
 		return -1, true
 	}
 	known, misfit, ok := m.model.learn(before.known, op)

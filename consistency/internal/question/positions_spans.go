@@ -15,7 +15,6 @@ import (
 
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
-	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
 
@@ -102,7 +101,7 @@ func (m *sharingMachine) changes(state, op, next int32) bool {
 	if m.learns && !m.view.Info[op] {
 		return false
 	}
-	return !m.view.Read[op] && !spec.MayLeaveUnchanged(m.Machine, state, op, next)
+	return !m.view.Read[op] && !mayLeaveUnchanged(m.Machine, state, op, next)
 }
 
 // A BrokenSpan is a span within which an order changes the key.

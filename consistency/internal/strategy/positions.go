@@ -81,7 +81,6 @@ func (c *checker) withSpans(b budget.Budget, t task, rules *order.Rules, pass sp
 
 // keepSpans decides sub again until the witness breaks no span. If the given witness will do, the result has no Engine.
 // A search must branch on every read of a span, so each round adds only the spans that the last witness has broken.
-// Where MachineSharingStates leaves the spans to the monitor, the result may still break some.
 func (c *checker) keepSpans(b budget.Budget, sub *question.Subhistory, witness []int32) (spec.Part, error) {
 	// Each round goes through the whole history, even with a strategy that counts no states for that.
 	const leastStatesPerOp = 5

@@ -130,11 +130,10 @@ func registerExcusingLevel() error {
 	return pinyon.RegisterLevel(level)
 }
 
-// garbleExcusedLeaders gives a value that nobody wrote to each excused read that is the first at its position.
-func garbleExcusedLeaders(ops []operation) {
+// garbleExcusedReads gives each excused read a value that nobody wrote.
+func garbleExcusedReads(ops []operation) {
 	for i, o := range ops {
-		readsThere := func(other operation) bool { return other.isRead && other.position == o.position }
-		if o.process == 0 && slices.IndexFunc(ops, readsThere) == i {
+		if o.process == 0 && o.isRead {
 			ops[i].value = 9
 		}
 	}
@@ -149,15 +148,16 @@ func TestSpansUnderValidityThatExcusesReads(t *testing.T) {
 	for seed := range max(*caseCount, effort.Cases(200, 2000)) {
 		correct := w.run(rand.New(rand.NewPCG(uint64(seed), 8)))
 		if seed%2 == 1 {
-			garbleExcusedLeaders(correct)
+			garbleExcusedReads(correct)
 		}
+		model := []string{"kv", customModel}[seed/2%2]
 		const last = 100 // a position above all of the workload
 		faulty := slices.Concat(correct, []operation{
 			put(3, x, 3, last), put(4, x, 3, noHint), put(5, x, 4, noHint),
 			get(3, x, 3, last+5), get(3, x, 4, noHint), get(3, x, 3, last+5),
 		})
 		for want, ops := range map[spec.Kind][]operation{spec.Consistent: correct, spec.Violation: faulty} {
-			q := newRequest(t, dir, w.text(ops, customModel), customModel, excusingLevel, w.oracle)
+			q := newRequest(t, dir, w.text(ops, model), model, excusingLevel, w.oracle)
 			if v := q.check(t, 0).Report.Verdict; v.Kind != want {
 				t.Errorf("seed %d: got %v, want %v; %v", seed, v.Kind, want, v.Warnings)
 			}
@@ -167,13 +167,15 @@ func TestSpansUnderValidityThatExcusesReads(t *testing.T) {
 
 func TestFollowersOfAnExcusedReadMustAgree(t *testing.T) {
 	for last, want := range map[int]spec.Kind{1: spec.Consistent, 2: spec.Violation} {
-		ops := []operation{
-			put(1, x, 1, 5), put(2, x, 2, noHint), get(0, x, 9, 6), get(1, x, 1, 6), get(1, x, last, 6),
-		}
-		text := timestamps.text(ops, customModel)
-		q := newRequest(t, t.TempDir(), text, customModel, excusingLevel, timestamps.oracle)
-		if got := q.check(t, 0).Report.Verdict.Kind; got != want {
-			t.Errorf("with a last read of %d: got %v, want %v", last, got, want)
+		for _, excused := range []int{1, 2, 9} {
+			ops := []operation{
+				put(1, x, 1, 5), put(2, x, 2, noHint), get(0, x, excused, 6), get(1, x, 1, 6), get(1, x, last, 6),
+			}
+			text := timestamps.text(ops, customModel)
+			q := newRequest(t, t.TempDir(), text, customModel, excusingLevel, timestamps.oracle)
+			if got := q.check(t, 0).Report.Verdict.Kind; got != want {
+				t.Errorf("with reads of %d, 1 and %d: got %v, want %v", excused, last, got, want)
+			}
 		}
 	}
 }

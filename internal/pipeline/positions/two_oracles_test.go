@@ -27,14 +27,14 @@ const (
 // twoOracles writes the oracles for the hints seq and alt, and returns them in the form of a request.
 func twoOracles(t *testing.T) string {
 	const format = "oracle: %s\nversion: 1\nfields: {%[1]s: int}\norder_by: %[1]s\nscope: all\n" +
-		"ties: write_before_read\nreads: exact\n"
+		"ties: write_before_read\nreads: exact\nidle_writes: new\n"
 	var paths []string
 	for _, name := range []string{"seq", "alt"} {
 		path := filepath.Join(t.TempDir(), name+".yaml")
 		if err := os.WriteFile(path, fmt.Appendf(nil, format, name), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		paths = append(paths, path+":idle-writes=new")
+		paths = append(paths, path)
 	}
 	return strings.Join(paths, "\n")
 }

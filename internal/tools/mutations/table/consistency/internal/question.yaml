@@ -306,8 +306,8 @@
 
 - rule: A read that shares a state misses writes at its own place, and not at that of its leader.
   file: positions_monitor.go
-  old: 'plain := spec.Deterministic(q.PlainMachines(ctx, r.View)())'
-  new: 'plain, _ := q.Machine(ctx, r.View)'
+  old: 'model := q.modelForPositions(ctx, r.View)'
+  new: 'model, _ := q.Machine(ctx, r.View)'
   test: TestAReadMissesWritesAtItsOwnPlace
   package: internal/pipeline
 
@@ -355,21 +355,35 @@
 
 - rule: A read that a validity does not hand on to the model keeps no span open.
   file: positions_monitor.go
-  old: 'q.Level.StepsHintedReads(m, learning)'
-  new: 'true'
+  old: 'if !q.Level.HasOwnValidity {'
+  new: 'if true {'
   test: TestSpansUnderValidityThatExcusesReads
   package: internal/pipeline/positions
 
-- rule: An excused read with a wrong result keeps no span open.
-  file: positions_monitor.go
-  old: 'm.model.spansAfter(before.known.open, op)'
-  new: 'before.known.open'
+- rule: A change of the key may not stand where a client goes back across logs.
+  file: positions_stretch_monitor.go
+  old: 'isBack && changes'
+  new: 'isBack && changes && false'
+  test: TestTwoOraclesAgainstReference
+  package: internal/pipeline/positions
+
+- rule: A client may go back across logs if its key stays the same.
+  file: positions_stretches.go
+  old: 'if isMixed(piece) {'
+  new: 'if false {'
+  test: TestTwoOraclesAgainstReference
+  package: internal/pipeline/positions
+
+- rule: A read that a validity excuses fits the state of its position.
+  file: positions_validity.go
+  old: 'if !q.Level.HasOwnValidity {'
+  new: 'if true {'
   test: TestSpansUnderValidityThatExcusesReads
   package: internal/pipeline/positions
 
 - rule: The reads of one position must agree, even if the first of them is excused.
-  file: positions_monitor.go
-  old: 'before.alone); misfit >= 0'
-  new: 'before.alone); false'
+  file: positions_compare.go
+  old: 'if c.mayExcuse || v.In'
+  new: 'if v.In'
   test: TestFollowersOfAnExcusedReadMustAgree
   package: internal/pipeline/positions

@@ -1,0 +1,101 @@
+package question
+
+// This file applies exact positions under a user's validity, which may accept a result that the model refuses. There is
+// one rule for leaders and followers: a read fits the state of its position if the model or the validity accepts it
+// there. Besides, the validity alone judges each operation at its own place in the order.
+
+import (
+	"context"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// canAskValidity reports whether the level's validity can judge a read in another place than its own. A Watcher cannot,
+// since its answer depends on the operations that the search has placed.
+func (q *Question) canAskValidity() bool {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	m, err := q.Machine(ctx, q.View)
+	return err == nil && spec.CapabilitiesOf(spec.WithoutSets(m)).Watcher == nil
+}
+
+// modelForPositions returns the deterministic machine that says whether a read of v fits the state of its position.
+func (q *Question) modelForPositions(ctx context.Context, v *history.View) spec.Machine {
+	plain := spec.Deterministic(q.PlainMachines(ctx, v)())
+	if !q.Level.HasOwnValidity {
+		return plain
+	}
+	judged, err := q.Machine(ctx, v)
+	if err != nil { // the search asks for the same machine, and reports the error
+		return plain
+	}
+	return &pairedMachine{first: plain, second: judged}
+}
+
+// mayLeaveUnchanged is spec.MayLeaveUnchanged for a modelForPositions. What a validity remembers is no part of the key.
+func mayLeaveUnchanged(m spec.Machine, state, op, next int32) bool {
+	if p, isPaired := m.(*pairedMachine); isPaired {
+		return spec.MayLeaveUnchanged(p.first, p.states.pairs[state][0], op, p.states.pairs[next][0])
+	}
+	return spec.MayLeaveUnchanged(m, state, op, next)
+}
+
+// pairedMachine steps two deterministic machines side by side.
+type pairedMachine struct {
+	first, second spec.Machine
+	// needsBoth says that a step must be legal in both. Otherwise one is enough, and the other stays as it is.
+	needsBoth       bool
+	states, classes pairNumbers
+}
+
+// pairNumbers gives each pair its index in pairs.
+type pairNumbers struct {
+	pairs   [][2]int32
+	numbers map[[2]int32]int32
+}
+
+func (p *pairNumbers) of(first, second int32) int32 {
+	pair := [2]int32{first, second}
+	if p.numbers == nil {
+		p.numbers = map[[2]int32]int32{}
+	}
+	number, isKnown := p.numbers[pair]
+	if !isKnown {
+		number = int32(len(p.pairs))
+		p.numbers[pair] = number
+		p.pairs = append(p.pairs, pair)
+	}
+	return number
+}
+
+// Init implements spec.Machine.
+func (m *pairedMachine) Init(key int32) int32 {
+	return m.states.of(m.first.Init(key), m.second.Init(key))
+}
+
+// Step implements spec.Machine.
+func (m *pairedMachine) Step(state, op int32) (int32, bool) {
+	pair := m.states.pairs[state]
+	isLegal := false
+	for i, machine := range []spec.Machine{m.first, m.second} {
+		if next, fits := machine.Step(pair[i], op); fits {
+			pair[i] = next
+			isLegal = true
+		} else if m.needsBoth {
+			return state, false
+		}
+	}
+	return m.states.of(pair[0], pair[1]), isLegal
+}
+
+// Class implements spec.Classer.
+func (m *pairedMachine) Class(op int32) int32 {
+	return m.classes.of(spec.ClassOf(m.first, op), spec.ClassOf(m.second, op))
+}
+
+// Bytes implements spec.Sizer.
+func (m *pairedMachine) Bytes() int64 {
+	const bytesPerState = 40
+	return spec.BytesOf(m.first) + spec.BytesOf(m.second) + bytesPerState*int64(len(m.states.pairs))
+}
