@@ -130,7 +130,7 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 		return cannot("an oracle order was provided, but the proof uses no oracle"), nil
 	}
 	if f.hidesSetback(s) {
-		return cannot("a session goes back to a lower position, but the proof does not take positions as exact"), nil
+		return cannot("a session may go back to a lower position, but the proof does not take positions as exact"), nil
 	}
 	levelOrder := f.LevelOrder
 	if f.byPositions.replacesGuarantees() {
@@ -427,8 +427,11 @@ func (c *checker) hints(p *FilePart, members []int32) Result {
 	if err != nil {
 		return refuse("%s: %v", proofOf(p.Key), err)
 	}
-	if c.file.byPositions.refutedBy(ops) {
+	if c.file.byPositions.refutedBy(ops, !c.file.HasOwnValidity) {
 		return Result{}
+	}
+	if c.file.byPositions.refutedBy(ops, true /* usesValues */) {
+		return cannot("%s relies on results that the level's validity may excuse", proofOf(p.Key))
 	}
 	if !slices.ContainsFunc(c.file.Contradictions(), func(of []int32) bool { return slices.Equal(of, ops) }) {
 		return refuse("%s: the hints of these operations do not contradict each other", proofOf(p.Key))

@@ -53,7 +53,7 @@ func exhaust(s *spec.Subject, key string, members []int32, allowed allows, open 
 // violation checks the evidence of a part that claims a violation.
 func (c *checker) violation(p *FilePart, members []int32) Result {
 	r := c.cycle(p, members)
-	if r.Answer != NotCheckable || c.file.TryOrders == nil || len(p.Hints) > 0 {
+	if r.Answer != NotCheckable || c.file.TryOrders == nil || len(p.Hints) > 0 && c.file.Contradictions == nil {
 		return r
 	}
 	if c.contradicted(members) || c.refutesAlongLog(members) || c.refutesByKeys(members) {

@@ -56,6 +56,8 @@ type File struct {
 	// Contradictions lists the operations whose hints contradict each other by what
 	// the oracles say of single ones; nil: hints are not checkable.
 	Contradictions func() [][]int32 `json:"-"`
+	// HasOwnValidity says that the subject's machine is under a user's validity, which may excuse a result.
+	HasOwnValidity bool `json:"-"`
 	// FitsHints reports whether an order of some operations meets what the oracles say beyond pairs, such as that only
 	// a write that changes nothing may repeat a number. nil: they say nothing of the kind.
 	FitsHints func(order []int32) bool `json:"-"`

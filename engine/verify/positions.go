@@ -36,9 +36,10 @@ type positioned struct {
 	positions []Positions
 	promises  leveldef.Classes
 	// ofRead has the guarantees of each operation if they come with a bound on staleness, and is otherwise nil.
-	ofRead   []leveldef.Classes
-	isWeak   bool // the level has a single order only because of the positions
-	isCausal bool
+	ofRead    []leveldef.Classes
+	isWeak    bool // the level has a single order only because of the positions
+	isCausal  bool
+	mayExcuse bool // File.HasOwnValidity
 	// hasMonotonicReads says that some read has that guarantee.
 	hasMonotonicReads bool
 	// isAhead marks the operations that may have changed nothing, and after which their session reads the same key at a
@@ -54,7 +55,7 @@ func (f *File) positioned(s *spec.Subject) *positioned {
 	if !f.ExactPositions || len(f.Positions) == 0 || s.View.Read == nil {
 		return nil
 	}
-	p := &positioned{subject: s, view: s.View, positions: f.Positions}
+	p := &positioned{subject: s, view: s.View, positions: f.Positions, mayExcuse: f.HasOwnValidity}
 	if l, ok := f.weakLevel(); ok {
 		if s.OnDemand { // the guarantees are about the key of a read
 			return nil
@@ -72,7 +73,8 @@ func (f *File) positioned(s *spec.Subject) *positioned {
 	p.hasMonotonicReads = slices.ContainsFunc(s.View.Positions(), followsReads)
 	p.isAhead = make([]bool, s.View.N)
 	p.isMixed = make([]bool, s.View.N)
-	if p.isWeak || p.ofRead != nil {
+	isReplayed := f.ExactHints || f.Verdict == spec.Violation.String() // otherwise all pairs must stay
+	if isReplayed && (p.isWeak || p.ofRead != nil) {
 		p.findMixed()
 		p.findAhead(leveldef.WriteRead)
 		p.findAhead(leveldef.ReadRead)
@@ -103,8 +105,13 @@ func (p *positioned) mustSee(a, b int32) bool {
 
 // ordersRead is orders for a read. The reads after an operation that isAhead or isMixed are left to admits.
 func (p *positioned) ordersRead(a, read int32) bool {
-	return p.mustSee(a, read) && !p.isMixed[a] &&
-		(!p.isAhead[a] || !p.hasMonotonicReads && !p.hasPosition(read))
+	return p.mustSee(a, read) && !p.mayBeAheadOf(a, read) &&
+		(!p.isMixed[a] || !p.mayExcuse && p.foundOtherValues(a, read))
+}
+
+// mayBeAheadOf reports whether a has no pair with a later read of its session because it isAhead.
+func (p *positioned) mayBeAheadOf(a, read int32) bool {
+	return p.isAhead[a] && (p.hasMonotonicReads || p.hasPosition(read))
 }
 
 // orders reports whether the guarantees put a before b.
@@ -159,17 +166,24 @@ func (p *positioned) distance(of Positions, a, b int32) (_ int64, ok bool) {
 	return positionB - positionA, hasA && hasB && groupA == groupB && v.Key[a] == v.Key[b] && !v.Info[a] && !v.Info[b]
 }
 
+// foundOtherValues reports whether two operations are known to have found different values.
+func (p *positioned) foundOtherValues(a, b int32) bool {
+	first := p.view.Effect(a).Finds
+	second := p.view.Effect(b).Finds
+	return first != second && first != history.Absent && second != history.Absent
+}
+
 // refutedBy reports whether the positions of two or three operations show a violation. The last is a read, and the one
-// before it is what that read contradicts. A third is a write that lies between their positions.
-func (p *positioned) refutedBy(ops []int32) bool {
+// before it is what that read contradicts. A third is a write that lies between their positions. Their results
+// count only if usesValues is set.
+func (p *positioned) refutedBy(ops []int32, usesValues bool) bool {
 	if p == nil || len(ops) < 2 || len(ops) > 3 || !p.view.Read[ops[len(ops)-1]] {
 		return false
 	}
 	v := p.view
 	earlier := ops[len(ops)-2]
 	read := ops[len(ops)-1]
-	found := []history.Value{v.Effect(earlier).Finds, v.Effect(read).Finds}
-	differ := found[0] != found[1] && !slices.Contains(found, history.Absent)
+	differ := usesValues && p.foundOtherValues(earlier, read)
 	mustSeeItsSource := p.mustSee(earlier, read) ||
 		p.promises&leveldef.ReadRead != 0 && leveldef.Session(v, earlier, read) && p.looks(earlier)
 	return slices.ContainsFunc(p.positions, func(of Positions) bool {
@@ -201,12 +215,19 @@ func (f *File) withPositions(s *spec.Subject) *File {
 	if p.isWeak {
 		with.LevelOrder = p.orders
 	}
-	if f.IgnoresPositions || f.IgnoresGaps { // the check leaves pending writes to the gaps, where it has those
+	isClaimed := !f.IgnoresPositions && !f.IgnoresGaps // the check leaves pending writes to the gaps, where it has those
+	if !isClaimed && !p.hasMixed {
 		return &with
 	}
 	machine := spec.Deterministic(s.Machine(context.Background(), s.View, false))
 	with.FitsHints = func(order []int32) bool {
-		return (f.FitsHints == nil || f.FitsHints(order)) && p.admits(machine, order, isStrict)
+		if f.FitsHints != nil && !f.FitsHints(order) {
+			return false
+		}
+		if !isClaimed {
+			return p.keepsMixedSessions(machine, order)
+		}
+		return p.admits(machine, order, isStrict)
 	}
 	return &with
 }

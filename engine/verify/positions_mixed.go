@@ -41,6 +41,28 @@ func (p *positioned) hasOwnLog(x, y int32) bool {
 	})
 }
 
+// isOnlyMixed reports whether the pair of x and a read that must see it is missing only because their session is mixed.
+// Even the order of a pass may then have no change between the two, if the read comes first.
+func (p *positioned) isOnlyMixed(x, read int32) bool { return p.isMixed[x] && !p.mayBeAheadOf(x, read) }
+
+// hasNoChange reports whether the key stays the same from a read up to and including the later operation x.
+func (r *replay) hasNoChange(read, x int32) bool {
+	key := r.view.Key[read]
+	first := r.index[read]
+	last := r.index[x]
+	return r.epochs[key][first] == r.epochs[key][last] && r.changes[key][first] == r.changes[key][last]
+}
+
+// keepsMixedSessions is the part of admits that stands in for the pairs of mixed sessions, which no proof can disclaim.
+func (p *positioned) keepsMixedSessions(machine spec.Machine, order []int32) bool {
+	r := p.newReplay(machine)
+	for _, x := range order {
+		r.step(x)
+	}
+	isHarmless := func(read, x int32) bool { return !p.isOnlyMixed(x, read) || r.hasNoChange(read, x) }
+	return !r.someSessionGoesBack(isHarmless)
+}
+
 // goesBackAcrossWrite reports whether the edges are a cycle through a write that changed its key. Each edge must lead to
 // the same state of that key or a later one, which the guarantees on that key do even in a mixed session.
 func (c *checker) goesBackAcrossWrite(edges []spec.Edge) bool {

@@ -45,7 +45,7 @@ func hasObjectOfSeveralKeys(v *history.View) bool {
 	})
 }
 
-// replacesGuarantees reports whether a session goes back at a level whose definition would forbid that. p may be nil.
+// replacesGuarantees reports whether a session may go back at a level whose definition forbids that. p may be nil.
 func (p *positioned) replacesGuarantees() bool {
 	return p != nil && p.ofRead != nil && (p.hasMixed || slices.Contains(p.isAhead, true))
 }

@@ -25,12 +25,8 @@ type replay struct {
 	seenBy map[int32][]int32
 }
 
-// admits reports whether an order of some operations meets the rules that pairs cannot express. If isStrict, no change
-// may stand between two operations that must see the same state. Otherwise it is enough that some state fits all such
-// operations (positions_groups.go), since the order of a pass need not have them side by side.
-func (p *positioned) admits(machine spec.Machine, order []int32, isStrict bool) bool {
-	v := p.view
-	r := replay{
+func (p *positioned) newReplay(machine spec.Machine) *replay {
+	return &replay{
 		positioned: p,
 		machine:    machine,
 		ops:        map[int32][]int32{},
@@ -41,6 +37,14 @@ func (p *positioned) admits(machine spec.Machine, order []int32, isStrict bool) 
 		sameAs:     map[int32]int32{},
 		seenBy:     map[int32][]int32{},
 	}
+}
+
+// admits reports whether an order of some operations meets the rules that pairs cannot express. If isStrict, no change
+// may stand between two operations that must see the same state. Otherwise it is enough that some state fits all such
+// operations (positions_groups.go), since the order of a pass need not have them side by side.
+func (p *positioned) admits(machine spec.Machine, order []int32, isStrict bool) bool {
+	v := p.view
+	r := p.newReplay(machine)
 	lastWrite := map[int32]int32{} // by key
 	for _, x := range order {
 		r.step(x)
@@ -65,20 +69,36 @@ func (p *positioned) admits(machine spec.Machine, order []int32, isStrict bool) 
 			}
 		}
 	}
-	for _, session := range sessions(v) {
-		for _, class := range []leveldef.Classes{leveldef.WriteRead, leveldef.ReadRead} {
-			if r.goesBack(session, class, true, isStrict) || r.goesBack(session, class, false, isStrict) {
-				return false
-			}
+	isHarmless := func(read, x int32) bool {
+		if r.isOnlyMixed(x, read) {
+			return r.hasNoChange(read, x)
 		}
+		return r.agree(read, x, isStrict)
+	}
+	if r.someSessionGoesBack(isHarmless) {
+		return false
 	}
 	fails := func(key int32) bool { return !r.groupsMeet(key) }
 	return len(r.sameAs) == 0 || !slices.ContainsFunc(slices.Sorted(maps.Keys(r.ops)), fails)
 }
 
+// someSessionGoesBack reports whether a read stands before an operation x that it must see, and isHarmless is false.
+func (r *replay) someSessionGoesBack(isHarmless func(read, x int32) bool) bool {
+	for _, session := range sessions(r.view) {
+		for _, class := range []leveldef.Classes{leveldef.WriteRead, leveldef.ReadRead} {
+			if r.goesBack(session, class, true, isHarmless) || r.goesBack(session, class, false, isHarmless) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // goesBack reports whether a read of a session saw an older state than it must. Of the reads that are promised the
 // class, it looks either at those that have a position, or at the others.
-func (r *replay) goesBack(session []int32, class leveldef.Classes, havePosition, isStrict bool) bool {
+func (r *replay) goesBack(
+	session []int32, class leveldef.Classes, havePosition bool, isHarmless func(read, x int32) bool,
+) bool {
 	v := r.view
 	earliest := map[int32]int32{} // by key: of the later reads, the first in the order
 	for _, x := range slices.Backward(session) {
@@ -86,8 +106,7 @@ func (r *replay) goesBack(session []int32, class leveldef.Classes, havePosition,
 		switch index, isPlaced := r.index[x]; {
 		case !isPlaced:
 		case hasRead && r.index[read] < index:
-			isInPlace := isStrict || r.isMixed[x] && !r.isAhead[x]
-			if r.mustSee(x, read) && !r.agree(read, x, isInPlace) {
+			if r.mustSee(x, read) && !isHarmless(read, x) {
 				return true
 			}
 		case v.Read[x] && r.isPromised(x, class) && r.hasPosition(x) == havePosition:

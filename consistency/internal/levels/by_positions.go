@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/solver/views"
+	"pinyon/internal/algo"
 )
 
 // Setbacks say where a read need not follow an earlier operation of its session, because it may have gone back in a log
@@ -30,13 +31,32 @@ type Setbacks struct {
 	Stretches [][]int32
 	// Unplaced marks the reads without a position, unless both other fields are empty.
 	Unplaced map[int32]bool
+
+	stretchOf map[int32]int32 // by operation: an index into Stretches
+}
+
+// NewSetbacks returns Setbacks in which nothing is Unplaced yet.
+func NewSetbacks(ahead map[int32]int32, stretches [][]int32) Setbacks {
+	s := Setbacks{Ahead: ahead, Stretches: stretches, Unplaced: map[int32]bool{}, stretchOf: map[int32]int32{}}
+	for number, stretch := range stretches {
+		for _, index := range stretch {
+			s.stretchOf[index] = int32(number)
+		}
+	}
+	return s
 }
 
 // StretchesIn returns what v has of the Stretches, as positions in v.
 func (s Setbacks) StretchesIn(v *history.View) (stretches [][]int32) {
-	for _, indexes := range s.Stretches {
+	var numbers []int32
+	for _, index := range v.Ops {
+		if number, isMember := s.stretchOf[index]; isMember {
+			numbers = append(numbers, number)
+		}
+	}
+	for _, number := range algo.SortedSet(numbers) {
 		var ops []int32
-		for _, index := range indexes {
+		for _, index := range s.Stretches[number] {
 			if op, found := slices.BinarySearch(v.Ops, index); found {
 				ops = append(ops, int32(op))
 			}

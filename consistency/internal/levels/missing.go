@@ -104,6 +104,14 @@ func (g *missing) MissBound() (base spec.Machine, clocksByLimit map[int][]order.
 	return g.Machine, clocksByLimit
 }
 
+// OnlyCountsMisses reports whether m is the model under a bound on missed writes, and so excuses no result.
+func OnlyCountsMisses(m, model spec.Machine) bool {
+	bounded, isBounded := m.(interface{ wraps(spec.Machine) bool }) // missing, or a type that embeds it
+	return isBounded && bounded.wraps(model)
+}
+
+func (g *missing) wraps(model spec.Machine) bool { return g.Machine == model }
+
 // missesTooMany reports whether op is a read that may not come next.
 func (g *missing) missesTooMany(op int32) bool {
 	return g.view.Read[op] && g.may(op) >= 0 && g.missed(op) > g.may(op)

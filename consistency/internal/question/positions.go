@@ -34,6 +34,8 @@ type placement struct {
 	// leaderOf leads from an operation to a read that saw the same state, its leader. The operation must be legal where
 	// its leader stands, and change nothing there.
 	leaderOf map[int32]int32
+	// omitsLeaders says that leaderOf was emptied, because the validity cannot judge a read in another place.
+	omitsLeaders bool
 	// isInSpan marks the followers that are members of a span (positions_spans.go).
 	isInSpan map[int32]bool
 	// isChange marks the writes that occupy a position by some oracles only. Hard order may let them into a span.
@@ -82,6 +84,13 @@ func hasExactPositions(l levels.Level, v *history.View, source *order.Source) bo
 
 // excusedReads returns a reservation if the position of some read could not be taken as exact.
 func (q *Question) excusedReads() []Reservation {
+	if q.placed != nil && q.placed.omitsLeaders {
+		return []Reservation{{
+			Warning: remark.PositionsUnchecked, Kind: spec.ClausePositions,
+			What: "results were not compared at equal positions, nor where a client went back to a lower one",
+			Why:  "the validity of level " + q.Level.Name + " is a Watcher, which can judge a read only in its own place",
+		}}
+	}
 	at := ""
 	why := "the oracle lets some write without hints, such as a delete, take effect without a new position"
 	if q.placed != nil {
@@ -181,11 +190,15 @@ func readsOneState(l levels.Level, r *order.Rules) bool {
 // addPositions applies exact positions, once the Rules have the order of the oracles.
 func (q *Question) addPositions() error {
 	q.placed = nil
-	canCompare := !q.Level.HasOwnValidity || len(q.Oracles) > 0 && q.canAskValidity()
-	if canCompare && (q.Level.Guarantees == nil || !q.Subject.Transactional) {
+	if q.Level.Guarantees == nil || !q.Subject.Transactional {
 		// The isolation checker knows nothing of spans, and the keys of a transaction may be in different logs.
 		usesSpans := !q.Subject.Transactional && !q.isWeakIsolation()
 		q.placed = placeReads(q.Level, q.Rules, usesSpans)
+	}
+	needsModel := q.placed != nil && len(q.placed.leaderOf)+len(q.placed.Stretches) > 0
+	if needsModel && q.Level.HasOwnValidity && !q.canAskValidity() {
+		q.placed.leaderOf = nil
+		q.placed.omitsLeaders = true
 	}
 	switch {
 	case q.placed == nil && q.Level.Causal != nil && len(q.Oracles) > 0:

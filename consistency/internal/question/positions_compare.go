@@ -62,7 +62,7 @@ func (c *comparison) join(op, read int32) {
 func (c *comparison) placement(sources []*order.Source, rules []sessionRule) *placement {
 	v := c.view
 	p := &placement{leaderOf: map[int32]int32{}, excusedAt: c.excusedAt}
-	p.Setbacks = levels.Setbacks{Ahead: c.ahead, Stretches: c.findStretches(sources, rules), Unplaced: map[int32]bool{}}
+	p.Setbacks = levels.NewSetbacks(c.ahead, c.findStretches(sources, rules))
 	p.mustSee = func(earlierIndex, readIndex int32) bool {
 		earlier, _ := slices.BinarySearch(v.Ops, earlierIndex)
 		read, _ := slices.BinarySearch(v.Ops, readIndex)

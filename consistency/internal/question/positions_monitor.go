@@ -101,12 +101,13 @@ func (q *Question) MachineSharingStates(ctx context.Context, r *order.Rules, spa
 	model := q.modelForPositions(ctx, r.View)
 	sharing := &sharingMachine{Machine: model, view: r.View, followers: q.placed.followers(r)}
 	hasChoices := spec.CapabilitiesOf(spec.WithoutSets(model)).Nondeterministic != nil
-	if !hasChoices && !q.Subject.Learns && len(spans) == 0 && !q.Level.HasOwnValidity {
+	_, mayExcuse := model.(*pairedMachine)
+	if !hasChoices && !q.Subject.Learns && len(spans) == 0 && !mayExcuse {
 		return q.underValidity(sharing, r.View)
 	}
 	sharing.holdSpans(q, spans)
 	learning := &learningMachine{sharingMachine: sharing, numbers: map[string]int32{}}
-	if !q.Level.HasOwnValidity {
+	if !mayExcuse {
 		return q.underValidity(learning, r.View)
 	}
 	// A user's validity need not hand every read on to the machine that it wraps, and a span would then never close.

@@ -25,8 +25,8 @@ type stretchFacts struct {
 // A stretchPlace is a pair of indexes into stretchFacts.stretches.
 type stretchPlace struct{ stretch, index int32 }
 
-// stretchMonitor refuses a change of a key between a read and an earlier operation of its stretch that it must see.
-// Clones share its lists, so they are never changed.
+// stretchMonitor refuses a change of a key while a read of it is placed, and an earlier operation of its stretch that
+// it must see is not. Clones share its lists, so they are never changed.
 type stretchMonitor struct {
 	*stretchFacts
 	states []int32       // by key: the state of the model, or -1 if the key has no stretch
@@ -53,7 +53,7 @@ func (q *Question) newStretchMonitor(ctx context.Context, r *order.Rules) *stret
 	if len(facts.stretches) == 0 {
 		return nil
 	}
-	facts.model = spec.Deterministic(q.PlainMachines(ctx, v)())
+	facts.model = q.modelForPositions(ctx, v)
 	facts.mustSee = func(earlier, read int32) bool { return q.placed.mustSee(v.Ops[earlier], v.Ops[read]) }
 	for number, stretch := range facts.stretches {
 		for index, op := range stretch {
@@ -78,12 +78,12 @@ func (m *stretchMonitor) Admit(op int32) (obstacle int32, ok bool) {
 	next, isLegal := m.model.Step(state, op)
 	if !v.Read[op] {
 		occupies := slices.ContainsFunc(m.rules.Hard, func(s order.Source) bool { return s.OccupiesPosition(op) })
-		changes := occupies && !v.Info[op] || isLegal && !spec.MayLeaveUnchanged(m.model, state, op, next)
+		changes := occupies && !v.Info[op] || isLegal && !mayLeaveUnchanged(m.model, state, op, next)
 		if back, isBack := m.setbackOf(key); isBack && changes {
 			return back.read, false
 		}
 	}
-	if isLegal && next != state { // the level's validity may excuse an illegal read
+	if isLegal && next != state {
 		m.states = slices.Clone(m.states)
 		m.states[key] = next
 	}

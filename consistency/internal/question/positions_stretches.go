@@ -32,13 +32,16 @@ func (c *comparison) findStretches(sources []*order.Source, rules []sessionRule)
 	}
 	areApart := c.newChangeTest(sources)
 	mayGoBack := func(op int32) bool { return v.Read[op] && !rules[0].followsReads(op) }
+	bindsLaterReads := func(op int32) bool {
+		return slices.ContainsFunc(rules, func(g sessionRule) bool { return g.BindsLaterReads(v.Read[op]) })
+	}
 	for _, id := range algo.SortedKeys(chains) {
 		pieces := [][]int32{chains[id]}
 		if !slices.ContainsFunc(chains[id], mayGoBack) {
 			pieces = c.splitAtChanges(sources, chains[id], areApart)
 		}
 		for _, piece := range pieces {
-			if isMixed(piece) {
+			if isMixed(piece) && slices.ContainsFunc(piece, bindsLaterReads) {
 				stretches = append(stretches, algo.Map(piece, func(op int32) int32 { return v.Ops[op] }))
 			}
 		}
@@ -112,15 +115,23 @@ func (c *comparison) splitAtChanges(
 ) (pieces [][]int32) {
 	start := 0
 	lastRead := -1
+	// An operation that is ahead has no edges, so it must stay in one piece with the read that went back.
+	awaited := map[int32]bool{}
+	mayCut := false
 	for i, op := range chain {
+		delete(awaited, c.view.Ops[op])
+		if read, isAhead := c.ahead[c.view.Ops[op]]; isAhead {
+			awaited[read] = true
+		}
 		if !c.view.Read[op] || !hasPosition(sources, op) {
 			continue
 		}
-		if lastRead >= 0 && areApart(chain[lastRead], op) {
+		if mayCut && areApart(chain[lastRead], op) {
 			pieces = append(pieces, chain[start:lastRead+1])
 			start = lastRead + 1
 		}
 		lastRead = i
+		mayCut = len(awaited) == 0
 	}
 	return append(pieces, chain[start:])
 }

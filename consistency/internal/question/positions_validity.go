@@ -6,37 +6,45 @@ package question
 
 import (
 	"context"
+	"math"
 
+	"pinyon/consistency/internal/levels"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
 
-// canAskValidity reports whether the level's validity can judge a read in another place than its own. A Watcher cannot,
-// since its answer depends on the operations that the search has placed.
+// canAskValidity reports whether it is known which reads the level's validity would excuse in another place than their
+// own. A Watcher cannot be asked, since its answer depends on the operations that the search has placed.
 func (q *Question) canAskValidity() bool {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	m, err := q.Machine(ctx, q.View)
-	return err == nil && spec.CapabilitiesOf(spec.WithoutSets(m)).Watcher == nil
+	p, mayExcuse := q.modelForPositions(ctx, q.View).(*pairedMachine)
+	return !mayExcuse || spec.CapabilitiesOf(spec.WithoutSets(p.second)).Watcher == nil
 }
 
 // modelForPositions returns the deterministic machine that says whether a read of v fits the state of its position.
 func (q *Question) modelForPositions(ctx context.Context, v *history.View) spec.Machine {
 	plain := spec.Deterministic(q.PlainMachines(ctx, v)())
-	if !q.Level.HasOwnValidity {
+	if !q.Level.HasOwnValidity || q.placed.omitsLeaders {
 		return plain
 	}
-	judged, err := q.Machine(ctx, v)
-	if err != nil { // the search asks for the same machine, and reports the error
+	model := q.PlainMachines(ctx, v)()
+	judged, err := q.underValidity(model, v) // the search asks for the same machine, and reports any error
+	if err != nil || levels.OnlyCountsMisses(spec.WithoutSets(judged), model) {
 		return plain
 	}
-	return &pairedMachine{first: plain, second: judged}
+	return &pairedMachine{first: plain, second: judged, isRead: v.Read}
 }
 
 // mayLeaveUnchanged is spec.MayLeaveUnchanged for a modelForPositions. What a validity remembers is no part of the key.
 func mayLeaveUnchanged(m spec.Machine, state, op, next int32) bool {
 	if p, isPaired := m.(*pairedMachine); isPaired {
-		return spec.MayLeaveUnchanged(p.first, p.states.pairs[state][0], op, p.states.pairs[next][0])
+		before := p.states.pairs[state]
+		after := p.states.pairs[next]
+		if after[0] == lostTrack {
+			return spec.MayLeaveUnchanged(p.second, before[1], op, after[1])
+		}
+		return spec.MayLeaveUnchanged(p.first, before[0], op, after[0])
 	}
 	return spec.MayLeaveUnchanged(m, state, op, next)
 }
@@ -44,10 +52,14 @@ func mayLeaveUnchanged(m spec.Machine, state, op, next int32) bool {
 // pairedMachine steps two deterministic machines side by side.
 type pairedMachine struct {
 	first, second spec.Machine
-	// needsBoth says that a step must be legal in both. Otherwise one is enough, and the other stays as it is.
+	// needsBoth says that a step must be legal in both. Otherwise one is enough.
 	needsBoth       bool
+	isRead          []bool
 	states, classes pairNumbers
 }
+
+// lostTrack is the state of a machine that has refused a write which the other has taken. It accepts nothing more.
+const lostTrack = math.MinInt32
 
 // pairNumbers gives each pair its index in pairs.
 type pairNumbers struct {
@@ -79,11 +91,17 @@ func (m *pairedMachine) Step(state, op int32) (int32, bool) {
 	pair := m.states.pairs[state]
 	isLegal := false
 	for i, machine := range []spec.Machine{m.first, m.second} {
-		if next, fits := machine.Step(pair[i], op); fits {
+		if pair[i] == lostTrack {
+			continue
+		}
+		switch next, fits := machine.Step(pair[i], op); {
+		case fits:
 			pair[i] = next
 			isLegal = true
-		} else if m.needsBoth {
+		case m.needsBoth:
 			return state, false
+		case !m.isRead[op]:
+			pair[i] = lostTrack
 		}
 	}
 	return m.states.of(pair[0], pair[1]), isLegal

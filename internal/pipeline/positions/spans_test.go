@@ -3,6 +3,7 @@ package positions
 // This file tests that a key cannot change, and change back, between two reads that must see one state.
 
 import (
+	"errors"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -127,7 +128,63 @@ func registerExcusingLevel() error {
 	level.Name = excusingLevel
 	over := func(m spec.Machine, v *history.View) (spec.Machine, error) { return excusingMachine{m, v}, nil }
 	level.Validity = spec.Validity{Name: excusingLevel, EagerReads: true, Over: over}
-	return pinyon.RegisterLevel(level)
+	watching := level
+	watching.Name = watchingLevel
+	watching.Validity.Over = func(m spec.Machine, v *history.View) (spec.Machine, error) {
+		return watchingMachine{excusingMachine{m, v}}, nil
+	}
+	return errors.Join(pinyon.RegisterLevel(level), pinyon.RegisterLevel(watching))
+}
+
+// watchingLevel is the excusingLevel with a watchingMachine.
+const watchingLevel = "watching"
+
+// watchingMachine is an excusingMachine that is a spec.Watcher.
+type watchingMachine struct{ excusingMachine }
+
+func (watchingMachine) Restart()       {}
+func (watchingMachine) Placed(int32)   {}
+func (watchingMachine) Unplaced(int32) {}
+
+func TestWatchingValidityGetsAReservation(t *testing.T) {
+	ops := []operation{put(1, x, 1, 5), put(2, x, 2, noHint), get(1, x, 1, 6), get(0, x, 9, 6)}
+	q := newRequest(t, t.TempDir(), timestamps.text(ops, "kv"), "kv", watchingLevel, timestamps.oracle)
+	if v := q.check(t, 0).Report.Verdict; v.Kind != spec.Consistent || !v.LeavesUnchecked(spec.ClausePositions) {
+		t.Errorf("got %v, %v", v.Kind, v.Warnings)
+	}
+}
+
+func TestNoProofBlamesAnExcusedRead(t *testing.T) {
+	for reader, want := range map[int]verify.Answer{0: verify.Refused, 3: verify.Accepted} {
+		ops := []operation{put(1, x, 1, 5), put(2, x, 2, noHint), get(1, x, 1, 6), get(reader, x, 2, 6)}
+		q := newRequest(t, t.TempDir(), timestamps.text(ops, "kv"), "kv", "linearizable", timestamps.oracle)
+		if got := q.verify(t, q.check(t, 0), func(f *verify.File) { f.Level = excusingLevel }); got.Answer != want {
+			t.Errorf("with a last read by client %d: got %v, want %v", reader, got, want)
+		}
+	}
+}
+
+// lenders are the built-in levels whose validities registerBorrowingLevels gives to levels of a user.
+var lenders = map[string]string{"borrows-safe": "safe", "borrows-bound": "max-staleness:3"}
+
+func registerBorrowingLevels() (err error) {
+	for name, lenderName := range lenders {
+		lender, lookupErr := consistency.LookupLevel(lenderName)
+		level := consistency.Level{Name: name, Order: lender.Order, Validity: lender.Validity, Local: true}
+		err = errors.Join(err, lookupErr, pinyon.RegisterLevel(level))
+	}
+	return err
+}
+
+// Both reads overlap a write, so only the validity of safe excuses them.
+func TestBorrowedValidityDecidesWhatIsExcused(t *testing.T) {
+	ops := []operation{put(1, x, 1, 5), put(2, x, 2, noHint), get(1, x, 1, 6), get(1, x, 2, 6)}
+	for level, want := range map[string]spec.Kind{"borrows-safe": spec.Consistent, "borrows-bound": spec.Violation} {
+		q := newRequest(t, t.TempDir(), timestamps.text(ops, "kv"), "kv", level, timestamps.oracle)
+		if got := q.check(t, 0).Report.Verdict.Kind; got != want {
+			t.Errorf("%s: got %v, want %v", level, got, want)
+		}
+	}
 }
 
 // garbleExcusedReads gives each excused read a value that nobody wrote.

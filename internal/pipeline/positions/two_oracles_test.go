@@ -180,3 +180,43 @@ func TestCorrectStoresPassWithTwoOracles(t *testing.T) {
 		}
 	}
 }
+
+// A client reads the same value at seq 9 and then at alt 7. Only an operation at 8 in both logs shows that it went back.
+func TestProofsOfGoingBackAcrossOracles(t *testing.T) {
+	oracles := twoOracles(t)
+	across := func(between operation, level string) request {
+		ops := []operation{put(0, x, 1, 1), get(1, x, 1, 9), get(1, x, 1, 7), between}
+		h := mixedHistory{ops, []int{inBoth, inSeq, inAlt, inBoth}}
+		return newRequest(t, t.TempDir(), h.text("kv"), "kv", level, oracles)
+	}
+	const bound = "max-staleness:1s"
+	const level = bound + "+monotonic-reads"
+	changed := across(put(2, x, 1, 8), level)
+	var violation verify.File
+	answer := changed.verify(t, changed.check(t, 0), func(f *verify.File) { violation = *f })
+	if answer.Answer != verify.Accepted || len(violation.Parts[0].Cycle) == 0 {
+		t.Fatalf("across a write, want an accepted cycle, got %v for %v", answer, violation.Parts)
+	}
+
+	same := across(get(2, x, 1, 8), level)
+	answer = same.verify(t, same.check(t, 0), func(f *verify.File) {
+		f.Verdict = violation.Verdict
+		f.Split = violation.Split
+		f.Parts = violation.Parts
+	})
+	if answer.Answer != verify.Refused || !strings.Contains(answer.Reason, "the level allows it") {
+		t.Errorf("across a read, that cycle is %v", answer)
+	}
+
+	changed.level = bound
+	for _, disclaimed := range []string{"nothing", "gaps", "conditions"} {
+		answer = changed.verify(t, changed.check(t, 0), func(f *verify.File) {
+			f.Level = level
+			f.IgnoresGaps = disclaimed == "gaps"
+			f.ExactHints = disclaimed != "conditions"
+		})
+		if answer.Answer != verify.Refused {
+			t.Errorf("a forged pass that disclaims %s is %v", disclaimed, answer)
+		}
+	}
+}

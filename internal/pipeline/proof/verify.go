@@ -408,8 +408,22 @@ func (v *verifier) defineLevel(ctx context.Context, level consistency.Level, s *
 		return m
 	}
 	// Try the wrapper once, without the machine's debugging checks, so that an error shows here.
-	_, err := over(plain(ctx, s.View, false), s.View)
+	model := plain(ctx, s.View, false)
+	wrapped, err := over(model, s.View)
+	v.proof.HasOwnValidity = !onlyCountsMisses(wrapped, model)
 	return err
+}
+
+// onlyCountsMisses reports whether wrapped is the model under a built-in bound on missed writes, which excuses no result.
+func onlyCountsMisses(wrapped, model spec.Machine) bool {
+	bounded, isBounded := wrapped.(interface {
+		MissBound() (spec.Machine, map[int][]order.Source)
+	})
+	if !isBounded {
+		return false
+	}
+	base, _ := bounded.MissBound()
+	return base == model
 }
 
 // precedesIn returns a function that tells whether the rules require operation a to precede b.

@@ -355,7 +355,7 @@
 
 - rule: A read that a validity does not hand on to the model keeps no span open.
   file: positions_monitor.go
-  old: 'if !q.Level.HasOwnValidity {'
+  old: 'if !mayExcuse {'
   new: 'if true {'
   test: TestSpansUnderValidityThatExcusesReads
   package: internal/pipeline/positions
@@ -369,15 +369,15 @@
 
 - rule: A client may go back across logs if its key stays the same.
   file: positions_stretches.go
-  old: 'if isMixed(piece) {'
-  new: 'if false {'
+  old: 'if isMixed(piece) &&'
+  new: 'if false &&'
   test: TestTwoOraclesAgainstReference
   package: internal/pipeline/positions
 
 - rule: A read that a validity excuses fits the state of its position.
   file: positions_validity.go
-  old: 'if !q.Level.HasOwnValidity {'
-  new: 'if true {'
+  old: 'if !q.Level.HasOwnValidity ||'
+  new: 'if true ||'
   test: TestSpansUnderValidityThatExcusesReads
   package: internal/pipeline/positions
 
