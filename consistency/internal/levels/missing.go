@@ -2,6 +2,7 @@ package levels
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 	"sort"
 	"time"
@@ -107,7 +108,7 @@ func (g *missing) MissBound() (base spec.Machine, clocksByLimit map[int][]order.
 // OnlyCountsMisses reports whether m is the model under a bound on missed writes, and so excuses no result.
 func OnlyCountsMisses(m, model spec.Machine) bool {
 	bounded, isBounded := m.(interface{ wraps(spec.Machine) bool }) // missing, or a type that embeds it
-	return isBounded && bounded.wraps(model)
+	return isBounded && reflect.ValueOf(model).Comparable() && bounded.wraps(model)
 }
 
 func (g *missing) wraps(model spec.Machine) bool { return g.Machine == model }

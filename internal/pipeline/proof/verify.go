@@ -423,7 +423,7 @@ func onlyCountsMisses(wrapped, model spec.Machine) bool {
 		return false
 	}
 	base, _ := bounded.MissBound()
-	return base == model
+	return reflect.ValueOf(model).Comparable() && base == model
 }
 
 // precedesIn returns a function that tells whether the rules require operation a to precede b.
