@@ -249,6 +249,12 @@ func (c *checker) decideWithConditions(
 			}
 		}
 	}
+	if len(t.keep) == c.view.N && c.checksKeysFirst() {
+		p, err = c.findKeyThatBreaksConditions(b, rules, witness, keepsSpans)
+		if err != nil || p.Kind == spec.Violation {
+			return p, err
+		}
+	}
 	p, err = c.searchWithConditions(b, t, rules, start)
 	p.Translate(func(x int32) int32 { return t.keep[x] })
 	return p, err

@@ -135,3 +135,10 @@
   new: ''
   test: TestHintsOfReadsThatAValidityMayAllow
   package: consistency
+
+- rule: A key that meets the conditions, or is undecided, does not settle a history whose keys share one order.
+  file: conditions_keys.go
+  old: 'part.Kind == spec.Violation'
+  new: 'true'
+  test: TestTwoOraclesAgainstReference
+  package: internal/pipeline/positions
