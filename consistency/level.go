@@ -45,6 +45,7 @@ func (l Level) internal() levels.Level {
 	}
 	if reflect.ValueOf(l.Validity.Over).Pointer() != reflect.ValueOf(full.Validity.Over).Pointer() {
 		full.HasOwnValidity = l.Validity.Over != nil
+		full.IsMaxStaleness = false // the shortcuts for that level would not ask the validity
 	}
 	full.Validity = l.Validity
 	full.Local = l.Local

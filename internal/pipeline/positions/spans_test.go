@@ -133,7 +133,25 @@ func registerExcusingLevel() error {
 	watching.Validity.Over = func(m spec.Machine, v *history.View) (spec.Machine, error) {
 		return watchingMachine{excusingMachine{m, v}}, nil
 	}
-	return errors.Join(pinyon.RegisterLevel(level), pinyon.RegisterLevel(watching))
+	bounded, err := consistency.LookupLevel("max-staleness:1s")
+	bounded.Name = excusingBound
+	bounded.Validity = level.Validity
+	return errors.Join(err, pinyon.RegisterLevel(level), pinyon.RegisterLevel(watching), pinyon.RegisterLevel(bounded))
+}
+
+// excusingBound is a copy of a bound on staleness with the validity of the excusingLevel.
+const excusingBound = "excusing-bound"
+
+func TestCopyOfABoundUsesItsOwnValidity(t *testing.T) {
+	for reader, want := range map[int]spec.Kind{0: spec.Consistent, 3: spec.Violation} {
+		ops := []operation{put(1, x, 1, 5), get(1, x, 1, 6), get(reader, x, 9, 7)}
+		q := newRequest(t, t.TempDir(), timestamps.text(ops, "kv"), "kv", excusingBound, timestamps.oracle)
+		result := q.check(t, 0)
+		answer := q.verify(t, result, unchanged)
+		if got := result.Report.Verdict.Kind; got != want || answer.Answer != verify.Accepted {
+			t.Errorf("with a wrong read by client %d: got %v, want %v; the proof is %v", reader, got, want, answer)
+		}
+	}
 }
 
 // watchingLevel is the excusingLevel with a watchingMachine.
