@@ -234,7 +234,9 @@ func (d *document) openAssumptions() (open []order.Assumption) {
 				Setting:   idleWrites + "=" + idleSame,
 				Text:      "a write that changes nothing keeps the " + hint,
 				Unchecked: "whether such a write gets a new " + hint,
-				Applies:   d.mayKeepNumbers,
+
+				Applies:            func(v *history.View) bool { return d.mayKeepNumbers(v, true /* isOnlyOracle */) },
+				AppliesAmongOthers: func(v *history.View) bool { return d.mayKeepNumbers(v, false /* isOnlyOracle */) },
 			}},
 		}
 		if d.mayHaveUnseenWrites {

@@ -44,8 +44,9 @@ type writeHistory struct {
 	sharesLog bool // all keys draw their numbers from one sequence
 }
 
-// mayKeepNumbers is the order.Alternative.Applies of idleSame.
-func (d *document) mayKeepNumbers(recorded *history.View) bool {
+// mayKeepNumbers is the order.Alternative.Applies of idleSame if isOnlyOracle is set, and otherwise its
+// AppliesAmongOthers.
+func (d *document) mayKeepNumbers(recorded *history.View, isOnlyOracle bool) bool {
 	if recorded.Read == nil {
 		return false
 	}
@@ -59,8 +60,10 @@ func (d *document) mayKeepNumbers(recorded *history.View) bool {
 		return true
 	}
 	// If every write shows a number of its own, the design makes a difference only to a read that lacks some of them.
-	// Such a number may be the entry of another application, which an idle write has reported.
-	if !slices.ContainsFunc(v.Positions(), h.isHidden) && !h.hasLateRead(d.groupByNumber(v, d.numbersSeen(h))) {
+	// Such a number may be the entry of another application, which an idle write has reported. The hints of another
+	// oracle may reveal such a read where these hints do not.
+	numbersAll := !slices.ContainsFunc(v.Positions(), h.isHidden)
+	if isOnlyOracle && numbersAll && !h.hasLateRead(d.groupByNumber(v, d.numbersSeen(h))) {
 		return false
 	}
 	// Without an order, no number comes next after another. Ranks do, but hide the gaps between the true numbers.

@@ -41,6 +41,9 @@ type Alternative struct {
 	NeedsSerialOrder bool
 	// Applies reports whether v looks like a history of such a store. If it is nil, the design is always tried.
 	Applies func(v *history.View) bool
+	// AppliesAmongOthers, if set, replaces Applies in a check with several oracles. A design that makes no difference to
+	// the hints of its own oracle may make one together with other hints.
+	AppliesAmongOthers func(v *history.View) bool
 	// Affects marks the operations of v whose hints mean something else under the design. The design is not tried for a
 	// violation among the other operations. If Affects is nil, it marks all.
 	Affects func(v *history.View) []bool

@@ -25,13 +25,16 @@ const (
 )
 
 // twoOracles writes the oracles for the hints seq and alt, and returns them in the form of a request.
-func twoOracles(t *testing.T) string {
+func twoOracles(t *testing.T) string { return twoOraclesStating(t, "idle_writes: new\n") }
+
+// twoOraclesStating is twoOracles with the given lines about the store's design.
+func twoOraclesStating(t *testing.T, design string) string {
 	const format = "oracle: %s\nversion: 1\nfields: {%[1]s: int}\norder_by: %[1]s\nscope: all\n" +
-		"ties: write_before_read\nreads: exact\nidle_writes: new\n"
+		"ties: write_before_read\nreads: exact\n%s"
 	var paths []string
 	for _, name := range []string{"seq", "alt"} {
 		path := filepath.Join(t.TempDir(), name+".yaml")
-		if err := os.WriteFile(path, fmt.Appendf(nil, format, name), 0o600); err != nil {
+		if err := os.WriteFile(path, fmt.Appendf(nil, format, name, design), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		paths = append(paths, path)
@@ -233,5 +236,17 @@ func TestOneKeyRefutesAHistoryInOneOrder(t *testing.T) {
 	q := newRequest(t, t.TempDir(), h.text(customModel), customModel, "monotonic-reads", twoOracles(t))
 	if v := q.check(t, 5000).Report.Verdict; v.Kind != spec.Violation {
 		t.Errorf("got %v, want a violation", v.Kind)
+	}
+}
+
+// Only the hints of alt show that the read lacks the second put. The put is no change unless seq numbers idle writes.
+func TestDesignsOfTwoOraclesAreTriedTogether(t *testing.T) {
+	ops := []operation{put(0, x, 1, 1), put(1, x, 1, 3), get(1, x, 1, 2), get(2, x, 1, 3)}
+	h := mixedHistory{ops, []int{inBoth, inBoth, inAlt, inBoth}}
+	for statement, want := range map[string]spec.Kind{"": spec.Consistent, "idle_writes: new\n": spec.Violation} {
+		q := newRequest(t, t.TempDir(), h.text("kv"), "kv", "read-your-writes", twoOraclesStating(t, statement))
+		if got := q.check(t, 0).Report.Verdict.Kind; got != want {
+			t.Errorf("with oracles that state %q: got %v, want %v", statement, got, want)
+		}
 	}
 }

@@ -190,7 +190,11 @@ func otherDesigns(
 				}
 				d := departure{oracle: i, assumption: assumption, Alternative: alternative}
 				d.isUnrelated = alternative.Affects != nil && !mayRestOn(alternative.Affects(v), v, violation)
-				if alternative.Applies != nil && !alternative.Applies(v) {
+				applies := alternative.Applies
+				if len(oracles) > 1 && alternative.AppliesAmongOthers != nil {
+					applies = alternative.AppliesAmongOthers
+				}
+				if applies != nil && !applies(v) {
 					if alternative.WhyNot != nil {
 						d.objection = alternative.WhyNot(v)
 					}

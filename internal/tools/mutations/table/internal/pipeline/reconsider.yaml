@@ -74,3 +74,10 @@
   new: 'leavesKeysOpen := false &&'
   test: TestKeyIsUnknownIfAnotherDesignIsUndecidedForIt
   package: internal/pipeline
+
+- rule: A design that matters only together with another oracle is tried before a store is blamed.
+  file: designs.go
+  old: 'len(oracles) > 1 &&'
+  new: 'false &&'
+  test: TestDesignsOfTwoOraclesAreTriedTogether
+  package: internal/pipeline/positions
