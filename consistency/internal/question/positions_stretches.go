@@ -49,6 +49,49 @@ func (c *comparison) findStretches(sources []*order.Source, rules []sessionRule)
 	return stretches
 }
 
+// WithStretchesInOrder returns a Variant in which the stretches have their edges in place of the monitor, or nil if q
+// has no stretch. Its violations mean nothing for q. The order of its pass obeys the hard order of q, and usually the
+// monitor too.
+func (q *Question) WithStretchesInOrder() *Question {
+	if q.placed == nil || len(q.placed.Stretches) == 0 {
+		return nil
+	}
+	v := q.View
+	stretches := q.placed.StretchesIn(v)
+	rules := *q.Rules
+	// Whether a read must see an earlier operation depends only on whether that operation is a read too. So one clock
+	// holds all edges from reads, and another all edges from writes.
+	for _, isFromRead := range []bool{true, false} {
+		source := order.Session(v, nil, true /* perKey */)
+		clock := source.Relation.(*order.Clock)
+		rank := clock.In
+		clock.Out = slices.Repeat([]int64{order.OutNever}, v.N)
+		clock.In = slices.Repeat([]int64{order.InNever}, v.N)
+		hasEdges := false
+		for _, stretch := range stretches {
+			earlier := int32(-1)
+			for _, op := range stretch {
+				if earlier >= 0 && v.Read[op] && q.placed.mustSee(v.Ops[earlier], v.Ops[op]) {
+					clock.In[op] = rank[op]
+					hasEdges = true
+				}
+				if _, isAhead := q.placed.Ahead[v.Ops[op]]; v.Read[op] == isFromRead && !isAhead {
+					clock.Out[op] = rank[op]
+					earlier = op
+				}
+			}
+		}
+		if hasEdges {
+			rules.Hard = append(slices.Clip(rules.Hard), source)
+		}
+	}
+	stricter := *q
+	stricter.placed = new(*q.placed)
+	stricter.placed.Setbacks = levels.NewSetbacks(q.placed.Ahead, nil)
+	stricter.placed.Unplaced = q.placed.Unplaced
+	return stricter.Variant(q.Level, &rules)
+}
+
 func occupiesPosition(sources []*order.Source, op int32) bool {
 	return slices.ContainsFunc(sources, func(s *order.Source) bool { return s.OccupiesPosition(op) })
 }

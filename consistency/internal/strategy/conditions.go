@@ -37,7 +37,7 @@ func (c *checker) runWithConditions() (plan.Outcome, error) {
 			return o, nil
 		}
 	}
-	o, err := c.run()
+	o, err := c.runPreferringSessionOrder()
 	if err == nil {
 		err = c.meetConditions(&o)
 	}

@@ -16,6 +16,22 @@ import (
 	"pinyon/internal/threshold"
 )
 
+// runPreferringSessionOrder is run, but first looks briefly for an order in which no client goes back across logs
+// (question/positions_stretches.go). Any other order seldom meets the conditions, and then the general search must run.
+func (c *checker) runPreferringSessionOrder() (plan.Outcome, error) {
+	if c.engine != plan.Auto || c.rules.Findings != nil || !c.oneOrder() {
+		return c.run()
+	}
+	if ordered := c.question.WithStretchesInOrder(); ordered != nil {
+		brief := c.brieflyAsking(ordered)
+		brief.keepsToLevel = c.keepsToLevel
+		if o, err := brief.runWithConditions(); err == nil && o.Kind == spec.Consistent {
+			return o, nil
+		}
+	}
+	return c.run()
+}
+
 // withWritesInRealTime returns a brief check in which the writes that hints do not place come after the operations that
 // returned before their calls, or nil if that is not worth trying. At a level without real time, every pending write of
 // the history could fill every gap, and every delete could explain every fall of a version. But no store applies a

@@ -250,3 +250,27 @@ func TestDesignsOfTwoOraclesAreTriedTogether(t *testing.T) {
 		}
 	}
 }
+
+// No operation here is in both logs, and some are in neither, which is the hardest case. Unless the check first tries
+// the order of the sessions, six of these histories need more states than the limit.
+func TestMostCorrectStoresNeedFewStatesWithTwoOracles(t *testing.T) {
+	effort.Slow(t)
+	dir := t.TempDir()
+	oracles := twoOracles(t)
+	undecided := 0
+	for seed := range 10 {
+		r := rand.New(rand.NewPCG(uint64(seed), 12))
+		w := workload{store: timestamps, ops: 400, clients: 3, keys: 2, values: 5, lag: 6, timeouts: 0.06,
+			lostHints: 0.1, waitsForKey: true}
+		h := mix(r, w.run(r), inSeq, inAlt)
+		q := newRequest(t, dir, h.text(customModel), customModel, "monotonic-reads", oracles)
+		if v := q.check(t, 5000).Report.Verdict; v.Kind == spec.Unknown {
+			undecided++
+		} else if v.Kind != spec.Consistent {
+			t.Errorf("seed %d: got %v", seed, v.Kind)
+		}
+	}
+	if undecided > 3 {
+		t.Errorf("%d of 10 histories are undecided, want at most 3", undecided)
+	}
+}
