@@ -274,3 +274,15 @@ func TestMostCorrectStoresNeedFewStatesWithTwoOracles(t *testing.T) {
 		t.Errorf("%d of 10 histories are undecided, want at most 3", undecided)
 	}
 }
+
+// Only the read of y, at 4 in both logs, shows that alt 3 is before seq 6, where x had its older value.
+func TestTwoOraclesOrderAKeyByWayOfAnother(t *testing.T) {
+	ops := []operation{put(0, x, 1, 1), put(1, x, 2, noHint), get(2, x, 1, 6), get(2, x, 2, 3), get(3, y, 0, 4)}
+	h := mixedHistory{ops, []int{inBoth, 0, inSeq, inAlt, inBoth}}
+	q := newRequest(t, t.TempDir(), h.text("kv"), "kv", "max-staleness:1s+monotonic-reads", twoOracles(t))
+	result := q.check(t, 0)
+	answer := q.verify(t, result, unchanged)
+	if got := result.Report.Verdict.Kind; got != spec.Violation || answer.Answer != verify.Accepted {
+		t.Errorf("got %v, want a violation; the proof is %v", got, answer)
+	}
+}
