@@ -42,7 +42,7 @@ func (p *positioned) hasOwnLog(x, y int32) bool {
 }
 
 // isOnlyMixed reports whether the pair of x and a read that must see it is missing only because their session is mixed.
-// Even the order of a pass may then have no change between the two, if the read comes first.
+// If the read comes first, even the order of a pass must then have no change between the two.
 func (p *positioned) isOnlyMixed(x, read int32) bool { return p.isMixed[x] && !p.mayBeAheadOf(x, read) }
 
 // hasNoChange reports whether the key stays the same from a read up to and including the later operation x.
@@ -53,7 +53,8 @@ func (r *replay) hasNoChange(read, x int32) bool {
 	return r.epochs[key][first] == r.epochs[key][last] && r.changes[key][first] == r.changes[key][last]
 }
 
-// keepsMixedSessions is the part of admits that stands in for the pairs of mixed sessions, which no proof can disclaim.
+// keepsMixedSessions is the part of admits that stands in for the pairs which are missing only because a session is
+// mixed. It applies even if a proof disclaims the rest.
 func (p *positioned) keepsMixedSessions(machine spec.Machine, order []int32) bool {
 	r := p.newReplay(machine)
 	for _, x := range order {

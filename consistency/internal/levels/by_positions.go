@@ -69,7 +69,7 @@ func (s Setbacks) StretchesIn(v *history.View) (stretches [][]int32) {
 }
 
 // ReleaseStretches takes the edges within each stretch out of a source that orders reads by their sessions. A read
-// without a position keeps its edges, since no hint can force it behind a later read.
+// without a position keeps its edges to later reads, since no hint can force it behind them.
 func (s Setbacks) ReleaseStretches(v *history.View, source order.Source) {
 	clock := source.Relation.(*order.Clock)
 	for _, ops := range s.StretchesIn(v) {
