@@ -38,8 +38,7 @@
 // Even at a local level (other than max-staleness), a history is split only if all order across keys is one interval
 // order (split.go). So no oracle may order different keys. If the level orders them, the clock error must not be per
 // node, and every session edge between keys must be a real-time edge too. At a tie it need not be
-// (testdata/reasons/two-keys-that-pass-alone-fail-together-at-a-tie.jsonl). At max-staleness, whose own order stays
-// within each key, one oracle may order different keys.
+// (testdata/reasons/two-keys-that-pass-alone-fail-together-at-a-tie.jsonl).
 //
 // # Statements of oracles
 //

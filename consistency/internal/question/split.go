@@ -14,10 +14,8 @@ func (q *Question) splits() bool {
 	if !q.Level.Local || q.hintsContradictKeys() {
 		return false
 	}
-	if q.Level.IsMaxStaleness {
-		// The promise is about each key. But two oracles together can order two operations of one key only by way of
-		// another key, and a check of the first key alone would miss that.
-		return len(q.oraclesOf(func(s *order.Source) bool { return s.CrossKey })) < 2
+	if q.Level.IsMaxStaleness { // a promise about each key, whatever hints say across keys
+		return true
 	}
 	for _, s := range q.Rules.Hard {
 		if s.CrossKey {
@@ -28,6 +26,11 @@ func (q *Question) splits() bool {
 		}
 	}
 	return true
+}
+
+// HasSeveralOrdersAcrossKeys reports whether more than one oracle orders operations of different keys.
+func (q *Question) HasSeveralOrdersAcrossKeys() bool {
+	return len(q.oraclesOf(func(s *order.Source) bool { return s.CrossKey })) > 1
 }
 
 // sessionInRealTime reports whether every session edge between operations of

@@ -18,11 +18,10 @@
 // # Staleness
 //
 // max-staleness limits the number or the age of the acknowledged writes that a read misses, and is split by key unless
-// the hints of different keys contradict each other, or several oracles order different keys. If the orders of two keys
-// need the same number or free position, the keys are decided once more together (shared_numbers.go).
-// engine/solver/lag decides it from two sides. The lag of each read in the order that suits it best is a lower bound,
-// and a greedy order of the writes gives an upper bound. That order is optimal if values or hints give each read one
-// possible source.
+// the hints of different keys contradict each other. If the orders of two keys need the same number or free position,
+// the keys are decided once more together (shared_numbers.go). engine/solver/lag decides it from two sides. The lag of
+// each read in the order that suits it best is a lower bound, and a greedy order of the writes gives an upper bound.
+// That order is optimal if values or hints give each read one possible source.
 //
 // # Conditions
 //

@@ -103,6 +103,21 @@ func (h mixedHistory) allowsMonotonicReads(placed []int, versions map[int]int) b
 	return isComplete
 }
 
+// allowsEachKey reports whether the reference passes every key by itself.
+func (h mixedHistory) allowsEachKey() bool {
+	byKey := map[int]mixedHistory{}
+	for i, o := range h.ops {
+		part := byKey[o.key]
+		byKey[o.key] = mixedHistory{append(part.ops, o), append(part.logs, h.logs[i])}
+	}
+	for _, part := range byKey {
+		if !part.allowsMonotonicReads(nil, map[int]int{}) {
+			return false
+		}
+	}
+	return true
+}
+
 // wanderingHistory returns a few writes, each by a client of its own, and reads at random positions.
 func wanderingHistory(r *rand.Rand) mixedHistory {
 	const readers = 3
@@ -150,7 +165,10 @@ func TestTwoOraclesAgainstReference(t *testing.T) {
 			passes++
 		}
 		answer := q.verify(t, result, unchanged)
-		if got := result.Report.Verdict.Kind; got != want || answer.Answer != verify.Accepted {
+		got := result.Report.Verdict.Kind
+		// A bound on staleness asks for an order of each key. It need not find what only all keys together show.
+		mayPass := strings.HasPrefix(level, "max-staleness") && h.allowsEachKey()
+		if isRight := got == want || got == spec.Consistent && mayPass; !isRight || answer.Answer != verify.Accepted {
 			t.Errorf("seed %d at %s: got %v, want %v; the proof is %v\n%s", seed, level, got, want, answer, h.text(model))
 		}
 		if want == spec.Consistent && q.verify(t, result, claimsViolation(true)).Answer == verify.Accepted {
@@ -284,5 +302,16 @@ func TestTwoOraclesOrderAKeyByWayOfAnother(t *testing.T) {
 	answer := q.verify(t, result, unchanged)
 	if got := result.Report.Verdict.Kind; got != spec.Violation || answer.Answer != verify.Accepted {
 		t.Errorf("got %v, want a violation; the proof is %v", got, answer)
+	}
+}
+
+// One search of all keys together would leave many correct histories of this kind undecided.
+func TestTwoOraclesLeaveABoundSplitByKey(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 13))
+	w := workload{store: timestamps, ops: 1500, clients: 5, keys: 20, values: 5, lag: 6, timeouts: 0.03, lostHints: 0.1}
+	h := mix(r, w.run(r), inSeq, inAlt, inBoth)
+	q := newRequest(t, t.TempDir(), h.text("kv"), "kv", "max-staleness:30", twoOracles(t))
+	if v := q.check(t, 5000).Report.Verdict; v.Kind != spec.Consistent || !v.Split {
+		t.Errorf("got %v, and split is %v; want a pass of each key", v.Kind, v.Split)
 	}
 }

@@ -387,10 +387,3 @@
   new: 'if v.In'
   test: TestFollowersOfAnExcusedReadMustAgree
   package: internal/pipeline/positions
-
-- rule: A bound on staleness is not checked key by key if several oracles order different keys.
-  file: split.go
-  old: '})) < 2'
-  new: '})) >= 0'
-  test: TestTwoOraclesOrderAKeyByWayOfAnother
-  package: internal/pipeline/positions
