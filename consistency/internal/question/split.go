@@ -28,11 +28,6 @@ func (q *Question) splits() bool {
 	return true
 }
 
-// HasSeveralOrdersAcrossKeys reports whether more than one oracle orders operations of different keys.
-func (q *Question) HasSeveralOrdersAcrossKeys() bool {
-	return len(q.oraclesOf(func(s *order.Source) bool { return s.CrossKey })) > 1
-}
-
 // sessionInRealTime reports whether every session edge between operations of
 // different keys is a real-time edge too. Where a return and the next call
 // stand at one instant, or within the clock error, it need not be, and then

@@ -22,15 +22,7 @@ func (c *checker) decidesKeysApart() bool { return c.oneOrder() && c.split && !c
 // byKeys is the strategy "keys".
 func (c *checker) byKeys() (plan.Outcome, error) {
 	parts, err := c.decideKeys(c.isVariant && c.opts.FailFast)
-	o := splitOutcome(parts)
-	// max-staleness is split whatever the oracles say. But two of them can order two operations of one key only by way of
-	// another key, and no key shows a cycle of that kind by itself.
-	if err == nil && o.Kind == spec.Consistent && c.level.IsMaxStaleness && c.question.HasSeveralOrdersAcrossKeys() {
-		if whole, err := c.byOrder(); err != nil || whole.Kind == spec.Violation || whole.Budget != "" {
-			return whole, err
-		}
-	}
-	return o, err
+	return splitOutcome(parts), err
 }
 
 // decideKeys returns a verdict for each key. It searches only the keys for which no order is known.

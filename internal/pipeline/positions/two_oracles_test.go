@@ -160,18 +160,18 @@ func TestTwoOraclesAgainstReference(t *testing.T) {
 		q := newRequest(t, dir, h.text(model), model, level, oracles)
 		result := q.check(t, 0)
 		want := spec.Violation
-		if h.allowsMonotonicReads(nil, map[int]int{}) {
+		hasOneOrder := h.allowsMonotonicReads(nil, map[int]int{})
+		// A bound on staleness asks only for an order of each key.
+		if hasOneOrder || strings.HasPrefix(level, "max-staleness") && h.allowsEachKey() {
 			want = spec.Consistent
 			passes++
 		}
 		answer := q.verify(t, result, unchanged)
-		got := result.Report.Verdict.Kind
-		// A bound on staleness asks for an order of each key. It need not find what only all keys together show.
-		mayPass := strings.HasPrefix(level, "max-staleness") && h.allowsEachKey()
-		if isRight := got == want || got == spec.Consistent && mayPass; !isRight || answer.Answer != verify.Accepted {
+		if got := result.Report.Verdict.Kind; got != want || answer.Answer != verify.Accepted {
 			t.Errorf("seed %d at %s: got %v, want %v; the proof is %v\n%s", seed, level, got, want, answer, h.text(model))
 		}
-		if want == spec.Consistent && q.verify(t, result, claimsViolation(true)).Answer == verify.Accepted {
+		// The forged proof is about all keys together, so it is false only if they have one order.
+		if hasOneOrder && q.verify(t, result, claimsViolation(true)).Answer == verify.Accepted {
 			t.Errorf("seed %d at %s: a forged proof is accepted\n%s", seed, level, h.text(model))
 		}
 	}
@@ -290,18 +290,6 @@ func TestMostCorrectStoresNeedFewStatesWithTwoOracles(t *testing.T) {
 	}
 	if undecided > 3 {
 		t.Errorf("%d of 10 histories are undecided, want at most 3", undecided)
-	}
-}
-
-// Only the read of y, at 4 in both logs, shows that alt 3 is before seq 6, where x had its older value.
-func TestTwoOraclesOrderAKeyByWayOfAnother(t *testing.T) {
-	ops := []operation{put(0, x, 1, 1), put(1, x, 2, noHint), get(2, x, 1, 6), get(2, x, 2, 3), get(3, y, 0, 4)}
-	h := mixedHistory{ops, []int{inBoth, 0, inSeq, inAlt, inBoth}}
-	q := newRequest(t, t.TempDir(), h.text("kv"), "kv", "max-staleness:1s+monotonic-reads", twoOracles(t))
-	result := q.check(t, 0)
-	answer := q.verify(t, result, unchanged)
-	if got := result.Report.Verdict.Kind; got != spec.Violation || answer.Answer != verify.Accepted {
-		t.Errorf("got %v, want a violation; the proof is %v", got, answer)
 	}
 }
 

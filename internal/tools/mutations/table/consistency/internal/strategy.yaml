@@ -142,10 +142,3 @@
   new: 'true'
   test: TestTwoOraclesAgainstReference
   package: internal/pipeline/positions
-
-- rule: A bound on staleness fails if two oracles close a cycle by way of another key.
-  file: keys.go
-  old: 'c.question.HasSeveralOrdersAcrossKeys()'
-  new: 'false'
-  test: TestTwoOraclesOrderAKeyByWayOfAnother
-  package: internal/pipeline/positions
