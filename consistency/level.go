@@ -157,7 +157,7 @@ func (l Level) NeedsKnownState() bool { return l.internal().NeedsKnownState() }
 // StalenessBound returns how far the level lets a read lag behind the writes of its key, or nil if it has no such
 // bound. exact says that real time puts nothing else before a read, as with MaxStaleness.
 func (l Level) StalenessBound() (bound *history.Lag, exact bool) {
-	return l.builtIn.Bound, l.internal().IsMaxStaleness
+	return l.builtIn.Bound, l.builtIn.IsMaxStaleness
 }
 
 // WithoutGuarantees returns a level that does not check these session guarantees of a promise, such as

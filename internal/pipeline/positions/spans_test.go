@@ -154,6 +154,21 @@ func TestCopyOfABoundUsesItsOwnValidity(t *testing.T) {
 	}
 }
 
+func TestCopyOfABoundInfersAnOracle(t *testing.T) {
+	ops := []operation{put(1, x, 1, 5), put(1, x, 2, 6), get(2, x, 1, 5), get(2, x, 2, 6)}
+	// An oracle is inferred only from hints with the usual names. The first two hints are those of the writes.
+	text := strings.Replace(timestamps.text(ops, "kv"), "commit_ts", "index", 2)
+	text = strings.ReplaceAll(text, "commit_ts", "applied")
+	q := newRequest(t, t.TempDir(), text, "kv", excusingBound, "")
+	result, err := pinyon.CheckFile(t.Context(), q.path, pinyon.Options{Model: q.model, Level: q.level})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if report := &result.Report; report.Verdict.Kind != spec.Consistent || len(report.CheckedOracles) != 1 {
+		t.Errorf("want a pass with one oracle, got\n%s", pipeline.Explain(report))
+	}
+}
+
 // watchingLevel is the excusingLevel with a watchingMachine.
 const watchingLevel = "watching"
 
