@@ -29,8 +29,8 @@
 // the more, and the order of a pass is then shown to the monitors. It nearly always fits, at most after a pending write
 // is inserted. If it breaks a numbering, the strategies run once more with the numbers as hard order (numbers_order.go).
 // Otherwise the general search runs on the product of the model and the monitors, and -v shows that as
-// "conditions". If the keys share one order, it first tries each key alone (conditions_keys.go). That search is far too
-// slow on transactions, so it gets only 10,000 states there.
+// "conditions". That search is far too slow on transactions, so it gets only 10,000 states there. If the keys share one
+// order, each key is first tried alone (conditions_keys.go).
 //
 // An oracle describes its positions in an order.Log. They always guide the walk. If the oracle says that each write has
 // a position of its own, they are also a condition (consistency/internal/question/gaps.go): no more pending writes

@@ -303,3 +303,25 @@ func TestTwoOraclesLeaveABoundSplitByKey(t *testing.T) {
 		t.Errorf("got %v, and split is %v; want a pass of each key", v.Kind, v.Split)
 	}
 }
+
+// Client 2 reads x at seq 6, and then at alt 3. Only the read of y, at 4 in both logs, shows that it went back.
+func TestTwoOraclesOrderAKeyByWayOfAnother(t *testing.T) {
+	const bound = "max-staleness:1s+monotonic-reads"
+	ops := []operation{put(0, x, 1, 1), put(1, x, 2, noHint), get(2, x, 1, 6), get(2, x, 2, 3), get(3, y, 0, 4)}
+	h := mixedHistory{ops, []int{inBoth, 0, inSeq, inAlt, inBoth}}
+	dir := t.TempDir()
+	levelFile := filepath.Join(dir, "one-order.yaml")
+	text := "level: one-order\nversion: 1\noperations:\n  - when: a.kind == \"read\"\n    level: " + bound + "\n"
+	if err := os.WriteFile(levelFile, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	// The bound asks for an order of each key, and the level file for one order of all keys.
+	for level, want := range map[string]spec.Kind{bound: spec.Consistent, levelFile: spec.Violation} {
+		q := newRequest(t, dir, h.text("kv"), "kv", level, twoOracles(t))
+		result := q.check(t, 0)
+		answer := q.verify(t, result, unchanged)
+		if got := result.Report.Verdict.Kind; got != want || answer.Answer != verify.Accepted {
+			t.Errorf("%s: got %v, want %v; the proof is %v", level, got, want, answer)
+		}
+	}
+}
