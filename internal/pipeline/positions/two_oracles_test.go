@@ -248,12 +248,14 @@ func TestOneKeyRefutesAHistoryInOneOrder(t *testing.T) {
 	w := workload{store: timestamps, ops: 400, clients: 3, keys: 8, values: 5, lag: 6, lostHints: 0.3,
 		waitsForKey: true}
 	const last = 10_000 // a position above all of the workload
-	h := mix(r, w.run(r), inSeq, inAlt, inBoth)
-	h.ops = append(h.ops, put(3, x, 6, last), put(4, x, 7, noHint), get(3, x, 7, last+5), get(3, x, 6, last+3))
-	h.logs = append(h.logs, inBoth, 0, inSeq, inAlt)
-	q := newRequest(t, t.TempDir(), h.text(customModel), customModel, "monotonic-reads", twoOracles(t))
-	if v := q.check(t, 5000).Report.Verdict; v.Kind != spec.Violation {
-		t.Errorf("got %v, want a violation", v.Kind)
+	correct := mix(r, w.run(r), inSeq, inAlt, inBoth)
+	for _, key := range []int{x, y} { // only one of them can be the first that is tried
+		fault := []operation{put(3, key, 6, last), put(4, key, 7, noHint), get(3, key, 7, last+5), get(3, key, 6, last+3)}
+		h := mixedHistory{slices.Concat(correct.ops, fault), slices.Concat(correct.logs, []int{inBoth, 0, inSeq, inAlt})}
+		q := newRequest(t, t.TempDir(), h.text(customModel), customModel, "monotonic-reads", twoOracles(t))
+		if v := q.check(t, 5000).Report.Verdict; v.Kind != spec.Violation {
+			t.Errorf("key %d: got %v, want a violation", key, v.Kind)
+		}
 	}
 }
 

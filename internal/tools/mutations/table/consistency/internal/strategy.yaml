@@ -137,8 +137,15 @@
   package: consistency
 
 - rule: A key that meets the conditions, or is undecided, does not settle a history whose keys share one order.
+  file: conditions.go
+  old: "keepsSpans)\n\t\tif err != nil || p.Kind == spec.Violation {"
+  new: "keepsSpans)\n\t\tif true {"
+  test: TestMostCorrectStoresNeedFewStatesWithTwoOracles
+  package: internal/pipeline/positions
+
+- rule: Every key is tried alone under the conditions, and not only the first.
   file: conditions_keys.go
   old: 'part.Kind == spec.Violation'
   new: 'true'
-  test: TestTwoOraclesAgainstReference
+  test: TestOneKeyRefutesAHistoryInOneOrder
   package: internal/pipeline/positions
