@@ -1,4 +1,4 @@
-package paths
+package paths_test
 
 import (
 	"math/rand/v2"
@@ -6,14 +6,20 @@ import (
 	"testing"
 
 	"pinyon/engine/order"
+	"pinyon/engine/solver/paths"
 	"pinyon/internal/algo"
 )
 
+// chainLayout has the arguments of paths.SortByZone that say which operations form each chain.
+type chainLayout struct {
+	from     []int32
+	hasStart bool
+}
+
 // randomChains returns chains of up to three operations, with many ties. As in real time, instants are not adjacent
 // numbers.
-func randomChains(random *rand.Rand) (*blocks, *order.Clock) {
-	b := &blocks{from: []int32{0}, start: random.IntN(8) == 0}
-	b.register = &register{readsFrom: readsFrom{p: &Problem{}}}
+func randomChains(random *rand.Rand) (*chainLayout, *order.Clock) {
+	b := &chainLayout{from: []int32{0}, hasStart: random.IntN(8) == 0}
 	c := &order.Clock{}
 	count := 1 + random.IntN(12)
 	for range count {
@@ -25,22 +31,23 @@ func randomChains(random *rand.Rand) (*blocks, *order.Clock) {
 		}
 		b.from = append(b.from, int32(len(c.In)))
 	}
-	b.members = algo.Identity(len(c.In))
 	return b, c
 }
 
 // mayComeNext reports whether no operation of another chain among left precedes one of chain k.
-func mayComeNext(b *blocks, c *order.Clock, k int32, left []int32) bool {
+func mayComeNext(b *chainLayout, c *order.Clock, k int32, left []int32) bool {
 	for _, other := range left {
 		if other == k {
 			continue
 		}
-		if other == 0 && b.start {
+		if other == 0 && b.hasStart {
 			return false
 		}
 		for x := b.from[other]; x < b.from[other+1]; x++ {
-			if slices.ContainsFunc(b.members[b.from[k]:b.from[k+1]], func(y int32) bool { return c.Precedes(x, y) }) {
-				return false
+			for y := b.from[k]; y < b.from[k+1]; y++ {
+				if c.Precedes(x, y) {
+					return false
+				}
 			}
 		}
 	}
@@ -58,7 +65,7 @@ func TestSortByZoneEqualsTopologicalSort(t *testing.T) {
 		for next := slices.IndexFunc(left, isFree); next >= 0; next = slices.IndexFunc(left, isFree) {
 			left = slices.Delete(left, next, next+1)
 		}
-		chains := b.sortByZone(c)
+		chains := paths.SortByZone(b.from, b.hasStart, c)
 		if (chains != nil) != (len(left) == 0) {
 			t.Fatalf("chains %v on %+v: got %v, and the reference cannot place %v", b.from, c, chains, left)
 		}

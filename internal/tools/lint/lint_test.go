@@ -17,6 +17,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // maxLines is the length of the longest function allowed.
@@ -55,6 +57,7 @@ func TestLint(t *testing.T) {
 	t.Run("requirements", lintRequirements)
 	t.Run("drop-in", func(t *testing.T) { lintDropIn(t, files) })
 	t.Run("directories", func(t *testing.T) { lintListedDirectories(t) })
+	t.Run("recompilation", lintRecompilation)
 	t.Run("yaml", func(t *testing.T) { lintYAML(t, files) })
 	t.Run("docs", func(t *testing.T) { lintDocs(t, fset, files) })
 	t.Run("citations", func(t *testing.T) { lintCitedFiles(t, files) })
@@ -228,6 +231,7 @@ func lintLength(t *testing.T, fset *token.FileSet, files []source) {
 }
 
 func lintFormat(t *testing.T, files []source) {
+	effort.Slow(t)
 	for _, f := range files {
 		formatted, err := format.Source(f.text)
 		if err != nil {
@@ -259,6 +263,7 @@ func lintTop(t *testing.T) {
 }
 
 func lintWords(t *testing.T) {
+	effort.Slow(t)
 	for _, path := range gitFiles(t, "--others", "--exclude-standard") {
 		text, err := os.ReadFile(path)
 		if errors.Is(err, fs.ErrNotExist) || err == nil && bytes.IndexByte(text, 0) >= 0 {

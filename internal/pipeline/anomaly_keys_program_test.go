@@ -1,4 +1,4 @@
-package anomaly_test
+package pipeline_test
 
 // These tests explain a violation of a model program that asks for its keys, and fails in some states.
 

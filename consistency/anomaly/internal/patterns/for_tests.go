@@ -1,5 +1,10 @@
 package patterns
 
+// This file lets tests explain a history without one of the patterns.
+//
+// It is an ordinary file, and not export_test.go, because the tests import packages that depend on this one. With a
+// test file inside this package, Go would compile all of those again.
+
 import (
 	"slices"
 

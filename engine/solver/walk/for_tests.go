@@ -1,5 +1,10 @@
 package walk
 
+// This file lets tests run the parts of the walk that only large problems reach.
+//
+// It is an ordinary file, and not export_test.go, because the tests import packages that depend on this one. With a
+// test file inside this package, Go would compile all of those again.
+
 import "pinyon/engine/budget"
 
 // RefutesWhenRelaxed runs the relaxed search alone, which Run starts only on large problems.

@@ -1,5 +1,10 @@
 package sums
 
+// This file lets tests run the steps of the solver one by one.
+//
+// It is an ordinary file, and not export_test.go, because the tests import packages that depend on this one. With a
+// test file inside this package, Go would compile all of those again.
+
 import (
 	"math"
 	"math/rand/v2"
@@ -44,8 +49,8 @@ func TakeSteps(uses *spec.CellUses, r *order.Rules, random *rand.Rand) *Steps {
 	return steps
 }
 
-// ImpliedClock is impliedClock.
-var ImpliedClock = impliedClock
+// ImpliedClock returns the interval order that the solver derives from the hard order of r.
+func ImpliedClock(r *order.Rules) *order.Clock { return impliedClock(r) }
 
 // DetourWork returns the work that is counted for an attempt at a detour from the start of a history.
 func DetourWork(uses *spec.CellUses, r *order.Rules, limit int64) int64 {

@@ -1,4 +1,4 @@
-package anomaly_test
+package pipeline_test
 
 import (
 	"fmt"
