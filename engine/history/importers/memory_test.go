@@ -2,12 +2,8 @@ package importers
 
 import (
 	"fmt"
-	"runtime"
-	"runtime/debug"
-	"runtime/metrics"
 	"strings"
 	"testing"
-	"time"
 
 	"pinyon/internal/testkit/effort"
 )
@@ -84,7 +80,9 @@ func half(i int) string { return [...]string{"invoke", "ok"}[i%2] }
 // twenty times as much.
 func TestMemoryIsBoundedByTheInput(t *testing.T) {
 	effort.Slow(t)
-	defer debug.SetGCPercent(debug.SetGCPercent(50))
+	if rerunWithExactHeap(t) {
+		return
+	}
 	const size, constant = 1 << 20, 1 << 20
 	for _, c := range megabytes {
 		t.Run(c.name, func(t *testing.T) {
@@ -98,7 +96,7 @@ func TestMemoryIsBoundedByTheInput(t *testing.T) {
 				b.WriteByte(']')
 			}
 			text, format := b.String(), c.name
-			peak := peakHeap(20*size+constant, func() any {
+			peak := peakHeap(func() any {
 				h, _, err := load(text, Options{Format: format, Map: c.mapping})
 				if err != nil {
 					t.Error(err)
@@ -117,7 +115,9 @@ func TestMemoryIsBoundedByTheInput(t *testing.T) {
 // that a format knows, each of a process of its own, or a few that take turns.
 func TestMemoryOfTheSmallestLines(t *testing.T) {
 	effort.Slow(t)
-	defer debug.SetGCPercent(debug.SetGCPercent(50))
+	if rerunWithExactHeap(t) {
+		return
+	}
 	for _, c := range []struct{ name, mapping, head, line string }{
 		{"notes", "", "", "{:type :info}\n"}, {"tuples", "", "", "[%d :invoke :w nil]\n"},
 		{"columns", "", "", "%d :invoke :w\n"}, {"native", "", `{"pinyon":"history","version":1}` + "\n", `{"process":%d,"f":"","invoke":1,"outcome":"info"}` + "\n"},
@@ -136,7 +136,7 @@ func TestMemoryOfTheSmallestLines(t *testing.T) {
 			}
 			text := b.String()
 			limit := uint64(20*size) + 1<<19
-			peak := peakHeap(limit, func() any {
+			peak := peakHeap(func() any {
 				h, _, err := load(text, Options{Map: c.mapping})
 				if err != nil {
 					t.Error(err)
@@ -149,49 +149,4 @@ func TestMemoryOfTheSmallestLines(t *testing.T) {
 			}
 		}
 	}
-}
-
-// peakHeap returns by how much the live heap grew while f ran, at most: what
-// stood after a collection, one collection after the other. Between two of them
-// the runtime holds garbage too, by default as much again.
-// What is allocated while a collection runs counts as live too, the more so the
-// busier the machine is: what is over the limit is measured again, twice.
-func peakHeap(limit uint64, f func() any) (peak uint64) {
-	for range 3 {
-		if peak = peakOnce(f); peak <= limit {
-			break
-		}
-	}
-	return peak
-}
-
-func peakOnce(f func() any) (peak uint64) {
-	live := func() uint64 {
-		runtime.GC()
-		sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-		metrics.Read(sample)
-		return sample[0].Value.Uint64()
-	}
-	before := live()
-	for range 6 { // values that nobody holds go in the background
-		time.Sleep(time.Millisecond)
-		before = min(before, live())
-	}
-	done, result := make(chan struct{}), any(nil)
-	go func() {
-		result = f()
-		close(done)
-	}()
-	for running := true; running; {
-		select {
-		case <-done:
-			running = false
-		case <-time.After(time.Millisecond):
-		}
-		if now := live(); now > before {
-			peak = max(peak, now-before)
-		}
-	}
-	runtime.KeepAlive(result)
-	return peak
 }

@@ -2,7 +2,6 @@ package importers
 
 import (
 	"fmt"
-	"runtime/debug"
 	"strings"
 	"testing"
 
@@ -102,7 +101,9 @@ var shapes = []struct {
 // TestMemoryOfStrangeFiles: nor do files of other shapes hold more.
 func TestMemoryOfStrangeFiles(t *testing.T) {
 	effort.Slow(t)
-	defer debug.SetGCPercent(debug.SetGCPercent(50))
+	if rerunWithExactHeap(t) {
+		return
+	}
 	const size, constant = 1 << 17, 1 << 19
 	for i, shape := range shapes {
 		for j, w := range writers {
@@ -128,7 +129,7 @@ func TestMemoryOfStrangeFiles(t *testing.T) {
 			}
 			text := b.String()
 			limit := 20*uint64(len(text)) + constant
-			peak := peakHeap(limit, func() any {
+			peak := peakHeap(func() any {
 				h, _, err := load(text, Options{Format: w.format, Map: w.mapping, Keyed: "no"})
 				if w.format == "table" {
 					h, _, err = load(text, Options{Map: w.mapping})

@@ -107,6 +107,9 @@ func (s stopper) Read([]byte) (int, error) {
 // before that is in memory.
 func TestUnpackingHasACeiling(t *testing.T) {
 	effort.Slow(t)
+	if rerunWithExactHeap(t) {
+		return
+	}
 	text := lines("; a comment", `{:type :invoke, :process 0, :f :write, :value 1}`)
 	for _, c := range []struct {
 		most int64
@@ -121,7 +124,7 @@ func TestUnpackingHasACeiling(t *testing.T) {
 		}
 	}
 	bomb := gzipped(t, strings.Repeat(" ", 64<<20))
-	peak := peakHeap(4<<20, func() any {
+	peak := peakHeap(func() any {
 		_, _, err := load(bomb, Options{MaxUnpacked: 16 << 20})
 		return err
 	})
