@@ -157,6 +157,7 @@ func flagFacts(cmd *cobra.Command) []string {
 }
 
 func TestCompatProofs(t *testing.T) {
+	effort.Slow(t)
 	eachBaseline(t, "proofs.txt", func(t *testing.T, dir string) {
 		t.Chdir(dir)
 		for _, line := range linesOf(t, "proofs.txt") {
@@ -174,6 +175,7 @@ func TestCompatProofs(t *testing.T) {
 }
 
 func TestCompatJSON(t *testing.T) {
+	effort.Slow(t)
 	eachBaseline(t, "json.txt", func(t *testing.T, dir string) {
 		t.Chdir(dir)
 		for _, line := range linesOf(t, "json.txt") {

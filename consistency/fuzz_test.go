@@ -45,6 +45,7 @@ var fuzzLevels = []string{
 type tally struct{ consistent, violation, wrongPendingHints int }
 
 func TestEngineEqualsTwin(t *testing.T) {
+	effort.Slow(t)
 	differential(t, histgen.Options{Oracles: true, Lines: true})
 }
 

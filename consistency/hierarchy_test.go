@@ -415,6 +415,7 @@ func (c *census) table() string {
 
 // TestHierarchyOnLitmus holds every pair against the kept histories.
 func TestHierarchyOnLitmus(t *testing.T) {
+	effort.Slow(t)
 	d := newDecider(t)
 	found := newCensus(d)
 	for _, path := range litmusFiles(t) {

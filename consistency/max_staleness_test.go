@@ -192,6 +192,7 @@ func (c staleCase) claims(l *consistency.Lags) map[string]bool {
 
 // The smallest bounds, and the verdicts around them, are those of trying every order.
 func TestMaxStalenessEqualsBrute(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(*fuzzSeed, 26))
 	var direct [2]int // violations and passes without a search
 	together := 0     // histories whose smallest bound exceeds the lag of each read

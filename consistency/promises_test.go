@@ -38,6 +38,7 @@ func (c staleCase) verdictAt(level consistency.Level) *spec.Verdict {
 }
 
 func TestPromisesEqualBruteAndTheirLevelFiles(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(*fuzzSeed, 41))
 	cases := effort.Cases(1200, 30_000)
 	onlyByGuarantee := map[string]int{}
@@ -90,6 +91,7 @@ func (h replicated) findSetbacks(guarantees string) (inLog, inKey bool) {
 
 // The guarantees hold for each key, so a client may go back in the log if its key is the same there.
 func TestPromisesFollowThePositionsOfEachKey(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(*fuzzSeed, 42))
 	counts := map[string]int{}
 	for range effort.Cases(600, 10_000) {

@@ -44,6 +44,7 @@ func recentOrFreeLevel(orderOf string, k int, freeNode string) consistency.Level
 }
 
 func TestValidityUsesHintsAsBoundedStalenessDoes(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(*fuzzSeed, 43))
 	cases := effort.Cases(400, 10_000)
 	passes := 0

@@ -56,6 +56,7 @@ func queueWithTimeouts(t *testing.T, r *rand.Rand) *spec.Subject {
 
 // To the baseline search, the deadlines are just more hard order.
 func TestFixingTimeoutsEqualsReference(t *testing.T) {
+	effort.Slow(t)
 	realTime := func(v *history.View, r *order.Rules) error {
 		r.Hard = order.RealTime(v, order.Span{})
 		return nil

@@ -13,6 +13,7 @@ import (
 )
 
 func TestSwarmMovesClientsOnlyWhereAllowed(t *testing.T) {
+	effort.Slow(t)
 	for _, c := range []struct {
 		claimed string
 		given   Config

@@ -6,11 +6,13 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models/internal/decode"
 )
 
 // TestCounterFinalAgainstDefinition tries every set of adds for each final read.
 func TestCounterFinalAgainstDefinition(t *testing.T) {
+	effort.Slow(t)
 	rng, verdicts := rand.New(rand.NewPCG(21, 22)), map[spec.Kind]int{}
 	for range 10_000 {
 		h, reads := &history.Records{}, 1+rng.IntN(2)

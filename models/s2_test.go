@@ -10,6 +10,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
 // TestS2Chain holds the hash to vectors that S2's own verification publishes.
@@ -168,6 +169,7 @@ func s2Raw(t *testing.T, calls []s2Call) *history.Records {
 // TestS2EqualsTwin: the model and the engine say of random histories of a
 // stream what trying every order over the records themselves says.
 func TestS2EqualsTwin(t *testing.T) {
+	effort.Slow(t)
 	level, err := consistency.LookupLevel("linearizable")
 	if err != nil {
 		t.Fatal(err)

@@ -170,6 +170,7 @@ func TestLineAgainstSlice(t *testing.T) {
 
 // TestSortKeyAgainstRationals: keys of numbers sort as the numbers do.
 func TestSortKeyAgainstRationals(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(13, 14))
 	var numbers []history.Value
 	for range 300 {

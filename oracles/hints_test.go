@@ -232,6 +232,7 @@ func kindWith(t *testing.T, h *history.Of[models.KVIn, history.Value], o order.O
 }
 
 func TestVerdictsDoNotDependOnSpelling(t *testing.T) {
+	effort.Slow(t)
 	plain := spelling{"int", func(n, _ int64) history.Value { return history.Int(n) }}
 	for _, body := range []string{
 		"order_by: p\nties: write_before_read\nunique: p\nreads_from: {read: q, write: p}",

@@ -47,6 +47,7 @@ func explain(ctx context.Context, t *testing.T, s *spec.Subject, oracles []order
 
 // In these histories, a part with few reads is much harder to decide than the whole.
 func TestHardPartsDoNotDelayAnExplanation(t *testing.T) {
+	effort.Slow(t)
 	const maxQuestions = 600_000
 	for _, row := range []struct {
 		history, oracle, level string

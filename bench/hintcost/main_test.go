@@ -119,6 +119,7 @@ func bindWithHints(t *testing.T, generate func() (*history.Raw, error), oracle o
 
 // In a long queue, the wrong pending write in a gap of the log is refuted only hundreds of operations later.
 func TestGapsAreCheckedInLongQueues(t *testing.T) {
+	effort.Slow(t)
 	level, _ := consistency.LookupLevel("linearizable")
 	for _, name := range []string{"^queue: timeouts$", "^queue, 20 keys: timeouts$"} {
 		subject, oracles := hintedSubject(t, 3000, name, "^applied-index$")

@@ -12,6 +12,7 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
 // move takes crates from one depot to another. Without To, it counts those in the depot From.
@@ -83,6 +84,7 @@ func explainDepots(t *testing.T, h *history.Of[move, int], level consistency.Lev
 }
 
 func TestTheStoryOfAKeyNamesTheFaultAndShowsNoBystander(t *testing.T) {
+	effort.Slow(t)
 	linearizable, _ := consistency.LookupLevel("linearizable")
 	for bug, want := range map[string]anomaly.Name{"lost": anomaly.LostWrite, "partial": anomaly.AppliedInPart} {
 		for seed := range uint64(3) {
@@ -109,6 +111,7 @@ func TestTheStoryOfAKeyNamesTheFaultAndShowsNoBystander(t *testing.T) {
 }
 
 func TestALateNodeIsToldFromALostWriteUnderABound(t *testing.T) {
+	effort.Slow(t)
 	bounded, err := consistency.MaxStaleness("100ns")
 	if err != nil {
 		t.Fatal(err)

@@ -8,12 +8,14 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
 
 // TestCycleTurnedRound: a circle is a proof only in the direction in which its
 // edges hold.
 func TestCycleTurnedRound(t *testing.T) {
+	effort.Slow(t)
 	turned := 0
 	each(t, 3000, func(c *histgen.Case, s *spec.Subject, level string) {
 		extra := c.Extra(s.View)

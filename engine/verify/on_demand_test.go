@@ -25,6 +25,7 @@ func serviceCase(t *testing.T, c *servicegen.Case) (*spec.Subject, func(a, b int
 }
 
 func TestSweepOfKeysRefutesOnlyViolations(t *testing.T) {
+	effort.Slow(t)
 	levels := []string{"linearizable", "sequential", "max-staleness:3ns", "linearizable", "real-time-writes"}
 	o := servicegen.Small
 	o.Hints = true
@@ -85,6 +86,7 @@ func TestMissedWriteOfAnotherKeyIsNoCounterexample(t *testing.T) {
 }
 
 func TestSweepBindsTheConflictsOfAService(t *testing.T) {
+	effort.Slow(t)
 	levels := []string{
 		"max-staleness:3ns", "regular", "regular-sequential", "max-staleness:31ns+monotonic-reads",
 		"max-staleness:12ns+monotonic-reads+read-your-writes",

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/internal/testkit/effort"
 )
 
 // checkWithTwoClocks checks the rows at bounded-staleness:k=2. Only the clock of the node n1 is exact.
@@ -37,6 +38,7 @@ func TestHintsKeepTheOrderThatLeadsThroughARead(t *testing.T) {
 
 // One process writes distinct values, so the hints say nothing new.
 func TestRedundantHintsKeepTheVerdictIfSessionsChangeClocks(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 1000 {
 		var rows []string

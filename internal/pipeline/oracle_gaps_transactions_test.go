@@ -56,6 +56,7 @@ func loggedTransactions(random *rand.Rand, length, keys int, hidesPending bool) 
 
 // The default engine gives transactions to the isolation checker, and the general search is the reference.
 func TestGapsBindTransactionsUnderEveryEngine(t *testing.T) {
+	effort.Slow(t)
 	random := rand.New(rand.NewPCG(7, 3))
 	violations := 0
 	histories := effort.Cases(120, 3000)

@@ -93,6 +93,7 @@ func hasExactOrder(left []positionedCall, values map[int]int, position, least in
 }
 
 func TestPositionsAcrossKeysAgreeWithAllOrders(t *testing.T) {
+	effort.Slow(t)
 	o := modelAndOracle("kv", "commit-order")
 	o.Level = "sequential"
 	warned, complete := 0, 0
@@ -135,6 +136,7 @@ func TestAnotherOrderKeepsAPositionTogether(t *testing.T) {
 
 // In a long history, that other order is looked for only if its lack would make the check fail.
 func TestPaddingKeepsAPassComplete(t *testing.T) {
+	effort.Slow(t)
 	rows := positionedRows(splitPositionCalls)
 	for i := range 1100 {
 		rows += fmt.Sprintf(`; 9 put padding %d - "commit_ts":%d`, 10+i, 200+i)

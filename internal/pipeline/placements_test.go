@@ -204,6 +204,7 @@ func nextCompleted(entries []logEntry) (id *int, noOps int) {
 func byID(a, b placedWrite) int { return a.Operation.ID - b.Operation.ID }
 
 func TestPendingWritesArePlacedWhereTheStorePutThem(t *testing.T) {
+	effort.Slow(t)
 	const ownVersions = "key-version:idle-writes=new,deletes=continue,positions=own"
 	for _, c := range []struct {
 		name          string

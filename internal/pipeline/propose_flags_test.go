@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/internal/propose"
+	"pinyon/internal/testkit/effort"
 )
 
 func tableFile(t *testing.T, text string) string {
@@ -311,6 +312,7 @@ func TestMappedTablesAreNotMisread(t *testing.T) {
 }
 
 func TestAProposalAsksAboutARetryBeyondItsSample(t *testing.T) {
+	effort.Slow(t)
 	log := "start,end,client,op,key,value,request_id\n"
 	for i := range 1100 {
 		log += fmt.Sprintf("%d,%d,a,put,k,v%d,r%[3]d\n", 2*i, 2*i+1, i)

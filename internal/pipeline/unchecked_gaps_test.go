@@ -10,6 +10,7 @@ import (
 
 	"pinyon"
 	"pinyon/engine/budget"
+	"pinyon/internal/testkit/effort"
 )
 
 // loggedCalls records calls that follow each other, with the hints of the oracle applied-index.
@@ -70,6 +71,7 @@ func TestUnlikelyDesignCostsNoViolation(t *testing.T) {
 // The reads need nine timed-out adds, and no index is free. If idle writes keep the index, eight are free. That is still
 // too few, but there are more ways to fill them than the walk tries.
 func TestUncheckedGapsExcuseNoViolation(t *testing.T) {
+	effort.Slow(t)
 	var l loggedCalls
 	for element := range 1000 {
 		l.write("add", 1, "in", element)
@@ -100,6 +102,7 @@ func TestUncheckedGapsExcuseNoViolation(t *testing.T) {
 // In this store, an add that changes nothing keeps the index. Only the first five operations show that, and only
 // by leaving the timed-out add no gap.
 func TestUncheckedGapsElsewhereDoNotRuleOutADesign(t *testing.T) {
+	effort.Slow(t)
 	var l loggedCalls
 	l.write("add", 1, "in", 1)
 	l.timeOut("add", 0, 5)

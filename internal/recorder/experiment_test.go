@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/recorder"
 	"pinyon/internal/remark"
+	"pinyon/internal/testkit/effort"
 )
 
 func oneOf(names ...string) func(*rand.Rand) string {
@@ -109,6 +110,7 @@ func TestExperimentCountsItsRounds(t *testing.T) {
 }
 
 func TestRaceThatNeverRecursProvesNothing(t *testing.T) {
+	effort.Slow(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	var hasFailed atomic.Bool
 	test := func(o pinyon.StressOptions, isOnce bool) string {
@@ -169,6 +171,7 @@ func TestSequentialRefusesVaryingAnswers(t *testing.T) {
 
 // If the sequential implementation is steady, varying answers are a bug of the tested object.
 func TestSequentialBlamesOnlyAFailureThatRecurs(t *testing.T) {
+	effort.Slow(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	zero := func(*atomic.Int64, string) (int64, error) { return 0, nil }
 	test := func(isWrong func(call int64) bool) string {

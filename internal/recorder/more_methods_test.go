@@ -231,6 +231,7 @@ func TestSavedHistoryLeavesOutBackground(t *testing.T) {
 }
 
 func TestMoreMethodsRefuseWhatTheyCannotTest(t *testing.T) {
+	effort.Slow(t)
 	for says, test := range map[string]func(pinyon.TB){
 		"Map.Load must be set": func(t pinyon.TB) {
 			pinyon.StressMap(t, func() pinyon.Map[int, int] { return pinyon.Map[int, int]{Len: aFullMap("").Len} })

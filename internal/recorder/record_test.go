@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"pinyon"
+	"pinyon/internal/testkit/effort"
 )
 
 // innerTest is a test whose failure is only noted.
@@ -337,6 +338,7 @@ func TestRecordNothingFails(t *testing.T) {
 }
 
 func TestRecordDoesNotImportTesting(t *testing.T) {
+	effort.Slow(t)
 	out, err := exec.Command("go", "list", "-deps", "pinyon", "pinyon/consistency/porcupine").Output()
 	if err != nil || slices.Contains(strings.Fields(string(out)), "testing") {
 		t.Errorf("%v\n%s", err, out)

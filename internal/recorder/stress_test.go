@@ -66,6 +66,7 @@ func giveScenario(t *testing.T, failure string) string {
 }
 
 func TestStressShrinksAndRepeats(t *testing.T) {
+	effort.Slow(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a yield then always lets the other goroutine in
 	text := failureOf(t, func(t pinyon.TB) { pinyon.StressCounter(t, yielding(true), patient) })
 	wantText(t, text, `^\S+ the history is not linearizable: lost update`,

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"pinyon"
+	"pinyon/internal/testkit/effort"
 )
 
 // lockedMap is a correct map with only Load and Store.
@@ -191,6 +192,7 @@ func storeWithTxn(alter func(tx *pinyon.Txn[string, int])) func() pinyon.Store[s
 }
 
 func TestErrorsThatHideAKindOfResult(t *testing.T) {
+	effort.Slow(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // which is quicker, and these objects have no races
 	wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.StressStore(t, lossyStore, varied()) }),
 		`^vacuous in part: Get never had an empty result, .*"key not found".* return a nil error`, `AllowUnchecked to "Get"`)
@@ -257,6 +259,7 @@ func TestErrorsThatHideAResultOfACustomModel(t *testing.T) {
 }
 
 func TestMinRounds(t *testing.T) {
+	effort.Slow(t)
 	o := brief
 	o.MinRounds = 1000
 	if testing.Short() {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"pinyon"
+	"pinyon/internal/testkit/effort"
 )
 
 // contendedQueue has a TryEnqueue that gives up when another one runs. Its Dequeue is correct.
@@ -27,12 +28,14 @@ func contendedQueue() pinyon.Queue[int] {
 
 // Depending on the scenario, a Dequeue then waits for the refused element for ever.
 func TestWronglyFullIsNotShownAsAHang(t *testing.T) {
+	effort.Slow(t)
 	o := pinyon.StressOptions{Duration: time.Minute, Timeout: time.Second}
 	text := failureOf(t, func(t pinyon.TB) { pinyon.StressQueue(t, contendedQueue, o) })
 	wantText(t, text, `^.* is not linearizable: wrongly full`, `TryEnqueue\(\d+\) = false`)
 }
 
 func TestHistoryIsCheckedBeforeAHang(t *testing.T) {
+	effort.Slow(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // the calls then begin before the driver looks at them
 	release := make(chan bool)
 	defer close(release)

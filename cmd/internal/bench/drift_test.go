@@ -24,6 +24,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
 var update = flag.Bool("update", false, "record the costs in "+driftFile+" anew")
@@ -112,6 +113,7 @@ func stockBehindReplicas(ctx context.Context) (benchedCheck, error) {
 
 // This test must not be parallel, because it counts the allocations of the whole process.
 func TestCostsDoNotDrift(t *testing.T) {
+	effort.Slow(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // the number of workers follows this
 	costs := map[string]countedCost{}
 	for name, prepare := range driftCases() {

@@ -36,6 +36,7 @@ func problemOf(ctx context.Context, s *spec.Subject) (jit.Problem, *order.Rules)
 }
 
 func TestSweepEqualsReference(t *testing.T) {
+	effort.Slow(t)
 	g := histgen.New(1, histgen.Options{MaxKeys: 1, Lines: true})
 	var passes, decidedByLimit int
 	for n := 0; n < *histories; {

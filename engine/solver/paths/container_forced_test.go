@@ -4,12 +4,14 @@ import (
 	"testing"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
 // Pending dequeues have taken every second element, which is too many for one pass over the history each. With one such
 // dequeue fewer, an element is lost.
 func TestManyElementsThatPendingRemovalsTook(t *testing.T) {
+	effort.Slow(t)
 	for missing, want := range []spec.Kind{spec.Consistent, spec.Violation} {
 		var ops []queueOp
 		for i := range 3000 {

@@ -10,9 +10,11 @@ import (
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
 func TestDeadlinesEqualSearch(t *testing.T) {
+	effort.Slow(t)
 	logCase := func(r *rand.Rand, s shape) *spec.Subject {
 		ops, ties := generate(r, "log", s)
 		return subject("log", ops, ties)

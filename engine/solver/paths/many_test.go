@@ -279,6 +279,7 @@ func manyAgainstTwin(t *testing.T, s *spec.Subject, level string, rules *order.R
 // TestManyKeysEqualSearchOnLonger compares them on histories of 30 to 60
 // operations, where the search decides within a budget.
 func TestManyKeysEqualSearchOnLonger(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(6, 0))
 	c := &manyTally{}
 	for range *fuzzN / 10 {

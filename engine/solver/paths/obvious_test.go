@@ -83,6 +83,7 @@ func checkAt(t *testing.T, s *spec.Subject, levelName string, maxStates int64) s
 }
 
 func TestObviousEqualsReference(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(70, 4))
 	histories := effort.Cases(500, 15_000)
 	for _, k := range containerKinds {

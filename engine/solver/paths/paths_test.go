@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -205,6 +206,7 @@ func TestLargeCore(t *testing.T) {
 
 // TestDeepStack: nesting is no recursion, and costs no square.
 func TestDeepStack(t *testing.T) {
+	effort.Slow(t)
 	n := 50_000
 	ops := make([]event, 2*n)
 	for i := range n {

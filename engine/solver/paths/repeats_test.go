@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -43,6 +44,7 @@ func equalsReference(t *testing.T, path string, draw func(r *rand.Rand) *spec.Su
 }
 
 func TestCopiesEqualReference(t *testing.T) {
+	effort.Slow(t)
 	for _, name := range structures[:3] {
 		t.Run(name, func(t *testing.T) {
 			equalsReference(t, name, func(r *rand.Rand) *spec.Subject {

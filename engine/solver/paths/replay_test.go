@@ -7,12 +7,14 @@ import (
 	"testing"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/witness"
 )
 
 // TestReplayEqualsModel: the plain container takes as many operations of a
 // random order as the model does.
 func TestReplayEqualsModel(t *testing.T) {
+	effort.Slow(t)
 	for k, name := range structures {
 		r := rand.New(rand.NewPCG(5, uint64(k)))
 		whole, broken := 0, 0

@@ -107,6 +107,7 @@ func (withoutWalk) Enabled(_, strategy string) bool { return strategy != "walk" 
 // The reference implementation cannot take so many operations, so the general search, which is tested against it,
 // stands in.
 func TestHintedCountersAgainstSearch(t *testing.T) {
+	effort.Slow(t)
 	t.Run("numbers", func(t *testing.T) { compareWithSearch(t, coarseHints) })
 	t.Run("pairs", func(t *testing.T) { compareWithSearch(t, hintedPairs) })
 }

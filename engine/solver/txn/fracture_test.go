@@ -7,6 +7,7 @@ import (
 
 	"pinyon/consistency"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/isolation"
 )
 
@@ -106,6 +107,7 @@ func randomSumReads(rng *rand.Rand) (txns []isolation.Txn) {
 }
 
 func TestEveryFracturedSumGetsAWarning(t *testing.T) {
+	effort.Slow(t)
 	warned := 0
 	for seed := range uint64(200) {
 		txns := randomSumReads(rand.New(rand.NewPCG(seed, 4)))

@@ -238,6 +238,7 @@ func TestLongHistoriesEqualASimpleWalk(t *testing.T) {
 
 // No reference implementation can decide these histories, but the store is correct.
 func TestLongHistoriesOfACorrectStorePass(t *testing.T) {
+	effort.Slow(t)
 	r := newRand(6)
 	cases := effort.Cases(60, 1500)
 	unknown := 0

@@ -42,6 +42,7 @@ type failure struct {
 }
 
 func TestCombinations(t *testing.T) {
+	effort.Slow(t)
 	t.Chdir(t.TempDir())
 	checks := effort.Cases(7000, 100_000)
 	if testing.Short() {

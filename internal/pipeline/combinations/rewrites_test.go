@@ -2,9 +2,14 @@ package combinations
 
 // This file applies the law to a rare operation: a compare-and-set from a value to itself.
 
-import "testing"
+import (
+	"testing"
+
+	"pinyon/internal/testkit/effort"
+)
 
 func TestRewriteAfterAReadOfItsNumber(t *testing.T) {
+	effort.Slow(t)
 	t.Chdir(t.TempDir())
 	get := action{f: "get", result: givenInitial}
 	rewrite := action{f: "cas", expected: givenInitial, argument: givenInitial, result: 1}

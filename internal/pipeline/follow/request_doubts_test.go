@@ -75,6 +75,7 @@ func lateRetries(random *rand.Rand) (text string, isHard bool) {
 }
 
 func TestLateRetriesAgreeWithTheFinishedHistory(t *testing.T) {
+	effort.Slow(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	count := map[string]int{}
 	for n := range effort.Cases(150, 1500) {

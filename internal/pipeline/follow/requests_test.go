@@ -45,6 +45,7 @@ func retriedPuts(random *rand.Rand, files int, isFaulty bool) (texts []string) {
 }
 
 func TestRequestsAgreeWithTheFinishedHistory(t *testing.T) {
+	effort.Slow(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	verdicts := map[spec.Kind]int{}
 	for n := range effort.Cases(24, 400) {
@@ -121,6 +122,7 @@ func concurrentAttempts(random *rand.Rand, isFaulty bool) string {
 }
 
 func TestRequestsWithConcurrentAttempts(t *testing.T) {
+	effort.Slow(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	sizes := tinyWindows
 	sizes.piece = 100
@@ -152,6 +154,7 @@ func TestRequestOutlivesItsLimitIfItIsRetried(t *testing.T) {
 }
 
 func TestRetryOfADiscardedRequest(t *testing.T) {
+	effort.Slow(t)
 	const add = `"process":%d,"f":"add-and-get","in":%d,"request":"r"`
 	for name, c := range map[string]struct {
 		first, retry string // the fields that complete the two attempts

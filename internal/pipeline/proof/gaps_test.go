@@ -110,6 +110,7 @@ func narrowGap(t *testing.T, additions int) *logFiles {
 }
 
 func TestGapsThatTheUsersLimitLeavesUndecidedAreUnknown(t *testing.T) {
+	effort.Slow(t)
 	files := narrowGap(t, 12)
 	if got := files.check(t).Report.Verdict.Kind; got != spec.Violation {
 		t.Fatalf("with the whole budget, got %v", got)

@@ -104,6 +104,7 @@ func TestProofsOfSmallLogs(t *testing.T) {
 }
 
 func TestLongLogsOfACorrectStoreAreNeverRefuted(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(70, 2))
 	dir := t.TempDir()
 	for range effort.Cases(30, 1000) {

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline"
+	"pinyon/internal/testkit/effort"
 )
 
 // logWriter writes a history of calls that follow each other, with the hints of the oracle applied-index.
@@ -32,6 +33,7 @@ func (w *logWriter) write(fields string) {
 // Each history has a gap that timed-out writes can fill in too many ways to try. Then comes a write whose effect is
 // missing. A timed-out write could have undone it, but has no free position.
 func TestALossBehindALongGapIsFound(t *testing.T) {
+	effort.Slow(t)
 	for _, c := range []struct{ model, timedOut, undo, lost, read, want string }{{
 		"queue", `"f": "enqueue", "in": %d`, `"f": "dequeue"`, `"f": "enqueue", "in": 99`, `"f": "peek", "out": null`,
 		"the next element must then be the one added at index 21",

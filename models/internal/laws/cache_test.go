@@ -13,6 +13,7 @@ import (
 
 	"pinyon"
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 )
 
 var cacheHistories = flag.Int("cache.n", 400, "random histories of caches")
@@ -91,6 +92,7 @@ func sequential(rows ...[4]any) string {
 
 // The model delays every choice until a result needs it. The reference makes them all.
 func TestCacheAgreesWithEveryChoice(t *testing.T) {
+	effort.Slow(t)
 	names, violations := []string{"cache", "cache:dropped", "cache:late", "cache:ttl=35ms", "cache:ttl=35ms:late"}, 0
 	for seed := range *cacheHistories {
 		r, model := rand.New(rand.NewPCG(uint64(seed), 3)), names[seed%len(names)]

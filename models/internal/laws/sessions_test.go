@@ -9,6 +9,7 @@ import (
 
 	"pinyon"
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 )
 
 // lateReads is a history without concurrency. Two clients write 1, 2, 3 and so on, and read any value written so far.
@@ -41,6 +42,7 @@ func newLateReads(rng *rand.Rand) lateReads {
 
 // A level may allow the writes in another order than real time. An explanation must still name what the store did.
 func TestSentencesAboutSessionsAreTrue(t *testing.T) {
+	effort.Slow(t)
 	caughtUp := regexp.MustCompile(`"read = (\d)"[^"]*, yet .* older value. Later, "read = (\d)".* saw "write (\d)"`)
 	levels := []string{"read-your-writes", "monotonic-reads", "session", "pram", "causal", "sequential"}
 	rng := rand.New(rand.NewPCG(1, 1))

@@ -33,6 +33,7 @@ func modelOf(initials []string, operations ...[]string) func(r *rand.Rand) strin
 }
 
 func TestLogsFromFiles(t *testing.T) {
+	effort.Slow(t)
 	recognized(t, *collectionsN, "log", modelOf([]string{"[]", "[]", "[1]"},
 		[]string{"next: append(state, a)", "next: append(state, b); output: 2", "next: append(state, a); output: next",
 			"next: append(append(state, a), b)", "next: append(state, a); when: '!has(state, b)'", "next: append(state, has(state, a))"},
@@ -40,6 +41,7 @@ func TestLogsFromFiles(t *testing.T) {
 }
 
 func TestSetsFromFiles(t *testing.T) {
+	effort.Slow(t)
 	recognized(t, *collectionsN, "members", modelOf([]string{"[]", "[2, 1]", "[1, 1]"},
 		[]string{"next: insert(state, a)", "next: insert(state, a); output: '!has(state, a)'", "next: insert(state, a); when: '!has(state, a)'",
 			"next: insert(state, a); output: has(state, b)", "next: insert(state, a); output: next"},

@@ -128,6 +128,7 @@ type claim struct{ yes, no, missed int }
 // TestDerivedKnowledgeHolds: what is derived from the text of random models is
 // true in every state of a small world.
 func TestDerivedKnowledgeHolds(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(3, 4))
 	world := values(t, "null", "true", "false", "0", "1", "2", "-1", "1.0", `"a"`)
 	inputs := values(t, "null", "true", "0", "1", "2")
