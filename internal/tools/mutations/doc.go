@@ -6,10 +6,10 @@
 // A mutation replaces one fragment of one source file, through go test's -overlay flag, so the working tree is never
 // touched. Mutations within functions and composite literals share one build of each test package, and any other
 // gets a build of its own. A mutation is killed when its one named test fails with it and passes without it. The
-// command also fails if a mutation does not compile, or if its fragment does not occur exactly once in the file.
+// command also fails if a mutation does not compile, if its fragment does not occur exactly once in the file, if its
+// test is skipped, or if the time given with -for runs out first.
 //
-// With -for, mutations that are not reached in time are counted, but are not a failure. Nor are those whose tests
-// are skipped or depend on timing: they are printed as undecided. -list prints each rule, its file and its test.
+// -list prints each rule, its file and its test.
 //
 // A successful run shows that some test guards every rule in the table. It does not show that the table has every rule.
 //

@@ -20,7 +20,7 @@ func main() {
 	since := flag.String("changed", "", "run only the mutations that are new since this `commit`, or whose files differ from it")
 	part := flag.String("part", "1/1", "run every Nth mutation only, from the I-th on: `I/N`")
 	list := flag.Bool("list", false, "print the table and run nothing")
-	flag.DurationVar(&r.limit, "for", 0, "stop after this time, builds included")
+	flag.DurationVar(&r.limit, "for", 0, "give up after this time, builds included")
 	flag.IntVar(&r.workers, "workers", 2, "mutations at a time")
 	flag.Parse()
 	if err := run(r, *only, *since, *part, *list); err != nil {

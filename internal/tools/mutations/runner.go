@@ -10,16 +10,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
 )
-
-// timed matches the package and name of the tests whose outcome depends on timing.
-var timed = regexp.MustCompile(`^\./((faultnet|harness|harness/internal/disk) |cmd TestToy)`)
 
 // testTimeout ends a test that hangs.
 const testTimeout = 100 * time.Second
@@ -66,8 +62,7 @@ type suite struct {
 	err     error
 }
 
-// all runs the mutations in their order. The error says that something is wrong
-// with the tests or with the table; running out of time is none.
+// all runs the mutations in their order. It returns an error unless each of them was killed.
 func (r *runner) all(ctx context.Context, ms []mutation) (err error) {
 	if r.tmp, err = os.MkdirTemp("", "mut"); err != nil {
 		return err
@@ -96,7 +91,7 @@ func (r *runner) all(ctx context.Context, ms []mutation) (err error) {
 	wg.Wait()
 	left := len(ms) - r.killed - r.failed
 	fmt.Fprintf(r.out, "%d selected: %d killed, %d failed, %d not run or undecided, in %.1f s\n", len(ms), r.killed, r.failed, left, time.Since(start).Seconds())
-	if r.failed > 0 || left > 0 && r.limit == 0 {
+	if r.failed > 0 || left > 0 {
 		return fmt.Errorf("%d of %d mutations were not killed", r.failed+left, len(ms))
 	}
 	return ctx.Err()
@@ -222,9 +217,6 @@ func (r *runner) kill(ctx context.Context, m *mutant) (err error) {
 		err = r.passes(ctx, m.suite.binary, m.mutation, thorough, time.Since(start))
 	default:
 		err = fmt.Errorf("FAILED OTHERWISE: %w", err)
-	}
-	if err != nil && r.limit > 0 && timed.MatchString(m.Package+" "+m.Test) {
-		return fmt.Errorf("%w, as the test depends on timing: %w", errUndecided, err)
 	}
 	return err
 }

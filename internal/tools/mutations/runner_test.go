@@ -94,10 +94,10 @@ func TestOnlyLongRunsShareAnOverlay(t *testing.T) {
 	}
 }
 
-func TestRunningOutOfTimeIsNoFailure(t *testing.T) {
+func TestRunningOutOfTimeIsAFailure(t *testing.T) {
 	effort.Slow(t)
 	out, err := runRows(t, time.Second, subjectRow("endless", "*= 2", "*= 3", "TestEndless"))
-	if err != nil || !strings.HasPrefix(out, "1 selected: 0 killed, 0 failed, 1 not run") {
+	if err == nil || !strings.HasPrefix(out, "1 selected: 0 killed, 0 failed, 1 not run") {
 		t.Errorf("error %v after\n%s", err, out)
 	}
 }
