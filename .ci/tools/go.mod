@@ -6,6 +6,7 @@ tool (
 	golang.org/x/exp/cmd/apidiff
 	honnef.co/go/tools/cmd/staticcheck
 	pinyon/tools/cross
+	pinyon/tools/stricttest
 )
 
 require golang.org/x/tools v0.54.0

@@ -6,6 +6,10 @@ import (
 	"runtime/debug"
 )
 
+// Enabled says whether assertions are checked. It is a variable, and not a constant behind a build tag, because with
+// a tag Go would compile every solver and all that imports one a second time.
+var Enabled = os.Getenv("PINYON_INVARIANTS") == "1"
+
 // FewOps is the size of the longest history for which a solver checks the conditions that take far longer than the
 // step that they guard. The histories that are compared with a reference implementation are all shorter.
 const FewOps = 64

@@ -18,12 +18,14 @@ func TestBrokenInvariantCannotBeRecovered(t *testing.T) {
 		invariant.Assert(false, "this does not hold")
 		return
 	}
-	child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
-	child.Env = append(os.Environ(), inChild+"=1")
-	output, err := child.CombinedOutput()
-	failed := err != nil
-	named := strings.Contains(string(output), "broken invariant: this does not hold")
-	if failed != invariant.Enabled || named != invariant.Enabled {
-		t.Errorf("with Enabled = %v, the child ended with the error %v and printed:\n%s", invariant.Enabled, err, output)
+	for value, isEnabled := range map[string]bool{"1": true, "": false} {
+		child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		child.Env = append(os.Environ(), inChild+"=1", "PINYON_INVARIANTS="+value)
+		output, err := child.CombinedOutput()
+		failed := err != nil
+		named := strings.Contains(string(output), "broken invariant: this does not hold")
+		if failed != isEnabled || named != isEnabled {
+			t.Errorf("with PINYON_INVARIANTS=%s, the child ended with the error %v and printed:\n%s", value, err, output)
+		}
 	}
 }

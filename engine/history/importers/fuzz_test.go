@@ -12,7 +12,7 @@ import (
 	"pinyon/internal/testkit/compare"
 )
 
-// One fuzz target for each format; .ci/run runs them all. Whatever the text:
+// One fuzz target for each format; .ci/deep runs them all. Whatever the text:
 //
 //   - nothing panics, and the same text gives the same in small batches;
 //   - a refusal is a *history.Error that names the file and, where the text has
