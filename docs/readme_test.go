@@ -26,11 +26,22 @@ func TestGoVersionOfTheDocs(t *testing.T) {
 	}
 }
 
-// The README begins with two commands. The first is run here, and the second by CI.
+// The README's first screen has the drawing of a violation, and then two commands. CI runs both as they are written,
+// and this test runs the first.
 func TestFirstCommandsOfTheReadme(t *testing.T) {
+	const linesOfAScreen = 30
 	_, found := parse(readFile(t, "README.md"))
-	run, test, _ := strings.Cut(found[0].body, "\n")
-	if !strings.HasPrefix(test, "go test ") || !strings.Contains(readFile(t, ".ci/run"), "\t"+test) {
+	drawing := found[0]
+	commands := found[1]
+	if drawing.language != "console" || commands.line+2 > linesOfAScreen {
+		t.Errorf("the README must begin with a console block, and have its two commands within %d lines", linesOfAScreen)
+	}
+	run, test, _ := strings.Cut(commands.body, "\n")
+	script := readFile(t, ".ci/run")
+	if !strings.Contains(script, "\t"+run) {
+		t.Errorf(".ci/run does not run %q", run)
+	}
+	if !strings.HasPrefix(test, "go test ") || !strings.Contains(script, "\t"+test) {
 		t.Errorf(".ci/run does not run %q", test)
 	}
 	effort.Slow(t)
