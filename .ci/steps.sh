@@ -7,7 +7,7 @@ step-install() {
 	go mod download
 	go mod download -C internal/testkit/thirdparty
 	local program missing=()
-	for program in gcc git python3 redis-server; do # the race detector needs gcc
+	for program in gcc git python3 redis-server; do # cgo and the race detector need gcc
 		command -v $program >/dev/null || missing+=("$program")
 	done
 	((${#missing[@]})) || return 0

@@ -259,7 +259,6 @@ func TestErrorsThatHideAResultOfACustomModel(t *testing.T) {
 }
 
 func TestMinRounds(t *testing.T) {
-	effort.Slow(t)
 	o := brief
 	o.MinRounds = 1000
 	if testing.Short() {

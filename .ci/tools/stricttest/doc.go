@@ -5,6 +5,7 @@
 // By itself, go test passes if its tests were skipped, or if a name after -run matches no test because that test was
 // renamed. This command requires a test that passed for each alternative of -run, as in "-run A|B/C". Without -run, it
 // requires one in each package that has tests. A test whose subtests were all skipped does not count.
+// The pattern is split at each "|" and "/", so it must not have parentheses, or either character inside brackets.
 //
 // It prints what go test prints, and also each skipped test with its reason.
 //

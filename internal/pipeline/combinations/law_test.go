@@ -45,9 +45,6 @@ func TestCombinations(t *testing.T) {
 	effort.Slow(t)
 	t.Chdir(t.TempDir())
 	checks := effort.Cases(7000, 100_000)
-	if testing.Short() {
-		checks = 1000
-	}
 	if *checkCount > 0 {
 		checks = *checkCount
 	}
