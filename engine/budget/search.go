@@ -1,16 +1,15 @@
 package budget
 
-// This file lets searches take turns. A search is an ordinary function, which runs as a coroutine (package iter). So it
-// keeps its state in its own variables, however deeply it recurses, and only one search of a Meter runs at any time.
+// This file lets searches take turns. A search is an ordinary function, which runs as a coroutine. So it keeps its
+// state in its own variables, however deeply it recurses, and only one search of a Meter runs at any time.
 
-import "iter"
+import "pinyon/internal/coroutine"
 
 // Search is a piece of work that can be paused and resumed. It must be resumed until it ends, or else be cancelled.
 type Search struct {
 	shared *shared
-	next   func() (struct{}, bool) // runs it until it pauses (true) or ends (false)
-	yield  func(struct{}) bool     // returns from next
-	work   int64                   // up to its last pause
+	body   *coroutine.Coroutine
+	work   int64 // up to its last pause
 	// While it runs: the Search that has resumed it or nil, and the reading of the Meter at that time.
 	caller *Search
 	start  int64
@@ -40,13 +39,9 @@ const (
 // NewSearch returns a Search that will call run, which must use b or a copy of it. b must be Metered.
 // A panic of run comes out of Resume.
 func (b Budget) NewSearch(run func()) *Search {
-	s := &Search{shared: b.shared, progress: -1, patience: 1}
+	s := &Search{shared: b.shared, body: coroutine.New(run), progress: -1, patience: 1}
 	s.missedAlarms = b.shared.missedAlarms()
 	s.alarmsAtPause = b.shared.heap.alarms.Load()
-	s.next, _ = iter.Pull(func(yield func(struct{}) bool) {
-		s.yield = yield
-		run()
-	})
 	return s
 }
 
@@ -100,8 +95,7 @@ func (s *Search) step() (hasEnded bool) {
 		s.alarmsAtPause = m.heap.alarms.Load()
 		s.work += m.meter.Used() - s.start
 	}()
-	_, isPaused := s.next()
-	return !isPaused
+	return s.body.Resume()
 }
 
 // missedAlarms returns how many alarms of the heap do not concern the work that is running.
@@ -140,7 +134,7 @@ func (b Budget) Pause() bool {
 	if !m.running.isDue() || m.meter.isCancelled {
 		return false
 	}
-	m.running.yield(struct{}{})
+	m.running.body.Pause()
 	return true
 }
 
@@ -184,7 +178,7 @@ func (b Budget) EndTurn() bool {
 			break
 		}
 		m.running.hasPassed = true
-		m.running.yield(struct{}{})
+		m.running.body.Pause()
 		if m.meter.Used() > workBefore {
 			return !m.meter.isCancelled
 		}

@@ -34,7 +34,6 @@ package revisions
 import (
 	"cmp"
 	"encoding/binary"
-	"iter"
 	"slices"
 	"sort"
 
@@ -42,6 +41,7 @@ import (
 	"pinyon/engine/solver/internal/turn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/coroutine"
 	"pinyon/internal/taxonomy"
 )
 
@@ -272,9 +272,8 @@ func (s *search) descend(n node) *deadEnd {
 		return s.branch(n)
 	}
 	// A coroutine has a stack of its own and, unlike a goroutine, passes a panic on to its caller.
-	next, stop := iter.Pull(func(yield func(*deadEnd) bool) { yield(s.branch(n)) })
-	defer stop()
-	end, _ := next()
+	var end *deadEnd
+	coroutine.New(func() { end = s.branch(n) }).Resume()
 	return end
 }
 

@@ -18,7 +18,8 @@ import (
 // If several directories contain a package, the deepest one gives its layer.
 var layers = [][]string{
 	{"internal/algo", "internal/faultkind", "internal/invariant", "internal/phrase", "internal/lazyregexp", "internal/opname",
-		"internal/commandline", "internal/jsonstate", "internal/statetext", "internal/threshold", "internal/yamlkey"},
+		"internal/commandline", "internal/jsonstate", "internal/statetext", "internal/threshold", "internal/yamlkey",
+		"internal/coroutine"},
 	{"engine/history", "internal/logtext", "internal/formatrules", "internal/notation", "internal/reading"},
 	{"engine/spec", "engine/order", "internal/govalue", "internal/ondemand", "internal/remark", "internal/traits",
 		"oracles/rule"},
