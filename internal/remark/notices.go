@@ -52,6 +52,10 @@ var (
 
 // The notices about the verdict.
 var (
+	MostlyErrors = notice("mostly-errors", Passes, NoWindow,
+		"Most calls of an operation ended in an error.")
+	NoOverlap = notice("no-overlap", Passes, NoWindow,
+		"No two calls overlapped on a key that one of them changed, so no race could show.")
 	StrongerLevelFails = notice("stronger-level-fails", Passes, NoWindow,
 		"The history fails a stronger level, or was undecided at one.")
 	ClientSessionsFail = notice("client-sessions-fail", AnyVerdict, FirstWindow,

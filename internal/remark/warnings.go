@@ -34,6 +34,8 @@ var (
 		"A flag, an option or a field of the header had no effect.")
 	KeylessOperations = warning("keyless-operations", Passes, AnyWindow,
 		"Some operations have no key, and were checked as an object of their own.")
+	RestsOnIgnored = warning("rests-on-ignored", Violations, LastWindow,
+		"`--ignore` left out an operation that no model knows, and the violation assumes that it changed nothing.")
 	WatchesUnchecked = warning("watches-unchecked", AnyVerdict, AnyWindow,
 		"An etcd report has watches, which were not checked.")
 )
@@ -56,10 +58,22 @@ var (
 		"The history may be possible if a write took effect later than `--pending-expires` allows.")
 )
 
+// The warnings about a pass that has tested little.
+var (
+	BoundTooLong = warning("bound-too-long", Passes, EveryWindow,
+		"The bound on staleness is longer than the whole history, perhaps because the times have another unit.")
+	ClockErrorTooLong = warning("clock-error-too-long", Passes, EveryWindow,
+		"The clock error is longer than the whole history, perhaps because the times have another unit.")
+	BoundWithoutReads = warning("bound-without-reads", Passes, EveryWindow,
+		"No read completed under the bound on staleness.")
+	NothingChanged = warning("nothing-changed", Passes, EveryWindow,
+		"No call changed anything, so all results are those of the initial state.")
+	ModelAcceptsAnything = warning("model-accepts-anything", Passes, AnyWindow,
+		"The results of an operation vary, and a custom model seems to accept any of them.")
+)
+
 // The warnings about models and levels.
 var (
-	ModelAcceptsAnything = warning("model-accepts-anything", Passes, AnyWindow,
-		"A custom model seems not to compare its result with the recorded one.")
 	TotalFromReads = warning("total-from-reads", Passes, AnyWindow,
 		"A bank's total was taken from its reads, because no initial balances were given.")
 	ZeroRevisions = warning("zero-revisions", Passes, AnyWindow,
@@ -118,6 +132,8 @@ var (
 		"Some reads were not checked against their hints.")
 	PositionsUnchecked = warning("positions-unchecked", Passes, AnyWindow,
 		"Some reads were not checked against the state at their exact position in the log.")
+	KeysCheckedApart = warning("keys-checked-apart", Passes, AnyWindow,
+		"A bound on staleness was checked key by key, but several oracles order different keys. `--split never` checks them together.")
 	NumberingUnchecked = warning("numbering-unchecked", Passes, AnyWindow,
 		"It was not fully checked that each write which changed something got a new number.")
 	GapsUnchecked = warning("gaps-unchecked", Passes, AnyWindow,

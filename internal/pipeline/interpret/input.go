@@ -28,6 +28,8 @@ type Input struct {
 	Claim      history.Header
 	unfiltered *history.Raw // with the ignored operations; nil: there are none
 	Answers    string       // the statements of --answer and of the header, which have been applied
+	// ignored has the indexes in unfiltered of the ignored calls, by their name.
+	ignored map[string][]int32
 	// AnswerRemarks says what those statements did.
 	AnswerRemarks answerRemarks
 	RetryDoubts   retries.Doubts

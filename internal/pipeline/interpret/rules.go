@@ -186,6 +186,7 @@ func (input *Input) ignore(patterns []string) {
 	h := input.Raw
 	ignored := map[string]bool{}
 	count := map[string]int{}
+	input.ignored = map[string][]int32{}
 	var keep []int32
 	for i := range h.Len() {
 		f := h.F(i)
@@ -193,7 +194,9 @@ func (input *Input) ignore(patterns []string) {
 		if count[f] == 1 {
 			ignored[f] = slices.ContainsFunc(patterns, func(p string) bool { return models.MatchesOperation(p, f) })
 		}
-		if !ignored[f] {
+		if ignored[f] {
+			input.ignored[f] = append(input.ignored[f], int32(i))
+		} else {
 			keep = append(keep, int32(i))
 		}
 	}

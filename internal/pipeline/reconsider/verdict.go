@@ -29,6 +29,9 @@ type answer struct {
 func Verdict(ctx context.Context, c *decide.Check) error {
 	a, err := answer{Check: *c}.adoptAlternatives(ctx)
 	defer func() { *c = a.Check }()
+	if err == nil {
+		err = a.allowForIgnoredWrites()
+	}
 	if err != nil {
 		return err
 	}

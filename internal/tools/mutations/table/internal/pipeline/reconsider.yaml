@@ -81,3 +81,10 @@
   new: 'false &&'
   test: TestDesignsOfTwoOraclesAreTriedTogether
   package: internal/pipeline/positions
+
+- rule: A violation that may rest on an ignored write is no verdict.
+  file: verdict.go
+  old: 'err = a.allowForIgnoredWrites()'
+  new: ''
+  test: TestScripts/ignore
+  package: cmd

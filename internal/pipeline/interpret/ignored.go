@@ -1,0 +1,68 @@
+package interpret
+
+// This file tells which of the calls that --ignore has left out may have changed something.
+
+import (
+	"pinyon/engine/history"
+	"pinyon/internal/algo"
+	"pinyon/internal/opname"
+	"pinyon/internal/pipeline/errs"
+	"pinyon/models"
+)
+
+// IgnoredWrite is an operation that was left out, and is not known to be a read.
+type IgnoredWrite struct {
+	F string
+	// Keys has the keys of its calls. The key "" stands for any.
+	Keys map[string]bool
+	// IsUnknown says that no model knows the operation, and that its name says nothing either.
+	IsUnknown bool
+}
+
+// IgnoredWrites returns those operations, sorted by name.
+func (input *Input) IgnoredWrites(model models.Entry) (writes []IgnoredWrite) {
+	for _, name := range algo.SortedKeys(input.ignored) {
+		calls := input.unfiltered.Select(input.ignored[name])
+		write := IgnoredWrite{F: name, Keys: map[string]bool{}}
+		v := input.decodeAlone(model, calls)
+		// Another model may know the operation, as counter knows an increment that kv does not.
+		for others := models.All(); v == nil && len(others) > 0; others = others[1:] {
+			v = input.decodeAlone(others[0], calls)
+		}
+		if v == nil || v.Read == nil {
+			kind := opname.KindOf(name)
+			if kind == opname.Read || kind == opname.Scan {
+				continue
+			}
+			write.IsUnknown = v == nil && kind == opname.Other
+			v = history.NewView(calls)
+		}
+		for _, x := range v.Positions() {
+			if v.Read != nil && (v.Read[x] || v.Idle[x]) {
+				continue
+			}
+			if onKey := v.Effect(x).OnKey; onKey != nil && onKey.SpansKeys {
+				write.Keys[""] = true
+			}
+			write.Keys[v.KeyName[v.Key[x]]] = true
+		}
+		writes = append(writes, write)
+	}
+	return writes
+}
+
+// decodeAlone returns the View that the model makes of some calls, or nil if it cannot decode them.
+func (input *Input) decodeAlone(model models.Entry, calls *history.Raw) (v *history.View) {
+	_ = errs.Guarded(func() error {
+		parts, err := model.Spread(calls, input.DecodingOptions())
+		if err != nil {
+			return err
+		}
+		s, err := model.Bind(parts, input.DecodingOptions())
+		if err == nil {
+			v = s.View
+		}
+		return err
+	})
+	return v
+}
