@@ -264,6 +264,9 @@ func (g *gate) conclude(v *spec.Verdict) {
 				g.reservations = append(g.reservations, c.omits(g.Question)...)
 			}
 		}
+		if v.Split {
+			g.reservations = append(g.reservations, g.orderAcrossKeys()...)
+		}
 		g.reservations = slices.Concat(shown, g.reservations, g.unappliedStatements())
 		v.Clauses = g.describeClauses(v)
 		v.Warnings = g.answer.Warnings

@@ -183,3 +183,25 @@ func whyUnusable(value history.Value) string {
 	}
 	return "is " + describe(value)
 }
+
+// orderAcrossKeys returns a reservation for a verdict by key, if several oracles order different keys. One of them may
+// put an operation before a call on another key, and the next put that call before a second operation of the first key.
+// Only max-staleness splits such a history.
+func (q *Question) orderAcrossKeys() []Reservation {
+	var names []string
+	for _, oracle := range q.Oracles {
+		if oracle.AllKeys {
+			names = append(names, oracle.Name)
+		}
+	}
+	if !q.Level.IsMaxStaleness || len(names) < 2 || len(q.Subject.View.KeyName) < 2 {
+		return nil
+	}
+	return []Reservation{{
+		Warning: remark.KeysCheckedApart,
+		Kind:    spec.ClauseHints,
+		What:    "the oracles " + phrase.And(names) + " were not combined across keys",
+		Why:     "a bound on staleness is checked for each key by itself",
+		Advice:  "To look for one order of all keys, add --split never",
+	}}
+}

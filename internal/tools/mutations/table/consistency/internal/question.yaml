@@ -387,3 +387,10 @@
   new: 'if v.In'
   test: TestFollowersOfAnExcusedReadMustAgree
   package: internal/pipeline/positions
+
+- rule: A bound that is checked by key has a reservation if several oracles order different keys.
+  file: oracle_reservations.go
+  old: 'len(names) < 2 ||'
+  new: 'len(names) < 3 ||'
+  test: TestScripts/keys-checked-apart
+  package: cmd
