@@ -44,6 +44,9 @@ type Recording struct {
 	// Excerpt returns the history as if it had only these operations, with those of inFlight
 	// pending. Both are ascending indexes into the history.
 	Excerpt func(ops, inFlight []int32) (*spec.Subject, error)
+	// WithResults returns a history whose operation i is calls[i], but with the result of results[i]. Both are indexes
+	// into the history, and may repeat. DoubtModel needs it to find out whether the model accepts wrong results.
+	WithResults func(calls, results []int32) (*spec.Subject, error)
 	// Returned is when the operation with this index returned, also if it failed.
 	Returned func(i int) int64
 	// Failure is the recorded error of the operation with this index, or "".
@@ -97,7 +100,7 @@ func (c *Case) current() *scope.Case {
 	c.shared.MaxWork = workPerMicrosecond * min(int64(c.MaxWork), math.MaxInt32)
 	c.shared.Recording = scope.Recording{
 		About: c.About, Revive: c.Revive, Excerpt: c.Excerpt, Returned: c.Returned, Failure: c.Failure,
-		Finds: c.Finds, Involved: c.Involved, Restart: c.Restart,
+		Finds: c.Finds, Involved: c.Involved, Restart: c.Restart, WithResults: c.WithResults,
 		InitialName: cmp.Or(c.InitialName, "the initial value"),
 	}
 	return &c.shared

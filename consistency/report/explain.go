@@ -137,7 +137,7 @@ func (in *Input) anomalyWithoutHintRole(p *spec.Part) (a *anomaly.Anomaly) {
 // DoubtModel adds a warning or a notice to a pass or an unknown that a mistake in a custom model would account for.
 func (in *Input) DoubtModel() {
 	if in.Subject != nil && in.Verdict != nil {
-		c := anomaly.Case{Subject: in.Subject, Level: in.CheckedLevel}
+		c := anomaly.Case{Subject: in.Subject, Level: in.CheckedLevel, Recording: in.Recording}
 		c.DoubtModel(cmp.Or(in.Context, context.Background()), in.Verdict)
 	}
 }

@@ -60,6 +60,7 @@ type fileReport struct {
 	Suspected     *anomaly.Anomaly  `json:"suspected_anomaly,omitempty"` // of an unknown verdict
 	Extent        *anomaly.Extent   `json:"extent,omitempty"`            // of the leading violation
 	PendingWrites *placementsReport `json:"pending_writes,omitempty"`    // of a pass
+	Tested        []OperationCounts `json:"tested,omitempty"`            // of a pass or a vacuous verdict
 	runReport
 }
 
@@ -244,6 +245,7 @@ func reportOf(in *Input) fileReport {
 	f.Suspected = in.suspectedAnomaly()
 	f.Clauses = clauseReportsOf(v)
 	f.Statements = statementReportsOf(v)
+	f.Tested = in.tested()
 	f.PendingWrites = placementsReportOf(in)
 	f.Engine, f.Holds = engines(v), in.StillHolds()
 	f.Extent = in.Extent()

@@ -37,6 +37,10 @@ type Input struct {
 	// away was undecided.
 	Suspected *spec.Verdict
 
+	// Tested counts the calls of each operation, when it is first called. It is nil after a violation or an unknown
+	// verdict, and if operations were discarded from a growing history.
+	Tested func() []OperationCounts
+
 	// Reword, if set, rewrites each notice and piece of advice. These name the flags of the command and the
 	// fields of spec.Model, so it is for a caller whose users have other settings. It returns "" to drop a text.
 	Reword func(text string) string

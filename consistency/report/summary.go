@@ -9,6 +9,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/formatrules"
+	"pinyon/internal/remark"
 )
 
 // Summary is the verdict in one line.
@@ -21,7 +22,9 @@ func Summary(v *spec.Verdict) string {
 func caveats(v *spec.Verdict, ofRun string) string {
 	clauses := []string{v.NoWrites}
 	for _, w := range v.Warnings {
-		clauses = append(clauses, w.Brief)
+		if v.NoWrites == "" || !remark.NothingChanged.Is(w) { // that warning repeats NoWrites
+			clauses = append(clauses, w.Brief)
+		}
 	}
 	clauses = append(clauses, ofRun)
 	clauses = slices.DeleteFunc(clauses, func(clause string) bool { return clause == "" })

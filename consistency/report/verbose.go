@@ -37,6 +37,7 @@ func (t *text) details() {
 	}
 	t.table(rows)
 	t.plan()
+	t.tested()
 	t.pendingWrites()
 	t.line("  elapsed      %s", v.Elapsed.Round(time.Millisecond))
 }

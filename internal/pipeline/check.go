@@ -18,7 +18,7 @@ import (
 	"pinyon/internal/pipeline/decide"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/explain"
-	"pinyon/internal/pipeline/internal/effects"
+	"pinyon/internal/pipeline/internal/coverage"
 	"pinyon/internal/pipeline/internal/require"
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/pipeline/reconsider"
@@ -118,8 +118,8 @@ func Failed(path string, err error) (*Result, error) {
 }
 
 // check is the frame of every check. It validates o and loads the definitions that o names. Then it calls fill,
-// which must set Report.Verdict or return an error, and applies the last tests to a pass: that some write took
-// effect, and Options.Require.
+// which must set Report.Verdict or return an error, and applies the last tests to a pass: how much it has
+// tested, and Options.Require.
 func check(path string, o *Options, fill func(*Result) error) (r *Result, err error) {
 	r = &Result{Kind: spec.Unknown, Details: Details{
 		Ignore:  o.Ignore,
@@ -136,22 +136,20 @@ func check(path string, o *Options, fill func(*Result) error) (r *Result, err er
 	if o.Definitions, err = o.Resolve(nil); err == nil {
 		err = errs.Guarded(func() error { return fill(r) })
 	}
-	if err == nil {
-		// A store that refuses every write passes trivially, which the report must point out.
-		effects.NoteNoWrites(&r.Report)
-	}
 	if err = r.Definitions.Settle(err); err != nil {
 		r.Report.Subject = nil
 		r.Report.Verdict = nil
 		r.Report.Err = errs.Classify(err)
 		return r, r.Report.Err
 	}
-	recommendKeysOnDemand(&r.Report) // before DoubtModel, whose steps a time limit ends
-	r.Report.DoubtModel()
+	recommendKeysOnDemand(&r.Report) // before Assess, whose steps a time limit ends
 	if h := r.Report.Raw; h != nil {
-		// Requirements count the operations as they were recorded, before the model split any (Raw.Whole).
-		require.Apply(o.Require, o.Allow, r.Report.Verdict, h.Whole(), &h.Whole().About)
+		// The operations count as they were recorded, before the model split any (Raw.Whole).
+		r.Calls = h.Whole()
+		r.About = &h.Whole().About
 	}
+	coverage.Assess(&r.Report, r.Calls, o)
+	require.Apply(o.Require, o.Allow, r.Report.Verdict, r.Calls, r.About)
 	r.Kind = r.Report.Verdict.Kind
 	return r, nil
 }

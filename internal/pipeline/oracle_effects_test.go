@@ -84,7 +84,7 @@ func TestAMissIsNoWrite(t *testing.T) {
 	const staleMiss = put + `1 get a - null "zxid":4; 1 get a - 1 "zxid":5`
 	o := modelAndOracle("cache", "zookeeper")
 	wantVerdict(t, o, "violation", staleMiss)
-	for _, o.Level = range []string{"linearizable", "ordered-sequential", "max-staleness:1s", "session"} {
+	for _, o.Level = range []string{"linearizable", "ordered-sequential", "max-staleness:2ms", "session"} {
 		wantVerdict(t, o, "consistent", put+`0 get b - null "zxid":5; 0 get a - 1 "zxid":5`)
 		wantVerdict(t, o, "violation", put+`1 get a - null "zxid":6; &2 get a - 1 "zxid":7`)
 		wantVerdict(t, o, "violation", put+`1 put b 2 - "zxid":5; 1 get b - 2 "zxid":5`)

@@ -19,7 +19,6 @@ import (
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/explain"
 	"pinyon/internal/pipeline/internal/inflight"
-	"pinyon/internal/pipeline/internal/require"
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/pipeline/reconsider"
 	"pinyon/internal/pipeline/settings"
@@ -71,7 +70,8 @@ func Typed[S, In, Out any](
 		explain.ReportSettings(r, &o, &h.Header)
 		// No initial value is given, so describe the model's own.
 		r.Report.Rules.Initial = decide.InitialText(s, history.Absent)
-		require.Apply(o.Require, o.Allow, r.Report.Verdict, typedCalls[In, Out]{ops: h.Ops, text: m.Text}, &h.About)
+		r.Calls = typedCalls[In, Out]{ops: h.Ops, text: m.Text}
+		r.About = &h.About
 		return nil
 	})
 }
@@ -114,11 +114,23 @@ func typedRecording[S, In, Out any](
 		}
 		return spec.Erase(&all, m)
 	}
+	withResults := func(calls, results []int32) (*spec.Subject, error) {
+		forged := history.Of[In, Out]{About: h.About}
+		forged.IDs = nil
+		forged.Origins = nil
+		forged.Order = history.ByTime
+		for i, call := range calls {
+			op := h.Ops[call]
+			op.Out = h.Ops[results[i]].Out
+			forged.Ops = append(forged.Ops, op)
+		}
+		return spec.Erase(&forged, m)
+	}
 	returned := func(i int) int64 { return h.Ops[i].Return - shift }
-	return anomaly.Recording{About: &about, Returned: returned, Revive: revive}
+	return anomaly.Recording{About: &about, Returned: returned, Revive: revive, WithResults: withResults}
 }
 
-// typedCalls presents a typed history as require.Calls, so that Options.Require can count its operations.
+// typedCalls presents a typed history as coverage.Calls, so that its operations can be counted.
 type typedCalls[In, Out any] struct {
 	ops  []history.Op[In, Out]
 	text func(In, *Out) string // the model's; may be nil
@@ -131,6 +143,10 @@ func (c typedCalls[In, Out]) Outcome(i int) history.Outcome { return c.ops[i].Ou
 func (c typedCalls[In, Out]) Invoke(i int) int64 { return c.ops[i].Invoke }
 
 func (c typedCalls[In, Out]) Return(i int) int64 { return c.ops[i].Return }
+
+func (c typedCalls[In, Out]) Details(i int) (node, errorText string, hints []history.Hint) {
+	return c.ops[i].Node, c.ops[i].Error, c.ops[i].Hints
+}
 
 // F is the name of operation i. If it has none, the first word of the model's text for it stands in.
 func (c typedCalls[In, Out]) F(i int) string {

@@ -234,7 +234,7 @@ func (r *Test) report() {
 	switch {
 	case r.resultTaken.Load() && result.Report.Err == nil: // the test has judged the verdict itself
 	case result.Kind == spec.Consistent && r.tested.calls > 0:
-		r.t.Logf("%s\n%v%s", explain(result), r.tested, r.tested.warnings())
+		r.t.Logf("%s\n%v%s", explain(result), r.tested, r.tested.warnings(result.Report.Verdict.CodedNotices()))
 	case result.Kind == spec.Consistent, result.Kind == spec.Vacuous && r.mayBeVacuous():
 		r.t.Logf("%s", explain(result))
 	default:

@@ -166,8 +166,9 @@ func (st *stressTester) configure(options []StressOptions) (err error) {
 		o.Seed = 1 + rand.Uint64N(1e9)
 	}
 	st.checkOptions = pipeline.Options{
-		Level:  cmp.Or(o.Level, st.objectSpec.Level),
-		Engine: consistency.Options{Workers: 1, MaxStates: roundStates, Timeout: o.Timeout},
+		IsRound: true,
+		Level:   cmp.Or(o.Level, st.objectSpec.Level),
+		Engine:  consistency.Options{Workers: 1, MaxStates: roundStates, Timeout: o.Timeout},
 	}
 	st.checkOptions.Definitions, err = st.checkOptions.Resolve(nil)
 	return err
@@ -396,7 +397,7 @@ func (st *stressTester) conclude() {
 	case p.overlapping == 0: // the object is never the cause of this
 		st.skip("no two calls overlapped, as the machine may be too busy to run two goroutines at once", summary)
 	default:
-		st.pass(summary + p.tally.warnings())
+		st.pass(summary + p.tally.warnings(nil))
 	}
 }
 

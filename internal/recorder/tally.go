@@ -7,9 +7,12 @@ package recorder
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
+	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // A tally says how much a pass has tested.
@@ -46,13 +49,14 @@ func (t tally) String() string {
 		counted(t.calls, "call"), phrase.Number(t.errors), phrase.Number(t.overlapped))
 }
 
-// warnings returns a line, after a newline, for each reason not to trust a pass.
-func (t tally) warnings() (lines string) {
-	if t.overlapped == 0 {
+// warnings returns a line, after a newline, for each reason not to trust a pass, unless a notice of the check has
+// given that reason. The check has none for a short history, or for the rounds of a stress test.
+func (t tally) warnings(notices []spec.Notice) (lines string) {
+	if t.overlapped == 0 && !slices.ContainsFunc(notices, remark.NoOverlap.IsNotice) {
 		lines += "\nwarning: no two calls overlapped, so this test could not have found a race; pinyon.Stress, " +
 			"StressMap and the like make calls overlap"
 	}
-	if 2*t.errors > t.calls {
+	if 2*t.errors > t.calls && !slices.ContainsFunc(notices, remark.MostlyErrors.IsNotice) {
 		lines += fmt.Sprintf("\nwarning: most calls returned an error, so little was checked; the first was: %v",
 			t.firstError)
 	}

@@ -26,6 +26,7 @@ type document struct {
 	Lags          *lagSection
 	Census        *census
 	Pending       *pendingSection
+	Tested        *testedSection
 	Summary       string
 	Keys          []keyRow
 	MoreKeys      int
@@ -95,6 +96,7 @@ func (b builder) document(o Options) (doc *document, err error) {
 	doc.Statistics = b.statistics()
 	doc.Disk = b.diskSection()
 	doc.Pending = b.pendingSection()
+	doc.Tested = b.testedSection()
 	doc.Logs = b.logExcerpts(o.Timeline)
 	doc.Census, d.Run.Kinds = b.census()
 	doc.Lags, d.Lags = b.lagSection()

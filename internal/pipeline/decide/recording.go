@@ -37,7 +37,18 @@ func RawRecording(h *history.Raw, model models.Entry) anomaly.Recording {
 	bindExcerpt := func(ops, inFlight []int32) (*spec.Subject, error) {
 		return model.Bind(inflight.Excerpt(h, ops, inFlight), interpret.ModelOptions(h))
 	}
-	return anomaly.Recording{About: &h.About, Returned: h.Return, Failure: failure, Revive: revive, Excerpt: bindExcerpt}
+	withResults := func(calls, results []int32) (*spec.Subject, error) {
+		forged := h.Select(calls)
+		for i, result := range results {
+			if result != calls[i] {
+				forged.SetOut(i, h.OutLiteral(int(result)))
+			}
+		}
+		return model.Bind(forged, interpret.ModelOptions(h))
+	}
+	return anomaly.Recording{
+		About: &h.About, Returned: h.Return, Failure: failure, Revive: revive, Excerpt: bindExcerpt, WithResults: withResults,
+	}
 }
 
 // analysisRecording returns the Recording for a history that the analysis a has judged, with the result whole. It

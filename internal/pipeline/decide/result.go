@@ -6,9 +6,11 @@ import (
 	"time"
 
 	"pinyon/consistency/report"
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/hints"
+	"pinyon/internal/pipeline/internal/coverage"
 	"pinyon/internal/pipeline/interpret"
 	guessed "pinyon/internal/reading"
 	"pinyon/models"
@@ -41,6 +43,10 @@ type Details struct {
 	// Ambiguity is set for a violation in a window of a growing history, if another reading passes. It is the error
 	// that the check of a finished history would give.
 	Ambiguity error
+
+	// Calls and About are the operations, the header and the notes as they were recorded.
+	Calls coverage.Calls
+	About *history.About
 
 	Bound        *spec.Subject    // the history with its model, before Options.Resume
 	Guesser      guessed.Guesser  // of the model or the analysis; may be nil

@@ -202,6 +202,7 @@ func (s *stream) runCheck(ctx context.Context, w *window, c *windowCheck, quiet 
 	}
 	// The guess of an oracle builds on the evidence of earlier windows.
 	o.EarlierGuess = s.guess.evidence
+	o.FirstCall = s.remarks.firstCall
 	if c.onlyKey != nil {
 		o.Key = c.onlyKey
 	}

@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/pipeline"
+	"pinyon/internal/pipeline/internal/coverage"
 	"pinyon/internal/remark"
 )
 
@@ -168,6 +169,10 @@ func (s *stream) resultForWhole(c *windowCheck) *pipeline.Result {
 	if c.Kind == spec.Consistent && !s.writeTookEffect && s.writesWereTried {
 		verdict.NoWrites = "no write was acknowledged or seen"
 	}
+	if at := slices.IndexFunc(verdict.Warnings, remark.NothingChanged.Is); at >= 0 {
+		verdict.Warnings[at] = coverage.WarningOfNoChange(verdict)
+	}
+	c.Report.Tested = nil
 	return s.withAssumptions(c.Result)
 }
 

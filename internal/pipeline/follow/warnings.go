@@ -19,6 +19,7 @@ type remarks struct {
 	warnings []spec.Warning // one of each kind, except those about a guessed oracle
 	notices  []spec.Notice  // of the first window that was cut
 
+	firstCall *int64 // see pipeline.Options.FirstCall
 	// sawHints is set if some window had hints.
 	sawHints bool
 	// ambiguous is set if a read matched several writes while the history had no hints yet.
@@ -71,6 +72,7 @@ func (s *stream) keepRemarks(ctx context.Context, c *windowCheck) {
 	s.keepWarnings(c)
 	if !s.totals.Partial {
 		s.remarks.notices = c.noticesMergedBy(remark.FirstWindow)
+		s.remarks.firstCall = new(c.Report.Subject.View.TimeOrigin + c.Report.Clock().First)
 	}
 	s.lookForAmbiguousReads(ctx, c)
 }

@@ -79,6 +79,10 @@ type Options struct {
 	// EarlierGuess is set for a window of a growing history. It holds what the discarded operations
 	// said about the oracles that may be guessed, and is not changed by a check.
 	EarlierGuess *hints.OracleGuess
+	// FirstCall is the recorded time at which such a history began, or nil if the window still has that call.
+	FirstCall *int64
+	// IsRound says that the history is one of the many rounds of a stress test, which itself says how much it has tested.
+	IsRound bool
 
 	KeepsRequests  bool      // the history is to be written, and may later be merged with other attempts
 	SeeksViolation bool      // a check follows, which refuses a disputed result unless it finds one

@@ -33,7 +33,7 @@ var layers = [][]string{
 	{"internal/gomodel", "internal/modelprogram", "internal/pipeline/definitions", "internal/pipeline/errs",
 		"internal/pipeline/hints", "internal/pipeline/internal", "internal/pipeline/segments"},
 	{"internal/pipeline/settings"},
-	{"internal/pipeline/read"},
+	{"internal/pipeline/read", "internal/pipeline/internal/coverage"},
 	{"internal/pipeline/interpret"},
 	{"internal/pipeline/decide"},
 	{"internal/pipeline/reconsider"},
@@ -75,7 +75,7 @@ var restrictions = map[string][]string{
 
 // external says which directories may import each module from outside.
 var external = map[string][]string{
-	"github.com/bits-and-blooms/bitset": {"engine", "internal/leveldef", "internal/witness"},
+	"github.com/bits-and-blooms/bitset": {"engine", "internal/leveldef", "internal/pipeline/internal/coverage", "internal/witness"},
 	"github.com/hanwen/go-fuse/v2":      {"harness/internal/disk"},
 	"github.com/itchyny/gojq":           {"harness/httpadapter"},
 	"github.com/spf13/cobra":            {"cmd"},

@@ -39,19 +39,18 @@ func sample(list []int32) (some []int32) {
 	return some
 }
 
-// tryInManyStates steps a sample of ops in a sample of the states of the longest order. It reports whether each step
-// was legal or refused, as isLegal says.
-func (d *diagnosis) tryInManyStates(ops []int32, isLegal bool) bool {
+// refusesInManyStates reports whether the model refuses a sample of ops in a sample of the states of the longest order.
+func (d *diagnosis) refusesInManyStates(ops []int32) bool {
 	states := algo.Map(d.Steps, func(step repair.Step) int32 { return step.Before })
 	states = sample(opset.Union(states, []int32{d.State()}))
 	return opset.Every(sample(ops), func(x int32) bool {
-		return opset.Every(states, func(state int32) bool { return len(d.Next(state, x)) > 0 == isLegal && d.Failure == nil })
+		return opset.Every(states, func(state int32) bool { return len(d.Next(state, x)) == 0 && d.Failure == nil })
 	})
 }
 
 // refusesAll reports whether the model has refused each of ops wherever it was tried.
 func (d *diagnosis) refusesAll(ops []int32) bool {
-	return d.isOpaque && !slices.ContainsFunc(ops, d.WasAccepted) && d.tryInManyStates(ops, false)
+	return d.isOpaque && !slices.ContainsFunc(ops, d.WasAccepted) && d.refusesInManyStates(ops)
 }
 
 // howResultsAreLeftOut ends the advice about a model that does not expect a call without a result.
@@ -160,37 +159,32 @@ func DoubtModel(ctx context.Context, c *scope.Case, v *spec.Verdict) {
 	if v.Kind != spec.Consistent && v.Kind != spec.Unknown || c.Subject.Traits.Family != traits.Other {
 		return
 	}
-	var largest *spec.Part
-	for i := range v.Parts {
-		if p := &v.Parts[i]; p.Kind == v.Kind && p.Analysis == "" && (largest == nil || p.Ops > largest.Ops) {
-			largest = p
-		}
-	}
-	if largest == nil || largest.Ops < sampleSize { // so few results may all be possible in any order
-		return
-	}
 	b, end := budget.Start(traits.WithOptionalSteps(ctx), slowModelTime/5, 0, 0)
 	defer end()
 	spec.Speculate(func() {
-		switch d := diagnoseBeginning(c, b, largest); {
-		case d == nil:
-		case v.Kind == spec.Consistent:
-			v.Warnings = append(v.Warnings, d.warnOfUncheckedResults()...)
-		default:
+		if v.Kind == spec.Consistent {
+			b.Run(func() { v.Warnings = append(v.Warnings, warnOfUncheckedResults(b.Context(), c, v)...) })
+		} else if d := diagnoseBeginning(c, b, v); d != nil {
 			remark.StatesMultiply.Note(v, d.noteOrderOfLists()...)
 		}
 	})
 }
 
-// diagnoseBeginning returns the diagnosis of the first operations of p, or nil if the model is not one that a user has
-// written as code.
-func diagnoseBeginning(c *scope.Case, b budget.Budget, p *spec.Part) *diagnosis {
-	start := p.Witness[:min(len(p.Witness), doubtOps)]
-	ops := opset.Union(start)
-	if p.Kind != spec.Consistent {
-		ops = c.PartOps(p.Key, p.Ops)
-		ops = ops[:min(len(ops), doubtOps)]
+// diagnoseBeginning returns the diagnosis of the first operations of the largest undecided part of v, or nil if the
+// model is not one that a user has written as code.
+func diagnoseBeginning(c *scope.Case, b budget.Budget, v *spec.Verdict) *diagnosis {
+	var largest *spec.Part
+	for i := range v.Parts {
+		if p := &v.Parts[i]; p.Kind == spec.Unknown && p.Analysis == "" && (largest == nil || p.Ops > largest.Ops) {
+			largest = p
+		}
 	}
+	if largest == nil || largest.Ops < sampleSize {
+		return nil
+	}
+	start := largest.Witness[:min(len(largest.Witness), doubtOps)]
+	ops := c.PartOps(largest.Key, largest.Ops)
+	ops = ops[:min(len(ops), doubtOps)]
 	if len(ops) == 0 || !spec.Opaque(c.Subject.Machine(b.Context(), c.Subject.View.Slice(ops[:1]), false)) {
 		return nil
 	}
@@ -207,37 +201,6 @@ func diagnoseBeginning(c *scope.Case, b budget.Budget, p *spec.Part) *diagnosis 
 		}
 		return editableModel(e.Context, e)
 	})
-}
-
-// warnOfUncheckedResults warns if the model accepts two results for one call in the same state, and refuses nothing.
-func (d *diagnosis) warnOfUncheckedResults() []spec.Warning {
-	v := d.Rules.View
-	for name := range int32(len(v.FName)) {
-		if !d.tryInManyStates(opset.Filter(v.Positions(), func(x int32) bool { return v.F[x] == name }), true) {
-			return nil
-		}
-	}
-	firstOfCall := map[string]repair.Step{}
-	for _, step := range d.Steps {
-		if v.Info[step.Op] {
-			continue
-		}
-		first, isRepeated := firstOfCall[d.CallText(step.Op)]
-		switch {
-		case !isRepeated:
-			firstOfCall[d.CallText(step.Op)] = step
-		case d.e.Subject.Text(first.Op) == d.e.Subject.Text(step.Op):
-		case len(d.Next(first.Before, step.Op)) == 0:
-			return nil
-		default:
-			return []spec.Warning{remark.ModelAcceptsAnything.Warning(
-				"the model seems to accept any result",
-				fmt.Sprintf("the model accepts both %s and %s in the same state, and refused none of the other "+
-					"results that were tried out of order. Check that it compares its result with the recorded one",
-					d.cite(first.Op), d.cite(step.Op)))}
-		}
-	}
-	return nil
 }
 
 // noteOrderOfLists returns a notice if swapping two writes leads to a state that differs only in the order of a list,

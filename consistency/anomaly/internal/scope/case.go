@@ -48,6 +48,7 @@ type Recording struct {
 	Involved func(key string) (named, support []int)
 	Restart  func(ctx context.Context, initial history.Value) (flag string, passes, checked bool)
 
+	WithResults func(calls, results []int32) (*spec.Subject, error)
 	InitialName string // has its default filled in
 }
 

@@ -1,4 +1,4 @@
-package effects_test
+package coverage_test
 
 import (
 	"fmt"

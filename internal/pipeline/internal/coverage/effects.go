@@ -1,4 +1,4 @@
-package effects
+package coverage
 
 // This file decides whether a history that passed shows any effect of a write, and if not, counts the writes that
 // were tried. It tells writes from reads by the best means at hand: the model's own word, else a step from the
@@ -11,40 +11,39 @@ import (
 	"strings"
 	"sync"
 
-	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/traits"
 )
 
-// NoteNoWrites sets in.Verdict.NoWrites, a sentence for the user, if the history passed, writes were tried, and
+// noteNoWrites sets p.Verdict.NoWrites, a sentence for the user, if the history passed, writes were tried, and
 // none was acknowledged or seen. In case of doubt, a write counts as acknowledged or seen.
-func NoteNoWrites(in *report.Input) {
+func (p pass) noteNoWrites() {
 	// Without a failed or pending (Unanswered) operation, every write was acknowledged.
-	if s := in.Subject; in.Verdict.Kind != spec.Consistent || s.Failed+s.Unanswered == 0 {
+	if s := p.Subject; p.Verdict.Kind != spec.Consistent || s.Failed+s.Unanswered == 0 {
 		return
 	}
 	// A model may panic on an operation or in a state that the check never tried. Guarded recovers, and nothing is
 	// noted.
 	_ = errs.Guarded(func() error {
-		if newEffects(in.Subject, in.Raw).anyWriteShown() {
+		if p.newEffects(p.Subject).anyWriteShown() {
 			return nil
 		}
 		// Failed writes are not in the Subject. Revive returns one in which they are pending, so that they are
 		// counted.
-		all := in.Subject
+		all := p.Subject
 		if all.Failed > 0 {
 			var err error
-			if all, err = in.Recording.Revive(); err != nil {
+			if all, err = p.Recording.Revive(); err != nil {
 				return err
 			}
 		}
-		switch n := newEffects(all, in.Raw).countPendingWrites(); {
+		switch n := p.newEffects(all).countPendingWrites(); {
 		case n == 1:
-			in.Verdict.NoWrites = "the only write was neither acknowledged nor seen"
+			p.Verdict.NoWrites = "the only write was neither acknowledged nor seen"
 		case n > 1:
-			in.Verdict.NoWrites = fmt.Sprintf("none of the %d writes was acknowledged or seen", n)
+			p.Verdict.NoWrites = fmt.Sprintf("none of the %d writes was acknowledged or seen", n)
 		}
 		return nil
 	})
@@ -59,9 +58,44 @@ type effects struct {
 	traits  map[int32]traits.Of // a cache of the traits of each key's model
 }
 
-func newEffects(s *spec.Subject, raw *history.Raw) *effects {
-	machine := sync.OnceValue(func() spec.Machine { return s.Machine(context.Background(), s.View, false) })
-	return &effects{Subject: s, raw: raw, machine: machine, traits: map[int32]traits.Of{}}
+func (p pass) newEffects(s *spec.Subject) *effects {
+	ctx := traits.WithOptionalSteps(context.Background()) // a model program that fails must not cost the verdict
+	machine := sync.OnceValue(func() spec.Machine { return s.Machine(ctx, s.View, false) })
+	return &effects{Subject: s, raw: p.Raw, machine: machine, traits: map[int32]traits.Of{}}
+}
+
+// mayHaveChange reports false if the results fit an object that has never left its initial state.
+func (p pass) mayHaveChange() (mayHave bool) {
+	e := p.newEffects(p.Subject)
+	v := e.View
+	isCustom := e.Traits.Family == traits.Other
+	err := errs.Guarded(func() error {
+		// Most passes end with a write that the model has declared, before any step.
+		mayHave = slices.ContainsFunc(v.Positions(), func(x int32) bool {
+			if v.Info[x] || e.isRead(x) {
+				return false
+			}
+			if _, _, analysed := e.classifyByName(x); analysed || !isCustom && v.Effect(x).Change != history.MayChangeNothing {
+				return true
+			}
+			legal, changes := e.stepFromStart(x)
+			return !legal || changes
+		})
+		mayHave = mayHave || e.countPendingWrites() > 0 && e.anyResultShowsWrite()
+		return nil
+	})
+	return mayHave || err != nil
+}
+
+// isRead reports whether x is known to change nothing.
+func (e *effects) isRead(x int32) bool {
+	if len(e.Analyses) > 0 {
+		if writes, known, analysed := e.classifyByName(x); analysed {
+			// An analysis without updates, such as that of unique ids, takes every call to change the store.
+			return known && !writes && e.traits[e.View.Key[x]].Updates != nil
+		}
+	}
+	return e.View.Read != nil && (e.View.Read[x] || e.View.Idle[x])
 }
 
 // anyWriteShown reports whether a write was acknowledged, or a result is not that of the
@@ -73,6 +107,12 @@ func (e *effects) anyWriteShown() bool {
 			return true
 		}
 	}
+	return e.anyResultShowsWrite()
+}
+
+// anyResultShowsWrite reports whether a result is not that of the initial state.
+func (e *effects) anyResultShowsWrite() bool {
+	v := e.View
 	// Learns says that the initial state is unknown. A read then cannot tell a pending write from that state.
 	if e.Learns && e.countPendingWrites() > 0 {
 		return true

@@ -1,0 +1,231 @@
+package causes
+
+// This file finds the operations whose results a custom model does not look at. It goes along the order of a pass, and
+// offers the model some of the calls again, each with a result that another call of the same name returned.
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
+)
+
+// resultProbe is a short history in which some calls occur several times, with different results.
+type resultProbe struct {
+	// calls and results are indexes into the original history. Operation i of the probe is calls[i] with the result of
+	// results[i].
+	calls, results []int32
+	steps          []probeStep
+
+	subject *spec.Subject
+	machine spec.Machine
+}
+
+// probeStep is a call as it was recorded, with its forgeries. All are operations of the probe.
+type probeStep struct {
+	name      string
+	op        int32
+	forgeries []int32
+	// isInOrder is false for a call from later in the history, which may not be legal where it is tried.
+	isInOrder bool
+}
+
+// resultUse is what the model does with the results of one operation.
+type resultUse struct {
+	isCompared bool   // it refuses some
+	isStored   bool   // they lead to different states, as an id does that the store has chosen
+	example    string // two results that it accepts
+}
+
+// warnOfUncheckedResults warns of each operation whose results vary, although the model accepts any of them.
+func warnOfUncheckedResults(ctx context.Context, c *scope.Case, v *spec.Verdict) (warnings []spec.Warning) {
+	s := c.Subject
+	if c.WithResults == nil || s.View.N < sampleSize || c.Finds != nil || s.Transactional {
+		return nil
+	}
+	if m := s.Machine(ctx, s.View.Slice([]int32{0}), false); !spec.Opaque(m) || spec.NamesAnomalies(m) {
+		return nil
+	}
+	p := newResultProbe(s, v)
+	if len(p.calls) == len(p.steps) {
+		return nil
+	}
+	var err error
+	if p.subject, err = c.WithResults(p.calls, p.results); err != nil || p.subject.View.N != len(p.calls) {
+		return nil // the model cannot decode a forged result, so it does look at it
+	}
+	p.machine = p.subject.Machine(ctx, p.subject.View, false)
+	uses := p.run()
+	for _, name := range algo.SortedKeys(uses) {
+		use := uses[name]
+		if use.isCompared || use.example == "" || use.isStored && p.refusesSomething(uses) {
+			continue
+		}
+		brief := phrase.JoinNonEmpty(" of ", "the model seems to accept any result", phrase.Printable(name))
+		warnings = append(warnings, remark.ModelAcceptsAnything.About(name).Warning(brief, fmt.Sprintf(
+			"%s, such as %s in the same state. Check that it compares its result with the recorded one", brief, use.example)))
+	}
+	return warnings
+}
+
+// newResultProbe chooses the calls and their forged results. v is a pass of s.
+func newResultProbe(s *spec.Subject, v *spec.Verdict) *resultProbe {
+	view := s.View
+	var order []int32
+	for i := range v.Parts {
+		witness := v.Parts[i].Witness
+		order = append(order, witness[:min(len(witness), doubtOps-len(order))]...)
+	}
+	// An operation may occur, or its results may vary, only later.
+	var spread []int32
+	byF := algo.GroupIndexes(len(view.FName), view.F)
+	for f := range min(byF.Len(), doubtOps) {
+		spread = append(spread, sample(byF.Of(f))...)
+	}
+	early := withResultsByName(s, order)
+	all := withResultsByName(s, slices.Concat(order, spread))
+
+	donorsOf := map[int32][]int32{}
+	var late []int32
+	for _, name := range algo.SortedKeys(all) {
+		donors := withDistinctResults(s, all[name])
+		// A rare result, such as a refusal, is the likeliest to be the only legal one in its state.
+		targets := opset.Union(sample(early[name]), withDistinctResults(s, early[name]))
+		if len(targets) == 0 {
+			targets = donors
+			late = append(late, donors...)
+		}
+		for _, x := range targets {
+			donorsOf[x] = opset.Filter(donors, func(donor int32) bool { return !haveSameResult(s, x, donor) })
+		}
+	}
+	p := &resultProbe{}
+	add := func(call, result int32) int32 {
+		p.calls = append(p.calls, view.Ops[call])
+		p.results = append(p.results, view.Ops[result])
+		return int32(len(p.calls) - 1)
+	}
+	for i, x := range slices.Concat(order, late) {
+		step := probeStep{name: operationName(s, x), op: add(x, x), isInOrder: i < len(order)}
+		step.forgeries = algo.Map(donorsOf[x], func(donor int32) int32 { return add(x, donor) })
+		p.steps = append(p.steps, step)
+	}
+	return p
+}
+
+// operationName returns the name of operation x, which a history of Go values may have only in its input.
+func operationName(s *spec.Subject, x int32) string {
+	if name := s.View.FName[s.View.F[x]]; name != "" {
+		return name
+	}
+	return s.Verb(x)
+}
+
+// recordedResult returns nil if operation x has no result.
+func recordedResult(s *spec.Subject, x int32) any {
+	switch v := s.View; {
+	case v.Info[x]:
+		return nil
+	case v.Out == nil:
+		return s.Output(x)
+	case v.Out.At(int(x)) == history.Absent:
+		return nil
+	default:
+		return v.Out.At(int(x)).FoldNumbers().Text()
+	}
+}
+
+func haveSameResult(s *spec.Subject, x, y int32) bool {
+	return reflect.DeepEqual(recordedResult(s, x), recordedResult(s, y))
+}
+
+// withResultsByName groups those of ops that have a result.
+func withResultsByName(s *spec.Subject, ops []int32) map[string][]int32 {
+	byName := map[string][]int32{}
+	for _, x := range ops {
+		if recordedResult(s, x) != nil {
+			name := operationName(s, x)
+			byName[name] = append(byName[name], x)
+		}
+	}
+	return byName
+}
+
+// withDistinctResults returns the first of ops with each result, for up to sampleSize results.
+func withDistinctResults(s *spec.Subject, ops []int32) (firsts []int32) {
+	for _, x := range ops {
+		if len(firsts) < sampleSize && !slices.ContainsFunc(firsts, func(y int32) bool { return haveSameResult(s, x, y) }) {
+			firsts = append(firsts, x)
+		}
+	}
+	return firsts
+}
+
+// run tries the forgeries, and returns what it has learned, by the name of the operation.
+func (p *resultProbe) run() map[string]resultUse {
+	uses := map[string]resultUse{}
+	isOpen := func(step probeStep) bool { return step.forgeries != nil && !uses[step.name].isCompared }
+	stateOf := map[int32]int32{} // by key
+	for i, step := range p.steps {
+		if !slices.ContainsFunc(p.steps[i:], isOpen) {
+			break
+		}
+		key := p.subject.View.Key[step.op]
+		if _, hasBegun := stateOf[key]; !hasBegun {
+			stateOf[key] = p.machine.Init(key)
+		}
+		next := p.next(stateOf[key], step.op)
+		for _, forgery := range step.forgeries {
+			use := uses[step.name]
+			if use.isCompared {
+				break
+			}
+			forgedNext := p.next(stateOf[key], forgery)
+			// A cache may return a value or miss it, but in the initial state it must miss.
+			use.isCompared = len(next) == 0 || len(forgedNext) == 0 || p.isLegalFirst(step.op) != p.isLegalFirst(forgery)
+			use.isStored = use.isStored || !slices.Equal(next, forgedNext)
+			if use.example == "" {
+				use.example = "both " + p.quote(step.op) + " and " + p.quote(forgery)
+			}
+			uses[step.name] = use
+		}
+		if len(next) > 0 && step.isInOrder {
+			stateOf[key] = next[0]
+		}
+	}
+	return uses
+}
+
+// next returns the states to which op can lead. A model may fail on a forged result, which counts as a refusal.
+func (p *resultProbe) next(state, op int32) (states []int32) {
+	spec.Speculate(func() {
+		if branching := spec.CapabilitiesOf(p.machine).Nondeterministic; branching != nil {
+			states = slices.Clone(branching.Steps(state, op))
+		} else if next, isLegal := p.machine.Step(state, op); isLegal {
+			states = []int32{next}
+		}
+	})
+	return states
+}
+
+// isLegalFirst reports whether op is legal in the initial state.
+func (p *resultProbe) isLegalFirst(op int32) bool {
+	return len(p.next(p.machine.Init(p.subject.View.Key[op]), op)) > 0
+}
+
+// refusesSomething reports whether the model refuses any call, so that a result which it stores may matter later.
+func (p *resultProbe) refusesSomething(uses map[string]resultUse) bool {
+	return slices.ContainsFunc(p.steps, func(step probeStep) bool { return uses[step.name].isCompared }) ||
+		slices.ContainsFunc(p.steps, func(step probeStep) bool { return !p.isLegalFirst(step.op) })
+}
+
+func (p *resultProbe) quote(op int32) string { return wording.Quote(p.subject.ShownText(op)) }

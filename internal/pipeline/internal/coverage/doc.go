@@ -1,0 +1,11 @@
+// Package coverage says how much a pass has tested. A history passes at any level if every write was refused, if every
+// read timed out, or if its times are in the wrong unit, and such a pass says little about the store.
+//
+// Package pipeline calls [Assess] at the end of every check. All remarks of this kind come from remarks.go. They rest
+// on a table of the calls by operation (table.go), on the keys that each call touched (accesses.go), and on two probes
+// of the model: whether any call changes the initial state (effects.go), and whether it accepts a wrong result
+// (report.Input.DoubtModel).
+//
+// To count the overlapping calls takes a sort, and with keys on demand a replay. So the table is made only when a report
+// asks for it, and a remark looks at the whole history only if the beginning has no overlap.
+package coverage

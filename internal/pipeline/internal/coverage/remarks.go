@@ -1,0 +1,215 @@
+package coverage
+
+// This file derives the warnings and notices about a pass that has tested little.
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"pinyon/consistency/anomaly"
+	"pinyon/consistency/report"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+	"pinyon/internal/pipeline/internal/require"
+	"pinyon/internal/pipeline/settings"
+	"pinyon/internal/remark"
+)
+
+// Calls are the operations as they were recorded, including those that failed. A *history.Raw is one.
+type Calls interface {
+	require.Calls
+	Details(i int) (node, errorText string, hints []history.Hint)
+}
+
+// pass is a check that has found no violation.
+type pass struct {
+	*report.Input
+	calls   Calls
+	options *settings.Options
+}
+
+const (
+	// A history with fewer errors of one operation, or fewer completed calls, is probably an example and not a test. Its
+	// author can see what the notices would say.
+	fewErrors = 5
+	fewCalls  = 20
+	// firstCalls is how many calls are searched for an overlap at first.
+	firstCalls = 256
+)
+
+// Assess sets in.Tested for a pass or a vacuous verdict, and adds the remarks about what the check could not test.
+func Assess(in *report.Input, calls Calls, o *settings.Options) {
+	// The table is made later, when the caller may have changed its Input.
+	p := pass{Input: new(*in), calls: calls, options: o}
+	v := in.Verdict
+	p.noteNoWrites()
+	if o.IsRound {
+		return
+	}
+	in.DoubtModel()
+	if v.Kind != spec.Consistent && v.Kind != spec.Vacuous {
+		return
+	}
+	in.Tested = sync.OnceValue(p.table)
+	remark.MostlyErrors.Note(v, p.noteErrors()...)
+	if v.Kind == spec.Vacuous {
+		return
+	}
+	v.Warnings = slices.Concat(v.Warnings, p.warnOfBounds(), p.warnOfClockError())
+	if v.NoWrites != "" || !p.mayHaveChange() {
+		v.Warnings = append(v.Warnings, WarningOfNoChange(v))
+	} else {
+		remark.NoOverlap.Note(v, p.noteNoOverlap())
+	}
+}
+
+// WarningOfNoChange returns the warning for the pass v of a history in which no call changed anything.
+func WarningOfNoChange(v *spec.Verdict) spec.Warning {
+	brief := v.NoWrites
+	if brief == "" {
+		brief = "no call changed anything"
+	}
+	return remark.NothingChanged.Warning(brief, brief+", so the results were only compared with the initial state. "+
+		"Check that the history has the writes, and that the store accepts them")
+}
+
+// noteErrors returns a notice for each operation of which most calls ended in an error.
+func (p pass) noteErrors() (notices []string) {
+	if p.Subject.Failed+p.Subject.Unanswered < fewErrors {
+		return nil
+	}
+	for _, row := range p.countCalls() {
+		errors := row.Failed + row.Pending
+		// Jepsen's clients record a compare-and-set that finds another value as failed, and most do in a good test.
+		if history.IsConditional(row.F) && errors < row.Calls && 2*row.Pending <= row.Calls {
+			continue
+		}
+		if errors < fewErrors || 2*errors <= row.Calls {
+			continue
+		}
+		calls := "calls"
+		if row.F != "" {
+			calls += " of " + phrase.Clip(row.F, 60)
+		}
+		notice := fmt.Sprintf("%s of the %s %s ended in an error, and so have no result to check",
+			phrase.Number(errors), phrase.Number(row.Calls), calls)
+		if row.CommonestError != "" {
+			notice += "; the most common error is: " + phrase.Clip(row.CommonestError, 200)
+		}
+		notices = append(notices, phrase.Printable(notice))
+	}
+	return notices
+}
+
+// noteNoOverlap returns a notice if no two calls could have raced, and otherwise "".
+func (p pass) noteNoOverlap() string {
+	if p.Subject.OK < fewCalls {
+		return ""
+	}
+	for limit := firstCalls; ; limit *= 8 {
+		if overlapping, isKnown := p.overlappingCalls(limit); !isKnown || overlapping.Any() {
+			return ""
+		}
+		if limit >= p.Subject.View.N {
+			break
+		}
+	}
+	notice := "no two calls overlapped on a key that one of them changed, so this history could not show a race. " +
+		"To test for races, run more clients at once, on fewer keys"
+	if p.Subject.Failed+p.Subject.Unanswered > 0 {
+		return "apart from those that ended in an error, " + notice
+	}
+	return notice
+}
+
+// warnOfBounds warns of a bound on staleness that no read could have exceeded.
+func (p pass) warnOfBounds() []spec.Warning {
+	v := p.Subject.View
+	isWrite := func(x int32) bool { return !v.Read[x] && !v.Idle[x] }
+	longest, isBounded, hasRead := p.longestBound()
+	switch {
+	case !isBounded:
+		return nil
+	case !hasRead:
+		const brief = "no read completed under the bound on staleness"
+		return []spec.Warning{remark.BoundWithoutReads.Warning(brief, brief+", so the bound was not tested. "+
+			"Check that the reads succeed, and that the model knows them as reads")}
+	case longest.Time > 0 && !v.Untimed && longest.Time >= p.duration():
+		return warnOfLongBound(anomaly.Duration(int64(longest.Time)), p.adviceOnShortHistory())
+	case longest.Versions > 0 && p.options.FirstCall == nil && longest.Versions >= int64(algo.Count(v.Positions(), isWrite)):
+		return warnOfLongBound(phrase.Count(int(longest.Versions), "write"), "Record a longer history")
+	}
+	return nil
+}
+
+func warnOfLongBound(bound, advice string) []spec.Warning {
+	const brief = "the whole history fits within the bound"
+	return []spec.Warning{remark.BoundTooLong.Warning(brief,
+		fmt.Sprintf("%s of %s, so no read could have exceeded it. %s", brief, bound, advice))}
+}
+
+// longestBound returns the greatest bounds that the level sets, in time and in versions. A field is not positive if there
+// is no such bound. hasRead says that a read has completed under some bound.
+func (p pass) longestBound() (longest history.Lag, isBounded, hasRead bool) {
+	v := p.Subject.View
+	if v.Read == nil {
+		return longest, false, false
+	}
+	if bound, _ := p.CheckedLevel.StalenessBound(); bound != nil {
+		return *bound, true, slices.Contains(v.Read, true)
+	}
+	entitled := p.CheckedLevel.Entitled() // of a level file, whose classes of reads may have different bounds
+	for x := int32(0); entitled != nil && int(x) < v.N; x++ {
+		if !v.Read[x] && !v.Idle[x] {
+			continue
+		}
+		e := entitled(v, x)
+		if promise, hasPromise := e.Promised(); hasPromise || e.Early > 0 {
+			longest.Time = max(longest.Time, promise.Bound.Time, e.Early)
+			longest.Versions = max(longest.Versions, promise.Bound.Versions)
+			isBounded = true
+			hasRead = hasRead || v.Read[x]
+		}
+	}
+	return longest, isBounded, hasRead
+}
+
+// warnOfClockError warns if the level needs real time, and the clock error leaves none.
+func (p pass) warnOfClockError() []spec.Warning {
+	v := p.Subject.View
+	skew := time.Duration(v.Clock().MaxSkew())
+	if skew == 0 || skew < p.duration() || p.CheckedLevel.Order == nil {
+		return nil
+	}
+	rules := order.NewRules(v)
+	_ = p.CheckedLevel.Order(v, rules) // the check would have ended in any error
+	if algo.All(rules.Hard, func(s order.Source) bool { return s.Name != order.RealTimeName }) {
+		return nil
+	}
+	return []spec.Warning{remark.ClockErrorTooLong.Warning(
+		"the whole history is shorter than the clock error",
+		fmt.Sprintf("the whole history is shorter than the clock error of %s, so calls that different clocks have timed "+
+			"were allowed in any order. %s", anomaly.Duration(int64(skew)), p.adviceOnShortHistory()))}
+}
+
+// duration returns the time from the first call to the last event.
+func (p pass) duration() time.Duration {
+	clock := p.Clock()
+	if first := p.options.FirstCall; first != nil {
+		clock.First = min(clock.First, *first-p.Subject.View.TimeOrigin)
+	}
+	return time.Duration(clock.Last - clock.First)
+}
+
+func (p pass) adviceOnShortHistory() string {
+	if p.Raw != nil && settings.IsOfRun(&p.Raw.Header) {
+		return "Record a longer history"
+	}
+	return "Check the unit of the times, which is nanoseconds unless the log's format or mapping names another, " +
+		"or else record a longer history"
+}

@@ -1,0 +1,17 @@
+- rule: "Vacuous: a pending write that was seen took effect."
+  file: effects.go
+  old: '!legal || changes && v.Read == nil'
+  new: 'legal && changes && v.Read == nil'
+  test: TestCheckSaysThatNoWriteTookEffect
+
+- rule: A pass under a bound or a clock error that tests nothing is incomplete.
+  file: remarks.go
+  old: 'slices.Concat(v.Warnings, p.warnOfBounds(), p.warnOfClockError())'
+  new: 'slices.Concat(v.Warnings)'
+  test: TestRemarksOnAPassThatTestedLittle
+
+- rule: A pass in which no call changed anything is incomplete.
+  file: remarks.go
+  old: ' || !p.mayHaveChange()'
+  new: ''
+  test: TestRemarksOnAPassThatTestedLittle
