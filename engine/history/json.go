@@ -352,7 +352,7 @@ func parseObject(s string, at, depth int) (Value, int, error) {
 	if err != nil {
 		return Absent, next, err
 	}
-	if len(raw) == 1 && isTag(raw[0].name) {
+	if len(raw) == 1 && isTag(raw[0]) {
 		v, err := untag(raw[0])
 		return v, next, err
 	}
@@ -360,11 +360,11 @@ func parseObject(s string, at, depth int) (Value, int, error) {
 	return v, next, err
 }
 
-// isTag reports whether a field's name is one of Pinyon's tags. Other names may start with $ too, as those of
-// MongoDB's Extended JSON do.
-func isTag(name string) bool {
-	_, known := special[name]
-	return known
+// isTag reports whether the only field of an object is one of Pinyon's tags. Other names may start with $ too, as those
+// of MongoDB's Extended JSON do. No tag holds an object, so MongoDB's {"$set":{"n":1}} is an ordinary field as well.
+func isTag(m rawMember) bool {
+	_, known := special[m.name]
+	return known && m.value.Kind() != KindObject && m.value.Kind() != KindMap
 }
 
 // untag reads the forms of values that JSON lacks: {"$kw":"a"} and the like.
