@@ -49,6 +49,8 @@ func TestResultsAreComparedAsValues(t *testing.T) {
 		{`1000000000000000000000`, `1e+21`, spec.Consistent},
 		{`0.50`, `5e-1`, spec.Consistent},
 		{`0`, `-0.0`, spec.Consistent},
+		{`{"$inc":1}`, `{"$inc":1.0}`, spec.Consistent},
+		{`{"$inc":1}`, `{"$map":[["$inc",1]]}`, spec.Consistent},
 		{`null`, `null`, spec.Consistent},
 		{`null`, `0`, spec.Violation},
 		{`0`, `null`, spec.Violation},

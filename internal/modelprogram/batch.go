@@ -61,7 +61,7 @@ func (p *Program) prefetchBatch(ctx context.Context, steps []spec.RemoteStep) []
 
 // ask sends a batch, and fills in its answers. An error is one that fail has returned.
 func (p *Program) ask(ctx context.Context, batch []question) error {
-	p.line = appendBatch(p.line[:0], batch)
+	p.line = escapeLineSeparators(appendBatch(p.line[:0], batch))
 	reply, err := p.connection.exchange(ctx, p.line, len(batch))
 	if err != nil {
 		return p.fail(string(p.line), err)

@@ -83,7 +83,7 @@ func appendField(line []byte, prefix string, value history.Value) []byte {
 	if value == history.Absent {
 		return line
 	}
-	return value.AppendText(append(line, prefix...))
+	return appendValue(append(line, prefix...), value)
 }
 
 // text writes an operation for people. Proofs hold a digest of these texts, so the wording cannot change.

@@ -46,12 +46,12 @@ func (p *Program) initialState(h *history.Raw, o models.Options) (string, error)
 	if given == history.Absent {
 		return p.initial, nil
 	}
-	if p.keys == keysOnDemand && given.Kind() != history.KindObject {
+	if p.keys == keysOnDemand && !isObject(given) {
 		msg := fmt.Sprintf(`initial value for model %s: with keys on demand, it must be an object with a field for each `+
 			`key, as in {"ann": 100}, but it is %s`, p.Name(), phrase.Printable(excerpt(given.Text())))
 		return "", &history.Error{Path: h.Path, Initial: true, Msg: msg}
 	}
-	return p.normalizeInitial(given.Text())
+	return p.normalizeInitial(unwrapFields(given.Text()))
 }
 
 // remote returns the functions with which the engine asks for steps. They add the size of each whole state to

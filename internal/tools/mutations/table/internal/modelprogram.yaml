@@ -75,3 +75,21 @@
   old: 'if replaced > 0 &&'
   new: 'if false &&'
   test: TestBrokenProgramsOnDemandGetNoVerdict
+
+- rule: A field that starts with $ reaches a program as an ordinary field.
+  file: values.go
+  old: 'unwrapFields(value.Text())'
+  new: 'value.Text()'
+  test: TestValuesAreSentAsRecorded
+
+- rule: A program gets a given initial state in the same form as inputs and results.
+  file: entry.go
+  old: 'unwrapFields(given.Text())'
+  new: 'given.Text()'
+  test: TestValuesAreSentAsRecorded
+
+- rule: A map is sent to a program as an object only if that object is the same value.
+  file: values.go
+  old: 'value.Text() != text {'
+  new: 'value.Text() == "" {'
+  test: TestValuesAreSentAsRecorded
