@@ -4,8 +4,8 @@ package jsonstate
 // Within it, the text "" stands for a member that an object lacks.
 
 import (
+	"math/big"
 	"slices"
-	"strconv"
 	"strings"
 
 	"pinyon/internal/algo"
@@ -74,28 +74,25 @@ func mergeNumbers(base, mine, theirs string) []Edit {
 	if base == "" {
 		base = "0"
 	}
-	var integers [3]int64
-	var floats [3]float64
-	areIntegers := true
-	for i, text := range []string{base, mine, theirs} {
-		var err error
-		if floats[i], err = strconv.ParseFloat(text, 64); err != nil {
-			return nil
-		}
-		integers[i], err = strconv.ParseInt(text, 10, 62) // the spare bits keep the sum from overflowing
-		areIntegers = areIntegers && err == nil
+	// The sum must be exact, or a merged balance would differ from the recorded one in its last digit.
+	var before, myNumber, theirNumber big.Rat
+	if !parseNumber(base, &before) || !parseNumber(mine, &myNumber) || !parseNumber(theirs, &theirNumber) {
+		return nil
 	}
-	const largestExactFloat = 1 << 53
-	var merges []Edit
-	if areIntegers {
-		merges = []Edit{{Text: strconv.FormatInt(integers[2]+integers[1]-integers[0], 10), Manner: added}}
-	} else if sum := floats[2] + (floats[1] - floats[0]); max(sum, -sum) < largestExactFloat {
-		merges = []Edit{{Text: strconv.FormatFloat(sum, 'f', -1, 64), Manner: added}}
-	}
-	if floats[0] < floats[1] && floats[1] < floats[2] { // the call may keep the maximum
+	sum := new(big.Rat).Sub(&myNumber, &before)
+	sum.Add(sum, &theirNumber)
+	decimals, _ := sum.FloatPrec()
+	merges := []Edit{{Text: sum.FloatString(decimals), Manner: added}}
+	if before.Cmp(&myNumber) < 0 && myNumber.Cmp(&theirNumber) < 0 { // the call may keep the maximum
 		merges = append(merges, Edit{Text: theirs, Manner: kept})
 	}
 	return merges
+}
+
+// parseNumber reports whether a JSON text is a number, and if so stores it in number.
+func parseNumber(text string, number *big.Rat) bool {
+	_, ok := number.SetString(text)
+	return ok
 }
 
 // mergeLists is Merges for a list that is not simply overwritten. It may be a queue, a sorted set or a tuple.

@@ -19,6 +19,8 @@ func wantEdits(t *testing.T, edits []Edit, want string) {
 func TestMerges(t *testing.T) {
 	wantEdits(t, Merges(`70`, `20`, `30`), `-20 20`)
 	wantEdits(t, Merges(`1`, `2`, `3`), `4 3 2`)
+	wantEdits(t, Merges(`10.30`, `10.1`, `1e-1`), `-0.1 10.1`)
+	wantEdits(t, Merges(`2`, `1`, `18446744073709551616`), `18446744073709551615 1`)
 	wantEdits(t, Merges(`"a"`, `"b"`, `"c"`), `"b"`)
 	wantEdits(t, Merges(`[1]`, `[1,2]`, `[1,10]`), `[1,10,2] [1,2,10] [1,2]`)
 	wantEdits(t, Merges(`[1,2,3]`, `[2,3]`, `[1,2]`), `[2] [2,3]`)
