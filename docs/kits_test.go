@@ -112,6 +112,7 @@ func testModelOfKit(t *testing.T, k kit, dir string) {
 		`"f":"take","in":6,"out":1`:     violation,
 		`"f":"steal","in":1,"out":true`: modelFailed,
 		`"f":"add","in":"x","out":null`: modelFailed,
+		`"f":"add","in":0.1,"out":null`: modelFailed,
 	} {
 		if err := os.WriteFile(filepath.Join(dir, "history.jsonl"), []byte(start+call+"}\n"), 0o644); err != nil {
 			t.Fatal(err)
@@ -140,16 +141,18 @@ func TestFirstExampleOfTheRecorders(t *testing.T) {
 
 // A call that is canceled or times out is pending, with the hints that it had by then. A hint that arrives later is
 // not given to the next call. A large integer keeps its digits, and a string its characters.
+// After a call that had no effect, the client continues as the same process.
 func TestHintsOfTheRecorders(t *testing.T) {
 	const timedOut, next = "timed-out info index=2", "next ok index=9007199254740993"
+	const refused = "refused fail"
 	const text = "text ok id=\"e\u0301\U0001f600\""
 	want := map[string][]string{
 		"python": {
-			"canceled info index=1", timedOut, next, "abandoned info index=1", "collects ok",
+			"canceled info index=1", timedOut, refused, next, "abandoned info index=1", "collects ok",
 		},
-		"javascript": {timedOut, next},
-		"java":       {timedOut, next, text},
-		"rust":       {timedOut, "panicked info", next, text},
+		"javascript": {timedOut, refused, next},
+		"java":       {timedOut, refused, next, text},
+		"rust":       {timedOut, "panicked info", refused, next, text},
 	}
 	forEachKit(t, kits, func(t *testing.T, k kit, dir string) {
 		h := k.recordWith(t, dir, readFile(t, "testdata/recorders/hints/"+k.main))
@@ -161,6 +164,9 @@ func TestHintsOfTheRecorders(t *testing.T) {
 				text += " " + hint.Name + "=" + hint.Value.Text()
 			}
 			got = append(got, text)
+			if text == refused && h.Process(i+1) != h.Process(i) {
+				t.Error("a call that failed has ended its process")
+			}
 		}
 		if !slices.Equal(got, want[k.name]) {
 			t.Errorf("got %q, want %q", got, want[k.name])

@@ -107,17 +107,6 @@ func TestKeysOfTheKits(t *testing.T) {
 	})
 }
 
-// JavaScript reads different ids of 64 bits as one number, which could give a wrong verdict.
-func TestKeysOfJavaScriptRefuseRoundedNumbers(t *testing.T) {
-	forEachKit(t, []kit{javascript}, func(t *testing.T, k kit, dir string) {
-		probe := k.serviceProgram("probe")
-		writeIn(t, dir, "requests", stepOf("get", `{"a":1},"out":9007199254740993`)+"\n")
-		writeIn(t, dir, probe.file, readFile(t, "testdata/programs/keys/"+probe.file))
-		runIn(t, dir, probe.run+" < requests > replies", 0)
-		wantText(t, readFile(t, filepath.Join(dir, "replies")), `{"error":`, "as a string")
-	})
-}
-
 // canonicalReply sorts the fields of a reply and its next states.
 func canonicalReply(t *testing.T, line string) string {
 	var reply map[string]any

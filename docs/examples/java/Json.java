@@ -30,9 +30,17 @@ final class Json {
         if (token.equals("null")) return null;
         if (token.equals("true") || token.equals("false")) return Boolean.valueOf(token);
         if (token.startsWith("\"")) return unescape(token.substring(1, token.length() - 1));
-        var number = new BigDecimal(token).stripTrailingZeros(); // Pinyon counts the results 1 and 1.0 as equal.
-        boolean isLong = number.scale() <= 0 && number.toBigInteger().bitLength() < Long.SIZE;
-        return isLong ? (Object) number.longValue() : number;
+        var number = new BigDecimal(token).stripTrailingZeros();
+        // Pinyon counts the results 1 and 1.0 as equal, for up to 60 digits.
+        int wholeDigits = number.precision() - number.scale();
+        boolean isInteger = number.scale() <= 0 && (wholeDigits <= 60 || token.matches("-?\\d+"));
+        if (!isInteger) return number;
+        return number.toBigInteger().bitLength() < Long.SIZE ? (Object) number.longValue() : number.setScale(0);
+    }
+
+    /** Returns any number as a BigDecimal. A cast would fail on an amount such as 10.00, which is read as a Long. */
+    static BigDecimal decimal(Object number) {
+        return new BigDecimal(number.toString());
     }
 
     private static String unescape(String text) {
@@ -45,7 +53,7 @@ final class Json {
 
     static String write(Object value) {
         if (value == null || value instanceof Boolean) return String.valueOf(value);
-        if (value instanceof Number) return new BigDecimal(value.toString()).toPlainString(); // This refuses NaN.
+        if (value instanceof Number) return decimal(value).toString(); // This refuses NaN.
         if (value instanceof List<?> items) return items.stream().map(Json::write).toList().toString();
         if (value instanceof Map<?, ?> map) {
             var fields = new StringJoiner(",", "{", "}");

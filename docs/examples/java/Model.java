@@ -24,11 +24,11 @@ public class Model {
         long after = items;
         Object result = null;
         switch (field(request, "f")) {
-            case "\"add\"" -> after += Long.parseLong(field(request, "in"));
+            case "\"add\"" -> after = Math.addExact(items, Long.parseLong(field(request, "in")));
             case "\"take\"" -> {
                 long amount = Long.parseLong(field(request, "in"));
                 result = amount <= items;
-                if (amount <= items) after -= amount;
+                if (amount <= items) after = Math.subtractExact(items, amount);
             }
             case "\"count\"" -> result = items;
             default -> {

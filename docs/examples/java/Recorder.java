@@ -21,9 +21,7 @@ public final class Recorder {
         // The Unix time of the start lets Pinyon merge this history with those of other programs.
         // Each sample is too small by the delay between its two readings, so the largest is the best.
         long origin = Long.MIN_VALUE;
-        for (int i = 0; i < 100_000; i++) {
-            origin = Math.max(origin, unixNanos(Instant.now()) - (System.nanoTime() - start));
-        }
+        for (int i = 0; i < 100_000; i++) origin = Math.max(origin, unixNanos(Instant.now()) - System.nanoTime() + start);
         String fields = "\"model\":" + json(model) + (initial == null ? "" : ",\"initial\":" + json(initial));
         write("{\"pinyon\":\"history\",\"version\":1," + fields + ",\"time_origin\":" + origin + "}");
     }
@@ -79,9 +77,10 @@ public final class Recorder {
     }
 
     /** Performs an operation, and puts each hint into the map as soon as it is known. */
-    public interface HintedAction<T> {
-        T call(Map<String, Object> hints) throws Exception;
-    }
+    public interface HintedAction<T> { T call(Map<String, Object> hints) throws Exception; }
+
+    /** Throw this in a call that certainly had no effect. Its outcome is then "fail". */
+    public static class NoEffect extends Exception { public NoEffect(Throwable cause) { super(cause); } }
 
     /** Makes one call at a time. */
     public final class Client {
@@ -95,7 +94,7 @@ public final class Recorder {
             return hinted(f, key, in, hints -> action.call());
         }
 
-        /** If the action throws, the operation is pending, and keeps the hints that the action has set by then. */
+        /** If the action throws anything but NoEffect, the operation is pending, and keeps its hints so far. */
         public <T> T hinted(String f, Object key, Object in, HintedAction<T> action) throws Exception {
             return attempt(null, f, key, in, action);
         }
@@ -114,8 +113,9 @@ public final class Recorder {
                 complete(id, "\"outcome\":\"ok\",\"out\":" + json(out), hints);
                 return out;
             } catch (Throwable error) {
-                errors++;
-                complete(id, "\"outcome\":\"info\",\"error\":" + json(error.toString()), hints);
+                String outcome = error instanceof NoEffect ? "fail" : "info";
+                if (outcome.equals("info")) errors++;
+                complete(id, "\"outcome\":" + json(outcome) + ",\"error\":" + json(error.toString()), hints);
                 throw error;
             }
         }

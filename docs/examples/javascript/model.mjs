@@ -29,6 +29,16 @@ function answer(request) {
   return { state: after, out: result };
 }
 
+/**
+ * Refuses the numbers that JavaScript may round: decimals, and integers from 2^53 on.
+ * @param {string} field
+ * @param {unknown} value
+ */
+function exact(field, value) {
+  if (typeof value === "number" && !Number.isSafeInteger(value)) throw new RangeError(`"${field}" may be rounded`);
+  return value;
+}
+
 for await (const line of createInterface({ input: process.stdin })) {
-  console.log(JSON.stringify(answer(JSON.parse(line))));
+  console.log(JSON.stringify(answer(JSON.parse(line, exact)), exact));
 }

@@ -56,6 +56,9 @@ function json(line) {
   return JSON.stringify(line, replacer).replaceAll(`"${mark}`, "").replaceAll(`${mark}"`, "");
 }
 
+/** Throw this in a call that certainly had no effect. Its outcome is then "fail". */
+export class NoEffect extends Error {}
+
 /**
  * Starts a history, which all clients share.
  * @param {string} path
@@ -92,7 +95,7 @@ export function recorder(path, model, initial) {
     let errors = 0; // After a pending operation, the client continues as a new process.
 
     /**
-     * If the action throws, the operation is pending, and keeps the hints that the action has set by then.
+     * If the action throws anything but NoEffect, the operation is pending, and keeps its hints so far.
      * @template T
      * @param {Operation} op
      * @param {(hints: Hints) => T | Promise<T>} action
@@ -106,8 +109,9 @@ export function recorder(path, model, initial) {
         event({ event: "complete", id, outcome: "ok", out: out ?? null, hints });
         return out;
       } catch (error) {
-        errors++;
-        event({ event: "complete", id, outcome: "info", error: String(error), hints });
+        const outcome = error instanceof NoEffect ? "fail" : "info";
+        if (outcome === "info") errors++;
+        event({ event: "complete", id, outcome, error: String(error), hints });
         throw error;
       }
     }

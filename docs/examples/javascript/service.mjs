@@ -3,26 +3,93 @@
 // The function stops at each key that Pinyon has not sent yet, and runs again from the start once that key has arrived.
 // So it must change nothing but the keys.
 
+import { randomUUID } from "node:crypto";
 import { createInterface } from "node:readline";
 import { isDeepStrictEqual } from "node:util";
 
-/** @typedef {{f: string, in: any, key?: any, out?: any}} Call Only a model without "applies" gets the result. */
+/**
+ * Only a model without "applies" gets the result, and only one with "needs" gets the process or the times.
+ * @typedef {{f: string, in: any, key?: any, out?: any, process?: any, invoke?: any, return?: any}} Call
+ */
 /** @typedef {Call & {call: string, state: Record<string, unknown>, all?: boolean}} Request */
 /** @typedef {(db: Keys, call: Call) => unknown} Model */
 
+// JSON.parse rounds long numbers, and JSON.stringify refuses a BigInt. So both get such a number as a marked string.
+const mark = randomUUID();
+const longNumber = /(?:^|[:,[])\s*-?(?:[\d.]{16}|[\d.]+e)/i;
+const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.e+-]*/gi;
+
+// Floating point is off in about the 16th digit, as in 10.1 + 0.2 = 10.299999999999999. Some such results happen to
+// print shorter, so a fraction that the model has computed is trusted only up to this many digits.
+const maxComputedDigits = 12;
+
+/** @param {string | number} number */
+function significantDigits(number) {
+  return String(number).replace(/e.*|[-.]/gi, "").replace(/^0+|0+$/g, "");
+}
+
+/** @param {string | number} number */
+function roundingError(number) {
+  return new RangeError(`${number} is not exact in JavaScript; compute with integers, such as cents, and with a ` +
+    "BigInt from 2^53 on, or record the number as a string");
+}
+
 /**
- * Copies a value through JSON. Throws if that would lose something, such as the items of a Set.
- * @param {unknown} value
+ * Returns a number or a BigInt with all digits of the text. If there is none, it returns an error for stringify to
+ * throw, so that only one step of a batch fails.
+ * @param {string} text
  */
-function copy(value) {
-  return JSON.parse(JSON.stringify(value ?? null, (_, part) => {
+function parseNumber(text) {
+  const number = Number(text);
+  const integer = /^(-?\d+)(?:\.0+)?$/.exec(text)?.[1];
+  if (integer) return Number.isSafeInteger(number) ? number : BigInt(integer);
+  return significantDigits(number) === significantDigits(text) ? number : roundingError(text);
+}
+
+/** @param {string} text */
+function parse(text) {
+  if (!longNumber.test(text)) return JSON.parse(text);
+  const marked = text.replace(stringOrNumber, (token) => (token.startsWith('"') ? token : `"${mark}${token}"`));
+  return JSON.parse(marked, (_, part) =>
+    typeof part === "string" && part.startsWith(mark) ? parseNumber(part.slice(mark.length)) : part);
+}
+
+/**
+ * Writes a value as JSON. Throws if that would lose something, such as the items of a Set.
+ * @param {unknown} value
+ * @param {(fraction: number) => void} [visitFraction] gets each number that is not an integer
+ */
+function stringify(value, visitFraction) {
+  const text = JSON.stringify(value ?? null, (_, part) => {
+    if (typeof part === "bigint") return mark + part + mark;
+    if (part instanceof RangeError) throw part;
     const isOpaque = typeof part === "object" && !/Object|Array|Null/.test(Object.prototype.toString.call(part));
     if (isOpaque || (typeof part === "number" && !Number.isFinite(part))) throw new TypeError(`${part} is not JSON`);
-    if (Number.isInteger(part) && !Number.isSafeInteger(part)) {
-      throw new RangeError(`${part} may have been rounded; record such a large number as a string`);
+    if (typeof part === "number" && !Number.isSafeInteger(part)) {
+      if (Number.isInteger(part)) throw roundingError(part);
+      visitFraction?.(part);
     }
     return part;
-  }));
+  });
+  return text.includes(mark) ? text.replaceAll(`"${mark}`, "").replaceAll(`${mark}"`, "") : text;
+}
+
+/** Copies the values of one step through JSON, and refuses the fractions that the model's arithmetic has rounded. */
+class Copier {
+  /** @type {Set<number>} */ #received = new Set();
+
+  /** @param {unknown} value */
+  toModel(value) {
+    return parse(stringify(value, (fraction) => this.#received.add(fraction)));
+  }
+
+  /** @param {unknown} value */
+  fromModel(value) {
+    return parse(stringify(value, (fraction) => {
+      const isComputed = !this.#received.has(fraction);
+      if (isComputed && significantDigits(fraction).length > maxComputedDigits) throw roundingError(fraction);
+    }));
+  }
 }
 
 /** @param {unknown} key */
@@ -33,7 +100,7 @@ function name(key) {
 
 /** The keys as one call sees them. Changing an array or an object in place changes its key, and null deletes a key. */
 export class Keys {
-  /** @type {Map<string, any>} */ #values;
+  /** @type {Map<string, any>} */ #values = new Map();
   /** @type {Set<string>} */ #written = new Set();
   /** @type {string[] | "all" | undefined} */ #need;
   /** @type {number[]} */ #chosen = [];
@@ -46,7 +113,6 @@ export class Keys {
    * @param {number[]} choices what choose must return at first
    */
   constructor(request, choices) {
-    this.#values = new Map(Object.entries(copy(request.state)));
     this.#hasAll = request.all;
     this.#choices = choices;
   }
@@ -104,6 +170,7 @@ export class Keys {
   /** Returns the reply to a request for one step. @param {Model} model @param {Request} request */
   static step(model, request) {
     const { state, ...call } = request;
+    const copier = new Copier();
     const next = [];
     let why;
     /** @type {number[][]} */
@@ -112,8 +179,9 @@ export class Keys {
       const db = new Keys(request, choices);
       let out, changes;
       try {
-        out = copy(model(db, copy(call)));
-        const values = [...db.#values].map(([key, value]) => [key, copy(value)]);
+        db.#values = new Map(Object.entries(copier.toModel(state)));
+        out = copier.fromModel(model(db, copier.toModel(call)));
+        const values = [...db.#values].map(([key, value]) => [key, copier.fromModel(value)]);
         const changed = values.filter(([key, value]) => db.#written.has(key) || !isDeepStrictEqual(value, state[key]));
         changes = Object.fromEntries(changed);
       } catch (error) {
@@ -124,8 +192,8 @@ export class Keys {
       if (request.call === "apply") {
         return hasChosen ? { error: 'a model that chooses must leave out "applies"' } : { state: changes, out };
       }
-      if (!("out" in call) || isDeepStrictEqual(out, copy(call.out))) next.push(changes);
-      else if (!hasChosen) why = `the model returns ${JSON.stringify(out)}`;
+      if (!("out" in call) || isDeepStrictEqual(out, copier.toModel(call.out))) next.push(changes);
+      else if (!hasChosen) why = `the model returns ${stringify(out)}`;
       untried.push(...db.#otherChoices);
     }
     return { next, why };
@@ -139,7 +207,7 @@ export class Keys {
  */
 export async function serve(model, description) {
   for await (const line of createInterface({ input: process.stdin })) {
-    const request = JSON.parse(line);
+    const request = parse(line);
     let reply;
     if (request.call === "describe") {
       reply = { initial: {}, keys: "on-demand", batches: true, ...description };
@@ -148,6 +216,6 @@ export async function serve(model, description) {
     } else {
       reply = Keys.step(model, request);
     }
-    console.log(JSON.stringify(reply));
+    console.log(stringify(reply));
   }
 }

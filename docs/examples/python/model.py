@@ -2,7 +2,7 @@
 
 import json
 import sys
-from typing import Any
+from typing import Any, NoReturn
 
 
 def answer(request: dict[str, Any]) -> dict[str, object]:
@@ -23,5 +23,9 @@ def answer(request: dict[str, Any]) -> dict[str, object]:
     return {"error": "unknown operation"}
 
 
+def refuse_decimal(digits: str) -> NoReturn:
+    raise ValueError(f"{digits} is not an integer, and a float would round it")
+
+
 for line in sys.stdin:
-    print(json.dumps(answer(json.loads(line))), flush=True)
+    print(json.dumps(answer(json.loads(line, parse_float=refuse_decimal))), flush=True)

@@ -80,6 +80,10 @@ class Recorder:
             return now
 
 
+class NoEffect(Exception):
+    """Raise this in a call that certainly had no effect. Its outcome is then "fail"."""
+
+
 @dataclass
 class Call:
     """The result and the hints of one call, which the caller fills in."""
@@ -107,7 +111,7 @@ class Client:
     def operation(self, op: Mapping[str, object]) -> Iterator[Call]:
         """Records the body of a `with` statement, which may await, as one call.
 
-        If an exception leaves the body, the operation is pending, and keeps the hints that it has by then.
+        If an exception other than NoEffect leaves the body, the operation is pending, and keeps its hints so far.
         """
         record = self.recorder._event
         call_id = record(event="invoke", client=self.name, process=f"{self.name}.{self.errors}", **op)
@@ -115,6 +119,9 @@ class Client:
         try:
             yield call
             record(event="complete", id=call_id, outcome="ok", out=call.out, hints=_hints(call.hints))
+        except NoEffect as error:
+            record(event="complete", id=call_id, outcome="fail", error=repr(error), hints=_hints(call.hints))
+            raise
         except BaseException as error:  # asyncio.CancelledError is not an Exception.
             self.errors += 1
             record(event="complete", id=call_id, outcome="info", error=repr(error), hints=_hints(call.hints))

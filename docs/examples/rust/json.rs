@@ -66,16 +66,34 @@ fn next(chars: &mut Peekable<Chars>) -> Option<Json> {
         first => {
             let mut word = String::from(first);
             word.extend(std::iter::from_fn(|| chars.next_if(|c| !" \t\r\n,]}".contains(*c))));
-            match (word.as_str(), word.parse::<i128>(), word.parse::<f64>()) {
-                ("null", ..) => Json::Null,
-                (_, Ok(number), _) => Json::Int(number),
-                // Pinyon counts the results 1 and 1.0 as equal.
-                (_, _, Ok(number)) if number.fract() == 0.0 && number.abs() < 1e38 => Json::Int(number as i128),
-                (_, _, Ok(number)) => Json::Float(number),
-                _ => Json::Bool(word.parse().expect("invalid JSON")),
+            match word.as_str() {
+                "null" => Json::Null,
+                "true" | "false" => Json::Bool(word == "true"),
+                _ => number(&word).unwrap_or_else(|| panic!("{}", rounding_error(&word))),
             }
         }
     })
+}
+
+/// Returns None if the number would lose digits. 1.0 becomes an Int, since Pinyon counts it as equal to the result 1.
+fn number(text: &str) -> Option<Json> {
+    let whole = text.strip_suffix(".0").unwrap_or(text);
+    if !whole.contains(['.', 'e', 'E']) {
+        return whole.parse().ok().map(Json::Int);
+    }
+    let float: f64 = text.parse().ok()?;
+    let printed = float.to_string(); // This has no exponent, and no point if the number is whole.
+    let is_exact = significant_digits(&printed) == significant_digits(text);
+    is_exact.then(|| printed.parse().map_or(Json::Float(float), Json::Int))
+}
+
+pub fn significant_digits(number: &str) -> String {
+    let mantissa = number.split(['e', 'E']).next().unwrap_or_default();
+    mantissa.replace(['-', '.'], "").trim_matches('0').into()
+}
+
+pub fn rounding_error(number: impl fmt::Display) -> String {
+    format!("{number} is not exact in Rust; compute with integers, such as cents, or record the number as a string")
 }
 
 fn rest_of_string(chars: &mut Peekable<Chars>) -> Option<String> {
@@ -98,6 +116,7 @@ impl fmt::Display for Json {
             Json::Null => write!(f, "null"),
             Json::Bool(truth) => write!(f, "{truth}"),
             Json::Int(number) => write!(f, "{number}"),
+            Json::Float(number) if number.abs() >= 1e38 => write!(f, "{number:e}"), // It must not look like an Int.
             Json::Float(number) => write!(f, "{number}"),
             Json::Text(text) => {
                 let needs_escape = |c: char| c < ' ' || c == '"' || c == '\\';

@@ -22,9 +22,9 @@ fn answer(request: &str) -> String {
     }
     let items = integer(request, "state");
     let (after, result) = match field(request, "f") {
-        Some(r#""add""#) => (items + integer(request, "in"), "null".into()),
+        Some(r#""add""#) => (items.checked_add(integer(request, "in")).expect("overflow"), "null".into()),
         Some(r#""take""#) => match integer(request, "in") {
-            amount if amount <= items => (items - amount, "true".into()),
+            amount if amount <= items => (items.checked_sub(amount).expect("overflow"), "true".into()),
             _ => (items, "false".into()),
         },
         Some(r#""count""#) => (items, items.to_string()),

@@ -39,12 +39,16 @@ pub struct Client<'a> {
 
 /// The hints of one call.
 #[derive(Default)]
-pub struct Hints(BTreeMap<String, String>);
+pub struct Hints {
+    fields: BTreeMap<String, String>,
+    /// Set this before you return an error, if the call certainly had no effect. Its outcome is then "fail".
+    pub no_effect: bool,
+}
 
 impl Hints {
     /// The value must display as JSON, as integers, `serde_json::Value` and the result of `quote` do.
     pub fn set(&mut self, name: &str, value: impl Display) {
-        self.0.insert(name.into(), format!("{}:{value}", quote(name)));
+        self.fields.insert(name.into(), format!("{}:{value}", quote(name)));
     }
 }
 
@@ -92,7 +96,7 @@ impl Client<'_> {
         self.hinted(op, |_| action())
     }
 
-    /// If the action returns an error, the operation is pending, and keeps the hints that the action has set.
+    /// If the action returns an error, the operation is pending unless `no_effect` is set, and keeps its hints.
     /// If the action panics, the operation is pending without hints.
     pub fn hinted<T: Display, E>(
         &mut self, op: &str, action: impl FnOnce(&mut Hints) -> Result<Option<T>, E>,
@@ -100,7 +104,7 @@ impl Client<'_> {
         let process = format!("{}.{}", self.name, self.errors);
         let fields = format!(r#""client":{},"process":{},{op}"#, quote(&self.name), quote(&process));
         let id = self.recorder.event("invoke", None, &fields);
-        self.errors += 1; // This is undone on success, so that a panic counts too.
+        self.errors += 1; // This is undone if the outcome is known, so that a panic counts too.
         let mut hints = Hints::default();
         let result = action(&mut hints);
         let outcome = match &result {
@@ -109,9 +113,13 @@ impl Client<'_> {
                 self.errors -= 1;
                 format!(r#""outcome":"ok","out":{out}"#)
             }
+            Err(_) if hints.no_effect => {
+                self.errors -= 1;
+                r#""outcome":"fail","error":"no effect""#.into()
+            }
             Err(_) => r#""outcome":"info""#.into(),
         };
-        let hints = Vec::from_iter(hints.0.into_values()).join(",");
+        let hints = Vec::from_iter(hints.fields.into_values()).join(",");
         self.recorder.event("complete", Some(id), &format!(r#"{outcome},"hints":{{{hints}}}"#));
         result
     }

@@ -4,7 +4,7 @@
 //! has arrived. So it must change nothing but the keys.
 #![allow(dead_code)] // A model may need only some of these functions.
 
-use crate::json::Json;
+use crate::json::{rounding_error, significant_digits, Json};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Reads and changes the keys, and returns the result of the call. The call has "f", "in" and "key". Without "applies",
@@ -75,6 +75,22 @@ impl Keys {
     }
 }
 
+/// Floating point is off in about the 16th digit, as in 10.1 + 0.2 = 10.299999999999999. Some such results happen to
+/// print shorter, so a Float that the model has computed is trusted only up to this many digits.
+const MAX_COMPUTED_DIGITS: usize = 12;
+
+/// Returns the Floats in a value that have more than MAX_COMPUTED_DIGITS, as text.
+fn long_floats(value: &Json) -> BTreeSet<String> {
+    match value {
+        Json::Float(_) if significant_digits(&value.to_string()).len() > MAX_COMPUTED_DIGITS => {
+            BTreeSet::from([value.to_string()])
+        }
+        Json::List(items) => items.iter().flat_map(long_floats).collect(),
+        Json::Object(fields) => fields.values().flat_map(long_floats).collect(),
+        _ => BTreeSet::new(),
+    }
+}
+
 fn step(model: Model, request: &Json) -> Result<Json, String> {
     let has_result = matches!(request, Json::Object(fields) if fields.contains_key("out"));
     let mut next = Vec::new();
@@ -86,7 +102,12 @@ fn step(model: Model, request: &Json) -> Result<Json, String> {
         if let Some(need) = db.need {
             return Ok(Json::object([("need", need)]));
         }
-        let out = Json::parse(&result?.to_string()); // This makes an Int of a Float such as 1.0.
+        let result = result?;
+        let returned = BTreeSet::from_iter(db.values.values().chain([&result]).flat_map(long_floats));
+        if let Some(computed) = returned.difference(&long_floats(request)).next() {
+            return Err(rounding_error(computed));
+        }
+        let out = Json::parse(&result.to_string()); // This makes an Int of a Float such as 1.0.
         db.values.retain(|key, value| db.written.contains(key) || *value != request["state"][key]);
         if request["call"] == "apply".into() {
             if !db.chosen.is_empty() {

@@ -13,12 +13,12 @@ def probe(db: Keys, call: Call) -> object:
         case "set":
             db[key] = 1
         case "delete":
-            del db[key]
+            db[key] = None
         case "append":
             db[key]["items"].append(1)
         case "list":
             db["new"] = 1
-            del db["old"]
+            db["old"] = None
             return list(db)
         case "prefetch":
             db.prefetch("a", "b", "b", "c")

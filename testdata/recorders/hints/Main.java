@@ -16,6 +16,9 @@ public class Main {
                 throw new TimeoutException();
             });
         } catch (TimeoutException expected) {}
+        try {
+            client.call("refused", null, null, () -> { throw new Recorder.NoEffect(new java.net.ConnectException()); });
+        } catch (Recorder.NoEffect expected) {}
         client.hinted("next", null, null, hints -> {
             earlier.put("late", 3);
             hints.put("index", BigInteger.TWO.pow(53).add(BigInteger.ONE));

@@ -4,7 +4,7 @@ import asyncio
 import faulthandler
 from contextlib import suppress
 
-from recorder import Recorder
+from recorder import NoEffect, Recorder
 
 faulthandler.dump_traceback_later(60, exit=True)  # in case of a deadlock
 history = Recorder("history.jsonl", "kv")
@@ -31,6 +31,8 @@ async def main() -> None:
     with suppress(asyncio.TimeoutError), client.operation({"f": "timed-out"}) as earlier:
         earlier.hints["index"] = 2
         await asyncio.wait_for(asyncio.Event().wait(), timeout=0.001)
+    with suppress(NoEffect), client.operation({"f": "refused"}):
+        raise NoEffect("connection refused")
     with client.operation({"f": "next"}) as call:
         earlier.hints["late"] = 3
         call.hints["index"] = 2**53 + 1

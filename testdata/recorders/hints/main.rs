@@ -11,6 +11,10 @@ fn main() {
         Err("timeout")
     });
     let _ = catch_unwind(AssertUnwindSafe(|| client.call::<i32, ()>(r#""f":"panicked""#, || panic!())));
+    let _ = client.hinted::<i32, _>(r#""f":"refused""#, |hints| {
+        hints.no_effect = true;
+        Err("connection refused")
+    });
     let _ = client.hinted::<i32, ()>(r#""f":"next""#, |hints| {
         hints.set("index", (1u64 << 53) + 1);
         Ok(None)
