@@ -18,6 +18,8 @@ var (
 		"Another reading of the recording was not checked, and might change the verdict.")
 	UnitUntried = warning("unit-untried", AnyVerdict, AnyWindow,
 		"Another unit of the times was not checked, and might change the verdict.")
+	CoarseTimes = warning("coarse-times", Passes, AnyWindow,
+		"The times of a table are too coarse to show the order of nearby calls.")
 	ResultMisread = warning("result-misread", Violations, LastWindow,
 		"Every reading gives a violation, but the explanation may be about a misread result.")
 	ResultsDiscarded = warning("results-discarded", Passes, AnyWindow,
