@@ -40,7 +40,7 @@ func TestTheUnitOfTimeNeverDecidesSilently(t *testing.T) {
 	latencies.check(t, []tableCase{
 		{name: "latency with a unit", rows: "1,1700000000000,1ms,put,k,1; 2,1700000005000,1ms,get,k,null",
 			want: "refused", says: "unit=ms"},
-		{name: "latency without one", rows: "1,10:00:00,2000,put,k,1; 2,10:00:01,5,get,k,null",
+		{name: "latency without one", rows: "1,10:00:00,2000,put,k,1; 2,10:00:01.001,5,get,k,null",
 			want: "violation", says: "unit=ms"},
 	})
 }

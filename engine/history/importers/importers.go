@@ -46,6 +46,10 @@ type Options struct {
 	RefuseRangeKeys bool
 	// TakesKeyField says that the caller makes keys of the field :key in a Jepsen history, which then needs no warning.
 	TakesKeyField bool
+	// ExactTimes takes the times of a table as they are, however coarse they look; see Report.Resolution.
+	ExactTimes bool
+	// ClockErrorIsTotal says that ClockError includes Report.Resolution, as the clock error of a proof does.
+	ClockErrorIsTotal bool
 	// Transcript, if set, gets the text of the file, and how the columns of a table were used.
 	Transcript *Transcript
 

@@ -38,6 +38,8 @@ type Report struct {
 	RowCounts         bool            // SQL statements became operations of kv, so their results are row counts
 	KeyField          string          // where an operation has a field "key" that was not taken as its key, or ""
 	BareTime          BareTime        // about a table whose times have no unit
+	Resolution        int64           // in ns, of a table's timestamps if they are too coarse for its latencies; also in Header.ClockError
+	CoarseTimes       string          // the one of Warnings that says that the times cannot order nearby calls, or ""
 	_                 struct{}
 }
 

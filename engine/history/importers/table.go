@@ -28,6 +28,7 @@ type tableReader struct {
 	written     map[string]bool   // inputs of the same texts
 	clockError  int64
 	async       bool
+	exactTimes  bool              // see Options.ExactTimes
 	okWithError int32             // a line that has an error but is taken as ok; 0: none
 	opNames     map[string]string // by the text of their cells
 
@@ -36,7 +37,7 @@ type tableReader struct {
 	echoes            bool                      // see writesEcho
 	transactional     bool                      // see Options.Transactional
 	decimals          tableDecimals             // see tabledecimal.go
-	timestamps        []int64                   // by row, if rows have one time each
+	timestamps        []int64                   // by row, if rows have one time each, with or without a latency
 	statuses          map[string]history.Result // see meaningOfStatus
 	uncheckedNotFound int32                     // the line of a read that found nothing but is mapped to info; 0: none
 	uncheckedAnswer   int32                     // the line of another answer that is mapped to fail; 0: none
@@ -115,6 +116,7 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 	r.took.unix, r.clockError, r.async = notUnix, o.ClockError, o.Async
 	r.transactional = o.Transactional
 	r.model = o.Model
+	r.exactTimes = o.ExactTimes
 	r.versionAt = map[string]int{"in": m.versionIndex("in"), "out": m.versionIndex("out")}
 	r.statuses = map[string]history.Result{}
 	r.firstStatus = map[string]cell{}
@@ -220,20 +222,39 @@ func (r *tableReader) assemble(o *Options) (*history.Raw, error) {
 		return build(r.src, &r.events, o, r.rep)
 	}
 	r.orderByTimestamps()
+	r.findResolution(o)
+	isOrdered := true
+	if r.rep.Resolution > 0 {
+		var err error
+		if isOrdered, err = r.orderCoarseCalls(); err != nil {
+			return nil, err
+		}
+	}
 	if r.txns != nil {
 		if err := r.joinStatements(); err != nil {
 			return nil, err
 		}
 	}
-	if err := r.checkSpans(); err != nil && !r.m.noClock {
+	if !r.m.noClock {
+		if err := r.checkSpans(); err != nil {
+			return nil, err
+		}
+	}
+	withoutResolution := *o
+	withoutResolution.ClockError = r.clockError
+	h, err := r.x.finish(&withoutResolution, r.rep)
+	if err != nil {
 		return nil, err
 	}
-	h, err := r.x.finish(o, r.rep)
 	r.rep.Timed = !r.m.noClock
-	if err == nil && r.m.noClock {
+	if r.m.noClock {
 		r.useRowOrder(h)
 	}
-	return h, err
+	if !isOrdered {
+		r.separateNearbyCalls(h)
+	}
+	h.Header.ClockError.All = r.rep.Resolution
+	return h, nil
 }
 
 // checkNames refuses a mapping to a column that a CSV table lacks, or has twice.
@@ -606,8 +627,12 @@ func (r *tableReader) span(row *tableRow) (invoke, ret int64, returned bool, err
 			return 0, 0, false, err
 		}
 	}
+	hasLatencies := r.m.columns["took"] != nil
+	if hasLatencies {
+		r.timestamps = append(r.timestamps, cmp.Or(at[0], at[1])) // only one of the two is mapped
+	}
 	switch {
-	case r.m.columns["took"] == nil:
+	case !hasLatencies:
 	case has[0] && has[2]:
 		at[1], has[1] = at[0]+at[2], true
 	case has[1] && has[2]:
@@ -651,13 +676,16 @@ func (r *tableReader) checkSpans() error {
 	return r.checkStill(answered, still)
 }
 
-// checkStill refuses times that were rounded so far that no operation takes any.
+// checkStill refuses times that were rounded so far that no operation takes any, and warns if most take none.
 func (r *tableReader) checkStill(answered, still int) error {
 	c := r.clock.first
 	switch {
 	case still > 0 && r.clock.short.text != "":
 		c = r.clock.short
 	case answered < 2 || still < answered:
+		if answered >= 2 && 2*still > answered {
+			r.warnOfCoarseTimes()
+		}
 		return nil
 	}
 	return r.fail(c, r.timeName(), "operations have zero duration: times like %s look rounded, perhaps by a spreadsheet; export them at full precision", c.text)

@@ -14,6 +14,8 @@ var (
 	// ofDayForm is a time of day: hour, minute, second, fraction, half of the day,
 	// and a zone.
 	ofDayForm = regexp.MustCompile(`^([0-9]{1,2}):([0-9]{2})(?::([0-9]{2})(?:[.,]([0-9]+))?)?(?: ?([AaPp])\.?[Mm]\.?)?(?: ?([+-][0-9]{2}:?(?:[0-9]{2})?|[A-Za-z]{1,5}))?(?: [A-Z]{1,5})?$`)
+	// secondsForm finds the seconds in a date or a time of day, and gives their fraction.
+	secondsForm = regexp.MustCompile(`[0-9](?::[0-9]{2}){2,}(?:[.,]([0-9]+))?`)
 	// afterDate is what Go and Java write behind a date: a clock of the machine and
 	// the name of a place.
 	afterDate = regexp.MustCompile(` m=[+-][0-9.]+$|\[[A-Za-z/_+-]+\]$`)

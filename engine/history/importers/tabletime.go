@@ -19,6 +19,7 @@ import (
 type tableClock struct {
 	way   string // how the first was written
 	first cell
+	grid  timeGrid
 
 	fraction    bool  // the latest number has one
 	unix        uint8 // what the numbers may be as times since 1970, see unixUnit
@@ -105,6 +106,7 @@ func (k *tableClock) see(c cell, n int64, way string) (problem string) {
 		k.way, k.first, k.early, k.late = way, c, n, n
 		k.first.text = strings.Clone(c.text)
 	}
+	k.grid.add(n)
 	k.early, k.late = min(k.early, n), max(k.late, n)
 	switch {
 	case k.way != way:

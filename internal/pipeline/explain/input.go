@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/consistency"
 	"pinyon/consistency/report"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
@@ -26,6 +27,7 @@ func Input(r *decide.Result, input *interpret.Input, o *settings.Options) {
 	warnOfUnusedAnswers(r, input, o)
 	noteOriginalChecker(r, input.Imported, o)
 	warnOfImport(r, input.Imported)
+	warnOfCoarseTimes(r, input.Imported)
 	noteUncheckedReads(r, input.Imported)
 	warnOfRetries(r, input)
 	ReportSettings(r, o, &input.Claim)
@@ -68,6 +70,20 @@ func warnOfImport(r *decide.Result, imported *importers.Report) {
 func WarningOfColumn(text string) spec.Warning {
 	// Brief is for the verdict line, which mentions warnings only after a pass.
 	return remark.ColumnGuessed.Warning("the way the table was read can hide a violation", text)
+}
+
+// warnOfCoarseTimes qualifies a pass if the times of a table could not order nearby calls.
+func warnOfCoarseTimes(r *decide.Result, imported *importers.Report) {
+	if imported.CoarseTimes == "" || r.Report.Verdict.Kind != spec.Consistent {
+		return
+	}
+	// These levels, and all weaker ones, ignore real time.
+	level := r.Definitions.Level.Name
+	if consistency.Implies("sequential", level) || consistency.Implies("strong-session-serializable", level) {
+		return
+	}
+	r.Warn(remark.CoarseTimes.Warning("the times are too coarse to order nearby calls", imported.CoarseTimes))
+	dropNoticesOfReading(r, []string{imported.CoarseTimes})
 }
 
 // dropNoticesOfReading takes back some of the importer's notices, which the user gets in another form.

@@ -31,6 +31,7 @@ import (
 func Prepare(h *history.Raw, imported *importers.Report, o *settings.Options) (*Input, error) {
 	input := &Input{Raw: h, Imported: imported, Claim: h.Header}
 	input.Rules = ChooseReadingRules(o, &h.About, imported.Defaults)
+	input.allowForResolution(o)
 	h.Header.Model = cmp.Or(h.Header.Model, modelOfFormat[imported.Format])
 	if o.Model != "" && !o.Definitions.IsProgramIn(h.Header.Model) {
 		h.Header.Model = definitions.HeaderModel(o.Model)
@@ -87,6 +88,19 @@ func Prepare(h *history.Raw, imported *importers.Report, o *settings.Options) (*
 		input.foldHints(o)
 	}
 	return input, input.joinRetries(o)
+}
+
+// allowForResolution keeps the resolution of a table's times in the clock error. The importer has put it into the
+// header, where --clock-error replaces it. But that flag says only how far the clocks differ, so the two add up.
+func (input *Input) allowForResolution(o *settings.Options) {
+	switch resolution := input.Imported.Resolution; {
+	case resolution == 0, o.Parse.ClockErrorIsTotal:
+	case o.ClockError == nil:
+		input.Rules.ClockResolution = true
+	default:
+		input.Raw.Header.ClockError.All += resolution
+		input.Rules.ClockError = ClockErrorText(input.Raw.Header.ClockError)
+	}
 }
 
 // foldHints replaces a hint such as 1.0 with 1, which an oracle can read.

@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/verify"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/definitions"
+	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/pipeline/reconsider"
 	"pinyon/internal/traits"
 	"pinyon/models"
@@ -27,6 +28,9 @@ import (
 // checkAsReadEarlier is for a proof that was refused. It checks the proof against the history as the earlier release
 // read it, and returns the refusal unless that succeeds.
 func (v *verifier) checkAsReadEarlier(ctx context.Context, path string, refusal verify.Result) (verify.Result, error) {
+	if r, isAccepted := v.checkWithExactTimes(ctx, path); isAccepted {
+		return v.repeatCheck(ctx, r, "that resolution")
+	}
 	today := v.Raw
 	if separate := v.WithSeparateTimeouts(); separate != nil {
 		v.Raw = separate
@@ -52,6 +56,22 @@ func (v *verifier) checkAsReadEarlier(ctx context.Context, path string, refusal 
 		return r, nil // further answers cannot undo a violation
 	}
 	return v.repeatCheck(ctx, r, "those answers")
+}
+
+// checkWithExactTimes checks the proof against a table whose coarse times are taken as they are.
+func (v *verifier) checkWithExactTimes(ctx context.Context, path string) (r verify.Result, isAccepted bool) {
+	if v.Imported.Resolution == 0 {
+		return r, false
+	}
+	earlier := *v
+	earlier.options.Parse.ExactTimes = true
+	var err error
+	if earlier.Input, err = interpret.Load(ctx, path, &earlier.options); err != nil {
+		return r, false
+	}
+	r, err = earlier.check(ctx, path)
+	r.Notes = append(r.Notes, "the proof is from a release that ignored the resolution of the times")
+	return r, err == nil && r.Answer == verify.Accepted
 }
 
 // withHintsAsChecked returns s, and adapts the oracles, so that the hints mean what they meant to the check that wrote

@@ -236,6 +236,7 @@ func (v *verifier) adoptOptions() (err error) {
 	if o.ClockError == nil {
 		o.ClockError = new(time.Duration(p.Rules.ClockError))
 		o.ClockByNode = p.Rules.ByNode
+		o.Parse.ClockErrorIsTotal = true
 	}
 	// If the proof has no limit, -1 removes that of the header.
 	o.PendingExpires = cmp.Or(o.PendingExpires, time.Duration(p.Rules.PendingExpires), -1)

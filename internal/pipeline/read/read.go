@@ -78,6 +78,7 @@ func importerOptions(ctx context.Context, o *settings.Options) importers.Options
 	}
 	if o.ClockError != nil {
 		how.ClockError = int64(*o.ClockError)
+		how.ExactTimes = how.ExactTimes || how.ClockError == 0
 	}
 	return how
 }

@@ -288,6 +288,10 @@ func (l nodeLog) addReport(all *importers.Report, first nodeLog) {
 	all.MayAccuse = append(all.MayAccuse, phrase.Each(own.MayAccuse, named)...)
 	all.MayHide = append(all.MayHide, phrase.Each(own.MayHide, named)...)
 	all.SkippedFirst = append(all.SkippedFirst, phrase.Each(own.SkippedFirst, named)...)
+	all.Resolution = max(all.Resolution, own.Resolution)
+	if all.CoarseTimes == "" && own.CoarseTimes != "" {
+		all.CoarseTimes = named(own.CoarseTimes)
+	}
 	all.AbortedReads += own.AbortedReads
 	all.UnfinishedReads = append(all.UnfinishedReads, own.UnfinishedReads...)
 	for field, n := range own.Dropped {

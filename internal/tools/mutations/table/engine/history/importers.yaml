@@ -422,3 +422,31 @@
   old: 'case size > most:'
   new: 'case false:'
   test: TestUnpackingHasACeiling
+
+- rule: The resolution of coarse times is a clock error.
+  file: table.go
+  old: 'h.Header.ClockError.All = r.rep.Resolution'
+  new: ''
+  test: TestCoarseTimesAreAllowedFor
+  package: internal/pipeline
+
+- rule: Many round times are coarse times, whatever their digits.
+  file: tableresolution.go
+  old: 'odds >= minOdds'
+  new: 'false'
+  test: TestSimulatedLogsWithCoarseTimes
+  package: internal/pipeline
+
+- rule: With coarse times, rows that are out of order give no session order.
+  file: tableresolution.go
+  old: 'rowsAreInOrder = false'
+  new: ''
+  test: TestSimulatedLogsWithCoarseTimes
+  package: internal/pipeline
+
+- rule: With coarse times, the rows of an asynchronous client give no session order.
+  file: tableresolution.go
+  old: '!r.async && (rows'
+  new: '(rows'
+  test: TestCoarseTimesAreAllowedFor
+  package: internal/pipeline

@@ -4,3 +4,10 @@
   new: ''
   test: TestRetriesWithTwoResults
   package: internal/pipeline
+
+- rule: The resolution of coarse times adds to a stated clock error.
+  file: rules.go
+  old: 'ClockError.All += resolution'
+  new: 'ClockError.All += 0'
+  test: TestCoarseTimesAreAllowedFor
+  package: internal/pipeline
