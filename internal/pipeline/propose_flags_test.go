@@ -43,9 +43,11 @@ func proposedOptions(t *testing.T, path string) (o pipeline.Options, message str
 	return o, err.Error()
 }
 
-// Each log is correct with good in place of @, and has a violation with bad.
+// proposalCase is a log that is correct with good in place of @, and has a violation with bad.
+type proposalCase struct{ name, good, bad, log string }
+
 func TestProposedFlagsGiveTheRightVerdict(t *testing.T) {
-	for _, c := range []struct{ name, good, bad, log string }{
+	checkProposals(t, []proposalCase{
 		{"replies with errors among them", "7", "12", `begin_ms,end_ms,client,cmd,key,arg,reply
 1,2,a,INCRBY,n,2,(integer) 2
 3,4,a,INCRBY,n,5,Timeout reading from socket
@@ -76,7 +78,55 @@ func TestProposedFlagsGiveTheRightVerdict(t *testing.T) {
 3,4,b,@
 5,6,b,receive,q,,OK
 `},
-	} {
+	})
+}
+
+func TestProposalsForLogsOfHTTP(t *testing.T) {
+	checkProposals(t, []proposalCase{
+		{"no HTTP response", "0", "200", `start,end,client,method,key,value,status
+1,2,a,PUT,k,x,200
+3,4,a,PUT,k,y,@
+5,6,b,GET,k,x,200
+`},
+		{"a status of 0 for a success", "y", "x", `start,end,client,method,key,value,status
+1,2,a,PUT,k,x,0
+3,4,a,PUT,k,y,0
+5,6,b,GET,k,@,0
+`},
+		{"curl", "000", "200", `start,client,method,key,value,http_code,time_connect,time_total
+1798797600,1,PUT,k,x,200,0.001,0.004123
+1798797603,1,PUT,k,y,@,0.001,0.304123
+1798797607,2,GET,k,x,200,0.001,0.004123
+`},
+		{"nginx", "y", "x", `time,client,method,key,value,status,request_time,upstream_response_time
+2027-01-01T10:00:00Z,1,PUT,k,x,200,0.004,0.003
+2027-01-01T10:00:02Z,2,GET,k,y,200,0.002,0.001
+2027-01-01T10:00:03Z,1,PUT,k,y,200,0.040,0.039
+2027-01-01T10:00:07Z,2,GET,k,@,200,0.002,0.001
+`},
+		{"k6", "x", "y", `metric_name,timestamp,metric_value,method,status,key,vu,value
+http_req_duration,1798797600,4.120000,PUT,200,a,1,x
+http_req_duration,1798797603,3.520000,PUT,200,b,1,y
+http_req_duration,1798797606,70.310000,PUT,0,a,1,z
+http_req_duration,1798797609,2.120000,GET,200,a,2,@
+`},
+		{"JMeter", "y", "x", `timeStamp,elapsed,label,responseCode,threadName,success,Latency,key,value
+1798797600003,9,put,200,users 1-1,true,2,k,x
+1798797600014,41,put,200,users 1-1,true,2,k,y
+1798797600022,44,get,200,users 1-2,true,3,k,x
+1798797600171,45,get,200,users 1-2,true,2,k,@
+`},
+		{"a part of the call beside the whole", "y", "x", `start_ms,latency_ms,total_ms,client,op,key,value
+3,2,9,a,put,k,x
+14,2,41,a,put,k,y
+22,3,7,b,get,k,x
+71,2,4,b,get,k,@
+`},
+	})
+}
+
+func checkProposals(t *testing.T, cases []proposalCase) {
+	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			for cell, want := range map[string]spec.Kind{c.good: spec.Consistent, c.bad: spec.Violation} {
 				path := tableFile(t, strings.Replace(c.log, "@", cell, 1))
@@ -95,6 +145,10 @@ func TestNoProposalLeavesOutWhatItCannotCheck(t *testing.T) {
 			"1,2,a,put,k,x,size < 3\n",
 		"which write made the version": "start,end,client,op,key,value,expected_version,version\n" +
 			"1,2,a,put,k,x,,1\n3,4,a,put,k,x,,2\n5,6,a,put,k,y,1,3\n",
+		"each client makes one call at a time": "start,took_ms,client,op,key,value\n" +
+			"10:00:01,2,a,put,k,x\n10:00:01,3,a,put,k,y\n10:00:01,2,a,get,k,x\n",
+		"the length of the whole call": "start_ms,latency_ms,elapsed_ms,op,key,value\n" +
+			"11,2,13,put,k,x\n15,2,17,put,k,y\n19,2,21,get,k,x\n",
 		"only a SELECT": "start,end,client,sql,result\n1,2,a,SELECT v FROM t WHERE id = 1 OR id = " +
 			"2,5\n",
 		"what stuck means for " +

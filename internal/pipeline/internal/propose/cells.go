@@ -33,6 +33,10 @@ type table struct {
 	written    map[string]bool // the texts of all inputs
 	// timesAreGuessed says that another draft has other intervals for the rows.
 	timesAreGuessed bool
+	// resolution is that of the timestamps, in nanoseconds, if the latencies are finer. Otherwise it is 0.
+	resolution int64
+	// zeroStatuses has the results of signalOfZero, by column.
+	zeroStatuses map[string]signal
 
 	assignments []string
 	mapped      []string // the columns in the assignments

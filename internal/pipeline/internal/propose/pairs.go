@@ -22,7 +22,7 @@ const (
 	answerWords = "return returned response resp res rsp reply end complete completed completion done finish " +
 		"finished recv receive received rx in inbound s2c"
 	processWords = "thread tid goroutine process worker conn connection client pid spid session sess sid channel " +
-		"agent actor caller consumer producer proc app instance pod member user owner holder who requester " +
+		"vu agent actor caller consumer producer proc app instance pod member user owner holder who requester " +
 		"principal identity source src node host"
 	pairWords = "correlation corr request req call op rid xid seq id tag opaque span"
 )

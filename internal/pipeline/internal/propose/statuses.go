@@ -134,8 +134,42 @@ func (t *table) signalIn(r *row, column string) signal {
 		return silent // a create may return the name of what it made
 	case named(column, "ret retval") && isNumber(text) && text[0] != '-' && anyNamed(t.sample.Columns, "errno"):
 		return answered // as system calls do
+	case isZero(text) && t.signalOfZero(column) != silent:
+		return t.signalOfZero(column)
 	}
 	return signalOf(text, role)
+}
+
+// isZero reports whether a status is 0, also as curl or a data frame writes it.
+func isZero(text string) bool { return text == "0" || text == "000" || text == "0.0" }
+
+// httpStatus matches an HTTP status, with or without its reason.
+var httpStatus = regexp.MustCompile(`^[1-5]\d\d(\.0$| |$)`)
+
+// signalOfZero returns what 0 signals in a column of HTTP statuses, and silent for any other column. HTTP has no such
+// status, so clients log it if no response came.
+func (t *table) signalOfZero(column string) signal {
+	if known, isKnown := t.zeroStatuses[column]; isKnown {
+		return known
+	}
+	others := where(texts(t.rows, column), not(isZero))
+	statuses := where(others, httpStatus.MatchString)
+	hasOnlyStatuses := len(statuses) > 0 && len(statuses) == len(others)
+	hasSuccess := slices.ContainsFunc(statuses, func(status string) bool { return strings.HasPrefix(status, "20") })
+	found := silent
+	switch role := statusRoleOf(column); {
+	case role == answerRole, role == errorRole: // a count, or no error
+	case hasSuccess && (role == codeRole || hasOnlyStatuses), role == codeRole && named(column, "http"):
+		found = indefinite
+	// Some services answer 0 for a success, and borrow only their errors from HTTP.
+	case role == codeRole && hasOnlyStatuses:
+		found = unfamiliar
+	}
+	if t.zeroStatuses == nil {
+		t.zeroStatuses = map[string]signal{}
+	}
+	t.zeroStatuses[column] = found
+	return found
 }
 
 // signalOfOutput returns what the output of a row signals, which is nothing if it is a value.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // Words in the names of the columns of times.
@@ -64,7 +65,8 @@ func (t *table) findTimes() error {
 		candidates = where(candidates, func(c string) bool { return c != column })
 		return column
 	}
-	took := take(wanted{name: "took", words: tookWords})
+	took := t.findLatency(candidates)
+	candidates = where(candidates, func(c string) bool { return c != took })
 	first := cmp.Or(t.stated.one("time"), take(wanted{
 		name: "invoke", words: startWords + " " + timeWords,
 		must:   func(c string) bool { return isFull(t.rows, c) && (named(c, startWords) || !named(c, endWords)) },
@@ -94,11 +96,21 @@ func (t *table) findTimes() error {
 			"sequential, or for transactions a level such as --level serializable")
 	case first == "", t.stated.has("return"):
 		return t.assignTimes("", ret, took)
-	case !isCall && t.choose(fmt.Sprintf("Is %s the time of the call or of the return?", first),
-		"the call ("+inMap("invoke", first)+")", "the return ("+inMap("return", first)+")") == 1:
+	case !isCall && t.isReturn(first, took):
 		return t.assignTimes("", first, took)
 	}
 	return t.assignTimes(first, "", took)
+}
+
+// isReturn asks whether a column of timestamps, beside the latencies in took, has the returns and not the calls.
+func (t *table) isReturn(column, took string) bool {
+	atReturn := "the return (" + inMap("return", column) + ")"
+	answers := []string{"the call (" + inMap("invoke", column) + ")", atReturn}
+	if latenciesOfTools[ownName(took)].isStampedAtReturn {
+		slices.Reverse(answers)
+	}
+	question := fmt.Sprintf("Is %s the time of the call or of the return?", column)
+	return answers[t.choose(question, answers...)] == atReturn
 }
 
 // mayBeReturn reports whether a column has times of the same size as the column of calls, which in most rows follow
@@ -189,7 +201,19 @@ func (t *table) assignTimes(invoke, ret, took string) error {
 		}
 	}
 	t.assignWords("pending", pending...)
+	if took != "" {
+		t.findResolution(cmp.Or(invoke, ret), cmp.Or(units[0], units[1]))
+	}
 	return nil
+}
+
+// findResolution sets t.resolution from the column of timestamps.
+func (t *table) findResolution(column, unit string) {
+	cells := algo.Map(t.rows, func(r *row) history.Value { return r.cells[column] })
+	resolution := t.sample.Resolution(cells, lengthOf(unit))
+	if slices.ContainsFunc(t.rows, func(r *row) bool { return r.returned && (r.end-r.start)%resolution != 0 }) {
+		t.resolution = resolution
+	}
 }
 
 // evidentUnit returns the unit that the name of a column gives, or that makes its numbers Unix times of our days.
@@ -229,6 +253,9 @@ func (t *table) unitOf(role, column, common, took string) string {
 	if unit := cmp.Or(t.stated.one("unit."+role), t.stated.one(name), t.evidentUnit(column)); unit != "" {
 		return unit
 	}
+	if column == jmeterLatency && t.isFromJMeter() || column == k6Latency && t.taken[k6Metric] {
+		return "ms"
+	}
 	if role == "return" && common != "" {
 		return common
 	}
@@ -236,6 +263,9 @@ func (t *table) unitOf(role, column, common, took string) string {
 	units := []string{"ms", "us", "ns", "s"}
 	if !all(texts(t.rows, column), isNumber) {
 		units = []string{"ms", "s"}
+		if latenciesOfTools[ownName(column)].isInSeconds {
+			slices.Reverse(units)
+		}
 	}
 	units = where(units, func(unit string) bool { return number*float64(lengthOf(unit)) < 1e18 })
 	if len(units) == 0 {
@@ -262,7 +292,7 @@ func (t *table) findProcess() error {
 			if !op.sends(c) || under(c, "version timeout group request count ms key") {
 				return false
 			}
-			second := t.overlapIn(c)
+			second := t.overlapIn(c, t.resolution)
 			if second != nil && overlapping == "" {
 				overlapping = fmt.Sprintf("the call on line %v overlaps another of the same %s", second.line, c)
 			}
@@ -273,6 +303,7 @@ func (t *table) findProcess() error {
 				name: "process", words: words, must: isClient,
 				prefer: []test{func(c string) bool { return isFull(t.rows, c) }},
 			}))
+			t.doubtProcess(op.column("process"))
 		}
 	}
 	switch {
@@ -288,8 +319,17 @@ func (t *table) findProcess() error {
 	return nil
 }
 
-// overlapIn returns a call that starts before an earlier one with the same cell has returned, or nil.
-func (t *table) overlapIn(column string) *row {
+// doubtProcess notes that a column, which may be "", names the client only if coarse times explain why its calls overlap.
+func (t *table) doubtProcess(column string) {
+	if t.resolution > 0 && column != "" && !t.stated.has("process") && t.overlapIn(column, 0) != nil {
+		remark(&t.out.MayExcuse, "the times are too coarse to show that each %s makes one call at a time. Either it "+
+			"does (%s), or it may not (%s)", column, inMap("process", column), inMap("unused", column))
+	}
+}
+
+// overlapIn returns a call that starts more than slack nanoseconds before an earlier one with the same cell has
+// returned, or nil.
+func (t *table) overlapIn(column string, slack int64) *row {
 	// Each file of --together has clients of its own, even if they have the same names.
 	type client struct {
 		path string
@@ -301,7 +341,7 @@ func (t *table) overlapIn(column string) *row {
 	busyUntil := map[client]int64{}
 	for _, r := range rows {
 		who := client{path: r.line.path, name: r.cells[column]}
-		if end, isKnown := busyUntil[who]; isKnown && r.start < end && r.line != lastLine[who] {
+		if end, isKnown := busyUntil[who]; isKnown && r.start+slack < end && r.line != lastLine[who] {
 			return r
 		}
 		lastLine[who] = r.line

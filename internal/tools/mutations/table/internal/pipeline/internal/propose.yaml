@@ -16,3 +16,17 @@
   new: '_ = errors.New(t.askAbout(op, column))'
   test: TestNoProposalLeavesOutWhatItCannotCheck
   package: internal/pipeline
+
+- rule: Beside HTTP statuses, 0 is proposed as pending.
+  file: statuses.go
+  old: 'found = indefinite'
+  new: 'found = answered'
+  test: TestProposalsForLogsOfHTTP
+  package: internal/pipeline
+
+- rule: The length of the whole call is proposed as the latency.
+  file: latency.go
+  old: 'took = other'
+  new: ''
+  test: TestProposalsForLogsOfHTTP
+  package: internal/pipeline
