@@ -181,4 +181,5 @@ type Result struct {
 	Error   string
 	Hints   []history.Hint
 	Never   bool // it failed, and this node will never answer otherwise
+	Served  bool // it failed only because the store's answer cannot be checked, which is no sign of an outage
 }

@@ -238,6 +238,9 @@ type Result struct {
 	Hints   Hints  `json:"hints,omitempty"`
 	Error   string `json:"error,omitempty"`
 	Never   bool   `json:"never,omitempty"` // a failure that this node will always repeat
+	// Served says that the store answered, and that the operation failed only because the answer cannot be checked,
+	// as when a cache may have evicted the key. Such a failure is no sign of an outage.
+	Served bool `json:"served,omitempty"`
 }
 
 // OK is a completed operation. Out is nil for a put, a Value for a get, and a

@@ -38,7 +38,7 @@ func (c *Client) Do(ctx context.Context, op workload.Operation) workload.Result 
 	}
 	switch a.Outcome {
 	case "fail":
-		return workload.Result{Outcome: history.Fail, Error: a.Error, Never: a.Never}
+		return workload.Result{Outcome: history.Fail, Error: a.Error, Never: a.Never, Served: a.Served}
 	case "ok":
 		result := workload.Result{Outcome: history.OK, Error: a.Error}
 		return result.WithReply(standIns.Conceal(a.Out), standIns.Conceal(a.Hints))

@@ -37,6 +37,7 @@ type answer struct {
 	Out     json.RawMessage `json:"out"`
 	Hints   json.RawMessage `json:"hints"`
 	Never   bool            `json:"never"`
+	Served  bool            `json:"served"`
 	line    []byte
 }
 

@@ -50,6 +50,7 @@ func (c *Checks) lastReadsAt(ctx context.Context, id, f string) Unread {
 	s.FinalReads = true
 	u := Unread{Node: id}
 	left := algo.Identity(c.Work.KeysUsed())
+	var unchecked []int32                                         // the keys whose reads were served, but without a result
 	patience := cmp.Or(c.patience, max(quietWithin, c.Startup/3)) // slow to start or recover
 	pause, until := lastReadPause, time.Now().Add(patience)
 	if c.Work.Role(f) == workload.TakesAll { // a drain may be long, and one that times out can hide a loss
@@ -73,7 +74,12 @@ func (c *Checks) lastReadsAt(ctx context.Context, id, f string) Unread {
 			break
 		}
 		r, p := c.lastRead(s, gen, f, int(left[0]))
-		failed = p == workload.Stalled
+		failed = p == workload.Stalled && !r.Served
+		if r.Served { // another attempt would get the same answer
+			unchecked = append(unchecked, left[0])
+			u.Why = r.Error
+			p = workload.Finished
+		}
 		if failed {
 			left, u.Why = append(left[1:], left[0]), r.Error
 			if r.Never || c.Cluster.IsDown(id) || !async.Sleep(ctx, pause) {
@@ -86,6 +92,7 @@ func (c *Checks) lastReadsAt(ctx context.Context, id, f string) Unread {
 			left = left[1:]
 		}
 	}
+	left = append(left, unchecked...)
 	u.Keys = phrase.Each(algo.Sorted(left), func(k int32) string { return c.Work.DescribeKey(int(k)) })
 	return u
 }

@@ -193,6 +193,9 @@ func (s *serviceLog) sawStandby() bool {
 // Observe takes note of an attempt of any client. It must be one of the load's listeners.
 func (c *Checks) Observe(a clients.Attempt) {
 	r := a.Result
+	if r.Served {
+		r.Outcome = history.OK
+	}
 	ok := r.Outcome == history.OK
 	if ok || !c.Cluster.WasKilled(a.Node) { // a kill explains a refusal better than a role does
 		c.services.addFirstOutcome(a.Node, r.Outcome)

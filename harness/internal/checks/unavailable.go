@@ -309,6 +309,8 @@ func (p *writeProbe) read(key history.Value) {
 	if result := p.Do(p.generator.ScriptedRead(key)); result.Outcome == history.OK {
 		p.state = cmp.Or(result.Out, history.Null)
 		p.isReady = true
+	} else if result.Served { // a later read would show no more
+		p.isReady = true
 	}
 }
 

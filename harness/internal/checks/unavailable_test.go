@@ -291,6 +291,24 @@ func TestDeclinedWritesAreNeitherAnOutageNorAPass(t *testing.T) {
 	}
 }
 
+func TestAnAnswerThatCannotBeCheckedIsNoOutage(t *testing.T) {
+	// With the long limit, the test would hang if the checks waited for a better answer.
+	for _, within := range []time.Duration{time.Millisecond, time.Hour} {
+		store := &register{values: map[string]history.Value{}}
+		e := afterLoad(t, setup{Promises: Promises{RecoverWithin: within}},
+			func(_ context.Context, _ string, op workload.Operation, faulty bool) workload.Result {
+				if faulty {
+					return workload.Result{Outcome: history.Fail, Error: "evicted", Served: true}
+				}
+				return store.do(op)
+			})
+		e.finish(t.Context())
+		if verdict, text := e.check(t); verdict != "consistent" || e.missed() != "" {
+			t.Fatalf("missed %q, want nothing and a pass:\n%s", e.missed(), text)
+		}
+	}
+}
+
 // The time limit is over at once here, as it would be after the machine has stood still.
 func TestTimeAloneMakesNothingUnavailable(t *testing.T) {
 	var mutex sync.Mutex

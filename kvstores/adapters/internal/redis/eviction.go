@@ -169,9 +169,16 @@ func (c *client) doDespiteEvictions(ctx context.Context, op adapter.Op) adapter.
 	c.needsEvictionGuard = written && !blind
 	r := c.perform(ctx, op)
 	if strings.HasPrefix(r.Error, "EVICTED") {
-		e.discarded.Add(1)
-		return adapter.Fail(errEvicted)
+		return e.discard()
 	}
+	return r
+}
+
+// discard counts an operation that an eviction may have affected, and returns its result.
+func (e *evictionWatch) discard() adapter.Result {
+	e.discarded.Add(1)
+	r := adapter.Fail(errEvicted)
+	r.Served = true
 	return r
 }
 
@@ -208,8 +215,7 @@ func (c *client) readDespiteEvictions(ctx context.Context, op adapter.Op) adapte
 		return adapter.Fail(err)
 	}
 	if e.inherited.Load() {
-		e.discarded.Add(1)
-		return adapter.Fail(errEvicted)
+		return e.discard()
 	}
 	nodes := []string{primary}
 	if c.readsLocally(op.F) && c.Node != primary {
@@ -225,8 +231,7 @@ func (c *client) readDespiteEvictions(ctx context.Context, op adapter.Op) adapte
 			return adapter.Fail(err)
 		}
 		if evicted {
-			e.discarded.Add(1)
-			return adapter.Fail(errEvicted)
+			return e.discard()
 		}
 	}
 	return r

@@ -233,3 +233,9 @@
   old: ' && !c.Cluster.MayCrash(id)'
   new: ''
   test: TestRecoveryDependsOnEveryGroup
+
+- rule: An answer that cannot be checked is no outage.
+  file: service.go
+  old: 'if r.Served {'
+  new: 'if false {'
+  test: TestAnAnswerThatCannotBeCheckedIsNoOutage
