@@ -85,3 +85,11 @@ var (
 	Run = notice("run", AnyVerdict, NoWindow,
 		"A fact about the run that recorded the history.")
 )
+
+// The notices of pinyon race.
+var (
+	NewErrors = notice("new-errors", AnyVerdict, NoWindow,
+		"In `pinyon race`, a call failed only when it overlapped another, and the data was right.")
+	RepliesDiffer = notice("replies-differ", AnyVerdict, NoWindow,
+		"In `pinyon race`, the data was right, but the replies to two calls were those of no serial order.")
+)

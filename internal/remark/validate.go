@@ -3,12 +3,14 @@ package remark
 // This file reads what a user has written about warnings: the requirement that refuses them, and their codes.
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"unicode"
 
 	"pinyon/engine/history/suggest"
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
 
@@ -24,6 +26,35 @@ func SplitCodes(lists []string) (codes []string) {
 	}
 	slices.Sort(codes)
 	return slices.Compact(codes)
+}
+
+// ValidateAllowed returns an error if a code of --allow is unknown, or if none of the requirements would refuse a warning.
+func ValidateAllowed(allowed, requirements []string) error {
+	for _, code := range SplitCodes(allowed) {
+		if err := ValidateCode(code); err != nil {
+			return fmt.Errorf("--allow: %w", err)
+		}
+	}
+	if len(allowed) > 0 && !slices.ContainsFunc(requirements, RefusesWarnings) {
+		return errors.New("--allow has no effect by itself, because a pass may have any warning; add --require complete")
+	}
+	return nil
+}
+
+// WhyIncomplete says why a pass with these warnings does not meet --require complete, or returns "" if it does.
+func WhyIncomplete(warnings []spec.Warning, allowed []string) string {
+	var briefs, codes []string
+	for _, w := range warnings {
+		if code := KindOf(w.Code).Code; !slices.Contains(SplitCodes(allowed), code) {
+			briefs = append(briefs, w.Brief)
+			codes = append(codes, code)
+		}
+	}
+	if briefs == nil {
+		return ""
+	}
+	return fmt.Sprintf("required a complete check, but %s; do as the warning says, or if you accept the risk, add --allow %s",
+		strings.Join(briefs, ", and "), strings.Join(SplitCodes(codes), ","))
 }
 
 // ValidateCode returns an error unless code is that of a warning.

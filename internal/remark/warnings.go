@@ -156,6 +156,18 @@ var (
 		"An oracle fits the hint names, but the history contradicts it. If the oracle is right, the store has a bug.")
 )
 
+// The warnings of pinyon race.
+var (
+	EffectUnseen = warning("effect-unseen", AnyVerdict, AnyWindow,
+		"In `pinyon race`, no read shows an effect of a write, or only noise does.")
+	ReadIsNoise = warning("read-is-noise", AnyVerdict, AnyWindow,
+		"In `pinyon race`, the whole reply to a read differs from round to round.")
+	NeverOverlapped = warning("never-overlapped", AnyVerdict, AnyWindow,
+		"In `pinyon race`, the two calls of a pair never overlapped.")
+	DataLeft = warning("data-left", AnyVerdict, AnyWindow,
+		"In `pinyon race`, the cleanup of some rounds failed.")
+)
+
 // The kind of a warning or a notice that has no code.
 var (
 	Custom = warning("custom", AnyVerdict, AnyWindow,

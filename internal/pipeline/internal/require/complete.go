@@ -3,12 +3,9 @@ package require
 // This file has the requirement "complete", which refuses a pass that has a warning, and the exceptions of --allow.
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/remark"
 )
@@ -24,30 +21,16 @@ func (a Allowed) Has(kind remark.Kind) bool { return slices.Contains(remark.Spli
 
 // Validate returns an error if a code is unknown, or if none of the requirements would refuse a warning.
 func (a Allowed) Validate(requirements []string) error {
-	for _, code := range remark.SplitCodes(a) {
-		if err := remark.ValidateCode(code); err != nil {
-			return errs.Usagef("--allow: %v", err)
-		}
-	}
-	if len(a) > 0 && !slices.ContainsFunc(requirements, IsComplete) {
-		return errs.Usagef("--allow has no effect by itself, because a pass may have any warning; add --require complete")
+	if err := remark.ValidateAllowed(a, requirements); err != nil {
+		return errs.Usagef("%v", err)
 	}
 	return nil
 }
 
 // Complete makes a pass vacuous if it has a warning that is not allowed.
 func Complete(v *spec.Verdict, allowed Allowed) {
-	var briefs, codes []string
-	for _, w := range v.Warnings {
-		if kind := remark.KindOf(w.Code); !allowed.Has(kind) {
-			briefs = append(briefs, w.Brief)
-			codes = append(codes, kind.Code)
-		}
-	}
-	if v.Kind == spec.Consistent && briefs != nil {
-		v.Unmet = append(v.Unmet, fmt.Sprintf(
-			"required a complete check, but %s; do as the warning says, or if you accept the risk, add --allow %s",
-			strings.Join(briefs, ", and "), strings.Join(slices.Compact(algo.Sorted(codes)), ",")))
+	if why := remark.WhyIncomplete(v.Warnings, allowed); v.Kind == spec.Consistent && why != "" {
+		v.Unmet = append(v.Unmet, why)
 		v.Kind = spec.Vacuous
 	}
 }
