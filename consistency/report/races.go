@@ -1,0 +1,238 @@
+package report
+
+// This file has the result of a search for races in an HTTP API, and writes it as JSON and JUnit.
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+)
+
+// Races is what "pinyon race" has found. Its texts may have any characters, but no secrets.
+type Races struct {
+	Path   string // of the file that describes the API
+	Pairs  []RacePair
+	Rounds int // all that were played
+	// Noise has the fields of the reads that were left out, because they differ between rounds with the same calls.
+	Noise    []string
+	Notices  []spec.Notice
+	Warnings []spec.Warning // a text may go on with the lines of a request and its reply
+	// Unmet are the requirements that were not met. They make a pass vacuous.
+	Unmet []string
+	// Stopped says why the search ended early, or is "".
+	Stopped string
+	// Crashes are those of the nodes that Pinyon has started.
+	Crashes []Crash
+
+	_ struct{}
+}
+
+// RacePair is the verdict on two writes, which are called A and B.
+type RacePair struct {
+	Operations [2]string `json:"operations"`
+	Verdict    spec.Kind `json:"-"`
+	Reason     string    `json:"reason,omitempty"` // why it is unknown or vacuous
+	// Rounds counts those with both calls at once. In Overlapped of them the calls did overlap, and Races of them fit no
+	// serial order.
+	Rounds       int          `json:"rounds"`
+	Overlapped   int          `json:"overlapped"`
+	Races        int          `json:"races"`
+	SerialRounds int          `json:"serial_rounds"`
+	Example      *RaceExample `json:"example,omitempty"`
+	Repeat       string       `json:"repeat,omitempty"` // the command that tries only this pair
+
+	_ struct{}
+}
+
+// RaceExample is a round that fits no serial order, beside a round of each of those.
+type RaceExample struct {
+	// Kind says what fits no order: the "state" that the reads show, the "outcomes" of the calls, or a "hang".
+	Kind string `json:"kind"`
+	// Offset is how long after A the call B was to start. It may be negative.
+	Offset time.Duration `json:"offset_ns"`
+	// Orders names the rounds, such as "A, then B". The first is the concurrent one.
+	Orders []string    `json:"orders"`
+	Calls  [2]RaceCall `json:"calls"`
+	Fields []RaceField `json:"fields,omitempty"`
+
+	_ struct{}
+}
+
+// RaceCall is one of the calls of a RaceExample.
+type RaceCall struct {
+	Requests []string `json:"requests"`
+	Error    string   `json:"error,omitempty"` // in the concurrent round
+	Outcomes []string `json:"outcomes"`        // one for each of the Orders
+
+	_ struct{}
+}
+
+// RaceField is a field of a read that differs between the rounds of a RaceExample.
+type RaceField struct {
+	Read   string   `json:"read"`
+	Path   string   `json:"path"`          // such as [].count
+	Place  string   `json:"place"`         // the path with a name for each item, such as [title="v1"].count
+	Values []string `json:"values"`        // one for each of the Orders
+	Out    string   `json:"out,omitempty"` // an expression for the read that leaves the field out
+
+	_ struct{}
+}
+
+// Name returns the name of the pair, such as "close+remove".
+func (p *RacePair) Name() string { return p.Operations[0] + "+" + p.Operations[1] }
+
+// Verdict returns the verdict on the whole search.
+func (r *Races) Verdict() spec.Kind {
+	verdict := spec.Vacuous
+	for _, p := range r.Pairs {
+		verdict = spec.Worse(verdict, p.Verdict)
+	}
+	if slices.ContainsFunc(r.Crashes, func(c Crash) bool { return !c.Allowed }) {
+		return spec.Violation
+	}
+	if verdict == spec.Consistent && r.Unmet != nil {
+		return spec.Vacuous
+	}
+	return verdict
+}
+
+// Summary returns the verdict in one line.
+func (r *Races) Summary() string {
+	count := func(verdict spec.Kind) int {
+		return algo.Count(r.Pairs, func(p RacePair) bool { return p.Verdict == verdict })
+	}
+	pairs := counted(len(r.Pairs), "pair", "pairs")
+	clauses := []string{"no race in " + pairs}
+	if n := count(spec.Violation); n > 0 {
+		clauses[0] = fmt.Sprintf("a race in %s of %s", number(n), pairs)
+	} else if count(spec.Unknown) > 0 {
+		clauses[0] = "no confirmed race in " + pairs
+	}
+	if n := count(spec.Unknown); n > 0 {
+		clauses = append(clauses, number(n)+" undecided")
+	}
+	if n := count(spec.Vacuous); n > 0 {
+		clauses = append(clauses, number(n)+" untested")
+	}
+	clauses = append(clauses, phrase.Each(r.Crashes, Crash.String)...)
+	text := strings.Join(clauses, ", ")
+	switch verdict := r.Verdict(); {
+	case verdict == spec.Vacuous && r.Unmet != nil:
+		text = strings.Join(r.Unmet, "; ")
+	case verdict == spec.Consistent && r.Warnings != nil:
+		text += ", but " + phrase.Join(r.Warnings, ", and ", func(w spec.Warning) string { return w.Brief })
+	}
+	return fmt.Sprintf("%v: %s (%s)", r.Verdict(), text, counted(r.Rounds, "round", "rounds"))
+}
+
+// WriteJSON writes r as one document.
+func (r *Races) WriteJSON(w io.Writer) error {
+	type pair struct {
+		RacePair
+		Verdict string `json:"verdict"`
+	}
+	return writeJSON(w, struct {
+		Version      int      `json:"version"`
+		Path         string   `json:"path"`
+		Verdict      string   `json:"verdict"`
+		Summary      string   `json:"summary"`
+		Stopped      string   `json:"stopped,omitempty"`
+		Unmet        []string `json:"unmet,omitempty"`
+		Crashes      []Crash  `json:"crashes,omitempty"`
+		Pairs        []pair   `json:"pairs"`
+		Noise        []string `json:"noise"`
+		Notices      []string `json:"notices"`
+		NoticeCodes  []string `json:"notice_codes,omitempty"`
+		Warnings     []string `json:"warnings,omitempty"`
+		WarningCodes []string `json:"warning_codes,omitempty"`
+	}{
+		Version: Version, Path: r.Path, Verdict: r.Verdict().String(), Summary: r.Summary(),
+		Stopped: r.Stopped, Unmet: r.Unmet, Crashes: r.Crashes, Noise: orEmpty(r.Noise),
+		Pairs:        algo.Map(r.Pairs, func(p RacePair) pair { return pair{RacePair: p, Verdict: p.Verdict.String()} }),
+		Notices:      orEmpty(phrase.Each(r.Notices, func(n spec.Notice) string { return n.Text })),
+		NoticeCodes:  phrase.Each(r.Notices, func(n spec.Notice) string { return n.Code }),
+		Warnings:     phrase.Each(r.Warnings, func(w spec.Warning) string { return w.Text }),
+		WarningCodes: phrase.Each(r.Warnings, func(w spec.Warning) string { return w.Code }),
+	})
+}
+
+// WriteJUnit writes a test case for each pair, and one for the whole search.
+func (r *Races) WriteJUnit(w io.Writer) error {
+	suite := junitSuite{Name: r.Path}
+	for _, p := range r.Pairs {
+		c := junitCase{Class: r.Path, Name: p.Name()}
+		reason := &junitReason{Message: p.Headline(), Text: strings.Join(p.lines(true), "\n")}
+		switch p.Verdict {
+		case spec.Violation:
+			c.Failure = reason
+		case spec.Unknown:
+			c.Error = reason
+		case spec.Vacuous:
+			c.Skipped = reason
+		}
+		suite.add(c)
+	}
+	whole := junitCase{Class: r.Path, Name: "no races", Warnings: strings.Join(r.WarningLines(), "\n")}
+	switch reason := (&junitReason{Message: r.Summary(), Text: r.Stopped}); r.Verdict() {
+	case spec.Violation:
+		whole.Failure = reason
+	case spec.Unknown, spec.Vacuous:
+		whole.Error = reason
+	}
+	suite.add(whole)
+	return writeJUnit(w, []junitSuite{suite})
+}
+
+// RaceGroup has the pairs that damage the same field, or that go wrong in the same other way.
+type RaceGroup struct {
+	Title string
+	Pairs []*RacePair
+
+	_ struct{}
+}
+
+// Groups returns the pairs that have an example. One that damages several fields goes with the field that most share.
+func (r *Races) Groups() (groups []RaceGroup) {
+	pairsWith := map[string]int{}
+	for _, p := range r.Pairs {
+		for _, title := range slices.Compact(algo.Sorted(p.titles())) {
+			pairsWith[title]++
+		}
+	}
+	for i := range r.Pairs {
+		p := &r.Pairs[i]
+		if p.Example == nil {
+			continue
+		}
+		title := slices.MaxFunc(p.titles(), func(a, b string) int { return cmp.Compare(pairsWith[a], pairsWith[b]) })
+		at := slices.IndexFunc(groups, func(g RaceGroup) bool { return g.Title == title })
+		if at < 0 {
+			at = len(groups)
+			groups = append(groups, RaceGroup{Title: title})
+		}
+		groups[at].Pairs = append(groups[at].Pairs, p)
+	}
+	return groups
+}
+
+// titles returns the titles of the groups to which p could belong.
+func (p *RacePair) titles() []string {
+	switch e := p.Example; {
+	case e == nil:
+		return nil
+	case e.Kind == "hang":
+		return []string{"Calls that hang"}
+	case e.Kind == "outcomes":
+		return []string{"Calls that wrongly succeed or fail"}
+	case len(e.Fields) == 0:
+		return []string{"Wrong data"}
+	}
+	return phrase.Each(p.Example.Fields, func(f RaceField) string { return "Wrong data in " + f.Read + f.Path })
+}

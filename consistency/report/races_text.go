@@ -1,0 +1,158 @@
+package report
+
+// This file words the result of a search for races.
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
+)
+
+// WriteText writes r for people, apart from its warnings.
+func (r *Races) WriteText(w io.Writer, o Options) error {
+	t := &text{Writer: bufio.NewWriter(w), o: o}
+	if o.Verbose {
+		t.line("Ignored as noise, besides the order of lists and the values of timestamps:")
+		for _, field := range r.Noise {
+			t.line("  %s", field)
+		}
+		t.line("")
+	}
+	for _, group := range r.Groups() {
+		t.line("== %s", group.Title)
+		for _, p := range group.Pairs {
+			t.painted(paint(printable(p.Headline()), p.Verdict, o.Color))
+			for _, line := range p.lines(o.Verbose) {
+				t.line("  %s", line)
+			}
+			t.line("")
+		}
+	}
+	for _, p := range r.Pairs {
+		if p.Example == nil && (o.Verbose || p.Verdict == spec.Vacuous) {
+			t.line("%s", p.Headline())
+		}
+	}
+	for _, n := range r.Notices {
+		t.wrapped("notice  ", n.Text)
+	}
+	if r.Stopped != "" {
+		t.painted(phrase.PrintableLines("The search stopped early: " + r.Stopped))
+	}
+	t.painted(printable(r.Path) + ": " + paint(printable(r.Summary()), r.Verdict(), o.Color))
+	return t.Flush()
+}
+
+// WarningLines is like Input.WarningLines. A warning may be followed by the lines of a request and its reply.
+func (r *Races) WarningLines() (lines []string) {
+	for _, w := range r.Warnings {
+		own := strings.Split(w.Text, "\n")
+		own[0] = fmt.Sprintf("warning: %s: %s [%s]", r.Path, own[0], w.Code)
+		lines = append(lines, phrase.Each(own, printable)...)
+	}
+	return lines
+}
+
+// Headline returns the verdict on p in one line.
+func (p *RacePair) Headline() string {
+	what := ""
+	if p.Example != nil {
+		what = fmt.Sprintf("%s in %d of %s, and in none of %d serial ones", map[string]string{
+			"state":    "the data fit no serial order",
+			"outcomes": "the calls succeeded or failed as no serial order explains",
+			"hang":     "a call got no reply",
+		}[p.Example.Kind], p.Races, counted(p.Rounds, "round", "rounds"), p.SerialRounds)
+	} else if p.Verdict == spec.Consistent {
+		what = fmt.Sprintf("the calls overlapped in %d of %s", p.Overlapped, counted(p.Rounds, "round", "rounds"))
+	}
+	return fmt.Sprintf("%s: %v: %s", p.Name(), p.Verdict, phrase.JoinNonEmpty("; ", what, p.Reason))
+}
+
+// RequestLines returns the requests of the two calls, with their timing and their errors.
+func (e *RaceExample) RequestLines() (lines []string) {
+	for i, call := range e.Calls {
+		for _, request := range call.Requests {
+			lines = append(lines, fmt.Sprintf("%c: %s", 'A'+i, request))
+		}
+		if call.Error != "" {
+			lines = append(lines, "   failed: "+call.Error)
+		}
+	}
+	switch delay := anomaly.Duration(int64(e.Offset.Abs().Round(time.Microsecond))); {
+	case e.Offset > 0:
+		lines = append(lines, "B was sent about "+delay+" after A.")
+	case e.Offset < 0:
+		lines = append(lines, "A was sent about "+delay+" after B.")
+	}
+	return lines
+}
+
+// Table returns rows with a label and a cell for each of the Orders: the statuses of the calls, and then the fields.
+func (e *RaceExample) Table() (rows [][]string) {
+	for i, call := range e.Calls {
+		rows = append(rows, append([]string{fmt.Sprintf("status of %c", 'A'+i)}, call.Outcomes...))
+	}
+	for _, f := range e.Fields {
+		rows = append(rows, append([]string{f.Read + f.Place}, f.Values...))
+	}
+	return rows
+}
+
+// Advice says how to leave out the first field, or is "".
+func (e *RaceExample) Advice() string {
+	if len(e.Fields) == 0 || e.Fields[0].Out == "" {
+		return ""
+	}
+	f := e.Fields[0]
+	out := "out: '" + strings.ReplaceAll(f.Out, "'", "''") + "'"
+	return fmt.Sprintf("If %s is harmless, give that read: responses: {2xx: {%s}}", f.Read+f.Path, out)
+}
+
+// lines returns what follows the headline of p. isComplete says that no field is to be left out or shortened.
+func (p *RacePair) lines(isComplete bool) (lines []string) {
+	const mostRows, widestValue = 10, 44
+	e := p.Example
+	if e == nil {
+		return nil
+	}
+	all := slices.Insert(e.Table(), 0, append([]string{""}, e.Orders...))
+	rows := all
+	if !isComplete {
+		rows = all[:min(len(all), mostRows)]
+	}
+	widths := make([]int, len(rows[0]))
+	for _, row := range rows {
+		shortened := phrase.ClipApart(row[1:], widestValue, phrase.Clip, "...")
+		for i, cell := range row {
+			if i > 0 && !isComplete {
+				cell = shortened[cell]
+			}
+			row[i] = printable(cell)
+			widths[i] = max(widths[i], length(row[i]))
+		}
+	}
+	lines = e.RequestLines()
+	for _, row := range rows {
+		for i, cell := range row[:len(row)-1] {
+			row[i] = pad(cell, widths[i])
+		}
+		lines = append(lines, strings.Join(row, "   "))
+	}
+	if more := len(all) - len(rows); more > 0 {
+		lines = append(lines, "and "+counted(more, "more field", "more fields")+", which -v lists")
+	}
+	if advice := e.Advice(); advice != "" {
+		lines = append(lines, advice)
+	}
+	if p.Repeat != "" {
+		lines = append(lines, "rerun  "+p.Repeat)
+	}
+	return lines
+}
