@@ -1,0 +1,17 @@
+// Package race finds the races in a service without a model, by letting the service be its own. It makes two calls at
+// once on fresh data, and compares what they leave with what the same calls leave one after the other. The idea is that
+// of Line-Up (Burckhardt, Dern, Musuvathi and Tan, PLDI 2010). docs/reference/races.md has the rules for users.
+//
+// # How it works
+//
+// A round makes fresh data, makes up to two calls, waits for delayed effects, reads the data and removes it. Its calls
+// are either serial or concurrent. Rounds are played one at a time, so that only the two calls can race, but in batches,
+// so that one wait serves many (rounds.go). The [Service] does the HTTP, in the adapter's process.
+//
+// Whatever differs between two serial rounds with the same calls is noise (noise.go). Concurrent rounds never add to
+// the noise, since a race would then excuse itself. All pairs share the noise, so a later round can clear an earlier
+// one. For that reason no judgment is stored: judge.go derives it from the rounds, and schedule.go derives from it which
+// rounds a pair still needs.
+//
+// Start with find.go. trial.go tries the file before the pairs, and results.go and differences.go make the report.
+package race

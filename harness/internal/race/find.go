@@ -1,0 +1,149 @@
+package race
+
+// This file leads a search from the trial to the report.
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"pinyon/consistency/report"
+	"pinyon/internal/phrase"
+)
+
+// Options are those of harness.RaceOptions, which describes them.
+type Options struct {
+	Only     []string
+	Rounds   int
+	Settle   time.Duration
+	Timeout  time.Duration
+	Progress func(text string)
+}
+
+// ErrNoSuchPair is in the error about a name in Options.Only.
+var ErrNoSuchPair = errors.New("no such pair")
+
+// tester is the state of one search.
+type tester struct {
+	Options
+	service Service
+	api     API
+	pairs   []*pair
+
+	serial map[string][]*round // by orderKey
+	noise  map[source]*noise
+	// noiseVersion grows whenever the noise does.
+	noiseVersion int
+
+	roundCount    int
+	unremoved     []int // the rounds that may have data
+	cleanupErrors []error
+	// racing counts the pairs with a confirmed race, for the progress.
+	racing int
+}
+
+// Find tries the pairs of a service's writes. If ctx ends or the service fails after the trial, it returns what it has
+// found so far.
+func Find(ctx context.Context, service Service, o Options) (_ *report.Races, err error) {
+	t := &tester{Options: o, service: service, serial: map[string][]*round{}, noise: map[source]*noise{}}
+	if t.api, err = service.Describe(ctx, o.Timeout); err != nil {
+		return nil, err
+	}
+	if err := t.choosePairs(); err != nil {
+		return nil, err
+	}
+	if err := t.trial(ctx); err != nil {
+		if ctx.Err() != nil {
+			err = errors.New("it was interrupted")
+		}
+		return nil, errors.Join(fmt.Errorf("the trial before the pairs failed: %w", err), t.leftData())
+	}
+	for err == nil {
+		batch := t.nextBatch()
+		if batch == nil {
+			break
+		}
+		err = t.playBatch(ctx, batch)
+	}
+	if err != nil && ctx.Err() != nil {
+		err = errors.New("it was interrupted")
+	}
+	return t.results(err), nil
+}
+
+// choosePairs lists every pair of writes, or those that Only names in either order.
+func (t *tester) choosePairs() error {
+	unknown := slices.Clone(t.Only)
+	for i, first := range t.api.Writes {
+		for _, second := range t.api.Writes[i:] {
+			p := &pair{calls: []Call{{Write: first.Name}, {Write: second.Name, Client: 1}}}
+			namesPair := func(name string) bool { return name == p.name() || name == second.Name+"+"+first.Name }
+			if len(t.Only) == 0 || slices.ContainsFunc(t.Only, namesPair) {
+				t.pairs = append(t.pairs, p)
+				unknown = slices.DeleteFunc(unknown, namesPair)
+			}
+		}
+	}
+	if len(unknown) > 0 {
+		names := phrase.Each(t.api.Writes, func(w Write) string { return w.Name })
+		return fmt.Errorf("%w %q; join two of the writes %s, as in %s+%s",
+			ErrNoSuchPair, unknown[0], strings.Join(names, ", "), names[0], names[len(names)-1])
+	}
+	return nil
+}
+
+// writes returns the names of the writes that are in some pair.
+func (t *tester) writes() (names []string) {
+	for _, p := range t.pairs {
+		for _, call := range p.calls {
+			if !slices.Contains(names, call.Write) {
+				names = append(names, call.Write)
+			}
+		}
+	}
+	return names
+}
+
+// nextBatch returns the next rounds of the first pairs that need any.
+func (t *tester) nextBatch() (batch []*round) {
+	t.racing = 0
+	for _, p := range t.pairs {
+		s := t.standingOf(p)
+		if s.isConfirmed(fewestRaces) {
+			t.racing++
+		}
+		if len(batch) >= roundsPerBatch {
+			continue
+		}
+		rounds := t.nextRounds(s)
+		if slices.ContainsFunc(rounds, func(r *round) bool { return !r.IsConcurrent }) {
+			p.hasNewNoise = false
+		}
+		batch = append(batch, rounds...)
+	}
+	return batch
+}
+
+// showProgress says that a round of p is about to be played. p is nil in the trial.
+func (t *tester) showProgress(p *pair) {
+	switch {
+	case t.Progress == nil:
+	case p == nil:
+		t.Progress("trying the setup and each write alone")
+	default:
+		t.Progress(fmt.Sprintf("pair %d of %d, %s so far: %s",
+			slices.Index(t.pairs, p)+1, len(t.pairs), phrase.Count(t.racing, "race"), p.name()))
+	}
+}
+
+// leftData returns an error if the cleanup of some round has failed.
+func (t *tester) leftData() error {
+	if t.cleanupErrors == nil {
+		return nil
+	}
+	return fmt.Errorf("the data of %s may still be in the service; %w",
+		phrase.Count(len(t.cleanupErrors), "round"), t.cleanupErrors[0])
+}

@@ -1,0 +1,257 @@
+package race
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
+)
+
+// counters are the data of one round of a generated service.
+type counters [4]int
+
+// handler is a write that reads all counters, and then increments one unless another has reached a limit.
+type handler struct {
+	target, guard, limit int
+	// protection is "lock", "refuse" (the call fails if it overlaps another), "fail late" (it then fails after it has
+	// taken effect), or "none".
+	protection string
+}
+
+func (h handler) apply(seen counters, data *counters) (status int) {
+	if seen[h.guard] >= h.limit {
+		return 400
+	}
+	data[h.target] = seen[h.target] + 1
+	return 200
+}
+
+// A noiseMaker adds one kind of noise to an object. stored gives the same numbers at each read of a round.
+type noiseMaker func(s *generated, stored *rand.Rand, round int, object map[string]any)
+
+var noiseMakers = []noiseMaker{
+	func(_ *generated, stored *rand.Rand, _ int, o map[string]any) { o["id"] = stored.Int() },
+	func(s *generated, _ *rand.Rand, _ int, o map[string]any) { o["request"] = s.random.Int() },
+	func(_ *generated, _ *rand.Rand, round int, o map[string]any) { o["minute"] = round / 37 },
+	func(s *generated, _ *rand.Rand, round int, o map[string]any) {
+		o["age"] = (s.clock - s.born[round]) / 25
+	},
+	func(s *generated, _ *rand.Rand, _ int, o map[string]any) { o["projects"] = len(s.data) },
+	func(_ *generated, stored *rand.Rand, _ int, o map[string]any) {
+		o["shard"] = []any{nil, 1}[stored.IntN(2)]
+	},
+	func(_ *generated, stored *rand.Rand, _ int, o map[string]any) { o["ads"] = make([]any, stored.IntN(3)) },
+	func(_ *generated, stored *rand.Rand, _ int, o map[string]any) {
+		o[fmt.Sprint(stored.Int())] = "session"
+	},
+	func(s *generated, _ *rand.Rand, _ int, o map[string]any) {
+		if s.random.IntN(100) == 0 {
+			o["survey"] = true
+		}
+	},
+}
+
+// generated is a Service whose timing is simulated, so that a seed decides all that it does.
+type generated struct {
+	random   *rand.Rand
+	seed     uint64
+	handlers map[string]handler
+	api      API
+	noise    [3][]noiseMaker // of the whole reply, of the items of a list, and of the values of an object
+	data     map[int]*counters
+	born     map[int]int
+	clock    int
+}
+
+const callLength = 10 * time.Millisecond
+
+func generate(seed uint64, protections ...string) *generated {
+	r := rand.New(rand.NewPCG(seed, 0))
+	s := &generated{random: r, seed: seed, handlers: map[string]handler{}, data: map[int]*counters{}, born: map[int]int{}}
+	s.api.Reads = []string{"all"}
+	for i := range 2 + r.IntN(3) {
+		name := fmt.Sprint("w", i)
+		s.api.Writes = append(s.api.Writes, Write{Name: name})
+		s.handlers[name] = handler{r.IntN(4), r.IntN(4), 1 + r.IntN(2), protections[r.IntN(len(protections))]}
+	}
+	for place := range s.noise {
+		for _, maker := range noiseMakers {
+			if r.IntN(3) == 0 {
+				s.noise[place] = append(s.noise[place], maker)
+			}
+		}
+	}
+	return s
+}
+
+// outcome is what two calls leave, with their statuses.
+type outcome struct {
+	data     counters
+	statuses [2]int
+}
+
+// run performs the calls of a pair, beginning with the one that has the index first.
+func run(calls [2]handler, first int, collide bool) (o outcome) {
+	second := 1 - first
+	o.statuses[first] = calls[first].apply(counters{}, &o.data)
+	switch protection := calls[second].protection; {
+	case collide && protection == "none" && calls[first].protection == "none":
+		o.statuses[second] = calls[second].apply(counters{}, &o.data)
+	case collide && protection == "refuse":
+		o.statuses[second] = 409
+	case collide && protection == "fail late":
+		calls[second].apply(o.data, &o.data)
+		o.statuses[second] = 500
+	default:
+		o.statuses[second] = calls[second].apply(o.data, &o.data)
+	}
+	return o
+}
+
+// races is the reference: it looks at the counters themselves.
+func (s *generated) races(names [2]string) bool {
+	calls := [2]handler{s.handlers[names[0]], s.handlers[names[1]]}
+	atOnce := run(calls, 0, true)
+	return calls[0].protection == "none" && calls[1].protection == "none" &&
+		atOnce != run(calls, 0, false) && atOnce != run(calls, 1, false)
+}
+
+func (s *generated) Describe(context.Context, time.Duration) (API, error) { return s.api, nil }
+
+func (s *generated) Play(_ context.Context, p Plan) (replies []Reply, _ error) {
+	s.clock++
+	s.born[p.Round] = s.clock
+	var o outcome
+	s.data[p.Round] = &o.data
+	if p.IsConcurrent {
+		calls := [2]handler{s.handlers[p.Calls[0].Write], s.handlers[p.Calls[1].Write]}
+		o = run(calls, s.random.IntN(2), p.Offset.Abs() < callLength/4)
+	}
+	for i, call := range p.Calls {
+		if !p.IsConcurrent {
+			o.statuses[i] = s.handlers[call.Write].apply(o.data, &o.data)
+		}
+		start := time.Duration(i) * p.Offset
+		reply := Reply{Status: o.statuses[i], Value: map[string]any{"trace": s.random.Int()}, Start: start, End: start + callLength}
+		if reply.Status != 200 {
+			reply.Error = "refused"
+		}
+		replies = append(replies, reply)
+	}
+	return replies, nil
+}
+
+// Read shows each counter in another form: as a field, in one item of a list, as the length of a list, and as the
+// size of an object that has ids as keys.
+func (s *generated) Read(_ context.Context, round int) ([]Reply, error) {
+	s.clock += 2
+	stored := rand.New(rand.NewPCG(s.seed, uint64(round)))
+	noisy := func(place int, object map[string]any) any {
+		for _, add := range s.noise[place] {
+			add(s, stored, round, object)
+		}
+		return object
+	}
+	data := s.data[round]
+	items := []any{noisy(1, map[string]any{"name": "first", "count": data[1]})}
+	for range data[2] {
+		items = append(items, noisy(1, map[string]any{"name": "added", "count": 0}))
+	}
+	s.random.Shuffle(len(items), func(i, j int) { items[i], items[j] = items[j], items[i] })
+	byID := map[string]any{}
+	for range data[3] {
+		byID[fmt.Sprint(stored.Int())] = noisy(2, map[string]any{"seat": "a1"})
+	}
+	return []Reply{{Status: 200, Value: noisy(0, map[string]any{"total": data[0], "items": items, "seats": byID})}}, nil
+}
+
+func (s *generated) Remove(_ context.Context, round int) error {
+	delete(s.data, round)
+	return nil
+}
+
+func TestPlantedRacesAreFoundAndNoCorrectPairIsBlamed(t *testing.T) {
+	var planted, correct, undecided int
+	for seed := range uint64(effort.Cases(30, 3000)) {
+		protections := []string{"lock", "refuse", "fail late"}
+		if seed%2 == 0 {
+			protections = append(protections, "none", "none", "none", "none")
+		}
+		s := generate(seed, protections...)
+		result, err := Find(t.Context(), s, Options{Rounds: 8})
+		if err != nil || result.Warnings != nil || len(s.data) > 0 {
+			t.Fatalf("seed %d: %v, with %d rounds left: %+v", seed, err, len(s.data), result)
+		}
+		for _, p := range result.Pairs {
+			races := s.races(p.Operations)
+			if races != (p.Verdict == spec.Violation) || races && p.Example.Kind == "state" && p.Example.Fields == nil {
+				t.Errorf("seed %d: %s, with %+v and the noise %q", seed, p.Headline(), p.Example, result.Noise)
+			}
+			switch {
+			case races:
+				planted++
+			case p.Verdict == spec.Consistent:
+				correct++
+			default:
+				undecided++
+				t.Logf("seed %d: %s, with %+v", seed, p.Headline(), p.Example)
+			}
+		}
+	}
+	t.Logf("%d planted races, %d correct pairs that passed, and %d that did not", planted, correct, undecided)
+	if planted < correct/20 || undecided > correct/1000 {
+		t.Error("too few pairs race, or too many are undecided")
+	}
+}
+
+// tampered changes what a correct service does in its concurrent rounds.
+type tampered struct {
+	*generated
+	concurrent int
+	change     func(index int, data *counters, replies []Reply)
+}
+
+func (s *tampered) Play(ctx context.Context, p Plan) ([]Reply, error) {
+	replies, err := s.generated.Play(ctx, p)
+	if p.IsConcurrent {
+		s.change(s.concurrent, s.data[p.Round], replies)
+		s.concurrent++
+	}
+	return replies, err
+}
+
+func TestVerdictsBetweenPassAndViolation(t *testing.T) {
+	damage := func(isDamaged func(int) bool) func(int, *counters, []Reply) {
+		return func(index int, data *counters, _ []Reply) {
+			if isDamaged(index) {
+				data[1] = 99
+			}
+		}
+	}
+	for name, c := range map[string]struct {
+		change func(int, *counters, []Reply)
+		want   spec.Kind
+	}{
+		"twice":           {damage(func(i int) bool { return i%20 == 0 }), spec.Unknown},
+		"three times":     {damage(func(i int) bool { return i%12 == 0 }), spec.Violation},
+		"only at first":   {damage(func(i int) bool { return i < 8 }), spec.Unknown},
+		"without overlap": {func(_ int, _ *counters, replies []Reply) { replies[1].Start = replies[0].End }, spec.Vacuous},
+	} {
+		s := &tampered{generated: generate(1, "lock"), change: c.change}
+		result, err := Find(t.Context(), s, Options{Rounds: 8, Only: []string{"w1+w0"}})
+		if err != nil || result.Verdict() != c.want {
+			t.Fatalf("%s: got %+v, %v; want %v", name, result, err, c.want)
+		}
+		if c.want == spec.Vacuous {
+			if len(result.Warnings) != 1 || result.Warnings[0].Code != "never-overlapped" {
+				t.Errorf("%s: the warnings are %v", name, result.Warnings)
+			}
+		} else if field := result.Pairs[0].Example.Fields[0]; field.Place != `.items[name="first"].count` || field.Values[0] != "99" {
+			t.Errorf("%s: the example shows %+v", name, field)
+		}
+	}
+}

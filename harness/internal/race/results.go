@@ -1,0 +1,228 @@
+package race
+
+// This file makes the report of a search, with the noise that all its rounds have shown.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/consistency/report"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
+)
+
+// results returns the report. stopped is why the search ended early, or nil.
+func (t *tester) results(stopped error) *report.Races {
+	r := &report.Races{Rounds: t.roundCount}
+	if stopped != nil {
+		r.Stopped = stopped.Error()
+	}
+	unseen := slices.DeleteFunc(t.writes(), t.showsEffect)
+	var apart, withOtherReplies []string
+	for _, p := range t.pairs {
+		s := t.standingOf(p)
+		result := t.resultOf(s, unseen)
+		r.Pairs = append(r.Pairs, result)
+		if result.Verdict == spec.Vacuous && result.Overlapped == 0 {
+			apart = append(apart, p.name())
+		}
+		r.Notices = append(r.Notices, remark.NewErrors.Notices(s.noteNewErrors())...)
+		// A single such round may have noise that no serial round has shown.
+		if s.races == nil && algo.Count(s.judgments, func(j judgment) bool { return j.finding == otherReplies }) > 1 {
+			withOtherReplies = append(withOtherReplies, p.name())
+		}
+	}
+	if withOtherReplies != nil {
+		r.Notices = append(r.Notices, remark.RepliesDiffer.Notices("the data was right, but the replies were not those of "+
+			"either order, as when each already shows the other call's change: "+strings.Join(withOtherReplies, ", "))...)
+	}
+	for from, n := range t.noise {
+		if slices.Contains(t.api.Reads, from.operation) {
+			r.Noise = append(r.Noise, n.describe(from.operation)...)
+		}
+	}
+	r.Noise = slices.Compact(algo.Sorted(r.Noise))
+	r.Warnings = t.warnings(unseen, apart)
+	return r
+}
+
+// warnings takes the names of the writes that show no effect, and of the pairs that never overlapped.
+func (t *tester) warnings(unseen, apart []string) (warnings []spec.Warning) {
+	warn := func(kind remark.Kind, brief, rest string) {
+		warnings = append(warnings, kind.Warning(brief, brief+rest))
+	}
+	for _, write := range unseen {
+		warn(remark.EffectUnseen, "no read shows an effect of "+write, ", except perhaps in the noise that -v lists, so "+
+			"its races may go unseen. Check that it works, add a read that shows it, or raise --settle if its effect is delayed"+
+			t.replyAlone(write).Transcript)
+	}
+	for i, name := range t.api.Reads {
+		if t.anySerial(func(r *round) bool { return t.textOf(r.state[i]) == encode(masked) }) {
+			warn(remark.ReadIsNoise, "all of the read "+name+" is noise",
+				", so it was not compared. Let it return only the data of one round, or select that with out")
+		}
+	}
+	if apart != nil {
+		warn(remark.NeverOverlapped, "the calls never overlapped in "+phrase.Count(len(apart), "pair"),
+			", so no race could show there: "+strings.Join(apart, ", ")+". Raise --rounds, or use a machine that is less busy")
+	}
+	for _, key := range t.api.Unused {
+		warn(remark.SettingUnused, "the key "+key+" under http had no effect", ", since it is meant for pinyon run")
+	}
+	if err := t.leftData(); err != nil {
+		warnings = append(warnings, remark.DataLeft.Warning("some test data may be left", err.Error()))
+	}
+	return warnings
+}
+
+func (t *tester) resultOf(s standing, unseen []string) report.RacePair {
+	result := report.RacePair{
+		Operations:   [2]string{s.calls[0].Write, s.calls[1].Write},
+		Rounds:       len(s.concurrent),
+		Overlapped:   algo.Count(s.concurrent, (*round).overlapped),
+		SerialRounds: s.serialCount,
+		Races:        len(s.races),
+	}
+	// A race cannot be told from a serial order that was never played.
+	isJudged := t.missingOrders(s) == nil
+	if len(s.races) > 0 {
+		result.Example = t.example(t.commonest(s.races))
+	}
+	hasSuccess := func(r *round) bool { return r.replies[0].succeeded() || r.replies[1].succeeded() }
+	hasRefusal := func(r *round) bool { return !r.replies[0].succeeded() || !r.replies[1].succeeded() }
+	switch {
+	case isJudged && s.isConfirmed(fewestRaces):
+		result.Verdict = spec.Violation
+	case t.nextRounds(s) != nil:
+		result.Verdict = spec.Unknown
+		result.Reason = "the search stopped before it had finished this pair"
+	case len(s.races) > 0:
+		result.Verdict = spec.Unknown
+		result.Reason = "further rounds did not confirm it, so it may be rare or only noise; raise --rounds"
+	case result.Overlapped == 0:
+		result.Verdict = spec.Vacuous
+		result.Reason = "the calls never overlapped"
+	case !slices.ContainsFunc(s.concurrent, hasSuccess):
+		result.Verdict = spec.Vacuous
+		result.Reason = "both calls always failed"
+	case slices.Contains(unseen, s.calls[0].Write) && slices.Contains(unseen, s.calls[1].Write) &&
+		!slices.ContainsFunc(s.concurrent, hasRefusal):
+		result.Verdict = spec.Vacuous
+		result.Reason = "no read shows an effect of either call"
+	}
+	return result
+}
+
+// noteNewErrors returns a notice if calls failed only when they overlapped, and left the data right.
+func (s standing) noteNewErrors() string {
+	failed := slices.DeleteFunc(slices.Clone(s.judgments), func(j judgment) bool { return j.finding != newError })
+	if len(failed) == 0 {
+		return ""
+	}
+	client := slices.Index(failed[0].hasNewError[:], true)
+	return fmt.Sprintf("%s: in %d of %s, a call failed as it did in neither order, but the data was right; %s got %s",
+		s.name(), len(failed), phrase.Count(len(s.concurrent), "round"), s.calls[client].Write,
+		phrase.Clip(failed[0].replies[client].Error, 160))
+}
+
+// commonest returns the first of the races whose state is the most common.
+func (t *tester) commonest(races []judgment) judgment {
+	timesOf := func(j judgment) int {
+		return algo.Count(races, func(other judgment) bool { return slices.EqualFunc(j.state, other.state, t.areSame) })
+	}
+	return slices.MaxFunc(races, func(a, b judgment) int { return timesOf(a) - timesOf(b) })
+}
+
+// example sets a concurrent round beside one round of each serial order.
+func (t *tester) example(j judgment) *report.RaceExample {
+	kinds := map[finding]string{hang: "hang", wrongState: "state", wrongOutcomes: "outcomes"}
+	e := &report.RaceExample{Kind: kinds[j.finding], Offset: j.Offset, Orders: []string{"at once"}}
+	for client, reply := range j.replies {
+		e.Calls[client] = report.RaceCall{Requests: reply.Requests, Error: reply.Error, Outcomes: []string{outcomeOf(reply)}}
+	}
+	rounds := []*round{j.round}
+	for _, order := range t.distinct(j.orders) {
+		if t.serialRounds(order...) == nil {
+			continue
+		}
+		serial := t.serialRounds(order...)[0]
+		rounds = append(rounds, serial)
+		e.Orders = append(e.Orders, nameOfOrder(order))
+		outcomes := [2]string{"(not sent)", "(not sent)"}
+		for i, call := range order {
+			outcomes[call.Client] = outcomeOf(serial.replies[i])
+		}
+		for client, outcome := range outcomes {
+			e.Calls[client].Outcomes = append(e.Calls[client].Outcomes, outcome)
+		}
+	}
+	for _, d := range tellingDifferences(rounds) {
+		field := report.RaceField{
+			Read: t.api.Reads[d.read], Path: d.path, Place: d.place,
+			Values: phrase.Each(d.values, func(value any) string { return phrase.Clip(show(value), 400) }),
+		}
+		if j.finding == wrongState {
+			field.Out = outWithout(j.state[d.read], d.path)
+		}
+		e.Fields = append(e.Fields, field)
+	}
+	return e
+}
+
+// tellingDifferences returns the fields whose values no serial round has. If there are none, the state mixes those of
+// several orders, and it returns the fields that rule out each of them, beginning with the nearest.
+func tellingDifferences(rounds []*round) (telling []difference) {
+	const mostFields, fieldsPerOrder = 50, 3
+	all := differences(rounds)
+	those := func(matches func(difference) bool) []difference {
+		return slices.DeleteFunc(slices.Clone(all), func(d difference) bool { return !matches(d) })
+	}
+	if telling = those(difference.fitsNoOrder); len(telling) > 0 {
+		return telling[:min(len(telling), mostFields)]
+	}
+	var byOrder [][]difference
+	for i := 1; i < len(rounds); i++ {
+		byOrder = append(byOrder, those(func(d difference) bool { return d.differsFrom(i) }))
+	}
+	algo.SortStableFunc(byOrder, func(a, b []difference) int { return len(a) - len(b) })
+	for _, list := range byOrder {
+		for _, d := range list[:min(len(list), fieldsPerOrder)] {
+			if !slices.ContainsFunc(telling, func(other difference) bool { return other.read == d.read && other.place == d.place }) {
+				telling = append(telling, d)
+			}
+		}
+	}
+	return telling
+}
+
+func nameOfOrder(order []Call) string {
+	letters := phrase.Each(order, func(c Call) string { return string(rune('A' + c.Client)) })
+	if len(order) == 1 {
+		return "only " + letters[0]
+	}
+	return cmp.Or(strings.Join(letters, ", then "), "neither")
+}
+
+func outcomeOf(reply *observation) string {
+	switch {
+	case reply.Status == 0:
+		return "no reply"
+	case reply.succeeded():
+		return fmt.Sprint(reply.Status)
+	}
+	return fmt.Sprint(reply.Status, " (failed)")
+}
+
+// outWithout returns an out for a read that leaves out the field at path, or "" if there is none.
+func outWithout(read *observation, path string) string {
+	// A key with a brace stands for one that differs from round to round.
+	if path == "" || read.IsText || strings.Contains(path, "{") {
+		return ""
+	}
+	path = "." + strings.TrimPrefix(strings.ReplaceAll(path, "[]", "[]?"), ".") // in other rounds, a list may be null
+	return phrase.JoinNonEmpty(" | ", read.Out, "del("+path+")")
+}

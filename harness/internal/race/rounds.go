@@ -1,0 +1,234 @@
+package race
+
+// This file plays rounds, and keeps what they have shown.
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"pinyon/harness/internal/async"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+)
+
+// round is a Plan with its results.
+type round struct {
+	Plan
+	pair    *pair // for which it was played, or nil in the trial
+	ended   time.Time
+	replies []*observation // one for each call
+	state   []*observation // one for each read; nil until the data has been read
+	// laterStates are what further reads of a suspicious round have shown. It is right if any state is.
+	laterStates [][]*observation
+}
+
+// observation is a reply, with the noise of all replies that have its operation and its status.
+type observation struct {
+	Reply
+	noise *noise
+
+	text        string // see tester.textOf
+	textVersion int
+}
+
+// source names the replies that share their noise.
+type source struct {
+	operation string
+	status    int
+	succeeded bool
+}
+
+func (t *tester) observe(operation string, r Reply) *observation {
+	from := source{operation: operation, status: r.Status, succeeded: r.succeeded()}
+	if t.noise[from] == nil {
+		t.noise[from] = &noise{}
+	}
+	return &observation{Reply: r, noise: t.noise[from]}
+}
+
+// textOf returns the value of o without its noise.
+func (t *tester) textOf(o *observation) string {
+	if o.text == "" || o.textVersion != t.noiseVersion {
+		o.text = encode(o.noise.without(o.Value))
+		o.textVersion = t.noiseVersion
+	}
+	return o.text
+}
+
+// haveSameSource reports whether two replies have the same operation and status, and both or neither succeeded.
+func haveSameSource(a, b *observation) bool { return a.noise == b.noise }
+
+func (t *tester) areSame(a, b *observation) bool {
+	return haveSameSource(a, b) && t.textOf(a) == t.textOf(b)
+}
+
+// learnNoise takes all that differs between two lists of replies for noise.
+func (t *tester) learnNoise(xs, ys []*observation) (hasLearned bool) {
+	for i, x := range xs {
+		if haveSameSource(x, ys[i]) && !t.areSame(x, ys[i]) && x.noise.learn([]any{x.Value}, []any{ys[i].Value}) {
+			t.noiseVersion++
+			hasLearned = true
+		}
+	}
+	return hasLearned
+}
+
+// orderKey is equal for two serial orders that make the same requests.
+func (t *tester) orderKey(calls []Call) string {
+	return phrase.Join(calls, " ", func(c Call) string {
+		if !slices.Contains(t.api.Writes, Write{Name: c.Write, DependsOnClient: true}) {
+			c.Client = 0
+		}
+		return fmt.Sprintf("%q%d", c.Write, c.Client)
+	})
+}
+
+// serialRounds returns the rounds that have made these calls one after the other.
+func (t *tester) serialRounds(calls ...Call) []*round { return t.serial[t.orderKey(calls)] }
+
+// addSerial keeps a serial round, and compares it with an earlier one whose calls ended in the same way.
+func (t *tester) addSerial(r *round) {
+	earlier := t.serialRounds(r.Calls...)
+	t.serial[t.orderKey(r.Calls)] = append(earlier, r)
+	for _, other := range slices.Backward(earlier) {
+		if slices.EqualFunc(r.replies, other.replies, haveSameSource) {
+			t.learnNoise(r.replies, other.replies)
+			if t.learnNoise(r.state, other.state) && r.pair != nil {
+				r.pair.hasNewNoise = true
+			}
+			break
+		}
+	}
+}
+
+// playBatch plays some rounds, reads their data, and removes it. It keeps what it has found even after an error.
+func (t *tester) playBatch(ctx context.Context, batch []*round) error {
+	defer t.removeAll(ctx)
+	var played []*round
+	hasHung := map[*pair]bool{}
+	for _, r := range batch {
+		if r.IsConcurrent && hasHung[r.pair] { // each further one might cost a timeout, so first see if it is needed
+			continue
+		}
+		if err := t.play(ctx, r); err != nil {
+			return err
+		}
+		if r.IsConcurrent && t.hangs(r) { // the service may be unable to answer the reads
+			hasHung[r.pair] = true
+			r.pair.concurrent = append(r.pair.concurrent, r)
+		} else {
+			played = append(played, r)
+		}
+	}
+	for _, r := range played {
+		async.Sleep(ctx, time.Until(r.ended.Add(t.Settle)))
+		var err error
+		if r.state, err = t.readState(ctx, r); err != nil {
+			return err
+		}
+		if !r.IsConcurrent {
+			t.addSerial(r)
+		}
+	}
+	return t.addConcurrent(ctx, played)
+}
+
+// tries is how often a setup or a read is made before its failure counts, and pause is the time between two tries.
+const (
+	tries = 3
+	pause = 200 * time.Millisecond
+)
+
+// play makes the data and the calls of a round.
+func (t *tester) play(ctx context.Context, r *round) error {
+	for try := 1; ctx.Err() == nil; try++ {
+		t.showProgress(r.pair)
+		r.Round = t.roundCount
+		t.roundCount++
+		t.unremoved = append(t.unremoved, r.Round)
+		// An interrupt does not cut a request off, or the cleanup might overtake it.
+		replies, err := t.service.Play(context.WithoutCancel(ctx), r.Plan)
+		r.ended = time.Now()
+		for i, reply := range replies {
+			r.replies = append(r.replies, t.observe(r.Calls[i].Write, reply))
+		}
+		if err == nil || try == tries || r.pair == nil { // in the trial, the likely cause is a mistake in the file
+			return err
+		}
+		async.Sleep(ctx, pause)
+	}
+	return ctx.Err()
+}
+
+// addConcurrent keeps the concurrent rounds of a batch that has been read. It reads a suspicious one again, because the
+// damage of a race stays, unlike a field that only some replies have.
+func (t *tester) addConcurrent(ctx context.Context, batch []*round) error {
+	hasSuspicion := false
+	for _, r := range batch {
+		if !r.IsConcurrent {
+			continue
+		}
+		for try := 1; try < tries && t.judge(r).finding == wrongState; try++ {
+			hasSuspicion = true
+			later, err := t.readState(ctx, r)
+			if err != nil {
+				return err
+			}
+			r.laterStates = append(r.laterStates, later)
+		}
+		r.pair.concurrent = append(r.pair.concurrent, r)
+	}
+	// A second read of the oldest serial round shows the fields that change by themselves, such as an age in seconds.
+	if at := slices.IndexFunc(batch, func(r *round) bool { return !r.IsConcurrent }); at >= 0 && hasSuspicion {
+		later, err := t.readState(ctx, batch[at])
+		if err != nil {
+			return err
+		}
+		t.learnNoise(batch[at].state, later)
+	}
+	return nil
+}
+
+// readState performs the reads of a round. Of one that fails, only the status counts.
+func (t *tester) readState(ctx context.Context, r *round) (state []*observation, err error) {
+	mayPass := func(read Reply) bool {
+		return !read.succeeded() &&
+			(read.Status == 0 || read.Status == http.StatusTooManyRequests || read.Status >= http.StatusInternalServerError)
+	}
+	var reads []Reply
+	for try := 1; ; try++ {
+		if ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
+		if reads, err = t.service.Read(context.WithoutCancel(ctx), r.Round); err != nil {
+			return nil, err
+		}
+		if try == tries || algo.Count(reads, mayPass) == 0 {
+			break
+		}
+		async.Sleep(ctx, pause)
+	}
+	for i, read := range reads {
+		if read.Status == 0 || read.Status == http.StatusTooManyRequests { // that says nothing about the data
+			return nil, fmt.Errorf("the read %s failed %d times: %s%s", t.api.Reads[i], tries, read.Error, read.Transcript)
+		}
+		if !read.succeeded() {
+			read.Value = nil
+		}
+		state = append(state, t.observe(t.api.Reads[i], read))
+	}
+	return state, nil
+}
+
+// removeAll removes the data of all rounds, even after an interrupt.
+func (t *tester) removeAll(ctx context.Context) {
+	for _, round := range t.unremoved {
+		if err := t.service.Remove(context.WithoutCancel(ctx), round); err != nil {
+			t.cleanupErrors = append(t.cleanupErrors, err)
+		}
+	}
+	t.unremoved = nil
+}

@@ -1,0 +1,178 @@
+package race
+
+// This file decides which rounds a pair still needs, and when in each the second call starts.
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"pinyon/internal/algo"
+)
+
+// pair is two writes, which may be the same.
+type pair struct {
+	calls      []Call // by client
+	concurrent []*round
+	// hasNewNoise says that its latest serial rounds have differed from each other in a new way. So its concurrent rounds
+	// may differ by chance too.
+	hasNewNoise bool
+	// firstSuspicion is the number of its concurrent rounds when one first seemed to be a race, or 0.
+	firstSuspicion int
+}
+
+func (p *pair) name() string { return p.calls[0].Write + "+" + p.calls[1].Write }
+
+const (
+	// With as many serial rounds as concurrent ones, noise that shows n times falls only on concurrent ones with a chance
+	// of about 2^-n. So rounds are added until a race has shown enoughRaces times. If they run out, fewestRaces will do.
+	enoughRaces = 6
+	fewestRaces = 3
+	// furtherRounds is the most concurrent rounds that may follow a suspicion, unless Options.Rounds is greater. They are
+	// added roundsPerStep at a time.
+	furtherRounds = 24
+	roundsPerStep = 4
+	// roundsPerBatch is about how many rounds have data at once.
+	roundsPerBatch = 24
+)
+
+// standing is what the rounds of a pair have shown so far.
+type standing struct {
+	*pair
+	judgments []judgment // of all its concurrent rounds
+	races     []judgment
+	// serialCount is the number of its rounds in either serial order.
+	serialCount int
+}
+
+func (t *tester) standingOf(p *pair) standing {
+	s := standing{pair: p, judgments: algo.Map(p.concurrent, t.judge)}
+	s.races = slices.DeleteFunc(slices.Clone(s.judgments), func(j judgment) bool { return !j.finding.isRace() })
+	for _, order := range t.distinct(bothOrders(p.calls)) {
+		s.serialCount += len(t.serialRounds(order...))
+	}
+	return s
+}
+
+// distinct leaves out the serial orders that make the same requests as an earlier one.
+func (t *tester) distinct(orders [][]Call) (kept [][]Call) {
+	for _, order := range orders {
+		if !slices.ContainsFunc(kept, func(other []Call) bool { return t.orderKey(other) == t.orderKey(order) }) {
+			kept = append(kept, order)
+		}
+	}
+	return kept
+}
+
+// isConfirmed reports whether the pair has raced so often, also in a round that came after the first suspicion.
+func (s standing) isConfirmed(times int) bool {
+	return len(s.races) >= times && !s.hasNewNoise && s.serialCount >= len(s.concurrent) && s.firstSuspicion > 0 &&
+		slices.ContainsFunc(s.judgments[s.firstSuspicion:], func(j judgment) bool { return j.finding.isRace() })
+}
+
+// nextRounds returns the rounds to play next for a pair, or none if it has its verdict.
+func (t *tester) nextRounds(s standing) []*round {
+	played := len(s.concurrent)
+	orders := t.distinct(bothOrders(s.calls))
+	serial := t.missingOrders(s)
+	concurrent := 0
+	switch {
+	case len(s.races) == 0:
+		concurrent = min(t.Rounds-played, roundsPerBatch)
+	case serial != nil: // those rounds may clear the suspicion
+	default:
+		if s.firstSuspicion == 0 {
+			s.firstSuspicion = played
+		}
+		needed := enoughRaces
+		if s.races[0].finding == hang { // each costs a timeout
+			needed = fewestRaces
+		}
+		if s.isConfirmed(needed) {
+			return nil
+		}
+		concurrent = min(s.firstSuspicion+max(furtherRounds, t.Rounds)-played, roundsPerStep)
+		missing := played + concurrent - s.serialCount
+		if s.hasNewNoise && concurrent > 0 {
+			missing = max(missing, len(orders))
+		}
+		for i := range min(missing, roundsPerBatch) {
+			serial = append(serial, bothOrders(s.calls)[i%2])
+		}
+		if concurrent > 0 { // the orders that leave out a failed call may have unknown noise too
+			serial = append(serial, slices.DeleteFunc(t.doubtedOrders(s.races), func(order []Call) bool { return len(order) == 2 })...)
+		}
+	}
+	// The two kinds take turns, so that whatever changes with time affects both.
+	var rounds []*round
+	for i := range max(len(serial), concurrent) {
+		if i < len(serial) {
+			rounds = append(rounds, &round{pair: s.pair, Plan: Plan{Calls: serial[i]}})
+		}
+		if i < concurrent {
+			plan := Plan{Calls: s.calls, IsConcurrent: true, Offset: t.offset(s, played+i)}
+			rounds = append(rounds, &round{pair: s.pair, Plan: plan})
+		}
+	}
+	return rounds
+}
+
+// missingOrders returns the serial orders that must be played before the rounds of a pair can be judged. Each order is
+// needed once. After a race or an error, it is needed twice, which shows its noise.
+func (t *tester) missingOrders(s standing) (missing [][]Call) {
+	for _, order := range bothOrders(s.calls) {
+		if len(t.serialRounds(order...)) == 0 {
+			missing = append(missing, order)
+		}
+	}
+	for _, order := range t.doubtedOrders(s.judgments) {
+		for range 2 - len(t.serialRounds(order...)) {
+			missing = append(missing, order)
+		}
+	}
+	return missing
+}
+
+// doubtedOrders returns the serial orders with which the rounds that have a race or a new error were compared.
+func (t *tester) doubtedOrders(judgments []judgment) (orders [][]Call) {
+	for _, j := range judgments {
+		if j.finding <= newError {
+			orders = append(orders, j.orders...)
+		}
+	}
+	return t.distinct(orders)
+}
+
+// offset returns the Offset of a pair's concurrent round with the given index.
+func (t *tester) offset(s standing, index int) time.Duration {
+	// Three rounds in four repeat a timing that has shown a race, if there is one.
+	if len(s.races) > 0 && index%4 != 3 {
+		return s.races[index%len(s.races)].Offset
+	}
+	// Two calls of one write reach their critical moments together if they start together.
+	if index%4 == 0 || index%2 == 0 && s.calls[0].Write == s.calls[1].Write {
+		return 0
+	}
+	// The others are spread over the offsets at which most of the shorter call lies within the longer one. Multiples of
+	// the golden ratio cover that range evenly, however many rounds there will be.
+	first := t.usualLength(s.calls[0].Write)
+	second := t.usualLength(s.calls[1].Write)
+	margin := min(first, second) / 2
+	earliest := min(0, first-second) - margin
+	latest := max(0, first-second) + margin
+	_, fraction := math.Modf(float64(index) * math.Phi)
+	return earliest + time.Duration(fraction*float64(latest-earliest))
+}
+
+// usualLength returns the median time that a write has taken as the first call of a serial round.
+func (t *tester) usualLength(write string) time.Duration {
+	var lengths []time.Duration
+	for _, rounds := range t.serial {
+		for _, r := range rounds {
+			if len(r.Calls) > 0 && r.Calls[0].Write == write {
+				lengths = append(lengths, r.replies[0].End-r.replies[0].Start)
+			}
+		}
+	}
+	return algo.Sorted(lengths)[(len(lengths)-1)/2]
+}

@@ -1,0 +1,77 @@
+package race
+
+// This file says what the search needs of the service under test. Its types travel as JSON between Pinyon and the
+// adapter, and hold no secrets.
+
+import (
+	"context"
+	"time"
+)
+
+// Service plays rounds. Its methods are called one at a time.
+type Service interface {
+	// Describe lists the operations, and sets the time limit of each later one. With 0, the service chooses it.
+	Describe(ctx context.Context, timeout time.Duration) (API, error)
+	// Play performs the setup of a round, and then its calls, whose replies it returns. The round must be removed even
+	// after an error.
+	Play(ctx context.Context, p Plan) ([]Reply, error)
+	// Read performs all reads on the data of a round.
+	Read(ctx context.Context, round int) ([]Reply, error)
+	// Remove performs the cleanup of a round. It is called once for each.
+	Remove(ctx context.Context, round int) error
+}
+
+// Workload is the name under which the adapter offers a Service. Its operations have the names of the methods.
+const Workload = "race"
+
+// API lists the operations of a service, in the order of its file.
+type API struct {
+	Writes []Write
+	Reads  []string
+	// Unused has the keys of the file that mean nothing to a search for races.
+	Unused []string
+}
+
+// Write is an operation that may change the data.
+type Write struct {
+	Name string
+	// DependsOnClient says that the two clients make different requests for it.
+	DependsOnClient bool
+}
+
+// Call is a write by one of the two clients.
+type Call struct {
+	Write  string
+	Client int // 0 or 1
+}
+
+// Plan describes a round. The rounds 0 and 1 have no calls, and neither is removed before both have been played.
+type Plan struct {
+	Round        int
+	Calls        []Call
+	IsConcurrent bool
+	// Offset is how long after the first of two concurrent calls the second starts. It may be negative.
+	Offset time.Duration
+}
+
+// Reply is what became of a call or a read.
+type Reply struct {
+	Status int // 0 if no reply came
+	// Error is "" if the operation succeeded.
+	Error    string
+	TimedOut bool
+	// Value is what is compared: the body or the value of the rule's out. Its numbers are of the type json.Number.
+	Value any
+	// Out is the expression that gave Value, or "". IsText says that Value was made from a body that is not JSON.
+	Out    string
+	IsText bool
+
+	// Start and End count from any moment that the calls of a round have in common.
+	Start, End time.Duration
+
+	// These are for people.
+	Requests   []string // each on one line
+	Transcript string   // of the requests and the replies, as lines that begin with a line break
+}
+
+func (r *Reply) succeeded() bool { return r.Error == "" }
