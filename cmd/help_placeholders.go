@@ -83,6 +83,7 @@ var placeholders = map[string]string{
 	"convert out":     "FILE",
 	"demo store":      "NAMES",
 	"probe require":   "NAMES",
+	"race only":       "A+B",
 	"schedule faults": "PROFILE",
 	"stores cluster":  "NAME",
 	"sweep faults":    "PROFILES",

@@ -52,10 +52,12 @@ type store struct {
 	writable *node        // the node at which the trial has passed, or else the first
 }
 
+var errNoFile = errors.New("the HTTP client needs a cluster file with the key http")
+
 // configure reads the file, and takes the claim from it.
 func (s *store) configure(config adapter.Config, claim *adapter.Claim) (err error) {
 	if config.File == nil {
-		return errors.New("the HTTP client needs a cluster file with the key http")
+		return errNoFile
 	}
 	if s.description, err = parse(*config.File, ""); err != nil {
 		return err
@@ -66,6 +68,11 @@ func (s *store) configure(config adapter.Config, claim *adapter.Claim) (err erro
 		}
 	}
 	s.generator = s.newGenerator()
+	return s.adoptConfig(config, claim)
+}
+
+// adoptConfig sets the claim, and the values of the options and the secrets.
+func (s *store) adoptConfig(config adapter.Config, claim *adapter.Claim) error {
 	*claim = s.claim
 	claim.Attaches = true
 	claim.Leaderless = true
@@ -127,32 +134,18 @@ func (s *store) withModelProgram(use func() error) error {
 	return use()
 }
 
-// attach reads the nodes' URLs, and connects to each node without sending a request.
+// attach contacts the nodes, and names the namespace of the load.
 func (s *store) attach(ctx context.Context, site adapter.Site, _ *adapter.Claim) (adapter.Attachment, error) {
 	if err := s.requireModel(); err != nil {
 		return adapter.Attachment{}, adapter.Permanent(err)
 	}
-	dir := filepath.Dir(s.source.Path)
 	if !s.disposable {
-		dir = "" // the URLs come from the command line
 		if err := s.checkProtectsData(); err != nil {
 			return adapter.Attachment{}, err
 		}
 	}
-	for _, name := range site.Nodes {
-		n, err := parseNode(name, site.Addr(name), dir)
-		if err != nil {
-			return adapter.Attachment{}, adapter.Permanent(err)
-		}
-		conn, err := dial(ctx, addressOf(n.url), n.tls)
-		if _, isLasting := errors.AsType[tlsError](err); isLasting {
-			err = adapter.Permanent(err)
-		}
-		if err != nil {
-			return adapter.Attachment{}, fmt.Errorf("%s: %w", name, err)
-		}
-		_ = conn.Close()
-		s.nodes = append(s.nodes, n)
+	if err := s.reachNodes(ctx, site); err != nil {
+		return adapter.Attachment{}, err
 	}
 	s.writable = s.nodes[0]
 	s.load = s.newNamespace(site.Name)
@@ -165,6 +158,30 @@ func (s *store) attach(ctx context.Context, site adapter.Site, _ *adapter.Claim)
 		Stays:    s.leavesData,
 		Caveat:   s.generator.caveat,
 	}, nil
+}
+
+// reachNodes reads the nodes' URLs, and connects to each node without sending a request.
+func (s *store) reachNodes(ctx context.Context, site adapter.Site) error {
+	dir := filepath.Dir(s.source.Path)
+	if !s.disposable {
+		dir = "" // the URLs come from the command line
+	}
+	for _, name := range site.Nodes {
+		n, err := parseNode(name, site.Addr(name), dir)
+		if err != nil {
+			return adapter.Permanent(err)
+		}
+		conn, err := dial(ctx, addressOf(n.url), n.tls)
+		if _, isLasting := errors.AsType[tlsError](err); isLasting {
+			err = adapter.Permanent(err)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+		_ = conn.Close()
+		s.nodes = append(s.nodes, n)
+	}
+	return nil
 }
 
 // create makes the trial, and prepares the namespace of the load.

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"pinyon/harness/adapter"
 )
@@ -29,9 +30,12 @@ type client struct {
 	// beforeRepeat, if set, is called before a write follows a redirect that only a rule makes it follow. An error
 	// ends the operation.
 	beforeRepeat func(context.Context) error
+	// beforeSend, if set, is called when a request is ready to be written.
+	beforeSend func()
 
 	exchanges []*exchange // those of the latest operation
 	cause     error       // why that operation did not succeed; unlike the result's error, it may quote secrets
+	repliedAt time.Time   // when the wait for its last reply ended
 }
 
 // Close closes the client's connections.
@@ -81,12 +85,12 @@ func (c *client) perform(ctx context.Context, op *operation, key, in any) adapte
 	c.cause = nil
 	var previous any
 	for i := 0; ; i++ { // the last step has no rule with next
-		x := &exchange{step: op.steps[i]}
-		x.values = c.variables(key, in, c.space.prefix, previous)
+		x := &exchange{step: op.steps[i], space: c.space}
+		x.values = c.variables(key, in, c.space.prefix, previous, c.space.kept)
 		c.exchanges = append(c.exchanges, x)
 		var err error
 		x.request, err = x.step.build(ctx, slices.Concat(x.values, c.secretValues))
-		mustConfine := !c.disposable && !c.onlyReadsState(op, x.step)
+		mustConfine := !c.disposable && !c.onlyReadsState(op, x.step) && !(c.race != nil && op.onlyReads())
 		if err == nil && mustConfine {
 			err = c.checkNamesTestData(ctx, x.step, key, in, previous)
 		}
@@ -102,6 +106,7 @@ func (c *client) perform(ctx context.Context, op *operation, key, in any) adapte
 			// A default rule speaks only of one request, and an earlier request may have had an effect.
 			return c.unsuccessful(x, neverSent || refused && (i == 0 || !x.rule.inherited), err)
 		}
+		c.keep(x)
 		if x.rule.next == nil {
 			return result
 		}
@@ -109,8 +114,8 @@ func (c *client) perform(ctx context.Context, op *operation, key, in any) adapte
 }
 
 // variables returns the values of the variables that requests and rules have in common.
-func (c *client) variables(key, in, prefix, previous any) []any {
-	return append([]any{key, in, prefix, c.name, previous}, c.optionValues...)
+func (c *client) variables(key, in, prefix, previous any, kept []any) []any {
+	return slices.Concat([]any{key, in, prefix, c.name, previous}, c.optionValues, kept)
 }
 
 // unsuccessful returns the result of an operation that ended with an error in the exchange x.
@@ -141,7 +146,12 @@ func (c *client) send(ctx context.Context, x *exchange) (_ adapter.Result, next 
 		c.wire = r.appendWire(c.wire[:0], at.node, at.target)
 		var reusable bool
 		x.rule = nil
+		if c.beforeSend != nil {
+			c.beforeSend()
+		}
+		x.sentAt = time.Now()
 		x.reply, reusable, err = conn.exchange(ctx, r.method, c.wire)
+		c.repliedAt = time.Now()
 		if !reusable {
 			delete(c.connections, at.node)
 		}
@@ -185,9 +195,14 @@ func (c *client) interpret(ctx context.Context, x *exchange) (_ adapter.Result, 
 	if x.rule, err = x.step.ruleFor(x.reply.status, s); err != nil {
 		return adapter.Result{}, nil, err
 	}
+	if x.rule == nil && c.race != nil && x.reply.status < http.StatusMultipleChoices {
+		x.rule = &rule{outcome: "ok"} // a search for races needs no responses
+	}
 	switch r := x.rule; {
 	case r == nil && x.step.followsByDefault(x.reply.status):
 		return adapter.Result{}, nil, errRedirect
+	case r == nil && c.race != nil && x.reply.status >= http.StatusBadRequest:
+		return adapter.Result{}, nil, fmt.Errorf("status %d", x.reply.status)
 	case r == nil:
 		return adapter.Result{}, nil, fmt.Errorf("status %d, which %w", x.reply.status, errNoRule)
 	case r.outcome == "redirect":
@@ -258,6 +273,7 @@ func (c *client) resultOf(x *exchange, s scope) (adapter.Result, error) {
 			return result, err
 		}
 		x.out = mapLeaves(out, asInteger)
+		x.hasOut = true
 		result.Out = encode(x.out)
 	}
 	for name, e := range r.hints {

@@ -55,13 +55,15 @@ func (c *client) checkNamesTestData(ctx context.Context, s *step, key, in, previ
 		}
 		return leaf
 	}
-	values := c.variables(key, in, prefix, previous)
-	renamed := c.variables(renameKey(key), mapLeaves(in, renameKey), rename(prefix), mapLeaves(previous, rename))
-	if s.target.lacksPreviousInPath(scope{ctx: ctx, values: slices.Concat(values, c.secretValues)}) {
+	values := c.variables(key, in, prefix, previous, c.space.kept)
+	renamed := c.variables(renameKey(key), mapLeaves(in, renameKey), rename(prefix), mapLeaves(previous, rename),
+		c.renamedKept())
+	fromReplies := append([]string{"$previous"}, c.keptNames...)
+	if s.target.lacksIDInPath(fromReplies, scope{ctx: ctx, values: slices.Concat(values, c.secretValues)}) {
 		return errUnconfined
 	}
 	for _, part := range s.ownParts() {
-		if !part.uses("$key", "$in", "$prefix", "$previous") {
+		if !part.uses("$key", "$in", "$prefix") && !part.uses(fromReplies...) {
 			continue
 		}
 		text, err := part.expand(scope{ctx: ctx, values: slices.Concat(values, c.secretValues)}, unescaped)
@@ -80,15 +82,15 @@ func (c *client) checkNamesTestData(ctx context.Context, s *step, key, in, previ
 	return errUnconfined
 }
 
-// lacksPreviousInPath reports whether a placeholder in the path of a request's target takes an empty text from
-// $previous. The path then names a whole collection, whatever the other parts of the request say.
-func (t template) lacksPreviousInPath(in scope) bool {
+// lacksIDInPath reports whether a placeholder in the path of a request's target takes an empty text from one of the
+// variables. The path then names a whole collection, whatever the other parts of the request say.
+func (t template) lacksIDInPath(variables []string, in scope) bool {
 	for i, placeholder := range t.placeholders {
 		if strings.Contains(t.literals[i], "?") {
 			break
 		}
 		alone := template{literals: []string{"", ""}, placeholders: []*expression{placeholder}}
-		if !alone.uses("$previous") {
+		if !alone.uses(variables...) {
 			continue
 		}
 		if text, err := alone.expand(in, unescaped); err == nil && text == "" {

@@ -43,6 +43,9 @@ type description struct {
 	options  []adapter.Option
 	patience time.Duration // of the trial; 0 turns the trial off
 
+	race      *raceFile // nil unless the file is read for a search for races
+	keptNames []string  // the variables that the setup defines with "as"
+
 	readsHeaders bool // some expression mentions $headers, so that it is worth making
 }
 
@@ -62,6 +65,13 @@ type step struct {
 	bodyIsJSON     bool
 	rules          map[string][]*rule // by status, such as 200, or by class, such as 2xx
 	onlyReads      bool               // it changes nothing, so it may be sent again after any redirect
+	keptAs         string             // the variable that keeps its reply, or ""
+}
+
+// mayContinue reports whether some rule of s goes on to another request.
+func (s *step) mayContinue() bool {
+	return slices.ContainsFunc(slices.Concat(slices.Collect(maps.Values(s.rules))...),
+		func(r *rule) bool { return r.next != nil })
 }
 
 // rule says what a reply means. Any of its expressions may be nil.
@@ -76,8 +86,8 @@ type rule struct {
 var (
 	outcomes = []string{"ok", "fail", "pending", "redirect"}
 
-	// Every expression has commonVariables and then the options. After those, an expression in a request has the
-	// secrets, and one in a rule has replyVariables. So no secret can reach the history through an expression.
+	// Every expression has commonVariables, the options and the kept replies. After those, an expression in a request
+	// has the secrets, and one in a rule has replyVariables. So no secret can reach the history through an expression.
 	commonVariables = []string{"$key", "$in", "$prefix", "$client", "$previous"}
 	replyVariables  = []string{"$status", "$headers", "$body"}
 
@@ -114,13 +124,7 @@ func parse(file adapter.File, model string) (*description, error) {
 	p.chooseWorkload(client, model)
 	p.readVariables(section)
 	p.readPatience(section.Get("trial"))
-	if defaults := section.Get("defaults"); p.hasOnly(defaults, "defaults", "headers", "query", "responses") {
-		var shared step
-		p.inDefaults = true
-		p.readSharable(defaults, &shared)
-		p.inDefaults = false
-		p.defaults = shared
-	}
+	p.readDefaults(section)
 	var names []string
 	for i, name := range section.Keys {
 		switch {
@@ -198,7 +202,7 @@ func (p *parser) listed(node *strictyaml.Node, what string) []*strictyaml.Node {
 	return node.Items
 }
 
-// readVariables reads the options and the secrets, each of which becomes a variable.
+// readVariables reads the options, the names of kept replies and the secrets, each of which becomes a variable.
 func (p *parser) readVariables(section *strictyaml.Node) {
 	variables := slices.Clone(commonVariables)
 	define := func(name *strictyaml.Node) {
@@ -222,12 +226,26 @@ func (p *parser) readVariables(section *strictyaml.Node) {
 			p.options = append(p.options, option)
 		}
 	}
+	for _, name := range p.namesOfKept(section) {
+		define(name)
+		p.keptNames = append(p.keptNames, "$"+name.Text)
+	}
 	p.inRule = slices.Concat(variables, replyVariables)
 	p.secrets = p.listed(section.Get("secrets"), "secrets")
 	for _, name := range p.secrets {
 		define(name)
 	}
 	p.inRequest = variables
+}
+
+func (p *parser) readDefaults(section *strictyaml.Node) {
+	if defaults := section.Get("defaults"); p.hasOnly(defaults, "defaults", "headers", "query", "responses") {
+		var shared step
+		p.inDefaults = true
+		p.readSharable(defaults, &shared)
+		p.inDefaults = false
+		p.defaults = shared
+	}
 }
 
 func (p *parser) readPatience(node *strictyaml.Node) {
@@ -281,6 +299,11 @@ func (p *parser) makeClaim(client *clusterfile.Client, names []string) {
 			offer.Read = names[i]
 		}
 	}
+	p.offer(client, offer)
+}
+
+// offer makes the adapter's claim, with one workload.
+func (p *parser) offer(client *clusterfile.Client, offer adapter.Workload) {
 	p.claim = client.Claim
 	p.claim.Workloads = []adapter.Workload{offer}
 	p.claim.Options = append(slices.Clone(p.options), leaveDataOption)
@@ -307,8 +330,7 @@ func (p *parser) readOperation(name, node *strictyaml.Node) *operation {
 		}
 		s := p.readStep(item, name.Text)
 		op.steps = append(op.steps, s)
-		continues := slices.ContainsFunc(slices.Concat(slices.Collect(maps.Values(s.rules))...),
-			func(r *rule) bool { return r.next != nil })
+		continues := s.mayContinue()
 		if isLast := i == len(steps)-1; continues && isLast {
 			p.reject(item, "a response has next, but this is the last request of %s", name.Text)
 		} else if !continues && !isLast {
@@ -340,7 +362,8 @@ func (p *parser) readStep(node *strictyaml.Node, what string) *step {
 	} else {
 		p.reject(node, "%s lacks the key request, such as request: GET /kv/{key}", what)
 	}
-	if len(s.rules) == 0 {
+	p.readRaceKeys(node, what, s)
+	if len(s.rules) == 0 && p.race == nil {
 		p.reject(node, "%s lacks the key responses, such as responses: {200: ok}", what)
 	}
 	s.bodyIsJSON = node.Get("json") != nil

@@ -18,6 +18,9 @@
 // A namespace is a prefix that all keys get. The load has one, and each attempt of the trial has another, so that the
 // load starts with unwritten keys. The trial performs each operation in sequence before the load, so that a mistake
 // in the file is reported as such, and not as a violation.
+//
+// [RaceStore] is the same client for pinyon race. It reads the file without a workload (race_file.go), and gives each
+// round a namespace (race.go).
 package httpadapter
 
 // Start with adapter.go, and then read client.go.

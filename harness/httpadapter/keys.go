@@ -44,6 +44,8 @@ var requestKeys = yamlkey.List{
 	{Name: "json", Doc: "An expression whose value is sent as `application/json`."},
 	{Name: "body", Doc: "An expression whose value is sent as `text/plain`. A string is sent without quotes."},
 	{Name: "responses", Doc: "The [rules](#responses) that say what each reply means."},
+	{Name: "as", Doc: "For [`pinyon race`](races.md#the-file): the name under which `setup` keeps the reply."},
+	{Name: "read", Doc: "For `pinyon race`: whether the request changes no data. By default, only `GET` and `HEAD` are reads."},
 }
 
 // ruleKeys are the keys of a rule under "responses".

@@ -29,6 +29,15 @@ type namespace struct {
 	// wholeKeys says that a string in an input or a result counts as a key only if it is nothing else. In a custom
 	// workload, any other string may be the store's own, such as a token, and must go back to it unchanged.
 	wholeKeys bool
+
+	// The other fields are for a round of a search for races.
+
+	kept []any // the value of each of the description's keptNames, or nil
+	// common is like kept, but has only the values that two rounds have both got, such as the id of the owner of a new
+	// project. Those do not name test data. It is nil until the second round has been set up.
+	common []any
+	// isSetUp says that the whole setup has succeeded, and hasHadCalls that a later request may have removed its data.
+	isSetUp, hasHadCalls bool
 }
 
 // newNamespace returns a namespace, which the store will remove unless it is disposable.

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"pinyon/harness/internal/redact"
 	"pinyon/internal/phrase"
@@ -133,13 +134,16 @@ type exchange struct {
 	reply   *reply   // nil if there was none
 	rule    *rule    // the rule that matched the reply, or nil
 	out     any      // the value of that rule's out
+	hasOut  bool
+	space   *namespace
+	sentAt  time.Time // zero if the request was not sent
 }
 
 // withoutSecrets returns the request of an exchange as it may be shown, or nil. It also returns a function that hides
 // the secrets in other text. An expression may have encoded a secret, as in base64, so the request is made again with
 // stand-ins for the secrets. Whatever then differs in a header or the query is a secret too, since a reply may quote it.
 func (s *store) withoutSecrets(x *exchange) (*request, func(string) string) {
-	var secrets []string
+	secrets, names := s.fetchedSecrets(x)
 	if x.node != nil && x.node.authorization != "" {
 		secrets = append(secrets, strings.TrimPrefix(x.node.authorization, "Basic "))
 	}
@@ -166,9 +170,10 @@ func (s *store) withoutSecrets(x *exchange) (*request, func(string) string) {
 		}
 	}
 	if secrets == nil {
-		return shown, func(text string) string { return text }
+		return shown, names.Replace
 	}
-	return shown, redact.NewSet(secrets).Hide
+	set := redact.NewSet(secrets)
+	return shown, func(text string) string { return set.Hide(names.Replace(text)) }
 }
 
 // words splits the target, the headers and the body of a request at the characters that separate values. r may be nil.

@@ -21,12 +21,13 @@ type builtinAdapter struct {
 
 var (
 	httpAdapter = builtinAdapter{name: "httpclient", store: httpadapter.Store}
+	raceAdapter = builtinAdapter{name: "raceclient", store: httpadapter.RaceStore}
 	fileAdapter = builtinAdapter{name: "fsclient", store: fsadapter.Store}
 )
 
 // AdapterCommands returns the subcommands that serve as adapters.
 func AdapterCommands() []*cobra.Command {
-	return []*cobra.Command{httpAdapter.subcommand(), fileAdapter.subcommand()}
+	return []*cobra.Command{httpAdapter.subcommand(), raceAdapter.subcommand(), fileAdapter.subcommand()}
 }
 
 func (a builtinAdapter) subcommand() *cobra.Command {

@@ -1,5 +1,7 @@
 // Tests the pages that the pinyon command writes, in Chromium. Run them with .ci/page.
 import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import fs from "node:fs";
 import { after, test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -391,4 +393,42 @@ test("a probe's report lists the guarantees, fits its window, and leads to a vio
     await page.locator("h2:target + pre + p a").first().click();
     await page.locator("article:visible .violation.verdict").first().waitFor();
   }
+});
+
+test("the matrix of a search for races leads to each finding", async t => {
+  const service = spawn("node", [fileURLToPath(new URL("racy_service.js", import.meta.url))]);
+  t.after(() => service.kill());
+  const [port] = await once(service.stdout, "data");
+  fs.writeFileSync("api.yaml", `http:
+  cleanup: {request: 'DELETE /{prefix}'}
+  like: {request: 'POST /{prefix}/like'}
+  hide: {request: 'POST /{prefix}/hide'}
+  posts: {request: 'GET /{prefix}'}
+`);
+  const run = pinyon("race", "api.yaml", "--url", `http://127.0.0.1:${Number(port)}`, "--settle", "0", "--html", "races.html");
+  assert.equal(run.status, 1, run.stderr);
+  for (const [width, colorScheme] of [[1400, "light"], [390, "dark"]]) {
+    const page = await tab(t, { viewport: { width, height: 900 }, colorScheme });
+    await load(page, "races.html");
+    const cells = await page.locator("#matrix tbody td").allTextContents();
+    assert.match(cells.join(), /^race \d+\/\d+,ok,,ok$/);
+    await page.locator("#matrix a").click();
+    assert.match(await text(page, ":target h3"), /^like\+like: violation/);
+    const field = page.locator(":target tbody tr").last();
+    assert.ok((await field.locator("th").innerText()).includes(markup.slice(0, 8)));
+    assert.deepEqual(await field.locator("td").allTextContents(), ["1", "2"]);
+    assert.equal(await page.locator("script, [src], th *").count(), 0, "the service's markup stays text");
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
+    assert.deepEqual(await cutOff(page), []);
+  }
+});
+
+test("a pass says what it tested", async t => {
+  const call = { key: "k", invoke: 0, return: 10, outcome: "ok" };
+  const lines = [header("kv"), { ...call, process: 0, f: "put", in: 1 }, { ...call, process: 1, f: "get", out: 1 },
+    { ...call, process: 2, f: "get", outcome: "fail", error: "<b>busy</b>" }];
+  const page = await tab(t);
+  await load(page, check("tested", [0, lines]).file);
+  assert.deepEqual(await page.locator("#tested tbody tr > *").allTextContents(),
+    ["get", "2", "1", "1", "<b>busy</b>", "put", "1", "0", "1", ""]);
 });

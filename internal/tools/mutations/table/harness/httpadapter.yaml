@@ -123,3 +123,27 @@
   old: 'return !writes, found'
   new: 'return false, found'
   test: TestTrialLetsStoresThrough
+
+- rule: An id that a read of the setup has found is not test data.
+  file: race_file.go
+  old: ' && !s.onlyReads'
+  new: ''
+  test: TestMistakesInAFileOfRacesHarmNothing
+
+- rule: An id that two rounds share is not test data.
+  file: kept.go
+  old: 'if common != nil {'
+  new: 'if false {'
+  test: TestMistakesInAFileOfRacesHarmNothing
+
+- rule: A cleanup that finds nothing of a fresh round has failed.
+  file: race.go
+  old: 'return notFound'
+  new: '_ = notFound'
+  test: TestACleanupThatRemovesNothingEndsTheSearch
+
+- rule: A token in a reply is hidden.
+  file: kept.go
+  old: 'secrets = append(secrets, text)'
+  new: ''
+  test: TestRacesBehindALogin

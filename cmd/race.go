@@ -1,0 +1,190 @@
+package cmd
+
+// This file defines "pinyon race", which finds the races in an HTTP API without a model.
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"pinyon/cmd/internal/cli"
+	"pinyon/cmd/internal/target"
+	"pinyon/consistency/report"
+	"pinyon/consistency/report/page"
+	"pinyon/harness"
+	"pinyon/internal/commandline"
+	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
+)
+
+// raceFlags are the flags of "pinyon race".
+type raceFlags struct {
+	target.Selection // its Cluster is the argument
+	harness.RaceOptions
+	require, allow []string
+	html, junit    string
+	json, verbose  bool
+	color          *cli.Choice
+}
+
+// maxRaceRounds limits --rounds, since the replies of all rounds stay in memory.
+const maxRaceRounds = 1000
+
+func (a *app) raceCommand() *cobra.Command {
+	f := &raceFlags{}
+	cmd := &cobra.Command{
+		Use:   "race FILE",
+		Short: "Find the races in an HTTP API, without a model",
+		Example: `  pinyon race api.yaml --url http://localhost:3000
+  pinyon race api.yaml --url http://localhost:3000 --only close+remove --rounds 50
+  pinyon race docs/examples/races/shop.yaml --html races.html`,
+		Long: `Makes each pair of the file's writes at once, on fresh data, and compares what
+is left with what the same calls leave one after the other. An outcome that
+neither order gives is a race.
+
+FILE lists the requests under its key http. Without --url, it must be a cluster
+file, whose nodes Pinyon starts. The exit statuses are those of pinyon check.
+See docs/guides/finding-races.md.`,
+		Args: args(cobra.ExactArgs(1), "one YAML file with the requests"),
+		RunE: func(cmd *cobra.Command, files []string) error {
+			f.Cluster = files[0]
+			return a.race(cmd.Context(), f, cli.Given(cmd))
+		},
+	}
+	fs := cmd.Flags()
+	fs.SortFlags = false
+	fs.StringArrayVar(&f.URLs, "url", nil,
+		"test the service that is running at this URL; with several, the two calls go to different ones")
+	fs.StringArrayVar(&f.Only, "only", nil, "try only this pair of writes; repeatable")
+	fs.IntVar(&f.Rounds, "rounds", harness.DefaultRaceRounds,
+		"make the calls of each pair at once so many times; more rounds follow to confirm a race")
+	fs.DurationVar(&f.Settle, "settle", time.Second, "wait so long for delayed effects before reading the data")
+	fs.DurationVar(&f.Timeout, "timeout", 0, "give up on a request after this time (default: the file's, or 10s)")
+	fs.StringArrayVar(&f.StoreOptions, "option", nil, "set an option of the file, or leave-data=true; repeatable")
+	fs.StringVar(&f.Server, "server", "", "path of the server, for a cluster file that uses $PINYON_SERVER")
+	fs.StringArrayVar(&f.require, "require", nil, "with 'complete', report a pass that has a warning as vacuous")
+	fs.StringArrayVar(&f.allow, "allow", nil, cli.AllowHelp)
+	fs.BoolVar(&f.json, "json", false, "print the result as JSON")
+	fs.StringVar(&f.html, "html", "", "also write an HTML report with the matrix of pairs to FILE")
+	fs.StringVar(&f.junit, "junit", "", "also write the verdicts to FILE as JUnit XML")
+	fs.BoolVarP(&f.verbose, "verbose", "v", false, "also list the fields that were ignored as noise, and every pair")
+	f.color = cli.AddChoice(fs, "color", "auto", "when to color the output", "auto", "always", "never")
+	a.completeFlags(cmd)
+	return cmd
+}
+
+// validate refuses bad flags before the service is contacted.
+func (f *raceFlags) validate() error {
+	switch {
+	case f.Rounds < 1 || f.Rounds > maxRaceRounds:
+		return cli.Usagef("--rounds must be from 1 to %d", maxRaceRounds)
+	case f.Settle < 0 || f.Timeout < 0:
+		return cli.Usagef("--settle and --timeout must not be negative")
+	case slices.ContainsFunc(f.require, func(text string) bool { return !remark.RefusesWarnings(text) }):
+		return cli.Usagef("--require: the only condition for a search for races is complete")
+	case f.html != "" && filepath.Clean(f.html) == filepath.Clean(f.junit):
+		return cli.Usagef("--html and --junit name the same file")
+	}
+	for _, path := range []string{f.html, f.junit} {
+		if cli.SameFile(path, f.Cluster) {
+			return cli.Usagef("the report would overwrite %s; choose another name", f.Cluster)
+		}
+		if path != "" && (!cli.IsDir(filepath.Dir(path)) || cli.IsDir(path)) {
+			return cli.Usagef("cannot write the report %s; name a file in a directory that exists", path)
+		}
+	}
+	if err := remark.ValidateAllowed(f.allow, f.require); err != nil {
+		return cli.Usagef("%v", err)
+	}
+	return nil
+}
+
+// race searches and reports. The error carries the exit status.
+func (a *app) race(ctx context.Context, f *raceFlags, given commandline.Line) error {
+	if err := f.validate(); err != nil {
+		return err
+	}
+	result, err := a.findRaces(ctx, f)
+	if result == nil {
+		return err
+	}
+	result.Path = f.Cluster
+	if unmet := remark.WhyIncomplete(result.Warnings, f.allow); unmet != "" && f.require != nil {
+		result.Unmet = []string{unmet}
+	}
+	repeat := cli.Repeat(given, "race", f.Cluster).Without("only", "url")
+	if site, notGiven := harness.ParseSite(f.URLs, nil); notGiven == nil {
+		public, _, _ := site.Public()
+		repeat = repeat.With("url", public...)
+	}
+	for i := range result.Pairs {
+		result.Pairs[i].Repeat = harness.HideSecrets(repeat.With("only", result.Pairs[i].Name()).String())
+	}
+	if err := errors.Join(err, cli.Unwritten(a.writeRaces(context.WithoutCancel(ctx), f, result))); err != nil {
+		return err
+	}
+	return &cli.Status{Code: cli.VerdictCode(result.Verdict())}
+}
+
+// findRaces opens the service, searches it and closes it. If only the closing fails, it returns the result too.
+func (a *app) findRaces(ctx context.Context, f *raceFlags) (result *report.Races, err error) {
+	service, err := target.OpenForRaces(ctx, a.Console, f.Selection)
+	defer func() { // also while a panic passes
+		crashes, stopErr := service.Stop(a.Console, cli.CodeOf(err) == cli.ExitFailure)
+		err = errors.Join(err, stopErr)
+		if result != nil {
+			result.Crashes = crashes
+		}
+	}()
+	if err != nil {
+		return nil, err
+	}
+	if service.File != nil {
+		f.allow = append(f.allow, service.File.AlsoAllows(f.require, f.allow)...)
+	}
+	progress := a.NewProgress("")
+	defer progress.Clear()
+	lastLine := time.Now()
+	f.Progress = func(text string) {
+		progress.Draw(phrase.Printable(text))
+		if !progress.Live() && time.Since(lastLine) > 30*time.Second {
+			a.Say("%s", text)
+			lastLine = time.Now()
+		}
+	}
+	result, err = harness.FindRaces(ctx, service.Attached, f.RaceOptions)
+	if errors.Is(err, harness.ErrNoSuchPair) {
+		return nil, cli.Usagef("--only: %v", err)
+	}
+	if err != nil {
+		return nil, cli.Failure(ctx, err)
+	}
+	return result, nil
+}
+
+// writeRaces writes the result in each form that was asked for.
+func (a *app) writeRaces(ctx context.Context, f *raceFlags, result *report.Races) (err error) {
+	for _, line := range result.WarningLines() {
+		fmt.Fprintln(a.Stderr, line)
+	}
+	if f.json {
+		err = result.WriteJSON(a.Stdout)
+	} else {
+		options := cli.TextOptions(f.color.Value, a.Stdout)
+		options.Verbose = f.verbose
+		err = result.WriteText(a.Stdout, options)
+	}
+	if f.junit != "" {
+		err = errors.Join(err, a.WriteTo(ctx, f.junit, result.WriteJUnit))
+	}
+	if f.html != "" {
+		err = errors.Join(err, a.WriteTo(ctx, f.html, func(w io.Writer) error { return page.WriteRaces(w, result) }))
+	}
+	return err
+}

@@ -1,0 +1,318 @@
+package httpadapter
+
+// This file plays the rounds of a search for races; see package race. Each round has a namespace of its own.
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"pinyon/harness/adapter"
+	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/race"
+	"pinyon/internal/algo"
+	"pinyon/internal/opname"
+)
+
+// RaceStore returns the adapter for harness.FindRaces. Like Store, it must be given a file in adapter.Config.
+func RaceStore() adapter.Store {
+	r := newRacer()
+	return adapter.Store{
+		Configure: r.configure,
+		Attach:    r.attach,
+		Connect:   func(context.Context, adapter.Session) (adapter.Client, error) { return r, nil },
+	}
+}
+
+// racer is a race.Service, and the only client of its adapter.
+type racer struct {
+	*store
+	name    string // with which the prefix of each round begins
+	timeout time.Duration
+	clients [2]*client
+	// rounds has the namespaces that may hold data.
+	rounds map[int]*namespace
+	// common has what the setups of the first two rounds have both returned; see namespace.common.
+	common []any
+	// isSilent says that a cleanup has got no reply since the latest setup.
+	isSilent bool
+}
+
+const defaultRaceTimeout = 10 * time.Second
+
+func newRacer() *racer {
+	return &racer{
+		store: &store{},
+		// Applications limit the length and the characters of names.
+		name:    "pinyon" + strings.ToLower(rand.Text()[:7]),
+		timeout: defaultRaceTimeout,
+		rounds:  map[int]*namespace{},
+	}
+}
+
+func (r *racer) configure(config adapter.Config, claim *adapter.Claim) (err error) {
+	if config.File == nil {
+		return errNoFile
+	}
+	if r.description, err = parseForRaces(*config.File); err != nil {
+		return err
+	}
+	return r.adoptConfig(config, claim)
+}
+
+func (r *racer) attach(ctx context.Context, site adapter.Site, _ *adapter.Claim) (adapter.Attachment, error) {
+	if !r.disposable {
+		if err := r.checkRaceProtectsData(); err != nil {
+			return adapter.Attachment{}, err
+		}
+	}
+	if err := r.reachNodes(ctx, site); err != nil {
+		return adapter.Attachment{}, err
+	}
+	for i := range r.clients {
+		r.clients[i] = r.adminClient(r.nodes[0], nil)
+		r.clients[i].name = fmt.Sprint("c", i+1)
+	}
+	return adapter.Attachment{
+		Touches:  "under the prefix " + r.name,
+		Removal:  "delete everything whose name begins with " + r.name,
+		CreateMS: time.Minute.Milliseconds(),
+		Create:   r.awaitService,
+		Remove:   r.removeRest,
+		Stays:    r.leavesData,
+	}, nil
+}
+
+// awaitService returns an error while nodes that have just been started cannot serve a setup yet. Any other failure is
+// left to the trial.
+func (r *racer) awaitService(ctx context.Context) error {
+	if !r.disposable {
+		return nil
+	}
+	err := r.setUp(ctx, r.newRound("wait"))
+	if problem, isTrouble := errors.AsType[*trouble](err); isTrouble && problem.kind == unavailable {
+		return err
+	}
+	return nil
+}
+
+// Do calls the method of race.Service that op names.
+func (r *racer) Do(ctx context.Context, op adapter.Op) adapter.Result {
+	// If Pinyon is killed, a setup must still get its reply, whose ids the cleanup needs.
+	ctx = context.WithoutCancel(ctx)
+	switch op.F {
+	case "Describe":
+		return serveCall(ctx, op, r.Describe)
+	case "Play":
+		return serveCall(ctx, op, r.Play)
+	case "Read":
+		return serveCall(ctx, op, r.Read)
+	case "Remove":
+		return serveCall(ctx, op, func(ctx context.Context, round int) (bool, error) { return true, r.Remove(ctx, round) })
+	}
+	return adapter.Fail(fmt.Errorf("unknown operation %q", op.F))
+}
+
+func serveCall[In, Out any](ctx context.Context, op adapter.Op, method func(context.Context, In) (Out, error)) adapter.Result {
+	var in In
+	if err := json.Unmarshal(op.In, &in); err != nil {
+		return adapter.Fail(err)
+	}
+	out, err := method(ctx, in)
+	if err != nil {
+		return adapter.Info(err)
+	}
+	return adapter.OK(out, nil)
+}
+
+// Close closes the connections, which a later request opens again.
+func (r *racer) Close() {
+	for _, c := range r.clients {
+		c.Close()
+	}
+}
+
+// Describe implements race.Service.
+func (r *racer) Describe(_ context.Context, timeout time.Duration) (race.API, error) {
+	r.timeout = cmp.Or(timeout, time.Duration(r.claim.TimeoutMS)*time.Millisecond, defaultRaceTimeout)
+	api := race.API{Unused: r.race.unused, Reads: algo.Map(r.race.reads, func(op *operation) string { return op.name.Text })}
+	for _, op := range r.race.writes {
+		// The defaults count too, since they may give each client its own credentials.
+		dependsOnClient := op.uses("$in") || strings.Contains(string(r.source.Data), "$client") ||
+			strings.Contains(string(r.source.Data), "{client}")
+		api.Writes = append(api.Writes, race.Write{Name: op.name.Text, DependsOnClient: dependsOnClient})
+	}
+	return api, nil
+}
+
+func (r *racer) newRound(suffix string) *namespace {
+	return &namespace{prefix: r.name + suffix, kept: make([]any, len(r.keptNames)), common: r.common}
+}
+
+// perform has a client perform an operation on the data of a round, at the node with this index.
+func (r *racer) perform(ctx context.Context, client, node int, space *namespace, op *operation) adapter.Result {
+	c := r.clients[client]
+	c.space = space
+	c.own = r.nodes[node%len(r.nodes)]
+	// With these values of $key and $in, the file of a key-value store works as it is.
+	var in any = client + 1
+	if opname.KindOf(op.name.Text) == opname.Cas {
+		in = []any{nil, in}
+	}
+	ctx, cancel := context.WithTimeout(ctx, r.timeout)
+	defer cancel()
+	return c.perform(ctx, op, space.prefix+"_k0", in)
+}
+
+func (r *racer) setUp(ctx context.Context, space *namespace) error {
+	c := r.clients[0]
+	for _, op := range r.race.setups {
+		if result := r.perform(ctx, 0, 0, space, op); result.Outcome != "ok" {
+			return c.troubleWith(op, result)
+		}
+	}
+	space.isSetUp = true
+	r.isSilent = false
+	return nil
+}
+
+// Play implements race.Service.
+func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
+	// All suffixes are equally long, so that no prefix begins with another.
+	space := r.newRound(fmt.Sprintf("%04s", strconv.FormatInt(int64(p.Round), 36)))
+	r.rounds[p.Round] = space
+	if err := r.setUp(ctx, space); err != nil {
+		return nil, err
+	}
+	if p.Round == 1 {
+		r.common = commonPart(r.rounds[0].kept, space.kept).([]any)
+		r.rounds[0].common = r.common
+		space.common = r.common
+	}
+	space.hasHadCalls = len(p.Calls) > 0
+	results := make([]adapter.Result, len(p.Calls))
+	call := func(i int, c race.Call) {
+		// The clients are at different nodes, since a mutex protects only one process.
+		results[i] = r.perform(ctx, c.Client, p.Round+c.Client, space, r.operations[c.Write])
+	}
+	began := time.Now()
+	if p.IsConcurrent {
+		r.together(p, call)
+	} else {
+		for i, c := range p.Calls {
+			call(i, c)
+		}
+	}
+	var replies []race.Reply
+	for i, call := range p.Calls {
+		c := r.clients[call.Client]
+		if c.lastExchange().request == nil && len(c.exchanges) == 1 || errors.Is(c.cause, errUnconfined) {
+			return nil, c.troubleWith(r.operations[call.Write], results[i])
+		}
+		reply := c.raceReply(results[i], began)
+		// That is how the file of a key-value store says that a compare-and-set was refused.
+		if reply.Out != "" && reply.Value == false {
+			reply.Error = fmt.Sprintf("status %d, with the result false", reply.Status)
+		}
+		replies = append(replies, reply)
+	}
+	return replies, nil
+}
+
+// together makes two calls at once. Both have built their requests and opened their connections before either sends.
+func (r *racer) together(p race.Plan, call func(int, race.Call)) {
+	var ready sync.WaitGroup
+	ready.Add(len(p.Calls))
+	delays := []time.Duration{-p.Offset, p.Offset}
+	async.Each(p.Calls, func(i int, one race.Call) {
+		c := r.clients[one.Client]
+		arrive := sync.OnceFunc(ready.Done)
+		defer arrive() // a call that fails early must not keep the other waiting
+		c.beforeSend = sync.OnceFunc(func() {
+			arrive()
+			ready.Wait()
+			time.Sleep(delays[i])
+		})
+		call(i, one)
+		c.beforeSend = nil
+	})
+}
+
+// Read implements race.Service.
+func (r *racer) Read(ctx context.Context, round int) (replies []race.Reply, _ error) {
+	for _, op := range r.race.reads {
+		result := r.perform(ctx, 0, 0, r.rounds[round], op)
+		replies = append(replies, r.clients[0].raceReply(result, time.Now()))
+	}
+	return replies, nil
+}
+
+// Remove implements race.Service.
+func (r *racer) Remove(ctx context.Context, round int) error {
+	space := r.rounds[round]
+	delete(r.rounds, round)
+	if space == nil || r.disposable || r.leavesData {
+		return nil
+	}
+	// After two requests without a reply, each further round would only cost more timeouts.
+	err := errors.New("the service does not reply")
+	if !r.isSilent {
+		if err = r.cleanUp(ctx, space, 0); err != nil {
+			err = r.cleanUp(ctx, space, 1)
+		}
+		r.isSilent = err != nil && errors.Is(r.clients[0].cause, context.DeadlineExceeded)
+	}
+	if err != nil {
+		return fmt.Errorf("to remove it by hand, delete everything whose name begins with %s. %w", r.name, err)
+	}
+	return nil
+}
+
+// cleanUp sends each request of the cleanup to the node with this index, and returns the first failure.
+func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) error {
+	c := r.clients[0]
+	var unset []string // a setup that failed has not made these
+	for i, name := range r.keptNames {
+		if space.kept[i] == nil && !space.isSetUp {
+			unset = append(unset, name)
+		}
+	}
+	var failure, notFound error
+	for _, op := range r.race.cleanups {
+		if op.uses(unset...) {
+			continue
+		}
+		result := r.perform(ctx, 0, node, space, op)
+		switch reply := c.lastExchange().reply; {
+		case result.Outcome == "ok":
+			space.hasHadCalls = space.hasHadCalls || !op.onlyReads()
+		case reply != nil && (reply.status == http.StatusNotFound || reply.status == http.StatusGone):
+			notFound = c.troubleWith(op, result)
+		case failure == nil:
+			failure = c.troubleWith(op, result)
+		}
+	}
+	// If nothing can have removed what the setup made, a cleanup that finds none of it has the wrong address.
+	if failure == nil && space.isSetUp && !space.hasHadCalls && !algo.All(r.race.setups, (*operation).onlyReads) {
+		return notFound
+	}
+	return failure
+}
+
+// removeRest removes the rounds that are left if Pinyon is killed.
+func (r *racer) removeRest(ctx context.Context) (err error) {
+	for _, round := range slices.Sorted(maps.Keys(r.rounds)) {
+		err = cmp.Or(err, r.Remove(ctx, round))
+	}
+	return err
+}

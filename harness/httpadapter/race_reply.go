@@ -1,0 +1,148 @@
+package httpadapter
+
+// This file turns a reply into a value that can be compared with those of other rounds, and that has no secrets.
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"pinyon/harness/adapter"
+	"pinyon/harness/internal/race"
+	"pinyon/harness/internal/redact"
+	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
+	"pinyon/internal/phrase"
+)
+
+// timestamp matches a time in the form of RFC 3339, of SQL or of HTTP.
+var timestamp = lazyregexp.New(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:?\d\d)?|` +
+	`\w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d`)
+
+// raceReply describes the latest operation of c. Its times count from began.
+func (c *client) raceReply(result adapter.Result, began time.Time) race.Reply {
+	last := c.lastExchange()
+	reply := race.Reply{Error: redact.Own(result.Error), TimedOut: errors.Is(c.cause, context.DeadlineExceeded)}
+	if first := c.exchanges[0]; !first.sentAt.IsZero() {
+		reply.Start = first.sentAt.Sub(began)
+		reply.End = c.repliedAt.Sub(began)
+	}
+	var hide func(string) string
+	for _, x := range c.exchanges {
+		var shown *request
+		shown, hide = c.withoutSecrets(x)
+		if shown != nil {
+			reply.Requests = append(reply.Requests, redact.Own(excerpt(hide(c.requestLine(x, shown)), 1000)))
+		}
+		reply.Transcript += redact.Own(c.show(x))
+	}
+	if last.reply == nil {
+		return reply
+	}
+	reply.Status = last.reply.status
+	value, isJSON := last.value()
+	if last.hasOut {
+		reply.Out = strings.Join(strings.Fields(last.rule.out.source), " ")
+	}
+	reply.Value = mapTexts(mapLeaves(value, asInteger), func(text string) string {
+		text = strings.ReplaceAll(text, c.space.prefix, "{prefix}")
+		return redact.Own(hide(c.withoutTimes(text)))
+	})
+	if text, _ := reply.Value.(string); !isJSON && text != "" {
+		reply.Value = fieldsOfText(text)
+		reply.IsText = true
+	}
+	return reply
+}
+
+// withoutTimes replaces the timestamps in a text, except those that the file has written, which are data.
+func (d *description) withoutTimes(text string) string {
+	if !strings.Contains(text, ":") { // most texts can be spared the search
+		return text
+	}
+	return timestamp().ReplaceAllStringFunc(text, func(match string) string {
+		if strings.Contains(string(d.source.Data), match[:len(time.DateTime)]) {
+			return match
+		}
+		return "(time)"
+	})
+}
+
+// value returns what a reply stands for: the value of its rule's out, or else its body. isJSON is false for a text.
+func (x *exchange) value() (value any, isJSON bool) {
+	if x.hasOut {
+		return x.out, true
+	}
+	if value, isJSON = decodeJSON(x.reply.body); isJSON {
+		return value, true
+	}
+	return string(x.reply.body), false
+}
+
+// requestLine returns the request of x on one line, with the headers that are its own. shown is that request without
+// secrets.
+func (c *client) requestLine(x *exchange, shown *request) string {
+	parts := []string{shown.method, strings.TrimSuffix(c.own.url.EscapedPath(), "/") + shown.target}
+	for _, name := range algo.SortedKeys(shown.headers) {
+		if !x.step.headers[name].inherited {
+			parts = append(parts, "("+name+": "+shown.headers[name]+")")
+		}
+	}
+	parts = append(parts, string(shown.body))
+	if len(c.nodes) > 1 {
+		parts = append(parts, "at "+c.own.name)
+	}
+	return strings.ReplaceAll(phrase.JoinNonEmpty(" ", parts...), c.space.prefix, "{prefix}")
+}
+
+// mapTexts returns a copy of a JSON value, in which change has replaced each string and each key.
+func mapTexts(value any, change func(string) string) any {
+	switch value := value.(type) {
+	case string:
+		return change(value)
+	case []any:
+		changed := make([]any, len(value))
+		for i, item := range value {
+			changed[i] = mapTexts(item, change)
+		}
+		return changed
+	case map[string]any:
+		changed := map[string]any{}
+		for _, key := range algo.SortedKeys(value) {
+			name := change(key)
+			for _, isTaken := changed[name]; isTaken; _, isTaken = changed[name] { // two keys may both be times
+				name += "'"
+			}
+			changed[name] = mapTexts(value[key], change)
+		}
+		return changed
+	}
+	return value
+}
+
+// fieldsOfText makes an object of a body that is not JSON, so that one id does not make all of it noise. Each word that
+// could be a number or an id goes into a field that is named after the two words before it.
+func fieldsOfText(text string) map[string]any {
+	fields := map[string]any{}
+	add := func(name, value string) {
+		list, _ := fields[name].([]any)
+		fields[name] = append(list, value)
+	}
+	var before [2]string
+	for line := range strings.Lines(text) {
+		var plain []string
+		for word := range strings.FieldsFuncSeq(line, func(r rune) bool { return r <= ' ' || strings.ContainsRune(`<>"'=,;:&`, r) }) {
+			if strings.ContainsAny(word, "0123456789") || len(word) >= longWord {
+				add(phrase.JoinNonEmpty(" ", "after", before[0], before[1]), word)
+			} else {
+				plain = append(plain, word)
+				before = [2]string{before[1], word}
+			}
+		}
+		if plain != nil {
+			add("words", strings.Join(plain, " "))
+		}
+	}
+	return fields
+}

@@ -1,0 +1,280 @@
+package httpadapter
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"pinyon/consistency/report"
+	"pinyon/harness/adapter"
+	"pinyon/harness/internal/race"
+	"pinyon/internal/testkit/effort"
+)
+
+// searchRaces returns the result of a search, and all that a user would see of it or of its error.
+func searchRaces(ctx context.Context, text string, o race.Options, urls ...string) (*report.Races, string) {
+	r := newRacer()
+	err := r.configure(adapter.Config{File: &adapter.File{Path: "api.yaml", Text: text}}, &adapter.Claim{})
+	if err == nil {
+		_, err = r.attach(ctx, adapter.Site{Cluster: clusterAt(urls...)}, nil)
+	}
+	if err != nil {
+		return nil, err.Error()
+	}
+	defer r.Close()
+	o.Rounds = 8
+	result, err := race.Find(ctx, r, o)
+	if err != nil {
+		return nil, err.Error()
+	}
+	var shown strings.Builder
+	shown.WriteString(strings.Join(result.WarningLines(), "\n"))
+	_ = result.WriteText(&shown, report.Options{Verbose: true})
+	_ = result.WriteJSON(&shown)
+	return result, shown.String()
+}
+
+// blog is a service that loses a like if two come at once. The post with the id 1 is somebody else's.
+type blog struct {
+	mutex  sync.Mutex
+	likes  map[int]int
+	lastID int
+}
+
+func newBlog() *blog { return &blog{likes: map[int]int{1: 7}, lastID: 1} }
+
+func (b *blog) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	action, idText, _ := strings.Cut(r.URL.Path[1:], "/")
+	id, _ := strconv.Atoi(idText)
+	likes, exists := b.likes[id]
+	switch {
+	case action == "post":
+		b.lastID++
+		b.likes[b.lastID] = 0
+		fmt.Fprintf(w, `{"id": %d, "parent": 1, "slug": ""}`, b.lastID)
+	case action == "oldest":
+		fmt.Fprint(w, `{"id": 1}`)
+	case action == "like" && exists:
+		b.mutex.Unlock()
+		time.Sleep(5 * time.Millisecond)
+		b.mutex.Lock()
+		b.likes[id] = likes + 1
+		fmt.Fprint(w, "true")
+	case action == "likes" && exists:
+		fmt.Fprintf(w, `{"id": %d, "tags": [{"name": "a", "it's": %d}, {"name": "b", "it's": 0}]}`, id, likes)
+	case action == "page" && exists:
+		fmt.Fprintf(w, "<p>post %d has <b>%d</b> likes</p>", id, likes)
+	case action == "remove" && exists:
+		delete(b.likes, id)
+		fmt.Fprint(w, "true")
+	default:
+		http.Error(w, "no such \x1b[31mthing", http.StatusNotFound)
+	}
+}
+
+func (b *blog) wantUntouched(t *testing.T) {
+	t.Helper()
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	if len(b.likes) != 1 || b.likes[1] != 7 {
+		t.Errorf("the service is left with %v", b.likes)
+	}
+}
+
+const blogFile = `http:
+  setup:
+    - {request: POST /post, body: $prefix, as: made}
+    - {request: GET /oldest, as: found}
+  cleanup: {request: 'POST /remove/{$made.id}'}
+  like: {request: 'POST /like/{$made.id}'}
+  likes: {request: 'GET /likes/{$made.id}'}
+`
+
+func TestMistakesInAFileOfRacesHarmNothing(t *testing.T) {
+	for _, c := range []struct{ old, replacement, says string }{
+		{"/like/{$made.id}", "/like/1", "a request of like uses neither"},
+		{"/like/{$made.id}", "/like/{$found.id}", "a request of like uses neither"},
+		{"/like/{$made.id}", "/like/{$made.parent}", "could touch other data"},
+		{"/like/{$made.id}", "/like/1{$made.slug}?by={prefix}", "could touch other data"},
+		{"/like/{$made.id}", "/like/{$made.typo}", "it is null"},
+		{"as: found}", "as: found}\n    - {request: 'POST /like/{$made.typo // $found.id}'}", "could touch other data"},
+		{"/like/{", "/lick/{", "the write like never succeeded: status 404"},
+		{"/likes/{", "/licks/{", "request:  GET /licks/2\n  reply:    404 Not Found"},
+		{"GET /oldest", "GET /eldest", "api.yaml:4: setup at n1 did not succeed"},
+		{"  cleanup:", "  remove:", "does not say how to remove"},
+		{"  setup:", "  setups:", "did you mean setup?"},
+		{"'GET /likes", "'POST /likes", "has no read"},
+		{"request: 'GET /likes", "read: true, request: 'DELETE /likes", "cannot be a read"},
+		{"like: {", "like: {as: x, ", "only a request of setup"},
+		{"as: found", "as: made", "there is a variable $made already"},
+	} {
+		b := newBlog()
+		result, shown := searchRaces(t.Context(), strings.Replace(blogFile, c.old, c.replacement, 1), race.Options{}, serve(t, b)...)
+		if result != nil || !strings.Contains(shown, c.says) || strings.Contains(shown, "\x1b") {
+			t.Errorf("with %s: want an error with %q, got %s", c.replacement, c.says, shown)
+		}
+		b.wantUntouched(t)
+	}
+}
+
+func TestACleanupThatRemovesNothingEndsTheSearch(t *testing.T) {
+	for _, request := range []string{"/delete/{$made.id}", "/remove/{$made.parent}"} {
+		b := newBlog()
+		_, shown := searchRaces(t.Context(), strings.Replace(blogFile, "/remove/{$made.id}", request, 1), race.Options{}, serve(t, b)...)
+		expect(t, shown, "the cleanup does not work", "the data of 2 rounds", "whose name begins with pinyon")
+		if len(b.likes) != 3 {
+			t.Errorf("the service is left with %v", b.likes)
+		}
+	}
+}
+
+func TestThePrintedOutLeavesOutTheField(t *testing.T) {
+	effort.Slow(t)
+	b := newBlog()
+	urls := serve(t, b)
+	_, shown := searchRaces(t.Context(), blogFile, race.Options{}, urls...)
+	expect(t, shown, "like+like: violation", `likes.tags[name="a"]["it's"]   1         2`, "  likes.id\n")
+	advice := regexp.MustCompile(`responses: .*`).FindString(shown)
+	_, shown = searchRaces(t.Context(), strings.Replace(blogFile, "likes: {", "likes: {"+advice+", ", 1), race.Options{}, urls...)
+	expect(t, shown, "vacuous: no race in 1 pair", "no read shows an effect of like", "request:  POST /like/")
+	b.wantUntouched(t)
+}
+
+func TestAnIDDoesNotHideTheRestOfAText(t *testing.T) {
+	effort.Slow(t)
+	_, shown := searchRaces(t.Context(), strings.Replace(blogFile, "/likes/", "/page/", 1), race.Options{}, serve(t, newBlog())...)
+	expect(t, shown, "like+like: violation")
+}
+
+func TestAMutexProtectsOnlyOneNode(t *testing.T) {
+	effort.Slow(t)
+	b := newBlog()
+	node := func() http.Handler {
+		var own sync.Mutex
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			own.Lock()
+			defer own.Unlock()
+			b.ServeHTTP(w, r)
+		})
+	}
+	urls := serve(t, node(), node())
+	_, shown := searchRaces(t.Context(), blogFile, race.Options{}, urls[0])
+	expect(t, shown, "consistent: no race in 1 pair (")
+	_, shown = searchRaces(t.Context(), blogFile, race.Options{}, urls...)
+	expect(t, shown, "like+like: violation", " at n1", " at n2")
+}
+
+func TestACallThatHangsOnlyBesideAnother(t *testing.T) {
+	effort.Slow(t)
+	b := newBlog()
+	var busy sync.Mutex
+	urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !busy.TryLock() {
+			<-r.Context().Done()
+			return
+		}
+		defer busy.Unlock()
+		b.ServeHTTP(w, r)
+	}))
+	_, shown := searchRaces(t.Context(), blogFile, race.Options{Timeout: 2 * time.Second}, urls...)
+	expect(t, shown, "like+like: violation: a call got no reply")
+	b.wantUntouched(t)
+}
+
+func TestAnInterruptKeepsTheRacesAndRemovesTheData(t *testing.T) {
+	effort.Slow(t)
+	b := newBlog()
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	text := blogFile
+	for i := range 3 {
+		text += fmt.Sprintf("  like%d: {request: 'POST /like/{$made.id}'}\n", i)
+	}
+	_, shown := searchRaces(ctx, text, race.Options{Progress: func(line string) {
+		if strings.HasPrefix(line, "pair 10 ") {
+			interrupt()
+		}
+	}}, serve(t, b)...)
+	expect(t, shown, "like+like: violation", "like2+like2: unknown", "stopped early: it was interrupted")
+	b.wantUntouched(t)
+}
+
+// The file is that of the guide. The service quotes the password and the token wherever it can.
+func TestRacesBehindALogin(t *testing.T) {
+	effort.Slow(t)
+	guide, err := os.ReadFile("../../docs/guides/finding-races.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := regexp.MustCompile("(?s)http:\n  secrets[^`]*").FindString(string(guide))
+	const password, tokenStart = "correct-horse-9", "Zq8Wx7Vb"
+	t.Setenv("PASSWORD", password)
+	b := newBlog()
+	urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		if r.URL.Path == "/login" {
+			fmt.Fprintf(w, `{"token": "%s%s", "sha1": "%[1]s%[3]s", "echo": %s}`, tokenStart, rand.Text(), rand.Text(), body)
+			return
+		}
+		field := regexp.MustCompile(`(post|likes?|remove)\((?:id: (\d+))?`).FindStringSubmatch(string(body))
+		if field == nil || !strings.Contains(fmt.Sprint(r.Header), tokenStart) {
+			_ = json.NewEncoder(w).Encode(map[string]any{"errors": []any{r.Header, password}})
+			return
+		}
+		fmt.Fprintf(w, `{"data": {%q: `, field[1])
+		r.URL.Path = "/" + field[1] + "/" + field[2]
+		b.ServeHTTP(w, r)
+		fmt.Fprint(w, "}}")
+	}))
+	for _, c := range []struct {
+		replacements []string
+		says         string
+	}{
+		{nil, "like+like: violation"},
+		{[]string{"{ like(", "{ lick("}, "the write like never succeeded"},
+		{[]string{"{ like(", "{ lick(", "Authorization", "X-Pass", ".token", ".sha1"}, "the write like never succeeded"},
+		{[]string{"like: {", "like: {query: {t: '{$login.sha1}'}, "}, "POST /graphql?t={$login.sha1}"},
+		{[]string{"as: login", "as: login, responses: {200: fail}"}, "setup at n1 did not succeed"},
+	} {
+		_, shown := searchRaces(t.Context(), strings.NewReplacer(c.replacements...).Replace(text), race.Options{}, urls...)
+		if !strings.Contains(shown, c.says) || strings.Contains(shown, password) || strings.Contains(shown, tokenStart) {
+			t.Errorf("with %q: want %q and no secret, got %s", c.replacements, c.says, shown)
+		}
+		b.wantUntouched(t)
+	}
+}
+
+func TestTheFileOfAKeyValueStoreServesForRaces(t *testing.T) {
+	result, shown := searchRaces(t.Context(), example+withDelete, race.Options{}, serve(t, newRegisters())...)
+	if result == nil || len(result.Pairs) != 6 || result.Groups() != nil || strings.Contains(shown, "effect-unseen") {
+		t.Error(shown)
+	}
+}
+
+func TestTheExamplesOfRacesAreValid(t *testing.T) {
+	for _, name := range []string{"gitea", "redmine", "shop"} {
+		text, err := os.ReadFile("../../docs/examples/races/" + name + ".yaml")
+		s := &store{}
+		if err == nil {
+			s.description, err = parseForRaces(adapter.File{Path: name, Text: string(text)})
+		}
+		if err == nil {
+			err = s.checkRaceProtectsData()
+		}
+		if err != nil {
+			t.Error(err)
+		}
+	}
+}
