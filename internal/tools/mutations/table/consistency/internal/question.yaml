@@ -390,7 +390,7 @@
 
 - rule: A bound that is checked by key has a reservation if several oracles order different keys.
   file: oracle_reservations.go
-  old: 'len(names) < 2 ||'
-  new: 'len(names) < 3 ||'
+  old: 'len(names) < 2 {'
+  new: 'len(names) < 3 {'
   test: TestScripts/keys-checked-apart
   package: cmd
