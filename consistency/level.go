@@ -4,6 +4,7 @@ package consistency
 
 import (
 	"reflect"
+	"time"
 
 	"pinyon/consistency/internal/levels"
 	"pinyon/consistency/internal/question"
@@ -159,6 +160,10 @@ func (l Level) NeedsKnownState() bool { return l.internal().NeedsKnownState() }
 func (l Level) StalenessBound() (bound *history.Lag, exact bool) {
 	return l.builtIn.Bound, l.builtIn.IsMaxStaleness
 }
+
+// TimeLimit returns the parameter t of a level such as prefix-staleness, or 0 if the level has no such limit on reads.
+// Unlike StalenessBound, it need not limit the lag by itself.
+func (l Level) TimeLimit() time.Duration { return l.builtIn.TimeLimit }
 
 // WithoutGuarantees returns a level that does not check these session guarantees of a promise, such as
 // "monotonic-reads", for some reads. isFreed takes an index into the history. The result keeps the name and the

@@ -40,6 +40,8 @@ type Level struct {
 	Bound          *history.Lag // on how far a read lags behind its key, or nil
 	IsMaxStaleness bool         // the level comes from MaxStaleness
 	promises       promises
+	// TimeLimit is the parameter t of a level that lets reads be so late, whatever else it asks of them, or 0.
+	TimeLimit time.Duration
 	// Window is set if a read may see any of the last few versions.
 	Window *VersionWindow
 	// KeepsHintedPlaces makes a read stand where its hints put it, although a custom validity lets it see old states.

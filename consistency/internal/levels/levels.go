@@ -370,6 +370,9 @@ func LookupLevel(name string) (Level, error) {
 	if l.Isolation = txn.LevelNamed(f.name); name == RepeatableRead {
 		l.Notice = repeatableReadNotice
 	}
+	if !l.IsEventual() {
+		l.TimeLimit = p.t
+	}
 	l.Prefix = l.Prefix || f.name == "linearizable"
 	l.Name, l.Local, l.Doc, l.Source, l.WhyLocal = f.name+p.String(), f.local, f.doc, f.source, f.whyLocal
 	if slices.Contains([]string{"linearizable", "strict-serializable", "bounded-staleness:k=1"}, l.Name) {

@@ -5,6 +5,7 @@ package coverage
 // initial state, or, for an analysis, the name of the operation.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -75,7 +76,7 @@ func (p pass) mayHaveChange() (mayHave bool) {
 			if v.Info[x] || e.isRead(x) {
 				return false
 			}
-			if _, _, analysed := e.classifyByName(x); analysed || !isCustom && v.Effect(x).Change != history.MayChangeNothing {
+			if _, _, analysed := e.classifyByName(x); analysed || !isCustom && e.declaresChange(x) {
 				return true
 			}
 			legal, changes := e.stepFromStart(x)
@@ -85,6 +86,13 @@ func (p pass) mayHaveChange() (mayHave bool) {
 		return nil
 	})
 	return mayHave || err != nil
+}
+
+// declaresChange reports whether the model's description of the write x shows that it changes the initial state.
+func (e *effects) declaresChange(x int32) bool {
+	effect := e.View.Effect(x)
+	storesInitial := e.raw != nil && effect.Stores == cmp.Or(e.raw.Header.Initial, history.Null)
+	return effect.Change != history.MayChangeNothing && !storesInitial
 }
 
 // isRead reports whether x is known to change nothing.

@@ -163,6 +163,9 @@ func (p pass) longestBound() (longest history.Lag, isBounded, hasRead bool) {
 	if bound, _ := p.CheckedLevel.StalenessBound(); bound != nil {
 		return *bound, true, slices.Contains(v.Read, true)
 	}
+	if limit := p.CheckedLevel.TimeLimit(); limit > 0 {
+		return history.Lag{Time: limit}, true, slices.Contains(v.Read, true)
+	}
 	entitled := p.CheckedLevel.Entitled() // of a level file, whose classes of reads may have different bounds
 	for x := int32(0); entitled != nil && int(x) < v.N; x++ {
 		if !v.Read[x] && !v.Idle[x] {
