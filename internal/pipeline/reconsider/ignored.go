@@ -26,11 +26,13 @@ func (a *answer) allowForIgnoredWrites() error {
 	v.Parts = slices.Clone(v.Parts)
 	a.Report.Verdict = v
 	ignored := a.Input.IgnoredWrites(a.Definitions.Model)
+	recordedKeys := a.recordedKeys()
 	var writes, unknown []string
 	for _, p := range violatedParts(v) {
-		onKey := namesOnKey(ignored, cmp.Or(p.Key, p.Culprit), false /* isUnknown */)
+		key := recordedKeys[cmp.Or(p.Key, p.Culprit)]
+		onKey := namesOnKey(ignored, key, false /* isUnknown */)
 		if onKey == nil {
-			unknown = append(unknown, namesOnKey(ignored, cmp.Or(p.Key, p.Culprit), true /* isUnknown */)...)
+			unknown = append(unknown, namesOnKey(ignored, key, true /* isUnknown */)...)
 			continue
 		}
 		writes = append(writes, onKey...)
@@ -52,6 +54,22 @@ func (a *answer) allowForIgnoredWrites() error {
 			"the verdict assumes that the ignored calls of %s changed nothing that the other calls saw", listNames(unknown))))
 	}
 	return nil
+}
+
+// recordedKeys maps the name of each object of the check to the key with which its calls were recorded. The two differ
+// if several models share a key. An object that has several keys gets "".
+func (a *answer) recordedKeys() map[string]string {
+	v := a.Report.Subject.View
+	keys := map[string]string{"": ""}
+	for x, index := range v.Ops {
+		name := v.KeyName[v.Key[x]]
+		key := a.Report.Raw.Key(int(index))
+		if earlier, isKnown := keys[name]; isKnown && earlier != key {
+			key = ""
+		}
+		keys[name] = key
+	}
+	return keys
 }
 
 // namesOnKey returns the names of the known writes, or else the unknown ones, that may concern a key. The key "" stands
