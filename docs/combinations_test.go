@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/manual"
@@ -70,7 +71,7 @@ var features = []feature{
 	{title: "[keys on demand](levels.md#keys-on-demand)", object: &service},
 	{title: "keys on demand with hints", object: &service, flags: withHints},
 	{title: "`--oracle`", flags: withHints},
-	{title: "`--pending-expires`", flags: "--pending-expires 1s"},
+	{title: "`--pending-expires`", flags: "--pending-expires 3s"},
 	{title: "`--clock-error`", flags: "--clock-error 1ns"},
 	{title: "`--init unknown`", flags: "--init unknown"},
 	{title: "`--staleness`", flags: "--staleness"},
@@ -152,7 +153,7 @@ func (f feature) history(o *object, read finalRead) []byte {
 	var b bytes.Buffer
 	fmt.Fprintln(&b, `{"pinyon":"history","version":1}`)
 	fmt.Fprintf(&b, `{"process":1,%s,"invoke":0,"outcome":"info"}`+"\n", fmt.Sprintf(o.write, 9))
-	now := 0
+	now := 2 * time.Second // after the pending write, so that the history is longer than the bound on staleness
 	add := func(client int, fields, position string, hints ...string) {
 		if f.flags == withHints {
 			hints = append(hints, position)
