@@ -135,7 +135,7 @@ var (
 	PositionsUnchecked = warning("positions-unchecked", Passes, AnyWindow,
 		"Some reads were not checked against the state at their exact position in the log.")
 	KeysCheckedApart = warning("keys-checked-apart", Passes, AnyWindow,
-		"A bound on staleness was checked key by key, but several oracles order different keys. `--split never` checks them together.")
+		"A bound on staleness was checked key by key, but several oracles or rules order different keys. `--split never` checks them together.")
 	NumberingUnchecked = warning("numbering-unchecked", Passes, AnyWindow,
 		"It was not fully checked that each write which changed something got a new number.")
 	GapsUnchecked = warning("gaps-unchecked", Passes, AnyWindow,

@@ -25,6 +25,8 @@ type resultProbe struct {
 	// results[i].
 	calls, results []int32
 	steps          []probeStep
+	// hasRepeats says, by name, that calls with one result are common. The results are then not ids.
+	hasRepeats map[string]bool
 
 	subject *spec.Subject
 	machine spec.Machine
@@ -42,14 +44,14 @@ type probeStep struct {
 // resultUse is what the model does with the results of one operation.
 type resultUse struct {
 	isCompared bool   // it refuses some
-	isStored   bool   // they lead to different states, as an id does that the store has chosen
+	isStored   bool   // they lead to different states
 	example    string // two results that it accepts
 }
 
 // warnOfUncheckedResults warns of each operation whose results vary, although the model accepts any of them.
 func warnOfUncheckedResults(ctx context.Context, c *scope.Case, v *spec.Verdict) (warnings []spec.Warning) {
 	s := c.Subject
-	if c.WithResults == nil || s.View.N < sampleSize || c.Finds != nil || s.Transactional {
+	if c.WithResults == nil || s.View.N < 2 || c.Finds != nil || s.Transactional {
 		return nil
 	}
 	if m := s.Machine(ctx, s.View.Slice([]int32{0}), false); !spec.Opaque(m) || spec.NamesAnomalies(m) {
@@ -67,7 +69,8 @@ func warnOfUncheckedResults(ctx context.Context, c *scope.Case, v *spec.Verdict)
 	uses := p.run()
 	for _, name := range algo.SortedKeys(uses) {
 		use := uses[name]
-		if use.isCompared || use.example == "" || use.isStored && p.refusesSomething(uses) {
+		// A model must accept any id that the store chooses, and uses it by storing it.
+		if use.isCompared || use.example == "" || use.isStored && !p.hasRepeats[name] && p.refusesSomething(uses) {
 			continue
 		}
 		brief := phrase.JoinNonEmpty(" of ", "the model seems to accept any result", phrase.Printable(name))
@@ -94,10 +97,12 @@ func newResultProbe(s *spec.Subject, v *spec.Verdict) *resultProbe {
 	early := withResultsByName(s, order)
 	all := withResultsByName(s, slices.Concat(order, spread))
 
+	p := &resultProbe{hasRepeats: map[string]bool{}}
 	donorsOf := map[int32][]int32{}
 	var late []int32
 	for _, name := range algo.SortedKeys(all) {
 		donors := withDistinctResults(s, all[name])
+		p.hasRepeats[name] = len(donors) < sampleSize && 2*len(donors) <= len(opset.Union(all[name]))
 		// A rare result, such as a refusal, is the likeliest to be the only legal one in its state.
 		targets := opset.Union(sample(early[name]), withDistinctResults(s, early[name]))
 		if len(targets) == 0 {
@@ -108,7 +113,6 @@ func newResultProbe(s *spec.Subject, v *spec.Verdict) *resultProbe {
 			donorsOf[x] = opset.Filter(donors, func(donor int32) bool { return !haveSameResult(s, x, donor) })
 		}
 	}
-	p := &resultProbe{}
 	add := func(call, result int32) int32 {
 		p.calls = append(p.calls, view.Ops[call])
 		p.results = append(p.results, view.Ops[result])
@@ -205,16 +209,22 @@ func (p *resultProbe) run() map[string]resultUse {
 	return uses
 }
 
-// next returns the states to which op can lead. A model may fail on a forged result, which counts as a refusal.
-func (p *resultProbe) next(state, op int32) (states []int32) {
-	spec.Speculate(func() {
-		if branching := spec.CapabilitiesOf(p.machine).Nondeterministic; branching != nil {
-			states = slices.Clone(branching.Steps(state, op))
-		} else if next, isLegal := p.machine.Step(state, op); isLegal {
-			states = []int32{next}
+// next returns the states to which op can lead. A model may fail on a forged result, or even break its contract, as by
+// changing a key in what now looks like a refusal. That counts as refusing the result.
+func (p *resultProbe) next(state, op int32) []int32 {
+	defer func() {
+		cause := recover()
+		if _, isFromModel := cause.(*spec.StepError); cause != nil && !isFromModel {
+			panic(cause)
 		}
-	})
-	return states
+	}()
+	if branching := spec.CapabilitiesOf(p.machine).Nondeterministic; branching != nil {
+		return slices.Clone(branching.Steps(state, op))
+	}
+	if next, isLegal := p.machine.Step(state, op); isLegal {
+		return []int32{next}
+	}
+	return nil
 }
 
 // isLegalFirst reports whether op is legal in the initial state.

@@ -160,11 +160,14 @@ func (p pass) longestBound() (longest history.Lag, isBounded, hasRead bool) {
 	if v.Read == nil {
 		return longest, false, false
 	}
+	// A refused write is a read too, but does not make up for reads that have all timed out.
+	hasPendingRead := slices.Contains(v.Idle, true)
+	isRead := func(x int32) bool { return v.Read[x] && (!hasPendingRead || p.Subject.Asks(x)) }
 	if bound, _ := p.CheckedLevel.StalenessBound(); bound != nil {
-		return *bound, true, slices.Contains(v.Read, true)
+		return *bound, true, slices.ContainsFunc(v.Positions(), isRead)
 	}
 	if limit := p.CheckedLevel.TimeLimit(); limit > 0 {
-		return history.Lag{Time: limit}, true, slices.Contains(v.Read, true)
+		return history.Lag{Time: limit}, true, slices.ContainsFunc(v.Positions(), isRead)
 	}
 	entitled := p.CheckedLevel.Entitled() // of a level file, whose classes of reads may have different bounds
 	for x := int32(0); entitled != nil && int(x) < v.N; x++ {
@@ -176,7 +179,7 @@ func (p pass) longestBound() (longest history.Lag, isBounded, hasRead bool) {
 			longest.Time = max(longest.Time, promise.Bound.Time, e.Early)
 			longest.Versions = max(longest.Versions, promise.Bound.Versions)
 			isBounded = true
-			hasRead = hasRead || v.Read[x]
+			hasRead = hasRead || isRead(x)
 		}
 	}
 	return longest, isBounded, hasRead

@@ -61,6 +61,7 @@ func TestRemarksOnAPassThatTestedLittle(t *testing.T) {
 		{pinyon.Options{Level: levelFile}, []string{put, get}, "bound-too-long"},
 		{pinyon.Options{Level: levelFile}, []string{put, cas, timeout}, "bound-without-reads"},
 		{pinyon.Options{MaxStaleness: "1ns"}, []string{put, cas, timeout}, "bound-without-reads"},
+		{pinyon.Options{MaxStaleness: "1ns"}, []string{put, `ok "f":"cas","key":"k","in":[7,8],"out":false`, timeout}, "bound-without-reads"},
 		{pinyon.Options{ClockError: new(time.Second)}, []string{put, get}, "clock-error-too-long"},
 		{pinyon.Options{ClockError: new(time.Nanosecond)}, []string{put, get}, ""},
 		{pinyon.Options{ClockError: new(time.Second), Level: "sequential"}, []string{put, get}, "sessions-untested"},
@@ -136,6 +137,39 @@ func TestEachOperationWithUncheckedResultsIsNamed(t *testing.T) {
 		if unchecked == "" && r.Kind != pinyon.Consistent ||
 			unchecked != "" && (r.Kind != pinyon.Vacuous || codesOf(r) != "model-accepts-anything "+unchecked) {
 			t.Errorf("with %q unchecked: %v", unchecked, r)
+		}
+	}
+}
+
+func TestAModelThatBelievesEachRefusal(t *testing.T) {
+	h := &history.Of[string, int]{}
+	for i, call := range []struct {
+		f   string
+		out int
+	}{{"sold", 0}, {"buy", 1}, {"buy", 1}, {"buy", 0}, {"buy", 0}, {"sold", 2}} {
+		h.Ops = append(h.Ops, history.Op[string, int]{
+			F: call.f, In: call.f, Out: call.out, Invoke: int64(10 * i), Return: int64(10*i + 5), Outcome: history.OK,
+		})
+	}
+	for mistake, want := range map[string]string{"none": "", "believes": "model-accepts-anything buy", "breaks its contract": ""} {
+		model := pinyon.StepOnDemand(func(keys pinyon.Keys[int], f string, out *int) bool {
+			sold := keys.Get("sold")
+			if f == "sold" {
+				return *out == sold
+			}
+			succeeds := sold < 2
+			if mistake == "believes" {
+				succeeds = *out == 1
+			}
+			if succeeds {
+				keys.Set("sold", sold+1)
+			}
+			return succeeds == (*out == 1) || mistake == "breaks its contract"
+		})
+		model.ReadOnly = func(f string, out *int) bool { return f == "sold" || out != nil && *out == 0 }
+		r, err := pinyon.Check(t.Context(), h, model, pinyon.Options{})
+		if err != nil || r.Kind != pinyon.Consistent || codesOf(r) != want {
+			t.Errorf("%s: %v, %v", mistake, r, err)
 		}
 	}
 }
