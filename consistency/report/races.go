@@ -77,6 +77,7 @@ type RaceCall struct {
 // RaceField is a field of a read that differs between the rounds of a RaceExample.
 type RaceField struct {
 	Read   string   `json:"read"`
+	Status int      `json:"status"`        // of that read in the concurrent round
 	Path   string   `json:"path"`          // such as [].count
 	Place  string   `json:"place"`         // the path with a name for each item, such as [title="v1"].count
 	Values []string `json:"values"`        // one for each of the Orders

@@ -64,11 +64,11 @@ func (r *Races) WarningLines() (lines []string) {
 func (p *RacePair) Headline() string {
 	what := ""
 	if p.Example != nil {
-		what = fmt.Sprintf("%s in %d of %s, and in none of %d serial ones", map[string]string{
+		what = fmt.Sprintf("%s in %d of %s", map[string]string{
 			"state":    "the data fit no serial order",
-			"outcomes": "the calls succeeded or failed as no serial order explains",
+			"outcomes": "the successes and failures fit no serial order",
 			"hang":     "a call got no reply",
-		}[p.Example.Kind], p.Races, counted(p.Rounds, "round", "rounds"), p.SerialRounds)
+		}[p.Example.Kind], p.Races, counted(p.Rounds, "round", "rounds"))
 	} else if p.Verdict == spec.Consistent {
 		what = fmt.Sprintf("the calls overlapped in %d of %s", p.Overlapped, counted(p.Rounds, "round", "rounds"))
 	}
@@ -112,12 +112,12 @@ func (e *RaceExample) Advice() string {
 	}
 	f := e.Fields[0]
 	out := "out: '" + strings.ReplaceAll(f.Out, "'", "''") + "'"
-	return fmt.Sprintf("If %s is harmless, give that read: responses: {2xx: {%s}}", f.Read+f.Path, out)
+	return fmt.Sprintf("If %s is harmless, give that read: responses: {%d: {%s}}", f.Read+f.Path, f.Status, out)
 }
 
 // lines returns what follows the headline of p. isComplete says that no field is to be left out or shortened.
 func (p *RacePair) lines(isComplete bool) (lines []string) {
-	const mostRows, widestValue = 10, 44
+	const mostRows, widestValue = 10, 60
 	e := p.Example
 	if e == nil {
 		return nil

@@ -87,6 +87,9 @@ func (c *client) perform(ctx context.Context, op *operation, key, in any) adapte
 	for i := 0; ; i++ { // the last step has no rule with next
 		x := &exchange{step: op.steps[i], space: c.space}
 		x.values = c.variables(key, in, c.space.prefix, previous, c.space.kept)
+		if i > 0 {
+			x.earlier = c.exchanges[i-1]
+		}
 		c.exchanges = append(c.exchanges, x)
 		var err error
 		x.request, err = x.step.build(ctx, slices.Concat(x.values, c.secretValues))
@@ -195,7 +198,7 @@ func (c *client) interpret(ctx context.Context, x *exchange) (_ adapter.Result, 
 	if x.rule, err = x.step.ruleFor(x.reply.status, s); err != nil {
 		return adapter.Result{}, nil, err
 	}
-	if x.rule == nil && c.race != nil && x.reply.status < http.StatusMultipleChoices {
+	if x.rule == nil && c.race != nil && x.step.suggestsSuccess(x.reply.status) {
 		x.rule = &rule{outcome: "ok"} // a search for races needs no responses
 	}
 	switch r := x.rule; {

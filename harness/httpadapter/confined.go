@@ -19,7 +19,7 @@ import (
 
 // errUnconfined is the error about a request to a running store that does not name the test data.
 var errUnconfined = errors.New("the request was not sent, since it could touch other data: all that should name " +
-	`the test data in it is null, empty or constant; use $key or $prefix in it, and inside a jq string write \($key)`)
+	`the test data in it is null, empty or the same each time; use $key or $prefix in it, and inside a jq string write \($key)`)
 
 // ownParts returns the target, the parameters, the headers and the body of a request, each as a template. It leaves
 // out those from the defaults, since they say nothing about what this request touches.
@@ -63,7 +63,8 @@ func (c *client) checkNamesTestData(ctx context.Context, s *step, key, in, previ
 		return errUnconfined
 	}
 	for _, part := range s.ownParts() {
-		if !part.uses("$key", "$in", "$prefix") && !part.uses(fromReplies...) {
+		// In a header, a kept value is usually a token, which may open all data.
+		if !part.uses("$key", "$in", "$prefix", "$previous") && (part.isHeader || !part.uses(c.keptNames...)) {
 			continue
 		}
 		text, err := part.expand(scope{ctx: ctx, values: slices.Concat(values, c.secretValues)}, unescaped)

@@ -407,7 +407,9 @@ func (p *parser) readSharable(node *strictyaml.Node, s *step) {
 			if !headerName.MatchString(name.Text) || canonical == "Content-Length" || canonical == "Transfer-Encoding" {
 				p.reject(name, "a request cannot set the header %q", name.Text)
 			}
-			s.headers[canonical] = p.template(headers.Items[i], p.text(headers.Items[i], name.Text))
+			header := p.template(headers.Items[i], p.text(headers.Items[i], name.Text))
+			header.isHeader = true
+			s.headers[canonical] = header
 		}
 	}
 	maps.Copy(s.rules, p.defaults.rules)

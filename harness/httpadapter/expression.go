@@ -168,6 +168,7 @@ type template struct {
 	literals     []string
 	placeholders []*expression
 	inherited    bool // it stands under defaults
+	isHeader     bool
 }
 
 // bareVariable matches what looks like a variable, of jq or of the shell.
@@ -196,7 +197,8 @@ func compileTemplate(text string, line int, variables []string) (t template, _ e
 			return t, errors.New(`a { must begin a placeholder, such as {key} or {$in[0]}; write a brace as {"{"}`)
 		}
 		source := rest[:end]
-		if variableName.MatchString(source) {
+		first, _, _ := strings.Cut(source, ".")
+		if variableName.MatchString(source) || slices.Contains(variables, "$"+first) {
 			source = "$" + source
 		}
 		placeholder, err := compile(source, line, variables)

@@ -1,19 +1,14 @@
 package httpadapter
 
 // This file is about the replies that a setup keeps with "as". They hold the ids of the test data, but also those of
-// other data, and tokens that must not be shown.
+// other data.
 
 import (
-	"bytes"
 	"fmt"
-	"maps"
 	"reflect"
 	"slices"
-	"strings"
-	"unicode"
 
 	"pinyon/internal/algo"
-	"pinyon/internal/lazyregexp"
 )
 
 // keep stores the reply of a successful exchange, if its request has "as".
@@ -39,14 +34,22 @@ func (c *client) renamedKept() []any {
 	return renamed
 }
 
-// commonPart returns a with null in place of each leaf that differs in b.
-func commonPart(a, b any) any {
-	return zipLeaves(a, b, func(leaf, other any) any {
-		if reflect.DeepEqual(leaf, other) {
-			return leaf
+// commonPart returns the kept replies a, with null in place of each leaf that differs in b. A reply that b does not have
+// yet counts as common.
+func commonPart(a, b []any) []any {
+	common := slices.Clone(a)
+	for i := range a {
+		if b[i] == nil {
+			continue
 		}
-		return nil
-	})
+		common[i] = zipLeaves(a[i], b[i], func(leaf, other any) any {
+			if reflect.DeepEqual(leaf, other) {
+				return leaf
+			}
+			return nil
+		})
+	}
+	return common
 }
 
 // zipLeaves is mapLeaves for a function that also gets what other has at the same place, or nil.
@@ -90,68 +93,4 @@ func visitTexts(path string, value any, visit func(path, text string)) {
 			visitTexts(path+"."+name, value[name], visit)
 		}
 	}
-}
-
-// secretField matches a path whose last name suggests a credential.
-var secretField = lazyregexp.New(`(?i)(password|passwd|secret|token|jwt|cookie|credential|(api|access|private).?key)s?$`)
-
-// A word of longWord characters is rarely one of a language, and an id or a token has at least shortestID.
-const (
-	longWord   = 16
-	shortestID = 8
-)
-
-// looksRandom reports whether a text could be an id or a token.
-func looksRandom(text string) bool {
-	isMixed := strings.ContainsFunc(text, unicode.IsDigit) && strings.ContainsFunc(text, unicode.IsLetter)
-	return (len(text) >= longWord || len(text) >= shortestID && isMixed) &&
-		!strings.Contains(text, " ") && !strings.Contains(text, "://") && !timestamp().MatchString(text)
-}
-
-// fetchedSecrets returns the credentials that the service has handed out in the round of x: the texts whose fields are
-// named like one, and the kept texts that the request has in a header.
-//
-// A token cannot always be told from an id. So names replaces each kept text that could be either by its path, such as
-// {$order.id}. That also makes an id the same in all rounds.
-func (s *store) fetchedSecrets(x *exchange) (secrets []string, names *strings.Replacer) {
-	if s.race == nil {
-		return nil, strings.NewReplacer()
-	}
-	headers := ""
-	if x.request != nil {
-		headers = strings.Join(slices.Collect(maps.Values(x.request.headers)), "\n")
-	}
-	isFromServer := func(text string) bool { return !bytes.Contains(s.source.Data, []byte(text)) }
-	nameOf := map[string]string{}
-	for i, variable := range s.keptNames {
-		visitTexts(variable, x.space.kept[i], func(path, text string) {
-			// The prefix is no secret, and would be hidden wherever it stands as a fragment of one.
-			rest := strings.ReplaceAll(text, x.space.prefix, "")
-			isInHeader := len(rest) >= shortestID && strings.Contains(headers, text)
-			if isFromServer(rest) && (secretField().MatchString(path) || isInHeader) {
-				secrets = append(secrets, rest)
-			}
-			if isFromServer(text) && rest == text && looksRandom(text) && nameOf[text] == "" {
-				nameOf[text] = "{" + path + "}"
-			}
-		})
-	}
-	if x.reply != nil {
-		body, _ := decodeJSON(x.reply.body)
-		visitTexts("", body, func(path, text string) {
-			if secretField().MatchString(path) && isFromServer(text) {
-				secrets = append(secrets, text)
-			}
-		})
-	}
-	texts := algo.SortedKeys(nameOf)
-	algo.SortStableFunc(texts, func(a, b string) int { return len(b) - len(a) }) // one may begin with another
-	var replacements []string
-	for _, text := range texts {
-		replacements = append(replacements, text, nameOf[text])
-		if escaped := escapeInTarget("?", text); escaped != text {
-			replacements = append(replacements, escaped, nameOf[text], escapeInTarget("", text), nameOf[text])
-		}
-	}
-	return secrets, strings.NewReplacer(replacements...)
 }

@@ -34,10 +34,10 @@ type namespace struct {
 
 	kept []any // the value of each of the description's keptNames, or nil
 	// common is like kept, but has only the values that two rounds have both got, such as the id of the owner of a new
-	// project. Those do not name test data. It is nil until the second round has been set up.
+	// project. Those do not name test data.
 	common []any
-	// isSetUp says that the whole setup has succeeded, and hasHadCalls that a later request may have removed its data.
-	isSetUp, hasHadCalls bool
+	// isSetUp says that the whole setup has succeeded, and mayBeGone that a later request may have removed its data.
+	isSetUp, mayBeGone bool
 }
 
 // newNamespace returns a namespace, which the store will remove unless it is disposable.

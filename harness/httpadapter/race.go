@@ -42,9 +42,9 @@ type racer struct {
 	clients [2]*client
 	// rounds has the namespaces that may hold data.
 	rounds map[int]*namespace
-	// common has what the setups of the first two rounds have both returned; see namespace.common.
-	common []any
-	// isSilent says that a cleanup has got no reply since the latest setup.
+	// first is the namespace of round 0. twin is set up and removed beside it, to find namespace.common.
+	first, twin *namespace
+	// isSilent says that a cleanup has got no reply, or only that the service is busy, since the latest setup.
 	isSilent bool
 }
 
@@ -146,6 +146,7 @@ func (r *racer) Close() {
 func (r *racer) Describe(_ context.Context, timeout time.Duration) (race.API, error) {
 	r.timeout = cmp.Or(timeout, time.Duration(r.claim.TimeoutMS)*time.Millisecond, defaultRaceTimeout)
 	api := race.API{Unused: r.race.unused, Reads: algo.Map(r.race.reads, func(op *operation) string { return op.name.Text })}
+	api.RemovesData = !r.disposable && !r.leavesData
 	for _, op := range r.race.writes {
 		// The defaults count too, since they may give each client its own credentials.
 		dependsOnClient := op.uses("$in") || strings.Contains(string(r.source.Data), "$client") ||
@@ -156,7 +157,11 @@ func (r *racer) Describe(_ context.Context, timeout time.Duration) (race.API, er
 }
 
 func (r *racer) newRound(suffix string) *namespace {
-	return &namespace{prefix: r.name + suffix, kept: make([]any, len(r.keptNames)), common: r.common}
+	space := &namespace{prefix: r.name + suffix, kept: make([]any, len(r.keptNames))}
+	if r.first != nil {
+		space.common = r.first.common
+	}
+	return space
 }
 
 // perform has a client perform an operation on the data of a round, at the node with this index.
@@ -174,15 +179,25 @@ func (r *racer) perform(ctx context.Context, client, node int, space *namespace,
 	return c.perform(ctx, op, space.prefix+"_k0", in)
 }
 
-func (r *racer) setUp(ctx context.Context, space *namespace) error {
-	c := r.clients[0]
+// setUp performs the setup in one namespace. Given two, it takes each step in both, and notes what their replies have
+// in common before any request can use it.
+func (r *racer) setUp(ctx context.Context, spaces ...*namespace) error {
+	r.isSilent = false
 	for _, op := range r.race.setups {
-		if result := r.perform(ctx, 0, 0, space, op); result.Outcome != "ok" {
-			return c.troubleWith(op, result)
+		for _, space := range spaces {
+			result := r.perform(ctx, 0, 0, space, op)
+			if len(spaces) == 2 {
+				spaces[0].common = commonPart(spaces[0].kept, spaces[1].kept)
+				spaces[1].common = spaces[0].common
+			}
+			if result.Outcome != "ok" {
+				return r.clients[0].troubleWith(op, result)
+			}
 		}
 	}
-	space.isSetUp = true
-	r.isSilent = false
+	for _, space := range spaces {
+		space.isSetUp = true
+	}
 	return nil
 }
 
@@ -191,15 +206,16 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 	// All suffixes are equally long, so that no prefix begins with another.
 	space := r.newRound(fmt.Sprintf("%04s", strconv.FormatInt(int64(p.Round), 36)))
 	r.rounds[p.Round] = space
-	if err := r.setUp(ctx, space); err != nil {
+	spaces := []*namespace{space}
+	if p.Round == 0 {
+		r.first = space
+		r.twin = r.newRound("twin")
+		spaces = append(spaces, r.twin)
+	}
+	if err := r.setUp(ctx, spaces...); err != nil {
 		return nil, err
 	}
-	if p.Round == 1 {
-		r.common = commonPart(r.rounds[0].kept, space.kept).([]any)
-		r.rounds[0].common = r.common
-		space.common = r.common
-	}
-	space.hasHadCalls = len(p.Calls) > 0
+	space.mayBeGone = len(p.Calls) > 0
 	results := make([]adapter.Result, len(p.Calls))
 	call := func(i int, c race.Call) {
 		// The clients are at different nodes, since a mutex protects only one process.
@@ -216,7 +232,8 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 	var replies []race.Reply
 	for i, call := range p.Calls {
 		c := r.clients[call.Client]
-		if c.lastExchange().request == nil && len(c.exchanges) == 1 || errors.Is(c.cause, errUnconfined) {
+		// A later request may lack a value because of the other call, but the first one depends only on the file.
+		if c.exchanges[0].request == nil || errors.Is(c.cause, errUnconfined) {
 			return nil, c.troubleWith(r.operations[call.Write], results[i])
 		}
 		reply := c.raceReply(results[i], began)
@@ -251,7 +268,7 @@ func (r *racer) together(p race.Plan, call func(int, race.Call)) {
 // Read implements race.Service.
 func (r *racer) Read(ctx context.Context, round int) (replies []race.Reply, _ error) {
 	for _, op := range r.race.reads {
-		result := r.perform(ctx, 0, 0, r.rounds[round], op)
+		result := r.perform(ctx, 0, 0, cmp.Or(r.rounds[round], r.first), op)
 		replies = append(replies, r.clients[0].raceReply(result, time.Now()))
 	}
 	return replies, nil
@@ -264,13 +281,9 @@ func (r *racer) Remove(ctx context.Context, round int) error {
 	if space == nil || r.disposable || r.leavesData {
 		return nil
 	}
-	// After two requests without a reply, each further round would only cost more timeouts.
-	err := errors.New("the service does not reply")
-	if !r.isSilent {
-		if err = r.cleanUp(ctx, space, 0); err != nil {
-			err = r.cleanUp(ctx, space, 1)
-		}
-		r.isSilent = err != nil && errors.Is(r.clients[0].cause, context.DeadlineExceeded)
+	err := r.remove(ctx, space)
+	if space == r.first {
+		err = cmp.Or(err, r.remove(ctx, r.twin))
 	}
 	if err != nil {
 		return fmt.Errorf("to remove it by hand, delete everything whose name begins with %s. %w", r.name, err)
@@ -278,8 +291,26 @@ func (r *racer) Remove(ctx context.Context, round int) error {
 	return nil
 }
 
+// remove tries the cleanup twice, or for several seconds while the service says that it is busy.
+func (r *racer) remove(ctx context.Context, space *namespace) error {
+	if r.isSilent { // each further round would only cost more timeouts
+		return errors.New("the service does not reply")
+	}
+	const mostTries = 4
+	for try := 1; ; try++ {
+		isBusy, err := r.cleanUp(ctx, space, try-1)
+		if err == nil || try == mostTries || try > 1 && !isBusy {
+			r.isSilent = err != nil && (isBusy || errors.Is(r.clients[0].cause, context.DeadlineExceeded))
+			return err
+		}
+		if isBusy {
+			async.Sleep(ctx, time.Duration(try)*time.Second)
+		}
+	}
+}
+
 // cleanUp sends each request of the cleanup to the node with this index, and returns the first failure.
-func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) error {
+func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) (isBusy bool, _ error) {
 	c := r.clients[0]
 	var unset []string // a setup that failed has not made these
 	for i, name := range r.keptNames {
@@ -295,18 +326,19 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) error {
 		result := r.perform(ctx, 0, node, space, op)
 		switch reply := c.lastExchange().reply; {
 		case result.Outcome == "ok":
-			space.hasHadCalls = space.hasHadCalls || !op.onlyReads()
+			space.mayBeGone = space.mayBeGone || !op.onlyReads()
 		case reply != nil && (reply.status == http.StatusNotFound || reply.status == http.StatusGone):
 			notFound = c.troubleWith(op, result)
 		case failure == nil:
 			failure = c.troubleWith(op, result)
+			isBusy = reply != nil && (reply.status == http.StatusTooManyRequests || reply.status == http.StatusServiceUnavailable)
 		}
 	}
 	// If nothing can have removed what the setup made, a cleanup that finds none of it has the wrong address.
-	if failure == nil && space.isSetUp && !space.hasHadCalls && !algo.All(r.race.setups, (*operation).onlyReads) {
-		return notFound
+	if failure == nil && space.isSetUp && !space.mayBeGone && !algo.All(r.race.setups, (*operation).onlyReads) {
+		failure = notFound
 	}
-	return failure
+	return isBusy, failure
 }
 
 // removeRest removes the rounds that are left if Pinyon is killed.

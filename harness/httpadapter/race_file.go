@@ -158,6 +158,11 @@ func (p *parser) readRaceKeys(node *strictyaml.Node, what string, s *step) {
 	}
 }
 
+// suggestsSuccess reports whether a status without a rule counts as a success. A form usually answers with a redirect.
+func (s *step) suggestsSuccess(status int) bool {
+	return status < http.StatusMultipleChoices || !s.onlyReads && (status == http.StatusFound || status == http.StatusSeeOther)
+}
+
 // onlyReads reports whether none of the requests of op changes anything.
 func (op *operation) onlyReads() bool {
 	return algo.All(op.steps, func(s *step) bool { return s.onlyReads })

@@ -74,10 +74,15 @@ func (x *exchange) value() (value any, isJSON bool) {
 	if x.hasOut {
 		return x.out, true
 	}
-	if value, isJSON = decodeJSON(x.reply.body); isJSON {
+	return x.reply.value()
+}
+
+// value returns the body as JSON, or else as a string.
+func (r *reply) value() (value any, isJSON bool) {
+	if value, isJSON = decodeJSON(r.body); isJSON {
 		return value, true
 	}
-	return string(x.reply.body), false
+	return string(r.body), false
 }
 
 // requestLine returns the request of x on one line, with the headers that are its own. shown is that request without

@@ -110,6 +110,8 @@ func TestMistakesInAFileOfRacesHarmNothing(t *testing.T) {
 		{"/like/{$made.id}", "/like/1{$made.slug}?by={prefix}", "could touch other data"},
 		{"/like/{$made.id}", "/like/{$made.typo}", "it is null"},
 		{"as: found}", "as: found}\n    - {request: 'POST /like/{$made.typo // $found.id}'}", "could touch other data"},
+		{"as: found}", "as: found}\n    - {request: 'POST /like/{made.parent}'}", "could touch other data"},
+		{"/like/{$made.id}'", "/like/1', headers: {X-Token: '{$made.id}'}", "could touch other data"},
 		{"/like/{", "/lick/{", "the write like never succeeded: status 404"},
 		{"/likes/{", "/licks/{", "request:  GET /licks/2\n  reply:    404 Not Found"},
 		{"GET /oldest", "GET /eldest", "api.yaml:4: setup at n1 did not succeed"},
@@ -133,11 +135,18 @@ func TestACleanupThatRemovesNothingEndsTheSearch(t *testing.T) {
 	for _, request := range []string{"/delete/{$made.id}", "/remove/{$made.parent}"} {
 		b := newBlog()
 		_, shown := searchRaces(t.Context(), strings.Replace(blogFile, "/remove/{$made.id}", request, 1), race.Options{}, serve(t, b)...)
-		expect(t, shown, "the cleanup does not work", "the data of 2 rounds", "whose name begins with pinyon")
+		expect(t, shown, "the cleanup does not work", "whose name begins with pinyon")
 		if len(b.likes) != 3 {
 			t.Errorf("the service is left with %v", b.likes)
 		}
 	}
+}
+
+func TestACleanupThatOnlySeemsToWork(t *testing.T) {
+	urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprintf(w, "%q", r.URL.Path) }))
+	const text = "http: {cleanup: {request: 'DELETE /{prefix}'}, w: {request: 'PUT /{prefix}'}, r: {request: 'GET /{prefix}'}}"
+	_, shown := searchRaces(t.Context(), text, race.Options{}, urls...)
+	expect(t, shown, "the same data after the cleanup")
 }
 
 func TestThePrintedOutLeavesOutTheField(t *testing.T) {
@@ -219,12 +228,13 @@ func TestRacesBehindALogin(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := regexp.MustCompile("(?s)http:\n  secrets[^`]*").FindString(string(guide))
-	const password, tokenStart = "correct-horse-9", "Zq8Wx7Vb"
+	const password, tokenStart, inHeader = "correct-horse-9", "Zq8Wx7Vb", "onlyinaheader"
 	t.Setenv("PASSWORD", password)
 	b := newBlog()
 	urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		if r.URL.Path == "/login" {
+			w.Header().Set("X-Auth-Token", inHeader)
 			fmt.Fprintf(w, `{"token": "%s%s", "sha1": "%[1]s%[3]s", "echo": %s}`, tokenStart, rand.Text(), rand.Text(), body)
 			return
 		}
@@ -249,7 +259,7 @@ func TestRacesBehindALogin(t *testing.T) {
 		{[]string{"as: login", "as: login, responses: {200: fail}"}, "setup at n1 did not succeed"},
 	} {
 		_, shown := searchRaces(t.Context(), strings.NewReplacer(c.replacements...).Replace(text), race.Options{}, urls...)
-		if !strings.Contains(shown, c.says) || strings.Contains(shown, password) || strings.Contains(shown, tokenStart) {
+		if !strings.Contains(shown, c.says) || regexp.MustCompile(password+"|"+tokenStart+"|"+inHeader).MatchString(shown) {
 			t.Errorf("with %q: want %q and no secret, got %s", c.replacements, c.says, shown)
 		}
 		b.wantUntouched(t)

@@ -136,6 +136,7 @@ type exchange struct {
 	out     any      // the value of that rule's out
 	hasOut  bool
 	space   *namespace
+	earlier *exchange // the one before it in its operation, or nil
 	sentAt  time.Time // zero if the request was not sent
 }
 
@@ -143,7 +144,8 @@ type exchange struct {
 // the secrets in other text. An expression may have encoded a secret, as in base64, so the request is made again with
 // stand-ins for the secrets. Whatever then differs in a header or the query is a secret too, since a reply may quote it.
 func (s *store) withoutSecrets(x *exchange) (*request, func(string) string) {
-	secrets, names := s.fetchedSecrets(x)
+	secrets := s.fetchedSecrets(x)
+	nameIDs := s.namesOfIDs(x)
 	if x.node != nil && x.node.authorization != "" {
 		secrets = append(secrets, strings.TrimPrefix(x.node.authorization, "Basic "))
 	}
@@ -170,10 +172,10 @@ func (s *store) withoutSecrets(x *exchange) (*request, func(string) string) {
 		}
 	}
 	if secrets == nil {
-		return shown, names.Replace
+		return shown, nameIDs
 	}
 	set := redact.NewSet(secrets)
-	return shown, func(text string) string { return set.Hide(names.Replace(text)) }
+	return shown, func(text string) string { return set.Hide(nameIDs(text)) }
 }
 
 // words splits the target, the headers and the body of a request at the characters that separate values. r may be nil.

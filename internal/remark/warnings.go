@@ -160,12 +160,12 @@ var (
 var (
 	EffectUnseen = warning("effect-unseen", AnyVerdict, AnyWindow,
 		"In `pinyon race`, no read shows an effect of a write, or only noise does.")
-	ReadIsNoise = warning("read-is-noise", AnyVerdict, AnyWindow,
-		"In `pinyon race`, the whole reply to a read differs from round to round.")
-	NeverOverlapped = warning("never-overlapped", AnyVerdict, AnyWindow,
-		"In `pinyon race`, the two calls of a pair never overlapped.")
+	ReadUnchecked = warning("read-unchecked", AnyVerdict, AnyWindow,
+		"In `pinyon race`, the whole reply to a read is noise, or the read began to fail after the trial.")
+	PairUntested = warning("pair-untested", AnyVerdict, AnyWindow,
+		"In `pinyon race`, the calls of a pair never overlapped, or always failed.")
 	DataLeft = warning("data-left", AnyVerdict, AnyWindow,
-		"In `pinyon race`, the cleanup of some rounds failed.")
+		"In `pinyon race`, the cleanup of some rounds failed, or seems to remove nothing.")
 )
 
 // The kind of a warning or a notice that has no code.

@@ -38,6 +38,7 @@ func show(value any) string {
 	case []any:
 		if slices.ContainsFunc(value, isObject) {
 			names := phrase.Each(value, func(item any) string { return nameOf(item, value) })
+			names = slices.Compact(algo.Sorted(names))
 			return phrase.JoinNonEmpty(": ", phrase.Count(len(value), "item"), phrase.JoinNonEmpty(", ", names...))
 		}
 	case map[string]any:

@@ -38,6 +38,12 @@ type tester struct {
 	// noiseVersion grows whenever the noise does.
 	noiseVersion int
 
+	// firstTimeout has, by write, the round in which it first got no reply.
+	firstTimeout map[string]*round
+	// afterCleanup is what the reads showed of round 0 after its cleanup, or nil if its data was gone.
+	afterCleanup []*observation
+
+	latest        *pair // whose calls were made last
 	roundCount    int
 	unremoved     []int // the rounds that may have data
 	cleanupErrors []error
@@ -48,7 +54,10 @@ type tester struct {
 // Find tries the pairs of a service's writes. If ctx ends or the service fails after the trial, it returns what it has
 // found so far.
 func Find(ctx context.Context, service Service, o Options) (_ *report.Races, err error) {
-	t := &tester{Options: o, service: service, serial: map[string][]*round{}, noise: map[source]*noise{}}
+	t := &tester{
+		Options: o, service: service,
+		serial: map[string][]*round{}, noise: map[source]*noise{}, firstTimeout: map[string]*round{},
+	}
 	if t.api, err = service.Describe(ctx, o.Timeout); err != nil {
 		return nil, err
 	}
@@ -70,6 +79,8 @@ func Find(ctx context.Context, service Service, o Options) (_ *report.Races, err
 	}
 	if err != nil && ctx.Err() != nil {
 		err = errors.New("it was interrupted")
+	} else if err != nil && t.latest != nil {
+		err = fmt.Errorf("after a round of %s: %w", t.latest.name(), err)
 	}
 	return t.results(err), nil
 }
@@ -118,6 +129,11 @@ func (t *tester) nextBatch() (batch []*round) {
 		if len(batch) >= roundsPerBatch {
 			continue
 		}
+		if len(s.races) == 0 {
+			p.firstSuspicion = 0
+		} else if p.firstSuspicion == 0 {
+			p.firstSuspicion = len(p.concurrent)
+		}
 		rounds := t.nextRounds(s)
 		if slices.ContainsFunc(rounds, func(r *round) bool { return !r.IsConcurrent }) {
 			p.hasNewNoise = false
@@ -144,6 +160,6 @@ func (t *tester) leftData() error {
 	if t.cleanupErrors == nil {
 		return nil
 	}
-	return fmt.Errorf("the data of %s may still be in the service; %w",
-		phrase.Count(len(t.cleanupErrors), "round"), t.cleanupErrors[0])
+	return fmt.Errorf("the cleanup failed %s, so test data may still be in the service; %w",
+		phrase.Count(len(t.cleanupErrors), "time"), t.cleanupErrors[0])
 }

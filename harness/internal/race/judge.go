@@ -4,6 +4,8 @@ package race
 
 import (
 	"slices"
+
+	"pinyon/internal/algo"
 )
 
 // finding is what a concurrent round has that no serial one has. A greater one is less severe.
@@ -25,8 +27,9 @@ func (f finding) isRace() bool { return f <= wrongOutcomes }
 type judgment struct {
 	*round
 	finding finding
-	// hasNewError says, by client, that the call failed as it did in no serial round.
-	hasNewError [2]bool
+	// isInDoubt says, by client, that the call failed in another way than a serial order usually refuses it. It then
+	// may or may not have taken effect.
+	isInDoubt [2]bool
 	// orders are the serial orders that may explain the round. Some may not have been played yet.
 	orders [][]Call
 }
@@ -36,24 +39,17 @@ func bothOrders(calls []Call) [][]Call { return [][]Call{calls, {calls[1], calls
 
 func (t *tester) judge(r *round) judgment {
 	j := judgment{round: r, finding: wrongState, orders: bothOrders(r.Calls)}
-	if t.hangs(r) {
+	if r.hasHung {
 		j.finding = hang
 		return j
 	}
-	if r.state == nil { // it seemed to hang, until the same call timed out in a serial round
-		j.finding = nothing
-		return j
-	}
-	// A call that has failed in a new way may or may not have taken effect.
 	for client, reply := range r.replies {
-		j.hasNewError[client] = !reply.succeeded() && !t.hasSerialReply(r, client, func(serial *observation) bool {
-			return t.areSame(reply, serial) && reply.Status != 0
-		})
-		if j.hasNewError[client] {
+		j.isInDoubt[client] = reply.mayBeTransient() || !reply.succeeded() && t.serialShare(r, client) <= 0.5
+		if j.isInDoubt[client] {
 			j.orders = append(j.orders, []Call{r.Calls[1-client]})
 		}
 	}
-	if j.hasNewError[0] && j.hasNewError[1] {
+	if j.isInDoubt[0] && j.isInDoubt[1] {
 		j.orders = append(j.orders, nil)
 	}
 	for _, order := range j.orders {
@@ -73,12 +69,12 @@ func (t *tester) compare(j judgment, order []Call, serial *round) finding {
 		return wrongState
 	}
 	found := nothing
-	if j.hasNewError[0] || j.hasNewError[1] {
+	if j.isInDoubt[0] || j.isInDoubt[1] {
 		found = newError
 	}
 	for i, call := range order {
 		switch reply := j.replies[call.Client]; {
-		case j.hasNewError[call.Client]:
+		case j.isInDoubt[call.Client]:
 		case reply.succeeded() != serial.replies[i].succeeded():
 			return wrongOutcomes
 		case !t.areSame(reply, serial.replies[i]):
@@ -88,25 +84,16 @@ func (t *tester) compare(j judgment, order []Call, serial *round) finding {
 	return found
 }
 
-// hangs reports whether a call of a concurrent round has timed out, as it did in no serial round.
-func (t *tester) hangs(r *round) bool {
-	for client, reply := range r.replies {
-		if reply.TimedOut && !t.hasSerialReply(r, client, func(serial *observation) bool { return serial.TimedOut }) {
-			return true
-		}
-	}
-	return false
-}
-
-// hasSerialReply reports whether the call of a client in a concurrent round got a matching reply in either serial order.
-func (t *tester) hasSerialReply(r *round, client int, matches func(*observation) bool) bool {
+// serialShare returns how often a client got the reply that it has in the concurrent round r, as a share of the rounds
+// of the serial order in which that was most common.
+func (t *tester) serialShare(r *round, client int) (share float64) {
 	for _, order := range bothOrders(r.Calls) {
 		at := slices.Index(order, r.Calls[client])
-		if slices.ContainsFunc(t.serialRounds(order...), func(serial *round) bool { return matches(serial.replies[at]) }) {
-			return true
-		}
+		rounds := t.serialRounds(order...)
+		same := algo.Count(rounds, func(serial *round) bool { return t.areSame(r.replies[client], serial.replies[at]) })
+		share = max(share, float64(same)/float64(max(len(rounds), 1)))
 	}
-	return false
+	return share
 }
 
 // overlapped reports whether each call of a concurrent round was sent before the other had its reply.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -247,11 +249,79 @@ func TestVerdictsBetweenPassAndViolation(t *testing.T) {
 			t.Fatalf("%s: got %+v, %v; want %v", name, result, err, c.want)
 		}
 		if c.want == spec.Vacuous {
-			if len(result.Warnings) != 1 || result.Warnings[0].Code != "never-overlapped" {
+			if len(result.Warnings) != 1 || result.Warnings[0].Code != "pair-untested" {
 				t.Errorf("%s: the warnings are %v", name, result.Warnings)
 			}
 		} else if field := result.Pairs[0].Example.Fields[0]; field.Place != `.items[name="first"].count` || field.Values[0] != "99" {
 			t.Errorf("%s: the example shows %+v", name, field)
+		}
+	}
+}
+
+// flaky is a service that fails some calls by chance, before or after their effect, and more of those that overlap.
+type flaky struct{ *generated }
+
+func (s flaky) Play(ctx context.Context, p Plan) ([]Reply, error) {
+	replies, err := s.generated.Play(ctx, p)
+	data := s.data[p.Round]
+	*data = counters{}
+	for i, call := range p.Calls {
+		fails := s.random.IntN(10) == 0 || p.IsConcurrent && s.random.IntN(2) == 0
+		if !fails || s.random.IntN(2) == 0 {
+			replies[i].Status = s.handlers[call.Write].apply(*data, data)
+		}
+		if fails {
+			replies[i].Status = 503
+		}
+		replies[i].Error = map[int]string{400: "refused", 503: "busy"}[replies[i].Status]
+	}
+	return replies, err
+}
+
+func TestChanceErrorsAreNeitherRacesNorNoise(t *testing.T) {
+	for seed := range uint64(effort.Cases(15, 1000)) {
+		result, err := Find(t.Context(), flaky{generate(seed, "lock")}, Options{Rounds: 8})
+		if err != nil || result.Verdict() != spec.Consistent || slices.Contains(result.Noise, "all.total") {
+			t.Errorf("seed %d: %v, %+v", seed, err, result)
+		}
+	}
+}
+
+// worsening is a correct service whose replies change for good at its first concurrent round.
+type worsening struct {
+	*generated
+	hasChanged  bool
+	write, read *Reply // what then replaces each reply, or nil
+}
+
+func (s *worsening) Play(ctx context.Context, p Plan) ([]Reply, error) {
+	s.hasChanged = s.hasChanged || p.IsConcurrent
+	replies, err := s.generated.Play(ctx, p)
+	if s.hasChanged && s.write != nil {
+		*s.data[p.Round] = counters{}
+		replies = slices.Repeat([]Reply{*s.write}, len(replies))
+	}
+	return replies, err
+}
+
+func (s *worsening) Read(ctx context.Context, round int) ([]Reply, error) {
+	if s.hasChanged && s.read != nil {
+		return []Reply{*s.read}, nil
+	}
+	return s.generated.Read(ctx, round)
+}
+
+func TestAServiceThatStopsWorkingDoesNotPass(t *testing.T) {
+	for want, s := range map[string]*worsening{
+		"w0+w0: unknown: a call got no reply": {write: &Reply{Error: "no reply", TimedOut: true}},
+		"w0+w0: vacuous: both calls always":   {write: &Reply{Error: "quota", Status: 429, End: 1}},
+		"w0+w0: vacuous: all reads failed":    {read: &Reply{Error: "quota", Status: 403}},
+	} {
+		s.generated = generate(1, "lock")
+		result, err := Find(t.Context(), s, Options{Rounds: 8})
+		if err != nil || result.Verdict() == spec.Consistent || !strings.HasPrefix(result.Pairs[0].Headline(), want) ||
+			result.Warnings == nil && result.Stopped == "" {
+			t.Errorf("want %q, got %+v, %v", want, result, err)
 		}
 	}
 }

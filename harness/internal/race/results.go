@@ -22,15 +22,16 @@ func (t *tester) results(stopped error) *report.Races {
 		r.Stopped = stopped.Error()
 	}
 	unseen := slices.DeleteFunc(t.writes(), t.showsEffect)
-	var apart, withOtherReplies []string
+	var withOtherReplies []string
+	untested := map[string][]string{} // the names of pairs, by the reason
 	for _, p := range t.pairs {
 		s := t.standingOf(p)
 		result := t.resultOf(s, unseen)
 		r.Pairs = append(r.Pairs, result)
-		if result.Verdict == spec.Vacuous && result.Overlapped == 0 {
-			apart = append(apart, p.name())
+		if result.Verdict == spec.Vacuous && result.Reason != needsOtherWrite && result.Reason != noEffect {
+			untested[result.Reason] = append(untested[result.Reason], p.name())
 		}
-		r.Notices = append(r.Notices, remark.NewErrors.Notices(s.noteNewErrors())...)
+		r.Notices = append(r.Notices, remark.NewErrors.Notices(t.noteNewErrors(s))...)
 		// A single such round may have noise that no serial round has shown.
 		if s.races == nil && algo.Count(s.judgments, func(j judgment) bool { return j.finding == otherReplies }) > 1 {
 			withOtherReplies = append(withOtherReplies, p.name())
@@ -46,12 +47,12 @@ func (t *tester) results(stopped error) *report.Races {
 		}
 	}
 	r.Noise = slices.Compact(algo.Sorted(r.Noise))
-	r.Warnings = t.warnings(unseen, apart)
+	r.Warnings = t.warnings(unseen, untested)
 	return r
 }
 
-// warnings takes the names of the writes that show no effect, and of the pairs that never overlapped.
-func (t *tester) warnings(unseen, apart []string) (warnings []spec.Warning) {
+// warnings takes the names of the writes that show no effect, and of the pairs that were not tested, by the reason.
+func (t *tester) warnings(unseen []string, untested map[string][]string) (warnings []spec.Warning) {
 	warn := func(kind remark.Kind, brief, rest string) {
 		warnings = append(warnings, kind.Warning(brief, brief+rest))
 	}
@@ -62,13 +63,24 @@ func (t *tester) warnings(unseen, apart []string) (warnings []spec.Warning) {
 	}
 	for i, name := range t.api.Reads {
 		if t.anySerial(func(r *round) bool { return t.textOf(r.state[i]) == encode(masked) }) {
-			warn(remark.ReadIsNoise, "all of the read "+name+" is noise",
+			warn(remark.ReadUnchecked, "all of the read "+name+" is noise",
 				", so it was not compared. Let it return only the data of one round, or select that with out")
 		}
+		for _, order := range algo.SortedKeys(t.serial) {
+			if at := slices.IndexFunc(t.serial[order], func(r *round) bool { return t.hasLostRead(r, i) }); at >= 0 {
+				warn(remark.ReadUnchecked, "the read "+name+" began to fail after the trial",
+					", and showed no data in those rounds"+t.serial[order][at].state[i].Transcript)
+				break
+			}
+		}
 	}
-	if apart != nil {
-		warn(remark.NeverOverlapped, "the calls never overlapped in "+phrase.Count(len(apart), "pair"),
-			", so no race could show there: "+strings.Join(apart, ", ")+". Raise --rounds, or use a machine that is less busy")
+	for _, reason := range algo.SortedKeys(untested) {
+		warn(remark.PairUntested, reason+" in "+phrase.Count(len(untested[reason]), "pair"),
+			", so no race could show there: "+strings.Join(untested[reason], ", "))
+	}
+	if namesItsData(t.afterCleanup) && slices.EqualFunc(t.afterCleanup, t.serialRounds()[0].state, t.areSame) {
+		warn(remark.DataLeft, "the reads show the same data after the cleanup",
+			", so the test data may still be in the service. Check the requests of the cleanup")
 	}
 	for _, key := range t.api.Unused {
 		warn(remark.SettingUnused, "the key "+key+" under http had no effect", ", since it is meant for pinyon run")
@@ -92,8 +104,6 @@ func (t *tester) resultOf(s standing, unseen []string) report.RacePair {
 	if len(s.races) > 0 {
 		result.Example = t.example(t.commonest(s.races))
 	}
-	hasSuccess := func(r *round) bool { return r.replies[0].succeeded() || r.replies[1].succeeded() }
-	hasRefusal := func(r *round) bool { return !r.replies[0].succeeded() || !r.replies[1].succeeded() }
 	switch {
 	case isJudged && s.isConfirmed(fewestRaces):
 		result.Verdict = spec.Violation
@@ -103,30 +113,72 @@ func (t *tester) resultOf(s standing, unseen []string) report.RacePair {
 	case len(s.races) > 0:
 		result.Verdict = spec.Unknown
 		result.Reason = "further rounds did not confirm it, so it may be rare or only noise; raise --rounds"
-	case result.Overlapped == 0:
-		result.Verdict = spec.Vacuous
-		result.Reason = "the calls never overlapped"
-	case !slices.ContainsFunc(s.concurrent, hasSuccess):
-		result.Verdict = spec.Vacuous
-		result.Reason = "both calls always failed"
-	case slices.Contains(unseen, s.calls[0].Write) && slices.Contains(unseen, s.calls[1].Write) &&
-		!slices.ContainsFunc(s.concurrent, hasRefusal):
-		result.Verdict = spec.Vacuous
-		result.Reason = "no read shows an effect of either call"
+	default:
+		result.Reason = t.whyUntested(s, unseen)
+		if result.Reason != "" {
+			result.Verdict = spec.Vacuous
+		}
 	}
 	return result
 }
 
+// These reasons for a vacuous pair get no warning of their own. The first is to be expected, and the second follows from
+// the warnings about its writes.
+const (
+	needsOtherWrite = "a call works only after another write"
+	noEffect        = "no read shows an effect of either call"
+)
+
+// whyUntested says why the rounds of a pair could not have shown a race, or returns "".
+func (t *tester) whyUntested(s standing, unseen []string) string {
+	if !slices.ContainsFunc(s.concurrent, (*round).overlapped) {
+		return "the calls never overlapped"
+	}
+	serial := slices.Concat(algo.Map(bothOrders(s.calls), func(order []Call) []*round { return t.serialRounds(order...) })...)
+	for _, call := range s.calls {
+		hasSuccess := func(r *round) bool {
+			return r.Calls[0].Write == call.Write && r.replies[0].succeeded() || r.endsWithSuccessOf(call.Write)
+		}
+		switch {
+		case slices.ContainsFunc(slices.Concat(serial, s.concurrent), hasSuccess):
+		case slices.ContainsFunc(t.serialRounds(Call{Write: call.Write}), hasSuccess):
+			return call.Write + " always failed"
+		default:
+			return needsOtherWrite
+		}
+	}
+	hasNoRead := func(r *round) bool {
+		return algo.All(algo.Identity(len(r.state)), func(read int32) bool { return t.hasLostRead(r, int(read)) })
+	}
+	successes := func(r *round) int { return algo.Count(r.replies, (*observation).succeeded) }
+	switch {
+	case algo.All(s.concurrent, func(r *round) bool { return successes(r) == 0 }):
+		return "both calls always failed"
+	case algo.All(serial, hasNoRead):
+		return "all reads failed"
+	case slices.Contains(unseen, s.calls[0].Write) && slices.Contains(unseen, s.calls[1].Write) &&
+		algo.All(serial, func(r *round) bool { return successes(r) == 2 }):
+		return noEffect
+	}
+	return ""
+}
+
 // noteNewErrors returns a notice if calls failed only when they overlapped, and left the data right.
-func (s standing) noteNewErrors() string {
-	failed := slices.DeleteFunc(slices.Clone(s.judgments), func(j judgment) bool { return j.finding != newError })
-	if len(failed) == 0 {
+func (t *tester) noteNewErrors(s standing) string {
+	var examples []string
+	for _, j := range s.judgments {
+		for client, reply := range j.replies {
+			if j.finding == newError && j.isInDoubt[client] && t.serialShare(j.round, client) == 0 {
+				examples = append(examples, s.calls[client].Write+" got "+phrase.Clip(reply.Error, 160))
+				break
+			}
+		}
+	}
+	if examples == nil {
 		return ""
 	}
-	client := slices.Index(failed[0].hasNewError[:], true)
-	return fmt.Sprintf("%s: in %d of %s, a call failed as it did in neither order, but the data was right; %s got %s",
-		s.name(), len(failed), phrase.Count(len(s.concurrent), "round"), s.calls[client].Write,
-		phrase.Clip(failed[0].replies[client].Error, 160))
+	return fmt.Sprintf("%s: in %d of %s, a call failed as it did in neither order, but the data was right; %s",
+		s.name(), len(examples), phrase.Count(len(s.concurrent), "round"), examples[0])
 }
 
 // commonest returns the first of the races whose state is the most common.
@@ -149,7 +201,8 @@ func (t *tester) example(j judgment) *report.RaceExample {
 		if t.serialRounds(order...) == nil {
 			continue
 		}
-		serial := t.serialRounds(order...)[0]
+		isTypical := func(r *round) bool { return !r.hasTransientError() }
+		serial := t.serialRounds(order...)[max(0, slices.IndexFunc(t.serialRounds(order...), isTypical))]
 		rounds = append(rounds, serial)
 		e.Orders = append(e.Orders, nameOfOrder(order))
 		outcomes := [2]string{"(not sent)", "(not sent)"}
@@ -162,7 +215,7 @@ func (t *tester) example(j judgment) *report.RaceExample {
 	}
 	for _, d := range tellingDifferences(rounds) {
 		field := report.RaceField{
-			Read: t.api.Reads[d.read], Path: d.path, Place: d.place,
+			Read: t.api.Reads[d.read], Status: j.state[d.read].Status, Path: d.path, Place: d.place,
 			Values: phrase.Each(d.values, func(value any) string { return phrase.Clip(show(value), 400) }),
 		}
 		if j.finding == wrongState {

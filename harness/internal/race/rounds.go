@@ -19,10 +19,15 @@ type round struct {
 	Plan
 	pair    *pair // for which it was played, or nil in the trial
 	ended   time.Time
+	hasHung bool           // a concurrent call has timed out, as that write never had in a serial round
 	replies []*observation // one for each call
 	state   []*observation // one for each read; nil until the data has been read
 	// laterStates are what further reads of a suspicious round have shown. It is right if any state is.
 	laterStates [][]*observation
+}
+
+func (r *round) hasTransientError() bool {
+	return slices.ContainsFunc(r.replies, (*observation).mayBeTransient)
 }
 
 // observation is a reply, with the noise of all replies that have its operation and its status.
@@ -93,8 +98,13 @@ func (t *tester) serialRounds(calls ...Call) []*round { return t.serial[t.orderK
 func (t *tester) addSerial(r *round) {
 	earlier := t.serialRounds(r.Calls...)
 	t.serial[t.orderKey(r.Calls)] = append(earlier, r)
+	endedAlike := func(other *round) bool { return slices.EqualFunc(r.replies, other.replies, haveSameSource) }
+	// A chance error may come before or after the effect, which must not make that effect noise.
+	if r.hasTransientError() && (len(earlier) < 3 || !algo.All(earlier, endedAlike)) {
+		return
+	}
 	for _, other := range slices.Backward(earlier) {
-		if slices.EqualFunc(r.replies, other.replies, haveSameSource) {
+		if endedAlike(other) {
 			t.learnNoise(r.replies, other.replies)
 			if t.learnNoise(r.state, other.state) && r.pair != nil {
 				r.pair.hasNewNoise = true
@@ -116,7 +126,10 @@ func (t *tester) playBatch(ctx context.Context, batch []*round) error {
 		if err := t.play(ctx, r); err != nil {
 			return err
 		}
-		if r.IsConcurrent && t.hangs(r) { // the service may be unable to answer the reads
+		if err := t.noteTimeouts(r); err != nil {
+			return err
+		}
+		if r.hasHung { // the service may be unable to answer the reads
 			hasHung[r.pair] = true
 			r.pair.concurrent = append(r.pair.concurrent, r)
 		} else {
@@ -134,6 +147,25 @@ func (t *tester) playBatch(ctx context.Context, batch []*round) error {
 		}
 	}
 	return t.addConcurrent(ctx, played)
+}
+
+// noteTimeouts sets r.hasHung. It returns an error if a write that has hung now times out by itself too, since such
+// serial rounds would excuse a lasting deadlock.
+func (t *tester) noteTimeouts(r *round) error {
+	for i, call := range r.Calls {
+		if !r.replies[i].TimedOut {
+			continue
+		}
+		if t.firstTimeout[call.Write] == nil {
+			t.firstTimeout[call.Write] = r
+		}
+		first := t.firstTimeout[call.Write]
+		if first.IsConcurrent && !r.IsConcurrent {
+			return fmt.Errorf("since %s hung in %s, it gets no reply even by itself", call.Write, first.pair.name())
+		}
+		r.hasHung = r.hasHung || first.IsConcurrent
+	}
+	return nil
 }
 
 // tries is how often a setup or a read is made before its failure counts, and pause is the time between two tries.
@@ -154,6 +186,9 @@ func (t *tester) play(ctx context.Context, r *round) error {
 		r.ended = time.Now()
 		for i, reply := range replies {
 			r.replies = append(r.replies, t.observe(r.Calls[i].Write, reply))
+		}
+		if err == nil {
+			t.latest = r.pair
 		}
 		if err == nil || try == tries || r.pair == nil { // in the trial, the likely cause is a mistake in the file
 			return err
@@ -194,10 +229,6 @@ func (t *tester) addConcurrent(ctx context.Context, batch []*round) error {
 
 // readState performs the reads of a round. Of one that fails, only the status counts.
 func (t *tester) readState(ctx context.Context, r *round) (state []*observation, err error) {
-	mayPass := func(read Reply) bool {
-		return !read.succeeded() &&
-			(read.Status == 0 || read.Status == http.StatusTooManyRequests || read.Status >= http.StatusInternalServerError)
-	}
 	var reads []Reply
 	for try := 1; ; try++ {
 		if ctx.Err() != nil {
@@ -206,7 +237,7 @@ func (t *tester) readState(ctx context.Context, r *round) (state []*observation,
 		if reads, err = t.service.Read(context.WithoutCancel(ctx), r.Round); err != nil {
 			return nil, err
 		}
-		if try == tries || algo.Count(reads, mayPass) == 0 {
+		if try == tries || algo.All(reads, func(read Reply) bool { return !read.mayBeTransient() }) {
 			break
 		}
 		async.Sleep(ctx, pause)

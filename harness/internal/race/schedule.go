@@ -81,9 +81,6 @@ func (t *tester) nextRounds(s standing) []*round {
 		concurrent = min(t.Rounds-played, roundsPerBatch)
 	case serial != nil: // those rounds may clear the suspicion
 	default:
-		if s.firstSuspicion == 0 {
-			s.firstSuspicion = played
-		}
 		needed := enoughRaces
 		if s.races[0].finding == hang { // each costs a timeout
 			needed = fewestRaces

@@ -5,6 +5,7 @@ package race
 
 import (
 	"context"
+	"net/http"
 	"time"
 )
 
@@ -15,7 +16,7 @@ type Service interface {
 	// Play performs the setup of a round, and then its calls, whose replies it returns. The round must be removed even
 	// after an error.
 	Play(ctx context.Context, p Plan) ([]Reply, error)
-	// Read performs all reads on the data of a round.
+	// Read performs all reads on the data of a round. Round 0 can also be read after it has been removed.
 	Read(ctx context.Context, round int) ([]Reply, error)
 	// Remove performs the cleanup of a round. It is called once for each.
 	Remove(ctx context.Context, round int) error
@@ -28,6 +29,8 @@ const Workload = "race"
 type API struct {
 	Writes []Write
 	Reads  []string
+	// RemovesData is false if Service.Remove does nothing, as for nodes that will be thrown away.
+	RemovesData bool
 	// Unused has the keys of the file that mean nothing to a search for races.
 	Unused []string
 }
@@ -45,7 +48,7 @@ type Call struct {
 	Client int // 0 or 1
 }
 
-// Plan describes a round. The rounds 0 and 1 have no calls, and neither is removed before both have been played.
+// Plan describes a round.
 type Plan struct {
 	Round        int
 	Calls        []Call
@@ -75,3 +78,9 @@ type Reply struct {
 }
 
 func (r *Reply) succeeded() bool { return r.Error == "" }
+
+// mayBeTransient reports whether the operation has failed in a way that may have nothing to do with the data.
+func (r *Reply) mayBeTransient() bool {
+	return !r.succeeded() && (r.Status == 0 || r.Status == http.StatusRequestTimeout ||
+		r.Status == http.StatusTooManyRequests || r.Status >= http.StatusInternalServerError)
+}

@@ -7,30 +7,31 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
+	"strings"
+	"time"
+
+	"pinyon/harness/internal/async"
 )
 
 func (t *tester) trial(ctx context.Context) error {
-	// Only two rounds have data until the cleanup is known to work.
-	if err := t.playOrders(ctx, [][]Call{nil, nil}); err != nil {
+	if err := t.tryCleanup(ctx); err != nil {
 		return err
-	}
-	if t.cleanupErrors != nil {
-		return errors.New("the cleanup does not work")
 	}
 	var alone [][]Call
 	for _, write := range t.writes() {
 		alone = append(alone, []Call{{Write: write}})
 	}
-	// The third round without calls comes later than the others, and so shows the fields that have a time.
-	if err := t.playOrders(ctx, slices.Concat(alone, [][]Call{nil}, alone)); err != nil {
+	// The rounds without calls come at different moments, and so show the fields that have a time.
+	if err := t.playOrders(ctx, slices.Concat(alone, [][]Call{nil}, alone, [][]Call{nil})); err != nil {
 		return err
 	}
 	// A write may need another before it, as reopening needs closing.
 	var afterOthers [][]Call
 	for _, write := range t.writes() {
 		for _, other := range t.writes() {
-			if !t.hasSucceeded(write) && t.hasSucceeded(other) && !t.replyAlone(write).TimedOut {
+			if !t.hasSucceeded(write) && !t.replyAlone(write).TimedOut {
 				afterOthers = append(afterOthers, []Call{{Write: other}, {Write: write, Client: 1}})
 			}
 		}
@@ -49,6 +50,39 @@ func (t *tester) trial(ctx context.Context) error {
 		failures = append(failures, ofReads...)
 	}
 	return errors.Join(failures...)
+}
+
+// tryCleanup plays one round without calls, so that little data is made until the cleanup is known to work.
+func (t *tester) tryCleanup(ctx context.Context) error {
+	if err := t.playOrders(ctx, [][]Call{nil}); err != nil || !t.api.RemovesData {
+		return err
+	}
+	first := t.serialRounds()[0]
+	var after []*observation
+	for _, wait := range []time.Duration{0, t.Settle} {
+		async.Sleep(ctx, wait)
+		var err error
+		if after, err = t.readState(ctx, first); err != nil {
+			return err
+		}
+		// The data is gone. A request that has failed all the same may be for something that only a write makes.
+		if !slices.EqualFunc(first.state, after, haveSameSource) || namesItsData(first.state) && !namesItsData(after) {
+			return nil
+		}
+	}
+	if t.cleanupErrors != nil {
+		return errors.New("the cleanup does not work")
+	}
+	t.afterCleanup = after
+	return nil
+}
+
+// namesItsData reports whether a state has the prefix of its round, or an id from the setup.
+func namesItsData(state []*observation) bool {
+	return slices.ContainsFunc(state, func(read *observation) bool {
+		text := encode(read.Value)
+		return strings.Contains(text, "{prefix}") || strings.Contains(text, "{$")
+	})
 }
 
 // playOrders plays a serial round for each order.
@@ -112,4 +146,12 @@ func (t *tester) failuresOfReads() (failures []error) {
 		}
 	}
 	return failures
+}
+
+// hasLostRead reports whether the read with this index has failed in a serial round as it never did in the trial, for
+// example because a quota has run out. That the data is gone is no such failure.
+func (t *tester) hasLostRead(r *round, read int) bool {
+	reply := r.state[read]
+	return !reply.succeeded() && reply.Status != http.StatusNotFound && reply.Status != http.StatusGone &&
+		!t.anySerial(func(other *round) bool { return other.pair == nil && haveSameSource(reply, other.state[read]) })
 }

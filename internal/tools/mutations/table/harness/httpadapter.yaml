@@ -138,12 +138,12 @@
 
 - rule: A cleanup that finds nothing of a fresh round has failed.
   file: race.go
-  old: 'return notFound'
+  old: 'failure = notFound'
   new: '_ = notFound'
   test: TestACleanupThatRemovesNothingEndsTheSearch
 
 - rule: A token in a reply is hidden.
-  file: kept.go
-  old: 'secrets = append(secrets, text)'
+  file: race_secrets.go
+  old: 'secrets = append(secrets, rest)'
   new: ''
   test: TestRacesBehindALogin

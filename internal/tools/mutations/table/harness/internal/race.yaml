@@ -24,8 +24,8 @@
 
 - rule: A pair whose calls never overlapped does not pass.
   file: results.go
-  old: 'case result.Overlapped == 0:'
-  new: 'case false:'
+  old: '!slices.ContainsFunc(s.concurrent, (*round).overlapped)'
+  new: 'false'
   test: TestVerdictsBetweenPassAndViolation
 
 - rule: The data of a round is removed after an interrupt.
