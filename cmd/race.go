@@ -36,6 +36,9 @@ type raceFlags struct {
 // maxRaceRounds limits --rounds, since the replies of all rounds stay in memory.
 const maxRaceRounds = 1000
 
+// repeatedRaceRounds is --rounds in the command that repeats a pair. With fewer, a rare race would seem to be fixed.
+const repeatedRaceRounds = 50
+
 func (a *app) raceCommand() *cobra.Command {
 	f := &raceFlags{}
 	cmd := &cobra.Command{
@@ -63,7 +66,7 @@ See docs/guides/finding-races.md.`,
 		"test the service that is running at this URL; with several, the two calls go to different ones")
 	fs.StringArrayVar(&f.Only, "only", nil, "try only this pair of writes; repeatable")
 	fs.IntVar(&f.Rounds, "rounds", harness.DefaultRaceRounds,
-		"make the calls of each pair at once so many times; more rounds follow to confirm a race")
+		"make the calls of each pair at once so many times, and more often if they interfere or race")
 	fs.DurationVar(&f.Settle, "settle", time.Second, "wait so long for delayed effects before reading the data")
 	fs.DurationVar(&f.Timeout, "timeout", 0, "give up on a request after this time (default: the file's, or 10s)")
 	fs.StringArrayVar(&f.StoreOptions, "option", nil, "set an option of the file, or leave-data=true; repeatable")
@@ -118,13 +121,15 @@ func (a *app) race(ctx context.Context, f *raceFlags, given commandline.Line) er
 	if unmet := remark.WhyIncomplete(result.Warnings, f.allow); unmet != "" && f.require != nil {
 		result.Unmet = []string{unmet}
 	}
-	repeat := cli.Repeat(given, "race", f.Cluster).Without("only", "url")
+	repeat := cli.Repeat(given, "race", f.Cluster).Without("only", "url", "rounds")
+	rounds := fmt.Sprint(max(f.Rounds, repeatedRaceRounds))
 	if site, notGiven := harness.ParseSite(f.URLs, nil); notGiven == nil {
 		public, _, _ := site.Public()
 		repeat = repeat.With("url", public...)
 	}
 	for i := range result.Pairs {
-		result.Pairs[i].Repeat = harness.HideSecrets(repeat.With("only", result.Pairs[i].Name()).String())
+		pair := &result.Pairs[i]
+		pair.Repeat = harness.HideSecrets(repeat.With("only", pair.Name()).With("rounds", rounds).String())
 	}
 	if err := errors.Join(err, cli.Unwritten(a.writeRaces(context.WithoutCancel(ctx), f, result))); err != nil {
 		return err

@@ -28,7 +28,7 @@ var ErrNoSuchPair = race.ErrNoSuchPair
 type RaceOptions struct {
 	// Only names the pairs to try, such as "close+remove". If it is empty, all are tried.
 	Only []string
-	// Rounds is how often the calls of a pair are made at once, unless a race is suspected.
+	// Rounds is how often the calls of a pair are made at once, unless they interfere or race.
 	Rounds int
 	// Settle is the least time between the calls of a round and its reads.
 	Settle time.Duration

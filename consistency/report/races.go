@@ -17,9 +17,8 @@ import (
 
 // Races is what "pinyon race" has found. Its texts may have any characters, but no secrets.
 type Races struct {
-	Path   string // of the file that describes the API
-	Pairs  []RacePair
-	Rounds int // all that were played
+	Path  string // of the file that describes the API
+	Pairs []RacePair
 	// Noise has the fields of the reads that were left out, because they differ between rounds with the same calls.
 	Noise    []string
 	Notices  []spec.Notice
@@ -130,7 +129,11 @@ func (r *Races) Summary() string {
 	case verdict == spec.Consistent && r.Warnings != nil:
 		text += ", but " + phrase.Join(r.Warnings, ", and ", func(w spec.Warning) string { return w.Brief })
 	}
-	return fmt.Sprintf("%v: %s (%s)", r.Verdict(), text, counted(r.Rounds, "round", "rounds"))
+	rounds := 0
+	for _, p := range r.Pairs {
+		rounds += p.Rounds
+	}
+	return fmt.Sprintf("%v: %s (%s)", r.Verdict(), text, counted(rounds, "concurrent round", "concurrent rounds"))
 }
 
 // WriteJSON writes r as one document.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"regexp"
 	"strconv"
@@ -149,6 +150,24 @@ func TestACleanupThatOnlySeemsToWork(t *testing.T) {
 	expect(t, shown, "the same data after the cleanup")
 }
 
+func TestDataThatAWriteHasRemovedIsNotLeft(t *testing.T) {
+	b := newBlog()
+	urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		reply := httptest.NewRecorder()
+		b.ServeHTTP(reply, r)
+		if reply.Code == http.StatusNotFound {
+			http.Error(w, "cannot find "+r.URL.Path, http.StatusBadRequest)
+			return
+		}
+		_, _ = reply.Body.WriteTo(w)
+	}))
+	result, shown := searchRaces(t.Context(), strings.Replace(blogFile, "/like/", "/remove/", 1), race.Options{}, urls...)
+	if result == nil || strings.Contains(shown, "data-left") {
+		t.Error(shown)
+	}
+	b.wantUntouched(t)
+}
+
 func TestThePrintedOutLeavesOutTheField(t *testing.T) {
 	effort.Slow(t)
 	b := newBlog()
@@ -212,7 +231,7 @@ func TestAnInterruptKeepsTheRacesAndRemovesTheData(t *testing.T) {
 		text += fmt.Sprintf("  like%d: {request: 'POST /like/{$made.id}'}\n", i)
 	}
 	_, shown := searchRaces(ctx, text, race.Options{Progress: func(line string) {
-		if strings.HasPrefix(line, "pair 10 ") {
+		if strings.HasPrefix(line, "10 of 10 ") {
 			interrupt()
 		}
 	}}, serve(t, b)...)

@@ -197,7 +197,7 @@ var namingFields = []string{"name", "title", "subject", "login", "username", "ke
 // nameOf returns a field that tells an object from the first few others of its list, such as title="v1", or else "".
 func nameOf(item any, list []any) string {
 	const mostCompared = 20
-	object, _ := item.(map[string]any)
+	object := withoutWrapper(item)
 	fallback := ""
 	for _, key := range slices.Concat(namingFields, algo.SortedKeys(object)) {
 		value := object[key]
@@ -209,12 +209,23 @@ func nameOf(item any, list []any) string {
 		}
 		name := key + "=" + phrase.Clip(encode(value), 40)
 		if algo.Count(list[:min(len(list), mostCompared)], func(other any) bool {
-			fields, _ := other.(map[string]any)
-			return fields[key] == value
+			return withoutWrapper(other)[key] == value
 		}) <= 1 {
 			return name
 		}
 		fallback = cmp.Or(fallback, name)
 	}
 	return fallback
+}
+
+// withoutWrapper returns the fields of an object. If its only field is an object too, such as the node of an edge in
+// GraphQL, it returns the fields of that.
+func withoutWrapper(item any) map[string]any {
+	object, _ := item.(map[string]any)
+	for _, value := range object {
+		if len(object) == 1 && isObject(value) {
+			return withoutWrapper(value)
+		}
+	}
+	return object
 }

@@ -38,6 +38,8 @@ type tester struct {
 	// noiseVersion grows whenever the noise does.
 	noiseVersion int
 
+	// changedFields has, by write, the paths of the fields that it changed in the trial.
+	changedFields map[string][]string
 	// firstTimeout has, by write, the round in which it first got no reply.
 	firstTimeout map[string]*round
 	// afterCleanup is what the reads showed of round 0 after its cleanup, or nil if its data was gone.
@@ -47,8 +49,8 @@ type tester struct {
 	roundCount    int
 	unremoved     []int // the rounds that may have data
 	cleanupErrors []error
-	// racing counts the pairs with a confirmed race, for the progress.
-	racing int
+	// For the progress, begun counts the pairs that have had a round, and racing those with a confirmed race.
+	begun, racing int
 }
 
 // Find tries the pairs of a service's writes. If ctx ends or the service fails after the trial, it returns what it has
@@ -150,8 +152,9 @@ func (t *tester) showProgress(p *pair) {
 	case p == nil:
 		t.Progress("trying the setup and each write alone")
 	default:
-		t.Progress(fmt.Sprintf("pair %d of %d, %s so far: %s",
-			slices.Index(t.pairs, p)+1, len(t.pairs), phrase.Count(t.racing, "race"), p.name()))
+		t.begun = max(t.begun, slices.Index(t.pairs, p)+1)
+		t.Progress(fmt.Sprintf("%d of %d pairs begun, %s so far; trying %s",
+			t.begun, len(t.pairs), phrase.Count(t.racing, "race"), p.name()))
 	}
 }
 

@@ -5,6 +5,7 @@ package race
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -17,7 +18,7 @@ import (
 
 // results returns the report. stopped is why the search ended early, or nil.
 func (t *tester) results(stopped error) *report.Races {
-	r := &report.Races{Rounds: t.roundCount}
+	r := &report.Races{}
 	if stopped != nil {
 		r.Stopped = stopped.Error()
 	}
@@ -244,7 +245,7 @@ func tellingDifferences(rounds []*round) (telling []difference) {
 	algo.SortStableFunc(byOrder, func(a, b []difference) int { return len(a) - len(b) })
 	for _, list := range byOrder {
 		for _, d := range list[:min(len(list), fieldsPerOrder)] {
-			if !slices.ContainsFunc(telling, func(other difference) bool { return other.read == d.read && other.place == d.place }) {
+			if !slices.ContainsFunc(telling, func(other difference) bool { return reflect.DeepEqual(other, d) }) {
 				telling = append(telling, d)
 			}
 		}

@@ -77,6 +77,8 @@ func (t *tester) nextRounds(s standing) []*round {
 	serial := t.missingOrders(s)
 	concurrent := 0
 	switch {
+	case len(s.races) == 0 && played >= t.Rounds && t.interferes(s):
+		concurrent = min(2*t.Rounds-played, roundsPerBatch)
 	case len(s.races) == 0:
 		concurrent = min(t.Rounds-played, roundsPerBatch)
 	case serial != nil: // those rounds may clear the suspicion
@@ -112,6 +114,16 @@ func (t *tester) nextRounds(s standing) []*round {
 		}
 	}
 	return rounds
+}
+
+// interferes reports whether the writes of a pair change a common field, or one has made the other fail. Most races are
+// in such pairs, so they get twice the rounds.
+func (t *tester) interferes(s standing) bool {
+	hasFailure := func(r *round) bool { return !algo.All(r.replies, (*observation).succeeded) }
+	return slices.ContainsFunc(s.concurrent, hasFailure) ||
+		slices.ContainsFunc(t.changedFields[s.calls[0].Write], func(field string) bool {
+			return slices.Contains(t.changedFields[s.calls[1].Write], field)
+		})
 }
 
 // missingOrders returns the serial orders that must be played before the rounds of a pair can be judged. Each order is

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"pinyon/harness/internal/async"
+	"pinyon/internal/algo"
 )
 
 func (t *tester) trial(ctx context.Context) error {
@@ -26,6 +27,11 @@ func (t *tester) trial(ctx context.Context) error {
 	// The rounds without calls come at different moments, and so show the fields that have a time.
 	if err := t.playOrders(ctx, slices.Concat(alone, [][]Call{nil}, alone, [][]Call{nil})); err != nil {
 		return err
+	}
+	t.changedFields = map[string][]string{}
+	for _, write := range t.writes() {
+		changes := differences([]*round{t.serialRounds(Call{Write: write})[0], t.serialRounds()[0]})
+		t.changedFields[write] = algo.Map(changes, func(d difference) string { return t.api.Reads[d.read] + d.path })
 	}
 	// A write may need another before it, as reopening needs closing.
 	var afterOthers [][]Call

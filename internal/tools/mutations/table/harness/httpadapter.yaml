@@ -137,7 +137,7 @@
   test: TestMistakesInAFileOfRacesHarmNothing
 
 - rule: A cleanup that finds nothing of a fresh round has failed.
-  file: race.go
+  file: race_cleanup.go
   old: 'failure = notFound'
   new: '_ = notFound'
   test: TestACleanupThatRemovesNothingEndsTheSearch

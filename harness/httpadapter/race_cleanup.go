@@ -1,0 +1,118 @@
+package httpadapter
+
+// This file removes the data of the rounds of a search for races.
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"time"
+
+	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/race"
+	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
+)
+
+// Remove implements race.Service.
+func (r *racer) Remove(ctx context.Context, round int) error {
+	space := r.rounds[round]
+	delete(r.rounds, round)
+	if space == nil || r.disposable || r.leavesData {
+		return nil
+	}
+	err := r.remove(ctx, space)
+	if space == r.first {
+		err = cmp.Or(err, r.remove(ctx, r.twin))
+	}
+	if space == r.first && err == nil {
+		r.learnRepliesWhenGone(ctx)
+	}
+	if err != nil {
+		return fmt.Errorf("to remove it by hand, delete everything whose name begins with %s. %w", r.name, err)
+	}
+	return nil
+}
+
+// learnRepliesWhenGone repeats a cleanup that has succeeded. A write may remove the data of its round, and GraphQL and
+// RPC have no common way to say that it is gone.
+func (r *racer) learnRepliesWhenGone(ctx context.Context) {
+	r.whenGone = map[*operation]string{}
+	for _, op := range r.race.cleanups {
+		reply := r.clients[0].raceReply(r.perform(ctx, 0, 0, r.twin, op), time.Now())
+		if reply.Status != 0 && !isTemporary(reply.Status) {
+			r.whenGone[op] = gistOf(reply)
+		}
+	}
+}
+
+// wordWithDigit matches most ids.
+var wordWithDigit = lazyregexp.New(`[\w-]*\d[\w-]*`)
+
+// gistOf returns the status and the body of a reply, without the ids.
+func gistOf(reply race.Reply) string {
+	return fmt.Sprint(reply.Status, wordWithDigit().ReplaceAllString(asText(reply.Value), ""))
+}
+
+// remove tries the cleanup twice, or for several seconds while the service says that it is busy.
+func (r *racer) remove(ctx context.Context, space *namespace) error {
+	if r.isSilent { // each further round would only cost more timeouts
+		return errors.New("the service does not reply")
+	}
+	const mostTries = 4
+	for try := 1; ; try++ {
+		isBusy, err := r.cleanUp(ctx, space, try-1)
+		if err == nil || try == mostTries || try > 1 && !isBusy {
+			r.isSilent = err != nil && (isBusy || errors.Is(r.clients[0].cause, context.DeadlineExceeded))
+			return err
+		}
+		if isBusy {
+			async.Sleep(ctx, time.Duration(try)*time.Second)
+		}
+	}
+}
+
+// cleanUp sends each request of the cleanup to the node with this index, and returns the first failure.
+func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) (isBusy bool, _ error) {
+	c := r.clients[0]
+	var unset []string // a setup that failed has not made these
+	for i, name := range r.keptNames {
+		if space.kept[i] == nil && !space.isSetUp {
+			unset = append(unset, name)
+		}
+	}
+	var failure, notFound error
+	for _, op := range r.race.cleanups {
+		if op.uses(unset...) {
+			continue
+		}
+		result := r.perform(ctx, 0, node, space, op)
+		switch reply := c.lastExchange().reply; {
+		case result.Outcome == "ok":
+			space.mayBeGone = space.mayBeGone || !op.onlyReads()
+		case reply != nil && (reply.status == http.StatusNotFound || reply.status == http.StatusGone):
+			notFound = c.troubleWith(op, result)
+		case space.mayBeGone && gistOf(c.raceReply(result, time.Now())) == r.whenGone[op]:
+		case failure == nil:
+			failure = c.troubleWith(op, result)
+			isBusy = reply != nil && (reply.status == http.StatusTooManyRequests || reply.status == http.StatusServiceUnavailable)
+		}
+	}
+	// If nothing can have removed what the setup made, a cleanup that finds none of it has the wrong address.
+	if failure == nil && space.isSetUp && !space.mayBeGone && !algo.All(r.race.setups, (*operation).onlyReads) {
+		failure = notFound
+	}
+	return isBusy, failure
+}
+
+// removeRest removes the rounds that are left if Pinyon is killed.
+func (r *racer) removeRest(ctx context.Context) (err error) {
+	for _, round := range slices.Sorted(maps.Keys(r.rounds)) {
+		err = cmp.Or(err, r.Remove(ctx, round))
+	}
+	return err
+}
