@@ -38,6 +38,8 @@ type namespace struct {
 	common []any
 	// isSetUp says that the whole setup has succeeded, and mayBeGone that a later request may have removed its data.
 	isSetUp, mayBeGone bool
+	addresses          []string // see racer.addressesOf
+	hasLostID          bool     // the service has given one of its ids to a later round
 }
 
 // newNamespace returns a namespace, which the store will remove unless it is disposable.

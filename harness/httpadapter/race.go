@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -53,9 +54,10 @@ func newRacer() *racer {
 	return &racer{
 		store: &store{},
 		// Applications limit the length and the characters of names.
-		name:    "pinyon" + strings.ToLower(rand.Text()[:7]),
-		timeout: defaultRaceTimeout,
-		rounds:  map[int]*namespace{},
+		name:     "pinyon" + strings.ToLower(rand.Text()[:7]),
+		timeout:  defaultRaceTimeout,
+		rounds:   map[int]*namespace{},
+		whenGone: map[*operation]string{},
 	}
 }
 
@@ -175,7 +177,7 @@ func (r *racer) perform(ctx context.Context, client, node int, space *namespace,
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
-	return c.perform(ctx, op, space.prefix+"_k0", in)
+	return c.perform(ctx, op, space.roundKey(), in)
 }
 
 // setUp performs the setup in one namespace. Given two, it takes each step in both, and notes what their replies have
@@ -188,6 +190,10 @@ func (r *racer) setUp(ctx context.Context, spaces ...*namespace) error {
 			if len(spaces) == 2 {
 				spaces[0].common = commonPart(spaces[0].kept, spaces[1].kept)
 				spaces[1].common = spaces[0].common
+			}
+			if result.Outcome != "ok" && space != spaces[0] {
+				return fmt.Errorf("a request worked once, but not twice, so check that each unique field uses $prefix: %w",
+					r.clients[0].troubleWith(op, result))
 			}
 			if result.Outcome != "ok" {
 				return r.clients[0].troubleWith(op, result)
@@ -215,6 +221,7 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 		return nil, err
 	}
 	space.mayBeGone = len(p.Calls) > 0
+	r.noteReusedIDs(ctx, space)
 	results := make([]adapter.Result, len(p.Calls))
 	call := func(i int, c race.Call) {
 		// The clients are at different nodes, since a mutex protects only one process.
@@ -245,6 +252,37 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 	return replies, nil
 }
 
+// noteReusedIDs marks the earlier rounds that make the same request for their data as the new round space.
+func (r *racer) noteReusedIDs(ctx context.Context, space *namespace) {
+	isShared := func(i int, a, b *namespace) bool { return r.addressesOf(ctx, a)[i] == r.addressesOf(ctx, b)[i] }
+	for _, earlier := range r.rounds {
+		for i := range r.addressesOf(ctx, space) {
+			if earlier != space && isShared(i, earlier, space) && !isShared(i, r.first, r.twin) {
+				earlier.hasLostID = true
+				space.mayBeGone = true // the cleanup of the earlier round will remove it
+			}
+		}
+	}
+}
+
+// addressesOf returns the target and the body of the first request of each operation, for the data of a round.
+func (r *racer) addressesOf(ctx context.Context, space *namespace) []string {
+	if space.addresses == nil {
+		values := r.clients[0].variables(space.roundKey(), nil, space.prefix, nil, space.kept)
+		space.addresses = algo.Map(slices.Concat(r.race.writes, r.race.reads, r.race.cleanups), func(op *operation) string {
+			built, err := op.steps[0].build(ctx, slices.Concat(values, r.secretValues))
+			if err != nil {
+				return "" // the operation reports that when it is performed
+			}
+			return built.target + " " + string(built.body)
+		})
+	}
+	return space.addresses
+}
+
+// roundKey returns the value of $key in a round.
+func (n *namespace) roundKey() string { return n.prefix + "_k0" }
+
 // together makes two calls at once. Both have built their requests and opened their connections before either sends.
 func (r *racer) together(p race.Plan, call func(int, race.Call)) {
 	var ready sync.WaitGroup
@@ -266,8 +304,12 @@ func (r *racer) together(p race.Plan, call func(int, race.Call)) {
 
 // Read implements race.Service.
 func (r *racer) Read(ctx context.Context, round int) (replies []race.Reply, _ error) {
+	space := cmp.Or(r.rounds[round], r.first)
+	if space.hasLostID {
+		return []race.Reply{}, nil
+	}
 	for _, op := range r.race.reads {
-		result := r.perform(ctx, 0, 0, cmp.Or(r.rounds[round], r.first), op)
+		result := r.perform(ctx, 0, 0, space, op)
 		replies = append(replies, r.clients[0].raceReply(result, time.Now()))
 	}
 	return replies, nil

@@ -29,24 +29,18 @@ func (r *racer) Remove(ctx context.Context, round int) error {
 	if space == r.first {
 		err = cmp.Or(err, r.remove(ctx, r.twin))
 	}
-	if space == r.first && err == nil {
-		r.learnRepliesWhenGone(ctx)
-	}
 	if err != nil {
 		return fmt.Errorf("to remove it by hand, delete everything whose name begins with %s. %w", r.name, err)
 	}
 	return nil
 }
 
-// learnRepliesWhenGone repeats a cleanup that has succeeded. A write may remove the data of its round, and GraphQL and
-// RPC have no common way to say that it is gone.
-func (r *racer) learnRepliesWhenGone(ctx context.Context) {
-	r.whenGone = map[*operation]string{}
-	for _, op := range r.race.cleanups {
-		reply := r.clients[0].raceReply(r.perform(ctx, 0, 0, r.twin, op), time.Now())
-		if reply.Status != 0 && !isTemporary(reply.Status) {
-			r.whenGone[op] = gistOf(reply)
-		}
+// learnReplyWhenGone repeats a part of the twin's cleanup that has just succeeded. A write may remove the data of its
+// round, and GraphQL and RPC have no common way to say that it is gone.
+func (r *racer) learnReplyWhenGone(ctx context.Context, op *operation) {
+	reply := r.clients[0].raceReply(r.perform(ctx, 0, 0, r.twin, op), time.Now())
+	if reply.Status != 0 && !isTemporary(reply.Status) {
+		r.whenGone[op] = gistOf(reply)
 	}
 }
 
@@ -87,13 +81,17 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) (isBusy
 	}
 	var failure, notFound error
 	for _, op := range r.race.cleanups {
-		if op.uses(unset...) {
+		// After a failure, a logout would keep the next try from succeeding.
+		if op.uses(unset...) || op.onlyReads() && failure != nil {
 			continue
 		}
 		result := r.perform(ctx, 0, node, space, op)
 		switch reply := c.lastExchange().reply; {
 		case result.Outcome == "ok":
 			space.mayBeGone = space.mayBeGone || !op.onlyReads()
+			if space == r.twin && !op.onlyReads() {
+				r.learnReplyWhenGone(ctx, op)
+			}
 		case reply != nil && (reply.status == http.StatusNotFound || reply.status == http.StatusGone):
 			notFound = c.troubleWith(op, result)
 		case space.mayBeGone && gistOf(c.raceReply(result, time.Now())) == r.whenGone[op]:

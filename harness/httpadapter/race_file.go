@@ -144,6 +144,9 @@ func (p *parser) readRaceKeys(node *strictyaml.Node, what string, s *step) {
 		if what != "setup" {
 			p.reject(as, "only a request of setup can keep its reply with as")
 		}
+		if s.mayContinue() { // the next request would use the reply before racer.setUp knows which ids are test data
+			p.reject(as, "a request with as cannot have next, which the setup does not need")
+		}
 	}
 	s.onlyReads = isSafe(s.method)
 	if read == nil {

@@ -6,10 +6,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -121,6 +123,7 @@ func TestMistakesInAFileOfRacesHarmNothing(t *testing.T) {
 		{"'GET /likes", "'POST /likes", "has no read"},
 		{"request: 'GET /likes", "read: true, request: 'DELETE /likes", "cannot be a read"},
 		{"like: {", "like: {as: x, ", "only a request of setup"},
+		{"as: made", "as: made, responses: {200: {next: .id}}", "cannot have next"},
 		{"as: found", "as: made", "there is a variable $made already"},
 	} {
 		b := newBlog()
@@ -163,6 +166,24 @@ func TestDataThatAWriteHasRemovedIsNotLeft(t *testing.T) {
 	}))
 	result, shown := searchRaces(t.Context(), strings.Replace(blogFile, "/like/", "/remove/", 1), race.Options{}, urls...)
 	if result == nil || strings.Contains(shown, "data-left") {
+		t.Error(shown)
+	}
+	b.wantUntouched(t)
+}
+
+// A like that overlaps the removal brings the post back.
+func TestAServiceThatReusesIDs(t *testing.T) {
+	effort.Slow(t)
+	b := newBlog()
+	urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		b.mutex.Lock()
+		b.lastID = slices.Max(slices.Collect(maps.Keys(b.likes)))
+		b.mutex.Unlock()
+		b.ServeHTTP(w, r)
+	}))
+	text := blogFile + "  remove: {request: 'POST /remove/{$made.id}'}\n"
+	result, shown := searchRaces(t.Context(), text, race.Options{Only: []string{"like+remove"}}, urls...)
+	if !strings.Contains(shown, "like+remove: violation") || !strings.Contains(shown, "(failed, 404)") || result.Warnings != nil {
 		t.Error(shown)
 	}
 	b.wantUntouched(t)

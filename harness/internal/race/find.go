@@ -40,6 +40,8 @@ type tester struct {
 
 	// changedFields has, by write, the paths of the fields that it changed in the trial.
 	changedFields map[string][]string
+	// freesIDs has the writes after which the service has given out an id again; see playBatch.
+	freesIDs map[string]bool
 	// firstTimeout has, by write, the round in which it first got no reply.
 	firstTimeout map[string]*round
 	// afterCleanup is what the reads showed of round 0 after its cleanup, or nil if its data was gone.
@@ -57,7 +59,7 @@ type tester struct {
 // found so far.
 func Find(ctx context.Context, service Service, o Options) (_ *report.Races, err error) {
 	t := &tester{
-		Options: o, service: service,
+		Options: o, service: service, freesIDs: map[string]bool{},
 		serial: map[string][]*round{}, noise: map[source]*noise{}, firstTimeout: map[string]*round{},
 	}
 	if t.api, err = service.Describe(ctx, o.Timeout); err != nil {

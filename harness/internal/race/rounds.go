@@ -115,7 +115,40 @@ func (t *tester) addSerial(r *round) {
 }
 
 // playBatch plays some rounds, reads their data, and removes it. It keeps what it has found even after an error.
+//
+// Some databases, such as SQLite, give the id of a deleted row to the next one. A round whose calls have deleted a row
+// would then read the data of a later round. It is played again, and from then on no setup follows those writes until
+// their round has been read.
 func (t *tester) playBatch(ctx context.Context, batch []*round) error {
+	for len(batch) > 0 {
+		end := len(batch)
+		if at := slices.IndexFunc(batch, t.mayFreeIDs); at >= 0 {
+			end = at + 1
+		}
+		displaced, err := t.playTogether(ctx, batch[:end])
+		for _, r := range displaced {
+			for _, call := range r.Calls {
+				t.freesIDs[call.Write] = true
+			}
+			if err == nil {
+				_, err = t.playTogether(ctx, []*round{{Plan: r.Plan, pair: r.pair}})
+			}
+		}
+		if err != nil {
+			return err
+		}
+		batch = batch[end:]
+	}
+	return nil
+}
+
+func (t *tester) mayFreeIDs(r *round) bool {
+	return slices.ContainsFunc(r.Calls, func(c Call) bool { return t.freesIDs[c.Write] })
+}
+
+// playTogether is playBatch for rounds that have their data at the same time. It returns those that could not be read,
+// because a later one got their ids.
+func (t *tester) playTogether(ctx context.Context, batch []*round) (displaced []*round, _ error) {
 	defer t.removeAll(ctx)
 	var played []*round
 	hasHung := map[*pair]bool{}
@@ -124,10 +157,10 @@ func (t *tester) playBatch(ctx context.Context, batch []*round) error {
 			continue
 		}
 		if err := t.play(ctx, r); err != nil {
-			return err
+			return nil, err
 		}
 		if err := t.noteTimeouts(r); err != nil {
-			return err
+			return nil, err
 		}
 		if r.hasHung { // the service may be unable to answer the reads
 			hasHung[r.pair] = true
@@ -140,13 +173,16 @@ func (t *tester) playBatch(ctx context.Context, batch []*round) error {
 		async.Sleep(ctx, time.Until(r.ended.Add(t.Settle)))
 		var err error
 		if r.state, err = t.readState(ctx, r); err != nil {
-			return err
+			return nil, err
 		}
-		if !r.IsConcurrent {
+		if r.state == nil {
+			displaced = append(displaced, r)
+		} else if !r.IsConcurrent {
 			t.addSerial(r)
 		}
 	}
-	return t.addConcurrent(ctx, played)
+	played = slices.DeleteFunc(played, func(r *round) bool { return r.state == nil })
+	return displaced, t.addConcurrent(ctx, played)
 }
 
 // noteTimeouts sets r.hasHung. It returns an error if a write that has hung now times out by itself too, since such

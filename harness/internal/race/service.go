@@ -17,6 +17,7 @@ type Service interface {
 	// after an error.
 	Play(ctx context.Context, p Plan) ([]Reply, error)
 	// Read performs all reads on the data of a round. Round 0 can also be read after it has been removed.
+	// There are no replies if the service has since given one of the round's ids to a later round.
 	Read(ctx context.Context, round int) ([]Reply, error)
 	// Remove performs the cleanup of a round. It is called once for each.
 	Remove(ctx context.Context, round int) error

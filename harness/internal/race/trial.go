@@ -71,6 +71,10 @@ func (t *tester) tryCleanup(ctx context.Context) error {
 		if after, err = t.readState(ctx, first); err != nil {
 			return err
 		}
+		// After a logout in the cleanup, the reads show nothing.
+		if slices.ContainsFunc(after, func(read *observation) bool { return read.Status == http.StatusUnauthorized }) {
+			break
+		}
 		// The data is gone. A request that has failed all the same may be for something that only a write makes.
 		if !slices.EqualFunc(first.state, after, haveSameSource) || namesItsData(first.state) && !namesItsData(after) {
 			return nil

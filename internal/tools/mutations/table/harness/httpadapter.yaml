@@ -147,3 +147,9 @@
   old: 'secrets = append(secrets, rest)'
   new: ''
   test: TestRacesBehindALogin
+
+- rule: A round is not read once a later one has got its id.
+  file: race.go
+  old: 'earlier.hasLostID = true'
+  new: ''
+  test: TestAServiceThatReusesIDs
