@@ -42,8 +42,8 @@ type racer struct {
 	rounds map[int]*namespace
 	// first is the namespace of round 0. twin is set up and removed beside it, to find namespace.common.
 	first, twin *namespace
-	// whenGone has the gist of the reply that each part of the cleanup gets if the data has been removed already.
-	whenGone map[*operation]string
+	// whenGone has the gists of the replies that each part of the cleanup gets if the data has been removed already.
+	whenGone map[*operation][]string
 	// isSilent says that a cleanup has got no reply, or only that the service is busy, since the latest setup.
 	isSilent bool
 }
@@ -57,7 +57,7 @@ func newRacer() *racer {
 		name:     "pinyon" + strings.ToLower(rand.Text()[:7]),
 		timeout:  defaultRaceTimeout,
 		rounds:   map[int]*namespace{},
-		whenGone: map[*operation]string{},
+		whenGone: map[*operation][]string{},
 	}
 }
 
@@ -217,11 +217,12 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 		r.twin = r.newRound("twin")
 		spaces = append(spaces, r.twin)
 	}
-	if err := r.setUp(ctx, spaces...); err != nil {
+	err := r.setUp(ctx, spaces...)
+	r.noteReusedIDs(ctx, space) // half a setup can take an id too
+	if err != nil {
 		return nil, err
 	}
 	space.mayBeGone = len(p.Calls) > 0
-	r.noteReusedIDs(ctx, space)
 	results := make([]adapter.Result, len(p.Calls))
 	call := func(i int, c race.Call) {
 		// The clients are at different nodes, since a mutex protects only one process.
@@ -254,12 +255,14 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 
 // noteReusedIDs marks the earlier rounds that make the same request for their data as the new round space.
 func (r *racer) noteReusedIDs(ctx context.Context, space *namespace) {
-	isShared := func(i int, a, b *namespace) bool { return r.addressesOf(ctx, a)[i] == r.addressesOf(ctx, b)[i] }
-	for _, earlier := range r.rounds {
-		for i := range r.addressesOf(ctx, space) {
-			if earlier != space && isShared(i, earlier, space) && !isShared(i, r.first, r.twin) {
+	for i, address := range r.addressesOf(ctx, space) {
+		isSameInAllRounds := r.addressesOf(ctx, r.first)[i] == r.addressesOf(ctx, r.twin)[i]
+		if address == "" || isSameInAllRounds {
+			continue
+		}
+		for _, earlier := range r.rounds {
+			if earlier != space && slices.Contains(r.addressesOf(ctx, earlier), address) {
 				earlier.hasLostID = true
-				space.mayBeGone = true // the cleanup of the earlier round will remove it
 			}
 		}
 	}

@@ -35,12 +35,15 @@ func (r *racer) Remove(ctx context.Context, round int) error {
 	return nil
 }
 
-// learnReplyWhenGone repeats a part of the twin's cleanup that has just succeeded. A write may remove the data of its
-// round, and GraphQL and RPC have no common way to say that it is gone.
-func (r *racer) learnReplyWhenGone(ctx context.Context, op *operation) {
-	reply := r.clients[0].raceReply(r.perform(ctx, 0, 0, r.twin, op), time.Now())
-	if reply.Status != 0 && !isTemporary(reply.Status) {
-		r.whenGone[op] = gistOf(reply)
+// learnRepliesWhenGone repeats the parts of the twin's cleanup that have succeeded so far. A write may remove the data
+// of its round, and GraphQL and RPC have no common way to say that it is gone. The reply for an item can change again
+// once its owner is gone too.
+func (r *racer) learnRepliesWhenGone(ctx context.Context, succeeded []*operation) {
+	for _, op := range succeeded {
+		reply := r.clients[0].raceReply(r.perform(ctx, 0, 0, r.twin, op), time.Now())
+		if reply.Status != 0 && !isTemporary(reply.Status) {
+			r.whenGone[op] = append(r.whenGone[op], gistOf(reply))
+		}
 	}
 }
 
@@ -80,6 +83,7 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) (isBusy
 		}
 	}
 	var failure, notFound error
+	var succeeded []*operation
 	for _, op := range r.race.cleanups {
 		// After a failure, a logout would keep the next try from succeeding.
 		if op.uses(unset...) || op.onlyReads() && failure != nil {
@@ -90,11 +94,14 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) (isBusy
 		case result.Outcome == "ok":
 			space.mayBeGone = space.mayBeGone || !op.onlyReads()
 			if space == r.twin && !op.onlyReads() {
-				r.learnReplyWhenGone(ctx, op)
+				succeeded = append(succeeded, op)
+				r.learnRepliesWhenGone(ctx, succeeded)
 			}
 		case reply != nil && (reply.status == http.StatusNotFound || reply.status == http.StatusGone):
 			notFound = c.troubleWith(op, result)
-		case space.mayBeGone && gistOf(c.raceReply(result, time.Now())) == r.whenGone[op]:
+		case space.mayBeGone && slices.Contains(r.whenGone[op], gistOf(c.raceReply(result, time.Now()))):
+		case space.mayBeGone && op.onlyReads() && reply != nil && reply.status == http.StatusUnauthorized:
+			// A user who has been deleted cannot log out.
 		case failure == nil:
 			failure = c.troubleWith(op, result)
 			isBusy = reply != nil && (reply.status == http.StatusTooManyRequests || reply.status == http.StatusServiceUnavailable)
@@ -109,7 +116,7 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) (isBusy
 
 // removeRest removes the rounds that are left if Pinyon is killed.
 func (r *racer) removeRest(ctx context.Context) (err error) {
-	for _, round := range slices.Sorted(maps.Keys(r.rounds)) {
+	for _, round := range slices.Backward(slices.Sorted(maps.Keys(r.rounds))) {
 		err = cmp.Or(err, r.Remove(ctx, round))
 	}
 	return err

@@ -182,8 +182,51 @@ func TestAServiceThatReusesIDs(t *testing.T) {
 		b.ServeHTTP(w, r)
 	}))
 	text := blogFile + "  remove: {request: 'POST /remove/{$made.id}'}\n"
-	result, shown := searchRaces(t.Context(), text, race.Options{Only: []string{"like+remove"}}, urls...)
-	if !strings.Contains(shown, "like+remove: violation") || !strings.Contains(shown, "(failed, 404)") || result.Warnings != nil {
+	// With two posts in a round, the id of the second goes to the first of the next round.
+	withTwoPosts := strings.NewReplacer(
+		"setup:", "setup:\n    - {request: POST /post, body: $prefix, as: other}",
+		"cleanup:", "cleanup:\n    - {request: 'POST /remove/{$other.id}'}\n    -",
+	).Replace(text)
+	for _, text := range []string{text, withTwoPosts} {
+		result, shown := searchRaces(t.Context(), text, race.Options{Only: []string{"like+remove"}}, urls...)
+		if !strings.Contains(shown, "like+remove: violation") || !strings.Contains(shown, "(failed, 404)") || result.Warnings != nil {
+			t.Error(shown)
+		}
+		b.wantUntouched(t)
+	}
+}
+
+func TestACleanupForAUserWhoIsGone(t *testing.T) {
+	b := newBlog()
+	urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		id, err := strconv.Atoi(r.FormValue("user"))
+		b.mutex.Lock()
+		_, exists := b.likes[id]
+		b.mutex.Unlock()
+		if err == nil && !exists {
+			http.Error(w, "unknown user", http.StatusUnauthorized)
+			return
+		}
+		if owned, err := strconv.Atoi(r.FormValue("with")); err == nil {
+			b.mutex.Lock()
+			delete(b.likes, owned)
+			b.mutex.Unlock()
+		}
+		b.ServeHTTP(w, r)
+	}))
+	const text = `http:
+  setup:
+    - {request: POST /post, body: $prefix, as: me}
+    - {request: POST /post, body: $prefix, as: made}
+  cleanup:
+    - {request: 'POST /remove/{$made.id}?user={$me.id}'}
+    - {request: 'POST /remove/{$me.id}?user={$me.id}'}
+    - {request: 'POST /logout?user={$me.id}', read: true}
+  leave: {request: 'POST /remove/{$me.id}?with={$made.id}'}
+  likes: {request: 'GET /likes/{$made.id}?user={$me.id}'}
+`
+	result, shown := searchRaces(t.Context(), text, race.Options{}, urls...)
+	if result == nil || strings.Contains(shown, "data-left") {
 		t.Error(shown)
 	}
 	b.wantUntouched(t)

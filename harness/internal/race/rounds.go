@@ -120,18 +120,19 @@ func (t *tester) addSerial(r *round) {
 // would then read the data of a later round. It is played again, and from then on no setup follows those writes until
 // their round has been read.
 func (t *tester) playBatch(ctx context.Context, batch []*round) error {
+	hasHung := map[*pair]bool{}
 	for len(batch) > 0 {
 		end := len(batch)
 		if at := slices.IndexFunc(batch, t.mayFreeIDs); at >= 0 {
 			end = at + 1
 		}
-		displaced, err := t.playTogether(ctx, batch[:end])
+		displaced, err := t.playTogether(ctx, batch[:end], hasHung)
 		for _, r := range displaced {
 			for _, call := range r.Calls {
 				t.freesIDs[call.Write] = true
 			}
 			if err == nil {
-				_, err = t.playTogether(ctx, []*round{{Plan: r.Plan, pair: r.pair}})
+				_, err = t.playTogether(ctx, []*round{{Plan: r.Plan, pair: r.pair}}, hasHung)
 			}
 		}
 		if err != nil {
@@ -148,10 +149,9 @@ func (t *tester) mayFreeIDs(r *round) bool {
 
 // playTogether is playBatch for rounds that have their data at the same time. It returns those that could not be read,
 // because a later one got their ids.
-func (t *tester) playTogether(ctx context.Context, batch []*round) (displaced []*round, _ error) {
+func (t *tester) playTogether(ctx context.Context, batch []*round, hasHung map[*pair]bool) (displaced []*round, _ error) {
 	defer t.removeAll(ctx)
 	var played []*round
-	hasHung := map[*pair]bool{}
 	for _, r := range batch {
 		if r.IsConcurrent && hasHung[r.pair] { // each further one might cost a timeout, so first see if it is needed
 			continue
@@ -290,9 +290,10 @@ func (t *tester) readState(ctx context.Context, r *round) (state []*observation,
 	return state, nil
 }
 
-// removeAll removes the data of all rounds, even after an interrupt.
+// removeAll removes the data of all rounds, even after an interrupt. The latest goes first, since it may have got an id
+// that the cleanup of an earlier round still names.
 func (t *tester) removeAll(ctx context.Context) {
-	for _, round := range t.unremoved {
+	for _, round := range slices.Backward(t.unremoved) {
 		if err := t.service.Remove(context.WithoutCancel(ctx), round); err != nil {
 			t.cleanupErrors = append(t.cleanupErrors, err)
 		}
