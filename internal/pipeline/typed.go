@@ -115,7 +115,7 @@ func typedRecording[S, In, Out any](
 		return spec.Erase(&all, m)
 	}
 	withResults := func(calls, results []int32) (*spec.Subject, error) {
-		forged := history.Of[In, Out]{About: h.About}
+		forged := history.Of[In, Out]{About: h.About, Ops: make([]history.Op[In, Out], 0, len(calls))}
 		forged.IDs = nil
 		forged.Origins = nil
 		forged.Order = history.ByTime

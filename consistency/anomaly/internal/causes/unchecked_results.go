@@ -43,9 +43,9 @@ type probeStep struct {
 
 // resultUse is what the model does with the results of one operation.
 type resultUse struct {
-	isCompared bool   // it refuses some
-	isStored   bool   // they lead to different states
-	example    string // two results that it accepts
+	isCompared bool    // it refuses some
+	isStored   bool    // they lead to different states
+	example    []int32 // one call with two results that it accepts
 }
 
 // warnOfUncheckedResults warns of each operation whose results vary, although the model accepts any of them.
@@ -70,12 +70,13 @@ func warnOfUncheckedResults(ctx context.Context, c *scope.Case, v *spec.Verdict)
 	for _, name := range algo.SortedKeys(uses) {
 		use := uses[name]
 		// A model must accept any id that the store chooses, and uses it by storing it.
-		if use.isCompared || use.example == "" || use.isStored && !p.hasRepeats[name] && p.refusesSomething(uses) {
+		if use.isCompared || use.example == nil || use.isStored && !p.hasRepeats[name] && p.refusesSomething(uses) {
 			continue
 		}
 		brief := phrase.JoinNonEmpty(" of ", "the model seems to accept any result", phrase.Printable(name))
 		warnings = append(warnings, remark.ModelAcceptsAnything.About(name).Warning(brief, fmt.Sprintf(
-			"%s, such as %s in the same state. Check that it compares its result with the recorded one", brief, use.example)))
+			"%s, such as both %s and %s in the same state. Check that it compares its result with the recorded one",
+			brief, p.quote(use.example[0]), p.quote(use.example[1]))))
 	}
 	return warnings
 }
@@ -94,23 +95,27 @@ func newResultProbe(s *spec.Subject, v *spec.Verdict) *resultProbe {
 	for f := range min(byF.Len(), doubtOps) {
 		spread = append(spread, sample(byF.Of(f))...)
 	}
-	early := withResultsByName(s, order)
-	all := withResultsByName(s, slices.Concat(order, spread))
+	results := make(recordedResults, len(order)+len(spread))
+	for _, x := range opset.Union(order, spread) {
+		results[x] = recordedResult(s, x)
+	}
+	early := results.groupByName(s, order)
+	all := results.groupByName(s, slices.Concat(order, spread))
 
 	p := &resultProbe{hasRepeats: map[string]bool{}}
 	donorsOf := map[int32][]int32{}
 	var late []int32
 	for _, name := range algo.SortedKeys(all) {
-		donors := withDistinctResults(s, all[name])
+		donors := results.distinct(all[name])
 		p.hasRepeats[name] = len(donors) < sampleSize && 2*len(donors) <= len(opset.Union(all[name]))
 		// A rare result, such as a refusal, is the likeliest to be the only legal one in its state.
-		targets := opset.Union(sample(early[name]), withDistinctResults(s, early[name]))
+		targets := opset.Union(sample(early[name]), results.distinct(early[name]))
 		if len(targets) == 0 {
 			targets = donors
 			late = append(late, donors...)
 		}
 		for _, x := range targets {
-			donorsOf[x] = opset.Filter(donors, func(donor int32) bool { return !haveSameResult(s, x, donor) })
+			donorsOf[x] = opset.Filter(donors, func(donor int32) bool { return !results.areSame(x, donor) })
 		}
 	}
 	add := func(call, result int32) int32 {
@@ -148,15 +153,18 @@ func recordedResult(s *spec.Subject, x int32) any {
 	}
 }
 
-func haveSameResult(s *spec.Subject, x, y int32) bool {
-	return reflect.DeepEqual(recordedResult(s, x), recordedResult(s, y))
+// recordedResults has the recordedResult of some operations, since getting one copies it.
+type recordedResults map[int32]any
+
+func (results recordedResults) areSame(x, y int32) bool {
+	return reflect.DeepEqual(results[x], results[y])
 }
 
-// withResultsByName groups those of ops that have a result.
-func withResultsByName(s *spec.Subject, ops []int32) map[string][]int32 {
+// groupByName groups those of ops that have a result.
+func (results recordedResults) groupByName(s *spec.Subject, ops []int32) map[string][]int32 {
 	byName := map[string][]int32{}
 	for _, x := range ops {
-		if recordedResult(s, x) != nil {
+		if results[x] != nil {
 			name := operationName(s, x)
 			byName[name] = append(byName[name], x)
 		}
@@ -164,10 +172,10 @@ func withResultsByName(s *spec.Subject, ops []int32) map[string][]int32 {
 	return byName
 }
 
-// withDistinctResults returns the first of ops with each result, for up to sampleSize results.
-func withDistinctResults(s *spec.Subject, ops []int32) (firsts []int32) {
+// distinct returns the first of ops with each result, for up to sampleSize results.
+func (results recordedResults) distinct(ops []int32) (firsts []int32) {
 	for _, x := range ops {
-		if len(firsts) < sampleSize && !slices.ContainsFunc(firsts, func(y int32) bool { return haveSameResult(s, x, y) }) {
+		if len(firsts) < sampleSize && !slices.ContainsFunc(firsts, func(y int32) bool { return results.areSame(x, y) }) {
 			firsts = append(firsts, x)
 		}
 	}
@@ -197,8 +205,8 @@ func (p *resultProbe) run() map[string]resultUse {
 			// A cache may return a value or miss it, but in the initial state it must miss.
 			use.isCompared = len(next) == 0 || len(forgedNext) == 0 || p.isLegalFirst(step.op) != p.isLegalFirst(forgery)
 			use.isStored = use.isStored || !slices.Equal(next, forgedNext)
-			if use.example == "" {
-				use.example = "both " + p.quote(step.op) + " and " + p.quote(forgery)
+			if use.example == nil {
+				use.example = []int32{step.op, forgery}
 			}
 			uses[step.name] = use
 		}
