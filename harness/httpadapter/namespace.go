@@ -38,8 +38,9 @@ type namespace struct {
 	common []any
 	// isSetUp says that the whole setup has succeeded, and mayBeGone that a later request may have removed its data.
 	isSetUp, mayBeGone bool
-	addresses          []string // see racer.addressesOf
-	hasLostID          bool     // the service has given one of its ids to a later round
+	addresses          []string     // see racer.addressesOf
+	hasLostID          bool         // the service has given one of its ids to a later round
+	cleanedUp          []*operation // the parts of the cleanup that have removed their data
 }
 
 // newNamespace returns a namespace, which the store will remove unless it is disposable.

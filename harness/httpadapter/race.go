@@ -42,8 +42,8 @@ type racer struct {
 	rounds map[int]*namespace
 	// first is the namespace of round 0. twin is set up and removed beside it, to find namespace.common.
 	first, twin *namespace
-	// whenGone has the gists of the replies that each part of the cleanup gets if the data has been removed already.
-	whenGone map[*operation][]string
+	// whenGone has the gist of the reply that each part of the cleanup gets if the data has been removed already.
+	whenGone map[*operation]string
 	// isSilent says that a cleanup has got no reply, or only that the service is busy, since the latest setup.
 	isSilent bool
 }
@@ -57,7 +57,7 @@ func newRacer() *racer {
 		name:     "pinyon" + strings.ToLower(rand.Text()[:7]),
 		timeout:  defaultRaceTimeout,
 		rounds:   map[int]*namespace{},
-		whenGone: map[*operation][]string{},
+		whenGone: map[*operation]string{},
 	}
 }
 

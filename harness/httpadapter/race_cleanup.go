@@ -35,16 +35,19 @@ func (r *racer) Remove(ctx context.Context, round int) error {
 	return nil
 }
 
-// learnRepliesWhenGone repeats the parts of the twin's cleanup that have succeeded so far. A write may remove the data
-// of its round, and GraphQL and RPC have no common way to say that it is gone. The reply for an item can change again
-// once its owner is gone too.
-func (r *racer) learnRepliesWhenGone(ctx context.Context, succeeded []*operation) {
-	for _, op := range succeeded {
-		reply := r.clients[0].raceReply(r.perform(ctx, 0, 0, r.twin, op), time.Now())
-		if reply.Status != 0 && !isTemporary(reply.Status) {
-			r.whenGone[op] = append(r.whenGone[op], gistOf(reply))
-		}
+// learnReplyWhenGone repeats a part of the twin's cleanup that has just succeeded. A write may remove the data of its
+// round, and GraphQL and RPC have no common way to say that it is gone.
+func (r *racer) learnReplyWhenGone(ctx context.Context, op *operation) {
+	reply := r.clients[0].raceReply(r.perform(ctx, 0, 0, r.twin, op), time.Now())
+	if reply.Status != 0 && !isTemporary(reply.Status) && !refusesCredentials(reply.Status) {
+		r.whenGone[op] = gistOf(reply)
 	}
+}
+
+// refusesCredentials reports whether a status is about the caller. It then says nothing about the data, which is
+// still there if a write has only revoked a token.
+func refusesCredentials(status int) bool {
+	return status == http.StatusUnauthorized || status == http.StatusForbidden
 }
 
 // wordWithDigit matches most ids.
@@ -83,27 +86,34 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) (isBusy
 		}
 	}
 	var failure, notFound error
-	var succeeded []*operation
 	for _, op := range r.race.cleanups {
-		// After a failure, a logout would keep the next try from succeeding.
-		if op.uses(unset...) || op.onlyReads() && failure != nil {
+		// A second try leaves out what has been removed, since somebody else's data may have got its id.
+		if op.uses(unset...) || slices.Contains(space.cleanedUp, op) {
+			continue
+		}
+		if op.onlyReads() && failure != nil { // a logout would keep the next try from succeeding
 			continue
 		}
 		result := r.perform(ctx, 0, node, space, op)
 		switch reply := c.lastExchange().reply; {
 		case result.Outcome == "ok":
-			space.mayBeGone = space.mayBeGone || !op.onlyReads()
-			if space == r.twin && !op.onlyReads() {
-				succeeded = append(succeeded, op)
-				r.learnRepliesWhenGone(ctx, succeeded)
+			if op.onlyReads() {
+				continue
+			}
+			space.mayBeGone = true
+			space.cleanedUp = append(space.cleanedUp, op)
+			if space == r.twin {
+				r.learnReplyWhenGone(ctx, op)
 			}
 		case reply != nil && (reply.status == http.StatusNotFound || reply.status == http.StatusGone):
 			notFound = c.troubleWith(op, result)
-		case space.mayBeGone && slices.Contains(r.whenGone[op], gistOf(c.raceReply(result, time.Now()))):
-		case space.mayBeGone && op.onlyReads() && reply != nil && reply.status == http.StatusUnauthorized:
-			// A user who has been deleted cannot log out.
+		case space.mayBeGone && r.whenGone[op] == gistOf(c.raceReply(result, time.Now())):
 		case failure == nil:
 			failure = c.troubleWith(op, result)
+			if reply != nil && refusesCredentials(reply.status) && space.mayBeGone {
+				failure = fmt.Errorf("%w\nIf an earlier request ends the session, give the cleanup other credentials. "+
+					"If it deletes the user with all their data, give the cleanup responses: {%d: ok}", failure, reply.status)
+			}
 			isBusy = reply != nil && (reply.status == http.StatusTooManyRequests || reply.status == http.StatusServiceUnavailable)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -196,40 +197,84 @@ func TestAServiceThatReusesIDs(t *testing.T) {
 	}
 }
 
-func TestACleanupForAUserWhoIsGone(t *testing.T) {
-	b := newBlog()
-	urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		id, err := strconv.Atoi(r.FormValue("user"))
-		b.mutex.Lock()
-		_, exists := b.likes[id]
-		b.mutex.Unlock()
-		if err == nil && !exists {
-			http.Error(w, "unknown user", http.StatusUnauthorized)
-			return
-		}
-		if owned, err := strconv.Atoi(r.FormValue("with")); err == nil {
-			b.mutex.Lock()
-			delete(b.likes, owned)
-			b.mutex.Unlock()
-		}
-		b.ServeHTTP(w, r)
-	}))
-	const text = `http:
+// blogWithUsers is a blog in which each post can also act as a user, who can revoke their own access.
+type blogWithUsers struct {
+	*blog
+	revoked  sync.Map
+	removals atomic.Int32
+}
+
+func (b *blogWithUsers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	user, err := strconv.Atoi(r.FormValue("user"))
+	_, isRevoked := b.revoked.Load(user)
+	b.mutex.Lock()
+	_, exists := b.likes[user]
+	if owned, err := strconv.Atoi(r.FormValue("with")); err == nil {
+		delete(b.likes, owned)
+	}
+	b.mutex.Unlock()
+	if strings.HasPrefix(r.URL.Path, "/remove/") {
+		b.removals.Add(1)
+	}
+	switch {
+	case err == nil && (!exists || isRevoked):
+		http.Error(w, "unknown user", http.StatusUnauthorized)
+	case r.URL.Path == "/revoke":
+		b.revoked.Store(user, true)
+	case r.URL.Path != "/logout":
+		b.blog.ServeHTTP(w, r)
+	}
+}
+
+const fileWithUser = `http:
   setup:
     - {request: POST /post, body: $prefix, as: me}
     - {request: POST /post, body: $prefix, as: made}
   cleanup:
     - {request: 'POST /remove/{$made.id}?user={$me.id}'}
     - {request: 'POST /remove/{$me.id}?user={$me.id}'}
-    - {request: 'POST /logout?user={$me.id}', read: true}
-  leave: {request: 'POST /remove/{$me.id}?with={$made.id}'}
-  likes: {request: 'GET /likes/{$made.id}?user={$me.id}'}
+  likes: {request: 'GET /likes/{$made.id}'}
 `
-	result, shown := searchRaces(t.Context(), text, race.Options{}, urls...)
+
+func TestARefusedCleanupIsReported(t *testing.T) {
+	const revoke = "  revoke: {request: 'POST /revoke?user={$me.id}'}\n"
+	const like = "  like: {request: 'POST /like/{$made.id}'}\n"
+	const logoutOfNobody = "    - {request: 'POST /logout?user=0', read: true}\n  likes:"
+	for name, text := range map[string]string{
+		"revoked token":        fileWithUser + revoke,
+		"only the user's own":  strings.Replace(fileWithUser, "{$made.id}?user={$me.id}", "{$made.id}", 1) + revoke,
+		"logout of wrong user": strings.Replace(fileWithUser, "  likes:", logoutOfNobody, 1) + like,
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, shown := searchRaces(t.Context(), text, race.Options{}, serve(t, &blogWithUsers{blog: newBlog()})...)
+			expect(t, shown, "data-left", "give the cleanup other credentials", "responses: {401: ok}")
+		})
+	}
+}
+
+func TestACleanupForAUserWhoIsGone(t *testing.T) {
+	b := &blogWithUsers{blog: newBlog()}
+	text := strings.ReplaceAll(fileWithUser, "?user={$me.id}'", "?user={$me.id}', responses: {401: ok}") +
+		"  leave: {request: 'POST /remove/{$me.id}?with={$made.id}'}\n"
+	result, shown := searchRaces(t.Context(), text, race.Options{}, serve(t, b)...)
 	if result == nil || strings.Contains(shown, "data-left") {
 		t.Error(shown)
 	}
 	b.wantUntouched(t)
+}
+
+// Each repeated removal could hit somebody else's data, if that has got the same id in the meantime.
+func TestOnlyTheTwinRepeatsItsRemovals(t *testing.T) {
+	b := &blogWithUsers{blog: newBlog()}
+	// The logout fails, so each cleanup is tried a second time.
+	text := strings.Replace(fileWithUser, "  likes:", "    - {request: 'POST /logout?user=0', read: true}\n  likes:", 1) +
+		"  like: {request: 'POST /like/{$made.id}'}\n"
+	_, shown := searchRaces(t.Context(), text, race.Options{}, serve(t, b)...)
+	b.wantUntouched(t)
+	const postsOfTwin = 2
+	if posts := b.lastID - 1; int(b.removals.Load()) != posts+postsOfTwin {
+		t.Errorf("%d posts took %d removals: %s", posts, b.removals.Load(), shown)
+	}
 }
 
 func TestThePrintedOutLeavesOutTheField(t *testing.T) {

@@ -142,6 +142,18 @@
   new: '_ = notFound'
   test: TestACleanupThatRemovesNothingEndsTheSearch
 
+- rule: A reply that refuses the credentials does not mean that the data is gone.
+  file: race_cleanup.go
+  old: ' && !refusesCredentials(reply.Status)'
+  new: ''
+  test: TestARefusedCleanupIsReported
+
+- rule: A second try of a cleanup does not repeat a removal.
+  file: race_cleanup.go
+  old: ' || slices.Contains(space.cleanedUp, op)'
+  new: ' || slices.Contains(space.cleanedUp, nil)'
+  test: TestOnlyTheTwinRepeatsItsRemovals
+
 - rule: A token in a reply is hidden.
   file: race_secrets.go
   old: 'secrets = append(secrets, rest)'
