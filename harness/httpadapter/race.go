@@ -41,7 +41,8 @@ type racer struct {
 	// rounds has the namespaces that may hold data.
 	rounds map[int]*namespace
 	// first is the namespace of round 0. twin is set up and removed beside it, to find namespace.common.
-	first, twin *namespace
+	first, twin     *namespace
+	isFirstFinished bool // see finishFirstRound
 	// whenGone has the gist of the reply that each part of the cleanup gets if the data has been removed already.
 	whenGone map[*operation]string
 	// isSilent says that a cleanup has got no reply, or only that the service is busy, since the latest setup.
@@ -208,6 +209,7 @@ func (r *racer) setUp(ctx context.Context, spaces ...*namespace) error {
 
 // Play implements race.Service.
 func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
+	r.finishFirstRound(ctx)
 	// All suffixes are equally long, so that no prefix begins with another.
 	space := r.newRound(fmt.Sprintf("%04s", strconv.FormatInt(int64(p.Round), 36)))
 	r.rounds[p.Round] = space

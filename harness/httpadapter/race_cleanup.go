@@ -38,10 +38,22 @@ func (r *racer) Remove(ctx context.Context, round int) error {
 // learnReplyWhenGone repeats a part of the twin's cleanup that has just succeeded. A write may remove the data of its
 // round, and GraphQL and RPC have no common way to say that it is gone.
 func (r *racer) learnReplyWhenGone(ctx context.Context, op *operation) {
+	if r.race.mayRemoveItsOwnUser(op) { // the reply might then be about the token, whatever its status
+		return
+	}
 	reply := r.clients[0].raceReply(r.perform(ctx, 0, 0, r.twin, op), time.Now())
 	if reply.Status != 0 && !isTemporary(reply.Status) && !refusesCredentials(reply.Status) {
 		r.whenGone[op] = gistOf(reply)
 	}
+}
+
+// mayRemoveItsOwnUser reports whether op is the last removal of the cleanup, and has in its headers what a write of the
+// setup has returned, such as the token of a new user.
+func (f *raceFile) mayRemoveItsOwnUser(op *operation) bool {
+	later := f.cleanups[slices.Index(f.cleanups, op)+1:]
+	headers := slices.Collect(maps.Values(op.steps[0].headers))
+	return algo.All(later, (*operation).onlyReads) &&
+		slices.ContainsFunc(headers, func(header template) bool { return header.uses(f.madeBySetup()...) })
 }
 
 // refusesCredentials reports whether a status is about the caller. It then says nothing about the data, which is
@@ -76,33 +88,28 @@ func (r *racer) remove(ctx context.Context, space *namespace) error {
 	}
 }
 
-// cleanUp sends each request of the cleanup to the node with this index, and returns the first failure.
+// cleanUp sends the requests of the cleanup that are still due to the node with this index, and returns the first
+// failure.
 func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) (isBusy bool, _ error) {
 	c := r.clients[0]
-	var unset []string // a setup that failed has not made these
-	for i, name := range r.keptNames {
-		if space.kept[i] == nil && !space.isSetUp {
-			unset = append(unset, name)
-		}
-	}
 	var failure, notFound error
-	for _, op := range r.race.cleanups {
-		// A second try leaves out what has been removed, since somebody else's data may have got its id.
-		if op.uses(unset...) || slices.Contains(space.cleanedUp, op) {
-			continue
+	failureSoFar := func() error {
+		// If nothing can have removed what the setup made, a cleanup that finds none of it has the wrong address.
+		if failure == nil && space.isSetUp && !space.mayBeGone && !algo.All(r.race.setups, (*operation).onlyReads) {
+			return notFound
 		}
-		if op.onlyReads() && failure != nil { // a logout would keep the next try from succeeding
+		return failure
+	}
+	for _, op := range r.dueCleanups(space) {
+		// A logout would keep the next try from succeeding, or the trial from reading what the cleanup has left.
+		if op.onlyReads() && (failureSoFar() != nil || space == r.first) {
 			continue
 		}
 		result := r.perform(ctx, 0, node, space, op)
 		switch reply := c.lastExchange().reply; {
 		case result.Outcome == "ok":
-			if op.onlyReads() {
-				continue
-			}
-			space.mayBeGone = true
-			space.cleanedUp = append(space.cleanedUp, op)
-			if space == r.twin {
+			space.mayBeGone = space.mayBeGone || !op.onlyReads()
+			if space == r.twin && !op.onlyReads() {
 				r.learnReplyWhenGone(ctx, op)
 			}
 		case reply != nil && (reply.status == http.StatusNotFound || reply.status == http.StatusGone):
@@ -112,22 +119,53 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) (isBusy
 			failure = c.troubleWith(op, result)
 			if reply != nil && refusesCredentials(reply.status) && space.mayBeGone {
 				failure = fmt.Errorf("%w\nIf an earlier request ends the session, give the cleanup other credentials. "+
-					"If it deletes the user with all their data, give the cleanup responses: {%d: ok}", failure, reply.status)
+					"If this reply means that the data is gone, give the cleanup responses: {%d: ok}", failure, reply.status)
 			}
 			isBusy = reply != nil && (reply.status == http.StatusTooManyRequests || reply.status == http.StatusServiceUnavailable)
+			continue
+		default:
+			continue
+		}
+		// The id of what is gone may be given to somebody else's data, so a second try must not send it again.
+		if space.mayBeGone && !op.onlyReads() && op.uses(r.race.madeBySetup()...) {
+			space.cleanedUp = append(space.cleanedUp, op)
 		}
 	}
-	// If nothing can have removed what the setup made, a cleanup that finds none of it has the wrong address.
-	if failure == nil && space.isSetUp && !space.mayBeGone && !algo.All(r.race.setups, (*operation).onlyReads) {
-		failure = notFound
-	}
-	return isBusy, failure
+	return isBusy, failureSoFar()
 }
 
-// removeRest removes the rounds that are left if Pinyon is killed.
+// dueCleanups returns the parts of the cleanup that a round still needs.
+func (r *racer) dueCleanups(space *namespace) []*operation {
+	var unset []string // a setup that failed has not made these
+	for i, name := range r.keptNames {
+		if space.kept[i] == nil && !space.isSetUp {
+			unset = append(unset, name)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(r.race.cleanups), func(op *operation) bool {
+		return op.uses(unset...) || slices.Contains(space.cleanedUp, op)
+	})
+}
+
+// finishFirstRound sends the logout of round 0, which the trial has needed to read that round after its cleanup. If the
+// logout does not work, that of the twin has said so.
+func (r *racer) finishFirstRound(ctx context.Context) {
+	if r.first == nil || r.isFirstFinished || r.disposable || r.leavesData || r.isSilent {
+		return
+	}
+	r.isFirstFinished = true
+	for _, op := range r.dueCleanups(r.first) {
+		if op.onlyReads() {
+			r.perform(ctx, 0, 0, r.first, op)
+		}
+	}
+}
+
+// removeRest removes the rounds that are left, as they are if Pinyon is killed.
 func (r *racer) removeRest(ctx context.Context) (err error) {
 	for _, round := range slices.Backward(slices.Sorted(maps.Keys(r.rounds))) {
 		err = cmp.Or(err, r.Remove(ctx, round))
 	}
+	r.finishFirstRound(ctx)
 	return err
 }

@@ -1,6 +1,7 @@
 package httpadapter
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -202,10 +203,11 @@ type blogWithUsers struct {
 	*blog
 	revoked  sync.Map
 	removals atomic.Int32
+	refusal  int // the status for a user without access; by default 401
 }
 
 func (b *blogWithUsers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	user, err := strconv.Atoi(r.FormValue("user"))
+	user, err := strconv.Atoi(r.FormValue("user") + r.Header.Get("User"))
 	_, isRevoked := b.revoked.Load(user)
 	b.mutex.Lock()
 	_, exists := b.likes[user]
@@ -218,7 +220,7 @@ func (b *blogWithUsers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	switch {
 	case err == nil && (!exists || isRevoked):
-		http.Error(w, "unknown user", http.StatusUnauthorized)
+		http.Error(w, "unknown user", cmp.Or(b.refusal, http.StatusUnauthorized))
 	case r.URL.Path == "/revoke":
 		b.revoked.Store(user, true)
 	case r.URL.Path != "/logout":
@@ -240,16 +242,70 @@ func TestARefusedCleanupIsReported(t *testing.T) {
 	const revoke = "  revoke: {request: 'POST /revoke?user={$me.id}'}\n"
 	const like = "  like: {request: 'POST /like/{$made.id}'}\n"
 	const logoutOfNobody = "    - {request: 'POST /logout?user=0', read: true}\n  likes:"
-	for name, text := range map[string]string{
-		"revoked token":        fileWithUser + revoke,
-		"only the user's own":  strings.Replace(fileWithUser, "{$made.id}?user={$me.id}", "{$made.id}", 1) + revoke,
-		"logout of wrong user": strings.Replace(fileWithUser, "  likes:", logoutOfNobody, 1) + like,
+	onlyForUser := strings.Replace(fileWithUser, "{$made.id}?user={$me.id}", "{$made.id}", 1)
+	inHeader := strings.Replace(onlyForUser, "?user={$me.id}'", "', headers: {User: '{$me.id}'}", 1)
+	for _, c := range []struct {
+		name, text string
+		refusal    int
+		says       string
+	}{
+		{"revoked token", fileWithUser + revoke, 401, "responses: {401: ok}"},
+		{"only the user is left", onlyForUser + revoke, 401, "give the cleanup other credentials"},
+		{"forbidden", onlyForUser + revoke, 403, "responses: {403: ok}"},
+		{"any other status", inHeader + revoke, 400, "unknown user"},
+		{"logout of the wrong user", strings.Replace(fileWithUser, "  likes:", logoutOfNobody, 1) + like, 401, "/logout"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			_, shown := searchRaces(t.Context(), text, race.Options{}, serve(t, &blogWithUsers{blog: newBlog()})...)
-			expect(t, shown, "data-left", "give the cleanup other credentials", "responses: {401: ok}")
+		t.Run(c.name, func(t *testing.T) {
+			b := &blogWithUsers{blog: newBlog(), refusal: c.refusal}
+			_, shown := searchRaces(t.Context(), c.text, race.Options{}, serve(t, b)...)
+			expect(t, shown, "data-left", c.says)
 		})
 	}
+}
+
+func TestALogoutHidesNoMistakeInTheCleanup(t *testing.T) {
+	const text = `http:
+  defaults: {headers: {User: '{$made.id}'}}
+  setup: {request: POST /post, body: $prefix, as: made}
+  cleanup:
+    - {request: 'POST /REMOVE/{$made.id}'}
+    - {request: POST /revoke, read: true}
+  like: {request: 'POST /like/{$made.id}'}
+  likes: {request: 'GET /likes/{$made.id}', responses: {200: {out: '[$prefix, .tags]'}}}
+`
+	for action, says := range map[string]string{"page": "the same data after the cleanup", "delete": "404 Not Found"} {
+		b := &blogWithUsers{blog: newBlog()}
+		_, shown := searchRaces(t.Context(), strings.Replace(text, "REMOVE", action, 1), race.Options{}, serve(t, b)...)
+		expect(t, shown, says)
+		if _, hasLoggedOut := b.revoked.Load(2); action == "page" && !hasLoggedOut {
+			t.Error("the first round has not logged out")
+		}
+	}
+}
+
+func TestASecondTryEmptiesTheTrashAgain(t *testing.T) {
+	b := newBlog()
+	var requests, inTrash atomic.Int32
+	urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		isRemoval := strings.HasPrefix(r.URL.Path, "/remove/")
+		switch {
+		case r.URL.Path == "/purge":
+			inTrash.Store(0)
+		case isRemoval && requests.Add(1)%2 == 1:
+			http.Error(w, "try again", http.StatusInternalServerError)
+		default:
+			b.ServeHTTP(w, r)
+			if isRemoval {
+				inTrash.Add(1)
+			}
+		}
+	}))
+	text := strings.Replace(blogFile, "cleanup: {request: 'POST /remove/{$made.id}'}",
+		"cleanup: [{request: 'POST /remove/{$made.id}'}, {request: 'POST /purge?name={prefix}'}]", 1)
+	if _, shown := searchRaces(t.Context(), text, race.Options{}, urls...); inTrash.Load() != 0 {
+		t.Errorf("%d posts are left in the trash: %s", inTrash.Load(), shown)
+	}
+	b.wantUntouched(t)
 }
 
 func TestACleanupForAUserWhoIsGone(t *testing.T) {

@@ -71,7 +71,7 @@ func (t *tester) tryCleanup(ctx context.Context) error {
 		if after, err = t.readState(ctx, first); err != nil {
 			return err
 		}
-		// After a logout in the cleanup, the reads show nothing.
+		// If the cleanup has deleted the user, the reads show nothing.
 		if slices.ContainsFunc(after, func(read *observation) bool { return read.Status == http.StatusUnauthorized }) {
 			break
 		}
