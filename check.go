@@ -70,7 +70,8 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 // proof. It does not use the search that found the verdict, so it can expose a bug there. A proof
 // comes from [Result.Proof].
 //
-// The options override the proof's model and reading rules; its level and oracles cannot be changed.
+// The options override the proof's model and reading rules; its level and oracles cannot be changed. If Budget or
+// MaxMemory runs out, or ctx ends, the proof is not checkable. VerifyFile does not wait for a step of the model then.
 func VerifyFile(ctx context.Context, path, proofPath string, o Options) (verify.Result, *verify.File, error) {
 	return proof.Verify(ctx, path, proofPath, o.internal())
 }

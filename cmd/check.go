@@ -142,8 +142,7 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	fs.DurationVar(&f.budget, "budget", consistency.DefaultTimeout,
 		"time limit for each file, or for each level with --level all; 0 for no limit")
 	fs.Int64Var(&f.maxStates, "max-states", 0, "explore at most N states per key; 0 for no limit")
-	fs.StringVar(&f.maxMemory, "max-memory", "",
-		"memory limit, such as 512MiB (default: half of the machine's or container's memory)")
+	fs.StringVar(&f.maxMemory, "max-memory", "", maxMemoryHelp)
 	fs.IntVar(&f.workers, "workers", 0, "check N keys in parallel (default: one per CPU)")
 	fs.BoolVar(&f.failFast, "fail-fast", false, "stop at the first key that has a violation, in the order of the keys")
 	f.expect = cli.AddChoice(fs, "expect", "",
@@ -193,10 +192,8 @@ func (f *checkFlags) parse(console *cli.Console, cmd *cobra.Command) error {
 		return cli.Usagef("--budget, --max-states and --workers cannot be negative")
 	}
 	var err error
-	if f.maxMemory != "" {
-		if f.memory, err = cli.ParseSize(f.maxMemory); err != nil {
-			return cli.Usagef("--max-memory: %v", err)
-		}
+	if f.memory, err = parseMaxMemory(f.maxMemory); err != nil {
+		return err
 	}
 	o.Level, o.Oracles, o.Engine, o.NoSplit, o.FailFast = f.level, f.oracles, f.engine.Value, f.split.Value == "never", f.failFast
 	o.Budget, o.MaxStates, o.MaxMemory, o.Workers, o.Debug = cli.TimeLimit(f.budget), f.maxStates, f.memory, f.workers, f.debug

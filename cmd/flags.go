@@ -208,6 +208,20 @@ func (f *readFlags) arity(n int) cobra.PositionalArgs {
 	}
 }
 
+const maxMemoryHelp = "memory limit, such as 512MiB (default: half of the machine's or container's memory)"
+
+// parseMaxMemory returns the bytes that the argument of --max-memory stands for, or 0 if the flag was not given.
+func parseMaxMemory(argument string) (int64, error) {
+	if argument == "" {
+		return 0, nil
+	}
+	bytes, err := cli.ParseSize(argument)
+	if err != nil {
+		return 0, cli.Usagef("--max-memory: %v", err)
+	}
+	return bytes, nil
+}
+
 // formatNames lists the values of --format.
 func formatNames() []string {
 	return phrase.Each(importers.Formats(), func(i importers.FormatInfo) string { return i.Name })

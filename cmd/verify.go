@@ -7,7 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"pinyon"
+	"pinyon/cmd/internal/check"
 	"pinyon/cmd/internal/cli"
+	"pinyon/consistency"
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -17,6 +19,7 @@ import (
 
 func (a *app) verifyCommand() *cobra.Command {
 	f := &readFlags{}
+	limits := &limitFlags{}
 	cmd := &cobra.Command{
 		Use:   "verify FILE PROOF",
 		Short: "Verify the proof of a verdict, independently of the checker",
@@ -29,18 +32,21 @@ give its --map again.
 A violation that was found by searching is verified by going through the history
 once, with all the orders that are possible so far. That works at any length,
 provided that few operations overlap, and that pending writes are few, expire
-(check --pending-expires), or are limited by the positions in a log. Otherwise,
-try the counterexample (check --counterexample). An analysis has no independent
-check, so it is run again and the verdicts are compared.
+(check --pending-expires), or are limited by the positions in a log. An analysis
+has no independent check, so it is run again and the verdicts are compared.
 
 The exit status is 0 if the proof is accepted, and 1 if it is refused. It is 2
-if the proof cannot be checked, because too many orders are possible or the
-verdict is unknown.`,
+if the proof cannot be checked, as when too many orders are possible, the budget
+runs out, or the verdict is unknown.`,
 		Args: args(f.arity(2), "a history and a proof"),
 		RunE: func(cmd *cobra.Command, files []string) error {
 			if err := f.parse(a.Console, cmd); err != nil {
 				return err
 			}
+			if err := limits.apply(&f.options); err != nil {
+				return err
+			}
+			defer check.LimitMemory(f.options.MaxMemory)()
 			files, proof := files[:len(files)-1], files[len(files)-1]
 			path := f.histories(files)[0]
 			r, p, err := pinyon.VerifyFile(cmd.Context(), path, proof, f.options)
@@ -53,8 +59,31 @@ verdict is unknown.`,
 	}
 	cmd.Flags().SortFlags = false
 	f.add(cmd)
+	limits.add(cmd)
 	a.completeFlags(cmd)
 	return cmd
+}
+
+// limitFlags holds the flags for the budget of a verification.
+type limitFlags struct {
+	budget    time.Duration
+	maxMemory string
+}
+
+// add defines the flags on cmd, and binds them to f.
+func (f *limitFlags) add(cmd *cobra.Command) {
+	cmd.Flags().DurationVar(&f.budget, "budget", consistency.DefaultTimeout, "time limit; 0 for no limit")
+	cmd.Flags().StringVar(&f.maxMemory, "max-memory", "", maxMemoryHelp)
+}
+
+// apply validates the flags, and sets the limits of o from them.
+func (f *limitFlags) apply(o *pinyon.Options) (err error) {
+	if f.budget < 0 {
+		return cli.Usagef("--budget cannot be negative")
+	}
+	o.Budget = cli.TimeLimit(f.budget)
+	o.MaxMemory, err = parseMaxMemory(f.maxMemory)
+	return err
 }
 
 // answer says what became of the proof.

@@ -40,8 +40,15 @@ var maxWork = 4_000_000
 
 var errWork = fmt.Errorf("%w: gave up after %d states", ErrTooLarge, maxWork)
 
-// Allows is DecideDefinition with bounded time and memory, for verify.File.
+// Allows is DecideDefinition with a limit on the states that it visits, for verify.File.
 func Allows(s *spec.Subject, d leveldef.Definition, extra func(a, b int32) bool) (bool, error) {
+	// With conditions no configuration repeats, so ten concurrent reads alone have millions of orders. Most violations
+	// do not need the conditions.
+	if leveldef.Detail(d).HasConditions() {
+		if ok, _, err := decide(s, leveldef.WithoutConditions(d), extra, maxWork); !ok && err == nil {
+			return false, nil
+		}
+	}
 	ok, _, err := decide(s, d, extra, maxWork)
 	return ok, err
 }

@@ -20,6 +20,7 @@ import (
 
 	"pinyon/consistency"
 	"pinyon/engine/brute"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -39,16 +40,32 @@ import (
 // pinyon.VerifyFile.
 func Verify(ctx context.Context, path, proofPath string, o pipeline.Options) (verify.Result, *verify.File, error) {
 	v := verifier{proofPath: proofPath, options: o}
+	if err := errs.Guarded(func() error { return v.load(ctx, path) }); err != nil {
+		return failed(v.options.Definitions.Settle(err))
+	}
+	asRead := *v.proof // the verification changes v.proof
 	var result verify.Result
-	err := errs.Guarded(func() (err error) {
-		result, err = v.verify(ctx, path)
-		return err
+	var err error
+	ranOut := runWithinBudget(ctx, &o, func(ctx context.Context) {
+		err = errs.Guarded(func() (err error) {
+			result, err = v.verify(ctx, path)
+			return err
+		})
+		err = v.options.Definitions.Settle(err)
 	})
-	if err = v.options.Definitions.Settle(err); err != nil {
-		return verify.Result{Answer: verify.NotCheckable, Reason: err.Error()}, nil, errs.Classify(err)
+	if ranOut != "" {
+		return verify.Result{Answer: verify.NotCheckable, Reason: budget.Reason(ranOut)}, &asRead, nil
+	}
+	if err != nil {
+		return failed(err)
 	}
 	result.Notes = append(v.differences(), result.Notes...)
 	return result, v.proof, nil
+}
+
+// failed returns the results of Verify for an error.
+func failed(err error) (verify.Result, *verify.File, error) {
+	return verify.Result{Answer: verify.NotCheckable, Reason: err.Error()}, nil, errs.Classify(err)
 }
 
 // verifier is one call of Verify.
@@ -62,34 +79,37 @@ type verifier struct {
 	ignoresHintsOfRefusals, usesEarlierHints bool
 }
 
-// verify reads the proof and the history, and checks the one against the other.
-func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, err error) {
+// load reads the proof and the history. As in a check, the budget begins afterwards.
+func (v *verifier) load(ctx context.Context, path string) (err error) {
 	o := &v.options
 	d := &v.options.Definitions
 	if *d, err = o.Resolve(nil /* header */); err != nil {
-		return r, err
+		return err
 	}
 	if err := settings.FromProof.Refuse(o, nil); err != nil {
-		return r, err
+		return err
 	}
 	if v.proof, err = readProof(v.proofPath); err != nil {
-		return r, err
+		return err
 	}
 	if err := v.adoptOptions(); err != nil {
-		return r, err
+		return err
 	}
 	if v.Input, err = interpret.Load(ctx, path, o); err != nil {
-		return r, err
+		return err
 	}
 	if err := v.DisputedResult; err != nil && v.proof.Verdict != spec.Violation.String() {
-		return r, err
+		return err
 	}
 	// If neither the options nor the proof name a model, take that of the header, but not its level or oracles.
 	if !d.HasModel() {
-		if err := d.Fill(v.Raw.Header.Model, "", nil, &v.Raw.About); err != nil {
-			return r, err
-		}
+		return d.Fill(v.Raw.Header.Model, "", nil, &v.Raw.About)
 	}
+	return nil
+}
+
+// verify checks the proof against the history, as it is read today or as the release that wrote the proof read it.
+func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, err error) {
 	r, err = v.check(ctx, path)
 	if err == nil && r.DigestDiffers && v.DisputedResult != nil {
 		// The proof may be about a request that ran twice. Only a check can tell, and then puts both runs into v.Input.
@@ -138,6 +158,7 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 	if s.Doubt != nil && s.Analyses == nil && v.proof.Verdict == spec.Consistent.String() {
 		return verify.Result{Answer: verify.Refused, Reason: "an analysis leaves a part of the history undecided"}, nil
 	}
+	s = stoppingWith(ctx, s)
 	hinted, err := v.hintOrder(ctx, s)
 	if err != nil {
 		return r, err
