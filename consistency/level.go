@@ -196,6 +196,10 @@ func (l Level) PlacesReadsByHints(v *history.View, oracles []order.Oracle) bool 
 	return question.PlacesReadsByHints(l.internal(), v, oracles)
 }
 
+// BindsConflicts reports whether the model of s has keys on demand, and l puts some operations before a read only if the
+// two have a key in common. Order does not give those pairs.
+func (l Level) BindsConflicts(s *spec.Subject) bool { return l.internal().ForSubject(s).BindsConflicts }
+
 // OrderWith returns the order under which l is checked with these oracles: the hard order of the level itself, and all
 // that the oracles add to it. The two depend on each other. For example, if hints tell which version a read saw,
 // bounded-staleness:k does not place that read by real time. hints is never nil. After an error, the results have

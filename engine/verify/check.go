@@ -132,6 +132,10 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 	if f.hidesSetback(s) {
 		return cannot("a session may go back to a lower position, but the proof does not take positions as exact"), nil
 	}
+	if f.hasSetbackAtGoLevel(s) {
+		return cannot("level %s is written in Go and has session guarantees, and a session may go back to a lower position",
+			f.Level), nil
+	}
 	levelOrder := f.LevelOrder
 	if f.byPositions.replacesGuarantees() {
 		d = withoutGuarantees(d)
@@ -151,7 +155,8 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 	if levelOrder != nil {
 		c.extra = func(a, b int32) bool { return a != b && levelOrder(a, b) || extra != nil && extra(a, b) }
 	}
-	return c.parts()
+	r, err := c.parts()
+	return f.unlessInDoubt(r), err
 }
 
 // define returns the definition of the file's level.

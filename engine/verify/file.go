@@ -43,6 +43,9 @@ type File struct {
 	// LevelOrder is the whole order of a level written in Go. It is checked like
 	// the order of an oracle.
 	LevelOrder func(a, b int32) bool `json:"-"`
+	// LevelOrderHasGuarantees says that LevelOrder has the pairs of the session guarantees that come with a bound on
+	// staleness. Exact positions may lift some of those.
+	LevelOrderHasGuarantees bool `json:"-"`
 	// TryCore checks a core by trying every order of it (brute.Core); nil: cores
 	// are not checkable.
 	TryCore func(s *spec.Subject, d Definition, extra func(a, b int32) bool, core []int32) error `json:"-"`

@@ -48,6 +48,8 @@ type positioned struct {
 	// isMixed marks the operations that may be ahead although no comparison shows it (positions_mixed.go).
 	isMixed  []bool
 	hasMixed bool
+	// doubt says why some order could be neither admitted nor ruled out, or is "" (positions_doubts.go).
+	doubt string
 }
 
 // positioned returns nil unless the proof claims to follow exact positions.
@@ -75,11 +77,17 @@ func (f *File) positioned(s *spec.Subject) *positioned {
 	p.isMixed = make([]bool, s.View.N)
 	isReplayed := f.ExactHints || f.Verdict == spec.Violation.String() // otherwise all pairs must stay
 	if isReplayed && (p.isWeak || p.ofRead != nil) {
-		p.findMixed()
-		p.findAhead(leveldef.WriteRead)
-		p.findAhead(leveldef.ReadRead)
+		p.findSetbacks()
 	}
 	return p
+}
+
+// findSetbacks sets isAhead, isMixed and hasMixed, and reports whether some session may have gone back.
+func (p *positioned) findSetbacks() bool {
+	p.findMixed()
+	p.findAhead(leveldef.WriteRead)
+	p.findAhead(leveldef.ReadRead)
+	return p.hasMixed || slices.Contains(p.isAhead, true)
 }
 
 // isPromised reports whether x has the guarantee that orders a class of pairs.
@@ -215,19 +223,23 @@ func (f *File) withPositions(s *spec.Subject) *File {
 	if p.isWeak {
 		with.LevelOrder = p.orders
 	}
-	isClaimed := !f.IgnoresPositions && !f.IgnoresGaps // the check leaves pending writes to the gaps, where it has those
-	if !isClaimed && !p.hasMixed {
-		return &with
-	}
+	// The check leaves pending writes to the gaps, where it has those. No proof can disclaim the rules for sessions,
+	// which stand in for pairs of the level.
+	comparesReads := !f.IgnoresPositions && !f.IgnoresGaps
 	machine := spec.Deterministic(s.Machine(context.Background(), s.View, false))
+	hasSeveralLogs := p.hasKeyInSeveralLogs()
 	with.FitsHints = func(order []int32) bool {
 		if f.FitsHints != nil && !f.FitsHints(order) {
 			return false
 		}
-		if !isClaimed {
-			return p.keepsMixedSessions(machine, order)
+		if p.admits(machine, order, isStrict, comparesReads) {
+			return true
 		}
-		return p.admits(machine, order, isStrict)
+		if !hasSeveralLogs || !p.admits(machine, order, isStrict, false /* comparesReads */) {
+			return false
+		}
+		p.doubt = doubtOfSeveralLogs
+		return true
 	}
 	return &with
 }

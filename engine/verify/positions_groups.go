@@ -5,8 +5,7 @@ package verify
 // of the order must go on from what the group has seen. Pairs would not do: a state that is partly unknown may fit any
 // two of three results that contradict each other.
 //
-// This file does not ask whether an operation without a position, which stands between two members, keeps one of them
-// from reaching that place. Stored proofs of correct histories may have such orders, and must stay valid.
+// Another operation may keep a member from reaching that place. positions_doubts.go looks for those.
 
 import (
 	"fmt"
@@ -54,6 +53,9 @@ type keyGroups struct {
 // latest before the write that follows its last.
 func (r *replay) groupsMeet(key int32) bool {
 	g := r.groupsOf(key)
+	if g.hasObstacle(key) {
+		r.doubt = doubtOfObstacle
+	}
 	// To try every place takes quadratic time, and only helps if the order of the reads matters.
 	isBesideWrite := func(place int) bool {
 		return place == 0 || place+1 == len(g.writes) || g.writes[place-1] != g.writes[place+1]

@@ -53,17 +53,6 @@ func (r *replay) hasNoChange(read, x int32) bool {
 	return r.epochs[key][first] == r.epochs[key][last] && r.changes[key][first] == r.changes[key][last]
 }
 
-// keepsMixedSessions is the part of admits that stands in for the pairs which are missing only because a session is
-// mixed. It applies even if a proof disclaims the rest.
-func (p *positioned) keepsMixedSessions(machine spec.Machine, order []int32) bool {
-	r := p.newReplay(machine)
-	for _, x := range order {
-		r.step(x)
-	}
-	isHarmless := func(read, x int32) bool { return !p.isOnlyMixed(x, read) || r.hasNoChange(read, x) }
-	return !r.someSessionGoesBack(isHarmless)
-}
-
 // goesBackAcrossWrite reports whether the edges are a cycle through a write that changed its key. Each edge must lead to
 // the same state of that key or a later one, which the guarantees on that key do even in a mixed session.
 func (c *checker) goesBackAcrossWrite(edges []spec.Edge) bool {

@@ -41,8 +41,9 @@ func (p *positioned) newReplay(machine spec.Machine) *replay {
 
 // admits reports whether an order of some operations meets the rules that pairs cannot express. If isStrict, no change
 // may stand between two operations that must see the same state. Otherwise it is enough that some state fits all such
-// operations (positions_groups.go), since the order of a pass need not have them side by side.
-func (p *positioned) admits(machine spec.Machine, order []int32, isStrict bool) bool {
+// operations (positions_groups.go), since the order of a pass need not have them side by side. Unless comparesReads is
+// set, only the sessions are tested, and not the reads of one position.
+func (p *positioned) admits(machine spec.Machine, order []int32, isStrict, comparesReads bool) bool {
 	v := p.view
 	r := p.newReplay(machine)
 	lastWrite := map[int32]int32{} // by key
@@ -61,7 +62,7 @@ func (p *positioned) admits(machine spec.Machine, order []int32, isStrict bool) 
 			group, position, _ := of.PositionOf(x)
 			at := [3]int64{int64(v.Key[x]), int64(group), position}
 			switch other, isKnown := first[at]; {
-			case !of.IsExactRead(x):
+			case !comparesReads || !of.IsExactRead(x):
 			case !isKnown:
 				first[at] = x
 			case !r.agree(other, x, isStrict):
@@ -69,21 +70,22 @@ func (p *positioned) admits(machine spec.Machine, order []int32, isStrict bool) 
 			}
 		}
 	}
-	isHarmless := func(read, x int32) bool {
-		if r.isOnlyMixed(x, read) {
-			return r.hasNoChange(read, x)
-		}
-		return r.agree(read, x, isStrict)
-	}
-	if r.someSessionGoesBack(isHarmless) {
+	if r.someSessionGoesBack(isStrict) {
 		return false
 	}
 	fails := func(key int32) bool { return !r.groupsMeet(key) }
 	return len(r.sameAs) == 0 || !slices.ContainsFunc(slices.Sorted(maps.Keys(r.ops)), fails)
 }
 
-// someSessionGoesBack reports whether a read stands before an operation x that it must see, and isHarmless is false.
-func (r *replay) someSessionGoesBack(isHarmless func(read, x int32) bool) bool {
+// someSessionGoesBack reports whether a read stands before an operation x that it must see, and the two cannot have
+// seen the same state.
+func (r *replay) someSessionGoesBack(isStrict bool) bool {
+	isHarmless := func(read, x int32) bool {
+		if r.isOnlyMixed(x, read) {
+			return r.hasNoChange(read, x)
+		}
+		return r.agree(read, x, isStrict)
+	}
 	for _, session := range sessions(r.view) {
 		for _, class := range []leveldef.Classes{leveldef.WriteRead, leveldef.ReadRead} {
 			if r.goesBack(session, class, true, isHarmless) || r.goesBack(session, class, false, isHarmless) {

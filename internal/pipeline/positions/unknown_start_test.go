@@ -76,24 +76,21 @@ func vagueHistory(r *rand.Rand) (ops []operation) {
 	return ops
 }
 
-// ordersOfVagueHistory returns some random orders that fit the results, and in which the positions never fall. The
-// reads without a position come before or after all the others, since the verifier lets a group meet across them.
+// ordersOfVagueHistory returns some random orders that fit the results, and in which the positions never fall.
 func ordersOfVagueHistory(r *rand.Rand, ops []operation) (orders [][]int) {
 	const tries, wanted = 500, 6
 	isPlausible := func(order []int) bool {
 		state := anyValue
 		position := 0
-		isPastPositions := false
 		for _, i := range order {
 			if ops[i].isRead {
 				state &= candidates(ops[i].value)
 			} else {
 				state = state.afterPut(candidates(ops[i].value))
 			}
-			if state == 0 || ops[i].position != noHint && (ops[i].position < position || isPastPositions) {
+			if state == 0 || ops[i].position != noHint && ops[i].position < position {
 				return false
 			}
-			isPastPositions = isPastPositions || position > 0 && ops[i].isRead && ops[i].position == noHint
 			position = max(position, ops[i].position)
 		}
 		return true

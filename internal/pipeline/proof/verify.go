@@ -26,6 +26,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 	"pinyon/internal/algo"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/definitions"
@@ -189,6 +190,13 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 		}
 		if err := v.defineLevel(ctx, level, s); err != nil {
 			return r, errs.Located(path, err)
+		}
+		if reason := v.ruleLackedFor(ctx, level, s); reason != "" {
+			p.TryCore = nil
+			p.TryOrders = nil
+			if p.Verdict != spec.Violation.String() {
+				return verify.Result{Answer: verify.NotCheckable, Reason: reason}, nil
+			}
 		}
 	}
 	r, err = p.Check(s, hinted)
@@ -409,6 +417,7 @@ func (v *verifier) defineLevel(ctx context.Context, level consistency.Level, s *
 	v.proof.Entitled = level.Entitled()
 	if v.proof.Entitled == nil {
 		v.proof.LevelOrder = precedesIn(rules)
+		v.proof.LevelOrderHasGuarantees = slices.ContainsFunc(rules.Hard, isSessionGuarantee)
 	}
 	over := level.Validity.Over
 	plain := s.Machine
@@ -446,6 +455,24 @@ func onlyCountsMisses(wrapped, model spec.Machine) bool {
 	}
 	base, _ := bounded.MissBound()
 	return reflect.ValueOf(model).Comparable() && base == model
+}
+
+// ruleLackedFor says why the verifier cannot tell whether an order is legal at a level that defineLevel has prepared,
+// or returns "". A cycle proves a violation all the same.
+func (v *verifier) ruleLackedFor(ctx context.Context, level consistency.Level, s *spec.Subject) string {
+	switch {
+	case v.proof.LevelOrder != nil && level.BindsConflicts(s):
+		return "level " + level.Name + " is written in Go, and orders a read by the keys that it asks for on demand"
+	case level.Validity.Over != nil && spec.CapabilitiesOf(s.Machine(ctx, s.View, false)).Watcher != nil:
+		return "level " + level.Name + " is written in Go, and its validity depends on which operations come earlier"
+	}
+	return ""
+}
+
+// isSessionGuarantee reports whether a source of a level's order is a session guarantee of a bound on staleness.
+func isSessionGuarantee(s order.Source) bool {
+	clock, isClock := s.Relation.(*order.Clock)
+	return isClock && leveldef.Guarantees[clock.Name] != 0
 }
 
 // precedesIn returns a function that tells whether the rules require operation a to precede b.
