@@ -68,4 +68,5 @@ package verify
 // becomes empty, or the walk reaches its limit on steps, it proves nothing.
 //
 // For a model with keys on demand, it next sweeps with a set of states for each of those keys (sweep_keys.go). That too
-// allows more than the history does. Below linearizable, it leaves out the reads.
+// allows more than the history does. Below linearizable, a read may see any value that no write which it must follow has
+// replaced (sweep_stale.go).

@@ -40,8 +40,7 @@ func exhaust(s *spec.Subject, key string, members []int32, allowed allows, open 
 	switch ok, err := decide(members); {
 	case err == errManyOrders, err == errNeedsCondition, err == errManyOperations:
 		return cannot("%s. That cannot be confirmed for these %d operations, because %v. This casts no doubt on the "+
-			"verdict. pinyon check --counterexample may find a history that is small enough to check and verify",
-			open.Reason, len(members), err)
+			"verdict", open.Reason, len(members), err)
 	case err != nil:
 		return cannot("%s (%v)", open.Reason, err)
 	case !ok:

@@ -54,6 +54,40 @@ func TestSweepOfKeysRefutesOnlyViolations(t *testing.T) {
 	}
 }
 
+func TestSweepOfKeysRefutesOnlyReadsThatAreTooStale(t *testing.T) {
+	effort.Slow(t)
+	levels := []string{
+		"max-staleness:3ns", "regular", "regular-sequential", "max-staleness:0s", "bounded-staleness:t=3ns",
+		"max-staleness:12ns+monotonic-reads+read-your-writes", "ordered-sequential",
+	}
+	o := servicegen.Small
+	o.MaxLag = 30
+	var violations, confirmed int // of a bound alone, by a replica's lag, without hints
+	for seed := range uint64(effort.Cases(7000, 200_000)) {
+		level := levels[seed%uint64(len(levels))]
+		o.OnlyLags = seed%3 > 0
+		o.Hints = seed%4 == 0
+		c := servicegen.Generate(seed, o)
+		c.KnowsReads = true
+		s, hints := serviceCase(t, c)
+		isAllowed, _, err := brute.Decide(s, level, hints)
+		isRefuted := verify.RefutesByKeys(definitionOf(t, level), s, hints)
+		if err != nil || isAllowed && isRefuted {
+			t.Fatalf("seed %d at %s: the history is allowed, but was refuted; error %v\n%v", seed, level, err, c)
+		}
+		if !isAllowed && level == levels[0] && o.OnlyLags && hints == nil {
+			violations++
+			if isRefuted {
+				confirmed++
+			}
+		}
+	}
+	t.Logf("%d of %d violations were confirmed", confirmed, violations)
+	if violations < 50 || 3*confirmed < violations { // many have a listing, which the sweep cannot follow
+		t.Error("too few violations were confirmed")
+	}
+}
+
 // Hints may put a read before an overdue write that has changed only other keys. The two are then no counterexample.
 func TestMissedWriteOfAnotherKeyIsNoCounterexample(t *testing.T) {
 	const level = "max-staleness:0s"

@@ -7,6 +7,8 @@ package verify
 // That allows more than the history does. If there is a legal order, then after each return, every key has the state
 // that the shortest sufficient beginning of that order gives it. So if a key has no state left, or a completed operation
 // was never legal, there is no such order. Otherwise this proves nothing.
+//
+// Below linearizable a read may be stale, and so says nothing about the present state. sweep_stale.go tests those reads.
 
 import (
 	"context"
@@ -35,7 +37,8 @@ type attempts struct {
 	isCurrent bool           // none of its keys has gained a state since its last steps
 	isLeftOut bool           // it is a read that could not be followed
 	keys      map[int32]bool // that some step has touched
-	// alwaysTouched has the keys that all legal steps have touched. It is nil if there has been no legal step.
+	// alwaysTouched has the keys that all legal steps have touched, and says whether all have changed them. It is nil if
+	// there has been no legal step.
 	alwaysTouched map[int32]bool
 }
 
@@ -45,6 +48,7 @@ type keySweep struct {
 	service    *ondemand.Service
 	states     map[int32][]keyState // by key; see statesOf
 	attemptsOf map[int32]*attempts  // by open operation
+	versions   map[int32]*versions  // by key; nil unless reads may be stale
 }
 
 // refutesByKeys reports whether the states of single keys show that the members have no legal order.
@@ -53,9 +57,6 @@ func (c *checker) refutesByKeys(members []int32) (refutes bool) {
 	v := c.subject.View
 	if !v.OnDemand || c.LogVersions > 0 {
 		return false
-	}
-	if c.Kind() != leveldef.Linearizable && v.Read != nil { // a read that may be stale would be open from the start
-		members = slices.DeleteFunc(slices.Clone(members), func(op int32) bool { return v.Read[op] })
 	}
 	w := &keySweep{
 		window:     newWindow(newPiece(c.Definition, c.subject, c.extra, members)),
@@ -66,12 +67,15 @@ func (c *checker) refutesByKeys(members []int32) (refutes bool) {
 	if w.service == nil { // the level has replaced the model's steps
 		return false
 	}
-	for _, op := range w.completedByReturn() {
+	if c.Kind() != leveldef.Linearizable && v.Read != nil {
+		w.letReadsBeStale()
+	}
+	for _, op := range slices.DeleteFunc(w.completedByReturn(), w.maySeeFarAhead()) {
 		w.advanceTo(op)
 		if !w.addAllStates() {
 			return false
 		}
-		if !w.complete(op) {
+		if w.mayBeStale(op) && w.fitsNoVersions(op) || !w.complete(op) {
 			return true
 		}
 	}
@@ -99,7 +103,7 @@ func (w *keySweep) addAllStates() bool {
 			}
 			a.isCurrent = true
 			hasStepped = true
-			a.isLeftOut = !w.stepInAllCombinations(o.op)
+			a.isLeftOut = !w.addOutcomes(o.op)
 			if a.isLeftOut && (w.view.Read == nil || !w.view.Read[o.op]) {
 				return false
 			}
@@ -119,9 +123,24 @@ func (w *keySweep) valuesBefore(op, key int32) (values []int32) {
 	return values
 }
 
-// stepInAllCombinations steps op with each combination of values of the keys that it reads, and reports whether it
-// could. The model may fail on a combination that no order leads to.
-func (w *keySweep) stepInAllCombinations(op int32) bool {
+// addOutcomes adds the states to which an open operation can lead, and reports whether it could follow that operation.
+func (w *keySweep) addOutcomes(op int32) bool {
+	valuesOf := func(key int32) []int32 {
+		w.attemptsOf[op].keys[key] = true
+		return w.valuesBefore(op, key)
+	}
+	return w.stepInAllCombinations(op, valuesOf, func(read map[int32]int32, changes []ondemand.Change) bool {
+		w.addOutcome(op, read, changes)
+		return true
+	})
+}
+
+// stepInAllCombinations steps op with each combination of the valuesOf the keys that it reads. It calls visit for each
+// legal outcome, with the values that were read. It reports whether it came to the end, which it does not if visit
+// returns false, or if there are too many combinations. The model may also fail on one that no order leads to.
+func (w *keySweep) stepInAllCombinations(
+	op int32, valuesOf func(key int32) []int32, visit func(read map[int32]int32, changes []ondemand.Change) bool,
+) bool {
 	todo := []map[int32]int32{{}} // each has the values of some keys
 	for count := 0; len(todo) > 0; count++ {
 		chosen := todo[len(todo)-1]
@@ -131,8 +150,7 @@ func (w *keySweep) stepInAllCombinations(op int32) bool {
 			if value, isChosen := chosen[key]; isChosen {
 				return value
 			}
-			w.attemptsOf[op].keys[key] = true
-			values := w.valuesBefore(op, key)
+			values := valuesOf(key)
 			if len(values) == 0 { // op has touched this key already, however the history went
 				isPossible = false
 				values = []int32{w.statesOf(key)[0].value}
@@ -156,7 +174,9 @@ func (w *keySweep) stepInAllCombinations(op int32) bool {
 			return false
 		}
 		for i := 0; i < len(step.Next) && isPossible; i++ {
-			w.addOutcome(op, chosen, step.Next[i])
+			if !visit(chosen, step.Next[i]) {
+				return false
+			}
 		}
 	}
 	return true
@@ -165,20 +185,24 @@ func (w *keySweep) stepInAllCombinations(op int32) bool {
 // addOutcome adds the states to which a legal step of op leads. read has the values that it has read.
 func (w *keySweep) addOutcome(op int32, read map[int32]int32, changes []ondemand.Change) {
 	after := maps.Clone(read)
+	isChanged := map[int32]bool{}
 	for _, c := range changes {
 		after[c.Key] = c.Value
+		isChanged[c.Key] = true
 	}
 	a := w.attemptsOf[op]
 	touched := map[int32]bool{}
-	for key, value := range after {
+	for _, key := range slices.Sorted(maps.Keys(after)) {
 		a.keys[key] = true
-		if a.alwaysTouched == nil || a.alwaysTouched[key] {
-			touched[key] = true
+		if a.alwaysTouched == nil {
+			touched[key] = isChanged[key]
+		} else if wasChanged, wasTouched := a.alwaysTouched[key]; wasTouched {
+			touched[key] = wasChanged && isChanged[key]
 		}
 		before, wasRead := read[key]
 		for _, s := range w.statesOf(key) {
 			if i, hasTouched := slices.BinarySearch(s.touchedBy, op); !hasTouched && (!wasRead || s.value == before) {
-				w.addState(key, keyState{value, slices.Insert(slices.Clone(s.touchedBy), i, op)})
+				w.addState(key, keyState{after[key], slices.Insert(slices.Clone(s.touchedBy), i, op)})
 			}
 		}
 	}
@@ -186,12 +210,13 @@ func (w *keySweep) addOutcome(op int32, read map[int32]int32, changes []ondemand
 }
 
 func (w *keySweep) addState(key int32, added keyState) {
-	states := w.statesOf(key)
-	w.credit -= costOfKeyState + len(states)
-	if slices.ContainsFunc(states, added.equals) {
+	w.credit -= costOfKeyState
+	states, isNew := w.withState(w.statesOf(key), added)
+	if !isNew {
 		return
 	}
-	w.states[key] = append(states, added)
+	w.states[key] = states
+	w.addVersion(key, added)
 	for op, a := range w.attemptsOf {
 		if a.keys[key] && !isMember(added.touchedBy, op) {
 			a.isCurrent = false
@@ -199,8 +224,34 @@ func (w *keySweep) addState(key int32, added keyState) {
 	}
 }
 
-func (s keyState) equals(other keyState) bool {
-	return s.value == other.value && slices.Equal(s.touchedBy, other.touchedBy)
+// withState returns states with one more, and without those that it covers. isNew is false, and the list is the same,
+// if one of them covers the added state. The elements of states stay as they are.
+func (w *keySweep) withState(states []keyState, added keyState) (_ []keyState, isNew bool) {
+	w.credit -= len(states)
+	if slices.ContainsFunc(states, func(s keyState) bool { return w.covers(s, added) }) {
+		return states, false
+	}
+	if isCovered := func(s keyState) bool { return w.covers(added, s) }; slices.ContainsFunc(states, isCovered) {
+		states = slices.DeleteFunc(slices.Clone(states), isCovered)
+	}
+	return append(states, added), true
+}
+
+// covers reports whether other equals s, except that more pending operations may have touched it. Those need never
+// take effect, so whatever can follow other can follow s too.
+func (w *keySweep) covers(s, other keyState) bool {
+	if s.value != other.value {
+		return false
+	}
+	rest := s.touchedBy
+	for _, op := range other.touchedBy {
+		if len(rest) > 0 && rest[0] == op {
+			rest = rest[1:]
+		} else if !w.view.Info[op] {
+			return false
+		}
+	}
+	return len(rest) == 0
 }
 
 // complete keeps the states in which op has taken effect, and reports whether that is possible.
@@ -213,7 +264,10 @@ func (w *keySweep) complete(op int32) bool {
 		if a.alwaysTouched == nil {
 			return false
 		}
-		for key := range a.alwaysTouched {
+		for key, isChanged := range a.alwaysTouched {
+			if isChanged {
+				w.outdateVersions(key, op)
+			}
 			w.states[key] = slices.DeleteFunc(w.statesOf(key), func(s keyState) bool { return !isMember(s.touchedBy, op) })
 			if len(w.states[key]) == 0 {
 				return false
@@ -236,15 +290,20 @@ func (w *keySweep) complete(op int32) bool {
 // forget removes the traces of an operation that can no longer take effect.
 func (w *keySweep) forget(op int32) {
 	for key := range w.attemptsOf[op].keys {
-		var kept []keyState
-		for _, s := range w.statesOf(key) {
-			s.touchedBy = slices.DeleteFunc(s.touchedBy, func(other int32) bool { return other == op })
-			w.credit -= len(kept)
-			if !slices.ContainsFunc(kept, s.equals) {
-				kept = append(kept, s)
-			}
+		w.states[key] = w.withoutTraces(w.statesOf(key), op)
+		if past := w.versions[key]; past != nil {
+			past.recent = w.withoutTraces(past.recent, op)
 		}
-		w.states[key] = kept
 	}
 	delete(w.attemptsOf, op)
+}
+
+func (w *keySweep) withoutTraces(states []keyState, op int32) (kept []keyState) {
+	for _, s := range states {
+		if i, hasTouched := slices.BinarySearch(s.touchedBy, op); hasTouched {
+			s.touchedBy = slices.Concat(s.touchedBy[:i], s.touchedBy[i+1:])
+		}
+		kept, _ = w.withState(kept, s)
+	}
+	return kept
 }
