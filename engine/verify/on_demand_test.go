@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pinyon/engine/brute"
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 	"pinyon/internal/testkit/effort"
@@ -85,6 +86,37 @@ func TestSweepOfKeysRefutesOnlyReadsThatAreTooStale(t *testing.T) {
 	t.Logf("%d of %d violations were confirmed", confirmed, violations)
 	if violations < 50 || 3*confirmed < violations { // many have a listing, which the sweep cannot follow
 		t.Error("too few violations were confirmed")
+	}
+}
+
+// Each read may have seen any pending write of its value, so there are very many ways to use those writes up.
+func TestSweepOfKeysWithManyPendingWrites(t *testing.T) {
+	const isRead = 0 // any other input is written
+	model := spec.ApplyOnDemand(func(keys spec.Keys[int], in int) int {
+		if in != isRead {
+			keys.Set("label", in)
+		}
+		return keys.Get("label")
+	})
+	model.ReadOnly = func(in int, _ *int) bool { return in == isRead }
+	for last, want := range map[int]bool{1: false, 3: true} {
+		h := &history.Of[int, int]{}
+		const writes = 60
+		for i := range writes {
+			h.Ops = append(h.Ops, history.Op[int, int]{Process: 1 + i, In: 1 + i%2, Return: history.Never, Outcome: history.Info})
+		}
+		for i := range writes / 2 {
+			call := int64(10 * (1 + i))
+			h.Ops = append(h.Ops, history.Op[int, int]{In: isRead, Out: 1 + i%2, Invoke: call, Return: call + 1})
+		}
+		h.Ops[len(h.Ops)-1].Out = last
+		s, err := spec.Erase(h, model)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := verify.RefutesByKeys(definitionOf(t, "linearizable"), s, nil); got != want {
+			t.Errorf("with a last read of %d, refuted is %v", last, got)
+		}
 	}
 }
 

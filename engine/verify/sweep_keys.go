@@ -26,6 +26,10 @@ const (
 	maxCombinations = 256
 )
 
+// creditOfLastAttempt is the creditFactor of the sweep that repeats pending writes. All of those stay open, and are
+// stepped again and again. That takes time, but little memory.
+const creditOfLastAttempt = 10
+
 // keyState is a value that a key may have, with the open operations that have touched the key on the way to it.
 type keyState struct {
 	value     int32
@@ -49,23 +53,36 @@ type keySweep struct {
 	states     map[int32][]keyState // by key; see statesOf
 	attemptsOf map[int32]*attempts  // by open operation
 	versions   map[int32]*versions  // by key; nil unless reads may be stale
+	// repeatsPending lets a pending write take effect any number of times. A state then need not say which of those
+	// writes it has used up, so if a key has few values, it has few states however many writes are pending.
+	repeatsPending bool
 }
 
 // refutesByKeys reports whether the states of single keys show that the members have no legal order.
-func (c *checker) refutesByKeys(members []int32) (refutes bool) {
+func (c *checker) refutesByKeys(members []int32) bool {
+	hasPending := slices.ContainsFunc(members, func(op int32) bool { return c.subject.View.Info[op] })
+	return c.sweepKeys(members, false /* repeatsPending */) || hasPending && c.sweepKeys(members, true)
+}
+
+// sweepKeys is one attempt of refutesByKeys.
+func (c *checker) sweepKeys(members []int32, repeatsPending bool) (refutes bool) {
 	defer func() { refutes = caught(recover(), nil) == nil && refutes }()
 	v := c.subject.View
 	if !v.OnDemand || c.LogVersions > 0 {
 		return false
 	}
 	w := &keySweep{
-		window:     newWindow(newPiece(c.Definition, c.subject, c.extra, members)),
-		states:     map[int32][]keyState{},
-		attemptsOf: map[int32]*attempts{},
+		window:         newWindow(newPiece(c.Definition, c.subject, c.extra, members)),
+		states:         map[int32][]keyState{},
+		attemptsOf:     map[int32]*attempts{},
+		repeatsPending: repeatsPending,
 	}
 	w.service = spec.ServiceOf(c.subject.Machine(context.Background(), w.view, false))
 	if w.service == nil { // the level has replaced the model's steps
 		return false
+	}
+	if repeatsPending {
+		w.creditFactor = creditOfLastAttempt
 	}
 	if c.Kind() != leveldef.Linearizable && v.Read != nil {
 		w.letReadsBeStale()
@@ -104,7 +121,7 @@ func (w *keySweep) addAllStates() bool {
 			a.isCurrent = true
 			hasStepped = true
 			a.isLeftOut = !w.addOutcomes(o.op)
-			if a.isLeftOut && (w.view.Read == nil || !w.view.Read[o.op]) {
+			if a.isLeftOut && !w.isRead(o.op) {
 				return false
 			}
 		}
@@ -116,7 +133,7 @@ func (w *keySweep) addAllStates() bool {
 func (w *keySweep) valuesBefore(op, key int32) (values []int32) {
 	for _, s := range w.statesOf(key) {
 		w.credit--
-		if !isMember(s.touchedBy, op) && !slices.Contains(values, s.value) {
+		if w.canFollow(op, s) && !slices.Contains(values, s.value) {
 			values = append(values, s.value)
 		}
 	}
@@ -201,9 +218,15 @@ func (w *keySweep) addOutcome(op int32, read map[int32]int32, changes []ondemand
 		}
 		before, wasRead := read[key]
 		for _, s := range w.statesOf(key) {
-			if i, hasTouched := slices.BinarySearch(s.touchedBy, op); !hasTouched && (!wasRead || s.value == before) {
-				w.addState(key, keyState{after[key], slices.Insert(slices.Clone(s.touchedBy), i, op)})
+			i, hasTouched := slices.BinarySearch(s.touchedBy, op)
+			if hasTouched || wasRead && s.value != before {
+				continue
 			}
+			next := keyState{value: after[key], touchedBy: s.touchedBy}
+			if !w.repeatsPending || !w.view.Info[op] {
+				next.touchedBy = slices.Insert(slices.Clone(s.touchedBy), i, op)
+			}
+			w.addState(key, next)
 		}
 	}
 	a.alwaysTouched = touched
@@ -218,7 +241,7 @@ func (w *keySweep) addState(key int32, added keyState) {
 	w.states[key] = states
 	w.addVersion(key, added)
 	for op, a := range w.attemptsOf {
-		if a.keys[key] && !isMember(added.touchedBy, op) {
+		if a.keys[key] && w.canFollow(op, added) {
 			a.isCurrent = false
 		}
 	}
@@ -231,27 +254,35 @@ func (w *keySweep) withState(states []keyState, added keyState) (_ []keyState, i
 	if slices.ContainsFunc(states, func(s keyState) bool { return w.covers(s, added) }) {
 		return states, false
 	}
-	if isCovered := func(s keyState) bool { return w.covers(added, s) }; slices.ContainsFunc(states, isCovered) {
+	isCovered := func(s keyState) bool { return w.covers(added, s) }
+	if slices.ContainsFunc(states, isCovered) {
 		states = slices.DeleteFunc(slices.Clone(states), isCovered)
 	}
 	return append(states, added), true
 }
 
-// covers reports whether other equals s, except that more pending operations may have touched it. Those need never
-// take effect, so whatever can follow other can follow s too.
+// covers reports whether s equals other, except that more reads may have touched it. Whatever can follow other can
+// then follow s too, since a read changes nothing, and may be repeated.
 func (w *keySweep) covers(s, other keyState) bool {
 	if s.value != other.value {
 		return false
 	}
-	rest := s.touchedBy
-	for _, op := range other.touchedBy {
+	rest := other.touchedBy
+	for _, op := range s.touchedBy {
 		if len(rest) > 0 && rest[0] == op {
 			rest = rest[1:]
-		} else if !w.view.Info[op] {
+		} else if !w.isRead(op) {
 			return false
 		}
 	}
 	return len(rest) == 0
+}
+
+func (w *keySweep) isRead(op int32) bool { return w.view.Read != nil && w.view.Read[op] }
+
+// canFollow reports whether op can touch a key that is in the state s.
+func (w *keySweep) canFollow(op int32, s keyState) bool {
+	return w.isRead(op) || !isMember(s.touchedBy, op)
 }
 
 // complete keeps the states in which op has taken effect, and reports whether that is possible.

@@ -31,7 +31,7 @@ func (w *keySweep) letReadsBeStale() {
 	copy(w.wasOpened, w.view.Read)
 }
 
-func (w *keySweep) mayBeStale(op int32) bool { return w.versions != nil && w.view.Read[op] }
+func (w *keySweep) mayBeStale(op int32) bool { return w.versions != nil && w.isRead(op) }
 
 // maySeeFarAhead returns a function that selects the reads which the level lets come after the last write, although they
 // returned before its call. To test such a read, the sweep would have to open all the writes at once.

@@ -28,6 +28,8 @@ const hintLookahead = 200
 type window struct {
 	*piece
 	credit int
+	// creditFactor multiplies maxSweepCredit and creditPerOperation.
+	creditFactor int
 	// limits is the level that says how many writes a read may miss.
 	limits    leveldef.Detailed
 	lookahead int // hintLookahead, or 0 if it is not needed
@@ -62,12 +64,13 @@ type openOperation struct {
 func newWindow(p *piece) *window {
 	v := p.view
 	w := &window{
-		piece:      p,
-		credit:     maxSweepCredit,
-		limits:     p.Detailed,
-		rank:       make([]int, v.N),
-		wasOpened:  make([]bool, v.N),
-		waitingFor: map[int32][][]int32{},
+		piece:        p,
+		credit:       maxSweepCredit,
+		creditFactor: 1,
+		limits:       p.Detailed,
+		rank:         make([]int, v.N),
+		wasOpened:    make([]bool, v.N),
+		waitingFor:   map[int32][][]int32{},
 	}
 	if bound, isImplied := p.ImpliedBound(); isImplied {
 		w.limits = leveldef.Detail(bound)
@@ -111,7 +114,7 @@ func (w *window) advanceTo(returned int32) {
 	if w.credit < 0 { // some work was left undone, so the sweep must not recover
 		return
 	}
-	w.credit = min(w.credit+creditPerOperation, maxSweepCredit)
+	w.credit = min(w.credit+w.creditFactor*creditPerOperation, w.creditFactor*maxSweepCredit)
 	for {
 		openBefore := len(w.open)
 		hasCounted := false

@@ -680,8 +680,8 @@
 
 - rule: An operation rules out a state of a key only if all its legal steps touch that key.
   file: sweep_keys.go
-  old: 'if a.alwaysTouched == nil || a.alwaysTouched[key] {'
-  new: 'if true {'
+  old: 'wasChanged, wasTouched := a.alwaysTouched[key]; wasTouched {'
+  new: 'wasChanged, wasTouched := a.alwaysTouched[key]; wasTouched || true {'
   test: TestSweepOfKeysRefutesOnlyViolations
 
 - rule: An open operation is stepped again when one of its keys gains a state.
@@ -696,3 +696,55 @@
   new: 'return true'
   test: TestUnknownStartIsSomeKnownStart
   package: internal/pipeline/positions
+
+- rule: A proof that disclaims gaps or positions must still keep the session guarantees.
+  file: positions.go
+  old: 'if p.admits(machine, order, isStrict, comparesReads) {'
+  new: 'if !comparesReads || p.admits(machine, order, isStrict, comparesReads) {'
+  test: TestNoProofDisclaimsASessionGuarantee
+  package: internal/pipeline/positions
+
+- rule: A pass is not accepted if its order changes a key within one position, around an operation without that position.
+  file: positions_groups.go
+  old: 'if g.hasObstacle(key) {'
+  new: 'if false {'
+  test: TestNoProofChangesAKeyBackWithinOnePosition
+  package: internal/pipeline/positions
+
+- rule: The verifier refuses no order only for the reads of one position, if their key is in several logs.
+  file: positions.go
+  old: 'hasSeveralLogs := p.hasKeyInSeveralLogs()'
+  new: 'hasSeveralLogs := false'
+  test: TestProofsOfAKeyInSeveralLogs
+  package: internal/pipeline/positions
+
+- rule: A setback is not checkable at a level in Go that has session guarantees.
+  file: check.go
+  old: 'if f.hasSetbackAtGoLevel(s) {'
+  new: 'if false {'
+  test: TestProofsOfACopiedLevelWithASetback
+  package: internal/pipeline/positions
+
+- rule: Only a write that certainly changed a key outdates its values for stale reads.
+  file: sweep_keys.go
+  old: 'if isChanged {'
+  new: 'if isChanged || true {'
+  test: TestSweepOfKeysRefutesOnlyReadsThatAreTooStale
+
+- rule: A stale read may see a value from before a write that it need not follow.
+  file: sweep_stale.go
+  old: 'if w.OnConflict(w.view, old.write, read) || w.precedes(old.write, read) {'
+  new: 'if true {'
+  test: TestSweepOfKeysRefutesOnlyReadsThatAreTooStale
+
+- rule: A state of a key covers another only if they differ by reads.
+  file: sweep_keys.go
+  old: '} else if !w.isRead(op) {'
+  new: '} else if false {'
+  test: TestSweepOfKeysRefutesOnlyViolations
+
+- rule: A read is stepped with the values of the states that it has touched already.
+  file: sweep_keys.go
+  old: 'return w.isRead(op) || !isMember(s.touchedBy, op)'
+  new: 'return !isMember(s.touchedBy, op)'
+  test: TestSweepOfKeysRefutesOnlyViolations

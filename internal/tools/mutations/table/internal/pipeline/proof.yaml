@@ -16,3 +16,23 @@
   old: '!reflect.DeepEqual(p, want)'
   new: '!reflect.DeepEqual(p, p)'
   test: TestProofOfAnAnalysis
+
+- rule: A verification that was cut short gives no answer.
+  file: verify.go
+  old: 'return verify.Result{Answer: verify.NotCheckable, Reason: budget.Reason(ranOut)}, &asRead, nil'
+  new: 'return verify.Result{Reason: budget.Reason(ranOut)}, &asRead, nil'
+  test: TestVerificationEndsWithItsBudget
+
+- rule: The verifier does not judge an order by a validity that must be told of each operation.
+  file: verify.go
+  old: 'spec.CapabilitiesOf(s.Machine(ctx, s.View, false)).Watcher != nil:'
+  new: 'false:'
+  test: TestProofsOfABorrowedBoundInVersions
+  package: internal/pipeline/positions
+
+- rule: The verifier accepts no pass of a service at a level in Go whose conflicts it does not know.
+  file: verify.go
+  old: 'level.BindsConflicts(s):'
+  new: 'false:'
+  test: TestNoProofHidesAStaleReadOfAServiceAtACopiedLevel
+  package: internal/pipeline/positions
