@@ -29,6 +29,7 @@ var commonFlags = map[string]string{
 	"report":  "as level oracle max-staleness staleness verbose",
 	"run":     "store cluster url target workload faults duration seed expect out",
 	"sweep":   "store cluster target workload faults seeds time-limit duration parallel expect out",
+	"verify":  "model-command map budget",
 }
 
 // flagGroups are the headings for the other flags of those subcommands. A subcommand shows the flags that it

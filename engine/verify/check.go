@@ -133,8 +133,8 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 		return cannot("a session may go back to a lower position, but the proof does not take positions as exact"), nil
 	}
 	if f.hasSetbackAtGoLevel(s) {
-		return cannot("level %s is written in Go and has session guarantees, and a session may go back to a lower position",
-			f.Level), nil
+		return cannot("level %s is written in Go and has session guarantees, "+
+			"and a session may go back to a lower position", f.Level), nil
 	}
 	levelOrder := f.LevelOrder
 	if f.byPositions.replacesGuarantees() {

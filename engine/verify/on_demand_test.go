@@ -103,7 +103,8 @@ func TestSweepOfKeysWithManyPendingWrites(t *testing.T) {
 		h := &history.Of[int, int]{}
 		const writes = 60
 		for i := range writes {
-			h.Ops = append(h.Ops, history.Op[int, int]{Process: 1 + i, In: 1 + i%2, Return: history.Never, Outcome: history.Info})
+			write := history.Op[int, int]{Process: 1 + i, In: 1 + i%2, Return: history.Never, Outcome: history.Info}
+			h.Ops = append(h.Ops, write)
 		}
 		for i := range writes / 2 {
 			call := int64(10 * (1 + i))

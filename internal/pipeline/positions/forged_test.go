@@ -65,7 +65,9 @@ func TestNoProofDisclaimsASessionGuarantee(t *testing.T) {
 
 func TestNoProofChangesAKeyBackWithinOnePosition(t *testing.T) {
 	ops := []operation{
-		put(0, x, 1, 1), get(1, x, 1, 6), put(2, x, 2, noHint), get(1, x, 2, noHint), put(3, x, 1, noHint), get(1, x, 1, 6),
+		put(0, x, 1, 1), get(1, x, 1, 6),
+		put(2, x, 2, noHint), get(1, x, 2, noHint),
+		put(3, x, 1, noHint), get(1, x, 1, 6),
 	}
 	for _, level := range []string{"linearizable", "session", "max-staleness:1s+monotonic-reads"} {
 		q := newRequest(t, t.TempDir(), timestamps.text(ops, "kv"), "kv", level, timestamps.oracle)

@@ -55,7 +55,8 @@ func TestMain(m *testing.M) {
 	for _, start := range append(singleValues, anyValue) {
 		err = errors.Join(err, pinyon.RegisterModel(vagueRegister(start)))
 	}
-	err = errors.Join(err, registerExcusingLevel(), registerBorrowingLevels(), registerCopiedLevels(), registerServiceModel())
+	err = errors.Join(err, registerExcusingLevel(), registerBorrowingLevels())
+	err = errors.Join(err, registerCopiedLevels(), registerServiceModel())
 	if err != nil {
 		panic(err)
 	}

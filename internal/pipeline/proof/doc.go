@@ -4,7 +4,7 @@
 // operations, or a few operations that have none. Package engine/verify checks that evidence from the definition
 // of the level, without the engine. But the verifier must see the history exactly as the check did. So [Of]
 // (proof.go, the file to read first) also records how the history was read, and [Verify] (verify.go) reads it that
-// way again, and then calls the verifier.
+// way again, and then calls the verifier, within a budget (budget.go).
 //
 // How a history was read consists of its definitions and its reading rules. The definitions are the model, the
 // consistency level, and the oracles, which turn hints such as log indexes into order. One that came from a YAML
