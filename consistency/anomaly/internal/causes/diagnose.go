@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"pinyon/consistency/anomaly/internal/cores"
+	"pinyon/consistency/anomaly/internal/keyed"
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/origins"
 	"pinyon/consistency/anomaly/internal/repair"
@@ -45,6 +46,8 @@ type diagnosis struct {
 	citesIDs bool
 	// isOpaque is spec.Opaque of the model's own Machine.
 	isOpaque bool
+	// timeline has the calls on all keys, if the pool is a part of a service. Otherwise it is nil.
+	timeline *keyed.Timeline
 }
 
 // model is the Machine that a diagnosis steps, as repair.Problem describes it.
@@ -322,6 +325,10 @@ func (d *diagnosis) story() *story.Story {
 	d.conclude(s, causes, doubt)
 	if doubt == "" {
 		s.Context = append(s.Context, d.sayFreePositions())
+	}
+	// Without keys, nothing tells which failed calls bear on the culprit. So they are cited only for want of a name.
+	if doubt == "" && s.Name == taxonomy.Impossible {
+		s.Advice = append(s.Advice, d.sayFailedWrites(d.failedWrites(), causes.Fits))
 	}
 	// After many right results, a wrong initial value is no likely cause.
 	s.AnyStart = len(d.Steps) > cores.MaxExamined || doubt != ""

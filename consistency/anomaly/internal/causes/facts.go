@@ -23,6 +23,8 @@ const (
 	shownRelevant  = 5
 	shownRefusals  = 2
 	maxStateLength = 120
+	// maxLookBack is how many of the last steps are searched for a right answer to the culprit's call.
+	maxLookBack = 2000
 	// examinedSteps is how many of the last steps are looked at closely.
 	examinedSteps    = 150
 	maxExaminedState = 20_000 // bytes
@@ -160,7 +162,7 @@ func (d *diagnosis) isUnderBound() bool {
 // chooseSteps returns the indexes of the Steps to show. If no cause is known, the reader has to find it. It probably
 // lies after the last right answer to the culprit's call, so that answer is shown, with the relevant writes since.
 func (d *diagnosis) chooseSteps(f *focus, fits []repair.Fit, blamed []int32) (shown []int32) {
-	const maxLookBack, maxAnswers = 2000, 6
+	const maxAnswers = 6
 	call := d.CallText(d.Refused[0])
 	answers := 0
 	changes := 0

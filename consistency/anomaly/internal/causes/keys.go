@@ -91,6 +91,7 @@ func (k *keyStory) tell() *story.Story {
 	// The search for causes may use up the time in which the model can be asked.
 	reason := k.part.Reason()
 	excerpt := k.part.Excerpt(nil)
+	failed := k.failedWrites()
 	var found finding
 	var late *keyed.Lateness
 	spec.Speculate(func() {
@@ -106,9 +107,12 @@ func (k *keyStory) tell() *story.Story {
 	s.About = strings.Join(excerpt.Keys, " ")
 	s.Facts.Explained = algo.Count(legal, e.Completed)
 	s.Facts.Results = algo.Count(e.Pool, e.Completed)
-	k.addFacts(s, excerpt)
+	citing := &diagnosis{e: e}
+	citing.chooseCitations(s.Ops)
+	k.addFacts(s, citing, excerpt)
+	s.Advice = append(s.Advice, citing.sayFailedWrites(failed, found.causes.Fits))
 	if late != nil {
-		k.sayLate(s, late)
+		k.sayLate(s, citing, late)
 		return s
 	}
 	if found.d == nil {
@@ -203,10 +207,16 @@ func modelOfTouchedKeys(e *cores.Explorer, legal []int32) model {
 	return m.ofPart(newTimeline(e.Context, e, m, legal).Everything().Machine(e.Pool, failed), failed)
 }
 
+// failedWrites returns those of the part, as indexes into the history.
+func (k *keyStory) failedWrites() []int32 {
+	writes := k.part.FailedWrites(func(failed, op int32) bool {
+		return failedBefore(k.e.Case, k.model.failed[failed], k.e.Scope, op)
+	})
+	return algo.Map(writes, func(failed int32) int32 { return k.model.failed[failed] })
+}
+
 // sayLate tells s as a stale read.
-func (k *keyStory) sayLate(s *story.Story, late *keyed.Lateness) {
-	citing := &diagnosis{e: k.e}
-	citing.chooseCitations(s.Ops)
+func (k *keyStory) sayLate(s *story.Story, citing *diagnosis, late *keyed.Lateness) {
 	v := k.e.View
 	s.Name = taxonomy.StaleRead
 	if lag := v.Invoke[k.culprit] - v.Return[late.Missed]; !v.Untimed && k.e.Completed(late.Missed) && lag > 0 {
@@ -217,8 +227,8 @@ func (k *keyStory) sayLate(s *story.Story, late *keyed.Lateness) {
 	}
 	s.Conclusion = fmt.Sprintf("%s was stale, and answered from the state before %s.",
 		citing.cite(k.culprit), citing.cite(late.Missed))
-	s.Context = append(s.Context, fmt.Sprintf("That write does not seem to be lost: the node had shown no later write "+
-		"either, and the next failures are also its reads of old values (%s).",
+	s.Context = append(s.Context, fmt.Sprintf("That write does not seem to be lost: the node's earlier reads show neither "+
+		"it nor a later write, and the next failures are also its reads of old values (%s).",
 		phrase.Some(algo.Map(late.OtherReads, citing.place))))
 }
 
@@ -263,6 +273,7 @@ func (k *keyStory) searchBefore(end int64) finding {
 	if d == nil || len(d.Refused) == 0 || e.View.Ret[k.culprit] < e.View.Call[d.culprit()] {
 		return finding{}
 	}
+	d.timeline = k.part.Timeline
 	found := finding{d: d, isCutShort: end != history.Never}
 	found.causes, found.doubt = d.findCauses(func(refused int32, change repair.Step) bool {
 		return k.part.Conflict(ops[change.Op], ops[refused])
@@ -291,9 +302,7 @@ func (k *keyStory) draw(excerpt keyed.Excerpt, found finding) *story.Story {
 }
 
 // addFacts puts the excerpt into s.Facts.
-func (k *keyStory) addFacts(s *story.Story, excerpt keyed.Excerpt) {
-	citing := &diagnosis{e: k.e}
-	citing.chooseCitations(s.Ops)
+func (k *keyStory) addFacts(s *story.Story, citing *diagnosis, excerpt keyed.Excerpt) {
 	for _, row := range excerpt.Rows {
 		step := citing.stepOf(s, row.Op, row.Note)
 		step.Omitted = row.Omitted

@@ -48,9 +48,51 @@ func (d *diagnosis) refusesInManyStates(ops []int32) bool {
 	})
 }
 
+// callKind tells some calls by what was recorded of them, such as their name. x is a position in the scope.
+type callKind func(sc *scope.Scope, x int32) bool
+
+func nameOf(sc *scope.Scope, x int32) string { return sc.View.FName[sc.View.F[x]] }
+
+// callsOfKind returns indexes into the pool.
+func (d *diagnosis) callsOfKind(kind callKind) []int32 {
+	return opset.Filter(d.Rules.View.Positions(), func(x int32) bool { return kind(d.e.Scope, d.e.Pool[x]) })
+}
+
 // refusesAll reports whether the model has refused each of ops wherever it was tried.
 func (d *diagnosis) refusesAll(ops []int32) bool {
 	return d.isOpaque && !slices.ContainsFunc(ops, d.WasAccepted) && d.refusesInManyStates(ops)
+}
+
+// refusesKind is refusesAll for a kind of call. A diagnosis has only the keys that went wrong, but a mistake in the
+// model would show on the other keys too. A step that is interrupted looks like a refusal, and so shows nothing.
+func (d *diagnosis) refusesKind(kind callKind) bool {
+	return d.refusesAll(d.callsOfKind(kind)) && !d.acceptsOnOtherKeys(kind) && !d.Stopped()
+}
+
+// acceptsOnOtherKeys reports whether the model accepts a call of some kind outside the pool.
+func (d *diagnosis) acceptsOnOtherKeys(kind callKind) bool {
+	e := d.e
+	if d.timeline != nil {
+		return d.timeline.AcceptsAny(opset.Filter(e.View.Positions(), func(x int32) bool { return kind(e.Scope, x) }))
+	}
+	whole := &scope.Scope{Subject: e.Case.Subject, View: e.Case.Subject.View}
+	ownKey := e.View.KeyName[e.View.Key[e.Pool[0]]]
+	examined := 0
+	for key, ops := range whole.View.Keys() {
+		ops = ops[:min(len(ops), doubtOps)]
+		if whole.View.KeyName[key] == ownKey || !slices.ContainsFunc(ops, func(x int32) bool { return kind(whole, x) }) {
+			continue
+		}
+		other := diagnoseBriefly(e.Case, e.Case.Budget, ops, nil, doubtWork/sampleSize)
+		if other != nil && !other.refusesAll(other.callsOfKind(kind)) {
+			return true
+		}
+		examined++
+		if examined == sampleSize {
+			break
+		}
+	}
+	return false
 }
 
 // howResultsAreLeftOut ends the advice about a model that does not expect a call without a result.
@@ -62,9 +104,11 @@ const howResultsAreLeftOut = `Such a call has no result: it comes without "out" 
 func (d *diagnosis) doubtAboutMissingResults(hasCause bool) string {
 	e := d.e
 	v := d.Rules.View
-	lacksResult := func(y int32) bool { return v.F[y] == v.F[d.Refused[0]] && e.Output(e.Pool[y]) == history.Absent }
-	if x := d.Refused[0]; d.IsProgram && lacksResult(x) && d.refusesAll([]int32{x}) &&
-		d.refusesAll(opset.Filter(v.Positions(), lacksResult)) {
+	lacksResult := func(sc *scope.Scope, x int32) bool {
+		return nameOf(sc, x) == nameOf(e.Scope, d.culprit()) && sc.Output(x) == history.Absent
+	}
+	if x := d.Refused[0]; d.IsProgram && lacksResult(e.Scope, d.culprit()) && d.refusesAll([]int32{x}) &&
+		d.refusesKind(lacksResult) {
 		return fmt.Sprintf("The model refused %s in each state that was tried. No result was recorded for that call, so "+
 			`it comes without "out". Check that the model then accepts any result.`, d.cite(x))
 	}
@@ -95,7 +139,8 @@ func (d *diagnosis) doubtAboutMissingResults(hasCause bool) string {
 					"kept a pending call like %s from taking effect. %s", d.cite(step.Op), latest, howResultsAreLeftOut)
 			}
 		}
-		if writes == nil && d.refusesAll(pending) {
+		isPending := func(sc *scope.Scope, x int32) bool { return nameOf(sc, x) == name && !sc.Completed(x) }
+		if writes == nil && d.refusesAll(pending) && d.refusesKind(isPending) {
 			return fmt.Sprintf("The model refused every pending call like %s, in each state that was tried, "+
 				"so none of them could take effect. %s", latest, howResultsAreLeftOut)
 		}
@@ -137,14 +182,14 @@ func (d *diagnosis) mayNeed(pending []int32) bool {
 func (d *diagnosis) doubtAboutName() string {
 	const fewCalls = 3
 	v := d.Rules.View
-	name := v.F[d.Refused[0]]
-	calls := opset.Filter(v.Positions(), func(x int32) bool { return v.F[x] == name && !v.Info[x] })
-	if len(calls) < fewCalls || len(v.FName) < 2 || !d.refusesAll(calls) {
+	name := nameOf(d.e.Scope, d.culprit())
+	hasName := func(sc *scope.Scope, x int32) bool { return nameOf(sc, x) == name && sc.Completed(x) }
+	if len(d.callsOfKind(hasName)) < fewCalls || len(v.FName) < 2 || !d.refusesKind(hasName) {
 		return ""
 	}
 	return fmt.Sprintf("The model refused every call of %s that was tried, in each state. Check that it knows this "+
 		"operation, and that it expects the result in the recorded form, such as a number and not a string.",
-		wording.Quote(v.FName[name]))
+		wording.Quote(name))
 }
 
 // The first doubtOps operations of an object are examined if there is no violation, with doubtWork.
@@ -184,7 +229,12 @@ func diagnoseBeginning(c *scope.Case, b budget.Budget, v *spec.Verdict) *diagnos
 	}
 	start := largest.Witness[:min(len(largest.Witness), doubtOps)]
 	ops := c.PartOps(largest.Key, largest.Ops)
-	ops = ops[:min(len(ops), doubtOps)]
+	return diagnoseBriefly(c, b, ops[:min(len(ops), doubtOps)], start, doubtWork)
+}
+
+// diagnoseBriefly returns the diagnosis of the first operations of an object, or nil if the model is not one that a user
+// has written as code. start is an order to begin with. Both are positions in the View of c.Subject.
+func diagnoseBriefly(c *scope.Case, b budget.Budget, ops, start []int32, work int64) *diagnosis {
 	if len(ops) == 0 || !spec.Opaque(c.Subject.Machine(b.Context(), c.Subject.View.Slice(ops[:1]), false)) {
 		return nil
 	}
@@ -195,7 +245,7 @@ func diagnoseBeginning(c *scope.Case, b budget.Budget, v *spec.Verdict) *diagnos
 	if !IsCustom(e) {
 		return nil
 	}
-	return newDiagnosis(e.Context, e, start, doubtWork, func() model {
+	return newDiagnosis(e.Context, e, start, work, func() model {
 		if e.Subject.OnDemand {
 			return modelOfTouchedKeys(e, inPool(e, start))
 		}

@@ -9,5 +9,5 @@
 // size of the service.
 //
 // Start with timeline.go. suspects.go finds the keys that went wrong, part.go adds what can tell their possible causes
-// apart, and machine.go steps a Part. excerpt.go lists the calls to show.
+// apart, and machine.go steps a Part. excerpt.go lists the calls to show, and failed.go the failed ones.
 package keyed

@@ -1,9 +1,13 @@
 package keyed
 
 // This file recognizes a node that has fallen behind. One read of an old value looks just like a lost write. But a late
-// node has not shown any later write either, and it also serves old values of other keys.
+// node has shown neither that write nor a later one, and it also serves old values of other keys.
 
-import "slices"
+import (
+	"slices"
+
+	"pinyon/internal/ondemand"
+)
 
 // Lateness describes the first of several reads that a late node explains.
 type Lateness struct {
@@ -17,7 +21,7 @@ type Lateness struct {
 func (p *Part) Lateness() *Lateness {
 	const leastOnOtherKeys = 2
 	missed := p.firstMissed(p.failure)
-	if missed < 0 || p.hasShownLaterWrite(missed) {
+	if missed < 0 || p.hasShownWrite(missed) {
 		return nil
 	}
 	late := &Lateness{Missed: p.entries[missed].op}
@@ -54,24 +58,64 @@ func (t *Timeline) firstMissed(read int32) int32 {
 	return -1
 }
 
-// hasShownLaterWrite reports whether a read that precedes the culprit at its node needs a write that follows the missed
-// one.
-func (t *Timeline) hasShownLaterWrite(missed int32) bool {
+// hasShownWrite reports whether a read that precedes the culprit at its node has shown the missed write, on any of its
+// keys, or a write that began after it.
+func (t *Timeline) hasShownWrite(missed int32) bool {
 	v := t.View
 	culprit := t.entries[t.failure].op
-	for point := missed + 1; point < t.failure; point++ {
-		e := t.entries[point]
-		isEarlierAtNode := v.Node[e.op] == v.Node[culprit] && v.Ret[e.op] < v.Call[culprit]
-		if !t.isRead(e.op) || e.isRefused || e.isListing() || !isEarlierAtNode {
-			continue
-		}
-		// Values repeat, so the read must fit none of the states since the missed write.
-		fitsOlder := func(change int32) bool { return t.isLegal(t.valuesAt(change), e.op) }
-		isLater := func(change int32) bool { return v.Ret[t.entries[missed].op] < v.Call[t.entries[change].op] }
-		changes := t.changesReadBy(point)
-		if len(changes) > 0 && isLater(changes[0]) && !slices.ContainsFunc(changes, fitsOlder) {
+	oldest := t.oldestSeen(missed)
+	for op := range int32(v.N) {
+		isAtNode := t.isRead(op) && !v.Info[op] && v.Node[op] == v.Node[culprit]
+		isBetween := v.Call[t.entries[missed].op] <= v.Ret[op] && v.Ret[op] < v.Call[culprit]
+		if isAtNode && isBetween && !t.fitsWithout(op, missed, oldest) {
 			return true
 		}
 	}
 	return false
+}
+
+// oldestSeen returns the first point of the stretch in which the culprit is legal. That stretch ends at missed.
+func (t *Timeline) oldestSeen(missed int32) int32 {
+	culprit := t.entries[t.failure]
+	for _, change := range t.changesBefore(missed, culprit) {
+		if !t.isLegal(t.valuesAt(change), culprit.op) {
+			return change + 1
+		}
+	}
+	return 0
+}
+
+// fitsWithout reports whether a node that lacks the missed write could have answered a read. Values repeat, so nearly
+// any result fits some very old state. The node is therefore taken to have reached the point oldest.
+func (t *Timeline) fitsWithout(read, missed, oldest int32) bool {
+	place := t.entryOf[read]
+	if place < 0 {
+		place = t.failure
+	}
+	if t.isLegal(t.valuesWithout(missed, place), read) {
+		return true
+	}
+	step := t.tryStep(t.valuesAt(missed), read)
+	if len(step.Next) > 0 {
+		return true
+	}
+	changes := t.changesBefore(missed, entry{read: step.Read, readsAll: step.ReadsAll})
+	return slices.ContainsFunc(changes, func(change int32) bool {
+		return change >= oldest && t.isLegal(t.valuesAt(change), read)
+	})
+}
+
+// valuesWithout returns the values at a point, but with each key as it was before the missed write, or a write that began
+// after it, changed that key. The writes that overlap the missed one are kept, since they may really have come first.
+func (t *Timeline) valuesWithout(missed, point int32) ondemand.Values {
+	missedReturn := t.View.Ret[t.entries[missed].op]
+	return func(key int32) int32 {
+		changes := before(t.record(key).changes, point)
+		for _, change := range changes[len(before(changes, missed)):] {
+			if change == missed || missedReturn < t.View.Call[t.entries[change].op] {
+				return t.valuesAt(change)(key)
+			}
+		}
+		return t.valuesAt(point)(key)
+	}
 }

@@ -72,8 +72,12 @@ func firstKeys(keys []int32) (first []int32) {
 }
 
 // changesReadBy returns the last entries before a given one that change a key which it has read, the latest first.
-func (t *Timeline) changesReadBy(reader int32) (changes []int32) {
-	e := t.entries[reader]
+func (t *Timeline) changesReadBy(reader int32) []int32 {
+	return t.changesBefore(reader, t.entries[reader])
+}
+
+// changesBefore returns the last entries before a point that change a key which e has read, the latest first.
+func (t *Timeline) changesBefore(point int32, e entry) (changes []int32) {
 	// Each of them takes a few steps of e to test, and a step of a listing costs as much as its keys.
 	const mostChanges, leastChanges, mostListedKeys = 64, 8, 100_000
 	count := mostChanges
@@ -85,7 +89,7 @@ func (t *Timeline) changesReadBy(reader int32) (changes []int32) {
 		keys = algo.Identity(len(t.keys))
 	}
 	for _, key := range keys {
-		earlier := before(t.record(key).changes, reader)
+		earlier := before(t.record(key).changes, point)
 		changes = append(changes, earlier[max(0, len(earlier)-count):]...)
 	}
 	changes = algo.SortedSet(changes)

@@ -268,6 +268,21 @@ func (t *Timeline) advancePast(time int64) {
 // Refuses reports whether the model refuses op after the longest order.
 func (t *Timeline) Refuses(op int32) bool { return !t.isLegal(t.valuesAt(t.failure), op) }
 
+// AcceptsAny reports whether the model accepts one of some calls at its place in the timeline, which it continues to
+// get there.
+func (t *Timeline) AcceptsAny(ops []int32) bool {
+	const mostTested = 200 // of the calls that have no entry, such as pending ones
+	tested := 0
+	return slices.ContainsFunc(ops, func(op int32) bool {
+		t.advancePast(t.View.Call[op])
+		if point := t.entryOf[op]; point >= 0 {
+			return !t.entries[point].isRefused
+		}
+		tested++
+		return tested <= mostTested && t.isLegal(t.valuesAt(t.pointOf(op)), op)
+	})
+}
+
 // confirms reports whether the result of an entry shows that a key had the value which the timeline gives it. A model
 // does not say so, but then it refuses that result with each of the other values that the key has had around that time.
 func (t *Timeline) confirms(point, key int32) bool {

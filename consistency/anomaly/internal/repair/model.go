@@ -4,6 +4,7 @@ package repair
 // the model need not expect. If it fails there, the step counts as impossible.
 
 import (
+	"slices"
 	"time"
 
 	"pinyon/engine/spec"
@@ -56,6 +57,11 @@ func (d *Diagnosis) Unanswered(x int32) int32 {
 
 // firstFailed is the number of Problem.Failed[0] among the operations of the Machine.
 func (d *Diagnosis) firstFailed() int32 { return 2 * int32(d.view.N) }
+
+// WouldChange reports whether Problem.Failed[failed] would change State if it took effect there.
+func (d *Diagnosis) WouldChange(failed int32) bool {
+	return slices.ContainsFunc(d.Next(d.State(), d.firstFailed()+failed), func(next int32) bool { return next != d.State() })
+}
 
 // Next returns the states to which an operation of the Machine can lead. The caller must not change the list.
 func (d *Diagnosis) Next(state, op int32) []int32 {
