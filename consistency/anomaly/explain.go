@@ -71,7 +71,7 @@ type Recording struct {
 }
 
 // Explain explains a part of the verdict that is a violation. If ctx ends, or the
-// memory of the check that it comes from runs out, it returns what it knows by then.
+// memory of the check that it comes from runs out, it returns what it knows by then, and its Advice says so.
 func (c *Case) Explain(ctx context.Context, p *spec.Part) *Anomaly {
 	b, end := budget.Start(traits.WithOptionalSteps(ctx), 0, 0, 0)
 	defer end()
@@ -106,8 +106,18 @@ func (c *Case) current() *scope.Case {
 	return &c.shared
 }
 
+// cutShortBy has the advice for an explanation that a limit of the user's has ended. No other limit depends on the machine.
+var cutShortBy = map[string]string{
+	budget.Time:      "The time budget ran out during this explanation, so a larger one may find more, such as the cause.",
+	budget.Memory:    "The memory budget ran out during this explanation, so a larger one may find more, such as the cause.",
+	budget.Cancelled: "This explanation was interrupted, so it may lack something, such as the cause.",
+}
+
 // earlyStops returns a sentence for each search that might have improved a with more effort.
 func earlyStops(e *cores.Explorer, a *Anomaly) (sentences []string) {
+	if b := e.Case.Budget; b.Stopped() {
+		sentences = append(sentences, cutShortBy[b.Why(0)])
+	}
 	if e.MayHaveMoreSevere {
 		sentences = append(sentences,
 			"The search for a more severe anomaly stopped early; use --anomalies to list all kinds.")

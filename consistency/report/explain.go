@@ -81,11 +81,11 @@ func (in *Input) timeToExplain() time.Duration {
 }
 
 // spend runs f alone, for at most the time that is left, and until ctx ends unless that is nil.
-func (x *explanations) spend(ctx context.Context, most time.Duration, f func(ctx context.Context)) {
+func (x *explanations) spend(ctx context.Context, f func(ctx context.Context)) {
 	x.Lock()
 	defer x.Unlock()
 	ctx = traits.WithOptionalSteps(cmp.Or(ctx, context.Background()))
-	b, end := budget.Start(ctx, max(min(most, x.left), time.Nanosecond), 0, x.memory)
+	b, end := budget.Start(ctx, max(x.left, time.Nanosecond), 0, x.memory)
 	defer end()
 	start := time.Now()
 	f(b.Context())
@@ -100,7 +100,7 @@ func (in *Input) Anomaly(p *spec.Part) *anomaly.Anomaly {
 		return nil
 	}
 	x := in.explanations()
-	x.spend(in.Context, consistency.DefaultTimeout, func(ctx context.Context) {
+	x.spend(in.Context, func(ctx context.Context) {
 		if len(x.of.Oracles) > 0 && x.hintRoles[p] == nil {
 			x.hintRoles[p] = x.hintRole(ctx, p, a, in.Stream.isPartial())
 			a.Advice = append(a.Advice, in.reworded(x.hintRoles[p].sentences(x.of.Oracles))...)
@@ -115,7 +115,7 @@ func (in *Input) anomalyWithoutHintRole(p *spec.Part) (a *anomaly.Anomaly) {
 		return nil
 	}
 	x := in.explanations()
-	x.spend(in.Context, consistency.DefaultTimeout, func(ctx context.Context) {
+	x.spend(in.Context, func(ctx context.Context) {
 		if a = x.byPart[p]; a == nil {
 			a = x.of.Explain(ctx, p)
 			if a.Name == anomaly.HintsConflict && p.Proof != nil && p.Proof.AgainstValues {
@@ -138,7 +138,9 @@ func (in *Input) anomalyWithoutHintRole(p *spec.Part) (a *anomaly.Anomaly) {
 func (in *Input) DoubtModel() {
 	if in.Subject != nil && in.Verdict != nil {
 		c := anomaly.Case{Subject: in.Subject, Level: in.CheckedLevel, Recording: in.Recording}
-		c.DoubtModel(cmp.Or(in.Context, context.Background()), in.Verdict)
+		ctx, cancel := context.WithTimeout(cmp.Or(in.Context, context.Background()), in.timeToExplain())
+		defer cancel()
+		c.DoubtModel(ctx, in.Verdict)
 	}
 }
 
@@ -237,7 +239,7 @@ func (in *Input) stillHolds(namesLevel bool) holdsNote {
 	x := in.explanations()
 	x.holding.Do(func() {
 		// The checks are limited by states, so that the sentence does not depend on the speed of the machine.
-		x.spend(in.Context, consistency.DefaultTimeout, func(ctx context.Context) {
+		x.spend(in.Context, func(ctx context.Context) {
 			if triesIsolation {
 				x.holds = in.strongestIsolationNote(ctx)
 				return

@@ -46,7 +46,7 @@ func (in *Input) Extent() *anomaly.Extent {
 // which case was the first.
 func (in *Input) findExtent(a *anomaly.Anomaly, hasFaults bool) (extent *anomaly.Extent) {
 	x := in.explanations()
-	x.spend(in.Context, consistency.DefaultTimeout, func(ctx context.Context) {
+	x.spend(in.Context, func(ctx context.Context) {
 		if !blamesHints(a) {
 			extent = x.caseOf(a).StaleExtent(ctx, a)
 		}
@@ -83,7 +83,7 @@ func (in *Input) ReadAges() (ages []consistency.Age) {
 		return nil
 	}
 	x := in.explanations()
-	x.spend(in.Context, consistency.DefaultTimeout, func(ctx context.Context) { ages = x.caseOf(a).ReadAges(ctx) })
+	x.spend(in.Context, func(ctx context.Context) { ages = x.caseOf(a).ReadAges(ctx) })
 	return ages
 }
 

@@ -117,7 +117,7 @@ func (p *Program) fail(request string, problem error) error {
 	if log := p.connection.Stderr.String(); log != "" {
 		text += "\n  its standard error:\n    " + strings.ReplaceAll(log, "\n", "\n    ")
 	}
-	p.failure = errs.In(errs.ErrMalformed, errors.New(phrase.PrintableLines(text)))
+	p.failure = errs.In(errs.ErrMalformed, traits.Breakdown(phrase.PrintableLines(text)))
 	return p.failure
 }
 

@@ -14,3 +14,9 @@ func WithOptionalSteps(ctx context.Context) context.Context {
 
 // HasOptionalSteps reports whether ctx comes from WithOptionalSteps.
 func HasOptionalSteps(ctx context.Context) bool { return ctx.Value(optionalStepsKey{}) != nil }
+
+// Breakdown is the error of a program that has exited, hung or broken the protocol. Unlike an error that the program
+// replies with, it costs a restart.
+type Breakdown string
+
+func (b Breakdown) Error() string { return string(b) }

@@ -95,8 +95,8 @@ func (d *diagnosis) sayCauses(s *story.Story, causes repair.Causes) {
 	case len(fits) == 0:
 		s.Conclusion = refusal + " No simple cause was found: there may be several bugs, or a call may do something " +
 			"else than it does in the model."
-		if d.IsOutOfTime() {
-			s.Conclusion = refusal + " The search for its cause ran out of time."
+		if d.Stopped() { // the advice says so
+			s.Conclusion = refusal
 		}
 	case len(fits) == 1 && causes.IsSettled:
 		s.Conclusion = s.Causes[0].Text
@@ -318,11 +318,7 @@ func (d *diagnosis) sayTried(tried []repair.Hypothesis) string {
 			kinds = append(kinds, row.noun)
 		}
 	}
-	text := "As causes, Pinyon tried " + phrase.And(kinds) + "."
-	if d.IsOutOfTime() {
-		text += " These tests ran out of time."
-	}
-	return text
+	return "As causes, Pinyon tried " + phrase.And(kinds) + "."
 }
 
 // sayUntested returns a sentence if the model has kept some causes from being tested, and otherwise "". That it fails

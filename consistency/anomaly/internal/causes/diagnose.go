@@ -5,7 +5,6 @@ package causes
 // itself looks wrong (model_doubts.go).
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -33,8 +32,6 @@ const (
 	firstDiagnosisWork = 17_000_000
 	laterDiagnosisWork = 750_000 // for each further key that fails
 	maxDiagnosisWork   = 92_000_000
-	// slowModelTime ends the search for causes if the model's steps take far longer than is assumed.
-	slowModelTime = 5 * time.Second
 )
 
 // diagnosis is the work on one object. Its operations are indexes into the pool of e.
@@ -77,7 +74,7 @@ func SuitsPatterns(e *cores.Explorer) bool {
 
 // newDiagnosis returns nil unless the pool is one object, whose operations all see the latest state of one order.
 // start is an order to begin with, in positions of the Subject's View. modelOf makes the model of the pool.
-func newDiagnosis(ctx context.Context, e *cores.Explorer, start []int32, work int64, modelOf func() model) *diagnosis {
+func newDiagnosis(e *cores.Explorer, start []int32, work int64, modelOf func() model) *diagnosis {
 	isOneObject := opset.Every(e.Pool, func(x int32) bool { return e.View.Key[x] == e.View.Key[e.Pool[0]] })
 	if !e.SeesLatest || e.IsUnexamined || len(e.Pool) == 0 || !isOneObject {
 		return nil
@@ -103,10 +100,8 @@ func newDiagnosis(ctx context.Context, e *cores.Explorer, start []int32, work in
 		Work:     work,
 		StepWork: e.Subject.StepWork(),
 		// The diagnosis has a limit of its own under MaxWork, so that it cannot discard the story that it is for.
-		Charge: e.Case.Budget.Charge,
-		// The rest of the time is for Pinyon's share of the search, and for describing what it has found.
-		MaxModelTime: timeForCauses(e) * 3 / 4,
-		Stopped:      func() bool { return ctx.Err() != nil || e.Case.Budget.Stopped() },
+		Charge:  e.Case.Budget.Charge,
+		Stopped: e.Case.Budget.Stopped,
 	}
 	if p.IsProgram && e.Case.MaxWork == 0 { // only there do the steps dominate the time of the verdict
 		p.WorkPerStep = 2
@@ -130,7 +125,7 @@ func newDiagnosis(ctx context.Context, e *cores.Explorer, start []int32, work in
 }
 
 // ownModel returns the Subject's own model of the pool, without an editor.
-func ownModel(ctx context.Context, e *cores.Explorer) (m model) {
+func ownModel(e *cores.Explorer) (m model) {
 	subject := e.Subject
 	ops := e.Pool
 	if all := e.Case.WithFailed(); all != nil {
@@ -141,14 +136,14 @@ func ownModel(ctx context.Context, e *cores.Explorer) (m model) {
 	}
 	isUnanswered := slices.Repeat([]bool{true}, 2*len(ops)+len(m.failed))
 	clear(isUnanswered[:len(ops)])
-	m.own = subject.Machine(ctx, subject.Cut(slices.Concat(ops, ops, m.failed), isUnanswered), false)
+	m.own = subject.Machine(e.Context, subject.Cut(slices.Concat(ops, ops, m.failed), isUnanswered), false)
 	m.machine = m.own
 	return m
 }
 
 // editableModel is ownModel, with an editor if the model accepts edited states.
-func editableModel(ctx context.Context, e *cores.Explorer) model {
-	m := ownModel(ctx, e)
+func editableModel(e *cores.Explorer) model {
+	m := ownModel(e)
 	if e.Subject.TraitsFor(e.View.Slice(e.Pool)).AcceptsEditedStates {
 		m.editor = editorOf(m.own, m.own.Init(e.View.Key[e.Pool[0]]))
 	}
@@ -212,10 +207,8 @@ func withDiagnosis(e *cores.Explorer, work int64, use func(*diagnosis)) {
 	if e.Part.Explain != nil {
 		start = e.Part.Explain.Prefix
 	}
-	ctx, cancel := contextForCauses(e)
-	defer cancel()
 	spec.Speculate(func() {
-		d := newDiagnosis(ctx, e, start, work, func() model { return editableModel(ctx, e) })
+		d := newDiagnosis(e, start, work, func() model { return editableModel(e) })
 		if d != nil && d.showsViolation() {
 			e.Case.Diagnoses++
 			use(d)
@@ -223,23 +216,8 @@ func withDiagnosis(e *cores.Explorer, work int64, use func(*diagnosis)) {
 	})
 }
 
-// contextForCauses limits the time of a program, which may hang in a step. That of any other model cannot be interrupted.
-func contextForCauses(e *cores.Explorer) (ctx context.Context, cancel func()) {
-	if isProgram(e) {
-		return context.WithTimeout(e.Context, timeForCauses(e))
-	}
-	return e.Context, func() {}
-}
-
 func isProgram(e *cores.Explorer) bool {
 	return e.Subject.TraitsFor(e.View.Slice(opset.Last(e.Pool, 1))).IsProgram()
-}
-
-func timeForCauses(e *cores.Explorer) time.Duration {
-	if e.Part == nil {
-		return slowModelTime
-	}
-	return max(slowModelTime, 3*e.Part.Elapsed)
 }
 
 func diagnosisWork(e *cores.Explorer) int64 {

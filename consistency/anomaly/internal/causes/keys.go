@@ -4,7 +4,6 @@ package causes
 // keyed chooses the calls. The search for causes is the usual one, but gets only those.
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -36,7 +35,6 @@ const mostSearches = 4
 // timeline.
 type keyStory struct {
 	e       *cores.Explorer
-	ctx     context.Context
 	model   model
 	part    *keyed.Part
 	culprit int32
@@ -54,9 +52,7 @@ type finding struct {
 
 // StoryOfKeys returns the story of a violation at which the engine has got stuck.
 func StoryOfKeys(e *cores.Explorer) (s *story.Story) {
-	ctx, cancel := contextForCauses(e)
-	defer cancel()
-	k := &keyStory{e: e, ctx: ctx, model: ownModel(ctx, e)}
+	k := &keyStory{e: e, model: ownModel(e)}
 	spec.Speculate(func() { s = k.tell() })
 	if s == nil {
 		e.Core = cores.Core{Ops: e.Pool, Seeds: e.Suspects(), IsWhole: true}
@@ -78,8 +74,8 @@ func (k *keyStory) tell() *story.Story {
 	}
 	// If reads may be late, the order may have reads from after the failure, which have missed writes that it lacks.
 	legal = opset.Filter(legal, func(x int32) bool { return e.IsUpdate(x) || e.View.Call[x] <= e.View.Ret[e.Stuck] })
-	timeline := newTimeline(k.ctx, e, k.model, legal)
-	if k.ctx.Err() != nil || e.Case.Budget.Stopped() {
+	timeline := newTimeline(e, k.model, legal)
+	if e.Case.Budget.Stopped() {
 		return nil
 	}
 	k.culprit = refusedCall(e, timeline)
@@ -88,7 +84,7 @@ func (k *keyStory) tell() *story.Story {
 		return nil
 	}
 	k.addOverdueWrites()
-	// The search for causes may use up the time in which the model can be asked.
+	// The search for causes may use up the budget, after which the model cannot be asked.
 	reason := k.part.Reason()
 	excerpt := k.part.Excerpt(nil)
 	failed := k.failedWrites()
@@ -131,7 +127,7 @@ func (k *keyStory) tell() *story.Story {
 }
 
 // newTimeline replays a legal order of the pool, which must be the whole scope. m is its ownModel.
-func newTimeline(ctx context.Context, e *cores.Explorer, m model, legal []int32) *keyed.Timeline {
+func newTimeline(e *cores.Explorer, m model, legal []int32) *keyed.Timeline {
 	toReads := e.OrderOfConflicts()
 	return keyed.NewTimeline(keyed.History{
 		View:                e.View,
@@ -144,7 +140,7 @@ func newTimeline(ctx context.Context, e *cores.Explorer, m model, legal []int32)
 			return e.Precedes(a, b) || slices.ContainsFunc(toReads, ordersThem)
 		},
 		MaxLaterCalls: max(int(laterWork/e.Subject.StepWork()), len(legal)),
-		Stopped:       func() bool { return ctx.Err() != nil || e.Case.Budget.Stopped() },
+		Stopped:       e.Case.Budget.Stopped,
 	}, legal)
 }
 
@@ -202,9 +198,9 @@ func (m model) ofPart(machine *keyed.Machine, failed []int32) model {
 
 // modelOfTouchedKeys returns the model of a short history, whose states have only the keys that its calls touch.
 func modelOfTouchedKeys(e *cores.Explorer, legal []int32) model {
-	m := ownModel(e.Context, e)
+	m := ownModel(e)
 	failed := algo.Identity(len(m.failed))
-	return m.ofPart(newTimeline(e.Context, e, m, legal).Everything().Machine(e.Pool, failed), failed)
+	return m.ofPart(newTimeline(e, m, legal).Everything().Machine(e.Pool, failed), failed)
 }
 
 // failedWrites returns those of the part, as indexes into the history.
@@ -266,7 +262,7 @@ func (k *keyStory) searchBefore(end int64) finding {
 	if isProgram(e) {
 		work /= mostSearches
 	}
-	d := newDiagnosis(k.ctx, e, e.Part.Explain.Prefix, work, func() model {
+	d := newDiagnosis(e, e.Part.Explain.Prefix, work, func() model {
 		return k.model.ofPart(k.part.Machine(ops, failed), failed)
 	})
 	// The part lacks the order that other keys force, so it may get past the culprit. A later failure is another story.

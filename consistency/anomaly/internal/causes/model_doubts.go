@@ -196,6 +196,8 @@ func (d *diagnosis) doubtAboutName() string {
 const (
 	doubtOps  = 200
 	doubtWork = 1_900_000
+	// maxDoubtWork limits all of DoubtModel, including what the size of the states adds to the model's steps.
+	maxDoubtWork = 10_000_000
 )
 
 // DoubtModel looks for a mistake in a custom model that would account for a pass or an unknown. It adds what it finds
@@ -204,7 +206,8 @@ func DoubtModel(ctx context.Context, c *scope.Case, v *spec.Verdict) {
 	if v.Kind != spec.Consistent && v.Kind != spec.Unknown || c.Subject.Traits.Family != traits.Other {
 		return
 	}
-	b, end := budget.Start(traits.WithOptionalSteps(ctx), slowModelTime/5, 0, 0)
+	meter := &budget.Meter{Limit: maxDoubtWork, StepWork: c.Subject.StepWork()}
+	b, end := budget.Start(budget.WithMeter(traits.WithOptionalSteps(ctx), meter), 0, 0, 0)
 	defer end()
 	spec.Speculate(func() {
 		if v.Kind == spec.Consistent {
@@ -245,11 +248,11 @@ func diagnoseBriefly(c *scope.Case, b budget.Budget, ops, start []int32, work in
 	if !IsCustom(e) {
 		return nil
 	}
-	return newDiagnosis(e.Context, e, start, work, func() model {
+	return newDiagnosis(e, start, work, func() model {
 		if e.Subject.OnDemand {
 			return modelOfTouchedKeys(e, inPool(e, start))
 		}
-		return editableModel(e.Context, e)
+		return editableModel(e)
 	})
 }
 

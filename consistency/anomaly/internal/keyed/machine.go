@@ -159,7 +159,8 @@ func (m *Machine) NewSteps() int64 {
 	return count
 }
 
-// countIfNew counts a step of an operation of the Service, unless that has read the same values before.
+// countIfNew counts a step of an operation of the Service, unless that has read the same values before. A
+// listing counts as several steps, since the model is sent all of its keys.
 func (m *Machine) countIfNew(op int32, step *ondemand.Step, values ondemand.Values) {
 	question := binary.LittleEndian.AppendUint32(nil, uint32(op))
 	for _, key := range step.Read {
@@ -167,7 +168,7 @@ func (m *Machine) countIfNew(op int32, step *ondemand.Step, values ondemand.Valu
 	}
 	if step.ReadsAll || !m.wasAsked[string(question)] {
 		m.wasAsked[string(question)] = true
-		m.newSteps++
+		m.newSteps += 1 + int64(len(m.Service.KeysRead(step))/maxReadKeys)
 	}
 }
 

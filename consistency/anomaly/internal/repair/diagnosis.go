@@ -4,7 +4,6 @@ package repair
 
 import (
 	"slices"
-	"time"
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -41,10 +40,8 @@ type Problem struct {
 	// StepWork is the work of one step of the model in a small state. Charge is told of all work.
 	StepWork int64
 	Charge   func(work int64)
-	// MaxModelTime ends the searches once the model's steps have taken so long, whatever Work is left. What they have
-	// found by then still counts. Stopped ends all work.
-	MaxModelTime time.Duration
-	Stopped      func() bool
+	// Stopped ends the searches, whatever Work is left. What they have found by then still counts.
+	Stopped func() bool
 }
 
 // Keys says where a race can strike, and what a step costs, in an object that consists of keys.
@@ -89,7 +86,6 @@ type Diagnosis struct {
 	tryer     spec.Tryer
 	branching spec.Nondeterministic // nil if the Machine is deterministic
 	stepWork  int64
-	modelTime time.Duration
 	cache     map[spec.Move][]int32
 	edits     map[edit][]outcome
 	accepted  []bool // by operation

@@ -4,10 +4,11 @@ package repair
 // the model need not expect. If it fails there, the step counts as impossible.
 
 import (
+	"errors"
 	"slices"
-	"time"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/traits"
 )
 
 // Work is in the units of a budget.Meter.
@@ -117,9 +118,7 @@ func (d *Diagnosis) WasAccepted(x int32) bool { return d.accepted[x] }
 
 // guard calls ask, and reports whether the model got through it without failing.
 func (d *Diagnosis) guard(ask func()) (finished bool) {
-	start := time.Now()
 	defer func() {
-		d.modelTime += time.Since(start)
 		switch cause := recover().(type) {
 		case nil:
 		case *spec.StepError:
@@ -127,7 +126,8 @@ func (d *Diagnosis) guard(ask func()) (finished bool) {
 				d.Failure = cause
 			}
 			// The keys of a part need not fit those outside it, so a program often replies with an error there.
-			if d.IsProgram && d.Keys == nil {
+			err, _ := cause.Cause.(error)
+			if _, hasBrokenDown := errors.AsType[traits.Breakdown](err); hasBrokenDown || d.IsProgram && d.Keys == nil {
 				d.Spend(restartWork)
 			}
 		default:
@@ -138,7 +138,4 @@ func (d *Diagnosis) guard(ask func()) (finished bool) {
 	return true
 }
 
-// IsOutOfTime reports whether the searches were ended by a clock, and not by their counted work.
-func (d *Diagnosis) IsOutOfTime() bool { return d.modelTime > d.MaxModelTime || d.Stopped() }
-
-func (d *Diagnosis) isSpent() bool { return d.Work <= 0 || d.IsOutOfTime() }
+func (d *Diagnosis) isSpent() bool { return d.Work <= 0 || d.Stopped() }
