@@ -177,8 +177,9 @@ func (j *job) explainJIT(s jit.Decider) *spec.Explanation {
 	if model, overdue, sessions := j.keysAndConflicts(); overdue != nil || sessions != nil {
 		problem.Machine = spec.Deterministic(model)
 	}
-	longest := Result{Kind: spec.Violation, Deepest: ops, DeepestState: j.statesAfter(problem.Machine, ops)}
-	e := Explain(problem, longest, s.Stuck())
+	states, trace := j.replay(problem.Machine, ops)
+	e := Explain(problem, Result{Kind: spec.Violation, Deepest: ops, DeepestState: states}, s.Stuck())
+	e.Trace = trace
 	search, hasOneFactor := s.(*jit.Search)
 	if !hasOneFactor { // a product has too many configurations to list, and they differ mostly in bystanders
 		return e

@@ -34,6 +34,20 @@ func (j *job) hasKeysOnDemand() bool {
 	return spec.ServiceOf(m) != nil
 }
 
+// replay is statesAfter. If m has keys on demand, it also returns the steps of ops.
+func (j *job) replay(m spec.Machine, ops []int32) (states map[int32]int32, trace *ondemand.Trace) {
+	service := spec.ServiceOf(m)
+	if service == nil {
+		return j.statesAfter(m, ops), nil
+	}
+	hasChoices := spec.WithoutSets(m) != m
+	trace, state := service.Trace(ops, hasChoices)
+	if hasChoices { // a state of m is then a set, of which the trace leads to only one member
+		return j.statesAfter(m, ops), trace
+	}
+	return map[int32]int32{j.Rules.View.Key[0]: state}, trace
+}
+
 // addKeys sets p.Keys. The other arguments are those of newJIT.
 func (j *job) addKeys(p *jit.Problem, expiry []order.Source, isAssumed bool) {
 	m, overdue, sessions := j.keysAndConflicts()

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"pinyon/consistency"
@@ -137,5 +138,48 @@ func TestARefusalThatReadsNoKeyNamesNone(t *testing.T) {
 	}
 	if len(a.Causes) != 1 || !strings.HasPrefix(a.Causes[0].Text, "That result is explained if") {
 		t.Errorf("got %+v", a.Causes)
+	}
+}
+
+// The verdict has taken the steps of the legal order, so the explanation asks only about the calls on a few keys.
+func TestTheStoryOfAKeyDoesNotRepeatTheCallsOnOtherKeys(t *testing.T) {
+	const bystanders = 3000
+	h := &history.Of[move, int]{}
+	add := func(name string, m move, result int) {
+		at := int64(10 * len(h.Ops))
+		h.Ops = append(h.Ops, history.Op[move, int]{F: name, In: m, Out: result, Invoke: at, Return: at + 5, Outcome: history.OK})
+	}
+	add("move", move{From: "a", To: "b", Crates: 3}, 0)
+	add("count", move{From: "b"}, 3)
+	add("move", move{From: "a", To: "b", Crates: 4}, 0) // it is lost
+	for i := range bystanders {
+		add("move", move{From: fmt.Sprint("d", i), To: fmt.Sprint("d", i+1), Crates: 1}, 0)
+	}
+	add("count", move{From: "b"}, 3)
+
+	var stepsOfBystanders atomic.Int64
+	model := spec.ApplyOnDemand(func(keys spec.Keys[int], m move) int {
+		if strings.HasPrefix(m.From, "d") {
+			stepsOfBystanders.Add(1)
+		}
+		return depots(keys, m)
+	})
+	model.ReadOnly = func(m move, _ *int) bool { return m.To == "" }
+	subject, err := spec.Erase(h, model)
+	if err != nil {
+		t.Fatal(err)
+	}
+	level, _ := consistency.LookupLevel("linearizable")
+	verdict, err := consistency.CheckSubject(t.Context(), subject, level, consistency.Options{})
+	if err != nil || verdict.Kind != spec.Violation {
+		t.Fatal(verdict, err)
+	}
+	stepsOfBystanders.Store(0)
+	a := (&anomaly.Case{Subject: subject, Level: level}).Explain(t.Context(), &verdict.Parts[0])
+	if steps := a.Facts.Steps; len(steps) != 2 || steps[0].Op.At != 1 || steps[1].Op.At != 2 {
+		t.Errorf("the story has the steps %+v", steps)
+	}
+	if count := stepsOfBystanders.Load(); count > 0 {
+		t.Errorf("the explanation took %d steps on other keys", count)
 	}
 }

@@ -195,7 +195,7 @@ func (k *keyedMachine) stepInProgram(s *ondemand.Service) {
 		c := k.call(q.Op)
 		return RemoteStep{State: q.State, HasAllKeys: q.HasAll, In: c.in, Completed: c.out != nil}
 	}
-	program := &ondemand.Program{Table: s.Table, Class: k.Class}
+	program := &ondemand.Program{Table: s.Table, Ops: k.view.N, Class: k.Class}
 	program.Ask = func(q ondemand.Question) ondemand.Reply {
 		defer k.blamePanicOn(q.Op)
 		reply, err := remote.OnDemand(k.ctx, stepOf(q))

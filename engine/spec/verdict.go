@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"pinyon/engine/history"
+	"pinyon/internal/ondemand"
 )
 
 // Kind is the answer. Unknown and Vacuous are never a pass.
@@ -298,6 +299,8 @@ type Explanation struct {
 	// Configurations are the ways in which the history can stand when Op returns, if the decider knows them. Only the
 	// first thousand are kept. In none of them can Op come next.
 	Configurations []Configuration
+	// Trace has the steps of Prefix for a model with keys on demand, or is nil. Its type is not public, and may change.
+	Trace *ondemand.Trace `json:"-"`
 }
 
 // Translate is Part.Translate for an explanation.

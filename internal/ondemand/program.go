@@ -36,6 +36,7 @@ type Reply struct {
 // Program takes steps by asking a program. The values in its Table are JSON texts.
 type Program struct {
 	Table *Table
+	Ops   int                  // how many operations there are
 	Class func(op int32) int32 // operations of one class step alike
 	Ask   func(Question) Reply
 	// Announce tells the program which questions will follow. It may be nil.
@@ -56,8 +57,10 @@ type treeReply struct {
 
 const (
 	noParent = -1
-	// maxTreeNodes bounds the memory of the trees, which start afresh beyond it.
+	// The trees start afresh beyond maxTreeNodes, and nodesPerOp more for each operation. That bounds their memory, and
+	// yet lets the order of a long history be replayed without asking the program again.
 	maxTreeNodes = 1 << 20
+	nodesPerOp   = 3
 )
 
 // child returns the node for one more value.
@@ -101,7 +104,7 @@ func (p *Program) descend(values Values, op int32) (at place) {
 
 // makeRoom starts the trees afresh if they are too large. That makes every place invalid.
 func (p *Program) makeRoom() {
-	if p.children == nil || len(p.replies) > maxTreeNodes {
+	if p.children == nil || len(p.replies) > maxTreeNodes+nodesPerOp*p.Ops {
 		p.children = map[[2]int32]int32{}
 		p.replies = nil
 	}

@@ -18,14 +18,19 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/ondemand"
 	"pinyon/internal/phrase"
 	"pinyon/internal/statetext"
 	"pinyon/internal/taxonomy"
 )
 
 // laterWork is what the steps after the longest order may take, in the units of a budget.Meter. They may also be as
-// many as the steps of that order, since the next result on a key is far away in a service with many keys.
-const laterWork = 4_000_000
+// many as the steps of that order, since the next result on a key is far away in a service with many keys. But
+// they are at most mostLaterCalls, which take a program a few seconds.
+const (
+	laterWork      = 4_000_000
+	mostLaterCalls = 100_000
+)
 
 // mostSearches is how often the search for causes may run. For a program, they share the work of one diagnosis. Any
 // other model gets so little for a diagnosis that each search needs all of it.
@@ -88,6 +93,9 @@ func (k *keyStory) tell() *story.Story {
 	reason := k.part.Reason()
 	excerpt := k.part.Excerpt(nil)
 	failed := k.failedWrites()
+	if e.Case.Budget.Stopped() {
+		return nil
+	}
 	var found finding
 	var late *keyed.Lateness
 	spec.Speculate(func() {
@@ -96,7 +104,9 @@ func (k *keyStory) tell() *story.Story {
 		} else {
 			found = k.findCauses()
 		}
-		excerpt = k.part.Excerpt(found.blamed)
+		if withBlamed := k.part.Excerpt(found.blamed); !e.Case.Budget.Stopped() {
+			excerpt = withBlamed
+		}
 	})
 	s := k.draw(excerpt, found)
 	s.Reason = history.Readable(reason)
@@ -129,9 +139,11 @@ func (k *keyStory) tell() *story.Story {
 // newTimeline replays a legal order of the pool, which must be the whole scope. m is its ownModel.
 func newTimeline(e *cores.Explorer, m model, legal []int32) *keyed.Timeline {
 	toReads := e.OrderOfConflicts()
+	service := spec.ServiceOf(m.own)
 	return keyed.NewTimeline(keyed.History{
 		View:                e.View,
-		Service:             spec.ServiceOf(m.own),
+		Service:             service,
+		KnownStep:           knownSteps(e, service.Table),
 		HasChoices:          spec.CapabilitiesOf(m.own).Nondeterministic != nil,
 		AcceptsEditedValues: isProgram(e) && e.Subject.Traits.AcceptsEditedStates,
 		FailedCalls:         algo.Map(m.failed, func(f int32) int64 { return e.Case.Revived.View.Call[f] }),
@@ -139,9 +151,18 @@ func newTimeline(e *cores.Explorer, m model, legal []int32) *keyed.Timeline {
 			ordersThem := func(s order.Source) bool { return s.Precedes(a, b) }
 			return e.Precedes(a, b) || slices.ContainsFunc(toReads, ordersThem)
 		},
-		MaxLaterCalls: max(int(laterWork/e.Subject.StepWork()), len(legal)),
+		MaxLaterCalls: max(int(laterWork/e.Subject.StepWork()), min(len(legal), mostLaterCalls)),
 		Stopped:       e.Case.Budget.Stopped,
 	}, legal)
+}
+
+// knownSteps returns keyed.History.KnownStep, for the steps that the engine has taken along its longest order.
+func knownSteps(e *cores.Explorer, table *ondemand.Table) func(op int32) *ondemand.Step {
+	if e.Part == nil || e.Part.Explain.Trace == nil {
+		return nil
+	}
+	indexOf := order.Places(e.Part.Explain.Prefix, e.View.N)
+	return func(op int32) *ondemand.Step { return e.Part.Explain.Trace.Step(int(indexOf[op]), table) }
 }
 
 // addOverdueWrites turns OrderOfConflicts into hard order, now that the keys of each call are known.
@@ -230,6 +251,7 @@ func (k *keyStory) sayLate(s *story.Story, citing *diagnosis, late *keyed.Latene
 
 // findCauses searches the part, and widens it where that may give more evidence.
 func (k *keyStory) findCauses() finding {
+	k.part.AddFirstFailure()
 	found := k.searchBefore(history.Never)
 	if k.part.Widen(found.blamed) {
 		found = k.searchBefore(history.Never)

@@ -1,7 +1,7 @@
 // Package keyed cuts out the part of a history that bears on a violation, for a model with keys on demand.
 //
-// A [Timeline] replays the longest legal order once, and notes which keys each call read and changed. From the keys of
-// the call that cannot come next, it chooses a [Part]: a few keys, each for a span of the timeline, with the calls that
+// A [Timeline] notes which keys each call of the longest legal order read and changed. From the keys of the call
+// that cannot come next, it chooses a [Part]: a few keys, each for a span of the timeline, with the calls that
 // touch them there. A Part is a model of its own, whose states have only those keys. Any other key that one of its
 // calls reads has the value that it had at that call's place in the timeline.
 //

@@ -38,7 +38,8 @@ const (
 	maxUnanswered = 1000
 )
 
-// Around returns the part for a call that cannot follow the longest order. It can be called only once.
+// Around returns the part for a call that cannot follow the longest order. It can be called only once. The part then
+// knows the keys that went wrong, which is enough for an Excerpt.
 func (t *Timeline) Around(culprit int32) *Part {
 	if !t.Refuses(culprit) { // the order may have ended before a write that the culprit had to see
 		t.later = slices.DeleteFunc(t.later, func(op int32) bool { return op == culprit })
@@ -48,13 +49,16 @@ func (t *Timeline) Around(culprit int32) *Part {
 	t.addRefused(culprit)
 	t.advancePast(t.View.Ret[culprit])
 	p := &Part{Timeline: t, spans: map[int32]span{}, chosen: map[int32]bool{t.failure: true}}
-	p.wrong = p.addFailure(t.failure)
+	p.wrong, _ = t.wrongKeys(t.failure)
 	return p
 }
 
-// addFailure adds the keys of a refused entry, and those of the calls that may have spoiled them. It returns the keys
-// that seem to have gone wrong.
-func (p *Part) addFailure(refused int32) (wrong []int32) {
+// AddFirstFailure adds the calls on which the causes of the culprit's failure are tested. Some of them come long after
+// it, so this may take many steps.
+func (p *Part) AddFirstFailure() { p.addFailure(p.failure) }
+
+// addFailure adds the keys of a refused entry, and those of the calls that may have spoiled them.
+func (p *Part) addFailure(refused int32) {
 	p.keyLimit = len(p.spans) + keysPerFailure
 	wrong, oldest := p.wrongKeys(refused)
 	keys := wrong
@@ -73,7 +77,6 @@ func (p *Part) addFailure(refused int32) (wrong []int32) {
 			p.followKeysOf(suspect)
 		}
 	}
-	return wrong
 }
 
 // AddLaterFailures adds the next few results that are refused on other keys, and reports whether there are any. A bug

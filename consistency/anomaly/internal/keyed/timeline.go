@@ -28,6 +28,9 @@ type History struct {
 	FailedCalls []int64
 	// Precedes reports whether b must follow a, if the two touch the same key.
 	Precedes func(a, b int32) bool
+	// KnownStep returns the step that an operation has in the legal order, with one outcome. If it is nil, the model is
+	// asked for those steps.
+	KnownStep func(op int32) *ondemand.Step
 	// MaxLaterCalls limits the calls that are stepped after the longest order.
 	MaxLaterCalls int
 	Stopped       func() bool
@@ -77,8 +80,12 @@ func NewTimeline(h History, legal []int32) *Timeline {
 	v := h.View
 	t := &Timeline{History: h, entryOf: slices.Repeat([]int32{-1}, v.N), isListing: make([]bool, len(v.FName))}
 	var outcomes map[int]int
-	if h.HasChoices {
-		outcomes = h.Service.Outcomes(legal)
+	stepOf := h.KnownStep
+	if stepOf == nil {
+		stepOf = t.step
+		if h.HasChoices {
+			outcomes = h.Service.Outcomes(legal)
+		}
 	}
 	for i, op := range legal {
 		if h.Stopped() {
@@ -87,7 +94,7 @@ func NewTimeline(h History, legal []int32) *Timeline {
 		if t.isLeftOut(op) {
 			continue
 		}
-		if step := t.step(op); len(step.Next) > outcomes[i] {
+		if step := stepOf(op); len(step.Next) > outcomes[i] {
 			t.add(op, step, step.Next[outcomes[i]])
 		} else { // the level may let a read see an older state than the one at its place
 			t.addRefused(op)
