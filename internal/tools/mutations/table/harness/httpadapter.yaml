@@ -138,7 +138,7 @@
 
 - rule: A cleanup that finds nothing of a fresh round has failed.
   file: race_cleanup.go
-  old: 'failure = notFound'
+  old: 'return notFound'
   new: '_ = notFound'
   test: TestACleanupThatRemovesNothingEndsTheSearch
 
@@ -153,6 +153,18 @@
   old: ' || slices.Contains(space.cleanedUp, op)'
   new: ' || slices.Contains(space.cleanedUp, nil)'
   test: TestOnlyTheTwinRepeatsItsRemovals
+
+- rule: The trial reads the first round before its logout.
+  file: race_cleanup.go
+  old: ' || space == r.first)'
+  new: ')'
+  test: TestALogoutHidesNoMistakeInTheCleanup
+
+- rule: The reply to a user who has removed themselves does not mean that the data is gone.
+  file: race_cleanup.go
+  old: 'if r.race.mayRemoveItsOwnUser(op) {'
+  new: 'if false {'
+  test: TestARefusedCleanupIsReported
 
 - rule: A token in a reply is hidden.
   file: race_secrets.go
