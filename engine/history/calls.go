@@ -9,6 +9,8 @@ type calls struct {
 	invoke, ret  []int64 // ret is Never where there is no answer
 	outcome      []Outcome
 	hints        hintLists
+	// errorDelays has, by pending operation, how long after the call its error came. It is nil if none is known.
+	errorDelays map[int32]int64
 }
 
 // History is what Validate and NewView look at: an *Of or a *Raw.
@@ -44,6 +46,7 @@ func (c *calls) room() int { return cap(c.invoke) }
 // add appends an operation, which has no hints yet.
 func (c *calls) add(process int, f, key, node string, invoke, ret int64, outcome Outcome) {
 	if outcome == Info {
+		c.noteErrorTime(c.n, invoke, ret)
 		ret = Never
 	}
 	i := c.n

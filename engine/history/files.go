@@ -41,6 +41,7 @@ func (h *Raw) Select(ops []int32) *Raw {
 	for j, i := range ops {
 		op := h.Op(int(i))
 		part.Add(&op)
+		part.noteErrorTime(j, 0, h.errorDelays[i])
 		part.IDs[j] = h.ID(int(i))
 	}
 	return part

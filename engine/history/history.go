@@ -43,7 +43,7 @@ type Op[In, Out any] struct {
 	In      In
 	Out     Out // meaningful for an OK operation without NoOut
 
-	Invoke, Return int64 // ns since the start of the run or the Unix epoch; Return must not be 0, and is ignored for Info
+	Invoke, Return int64 // ns since the start of the run or the Unix epoch; Return must not be 0. For Info, see View.ErrorDelay
 	Outcome        Outcome
 	NoOut          bool // OK, but what it returned was not recorded: any output fits
 

@@ -366,6 +366,8 @@ func (n *nativeReader) answer(i int, outcome Outcome, rec *record, when field) {
 	h, room := n.h, n.h.room()
 	if h.outcome[i] = outcome; outcome != Info {
 		h.ret[i] = rec.num(when)
+	} else if rec.has(when) {
+		h.noteErrorTime(i, h.invoke[i], rec.num(when))
 	}
 	rec.store(fOut, &h.out, i, h.n, room)
 	h.errors.set(i, h.n, room, rec.str(fError))

@@ -162,6 +162,9 @@ func (h *Raw) SetTimes(i int, invoke, ret int64) {
 // Complete gives the pending operation i its outcome and return time.
 func (h *Raw) Complete(i int, outcome Outcome, ret int64) {
 	h.outcome[i] = outcome
+	if outcome == Info {
+		h.noteErrorTime(i, h.invoke[i], ret)
+	}
 	h.SetTimes(i, h.invoke[i], ret)
 }
 

@@ -65,7 +65,8 @@ type View struct {
 
 	// PendingExpires is that of the Header; see Expires.
 	PendingExpires int64
-	outcomes       []Outcome // as they were recorded, by index in the history
+	outcomes       []Outcome       // as they were recorded, by index in the history
+	errorDelays    map[int32]int64 // by index in the history; see ErrorDelay
 
 	counting []int32 // 0, 1, 2, ...; see complete
 }
@@ -88,6 +89,7 @@ func newView(about *About, c *calls) *View {
 	v.TimeOrigin = about.Header.TimeOrigin
 	v.PendingExpires = about.Header.PendingExpires
 	v.outcomes = c.outcome
+	v.errorDelays = c.errorDelays
 	v.Ops = make([]int32, 0, c.n)
 	for i, outcome := range c.outcome {
 		if outcome != Fail {

@@ -20,10 +20,15 @@ func IsExpiry(s Source) bool { return s.Name == ExpiryName && !s.Hint }
 // its call. Like all hard order, it binds only the pending writes that take effect. levelOrder is the Order of the
 // level, or nil. The result is empty if the level puts nothing after a write in real time.
 func Expiry(v *history.View, limit time.Duration, levelOrder func(*history.View, *Rules) error) ([]Source, error) {
+	return OwnExpiry(v, func(int32) int64 { return int64(limit) }, levelOrder)
+}
+
+// OwnExpiry is Expiry with a limit in nanoseconds for each operation.
+func OwnExpiry(v *history.View, limitOf func(x int32) int64, levelOrder func(*history.View, *Rules) error) ([]Source, error) {
 	if levelOrder == nil {
 		return nil, nil
 	}
-	r := NewRules(v.WithDeadlines(int64(limit)))
+	r := NewRules(v.WithOwnDeadlines(limitOf))
 	if err := levelOrder(r.View, r); err != nil {
 		return nil, err
 	}

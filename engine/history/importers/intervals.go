@@ -35,7 +35,6 @@ func (x *intervals) add(process history.Value, op rawOp, line int32) {
 	seq := int32(x.h.Len())
 	origin := history.Origin{Line: line, DoneLine: line, Seq: seq, DoneSeq: seq}
 	if op.Outcome == history.Info {
-		op.Return = history.Never
 		origin.DoneLine, origin.DoneSeq = 0, -1
 	}
 	n := x.numbers.get(process)
