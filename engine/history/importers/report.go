@@ -58,6 +58,9 @@ type BareTime struct {
 // OriginWarning starts the one of Report.Warnings that gives Header.TimeOrigin.
 const OriginWarning = "times are counted from the first invocation, which is at "
 
+// SessionsAdvice ends the one of Report.Warnings that tells of Report.Renamed.
+const SessionsAdvice = "; its session goes on only with --sessions client"
+
 func (r *Report) warn(format string, args ...any) {
 	r.Warnings = append(r.Warnings, fmt.Sprintf(format, args...))
 }
@@ -93,8 +96,8 @@ func (r *Report) skip(line int32, text string) {
 
 func (r *Report) warnRenamed() {
 	if n := len(r.Renamed); n > 0 {
-		r.warn("a process continued after a pending operation (%s), and counts as a new process from then on (%s); "+
-			"its session goes on only with --sessions client", phrase.Count(int(n), "time"), first(r.Renamed))
+		r.warn("a process continued after a pending operation (%s), and counts as a new process from then on (%s)"+
+			SessionsAdvice, phrase.Count(int(n), "time"), first(r.Renamed))
 	}
 }
 

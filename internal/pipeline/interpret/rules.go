@@ -32,6 +32,11 @@ func Prepare(h *history.Raw, imported *importers.Report, o *settings.Options) (*
 	input := &Input{Raw: h, Imported: imported, Claim: h.Header}
 	input.Rules = ChooseReadingRules(o, &h.About, imported.Defaults)
 	input.allowForResolution(o)
+	if h.Header.Sessions == history.SessionsByClient { // a new process then stays in its session, as the user has asked
+		imported.Warnings = slices.DeleteFunc(slices.Clone(imported.Warnings), func(warning string) bool {
+			return strings.HasSuffix(warning, importers.SessionsAdvice)
+		})
+	}
 	h.Header.Model = cmp.Or(h.Header.Model, modelOfFormat[imported.Format])
 	if o.Model != "" && !o.Definitions.IsProgramIn(h.Header.Model) {
 		h.Header.Model = definitions.HeaderModel(o.Model)
