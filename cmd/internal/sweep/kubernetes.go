@@ -15,10 +15,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"pinyon"
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report"
+	"pinyon/faultnet"
+	"pinyon/harness"
+	"pinyon/internal/faultkind"
 	"pinyon/internal/phrase"
 	"pinyon/kvstores/catalog"
 )
@@ -109,9 +113,8 @@ spec:
 func printKubernetesJob(ctx context.Context, console *cli.Console, opts *Options) error {
 	switch {
 	case opts.Cluster != "" || opts.Network == "private":
-		return cli.Usagef("--on kubernetes cannot be used with --cluster or --network private, " +
-			"because an ordinary pod may not create a private network; use --on slurm, " +
-			"or run --shard auto in a Job of your own whose pods may (see docs/guides/long-runs.md)")
+		return cli.Usagef("--on kubernetes cannot be used with --cluster or --network private, "+
+			"because an ordinary pod may not create a private network; %s", useOtherPods)
 	case opts.Image == "":
 		return cli.Usagef("--on kubernetes needs --image IMAGE, a container image with pinyon on its PATH")
 	case opts.Volume == "":
@@ -119,7 +122,7 @@ func printKubernetesJob(ctx context.Context, console *cli.Console, opts *Options
 	case opts.Expect != "":
 		return cli.Usagef("--on kubernetes gives no verdict; pass --expect to pinyon merge")
 	}
-	if err := validateForImage(ctx, console, *opts); err != nil {
+	if err := cmp.Or(validateForImage(ctx, console, *opts), refusePrivilegedFaults(opts.Faults)); err != nil {
 		return err
 	}
 	// The inner Join removes any leading "..", so that the directory stays on the volume.
@@ -134,6 +137,33 @@ func printKubernetesJob(ctx context.Context, console *cli.Console, opts *Options
 		sweepsMount, report.ShellWord(out))
 	return nil
 }
+
+// refusePrivilegedFaults returns an error for a fault profile that a restricted pod cannot carry out. The pods
+// themselves leave such faults out of "all" and of a swarm, as any machine does that lacks what they need.
+func refusePrivilegedFaults(profiles []string) error {
+	for _, name := range strings.Split(strings.Join(profiles, "+"), "+") {
+		if harness.IsSwarm(name) {
+			continue
+		}
+		// The kinds of fault that need privileges are the same for every seed and store. "all" and the names of actions
+		// cannot be planned here, and so have no steps.
+		sample, _ := faultnet.Plan(name, 1, harness.Topology(5, 5), time.Minute)
+		for _, step := range sample.Steps {
+			need := "a private network"
+			if step.NeedsDisk() {
+				need = "a simulated disk"
+			} else if faultkind.Lookup(string(step.Kind)).Needs != faultkind.VisiblePackets {
+				continue
+			}
+			return cli.Usagef("--on kubernetes cannot be used with --faults %s, because an ordinary pod may not create %s; %s",
+				name, need, useOtherPods)
+		}
+	}
+	return nil
+}
+
+const useOtherPods = "use --on slurm, or run --shard auto in a Job of your own whose pods may " +
+	"(see docs/guides/long-runs.md)"
 
 // jobName returns the name of both the Job and its directory in parent. It is a hash of all that defines the sweep, so
 // the same sweep resumes in the same directory, and no other sweep finds its results.
