@@ -113,8 +113,8 @@ func (s *store) requireModel() error {
 		return nil
 	}
 	advice := "use pinyon run, and give it with --model-command"
-	if s.disposable { // the file was given to --cluster, with a command that takes no model
-		advice = "use pinyon run or pinyon sweep"
+	if s.disposable { // the file was given to --cluster
+		advice = "use pinyon run or pinyon sweep, and give it with the key model_command or with --model-command"
 	}
 	return fmt.Errorf("%s describes the operations of a model program, which has not been started; %s",
 		s.source.Path, advice)

@@ -32,7 +32,7 @@ type description struct {
 	workload   adapter.Workload
 	vocabulary workload.Vocabulary // of the workload's model
 	isCustom   bool                // the workload is not built in, so the operations have recipes
-	needsModel bool                // its model is not in the file, but is a program
+	needsModel bool                // its model is not in the file, but is a program or comes from a flag
 
 	operations map[string]*operation
 	setup      *operation // nil if the file has none
@@ -270,7 +270,7 @@ func (p *parser) isOperation(name *strictyaml.Node, client *clusterfile.Client) 
 	}
 	settings := settingKeys.Names()
 	advice := fmt.Sprintf("the workload %s has the operations %s (the key workload chooses another, and model_command "+
-		"allows any), and the other keys are %s",
+		"or a workload under http allows any), and the other keys are %s",
 		client.Workload.Name, strings.Join(known, ", "), strings.Join(settings, ", "))
 	if near := suggest.Closest(name.Text, slices.Concat(known, settings)); near != "" {
 		advice = "did you mean " + near + "? Otherwise, " + advice

@@ -98,7 +98,6 @@ func TestMistakesInAWorkload(t *testing.T) {
 		{"  workload:\n", "  secrets: [A]\n  workload:\n    submit: {in: $A}\n", "not defined: $A"},
 		{"http:\n", "http:\n  options: {value: [a]}\n", "there is a variable $value already"},
 		{"http:\n", "workload: set\nhttp:\n", "remove one of them"},
-		{"model_command: touch started\n", "", "needs the file's key model or model_command"},
 		{"model_command: touch started", "model: queue", `unknown key "submit"`},
 	} {
 		expect(t, Validate(adapter.File{Path: "f.yaml", Text: strings.Replace(jobs, c[0], c[1], 1)}), c[2])
@@ -114,6 +113,16 @@ func TestACustomWorkloadOnARunningStore(t *testing.T) {
 	config := adapter.Config{Model: "program:jobs", Options: map[string]string{"leave-data": "true"}}
 	_, err = create(jobs+noTrial, config, urls...)
 	expect(t, err, "a request of ack uses neither $key nor $prefix")
+}
+
+func TestTheModelOfAWorkloadMayComeFromAFlagAlone(t *testing.T) {
+	urls := serve(t, replying(200, ""))
+	text := strings.Replace(jobs, "model_command: touch started\n", "", 1)
+	expect(t, withoutTrial(t, text, urls...).workload.Model, "program:jobs")
+	for _, config := range []adapter.Config{{}, {Disposable: true}} {
+		_, err := create(text, config, urls...)
+		expect(t, err, "with --model-command")
+	}
 }
 
 func TestOnlyTheModelSaysWhatReads(t *testing.T) {

@@ -49,12 +49,9 @@ func (p *parser) chooseWorkload(client *clusterfile.Client, model string) {
 		return
 	}
 	client.Workload.Name = "custom"
-	p.needsModel = client.NamesProgram
+	p.needsModel = client.Workload.Model == ""
 	if p.needsModel {
 		client.Workload.Model = cmp.Or(model, "program:unknown")
-	}
-	if client.Workload.Model == "" {
-		p.reject(section, "a workload under http needs the file's key model or model_command")
 	}
 }
 
