@@ -23,9 +23,11 @@ import (
 
 	"pinyon"
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/phrase"
 )
 
 const (
@@ -340,9 +342,35 @@ func (t *trial) judge(ctx context.Context, done performed) *trouble {
 		before += fmt.Sprintf("\n  %-9s %s", label, earlier)
 		label = ""
 	}
-	found := t.troubleAt(kind, line, "%s, which the model %s does not allow at this point", done, t.workload.Model)
+	found := t.troubleAt(kind, line, "%s", phrase.JoinNonEmpty("; ",
+		fmt.Sprintf("%s, which the model %s does not allow at this point", done, t.workload.Model),
+		excerpt(whyLastIsRefused(ctx, checked.Report.Subject), 400)))
 	found.error = fmt.Errorf("%w%s\n%s", found.error, before, advice)
 	return found
+}
+
+// whyLastIsRefused returns what the model says about the last operation of a history without concurrency, such as
+// "it should have returned 3". It returns "" if the model cannot say.
+func whyLastIsRefused(ctx context.Context, s *spec.Subject) (why string) {
+	if s.Machine == nil || s.Analyses != nil {
+		return ""
+	}
+	spec.Speculate(func() {
+		v := s.View
+		last := int32(v.N - 1)
+		model := spec.Deterministic(s.Machine(ctx, v, false))
+		state := model.Init(v.Key[last])
+		isLegal := true
+		for op := int32(0); op < last && isLegal; op++ {
+			if v.Key[op] == v.Key[last] {
+				state, isLegal = model.Step(state, op)
+			}
+		}
+		if isLegal {
+			why = spec.WhyRefused(model, state, last)
+		}
+	})
+	return why
 }
 
 // overlooksValue reports whether the latest reply holds the value that was written last, and a read's output does not.

@@ -24,12 +24,12 @@ func TestTrialFindsMistakes(t *testing.T) {
 		{".value,", ".value | tostring,", `f.yaml:7: get returned "`},
 		{".value,", ".value.x,", "f.yaml:7: get at n1 did not succeed: the expression .value.x"},
 		{"{rev: .rev}", "{rev: .rve}", "f.yaml:7: the hint rev of get was null every time"},
-		{"404: {out: null}", "404: {out: 0}", "f.yaml:8: get returned 0"},
+		{"404: {out: null}", "404: {out: 0}", "f.yaml:8: get returned 0", "at this point; it should have returned n"},
 		{"404: {out: null}", "410: {out: null}", "status 404"},
-		{"'{value: $in}'", "'{valeu: $in}'", "get returned null", "put ", "lags by more than"},
+		{"'{value: $in}'", "'{valeu: $in}'", "get returned null", "put ", "lags by more than", "it should have returned "},
 		{"PUT /kv/", "PUT /kw/", "get returned"},
 		{"expect:", "expcet:", "cas ["},
-		{"{out: false}", "{out: true}", "f.yaml:19: cas [null,"},
+		{"{out: false}", "{out: true}", "f.yaml:19: cas [null,", "; it should have returned false"},
 		{"{out: false}", "{out: '[]'}", "f.yaml:19: the model kv cannot use cas"},
 	} {
 		_, err := create(edited(t, c[0], c[1])+"  trial: 1ms", disposable, serve(t, newRegisters())...)
