@@ -31,7 +31,7 @@ var (
 // onlyProduct is an ablation that leaves a history of a service to the JIT search.
 type onlyProduct struct{}
 
-var productStrategies = []string{engine.JITEngine, "short-limits", "late-reads"}
+var productStrategies = []string{engine.JITEngine, "late-reads"}
 
 func (onlyProduct) Listed(_, _ string) {}
 func (onlyProduct) Enabled(_, strategy string) bool {

@@ -6,8 +6,10 @@ package engine
 import (
 	"fmt"
 	"slices"
+	"strconv"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
 )
 
 // advice returns the most promising remedies that the user has not applied yet. It returns "" if there is none, or if
@@ -20,12 +22,8 @@ func (j *job) advice() string {
 		"of the reads (docs/reference/models.md)"
 	lacksHints := !slices.ContainsFunc(j.Rules.Hard, isHint) && len(j.Rules.Soft) == 0
 	switch {
-	case j.hasKeysOnDemand() && j.mayAssumeLimits() && !j.hasExpiry():
-		return "each write that timed out keeps its keys in doubt for the rest of the history; if you know how late one " +
-			"can take effect, state that with --pending-expires (docs/guides/handling-timeouts.md)"
 	case j.hasKeysOnDemand() && j.Rules.View.Read != nil:
-		return "too many calls that overlap may depend on the same keys; use fewer clients, more or smaller keys, or " +
-			"fewer listings (docs/guides/modeling-a-service.md)"
+		return j.adviceOnKeys()
 	case !spec.Opaque(j.Machine):
 		return ""
 	case j.learned.resembles != "" && like == "": // the guided search has noticed that the model acts like a queue, say
@@ -39,4 +37,31 @@ func (j *job) advice() string {
 		return recordHints
 	}
 	return ""
+}
+
+// adviceOnKeys is advice for a model with keys on demand. It names the keys that have joined the largest factors.
+func (j *job) adviceOnKeys() string {
+	const maxNamed, maxLength = 3, 60
+	model, _, _ := j.keysAndConflicts()
+	keys := j.learned.joins.Costliest()
+	names := phrase.Each(keys[:min(len(keys), maxNamed)], func(key int32) string {
+		return strconv.Quote(phrase.Clip(spec.ServiceOf(model).Name(key), maxLength))
+	})
+	var advice string
+	switch {
+	case len(keys) == 0:
+		advice = "too many calls may depend on the same keys"
+	case len(keys) == 1:
+		advice = "too many calls depend on the key " + names[0]
+	case len(keys) <= maxNamed:
+		advice = "too many calls depend on the keys " + phrase.And(names)
+	default:
+		advice = fmt.Sprintf("too many calls are linked by %s keys, chiefly %s", phrase.Number(len(keys)), phrase.And(names))
+	}
+	advice += "; use fewer clients, more or smaller keys, or fewer listings (docs/guides/modeling-a-service.md)"
+	if j.mayAssumeLimits() && !j.hasExpiry() {
+		advice += ". Each write that timed out also keeps its keys in doubt; if you know how late one can take effect, " +
+			"state that with --pending-expires (docs/guides/handling-timeouts.md)"
+	}
+	return advice
 }

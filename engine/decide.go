@@ -7,6 +7,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
+	"pinyon/engine/solver/jit"
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
 	"pinyon/internal/witness"
@@ -100,8 +101,9 @@ type job struct {
 
 // facts are what the strategies have learned about a subhistory. They hold whichever strategy has found them.
 type facts struct {
-	longestOrder int    // the length of the longest legal order that has led to a dead end
-	resembles    string // the plain object that the model acts like, such as "queue", or ""
+	longestOrder int       // the length of the longest legal order that has led to a dead end
+	resembles    string    // the plain object that the model acts like, such as "queue", or ""
+	joins        jit.Joins // of all JIT searches, if the model has keys on demand
 }
 
 func newJob(t Task) *job {

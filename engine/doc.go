@@ -95,7 +95,8 @@
 //     the history. The sets are filled lazily, so a pass costs little more than a depth-first search. The searches take
 //     turns with it, and win where many operations overlap.
 //   - "short-limits" serves a user who has stated no limit, or a long one. It searches under ever longer limits. A pass
-//     under a limit is a true pass, and a failure only names a suspect.
+//     under a limit is a true pass, and a failure only names a suspect. The first limit is next to none, and another is
+//     the time at which each call got its error.
 //
 // Some checks show an operation as pending that has not timed out, because it is in flight or its result is hidden. It
 // has the error history.StillInFlight, and does not expire.

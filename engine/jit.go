@@ -1,18 +1,10 @@
 package engine
 
-// This file makes three strategies of package jit. "configurations" decides a subhistory whose pending writes expire.
-// "short-limits" is for one whose pending writes expire late or never. It assumes ever longer limits, since a pass
-// under a limit is a true pass, and names what fails under them as suspects. "late-reads" runs one of these two ahead
-// of the other searches, if reads may be late.
+// This file makes two strategies of package jit. "configurations" decides a subhistory whose pending writes expire.
+// "late-reads" runs that or "short-limits" (jit_limits.go) ahead of the other searches, if reads may be late.
 
 import (
-	"math"
-	"slices"
-	"time"
-
 	"pinyon/engine/budget"
-	"pinyon/engine/history"
-	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/jit"
 	"pinyon/engine/spec"
@@ -22,20 +14,6 @@ import (
 
 // JITEngine is the Engine of a verdict from a JIT search.
 const JITEngine = "configurations"
-
-// limitedJIT is a JIT search under a limit that the strategy short-limits has assumed.
-type limitedJIT struct {
-	jit.Decider
-	limit time.Duration
-}
-
-// shortLimits is the state of that strategy.
-type shortLimits struct {
-	running   []limitedJIT  // from the shortest limit on
-	nextLimit time.Duration // negative if no further limit is worth trying
-	effort    int64         // grows with each round
-	states    int64
-}
 
 const (
 	limitGrowth    = 4 // from one limit to the next
@@ -79,7 +57,7 @@ func (j *job) startsWithLateReads() bool {
 // byLateReads is that strategy. Without limits, it would try every pending write in every later configuration.
 func (j *job) byLateReads() (plan.Outcome, error) {
 	if j.mayAssumeLimits() {
-		return j.byShortLimits()
+		return j.jitUnderLimits()
 	}
 	return j.byJIT()
 }
@@ -190,106 +168,4 @@ func (j *job) explainJIT(s jit.Decider) *spec.Explanation {
 		return spec.Configuration{State: spec.DescribeState(search.Machine, c.State), Placed: c.Placed}
 	})
 	return e
-}
-
-// mayAssumeLimits reports whether the strategy short-limits can help. With hints, the walk along the log does better,
-// unless the model has keys on demand.
-func (j *job) mayAssumeLimits() bool {
-	v := j.Rules.View
-	isLeftToWalk := j.hasHints() && !j.hasKeysOnDemand()
-	return j.LevelOrder != nil && j.Engine.Has(plan.Auto) && !isLeftToWalk && !v.Untimed && !v.NoRealTime() &&
-		slices.ContainsFunc(v.Positions(), v.Expires) && j.suitsJIT()
-}
-
-func (j *job) mayAssumeLimitsLater() bool { return j.mayAssumeLimits() && !j.startsWithLateReads() }
-
-// RoundLimit rounds a limit up to 1, 2 or 4 times a power of ten, since users will read it and type it.
-func RoundLimit(ns int64) time.Duration {
-	for power := int64(1); ; power *= 10 {
-		for _, limit := range []int64{power, 2 * power, 4 * power} {
-			if limit >= min(ns, 1e18) {
-				return time.Duration(limit)
-			}
-		}
-	}
-}
-
-// firstLimit returns a limit within which a healthy store answers nearly every call of v.
-func firstLimit(v *history.View) time.Duration {
-	var durations []int64
-	for x, pending := range v.Info {
-		if !pending {
-			durations = append(durations, v.Return[x]-v.Invoke[x])
-		}
-	}
-	algo.Sort64(durations)
-	return RoundLimit(10 * min(durations[len(durations)/2], math.MaxInt64/10))
-}
-
-// byShortLimits is the strategy "short-limits".
-func (j *job) byShortLimits() (plan.Outcome, error) {
-	l := shortLimits{nextLimit: firstLimit(j.Rules.View), effort: 1}
-	for {
-		o := j.tryLimits(&l)
-		o.States = l.states
-		l.effort *= 4
-		if o.Budget != budget.States || j.Budget.Spent(l.states, 0) {
-			return o, nil
-		}
-	}
-}
-
-// tryLimits gives each of the shortest limits that have not failed one round of steps.
-func (j *job) tryLimits(l *shortLimits) plan.Outcome {
-	farthest := plan.CannotTell("")
-	for i := 0; i < maxRunningJITs && (i < len(l.running) || j.startNextLimit(l)); {
-		s := l.running[i]
-		others := l.states - j.statesOf(s.Decider)
-		o := j.continueJIT(s.Decider, func() bool {
-			// Each longer limit gets half as much, since the shortest is the first to name a suspect.
-			earned := earnedStates(s.Decider, l.effort) >> i
-			return j.statesOf(s.Decider) > earned || j.Budget.Spent(others+j.statesOf(s.Decider), 0)
-		})
-		l.states = others + j.statesOf(s.Decider)
-		switch {
-		case o.Kind == spec.Violation && !o.NeedsNoExpiry:
-			j.onSuspect(spec.Suspect{Op: s.Stuck(), Limit: s.limit})
-			l.running = slices.Delete(l.running, 0, i+1) // the shorter limits would fail too
-			i = 0
-		case o.Budget == budget.States:
-			if o.Placed > farthest.Placed {
-				farthest = o
-			}
-			i++
-		case o.Reason != "": // under the longer limits, even more operations overlap
-			l.running = slices.Delete(l.running, i, len(l.running))
-			l.nextLimit = -1
-		default:
-			return o
-		}
-	}
-	if len(l.running) == 0 {
-		return plan.CannotTell("")
-	}
-	farthest.Budget = budget.States
-	return farthest
-}
-
-// startNextLimit adds a JIT search under the next limit, and reports whether there is one worth trying.
-func (j *job) startNextLimit(l *shortLimits) bool {
-	v := j.Rules.View
-	limit := l.nextLimit
-	if limit < 0 || v.PendingExpires > 0 && int64(limit) >= v.PendingExpires {
-		return false
-	}
-	l.nextLimit = -1
-	if int64(limit) < slices.Max(v.Invoke)-slices.Min(v.Invoke) && limit < math.MaxInt64/limitGrowth {
-		l.nextLimit = limitGrowth * limit
-	}
-	expiry, err := order.Expiry(v, limit, j.LevelOrder)
-	if err != nil { // the level cannot order this subhistory by itself
-		return false
-	}
-	l.running = append(l.running, limitedJIT{Decider: j.newJIT(expiry, true /* isAssumed */), limit: limit})
-	return true
 }

@@ -176,7 +176,7 @@ func searches() []strategy {
 		Name: "late-reads", Proves: plan.Both, Guesses: true, Searches: true,
 		Applies: plan.If((*job).startsWithLateReads), Run: (*job).byLateReads,
 		Doc: "over 50 operations, and writes follow real time but some reads do not: runs `configurations`, or " +
-			"`short-limits` if that applies; with keys on demand, only the latter (section 33)",
+			"does so under assumed limits if writes are pending; with keys on demand, only the latter (section 33)",
 	}, {
 		Name: "call-order", Proves: plan.Both, Searches: true,
 		Applies: plan.If((*job).maySearchInCallOrder), Run: (*job).byCallOrder,
@@ -201,7 +201,7 @@ func searches() []strategy {
 			Name: "short-limits", Proves: plan.Both, Guesses: true, Searches: true,
 			Applies: plan.If((*job).mayAssumeLimitsLater), Run: (*job).byShortLimits,
 			Doc: "pending writes, times and no hints: assumes ever longer limits for those writes, and names " +
-				"what fails under them (section 32)",
+				"what fails under them; with keys on demand, runs `search` under the two shortest (section 32)",
 		}, {
 			Name: "guided", Proves: plan.Pass, Searches: true,
 			Applies: plan.If((*job).canBeGuided), Run: (*job).byGuidedSearch,

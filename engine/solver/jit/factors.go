@@ -106,6 +106,7 @@ func (r *round) join() bool {
 	var added []*factor
 	oldWidth := len(w.columns)
 	rows := int64(w.count)
+	r.noteJoins()
 	for i := 0; i < len(w.lacking); i++ {
 		v := w.lacking[i]
 		switch state := &r.variables[v]; {
