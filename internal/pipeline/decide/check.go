@@ -41,8 +41,8 @@ type Check struct {
 }
 
 // OracleChooser settles the oracles of a check whose history has been decoded. It is a parameter of this stage, because
-// it tests its candidates by checks of its own.
-type OracleChooser func(context.Context, *Check)
+// it tests its candidates by checks of its own. It returns the function that runs the engine with those oracles.
+type OracleChooser func(context.Context, *Check) (runEngine func(context.Context) error)
 
 // Verdict is the whole stage. It completes the definitions, and runs the analysis, or else the engine.
 func Verdict(ctx context.Context, c *Check, chooseOracles OracleChooser) error {
@@ -77,9 +77,9 @@ func VerdictWithModel(ctx context.Context, c *Check, model models.Entry, chooseO
 }
 
 func (c *Check) decideSubject(ctx context.Context, chooseOracles OracleChooser) error {
-	chooseOracles(ctx, c)
+	runEngine := chooseOracles(ctx, c)
 	c.DecodingTime = time.Since(c.Options.Started)
-	return c.RunEngine(ctx)
+	return runEngine(ctx)
 }
 
 // Define completes the definitions from the header or by inference.

@@ -21,4 +21,5 @@
 //
 // Under a bound on staleness, an oracle is inferred before the first check ([ChooseOracles]). That belongs here,
 // because each candidate is tested by a check under all its designs. Package decide gets it as an argument.
+// It is taken off the keys whose check it makes hard (oracle_cost.go).
 package reconsider

@@ -2,7 +2,7 @@ package reconsider
 
 // This file chooses the oracles for a bound on staleness and for --staleness. Both need to know which write each read
 // saw. Where values repeat, only hints can tell, so if the user names no oracle, one is guessed (oracle_guess.go). It
-// is dropped again where the verdict with it would mislead.
+// is dropped again where the verdict with it would mislead, or would be much harder to reach (oracle_cost.go).
 
 import (
 	"context"
@@ -17,13 +17,25 @@ import (
 	"pinyon/internal/pipeline/hints"
 	"pinyon/internal/pipeline/settings"
 	"pinyon/internal/remark"
+	"pinyon/internal/traits"
 )
 
 // ChooseOracles is the decide.OracleChooser of every check. At the level max-staleness, a guessed oracle joins the
 // Definitions.
-func ChooseOracles(ctx context.Context, c *decide.Check) {
+func ChooseOracles(ctx context.Context, c *decide.Check) (runEngine func(context.Context) error) {
 	c.GuessOracle = lazyGuess(ctx, c.Subject, c.Options)
-	c.MeasuringOracles = stalenessOracles(&c.Result, c.Subject, c.Options, c.GuessOracle)
+	unchosen := c.Result
+	choose := func() {
+		c.Result = unchosen
+		c.MeasuringOracles = stalenessOracles(&c.Result, c.Subject, c.Options, c.GuessOracle)
+	}
+	choose()
+	isGuessInForce := c.Guess.Used() != nil && len(c.Definitions.Oracles) > 0
+	// A second check that has a limit on its work only gives advice.
+	if !isGuessInForce || c.Options.Refuses(remark.InferredOracleUntested) || traits.HasOptionalSteps(ctx) {
+		return c.RunEngine
+	}
+	return func(ctx context.Context) error { return runWithoutCostlyGuess(ctx, c, choose) }
 }
 
 // lazyGuess returns a function that guesses an oracle for s on its first call, and remembers the result. Most
