@@ -101,8 +101,16 @@ func (in *Input) Onset() (at int64, found bool) {
 	return at, true
 }
 
-// ExtentSentences puts Extent into words. It returns nil if there is no Extent.
+// ExtentSentences puts Extent and Stop into words. It returns nil if there is neither.
 func (in *Input) ExtentSentences() []string {
+	sentences := in.sentencesOfExtent()
+	if stop := in.Stop(); stop != nil {
+		sentences = append(sentences, stop.String())
+	}
+	return sentences
+}
+
+func (in *Input) sentencesOfExtent() []string {
 	extent := in.Extent()
 	if extent == nil {
 		return nil

@@ -59,6 +59,7 @@ type fileReport struct {
 	Suspects      []suspectReport   `json:"suspects,omitempty"`          // of an unknown verdict or a pass
 	Suspected     *anomaly.Anomaly  `json:"suspected_anomaly,omitempty"` // of an unknown verdict
 	Extent        *anomaly.Extent   `json:"extent,omitempty"`            // of the leading violation
+	Stop          *Stop             `json:"stopped,omitempty"`           // of a violation with keys on demand
 	PendingWrites *placementsReport `json:"pending_writes,omitempty"`    // of a pass
 	Tested        []OperationCounts `json:"tested,omitempty"`            // of a pass or a vacuous verdict
 	runReport
@@ -249,6 +250,7 @@ func reportOf(in *Input) fileReport {
 	f.PendingWrites = placementsReportOf(in)
 	f.Engine, f.Holds = engines(v), in.StillHolds()
 	f.Extent = in.Extent()
+	f.Stop = in.Stop()
 	anomalies := in.anomalies()
 	for i := range v.Parts {
 		f.Keys = append(f.Keys, keyReportOf(in, &v.Parts[i], anomalies[&v.Parts[i]]))

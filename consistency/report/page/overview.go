@@ -27,6 +27,8 @@ type overview struct {
 	Violations []int64       `json:"violations,omitempty"`
 	Stale      []int64       `json:"stale,omitempty"`
 	Kinds      []anomalyKind `json:"kinds,omitempty"` // with --anomalies
+	// UncheckedFrom is the time of a violation that has ended the check, or nil.
+	UncheckedFrom *int64 `json:"unchecked_from,omitempty"`
 }
 
 func (r *run) overview(shown []*spec.Part, scenes []scene) overview {
@@ -72,6 +74,9 @@ func (r *run) overview(shown []*spec.Part, scenes []scene) overview {
 		}
 	}
 	o.Stale, o.Violations = r.ticks(stale), r.ticks(violations)
+	if stop := r.in.Stop(); stop != nil && r.timed() {
+		o.UncheckedFrom = new(stop.Time - r.origin)
+	}
 	return o
 }
 

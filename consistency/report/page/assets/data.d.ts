@@ -25,7 +25,7 @@ interface Scene {
   order?: { title: string; skipped: number; total: number; steps: Step[] };
 }
 interface Kind { title: string; count: number; ticks: number[] }
-interface Overview { time: Span; calls: number[][]; cells?: number[][]; violations?: number[]; stale?: number[]; kinds?: Kind[] }
+interface Overview { time: Span; calls: number[][]; cells?: number[][]; violations?: number[]; stale?: number[]; kinds?: Kind[]; unchecked_from?: number }
 interface LagPlot { inTime: boolean; key: number[][]; replica?: number[][]; bound?: number; label?: string; ofReplica?: boolean }
 interface LagPlots { nodes: string[]; plots: LagPlot[]; fresh?: number[][][] }
 interface Data { timed: boolean; split: boolean; total: number; ops: Op[]; edges?: OpEdge[]; faults?: Fault[]; scenes: Scene[]; run: Overview; lags?: LagPlots }

@@ -31,6 +31,7 @@ function drawRun() {
     [cells, data.total < 100 ? 84 : 140, drawLatency],
     [data.run.calls[2].some(n => n), 22, drawPending],
     [violations && !kinds.length, 22, (s, top) => drawTicks(s, top, "violations", violations?.map(x), "violations")],
+    [data.run.unchecked_from !== undefined, 22, drawUnchecked],
     [stale, 22, (s, top) => drawTicks(s, top, "stale reads", stale?.map(x), violations ? "" : "allowed")],
     [true, 50, drawRate],
   ];
@@ -62,6 +63,13 @@ const columnWidth = w => (w - runLeft) / data.run.calls[0].length;
 function drawPending(s, top, height, w) {
   label(s, 0, top + 15, "pending");
   data.run.calls[2].forEach((n, c) => n && svg(s, "circle", { cx: runLeft + (c + .5) * columnWidth(w), cy: top + height / 2, r: 3.2, class: "sign" }));
+}
+
+/** @param {Element} s @param {number} top @param {number} height @param {number} w */
+function drawUnchecked(s, top, height, w) {
+  const from = runScale(w)(data.run.unchecked_from ?? 0);
+  label(s, 0, top + 15, "unchecked");
+  box(s, from, top + 4, Math.max(w - from, 1), height - 8, "unchecked");
 }
 
 /** @param {Element} s @param {number} top @param {number} height @param {number} w */

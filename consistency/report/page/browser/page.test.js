@@ -432,3 +432,16 @@ test("a pass says what it tested", async t => {
   assert.deepEqual(await page.locator("#tested tbody tr > *").allTextContents(),
     ["get", "2", "1", "1", "<b>busy</b>", "put", "1", "0", "1", ""]);
 });
+
+test("a violation of a service marks the rest of the run as unchecked", async t => {
+  const root = fileURLToPath(new URL("../../../../", import.meta.url));
+  const run = pinyon("check", root + "testdata/programs/library-no-lock.jsonl", "--html", "service.html",
+    "--model-command", `python3 -B '${root}docs/examples/python/library.py'`);
+  assert.equal(run.status, 1, run.stdout);
+  const page = await tab(t);
+  await load(page, "service.html");
+  assert.match(await page.locator("article").innerText(), /The check stopped after 89 of the 100 results/);
+  const whole = await page.locator("#run").boundingBox(), rest = await page.locator("#run .unchecked").boundingBox();
+  assert.ok(whole && rest && rest.width > 20 && rest.x > whole.x + whole.width / 2, JSON.stringify({ whole, rest }));
+  assert.deepEqual(await cutOff(page), []);
+});
