@@ -23,3 +23,10 @@ func RefutesByKeys(d Definition, s *spec.Subject, extra func(a, b int32) bool) b
 	c := &checker{Detailed: leveldef.Detail(leveldef.ForHistory(d, s.View)), subject: s, extra: extra}
 	return c.refutesByKeys(s.View.Positions())
 }
+
+// RefutesWithRepeats is RefutesByKeys for the second attempt alone, which a small history seldom needs.
+func RefutesWithRepeats(d Definition, s *spec.Subject, extra func(a, b int32) bool) bool {
+	c := &checker{Detailed: leveldef.Detail(leveldef.ForHistory(d, s.View)), subject: s, extra: extra}
+	refutes, _ := c.sweepKeys(s.View.Positions(), true /* repeatsPending */)
+	return refutes
+}

@@ -89,6 +89,51 @@ func TestSweepOfKeysRefutesOnlyReadsThatAreTooStale(t *testing.T) {
 	}
 }
 
+func TestRepeatingPendingWritesRefutesOnlyViolations(t *testing.T) {
+	effort.Slow(t)
+	levels := []string{"linearizable", "max-staleness:3ns"}
+	for seed := range uint64(effort.Cases(600, 6000)) {
+		level := levels[seed%2]
+		c := servicegen.Generate(seed, servicegen.Small)
+		c.KnowsReads = true
+		s, _ := serviceCase(t, c)
+		isAllowed, _, _ := brute.Decide(s, level, nil)
+		if isAllowed && verify.RefutesWithRepeats(definitionOf(t, level), s, nil) {
+			t.Fatalf("seed %d at %s: the history is allowed, but was refuted\n%v", seed, level, c)
+		}
+	}
+}
+
+// The copy has seen the put of x, and has returned. The later read of x may still miss that put, which has not returned,
+// because the copy has changed only y.
+func TestWriteOutdatesOnlyTheKeysThatItChanges(t *testing.T) {
+	model := spec.ApplyOnDemand(func(keys spec.Keys[int], call string) int {
+		switch call {
+		case "put":
+			keys.Set("x", 1)
+		case "copy":
+			keys.Set("y", keys.Get("x"))
+		}
+		return keys.Get("x")
+	})
+	model.ReadOnly = func(call string, _ *int) bool { return call == "get" }
+	for putReturns, want := range map[int64]bool{1000: false, 50: true} {
+		s, err := spec.Erase(&history.Of[string, int]{Ops: []history.Op[string, int]{
+			{Process: 0, In: "put", Out: 1, Invoke: 1, Return: putReturns},
+			{Process: 1, In: "copy", Out: 1, Invoke: 10, Return: 20},
+			{Process: 2, In: "get", Out: 0, Invoke: 100, Return: 110},
+		}}, model)
+		if err != nil {
+			t.Fatal(err)
+		}
+		isAllowed, _, err := brute.Decide(s, "max-staleness:0s", nil)
+		got := verify.RefutesByKeys(definitionOf(t, "max-staleness:0s"), s, nil)
+		if err != nil || got != want || isAllowed == want {
+			t.Errorf("with a put until %d: refuted is %v, and allowed is %v; error %v", putReturns, got, isAllowed, err)
+		}
+	}
+}
+
 // Each read may have seen any pending write of its value, so there are very many ways to use those writes up.
 func TestSweepOfKeysWithManyPendingWrites(t *testing.T) {
 	const isRead = 0 // any other input is written

@@ -61,15 +61,19 @@ type keySweep struct {
 // refutesByKeys reports whether the states of single keys show that the members have no legal order.
 func (c *checker) refutesByKeys(members []int32) bool {
 	hasPending := slices.ContainsFunc(members, func(op int32) bool { return c.subject.View.Info[op] })
-	return c.sweepKeys(members, false /* repeatsPending */) || hasPending && c.sweepKeys(members, true)
+	refutes, isOutOfCredit := c.sweepKeys(members, false /* repeatsPending */)
+	if isOutOfCredit && hasPending {
+		refutes, _ = c.sweepKeys(members, true /* repeatsPending */)
+	}
+	return refutes
 }
 
 // sweepKeys is one attempt of refutesByKeys.
-func (c *checker) sweepKeys(members []int32, repeatsPending bool) (refutes bool) {
+func (c *checker) sweepKeys(members []int32, repeatsPending bool) (refutes, isOutOfCredit bool) {
 	defer func() { refutes = caught(recover(), nil) == nil && refutes }()
 	v := c.subject.View
 	if !v.OnDemand || c.LogVersions > 0 {
-		return false
+		return false, false
 	}
 	w := &keySweep{
 		window:         newWindow(newPiece(c.Definition, c.subject, c.extra, members)),
@@ -79,7 +83,7 @@ func (c *checker) sweepKeys(members []int32, repeatsPending bool) (refutes bool)
 	}
 	w.service = spec.ServiceOf(c.subject.Machine(context.Background(), w.view, false))
 	if w.service == nil { // the level has replaced the model's steps
-		return false
+		return false, false
 	}
 	if repeatsPending {
 		w.creditFactor = creditOfLastAttempt
@@ -90,13 +94,13 @@ func (c *checker) sweepKeys(members []int32, repeatsPending bool) (refutes bool)
 	for _, op := range slices.DeleteFunc(w.completedByReturn(), w.maySeeFarAhead()) {
 		w.advanceTo(op)
 		if !w.addAllStates() {
-			return false
+			return false, w.credit < 0
 		}
 		if w.mayBeStale(op) && w.fitsNoVersions(op) || !w.complete(op) {
-			return true
+			return true, false
 		}
 	}
-	return false
+	return false, false
 }
 
 func (w *keySweep) statesOf(key int32) []keyState {

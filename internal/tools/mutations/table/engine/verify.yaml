@@ -729,7 +729,7 @@
   file: sweep_keys.go
   old: 'if isChanged {'
   new: 'if isChanged || true {'
-  test: TestSweepOfKeysRefutesOnlyReadsThatAreTooStale
+  test: TestWriteOutdatesOnlyTheKeysThatItChanges
 
 - rule: A stale read may see a value from before a write that it need not follow.
   file: sweep_stale.go
