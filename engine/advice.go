@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 
+	"pinyon/engine/solver/jit"
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
 )
@@ -39,24 +40,32 @@ func (j *job) advice() string {
 	return ""
 }
 
-// adviceOnKeys is advice for a model with keys on demand. It names the keys that have joined the largest factors.
-func (j *job) adviceOnKeys() string {
+// learnBusyKeys notes the keys that have made s slow, unless other keys have made another search slower.
+func (j *job) learnBusyKeys(s *jit.Product) {
 	const maxNamed, maxLength = 3, 60
-	model, _, _ := j.keysAndConflicts()
-	keys := j.learned.joins.Costliest()
-	names := phrase.Each(keys[:min(len(keys), maxNamed)], func(key int32) string {
-		return strconv.Quote(phrase.Clip(spec.ServiceOf(model).Name(key), maxLength))
-	})
-	var advice string
+	keys, weight := s.BusiestKeys()
+	if weight <= j.learned.busyWeight {
+		return
+	}
+	j.learned.busyWeight = weight
+	names := phrase.And(phrase.Each(keys[:min(len(keys), maxNamed)], func(key string) string {
+		return strconv.Quote(phrase.Clip(key, maxLength))
+	}))
 	switch {
-	case len(keys) == 0:
-		advice = "too many calls may depend on the same keys"
 	case len(keys) == 1:
-		advice = "too many calls depend on the key " + names[0]
+		j.learned.busyKeys = "the key " + names
 	case len(keys) <= maxNamed:
-		advice = "too many calls depend on the keys " + phrase.And(names)
+		j.learned.busyKeys = "the keys " + names
 	default:
-		advice = fmt.Sprintf("too many calls are linked by %s keys, chiefly %s", phrase.Number(len(keys)), phrase.And(names))
+		j.learned.busyKeys = fmt.Sprintf("the same %s keys, chiefly %s", phrase.Number(len(keys)), names)
+	}
+}
+
+// adviceOnKeys is advice for a model with keys on demand.
+func (j *job) adviceOnKeys() string {
+	advice := "too many calls may depend on the same keys"
+	if j.learned.busyKeys != "" {
+		advice = "too many calls depend on " + j.learned.busyKeys
 	}
 	advice += "; use fewer clients, more or smaller keys, or fewer listings (docs/guides/modeling-a-service.md)"
 	if j.mayAssumeLimits() && !j.hasExpiry() {

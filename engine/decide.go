@@ -7,7 +7,6 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
-	"pinyon/engine/solver/jit"
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
 	"pinyon/internal/witness"
@@ -101,9 +100,11 @@ type job struct {
 
 // facts are what the strategies have learned about a subhistory. They hold whichever strategy has found them.
 type facts struct {
-	longestOrder int       // the length of the longest legal order that has led to a dead end
-	resembles    string    // the plain object that the model acts like, such as "queue", or ""
-	joins        jit.Joins // of all JIT searches, if the model has keys on demand
+	longestOrder int    // the length of the longest legal order that has led to a dead end
+	resembles    string // the plain object that the model acts like, such as "queue", or ""
+	// busyKeys names the keys that have cost a jit.Product the most, as in `the key "a"`, or is "".
+	busyKeys   string
+	busyWeight int // see jit.Product.BusiestKeys
 }
 
 func newJob(t Task) *job {

@@ -100,6 +100,9 @@ func (j *job) byJIT() (plan.Outcome, error) {
 // continueJIT runs s until it has a verdict, cannot go on, or isEnough returns true, which counts as running out of
 // states.
 func (j *job) continueJIT(s jit.Decider, isEnough func() bool) (o plan.Outcome) {
+	if product, hasKeys := s.(*jit.Product); hasKeys {
+		defer j.learnBusyKeys(product) // the end of the time may interrupt a step of the model
+	}
 	charged := s.Steps()
 	reported := j.statesOf(s)
 	// A JIT search must keep its unfinished layers, so it leaves most of the memory to the searches that can forget.

@@ -53,7 +53,6 @@ func (j *job) addKeys(p *jit.Problem, expiry []order.Source, isAssumed bool) {
 	m, overdue, sessions := j.keysAndConflicts()
 	p.Read = j.Rules.View.Read
 	p.Keys = jit.Keys{Service: spec.ServiceOf(m), MayLieFarBack: j.mayLieFarBack(), Sessions: sessions}
-	p.Keys.Joins = &j.learned.joins
 	if len(expiry) > 0 && expiry[0].Relation.(*order.Clock).Within == nil {
 		p.Keys.Deadlines = expiry[0].Relation.(*order.Clock)
 	}

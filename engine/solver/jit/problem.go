@@ -51,8 +51,6 @@ type Keys struct {
 	MayLieFarBack func(read int32) bool
 	// Sessions is as in ondemand.Conflicts.
 	Sessions []ondemand.SessionPlace
-
-	Joins *Joins // to which the search adds; may be nil
 }
 
 // overdueInRealTime returns those clocks of Overdue that have no groups.

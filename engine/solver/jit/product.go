@@ -30,6 +30,7 @@ type Product struct {
 	current   *round
 	listings
 	inversions
+	joinWeights []float64 // by key; see noteJoins
 
 	pause          func() bool
 	progress       int // how many completed operations have ended, in all rounds together

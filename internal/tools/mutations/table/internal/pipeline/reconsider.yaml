@@ -88,3 +88,10 @@
   new: ''
   test: TestScripts/ignore
   package: cmd
+
+- rule: A key that is checked without its guessed oracle has a warning.
+  file: oracle_cost.go
+  old: 'candidate.Undecided = true'
+  new: ''
+  test: TestAGuessedOracleDoesNotCostTheVerdict
+  package: internal/pipeline
