@@ -47,13 +47,35 @@ func (r *racer) learnReplyWhenGone(ctx context.Context, op *operation) {
 	}
 }
 
-// mayRemoveItsOwnUser reports whether op is the last removal of the cleanup, and has in its headers what a write of the
-// setup has returned, such as the token of a new user.
+// logouts returns the parts of the cleanup that follow its last removal.
+func (f *raceFile) logouts() []*operation {
+	for i, op := range slices.Backward(f.cleanups) {
+		if !op.onlyReads() {
+			return f.cleanups[i+1:]
+		}
+	}
+	return nil
+}
+
+// mayRemoveItsOwnUser reports whether op is the last removal of the cleanup, and has in its headers what may be the token
+// of a user whom the setup has made. That comes from a write, or from a login that names the test data.
 func (f *raceFile) mayRemoveItsOwnUser(op *operation) bool {
-	later := f.cleanups[slices.Index(f.cleanups, op)+1:]
+	var tokens []string
+	for _, setup := range f.setups {
+		kept := setup.steps[len(setup.steps)-1].keptAs
+		if kept != "" && (!setup.onlyReads() || setup.uses(append(tokens, "$prefix", "$key")...)) {
+			tokens = append(tokens, kept)
+		}
+	}
+	isLastRemoval := slices.Index(f.cleanups, op) == len(f.cleanups)-len(f.logouts())-1
 	headers := slices.Collect(maps.Values(op.steps[0].headers))
-	return algo.All(later, (*operation).onlyReads) &&
-		slices.ContainsFunc(headers, func(header template) bool { return header.uses(f.madeBySetup()...) })
+	return isLastRemoval && slices.ContainsFunc(headers, func(header template) bool { return header.uses(tokens...) })
+}
+
+// namesID reports whether op has what a write of the setup has returned, other than in a header, where that is a token.
+func (f *raceFile) namesID(op *operation) bool {
+	hasID := func(part template) bool { return !part.isHeader && part.uses(f.madeBySetup()...) }
+	return slices.ContainsFunc(op.steps, func(s *step) bool { return slices.ContainsFunc(s.ownParts(), hasID) })
 }
 
 // refusesCredentials reports whether a status is about the caller. It then says nothing about the data, which is
@@ -102,7 +124,7 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) (isBusy
 	}
 	for _, op := range r.dueCleanups(space) {
 		// A logout would keep the next try from succeeding, or the trial from reading what the cleanup has left.
-		if op.onlyReads() && (failureSoFar() != nil || space == r.first) {
+		if slices.Contains(r.race.logouts(), op) && (failureSoFar() != nil || space == r.first) {
 			continue
 		}
 		result := r.perform(ctx, 0, node, space, op)
@@ -127,7 +149,7 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) (isBusy
 			continue
 		}
 		// The id of what is gone may be given to somebody else's data, so a second try must not send it again.
-		if space.mayBeGone && !op.onlyReads() && op.uses(r.race.madeBySetup()...) {
+		if space.mayBeGone && !op.onlyReads() && r.race.namesID(op) {
 			space.cleanedUp = append(space.cleanedUp, op)
 		}
 	}
@@ -155,7 +177,7 @@ func (r *racer) finishFirstRound(ctx context.Context) {
 	}
 	r.isFirstFinished = true
 	for _, op := range r.dueCleanups(r.first) {
-		if op.onlyReads() {
+		if slices.Contains(r.race.logouts(), op) {
 			r.perform(ctx, 0, 0, r.first, op)
 		}
 	}

@@ -244,6 +244,10 @@ func TestARefusedCleanupIsReported(t *testing.T) {
 	const logoutOfNobody = "    - {request: 'POST /logout?user=0', read: true}\n  likes:"
 	onlyForUser := strings.Replace(fileWithUser, "{$made.id}?user={$me.id}", "{$made.id}", 1)
 	inHeader := strings.Replace(onlyForUser, "?user={$me.id}'", "', headers: {User: '{$me.id}'}", 1)
+	afterLogin := strings.NewReplacer(
+		"User: '{$me.id}'", "User: '{$login.id}'",
+		"  cleanup:", "    - {request: 'GET /likes/{$me.id}', as: login}\n  cleanup:",
+	).Replace(inHeader)
 	for _, c := range []struct {
 		name, text string
 		refusal    int
@@ -253,6 +257,7 @@ func TestARefusedCleanupIsReported(t *testing.T) {
 		{"only the user is left", onlyForUser + revoke, 401, "give the cleanup other credentials"},
 		{"forbidden", onlyForUser + revoke, 403, "responses: {403: ok}"},
 		{"any other status", inHeader + revoke, 400, "unknown user"},
+		{"token from a login", afterLogin + revoke, 400, "unknown user"},
 		{"logout of the wrong user", strings.Replace(fileWithUser, "  likes:", logoutOfNobody, 1) + like, 401, "/logout"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -283,6 +288,33 @@ func TestALogoutHidesNoMistakeInTheCleanup(t *testing.T) {
 	}
 }
 
+func TestAReadThatTheCleanupNeedsIsNotPutOff(t *testing.T) {
+	for _, cleanup := range []string{
+		"[{request: 'POST /confirm/{$made.id}', read: true}, {request: 'POST /remove/{$made.id}'}]",
+		"[{request: 'GET /confirm/{$made.id}'}, {request: 'GET /remove/{$made.id}'}]",
+	} {
+		b := newBlog()
+		var confirmed sync.Map
+		urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			action, id, _ := strings.Cut(r.URL.Path[1:], "/")
+			_, isConfirmed := confirmed.Load(id)
+			switch {
+			case action == "confirm":
+				confirmed.Store(id, true)
+			case action == "remove" && !isConfirmed:
+				http.Error(w, "confirm it first", http.StatusBadRequest)
+			default:
+				b.ServeHTTP(w, r)
+			}
+		}))
+		text := strings.Replace(blogFile, "{request: 'POST /remove/{$made.id}'}", cleanup, 1)
+		if result, shown := searchRaces(t.Context(), text, race.Options{}, urls...); result == nil || result.Warnings != nil {
+			t.Error(shown)
+		}
+		b.wantUntouched(t)
+	}
+}
+
 func TestASecondTryEmptiesTheTrashAgain(t *testing.T) {
 	b := newBlog()
 	var requests, inTrash atomic.Int32
@@ -301,7 +333,7 @@ func TestASecondTryEmptiesTheTrashAgain(t *testing.T) {
 		}
 	}))
 	text := strings.Replace(blogFile, "cleanup: {request: 'POST /remove/{$made.id}'}",
-		"cleanup: [{request: 'POST /remove/{$made.id}'}, {request: 'POST /purge?name={prefix}'}]", 1)
+		"cleanup: [{request: 'POST /remove/{$made.id}'}, {request: 'POST /purge?name={prefix}', headers: {T: '{$made.id}'}}]", 1)
 	if _, shown := searchRaces(t.Context(), text, race.Options{}, urls...); inTrash.Load() != 0 {
 		t.Errorf("%d posts are left in the trash: %s", inTrash.Load(), shown)
 	}
