@@ -342,9 +342,10 @@ func (t *trial) judge(ctx context.Context, done performed) *trouble {
 		before += fmt.Sprintf("\n  %-9s %s", label, earlier)
 		label = ""
 	}
+	_, hide := t.withoutSecrets(t.lastExchange()) // before the text is cut, which could split a secret
 	found := t.troubleAt(kind, line, "%s", phrase.JoinNonEmpty("; ",
 		fmt.Sprintf("%s, which the model %s does not allow at this point", done, t.workload.Model),
-		excerpt(whyLastIsRefused(ctx, checked.Report.Subject), 400)))
+		excerpt(hide(whyLastIsRefused(ctx, checked.Report.Subject)), 400)))
 	found.error = fmt.Errorf("%w%s\n%s", found.error, before, advice)
 	return found
 }
