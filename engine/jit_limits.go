@@ -210,6 +210,8 @@ func (j *job) tryLimits(l *shortLimits) plan.Outcome {
 				farthest = o
 			}
 			i++
+		case o.Reason != "" && s.limit.endsAtErrors: // a burst of slow errors says nothing about the other limits
+			l.running = slices.Delete(l.running, i, i+1)
 		case o.Reason != "": // under the longer limits, even more operations overlap
 			l.running = slices.Delete(l.running, i, len(l.running))
 			l.untried = nil
