@@ -95,34 +95,28 @@ func Quoted(names []string) string {
 func (g *OracleGuess) Warnings() (warnings []spec.Warning) {
 	for _, c := range g.Candidates {
 		warnings = append(warnings, c.Breaches...)
-		var why, where string
-		switch {
-		case len(c.Contradicting) > 0:
-			why = c.Objection + " contradicts it"
-			where = OnKeys(c.Contradicting)
-		case c.KeysClash:
-			why = "the hints of different keys contradict it"
-			where = " across keys"
-		case c.Undecided:
-			why = "a brief check could not confirm that the history agrees with it"
-			where = OnKeys(c.Untested)
-		default:
-			continue
+		warn := func(kind remark.Kind, why, where, advice string) {
+			if c != g.Used() {
+				where = ""
+			}
+			warnings = append(warnings, kind.OfOracle(c.Oracle).Warning(
+				fmt.Sprintf("the inferred oracle %s was not used%s", c.Oracle, where),
+				fmt.Sprintf("oracle %s fits the hint names, but %s, so it was not used%s. "+
+					"Pinyon may therefore miss stale reads. If that oracle is right for your store, %s. If not, pass --oracle none",
+					c.Oracle, why, where, advice)))
 		}
-		if c != g.Used() {
-			where = ""
+		isBug := "this is a bug, and --oracle " + c.Oracle + " reports it"
+		if len(c.Contradicting) > 0 {
+			warn(remark.InferredOracleContradicted, c.Objection+" contradicts it", OnKeys(c.Contradicting), isBug)
+		} else if c.KeysClash {
+			warn(remark.InferredOracleContradicted, "the hints of different keys contradict it", " across keys", isBug)
 		}
-		kind := remark.InferredOracleContradicted
-		advice := "If that oracle is right for your store, this is a bug, and --oracle " + c.Oracle + " reports it"
-		if len(c.Contradicting) == 0 && !c.KeysClash {
-			kind = remark.InferredOracleUntested
-			advice = "If that oracle is right for your store, pass --oracle " + c.Oracle
+		// If the oracle is not used at all, one reason is enough.
+		isContradicted := len(c.Contradicting) > 0 || c.KeysClash
+		if c.Undecided && (!isContradicted || c == g.Used() && len(c.Untested) > 0) {
+			warn(remark.InferredOracleUntested, "a brief check could not confirm that the history agrees with it",
+				OnKeys(c.Untested), "pass --oracle "+c.Oracle)
 		}
-		warnings = append(warnings, kind.OfOracle(c.Oracle).Warning(
-			fmt.Sprintf("the inferred oracle %s was not used%s", c.Oracle, where),
-			fmt.Sprintf("oracle %s fits the hint names, but %s, so it was not used%s. "+
-				"Pinyon may therefore miss stale reads. %s. If not, pass --oracle none",
-				c.Oracle, why, where, advice)))
 	}
 	return warnings
 }

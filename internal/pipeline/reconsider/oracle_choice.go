@@ -32,7 +32,7 @@ func ChooseOracles(ctx context.Context, c *decide.Check) (runEngine func(context
 	choose()
 	isGuessInForce := c.Guess.Used() != nil && len(c.Definitions.Oracles) > 0
 	// A second check that has a limit on its work only gives advice.
-	if !isGuessInForce || c.Options.Refuses(remark.InferredOracleUntested) || traits.HasOptionalSteps(ctx) {
+	if !isGuessInForce || mustKeepGuess(&c.Options.Engine) || traits.HasOptionalSteps(ctx) {
 		return c.RunEngine
 	}
 	return func(ctx context.Context) error { return runWithoutCostlyGuess(ctx, c, choose) }

@@ -16,19 +16,20 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline/decide"
-)
-
-const (
-	// spareWork is a few seconds, in the units of a budget.Meter. A check gets it beside the work for its operations.
-	spareWork = 20_000_000
-	// Each hard key halves the spare work of the later ones, down to leastSpareWork.
-	leastSpareWork = 1_000_000
+	"pinyon/internal/remark"
 )
 
 // newMeter returns a Meter that is ample for so many operations of s, unless the search often goes back.
-func newMeter(s *spec.Subject, ops int, spare int64) *budget.Meter {
+func newMeter(s *spec.Subject, ops int) *budget.Meter {
+	const spareWork = 20_000_000 // a few seconds
 	const workPerOp, stepsPerOp = 400, 6
-	return &budget.Meter{Limit: spare + int64(ops)*(workPerOp+stepsPerOp*s.StepWork()), StepWork: s.StepWork()}
+	return &budget.Meter{Limit: spareWork + int64(ops)*(workPerOp+stepsPerOp*s.StepWork()), StepWork: s.StepWork()}
+}
+
+// mustKeepGuess reports whether the user would refuse the warning that comes with a dropped guess. It asks the options
+// of the engine, because the windows of a growing history have no requirements of their own.
+func mustKeepGuess(o *consistency.Options) bool {
+	return o.Exhaustive && (o.ExhaustiveFor == nil || o.ExhaustiveFor(remark.InferredOracleUntested.Code))
 }
 
 // runWithoutCostlyGuess is c.RunEngine for a check whose oracle was guessed. chooseAgain sets the oracles of c anew
@@ -41,7 +42,7 @@ func runWithoutCostlyGuess(ctx context.Context, c *decide.Check, chooseAgain fun
 	if brief.Options.Engine.FailFast {
 		brief.Options.Engine.Workers = 1
 	}
-	meter := newMeter(c.Subject, c.Subject.View.N, spareWork)
+	meter := newMeter(c.Subject, c.Subject.View.N)
 	err := brief.RunEngine(budget.WithMeter(ctx, meter))
 	isOpen := func(p spec.Part) bool { return p.Kind == spec.Unknown && !p.Skipped }
 	hasVerdict := err == nil && meter.Used() <= meter.Limit && !slices.ContainsFunc(brief.Report.Verdict.Parts, isOpen)
@@ -67,10 +68,9 @@ func dropHardKeys(ctx context.Context, c *decide.Check) {
 	if err != nil { // the check itself will report that
 		return
 	}
-	spare := int64(spareWork)
 	// try checks one key, and reports whether that has given a verdict, or else whether it has run out of work.
 	try := func(key string, ops int, oracles []order.Oracle) (isEasy, isHard bool) {
-		meter := newMeter(s, ops, spare)
+		meter := newMeter(s, ops)
 		verdict, err := consistency.CheckSubject(budget.WithMeter(ctx, meter), s, c.Definitions.Level, consistency.Options{
 			Oracles: oracles, OnlyKey: key, HasOnlyKey: len(s.View.KeyName) > 1, Engine: options.Engine,
 			Timeout: c.Options.TimeLeft(), MaxMemory: options.MaxMemory, Workers: 1, Mute: true, NoAdvice: true,
@@ -80,7 +80,8 @@ func dropHardKeys(ctx context.Context, c *decide.Check) {
 	}
 	for code, ops := range s.View.Keys() {
 		key := s.View.KeyName[code]
-		if len(ops) == 0 || options.HasOnlyKey && key != options.OnlyKey || c.Options.IsOutOfTime() {
+		isChecked := len(ops) > 0 && (!options.HasOnlyKey || key == options.OnlyKey)
+		if !isChecked || candidate.Untested[key] || candidate.Contradicting[key] || c.Options.IsOutOfTime() {
 			continue
 		}
 		if len(ops) < s.View.N { // otherwise the check of the whole history has shown that the key is hard
@@ -93,6 +94,5 @@ func dropHardKeys(ctx context.Context, c *decide.Check) {
 			candidate.Untested[key] = true
 			candidate.Undecided = true
 		}
-		spare = max(spare/2, leastSpareWork)
 	}
 }
