@@ -145,7 +145,7 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 	if f.IgnoresNumbering {
 		notes = append(notes, "the proof does not claim that each change has a number of its own")
 	}
-	if f.IgnoresPositions {
+	if f.disclaimsPositions(s.View) {
 		notes = append(notes, "the proof does not claim that the reads of one position saw the same writes")
 	}
 	if f.IgnoresGaps {

@@ -206,6 +206,15 @@ func (p *positioned) refutedBy(ops []int32, usesValues bool) bool {
 	})
 }
 
+// disclaimsPositions reports whether a proof does not claim that the reads of one position saw the same writes. The
+// check leaves that to the gaps if some writes are pending, and the first proofs knew no exact positions.
+func (f *File) disclaimsPositions(v *history.View) bool {
+	hasExactRead := func(of Positions) bool { return slices.ContainsFunc(v.Positions(), of.IsExactRead) }
+	isLeftOut := !f.ExactPositions || f.IgnoresGaps && slices.Contains(v.Info, true)
+	return f.IgnoresPositions ||
+		isLeftOut && f.Verdict != spec.Violation.String() && slices.ContainsFunc(f.Positions, hasExactRead)
+}
+
 // withPositions returns a copy of f whose level and hints include the exact positions, or else f.
 func (f *File) withPositions(s *spec.Subject) *File {
 	p := f.positioned(s)
@@ -223,9 +232,8 @@ func (f *File) withPositions(s *spec.Subject) *File {
 	if p.isWeak {
 		with.LevelOrder = p.orders
 	}
-	// The check leaves pending writes to the gaps, where it has those. No proof can disclaim the rules for sessions,
-	// which stand in for pairs of the level.
-	comparesReads := !f.IgnoresPositions && !f.IgnoresGaps
+	// No proof can disclaim the rules for sessions, which stand in for pairs of the level.
+	comparesReads := !f.disclaimsPositions(s.View)
 	machine := spec.Deterministic(s.Machine(context.Background(), s.View, false))
 	hasSeveralLogs := p.hasKeyInSeveralLogs()
 	with.FitsHints = func(order []int32) bool {

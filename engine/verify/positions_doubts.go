@@ -49,14 +49,15 @@ func (p *positioned) hasKeyInSeveralLogs() bool {
 
 // hasObstacle reports whether the key changes between the first and the last member of a group, and a completed
 // operation stands there whose place no one oracle relates to both. That operation may have to follow the first member
-// and precede the last, so that the two cannot meet. Exact positions do not promise that an object of several keys
-// stays the same between two reads.
+// and precede the last, so that the two cannot meet.
 func (g *keyGroups) hasObstacle(key int32) bool {
 	v := g.view
 	for root, members := range g.members {
 		first := members[0]
 		last := members[len(members)-1]
-		if g.hasNoChange(first, last) || v.OnDemand || g.subject.Transactional || v.Effect(first).OnKey != nil {
+		// Exact positions do not promise that an object of several keys stays the same between two reads.
+		hasSeveralKeys := v.OnDemand || g.subject.Transactional || v.Effect(first).OnKey != nil
+		if hasSeveralKeys || g.hasNoChange(first, last) {
 			continue
 		}
 		isObstacle := func(op int32) bool {

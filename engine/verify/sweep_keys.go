@@ -26,7 +26,7 @@ const (
 	maxCombinations = 256
 )
 
-// creditOfLastAttempt is the creditFactor of the sweep that repeats pending writes. All of those stay open, and are
+// creditOfLastAttempt is the creditFactor of the sweep that repeats pending writes. Those writes stay open, and are
 // stepped again and again. That takes time, but little memory.
 const creditOfLastAttempt = 10
 

@@ -71,7 +71,17 @@ func TestNoProofChangesAKeyBackWithinOnePosition(t *testing.T) {
 	}
 	for _, level := range []string{"linearizable", "session", "max-staleness:1s+monotonic-reads"} {
 		q := newRequest(t, t.TempDir(), timestamps.text(ops, "kv"), "kv", level, timestamps.oracle)
-		q.forgePass(t, q.wantVerdict(t, spec.Violation), []int{0, 1, 2, 3, 4, 5}, "nothing")
+		result := q.wantVerdict(t, spec.Violation)
+		order := []int{0, 1, 2, 3, 4, 5}
+		q.forgePass(t, result, order, "nothing", "gaps")
+		// The first proofs knew no exact positions, so such a pass stands, but only for what it claims.
+		answer := q.verify(t, result, func(f *verify.File) {
+			claimsPass(order)(f)
+			f.ExactPositions = false
+		})
+		if answer.Answer == verify.Accepted && !strings.Contains(strings.Join(answer.Notes, "\n"), "reads of one position") {
+			t.Errorf("%v: a pass without exact positions is accepted with the notes %q", q, answer.Notes)
+		}
 	}
 }
 

@@ -5,6 +5,7 @@ package proof_test
 import (
 	"context"
 	"fmt"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -105,6 +106,14 @@ func TestVerificationEndsWithItsBudget(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestAModelThatEndsItsGoroutineProvesNothing(t *testing.T) {
+	path, proofPath := proveReads(t, 1)
+	watchSteps(t, func(context.Context) { runtime.Goexit() })
+	if r, _, err := pinyon.VerifyFile(t.Context(), path, proofPath, pinyon.Options{}); err == nil || r.Answer == verify.Accepted {
+		t.Errorf("got %v, error %v", r, err)
 	}
 }
 
