@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -74,8 +75,11 @@ func (in *Input) explanations() *explanations {
 // verdict is explained too. Among all levels, the explanations count as one more.
 func (in *Input) timeToExplain() time.Duration {
 	whole := in.Budget.Time
-	if whole <= 0 || in.Ladder != nil {
-		return cmp.Or(max(whole, 0), consistency.DefaultTimeout)
+	if whole <= 0 { // the limits on their work still end the explanations
+		return math.MaxInt64 / 2
+	}
+	if in.Ladder != nil {
+		return whole
 	}
 	return max(whole-max(in.Budget.Spent, in.Verdict.Elapsed), 0) + whole/20 + 200*time.Millisecond
 }
