@@ -73,14 +73,20 @@ func TestNoProofChangesAKeyBackWithinOnePosition(t *testing.T) {
 		q := newRequest(t, t.TempDir(), timestamps.text(ops, "kv"), "kv", level, timestamps.oracle)
 		result := q.wantVerdict(t, spec.Violation)
 		order := []int{0, 1, 2, 3, 4, 5}
-		q.forgePass(t, result, order, "nothing", "gaps")
-		// The first proofs knew no exact positions, so such a pass stands, but only for what it claims.
-		answer := q.verify(t, result, func(f *verify.File) {
-			claimsPass(order)(f)
-			f.ExactPositions = false
-		})
-		if answer.Answer == verify.Accepted && !strings.Contains(strings.Join(answer.Notes, "\n"), "reads of one position") {
-			t.Errorf("%v: a pass without exact positions is accepted with the notes %q", q, answer.Notes)
+		q.forgePass(t, result, order, "nothing")
+		// An honest proof may leave exact positions out, or leave its pending writes to the gaps. Such a pass stands, but
+		// must say what it does not claim.
+		for _, disclaim := range []func(*verify.File){
+			func(f *verify.File) { f.ExactPositions = false },
+			func(f *verify.File) { f.IgnoresGaps = true },
+		} {
+			answer := q.verify(t, result, func(f *verify.File) {
+				claimsPass(order)(f)
+				disclaim(f)
+			})
+			if answer.Answer == verify.Accepted && !strings.Contains(strings.Join(answer.Notes, "\n"), "reads of one position") {
+				t.Errorf("%v: the pass is accepted with the notes %q", q, answer.Notes)
+			}
 		}
 	}
 }
