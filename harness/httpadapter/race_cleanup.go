@@ -54,7 +54,7 @@ func (f *raceFile) logouts() []*operation {
 			return f.cleanups[i+1:]
 		}
 	}
-	return nil
+	return f.cleanups
 }
 
 // mayRemoveItsOwnUser reports whether op is the last removal of the cleanup, and has in its headers what may be the token
@@ -70,12 +70,6 @@ func (f *raceFile) mayRemoveItsOwnUser(op *operation) bool {
 	isLastRemoval := slices.Index(f.cleanups, op) == len(f.cleanups)-len(f.logouts())-1
 	headers := slices.Collect(maps.Values(op.steps[0].headers))
 	return isLastRemoval && slices.ContainsFunc(headers, func(header template) bool { return header.uses(tokens...) })
-}
-
-// namesID reports whether op has what a write of the setup has returned, other than in a header, where that is a token.
-func (f *raceFile) namesID(op *operation) bool {
-	hasID := func(part template) bool { return !part.isHeader && part.uses(f.madeBySetup()...) }
-	return slices.ContainsFunc(op.steps, func(s *step) bool { return slices.ContainsFunc(s.ownParts(), hasID) })
 }
 
 // refusesCredentials reports whether a status is about the caller. It then says nothing about the data, which is
@@ -148,8 +142,10 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) (isBusy
 		default:
 			continue
 		}
-		// The id of what is gone may be given to somebody else's data, so a second try must not send it again.
-		if space.mayBeGone && !op.onlyReads() && r.race.namesID(op) {
+		// The id of what is gone may be given to somebody else's data, so a second try must not send it again. But a request
+		// that goes by the prefix, such as one that empties the trash, may have work to do once a failed one succeeds.
+		isDueAgain := failure != nil && op.uses("$prefix", "$key")
+		if space.mayBeGone && !op.onlyReads() && op.uses(r.race.madeBySetup()...) && !isDueAgain {
 			space.cleanedUp = append(space.cleanedUp, op)
 		}
 	}

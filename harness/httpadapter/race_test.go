@@ -278,6 +278,9 @@ func TestALogoutHidesNoMistakeInTheCleanup(t *testing.T) {
   like: {request: 'POST /like/{$made.id}'}
   likes: {request: 'GET /likes/{$made.id}', responses: {200: {out: '[$prefix, .tags]'}}}
 `
+	onlyLogout := strings.Replace(text, "    - {request: 'POST /REMOVE/{$made.id}'}\n", "", 1)
+	_, shown := searchRaces(t.Context(), onlyLogout, race.Options{}, serve(t, &blogWithUsers{blog: newBlog()})...)
+	expect(t, shown, "the same data after the cleanup")
 	for action, says := range map[string]string{"page": "the same data after the cleanup", "delete": "404 Not Found"} {
 		b := &blogWithUsers{blog: newBlog()}
 		_, shown := searchRaces(t.Context(), strings.Replace(text, "REMOVE", action, 1), race.Options{}, serve(t, b)...)
@@ -291,7 +294,7 @@ func TestALogoutHidesNoMistakeInTheCleanup(t *testing.T) {
 func TestAReadThatTheCleanupNeedsIsNotPutOff(t *testing.T) {
 	for _, cleanup := range []string{
 		"[{request: 'POST /confirm/{$made.id}', read: true}, {request: 'POST /remove/{$made.id}'}]",
-		"[{request: 'GET /confirm/{$made.id}'}, {request: 'GET /remove/{$made.id}'}]",
+		"[{request: 'GET /confirm/{$made.id}'}, {request: 'GET /remove/{$made.id}', read: false}]",
 	} {
 		b := newBlog()
 		var confirmed sync.Map
@@ -333,7 +336,7 @@ func TestASecondTryEmptiesTheTrashAgain(t *testing.T) {
 		}
 	}))
 	text := strings.Replace(blogFile, "cleanup: {request: 'POST /remove/{$made.id}'}",
-		"cleanup: [{request: 'POST /remove/{$made.id}'}, {request: 'POST /purge?name={prefix}', headers: {T: '{$made.id}'}}]", 1)
+		"cleanup: [{request: 'POST /remove/{$made.id}'}, {request: 'POST /purge?name={prefix}&token={$made.id}'}]", 1)
 	if _, shown := searchRaces(t.Context(), text, race.Options{}, urls...); inTrash.Load() != 0 {
 		t.Errorf("%d posts are left in the trash: %s", inTrash.Load(), shown)
 	}
