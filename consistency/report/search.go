@@ -150,7 +150,7 @@ func (in *Input) explainSearch(p *spec.Part, withKey, all bool) []string {
 		}
 	}
 	if e.Before >= 0 {
-		text := "last return before it: "
+		text := "last return in the order found: "
 		if e.AtReturn {
 			text = "a legal order exists up to the return of "
 		}

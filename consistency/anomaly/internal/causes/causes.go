@@ -227,6 +227,8 @@ func (d *diagnosis) otherCases(f repair.Fit) string {
 		switch {
 		case f.Kind == repair.Failed:
 			return d.placeOf(story.Describe(d.e.Case.Revived, d.failed[c.Op]))
+		case causeKinds[f.Kind].name == taxonomy.Race && d.Rules.View.Info[c.Op]: // its error may have come much earlier
+			return d.place(c.Op) + " (pending, so it may have overlapped " + d.place(c.Ignored[0]) + ")"
 		case causeKinds[f.Kind].name == taxonomy.Race:
 			return d.place(c.Op) + " (overlapping " + d.place(c.Ignored[0]) + ")"
 		}
