@@ -40,7 +40,7 @@ type namespace struct {
 	isSetUp, mayBeGone bool
 	addresses          []string     // see racer.addressesOf
 	hasLostID          bool         // the service has given one of its ids to a later round
-	cleanedUp          []*operation // the parts of the cleanup that name an id whose data is gone
+	cleanedUp          []*operation // the parts of the cleanup that are done
 }
 
 // newNamespace returns a namespace, which the store will remove unless it is disposable.

@@ -91,10 +91,9 @@ func (r *racer) remove(ctx context.Context, space *namespace) error {
 	if r.isSilent { // each further round would only cost more timeouts
 		return errors.New("the service does not reply")
 	}
-	const mostTries = 4
 	for try := 1; ; try++ {
-		isBusy, err := r.cleanUp(ctx, space, try-1)
-		if err == nil || try == mostTries || try > 1 && !isBusy {
+		isBusy, err := r.cleanUp(ctx, space, try)
+		if err == nil || isLastTry(try, isBusy) {
 			r.isSilent = err != nil && (isBusy || errors.Is(r.clients[0].cause, context.DeadlineExceeded))
 			return err
 		}
@@ -104,9 +103,15 @@ func (r *racer) remove(ctx context.Context, space *namespace) error {
 	}
 }
 
-// cleanUp sends the requests of the cleanup that are still due to the node with this index, and returns the first
-// failure.
-func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) (isBusy bool, _ error) {
+// isLastTry reports whether a cleanup is given up after it has failed in this try, which counts from 1.
+func isLastTry(try int, isBusy bool) bool {
+	const mostTries = 4
+	return try == mostTries || try > 1 && !isBusy
+}
+
+// cleanUp sends the requests of the cleanup that are still due, and returns the first failure. A request may depend on
+// an earlier one, as emptying the trash does, so only the last try goes on after a failure. Each try uses the next node.
+func (r *racer) cleanUp(ctx context.Context, space *namespace, try int) (isBusy bool, _ error) {
 	c := r.clients[0]
 	var failure, notFound error
 	failureSoFar := func() error {
@@ -121,7 +126,7 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) (isBusy
 		if slices.Contains(r.race.logouts(), op) && (failureSoFar() != nil || space == r.first) {
 			continue
 		}
-		result := r.perform(ctx, 0, node, space, op)
+		result := r.perform(ctx, 0, try-1, space, op)
 		switch reply := c.lastExchange().reply; {
 		case result.Outcome == "ok":
 			space.mayBeGone = space.mayBeGone || !op.onlyReads()
@@ -138,14 +143,15 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, node int) (isBusy
 					"If this reply means that the data is gone, give the cleanup responses: {%d: ok}", failure, reply.status)
 			}
 			isBusy = reply != nil && (reply.status == http.StatusTooManyRequests || reply.status == http.StatusServiceUnavailable)
+			if !isLastTry(try, isBusy) {
+				return isBusy, failure
+			}
 			continue
 		default:
 			continue
 		}
-		// The id of what is gone may be given to somebody else's data, so a second try must not send it again. But a request
-		// that goes by the prefix, such as one that empties the trash, may have work to do once a failed one succeeds.
-		isDueAgain := failure != nil && op.uses("$prefix", "$key")
-		if space.mayBeGone && !op.onlyReads() && op.uses(r.race.madeBySetup()...) && !isDueAgain {
+		// The id of what is gone may be given to somebody else's data, so a second try must not send it again.
+		if space.mayBeGone && !op.onlyReads() {
 			space.cleanedUp = append(space.cleanedUp, op)
 		}
 	}

@@ -205,5 +205,9 @@ func (s *store) checkRaceProtectsData() error {
 		return fmt.Errorf("%s does not say how to remove the test data from a running service; "+
 			"add cleanup under http, or give --option leave-data=true", s.source.Path)
 	}
+	if algo.All(f.cleanups, (*operation).onlyReads) && !s.leavesData {
+		return fmt.Errorf("%s: the cleanup only reads, so it would leave the test data in a running service; "+
+			"give read: false to a GET that removes data, or give --option leave-data=true", s.source.Path)
+	}
 	return nil
 }

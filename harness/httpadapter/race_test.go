@@ -121,6 +121,7 @@ func TestMistakesInAFileOfRacesHarmNothing(t *testing.T) {
 		{"/likes/{", "/licks/{", "request:  GET /licks/2\n  reply:    404 Not Found"},
 		{"GET /oldest", "GET /eldest", "api.yaml:4: setup at n1 did not succeed"},
 		{"  cleanup:", "  remove:", "does not say how to remove"},
+		{"POST /remove/{$made.id}'", "POST /logout', read: true", "the cleanup only reads"},
 		{"  setup:", "  setups:", "did you mean setup?"},
 		{"'GET /likes", "'POST /likes", "has no read"},
 		{"request: 'GET /likes", "read: true, request: 'DELETE /likes", "cannot be a read"},
@@ -278,9 +279,6 @@ func TestALogoutHidesNoMistakeInTheCleanup(t *testing.T) {
   like: {request: 'POST /like/{$made.id}'}
   likes: {request: 'GET /likes/{$made.id}', responses: {200: {out: '[$prefix, .tags]'}}}
 `
-	onlyLogout := strings.Replace(text, "    - {request: 'POST /REMOVE/{$made.id}'}\n", "", 1)
-	_, shown := searchRaces(t.Context(), onlyLogout, race.Options{}, serve(t, &blogWithUsers{blog: newBlog()})...)
-	expect(t, shown, "the same data after the cleanup")
 	for action, says := range map[string]string{"page": "the same data after the cleanup", "delete": "404 Not Found"} {
 		b := &blogWithUsers{blog: newBlog()}
 		_, shown := searchRaces(t.Context(), strings.Replace(text, "REMOVE", action, 1), race.Options{}, serve(t, b)...)
@@ -336,7 +334,7 @@ func TestASecondTryEmptiesTheTrashAgain(t *testing.T) {
 		}
 	}))
 	text := strings.Replace(blogFile, "cleanup: {request: 'POST /remove/{$made.id}'}",
-		"cleanup: [{request: 'POST /remove/{$made.id}'}, {request: 'POST /purge?name={prefix}&token={$made.id}'}]", 1)
+		"cleanup: [{request: 'POST /remove/{$made.id}'}, {request: 'POST /purge?of={$made.id}'}]", 1)
 	if _, shown := searchRaces(t.Context(), text, race.Options{}, urls...); inTrash.Load() != 0 {
 		t.Errorf("%d posts are left in the trash: %s", inTrash.Load(), shown)
 	}
