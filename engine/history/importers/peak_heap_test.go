@@ -92,6 +92,9 @@ func TestPeakHeapCountsWhatIsHeldAndNoGarbage(t *testing.T) {
 	if rerunWithExactHeap(t) {
 		return
 	}
+	// The function below is so short that on a busy machine, the observer's thread may not run before it has ended. With
+	// one processor, the observer gets its turn after each collection.
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	const piece, held, total = 1 << 16, 8 << 20, 32 << 20
 	peak := peakHeap(func() any {
 		pieces := make([][]byte, held/piece)
