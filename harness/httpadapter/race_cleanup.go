@@ -86,32 +86,41 @@ func gistOf(reply race.Reply) string {
 	return fmt.Sprint(reply.Status, wordWithDigit().ReplaceAllString(asText(reply.Value), ""))
 }
 
-// remove tries the cleanup twice, or for several seconds while the service says that it is busy.
+// remove tries each removal of the cleanup twice, or for several seconds while the service says that it is busy.
 func (r *racer) remove(ctx context.Context, space *namespace) error {
 	if r.isSilent { // each further round would only cost more timeouts
 		return errors.New("the service does not reply")
 	}
-	for try := 1; ; try++ {
-		isBusy, err := r.cleanUp(ctx, space, try)
-		if err == nil || isLastTry(try, isBusy) {
-			r.isSilent = err != nil && (isBusy || errors.Is(r.clients[0].cause, context.DeadlineExceeded))
+	try := cleanupTry{number: 1}
+	for {
+		err := r.cleanUp(ctx, space, &try)
+		if err == nil || try.isLast() {
+			r.isSilent = err != nil && (try.isBusy || errors.Is(r.clients[0].cause, context.DeadlineExceeded))
 			return err
 		}
-		if isBusy {
-			async.Sleep(ctx, time.Duration(try)*time.Second)
+		if try.isBusy {
+			async.Sleep(ctx, time.Duration(try.number)*time.Second)
 		}
+		try = cleanupTry{number: try.number + 1, node: try.node + 1}
 	}
 }
 
-// isLastTry reports whether a cleanup is given up after it has failed in this try, which counts from 1.
-func isLastTry(try int, isBusy bool) bool {
+// cleanupTry is one pass over the requests of a cleanup.
+type cleanupTry struct {
+	number int // counts from 1, and starts again after each removal, so that the next one gets as many tries
+	node   int
+	isBusy bool // the request that failed first got 429 or 503
+}
+
+// isLast reports whether the cleanup is given up after it has failed in this try.
+func (t *cleanupTry) isLast() bool {
 	const mostTries = 4
-	return try == mostTries || try > 1 && !isBusy
+	return t.number == mostTries || t.number > 1 && !t.isBusy
 }
 
 // cleanUp sends the requests of the cleanup that are still due, and returns the first failure. A request may depend on
-// an earlier one, as emptying the trash does, so only the last try goes on after a failure. Each try uses the next node.
-func (r *racer) cleanUp(ctx context.Context, space *namespace, try int) (isBusy bool, _ error) {
+// an earlier one, as emptying the trash does, so only the last try goes on after a failure.
+func (r *racer) cleanUp(ctx context.Context, space *namespace, try *cleanupTry) error {
 	c := r.clients[0]
 	var failure, notFound error
 	failureSoFar := func() error {
@@ -126,7 +135,7 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, try int) (isBusy 
 		if slices.Contains(r.race.logouts(), op) && (failureSoFar() != nil || space == r.first) {
 			continue
 		}
-		result := r.perform(ctx, 0, try-1, space, op)
+		result := r.perform(ctx, 0, try.node, space, op)
 		switch reply := c.lastExchange().reply; {
 		case result.Outcome == "ok":
 			space.mayBeGone = space.mayBeGone || !op.onlyReads()
@@ -142,9 +151,9 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, try int) (isBusy 
 				failure = fmt.Errorf("%w\nIf an earlier request ends the session, give the cleanup other credentials. "+
 					"If this reply means that the data is gone, give the cleanup responses: {%d: ok}", failure, reply.status)
 			}
-			isBusy = reply != nil && (reply.status == http.StatusTooManyRequests || reply.status == http.StatusServiceUnavailable)
-			if !isLastTry(try, isBusy) {
-				return isBusy, failure
+			try.isBusy = reply != nil && (reply.status == http.StatusTooManyRequests || reply.status == http.StatusServiceUnavailable)
+			if !try.isLast() {
+				return failure
 			}
 			continue
 		default:
@@ -153,9 +162,12 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, try int) (isBusy 
 		// The id of what is gone may be given to somebody else's data, so a second try must not send it again.
 		if space.mayBeGone && !op.onlyReads() {
 			space.cleanedUp = append(space.cleanedUp, op)
+			if failure == nil { // a try that has gone on after a failure must stay the last
+				try.number = 1
+			}
 		}
 	}
-	return isBusy, failureSoFar()
+	return failureSoFar()
 }
 
 // dueCleanups returns the parts of the cleanup that a round still needs.

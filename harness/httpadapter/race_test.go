@@ -341,6 +341,48 @@ func TestASecondTryEmptiesTheTrashAgain(t *testing.T) {
 	b.wantUntouched(t)
 }
 
+func TestEachRemovalGetsASecondTry(t *testing.T) {
+	b := newBlog()
+	var requests atomic.Int32
+	urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, "/remove/") && requests.Add(1)%2 == 1 {
+			http.Error(w, "try again", http.StatusInternalServerError)
+			return
+		}
+		b.ServeHTTP(w, r)
+	}))
+	text := strings.NewReplacer(
+		"{request: GET /oldest, as: found}", "{request: POST /post, body: $prefix, as: second}",
+		"{request: 'POST /remove/{$made.id}'}", "[{request: 'POST /remove/{$made.id}'}, {request: 'POST /remove/{$second.id}'}]",
+	).Replace(blogFile)
+	if result, shown := searchRaces(t.Context(), text, race.Options{}, urls...); result == nil || result.Warnings != nil {
+		t.Error(shown)
+	}
+	b.wantUntouched(t)
+}
+
+// If a removal were tried again after the trash has been emptied, its success would hide the post in the trash.
+func TestNoRemovalIsTriedAgainAfterALaterOne(t *testing.T) {
+	b := newBlog()
+	var purged sync.Map
+	urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		action, id, _ := strings.Cut(r.URL.Path[1:], "/")
+		_, isPurged := purged.Load(id)
+		switch {
+		case action == "purge":
+			purged.Store(id, true)
+		case action == "remove" && !isPurged:
+			http.Error(w, "try again", http.StatusInternalServerError)
+		default:
+			b.ServeHTTP(w, r)
+		}
+	}))
+	text := strings.Replace(blogFile, "{request: 'POST /remove/{$made.id}'}",
+		"[{request: 'POST /remove/{$made.id}'}, {request: 'POST /purge/{$made.id}'}]", 1)
+	_, shown := searchRaces(t.Context(), text, race.Options{}, urls...)
+	expect(t, shown, "the cleanup does not work", "try again")
+}
+
 func TestACleanupForAUserWhoIsGone(t *testing.T) {
 	b := &blogWithUsers{blog: newBlog()}
 	text := strings.ReplaceAll(fileWithUser, "?user={$me.id}'", "?user={$me.id}', responses: {401: ok}") +

@@ -154,6 +154,18 @@
   new: ' || slices.Contains(space.cleanedUp, nil)'
   test: TestOnlyTheTwinRepeatsItsRemovals
 
+- rule: Each removal of a cleanup gets a second try.
+  file: race_cleanup.go
+  old: 'try.number = 1'
+  new: ''
+  test: TestEachRemovalGetsASecondTry
+
+- rule: No removal is tried again after a later one, which may have emptied the trash.
+  file: race_cleanup.go
+  old: 'if failure == nil { // a try'
+  new: 'if true { // a try'
+  test: TestNoRemovalIsTriedAgainAfterALaterOne
+
 - rule: The trial reads the first round before its logout.
   file: race_cleanup.go
   old: ' || space == r.first)'
