@@ -23,7 +23,9 @@ func (j *job) advice() string {
 		"of the reads (docs/reference/models.md)"
 	lacksHints := !slices.ContainsFunc(j.Rules.Hard, isHint) && len(j.Rules.Soft) == 0
 	switch {
-	case j.hasKeysOnDemand() && j.Rules.View.Read != nil:
+	case j.hasKeysOnDemand() && j.Rules.View.Read == nil:
+		return markReads + "; besides, " + j.adviceOnKeys()
+	case j.hasKeysOnDemand():
 		return j.adviceOnKeys()
 	case !spec.Opaque(j.Machine):
 		return ""
