@@ -51,5 +51,5 @@ func (s *Stop) String() string {
 		howFar = fmt.Sprintf("after %s of the %s results", phrase.Number(s.Explained), phrase.Number(s.Results))
 	}
 	return "The check stopped " + howFar + ", so the rest may hide other bugs. " +
-		"To find all pairs of calls that race in an HTTP API, use pinyon race."
+		"To try each pair of writes in an HTTP API for races, use pinyon race."
 }
