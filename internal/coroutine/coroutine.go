@@ -1,6 +1,12 @@
 package coroutine
 
-import "runtime"
+import (
+	"errors"
+	"runtime"
+)
+
+// ErrGoexit is the error for a user's model that has ended the goroutine on which it ran.
+var ErrGoexit = errors.New("the model ended its goroutine (runtime.Goexit, as in t.Fatal); let it return or panic instead")
 
 // Coroutine is a function that runs only while some goroutine waits for it in Resume.
 type Coroutine struct {

@@ -9,7 +9,6 @@ package strategy
 // already decided it.
 
 import (
-	"errors"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -17,9 +16,8 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/coroutine"
 )
-
-var errGoexit = errors.New("the model ended its goroutine (runtime.Goexit, as in t.Fatal); let it return or panic instead")
 
 // keyPool decides all keys of a checker.
 type keyPool struct {
@@ -217,7 +215,7 @@ func (p *keyPool) giveTurn(i, workers, round int) {
 	hasReturned := false
 	defer func() {
 		if !hasReturned {
-			key.err = errGoexit
+			key.err = coroutine.ErrGoexit
 			key.hasEnded = true
 			key.search = nil
 		}

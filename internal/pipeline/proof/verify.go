@@ -11,7 +11,6 @@ package proof
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"reflect"
@@ -27,6 +26,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 	"pinyon/internal/algo"
+	"pinyon/internal/coroutine"
 	"pinyon/internal/leveldef"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline"
@@ -47,7 +47,7 @@ func Verify(ctx context.Context, path, proofPath string, o pipeline.Options) (ve
 	}
 	asRead := *v.proof // the verification changes v.proof
 	var result verify.Result
-	err := errGoexit // unless the work returns, since the zero result would accept the proof
+	err := coroutine.ErrGoexit // unless the work returns, since the zero result would accept the proof
 	ranOut := runWithinBudget(ctx, &o, func(ctx context.Context) {
 		err = errs.Guarded(func() (err error) {
 			result, err = v.verify(ctx, path)
@@ -64,8 +64,6 @@ func Verify(ctx context.Context, path, proofPath string, o pipeline.Options) (ve
 	result.Notes = append(v.differences(), result.Notes...)
 	return result, v.proof, nil
 }
-
-var errGoexit = errors.New("the model ended its goroutine (runtime.Goexit, as in t.Fatal); let it return or panic instead")
 
 // failed returns the results of Verify for an error.
 func failed(err error) (verify.Result, *verify.File, error) {
