@@ -23,20 +23,13 @@ func explainSlowly(t *testing.T, stepTime, budget time.Duration) (a *anomaly.Ano
 		return depots(keys, m)
 	})
 	model.ReadOnly = func(m move, _ *int) bool { return m.To == "" }
-	subject, err := spec.Erase(depotHistory("lost", 0), model)
-	if err != nil {
-		t.Fatal(err)
-	}
 	level, _ := consistency.LookupLevel("linearizable")
-	verdict, err := consistency.CheckSubject(t.Context(), subject, level, consistency.Options{})
-	if err != nil || verdict.Kind != spec.Violation {
-		t.Fatal(verdict, err)
-	}
+	c, violation := findViolation(t, depotHistory("lost", 0), model, level)
 	delay = stepTime
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), budget)
 		defer cancel()
-		a = (&anomaly.Case{Subject: subject, Level: level}).Explain(ctx, &verdict.Parts[0])
+		a = c.Explain(ctx, violation)
 	})
 	return a
 }

@@ -10,6 +10,22 @@ import (
 	"pinyon/engine/spec"
 )
 
+// findViolation checks a history that must be a violation, and returns what is needed to explain it.
+func findViolation[S, In, Out any](
+	t *testing.T, h *history.Of[In, Out], model spec.Model[S, In, Out], level consistency.Level,
+) (*anomaly.Case, *spec.Part) {
+	t.Helper()
+	subject, err := spec.Erase(h, model)
+	if err != nil {
+		t.Fatal(err)
+	}
+	verdict, err := consistency.CheckSubject(t.Context(), subject, level, consistency.Options{})
+	if err != nil || verdict.Kind != spec.Violation {
+		t.Fatal(verdict, err)
+	}
+	return &anomaly.Case{Subject: subject, Level: level}, &verdict.Parts[0]
+}
+
 // A custom object may have parts. A read of one part has not missed the writes to another.
 func TestACauseNamesAWriteThatMatters(t *testing.T) {
 	type pair struct{ x, y int }
@@ -35,16 +51,9 @@ func TestACauseNamesAWriteThatMatters(t *testing.T) {
 		start := int64(10 * i)
 		h.Ops = append(h.Ops, history.Op[string, int]{F: in, In: in, Invoke: start, Return: start + 5, Outcome: history.OK})
 	}
-	subject, err := spec.Erase(h, model)
-	if err != nil {
-		t.Fatal(err)
-	}
 	level, _ := consistency.LookupLevel("linearizable")
-	verdict, err := consistency.CheckSubject(t.Context(), subject, level, consistency.Options{})
-	if err != nil || verdict.Kind != spec.Violation {
-		t.Fatal(verdict, err)
-	}
-	a := (&anomaly.Case{Subject: subject, Level: level}).Explain(t.Context(), &verdict.Parts[0])
+	c, violation := findViolation(t, h, model, level)
+	a := c.Explain(t.Context(), violation)
 	// Nothing later shows whether the write was lost or the read was stale, so the title names neither.
 	if a.Name != anomaly.Impossible || len(a.Causes) != 2 || !strings.Contains(a.Causes[0].Text, `"raise x" (op 0) was`) ||
 		!strings.Contains(a.Causes[1].Text, "stale") {

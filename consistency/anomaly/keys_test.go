@@ -73,15 +73,8 @@ func explainDepots(t *testing.T, h *history.Of[move, int], level consistency.Lev
 	t.Helper()
 	model := spec.ApplyOnDemand(depots)
 	model.ReadOnly = func(m move, _ *int) bool { return m.To == "" }
-	subject, err := spec.Erase(h, model)
-	if err != nil {
-		t.Fatal(err)
-	}
-	verdict, err := consistency.CheckSubject(t.Context(), subject, level, consistency.Options{})
-	if err != nil || verdict.Kind != spec.Violation {
-		t.Fatal(verdict, err)
-	}
-	return (&anomaly.Case{Subject: subject, Level: level}).Explain(t.Context(), &verdict.Parts[0])
+	c, violation := findViolation(t, h, model, level)
+	return c.Explain(t.Context(), violation)
 }
 
 func TestTheStoryOfAKeyNamesTheFaultAndShowsNoBystander(t *testing.T) {
@@ -165,17 +158,10 @@ func TestTheStoryOfAKeyDoesNotRepeatTheCallsOnOtherKeys(t *testing.T) {
 		return depots(keys, m)
 	})
 	model.ReadOnly = func(m move, _ *int) bool { return m.To == "" }
-	subject, err := spec.Erase(h, model)
-	if err != nil {
-		t.Fatal(err)
-	}
 	level, _ := consistency.LookupLevel("linearizable")
-	verdict, err := consistency.CheckSubject(t.Context(), subject, level, consistency.Options{})
-	if err != nil || verdict.Kind != spec.Violation {
-		t.Fatal(verdict, err)
-	}
+	c, violation := findViolation(t, h, model, level)
 	stepsOfBystanders.Store(0)
-	a := (&anomaly.Case{Subject: subject, Level: level}).Explain(t.Context(), &verdict.Parts[0])
+	a := c.Explain(t.Context(), violation)
 	if steps := a.Facts.Steps; len(steps) != 2 || steps[0].Op.At != 1 || steps[1].Op.At != 2 {
 		t.Errorf("the story has the steps %+v", steps)
 	}
