@@ -172,6 +172,21 @@ func TestAnUnknownVerdictNamesTheBusyKey(t *testing.T) {
 	}
 }
 
+func TestAServiceWithoutDeclaredReadsGetsAllTheAdvice(t *testing.T) {
+	model := ledgerModel()
+	model.ReadOnly = nil
+	h := ledgerLoad{calls: 400, clients: 2, accounts: 200, errors: 0.3, appliedErrors: 0.5}.history()
+	result, err := pinyon.Check(t.Context(), h, model, pinyon.Options{MaxStates: 1000, Budget: -1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"ReadOnly", `"system"`, "--pending-expires"} {
+		if advice := result.Report.Verdict.Parts[0].Advice; !strings.Contains(advice, want) {
+			t.Errorf("the advice %q lacks %s", advice, want)
+		}
+	}
+}
+
 func TestAViolationOfAServiceSaysHowFarTheCheckCame(t *testing.T) {
 	result := ledgerLoad{calls: 200, clients: 1, accounts: 2, lost: 50}.check(t, pinyon.Options{})
 	h := ledgerLoad{calls: 200, clients: 1, accounts: 2, lost: 50}.history()
@@ -215,5 +230,15 @@ func TestAGuessedOracleDoesNotCostTheVerdict(t *testing.T) {
 		if result.Kind != pinyon.Consistent || isUntested != (hints < 1) || isUntested == (result.Report.Oracles != nil) {
 			t.Errorf("with a share of %v of the hints: %s", hints, result)
 		}
+	}
+}
+
+func TestACompleteCheckKeepsItsGuessedOracle(t *testing.T) {
+	effort.Slow(t)
+	load := ledgerLoad{calls: 900, clients: 8, accounts: 100, hints: 0.5}
+	// These states take more work than a guess may cost.
+	result := load.check(t, pinyon.Options{MaxStaleness: "2us", Require: []string{"complete"}, MaxStates: 10_000})
+	if result.Kind != pinyon.Unknown || result.Report.Oracles == nil {
+		t.Error(result)
 	}
 }

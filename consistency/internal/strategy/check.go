@@ -122,7 +122,7 @@ func (c *checker) patientVerdict() (_ *checker, v *spec.Verdict, err error) {
 	v, err = c.verdict()
 	if err == nil && v.Kind == spec.Consistent {
 		patient.neverGivesUp = c.conditionsNeedPatience(v)
-		patient.insistsOnPositions = c.opts.isExhaustiveFor(remark.PositionsUnchecked.Code)
+		patient.insistsOnPositions = c.opts.IsExhaustiveFor(remark.PositionsUnchecked.Code)
 		if patient.neverGivesUp || patient.insistsOnPositions && c.gaveUpOnPositions {
 			c = &patient
 			v, err = c.verdict()
@@ -147,7 +147,7 @@ func (c *checker) conditionsNeedPatience(v *spec.Verdict) bool {
 	searched := []spec.ClauseKind{spec.ClauseGaps, spec.ClauseNumbering, spec.ClauseRules}
 	return slices.ContainsFunc(v.Warnings, func(w spec.Warning) bool {
 		mayGain := slices.Contains(searched, w.Unchecked) || c.gaveUp && w.Unchecked != ""
-		return mayGain && c.opts.isExhaustiveFor(w.Code)
+		return mayGain && c.opts.IsExhaustiveFor(w.Code)
 	})
 }
 

@@ -60,8 +60,8 @@ type Options struct {
 	_ struct{}
 }
 
-// isExhaustiveFor reports whether a search that may remove the warning with this code can use the whole budget.
-func (o *Options) isExhaustiveFor(code string) bool {
+// IsExhaustiveFor reports whether a search that may remove the warning with this code can use the whole budget.
+func (o *Options) IsExhaustiveFor(code string) bool {
 	return o.Exhaustive && (o.ExhaustiveFor == nil || o.ExhaustiveFor(code))
 }
 

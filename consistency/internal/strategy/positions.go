@@ -178,7 +178,7 @@ func (c *checker) keepPositionsTogether(o *plan.Outcome) {
 	if together == nil || !hasOneOrder {
 		return
 	}
-	if c.view.N > maxOpsToSearchGaps && !c.opts.isExhaustiveFor(remark.PositionsUnchecked.Code) {
+	if c.view.N > maxOpsToSearchGaps && !c.opts.IsExhaustiveFor(remark.PositionsUnchecked.Code) {
 		return // no search will follow, so there is no need to test the order
 	}
 	b := c.budget.Renew()

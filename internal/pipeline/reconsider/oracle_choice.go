@@ -31,8 +31,11 @@ func ChooseOracles(ctx context.Context, c *decide.Check) (runEngine func(context
 	}
 	choose()
 	isGuessInForce := c.Guess.Used() != nil && len(c.Definitions.Oracles) > 0
+	// The user may refuse the warning that comes with a dropped guess. The options of the engine are asked about that,
+	// because the windows of a growing history have no requirements of their own.
+	mustKeepGuess := c.Options.Engine.IsExhaustiveFor(remark.InferredOracleUntested.Code)
 	// A second check that has a limit on its work only gives advice.
-	if !isGuessInForce || mustKeepGuess(&c.Options.Engine) || traits.HasOptionalSteps(ctx) {
+	if !isGuessInForce || mustKeepGuess || traits.HasOptionalSteps(ctx) {
 		return c.RunEngine
 	}
 	return func(ctx context.Context) error { return runWithoutCostlyGuess(ctx, c, choose) }

@@ -16,7 +16,6 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline/decide"
-	"pinyon/internal/remark"
 )
 
 // newMeter returns a Meter that is ample for so many operations of s, unless the search often goes back.
@@ -24,12 +23,6 @@ func newMeter(s *spec.Subject, ops int) *budget.Meter {
 	const spareWork = 20_000_000 // a few seconds
 	const workPerOp, stepsPerOp = 400, 6
 	return &budget.Meter{Limit: spareWork + int64(ops)*(workPerOp+stepsPerOp*s.StepWork()), StepWork: s.StepWork()}
-}
-
-// mustKeepGuess reports whether the user would refuse the warning that comes with a dropped guess. It asks the options
-// of the engine, because the windows of a growing history have no requirements of their own.
-func mustKeepGuess(o *consistency.Options) bool {
-	return o.Exhaustive && (o.ExhaustiveFor == nil || o.ExhaustiveFor(remark.InferredOracleUntested.Code))
 }
 
 // runWithoutCostlyGuess is c.RunEngine for a check whose oracle was guessed. chooseAgain sets the oracles of c anew
@@ -44,6 +37,7 @@ func runWithoutCostlyGuess(ctx context.Context, c *decide.Check, chooseAgain fun
 	}
 	meter := newMeter(c.Subject, c.Subject.View.N)
 	err := brief.RunEngine(budget.WithMeter(ctx, meter))
+	// Under a limit on work, a key gets only its share of the user's limit on states. So an unknown key is not final.
 	isOpen := func(p spec.Part) bool { return p.Kind == spec.Unknown && !p.Skipped }
 	hasVerdict := err == nil && meter.Used() <= meter.Limit && !slices.ContainsFunc(brief.Report.Verdict.Parts, isOpen)
 	if hasVerdict || err == nil && meter.Used() <= meter.Limit && c.Options.IsOutOfTime() {

@@ -95,3 +95,10 @@
   new: ''
   test: TestAGuessedOracleDoesNotCostTheVerdict
   package: internal/pipeline
+
+- rule: A check that must be complete keeps its guessed oracle.
+  file: oracle_choice.go
+  old: 'Engine.IsExhaustiveFor(remark.InferredOracleUntested.Code)'
+  new: 'Engine.IsExhaustiveFor(remark.InferredOracleUntested.Code) && false'
+  test: TestACompleteCheckKeepsItsGuessedOracle
+  package: internal/pipeline
