@@ -31,8 +31,8 @@ func ChooseOracles(ctx context.Context, c *decide.Check) (runEngine func(context
 	}
 	choose()
 	isGuessInForce := c.Guess.Used() != nil && len(c.Definitions.Oracles) > 0
-	// The user may refuse the warning that comes with a dropped guess. The options of the engine are asked about that,
-	// because the windows of a growing history have no requirements of their own.
+	// Under --require complete, a pass may not have the warning that comes with a dropped guess. That requirement is read
+	// from the engine's options, because the windows of a growing history have no requirements of their own.
 	mustKeepGuess := c.Options.Engine.IsExhaustiveFor(remark.InferredOracleUntested.Code)
 	// A second check that has a limit on its work only gives advice.
 	if !isGuessInForce || mustKeepGuess || traits.HasOptionalSteps(ctx) {
