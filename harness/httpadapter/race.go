@@ -46,7 +46,8 @@ type racer struct {
 	// whenGone has the gist of the reply that each part of the cleanup gets if the data has been removed already.
 	whenGone map[*operation]string
 	// isSilent says that a cleanup has got no reply, or only that the service is busy, since the latest setup.
-	isSilent bool
+	isSilent      bool
+	failureOfRest error // see removeRest
 }
 
 const defaultRaceTimeout = 10 * time.Second

@@ -86,12 +86,13 @@ func gistOf(reply race.Reply) string {
 	return fmt.Sprint(reply.Status, wordWithDigit().ReplaceAllString(asText(reply.Value), ""))
 }
 
-// remove tries each removal of the cleanup twice, or for several seconds while the service says that it is busy.
+// remove performs the cleanup of one round. It gives up after two tries that have removed nothing more, or after several
+// seconds if the service says that it is busy.
 func (r *racer) remove(ctx context.Context, space *namespace) error {
 	if r.isSilent { // each further round would only cost more timeouts
-		return errors.New("the service does not reply")
+		return errors.New("the service does not reply, or stays busy")
 	}
-	try := cleanupTry{number: 1}
+	try := cleanupTry{number: 1, unfinished: map[*operation]unfinishedChain{}}
 	for {
 		err := r.cleanUp(ctx, space, &try)
 		if err == nil || try.isLast() {
@@ -101,15 +102,24 @@ func (r *racer) remove(ctx context.Context, space *namespace) error {
 		if try.isBusy {
 			async.Sleep(ctx, time.Duration(try.number)*time.Second)
 		}
-		try = cleanupTry{number: try.number + 1, node: try.node + 1}
+		try = cleanupTry{number: try.number + 1, node: try.node + 1, unfinished: try.unfinished}
 	}
 }
 
 // cleanupTry is one pass over the requests of a cleanup.
 type cleanupTry struct {
-	number int // counts from 1, and starts again after each removal, so that the next one gets as many tries
-	node   int
+	number int  // counts from 1, and starts again after each removal, so that the next one gets as many tries
+	node   int  // each try goes to the next node, in case one is down
 	isBusy bool // the request that failed first got 429 or 503
+	// unfinished has the chains of requests that have failed after a write of theirs had succeeded, in any try so far.
+	unfinished map[*operation]unfinishedChain
+}
+
+// unfinishedChain says how far a chain of requests came. If it has moved the data to the trash, say, the next try will
+// find nothing at its first request, although the data is not gone.
+type unfinishedChain struct {
+	requests int // how many were made, including the one that failed
+	failure  error
 }
 
 // isLast reports whether the cleanup is given up after it has failed in this try.
@@ -136,20 +146,27 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, try *cleanupTry) 
 			continue
 		}
 		result := r.perform(ctx, 0, try.node, space, op)
+		chain := try.unfinished[op]
+		mayShowAbsence := len(c.exchanges) >= chain.requests
 		switch reply := c.lastExchange().reply; {
 		case result.Outcome == "ok":
 			space.mayBeGone = space.mayBeGone || !op.onlyReads()
 			if space == r.twin && !op.onlyReads() {
 				r.learnReplyWhenGone(ctx, op)
 			}
-		case reply != nil && (reply.status == http.StatusNotFound || reply.status == http.StatusGone):
+		case mayShowAbsence && reply != nil && (reply.status == http.StatusNotFound || reply.status == http.StatusGone):
 			notFound = c.troubleWith(op, result)
-		case space.mayBeGone && r.whenGone[op] == gistOf(c.raceReply(result, time.Now())):
+		case mayShowAbsence && space.mayBeGone && r.whenGone[op] == gistOf(c.raceReply(result, time.Now())):
 		case failure == nil:
 			failure = c.troubleWith(op, result)
 			if reply != nil && refusesCredentials(reply.status) && space.mayBeGone {
 				failure = fmt.Errorf("%w\nIf an earlier request ends the session, give the cleanup other credentials. "+
 					"If this reply means that the data is gone, give the cleanup responses: {%d: ok}", failure, reply.status)
+			}
+			if !mayShowAbsence {
+				failure = chain.failure
+			} else if slices.ContainsFunc(op.steps[:len(c.exchanges)-1], func(s *step) bool { return !s.onlyReads }) {
+				try.unfinished[op] = unfinishedChain{requests: len(c.exchanges), failure: failure}
 			}
 			try.isBusy = reply != nil && (reply.status == http.StatusTooManyRequests || reply.status == http.StatusServiceUnavailable)
 			if !try.isLast() {
@@ -162,7 +179,8 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, try *cleanupTry) 
 		// The id of what is gone may be given to somebody else's data, so a second try must not send it again.
 		if space.mayBeGone && !op.onlyReads() {
 			space.cleanedUp = append(space.cleanedUp, op)
-			if failure == nil { // a try that has gone on after a failure must stay the last
+			// After a failure, this try stays the last. A further one might put data into a trash that has been emptied.
+			if failure == nil {
 				try.number = 1
 			}
 		}
@@ -197,11 +215,12 @@ func (r *racer) finishFirstRound(ctx context.Context) {
 	}
 }
 
-// removeRest removes the rounds that are left, as they are if Pinyon is killed.
-func (r *racer) removeRest(ctx context.Context) (err error) {
+// removeRest removes the rounds that are left, as they are if Pinyon is killed. A repeated call returns the same error,
+// since the data of a failed cleanup stays.
+func (r *racer) removeRest(ctx context.Context) error {
 	for _, round := range slices.Backward(slices.Sorted(maps.Keys(r.rounds))) {
-		err = cmp.Or(err, r.Remove(ctx, round))
+		r.failureOfRest = cmp.Or(r.failureOfRest, r.Remove(ctx, round))
 	}
 	r.finishFirstRound(ctx)
-	return err
+	return r.failureOfRest
 }

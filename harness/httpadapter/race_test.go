@@ -383,6 +383,63 @@ func TestNoRemovalIsTriedAgainAfterALaterOne(t *testing.T) {
 	expect(t, shown, "the cleanup does not work", "try again")
 }
 
+func TestAChainThatFailsHalfwayIsNotTakenForDone(t *testing.T) {
+	// The next try cannot get past a removal, but it can get past a login.
+	for first, leavesData := range map[string]bool{"remove": true, "login": false} {
+		b := newBlog()
+		var purges atomic.Int32
+		urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			action, id, _ := strings.Cut(r.URL.Path[1:], "/")
+			switch {
+			case action == "login":
+			case action == "purge" && purges.Add(1) == 10: // after the trial of the cleanup
+				http.Error(w, "the trash is locked", http.StatusInternalServerError)
+			case action == "purge":
+				b.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, "/remove/"+id, nil))
+			default:
+				b.ServeHTTP(w, r)
+			}
+		}))
+		chain := "[{request: 'POST /" + first + "/{$made.id}', responses: {200: {next: .}}}, {request: 'POST /purge/{$made.id}'}]"
+		text := strings.Replace(blogFile, "{request: 'POST /remove/{$made.id}'}", chain, 1)
+		_, shown := searchRaces(t.Context(), text, race.Options{}, urls...)
+		if leavesData {
+			expect(t, shown, "data-left", "the trash is locked")
+		} else if b.wantUntouched(t); strings.Contains(shown, "data-left") {
+			t.Error(shown)
+		}
+	}
+}
+
+// The adapter repeats a removal that has failed, and reports only the last error.
+func TestTheFailureOfTheLastCleanupStays(t *testing.T) {
+	b := newBlog()
+	urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, "/remove/") {
+			http.Error(w, "try again", http.StatusInternalServerError)
+			return
+		}
+		b.ServeHTTP(w, r)
+	}))
+	r := newRacer()
+	if err := r.configure(adapter.Config{File: &adapter.File{Path: "api.yaml", Text: blogFile}}, &adapter.Claim{}); err != nil {
+		t.Fatal(err)
+	}
+	attached, err := r.attach(t.Context(), adapter.Site{Cluster: clusterAt(urls...)}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer r.Close()
+	if _, err := r.Play(t.Context(), race.Plan{}); err != nil {
+		t.Fatal(err)
+	}
+	for try := range 2 {
+		if attached.Remove(t.Context()) == nil {
+			t.Errorf("try %d reports no failure", try+1)
+		}
+	}
+}
+
 func TestACleanupForAUserWhoIsGone(t *testing.T) {
 	b := &blogWithUsers{blog: newBlog()}
 	text := strings.ReplaceAll(fileWithUser, "?user={$me.id}'", "?user={$me.id}', responses: {401: ok}") +

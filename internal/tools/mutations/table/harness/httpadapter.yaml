@@ -162,9 +162,21 @@
 
 - rule: No removal is tried again after a later one, which may have emptied the trash.
   file: race_cleanup.go
-  old: 'if failure == nil { // a try'
-  new: 'if true { // a try'
+  old: 'if failure == nil {'
+  new: 'if true {'
   test: TestNoRemovalIsTriedAgainAfterALaterOne
+
+- rule: A chain that finds nothing before the request at which it has failed is not done.
+  file: race_cleanup.go
+  old: 'len(c.exchanges) >= chain.requests'
+  new: 'true'
+  test: TestAChainThatFailsHalfwayIsNotTakenForDone
+
+- rule: A repeated removal of the last rounds does not hide their failure.
+  file: race_cleanup.go
+  old: 'return r.failureOfRest'
+  new: 'defer func() { r.failureOfRest = nil }(); return r.failureOfRest'
+  test: TestTheFailureOfTheLastCleanupStays
 
 - rule: The trial reads the first round before its logout.
   file: race_cleanup.go
