@@ -91,6 +91,9 @@ func (r *replay) someSessionGoesBack(isStrict bool) bool {
 			if r.goesBack(session, class, true, isHarmless) || r.goesBack(session, class, false, isHarmless) {
 				return true
 			}
+			if !isStrict && r.hasSeveralReadsToMove(session, class) {
+				r.doubt = doubtOfSeveralReads
+			}
 		}
 	}
 	return false

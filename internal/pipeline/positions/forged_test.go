@@ -63,6 +63,22 @@ func TestNoProofDisclaimsASessionGuarantee(t *testing.T) {
 	}
 }
 
+// The session's positions fall from 3 to 2, so it must have seen one state throughout. Of its two reads without a
+// position, only the first fits that state.
+func TestNoProofHidesAChangeBehindAReadWithoutAPosition(t *testing.T) {
+	ops := []operation{
+		put(2, x, 1, 1), get(0, x, 1, 3), put(3, x, 2, noHint), put(4, x, 1, noHint),
+		get(0, x, 1, noHint), get(0, x, 2, noHint), get(0, x, 1, 2),
+	}
+	ops[2].isPending = true
+	ops[3].isPending = true
+	h := mixedHistory{ops, []int{inBoth, inBoth, 0, 0, 0, 0, inBoth}}
+	for _, level := range []string{"monotonic-reads", "max-staleness:1s+monotonic-reads"} {
+		q := newRequest(t, t.TempDir(), h.text(customModel), customModel, level, twoOracles(t))
+		q.forgePass(t, q.wantVerdict(t, spec.Violation), []int{0, 4, 2, 5, 3, 6, 1}, "nothing")
+	}
+}
+
 func TestNoProofChangesAKeyBackWithinOnePosition(t *testing.T) {
 	ops := []operation{
 		put(0, x, 1, 1), get(1, x, 1, 6),

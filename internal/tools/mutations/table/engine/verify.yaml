@@ -748,3 +748,10 @@
   old: 'return w.isRead(op) || !isMember(s.touchedBy, op)'
   new: 'return !isMember(s.touchedBy, op)'
   test: TestSweepOfKeysRefutesOnlyViolations
+
+- rule: The verifier accepts no order in which several reads without a position would have to move past a change.
+  file: positions_replay.go
+  old: 'r.doubt = doubtOfSeveralReads'
+  new: ''
+  test: TestNoProofHidesAChangeBehindAReadWithoutAPosition
+  package: internal/pipeline/positions
