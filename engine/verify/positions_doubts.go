@@ -15,7 +15,6 @@ const (
 	doubtOfSeveralLogs = "a key has positions in several logs, and may have changed between two reads of one position"
 	doubtOfObstacle    = "a key changes between two operations that must have seen one state of it, " +
 		"and another operation may keep them apart"
-	doubtOfSeveralReads = "a key changes between several reads without a position and an operation that they must have seen"
 )
 
 // unlessInDoubt returns r, unless r rests on an order that is in doubt. Such an order has been let through, so it can
@@ -73,28 +72,6 @@ func (g *keyGroups) hasObstacle(key int32) bool {
 		}
 		if slices.ContainsFunc(g.ops[key][g.index[first]:g.index[last]], isObstacle) {
 			return true
-		}
-	}
-	return false
-}
-
-// hasSeveralReadsToMove reports whether two reads without a position stand before an operation of their session that
-// they must see, and the key changes after both. replay.goesBack tests only whether the first of them can move there.
-func (r *replay) hasSeveralReadsToMove(session []int32, class leveldef.Classes) bool {
-	v := r.view
-	earliest := map[int32][]int32{} // by key: of the later reads, the first two in the order
-	for _, x := range slices.Backward(session) {
-		if _, isPlaced := r.index[x]; !isPlaced {
-			continue
-		}
-		reads := earliest[v.Key[x]]
-		if len(reads) == 2 && r.index[reads[1]] < r.index[x] && r.mustSee(x, reads[1]) && !r.hasNoChange(reads[1], x) {
-			return true
-		}
-		if v.Read[x] && r.isPromised(x, class) && !r.hasPosition(x) {
-			reads = append(reads, x)
-			slices.SortFunc(reads, func(a, b int32) int { return r.index[a] - r.index[b] })
-			earliest[v.Key[x]] = reads[:min(len(reads), 2)]
 		}
 	}
 	return false

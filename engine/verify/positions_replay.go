@@ -91,9 +91,6 @@ func (r *replay) someSessionGoesBack(isStrict bool) bool {
 			if r.goesBack(session, class, true, isHarmless) || r.goesBack(session, class, false, isHarmless) {
 				return true
 			}
-			if !isStrict && r.hasSeveralReadsToMove(session, class) {
-				r.doubt = doubtOfSeveralReads
-			}
 		}
 	}
 	return false
@@ -101,21 +98,32 @@ func (r *replay) someSessionGoesBack(isStrict bool) bool {
 
 // goesBack reports whether a read of a session saw an older state than it must. Of the reads that are promised the
 // class, it looks either at those that have a position, or at the others.
+//
+// Of the reads with a position, it is enough to test the first in the order, because their positions tie the others to
+// it. Nothing ties the reads without a position together, so each of them is tested.
 func (r *replay) goesBack(
 	session []int32, class leveldef.Classes, havePosition bool, isHarmless func(read, x int32) bool,
 ) bool {
 	v := r.view
-	earliest := map[int32]int32{} // by key: of the later reads, the first in the order
+	laterReads := map[int32][]int32{} // by key, from the last in the order to the first
 	for _, x := range slices.Backward(session) {
-		read, hasRead := earliest[v.Key[x]]
-		switch index, isPlaced := r.index[x]; {
-		case !isPlaced:
-		case hasRead && r.index[read] < index:
-			if r.mustSee(x, read) && !isHarmless(read, x) {
+		index, isPlaced := r.index[x]
+		if !isPlaced {
+			continue
+		}
+		reads := laterReads[v.Key[x]]
+		at := len(reads) // the reads from here on stand before x
+		for ; at > 0 && r.index[reads[at-1]] < index; at-- {
+			if read := reads[at-1]; r.mustSee(x, read) && !isHarmless(read, x) {
 				return true
 			}
-		case v.Read[x] && r.isPromised(x, class) && r.hasPosition(x) == havePosition:
-			earliest[v.Key[x]] = x
+		}
+		switch {
+		case !v.Read[x] || !r.isPromised(x, class) || r.hasPosition(x) != havePosition:
+		case !havePosition:
+			laterReads[v.Key[x]] = slices.Insert(reads, at, x)
+		case at == len(reads):
+			laterReads[v.Key[x]] = append(reads[:0], x)
 		}
 	}
 	return false

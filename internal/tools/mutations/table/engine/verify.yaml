@@ -749,9 +749,9 @@
   new: 'return !isMember(s.touchedBy, op)'
   test: TestSweepOfKeysRefutesOnlyViolations
 
-- rule: The verifier accepts no order in which several reads without a position would have to move past a change.
+- rule: The verifier tests every read without a position that stands before an operation which it must see.
   file: positions_replay.go
-  old: 'r.doubt = doubtOfSeveralReads'
-  new: ''
+  old: 'case !havePosition:'
+  new: 'case false:'
   test: TestNoProofHidesAChangeBehindAReadWithoutAPosition
   package: internal/pipeline/positions
