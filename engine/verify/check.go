@@ -107,7 +107,7 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 	if isolated && iso.rule != latestVersion && s.OnDemand {
 		return cannot("level %s is not defined for a model with keys on demand", f.Level), nil
 	}
-	f = f.withPositions(s)
+	f = f.withPositions(s, extra)
 	if l, ok := f.weakLevel(); ok && !isolated {
 		if f.hasSequentialOrder() {
 			sequential := *f

@@ -49,7 +49,7 @@ func (p *positioned) hasKeyInSeveralLogs() bool {
 
 // hasObstacle reports whether the key changes between the first and the last member of a group, and a completed
 // operation stands there whose place no one oracle relates to both. That operation may have to follow the first member
-// and precede the last, so that the two cannot meet.
+// and precede the last, so that the two cannot meet, unless it is unordered.
 func (g *keyGroups) hasObstacle(key int32) bool {
 	v := g.view
 	for root, members := range g.members {
@@ -64,17 +64,33 @@ func (g *keyGroups) hasObstacle(key int32) bool {
 			if _, isInGroup := g.sameAs[op]; v.Info[op] || isInGroup && g.root(op) == root {
 				return false
 			}
-			return !slices.ContainsFunc(g.positions, func(of Positions) bool {
+			isRelated := slices.ContainsFunc(g.positions, func(of Positions) bool {
 				_, followsFirst := g.distance(of, first, op)
 				_, precedesLast := g.distance(of, op, last)
 				return followsFirst && precedesLast
 			})
+			return !isRelated && !g.isUnordered(op)
 		}
 		if slices.ContainsFunc(g.ops[key][g.index[first]:g.index[last]], isObstacle) {
 			return true
 		}
 	}
 	return false
+}
+
+// isUnordered reports whether neither the level nor an oracle puts op before or after any other operation. Only the weak
+// levels can leave an operation that free, since they order nothing but the operations of one session.
+func (p *positioned) isUnordered(op int32) bool {
+	if !p.isWeak {
+		return false
+	}
+	mayPrecede := func(a, b int32) bool { return leveldef.Session(p.view, a, b) || p.extra != nil && p.extra(a, b) }
+	for other := range int32(p.view.N) {
+		if other != op && (mayPrecede(op, other) || mayPrecede(other, op)) {
+			return false
+		}
+	}
+	return true
 }
 
 // hasSetbackAtGoLevel reports whether exact positions may lift some pairs of File.LevelOrder. The verifier cannot tell

@@ -184,3 +184,19 @@ func TestSetbacksAndEqualPositionsFormOneGroup(t *testing.T) {
 		}
 	}
 }
+
+// Client 1 goes back from position 6 to 5, so it saw one state. The proof puts a write and client 0's read between its
+// two reads, but that read has neither a position nor a neighbor in its session, and cannot keep them apart.
+func TestAnUnorderedReadSpoilsNoProof(t *testing.T) {
+	ops := []operation{
+		put(3, x, 0b010, noHint), put(4, x, 0b001, noHint),
+		get(2, x, 0b111, 5), get(1, x, 0b010, 6), get(0, x, 0b010, noHint), get(1, x, 0b011, 5),
+	}
+	ops[0].isPending = true
+	ops[1].isPending = true
+	q := newRequest(t, t.TempDir(), timestamps.text(ops, customModel), modelStartingAt(anyValue), "session", timestamps.oracle)
+	answer := q.verify(t, q.wantVerdict(t, spec.Consistent), claimsPass([]int{2, 5, 0, 4, 3}))
+	if answer.Answer != verify.Accepted {
+		t.Errorf("the proof is %v: %s", answer.Answer, answer.Reason)
+	}
+}

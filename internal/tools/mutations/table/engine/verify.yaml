@@ -755,3 +755,17 @@
   new: 'case false:'
   test: TestNoProofHidesAChangeBehindAReadWithoutAPosition
   package: internal/pipeline/positions
+
+- rule: An operation that nothing orders does not keep two reads of one state apart.
+  file: positions_doubts.go
+  old: 'return !isRelated && !g.isUnordered(op)'
+  new: 'return !isRelated'
+  test: TestAnUnorderedReadSpoilsNoProof
+  package: internal/pipeline/positions
+
+- rule: An operation that its session orders may keep two reads of one state apart.
+  file: positions_doubts.go
+  old: 'return !isRelated && !g.isUnordered(op)'
+  new: 'return !isRelated && !g.isWeak'
+  test: TestNoProofChangesAKeyBackWithinOnePosition
+  package: internal/pipeline/positions
