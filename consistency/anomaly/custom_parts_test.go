@@ -60,3 +60,28 @@ func TestACauseNamesAWriteThatMatters(t *testing.T) {
 		t.Errorf("got %q: %v", a.Title, a.Causes)
 	}
 }
+
+func TestACallThatGotAnErrorIsNotSaidToHaveTimedOut(t *testing.T) {
+	model := spec.Model[int, string, int]{
+		Name: "total",
+		Init: func() int { return 0 },
+		Step: func(total int, in string, out *int) (int, bool) {
+			if in == "raise" {
+				return total + 1, true
+			}
+			return total, out == nil || *out == total
+		},
+		ReadOnly: func(in string, _ *int) bool { return in == "get" },
+		Text:     func(in string, _ *int) string { return in },
+	}
+	h := &history.Of[string, int]{Ops: []history.Op[string, int]{
+		{F: "raise", In: "raise", Invoke: 0, Outcome: history.Info, Error: "status 500"},
+		{Process: 1, F: "get", In: "get", Out: 2, Invoke: 10, Return: 15, Outcome: history.OK},
+	}}
+	level, _ := consistency.LookupLevel("linearizable")
+	c, violation := findViolation(t, h, model, level)
+	a := c.Explain(t.Context(), violation)
+	if len(a.Causes) == 0 || !strings.Contains(a.Causes[0].Text, `he pending "raise" (op 0)`) {
+		t.Errorf("got %q: %v", a.Title, a.Causes)
+	}
+}

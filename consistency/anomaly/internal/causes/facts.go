@@ -244,14 +244,10 @@ func (d *diagnosis) place(x int32) string {
 // cite names x in a sentence, with its place.
 func (d *diagnosis) cite(x int32) string {
 	text := d.citeOp(story.Describe(d.e.Subject, d.e.Pool[x]))
-	failure := d.e.Case.Failure
-	switch op := d.e.Pool[x]; {
-	case d.e.Completed(op):
+	if d.e.Completed(d.e.Pool[x]) {
 		return text
-	case failure != nil && failure(int(d.e.View.Ops[op])) == history.StillInFlight: // as a request with two results is
-		return "the pending " + text
 	}
-	return "the timed-out " + text
+	return "the pending " + text // it need not have timed out: a call that got an error is pending too
 }
 
 func (d *diagnosis) citeOp(op story.Op) string {

@@ -136,7 +136,7 @@ func (d *diagnosis) doubtAboutMissingResults(hasCause bool) string {
 			}
 			if d.isOpaque && !d.hasEffectWithoutResult(step) && d.Failure == nil && d.mayNeed(pending) {
 				return fmt.Sprintf("The model does not let %s have its effect if its result is left out. So it may also have "+
-					"kept a pending call like %s from taking effect. %s", d.cite(step.Op), latest, howResultsAreLeftOut)
+					"kept a call like %s from taking effect. %s", d.cite(step.Op), latest, howResultsAreLeftOut)
 			}
 		}
 		isPending := func(sc *scope.Scope, x int32) bool { return nameOf(sc, x) == name && !sc.Completed(x) }
