@@ -107,7 +107,7 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 	if isolated && iso.rule != latestVersion && s.OnDemand {
 		return cannot("level %s is not defined for a model with keys on demand", f.Level), nil
 	}
-	f = f.withPositions(s, extra)
+	f = f.withPositions(s)
 	if l, ok := f.weakLevel(); ok && !isolated {
 		if f.hasSequentialOrder() {
 			sequential := *f
@@ -154,6 +154,9 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 	c := &checker{Detailed: leveldef.Detail(d), file: f, subject: s, extra: extra, at: indexOf(s), notes: notes}
 	if levelOrder != nil {
 		c.extra = func(a, b int32) bool { return a != b && levelOrder(a, b) || extra != nil && extra(a, b) }
+	}
+	if f.byPositions != nil {
+		f.byPositions.hardOrder = func(a, b int32) bool { return c.Holds(s.View, a, b) || c.extra != nil && c.extra(a, b) }
 	}
 	r, err := c.parts()
 	return f.unlessInDoubt(r), err

@@ -34,7 +34,7 @@ type positioned struct {
 	subject   *spec.Subject
 	view      *history.View
 	positions []Positions
-	extra     func(a, b int32) bool // the order of the oracles, or nil
+	hardOrder func(a, b int32) bool // of the level and the oracles
 	promises  leveldef.Classes
 	// ofRead has the guarantees of each operation if they come with a bound on staleness, and is otherwise nil.
 	ofRead    []leveldef.Classes
@@ -217,12 +217,11 @@ func (f *File) disclaimsPositions(v *history.View) bool {
 }
 
 // withPositions returns a copy of f whose level and hints include the exact positions, or else f.
-func (f *File) withPositions(s *spec.Subject, extra func(a, b int32) bool) *File {
+func (f *File) withPositions(s *spec.Subject) *File {
 	p := f.positioned(s)
 	if p == nil {
 		return f
 	}
-	p.extra = extra
 	with := *f
 	with.byPositions = p
 	isStrict := f.Verdict == spec.Violation.String()

@@ -49,15 +49,13 @@ func (p *positioned) hasKeyInSeveralLogs() bool {
 
 // hasObstacle reports whether the key changes between the first and the last member of a group, and a completed
 // operation stands there whose place no one oracle relates to both. That operation may have to follow the first member
-// and precede the last, so that the two cannot meet, unless it is unordered.
+// and precede the last, so that the two cannot meet. An operation that nothing orders is no obstacle.
 func (g *keyGroups) hasObstacle(key int32) bool {
 	v := g.view
 	for root, members := range g.members {
 		first := members[0]
 		last := members[len(members)-1]
-		// Exact positions do not promise that an object of several keys stays the same between two reads.
-		hasSeveralKeys := v.OnDemand || g.subject.Transactional || v.Effect(first).OnKey != nil
-		if hasSeveralKeys || g.hasNoChange(first, last) {
+		if g.hasSeveralKeys(first) || g.hasNoChange(first, last) {
 			continue
 		}
 		isObstacle := func(op int32) bool {
@@ -78,19 +76,49 @@ func (g *keyGroups) hasObstacle(key int32) bool {
 	return false
 }
 
-// isUnordered reports whether neither the level nor an oracle puts op before or after any other operation. Only the weak
-// levels can leave an operation that free, since they order nothing but the operations of one session.
+// hasSeveralKeys reports whether the object of op has several keys. Exact positions do not promise that such an object
+// stays the same between two reads.
+func (p *positioned) hasSeveralKeys(op int32) bool {
+	return p.view.OnDemand || p.subject.Transactional || p.view.Effect(op).OnKey != nil
+}
+
+// mayPrecede reports whether the hard order or their session may put a before b.
+func (p *positioned) mayPrecede(a, b int32) bool {
+	return a != b && (leveldef.Session(p.view, a, b) || p.hardOrder(a, b))
+}
+
+// isUnordered reports whether nothing puts op before or after any other operation. Only a weak level can leave an
+// operation that free.
 func (p *positioned) isUnordered(op int32) bool {
 	if !p.isWeak {
 		return false
 	}
-	mayPrecede := func(a, b int32) bool { return leveldef.Session(p.view, a, b) || p.extra != nil && p.extra(a, b) }
 	for other := range int32(p.view.N) {
-		if other != op && (mayPrecede(op, other) || mayPrecede(other, op)) {
+		if p.mayPrecede(op, other) || p.mayPrecede(other, op) {
 			return false
 		}
 	}
 	return true
+}
+
+// findDeadlines returns, by the root of a group, the place before the first pending write that stands between two
+// members and may have to follow the earlier one. To meet any later, that member would have to pass the write.
+func (g *keyGroups) findDeadlines(key int32) map[int32]int {
+	deadlines := map[int32]int{}
+	for root, members := range g.members {
+		if g.hasSeveralKeys(root) {
+			continue
+		}
+		start := g.index[root]
+		followsMember := func(op int32) bool {
+			isPassedBy := func(member int32) bool { return g.index[member] < g.index[op] && g.mayPrecede(member, op) }
+			return g.view.Info[op] && !g.view.Read[op] && slices.ContainsFunc(members, isPassedBy)
+		}
+		if at := slices.IndexFunc(g.ops[key][start:g.index[members[len(members)-1]]], followsMember); at >= 0 {
+			deadlines[root] = start + at - 1
+		}
+	}
+	return deadlines
 }
 
 // hasSetbackAtGoLevel reports whether exact positions may lift some pairs of File.LevelOrder. The verifier cannot tell

@@ -47,6 +47,8 @@ type keyGroups struct {
 	members map[int32][]int32 // by root, in the order
 	// writes counts, for each place among the operations of the key, the writes up to there.
 	writes []int
+	// deadlines has the last place at which a group may meet, if that is earlier than usual (see findDeadlines).
+	deadlines map[int32]int
 }
 
 // groupsMeet reports whether each group of a key can meet, at the earliest just before its first member, and at the
@@ -60,7 +62,21 @@ func (r *replay) groupsMeet(key int32) bool {
 	isBesideWrite := func(place int) bool {
 		return place == 0 || place+1 == len(g.writes) || g.writes[place-1] != g.writes[place+1]
 	}
-	return g.meetAt(key, isBesideWrite) || g.meetAt(key, func(int) bool { return true })
+	meet := func() bool { return g.meetAt(key, isBesideWrite) || g.meetAt(key, func(int) bool { return true }) }
+	g.deadlines = g.findDeadlines(key)
+	if meet() {
+		return true
+	}
+	if len(g.deadlines) == 0 {
+		return false
+	}
+	// The verifier has no rule for whether the pending writes could stand elsewhere.
+	g.deadlines = nil
+	if !meet() {
+		return false
+	}
+	r.doubt = doubtOfObstacle
+	return true
 }
 
 // meetAt is groupsMeet for the places before the first members, and those that isTried selects. The latter must include
@@ -118,6 +134,9 @@ func (r *replay) groupsOf(key int32) *keyGroups {
 
 // isLastChance reports whether a group can meet no later than at this place.
 func (g *keyGroups) isLastChance(root int32, place int) bool {
+	if deadline, hasDeadline := g.deadlines[root]; hasDeadline {
+		return place >= deadline
+	}
 	last := g.members[root][len(g.members[root])-1]
 	return place+1 == len(g.writes) || g.writes[place+1] > g.writes[g.index[last]]
 }

@@ -99,8 +99,9 @@ func (r *replay) someSessionGoesBack(isStrict bool) bool {
 // goesBack reports whether a read of a session saw an older state than it must. Of the reads that are promised the
 // class, it looks either at those that have a position, or at the others.
 //
-// Of the reads with a position, it is enough to test the first in the order, because their positions tie the others to
-// it. Nothing ties the reads without a position together, so each of them is tested.
+// Of the reads with a position, it is enough to test the first in the order. Within one log, their positions tie the
+// others to it, and across logs the key must not change after it at all. Nothing ties the reads without a position
+// together, so each of them is tested.
 func (r *replay) goesBack(
 	session []int32, class leveldef.Classes, havePosition bool, isHarmless func(read, x int32) bool,
 ) bool {
@@ -112,7 +113,7 @@ func (r *replay) goesBack(
 			continue
 		}
 		reads := laterReads[v.Key[x]]
-		at := len(reads) // the reads from here on stand before x
+		at := len(reads) // the loop leaves this at the place of x among the reads
 		for ; at > 0 && r.index[reads[at-1]] < index; at-- {
 			if read := reads[at-1]; r.mustSee(x, read) && !isHarmless(read, x) {
 				return true
@@ -122,7 +123,7 @@ func (r *replay) goesBack(
 		case !v.Read[x] || !r.isPromised(x, class) || r.hasPosition(x) != havePosition:
 		case !havePosition:
 			laterReads[v.Key[x]] = slices.Insert(reads, at, x)
-		case at == len(reads):
+		case at == len(reads): // x is the new first read
 			laterReads[v.Key[x]] = append(reads[:0], x)
 		}
 	}

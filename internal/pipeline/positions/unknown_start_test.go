@@ -185,7 +185,7 @@ func TestSetbacksAndEqualPositionsFormOneGroup(t *testing.T) {
 	}
 }
 
-// Client 1 goes back from position 6 to 5, so it saw one state. The proof puts a write and client 0's read between its
+// Client 1 goes back from position 6 to 5, so it saw one state. This order puts a write and client 0's read between its
 // two reads, but that read has neither a position nor a neighbor in its session, and cannot keep them apart.
 func TestAnUnorderedReadSpoilsNoProof(t *testing.T) {
 	ops := []operation{
@@ -194,9 +194,22 @@ func TestAnUnorderedReadSpoilsNoProof(t *testing.T) {
 	}
 	ops[0].isPending = true
 	ops[1].isPending = true
-	q := newRequest(t, t.TempDir(), timestamps.text(ops, customModel), modelStartingAt(anyValue), "session", timestamps.oracle)
+	text := timestamps.text(ops, customModel)
+	q := newRequest(t, t.TempDir(), text, modelStartingAt(anyValue), "session", timestamps.oracle)
 	answer := q.verify(t, q.wantVerdict(t, spec.Consistent), claimsPass([]int{2, 5, 0, 4, 3}))
 	if answer.Answer != verify.Accepted {
 		t.Errorf("the proof is %v: %s", answer.Answer, answer.Reason)
+	}
+}
+
+// The two reads at position 2 saw one state, and the first fits any. But it cannot have seen the write that its own
+// client made later.
+func TestNoProofMovesAReadPastALaterPendingWrite(t *testing.T) {
+	ops := []operation{put(9, x, 0b001, 1), get(0, x, 0b111, 2), put(0, x, 0b010, noHint), get(0, x, 0b010, 2)}
+	ops[2].isPending = true
+	text := timestamps.text(ops, customModel)
+	for _, level := range []string{"linearizable", "sequential", "session", "monotonic-reads"} {
+		q := newRequest(t, t.TempDir(), text, modelStartingAt(anyValue), level, timestamps.oracle)
+		q.forgePass(t, q.wantVerdict(t, spec.Violation), []int{0, 1, 2, 3}, "nothing")
 	}
 }

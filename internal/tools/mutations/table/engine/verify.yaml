@@ -769,3 +769,10 @@
   new: 'return !isRelated && !g.isWeak'
   test: TestNoProofChangesAKeyBackWithinOnePosition
   package: internal/pipeline/positions
+
+- rule: The verifier lets no read see a pending write that must follow it.
+  file: positions_groups.go
+  old: 'g.deadlines = g.findDeadlines(key)'
+  new: ''
+  test: TestNoProofMovesAReadPastALaterPendingWrite
+  package: internal/pipeline/positions
