@@ -34,7 +34,7 @@ type positioned struct {
 	subject   *spec.Subject
 	view      *history.View
 	positions []Positions
-	hardOrder func(a, b int32) bool // of the level and the oracles
+	hardOrder func(a, b int32) bool // of the level and the oracles; checkEvidence sets it
 	promises  leveldef.Classes
 	// ofRead has the guarantees of each operation if they come with a bound on staleness, and is otherwise nil.
 	ofRead    []leveldef.Classes

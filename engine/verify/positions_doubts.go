@@ -101,20 +101,22 @@ func (p *positioned) isUnordered(op int32) bool {
 	return true
 }
 
-// findDeadlines returns, by the root of a group, the place before the first pending write that stands between two
-// members and may have to follow the earlier one. To meet any later, that member would have to pass the write.
+// findDeadlines returns the keyGroups.deadlines of a key. To meet after a pending write, the first member of a group
+// must move past that write. That may be impossible if the write has to follow any operation from that member on, even
+// one of another key, since that operation may in turn have to follow the member.
 func (g *keyGroups) findDeadlines(key int32) map[int32]int {
 	deadlines := map[int32]int{}
 	for root, members := range g.members {
 		if g.hasSeveralKeys(root) {
 			continue
 		}
-		start := g.index[root]
-		followsMember := func(op int32) bool {
-			isPassedBy := func(member int32) bool { return g.index[member] < g.index[op] && g.mayPrecede(member, op) }
-			return g.view.Info[op] && !g.view.Read[op] && slices.ContainsFunc(members, isPassedBy)
+		mayFollowRoot := func(op int32) bool {
+			precedesOp := func(other int32) bool { return g.mayPrecede(other, op) }
+			return g.view.Info[op] && !g.view.Read[op] &&
+				slices.ContainsFunc(g.order[g.indexInOrder[root]:g.indexInOrder[op]], precedesOp)
 		}
-		if at := slices.IndexFunc(g.ops[key][start:g.index[members[len(members)-1]]], followsMember); at >= 0 {
+		start := g.index[root]
+		if at := slices.IndexFunc(g.ops[key][start:g.index[members[len(members)-1]]], mayFollowRoot); at >= 0 {
 			deadlines[root] = start + at - 1
 		}
 	}

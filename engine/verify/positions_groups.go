@@ -47,12 +47,13 @@ type keyGroups struct {
 	members map[int32][]int32 // by root, in the order
 	// writes counts, for each place among the operations of the key, the writes up to there.
 	writes []int
-	// deadlines has the last place at which a group may meet, if that is earlier than usual (see findDeadlines).
+	// deadlines has, by root, the place before the first pending write after which the group may be unable to meet.
 	deadlines map[int32]int
 }
 
 // groupsMeet reports whether each group of a key can meet, at the earliest just before its first member, and at the
-// latest before the write that follows its last.
+// latest before the write that follows its last. It sets the doubt if a group meets only after its deadline, or has an
+// obstacle.
 func (r *replay) groupsMeet(key int32) bool {
 	g := r.groupsOf(key)
 	if g.hasObstacle(key) {

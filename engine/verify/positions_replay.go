@@ -13,8 +13,10 @@ import (
 // replay is an order with the states that its operations saw.
 type replay struct {
 	*positioned
-	machine spec.Machine
-	ops     map[int32][]int32 // by key, in the order
+	machine      spec.Machine
+	order        []int32
+	indexInOrder map[int32]int     // by operation
+	ops          map[int32][]int32 // by key, in the order
 	// states has, by key, the state after each of its operations, and epochs counts the writes up to there that occupy
 	// a position. changes counts all that changed the state.
 	states, epochs, changes map[int32][]int32
@@ -27,15 +29,16 @@ type replay struct {
 
 func (p *positioned) newReplay(machine spec.Machine) *replay {
 	return &replay{
-		positioned: p,
-		machine:    machine,
-		ops:        map[int32][]int32{},
-		states:     map[int32][]int32{},
-		epochs:     map[int32][]int32{},
-		changes:    map[int32][]int32{},
-		index:      map[int32]int{},
-		sameAs:     map[int32]int32{},
-		seenBy:     map[int32][]int32{},
+		positioned:   p,
+		machine:      machine,
+		indexInOrder: map[int32]int{},
+		ops:          map[int32][]int32{},
+		states:       map[int32][]int32{},
+		epochs:       map[int32][]int32{},
+		changes:      map[int32][]int32{},
+		index:        map[int32]int{},
+		sameAs:       map[int32]int32{},
+		seenBy:       map[int32][]int32{},
 	}
 }
 
@@ -149,6 +152,8 @@ func (r *replay) step(x int32) {
 		}
 		state = next
 	}
+	r.indexInOrder[x] = len(r.order)
+	r.order = append(r.order, x)
 	r.index[x] = n
 	r.ops[key] = append(r.ops[key], x)
 	r.states[key] = append(r.states[key], state)

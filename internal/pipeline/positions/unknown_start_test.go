@@ -202,14 +202,26 @@ func TestAnUnorderedReadSpoilsNoProof(t *testing.T) {
 	}
 }
 
-// The two reads at position 2 saw one state, and the first fits any. But it cannot have seen the write that its own
-// client made later.
+// The two reads at position 2 saw one state, and the first fits any. But it cannot have seen a write that was made later,
+// by its own client or by one that has heard from it.
 func TestNoProofMovesAReadPastALaterPendingWrite(t *testing.T) {
-	ops := []operation{put(9, x, 0b001, 1), get(0, x, 0b111, 2), put(0, x, 0b010, noHint), get(0, x, 0b010, 2)}
-	ops[2].isPending = true
-	text := timestamps.text(ops, customModel)
-	for _, level := range []string{"linearizable", "sequential", "session", "monotonic-reads"} {
-		q := newRequest(t, t.TempDir(), text, modelStartingAt(anyValue), level, timestamps.oracle)
-		q.forgePass(t, q.wantVerdict(t, spec.Violation), []int{0, 1, 2, 3}, "nothing")
+	lateWriteBy := func(process int) operation {
+		write := put(process, x, 0b010, noHint)
+		write.isPending = true
+		return write
+	}
+	for _, c := range []struct {
+		between []operation
+		levels  []string
+	}{
+		{[]operation{lateWriteBy(0)}, []string{"linearizable", "sequential", "session", "monotonic-reads"}},
+		{[]operation{put(0, y, 0b010, noHint), get(5, y, 0b010, noHint), lateWriteBy(5)}, []string{"sequential", "session"}},
+	} {
+		start := []operation{put(9, x, 0b001, 1), put(9, y, 0b001, 1), get(0, x, 0b111, 2)}
+		ops := slices.Concat(start, c.between, []operation{get(1, x, 0b010, 2)})
+		for _, level := range c.levels {
+			q := newRequest(t, t.TempDir(), timestamps.text(ops, customModel), modelStartingAt(0b001), level, timestamps.oracle)
+			q.forgePass(t, q.wantVerdict(t, spec.Violation), []int{0, 1, 2, 3, 4, 5, 6}[:len(ops)], "nothing")
+		}
 	}
 }
