@@ -194,7 +194,7 @@ func (s *Subhistory) LastOverflow(ctx context.Context, log *order.Log, ops []int
 	if room > 0 {
 		free = "only " + phrase.Count(int(room), "free position")
 	}
-	words := fmt.Sprintf("the timed-out %s could explain that, by taking effect between %s and %s. "+
+	words := fmt.Sprintf("the pending %s could explain that, by taking effect between %s and %s. "+
 		"But each write has a position of its own, and the log has %s there",
 		phrase.And(phrase.Each(writes, text)), m.withPosition(ops[from], text), m.withPosition(ops[to], text), free)
 	return &spec.Proof{

@@ -43,7 +43,7 @@ func (s *sweep) proof(settled, failed int) *spec.Proof {
 		shown = append(shown, since)
 		text += s.describeRoom(s.chain[settled : failed+1])
 	} else {
-		text += " That allows for timed-out writes at all free positions of the log"
+		text += " That allows for pending writes at all free positions of the log"
 	}
 	return &spec.Proof{
 		Kind:  spec.ProofExhausted,
@@ -60,9 +60,9 @@ func (s *sweep) describeRoom(part []visit) string {
 		room += s.roomBefore(v, s.log.FreeUpTo(part[i].op()))
 	}
 	if room == 0 {
-		return " The log has no free position for a timed-out write " + between
+		return " The log has no free position for a pending write " + between
 	}
-	return fmt.Sprintf(" That allows for timed-out writes, for which the log has %s %s",
+	return fmt.Sprintf(" That allows for pending writes, for which the log has %s %s",
 		phrase.Count(int(room), "free position"), between)
 }
 
@@ -83,7 +83,7 @@ func (s *sweep) describeNext(c container) (text string, shown []int32) {
 		return "the one added at " + s.where(op)
 	})
 	shown = slices.DeleteFunc(additions, func(op int32) bool { return op == noElement.op })
-	text = "the next element must then be " + oneOf(choices) + ", apart from elements that timed-out writes add"
+	text = "the next element must then be " + oneOf(choices) + ", apart from elements that pending writes add"
 	return text, shown[:min(len(shown), maxListed)]
 }
 

@@ -74,7 +74,7 @@ func TestAWriteWithoutRoomIsShown(t *testing.T) {
 		files := &logFiles{dir: dir, path: writeFile(t, dir, "history.jsonl", visibleWithoutRoom(puts, 0))}
 		result := files.check(t)
 		text := pipeline.Explain(&result.Report)
-		want := fmt.Sprintf(`The timed-out "write 7" could explain that, by taking effect between "write 0" `+
+		want := fmt.Sprintf(`The pending "write 7" could explain that, by taking effect between "write 0" `+
 			`(term 1 and index %d) and "read = 7" (term 1 and index %[1]d). `+
 			`But each write has a position of its own, and the log has no free position there.`, puts)
 		if result.Report.Verdict.Kind != spec.Violation || !strings.Contains(text, want) {

@@ -14,6 +14,7 @@ import (
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/repair"
 	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/consistency/internal/subset"
 	"pinyon/engine/budget"
@@ -120,7 +121,7 @@ func (d *diagnosis) doubtAboutMissingResults(hasCause bool) string {
 	}
 	for _, name := range algo.SortedKeys(byName) {
 		pending := byName[name]
-		latest := d.cite(pending[len(pending)-1])
+		latest := d.citeOp(story.Describe(e.Subject, e.Pool[pending[len(pending)-1]]))
 		var writes []int32 // indexes into Steps
 		for at, step := range d.Steps {
 			if step.Changes() && v.F[step.Op] == v.F[pending[0]] && !v.Info[step.Op] {
@@ -136,7 +137,7 @@ func (d *diagnosis) doubtAboutMissingResults(hasCause bool) string {
 			}
 			if d.isOpaque && !d.hasEffectWithoutResult(step) && d.Failure == nil && d.mayNeed(pending) {
 				return fmt.Sprintf("The model does not let %s have its effect if its result is left out. So it may also have "+
-					"kept a call like %s from taking effect. %s", d.cite(step.Op), latest, howResultsAreLeftOut)
+					"kept a pending call like %s from taking effect. %s", d.cite(step.Op), latest, howResultsAreLeftOut)
 			}
 		}
 		isPending := func(sc *scope.Scope, x int32) bool { return nameOf(sc, x) == name && !sc.Completed(x) }
