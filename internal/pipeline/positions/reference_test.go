@@ -83,7 +83,7 @@ func (e *execution) chooseSources(r int) bool {
 	}
 	return slices.ContainsFunc(sources, func(w int) bool {
 		e.source[r] = w
-		fits := w == initial && read.value == 0 || w != initial && e.ops[w].value == read.value
+		fits := w == initial && read.fits(0) || w != initial && read.fits(e.ops[w].value)
 		return fits && e.chooseSources(r+1)
 	})
 }

@@ -16,7 +16,12 @@ const noHint = -1
 type operation struct {
 	process, key, value, position int
 	isRead, isPending             bool
+	// alsoFits has a bit for each other value that the result of a read does not rule out.
+	alsoFits int
 }
+
+// fits reports whether the read o can have seen a value.
+func (o operation) fits(value int) bool { return o.value == value || o.alsoFits>>value&1 != 0 }
 
 // A store says how operations get their positions.
 type store struct {

@@ -339,6 +339,13 @@
   test: TestNoChangeWithinOnePosition
   package: internal/pipeline/positions
 
+- rule: A read that shows a part of the state cannot pass its own pending write to join the reads of its position.
+  file: positions_spans.go
+  old: 'if !followsRealTime &&'
+  new: 'if false && !followsRealTime &&'
+  test: TestPartialReadBeforeItsOwnPendingWrite
+  package: internal/pipeline/positions
+
 - rule: A key may change again after the last read of a position.
   file: positions_spans.go
   old: 'open[at].remaining == 0'

@@ -1,0 +1,88 @@
+package positions
+
+// This file tests exact positions with reads that show only a part of the state, as "contains" does of a set.
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"pinyon/engine/spec"
+	"pinyon/engine/verify"
+	"pinyon/internal/algo"
+	"pinyon/internal/testkit/effort"
+)
+
+// partialHistory returns some reads at nearby positions, and pending writes by the same clients or by others.
+// The pending writes have different values.
+func partialHistory(r *rand.Rand) []operation {
+	const readers = 3
+	ops := []operation{put(readers, x, 1, 1), get(readers, x, 1, 1)}
+	for range 3 + r.IntN(4) {
+		o := get(r.IntN(readers), x, 1+r.IntN(2), pick(r, 2, 3, 3, 3, 4))
+		o.alsoFits = pick(r, 0, 0b110)
+		isPendingAlready := func(w operation) bool { return w.isPending && w.value == o.value }
+		if r.IntN(3) == 0 && !slices.ContainsFunc(ops, isPendingAlready) {
+			o = operation{process: r.IntN(readers + 1), value: o.value, position: noHint, isPending: true}
+		}
+		ops = append(ops, o)
+	}
+	return ops
+}
+
+// asCandidates returns the operations for a vagueRegister that starts at 0b001.
+func asCandidates(ops []operation) []operation {
+	return algo.Map(ops, func(o operation) operation {
+		o.value = 1<<o.value | o.alsoFits
+		return o
+	})
+}
+
+func TestPartialReadsAgainstReference(t *testing.T) {
+	effort.Slow(t)
+	dir := t.TempDir()
+	cases := max(*caseCount, effort.Cases(600, 10_000))
+	passes := 0
+	for seed := range cases {
+		r := rand.New(rand.NewPCG(uint64(seed), 15))
+		s := pick(r, stores[:3]...)
+		level := pick(r, sessionLevels...)
+		ops := partialHistory(r)
+		if !slices.ContainsFunc(ops, func(o operation) bool { return o.isPending }) {
+			ops = append(ops, operation{process: 9, value: 2, position: noHint, isPending: true})
+		}
+		text := s.text(asCandidates(ops), customModel)
+		q := newRequest(t, dir, text, modelStartingAt(0b001), level, s.oracle)
+		result := q.check(t, 0)
+		want := spec.Violation
+		if allows(s, level, ops) {
+			want = spec.Consistent
+			passes++
+		}
+		answer := q.verify(t, result, unchanged)
+		if got := result.Report.Verdict.Kind; got != want || answer.Answer != verify.Accepted {
+			t.Errorf("seed %d, %v: got %v, want %v; the proof is %v\n%s", seed, q, got, want, answer.Answer, text)
+		}
+	}
+	if min(passes, cases-passes) < cases/5 {
+		t.Errorf("%d of %d histories pass", passes, cases)
+	}
+}
+
+// The read by client 1 fits either value, but it comes before the only write that explains the other read at position 3.
+func TestPartialReadBeforeItsOwnPendingWrite(t *testing.T) {
+	for _, level := range []string{"linearizable", "sequential", "session"} {
+		for lastPosition, want := range map[int]spec.Kind{3: spec.Violation, 5: spec.Consistent} {
+			ops := []operation{
+				put(3, x, 1, 1), get(0, x, 1, 3), get(1, x, 1, 3), put(1, x, 2, noHint), get(2, x, 2, lastPosition),
+			}
+			ops[1].alsoFits = 0b110
+			ops[2].alsoFits = 0b110
+			text := timestamps.text(asCandidates(ops), customModel)
+			q := newRequest(t, t.TempDir(), text, modelStartingAt(0b001), level, timestamps.oracle)
+			if got := q.check(t, 0).Report.Verdict.Kind; got != want {
+				t.Errorf("%s, last read at %d: got %v, want %v", level, lastPosition, got, want)
+			}
+		}
+	}
+}
