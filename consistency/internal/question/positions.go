@@ -146,12 +146,10 @@ func placeReads(l levels.Level, r *order.Rules, usesSpans bool) *placement {
 	}
 	c := newComparison(r)
 	c.mayExcuse = l.HasOwnValidity
-	guarantees := sessionRules(l, r)
 	if usesSpans {
-		isRealTime := func(s order.Source) bool { return s.Name == order.RealTimeName }
-		followsRealTime := guarantees == nil && slices.ContainsFunc(r.Hard, isRealTime)
-		c.hasSpans = c.keysWithSpans(exact, followsRealTime)
+		c.hasSpans = c.keysWithSpans(exact)
 	}
+	guarantees := sessionRules(l, r)
 	for _, source := range exact {
 		for _, rule := range guarantees {
 			c.compareSessions(source, rule)

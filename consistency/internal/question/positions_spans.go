@@ -6,9 +6,9 @@ package question
 // operation without a position can be in the way. If a client reads 1 at position 6, then 2 without a position, and then
 // 1 at position 6 again, two pending writes would explain the values, but no position is left for those writes.
 //
-// Without real time, a pending write can be in the way too. If a client finds 1 in a set at position 3 and then adds 2,
-// its read would fit beside another at position 3 that shows both elements, but it cannot be moved past its own write.
-// Under real time the first read to return is the leader, and so it comes before that write.
+// A pending write can be in the way of a read that fits several states. If a client finds 1 in a set at position 3 and
+// then adds 2, its read would fit beside another at position 3 that shows both elements. But it cannot be moved past
+// its own write.
 //
 // So on a key with such an operation, a leader and its followers are the members of a span. The span is open from the
 // first of them in an order to the last, and nothing may change the key meanwhile.
@@ -25,7 +25,7 @@ import (
 
 // keysWithSpans marks the keys on which an operation can be in a follower's way, and whose positions are those of the
 // whole object. If an object consists of several keys or logs, one of them may change between two reads of another.
-func (c *comparison) keysWithSpans(sources []*order.Source, followsRealTime bool) []bool {
+func (c *comparison) keysWithSpans(sources []*order.Source) []bool {
 	v := c.view
 	hasSpans := make([]bool, len(v.KeyName))
 	if !hasOneKeyEach(v) || v.PartOf != nil {
@@ -45,11 +45,9 @@ func (c *comparison) keysWithSpans(sources []*order.Source, followsRealTime bool
 		}
 	}
 	isPendingWrite := func(op int32) bool { return v.Info[op] && !v.Read[op] }
-	isPartialRead := func(op int32) bool {
-		return v.Read[op] && !v.Info[op] && !v.Effect(op).SeesWhole && v.Effect(op).Finds == history.Absent
-	}
+	mayFitSeveralStates := func(op int32) bool { return v.Read[op] && !v.Info[op] && v.Effect(op).Finds == history.Absent }
 	for key, ops := range v.Keys() {
-		if !followsRealTime && slices.ContainsFunc(ops, isPendingWrite) && slices.ContainsFunc(ops, isPartialRead) {
+		if slices.ContainsFunc(ops, isPendingWrite) && slices.ContainsFunc(ops, mayFitSeveralStates) {
 			hasSpans[key] = true
 		}
 		hasSpans[key] = hasSpans[key] && !hasParts[key]

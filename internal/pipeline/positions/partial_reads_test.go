@@ -69,9 +69,9 @@ func TestPartialReadsAgainstReference(t *testing.T) {
 	}
 }
 
-// The read by client 1 fits either value, but it comes before the only write that explains the other read at position 3.
+// The read by client 1 fits either value, but it comes before the only write that explains the last read.
 func TestPartialReadBeforeItsOwnPendingWrite(t *testing.T) {
-	for _, level := range []string{"linearizable", "sequential", "session"} {
+	for _, level := range []string{"linearizable", "regular-sequential", "real-time-writes", "sequential", "session"} {
 		for lastPosition, want := range map[int]spec.Kind{3: spec.Violation, 5: spec.Consistent} {
 			ops := []operation{
 				put(3, x, 1, 1), get(0, x, 1, 3), get(1, x, 1, 3), put(1, x, 2, noHint), get(2, x, 2, lastPosition),

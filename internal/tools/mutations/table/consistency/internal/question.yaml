@@ -341,8 +341,8 @@
 
 - rule: A read that shows a part of the state cannot pass its own pending write to join the reads of its position.
   file: positions_spans.go
-  old: 'if !followsRealTime &&'
-  new: 'if false && !followsRealTime &&'
+  old: 'if slices.ContainsFunc(ops, isPendingWrite)'
+  new: 'if false && slices.ContainsFunc(ops, isPendingWrite)'
   test: TestPartialReadBeforeItsOwnPendingWrite
   package: internal/pipeline/positions
 
