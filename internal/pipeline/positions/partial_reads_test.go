@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"pinyon/engine/spec"
-	"pinyon/engine/verify"
 	"pinyon/internal/algo"
 	"pinyon/internal/testkit/effort"
 )
@@ -53,15 +52,12 @@ func TestPartialReadsAgainstReference(t *testing.T) {
 		}
 		text := s.text(asCandidates(ops), customModel)
 		q := newRequest(t, dir, text, modelStartingAt(0b001), level, s.oracle)
-		result := q.check(t, 0)
-		want := spec.Violation
-		if allows(s, level, ops) {
-			want = spec.Consistent
+		isAllowed := allows(s, level, ops)
+		if isAllowed {
 			passes++
 		}
-		answer := q.verify(t, result, unchanged)
-		if got := result.Report.Verdict.Kind; got != want || answer.Answer != verify.Accepted {
-			t.Errorf("seed %d, %v: got %v, want %v; the proof is %v\n%s", seed, q, got, want, answer.Answer, text)
+		if err := q.compareWithReference(t, isAllowed); err != nil {
+			t.Errorf("seed %d, %v: %v\n%s", seed, q, err, text)
 		}
 	}
 	if min(passes, cases-passes) < cases/5 {

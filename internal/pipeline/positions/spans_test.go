@@ -4,6 +4,7 @@ package positions
 
 import (
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -35,6 +36,20 @@ func flickeringHistory(r *rand.Rand) []operation {
 	return ops
 }
 
+// compareWithReference returns an error unless the check agrees with the reference, and its proof is accepted.
+func (q request) compareWithReference(t *testing.T, isAllowed bool) error {
+	want := spec.Violation
+	if isAllowed {
+		want = spec.Consistent
+	}
+	result := q.check(t, 0)
+	answer := q.verify(t, result, unchanged).Answer
+	if got := result.Report.Verdict.Kind; got != want || answer != verify.Accepted {
+		return fmt.Errorf("got %v, want %v; the proof is %v", got, want, answer)
+	}
+	return nil
+}
+
 func TestReadsWithoutPositionsAgainstReference(t *testing.T) {
 	effort.Slow(t)
 	dir := t.TempDir()
@@ -47,15 +62,12 @@ func TestReadsWithoutPositionsAgainstReference(t *testing.T) {
 		ops := flickeringHistory(r)
 		text := timestamps.text(ops, model)
 		q := newRequest(t, dir, text, model, level, timestamps.oracle)
-		result := q.check(t, 0)
-		want := spec.Violation
-		if allows(timestamps, level, ops) {
-			want = spec.Consistent
+		isAllowed := allows(timestamps, level, ops)
+		if isAllowed {
 			passes++
 		}
-		answer := q.verify(t, result, unchanged)
-		if got := result.Report.Verdict.Kind; got != want || answer.Answer != verify.Accepted {
-			t.Errorf("seed %d, %v: got %v, want %v; the proof is %v\n%s", seed, q, got, want, answer.Answer, text)
+		if err := q.compareWithReference(t, isAllowed); err != nil {
+			t.Errorf("seed %d, %v: %v\n%s", seed, q, err, text)
 		}
 	}
 	if min(passes, cases-passes) < cases/5 {
