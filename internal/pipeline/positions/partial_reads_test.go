@@ -3,6 +3,7 @@ package positions
 // This file tests exact positions with reads that show only a part of the state, as "contains" does of a set.
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -80,5 +81,21 @@ func TestPartialReadBeforeItsOwnPendingWrite(t *testing.T) {
 				t.Errorf("%s, last read at %d: got %v, want %v", level, lastPosition, got, want)
 			}
 		}
+	}
+}
+
+// The two reads are alike, and each fits either state. But the second follows an addition that found 2 already there,
+// so it comes after the pending write, which the first precedes.
+func TestEqualReadsAroundAPendingWrite(t *testing.T) {
+	const text = `{"pinyon":"history","version":1}
+{"process":0,"f":"add","in":1,"invoke":0,"return":10,"outcome":"ok","hints":{"commit_ts":3}}
+{"process":1,"f":"contains","in":1,"out":true,"invoke":20,"return":25,"outcome":"ok","hints":{"commit_ts":3}}
+{"process":1,"f":"add","in":2,"invoke":30,"outcome":"info"}
+{"process":2,"f":"add","in":2,"out":false,"invoke":40,"return":50,"outcome":"ok","hints":{"commit_ts":%[1]d}}
+{"process":2,"f":"contains","in":1,"out":true,"invoke":60,"return":70,"outcome":"ok","hints":{"commit_ts":%[1]d}}
+`
+	for lastPosition, want := range map[int]spec.Kind{3: spec.Violation, 5: spec.Consistent} {
+		q := newRequest(t, t.TempDir(), fmt.Sprintf(text, lastPosition), "set", "linearizable", "commit-order")
+		q.wantVerdict(t, want)
 	}
 }
