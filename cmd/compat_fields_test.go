@@ -30,6 +30,7 @@ var jsonDocuments = map[string][2]string{
 	"summary":  {"consistency/report", "Run"},           // a run's summary.json
 	"cut":      {"internal/pipeline/segments", "Cut"},   // the first line of a continuous run's history-head.gz
 	"probe":    {"cmd/internal/probe", "Report"},
+	"pair":     {"consistency/report", "RacePair"}, // of race --json
 	"request":  {"harness/adapter", "Request"},
 	"reply":    {"harness/adapter", "reply"},
 }
@@ -44,9 +45,6 @@ func TestCompatJSONFields(t *testing.T) {
 	var implied []string
 	for _, fact := range w.facts {
 		implied = append(implied, fact+" optional")
-		if field, _, _ := strings.Cut(fact, " "); strings.HasPrefix(field, "check.") {
-			implied = append(implied, path.Ext(field)[1:]) // the first baseline has bare names
-		}
 	}
 	eachBaseline(t, "fields.txt", func(t *testing.T, dir string) { keepsFacts(t, dir+"/fields.txt", w.facts, implied...) })
 }

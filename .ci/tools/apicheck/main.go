@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"go/token"
 	"go/types"
+	"io"
 	"log"
 	"maps"
 	"os"
@@ -40,7 +41,13 @@ func isPublic(importPath string) bool {
 func main() {
 	log.SetFlags(0)
 	if len(os.Args) != 3 {
-		log.Fatal("usage: apicheck OLD.zip NEW.zip")
+		log.Fatal("usage: apicheck OLD.zip NEW.zip, or apicheck -trim FILE.zip")
+	}
+	if os.Args[1] == "-trim" {
+		if err := writePublicPackages(os.Stdout, os.Args[2]); err != nil {
+			log.Fatal(err)
+		}
+		return
 	}
 	released, err := readPublicPackages(os.Args[1])
 	if err != nil {
@@ -107,4 +114,24 @@ func readPublicPackages(archivePath string) (module, error) {
 		return nil, fmt.Errorf("%s has no public package of Pinyon", archivePath)
 	}
 	return packages, nil
+}
+
+// writePublicPackages writes a copy of an archive of apidiff that has only the entries which readPublicPackages reads.
+func writePublicPackages(w io.Writer, archivePath string) error {
+	archive, err := zip.OpenReader(archivePath)
+	if err != nil {
+		return err
+	}
+	defer archive.Close()
+	trimmed := zip.NewWriter(w)
+	for _, entry := range archive.File {
+		importPath, isPackage := strings.CutSuffix(entry.Name, ".x")
+		if !isPackage || !isPublic(importPath) {
+			continue
+		}
+		if err := trimmed.Copy(entry); err != nil {
+			return err
+		}
+	}
+	return trimmed.Close()
 }

@@ -1,10 +1,14 @@
 package main
 
 import (
+	"archive/zip"
+	"bytes"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"go/types"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -90,5 +94,38 @@ func TestOnlyPublicPackagesMustStay(t *testing.T) {
 	got := incompatibleChanges(released.module(t), module{})
 	if len(got) != 1 || got[0] != "pinyon/models: removed" {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestTrimKeepsOnlyPublicPackages(t *testing.T) {
+	var whole bytes.Buffer
+	archive := zip.NewWriter(&whole)
+	for _, name := range []string{"pinyon.x", "pinyon/engine/plan.x", "pinyon/models.x", "pinyon/models/internal/laws.x"} {
+		if _, err := archive.Create(name); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := archive.Close(); err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join(t.TempDir(), "api.zip")
+	if err := os.WriteFile(path, whole.Bytes(), 0o666); err != nil {
+		t.Fatal(err)
+	}
+
+	var trimmed bytes.Buffer
+	if err := writePublicPackages(&trimmed, path); err != nil {
+		t.Fatal(err)
+	}
+	kept, err := zip.NewReader(bytes.NewReader(trimmed.Bytes()), int64(trimmed.Len()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var names []string
+	for _, entry := range kept.File {
+		names = append(names, entry.Name)
+	}
+	if got := strings.Join(names, " "); got != "pinyon.x pinyon/models.x" {
+		t.Errorf("kept %s", got)
 	}
 }
