@@ -29,6 +29,7 @@ type decisions struct {
 	timed     bool // the recorded times are used, and not the positions of events in the file
 	keyed     bool // values have the form [key value]
 	versioned bool // values have the form [version value]
+	monotonic bool // the operations are those of Jepsen's workload monotonic
 }
 
 // buildStream makes a history of the events that scan passes to emit. It calls scan a second time if reading in

@@ -53,6 +53,7 @@ type evidence struct {
 	anyVersion, notVersioned bool          // for and against [version value]
 	identity                 string        // the warning about an object's identity
 	ignoredZeroHint          bool          // some :info or :fail event has the placeholder ":hint 0"
+	monotonicEvidence        monotonicEvidence
 }
 
 // clients are the processes that invoke something, in the order of their first
@@ -108,6 +109,7 @@ func (b *builder) batch() error {
 			return err
 		}
 	}
+	b.decideMonotonic()
 	if b.base > 0 && b.decisions != before {
 		return errNeedsWhole
 	}
@@ -137,6 +139,9 @@ func (b *builder) finish() (*history.Raw, error) {
 	}
 	if b.versioned {
 		b.rep.warn("values are [version value], as in Jepsen's test of etcd: the versions are hints for the oracle key-version")
+	}
+	if b.monotonic {
+		b.reportMonotonic()
 	}
 	if b.ignoredZeroHint {
 		b.rep.warn(":hint 0 was ignored on :info and :fail lines, where it means that the store returned no hint")
@@ -331,6 +336,9 @@ func (b *builder) invoke(i int32, c *client) error {
 	if b.indexed {
 		b.h.Indexes = append(b.h.Indexes, b.index(i))
 	}
+	if b.monotonic {
+		return b.monotonicCall(int(c.open), ev)
+	}
 	return nil
 }
 
@@ -462,6 +470,9 @@ func (b *builder) complete(i int32, c *client) error {
 
 // result stores the values of an operation that completed with :ok.
 func (b *builder) result(at int, call, ev *event) error {
+	if b.monotonic {
+		return b.monotonicResult(at, call, ev)
+	}
 	called, done, err := b.unwrapDone(ev, call)
 	if err != nil {
 		return err

@@ -450,3 +450,27 @@
   new: '(rows'
   test: TestCoarseTimesAreAllowedFor
   package: internal/pipeline
+
+- rule: "Monotonic: an increment read one less than it returned."
+  file: monotonic.go
+  old: 'count-- // what it read'
+  new: 'count += 0'
+  test: TestMonotonicBecomesTransactions
+
+- rule: "Monotonic: a missing row is -1."
+  file: monotonic.go
+  old: 'history.Int(-1)'
+  new: 'history.Int(0)'
+  test: TestMonotonicBecomesTransactions
+
+- rule: "Monotonic: a history with other operations is not of that workload."
+  file: monotonic.go
+  old: 'seen.recognized && !seen.ruledOut'
+  new: 'seen.recognized'
+  test: TestOtherIncrementsAreNotMonotonic
+
+- rule: "Monotonic: an increment returns the key that it was called with."
+  file: monotonic.go
+  old: ' || isIncrement && row.Key != key'
+  new: ''
+  test: TestMalformedMonotonic
