@@ -66,14 +66,14 @@ func (in *Input) explanations() *explanations {
 		in.explained = &explanations{of: &c, byPart: map[*spec.Part]*anomaly.Anomaly{},
 			hintRoles: map[*spec.Part]*hintRole{}, unhintedSubject: in.UnhintedSubject,
 			secondProblems: map[*spec.Part][]string{},
-			left:           in.timeToExplain(), memory: cmp.Or(in.Budget.Memory, consistency.DefaultMemory())}
+			left:           in.TimeToExplain(), memory: cmp.Or(in.Budget.Memory, consistency.DefaultMemory())}
 	}
 	return in.explained
 }
 
-// timeToExplain is what the check left of its time, and a little more, so that a late
+// TimeToExplain is what the check left of its time, and a little more, so that a late
 // verdict is explained too. Among all levels, the explanations count as one more.
-func (in *Input) timeToExplain() time.Duration {
+func (in *Input) TimeToExplain() time.Duration {
 	whole := in.Budget.Time
 	if whole <= 0 { // the limits on their work still end the explanations
 		return math.MaxInt64 / 2
@@ -142,7 +142,7 @@ func (in *Input) anomalyWithoutHintRole(p *spec.Part) (a *anomaly.Anomaly) {
 func (in *Input) DoubtModel() {
 	if in.Subject != nil && in.Verdict != nil {
 		c := anomaly.Case{Subject: in.Subject, Level: in.CheckedLevel, Recording: in.Recording}
-		ctx, cancel := context.WithTimeout(cmp.Or(in.Context, context.Background()), in.timeToExplain())
+		ctx, cancel := context.WithTimeout(cmp.Or(in.Context, context.Background()), in.TimeToExplain())
 		defer cancel()
 		c.DoubtModel(ctx, in.Verdict)
 	}

@@ -246,7 +246,7 @@ func reportOf(in *Input) fileReport {
 	f.Suspected = in.suspectedAnomaly()
 	f.Clauses = clauseReportsOf(v)
 	f.Statements = statementReportsOf(v)
-	f.Tested = in.tested()
+	f.Tested = in.CountTested()
 	f.PendingWrites = placementsReportOf(in)
 	f.Engine, f.Holds = engines(v), in.StillHolds()
 	f.Extent = in.Extent()

@@ -24,10 +24,13 @@ type OperationCounts struct {
 	_ struct{}
 }
 
-// tested returns nil if there is nothing to report.
-func (in *Input) tested() []OperationCounts {
-	if in.Tested == nil {
+// CountTested returns the result of Tested, or nil if there is nothing to report. Input.Context can cut it short.
+func (in *Input) CountTested() []OperationCounts {
+	switch {
+	case in.Tested == nil:
 		return nil
+	case in.TestedWithin != nil && in.Context != nil:
+		return in.TestedWithin(in.Context)
 	}
 	return in.Tested()
 }
@@ -35,7 +38,7 @@ func (in *Input) tested() []OperationCounts {
 // tested writes the section "tested" of the verbose text.
 func (t *text) tested() {
 	const mostRows, widestName = 50, 30
-	rows := t.in.tested()
+	rows := t.in.CountTested()
 	if len(rows) == 0 {
 		return
 	}

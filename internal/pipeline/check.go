@@ -36,7 +36,7 @@ type (
 // File checks the history at path. It implements pinyon.CheckFile. The Result is never nil, and also has the
 // error.
 func File(ctx context.Context, path string, o Options) (*Result, error) {
-	return check(o.Title(path), &o, func(r *Result) error {
+	return check(ctx, o.Title(path), &o, func(r *Result) error {
 		if err := settings.FromFile.Refuse(&o, nil); err != nil {
 			return err
 		}
@@ -91,9 +91,9 @@ func runStages(ctx context.Context, r *Result, path string, input *interpret.Inp
 // Raw checks a history in memory, to which it applies the options in place.
 func Raw(ctx context.Context, h *history.Raw, o Options) (*Result, error) {
 	if h == nil {
-		return check("", &o, nilHistory)
+		return check(ctx, "", &o, nilHistory)
 	}
-	return check(h.Path, &o, func(r *Result) error {
+	return check(ctx, h.Path, &o, func(r *Result) error {
 		// Refuse the options that apply only to files. Prepare then chooses and applies the reading rules.
 		if err := settings.FromMemory.Refuse(&o, &h.Header); err != nil {
 			return err
@@ -114,13 +114,13 @@ func nilHistory(*Result) error { return errs.Malformedf("the history is nil") }
 
 // Failed returns the Result of a check of path that ended in err.
 func Failed(path string, err error) (*Result, error) {
-	return check(path, &Options{}, func(*Result) error { return err })
+	return check(context.Background(), path, &Options{}, func(*Result) error { return err })
 }
 
 // check is the frame of every check. It validates o and loads the definitions that o names. Then it calls fill,
 // which must set Report.Verdict or return an error, and applies the last tests to a pass: how much it has
 // tested, and Options.Require.
-func check(path string, o *Options, fill func(*Result) error) (r *Result, err error) {
+func check(ctx context.Context, path string, o *Options, fill func(*Result) error) (r *Result, err error) {
 	r = &Result{Kind: spec.Unknown, Details: Details{
 		Ignore:  o.Ignore,
 		Async:   o.Parse.Async,
@@ -148,7 +148,7 @@ func check(path string, o *Options, fill func(*Result) error) (r *Result, err er
 		r.Calls = h.Whole()
 		r.About = &h.Whole().About
 	}
-	coverage.Assess(&r.Report, r.Calls, o)
+	coverage.Assess(ctx, &r.Report, r.Calls, o)
 	require.Apply(o.Require, o.Allow, r.Report.Verdict, r.Calls, r.About)
 	r.Kind = r.Report.Verdict.Kind
 	return r, nil

@@ -30,9 +30,9 @@ func Typed[S, In, Out any](
 	ctx context.Context, h *history.Of[In, Out], m spec.Model[S, In, Out], o Options,
 ) (*Result, error) {
 	if h == nil {
-		return check("", &o, nilHistory)
+		return check(ctx, "", &o, nilHistory)
 	}
-	return check(h.Path, &o, func(r *Result) (err error) {
+	return check(ctx, h.Path, &o, func(r *Result) (err error) {
 		// Refuse the options that apply only to files or to recorded values.
 		if err := settings.FromGo.Refuse(&o, &h.Header); err != nil {
 			return err

@@ -72,6 +72,9 @@ var (
 		"No call changed anything, so all results are those of the initial state.")
 	ModelAcceptsAnything = warning("model-accepts-anything", Passes, AnyWindow,
 		"The results of an operation vary, and a custom model seems to accept any of them.")
+	// The About of this warning is the limit that ran out, as in spec.Part.Budget.
+	ModelNotProbed = warning("model-not-probed", Passes, AnyWindow,
+		"The time budget or an interrupt ended the tests that give `model-accepts-anything` and `nothing-changed`.")
 )
 
 // The warnings about models and levels.

@@ -21,10 +21,10 @@ type testedRow struct {
 
 // testedSection returns nil if there is nothing to show.
 func (b builder) testedSection() *testedSection {
-	if b.in.Tested == nil || len(b.in.Tested()) == 0 {
+	all := b.in.CountTested()
+	if len(all) == 0 {
 		return nil
 	}
-	all := b.in.Tested()
 	listed := head(all, b.limits.Rows)
 	section := &testedSection{More: len(all) - len(listed)}
 	for _, counts := range listed {

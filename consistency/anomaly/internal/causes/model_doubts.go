@@ -197,23 +197,31 @@ func (d *diagnosis) doubtAboutName() string {
 const (
 	doubtOps  = 200
 	doubtWork = 1_900_000
-	// maxDoubtWork limits all of DoubtModel, including what the size of the states adds to the model's steps.
+	// maxDoubtWork limits the doubts about an unknown, including what the size of the states adds to the model's steps.
 	maxDoubtWork = 10_000_000
 )
 
 // DoubtModel looks for a mistake in a custom model that would account for a pass or an unknown. It adds what it finds
-// to the warnings or the notices of v, which is the verdict of c.
+// to the warnings or the notices of v, which is the verdict of c. If ctx ends first, a pass gets a warning of that.
 func DoubtModel(ctx context.Context, c *scope.Case, v *spec.Verdict) {
 	if v.Kind != spec.Consistent && v.Kind != spec.Unknown || c.Subject.Traits.Family != traits.Other {
 		return
 	}
+	ctx = traits.WithOptionalSteps(ctx)
+	if v.Kind == spec.Consistent {
+		// This probe makes a limited number of calls. It has no limit on its work, since it would then miss mistakes in
+		// models with large states.
+		probe := func() { v.Warnings = append(v.Warnings, warnOfUncheckedResults(ctx, c, v)...) }
+		if spec.Interrupted(func() { spec.Speculate(probe) }) {
+			v.Warnings = append(v.Warnings, remark.WarningOfCutProbe(ctx))
+		}
+		return
+	}
 	meter := &budget.Meter{Limit: maxDoubtWork, StepWork: c.Subject.StepWork()}
-	b, end := budget.Start(budget.WithMeter(traits.WithOptionalSteps(ctx), meter), 0, 0, 0)
+	b, end := budget.Start(budget.WithMeter(ctx, meter), 0, 0, 0)
 	defer end()
 	spec.Speculate(func() {
-		if v.Kind == spec.Consistent {
-			b.Run(func() { v.Warnings = append(v.Warnings, warnOfUncheckedResults(b.Context(), c, v)...) })
-		} else if d := diagnoseBeginning(c, b, v); d != nil {
+		if d := diagnoseBeginning(c, b, v); d != nil {
 			remark.StatesMultiply.Note(v, d.noteOrderOfLists()...)
 		}
 	})

@@ -49,6 +49,7 @@ type resultUse struct {
 }
 
 // warnOfUncheckedResults warns of each operation whose results vary, although the model accepts any of them.
+// It panics with spec.ErrInterrupted if ctx ends first.
 func warnOfUncheckedResults(ctx context.Context, c *scope.Case, v *spec.Verdict) (warnings []spec.Warning) {
 	s := c.Subject
 	if c.WithResults == nil || s.View.N < 2 || c.Finds != nil || s.Transactional {
@@ -65,7 +66,7 @@ func warnOfUncheckedResults(ctx context.Context, c *scope.Case, v *spec.Verdict)
 	if p.subject, err = c.WithResults(p.calls, p.results); err != nil || p.subject.View.N != len(p.calls) {
 		return nil // the model cannot decode a forged result, so it does look at it
 	}
-	p.machine = p.subject.Machine(ctx, p.subject.View, false)
+	p.machine = spec.Interruptible(p.subject.Machine(ctx, p.subject.View, false))
 	uses := p.run()
 	for _, name := range algo.SortedKeys(uses) {
 		use := uses[name]

@@ -72,6 +72,10 @@ func (p pass) findAccesses(count int) *accesses {
 // declaredAccesses takes the keys from the history, or from the model if that divides an object into cells or keys. Any
 // call counts as a change unless it is known to be a read.
 func (p pass) declaredAccesses(count int) *accesses {
+	e := p.newEffects(p.Subject)
+	if uses := e.transactions(); uses != nil {
+		return accessesOfTransactions(uses.Steps[:count])
+	}
 	v := p.Subject.View
 	type cell struct {
 		object int32
@@ -90,7 +94,6 @@ func (p pass) declaredAccesses(count int) *accesses {
 	}
 	// Effect decodes an operation again, which most models can be spared.
 	isDivided := p.Subject.Transactional || v.Effect(0).OnKey != nil
-	e := p.newEffects(p.Subject)
 	a := &accesses{}
 	for x := range int32(count) {
 		var effect history.Effect
@@ -111,6 +114,29 @@ func (p pass) declaredAccesses(count int) *accesses {
 		} else {
 			a.add(x, key, nil, isScan)
 		}
+	}
+	return a
+}
+
+// accessesOfTransactions takes the cells of the steps of each transaction as its keys.
+func accessesOfTransactions(transactions [][]spec.CellUse) *accesses {
+	a := &accesses{}
+	var changed, read []int32
+	for x, steps := range transactions {
+		changed = changed[:0]
+		read = read[:0]
+		isScan := false
+		for _, step := range steps {
+			switch step.Kind {
+			case spec.CellRead, spec.CellReadList:
+				read = append(read, step.Cell)
+			case spec.CellScan, spec.CellRestZero:
+				isScan = true
+			default:
+				changed = append(changed, step.Cell)
+			}
+		}
+		a.add(int32(x), changed, read, isScan)
 	}
 	return a
 }

@@ -6,6 +6,10 @@
 // of the model: whether any call changes the initial state (effects.go), and whether it accepts a wrong result
 // (report.Input.DoubtModel).
 //
+// A model's steps may be slow, so all of this stops between them if time runs out or the user interrupts. A probe that
+// was stopped leaves the warning model-not-probed in place of what it might have found. Otherwise a small budget could
+// make a pass complete.
+//
 // To count the overlapping calls takes a sort, and with keys on demand a replay. So the table is made only when a report
 // asks for it, and a remark looks at the whole history only if the beginning has no overlap.
 package coverage

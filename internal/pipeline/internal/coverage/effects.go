@@ -6,7 +6,7 @@ package coverage
 
 import (
 	"cmp"
-	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,15 +19,16 @@ import (
 )
 
 // noteNoWrites sets p.Verdict.NoWrites, a sentence for the user, if the history passed, writes were tried, and
-// none was acknowledged or seen. In case of doubt, a write counts as acknowledged or seen.
-func (p pass) noteNoWrites() {
+// none was acknowledged or seen. In case of doubt, a write counts as acknowledged or seen. isCut says that
+// p.ctx has left the question open.
+func (p pass) noteNoWrites() (isCut bool) {
 	// Without a failed or pending (Unanswered) operation, every write was acknowledged.
 	if s := p.Subject; p.Verdict.Kind != spec.Consistent || s.Failed+s.Unanswered == 0 {
-		return
+		return false
 	}
 	// A model may panic on an operation or in a state that the check never tried. Guarded recovers, and nothing is
 	// noted.
-	_ = errs.Guarded(func() error {
+	err := errs.Guarded(func() error {
 		if p.newEffects(p.Subject).anyWriteShown() {
 			return nil
 		}
@@ -48,6 +49,7 @@ func (p pass) noteNoWrites() {
 		}
 		return nil
 	})
+	return errors.Is(err, spec.ErrInterrupted)
 }
 
 // effects tells what the operations of a history do to its initial state. The model
@@ -55,18 +57,29 @@ func (p pass) noteNoWrites() {
 type effects struct {
 	*spec.Subject
 	raw     *history.Raw        // nil for a history of Go values
-	machine func() spec.Machine // built when first needed
+	machine func() spec.Machine // built when first needed; it panics with spec.ErrInterrupted once pass.ctx has ended
 	traits  map[int32]traits.Of // a cache of the traits of each key's model
+	// transactions returns the steps of each transaction, which the check has usually listed already, or else nil.
+	// View.Effect tells as much, but first indexes all writes of the history, which takes as long as some checks.
+	transactions func() *spec.CellUses
 }
 
 func (p pass) newEffects(s *spec.Subject) *effects {
-	ctx := traits.WithOptionalSteps(context.Background()) // a model program that fails must not cost the verdict
-	machine := sync.OnceValue(func() spec.Machine { return s.Machine(ctx, s.View, false) })
-	return &effects{Subject: s, raw: p.Raw, machine: machine, traits: map[int32]traits.Of{}}
+	ctx := traits.WithOptionalSteps(p.ctx) // a model program that fails must not cost the verdict
+	e := &effects{Subject: s, raw: p.Raw, traits: map[int32]traits.Of{}}
+	e.machine = sync.OnceValue(func() spec.Machine { return spec.Interruptible(s.Machine(ctx, s.View, false)) })
+	e.transactions = sync.OnceValue(func() *spec.CellUses {
+		if !s.Transactional {
+			return nil
+		}
+		return s.Transactions(ctx, s.View, nil)
+	})
+	return e
 }
 
-// mayHaveChange reports false if the results fit an object that has never left its initial state.
-func (p pass) mayHaveChange() (mayHave bool) {
+// mayHaveChange reports false if the results fit an object that has never left its initial state. isCut says that
+// p.ctx has left the question open.
+func (p pass) mayHaveChange() (mayHave, isCut bool) {
 	e := p.newEffects(p.Subject)
 	v := e.View
 	isCustom := e.Traits.Family == traits.Other
@@ -85,11 +98,15 @@ func (p pass) mayHaveChange() (mayHave bool) {
 		mayHave = mayHave || e.countPendingWrites() > 0 && e.anyResultShowsWrite()
 		return nil
 	})
-	return mayHave || err != nil
+	return mayHave || err != nil, errors.Is(err, spec.ErrInterrupted)
 }
 
 // declaresChange reports whether the model's description of the write x shows that it changes the initial state.
 func (e *effects) declaresChange(x int32) bool {
+	if uses := e.transactions(); uses != nil {
+		storesValue := func(step spec.CellUse) bool { return step.Kind.Updates() && step.Value != history.Null }
+		return slices.ContainsFunc(uses.Steps[x], storesValue)
+	}
 	effect := e.View.Effect(x)
 	storesInitial := e.raw != nil && effect.Stores == cmp.Or(e.raw.Header.Initial, history.Null)
 	return effect.Change != history.MayChangeNothing && !storesInitial

@@ -20,7 +20,7 @@ func (p pass) overlappingCalls(limit int) (calls *bitset.BitSet, isKnown bool) {
 		return nil, false
 	}
 	var a *accesses
-	// A model program may fail in a step, or may have been closed since the check. a then stays nil.
+	// A model program may fail in a step, or may have been closed since the check, or p.ctx may end. a then stays nil.
 	_ = errs.Guarded(func() error {
 		a = p.findAccesses(min(limit, v.N))
 		return nil

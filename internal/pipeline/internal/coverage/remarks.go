@@ -3,9 +3,9 @@ package coverage
 // This file derives the warnings and notices about a pass that has tested little.
 
 import (
+	"context"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"pinyon/consistency/anomaly"
@@ -31,6 +31,8 @@ type pass struct {
 	*report.Input
 	calls   Calls
 	options *settings.Options
+	// ctx ends the steps of the model.
+	ctx context.Context
 }
 
 const (
@@ -42,30 +44,51 @@ const (
 	firstCalls = 256
 )
 
-// Assess sets in.Tested for a pass or a vacuous verdict, and adds the remarks about what the check could not test.
-func Assess(in *report.Input, calls Calls, o *settings.Options) {
-	// The table is made later, when the caller may have changed its Input.
-	p := pass{Input: new(*in), calls: calls, options: o}
+// Assess sets in.Tested for a pass or a vacuous verdict, and adds the remarks about what the check could not test. It
+// stops calling the model when ctx ends, or when the time that the check has left is up.
+func Assess(ctx context.Context, in *report.Input, calls Calls, o *settings.Options) {
+	ctx, cancel := context.WithTimeout(ctx, in.TimeToExplain())
+	defer cancel()
+	start := time.Now()
+	p := pass{Input: new(*in), calls: calls, options: o, ctx: ctx}
+	p.Context = ctx // for DoubtModel
 	v := in.Verdict
-	p.noteNoWrites()
+	isCut := p.noteNoWrites()
 	if o.IsRound {
 		return
 	}
-	in.DoubtModel()
+	p.DoubtModel()
 	if v.Kind != spec.Consistent && v.Kind != spec.Vacuous {
 		return
 	}
-	in.Tested = sync.OnceValue(p.table)
 	remark.MostlyErrors.Note(v, p.noteErrors()...)
-	if v.Kind == spec.Vacuous {
-		return
+	if v.Kind == spec.Consistent {
+		v.Warnings = slices.Concat(v.Warnings, p.warnOfBounds(), p.warnOfClockError())
+		isCut = p.remarkOnChanges() || isCut
 	}
-	v.Warnings = slices.Concat(v.Warnings, p.warnOfBounds(), p.warnOfClockError())
-	if v.NoWrites != "" || !p.mayHaveChange() {
-		v.Warnings = append(v.Warnings, WarningOfNoChange(v))
-	} else {
+	if isCut && !slices.ContainsFunc(v.Warnings, remark.ModelNotProbed.Is) {
+		v.Warnings = append(v.Warnings, remark.WarningOfCutProbe(ctx))
+	}
+	in.Budget.Spent = max(in.Budget.Spent, v.Elapsed) + time.Since(start)
+	in.TestedWithin = p.tableOnDemand(in.TimeToExplain())
+	table := in.TestedWithin // the caller may change its Input
+	in.Tested = func() []report.OperationCounts { return table(context.Background()) }
+}
+
+// remarkOnChanges warns if no call changed anything, and otherwise notes if no calls overlapped. isCut says that p.ctx
+// ended before the first was known. The notice is then simply left out, since no exit status depends on it.
+func (p pass) remarkOnChanges() (isCut bool) {
+	v := p.Verdict
+	mayHaveChange := false
+	if v.NoWrites == "" {
+		mayHaveChange, isCut = p.mayHaveChange()
+	}
+	if mayHaveChange {
 		remark.NoOverlap.Note(v, p.noteNoOverlap())
+	} else {
+		v.Warnings = append(v.Warnings, WarningOfNoChange(v))
 	}
+	return isCut
 }
 
 // WarningOfNoChange returns the warning for the pass v of a history in which no call changed anything.

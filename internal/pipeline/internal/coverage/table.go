@@ -3,10 +3,29 @@ package coverage
 // This file counts the calls of each operation.
 
 import (
+	"context"
+	"sync"
+	"time"
+
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 )
+
+// tableOnDemand returns report.Input.TestedWithin, whose first call makes the table within a time limit.
+func (p pass) tableOnDemand(limit time.Duration) func(context.Context) []report.OperationCounts {
+	var once sync.Once
+	var rows []report.OperationCounts
+	return func(ctx context.Context) []report.OperationCounts {
+		once.Do(func() {
+			limited, cancel := context.WithTimeout(ctx, limit)
+			defer cancel()
+			p.ctx = limited
+			rows = p.table()
+		})
+		return rows
+	}
+}
 
 // table returns a row for each operation, sorted by name.
 func (p pass) table() []report.OperationCounts {

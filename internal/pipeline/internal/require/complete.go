@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/remark"
 )
@@ -27,10 +28,35 @@ func (a Allowed) Validate(requirements []string) error {
 	return nil
 }
 
-// Complete makes a pass vacuous if it has a warning that is not allowed.
+// Complete makes a pass vacuous if it has a warning that is not allowed. If the only such warning is that the model was
+// not probed, the verdict is unknown instead, because more time might have given a complete pass.
 func Complete(v *spec.Verdict, allowed Allowed) {
-	if why := remark.WhyIncomplete(v.Warnings, allowed); v.Kind == spec.Consistent && why != "" {
+	if v.Kind != spec.Consistent {
+		return
+	}
+	others := slices.DeleteFunc(slices.Clone(v.Warnings), remark.ModelNotProbed.Is)
+	cut := slices.IndexFunc(v.Warnings, remark.ModelNotProbed.Is)
+	if why := remark.WhyIncomplete(others, allowed); why != "" {
 		v.Unmet = append(v.Unmet, why)
 		v.Kind = spec.Vacuous
+	} else if cut >= 0 && !allowed.Has(remark.ModelNotProbed) {
+		withholdPass(v, v.Warnings[cut])
 	}
+}
+
+// withholdPass makes the pass v unknown, with each key that has passed. cut is its warning of the kind ModelNotProbed.
+func withholdPass(v *spec.Verdict, cut spec.Warning) {
+	v.Kind = spec.Unknown
+	v.Parts = algo.Map(v.Parts, func(p spec.Part) spec.Part {
+		if p.Kind != spec.Consistent || p.Skipped {
+			return p
+		}
+		return spec.Part{
+			Kind:   spec.Unknown,
+			Reason: "no violation was found, but " + cut.Brief,
+			Advice: "a complete check needs the probe; to accept a pass without it, add --allow " + cut.Code,
+			Budget: cut.About,
+			Key:    p.Key, Ops: p.Ops, Engine: p.Engine, States: p.States, Plan: p.Plan, Elapsed: p.Elapsed,
+		}
+	})
 }

@@ -12,6 +12,12 @@
 
 - rule: A pass in which no call changed anything is incomplete.
   file: remarks.go
-  old: ' || !p.mayHaveChange()'
-  new: ''
+  old: 'if mayHaveChange {'
+  new: 'if mayHaveChange || v.NoWrites == "" {'
   test: TestRemarksOnAPassThatTestedLittle
+
+- rule: A pass is incomplete if the search for a change was cut short.
+  file: remarks.go
+  old: 'if isCut && !slices'
+  new: 'if false && isCut && !slices'
+  test: TestAnInterruptedProbeStopsAndMakesNoPassComplete
