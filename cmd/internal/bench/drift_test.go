@@ -4,6 +4,7 @@ package bench
 // instead of the last commit, so that many small steps add up.
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"flag"
@@ -23,6 +24,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/consistency/report"
 	"pinyon/engine/budget"
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/effort"
 )
@@ -45,8 +47,8 @@ type countedCost struct {
 // preparer makes a history, and returns its check under ctx.
 type preparer func(ctx context.Context) (benchedCheck, error)
 
-// driftCases are the README's rows (see bench/tables) at a small size, the long register at its other two levels, and
-// violations with their explanations.
+// driftCases are the README's rows (see bench/tables) at a small size, the long register at its other two levels,
+// violations with their explanations, and a pass of transactions with all that precedes and follows its verdict.
 func driftCases() map[string]preparer {
 	register := gen.Shape{Model: "register", Clients: 16, Ops: 2000}
 	long := gen.Shape{Model: "register", Clients: 16, Ops: 100_000}
@@ -55,6 +57,7 @@ func driftCases() map[string]preparer {
 	hinted.Hint = "instance"
 	appends := gen.Shape{Model: "kv", Clients: 50, Ops: 2000, Keys: 10, Appends: .95, Stale: true}
 	counter := gen.Shape{Model: "counter", Clients: 5, Ops: 2000, Slip: "lost"}
+	transactions := gen.Shape{Model: "rw-register", Clients: 50, Ops: 20_000, Keys: 1000}
 	return map[string]preparer{
 		"register":                         generated(register, benchJob{}),
 		"long register":                    generated(long, benchJob{}),
@@ -64,8 +67,10 @@ func driftCases() map[string]preparer {
 		"bank without hints":               generated(bank, benchJob{MaxStates: 2000}),
 		"replicas":                         stockBehindReplicas,
 		"easy":                             generated(gen.Shape{Model: "kv", Clients: 20, Ops: 1000, Keys: 100}, benchJob{}),
-		"appends, explained":               explained(appends),
-		"counter, explained":               explained(counter),
+		"appends, explained":               explained(appends, ""),
+		"counter, explained":               explained(counter, ""),
+		"transactions, explained":          explained(transactions, "strong-session-read-committed"),
+		"transactions, dry run":            dryRun(transactions),
 	}
 }
 
@@ -86,18 +91,36 @@ func generated(s gen.Shape, job benchJob) preparer {
 }
 
 // explained does the work of "pinyon check" on a history that has been read: the verdict, and the text that explains it.
-func explained(s gen.Shape) preparer {
+func explained(s gen.Shape, level string) preparer {
 	s.Seed = 1
 	s.Reads = .5
 	return func(ctx context.Context) (benchedCheck, error) {
 		h, err := s.History()
 		return func() (*spec.Verdict, error) {
-			r, err := pinyon.CheckRaw(ctx, h, pinyon.Options{Budget: time.Hour})
+			r, err := pinyon.CheckRaw(ctx, h, pinyon.Options{Level: level, Budget: time.Hour})
 			if err != nil {
 				return nil, err
 			}
 			r.Report.Context = ctx
 			return r.Report.Verdict, report.Text(io.Discard, &r.Report, report.Options{})
+		}, err
+	}
+}
+
+// dryRun does the work of "pinyon check --dry-run". That has no verdict, so the result is always unknown.
+func dryRun(s gen.Shape) preparer {
+	s.Seed = 1
+	s.Reads = .5
+	return func(ctx context.Context) (benchedCheck, error) {
+		h, err := s.History()
+		if err != nil {
+			return nil, err
+		}
+		var file bytes.Buffer
+		err = history.WriteNative(&file, h)
+		return func() (*spec.Verdict, error) {
+			_, err := pinyon.DryRun(ctx, "-", pinyon.Options{Stdin: &file})
+			return &spec.Verdict{Kind: spec.Unknown}, err
 		}, err
 	}
 }

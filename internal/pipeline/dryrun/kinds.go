@@ -3,6 +3,9 @@ package dryrun
 // This file sorts the operations of a dry run into kinds, and finds an example of each. Two things set kinds apart:
 // how an operation was recorded (its name, its status, and the forms of its input and its answer), and what the model
 // made of it (meaning.go). The first only decides what is worth showing. It never decides a meaning.
+//
+// A history may have millions of steps. So lists are read as a history.Literal, since making a history.Value of each
+// would take many times as long as a check.
 
 import (
 	"cmp"
@@ -24,21 +27,60 @@ import (
 const maxVariants = 4
 
 // slot is a place at which values were recorded: the input, output or error of the operations with some name, or the
-// result of one kind of their steps.
-type slot struct{ name, part string }
+// result of one kind of their steps. It says what all those values are like.
+type slot struct {
+	part     string
+	verb     string              // of the steps, if part is stepPart
+	hasData  bool                // some value is not in the table of answers
+	variants map[string][]string // by type, the first few distinct details; see typeOf and sorter.detail
+}
 
-// recordedPart is a value at its slot.
+// slotsOfName has the slots of the operations with one name.
+type slotsOfName struct{ byPart, byVerb map[string]*slot }
+
+// ofPart returns the slot of any part but stepPart.
+func (s *slotsOfName) ofPart(part string) *slot {
+	at := s.byPart[part]
+	if at == nil {
+		at = &slot{part: part, variants: map[string][]string{}}
+		s.byPart[part] = at
+	}
+	return at
+}
+
+// ofStep returns the slot of the steps with a verb.
+func (s *slotsOfName) ofStep(verb string) *slot {
+	at := s.byVerb[verb]
+	if at == nil {
+		at = &slot{part: stepPart, verb: verb, variants: map[string][]string{}}
+		s.byVerb[verb] = at
+	}
+	return at
+}
+
+// recordedPart is a value at its slot. Any list that has elements is replaced by someList.
 type recordedPart struct {
-	slot
+	*slot
 	value history.Value
 }
 
 // kindKey identifies a kind.
 type kindKey struct {
+	operationKey
+	answerKey
+}
+
+// operationKey is the half of a kindKey that is the same for all steps of a transaction.
+type operationKey struct {
 	name, model   string
 	input, status string
-	part, answer  string
 	meaning       meaning
+}
+
+// answerKey is the form of an answer, with its slot.
+type answerKey struct {
+	*slot
+	answer string
 }
 
 // kindTally counts the operations of a kind.
@@ -56,10 +98,44 @@ type sorter struct {
 	files    map[string]*importers.WrittenFile
 	meanings *meanings
 	// supplied has the values that some operation had as its input, or inside it. As an answer, such a value is data.
-	supplied map[history.Value]bool
-	slots    map[slot]*slotValues
-	// opsOnLine counts the operations that begin on each line of each file.
+	supplied valueSet
+	slots    map[string]*slotsOfName
+	// opsOnLine counts the operations that begin on the line of each example.
 	opsOnLine map[filePosition]int
+
+	parts []recordedPart // memory for answers
+}
+
+// valueSet is a set of values. Most are small integers, for which a list is much faster than a map.
+type valueSet struct {
+	hasInteger []bool
+	others     map[history.Value]bool
+}
+
+// smallInteger returns the index of v in valueSet.hasInteger, if it belongs there.
+func smallInteger(v history.Value) (index int, isSmall bool) {
+	const limit = 1 << 24
+	n, isInteger := v.Int64()
+	return int(n), isInteger && n >= 0 && n < limit
+}
+
+func (s *valueSet) add(v history.Value) {
+	n, isSmall := smallInteger(v)
+	if !isSmall {
+		s.others[v] = true
+		return
+	}
+	if missing := n + 1 - len(s.hasInteger); missing > 0 {
+		s.hasInteger = append(s.hasInteger, make([]bool, missing)...)
+	}
+	s.hasInteger[n] = true
+}
+
+func (s *valueSet) has(v history.Value) bool {
+	if n, isSmall := smallInteger(v); isSmall {
+		return n < len(s.hasInteger) && s.hasInteger[n]
+	}
+	return s.others[v]
 }
 
 // filePosition is a line of a file.
@@ -68,21 +144,16 @@ type filePosition struct {
 	line int32
 }
 
-// slotValues is what all the values at a slot are like.
-type slotValues struct {
-	hasData  bool                // some value is not in the table of answers
-	variants map[string][]string // by type, the first few distinct details; see typeAndDetail
-}
-
 // listKinds fills in d.out.Kinds.
 func (d *dryRun) listKinds() {
 	s := &sorter{
 		h: d.Input.Raw, files: d.Options.Parse.Transcript.Files, meanings: d.newMeanings(),
-		supplied: map[history.Value]bool{}, slots: map[slot]*slotValues{}, opsOnLine: map[filePosition]int{},
+		supplied: valueSet{others: map[history.Value]bool{}}, slots: map[string]*slotsOfName{},
 	}
 	ops := d.operationsToList(s.meanings)
 	s.survey(ops)
 	tallies := s.tally(ops)
+	s.countOpsOnLines(tallies)
 	inputs := map[string]string{} // by name, the form of its inputs, or "several"
 	for _, t := range tallies {
 		if other := inputs[t.name]; other == "" {
@@ -127,31 +198,46 @@ func (d *dryRun) operationsToList(m *meanings) (ops []int) {
 // survey looks at all recorded values, so that form can tell statuses from data.
 func (s *sorter) survey(ops []int) {
 	for _, i := range ops {
-		s.noteSupplied(s.h.In(i))
-	}
-	for i := range s.h.Whole().Len() {
-		if h := s.h.Whole(); h.Origins != nil {
-			s.opsOnLine[filePosition{s.files[cmp.Or(h.FileOf(h.ID(i)), h.Path)], h.Origins[i].Line}]++
-		}
+		input := s.h.InLiteral(i).Cursor()
+		s.noteNextSupplied(&input)
 	}
 	for _, i := range ops {
-		for _, p := range append(s.answers(i), s.input(i)) {
-			at := s.slots[p.slot]
-			if at == nil {
-				at = &slotValues{variants: map[string][]string{}}
-				s.slots[p.slot] = at
-			}
-			at.hasData = at.hasData || history.ResultOf(p.value) == history.ResultOther
-			typ, detail := s.typeAndDetail(p)
-			if known := at.variants[typ]; detail != "" && len(known) <= maxVariants && !slices.Contains(known, detail) {
-				at.variants[typ] = append(known, detail)
-			}
+		s.noteRecorded(s.input(i))
+		for _, p := range s.answers(i) {
+			s.noteRecorded(p)
 		}
+	}
+}
+
+// noteRecorded adds a value to what its slot knows.
+func (s *sorter) noteRecorded(p recordedPart) {
+	p.hasData = p.hasData || history.ResultOf(p.value) == history.ResultOther
+	typ := typeOf(p.value)
+	known := p.variants[typ]
+	if len(known) > maxVariants {
+		return
+	}
+	if detail := s.detail(p); detail != "" && !slices.Contains(known, detail) {
+		p.variants[typ] = append(known, detail)
+	}
+}
+
+// noteNextSupplied is noteSupplied for the next value of c, which it reads.
+func (s *sorter) noteNextSupplied(c *history.Cursor) {
+	if !c.Enter() {
+		s.noteSupplied(c.Value())
+		return
+	}
+	for c.More() {
+		s.noteNextSupplied(c)
 	}
 }
 
 // noteSupplied adds v and all that it contains to s.supplied.
 func (s *sorter) noteSupplied(v history.Value) {
+	if v == history.Null { // the input of each read has one, and it has no detail in any case
+		return
+	}
 	if elements, isList := v.Elems(); isList {
 		for _, e := range elements {
 			s.noteSupplied(e)
@@ -161,28 +247,35 @@ func (s *sorter) noteSupplied(v history.Value) {
 			s.noteSupplied(m.Value)
 		}
 	} else {
-		s.supplied[v] = true
+		s.supplied.add(v)
 	}
 }
 
 // tally counts the operations by kind. The result is in the order of report.DryRun.Kinds.
 func (s *sorter) tally(ops []int) (tallies []*kindTally) {
-	byKey := map[kindKey]*kindTally{}
+	byOperation := map[operationKey]map[answerKey]*kindTally{}
 	rank := map[[2]string]int{} // of each name with its model
 	for _, i := range ops {
-		key := kindKey{name: s.h.F(i), status: s.status(i)}
+		key := operationKey{name: s.h.F(i), status: s.status(i)}
 		key.model, key.meaning = s.meanings.of(i)
 		answers := s.answers(i)
-		if !strings.HasPrefix(answers[0].part, stepPart) {
+		if answers[0].part != stepPart {
 			key.input = s.form(s.input(i))
 		}
+		byAnswer := byOperation[key]
+		if byAnswer == nil {
+			byAnswer = map[answerKey]*kindTally{}
+			byOperation[key] = byAnswer
+			if name := [2]string{key.name, key.model}; rank[name] == 0 {
+				rank[name] = len(rank) + 1
+			}
+		}
 		for _, p := range answers {
-			key.part = p.part
-			key.answer = s.form(p)
-			t := byKey[key]
+			answer := answerKey{p.slot, s.form(p)}
+			t := byAnswer[answer]
 			if t == nil {
-				t = &kindTally{kindKey: key, example: i, size: len(answers), last: -1}
-				byKey[key] = t
+				t = &kindTally{kindKey: kindKey{key, answer}, example: i, size: len(answers), last: -1}
+				byAnswer[answer] = t
 				tallies = append(tallies, t)
 			}
 			if t.last != i {
@@ -194,9 +287,6 @@ func (s *sorter) tally(ops []int) (tallies []*kindTally) {
 				t.size = len(answers)
 			}
 		}
-		if name := [2]string{key.name, key.model}; rank[name] == 0 {
-			rank[name] = len(rank) + 1
-		}
 	}
 	algo.SortStableFunc(tallies, func(a, b *kindTally) int {
 		return rank[[2]string{a.name, a.model}] - rank[[2]string{b.name, b.model}]
@@ -204,74 +294,123 @@ func (s *sorter) tally(ops []int) (tallies []*kindTally) {
 	return tallies
 }
 
-// The values of slot.part. The last is followed by the name of the step.
+// countOpsOnLines sets s.opsOnLine.
+func (s *sorter) countOpsOnLines(tallies []*kindTally) {
+	s.opsOnLine = map[filePosition]int{}
+	isWanted := map[int32]bool{} // by line, in any file
+	for _, t := range tallies {
+		_, origin := s.origin(t.example)
+		isWanted[origin.Line] = true
+	}
+	h := s.h.Whole()
+	for i, origin := range h.Origins {
+		if isWanted[origin.Line] {
+			s.opsOnLine[filePosition{s.files[cmp.Or(h.FileOf(h.ID(i)), h.Path)], origin.Line}]++
+		}
+	}
+}
+
+// The values of slot.part.
 const (
 	inputPart      = "input"
 	outputPart     = "output"
 	unrecordedPart = "unrecorded"
 	failurePart    = "failure"
 	pendingPart    = "pending"
-	stepPart       = "step "
+	stepPart       = "step"
 )
+
+// slotsOf returns the slots of operation i.
+func (s *sorter) slotsOf(i int) *slotsOfName {
+	slots := s.slots[s.h.F(i)]
+	if slots == nil {
+		slots = &slotsOfName{byPart: map[string]*slot{}, byVerb: map[string]*slot{}}
+		s.slots[s.h.F(i)] = slots
+	}
+	return slots
+}
+
+// valueToSort returns the value of l, or someList for a list that has elements. All those have the same form.
+func valueToSort(l history.Literal) history.Value {
+	if len(l) > len("[]") && l[0] == '[' {
+		return someList
+	}
+	return l.Value()
+}
 
 // input returns the input of operation i.
 func (s *sorter) input(i int) recordedPart {
-	return recordedPart{slot{s.h.F(i), inputPart}, s.h.In(i)}
+	return recordedPart{s.slotsOf(i).ofPart(inputPart), valueToSort(s.h.InLiteral(i))}
 }
 
 // answers returns what came back from operation i: its output or its error, or the result of each step of a
-// transaction. The list is never empty.
+// transaction. The list is never empty, and is valid until the next call.
 func (s *sorter) answers(i int) []recordedPart {
-	name := s.h.F(i)
-	if outcome := s.h.Outcome(i); outcome != history.OK {
-		p := recordedPart{slot: slot{name, failurePart}}
+	s.parts = s.parts[:0]
+	slots := s.slotsOf(i)
+	switch outcome := s.h.Outcome(i); {
+	case outcome != history.OK:
+		part := failurePart
 		if outcome == history.Info {
-			p.part = pendingPart
+			part = pendingPart
 		}
+		p := recordedPart{slot: slots.ofPart(part)}
 		if _, message, _ := s.h.Details(i); message != "" {
 			p.value = history.String(message)
 		}
-		return []recordedPart{p}
+		s.parts = append(s.parts, p)
+	case s.h.NoOut(i):
+		s.parts = append(s.parts, recordedPart{slot: slots.ofPart(unrecordedPart)})
+	case !s.listSteps(i, slots):
+		s.parts = append(s.parts[:0], recordedPart{slots.ofPart(outputPart), valueToSort(s.h.OutLiteral(i))})
 	}
-	if s.h.NoOut(i) {
-		return []recordedPart{{slot: slot{name, unrecordedPart}}}
-	}
-	if steps := s.steps(i); len(steps) > 0 {
-		return steps
-	}
-	return []recordedPart{{slot{name, outputPart}, s.h.Out(i)}}
+	return s.parts
 }
 
-// steps returns the result of each statement or step of operation i, or nil if it is no transaction.
-func (s *sorter) steps(i int) (parts []recordedPart) {
-	name := s.h.F(i)
+// listSteps adds the result of each statement or step of operation i to s.parts. It reports false if the operation is
+// no transaction, and may then have added some parts that mean nothing.
+func (s *sorter) listSteps(i int, slots *slotsOfName) bool {
 	if file, origin := s.origin(i); file != nil && file.Statements != nil {
 		for _, line := range file.Statements[origin.Line] {
 			row := file.Rows[line]
 			// The cell may hold a whole SQL statement, so only its first word is taken.
 			verb, _, _ := strings.Cut(row.Name, " ")
-			parts = append(parts, recordedPart{slot{name, stepPart + verb}, row.Result})
+			s.parts = append(s.parts, recordedPart{slots.ofStep(verb), row.Result})
 		}
-		return parts
+		return len(s.parts) > 0
 	}
 	// A step is a list such as ["r", key, value]. A Jepsen history has no output if that repeats the input.
-	asked, _ := s.h.In(i).Elems()
-	answered, _ := cmp.Or(s.h.Out(i), s.h.In(i)).Elems()
-	if len(asked) != len(answered) {
-		return nil
+	input := s.h.InLiteral(i)
+	asked := input.Cursor()
+	if !asked.Enter() {
+		return false
 	}
-	for _, step := range answered {
-		words, _ := step.Elems()
-		if len(words) < 3 {
-			return nil
-		}
-		verb, isText := words[0].Str()
-		if !isText {
-			return nil
-		}
-		parts = append(parts, recordedPart{slot{name, stepPart + verb}, words[len(words)-1]})
+	answered := cmp.Or(s.h.OutLiteral(i), input).Cursor()
+	if !answered.Enter() {
+		return false
 	}
-	return parts
+	for answered.More() {
+		verb, result, isStep := readStep(&answered)
+		if !isStep || asked.Literal() == "" {
+			return false
+		}
+		s.parts = append(s.parts, recordedPart{slots.ofStep(verb), valueToSort(result)})
+	}
+	return len(s.parts) > 0 && !asked.More()
+}
+
+// readStep reads the next value of c as a step, which has a verb, one or more operands, and a result.
+func readStep(c *history.Cursor) (verb string, result history.Literal, isStep bool) {
+	if !c.Enter() {
+		return "", "", false
+	}
+	verb, isText := c.Name()
+	wordsAfterVerb := 0
+	for c.More() {
+		result = c.Literal()
+		wordsAfterVerb++
+	}
+	return verb, result, isText && wordsAfterVerb >= 2
 }
 
 // status returns the word in the outcome column of a table for operation i, or "". That of a transaction is in its
@@ -288,20 +427,34 @@ func (s *sorter) status(i int) string {
 	return file.Rows[line].Status
 }
 
-// typeAndDetail returns the type of a recorded value in words, and a more exact description, or "" if the value is
-// evidently data.
-func (s *sorter) typeAndDetail(p recordedPart) (typ, detail string) {
-	v := p.value
+// typeOf returns the type of a recorded value in words.
+func typeOf(v history.Value) string {
 	switch v.Kind() {
 	case history.KindAbsent:
-		return noValue, ""
+		return noValue
 	case history.KindNull, history.KindBool:
-		return v.Text(), ""
+		return v.Text()
 	case history.KindArray, history.KindSet:
 		if v == emptyList || v == emptySet {
-			return "an empty list", ""
+			return "an empty list"
 		}
-		return "a list", ""
+		return "a list"
+	case history.KindObject, history.KindMap:
+		return "an object"
+	case history.KindInt, history.KindBigInt:
+		return "an integer"
+	case history.KindDecimal, history.KindRatio:
+		return "a fraction"
+	}
+	return anyText
+}
+
+// detail describes a recorded value more exactly than typeOf, or returns "" if the value is evidently data.
+func (s *sorter) detail(p recordedPart) string {
+	v := p.value
+	switch v.Kind() {
+	case history.KindAbsent, history.KindNull, history.KindBool, history.KindArray, history.KindSet:
+		return ""
 	case history.KindObject, history.KindMap:
 		members, _ := v.Members()
 		fields := phrase.Join(members, ", ", func(m history.Member) string {
@@ -310,36 +463,36 @@ func (s *sorter) typeAndDetail(p recordedPart) (typ, detail string) {
 			}
 			return m.Key.Label()
 		})
-		return "an object", "{" + fields + "}"
-	case history.KindInt, history.KindBigInt:
-		typ = "an integer"
-	case history.KindDecimal, history.KindRatio:
-		typ = "a fraction"
-	default:
-		typ = anyText
+		return "{" + fields + "}"
 	}
-	if p.part == inputPart || s.supplied[v] {
-		return typ, ""
+	if p.part == inputPart || s.supplied.has(v) {
+		return ""
 	}
-	return typ, v.Text()
+	return v.Text()
 }
 
 // noValue is the type of an input or an answer that was left out.
 const noValue = "no value"
 
-var emptyList, emptySet = history.Array(), history.Set()
+var (
+	emptyList = history.Array()
+	emptySet  = history.Set()
+	someList  = history.Array(history.Null)
+)
 
 // form describes a recorded value: exactly if it may be a status, and otherwise by its type.
 func (s *sorter) form(p recordedPart) string {
-	at := s.slots[p.slot]
-	typ, detail := s.typeAndDetail(p)
-	_, isText := p.value.Str()
-	isInTable := p.part != inputPart && p.value != history.Absent && history.ResultOf(p.value) != history.ResultOther
-	switch {
-	case isInTable && (!at.hasData || isText && detail != ""):
+	typ := typeOf(p.value)
+	isAnswer := p.part != inputPart && p.value != history.Absent
+	if isAnswer && !p.hasData { // all answers at this slot are in the table
 		return p.value.Text()
-	case detail != "" && len(at.variants[typ]) <= maxVariants:
-		return detail
+	}
+	if variants := len(p.variants[typ]); variants > 0 && variants <= maxVariants {
+		return cmp.Or(s.detail(p), typ)
+	}
+	// Even among many other texts, one that is in the table is probably a status.
+	if isAnswer && typ == anyText && history.ResultOf(p.value) != history.ResultOther {
+		return cmp.Or(s.detail(p), typ)
 	}
 	return typ
 }
@@ -358,7 +511,7 @@ func (k kindKey) describe(withInput bool) string {
 	case pendingPart:
 		text = "got no definite answer" + withError(answer)
 	default:
-		text = fmt.Sprintf("had a step %q", anomaly.Clip(strings.TrimPrefix(k.part, stepPart), 40))
+		text = fmt.Sprintf("had a step %q", anomaly.Clip(k.verb, 40))
 		if answer != noValue {
 			text += " with " + answer
 		}
