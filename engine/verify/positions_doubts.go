@@ -6,6 +6,7 @@ package verify
 import (
 	"slices"
 
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/leveldef"
 )
@@ -15,6 +16,9 @@ const (
 	doubtOfSeveralLogs = "a key has positions in several logs, and may have changed between two reads of one position"
 	doubtOfObstacle    = "a key changes between two operations that must have seen one state of it, " +
 		"and another operation may keep them apart"
+	doubtOfAttempt = "a pending write takes effect between a read and a later write that reports the position " +
+		"of that read"
+	doubtOfDisclaimer = "the check could not tell whether the operations at one position saw the same writes"
 )
 
 // unlessInDoubt returns r, unless r rests on an order that is in doubt. Such an order has been let through, so it can
@@ -24,10 +28,50 @@ func (f *File) unlessInDoubt(r Result) Result {
 	if f.Verdict == spec.Violation.String() {
 		favored = Refused
 	}
-	if f.byPositions == nil || f.byPositions.doubt == "" || r.Answer != favored {
+	switch {
+	case r.Answer != favored:
 		return r
+	case f.byPositions != nil && f.byPositions.doubt != "":
+		return cannot("%s", f.byPositions.doubt)
+	case f.IgnoresPositions && favored == Accepted:
+		return cannot(doubtOfDisclaimer)
 	}
-	return cannot("%s", f.byPositions.doubt)
+	return r
+}
+
+// hasLateAttempt reports whether a pending write changes the key between an exact read and a later attempt to write at
+// the same position. The read lacks that write, so the attempt cannot have seen it. But the order of a pass need not
+// have each read in its true place.
+func (r *replay) hasLateAttempt(key int32, of Positions) bool {
+	v := r.view
+	type logPosition struct {
+		log      int32
+		position int64
+	}
+	changesBefore := map[logPosition]int{} // the pending changes before the position's first exact read
+	changes := 0
+	for i, op := range r.ops[key] {
+		log, position, isPlaced := of.PositionOf(op)
+		before, wasRead := changesBefore[logPosition{log, position}]
+		switch {
+		case v.Info[op]:
+			if i > 0 && r.changes[key][i] > r.changes[key][i-1] {
+				changes++
+			}
+		case !isPlaced || of.OccupiesPosition(op) || !wasRead && !of.IsExactRead(op):
+		case !wasRead:
+			changesBefore[logPosition{log, position}] = changes
+		case before < changes && r.isAttempt(op) && !r.hasSeveralKeys(op):
+			return true
+		}
+	}
+	return false
+}
+
+// isAttempt reports whether op tried to write, whatever came of that.
+func (p *positioned) isAttempt(op int32) bool {
+	effect := p.view.Effect(op)
+	return !p.view.Read[op] || effect.Refused || effect.Stores != history.Absent || effect.Change == history.Writes
 }
 
 // hasKeyInSeveralLogs reports whether one oracle gives two operations of a key positions that cannot be compared.

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/leveldef"
 )
 
 func (r *replay) root(op int32) int32 {
@@ -172,6 +173,9 @@ func (g *keyGroups) meet(root, state int32, place int) (_ int32, ok bool) {
 	var visitors []int32
 	states := []int32{state} // before each of the visitors, and after the last
 	for _, visitor := range g.movedTo(place, root) {
+		if g.isWeak && g.view.Read[visitor] && g.seesOwnFuture(visitor, place) {
+			return state, false
+		}
 		// The order matters to a cache, which may hit before a miss, but not after.
 		at := len(visitors)
 		for ; at > 0; at-- {
@@ -190,6 +194,13 @@ func (g *keyGroups) meet(root, state int32, place int) (_ int32, ok bool) {
 		}
 	}
 	return states[len(visitors)], true
+}
+
+// seesOwnFuture reports whether the last write up to a place is one that the process of the read makes later.
+func (g *keyGroups) seesOwnFuture(read int32, place int) bool {
+	last, _ := slices.BinarySearch(g.writes, g.writes[place])
+	write := g.ops[g.view.Key[read]][last]
+	return !g.view.Read[write] && leveldef.Session(g.view, read, write)
 }
 
 // movedTo returns the operations that must go to a place if a group meets there: its members, and the earlier reads

@@ -18,9 +18,10 @@ type replay struct {
 	indexInOrder map[int32]int     // by operation
 	ops          map[int32][]int32 // by key, in the order
 	// states has, by key, the state after each of its operations, and epochs counts the writes up to there that occupy
-	// a position. changes counts all that changed the state.
-	states, epochs, changes map[int32][]int32
-	index                   map[int32]int // by operation, into those lists
+	// a position. changes counts all that changed the state. pendingWrites counts those that are pending, whatever they
+	// changed.
+	states, epochs, changes, pendingWrites map[int32][]int32
+	index                                  map[int32]int // by operation, into those lists
 	// sameAs is a union-find forest of the operations that must have seen one state. A root leads to itself.
 	sameAs map[int32]int32
 	// seenBy has, for an operation of sameAs, reads without a position that stand before it, although they must see it.
@@ -29,16 +30,17 @@ type replay struct {
 
 func (p *positioned) newReplay(machine spec.Machine) *replay {
 	return &replay{
-		positioned:   p,
-		machine:      machine,
-		indexInOrder: map[int32]int{},
-		ops:          map[int32][]int32{},
-		states:       map[int32][]int32{},
-		epochs:       map[int32][]int32{},
-		changes:      map[int32][]int32{},
-		index:        map[int32]int{},
-		sameAs:       map[int32]int32{},
-		seenBy:       map[int32][]int32{},
+		positioned:    p,
+		machine:       machine,
+		indexInOrder:  map[int32]int{},
+		ops:           map[int32][]int32{},
+		states:        map[int32][]int32{},
+		epochs:        map[int32][]int32{},
+		changes:       map[int32][]int32{},
+		pendingWrites: map[int32][]int32{},
+		index:         map[int32]int{},
+		sameAs:        map[int32]int32{},
+		seenBy:        map[int32][]int32{},
 	}
 }
 
@@ -75,6 +77,12 @@ func (p *positioned) admits(machine spec.Machine, order []int32, isStrict, compa
 	}
 	if r.someSessionGoesBack(isStrict) {
 		return false
+	}
+	for key := range r.ops {
+		hasLateAttempt := func(of Positions) bool { return r.hasLateAttempt(key, of) }
+		if !isStrict && slices.ContainsFunc(p.positions, hasLateAttempt) {
+			p.doubt = doubtOfAttempt
+		}
 	}
 	fails := func(key int32) bool { return !r.groupsMeet(key) }
 	return len(r.sameAs) == 0 || !slices.ContainsFunc(slices.Sorted(maps.Keys(r.ops)), fails)
@@ -137,11 +145,15 @@ func (r *replay) step(x int32) {
 	key := r.view.Key[x]
 	n := len(r.states[key])
 	state := r.machine.Init(key)
-	var epoch, changes int32
+	var epoch, changes, pendingWrites int32
 	if n > 0 {
 		state = r.states[key][n-1]
 		epoch = r.epochs[key][n-1]
 		changes = r.changes[key][n-1]
+		pendingWrites = r.pendingWrites[key][n-1]
+	}
+	if r.view.Info[x] && !r.view.Read[x] {
+		pendingWrites++
 	}
 	if r.occupies(x) {
 		epoch++
@@ -159,6 +171,7 @@ func (r *replay) step(x int32) {
 	r.states[key] = append(r.states[key], state)
 	r.epochs[key] = append(r.epochs[key], epoch)
 	r.changes[key] = append(r.changes[key], changes)
+	r.pendingWrites[key] = append(r.pendingWrites[key], pendingWrites)
 }
 
 // agree reports whether the read and the later operation x of its key may have seen the same state. Unless isStrict lets
@@ -177,7 +190,8 @@ func (r *replay) agree(read, x int32, isStrict bool) bool {
 	case epochs[first] != epochs[last]:
 		return false
 	case isStrict:
-		return r.changes[key][first] == r.changes[key][last]
+		// A pending write that changes nothing could be left out, unless it hides which write a read saw.
+		return r.changes[key][first] == r.changes[key][last] && r.pendingWrites[key][first] == r.pendingWrites[key][last]
 	}
 	wereJoined := r.root(read) == r.root(x)
 	r.join(read, x)

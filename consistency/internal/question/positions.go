@@ -146,8 +146,9 @@ func placeReads(l levels.Level, r *order.Rules, usesSpans bool) *placement {
 	}
 	c := newComparison(r)
 	c.mayExcuse = l.HasOwnValidity
+	maySeeOwnFuture := l.Guarantees != nil && !l.Guarantees.WritesFollowReads
 	if usesSpans {
-		c.hasSpans = c.keysWithSpans(exact)
+		c.hasSpans = c.keysWithSpans(exact, maySeeOwnFuture)
 	}
 	guarantees := sessionRules(l, r)
 	for _, source := range exact {
@@ -161,7 +162,7 @@ func placeReads(l levels.Level, r *order.Rules, usesSpans bool) *placement {
 	}
 	placed := c.placement(exact, guarantees)
 	placed.releasePromises(r)
-	placed.maySeeOwnFuture = l.Guarantees != nil && !l.Guarantees.WritesFollowReads
+	placed.maySeeOwnFuture = maySeeOwnFuture
 	return placed
 }
 

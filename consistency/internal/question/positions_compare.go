@@ -144,6 +144,12 @@ func (c *comparison) report(s *order.Source, anomaly, words string, ops ...int32
 // A sequence stands for the operations of one key whose positions can be compared.
 type sequence struct{ key, group int32 }
 
+// A place is one position of a sequence.
+type place struct {
+	sequence
+	position int64
+}
+
 // locate returns the position of op. ok is false if it has none, or is pending, so that its hints may be false.
 func (c *comparison) locate(s *order.Source, op int32) (in sequence, position int64, ok bool) {
 	group, position, ok := s.PositionOf(op)
@@ -156,8 +162,7 @@ func (c *comparison) joinEqualPositions(s *order.Source) {
 	// Hard order keeps the writes that have positions from coming between two such reads. The gaps of a log do that for
 	// the pending ones.
 	logs := slices.DeleteFunc(slices.Clone(c.rules.Logs), func(log order.Log) bool {
-		isLeftOut := func(op int32) bool { return v.Read[op] && log.FreeUpTo(op) == order.InNever && s.HasPosition(op) }
-		return !log.OwnPositions || slices.ContainsFunc(v.Positions(), isLeftOut)
+		return !log.OwnPositions || !c.leavesNoRoom(&log, s)
 	})
 	isOpen := make([]bool, len(v.KeyName))
 	for op := range int32(v.N) {
@@ -169,10 +174,6 @@ func (c *comparison) joinEqualPositions(s *order.Source) {
 	}
 	if !slices.Contains(isOpen, true) {
 		return
-	}
-	type place struct {
-		sequence
-		position int64
 	}
 	// The first to return leads, because real time lets the fewest writes come before it.
 	first := map[place]int32{}
@@ -204,6 +205,24 @@ func (c *comparison) joinEqualPositions(s *order.Source) {
 			c.join(op, leader)
 		}
 	}
+}
+
+// leavesNoRoom reports whether the log has no free position between any two reads that have one place under s. That
+// can be false if the log is another oracle's.
+func (c *comparison) leavesNoRoom(log *order.Log, s *order.Source) bool {
+	freeUpTo := map[place]int64{}
+	for op, isRead := range c.view.Read {
+		in, position, isPlaced := c.locate(s, int32(op))
+		if !isRead || !isPlaced {
+			continue
+		}
+		free := log.FreeUpTo(int32(op))
+		if other, isKnown := freeUpTo[place{in, position}]; free == order.InNever || isKnown && other != free {
+			return false
+		}
+		freeUpTo[place{in, position}] = free
+	}
+	return true
 }
 
 // isBelow reports whether a has a lower position than b.

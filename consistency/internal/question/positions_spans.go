@@ -8,7 +8,8 @@ package question
 //
 // A pending write can be in the way of a read that fits several states. If a client finds 1 in a set at position 3 and
 // then adds 2, its read would fit beside another at position 3 that shows both elements. But it cannot be moved past
-// its own write.
+// its own write. If the level does not order the two, the read may still not see that write, so it cannot be moved to
+// every version that has its value.
 //
 // So on a key with such an operation, a leader and its followers are the members of a span. The span is open from the
 // first of them in an order to the last, and nothing may change the key meanwhile.
@@ -25,7 +26,8 @@ import (
 
 // keysWithSpans marks the keys on which an operation can be in a follower's way, and whose positions are those of the
 // whole object. If an object consists of several keys or logs, one of them may change between two reads of another.
-func (c *comparison) keysWithSpans(sources []*order.Source) []bool {
+// maySeeOwnFuture is that of the placement.
+func (c *comparison) keysWithSpans(sources []*order.Source, maySeeOwnFuture bool) []bool {
 	v := c.view
 	hasSpans := make([]bool, len(v.KeyName))
 	if !hasOneKeyEach(v) || v.PartOf != nil {
@@ -47,7 +49,7 @@ func (c *comparison) keysWithSpans(sources []*order.Source) []bool {
 	isPendingWrite := func(op int32) bool { return v.Info[op] && !v.Read[op] }
 	mayFitSeveralStates := func(op int32) bool { return v.Read[op] && !v.Info[op] && v.Effect(op).Finds == history.Absent }
 	for key, ops := range v.Keys() {
-		if slices.ContainsFunc(ops, isPendingWrite) && slices.ContainsFunc(ops, mayFitSeveralStates) {
+		if slices.ContainsFunc(ops, isPendingWrite) && (maySeeOwnFuture || slices.ContainsFunc(ops, mayFitSeveralStates)) {
 			hasSpans[key] = true
 		}
 		hasSpans[key] = hasSpans[key] && !hasParts[key]
@@ -106,12 +108,16 @@ func (m *sharingMachine) changes(state, op, next int32) bool {
 	if m.isChange[m.view.Ops[op]] {
 		return true
 	}
-	// Where the state is partly unknown, a write may only have shown what was there already. A pending write of that kind
-	// can be left out of the order, but a completed one cannot. So with such a model, no completed write counts.
-	if m.learns && !m.view.Info[op] {
+	if m.view.Read[op] {
 		return false
 	}
-	return !m.view.Read[op] && !mayLeaveUnchanged(m.Machine, state, op, next)
+	// A pending write that leaves the value as it is can be left out of the order. It counts all the same, because it
+	// would hide from later reads which write they saw.
+	if m.view.Info[op] {
+		return m.view.Idle == nil || !m.view.Idle[op]
+	}
+	// Where the state is partly unknown, a completed write may only have shown what was there already.
+	return !m.learns && !mayLeaveUnchanged(m.Machine, state, op, next)
 }
 
 // A BrokenSpan is a span within which an order changes the key.

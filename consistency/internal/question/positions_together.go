@@ -1,27 +1,65 @@
 package question
 
-// This file helps a search to find an order that positions_across_keys.go does not leave open.
+// This file helps a search to find an order that positions_unplaced.go does not leave open.
 
 import (
+	"cmp"
 	"encoding/binary"
+	"slices"
 
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
-// SplitsPosition reports whether an order needs an unplaced write between two reads at one position. Call it within
-// b.Run.
+// SplitsPosition reports whether an order needs an unplaced write within one position. Call it within b.Run.
 func (s *Subhistory) SplitsPosition(b budget.Budget, ops []int32) bool {
-	return s.testPositionsAcrossKeys(b, ops) != nil
+	return s.testUnplacedWrites(b, ops) != nil
 }
 
-// KeepingPositionsTogether returns monitors that allow no unplaced write between two reads at one position. They do not
-// ask whether it changes anything, or is in that log. So they are no condition, and only a pass under them counts.
+// WithWritesBeforeReads returns a copy of an order in which each pending write that stood within a position comes just
+// before the first read at that position. Strategies place a pending write only when a result needs it, so the reads
+// that fit either way come first. The caller must confirm the new order.
+func (s *Subhistory) WithWritesBeforeReads(ops []int32) []int32 {
+	r := s.Rules()
+	v := r.View
+	isPendingWrite := algo.Map(v.Positions(), func(op int32) bool { return v.Info[op] && !v.Read[op] })
+	index := make([]int64, v.N)
+	for i, op := range ops {
+		index[op] = int64(i)
+	}
+	newPlace := algo.Map(index, func(i int64) int64 { return 2 * i }) // the odd numbers are for the writes that move
+	for i := range r.Hard {
+		source := &r.Hard[i]
+		if source.Positions == nil {
+			continue
+		}
+		writesOf := unplacedWrites(r, source, ops, isPendingWrite)
+		for log, groups := range splitPositions(r, source, ops, writesOf) {
+			for _, group := range groups {
+				first := index[group.Reads[0]]
+				last := slices.Max(algo.Map(slices.Concat(group.Reads, group.Attempts), func(op int32) int64 { return index[op] }))
+				for _, write := range writesOf[log] {
+					if first < index[write] && index[write] < last {
+						newPlace[write] = min(newPlace[write], 2*first-1)
+					}
+				}
+			}
+		}
+	}
+	moved := slices.Clone(ops)
+	algo.SortStableFunc(moved, func(a, b int32) int { return cmp.Compare(newPlace[a], newPlace[b]) })
+	return moved
+}
+
+// KeepingPositionsTogether returns monitors that allow no unplaced write between a read and a later operation at its
+// position. They do not ask whether the write changes anything, or is in that log. So they are no condition, and only a
+// pass under them counts.
 func KeepingPositionsTogether(r *order.Rules) (all Monitors) {
 	for i := range r.Hard {
-		if source := &r.Hard[i]; source.Positions != nil && source.CrossKey {
+		if source := &r.Hard[i]; source.Positions != nil {
 			all = append(all, &togetherMonitor{view: r.View, source: source, log: -1})
 		}
 	}
@@ -41,10 +79,9 @@ type togetherMonitor struct {
 func (m *togetherMonitor) Admit(op int32) (obstacle int32, ok bool) {
 	v := m.view
 	switch log, position, hasPosition := m.source.PositionOf(op); {
+	case m.isClosed && hasPosition && !v.Info[op] && log == m.log && position == m.position:
+		return op, false
 	case isPlainRead(v, m.source, op):
-		if m.isClosed && log == m.log && position == m.position {
-			return op, false
-		}
 		m.log = log
 		m.position = position
 		m.isClosed = false

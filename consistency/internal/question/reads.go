@@ -84,7 +84,7 @@ const howToStateReads = "If a read has seen the writes that its hints put before
 // place, each read with hints must fit the plain model.
 func testReadsInOrder(b budget.Budget, s *Subhistory, ops []int32) error {
 	if level := s.question.Level; level.Validity.Over == nil || level.Validity.EagerReads && !level.Validity.OldStates {
-		return s.testPositionsAcrossKeys(b, ops)
+		return s.testUnplacedWrites(b, ops)
 	}
 	if s.question.LeavesOutReadHints() { // the pass has this reservation anyway
 		return nil
@@ -125,7 +125,7 @@ func (q *Question) testHintedSources(b budget.Budget, e *evidence) error {
 	if q.Ordered != nil {
 		// The sources come from a legal order. The clause for positions tests the reads of each key in that order, which
 		// leaves the reads of different keys.
-		return q.Ordered.Subhistory(q.All()).testPositionsAcrossKeys(b, e.serial)
+		return q.Ordered.Subhistory(q.All()).testUnplacedWrites(b, e.serial)
 	}
 	if e.serial != nil && q.Subhistory(q.All()).testLinearization(b, e.serial) == nil {
 		return nil
@@ -148,7 +148,7 @@ func (q *Question) testReadsInCommitOrder(b budget.Budget, e *evidence) error {
 	isHinted, areAllStated := hintedReads(q.Rules)
 	hasSnapshots := strength == txn.Prefix || strength == txn.Snapshot
 	if strength == txn.Serializable || hasSnapshots && areAllStated || q.fitsSnapshots(b, e.order, isHinted) {
-		return nil
+		return q.Subhistory(q.All()).testUnplacedWrites(b, e.order)
 	}
 	if hasSnapshots {
 		return readsNotHeld("a read-only transaction may have missed a commit that the hints put before it, which level "+

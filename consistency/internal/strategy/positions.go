@@ -170,38 +170,66 @@ func (c *checker) withSharedSnapshots(o plan.Outcome) plan.Outcome {
 	return o
 }
 
-// keepPositionsTogether looks for another order for the pass o, if its own would get a reservation for a write between
-// two reads at one position. The search is brief, unless the caller does not accept that reservation.
+// keepPositionsTogether looks for other orders for the pass o, if its own would get a reservation for a write within one
+// position. The search is brief, unless the caller does not accept that reservation.
 func (c *checker) keepPositionsTogether(o *plan.Outcome) {
-	together := question.KeepingPositionsTogether(c.rules)
-	hasOneOrder := o.Kind == spec.Consistent && o.Keys == nil && c.oneOrder()
-	if together == nil || !hasOneOrder {
+	if o.Kind != spec.Consistent || !c.oneOrder() || question.KeepingPositionsTogether(c.rules) == nil {
 		return
 	}
-	if c.view.N > maxOpsToSearchGaps && !c.opts.IsExhaustiveFor(remark.PositionsUnchecked.Code) {
-		return // no search will follow, so there is no need to test the order
+	if o.Keys == nil {
+		c.keepPositionsTogetherIn(&o.Part, task{keep: c.all()})
+		return
+	}
+	for i, t := range c.tasks() {
+		c.keepPositionsTogetherIn(&o.Keys[i], t)
+	}
+}
+
+// keepPositionsTogetherIn is keepPositionsTogether for the part p, which is the verdict of t.
+func (c *checker) keepPositionsTogetherIn(p *spec.Part, t task) {
+	isPending := func(op int32) bool { return c.view.Info[op] }
+	isLong := len(t.keep) > maxOpsToSearchGaps
+	maySearch := len(t.keep) == c.view.N && (!isLong || c.opts.IsExhaustiveFor(remark.PositionsUnchecked.Code))
+	if !maySearch && !slices.ContainsFunc(p.Witness, isPending) {
+		return // there is nothing to move, so there is no need to test the order
 	}
 	b := c.budget.Renew()
 	if !c.insistsOnPositions {
-		b = b.Share(statesForAttempt(c.view.N))
+		b = b.Share(statesForAttempt(len(t.keep)))
 	}
-	whole := c.question.Subhistory(c.all())
+	sub := c.question.Subhistory(t.keep)
+	// accept makes an order the witness if it splits no position.
+	accept := func(ops []int32) bool {
+		if sub.SplitsPosition(b, ops) {
+			return false
+		}
+		p.Witness = algo.Map(ops, func(x int32) int32 { return t.keep[x] })
+		return true
+	}
 	search := func() {
-		if !whole.SplitsPosition(b, o.Witness) {
+		witness := c.positionsIn(t, p.Witness)
+		if !sub.SplitsPosition(b, witness) {
 			return
 		}
-		c.gaveUpOnPositions = true // until the search has a verdict
-		if c.view.N > maxOpsToSearchGaps && !c.insistsOnPositions {
-			return
-		}
-		conditions, err := c.question.NewMonitors(b.Context(), c.rules)
+		rules := sub.Rules()
+		conditions, err := c.question.NewMonitors(b.Context(), rules)
 		if err != nil {
 			return
 		}
-		found, err := c.searchWithConditions(b, task{keep: c.all()}, c.rules, append(conditions, together...))
-		c.gaveUpOnPositions = found.Kind == spec.Unknown
-		if err == nil && found.Kind == spec.Consistent && !whole.SplitsPosition(b, found.Witness) {
-			o.Witness = found.Witness
+		moved := sub.WithWritesBeforeReads(witness)
+		monitors := conditions.Clone()
+		if c.confirmPart(b, rules, moved) == nil && algo.All(moved, monitors.Admit) && accept(moved) {
+			return
+		}
+		gaveUpBefore := c.gaveUpOnPositions
+		c.gaveUpOnPositions = true // until the search has a verdict
+		if isLong && !c.insistsOnPositions {
+			return
+		}
+		found, err := c.searchWithConditions(b, t, rules, append(conditions, question.KeepingPositionsTogether(rules)...))
+		c.gaveUpOnPositions = gaveUpBefore || found.Kind == spec.Unknown
+		if err == nil && found.Kind == spec.Consistent {
+			accept(found.Witness)
 		}
 	}
 	b.Run(func() { spec.Speculate(search) }) // the pass stands, even if the model panics here

@@ -47,21 +47,32 @@ func NewRearrangements(b budget.Budget, r *order.Rules, linearization []int32, c
 	return Rearrangements{budget: b, nodes: t.nodes, edges: t.pairs()}
 }
 
-// WriteBetween looks for one of the writes that keeps the rearrangements from having each group of reads together. It
-// returns that write and the first read of such a group, or -1 for both.
-func (a Rearrangements) WriteBetween(groups [][]int32, writes []int32) (write, read int32) {
+// SamePosition has the operations that report one position of a log.
+type SamePosition struct {
+	// Reads saw all writes up to that position. There is at least one.
+	Reads []int32
+	// Attempts are writes that may have changed nothing. They saw no later write, but may lack some of the position.
+	Attempts []int32
+}
+
+// WriteBetween looks for one of the writes that keeps the rearrangements from having the reads of each group together,
+// and its attempts no later. It returns that write and the first read of such a group, or -1 for both.
+func (a Rearrangements) WriteBetween(groups []SamePosition, writes []int32) (write, read int32) {
 	a.budget.Check()
 	// With its reads joined in a ring, a group is in one component with whatever must stand between any two of them.
 	edges := slices.Clip(a.edges)
-	for _, reads := range groups {
-		for i, read := range reads {
-			edges = append(edges, [2]int32{read, reads[(i+1)%len(reads)]})
+	for _, group := range groups {
+		for i, read := range group.Reads {
+			edges = append(edges, [2]int32{read, group.Reads[(i+1)%len(group.Reads)]})
+		}
+		for _, attempt := range group.Attempts {
+			edges = append(edges, [2]int32{attempt, group.Reads[0]})
 		}
 	}
 	component, _ := algo.Components(algo.GroupPairs(a.nodes, edges), nil)
 	firstReadIn := map[int32]int32{} // by component
-	for _, reads := range groups {
-		firstReadIn[component[reads[0]]] = reads[0]
+	for _, group := range groups {
+		firstReadIn[component[group.Reads[0]]] = group.Reads[0]
 	}
 	for _, write := range writes {
 		if read, isBetween := firstReadIn[component[write]]; isBetween {

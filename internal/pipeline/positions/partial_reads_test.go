@@ -14,15 +14,13 @@ import (
 )
 
 // partialHistory returns some reads at nearby positions, and pending writes by the same clients or by others.
-// The pending writes have different values.
 func partialHistory(r *rand.Rand) []operation {
 	const readers = 3
 	ops := []operation{put(readers, x, 1, 1), get(readers, x, 1, 1)}
 	for range 3 + r.IntN(4) {
 		o := get(r.IntN(readers), x, 1+r.IntN(2), pick(r, 2, 3, 3, 3, 4))
 		o.alsoFits = pick(r, 0, 0b110)
-		isPendingAlready := func(w operation) bool { return w.isPending && w.value == o.value }
-		if r.IntN(3) == 0 && !slices.ContainsFunc(ops, isPendingAlready) {
+		if r.IntN(3) == 0 {
 			o = operation{process: r.IntN(readers + 1), value: o.value, position: noHint, isPending: true}
 		}
 		ops = append(ops, o)
@@ -63,6 +61,22 @@ func TestPartialReadsAgainstReference(t *testing.T) {
 	}
 	if min(passes, cases-passes) < cases/5 {
 		t.Errorf("%d of %d histories pass", passes, cases)
+	}
+}
+
+// Either pending write would explain the last read. But the first two reads saw the same version, which neither of their
+// clients can have written.
+func TestNoPendingWriteHidesTheOwnFuture(t *testing.T) {
+	for _, model := range []string{"kv", customModel} {
+		for secondPosition, want := range map[int]spec.Kind{3: spec.Violation, 4: spec.Consistent} {
+			ops := []operation{
+				put(0, x, 1, 1), get(1, x, 2, 3), get(2, x, 2, secondPosition), put(1, x, 2, noHint), put(2, x, 2, noHint),
+			}
+			q := newRequest(t, t.TempDir(), timestamps.text(ops, model), model, "monotonic-reads", timestamps.oracle)
+			if err := q.compareWithReference(t, want == spec.Consistent); err != nil {
+				t.Errorf("%s, second read at %d: %v", model, secondPosition, err)
+			}
+		}
 	}
 }
 

@@ -80,6 +80,9 @@ func (q request) check(t testing.TB, maxStates int64) *pinyon.Result {
 	t.Helper()
 	options := pinyon.Options{Model: q.model, Level: q.level, MaxStates: maxStates}
 	options.Oracles = strings.Split(q.oracle, "\n")
+	if q.model == "set" { // a short history may not show what false means
+		options.Answers = "add:true=value,false=value,remove:true=value,false=value"
+	}
 	result, err := pinyon.CheckFile(t.Context(), q.path, options)
 	if err != nil {
 		t.Fatalf("%v: %v", q, err)

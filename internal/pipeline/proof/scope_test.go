@@ -29,9 +29,10 @@ func TestProofRecordsTheDesignOfTheStore(t *testing.T) {
 }
 
 func TestOrderMustShowThatAWriteWasIdle(t *testing.T) {
-	// The pending put has no version of its own, so positions must be shared.
+	// The pending put has no version of its own, so positions must be shared. It follows a read at that version, which
+	// therefore cannot be exact.
 	const repeated = `{"pinyon":"history","version":1,"model":"kv",` +
-		`"oracle":"key-version:idle-writes=same,positions=shared"}
+		`"oracle":"key-version:idle-writes=same,positions=shared,reads=ordered"}
 {"process":0,"f":"get","key":"a","out":null,"invoke":1,"return":2,"outcome":"ok","hints":{"version":2}}
 {"process":1,"f":"put","key":"a","in":1,"invoke":3,"outcome":"info"}
 {"process":0,"f":"put","key":"a","in":1,"invoke":5,"return":6,"outcome":"ok","hints":{"version":2}}

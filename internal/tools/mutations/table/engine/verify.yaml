@@ -776,3 +776,17 @@
   new: ''
   test: TestNoProofMovesAReadPastALaterPendingWrite
   package: internal/pipeline/positions
+
+- rule: A pass is not accepted if an attempt to write saw a pending write that a read at its position lacks.
+  file: positions_doubts.go
+  old: 'case before < changes && '
+  new: 'case false && before < changes && '
+  test: TestNoProofHidesAPendingWriteBeforeAnAttempt
+  package: internal/pipeline/positions
+
+- rule: A pass that leaves the positions unchecked is not accepted.
+  file: positions_doubts.go
+  old: 'case f.IgnoresPositions && favored == Accepted:'
+  new: 'case false:'
+  test: TestIdleTransactionThatSawAPendingWrite
+  package: internal/pipeline/positions

@@ -401,3 +401,24 @@
   new: 'len(names) < 3 {'
   test: TestScripts/keys-checked-apart
   package: cmd
+
+- rule: The gaps of another oracle's log do not keep a pending write from coming between two reads at one position.
+  file: positions_compare.go
+  old: ' || isKnown && other != free {'
+  new: ' || isKnown && other != free && false {'
+  test: TestNoCompletePassWithAWriteWithinOnePosition
+  package: internal/pipeline/positions
+
+- rule: A pending write that changes no value still breaks a span.
+  file: positions_spans.go
+  old: 'return m.view.Idle == nil || !m.view.Idle[op]'
+  new: 'return !mayLeaveUnchanged(m.Machine, state, op, next)'
+  test: TestNoPendingWriteHidesTheOwnFuture
+  package: internal/pipeline/positions
+
+- rule: A pass has a reservation if an attempt to write saw a pending write that a read at its position lacks.
+  file: positions_unplaced.go
+  old: '(comparesReads || !isRead) {'
+  new: 'comparesReads && isRead {'
+  test: TestNoProofHidesAPendingWriteBeforeAnAttempt
+  package: internal/pipeline/positions

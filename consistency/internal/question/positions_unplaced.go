@@ -1,9 +1,11 @@
 package question
 
-// This file tests exact positions between the keys of one log. The clause in positions.go compares the reads of each key.
+// This file tests what the clause in positions.go leaves of exact positions, since it compares only the reads of each key.
 //
-// Hard order keeps a completed write with a position from coming between two reads at one position. Nothing does that
-// for an unplaced write, which is one that is pending or has no position.
+// A read has seen all writes up to its position, so a write that follows the read has a higher one. No operation with the
+// read's position can then follow that write. Hard order ensures this for a completed write with a position, but not for
+// an unplaced write, which is one that is pending or has no position. The operation that follows may be a read of
+// another key, or an attempt: a write that may have changed nothing, such as a refused compare-and-set.
 
 import (
 	"fmt"
@@ -18,18 +20,14 @@ import (
 	"pinyon/internal/remark"
 )
 
-// testPositionsAcrossKeys leaves an order open if it needs an unplaced write between two reads at one position. The
-// position cannot hold the write for one read and lack it for the other. But another order may use another write, so
-// this is no violation.
-func (s *Subhistory) testPositionsAcrossKeys(b budget.Budget, ops []int32) error {
+// testUnplacedWrites leaves an order open if it needs an unplaced write between a read and a later operation at its
+// position. The position cannot lack the write for the one and hold it for the other. But another order may use another
+// write, so this is no violation.
+func (s *Subhistory) testUnplacedWrites(b budget.Budget, ops []int32) error {
 	r := s.Rules()
-	v := r.View
-	if len(v.KeyName) < 2 {
-		return nil
-	}
 	for i := range r.Hard {
 		source := &r.Hard[i]
-		if source.Positions == nil || !source.CrossKey {
+		if source.Positions == nil {
 			continue
 		}
 		if write, read := s.findSplitPosition(b, source, ops); write >= 0 {
@@ -37,7 +35,7 @@ func (s *Subhistory) testPositionsAcrossKeys(b budget.Budget, ops []int32) error
 			return &leftOpen{Reservation{
 				Warning: remark.PositionsUnchecked,
 				Kind:    spec.ClausePositions,
-				What:    "the reads at " + source.Positions.Describe(read) + " were not held to one state",
+				What:    "the operations at " + source.Positions.Describe(read) + " were not held to one state",
 				Why: fmt.Sprintf("the pass rests on an execution in which %s takes effect between two of them",
 					q.Subject.Where(q.Whole[s.ops[write]])),
 			}}
@@ -46,31 +44,63 @@ func (s *Subhistory) testPositionsAcrossKeys(b budget.Budget, ops []int32) error
 	return nil
 }
 
-// findSplitPosition returns an unplaced write that must come between two reads at one position, and the first read at
-// that position. It returns -1 for both if there is none.
+// findSplitPosition returns an unplaced write that must come within one position, and the first read at that position.
+// It returns -1 for both if there is none.
 func (s *Subhistory) findSplitPosition(b budget.Budget, source *order.Source, ops []int32) (write, read int32) {
 	r := s.Rules()
 	v := r.View
 	mayChange := algo.Map(v.Positions(), func(op int32) bool { return !v.Read[op] && (v.Idle == nil || !v.Idle[op]) })
-	// Most orders have no such write between two such reads, which shows without stepping the model.
-	if len(splitPositions(r, source, ops, unplacedWrites(r, source, ops, mayChange))) == 0 {
+	// Most orders have no such write within a position, which shows without stepping the model.
+	if !maySplitPosition(v, source, ops, mayChange) ||
+		len(splitPositions(r, source, ops, unplacedWrites(r, source, ops, mayChange))) == 0 {
 		return -1, -1
 	}
 	changes := mayChange
 	spec.Speculate(func() { changes = s.changesIn(b, ops, mayChange) })
 	writesOf := unplacedWrites(r, source, ops, changes)
-	readsOf := splitPositions(r, source, ops, writesOf)
-	if len(readsOf) == 0 {
+	groupsOf := splitPositions(r, source, ops, writesOf)
+	if len(groupsOf) == 0 {
 		return -1, -1
 	}
 	rearrangements := views.NewRearrangements(b, r, ops, changes)
 	// A write does not advance the position of another log, so it may well come between two reads there.
-	for _, log := range algo.SortedKeys(readsOf) {
-		if write, read := rearrangements.WriteBetween(readsOf[log], writesOf[log]); write >= 0 {
+	for _, log := range algo.SortedKeys(groupsOf) {
+		if write, read := rearrangements.WriteBetween(groupsOf[log], writesOf[log]); write >= 0 {
 			return write, read
 		}
 	}
 	return -1, -1
+}
+
+// maySplitPosition reports whether an order has an unplaced write of any log between two operations at one position.
+// It asks the model nothing, and so is much quicker than splitPositions.
+func maySplitPosition(v *history.View, source *order.Source, ops []int32, mayChange []bool) bool {
+	type start struct {
+		position     int64
+		writesBefore int
+	}
+	isUnplaced := func(op int32) bool { return v.Info[op] || !source.HasPosition(op) }
+	if !slices.ContainsFunc(ops, func(op int32) bool { return mayChange[op] && isUnplaced(op) }) {
+		return false
+	}
+	starts := map[int32]start{} // by log, of the last position that it has reached
+	writes := 0
+	for _, op := range ops {
+		if isUnplaced(op) {
+			if mayChange[op] {
+				writes++
+			}
+			continue
+		}
+		log, position, _ := source.PositionOf(op)
+		switch last, isKnown := starts[log]; {
+		case !isKnown || last.position < position:
+			starts[log] = start{position, writes}
+		case last.position > position || last.writesBefore < writes: // a log that starts again may repeat a position
+			return true
+		}
+	}
+	return false
 }
 
 // isPlainRead reports whether op is a read whose position is exact, or would be if every write had a position. A pass
@@ -130,23 +160,28 @@ func unplacedWrites(r *order.Rules, source *order.Source, ops []int32, changes [
 	return writesOf
 }
 
-// splitPositions returns, for each log, the plain reads of each position at which an order has one of the log's writes
-// between two of them.
-func splitPositions(r *order.Rules, source *order.Source, ops []int32, writesOf map[int32][]int32) map[int32][][]int32 {
+// splitPositions returns, for each log, the operations of each position at which an order has one of the log's writes
+// between a plain read and a later one of them.
+func splitPositions(
+	r *order.Rules, source *order.Source, ops []int32, writesOf map[int32][]int32,
+) map[int32][]views.SamePosition {
 	if len(writesOf) == 0 {
 		return nil
 	}
+	v := r.View
 	logOf := map[int32]int32{} // by write
 	for log, writes := range writesOf {
 		for _, write := range writes {
 			logOf[write] = log
 		}
 	}
+	// The reads of one key need not stand together, because the clause in positions.go compares their results.
+	comparesReads := source.CrossKey && len(v.KeyName) > 1
 	type logPosition struct {
 		log      int32
 		position int64
 	}
-	readsAt := map[logPosition][]int32{}
+	groups := map[logPosition]views.SamePosition{}
 	writesSoFar := map[int32]int{}        // by log
 	writesBefore := map[logPosition]int{} // writesSoFar at the position's first read
 	var split []logPosition
@@ -154,23 +189,30 @@ func splitPositions(r *order.Rules, source *order.Source, ops []int32, writesOf 
 		if log, isWrite := logOf[op]; isWrite {
 			writesSoFar[log]++
 		}
-		if !isPlainRead(r.View, source, op) {
+		log, position, hasPosition := source.PositionOf(op)
+		if !hasPosition || v.Info[op] || source.OccupiesPosition(op) {
 			continue
 		}
-		var at logPosition
-		at.log, at.position, _ = source.PositionOf(op)
-		if readsAt[at] == nil {
-			writesBefore[at] = writesSoFar[at.log]
+		at := logPosition{log, position}
+		group := groups[at]
+		if group.Reads == nil {
+			writesBefore[at] = writesSoFar[log]
 		}
-		readsAt[at] = append(readsAt[at], op)
-		if writesSoFar[at.log] > writesBefore[at] {
+		isRead := isPlainRead(v, source, op)
+		if isRead {
+			group.Reads = append(group.Reads, op)
+		} else {
+			group.Attempts = append(group.Attempts, op)
+		}
+		groups[at] = group
+		if writesSoFar[log] > writesBefore[at] && (comparesReads || !isRead) {
 			split = append(split, at)
 			writesBefore[at] = len(ops) // so that the position is listed only once
 		}
 	}
-	readsOf := map[int32][][]int32{}
+	groupsOf := map[int32][]views.SamePosition{}
 	for _, at := range split {
-		readsOf[at.log] = append(readsOf[at.log], readsAt[at])
+		groupsOf[at.log] = append(groupsOf[at.log], groups[at])
 	}
-	return readsOf
+	return groupsOf
 }

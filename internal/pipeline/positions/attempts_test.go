@@ -1,0 +1,302 @@
+package positions
+
+// This file tests a store in which a pending write may take effect without a new position. Besides plain reads, attempts
+// show that: calls that tried to write and changed nothing, such as a refused compare-and-set.
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"pinyon"
+	"pinyon/engine/spec"
+	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
+)
+
+// A request to an object whose state is a small number: the value of a register, or a bit for each element of a set.
+type objectRequest struct {
+	isRead bool
+	// apply returns the next state, and the call with its result as fields of JSON.
+	apply func(state int) (next int, call, result string)
+}
+
+func registerRequest(r *rand.Rand) objectRequest {
+	from := 1 + r.IntN(2)
+	to := 1 + r.IntN(2)
+	return pick(r,
+		objectRequest{isRead: true, apply: func(state int) (int, string, string) {
+			return state, `"f":"get"`, fmt.Sprintf(`,"out":%d`, state)
+		}},
+		objectRequest{apply: func(int) (int, string, string) { return to, fmt.Sprintf(`"f":"put","in":%d`, to), "" }},
+		objectRequest{apply: func(state int) (int, string, string) {
+			call := fmt.Sprintf(`"f":"cas","in":[%d,%d]`, from, to)
+			if state != from {
+				return state, call, `,"out":false`
+			}
+			return to, call, `,"out":true`
+		}})
+}
+
+func setRequest(r *rand.Rand) objectRequest {
+	element := 1 + r.IntN(2)
+	bit := 1 << (element - 1)
+	call := func(name string) string { return fmt.Sprintf(`"f":%q,"in":%d`, name, element) }
+	result := func(isTrue bool) string { return fmt.Sprintf(`,"out":%t`, isTrue) }
+	return pick(r,
+		objectRequest{isRead: true, apply: func(state int) (int, string, string) {
+			return state, call("contains"), result(state&bit != 0)
+		}},
+		objectRequest{apply: func(state int) (int, string, string) {
+			return state | bit, call("add"), result(state&bit == 0)
+		}},
+		objectRequest{apply: func(state int) (int, string, string) {
+			return state &^ bit, call("remove"), result(state&bit != 0)
+		}})
+}
+
+// An event is a request with its outcome. Each is called after the last has returned.
+type event struct {
+	objectRequest
+	process, key int
+	call, result string
+	isPending    bool
+	// position is what the store reports, and index is the true number of changes so far.
+	position, index int
+}
+
+// An attemptStore keeps the position when a write changes nothing.
+type attemptStore struct {
+	store
+	model string
+	keys  int
+	// addsIndex gives each operation its true index too, for the oracle applied-index.
+	addsIndex bool
+}
+
+func drawAttemptStore(r *rand.Rand) attemptStore {
+	s := attemptStore{model: pick(r, "kv", "set"), keys: 1 + r.IntN(2), addsIndex: r.IntN(4) == 0}
+	s.store = pick(r,
+		store{oracle: "commit-order:idle-writes=same", writeHint: "commit_ts", readHint: "commit_ts", hasOneLog: true},
+		store{oracle: "postgres:idle-writes=same,deletes=continue", writeHint: "lsn", readHint: "lsn"},
+		store{oracle: "key-version:idle-writes=same,deletes=continue", writeHint: "version", readHint: "version"})
+	if s.addsIndex {
+		s.oracle += "\napplied-index:idle-writes=same"
+	}
+	return s
+}
+
+// run returns a history that begins with a write and a read of each key, which leave it in the state 1.
+// timeouts is the probability that a write is pending, and stuck that such a write gets no new position.
+func (s attemptStore) run(r *rand.Rand, ops int, timeouts, stuck float64) (events []event) {
+	const clients = 3
+	draw := map[string]func(*rand.Rand) objectRequest{"kv": registerRequest, "set": setRequest}[s.model]
+	states := make([]int, s.keys)
+	ends := make([]int, s.keys) // by log
+	process := r.Perm(clients)
+	index := 0
+	for len(events) < 2*s.keys+ops {
+		client := r.IntN(clients)
+		e := event{objectRequest: draw(r), process: process[client], key: r.IntN(s.keys)}
+		isOpening := len(events) < 2*s.keys
+		if isOpening {
+			e.key = len(events) / 2
+		}
+		var next int
+		next, e.call, e.result = e.apply(states[e.key])
+		if isOpening && (next != 1 || e.isRead != (len(events)%2 == 1) || !e.isRead && states[e.key] == 1) {
+			continue
+		}
+		e.isPending = !isOpening && !e.isRead && r.Float64() < timeouts
+		isLost := e.isPending && r.IntN(4) == 0
+		if next != states[e.key] && !isLost {
+			states[e.key] = next
+			index++
+			if !e.isPending || r.Float64() >= stuck {
+				ends[s.logOf(e.key)]++
+			}
+		}
+		e.position = ends[s.logOf(e.key)]
+		e.index = index
+		if e.isPending {
+			process[client] += clients
+		}
+		events = append(events, e)
+	}
+	return events
+}
+
+func (s attemptStore) text(events []event) string {
+	var b strings.Builder
+	b.WriteString(`{"pinyon":"history","version":1}` + "\n")
+	for i, e := range events {
+		fmt.Fprintf(&b, `{"process":%d,"key":"k%d",%s,"invoke":%d`, e.process, e.key, e.call, 10*i)
+		if e.isPending {
+			b.WriteString(`,"outcome":"info"}` + "\n")
+			continue
+		}
+		hint, indexHint := s.writeHint, "index"
+		if e.isRead {
+			hint, indexHint = s.readHint, "applied"
+		}
+		hints := fmt.Sprintf("%q:%d", hint, e.position)
+		if s.addsIndex {
+			hints += fmt.Sprintf(",%q:%d", indexHint, e.index)
+		}
+		fmt.Fprintf(&b, `%s,"return":%d,"outcome":"ok","hints":{%s}}`+"\n", e.result, 10*i+5, hints)
+	}
+	return b.String()
+}
+
+// A logEnd is how far an order has come in one log. isClosed says that a read has seen all writes of that position.
+type logEnd struct {
+	position int
+	isClosed bool
+}
+
+// allows is the reference. It looks for a legal order in which the positions never fall, and a change that follows a
+// read has a higher position than that read. precedes is the order of the level, on indexes into events.
+func (s attemptStore) allows(events []event, precedes func(a, b int) bool) bool {
+	var extend func(placed uint, states [2]int, ends [2]logEnd) bool
+	extend = func(placed uint, states [2]int, ends [2]logEnd) bool {
+		isComplete := true
+		for next, e := range events {
+			if placed>>next&1 != 0 {
+				continue
+			}
+			isComplete = isComplete && e.isPending
+			mustWait := false
+			for other := range events {
+				mustWait = mustWait || placed>>other&1 == 0 && !events[other].isPending && precedes(other, next)
+			}
+			state, _, result := e.apply(states[e.key])
+			end := ends[s.logOf(e.key)]
+			if end.isClosed && state != states[e.key] {
+				end = logEnd{position: end.position + 1}
+			}
+			if mustWait || !e.isPending && (result != e.result || e.position < end.position) {
+				continue
+			}
+			if !e.isPending {
+				end = logEnd{position: e.position, isClosed: e.isRead || end.isClosed && e.position == end.position}
+			}
+			nextStates, nextEnds := states, ends
+			nextStates[e.key] = state
+			nextEnds[s.logOf(e.key)] = end
+			if extend(placed|1<<next, nextStates, nextEnds) {
+				return true
+			}
+		}
+		return isComplete
+	}
+	return extend(0, [2]int{}, [2]logEnd{})
+}
+
+func isCompletePass(result *pinyon.Result) bool {
+	v := result.Report.Verdict
+	return v.Kind == spec.Consistent && !slices.ContainsFunc(v.Warnings, func(w spec.Warning) bool { return w.Unchecked != "" })
+}
+
+func TestNoCompletePassWithAWriteWithinOnePosition(t *testing.T) {
+	effort.Slow(t)
+	dir := t.TempDir()
+	cases := max(*caseCount, effort.Cases(1500, 20_000))
+	impossible, reserved, failures := 0, 0, 0
+	for seed := 0; seed < cases && failures < 5; seed++ {
+		r := rand.New(rand.NewPCG(uint64(seed), 16))
+		s := drawAttemptStore(r)
+		events := s.run(r, 3+r.IntN(3), 0.5, 0.8)
+		level := pick(r, "linearizable", "sequential", "session", "monotonic-reads", "max-staleness:1s")
+		precedes := func(a, b int) bool {
+			return a < b && (level == "linearizable" || level == "sequential" && events[a].process == events[b].process)
+		}
+		if s.allows(events, precedes) {
+			continue
+		}
+		impossible++
+		q := newRequest(t, dir, s.text(events), s.model, level, s.oracle)
+		result := q.check(t, 0)
+		if result.Report.Verdict.Kind == spec.Violation {
+			continue
+		}
+		reserved++
+		if answer := q.verify(t, result, unchanged); isCompletePass(result) || answer.Answer == verify.Accepted {
+			failures++
+			t.Errorf("seed %d, %v: the pass has the warnings %v, and its proof is %v\n%s",
+				seed, q, result.Report.Verdict.Warnings, answer.Answer, s.text(events))
+		}
+	}
+	t.Logf("of %d impossible histories, %d pass with a reservation", impossible, reserved)
+	if reserved == 0 || impossible-reserved < cases/100 {
+		t.Error("the histories miss one of the two outcomes")
+	}
+}
+
+func TestCorrectStoresWithAttemptsSeldomGetAReservation(t *testing.T) {
+	effort.Slow(t)
+	dir := t.TempDir()
+	cases := max(*caseCount/10, effort.Cases(150, 2000))
+	reserved := 0
+	for seed := range cases {
+		r := rand.New(rand.NewPCG(uint64(seed), 17))
+		s := drawAttemptStore(r)
+		events := s.run(r, pick(r, 10, 100, 1200), pick(r, 0.02, 0.2), 0 /* stuck */)
+		level := pick(r, "linearizable", "sequential", "session", "max-staleness:1s")
+		q := newRequest(t, dir, s.text(events), s.model, level, s.oracle)
+		v := q.check(t, 0).Report.Verdict
+		if v.Kind != spec.Consistent {
+			t.Errorf("seed %d, %v: got %v", seed, q, v.Kind)
+		}
+		if v.LeavesUnchecked(spec.ClausePositions) {
+			reserved++
+
+		}
+	}
+	if reserved > cases/50 {
+		t.Errorf("%d of %d passes leave the positions unchecked", reserved, cases)
+	}
+}
+
+// The last transaction changes nothing, and so may keep the timestamp 3. But it saw a write that the snapshot at 3 lacks.
+func TestIdleTransactionThatSawAPendingWrite(t *testing.T) {
+	const text = `{"pinyon":"history","version":1}
+{"process":0,"f":"txn","in":[["w","k",1]],"invoke":0,"return":10,"outcome":"ok","hints":{"commit_ts":3}}
+{"process":1,"f":"txn","in":[["r","k",null]],"out":[["r","k",1]],"invoke":20,"return":25,"outcome":"ok","hints":{"commit_ts":3}}
+{"process":1,"f":"txn","in":[["w","k",2]],"invoke":30,"outcome":"info"}
+{"process":2,"f":"txn","in":[["r","k",null],["w","k",2]],"out":[["r","k",2],["w","k",2]],"invoke":40,"return":50,"outcome":"ok","hints":{"commit_ts":%d}}
+`
+	for _, level := range isolationLevels {
+		for lastPosition, isPossible := range map[int]bool{3: false, 4: true} {
+			q := newRequest(t, t.TempDir(), fmt.Sprintf(text, lastPosition), transactions, level, "commit-order:idle-writes=same")
+			result := q.check(t, 0)
+			answer := q.verify(t, result, unchanged)
+			isDisclaimed := strings.Contains(answer.Reason, "could not tell whether the operations at one position")
+			if isCompletePass(result) != isPossible || (answer.Answer == verify.Accepted) != isPossible || isDisclaimed == isPossible {
+				t.Errorf("%s, last at %d: the warnings are %v, and the proof is %v",
+					level, lastPosition, result.Report.Verdict.Warnings, answer)
+			}
+		}
+	}
+}
+
+// A proof may lack the disclaimer, so the verifier must see the pending write by itself.
+func TestNoProofHidesAPendingWriteBeforeAnAttempt(t *testing.T) {
+	const text = `{"pinyon":"history","version":1}
+{"process":0,"f":"put","key":"k","in":1,"invoke":0,"return":10,"outcome":"ok","hints":{"lsn":3}}
+{"process":1,"f":"get","key":"k","out":1,"invoke":20,"return":25,"outcome":"ok","hints":{"lsn":3}}
+{"process":1,"f":"put","key":"k","in":2,"invoke":30,"outcome":"info"}
+{"process":2,"f":"cas","key":"k","in":[1,5],"out":false,"invoke":40,"return":50,"outcome":"ok","hints":{"lsn":3}}
+`
+	q := newRequest(t, t.TempDir(), text, "kv", "linearizable", "postgres")
+	result := q.check(t, 0)
+	warnings := result.Report.Verdict.Warnings
+	if len(warnings) != 1 || !strings.Contains(warnings[0].Text, "the operations at lsn 3 were not held to one state") {
+		t.Errorf("the warnings are %v", warnings)
+	}
+	answer := q.verify(t, result, func(f *verify.File) { f.IgnoresPositions = false })
+	if answer.Answer != verify.NotCheckable || !strings.Contains(answer.Reason, "a pending write takes effect between") {
+		t.Errorf("the proof is %v", answer)
+	}
+}
