@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/remark"
 	"pinyon/oracles"
 )
 
@@ -122,7 +124,7 @@ func TestOracleIsNotUsedWhereItsOwnTestFindsABreach(t *testing.T) {
 		c.breach.Evidence = "the test says so"
 		oracle.Assumptions = []order.Assumption{{Text: "It grows.", Test: func(*history.View) *order.Breach { return &c.breach }}}
 		result := checkHinted(t, pinyon.Options{Definitions: pinyon.Definitions{Oracles: []order.Oracle{oracle}}}, rows...)
-		if result.Kind != c.want || !needsAnotherDesign(result) {
+		if result.Kind != c.want || !slices.ContainsFunc(result.Report.Verdict.Warnings, remark.AssumptionBroken.Is) {
 			t.Errorf("%+v: got %s", c, result)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline"
@@ -38,6 +39,30 @@ func TestRepeatedValuesOfAnyWindowGetANotice(t *testing.T) {
 		got := slices.ContainsFunc(r.Report.CodedNotices(), remark.RepeatedValues.IsNotice)
 		if got != want || r.Kind != spec.Consistent || !r.Report.Stream.Partial {
 			t.Errorf("with repeats at %d, got %s", at, r.text)
+		}
+	}
+}
+
+func TestHintsThatStartLateGetAWarning(t *testing.T) {
+	const ops = 2000
+	repeats := map[int]string{10: "write 0", 11: "write -1", 12: "write 0", 13: "read = 0"}
+	text := script(`"model":"register"`, ops, except(repeats, inTurn("write N", "read = N")))
+	lastCompletion := fmt.Sprintf(`"event":"complete","id":%d,`, ops-1)
+	for hints, want := range map[string]bool{"": false, `"hints":{"version":1000},`: true} {
+		hinted := strings.Replace(text, lastCompletion, lastCompletion+hints, 1)
+		r := follow(t, pipeline.Options{MaxStaleness: "1"}, Options{}, hinted)
+		if r.Kind != spec.Consistent || slices.ContainsFunc(r.Report.Verdict.Warnings, remark.HintsStartLate.Is) != want {
+			t.Errorf("with %q in the last line, got %s", hints, r.text)
+		}
+	}
+}
+
+func TestDiscardingUnderAnExpiryGetsANotice(t *testing.T) {
+	text := script(`"model":"register"`, 2000, inTurn("write N", "read = N"))
+	for expiry, want := range map[time.Duration]bool{0: false, time.Microsecond: true} {
+		r := follow(t, pipeline.Options{}, Options{PendingExpires: expiry}, text)
+		if r.Kind != spec.Consistent || slices.ContainsFunc(r.Report.CodedNotices(), remark.FollowAssumption.IsNotice) != want {
+			t.Errorf("with the expiry %v, got %s", expiry, r.text)
 		}
 	}
 }

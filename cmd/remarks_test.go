@@ -1,0 +1,154 @@
+package cmd
+
+// This file tests that each code of a warning or a notice can appear. testdata/remarks.yaml describes its rows.
+
+import (
+	"cmp"
+	"encoding/json"
+	"go/ast"
+	"go/format"
+	"go/parser"
+	"go/token"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"pinyon/engine/history/strictyaml"
+	"pinyon/internal/remark"
+)
+
+const remarkTable = "testdata/remarks.yaml"
+
+// remarkRow is the evidence that one code can appear. It has one of check, test and script.
+type remarkRow struct {
+	check   string
+	files   *strictyaml.Node // the text of each file, by its name
+	test    string
+	script  string
+	asserts string
+}
+
+func TestEachRemarkAppears(t *testing.T) {
+	rows := readRemarkRows(t)
+	for code := range rows {
+		if remark.KindOf(code).Code != code {
+			t.Errorf("%s has a row for %s, which is not the code of any warning or notice", remarkTable, code)
+		}
+	}
+	for _, kind := range remark.Kinds() {
+		t.Run(kind.Code, func(t *testing.T) {
+			row := rows[kind.Code]
+			assertion := cmp.Or(row.asserts, strconv.Quote(kind.Code))
+			switch {
+			case row.check != "":
+				wantRemarkFromCheck(t, kind, row)
+			case row.test != "":
+				if !strings.Contains(sourceOfTest(t, row.test), assertion) {
+					t.Errorf("the function of the test %s does not contain %s", row.test, assertion)
+				}
+			case row.script != "":
+				if !strings.Contains(outputPatternsOfScript(t, row.script), assertion) {
+					t.Errorf("the script %s does not expect the output %s", row.script, assertion)
+				}
+			default:
+				t.Errorf("nothing shows that this code can appear; add a row to %s", remarkTable)
+			}
+		})
+	}
+}
+
+// readRemarkRows returns the rows by their codes.
+func readRemarkRows(t *testing.T) map[string]remarkRow {
+	text, err := os.ReadFile(remarkTable)
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := &strictyaml.File{Path: remarkTable, Data: text, What: "a table of codes", Has: "one row"}
+	table, err := file.Parse()
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows := map[string]remarkRow{}
+	for i, node := range table.Items {
+		if err := file.KnownKeys(node, "a row", "check", "files", "test", "script", "asserts"); err != nil {
+			t.Fatal(err)
+		}
+		field := func(key string) *strictyaml.Node { return cmp.Or(node.Get(key), new(strictyaml.Node)) }
+		rows[table.Keys[i].Text] = remarkRow{
+			check: field("check").Text, files: field("files"),
+			test: field("test").Text, script: field("script").Text, asserts: field("asserts").Text,
+		}
+	}
+	return rows
+}
+
+// wantRemarkFromCheck runs the check of a row in a new directory, and looks for the code in its JSON.
+func wantRemarkFromCheck(t *testing.T, kind remark.Kind, row remarkRow) {
+	inputs, err := filepath.Abs("../testdata/inputs")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(t.TempDir())
+	for i, content := range row.files.Items {
+		name := row.files.Keys[i].Text
+		if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(name, []byte(content.Text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	args := []string{"check", "--json"}
+	for _, arg := range strings.Fields(row.check) {
+		args = append(args, strings.ReplaceAll(arg, "$INPUTS", inputs))
+	}
+	_, stdout, stderr := call(args...)
+	var output stableOutput
+	if err := json.Unmarshal([]byte(stdout), &output); err != nil || len(output.Files) != 1 {
+		t.Fatalf("want the JSON of one history, got:\n%s%s", stdout, stderr)
+	}
+	codes := output.Files[0].Notices
+	if kind.IsWarning {
+		codes = output.Files[0].Warnings
+	}
+	if !slices.Contains(codes, kind.Code) {
+		t.Errorf("pinyon check %s does not give this code, but %+v\n%s", row.check, output.Files[0], stderr)
+	}
+}
+
+// sourceOfTest returns the body of a test without its comments. test is a directory and the name of a function.
+func sourceOfTest(t *testing.T, test string) string {
+	dir, name, _ := strings.Cut(test, " ")
+	paths, _ := filepath.Glob(filepath.Join("..", dir, "*_test.go"))
+	for _, path := range paths {
+		positions := token.NewFileSet()
+		file, err := parser.ParseFile(positions, path, nil, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, declaration := range file.Decls {
+			function, isFunction := declaration.(*ast.FuncDecl)
+			if !isFunction || function.Name.Name != name || !strings.HasPrefix(name, "Test") {
+				continue
+			}
+			var body strings.Builder
+			if err := format.Node(&body, positions, function.Body); err != nil {
+				t.Fatal(err)
+			}
+			return body.String()
+		}
+	}
+	t.Fatalf("%s has no test %s", dir, name)
+	return ""
+}
+
+// outputPatternsOfScript returns the lines of a script that require some output. It omits those that forbid some.
+func outputPatternsOfScript(t *testing.T, name string) string {
+	lines := slices.DeleteFunc(linesOf(t, "testdata/script/"+name+".txtar"), func(line string) bool {
+		return !strings.HasPrefix(line, "stdout ") && !strings.HasPrefix(line, "stderr ")
+	})
+	return strings.Join(lines, "\n")
+}

@@ -1,0 +1,855 @@
+# A row for each code of a warning or a notice, in alphabetical order. TestEachRemarkAppears reads this file.
+#
+# Where a small history gives the code, the row is a case that the test runs:
+#
+#   check:    the arguments of "pinyon check", without quotes. $INPUTS is testdata/inputs at the root of the repository.
+#   files:    the files in the directory of that check
+#
+# Otherwise the row names another test, which must fail unless the code appears:
+#
+#   test:     the directory of a package, and a test function in it
+#   script:   or else the name of a script in testdata/script
+#   asserts:  text in that function, or in a line "stdout" or "stderr" of that script. The default is the code in double
+#             quotes.
+
+aborted-reads:
+  check: h.csv --model rw-register --level serializable --map process=session,f=op,key=key,in=value,out=value
+  files:
+    h.csv: |
+      session,op,key,value
+      1,begin,,
+      1,write,x,1
+      1,commit,,
+      2,begin,,
+      2,read,x,1
+      2,rollback,,
+      3,begin,,
+      3,read,x,1
+      3,commit,,
+
+ambiguous-reads:
+  check: $INPUTS/guess-unused-hints-a.jsonl --max-staleness 200ms
+
+analysis-incomplete:
+  check: h.jsonl --model s=set-final --model k=kv --level per-key-sequential
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1}
+      {"process":0,"f":"add","key":"s","in":1,"invoke":0,"return":0,"outcome":"ok"}
+      {"process":1,"f":"read","key":"s","out":[1],"invoke":0,"return":0,"outcome":"ok"}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":0,"return":0,"outcome":"ok"}
+      {"process":0,"f":"get","key":"k","out":1,"invoke":0,"return":0,"outcome":"ok"}
+
+answer-unused:
+  check: counted.jsonl --answer pop:1=ok
+  files:
+    counted.jsonl: |
+      {"pinyon":"history","version":1,"model":"counter"}
+      {"process":0,"f":"add","in":5,"request":1,"invoke":1,"return":4,"outcome":"ok"}
+      {"process":1,"f":"add","in":5,"request":1,"invoke":2,"return":5,"outcome":"ok"}
+      {"process":0,"f":"read","out":5,"invoke":8,"return":9,"outcome":"ok"}
+
+assumption-broken:
+  test: internal/pipeline TestOracleIsNotUsedWhereItsOwnTestFindsABreach
+  asserts: remark.AssumptionBroken.Is
+
+bound-too-long:
+  check: h.jsonl --max-staleness 1s
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":10,"return":15,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":20,"return":25,"outcome":"ok"}
+
+bound-without-reads:
+  check: h.jsonl --max-staleness 5ns
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":10,"return":15,"outcome":"ok"}
+      {"process":1,"f":"cas","key":"k","in":[1,2],"out":true,"invoke":20,"return":25,"outcome":"ok"}
+
+class-unused:
+  check: back.jsonl --level misnamed.yaml
+  files:
+    back.jsonl: |
+      {"pinyon":"history","version":1,"model":"counter"}
+      {"process":0,"node":"primary","f":"add","in":1,"invoke":0,"return":1000000,"outcome":"ok"}
+      {"process":0,"node":"primary","f":"add","in":2,"invoke":10000000,"return":11000000,"outcome":"ok"}
+      {"process":1,"node":"near","f":"read","out":3,"invoke":30000000,"return":31000000,"outcome":"ok"}
+      {"process":1,"node":"far","f":"read","out":1,"invoke":40000000,"return":41000000,"outcome":"ok"}
+      {"process":1,"node":"far","f":"read","out":3,"invoke":90000000,"return":91000000,"outcome":"ok"}
+    misnamed.yaml: |
+      level: misnamed
+      version: 1
+      operations:
+        - {when: a.node == "replica", level: max-staleness:200ms}
+
+clause-unchecked:
+  check: h.jsonl --oracle seq.yaml --level snapshot-isolation
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"cache:stale","initial_unknown":true}
+      {"process":5,"f":"write","invoke":0,"outcome":"info","in":1}
+      {"process":6,"f":"write","invoke":10,"outcome":"info","in":2}
+      {"process":1,"f":"read","invoke":20,"outcome":"ok","return":25,"out":null,"hints":{"seq":5}}
+      {"process":0,"f":"read","invoke":30,"outcome":"ok","return":35,"out":2,"hints":{"seq":5}}
+      {"process":1,"f":"read","invoke":40,"outcome":"ok","return":45,"out":1,"hints":{"seq":5}}
+    seq.yaml: |
+      oracle: seq
+      version: 1
+      fields: {seq: int}
+      order_by: seq
+      ties: write_before_read
+      reads: exact
+
+client-sessions-fail:
+  check: timeout.jsonl --level max-staleness:200ms+monotonic-reads
+  files:
+    timeout.jsonl: |
+      {"pinyon":"history","version":1,"model":"counter"}
+      {"process":0,"node":"primary","f":"add","in":1,"invoke":0,"return":1000000,"outcome":"ok"}
+      {"process":0,"node":"primary","f":"add","in":2,"invoke":10000000,"return":11000000,"outcome":"ok"}
+      {"process":1,"node":"near","f":"read","out":3,"invoke":30000000,"return":31000000,"outcome":"ok","client":"a"}
+      {"process":1,"node":"primary","f":"add","in":10,"invoke":35000000,"outcome":"info","client":"a"}
+      {"process":2,"node":"far","f":"read","out":1,"invoke":40000000,"return":41000000,"outcome":"ok","client":"a"}
+
+clock-error-too-long:
+  check: late.jsonl --clock-error 5ms
+  files:
+    late.jsonl: |
+      {"pinyon":"history","version":1,"model":"register"}
+      {"process":0,"f":"write","in":1,"invoke":1000000,"return":2000000,"outcome":"ok"}
+      {"process":1,"f":"read","invoke":4000000,"return":5000000,"outcome":"ok","out":null}
+
+coarse-times:
+  check: h.csv --model kv --map process=client,f=op,key=key,in.put=value,out.get=value,invoke=start,return=end,unit=s
+  files:
+    h.csv: |
+      client,op,key,value,start,end
+      1,put,k,1,1,1
+      2,get,k,null,1,1
+      2,get,k,1,1,2
+
+column-guessed:
+  check: $INPUTS/misread-decimal-text-a.csv --model kv --map process=client,f=op,key=key,in=value,out=value,invoke=start,return=end
+
+counts-approximate:
+  check: h.jsonl --level eventual
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"counter"}
+      {"process":0,"f":"add","in":6,"invoke":10,"return":15,"outcome":"ok"}
+      {"process":0,"f":"add","in":18,"invoke":20,"return":25,"outcome":"ok"}
+      {"process":0,"f":"add","in":54,"invoke":30,"return":35,"outcome":"ok"}
+      {"process":0,"f":"add","in":162,"invoke":40,"return":45,"outcome":"ok"}
+      {"process":0,"f":"add","in":486,"invoke":50,"return":55,"outcome":"ok"}
+      {"process":0,"f":"add","in":1458,"invoke":60,"return":65,"outcome":"ok"}
+      {"process":0,"f":"add","in":4374,"invoke":70,"return":75,"outcome":"ok"}
+      {"process":0,"f":"add","in":13122,"invoke":80,"return":85,"outcome":"ok"}
+      {"process":0,"f":"add","in":39366,"invoke":90,"return":95,"outcome":"ok"}
+      {"process":0,"f":"add","in":118098,"invoke":100,"return":105,"outcome":"ok"}
+      {"process":0,"f":"add","in":354294,"invoke":110,"return":115,"outcome":"ok"}
+      {"process":0,"f":"add","in":1062882,"invoke":120,"return":125,"outcome":"ok"}
+      {"process":0,"f":"add","in":3188646,"invoke":130,"return":135,"outcome":"ok"}
+      {"process":0,"f":"add","in":9565938,"invoke":140,"return":145,"outcome":"ok"}
+      {"process":0,"f":"add","in":28697814,"invoke":150,"return":155,"outcome":"ok"}
+      {"process":0,"f":"add","in":86093442,"invoke":160,"return":165,"outcome":"ok"}
+      {"process":0,"f":"add","in":258280326,"invoke":170,"return":175,"outcome":"ok"}
+      {"process":0,"f":"add","in":774840978,"invoke":180,"return":185,"outcome":"ok"}
+      {"process":0,"f":"add","in":2324522934,"invoke":190,"return":195,"outcome":"ok"}
+      {"process":0,"f":"add","in":6973568802,"invoke":200,"return":205,"outcome":"ok"}
+      {"process":1,"f":"read","out":10460353200,"invoke":1,"return":300,"outcome":"ok"}
+      {"process":1,"f":"read","out":10460353200,"invoke":400,"return":410,"outcome":"ok","hints":{"final":1}}
+
+custom:
+  test: internal/pipeline TestRemarksOfOwnCodeAreCustom
+
+data-left:
+  test: harness/httpadapter TestEachRemarkOfARaceAppears
+
+default-level:
+  check: $INPUTS/no-model-a.edn
+
+default-reading:
+  check: $INPUTS/row-read-for-a-value.edn --model cas-register
+
+default-unit:
+  check: h.csv --model kv --max-staleness 100ms --map process=client,f=op,key=key,in.put=value,out.get=value,invoke=start,return=end
+  files:
+    h.csv: |
+      client,op,key,value,start,end
+      1,put,k,1,10,20
+      1,put,k,2,30,40
+      2,get,k,1,500,510
+
+deleted-row-found:
+  check: h.jsonl --level read-committed
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"rw-register"}
+      {"process":0,"f":"txn","in":[["delete","x",true],["r","y",null]],"out":[["delete","x",true],["r","y",null]],"invoke":10,"return":15,"outcome":"ok"}
+      {"process":1,"f":"txn","in":[["delete","x",true],["r","y",null]],"out":[["delete","x",true],["r","y",null]],"invoke":20,"return":25,"outcome":"ok"}
+
+effect-unseen:
+  test: harness/httpadapter TestEachRemarkOfARaceAppears
+
+expiry-unchecked:
+  check: lease.jsonl --pending-expires 1s
+  files:
+    lease.jsonl: |
+      {"pinyon":"history","version":1,"model":"lease:ttl=5s"}
+      {"process":0,"f":"acquire","invoke":0,"return":1000,"outcome":"ok","out":true}
+      {"process":1,"f":"acquire","in":{"owner":"b"},"invoke":1000000000,"outcome":"info"}
+      {"process":2,"f":"write","in":{"owner":"b"},"invoke":5500000000,"return":5501000000,"outcome":"ok","out":true}
+
+fields-ignored:
+  test: harness/httpadapter TestEachRemarkOfARaceAppears
+
+file-reading:
+  check: $INPUTS/unix-nanoseconds.jsonl
+
+follow-assumption:
+  test: internal/pipeline/follow TestDiscardingUnderAnExpiryGetsANotice
+  asserts: remark.FollowAssumption.IsNotice
+
+fractured-read-allowed:
+  check: h.jsonl --level read-atomic
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"list-append"}
+      {"process":0,"f":"txn","in":[["append","x",1],["append","y",1]],"out":[["append","x",1],["append","y",1]],"invoke":10,"return":15,"outcome":"ok"}
+      {"process":1,"f":"txn","in":[["append","x",2]],"out":[["append","x",2]],"invoke":20,"return":25,"outcome":"ok"}
+      {"process":2,"f":"txn","in":[["r","y",[]],["r","x",[1,2]]],"out":[["r","y",[]],["r","x",[1,2]]],"invoke":30,"return":35,"outcome":"ok"}
+
+gaps-unchecked:
+  script: causal-gaps-unchecked
+  asserts: gaps-unchecked
+
+gaps-unusable:
+  check: h.jsonl --oracle applied-index
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":10,"return":15,"outcome":"ok","hints":{"index":1}}
+      {"process":0,"f":"put","key":"l","in":1,"invoke":20,"return":25,"outcome":"ok","hints":{"index":1}}
+      {"process":2,"f":"put","key":"k","in":2,"invoke":30,"outcome":"info"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":40,"return":45,"outcome":"ok","hints":{"applied":1}}
+
+hint-missing:
+  check: tally.jsonl --oracle typo.yaml
+  files:
+    tally.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"k","in":"a","invoke":0,"return":50,"outcome":"ok","hints":{"gen":1,"lsn":4}}
+      {"process":1,"f":"put","key":"k","in":"b","invoke":5,"return":45,"outcome":"ok","hints":{"gen":2,"lsn":1}}
+      {"process":2,"f":"get","key":"k","out":"a","invoke":10,"return":40,"outcome":"ok","hints":{"gen":2,"seen":1}}
+    typo.yaml: |
+      oracle: mine
+      version: 1
+      fields: {gen: int, lsn: int, sene: int}
+      order_by: {write: [gen, lsn], read: [gen, sene]}
+      ties: write_before_read
+
+hint-misspelled:
+  check: h.jsonl --oracle applied-index
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":10,"return":15,"outcome":"ok","hints":{"index":1}}
+      {"process":0,"f":"put","key":"k","in":2,"invoke":20,"return":25,"outcome":"ok","hints":{"index":2}}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":30,"return":35,"outcome":"ok","hints":{"aplied":1}}
+
+hint-renamed:
+  check: $INPUTS/hint-spelling-a.edn --model list-append --level serializable --oracle commit-order
+
+hint-unreadable:
+  check: $INPUTS/oracle-undefined-a.jsonl --oracle $INPUTS/oracle-undefined-a.yaml
+
+hints-ignored:
+  check: two-candidates.jsonl --level bounded-staleness:t=200ms
+  files:
+    two-candidates.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":0,"return":1000000,"outcome":"ok","hints":{"sequence":11,"version":1}}
+      {"process":0,"f":"put","key":"k","in":2,"invoke":2000000,"return":3000000,"outcome":"ok","hints":{"sequence":12,"version":2}}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":4000000,"return":5000000,"outcome":"ok","hints":{"sequence":13,"version":3}}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":900000000,"return":901000000,"outcome":"ok","hints":{"version":1}}
+
+hints-sparse:
+  check: h.jsonl --oracle key-version
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":10,"return":15,"outcome":"ok","hints":{"version":1}}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":20,"return":25,"outcome":"ok","hints":{"version":1}}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":30,"return":35,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":40,"return":45,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":50,"return":55,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":60,"return":65,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":70,"return":75,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":80,"return":85,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":90,"return":95,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":100,"return":105,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":110,"return":115,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":120,"return":125,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":130,"return":135,"outcome":"ok"}
+
+hints-start-late:
+  test: internal/pipeline/follow TestHintsThatStartLateGetAWarning
+  asserts: remark.HintsStartLate.Is
+
+hints-used:
+  check: $INPUTS/gap-filled-by-another-key.jsonl --oracle applied-index --max-staleness 1s
+
+ids-reused:
+  test: harness/httpadapter TestEachRemarkOfARaceAppears
+
+inferred-oracle:
+  check: $INPUTS/guess-oracle-a.jsonl --max-staleness 200ms
+
+inferred-oracle-contradicted:
+  check: $INPUTS/guess-dropped-a.jsonl --max-staleness 200ms
+
+inferred-oracle-untested:
+  test: internal/pipeline TestAGuessedOracleDoesNotCostTheVerdict
+  asserts: remark.InferredOracleUntested.Is
+
+inferred-setting:
+  check: $INPUTS/counter-final-a/g-counter/20250101T120000.000Z
+
+keyless-operations:
+  check: h.jsonl
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":10,"return":15,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":20,"return":25,"outcome":"ok"}
+      {"process":0,"f":"put","in":2,"invoke":30,"return":35,"outcome":"ok"}
+
+keys-checked-apart:
+  check: h.jsonl --max-staleness 25ns --oracle two-rules.yaml
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"x","in":1,"invoke":0,"return":9,"outcome":"ok","hints":{"first":1,"second":1}}
+      {"process":0,"f":"put","key":"x","in":2,"invoke":10,"return":19,"outcome":"ok"}
+      {"process":1,"f":"get","key":"x","out":2,"invoke":20,"return":29,"outcome":"ok","hints":{"first":5}}
+      {"process":2,"f":"get","key":"y","out":null,"invoke":20,"return":29,"outcome":"ok","hints":{"first":7,"second":7}}
+      {"process":3,"f":"get","key":"x","out":1,"invoke":20,"return":29,"outcome":"ok","hints":{"second":9}}
+    two-rules.yaml: |
+      {oracle: both, version: 1, fields: {first: int, second: int}, scope: all, hard: [a.first < b.first, a.second < b.second]}
+
+lagging-replica:
+  check: elsewhere.jsonl --max-staleness 20ms
+  files:
+    elsewhere.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"node":"n1","f":"put","key":"a","in":1,"invoke":0,"return":2000000,"outcome":"ok","hints":{"index":1}}
+      {"process":0,"node":"n1","f":"put","key":"b","in":2,"invoke":3000000,"return":5000000,"outcome":"ok","hints":{"index":2}}
+      {"process":1,"node":"n2","f":"get","key":"a","out":1,"invoke":40000000,"return":44000000,"outcome":"ok","hints":{"applied":1}}
+
+late-write:
+  check: late.jsonl
+  files:
+    late.jsonl: |
+      {"pinyon":"history","version":1,"model":"register"}
+      {"process":0,"f":"write","in":1,"invoke":0,"outcome":"info"}
+      {"process":1,"f":"write","in":2,"invoke":2000000000,"return":2001000000,"outcome":"ok"}
+      {"process":1,"f":"read","invoke":2002000000,"return":2003000000,"outcome":"ok","out":1}
+
+lenient-model-passes:
+  check: h.jsonl
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"versioned-kv"}
+      {"process":0,"f":"put","key":"k","in":["v",0],"out":17,"invoke":10,"return":15,"outcome":"ok"}
+      {"process":0,"f":"put","key":"k","in":["v",17],"out":30,"invoke":20,"return":25,"outcome":"ok"}
+
+level-incomplete:
+  check: header.jsonl --level all
+  files:
+    header.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv","level":"linearizable"}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":0,"return":0,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":null,"invoke":0,"return":0,"outcome":"ok"}
+
+level-meaning:
+  check: h.jsonl --level repeatable-read
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"rw-register"}
+      {"process":0,"f":"txn","in":[["w","x",1]],"out":[["w","x",1]],"invoke":10,"return":15,"outcome":"ok"}
+      {"process":1,"f":"txn","in":[["r","x",1]],"out":[["r","x",1]],"invoke":20,"return":25,"outcome":"ok"}
+
+lost-update-allowed:
+  check: h.jsonl --level read-committed
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"mutex"}
+      {"process":0,"f":"acquire","invoke":10,"return":15,"outcome":"ok"}
+      {"process":1,"f":"acquire","invoke":20,"return":25,"outcome":"ok"}
+
+misses-unchecked:
+  check: lagging.jsonl --level session
+  files:
+    lagging.jsonl: |
+      {"pinyon":"history","version":1,"model":"cache"}
+      {"process":0,"f":"put","key":"user","in":1,"invoke":10,"return":15,"outcome":"ok"}
+      {"process":0,"f":"put","key":"feed","in":5,"invoke":20,"return":25,"outcome":"ok"}
+      {"process":1,"f":"get","key":"feed","out":5,"invoke":30,"return":35,"outcome":"ok"}
+      {"process":1,"f":"get","key":"user","out":null,"invoke":40,"return":45,"outcome":"ok"}
+      {"process":1,"f":"get","key":"user","out":1,"invoke":50,"return":55,"outcome":"ok"}
+
+model-accepts-anything:
+  test: internal/pipeline/internal/coverage TestEachOperationWithUncheckedResultsIsNamed
+  asserts: model-accepts-anything
+
+model-not-probed:
+  test: internal/pipeline/internal/coverage TestTheProbeForUncheckedResultsSaysThatItWasCut
+  asserts: model-not-probed cancelled
+
+model-reading:
+  check: $INPUTS/value-chosen-by-client.edn --model register
+
+mostly-errors:
+  check: $INPUTS/nine-lost-puts-two-took-effect.jsonl
+
+new-errors:
+  test: harness/httpadapter TestEachRemarkOfARaceAppears
+
+no-hints-used:
+  check: h.jsonl --max-staleness 5ns
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":10,"return":15,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":20,"return":25,"outcome":"ok"}
+
+no-oracle:
+  check: $INPUTS/etcd-range-of-keys
+
+no-overlap:
+  check: $INPUTS/guess-model-a.jsonl.gz
+
+no-usable-hints:
+  check: h.jsonl --oracle key-version
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":10,"return":15,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":20,"return":25,"outcome":"ok"}
+      {"process":0,"f":"put","key":"l","in":1,"invoke":30,"return":35,"outcome":"ok"}
+      {"process":1,"f":"get","key":"l","out":1,"invoke":40,"return":45,"outcome":"ok"}
+
+nothing-changed:
+  check: $INPUTS/delete-of-an-absent-key.jsonl
+
+null-results:
+  test: internal/modelprogram TestDroppedNullIsPointedOut
+  asserts: calls of take that returned null
+
+numbering-unchecked:
+  check: h.jsonl --oracle key-version:idle-writes=same
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv","initial_unknown":true}
+      {"process":0,"f":"cas","key":"k","in":["ab","c"],"out":false,"invoke":10,"return":15,"outcome":"ok","hints":{"version":7}}
+      {"process":0,"f":"append","key":"k","in":"b","invoke":20,"return":25,"outcome":"ok","hints":{"version":8}}
+      {"process":0,"f":"put","key":"k","in":"ab","invoke":30,"return":35,"outcome":"ok","hints":{"version":8}}
+
+odd-replies:
+  test: harness/httpadapter TestEachRemarkOfARaceAppears
+
+operations-unordered:
+  check: two.jsonl --oracle seq.yaml --oracle applied-index
+  files:
+    two.jsonl: |
+      {"pinyon":"history","version":1,"model":"register"}
+      {"process":0,"f":"write","in":1,"invoke":1,"return":2,"outcome":"ok","hints":{"seq":1,"index":1}}
+      {"process":0,"f":"write","in":2,"invoke":3,"return":4,"outcome":"ok","hints":{"seq":2,"index":2}}
+      {"process":0,"f":"read","out":2,"invoke":5,"return":6,"outcome":"ok","hints":{"aplied":2}}
+    seq.yaml: |
+      oracle: by-seq
+      version: 1
+      fields: {seq: int}
+      order_by: seq
+
+oracle-incomplete:
+  check: overlap.jsonl --level safe --oracle applied-index
+  files:
+    overlap.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"a","in":1,"invoke":0,"return":10,"outcome":"ok","hints":{"index":1}}
+      {"process":0,"f":"put","key":"a","in":2,"invoke":15,"return":40,"outcome":"ok","hints":{"index":2}}
+      {"process":1,"f":"get","key":"a","out":null,"invoke":20,"return":30,"outcome":"ok","hints":{"applied":0}}
+
+oracle-scope-unclear:
+  script: model-program-on-demand
+  asserts: found without oracle version
+
+oracle-unused:
+  check: h.jsonl --oracle key-version --level eventual:t=1ns
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":10,"return":15,"outcome":"ok","hints":{"version":1}}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":20,"return":25,"outcome":"ok","hints":{"version":1}}
+
+ordering:
+  check: $INPUTS/hints-of-another-name.jsonl
+
+other-check:
+  check: $INPUTS/other-verdict-a/broadcast/20250101T120000.000Z --model set-full
+
+other-design:
+  check: h.jsonl --oracle applied-index --model a=register --model b=kv --init 2
+  files:
+    h.jsonl: |
+      {"pinyon": "history", "version": 1, "model": "kv"}
+      {"process": 0, "f": "put", "key": "b", "invoke": 1, "outcome": "ok", "in": 1, "return": 2, "hints": {"index": 4}}
+      {"process": 1, "f": "put", "key": "b", "invoke": 3, "outcome": "info", "in": 3}
+      {"process": 0, "f": "put", "key": "a", "invoke": 5, "outcome": "ok", "in": 2, "return": 6, "hints": {"index": 5}}
+      {"process": 0, "f": "get", "key": "b", "invoke": 7, "outcome": "ok", "out": 3, "return": 8, "hints": {"applied": 5}}
+
+pair-untested:
+  test: harness/httpadapter TestEachRemarkOfARaceAppears
+
+positions-unchecked:
+  check: h.jsonl --level session --oracle key-version:idle-writes=new,deletes=continue
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":10,"return":15,"outcome":"ok","hints":{"version":1}}
+      {"process":0,"f":"delete","key":"k","invoke":20,"return":25,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":30,"return":35,"outcome":"ok","hints":{"version":1}}
+      {"process":2,"f":"get","key":"k","out":null,"invoke":40,"return":45,"outcome":"ok","hints":{"version":1}}
+
+read-hints-unchecked:
+  check: h.jsonl --level session --oracle seq.yaml
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":10,"return":15,"outcome":"ok","hints":{"seq":1}}
+      {"process":0,"f":"put","key":"k","in":2,"invoke":20,"return":25,"outcome":"ok","hints":{"seq":2}}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":30,"return":35,"outcome":"ok","hints":{"seq":2}}
+    seq.yaml: |
+      oracle: seq
+      version: 1
+      fields: {seq: int}
+      order_by: seq
+      ties: write_before_read
+      scope: all
+      reads: ordered
+
+read-unchecked:
+  test: harness/httpadapter TestEachRemarkOfARaceAppears
+
+reading-untried:
+  test: internal/pipeline TestWarningIfAReadingWasNotTried
+  asserts: delete:true=value was not tried
+
+refusals-dropped:
+  check: answered-cas.jsonl --level regular-weak --fail-cas drop
+  files:
+    answered-cas.jsonl: |
+      {"pinyon":"history","version":1,"model":"cas-register","initial":1}
+      {"process":0,"f":"cas","in":[2,3],"invoke":10,"return":20,"outcome":"ok","out":false}
+      {"process":1,"f":"read","invoke":30,"return":40,"outcome":"ok","out":1}
+
+refusals-unchecked:
+  check: answered-cas.jsonl --level regular-weak
+  files:
+    answered-cas.jsonl: |
+      {"pinyon":"history","version":1,"model":"cas-register","initial":1}
+      {"process":0,"f":"cas","in":[2,3],"invoke":10,"return":20,"outcome":"ok","out":false}
+      {"process":1,"f":"read","invoke":30,"return":40,"outcome":"ok","out":1}
+
+repeated-values:
+  check: repeats.jsonl --max-staleness 1
+  files:
+    repeats.jsonl: |
+      {"pinyon":"history","version":1,"model":"register"}
+      {"process":0,"f":"write","in":1,"invoke":1,"return":2,"outcome":"ok"}
+      {"process":0,"f":"write","in":2,"invoke":3,"return":4,"outcome":"ok"}
+      {"process":0,"f":"write","in":1,"invoke":5,"return":6,"outcome":"ok"}
+      {"process":1,"f":"read","out":1,"invoke":7,"return":8,"outcome":"ok"}
+
+replies-differ:
+  test: harness/httpadapter TestEachRemarkOfARaceAppears
+
+requirement-unmet:
+  check: h.jsonl --require ok(put)>100
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":10,"return":15,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":2,"invoke":20,"return":25,"outcome":"ok"}
+
+rests-on-assumption:
+  check: $INPUTS/gap-filled-by-another-key.jsonl --oracle applied-index --max-staleness 1s
+
+rests-on-expiry:
+  check: late.jsonl --pending-expires 10ms
+  files:
+    late.jsonl: |
+      {"pinyon":"history","version":1,"model":"register"}
+      {"process":0,"f":"write","in":1,"invoke":0,"outcome":"info"}
+      {"process":1,"f":"write","in":2,"invoke":2000000000,"return":2001000000,"outcome":"ok"}
+      {"process":1,"f":"read","invoke":2002000000,"return":2003000000,"outcome":"ok","out":1}
+
+rests-on-ignored:
+  check: h.jsonl --model kv --ignore delete,incr,ping
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1}
+      {"process":0,"f":"put","key":"a","in":1,"invoke":0,"return":1,"outcome":"ok"}
+      {"process":0,"f":"delete","key":"a","invoke":2,"return":3,"outcome":"ok"}
+      {"process":0,"f":"get","key":"a","out":null,"invoke":4,"return":5,"outcome":"ok"}
+      {"process":1,"f":"put","key":"b","in":1,"invoke":0,"return":1,"outcome":"ok"}
+      {"process":1,"f":"ping","invoke":2,"return":3,"outcome":"ok"}
+      {"process":1,"f":"get","key":"b","out":null,"invoke":4,"return":5,"outcome":"ok"}
+      {"process":2,"f":"put","key":"c","in":1,"invoke":0,"return":1,"outcome":"ok"}
+      {"process":2,"f":"incr","key":"c","invoke":2,"return":3,"outcome":"ok"}
+      {"process":2,"f":"get","key":"c","out":2,"invoke":4,"return":5,"outcome":"ok"}
+
+result-misread:
+  check: h.jsonl
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"queue"}
+      {"process":0,"f":"enqueue","in":5,"invoke":10,"return":15,"outcome":"ok"}
+      {"process":0,"f":"dequeue","out":5,"invoke":20,"return":25,"outcome":"ok"}
+      {"process":0,"f":"dequeue","out":-1,"invoke":30,"return":35,"outcome":"ok"}
+      {"process":0,"f":"dequeue","out":5,"invoke":40,"return":45,"outcome":"ok"}
+
+results-discarded:
+  check: $INPUTS/count-equals-element-zero.jsonl
+
+results-missing:
+  check: h.jsonl --model-command registerprogram
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":10,"return":15,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":1,"invoke":20,"return":25,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","invoke":30,"return":35,"outcome":"ok"}
+
+retries-explain:
+  check: own-numbers.jsonl --map request=client+id
+  files:
+    own-numbers.jsonl: |
+      {"pinyon":"history","version":1,"model":"counter"}
+      {"process":1,"f":"add","in":10,"request":1,"invoke":0,"return":5,"outcome":"ok"}
+      {"process":2,"f":"add","in":10,"request":1,"invoke":10,"return":15,"outcome":"ok"}
+      {"process":3,"f":"read","out":20,"invoke":20,"return":25,"outcome":"ok"}
+
+retry-hints-differ:
+  check: nodes.jsonl --clock-error 0 --oracle key-version
+  files:
+    nodes.jsonl: |
+      {"pinyon":"history","version":1,"model":"register","clock_error":{"n1":1,"n2":1}}
+      {"process":0,"request":7,"f":"write","in":1,"invoke":1,"return":2,"outcome":"ok","node":"n1","hints":{"version":1}}
+      {"process":0,"request":7,"f":"write","in":1,"invoke":3,"return":4,"outcome":"ok","node":"n2","hints":{"version":2}}
+      {"process":0,"f":"read","out":1,"invoke":5,"return":6,"outcome":"ok","node":"n2","hints":{"version":2}}
+      {"process":0,"f":"write","in":2,"invoke":7,"return":8,"outcome":"ok","node":"n2","hints":{"version":3}}
+
+retry-never-expires:
+  check: h.csv --pending-expires 5ms --model kv --map process=client,request=id,f=op,in.put=value,out.get=value,invoke=start,return=end,outcome=status,unit=ms
+  files:
+    h.csv: |
+      client,id,op,value,start,end,status
+      a,r,put,1,1,,info
+      b,,put,2,20,21,ok
+      a,r,put,1,30,,info
+      b,,get,1,32,33,ok
+
+retry-outside-session:
+  check: h.csv --level sequential --model kv --map process=client,request=id,f=op,in.put=value,out.get=value,invoke=start,return=end,outcome=status,unit=ms
+  files:
+    h.csv: |
+      client,id,op,value,start,end,status
+      a,r,put,2,3,,info
+      a,,get,null,4,5,ok
+      a,r,put,2,6,7,ok
+      a,,get,null,8,9,ok
+
+retry-results-differ:
+  check: two-keys.jsonl
+  files:
+    two-keys.jsonl: |
+      {"pinyon":"history","version":1,"model":"counter"}
+      {"process":"a","f":"get-and-add","key":"x","in":1,"out":0,"request":"r","invoke":0,"return":1,"outcome":"ok"}
+      {"process":"a","f":"get-and-add","key":"x","in":1,"out":1,"request":"r","invoke":2,"return":3,"outcome":"ok"}
+      {"process":"a","f":"add-and-get","key":"y","in":1,"out":1,"request":"s","invoke":4,"return":5,"outcome":"ok"}
+      {"process":"a","f":"add-and-get","key":"y","in":1,"out":2,"request":"s","invoke":6,"return":7,"outcome":"ok"}
+
+row-counts-contradict:
+  check: h.jsonl --level read-committed
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"rw-register"}
+      {"process":0,"f":"txn","in":[["r","x",null],["update-existing","x",1]],"out":[["r","x",null],["update-existing","x",1]],"invoke":10,"return":15,"outcome":"ok"}
+
+row-counts-unchecked:
+  test: internal/pipeline TestRowCountsAreLeftOutOfACheckForTheVerdictAlone
+  asserts: remark.RowCountsUnchecked.Is
+
+row-order-unchecked:
+  check: h.csv --model rw-register --level serializable --map process=session,f=op,key=key,in=value,out=value
+  files:
+    h.csv: |
+      session,op,key,value
+      1,insert,x,1
+      2,insert,x,2
+      3,delete,x,
+      3,select,y,null
+
+rule-never-applies:
+  check: h.jsonl --oracle never.yaml
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"x","in":1,"invoke":0,"return":90,"outcome":"ok","hints":{"lsn":"0/FFF8","shard":"a","n":0,"ts":1700000000123456789.0000000002,"seq":99999999999999999999}}
+      {"process":1,"f":"put","key":"x","in":2,"invoke":10,"return":80,"outcome":"ok","hints":{"lsn":"0/16B3748","shard":"a","n":0,"ts":1700000000123456789.0000000011,"seq":100000000000000000000}}
+      {"process":2,"f":"get","key":"x","out":1,"invoke":95,"return":99,"outcome":"ok","hints":{"lsn":"0/16B3748","shard":"a","n":1,"ts":1700000000123456789.0000000011,"seq":100000000000000000000}}
+    never.yaml: |
+      oracle: x
+      version: 1
+      fields: {lsn: hex/hex}
+      hard:
+        - a.f == "write" && a.lsn < b.lsn
+
+run:
+  script: run-advice
+  asserts: notice +a run does not take --numeric
+
+server-errors:
+  test: harness/httpadapter TestEachRemarkOfARaceAppears
+
+sessions-split:
+  check: h.csv --model kv --level session --map process=client,f=op,key=key,in.put=value,out.get=value,invoke=start,return=end,outcome=status
+  files:
+    h.csv: |
+      client,op,key,value,status,start,end
+      ann,put,k,1,ok,10,20
+      ann,put,k,2,ok,30,40
+      bob,get,k,2,ok,50,60
+      bob,get,k,,timeout,70,80
+      bob,get,k,1,ok,90,100
+
+sessions-untested:
+  check: plume.txt
+  files:
+    plume.txt: |
+      w(1,1,0,0)
+      r(1,1,1,1)
+      w(1,2,1,1)
+      r(1,1,2,2)
+
+setback-inexact:
+  check: scans.jsonl --level max-staleness:1s+monotonic-reads --oracle seq.yaml
+  files:
+    scans.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"a","in":1,"invoke":0,"return":1,"outcome":"ok","hints":{"seq":1}}
+      {"process":0,"f":"put","key":"b","in":2,"invoke":2,"return":3,"outcome":"ok","hints":{"seq":2}}
+      {"process":1,"f":"scan","in":{},"out":[["a",1],["b",2]],"invoke":4,"return":5,"outcome":"ok","hints":{"seq":6}}
+      {"process":1,"f":"scan","in":{},"out":[["a",1],["b",2]],"invoke":6,"return":7,"outcome":"ok","hints":{"seq":5}}
+    seq.yaml: |
+      oracle: seq
+      version: 1
+      fields: {seq: int}
+      order_by: seq
+      ties: write_before_read
+      reads: exact
+      scope: all
+
+setting-unused:
+  check: no-clients.jsonl --level sequential --sessions client
+  files:
+    no-clients.jsonl: |
+      {"pinyon":"history","version":1,"model":"register"}
+      {"process":1,"f":"write","in":1,"invoke":10,"return":20,"outcome":"ok"}
+      {"process":1,"f":"read","invoke":30,"outcome":"info"}
+      {"process":2,"f":"read","out":1,"invoke":50,"return":60,"outcome":"ok"}
+
+shared-keys-slow:
+  test: internal/modelprogram TestSlowSharedKeysRecommendKeysOnDemand
+  asserts: remark.SharedKeysSlow.IsNotice
+
+shared-request-id:
+  check: counted.jsonl
+  files:
+    counted.jsonl: |
+      {"pinyon":"history","version":1,"model":"counter"}
+      {"process":0,"f":"add","in":5,"request":1,"invoke":1,"return":4,"outcome":"ok"}
+      {"process":1,"f":"add","in":5,"request":1,"invoke":2,"return":5,"outcome":"ok"}
+      {"process":0,"f":"read","out":5,"invoke":8,"return":9,"outcome":"ok"}
+
+states-multiply:
+  test: internal/pipeline TestEachMistakeInAModelIsNamedAndNoOther
+  asserts: differ only in the order of a list
+
+stronger-level-fails:
+  check: $INPUTS/own-writes-a.jsonl --level read-your-writes
+
+total-from-reads:
+  check: $INPUTS/transfer-went-elsewhere.edn --model bank
+
+undecided-advice:
+  check: h.jsonl --max-states 3
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"cas-register"}
+      {"process":0,"f":"read","out":0,"invoke":10,"return":15,"outcome":"ok"}
+      {"process":1,"f":"write","in":1,"invoke":20,"return":90,"outcome":"ok"}
+      {"process":2,"f":"cas","in":[1,2],"out":true,"invoke":20,"return":90,"outcome":"ok"}
+      {"process":3,"f":"write","in":2,"invoke":20,"return":90,"outcome":"ok"}
+      {"process":4,"f":"cas","in":[2,3],"out":true,"invoke":20,"return":90,"outcome":"ok"}
+      {"process":5,"f":"write","in":3,"invoke":20,"return":90,"outcome":"ok"}
+      {"process":6,"f":"cas","in":[3,1],"out":true,"invoke":20,"return":90,"outcome":"ok"}
+      {"process":7,"f":"write","in":1,"invoke":20,"return":90,"outcome":"ok"}
+      {"process":8,"f":"cas","in":[1,2],"out":true,"invoke":20,"return":90,"outcome":"ok"}
+
+unfinished-reads:
+  check: unfinished.csv --model rw-register --level snapshot-isolation --map process=session,f=op,key=key,in=value,out=value
+  files:
+    unfinished.csv: |
+      session,op,key,value
+      1,insert,x,1
+      2,begin,,
+      2,select,x,1
+      1,begin,,
+      1,select,x,1
+      1,update,x,2
+      1,commit,,
+      2,select,x,2
+
+unit-untried:
+  check: h.csv --model kv --max-staleness 100ms --max-states 1 --engine wing-gong --map process=client,f=op,key=key,in.put=value,out.get=value,invoke=start,return=end
+  files:
+    h.csv: |
+      client,op,key,value,start,end
+      1,put,k,1,10,20
+      2,put,k,2,10,20
+      3,put,k,1,10,20
+      4,get,k,2,10,20
+      4,get,k,1,30,40
+
+watches-unchecked:
+  check: report
+  files:
+    report/client-1/operations.json: |
+      {"ClientId":1,"Input":{"Type":"txn","Txn":{"OperationsOnSuccess":[{"Type":"put-operation","Put":{"Key":"a","Value":{"Value":"x"}}}]}},"Call":10,"Output":{"Txn":{"Results":[{}]},"Revision":2},"Return":20}
+      {"ClientId":1,"Input":{"Type":"txn","Txn":{"OperationsOnSuccess":[{"Type":"delete-operation","Delete":{"Key":"a"}}]}},"Call":30,"Output":{"Txn":{"Results":[{"Deleted":1}]},"Revision":2},"Return":40}
+    report/client-3/watch.json: |
+      {"Request":{"Key":"a","Revision":3},"Responses":[{"IsProgressNotify":true,"Revision":3,"Time":50}]}
+
+zero-revisions:
+  check: h.jsonl
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"etcd"}
+      {"process":0,"f":"put","in":{"key":"k","value":"v"},"out":{"revision":2},"invoke":10,"return":15,"outcome":"ok"}
+      {"process":0,"f":"range","in":{"start":"k"},"out":{"kvs":[{"key":"k","value":"v","mod_revision":0,"version":0}],"count":1,"revision":2},"invoke":20,"return":25,"outcome":"ok"}
