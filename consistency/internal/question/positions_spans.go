@@ -26,7 +26,7 @@ import (
 
 // keysWithSpans marks the keys on which an operation can be in a follower's way, and whose positions are those of the
 // whole object. If an object consists of several keys or logs, one of them may change between two reads of another.
-// maySeeOwnFuture is that of the placement.
+// maySeeOwnFuture says that the level lets a write come before an earlier read of its process.
 func (c *comparison) keysWithSpans(sources []*order.Source, maySeeOwnFuture bool) []bool {
 	v := c.view
 	hasSpans := make([]bool, len(v.KeyName))

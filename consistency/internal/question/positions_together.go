@@ -26,11 +26,8 @@ func (s *Subhistory) WithWritesBeforeReads(ops []int32) []int32 {
 	r := s.Rules()
 	v := r.View
 	isPendingWrite := algo.Map(v.Positions(), func(op int32) bool { return v.Info[op] && !v.Read[op] })
-	index := make([]int64, v.N)
-	for i, op := range ops {
-		index[op] = int64(i)
-	}
-	newPlace := algo.Map(index, func(i int64) int64 { return 2 * i }) // the odd numbers are for the writes that move
+	index := indexesIn(v, ops)
+	newPlace := algo.Map(index, func(i int) int { return 2 * i }) // the odd numbers are for the writes that move
 	for i := range r.Hard {
 		source := &r.Hard[i]
 		if source.Positions == nil {
@@ -39,8 +36,7 @@ func (s *Subhistory) WithWritesBeforeReads(ops []int32) []int32 {
 		writesOf := unplacedWrites(r, source, ops, isPendingWrite)
 		for log, groups := range splitPositions(r, source, ops, writesOf) {
 			for _, group := range groups {
-				first := index[group.Reads[0]]
-				last := slices.Max(algo.Map(slices.Concat(group.Reads, group.Attempts), func(op int32) int64 { return index[op] }))
+				first, last := extentOf(group, index)
 				for _, write := range writesOf[log] {
 					if first < index[write] && index[write] < last {
 						newPlace[write] = min(newPlace[write], 2*first-1)

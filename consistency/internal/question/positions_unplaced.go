@@ -1,6 +1,7 @@
 package question
 
-// This file tests what the clause in positions.go leaves of exact positions, since it compares only the reads of each key.
+// This file tests the parts of exact positions that no search enforces, and gives a reservation where an order breaks one.
+// The clause in positions.go compares only the reads of each key.
 //
 // A read has seen all writes up to its position, so a write that follows the read has a higher one. No operation with the
 // read's position can then follow that write. Hard order ensures this for a completed write with a position, but not for
@@ -11,6 +12,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/consistency/internal/levels"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -62,6 +64,22 @@ func (s *Subhistory) findSplitPosition(b budget.Budget, source *order.Source, op
 	if len(groupsOf) == 0 {
 		return -1, -1
 	}
+	if uses := s.cellUses(b); uses != nil {
+		// One key holds all that transactions touch, so no rearrangement could move an attempt past any write.
+		index := indexesIn(v, ops)
+		for _, log := range algo.SortedKeys(groupsOf) {
+			for i, group := range groupsOf[log] {
+				first, last := extentOf(group, index)
+				if write := writeBeforeAttempt(r, uses, ops[first:last+1], group, writesOf[log]); write >= 0 {
+					return write, group.Reads[0]
+				}
+				groupsOf[log][i].Attempts = nil
+			}
+		}
+		if len(v.KeyName) == 1 {
+			return -1, -1
+		}
+	}
 	rearrangements := views.NewRearrangements(b, r, ops, changes)
 	// A write does not advance the position of another log, so it may well come between two reads there.
 	for _, log := range algo.SortedKeys(groupsOf) {
@@ -70,6 +88,62 @@ func (s *Subhistory) findSplitPosition(b budget.Budget, source *order.Source, op
 		}
 	}
 	return -1, -1
+}
+
+// indexesIn returns, by operation, its index in an order.
+func indexesIn(v *history.View, ops []int32) []int {
+	index := make([]int, v.N)
+	for i, op := range ops {
+		index[op] = i
+	}
+	return index
+}
+
+// extentOf returns the indexes of a group's first read, and of its last operation.
+func extentOf(group views.SamePosition, index []int) (first, last int) {
+	for _, op := range slices.Concat(group.Reads, group.Attempts) {
+		last = max(last, index[op])
+	}
+	return index[group.Reads[0]], last
+}
+
+// cellUses returns the steps of the operations if those are transactions, and otherwise nil.
+func (s *Subhistory) cellUses(b budget.Budget) *spec.CellUses {
+	if subject := s.question.Subject; !subject.Transactional || subject.Transactions == nil {
+		return nil
+	}
+	return s.question.InterruptibleSubject(b.Context()).Transactions(b.Context(), s.Rules().View, nil)
+}
+
+// writeBeforeAttempt returns one of the writes that must follow a read of the group in the order ops, and that changes a
+// cell which a later attempt of the group uses. It returns -1 if there is none.
+func writeBeforeAttempt(r *order.Rules, uses *spec.CellUses, ops []int32, group views.SamePosition, writes []int32) int32 {
+	changesCellOf := func(write, other int32) bool {
+		return slices.ContainsFunc(uses.Steps[write], func(change spec.CellUse) bool {
+			usesCell := func(step spec.CellUse) bool { return step.Cell == change.Cell || step.Cell < 0 } // as a scan does
+			return change.Kind.Updates() && slices.ContainsFunc(uses.Steps[other], usesCell)
+		})
+	}
+	var readsSoFar, writesAfterRead []int32
+	for _, op := range ops {
+		switch {
+		case slices.Contains(group.Reads, op):
+			readsSoFar = append(readsSoFar, op)
+		case slices.Contains(group.Attempts, op):
+			if at := slices.IndexFunc(writesAfterRead, func(write int32) bool { return changesCellOf(write, op) }); at >= 0 {
+				return writesAfterRead[at]
+			}
+		case slices.Contains(writes, op):
+			precedesWrite := func(read int32) bool {
+				_, isOrdered := levels.Edge(r.Hard, read, op)
+				return isOrdered || changesCellOf(op, read)
+			}
+			if slices.ContainsFunc(readsSoFar, precedesWrite) {
+				writesAfterRead = append(writesAfterRead, op)
+			}
+		}
+	}
+	return -1
 }
 
 // maySplitPosition reports whether an order has an unplaced write of any log between two operations at one position.

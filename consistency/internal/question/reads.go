@@ -8,6 +8,7 @@ package question
 // else, the evidence of a pass is tested, and the pass gets a reservation if some read does not fit its hints.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -84,7 +85,7 @@ const howToStateReads = "If a read has seen the writes that its hints put before
 // place, each read with hints must fit the plain model.
 func testReadsInOrder(b budget.Budget, s *Subhistory, ops []int32) error {
 	if level := s.question.Level; level.Validity.Over == nil || level.Validity.EagerReads && !level.Validity.OldStates {
-		return s.testUnplacedWrites(b, ops)
+		return cmp.Or(s.testUnplacedWrites(b, ops), s.testOwnFuture(b, ops))
 	}
 	if s.question.LeavesOutReadHints() { // the pass has this reservation anyway
 		return nil

@@ -300,3 +300,39 @@ func TestNoProofHidesAPendingWriteBeforeAnAttempt(t *testing.T) {
 		t.Errorf("the proof is %v", answer)
 	}
 }
+
+// Whichever addition comes last, the set has the element that the first read's own client adds later.
+func TestAnotherWriteDoesNotHideTheOwnFutureInASet(t *testing.T) {
+	const text = `{"pinyon":"history","version":1}
+{"process":0,"f":"remove","in":2,"invoke":0,"return":10,"outcome":"ok","hints":{"commit_ts":1}}
+{"process":1,"f":"contains","in":1,"out":false,"invoke":20,"return":25,"outcome":"ok","hints":{"commit_ts":3}}
+{"process":1,"f":"add","in":2,"invoke":30,"outcome":"info"}
+{"process":2,"f":"add","in":5,"invoke":30,"outcome":"info"}
+{"process":3,"f":"contains","in":2,"out":true,"invoke":60,"return":70,"outcome":"ok","hints":{"commit_ts":%d}}
+`
+	for lastPosition, isPossible := range map[int]bool{3: false, 4: true} {
+		q := newRequest(t, t.TempDir(), fmt.Sprintf(text, lastPosition), "set", "monotonic-reads", timestamps.oracle)
+		result := q.check(t, 0)
+		warnings := fmt.Sprint(result.Report.Verdict.Warnings)
+		if isCompletePass(result) != isPossible || strings.Contains(warnings, "a later write of its own process") == isPossible {
+			t.Errorf("last read at %d: the warnings are %s", lastPosition, warnings)
+		}
+	}
+}
+
+// No transaction at the timestamp 3 uses the key of the pending one, so it does not matter where that stands among them.
+func TestUnrelatedPendingTransactionGetsNoReservation(t *testing.T) {
+	const text = `{"pinyon":"history","version":1}
+{"process":0,"f":"txn","in":[["w","k",1]],"invoke":0,"return":10,"outcome":"ok","hints":{"commit_ts":3}}
+{"process":1,"f":"txn","in":[["r","k",null]],"out":[["r","k",1]],"invoke":20,"return":25,"outcome":"ok","hints":{"commit_ts":3}}
+{"process":1,"f":"txn","in":[["w","m",2]],"invoke":30,"outcome":"info"}
+{"process":2,"f":"txn","in":[["w","k",1]],"invoke":40,"return":50,"outcome":"ok","hints":{"commit_ts":3}}
+{"process":2,"f":"txn","in":[["r","m",null]],"out":[["r","m",2]],"invoke":60,"return":65,"outcome":"ok","hints":{"commit_ts":4}}
+`
+	for _, level := range append([]string{"linearizable"}, isolationLevels...) {
+		q := newRequest(t, t.TempDir(), text, transactions, level, "commit-order:idle-writes=same")
+		if result := q.check(t, 0); !isCompletePass(result) {
+			t.Errorf("%s: the warnings are %v", level, result.Report.Verdict.Warnings)
+		}
+	}
+}

@@ -76,7 +76,8 @@ func Assess(ctx context.Context, in *report.Input, calls Calls, o *settings.Opti
 }
 
 // remarkOnChanges warns if no call changed anything, and otherwise notes if no calls overlapped. isCut says that p.ctx
-// ended before the first was known. The notice is then simply left out, since no exit status depends on it.
+// ended before it was known whether a call changed anything. If it ends later, the notice is simply left out, since no
+// exit status depends on it.
 func (p pass) remarkOnChanges() (isCut bool) {
 	v := p.Verdict
 	mayHaveChange := false

@@ -422,3 +422,10 @@
   new: 'comparesReads && isRead {'
   test: TestNoProofHidesAPendingWriteBeforeAnAttempt
   package: internal/pipeline/positions
+
+- rule: A pass has a reservation if a later write hides that a read saw its own future.
+  file: positions_own_future.go
+  old: 'if !isSame {'
+  new: 'if false && !isSame {'
+  test: TestAnotherWriteDoesNotHideTheOwnFutureInASet
+  package: internal/pipeline/positions
