@@ -163,6 +163,10 @@ func (a *app) findRaces(ctx context.Context, f *raceFlags) (result *report.Races
 			lastLine = time.Now()
 		}
 	}
+	f.Warn = func(text string) {
+		progress.Clear()
+		a.Say("%s", phrase.Printable(text))
+	}
 	result, err = harness.FindRaces(ctx, service.Attached, f.RaceOptions)
 	if errors.Is(err, harness.ErrNoSuchPair) {
 		return nil, cli.Usagef("--only: %v", err)

@@ -36,6 +36,9 @@ type RaceOptions struct {
 	Timeout time.Duration
 	// Progress, if set, is called before each round, with a line for the user.
 	Progress func(text string)
+	// Warn, if set, is called before the first pair with each warning that the search may harm the service, or leave
+	// data in it. The result has those warnings too.
+	Warn func(text string)
 
 	_ struct{}
 }
@@ -48,7 +51,8 @@ func FindRaces(ctx context.Context, service *Attached, o RaceOptions) (*report.R
 		return nil, err
 	}
 	return race.Find(ctx, raceAdapter{service.program}, race.Options{
-		Only: o.Only, Rounds: cmp.Or(o.Rounds, DefaultRaceRounds), Settle: o.Settle, Timeout: o.Timeout, Progress: o.Progress,
+		Only: o.Only, Rounds: cmp.Or(o.Rounds, DefaultRaceRounds), Settle: o.Settle, Timeout: o.Timeout,
+		Progress: o.Progress, Warn: o.Warn,
 	})
 }
 
@@ -80,7 +84,11 @@ func (a raceAdapter) Read(ctx context.Context, round int) ([]race.Reply, error) 
 	return callRaceAdapter[[]race.Reply](ctx, a, "Read", round)
 }
 
-func (a raceAdapter) Remove(ctx context.Context, round int) error {
-	_, err := callRaceAdapter[any](ctx, a, "Remove", round)
+func (a raceAdapter) Remove(ctx context.Context, round int) (race.Removal, error) {
+	return callRaceAdapter[race.Removal](ctx, a, "Remove", round)
+}
+
+func (a raceAdapter) Release(ctx context.Context, round int) error {
+	_, err := callRaceAdapter[any](ctx, a, "Release", round)
 	return err
 }

@@ -20,7 +20,7 @@ func (r *Races) WriteText(w io.Writer, o Options) error {
 	t := &text{Writer: bufio.NewWriter(w), o: o}
 	if o.Verbose {
 		t.line("Ignored as noise:")
-		t.line("  the order of lists, and the values of timestamps")
+		t.line("  the order of lists, and timestamps near the present")
 		for _, field := range r.Noise {
 			t.line("  %s", field)
 		}

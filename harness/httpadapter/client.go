@@ -32,10 +32,21 @@ type client struct {
 	beforeRepeat func(context.Context) error
 	// beforeSend, if set, is called when a request is ready to be written.
 	beforeSend func()
+	// checkTarget, if set, is called for each request to a running store that must be confined. An error holds it back.
+	checkTarget func(context.Context, *client, *operation, *exchange) error
+	// resume says where the next operation begins. It is reset by that operation.
+	resume resumption
 
 	exchanges []*exchange // those of the latest operation
 	cause     error       // why that operation did not succeed; unlike the result's error, it may quote secrets
 	repliedAt time.Time   // when the wait for its last reply ended
+}
+
+// A resumption is a place in a chain of requests. The zero value is its start.
+type resumption struct {
+	step     int
+	previous any       // the value of $previous there
+	earlier  *exchange // the one that gave that value, or nil
 }
 
 // Close closes the client's connections.
@@ -83,19 +94,24 @@ func (c *client) Do(ctx context.Context, op adapter.Op) adapter.Result {
 func (c *client) perform(ctx context.Context, op *operation, key, in any) adapter.Result {
 	c.exchanges = c.exchanges[:0]
 	c.cause = nil
-	var previous any
-	for i := 0; ; i++ { // the last step has no rule with next
-		x := &exchange{step: op.steps[i], space: c.space}
+	start := c.resume
+	c.resume = resumption{}
+	previous := start.previous
+	for i := start.step; ; i++ { // the last step has no rule with next
+		x := &exchange{step: op.steps[i], space: c.space, earlier: start.earlier}
 		x.values = c.variables(key, in, c.space.prefix, previous, c.space.kept)
-		if i > 0 {
-			x.earlier = c.exchanges[i-1]
+		if i > start.step {
+			x.earlier = c.lastExchange()
 		}
 		c.exchanges = append(c.exchanges, x)
 		var err error
 		x.request, err = x.step.build(ctx, slices.Concat(x.values, c.secretValues))
-		mustConfine := !c.disposable && !c.onlyReadsState(op, x.step) && !(c.race != nil && op.onlyReads())
+		mustConfine := !c.disposable && !c.onlyReadsState(op, x.step) && !(c.race != nil && op.onlyReads()) && !x.step.isUnguarded
 		if err == nil && mustConfine {
-			err = c.checkNamesTestData(ctx, x.step, key, in, previous)
+			err = c.checkNamesTestData(ctx, x)
+		}
+		if err == nil && mustConfine && c.checkTarget != nil {
+			err = c.checkTarget(ctx, c, op, x)
 		}
 		if err != nil {
 			return c.unsuccessful(x, i == 0, err)

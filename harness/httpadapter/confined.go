@@ -21,6 +21,10 @@ import (
 var errUnconfined = errors.New("the request was not sent, since it could touch other data: all that should name " +
 	`the test data in it is null, empty or the same each time; use $key or $prefix in it, and inside a jq string write \($key)`)
 
+// errOnlyToken is like errUnconfined, for a request that has nothing from the test data but a token.
+var errOnlyToken = errors.New("the request was not sent, since it could touch other data: only a token in it is from " +
+	"the setup, and a token may open all data; use $prefix or an id in it, or else give it guard: false")
+
 // ownParts returns the target, the parameters, the headers and the body of a request, each as a template. It leaves
 // out those from the defaults, since they say nothing about what this request touches.
 func (s *step) ownParts() []template {
@@ -45,9 +49,9 @@ func (t template) uses(variables ...string) bool {
 	})
 }
 
-// checkNamesTestData returns errUnconfined unless a step's request depends on the names of the test data. key, in and
-// previous are the values of $key, $in and $previous.
-func (c *client) checkNamesTestData(ctx context.Context, s *step, key, in, previous any) error {
+// renamedValues returns the values of a request's variables as they would be if the test data had other names. A token
+// may open all data, so it counts as a name only if renamesTokens is set.
+func (c *client) renamedValues(values []any, renamesTokens bool) []any {
 	prefix := c.space.prefix
 	renameKey := func(leaf any) any {
 		if text, _ := leaf.(string); strings.HasPrefix(text, prefix) {
@@ -55,30 +59,45 @@ func (c *client) checkNamesTestData(ctx context.Context, s *step, key, in, previ
 		}
 		return leaf
 	}
-	values := c.variables(key, in, prefix, previous, c.space.kept)
-	renamed := c.variables(renameKey(key), mapLeaves(in, renameKey), rename(prefix), mapLeaves(previous, rename),
-		c.renamedKept())
+	valueOf := func(name string) any { return values[slices.Index(commonVariables, name)] }
+	return c.variables(renameKey(valueOf("$key")), mapLeaves(valueOf("$in"), renameKey), rename(prefix),
+		mapLeaves(valueOf("$previous"), rename), c.renamedKept(renamesTokens))
+}
+
+// checkNamesTestData returns errUnconfined unless the request of x depends on the names of the test data.
+func (c *client) checkNamesTestData(ctx context.Context, x *exchange) error {
+	s := x.step
+	values := x.values
 	fromReplies := append([]string{"$previous"}, c.keptNames...)
 	if s.target.lacksIDInPath(fromReplies, scope{ctx: ctx, values: slices.Concat(values, c.secretValues)}) {
 		return errUnconfined
 	}
-	for _, part := range s.ownParts() {
-		// In a header, a kept value is usually a token, which may open all data.
-		if !part.uses("$key", "$in", "$prefix", "$previous") && (part.isHeader || !part.uses(c.keptNames...)) {
-			continue
-		}
-		text, err := part.expand(scope{ctx: ctx, values: slices.Concat(values, c.secretValues)}, unescaped)
-		if err != nil || text == "" { // the request lacks this part
-			continue
-		}
-		// An expression that fails only with the other names depends on the names too.
-		other, err := part.expand(scope{ctx: ctx, values: slices.Concat(renamed, c.secretValues)}, unescaped)
-		if err != nil || other != text {
-			return ctx.Err()
+	changesWith := func(renamed []any) func(template) bool {
+		return func(part template) bool {
+			// In a header, a kept value is usually a token, whatever its name.
+			if !part.uses("$key", "$in", "$prefix", "$previous") && (part.isHeader || !part.uses(c.keptNames...)) {
+				return false
+			}
+			text, err := part.expand(scope{ctx: ctx, values: slices.Concat(values, c.secretValues)}, unescaped)
+			if err != nil || text == "" { // the request lacks this part
+				return false
+			}
+			// An expression that fails only with the other names depends on the names too.
+			other, err := part.expand(scope{ctx: ctx, values: slices.Concat(renamed, c.secretValues)}, unescaped)
+			return err != nil || other != text
 		}
 	}
-	if ctx.Err() != nil { // the expressions were cut off, so the file may be right
+	if slices.ContainsFunc(s.ownParts(), changesWith(c.renamedValues(values, false /* renamesTokens */))) {
 		return ctx.Err()
+	}
+	changesWithTokens := changesWith(c.renamedValues(values, true /* renamesTokens */))
+	switch {
+	case changesWithTokens(s.target.inPath()): // there it is the address of an item, as in /invitations/TOKEN
+		return ctx.Err()
+	case ctx.Err() != nil: // the expressions were cut off, so the file may be right
+		return ctx.Err()
+	case slices.ContainsFunc(s.ownParts(), changesWithTokens):
+		return errOnlyToken
 	}
 	return errUnconfined
 }

@@ -65,6 +65,7 @@ type step struct {
 	bodyIsJSON     bool
 	rules          map[string][]*rule // by status, such as 200, or by class, such as 2xx
 	onlyReads      bool               // it changes nothing, so it may be sent again after any redirect
+	isUnguarded    bool               // the file says that it touches only test data
 	keptAs         string             // the variable that keeps its reply, or ""
 }
 

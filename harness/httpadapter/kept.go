@@ -18,18 +18,26 @@ func (c *client) keep(x *exchange) {
 	}
 }
 
-// renamedKept returns the kept replies as they would be if the test data had other names.
-func (c *client) renamedKept() []any {
+// renamedKept returns the kept replies as they would be if the test data had other names. Tokens change only if
+// renamesTokens is set.
+func (c *client) renamedKept(renamesTokens bool) []any {
 	renamed := slices.Clone(c.space.kept)
 	for i, name := range c.keptNames {
-		if slices.Contains(c.race.madeBySetup(), name) {
-			renamed[i] = zipLeaves(renamed[i], itemAt(c.space.common, i), func(leaf, common any) any {
-				if common != nil {
-					return leaf
-				}
-				return rename(leaf)
-			})
+		if !slices.Contains(c.race.madeBySetup(), name) {
+			continue
 		}
+		isToken := map[any]bool{}
+		visitTexts(name, renamed[i], func(path, text string) {
+			if !renamesTokens && secretName().MatchString(path) {
+				isToken[text] = true
+			}
+		})
+		renamed[i] = zipLeaves(renamed[i], itemAt(c.space.common, i), func(leaf, common any) any {
+			if common != nil || isToken[leaf] {
+				return leaf
+			}
+			return rename(leaf)
+		})
 	}
 	return renamed
 }

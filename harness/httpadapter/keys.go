@@ -46,6 +46,7 @@ var requestKeys = yamlkey.List{
 	{Name: "responses", Doc: "The [rules](#responses) that say what each reply means."},
 	{Name: "as", Doc: "For [`pinyon race`](races.md#the-file): the name under which `setup` keeps the reply."},
 	{Name: "read", Doc: "For `pinyon race`: whether the request changes no data. By default, only `GET` and `HEAD` are reads."},
+	{Name: "guard", Doc: "For `pinyon race`: `false` sends the request without [the checks](races.md#what-protects-other-data) that protect other data."},
 }
 
 // ruleKeys are the keys of a rule under "responses".

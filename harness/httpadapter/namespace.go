@@ -38,9 +38,13 @@ type namespace struct {
 	common []any
 	// isSetUp says that the whole setup has succeeded, and mayBeGone that a later request may have removed its data.
 	isSetUp, mayBeGone bool
-	addresses          []string     // see racer.addressesOf
-	hasLostID          bool         // the service has given one of its ids to a later round
-	cleanedUp          []*operation // the parts of the cleanup that are done
+	addresses          []string // see racer.addressesOf
+	hasLostID          bool     // the service has given one of its ids to a later round
+	isRemoved          bool     // the cleanup has been sent, apart from its logout
+	notFound           string   // the first failure of the cleanup that had the status 404 or 410
+	// lostVariable is the variable whose request of the setup may have taken effect without a usable reply, or "".
+	// setupFailure describes that request.
+	lostVariable, setupFailure string
 }
 
 // newNamespace returns a namespace, which the store will remove unless it is disposable.

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -41,10 +42,12 @@ type racer struct {
 	// rounds has the namespaces that may hold data.
 	rounds map[int]*namespace
 	// first is the namespace of round 0. twin is set up and removed beside it, to find namespace.common.
-	first, twin     *namespace
-	isFirstFinished bool // see finishFirstRound
-	// whenGone has the gist of the reply that each part of the cleanup gets if the data has been removed already.
-	whenGone map[*operation]string
+	first, twin *namespace
+	guard       guard
+	// earlierAddresses has the addressesOf all rounds so far, and reusesIDs says that a round has got one of them again.
+	earlierAddresses map[string]bool
+	reusesIDs        bool
+	usualRedirects   map[*step]string // see isNewRedirect
 	// isSilent says that a cleanup has got no reply, or only that the service is busy, since the latest setup.
 	isSilent      bool
 	failureOfRest error // see removeRest
@@ -56,10 +59,13 @@ func newRacer() *racer {
 	return &racer{
 		store: &store{},
 		// Applications limit the length and the characters of names.
-		name:     "pinyon" + strings.ToLower(rand.Text()[:7]),
-		timeout:  defaultRaceTimeout,
-		rounds:   map[int]*namespace{},
-		whenGone: map[*operation]string{},
+		name:    "pinyon" + strings.ToLower(rand.Text()[:7]),
+		timeout: defaultRaceTimeout,
+		rounds:  map[int]*namespace{},
+		guard:   guard{passes: map[*step]int{}},
+
+		earlierAddresses: map[string]bool{},
+		usualRedirects:   map[*step]string{},
 	}
 }
 
@@ -85,6 +91,7 @@ func (r *racer) attach(ctx context.Context, site adapter.Site, _ *adapter.Claim)
 	for i := range r.clients {
 		r.clients[i] = r.adminClient(r.nodes[0], nil)
 		r.clients[i].name = fmt.Sprint("c", i+1)
+		r.clients[i].checkTarget = r.checkTarget
 	}
 	return adapter.Attachment{
 		Touches:  "under the prefix " + r.name,
@@ -121,7 +128,9 @@ func (r *racer) Do(ctx context.Context, op adapter.Op) adapter.Result {
 	case "Read":
 		return serveCall(ctx, op, r.Read)
 	case "Remove":
-		return serveCall(ctx, op, func(ctx context.Context, round int) (bool, error) { return true, r.Remove(ctx, round) })
+		return serveCall(ctx, op, r.Remove)
+	case "Release":
+		return serveCall(ctx, op, func(ctx context.Context, round int) (bool, error) { return true, r.Release(ctx, round) })
 	}
 	return adapter.Fail(fmt.Errorf("unknown operation %q", op.F))
 }
@@ -150,6 +159,7 @@ func (r *racer) Describe(_ context.Context, timeout time.Duration) (race.API, er
 	r.timeout = cmp.Or(timeout, time.Duration(r.claim.TimeoutMS)*time.Millisecond, defaultRaceTimeout)
 	api := race.API{Unused: r.race.unused, Reads: algo.Map(r.race.reads, func(op *operation) string { return op.name.Text })}
 	api.RemovesData = !r.disposable && !r.leavesData
+	api.Prefix = r.name
 	for _, op := range r.race.writes {
 		// The defaults count too, since they may give each client its own credentials.
 		dependsOnClient := op.uses("$in") || strings.Contains(string(r.source.Data), "$client") ||
@@ -193,13 +203,20 @@ func (r *racer) setUp(ctx context.Context, spaces ...*namespace) error {
 				spaces[0].common = commonPart(spaces[0].kept, spaces[1].kept)
 				spaces[1].common = spaces[0].common
 			}
-			if result.Outcome != "ok" && space != spaces[0] {
-				return fmt.Errorf("a request worked once, but not twice, so check that each unique field uses $prefix: %w",
-					r.clients[0].troubleWith(op, result))
+			if result.Outcome == "ok" {
+				continue
 			}
-			if result.Outcome != "ok" {
-				return r.clients[0].troubleWith(op, result)
+			c := r.clients[0]
+			failure := c.troubleWith(op, result)
+			x := c.lastExchange()
+			if !x.sentAt.IsZero() && !x.step.onlyReads && !x.isRefused() && x.status() != http.StatusTooManyRequests {
+				space.lostVariable = x.step.keptAs
+				space.setupFailure = failure.Error()
 			}
+			if space != spaces[0] && x.isRefused() {
+				return fmt.Errorf("a request worked once, but not twice, so check that each unique field uses $prefix: %w", failure)
+			}
+			return failure
 		}
 	}
 	for _, space := range spaces {
@@ -210,7 +227,6 @@ func (r *racer) setUp(ctx context.Context, spaces ...*namespace) error {
 
 // Play implements race.Service.
 func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
-	r.finishFirstRound(ctx)
 	// All suffixes are equally long, so that no prefix begins with another.
 	space := r.newRound(fmt.Sprintf("%04s", strconv.FormatInt(int64(p.Round), 36)))
 	r.rounds[p.Round] = space
@@ -221,7 +237,9 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 		spaces = append(spaces, r.twin)
 	}
 	err := r.setUp(ctx, spaces...)
-	r.noteReusedIDs(ctx, space) // half a setup can take an id too
+	for _, space := range spaces {
+		r.noteReusedIDs(ctx, space) // half a setup can take an id too
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -237,19 +255,24 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 	} else {
 		for i, c := range p.Calls {
 			call(i, c)
+			// The status 202 says that a job will do the work. The jobs of two calls could race as well as the calls.
+			if i+1 < len(p.Calls) && r.clients[c.Client].lastExchange().status() == http.StatusAccepted {
+				time.Sleep(p.Settle)
+			}
 		}
 	}
 	var replies []race.Reply
 	for i, call := range p.Calls {
 		c := r.clients[call.Client]
 		// A later request may lack a value because of the other call, but the first one depends only on the file.
-		if c.exchanges[0].request == nil || errors.Is(c.cause, errUnconfined) {
+		if c.exchanges[0].request == nil || isHeldBack(c.cause) {
 			return nil, c.troubleWith(r.operations[call.Write], results[i])
 		}
 		reply := c.raceReply(results[i], began)
 		// That is how the file of a key-value store says that a compare-and-set was refused.
 		if reply.Out != "" && reply.Value == false {
 			reply.Error = fmt.Sprintf("status %d, with the result false", reply.Status)
+			reply.IsRefusal = !c.hasWrittenEarlier()
 		}
 		replies = append(replies, reply)
 	}
@@ -257,12 +280,15 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 }
 
 // noteReusedIDs marks the earlier rounds that make the same request for their data as the new round space.
+// It also sets reusesIDs.
 func (r *racer) noteReusedIDs(ctx context.Context, space *namespace) {
 	for i, address := range r.addressesOf(ctx, space) {
 		isSameInAllRounds := r.addressesOf(ctx, r.first)[i] == r.addressesOf(ctx, r.twin)[i]
 		if address == "" || isSameInAllRounds {
 			continue
 		}
+		r.reusesIDs = r.reusesIDs || r.earlierAddresses[fmt.Sprint(i, address)]
+		r.earlierAddresses[fmt.Sprint(i, address)] = true
 		for _, earlier := range r.rounds {
 			if earlier != space && slices.Contains(r.addressesOf(ctx, earlier), address) {
 				earlier.hasLostID = true
@@ -291,6 +317,9 @@ func (n *namespace) roundKey() string { return n.prefix + "_k0" }
 
 // together makes two calls at once. Both have built their requests and opened their connections before either sends.
 func (r *racer) together(p race.Plan, call func(int, race.Call)) {
+	// A server gives a connection to one of its processes. Two old ones might both belong to the same, in every round,
+	// and a mutex of that process would then hide the race.
+	r.Close()
 	var ready sync.WaitGroup
 	ready.Add(len(p.Calls))
 	delays := []time.Duration{-p.Offset, p.Offset}
@@ -310,13 +339,28 @@ func (r *racer) together(p race.Plan, call func(int, race.Call)) {
 
 // Read implements race.Service.
 func (r *racer) Read(ctx context.Context, round int) (replies []race.Reply, _ error) {
-	space := cmp.Or(r.rounds[round], r.first)
+	space := r.rounds[round]
+	if round == race.Unmade {
+		space = r.newRound("none")
+		space.kept = r.first.kept
+	}
 	if space.hasLostID {
 		return []race.Reply{}, nil
 	}
 	for _, op := range r.race.reads {
+		if round == race.Unmade && r.needsIDs(ctx, op) {
+			replies = append(replies, race.Reply{})
+			continue
+		}
 		result := r.perform(ctx, 0, 0, space, op)
 		replies = append(replies, r.clients[0].raceReply(result, time.Now()))
 	}
 	return replies, nil
+}
+
+// needsIDs reports whether a read names something by an id that the setup has made.
+func (r *racer) needsIDs(ctx context.Context, read *operation) bool {
+	withIDsOfTwin := &namespace{prefix: r.first.prefix, kept: r.twin.kept}
+	at := len(r.race.writes) + slices.Index(r.race.reads, read)
+	return r.addressesOf(ctx, r.first)[at] != r.addressesOf(ctx, withIDsOfTwin)[at]
 }

@@ -129,16 +129,21 @@ func (p *parser) namesOfKept(section *strictyaml.Node) (names []*strictyaml.Node
 	return names
 }
 
-// readRaceKeys reads the keys "as" and "read" of a request in the operation what.
+// readRaceKeys reads the keys "as", "read" and "guard" of a request in the operation what.
 func (p *parser) readRaceKeys(node *strictyaml.Node, what string, s *step) {
 	as := node.Get("as")
 	read := node.Get("read")
+	guard := node.Get("guard")
 	if p.race == nil {
-		if key := cmp.Or(as, read); key != nil {
-			p.reject(key, "as and read are only for pinyon race")
+		if key := cmp.Or(as, read, guard); key != nil {
+			p.reject(key, "as, read and guard are only for pinyon race")
 		}
 		return
 	}
+	if guard != nil && guard.Tag != "!!bool" {
+		p.reject(guard, "guard must be true or false")
+	}
+	s.isUnguarded = guard != nil && guard.Text == "false"
 	if as != nil {
 		s.keptAs = "$" + as.Text
 		if what != "setup" {
@@ -194,7 +199,7 @@ func (s *store) checkRaceProtectsData() error {
 	names := append(f.madeBySetup(), "$prefix", "$key")
 	for _, op := range slices.Concat(f.setups, f.writes, f.cleanups) {
 		for i, request := range op.steps {
-			if !op.onlyReads() && !request.uses(names...) && !(i > 0 && request.uses("$previous")) {
+			if !op.onlyReads() && !request.isUnguarded && !request.uses(names...) && !(i > 0 && request.uses("$previous")) {
 				return s.source.At(op.name, "a request of %s uses neither $prefix nor what a write of the setup has returned "+
 					"(defaults do not count), so it could change other data in a service that is already running. "+
 					"If it changes no data, as with a query or a login, add read: true", op.name.Text)

@@ -5,6 +5,12 @@ package httpadapter
 import (
 	"context"
 	"errors"
+	"fmt"
+	"hash/maphash"
+	"math"
+	"net/http"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -12,13 +18,8 @@ import (
 	"pinyon/harness/internal/race"
 	"pinyon/harness/internal/redact"
 	"pinyon/internal/algo"
-	"pinyon/internal/lazyregexp"
 	"pinyon/internal/phrase"
 )
-
-// timestamp matches a time in the form of RFC 3339, of SQL or of HTTP.
-var timestamp = lazyregexp.New(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:?\d\d)?|` +
-	`\w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d`)
 
 // raceReply describes the latest operation of c. Its times count from began.
 func (c *client) raceReply(result adapter.Result, began time.Time) race.Reply {
@@ -38,35 +39,87 @@ func (c *client) raceReply(result adapter.Result, began time.Time) race.Reply {
 		reply.Transcript += redact.Own(c.show(x))
 	}
 	if last.reply == nil {
+		reply.Excerpt = "no reply"
 		return reply
 	}
 	reply.Status = last.reply.status
+	reply.IsRefusal = last.isRefused() && !c.hasWrittenEarlier()
+	if reply.Status == http.StatusTooManyRequests {
+		seconds, _ := strconv.Atoi(last.reply.header.Get("Retry-After"))
+		reply.RetryAfter = time.Duration(min(seconds, math.MaxInt32)) * time.Second
+	}
 	value, isJSON := last.value()
 	if last.hasOut {
 		reply.Out = strings.Join(strings.Fields(last.rule.out.source), " ")
 	}
+	clean := func(text string) string {
+		return redact.Own(hide(c.withoutTimes(strings.ReplaceAll(text, c.space.prefix, "{prefix}"))))
+	}
 	reply.Value = mapTexts(mapLeaves(value, asInteger), func(text string) string {
-		text = strings.ReplaceAll(text, c.space.prefix, "{prefix}")
-		return redact.Own(hide(c.withoutTimes(text)))
+		// Two callers may get the same token or different ones, so a secret must still be told from another.
+		if cleaned := clean(text); cleaned != redact.Mask || text == redact.Mask {
+			return cleaned
+		}
+		return fmt.Sprintf("%s%08d", redact.Mask, maphash.String(fingerprintSeed, text)%1e8)
 	})
 	if text, _ := reply.Value.(string); !isJSON && text != "" {
 		reply.Value = fieldsOfText(text)
 		reply.IsText = true
 	}
+	if last.step.onlyReads {
+		return reply
+	}
+	body := excerpt(clean(string(last.reply.body)), 200)
+	if last.hasOut {
+		body = excerpt(clean(asText(last.out)), 200)
+	}
+	location := ""
+	// A form says by its redirect what has happened.
+	if target := clean(last.reply.header.Get("Location")); target != "" && !last.hasOut {
+		location = "(Location: " + excerpt(target, 200) + ")"
+		reply.Value = map[string]any{"body": reply.Value, "location": fieldsOfText(strings.ReplaceAll(target, "/", " "))}
+	}
+	reply.Excerpt = phrase.JoinNonEmpty(" ", strconv.Itoa(reply.Status), location, body)
 	return reply
 }
 
-// withoutTimes replaces the timestamps in a text, except those that the file has written, which are data.
+// fingerprintSeed is random, and is never shown, so the fingerprint of a secret says nothing about it.
+var fingerprintSeed = maphash.MakeSeed()
+
+// withoutTimes replaces the timestamps in a text that are near the present, except those that the file has written.
 func (d *description) withoutTimes(text string) string {
-	if !strings.Contains(text, ":") { // most texts can be spared the search
-		return text
-	}
-	return timestamp().ReplaceAllStringFunc(text, func(match string) string {
-		if strings.Contains(string(d.source.Data), match[:len(time.DateTime)]) {
+	return race.ReplaceTimestamps(text, func(match string, at time.Time, hasZone bool) string {
+		// The margin is for the server's clock. It is no round number, which a time such as "in a minute" would hit.
+		margin := 100 * time.Second
+		if !hasZone {
+			margin = 15 * time.Hour
+		}
+		isNear := at.After(processStart.Add(-margin)) && at.Before(time.Now().Add(margin))
+		if !isNear || strings.Contains(string(d.source.Data), match[:len(time.DateTime)]) {
 			return match
 		}
-		return "(time)"
+		return race.PresentTime
 	})
+}
+
+// processStart keeps a time that has once been near the present from becoming data later on.
+var processStart = time.Now()
+
+// isRefused reports whether the service has declined the request of x, which must then have had no effect.
+func (x *exchange) isRefused() bool {
+	status := x.status()
+	switch {
+	case x.rule == nil:
+		return status >= http.StatusBadRequest && !race.IsTransient(status)
+	case status == http.StatusTooManyRequests: // some services refuse in this way what may happen only once a minute
+		return x.rule.outcome == "fail" && !x.rule.inherited
+	}
+	return x.rule.outcome == "fail" && !race.IsTransient(status)
+}
+
+// hasWrittenEarlier reports whether the latest operation made a write before its last request.
+func (c *client) hasWrittenEarlier() bool {
+	return slices.ContainsFunc(c.exchanges[:len(c.exchanges)-1], func(x *exchange) bool { return !x.step.onlyReads })
 }
 
 // value returns what a reply stands for: the value of its rule's out, or else its body. isJSON is false for a text.

@@ -9,13 +9,24 @@ import (
 	"strings"
 	"unicode"
 
+	"pinyon/harness/internal/race"
 	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 )
 
-// secretName matches a path or a header whose last name suggests a credential.
-var secretName = lazyregexp.New(
-	`(?i)(password|passwd|secret|token|jwt|cookie|credential|authorization|\bsid|session.?id|(api|access|private).?key)s?$`)
+// credentialWords are those that suggest a credential in the name of a field or a header.
+const credentialWords = `password|passwd|secret|token|jwt|cookie|credential|authorization|\bsid|session.?id|` +
+	`(api|access|private|secret).?key`
+
+var (
+	// secretName matches a path or a header whose last name is that of a credential, or of a list of them.
+	secretName = lazyregexp.New(`(?i)(` + credentialWords + `)s?(\[\d+\])*$`)
+	// nearSecretName matches a path that only suggests one, such as .tokens[0].value or .signing_key. Such a path may also
+	// lead to ordinary data, such as the state of a token.
+	nearSecretName = lazyregexp.New(`(?i)` + credentialWords + `|[_-]key|(recovery|backup|otp).?code`)
+	// longRandomWord matches what a write may hand out under any name.
+	longRandomWord = lazyregexp.New(`[[:alnum:]+_-]{20,}`)
+)
 
 // A word of longWord characters is rarely one of a language, and an id or a token has at least shortestID.
 const (
@@ -26,7 +37,7 @@ const (
 // mayBeID reports whether a text has the shape of an id or a token.
 func mayBeID(text string) bool {
 	return len(text) >= shortestID && !strings.Contains(text, " ") && !strings.Contains(text, "://") &&
-		!timestamp().MatchString(text)
+		!race.HasTimestamp(text)
 }
 
 // looksRandom is like mayBeID, but is false for words such as pending_approval.
@@ -35,13 +46,28 @@ func looksRandom(text string) bool {
 	return mayBeID(text) && (strings.ContainsFunc(text, unicode.IsDigit) || hasBothCases && len(text) >= longWord)
 }
 
+// isGibberish reports whether a word changes between digits, small letters and capitals more often than a name does,
+// such as two_factor_v2_enabled or maxRetriesBeforeGivingUp.
+func isGibberish(word string) bool {
+	changes := 0
+	for i := 1; i < len(word); i++ {
+		before := rune(word[i-1])
+		after := rune(word[i])
+		if unicode.IsDigit(before) != unicode.IsDigit(after) || unicode.IsLower(before) && unicode.IsUpper(after) {
+			changes++
+		}
+	}
+	return 5*changes >= len(word) || changes >= 5 && strings.ContainsFunc(word, unicode.IsDigit)
+}
+
 // isFromServer reports whether a text of a reply is none that the file has sent.
 func (d *description) isFromServer(text string) bool {
 	return !bytes.Contains(d.source.Data, []byte(text))
 }
 
 // fetchedSecrets returns the credentials that the service has handed out in the round of x. Those are the texts that
-// are named like one, the kept texts that the request has in a header, and all that looks random in a reply to be kept.
+// are named like one, the kept texts that the request has in a header, all that looks random in a reply to be kept,
+// and the long random words in the reply to a write.
 func (s *store) fetchedSecrets(x *exchange) (secrets []string) {
 	if s.race == nil {
 		return nil
@@ -51,7 +77,8 @@ func (s *store) fetchedSecrets(x *exchange) (secrets []string) {
 		return func(path, text string) {
 			// The prefix is no secret, but would be hidden wherever it stands, as a fragment of one.
 			rest := strings.ReplaceAll(text, x.space.prefix, "")
-			if (secretName().MatchString(path) || len(rest) >= shortestID && isSecret(text)) && s.isFromServer(rest) {
+			isNamed := secretName().MatchString(path) || looksRandom(rest) && nearSecretName().MatchString(path)
+			if (isNamed || len(rest) >= shortestID && isSecret(text)) && s.isFromServer(rest) {
 				secrets = append(secrets, rest)
 			}
 		}
@@ -71,6 +98,14 @@ func (s *store) fetchedSecrets(x *exchange) (secrets []string) {
 		visit := add(func(text string) bool { return x.step.keptAs != "" && looksRandom(text) })
 		body, _ := x.reply.value()
 		visitTexts("", body, visit)
+		if !x.step.onlyReads {
+			withoutPrefix := strings.ReplaceAll(string(x.reply.body), x.space.prefix, " ")
+			for _, word := range longRandomWord().FindAllString(withoutPrefix, -1) {
+				if isGibberish(word) && s.isFromServer(word) {
+					secrets = append(secrets, word)
+				}
+			}
+		}
 		for name, values := range x.reply.header {
 			for _, value := range values {
 				value, _, _ = strings.Cut(value, ";") // the attributes of a cookie are ordinary words
@@ -100,7 +135,7 @@ func (s *store) namesOfIDs(x *exchange) func(string) string {
 	for i, variable := range s.keptNames {
 		visitTexts(variable, x.space.kept[i], name)
 	}
-	visitTexts("$previous", x.values[slices.Index(commonVariables, "$previous")], func(path, text string) {
+	visitTexts("$previous", x.previous(), func(path, text string) {
 		if looksRandom(text) {
 			name(path, text)
 		}

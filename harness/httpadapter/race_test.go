@@ -150,10 +150,24 @@ func TestACleanupThatRemovesNothingEndsTheSearch(t *testing.T) {
 }
 
 func TestACleanupThatOnlySeemsToWork(t *testing.T) {
-	urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { fmt.Fprintf(w, "%q", r.URL.Path) }))
-	const text = "http: {cleanup: {request: 'DELETE /{prefix}'}, w: {request: 'PUT /{prefix}'}, r: {request: 'GET /{prefix}'}}"
-	_, shown := searchRaces(t.Context(), text, race.Options{}, urls...)
-	expect(t, shown, "the same data after the cleanup")
+	for _, removes := range []bool{false, true} {
+		var stored sync.Map
+		// Like a search, the read quotes the prefix even if nothing has it.
+		urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.Method == http.MethodPut {
+				stored.Store(r.URL.Path, r.URL.Path)
+			} else if r.Method == http.MethodDelete && removes {
+				stored.Delete(r.URL.Path)
+			}
+			found, _ := stored.Load(r.URL.Path)
+			_ = json.NewEncoder(w).Encode([]any{r.URL.Path, found})
+		}))
+		const text = "http: {cleanup: {request: 'DELETE /{prefix}'}, w: {request: 'PUT /{prefix}'}, r: {request: 'GET /{prefix}'}}"
+		_, shown := searchRaces(t.Context(), text, race.Options{}, urls...)
+		if strings.Contains(shown, "the cleanup leaves test data after w: the read r still shows it") == removes {
+			t.Errorf("with a cleanup that works (%t): %s", removes, shown)
+		}
+	}
 }
 
 func TestDataThatAWriteHasRemovedIsNotLeft(t *testing.T) {
@@ -192,7 +206,8 @@ func TestAServiceThatReusesIDs(t *testing.T) {
 	).Replace(text)
 	for _, text := range []string{text, withTwoPosts} {
 		result, shown := searchRaces(t.Context(), text, race.Options{Only: []string{"like+remove"}}, urls...)
-		if !strings.Contains(shown, "like+remove: violation") || !strings.Contains(shown, "(failed, 404)") || result.Warnings != nil {
+		if !strings.Contains(shown, "like+remove: violation") || !strings.Contains(shown, "(failed, 404)") ||
+			len(result.Warnings) != 1 || result.Warnings[0].Code != "ids-reused" {
 			t.Error(shown)
 		}
 		b.wantUntouched(t)
@@ -279,7 +294,7 @@ func TestALogoutHidesNoMistakeInTheCleanup(t *testing.T) {
   like: {request: 'POST /like/{$made.id}'}
   likes: {request: 'GET /likes/{$made.id}', responses: {200: {out: '[$prefix, .tags]'}}}
 `
-	for action, says := range map[string]string{"page": "the same data after the cleanup", "delete": "404 Not Found"} {
+	for action, says := range map[string]string{"page": "the read likes still shows it", "delete": "404 Not Found"} {
 		b := &blogWithUsers{blog: newBlog()}
 		_, shown := searchRaces(t.Context(), strings.Replace(text, "REMOVE", action, 1), race.Options{}, serve(t, b)...)
 		expect(t, shown, says)
@@ -384,29 +399,32 @@ func TestNoRemovalIsTriedAgainAfterALaterOne(t *testing.T) {
 }
 
 func TestAChainThatFailsHalfwayIsNotTakenForDone(t *testing.T) {
-	// The next try cannot get past a removal, but it can get past a login.
-	for first, leavesData := range map[string]bool{"remove": true, "login": false} {
+	for failures, leavesData := range map[int32]bool{1: false, 2: true} {
 		b := newBlog()
-		var purges atomic.Int32
+		var purges, removals atomic.Int32
 		urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			action, id, _ := strings.Cut(r.URL.Path[1:], "/")
-			switch {
-			case action == "login":
-			case action == "purge" && purges.Add(1) == 10: // after the trial of the cleanup
-				http.Error(w, "the trash is locked", http.StatusInternalServerError)
-			case action == "purge":
-				b.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, "/remove/"+id, nil))
+			switch action, _, _ := strings.Cut(r.URL.Path[1:], "/"); action {
+			case "purge":
+				if count := purges.Add(1); count >= 10 && count < 10+failures { // after the trial of the cleanup
+					http.Error(w, "the trash is locked", http.StatusInternalServerError)
+				}
+			case "remove":
+				removals.Add(1)
+				fallthrough
 			default:
 				b.ServeHTTP(w, r)
 			}
 		}))
-		chain := "[{request: 'POST /" + first + "/{$made.id}', responses: {200: {next: .}}}, {request: 'POST /purge/{$made.id}'}]"
+		const chain = "[{request: 'POST /remove/{$made.id}', responses: {200: {next: .}}}, {request: 'POST /purge/{$made.id}'}]"
 		text := strings.Replace(blogFile, "{request: 'POST /remove/{$made.id}'}", chain, 1)
 		_, shown := searchRaces(t.Context(), text, race.Options{}, urls...)
 		if leavesData {
 			expect(t, shown, "data-left", "the trash is locked")
-		} else if b.wantUntouched(t); strings.Contains(shown, "data-left") {
+		} else if strings.Contains(shown, "data-left") {
 			t.Error(shown)
+		}
+		if posts := b.lastID - 1; int(removals.Load()) != posts {
+			t.Errorf("%d posts took %d removals", posts, removals.Load())
 		}
 	}
 }
@@ -452,15 +470,14 @@ func TestACleanupForAUserWhoIsGone(t *testing.T) {
 }
 
 // Each repeated removal could hit somebody else's data, if that has got the same id in the meantime.
-func TestOnlyTheTwinRepeatsItsRemovals(t *testing.T) {
+func TestNoRemovalIsRepeated(t *testing.T) {
 	b := &blogWithUsers{blog: newBlog()}
-	// The logout fails, so each cleanup is tried a second time.
+	// The logout fails, which is no reason to repeat the rest of the cleanup.
 	text := strings.Replace(fileWithUser, "  likes:", "    - {request: 'POST /logout?user=0', read: true}\n  likes:", 1) +
 		"  like: {request: 'POST /like/{$made.id}'}\n"
 	_, shown := searchRaces(t.Context(), text, race.Options{}, serve(t, b)...)
 	b.wantUntouched(t)
-	const postsOfTwin = 2
-	if posts := b.lastID - 1; int(b.removals.Load()) != posts+postsOfTwin {
+	if posts := b.lastID - 1; int(b.removals.Load()) != posts {
 		t.Errorf("%d posts took %d removals: %s", posts, b.removals.Load(), shown)
 	}
 }

@@ -138,7 +138,20 @@ type exchange struct {
 	space   *namespace
 	earlier *exchange // the one before it in its operation, or nil
 	sentAt  time.Time // zero if the request was not sent
+	// inspects is set if this exchange only reads the target of that one; see race_guard.go.
+	inspects *exchange
 }
+
+// status returns that of the reply, or 0 if there was none.
+func (x *exchange) status() int {
+	if x.reply == nil {
+		return 0
+	}
+	return x.reply.status
+}
+
+// previous returns the value of $previous.
+func (x *exchange) previous() any { return x.values[slices.Index(commonVariables, "$previous")] }
 
 // withoutSecrets returns the request of an exchange as it may be shown, or nil. It also returns a function that hides
 // the secrets in other text. An expression may have encoded a secret, as in base64, so the request is made again with
@@ -162,6 +175,12 @@ func (s *store) withoutSecrets(x *exchange) (*request, func(string) string) {
 		values = append(values, redact.Mask)
 	}
 	shown := x.request
+	if x.inspects != nil {
+		// A read of a target has no template. Its secrets are those of the request whose target it reads.
+		_, hide := s.withoutSecrets(x.inspects)
+		set := redact.NewSet(secrets)
+		return shown, func(text string) string { return set.Hide(hide(text)) }
+	}
 	if len(s.secretValues) > 0 && x.request != nil {
 		shown, _ = x.step.build(context.Background(), values)
 		harmless := shown.words()

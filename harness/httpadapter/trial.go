@@ -465,7 +465,7 @@ func (c *client) troubleWith(op *operation, result adapter.Result) *trouble {
 	case inExpression:
 		kind = mistake
 		line = failure.line
-	case x.request == nil || c.cause == errUnconfined:
+	case x.request == nil || isHeldBack(c.cause):
 		kind = mistake
 	case errors.Is(c.cause, errUnfollowable):
 		kind = unexpected
@@ -489,6 +489,9 @@ func (c *client) troubleAt(kind troubleKind, line int, format string, args ...an
 	text := fmt.Sprintf("%s:%d: %s", c.source.Path, line, hide(fmt.Sprintf(format, args...)))
 	for _, x := range c.exchanges {
 		text += c.show(x)
+	}
+	if target, isForeign := errors.AsType[*foreignTarget](c.cause); isForeign {
+		text += "\nThis read shows the target:" + c.show(target.read)
 	}
 	return &trouble{kind: kind, error: errors.New(text)}
 }

@@ -90,6 +90,8 @@ var (
 var (
 	NewErrors = notice("new-errors", AnyVerdict, NoWindow,
 		"In `pinyon race`, a call failed only when it overlapped another, and the data was right.")
-	RepliesDiffer = notice("replies-differ", AnyVerdict, NoWindow,
-		"In `pinyon race`, the data was right, but the replies to two calls were those of no serial order.")
+	OddReplies = notice("odd-replies", AnyVerdict, NoWindow,
+		"In `pinyon race`, the replies to two calls were those of no serial order, but too rarely to rule out noise.")
+	FieldsIgnored = notice("fields-ignored", Passes, NoWindow,
+		"In `pinyon race`, some fields were ignored as noise, although they look like neither ids nor times.")
 )

@@ -166,9 +166,15 @@ var (
 	ReadUnchecked = warning("read-unchecked", AnyVerdict, AnyWindow,
 		"In `pinyon race`, the whole reply to a read is noise, or the read began to fail after the trial.")
 	PairUntested = warning("pair-untested", AnyVerdict, AnyWindow,
-		"In `pinyon race`, the calls of a pair never overlapped, or always failed.")
+		"In `pinyon race`, the calls of a pair never overlapped, always failed, or kept meeting a rate limit.")
 	DataLeft = warning("data-left", AnyVerdict, AnyWindow,
-		"In `pinyon race`, the cleanup of some rounds failed, or seems to remove nothing.")
+		"In `pinyon race`, a read still shows test data after the cleanup, the cleanup failed, or the reply to a setup was lost.")
+	IDsReused = warning("ids-reused", AnyVerdict, AnyWindow,
+		"In `pinyon race`, the service gives the id of a deleted row to a new one, so a call could hit somebody else's data.")
+	RepliesDiffer = warning("replies-differ", AnyVerdict, AnyWindow,
+		"In `pinyon race`, the data was right, but again and again the replies to two calls were those of no serial order.")
+	ServerErrors = warning("server-errors", AnyVerdict, AnyWindow,
+		"In `pinyon race`, the data was right, but again and again a call got a 5xx only when it overlapped another.")
 )
 
 // The kind of a warning or a notice that has no code.

@@ -25,7 +25,8 @@ type difference struct {
 // absent stands for a field or an item that a round lacks, and failedRead for a whole reply.
 type (
 	absent     struct{}
-	failedRead int // the status
+	failedRead int    // the status
+	label      string // it describes values, and is shown without quotes
 )
 
 // show returns a value for people. Of the objects in a list, it has only the names.
@@ -33,6 +34,8 @@ func show(value any) string {
 	switch value := value.(type) {
 	case absent:
 		return "(absent)"
+	case label:
+		return string(value)
 	case failedRead:
 		return fmt.Sprintf("(failed, %d)", value)
 	case []any:
@@ -79,6 +82,14 @@ func differences(rounds []*round) (all []difference) {
 		found := d.below()
 		if found == nil {
 			found = statuses.below()
+		}
+		if found == nil {
+			found = differentRepetitions(algo.Map(rounds, func(r *round) map[*noise]repetition {
+				return repetitionsIn(r.state[read])
+			}))
+			for i := range found {
+				found[i].read = read
+			}
 		}
 		all = append(all, found...)
 	}

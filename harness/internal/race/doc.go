@@ -13,5 +13,6 @@
 // one. For that reason no judgment is stored: judge.go derives it from the rounds, and schedule.go derives from it which
 // rounds a pair still needs.
 //
-// Start with find.go. trial.go tries the file before the pairs, and results.go and differences.go make the report.
+// Start with find.go. trial.go tries the file before the pairs, and cleanup.go checks that no test data stays.
+// results.go, differences.go and oddities.go make the report.
 package race

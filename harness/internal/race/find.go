@@ -21,6 +21,7 @@ type Options struct {
 	Settle   time.Duration
 	Timeout  time.Duration
 	Progress func(text string)
+	Warn     func(text string)
 }
 
 // ErrNoSuchPair is in the error about a name in Options.Only.
@@ -44,13 +45,10 @@ type tester struct {
 	freesIDs map[string]bool
 	// firstTimeout has, by write, the round in which it first got no reply.
 	firstTimeout map[string]*round
-	// afterCleanup is what the reads showed of round 0 after its cleanup, or nil if its data was gone.
-	afterCleanup []*observation
+	cleanups
 
-	latest        *pair // whose calls were made last
-	roundCount    int
-	unremoved     []int // the rounds that may have data
-	cleanupErrors []error
+	latest     *pair // whose calls were made last
+	roundCount int
 	// For the progress, begun counts the pairs that have had a round, and racing those with a confirmed race.
 	begun, racing int
 }
@@ -61,6 +59,7 @@ func Find(ctx context.Context, service Service, o Options) (_ *report.Races, err
 	t := &tester{
 		Options: o, service: service, freesIDs: map[string]bool{},
 		serial: map[string][]*round{}, noise: map[source]*noise{}, firstTimeout: map[string]*round{},
+		cleanups: cleanups{leftovers: map[cleanupKind]*leftover{}},
 	}
 	if t.api, err = service.Describe(ctx, o.Timeout); err != nil {
 		return nil, err
@@ -73,6 +72,11 @@ func Find(ctx context.Context, service Service, o Options) (_ *report.Races, err
 			err = errors.New("it was interrupted")
 		}
 		return nil, errors.Join(fmt.Errorf("the trial before the pairs failed: %w", err), t.leftData())
+	}
+	for _, w := range t.warningsOfHarm() {
+		if firstLine, _, _ := strings.Cut(w.Text, "\n"); t.Warn != nil {
+			t.Warn(firstLine)
+		}
 	}
 	for err == nil {
 		batch := t.nextBatch()
@@ -158,13 +162,4 @@ func (t *tester) showProgress(p *pair) {
 		t.Progress(fmt.Sprintf("%d of %d pairs begun, %s so far; trying %s",
 			t.begun, len(t.pairs), phrase.Count(t.racing, "race"), p.name()))
 	}
-}
-
-// leftData returns an error if the cleanup of some round has failed.
-func (t *tester) leftData() error {
-	if t.cleanupErrors == nil {
-		return nil
-	}
-	return fmt.Errorf("the cleanup failed %s, so test data may still be in the service; %w",
-		phrase.Count(len(t.cleanupErrors), "time"), t.cleanupErrors[0])
 }

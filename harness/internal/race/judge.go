@@ -3,6 +3,7 @@ package race
 // This file compares a concurrent round with the serial ones.
 
 import (
+	"maps"
 	"slices"
 
 	"pinyon/internal/algo"
@@ -27,9 +28,9 @@ func (f finding) isRace() bool { return f <= wrongOutcomes }
 type judgment struct {
 	*round
 	finding finding
-	// isInDoubt says, by client, that the call failed in another way than a serial order usually refuses it. It then
-	// may or may not have taken effect.
-	isInDoubt [2]bool
+	// isUnusual says, by client, that the call failed in another way than a serial order usually refuses it. The orders
+	// without that call then count too.
+	isUnusual [2]bool
 	// orders are the serial orders that may explain the round. Some may not have been played yet.
 	orders [][]Call
 }
@@ -44,12 +45,12 @@ func (t *tester) judge(r *round) judgment {
 		return j
 	}
 	for client, reply := range r.replies {
-		j.isInDoubt[client] = reply.mayBeTransient() || !reply.succeeded() && t.serialShare(r, client) <= 0.5
-		if j.isInDoubt[client] {
+		j.isUnusual[client] = reply.mayBeTransient() || !reply.succeeded() && t.serialShare(r, client) <= 0.5
+		if j.isUnusual[client] {
 			j.orders = append(j.orders, []Call{r.Calls[1-client]})
 		}
 	}
-	if j.isInDoubt[0] && j.isInDoubt[1] {
+	if j.isUnusual[0] && j.isUnusual[1] {
 		j.orders = append(j.orders, nil)
 	}
 	for _, order := range j.orders {
@@ -69,12 +70,14 @@ func (t *tester) compare(j judgment, order []Call, serial *round) finding {
 		return wrongState
 	}
 	found := nothing
-	if j.isInDoubt[0] || j.isInDoubt[1] {
+	if j.isUnusual[0] || j.isUnusual[1] {
 		found = newError
+	} else if !maps.Equal(j.repetitionsAcrossCalls(), serial.repetitionsAcrossCalls()) {
+		found = otherReplies
 	}
 	for i, call := range order {
 		switch reply := j.replies[call.Client]; {
-		case j.isInDoubt[call.Client]:
+		case j.isUnusual[call.Client] && !reply.IsRefusal: // it may or may not have taken effect
 		case reply.succeeded() != serial.replies[i].succeeded():
 			return wrongOutcomes
 		case !t.areSame(reply, serial.replies[i]):

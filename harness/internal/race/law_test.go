@@ -3,12 +3,15 @@ package race
 import (
 	"context"
 	"fmt"
+	"math/big"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"pinyon/consistency/report"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/effort"
 )
@@ -19,8 +22,8 @@ type counters [4]int
 // handler is a write that reads all counters, and then increments one unless another has reached a limit.
 type handler struct {
 	target, guard, limit int
-	// protection is "lock", "refuse" (the call fails if it overlaps another), "fail late" (it then fails after it has
-	// taken effect), or "none".
+	// protection is "lock", "refuse" (the call fails if it overlaps another), "fail late" (it then gets a server error
+	// after it has taken effect), "refuse late" (it is then refused after it has taken effect), or "none".
 	protection string
 }
 
@@ -108,6 +111,9 @@ func run(calls [2]handler, first int, collide bool) (o outcome) {
 	case collide && protection == "fail late":
 		calls[second].apply(o.data, &o.data)
 		o.statuses[second] = 500
+	case collide && protection == "refuse late":
+		calls[second].apply(o.data, &o.data)
+		o.statuses[second] = 409
 	default:
 		o.statuses[second] = calls[second].apply(o.data, &o.data)
 	}
@@ -141,6 +147,7 @@ func (s *generated) Play(_ context.Context, p Plan) (replies []Reply, _ error) {
 		reply := Reply{Status: o.statuses[i], Value: map[string]any{"trace": s.random.Int()}, Start: start, End: start + callLength}
 		if reply.Status != 200 {
 			reply.Error = "refused"
+			reply.IsRefusal = reply.Status < 500
 		}
 		replies = append(replies, reply)
 	}
@@ -150,6 +157,9 @@ func (s *generated) Play(_ context.Context, p Plan) (replies []Reply, _ error) {
 // Read shows each counter in another form: as a field, in one item of a list, as the length of a list, and as the
 // size of an object that has ids as keys.
 func (s *generated) Read(_ context.Context, round int) ([]Reply, error) {
+	if round == Unmade {
+		return []Reply{{}}, nil
+	}
 	s.clock += 2
 	stored := rand.New(rand.NewPCG(s.seed, uint64(round)))
 	noisy := func(place int, object map[string]any) any {
@@ -171,10 +181,12 @@ func (s *generated) Read(_ context.Context, round int) ([]Reply, error) {
 	return []Reply{{Status: 200, Value: noisy(0, map[string]any{"total": data[0], "items": items, "seats": byID})}}, nil
 }
 
-func (s *generated) Remove(_ context.Context, round int) error {
+func (s *generated) Remove(_ context.Context, round int) (Removal, error) {
 	delete(s.data, round)
-	return nil
+	return Removal{}, nil
 }
+
+func (s *generated) Release(context.Context, int) error { return nil }
 
 func TestPlantedRacesAreFoundAndNoCorrectPairIsBlamed(t *testing.T) {
 	var planted, correct, undecided int
@@ -185,8 +197,15 @@ func TestPlantedRacesAreFoundAndNoCorrectPairIsBlamed(t *testing.T) {
 		}
 		s := generate(seed, protections...)
 		result, err := Find(t.Context(), s, Options{Rounds: 8})
-		if err != nil || result.Warnings != nil || len(s.data) > 0 {
+		if err != nil || len(s.data) > 0 {
 			t.Fatalf("seed %d: %v, with %d rounds left: %+v", seed, err, len(s.data), result)
+		}
+		for _, w := range result.Warnings {
+			failsLate := func(name string) bool { return s.handlers[name].protection == "fail late" }
+			pair, _, _ := strings.Cut(w.Text, ":")
+			if w.Code != "server-errors" || !slices.ContainsFunc(strings.Split(pair, "+"), failsLate) {
+				t.Errorf("seed %d: %s", seed, w.Text)
+			}
 		}
 		for _, p := range result.Pairs {
 			races := s.races(p.Operations)
@@ -207,6 +226,79 @@ func TestPlantedRacesAreFoundAndNoCorrectPairIsBlamed(t *testing.T) {
 	t.Logf("%d planted races, %d correct pairs that passed, and %d that did not", planted, correct, undecided)
 	if planted < correct/20 || undecided > correct/1000 {
 		t.Error("too few pairs race, or too many are undecided")
+	}
+}
+
+func TestARefusedCallMustHaveHadNoEffect(t *testing.T) {
+	for protection, want := range map[string]spec.Kind{
+		"refuse": spec.Consistent, "fail late": spec.Consistent, "refuse late": spec.Violation,
+	} {
+		s := generate(1, protection)
+		s.handlers["w0"] = handler{target: 0, guard: 1, limit: 1, protection: protection}
+		result, err := Find(t.Context(), s, Options{Rounds: 8, Only: []string{"w0+w0"}})
+		if err != nil || result.Verdict() != want {
+			t.Errorf("%s: got %+v, %v; want %v", protection, result, err, want)
+		}
+	}
+}
+
+// sampling is a correct service that sets a flag in a share of its writes, at random.
+type sampling struct {
+	*generated
+	share     float64
+	isFlagged map[int]bool // by round
+}
+
+func (s *sampling) Play(ctx context.Context, p Plan) ([]Reply, error) {
+	for range p.Calls {
+		s.isFlagged[p.Round] = s.random.Float64() < s.share || s.isFlagged[p.Round]
+	}
+	return s.generated.Play(ctx, p)
+}
+
+func (s *sampling) Read(ctx context.Context, round int) ([]Reply, error) {
+	replies, err := s.generated.Read(ctx, round)
+	if s.isFlagged[round] {
+		replies[0].Value.(map[string]any)["review"] = true
+	}
+	return replies, err
+}
+
+func TestARareRandomFlagIsSeldomTakenForARace(t *testing.T) {
+	runs := effort.Cases(300, 10_000)
+	for _, share := range []float64{0.01, 0.02, 0.03, 0.1} {
+		verdicts := map[spec.Kind]int{}
+		for seed := range uint64(runs) {
+			s := &sampling{generated: generate(seed, "lock"), share: share, isFlagged: map[int]bool{}}
+			s.noise = [3][]noiseMaker{}
+			result, err := Find(t.Context(), s, Options{Rounds: 8, Only: []string{"w0+w0"}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			verdicts[result.Verdict()]++
+		}
+		t.Logf("with the flag in %.0f%% of the writes: %v", 100*share, verdicts)
+		if float64(verdicts[spec.Violation]) > 0.004*float64(runs) {
+			t.Error("too many searches blame the service")
+		}
+	}
+}
+
+func TestSerialRoundsNeededAgainstCounting(t *testing.T) {
+	// chance counts the ways to choose the odd rounds.
+	chance := func(odd, concurrent, serial int) float64 {
+		share, _ := new(big.Rat).SetFrac(new(big.Int).Binomial(int64(concurrent), int64(odd)),
+			new(big.Int).Binomial(int64(concurrent+serial), int64(odd))).Float64()
+		return share
+	}
+	for concurrent := 3; concurrent < 40; concurrent++ {
+		for odd := 3; odd <= concurrent; odd++ {
+			const limit = 0.00501 // no chance equals this, so rounding does not matter
+			serial := serialRoundsNeeded(odd, concurrent, limit)
+			if chance(odd, concurrent, serial) > limit || chance(odd, concurrent, serial-1) <= limit {
+				t.Errorf("%d of %d: got %d", odd, concurrent, serial)
+			}
+		}
 	}
 }
 
@@ -274,6 +366,7 @@ func (s flaky) Play(ctx context.Context, p Plan) ([]Reply, error) {
 			replies[i].Status = 503
 		}
 		replies[i].Error = map[int]string{400: "refused", 503: "busy"}[replies[i].Status]
+		replies[i].IsRefusal = replies[i].Status == 400
 	}
 	return replies, err
 }
@@ -314,11 +407,15 @@ func (s *worsening) Read(ctx context.Context, round int) ([]Reply, error) {
 func TestAServiceThatStopsWorkingDoesNotPass(t *testing.T) {
 	for want, s := range map[string]*worsening{
 		"w0+w0: unknown: a call got no reply": {write: &Reply{Error: "no reply", TimedOut: true}},
-		"w0+w0: vacuous: both calls always":   {write: &Reply{Error: "quota", Status: 429, End: 1}},
+		"w0+w0: vacuous: both calls always":   {write: &Reply{Error: "busy", Status: 503, End: 1}},
+		"w0+w0: vacuous: a rate limit kept":   {write: &Reply{Error: "quota", Status: 429, End: 1}},
 		"w0+w0: vacuous: all reads failed":    {read: &Reply{Error: "quota", Status: 403}},
 	} {
 		s.generated = generate(1, "lock")
-		result, err := Find(t.Context(), s, Options{Rounds: 8})
+		var result *report.Races
+		var err error
+		// A rate limit makes the search wait, which takes no time in a bubble.
+		synctest.Test(t, func(t *testing.T) { result, err = Find(t.Context(), s, Options{Rounds: 8}) })
 		if err != nil || result.Verdict() == spec.Consistent || !strings.HasPrefix(result.Pairs[0].Headline(), want) ||
 			result.Warnings == nil && result.Stopped == "" {
 			t.Errorf("want %q, got %+v, %v", want, result, err)

@@ -16,6 +16,12 @@ import (
 type noise struct {
 	isMasked  bool // of a string, a number or a boolean, it counts only that it is there
 	isDropped bool // nothing counts, not even whether the field exists
+	// isRelative says that a time counts by its distance from its round (times.go).
+	isRelative bool
+	// repeatsByChance says that it does not even count which masked values are equal (repeats.go).
+	repeatsByChance bool
+	// hasData says that some masked value has looked like neither an id nor a time.
+	hasData bool
 	// fixedKeys is set for an object that has ids as keys, and has its other keys. The values of the ids count as one
 	// list, under the key anyKey.
 	fixedKeys map[string]bool
@@ -72,8 +78,14 @@ func (n *noise) without(value any) any {
 		}
 		return sorted
 	}
-	if n.isMasked {
+	time, isMoment := value.(moment)
+	switch {
+	case n.isMasked:
 		return masked
+	case isMoment && n.isRelative:
+		return time.relative
+	case isMoment:
+		return time.absolute
 	}
 	return value
 }
@@ -110,16 +122,21 @@ func (n *noise) areEqual(xs, ys []any) bool {
 	return encode(list.without(xs)) == encode(list.without(ys))
 }
 
-// learn leaves out as little more as it takes to make xs and ys equal, and reports whether they differed. They are all
-// the values that two rounds have at the path of n.
-func (n *noise) learn(xs, ys []any) bool {
+// learn leaves out as little more as it takes to make xs and ys equal. They are all the values that two rounds have at
+// the path of n.
+func (n *noise) learn(xs, ys []any) {
 	if n.isDropped || n.areEqual(xs, ys) {
-		return false
+		return
 	}
 	x := sortByKind(xs)
 	y := sortByKind(ys)
 	if len(xs) == len(ys) && len(x.objects) == len(y.objects) && slices.Equal(x.listLengths, y.listLengths) {
-		n.isMasked = n.isMasked || !n.areEqual(x.scalars, y.scalars)
+		// Each setting is needed only if the ones before it leave a difference.
+		n.isRelative = n.isRelative || !n.areEqual(x.scalars, y.scalars)
+		if !n.areEqual(x.scalars, y.scalars) {
+			n.isMasked = true
+			n.hasData = !algo.All(slices.Concat(x.scalars, y.scalars), isIDOrTime)
+		}
 		n.learnFields(x.objects, y.objects)
 		if n.items == nil {
 			n.items = &noise{}
@@ -130,7 +147,6 @@ func (n *noise) learn(xs, ys []any) bool {
 		n.learnPairings(x.objects, y.objects)
 	}
 	n.isDropped = !n.areEqual(xs, ys)
-	return true
 }
 
 // byKind has some JSON values other than null.
@@ -210,23 +226,45 @@ func (n *noise) learnPairings(xs, ys []map[string]any) {
 	}
 }
 
+// An ignoredField is a path at which something is left out.
+type ignoredField struct {
+	text string
+	// mayHideRaces is false if the field looks like an id or a time.
+	mayHideRaces bool
+}
+
 // describe lists what is left out at path and below it.
-func (n *noise) describe(path string) (lines []string) {
+func (n *noise) describe(path string) (fields []ignoredField) {
+	mayBeData := !nameOfIDOrTime().MatchString(path)
 	switch {
 	case n == nil:
 		return nil
 	case n.isDropped:
-		return []string{path + " (and whether it is there)"}
+		return []ignoredField{{path + " (and whether it is there)", mayBeData}}
 	case n.isMasked:
-		lines = append(lines, path)
+		fields = append(fields, ignoredField{path, mayBeData && n.hasData})
 	}
 	if n.fixedKeys != nil {
-		lines = append(lines, path+" (only the keys that are ids)")
+		fields = append(fields, ignoredField{text: path + " (only the keys that are ids)"})
 	}
 	for _, key := range algo.SortedKeys(n.fields) {
-		lines = append(lines, n.fields[key].describe(path+selector(key))...)
+		fields = append(fields, n.fields[key].describe(path+selector(key))...)
 	}
-	return append(lines, n.items.describe(path+"[]")...)
+	return append(fields, n.items.describe(path+"[]")...)
+}
+
+// nameOfIDOrTime matches a path that ends in a name such as id, owner_id, createdAt or url.
+var nameOfIDOrTime = lazyregexp.New(`((?i:[^a-z](id|uuid|guid|url|href|etag|at|on|time|timestamp|date))|` +
+	`[a-z](Id|ID|Url|URL|At|Time|Date))s?\W*$`)
+
+// isIDOrTime reports whether a string, a number or a boolean is a time, or looks like an id or a link.
+func isIDOrTime(value any) bool {
+	const shortestID = 8
+	_, isMoment := value.(moment)
+	text, _ := value.(string)
+	isLongWord := len(text) >= shortestID && !strings.Contains(text, " ")
+	return isMoment || text == PresentTime || strings.HasPrefix(text, "{$") ||
+		isLongWord && strings.ContainsAny(text, "0123456789")
 }
 
 var identifier = lazyregexp.New(`^[A-Za-z_]\w*$`)

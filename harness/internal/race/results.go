@@ -23,7 +23,6 @@ func (t *tester) results(stopped error) *report.Races {
 		r.Stopped = stopped.Error()
 	}
 	unseen := slices.DeleteFunc(t.writes(), t.showsEffect)
-	var withOtherReplies []string
 	untested := map[string][]string{} // the names of pairs, by the reason
 	for _, p := range t.pairs {
 		s := t.standingOf(p)
@@ -32,23 +31,29 @@ func (t *tester) results(stopped error) *report.Races {
 		if result.Verdict == spec.Vacuous && result.Reason != needsOtherWrite && result.Reason != noEffect {
 			untested[result.Reason] = append(untested[result.Reason], p.name())
 		}
-		r.Notices = append(r.Notices, remark.NewErrors.Notices(t.noteNewErrors(s))...)
-		// A single such round may have noise that no serial round has shown.
-		if s.races == nil && algo.Count(s.judgments, func(j judgment) bool { return j.finding == otherReplies }) > 1 {
-			withOtherReplies = append(withOtherReplies, p.name())
-		}
+		warnings, notices := t.remarkOnOddities(s)
+		r.Warnings = append(r.Warnings, warnings...)
+		r.Notices = append(r.Notices, notices...)
 	}
-	if withOtherReplies != nil {
-		r.Notices = append(r.Notices, remark.RepliesDiffer.Notices("the data was right, but the replies were not those of "+
-			"either order, as when each already shows the other call's change: "+strings.Join(withOtherReplies, ", "))...)
-	}
+	var ignoredData []string
 	for from, n := range t.noise {
-		if slices.Contains(t.api.Reads, from.operation) {
-			r.Noise = append(r.Noise, n.describe(from.operation)...)
+		if !slices.Contains(t.api.Reads, from.operation) {
+			continue
+		}
+		for _, field := range n.describe(from.operation) {
+			r.Noise = append(r.Noise, field.text)
+			if field.mayHideRaces {
+				ignoredData = append(ignoredData, field.text)
+			}
 		}
 	}
 	r.Noise = slices.Compact(algo.Sorted(r.Noise))
-	r.Warnings = t.warnings(unseen, untested)
+	r.Warnings = slices.Concat(r.Warnings, t.warnings(unseen, untested), t.warningsOfHarm())
+	if ignoredData != nil && r.Verdict() == spec.Consistent {
+		r.Notices = append(r.Notices, remark.FieldsIgnored.Notices("these fields look like neither ids nor times, but differ "+
+			"even between serial rounds, so a race in them would go unseen: "+
+			strings.Join(slices.Compact(algo.Sorted(ignoredData)), ", "))...)
+	}
 	return r
 }
 
@@ -79,15 +84,8 @@ func (t *tester) warnings(unseen []string, untested map[string][]string) (warnin
 		warn(remark.PairUntested, reason+" in "+phrase.Count(len(untested[reason]), "pair"),
 			", so no race could show there: "+strings.Join(untested[reason], ", "))
 	}
-	if namesItsData(t.afterCleanup) && slices.EqualFunc(t.afterCleanup, t.serialRounds()[0].state, t.areSame) {
-		warn(remark.DataLeft, "the reads show the same data after the cleanup",
-			", so the test data may still be in the service. Check the requests of the cleanup")
-	}
 	for _, key := range t.api.Unused {
 		warn(remark.SettingUnused, "the key "+key+" under http had no effect", ", since it is meant for pinyon run")
-	}
-	if err := t.leftData(); err != nil {
-		warnings = append(warnings, remark.DataLeft.Warning("some test data may be left", err.Error()))
 	}
 	return warnings
 }
@@ -114,6 +112,9 @@ func (t *tester) resultOf(s standing, unseen []string) report.RacePair {
 	case len(s.races) > 0:
 		result.Verdict = spec.Unknown
 		result.Reason = "further rounds did not confirm it, so it may be rare or only noise; raise --rounds"
+	case s.isThrottled():
+		result.Verdict = spec.Vacuous
+		result.Reason = "a rate limit kept refusing calls with the status 429"
 	default:
 		result.Reason = t.whyUntested(s, unseen)
 		if result.Reason != "" {
@@ -164,24 +165,6 @@ func (t *tester) whyUntested(s standing, unseen []string) string {
 	return ""
 }
 
-// noteNewErrors returns a notice if calls failed only when they overlapped, and left the data right.
-func (t *tester) noteNewErrors(s standing) string {
-	var examples []string
-	for _, j := range s.judgments {
-		for client, reply := range j.replies {
-			if j.finding == newError && j.isInDoubt[client] && t.serialShare(j.round, client) == 0 {
-				examples = append(examples, s.calls[client].Write+" got "+phrase.Clip(reply.Error, 160))
-				break
-			}
-		}
-	}
-	if examples == nil {
-		return ""
-	}
-	return fmt.Sprintf("%s: in %d of %s, a call failed as it did in neither order, but the data was right; %s",
-		s.name(), len(examples), phrase.Count(len(s.concurrent), "round"), examples[0])
-}
-
 // commonest returns the first of the races whose state is the most common.
 func (t *tester) commonest(races []judgment) judgment {
 	timesOf := func(j judgment) int {
@@ -199,11 +182,10 @@ func (t *tester) example(j judgment) *report.RaceExample {
 	}
 	rounds := []*round{j.round}
 	for _, order := range t.distinct(j.orders) {
-		if t.serialRounds(order...) == nil {
+		serial := t.typicalRound(order)
+		if serial == nil {
 			continue
 		}
-		isTypical := func(r *round) bool { return !r.hasTransientError() }
-		serial := t.serialRounds(order...)[max(0, slices.IndexFunc(t.serialRounds(order...), isTypical))]
 		rounds = append(rounds, serial)
 		e.Orders = append(e.Orders, nameOfOrder(order))
 		outcomes := [2]string{"(not sent)", "(not sent)"}
@@ -225,6 +207,15 @@ func (t *tester) example(j judgment) *report.RaceExample {
 		e.Fields = append(e.Fields, field)
 	}
 	return e
+}
+
+// typicalRound returns a round of a serial order, if possible one without a chance error, or nil if there is none.
+func (t *tester) typicalRound(order []Call) *round {
+	rounds := t.serialRounds(order...)
+	if rounds == nil {
+		return nil
+	}
+	return rounds[max(0, slices.IndexFunc(rounds, func(r *round) bool { return !r.hasTransientError() }))]
 }
 
 // tellingDifferences returns the fields whose values no serial round has. If there are none, the state mixes those of

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"pinyon/harness/internal/async"
@@ -22,13 +23,19 @@ type round struct {
 	hasHung bool           // a concurrent call has timed out, as that write never had in a serial round
 	replies []*observation // one for each call
 	state   []*observation // one for each read; nil until the data has been read
+	// hasFailed says that its setup has failed, or that a call was held back.
+	hasFailed bool
 	// laterStates are what further reads of a suspicious round have shown. It is right if any state is.
 	laterStates [][]*observation
+	// afterCleanup is what the reads have shown after the cleanup, if they were made.
+	afterCleanup []*observation
 }
 
 func (r *round) hasTransientError() bool {
 	return slices.ContainsFunc(r.replies, (*observation).mayBeTransient)
 }
+
+func (r *round) isThrottled() bool { return slices.ContainsFunc(r.replies, (*observation).isThrottled) }
 
 // observation is a reply, with the noise of all replies that have its operation and its status.
 type observation struct {
@@ -46,7 +53,9 @@ type source struct {
 	succeeded bool
 }
 
-func (t *tester) observe(operation string, r Reply) *observation {
+// observe keeps a reply of a round that was played at the given time.
+func (t *tester) observe(operation string, r Reply, played time.Time) *observation {
+	r.Value = withMoments(r.Value, played)
 	from := source{operation: operation, status: r.Status, succeeded: r.succeeded()}
 	if t.noise[from] == nil {
 		t.noise[from] = &noise{}
@@ -57,7 +66,11 @@ func (t *tester) observe(operation string, r Reply) *observation {
 // textOf returns the value of o without its noise.
 func (t *tester) textOf(o *observation) string {
 	if o.text == "" || o.textVersion != t.noiseVersion {
-		o.text = encode(o.noise.without(o.Value))
+		var repetitions []string
+		for _, one := range repetitionsIn(o) {
+			repetitions = append(repetitions, one.path+string(one.text))
+		}
+		o.text = encode(o.noise.without(o.Value)) + strings.Join(algo.Sorted(repetitions), "")
 		o.textVersion = t.noiseVersion
 	}
 	return o.text
@@ -73,10 +86,13 @@ func (t *tester) areSame(a, b *observation) bool {
 // learnNoise takes all that differs between two lists of replies for noise.
 func (t *tester) learnNoise(xs, ys []*observation) (hasLearned bool) {
 	for i, x := range xs {
-		if haveSameSource(x, ys[i]) && !t.areSame(x, ys[i]) && x.noise.learn([]any{x.Value}, []any{ys[i].Value}) {
-			t.noiseVersion++
-			hasLearned = true
+		if !haveSameSource(x, ys[i]) || t.areSame(x, ys[i]) {
+			continue
 		}
+		x.noise.learn([]any{x.Value}, []any{ys[i].Value})
+		learnRepetitions(repetitionsIn(x), repetitionsIn(ys[i]))
+		t.noiseVersion++
+		hasLearned = true
 	}
 	return hasLearned
 }
@@ -106,6 +122,9 @@ func (t *tester) addSerial(r *round) {
 	for _, other := range slices.Backward(earlier) {
 		if endedAlike(other) {
 			t.learnNoise(r.replies, other.replies)
+			if learnRepetitions(r.repetitionsAcrossCalls(), other.repetitionsAcrossCalls()) {
+				t.noiseVersion++
+			}
 			if t.learnNoise(r.state, other.state) && r.pair != nil {
 				r.pair.hasNewNoise = true
 			}
@@ -156,8 +175,14 @@ func (t *tester) playTogether(ctx context.Context, batch []*round, hasHung map[*
 		if r.IsConcurrent && hasHung[r.pair] { // each further one might cost a timeout, so first see if it is needed
 			continue
 		}
+		if r.pair != nil && r.pair.isThrottled() {
+			continue
+		}
 		if err := t.play(ctx, r); err != nil {
 			return nil, err
+		}
+		if r.pair != nil && r.isThrottled() {
+			continue
 		}
 		if err := t.noteTimeouts(r); err != nil {
 			return nil, err
@@ -179,6 +204,11 @@ func (t *tester) playTogether(ctx context.Context, batch []*round, hasHung map[*
 			displaced = append(displaced, r)
 		} else if !r.IsConcurrent {
 			t.addSerial(r)
+		}
+		if r.Round == 0 {
+			if t.unmade, err = t.service.Read(context.WithoutCancel(ctx), Unmade); err != nil {
+				return nil, err
+			}
 		}
 	}
 	played = slices.DeleteFunc(played, func(r *round) bool { return r.state == nil })
@@ -210,26 +240,42 @@ const (
 	pause = 200 * time.Millisecond
 )
 
-// play makes the data and the calls of a round.
+// longestWait limits the wait that a reply with the status 429 can ask for.
+const longestWait = time.Minute
+
+// play makes the data and the calls of a round. If the setup fails, or a rate limit keeps a call from the application,
+// it tries again with fresh data.
 func (t *tester) play(ctx context.Context, r *round) error {
 	for try := 1; ctx.Err() == nil; try++ {
 		t.showProgress(r.pair)
 		r.Round = t.roundCount
+		r.Settle = t.Settle
 		t.roundCount++
-		t.unremoved = append(t.unremoved, r.Round)
 		// An interrupt does not cut a request off, or the cleanup might overtake it.
 		replies, err := t.service.Play(context.WithoutCancel(ctx), r.Plan)
 		r.ended = time.Now()
+		r.hasFailed = err != nil
+		r.replies = nil
+		wait := pause
 		for i, reply := range replies {
-			r.replies = append(r.replies, t.observe(r.Calls[i].Write, reply))
+			r.replies = append(r.replies, t.observe(r.Calls[i].Write, reply, r.ended))
+			wait = max(wait, min(time.Duration(try)*reply.RetryAfter, longestWait))
 		}
 		if err == nil {
 			t.latest = r.pair
 		}
-		if err == nil || try == tries || r.pair == nil { // in the trial, the likely cause is a mistake in the file
+		// In the trial, the likely cause of an error is a mistake in the file.
+		isLast := try >= tries || r.pair == nil && err != nil
+		if r.pair != nil && r.isThrottled() {
+			r.pair.throttledRounds++
+			isLast = r.pair.isThrottled()
+		}
+		if isLast || err == nil && !r.isThrottled() {
+			t.unremoved = append(t.unremoved, r)
 			return err
 		}
-		async.Sleep(ctx, pause)
+		t.unremoved = append(t.unremoved, new(*r))
+		async.Sleep(ctx, wait)
 	}
 	return ctx.Err()
 }
@@ -242,7 +288,7 @@ func (t *tester) addConcurrent(ctx context.Context, batch []*round) error {
 		if !r.IsConcurrent {
 			continue
 		}
-		for try := 1; try < tries && t.judge(r).finding == wrongState; try++ {
+		for try := 1; try < tries && t.judge(r).finding.isRace(); try++ {
 			hasSuspicion = true
 			later, err := t.readState(ctx, r)
 			if err != nil {
@@ -285,18 +331,7 @@ func (t *tester) readState(ctx context.Context, r *round) (state []*observation,
 		if !read.succeeded() {
 			read.Value = nil
 		}
-		state = append(state, t.observe(t.api.Reads[i], read))
+		state = append(state, t.observe(t.api.Reads[i], read, r.ended))
 	}
 	return state, nil
-}
-
-// removeAll removes the data of all rounds, even after an interrupt. The latest goes first, since it may have got an id
-// that the cleanup of an earlier round still names.
-func (t *tester) removeAll(ctx context.Context) {
-	for _, round := range slices.Backward(t.unremoved) {
-		if err := t.service.Remove(context.WithoutCancel(ctx), round); err != nil {
-			t.cleanupErrors = append(t.cleanupErrors, err)
-		}
-	}
-	t.unremoved = nil
 }

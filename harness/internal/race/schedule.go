@@ -19,15 +19,25 @@ type pair struct {
 	hasNewNoise bool
 	// firstSuspicion is the number of its concurrent rounds when one first seemed to be a race, or 0.
 	firstSuspicion int
+	// throttledRounds counts the rounds that have tested nothing, because a call got the status 429.
+	throttledRounds int
 }
+
+// isThrottled reports whether a rate limit has spoiled so many rounds of p that it gets no more.
+func (p *pair) isThrottled() bool { return p.throttledRounds >= mostThrottledRounds }
 
 func (p *pair) name() string { return p.calls[0].Write + "+" + p.calls[1].Write }
 
 const (
-	// With as many serial rounds as concurrent ones, noise that shows n times falls only on concurrent ones with a chance
-	// of about 2^-n. So rounds are added until a race has shown enoughRaces times. If they run out, fewestRaces will do.
+	// Rounds are added until a race has shown enoughRaces times. If they run out, fewestRaces will do.
 	enoughRaces = 6
 	fewestRaces = 3
+	// Rare noise may fall only on concurrent rounds. Serial rounds are added until the chance of that is at most
+	// chanceOfViolation, or chanceOfWarning where only the replies are odd.
+	chanceOfViolation = 0.002
+	chanceOfWarning   = 0.02
+	// mostThrottledRounds keeps a strict rate limit from making a search endless.
+	mostThrottledRounds = 12
 	// furtherRounds is the most concurrent rounds that may follow a suspicion, unless Options.Rounds is greater. They are
 	// added roundsPerStep at a time.
 	furtherRounds = 24
@@ -41,13 +51,24 @@ type standing struct {
 	*pair
 	judgments []judgment // of all its concurrent rounds
 	races     []judgment
+	// These left the data right, but had replies of neither order, or a server error that neither order has.
+	otherReplies, serverErrors []judgment
 	// serialCount is the number of its rounds in either serial order.
 	serialCount int
 }
 
 func (t *tester) standingOf(p *pair) standing {
 	s := standing{pair: p, judgments: algo.Map(p.concurrent, t.judge)}
-	s.races = slices.DeleteFunc(slices.Clone(s.judgments), func(j judgment) bool { return !j.finding.isRace() })
+	for _, j := range s.judgments {
+		switch {
+		case j.finding.isRace():
+			s.races = append(s.races, j)
+		case j.finding == otherReplies:
+			s.otherReplies = append(s.otherReplies, j)
+		case t.newErrorIn(j, isServerError) >= 0:
+			s.serverErrors = append(s.serverErrors, j)
+		}
+	}
 	for _, order := range t.distinct(bothOrders(p.calls)) {
 		s.serialCount += len(t.serialRounds(order...))
 	}
@@ -66,22 +87,64 @@ func (t *tester) distinct(orders [][]Call) (kept [][]Call) {
 
 // isConfirmed reports whether the pair has raced so often, also in a round that came after the first suspicion.
 func (s standing) isConfirmed(times int) bool {
-	return len(s.races) >= times && !s.hasNewNoise && s.serialCount >= len(s.concurrent) && s.firstSuspicion > 0 &&
+	return len(s.races) >= times && !s.hasNewNoise && s.serialCount >= s.serialRoundsForRaces() && s.firstSuspicion > 0 &&
 		slices.ContainsFunc(s.judgments[s.firstSuspicion:], func(j judgment) bool { return j.finding.isRace() })
+}
+
+// serialRoundsForRaces returns how many serial rounds it takes to confirm the races of a pair, which must have some.
+func (s standing) serialRoundsForRaces() int {
+	if s.races[0].finding == hang { // a hang is no noise
+		return len(s.concurrent)
+	}
+	return max(len(s.concurrent), serialRoundsNeeded(len(s.races), len(s.concurrent), chanceOfViolation))
+}
+
+// serialRoundsNeeded returns the fewest serial rounds with which odd rounds, if they came at random, would all be among
+// the concurrent ones with at most the given chance. That is Fisher's exact test. odd must be positive.
+func serialRoundsNeeded(odd, concurrent int, limit float64) int {
+	chance := 1.0
+	serial := 0
+	for chance > limit {
+		serial++
+		chance *= float64(concurrent+serial-odd) / float64(concurrent+serial)
+	}
+	return serial
 }
 
 // nextRounds returns the rounds to play next for a pair, or none if it has its verdict.
 func (t *tester) nextRounds(s standing) []*round {
+	if s.isThrottled() {
+		return nil
+	}
 	played := len(s.concurrent)
 	orders := t.distinct(bothOrders(s.calls))
 	serial := t.missingOrders(s)
 	concurrent := 0
+	addSerial := func(count int) {
+		for i := range min(count, roundsPerBatch) {
+			serial = append(serial, bothOrders(s.calls)[(s.serialCount+i)%2])
+		}
+	}
+	suspects := s.races
+	usual := t.Rounds
+	if played >= t.Rounds && t.interferes(s) {
+		usual *= 2
+	}
 	switch {
-	case len(s.races) == 0 && played >= t.Rounds && t.interferes(s):
-		concurrent = min(2*t.Rounds-played, roundsPerBatch)
-	case len(s.races) == 0:
-		concurrent = min(t.Rounds-played, roundsPerBatch)
+	case len(s.races) == 0 && played < usual:
+		concurrent = min(usual-played, roundsPerBatch)
 	case serial != nil: // those rounds may clear the suspicion
+	case len(s.races) == 0:
+		missing := 0
+		for _, odd := range [][]judgment{s.otherReplies, s.serverErrors} {
+			if len(odd) >= fewestRaces {
+				missing = max(missing, serialRoundsNeeded(len(odd), played, chanceOfWarning)-s.serialCount)
+			} else if len(odd) > 0 {
+				suspects = odd
+				concurrent = min(usual+t.Rounds-played, roundsPerStep)
+			}
+		}
+		addSerial(missing)
 	default:
 		needed := enoughRaces
 		if s.races[0].finding == hang { // each costs a timeout
@@ -95,9 +158,10 @@ func (t *tester) nextRounds(s standing) []*round {
 		if s.hasNewNoise && concurrent > 0 {
 			missing = max(missing, len(orders))
 		}
-		for i := range min(missing, roundsPerBatch) {
-			serial = append(serial, bothOrders(s.calls)[i%2])
+		if concurrent <= 0 && len(s.races) >= fewestRaces {
+			missing = s.serialRoundsForRaces() - s.serialCount
 		}
+		addSerial(missing)
 		if concurrent > 0 { // the orders that leave out a failed call may have unknown noise too
 			serial = append(serial, slices.DeleteFunc(t.doubtedOrders(s.races), func(order []Call) bool { return len(order) == 2 })...)
 		}
@@ -109,7 +173,7 @@ func (t *tester) nextRounds(s standing) []*round {
 			rounds = append(rounds, &round{pair: s.pair, Plan: Plan{Calls: serial[i]}})
 		}
 		if i < concurrent {
-			plan := Plan{Calls: s.calls, IsConcurrent: true, Offset: t.offset(s, played+i)}
+			plan := Plan{Calls: s.calls, IsConcurrent: true, Offset: t.offset(s, suspects, played+i)}
 			rounds = append(rounds, &round{pair: s.pair, Plan: plan})
 		}
 	}
@@ -127,7 +191,7 @@ func (t *tester) interferes(s standing) bool {
 }
 
 // missingOrders returns the serial orders that must be played before the rounds of a pair can be judged. Each order is
-// needed once. After a race or an error, it is needed twice, which shows its noise.
+// needed once. After a race or an odd reply, it is needed twice, which shows its noise.
 func (t *tester) missingOrders(s standing) (missing [][]Call) {
 	for _, order := range bothOrders(s.calls) {
 		if len(t.serialRounds(order...)) == 0 {
@@ -142,21 +206,21 @@ func (t *tester) missingOrders(s standing) (missing [][]Call) {
 	return missing
 }
 
-// doubtedOrders returns the serial orders with which the rounds that have a race or a new error were compared.
+// doubtedOrders returns the serial orders with which the rounds that have any finding were compared.
 func (t *tester) doubtedOrders(judgments []judgment) (orders [][]Call) {
 	for _, j := range judgments {
-		if j.finding <= newError {
+		if j.finding != nothing {
 			orders = append(orders, j.orders...)
 		}
 	}
 	return t.distinct(orders)
 }
 
-// offset returns the Offset of a pair's concurrent round with the given index.
-func (t *tester) offset(s standing, index int) time.Duration {
-	// Three rounds in four repeat a timing that has shown a race, if there is one.
-	if len(s.races) > 0 && index%4 != 3 {
-		return s.races[index%len(s.races)].Offset
+// offset returns the Offset of a pair's concurrent round with the given index. suspects are the rounds to confirm.
+func (t *tester) offset(s standing, suspects []judgment, index int) time.Duration {
+	// Three rounds in four repeat the timing of a suspect, if there is one.
+	if len(suspects) > 0 && index%4 != 3 {
+		return suspects[index%len(suspects)].Offset
 	}
 	// Two calls of one write reach their critical moments together if they start together.
 	if index%4 == 0 || index%2 == 0 && s.calls[0].Write == s.calls[1].Write {

@@ -16,15 +16,22 @@ type Service interface {
 	// Play performs the setup of a round, and then its calls, whose replies it returns. The round must be removed even
 	// after an error.
 	Play(ctx context.Context, p Plan) ([]Reply, error)
-	// Read performs all reads on the data of a round. Round 0 can also be read after it has been removed.
-	// There are no replies if the service has since given one of the round's ids to a later round.
+	// Read performs all reads on the data of a round, or of Unmade. There are no replies if the service has since given
+	// one of the round's ids to a later round.
 	Read(ctx context.Context, round int) ([]Reply, error)
-	// Remove performs the cleanup of a round. It is called once for each.
-	Remove(ctx context.Context, round int) error
+	// Remove performs the cleanup of a round, apart from a logout at its end. It is called once for each round, which
+	// can still be read afterwards.
+	Remove(ctx context.Context, round int) (Removal, error)
+	// Release performs that logout, and forgets the round.
+	Release(ctx context.Context, round int) error
 }
 
 // Workload is the name under which the adapter offers a Service. Its operations have the names of the methods.
 const Workload = "race"
+
+// Unmade stands for a round whose prefix has no data. It can be read until round 0 is removed, whose credentials it uses.
+// A read that needs an id from the setup is not sent, and has an empty Reply.
+const Unmade = -1
 
 // API lists the operations of a service, in the order of its file.
 type API struct {
@@ -32,6 +39,8 @@ type API struct {
 	Reads  []string
 	// RemovesData is false if Service.Remove does nothing, as for nodes that will be thrown away.
 	RemovesData bool
+	// Prefix begins the prefix of each round.
+	Prefix string
 	// Unused has the keys of the file that mean nothing to a search for races.
 	Unused []string
 }
@@ -56,6 +65,20 @@ type Plan struct {
 	IsConcurrent bool
 	// Offset is how long after the first of two concurrent calls the second starts. It may be negative.
 	Offset time.Duration
+	// Settle is how long the second of two serial calls waits, if the first has only started a job.
+	Settle time.Duration
+}
+
+// Removal is what became of the cleanup of a round.
+type Removal struct {
+	// Outcome has the statuses of its requests.
+	Outcome string
+	// Failure says why some data may be left, whatever the reads show. Refusal is a failure that may only mean that a call
+	// has removed the data already. Each may be "".
+	Failure, Refusal string
+	Transcript       string // see Reply.Transcript
+	// ReusesIDs says that the service has given the id of some round's data to a later round.
+	ReusesIDs bool
 }
 
 // Reply is what became of a call or a read.
@@ -64,6 +87,10 @@ type Reply struct {
 	// Error is "" if the operation succeeded.
 	Error    string
 	TimedOut bool
+	// IsRefusal says that the service has declined the whole operation, which must then have had no effect.
+	IsRefusal bool
+	// RetryAfter is the wait that a reply with the status 429 asks for, or 0.
+	RetryAfter time.Duration
 	// Value is what is compared: the body or the value of the rule's out. Its numbers are of the type json.Number.
 	Value any
 	// Out is the expression that gave Value, or "". IsText says that Value was made from a body that is not JSON.
@@ -75,6 +102,7 @@ type Reply struct {
 
 	// These are for people.
 	Requests   []string // each on one line
+	Excerpt    string   // of the last reply, on one line
 	Transcript string   // of the requests and the replies, as lines that begin with a line break
 }
 
@@ -82,6 +110,22 @@ func (r *Reply) succeeded() bool { return r.Error == "" }
 
 // mayBeTransient reports whether the operation has failed in a way that may have nothing to do with the data.
 func (r *Reply) mayBeTransient() bool {
-	return !r.succeeded() && (r.Status == 0 || r.Status == http.StatusRequestTimeout ||
-		r.Status == http.StatusTooManyRequests || r.Status >= http.StatusInternalServerError)
+	return !r.succeeded() && !r.IsRefusal && IsTransient(r.Status)
+}
+
+// isThrottled reports whether a rate limit has kept the operation from the application.
+func (r *Reply) isThrottled() bool {
+	return r.mayBeTransient() && r.Status == http.StatusTooManyRequests
+}
+
+// IsTransient reports whether a status, which is 0 without a reply, may be different at the next try.
+func IsTransient(status int) bool {
+	return status == 0 || status == http.StatusRequestTimeout || status == http.StatusTooManyRequests ||
+		status >= http.StatusInternalServerError
+}
+
+// RefusesCredentials reports whether a status is about the caller. It then says nothing about the data, which is still
+// there if a write has only revoked a token.
+func RefusesCredentials(status int) bool {
+	return status == http.StatusUnauthorized || status == http.StatusForbidden
 }

@@ -9,10 +9,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
-	"time"
 
-	"pinyon/harness/internal/async"
 	"pinyon/internal/algo"
 )
 
@@ -56,43 +53,6 @@ func (t *tester) trial(ctx context.Context) error {
 		failures = append(failures, ofReads...)
 	}
 	return errors.Join(failures...)
-}
-
-// tryCleanup plays one round without calls, so that little data is made until the cleanup is known to work.
-func (t *tester) tryCleanup(ctx context.Context) error {
-	if err := t.playOrders(ctx, [][]Call{nil}); err != nil || !t.api.RemovesData {
-		return err
-	}
-	first := t.serialRounds()[0]
-	var after []*observation
-	for _, wait := range []time.Duration{0, t.Settle} {
-		async.Sleep(ctx, wait)
-		var err error
-		if after, err = t.readState(ctx, first); err != nil {
-			return err
-		}
-		// If the cleanup has deleted the user, the reads show nothing.
-		if slices.ContainsFunc(after, func(read *observation) bool { return read.Status == http.StatusUnauthorized }) {
-			break
-		}
-		// The data is gone. A request that has failed all the same may be for something that only a write makes.
-		if !slices.EqualFunc(first.state, after, haveSameSource) || namesItsData(first.state) && !namesItsData(after) {
-			return nil
-		}
-	}
-	if t.cleanupErrors != nil {
-		return errors.New("the cleanup does not work")
-	}
-	t.afterCleanup = after
-	return nil
-}
-
-// namesItsData reports whether a state has the prefix of its round, or an id from the setup.
-func namesItsData(state []*observation) bool {
-	return slices.ContainsFunc(state, func(read *observation) bool {
-		text := encode(read.Value)
-		return strings.Contains(text, "{prefix}") || strings.Contains(text, "{$")
-	})
 }
 
 // playOrders plays a serial round for each order.

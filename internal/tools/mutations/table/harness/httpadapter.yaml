@@ -132,63 +132,87 @@
 
 - rule: An id that two rounds share is not test data.
   file: kept.go
-  old: 'if common != nil {'
-  new: 'if false {'
+  old: 'if common != nil || '
+  new: 'if '
   test: TestMistakesInAFileOfRacesHarmNothing
 
 - rule: A cleanup that finds nothing of a fresh round has failed.
   file: race_cleanup.go
-  old: 'return notFound'
-  new: '_ = notFound'
+  old: 'cmp.Or(removal.Failure, space.notFound)'
+  new: 'removal.Failure'
   test: TestACleanupThatRemovesNothingEndsTheSearch
-
-- rule: A reply that refuses the credentials does not mean that the data is gone.
-  file: race_cleanup.go
-  old: ' && !refusesCredentials(reply.Status)'
-  new: ''
-  test: TestARefusedCleanupIsReported
 
 - rule: A second try of a cleanup does not repeat a removal.
   file: race_cleanup.go
-  old: ' || slices.Contains(space.cleanedUp, op)'
-  new: ' || slices.Contains(space.cleanedUp, nil)'
-  test: TestOnlyTheTwinRepeatsItsRemovals
+  old: 'c.resume = resumption{step: first, previous: x.previous(), earlier: x.earlier}'
+  new: ''
+  test: TestAChainThatFailsHalfwayIsNotTakenForDone
 
 - rule: Each removal of a cleanup gets a second try.
   file: race_cleanup.go
-  old: 'try.number = 1'
-  new: ''
+  old: 'triesWhileBusy = 2, 4'
+  new: 'triesWhileBusy = 1, 4'
   test: TestEachRemovalGetsASecondTry
 
-- rule: No removal is tried again after a later one, which may have emptied the trash.
+- rule: The rest of a chain is sent if a write has done its first step.
   file: race_cleanup.go
-  old: 'if failure == nil {'
+  old: 'if next == len(op.steps) || x.step.onlyReads {'
   new: 'if true {'
-  test: TestNoRemovalIsTriedAgainAfterALaterOne
+  test: TestAChainGoesOnIfAWriteHasDoneItsFirstStep
 
-- rule: A chain that finds nothing before the request at which it has failed is not done.
+- rule: A redirect to another place does not count as a removal.
   file: race_cleanup.go
-  old: 'len(c.exchanges) >= chain.requests'
-  new: 'true'
-  test: TestAChainThatFailsHalfwayIsNotTakenForDone
+  old: 'return place != "" && '
+  new: 'return false && '
+  test: TestDataThatStaysIsReported
+
+- rule: The lost reply to a setup is reported.
+  file: race_cleanup.go
+  old: 'if space.lostVariable == "" || '
+  new: 'if true || '
+  test: TestDataThatStaysIsReported
+
+- rule: A request is held back if its target is other data.
+  file: race_guard.go
+  old: 'if verdict == foreign {'
+  new: 'if false {'
+  test: TestNoRequestIsSentToOtherData
+
+- rule: If a service reuses ids, the target of every removal is read.
+  file: race_guard.go
+  old: ' || r.reusesIDs && '
+  new: ' || false && '
+  test: TestNoCleanupHitsAReusedID
+
+- rule: A token does not name test data.
+  file: kept.go
+  old: 'if !renamesTokens && '
+  new: 'if false && '
+  test: TestNoRequestIsSentToOtherData
+
+- rule: Each concurrent round has new connections.
+  file: race.go
+  old: '	r.Close()'
+  new: ''
+  test: TestEachConcurrentRoundHasNewConnections
+
+- rule: The job of a serial call ends before the next call.
+  file: race.go
+  old: 'time.Sleep(p.Settle)'
+  new: ''
+  test: TestRacesThatNoiseOrAnErrorMightHide
+
+- rule: A long random word in the reply to a write is hidden.
+  file: race_secrets.go
+  old: 'if isGibberish(word) && '
+  new: 'if false && '
+  test: TestNoSecretInAReplyIsShown
 
 - rule: A repeated removal of the last rounds does not hide their failure.
   file: race_cleanup.go
   old: 'return r.failureOfRest'
   new: 'defer func() { r.failureOfRest = nil }(); return r.failureOfRest'
   test: TestTheFailureOfTheLastCleanupStays
-
-- rule: The trial reads the first round before its logout.
-  file: race_cleanup.go
-  old: ' || space == r.first)'
-  new: ')'
-  test: TestALogoutHidesNoMistakeInTheCleanup
-
-- rule: The reply to a user who has removed themselves does not mean that the data is gone.
-  file: race_cleanup.go
-  old: 'if r.race.mayRemoveItsOwnUser(op) {'
-  new: 'if false {'
-  test: TestARefusedCleanupIsReported
 
 - rule: A token in a reply is hidden.
   file: race_secrets.go

@@ -29,8 +29,41 @@
   test: TestVerdictsBetweenPassAndViolation
 
 - rule: The data of a round is removed after an interrupt.
-  file: rounds.go
-  old: 'Remove(context.WithoutCancel(ctx), round)'
-  new: 'Remove(ctx, round)'
+  file: cleanup.go
+  old: 'uninterrupted := context.WithoutCancel(ctx)'
+  new: 'uninterrupted := ctx'
   test: TestAnInterruptKeepsTheRacesAndRemovesTheData
+  package: harness/httpadapter
+
+- rule: A refused call must have had no effect.
+  file: judge.go
+  old: ' && !reply.IsRefusal: '
+  new: ': '
+  test: TestARefusedCallMustHaveHadNoEffect
+
+- rule: Serial rounds are added until chance is ruled out.
+  file: schedule.go
+  old: 'chanceOfViolation = 0.002'
+  new: 'chanceOfViolation = 0.9'
+  test: TestARareRandomFlagIsSeldomTakenForARace
+
+- rule: It counts which masked values are equal.
+  file: repeats.go
+  old: 'if !reply.IsText {'
+  new: 'if false {'
+  test: TestRacesThatNoiseOrAnErrorMightHide
+  package: harness/httpadapter
+
+- rule: A cleanup is judged by the reads after it.
+  file: cleanup.go
+  old: 'if after.succeeded() && '
+  new: 'if false && '
+  test: TestDataThatStaysIsReported
+  package: harness/httpadapter
+
+- rule: A refused cleanup is excused only if a write has removed something.
+  file: cleanup.go
+  old: 'if removal.Refusal != "" && '
+  new: 'if false && '
+  test: TestARefusedCleanupIsReported
   package: harness/httpadapter

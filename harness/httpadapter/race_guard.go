@@ -1,0 +1,373 @@
+package httpadapter
+
+// This file reads the target of a request before that request is sent to a user's running service, and holds it back if
+// the target is somebody else's data. confined.go only shows that a request has a name of the test data somewhere. That
+// name may be the wrong variable, or stand in a parameter that the service ignores.
+//
+// Many targets cannot be read, such as that of a GraphQL mutation. Their requests are sent.
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/race"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+)
+
+// ownership is what a read has shown of a target. A greater one overrules a lesser one.
+type ownership int
+
+const (
+	unreadable ownership = iota // the service has no way to show the target
+	absent                      // it does not exist now, but might in another round
+	foreign
+	own
+)
+
+// foreignTarget is the error about a request whose target is not the round's.
+type foreignTarget struct {
+	advice string
+	read   *exchange // which showed the target
+}
+
+func (e *foreignTarget) Error() string {
+	return "the request was not sent, since its target has data that this round did not make. " + e.advice +
+		". If that is test data after all, give the request guard: false"
+}
+
+// isHeldBack reports whether the error is that of a request which was not sent, because it might harm other data.
+func isHeldBack(err error) bool {
+	_, isForeign := errors.AsType[*foreignTarget](err)
+	return isForeign || errors.Is(err, errUnconfined) || errors.Is(err, errOnlyToken)
+}
+
+// guard remembers which requests no longer need to have their targets read. Both clients use it at once.
+type guard struct {
+	mutex sync.Mutex
+	// passes counts, by request, the rounds in which its target was test data.
+	passes map[*step]int
+}
+
+// enoughPasses is more than 1 because a wrong id can equal the right one by chance, as in an empty database.
+const enoughPasses = 3
+
+// checkTarget returns a *foreignTarget if the request of x, which c is about to send, would change other data.
+func (r *racer) checkTarget(ctx context.Context, c *client, op *operation, x *exchange) error {
+	r.guard.mutex.Lock()
+	passes := r.guard.passes[x.step]
+	r.guard.mutex.Unlock()
+	// Any round may get another $previous. And if a write has removed the data, its id may be somebody else's by now.
+	mayChange := x.step.target.uses("$previous") || r.reusesIDs && slices.Contains(r.race.cleanups, op)
+	if x.step.onlyReads || passes >= enoughPasses && !mayChange {
+		return nil
+	}
+	renamed, err := x.step.build(ctx, slices.Concat(c.renamedValues(x.values, true /* renamesTokens */), c.secretValues))
+	if err != nil {
+		renamed = x.request
+	}
+	// The reads count against the time limit of the operation, so they get only a part of it.
+	ctx, cancel := context.WithTimeout(ctx, r.timeout/2)
+	defer cancel()
+	i := newInspection(ctx, c, x, renamed.target)
+	verdict := i.judge()
+	if verdict == foreign {
+		return i.refusal
+	}
+	r.guard.mutex.Lock()
+	defer r.guard.mutex.Unlock()
+	switch verdict {
+	case own:
+		r.guard.passes[x.step]++
+	case unreadable:
+		r.guard.passes[x.step] = enoughPasses
+	}
+	return nil
+}
+
+// An inspection looks at the target of one request.
+type inspection struct {
+	ctx context.Context
+	*client
+	x *exchange
+	// segments and query make up the target. The other two are what they would be if the test data had other names.
+	segments, renamedSegments []string
+	query, renamedQuery       string
+	extension                 string // such as ".json"; it has been cut off the last segment
+	refusal                   *foreignTarget
+}
+
+func newInspection(ctx context.Context, c *client, x *exchange, renamedTarget string) *inspection {
+	i := &inspection{ctx: ctx, client: c, x: x}
+	split := func(target string) (segments []string, query string) {
+		target, query, _ = strings.Cut(target, "?")
+		return strings.Split(strings.TrimSuffix(target, i.extension), "/"), query
+	}
+	targetPath, _, _ := strings.Cut(x.request.target, "?")
+	if extension := path.Ext(targetPath); slices.Contains([]string{".json", ".xml"}, extension) {
+		i.extension = extension
+	} else if strings.HasSuffix(targetPath, "/") {
+		i.extension = "/"
+	}
+	i.segments, i.query = split(x.request.target)
+	i.renamedSegments, i.renamedQuery = split(renamedTarget)
+	return i
+}
+
+// judge says whose the target is.
+func (i *inspection) judge() ownership {
+	if slices.ContainsFunc(i.segments, i.hasPrefix) {
+		return own
+	}
+	// An id that the file gives as a name of test data must be one. Whatever lies below test data is test data too.
+	verdict := unreadable
+	hasClaimedID := false
+	for at, segment := range i.segments {
+		if verdict != own && at < len(i.renamedSegments) && segment != i.renamedSegments[at] {
+			hasClaimedID = true
+			verdict = max(verdict, i.judgeID(at, true /* isClaimed */))
+		}
+	}
+	if hasClaimedID {
+		return verdict
+	}
+	if i.changesWholeTarget() { // a POST to a collection only adds to it
+		if verdict = i.judgeWholeTarget(); verdict >= foreign {
+			return verdict
+		}
+	}
+	// The target may be an action on a fixed item, as in POST /carts/1/pay.
+	for at, segment := range slices.Backward(i.segments) {
+		if !isInteger(segment) && !looksRandom(segment) {
+			continue
+		}
+		ofItem := i.judgeID(at, false /* isClaimed */)
+		if ofItem == foreign && i.x.request.method == http.MethodPost && at+1 < len(i.segments) && i.isCollection() {
+			return unreadable
+		}
+		return max(verdict, ofItem)
+	}
+	return verdict
+}
+
+func isInteger(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }
+
+func (i *inspection) hasPrefix(text string) bool {
+	return strings.Contains(strings.ToLower(text), i.space.prefix)
+}
+
+// changesWholeTarget reports whether the method of the request is one such as PUT or DELETE.
+func (i *inspection) changesWholeTarget() bool {
+	return i.x.request.method != http.MethodPost && !isSafe(i.x.request.method)
+}
+
+// mayReadWholePath reports whether a GET for the path of the request is harmless. Some servers perform POST /delete/7
+// whatever its method. So such a path must end in a plural, as a collection does, or in an id after one.
+func (i *inspection) mayReadWholePath() bool {
+	isPlural := func(word string) bool { return strings.HasSuffix(word, "s") && !strings.HasSuffix(word, "ss") }
+	last := len(i.segments) - 1
+	endsInID := isInteger(i.segments[last]) || looksRandom(i.segments[last])
+	isItemOrCollection := isPlural(i.segments[last]) || endsInID && isPlural(i.segments[last-1])
+	return i.changesWholeTarget() || i.x.request.method == http.MethodPost && isItemOrCollection
+}
+
+// get reads a path. It returns nil, and what that means for the target, unless the reply is a success.
+func (i *inspection) get(segments []string, query string) (*exchange, ownership) {
+	const tries, pause = 3, 200 * time.Millisecond
+	target := phrase.JoinNonEmpty("?", strings.Join(segments, "/")+i.extension, query)
+	if len(segments) == len(i.segments) && !i.mayReadWholePath() {
+		return nil, unreadable
+	}
+	beforeSend := i.beforeSend
+	i.beforeSend = nil
+	defer func() { i.beforeSend = beforeSend }()
+	read := *i.x
+	read.step = &step{method: http.MethodGet, onlyReads: true}
+	read.request = i.x.request.asRetrieval()
+	read.request.method = http.MethodGet
+	read.request.target = target
+	read.inspects = i.x
+	for try := 1; ; try++ {
+		read.reply = nil
+		_, _, _, err := i.send(i.ctx, &read)
+		status := 0
+		if read.reply != nil {
+			status = read.reply.status
+		}
+		switch {
+		case err == nil:
+			return &read, own
+		case status == http.StatusNotFound || status == http.StatusGone:
+			return nil, absent
+		case !race.IsTransient(status) || status == http.StatusInternalServerError || i.ctx.Err() != nil:
+			return nil, unreadable
+		case try == tries:
+			return nil, absent // so that the next round reads it again
+		}
+		async.Sleep(i.ctx, pause)
+	}
+}
+
+// judgeID says whose item the path names, up to the id at the given index. isClaimed says that the id is from a reply.
+func (i *inspection) judgeID(at int, isClaimed bool) ownership {
+	id, _ := url.PathUnescape(i.segments[at])
+	read, otherwise := i.get(i.segments[:at+1], i.query)
+	if read == nil {
+		return otherwise
+	}
+	value, isJSON := read.reply.value()
+	record := itemWith(value, id)
+	switch {
+	case i.hasPrefix(string(read.reply.body)):
+		return own
+	case isJSON && record == nil, !isJSON && (!strings.Contains(asText(value), "<") || i.answersAnyID(at)):
+		return unreadable
+	case isClaimed && i.wasMadeByRound(id, record, i.segments[at-1]):
+		return own
+	}
+	advice := fmt.Sprintf("The id %s in its path is the same in all rounds, so use one that the setup has made", id)
+	if isClaimed && i.x.step.target.uses("$previous") {
+		advice = fmt.Sprintf("The id %s in its path comes from $previous, so let next select the item that has $prefix", id)
+	} else if isClaimed {
+		used := slices.DeleteFunc(slices.Clone(i.keptNames), func(name string) bool { return !i.x.step.target.uses(name) })
+		advice = fmt.Sprintf("The id %s in its path comes from %s, so check that variable and its field", id, phrase.And(used))
+	}
+	i.refusal = cmp.Or(i.refusal, &foreignTarget{advice, read})
+	return foreign
+}
+
+// answersAnyID reports whether the service has a page even for an id that nothing has, as a login page is.
+func (i *inspection) answersAnyID(at int) bool {
+	const unusedID = "2147483646" // it still fits in 32 bits
+	read, _ := i.get(append(slices.Clone(i.segments[:at]), unusedID), i.query)
+	return read != nil
+}
+
+// isCollection reports whether the whole target can be read.
+func (i *inspection) isCollection() bool {
+	read, _ := i.get(i.segments, i.query)
+	return read != nil
+}
+
+// judgeWholeTarget is for a path without a name of the test data. All items that it shows must be test data.
+func (i *inspection) judgeWholeTarget() ownership {
+	read, otherwise := i.get(i.segments, i.query)
+	if read == nil {
+		return otherwise
+	}
+	value, isJSON := read.reply.value()
+	if !isJSON {
+		return unreadable
+	}
+	items := itemsIn(value)
+	others := slices.DeleteFunc(slices.Clone(items), func(item any) bool {
+		record, _ := item.(map[string]any)
+		return i.hasPrefix(asText(item)) || record != nil && i.wasMadeByRound(idOf(record), record, "")
+	})
+	if len(items) == 0 {
+		return absent
+	}
+	if len(others) == 0 {
+		return own
+	}
+	advice := "Its path does not name the test data, so put $prefix or an id from the setup there"
+	if i.query != i.renamedQuery {
+		advice = "The service does not limit it to the test data, so check the names and the values of its parameters"
+		if !slices.ContainsFunc(others, i.isNamedInQuery) && i.obeysQuery() {
+			return own
+		}
+	}
+	i.refusal = &foreignTarget{advice, read}
+	return foreign
+}
+
+// isNamedInQuery reports whether a parameter has the id of an item.
+func (i *inspection) isNamedInQuery(item any) bool {
+	record, _ := item.(map[string]any)
+	parameters, _ := url.ParseQuery(i.query)
+	for _, values := range parameters {
+		if id := idOf(record); id != "" && slices.Contains(strings.Split(strings.Join(values, ","), ","), id) {
+			return true
+		}
+	}
+	return false
+}
+
+// obeysQuery reports whether the target is empty once the query has other names in place of those of the test data.
+func (i *inspection) obeysQuery() bool {
+	read, otherwise := i.get(i.segments, i.renamedQuery)
+	if read == nil {
+		return otherwise == absent
+	}
+	value, _ := read.reply.value()
+	return len(itemsIn(value)) == 0
+}
+
+// wasMadeByRound reports whether an item that lacks the prefix is the one with this id in a reply of the round. record
+// has the fields of the item, or is nil for a page. collection is the segment before the id in the item's path, or "".
+func (i *inspection) wasMadeByRound(id string, record map[string]any, collection string) bool {
+	for source, reply := range i.repliesAboutTestData() {
+		made := holderOf(reply, id)
+		isBareID := asText(reply) == id
+		if id == "" || made == nil && !isBareID || i.hasPrefix(asText(made)) {
+			continue // an item that was made with the prefix would still have it
+		}
+		isMainItem := isBareID || itemWith(reply, id) != nil
+		if haveSameFields(made, record, id) || isMainItem && source.addsTo(collection) {
+			return true
+		}
+	}
+	return false
+}
+
+// repliesAboutTestData returns, by request, the replies whose items are all test data, and whose ids the target uses.
+// If it uses none, a token may confine it, and all such replies count.
+func (i *inspection) repliesAboutTestData() map[*step]any {
+	replies := map[*step]any{}
+	target := i.x.step.target
+	usesIDs := target.uses(append([]string{"$previous"}, i.keptNames...)...)
+	for _, op := range i.race.setups {
+		for _, s := range op.steps {
+			if at := slices.Index(i.keptNames, s.keptAs); at >= 0 && !s.onlyReads && (!usesIDs || target.uses(s.keptAs)) {
+				replies[s] = i.space.kept[at]
+			}
+		}
+	}
+	if earlier := i.x.earlier; earlier != nil && target.uses("$previous") {
+		// A search in a query may have listed other data too.
+		before, _, _ := strings.Cut(earlier.request.target, "?")
+		pathUsesID := earlier.step.target.inPath().uses(i.race.madeBySetup()...)
+		if !earlier.step.onlyReads || i.hasPrefix(before) || pathUsesID {
+			replies[earlier.step], _ = earlier.reply.value()
+		}
+	}
+	return replies
+}
+
+// inPath returns the part of a target before its query.
+func (t template) inPath() template {
+	at := slices.IndexFunc(t.literals, func(literal string) bool { return strings.Contains(literal, "?") })
+	if at < 0 {
+		return t
+	}
+	last, _, _ := strings.Cut(t.literals[at], "?")
+	return template{literals: append(slices.Clone(t.literals[:at]), last), placeholders: t.placeholders[:at]}
+}
+
+// addsTo reports whether the end of the request's path names a collection, as POST /carts/7/item does items.
+func (s *step) addsTo(collection string) bool {
+	literals := s.target.inPath().literals
+	singular := func(word string) string { return strings.TrimSuffix(strings.TrimSuffix(word, path.Ext(word)), "s") }
+	words := algo.Map(strings.Split(literals[len(literals)-1], "/"), singular)
+	return collection != "" && slices.Contains(words, singular(collection))
+}

@@ -1,0 +1,214 @@
+package httpadapter
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"pinyon/harness/internal/race"
+	"pinyon/internal/testkit/effort"
+)
+
+// The ids of items are also those of other people's carts. The first request shows its item, and the second only an id.
+const (
+	withItem   = "setup: [" + makeCart + ", {request: 'POST /carts/{$cart.id}/add', as: item}]"
+	withItemID = "setup: [" + makeCart + ", {request: 'POST /carts/{$cart.id}/items', as: item}]"
+)
+
+// findAndRemove returns a cleanup that searches with a parameter, and removes the first cart that it finds.
+func findAndRemove(parameter string) string {
+	return "cleanup: [{request: 'GET /carts?" + parameter + "={prefix}', responses: {200: {next: '.carts[0].id'}}}, " +
+		"{request: 'DELETE /carts/{previous}'}]"
+}
+
+func TestNoRequestIsSentToOtherData(t *testing.T) {
+	const showsBoth = "This read shows the target:"
+	for _, c := range []struct {
+		lines []string
+		says  []string
+	}{
+		{[]string{withItem, "cleanup: {request: 'DELETE /carts/{$item.id}'}"},
+			[]string{"request:  DELETE /carts/1", showsBoth, `"owner":"ann"`, "comes from $item", "may still be in the service"}},
+		{[]string{withItemID, "act: {request: 'POST /carts/{$item.id}/act.json'}"}, []string{"GET /carts/3.json", "comes from $item"}},
+		{[]string{withItem, "act: {request: 'POST /carts/{$item.id}/items'}"}, []string{showsBoth}},
+		{[]string{withItem, "act: {request: 'POST /carts/{$item.id}', json: '{total: 0}'}"}, []string{showsBoth}},
+		{[]string{withItem, "cleanup: {request: 'DELETE /carts?id={$item.id}'}"}, []string{"check the names and the values"}},
+		{[]string{"act: {request: PATCH /carts/1, json: '{owner: $prefix}'}"}, []string{"Its path does not name the test data"}},
+		{[]string{"act: {request: POST /carts/1/act, headers: {Idempotency-Key: '{prefix}'}}"}, []string{"is the same in all rounds"}},
+		{[]string{"setup: [" + makeCart + ", {request: PATCH /carts/1, json: '{owner: $prefix}'}]"}, []string{"setup at n1", showsBoth}},
+		{[]string{"cleanup: {request: 'DELETE /carts?search={prefix}'}"}, []string{"does not limit it to the test data"}},
+		{[]string{"cleanup: {request: DELETE /carts, json: '{owner: $prefix}'}"}, []string{showsBoth}},
+		{[]string{findAndRemove("search")}, []string{"comes from $previous"}},
+		{[]string{"cleanup: {request: 'DELETE /carts?token={$cart.token}'}"}, []string{"only a token in it is from the setup"}},
+		{[]string{"act: {request: POST /purge, json: '{token: $cart.token}'}"}, []string{"only a token in it is from the setup"}},
+		{[]string{"act: {request: POST /act, guard: 0}"}, []string{"guard must be true or false"}},
+	} {
+		s := newShop()
+		result, shown := s.search(t, c.lines...)
+		if result != nil {
+			t.Errorf("with %q, the search has gone on", c.lines)
+		}
+		expect(t, shown, c.says...)
+		s.wantOthersUnharmed(t)
+	}
+}
+
+func TestAPageOfOtherDataIsRecognized(t *testing.T) {
+	for _, answersAnyID := range []bool{false, true} {
+		s := newShop()
+		s.intercept = func(w http.ResponseWriter, r *http.Request) bool {
+			isPage := r.Method == http.MethodGet && (answersAnyID || len(r.URL.Path) == len("/items/1"))
+			if isPage && strings.HasPrefix(r.URL.Path, "/items/") {
+				fmt.Fprint(w, "<p>Welcome</p>")
+				return true
+			}
+			return false
+		}
+		// The id of the cart names no item, but a page without the prefix cannot show that.
+		_, shown := s.search(t, "setup: ["+makeCart+", {request: 'POST /carts/{$cart.id}/add', as: item, responses: {201: {out: .id}}}]",
+			"act: {request: 'DELETE /items/{$item}'}")
+		if strings.Contains(shown, "This read shows the target") == answersAnyID {
+			t.Errorf("with a page for any id (%t): %s", answersAnyID, shown)
+		}
+	}
+}
+
+func TestRequestsToTestDataAreSent(t *testing.T) {
+	effort.Slow(t)
+	const removeBoth = "cleanup: [{request: 'DELETE /items/{$item.id}'}, {request: 'DELETE /carts/{$cart.id}'}]"
+	for _, lines := range [][]string{
+		{withItem, removeBoth},   // the item lacks the prefix, but is as the setup got it
+		{withItemID, removeBoth}, // the setup has added it to that collection
+		{"cleanup: {request: 'DELETE /carts?owner={prefix}'}"},
+		{"cleanup: {request: 'DELETE /carts?id={$cart.id}'}"},
+		{findAndRemove("owner")},
+		{"create: {request: POST /carts/1/items, json: '{name: $prefix}'}"},
+		{"rename: {request: 'PATCH /carts/{$cart.id}', json: '{owner: \"bob\"}'}"},
+		{"nothing: {request: PATCH /carts/1, json: '{}', guard: false}"},
+	} {
+		s := newShop()
+		result, shown := s.search(t, lines...)
+		if result == nil || result.Stopped != "" || strings.Contains(shown, "data-left") || len(s.carts) != cartsOfOthers {
+			t.Errorf("with %q, %d carts are left: %s", lines, len(s.carts), shown)
+		}
+		s.wantOthersUnharmed(t)
+	}
+}
+
+// Somebody else makes a cart whenever one is removed, and the reply to every fifth removal is lost.
+func TestNoCleanupHitsAReusedID(t *testing.T) {
+	s := newShop()
+	s.reusesIDs = true
+	var newcomers []int
+	removals := 0
+	s.intercept = func(w http.ResponseWriter, r *http.Request) bool {
+		var id int
+		if _, err := fmt.Sscanf(r.Method+r.URL.Path, "DELETE/carts/%d", &id); err != nil {
+			return false
+		}
+		if slices.Contains(newcomers, id) {
+			t.Errorf("the cart %d is removed again", id)
+		}
+		removals++
+		if removals%5 != 0 {
+			return false
+		}
+		s.carts[id] = cartOfOthers(id)
+		newcomers = append(newcomers, id)
+		http.Error(w, "gateway error", http.StatusBadGateway)
+		return true
+	}
+	var early []string
+	hasBegunPairs := false
+	options := race.Options{
+		Progress: func(text string) { hasBegunPairs = hasBegunPairs || strings.Contains(text, "pairs begun") },
+		Warn: func(text string) {
+			if !hasBegunPairs {
+				early = append(early, text)
+			}
+		},
+	}
+	_, shown := searchRaces(t.Context(), shopFile(), options, serve(t, s)...)
+	if len(early) != 1 || !strings.Contains(early[0], "reuses ids") || newcomers == nil || strings.Contains(shown, "data-left") {
+		t.Errorf("before the first pair: %q; at the end: %s", early, shown)
+	}
+}
+
+func TestDataThatStaysIsReported(t *testing.T) {
+	const anotherRead = "all: {request: 'GET /carts?owner={prefix}'}"
+	answerRemovalOfChangedCart := func(status int, thenHidesCart bool) func(*shop) {
+		return func(s *shop) {
+			s.intercept = func(w http.ResponseWriter, r *http.Request) bool {
+				var id int
+				_, _ = fmt.Sscanf(r.URL.Path, "/carts/%d", &id)
+				isChanged := s.carts[id] != nil && s.carts[id]["total"] != 50
+				if !isChanged || r.Method != http.MethodDelete && (r.Method != http.MethodGet || !thenHidesCart) {
+					return false
+				}
+				if r.Method == http.MethodGet {
+					status := http.StatusUnauthorized
+					http.Error(w, http.StatusText(status), status)
+					return true
+				}
+				w.Header().Set("Location", "/login")
+				w.WriteHeader(status)
+				return true
+			}
+		}
+	}
+	for says, c := range map[string]struct {
+		prepare func(*shop)
+		lines   []string
+	}{
+		"the cleanup leaves test data after act: the read cart still shows it": {prepare: answerRemovalOfChangedCart(200, false)},
+		"the cleanup failed after act":                                         {prepare: answerRemovalOfChangedCart(302, false)},
+		"perhaps to a login":                                                   {prepare: answerRemovalOfChangedCart(302, true)},
+		"the cleanup leaves test data after copy: the read all": {
+			lines: []string{anotherRead, "copy: {request: POST /carts, json: '{owner: $prefix}'}"},
+		},
+		"the cleanup leaves test data even without a write: the read all": {
+			lines: []string{anotherRead, "setup: [" + makeCart + ", {request: POST /carts, json: '{owner: $prefix}'}]"},
+		},
+		"so the next one had no $previous": {lines: []string{
+			"act: {request: 'DELETE /carts/{$cart.id}'}",
+			"cleanup: [{request: 'DELETE /carts/{$cart.id}', responses: {200: {next: $cart.id}}}, " +
+				"{request: 'DELETE /trash/{previous}', responses: {404: ok}}]",
+		}},
+		"The reply to a request of the setup was lost, so the cleanup had no $cart": {prepare: func(s *shop) {
+			s.intercept = func(w http.ResponseWriter, r *http.Request) bool {
+				if r.URL.Path != "/carts" || s.lastCart != cartsOfOthers+10 {
+					return false
+				}
+				s.answer(w, r)
+				http.Error(w, "gateway error", http.StatusBadGateway)
+				return true
+			}
+		}},
+	} {
+		s := newShop()
+		if c.prepare != nil {
+			c.prepare(s)
+		}
+		_, shown := s.search(t, c.lines...)
+		expect(t, shown, says, "[data-left]", "delete everything whose name begins with pinyon")
+	}
+}
+
+func TestAChainGoesOnIfAWriteHasDoneItsFirstStep(t *testing.T) {
+	s := newShop()
+	purges := 0
+	s.intercept = func(_ http.ResponseWriter, r *http.Request) bool {
+		isPurge := strings.HasPrefix(r.URL.Path, "/trash/")
+		if isPurge && r.Method == http.MethodDelete {
+			purges++
+		}
+		return isPurge
+	}
+	_, shown := s.search(t, "act: {request: 'DELETE /carts/{$cart.id}'}",
+		"cleanup: [{request: 'DELETE /carts/{$cart.id}', responses: {200: {next: .}}}, {request: 'DELETE /trash/{$cart.id}'}]")
+	if made := s.lastCart - cartsOfOthers; purges != made || strings.Contains(shown, "data-left") {
+		t.Errorf("%d of %d carts were purged: %s", purges, made, shown)
+	}
+}

@@ -1,0 +1,118 @@
+package race
+
+// This file reports the concurrent rounds that left the data right, but whose replies no serial round has. They are no
+// violations, since a reply may rightly show the other call's change already.
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
+)
+
+// newErrorIn returns the client whose call in j failed as it did in neither order, or -1.
+func (t *tester) newErrorIn(j judgment, matches func(*observation) bool) int {
+	for client, reply := range j.replies {
+		if j.finding == newError && j.isUnusual[client] && matches(reply) && t.serialShare(j.round, client) == 0 {
+			return client
+		}
+	}
+	return -1
+}
+
+func isServerError(reply *observation) bool {
+	return reply.Status == 0 || reply.Status >= http.StatusInternalServerError
+}
+
+// isRegular reports whether so many concurrent rounds of a pair have an oddity that chance hardly explains it.
+func (s standing) isRegular(odd []judgment) bool {
+	return len(odd) >= fewestRaces && s.serialCount >= serialRoundsNeeded(len(odd), len(s.concurrent), chanceOfWarning)
+}
+
+// remarkOnOddities returns the warnings and the notices for a pair.
+func (t *tester) remarkOnOddities(s standing) (warnings []spec.Warning, notices []spec.Notice) {
+	inRounds := func(odd []judgment) string {
+		return fmt.Sprintf("%s: in %d of %s, the data was right, but ", s.name(), len(odd), phrase.Count(len(s.concurrent), "round"))
+	}
+	// A pair that races gets no warning, which would only repeat its finding.
+	isWarning := func(odd []judgment) bool { return len(s.races) == 0 && s.isRegular(odd) }
+	if isWarning(s.otherReplies) {
+		warnings = append(warnings, remark.RepliesDiffer.Warning("the replies in "+s.name()+" fit no serial order",
+			inRounds(s.otherReplies)+"the replies were those of neither order. That is a race if both callers are told "+
+				"that they won, and harmless if a reply only shows the other call's change"+t.replyLines(s.otherReplies[0])))
+	} else if len(s.otherReplies) > 0 && len(s.races) == 0 {
+		notices = remark.OddReplies.Notices(inRounds(s.otherReplies) + "the replies were those of neither order. " +
+			"That may be noise; raise --rounds to tell")
+	}
+	failed := slices.DeleteFunc(slices.Clone(s.judgments), func(j judgment) bool {
+		return t.newErrorIn(j, func(reply *observation) bool { return !isWarning(s.serverErrors) || !isServerError(reply) }) < 0
+	})
+	if isWarning(s.serverErrors) {
+		warnings = append(warnings, remark.ServerErrors.Warning("overlapping calls get server errors in "+s.name(),
+			inRounds(s.serverErrors)+"a call got a server error as it did in neither order. A deadlock or an unhandled "+
+				"conflict can cause that; the service's log should say which"+t.replyLines(s.serverErrors[0])))
+	}
+	if len(failed) > 0 {
+		client := t.newErrorIn(failed[0], func(*observation) bool { return true })
+		notices = append(notices, remark.NewErrors.Notices(inRounds(failed)+"a call failed as it did in neither order; "+
+			s.calls[client].Write+" got "+phrase.Clip(failed[0].replies[client].Error, 160))...)
+	}
+	return warnings, notices
+}
+
+// replyLines sets the replies of a concurrent round beside those of each serial order. Each line begins with a line break.
+func (t *tester) replyLines(j judgment) (text string) {
+	rounds := []*round{j.round}
+	labels := []string{"at once"}
+	for _, order := range t.distinct(bothOrders(j.Calls)) {
+		if serial := t.typicalRound(order); serial != nil {
+			rounds = append(rounds, serial)
+			labels = append(labels, nameOfOrder(serial.Calls))
+		}
+	}
+	for i, r := range rounds {
+		label := labels[i] + ":"
+		for at, call := range r.Calls {
+			text += fmt.Sprintf("\n  %-10s %c got %s", label, 'A'+call.Client, r.replies[at].Excerpt)
+			label = ""
+		}
+	}
+	return text + t.replyDifferences(j, rounds[1:])
+}
+
+// replyDifferences names some fields in which the replies of j differ from those of the nearest serial round, since an
+// excerpt may end before them. Each line begins with a line break.
+func (t *tester) replyDifferences(j judgment, serial []*round) string {
+	const mostLines = 3
+	var nearest []string
+	for _, r := range serial {
+		var lines []string
+		for at, call := range r.Calls {
+			own := j.replies[call.Client]
+			if !haveSameSource(own, r.replies[at]) {
+				continue
+			}
+			values := []any{own.noise.without(own.Value), own.noise.without(r.replies[at].Value)}
+			for _, d := range (difference{values: values}).below() {
+				lines = append(lines, fmt.Sprintf("\n  the reply to %c has %s %s, but %s in the order %s", 'A'+call.Client,
+					phrase.JoinNonEmpty(" ", d.place, "="), phrase.Clip(show(d.values[0]), 80), phrase.Clip(show(d.values[1]), 80),
+					nameOfOrder(r.Calls)))
+			}
+		}
+		if lines == nil {
+			across := []map[*noise]repetition{j.repetitionsAcrossCalls(), r.repetitionsAcrossCalls()}
+			for _, d := range differentRepetitions(across) {
+				lines = append(lines, fmt.Sprintf("\n  the replies have %s, but %s in the order %s",
+					phrase.JoinNonEmpty(" ", d.place, show(d.values[0])), show(d.values[1]), nameOfOrder(r.Calls)))
+			}
+		}
+		if nearest == nil || lines != nil && len(lines) < len(nearest) {
+			nearest = lines
+		}
+	}
+	return strings.Join(nearest[:min(len(nearest), mostLines)], "")
+}
