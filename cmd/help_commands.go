@@ -17,7 +17,7 @@ var commandGroups = []struct {
 	names string // separated by spaces
 }{
 	{title: "Check recorded histories", names: "check convert verify"},
-	{title: "Test a store", names: "run sweep race probe report merge schedule"},
+	{title: "Test a store", names: "run sweep race proxy probe report merge schedule"},
 	{title: "See what is built in", names: "levels models oracles stores faults"},
 	{title: "Experiment and measure", names: "demo bench simulate store"},
 	{title: "Other commands", names: "completion version"},

@@ -17,6 +17,7 @@ var placeholders = map[string]string{
 	"answer":         "OP:RESULT=MEANING,...",
 	"as":             "FORMAT",
 	"baseline":       "FILE",
+	"bind":           "ADDRESS",
 	"bug":            "NAME",
 	"clock-error":    "TIME",
 	"cluster":        "FILE",

@@ -55,7 +55,7 @@ func (a *app) command() *cobra.Command {
 	root.AddCommand(
 		a.checkCommand(), a.convertCommand(), a.verifyCommand(),
 		needsLinux(a.runCommand()), needsLinux(a.sweepCommand()), a.probeCommand(), a.reportCommand(),
-		needsLinux(a.raceCommand()), a.mergeCommand(), a.scheduleCommand(),
+		needsLinux(a.raceCommand()), a.proxyCommand(), a.mergeCommand(), a.scheduleCommand(),
 		a.levelsCommand(), a.modelsCommand(), a.oraclesCommand(), a.storesCommand(), a.faultsCommand(),
 		needsLinux(a.demoCommand()), a.benchCommand(), a.simulateCommand(), a.storeCommand(),
 		a.completionCommand(), a.versionCommand())

@@ -42,6 +42,7 @@ var layers = [][]string{
 	{"internal/pipeline"},
 	{"internal/recorder"},
 	{"."},
+	{"internal/dbproxy"},
 	{"harness", "faultnet", "kvstores"},
 	{"bench/gen", "bench/own", "bench/usage", "docs"}, // the command includes these
 	{"cmd"},

@@ -1,0 +1,35 @@
+// Package statement describes SQL statements and Redis commands without their values.
+//
+// SQL is split into tokens (lexer.go), which drops comments and the contents of literals. Everything else is made from
+// those tokens, so no later step can let a value through. There is no grammar: tables.go finds tables by the keywords
+// before them, and so knows nothing of views, triggers, cascades or the bodies of functions.
+package statement
+
+// A Statement describes an SQL statement or a Redis command, and holds none of its values.
+// Statements are shared between connections, so they must not be changed.
+type Statement struct {
+	// Text is one short line for people, with a ? for each value.
+	Text string `json:"text"`
+	// Shape is equal for the statements that one line of code makes in different rounds and processes.
+	Shape string `json:"shape"`
+	// Names are the tables that it mentions, in lower case and without a schema, or its keys with the prefix "redis:".
+	// They include Changes.
+	Names []string `json:"names,omitempty"`
+	// Changes are the tables or keys that it may change.
+	Changes []string `json:"changes,omitempty"`
+	// IsCommit is true of COMMIT, END and EXEC.
+	IsCommit bool `json:"is_commit,omitempty"`
+	IsRedis  bool `json:"is_redis,omitempty"`
+	// IsAnswered says that the server had begun to reply when the log was read, even if that reply is held.
+	IsAnswered bool `json:"is_answered,omitempty"`
+}
+
+// Limits on the size of a Statement.
+const (
+	maxText  = 200 // bytes of Text
+	maxName  = 100 // bytes of a table's name or of a key
+	maxNames = 64
+)
+
+// Unknown stands for the execution of a prepared statement whose text is not known.
+var Unknown = &Statement{Text: "(an unknown prepared statement)", Shape: "unknown"}

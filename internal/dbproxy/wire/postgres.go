@@ -1,0 +1,252 @@
+package wire
+
+// This file follows PostgreSQL's protocol, version 3: https://www.postgresql.org/docs/current/protocol.html.
+// After the startup, a message is one byte for its type, a length that includes itself, and a body.
+
+import (
+	"bytes"
+	"encoding/binary"
+	"io"
+	"sync/atomic"
+
+	"pinyon/internal/dbproxy/statement"
+)
+
+// The codes with which a client's first message can begin, other than a version of the protocol.
+const (
+	pgCancelRequest = 80877102
+	pgSSLRequest    = 80877103
+	pgGSSRequest    = 80877104
+)
+
+// The types of a client's messages.
+const (
+	pgQuery        = 'Q'
+	pgParse        = 'P'
+	pgBind         = 'B'
+	pgExecute      = 'E'
+	pgClose        = 'C'
+	pgSync         = 'S'
+	pgFunctionCall = 'F'
+	pgCopyDone     = 'c'
+	pgCopyFail     = 'f'
+)
+
+// The types of a server's messages.
+const (
+	pgReady           = 'Z'
+	pgError           = 'E'
+	pgComplete        = 'C'
+	pgEmptyQuery      = 'I'
+	pgSuspended       = 's'
+	pgRow             = 'D'
+	pgCopyIn          = 'G'
+	pgCopyOut         = 'H'
+	pgParameterStatus = 'S'
+)
+
+const (
+	pgHeader  = 5
+	pgMaxName = 63 // the server ignores the rest of a name
+)
+
+type postgres struct {
+	*connection
+	backslashEscapes atomic.Bool // standard_conforming_strings is off
+
+	// Of the goroutine for requests:
+	statements prepared[string]
+	portals    prepared[string] // statements that are bound to their values, and not yet executed
+
+	// Of the goroutine for replies:
+	isSkipping  bool // an execution has failed, so the server ignores all requests up to the next Sync
+	isCopyingIn bool // the server has asked for the data of a COPY
+}
+
+// Postgres is the protocol of PostgreSQL.
+func Postgres(c *connection) parser {
+	return &postgres{connection: c, statements: prepared[string]{}, portals: prepared[string]{}}
+}
+
+// relayStartup declines encryption, and passes the first message that asks for none.
+func (p *postgres) relayStartup() error {
+	const advice = "set sslmode=disable in the application"
+	if err := p.refuseTLSHello(advice); err != nil {
+		return err
+	}
+	var ifClientLeaves error = io.EOF
+	for {
+		head, err := p.requests.peek(8)
+		if err != nil {
+			if p.requests.hasReadFailed && !p.isGone() {
+				return ifClientLeaves
+			}
+			return err
+		}
+		length, code := binary.BigEndian.Uint32(head), binary.BigEndian.Uint32(head[4:])
+		switch {
+		case length == 8 && code == pgSSLRequest:
+			ifClientLeaves = refusal("a client insists on TLS, which would hide its statements; " + advice)
+		case length == 8 && code == pgGSSRequest:
+			ifClientLeaves = refusal("a client insists on GSS encryption, which would hide its statements; " +
+				"set gssencmode=disable in the application")
+		case length >= 8 && length <= maxHead && (code>>16 == 3 || code == pgCancelRequest):
+			// The server ends a startup as it ends a Sync, by saying that it is ready.
+			p.expected.push(request{kind: pgSync})
+			return p.requests.pass(int(length))
+		default:
+			return errUnparsed
+		}
+		p.requests.drop(8)
+		if _, err := p.client.Write([]byte("N")); err != nil {
+			return err
+		}
+	}
+}
+
+// peekMessage returns the type of the next message, and the length of its body.
+func peekMessage(s *stream) (kind byte, length int, err error) {
+	head, err := s.peek(pgHeader)
+	if err != nil {
+		return 0, 0, err
+	}
+	kind = head[0]
+	length = int(int32(binary.BigEndian.Uint32(head[1:])))
+	if length < 4 || length > 1<<30+pgHeader || kind < '1' || kind > 'z' {
+		return 0, 0, errUnparsed
+	}
+	return kind, length - 4, nil
+}
+
+// peekStrings returns the first two strings of the next message, whose body has a length. isCut says that the message
+// is too long to be seen whole.
+func peekStrings(s *stream, length int) (first, second []byte, isCut bool, err error) {
+	message, err := s.peek(min(pgHeader+length, maxHead))
+	if err != nil {
+		return nil, nil, false, err
+	}
+	first, rest, _ := bytes.Cut(message[pgHeader:], []byte{0})
+	second, _, _ = bytes.Cut(rest, []byte{0})
+	return first, second, pgHeader+length > maxHead, nil
+}
+
+func (p *postgres) relayRequests() error {
+	err := p.relayStartup()
+	for err == nil {
+		err = p.relayRequest()
+	}
+	return err
+}
+
+func (p *postgres) relayRequest() error {
+	kind, length, err := peekMessage(p.requests)
+	if err != nil {
+		return err
+	}
+	switch kind {
+	case pgQuery, pgParse, pgBind, pgExecute, pgClose:
+		err = p.readRequest(kind, length)
+	case pgSync, pgFunctionCall:
+		err = p.expected.push(request{kind: kind})
+	case pgCopyDone, pgCopyFail:
+		err = p.expected.push(request{kind: pgCopyDone})
+	}
+	if err != nil {
+		return err
+	}
+	return p.requests.pass(pgHeader + length)
+}
+
+// readRequest follows a message that prepares, executes or drops a statement.
+func (p *postgres) readRequest(kind byte, length int) error {
+	first, second, isCut, err := peekStrings(p.requests, length)
+	if err != nil {
+		return err
+	}
+	name := func(text []byte) string { return string(text[:min(len(text), pgMaxName)]) }
+	dialect := statement.Dialect{BackslashEscapes: p.backslashEscapes.Load()}
+	switch kind {
+	case pgQuery:
+		var ticket *Ticket
+		if p.watcher.IsWatching() {
+			ticket = p.execute(statement.OfSQL(first, dialect, isCut))
+		}
+		return p.expected.push(request{kind: kind, ticket: ticket})
+	case pgParse:
+		p.statements.put(name(first), statement.OfSQL(second, dialect, isCut))
+	case pgBind:
+		p.portals.put(name(first), p.statements.get(name(second)))
+	case pgExecute:
+		// Another Execute of the same portal only fetches more rows.
+		s := p.portals[name(first)]
+		delete(p.portals, name(first))
+		return p.expected.push(request{kind: kind, ticket: p.execute(s)})
+	case pgClose:
+		if rest, isStatement := bytes.CutPrefix(first, []byte("S")); isStatement {
+			delete(p.statements, name(rest))
+		}
+	}
+	return nil
+}
+
+func (p *postgres) relayReplies() error {
+	for {
+		kind, length, err := peekMessage(p.replies)
+		if err != nil {
+			return err
+		}
+		switch kind {
+		case pgParameterStatus:
+			name, value, _, _ := peekStrings(p.replies, length)
+			if string(name) == "standard_conforming_strings" {
+				p.backslashEscapes.Store(string(value) == "off")
+			}
+		case pgCopyIn:
+			p.isCopyingIn = true
+		case pgRow, pgCopyOut:
+			p.answer(p.current().ticket)
+		case pgComplete, pgEmptyQuery, pgSuspended, pgError:
+			p.endExecution(kind == pgError)
+		case pgReady:
+			p.endBatch()
+		}
+		if err := p.replies.pass(pgHeader + length); err != nil {
+			return err
+		}
+	}
+}
+
+// current returns the request on which the server is working.
+func (p *postgres) current() request {
+	for p.expected.first().kind == pgCopyDone { // it only marks a place, and has no reply
+		p.expected.pop()
+	}
+	return p.expected.first()
+}
+
+// endExecution follows a message that ends an Execute, or one statement of a Query.
+func (p *postgres) endExecution(hasFailed bool) {
+	r := p.current()
+	p.answer(r.ticket)
+	if r.kind == pgExecute {
+		p.expected.pop()
+		p.isSkipping = hasFailed
+		// During a COPY the server ignores Sync, which most drivers have sent right after the Execute.
+		if p.isCopyingIn && p.expected.first().kind == pgSync {
+			p.expected.pop()
+		}
+	}
+	p.isCopyingIn = false
+}
+
+// endBatch follows the message that ends a Query or a Sync. It also answers the requests that the server has skipped.
+func (p *postgres) endBatch() {
+	for {
+		r := p.expected.pop()
+		p.answer(r.ticket)
+		if r.kind == 0 || r.kind == pgSync || !p.isSkipping && (r.kind == pgQuery || r.kind == pgFunctionCall) {
+			p.isSkipping = false
+			return
+		}
+	}
+}
