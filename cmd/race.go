@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"path/filepath"
 	"slices"
 	"time"
@@ -46,6 +47,7 @@ func (a *app) raceCommand() *cobra.Command {
 		Short: "Find the races in an HTTP API, without a model",
 		Example: `  pinyon race api.yaml --url http://localhost:3000
   pinyon race api.yaml --url http://localhost:3000 --only close+remove --rounds 50
+  pinyon race api.yaml --url http://localhost:3000 --proxy 6543
   pinyon race docs/examples/races/shop.yaml --html races.html`,
 		Long: `Makes each pair of the file's writes at once, on fresh data, and compares what
 is left with what the same calls leave one after the other. An outcome that
@@ -64,6 +66,8 @@ See docs/guides/finding-races.md.`,
 	fs.SortFlags = false
 	fs.StringArrayVar(&f.URLs, "url", nil,
 		"test the service that is running at this URL; with several, the two calls go to different ones")
+	fs.IntVar(&f.Proxy, "proxy", 0,
+		"pause calls between their statements, through the pinyon proxy that has this port, and name the two that race")
 	fs.StringArrayVar(&f.Only, "only", nil, "try only this pair of writes; repeatable")
 	fs.IntVar(&f.Rounds, "rounds", harness.DefaultRaceRounds,
 		"make the calls of each pair at once so many times, and more often if they interfere or race")
@@ -87,6 +91,10 @@ func (f *raceFlags) validate() error {
 	switch {
 	case f.Rounds < 1 || f.Rounds > maxRaceRounds:
 		return cli.Usagef("--rounds must be from 1 to %d", maxRaceRounds)
+	case f.Proxy < 0 || f.Proxy > math.MaxUint16:
+		return cli.Usagef("--proxy must be a port of pinyon proxy, such as 6543")
+	case f.Proxy != 0 && f.URLs == nil:
+		return cli.Usagef("--proxy needs --url, since a service that Pinyon starts cannot reach the proxy from its private network")
 	case f.Settle < 0 || f.Timeout < 0:
 		return cli.Usagef("--settle and --timeout must not be negative")
 	case slices.ContainsFunc(f.require, func(text string) bool { return !remark.RefusesWarnings(text) }):

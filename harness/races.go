@@ -19,7 +19,7 @@ import (
 const RaceWorkload = race.Workload
 
 // DefaultRaceRounds is the default of RaceOptions.Rounds.
-const DefaultRaceRounds = 8
+const DefaultRaceRounds = race.DefaultRounds
 
 // ErrNoSuchPair is in the error about a name in RaceOptions.Only.
 var ErrNoSuchPair = race.ErrNoSuchPair
@@ -34,6 +34,9 @@ type RaceOptions struct {
 	Settle time.Duration
 	// Timeout limits the wait for a reply. The default is the file's, or else ten seconds.
 	Timeout time.Duration
+	// Proxy is a port of a running "pinyon proxy", through which the service reaches its databases, or 0. With it, each
+	// call is also paused between its statements, while the other call is made.
+	Proxy int
 	// Progress, if set, is called before each round, with a line for the user.
 	Progress func(text string)
 	// Warn, if set, is called before the first pair with each warning that the search may harm the service, or leave
@@ -52,7 +55,7 @@ func FindRaces(ctx context.Context, service *Attached, o RaceOptions) (*report.R
 	}
 	return race.Find(ctx, raceAdapter{service.program}, race.Options{
 		Only: o.Only, Rounds: cmp.Or(o.Rounds, DefaultRaceRounds), Settle: o.Settle, Timeout: o.Timeout,
-		Progress: o.Progress, Warn: o.Warn,
+		Proxy: o.Proxy, Progress: o.Progress, Warn: o.Warn,
 	})
 }
 
@@ -72,8 +75,8 @@ func callRaceAdapter[Out any](ctx context.Context, a raceAdapter, method string,
 	return out, err
 }
 
-func (a raceAdapter) Describe(ctx context.Context, timeout time.Duration) (race.API, error) {
-	return callRaceAdapter[race.API](ctx, a, "Describe", timeout)
+func (a raceAdapter) Describe(ctx context.Context, s race.Settings) (race.API, error) {
+	return callRaceAdapter[race.API](ctx, a, "Describe", s)
 }
 
 func (a raceAdapter) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {

@@ -515,6 +515,9 @@ other-design:
 pair-untested:
   test: harness/httpadapter TestEachRemarkOfARaceAppears
 
+pauses-missed:
+  test: harness/internal/race TestAProxyThatTestsNothingGivesAWarning
+
 positions-unchecked:
   check: h.jsonl --level session --oracle key-version:idle-writes=new,deletes=continue
   files:
@@ -524,6 +527,9 @@ positions-unchecked:
       {"process":0,"f":"delete","key":"k","invoke":20,"return":25,"outcome":"ok"}
       {"process":1,"f":"get","key":"k","out":1,"invoke":30,"return":35,"outcome":"ok","hints":{"version":1}}
       {"process":2,"f":"get","key":"k","out":null,"invoke":40,"return":45,"outcome":"ok","hints":{"version":1}}
+
+proxy-unused:
+  test: harness/internal/race TestAProxyThatTestsNothingGivesAWarning
 
 read-hints-unchecked:
   check: h.jsonl --level session --oracle seq.yaml

@@ -40,12 +40,17 @@ type RacePair struct {
 	Reason     string    `json:"reason,omitempty"` // why it is unknown or vacuous
 	// Rounds counts those with both calls at once. In Overlapped of them the calls did overlap, and Races of them fit no
 	// serial order.
-	Rounds       int          `json:"rounds"`
-	Overlapped   int          `json:"overlapped"`
-	Races        int          `json:"races"`
-	SerialRounds int          `json:"serial_rounds"`
-	Example      *RaceExample `json:"example,omitempty"`
-	Repeat       string       `json:"repeat,omitempty"` // the command that tries only this pair
+	Rounds       int `json:"rounds"`
+	Overlapped   int `json:"overlapped"`
+	Races        int `json:"races"`
+	SerialRounds int `json:"serial_rounds"`
+	// Pauses counts the places at which a call was paused while the other was made. At PausesWithWait of them, the
+	// other call always had to wait for the paused one.
+	Pauses         int          `json:"pauses,omitempty"`
+	PausesWithWait int          `json:"pauses_with_wait,omitempty"`
+	Window         *RaceWindow  `json:"window,omitempty"` // of a race that a pause has confirmed
+	Example        *RaceExample `json:"example,omitempty"`
+	Repeat         string       `json:"repeat,omitempty"` // the command that tries only this pair
 
 	_ struct{}
 }
@@ -129,11 +134,14 @@ func (r *Races) Summary() string {
 	case verdict == spec.Consistent && r.Warnings != nil:
 		text += ", but " + phrase.Join(r.Warnings, ", and ", func(w spec.Warning) string { return w.Brief })
 	}
-	rounds := 0
+	var rounds, pauses, withWait int
 	for _, p := range r.Pairs {
 		rounds += p.Rounds
+		pauses += p.Pauses
+		withWait += p.PausesWithWait
 	}
-	return fmt.Sprintf("%v: %s (%s)", r.Verdict(), text, counted(rounds, "concurrent round", "concurrent rounds"))
+	tested := phrase.JoinNonEmpty("; ", counted(rounds, "concurrent round", "concurrent rounds"), describePauses(pauses, withWait))
+	return fmt.Sprintf("%v: %s (%s)", r.Verdict(), text, tested)
 }
 
 // WriteJSON writes r as one document.

@@ -72,6 +72,7 @@ func (p *RacePair) Headline() string {
 		}[p.Example.Kind], p.Races, counted(p.Rounds, "round", "rounds"))
 	} else if p.Verdict == spec.Consistent {
 		what = fmt.Sprintf("the calls overlapped in %d of %s", p.Overlapped, counted(p.Rounds, "round", "rounds"))
+		what = phrase.JoinNonEmpty("; ", what, describePauses(p.Pauses, p.PausesWithWait))
 	}
 	return fmt.Sprintf("%s: %v: %s", p.Name(), p.Verdict, phrase.JoinNonEmpty("; ", what, p.Reason))
 }
@@ -93,6 +94,17 @@ func (e *RaceExample) RequestLines() (lines []string) {
 		lines = append(lines, "A was sent about "+delay+" after B.")
 	}
 	return lines
+}
+
+// WindowLines says where the race of p lies, or that the pauses have not found it.
+func (p *RacePair) WindowLines() []string {
+	if p.Window != nil {
+		return p.Window.Lines()
+	}
+	if p.Pauses > 0 && p.Verdict == spec.Violation {
+		return []string{"Timing showed this race, but no pause did. It may lie within one statement, in memory or in a file."}
+	}
+	return nil
 }
 
 // Table returns rows with a label and a cell for each of the Orders: the statuses of the calls, and then the fields.
@@ -139,7 +151,7 @@ func (p *RacePair) lines(isComplete bool) (lines []string) {
 			widths[i] = max(widths[i], length(row[i]))
 		}
 	}
-	lines = e.RequestLines()
+	lines = append(e.RequestLines(), p.WindowLines()...)
 	for _, row := range rows {
 		for i, cell := range row[:len(row)-1] {
 			row[i] = pad(cell, widths[i])

@@ -20,6 +20,7 @@ import (
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/race"
 	"pinyon/internal/algo"
+	"pinyon/internal/dbproxy"
 	"pinyon/internal/opname"
 )
 
@@ -51,6 +52,9 @@ type racer struct {
 	// isSilent says that a cleanup has got no reply, or only that the service is busy, since the latest setup.
 	isSilent      bool
 	failureOfRest error // see removeRest
+
+	proxy            *dbproxy.Control // nil without one
+	backgroundShapes []string         // see race.API
 }
 
 const defaultRaceTimeout = 10 * time.Second
@@ -147,19 +151,33 @@ func serveCall[In, Out any](ctx context.Context, op adapter.Op, method func(cont
 	return adapter.OK(out, nil)
 }
 
-// Close closes the connections, which a later request opens again.
+// Close lets go of the proxy, and closes the connections.
 func (r *racer) Close() {
+	if r.proxy != nil {
+		_ = r.proxy.Close() // it has nothing left to send
+	}
+	r.closeConnections()
+}
+
+// closeConnections closes those to the service, which a later request opens again.
+func (r *racer) closeConnections() {
 	for _, c := range r.clients {
 		c.Close()
 	}
 }
 
 // Describe implements race.Service.
-func (r *racer) Describe(_ context.Context, timeout time.Duration) (race.API, error) {
-	r.timeout = cmp.Or(timeout, time.Duration(r.claim.TimeoutMS)*time.Millisecond, defaultRaceTimeout)
+func (r *racer) Describe(ctx context.Context, s race.Settings) (race.API, error) {
+	if s.Proxy != 0 {
+		if err := r.connectToProxy(ctx, s.Proxy); err != nil {
+			return race.API{}, err
+		}
+	}
+	r.timeout = cmp.Or(s.Timeout, time.Duration(r.claim.TimeoutMS)*time.Millisecond, defaultRaceTimeout)
 	api := race.API{Unused: r.race.unused, Reads: algo.Map(r.race.reads, func(op *operation) string { return op.name.Text })}
 	api.RemovesData = !r.disposable && !r.leavesData
 	api.Prefix = r.name
+	api.BackgroundShapes = r.backgroundShapes
 	for _, op := range r.race.writes {
 		// The defaults count too, since they may give each client its own credentials.
 		dependsOnClient := op.uses("$in") || strings.Contains(string(r.source.Data), "$client") ||
@@ -244,22 +262,16 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 		return nil, err
 	}
 	space.mayBeGone = len(p.Calls) > 0
+	space.hasTwoCalls = len(p.Calls) == 2
 	results := make([]adapter.Result, len(p.Calls))
 	call := func(i int, c race.Call) {
 		// The clients are at different nodes, since a mutex protects only one process.
 		results[i] = r.perform(ctx, c.Client, p.Round+c.Client, space, r.operations[c.Write])
 	}
 	began := time.Now()
-	if p.IsConcurrent {
-		r.together(p, call)
-	} else {
-		for i, c := range p.Calls {
-			call(i, c)
-			// The status 202 says that a job will do the work. The jobs of two calls could race as well as the calls.
-			if i+1 < len(p.Calls) && r.clients[c.Client].lastExchange().status() == http.StatusAccepted {
-				time.Sleep(p.Settle)
-			}
-		}
+	traces, err := r.makeCalls(ctx, p, call)
+	if err != nil {
+		return nil, err
 	}
 	var replies []race.Reply
 	for i, call := range p.Calls {
@@ -269,14 +281,42 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 			return nil, c.troubleWith(r.operations[call.Write], results[i])
 		}
 		reply := c.raceReply(results[i], began)
+		reply.Statements = traces[i].statements
+		reply.LaterStatements = traces[i].laterStatements
+		reply.Fate = traces[i].fate
 		// That is how the file of a key-value store says that a compare-and-set was refused.
-		if reply.Out != "" && reply.Value == false {
+		if reply.Out != "" && reply.Value == false && !r.operations[call.Write].onlyReads() {
 			reply.Error = fmt.Sprintf("status %d, with the result false", reply.Status)
 			reply.IsRefusal = !c.hasWrittenEarlier()
 		}
 		replies = append(replies, reply)
 	}
 	return replies, nil
+}
+
+// makeCalls makes the calls of a round as it is planned, and returns what the proxy has seen of each.
+func (r *racer) makeCalls(ctx context.Context, p race.Plan, call func(int, race.Call)) (traces []trace, err error) {
+	traces = make([]trace, len(p.Calls))
+	if p.Pause != nil {
+		traces[p.Pause.Client].fate, err = r.pauseCall(ctx, p, call)
+		return traces, err
+	}
+	if p.IsConcurrent {
+		r.together(p, call)
+		return traces, nil
+	}
+	for i, c := range p.Calls {
+		if r.proxy == nil {
+			call(i, c)
+		} else if traces[i], err = r.traceCall(p, i, call); err != nil {
+			return nil, err
+		}
+		// The status 202 says that a job will do the work. The jobs of two calls could race as well as the calls.
+		if i+1 < len(p.Calls) && r.clients[c.Client].lastExchange().status() == http.StatusAccepted {
+			time.Sleep(p.Settle)
+		}
+	}
+	return traces, nil
 }
 
 // noteReusedIDs marks the earlier rounds that make the same request for their data as the new round space.
@@ -319,7 +359,7 @@ func (n *namespace) roundKey() string { return n.prefix + "_k0" }
 func (r *racer) together(p race.Plan, call func(int, race.Call)) {
 	// A server gives a connection to one of its processes. Two old ones might both belong to the same, in every round,
 	// and a mutex of that process would then hide the race.
-	r.Close()
+	r.closeConnections()
 	var ready sync.WaitGroup
 	ready.Add(len(p.Calls))
 	delays := []time.Duration{-p.Offset, p.Offset}

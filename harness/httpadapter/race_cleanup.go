@@ -126,6 +126,7 @@ func (r *racer) cleanUp(ctx context.Context, space *namespace, op *operation, re
 		case isHeldBack(c.cause) && r.reusesIDs && space.mayBeGone: // its id now belongs to other data
 			return
 		case !isNotFound:
+			removal.IsHeldBack = removal.IsHeldBack || isHeldBack(c.cause)
 			r.noteFailure(op, result, removal)
 			return
 		case result.Outcome != "ok":

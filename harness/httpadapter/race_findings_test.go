@@ -77,7 +77,7 @@ func TestRacesThatNoiseOrAnErrorMightHide(t *testing.T) {
 		says   []string
 	}{
 		"two winners": {claim(tellWhetherWon), []string{
-			"[replies-differ]", `at once:   A got 200 {"won":true}`, `B got 200 {"won":false}`, "has .won = true, but false in",
+			"[replies-differ]", `at once:   A got 200 {"won":true}`, `B got 200 {"won":false}`, "the reply to B has .won = true, but false in",
 		}},
 		"two winners of a form": {claim(func(wins bool, w http.ResponseWriter) (int, any) {
 			w.Header().Set("Location", fmt.Sprintf("/won-%t/%s", wins, rand.Text()))

@@ -30,7 +30,7 @@ type ownership int
 
 const (
 	unreadable ownership = iota // the service has no way to show the target
-	absent                      // it does not exist now, but might in another round
+	absent                      // it does not exist now or was refused, but may show in another round
 	foreign
 	own
 )
@@ -55,7 +55,7 @@ func isHeldBack(err error) bool {
 // guard remembers which requests no longer need to have their targets read. Both clients use it at once.
 type guard struct {
 	mutex sync.Mutex
-	// passes counts, by request, the rounds in which its target was test data.
+	// passes counts, by request, the rounds in which its target was test data, or could not be read at all.
 	passes map[*step]int
 }
 
@@ -69,7 +69,9 @@ func (r *racer) checkTarget(ctx context.Context, c *client, op *operation, x *ex
 	r.guard.mutex.Unlock()
 	// Any round may get another $previous. And if a write has removed the data, its id may be somebody else's by now.
 	mayChange := x.step.target.uses("$previous") || r.reusesIDs && slices.Contains(r.race.cleanups, op)
-	if x.step.onlyReads || passes >= enoughPasses && !mayChange {
+	// In a round with two calls, the other one may have renamed the item, which would then look like other data.
+	isKnown := passes >= enoughPasses || passes > 0 && c.space.hasTwoCalls
+	if x.step.onlyReads || isKnown && !mayChange {
 		return nil
 	}
 	renamed, err := x.step.build(ctx, slices.Concat(c.renamedValues(x.values, true /* renamesTokens */), c.secretValues))
@@ -80,17 +82,15 @@ func (r *racer) checkTarget(ctx context.Context, c *client, op *operation, x *ex
 	ctx, cancel := context.WithTimeout(ctx, r.timeout/2)
 	defer cancel()
 	i := newInspection(ctx, c, x, renamed.target)
+	i.trustsEarlierReads = !r.reusesIDs
 	verdict := i.judge()
 	if verdict == foreign {
 		return i.refusal
 	}
 	r.guard.mutex.Lock()
 	defer r.guard.mutex.Unlock()
-	switch verdict {
-	case own:
+	if verdict != absent {
 		r.guard.passes[x.step]++
-	case unreadable:
-		r.guard.passes[x.step] = enoughPasses
 	}
 	return nil
 }
@@ -100,11 +100,14 @@ type inspection struct {
 	ctx context.Context
 	*client
 	x *exchange
-	// segments and query make up the target. The other two are what they would be if the test data had other names.
+	// segments and query make up the target. The renamed ones are what they would be if the test data had other names.
 	segments, renamedSegments []string
 	query, renamedQuery       string
 	extension                 string // such as ".json"; it has been cut off the last segment
-	refusal                   *foreignTarget
+	// trustsEarlierReads says that an item stays the round's once a read has shown that.
+	trustsEarlierReads bool
+	lastStatus         int // of the latest read
+	refusal            *foreignTarget
 }
 
 func newInspection(ctx context.Context, c *client, x *exchange, renamedTarget string) *inspection {
@@ -146,18 +149,24 @@ func (i *inspection) judge() ownership {
 			return verdict
 		}
 	}
-	// The target may be an action on a fixed item, as in POST /carts/1/pay.
+	// The target may be an action on a fixed item, as in POST /carts/1/pay or POST /projects/alpha/archive.
 	for at, segment := range slices.Backward(i.segments) {
-		if !isInteger(segment) && !looksRandom(segment) {
+		if at == 0 || !isInteger(segment) && !looksRandom(segment) && !isPlural(i.segments[at-1]) {
 			continue
 		}
 		ofItem := i.judgeID(at, false /* isClaimed */)
 		if ofItem == foreign && i.x.request.method == http.MethodPost && at+1 < len(i.segments) && i.isCollection() {
 			return unreadable
 		}
-		return max(verdict, ofItem)
+		if verdict = max(verdict, ofItem); verdict >= foreign {
+			break
+		}
 	}
 	return verdict
+}
+
+func isPlural(word string) bool {
+	return strings.HasSuffix(word, "s") && !strings.HasSuffix(word, "ss")
 }
 
 func isInteger(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }
@@ -174,7 +183,6 @@ func (i *inspection) changesWholeTarget() bool {
 // mayReadWholePath reports whether a GET for the path of the request is harmless. Some servers perform POST /delete/7
 // whatever its method. So such a path must end in a plural, as a collection does, or in an id after one.
 func (i *inspection) mayReadWholePath() bool {
-	isPlural := func(word string) bool { return strings.HasSuffix(word, "s") && !strings.HasSuffix(word, "ss") }
 	last := len(i.segments) - 1
 	endsInID := isInteger(i.segments[last]) || looksRandom(i.segments[last])
 	isItemOrCollection := isPlural(i.segments[last]) || endsInID && isPlural(i.segments[last-1])
@@ -200,19 +208,15 @@ func (i *inspection) get(segments []string, query string) (*exchange, ownership)
 	for try := 1; ; try++ {
 		read.reply = nil
 		_, _, _, err := i.send(i.ctx, &read)
-		status := 0
-		if read.reply != nil {
-			status = read.reply.status
-		}
+		status := read.status()
+		i.lastStatus = status
 		switch {
 		case err == nil:
 			return &read, own
-		case status == http.StatusNotFound || status == http.StatusGone:
-			return nil, absent
-		case !race.IsTransient(status) || status == http.StatusInternalServerError || i.ctx.Err() != nil:
+		case status == http.StatusMethodNotAllowed || status == http.StatusNotImplemented || i.ctx.Err() != nil:
 			return nil, unreadable
-		case try == tries:
-			return nil, absent // so that the next round reads it again
+		case !race.IsTransient(status) || status == http.StatusInternalServerError || try == tries:
+			return nil, absent // any other failure may be about this one item, such as one that is archived
 		}
 		async.Sleep(i.ctx, pause)
 	}
@@ -221,6 +225,10 @@ func (i *inspection) get(segments []string, query string) (*exchange, ownership)
 // judgeID says whose item the path names, up to the id at the given index. isClaimed says that the id is from a reply.
 func (i *inspection) judgeID(at int, isClaimed bool) ownership {
 	id, _ := url.PathUnescape(i.segments[at])
+	itemPath := strings.Join(i.segments[:at+1], "/")
+	if _, isOwn := i.space.ownPaths.Load(itemPath); isOwn && i.trustsEarlierReads {
+		return own // an earlier request may have renamed the item since
+	}
 	read, otherwise := i.get(i.segments[:at+1], i.query)
 	if read == nil {
 		return otherwise
@@ -229,6 +237,7 @@ func (i *inspection) judgeID(at int, isClaimed bool) ownership {
 	record := itemWith(value, id)
 	switch {
 	case i.hasPrefix(string(read.reply.body)):
+		i.space.ownPaths.Store(itemPath, true)
 		return own
 	case isJSON && record == nil, !isJSON && (!strings.Contains(asText(value), "<") || i.answersAnyID(at)):
 		return unreadable
@@ -281,7 +290,9 @@ func (i *inspection) judgeWholeTarget() ownership {
 		return own
 	}
 	advice := "Its path does not name the test data, so put $prefix or an id from the setup there"
-	if i.query != i.renamedQuery {
+	if i.query != i.renamedQuery && i.x.step.uses("$previous") {
+		advice = "A parameter of it comes from $previous, so let next select the item that has $prefix"
+	} else if i.query != i.renamedQuery {
 		advice = "The service does not limit it to the test data, so check the names and the values of its parameters"
 		if !slices.ContainsFunc(others, i.isNamedInQuery) && i.obeysQuery() {
 			return own
@@ -305,9 +316,9 @@ func (i *inspection) isNamedInQuery(item any) bool {
 
 // obeysQuery reports whether the target is empty once the query has other names in place of those of the test data.
 func (i *inspection) obeysQuery() bool {
-	read, otherwise := i.get(i.segments, i.renamedQuery)
+	read, _ := i.get(i.segments, i.renamedQuery)
 	if read == nil {
-		return otherwise == absent
+		return i.lastStatus == http.StatusNotFound
 	}
 	value, _ := read.reply.value()
 	return len(itemsIn(value)) == 0
@@ -364,7 +375,8 @@ func (t template) inPath() template {
 	return template{literals: append(slices.Clone(t.literals[:at]), last), placeholders: t.placeholders[:at]}
 }
 
-// addsTo reports whether the end of the request's path names a collection, as POST /carts/7/item does items.
+// addsTo reports whether the request's path has the name of a collection after its last id, in the singular or the
+// plural. So POST /carts/7/item adds to "items".
 func (s *step) addsTo(collection string) bool {
 	literals := s.target.inPath().literals
 	singular := func(word string) string { return strings.TrimSuffix(strings.TrimSuffix(word, path.Ext(word)), "s") }

@@ -40,7 +40,11 @@ func TestNoRequestIsSentToOtherData(t *testing.T) {
 		{[]string{"setup: [" + makeCart + ", {request: PATCH /carts/1, json: '{owner: $prefix}'}]"}, []string{"setup at n1", showsBoth}},
 		{[]string{"cleanup: {request: 'DELETE /carts?search={prefix}'}"}, []string{"does not limit it to the test data"}},
 		{[]string{"cleanup: {request: DELETE /carts, json: '{owner: $prefix}'}"}, []string{showsBoth}},
-		{[]string{findAndRemove("search")}, []string{"comes from $previous"}},
+		{[]string{findAndRemove("search")}, []string{"comes from $previous, so let next select"}},
+		{[]string{strings.NewReplacer("].id", "].owner", "/{previous}", "?owner={previous}").Replace(findAndRemove("search"))},
+			[]string{"A parameter of it comes from $previous"}},
+		{[]string{"act: {request: 'POST /carts/ann/act?by={prefix}'}"}, []string{"The id ann in its path is the same in all rounds"}},
+		{[]string{withItem, "cleanup: [{request: 'DELETE /carts/{$item.id}'}, {request: 'DELETE /carts/{$cart.id}'}]"}, []string{showsBoth}},
 		{[]string{"cleanup: {request: 'DELETE /carts?token={$cart.token}'}"}, []string{"only a token in it is from the setup"}},
 		{[]string{"act: {request: POST /purge, json: '{token: $cart.token}'}"}, []string{"only a token in it is from the setup"}},
 		{[]string{"act: {request: POST /act, guard: 0}"}, []string{"guard must be true or false"}},
@@ -53,6 +57,24 @@ func TestNoRequestIsSentToOtherData(t *testing.T) {
 		expect(t, shown, c.says...)
 		s.wantOthersUnharmed(t)
 	}
+}
+
+// The first carts that the wrong variable names are archived, and can be neither read nor removed.
+func TestARefusedReadDoesNotEndTheGuard(t *testing.T) {
+	s := newShop()
+	s.intercept = func(w http.ResponseWriter, r *http.Request) bool {
+		var id int
+		_, _ = fmt.Sscanf(r.URL.Path, "/carts/%d", &id)
+		isArchived := id > 0 && id < 10
+		if isArchived {
+			w.WriteHeader(http.StatusForbidden)
+		}
+		return isArchived
+	}
+	_, shown := s.search(t, withItem,
+		"cleanup: [{request: 'DELETE /carts/{$item.id}', responses: {403: ok}}, {request: 'DELETE /carts/{$cart.id}'}]")
+	expect(t, shown, "The id 1", "comes from $item")
+	s.wantOthersUnharmed(t)
 }
 
 func TestAPageOfOtherDataIsRecognized(t *testing.T) {
@@ -85,7 +107,9 @@ func TestRequestsToTestDataAreSent(t *testing.T) {
 		{"cleanup: {request: 'DELETE /carts?id={$cart.id}'}"},
 		{findAndRemove("owner")},
 		{"create: {request: POST /carts/1/items, json: '{name: $prefix}'}"},
-		{"rename: {request: 'PATCH /carts/{$cart.id}', json: '{owner: \"bob\"}'}"},
+		{"a-rename: {request: 'PATCH /carts/{$cart.id}', json: '{owner: \"bob\"}'}"},
+		{"act: [{request: 'PATCH /carts/{$cart.id}', json: '{owner: \"bob\"}', responses: {200: {next: .}}}, " +
+			"{request: 'POST /carts/{$cart.id}/act'}]"},
 		{"nothing: {request: PATCH /carts/1, json: '{}', guard: false}"},
 	} {
 		s := newShop()
@@ -164,10 +188,14 @@ func TestDataThatStaysIsReported(t *testing.T) {
 	}{
 		"the cleanup leaves test data after act: the read cart still shows it": {prepare: answerRemovalOfChangedCart(200, false)},
 		"the cleanup failed after act":                                         {prepare: answerRemovalOfChangedCart(302, false)},
-		"perhaps to a login":                                                   {prepare: answerRemovalOfChangedCart(302, true)},
+		"redirected to another place":                                          {prepare: answerRemovalOfChangedCart(302, true)},
 		"the cleanup leaves test data after copy: the read all": {
 			lines: []string{anotherRead, "copy: {request: POST /carts, json: '{owner: $prefix}'}"},
 		},
+		"the cleanup leaves test data after copy: the read count": {lines: []string{
+			"count: {request: 'GET /carts?owner={prefix}', responses: {200: {out: '.carts | length'}}}",
+			"copy: {request: POST /carts, json: '{owner: $prefix}'}",
+		}},
 		"the cleanup leaves test data even without a write: the read all": {
 			lines: []string{anotherRead, "setup: [" + makeCart + ", {request: POST /carts, json: '{owner: $prefix}'}]"},
 		},
@@ -176,7 +204,7 @@ func TestDataThatStaysIsReported(t *testing.T) {
 			"cleanup: [{request: 'DELETE /carts/{$cart.id}', responses: {200: {next: $cart.id}}}, " +
 				"{request: 'DELETE /trash/{previous}', responses: {404: ok}}]",
 		}},
-		"The reply to a request of the setup was lost, so the cleanup had no $cart": {prepare: func(s *shop) {
+		"after a round that failed": {prepare: func(s *shop) {
 			s.intercept = func(w http.ResponseWriter, r *http.Request) bool {
 				if r.URL.Path != "/carts" || s.lastCart != cartsOfOthers+10 {
 					return false
@@ -192,6 +220,9 @@ func TestDataThatStaysIsReported(t *testing.T) {
 			c.prepare(s)
 		}
 		_, shown := s.search(t, c.lines...)
+		if says == "after a round that failed" {
+			expect(t, shown, "The reply to a request of the setup was lost, so the cleanup had no $cart")
+		}
 		expect(t, shown, says, "[data-left]", "delete everything whose name begins with pinyon")
 	}
 }

@@ -66,16 +66,15 @@ func (c *client) raceReply(result adapter.Result, began time.Time) race.Reply {
 		reply.Value = fieldsOfText(text)
 		reply.IsText = true
 	}
-	if last.step.onlyReads {
-		return reply
-	}
-	body := excerpt(clean(string(last.reply.body)), 200)
+	body := string(last.reply.body)
 	if last.hasOut {
-		body = excerpt(clean(asText(last.out)), 200)
+		body = asText(last.out)
 	}
+	// To clean all of a large body would take long. The margin is for a secret that begins within the excerpt.
+	body = excerpt(clean(body[:min(len(body), 4096)]), 200)
 	location := ""
 	// A form says by its redirect what has happened.
-	if target := clean(last.reply.header.Get("Location")); target != "" && !last.hasOut {
+	if target := clean(last.reply.header.Get("Location")); target != "" && !last.hasOut && !last.step.onlyReads {
 		location = "(Location: " + excerpt(target, 200) + ")"
 		reply.Value = map[string]any{"body": reply.Value, "location": fieldsOfText(strings.ReplaceAll(target, "/", " "))}
 	}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"pinyon/harness/internal/race"
@@ -37,7 +38,12 @@ const (
 // mayBeID reports whether a text has the shape of an id or a token.
 func mayBeID(text string) bool {
 	return len(text) >= shortestID && !strings.Contains(text, " ") && !strings.Contains(text, "://") &&
-		!race.HasTimestamp(text)
+		!race.HasTimestamp(text) && !isDate(text)
+}
+
+func isDate(text string) bool {
+	_, err := time.Parse(time.DateOnly, text)
+	return err == nil
 }
 
 // looksRandom is like mayBeID, but is false for words such as pending_approval.

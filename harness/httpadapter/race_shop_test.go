@@ -80,6 +80,9 @@ func (s *shop) answer(w http.ResponseWriter, r *http.Request) (int, any) {
 	id := 0
 	if len(segments) > 2 {
 		id, _ = strconv.Atoi(segments[2])
+		if segments[2] == "ann" { // a cart can also be named by its owner
+			id = 1
+		}
 		segments[2] = "ID"
 		if table := map[string]map[int]object{"carts": s.carts, "items": s.items}[segments[1]]; table[id] == nil {
 			return http.StatusNotFound, "not found"

@@ -169,6 +169,10 @@ var (
 		"In `pinyon race`, the calls of a pair never overlapped, always failed, or kept meeting a rate limit.")
 	DataLeft = warning("data-left", AnyVerdict, AnyWindow,
 		"In `pinyon race`, a read still shows test data after the cleanup, the cleanup failed, or the reply to a setup was lost.")
+	ProxyUnused = warning("proxy-unused", AnyVerdict, AnyWindow,
+		"In `pinyon race --proxy`, a write makes no statement through the proxy, or none that changes data.")
+	PausesMissed = warning("pauses-missed", AnyVerdict, AnyWindow,
+		"In `pinyon race --proxy`, a call never came to the statements at which it was to be paused.")
 	IDsReused = warning("ids-reused", AnyVerdict, AnyWindow,
 		"In `pinyon race`, the service gives the id of a deleted row to a new one, so a call could hit somebody else's data.")
 	RepliesDiffer = warning("replies-differ", AnyVerdict, AnyWindow,

@@ -38,6 +38,9 @@ type raceFinding struct {
 	Requests, Orders []string
 	Rows             []raceRow
 	Advice, Repeat   string
+	Window           []string
+	Calls            [2]string // the headings of the Lanes
+	Lanes            []laneRow
 }
 
 type raceRow struct {
@@ -48,7 +51,14 @@ type raceRow struct {
 // WriteRaces writes the page of a search for races. It needs no script.
 func WriteRaces(w io.Writer, r *report.Races) error {
 	const bytesPerPair = 4000 // the matrix and its findings are never shortened, so the limit grows with them
-	return renderWithin(MaxSize+bytesPerPair*len(r.Pairs), w, "races.html", func(l limits) (any, error) {
+	const bytesPerStatement = 400
+	limit := MaxSize + bytesPerPair*len(r.Pairs)
+	for _, p := range r.Pairs {
+		if p.Window != nil {
+			limit += bytesPerStatement * (len(p.Window.Statements[0]) + len(p.Window.Statements[1]))
+		}
+	}
+	return renderWithin(limit, w, "races.html", func(l limits) (any, error) {
 		doc := &racesDocument{Title: l.Long(capital(r.Summary())), Path: l.Short(r.Path), Verdict: r.Verdict()}
 		cells := doc.addMatrix(r, l)
 		for _, group := range r.Groups() {
@@ -104,6 +114,11 @@ func findingOf(p *report.RacePair, cell *raceCell, l limits) raceFinding {
 	f := raceFinding{
 		raceCell: cell, Requests: l.Sentences(e.RequestLines()...), Orders: e.Orders,
 		Advice: l.Long(e.Advice()), Repeat: l.Long(p.Repeat),
+	}
+	f.Window = l.Sentences(p.WindowLines()...)
+	if p.Window != nil {
+		f.Calls = [2]string{"A: " + l.Short(p.Operations[0]), "B: " + l.Short(p.Operations[1])}
+		f.Lanes = lanesOf(p.Window, l)
 	}
 	for _, row := range head(e.Table(), l.Rows) {
 		f.Rows = append(f.Rows, raceRow{Label: l.Short(row[0]), Values: phrase.Each(row[1:], l.Short)})

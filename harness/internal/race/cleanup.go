@@ -25,16 +25,19 @@ type cleanups struct {
 	unremoved []*round // those that may have data
 	// unmade is what the reads show for a prefix that no round has. It is nil until round 0 has been read.
 	unmade []Reply
-	// leftovers has an entry for each cleanupKind that the reads have judged. It is nil if they showed nothing.
+	// leftovers has an entry for each cleanupKind that the reads have judged. The entry is nil if they showed nothing.
 	leftovers map[cleanupKind]*leftover
 	failures  []failedCleanup
 	reusesIDs bool
+	// isHeldBack says that some request of the cleanup might have harmed other data.
+	isHeldBack bool
 }
 
 // cleanupKind is equal for the rounds whose cleanups must have had the same effect. Only the first of them is read.
 type cleanupKind struct {
 	writes       string // see round.writes
 	isConcurrent bool
+	hasRaced     bool
 	outcome      string // see Removal.Outcome
 }
 
@@ -82,6 +85,7 @@ func (t *tester) removeAll(ctx context.Context) {
 		if removals[i], err = t.service.Remove(uninterrupted, r.Round); err != nil {
 			removals[i].Failure = err.Error()
 		}
+		t.isHeldBack = t.isHeldBack || removals[i].IsHeldBack
 		t.reusesIDs = t.reusesIDs || removals[i].ReusesIDs
 	}
 	settled := time.Now().Add(t.Settle)
@@ -106,7 +110,7 @@ func (t *tester) judgeCleanup(ctx context.Context, r *round, removal Removal, se
 	if r.state == nil || t.unmade == nil { // the reads have nothing to be compared with
 		return
 	}
-	kind := cleanupKind{r.writes(), r.IsConcurrent, removal.Outcome}
+	kind := cleanupKind{r.writes(), r.IsConcurrent, r.IsConcurrent && isRace(t.judge(r)), removal.Outcome}
 	if _, isJudged := t.leftovers[kind]; !isJudged {
 		for _, until := range []time.Time{{}, settled} {
 			async.Sleep(ctx, time.Until(until))
@@ -159,22 +163,37 @@ func countLeaves(value any) (count int) {
 
 // leftoverOf returns what the reads show of r after its cleanup, or nil.
 func (t *tester) leftoverOf(r *round, removal Removal) *leftover {
-	mentions := func(value any) int { return strings.Count(encode(value), "{prefix}") }
 	for i, after := range r.afterCleanup {
-		unmade := t.unmade[i]
-		text := encode(after.Value)
-		// A read of a list may show the same, such as [], for a parent that is gone. So there must be an item with an id.
-		hasItem := strings.Contains(text, `"id":`) || strings.Contains(text, "{$")
-		needsData := unmade.Status == http.StatusNotFound || unmade.Status == 0 && hasItem
-		// A search may quote the prefix even if it finds nothing.
-		if after.succeeded() && (mentions(after.Value) > mentions(unmade.Value) || needsData && t.areSame(after, r.state[i])) {
+		if after.succeeded() && t.showsLeftover(r, i) {
 			return &leftover{
-				after: r, read: t.api.Reads[i], transcript: removal.Transcript + after.Transcript,
-				hasFailure: removal.Failure != "",
+				after: r, read: t.api.Reads[i], transcript: removal.Transcript + after.Transcript, hasFailure: removal.Failure != "",
 			}
 		}
 	}
 	return nil
+}
+
+// showsLeftover reports whether a read that has succeeded after the cleanup of r shows some data of that round.
+func (t *tester) showsLeftover(r *round, read int) bool {
+	after := r.afterCleanup[read]
+	unmade := t.unmade[read]
+	text := encode(after.Value)
+	isUnchanged := t.areSame(after, r.state[read])
+	switch {
+	case strings.Count(text, "{prefix}") > strings.Count(encode(unmade.Value), "{prefix}"): // a search may quote the prefix
+		return true
+	case unmade.Status == 0:
+		// The read needs an id. It may show the same, such as [], for a parent that is gone, so there must be an item.
+		// If a call has removed that item, the id may be somebody else's by now.
+		hasItem := strings.Contains(text, `"id":`) || strings.Contains(text, "{$")
+		return isUnchanged && hasItem && (!t.reusesIDs || len(r.Calls) == 0)
+	case unmade.succeeded():
+		// A read by the prefix may only count, and must then show what it did after the cleanup of round 0.
+		empty := t.serialRounds()[0].afterCleanup
+		return strings.Contains(strings.Join(unmade.Requests, " "), "{prefix}") && empty != nil &&
+			!t.areSame(after, empty[read]) && (isUnchanged || countLeaves(after.Value) == 1)
+	}
+	return isUnchanged && unmade.Status == http.StatusNotFound
 }
 
 // tryCleanup plays one round without calls, so that little data is made until the cleanup is known to work.
@@ -189,7 +208,7 @@ func (t *tester) tryCleanup(ctx context.Context) error {
 		hasChanged = hasChanged || after.Status != http.StatusUnauthorized && !t.areSame(after, first.state[i])
 	}
 	// If the data is gone, a request that has failed all the same may be for something that only a write makes.
-	if t.failures != nil && (!hasChanged || t.sortedLeftovers() != nil) {
+	if t.isHeldBack || t.failures != nil && (!hasChanged || t.sortedLeftovers() != nil) {
 		return errors.New("the cleanup does not work")
 	}
 	return nil

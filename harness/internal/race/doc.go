@@ -13,6 +13,10 @@
 // one. For that reason no judgment is stored: judge.go derives it from the rounds, and schedule.go derives from it which
 // rounds a pair still needs.
 //
+// With a proxy before the databases (package dbproxy), a pause is one more way to play a concurrent round: one call is
+// held between two of its statements while the other runs. The judge and the noise are the same. traces.go finds the
+// gaps in which a pause matters, and pauses.go says which of them to play.
+//
 // Start with find.go. trial.go tries the file before the pairs, and cleanup.go checks that no test data stays.
-// results.go, differences.go and oddities.go make the report.
+// results.go, differences.go, oddities.go and window.go make the report.
 package race

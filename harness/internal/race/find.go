@@ -20,9 +20,13 @@ type Options struct {
 	Rounds   int
 	Settle   time.Duration
 	Timeout  time.Duration
+	Proxy    int
 	Progress func(text string)
 	Warn     func(text string)
 }
+
+// DefaultRounds is the usual Options.Rounds. With more, a call is also paused between two reads.
+const DefaultRounds = 8
 
 // ErrNoSuchPair is in the error about a name in Options.Only.
 var ErrNoSuchPair = errors.New("no such pair")
@@ -36,11 +40,15 @@ type tester struct {
 
 	serial map[string][]*round // by orderKey
 	noise  map[source]*noise
+	// weighsChance is false until all pairs have had the rounds that they need in any case; see serialEvidence.
+	weighsChance bool
 	// noiseVersion grows whenever the noise does.
 	noiseVersion int
 
 	// changedFields has, by write, the paths of the fields that it changed in the trial.
 	changedFields map[string][]string
+	// traces has the trace of each operation (traces.go). It is nil without a proxy.
+	traces map[string][]statement
 	// freesIDs has the writes after which the service has given out an id again; see playBatch.
 	freesIDs map[string]bool
 	// firstTimeout has, by write, the round in which it first got no reply.
@@ -61,7 +69,7 @@ func Find(ctx context.Context, service Service, o Options) (_ *report.Races, err
 		serial: map[string][]*round{}, noise: map[source]*noise{}, firstTimeout: map[string]*round{},
 		cleanups: cleanups{leftovers: map[cleanupKind]*leftover{}},
 	}
-	if t.api, err = service.Describe(ctx, o.Timeout); err != nil {
+	if t.api, err = service.Describe(ctx, Settings{Timeout: o.Timeout, Proxy: o.Proxy}); err != nil {
 		return nil, err
 	}
 	if err := t.choosePairs(); err != nil {
@@ -80,11 +88,13 @@ func Find(ctx context.Context, service Service, o Options) (_ *report.Races, err
 	}
 	for err == nil {
 		batch := t.nextBatch()
-		if batch == nil {
+		if batch == nil && t.weighsChance {
 			break
 		}
+		t.weighsChance = t.weighsChance || batch == nil
 		err = t.playBatch(ctx, batch)
 	}
+	t.weighsChance = true // also if the search has stopped early
 	if err != nil && ctx.Err() != nil {
 		err = errors.New("it was interrupted")
 	} else if err != nil && t.latest != nil {
@@ -106,6 +116,18 @@ func (t *tester) choosePairs() error {
 			}
 		}
 	}
+	// A read that has been mended may no longer store anything, and its pair must still be there to pass.
+	for _, write := range t.api.Writes {
+		for _, read := range t.api.Reads {
+			namesPair := func(name string) bool { return name == write.Name+"+"+read || name == read+"+"+write.Name }
+			if at := slices.IndexFunc(unknown, namesPair); at >= 0 && t.Proxy == 0 {
+				return fmt.Errorf("%w %q, since %s is a read; only --proxy pairs a read with a write", ErrNoSuchPair, unknown[at], read)
+			} else if at >= 0 {
+				t.pairs = append(t.pairs, &pair{calls: []Call{{Write: write.Name}, {Write: read, Client: 1}}})
+				unknown = slices.DeleteFunc(unknown, namesPair)
+			}
+		}
+	}
 	if len(unknown) > 0 {
 		names := phrase.Each(t.api.Writes, func(w Write) string { return w.Name })
 		return fmt.Errorf("%w %q; join two of the writes %s, as in %s+%s",
@@ -118,7 +140,7 @@ func (t *tester) choosePairs() error {
 func (t *tester) writes() (names []string) {
 	for _, p := range t.pairs {
 		for _, call := range p.calls {
-			if !slices.Contains(names, call.Write) {
+			if !slices.Contains(names, call.Write) && !t.isRead(call.Write) {
 				names = append(names, call.Write)
 			}
 		}
@@ -126,12 +148,19 @@ func (t *tester) writes() (names []string) {
 	return names
 }
 
+func (t *tester) isRead(operation string) bool { return slices.Contains(t.api.Reads, operation) }
+
 // nextBatch returns the next rounds of the first pairs that need any.
 func (t *tester) nextBatch() (batch []*round) {
 	t.racing = 0
 	for _, p := range t.pairs {
+		// Which statements of a call conflict depends also on what the other call does in second place.
+		if t.traces != nil && !p.hasGaps && t.missingOrders(standing{pair: p}) == nil {
+			p.gaps = t.gapsOf(p)
+			p.hasGaps = true
+		}
 		s := t.standingOf(p)
-		if s.isConfirmed(fewestRaces) {
+		if s.isConfirmed(fewestRaces) || s.confirmedSite() != nil {
 			t.racing++
 		}
 		if len(batch) >= roundsPerBatch {

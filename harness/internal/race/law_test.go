@@ -128,7 +128,7 @@ func (s *generated) races(names [2]string) bool {
 		atOnce != run(calls, 0, false) && atOnce != run(calls, 1, false)
 }
 
-func (s *generated) Describe(context.Context, time.Duration) (API, error) { return s.api, nil }
+func (s *generated) Describe(context.Context, Settings) (API, error) { return s.api, nil }
 
 func (s *generated) Play(_ context.Context, p Plan) (replies []Reply, _ error) {
 	s.clock++

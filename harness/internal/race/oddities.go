@@ -28,38 +28,64 @@ func isServerError(reply *observation) bool {
 	return reply.Status == 0 || reply.Status >= http.StatusInternalServerError
 }
 
-// isRegular reports whether so many concurrent rounds of a pair have an oddity that chance hardly explains it.
-func (s standing) isRegular(odd []judgment) bool {
-	return len(odd) >= fewestRaces && s.serialCount >= serialRoundsNeeded(len(odd), len(s.concurrent), chanceOfWarning)
+// An oddity has the concurrent rounds of a pair that are odd in one way. All are timed, or all paused at one site.
+type oddity struct {
+	rounds []judgment
+	site   *site // nil for timed rounds
+	among  int   // how many rounds of that kind the pair has
+}
+
+// oddityOf returns the rounds that match, among the timed ones or else at the site that has the most.
+func (s standing) oddityOf(matches func(judgment) bool) oddity {
+	best := oddity{rounds: filter(s.judgments, matches), among: len(s.judgments)}
+	for _, at := range s.sites {
+		if rounds := filter(at.rounds, matches); len(rounds) > len(best.rounds) {
+			best = oddity{rounds, at, len(at.rounds)}
+		}
+	}
+	return best
+}
+
+// lackingForOddity is lackingRounds for an oddity.
+func (s standing) lackingForOddity(o oddity) int {
+	return s.lackingRounds(len(o.rounds), o.among, chanceOfWarning)
 }
 
 // remarkOnOddities returns the warnings and the notices for a pair.
 func (t *tester) remarkOnOddities(s standing) (warnings []spec.Warning, notices []spec.Notice) {
-	inRounds := func(odd []judgment) string {
-		return fmt.Sprintf("%s: in %d of %s, the data was right, but ", s.name(), len(odd), phrase.Count(len(s.concurrent), "round"))
+	all := slices.Concat(s.judgments, s.pausedJudgments())
+	inRounds := func(odd oddity) string {
+		where := ""
+		if odd.site != nil {
+			paused := t.traces[s.calls[odd.site.client].Write][odd.site.after]
+			where = fmt.Sprintf(" with a pause after %c's %s", 'A'+odd.site.client, paused.Text)
+		}
+		return fmt.Sprintf("%s: in %d of %s%s, the data was right, but ", s.name(), len(odd.rounds), phrase.Count(odd.among, "round"), where)
 	}
 	// A pair that races gets no warning, which would only repeat its finding.
-	isWarning := func(odd []judgment) bool { return len(s.races) == 0 && s.isRegular(odd) }
+	races := slices.ContainsFunc(all, isRace)
+	isWarning := func(odd oddity) bool {
+		return !races && len(odd.rounds) >= fewestRaces && s.lackingForOddity(odd) <= 0
+	}
 	if isWarning(s.otherReplies) {
 		warnings = append(warnings, remark.RepliesDiffer.Warning("the replies in "+s.name()+" fit no serial order",
 			inRounds(s.otherReplies)+"the replies were those of neither order. That is a race if both callers are told "+
-				"that they won, and harmless if a reply only shows the other call's change"+t.replyLines(s.otherReplies[0])))
-	} else if len(s.otherReplies) > 0 && len(s.races) == 0 {
+				"that they won, and harmless if a reply only shows the other call's change"+t.replyLines(s.otherReplies.rounds[0])))
+	} else if len(s.otherReplies.rounds) > 0 && !races {
 		notices = remark.OddReplies.Notices(inRounds(s.otherReplies) + "the replies were those of neither order. " +
 			"That may be noise; raise --rounds to tell")
 	}
-	failed := slices.DeleteFunc(slices.Clone(s.judgments), func(j judgment) bool {
-		return t.newErrorIn(j, func(reply *observation) bool { return !isWarning(s.serverErrors) || !isServerError(reply) }) < 0
-	})
 	if isWarning(s.serverErrors) {
 		warnings = append(warnings, remark.ServerErrors.Warning("overlapping calls get server errors in "+s.name(),
 			inRounds(s.serverErrors)+"a call got a server error as it did in neither order. A deadlock or an unhandled "+
-				"conflict can cause that; the service's log should say which"+t.replyLines(s.serverErrors[0])))
+				"conflict can cause that; the service's log should say which"+t.replyLines(s.serverErrors.rounds[0])))
 	}
-	if len(failed) > 0 {
-		client := t.newErrorIn(failed[0], func(*observation) bool { return true })
-		notices = append(notices, remark.NewErrors.Notices(inRounds(failed)+"a call failed as it did in neither order; "+
-			s.calls[client].Write+" got "+phrase.Clip(failed[0].replies[client].Error, 160))...)
+	lacksWarning := func(reply *observation) bool { return !isWarning(s.serverErrors) || !isServerError(reply) }
+	if failed := filter(all, func(j judgment) bool { return t.newErrorIn(j, lacksWarning) >= 0 }); len(failed) > 0 {
+		client := t.newErrorIn(failed[0], lacksWarning)
+		notices = append(notices, remark.NewErrors.Notices(inRounds(oddity{rounds: failed, among: len(all)})+
+			"a call failed as it did in neither order; "+s.calls[client].Write+" got "+
+			phrase.Clip(failed[0].replies[client].Error, 160))...)
 	}
 	return warnings, notices
 }
@@ -103,7 +129,7 @@ func (t *tester) replyDifferences(j judgment, serial []*round) string {
 					nameOfOrder(r.Calls)))
 			}
 		}
-		if lines == nil {
+		if lines == nil && j.finding == otherReplies {
 			across := []map[*noise]repetition{j.repetitionsAcrossCalls(), r.repetitionsAcrossCalls()}
 			for _, d := range differentRepetitions(across) {
 				lines = append(lines, fmt.Sprintf("\n  the replies have %s, but %s in the order %s",

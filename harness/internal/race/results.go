@@ -48,7 +48,7 @@ func (t *tester) results(stopped error) *report.Races {
 		}
 	}
 	r.Noise = slices.Compact(algo.Sorted(r.Noise))
-	r.Warnings = slices.Concat(r.Warnings, t.warnings(unseen, untested), t.warningsOfHarm())
+	r.Warnings = slices.Concat(r.Warnings, t.warnings(unseen, untested), t.warningsOfProxy(), t.warningsOfHarm())
 	if ignoredData != nil && r.Verdict() == spec.Consistent {
 		r.Notices = append(r.Notices, remark.FieldsIgnored.Notices("these fields look like neither ids nor times, but differ "+
 			"even between serial rounds, so a race in them would go unseen: "+
@@ -91,25 +91,35 @@ func (t *tester) warnings(unseen []string, untested map[string][]string) (warnin
 }
 
 func (t *tester) resultOf(s standing, unseen []string) report.RacePair {
+	all := slices.Concat(s.judgments, s.pausedJudgments())
+	races := filter(all, isRace)
 	result := report.RacePair{
 		Operations:   [2]string{s.calls[0].Write, s.calls[1].Write},
-		Rounds:       len(s.concurrent),
-		Overlapped:   algo.Count(s.concurrent, (*round).overlapped),
+		Rounds:       len(all),
+		Overlapped:   algo.Count(all, judgment.overlapped),
 		SerialRounds: s.serialCount,
-		Races:        len(s.races),
+		Races:        len(races),
 	}
+	s.countPauses(&result)
 	// A race cannot be told from a serial order that was never played.
 	isJudged := t.missingOrders(s) == nil
-	if len(s.races) > 0 {
-		result.Example = t.example(t.commonest(s.races))
+	confirmed := s.confirmedSite()
+	if confirmed != nil {
+		races = confirmed.races()
+	}
+	if len(races) > 0 {
+		result.Example = t.example(t.commonest(races))
 	}
 	switch {
+	case confirmed != nil:
+		result.Verdict = spec.Violation
+		result.Window = t.window(s, confirmed)
 	case isJudged && s.isConfirmed(fewestRaces):
 		result.Verdict = spec.Violation
 	case t.nextRounds(s) != nil:
 		result.Verdict = spec.Unknown
 		result.Reason = "the search stopped before it had finished this pair"
-	case len(s.races) > 0:
+	case len(races) > 0:
 		result.Verdict = spec.Unknown
 		result.Reason = "further rounds did not confirm it, so it may be rare or only noise; raise --rounds"
 	case s.isThrottled():
@@ -133,7 +143,8 @@ const (
 
 // whyUntested says why the rounds of a pair could not have shown a race, or returns "".
 func (t *tester) whyUntested(s standing, unseen []string) string {
-	if !slices.ContainsFunc(s.concurrent, (*round).overlapped) {
+	concurrent := algo.Map(slices.Concat(s.judgments, s.pausedJudgments()), func(j judgment) *round { return j.round })
+	if !slices.ContainsFunc(concurrent, (*round).overlapped) {
 		return "the calls never overlapped"
 	}
 	serial := slices.Concat(algo.Map(bothOrders(s.calls), func(order []Call) []*round { return t.serialRounds(order...) })...)
@@ -142,7 +153,7 @@ func (t *tester) whyUntested(s standing, unseen []string) string {
 			return r.Calls[0].Write == call.Write && r.replies[0].succeeded() || r.endsWithSuccessOf(call.Write)
 		}
 		switch {
-		case slices.ContainsFunc(slices.Concat(serial, s.concurrent), hasSuccess):
+		case slices.ContainsFunc(slices.Concat(serial, concurrent), hasSuccess):
 		case slices.ContainsFunc(t.serialRounds(Call{Write: call.Write}), hasSuccess):
 			return call.Write + " always failed"
 		default:
@@ -154,7 +165,7 @@ func (t *tester) whyUntested(s standing, unseen []string) string {
 	}
 	successes := func(r *round) int { return algo.Count(r.replies, (*observation).succeeded) }
 	switch {
-	case algo.All(s.concurrent, func(r *round) bool { return successes(r) == 0 }):
+	case algo.All(concurrent, func(r *round) bool { return successes(r) == 0 }):
 		return "both calls always failed"
 	case algo.All(serial, hasNoRead):
 		return "all reads failed"

@@ -19,6 +19,7 @@ import (
 type round struct {
 	Plan
 	pair    *pair // for which it was played, or nil in the trial
+	gap     gap   // in which it has its Pause
 	ended   time.Time
 	hasHung bool           // a concurrent call has timed out, as that write never had in a serial round
 	replies []*observation // one for each call
@@ -33,6 +34,15 @@ type round struct {
 
 func (r *round) hasTransientError() bool {
 	return slices.ContainsFunc(r.replies, (*observation).mayBeTransient)
+}
+
+// addToPair keeps a concurrent round.
+func (r *round) addToPair() {
+	if r.Pause != nil {
+		r.pair.paused = append(r.pair.paused, r)
+	} else {
+		r.pair.concurrent = append(r.pair.concurrent, r)
+	}
 }
 
 func (r *round) isThrottled() bool { return slices.ContainsFunc(r.replies, (*observation).isThrottled) }
@@ -100,7 +110,7 @@ func (t *tester) learnNoise(xs, ys []*observation) (hasLearned bool) {
 // orderKey is equal for two serial orders that make the same requests.
 func (t *tester) orderKey(calls []Call) string {
 	return phrase.Join(calls, " ", func(c Call) string {
-		if !slices.Contains(t.api.Writes, Write{Name: c.Write, DependsOnClient: true}) {
+		if slices.Contains(t.api.Writes, Write{Name: c.Write, DependsOnClient: false}) {
 			c.Client = 0
 		}
 		return fmt.Sprintf("%q%d", c.Write, c.Client)
@@ -151,7 +161,7 @@ func (t *tester) playBatch(ctx context.Context, batch []*round) error {
 				t.freesIDs[call.Write] = true
 			}
 			if err == nil {
-				_, err = t.playTogether(ctx, []*round{{Plan: r.Plan, pair: r.pair}}, hasHung)
+				_, err = t.playTogether(ctx, []*round{{Plan: r.Plan, pair: r.pair, gap: r.gap}}, hasHung)
 			}
 		}
 		if err != nil {
@@ -187,10 +197,13 @@ func (t *tester) playTogether(ctx context.Context, batch []*round, hasHung map[*
 		if err := t.noteTimeouts(r); err != nil {
 			return nil, err
 		}
-		if r.hasHung { // the service may be unable to answer the reads
+		switch {
+		case r.hasHung: // the service may be unable to answer the reads
 			hasHung[r.pair] = true
-			r.pair.concurrent = append(r.pair.concurrent, r)
-		} else {
+			r.addToPair()
+		case r.Pause != nil && r.fate() == Missed: // one call may have overtaken the job of the other, which is no race
+			r.addToPair()
+		default:
 			played = append(played, r)
 		}
 	}
@@ -296,7 +309,7 @@ func (t *tester) addConcurrent(ctx context.Context, batch []*round) error {
 			}
 			r.laterStates = append(r.laterStates, later)
 		}
-		r.pair.concurrent = append(r.pair.concurrent, r)
+		r.addToPair()
 	}
 	// A second read of the oldest serial round shows the fields that change by themselves, such as an age in seconds.
 	if at := slices.IndexFunc(batch, func(r *round) bool { return !r.IsConcurrent }); at >= 0 && hasSuspicion {

@@ -12,8 +12,12 @@ import (
 
 // pair is two writes, which may be the same.
 type pair struct {
-	calls      []Call // by client
-	concurrent []*round
+	calls      []Call   // by client
+	concurrent []*round // those without a pause
+	paused     []*round
+	// gaps are set, with hasGaps, once both serial orders have been played with a proxy.
+	gaps    []gap
+	hasGaps bool
 	// hasNewNoise says that its latest serial rounds have differed from each other in a new way. So its concurrent rounds
 	// may differ by chance too.
 	hasNewNoise bool
@@ -32,10 +36,6 @@ const (
 	// Rounds are added until a race has shown enoughRaces times. If they run out, fewestRaces will do.
 	enoughRaces = 6
 	fewestRaces = 3
-	// Rare noise may fall only on concurrent rounds. Serial rounds are added until the chance of that is at most
-	// chanceOfViolation, or chanceOfWarning where only the replies are odd.
-	chanceOfViolation = 0.002
-	chanceOfWarning   = 0.02
 	// mostThrottledRounds keeps a strict rate limit from making a search endless.
 	mostThrottledRounds = 12
 	// furtherRounds is the most concurrent rounds that may follow a suspicion, unless Options.Rounds is greater. They are
@@ -49,29 +49,24 @@ const (
 // standing is what the rounds of a pair have shown so far.
 type standing struct {
 	*pair
-	judgments []judgment // of all its concurrent rounds
+	judgments []judgment // of its concurrent rounds without a pause
 	races     []judgment
-	// These left the data right, but had replies of neither order, or a server error that neither order has.
-	otherReplies, serverErrors []judgment
-	// serialCount is the number of its rounds in either serial order.
-	serialCount int
+	sites     []*site
+	// These are replies of neither order, and server errors that neither order has.
+	otherReplies, serverErrors oddity
+	// serialCount is the number of its rounds in either serial order. evidence is the result of serialEvidence.
+	serialCount, evidence int
 }
 
 func (t *tester) standingOf(p *pair) standing {
-	s := standing{pair: p, judgments: algo.Map(p.concurrent, t.judge)}
-	for _, j := range s.judgments {
-		switch {
-		case j.finding.isRace():
-			s.races = append(s.races, j)
-		case j.finding == otherReplies:
-			s.otherReplies = append(s.otherReplies, j)
-		case t.newErrorIn(j, isServerError) >= 0:
-			s.serverErrors = append(s.serverErrors, j)
-		}
-	}
+	s := standing{pair: p, judgments: algo.Map(p.concurrent, t.judge), sites: t.sitesOf(p)}
+	s.races = filter(s.judgments, isRace)
+	s.otherReplies = s.oddityOf(func(j judgment) bool { return j.finding == otherReplies })
+	s.serverErrors = s.oddityOf(func(j judgment) bool { return t.newErrorIn(j, isServerError) >= 0 })
 	for _, order := range t.distinct(bothOrders(p.calls)) {
 		s.serialCount += len(t.serialRounds(order...))
 	}
+	s.evidence = t.serialEvidence(p, s.serialCount)
 	return s
 }
 
@@ -87,28 +82,8 @@ func (t *tester) distinct(orders [][]Call) (kept [][]Call) {
 
 // isConfirmed reports whether the pair has raced so often, also in a round that came after the first suspicion.
 func (s standing) isConfirmed(times int) bool {
-	return len(s.races) >= times && !s.hasNewNoise && s.serialCount >= s.serialRoundsForRaces() && s.firstSuspicion > 0 &&
-		slices.ContainsFunc(s.judgments[s.firstSuspicion:], func(j judgment) bool { return j.finding.isRace() })
-}
-
-// serialRoundsForRaces returns how many serial rounds it takes to confirm the races of a pair, which must have some.
-func (s standing) serialRoundsForRaces() int {
-	if s.races[0].finding == hang { // a hang is no noise
-		return len(s.concurrent)
-	}
-	return max(len(s.concurrent), serialRoundsNeeded(len(s.races), len(s.concurrent), chanceOfViolation))
-}
-
-// serialRoundsNeeded returns the fewest serial rounds with which odd rounds, if they came at random, would all be among
-// the concurrent ones with at most the given chance. That is Fisher's exact test. odd must be positive.
-func serialRoundsNeeded(odd, concurrent int, limit float64) int {
-	chance := 1.0
-	serial := 0
-	for chance > limit {
-		serial++
-		chance *= float64(concurrent+serial-odd) / float64(concurrent+serial)
-	}
-	return serial
+	return len(s.races) >= times && !s.hasNewNoise && s.lackingForRaces() <= 0 && s.firstSuspicion > 0 &&
+		slices.ContainsFunc(s.judgments[s.firstSuspicion:], isRace)
 }
 
 // nextRounds returns the rounds to play next for a pair, or none if it has its verdict.
@@ -116,18 +91,46 @@ func (t *tester) nextRounds(s standing) []*round {
 	if s.isThrottled() {
 		return nil
 	}
-	played := len(s.concurrent)
-	orders := t.distinct(bothOrders(s.calls))
-	serial := t.missingOrders(s)
-	concurrent := 0
-	addSerial := func(count int) {
-		for i := range min(count, roundsPerBatch) {
-			serial = append(serial, bothOrders(s.calls)[(s.serialCount+i)%2])
+	var serial [][]Call
+	var concurrent []*round
+	if t.traces != nil {
+		serial, concurrent = t.nextPausedRounds(s)
+	}
+	if serial == nil && concurrent == nil && s.confirmedSite() == nil {
+		serial, concurrent = t.nextTimedRounds(s)
+	}
+	// The two kinds take turns, so that whatever changes with time affects both.
+	var rounds []*round
+	for i := range max(len(serial), len(concurrent)) {
+		if i < len(serial) {
+			rounds = append(rounds, &round{pair: s.pair, Plan: Plan{Calls: serial[i]}})
+		}
+		if i < len(concurrent) {
+			rounds = append(rounds, concurrent[i])
 		}
 	}
+	return rounds
+}
+
+// moreSerialRounds returns so many serial orders, or as many as fit into a batch. The two orders take turns.
+func (s standing) moreSerialRounds(count int) (orders [][]Call) {
+	for i := range min(count, roundsPerBatch) {
+		orders = append(orders, bothOrders(s.calls)[(s.serialCount+i)%2])
+	}
+	return orders
+}
+
+// nextTimedRounds returns the next serial orders of a pair, and its next concurrent rounds without a pause.
+func (t *tester) nextTimedRounds(s standing) (serial [][]Call, timed []*round) {
+	played := len(s.concurrent)
+	orders := t.distinct(bothOrders(s.calls))
+	serial = t.missingOrders(s)
+	concurrent := 0
 	suspects := s.races
 	usual := t.Rounds
-	if played >= t.Rounds && t.interferes(s) {
+	if s.pausedJudgments() != nil { // timing is left with the races within one statement, in memory or in files
+		usual = (t.Rounds + 1) / 2
+	} else if played >= t.Rounds && t.interferes(s) {
 		usual *= 2
 	}
 	switch {
@@ -136,22 +139,22 @@ func (t *tester) nextRounds(s standing) []*round {
 	case serial != nil: // those rounds may clear the suspicion
 	case len(s.races) == 0:
 		missing := 0
-		for _, odd := range [][]judgment{s.otherReplies, s.serverErrors} {
-			if len(odd) >= fewestRaces {
-				missing = max(missing, serialRoundsNeeded(len(odd), played, chanceOfWarning)-s.serialCount)
-			} else if len(odd) > 0 {
-				suspects = odd
-				concurrent = min(usual+t.Rounds-played, roundsPerStep)
+		for _, odd := range []oddity{s.otherReplies, s.serverErrors} {
+			if len(odd.rounds) >= fewestRaces {
+				missing = max(missing, s.lackingForOddity(odd))
+			} else if len(odd.rounds) > 0 && odd.site == nil {
+				suspects = odd.rounds
+				concurrent = min(usual+(t.Rounds+1)/2-played, roundsPerStep)
 			}
 		}
-		addSerial(missing)
+		serial = s.moreSerialRounds(missing)
 	default:
 		needed := enoughRaces
 		if s.races[0].finding == hang { // each costs a timeout
 			needed = fewestRaces
 		}
 		if s.isConfirmed(needed) {
-			return nil
+			return nil, nil
 		}
 		concurrent = min(s.firstSuspicion+max(furtherRounds, t.Rounds)-played, roundsPerStep)
 		missing := played + concurrent - s.serialCount
@@ -159,25 +162,18 @@ func (t *tester) nextRounds(s standing) []*round {
 			missing = max(missing, len(orders))
 		}
 		if concurrent <= 0 && len(s.races) >= fewestRaces {
-			missing = s.serialRoundsForRaces() - s.serialCount
+			missing = s.lackingForRaces()
 		}
-		addSerial(missing)
+		serial = s.moreSerialRounds(missing)
 		if concurrent > 0 { // the orders that leave out a failed call may have unknown noise too
 			serial = append(serial, slices.DeleteFunc(t.doubtedOrders(s.races), func(order []Call) bool { return len(order) == 2 })...)
 		}
 	}
-	// The two kinds take turns, so that whatever changes with time affects both.
-	var rounds []*round
-	for i := range max(len(serial), concurrent) {
-		if i < len(serial) {
-			rounds = append(rounds, &round{pair: s.pair, Plan: Plan{Calls: serial[i]}})
-		}
-		if i < concurrent {
-			plan := Plan{Calls: s.calls, IsConcurrent: true, Offset: t.offset(s, suspects, played+i)}
-			rounds = append(rounds, &round{pair: s.pair, Plan: plan})
-		}
+	for i := range concurrent {
+		plan := Plan{Calls: s.calls, IsConcurrent: true, Offset: t.offset(s, suspects, played+i)}
+		timed = append(timed, &round{pair: s.pair, Plan: plan})
 	}
-	return rounds
+	return serial, timed
 }
 
 // interferes reports whether the writes of a pair change a common field, or one has made the other fail. Most races are
@@ -198,7 +194,7 @@ func (t *tester) missingOrders(s standing) (missing [][]Call) {
 			missing = append(missing, order)
 		}
 	}
-	for _, order := range t.doubtedOrders(s.judgments) {
+	for _, order := range t.doubtedOrders(slices.Concat(s.judgments, s.pausedJudgments())) {
 		for range 2 - len(t.serialRounds(order...)) {
 			missing = append(missing, order)
 		}

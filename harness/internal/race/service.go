@@ -7,12 +7,14 @@ import (
 	"context"
 	"net/http"
 	"time"
+
+	"pinyon/internal/dbproxy"
 )
 
 // Service plays rounds. Its methods are called one at a time.
 type Service interface {
-	// Describe lists the operations, and sets the time limit of each later one. With 0, the service chooses it.
-	Describe(ctx context.Context, timeout time.Duration) (API, error)
+	// Describe lists the operations, and applies the settings to all later calls.
+	Describe(ctx context.Context, s Settings) (API, error)
 	// Play performs the setup of a round, and then its calls, whose replies it returns. The round must be removed even
 	// after an error.
 	Play(ctx context.Context, p Plan) ([]Reply, error)
@@ -29,6 +31,14 @@ type Service interface {
 // Workload is the name under which the adapter offers a Service. Its operations have the names of the methods.
 const Workload = "race"
 
+// Settings say how a Service plays its rounds.
+type Settings struct {
+	// Timeout limits each operation. With 0, the service chooses it.
+	Timeout time.Duration
+	// Proxy is a port of the proxy before the databases, or 0.
+	Proxy int
+}
+
 // Unmade stands for a round whose prefix has no data. It can be read until round 0 is removed, whose credentials it uses.
 // A read that needs an id from the setup is not sent, and has an empty Reply.
 const Unmade = -1
@@ -43,6 +53,8 @@ type API struct {
 	Prefix string
 	// Unused has the keys of the file that mean nothing to a search for races.
 	Unused []string
+	// BackgroundShapes are those of the statements that the proxy sees even while no call is made.
+	BackgroundShapes []string
 }
 
 // Write is an operation that may change the data.
@@ -52,7 +64,7 @@ type Write struct {
 	DependsOnClient bool
 }
 
-// Call is a write by one of the two clients.
+// Call is a write by one of the two clients. With a proxy, it may also be a read that stores something.
 type Call struct {
 	Write  string
 	Client int // 0 or 1
@@ -67,7 +79,32 @@ type Plan struct {
 	Offset time.Duration
 	// Settle is how long the second of two serial calls waits, if the first has only started a job.
 	Settle time.Duration
+	// Pause, if set, replaces Offset.
+	Pause *Pause
 }
+
+// Pause says that one of two concurrent calls is held at a statement, while the other is made.
+type Pause struct {
+	Client int // whose call is held
+	Point  dbproxy.Point
+	// Wait is how long the other call may take. After that, both go on.
+	Wait time.Duration
+	// OtherShapes are those of the statements that the other call is known to make.
+	OtherShapes []string
+	// IsAlone says that the other call comes only after the paused one has ended.
+	IsAlone bool
+}
+
+// Fate says what became of a Pause.
+type Fate int
+
+// The fates of a pause.
+const (
+	Missed           Fate = iota // the call never came to it
+	Ended                        // the other call has ended within it
+	WaitedInDatabase             // the other call had to wait for a lock there
+	WaitedElsewhere              // the other call had to wait, but not for a statement
+)
 
 // Removal is what became of the cleanup of a round.
 type Removal struct {
@@ -77,6 +114,8 @@ type Removal struct {
 	// has removed the data already. Each may be "".
 	Failure, Refusal string
 	Transcript       string // see Reply.Transcript
+	// IsHeldBack says that the Failure is a request that was not sent, because it might have harmed other data.
+	IsHeldBack bool
 	// ReusesIDs says that the service has given the id of some round's data to a later round.
 	ReusesIDs bool
 }
@@ -99,6 +138,11 @@ type Reply struct {
 
 	// Start and End count from any moment that the calls of a round have in common.
 	Start, End time.Duration
+
+	// With a proxy, a serial call has the Statements that came until its reply. If it is the only call of its round, it
+	// also has those that followed. A paused call has a Fate.
+	Statements, LaterStatements []dbproxy.Statement
+	Fate                        Fate
 
 	// These are for people.
 	Requests   []string // each on one line

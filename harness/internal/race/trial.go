@@ -52,6 +52,9 @@ func (t *tester) trial(ctx context.Context) error {
 	if ofReads := t.failuresOfReads(); len(t.writes()) == len(t.api.Writes) || len(ofReads) == len(t.api.Reads) {
 		failures = append(failures, ofReads...)
 	}
+	if failures == nil && t.Proxy != 0 {
+		return t.traceOperations(ctx)
+	}
 	return errors.Join(failures...)
 }
 

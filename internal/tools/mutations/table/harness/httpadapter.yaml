@@ -192,8 +192,8 @@
 
 - rule: Each concurrent round has new connections.
   file: race.go
-  old: '	r.Close()'
-  new: ''
+  old: "\tr.closeConnections()\n\tvar ready"
+  new: 'var ready'
   test: TestEachConcurrentRoundHasNewConnections
 
 - rule: The job of a serial call ends before the next call.

@@ -42,7 +42,7 @@
   test: TestARefusedCallMustHaveHadNoEffect
 
 - rule: Serial rounds are added until chance is ruled out.
-  file: schedule.go
+  file: chance.go
   old: 'chanceOfViolation = 0.002'
   new: 'chanceOfViolation = 0.9'
   test: TestARareRandomFlagIsSeldomTakenForARace

@@ -1,0 +1,58 @@
+package report
+
+// This file has the window of a race: the statements of one call between which the other does harm.
+
+import "fmt"
+
+// RaceWindow says where in one call a pause lets the other do harm. Its statements have no values.
+type RaceWindow struct {
+	// Operation is the name of the call that was paused. Call is 0 if that is A, and 1 if it is B.
+	Operation string `json:"operation"`
+	Call      int    `json:"call"`
+	// After and Before are the statements at the ends of the window. Before is "reply" if none follows.
+	After  string `json:"after"`
+	Before string `json:"before"`
+	// Rounds counts those that have tested the pause that confirmed the race, and Races of them fit no serial order.
+	Races  int `json:"races"`
+	Rounds int `json:"rounds"`
+	// HarmsAlone says that the pause does the harm even if the other call comes only afterwards.
+	HarmsAlone bool `json:"harms_alone,omitempty"`
+	// Statements has those that A and B each make if they come first.
+	Statements [2][]RaceStatement `json:"statements"`
+	// These are indexes into the Statements of the paused call. The pause that confirmed the race follows PauseIndex.
+	AfterIndex  int `json:"after_index"`
+	BeforeIndex int `json:"before_index"`
+	PauseIndex  int `json:"pause_index"`
+
+	_ struct{}
+}
+
+// RaceStatement is a statement of SQL or a command of Redis.
+type RaceStatement struct {
+	Text string `json:"text"`
+	// Conflicts says that it names a table or a key which the other call changes, or the reverse, or commits such a change.
+	Conflicts bool `json:"conflicts"`
+
+	_ struct{}
+}
+
+// Lines says in words where the window lies.
+func (w *RaceWindow) Lines() []string {
+	paused := 'A' + w.Call
+	other := 'B' - w.Call
+	times := fmt.Sprintf("%d of %d times", w.Races, w.Rounds)
+	headline := fmt.Sprintf("%c does harm (%s) if it comes", other, times)
+	if w.HarmsAlone {
+		headline = fmt.Sprintf("A pause does harm (%s) even without %c, as when a job or a timeout overtakes %c, if it comes",
+			times, other, paused)
+	}
+	return []string{headline, fmt.Sprintf("  after  %c's %s", paused, w.After), fmt.Sprintf("  before %c's %s", paused, w.Before)}
+}
+
+// describePauses says what the pauses have forced, or returns "" if there were none.
+func describePauses(pauses, withWait int) string {
+	if pauses == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s, at %s of which the other call had to wait for a lock", counted(pauses, "pause", "pauses"), number(withWait))
+}

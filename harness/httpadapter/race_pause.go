@@ -1,0 +1,155 @@
+package httpadapter
+
+// This file plays the rounds of a search that has a proxy between the service and its databases.
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"pinyon/harness/internal/race"
+	"pinyon/internal/algo"
+	"pinyon/internal/dbproxy"
+)
+
+// Before a call, the jobs that the setup has started get time to end. They seem done once the databases have been quiet
+// for quietTime. A busy service never is, so the wait has a limit.
+const (
+	quietTime        = 15 * time.Millisecond
+	longestQuietWait = 300 * time.Millisecond
+)
+
+// connectToProxy takes control of the proxy, and notes the statements that the service makes by itself, as a poller does.
+func (r *racer) connectToProxy(ctx context.Context, port int) (err error) {
+	const timeToListen = 300 * time.Millisecond
+	if r.proxy, err = dbproxy.Dial(ctx, port); err != nil {
+		return err
+	}
+	if err := r.proxy.Begin(quietTime, longestQuietWait, nil, nil); err != nil {
+		return err
+	}
+	time.Sleep(timeToListen)
+	log, err := r.proxy.Log(0, 0, nil)
+	// A statement that comes only once may be the last of a job, and a call may make the same.
+	count := map[string]int{}
+	for _, s := range log {
+		count[s.Shape]++
+		if count[s.Shape] == 2 {
+			r.backgroundShapes = append(r.backgroundShapes, s.Shape)
+		}
+	}
+	return err
+}
+
+// A trace is what the proxy has seen of a call. Its fields are those of race.Reply.
+type trace struct {
+	statements, laterStatements []dbproxy.Statement
+	fate                        race.Fate
+}
+
+// traceCall makes the serial call with the given index.
+func (r *racer) traceCall(p race.Plan, index int, call func(int, race.Call)) (t trace, err error) {
+	// The second call follows at once, as it does without a proxy.
+	quiet := quietTime
+	if index > 0 {
+		quiet = 0
+	}
+	c := r.clients[p.Calls[index].Client]
+	// The log begins only after the guard has read the target.
+	c.beforeSend = sync.OnceFunc(func() { err = r.proxy.Begin(quiet, longestQuietWait, r.backgroundShapes, nil) })
+	call(index, p.Calls[index])
+	c.beforeSend = nil
+	if err == nil {
+		t.statements, err = r.proxy.Log(0, 0, nil)
+	}
+	if err == nil && len(p.Calls) == 1 {
+		t.laterStatements, err = r.proxy.Log(quietTime, longestQuietWait, r.backgroundShapes)
+		t.laterStatements = t.laterStatements[min(len(t.statements), len(t.laterStatements)):]
+	}
+	return t, proxyError(err)
+}
+
+func proxyError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("the connection to the proxy has failed: %w", err)
+}
+
+// pauseCall makes the two calls of a round, the second during a pause of the first.
+func (r *racer) pauseCall(ctx context.Context, p race.Plan, call func(int, race.Call)) (fate race.Fate, _ error) {
+	pause := p.Pause
+	// start makes a call, and returns a context that ends with it.
+	start := func(client int) context.Context {
+		running, end := context.WithCancel(ctx)
+		go func() {
+			defer end()
+			call(client, p.Calls[client])
+		}()
+		return running
+	}
+	// The other call connects only during the pause, so a server with several processes can give it one that is free.
+	r.closeConnections()
+	first := r.clients[pause.Client]
+	armed := make(chan error, 1)
+	first.beforeSend = sync.OnceFunc(func() {
+		armed <- r.proxy.Begin(quietTime, longestQuietWait, r.backgroundShapes, &pause.Point)
+	})
+	paused := start(pause.Client)
+	var err error
+	isHeld := false
+	select {
+	case err = <-armed:
+		if err == nil {
+			isHeld, err = r.proxy.AwaitHold(paused)
+		}
+	case <-paused.Done():
+	}
+	var other context.Context
+	wait := min(pause.Wait, r.timeout/2) // the pause counts against the time limit of both calls
+	switch {
+	case !isHeld:
+	case pause.IsAlone:
+		time.Sleep(wait)
+		fate = race.Ended
+	default:
+		other = start(1 - pause.Client)
+		fate, err = r.awaitOtherCall(other, pause, wait)
+	}
+	// If the call has replied all the same, the statement that was held is that of a background job.
+	if !isHeld || paused.Err() != nil {
+		fate = race.Missed
+	}
+	err = cmp.Or(err, r.proxy.Release())
+	<-paused.Done()
+	first.beforeSend = nil
+	if other == nil {
+		other = start(1 - pause.Client)
+	}
+	<-other.Done()
+	return fate, proxyError(err)
+}
+
+// awaitOtherCall waits for the call that is made during a pause, and says what has become of it.
+func (r *racer) awaitOtherCall(other context.Context, pause *race.Pause, wait time.Duration) (race.Fate, error) {
+	select {
+	case <-other.Done():
+		return race.Ended, nil
+	case <-time.After(wait):
+	}
+	log, err := r.proxy.Log(0, 0, nil)
+	isAtPoint := func(s dbproxy.Statement) bool { return s.Shape == pause.Point.Shape }
+	for range pause.Point.Nth + 1 {
+		log = log[slices.IndexFunc(log, isAtPoint)+1:]
+	}
+	isOfOtherCall := func(s dbproxy.Statement) bool { return slices.Contains(pause.OtherShapes, s.Shape) }
+	// A lock in a database keeps a statement from being answered, or makes the call try the same again and again.
+	isBlocked := slices.ContainsFunc(log, func(s dbproxy.Statement) bool { return isOfOtherCall(s) && !s.IsAnswered })
+	if isBlocked || algo.Count(log, isOfOtherCall) > 2*len(pause.OtherShapes) {
+		return race.WaitedInDatabase, err
+	}
+	return race.WaitedElsewhere, err
+}

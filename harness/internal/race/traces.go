@@ -1,0 +1,197 @@
+package race
+
+// This file finds the gaps between a call's statements at which a pause could show a race. It works from the trace of
+// each operation, which is the list of the statements that the proxy sees if the operation is a round's first call.
+
+import (
+	"context"
+	"slices"
+
+	"pinyon/internal/algo"
+	"pinyon/internal/dbproxy"
+)
+
+// statement is one of a trace.
+type statement struct {
+	dbproxy.Statement
+	// isRoutine says that all operations begin with it, as with a login or a rate limit. If it changes something, that
+	// alone is no reason for a pause.
+	isRoutine bool
+}
+
+// changesData reports whether a statement changes something, or makes a change visible.
+func (s statement) changesData() bool { return len(s.Changes) > 0 || s.IsCommit }
+
+// ownChanges returns what the statement changes, unless it is routine.
+func (s statement) ownChanges() []string {
+	if s.isRoutine {
+		return nil
+	}
+	return s.Changes
+}
+
+// traceOperations sets the traces after the trial, and adds the pairs of the reads that store something.
+func (t *tester) traceOperations(ctx context.Context) error {
+	var twice [][]Call
+	for _, read := range t.api.Reads {
+		order := []Call{{Write: read}, {Write: read, Client: 1}}
+		twice = append(twice, order, order)
+	}
+	if err := t.playOrders(ctx, twice); err != nil {
+		return err
+	}
+	t.traces = map[string][]statement{}
+	for _, write := range t.writes() {
+		t.traces[write] = t.commonStatements(t.serialRounds(Call{Write: write}), 0)
+	}
+	for i, read := range t.api.Reads {
+		t.traces[read] = t.commonStatements(t.serialRounds(twice[2*i]...), 0)
+	}
+	markRoutine(t.traces)
+	for i, read := range t.api.Reads {
+		// A read that has filled a cache makes fewer statements the second time.
+		again := t.commonStatements(t.serialRounds(twice[2*i]...), 1)
+		storing := slices.DeleteFunc(slices.Clone(t.traces[read]), func(s statement) bool {
+			return len(s.Changes) == 0 && slices.ContainsFunc(again, func(other statement) bool { return other.Shape == s.Shape })
+		})
+		for _, write := range t.writes() {
+			if len(t.Only) == 0 && conflicting(storing, t.statementsOf(write)) != nil {
+				t.pairs = append(t.pairs, &pair{calls: []Call{{Write: write}, {Write: read, Client: 1}}})
+			}
+		}
+	}
+	return nil
+}
+
+// commonStatements returns the statements that the call with this index has made in each of two rounds. The others are
+// background work, or fill a cache that lasts.
+func (t *tester) commonStatements(rounds []*round, call int) (common []statement) {
+	left := map[string]int{}
+	for _, s := range rounds[0].replies[call].Statements {
+		left[s.Shape]++
+	}
+	for _, s := range rounds[1].replies[call].Statements {
+		if left[s.Shape] > 0 && !slices.Contains(t.api.BackgroundShapes, s.Shape) {
+			common = append(common, statement{Statement: s})
+		}
+		left[s.Shape]--
+	}
+	return common
+}
+
+// markRoutine marks the statements with which all traces begin.
+func markRoutine(traces map[string][]statement) {
+	for at := 0; ; at++ {
+		shapes := map[string]bool{}
+		for _, trace := range traces {
+			if at == len(trace) {
+				return
+			}
+			shapes[trace[at].Shape] = true
+		}
+		if len(shapes) > 1 {
+			return
+		}
+		for _, trace := range traces {
+			trace[at].isRoutine = true
+		}
+	}
+}
+
+// statementsOf returns the trace of an operation, followed by any other statements that it has made in serial rounds,
+// even after its reply or after another call.
+func (t *tester) statementsOf(operation string) []statement {
+	all := slices.Clone(t.traces[operation])
+	isKnown := map[string]bool{}
+	for _, shape := range slices.Concat(t.api.BackgroundShapes, algo.Map(all, func(s statement) string { return s.Shape })) {
+		isKnown[shape] = true
+	}
+	for _, order := range algo.SortedKeys(t.serial) {
+		for _, r := range t.serial[order] {
+			for i, call := range r.Calls {
+				for _, s := range slices.Concat(r.replies[i].Statements, r.replies[i].LaterStatements) {
+					if call.Write == operation && !isKnown[s.Shape] {
+						isKnown[s.Shape] = true
+						all = append(all, statement{Statement: s})
+					}
+				}
+			}
+		}
+	}
+	return all
+}
+
+// conflicting returns the indexes of those of our statements that name what theirs change, or change what theirs name.
+// The commit of such a change conflicts too.
+func conflicting(ours, theirs []statement) (indexes []int) {
+	isNamed := map[string]bool{}
+	isChanged := map[string]bool{}
+	for _, s := range theirs {
+		for _, name := range s.Names {
+			isNamed[name] = true
+		}
+		for _, name := range s.ownChanges() {
+			isChanged[name] = true
+		}
+	}
+	hasUncommitted := false
+	for i, s := range ours {
+		changesTheirs := slices.ContainsFunc(s.ownChanges(), func(name string) bool { return isNamed[name] })
+		if changesTheirs || s.IsCommit && hasUncommitted || slices.ContainsFunc(s.Names, func(name string) bool { return isChanged[name] }) {
+			indexes = append(indexes, i)
+		}
+		hasUncommitted = !s.IsCommit && (hasUncommitted || changesTheirs)
+	}
+	return indexes
+}
+
+// A gap lies between two conflicting statements of one call. To the other call, all pauses within it look alike.
+type gap struct {
+	client int
+	// after and before are indexes into the trace of that call. before is its length if only the reply follows.
+	after, before int
+	// isUsual is false for a gap between two reads of a write. It matters only if those reads must agree.
+	isUsual bool
+}
+
+// gapsOf returns the gaps of both calls of a pair, in the order of their traces.
+func (t *tester) gapsOf(p *pair) (gaps []gap) {
+	for client, call := range p.calls {
+		if client == 1 && call.Write == p.calls[0].Write {
+			break
+		}
+		trace := t.traces[call.Write]
+		indexes := conflicting(trace, t.statementsOf(p.calls[1-client].Write))
+		for i, after := range indexes {
+			before := append(indexes, len(trace))[i+1]
+			switch {
+			case t.isRead(call.Write): // it may store what it has read in memory
+				gaps = append(gaps, gap{client, after, before, true})
+			case slices.ContainsFunc(trace[before:], statement.changesData): // a later pause would affect only the reply
+				gaps = append(gaps, gap{client, after, before, trace[after].changesData() || trace[before].changesData()})
+			}
+		}
+	}
+	return gaps
+}
+
+// pointOf returns what the proxy is to hold for a pause in a gap of the trace.
+//
+// To hold the reply to a read also delays what the call does with it in memory. After a change, the next statement may
+// be on its way already, so that one is held. All calls often share one connection to Redis, where either would hold
+// the other call too. So any statement of SQL within the gap is preferred.
+func pointOf(trace []statement, g gap) dbproxy.Point {
+	first := trace[g.after]
+	within := trace[g.after+1 : min(g.before+1, len(trace))]
+	nextInSQL := slices.IndexFunc(within, func(s statement) bool { return !s.IsRedis })
+	at := g.after
+	switch {
+	case !first.IsRedis && !first.changesData():
+	case nextInSQL >= 0:
+		at += 1 + nextInSQL
+	case first.IsRedis && first.changesData() && len(within) > 0:
+		at++
+	}
+	isAlike := func(s statement) bool { return s.Shape == trace[at].Shape }
+	return dbproxy.Point{Shape: trace[at].Shape, Nth: algo.Count(trace[:at], isAlike), HoldsReply: at == g.after}
+}
