@@ -14,21 +14,14 @@ import (
 	"pinyon/internal/dbproxy/wire"
 )
 
-const (
-	dialTimeout = 10 * time.Second
-	// warningInterval is the time before a warning is repeated. A pool of connections may cause it many times a second.
-	warningInterval = time.Minute
-)
+const dialTimeout = 10 * time.Second
 
 // A Proxy forwards the connections of its routes.
 type Proxy struct {
-	doors []door
-	gate  gate
-	inUse chan struct{} // has an element while a search is connected
-
-	warnMutex sync.Mutex
-	warn      func(string)
-	warned    map[string]time.Time
+	doors  []door
+	gate   gate
+	inUse  chan struct{} // has an element while a search is connected
+	warner warner
 }
 
 // A door is a listener, with the function that serves each of its connections.
@@ -39,7 +32,7 @@ type door struct {
 
 // Listen opens the port of each route on a host's address. warn gets the warnings, one at a time.
 func Listen(host string, routes []Route, warn func(string)) (*Proxy, error) {
-	p := &Proxy{inUse: make(chan struct{}, 1), warn: warn, warned: map[string]time.Time{}}
+	p := &Proxy{inUse: make(chan struct{}, 1), warner: warner{print: warn, last: map[string]time.Time{}}}
 	p.gate.pauseLimit = maxPause
 	for _, route := range routes {
 		if err := p.listen(host, route); err != nil {
@@ -55,8 +48,9 @@ func (p *Proxy) listen(host string, route Route) error {
 	if err != nil {
 		return fmt.Errorf("cannot listen on port %d: %w", route.Port, cause(err))
 	}
-	forward := func(ctx context.Context, client net.Conn) { p.forward(ctx, route, client) }
-	p.doors = append(p.doors, door{listener: clients, serve: forward})
+	w := &watcher{gate: &p.gate, warner: &p.warner, port: route.Port}
+	serve := func(ctx context.Context, client net.Conn) { forward(ctx, route, client, w) }
+	p.doors = append(p.doors, door{listener: clients, serve: serve})
 	searches, err := listenForOrders(route.Port)
 	if err != nil {
 		return err
@@ -97,7 +91,7 @@ func (p *Proxy) accept(ctx context.Context, d door, running *sync.WaitGroup) {
 			return
 		}
 		if err != nil { // such as too many open files, which may pass
-			p.warnRarely(fmt.Sprintf("cannot accept a connection: %v", cause(err)))
+			p.warner.warn(fmt.Sprintf("cannot accept a connection: %v", cause(err)))
 			time.Sleep(50 * time.Millisecond)
 			continue
 		}
@@ -110,8 +104,7 @@ func (p *Proxy) accept(ctx context.Context, d door, running *sync.WaitGroup) {
 	}
 }
 
-func (p *Proxy) forward(ctx context.Context, route Route, client net.Conn) {
-	w := watcher{proxy: p, port: route.Port}
+func forward(ctx context.Context, route Route, client net.Conn, w *watcher) {
 	server, err := (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp", route.Server)
 	if err != nil {
 		if ctx.Err() == nil {
@@ -122,22 +115,3 @@ func (p *Proxy) forward(ctx context.Context, route Route, client net.Conn) {
 	context.AfterFunc(ctx, func() { server.Close() })
 	wire.Relay(protocols[route.Protocol].wire, client, server, w)
 }
-
-func (p *Proxy) warnRarely(text string) {
-	p.warnMutex.Lock()
-	defer p.warnMutex.Unlock()
-	if last, ok := p.warned[text]; !ok || time.Since(last) >= warningInterval {
-		p.warned[text] = time.Now()
-		p.warn(text)
-	}
-}
-
-// A watcher connects the connections of one port with the gate.
-type watcher struct {
-	proxy *Proxy
-	port  int
-}
-
-func (w watcher) IsWatching() bool                  { return w.proxy.gate.isOpen.Load() }
-func (w watcher) Observe(s *Statement) *wire.Ticket { return w.proxy.gate.observe(s, w.Warn) }
-func (w watcher) Warn(text string)                  { w.proxy.warnRarely(fmt.Sprintf("port %d: %s", w.port, text)) }

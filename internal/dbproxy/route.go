@@ -25,6 +25,7 @@ var protocols = map[string]struct {
 	defaultPort string
 }{
 	"postgres": {wire: wire.Postgres, defaultPort: "5432"},
+	"mysql":    {wire: wire.MySQL, defaultPort: "3306"},
 	"redis":    {wire: wire.Redis, defaultPort: "6379"},
 }
 

@@ -31,5 +31,5 @@ const (
 	maxNames = 64
 )
 
-// Unknown stands for the execution of a prepared statement whose text is not known.
-var Unknown = &Statement{Text: "(an unknown prepared statement)", Shape: "unknown"}
+// Unknown stands for a statement whose text is not known, such as one that was never prepared.
+var Unknown = &Statement{Text: "(an unknown statement)", Shape: "unknown"}

@@ -27,7 +27,7 @@ type scope struct {
 
 var (
 	// modifiers may stand between a keyword and its table.
-	modifiers = setOf("only lateral table tables low_priority high_priority delayed ignore quick into")
+	modifiers = setOf("only lateral table low_priority high_priority delayed ignore into")
 	// clauses end a list of tables.
 	clauses = setOf("where set group order having limit offset fetch window union intersect except returning " +
 		"values when for")
@@ -52,12 +52,12 @@ func findTables(one tokens, s *Statement) {
 		current := &f.scopes[len(f.scopes)-1]
 		keyword := one.keyword(i)
 		switch {
-		case keyword == "(":
+		case keyword == "(" || keyword == "[":
 			f.open(current, i)
-		case keyword == ")":
+		case keyword == ")" || keyword == "]":
 			f.close()
 		case one.keyword(i-1) == ".": // a column, even if it is spelled like a keyword
-		case current.next != noTable && modifiers[keyword]:
+		case current.next != noTable && (modifiers[keyword] || current.verb == "lock" && keyword == "tables"):
 		case f.readKeyword(current, i):
 		case current.next != noTable:
 			i = f.readTable(current, i)
@@ -103,7 +103,7 @@ func (f *tableFinder) readKeyword(s *scope, i int) bool {
 		i == 0 && (keyword == "replace" || keyword == "merge"):
 		begin(changed, noTable)
 		s.isInto = true
-	case keyword == "update" && (!beforeOtherUpdate[before] || s.verb == "" && before == "for"),
+	case keyword == "update" && (!beforeOtherUpdate[before] || s.verb == "" && f.keyword(0) == "set"), // SET STATEMENT
 		i == 0 && keyword == "truncate":
 		begin(changed, changed)
 	case keyword == "delete" && before != "on" && before != "then", i == 0 && keyword == "load":

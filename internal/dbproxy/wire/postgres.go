@@ -34,6 +34,8 @@ const (
 
 // The types of a server's messages.
 const (
+	pgAuthentication  = 'R'
+	pgOlderVersion    = 'v'
 	pgReady           = 'Z'
 	pgError           = 'E'
 	pgComplete        = 'C'
@@ -55,8 +57,9 @@ type postgres struct {
 	backslashEscapes atomic.Bool // standard_conforming_strings is off
 
 	// Of the goroutine for requests:
-	statements prepared[string]
-	portals    prepared[string] // statements that are bound to their values, and not yet executed
+	statements    prepared[string]
+	portals       map[string]*Ticket // of the statements that are bound to their values, and not yet executed
+	isBindCounted bool               // the next message is a Bind, whose statement was reported at its Parse
 
 	// Of the goroutine for replies:
 	isSkipping  bool // an execution has failed, so the server ignores all requests up to the next Sync
@@ -65,7 +68,7 @@ type postgres struct {
 
 // Postgres is the protocol of PostgreSQL.
 func Postgres(c *connection) parser {
-	return &postgres{connection: c, statements: prepared[string]{}, portals: prepared[string]{}}
+	return &postgres{connection: c, statements: prepared[string]{}, portals: map[string]*Ticket{}}
 }
 
 // relayStartup declines encryption, and passes the first message that asks for none.
@@ -78,7 +81,7 @@ func (p *postgres) relayStartup() error {
 	for {
 		head, err := p.requests.peek(8)
 		if err != nil {
-			if p.requests.hasReadFailed && !p.isGone() {
+			if p.hasClientLeft() {
 				return ifClientLeaves
 			}
 			return err
@@ -86,11 +89,12 @@ func (p *postgres) relayStartup() error {
 		length, code := binary.BigEndian.Uint32(head), binary.BigEndian.Uint32(head[4:])
 		switch {
 		case length == 8 && code == pgSSLRequest:
-			ifClientLeaves = refusal("a client insists on TLS, which would hide its statements; " + advice)
+			ifClientLeaves = suspicion("a client insists on TLS, which would hide its statements; " + advice)
 		case length == 8 && code == pgGSSRequest:
-			ifClientLeaves = refusal("a client insists on GSS encryption, which would hide its statements; " +
+			ifClientLeaves = suspicion("a client insists on GSS encryption, which would hide its statements; " +
 				"set gssencmode=disable in the application")
 		case length >= 8 && length <= maxHead && (code>>16 == 3 || code == pgCancelRequest):
+			p.watcher.NotePlainStart()
 			// The server ends a startup as it ends a Sync, by saying that it is ready.
 			p.expected.push(request{kind: pgSync})
 			return p.requests.pass(int(length))
@@ -163,7 +167,6 @@ func (p *postgres) readRequest(kind byte, length int) error {
 	if err != nil {
 		return err
 	}
-	name := func(text []byte) string { return string(text[:min(len(text), pgMaxName)]) }
 	dialect := statement.Dialect{BackslashEscapes: p.backslashEscapes.Load()}
 	switch kind {
 	case pgQuery:
@@ -173,23 +176,60 @@ func (p *postgres) readRequest(kind byte, length int) error {
 		}
 		return p.expected.push(request{kind: kind, ticket: ticket})
 	case pgParse:
-		p.statements.put(name(first), statement.OfSQL(second, dialect, isCut))
+		p.statements.put(pgName(first), statement.OfSQL(second, dialect, isCut))
+		if portal, ok := p.bindAhead(pgHeader+length, first); ok {
+			p.bind(portal, first)
+			p.isBindCounted = true
+		}
 	case pgBind:
-		p.portals.put(name(first), p.statements.get(name(second)))
+		if !p.isBindCounted {
+			p.bind(first, second)
+		}
+		p.isBindCounted = false
 	case pgExecute:
 		// Another Execute of the same portal only fetches more rows.
-		s := p.portals[name(first)]
-		delete(p.portals, name(first))
-		return p.expected.push(request{kind: kind, ticket: p.execute(s)})
+		ticket := p.portals[pgName(first)]
+		delete(p.portals, pgName(first))
+		return p.expected.push(request{kind: kind, ticket: ticket})
 	case pgClose:
 		if rest, isStatement := bytes.CutPrefix(first, []byte("S")); isStatement {
-			delete(p.statements, name(rest))
+			delete(p.statements, pgName(rest))
 		}
 	}
 	return nil
 }
 
+func pgName(text []byte) string { return string(text[:min(len(text), pgMaxName)]) }
+
+// bind reports the execution of a prepared statement. Its Execute would be too late for a pause, because the server
+// takes the snapshot of a SELECT at its Bind, and that of a whole transaction even at its first Parse.
+func (p *postgres) bind(portal, name []byte) {
+	if len(p.portals) >= maxPrepared { // they were never executed
+		clear(p.portals)
+	}
+	p.portals[pgName(portal)] = p.execute(p.statements.get(pgName(name)))
+}
+
+// bindAhead returns the portal of the message that begins offset bytes ahead, if that has arrived already, and is a
+// Bind of the named statement.
+func (p *postgres) bindAhead(offset int, name []byte) (portal []byte, ok bool) {
+	ahead := p.requests.ahead()
+	if len(ahead) <= offset+pgHeader || ahead[offset] != pgBind {
+		return nil, false
+	}
+	portal, rest, _ := bytes.Cut(ahead[offset+pgHeader:], []byte{0})
+	bound, _, isWhole := bytes.Cut(rest, []byte{0})
+	return portal, isWhole && bytes.Equal(bound, name)
+}
+
 func (p *postgres) relayReplies() error {
+	first, err := p.replies.peek(1)
+	if err != nil {
+		return err
+	}
+	if first[0] != pgAuthentication && first[0] != pgError && first[0] != pgOlderVersion {
+		return errUnparsed
+	}
 	for {
 		kind, length, err := peekMessage(p.replies)
 		if err != nil {

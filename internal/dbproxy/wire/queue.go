@@ -5,6 +5,8 @@ package wire
 import (
 	"sync"
 	"sync/atomic"
+
+	"pinyon/internal/dbproxy/statement"
 )
 
 // maxExpected bounds the memory for a client that sends requests without reading their replies.
@@ -15,6 +17,8 @@ type request struct {
 	kind   byte    // in the protocol's own terms; 0 stands for no request
 	count  int32   // of a Redis subscription: how many confirmations are expected
 	ticket *Ticket // nil unless it executes a statement that is watched
+
+	prepares *statement.Statement // in MySQL, whose reply gives the statement its id
 }
 
 // A queue has the oldest request first.

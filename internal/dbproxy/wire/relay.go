@@ -26,6 +26,10 @@ type Watcher interface {
 	Observe(*statement.Statement) *Ticket
 	// Warn reports a problem. The text has nothing from the connection in it.
 	Warn(text string)
+	// WarnUnlessRetried is Warn for a client that left when it got no encryption. Some drivers then connect again
+	// without it, which NotePlainStart reports.
+	WarnUnlessRetried(text string)
+	NotePlainStart()
 }
 
 // A Ticket follows one execution of a statement.
@@ -54,6 +58,11 @@ var errUnparsed = errors.New("cannot parse")
 type refusal string
 
 func (r refusal) Error() string { return string(r) }
+
+// A suspicion is the warning about a client that left when it got no encryption.
+type suspicion string
+
+func (s suspicion) Error() string { return string(s) }
 
 // A connection is what the parsers of all protocols share.
 type connection struct {
@@ -92,9 +101,12 @@ func Relay(protocol Protocol, client, server net.Conn, watcher Watcher) {
 
 // finish deals with the error that ended the parsing of a stream, and returns the error that ended the stream itself.
 func (c *connection) finish(s *stream, err error) error {
-	if text, isRefused := err.(refusal); isRefused {
+	switch text := err.(type) {
+	case refusal:
 		c.watcher.Warn(string(text))
 		return err
+	case suspicion:
+		c.watcher.WarnUnlessRetried(string(text))
 	}
 	if err == errUnparsed && c.expected.abandon() {
 		c.watcher.Warn("cannot parse a connection, so it is forwarded, but its statements are not seen; " +
@@ -128,21 +140,24 @@ func (c *connection) answer(ticket *Ticket) {
 	}
 }
 
+// tlsHandshake is the first byte of a TLS connection.
+const tlsHandshake = 0x16
+
 // refuseTLSHello returns a refusal if the client begins with a TLS handshake.
 func (c *connection) refuseTLSHello(advice string) error {
-	const handshakeRecord = 0x16
 	first, err := c.requests.peek(1)
-	if err == nil && first[0] == handshakeRecord {
+	if err == nil && first[0] == tlsHandshake {
 		return refusal("a client began with TLS, which would hide its statements; " + advice)
 	}
 	return err
 }
 
-func (c *connection) isGone() bool {
+// hasClientLeft reports whether the client has closed the connection before the server did.
+func (c *connection) hasClientLeft() bool {
 	select {
 	case <-c.gone:
-		return true
-	default:
 		return false
+	default:
+		return c.requests.hasReadFailed
 	}
 }

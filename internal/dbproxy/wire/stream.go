@@ -33,18 +33,21 @@ func newStream(from io.Reader, to io.Writer, isLost *atomic.Bool) *stream {
 	return &stream{from: from, to: to, buffer: make([]byte, usualBuffer), isLost: isLost}
 }
 
-// peek returns the next n bytes without passing them. They are valid until the next call of peek or pass.
+// peek returns the next n bytes, at most maxHead, without passing them. They are valid until the next peek or pass.
 func (s *stream) peek(n int) ([]byte, error) {
-	for s.read-s.passed < n {
+	for !s.isLost.Load() {
+		if len(s.ahead()) >= n {
+			return s.ahead()[:n:n], nil
+		}
 		if err := s.fill(n); err != nil {
 			return nil, err
 		}
 	}
-	if s.isLost.Load() {
-		return nil, errUnparsed
-	}
-	return s.buffer[s.passed : s.passed+n : s.passed+n], nil
+	return nil, errUnparsed
 }
+
+// ahead returns the bytes that have arrived and have not been passed.
+func (s *stream) ahead() []byte { return s.buffer[s.passed:s.read] }
 
 // peekLine returns the line that begins offset bytes ahead, with its end. It returns nil if that is beyond maxHead.
 func (s *stream) peekLine(offset int) ([]byte, error) {
@@ -95,14 +98,13 @@ func (s *stream) fill(n int) error {
 	if s.err != nil {
 		return s.err
 	}
-	ahead := s.buffer[s.passed:s.read]
+	ahead := s.ahead()
 	if n > len(s.buffer) {
-		s.buffer = make([]byte, max(n, maxHead))
+		s.buffer = make([]byte, maxHead)
 	}
-	if s.passed > 0 || len(ahead) > 0 && &ahead[0] != &s.buffer[0] {
-		copy(s.buffer, ahead)
-	}
-	s.written, s.passed, s.read = 0, 0, len(ahead)
+	s.written = 0
+	s.passed = 0
+	s.read = copy(s.buffer, ahead)
 	count, err := s.from.Read(s.buffer[s.read:])
 	s.read += count
 	if count > 0 || err == nil {
