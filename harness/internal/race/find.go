@@ -47,8 +47,9 @@ type tester struct {
 
 	// changedFields has, by write, the paths of the fields that it changed in the trial.
 	changedFields map[string][]string
-	// traces has the trace of each operation (traces.go). It is nil without a proxy.
-	traces map[string][]statement
+	// traces has the trace of each operation (traces.go), and statements all that it has made in the trial. Both are nil
+	// without a proxy.
+	traces, statements map[string][]statement
 	// freesIDs has the writes after which the service has given out an id again; see playBatch.
 	freesIDs map[string]bool
 	// firstTimeout has, by write, the round in which it first got no reply.
@@ -154,11 +155,6 @@ func (t *tester) isRead(operation string) bool { return slices.Contains(t.api.Re
 func (t *tester) nextBatch() (batch []*round) {
 	t.racing = 0
 	for _, p := range t.pairs {
-		// Which statements of a call conflict depends also on what the other call does in second place.
-		if t.traces != nil && !p.hasGaps && t.missingOrders(standing{pair: p}) == nil {
-			p.gaps = t.gapsOf(p)
-			p.hasGaps = true
-		}
 		s := t.standingOf(p)
 		if s.isConfirmed(fewestRaces) || s.confirmedSite() != nil {
 			t.racing++

@@ -37,8 +37,10 @@ type site struct {
 }
 
 // sitesOf returns a site for each gap of a pair.
-func (t *tester) sitesOf(p *pair) []*site {
-	sites := algo.Map(p.gaps, func(g gap) *site { return &site{gap: g} })
+func (t *tester) sitesOf(p *pair) (sites []*site) {
+	for _, g := range p.gaps {
+		sites = append(sites, &site{gap: g})
+	}
 	for _, r := range p.paused {
 		switch at := sites[slices.Index(p.gaps, r.gap)]; {
 		case r.fate() == Missed:
@@ -124,11 +126,12 @@ func (at *site) hasEnded() bool {
 
 // nextPausedRounds returns the next serial orders and paused rounds of a pair. Both are empty if it needs no more.
 func (t *tester) nextPausedRounds(s standing) (serial [][]Call, paused []*round) {
-	if serial = t.missingOrders(s); serial != nil {
-		return serial, nil
+	if s.sites == nil {
+		return nil, nil
 	}
+	serial = t.missingOrders(s)
 	if at := s.confirmedSite(); at != nil {
-		return nil, t.roundsToWiden(s, at)
+		return serial, t.roundsToWiden(s, at)
 	}
 	if at := s.suspectSite(); at != nil {
 		if !at.hasEnoughRaces() {
@@ -138,15 +141,18 @@ func (t *tester) nextPausedRounds(s standing) (serial [][]Call, paused []*round)
 		if s.hasNewNoise {
 			missing = max(missing, len(s.calls))
 		}
-		return s.moreSerialRounds(missing), paused
+		if at.tested() == 1 { // most suspects are confirmed, and each batch costs a wait
+			paused = append(paused, t.roundsToWiden(s, at)...)
+		}
+		return append(serial, s.moreSerialRounds(missing-len(serial))...), paused
 	}
 	for _, at := range s.sites {
 		if (at.isUsual || t.Rounds > DefaultRounds) && len(paused) < roundsPerBatch {
 			paused = append(paused, t.roundsToTest(s, at, 1)...)
 		}
 	}
-	if paused != nil {
-		return nil, paused
+	if serial != nil || paused != nil {
+		return serial, paused
 	}
 	for _, odd := range []oddity{s.otherReplies, s.serverErrors} {
 		switch {
@@ -247,7 +253,7 @@ func (t *tester) roundsAt(s standing, at *site, count int) (rounds []*round) {
 	for range count {
 		pause := &Pause{
 			Client: at.client, Point: pointOf(t.traces[s.calls[at.client].Write], at.gap), Wait: wait,
-			OtherShapes: algo.Map(t.statementsOf(other), func(s statement) string { return s.Shape }),
+			OtherShapes: algo.Map(t.statements[other], func(s statement) string { return s.Shape }),
 		}
 		rounds = append(rounds, &round{pair: s.pair, gap: at.gap, Plan: Plan{Calls: s.calls, IsConcurrent: true, Pause: pause}})
 	}

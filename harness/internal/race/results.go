@@ -111,7 +111,7 @@ func (t *tester) resultOf(s standing, unseen []string) report.RacePair {
 		result.Example = t.example(t.commonest(races))
 	}
 	switch {
-	case confirmed != nil:
+	case isJudged && confirmed != nil:
 		result.Verdict = spec.Violation
 		result.Window = t.window(s, confirmed)
 	case isJudged && s.isConfirmed(fewestRaces):

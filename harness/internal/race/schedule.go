@@ -15,9 +15,7 @@ type pair struct {
 	calls      []Call   // by client
 	concurrent []*round // those without a pause
 	paused     []*round
-	// gaps are set, with hasGaps, once both serial orders have been played with a proxy.
-	gaps    []gap
-	hasGaps bool
+	gaps       []gap // in which a call could be paused
 	// hasNewNoise says that its latest serial rounds have differed from each other in a new way. So its concurrent rounds
 	// may differ by chance too.
 	hasNewNoise bool
@@ -91,13 +89,14 @@ func (t *tester) nextRounds(s standing) []*round {
 	if s.isThrottled() {
 		return nil
 	}
-	var serial [][]Call
-	var concurrent []*round
-	if t.traces != nil {
-		serial, concurrent = t.nextPausedRounds(s)
-	}
-	if serial == nil && concurrent == nil && s.confirmedSite() == nil {
-		serial, concurrent = t.nextTimedRounds(s)
+	serial, concurrent := t.nextPausedRounds(s)
+	// Timed rounds come after the pauses, since a race there would make them needless. But each batch costs a wait, so
+	// they join the first pauses if those are few.
+	areFewPauses := s.paused == nil && len(concurrent) <= roundsPerStep
+	if areFewPauses || serial == nil && concurrent == nil && s.confirmedSite() == nil {
+		var timed []*round
+		serial, timed = t.nextTimedRounds(s, concurrent != nil || s.pausedJudgments() != nil)
+		concurrent = append(concurrent, timed...)
 	}
 	// The two kinds take turns, so that whatever changes with time affects both.
 	var rounds []*round
@@ -121,14 +120,14 @@ func (s standing) moreSerialRounds(count int) (orders [][]Call) {
 }
 
 // nextTimedRounds returns the next serial orders of a pair, and its next concurrent rounds without a pause.
-func (t *tester) nextTimedRounds(s standing) (serial [][]Call, timed []*round) {
+func (t *tester) nextTimedRounds(s standing, hasPauses bool) (serial [][]Call, timed []*round) {
 	played := len(s.concurrent)
 	orders := t.distinct(bothOrders(s.calls))
 	serial = t.missingOrders(s)
 	concurrent := 0
 	suspects := s.races
 	usual := t.Rounds
-	if s.pausedJudgments() != nil { // timing is left with the races within one statement, in memory or in files
+	if hasPauses { // timing is left with the races within one statement, in memory or in files
 		usual = (t.Rounds + 1) / 2
 	} else if played >= t.Rounds && t.interferes(s) {
 		usual *= 2

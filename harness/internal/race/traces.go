@@ -4,7 +4,6 @@ package race
 // each operation, which is the list of the statements that the proxy sees if the operation is a round's first call.
 
 import (
-	"context"
 	"slices"
 
 	"pinyon/internal/algo"
@@ -30,37 +29,39 @@ func (s statement) ownChanges() []string {
 	return s.Changes
 }
 
-// traceOperations sets the traces after the trial, and adds the pairs of the reads that store something.
-func (t *tester) traceOperations(ctx context.Context) error {
-	var twice [][]Call
-	for _, read := range t.api.Reads {
-		order := []Call{{Write: read}, {Write: read, Client: 1}}
-		twice = append(twice, order, order)
-	}
-	if err := t.playOrders(ctx, twice); err != nil {
-		return err
-	}
+// readTwice returns the serial order that makes a read twice.
+func readTwice(read string) []Call { return []Call{{Write: read}, {Write: read, Client: 1}} }
+
+// traceOperations works out the traces from the rounds of the trial. It then adds the pairs of the reads that store
+// something, and sets the gaps of all pairs.
+func (t *tester) traceOperations() {
 	t.traces = map[string][]statement{}
 	for _, write := range t.writes() {
 		t.traces[write] = t.commonStatements(t.serialRounds(Call{Write: write}), 0)
 	}
-	for i, read := range t.api.Reads {
-		t.traces[read] = t.commonStatements(t.serialRounds(twice[2*i]...), 0)
+	for _, read := range t.api.Reads {
+		t.traces[read] = t.commonStatements(t.serialRounds(readTwice(read)...), 0)
 	}
 	markRoutine(t.traces)
-	for i, read := range t.api.Reads {
+	t.statements = map[string][]statement{}
+	for operation := range t.traces {
+		t.statements[operation] = t.allStatementsOf(operation)
+	}
+	for _, read := range t.api.Reads {
 		// A read that has filled a cache makes fewer statements the second time.
-		again := t.commonStatements(t.serialRounds(twice[2*i]...), 1)
+		again := t.commonStatements(t.serialRounds(readTwice(read)...), 1)
 		storing := slices.DeleteFunc(slices.Clone(t.traces[read]), func(s statement) bool {
 			return len(s.Changes) == 0 && slices.ContainsFunc(again, func(other statement) bool { return other.Shape == s.Shape })
 		})
 		for _, write := range t.writes() {
-			if len(t.Only) == 0 && conflicting(storing, t.statementsOf(write)) != nil {
+			if len(t.Only) == 0 && conflicting(storing, t.statements[write]) != nil {
 				t.pairs = append(t.pairs, &pair{calls: []Call{{Write: write}, {Write: read, Client: 1}}})
 			}
 		}
 	}
-	return nil
+	for _, p := range t.pairs {
+		p.gaps = t.gapsOf(p)
+	}
 }
 
 // commonStatements returns the statements that the call with this index has made in each of two rounds. The others are
@@ -98,9 +99,9 @@ func markRoutine(traces map[string][]statement) {
 	}
 }
 
-// statementsOf returns the trace of an operation, followed by any other statements that it has made in serial rounds,
+// allStatementsOf returns the trace of an operation, followed by any other statements that it has made in serial rounds,
 // even after its reply or after another call.
-func (t *tester) statementsOf(operation string) []statement {
+func (t *tester) allStatementsOf(operation string) []statement {
 	all := slices.Clone(t.traces[operation])
 	isKnown := map[string]bool{}
 	for _, shape := range slices.Concat(t.api.BackgroundShapes, algo.Map(all, func(s statement) string { return s.Shape })) {
@@ -161,7 +162,7 @@ func (t *tester) gapsOf(p *pair) (gaps []gap) {
 			break
 		}
 		trace := t.traces[call.Write]
-		indexes := conflicting(trace, t.statementsOf(p.calls[1-client].Write))
+		indexes := conflicting(trace, t.statements[p.calls[1-client].Write])
 		for i, after := range indexes {
 			before := append(indexes, len(trace))[i+1]
 			switch {

@@ -21,6 +21,9 @@ func (t *tester) trial(ctx context.Context) error {
 	for _, write := range t.writes() {
 		alone = append(alone, []Call{{Write: write}})
 	}
+	if t.Proxy != 0 {
+		alone = append(alone, algo.Map(t.api.Reads, readTwice)...)
+	}
 	// The rounds without calls come at different moments, and so show the fields that have a time.
 	if err := t.playOrders(ctx, slices.Concat(alone, [][]Call{nil}, alone, [][]Call{nil})); err != nil {
 		return err
@@ -53,7 +56,7 @@ func (t *tester) trial(ctx context.Context) error {
 		failures = append(failures, ofReads...)
 	}
 	if failures == nil && t.Proxy != 0 {
-		return t.traceOperations(ctx)
+		t.traceOperations()
 	}
 	return errors.Join(failures...)
 }

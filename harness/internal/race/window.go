@@ -37,7 +37,7 @@ func (t *tester) window(s standing, confirmed *site) *report.RaceWindow {
 		w.Before = trace[w.BeforeIndex].Text
 	}
 	for client, call := range s.calls {
-		indexes := conflicting(t.traces[call.Write], t.statementsOf(s.calls[1-client].Write))
+		indexes := conflicting(t.traces[call.Write], t.statements[s.calls[1-client].Write])
 		w.Statements[client] = []report.RaceStatement{}
 		for i, one := range t.traces[call.Write] {
 			w.Statements[client] = append(w.Statements[client],
@@ -59,7 +59,7 @@ func (t *tester) warningsOfProxy() (warnings []spec.Warning) {
 			}
 		}
 		hasOwnChange := func(s statement) bool { return len(s.ownChanges()) > 0 }
-		switch statements := t.statementsOf(write); {
+		switch statements := t.statements[write]; {
 		case t.isRead(write) && fates == nil:
 		case len(t.traces[write]) == 0:
 			brief := write + " makes no statement through the proxy"
