@@ -1,0 +1,36 @@
+package dbproxy
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestParseRoute(t *testing.T) {
+	for text, want := range map[string]Route{
+		"1=postgres://db:2": {Port: 1, Protocol: "postgres", Server: "db:2"},
+		"1=postgresql://me:secret@db/shop?sslmode=disable": {Port: 1, Protocol: "postgres", Server: "db:5432"},
+		"1=mariadb://[::1]":    {Port: 1, Protocol: "mysql", Server: "[::1]:3306"},
+		"1=redis://:secret@db": {Port: 1, Protocol: "redis", Server: "db:6379"},
+	} {
+		if got, err := ParseRoute(text); got != want || err != nil {
+			t.Errorf("%s gives %v and %v, want %v", text, got, err, want)
+		}
+	}
+}
+
+func TestBadRouteShowsNoPassword(t *testing.T) {
+	for text, want := range map[string]string{
+		"postgres://me:secret@db?a=b":    "must begin with the port",
+		"0=redis://db":                   "must begin with the port",
+		"1=rediss://:secret@db":          "must begin with postgres://",
+		"1=redis://:secret":              "must have the server's host",
+		"1=mysql://me:123/secret@db":     "must have the server's host",
+		"1=mysql://me:a@secret/b@db":     "must have the server's host",
+		"1=mysql://me:secret@db:1000000": "the server's port must be",
+	} {
+		_, err := ParseRoute(text)
+		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "secret") {
+			t.Errorf("%s gives %v, want %q", text, err, want)
+		}
+	}
+}
