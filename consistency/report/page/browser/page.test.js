@@ -3,10 +3,11 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";
+import net from "node:net";
 import { after, test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { header, histories, longValue, markup, note, replicas, staleRead, traffic } from "./histories.js";
-import { launch, load, pinyon, pinyonTo } from "./tools.js";
+import { command, launch, load, pinyon, pinyonTo } from "./tools.js";
 
 const browser = await launch();
 after(() => browser.close());
@@ -418,6 +419,54 @@ test("the matrix of a search for races leads to each finding", async t => {
     assert.ok((await field.locator("th").innerText()).includes(markup.slice(0, 8)));
     assert.deepEqual(await field.locator("td").allTextContents(), ["1", "2"]);
     assert.equal(await page.locator("script, [src], th *").count(), 0, "the service's markup stays text");
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
+    assert.deepEqual(await cutOff(page), []);
+  }
+});
+
+test("a race that a pause has shown is drawn in two lanes", async t => {
+  async function unusedPort() {
+    const server = net.createServer().listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const { port } = server.address();
+    await once(server.close(), "close");
+    return String(port);
+  }
+  /** Starts a program, and returns its output once that matches. */
+  async function start(isReady, program, ...args) {
+    const child = spawn(program, args);
+    t.after(() => child.kill());
+    let output = "";
+    child.stdout.on("data", data => (output += data));
+    while (!isReady.test(output)) await once(child.stdout, "data", { signal: AbortSignal.timeout(60_000) });
+    return output;
+  }
+  const redis = await unusedPort();
+  await start(/Ready to accept/, "redis-server", "--bind", "127.0.0.1", "--port", redis, "--save", "");
+  const proxy = await unusedPort();
+  await start(/--proxy/, command, "proxy", `${proxy}=redis://127.0.0.1:${redis}`);
+  const port = await start(/\n/, "node", fileURLToPath(new URL("redis_service.js", import.meta.url)), proxy);
+  fs.writeFileSync("likes.yaml", `http:
+  cleanup: {request: 'DELETE /{prefix}'}
+  like: {request: 'POST /{prefix}'}
+  likes: {request: 'GET /{prefix}'}
+`);
+  const url = `http://127.0.0.1:${Number(port)}`;
+  const run = pinyon("race", "likes.yaml", "--url", url, "--proxy", proxy, "--settle", "0", "--html", "lanes.html");
+  assert.equal(run.status, 1, run.stderr);
+  assert.match(run.stdout, new RegExp(`rerun .*--proxy ${proxy}`));
+  for (const [width, colorScheme] of [[1400, "light"], [390, "dark"]]) {
+    const page = await tab(t, { viewport: { width, height: 900 }, colorScheme });
+    await load(page, "lanes.html");
+    assert.match(await text(page, ".window"), /B does harm.*\n +after +A's GET <b>likes.*\n +before A's SET <b>likes/);
+    const rows = await page.$$eval(".lanes tbody tr", list => list.map(row => [...row.cells].map(cell => cell.innerText.trim().split(" <")[0])));
+    assert.deepEqual(rows, [
+      ["2 other statements", ""], ["GET", ""], ["paused here", ""],
+      ["", "2 other statements"], ["", "GET"], ["", "SET"], ["goes on", ""], ["SET", ""],
+    ]);
+    await page.locator(".lanes summary").first().click();
+    assert.deepEqual(await page.locator(".lanes li:visible").allInnerTexts(), ["GET settings", "GET theme"]);
+    assert.equal(await page.locator("script, main b").count(), 0, "the markup in a key stays text");
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
     assert.deepEqual(await cutOff(page), []);
   }

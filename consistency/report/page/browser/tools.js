@@ -13,7 +13,7 @@ const scratch = fs.mkdtempSync(path.join(os.tmpdir(), "pinyon-page-"));
 process.chdir(scratch);
 process.on("exit", () => fs.rmSync(scratch, { recursive: true, force: true }));
 
-const command = process.env.PINYON ?? path.join(scratch, "pinyon");
+export const command = process.env.PINYON ?? path.join(scratch, "pinyon");
 if (!process.env.PINYON) execFileSync("go", ["build", "-o", command, "./cmd/pinyon"], { cwd: root, stdio: "inherit" });
 
 /** Runs pinyon, which must reach a verdict. */

@@ -1,0 +1,188 @@
+package httpadapter
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"os/exec"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"pinyon/engine/spec"
+	"pinyon/harness/internal/race"
+	"pinyon/internal/dbproxy"
+	"pinyon/internal/testkit/effort"
+)
+
+func unusedPort(t *testing.T) int {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	return listener.Addr().(*net.TCPAddr).Port
+}
+
+// redisAt is a port at which Redis answers.
+type redisAt int
+
+// do sends a command on a new connection. It returns the reply without its type, which is "" for nil or an error.
+func (port redisAt) do(format string, args ...any) string {
+	conn, err := net.Dial("tcp", fmt.Sprint("127.0.0.1:", port))
+	if err != nil {
+		return ""
+	}
+	defer conn.Close()
+	fmt.Fprintf(conn, format+"\r\n", args...)
+	lines := bufio.NewScanner(conn)
+	if !lines.Scan() || lines.Text() == "$-1" {
+		return ""
+	}
+	if !strings.HasPrefix(lines.Text(), "$") {
+		return lines.Text()[1:]
+	}
+	lines.Scan()
+	return lines.Text()
+}
+
+// redisBehindProxy starts both, and returns the port of the proxy, with a function that stops it.
+func redisBehindProxy(t *testing.T) (redisAt, context.CancelFunc) {
+	effort.Slow(t)
+	if _, err := exec.LookPath("redis-server"); err != nil {
+		t.Skip("needs redis-server")
+	}
+	direct := redisAt(unusedPort(t))
+	server := exec.CommandContext(t.Context(), "redis-server", "--bind", "127.0.0.1", "--port", fmt.Sprint(direct), "--save", "")
+	server.Dir = t.TempDir()
+	if err := server.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = server.Wait() })
+	for start := time.Now(); direct.do("PING") != "PONG"; time.Sleep(10 * time.Millisecond) {
+		if time.Since(start) > time.Minute {
+			t.Fatal("Redis does not answer")
+		}
+	}
+	route := dbproxy.Route{Port: unusedPort(t), Protocol: "redis", Server: fmt.Sprint("127.0.0.1:", direct)}
+	proxy, err := dbproxy.Listen("127.0.0.1", []dbproxy.Route{route}, func(text string) { t.Log(text) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { proxy.Serve(ctx) })
+	t.Cleanup(running.Wait)
+	return redisAt(route.Port), stop
+}
+
+const fileOfLikes = `http:
+  cleanup: {request: 'DELETE /{prefix}'}
+  like: {request: 'POST /{prefix}'}
+  likes: {request: 'GET /{prefix}'}
+`
+
+// likesIn returns a service that counts likes in Redis. like adds one. If hasCache is set, the read keeps a copy.
+func likesIn(redis redisAt, hasCache bool, like func(name string)) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		name := r.URL.Path[1:]
+		switch r.Method {
+		case http.MethodPost:
+			like(name)
+			if hasCache {
+				redis.do("DEL cache:%s", name)
+			}
+		case http.MethodDelete:
+			redis.do("DEL likes:%s cache:%[1]s", name)
+		default:
+			likes := ""
+			if hasCache {
+				likes = redis.do("GET cache:%s", name)
+			}
+			if likes == "" {
+				count, _ := strconv.Atoi(redis.do("GET likes:%s", name))
+				likes = strconv.Itoa(count)
+				if hasCache {
+					redis.do("SET cache:%s %s", name, likes)
+				}
+			}
+			fmt.Fprintf(w, `{"likes": %s}`, likes)
+		}
+	})
+}
+
+func TestPausesInARealRedis(t *testing.T) {
+	redis, _ := redisBehindProxy(t)
+	// A poller never lets the database be quiet.
+	var polling sync.WaitGroup
+	t.Cleanup(polling.Wait)
+	polling.Go(func() {
+		for ; t.Context().Err() == nil; time.Sleep(5 * time.Millisecond) {
+			redis.do("RPOP jobs")
+		}
+	})
+	const password = "correct-horse"
+	readThenWrite := func(name string) {
+		count, _ := strconv.Atoi(redis.do("GET likes:%s", name))
+		redis.do("SET password %s", password)
+		redis.do("SET likes:%s %d", name, count+1)
+	}
+	increment := func(name string) { redis.do("INCR likes:%s", name) }
+	withLock := func(name string) {
+		for redis.do("SET lock:%s 1 NX", name) == "" {
+			time.Sleep(time.Millisecond)
+		}
+		defer redis.do("DEL lock:%s", name)
+		readThenWrite(name)
+	}
+	for _, c := range []struct {
+		service http.Handler
+		want    spec.Kind
+		says    []string
+	}{
+		{likesIn(redis, false, readThenWrite), spec.Violation,
+			[]string{"B does harm (5 of 5 times) if it comes", "after  A's GET likes:?", "before A's SET likes:?", `"operation": "like"`}},
+		{likesIn(redis, false, withLock), spec.Consistent, []string{"4 pauses, at 4 of which the other call had to wait for a lock"}},
+		{likesIn(redis, true, increment), spec.Violation,
+			[]string{"like+likes: violation", "A does harm", "after  B's GET likes:?", "before B's SET cache:?"}},
+	} {
+		result, shown := searchRaces(t.Context(), fileOfLikes, race.Options{Proxy: int(redis)}, serve(t, c.service)...)
+		if result == nil || result.Verdict() != c.want || result.Warnings != nil || strings.Contains(shown, password) {
+			t.Errorf("want %v, got %s", c.want, shown)
+		}
+		expect(t, shown, c.says...)
+	}
+}
+
+// The like makes its two commands in Redis, where nothing goes wrong, but counts in memory.
+func TestTimingFindsWhatNoPauseShows(t *testing.T) {
+	redis, _ := redisBehindProxy(t)
+	b := newBlog()
+	urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, "/like/") {
+			redis.do("GET visits")
+			redis.do("INCR visits")
+		}
+		b.ServeHTTP(w, r)
+	}))
+	_, shown := searchRaces(t.Context(), blogFile, race.Options{Proxy: int(redis)}, urls...)
+	expect(t, shown, "like+like: violation", "Timing showed this race, but no pause did")
+}
+
+func TestASearchEndsIfItsProxyDoes(t *testing.T) {
+	redis, stopProxy := redisBehindProxy(t)
+	b := newBlog()
+	urls := serve(t, b)
+	options := race.Options{Proxy: int(redis), Progress: func(text string) {
+		if strings.Contains(text, "pairs begun") {
+			stopProxy()
+		}
+	}}
+	_, shown := searchRaces(t.Context(), blogFile, options, urls...)
+	expect(t, shown, "stopped early", "the connection to the proxy has failed")
+	b.wantUntouched(t)
+}
