@@ -46,15 +46,11 @@ func (a *app) proxy(ctx context.Context, bind string, arguments []string) error 
 	if err != nil {
 		return err
 	}
-	warn := func(text string) { fmt.Fprintf(a.Stderr, "warning: %s\n", phrase.Printable(text)) }
-	proxy, err := dbproxy.Listen(bind, routes, warn)
+	proxy, err := dbproxy.Listen(bind, routes, a.warnOfProxy)
 	if err != nil {
 		return cli.Failure(ctx, err)
 	}
-	if !address.IsLoopback() {
-		warn("whoever can reach " + bind + " can now reach the servers, which will take them for clients on this machine")
-	}
-	a.printSettings(address, routes)
+	a.announceProxy(address, routes)
 	proxy.Serve(ctx)
 	return nil
 }
@@ -97,22 +93,29 @@ func isListener(server string, bind netip.Addr, port int) bool {
 
 // plainSettings says how a client of each protocol does without encryption and compression.
 var plainSettings = map[string]string{
-	"postgres": "sslmode=disable",
-	"mysql":    "no TLS and no compression",
-	"redis":    "no TLS",
+	"postgres": "with sslmode=disable",
+	"mysql":    "without TLS or compression",
+	"redis":    "without TLS",
 }
 
-// printSettings says what to put into the application's settings.
-func (a *app) printSettings(bind netip.Addr, routes []dbproxy.Route) {
-	host := "host " + bind.String()
+// announceProxy says what to put into the application's settings.
+func (a *app) announceProxy(bind netip.Addr, routes []dbproxy.Route) {
+	if !bind.IsLoopback() {
+		a.warnOfProxy("whoever can reach these ports can reach the servers, which will take them for this machine")
+	}
+	host := bind.String()
 	if bind.IsUnspecified() {
-		host = "this machine's address"
+		host = "THIS-MACHINE"
 	}
-	text := "The proxy is running. In the application's settings, keep the user and password, and replace\n"
+	text := "The proxy is running. Change the application's settings, but keep its user and password:\n"
 	for _, route := range routes {
-		text += fmt.Sprintf("  %s at %s with %s, port %d, %s\n",
-			route.Protocol, phrase.Printable(route.Server), host, route.Port, plainSettings[route.Protocol])
+		text += fmt.Sprintf("  %s: instead of %s, use %s %s\n", route.Protocol, phrase.Printable(route.Server),
+			net.JoinHostPort(host, strconv.Itoa(route.Port)), plainSettings[route.Protocol])
 	}
-	text += "Restart the application, and leave the proxy running until you are done (Ctrl-C stops it). Then run\n"
+	text += "Restart the application, and leave the proxy running; Ctrl-C stops it. Then search with:\n"
 	fmt.Fprintf(a.Stdout, "%s  pinyon race FILE --url URL --proxy %d\n", text, routes[0].Port)
+}
+
+func (a *app) warnOfProxy(text string) {
+	fmt.Fprintf(a.Stderr, "warning: %s\n", phrase.Printable(text))
 }

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // logOf returns the texts in the log. That of a statement without a reply is followed by "!".
@@ -158,6 +160,7 @@ func TestLogIsBounded(t *testing.T) {
 }
 
 func TestErrorsOfControl(t *testing.T) {
+	effort.Slow(t)
 	useOwnDirectory(t)
 	_, err := Dial(t.Context(), 1)
 	expectError(t, err, "no proxy of this user is running on port 1; start one, as in: pinyon proxy 1=")

@@ -9,8 +9,10 @@ import (
 	"syscall"
 )
 
-// userDirectory does not depend on $TMPDIR or $HOME, which may differ between the proxy and a search.
-func userDirectory() string { return fmt.Sprintf("/tmp/pinyon-proxy-%d", os.Geteuid()) }
+// systemTemp is on every Unix. $TMPDIR and $HOME would not do, since they may differ between the proxy and a search.
+const systemTemp = "/tmp"
+
+func userDirectory() string { return fmt.Sprintf("%s/pinyon-proxy-%d", systemTemp, os.Geteuid()) }
 
 func isPrivate(info fs.FileInfo) bool {
 	stat, ok := info.Sys().(*syscall.Stat_t)

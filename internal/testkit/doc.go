@@ -34,5 +34,6 @@
 // Package effort tells slow tests whether to run all their cases or a sample. Package dataset finds the
 // recorded histories that are kept outside the repository. Package manual keeps the manual's generated tables current.
 // Package compare compares texts and histories, and package quoting spells the secrets that tests leak.
-// The module in thirdparty has the test code that needs other libraries.
+// The module in thirdparty has the test code that needs other libraries, and that in drivers tests "pinyon proxy"
+// with real database drivers.
 package testkit

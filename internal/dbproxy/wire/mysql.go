@@ -1,7 +1,8 @@
 package wire
 
 // This file follows the handshake and the commands of MySQL and MariaDB:
-// https://dev.mysql.com/doc/dev/mysql-server/latest/PAGE_PROTOCOL.html and https://mariadb.com/kb/en/clientserver-protocol/.
+// https://dev.mysql.com/doc/dev/mysql-server/latest/PAGE_PROTOCOL.html and
+// https://mariadb.com/kb/en/clientserver-protocol/.
 // A packet has three bytes for its length, one for its number in the exchange, and a payload.
 
 import (

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 func littleEndian(n uint32, size int) string {
@@ -82,6 +84,7 @@ func TestMySQL(t *testing.T) {
 }
 
 func TestMySQLPayloadInSeveralPackets(t *testing.T) {
+	effort.Slow(t)
 	filler := strings.Repeat("x", myFullPacket)
 	myScript("large", myDeprecateEOF, []string{"SELECT"},
 		my(0, ("\x03SELECT '" + filler)[:myFullPacket], "\x03secret'")+watchedQuery,

@@ -148,8 +148,9 @@ func (r *redis) readReply() error {
 		return err
 	}
 	kind := head[0]
-	isReport := r.isMonitor && kind == '+' && '0' <= head[1] && head[1] <= '9' // it begins with the time
-	if isReport || kind == '|' {                                               // an attribute comes before the reply that it describes
+	// A report to a monitor begins with the time. An attribute comes before the reply that it describes.
+	isReport := r.isMonitor && kind == '+' && '0' <= head[1] && head[1] <= '9'
+	if isReport || kind == '|' {
 		return nil
 	}
 	if kind == '>' || kind == '*' && (r.isSubscribed || r.expected.first().kind >= redisSubscription) {
