@@ -85,6 +85,7 @@ var placeholders = map[string]string{
 	"demo store":      "NAMES",
 	"probe require":   "NAMES",
 	"race only":       "A+B",
+	"race proxy":      "PORT",
 	"schedule faults": "PROFILE",
 	"stores cluster":  "NAME",
 	"sweep faults":    "PROFILES",

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"pinyon/harness/internal/race"
-	"pinyon/internal/algo"
 	"pinyon/internal/dbproxy"
 )
 
@@ -109,15 +108,15 @@ func (r *racer) pauseCall(ctx context.Context, p race.Plan, call func(int, race.
 	case <-paused.Done():
 	}
 	var other context.Context
-	wait := min(pause.Wait, r.timeout/2) // the pause counts against the time limit of both calls
+	patience := min(pause.Patience, r.timeout/2/mostLooks) // the pause counts against the time limit of both calls
 	switch {
 	case !isHeld:
 	case pause.IsAlone:
-		time.Sleep(wait)
+		time.Sleep(mostLooks * patience)
 		fate = race.Ended
 	default:
 		other = start(1 - pause.Client)
-		fate, err = r.awaitOtherCall(other, pause, wait)
+		fate, err = r.awaitOtherCall(other, pause, patience)
 	}
 	// If the call has replied all the same, the statement that was held is that of a background job.
 	if !isHeld || paused.Err() != nil {
@@ -133,23 +132,32 @@ func (r *racer) pauseCall(ctx context.Context, p race.Plan, call func(int, race.
 	return fate, proxyError(err)
 }
 
+// mostLooks limits a pause, in units of its patience.
+const mostLooks = 4
+
 // awaitOtherCall waits for the call that is made during a pause, and says what has become of it.
-func (r *racer) awaitOtherCall(other context.Context, pause *race.Pause, wait time.Duration) (race.Fate, error) {
-	select {
-	case <-other.Done():
-		return race.Ended, nil
-	case <-time.After(wait):
+func (r *racer) awaitOtherCall(other context.Context, pause *race.Pause, patience time.Duration) (race.Fate, error) {
+	made := 0 // the statements of that call at the last look
+	for range mostLooks {
+		select {
+		case <-other.Done():
+			return race.Ended, nil
+		case <-time.After(patience):
+		}
+		log, err := r.proxy.Log(0, 0, nil)
+		isAtPoint := func(s dbproxy.Statement) bool { return s.Shape == pause.Point.Shape }
+		for range pause.Point.Nth + 1 {
+			log = log[slices.IndexFunc(log, isAtPoint)+1:]
+		}
+		log = slices.DeleteFunc(log, func(s dbproxy.Statement) bool { return !slices.Contains(pause.OtherShapes, s.Shape) })
+		switch {
+		case len(log) > made:
+			made = len(log)
+		case slices.ContainsFunc(log, func(s dbproxy.Statement) bool { return !s.IsAnswered }):
+			return race.WaitedInDatabase, err
+		default:
+			return race.WaitedElsewhere, err
+		}
 	}
-	log, err := r.proxy.Log(0, 0, nil)
-	isAtPoint := func(s dbproxy.Statement) bool { return s.Shape == pause.Point.Shape }
-	for range pause.Point.Nth + 1 {
-		log = log[slices.IndexFunc(log, isAtPoint)+1:]
-	}
-	isOfOtherCall := func(s dbproxy.Statement) bool { return slices.Contains(pause.OtherShapes, s.Shape) }
-	// A lock in a database keeps a statement from being answered, or makes the call try the same again and again.
-	isBlocked := slices.ContainsFunc(log, func(s dbproxy.Statement) bool { return isOfOtherCall(s) && !s.IsAnswered })
-	if isBlocked || algo.Count(log, isOfOtherCall) > 2*len(pause.OtherShapes) {
-		return race.WaitedInDatabase, err
-	}
-	return race.WaitedElsewhere, err
+	return race.WaitedInDatabase, nil // it tries again and again to take a lock
 }

@@ -180,19 +180,17 @@ func (t *tester) roundsToTest(s standing, at *site, times int) []*round {
 	return t.roundsAt(s, at, min(mostIdleWaitsAtPause-idleWaits, roundsPerStep))
 }
 
-// servesOneCallAtATime reports whether the other call has waited outside the databases at very many pauses, and at all.
+// servesOneCallAtATime reports whether the other call has waited outside the databases at very many pauses, and at
+// nearly all. A background job can make an occasional one look otherwise.
 func (t *tester) servesOneCallAtATime() bool {
-	waits := 0
+	count := map[Fate]int{}
 	for _, p := range t.pairs {
 		for _, r := range p.paused {
-			if r.fate() == WaitedElsewhere {
-				waits++
-			} else if r.fate() != Missed {
-				return false
-			}
+			count[r.fate()]++
 		}
 	}
-	return waits >= max(mostIdleWaits, t.Rounds)
+	const waitsPerException = 20
+	return count[WaitedElsewhere] >= max(mostIdleWaits, t.Rounds, waitsPerException*(count[Ended]+count[WaitedInDatabase]))
 }
 
 // windowAround returns the indexes of the first and the last of the adjacent sites that race, around a confirmed one.
@@ -245,14 +243,11 @@ func (at *site) harmsAlone() bool { return len(at.alone) >= 2 && algo.All(at.alo
 // roundsAt returns so many new rounds that pause at a site.
 func (t *tester) roundsAt(s standing, at *site, count int) (rounds []*round) {
 	other := s.calls[1-at.client].Write
-	// If the other call takes much longer than usual, it is waiting for the paused one.
-	wait := 100*time.Millisecond + 4*t.usualLength(other)
-	if t.servesOneCallAtATime() {
-		wait /= 2
-	}
+	// If the other call makes no statement for longer than all of it usually takes, it is waiting for the paused one.
+	patience := 50*time.Millisecond + t.usualLength(other)
 	for range count {
 		pause := &Pause{
-			Client: at.client, Point: pointOf(t.traces[s.calls[at.client].Write], at.gap), Wait: wait,
+			Client: at.client, Point: pointOf(t.traces[s.calls[at.client].Write], at.gap), Patience: patience,
 			OtherShapes: algo.Map(t.statements[other], func(s statement) string { return s.Shape }),
 		}
 		rounds = append(rounds, &round{pair: s.pair, gap: at.gap, Plan: Plan{Calls: s.calls, IsConcurrent: true, Pause: pause}})

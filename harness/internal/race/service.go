@@ -87,8 +87,8 @@ type Plan struct {
 type Pause struct {
 	Client int // whose call is held
 	Point  dbproxy.Point
-	// Wait is how long the other call may take. After that, both go on.
-	Wait time.Duration
+	// Patience is how long the other call may go without a new statement. After that, the pause ends.
+	Patience time.Duration
 	// OtherShapes are those of the statements that the other call is known to make.
 	OtherShapes []string
 	// IsAlone says that the other call comes only after the paused one has ended.

@@ -24,7 +24,7 @@
 
 - rule: A pair whose calls never overlapped does not pass.
   file: results.go
-  old: '!slices.ContainsFunc(s.concurrent, (*round).overlapped)'
+  old: '!slices.ContainsFunc(concurrent, (*round).overlapped)'
   new: 'false'
   test: TestVerdictsBetweenPassAndViolation
 
@@ -67,3 +67,21 @@
   new: 'if false && '
   test: TestARefusedCleanupIsReported
   package: harness/httpadapter
+
+- rule: A pause at which the other call waited outside the databases is tried again.
+  file: pauses.go
+  old: 'min(mostIdleWaitsAtPause-idleWaits, roundsPerStep)'
+  new: '0'
+  test: TestAMutexOfOneProcessDoesNotHideARace
+
+- rule: A statement conflicts if it names what the other call changes.
+  file: traces.go
+  old: 'return isChanged[name]'
+  new: 'return false && isChanged[name]'
+  test: TestPausesFindEveryRaceThatOnePauseCanShow
+
+- rule: A write that the proxy does not see gets a warning.
+  file: window.go
+  old: 'case len(t.traces[write]) == 0:'
+  new: 'case false:'
+  test: TestAProxyThatTestsNothingGivesAWarning
