@@ -70,7 +70,7 @@ See docs/guides/finding-races.md.`,
 		"pause calls between their statements, through the pinyon proxy that has this port, and name the two that race")
 	fs.StringArrayVar(&f.Only, "only", nil, "try only this pair of writes; repeatable")
 	fs.IntVar(&f.Rounds, "rounds", harness.DefaultRaceRounds,
-		"make the calls of each pair at once so many times, and more often if they interfere or race")
+		"make the calls of each pair at once so many times, and more often if they interfere or race; --proxy replaces half by pauses")
 	fs.DurationVar(&f.Settle, "settle", time.Second, "wait so long for delayed effects before reading the data")
 	fs.DurationVar(&f.Timeout, "timeout", 0, "give up on a request after this time (default: the file's, or 10s)")
 	fs.StringArrayVar(&f.StoreOptions, "option", nil, "set an option of the file, or leave-data=true; repeatable")

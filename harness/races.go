@@ -39,8 +39,8 @@ type RaceOptions struct {
 	Proxy int
 	// Progress, if set, is called before each round, with a line for the user.
 	Progress func(text string)
-	// Warn, if set, is called before the first pair with each warning that the search may harm the service, or leave
-	// data in it. The result has those warnings too.
+	// Warn, if set, is called before the first pair with each warning that the search may harm the service, leave data
+	// in it, or be unable to pause a write. The result has those warnings too.
 	Warn func(text string)
 
 	_ struct{}

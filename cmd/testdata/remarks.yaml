@@ -843,6 +843,9 @@ unit-untried:
       4,get,k,2,10,20
       4,get,k,1,30,40
 
+waits-outside:
+  test: harness/internal/race TestAPassSaysWhatWasForced
+
 watches-unchecked:
   check: report
   files:

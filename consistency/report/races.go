@@ -44,13 +44,14 @@ type RacePair struct {
 	Overlapped   int `json:"overlapped"`
 	Races        int `json:"races"`
 	SerialRounds int `json:"serial_rounds"`
-	// Pauses counts the places at which a call was paused while the other was made. At PausesWithWait of them, the
-	// other call always had to wait for the paused one.
-	Pauses         int          `json:"pauses,omitempty"`
-	PausesWithWait int          `json:"pauses_with_wait,omitempty"`
-	Window         *RaceWindow  `json:"window,omitempty"` // of a race that a pause has confirmed
-	Example        *RaceExample `json:"example,omitempty"`
-	Repeat         string       `json:"repeat,omitempty"` // the command that tries only this pair
+	// Pauses counts the places at which a call was paused while the other was made. At PausesAtLock of them, the
+	// other call had to wait for a lock in a database. At PausesOutside, it always waited elsewhere, as for a mutex.
+	Pauses        int          `json:"pauses,omitempty"`
+	PausesAtLock  int          `json:"pauses_at_lock,omitempty"`
+	PausesOutside int          `json:"pauses_outside,omitempty"`
+	Window        *RaceWindow  `json:"window,omitempty"` // of a race that a pause has confirmed
+	Example       *RaceExample `json:"example,omitempty"`
+	Repeat        string       `json:"repeat,omitempty"` // the command that tries only this pair
 
 	_ struct{}
 }
@@ -134,13 +135,17 @@ func (r *Races) Summary() string {
 	case verdict == spec.Consistent && r.Warnings != nil:
 		text += ", but " + phrase.Join(r.Warnings, ", and ", func(w spec.Warning) string { return w.Brief })
 	}
-	var rounds, pauses, withWait int
+	var sum RacePair
 	for _, p := range r.Pairs {
-		rounds += p.Rounds
-		pauses += p.Pauses
-		withWait += p.PausesWithWait
+		sum.Rounds += p.Rounds
+		sum.Pauses += p.Pauses
+		sum.PausesAtLock += p.PausesAtLock
+		sum.PausesOutside += p.PausesOutside
 	}
-	tested := phrase.JoinNonEmpty("; ", counted(rounds, "concurrent round", "concurrent rounds"), describePauses(pauses, withWait))
+	tested := counted(sum.Rounds, "concurrent round", "concurrent rounds")
+	if r.Verdict() != spec.Violation {
+		tested = phrase.JoinNonEmpty("; ", tested, sum.describePauses())
+	}
 	return fmt.Sprintf("%v: %s (%s)", r.Verdict(), text, tested)
 }
 

@@ -72,7 +72,7 @@ func (p *RacePair) Headline() string {
 		}[p.Example.Kind], p.Races, counted(p.Rounds, "round", "rounds"))
 	} else if p.Verdict == spec.Consistent {
 		what = fmt.Sprintf("the calls overlapped in %d of %s", p.Overlapped, counted(p.Rounds, "round", "rounds"))
-		what = phrase.JoinNonEmpty("; ", what, describePauses(p.Pauses, p.PausesWithWait))
+		what = phrase.JoinNonEmpty("; ", what, p.describePauses())
 	}
 	return fmt.Sprintf("%s: %v: %s", p.Name(), p.Verdict, phrase.JoinNonEmpty("; ", what, p.Reason))
 }
@@ -102,7 +102,8 @@ func (p *RacePair) WindowLines() []string {
 		return p.Window.Lines()
 	}
 	if p.Pauses > 0 && p.Verdict == spec.Violation {
-		return []string{"Timing showed this race, but no pause did. It may lie within one statement, in memory or in a file."}
+		return []string{"Timing showed this race, but no pause did. It may lie within one statement, in memory, in a file, " +
+			"or on a connection that both calls share."}
 	}
 	return nil
 }

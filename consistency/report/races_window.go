@@ -17,6 +17,8 @@ type RaceWindow struct {
 	Rounds int `json:"rounds"`
 	// HarmsAlone says that the pause does the harm even if the other call comes only afterwards.
 	HarmsAlone bool `json:"harms_alone,omitempty"`
+	// OtherWaits says that the other call could not end within the pause.
+	OtherWaits bool `json:"other_waits,omitempty"`
 	// Statements has those that A and B each make if they come first.
 	Statements [2][]RaceStatement `json:"statements"`
 	// These are indexes into the Statements of the paused call. The pause that confirmed the race follows PauseIndex.
@@ -50,9 +52,14 @@ func (w *RaceWindow) Lines() []string {
 }
 
 // describePauses says what the pauses have forced, or returns "" if there were none.
-func describePauses(pauses, withWait int) string {
-	if pauses == 0 {
+func (p *RacePair) describePauses() string {
+	if p.Pauses == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s, at %s of which the other call had to wait for a lock", counted(pauses, "pause", "pauses"), number(withWait))
+	text := fmt.Sprintf("%s, at %s of which the other call had to wait for a lock",
+		counted(p.Pauses, "pause", "pauses"), number(p.PausesAtLock))
+	if p.PausesOutside > 0 {
+		text += ", and at " + number(p.PausesOutside) + " outside the databases"
+	}
+	return text
 }

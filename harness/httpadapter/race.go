@@ -281,9 +281,9 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 			return nil, c.troubleWith(r.operations[call.Write], results[i])
 		}
 		reply := c.raceReply(results[i], began)
-		reply.Statements = traces[i].statements
-		reply.LaterStatements = traces[i].laterStatements
-		reply.Fate = traces[i].fate
+		reply.Statements = c.withoutSecretKeys(traces[i].statements)
+		reply.LaterStatements = c.withoutSecretKeys(traces[i].laterStatements)
+		reply.PauseOutcome = traces[i].pauseOutcome
 		// That is how the file of a key-value store says that a compare-and-set was refused.
 		if reply.Out != "" && reply.Value == false && !r.operations[call.Write].onlyReads() {
 			reply.Error = fmt.Sprintf("status %d, with the result false", reply.Status)
@@ -298,7 +298,7 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 func (r *racer) makeCalls(ctx context.Context, p race.Plan, call func(int, race.Call)) (traces []trace, err error) {
 	traces = make([]trace, len(p.Calls))
 	if p.Pause != nil {
-		traces[p.Pause.Client].fate, err = r.pauseCall(ctx, p, call)
+		traces[p.Pause.Client].pauseOutcome, err = r.pauseCall(ctx, p, call)
 		return traces, err
 	}
 	if p.IsConcurrent {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"pinyon/harness/internal/race"
+	"pinyon/harness/internal/redact"
 	"pinyon/internal/dbproxy"
 )
 
@@ -46,7 +47,7 @@ func (r *racer) connectToProxy(ctx context.Context, port int) (err error) {
 // A trace is what the proxy has seen of a call. Its fields are those of race.Reply.
 type trace struct {
 	statements, laterStatements []dbproxy.Statement
-	fate                        race.Fate
+	pauseOutcome                race.PauseOutcome
 }
 
 // traceCall makes the serial call with the given index.
@@ -79,8 +80,12 @@ func proxyError(err error) error {
 }
 
 // pauseCall makes the two calls of a round, the second during a pause of the first.
-func (r *racer) pauseCall(ctx context.Context, p race.Plan, call func(int, race.Call)) (fate race.Fate, _ error) {
+func (r *racer) pauseCall(ctx context.Context, p race.Plan, call func(int, race.Call)) (pauseOutcome race.PauseOutcome, _ error) {
 	pause := p.Pause
+	patience := min(pause.Patience, r.timeout/mostLooks)
+	// The pause must not count against the time limits of the calls, or it would make them hang.
+	defer func(usual time.Duration) { r.timeout = usual }(r.timeout)
+	r.timeout += mostLooks * patience
 	// start makes a call, and returns a context that ends with it.
 	start := func(client int) context.Context {
 		running, end := context.WithCancel(ctx)
@@ -108,19 +113,18 @@ func (r *racer) pauseCall(ctx context.Context, p race.Plan, call func(int, race.
 	case <-paused.Done():
 	}
 	var other context.Context
-	patience := min(pause.Patience, r.timeout/2/mostLooks) // the pause counts against the time limit of both calls
 	switch {
 	case !isHeld:
 	case pause.IsAlone:
 		time.Sleep(mostLooks * patience)
-		fate = race.Ended
+		pauseOutcome = race.Ended
 	default:
 		other = start(1 - pause.Client)
-		fate, err = r.awaitOtherCall(other, pause, patience)
+		pauseOutcome, err = r.awaitOtherCall(other, pause, patience)
 	}
 	// If the call has replied all the same, the statement that was held is that of a background job.
 	if !isHeld || paused.Err() != nil {
-		fate = race.Missed
+		pauseOutcome = race.Missed
 	}
 	err = cmp.Or(err, r.proxy.Release())
 	<-paused.Done()
@@ -129,14 +133,31 @@ func (r *racer) pauseCall(ctx context.Context, p race.Plan, call func(int, race.
 		other = start(1 - pause.Client)
 	}
 	<-other.Done()
-	return fate, proxyError(err)
+	return pauseOutcome, proxyError(err)
+}
+
+// waitsForLock reports whether a statement that has made no progress is waiting for a lock. Redis has none, so a command
+// there is only stuck behind the held one, on a connection that the calls share.
+func waitsForLock(s dbproxy.Statement) bool { return !s.IsAnswered && !s.IsRedis }
+
+// withoutSecretKeys hides the secrets in the statements of the client's latest call. The proxy keeps no values, but a key
+// in Redis may be one.
+func (c *client) withoutSecretKeys(statements []dbproxy.Statement) []dbproxy.Statement {
+	if statements == nil {
+		return nil
+	}
+	_, hide := c.withoutSecrets(c.lastExchange())
+	for i, s := range statements {
+		statements[i].Text = redact.Own(hide(s.Text))
+	}
+	return statements
 }
 
 // mostLooks limits a pause, in units of its patience.
 const mostLooks = 4
 
 // awaitOtherCall waits for the call that is made during a pause, and says what has become of it.
-func (r *racer) awaitOtherCall(other context.Context, pause *race.Pause, patience time.Duration) (race.Fate, error) {
+func (r *racer) awaitOtherCall(other context.Context, pause *race.Pause, patience time.Duration) (race.PauseOutcome, error) {
 	made := 0 // the statements of that call at the last look
 	for range mostLooks {
 		select {
@@ -153,7 +174,7 @@ func (r *racer) awaitOtherCall(other context.Context, pause *race.Pause, patienc
 		switch {
 		case len(log) > made:
 			made = len(log)
-		case slices.ContainsFunc(log, func(s dbproxy.Statement) bool { return !s.IsAnswered }):
+		case slices.ContainsFunc(log, waitsForLock):
 			return race.WaitedInDatabase, err
 		default:
 			return race.WaitedElsewhere, err

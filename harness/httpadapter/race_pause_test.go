@@ -81,6 +81,8 @@ func redisBehindProxy(t *testing.T) (redisAt, context.CancelFunc) {
 }
 
 const fileOfLikes = `http:
+  secrets: [SESSION]
+  defaults: {headers: {Session: '{SESSION}'}}
   cleanup: {request: 'DELETE /{prefix}'}
   like: {request: 'POST /{prefix}'}
   likes: {request: 'GET /{prefix}'}
@@ -125,10 +127,12 @@ func TestPausesInARealRedis(t *testing.T) {
 			redis.do("RPOP jobs")
 		}
 	})
-	const password = "correct-horse"
+	const password, session = "correct-horse", "opensesame"
+	t.Setenv("SESSION", session)
 	readThenWrite := func(name string) {
 		count, _ := strconv.Atoi(redis.do("GET likes:%s", name))
 		redis.do("SET password %s", password)
+		redis.do("GET session:%s", session)
 		redis.do("SET likes:%s %d", name, count+1)
 	}
 	increment := func(name string) { redis.do("INCR likes:%s", name) }
@@ -151,7 +155,8 @@ func TestPausesInARealRedis(t *testing.T) {
 			[]string{"like+likes: violation", "A does harm", "after  B's GET likes:?", "before B's SET cache:?"}},
 	} {
 		result, shown := searchRaces(t.Context(), fileOfLikes, race.Options{Proxy: int(redis)}, serve(t, c.service)...)
-		if result == nil || result.Verdict() != c.want || result.Warnings != nil || strings.Contains(shown, password) {
+		if result == nil || result.Verdict() != c.want || result.Warnings != nil || strings.Contains(shown, password) ||
+			strings.Contains(shown, session) {
 			t.Errorf("want %v, got %s", c.want, shown)
 		}
 		expect(t, shown, c.says...)
@@ -171,6 +176,23 @@ func TestTimingFindsWhatNoPauseShows(t *testing.T) {
 	}))
 	_, shown := searchRaces(t.Context(), blogFile, race.Options{Proxy: int(redis)}, urls...)
 	expect(t, shown, "like+like: violation", "Timing showed this race, but no pause did")
+}
+
+// The call that waits for the lock takes the pause, the rest of the other call and its own time, which exceeds the limit.
+func TestAPauseMakesNoCallHang(t *testing.T) {
+	redis, _ := redisBehindProxy(t)
+	t.Setenv("SESSION", "unused")
+	const length = 400 * time.Millisecond
+	service := likesIn(redis, false, func(name string) {
+		for redis.do("SET lock:%s 1 NX", name) == "" {
+			time.Sleep(5 * time.Millisecond)
+		}
+		defer redis.do("DEL lock:%s", name)
+		time.Sleep(length)
+		redis.do("INCR likes:%s", name)
+	})
+	_, shown := searchRaces(t.Context(), fileOfLikes, race.Options{Proxy: int(redis), Timeout: 7 * length / 2}, serve(t, service)...)
+	expect(t, shown, "consistent: no race")
 }
 
 func TestASearchEndsIfItsProxyDoes(t *testing.T) {

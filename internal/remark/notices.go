@@ -92,6 +92,8 @@ var (
 		"In `pinyon race`, a call failed only when it overlapped another, and the data was right.")
 	OddReplies = notice("odd-replies", AnyVerdict, NoWindow,
 		"In `pinyon race`, the replies to two calls were those of no serial order, but too rarely to rule out noise.")
+	WaitsOutside = notice("waits-outside", AnyVerdict, NoWindow,
+		"In `pinyon race --proxy`, a call waited for the paused one outside the databases, which protects only one process.")
 	FieldsIgnored = notice("fields-ignored", Passes, NoWindow,
 		"In `pinyon race`, some fields were ignored as noise, although they look like neither ids nor times.")
 )

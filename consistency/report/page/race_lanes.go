@@ -39,7 +39,11 @@ func lanesOf(w *report.RaceWindow, l limits) (rows []laneRow) {
 	if !w.HarmsAlone {
 		add(other, 0, len(w.Statements[other]))
 	}
-	rows = append(rows, laneRow{Call: w.Call, Text: "goes on", Class: "pause"})
+	end := laneRow{Call: w.Call, Text: "goes on", Class: "pause"}
+	if w.OtherWaits {
+		end.Text = "goes on once the other call has to wait, which then makes its remaining statements"
+	}
+	rows = append(rows, end)
 	add(w.Call, w.PauseIndex+1, len(w.Statements[w.Call]))
 	for i, row := range rows {
 		if row.Folded != nil {

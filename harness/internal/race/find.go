@@ -82,7 +82,7 @@ func Find(ctx context.Context, service Service, o Options) (_ *report.Races, err
 		}
 		return nil, errors.Join(fmt.Errorf("the trial before the pairs failed: %w", err), t.leftData())
 	}
-	for _, w := range t.warningsOfHarm() {
+	for _, w := range slices.Concat(t.warningsOfHarm(), t.warningsOfProxy()) {
 		if firstLine, _, _ := strings.Cut(w.Text, "\n"); t.Warn != nil {
 			t.Warn(firstLine)
 		}

@@ -155,20 +155,20 @@ func (s *programmed) Play(_ context.Context, p Plan) ([]Reply, error) {
 	if p.Pause.Point.HoldsReply {
 		at++
 	}
-	fate := Ended
+	pauseOutcome := Ended
 	switch {
 	case s.isNeverHeld:
-		fate, at = Missed, len(paused)
+		pauseOutcome, at = Missed, len(paused)
 	case p.Pause.IsAlone:
 		at = len(paused)
 	case s.processes > 0 && s.random.IntN(s.processes) == 0:
-		fate, at = WaitedElsewhere, len(paused)
+		pauseOutcome, at = WaitedElsewhere, len(paused)
 	}
 	var hasWaited bool
 	if s.data[p.Round], hasWaited = interleave(paused, other, at); hasWaited {
-		fate = WaitedInDatabase
+		pauseOutcome = WaitedInDatabase
 	}
-	replies[p.Pause.Client].Fate = fate
+	replies[p.Pause.Client].PauseOutcome = pauseOutcome
 	return replies, nil
 }
 
@@ -268,9 +268,28 @@ func TestAPassSaysWhatWasForced(t *testing.T) {
 	s := newProgrammed(1, checkThenWrite())
 	s.processes = 1
 	result := s.find(t, DefaultRounds)
-	const want = "2 pauses, at 2 of which the other call had to wait for a lock"
+	want := "2 pauses, at 0 of which the other call had to wait for a lock, and at 2 outside the databases"
 	if result.Verdict() != spec.Consistent || !strings.Contains(result.Summary(), want) || s.pauses > mostIdleWaits {
 		t.Errorf("after %d rounds with a pause: %s", s.pauses, result.Summary())
+	}
+	// The pauses have tested nothing, so the pair gets all its timed rounds.
+	if result.Pairs[0].Rounds != s.pauses+2*DefaultRounds || len(result.Notices) != 1 || result.Notices[0].Code != "waits-outside" {
+		t.Errorf("with a mutex: %+v", result)
+	}
+	locked := checkThenWrite()
+	locked["add"] = slices.Concat([]instruction{{verb: "LOCK"}}, locked["add"], []instruction{{verb: "COMMIT"}})
+	result = newProgrammed(1, locked).find(t, DefaultRounds)
+	want = "(7 concurrent rounds; 3 pauses, at 3 of which the other call had to wait for a lock)"
+	if result.Verdict() != spec.Consistent || !strings.Contains(result.Summary(), want) || result.Notices != nil {
+		t.Errorf("with a lock: %s", result.Summary())
+	}
+}
+
+func TestACheckThatAPollerMakesTooStillOpensAGap(t *testing.T) {
+	s := newProgrammed(1, checkThenWrite())
+	s.api.BackgroundShapes = []string{"SELECT t0"}
+	if w := s.find(t, DefaultRounds).Pairs[0].Window; w == nil || w.After != "SELECT t0" {
+		t.Errorf("the window is %+v", w)
 	}
 }
 

@@ -20,7 +20,7 @@ const (
 	mostMisses = 2
 	// If the other call waits outside the databases, it may have met a mutex of the paused call's process, and a new
 	// connection may lead to another process. These limit such tries for one pause, and for one pair. With two
-	// processes, the first leaves a chance of 1 in 512 that all meet the same.
+	// processes, nine tries all meet the same one with a chance of 1 in 512.
 	mostIdleWaitsAtPause = 9
 	mostIdleWaits        = 24
 	// gapsPerStep is how many gaps on each side of a window are tried in one batch.
@@ -43,7 +43,7 @@ func (t *tester) sitesOf(p *pair) (sites []*site) {
 	}
 	for _, r := range p.paused {
 		switch at := sites[slices.Index(p.gaps, r.gap)]; {
-		case r.fate() == Missed:
+		case r.pauseOutcome() == Missed:
 			at.misses++
 		case r.Pause.IsAlone:
 			at.alone = append(at.alone, t.judge(r))
@@ -54,8 +54,8 @@ func (t *tester) sitesOf(p *pair) (sites []*site) {
 	return sites
 }
 
-// fate returns the Fate of a round with a pause.
-func (r *round) fate() Fate { return r.replies[r.Pause.Client].Fate }
+// pauseOutcome returns the PauseOutcome of a round with a pause.
+func (r *round) pauseOutcome() PauseOutcome { return r.replies[r.Pause.Client].PauseOutcome }
 
 func isRace(j judgment) bool { return j.finding.isRace() }
 
@@ -67,7 +67,7 @@ func filter(judgments []judgment, matches func(judgment) bool) []judgment {
 func (at *site) races() []judgment { return filter(at.rounds, isRace) }
 
 // isIdleWait reports whether a round has tested nothing, because the other call never came to the databases.
-func isIdleWait(j judgment) bool { return j.fate() == WaitedElsewhere && !isRace(j) }
+func isIdleWait(j judgment) bool { return j.pauseOutcome() == WaitedElsewhere && !isRace(j) }
 
 // tested counts the rounds at a site that were no idle waits.
 func (at *site) tested() int { return len(at.rounds) - algo.Count(at.rounds, isIdleWait) }
@@ -121,7 +121,7 @@ func (s standing) suspectSite() (best *site) {
 
 // hasEnded reports whether the other call has ended within a pause at the site. What follows then depends on no timing.
 func (at *site) hasEnded() bool {
-	return slices.ContainsFunc(at.rounds, func(j judgment) bool { return j.fate() == Ended })
+	return slices.ContainsFunc(at.rounds, func(j judgment) bool { return j.pauseOutcome() == Ended })
 }
 
 // nextPausedRounds returns the next serial orders and paused rounds of a pair. Both are empty if it needs no more.
@@ -180,13 +180,13 @@ func (t *tester) roundsToTest(s standing, at *site, times int) []*round {
 	return t.roundsAt(s, at, min(mostIdleWaitsAtPause-idleWaits, roundsPerStep))
 }
 
-// servesOneCallAtATime reports whether the other call has waited outside the databases at very many pauses, and at
-// nearly all. A background job can make an occasional one look otherwise.
+// servesOneCallAtATime reports whether many pauses have been played, and the other call has waited outside the databases
+// at nearly all of them. A background job can make an occasional pause look otherwise.
 func (t *tester) servesOneCallAtATime() bool {
-	count := map[Fate]int{}
+	count := map[PauseOutcome]int{}
 	for _, p := range t.pairs {
 		for _, r := range p.paused {
-			count[r.fate()]++
+			count[r.pauseOutcome()]++
 		}
 	}
 	const waitsPerException = 20
@@ -245,14 +245,27 @@ func (t *tester) roundsAt(s standing, at *site, count int) (rounds []*round) {
 	other := s.calls[1-at.client].Write
 	// If the other call makes no statement for longer than all of it usually takes, it is waiting for the paused one.
 	patience := 50*time.Millisecond + t.usualLength(other)
+	var otherShapes []string
+	for _, one := range t.statements[other] {
+		if one.isOwn() {
+			otherShapes = append(otherShapes, one.Shape)
+		}
+	}
 	for range count {
 		pause := &Pause{
 			Client: at.client, Point: pointOf(t.traces[s.calls[at.client].Write], at.gap), Patience: patience,
-			OtherShapes: algo.Map(t.statements[other], func(s statement) string { return s.Shape }),
+			OtherShapes: otherShapes,
 		}
 		rounds = append(rounds, &round{pair: s.pair, gap: at.gap, Plan: Plan{Calls: s.calls, IsConcurrent: true, Pause: pause}})
 	}
 	return rounds
+}
+
+// reliesOnPauses reports whether a pair has gaps, and each that it usually tries has been tested or is still to come.
+func (t *tester) reliesOnPauses(s standing) bool {
+	isUntested := func(at *site) bool { return at.isUsual && at.tested() == 0 && len(at.rounds)+at.misses > 0 }
+	isUsual := func(at *site) bool { return at.isUsual }
+	return slices.ContainsFunc(s.sites, isUsual) && (!slices.ContainsFunc(s.sites, isUntested) || t.servesOneCallAtATime())
 }
 
 // pausedJudgments returns the rounds of a pair in which the other call was made during a pause.

@@ -35,6 +35,7 @@ func (t *tester) results(stopped error) *report.Races {
 		r.Warnings = append(r.Warnings, warnings...)
 		r.Notices = append(r.Notices, notices...)
 	}
+	r.Notices = append(r.Notices, noticesOfWaits(r.Pairs)...)
 	var ignoredData []string
 	for from, n := range t.noise {
 		if !slices.Contains(t.api.Reads, from.operation) {

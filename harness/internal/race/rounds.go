@@ -201,7 +201,7 @@ func (t *tester) playTogether(ctx context.Context, batch []*round, hasHung map[*
 		case r.hasHung: // the service may be unable to answer the reads
 			hasHung[r.pair] = true
 			r.addToPair()
-		case r.Pause != nil && r.fate() == Missed: // one call may have overtaken the job of the other, which is no race
+		case r.Pause != nil && r.pauseOutcome() == Missed: // one call may have overtaken the job of the other, which is no race
 			r.addToPair()
 		default:
 			played = append(played, r)

@@ -95,7 +95,7 @@ func (t *tester) nextRounds(s standing) []*round {
 	areFewPauses := s.paused == nil && len(concurrent) <= roundsPerStep
 	if areFewPauses || serial == nil && concurrent == nil && s.confirmedSite() == nil {
 		var timed []*round
-		serial, timed = t.nextTimedRounds(s, concurrent != nil || s.pausedJudgments() != nil)
+		serial, timed = t.nextTimedRounds(s)
 		concurrent = append(concurrent, timed...)
 	}
 	// The two kinds take turns, so that whatever changes with time affects both.
@@ -120,14 +120,14 @@ func (s standing) moreSerialRounds(count int) (orders [][]Call) {
 }
 
 // nextTimedRounds returns the next serial orders of a pair, and its next concurrent rounds without a pause.
-func (t *tester) nextTimedRounds(s standing, hasPauses bool) (serial [][]Call, timed []*round) {
+func (t *tester) nextTimedRounds(s standing) (serial [][]Call, timed []*round) {
 	played := len(s.concurrent)
 	orders := t.distinct(bothOrders(s.calls))
 	serial = t.missingOrders(s)
 	concurrent := 0
 	suspects := s.races
 	usual := t.Rounds
-	if hasPauses { // timing is left with the races within one statement, in memory or in files
+	if t.reliesOnPauses(s) { // timing is left with the races within one statement, in memory or in files
 		usual = (t.Rounds + 1) / 2
 	} else if played >= t.Rounds && t.interferes(s) {
 		usual *= 2

@@ -95,15 +95,15 @@ type Pause struct {
 	IsAlone bool
 }
 
-// Fate says what became of a Pause.
-type Fate int
+// PauseOutcome says what became of a Pause.
+type PauseOutcome int
 
-// The fates of a pause.
+// What can become of a pause.
 const (
-	Missed           Fate = iota // the call never came to it
-	Ended                        // the other call has ended within it
-	WaitedInDatabase             // the other call had to wait for a lock there
-	WaitedElsewhere              // the other call had to wait, but not for a statement
+	Missed           PauseOutcome = iota // the call never came to it
+	Ended                                // the other call has ended within it
+	WaitedInDatabase                     // the other call had to wait for a lock there
+	WaitedElsewhere                      // the other call had to wait, but not for a statement
 )
 
 // Removal is what became of the cleanup of a round.
@@ -140,9 +140,9 @@ type Reply struct {
 	Start, End time.Duration
 
 	// With a proxy, a serial call has the Statements that came until its reply. If it is the only call of its round, it
-	// also has those that followed. A paused call has a Fate.
+	// also has those that followed. A paused call has a PauseOutcome.
 	Statements, LaterStatements []dbproxy.Statement
-	Fate                        Fate
+	PauseOutcome                PauseOutcome
 
 	// These are for people.
 	Requests   []string // each on one line

@@ -4,19 +4,25 @@ package race
 // each operation, which is the list of the statements that the proxy sees if the operation is a round's first call.
 
 import (
+	"maps"
 	"slices"
 
 	"pinyon/internal/algo"
 	"pinyon/internal/dbproxy"
 )
 
-// statement is one of a trace.
+// A statement is one element of a trace.
 type statement struct {
 	dbproxy.Statement
 	// isRoutine says that all operations begin with it, as with a login or a rate limit. If it changes something, that
 	// alone is no reason for a pause.
 	isRoutine bool
+	// isBackground says that the service also makes it while it is idle. It may be the call's check all the same, but the
+	// proxy might hold a poller in place of the call.
+	isBackground bool
 }
+
+func (s statement) isOwn() bool { return !s.isBackground }
 
 // changesData reports whether a statement changes something, or makes a change visible.
 func (s statement) changesData() bool { return len(s.Changes) > 0 || s.IsCommit }
@@ -51,7 +57,8 @@ func (t *tester) traceOperations() {
 		// A read that has filled a cache makes fewer statements the second time.
 		again := t.commonStatements(t.serialRounds(readTwice(read)...), 1)
 		storing := slices.DeleteFunc(slices.Clone(t.traces[read]), func(s statement) bool {
-			return len(s.Changes) == 0 && slices.ContainsFunc(again, func(other statement) bool { return other.Shape == s.Shape })
+			isAlike := func(other statement) bool { return other.Shape == s.Shape }
+			return s.isBackground || len(s.Changes) == 0 && slices.ContainsFunc(again, isAlike)
 		})
 		for _, write := range t.writes() {
 			if len(t.Only) == 0 && conflicting(storing, t.statements[write]) != nil {
@@ -65,36 +72,39 @@ func (t *tester) traceOperations() {
 }
 
 // commonStatements returns the statements that the call with this index has made in each of two rounds. The others are
-// background work, or fill a cache that lasts.
+// background work, or fill a cache that lasts. The changes of a poller are left out too.
 func (t *tester) commonStatements(rounds []*round, call int) (common []statement) {
 	left := map[string]int{}
 	for _, s := range rounds[0].replies[call].Statements {
 		left[s.Shape]++
 	}
 	for _, s := range rounds[1].replies[call].Statements {
-		if left[s.Shape] > 0 && !slices.Contains(t.api.BackgroundShapes, s.Shape) {
-			common = append(common, statement{Statement: s})
+		isBackground := slices.Contains(t.api.BackgroundShapes, s.Shape)
+		if left[s.Shape] > 0 && (!isBackground || len(s.Changes) == 0) {
+			common = append(common, statement{Statement: s, isBackground: isBackground})
 		}
 		left[s.Shape]--
 	}
 	return common
 }
 
-// markRoutine marks the statements with which all traces begin.
+// markRoutine marks the statements with which all traces begin, apart from those of the background.
 func markRoutine(traces map[string][]statement) {
-	for at := 0; ; at++ {
-		shapes := map[string]bool{}
-		for _, trace := range traces {
-			if at == len(trace) {
+	rests := slices.Collect(maps.Values(traces))
+	for {
+		for i, rest := range rests {
+			at := slices.IndexFunc(rest, statement.isOwn)
+			if at < 0 {
 				return
 			}
-			shapes[trace[at].Shape] = true
+			rests[i] = rest[at:]
 		}
-		if len(shapes) > 1 {
+		if slices.ContainsFunc(rests, func(rest []statement) bool { return rest[0].Shape != rests[0][0].Shape }) {
 			return
 		}
-		for _, trace := range traces {
-			trace[at].isRoutine = true
+		for i, rest := range rests {
+			rest[0].isRoutine = true
+			rests[i] = rest[1:]
 		}
 	}
 }
@@ -176,22 +186,24 @@ func (t *tester) gapsOf(p *pair) (gaps []gap) {
 	return gaps
 }
 
-// pointOf returns what the proxy is to hold for a pause in a gap of the trace.
+// pointOf returns what the proxy is to hold for a pause in a gap of the trace: either the reply to the statement that
+// opens the gap, or a later statement before it is sent.
 //
-// To hold the reply to a read also delays what the call does with it in memory. After a change, the next statement may
-// be on its way already, so that one is held. All calls often share one connection to Redis, where either would hold
-// the other call too. So any statement of SQL within the gap is preferred.
+// To hold the reply to a read also delays what the call does with that reply in memory. After a change, the call may
+// have sent its next statement without waiting, so that statement is held. All calls often share one connection to
+// Redis, on which any hold would stop the other call too, so a statement of SQL is preferred.
 func pointOf(trace []statement, g gap) dbproxy.Point {
 	first := trace[g.after]
 	within := trace[g.after+1 : min(g.before+1, len(trace))]
-	nextInSQL := slices.IndexFunc(within, func(s statement) bool { return !s.IsRedis })
+	next := slices.IndexFunc(within, statement.isOwn)
+	nextInSQL := slices.IndexFunc(within, func(s statement) bool { return s.isOwn() && !s.IsRedis })
 	at := g.after
 	switch {
-	case !first.IsRedis && !first.changesData():
+	case first.isOwn() && !first.IsRedis && !first.changesData():
 	case nextInSQL >= 0:
 		at += 1 + nextInSQL
-	case first.IsRedis && first.changesData() && len(within) > 0:
-		at++
+	case next >= 0 && (first.isBackground || first.IsRedis && first.changesData()):
+		at += 1 + next
 	}
 	isAlike := func(s statement) bool { return s.Shape == trace[at].Shape }
 	return dbproxy.Point{Shape: trace[at].Shape, Nth: algo.Count(trace[:at], isAlike), HoldsReply: at == g.after}

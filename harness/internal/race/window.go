@@ -4,6 +4,7 @@ package race
 
 import (
 	"slices"
+	"strings"
 
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
@@ -17,8 +18,12 @@ func (s standing) countPauses(result *report.RacePair) {
 		if len(at.rounds) > 0 {
 			result.Pauses++
 		}
-		if len(at.rounds) > 0 && !at.hasEnded() {
-			result.PausesWithWait++
+		switch {
+		case len(at.rounds) == 0 || at.hasEnded():
+		case slices.ContainsFunc(at.rounds, func(j judgment) bool { return j.pauseOutcome() == WaitedInDatabase }):
+			result.PausesAtLock++
+		default:
+			result.PausesOutside++
 		}
 	}
 }
@@ -31,6 +36,7 @@ func (t *tester) window(s standing, confirmed *site) *report.RaceWindow {
 	w := &report.RaceWindow{
 		Operation: paused, Call: confirmed.client, After: trace[s.sites[first].after].Text, Before: "reply",
 		Races: len(confirmed.races()), Rounds: confirmed.tested(), HarmsAlone: confirmed.harmsAlone(),
+		OtherWaits: !confirmed.hasEnded(),
 		AfterIndex: s.sites[first].after, BeforeIndex: s.sites[last].before, PauseIndex: confirmed.after,
 	}
 	if w.BeforeIndex < len(trace) {
@@ -47,29 +53,50 @@ func (t *tester) window(s standing, confirmed *site) *report.RaceWindow {
 	return w
 }
 
+// noticesOfWaits returns a notice if some pairs pass although the other call could not reach the databases.
+func noticesOfWaits(pairs []report.RacePair) []spec.Notice {
+	var names []string
+	for _, p := range pairs {
+		if p.Verdict == spec.Consistent && p.PausesOutside > 0 {
+			names = append(names, p.Name())
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return remark.WaitsOutside.Notices("at some pauses, the other call waited outside the databases, as for a mutex, a single " +
+		"worker or a shared connection. That protects only one process, so test with several: " + strings.Join(names, ", "))
+}
+
 // warningsOfProxy returns a warning for each write that the proxy could not pause.
 func (t *tester) warningsOfProxy() (warnings []spec.Warning) {
 	for _, write := range algo.SortedKeys(t.traces) {
-		var fates []Fate
+		var outcomes []PauseOutcome
 		for _, p := range t.pairs {
 			for _, r := range p.paused {
 				if r.Calls[r.Pause.Client].Write == write {
-					fates = append(fates, r.fate())
+					outcomes = append(outcomes, r.pauseOutcome())
 				}
 			}
 		}
 		hasOwnChange := func(s statement) bool { return len(s.ownChanges()) > 0 }
-		switch statements := t.statements[write]; {
-		case t.isRead(write) && fates == nil:
-		case len(t.traces[write]) == 0:
+		// A write that needs another before it changes nothing in its trace.
+		statements := t.traces[write]
+		if !t.isRead(write) && !t.replyAlone(write).succeeded() {
+			statements = t.statements[write]
+		}
+		switch {
+		case t.isRead(write) && outcomes == nil:
+		case !slices.ContainsFunc(t.traces[write], statement.isOwn):
 			brief := write + " makes no statement through the proxy"
 			warnings = append(warnings, remark.ProxyUnused.Warning(brief, brief+", so it could not be paused. "+
 				"Put the proxy's ports into the application's settings, and restart the application"))
 		case !t.isRead(write) && !slices.ContainsFunc(statements, hasOwnChange):
 			brief := write + " changes nothing through the proxy"
 			warnings = append(warnings, remark.ProxyUnused.Warning(brief, brief+", so it could not be paused before its change. "+
-				"It may use another database, which needs a port of the proxy too, or a stored procedure"))
-		case fates != nil && algo.All(fates, func(fate Fate) bool { return fate == Missed }):
+				"It may use another database, which needs a port of the proxy too, or a stored procedure. "+
+				"Or it leaves the change to a job, or its tables and keys have other names in each round"))
+		case outcomes != nil && algo.All(outcomes, func(pauseOutcome PauseOutcome) bool { return pauseOutcome == Missed }):
 			brief := write + " never came to its pauses"
 			warnings = append(warnings, remark.PausesMissed.Warning(brief, brief+", so only timed rounds have tested it. "+
 				"Its statements may differ from call to call, or be those of a background job"))

@@ -82,6 +82,6 @@
 
 - rule: A write that the proxy does not see gets a warning.
   file: window.go
-  old: 'case len(t.traces[write]) == 0:'
+  old: 'case !slices.ContainsFunc(t.traces[write], statement.isOwn):'
   new: 'case false:'
   test: TestAProxyThatTestsNothingGivesAWarning
