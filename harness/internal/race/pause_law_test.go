@@ -352,6 +352,22 @@ func TestOnlyAProxyPairsAReadWithAWrite(t *testing.T) {
 	}
 }
 
+func TestOnlyChangesBeforeAllOthersAreRoutine(t *testing.T) {
+	trace := func(program ...instruction) []statement {
+		return algo.Map(program, func(in instruction) statement { return statement{Statement: in.statement()} })
+	}
+	touch, ofJob, save := instruction{"UPDATE", "tokens"}, instruction{"SELECT", "jobs"}, instruction{"UPDATE", "sessions"}
+	traces := map[string][]statement{"write": trace(ofJob, touch, instruction{"UPDATE", "carts"}, save), "read": trace(touch, save)}
+	markRoutine(traces)
+	for name, list := range traces {
+		for _, s := range list {
+			if s.isRoutine != (s.Text == "UPDATE tokens") {
+				t.Errorf("%s of %s is routine: %t", s.Text, name, s.isRoutine)
+			}
+		}
+	}
+}
+
 func TestThePointOfAGapAvoidsRedis(t *testing.T) {
 	kinds := map[rune]dbproxy.Statement{
 		's': {}, 'u': {Changes: []string{"t"}}, 'g': {IsRedis: true}, 'd': {IsRedis: true, Changes: []string{"k"}},

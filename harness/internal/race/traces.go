@@ -4,7 +4,6 @@ package race
 // each operation, which is the list of the statements that the proxy sees if the operation is a round's first call.
 
 import (
-	"maps"
 	"slices"
 
 	"pinyon/internal/algo"
@@ -74,11 +73,17 @@ func (t *tester) traceOperations() {
 // commonStatements returns the statements that the call with this index has made in each of two rounds. The others are
 // background work, or fill a cache that lasts. The changes of a poller are left out too.
 func (t *tester) commonStatements(rounds []*round, call int) (common []statement) {
+	// The shorter list has less background work, and so gives the order.
+	shorter := rounds[1].replies[call].Statements
+	longer := rounds[0].replies[call].Statements
+	if len(longer) < len(shorter) {
+		shorter, longer = longer, shorter
+	}
 	left := map[string]int{}
-	for _, s := range rounds[0].replies[call].Statements {
+	for _, s := range longer {
 		left[s.Shape]++
 	}
-	for _, s := range rounds[1].replies[call].Statements {
+	for _, s := range shorter {
 		isBackground := slices.Contains(t.api.BackgroundShapes, s.Shape)
 		if left[s.Shape] > 0 && (!isBackground || len(s.Changes) == 0) {
 			common = append(common, statement{Statement: s, isBackground: isBackground})
@@ -88,23 +93,30 @@ func (t *tester) commonStatements(rounds []*round, call int) (common []statement
 	return common
 }
 
-// markRoutine marks the statements with which all traces begin, apart from those of the background.
+// markRoutine marks the statements that all traces have before any other change. They need not be at the same index,
+// since a background job may have put its reads in between.
 func markRoutine(traces map[string][]statement) {
-	rests := slices.Collect(maps.Values(traces))
-	for {
-		for i, rest := range rests {
-			at := slices.IndexFunc(rest, statement.isOwn)
-			if at < 0 {
-				return
+	tracesWith := func(include func(trace []statement) []statement) map[string]int {
+		count := map[string]int{} // by shape
+		for _, trace := range traces {
+			for _, shape := range slices.Compact(algo.Sorted(algo.Map(include(trace), func(s statement) string { return s.Shape }))) {
+				count[shape]++
 			}
-			rests[i] = rest[at:]
 		}
-		if slices.ContainsFunc(rests, func(rest []statement) bool { return rest[0].Shape != rests[0][0].Shape }) {
-			return
+		return count
+	}
+	anywhere := tracesWith(func(trace []statement) []statement { return trace })
+	beginningOf := func(trace []statement) []statement {
+		isParticular := func(s statement) bool { return len(s.Changes) > 0 && anywhere[s.Shape] < len(traces) }
+		if at := slices.IndexFunc(trace, isParticular); at >= 0 {
+			return trace[:at]
 		}
-		for i, rest := range rests {
-			rest[0].isRoutine = true
-			rests[i] = rest[1:]
+		return trace
+	}
+	atBeginning := tracesWith(beginningOf)
+	for _, trace := range traces {
+		for i, s := range beginningOf(trace) {
+			trace[i].isRoutine = atBeginning[s.Shape] == len(traces)
 		}
 	}
 }
