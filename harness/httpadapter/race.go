@@ -267,6 +267,10 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 	call := func(i int, c race.Call) {
 		// The clients are at different nodes, since a mutex protects only one process.
 		results[i] = r.perform(ctx, c.Client, p.Round+c.Client, space, r.operations[c.Write])
+		// Some servers, such as Puma, keep a worker waiting for the next request on a connection, and so delay the others.
+		if p.IsConcurrent || c.Client == 1 {
+			r.clients[c.Client].Close()
+		}
 	}
 	began := time.Now()
 	traces, err := r.makeCalls(ctx, p, call)
