@@ -273,10 +273,11 @@ func TestFollowersOfAnExcusedReadMustAgree(t *testing.T) {
 			ops := []operation{
 				put(1, x, 1, 5), put(2, x, 2, noHint), get(0, x, excused, 6), get(1, x, 1, 6), get(1, x, last, 6),
 			}
-			text := timestamps.text(ops, customModel)
-			q := newRequest(t, t.TempDir(), text, customModel, excusingLevel, timestamps.oracle)
-			if got := q.check(t, 0).Report.Verdict.Kind; got != want {
-				t.Errorf("with reads of %d, 1 and %d: got %v, want %v", excused, last, got, want)
+			for _, model := range []string{"kv", customModel} { // only the second has spans
+				q := newRequest(t, t.TempDir(), timestamps.text(ops, model), model, excusingLevel, timestamps.oracle)
+				if got := q.check(t, 0).Report.Verdict.Kind; got != want {
+					t.Errorf("%s, with reads of %d, 1 and %d: got %v, want %v", model, excused, last, got, want)
+				}
 			}
 		}
 	}

@@ -6,6 +6,8 @@ package positions
 import (
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -222,6 +224,29 @@ func TestNoProofMovesAReadPastALaterPendingWrite(t *testing.T) {
 		for _, level := range c.levels {
 			q := newRequest(t, t.TempDir(), timestamps.text(ops, customModel), modelStartingAt(0b001), level, timestamps.oracle)
 			q.forgePass(t, q.wantVerdict(t, spec.Violation), []int{0, 1, 2, 3, 4, 5, 6}[:len(ops)], "nothing")
+		}
+	}
+}
+
+// Any two of the first three reads fit one state, but all three do not. The last read is in another shard, so the key
+// has no spans, which would keep the pending writes from coming between the others.
+func TestReadsInOneOfSeveralLogsMustFitOneStateTogether(t *testing.T) {
+	oracle := filepath.Join(t.TempDir(), "shards.yaml")
+	const rules = "oracle: shards\nversion: 1\nfields: {commit_ts: int, shard: int}\nscope: {same: shard}\n" +
+		"order_by: commit_ts\nties: write_before_read\nreads: exact\nidle_writes: new\n"
+	if err := os.WriteFile(oracle, []byte(rules), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for third, want := range map[int]spec.Kind{0b101: spec.Violation, 0b111: spec.Consistent} {
+		ops := []operation{
+			put(3, x, 0b001, noHint), put(4, x, 0b010, noHint), get(0, x, 0b011, 5), get(1, x, 0b110, 5), get(2, x, third, 5),
+			get(5, x, 0b111, 9),
+		}
+		inShards := strings.NewReplacer(`"commit_ts":5`, `"commit_ts":5,"shard":1`, `"commit_ts":9`, `"commit_ts":9,"shard":2`)
+		text := inShards.Replace(timestamps.text(ops, customModel))
+		q := newRequest(t, t.TempDir(), text, modelStartingAt(anyValue), "sequential", oracle)
+		if got := q.check(t, 0).Report.Verdict.Kind; got != want {
+			t.Errorf("with a third read of %03b: got %v, want %v", third, got, want)
 		}
 	}
 }

@@ -357,7 +357,7 @@
   file: positions_learning.go
   old: 'case seen != next:'
   new: 'case seen < 0:'
-  test: TestUnknownStartIsSomeKnownStart
+  test: TestReadsInOneOfSeveralLogsMustFitOneStateTogether
   package: internal/pipeline/positions
 
 - rule: A read that a validity does not hand on to the model keeps no span open.
