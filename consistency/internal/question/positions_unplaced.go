@@ -109,7 +109,7 @@ func extentOf(group views.SamePosition, index []int) (first, last int) {
 
 // cellUses returns the steps of the operations if those are transactions, and otherwise nil.
 func (s *Subhistory) cellUses(b budget.Budget) *spec.CellUses {
-	if subject := s.question.Subject; !subject.Transactional || subject.Transactions == nil {
+	if !s.question.Subject.Transactional {
 		return nil
 	}
 	return s.question.InterruptibleSubject(b.Context()).Transactions(b.Context(), s.Rules().View, nil)
