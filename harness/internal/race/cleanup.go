@@ -38,6 +38,7 @@ type cleanupKind struct {
 	writes       string // see round.writes
 	isConcurrent bool
 	hasRaced     bool
+	isFirst      bool   // round 0 is read before any noise is known, and so cannot be judged by a count
 	outcome      string // see Removal.Outcome
 }
 
@@ -110,7 +111,7 @@ func (t *tester) judgeCleanup(ctx context.Context, r *round, removal Removal, se
 	if r.state == nil || t.unmade == nil { // the reads have nothing to be compared with
 		return
 	}
-	kind := cleanupKind{r.writes(), r.IsConcurrent, r.IsConcurrent && isRace(t.judge(r)), removal.Outcome}
+	kind := cleanupKind{r.writes(), r.IsConcurrent, r.IsConcurrent && isRace(t.judge(r)), r.Round == 0, removal.Outcome}
 	if _, isJudged := t.leftovers[kind]; !isJudged {
 		for _, until := range []time.Time{{}, settled} {
 			async.Sleep(ctx, time.Until(until))
@@ -184,14 +185,16 @@ func (t *tester) showsLeftover(r *round, read int) bool {
 		return true
 	case unmade.Status == 0:
 		// The read needs an id. It may show the same, such as [], for a parent that is gone, so there must be an item.
-		// If a call has removed that item, the id may be somebody else's by now.
-		hasItem := strings.Contains(text, `"id":`) || strings.Contains(text, "{$")
-		return isUnchanged && hasItem && (!t.reusesIDs || len(r.Calls) == 0)
+		return isUnchanged && (strings.Contains(text, `"id":`) || strings.Contains(text, "{$"))
 	case unmade.succeeded():
-		// A read by the prefix may only count, and must then show what it did after the cleanup of round 0.
-		empty := t.serialRounds()[0].afterCleanup
-		return strings.Contains(strings.Join(unmade.Requests, " "), "{prefix}") && empty != nil &&
-			!t.areSame(after, empty[read]) && (isUnchanged || countLeaves(after.Value) == 1)
+		// A read by the prefix may only count. Without a write, it must then show what it does for an unused prefix. After
+		// a write, it may also show what it did after the cleanup of round 0.
+		isEmpty := t.areSame(after, t.observe(t.api.Reads[read], unmade, r.ended))
+		if first := t.serialRounds()[0].afterCleanup; first != nil && (len(r.Calls) > 0 || r.Round == 0) {
+			isEmpty = isEmpty || t.areSame(after, first[read])
+		}
+		return strings.Contains(strings.Join(unmade.Requests, " "), "{prefix}") && !isEmpty &&
+			(isUnchanged || countLeaves(after.Value) == 1)
 	}
 	return isUnchanged && unmade.Status == http.StatusNotFound
 }
