@@ -40,7 +40,6 @@ type namespace struct {
 	isSetUp, mayBeGone bool
 	addresses          []string // see racer.addressesOf
 	hasLostID          bool     // the service has given one of its ids to a later round
-	hasTwoCalls        bool
 	ownPaths           sync.Map // the set of the paths whose items a read has shown to be the round's
 	isRemoved          bool     // the cleanup has been sent, apart from its logout
 	notFound           string   // the first failure of the cleanup that had the status 404 or 410

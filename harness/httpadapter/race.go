@@ -66,7 +66,7 @@ func newRacer() *racer {
 		name:    "pinyon" + strings.ToLower(rand.Text()[:7]),
 		timeout: defaultRaceTimeout,
 		rounds:  map[int]*namespace{},
-		guard:   guard{passes: map[*step]int{}},
+		guard:   guard{passes: map[*step][]*namespace{}},
 
 		earlierAddresses: map[string]bool{},
 		usualRedirects:   map[*step]string{},
@@ -262,7 +262,6 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 		return nil, err
 	}
 	space.mayBeGone = len(p.Calls) > 0
-	space.hasTwoCalls = len(p.Calls) == 2
 	results := make([]adapter.Result, len(p.Calls))
 	call := func(i int, c race.Call) {
 		// The clients are at different nodes, since a mutex protects only one process.
@@ -310,6 +309,7 @@ func (r *racer) makeCalls(ctx context.Context, p race.Plan, call func(int, race.
 		return traces, nil
 	}
 	for i, c := range p.Calls {
+		r.clients[1-c.Client].Close() // for the reason given in Play
 		if r.proxy == nil {
 			call(i, c)
 		} else if traces[i], err = r.traceCall(p, i, call); err != nil {

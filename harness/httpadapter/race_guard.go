@@ -4,7 +4,8 @@ package httpadapter
 // the target is somebody else's data. confined.go only shows that a request has a name of the test data somewhere. That
 // name may be the wrong variable, or stand in a parameter that the service ignores.
 //
-// Many targets cannot be read, such as that of a GraphQL mutation. Their requests are sent.
+// Many targets cannot be read, such as that of a GraphQL mutation. Their requests are sent. But if a read fails only for
+// the moment, its request fails in the same way without being sent.
 
 import (
 	"cmp"
@@ -17,9 +18,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
-	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/race"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
@@ -46,6 +45,23 @@ func (e *foreignTarget) Error() string {
 		". If that is test data after all, give the request guard: false"
 }
 
+// unreadTarget is the error about a request whose target got no reply, or only that the service is busy.
+type unreadTarget struct {
+	cause error
+	read  *exchange
+}
+
+func (e *unreadTarget) Error() string {
+	reason := e.cause.Error()
+	if errors.Is(e.cause, context.DeadlineExceeded) {
+		reason = "no reply within half of --timeout"
+	}
+	return "the request was not sent, since a GET of its target failed (" + reason +
+		"). If that always fails, and the target is test data, give the request guard: false"
+}
+
+func (e *unreadTarget) Unwrap() error { return e.cause }
+
 // isHeldBack reports whether the error is that of a request which was not sent, because it might harm other data.
 func isHeldBack(err error) bool {
 	_, isForeign := errors.AsType[*foreignTarget](err)
@@ -55,22 +71,23 @@ func isHeldBack(err error) bool {
 // guard remembers which requests no longer need to have their targets read. Both clients use it at once.
 type guard struct {
 	mutex sync.Mutex
-	// passes counts, by request, the rounds in which its target was test data, or could not be read at all.
-	passes map[*step]int
+	// passes has, by request, the first rounds in which its target was test data, or could not be read at all.
+	passes map[*step][]*namespace
 }
 
-// enoughPasses is more than 1 because a wrong id can equal the right one by chance, as in an empty database.
-const enoughPasses = 3
+// enoughPasses is more than 1 because a wrong id can equal the right one by chance, as in an empty database. The trial
+// makes each write twice by itself, with all others in between, which drives apart the ids of different tables. A third
+// read would come in a round with two calls, where an item that the other call has renamed looks like other data.
+const enoughPasses = 2
 
-// checkTarget returns a *foreignTarget if the request of x, which c is about to send, would change other data.
+// checkTarget returns a *foreignTarget if the request of x, which c is about to send, would change other data, and an
+// *unreadTarget if that cannot be told for the moment.
 func (r *racer) checkTarget(ctx context.Context, c *client, op *operation, x *exchange) error {
 	r.guard.mutex.Lock()
-	passes := r.guard.passes[x.step]
+	isKnown := len(r.guard.passes[x.step]) >= enoughPasses
 	r.guard.mutex.Unlock()
 	// Any round may get another $previous. And if a write has removed the data, its id may be somebody else's by now.
 	mayChange := x.step.target.uses("$previous") || r.reusesIDs && slices.Contains(r.race.cleanups, op)
-	// In a round with two calls, the other one may have renamed the item, which would then look like other data.
-	isKnown := passes >= enoughPasses || passes > 0 && c.space.hasTwoCalls
 	if x.step.onlyReads || isKnown && !mayChange {
 		return nil
 	}
@@ -84,13 +101,20 @@ func (r *racer) checkTarget(ctx context.Context, c *client, op *operation, x *ex
 	i := newInspection(ctx, c, x, renamed.target)
 	i.trustsEarlierReads = !r.reusesIDs
 	verdict := i.judge()
+	if i.failure != nil && verdict != own {
+		// Whatever handles a rate limit or a gateway's error for the request must handle those of the read too.
+		x.node = i.failure.read.node
+		x.reply = i.failure.read.reply
+		return i.failure
+	}
 	if verdict == foreign {
 		return i.refusal
 	}
 	r.guard.mutex.Lock()
 	defer r.guard.mutex.Unlock()
-	if verdict != absent {
-		r.guard.passes[x.step]++
+	// The twin gets its ids right after round 0, so a chance that has helped one helps the other.
+	if verdict != absent && !isKnown && c.space != r.twin && !slices.Contains(r.guard.passes[x.step], c.space) {
+		r.guard.passes[x.step] = append(r.guard.passes[x.step], c.space)
 	}
 	return nil
 }
@@ -108,6 +132,7 @@ type inspection struct {
 	trustsEarlierReads bool
 	lastStatus         int // of the latest read
 	refusal            *foreignTarget
+	failure            *unreadTarget
 }
 
 func newInspection(ctx context.Context, c *client, x *exchange, renamedTarget string) *inspection {
@@ -155,7 +180,7 @@ func (i *inspection) judge() ownership {
 			continue
 		}
 		ofItem := i.judgeID(at, false /* isClaimed */)
-		if ofItem == foreign && i.x.request.method == http.MethodPost && at+1 < len(i.segments) && i.isCollection() {
+		if ofItem == foreign && i.x.request.method == http.MethodPost && at+1 < len(i.segments) && i.addsToCollection() {
 			return unreadable
 		}
 		if verdict = max(verdict, ofItem); verdict >= foreign {
@@ -166,7 +191,7 @@ func (i *inspection) judge() ownership {
 }
 
 func isPlural(word string) bool {
-	return strings.HasSuffix(word, "s") && !strings.HasSuffix(word, "ss")
+	return strings.HasSuffix(word, "s") && !strings.HasSuffix(word, "ss") && !strings.HasSuffix(word, "status")
 }
 
 func isInteger(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }
@@ -180,20 +205,19 @@ func (i *inspection) changesWholeTarget() bool {
 	return i.x.request.method != http.MethodPost && !isSafe(i.x.request.method)
 }
 
-// mayReadWholePath reports whether a GET for the path of the request is harmless. Some servers perform POST /delete/7
-// whatever its method. So such a path must end in a plural, as a collection does, or in an id after one.
-func (i *inspection) mayReadWholePath() bool {
-	last := len(i.segments) - 1
-	endsInID := isInteger(i.segments[last]) || looksRandom(i.segments[last])
-	isItemOrCollection := isPlural(i.segments[last]) || endsInID && isPlural(i.segments[last-1])
+// mayReadWholePath reports whether a GET for a path as long as that of the request is harmless. Some servers perform
+// POST /delete/7 whatever its method. So such a path must end in a plural, as a collection does, or in an id after one.
+func (i *inspection) mayReadWholePath(segments []string) bool {
+	last := len(segments) - 1
+	endsInID := isInteger(segments[last]) || looksRandom(segments[last])
+	isItemOrCollection := isPlural(segments[last]) || endsInID && isPlural(segments[last-1])
 	return i.changesWholeTarget() || i.x.request.method == http.MethodPost && isItemOrCollection
 }
 
 // get reads a path. It returns nil, and what that means for the target, unless the reply is a success.
 func (i *inspection) get(segments []string, query string) (*exchange, ownership) {
-	const tries, pause = 3, 200 * time.Millisecond
 	target := phrase.JoinNonEmpty("?", strings.Join(segments, "/")+i.extension, query)
-	if len(segments) == len(i.segments) && !i.mayReadWholePath() {
+	if len(segments) == len(i.segments) && !i.mayReadWholePath(segments) {
 		return nil, unreadable
 	}
 	beforeSend := i.beforeSend
@@ -205,27 +229,23 @@ func (i *inspection) get(segments []string, query string) (*exchange, ownership)
 	read.request.method = http.MethodGet
 	read.request.target = target
 	read.inspects = i.x
-	for try := 1; ; try++ {
-		read.reply = nil
-		_, _, _, err := i.send(i.ctx, &read)
-		status := read.status()
-		i.lastStatus = status
-		switch {
-		case err == nil:
-			return &read, own
-		case status == http.StatusMethodNotAllowed || status == http.StatusNotImplemented || i.ctx.Err() != nil:
-			return nil, unreadable
-		case !race.IsTransient(status) || status == http.StatusInternalServerError || try == tries:
-			return nil, absent // any other failure may be about this one item, such as one that is archived
-		}
-		async.Sleep(i.ctx, pause)
+	_, _, _, err := i.send(i.ctx, &read)
+	i.lastStatus = read.status()
+	switch status := read.status(); {
+	case err == nil:
+		return &read, own
+	case status == http.StatusMethodNotAllowed || status == http.StatusNotImplemented:
+		return nil, unreadable
+	case race.IsTransient(status) && status != http.StatusInternalServerError: // many servers answer 500 for an unknown route
+		i.failure = cmp.Or(i.failure, &unreadTarget{err, &read})
 	}
+	return nil, absent // any other failure may be about this one item, such as one that is archived
 }
 
 // judgeID says whose item the path names, up to the id at the given index. isClaimed says that the id is from a reply.
 func (i *inspection) judgeID(at int, isClaimed bool) ownership {
 	id, _ := url.PathUnescape(i.segments[at])
-	itemPath := strings.Join(i.segments[:at+1], "/")
+	itemPath := strings.Join(i.segments[:at+1], "/") + "?" + i.query // a parameter may select a tenant, with other items
 	if _, isOwn := i.space.ownPaths.Load(itemPath); isOwn && i.trustsEarlierReads {
 		return own // an earlier request may have renamed the item since
 	}
@@ -262,10 +282,23 @@ func (i *inspection) answersAnyID(at int) bool {
 	return read != nil
 }
 
-// isCollection reports whether the whole target can be read.
-func (i *inspection) isCollection() bool {
-	read, _ := i.get(i.segments, i.query)
-	return read != nil
+// addsToCollection reports whether the target of a POST names a kind of item, and not an action or a part of its parent.
+// Such a name has a plural that lists items, as /projects/1/issue has. A plural that cannot be read counts too.
+func (i *inspection) addsToCollection() bool {
+	plural := slices.Clone(i.segments)
+	last := len(plural) - 1
+	if !isPlural(plural[last]) {
+		plural[last] += "s"
+	}
+	read, _ := i.get(plural, i.query)
+	if read == nil {
+		return isPlural(i.segments[last])
+	}
+	value, isJSON := read.reply.value()
+	if !isJSON { // a service may have a page for any path
+		return isPlural(i.segments[last])
+	}
+	return hasList(value)
 }
 
 // judgeWholeTarget is for a path without a name of the test data. All items that it shows must be test data.

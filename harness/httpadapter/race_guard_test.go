@@ -3,9 +3,11 @@ package httpadapter
 import (
 	"fmt"
 	"net/http"
+	"path"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"pinyon/harness/internal/race"
 	"pinyon/internal/testkit/effort"
@@ -75,6 +77,94 @@ func TestARefusedReadDoesNotEndTheGuard(t *testing.T) {
 		"cleanup: [{request: 'DELETE /carts/{$item.id}', responses: {403: ok}}, {request: 'DELETE /carts/{$cart.id}'}]")
 	expect(t, shown, "The id 1", "comes from $item")
 	s.wantOthersUnharmed(t)
+}
+
+// Reads of other people's carts fail for the moment, while a removal would succeed.
+func TestNoRequestIsSentWhileTheReadOfItsTargetFails(t *testing.T) {
+	for reason, status := range map[string]int{"status 502": http.StatusBadGateway, "status 429": http.StatusTooManyRequests, "no reply": 0} {
+		s := newShop()
+		s.intercept = func(w http.ResponseWriter, r *http.Request) bool {
+			var id int
+			if _, _ = fmt.Sscanf(r.Method+r.URL.Path, "GET/carts/%d", &id); id == 0 || id > cartsOfOthers {
+				return false
+			}
+			if status == 0 {
+				s.mutex.Unlock()
+				defer s.mutex.Lock()
+				<-r.Context().Done()
+				return true
+			}
+			w.WriteHeader(status)
+			return true
+		}
+		file := shopFile(withItem, "act: {request: 'DELETE /carts/{$item.id}'}")
+		_, shown := searchRaces(t.Context(), file, race.Options{Timeout: 400 * time.Millisecond}, serve(t, s)...)
+		expect(t, shown, "was not sent, since a GET of its target failed", reason, "guard: false")
+		s.wantOthersUnharmed(t)
+	}
+}
+
+// The wrong variable names the round's own cart in one round, nothing in the rest of the trial, and then other data.
+func TestOneLuckyRoundDoesNotEndTheGuard(t *testing.T) {
+	s := newShop()
+	const roundsOfTrial = 6 // with the twin of round 0
+	s.intercept = func(_ http.ResponseWriter, r *http.Request) bool {
+		switch round := s.lastCart - cartsOfOthers; {
+		case !strings.HasSuffix(r.URL.Path, "/add"):
+		case round == 3:
+			s.lastItem = s.lastCart - 1
+		case round <= roundsOfTrial:
+			s.lastItem = max(s.lastItem, 1000)
+		default:
+			s.lastItem = 0
+		}
+		return false
+	}
+	_, shown := s.search(t, withItem, "act: {request: 'POST /carts/{$item.id}/act'}")
+	expect(t, shown, "The id 1 in its path comes from $item")
+	s.wantOthersUnharmed(t)
+}
+
+// The same id names another cart in another shop.
+func TestAReadVouchesOnlyForItsOwnQuery(t *testing.T) {
+	s := newShop()
+	s.intercept = func(w http.ResponseWriter, r *http.Request) bool {
+		if r.FormValue("shop") != "other" {
+			return false
+		}
+		if r.Method != http.MethodGet {
+			t.Errorf("the other shop has got %s %s", r.Method, r.URL)
+		}
+		fmt.Fprintf(w, `{"id": %s, "owner": "ann"}`, path.Base(r.URL.Path))
+		return true
+	}
+	_, shown := s.search(t, "act: [{request: 'POST /carts/{$cart.id}/act', responses: {200: {next: .}}}, "+
+		"{request: 'PATCH /carts/{$cart.id}?shop=other', json: '{total: 0}'}]")
+	expect(t, shown, "This read shows the target")
+}
+
+func TestAPostBelowOtherDataIsSentOnlyToACollection(t *testing.T) {
+	replies := map[string]string{"/carts/1/notes": `{"notes": []}`, "/carts/1/settings": `{"color": "red"}`}
+	for last, isSent := range map[string]bool{
+		"notes": true, "note": true, "messages": true, "settings": false, "setting": false, "status": false, "archive": false,
+	} {
+		s := newShop()
+		posts := 0
+		s.intercept = func(w http.ResponseWriter, r *http.Request) bool {
+			if r.Method == http.MethodPost && r.URL.Path == "/carts/1/"+last {
+				posts++
+				return true
+			}
+			body, isKnown := replies[r.URL.Path]
+			if isKnown {
+				fmt.Fprint(w, body)
+			}
+			return isKnown
+		}
+		if _, shown := s.search(t, "act: {request: POST /carts/1/"+last+", json: '{name: $prefix}'}"); posts > 0 != isSent {
+			t.Errorf("POST /carts/1/%s was sent %d times: %s", last, posts, shown)
+		}
+	}
 }
 
 func TestAPageOfOtherDataIsRecognized(t *testing.T) {
@@ -198,6 +288,20 @@ func TestDataThatStaysIsReported(t *testing.T) {
 		}},
 		"the cleanup leaves test data even without a write: the read all": {
 			lines: []string{anotherRead, "setup: [" + makeCart + ", {request: POST /carts, json: '{owner: $prefix}'}]"},
+		},
+		"the cleanup leaves test data even without a write: the read cart": { // the only read is a count
+			prepare: func(s *shop) {
+				s.intercept = func(_ http.ResponseWriter, r *http.Request) bool { return r.Method == http.MethodDelete }
+			},
+			lines: []string{"cart: {request: 'GET /carts?owner={prefix}', responses: {200: {out: '.carts | length'}}}"},
+		},
+		"leaves test data after act: the read cart": { // ids are reused, and the read does not show the prefix
+			prepare: func(s *shop) {
+				answerRemovalOfChangedCart(200, false)(s)
+				s.reusesIDs = true
+			},
+			lines: []string{"cart: {request: 'GET /carts/{$cart.id}', responses: {200: {out: 'del(.owner)'}}}",
+				"a-remove: {request: 'DELETE /carts/{$cart.id}'}"},
 		},
 		"so the next one had no $previous": {lines: []string{
 			"act: {request: 'DELETE /carts/{$cart.id}'}",

@@ -3,6 +3,7 @@ package httpadapter
 // This file finds the items in a reply, such as carts or issues, without knowing the service.
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -47,6 +48,13 @@ func itemsIn(value any) (items []any) {
 		}
 	}
 	return items
+}
+
+// hasList reports whether a reply is a list, or wraps one, as {"issues": []} does.
+func hasList(value any) bool {
+	_, isList := value.([]any)
+	object, _ := value.(map[string]any)
+	return isList || idOf(object) == "" && slices.ContainsFunc(slices.Collect(maps.Values(object)), hasList)
 }
 
 // hasField reports whether some field of an object has this id as its value.
