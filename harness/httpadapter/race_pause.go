@@ -7,12 +7,15 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
+	"unicode"
 
 	"pinyon/harness/internal/race"
 	"pinyon/harness/internal/redact"
 	"pinyon/internal/dbproxy"
+	"pinyon/internal/dbproxy/statement"
 )
 
 // Before a call, the jobs that the setup has started get time to end. They seem done once the databases have been quiet
@@ -148,7 +151,14 @@ func (c *client) withoutSecretKeys(statements []dbproxy.Statement) []dbproxy.Sta
 	}
 	_, hide := c.withoutSecrets(c.lastExchange())
 	for i, s := range statements {
-		statements[i].Text = redact.Own(hide(s.Text))
+		text := hide(s.Text)
+		for _, secret := range c.secretValues {
+			// The proxy may have masked only a part of the secret, such as a word with a digit.
+			if rest := statement.MaskKey([]byte(asText(secret))); s.IsRedis && strings.ContainsFunc(rest, unicode.IsLetter) {
+				text = strings.ReplaceAll(text, rest, redact.Mask)
+			}
+		}
+		statements[i].Text = redact.Own(text)
 	}
 	return statements
 }

@@ -128,11 +128,11 @@ func TestPausesInARealRedis(t *testing.T) {
 		}
 	})
 	const password, session = "correct-horse", "opensesame"
-	t.Setenv("SESSION", session)
+	t.Setenv("SESSION", session+"-42") // the proxy masks only the number
 	readThenWrite := func(name string) {
 		count, _ := strconv.Atoi(redis.do("GET likes:%s", name))
 		redis.do("SET password %s", password)
-		redis.do("GET session:%s", session)
+		redis.do("GET session:%s-42", session)
 		redis.do("SET likes:%s %d", name, count+1)
 	}
 	increment := func(name string) { redis.do("INCR likes:%s", name) }

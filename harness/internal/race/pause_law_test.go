@@ -285,6 +285,41 @@ func TestAPassSaysWhatWasForced(t *testing.T) {
 	}
 }
 
+// Every pause stops the other call, as it does on a connection to Redis that all calls share.
+func TestPausesInRedisThatTestNothingLeaveAllTimedRounds(t *testing.T) {
+	s := newProgrammed(1, map[string][]instruction{"a": checkThenWrite()["add"], "b": checkThenWrite()["add"]})
+	s.processes = 1
+	s.changeTrace = func(trace []dbproxy.Statement) []dbproxy.Statement {
+		for i := range trace {
+			trace[i].IsRedis = true
+		}
+		return trace
+	}
+	rounds := 0
+	for _, p := range s.find(t, DefaultRounds).Pairs {
+		rounds += p.Rounds
+	}
+	if timed := rounds - s.pauses; s.pauses < mostIdleWaits || timed != 3*2*DefaultRounds {
+		t.Errorf("%d rounds with a pause, and %d timed ones", s.pauses, timed)
+	}
+}
+
+// Each operation loads and stores the session, which is all that the write changes.
+func TestARaceInASessionHasAWindow(t *testing.T) {
+	session := []instruction{{"SELECT", "t0"}, {"UPDATE", "t0"}}
+	s := newProgrammed(1, map[string][]instruction{"add": session})
+	s.programs["all"] = slices.Concat(login, session)
+	result := s.find(t, DefaultRounds)
+	for _, p := range result.Pairs {
+		if p.Window == nil || p.Window.After != "SELECT t0" || p.Window.Before != "UPDATE t0" {
+			t.Errorf("%s has the window %+v", p.Name(), p.Window)
+		}
+	}
+	if len(result.Pairs) != 2 || result.Warnings != nil {
+		t.Errorf("got %s, with %v", result.Summary(), result.Warnings)
+	}
+}
+
 func TestACheckThatAPollerMakesTooStillOpensAGap(t *testing.T) {
 	s := newProgrammed(1, checkThenWrite())
 	s.api.BackgroundShapes = []string{"SELECT t0"}
@@ -307,7 +342,7 @@ func TestAProxyThatTestsNothingGivesAWarning(t *testing.T) {
 				return []dbproxy.Statement{{Shape: "poll", Names: []string{"jobs"}, Changes: []string{"jobs"}}}
 			}
 		}},
-		{"proxy-unused", "add changes nothing through the proxy", func(s *programmed) {
+		{"proxy-unused", "add changes nothing of its own through the proxy", func(s *programmed) {
 			s.changeTrace = func(trace []dbproxy.Statement) []dbproxy.Statement { return trace[:min(len(trace), 2)] }
 		}},
 		{"pauses-missed", "add never came to its pauses", func(s *programmed) { s.isNeverHeld = true }},

@@ -263,9 +263,16 @@ func (t *tester) roundsAt(s standing, at *site, count int) (rounds []*round) {
 
 // reliesOnPauses reports whether a pair has gaps, and each that it usually tries has been tested or is still to come.
 func (t *tester) reliesOnPauses(s standing) bool {
-	isUntested := func(at *site) bool { return at.isUsual && at.tested() == 0 && len(at.rounds)+at.misses > 0 }
+	needsTiming := func(at *site) bool {
+		if !at.isUsual || at.tested() > 0 || len(at.rounds)+at.misses == 0 {
+			return false
+		}
+		// Timing cannot help against a single worker. But in Redis, the pause itself may have stopped the other call.
+		trace := t.traces[s.calls[at.client].Write]
+		return trace[heldIn(trace, at.gap)].IsRedis || !t.servesOneCallAtATime()
+	}
 	isUsual := func(at *site) bool { return at.isUsual }
-	return slices.ContainsFunc(s.sites, isUsual) && (!slices.ContainsFunc(s.sites, isUntested) || t.servesOneCallAtATime())
+	return slices.ContainsFunc(s.sites, isUsual) && !slices.ContainsFunc(s.sites, needsTiming)
 }
 
 // pausedJudgments returns the rounds of a pair in which the other call was made during a pause.

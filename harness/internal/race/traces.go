@@ -16,6 +16,9 @@ type statement struct {
 	// isRoutine says that all operations begin with it, as with a login or a rate limit. If it changes something, that
 	// alone is no reason for a pause.
 	isRoutine bool
+	// isOnlyChange says that it is routine, but also the last change of a write that has no other. The data of that write
+	// may be in a session, which every operation stores.
+	isOnlyChange bool
 	// isBackground says that the service also makes it while it is idle. It may be the call's check all the same, but the
 	// proxy might hold a poller in place of the call.
 	isBackground bool
@@ -26,9 +29,12 @@ func (s statement) isOwn() bool { return !s.isBackground }
 // changesData reports whether a statement changes something, or makes a change visible.
 func (s statement) changesData() bool { return len(s.Changes) > 0 || s.IsCommit }
 
-// ownChanges returns what the statement changes, unless it is routine.
+// isParticularChange reports whether a statement makes a change that is not routine.
+func (s statement) isParticularChange() bool { return len(s.Changes) > 0 && !s.isRoutine }
+
+// ownChanges returns what the statement changes, if that is a reason for a pause.
 func (s statement) ownChanges() []string {
-	if s.isRoutine {
+	if s.isRoutine && !s.isOnlyChange {
 		return nil
 	}
 	return s.Changes
@@ -48,6 +54,11 @@ func (t *tester) traceOperations() {
 		t.traces[read] = t.commonStatements(t.serialRounds(readTwice(read)...), 0)
 	}
 	markRoutine(t.traces)
+	for _, write := range t.writes() {
+		if t.replyAlone(write).succeeded() && !slices.ContainsFunc(t.traces[write], statement.isParticularChange) {
+			markOnlyChange(t.traces, write)
+		}
+	}
 	t.statements = map[string][]statement{}
 	for operation := range t.traces {
 		t.statements[operation] = t.allStatementsOf(operation)
@@ -117,6 +128,21 @@ func markRoutine(traces map[string][]statement) {
 	for _, trace := range traces {
 		for i, s := range beginningOf(trace) {
 			trace[i].isRoutine = atBeginning[s.Shape] == len(traces)
+		}
+	}
+}
+
+// markOnlyChange sets isOnlyChange for the last change of a write, and for the same statement in all other traces.
+func markOnlyChange(traces map[string][]statement, write string) {
+	shape := ""
+	for _, s := range traces[write] {
+		if len(s.Changes) > 0 {
+			shape = s.Shape
+		}
+	}
+	for _, trace := range traces {
+		for i, s := range trace {
+			trace[i].isOnlyChange = s.isOnlyChange || s.Shape == shape
 		}
 	}
 }
@@ -198,13 +224,20 @@ func (t *tester) gapsOf(p *pair) (gaps []gap) {
 	return gaps
 }
 
-// pointOf returns what the proxy is to hold for a pause in a gap of the trace: either the reply to the statement that
-// opens the gap, or a later statement before it is sent.
+// pointOf returns what the proxy is to hold for a pause in a gap of the trace.
+func pointOf(trace []statement, g gap) dbproxy.Point {
+	at := heldIn(trace, g)
+	isAlike := func(s statement) bool { return s.Shape == trace[at].Shape }
+	return dbproxy.Point{Shape: trace[at].Shape, Nth: algo.Count(trace[:at], isAlike), HoldsReply: at == g.after}
+}
+
+// heldIn returns the index of the statement at which a gap has its pause. Of the statement that opens the gap, the reply
+// is held. A later statement is held before it is sent.
 //
 // To hold the reply to a read also delays what the call does with that reply in memory. After a change, the call may
 // have sent its next statement without waiting, so that statement is held. All calls often share one connection to
 // Redis, on which any hold would stop the other call too, so a statement of SQL is preferred.
-func pointOf(trace []statement, g gap) dbproxy.Point {
+func heldIn(trace []statement, g gap) int {
 	first := trace[g.after]
 	within := trace[g.after+1 : min(g.before+1, len(trace))]
 	next := slices.IndexFunc(within, statement.isOwn)
@@ -217,6 +250,5 @@ func pointOf(trace []statement, g gap) dbproxy.Point {
 	case next >= 0 && (first.isBackground || first.IsRedis && first.changesData()):
 		at += 1 + next
 	}
-	isAlike := func(s statement) bool { return s.Shape == trace[at].Shape }
-	return dbproxy.Point{Shape: trace[at].Shape, Nth: algo.Count(trace[:at], isAlike), HoldsReply: at == g.after}
+	return at
 }

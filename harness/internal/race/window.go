@@ -79,7 +79,10 @@ func (t *tester) warningsOfProxy() (warnings []spec.Warning) {
 				}
 			}
 		}
-		hasOwnChange := func(s statement) bool { return len(s.ownChanges()) > 0 }
+		hasWindow := func(p *pair) bool {
+			isOfWrite := func(c Call) bool { return c.Write == write }
+			return slices.ContainsFunc(p.calls, isOfWrite) && t.standingOf(p).confirmedSite() != nil
+		}
 		// A write that needs another before it changes nothing in its trace.
 		statements := t.traces[write]
 		if !t.isRead(write) && !t.replyAlone(write).succeeded() {
@@ -91,9 +94,10 @@ func (t *tester) warningsOfProxy() (warnings []spec.Warning) {
 			brief := write + " makes no statement through the proxy"
 			warnings = append(warnings, remark.ProxyUnused.Warning(brief, brief+", so it could not be paused. "+
 				"Put the proxy's ports into the application's settings, and restart the application"))
-		case !t.isRead(write) && !slices.ContainsFunc(statements, hasOwnChange):
-			brief := write + " changes nothing through the proxy"
-			warnings = append(warnings, remark.ProxyUnused.Warning(brief, brief+", so it could not be paused before its change. "+
+		case !t.isRead(write) && !slices.ContainsFunc(statements, statement.isParticularChange) && !slices.ContainsFunc(t.pairs, hasWindow):
+			brief := write + " changes nothing of its own through the proxy"
+			warnings = append(warnings, remark.ProxyUnused.Warning(brief, brief+". Unless its data is in something that all "+
+				"operations change, such as a session, it could not be paused before its change. "+
 				"It may use another database, which needs a port of the proxy too, or a stored procedure. "+
 				"Or it leaves the change to a job, or its tables and keys have other names in each round"))
 		case outcomes != nil && algo.All(outcomes, func(pauseOutcome PauseOutcome) bool { return pauseOutcome == Missed }):

@@ -20,7 +20,7 @@ func OfRedis(words [][]byte) *Statement {
 			role = mentioned
 		}
 		for _, key := range command.keys(words[1:]) {
-			s.addName("redis:"+maskKey(key), role)
+			s.addName("redis:"+MaskKey(key), role)
 		}
 	}
 	var keys []string
@@ -52,8 +52,8 @@ var (
 	keyWord   = regexp.MustCompile(`[^ -/:-@\[-` + "`" + `{-~]+`) // anything but spaces and ASCII punctuation
 )
 
-// maskKey replaces the words of a key that look like ids or tokens with "?".
-func maskKey(key []byte) string {
+// MaskKey replaces the words of a key that look like ids or tokens with "?".
+func MaskKey(key []byte) string {
 	text := uuid.ReplaceAllString(string(key), "?")
 	text = base64Run.ReplaceAllStringFunc(text, func(run string) string {
 		if hasDigit(run) && run != strings.ToLower(run) && run != strings.ToUpper(run) {

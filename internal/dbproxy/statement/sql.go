@@ -21,7 +21,7 @@ func describeSQL(sql string, dialect Dialect, isCut bool) *Statement {
 		hideSettings(one)
 		findTables(one, s)
 		addWords(words, one)
-		s.IsCommit = s.IsCommit || one.keyword(0) == "commit" || one.keyword(0) == "end"
+		s.IsCommit = s.IsCommit || commits(one)
 	}
 	if len(words) == 0 {
 		return nil
@@ -31,6 +31,13 @@ func describeSQL(sql string, dialect Dialect, isCut bool) *Statement {
 	hash.Write([]byte(strings.Join(slices.Sorted(maps.Keys(words)), " ")))
 	s.Shape = fmt.Sprintf("%016x", hash.Sum64())
 	return s
+}
+
+// commits reports whether a statement makes earlier changes visible. In MySQL, to set autocommit may do so too.
+func commits(one tokens) bool {
+	first := one.keyword(0)
+	setsAutocommit := first == "set" && slices.ContainsFunc(one, func(t token) bool { return t.keyword() == "autocommit" })
+	return first == "commit" || first == "end" || first == "unlock" || setsAutocommit
 }
 
 // split returns the statements between the semicolons.
@@ -69,12 +76,19 @@ var hasGeneratedName = setOf("savepoint release rollback prepare execute dealloc
 // These words stand where another execution of the same code may have a literal.
 var valueWords = setOf("null default")
 
+// isTimeOfChange reports whether a column has a name such as updated_at. A framework that updates only the changed
+// columns leaves it out if the row was last written within the same second.
+func isTimeOfChange(name string) bool {
+	return strings.Contains(name, "updated") || strings.Contains(name, "modified")
+}
+
 // addWords adds the words that make up the shape of a statement. Their order does not count, because some frameworks
 // list the columns in another order in each process.
 func addWords(words map[string]bool, one tokens) {
 	foldsNumbers := hasGeneratedName[one.keyword(0)]
 	for _, t := range one {
-		if t.isName() && !valueWords[t.keyword()] && !(foldsNumbers && hasDigit(t.lower)) {
+		mayVary := valueWords[t.keyword()] || foldsNumbers && hasDigit(t.lower) || one.keyword(0) == "update" && isTimeOfChange(t.lower)
+		if t.isName() && !mayVary {
 			words[t.lower] = true
 		}
 	}

@@ -83,6 +83,8 @@ func TestTables(t *testing.T) {
 		{mysql, "SELECT STRAIGHT_JOIN a, b INTO @a, @b FROM t FORCE INDEX (i, j) STRAIGHT_JOIN u LIMIT 1, 2", "t u", ""},
 		{mysql, "SELECT 1 FROM DUAL; SHOW COLUMNS FROM t", "", ""},
 		{mysql, "LOAD DATA LOCAL INFILE 'f' REPLACE INTO TABLE t (a, b)", "t", "t"},
+		{mysql, "SELECT GET_LOCK('a', 1), release_lock FROM t; DO RELEASE_LOCK('a')", "t (advisory locks)", "(advisory locks)"},
+		{postgres, "SELECT * FROM pg_catalog.pg_advisory_unlock(1)", "(advisory locks)", "(advisory locks)"},
 		{mysql, "LOCK TABLES a WRITE, b READ", "a b", ""},
 		{mysql, "SET STATEMENT max_statement_time = 1 FOR UPDATE t SET a = 1", "t", "t"},
 	} {
@@ -98,6 +100,7 @@ func TestShapes(t *testing.T) {
 	rows := [][]string{
 		{"INSERT INTO t (a, b) VALUES (1, 'x')", "insert into t (b, a) values (NULL, $1), (DEFAULT, true) -- id=7"},
 		{"SELECT a FROM t WHERE b IN ($1)", "SELECT a FROM t WHERE b IN (1, -2, 3)"},
+		{"UPDATE t SET a = 1 WHERE b", "UPDATE t SET a = 1, t.updated_on = '' WHERE b"},
 		{"SELECT a FROM t1"},
 		{"SELECT a FROM t2"},
 		{"SAVEPOINT active_record_1", `SAVEPOINT "s1402_x2"`},
@@ -117,6 +120,7 @@ func TestShapes(t *testing.T) {
 func TestCommits(t *testing.T) {
 	for sql, want := range map[string]bool{
 		"commit": true, "END;": true, "BEGIN; DELETE FROM t; COMMIT": true,
+		"UNLOCK TABLES": true, "SET autocommit = 1": true, "SET names = utf8": false,
 		"ROLLBACK": false, "SELECT CASE WHEN a THEN b END": false, "SELECT '; COMMIT'": false,
 	} {
 		if of(sql, postgres).IsCommit != want {

@@ -12,7 +12,7 @@ type Statement struct {
 	Names []string `json:"names,omitempty"`
 	// Changes are the tables or keys that it may change.
 	Changes []string `json:"changes,omitempty"`
-	// IsCommit is true of COMMIT, END and EXEC.
+	// IsCommit is true of COMMIT, END and EXEC, and of the statements of MySQL that may commit implicitly.
 	IsCommit bool `json:"is_commit,omitempty"`
 	IsRedis  bool `json:"is_redis,omitempty"`
 	// IsAnswered says that the server had begun to reply when the log was read, even if that reply is held.

@@ -35,7 +35,12 @@ var (
 	notTables = setOf("dual outfile dumpfile")
 	// UPDATE after one of these words begins no statement, as in FOR UPDATE and ON DUPLICATE KEY UPDATE.
 	beforeOtherUpdate = setOf("for key do on then")
+	// These functions release an advisory lock. If a call does so before its commit, another can read the old data.
+	unlockFunctions = setOf("release_lock release_all_locks pg_advisory_unlock pg_advisory_unlock_all")
 )
+
+// advisoryLocks stands for all such locks, as if they were a table. Their names are values, which are not kept.
+const advisoryLocks = "(advisory locks)"
 
 type tableFinder struct {
 	tokens
@@ -53,6 +58,9 @@ func findTables(one tokens, s *Statement) {
 		keyword := one.keyword(i)
 		switch {
 		case keyword == "(" || keyword == "[":
+			if unlockFunctions[one.keyword(i-1)] {
+				s.addName(advisoryLocks, changed)
+			}
 			f.open(current, i)
 		case keyword == ")" || keyword == "]":
 			f.close()
