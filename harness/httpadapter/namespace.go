@@ -40,7 +40,7 @@ type namespace struct {
 	isSetUp, mayBeGone bool
 	addresses          []string // see racer.addressesOf
 	hasLostID          bool     // the service has given one of its ids to a later round
-	ownPaths           sync.Map // the set of the paths whose items a read has shown to be the round's
+	ownPaths           sync.Map // by path, the query of a read that has shown its item to be the round's
 	isRemoved          bool     // the cleanup has been sent, apart from its logout
 	notFound           string   // the first failure of the cleanup that had the status 404 or 410
 	// lostVariable is the variable whose request of the setup may have taken effect without a usable reply, or "".

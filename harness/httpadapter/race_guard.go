@@ -8,6 +8,7 @@ package httpadapter
 // the moment, its request fails in the same way without being sent.
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -130,7 +131,7 @@ type inspection struct {
 	extension                 string // such as ".json"; it has been cut off the last segment
 	// trustsEarlierReads says that an item stays the round's once a read has shown that.
 	trustsEarlierReads bool
-	lastStatus         int // of the latest read
+	lastRead           *exchange // nil if the latest path was not to be read
 	refusal            *foreignTarget
 	failure            *unreadTarget
 }
@@ -191,7 +192,7 @@ func (i *inspection) judge() ownership {
 }
 
 func isPlural(word string) bool {
-	return strings.HasSuffix(word, "s") && !strings.HasSuffix(word, "ss") && !strings.HasSuffix(word, "status")
+	return strings.HasSuffix(word, "s") && !strings.HasSuffix(word, "ss")
 }
 
 func isInteger(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }
@@ -217,6 +218,7 @@ func (i *inspection) mayReadWholePath(segments []string) bool {
 // get reads a path. It returns nil, and what that means for the target, unless the reply is a success.
 func (i *inspection) get(segments []string, query string) (*exchange, ownership) {
 	target := phrase.JoinNonEmpty("?", strings.Join(segments, "/")+i.extension, query)
+	i.lastRead = nil
 	if len(segments) == len(i.segments) && !i.mayReadWholePath(segments) {
 		return nil, unreadable
 	}
@@ -230,7 +232,7 @@ func (i *inspection) get(segments []string, query string) (*exchange, ownership)
 	read.request.target = target
 	read.inspects = i.x
 	_, _, _, err := i.send(i.ctx, &read)
-	i.lastStatus = read.status()
+	i.lastRead = &read
 	switch status := read.status(); {
 	case err == nil:
 		return &read, own
@@ -245,24 +247,38 @@ func (i *inspection) get(segments []string, query string) (*exchange, ownership)
 // judgeID says whose item the path names, up to the id at the given index. isClaimed says that the id is from a reply.
 func (i *inspection) judgeID(at int, isClaimed bool) ownership {
 	id, _ := url.PathUnescape(i.segments[at])
-	itemPath := strings.Join(i.segments[:at+1], "/") + "?" + i.query // a parameter may select a tenant, with other items
-	if _, isOwn := i.space.ownPaths.Load(itemPath); isOwn && i.trustsEarlierReads {
-		return own // an earlier request may have renamed the item since
+	itemPath := strings.Join(i.segments[:at+1], "/")
+	// An earlier request may have renamed the item since a read showed its prefix. But that read vouches only for its own
+	// query, since a parameter may select a tenant, which has other items.
+	ownQuery, wasOwn := i.space.ownPaths.Load(itemPath)
+	wasOwn = wasOwn && i.trustsEarlierReads
+	if wasOwn && ownQuery == i.query {
+		return own
 	}
 	read, otherwise := i.get(i.segments[:at+1], i.query)
 	if read == nil {
-		return otherwise
-	}
-	value, isJSON := read.reply.value()
-	record := itemWith(value, id)
-	switch {
-	case i.hasPrefix(string(read.reply.body)):
-		i.space.ownPaths.Store(itemPath, true)
-		return own
-	case isJSON && record == nil, !isJSON && (!strings.Contains(asText(value), "<") || i.answersAnyID(at)):
-		return unreadable
-	case isClaimed && i.wasMadeByRound(id, record, i.segments[at-1]):
-		return own
+		read = i.lastRead
+		if read == nil || !race.RefusesCredentials(read.status()) || !i.lacksUnusedID(at) {
+			return otherwise
+		}
+		// The item exists, but is closed to reads, as an archived one may be. Its removal may still succeed.
+		if isClaimed && i.wasAddedByRound(id, i.segments[at-1]) {
+			return absent
+		}
+	} else {
+		value, isJSON := read.reply.value()
+		record := itemWith(value, id)
+		switch {
+		case i.hasPrefix(string(read.reply.body)):
+			i.space.ownPaths.Store(itemPath, i.query)
+			return own
+		case isJSON && record == nil, !isJSON && (!strings.Contains(asText(value), "<") || i.answersAnyID(at)):
+			return unreadable
+		case isClaimed && i.wasMadeByRound(id, record, i.segments[at-1]):
+			return own
+		case wasOwn && i.showsSame(read, at, ownQuery.(string)):
+			return own
+		}
 	}
 	advice := fmt.Sprintf("The id %s in its path is the same in all rounds, so use one that the setup has made", id)
 	if isClaimed && i.x.step.target.uses("$previous") {
@@ -275,6 +291,12 @@ func (i *inspection) judgeID(at int, isClaimed bool) ownership {
 	return foreign
 }
 
+// showsSame reports whether the path up to the index at gets the reply of read with another query too.
+func (i *inspection) showsSame(read *exchange, at int, query string) bool {
+	other, _ := i.get(i.segments[:at+1], query)
+	return other != nil && bytes.Equal(other.reply.body, read.reply.body)
+}
+
 // answersAnyID reports whether the service has a page even for an id that nothing has, as a login page is.
 func (i *inspection) answersAnyID(at int) bool {
 	const unusedID = "2147483646" // it still fits in 32 bits
@@ -282,8 +304,18 @@ func (i *inspection) answersAnyID(at int) bool {
 	return read != nil
 }
 
+// lacksUnusedID reports whether the service answers 404 for an id that nothing has.
+func (i *inspection) lacksUnusedID(at int) bool {
+	return !i.answersAnyID(at) && i.wasNotFound()
+}
+
+// wasNotFound reports whether the latest read got the status 404.
+func (i *inspection) wasNotFound() bool {
+	return i.lastRead != nil && i.lastRead.status() == http.StatusNotFound
+}
+
 // addsToCollection reports whether the target of a POST names a kind of item, and not an action or a part of its parent.
-// Such a name has a plural that lists items, as /projects/1/issue has. A plural that cannot be read counts too.
+// Such a name has a plural that lists items, as /projects/1/issue has.
 func (i *inspection) addsToCollection() bool {
 	plural := slices.Clone(i.segments)
 	last := len(plural) - 1
@@ -292,13 +324,13 @@ func (i *inspection) addsToCollection() bool {
 	}
 	read, _ := i.get(plural, i.query)
 	if read == nil {
-		return isPlural(i.segments[last])
+		return false
 	}
 	value, isJSON := read.reply.value()
 	if !isJSON { // a service may have a page for any path
 		return isPlural(i.segments[last])
 	}
-	return hasList(value)
+	return isCollection(value, plural[last])
 }
 
 // judgeWholeTarget is for a path without a name of the test data. All items that it shows must be test data.
@@ -351,7 +383,7 @@ func (i *inspection) isNamedInQuery(item any) bool {
 func (i *inspection) obeysQuery() bool {
 	read, _ := i.get(i.segments, i.renamedQuery)
 	if read == nil {
-		return i.lastStatus == http.StatusNotFound
+		return i.wasNotFound()
 	}
 	value, _ := read.reply.value()
 	return len(itemsIn(value)) == 0
@@ -368,6 +400,16 @@ func (i *inspection) wasMadeByRound(id string, record map[string]any, collection
 		}
 		isMainItem := isBareID || itemWith(reply, id) != nil
 		if haveSameFields(made, record, id) || isMainItem && source.addsTo(collection) {
+			return true
+		}
+	}
+	return false
+}
+
+// wasAddedByRound reports whether a request of the round has added the item with this id to the collection.
+func (i *inspection) wasAddedByRound(id, collection string) bool {
+	for source, reply := range i.repliesAboutTestData() {
+		if (asText(reply) == id || itemWith(reply, id) != nil) && source.addsTo(collection) {
 			return true
 		}
 	}

@@ -67,7 +67,7 @@ func TestARefusedReadDoesNotEndTheGuard(t *testing.T) {
 	s.intercept = func(w http.ResponseWriter, r *http.Request) bool {
 		var id int
 		_, _ = fmt.Sscanf(r.URL.Path, "/carts/%d", &id)
-		isArchived := id > 0 && id < 10
+		isArchived := id > 0 && id < 10 || id > 1000 // nothing tells an archived cart from one that does not exist
 		if isArchived {
 			w.WriteHeader(http.StatusForbidden)
 		}
@@ -75,8 +75,34 @@ func TestARefusedReadDoesNotEndTheGuard(t *testing.T) {
 	}
 	_, shown := s.search(t, withItem,
 		"cleanup: [{request: 'DELETE /carts/{$item.id}', responses: {403: ok}}, {request: 'DELETE /carts/{$cart.id}'}]")
-	expect(t, shown, "The id 1", "comes from $item")
+	expect(t, shown, "The id 1", "comes from $item", "the cleanup does not work")
 	s.wantOthersUnharmed(t)
+	if made := s.lastCart - cartsOfOthers; made > 20 {
+		t.Errorf("the search has gone on, and made %d carts", made)
+	}
+}
+
+// No cart can be read, but each can be changed and removed.
+func TestAnItemThatIsClosedToReadsMustBeTheRounds(t *testing.T) {
+	const readsAll = "cart: {request: 'GET /carts?owner={prefix}'}"
+	for line, says := range map[string]string{
+		"cleanup: {request: 'DELETE /carts/{$item.id}'}":    "comes from $item",
+		"act: {request: 'POST /carts/1/act?by={prefix}'}":   "is the same in all rounds",
+		"act: {request: 'POST /carts/{$cart.id}/act.json'}": "no race in 1 pair (",
+	} {
+		s := newShop()
+		s.intercept = func(w http.ResponseWriter, r *http.Request) bool {
+			var id int
+			if _, _ = fmt.Sscanf(r.Method+r.URL.Path, "GET/carts/%d", &id); s.carts[id] == nil {
+				return false
+			}
+			w.WriteHeader(http.StatusForbidden)
+			return true
+		}
+		_, shown := s.search(t, withItem, readsAll, line)
+		expect(t, shown, says)
+		s.wantOthersUnharmed(t)
+	}
 }
 
 // Reads of other people's carts fail for the moment, while a removal would succeed.
@@ -144,9 +170,9 @@ func TestAReadVouchesOnlyForItsOwnQuery(t *testing.T) {
 }
 
 func TestAPostBelowOtherDataIsSentOnlyToACollection(t *testing.T) {
-	replies := map[string]string{"/carts/1/notes": `{"notes": []}`, "/carts/1/settings": `{"color": "red"}`}
+	replies := map[string]string{"/carts/1/notes": `{"notes": [], "next": "none"}`, "/carts/1/settings": `{"color": "red", "tags": []}`}
 	for last, isSent := range map[string]bool{
-		"notes": true, "note": true, "messages": true, "settings": false, "setting": false, "status": false, "archive": false,
+		"notes": true, "note": true, "options": false, "settings": false, "setting": false, "status": false, "archive": false,
 	} {
 		s := newShop()
 		posts := 0
@@ -200,6 +226,8 @@ func TestRequestsToTestDataAreSent(t *testing.T) {
 		{"a-rename: {request: 'PATCH /carts/{$cart.id}', json: '{owner: \"bob\"}'}"},
 		{"act: [{request: 'PATCH /carts/{$cart.id}', json: '{owner: \"bob\"}', responses: {200: {next: .}}}, " +
 			"{request: 'POST /carts/{$cart.id}/act'}]"},
+		{"act: [{request: 'PATCH /carts/{$cart.id}', json: '{owner: \"bob\"}', responses: {200: {next: .}}}, " +
+			"{request: 'POST /carts/{$cart.id}/act?notify=false'}]"},
 		{"nothing: {request: PATCH /carts/1, json: '{}', guard: false}"},
 	} {
 		s := newShop()

@@ -50,11 +50,25 @@ func itemsIn(value any) (items []any) {
 	return items
 }
 
-// hasList reports whether a reply is a list, or wraps one, as {"issues": []} does.
-func hasList(value any) bool {
-	_, isList := value.([]any)
-	object, _ := value.(map[string]any)
-	return isList || idOf(object) == "" && slices.ContainsFunc(slices.Collect(maps.Values(object)), hasList)
+// isCollection reports whether a reply is a list of the items with this name, or wraps one, as {"issues": []} does.
+// An object with texts of its own, such as some settings, may have lists too. So its list must have a telling name.
+func isCollection(value any, name string) bool {
+	object, isObject := value.(map[string]any)
+	if !isObject {
+		_, isList := value.([]any)
+		return isList
+	}
+	hasText := slices.ContainsFunc(slices.Collect(maps.Values(object)), func(field any) bool {
+		_, isText := field.(string)
+		return isText
+	})
+	for key, field := range object {
+		isTelling := slices.Contains([]string{name, "data", "items", "results", "value", "values"}, key)
+		if (isTelling || !hasText) && isCollection(field, name) {
+			return true
+		}
+	}
+	return false
 }
 
 // hasField reports whether some field of an object has this id as its value.

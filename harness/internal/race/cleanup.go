@@ -199,6 +199,8 @@ func (t *tester) showsLeftover(r *round, read int) bool {
 	return isUnchanged && unmade.Status == http.StatusNotFound
 }
 
+var errBrokenCleanup = errors.New("the cleanup does not work")
+
 // tryCleanup plays one round without calls, so that little data is made until the cleanup is known to work.
 func (t *tester) tryCleanup(ctx context.Context) error {
 	if err := t.playOrders(ctx, [][]Call{nil}); err != nil {
@@ -211,8 +213,8 @@ func (t *tester) tryCleanup(ctx context.Context) error {
 		hasChanged = hasChanged || after.Status != http.StatusUnauthorized && !t.areSame(after, first.state[i])
 	}
 	// If the data is gone, a request that has failed all the same may be for something that only a write makes.
-	if t.isHeldBack || t.failures != nil && (!hasChanged || t.sortedLeftovers() != nil) {
-		return errors.New("the cleanup does not work")
+	if t.failures != nil && (!hasChanged || t.sortedLeftovers() != nil) {
+		return errBrokenCleanup
 	}
 	return nil
 }

@@ -164,6 +164,9 @@ func (t *tester) playBatch(ctx context.Context, batch []*round) error {
 				_, err = t.playTogether(ctx, []*round{{Plan: r.Plan, pair: r.pair, gap: r.gap}}, hasHung)
 			}
 		}
+		if err == nil && t.isHeldBack {
+			err = errBrokenCleanup
+		}
 		if err != nil {
 			return err
 		}
