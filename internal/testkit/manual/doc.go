@@ -4,8 +4,9 @@
 //	<!-- generated: NAME -->
 //	<!-- end generated -->
 //
-// To add one, call Generated from a test whose name begins with TestManualHas. That test belongs in package docs,
-// unless the definitions are private to another package. Either way, this command rewrites all parts:
+// To add one, call Generated from a test whose name begins with TestManualHas. That test belongs in
+// internal/tools/manual, unless the definitions are private to another package. Either way, this command rewrites
+// all parts:
 //
-//	go test ./docs -run Docs -update
+//	go test ./internal/tools/manual -run Docs -update
 package manual

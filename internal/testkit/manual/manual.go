@@ -61,7 +61,8 @@ func reconcile(dir, name, want string, update bool) error {
 	case update:
 		return os.WriteFile(page, []byte(before+marker+want+endMarker+after), 0o644)
 	}
-	return fmt.Errorf("%s: the part %s differs from the code; go test ./docs -run Docs -update rewrites it", page, name)
+	return fmt.Errorf("%s: the part %s differs from the code; go test ./internal/tools/manual -run Docs -update rewrites it",
+		page, name)
 }
 
 // pageWith returns the path and the text of the page under dir that has the marker, which must occur exactly once.

@@ -204,7 +204,7 @@
   old: '!s.PerKey && !q.sessionInRealTime(s)'
   new: '!s.PerKey && false'
   test: TestReasons
-  package: docs
+  package: internal/tools/manual
 
 - rule: "Gate: a condition is tested."
   file: trial.go

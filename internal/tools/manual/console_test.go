@@ -1,4 +1,4 @@
-package docs_test
+package manual_test
 
 import (
 	"errors"
@@ -67,7 +67,7 @@ func TestCommandsOfTheDocs(t *testing.T) {
 				t.Fatal(err)
 			}
 		default:
-			t.Errorf("%s shows something else than its commands print (go test ./docs -run Docs -update rewrites it):\n%s", page, firstDifference(text, got))
+			t.Errorf("%s shows something else than its commands print (go test ./internal/tools/manual -run Docs -update rewrites it):\n%s", page, firstDifference(text, got))
 		}
 	})
 }

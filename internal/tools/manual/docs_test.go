@@ -1,4 +1,4 @@
-package docs_test
+package manual_test
 
 import (
 	"io/fs"
@@ -20,7 +20,7 @@ var pages []string
 
 // TestMain moves to the root of the repository, from which paths are given.
 func TestMain(m *testing.M) {
-	if err := os.Chdir(".."); err != nil {
+	if err := os.Chdir("../../.."); err != nil {
 		panic(err)
 	}
 	pages, _ = fs.Glob(os.DirFS("."), "docs/*.md")

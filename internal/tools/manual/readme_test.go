@@ -1,7 +1,7 @@
-package docs_test
+package manual_test
 
-// This file checks the README: its first commands, the version of Go that Pinyon needs, and the test and the model
-// that it shows.
+// This file checks the README: its first commands, the version of Go that Pinyon needs, and the test that it shows.
+// It also checks the model of the guide to which the README leads.
 
 import (
 	"os"
@@ -63,13 +63,12 @@ func TestFirstCommandsOfTheReadme(t *testing.T) {
 	}
 }
 
-// The pages show the whole model that TestPythonModelProgram runs.
+// The guide shows the whole model that TestPythonModelProgram runs.
 func TestPythonModelOfTheDocs(t *testing.T) {
 	const model = "testdata/programs/permits.py"
-	for _, page := range []string{"README.md", "docs/guides/writing-a-model-program.md"} {
-		if !strings.Contains(readFile(t, page), "```python\n"+readFile(t, model)+"```") {
-			t.Errorf("%s does not show %s as it is", page, model)
-		}
+	const page = "docs/guides/writing-a-model-program.md"
+	if !strings.Contains(readFile(t, page), "```python\n"+readFile(t, model)+"```") {
+		t.Errorf("%s does not show %s as it is", page, model)
 	}
 }
 

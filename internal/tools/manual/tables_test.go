@@ -1,4 +1,4 @@
-package docs_test
+package manual_test
 
 // This file generates the manual's lists of faults, anomalies and example stores.
 

@@ -1,4 +1,4 @@
-package docs_test
+package manual_test
 
 // This file connects the generated parts of the manual with their generators, some of which are tests of other
 // packages. Package internal/testkit/manual describes the mechanism.

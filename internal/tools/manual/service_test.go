@@ -1,6 +1,6 @@
 //go:build unix
 
-package docs_test
+package manual_test
 
 // This file tests the part of each kit that models a service, and the guide that teaches it.
 

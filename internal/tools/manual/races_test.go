@@ -1,6 +1,6 @@
 //go:build unix
 
-package docs_test
+package manual_test
 
 import (
 	"os/exec"

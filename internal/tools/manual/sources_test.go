@@ -1,4 +1,4 @@
-package docs_test
+package manual_test
 
 // This file checks what the rest of the repository says about the manual.
 

@@ -1,6 +1,6 @@
 //go:build unix
 
-package docs_test
+package manual_test
 
 // This file follows the guide to staleness.
 

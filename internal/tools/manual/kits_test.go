@@ -1,6 +1,6 @@
 //go:build unix
 
-package docs_test
+package manual_test
 
 // This file tests the kits in docs/examples. Each has a recorder, an example test and a model program.
 

@@ -1,4 +1,4 @@
-package docs_test
+package manual_test
 
 // This file generates the manual's table of what works with what. It tries each combination with the command, so the
 // table follows from the clauses and the settings of the checker, and nobody has to keep it up to date.
@@ -39,7 +39,7 @@ var (
 		counter.write, `"f":"count","out":%s`, "1", "3",
 	}
 	service = object{
-		[]string{"--model-command", "python3 docs/testdata/count_on_demand.py"}, stock.write, stock.read, "1", "3",
+		[]string{"--model-command", "python3 internal/tools/manual/testdata/count_on_demand.py"}, stock.write, stock.read, "1", "3",
 	}
 	transactions = object{
 		modelFlag("rw-register"),

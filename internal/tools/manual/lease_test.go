@@ -1,6 +1,6 @@
 //go:build unix
 
-package docs_test
+package manual_test
 
 // This file tests docs/examples/lease.py, which is the guide's recipe for expiry, against the built-in model lease.
 

@@ -1,6 +1,6 @@
 //go:build unix
 
-package docs_test
+package manual_test
 
 // This file tests that keys, values and times get from a history to the model of each kit, and back, unchanged.
 

@@ -1,4 +1,4 @@
-package docs_test
+package manual_test
 
 // This file tests the Go program that docs/guides/writing-an-oracle.md shows.
 
