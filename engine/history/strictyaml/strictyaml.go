@@ -58,6 +58,11 @@ type File struct {
 	Has  string // "the keys oracle, version and an order": what it has at least
 
 	IntegerKeys bool // a key may also be an integer, such as an HTTP status
+	// AllowsAnchors says that anchors, aliases and merge keys are expanded, and not refused. That suits a file without
+	// rules, in which an unquoted * or & cannot be meant as an operator.
+	AllowsAnchors bool
+
+	expansion expansion
 }
 
 // Parse reads the one document that the file must hold. Errors are
@@ -77,6 +82,7 @@ func (f *File) Parse() (*Node, error) {
 	} else if !errors.Is(err, io.EOF) {
 		return nil, f.syntax(err)
 	}
+	f.expansion = expansion{}
 	return f.convert(doc.Content[0])
 }
 
@@ -94,10 +100,15 @@ func (f *File) convert(n *yaml.Node) (*Node, error) {
 	fail := func(format string, args ...any) (*Node, error) {
 		return nil, f.Errorf(n.Line, n.Column, format, args...)
 	}
+	if err := f.countNode(); err != nil {
+		return nil, err
+	}
 	switch {
+	case n.Kind == yaml.AliasNode && f.AllowsAnchors:
+		return f.expandAlias(&Node{Text: n.Value, Line: n.Line, Col: n.Column}, func() (*Node, error) { return f.convert(n.Alias) })
 	case n.Kind == yaml.AliasNode:
 		return fail("*%s is an alias, and aliases are not supported%s", n.Value, QuoteHint)
-	case n.Anchor != "":
+	case n.Anchor != "" && !f.AllowsAnchors:
 		return fail("&%s is an anchor, and anchors are not supported%s", n.Anchor, QuoteHint)
 	case n.Style&yaml.TaggedStyle != 0:
 		return fail("%s is read as a YAML tag, and tags are not supported%s", n.Tag, QuoteHint)
@@ -137,17 +148,18 @@ func (f *File) convert(n *yaml.Node) (*Node, error) {
 
 func (f *File) convertTable(n *yaml.Node, out *Node) error {
 	seen := map[string]int{}
+	var mergeKey, merged *Node
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		key, err := f.convert(n.Content[i])
 		if err != nil {
 			return err
 		}
 		switch {
-		case key.Tag == "!!merge":
+		case key.Tag == "!!merge" && !f.AllowsAnchors:
 			return f.At(key, "merge keys (<<) are not supported")
 		case key.Form != Scalar:
 			return f.At(key, "a key must be a name, got %s%s", key.Form, QuoteHint)
-		case key.Tag != "!!str" && !(f.IntegerKeys && key.Tag == "!!int"):
+		case key.Tag != "!!str" && key.Tag != "!!merge" && !(f.IntegerKeys && key.Tag == "!!int"):
 			return f.At(key, "a key must be a name; YAML reads %s as %s", key.Text, TagName(key.Tag))
 		case seen[key.Text] > 0:
 			return f.At(key, "duplicate key %s; first defined on line %d", key.Text, seen[key.Text])
@@ -157,7 +169,15 @@ func (f *File) convertTable(n *yaml.Node, out *Node) error {
 		if err != nil {
 			return err
 		}
+		if key.Tag == "!!merge" {
+			mergeKey = key
+			merged = value
+			continue
+		}
 		out.Keys, out.Items = append(out.Keys, key), append(out.Items, value)
+	}
+	if mergeKey != nil {
+		return f.merge(out, mergeKey, merged)
 	}
 	return nil
 }

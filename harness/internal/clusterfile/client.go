@@ -32,7 +32,7 @@ type Client struct {
 // ParseClient reads a file that has the key http. The file need not say how to start a node, since the client also
 // serves stores that are already running. Errors are *history.Error, with line and column.
 func ParseClient(path string, data []byte) (*Client, error) {
-	source := &strictyaml.File{Path: path, Data: data, What: "a cluster file", Has: "the key http", IntegerKeys: true}
+	source := &strictyaml.File{Path: path, Data: data, What: "a cluster file", Has: "the key http", IntegerKeys: true, AllowsAnchors: true}
 	root, err := source.Parse()
 	if err != nil {
 		return nil, err

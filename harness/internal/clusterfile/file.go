@@ -92,7 +92,7 @@ func Parse(path string, data []byte, parseURLs ParseURLs) (*File, error) {
 	// What and Has are phrases for error messages. Package strictyaml calls a mapping a Table, and source.At makes
 	// an error with the position of a YAML node.
 	source := &strictyaml.File{Path: path, Data: data, What: "a cluster file",
-		Has: "the keys cluster, version, start and url", IntegerKeys: true}
+		Has: "the keys cluster, version, start and url", IntegerKeys: true, AllowsAnchors: true}
 	root, err := source.Parse()
 	if err != nil {
 		return nil, err
