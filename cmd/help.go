@@ -29,7 +29,8 @@ const exitCodesText = `All commands use the same exit statuses:
   64  usage error
   65  malformed history, oracle, level, model or proof
   66  unreadable file
-  70  internal error
+  70  the test could not be carried out, as when a store does not start or a
+      request of the file fails; or an internal error
 
 Unknown and vacuous never count as a pass. With several files, an error in one
 does not stop the others from being checked. The status is then the first of
