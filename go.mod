@@ -10,6 +10,7 @@ require (
 	github.com/spf13/pflag v1.0.9 // cobra's flags, to tell which were given
 	github.com/vishvananda/netlink v1.3.1 // the test harness only: the interfaces of a private network
 	go.etcd.io/raft/v3 v3.7.0 // fixture stores only: the consensus under kvraft and its kin
+	golang.org/x/net v0.64.0 // the HTTP client only: the parser of HTML
 	golang.org/x/sys v0.50.0
 	golang.org/x/term v0.48.0
 	google.golang.org/protobuf v1.36.11 // fixture stores only: the bytes of raft's messages and log entries

@@ -10,6 +10,8 @@ import (
 	"math"
 	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -30,8 +32,26 @@ type raceFlags struct {
 	harness.RaceOptions
 	require, allow []string
 	html, junit    string
-	json, verbose  bool
+	json           bool
+	verbosity      verbosity
 	color          *cli.Choice
+}
+
+// verbosity counts how often -v is given. Unlike pflag's own counter, it also takes --verbose=true.
+type verbosity int
+
+func (v *verbosity) Type() string     { return "bool" }
+func (v *verbosity) IsBoolFlag() bool { return true }
+func (v *verbosity) String() string   { return strconv.FormatBool(*v > 0) }
+
+func (v *verbosity) Set(text string) error {
+	isOn, err := strconv.ParseBool(text)
+	if isOn {
+		*v++
+	} else {
+		*v = 0
+	}
+	return err
 }
 
 // maxRaceRounds limits --rounds, since the replies of all rounds stay in memory.
@@ -54,7 +74,8 @@ is left with what the same calls leave one after the other. An outcome that
 neither order gives is a race.
 
 FILE lists the requests under its key http. Without --url, it must be a cluster
-file, whose nodes Pinyon starts. The exit statuses are those of pinyon check.
+file, whose nodes Pinyon starts. The exit statuses are those of pinyon check,
+and 70 if a request of the file does not work.
 See docs/guides/finding-races.md.`,
 		Args: args(cobra.ExactArgs(1), "one YAML file with the requests"),
 		RunE: func(cmd *cobra.Command, files []string) error {
@@ -80,7 +101,9 @@ See docs/guides/finding-races.md.`,
 	fs.BoolVar(&f.json, "json", false, "print the result as JSON")
 	fs.StringVar(&f.html, "html", "", "also write an HTML report with the matrix of pairs to FILE")
 	fs.StringVar(&f.junit, "junit", "", "also write the verdicts to FILE as JUnit XML")
-	fs.BoolVarP(&f.verbose, "verbose", "v", false, "also list the fields that were ignored as noise, and every pair")
+	verbose := fs.VarPF(&f.verbosity, "verbose", "v",
+		"also list the fields that were ignored as noise, and every pair; with -vv, also every request")
+	verbose.NoOptDefVal = "true"
 	f.color = cli.AddChoice(fs, "color", "auto", "when to color the output", "auto", "always", "never")
 	a.completeFlags(cmd)
 	return cmd
@@ -164,9 +187,12 @@ func (a *app) findRaces(ctx context.Context, f *raceFlags) (result *report.Races
 	progress := a.NewProgress("")
 	defer progress.Clear()
 	lastLine := time.Now()
+	hasWaited := false
 	f.Progress = func(text string) {
 		progress.Draw(phrase.Printable(text))
-		if !progress.Live() && time.Since(lastLine) > 30*time.Second {
+		isFirstWait := !hasWaited && strings.HasPrefix(text, "waiting")
+		hasWaited = hasWaited || isFirstWait
+		if !progress.Live() && (isFirstWait || time.Since(lastLine) > 30*time.Second) {
 			a.Say("%s", text)
 			lastLine = time.Now()
 		}
@@ -174,6 +200,9 @@ func (a *app) findRaces(ctx context.Context, f *raceFlags) (result *report.Races
 	f.Warn = func(text string) {
 		progress.Clear()
 		a.Say("%s", phrase.Printable(text))
+	}
+	if f.verbosity > 1 {
+		f.Request = f.Warn
 	}
 	result, err = harness.FindRaces(ctx, service.Attached, f.RaceOptions)
 	if errors.Is(err, harness.ErrNoSuchPair) {
@@ -194,7 +223,7 @@ func (a *app) writeRaces(ctx context.Context, f *raceFlags, result *report.Races
 		err = result.WriteJSON(a.Stdout)
 	} else {
 		options := cli.TextOptions(f.color.Value, a.Stdout)
-		options.Verbose = f.verbose
+		options.Verbose = f.verbosity > 0
 		err = result.WriteText(a.Stdout, options)
 	}
 	if f.junit != "" {

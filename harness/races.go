@@ -37,11 +37,13 @@ type RaceOptions struct {
 	// Proxy is a port of a running "pinyon proxy", through which the service reaches its databases, or 0. With it, each
 	// call is also paused between its statements, while the other call is made.
 	Proxy int
-	// Progress, if set, is called before each round, with a line for the user.
+	// Progress, if set, is called with a line for the user before each round, and while a rate limit is awaited.
 	Progress func(text string)
 	// Warn, if set, is called before the first pair with each warning that the search may harm the service, leave data
 	// in it, or be unable to pause a write. The result has those warnings too.
 	Warn func(text string)
+	// Request, if set, is called with a line for each request that was sent.
+	Request func(text string)
 
 	_ struct{}
 }
@@ -50,20 +52,65 @@ type RaceOptions struct {
 // the other. The adapter must be httpadapter.RaceStore, and Create must have been called. If ctx ends, or the service
 // stops answering, the result has what was found until then. See docs/reference/races.md.
 func FindRaces(ctx context.Context, service *Attached, o RaceOptions) (*report.Races, error) {
-	if err := service.program.Call(ctx, adapter.Request{Call: "connect", Client: race.Workload}, nil); err != nil {
-		return nil, err
+	for _, client := range []string{race.Workload, race.Monitor} {
+		if err := service.program.Call(ctx, adapter.Request{Call: "connect", Client: client}, nil); err != nil {
+			return nil, err
+		}
 	}
-	return race.Find(ctx, raceAdapter{service.program}, race.Options{
+	a := &raceAdapter{program: service.program, options: o}
+	return race.Find(ctx, a, race.Options{
 		Only: o.Only, Rounds: cmp.Or(o.Rounds, DefaultRaceRounds), Settle: o.Settle, Timeout: o.Timeout,
-		Proxy: o.Proxy, Progress: o.Progress, Warn: o.Warn,
+		Proxy: o.Proxy, Progress: a.showProgress, Warn: o.Warn,
 	})
 }
 
 // raceAdapter is the race.Service in an adapter's process.
-type raceAdapter struct{ *program }
+type raceAdapter struct {
+	*program
+	options  RaceOptions
+	progress string // the latest line of the search
+}
 
-func callRaceAdapter[Out any](ctx context.Context, a raceAdapter, method string, in any) (out Out, _ error) {
-	request := adapter.Request{Call: "do", Client: race.Workload, F: method}
+func (a *raceAdapter) showProgress(text string) {
+	a.progress = text
+	if a.options.Progress != nil {
+		a.options.Progress(text)
+	}
+}
+
+// showActivity passes on the requests that the adapter has sent, and says if it is waiting for a rate limit.
+func (a *raceAdapter) showActivity(ctx context.Context) {
+	activity, _ := askRaceAdapter[race.Activity](ctx, a, race.Monitor, "Activity", nil) // the other call reports any error
+	for _, line := range activity.Requests {
+		a.options.Request(line)
+	}
+	if activity.Wait > 0 && a.options.Progress != nil {
+		a.options.Progress(race.WithWait(a.progress, activity.Wait))
+	}
+}
+
+// callRaceAdapter calls a method of the race.Service, and shows its activity meanwhile.
+func callRaceAdapter[Out any](ctx context.Context, a *raceAdapter, method string, in any) (out Out, err error) {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		out, err = askRaceAdapter[Out](ctx, a, race.Workload, method, in)
+	}()
+	for {
+		select {
+		case <-time.After(500 * time.Millisecond):
+			a.showActivity(ctx)
+		case <-done:
+			if a.options.Request != nil {
+				a.showActivity(ctx)
+			}
+			return out, err
+		}
+	}
+}
+
+func askRaceAdapter[Out any](ctx context.Context, a *raceAdapter, client, method string, in any) (out Out, _ error) {
+	request := adapter.Request{Call: "do", Client: client, F: method}
 	request.In, _ = json.Marshal(in) // it has only numbers and texts
 	var reply struct{ Out json.RawMessage }
 	if err := a.Call(ctx, request, &reply); err != nil {
@@ -75,23 +122,28 @@ func callRaceAdapter[Out any](ctx context.Context, a raceAdapter, method string,
 	return out, err
 }
 
-func (a raceAdapter) Describe(ctx context.Context, s race.Settings) (race.API, error) {
+func (a *raceAdapter) Describe(ctx context.Context, s race.Settings) (race.API, error) {
+	s.ListsRequests = a.options.Request != nil
 	return callRaceAdapter[race.API](ctx, a, "Describe", s)
 }
 
-func (a raceAdapter) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
-	return callRaceAdapter[[]race.Reply](ctx, a, "Play", p)
+func (a *raceAdapter) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
+	played, err := callRaceAdapter[race.Played](ctx, a, "Play", p)
+	if played.SetupError != "" {
+		return nil, played.SetupError
+	}
+	return played.Replies, err
 }
 
-func (a raceAdapter) Read(ctx context.Context, round int) ([]race.Reply, error) {
+func (a *raceAdapter) Read(ctx context.Context, round int) ([]race.Reply, error) {
 	return callRaceAdapter[[]race.Reply](ctx, a, "Read", round)
 }
 
-func (a raceAdapter) Remove(ctx context.Context, round int) (race.Removal, error) {
+func (a *raceAdapter) Remove(ctx context.Context, round int) (race.Removal, error) {
 	return callRaceAdapter[race.Removal](ctx, a, "Remove", round)
 }
 
-func (a raceAdapter) Release(ctx context.Context, round int) error {
+func (a *raceAdapter) Release(ctx context.Context, round int) error {
 	_, err := callRaceAdapter[any](ctx, a, "Release", round)
 	return err
 }

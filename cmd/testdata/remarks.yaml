@@ -793,6 +793,9 @@ shared-request-id:
       {"process":1,"f":"add","in":5,"request":1,"invoke":2,"return":5,"outcome":"ok"}
       {"process":0,"f":"read","out":5,"invoke":8,"return":9,"outcome":"ok"}
 
+smaller-batches:
+  test: harness/httpadapter TestLimitsOfAServiceCauseNoAlarm
+
 states-multiply:
   test: internal/pipeline TestEachMistakeInAModelIsNamedAndNoOther
   asserts: differ only in the order of a list

@@ -108,13 +108,19 @@ func (p *RacePair) WindowLines() []string {
 	return nil
 }
 
-// Table returns rows with a label and a cell for each of the Orders: the statuses of the calls, and then the fields.
+// Table returns rows with a label and a cell for each of the Orders: the statuses of the calls, the fields of the
+// reads, and those of the replies.
 func (e *RaceExample) Table() (rows [][]string) {
 	for i, call := range e.Calls {
 		rows = append(rows, append([]string{fmt.Sprintf("status of %c", 'A'+i)}, call.Outcomes...))
 	}
 	for _, f := range e.Fields {
 		rows = append(rows, append([]string{f.Read + f.Place}, f.Values...))
+	}
+	for i, call := range e.Calls {
+		for _, f := range call.Fields {
+			rows = append(rows, append([]string{phrase.JoinNonEmpty(" ", fmt.Sprintf("reply to %c", 'A'+i), f.Place)}, f.Values...))
+		}
 	}
 	return rows
 }
@@ -139,7 +145,9 @@ func (p *RacePair) lines(isComplete bool) (lines []string) {
 	all := slices.Insert(e.Table(), 0, append([]string{""}, e.Orders...))
 	rows := all
 	if !isComplete {
-		rows = all[:min(len(all), mostRows)]
+		// The replies keep their rows, which come last.
+		replies := len(all) - len(e.Calls[0].Fields) - len(e.Calls[1].Fields)
+		rows = slices.Concat(all[:min(replies, mostRows)], all[replies:])
 	}
 	widths := make([]int, len(rows[0]))
 	for _, row := range rows {

@@ -59,7 +59,7 @@ func (p *RacePair) describePauses() string {
 	text := fmt.Sprintf("%s, at %s of which the other call had to wait for a lock",
 		counted(p.Pauses, "pause", "pauses"), number(p.PausesAtLock))
 	if p.PausesOutside > 0 {
-		text += ", and at " + number(p.PausesOutside) + " outside the databases"
+		text += ", and " + number(p.PausesOutside) + " at which it waited outside the databases"
 	}
 	return text
 }

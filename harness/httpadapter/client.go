@@ -32,6 +32,8 @@ type client struct {
 	beforeRepeat func(context.Context) error
 	// beforeSend, if set, is called when a request is ready to be written.
 	beforeSend func()
+	// afterSend, if set, is called when a request that was sent has its last reply, or has failed.
+	afterSend func(*client, *exchange)
 	// checkTarget, if set, is called for each request to a running store that must be confined. An error holds it back.
 	checkTarget func(context.Context, *client, *operation, *exchange) error
 	// resume says where the next operation begins. It is reset by that operation.
@@ -152,6 +154,11 @@ func (c *client) send(ctx context.Context, x *exchange) (_ adapter.Result, next 
 	r := x.request
 	at := hop{node: c.own, method: r.method, target: strings.TrimSuffix(c.own.url.EscapedPath(), "/") + r.target}
 	var visited []hop
+	defer func() {
+		if sent && c.afterSend != nil {
+			c.afterSend(c, x)
+		}
+	}()
 	for {
 		x.node = at.node
 		conn, err := c.connectTo(ctx, at.node)
@@ -162,7 +169,7 @@ func (c *client) send(ctx context.Context, x *exchange) (_ adapter.Result, next 
 			return adapter.Result{}, nil, visited != nil, err
 		}
 		visited = append(visited, at)
-		c.wire = r.appendWire(c.wire[:0], at.node, at.target)
+		c.wire = c.withCookies(x, r, at.target).appendWire(c.wire[:0], at.node, at.target)
 		var reusable bool
 		x.rule = nil
 		if c.beforeSend != nil {
@@ -177,11 +184,12 @@ func (c *client) send(ctx context.Context, x *exchange) (_ adapter.Result, next 
 		if err != nil {
 			return adapter.Result{}, nil, true, err
 		}
+		c.keepCookies(x, r, at.target)
 		result, next, err := c.interpret(ctx, x)
 		if err != errRedirect {
 			return result, next, true, err
 		}
-		if x.reply.status == http.StatusSeeOther {
+		if x.reply.status == http.StatusSeeOther || c.retrievesAfterFound(x) {
 			r = r.asRetrieval()
 			at.method = r.method
 		}
@@ -246,12 +254,12 @@ func (c *client) replyScope(ctx context.Context, x *exchange) scope {
 			headers[strings.ToLower(name)] = strings.Join(values, ", ")
 		}
 	}
-	body := string(x.reply.body)
-	input, isJSON := decodeJSON(x.reply.body)
-	if !isJSON {
-		input = body
+	input, _ := x.reply.value()
+	values := slices.Concat(x.values, []any{x.reply.status, headers, string(x.reply.body)})
+	if c.readsFields {
+		values = append(values, x.reply.page().fields())
 	}
-	return scope{ctx: ctx, input: input, values: slices.Concat(x.values, []any{x.reply.status, headers, body})}
+	return scope{ctx: ctx, input: input, values: values}
 }
 
 // ruleFor returns the first rule that matches a reply, or nil. Those for its status come before those for its class.

@@ -12,6 +12,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"sync"
 )
 
 // maxReplySize limits a reply, with its headers.
@@ -24,6 +25,12 @@ type reply struct {
 	status int
 	header http.Header
 	body   []byte
+
+	// These keep the results of value and page, which are costly for a large body.
+	decodeOnce, parseOnce sync.Once
+	decoded               any
+	isJSON                bool
+	parsed                *page
 }
 
 // connection is an open connection to a node.

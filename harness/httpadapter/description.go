@@ -3,6 +3,7 @@ package httpadapter
 // This file reads and validates the key "http" of a cluster file.
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"maps"
@@ -47,6 +48,7 @@ type description struct {
 	keptNames []string  // the variables that the setup defines with "as"
 
 	readsHeaders bool // some expression mentions $headers, so that it is worth making
+	readsFields  bool // rules have the variable $fields
 }
 
 // operation is an operation of the workload, or the setup or the cleanup.
@@ -63,9 +65,11 @@ type step struct {
 	query, headers map[string]template
 	body           *expression // nil if there is none
 	bodyIsJSON     bool
+	bodyIsForm     bool
 	rules          map[string][]*rule // by status, such as 200, or by class, such as 2xx
 	onlyReads      bool               // it changes nothing, so it may be sent again after any redirect
 	isUnguarded    bool               // the file says that it touches only test data
+	isOnce         bool               // it is made once for a whole search for races
 	keptAs         string             // the variable that keeps its reply, or ""
 }
 
@@ -232,6 +236,11 @@ func (p *parser) readVariables(section *strictyaml.Node) {
 		p.keptNames = append(p.keptNames, "$"+name.Text)
 	}
 	p.inRule = slices.Concat(variables, replyVariables)
+	// A file may have its own variable of that name. To parse a page is costly, so it is done only if the file asks.
+	p.readsFields = !slices.Contains(variables, "$fields") && bytes.Contains(p.source.Data, []byte("$fields"))
+	if p.readsFields {
+		p.inRule = append(p.inRule, "$fields")
+	}
 	p.secrets = p.listed(section.Get("secrets"), "secrets")
 	for _, name := range p.secrets {
 		define(name)
@@ -240,7 +249,8 @@ func (p *parser) readVariables(section *strictyaml.Node) {
 }
 
 func (p *parser) readDefaults(section *strictyaml.Node) {
-	if defaults := section.Get("defaults"); p.hasOnly(defaults, "defaults", "headers", "query", "responses") {
+	if defaults := section.Get("defaults"); p.hasOnly(defaults, "defaults", "headers", "query", "responses", "cookies") {
+		p.readCookies(defaults.Get("cookies"))
 		var shared step
 		p.inDefaults = true
 		p.readSharable(defaults, &shared)
@@ -368,10 +378,14 @@ func (p *parser) readStep(node *strictyaml.Node, what string) *step {
 		p.reject(node, "%s lacks the key responses, such as responses: {200: ok}", what)
 	}
 	s.bodyIsJSON = node.Get("json") != nil
+	s.bodyIsForm = node.Get("form") != nil
 	if s.bodyIsJSON && node.Get("body") != nil {
 		p.reject(node.Get("body"), "a request has either json or body")
 	}
-	s.body = p.expression(cmp.Or(node.Get("json"), node.Get("body")), "the request's body", p.inRequest)
+	if s.bodyIsForm && cmp.Or(node.Get("json"), node.Get("body")) != nil {
+		p.reject(node.Get("form"), "a request with form can have neither json nor body")
+	}
+	s.body = p.expression(cmp.Or(node.Get("json"), node.Get("form"), node.Get("body")), "the request's body", p.inRequest)
 	return s
 }
 

@@ -122,8 +122,12 @@ func (e *expression) holds(s scope) (bool, error) {
 	return value != nil && value != false, err
 }
 
+// byteOrderMark begins the UTF-8 of some servers, and may be ignored in JSON (RFC 8259, section 8.1).
+var byteOrderMark = []byte("\uFEFF")
+
 // decodeJSON returns the value of a JSON text, whose numbers keep all their digits.
 func decodeJSON(text []byte) (value any, ok bool) {
+	text = bytes.TrimPrefix(text, byteOrderMark)
 	if len(text) > 0 && text[0] != '0' && len(bytes.Trim(text, "0123456789")) == 0 { // the usual input, at less cost
 		return json.Number(text), true
 	}

@@ -9,7 +9,7 @@ var settingKeys = yamlkey.List{
 	{
 		Name: "defaults",
 		Doc: "`headers`, `query` and `responses` for all requests. A request's own `headers` and `query` " +
-			"replace entries of the same name.",
+			"replace entries of the same name. `pinyon race` also takes [`cookies`](races.md#the-file).",
 	},
 	{Name: "workload", Doc: "How the clients choose [operations of your own](#operations-of-your-own), and their inputs."},
 	{Name: "secrets", Doc: "The names of [environment variables with credentials](#credentials-and-tls)."},
@@ -42,9 +42,11 @@ var requestKeys = yamlkey.List{
 	{Name: "query", Doc: "Templates for query parameters, such as `{consistent: true}`."},
 	{Name: "headers", Doc: "Templates for headers, such as `{If-Match: '{previous}'}`."},
 	{Name: "json", Doc: "An expression whose value is sent as `application/json`."},
+	{Name: "form", Doc: "An expression whose object is sent as a form. A list repeats its name, `null` is left out, and `{a: {b: 1}}` gives `a[b]=1`."},
 	{Name: "body", Doc: "An expression whose value is sent as `text/plain`. A string is sent without quotes."},
 	{Name: "responses", Doc: "The [rules](#responses) that say what each reply means."},
 	{Name: "as", Doc: "For [`pinyon race`](races.md#the-file): the name under which `setup` keeps the reply."},
+	{Name: "once", Doc: "For `pinyon race`: `true` makes a login or a logout once for the whole search."},
 	{Name: "read", Doc: "For `pinyon race`: whether the request changes no data. By default, only `GET` and `HEAD` are reads."},
 	{Name: "guard", Doc: "For `pinyon race`: `false` sends the request without [the checks](races.md#what-protects-other-data) that protect other data."},
 }

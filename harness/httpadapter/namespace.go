@@ -32,7 +32,10 @@ type namespace struct {
 
 	// The other fields are for a round of a search for races.
 
-	kept []any // the value of each of the description's keptNames, or nil
+	kept      []any        // the value of each of the description's keptNames, or nil
+	keptFrom  []*exchange  // the one that gave each of those values, or nil
+	keptTexts [][]keptText // those of each value
+	jar       *cookieJar   // nil unless the file asks for cookies
 	// common is like kept, but has only the values that two rounds have both got, such as the id of the owner of a new
 	// project. Those do not name test data.
 	common []any

@@ -10,6 +10,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,11 +32,16 @@ func RaceStore() adapter.Store {
 	return adapter.Store{
 		Configure: r.configure,
 		Attach:    r.attach,
-		Connect:   func(context.Context, adapter.Session) (adapter.Client, error) { return r, nil },
+		Connect: func(_ context.Context, session adapter.Session) (adapter.Client, error) {
+			if session.Name == race.Monitor {
+				return &r.monitor, nil
+			}
+			return r, nil
+		},
 	}
 }
 
-// racer is a race.Service, and the only client of its adapter.
+// racer is a race.Service, and the client of its adapter that does the work.
 type racer struct {
 	*store
 	name    string // with which the prefix of each round begins
@@ -45,6 +52,8 @@ type racer struct {
 	// first is the namespace of round 0. twin is set up and removed beside it, to find namespace.common.
 	first, twin *namespace
 	guard       guard
+	session     session
+	monitor     monitor
 	// earlierAddresses has the addressesOf all rounds so far, and reusesIDs says that a round has got one of them again.
 	earlierAddresses map[string]bool
 	reusesIDs        bool
@@ -67,6 +76,7 @@ func newRacer() *racer {
 		timeout: defaultRaceTimeout,
 		rounds:  map[int]*namespace{},
 		guard:   guard{passes: map[*step][]*namespace{}},
+		session: session{isDone: map[*operation]bool{}, kept: map[int]*exchange{}},
 
 		earlierAddresses: map[string]bool{},
 		usualRedirects:   map[*step]string{},
@@ -76,6 +86,9 @@ func newRacer() *racer {
 func (r *racer) configure(config adapter.Config, claim *adapter.Claim) (err error) {
 	if config.File == nil {
 		return errNoFile
+	}
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(100) // unlike the adapter of a run, this one may hold large replies
 	}
 	if r.description, err = parseForRaces(*config.File); err != nil {
 		return err
@@ -128,7 +141,9 @@ func (r *racer) Do(ctx context.Context, op adapter.Op) adapter.Result {
 	case "Describe":
 		return serveCall(ctx, op, r.Describe)
 	case "Play":
-		return serveCall(ctx, op, r.Play)
+		return serveCall(ctx, op, func(ctx context.Context, p race.Plan) (race.Played, error) {
+			return race.PlayedOf(r.Play(ctx, p))
+		})
 	case "Read":
 		return serveCall(ctx, op, r.Read)
 	case "Remove":
@@ -174,6 +189,11 @@ func (r *racer) Describe(ctx context.Context, s race.Settings) (race.API, error)
 		}
 	}
 	r.timeout = cmp.Or(s.Timeout, time.Duration(r.claim.TimeoutMS)*time.Millisecond, defaultRaceTimeout)
+	for _, c := range r.clients {
+		if s.ListsRequests {
+			c.afterSend = r.monitor.noteRequest
+		}
+	}
 	api := race.API{Unused: r.race.unused, Reads: algo.Map(r.race.reads, func(op *operation) string { return op.name.Text })}
 	api.RemovesData = !r.disposable && !r.leavesData
 	api.Prefix = r.name
@@ -188,7 +208,14 @@ func (r *racer) Describe(ctx context.Context, s race.Settings) (race.API, error)
 }
 
 func (r *racer) newRound(suffix string) *namespace {
-	space := &namespace{prefix: r.name + suffix, kept: make([]any, len(r.keptNames))}
+	count := len(r.keptNames)
+	space := &namespace{
+		prefix: r.name + suffix, kept: make([]any, count), keptFrom: make([]*exchange, count), keptTexts: make([][]keptText, count),
+	}
+	if r.race.keepsCookies {
+		space.jar = newCookieJar()
+	}
+	r.session.join(space)
 	if r.first != nil {
 		space.common = r.first.common
 	}
@@ -216,7 +243,7 @@ func (r *racer) setUp(ctx context.Context, spaces ...*namespace) error {
 	r.isSilent = false
 	for _, op := range r.race.setups {
 		for _, space := range spaces {
-			result := r.perform(ctx, 0, 0, space, op)
+			result := r.performSetup(ctx, space, op)
 			if len(spaces) == 2 {
 				spaces[0].common = commonPart(spaces[0].kept, spaces[1].kept)
 				spaces[1].common = spaces[0].common
@@ -227,7 +254,7 @@ func (r *racer) setUp(ctx context.Context, spaces ...*namespace) error {
 			c := r.clients[0]
 			failure := c.troubleWith(op, result)
 			x := c.lastExchange()
-			if !x.sentAt.IsZero() && !x.step.onlyReads && !x.isRefused() && x.status() != http.StatusTooManyRequests {
+			if !x.sentAt.IsZero() && !x.step.onlyReads && !x.isRefused() && !x.isThrottled() {
 				space.lostVariable = x.step.keptAs
 				space.setupFailure = failure.Error()
 			}
@@ -241,6 +268,20 @@ func (r *racer) setUp(ctx context.Context, spaces ...*namespace) error {
 		space.isSetUp = true
 	}
 	return nil
+}
+
+// performSetup performs one part of the setup, unless that has "once" and has been performed before.
+func (r *racer) performSetup(ctx context.Context, space *namespace, op *operation) adapter.Result {
+	if r.session.isDone[op] {
+		r.session.join(space) // the twin was made before that
+		return adapter.OK(nil, nil)
+	}
+	cookiesBefore := space.cookieChanges()
+	result := r.performWithinLimit(ctx, 0, space, op)
+	if op.isOnce() && result.Outcome == "ok" {
+		r.session.adopt(op, space, cookiesBefore)
+	}
+	return result
 }
 
 // Play implements race.Service.
@@ -257,6 +298,9 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 	err := r.setUp(ctx, spaces...)
 	for _, space := range spaces {
 		r.noteReusedIDs(ctx, space) // half a setup can take an id too
+	}
+	if err != nil && !isHeldBack(r.clients[0].cause) {
+		return nil, race.SetupError(err.Error())
 	}
 	if err != nil {
 		return nil, err
@@ -300,6 +344,10 @@ func (r *racer) Play(ctx context.Context, p race.Plan) ([]race.Reply, error) {
 // makeCalls makes the calls of a round as it is planned, and returns what the proxy has seen of each.
 func (r *racer) makeCalls(ctx context.Context, p race.Plan, call func(int, race.Call)) (traces []trace, err error) {
 	traces = make([]trace, len(p.Calls))
+	if p.IsConcurrent { // a call that waits for the other's lock may take as long as both
+		defer func(usual time.Duration) { r.timeout = usual }(r.timeout)
+		r.timeout *= 2
+	}
 	if p.Pause != nil {
 		traces[p.Pause.Client].pauseOutcome, err = r.pauseCall(ctx, p, call)
 		return traces, err
@@ -387,6 +435,8 @@ func (r *racer) Read(ctx context.Context, round int) (replies []race.Reply, _ er
 	if round == race.Unmade {
 		space = r.newRound("none")
 		space.kept = r.first.kept
+		space.keptTexts = r.first.keptTexts
+		space.jar = r.first.jar
 	}
 	if space.hasLostID {
 		return []race.Reply{}, nil
@@ -396,7 +446,7 @@ func (r *racer) Read(ctx context.Context, round int) (replies []race.Reply, _ er
 			replies = append(replies, race.Reply{})
 			continue
 		}
-		result := r.perform(ctx, 0, 0, space, op)
+		result := r.performWithinLimit(ctx, 0, space, op)
 		replies = append(replies, r.clients[0].raceReply(result, time.Now()))
 	}
 	return replies, nil

@@ -167,18 +167,18 @@ func (r *racer) performUntilAnswered(ctx context.Context, space *namespace, op *
 	c := r.clients[0]
 	c.resume = resumption{step: first}
 	for try, node := 1, 0; ; node++ { // each try goes to the next node, in case one is down
-		result := r.perform(ctx, 0, node, space, op)
+		result := r.performWithinLimit(ctx, node, space, op)
 		x := c.lastExchange()
 		status := x.status()
 		if result.Outcome == "ok" || !race.IsTransient(status) || x.request == nil || isHeldBack(c.cause) {
 			return result
 		}
-		if len(c.exchanges) > 1 && x.step != op.steps[first] {
+		if x.step != op.steps[first] {
 			first = slices.Index(op.steps, x.step)
 			try = 1
 		}
 		isBusy := status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable
-		if try == triesWhileBusy || try >= triesAfterError && !isBusy {
+		if x.isThrottled() || try == triesWhileBusy || try >= triesAfterError && !isBusy {
 			r.isSilent = isBusy || errors.Is(c.cause, context.DeadlineExceeded)
 			return result
 		}
@@ -208,8 +208,8 @@ func (r *racer) isNewRedirect(space *namespace, x *exchange) bool {
 	return place != "" && place != r.usualRedirects[x.step]
 }
 
-// removeRest removes the rounds that are left, as they are if Pinyon is killed. A repeated call returns the same error,
-// since the data of a failed cleanup stays.
+// removeRest removes the rounds that are left, as they are if Pinyon is killed, and ends the session. A repeated call
+// returns the same error, since the data of a failed cleanup stays.
 func (r *racer) removeRest(ctx context.Context) error {
 	for _, round := range slices.Backward(slices.Sorted(maps.Keys(r.rounds))) {
 		var removal race.Removal
@@ -220,6 +220,16 @@ func (r *racer) removeRest(ctx context.Context) error {
 			r.failureOfRest = cmp.Or(r.failureOfRest, errors.New(text))
 		}
 		r.failureOfRest = cmp.Or(r.failureOfRest, r.Release(ctx, round))
+	}
+	var logout race.Removal
+	if len(r.session.isDone) > 0 && r.first != nil {
+		for _, op := range r.dueCleanups(r.first, r.race.lastLogouts) {
+			r.cleanUp(ctx, r.first, op, &logout)
+		}
+		clear(r.session.isDone)
+	}
+	if text := cmp.Or(logout.Failure, logout.Refusal); text != "" {
+		r.failureOfRest = cmp.Or(r.failureOfRest, errors.New(text))
 	}
 	return r.failureOfRest
 }

@@ -22,7 +22,10 @@ type raceFile struct {
 	writes, reads []*operation
 	// The setup and the cleanup have an operation for each request, or for each chain of requests that next joins.
 	setups, cleanups []*operation
-	unused           []string // see race.API.Unused
+	// lastLogouts are the parts of the cleanup that have "once". They follow the last round.
+	lastLogouts  []*operation
+	unused       []string // see race.API.Unused
+	keepsCookies bool
 }
 
 // ValidateForRaces is Validate for a file that is given to pinyon race.
@@ -59,6 +62,11 @@ func parseForRaces(file adapter.File) (*description, error) {
 			p.addRaceOperation(name, node)
 		}
 	}
+	for _, op := range slices.Concat(f.setups, f.cleanups) {
+		p.checkOnce(op)
+	}
+	f.lastLogouts = slices.DeleteFunc(slices.Clone(f.cleanups), func(op *operation) bool { return !op.isOnce() })
+	f.cleanups = slices.DeleteFunc(f.cleanups, (*operation).isOnce)
 	// Without a setup, the only data is that of the key.
 	if remove := p.operations["delete"]; f.cleanups == nil && f.setups == nil && remove != nil && remove.uses("$key") {
 		f.cleanups = []*operation{remove}
@@ -119,6 +127,36 @@ func (p *parser) readChains(name, node *strictyaml.Node) (chains []*operation) {
 	return chains
 }
 
+// checkOnce refuses a part of the setup or the cleanup that has "once", but is about the data of one round.
+func (p *parser) checkOnce(op *operation) {
+	ofRound := []string{"$prefix", "$key"}
+	for _, other := range p.race.setups {
+		if last := other.steps[len(other.steps)-1]; !other.isOnce() && last.keptAs != "" {
+			ofRound = append(ofRound, last.keptAs)
+		}
+	}
+	if at := slices.IndexFunc(ofRound, func(name string) bool { return op.uses(name) }); at >= 0 && op.isOnce() {
+		p.reject(op.name, "a request with once serves all rounds, so it cannot use %s, which differs in each", ofRound[at])
+	}
+}
+
+// readCookies reads the key "cookies" of the defaults, which may be absent.
+func (p *parser) readCookies(node *strictyaml.Node) {
+	if node != nil && p.race == nil {
+		p.reject(node, "cookies is only for pinyon race")
+	} else if node != nil {
+		p.race.keepsCookies = p.boolean(node, "cookies")
+	}
+}
+
+// boolean returns the value of a key that must be true or false.
+func (p *parser) boolean(node *strictyaml.Node, key string) bool {
+	if node.Tag != "!!bool" {
+		p.reject(node, "%s must be true or false", key)
+	}
+	return node.Text == "true"
+}
+
 // namesOfKept returns the values of "as" in the setup.
 func (p *parser) namesOfKept(section *strictyaml.Node) (names []*strictyaml.Node) {
 	for _, item := range p.listed(section.Get("setup"), "setup") {
@@ -129,21 +167,23 @@ func (p *parser) namesOfKept(section *strictyaml.Node) (names []*strictyaml.Node
 	return names
 }
 
-// readRaceKeys reads the keys "as", "read" and "guard" of a request in the operation what.
+// readRaceKeys reads the keys "as", "once", "read" and "guard" of a request in the operation what.
 func (p *parser) readRaceKeys(node *strictyaml.Node, what string, s *step) {
 	as := node.Get("as")
 	read := node.Get("read")
 	guard := node.Get("guard")
+	once := node.Get("once")
 	if p.race == nil {
-		if key := cmp.Or(as, read, guard); key != nil {
-			p.reject(key, "as, read and guard are only for pinyon race")
+		if key := cmp.Or(once, as, read, guard); key != nil {
+			p.reject(key, "once, as, read and guard are only for pinyon race")
 		}
 		return
 	}
-	if guard != nil && guard.Tag != "!!bool" {
-		p.reject(guard, "guard must be true or false")
+	s.isUnguarded = guard != nil && !p.boolean(guard, "guard")
+	s.isOnce = once != nil && p.boolean(once, "once")
+	if once != nil && what != "setup" && what != "cleanup" {
+		p.reject(once, "only a request of setup or cleanup can have once")
 	}
-	s.isUnguarded = guard != nil && guard.Text == "false"
 	if as != nil {
 		s.keptAs = "$" + as.Text
 		if what != "setup" {
@@ -157,10 +197,7 @@ func (p *parser) readRaceKeys(node *strictyaml.Node, what string, s *step) {
 	if read == nil {
 		return
 	}
-	s.onlyReads = read.Text == "true"
-	if read.Tag != "!!bool" {
-		p.reject(read, "read must be true or false")
-	}
+	s.onlyReads = p.boolean(read, "read")
 	if s.onlyReads && slices.Contains([]string{http.MethodPut, http.MethodPatch, http.MethodDelete}, s.method) {
 		p.reject(read, "a %s changes data, so it cannot be a read", s.method)
 	}
@@ -197,7 +234,7 @@ func (f *raceFile) madeBySetup() (variables []string) {
 func (s *store) checkRaceProtectsData() error {
 	f := s.race
 	names := append(f.madeBySetup(), "$prefix", "$key")
-	for _, op := range slices.Concat(f.setups, f.writes, f.cleanups) {
+	for _, op := range slices.Concat(f.setups, f.writes, f.cleanups, f.lastLogouts) {
 		for i, request := range op.steps {
 			if !op.onlyReads() && !request.isUnguarded && !request.uses(names...) && !(i > 0 && request.uses("$previous")) {
 				return s.source.At(op.name, "a request of %s uses neither $prefix nor what a write of the setup has returned "+

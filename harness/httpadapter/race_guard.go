@@ -269,7 +269,7 @@ func (i *inspection) judgeID(at int, isClaimed bool) ownership {
 		value, isJSON := read.reply.value()
 		record := itemWith(value, id)
 		switch {
-		case i.hasPrefix(string(read.reply.body)):
+		case i.hasPrefix(read.reply.text()):
 			i.space.ownPaths.Store(itemPath, i.query)
 			return own
 		case isJSON && record == nil, !isJSON && (!strings.Contains(asText(value), "<") || i.answersAnyID(at)):

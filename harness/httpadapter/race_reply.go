@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"hash/maphash"
-	"math"
 	"net/http"
 	"slices"
 	"strconv"
@@ -38,40 +37,52 @@ func (c *client) raceReply(result adapter.Result, began time.Time) race.Reply {
 		}
 		reply.Transcript += redact.Own(c.show(x))
 	}
+	if reply.Error != "" {
+		reply.Transcript += redact.Own(c.showSources(last))
+	}
 	if last.reply == nil {
 		reply.Excerpt = "no reply"
 		return reply
 	}
 	reply.Status = last.reply.status
 	reply.IsRefusal = last.isRefused() && !c.hasWrittenEarlier()
-	if reply.Status == http.StatusTooManyRequests {
-		seconds, _ := strconv.Atoi(last.reply.header.Get("Retry-After"))
-		reply.RetryAfter = time.Duration(min(seconds, math.MaxInt32)) * time.Second
+	if last.isThrottled() {
+		reply.RetryAfter = last.retryAfter()
 	}
 	value, isJSON := last.value()
 	if last.hasOut {
 		reply.Out = strings.Join(strings.Fields(last.rule.out.source), " ")
 	}
+	cleaned := map[string]string{} // in a long list, most keys and many values repeat
 	clean := func(text string) string {
-		return redact.Own(hide(c.withoutTimes(strings.ReplaceAll(text, c.space.prefix, "{prefix}"))))
-	}
-	reply.Value = mapTexts(mapLeaves(value, asInteger), func(text string) string {
-		// Two callers may get the same token or different ones, so a secret must still be told from another.
-		if cleaned := clean(text); cleaned != redact.Mask || text == redact.Mask {
-			return cleaned
+		result, isKnown := cleaned[text]
+		if !isKnown {
+			result = redact.Own(hide(c.withoutTimes(strings.ReplaceAll(text, c.space.prefix, "{prefix}"))))
+			cleaned[text] = result
 		}
-		return fmt.Sprintf("%s%08d", redact.Mask, maphash.String(fingerprintSeed, text)%1e8)
-	})
+		return result
+	}
+	if !last.hasOut && last.reply.page() != nil {
+		reply.Value = mapTexts(last.reply.page().comparable(clean), clean) // the names of its fields come from the page too
+		reply.IsText = true
+	} else {
+		reply.Value = mapTexts(mapLeaves(value, asInteger), func(text string) string {
+			// Two callers may get the same token or different ones, so a secret must still be told from another.
+			if cleaned := clean(text); cleaned != redact.Mask || text == redact.Mask {
+				return cleaned
+			}
+			return fmt.Sprintf("%s%08d", redact.Mask, maphash.String(fingerprintSeed, text)%1e8)
+		})
+	}
 	if text, _ := reply.Value.(string); !isJSON && text != "" {
 		reply.Value = fieldsOfText(text)
 		reply.IsText = true
 	}
-	body := string(last.reply.body)
+	body := last.reply.text()
 	if last.hasOut {
 		body = asText(last.out)
 	}
-	// To clean all of a large body would take long. The margin is for a secret that begins within the excerpt.
-	body = excerpt(clean(body[:min(len(body), 4096)]), 200)
+	body = excerpt(clean(quotedPart(body)), 200)
 	location := ""
 	// A form says by its redirect what has happened.
 	if target := clean(last.reply.header.Get("Location")); target != "" && !last.hasOut && !last.step.onlyReads {
@@ -129,12 +140,38 @@ func (x *exchange) value() (value any, isJSON bool) {
 	return x.reply.value()
 }
 
-// value returns the body as JSON, or else as a string.
+// value returns the body as JSON, or else as a string. The caller must not change it.
 func (r *reply) value() (value any, isJSON bool) {
-	if value, isJSON = decodeJSON(r.body); isJSON {
-		return value, true
+	r.decodeOnce.Do(func() {
+		if r.decoded, r.isJSON = decodeJSON(r.body); !r.isJSON {
+			r.decoded = string(r.body)
+		}
+	})
+	return r.decoded, r.isJSON
+}
+
+// page returns the body as HTML, or nil if it is something else.
+func (r *reply) page() *page {
+	r.parseOnce.Do(func() { r.parsed = parsePage(r) })
+	return r.parsed
+}
+
+// text returns the body, or the gist of a page.
+func (r *reply) text() string {
+	if r.page() != nil {
+		return r.page().gist()
 	}
-	return string(r.body), false
+	return string(r.body)
+}
+
+// quotedPart returns the start of a text, which is enough for an excerpt. To hide the secrets in all of a large body would
+// take long. The margin is for a secret that begins within the excerpt.
+func quotedPart(text string) string {
+	const excerptWithMargin = 4096
+	if len(text) > excerptWithMargin {
+		text = strings.Join(strings.Fields(text[:min(len(text), 16*excerptWithMargin)]), " ") // it may be indented
+	}
+	return text[:min(len(text), excerptWithMargin)]
 }
 
 // requestLine returns the request of x on one line, with the headers that are its own. shown is that request without
@@ -146,7 +183,11 @@ func (c *client) requestLine(x *exchange, shown *request) string {
 			parts = append(parts, "("+name+": "+shown.headers[name]+")")
 		}
 	}
-	parts = append(parts, string(shown.body))
+	body := string(shown.body)
+	if x.step.bodyIsForm {
+		body = strings.NewReplacer("%5B", "[", "%5D", "]").Replace(body)
+	}
+	parts = append(parts, body)
 	if len(c.nodes) > 1 {
 		parts = append(parts, "at "+c.own.name)
 	}
@@ -178,28 +219,35 @@ func mapTexts(value any, change func(string) string) any {
 	return value
 }
 
-// fieldsOfText makes an object of a body that is not JSON, so that one id does not make all of it noise. Each word that
+// fieldsOfText makes an object of a body that is neither JSON nor HTML, so that one id does not make all of it noise. Each word that
 // could be a number or an id goes into a field that is named after the two words before it.
 func fieldsOfText(text string) map[string]any {
 	fields := map[string]any{}
-	add := func(name, value string) {
-		list, _ := fields[name].([]any)
-		fields[name] = append(list, value)
-	}
 	var before [2]string
 	for line := range strings.Lines(text) {
 		var plain []string
 		for word := range strings.FieldsFuncSeq(line, func(r rune) bool { return r <= ' ' || strings.ContainsRune(`<>"'=,;:&`, r) }) {
-			if strings.ContainsAny(word, "0123456789") || len(word) >= longWord {
-				add(phrase.JoinNonEmpty(" ", "after", before[0], before[1]), word)
+			if mayVary(word) {
+				appendTo(fields, phrase.JoinNonEmpty(" ", "after", before[0], before[1]), word)
 			} else {
 				plain = append(plain, word)
 				before = [2]string{before[1], word}
 			}
 		}
 		if plain != nil {
-			add("words", strings.Join(plain, " "))
+			appendTo(fields, "words", strings.Join(plain, " "))
 		}
 	}
 	return fields
+}
+
+// mayVary reports whether a word could be a number or an id.
+func mayVary(word string) bool { return hasDigit(word) || len(word) >= longWord }
+
+func hasDigit(text string) bool { return strings.ContainsAny(text, "0123456789") }
+
+// appendTo appends a value to the list in a field.
+func appendTo(fields map[string]any, name string, value any) {
+	list, _ := fields[name].([]any)
+	fields[name] = append(list, value)
 }

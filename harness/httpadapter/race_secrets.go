@@ -5,8 +5,10 @@ package httpadapter
 import (
 	"bytes"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 	"unicode"
 
@@ -78,12 +80,14 @@ func (s *store) fetchedSecrets(x *exchange) (secrets []string) {
 	if s.race == nil {
 		return nil
 	}
+	hasSecretName := matcherOfPaths(secretName())
+	hasNearSecretName := matcherOfPaths(nearSecretName())
 	// add returns a visitor that takes the texts with a telling name, and those that isSecret selects.
 	add := func(isSecret func(text string) bool) func(path, text string) {
 		return func(path, text string) {
 			// The prefix is no secret, but would be hidden wherever it stands, as a fragment of one.
 			rest := strings.ReplaceAll(text, x.space.prefix, "")
-			isNamed := secretName().MatchString(path) || looksRandom(rest) && nearSecretName().MatchString(path)
+			isNamed := hasSecretName(path) || looksRandom(rest) && hasNearSecretName(path)
 			if (isNamed || len(rest) >= shortestID && isSecret(text)) && s.isFromServer(rest) {
 				secrets = append(secrets, rest)
 			}
@@ -94,16 +98,22 @@ func (s *store) fetchedSecrets(x *exchange) (secrets []string) {
 		headers = strings.Join(slices.Collect(maps.Values(x.request.headers)), "\n")
 	}
 	isInHeader := func(text string) bool { return strings.Contains(headers, text) }
-	for i, variable := range s.keptNames {
-		visitTexts(variable, x.space.kept[i], add(isInHeader))
-	}
+	x.space.visitKeptTexts(add(isInHeader))
 	for ; x != nil; x = x.earlier {
+		for _, value := range x.cookies {
+			if len(value) >= shortestID { // a short one, such as a language, would hide ordinary data
+				visitTexts("cookie", value, add(mayBeID))
+			}
+		}
 		if x.reply == nil {
 			continue
 		}
 		visit := add(func(text string) bool { return x.step.keptAs != "" && looksRandom(text) })
 		body, _ := x.reply.value()
 		visitTexts("", body, visit)
+		if page := x.reply.page(); page != nil {
+			visitTexts("", page.fields(), visit)
+		}
 		if !x.step.onlyReads {
 			withoutPrefix := strings.ReplaceAll(string(x.reply.body), x.space.prefix, " ")
 			for _, word := range longRandomWord().FindAllString(withoutPrefix, -1) {
@@ -122,25 +132,44 @@ func (s *store) fetchedSecrets(x *exchange) (secrets []string) {
 	return secrets
 }
 
+// matcherOfPaths returns a function like pattern.MatchString, for a pattern to which all digits are alike. The items of a
+// long list have the same few paths apart from their indexes, so it remembers its answers.
+func matcherOfPaths(pattern *regexp.Regexp) func(path string) bool {
+	answers := map[string]bool{}
+	return func(path string) bool {
+		path = strings.Map(func(c rune) rune {
+			if '0' <= c && c <= '9' {
+				return '0'
+			}
+			return c
+		}, path)
+		if _, isKnown := answers[path]; !isKnown {
+			answers[path] = pattern.MatchString(path)
+		}
+		return answers[path]
+	}
+}
+
 // namesOfIDs returns a function that replaces each text from an earlier reply that could be an id or a token by its path,
 // such as {$order.id}. The two cannot always be told apart. That also makes an id the same in all rounds.
 func (s *store) namesOfIDs(x *exchange) func(string) string {
 	if s.race == nil {
 		return func(text string) string { return text }
 	}
-	isCommon := map[string]bool{}
-	visitTexts("", x.space.common, func(_, text string) { isCommon[text] = true })
+	commonTexts := sync.OnceValue(func() map[string]bool {
+		isCommon := map[string]bool{}
+		visitTexts("", x.space.common, func(_, text string) { isCommon[text] = true })
+		return isCommon
+	})
 	nameOf := map[string]string{}
 	name := func(path, text string) {
 		// A random id may happen to look like a word, and must still get its name.
-		isID := looksRandom(text) || mayBeID(text) && !isCommon[text]
+		isID := looksRandom(text) || mayBeID(text) && !commonTexts()[text]
 		if isID && nameOf[text] == "" && !strings.Contains(text, x.space.prefix) && s.isFromServer(text) {
 			nameOf[text] = "{" + path + "}"
 		}
 	}
-	for i, variable := range s.keptNames {
-		visitTexts(variable, x.space.kept[i], name)
-	}
+	x.space.visitKeptTexts(name)
 	visitTexts("$previous", x.previous(), func(path, text string) {
 		if looksRandom(text) {
 			name(path, text)

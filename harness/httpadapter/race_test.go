@@ -28,7 +28,10 @@ import (
 
 // searchRaces returns the result of a search, and all that a user would see of it or of its error.
 func searchRaces(ctx context.Context, text string, o race.Options, urls ...string) (*report.Races, string) {
-	r := newRacer()
+	return searchWith(ctx, newRacer(), text, o, urls...)
+}
+
+func searchWith(ctx context.Context, r *racer, text string, o race.Options, urls ...string) (*report.Races, string) {
 	err := r.configure(adapter.Config{File: &adapter.File{Path: "api.yaml", Text: text}}, &adapter.Claim{})
 	if err == nil {
 		_, err = r.attach(ctx, adapter.Site{Cluster: clusterAt(urls...)}, nil)
@@ -560,7 +563,7 @@ func TestRacesBehindALogin(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := regexp.MustCompile("(?s)http:\n  secrets[^`]*").FindString(string(guide))
+	text := regexp.MustCompile("(?s)http:\n  secrets[^`]*graphql[^`]*").FindString(string(guide))
 	const password, tokenStart, inHeader = "correct-horse-9", "Zq8Wx7Vb", "onlyinaheader"
 	t.Setenv("PASSWORD", password)
 	b := newBlog()
@@ -607,7 +610,7 @@ func TestTheFileOfAKeyValueStoreServesForRaces(t *testing.T) {
 }
 
 func TestTheExamplesOfRacesAreValid(t *testing.T) {
-	for _, name := range []string{"gitea", "redmine", "shop"} {
+	for _, name := range []string{"gitea", "redmine", "redmine-pages", "shop"} {
 		text, err := os.ReadFile("../../docs/examples/races/" + name + ".yaml")
 		s := &store{}
 		if err == nil {

@@ -52,6 +52,13 @@ func (s *step) followsByDefault(status int) bool {
 	return false
 }
 
+// retrievesAfterFound reports whether the reply of x is a 302 that a GET follows, as in a browser. A login would
+// otherwise send its password to the page that follows it.
+func (c *client) retrievesAfterFound(x *exchange) bool {
+	isLikeBrowser := x.step.bodyIsForm || c.race != nil && c.race.keepsCookies
+	return x.reply.status == http.StatusFound && x.rule == nil && isLikeBrowser
+}
+
 // mayRepeatWrite reports whether following a status sends a write again, although it may have been performed.
 func (s *step) mayRepeatWrite(status int) bool {
 	return !s.onlyReads && !s.followsByDefault(status) && status != http.StatusSeeOther

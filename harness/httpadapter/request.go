@@ -57,10 +57,16 @@ func (s *step) build(ctx context.Context, values []any) (_ *request, err error) 
 	if err != nil {
 		return nil, err
 	}
-	if s.bodyIsJSON {
+	switch {
+	case s.bodyIsJSON:
 		r.body = encodeJSON(body)
 		r.contentType = "application/json"
-	} else {
+	case s.bodyIsForm:
+		if r.body, err = encodeForm(body); err != nil {
+			return nil, err
+		}
+		r.contentType = "application/x-www-form-urlencoded"
+	default:
 		r.body = []byte(asText(body))
 		r.contentType = "text/plain; charset=utf-8"
 	}
@@ -138,6 +144,7 @@ type exchange struct {
 	space   *namespace
 	earlier *exchange // the one before it in its operation, or nil
 	sentAt  time.Time // zero if the request was not sent
+	cookies []string  // the values of those that the jar has added to the request
 	// inspects is set if this exchange only reads the target of that one; see race_guard.go.
 	inspects *exchange
 }
@@ -222,7 +229,7 @@ func (s *store) safeError(x *exchange, err error) error {
 	}
 	text = excerpt(text, 400)
 	if x.reply != nil && len(x.reply.body) > 0 {
-		text += replyIntroduction + excerpt(hide(string(x.reply.body)), 200)
+		text += replyIntroduction + excerpt(hide(quotedPart(x.reply.text())), 200)
 	}
 	return errors.New(text)
 }
@@ -254,7 +261,7 @@ func (s *store) show(x *exchange) string {
 				line("", strings.ToLower(name)+": "+x.reply.header.Get(name))
 			}
 		}
-		line("", string(x.reply.body))
+		line("", quotedPart(x.reply.text()))
 	}
 	return text.String()
 }

@@ -493,5 +493,8 @@ func (c *client) troubleAt(kind troubleKind, line int, format string, args ...an
 	if target, isForeign := errors.AsType[*foreignTarget](c.cause); isForeign {
 		text += "\nThis read shows the target:" + c.show(target.read)
 	}
+	if c.race != nil && c.cause != nil {
+		text += c.showSources(c.lastExchange())
+	}
 	return &trouble{kind: kind, error: errors.New(text)}
 }

@@ -89,11 +89,13 @@ var (
 // The notices of pinyon race.
 var (
 	NewErrors = notice("new-errors", AnyVerdict, NoWindow,
-		"In `pinyon race`, a call failed only when it overlapped another, and the data was right.")
+		"In `pinyon race`, a call failed only when it overlapped another, and the reads showed nothing wrong.")
 	OddReplies = notice("odd-replies", AnyVerdict, NoWindow,
 		"In `pinyon race`, the replies to two calls were those of no serial order, but too rarely to rule out noise.")
 	WaitsOutside = notice("waits-outside", AnyVerdict, NoWindow,
 		"In `pinyon race --proxy`, a call waited for the paused one outside the databases, which protects only one process.")
+	SmallerBatches = notice("smaller-batches", AnyVerdict, NoWindow,
+		"In `pinyon race`, rounds that had their data at once disturbed each other, so fewer were played at a time.")
 	FieldsIgnored = notice("fields-ignored", Passes, NoWindow,
 		"In `pinyon race`, some fields were ignored as noise, although they look like neither ids nor times.")
 )

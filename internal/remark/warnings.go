@@ -176,9 +176,9 @@ var (
 	IDsReused = warning("ids-reused", AnyVerdict, AnyWindow,
 		"In `pinyon race`, the service gives the id of a deleted row to a new one, so a call could hit somebody else's data.")
 	RepliesDiffer = warning("replies-differ", AnyVerdict, AnyWindow,
-		"In `pinyon race`, the data was right, but again and again the replies to two calls were those of no serial order.")
+		"In `pinyon race`, the reads showed nothing wrong, but again and again the replies to two calls were those of no serial order.")
 	ServerErrors = warning("server-errors", AnyVerdict, AnyWindow,
-		"In `pinyon race`, the data was right, but again and again a call got a 5xx only when it overlapped another.")
+		"In `pinyon race`, the reads showed nothing wrong, but again and again a call got a 5xx only when it overlapped another.")
 )
 
 // The kind of a warning or a notice that has no code.

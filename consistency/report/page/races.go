@@ -6,26 +6,37 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
 // racesDocument is what races.html prints.
 type racesDocument struct {
-	Title, Path    string
-	Verdict        spec.Kind
-	Writes         []string
-	Matrix         [][]*raceCell // by the indexes of two Writes; nil if that pair was not tried
-	Groups         []raceGroup
-	Remarks, Noise []string
+	Title, Path string
+	Verdict     spec.Kind
+	Writes      []string
+	Matrix      [][]*raceCell // by the indexes of two Writes; nil if that pair was not tried
+	Groups      []raceGroup
+	Remarks     []raceRemark
+	Noise       []string
+	// Others are the pairs without a finding.
+	Others []*raceCell
+}
+
+// raceRemark is a warning or a notice. Details are the lines of its requests and replies.
+type raceRemark struct {
+	Text    string
+	Details []string
 }
 
 type raceCell struct {
 	Verdict        spec.Kind
 	Text, Headline string
-	Anchor         string // of the finding, or ""
+	Anchor         string // of its finding, or of its line among the Others
 }
 
 type raceGroup struct {
@@ -45,7 +56,12 @@ type raceFinding struct {
 
 type raceRow struct {
 	Label  string
-	Values []string // one for each of the Orders
+	Values []raceValue // one for each of the Orders
+}
+
+type raceValue struct {
+	Text    string
+	Differs bool // in the concurrent round: from some serial one; in a serial round: from the concurrent one
 }
 
 // WriteRaces writes the page of a search for races. It needs no script.
@@ -61,24 +77,47 @@ func WriteRaces(w io.Writer, r *report.Races) error {
 	return renderWithin(limit, w, "races.html", func(l limits) (any, error) {
 		doc := &racesDocument{Title: l.Long(capital(r.Summary())), Path: l.Short(r.Path), Verdict: r.Verdict()}
 		cells := doc.addMatrix(r, l)
-		for _, group := range r.Groups() {
+		for _, group := range violationsFirst(r.Groups()) {
 			shown := raceGroup{Title: l.Short(group.Title)}
 			for _, p := range group.Pairs {
 				shown.Findings = append(shown.Findings, findingOf(p, cells[p], l))
 			}
 			doc.Groups = append(doc.Groups, shown)
 		}
-		remarks := slices.Concat(r.WarningLines(), phrase.Each(r.Notices, func(n spec.Notice) string { return n.Text }))
+		var remarks []string
 		if r.Stopped != "" {
-			remarks = slices.Insert(remarks, 0, "The search stopped early: "+r.Stopped)
+			remarks = append(remarks, "The search stopped early: "+r.Stopped)
 		}
-		doc.Remarks = l.Sentences(remarks...)
+		for _, w := range r.Warnings {
+			alone := report.Races{Path: r.Path, Warnings: []spec.Warning{w}}
+			remarks = append(remarks, strings.Join(alone.WarningLines(), "\n"))
+		}
+		remarks = append(remarks, phrase.Each(r.Notices, func(n spec.Notice) string { return n.Text })...)
+		for _, text := range head(remarks, l.Rows) {
+			lines := l.Sentences(strings.Split(text, "\n")...)
+			doc.Remarks = append(doc.Remarks, raceRemark{Text: lines[0], Details: lines[1:]})
+		}
 		doc.Noise = l.Sentences(r.Noise...)
 		return doc, nil
 	})
 }
 
-// addMatrix sets Writes and Matrix, and returns the cell of each pair.
+// violationsFirst puts the confirmed races before the undecided ones, among the groups and within each.
+func violationsFirst(groups []report.RaceGroup) []report.RaceGroup {
+	rank := func(p *report.RacePair) int {
+		if p.Verdict == spec.Violation {
+			return 0
+		}
+		return 1
+	}
+	for _, group := range groups {
+		algo.SortStableFunc(group.Pairs, func(a, b *report.RacePair) int { return rank(a) - rank(b) })
+	}
+	algo.SortStableFunc(groups, func(a, b report.RaceGroup) int { return rank(a.Pairs[0]) - rank(b.Pairs[0]) })
+	return groups
+}
+
+// addMatrix sets Writes, Matrix and Others, and returns the cell of each pair.
 func (doc *racesDocument) addMatrix(r *report.Races, l limits) map[*report.RacePair]*raceCell {
 	var writes []string
 	for _, p := range r.Pairs {
@@ -99,9 +138,13 @@ func (doc *racesDocument) addMatrix(r *report.Races, l limits) map[*report.RaceP
 	for i := range r.Pairs {
 		p := &r.Pairs[i]
 		cell := &raceCell{Verdict: p.Verdict, Text: words[p.Verdict], Headline: l.Long(p.Headline())}
-		if p.Example != nil {
-			cell.Anchor = fmt.Sprint("pair-", i)
+		cell.Anchor = fmt.Sprint("pair-", i)
+		if p.Verdict != spec.Vacuous {
 			cell.Text += fmt.Sprintf(" %d/%d", p.Races, p.Rounds)
+		}
+		if p.Example == nil {
+			cell.Headline = l.Long(fmt.Sprintf("%s; compared with %s", p.Headline(), phrase.Count(p.SerialRounds, "serial round")))
+			doc.Others = append(doc.Others, cell)
 		}
 		doc.Matrix[slices.Index(writes, p.Operations[0])][slices.Index(writes, p.Operations[1])] = cell
 		cells[p] = cell
@@ -121,7 +164,9 @@ func findingOf(p *report.RacePair, cell *raceCell, l limits) raceFinding {
 		f.Lanes = lanesOf(p.Window, l)
 	}
 	for _, row := range head(e.Table(), l.Rows) {
-		f.Rows = append(f.Rows, raceRow{Label: l.Short(row[0]), Values: phrase.Each(row[1:], l.Short)})
+		values := algo.Map(row[1:], func(text string) raceValue { return raceValue{Text: l.Long(text), Differs: text != row[1]} })
+		values[0].Differs = slices.ContainsFunc(values, func(v raceValue) bool { return v.Differs })
+		f.Rows = append(f.Rows, raceRow{Label: l.Short(row[0]), Values: values})
 	}
 	return f
 }

@@ -136,7 +136,7 @@ func (t *tester) hasLostData(r *round) bool {
 	}
 	for i, read := range r.state {
 		full := t.serialRounds()[0].state[i]
-		isShorter := !read.IsText && countLeaves(read.Value) < countLeaves(full.Value) // a text may be a login page
+		isShorter := !read.IsText && countLeaves(read.value()) < countLeaves(full.value()) // a text may be a login page
 		if len(r.Calls) > 0 && full.succeeded() && !RefusesCredentials(read.Status) && (!read.succeeded() || isShorter) {
 			return true
 		}
@@ -178,7 +178,7 @@ func (t *tester) leftoverOf(r *round, removal Removal) *leftover {
 func (t *tester) showsLeftover(r *round, read int) bool {
 	after := r.afterCleanup[read]
 	unmade := t.unmade[read]
-	text := encode(after.Value)
+	text := encode(after.value())
 	isUnchanged := t.areSame(after, r.state[read])
 	switch {
 	case strings.Count(text, "{prefix}") > strings.Count(encode(unmade.Value), "{prefix}"): // a search may quote the prefix
@@ -194,7 +194,7 @@ func (t *tester) showsLeftover(r *round, read int) bool {
 			isEmpty = isEmpty || t.areSame(after, first[read])
 		}
 		return strings.Contains(strings.Join(unmade.Requests, " "), "{prefix}") && !isEmpty &&
-			(isUnchanged || countLeaves(after.Value) == 1)
+			(isUnchanged || countLeaves(after.value()) == 1)
 	}
 	return isUnchanged && unmade.Status == http.StatusNotFound
 }

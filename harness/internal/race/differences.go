@@ -52,6 +52,52 @@ func show(value any) string {
 	return strings.ReplaceAll(encode(value), encode(masked), masked)
 }
 
+// texts returns the values of d for people. If they are long lists, each shows only the items that some other lacks.
+func (d difference) texts() []string {
+	const longestWholeList, longestText = 60, 400
+	texts := phrase.Each(d.values, show)
+	isList := func(value any) bool { return itemsOf(value) != nil }
+	if algo.Count(d.values, isList) > 1 && slices.ContainsFunc(texts, func(text string) bool { return len(text) > longestWholeList }) {
+		for i, value := range d.values {
+			if isList(value) {
+				texts[i] = showUnshared(itemsOf(value), slices.DeleteFunc(slices.Clone(d.values), func(v any) bool { return !isList(v) }))
+			}
+		}
+	}
+	return phrase.Each(texts, func(text string) string { return phrase.Clip(text, longestText) })
+}
+
+// showUnshared shows the items of a list that are not in all of some lists, and counts the rest.
+func showUnshared(items []any, lists []any) string {
+	nameOfItem := func(item any) string { return cmp.Or(nameOf(item, nil), show(item)) }
+	timesIn := func(list []any) map[string]int {
+		times := map[string]int{}
+		for _, item := range list {
+			times[nameOfItem(item)]++
+		}
+		return times
+	}
+	shared := timesIn(items)
+	for _, list := range lists {
+		times := timesIn(itemsOf(list))
+		for name := range shared {
+			shared[name] = min(shared[name], times[name])
+		}
+	}
+	var names []string
+	for _, item := range items {
+		if name := nameOfItem(item); shared[name] > 0 {
+			shared[name]--
+		} else {
+			names = append(names, name)
+		}
+	}
+	if count := len(items) - len(names); count > 0 {
+		names = append(names, fmt.Sprint(count, " that all have"))
+	}
+	return phrase.JoinNonEmpty(": ", phrase.Count(len(items), "item"), strings.Join(names, ", "))
+}
+
 func isObject(value any) bool {
 	_, is := value.(map[string]any)
 	return is
@@ -74,7 +120,7 @@ func differences(rounds []*round) (all []difference) {
 			o := r.state[read]
 			statuses.values = append(statuses.values, o.Status)
 			if o.succeeded() {
-				d.values = append(d.values, o.noise.without(o.Value))
+				d.values = append(d.values, o.noise.without(o.value()))
 			} else {
 				d.values = append(d.values, failedRead(o.Status))
 			}
@@ -139,7 +185,7 @@ func (d difference) inFields() (found []difference) {
 		if key == anyKey && len(all) == 1 { // in jq, the [] of the list that follows also goes through an object
 			step = ""
 		}
-		field := difference{read: d.read, path: d.path + step, place: d.place + step}
+		field := difference{read: d.read, path: d.path + step, place: d.place + shortened(step)}
 		texts := map[string]bool{}
 		for _, value := range d.values {
 			object, exists := value.(map[string]any)
@@ -157,6 +203,16 @@ func (d difference) inFields() (found []difference) {
 		}
 	}
 	return found
+}
+
+// shortened leaves out the middle of a long step of a path, such as the place of a block in a page.
+func shortened(step string) string {
+	const longestStep = 40
+	words := strings.Fields(step)
+	if len(step) <= longestStep || len(words) < 4 {
+		return step
+	}
+	return words[0] + " ... " + strings.Join(words[len(words)-2:], " ")
 }
 
 // inItems compares each item of the concurrent round's list with the most similar one of each other list.
@@ -211,7 +267,7 @@ func nameOf(item any, list []any) string {
 	object := withoutWrapper(item)
 	fallback := ""
 	for _, key := range slices.Concat(namingFields, algo.SortedKeys(object)) {
-		value := object[key]
+		value := withoutList(object[key])
 		text, isText := value.(string)
 		isNaming := slices.Contains(namingFields, key)
 		if value == nil || isObject(value) || itemsOf(value) != nil || isText && (text == "" || text == masked) ||
@@ -220,13 +276,23 @@ func nameOf(item any, list []any) string {
 		}
 		name := key + "=" + phrase.Clip(encode(value), 40)
 		if algo.Count(list[:min(len(list), mostCompared)], func(other any) bool {
-			return withoutWrapper(other)[key] == value
+			return withoutList(withoutWrapper(other)[key]) == value
 		}) <= 1 {
 			return name
 		}
 		fallback = cmp.Or(fallback, name)
 	}
 	return fallback
+}
+
+// withoutList returns the only item of a list that has one text, as the cell of a table in a page has, or else value.
+func withoutList(value any) any {
+	if items := itemsOf(value); len(items) == 1 {
+		if text, isText := items[0].(string); isText {
+			return text
+		}
+	}
+	return value
 }
 
 // withoutWrapper returns the fields of an object. If its only field is an object too, such as the node of an edge in

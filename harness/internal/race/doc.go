@@ -6,7 +6,8 @@
 //
 // A round makes fresh data, makes up to two calls, waits for delayed effects, reads the data and removes it. Its calls
 // are either serial or concurrent. Rounds are played one at a time, so that only the two calls can race, but in batches,
-// so that one wait serves many (rounds.go). The [Service] does the HTTP, in the adapter's process.
+// so that one wait serves many (rounds.go). Batches shrink if their rounds disturb each other (crowding.go).
+// The [Service] does the HTTP, in the adapter's process.
 //
 // Whatever differs between two serial rounds with the same calls is noise (noise.go). Concurrent rounds never add to
 // the noise, since a race would then excuse itself. All pairs share the noise, so a later round can clear an earlier
@@ -18,5 +19,5 @@
 // gaps in which a pause matters, and pauses.go says which of them to play.
 //
 // Start with find.go. trial.go tries the file before the pairs, and cleanup.go checks that no test data stays.
-// results.go, differences.go, oddities.go and window.go make the report.
+// results.go, example.go, differences.go, oddities.go and window.go make the report.
 package race

@@ -55,11 +55,12 @@ type tester struct {
 	// firstTimeout has, by write, the round in which it first got no reply.
 	firstTimeout map[string]*round
 	cleanups
+	crowding
+	progress
 
 	latest     *pair // whose calls were made last
 	roundCount int
-	// For the progress, begun counts the pairs that have had a round, and racing those with a confirmed race.
-	begun, racing int
+	hasWarned  bool // see warnEarly
 }
 
 // Find tries the pairs of a service's writes. If ctx ends or the service fails after the trial, it returns what it has
@@ -69,6 +70,8 @@ func Find(ctx context.Context, service Service, o Options) (_ *report.Races, err
 		Options: o, service: service, freesIDs: map[string]bool{},
 		serial: map[string][]*round{}, noise: map[source]*noise{}, firstTimeout: map[string]*round{},
 		cleanups: cleanups{leftovers: map[cleanupKind]*leftover{}},
+		crowding: crowding{batchSize: roundsPerBatch, isNoise: map[string]bool{}},
+		progress: progress{started: time.Now()},
 	}
 	if t.api, err = service.Describe(ctx, Settings{Timeout: o.Timeout, Proxy: o.Proxy}); err != nil {
 		return nil, err
@@ -76,32 +79,64 @@ func Find(ctx context.Context, service Service, o Options) (_ *report.Races, err
 	if err := t.choosePairs(); err != nil {
 		return nil, err
 	}
-	if err := t.trial(ctx); err != nil {
-		if ctx.Err() != nil {
-			err = errors.New("it was interrupted")
-		}
-		return nil, errors.Join(fmt.Errorf("the trial before the pairs failed: %w", err), t.leftData())
+	if err := t.tryCleanup(ctx); err != nil {
+		return nil, t.failureOfTrial(ctx, err)
 	}
+	for {
+		err := t.trial(ctx)
+		if err != nil && !errors.Is(err, errCrowded) {
+			return nil, t.failureOfTrial(ctx, err)
+		}
+		if err == nil {
+			t.warnEarly()
+			err = t.playPairs(ctx)
+		}
+		if !errors.Is(err, errCrowded) {
+			return t.results(err), nil
+		}
+		if err := t.startOver(); err != nil {
+			return nil, err
+		}
+	}
+}
+
+func (t *tester) failureOfTrial(ctx context.Context, err error) error {
+	if ctx.Err() != nil {
+		err = errors.New("it was interrupted")
+	}
+	return errors.Join(fmt.Errorf("the trial before the pairs failed: %w", err), t.leftData())
+}
+
+// warnEarly passes on the warnings that the trial has shown, unless it has done so before.
+func (t *tester) warnEarly() {
+	if t.Warn == nil || t.hasWarned {
+		return
+	}
+	t.hasWarned = true
 	for _, w := range slices.Concat(t.warningsOfHarm(), t.warningsOfProxy()) {
-		if firstLine, _, _ := strings.Cut(w.Text, "\n"); t.Warn != nil {
-			t.Warn(firstLine)
-		}
+		firstLine, _, _ := strings.Cut(w.Text, "\n")
+		t.Warn(firstLine)
 	}
+}
+
+// playPairs plays rounds until all pairs have their verdicts. It returns why it has stopped early, or nil.
+func (t *tester) playPairs(ctx context.Context) (err error) {
 	for err == nil {
 		batch := t.nextBatch()
 		if batch == nil && t.weighsChance {
 			break
 		}
 		t.weighsChance = t.weighsChance || batch == nil
+		t.estimateRounds(batch)
 		err = t.playBatch(ctx, batch)
 	}
 	t.weighsChance = true // also if the search has stopped early
 	if err != nil && ctx.Err() != nil {
-		err = errors.New("it was interrupted")
+		return errors.New("it was interrupted")
 	} else if err != nil && t.latest != nil {
-		err = fmt.Errorf("after a round of %s: %w", t.latest.name(), err)
+		return fmt.Errorf("after a round of %s: %w", t.latest.name(), err)
 	}
-	return t.results(err), nil
+	return err
 }
 
 // choosePairs lists every pair of writes, or those that Only names in either order.
@@ -174,17 +209,4 @@ func (t *tester) nextBatch() (batch []*round) {
 		batch = append(batch, rounds...)
 	}
 	return batch
-}
-
-// showProgress says that a round of p is about to be played. p is nil in the trial.
-func (t *tester) showProgress(p *pair) {
-	switch {
-	case t.Progress == nil:
-	case p == nil:
-		t.Progress("trying the setup and each write alone")
-	default:
-		t.begun = max(t.begun, slices.Index(t.pairs, p)+1)
-		t.Progress(fmt.Sprintf("%d of %d pairs begun, %s so far; trying %s",
-			t.begun, len(t.pairs), phrase.Count(t.racing, "race"), p.name()))
-	}
 }

@@ -72,7 +72,7 @@ func (t *tester) compare(j judgment, order []Call, serial *round) finding {
 	found := nothing
 	if j.isUnusual[0] || j.isUnusual[1] {
 		found = newError
-	} else if !maps.Equal(j.repetitionsAcrossCalls(), serial.repetitionsAcrossCalls()) {
+	} else if !maps.Equal(t.repetitionsAcrossCalls(j.round), t.repetitionsAcrossCalls(serial)) {
 		found = otherReplies
 	}
 	for i, call := range order {

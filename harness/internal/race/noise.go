@@ -25,6 +25,8 @@ type noise struct {
 	// fixedKeys is set for an object that has ids as keys, and has its other keys. The values of the ids count as one
 	// list, under the key anyKey.
 	fixedKeys map[string]bool
+	// isText says that the object was made of a text or a page. Its keys are then places, most of which are optional.
+	isText bool
 
 	fields map[string]*noise
 	items  *noise
@@ -197,7 +199,7 @@ func (n *noise) learnFields(xs, ys []map[string]any) {
 		}
 	}
 	// A key that only one round has is an optional field. If each round has keys of its own, those are ids.
-	if len(x) > len(common) && len(y) > len(common) {
+	if len(x) > len(common) && len(y) > len(common) && (!n.isText || new(noise).areEqual(valuesApart(x, common), valuesApart(y, common))) {
 		n.fixedKeys = common
 		for key, field := range n.fields {
 			n.fixedKeys[key] = n.fixedKeys[key] || field.isDropped
@@ -208,6 +210,16 @@ func (n *noise) learnFields(xs, ys []map[string]any) {
 	for _, key := range slices.Concat(algo.SortedKeys(x), algo.SortedKeys(y)) {
 		n.field(key).learn(x[key], y[key])
 	}
+}
+
+// valuesApart returns the values under all keys but the common ones.
+func valuesApart(byKey map[string][]any, common map[string]bool) (values []any) {
+	for key, some := range byKey {
+		if !common[key] {
+			values = append(values, some...)
+		}
+	}
+	return values
 }
 
 // learnPairings is for objects whose fields have the same values in both rounds, but in other combinations, as when
@@ -233,6 +245,9 @@ type ignoredField struct {
 	mayHideRaces bool
 }
 
+// whetherThere follows the path of a field of which nothing counts.
+const whetherThere = " (and whether it is there)"
+
 // describe lists what is left out at path and below it.
 func (n *noise) describe(path string) (fields []ignoredField) {
 	mayBeData := !nameOfIDOrTime().MatchString(path)
@@ -240,7 +255,7 @@ func (n *noise) describe(path string) (fields []ignoredField) {
 	case n == nil:
 		return nil
 	case n.isDropped:
-		return []ignoredField{{path + " (and whether it is there)", mayBeData}}
+		return []ignoredField{{path + whetherThere, mayBeData}}
 	case n.isMasked:
 		fields = append(fields, ignoredField{path, mayBeData && n.hasData})
 	}

@@ -60,7 +60,7 @@ func (t *tester) remarkOnOddities(s standing) (warnings []spec.Warning, notices 
 			paused := t.traces[s.calls[odd.site.client].Write][odd.site.after]
 			where = fmt.Sprintf(" with a pause after %c's %s", 'A'+odd.site.client, paused.Text)
 		}
-		return fmt.Sprintf("%s: in %d of %s%s, the data was right, but ", s.name(), len(odd.rounds), phrase.Count(odd.among, "round"), where)
+		return fmt.Sprintf("%s: in %d of %s%s, the reads showed nothing wrong, but ", s.name(), len(odd.rounds), phrase.Count(odd.among, "round"), where)
 	}
 	// A pair that races gets no warning, which would only repeat its finding.
 	races := slices.ContainsFunc(all, isRace)
@@ -70,7 +70,8 @@ func (t *tester) remarkOnOddities(s standing) (warnings []spec.Warning, notices 
 	if isWarning(s.otherReplies) {
 		warnings = append(warnings, remark.RepliesDiffer.Warning("the replies in "+s.name()+" fit no serial order",
 			inRounds(s.otherReplies)+"the replies were those of neither order. That is a race if both callers are told "+
-				"that they won, and harmless if a reply only shows the other call's change"+t.replyLines(s.otherReplies.rounds[0])))
+				"that they won, or if it shows damage that no read does. It is harmless if a reply only shows the other "+
+				"call's change"+t.replyLines(s.otherReplies.rounds[0])))
 	} else if len(s.otherReplies.rounds) > 0 && !races {
 		notices = remark.OddReplies.Notices(inRounds(s.otherReplies) + "the replies were those of neither order. " +
 			"That may be noise; raise --rounds to tell")
@@ -122,15 +123,16 @@ func (t *tester) replyDifferences(j judgment, serial []*round) string {
 			if !haveSameSource(own, r.replies[at]) {
 				continue
 			}
-			values := []any{own.noise.without(own.Value), own.noise.without(r.replies[at].Value)}
+			values := []any{own.noise.without(own.value()), own.noise.without(r.replies[at].value())}
 			for _, d := range (difference{values: values}).below() {
+				texts := d.texts()
 				lines = append(lines, fmt.Sprintf("\n  the reply to %c has %s %s, but %s in the order %s", 'A'+call.Client,
-					phrase.JoinNonEmpty(" ", d.place, "="), phrase.Clip(show(d.values[0]), 80), phrase.Clip(show(d.values[1]), 80),
+					phrase.JoinNonEmpty(" ", d.place, "="), phrase.Clip(texts[0], 80), phrase.Clip(texts[1], 80),
 					nameOfOrder(r.Calls)))
 			}
 		}
 		if lines == nil && j.finding == otherReplies {
-			across := []map[*noise]repetition{j.repetitionsAcrossCalls(), r.repetitionsAcrossCalls()}
+			across := []map[*noise]repetition{t.repetitionsAcrossCalls(j.round), t.repetitionsAcrossCalls(r)}
 			for _, d := range differentRepetitions(across) {
 				lines = append(lines, fmt.Sprintf("\n  the replies have %s, but %s in the order %s",
 					phrase.JoinNonEmpty(" ", d.place, show(d.values[0])), show(d.values[1]), nameOfOrder(r.Calls)))

@@ -268,7 +268,7 @@ func TestAPassSaysWhatWasForced(t *testing.T) {
 	s := newProgrammed(1, checkThenWrite())
 	s.processes = 1
 	result := s.find(t, DefaultRounds)
-	want := "2 pauses, at 0 of which the other call had to wait for a lock, and at 2 outside the databases"
+	want := "2 pauses, at 0 of which the other call had to wait for a lock, and 2 at which it waited outside the databases"
 	if result.Verdict() != spec.Consistent || !strings.Contains(result.Summary(), want) || s.pauses > mostIdleWaits {
 		t.Errorf("after %d rounds with a pause: %s", s.pauses, result.Summary())
 	}

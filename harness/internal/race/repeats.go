@@ -56,8 +56,8 @@ func repetitionsIn(replies ...*observation) map[*noise]repetition {
 		}
 	}
 	for _, reply := range replies {
-		if !reply.IsText { // the fields that are made of a text mix numbers of all kinds
-			visit(reply.noise, "", reply.Value)
+		if !reply.IsText && reply.noise.hasMasked() { // the fields that are made of a text mix numbers of all kinds
+			visit(reply.noise, "", reply.value())
 		}
 	}
 	found := map[*noise]repetition{}
@@ -96,11 +96,15 @@ func learnRepetitions(xs, ys map[*noise]repetition) (hasLearned bool) {
 }
 
 // repetitionsAcrossCalls returns the repetitions in the two replies of a round, if those have the same source.
-func (r *round) repetitionsAcrossCalls() map[*noise]repetition {
+func (t *tester) repetitionsAcrossCalls(r *round) map[*noise]repetition {
 	if len(r.replies) != 2 || !haveSameSource(r.replies[0], r.replies[1]) {
 		return nil
 	}
-	return repetitionsIn(r.replies...)
+	if r.repetitions == nil || r.repetitionsVersion != t.noiseVersion {
+		r.repetitions = repetitionsIn(r.replies...)
+		r.repetitionsVersion = t.noiseVersion
+	}
+	return r.repetitions
 }
 
 // differentRepetitions lists the fields whose repetitions are not the same in all of some rounds.

@@ -3,9 +3,7 @@ package race
 // This file makes the report of a search, with the noise that all its rounds have shown.
 
 import (
-	"cmp"
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -36,6 +34,10 @@ func (t *tester) results(stopped error) *report.Races {
 		r.Notices = append(r.Notices, notices...)
 	}
 	r.Notices = append(r.Notices, noticesOfWaits(r.Pairs)...)
+	if t.whySmaller != "" {
+		r.Notices = append(r.Notices, remark.SmallerBatches.Notices(fmt.Sprintf("%s when many rounds had their data at once, as "+
+			"with a quota, a queue or the first page of a list, so the search went on with %d at a time", t.whySmaller, t.batchSize))...)
+	}
 	var ignoredData []string
 	for from, n := range t.noise {
 		if !slices.Contains(t.api.Reads, from.operation) {
@@ -125,7 +127,7 @@ func (t *tester) resultOf(s standing, unseen []string) report.RacePair {
 		result.Reason = "further rounds did not confirm it, so it may be rare or only noise; raise --rounds"
 	case s.isThrottled():
 		result.Verdict = spec.Vacuous
-		result.Reason = "a rate limit kept refusing calls with the status 429"
+		result.Reason = "a rate limit kept refusing calls"
 	default:
 		result.Reason = t.whyUntested(s, unseen)
 		if result.Reason != "" {
@@ -175,111 +177,4 @@ func (t *tester) whyUntested(s standing, unseen []string) string {
 		return noEffect
 	}
 	return ""
-}
-
-// commonest returns the first of the races whose state is the most common.
-func (t *tester) commonest(races []judgment) judgment {
-	timesOf := func(j judgment) int {
-		return algo.Count(races, func(other judgment) bool { return slices.EqualFunc(j.state, other.state, t.areSame) })
-	}
-	return slices.MaxFunc(races, func(a, b judgment) int { return timesOf(a) - timesOf(b) })
-}
-
-// example sets a concurrent round beside one round of each serial order.
-func (t *tester) example(j judgment) *report.RaceExample {
-	kinds := map[finding]string{hang: "hang", wrongState: "state", wrongOutcomes: "outcomes"}
-	e := &report.RaceExample{Kind: kinds[j.finding], Offset: j.Offset, Orders: []string{"at once"}}
-	for client, reply := range j.replies {
-		e.Calls[client] = report.RaceCall{Requests: reply.Requests, Error: reply.Error, Outcomes: []string{outcomeOf(reply)}}
-	}
-	rounds := []*round{j.round}
-	for _, order := range t.distinct(j.orders) {
-		serial := t.typicalRound(order)
-		if serial == nil {
-			continue
-		}
-		rounds = append(rounds, serial)
-		e.Orders = append(e.Orders, nameOfOrder(order))
-		outcomes := [2]string{"(not sent)", "(not sent)"}
-		for i, call := range order {
-			outcomes[call.Client] = outcomeOf(serial.replies[i])
-		}
-		for client, outcome := range outcomes {
-			e.Calls[client].Outcomes = append(e.Calls[client].Outcomes, outcome)
-		}
-	}
-	for _, d := range tellingDifferences(rounds) {
-		field := report.RaceField{
-			Read: t.api.Reads[d.read], Status: j.state[d.read].Status, Path: d.path, Place: d.place,
-			Values: phrase.Each(d.values, func(value any) string { return phrase.Clip(show(value), 400) }),
-		}
-		if j.finding == wrongState {
-			field.Out = outWithout(j.state[d.read], d.path)
-		}
-		e.Fields = append(e.Fields, field)
-	}
-	return e
-}
-
-// typicalRound returns a round of a serial order, if possible one without a chance error, or nil if there is none.
-func (t *tester) typicalRound(order []Call) *round {
-	rounds := t.serialRounds(order...)
-	if rounds == nil {
-		return nil
-	}
-	return rounds[max(0, slices.IndexFunc(rounds, func(r *round) bool { return !r.hasTransientError() }))]
-}
-
-// tellingDifferences returns the fields whose values no serial round has. If there are none, the state mixes those of
-// several orders, and it returns the fields that rule out each of them, beginning with the nearest.
-func tellingDifferences(rounds []*round) (telling []difference) {
-	const mostFields, fieldsPerOrder = 50, 3
-	all := differences(rounds)
-	those := func(matches func(difference) bool) []difference {
-		return slices.DeleteFunc(slices.Clone(all), func(d difference) bool { return !matches(d) })
-	}
-	if telling = those(difference.fitsNoOrder); len(telling) > 0 {
-		return telling[:min(len(telling), mostFields)]
-	}
-	var byOrder [][]difference
-	for i := 1; i < len(rounds); i++ {
-		byOrder = append(byOrder, those(func(d difference) bool { return d.differsFrom(i) }))
-	}
-	algo.SortStableFunc(byOrder, func(a, b []difference) int { return len(a) - len(b) })
-	for _, list := range byOrder {
-		for _, d := range list[:min(len(list), fieldsPerOrder)] {
-			if !slices.ContainsFunc(telling, func(other difference) bool { return reflect.DeepEqual(other, d) }) {
-				telling = append(telling, d)
-			}
-		}
-	}
-	return telling
-}
-
-func nameOfOrder(order []Call) string {
-	letters := phrase.Each(order, func(c Call) string { return string(rune('A' + c.Client)) })
-	if len(order) == 1 {
-		return "only " + letters[0]
-	}
-	return cmp.Or(strings.Join(letters, ", then "), "neither")
-}
-
-func outcomeOf(reply *observation) string {
-	switch {
-	case reply.Status == 0:
-		return "no reply"
-	case reply.succeeded():
-		return fmt.Sprint(reply.Status)
-	}
-	return fmt.Sprint(reply.Status, " (failed)")
-}
-
-// outWithout returns an out for a read that leaves out the field at path, or "" if there is none.
-func outWithout(read *observation, path string) string {
-	// A key with a brace stands for one that differs from round to round.
-	if path == "" || read.IsText || strings.Contains(path, "{") {
-		return ""
-	}
-	path = "." + strings.TrimPrefix(strings.ReplaceAll(path, "[]", "[]?"), ".") // in other rounds, a list may be null
-	return phrase.JoinNonEmpty(" | ", read.Out, "del("+path+")")
 }

@@ -4,10 +4,9 @@ package race
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"pinyon/harness/internal/async"
@@ -26,10 +25,15 @@ type round struct {
 	state   []*observation // one for each read; nil until the data has been read
 	// hasFailed says that its setup has failed, or that a call was held back.
 	hasFailed bool
+	// isCopy says that it only tests for crowding. Its second call then waits for no job, since that would ease a queue.
+	isCopy bool
 	// laterStates are what further reads of a suspicious round have shown. It is right if any state is.
 	laterStates [][]*observation
 	// afterCleanup is what the reads have shown after the cleanup, if they were made.
 	afterCleanup []*observation
+
+	repetitions        map[*noise]repetition // see tester.repetitionsAcrossCalls
+	repetitionsVersion int
 }
 
 func (r *round) hasTransientError() bool {
@@ -46,66 +50,6 @@ func (r *round) addToPair() {
 }
 
 func (r *round) isThrottled() bool { return slices.ContainsFunc(r.replies, (*observation).isThrottled) }
-
-// observation is a reply, with the noise of all replies that have its operation and its status.
-type observation struct {
-	Reply
-	noise *noise
-
-	text        string // see tester.textOf
-	textVersion int
-}
-
-// source names the replies that share their noise.
-type source struct {
-	operation string
-	status    int
-	succeeded bool
-}
-
-// observe keeps a reply of a round that was played at the given time.
-func (t *tester) observe(operation string, r Reply, played time.Time) *observation {
-	r.Value = withMoments(r.Value, played)
-	from := source{operation: operation, status: r.Status, succeeded: r.succeeded()}
-	if t.noise[from] == nil {
-		t.noise[from] = &noise{}
-	}
-	return &observation{Reply: r, noise: t.noise[from]}
-}
-
-// textOf returns the value of o without its noise.
-func (t *tester) textOf(o *observation) string {
-	if o.text == "" || o.textVersion != t.noiseVersion {
-		var repetitions []string
-		for _, one := range repetitionsIn(o) {
-			repetitions = append(repetitions, one.path+string(one.text))
-		}
-		o.text = encode(o.noise.without(o.Value)) + strings.Join(algo.Sorted(repetitions), "")
-		o.textVersion = t.noiseVersion
-	}
-	return o.text
-}
-
-// haveSameSource reports whether two replies have the same operation and status, and both or neither succeeded.
-func haveSameSource(a, b *observation) bool { return a.noise == b.noise }
-
-func (t *tester) areSame(a, b *observation) bool {
-	return haveSameSource(a, b) && t.textOf(a) == t.textOf(b)
-}
-
-// learnNoise takes all that differs between two lists of replies for noise.
-func (t *tester) learnNoise(xs, ys []*observation) (hasLearned bool) {
-	for i, x := range xs {
-		if !haveSameSource(x, ys[i]) || t.areSame(x, ys[i]) {
-			continue
-		}
-		x.noise.learn([]any{x.Value}, []any{ys[i].Value})
-		learnRepetitions(repetitionsIn(x), repetitionsIn(ys[i]))
-		t.noiseVersion++
-		hasLearned = true
-	}
-	return hasLearned
-}
 
 // orderKey is equal for two serial orders that make the same requests.
 func (t *tester) orderKey(calls []Call) string {
@@ -132,7 +76,7 @@ func (t *tester) addSerial(r *round) {
 	for _, other := range slices.Backward(earlier) {
 		if endedAlike(other) {
 			t.learnNoise(r.replies, other.replies)
-			if learnRepetitions(r.repetitionsAcrossCalls(), other.repetitionsAcrossCalls()) {
+			if learnRepetitions(t.repetitionsAcrossCalls(r), t.repetitionsAcrossCalls(other)) {
 				t.noiseVersion++
 			}
 			if t.learnNoise(r.state, other.state) && r.pair != nil {
@@ -151,54 +95,75 @@ func (t *tester) addSerial(r *round) {
 func (t *tester) playBatch(ctx context.Context, batch []*round) error {
 	hasHung := map[*pair]bool{}
 	for len(batch) > 0 {
-		end := len(batch)
-		if at := slices.IndexFunc(batch, t.mayFreeIDs); at >= 0 {
+		end := min(len(batch), t.batchSize)
+		if at := slices.IndexFunc(batch[:end], t.mayFreeIDs); at >= 0 {
 			end = at + 1
 		}
-		displaced, err := t.playTogether(ctx, batch[:end], hasHung)
-		for _, r := range displaced {
+		left, err := t.playTogether(ctx, batch[:end], hasHung)
+		for _, r := range left.displaced {
 			for _, call := range r.Calls {
 				t.freesIDs[call.Write] = true
 			}
 			if err == nil {
-				_, err = t.playTogether(ctx, []*round{{Plan: r.Plan, pair: r.pair, gap: r.gap}}, hasHung)
+				_, err = t.playTogether(ctx, []*round{r.again()}, hasHung)
 			}
 		}
 		if err == nil && t.isHeldBack {
 			err = errBrokenCleanup
 		}
+		for _, d := range left.doubts {
+			if err == nil {
+				err = t.settleDoubt(ctx, d)
+			}
+		}
 		if err != nil {
 			return err
 		}
-		batch = batch[end:]
+		batch = slices.Concat(algo.Map(left.unplayed, (*round).again), batch[end:])
 	}
 	return nil
+}
+
+// again returns a round with the plan of r that has yet to be played.
+func (r *round) again() *round { return &round{Plan: r.Plan, pair: r.pair, gap: r.gap} }
+
+// unfinished is what is left to do after some rounds have had their data at the same time.
+type unfinished struct {
+	displaced []*round // they could not be read, because a later one got their ids
+	unplayed  []*round // the setup of the first of them failed, perhaps because of a quota
+	doubts    []doubt
 }
 
 func (t *tester) mayFreeIDs(r *round) bool {
 	return slices.ContainsFunc(r.Calls, func(c Call) bool { return t.freesIDs[c.Write] })
 }
 
-// playTogether is playBatch for rounds that have their data at the same time. It returns those that could not be read,
-// because a later one got their ids.
-func (t *tester) playTogether(ctx context.Context, batch []*round, hasHung map[*pair]bool) (displaced []*round, _ error) {
+// playTogether is playBatch for rounds that have their data at the same time.
+func (t *tester) playTogether(ctx context.Context, batch []*round, hasHung map[*pair]bool) (left unfinished, _ error) {
 	defer t.removeAll(ctx)
 	var played []*round
-	for _, r := range batch {
+	made := 0 // the rounds that have data
+	for i, r := range batch {
 		if r.IsConcurrent && hasHung[r.pair] { // each further one might cost a timeout, so first see if it is needed
 			continue
 		}
 		if r.pair != nil && r.pair.isThrottled() {
 			continue
 		}
-		if err := t.play(ctx, r); err != nil {
-			return nil, err
+		err := t.play(ctx, r)
+		if _, isOfSetup := errors.AsType[SetupError](err); isOfSetup && made > 0 {
+			t.lowerBatchSize(made, "the setup failed")
+			left.unplayed = batch[i:]
+			break
+		} else if err != nil {
+			return left, err
 		}
+		made++
 		if r.pair != nil && r.isThrottled() {
 			continue
 		}
 		if err := t.noteTimeouts(r); err != nil {
-			return nil, err
+			return left, err
 		}
 		switch {
 		case r.hasHung: // the service may be unable to answer the reads
@@ -214,21 +179,32 @@ func (t *tester) playTogether(ctx context.Context, batch []*round, hasHung map[*
 		async.Sleep(ctx, time.Until(r.ended.Add(t.Settle)))
 		var err error
 		if r.state, err = t.readState(ctx, r); err != nil {
-			return nil, err
+			return left, err
 		}
 		if r.state == nil {
-			displaced = append(displaced, r)
+			left.displaced = append(left.displaced, r)
 		} else if !r.IsConcurrent {
+			if d := t.doubtAbout(r); d != nil {
+				left.doubts = append(left.doubts, *d)
+			}
 			t.addSerial(r)
 		}
 		if r.Round == 0 {
 			if t.unmade, err = t.service.Read(context.WithoutCancel(ctx), Unmade); err != nil {
-				return nil, err
+				return left, err
 			}
 		}
 	}
 	played = slices.DeleteFunc(played, func(r *round) bool { return r.state == nil })
-	return displaced, t.addConcurrent(ctx, played)
+	if err := t.addConcurrent(ctx, played); err != nil {
+		return left, err
+	}
+	doubts, err := t.doubtAboutRaces(ctx, played)
+	left.doubts = append(left.doubts, doubts...)
+	if err != nil || left.doubts == nil {
+		return left, err
+	}
+	return left, t.awaitBacklog(ctx, played)
 }
 
 // noteTimeouts sets r.hasHung. It returns an error if a write that has hung now times out by itself too, since such
@@ -256,34 +232,37 @@ const (
 	pause = 200 * time.Millisecond
 )
 
-// longestWait limits the wait that a reply with the status 429 can ask for.
-const longestWait = time.Minute
-
 // play makes the data and the calls of a round. If the setup fails, or a rate limit keeps a call from the application,
 // it tries again with fresh data.
 func (t *tester) play(ctx context.Context, r *round) error {
 	for try := 1; ctx.Err() == nil; try++ {
-		t.showProgress(r.pair)
+		t.showProgress(r.pair, 0)
 		r.Round = t.roundCount
-		r.Settle = t.Settle
+		if !r.isCopy {
+			r.Settle = t.Settle
+		}
 		t.roundCount++
 		// An interrupt does not cut a request off, or the cleanup might overtake it.
 		replies, err := t.service.Play(context.WithoutCancel(ctx), r.Plan)
 		r.ended = time.Now()
 		r.hasFailed = err != nil
 		r.replies = nil
-		wait := pause
+		var asked time.Duration // by a rate limit
 		for i, reply := range replies {
 			r.replies = append(r.replies, t.observe(r.Calls[i].Write, reply, r.ended))
-			wait = max(wait, min(time.Duration(try)*reply.RetryAfter, longestWait))
+			asked = max(asked, reply.RetryAfter)
 		}
 		if err == nil {
 			t.latest = r.pair
 		}
-		// In the trial, the likely cause of an error is a mistake in the file.
-		isLast := try >= tries || r.pair == nil && err != nil
+		// In the trial, the likely cause of an error is a mistake in the file, unless the same setup has worked before.
+		_, isOfSetup := errors.AsType[SetupError](err)
+		isLast := try >= tries || r.pair == nil && err != nil && (!isOfSetup || r.Round == 0) || asked > LongestWait
 		if r.pair != nil && r.isThrottled() {
 			r.pair.throttledRounds++
+			if asked > LongestWait {
+				r.pair.throttledRounds = mostThrottledRounds
+			}
 			isLast = r.pair.isThrottled()
 		}
 		if isLast || err == nil && !r.isThrottled() {
@@ -291,7 +270,10 @@ func (t *tester) play(ctx context.Context, r *round) error {
 			return err
 		}
 		t.unremoved = append(t.unremoved, new(*r))
-		async.Sleep(ctx, wait)
+		// The setup uses up some of what the limit allows after a wait, so a later try waits longer.
+		wait := min(time.Duration(try)*asked, LongestWait)
+		t.showProgress(r.pair, wait)
+		async.Sleep(ctx, max(wait, pause))
 	}
 	return ctx.Err()
 }
@@ -341,7 +323,7 @@ func (t *tester) readState(ctx context.Context, r *round) (state []*observation,
 		async.Sleep(ctx, pause)
 	}
 	for i, read := range reads {
-		if read.Status == 0 || read.Status == http.StatusTooManyRequests { // that says nothing about the data
+		if read.Status == 0 || IsRateLimit(read.Status, read.RetryAfter) { // that says nothing about the data
 			return nil, fmt.Errorf("the read %s failed %d times: %s%s", t.api.Reads[i], tries, read.Error, read.Transcript)
 		}
 		if !read.succeeded() {

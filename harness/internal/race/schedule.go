@@ -21,7 +21,9 @@ type pair struct {
 	hasNewNoise bool
 	// firstSuspicion is the number of its concurrent rounds when one first seemed to be a race, or 0.
 	firstSuspicion int
-	// throttledRounds counts the rounds that have tested nothing, because a call got the status 429.
+	// hasLastingRace says that one of its rounds has still seemed to be a race after another wait; see doubtAboutRaces.
+	hasLastingRace bool
+	// throttledRounds counts the rounds that have tested nothing, because of a rate limit.
 	throttledRounds int
 }
 
@@ -40,7 +42,7 @@ const (
 	// added roundsPerStep at a time.
 	furtherRounds = 24
 	roundsPerStep = 4
-	// roundsPerBatch is about how many rounds have data at once.
+	// roundsPerBatch is about how many rounds are planned at once, and at most how many have data at once.
 	roundsPerBatch = 24
 )
 

@@ -5,6 +5,7 @@ package race
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"time"
 
@@ -31,12 +32,43 @@ type Service interface {
 // Workload is the name under which the adapter offers a Service. Its operations have the names of the methods.
 const Workload = "race"
 
+// Monitor is the name of the adapter's second client. It answers any operation with an Activity, even during a call of the
+// Service.
+const Monitor = "monitor"
+
+// Activity is what a Service is doing.
+type Activity struct {
+	Wait     time.Duration // how much longer it waits for a rate limit
+	Requests []string      // those since the last Activity, if Settings.ListsRequests is set
+}
+
+// SetupError is the error of Service.Play if the service has failed or refused the setup.
+type SetupError string
+
+func (e SetupError) Error() string { return string(e) }
+
+// Played carries the results of Service.Play from the adapter, so that a SetupError keeps its type.
+type Played struct {
+	Replies    []Reply
+	SetupError SetupError
+}
+
+// PlayedOf takes the results of Service.Play, and returns only other errors than a SetupError.
+func PlayedOf(replies []Reply, err error) (Played, error) {
+	if ofSetup, isOfSetup := errors.AsType[SetupError](err); isOfSetup {
+		return Played{SetupError: ofSetup}, nil
+	}
+	return Played{Replies: replies}, err
+}
+
 // Settings say how a Service plays its rounds.
 type Settings struct {
 	// Timeout limits each operation. With 0, the service chooses it.
 	Timeout time.Duration
 	// Proxy is a port of the proxy before the databases, or 0.
 	Proxy int
+	// ListsRequests says that the Activity is to have the requests.
+	ListsRequests bool
 }
 
 // Unmade stands for a round whose prefix has no data. It can be read until round 0 is removed, whose credentials it uses.
@@ -128,7 +160,7 @@ type Reply struct {
 	TimedOut bool
 	// IsRefusal says that the service has declined the whole operation, which must then have had no effect.
 	IsRefusal bool
-	// RetryAfter is the wait that a reply with the status 429 asks for, or 0.
+	// RetryAfter is the wait that a rate limit asks for, or 0.
 	RetryAfter time.Duration
 	// Value is what is compared: the body or the value of the rule's out. Its numbers are of the type json.Number.
 	Value any
@@ -159,8 +191,16 @@ func (r *Reply) mayBeTransient() bool {
 
 // isThrottled reports whether a rate limit has kept the operation from the application.
 func (r *Reply) isThrottled() bool {
-	return r.mayBeTransient() && r.Status == http.StatusTooManyRequests
+	return r.mayBeTransient() && IsRateLimit(r.Status, r.RetryAfter)
 }
+
+// IsRateLimit reports whether a reply with this status and this Retry-After says that requests come too fast.
+func IsRateLimit(status int, retryAfter time.Duration) bool {
+	return status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable && retryAfter > 0
+}
+
+// LongestWait limits the wait that a rate limit can ask for.
+const LongestWait = 5 * time.Minute
 
 // IsTransient reports whether a status, which is 0 without a reply, may be different at the next try.
 func IsTransient(status int) bool {

@@ -13,10 +13,8 @@ import (
 	"pinyon/internal/algo"
 )
 
+// trial follows tryCleanup.
 func (t *tester) trial(ctx context.Context) error {
-	if err := t.tryCleanup(ctx); err != nil {
-		return err
-	}
 	var alone [][]Call
 	for _, write := range t.writes() {
 		alone = append(alone, []Call{{Write: write}})

@@ -83,6 +83,7 @@ var external = map[string][]string{
 	"github.com/spf13/pflag":            {"cmd"},
 	"github.com/vishvananda/netlink":    {"harness/internal/privatenet"},
 	"go.etcd.io/raft/v3":                {"kvstores"},
+	"golang.org/x/net":                  {"harness/httpadapter"},
 	"golang.org/x/sys":                  {"harness"},
 	"golang.org/x/term":                 {"cmd"},
 	"google.golang.org/protobuf":        {"kvstores"},

@@ -3,10 +3,13 @@
 package manual_test
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"pinyon/internal/testkit/effort"
@@ -51,4 +54,29 @@ func TestRaceInTheExampleShop(t *testing.T) {
 		}
 		wantText(t, out, `"effect-unseen"`)
 	}
+}
+
+// The service refuses its third request, and asks for a wait.
+func TestRaceListsItsRequestsAndShowsAWait(t *testing.T) {
+	effort.Slow(t)
+	t.Parallel()
+	if err := buildCommand(); err != nil {
+		t.Fatal(err)
+	}
+	var requests atomic.Int64
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if requests.Add(1) == 3 {
+			w.Header().Set("Retry-After", "2")
+			w.WriteHeader(http.StatusTooManyRequests)
+		}
+	}))
+	defer server.Close()
+	s := newShell(t, commandDir)
+	writeIn(t, s.dir, "api.yaml", "http:\n  cleanup: {request: 'DELETE /{prefix}'}\n  pay: {request: 'POST /{prefix}'}\n"+
+		"  sum: {request: 'GET /{prefix}'}\n")
+	out, err := s.run("pinyon race api.yaml --settle 0 -vv --url " + server.URL)
+	if listed := regexp.MustCompile(`(?m)^pinyon: pinyon\w+ c[12] \w+ /.*: \d+$`).FindAllString(out, -1); len(listed) != int(requests.Load()) {
+		t.Errorf("%d of %d requests are listed: %v\n%s", len(listed), requests.Load(), err, out)
+	}
+	wantText(t, out, "c2 POST /{prefix}: 200", ": 429\n", "waiting 2 s for a rate limit; trying the setup")
 }

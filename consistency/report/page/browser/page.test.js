@@ -412,12 +412,15 @@ test("the matrix of a search for races leads to each finding", async t => {
     const page = await tab(t, { viewport: { width, height: 900 }, colorScheme });
     await load(page, "races.html");
     const cells = await page.locator("#matrix tbody td").allTextContents();
-    assert.match(cells.join(), /^race \d+\/\d+,ok,,ok$/);
-    await page.locator("#matrix a").click();
+    assert.match(cells.join(), /^race \d+\/\d+,ok 0\/\d+,,ok 0\/\d+$/);
+    await page.locator("#matrix a").last().click();
+    assert.match(await text(page, ":target"), /^hide\+hide: consistent: .* rounds; compared with \d+ serial rounds?$/);
+    await page.locator("#matrix a").first().click();
     assert.match(await text(page, ":target h3"), /^like\+like: violation/);
     const field = page.locator(":target tbody tr").last();
     assert.ok((await field.locator("th").innerText()).includes(markup.slice(0, 8)));
     assert.deepEqual(await field.locator("td").allTextContents(), ["1", "2"]);
+    assert.deepEqual(await page.locator(":target mark").allTextContents(), ["1", "2"], "only what differs is marked");
     assert.equal(await page.locator("script, [src], th *").count(), 0, "the service's markup stays text");
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
     assert.deepEqual(await cutOff(page), []);

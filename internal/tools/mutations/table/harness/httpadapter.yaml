@@ -47,9 +47,9 @@
   test: TestRedirects
 
 - rule: An empty body is no absent value.
-  file: client.go
-  old: 'if !isJSON {'
-  new: 'if !isJSON && body != "" {'
+  file: race_reply.go
+  old: '; !r.isJSON {'
+  new: '; !r.isJSON && len(r.body) > 0 {'
   test: TestReplies
 
 - rule: A body that cannot be decoded is no result.

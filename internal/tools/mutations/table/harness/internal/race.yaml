@@ -49,7 +49,7 @@
 
 - rule: It counts which masked values are equal.
   file: repeats.go
-  old: 'if !reply.IsText {'
+  old: 'if !reply.IsText && reply.noise.hasMasked() {'
   new: 'if false {'
   test: TestRacesThatNoiseOrAnErrorMightHide
   package: harness/httpadapter
