@@ -5,6 +5,9 @@ package httpadapter
 import (
 	"errors"
 	"net/url"
+	"strings"
+
+	"pinyon/harness/internal/redact"
 )
 
 var errNoForm = errors.New(`a form must be an object, such as {name: "tea"}`)
@@ -37,4 +40,13 @@ func encodeForm(value any) ([]byte, error) {
 		add(name, value)
 	}
 	return []byte(form.Encode()), nil
+}
+
+// readable returns the body of a request of s for people. In a form, it undoes the escapes of brackets and of the mask
+// for a secret.
+func (s *step) readable(body []byte) string {
+	if !s.bodyIsForm {
+		return string(body)
+	}
+	return strings.NewReplacer("%5B", "[", "%5D", "]", url.QueryEscape(redact.Mask), redact.Mask).Replace(string(body))
 }

@@ -26,10 +26,10 @@ func parsePage(r *reply) *page {
 		contentType = http.DetectContentType(r.body)
 	}
 	// PHP calls every reply HTML unless it is told otherwise.
-	if !strings.Contains(strings.ToLower(contentType), "html") || !bytes.Contains(r.body, []byte("<")) {
+	if !strings.Contains(strings.ToLower(contentType), "html") {
 		return nil
 	}
-	if _, isJSON := r.value(); isJSON {
+	if _, isJSON := r.value(); isJSON || !beginsWithHTML(r.body) {
 		return nil
 	}
 	root, err := html.Parse(bytes.NewReader(bytes.TrimPrefix(r.body, byteOrderMark)))
@@ -37,6 +37,24 @@ func parsePage(r *reply) *page {
 		return nil
 	}
 	return &page{root}
+}
+
+// beginsWithHTML reports whether the first tag of a body is one of HTML. XML has data in attributes, which a page hides.
+func beginsWithHTML(body []byte) bool {
+	for tokens := html.NewTokenizer(bytes.NewReader(body)); ; {
+		switch tokens.Next() {
+		case html.ErrorToken:
+			return false
+		case html.DoctypeToken:
+			return strings.HasPrefix(strings.ToLower(tokens.Token().Data), "html")
+		case html.StartTagToken, html.SelfClosingTagToken:
+			return tokens.Token().DataAtom != 0
+		case html.CommentToken:
+			if bytes.HasPrefix(tokens.Raw(), []byte("<?xml")) && !bytes.Contains(body, []byte("<html")) {
+				return false
+			}
+		}
+	}
 }
 
 func attribute(n *html.Node, name string) (value string, exists bool) {
@@ -200,13 +218,13 @@ func (p *page) comparable(clean func(string) string) map[string]any {
 // addBlock adds the texts in a block, which has this place, to fields.
 func addBlock(fields map[string]any, place string, block *html.Node, clean func(string) string) {
 	var words []string
-	count := map[string]int{} // of the blocks right below this one, by tag
+	count := map[string]int{} // of the blocks right below this one, by name
 	var visit func(n *html.Node)
 	visit = func(n *html.Node) {
 		text, below := shownBy(n)
 		words = append(words, strings.Fields(text)...)
 		switch {
-		case below == nil && n.Data != "td": // an empty cell still takes up its column
+		case below == nil && !isTag("td")(n): // an empty cell still takes up its column
 		case n == block || isInline(n) || isTag("html", "head", "body", "tbody")(n):
 			for _, child := range below {
 				visit(child)
@@ -220,27 +238,33 @@ func addBlock(fields map[string]any, place string, block *html.Node, clean func(
 			}
 			appendTo(fields, phrase.JoinNonEmpty(" ", place, n.Data), item)
 		default:
-			count[n.Data]++
-			addBlock(fields, placeOf(n, place, count[n.Data]), n, clean)
+			name := nameOfBlock(n)
+			count[name]++
+			// Blocks with one class that hold other blocks, such as cards, are a list. Others may be the columns of a row.
+			isInList := name != n.Data && !isTag("td", "th", "dd")(n) && first(n, func(n *html.Node) bool { return !isInline(n) }) != nil
+			if count[name] > 1 && !isInList {
+				name += fmt.Sprintf("(%d)", count[name])
+			}
+			if !strings.HasPrefix(name, "#") {
+				name = phrase.JoinNonEmpty(" ", place, name)
+			}
+			addBlock(fields, name, n, clean)
 		}
 	}
 	visit(block)
 	addText(fields, cmp.Or(place, "text"), clean(strings.Join(words, " ")))
 }
 
-// placeOf names an element by its id, or else within its parent by its first class or by its position among those of its
-// tag. A name with a digit may be that of one item, and would differ from round to round.
-func placeOf(n *html.Node, parent string, position int) string {
+// nameOfBlock names an element by its id, or else by its tag and its first class. An id or a class with a digit may be
+// that of one item, and would differ from round to round.
+func nameOfBlock(n *html.Node) string {
 	if id := attributeOf(n, "id"); id != "" && !hasDigit(id) {
 		return "#" + id
 	}
-	name := n.Data
 	if classes := slices.DeleteFunc(strings.Fields(attributeOf(n, "class")), hasDigit); len(classes) > 0 {
-		name += "." + classes[0]
-	} else if position > 1 {
-		name += fmt.Sprintf("(%d)", position)
+		return n.Data + "." + classes[0]
 	}
-	return phrase.JoinNonEmpty(" ", parent, name)
+	return n.Data
 }
 
 // addText adds the text of a block. If it has several words, each that could be a number or an id gets a field of its

@@ -44,6 +44,7 @@ type namespace struct {
 	addresses          []string // see racer.addressesOf
 	hasLostID          bool     // the service has given one of its ids to a later round
 	ownPaths           sync.Map // by path, the query of a read that has shown its item to be the round's
+	hasBegunWriting    bool     // the setup has come to a part with a write
 	isRemoved          bool     // the cleanup has been sent, apart from its logout
 	notFound           string   // the first failure of the cleanup that had the status 404 or 410
 	// lostVariable is the variable whose request of the setup may have taken effect without a usable reply, or "".

@@ -259,7 +259,8 @@ func (r *racer) setUp(ctx context.Context, spaces ...*namespace) error {
 				space.setupFailure = failure.Error()
 			}
 			if space != spaces[0] && x.isRefused() {
-				return fmt.Errorf("a request worked once, but not twice, so check that each unique field uses $prefix: %w", failure)
+				return fmt.Errorf("a request worked once, but not twice, so check that each unique field uses $prefix, "+
+					"and that any quota allows the data of two rounds: %w", failure)
 			}
 			return failure
 		}
@@ -276,6 +277,7 @@ func (r *racer) performSetup(ctx context.Context, space *namespace, op *operatio
 		r.session.join(space) // the twin was made before that
 		return adapter.OK(nil, nil)
 	}
+	space.hasBegunWriting = space.hasBegunWriting || !op.onlyReads()
 	cookiesBefore := space.cookieChanges()
 	result := r.performWithinLimit(ctx, 0, space, op)
 	if op.isOnce() && result.Outcome == "ok" {

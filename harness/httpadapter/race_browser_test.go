@@ -4,6 +4,7 @@ package httpadapter
 
 import (
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"html"
 	"net/http"
@@ -29,6 +30,7 @@ type site struct {
 	session, token  string
 	logins, logouts int
 	isRacy          bool
+	message         string   // which the next page shows
 	passwordPaths   []string // those to which the password was sent
 }
 
@@ -44,7 +46,8 @@ func (s *site) page(w http.ResponseWriter, title, content string) {
 	}
 	fmt.Fprintf(w, `<!DOCTYPE html><html><head><title>%s</title><meta name="csrf-token" content="%s"><script>n = %q</script></head>
 		<body><ul id="menu">%s</ul><main>%s</main><footer>Served in %d ns</footer></body></html>`,
-		title, s.token, rand.Text(), menu, content, time.Now().Nanosecond())
+		title, s.token, rand.Text(), menu, s.message+content, time.Now().Nanosecond())
+	s.message = ""
 }
 
 func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -76,6 +79,7 @@ func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.session = ""
 	case r.URL.Path == "/boards":
 		s.boards[r.FormValue("board[name]")] = r.Form["tag"]
+		s.message = `<p id="message">` + r.FormValue("board[name]") + " was added</p>"
 		http.Redirect(w, r, "/", http.StatusFound)
 	case !exists:
 		http.NotFound(w, r)
@@ -135,10 +139,10 @@ func TestMistakesBehindFormsAreExplainedWithoutSecrets(t *testing.T) {
 	for _, c := range []struct {
 		replacements, says []string
 	}{
-		{[]string{"$PASSWORD", `"wrong"`}, []string{"setup at n1 did not succeed: status 200", "Login | Wrong password?"}},
+		{[]string{"$PASSWORD", `($PASSWORD + "x")`}, []string{"setup at n1 did not succeed: status 200", "password=***", "Login | Wrong password?"}},
 		{[]string{`$fields["csrf-token"]`, "$fields.csrf"},
 			[]string{"your cookies are", "$token is from this earlier request:\n  request:  GET /\n", "Its out is null."}},
-		// The menu of every page has the prefix.
+		// The menu of every page has the prefix, and so has the message on the first one after the setup.
 		{[]string{"POST /boards/{prefix}/tag'", "POST /boards/ann/tag?by={prefix}'"}, []string{"This read shows the target", "ann | old"}},
 		{[]string{`'{name: "new"}'`, `'"new"'`}, []string{"a form must be an object"}},
 		{[]string{`'{name: "new"}'`, `'{}', json: '{}'`}, []string{"a request with form can have neither json nor body"}},
@@ -149,6 +153,9 @@ func TestMistakesBehindFormsAreExplainedWithoutSecrets(t *testing.T) {
 		s := newSite(t)
 		_, shown := searchRaces(t.Context(), strings.NewReplacer(c.replacements...).Replace(fileOfSite(t)), race.Options{}, serve(t, s)...)
 		expect(t, shown, c.says...)
+		if strings.Contains(shown, "may still be in the service") && s.logins == 0 {
+			t.Errorf("data is said to be left, although the login has failed: %s", shown)
+		}
 		for _, secret := range []string{sitePassword, s.token, s.session, "<"} {
 			if secret != "" && strings.Contains(shown, secret) {
 				t.Errorf("with %q, %s is shown: %s", c.replacements, secret, shown)
@@ -176,31 +183,56 @@ func TestEachRoundHasItsOwnCookies(t *testing.T) {
 	}
 }
 
-func TestCookiesAreOnlyForRaces(t *testing.T) {
-	_, err := parse(adapter.File{Path: "api.yaml", Text: "http:\n  defaults: {cookies: true}\n"}, "")
-	expect(t, err, "cookies is only for pinyon race")
+func TestCookiesAndOnceAreOnlyForRaces(t *testing.T) {
+	for line, says := range map[string]string{
+		"defaults: {cookies: true}":           "cookies is only for pinyon race",
+		"setup: {request: GET /, once: true}": "once, as, read and guard are only for pinyon race",
+	} {
+		_, err := parse(adapter.File{Path: "api.yaml", Text: "http:\n  " + line}, "")
+		expect(t, err, says)
+	}
+}
+
+func TestALastLogoutNeedsNoLoginWithOnce(t *testing.T) {
+	s := newShop()
+	logouts := 0
+	s.intercept = func(_ http.ResponseWriter, r *http.Request) bool {
+		if r.URL.Path == "/logout" {
+			logouts++
+		}
+		return r.URL.Path == "/logout"
+	}
+	r := newRacer()
+	text := shopFile("cleanup: [{request: 'DELETE /carts/{$cart.id}'}, {request: GET /logout, once: true}]")
+	_, shown := searchWith(t.Context(), r, text, race.Options{}, serve(t, s)...)
+	if err := errors.Join(r.removeRest(t.Context()), r.removeRest(t.Context())); err != nil || logouts != 1 {
+		t.Errorf("%d logouts: %v: %s", logouts, err, shown)
+	}
 }
 
 func TestPages(t *testing.T) {
 	const text = `<!DOCTYPE html><title>Cart</title><meta name="csrf" content="abc"><style>p {}</style>
 		<div id="cart-7" class="c7 cart"><p>Total <b>40</b> for cart 7<p hidden>no<p>paid &amp; sent
-		<table><tr class="odd"><td><td>tea</table></div><!-- no -->
+		<table><tr class="odd"><td><td>tea<td class="n">7<td class="n">40</table></div><!-- no -->
 		<form id="edit"><input name="a" value="x"><input name="a" value="y"><input type="password" name="p" value="no">
 		<input type="radio" name="r" value="1"><input type="radio" name="r" value="2" checked><textarea name="t">note</textarea>
 		<select name="s"><option>one<option value="2" selected>two</select></form>`
 	page := (&reply{header: http.Header{}, body: []byte(text)}).page()
 	for got, want := range map[string]string{
 		asText(page.fields()): `{"a":"x","csrf":"abc","p":"no","r":"2","s":"2","t":"note"}`,
-		page.gist():           "Cart | Total 40 for cart 7 paid & sent tea x y [x] note two",
+		page.gist():           "Cart | Total 40 for cart 7 paid & sent tea 7 40 x y [x] note two",
 		asText(page.comparable(strings.Clone)): `{"#edit":["x y [x] note two"],"div.cart p":["Total _ for cart _"],` +
 			`"div.cart p after Total":["40"],"div.cart p after cart":["7"],"div.cart p(2)":["paid & sent"],` +
-			`"div.cart table tr":[{"td(2)":["tea"]}],"title":["Cart"]}`,
+			`"div.cart table tr":[{"td(2)":["tea"],"td.n":["7"],"td.n(2)":["40"]}],"title":["Cart"]}`,
 	} {
 		if got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
 	}
-	for body, contentType := range map[string]string{`{"a": "<p>"}`: "text/html", "<p>": "application/xml", "OK": "text/html"} {
+	for body, contentType := range map[string]string{
+		`{"a": "<p>"}`: "text/html", "<p>": "application/xml", "OK": "text/html",
+		`<cart total="40"/>`: "text/html", `<?xml version="1.0"?><data total="40"/>`: "text/html",
+	} {
 		if (&reply{header: http.Header{"Content-Type": {contentType}}, body: []byte(body)}).page() != nil {
 			t.Errorf("%s is taken for a page", body)
 		}

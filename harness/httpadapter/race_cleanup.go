@@ -25,6 +25,9 @@ import (
 func (r *racer) Remove(ctx context.Context, round int) (removal race.Removal, _ error) {
 	for _, space := range r.spacesToClean(round) {
 		space.isRemoved = true
+		if !space.mayHaveData() {
+			continue
+		}
 		removal.Failure = cmp.Or(removal.Failure, r.lostByFailedSetup(space))
 		for _, op := range r.dueCleanups(space, r.race.removals()) {
 			r.cleanUp(ctx, space, op, &removal)
@@ -52,6 +55,9 @@ func (r *racer) Release(ctx context.Context, round int) error {
 	}
 	return nil
 }
+
+// mayHaveData is false if the setup has failed before its first write, as at a login.
+func (n *namespace) mayHaveData() bool { return n.isSetUp || n.hasBegunWriting }
 
 // spacesToClean returns the namespaces of a round, unless the test data is to stay.
 func (r *racer) spacesToClean(round int) []*namespace {
@@ -222,11 +228,11 @@ func (r *racer) removeRest(ctx context.Context) error {
 		r.failureOfRest = cmp.Or(r.failureOfRest, r.Release(ctx, round))
 	}
 	var logout race.Removal
-	if len(r.session.isDone) > 0 && r.first != nil {
+	if r.first != nil && r.first.mayHaveData() && !r.session.hasEnded {
+		r.session.hasEnded = true
 		for _, op := range r.dueCleanups(r.first, r.race.lastLogouts) {
 			r.cleanUp(ctx, r.first, op, &logout)
 		}
-		clear(r.session.isDone)
 	}
 	if text := cmp.Or(logout.Failure, logout.Refusal); text != "" {
 		r.failureOfRest = cmp.Or(r.failureOfRest, errors.New(text))

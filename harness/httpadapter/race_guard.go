@@ -192,7 +192,7 @@ func (i *inspection) judge() ownership {
 }
 
 func isPlural(word string) bool {
-	return strings.HasSuffix(word, "s") && !strings.HasSuffix(word, "ss")
+	return strings.HasSuffix(word, "s") && !strings.HasSuffix(word, "ss") && !strings.HasSuffix(word, "status")
 }
 
 func isInteger(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }
@@ -256,6 +256,10 @@ func (i *inspection) judgeID(at int, isClaimed bool) ownership {
 		return own
 	}
 	read, otherwise := i.get(i.segments[:at+1], i.query)
+	if read != nil && read.reply.page() != nil && i.hasPrefix(read.reply.text()) {
+		// Any page may begin with a message about the previous request, such as "PREFIX was added". That shows only once.
+		read, otherwise = i.get(i.segments[:at+1], i.query)
+	}
 	if read == nil {
 		read = i.lastRead
 		if read == nil || !race.RefusesCredentials(read.status()) || !i.lacksUnusedID(at) {

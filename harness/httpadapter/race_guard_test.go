@@ -170,7 +170,7 @@ func TestAReadVouchesOnlyForItsOwnQuery(t *testing.T) {
 }
 
 func TestAPostBelowOtherDataIsSentOnlyToACollection(t *testing.T) {
-	replies := map[string]string{"/carts/1/notes": `{"notes": [], "next": "none"}`, "/carts/1/settings": `{"color": "red", "tags": []}`}
+	replies := map[string]string{"/carts/1/status": "<p>open", "/carts/1/notes": `{"notes": [], "next": "none"}`, "/carts/1/settings": `{"color": "red", "tags": []}`}
 	for last, isSent := range map[string]bool{
 		"notes": true, "note": true, "options": false, "settings": false, "setting": false, "status": false, "archive": false,
 	} {

@@ -183,11 +183,7 @@ func (c *client) requestLine(x *exchange, shown *request) string {
 			parts = append(parts, "("+name+": "+shown.headers[name]+")")
 		}
 	}
-	body := string(shown.body)
-	if x.step.bodyIsForm {
-		body = strings.NewReplacer("%5B", "[", "%5D", "]").Replace(body)
-	}
-	parts = append(parts, body)
+	parts = append(parts, x.step.readable(shown.body))
 	if len(c.nodes) > 1 {
 		parts = append(parts, "at "+c.own.name)
 	}

@@ -29,7 +29,8 @@ type session struct {
 	isDone map[*operation]bool
 	kept   map[int]*exchange // by index into keptNames
 	// jar is nil unless such a request has got a cookie. Each round then has a jar of its own, for its own login.
-	jar *cookieJar
+	jar      *cookieJar
+	hasEnded bool // the last logouts have been sent
 }
 
 // isOnce reports whether a part of the setup or the cleanup is performed once for the whole search.

@@ -252,7 +252,7 @@ func (s *store) show(x *exchange) string {
 			}
 			line("", name+": "+value)
 		}
-		line("", string(r.body))
+		line("", x.step.readable(r.body))
 	}
 	if x.reply != nil {
 		line("reply:", fmt.Sprintf("%d %s, from %s", x.reply.status, http.StatusText(x.reply.status), x.node.name))

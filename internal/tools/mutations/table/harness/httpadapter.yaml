@@ -225,3 +225,9 @@
   old: 'earlier.hasLostID = true'
   new: ''
   test: TestAServiceThatReusesIDs
+
+- rule: A message about the previous request does not make a page the round's.
+  file: race_guard.go
+  old: 'if read != nil && read.reply.page() != nil && '
+  new: 'if false && '
+  test: TestMistakesBehindFormsAreExplainedWithoutSecrets

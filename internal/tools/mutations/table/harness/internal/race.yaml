@@ -85,3 +85,10 @@
   old: 'case !slices.ContainsFunc(t.traces[write], statement.isOwn):'
   new: 'case false:'
   test: TestAProxyThatTestsNothingGivesAWarning
+
+- rule: Rounds that disturb each other in a batch are not taken for noise.
+  file: crowding.go
+  old: 'if affected >= fewestAffected && '
+  new: 'if false && '
+  test: TestLimitsOfAServiceCauseNoAlarm
+  package: harness/httpadapter
