@@ -29,7 +29,7 @@ func parsePage(r *reply) *page {
 	if !strings.Contains(strings.ToLower(contentType), "html") {
 		return nil
 	}
-	if _, isJSON := r.value(); isJSON || !beginsWithHTML(r.body) {
+	if r.hasJSON() || !beginsWithHTML(r.body) {
 		return nil
 	}
 	root, err := html.Parse(bytes.NewReader(bytes.TrimPrefix(r.body, byteOrderMark)))
@@ -48,7 +48,8 @@ func beginsWithHTML(body []byte) bool {
 		case html.DoctypeToken:
 			return strings.HasPrefix(strings.ToLower(tokens.Token().Data), "html")
 		case html.StartTagToken, html.SelfClosingTagToken:
-			return tokens.Token().DataAtom != 0
+			tag := tokens.Token()
+			return tag.DataAtom != 0 || strings.Contains(tag.Data, "-") // a custom element, such as turbo-frame
 		case html.CommentToken:
 			if bytes.HasPrefix(tokens.Raw(), []byte("<?xml")) && !bytes.Contains(body, []byte("<html")) {
 				return false
@@ -240,8 +241,8 @@ func addBlock(fields map[string]any, place string, block *html.Node, clean func(
 		default:
 			name := nameOfBlock(n)
 			count[name]++
-			// Blocks with one class that hold other blocks, such as cards, are a list. Others may be the columns of a row.
-			isInList := name != n.Data && !isTag("td", "th", "dd")(n) && first(n, func(n *html.Node) bool { return !isInline(n) }) != nil
+			// Blocks with one class, such as cards, are a list, whose order does not count. Columns mean different things.
+			isInList := name != n.Data && !isColumn(n)
 			if count[name] > 1 && !isInList {
 				name += fmt.Sprintf("(%d)", count[name])
 			}
@@ -253,6 +254,17 @@ func addBlock(fields map[string]any, place string, block *html.Node, clean func(
 	}
 	visit(block)
 	addText(fields, cmp.Or(place, "text"), clean(strings.Join(words, " ")))
+}
+
+// isColumn reports whether a block is a cell, or a column of a grid as the usual style sheets name them.
+func isColumn(n *html.Node) bool {
+	hasClass := func(n *html.Node, names ...string) bool {
+		return slices.ContainsFunc(strings.Fields(attributeOf(n, "class")), func(class string) bool {
+			stem, _, _ := strings.Cut(class, "-")
+			return slices.Contains(names, stem)
+		})
+	}
+	return isTag("td", "th", "dd")(n) || hasClass(n, "col", "column", "cell") || hasClass(n.Parent, "row")
 }
 
 // nameOfBlock names an element by its id, or else by its tag and its first class. An id or a class with a digit may be

@@ -210,6 +210,16 @@ func TestALastLogoutNeedsNoLoginWithOnce(t *testing.T) {
 	}
 }
 
+func TestALogoutFollowsASetupThatFailsAfterItsLogin(t *testing.T) {
+	s := newSite(t)
+	text := strings.NewReplacer("  cleanup:\n", "  cleanup:\n    - {request: GET /logout, once: true}\n", "GET /,", "GET /typo,").Replace(fileOfSite(t))
+	r := newRacer()
+	_, shown := searchWith(t.Context(), r, text, race.Options{}, serve(t, s)...)
+	if err := r.removeRest(t.Context()); err != nil || s.logins != 1 || s.logouts != 1 {
+		t.Errorf("%d logins and %d logouts: %v: %s", s.logins, s.logouts, err, shown)
+	}
+}
+
 func TestPages(t *testing.T) {
 	const text = `<!DOCTYPE html><title>Cart</title><meta name="csrf" content="abc"><style>p {}</style>
 		<div id="cart-7" class="c7 cart"><p>Total <b>40</b> for cart 7<p hidden>no<p>paid &amp; sent
@@ -228,6 +238,11 @@ func TestPages(t *testing.T) {
 		if got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
+	}
+	const fragment = `<turbo-frame><div class="col-6 col"><p>7</div><div class="col"><p>40</div><p class="tag">a<p class="tag">b`
+	blocks := (&reply{header: http.Header{"Content-Type": {"text/html"}}, body: []byte(fragment)}).page().comparable(strings.Clone)
+	if got := asText(blocks); got != `{"turbo-frame div.col p":["7"],"turbo-frame div.col(2) p":["40"],"turbo-frame p.tag":["a","b"]}` {
+		t.Errorf("the fragment gives %s", got)
 	}
 	for body, contentType := range map[string]string{
 		`{"a": "<p>"}`: "text/html", "<p>": "application/xml", "OK": "text/html",

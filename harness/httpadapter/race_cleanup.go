@@ -228,7 +228,7 @@ func (r *racer) removeRest(ctx context.Context) error {
 		r.failureOfRest = cmp.Or(r.failureOfRest, r.Release(ctx, round))
 	}
 	var logout race.Removal
-	if r.first != nil && r.first.mayHaveData() && !r.session.hasEnded {
+	if r.first != nil && (r.first.mayHaveData() || r.session.hasLoggedIn) && !r.session.hasEnded {
 		r.session.hasEnded = true
 		for _, op := range r.dueCleanups(r.first, r.race.lastLogouts) {
 			r.cleanUp(ctx, r.first, op, &logout)

@@ -192,8 +192,11 @@ func (i *inspection) judge() ownership {
 }
 
 func isPlural(word string) bool {
-	return strings.HasSuffix(word, "s") && !strings.HasSuffix(word, "ss") && !strings.HasSuffix(word, "status")
+	return strings.HasSuffix(word, "s") && !strings.HasSuffix(word, "ss")
 }
+
+// mayEndCollection is isPlural for the last word of a path. /status/7 is an item, but /carts/7/status is a part of one.
+func mayEndCollection(word string) bool { return isPlural(word) && !strings.HasSuffix(word, "status") }
 
 func isInteger(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }
 
@@ -211,7 +214,7 @@ func (i *inspection) changesWholeTarget() bool {
 func (i *inspection) mayReadWholePath(segments []string) bool {
 	last := len(segments) - 1
 	endsInID := isInteger(segments[last]) || looksRandom(segments[last])
-	isItemOrCollection := isPlural(segments[last]) || endsInID && isPlural(segments[last-1])
+	isItemOrCollection := mayEndCollection(segments[last]) || endsInID && isPlural(segments[last-1])
 	return i.changesWholeTarget() || i.x.request.method == http.MethodPost && isItemOrCollection
 }
 
@@ -256,7 +259,7 @@ func (i *inspection) judgeID(at int, isClaimed bool) ownership {
 		return own
 	}
 	read, otherwise := i.get(i.segments[:at+1], i.query)
-	if read != nil && read.reply.page() != nil && i.hasPrefix(read.reply.text()) {
+	if read != nil && !read.reply.hasJSON() && i.hasPrefix(read.reply.text()) {
 		// Any page may begin with a message about the previous request, such as "PREFIX was added". That shows only once.
 		read, otherwise = i.get(i.segments[:at+1], i.query)
 	}
@@ -323,7 +326,7 @@ func (i *inspection) wasNotFound() bool {
 func (i *inspection) addsToCollection() bool {
 	plural := slices.Clone(i.segments)
 	last := len(plural) - 1
-	if !isPlural(plural[last]) {
+	if !mayEndCollection(plural[last]) {
 		plural[last] += "s"
 	}
 	read, _ := i.get(plural, i.query)
@@ -332,7 +335,7 @@ func (i *inspection) addsToCollection() bool {
 	}
 	value, isJSON := read.reply.value()
 	if !isJSON { // a service may have a page for any path
-		return isPlural(i.segments[last])
+		return mayEndCollection(i.segments[last])
 	}
 	return isCollection(value, plural[last])
 }

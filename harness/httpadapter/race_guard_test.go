@@ -169,6 +169,17 @@ func TestAReadVouchesOnlyForItsOwnQuery(t *testing.T) {
 	expect(t, shown, "This read shows the target")
 }
 
+func TestAnItemOfACollectionNamedStatusIsRead(t *testing.T) {
+	s := newShop()
+	s.intercept = func(_ http.ResponseWriter, r *http.Request) bool {
+		r.URL.Path = strings.Replace(r.URL.Path, "/status/", "/carts/", 1)
+		return false
+	}
+	_, shown := s.search(t, withItem, "act: {request: 'POST /status/{$item.id}', json: '{total: 0}'}")
+	expect(t, shown, "comes from $item")
+	s.wantOthersUnharmed(t)
+}
+
 func TestAPostBelowOtherDataIsSentOnlyToACollection(t *testing.T) {
 	replies := map[string]string{"/carts/1/status": "<p>open", "/carts/1/notes": `{"notes": [], "next": "none"}`, "/carts/1/settings": `{"color": "red", "tags": []}`}
 	for last, isSent := range map[string]bool{

@@ -150,6 +150,11 @@ func (r *reply) value() (value any, isJSON bool) {
 	return r.decoded, r.isJSON
 }
 
+func (r *reply) hasJSON() bool {
+	_, isJSON := r.value()
+	return isJSON
+}
+
 // page returns the body as HTML, or nil if it is something else.
 func (r *reply) page() *page {
 	r.parseOnce.Do(func() { r.parsed = parsePage(r) })

@@ -29,8 +29,9 @@ type session struct {
 	isDone map[*operation]bool
 	kept   map[int]*exchange // by index into keptNames
 	// jar is nil unless such a request has got a cookie. Each round then has a jar of its own, for its own login.
-	jar      *cookieJar
-	hasEnded bool // the last logouts have been sent
+	jar         *cookieJar
+	hasLoggedIn bool // a request with "once" has succeeded that is no GET
+	hasEnded    bool // the last logouts have been sent
 }
 
 // isOnce reports whether a part of the setup or the cleanup is performed once for the whole search.
@@ -51,6 +52,7 @@ func (s *session) join(space *namespace) {
 // adopt notes that op has been performed in space. cookiesBefore is what space.cookieChanges returned before that.
 func (s *session) adopt(op *operation, space *namespace, cookiesBefore int64) {
 	s.isDone[op] = true
+	s.hasLoggedIn = s.hasLoggedIn || slices.ContainsFunc(op.steps, func(one *step) bool { return !isSafe(one.method) })
 	for at, x := range space.keptFrom {
 		if x != nil && slices.Contains(op.steps, x.step) {
 			s.kept[at] = x

@@ -228,6 +228,6 @@
 
 - rule: A message about the previous request does not make a page the round's.
   file: race_guard.go
-  old: 'if read != nil && read.reply.page() != nil && '
+  old: 'if read != nil && !read.reply.hasJSON() && '
   new: 'if false && '
   test: TestMistakesBehindFormsAreExplainedWithoutSecrets
