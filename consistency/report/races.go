@@ -75,7 +75,7 @@ type RaceCall struct {
 	Requests []string `json:"requests"`
 	Error    string   `json:"error,omitempty"` // in the concurrent round
 	Outcomes []string `json:"outcomes"`        // one for each of the Orders
-	// Fields are some in which its reply differs from a serial one with the same status. They have no Read.
+	// Fields are some in which its reply differs from a serial one with the same status. Their Read is "".
 	Fields []RaceField `json:"fields,omitempty"`
 
 	_ struct{}
@@ -83,7 +83,7 @@ type RaceCall struct {
 
 // RaceField is a field of a read that differs between the rounds of a RaceExample.
 type RaceField struct {
-	Read   string   `json:"read,omitempty"`
+	Read   string   `json:"read"`
 	Status int      `json:"status"`        // of that read in the concurrent round
 	Path   string   `json:"path"`          // such as [].count
 	Place  string   `json:"place"`         // the path with a name for each item, such as [title="v1"].count

@@ -420,7 +420,8 @@ test("the matrix of a search for races leads to each finding", async t => {
     const field = page.locator(":target tbody tr").last();
     assert.ok((await field.locator("th").innerText()).includes(markup.slice(0, 8)));
     assert.deepEqual(await field.locator("td").allTextContents(), ["1", "2"]);
-    assert.deepEqual(await page.locator(":target mark").allTextContents(), ["1", "2"], "only what differs is marked");
+    assert.deepEqual(await field.locator("mark").allTextContents(), ["1", "2"]);
+    assert.equal(await page.locator(":target tbody tr").first().locator("mark").count(), 0, "equal statuses are not marked");
     assert.equal(await page.locator("script, [src], th *").count(), 0, "the service's markup stays text");
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
     assert.deepEqual(await cutOff(page), []);
