@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -154,7 +155,12 @@ func TestEachConcurrentRoundHasNewConnections(t *testing.T) {
 	s.act = failIfChanged(http.StatusConflict)(s)
 	type processKey struct{}
 	var processes [2]sync.Mutex
+	var isUsed sync.Map // by the address of a connection
+	var callsOnOldConnections atomic.Int64
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if _, isOld := isUsed.LoadOrStore(r.RemoteAddr, true); isOld && strings.HasSuffix(r.URL.Path, "/act") {
+			callsOnOldConnections.Add(1)
+		}
 		process := r.Context().Value(processKey{}).(*sync.Mutex)
 		process.Lock()
 		defer process.Unlock()
@@ -167,8 +173,13 @@ func TestEachConcurrentRoundHasNewConnections(t *testing.T) {
 	}
 	server.Start()
 	defer server.Close()
-	_, shown := searchRaces(t.Context(), shopFile(), race.Options{}, server.URL)
+	result, shown := searchRaces(t.Context(), shopFile(), race.Options{}, server.URL)
 	expect(t, shown, "act+act: violation")
+	// Only the first call of a serial round may use the connection of its setup.
+	const roundsOfTrial = 2
+	if calls := int(callsOnOldConnections.Load()); calls > roundsOfTrial+result.Pairs[0].SerialRounds {
+		t.Errorf("%d calls have used an old connection: %s", calls, shown)
+	}
 }
 
 func TestARoundThatMeetsARateLimitIsPlayedAgain(t *testing.T) {
