@@ -186,15 +186,17 @@ func (t *tester) writes() (names []string) {
 
 func (t *tester) isRead(operation string) bool { return slices.Contains(t.api.Reads, operation) }
 
-// nextBatch returns the next rounds of the first pairs that need any.
+// nextBatch returns the next rounds of the first pairs that need any. It takes no further pair whose rounds do not fit,
+// since playBatch would split the batch, and wait for each part.
 func (t *tester) nextBatch() (batch []*round) {
 	t.racing = 0
+	isFull := false
 	for _, p := range t.pairs {
 		s := t.standingOf(p)
 		if s.isConfirmed(fewestRaces) || s.confirmedSite() != nil {
 			t.racing++
 		}
-		if len(batch) >= roundsPerBatch {
+		if isFull {
 			continue
 		}
 		if len(s.races) == 0 {
@@ -203,6 +205,10 @@ func (t *tester) nextBatch() (batch []*round) {
 			p.firstSuspicion = len(p.concurrent)
 		}
 		rounds := t.nextRounds(s)
+		isFull = batch != nil && len(batch)+len(rounds) > roundsPerBatch
+		if isFull {
+			continue
+		}
 		if slices.ContainsFunc(rounds, func(r *round) bool { return !r.IsConcurrent }) {
 			p.hasNewNoise = false
 		}
