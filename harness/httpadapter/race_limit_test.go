@@ -75,6 +75,17 @@ func TestLimitsOfAServiceCauseNoAlarm(t *testing.T) {
 		}},
 		"queue":               {notice: "cart.total differed", prepare: withQueue(202), options: race.Options{Settle: 300 * time.Millisecond}},
 		"queue without a 202": {notice: "cart.total differed", prepare: withQueue(200), options: race.Options{Settle: 300 * time.Millisecond}},
+		"queue beside noise": {notice: "cart.total differed", options: race.Options{Settle: 300 * time.Millisecond}, prepare: func(s *shop) {
+			withQueue(200)(s)
+			enqueue := s.act
+			random := rand.New(rand.NewPCG(1, 1))
+			s.act = func(cart object, w http.ResponseWriter) (int, any) {
+				for i := range 8 {
+					cart[fmt.Sprint("flag", i)] = random.IntN(2)
+				}
+				return enqueue(cart, w)
+			}
+		}},
 		"first page": {
 			notice: "cart differed",
 			lines:  []string{"cart: {request: GET /newest, responses: {200: {out: 'map(select(.owner == $prefix))'}}}"},

@@ -125,23 +125,18 @@ func (t *tester) awaitBacklog(ctx context.Context, batch []*round) error {
 	return nil
 }
 
-// settleDoubt returns errCrowded if the states of a doubt differ because of their batches.
+// settleDoubt returns errCrowded if the states of a doubt differ because of their batches. It tests each field by itself,
+// since noise in one field must not hide crowding in another.
 func (t *tester) settleDoubt(ctx context.Context, d doubt) error {
 	if t.doubtfulFields(d.earlier, d.later) == nil { // an earlier doubt was about the same fields
 		return nil
 	}
-	var alone [][]*observation
-	for range 2 {
-		states, err := t.playCopies(ctx, d.round, 1)
-		if err != nil {
-			return err
-		}
-		alone = append(alone, states...)
+	states, err := t.playCopies(ctx, d.round, 1)
+	if err != nil || states == nil { // without a state, the next doubt about these fields is tested again
+		return err
 	}
-	if len(alone) < 2 { // the next doubt about these fields will be tested again
-		return nil
-	}
-	t.acceptAsNoise(t.doubtfulFields(alone[0], alone[1]))
+	alone := states[0]
+	t.acceptAsNoise(t.fieldsWithThirdValue(d, alone))
 	fields := t.doubtfulFields(d.earlier, d.later)
 	if fields == nil {
 		return nil
@@ -155,20 +150,27 @@ func (t *tester) settleDoubt(ctx context.Context, d doubt) error {
 	} else if err != nil {
 		return err
 	}
-	differs := algo.Map(together, func(state []*observation) bool { return t.doubtfulFields(alone[1], state) != nil })
-	affected := algo.Count(differs, func(differs bool) bool { return differs })
-	if affected >= fewestAffected && len(slices.Compact(slices.Clone(differs))) == 2 && t.isOneOf(d, alone[1]) {
-		t.lowerBatchSize(len(together)-affected, strings.TrimSuffix(fields[0], whetherThere)+" differed")
-		return errCrowded
+	unlikeAlone := algo.Map(together, func(state []*observation) []string { return t.doubtfulFields(alone, state) })
+	for _, field := range fields {
+		differs := algo.Map(unlikeAlone, func(ofRound []string) bool { return slices.Contains(ofRound, field) })
+		affected := algo.Count(differs, func(differs bool) bool { return differs })
+		if affected >= fewestAffected && len(slices.Compact(differs)) == 2 {
+			t.lowerBatchSize(len(together)-affected, strings.TrimSuffix(field, whetherThere)+" differed")
+			return errCrowded
+		}
 	}
 	t.acceptAsNoise(fields)
 	return nil
 }
 
-// isOneOf reports whether a state is one of the two of a doubt. A field that changes with the
-// time of day has moved on from both.
-func (t *tester) isOneOf(d doubt, state []*observation) bool {
-	return t.doubtfulFields(d.earlier, state) == nil || t.doubtfulFields(d.later, state) == nil
+// fieldsWithThirdValue returns the fields of a doubt in which a round that was played alone differs from both its states.
+// Those are serial numbers, random values, or fields that move on with the time of day.
+func (t *tester) fieldsWithThirdValue(d doubt, alone []*observation) []string {
+	unlikeEarlier := t.doubtfulFields(d.earlier, alone)
+	unlikeLater := t.doubtfulFields(d.later, alone)
+	return filter(t.doubtfulFields(d.earlier, d.later), func(field string) bool {
+		return slices.Contains(unlikeEarlier, field) && slices.Contains(unlikeLater, field)
+	})
 }
 
 // playCopies plays the calls of r in so many rounds at once, and returns their states. The rounds are not kept.

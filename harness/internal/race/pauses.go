@@ -60,8 +60,8 @@ func (r *round) pauseOutcome() PauseOutcome { return r.replies[r.Pause.Client].P
 func isRace(j judgment) bool { return j.finding.isRace() }
 
 // filter returns the judgments that match.
-func filter(judgments []judgment, matches func(judgment) bool) []judgment {
-	return slices.DeleteFunc(slices.Clone(judgments), func(j judgment) bool { return !matches(j) })
+func filter[T any](items []T, matches func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !matches(item) })
 }
 
 func (at *site) races() []judgment { return filter(at.rounds, isRace) }
