@@ -177,7 +177,7 @@ func (i *inspection) judge() ownership {
 	}
 	// The target may be an action on a fixed item, as in POST /carts/1/pay or POST /projects/alpha/archive.
 	for at, segment := range slices.Backward(i.segments) {
-		if at == 0 || !isInteger(segment) && !looksRandom(segment) && !isPlural(i.segments[at-1]) {
+		if at == 0 || !looksLikeID(segment) && !isPlural(i.segments[at-1]) {
 			continue
 		}
 		ofItem := i.judgeID(at, false /* isClaimed */)
@@ -198,6 +198,15 @@ func isPlural(word string) bool {
 // mayEndCollection is isPlural for the last word of a path. /status/7 is an item, but /carts/7/status is a part of one.
 func mayEndCollection(word string) bool { return isPlural(word) && !strings.HasSuffix(word, "status") }
 
+// namesCollection reports whether a path, which an id follows, is that of a collection. So /status/7 is an item, but
+// /carts/1/status/7 and /toggle_status/7 may be actions.
+func namesCollection(segments []string) bool {
+	word := segments[len(segments)-1]
+	return mayEndCollection(word) || word == "status" && !slices.ContainsFunc(segments, looksLikeID)
+}
+
+func looksLikeID(segment string) bool { return isInteger(segment) || looksRandom(segment) }
+
 func isInteger(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }
 
 func (i *inspection) hasPrefix(text string) bool {
@@ -213,8 +222,7 @@ func (i *inspection) changesWholeTarget() bool {
 // POST /delete/7 whatever its method. So such a path must end in a plural, as a collection does, or in an id after one.
 func (i *inspection) mayReadWholePath(segments []string) bool {
 	last := len(segments) - 1
-	endsInID := isInteger(segments[last]) || looksRandom(segments[last])
-	isItemOrCollection := mayEndCollection(segments[last]) || endsInID && isPlural(segments[last-1])
+	isItemOrCollection := mayEndCollection(segments[last]) || looksLikeID(segments[last]) && namesCollection(segments[:last])
 	return i.changesWholeTarget() || i.x.request.method == http.MethodPost && isItemOrCollection
 }
 

@@ -180,6 +180,22 @@ func TestAnItemOfACollectionNamedStatusIsRead(t *testing.T) {
 	s.wantOthersUnharmed(t)
 }
 
+// Some servers perform an action whatever the method of its request.
+func TestAChangeOfStatusIsNotReadAsAnItem(t *testing.T) {
+	for _, target := range []string{"/carts/1/status/2", "/carts/1/set_status/2", "/carts/ann/set-status/2"} {
+		s := newShop()
+		s.intercept = func(_ http.ResponseWriter, r *http.Request) bool {
+			if r.URL.Path == target {
+				s.carts[1]["status"] = 2
+			}
+			return r.URL.Path == target
+		}
+		_, shown := s.search(t, "act: {request: POST "+target+", json: '{note: $prefix}'}")
+		expect(t, shown, "is the same in all rounds")
+		s.wantOthersUnharmed(t)
+	}
+}
+
 func TestAPostBelowOtherDataIsSentOnlyToACollection(t *testing.T) {
 	replies := map[string]string{"/carts/1/status": "<p>open", "/carts/1/notes": `{"notes": [], "next": "none"}`, "/carts/1/settings": `{"color": "red", "tags": []}`}
 	for last, isSent := range map[string]bool{
