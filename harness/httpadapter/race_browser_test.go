@@ -247,9 +247,27 @@ func TestPages(t *testing.T) {
 	for body, contentType := range map[string]string{
 		`{"a": "<p>"}`: "text/html", "<p>": "application/xml", "OK": "text/html",
 		`<cart total="40"/>`: "text/html", `<?xml version="1.0"?><data total="40"/>`: "text/html",
+		`<cart-list><cart total="40"/></cart-list>`: "text/html", `<line-item total="40"/>`: "text/html",
 	} {
 		if (&reply{header: http.Header{"Content-Type": {contentType}}, body: []byte(body)}).page() != nil {
 			t.Errorf("%s is taken for a page", body)
+		}
+	}
+}
+
+func TestTheCardsOfAGridAreAList(t *testing.T) {
+	const cards = `{"div.row div":[{"%[1]sh4":["tea"],"%[1]sp":["1"],"title":"tea"},{"%[1]sh4":["mug"],"%[1]sp":["2"],"title":"mug"}]}`
+	for column, want := range map[string]string{
+		`<div class="col-4"><div class="card">%s</div></div>`: fmt.Sprintf(cards, "div.card "),
+		`<div class="col"><div class="card">%s</div></div>`:   fmt.Sprintf(cards, "div.card "),
+		`<div class="card">%s</div>`:                          fmt.Sprintf(cards, ""),
+		`<div class="col">%s</div>`: `{"div.row div.col h4":["tea"],"div.row div.col p":["1"],` +
+			`"div.row div.col(2) h4":["mug"],"div.row div.col(2) p":["2"]}`,
+	} {
+		body := `<div class="row">` + fmt.Sprintf(column, "<h4>tea</h4><p>1</p>") + fmt.Sprintf(column, "<h4>mug</h4><p>2</p>")
+		page := (&reply{header: http.Header{}, body: []byte(body)}).page()
+		if got := asText(page.comparable(strings.Clone)); got != want {
+			t.Errorf("%s gives\n     %s\nwant %s", column, got, want)
 		}
 	}
 }
