@@ -211,7 +211,7 @@ var isInline = isTag(strings.Fields("a abbr b bdi br button cite code data del e
 
 // comparable makes an object of the visible text, so that one id or time does not make all of it noise. The text of each
 // block is a field, which is named by the block's place, such as "#cart p.total". The rows of a table, the items of
-// a list, articles and cards are objects in a list, whose order does not count. clean is applied to each text.
+// a list and articles are objects in a list, whose order does not count. clean is applied to each text.
 func (p *page) comparable(clean func(string) string) map[string]any {
 	fields := map[string]any{}
 	addBlock(fields, "", p.root, clean)
@@ -222,11 +222,6 @@ func (p *page) comparable(clean func(string) string) map[string]any {
 func addBlock(fields map[string]any, place string, block *html.Node, clean func(string) string) {
 	var words []string
 	count := map[string]int{} // of the blocks right below this one, by name
-	cardsByKind := map[string]int{}
-	for child := range block.ChildNodes() {
-		cardsByKind[kindOfCard(child)]++
-	}
-	isCard := func(n *html.Node) bool { return kindOfCard(n) != "" && cardsByKind[kindOfCard(n)] > 1 }
 	var visit func(n *html.Node)
 	visit = func(n *html.Node) {
 		text, below := shownBy(n)
@@ -237,7 +232,7 @@ func addBlock(fields map[string]any, place string, block *html.Node, clean func(
 			for _, child := range below {
 				visit(child)
 			}
-		case isTag("tr", "li", "article")(n) || isCard(n):
+		case isTag("tr", "li", "article")(n):
 			item := map[string]any{}
 			addBlock(item, "", n, clean)
 			// A finding names an item by this field.
@@ -263,46 +258,16 @@ func addBlock(fields map[string]any, place string, block *html.Node, clean func(
 	addText(fields, cmp.Or(place, "text"), clean(strings.Join(words, " ")))
 }
 
-// isColumn reports whether a block is a cell, or a column of a grid as the usual style sheets name them.
-func isColumn(n *html.Node) bool { return isCell(n) || hasColumnClass(n) || hasClass(n.Parent, "row") }
-
-var isCell = isTag("td", "th", "dd")
-
-func hasColumnClass(n *html.Node) bool { return hasClass(n, "col", "column", "cell") }
-
-// hasClass reports whether a class of n is one of the names, apart from a suffix such as "-6".
-func hasClass(n *html.Node, names ...string) bool {
-	return slices.ContainsFunc(strings.Fields(attributeOf(n, "class")), func(class string) bool {
-		stem, _, _ := strings.Cut(class, "-")
-		return slices.Contains(names, stem)
-	})
-}
-
-// kindOfCard returns the name of the card that a column is, or that it only wraps, as in ".row > .col > .card". A card is
-// a block that has a class and further blocks, or an article. The result is "" for any other node.
-func kindOfCard(n *html.Node) string {
-	if !isBlock(n) || isCell(n) || !isColumn(n) {
-		return ""
+// isColumn reports whether a block is a cell, or a column of a grid as the usual style sheets name them. That includes
+// the cards of a grid: as items of a list, they would share their noise, and an order's number would hide its balance.
+func isColumn(n *html.Node) bool {
+	hasClass := func(n *html.Node, names ...string) bool {
+		return slices.ContainsFunc(strings.Fields(attributeOf(n, "class")), func(class string) bool {
+			stem, _, _ := strings.Cut(class, "-")
+			return slices.Contains(names, stem)
+		})
 	}
-	card := n
-	if hasColumnClass(n) || nameOfBlock(n) == n.Data {
-		blocks := blocksIn(n)
-		if len(blocks) != 1 {
-			return ""
-		}
-		card = blocks[0]
-	}
-	if card.Data != "article" && (nameOfBlock(card) == card.Data || len(blocksIn(card)) == 0) {
-		return ""
-	}
-	return nameOfBlock(card)
-}
-
-func isBlock(n *html.Node) bool { return n.Type == html.ElementNode && !isInline(n) }
-
-// blocksIn returns the blocks right below n.
-func blocksIn(n *html.Node) []*html.Node {
-	return slices.DeleteFunc(slices.Collect(n.ChildNodes()), func(child *html.Node) bool { return !isBlock(child) })
+	return isTag("td", "th", "dd")(n) || hasClass(n, "col", "column", "cell") || hasClass(n.Parent, "row")
 }
 
 // nameOfBlock names an element by its id, or else by its tag and its first class. An id or a class with a digit may be

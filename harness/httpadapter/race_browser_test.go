@@ -255,21 +255,27 @@ func TestPages(t *testing.T) {
 	}
 }
 
-func TestTheCardsOfAGridAreAList(t *testing.T) {
-	const cards = `{"div.row div":[{"%[1]sh4":["tea"],"%[1]sp":["1"],"title":"tea"},{"%[1]sh4":["mug"],"%[1]sp":["2"],"title":"mug"}]}`
-	for column, want := range map[string]string{
-		`<div class="col-4"><div class="card">%s</div></div>`: fmt.Sprintf(cards, "div.card "),
-		`<div class="col"><div class="card">%s</div></div>`:   fmt.Sprintf(cards, "div.card "),
-		`<div class="card">%s</div>`:                          fmt.Sprintf(cards, ""),
-		`<div class="col">%s</div>`: `{"div.row div.col h4":["tea"],"div.row div.col p":["1"],` +
-			`"div.row div.col(2) h4":["mug"],"div.row div.col(2) p":["2"]}`,
-	} {
-		body := `<div class="row">` + fmt.Sprintf(column, "<h4>tea</h4><p>1</p>") + fmt.Sprintf(column, "<h4>mug</h4><p>2</p>")
-		page := (&reply{header: http.Header{}, body: []byte(body)}).page()
-		if got := asText(page.comparable(strings.Clone)); got != want {
-			t.Errorf("%s gives\n     %s\nwant %s", column, got, want)
-		}
+// The two cards look alike, but the number differs in each round, and must not make the total noise.
+func TestTheCardsOfAGridHaveTheirOwnNoise(t *testing.T) {
+	s := newShop()
+	s.isRacy = true
+	s.act = func(cart object, _ http.ResponseWriter) (int, any) {
+		total := cart["total"].(int)
+		s.window()
+		cart["total"] = total - 1
+		return http.StatusOK, object{}
 	}
+	s.intercept = func(w http.ResponseWriter, r *http.Request) bool {
+		var id int
+		if _, _ = fmt.Sscanf(r.URL.Path, "/pages/%d", &id); s.carts[id] == nil {
+			return false
+		}
+		const card = `<div class="col"><div class="card"><h5>%s</h5><p>%v</p></div></div>`
+		fmt.Fprintf(w, `<div class="row">`+card+card, "Number", id, "Total", s.carts[id]["total"])
+		return true
+	}
+	_, shown := s.search(t, "cart: {request: 'GET /pages/{$cart.id}'}")
+	expect(t, shown, "act+act: violation")
 }
 
 func TestForms(t *testing.T) {
