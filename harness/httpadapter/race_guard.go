@@ -199,10 +199,11 @@ func isPlural(word string) bool {
 func mayEndCollection(word string) bool { return isPlural(word) && !strings.HasSuffix(word, "status") }
 
 // namesCollection reports whether a path, which an id follows, is that of a collection. So /status/7 is an item, but
-// /carts/1/status/7 and /toggle_status/7 may be actions.
+// /carts/ann/status/7 and /toggle_status/7 may be actions.
 func namesCollection(segments []string) bool {
-	word := segments[len(segments)-1]
-	return mayEndCollection(word) || word == "status" && !slices.ContainsFunc(segments, looksLikeID)
+	last := len(segments) - 1
+	mayNameParent := func(segment string) bool { return looksLikeID(segment) || isPlural(segment) }
+	return mayEndCollection(segments[last]) || segments[last] == "status" && !slices.ContainsFunc(segments[:last], mayNameParent)
 }
 
 func looksLikeID(segment string) bool { return isInteger(segment) || looksRandom(segment) }

@@ -182,7 +182,7 @@ func TestAnItemOfACollectionNamedStatusIsRead(t *testing.T) {
 
 // Some servers perform an action whatever the method of its request.
 func TestAChangeOfStatusIsNotReadAsAnItem(t *testing.T) {
-	for _, target := range []string{"/carts/1/status/2", "/carts/1/set_status/2", "/carts/ann/set-status/2"} {
+	for _, target := range []string{"/carts/1/status/2", "/carts/1/set_status/2", "/carts/ann/status/2"} {
 		s := newShop()
 		s.intercept = func(_ http.ResponseWriter, r *http.Request) bool {
 			if r.URL.Path == target {
