@@ -164,7 +164,7 @@ func (t *tester) settleDoubt(ctx context.Context, d doubt) error {
 }
 
 // fieldsWithThirdValue returns the fields of a doubt in which a round that was played alone differs from both its states.
-// Those are serial numbers, random values, or fields that move on with the time of day.
+// Those are taken for serial numbers, random values, or fields that move on with the time of day.
 func (t *tester) fieldsWithThirdValue(d doubt, alone []*observation) []string {
 	unlikeEarlier := t.doubtfulFields(d.earlier, alone)
 	unlikeLater := t.doubtfulFields(d.later, alone)

@@ -350,6 +350,54 @@ func TestVerdictsBetweenPassAndViolation(t *testing.T) {
 	}
 }
 
+// numbering gives each call the next number, and shows the count in its reply. At once, B comes first, and already sees
+// the call of A.
+type numbering struct{ *generated }
+
+func (s numbering) Play(ctx context.Context, p Plan) ([]Reply, error) {
+	replies, err := s.generated.Play(ctx, p)
+	for i := range replies {
+		replies[i].Value = map[string]any{"number": i + 1, "count": i + 1}
+		if p.IsConcurrent {
+			replies[i].Value = map[string]any{"number": 2 - i, "count": 2}
+		}
+	}
+	return replies, err
+}
+
+func TestRepliesAreComparedWithTheNearestOrderOfOneWrite(t *testing.T) {
+	s := numbering{generate(1, "lock")}
+	s.handlers["w0"] = handler{target: 0, guard: 1, limit: 1, protection: "lock"}
+	result, err := Find(t.Context(), s, Options{Rounds: 8, Only: []string{"w0+w0"}})
+	if err != nil || len(result.Warnings) != 1 || strings.Contains(result.Warnings[0].Text, ".number") ||
+		!strings.HasSuffix(result.Warnings[0].Text, "the reply to B has .count = 2, but 1 in the order B, then A") {
+		t.Errorf("got %+v, %v", result, err)
+	}
+}
+
+// Waits take no real time in a bubble.
+func TestABatchCostsOneWait(t *testing.T) {
+	// Each of the six pairs takes ten rounds, so two fit into a batch, and a third would be split.
+	const waitsOfTrial, batches = 2, 3
+	s := generate(1, "lock")
+	s.noise = [3][]noiseMaker{}
+	s.api.Writes = nil
+	var pairs []string
+	for i := range 7 {
+		name := fmt.Sprint("w", i)
+		s.api.Writes = append(s.api.Writes, Write{Name: name})
+		s.handlers[name] = handler{target: min(i, 1), guard: 2, limit: 1, protection: "lock"}
+		pairs = append(pairs, "w0+"+name)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		started := time.Now()
+		result, err := Find(t.Context(), s, Options{Rounds: 8, Only: pairs[1:], Settle: time.Second})
+		if waits := time.Since(started) / time.Second; err != nil || result.Verdict() != spec.Consistent || waits != waitsOfTrial+batches {
+			t.Errorf("%d waits: %v", waits, err)
+		}
+	})
+}
+
 // flaky is a service that fails some calls by chance, before or after their effect, and more of those that overlap.
 type flaky struct{ *generated }
 

@@ -108,17 +108,22 @@ func (t *tester) replyLines(j judgment) (text string) {
 			label = ""
 		}
 	}
-	return text + t.replyDifferences(j, rounds[1:])
+	return text + t.replyDifferences(j)
 }
 
 // replyDifferences names some fields in which the replies of j differ from those of the nearest serial round, since an
 // excerpt may end before them. Each line begins with a line break.
-func (t *tester) replyDifferences(j judgment, serial []*round) string {
+func (t *tester) replyDifferences(j judgment) string {
 	const mostLines = 3
 	var nearest []string
-	for _, r := range serial {
+	// Two calls that make the same request share their serial rounds, but either may have come first.
+	for _, order := range bothOrders(j.Calls) {
+		r := t.typicalRound(order)
+		if r == nil {
+			continue
+		}
 		var lines []string
-		for at, call := range r.Calls {
+		for at, call := range order {
 			own := j.replies[call.Client]
 			if !haveSameSource(own, r.replies[at]) {
 				continue
@@ -128,14 +133,14 @@ func (t *tester) replyDifferences(j judgment, serial []*round) string {
 				texts := d.texts()
 				lines = append(lines, fmt.Sprintf("\n  the reply to %c has %s %s, but %s in the order %s", 'A'+call.Client,
 					phrase.JoinNonEmpty(" ", d.place, "="), phrase.Clip(texts[0], 80), phrase.Clip(texts[1], 80),
-					nameOfOrder(r.Calls)))
+					nameOfOrder(order)))
 			}
 		}
 		if lines == nil && j.finding == otherReplies {
 			across := []map[*noise]repetition{t.repetitionsAcrossCalls(j.round), t.repetitionsAcrossCalls(r)}
 			for _, d := range differentRepetitions(across) {
 				lines = append(lines, fmt.Sprintf("\n  the replies have %s, but %s in the order %s",
-					phrase.JoinNonEmpty(" ", d.place, show(d.values[0])), show(d.values[1]), nameOfOrder(r.Calls)))
+					phrase.JoinNonEmpty(" ", d.place, show(d.values[0])), show(d.values[1]), nameOfOrder(order)))
 			}
 		}
 		if nearest == nil || lines != nil && len(lines) < len(nearest) {

@@ -59,7 +59,7 @@ func (r *round) pauseOutcome() PauseOutcome { return r.replies[r.Pause.Client].P
 
 func isRace(j judgment) bool { return j.finding.isRace() }
 
-// filter returns the judgments that match.
+// filter returns the items that match.
 func filter[T any](items []T, matches func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !matches(item) })
 }
