@@ -278,6 +278,19 @@ func TestTheCardsOfAGridHaveTheirOwnNoise(t *testing.T) {
 	expect(t, shown, "act+act: violation")
 }
 
+func TestAQuotedReplyLacksTheHeadersForBrowsers(t *testing.T) {
+	s := newShop()
+	s.intercept = func(w http.ResponseWriter, _ *http.Request) bool {
+		w.Header().Set("X-XSS-Protection", "1")
+		w.Header().Set("Allow", "GET")
+		w.WriteHeader(http.StatusMethodNotAllowed)
+		return true
+	}
+	if _, shown := s.search(t); !strings.Contains(shown, "allow: GET") || strings.Contains(shown, "x-xss") {
+		t.Error(shown)
+	}
+}
+
 func TestForms(t *testing.T) {
 	value, _ := decodeJSON([]byte("\uFEFF" + `{"a": "x&y z", "b": [1, true], "c": {"d": {"e": 2}}, "f": null}`))
 	if body, err := encodeForm(value); string(body) != "a=x%26y+z&b=1&b=true&c%5Bd%5D%5Be%5D=2" {

@@ -234,6 +234,12 @@ func (s *store) safeError(x *exchange, err error) error {
 	return errors.New(text)
 }
 
+// unshownHeaders are left out of a quoted reply. Cookies are secrets, and the others are the same in most replies of a
+// site, or never explain a failure.
+var unshownHeaders = strings.Fields("Set-Cookie Date Content-Length Vary X-Runtime Content-Security-Policy " +
+	"Permissions-Policy Referrer-Policy Strict-Transport-Security X-Content-Type-Options X-Download-Options " +
+	"X-Frame-Options X-Permitted-Cross-Domain-Policies X-Xss-Protection")
+
 // show returns an exchange as indented lines, each of which begins with a line break.
 func (s *store) show(x *exchange) string {
 	r, hide := s.withoutSecrets(x)
@@ -257,7 +263,7 @@ func (s *store) show(x *exchange) string {
 	if x.reply != nil {
 		line("reply:", fmt.Sprintf("%d %s, from %s", x.reply.status, http.StatusText(x.reply.status), x.node.name))
 		for _, name := range slices.Sorted(maps.Keys(x.reply.header)) {
-			if !slices.Contains([]string{"Date", "Content-Length", "Set-Cookie"}, name) {
+			if !slices.Contains(unshownHeaders, name) {
 				line("", strings.ToLower(name)+": "+x.reply.header.Get(name))
 			}
 		}
