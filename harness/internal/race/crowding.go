@@ -114,6 +114,10 @@ func (t *tester) awaitBacklog(ctx context.Context, batch []*round) error {
 			if err != nil {
 				return err
 			}
+			// The first copy has certainly met an empty queue, so what changes there changes by itself, as an age does.
+			if i == 0 && r.isCopy {
+				t.acceptAsNoise(t.doubtfulFields(states[i], state))
+			}
 			hasChanged[i] = t.doubtfulFields(states[i], state) != nil
 			states[i] = state
 		}
@@ -154,7 +158,14 @@ func (t *tester) settleDoubt(ctx context.Context, d doubt) error {
 	for _, field := range fields {
 		differs := algo.Map(unlikeAlone, func(ofRound []string) bool { return slices.Contains(ofRound, field) })
 		affected := algo.Count(differs, func(differs bool) bool { return differs })
-		if affected >= fewestAffected && len(slices.Compact(differs)) == 2 {
+		if affected < fewestAffected || len(slices.Compact(differs)) != 2 {
+			continue
+		}
+		// A field with the time of day may have moved on in the middle of the batch. It then stays so in a round alone.
+		if states, err = t.playCopies(ctx, d.round, 1); err != nil {
+			return err
+		}
+		if states == nil || !slices.Contains(t.doubtfulFields(alone, states[0]), field) {
 			t.lowerBatchSize(len(together)-affected, strings.TrimSuffix(field, whetherThere)+" differed")
 			return errCrowded
 		}

@@ -189,7 +189,7 @@ func (s *generated) Remove(_ context.Context, round int) (Removal, error) {
 func (s *generated) Release(context.Context, int) error { return nil }
 
 func TestPlantedRacesAreFoundAndNoCorrectPairIsBlamed(t *testing.T) {
-	var planted, correct, undecided int
+	var planted, correct, undecided, shrunk int
 	for seed := range uint64(effort.Cases(30, 3000)) {
 		protections := []string{"lock", "refuse", "fail late"}
 		if seed%2 == 0 {
@@ -199,6 +199,9 @@ func TestPlantedRacesAreFoundAndNoCorrectPairIsBlamed(t *testing.T) {
 		result, err := Find(t.Context(), s, Options{Rounds: 8})
 		if err != nil || len(s.data) > 0 {
 			t.Fatalf("seed %d: %v, with %d rounds left: %+v", seed, err, len(s.data), result)
+		}
+		if slices.ContainsFunc(result.Notices, func(n spec.Notice) bool { return n.Code == "smaller-batches" }) {
+			shrunk++
 		}
 		for _, w := range result.Warnings {
 			failsLate := func(name string) bool { return s.handlers[name].protection == "fail late" }
@@ -226,6 +229,9 @@ func TestPlantedRacesAreFoundAndNoCorrectPairIsBlamed(t *testing.T) {
 	t.Logf("%d planted races, %d correct pairs that passed, and %d that did not", planted, correct, undecided)
 	if planted < correct/20 || undecided > correct/1000 {
 		t.Error("too few pairs race, or too many are undecided")
+	}
+	if shrunk > effort.Cases(30, 3000)/100 {
+		t.Errorf("%d searches took their noise for rounds that disturb each other", shrunk)
 	}
 }
 
