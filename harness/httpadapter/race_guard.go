@@ -176,8 +176,8 @@ func (i *inspection) judge() ownership {
 		}
 	}
 	// The target may be an action on a fixed item, as in POST /carts/1/pay or POST /projects/alpha/archive.
-	for at, segment := range slices.Backward(i.segments) {
-		if at == 0 || !looksLikeID(segment) && !isPlural(i.segments[at-1]) {
+	for at := range slices.Backward(i.segments) {
+		if !mayNameItem(i.segments, at) {
 			continue
 		}
 		ofItem := i.judgeID(at, false /* isClaimed */)
@@ -199,11 +199,19 @@ func isPlural(word string) bool {
 func mayEndCollection(word string) bool { return isPlural(word) && !strings.HasSuffix(word, "status") }
 
 // namesCollection reports whether a path, which an id follows, is that of a collection. So /status/7 is an item, but
-// /carts/ann/status/7 and /toggle_status/7 may be actions.
+// /carts/ann/status/7 may be an action, and the guard judges its cart instead.
 func namesCollection(segments []string) bool {
 	last := len(segments) - 1
-	mayNameParent := func(segment string) bool { return looksLikeID(segment) || isPlural(segment) }
-	return mayEndCollection(segments[last]) || segments[last] == "status" && !slices.ContainsFunc(segments[:last], mayNameParent)
+	hasParent := false
+	for at := range last {
+		hasParent = hasParent || mayNameItem(segments, at)
+	}
+	return mayEndCollection(segments[last]) || isPlural(segments[last]) && !hasParent
+}
+
+// mayNameItem reports whether the segment with the index at may be the id or the name of an item.
+func mayNameItem(segments []string, at int) bool {
+	return at > 0 && (looksLikeID(segments[at]) || isPlural(segments[at-1]))
 }
 
 func looksLikeID(segment string) bool { return isInteger(segment) || looksRandom(segment) }

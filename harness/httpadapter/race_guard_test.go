@@ -170,14 +170,16 @@ func TestAReadVouchesOnlyForItsOwnQuery(t *testing.T) {
 }
 
 func TestAnItemOfACollectionNamedStatusIsRead(t *testing.T) {
-	s := newShop()
-	s.intercept = func(_ http.ResponseWriter, r *http.Request) bool {
-		r.URL.Path = strings.Replace(r.URL.Path, "/status/", "/carts/", 1)
-		return false
+	for _, collection := range []string{"/status/", "/order_status/", "/orders/status/"} {
+		s := newShop()
+		s.intercept = func(_ http.ResponseWriter, r *http.Request) bool {
+			r.URL.Path = strings.Replace(r.URL.Path, collection, "/carts/", 1)
+			return false
+		}
+		_, shown := s.search(t, withItem, "act: {request: 'POST "+collection+"{$item.id}', json: '{total: 0}'}")
+		expect(t, shown, "comes from $item")
+		s.wantOthersUnharmed(t)
 	}
-	_, shown := s.search(t, withItem, "act: {request: 'POST /status/{$item.id}', json: '{total: 0}'}")
-	expect(t, shown, "comes from $item")
-	s.wantOthersUnharmed(t)
 }
 
 // Some servers perform an action whatever the method of its request.

@@ -88,7 +88,7 @@
 
 - rule: Rounds that disturb each other in a batch are not taken for noise.
   file: crowding.go
-  old: 'if affected < fewestAffected || '
-  new: 'if true || '
+  old: 'if affected >= fewestAffected && '
+  new: 'if false && '
   test: TestLimitsOfAServiceCauseNoAlarm
   package: harness/httpadapter
