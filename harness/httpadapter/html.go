@@ -39,7 +39,8 @@ func parsePage(r *reply) *page {
 	return &page{root}
 }
 
-// beginsWithHTML reports whether a body begins with a tag of HTML. XML has data in attributes, which a page hides.
+// beginsWithHTML reports whether the first tag without a hyphen in a body is one of HTML. XML has data in attributes, which
+// a page hides.
 func beginsWithHTML(body []byte) bool {
 	for tokens := html.NewTokenizer(bytes.NewReader(body)); ; {
 		switch tokens.Next() {

@@ -56,6 +56,7 @@ func withQueue(status int) func(*shop) {
 
 func TestLimitsOfAServiceCauseNoAlarm(t *testing.T) {
 	effort.Slow(t)
+	patient := race.Options{Settle: 300 * time.Millisecond}
 	for name, c := range map[string]struct {
 		prepare func(*shop)
 		lines   []string
@@ -73,9 +74,9 @@ func TestLimitsOfAServiceCauseNoAlarm(t *testing.T) {
 				return isFull
 			}
 		}},
-		"queue":               {notice: "cart.total differed", prepare: withQueue(202), options: race.Options{Settle: 300 * time.Millisecond}},
-		"queue without a 202": {notice: "cart.total differed", prepare: withQueue(200), options: race.Options{Settle: 300 * time.Millisecond}},
-		"queue beside noise": {notice: "cart.total differed", options: race.Options{Settle: 300 * time.Millisecond}, prepare: func(s *shop) {
+		"queue":               {notice: "cart.total differed", prepare: withQueue(202), options: patient},
+		"queue without a 202": {notice: "cart.total differed", prepare: withQueue(200), options: patient},
+		"queue beside noise": {notice: "cart.total differed", options: patient, prepare: func(s *shop) {
 			withQueue(200)(s)
 			enqueue := s.act
 			random := rand.New(rand.NewPCG(1, 1))

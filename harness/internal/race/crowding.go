@@ -106,23 +106,24 @@ func (t *tester) doubtAboutRaces(ctx context.Context, batch []*round) (doubts []
 // awaitBacklog waits while a queue is still working off the calls of a batch, which would delay those of later rounds.
 func (t *tester) awaitBacklog(ctx context.Context, batch []*round) error {
 	states := algo.Map(batch, func(r *round) []*observation { return r.state })
-	for range batch { // each round takes the queue less than Settle
+	for wait := range batch { // each round takes the queue less than Settle
 		async.Sleep(ctx, t.Settle)
+		// The first round has had no others before it in the queue, and one wait is enough for its second job. What changes
+		// in it after that changes by itself, as an age does.
+		isFirstDone := wait > 0
 		hasChanged := make([]bool, len(batch))
 		for i, r := range batch {
 			state, err := t.readState(ctx, r)
 			if err != nil {
 				return err
 			}
-			// The first copy has certainly met an empty queue, so what changes there changes by itself, as an age does.
-			if i == 0 && r.isCopy {
+			if i == 0 && isFirstDone && r.isCopy { // an ordinary batch may have met the backlog of the one before
 				t.acceptAsNoise(t.doubtfulFields(states[i], state))
 			}
 			hasChanged[i] = t.doubtfulFields(states[i], state) != nil
 			states[i] = state
 		}
-		// The first round has had no others before it in the queue. If that changes too, some field changes by itself.
-		if hasChanged[0] || !slices.Contains(hasChanged, true) {
+		if isFirstDone && hasChanged[0] || !slices.Contains(hasChanged, true) {
 			break
 		}
 	}
@@ -145,8 +146,6 @@ func (t *tester) settleDoubt(ctx context.Context, d doubt) error {
 	if fields == nil {
 		return nil
 	}
-	// One odd round at either end may be chance. With some more rounds than in a batch, crowding affects enough of them.
-	const fewestAffected = 3
 	together, err := t.playCopies(ctx, d.round, t.batchSize+fewestAffected-1)
 	if _, isOfSetup := errors.AsType[SetupError](err); isOfSetup && len(together) > 0 {
 		t.lowerBatchSize(len(together), "the setup failed")
@@ -154,24 +153,43 @@ func (t *tester) settleDoubt(ctx context.Context, d doubt) error {
 	} else if err != nil {
 		return err
 	}
-	unlikeAlone := algo.Map(together, func(state []*observation) []string { return t.doubtfulFields(alone, state) })
-	for _, field := range fields {
-		differs := algo.Map(unlikeAlone, func(ofRound []string) bool { return slices.Contains(ofRound, field) })
-		affected := algo.Count(differs, func(differs bool) bool { return differs })
-		if affected < fewestAffected || len(slices.Compact(differs)) != 2 {
-			continue
-		}
+	affected := t.roundsAffectedAtOneEnd(alone, together)
+	if len(affected) > 0 {
 		// A field with the time of day may have moved on in the middle of the batch. It then stays so in a round alone.
 		if states, err = t.playCopies(ctx, d.round, 1); err != nil {
 			return err
 		}
+	}
+	for _, field := range algo.SortedKeys(affected) {
 		if states == nil || !slices.Contains(t.doubtfulFields(alone, states[0]), field) {
-			t.lowerBatchSize(len(together)-affected, strings.TrimSuffix(field, whetherThere)+" differed")
+			t.lowerBatchSize(len(together)-affected[field], strings.TrimSuffix(field, whetherThere)+" differed")
 			return errCrowded
 		}
 	}
 	t.acceptAsNoise(fields)
 	return nil
+}
+
+// fewestAffected is more than 1, because one odd round at either end of a batch may be chance. With some more copies
+// than a batch has rounds, crowding affects enough of them.
+const fewestAffected = 3
+
+// roundsAffectedAtOneEnd returns, by field, how many of the first or the last states of a batch differ from that of a round
+// alone. It accepts as noise the fields whose differences are scattered, which a smaller batch could not show as clearly.
+func (t *tester) roundsAffectedAtOneEnd(alone []*observation, together [][]*observation) map[string]int {
+	byField := map[string]int{}
+	unlikeAlone := algo.Map(together, func(state []*observation) []string { return t.doubtfulFields(alone, state) })
+	for _, field := range slices.Compact(algo.Sorted(slices.Concat(unlikeAlone...))) {
+		differs := algo.Map(unlikeAlone, func(ofRound []string) bool { return slices.Contains(ofRound, field) })
+		affected := algo.Count(differs, func(differs bool) bool { return differs })
+		stretches := len(slices.Compact(differs))
+		if affected >= fewestAffected && stretches == 2 {
+			byField[field] = affected
+		} else if stretches > 3 { // a value that only the middle of a queue has makes three
+			t.acceptAsNoise([]string{field})
+		}
+	}
+	return byField
 }
 
 // fieldsWithThirdValue returns the fields of a doubt in which a round that was played alone differs from both its states.

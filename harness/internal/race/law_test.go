@@ -398,7 +398,8 @@ func TestABatchCostsOneWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		started := time.Now()
 		result, err := Find(t.Context(), s, Options{Rounds: 8, Only: pairs[1:], Settle: time.Second})
-		if waits := time.Since(started) / time.Second; err != nil || result.Verdict() != spec.Consistent || waits != waitsOfTrial+batches {
+		waits := time.Since(started) / time.Second
+		if err != nil || result.Verdict() != spec.Consistent || waits != waitsOfTrial+batches {
 			t.Errorf("%d waits: %v", waits, err)
 		}
 	})

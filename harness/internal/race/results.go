@@ -68,8 +68,8 @@ func (t *tester) warnings(unseen []string, untested map[string][]string) (warnin
 	for _, write := range unseen {
 		warn(remark.EffectUnseen, "no read shows an effect of "+write, ", except perhaps in the noise that -v lists, so "+
 			"its races may go unseen. Check that it works, and that neither its path nor its body names other data, "+
-			"where the cleanup would miss what it adds. Then add a read that shows it, or raise --settle if its effect is delayed"+
-			t.replyAlone(write).Transcript)
+			"where the cleanup would miss what it adds. Then add a read that shows it, or raise --settle if its effect "+
+			"is delayed"+t.replyAlone(write).Transcript)
 	}
 	for i, name := range t.api.Reads {
 		if t.anySerial(func(r *round) bool { return t.textOf(r.state[i]) == encode(masked) }) {
