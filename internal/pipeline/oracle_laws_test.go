@@ -13,6 +13,7 @@ import (
 
 	"pinyon"
 	"pinyon/engine/verify"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 	"pinyon/oracles"
 )
@@ -232,6 +233,7 @@ func TestHintedVerdictsEqualTheReference(t *testing.T) {
 	levels := []string{"linearizable", "sequential", "bounded-staleness:k=2", "bounded-staleness:k=3,t=50ns",
 		"cosmos-tla2022:k=2", "safe", "max-staleness:1", "timeline"}
 	verdicts := map[pinyon.Kind]int{}
+	unchecked := 0
 	path := filepath.Join(t.TempDir(), "history.jsonl")
 	forEachStore(t, effort.Cases(40, 1000), func(t *testing.T, store hintedStore, random *rand.Rand) {
 		calls := store.run(withStaleReads(random, randomCalls(random, 6+random.IntN(4), 0.15), 2000))
@@ -257,12 +259,43 @@ func TestHintedVerdictsEqualTheReference(t *testing.T) {
 			t.Fatalf("at %s the reference says %v:\n%s%s", o.Level, want.Kind, text, got)
 		}
 		verdicts[got.Kind]++
-		if answer := verifyProofOf(t, got, path); answer.Answer != verify.Accepted {
+		// A pass that has left positions unchecked must be neither accepted nor refused; see ignores_positions in the manual.
+		wantAnswer := verify.Accepted
+		if slices.ContainsFunc(got.Report.Verdict.Warnings, remark.PositionsUnchecked.Is) {
+			wantAnswer = verify.NotCheckable
+			unchecked++
+		}
+		if answer := verifyProofOf(t, got, path); answer.Answer != wantAnswer {
 			t.Fatalf("at %s the verifier says %v:\n%s%s", o.Level, answer, text, got)
 		}
 	})
 	if passes, violations := verdicts[pinyon.Consistent], verdicts[pinyon.Violation]; min(passes, violations)*6 < passes+violations {
 		t.Errorf("one verdict is rare: %v", verdicts)
+	}
+	t.Logf("%d passes have left positions unchecked: %v", unchecked, verdicts)
+	if unchecked*100 > verdicts[pinyon.Consistent] {
+		t.Error("too many proofs cannot be checked")
+	}
+}
+
+// The first order that the reference finds does not fit the hints, so the check must look for another.
+func TestTheReferenceDecidesAWindowWithHints(t *testing.T) {
+	const text = `{"pinyon":"history","version":1,"model":"kv"}
+{"f":"put","hints":{"version":2},"in":2,"invoke":10,"key":"a","outcome":"ok","process":1,"return":30}
+{"f":"put","hints":{"version":3},"in":2,"invoke":10,"key":"a","outcome":"ok","process":0,"return":310}
+{"f":"get","invoke":10,"key":"a","outcome":"info","process":2}
+{"f":"delete","invoke":10,"key":"a","outcome":"info","process":3}
+{"f":"get","hints":{"version":2},"invoke":48,"key":"a","out":2,"outcome":"ok","process":103,"return":98}
+{"f":"get","hints":{"version":3},"invoke":63,"key":"a","out":2,"outcome":"ok","process":1,"return":363}
+{"f":"put","in":2,"invoke":132,"key":"a","outcome":"info","process":103}
+{"f":"get","hints":{"version":2},"invoke":334,"key":"a","out":2,"outcome":"ok","process":0,"return":384}
+{"f":"get","invoke":347,"key":"a","out":null,"outcome":"ok","process":102,"return":647}
+`
+	o := withOracle("key-version:idle-writes=unseen,deletes=continue")
+	o.Level = "bounded-staleness:k=2"
+	o.Engine = "brute"
+	if got := checkText(t, o, text); got.Kind != pinyon.Consistent {
+		t.Error(got)
 	}
 }
 

@@ -231,7 +231,8 @@ func (c *checker) decideWithConditions(
 	if c.checksIsolation() {
 		b = c.untilGivingUp(b, statesToSearchTransactions)
 	}
-	if c.question.HasWindow() && !c.level.Window.Aged {
+	// The reference implementation takes only whole histories, and needs no shortcut before the search below.
+	if c.question.HasWindow() && !c.level.Window.Aged && c.engine != plan.Brute {
 		// A check within a bound puts each read as early as the bound allows, so the order for a tighter bound is more
 		// likely to fit the window. Only a violation of the loosest bound is a violation of the level.
 		loosest := c.level.Window.Versions - 1
