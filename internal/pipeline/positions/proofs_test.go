@@ -6,11 +6,13 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -31,7 +33,9 @@ func TestProofsOfBoundsWithGuarantees(t *testing.T) {
 	if err := os.WriteFile(levelFile, []byte(promisesByNode), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for seed := range max(*caseCount, effort.Cases(200, 5000)) {
+	cases := max(*caseCount, effort.Cases(200, 5000))
+	unchecked := 0
+	for seed := range cases {
 		r := rand.New(rand.NewPCG(uint64(seed), 3))
 		s := pick(r, stores...)
 		model := pick(r, "kv", customModel)
@@ -44,7 +48,13 @@ func TestProofsOfBoundsWithGuarantees(t *testing.T) {
 		q := newRequest(t, dir, text, model, level, s.oracle)
 		result := q.check(t, 0)
 		verdict := result.Report.Verdict.Kind
-		if answer := q.verify(t, result, unchanged); answer.Answer != verify.Accepted {
+		// A pass that has left positions unchecked must be neither accepted nor refused; see ignores_positions in the manual.
+		wantAnswer := verify.Accepted
+		if slices.ContainsFunc(result.Report.Verdict.Warnings, remark.PositionsUnchecked.Is) {
+			wantAnswer = verify.NotCheckable
+			unchecked++
+		}
+		if answer := q.verify(t, result, unchanged); answer.Answer != wantAnswer {
 			t.Errorf("seed %d, %v: the proof of %v is %v: %s\n%s", seed, q, verdict, answer.Answer, answer.Reason, text)
 		}
 		forge := claimsViolation(r.IntN(2) == 0)
@@ -62,6 +72,9 @@ func TestProofsOfBoundsWithGuarantees(t *testing.T) {
 		if result.Report.Verdict.Kind == spec.Consistent && q.verify(t, result, forge).Answer == verify.Accepted {
 			t.Errorf("seed %d, %v: a proof against the verdict %v is accepted\n%s", seed, q, verdict, text)
 		}
+	}
+	if unchecked > cases/100 {
+		t.Errorf("%d of %d proofs cannot be checked", unchecked, cases)
 	}
 }
 
