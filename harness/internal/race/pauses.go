@@ -167,6 +167,7 @@ func (t *tester) nextPausedRounds(s standing) (serial [][]Call, paused []*round)
 }
 
 // roundsToTest returns the rounds that a site still needs until it has raced, or has been tested so many times.
+// Each of those tests has its own allowance of idle waits.
 func (t *tester) roundsToTest(s standing, at *site, times int) []*round {
 	idleWaits := len(at.rounds) - at.tested()
 	switch {
@@ -174,10 +175,10 @@ func (t *tester) roundsToTest(s standing, at *site, times int) []*round {
 		return nil
 	case idleWaits == 0:
 		return t.roundsAt(s, at, 1)
-	case t.servesOneCallAtATime() || algo.Count(s.pausedJudgments(), isIdleWait) >= max(mostIdleWaits, t.Rounds):
+	case t.servesOneCallAtATime() || algo.Count(s.pausedJudgments(), isIdleWait) >= times*max(mostIdleWaits, t.Rounds):
 		return nil
 	}
-	return t.roundsAt(s, at, min(mostIdleWaitsAtPause-idleWaits, roundsPerStep))
+	return t.roundsAt(s, at, min(times*mostIdleWaitsAtPause-idleWaits, roundsPerStep))
 }
 
 // servesOneCallAtATime reports whether many pauses have been played, and the other call has waited outside the databases

@@ -70,7 +70,7 @@
 
 - rule: A pause at which the other call waited outside the databases is tried again.
   file: pauses.go
-  old: 'min(mostIdleWaitsAtPause-idleWaits, roundsPerStep)'
+  old: 'min(times*mostIdleWaitsAtPause-idleWaits, roundsPerStep)'
   new: '0'
   test: TestAMutexOfOneProcessDoesNotHideARace
 
