@@ -1,10 +1,9 @@
 package run
 
-// This file asks the user before "pinyon run DIRECTORY" starts a program that only the directory names.
+// This file keeps "pinyon run DIRECTORY" from starting a program that only the directory names.
 //
-// The question is unnecessary for the user's own runs. Nothing inside a directory can show whose it is, since anybody
-// can write such a file. So Pinyon notes the runs that it records in the user's cache directory. If a note is lost,
-// or the run is moved, the only consequence is a question.
+// Nothing inside a directory can show whose it is, since anybody can write such a file. So Pinyon notes the programs
+// that the user starts in the user's cache directory. If a note is lost, the user has to name the program again.
 
 import (
 	"bufio"
@@ -30,8 +29,8 @@ func choosesProgram(flag string) bool {
 }
 
 // confirmInheritedFlags tells the user of each flag from the earlier run that chooses a program, or the directory to
-// write to. At a terminal it then asks whether to go on, unless this user recorded the run with those flags. Without
-// a terminal it goes on, because scripts cannot answer. typed are the flags that the user gave, each NAME=VALUE, and
+// write to. Unless this user has run with those flags before, it then asks whether to go on, and without a terminal it
+// refuses. typed are the flags that the user gave, each NAME=VALUE, and
 // typedOut says whether the user gave --out.
 func confirmInheritedFlags(
 	console *cli.Console, cmd *cobra.Command, typed []string, typedOut bool, earlier string,
@@ -41,7 +40,7 @@ func confirmInheritedFlags(
 		if !choosesProgram(flag) || slices.Contains(typed, flag) {
 			continue
 		}
-		console.Say("the earlier run %s decides what is started: %s", earlier, asTyped(flag))
+		console.Say("the earlier run %s decides what is started: %s", earlier, asTyped(withoutSecrets([]string{flag})[0]))
 		name, _, _ := strings.Cut(flag, "=")
 		if !isOwnFlag(runYAMLOf(earlier), flag) && !slices.Contains(unconfirmed, name) {
 			unconfirmed = append(unconfirmed, name)
@@ -52,15 +51,16 @@ func confirmInheritedFlags(
 		console.Say("the earlier run %s decides where files are written: %s", earlier, asTyped("out="+out.Value.String()))
 		unconfirmed = append(unconfirmed, "out")
 	}
+	if len(unconfirmed) == 0 {
+		return nil
+	}
 	stdin, isFile := console.Stdin.(*os.File)
-	if len(unconfirmed) == 0 || !isFile || !term.IsTerminal(int(stdin.Fd())) {
+	canAsk := isFile && term.IsTerminal(int(stdin.Fd()))
+	if canAsk && askYesOrNo(console, "this run may have come from somebody else. Repeat it as shown above?") {
 		return nil
 	}
-	if askYesOrNo(console, "this run may have come from somebody else. Repeat it as shown above?") {
-		return nil
-	}
-	return cli.Usagef("nothing was started; to repeat this run without the question, give %s yourself",
-		phrase.And(prefixed("--", unconfirmed)))
+	return cli.Usagef("nothing was started, because the run may have come from somebody else; "+
+		"if you trust it, give %s yourself", phrase.And(prefixed("--", unconfirmed)))
 }
 
 // askYesOrNo prints a question, and reports whether the user answers yes. An interrupt counts as no.
@@ -88,39 +88,45 @@ func runYAMLOf(earlier string) string {
 	return earlier
 }
 
-// noteOwnFlags notes that this user's Pinyon wrote the flags to the run.yaml at path. Only the flags that choose a
-// program need a note. Errors are ignored, because a run must not fail for lack of a cache directory.
+// noteOwnFlags notes that this user has run with the flags, which are saved in the run.yaml at path. Only the flags
+// that choose a program need a note. Errors are ignored, because a run must not fail for lack of a cache directory.
 func noteOwnFlags(path string, flags []string) {
+	cache, err := os.UserCacheDir()
+	// A service account may have a home directory that deliberately does not exist. It must not be created.
+	if err != nil || !cli.IsDir(filepath.Dir(cache)) {
+		return
+	}
 	for _, flag := range flags {
-		if !choosesProgram(flag) {
-			continue
-		}
-		cache, note, err := noteOfFlag(path, flag)
-		// A service account may have a home directory that deliberately does not exist. It must not be created.
-		if err == nil && cli.IsDir(filepath.Dir(cache)) && os.MkdirAll(filepath.Dir(note), 0o700) == nil {
-			_ = os.WriteFile(note, nil, 0o600)
+		for _, note := range notesOfFlag(path, flag) {
+			if choosesProgram(flag) && os.MkdirAll(filepath.Dir(note), 0o700) == nil {
+				_ = os.WriteFile(note, nil, 0o600)
+			}
 		}
 	}
 }
 
 // isOwnFlag reports whether noteOwnFlags has noted this flag of the run.yaml at path.
 func isOwnFlag(path, flag string) bool {
-	_, note, err := noteOfFlag(path, flag)
-	return err == nil && cli.IsFile(note)
+	return slices.ContainsFunc(notesOfFlag(path, flag), cli.IsFile)
 }
 
-// noteOfFlag returns the user's cache directory, and the empty file in it that stands for one flag of the run.yaml at
-// path. The file's name is a hash, so it reveals nothing of the flag.
-func noteOfFlag(path, flag string) (cache, note string, err error) {
-	if cache, err = os.UserCacheDir(); err != nil {
-		return "", "", err
+// notesOfFlag returns the empty files in the user's cache directory that stand for a flag. One is for the run.yaml at
+// path, and the other for the working directory, which lets the user move the run. The flag alone would not do, since
+// "python3 adapter.py" is another program in another directory. A note's name is a hash, and reveals nothing.
+func notesOfFlag(path, flag string) (notes []string) {
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return nil
 	}
-	if path, err = filepath.Abs(path); err != nil {
-		return "", "", err
+	for _, place := range []string{path, "."} {
+		place, err := filepath.Abs(place)
+		if err == nil {
+			place, err = filepath.EvalSymlinks(place) // such as runs/latest
+		}
+		if err == nil {
+			name := fmt.Sprintf("%x", sha256.Sum256([]byte(place+"\x00"+flag)))
+			notes = append(notes, filepath.Join(cache, "pinyon", "own-runs", name))
+		}
 	}
-	if path, err = filepath.EvalSymlinks(path); err != nil { // such as runs/latest
-		return "", "", err
-	}
-	name := fmt.Sprintf("%x", sha256.Sum256([]byte(path+"\x00"+flag)))
-	return cache, filepath.Join(cache, "pinyon", "own-runs", name), nil
+	return notes
 }

@@ -1,7 +1,14 @@
 - rule: A user's own run is trusted only with the programs that it was recorded with.
   file: consent.go
-  old: 'path+"\x00"+flag'
-  new: 'path+"\x00"'
+  old: 'place+"\x00"+flag'
+  new: 'place+"\x00"'
+  test: TestScripts/rerun-consent
+  package: cmd
+
+- rule: Without a terminal, somebody else's run starts nothing.
+  file: consent.go
+  old: 'if canAsk && askYesOrNo('
+  new: 'if !canAsk || askYesOrNo('
   test: TestScripts/rerun-consent
   package: cmd
 
