@@ -34,6 +34,7 @@ func (a *app) command() *cobra.Command {
 			return nil
 		},
 		PersistentPreRun: func(cmd *cobra.Command, _ []string) {
+			cli.LearnSecrets(cmd)
 			a.ExplainCommaInBound(cmd)
 			cmd.SetContext(commandline.NewContext(cmd.Context(), cli.Given(cmd)))
 		},

@@ -17,9 +17,9 @@ import (
 	"pinyon/harness/internal/adapterproc"
 	"pinyon/harness/internal/clients"
 	"pinyon/harness/internal/cluster"
-	"pinyon/harness/internal/redact"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // This file lets the harness use a store that is already running, for "pinyon run --url" and "pinyon probe". Attach

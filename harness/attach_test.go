@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"pinyon/harness/internal/nemesis"
-	"pinyon/harness/internal/redact"
 	"pinyon/internal/algo"
+	"pinyon/internal/redact"
 )
 
 // cmd/testdata/script/attach.txtar has whole runs.

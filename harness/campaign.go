@@ -24,6 +24,7 @@ import (
 	"pinyon/internal/commandline"
 	"pinyon/internal/phrase"
 	"pinyon/internal/reading"
+	"pinyon/internal/redact"
 	"pinyon/internal/remark"
 	"pinyon/kvstores"
 )
@@ -376,7 +377,7 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	if err != nil && c.Dir != "" { // the run is kept
 		recheck := commandline.Line{Command: "pinyon check", Args: []string{cfg.Dir}}.With("require", c.Require...)
 		recheck = recheck.With("allow", checker.Allow...)
-		recheck = recheck.WithDefault("model-command", Redact(c.ModelCommand))
+		recheck = recheck.WithDefault("model-command", redact.Strict(c.ModelCommand))
 		if c.Budget != 0 {
 			recheck = recheck.With("budget", max(0, c.Budget).String())
 		}

@@ -12,7 +12,7 @@ import (
 
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/clusterfile"
-	"pinyon/harness/internal/redact"
+	"pinyon/internal/redact"
 	"pinyon/internal/remark"
 )
 

@@ -11,10 +11,9 @@ import (
 	"time"
 
 	"pinyon/harness/internal/process"
-	"pinyon/harness/internal/redact"
 	"pinyon/internal/modelprogram"
-	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/redact"
 )
 
 // ModelProgram is a running program that serves as a model. See docs/reference/model-programs.md.
@@ -36,8 +35,7 @@ func StartModelProgram(command []string, debug io.Writer) (*ModelProgram, error)
 	if err != nil {
 		return nil, errs.Usagef("model program: %w", err)
 	}
-	shown := phrase.Join(phrase.Each(command, Redact), " ", phrase.ShellWord)
-	program, err := modelprogram.Connect(started, "`"+shown+"`", debug != nil)
+	program, err := modelprogram.Connect(started, "`"+shownCommand(command)+"`", debug != nil)
 	if err != nil {
 		return nil, err
 	}

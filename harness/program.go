@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"pinyon/harness/adapter"
@@ -73,7 +72,7 @@ func openProgram(
 		return nil, errors.Join(err, p.Close())
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("%s: %w", Redact(strings.Join(command, " ")), err), p.Close())
+		return nil, errors.Join(fmt.Errorf("%s: %w", shownCommand(command), err), p.Close())
 	}
 	return p, nil
 }

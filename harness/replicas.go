@@ -13,8 +13,8 @@ import (
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/checks"
 	"pinyon/harness/internal/cluster"
-	"pinyon/harness/internal/redact"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // Replicated is a Target whose nodes tell their state, if its claim says so. See docs/reference/replica-checks.md.

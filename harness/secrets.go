@@ -7,7 +7,8 @@ import (
 
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/clusterfile"
-	"pinyon/harness/internal/redact"
+	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // HideSecrets replaces by "***" the credentials of each URL in a text, and the secrets that this process knows: those
@@ -18,6 +19,12 @@ func HideSecrets(text string) string { return redact.Own(text) }
 // Redact is HideSecrets, but first removes the user part and the parameters of each URL in a text, and the path of a
 // URL whose kind of store takes none.
 func Redact(text string) string { return redact.Own(redact.Text(text)) }
+
+// shownCommand returns the words of a command as a shell reads them, without secrets. It filters each word too, because
+// the quotes around a word would otherwise be taken for the end of a secret in it.
+func shownCommand(words []string) string {
+	return redact.Command(phrase.Join(phrase.Each(words, redact.Strict), " ", phrase.ShellWord))
+}
 
 // secrets lists the passwords and keys in the site's URLs and in the environment.
 func (s Site) secrets() []string { return redact.Secrets(slices.Concat(s.urls, s.endpoints), nil) }
@@ -44,8 +51,8 @@ func secretsOfCluster(file *clusterfile.File) []string {
 // learnSecretsOfAdapter must precede the start of an adapter, which may print any secret that it is given.
 func learnSecretsOfAdapter(command []string, config adapter.Config) {
 	arguments := slices.Clone(command)
-	for _, value := range config.Options {
-		arguments = append(arguments, value)
+	for name, value := range config.Options {
+		arguments = append(arguments, name+"="+value)
 	}
 	redact.Learn(redact.InArguments(arguments)...)
 	if config.File == nil {

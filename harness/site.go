@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"pinyon/harness/internal/redact"
 	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
+	"pinyon/internal/redact"
 )
 
 // This file parses the URLs of a store that is already running into a Site. It says which parts of the URLs may be

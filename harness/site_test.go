@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"pinyon/harness/internal/redact"
+	"pinyon/internal/redact"
 )
 
 func TestMisplacedSecretsAreRefusedAndHidden(t *testing.T) {

@@ -3,6 +3,8 @@ package history
 import (
 	"math"
 	"strconv"
+
+	"pinyon/internal/redact"
 )
 
 // Outcome says what a client knows of its operation.
@@ -180,5 +182,5 @@ func (e *Error) Error() string {
 	if s != "" {
 		s += " "
 	}
-	return s + e.Msg
+	return s + redact.Own(redact.Text(e.Msg)) // the message may quote the file
 }

@@ -229,7 +229,7 @@ func (n *nativeReader) addNote(rec *record) {
 	if rec.has(fTo) {
 		note.To = rec.num(fTo)
 	}
-	n.h.Notes = append(n.h.Notes, note)
+	n.h.Notes = append(n.h.Notes, note.WithoutSecrets())
 }
 
 // add appends the operation that rec opens, without its answer, and returns
@@ -370,7 +370,7 @@ func (n *nativeReader) answer(i int, outcome Outcome, rec *record, when field) {
 		h.noteErrorTime(i, h.invoke[i], rec.num(when))
 	}
 	rec.store(fOut, &h.out, i, h.n, room)
-	h.errors.set(i, h.n, room, rec.str(fError))
+	h.setError(i, rec.str(fError))
 	request := h.Request(i) // from the call
 	h.hints.set(i, h.n, room, rec.hints)
 	if request != Absent {

@@ -4,6 +4,8 @@ import (
 	"io"
 	"strconv"
 	"sync"
+
+	"pinyon/internal/redact"
 )
 
 // Recorder writes a history as it happens, in the native format: the two ends
@@ -85,10 +87,12 @@ func (r *Recorder) End(e Ended) {
 		if e.Outcome == OK {
 			b = appendField(b, "out", e.Out.Text())
 		}
-		b = appendString(b, "error", e.Error)
+		b = appendString(b, "error", redact.Strict(e.Error))
 		return append(appendHints(b, e.Hints), "}\n"...)
 	})
 }
 
 // Note writes what happened around the operations.
-func (r *Recorder) Note(n Note) { r.write(func(b []byte) []byte { return appendNote(b, n) }) }
+func (r *Recorder) Note(n Note) {
+	r.write(func(b []byte) []byte { return appendNote(b, n.WithoutSecrets()) })
+}

@@ -82,7 +82,7 @@ func (h *Raw) rest(i int, op *Op[Value, Value]) {
 	}
 	h.in.set(i, h.n, h.room(), op.In)
 	h.out.set(i, h.n, h.room(), out)
-	h.errors.set(i, h.n, h.room(), op.Error)
+	h.setError(i, op.Error)
 	h.hints.set(i, h.n, h.room(), op.Hints)
 	if op.NoOut || h.noOut != nil {
 		h.noOut = grown(h.noOut, h.n, h.room())
@@ -176,7 +176,7 @@ func (h *Raw) Details(i int) (node, errText string, hints []Hint) {
 // SetDetails replaces the Node, Error and Hints of operation i.
 func (h *Raw) SetDetails(i int, node, errText string, hints []Hint) {
 	h.node.set(i, h.n, h.room(), node)
-	h.errors.set(i, h.n, h.room(), errText)
+	h.setError(i, errText)
 	h.hints.set(i, h.n, h.room(), hints)
 }
 

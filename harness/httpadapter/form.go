@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"strings"
 
-	"pinyon/harness/internal/redact"
+	"pinyon/internal/redact"
 )
 
 var errNoForm = errors.New(`a form must be an object, such as {name: "tea"}`)

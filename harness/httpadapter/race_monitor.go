@@ -10,7 +10,7 @@ import (
 
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/race"
-	"pinyon/harness/internal/redact"
+	"pinyon/internal/redact"
 )
 
 // monitor is the adapter's client with the name race.Monitor.

@@ -13,9 +13,9 @@ import (
 	"unicode"
 
 	"pinyon/harness/internal/race"
-	"pinyon/harness/internal/redact"
 	"pinyon/internal/dbproxy"
 	"pinyon/internal/dbproxy/statement"
+	"pinyon/internal/redact"
 )
 
 // Before a call, the jobs that the setup has started get time to end. They seem done once the databases have been quiet

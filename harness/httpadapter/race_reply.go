@@ -15,9 +15,9 @@ import (
 
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/race"
-	"pinyon/harness/internal/redact"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // raceReply describes the latest operation of c. Its times count from began.

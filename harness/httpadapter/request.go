@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
-	"pinyon/harness/internal/redact"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // request is a step with its expressions evaluated.

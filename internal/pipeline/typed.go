@@ -22,6 +22,7 @@ import (
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/pipeline/reconsider"
 	"pinyon/internal/pipeline/settings"
+	"pinyon/internal/redact"
 )
 
 // Typed checks a typed history against a Go model, and does not change h. It implements pinyon.Check. S is the
@@ -145,7 +146,7 @@ func (c typedCalls[In, Out]) Invoke(i int) int64 { return c.ops[i].Invoke }
 func (c typedCalls[In, Out]) Return(i int) int64 { return c.ops[i].Return }
 
 func (c typedCalls[In, Out]) Details(i int) (node, errorText string, hints []history.Hint) {
-	return c.ops[i].Node, c.ops[i].Error, c.ops[i].Hints
+	return c.ops[i].Node, redact.Strict(c.ops[i].Error), c.ops[i].Hints
 }
 
 // F is the name of operation i. If it has none, the first word of the model's text for it stands in.

@@ -140,7 +140,7 @@ func (r *Test) Fault(name string) (end func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	i := len(r.notes)
-	r.notes = append(r.notes, history.Note{Name: name, From: r.clock.now(), To: history.Never})
+	r.notes = append(r.notes, history.Note{Name: name, From: r.clock.now(), To: history.Never}.WithoutSecrets())
 	return func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()

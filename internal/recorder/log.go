@@ -17,6 +17,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/govalue"
+	"pinyon/internal/redact"
 )
 
 // eventClock orders calls and returns by a counter, since time may be coarse, or stand still in a bubble. The time
@@ -210,7 +211,7 @@ func (c *Client[In, Out]) end(op *entry[In, Out], out Out, err error) {
 	op.out = out
 	c.running = false
 	if err != nil {
-		c.extra().err = err
+		c.extra().err = withoutSecrets{err}
 	}
 	c.mu.Unlock()
 }
@@ -312,6 +313,12 @@ func NoEffect(err error) error { return noEffect{err} }
 type noEffect struct{ error }
 
 func (e noEffect) Unwrap() error { return e.error }
+
+// withoutSecrets is the error of a call as the log keeps it. Drivers often quote their connection string.
+type withoutSecrets struct{ error }
+
+func (e withoutSecrets) Error() string { return redact.Strict(fmt.Sprint(e.error)) }
+func (e withoutSecrets) Unwrap() error { return e.error }
 
 // outcomeOf returns the outcome of a call that returned err. It ignores NoEffect marks inside joined errors, such
 // as those of a retry loop: that one attempt had no effect says nothing about the others.

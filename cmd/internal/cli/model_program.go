@@ -67,7 +67,7 @@ func (c *Console) ChosenModel() (name string, command []string) {
 // WithModel returns line with the flag that starts the same model program, if there is one. The header of a history
 // cannot start it. Secrets are left out.
 func (c *Console) WithModel(line commandline.Line) commandline.Line {
-	return line.WithDefault("model-command", harness.Redact(c.modelCommand))
+	return line.WithDefault("model-command", WithoutSecrets("model-command", c.modelCommand))
 }
 
 // ModelErr returns an error if there is a model program, and it has broken the protocol.

@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"pinyon/harness"
 	"pinyon/internal/commandline"
 )
 
@@ -17,22 +16,27 @@ func Command(subcommand string, args ...string) commandline.Line {
 	return commandline.Line{Command: ProgramName + " " + subcommand, Args: args}
 }
 
-// Given returns the whole command that cmd has parsed, apart from secrets in the arguments of a model program.
+// Given returns the whole command that cmd has parsed, apart from secrets.
 func Given(cmd *cobra.Command) commandline.Line {
 	line := Command(strings.TrimPrefix(cmd.CommandPath(), cmd.Root().Name()+" "), cmd.Flags().Args()...)
 	cmd.Flags().Visit(func(f *pflag.Flag) {
-		switch list, isList := f.Value.(pflag.SliceValue); {
-		case isList:
-			line = line.With(f.Name, list.GetSlice()...)
-		case f.Name == "model-command":
-			line = line.With(f.Name, harness.Redact(f.Value.String()))
-		case f.Value.Type() == "bool":
+		if f.Value.Type() == "bool" {
 			line = line.WithSwitch(f.Name, f.Value.String() == "true")
-		default:
-			line = line.With(f.Name, f.Value.String())
+			return
+		}
+		for _, value := range Values(f) {
+			line = line.With(f.Name, WithoutSecrets(f.Name, value))
 		}
 	})
 	return line
+}
+
+// Values returns the value of a flag, or each of them if it may be repeated.
+func Values(f *pflag.Flag) []string {
+	if list, isList := f.Value.(pflag.SliceValue); isList {
+		return list.GetSlice()
+	}
+	return []string{f.Value.String()}
 }
 
 // notRepeated are the flags that only say when and where a verdict is delivered.

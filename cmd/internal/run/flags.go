@@ -117,13 +117,7 @@ func flagsToRecord(cmd *cobra.Command) (list []string) {
 		if slices.Contains([]string{"out", "expect", "shrink", "metrics", "repeat", "json", "verbose"}, f.Name) {
 			return
 		}
-		if values, ok := f.Value.(pflag.SliceValue); ok {
-			for _, v := range values.GetSlice() {
-				list = append(list, f.Name+"="+v)
-			}
-			return
-		}
-		list = append(list, f.Name+"="+f.Value.String())
+		list = append(list, prefixed(f.Name+"=", cli.Values(f))...)
 	})
 	return list
 }

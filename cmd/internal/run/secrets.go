@@ -6,21 +6,16 @@ import (
 	"slices"
 	"strings"
 
-	"pinyon/harness"
+	"pinyon/cmd/internal/cli"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
-// withoutSecrets returns flags, each NAME=VALUE, in the form in which they may be saved and shown. It looks only at
-// those whose value is free text. The others are numbers and Pinyon's own names, which a later check must find intact.
+// withoutSecrets returns flags, each NAME=VALUE, in the form in which they may be saved and shown.
 func withoutSecrets(flags []string) []string {
 	return phrase.Each(flags, func(flag string) string {
-		switch name, value, _ := strings.Cut(flag, "="); name {
-		case "model-command":
-			return name + "=" + harness.Redact(value)
-		case "target", "server", "option", "url", "endpoint":
-			return name + "=" + harness.HideSecrets(value)
-		}
-		return flag
+		name, value, _ := strings.Cut(flag, "=")
+		return name + "=" + cli.WithoutSecrets(name, value)
 	})
 }
 
@@ -33,7 +28,7 @@ func (f *Flags) flagsWithSecrets() (names []string) {
 		"server":        f.Server,
 		"option":        strings.Join(f.StoreOptions, " "),
 	} {
-		if strings.Contains(harness.HideSecrets(value), "***") {
+		if strings.Contains(cli.WithoutSecrets(name, value), redact.Mask) {
 			names = append(names, name)
 		}
 	}

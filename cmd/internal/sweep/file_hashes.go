@@ -20,8 +20,8 @@ import (
 
 	"pinyon"
 	"pinyon/cmd/internal/cli"
-	"pinyon/harness"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // fileHashes maps the name by which the user knows a file to the SHA-256 of its content, or to writtenByRuns.
@@ -118,7 +118,7 @@ func (h fileHashes) addValueOf(assignment string) {
 
 // add records the hash of the file at path under the given name, if that is a regular file that can be read.
 func (h fileHashes) add(name, path string) {
-	name = harness.HideSecrets(name)
+	name = redact.Command(name)
 	// To read a pipe would take its content away from the program that it is meant for.
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || h[name] != "" {
 		return

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"pinyon/cmd/internal/cli"
-	"pinyon/harness"
+	"pinyon/internal/redact"
 )
 
 // refuseSecrets returns an error if a secret is in a flag that must be written down as it is. A scheduler starts its
@@ -16,7 +16,7 @@ import (
 func (opts *Options) refuseSecrets() error {
 	const advice = "put the secret into an environment variable, and let the program read it from there"
 	for _, option := range opts.StoreOptions {
-		if hidden := harness.HideSecrets(option); hidden != option {
+		if hidden := redact.Command(option); hidden != option {
 			return cli.Usagef("--option %q has a secret, which the results of a sweep would show; %s", hidden, advice)
 		}
 	}
@@ -26,7 +26,7 @@ func (opts *Options) refuseSecrets() error {
 	others := []string{"--out=" + opts.Out, "--image=" + opts.Image, "--volume=" + opts.Volume}
 	for _, argument := range slices.Concat(opts.TaskArgs, others) {
 		flag, value, _ := strings.Cut(argument, "=")
-		if hidden := harness.HideSecrets(value); hidden != value {
+		if hidden := redact.Command(value); hidden != value {
 			return cli.Usagef("%s %q has a secret, which --on %s would write into the job; %s",
 				flag, hidden, opts.On, advice)
 		}
@@ -36,8 +36,8 @@ func (opts *Options) refuseSecrets() error {
 
 // withoutSecrets returns the settings in the form in which they are saved and compared.
 func (s sweepSettings) withoutSecrets() sweepSettings {
-	s.Target = harness.HideSecrets(s.Target)
-	s.Server = harness.HideSecrets(s.Server)
-	s.Upgrades = harness.HideSecrets(s.Upgrades)
+	s.Target = redact.Command(s.Target)
+	s.Server = redact.Command(s.Server)
+	s.Upgrades = redact.Command(s.Upgrades)
 	return s
 }

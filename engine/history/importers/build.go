@@ -299,7 +299,7 @@ func (b *builder) note(i int32) {
 			note.To = n
 		}
 	}
-	b.h.Notes = append(b.h.Notes, note)
+	b.h.Notes = append(b.h.Notes, note.WithoutSecrets())
 }
 
 func (b *builder) invoke(i int32, c *client) error {

@@ -13,6 +13,7 @@ import (
 	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // Transcript collects the files that Load reads, if it is given as Options.Transcript. The zero value is ready for use.
@@ -57,10 +58,10 @@ type WrittenRow struct {
 	_            struct{}
 }
 
-// Line returns the text of line n, or "" if there is no such line.
+// Line returns the text of line n without secrets, or "" if there is no such line.
 func (f *WrittenFile) Line(n int) string {
 	if at := n - f.FirstLine; at >= 0 && at < len(f.lines) {
-		return strings.TrimSuffix(f.lines[at], "\r")
+		return redact.Command(strings.TrimSuffix(f.lines[at], "\r"))
 	}
 	return ""
 }

@@ -10,8 +10,8 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/harness/adapter"
-	"pinyon/harness/internal/redact"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/redact"
 )
 
 // Client is one client of an adapter, once the request "connect" has been made for its name.

@@ -17,8 +17,8 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/harness/adapter"
-	"pinyon/harness/internal/redact"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/redact"
 )
 
 // ReadWithin is how long the program may take to read a line, or to name a
@@ -45,7 +45,7 @@ type answer struct {
 type Process struct {
 	stdin    io.WriteCloser
 	stop     func() error
-	standIns *redact.StandIns // for the values in operations that hold secrets
+	standIns *standIns // for the values in operations that hold secrets
 
 	mutex   sync.Mutex
 	last    int64
@@ -59,7 +59,7 @@ func Start(command []string, start Starter) (*Process, error) {
 	if len(command) == 0 {
 		return nil, errors.New("empty adapter command")
 	}
-	p := &Process{standIns: redact.NewStandIns(), waiting: map[int64]chan answer{}}
+	p := &Process{standIns: newStandIns(), waiting: map[int64]chan answer{}}
 	read, write, err := os.Pipe()
 	if err != nil {
 		return nil, err

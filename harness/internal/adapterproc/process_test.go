@@ -16,8 +16,8 @@ import (
 	"pinyon/engine/history"
 	"pinyon/harness/internal/harnesstest"
 	"pinyon/harness/internal/process"
-	"pinyon/harness/internal/redact"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/redact"
 	"pinyon/internal/testkit/effort"
 )
 

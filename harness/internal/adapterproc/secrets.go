@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"strings"
 
-	"pinyon/harness/internal/redact"
+	"pinyon/internal/redact"
 )
 
 // withoutSecrets returns a reply without the secrets in those fields that a run shows or records. Other fields stay:

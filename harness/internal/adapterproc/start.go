@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"pinyon/harness/internal/process"
-	"pinyon/harness/internal/redact"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // This file has the two ways to start an adapter. Both copy its log to Pinyon's standard error. The log may quote a

@@ -10,7 +10,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/harness/internal/nodelog"
 	"pinyon/harness/internal/process"
-	"pinyon/harness/internal/redact"
+	"pinyon/internal/redact"
 )
 
 // This file tells crashes from the deaths that the harness caused. It keeps a record of every process that a node

@@ -11,7 +11,7 @@ import (
 	"pinyon/harness/internal/atomicfile"
 	"pinyon/harness/internal/disk"
 	"pinyon/harness/internal/process"
-	"pinyon/harness/internal/redact"
+	"pinyon/internal/redact"
 )
 
 // This file starts the processes of one node, as the Store's Command describes them: at the start of a run, after

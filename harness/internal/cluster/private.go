@@ -17,9 +17,9 @@ import (
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/privatenet"
 	"pinyon/harness/internal/process"
-	"pinyon/harness/internal/redact"
 	"pinyon/harness/internal/sockets"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // usePrivateNetwork is the advice for a store or a fault that the proxies cannot handle.

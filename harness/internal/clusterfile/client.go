@@ -11,8 +11,8 @@ import (
 
 	"pinyon/engine/history/strictyaml"
 	"pinyon/harness/adapter"
-	"pinyon/harness/internal/redact"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/redact"
 )
 
 // Client is what a file says about its HTTP client.

@@ -19,9 +19,9 @@ import (
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/nodelog"
 	"pinyon/harness/internal/process"
-	"pinyon/harness/internal/redact"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // systemDirectories are appended to PATH, because Debian installs servers there and leaves them out of a user's PATH.

@@ -26,9 +26,9 @@ import (
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/nodelog"
-	"pinyon/harness/internal/redact"
 	"pinyon/harness/internal/sockets"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 const (

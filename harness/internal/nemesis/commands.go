@@ -19,8 +19,8 @@ import (
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/nodelog"
 	"pinyon/harness/internal/process"
-	"pinyon/harness/internal/redact"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // This file carries out the user's own faults, each of which is a pair of shell commands that start and stop it (see

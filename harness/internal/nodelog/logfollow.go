@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"pinyon/harness/internal/async"
-	"pinyon/harness/internal/redact"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // This file follows a node's log as it grows, like "tail -f". It reads the log in memory (see nodelog.go), where the

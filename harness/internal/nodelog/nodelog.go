@@ -16,8 +16,8 @@ import (
 	"syscall"
 
 	"pinyon/harness/internal/async"
-	"pinyon/harness/internal/redact"
 	"pinyon/internal/algo"
+	"pinyon/internal/redact"
 )
 
 const (

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
-	"pinyon/harness/internal/redact"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"pinyon/harness/internal/harnesstest"
-	"pinyon/harness/internal/redact"
+	"pinyon/internal/redact"
 )
 
 // followedLog returns a new log, a function that appends to it, and a follower of it.

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"pinyon/harness/internal/redact"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // arrivalPrecision is the time within which lines share one arrival.

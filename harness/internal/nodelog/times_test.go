@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"pinyon/harness/internal/redact"
+	"pinyon/internal/redact"
 )
 
 func TestLinesHaveTheTimeOfTheirArrival(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/harness/internal/atomicfile"
-	"pinyon/harness/internal/redact"
+	"pinyon/internal/redact"
 )
 
 // maxTimelineLine is well above the length at which a node's log breaks a line.

@@ -17,3 +17,21 @@
   new: 'p.ended'
   test: TestToyOwnWorkload
   package: cmd
+
+- rule: Different results get different stand-ins.
+  file: standins.go
+  old: 'hash.Write(literal)'
+  new: ''
+  test: TestStandInsKeepResultsEqualOrDifferent
+
+- rule: A string that Pinyon has sent gets no stand-in.
+  file: standins.go
+  old: 'if s.sent[tag] {'
+  new: 'if false {'
+  test: TestStandInsLeaveWhatACheckInterprets
+
+- rule: Numbers and the names of fields get no stand-ins.
+  file: standins.go
+  old: 'return !isNumberOrTime && !isFieldName'
+  new: 'return true || isNumberOrTime || isFieldName'
+  test: TestStandInsLeaveWhatACheckInterprets

@@ -1,4 +1,4 @@
-package redact
+package adapterproc
 
 // This file hides secrets in the results of operations. A verdict depends on which results are equal, so a string that
 // holds a secret cannot simply be masked. It gets a stand-in, such as "bad token *** #5d41402abc4b2a76", which ends in
@@ -15,6 +15,7 @@ import (
 	"sync"
 
 	"pinyon/engine/history"
+	"pinyon/internal/redact"
 )
 
 const (
@@ -24,11 +25,11 @@ const (
 	maxOriginals = 10_000
 )
 
-// StandIns replaces the strings that hold secrets in the JSON from one adapter. It is safe for concurrent use.
-type StandIns struct {
+// standIns replaces the strings that hold secrets in the JSON from one adapter. It is safe for concurrent use.
+type standIns struct {
 	// secrets are those that were known at the first operation. With later ones, a string could change its form in the
 	// middle of a history.
-	secrets func() *Set
+	secrets func() *redact.Set
 	key     []byte // of the hash; it is never saved, so the hash does not help to guess a password
 
 	mutex sync.Mutex
@@ -37,10 +38,10 @@ type StandIns struct {
 	latest, older map[string][]byte
 }
 
-// NewStandIns returns the stand-ins for a new adapter.
-func NewStandIns() *StandIns {
-	return &StandIns{
-		secrets: sync.OnceValue(known),
+// newStandIns returns the stand-ins for a new adapter.
+func newStandIns() *standIns {
+	return &standIns{
+		secrets: sync.OnceValue(redact.Known),
 		key:     []byte(rand.Text()),
 		sent:    map[string]bool{},
 		latest:  map[string][]byte{},
@@ -48,9 +49,9 @@ func NewStandIns() *StandIns {
 }
 
 // Conceal returns valid JSON from the adapter, with a stand-in for each string that holds a secret.
-func (s *StandIns) Conceal(value []byte) []byte {
+func (s *standIns) Conceal(value []byte) []byte {
 	return s.replaceStrings(value, func(literal []byte, text string) []byte {
-		if len(s.secrets().findDistinctive(text)) == 0 {
+		if !s.secrets().HasDistinctive(text) {
 			return literal
 		}
 		tag := s.tagOf(literal)
@@ -71,7 +72,7 @@ func (s *StandIns) Conceal(value []byte) []byte {
 
 // Restore returns valid JSON for the adapter, with each stand-in replaced by its original. An operation may send back
 // what an earlier one returned, such as the tag of a version.
-func (s *StandIns) Restore(value []byte) []byte {
+func (s *standIns) Restore(value []byte) []byte {
 	return s.replaceStrings(value, func(literal []byte, text string) []byte {
 		tag := text[max(0, len(text)-tagLength):]
 		s.mutex.Lock()
@@ -81,7 +82,7 @@ func (s *StandIns) Restore(value []byte) []byte {
 				return original
 			}
 		}
-		if len(s.secrets().findDistinctive(text)) > 0 {
+		if s.secrets().HasDistinctive(text) {
 			s.sent[s.tagOf(literal)] = true
 		}
 		return literal
@@ -89,7 +90,7 @@ func (s *StandIns) Restore(value []byte) []byte {
 }
 
 // tagOf returns the hash of a JSON string. Two spellings have the same hash if a history takes them for one value.
-func (s *StandIns) tagOf(literal []byte) string {
+func (s *standIns) tagOf(literal []byte) string {
 	if value, err := history.ParseValue(string(literal)); err == nil {
 		literal = value.AppendText(nil)
 	}
@@ -100,8 +101,8 @@ func (s *StandIns) tagOf(literal []byte) string {
 
 // replaceStrings returns valid JSON in which replace has rewritten each string that may be a secret. replace gets the
 // string as it is written, with its quotation marks, and as the text for which that stands.
-func (s *StandIns) replaceStrings(value []byte, replace func(literal []byte, text string) []byte) []byte {
-	if len(value) == 0 || s.secrets().isEmpty() {
+func (s *standIns) replaceStrings(value []byte, replace func(literal []byte, text string) []byte) []byte {
+	if len(value) == 0 || s.secrets().IsEmpty() {
 		return value
 	}
 	result := make([]byte, 0, len(value))
@@ -126,7 +127,7 @@ func (s *StandIns) replaceStrings(value []byte, replace func(literal []byte, tex
 func mayBeSecret(text string, isName bool) bool {
 	isNumberOrTime := strings.Trim(text, "0123456789.+-:TZ ") == ""
 	isFieldName := isName && strings.Trim(text, "abcdefghijklmnopqrstuvwxyz_-") == ""
-	return len(text) >= minDistinctiveLength && !isNumberOrTime && !isFieldName
+	return !isNumberOrTime && !isFieldName
 }
 
 // stringAt returns the string with which some JSON begins, including its quotation marks.

@@ -18,8 +18,8 @@ var (
 	learned  atomic.Pointer[Set]
 )
 
-// known returns the secrets that the process knows by now.
-func known() *Set {
+// Known returns the secrets that the process knows by now.
+func Known() *Set {
 	if set := learned.Load(); set != nil {
 		return set
 	}
@@ -31,16 +31,16 @@ func known() *Set {
 func Learn(secrets ...string) {
 	learning.Lock()
 	defer learning.Unlock()
-	learned.Store(known().with(secrets, inVariables(os.Environ())))
+	learned.Store(Known().with(secrets, inVariables(os.Environ())))
 }
 
 // Message returns a quotation without secrets, and with each URL cut down to its harmless parts.
-func Message(text string) string { return known().Hide(Text(text)) }
+func Message(text string) string { return Known().Hide(Text(maskNamed(text))) }
 
 // Log returns whole lines of a log without secrets. Unlike Message, it hides only the credentials of a URL: Text drops
 // all up to the next space, which in a log of JSON may be most of an entry.
 func Log(lines string) string {
-	secrets := known()
+	secrets := Known()
 	var hidden strings.Builder
 	hidden.Grow(len(lines))
 	for line := range strings.Lines(lines) {
@@ -55,7 +55,15 @@ func Log(lines string) string {
 
 // Own returns a message of Pinyon's, or a flag of the user's, without secrets and without the credentials of URLs. A
 // match that may be a coincidence stays, so that the password "postgres" does not spoil --target pinyon-postgres.
-func Own(text string) string { return maskCredentials(mask(text, known().findDistinctive(text))) }
+func Own(text string) string { return maskCredentials(mask(text, Known().findDistinctive(text))) }
+
+// Command is Own for a command line. It also hides each value that the command itself names as a secret, however
+// ordinary that value looks.
+func Command(text string) string { return Own(maskNamed(text)) }
+
+// Strict is Command, but also cuts each URL down to its harmless parts. It suits text that may hold secrets which
+// Pinyon was never given, such as the errors in a history.
+func Strict(text string) string { return Own(Text(maskNamed(text))) }
 
 // maxRelayedLine is the number of bytes after which Relay drops the rest of a line.
 const maxRelayedLine = 64 << 10
@@ -94,7 +102,7 @@ const breakMargin = 512
 // on.
 func SafeBreak(line string) int {
 	position := max(0, len(line)-breakMargin)
-	for _, m := range merged(line, known().find(line, maxEscapeDepth)) {
+	for _, m := range merged(line, Known().find(line, maxEscapeDepth)) {
 		// A line that is nothing but secrets must be broken too. Both of its parts are long enough to be found.
 		if 0 < m.start && m.start < position && position < m.end {
 			return m.start

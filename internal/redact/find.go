@@ -65,14 +65,16 @@ func inVariables(env []string) (list []string) {
 // holdsSecret guesses whether an environment variable holds a secret. A switch does not, nor does the path of a file,
 // as SSH_KEY may be. The fragments of a path would hide the beginning of many other paths.
 func holdsSecret(name, value string) bool {
-	if !secretVariable().MatchString(name) || locationVariable().MatchString(name) {
-		return false
-	}
+	return secretVariable().MatchString(name) && !locationVariable().MatchString(name) && mayBeSecret(value)
+}
+
+// mayBeSecret reports whether a value is neither a switch nor the path of a file.
+func mayBeSecret(value string) bool {
 	if filepath.IsAbs(value) {
 		_, err := os.Stat(value)
 		return err != nil
 	}
-	return !slices.Contains([]string{"0", "1", "true", "false"}, value)
+	return !slices.Contains([]string{"0", "1", "true", "false", "on", "off", "none"}, value)
 }
 
 // InHeader returns the secret in an HTTP header, or "" if headers of that name hold none. A reply may quote a token
@@ -90,7 +92,8 @@ func InHeader(name, value string) string {
 	return ""
 }
 
-// InArguments lists the passwords and keys in the URLs among a program's arguments.
+// InArguments lists the secrets among a program's arguments: those in URLs, and those that have a name such as
+// --password.
 func InArguments(arguments []string) []string {
 	var urls []*url.URL
 	for _, text := range urlInArgument().FindAllString(strings.Join(arguments, " "), -1) {
@@ -99,5 +102,10 @@ func InArguments(arguments []string) []string {
 			urls = append(urls, u)
 		}
 	}
-	return Secrets(urls, nil)
+	list := Secrets(urls, nil)
+	line := strings.Join(arguments, " ")
+	for _, m := range findNamed(line) {
+		list = append(list, strings.Trim(line[m.start:m.end], `"'`))
+	}
+	return list
 }

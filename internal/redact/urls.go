@@ -72,6 +72,9 @@ func HasStrayPath(u *url.URL) bool {
 // Text removes the user part and the parameters of each URL in a text, and the path of a URL whose
 // kind of store takes none.
 func Text(text string) string {
+	if !strings.Contains(text, "://") { // far cheaper than the patterns
+		return text
+	}
 	return pathlessURL().ReplaceAllStringFunc(cutCredentials(text), func(match string) string {
 		parts := pathlessURL().FindStringSubmatch(match)
 		if harmlessPath().MatchString(parts[2]) {

@@ -153,10 +153,14 @@ func (s *Set) with(stated, guessed []string) *Set {
 	return newSet(stated, guessed)
 }
 
-func (s *Set) isEmpty() bool { return len(s.stated)+len(s.guessed) == 0 }
+// IsEmpty reports whether the set has no secret.
+func (s *Set) IsEmpty() bool { return len(s.stated)+len(s.guessed) == 0 }
 
 // Hide replaces each secret in a text, and each fragment of one, by Mask.
 func (s *Set) Hide(text string) string { return mask(text, s.find(text, maxEscapeDepth)) }
+
+// HasDistinctive reports whether a text has a match that is very unlikely to be a coincidence.
+func (s *Set) HasDistinctive(text string) bool { return len(s.findDistinctive(text)) > 0 }
 
 // findDistinctive returns the matches in a text that are very unlikely to be a coincidence.
 func (s *Set) findDistinctive(text string) []match {
@@ -165,7 +169,7 @@ func (s *Set) findDistinctive(text string) []match {
 
 // find returns the matches in a text, which may overlap and are in no order. It undoes escapes up to depth times.
 func (s *Set) find(text string, depth int) []match {
-	if s.isEmpty() {
+	if s.IsEmpty() {
 		return nil
 	}
 	matches := append(s.findFragments(text), s.findShort(text)...)

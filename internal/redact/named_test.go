@@ -1,0 +1,51 @@
+package redact
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestSecretsAreFoundByTheirNames(t *testing.T) {
+	for text, want := range map[string]string{
+		"a --password=word --region=north":        "a --password=*** --region=north",
+		"a --db-password word -v":                 "a --db-password *** -v",
+		"a -pass 'two words' b":                   "a -pass *** b",
+		`a --apiKey="two words" --authToken word`: "a --apiKey=*** --authToken ***",
+		`a --secret=two\ words b`:                 "a --secret=*** b",
+		"env PGPASSWORD=word a":                   "env PGPASSWORD=*** a",
+		"sh -c 'a --requirepass word' b":          "sh -c 'a --requirepass ***' b",
+		"a --dsn 'host=db password=word'":         "a --dsn 'host=db password=***'",
+		"a --dsn=password=word":                   "a --dsn=password=***",
+		"Server=db;Pwd=word":                      "Server=db;Pwd=***",
+		"a root:word@tcp(db:3306)/shop":           "a root:***@tcp(db:3306)/shop",
+		"a --dsn=root:word@tcp(db:3306)/shop":     "a --dsn=root:***@tcp(db:3306)/shop",
+		"curl -u ann:word h":                      "curl -u ann:*** h",
+		"curl -H 'Authorization: Bearer word' h":  "curl -H 'Authorization: Bearer ***' h",
+		"a --password 123456":                     "a --password ***",
+	} {
+		if got := Command(text); got != want || Command(got) != got {
+			t.Errorf("%q became %q, and then %q; want %q", text, got, Command(got), want)
+		}
+	}
+}
+
+func TestOtherFlagsStayReadable(t *testing.T) {
+	for _, text := range []string{
+		"a --password-file pw.txt --max-tokens 500 --bypass=cache --passes 3 --key users",
+		"a --auth --port 7000 --auth=off",
+		`sh -c 'a --password=$PW --token "${TOKEN}"'`,
+		"stale write with token=17",
+	} {
+		if got := Command(text); got != text {
+			t.Errorf("%q became %q", text, got)
+		}
+	}
+}
+
+// A program may print the arguments that it was given.
+func TestNamedArgumentsAreLearned(t *testing.T) {
+	got := InArguments([]string{"a", "--password", "first", "--token=second", "--region", "north"})
+	if want := []string{"first", "second"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
