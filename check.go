@@ -121,6 +121,7 @@ func (r *Result) Proof() (*verify.File, error) {
 // and returns their number. The file is a history in the native format that is a violation even when it
 // is checked without options. The YAML files of the model, level and oracles are copied next to it. It
 // fails if the result is not a violation, and for the result of [Check], whose values are Go types.
+// The only file that it replaces is an empty one or an earlier counterexample, and never the checked history.
 func (r *Result) WriteCounterexample(ctx context.Context, path string) (int, error) {
 	return pipeline.WriteCounterexample(ctx, &r.Report, r.Definitions.internal(), path)
 }

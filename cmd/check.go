@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -88,14 +87,6 @@ Before you trust the verdict on a new kind of log, run the same command with
 			}
 			if i := slices.IndexFunc(check.FollowFlagNames, cmd.Flags().Changed); i >= 0 && !f.Follow {
 				return cli.Usagef("--%s needs --follow", check.FollowFlagNames[i])
-			}
-			for _, out := range []string{f.Proof, f.Counterexample, f.HTML, f.JUnit} {
-				if slices.ContainsFunc(f.options.Together, func(file string) bool { return cli.SameFile(out, file) }) {
-					return cli.Usagef("writing %s would overwrite a history", out)
-				}
-			}
-			if err := cmp.Or(check.PlaceFile("--proof", f.Proof, files), check.PlaceFile("--counterexample", f.Counterexample, files)); err != nil {
-				return err
 			}
 			f.Options.Checker = f.options
 			if f.dryRun {

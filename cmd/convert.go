@@ -3,7 +3,6 @@ package cmd
 import (
 	"context"
 	"io"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -11,6 +10,7 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/internal/output"
 )
 
 func (a *app) convertCommand() *cobra.Command {
@@ -28,15 +28,15 @@ with --to edn. The new file's header records the model and the assumptions (the
 initial value, and the meaning of null reads, failed compare-and-sets and equal
 timestamps), so the new file gets the same verdict.
 
-An existing output file is replaced only once the new one is complete. If its
-name ends in .gz, it is compressed.`,
+The output replaces only an earlier output of this command. If its name ends in
+.gz, it is compressed.`,
 		Args: args(f.arity(1), "one file"),
 		RunE: func(cmd *cobra.Command, files []string) error {
 			if err := f.parse(a.Console, cmd); err != nil {
 				return err
 			}
-			if out != "" && slices.ContainsFunc(files, func(file string) bool { return cli.SameFile(out, file) }) {
-				return cli.Usagef("-o %s would overwrite the history", out)
+			if err := cli.CheckOutputs(files, output.File{Flag: "--out", Path: out, Kind: output.Converted}); err != nil {
+				return err
 			}
 			return a.convert(cmd.Context(), f, f.histories(files)[0], to.Value, out)
 		},
@@ -66,11 +66,15 @@ func (a *app) convert(ctx context.Context, f *readFlags, path, to, out string) e
 	} else if h.Untimed {
 		a.Say("the file has no timestamps; event positions are used instead, so time-bounded levels are meaningless on the new file")
 	}
+	h.Header.Source = output.Unmarked(h.Header.Source) // the input may be an output itself
 	if to == "edn" {
-		return a.WriteTo(ctx, out, func(w io.Writer) error { return importers.WriteEDN(w, h) })
+		return a.WriteTo(ctx, out, output.Converted, func(w io.Writer) error { return importers.WriteEDN(w, h) })
+	}
+	if out != "" && out != "-" {
+		h.Header.Source = output.Converted.Mark(h.Header.Source)
 	}
 	if !history.NativeTimes(h) {
 		a.Say("the timestamps contradict the line order, which takes precedence; the new file uses event positions as times")
 	}
-	return a.WriteTo(ctx, out, func(w io.Writer) error { return history.WriteNative(w, h) })
+	return a.WriteTo(ctx, out, output.Converted, func(w io.Writer) error { return history.WriteNative(w, h) })
 }

@@ -5,7 +5,6 @@ package cmd
 import (
 	"bytes"
 	"context"
-	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -15,6 +14,7 @@ import (
 	"time"
 
 	"pinyon/cmd/internal/cli"
+	"pinyon/internal/output"
 )
 
 // blocking is an input that interrupts the program and then never ends.
@@ -34,8 +34,9 @@ func (b *blocking) Read(p []byte) (int, error) {
 // interrupted check, and what -o names is as it was before.
 func TestInterruptedConvertLeavesNothing(t *testing.T) {
 	dir := t.TempDir()
+	const before = `{"pinyon":"history","version":1,"source":"saved by pinyon as a converted history"}`
 	old, fresh := filepath.Join(dir, "old.jsonl"), filepath.Join(dir, "fresh.jsonl")
-	if err := os.WriteFile(old, []byte("before"), 0o600); err != nil {
+	if err := os.WriteFile(old, []byte(before), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for _, out := range []string{old, fresh} {
@@ -46,7 +47,7 @@ func TestInterruptedConvertLeavesNothing(t *testing.T) {
 			t.Errorf("exit %d after %v: %s", code, time.Since(start), stderr.String())
 		}
 		ctx, cancel := context.WithCancel(context.Background())
-		err := (&app{&cli.Console{}}).WriteTo(ctx, out, func(w io.Writer) error {
+		err := (&app{&cli.Console{}}).WriteTo(ctx, out, output.Converted, func(w io.Writer) error {
 			io.WriteString(w, strings.Repeat("half\n", 100_000))
 			cancel()
 			select {}
@@ -55,37 +56,7 @@ func TestInterruptedConvertLeavesNothing(t *testing.T) {
 			t.Errorf("%v", err)
 		}
 	}
-	wantFiles(t, dir, map[string]string{"old.jsonl": "before"})
-}
-
-// TestConvertReplacesWhenComplete: an error while writing leaves what was there,
-// and success replaces it under its own mode, also behind a link.
-func TestConvertReplacesWhenComplete(t *testing.T) {
-	dir := t.TempDir()
-	file, link := filepath.Join(dir, "file"), filepath.Join(dir, "link")
-	if err := errors.Join(os.WriteFile(file, []byte("before"), 0o640), os.Symlink("file", link)); err != nil {
-		t.Fatal(err)
-	}
-	full := errors.New("no space")
-	a, ctx := &app{&cli.Console{}}, context.Background()
-	if err := a.WriteTo(ctx, link, func(io.Writer) error { return full }); err != full {
-		t.Errorf("%v", err)
-	}
-	wantFiles(t, dir, map[string]string{"file": "before", "link": "before"})
-	if err := a.WriteTo(ctx, link, func(w io.Writer) error { _, err := io.WriteString(w, "after"); return err }); err != nil {
-		t.Errorf("%v", err)
-	}
-	wantFiles(t, dir, map[string]string{"file": "after", "link": "after"})
-	info, err := os.Lstat(link)
-	if mode, _ := os.Stat(file); err != nil || info.Mode()&os.ModeSymlink == 0 || mode.Mode().Perm() != 0o640 {
-		t.Errorf("%v, mode %v", info.Mode(), mode.Mode())
-	}
-	if err := a.WriteTo(ctx, os.DevNull, func(w io.Writer) error { _, err := io.WriteString(w, "x"); return err }); err != nil {
-		t.Errorf("%v", err)
-	}
-	if info, err := os.Stat(os.DevNull); err != nil || info.Mode().IsRegular() {
-		t.Errorf("%s was replaced", os.DevNull)
-	}
+	wantFiles(t, dir, map[string]string{"old.jsonl": before})
 }
 
 // wantFiles checks that a folder holds these files and nothing else.

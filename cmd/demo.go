@@ -85,6 +85,9 @@ func (a *app) demo(ctx context.Context, f *demoFlags) error {
 		return err
 	}
 	m, err := harness.Demo(ctx, c, rows, f.seeds)
+	if refused := cli.Refused(err); cli.CodeOf(refused) == cli.ExitUsage {
+		return refused
+	}
 	if err := m.Print(a.Stdout); err != nil {
 		return cli.Unwritten(err)
 	}
@@ -131,11 +134,6 @@ func (f *demoFlags) campaign(a *app) (*harness.Campaign, error) {
 	program, err := os.Executable()
 	if err != nil {
 		return nil, err
-	}
-	if f.out != "" {
-		if err := os.MkdirAll(f.out, 0o755); err != nil {
-			return nil, err
-		}
 	}
 	done := 0
 	return &harness.Campaign{Dir: f.out, Program: program, Parallel: f.parallel, Duration: f.duration, Budget: 20 * time.Second,

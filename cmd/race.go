@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,6 +21,7 @@ import (
 	"pinyon/consistency/report/page"
 	"pinyon/harness"
 	"pinyon/internal/commandline"
+	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
 )
@@ -122,16 +122,10 @@ func (f *raceFlags) validate() error {
 		return cli.Usagef("--settle and --timeout must not be negative")
 	case slices.ContainsFunc(f.require, func(text string) bool { return !remark.RefusesWarnings(text) }):
 		return cli.Usagef("--require: the only condition for a search for races is complete")
-	case f.html != "" && filepath.Clean(f.html) == filepath.Clean(f.junit):
-		return cli.Usagef("--html and --junit name the same file")
 	}
-	for _, path := range []string{f.html, f.junit} {
-		if cli.SameFile(path, f.Cluster) {
-			return cli.Usagef("the report would overwrite %s; choose another name", f.Cluster)
-		}
-		if path != "" && (!cli.IsDir(filepath.Dir(path)) || cli.IsDir(path)) {
-			return cli.Usagef("cannot write the report %s; name a file in a directory that exists", path)
-		}
+	if err := cli.CheckOutputs([]string{f.Cluster}, output.File{Flag: "--html", Path: f.html, Kind: output.HTML},
+		output.File{Flag: "--junit", Path: f.junit, Kind: output.JUnit}); err != nil {
+		return err
 	}
 	if err := remark.ValidateAllowed(f.allow, f.require); err != nil {
 		return cli.Usagef("%v", err)
@@ -227,10 +221,11 @@ func (a *app) writeRaces(ctx context.Context, f *raceFlags, result *report.Races
 		err = result.WriteText(a.Stdout, options)
 	}
 	if f.junit != "" {
-		err = errors.Join(err, a.WriteTo(ctx, f.junit, result.WriteJUnit))
+		err = errors.Join(err, a.WriteTo(ctx, f.junit, output.JUnit, result.WriteJUnit))
 	}
 	if f.html != "" {
-		err = errors.Join(err, a.WriteTo(ctx, f.html, func(w io.Writer) error { return page.WriteRaces(w, result) }))
+		write := func(w io.Writer) error { return page.WriteRaces(w, result) }
+		err = errors.Join(err, a.WriteTo(ctx, f.html, output.HTML, write))
 	}
 	return err
 }

@@ -118,6 +118,9 @@ func (a *app) report(ctx context.Context, f *reportFlags, dirs []string) error {
 			return err
 		}
 	}
+	if err := f.CheckOutputs(dirs); err != nil {
+		return err
+	}
 	defer check.LimitMemory(f.memory)()
 	var ins []report.Input
 	code := cli.ExitConsistent

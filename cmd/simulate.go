@@ -18,6 +18,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/harness/simulate"
+	"pinyon/internal/output"
 )
 
 // protocols are the protocols that the command knows: the built-in ones, and those from WithProtocol.
@@ -128,6 +129,10 @@ func (a *app) simulate(name string, f *simulateFlags) error {
 		return cli.Usagef("unknown protocol %q%s", name,
 			cli.DidYouMean(name, protocolNames(), "pinyon simulate lists them; add your own with cmd.WithProtocol"))
 	}
+	file := output.File{Flag: "--counterexample", Path: f.counterexample, Kind: output.Counterexample}
+	if err := cli.CheckOutputs(nil, file); err != nil {
+		return err
+	}
 	ctx := a.Context
 	if f.budget > 0 {
 		var cancel context.CancelFunc
@@ -149,9 +154,10 @@ func (a *app) simulate(name string, f *simulateFlags) error {
 		return cli.Unwritten(err)
 	}
 	if found := result.Counterexample; found != nil && f.counterexample != "" {
+		found.History.Header.Source = file.Kind.Mark(found.History.Header.Source)
 		write := func(w io.Writer) error { return history.WriteNative(w, found.History) }
 		// Write the file even if the budget has run out or the user has interrupted the search.
-		if err := a.WriteTo(context.WithoutCancel(ctx), f.counterexample, write); err != nil {
+		if err := a.WriteTo(context.WithoutCancel(ctx), file.Path, file.Kind, write); err != nil {
 			return err
 		}
 	}

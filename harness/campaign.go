@@ -22,6 +22,7 @@ import (
 	"pinyon/harness/internal/sweep"
 	"pinyon/internal/algo"
 	"pinyon/internal/commandline"
+	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 	"pinyon/internal/reading"
 	"pinyon/internal/redact"
@@ -182,6 +183,11 @@ func (c *Campaign) Run(ctx context.Context, cases []Case) ([]CaseResult, error) 
 			results[i] = &r
 			continue
 		}
+		if c.Dir != "" {
+			if err := output.CheckRunDir(filepath.Join(c.Dir, cases[i].Name())); err != nil {
+				return nil, err
+			}
+		}
 		todo = append(todo, i)
 	}
 	failure := sweep.Pool[CaseResult]{
@@ -230,6 +236,12 @@ func (c *Campaign) earlier(cases []Case) (map[string]CaseResult, error) {
 	if c.Dir == "" {
 		return nil, nil
 	}
+	if err := os.MkdirAll(c.Dir, 0o755); err != nil {
+		return nil, err
+	}
+	if err := output.Check(nil, output.File{Path: filepath.Join(c.Dir, sweep.ResultsFile), Kind: output.SweepResults}); err != nil {
+		return nil, err
+	}
 	if _, err := DropFailedRuns(c.Dir, cases); err != nil {
 		return nil, err
 	}
@@ -266,8 +278,12 @@ func Symptom(checked *report.Input) (symptom string, at int64) { return sweep.Sy
 // one runs and checks one case.
 func (c *Campaign) one(ctx context.Context, k Case) (r CaseResult) {
 	r = CaseResult{Case: k, Verdict: "error"}
-	dir, err := c.folder(k)
-	if err == nil && c.Draw != nil {
+	dir, discard, err := c.folder(k)
+	if err != nil {
+		r.Why = err.Error()
+		return r
+	}
+	if c.Draw != nil {
 		k.Drawn, err = c.Draw(ctx, k)
 		r.Case = k
 	}
@@ -278,7 +294,7 @@ func (c *Campaign) one(ctx context.Context, k Case) (r CaseResult) {
 		r.Verdict, r.Why = "error", err.Error()
 	}
 	if !c.keeps(r) {
-		_ = os.RemoveAll(dir)
+		_ = discard()
 	} else {
 		r.Bundle = dir
 	}
@@ -290,15 +306,15 @@ func (c *Campaign) keeps(r CaseResult) bool {
 	return c.Dir != "" && (c.KeepData || !r.Passed() || hasFindings)
 }
 
-func (c *Campaign) folder(k Case) (string, error) {
+// folder makes the directory of a run, and returns it with the function that removes it again.
+func (c *Campaign) folder(k Case) (dir string, discard func() error, err error) {
 	if c.Dir == "" {
-		return os.MkdirTemp("", "pinyon-")
+		dir, err = os.MkdirTemp("", "pinyon-")
+		return dir, func() error { return os.RemoveAll(dir) }, err
 	}
-	dir := filepath.Join(c.Dir, k.Name())
-	if err := os.RemoveAll(dir); err != nil { // of a run that was interrupted
-		return "", err
-	}
-	return dir, os.MkdirAll(dir, 0o755)
+	dir = filepath.Join(c.Dir, k.Name())
+	discard, err = output.MakeRunDir(dir)
+	return dir, discard, err
 }
 
 // withTarget opens the store of a case, calls f, and closes it.

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"pinyon/harness/internal/atomicfile"
 	"pinyon/harness/internal/rundir"
 	"pinyon/harness/internal/sweep"
 )
@@ -60,23 +59,9 @@ func TestCampaignStopsWhenResultsCannotBeSaved(t *testing.T) {
 	}
 }
 
-func TestFailedWriteLeavesTheOldFile(t *testing.T) {
-	dir := t.TempDir()
-	path := filepath.Join(dir, "file")
-	must(t, os.WriteFile(path, []byte("old"), 0o644))
-	err := atomicfile.Write(path, func(file *os.File) error {
-		_, _ = file.WriteString("half of the n")
-		return errors.New("no space left on device")
-	})
-	text, _ := os.ReadFile(path)
-	if entries, _ := os.ReadDir(dir); err == nil || string(text) != "old" || len(entries) != 1 {
-		t.Errorf("error %v, text %q, files %v", err, text, entries)
-	}
-}
-
 func TestRunWithoutItsSummaryIsNoPass(t *testing.T) {
 	dir := t.TempDir()
-	obstacle := filepath.Join(dir, rundir.SummaryFile+".part")
+	obstacle := filepath.Join(dir, rundir.SummaryFile)
 	must(t, os.Mkdir(obstacle, 0o755))
 	sum := &Summary{Notices: []string{"no link faults"}}
 	if sum.save(dir, nil) == nil {

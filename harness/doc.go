@@ -60,7 +60,7 @@ package harness
 //	             wallclock     wrong clocks for any process
 //	             sockets       the kernel's view of connections
 //
-// The packages runclock, async and atomicfile are small helpers.
+// The packages runclock and async are small helpers.
 //
 // Glossary of names in campaign.go, whose own comments are brief:
 //

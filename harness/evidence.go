@@ -6,13 +6,13 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"os"
+	"io"
 
 	"pinyon/consistency/report"
 	"pinyon/faultnet"
-	"pinyon/harness/internal/atomicfile"
 	"pinyon/harness/internal/nemesis"
 	"pinyon/internal/algo"
+	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 )
 
@@ -170,7 +170,7 @@ func countFaults(list []Evidence, earlier ...FaultCount) []FaultCount {
 
 // writeFaults writes the evidence as JSON Lines. A trigger may quote a log, so the file is private.
 func writeFaults(path string, list []Evidence) error {
-	return atomicfile.WritePrivate(path, func(f *os.File) (err error) {
+	return output.Write(path, output.InRun.Private(), func(f io.Writer) (err error) {
 		for _, e := range list {
 			err = cmp.Or(err, json.NewEncoder(f).Encode(e))
 		}

@@ -12,11 +12,11 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
-	"pinyon/harness/internal/atomicfile"
 	"pinyon/harness/internal/checks"
 	"pinyon/harness/internal/nemesis"
 	"pinyon/harness/internal/runclock"
 	"pinyon/harness/internal/timeline"
+	"pinyon/internal/output"
 )
 
 // Topology names nodes n1, n2, ... and clients c1, c2, ..., which go round the
@@ -339,5 +339,5 @@ func (c *Config) createHistory(cl *deployment, sum *Summary) (historyFile, error
 var errLoadDone = errors.New("the load is done")
 
 func save(path string, s *faultnet.Schedule) error {
-	return atomicfile.Write(path, func(f *os.File) error { return faultnet.Encode(f, *s) })
+	return output.Write(path, output.InRun, func(w io.Writer) error { return faultnet.Encode(w, *s) })
 }

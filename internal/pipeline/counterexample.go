@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -15,6 +14,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
+	"pinyon/internal/output"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/internal/inflight"
 	"pinyon/internal/traits"
@@ -34,7 +34,11 @@ func WriteCounterexample(ctx context.Context, in *report.Input, d definitions.Se
 	if in.Stream != nil && in.Stream.Resumed {
 		return 0, ErrForgotten
 	}
+	if err := output.Check([]string{in.Path, in.Raw.Path}, output.File{Path: path, Kind: output.Counterexample}); err != nil {
+		return 0, err
+	}
 	header := in.Raw.Header
+	header.Source = output.Counterexample.Mark(header.Source)
 	if err := d.Save(filepath.Dir(path), &header); err != nil {
 		return 0, err
 	}
@@ -51,7 +55,7 @@ func WriteCounterexample(ctx context.Context, in *report.Input, d definitions.Se
 		if bad := history.WriteNative(&text, &own); bad != nil {
 			err = bad
 		} else if reproduces(ctx, in, d, text.Bytes()) {
-			return h.Len(), os.WriteFile(path, text.Bytes(), 0o666)
+			return h.Len(), output.WriteBytes(path, output.Counterexample, text.Bytes())
 		}
 	}
 	return 0, fmt.Errorf("no counterexample: %w", errors.Join(ctx.Err(), err))

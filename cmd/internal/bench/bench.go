@@ -15,7 +15,9 @@ import (
 
 	"pinyon"
 	"pinyon/cmd/internal/cli"
+	"pinyon/internal/algo"
 	"pinyon/internal/commandline"
+	"pinyon/internal/output"
 )
 
 // Options are the flags of "pinyon bench".
@@ -69,6 +71,13 @@ func Run(
 		return err
 	}
 	defer runner.close()
+	suites := algo.Map(plan, func(cases []benchCase) string { return cases[0].suite })
+	if withHints {
+		suites = append(suites, HintsSuite)
+	}
+	if err := checkOutputs(opts, suites, slices.Concat(names, hintFiles, opts.Read.Together)); err != nil {
+		return err
+	}
 	unmeasured := 0
 	if withHints {
 		if unmeasured, err = benchHints(ctx, console, runner, hintFiles); err != nil {
@@ -158,23 +167,46 @@ func planSuites(names []string, only string) (plan [][]benchCase, err error) {
 	return plan, nil
 }
 
-// writeTables writes the CSV table and the SVG plots of the suite called name, if the options ask for them.
-func writeTables(opts *Options, name string, rows []benchRow) error {
+// tableFile is a CSV table or an SVG plot of a suite.
+type tableFile struct {
+	output.File
+	text func([]benchRow) string
+}
+
+// tableFiles lists the files that the options ask for, for the suite called name.
+func tableFiles(opts *Options, name string) (files []tableFile) {
 	base := filepath.Join(opts.Out, name)
-	files := map[string]string{}
 	if opts.CSV {
-		files[base+".csv"] = benchCSV(rows)
+		files = append(files, tableFile{output.File{Flag: "--csv", Path: base + ".csv", Kind: output.BenchTable}, benchCSV})
 	}
 	if opts.SVG {
-		// Each plot shows the time of a check against the quantity that its first argument names.
-		files[base+"-operations.svg"] = plotOf("operations", name, rows)
-		files[base+"-clients.svg"] = plotOf("clients", name, rows)
+		for _, axis := range []string{"operations", "clients"} { // each plot shows the time of a check against its axis
+			file := output.File{Flag: "--svg", Path: base + "-" + axis + ".svg", Kind: output.BenchPlot}
+			files = append(files, tableFile{file, func(rows []benchRow) string { return plotOf(axis, name, rows) }})
+		}
 	}
-	for path, text := range files {
+	return files
+}
+
+// checkOutputs refuses bad paths for the outputs of the named suites, before any time is spent on measuring.
+func checkOutputs(opts *Options, suites, histories []string) error {
+	files := []output.File{{Flag: "--html", Path: opts.HTML, Kind: output.HTML}}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(suites))) {
+		for _, table := range tableFiles(opts, name) {
+			files = append(files, table.File)
+		}
+	}
+	return cli.CheckOutputs(histories, files...)
+}
+
+// writeTables writes the tableFiles of the suite called name.
+func writeTables(opts *Options, name string, rows []benchRow) error {
+	for _, file := range tableFiles(opts, name) {
+		text := file.text(rows)
 		if text == "" { // a plot without lines
 			continue
 		}
-		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
+		if err := output.WriteBytes(file.Path, file.Kind, []byte(text)); err != nil {
 			return cli.Unwritten(err)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -20,6 +19,7 @@ import (
 	"pinyon/cmd/internal/hintbench"
 	"pinyon/cmd/internal/target"
 	"pinyon/engine/history"
+	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 )
 
@@ -96,21 +96,8 @@ func (opts *Options) applyHintsDefaults(files bool) {
 	}
 }
 
-// scenarios returns a scenario for each of the user's files, or else those of the suite. It first refuses a bad
-// --html path, which would otherwise fail only after all measurements.
+// scenarios returns a scenario for each of the user's files, or else those of the suite.
 func (h *hintsRun) scenarios(ctx context.Context, files []string) (list []hintScenario, err error) {
-	if page := h.flags.HTML; page != "" {
-		inputs := slices.Concat(files, h.flags.Read.Together) // Together holds the further parts of one history
-		if slices.ContainsFunc(inputs, func(file string) bool { return cli.SameFile(page, file) }) {
-			return nil, cli.Usagef("--html %s would overwrite the history", page)
-		}
-		if info, err := os.Stat(page); err == nil && info.IsDir() {
-			return nil, cli.Usagef("--html %s is a directory; name a file", page)
-		}
-		if _, err := os.Stat(filepath.Dir(page)); err != nil {
-			return nil, cli.MissingFile(err)
-		}
-	}
 	if len(files) == 0 {
 		return suiteScenarios(h.flags)
 	}
@@ -315,7 +302,7 @@ func (h *hintsRun) report() error {
 		return cli.Unwritten(err)
 	}
 	if page := h.flags.HTML; page != "" {
-		if err := h.console.WriteTo(context.Background(), page, h.table.WriteHTML); err != nil {
+		if err := h.console.WriteTo(context.Background(), page, output.HTML, h.table.WriteHTML); err != nil {
 			return err
 		}
 		if page != "-" {

@@ -14,6 +14,7 @@ import (
 
 	"pinyon/bench/gen"
 	"pinyon/cmd/internal/cli"
+	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 )
 
@@ -65,12 +66,17 @@ func Quick(ctx context.Context, console *cli.Console, f *Options) error {
 	if err != nil && !f.Update {
 		return err
 	}
+	if f.Update {
+		if err := cli.CheckOutputs(nil, output.File{Flag: "--baseline", Path: f.Baseline, Kind: output.BenchBaseline}); err != nil {
+			return err
+		}
+	}
 	rows, err := runQuick(ctx, quickCases())
 	if err != nil {
 		return err
 	}
 	if f.Update {
-		if err := os.WriteFile(f.Baseline, []byte(quickCSV(rows)), 0o666); err != nil {
+		if err := output.WriteBytes(f.Baseline, output.BenchBaseline, []byte(quickCSV(rows))); err != nil {
 			return cli.Unwritten(err)
 		}
 		console.Say("%s written to %s", phrase.Count(len(rows), "case"), f.Baseline)

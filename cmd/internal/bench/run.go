@@ -17,6 +17,7 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/engine/history"
+	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 )
 
@@ -222,7 +223,10 @@ func (r *runner) compare(row *benchRow, job *benchJob) error {
 			return err
 		}
 	}
-	kept := filepath.Join(r.flags.Out, fmt.Sprintf("wrong-%d.jsonl", r.wrong))
+	kept := ""
+	for n := r.wrong; kept == "" || cli.IsFile(kept); n++ { // the histories of earlier commands stay
+		kept = filepath.Join(r.flags.Out, fmt.Sprintf("wrong-%d.jsonl", n))
+	}
 	r.console.Say("%s: %s, but %s %s; kept as %s", row.name, got, who, want, kept)
 	return copyFile(kept, job.File)
 }
@@ -233,12 +237,10 @@ func copyFile(to, from string) error {
 		return err
 	}
 	defer in.Close()
-	out, err := os.Create(to)
-	if err != nil {
-		return cli.Unwritten(err)
-	}
-	_, err = io.Copy(out, in)
-	return errors.Join(err, out.Close())
+	return cli.Unwritten(output.Write(to, output.New, func(w io.Writer) error {
+		_, err := io.Copy(w, in)
+		return err
+	}))
 }
 
 // impliedVerdict is the verdict that the making of a history implies; "" where

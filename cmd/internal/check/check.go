@@ -5,13 +5,13 @@ package check
 // call.
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"os"
+	"io"
 	"path/filepath"
+	"slices"
 
 	"pinyon"
 	"pinyon/cmd/internal/cli"
@@ -21,6 +21,7 @@ import (
 	"pinyon/consistency/report/page"
 	"pinyon/engine/spec"
 	"pinyon/internal/commandline"
+	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 )
 
@@ -50,9 +51,10 @@ type Options struct {
 // Files checks the files one after the other, and prints each result as soon as it is known. An error in one
 // file does not stop the others. The returned error carries the most severe of their exit statuses.
 func Files(ctx context.Context, console *cli.Console, opts *Options, files []string) error {
-	// placeSite plans where the HTML reports go. It rejects a bad --html destination, such as the path of another
-	// output, before any time is spent on checking.
-	pages, err := placeSite(opts.HTML, files, opts.JUnit, opts.Proof, opts.Counterexample)
+	pages, err := placeSite(opts.HTML, files)
+	if err == nil {
+		err = opts.CheckOutputs(files, pages.outputs()...)
+	}
 	if err != nil {
 		return err
 	}
@@ -94,7 +96,7 @@ func Files(ctx context.Context, console *cli.Console, opts *Options, files []str
 		}
 	}
 	AnnotateGitHub(console, results, opts.ExitCode)
-	if err := writeSite(console, pages, results, opts.AboutRun); err != nil {
+	if err := writeSite(pages, results, opts.AboutRun); err != nil {
 		return err
 	}
 	if !opts.Quiet {
@@ -118,6 +120,27 @@ func Files(ctx context.Context, console *cli.Console, opts *Options, files []str
 	return nil
 }
 
+// CheckOutputs refuses bad paths for the outputs of checking histories, before any time is spent on checking. pages
+// are the HTML reports.
+func (opts *Options) CheckOutputs(histories []string, pages ...output.File) error {
+	aboutOne := []output.File{
+		{Flag: "--proof", Path: opts.Proof, Kind: output.Proof},
+		{Flag: "--counterexample", Path: opts.Counterexample, Kind: output.Counterexample},
+	}
+	for _, f := range aboutOne {
+		if f.Path != "" && len(histories) > 1 {
+			return cli.Usagef("%s takes one history, got %d", f.Flag, len(histories))
+		}
+	}
+	outputs := slices.Concat(aboutOne, pages, []output.File{{Flag: "--junit", Path: opts.JUnit, Kind: output.JUnit}})
+	for _, f := range outputs {
+		if f.Path == "-" { // standard output has the verdict
+			return cli.Usagef("%s needs a file name, not -", f.Flag)
+		}
+	}
+	return cli.CheckOutputs(slices.Concat(histories, opts.Checker.Together), outputs...)
+}
+
 // showsOnlyVerdicts reports whether no output has more of a violation than its one line, or the notices of a pass.
 func (opts *Options) showsOnlyVerdicts() bool {
 	return opts.Quiet && !opts.JSON && opts.HTML == "" && opts.JUnit == "" && !onGitHub()
@@ -131,11 +154,7 @@ func writeJUnit(opts *Options, results []report.Input, unchecked []string) error
 			results = append(results, report.Input{Path: path, Err: errors.New("not checked: interrupted")})
 		}
 	}
-	var b bytes.Buffer
-	err := report.JUnit(&b, results)
-	if err == nil {
-		err = os.WriteFile(opts.JUnit, b.Bytes(), 0o644)
-	}
+	err := output.Write(opts.JUnit, output.JUnit, func(w io.Writer) error { return report.JUnit(w, results) })
 	if err != nil {
 		return &cli.Status{Code: cli.ExitFailure, Err: fmt.Errorf("--junit: %w", err)}
 	}

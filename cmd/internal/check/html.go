@@ -1,23 +1,19 @@
 package check
 
 import (
-	"bytes"
-	"context"
-	"errors"
 	"fmt"
 	"io"
 	"iter"
-	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
 	"pinyon/internal/algo"
+	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 )
 
@@ -27,15 +23,14 @@ type site struct {
 	index string   // "" for a single page
 }
 
-// placeSite plans the pages of files at path. It rejects a bad destination before
-// any time is spent on checking. outputs are the other files that check writes.
-func placeSite(path string, files []string, outputs ...string) (s site, err error) {
+// placeSite plans the pages of files at path, and makes their directory.
+func placeSite(path string, files []string) (s site, err error) {
 	folder := len(files) > 1 || cli.IsDir(path) || strings.HasSuffix(filepath.ToSlash(path), "/")
 	switch _, missing := os.Stat(path); {
 	case path == "":
 		return s, nil
-	case path == "-":
-		return s, cli.Usagef("--html needs a file name, not -")
+	case path == "-": // CheckOutputs refuses it
+		s.pages = []string{path}
 	case folder && !cli.IsDir(path) && (missing == nil || isHTMLName(path)):
 		return s, cli.Usagef("--html %s: several histories need a directory, e.g. --html reports", path)
 	case folder:
@@ -49,61 +44,18 @@ func placeSite(path string, files []string, outputs ...string) (s site, err erro
 	default:
 		s.pages = []string{path}
 	}
-	for _, p := range append([]string{s.index}, s.pages...) {
-		if p == "" {
-			continue
-		}
-		if err := mayWritePage(p, files, outputs); err != nil {
-			return s, cli.Usagef("--html %s: %v", p, err)
-		}
-	}
 	return s, nil
+}
+
+// outputs lists the files of the site.
+func (s site) outputs() []output.File {
+	return algo.Map(append([]string{s.index}, s.pages...), func(path string) output.File {
+		return output.File{Flag: "--html", Path: path, Kind: output.HTML}
+	})
 }
 
 func isHTMLName(path string) bool {
 	return strings.HasPrefix(strings.ToLower(filepath.Ext(path)), ".htm")
-}
-
-// mayWritePage refuses to replace anything but a page. That also protects the first
-// file of `check --html *.jsonl`, and the YAML files that a history names.
-func mayWritePage(path string, inputs, outputs []string) error {
-	same := func(other string) bool {
-		return filepath.Clean(path) == filepath.Clean(other) || cli.SameFile(path, other)
-	}
-	real, _ := filepath.EvalSymlinks(path)
-	switch info, err := os.Stat(path); {
-	case slices.ContainsFunc(outputs, same):
-		return errors.New("another flag writes the same file")
-	case !cli.IsDir(filepath.Dir(path)):
-		return fmt.Errorf("there is no directory %s", filepath.Dir(path))
-	case err == nil && !info.Mode().IsRegular() && !info.IsDir():
-		return nil // a pipe or a device
-	case err != nil || info.IsDir() || holdsHTML(path):
-	case slices.ContainsFunc(inputs, same):
-		return errors.New("would overwrite the history")
-	case info.Size() > 0 && !isHTMLName(real):
-		return errors.New("would overwrite a file that is not HTML; name a new file, e.g. --html report.html")
-	}
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
-	if err == nil {
-		return errors.Join(file.Close(), os.Remove(path))
-	}
-	if errors.Is(err, os.ErrExist) {
-		if file, err = os.OpenFile(path, os.O_WRONLY, 0); err == nil {
-			return file.Close()
-		}
-	}
-	return errors.Unwrap(err)
-}
-
-func holdsHTML(path string) bool {
-	file, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer file.Close()
-	start, _ := io.ReadAll(io.LimitReader(file, 512))
-	return strings.HasPrefix(http.DetectContentType(start), "text/html")
 }
 
 var unsafeInName = regexp.MustCompile(`[^\w.]+`)
@@ -124,12 +76,12 @@ func pageNames(files []string) (names []string) {
 }
 
 // writeSite writes the pages of the histories that have a verdict, and the index.
-func writeSite(console *cli.Console, s site, ins []report.Input, aboutRun func(path string) page.Options) error {
+func writeSite(s site, ins []report.Input, aboutRun func(path string) page.Options) error {
 	var index page.Index
 	for i := range min(len(ins), len(s.pages)) {
 		in, name := &ins[i], ""
 		if in.Verdict != nil {
-			if err := SavePage(console, s.pages[i], in, aboutRun(in.Path)); err != nil {
+			if err := SavePage(s.pages[i], in, aboutRun(in.Path)); err != nil {
 				return err
 			}
 			name = filepath.Base(s.pages[i])
@@ -139,7 +91,7 @@ func writeSite(console *cli.Console, s site, ins []report.Input, aboutRun func(p
 	if s.index == "" {
 		return nil
 	}
-	return SaveHTML(console, cli.Anyone, s.index, index.Write)
+	return cli.Unwritten(output.Write(s.index, output.HTML, index.Write))
 }
 
 // sayWritten tells the user, on standard error, what writeSite has written for these results.
@@ -157,12 +109,12 @@ func (s site) sayWritten(console *cli.Console, results []report.Input) {
 }
 
 // SavePage writes the page of one history to path. The page of a run is private, since it may quote the nodes' logs.
-func SavePage(console *cli.Console, path string, in *report.Input, o page.Options) error {
-	readers := cli.Anyone
+func SavePage(path string, in *report.Input, o page.Options) error {
+	kind := output.HTML
 	if in.Run != nil || hasLines(o.Timeline) {
-		readers = cli.OnlyOwner
+		kind = kind.Private()
 	}
-	return SaveHTML(console, readers, path, func(w io.Writer) error { return page.Write(w, in, o) })
+	return cli.Unwritten(output.Write(path, kind, func(w io.Writer) error { return page.Write(w, in, o) }))
 }
 
 // hasLines reports whether a timeline, which may be nil, has any line.
@@ -173,16 +125,4 @@ func hasLines(timeline iter.Seq[report.TimelineLine]) bool {
 		}
 	}
 	return false
-}
-
-// SaveHTML also writes after an interrupt: what was checked is worth keeping.
-func SaveHTML(console *cli.Console, readers cli.Readers, path string, write func(io.Writer) error) error {
-	var b bytes.Buffer
-	if err := write(&b); err != nil {
-		return cli.Unwritten(err)
-	}
-	return cli.Unwritten(console.WriteFor(context.Background(), readers, path, func(w io.Writer) error {
-		_, err := b.WriteTo(w)
-		return err
-	}))
 }

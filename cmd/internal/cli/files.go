@@ -19,13 +19,6 @@ func IsDir(path string) bool {
 	return err == nil && info.IsDir()
 }
 
-// SameFile reports whether two paths lead to the same existing file.
-func SameFile(a, b string) bool {
-	x, errX := os.Stat(a)
-	y, errY := os.Stat(b)
-	return errX == nil && errY == nil && os.SameFile(x, y)
-}
-
 // ReadJSON decodes the JSON file at path into v. Invalid JSON gives an error with the status ExitMalformed. An
 // error of reading is returned as it is, so that callers can test for fs.ErrNotExist.
 func ReadJSON(path string, v any) error {

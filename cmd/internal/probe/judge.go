@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -73,7 +74,12 @@ func (p *probe) recordViolation(f *Finding, r *pinyon.Result) bool {
 	f.Counterexample = fileName(f.Name, ".counterexample.jsonl")
 	f.Page = fileName(f.Name, ".html")
 	path := filepath.Join(p.Dir, f.Counterexample)
-	if _, err := r.WriteCounterexample(p.checkContext, path); err != nil {
+	// r may come from checking the earlier counterexample at path, which WriteCounterexample would refuse to replace.
+	_, err := r.WriteCounterexample(p.checkContext, path+".part")
+	if err == nil {
+		err = os.Rename(path+".part", path)
+	}
+	if err != nil {
 		if !p.checksStopped() {
 			p.fail(err)
 		}

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"pinyon"
 	"pinyon/consistency"
 	"pinyon/consistency/report"
+	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 )
 
@@ -258,11 +258,7 @@ func (r *Report) WriteJSON(w io.Writer) error {
 	}{Pinyon: "probe", Version: 1, Verdict: verdict, Report: r})
 }
 
-// writeFile creates a report, and lets write fill it. Only the owner may read it, since a crash quotes a node's log.
+// writeFile lets write fill a report. Only the owner may read it, since a crash quotes a node's log.
 func writeFile(path string, write func(io.Writer) error) error {
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	return errors.Join(write(file), file.Close())
+	return output.Write(path, output.InRun.Private(), write)
 }

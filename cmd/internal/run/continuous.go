@@ -72,7 +72,7 @@ func watchContinuous(console *cli.Console, f *Flags, config *harness.Config, upd
 		}
 		firstViolation.Do(func() {
 			path := filepath.Join(config.Dir, PageFile)
-			if err := check.SavePage(console, path, result, About(config.Dir)); err != nil {
+			if err := check.SavePage(path, result, About(config.Dir)); err != nil {
 				console.Say("%v", err)
 			}
 		})

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,6 +20,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/strictyaml"
 	"pinyon/harness"
+	"pinyon/internal/output"
 )
 
 // NewRunDir makes the folder of a run, named by when it starts and its seed,
@@ -39,13 +41,26 @@ func NewRunDir(out string, seed uint64) (string, error) {
 		}
 		dir = filepath.Join(out, name+"-"+strconv.Itoa(n))
 	}
+	linkLatest(out, filepath.Base(dir))
+	return dir, nil
+}
+
+// runDirName matches the names that NewRunDir gives.
+var runDirName = regexp.MustCompile(`^[\d-]+T[\d-]+-seed[\d-]+$`)
+
+// linkLatest points the link "latest" in out at the run of the given name. The link is only a convenience, so errors
+// are ignored, and anything else of that name stays.
+func linkLatest(out, name string) {
 	latest := filepath.Join(out, "latest")
+	earlier, err := os.Readlink(latest)
+	if !errors.Is(err, fs.ErrNotExist) && !runDirName.MatchString(earlier) {
+		return
+	}
 	next := latest + strconv.Itoa(os.Getpid())
-	if err := os.Symlink(filepath.Base(dir), next); err == nil {
-		_ = os.Rename(next, latest) // a convenience; a folder of that name stays
+	if err := os.Symlink(name, next); err == nil {
+		_ = os.Rename(next, latest)
 		_ = os.Remove(next)
 	}
-	return dir, nil
 }
 
 // cannotSave explains an error in creating the directory of a run, which could be mistaken for an error of the store.
@@ -109,7 +124,7 @@ func WriteRunYAML(path string, flags []string) error {
 	if len(flags) == 0 {
 		b.WriteString("  []\n")
 	}
-	if err := cli.ReplaceFile(path, []byte(b.String())); err != nil {
+	if err := output.WriteBytes(path, output.InRun, []byte(b.String())); err != nil {
 		return err
 	}
 	noteOwnFlags(path, flags)

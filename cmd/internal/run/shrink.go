@@ -6,11 +6,10 @@ package run
 // in the run's directory.
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"os"
+	"io"
 	"path/filepath"
 	"strings"
 
@@ -22,6 +21,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
 	"pinyon/harness"
+	"pinyon/internal/output"
 )
 
 // shrunkFile is the name of the shrunk schedule in a run's directory.
@@ -85,10 +85,9 @@ func shrinkRun(
 		}
 		return got.verdict == spec.Violation.String(), err
 	})
-	var text bytes.Buffer
 	path := filepath.Join(dir, shrunkFile)
-	encodeErr := faultnet.Encode(&text, result.Schedule)
-	if err := errors.Join(encodeErr, writeAnew(path, text.Bytes())); err != nil {
+	write := func(w io.Writer) error { return faultnet.Encode(w, result.Schedule) }
+	if err := output.Write(path, output.InRun, write); err != nil {
 		return err
 	}
 	console.Print("shrunk to   %s (was %s)\n", result, harness.DescribeFaults(original))
@@ -99,39 +98,26 @@ func shrinkRun(
 	return err
 }
 
-// writeAnew removes whatever is at path, and writes a new file there. A run's directory may be somebody else's, and
-// both os.WriteFile and cli.ReplaceFile would follow a symbolic link in it, and overwrite the file that it leads to.
-func writeAnew(path string, data []byte) error {
-	if err := os.Remove(path); err != nil && !os.IsNotExist(err) {
-		return err
-	}
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644) // O_EXCL refuses a link made meanwhile
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(data)
-	return errors.Join(err, file.Close())
-}
-
 // trialRun records a run in config.Dir, and returns its verdict, and with wantSymptom also its symptom. It removes the
 // directory afterwards, unless an error other than an interrupt occurred, which the logs there may explain.
 func (f *Flags) trialRun(
 	ctx context.Context, config harness.Config, open target.Opener, wantSymptom bool,
 ) (got outcome, err error) {
-	if config.Target, err = open(ctx); err != nil {
+	discard, err := output.MakeRunDir(config.Dir)
+	if err != nil {
 		return got, err
+	}
+	if config.Target, err = open(ctx); err != nil {
+		return got, errors.Join(err, discard())
 	}
 	defer func() {
 		err = errors.Join(err, target.Close(config.Target))
 		if err == nil || ctx.Err() != nil {
-			err = errors.Join(ctx.Err(), os.RemoveAll(config.Dir))
+			err = errors.Join(ctx.Err(), discard())
 		} else {
 			err = fmt.Errorf("%s: %w", config.Dir, err)
 		}
 	}()
-	if err := errors.Join(os.RemoveAll(config.Dir), os.Mkdir(config.Dir, 0o755)); err != nil {
-		return got, err
-	}
 	summary, err := harness.Record(ctx, config)
 	if errors.Is(err, harness.ErrVain) { // none of the remaining faults can affect the store
 		return outcome{verdict: spec.Vacuous.String()}, nil

@@ -7,10 +7,10 @@ package run
 // combines the history's verdict with these facts.
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"path/filepath"
 	"slices"
 
@@ -22,6 +22,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/harness"
 	"pinyon/internal/commandline"
+	"pinyon/internal/output"
 	"pinyon/internal/reading"
 	"pinyon/internal/remark"
 )
@@ -65,16 +66,12 @@ func CompleteAdvice(result *report.Input, recheck string) {
 // describe the run in the report if the directory has no run.yaml yet.
 func SaveVerdict(console *cli.Console, result *report.Input, dir string, flags ...string) error {
 	if result.Err == nil {
-		if err := check.SavePage(console, filepath.Join(dir, PageFile), result, About(dir, flags...)); err != nil {
+		if err := check.SavePage(filepath.Join(dir, PageFile), result, About(dir, flags...)); err != nil {
 			console.Say("%v", err) // only a warning: verdict.json does not need the report
 		}
 	}
-	var text bytes.Buffer
-	if err := report.JSON(&text, []report.Input{*result}); err != nil {
-		return err
-	}
-	// A failure leaves the old file intact. A crash quotes a node's log.
-	return cli.ReplaceFileFor(cli.OnlyOwner, filepath.Join(dir, VerdictFile), text.Bytes())
+	write := func(w io.Writer) error { return report.JSON(w, []report.Input{*result}) }
+	return output.Write(filepath.Join(dir, VerdictFile), output.InRun.Private(), write) // a crash quotes a node's log
 }
 
 // runDirOf returns the directory that may hold a run, given that directory or the history.jsonl in it. For any

@@ -28,6 +28,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/harness"
 	"pinyon/internal/commandline"
+	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 	"pinyon/internal/reading"
 )
@@ -76,7 +77,7 @@ func saveSweepReport(ctx context.Context, console *cli.Console, dir string) {
 		ctx := commandline.NewContext(ctx, cli.Command("check"))
 		sweepReport := explainSweeps(ctx, console, check.Options{}, recorded, writePages)
 		write := func(w io.Writer) error { return page.WriteSweep(w, sweepReport, dir) }
-		err = check.SaveHTML(console, cli.OnlyOwner, path, write) // a crash quotes a node's log
+		err = cli.Unwritten(output.Write(path, output.HTML.Private(), write)) // a crash quotes a node's log
 	}
 	if err != nil {
 		console.Say("%v", err) // only a warning: the results are saved without the report
@@ -260,7 +261,7 @@ func explainRun(
 	if !needsPage {
 		return nil
 	}
-	if err := check.SavePage(console, pagePath, &result, run.About(row.Folder)); err != nil {
+	if err := check.SavePage(pagePath, &result, run.About(row.Folder)); err != nil {
 		return err
 	}
 	row.Page = pagePath

@@ -12,7 +12,6 @@ package sweep
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -27,9 +26,11 @@ import (
 
 	"pinyon"
 	"pinyon/cmd/internal/cli"
+	"pinyon/cmd/internal/run"
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/harness"
+	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
 )
@@ -83,7 +84,10 @@ type sweepSettings struct {
 // are repeated.
 func recordPlan(console *cli.Console, opts *Options, id string, cases []harness.Case) (finished int, err error) {
 	path := filepath.Join(opts.Out, plannedFile)
-	// This comes first, because a changed cluster file also changes the ID, and this error says more.
+	if err := checkOutputs(opts.Out); err != nil {
+		return 0, err
+	}
+	// This comes next, because a changed cluster file also changes the ID, and this error says more.
 	if err := opts.refuseChangedCluster(); err != nil {
 		return 0, err
 	}
@@ -116,7 +120,7 @@ func recordPlan(console *cli.Console, opts *Options, id string, cases []harness.
 		plan.Sweep = id
 	}
 	write := func(w io.Writer) error { return json.NewEncoder(w).Encode(plan) }
-	return finished, console.WriteTo(context.Background(), path, write)
+	return finished, output.Write(path, output.SweepPlan, write)
 }
 
 // isOtherSweep reports whether the shard in opts.Out was begun with other runs, settings or files than this command
@@ -144,12 +148,26 @@ func (opts *Options) refuseChangedCluster() error {
 		"or remove the sweep's directory", opts.Cluster, opts.Out)
 }
 
-// prepareDir creates the directory of the sweep and records the settings. If the directory already has results,
+// checkOutputs creates the directory of a sweep, and refuses it if the sweep would replace a file of the user there.
+func checkOutputs(dir string, further ...output.File) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
+	files := append(further,
+		output.File{Path: settingsFile, Kind: output.SweepSettings},
+		output.File{Path: plannedFile, Kind: output.SweepPlan},
+		output.File{Path: ResultsFile, Kind: output.SweepResults},
+		output.File{Path: run.PageFile, Kind: output.HTML})
+	for i := range files {
+		files[i].Flag = "--out"
+		files[i].Path = filepath.Join(dir, files[i].Path)
+	}
+	return cli.CheckOutputs(nil, files...)
+}
+
+// prepareDir records the settings in the directory of the sweep. If the directory already has results,
 // it instead requires the same settings as before, and returns how many of the cases are finished.
 func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) {
-	if err := os.MkdirAll(opts.Out, 0o755); err != nil {
-		return 0, err
-	}
 	if err := opts.copyLevelFile(cases); err != nil {
 		return 0, err
 	}
@@ -157,6 +175,12 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 	earlier, err := harness.ReadResults(filepath.Join(opts.Out, ResultsFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return 0, err
+	}
+	todo := unfinished(earlier, cases)
+	for _, c := range todo {
+		if err := output.CheckRunDir(filepath.Join(opts.Out, c.Name())); err != nil {
+			return 0, cli.Refused(err)
+		}
 	}
 	path := filepath.Join(opts.Out, settingsFile)
 	if len(earlier) == 0 {
@@ -188,7 +212,7 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 		recorded.Files = files
 		err = recorded.withoutSecrets().save(path)
 	}
-	return countFinished(earlier, cases), err
+	return len(cases) - len(todo), err
 }
 
 // settings returns the settings of this command, without secrets.
@@ -248,7 +272,7 @@ func (s sweepSettings) save(path string) error {
 	if err != nil {
 		return err
 	}
-	return cli.ReplaceFile(path, append(text, '\n'))
+	return output.WriteBytes(path, output.SweepSettings, append(text, '\n'))
 }
 
 // copyLevelFile copies the level into the sweep's directory, if the level is a YAML file, and points the cases
@@ -269,19 +293,13 @@ func (opts *Options) copyLevelFile(cases []harness.Case) error {
 	return nil
 }
 
-// countFinished counts the cases that have a result in earlier. A run that could not be carried out does not
-// count.
-func countFinished(earlier []harness.CaseResult, cases []harness.Case) (n int) {
+// unfinished returns the cases that have no result in earlier, or whose run could not be carried out.
+func unfinished(earlier []harness.CaseResult, cases []harness.Case) []harness.Case {
 	finished := map[string]bool{}
 	for _, r := range earlier {
 		finished[r.Name()] = r.Verdict != report.Failed
 	}
-	for _, c := range cases {
-		if finished[c.Name()] {
-			n++
-		}
-	}
-	return n
+	return slices.DeleteFunc(slices.Clone(cases), func(c harness.Case) bool { return finished[c.Name()] })
 }
 
 // sayReused tells the user that n of total runs already have a result in the directory out.

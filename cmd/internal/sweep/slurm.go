@@ -20,6 +20,7 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report"
+	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 )
 
@@ -95,7 +96,7 @@ func newSlurmJob(opts *Options) (j *slurmJob, err error) {
 	if strings.Contains(j.dir, `\`) {
 		return nil, cli.Usagef("--on slurm: %s has a backslash, which Slurm cannot take; choose another --out", j.dir)
 	}
-	if err := os.MkdirAll(opts.Out, 0o755); err != nil {
+	if err := checkOutputs(opts.Out, output.File{Path: scriptFile, Kind: output.SlurmScript}); err != nil {
 		return nil, err
 	}
 	resolved, errLinks := filepath.EvalSymlinks(j.dir)
@@ -123,7 +124,7 @@ func (j *slurmJob) submit(ctx context.Context, shards string, maxRunning int) (i
 		shards += "%" + strconv.Itoa(maxRunning)
 	}
 	path := filepath.Join(j.dir, scriptFile)
-	if err := cli.ReplaceFile(path, []byte(j.script)); err != nil {
+	if err := output.WriteBytes(path, output.SlurmScript, []byte(j.script)); err != nil {
 		return "", err
 	}
 	// sbatch reads the log's path as a pattern, in which %a is the task's number and %% is a percent sign.

@@ -104,7 +104,7 @@ func sweepHere(
 	results, err := campaign.Run(runCtx, cases)
 	err = cmp.Or(console.ModelErr(), err)
 	if opts.TimeLimit > 0 {
-		reached, planErr := dropUnreached(console, opts.Out, results, err != nil || ctx.Err() != nil)
+		reached, planErr := dropUnreached(opts.Out, results, err != nil || ctx.Err() != nil)
 		if planErr == nil {
 			cases = reached
 		}

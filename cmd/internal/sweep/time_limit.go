@@ -5,7 +5,6 @@ package sweep
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,6 +14,7 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/harness"
+	"pinyon/internal/output"
 )
 
 const (
@@ -96,7 +96,7 @@ func sortBySeed(cases []harness.Case) {
 // dropUnreached removes from the plan in dir the cases without a result, and returns the rest. If the sweep was cut
 // short before its time was up, one such case stays, so that the sweep does not count as complete.
 func dropUnreached(
-	console *cli.Console, dir string, results []harness.CaseResult, cutShort bool,
+	dir string, results []harness.CaseResult, cutShort bool,
 ) ([]harness.Case, error) {
 	path := filepath.Join(dir, plannedFile)
 	var plan sweepPlan
@@ -118,5 +118,5 @@ func dropUnreached(
 	}
 	plan.Cases = kept
 	write := func(w io.Writer) error { return json.NewEncoder(w).Encode(plan) }
-	return kept, console.WriteTo(context.Background(), path, write)
+	return kept, output.Write(path, output.SweepPlan, write)
 }

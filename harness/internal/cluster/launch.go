@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"pinyon/harness/internal/atomicfile"
 	"pinyon/harness/internal/disk"
 	"pinyon/harness/internal/process"
+	"pinyon/internal/output"
 	"pinyon/internal/redact"
 )
 
@@ -149,8 +149,5 @@ func writeSynced(path, text string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
-	return atomicfile.Write(path, func(f *os.File) error {
-		_, err := f.WriteString(text)
-		return errors.Join(err, f.Sync())
-	})
+	return output.WriteBytes(path, output.InRun, []byte(text))
 }

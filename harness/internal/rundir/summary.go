@@ -9,7 +9,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
-	"pinyon/harness/internal/atomicfile"
+	"pinyon/internal/output"
 )
 
 // This file writes and reads the part of a run's outcome that is not in its history: crashes, errors, and whether
@@ -32,10 +32,7 @@ func SaveSummary(dir string, run *report.Run) error {
 	if err != nil {
 		return err
 	}
-	err = atomicfile.WritePrivate(filepath.Join(dir, SummaryFile), func(file *os.File) error {
-		_, err := file.Write(append(text, '\n'))
-		return err
-	})
+	err = output.WriteBytes(filepath.Join(dir, SummaryFile), output.InRun.Private(), append(text, '\n'))
 	if err != nil {
 		_ = os.WriteFile(filepath.Join(dir, summaryLostFile), nil, 0o644)
 		return err

@@ -11,7 +11,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"pinyon/harness/internal/atomicfile"
+	"pinyon/internal/output"
 )
 
 // This file maintains the file in which a campaign (a sweep of many runs) keeps its results, so that it can be
@@ -63,10 +63,7 @@ func Drop[R any](dir string, unwanted func(R) bool) (dropped int, err error) {
 	if dropped == 0 {
 		return 0, nil
 	}
-	return dropped, atomicfile.WritePrivate(path, func(file *os.File) error {
-		_, err := file.Write(kept)
-		return errors.Join(err, file.Sync()) // or a power failure could take all results
-	})
+	return dropped, output.WriteBytes(path, output.InRun.Private(), kept)
 }
 
 // Resume returns the results that an interrupted campaign left in dir. A last line that was cut off is taken out, so

@@ -8,6 +8,7 @@ package timeline
 import (
 	"bufio"
 	"fmt"
+	"io"
 	"iter"
 	"os"
 	"path/filepath"
@@ -15,7 +16,7 @@ import (
 	"time"
 
 	"pinyon/consistency/report"
-	"pinyon/harness/internal/atomicfile"
+	"pinyon/internal/output"
 	"pinyon/internal/redact"
 )
 
@@ -25,12 +26,11 @@ const maxTimelineLine = 4 << 20
 // write merges sources, each of which is in the order of time, into the timeline of the run in dir. Like the
 // nodes' logs, the file can be read only by its owner.
 func write(dir string, sources []iter.Seq[report.TimelineLine]) error {
-	return atomicfile.WritePrivate(filepath.Join(dir, report.TimelineFile), func(file *os.File) error {
-		w := bufio.NewWriter(file)
+	return output.Write(filepath.Join(dir, report.TimelineFile), output.InRun.Private(), func(w io.Writer) error {
 		mergeByTime(sources, func(line report.TimelineLine) {
 			fmt.Fprintf(w, "%9.3f %-6s %s\n", time.Duration(line.At).Seconds(), line.Source, line.Text)
 		})
-		return w.Flush()
+		return nil // output.Write reports an error of w
 	})
 }
 

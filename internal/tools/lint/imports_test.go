@@ -19,7 +19,7 @@ import (
 var layers = [][]string{
 	{"internal/algo", "internal/faultkind", "internal/invariant", "internal/phrase", "internal/lazyregexp", "internal/opname",
 		"internal/commandline", "internal/jsonstate", "internal/statetext", "internal/threshold", "internal/yamlkey",
-		"internal/coroutine", "internal/redact"},
+		"internal/coroutine", "internal/output", "internal/redact"},
 	{"engine/history", "internal/logtext", "internal/formatrules", "internal/notation", "internal/reading"},
 	{"engine/spec", "engine/order", "internal/govalue", "internal/ondemand", "internal/remark", "internal/traits",
 		"oracles/rule"},

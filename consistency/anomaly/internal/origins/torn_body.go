@@ -7,11 +7,13 @@ package origins
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/engine/history"
+	"pinyon/internal/output"
 	"pinyon/internal/taxonomy"
 )
 
@@ -22,8 +24,8 @@ const TornBody = "torn body"
 // failed its checksum as "torn: N bytes".
 func HasBodies(h *history.Header) bool {
 	// Source names the command and the adapter that recorded the history.
-	return h.Source == "pinyon probe: s3" || h.Source == "pinyon run: s3" ||
-		h.Source == fileProbe || h.Source == "pinyon run: file-system"
+	sources := []string{"pinyon probe: s3", "pinyon run: s3", fileProbe, "pinyon run: file-system"}
+	return slices.Contains(sources, output.Unmarked(h.Source))
 }
 
 // fileProbe is the source of the histories that the probe of a file system records.
@@ -32,7 +34,7 @@ const fileProbe = "pinyon probe: file-system"
 // missingFile is called for a read x of a value that nobody wrote. It returns a story if the probe of a file system
 // found no file while it was being replaced, and otherwise nil.
 func missingFile(e *cores.Explorer, x int32, value history.Value) *story.Story {
-	if value != history.Null || e.Case.About == nil || e.Case.About.Header.Source != fileProbe {
+	if value != history.Null || e.Case.About == nil || output.Unmarked(e.Case.About.Header.Source) != fileProbe {
 		return nil
 	}
 	s := story.New(e, taxonomy.NeverWritten, x, x)
