@@ -135,6 +135,11 @@ func (r *racer) awaitService(ctx context.Context) error {
 
 // Do calls the method of race.Service that op names.
 func (r *racer) Do(ctx context.Context, op adapter.Op) adapter.Result {
+	if op.F == "Play" && r.proxy != nil {
+		// This process outlives a killed Pinyon, but the application must not stay paused meanwhile.
+		stop := context.AfterFunc(ctx, func() { _ = r.proxy.Close() })
+		defer stop()
+	}
 	// If Pinyon is killed, a setup must still get its reply, whose ids the cleanup needs.
 	ctx = context.WithoutCancel(ctx)
 	switch op.F {

@@ -3,6 +3,8 @@ package httpadapter
 import (
 	"bufio"
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -14,8 +16,10 @@ import (
 	"time"
 
 	"pinyon/engine/spec"
+	"pinyon/harness/adapter"
 	"pinyon/harness/internal/race"
 	"pinyon/internal/dbproxy"
+	"pinyon/internal/dbproxy/statement"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -128,11 +132,11 @@ func TestPausesInARealRedis(t *testing.T) {
 		}
 	})
 	const password, session = "correct-horse", "opensesame"
-	t.Setenv("SESSION", session+"-42") // the proxy masks only the number
+	t.Setenv("SESSION", session+":42") // the proxy masks only the number
 	readThenWrite := func(name string) {
 		count, _ := strconv.Atoi(redis.do("GET likes:%s", name))
 		redis.do("SET password %s", password)
-		redis.do("GET session:%s-42", session)
+		redis.do("GET session:%s:42", session)
 		redis.do("SET likes:%s %d", name, count+1)
 	}
 	increment := func(name string) { redis.do("INCR likes:%s", name) }
@@ -193,6 +197,39 @@ func TestAPauseMakesNoCallHang(t *testing.T) {
 	})
 	_, shown := searchRaces(t.Context(), fileOfLikes, race.Options{Proxy: int(redis), Timeout: 7 * length / 2}, serve(t, service)...)
 	expect(t, shown, "consistent: no race")
+}
+
+// When Pinyon is killed, its adapter cancels the context of each call, and lives on to clean up.
+func TestAKilledSearchEndsItsPause(t *testing.T) {
+	redis, _ := redisBehindProxy(t)
+	t.Setenv("SESSION", "unused")
+	ctx, kill := context.WithCancel(t.Context())
+	defer kill()
+	var mutex sync.Mutex
+	service := likesIn(redis, false, func(string) {
+		if !mutex.TryLock() { // the other call is paused
+			kill()
+			mutex.Lock()
+		}
+		defer mutex.Unlock()
+		redis.do("INCR likes")
+	})
+	r := newRacer()
+	configureErr := r.configure(adapter.Config{File: &adapter.File{Path: "api.yaml", Text: fileOfLikes}}, &adapter.Claim{})
+	_, attachErr := r.attach(ctx, adapter.Site{Cluster: clusterAt(serve(t, service)...)}, nil)
+	defer r.Close()
+	_, describeErr := r.Describe(ctx, race.Settings{Proxy: int(redis), Timeout: time.Hour})
+	point := dbproxy.Point{Shape: statement.OfRedis([][]byte{[]byte("INCR"), []byte("likes")}).Shape}
+	plan, planErr := json.Marshal(race.Plan{
+		Calls: []race.Call{{Write: "like"}, {Write: "like", Client: 1}},
+		Pause: &race.Pause{Point: point, Patience: time.Hour},
+	})
+	if err := errors.Join(configureErr, attachErr, describeErr, planErr); err != nil {
+		t.Fatal(err)
+	}
+	// Otherwise the proxy would end the pause after a minute, and the round would succeed.
+	result := r.Do(ctx, adapter.Op{F: "Play", In: plan})
+	expect(t, result.Error, "the connection to the proxy has failed")
 }
 
 func TestASearchEndsIfItsProxyDoes(t *testing.T) {

@@ -37,7 +37,7 @@ func TestHoldsNthStatementOfAllConnections(t *testing.T) {
 	if got := logOf(control); got != "" {
 		t.Errorf("before any search, the proxy has logged %s", got)
 	}
-	check(t, control.Begin(0, 0, nil, &Point{Shape: "SET a:?", Nth: 1}))
+	check(t, control.Begin(0, 0, nil, &Point{Shape: shapeOf("SET a:0"), Nth: 1}))
 	f.awaitReplies(f.send(0, "SET a:1 x\n"), 1)
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -99,7 +99,7 @@ func TestPauseEndsWhenSearchIsKilled(t *testing.T) {
 	if directory, port, isSearch := strings.Cut(os.Getenv("PINYON_TEST_SEARCH"), "|"); isSearch {
 		socketDirectory = func() string { return directory }
 		control := must(Dial(t.Context(), must(strconv.Atoi(port))))
-		check(t, control.Begin(0, 0, nil, &Point{Shape: "GET a"}))
+		check(t, control.Begin(0, 0, nil, &Point{Shape: shapeOf("GET a")}))
 		fmt.Println("armed")
 		fmt.Println(control.AwaitHold(t.Context()))
 		io.Copy(io.Discard, os.Stdin)

@@ -4,6 +4,7 @@ package dbproxy
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"io"
 	"net"
@@ -12,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"pinyon/internal/dbproxy/statement"
 )
 
 // patience is how long a test waits for something that must happen.
@@ -147,9 +150,11 @@ func (f *fixture) awaitHold(control *Control) {
 	}
 }
 
+func shapeOf(command string) string { return statement.OfRedis(bytes.Fields([]byte(command))).Shape }
+
 // hold arms a point, and returns a connection whose one command is held there.
 func (f *fixture) hold(control *Control, holdsReply bool) net.Conn {
-	check(f, control.Begin(0, 0, nil, &Point{Shape: "GET a", HoldsReply: holdsReply}))
+	check(f, control.Begin(0, 0, nil, &Point{Shape: shapeOf("GET a"), HoldsReply: holdsReply}))
 	conn := f.send(0, "GET a\n")
 	f.awaitHold(control)
 	return conn

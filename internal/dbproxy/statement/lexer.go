@@ -5,6 +5,9 @@ package statement
 import "strings"
 
 // A Dialect says how a connection quotes strings and names. The zero value is PostgreSQL's default.
+//
+// For MySQL it is only a guess. The server's flags are wrong after SET STATEMENT sql_mode=... FOR, and come too late for a
+// query that changes the mode halfway. So they help to find the tables, but the text must have no value in any mode.
 type Dialect struct {
 	IsMySQL          bool
 	BackslashEscapes bool // a backslash in an ordinary string escapes the next character
@@ -26,6 +29,8 @@ type token struct {
 	followsSpace bool   // white space or a comment comes before it
 	text         string // as it is shown
 	lower        string // of a word or a quoted name: in lower case and without quotes
+	// hasUncertainEnd says that in another mode of MySQL, the tokens that follow may be the inside of a string.
+	hasUncertainEnd bool
 }
 
 func (t token) isName() bool { return t.kind == word || t.kind == quotedName }
@@ -68,7 +73,12 @@ func lex(sql string, dialect Dialect, isCut bool) tokens {
 		if firstQuote < 0 && kind != word && strings.ContainsAny(text, `'"$`) && kind != placeholder {
 			firstQuote = len(list)
 		}
-		list = append(list, newToken(kind, text, followsSpace))
+		t := newToken(kind, text, followsSpace)
+		if quote := text[len(text)-1:]; dialect.IsMySQL && (quote == `"` || quote == "'") {
+			t.text = "?" // also for what seems to be a name in double quotes
+			t.hasUncertainEnd = strings.Contains(text, `\`+quote)
+		}
+		list = append(list, t)
 	}
 	switch {
 	case isCut && len(list) > 0:

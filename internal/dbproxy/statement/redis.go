@@ -1,6 +1,10 @@
 package statement
 
 // This file describes a Redis command by its name and its keys.
+//
+// A key may hold a value, such as an email address or a token, so names and shapes have only a hash of it. The text shows
+// a few plain words, all of which count for the shape. A search reports only the statements whose shape it has seen in
+// two rounds, and so shows no word of a key that differs between those.
 
 import (
 	"regexp"
@@ -14,22 +18,22 @@ func OfRedis(words [][]byte) *Statement {
 	name := commandName(words[0])
 	s := &Statement{IsRedis: true, IsCommit: name == "EXEC"}
 	command, isKnown := redisCommands[name]
+	shown := []string{name}
 	if isKnown {
 		role := changed
 		if command.onlyReads {
 			role = mentioned
 		}
 		for _, key := range command.keys(words[1:]) {
-			s.addName("redis:"+MaskKey(key), role)
+			count := len(s.Names)
+			s.addName("redis:"+hashOf(withoutIDs(key)), role)
+			if len(s.Names) > count {
+				shown = append(shown, MaskKey(key))
+			}
 		}
 	}
-	var keys []string
-	for _, key := range s.Names {
-		keys = append(keys, strings.TrimPrefix(key, "redis:"))
-	}
-	s.Text = shorten(strings.Join(append([]string{name}, keys...), " "))
-	slices.Sort(keys)
-	s.Shape = shorten(strings.Join(append([]string{name}, keys...), " "))
+	s.Text = shorten(strings.Join(shown, " "))
+	s.Shape = hashOf(name + strings.Join(slices.Sorted(slices.Values(s.Names)), " "))
 	return s
 }
 
@@ -46,15 +50,30 @@ func commandName(word []byte) string {
 const longWord = 16
 
 var (
-	uuid = regexp.MustCompile(`[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}`)
+	uuidOrEmail = regexp.MustCompile(`[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}|[^\s:/]+@[\w.-]+`)
 	// base64Run matches what may be one token in base 64, although it has punctuation in it.
 	base64Run = regexp.MustCompile(`[\w+/=-]{16,}`)
 	keyWord   = regexp.MustCompile(`[^ -/:-@\[-` + "`" + `{-~]+`) // anything but spaces and ASCII punctuation
+	firstWord = regexp.MustCompile(`^[A-Za-z]+[:_./|-]`)
 )
 
-// MaskKey replaces the words of a key that look like ids or tokens with "?".
+// MaskKey returns a key as it may be shown. It keeps the first word, and each part between colons that is one word in
+// lower case. Any other part becomes "?" as a whole, since the pieces of a name or a token are telling too.
 func MaskKey(key []byte) string {
-	text := uuid.ReplaceAllString(string(key), "?")
+	text := withoutIDs(key)
+	first := firstWord.FindString(text)
+	parts := strings.Split(text[len(first):], ":")
+	for i, part := range parts {
+		if strings.ContainsFunc(part, func(r rune) bool { return r < 'a' || r > 'z' }) {
+			parts[i] = "?"
+		}
+	}
+	return first + strings.Join(parts, ":")
+}
+
+// withoutIDs replaces the words of a key that look like ids or tokens with "?", so that it is the same in all rounds.
+func withoutIDs(key []byte) string {
+	text := uuidOrEmail.ReplaceAllString(string(key), "?")
 	text = base64Run.ReplaceAllStringFunc(text, func(run string) string {
 		if hasDigit(run) && run != strings.ToLower(run) && run != strings.ToUpper(run) {
 			return "?"

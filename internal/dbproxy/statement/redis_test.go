@@ -2,6 +2,9 @@ package statement
 
 import (
 	"bytes"
+	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -11,7 +14,13 @@ func ofCommand(command string) *Statement { return OfRedis(bytes.Split([]byte(co
 func TestRedisShowsOnlyKeys(t *testing.T) {
 	for command, want := range map[string]string{
 		"set theme:14 secret EX 5":                       "SET theme:?",
-		"GET session:abcdefghijklmnop:user_7_name":       "GET session:?:user_?_name",
+		"GET session:abcdefghijklmnop:user_7_name":       "GET session:?:?",
+		"GET user:ann.miller@example.com":                "GET user:?",
+		"GET ann@example.com":                            "GET ?",
+		"GET user/ann.miller+7@example.com/inbox":        "GET user/?",
+		"GET apikey:sk_live_qwerty:uses":                 "GET apikey:?:uses",
+		"GET Cart_12_items":                              "GET Cart_?",
+		"GET qwErtY":                                     "GET ?",
 		"GET job:550e8400-abcd-41d4-face-446655440000:a": "GET job:?:a",
 		"GET sess:aB-cD_eF9-gH_iJ-kL":                    "GET sess:?",
 		"GET a:\xff\x00":                                 "GET a:?",
@@ -27,17 +36,37 @@ func TestRedisShowsOnlyKeys(t *testing.T) {
 		"NEWCOMMAND secret":                              "NEWCOMMAND",
 		"s3cret":                                         "?",
 	} {
-		if s := ofCommand(command); s.Text != want || s.Shape != want || !s.IsRedis {
+		if s := ofCommand(command); s.Text != want || !s.IsRedis {
 			t.Errorf("%q gives %+v, want %q", command, s, want)
 		}
 	}
 }
 
-func TestRedisChanges(t *testing.T) {
-	if s := ofCommand("HGET a:1 b"); strings.Join(s.Names, " ") != "redis:a:?" || s.Changes != nil || s.IsCommit {
-		t.Errorf("a read gives %+v", s)
+// The commands of one row have one shape, which no other row has. A search shows only a shape that two rounds have.
+func TestRedisShapes(t *testing.T) {
+	rowOf := map[string]int{}
+	rows := [][]string{
+		{"GET user:1", "get user:22", "GET user:ann@example.com", "GET user:bob.jones@example.org"},
+		{"GET user:ann"}, {"GET user:bob"}, {"SET user:1"}, {"GET app_cart_1"}, {"GET app_session_1"},
+		{"DEL b a:1 a:2", "DEL a:3 b"},
 	}
-	if s := ofCommand("DEL b a:1 a:2"); strings.Join(s.Changes, " ") != "redis:b redis:a:?" || s.Shape != "DEL a:? b" {
+	for row, commands := range rows {
+		for _, command := range commands {
+			rowOf[ofCommand(command).Shape] = row
+		}
+	}
+	if len(rowOf) != len(rows) || len(slices.Compact(slices.Sorted(maps.Values(rowOf)))) != len(rows) {
+		t.Errorf("the shapes are those of the rows %v", rowOf)
+	}
+}
+
+func TestRedisChanges(t *testing.T) {
+	read := ofCommand("HGET a:1 b")
+	if len(read.Names) != 1 || read.Changes != nil || read.IsCommit {
+		t.Errorf("a read gives %+v", read)
+	}
+	s := ofCommand("DEL b:SECRET a:1 a:2")
+	if len(s.Changes) != 2 || s.Changes[1] != read.Names[0] || strings.Contains(fmt.Sprint(s), "SECRET") {
 		t.Errorf("a write gives %+v", s)
 	}
 	if !ofCommand("exec").IsCommit {

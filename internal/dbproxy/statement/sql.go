@@ -26,11 +26,18 @@ func describeSQL(sql string, dialect Dialect, isCut bool) *Statement {
 	if len(words) == 0 {
 		return nil
 	}
+	if at := slices.IndexFunc(all, func(t token) bool { return t.hasUncertainEnd }); at >= 0 && at+1 < len(all) {
+		all = append(all[:at+1], newToken(symbol, "...", true))
+	}
 	s.Text = shorten(render(all))
-	hash := fnv.New64a()
-	hash.Write([]byte(strings.Join(slices.Sorted(maps.Keys(words)), " ")))
-	s.Shape = fmt.Sprintf("%016x", hash.Sum64())
+	s.Shape = hashOf(strings.Join(slices.Sorted(maps.Keys(words)), " "))
 	return s
+}
+
+func hashOf(text string) string {
+	hash := fnv.New64a()
+	hash.Write([]byte(text))
+	return fmt.Sprintf("%016x", hash.Sum64())
 }
 
 // commits reports whether a statement makes earlier changes visible. In MySQL, to set autocommit may do so too.

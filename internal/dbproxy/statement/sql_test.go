@@ -33,10 +33,14 @@ var textCases = []struct {
 	{Dialect{BackslashEscapes: true}, `SELECT 'a\' secret ' FROM t`, "SELECT ? FROM t"},
 	{postgres, "SELECT \"a\x1b[0m\"", `SELECT "a\x1b[0m"`},
 	{postgres, "SELECT t.first_column, t.second_column, (SELECT max(a) FROM u) FROM t WHERE a", "SELECT ... FROM t WHERE a"},
-	{mysql, "SELECT `a`, \"secret\", 'a\\' secret', _binary'secret', 0xAB # secret", "SELECT `a`, ?, ?, ?, ?"},
+	{mysql, "SELECT `a`, \"secret\", _binary'secret', 0xAB, 'a\\' secret' # secret", "SELECT `a`, ?, ?, ?, ?"},
 	{mysql, "SELECT /* /* */ 1--1, $a -- secret", "SELECT ?--?, $a"},
 	{mysql, "SELECT 1 # a\rsecret", "SELECT ?"},
-	{Dialect{IsMySQL: true}, `SELECT 'a\' FROM "t" WHERE a = 'secret'`, `SELECT ? FROM "t" WHERE a = ?`},
+	// The server may be in another mode than it has announced.
+	{Dialect{IsMySQL: true}, `SELECT "secret" FROM t`, "SELECT ? FROM t"},
+	{Dialect{IsMySQL: true}, `SELECT "a\" secret \"" FROM t`, "SELECT ? ..."},
+	{Dialect{IsMySQL: true}, `SELECT 'a\' secret \'' FROM t`, "SELECT ? ..."},
+	{mysql, `SELECT 'a\', ' secret ' -- '`, "SELECT ? ..."},
 }
 
 func TestTextHasNoValues(t *testing.T) {
@@ -85,6 +89,8 @@ func TestTables(t *testing.T) {
 		{mysql, "LOAD DATA LOCAL INFILE 'f' REPLACE INTO TABLE t (a, b)", "t", "t"},
 		{mysql, "SELECT GET_LOCK('a', 1), release_lock FROM t; DO RELEASE_LOCK('a')", "t (advisory locks)", "(advisory locks)"},
 		{postgres, "SELECT * FROM pg_catalog.pg_advisory_unlock(1)", "(advisory locks)", "(advisory locks)"},
+		{mysql, `SELECT "a\" FROM u \"", 'b\' FROM v \'' FROM t`, "t", ""},
+		{Dialect{IsMySQL: true}, `SELECT 'a\' FROM "t" WHERE a = 'b'`, "t", ""},
 		{mysql, "LOCK TABLES a WRITE, b READ", "a b", ""},
 		{mysql, "SET STATEMENT max_statement_time = 1 FOR UPDATE t SET a = 1", "t", "t"},
 	} {
@@ -184,7 +190,11 @@ func FuzzValuesLeaveNoTrace(f *testing.F) {
 				if strings.Count(literal, "$q$") > 2 && literal[0] == '$' {
 					continue
 				}
-				if got := fmt.Sprint(describeSQL("UPDATE t SET a = "+literal+" WHERE b", dialect, false)); got != want {
+				s := describeSQL("UPDATE t SET a = "+literal+" WHERE b", dialect, false)
+				if dialect.IsMySQL && s.Text == "UPDATE t SET a = ? ..." { // the string has an escaped quote
+					s.Text = "UPDATE t SET a = ? WHERE b"
+				}
+				if got := fmt.Sprint(s); got != want {
 					t.Errorf("with %q: got %s, want %s", literal, got, want)
 				}
 			}

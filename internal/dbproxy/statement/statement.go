@@ -7,7 +7,7 @@ type Statement struct {
 	Text string `json:"text"`
 	// Shape is equal for the statements that one line of code makes in different rounds and processes.
 	Shape string `json:"shape"`
-	// Names are the tables that it mentions, in lower case and without a schema, or its keys with the prefix "redis:".
+	// Names are the tables that it mentions, in lower case and without a schema, or hashes of its keys after "redis:".
 	// They include Changes.
 	Names []string `json:"names,omitempty"`
 	// Changes are the tables or keys that it may change.

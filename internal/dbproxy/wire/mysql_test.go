@@ -72,9 +72,9 @@ var myScripts = []script{
 		my(1, ok(0))+my(1, failure)+watchedReply),
 	myScript("file", 0, []string{"LOAD DATA"}, query("LOAD DATA"), my(1, "\xfbname"),
 		my(255, "a", "\x03secret", "")+watchedQuery, my(2, ok(0))+watchedReply),
-	myScript("modes", 0, []string{"SET a", `SELECT ?, ? FROM "t"`},
+	myScript("modes", 0, []string{"SET a", "SELECT ?, ? ..."},
 		query("SET a"), my(1, ok(myNoBackslashEscapes|myANSIQuotes)),
-		query(`SELECT 'a\', 'secret' FROM "t"`)+watchedQuery, my(1, ok(0))+watchedReply),
+		query(`SELECT "secret", 'a\', 'secret'`)+watchedQuery, my(1, ok(0))+watchedReply),
 }
 
 func TestMySQL(t *testing.T) {

@@ -45,3 +45,15 @@
   old: 'strings.Contains(parsed.Path+parsed.RawQuery+parsed.Fragment, "@")'
   new: 'false'
   test: TestBadRouteShowsNoPassword
+
+- rule: A route with a password is refused.
+  file: route.go
+  old: 'if hasPassword || '
+  new: 'if hasPassword && '
+  test: TestBadRouteShowsNoPassword
+
+- rule: A route that asks for TLS is refused.
+  file: route.go
+  old: 'hasOtherParameters || !slices'
+  new: 'hasOtherParameters && !slices'
+  test: TestBadRouteShowsNoPassword

@@ -14,7 +14,7 @@
   file: lexer.go
   old: '&& l.QuotesStrings:'
   new: '&& false:'
-  test: TestTextHasNoValues
+  test: TestTables
 
 - rule: Nothing after the first quote of a statement is shown if its quotes do not pair up.
   file: lexer.go
@@ -38,4 +38,22 @@
   file: redis.go
   old: 'len(word) >= longWord'
   new: 'false'
+  test: TestRedisShowsOnlyKeys
+
+- rule: In MySQL, text in double quotes is hidden whatever mode the server announces.
+  file: lexer.go
+  old: 't.text = "?" //'
+  new: '//'
+  test: TestTextHasNoValues
+
+- rule: In MySQL, nothing is shown after a string whose end depends on the mode.
+  file: sql.go
+  old: 'return t.hasUncertainEnd'
+  new: 'return false'
+  test: TestTextHasNoValues
+
+- rule: A part of a Redis key is hidden unless it is one plain word.
+  file: redis.go
+  old: 'parts[i] = "?"'
+  new: 'parts[i] = part'
   test: TestRedisShowsOnlyKeys
