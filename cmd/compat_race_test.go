@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -24,12 +25,16 @@ func TestCompatRace(t *testing.T) {
 		server := httptest.NewServer(newShop())
 		defer server.Close()
 		// The shop has no background jobs to wait for.
-		search := exec.Command("pinyon", "race", "race.yaml", "--url", server.URL, "--settle", "0", "--json")
+		search := exec.Command("pinyon", "race", "race.yaml", "--url", server.URL, "--disposable", "--settle", "0", "--json")
 		search.Dir = dir
 		search.Stderr = t.Output()
 		output, err := search.Output()
 		if search.ProcessState.ExitCode() != cli.ExitViolation {
 			t.Fatalf("%v, want a violation\n%s", err, output)
+		}
+
+		if !strings.Contains(string(output), " --disposable ") {
+			t.Errorf("the command that repeats a pair lacks --disposable:\n%s", output)
 		}
 
 		recorded := dir + "/race.json"

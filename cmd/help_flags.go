@@ -35,7 +35,7 @@ var commonFlags = map[string]string{
 // flagGroups are the headings for the other flags of those subcommands. A subcommand shows the flags that it
 // has.
 var flagGroups = []flagGroup{
-	{"The store", "endpoint bug option server nodes"},
+	{"The store", "endpoint disposable bug option server nodes"},
 	{"Load", "clients moving-clients keys values mix rate ops think timeout"},
 	{"Faults", "schedule repeat network strict-fsync allow-crashes recover-within allow-unavailable converge durable"},
 	{"Measuring", "seeds rival rival-seeds rival-timeout quick update baseline one"},

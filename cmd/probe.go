@@ -98,6 +98,7 @@ tested. See docs/guides/probing-a-running-store.md.`,
 	fs.StringArrayVar(&f.StoreOptions, "option", nil, "set an option of the store; repeatable")
 	fs.StringVar(&f.Adapter, "target", "",
 		"test any other key-value store through this adapter program, which may have arguments")
+	fs.BoolVar(&f.Disposable, "disposable", false, target.DisposableHelp)
 	fs.DurationVar(&c.Duration, "duration", 25*time.Second,
 		"how long to apply load in total; the probe takes longer if its tests need more")
 	fs.Float64Var(&c.Rate, "rate", 200,

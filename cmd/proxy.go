@@ -28,7 +28,8 @@ func (a *app) proxyCommand() *cobra.Command {
 until it is stopped. Point the application at these ports, without TLS. Then
 pinyon race --proxy PORT can see its statements, and pause a call between two.
 
-The proxy needs no password, keeps no value from a statement, and takes orders
+The proxy encrypts nothing and needs no password, so a URL may have neither TLS
+settings nor a password. It keeps no value from a statement, and takes orders
 only from the user who started it. See docs/reference/proxy.md.`,
 		RunE: func(cmd *cobra.Command, arguments []string) error { return a.proxy(cmd.Context(), bind, arguments) },
 	}
@@ -113,7 +114,7 @@ func (a *app) announceProxy(bind netip.Addr, routes []dbproxy.Route) {
 			net.JoinHostPort(host, strconv.Itoa(route.Port)), plainSettings[route.Protocol])
 	}
 	text += "Restart the application, and leave the proxy running; Ctrl-C stops it. Then search with:\n"
-	fmt.Fprintf(a.Stdout, "%s  pinyon race FILE --url URL --proxy %d\n", text, routes[0].Port)
+	fmt.Fprintf(a.Stdout, "%s  pinyon race FILE --url URL --disposable --proxy %d\n", text, routes[0].Port)
 }
 
 func (a *app) warnOfProxy(text string) {

@@ -39,7 +39,7 @@ func (s *signalling) Write(text []byte) (int, error) {
 
 func TestProxyRunsUntilItIsStopped(t *testing.T) {
 	listener, port := listenOnFreePort(t)
-	arguments := []string{"proxy", fmt.Sprintf("%d=postgres://me:hunter@127.0.0.1:1/shop", port)}
+	arguments := []string{"proxy", fmt.Sprintf("%d=postgres://me@127.0.0.1:1/shop", port)}
 	var stderr bytes.Buffer
 	code := execute(arguments, nil, &stderr, &stderr)
 	if code != cli.ExitFailure || !strings.Contains(stderr.String(), "address already in use") {
@@ -49,7 +49,7 @@ func TestProxyRunsUntilItIsStopped(t *testing.T) {
 	want := fmt.Sprintf(`The proxy is running. Change the application's settings, but keep its user and password:
   postgres: instead of 127.0.0.1:1, use 127.0.0.1:%[1]d with sslmode=disable
 Restart the application, and leave the proxy running; Ctrl-C stops it. Then search with:
-  pinyon race FILE --url URL --proxy %[1]d
+  pinyon race FILE --url URL --disposable --proxy %[1]d
 `, port)
 	for _, signal := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
 		stdout := &signalling{signal: signal}

@@ -65,17 +65,18 @@ func (a *app) raceCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "race FILE",
 		Short: "Find the races in an HTTP API, without a model",
-		Example: `  pinyon race api.yaml --url http://localhost:3000
-  pinyon race api.yaml --url http://localhost:3000 --only close+remove --rounds 50
-  pinyon race api.yaml --url http://localhost:3000 --proxy 6543
+		Example: `  pinyon race api.yaml --url http://localhost:3000 --disposable
+  pinyon race api.yaml --url http://localhost:3000 --disposable --only close+remove
+  pinyon race api.yaml --url http://localhost:3000 --disposable --proxy 6543
   pinyon race docs/examples/races/shop.yaml --html races.html`,
 		Long: `Makes each pair of the file's writes at once, on fresh data, and compares what
 is left with what the same calls leave one after the other. An outcome that
 neither order gives is a race.
 
-FILE lists the requests under its key http. Without --url, it must be a cluster
-file, whose nodes Pinyon starts. The exit statuses are those of pinyon check,
-and 70 if a request of the file does not work.
+FILE lists the requests under its key http. A mistake in it can destroy any data
+in the service, so --url needs --disposable. Without --url, FILE must be a
+cluster file, whose nodes Pinyon starts. The exit statuses are those of
+pinyon check, and 70 if a request of the file does not work.
 See docs/guides/finding-races.md.`,
 		Args: args(cobra.ExactArgs(1), "one YAML file with the requests"),
 		RunE: func(cmd *cobra.Command, files []string) error {
@@ -87,6 +88,7 @@ See docs/guides/finding-races.md.`,
 	fs.SortFlags = false
 	fs.StringArrayVar(&f.URLs, "url", nil,
 		"test the service that is running at this URL; with several, the two calls go to different ones")
+	fs.BoolVar(&f.Disposable, "disposable", false, target.DisposableHelp)
 	fs.IntVar(&f.Proxy, "proxy", 0,
 		"pause calls between their statements, through the pinyon proxy that has this port, and name the two that race")
 	fs.StringArrayVar(&f.Only, "only", nil, "try only this pair of writes; repeatable")

@@ -43,7 +43,8 @@ network, where each has its own address. See docs/reference/cluster-files.md.
 With --url, Pinyon tests a store that is already running. It writes only under a
 new prefix or table, which it removes afterwards, and sends 200 operations per
 second by default. The only faults are your own commands, which you list in a
-YAML file.
+YAML file. If --target names a file of HTTP requests, a mistake in it can destroy
+other data, so it needs --disposable.
 
 With --duration 0, the run is checked continuously until Ctrl-C, a violation or
 a crash. Only the latest parts of the history, the faults and the logs are kept.

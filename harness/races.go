@@ -51,6 +51,8 @@ type RaceOptions struct {
 // FindRaces makes each pair of a service's writes at once, and compares what they leave with what they leave one after
 // the other. The adapter must be httpadapter.RaceStore, and Create must have been called. If ctx ends, or the service
 // stops answering, the result has what was found until then. See docs/reference/races.md.
+//
+// A mistake in the file can destroy any data in the service, so give it only a service whose data may be lost.
 func FindRaces(ctx context.Context, service *Attached, o RaceOptions) (*report.Races, error) {
 	for _, client := range []string{race.Workload, race.Monitor} {
 		if err := service.program.Call(ctx, adapter.Request{Call: "connect", Client: client}, nil); err != nil {

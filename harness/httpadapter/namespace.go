@@ -43,7 +43,7 @@ type namespace struct {
 	isSetUp, mayBeGone bool
 	addresses          []string // see racer.addressesOf
 	hasLostID          bool     // the service has given one of its ids to a later round
-	ownPaths           sync.Map // by path, the query of a read that has shown its item to be the round's
+	ownPaths           sync.Map // the paths whose items a read has shown to be the round's
 	hasBegunWriting    bool     // the setup has come to a part with a write
 	isRemoved          bool     // the cleanup has been sent, apart from its logout
 	notFound           string   // the first failure of the cleanup that had the status 404 or 410

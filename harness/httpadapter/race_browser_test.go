@@ -143,7 +143,8 @@ func TestMistakesBehindFormsAreExplainedWithoutSecrets(t *testing.T) {
 		{[]string{`$fields["csrf-token"]`, "$fields.csrf"},
 			[]string{"your cookies are", "$token is from this earlier request:\n  request:  GET /\n", "Its out is null."}},
 		// The menu of every page has the prefix, and so has the message on the first one after the setup.
-		{[]string{"POST /boards/{prefix}/tag'", "POST /boards/ann/tag?by={prefix}'"}, []string{"This read shows the target", "ann | old"}},
+		{[]string{"POST /boards/{prefix}/tag'", `POST /boards/{$prefix | sub("^pinyon.*"; "ann")}/tag'`},
+			[]string{"This read shows the target", "ann | old"}},
 		{[]string{`'{name: "new"}'`, `'"new"'`}, []string{"a form must be an object"}},
 		{[]string{`'{name: "new"}'`, `'{}', json: '{}'`}, []string{"a request with form can have neither json nor body"}},
 		{[]string{"GET /login", "'GET /login?for={prefix}'"}, []string{"with once serves all rounds, so it cannot use $prefix"}},

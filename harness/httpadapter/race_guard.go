@@ -4,11 +4,14 @@ package httpadapter
 // the target is somebody else's data. confined.go only shows that a request has a name of the test data somewhere. That
 // name may be the wrong variable, or stand in a parameter that the service ignores.
 //
-// Many targets cannot be read, such as that of a GraphQL mutation. Their requests are sent. But if a read fails only for
-// the moment, its request fails in the same way without being sent.
+// It is only a second line of defense, after the user's word that the service is disposable. Many targets cannot be read,
+// such as that of a GraphQL mutation, and their requests are sent. But if a read fails only for the moment, its request
+// fails in the same way without being sent.
+//
+// Some servers perform /toggle/7 or /carts/7?do=close whatever the method, so a GET is not always harmless. The guard
+// therefore reads only the collections, and their items, that the file's own reads name.
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -38,7 +41,7 @@ const (
 // foreignTarget is the error about a request whose target is not the round's.
 type foreignTarget struct {
 	advice string
-	read   *exchange // which showed the target
+	read   *exchange // which showed the target; nil if the path alone shows it
 }
 
 func (e *foreignTarget) Error() string {
@@ -129,28 +132,71 @@ type inspection struct {
 	segments, renamedSegments []string
 	query, renamedQuery       string
 	extension                 string // such as ".json"; it has been cut off the last segment
+	// pattern is the patternOf the request, and has an element for each segment.
+	pattern []string
 	// trustsEarlierReads says that an item stays the round's once a read has shown that.
 	trustsEarlierReads bool
-	lastRead           *exchange // nil if the latest path was not to be read
+	lastRead           *exchange // nil if the latest path could not be read
 	refusal            *foreignTarget
 	failure            *unreadTarget
 }
 
 func newInspection(ctx context.Context, c *client, x *exchange, renamedTarget string) *inspection {
-	i := &inspection{ctx: ctx, client: c, x: x}
-	split := func(target string) (segments []string, query string) {
-		target, query, _ = strings.Cut(target, "?")
-		return strings.Split(strings.TrimSuffix(target, i.extension), "/"), query
-	}
-	targetPath, _, _ := strings.Cut(x.request.target, "?")
-	if extension := path.Ext(targetPath); slices.Contains([]string{".json", ".xml"}, extension) {
-		i.extension = extension
-	} else if strings.HasSuffix(targetPath, "/") {
-		i.extension = "/"
-	}
-	i.segments, i.query = split(x.request.target)
-	i.renamedSegments, i.renamedQuery = split(renamedTarget)
+	i := &inspection{ctx: ctx, client: c, x: x, pattern: c.patternOf(x.step)}
+	i.renamedSegments, _, i.renamedQuery = splitTarget(renamedTarget)
+	i.segments, i.extension, i.query = splitTarget(x.request.target)
 	return i
+}
+
+// splitTarget returns the segments of a path, its ending if that is .json, .xml or a slash, and its query.
+func splitTarget(target string) (segments []string, extension, query string) {
+	target, query, _ = strings.Cut(target, "?")
+	for _, ending := range []string{".json", ".xml", "/"} {
+		if strings.HasSuffix(target, ending) {
+			extension = ending
+		}
+	}
+	return strings.Split(strings.TrimSuffix(target, extension), "/"), extension, query
+}
+
+// anyID stands in a pattern for a segment that has $prefix, $key or a value from a reply.
+const anyID = "{id}"
+
+// patternOf returns the segments of a request's path as the file has them, such as "", "carts", anyID and "items".
+func (c *client) patternOf(s *step) []string {
+	names := append([]string{"$prefix", "$key", "$previous"}, c.keptNames...)
+	target := s.target.inPath()
+	text := target.literals[0]
+	for at := range target.placeholders {
+		if (template{placeholders: target.placeholders[at : at+1]}).uses(names...) {
+			text += anyID
+		} else {
+			text += "{}"
+		}
+		text += target.literals[at+1]
+	}
+	pattern, _, _ := splitTarget(text)
+	for at, segment := range pattern {
+		if strings.Contains(segment, anyID) {
+			pattern[at] = anyID
+		}
+	}
+	return pattern
+}
+
+// readOf returns a GET among the file's reads that is about the same collection as a pattern, or nil. So each of /carts,
+// /carts/{id} and /carts/{id}/items vouches for /carts and /carts/{id}.
+func (i *inspection) readOf(pattern []string) *step {
+	collection := strings.TrimSuffix(strings.Join(pattern, "/"), "/"+anyID)
+	for _, op := range i.race.reads {
+		for _, s := range op.steps {
+			read := strings.Join(i.patternOf(s), "/")
+			if s.method == http.MethodGet && (read == collection || strings.HasPrefix(read, collection+"/"+anyID)) {
+				return s
+			}
+		}
+	}
+	return nil
 }
 
 // judge says whose the target is.
@@ -164,54 +210,44 @@ func (i *inspection) judge() ownership {
 	for at, segment := range i.segments {
 		if verdict != own && at < len(i.renamedSegments) && segment != i.renamedSegments[at] {
 			hasClaimedID = true
-			verdict = max(verdict, i.judgeID(at, true /* isClaimed */))
+			verdict = max(verdict, i.judgeID(at))
 		}
 	}
 	if hasClaimedID {
 		return verdict
 	}
-	if i.changesWholeTarget() { // a POST to a collection only adds to it
-		if verdict = i.judgeWholeTarget(); verdict >= foreign {
+	last := len(i.segments) - 1
+	if looksLikeID(i.segments[last]) {
+		return i.refuseFixedID(last)
+	}
+	isPost := i.x.request.method == http.MethodPost
+	if i.readOf(i.pattern) != nil && isPost { // it only adds to a collection that the file knows, such as /projects/1/issues
+		return unreadable
+	}
+	if i.changesWholeTarget() {
+		if verdict = i.judgeWholeTarget(); verdict != unreadable {
 			return verdict
 		}
 	}
 	// The target may be an action on a fixed item, as in POST /carts/1/pay or POST /projects/alpha/archive.
-	for at := range slices.Backward(i.segments) {
-		if !mayNameItem(i.segments, at) {
-			continue
-		}
-		ofItem := i.judgeID(at, false /* isClaimed */)
-		if ofItem == foreign && i.x.request.method == http.MethodPost && at+1 < len(i.segments) && i.addsToCollection() {
-			return unreadable
-		}
-		if verdict = max(verdict, ofItem); verdict >= foreign {
-			break
+	for at := 1; at <= last; at++ {
+		mayBeName := isPlural(i.segments[at-1]) && (at < last || i.changesWholeTarget()) // unlike that of POST /users/login
+		if (mayBeName || looksLikeID(i.segments[at])) && i.readOf(i.pattern[:at]) != nil {
+			return i.refuseFixedID(at)
 		}
 	}
-	return verdict
+	return unreadable
+}
+
+// refuseFixedID needs no read, since an id that is the same in all rounds cannot be that of one round's data.
+func (i *inspection) refuseFixedID(at int) ownership {
+	advice := fmt.Sprintf("The id %s in its path is the same in all rounds, so use one that the setup has made", i.segments[at])
+	i.refusal = &foreignTarget{advice: advice}
+	return foreign
 }
 
 func isPlural(word string) bool {
 	return strings.HasSuffix(word, "s") && !strings.HasSuffix(word, "ss")
-}
-
-// mayEndCollection is isPlural for the last word of a path. /status/7 is an item, but /carts/7/status is a part of one.
-func mayEndCollection(word string) bool { return isPlural(word) && !strings.HasSuffix(word, "status") }
-
-// namesCollection reports whether a path, which an id follows, is that of a collection. So /status/7 is an item, but
-// /carts/ann/status/7 may be an action, and the guard judges its cart instead.
-func namesCollection(segments []string) bool {
-	last := len(segments) - 1
-	hasParent := false
-	for at := range last {
-		hasParent = hasParent || mayNameItem(segments, at)
-	}
-	return mayEndCollection(segments[last]) || isPlural(segments[last]) && !hasParent
-}
-
-// mayNameItem reports whether the segment with the index at may be the id or the name of an item.
-func mayNameItem(segments []string, at int) bool {
-	return at > 0 && (looksLikeID(segments[at]) || isPlural(segments[at-1]))
 }
 
 func looksLikeID(segment string) bool { return isInteger(segment) || looksRandom(segment) }
@@ -227,31 +263,44 @@ func (i *inspection) changesWholeTarget() bool {
 	return i.x.request.method != http.MethodPost && !isSafe(i.x.request.method)
 }
 
-// mayReadWholePath reports whether a GET for a path as long as that of the request is harmless. Some servers perform
-// POST /delete/7 whatever its method. So such a path must end in a plural, as a collection does, or in an id after one.
-func (i *inspection) mayReadWholePath(segments []string) bool {
-	last := len(segments) - 1
-	isItemOrCollection := mayEndCollection(segments[last]) || looksLikeID(segments[last]) && namesCollection(segments[:last])
-	return i.changesWholeTarget() || i.x.request.method == http.MethodPost && isItemOrCollection
+// getItem reads the item with an id in place of the segment at the given index. Only the path is that of the request.
+// Its parameters and headers may name an action, so those come from the file's read.
+func (i *inspection) getItem(at int, id string) (*exchange, ownership) {
+	model := i.readOf(i.pattern[:at])
+	if model == nil {
+		return nil, unreadable
+	}
+	itemPath := strings.Join(i.segments[:at], "/") + "/" + id + i.extension
+	return i.get(&step{target: model.target.withPath(itemPath), query: model.query, headers: model.headers})
 }
 
-// get reads a path. It returns nil, and what that means for the target, unless the reply is a success.
-func (i *inspection) get(segments []string, query string) (*exchange, ownership) {
-	target := phrase.JoinNonEmpty("?", strings.Join(segments, "/")+i.extension, query)
+// getAll reads the whole path of the request, with the given query.
+func (i *inspection) getAll(query string) (*exchange, ownership) {
+	model := i.readOf(i.pattern)
+	if model == nil {
+		return nil, unreadable
+	}
+	target := phrase.JoinNonEmpty("?", strings.Join(i.segments, "/")+i.extension, query)
+	return i.get(&step{target: template{literals: []string{target}}, headers: model.headers})
+}
+
+// get sends s as a GET. It returns nil, and what that means for the target, unless the reply is a success.
+func (i *inspection) get(s *step) (*exchange, ownership) {
+	s.method = http.MethodGet
+	s.onlyReads = true
 	i.lastRead = nil
-	if len(segments) == len(i.segments) && !i.mayReadWholePath(segments) {
+	request, err := s.build(i.ctx, slices.Concat(i.x.values, i.secretValues))
+	if err != nil { // it needs a reply that the setup has yet to get
 		return nil, unreadable
 	}
 	beforeSend := i.beforeSend
 	i.beforeSend = nil
 	defer func() { i.beforeSend = beforeSend }()
 	read := *i.x
-	read.step = &step{method: http.MethodGet, onlyReads: true}
-	read.request = i.x.request.asRetrieval()
-	read.request.method = http.MethodGet
-	read.request.target = target
+	read.step = s
+	read.request = request
 	read.inspects = i.x
-	_, _, _, err := i.send(i.ctx, &read)
+	_, _, _, err = i.send(i.ctx, &read)
 	i.lastRead = &read
 	switch status := read.status(); {
 	case err == nil:
@@ -264,21 +313,18 @@ func (i *inspection) get(segments []string, query string) (*exchange, ownership)
 	return nil, absent // any other failure may be about this one item, such as one that is archived
 }
 
-// judgeID says whose item the path names, up to the id at the given index. isClaimed says that the id is from a reply.
-func (i *inspection) judgeID(at int, isClaimed bool) ownership {
+// judgeID says whose item the path names, up to the id at the given index, which is from a reply.
+func (i *inspection) judgeID(at int) ownership {
 	id, _ := url.PathUnescape(i.segments[at])
 	itemPath := strings.Join(i.segments[:at+1], "/")
-	// An earlier request may have renamed the item since a read showed its prefix. But that read vouches only for its own
-	// query, since a parameter may select a tenant, which has other items.
-	ownQuery, wasOwn := i.space.ownPaths.Load(itemPath)
-	wasOwn = wasOwn && i.trustsEarlierReads
-	if wasOwn && ownQuery == i.query {
+	// An earlier request may have renamed the item since a read showed its prefix.
+	if _, wasOwn := i.space.ownPaths.Load(itemPath); wasOwn && i.trustsEarlierReads {
 		return own
 	}
-	read, otherwise := i.get(i.segments[:at+1], i.query)
+	read, otherwise := i.getItem(at, i.segments[at])
 	if read != nil && !read.reply.hasJSON() && i.hasPrefix(read.reply.text()) {
 		// Any page may begin with a message about the previous request, such as "PREFIX was added". That shows only once.
-		read, otherwise = i.get(i.segments[:at+1], i.query)
+		read, otherwise = i.getItem(at, i.segments[at])
 	}
 	if read == nil {
 		read = i.lastRead
@@ -286,7 +332,7 @@ func (i *inspection) judgeID(at int, isClaimed bool) ownership {
 			return otherwise
 		}
 		// The item exists, but is closed to reads, as an archived one may be. Its removal may still succeed.
-		if isClaimed && i.wasAddedByRound(id, i.segments[at-1]) {
+		if i.wasAddedByRound(id, i.segments[at-1]) {
 			return absent
 		}
 	} else {
@@ -294,20 +340,16 @@ func (i *inspection) judgeID(at int, isClaimed bool) ownership {
 		record := itemWith(value, id)
 		switch {
 		case i.hasPrefix(read.reply.text()):
-			i.space.ownPaths.Store(itemPath, i.query)
+			i.space.ownPaths.Store(itemPath, true)
 			return own
 		case isJSON && record == nil, !isJSON && (!strings.Contains(asText(value), "<") || i.answersAnyID(at)):
 			return unreadable
-		case isClaimed && i.wasMadeByRound(id, record, i.segments[at-1]):
-			return own
-		case wasOwn && i.showsSame(read, at, ownQuery.(string)):
+		case i.wasMadeByRound(id, record, i.segments[at-1]):
 			return own
 		}
 	}
-	advice := fmt.Sprintf("The id %s in its path is the same in all rounds, so use one that the setup has made", id)
-	if isClaimed && i.x.step.target.uses("$previous") {
-		advice = fmt.Sprintf("The id %s in its path comes from $previous, so let next select the item that has $prefix", id)
-	} else if isClaimed {
+	advice := fmt.Sprintf("The id %s in its path comes from $previous, so let next select the item that has $prefix", id)
+	if !i.x.step.target.uses("$previous") {
 		used := slices.DeleteFunc(slices.Clone(i.keptNames), func(name string) bool { return !i.x.step.target.uses(name) })
 		advice = fmt.Sprintf("The id %s in its path comes from %s, so check that variable and its field", id, phrase.And(used))
 	}
@@ -315,16 +357,10 @@ func (i *inspection) judgeID(at int, isClaimed bool) ownership {
 	return foreign
 }
 
-// showsSame reports whether the path up to the index at gets the reply of read with another query too.
-func (i *inspection) showsSame(read *exchange, at int, query string) bool {
-	other, _ := i.get(i.segments[:at+1], query)
-	return other != nil && bytes.Equal(other.reply.body, read.reply.body)
-}
-
 // answersAnyID reports whether the service has a page even for an id that nothing has, as a login page is.
 func (i *inspection) answersAnyID(at int) bool {
 	const unusedID = "2147483646" // it still fits in 32 bits
-	read, _ := i.get(append(slices.Clone(i.segments[:at]), unusedID), i.query)
+	read, _ := i.getItem(at, unusedID)
 	return read != nil
 }
 
@@ -338,28 +374,9 @@ func (i *inspection) wasNotFound() bool {
 	return i.lastRead != nil && i.lastRead.status() == http.StatusNotFound
 }
 
-// addsToCollection reports whether the target of a POST names a kind of item, and not an action or a part of its parent.
-// Such a name has a plural that lists items, as /projects/1/issue has.
-func (i *inspection) addsToCollection() bool {
-	plural := slices.Clone(i.segments)
-	last := len(plural) - 1
-	if !mayEndCollection(plural[last]) {
-		plural[last] += "s"
-	}
-	read, _ := i.get(plural, i.query)
-	if read == nil {
-		return false
-	}
-	value, isJSON := read.reply.value()
-	if !isJSON { // a service may have a page for any path
-		return mayEndCollection(i.segments[last])
-	}
-	return isCollection(value, plural[last])
-}
-
 // judgeWholeTarget is for a path without a name of the test data. All items that it shows must be test data.
 func (i *inspection) judgeWholeTarget() ownership {
-	read, otherwise := i.get(i.segments, i.query)
+	read, otherwise := i.getAll(i.query)
 	if read == nil {
 		return otherwise
 	}
@@ -405,7 +422,7 @@ func (i *inspection) isNamedInQuery(item any) bool {
 
 // obeysQuery reports whether the target is empty once the query has other names in place of those of the test data.
 func (i *inspection) obeysQuery() bool {
-	read, _ := i.get(i.segments, i.renamedQuery)
+	read, _ := i.getAll(i.renamedQuery)
 	if read == nil {
 		return i.wasNotFound()
 	}
@@ -472,6 +489,14 @@ func (t template) inPath() template {
 	}
 	last, _, _ := strings.Cut(t.literals[at], "?")
 	return template{literals: append(slices.Clone(t.literals[:at]), last), placeholders: t.placeholders[:at]}
+}
+
+// withPath returns a target with another path, and the same query.
+func (t template) withPath(path string) template {
+	inPath := t.inPath()
+	at := len(inPath.placeholders)
+	first := path + strings.TrimPrefix(t.literals[at], inPath.literals[at])
+	return template{literals: append([]string{first}, t.literals[at+1:]...), placeholders: t.placeholders[at:]}
 }
 
 // addsTo reports whether the request's path has the name of a collection after its last id, in the singular or the

@@ -3,7 +3,6 @@ package httpadapter
 import (
 	"fmt"
 	"net/http"
-	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -17,6 +16,7 @@ import (
 const (
 	withItem   = "setup: [" + makeCart + ", {request: 'POST /carts/{$cart.id}/add', as: item}]"
 	withItemID = "setup: [" + makeCart + ", {request: 'POST /carts/{$cart.id}/items', as: item}]"
+	readsItem  = "item: {request: 'GET /items/{$item.id}'}"
 )
 
 // findAndRemove returns a cleanup that searches with a parameter, and removes the first cart that it finds.
@@ -37,11 +37,13 @@ func TestNoRequestIsSentToOtherData(t *testing.T) {
 		{[]string{withItem, "act: {request: 'POST /carts/{$item.id}/items'}"}, []string{showsBoth}},
 		{[]string{withItem, "act: {request: 'POST /carts/{$item.id}', json: '{total: 0}'}"}, []string{showsBoth}},
 		{[]string{withItem, "cleanup: {request: 'DELETE /carts?id={$item.id}'}"}, []string{"check the names and the values"}},
-		{[]string{"act: {request: PATCH /carts/1, json: '{owner: $prefix}'}"}, []string{"Its path does not name the test data"}},
+		{[]string{"act: {request: PATCH /carts/1, json: '{owner: $prefix}'}"}, []string{"is the same in all rounds"}},
+		{[]string{"act: {request: PATCH /carts/ann, json: '{owner: $prefix}'}"}, []string{"is the same in all rounds"}},
+		{[]string{"act: {request: POST /carts/1/items, json: '{name: $prefix}'}"}, []string{"is the same in all rounds"}},
 		{[]string{"act: {request: POST /carts/1/act, headers: {Idempotency-Key: '{prefix}'}}"}, []string{"is the same in all rounds"}},
-		{[]string{"setup: [" + makeCart + ", {request: PATCH /carts/1, json: '{owner: $prefix}'}]"}, []string{"setup at n1", showsBoth}},
+		{[]string{"setup: [" + makeCart + ", {request: PATCH /carts/1, json: '{owner: $prefix}'}]"}, []string{"setup at n1", "is the same in all rounds"}},
 		{[]string{"cleanup: {request: 'DELETE /carts?search={prefix}'}"}, []string{"does not limit it to the test data"}},
-		{[]string{"cleanup: {request: DELETE /carts, json: '{owner: $prefix}'}"}, []string{showsBoth}},
+		{[]string{"cleanup: {request: DELETE /carts, json: '{owner: $prefix}'}"}, []string{showsBoth, "Its path does not name the test data"}},
 		{[]string{findAndRemove("search")}, []string{"comes from $previous, so let next select"}},
 		{[]string{strings.NewReplacer("].id", "].owner", "/{previous}", "?owner={previous}").Replace(findAndRemove("search"))},
 			[]string{"A parameter of it comes from $previous"}},
@@ -151,75 +153,57 @@ func TestOneLuckyRoundDoesNotEndTheGuard(t *testing.T) {
 	s.wantOthersUnharmed(t)
 }
 
-// The same id names another cart in another shop.
-func TestAReadVouchesOnlyForItsOwnQuery(t *testing.T) {
-	s := newShop()
-	s.intercept = func(w http.ResponseWriter, r *http.Request) bool {
-		if r.FormValue("shop") != "other" {
-			return false
-		}
-		if r.Method != http.MethodGet {
-			t.Errorf("the other shop has got %s %s", r.Method, r.URL)
-		}
-		fmt.Fprintf(w, `{"id": %s, "owner": "ann"}`, path.Base(r.URL.Path))
-		return true
-	}
-	_, shown := s.search(t, "act: [{request: 'POST /carts/{$cart.id}/act', responses: {200: {next: .}}}, "+
-		"{request: 'PATCH /carts/{$cart.id}?shop=other', json: '{total: 0}'}]")
-	expect(t, shown, "This read shows the target")
-}
-
-func TestAnItemOfACollectionNamedStatusIsRead(t *testing.T) {
-	for _, collection := range []string{"/status/", "/order_status/", "/orders/status/"} {
-		s := newShop()
-		s.intercept = func(_ http.ResponseWriter, r *http.Request) bool {
-			r.URL.Path = strings.Replace(r.URL.Path, collection, "/carts/", 1)
-			return false
-		}
-		_, shown := s.search(t, withItem, "act: {request: 'POST "+collection+"{$item.id}', json: '{total: 0}'}")
-		expect(t, shown, "comes from $item")
-		s.wantOthersUnharmed(t)
-	}
-}
-
 // Some servers perform an action whatever the method of its request.
-func TestAChangeOfStatusIsNotReadAsAnItem(t *testing.T) {
-	for _, target := range []string{"/carts/1/status/2", "/carts/1/set_status/2", "/carts/ann/status/2"} {
-		s := newShop()
-		s.intercept = func(_ http.ResponseWriter, r *http.Request) bool {
-			if r.URL.Path == target {
-				s.carts[1]["status"] = 2
-			}
-			return r.URL.Path == target
-		}
-		_, shown := s.search(t, "act: {request: POST "+target+", json: '{note: $prefix}'}")
-		expect(t, shown, "is the same in all rounds")
-		s.wantOthersUnharmed(t)
-	}
-}
-
-func TestAPostBelowOtherDataIsSentOnlyToACollection(t *testing.T) {
-	replies := map[string]string{"/carts/1/status": "<p>open", "/carts/1/notes": `{"notes": [], "next": "none"}`, "/carts/1/settings": `{"color": "red", "tags": []}`}
-	for last, isSent := range map[string]bool{
-		"notes": true, "note": true, "options": false, "settings": false, "setting": false, "status": false, "archive": false,
+func TestTheGuardPerformsNoAction(t *testing.T) {
+	effort.Slow(t)
+	for request, isSent := range map[string]bool{
+		"POST /toggle_status/7":          false,
+		"PUT /toggle_alerts/7.json":      false,
+		"POST /carts/1/toggle/2":         false,
+		"POST /carts/1/toggles":          false,
+		"PUT /carts/1/toggle":            false,
+		"POST /carts/toggle/all":         false,
+		"POST /toggles/7/now":            true,
+		"POST /toggles/{$cart.id}":       true,
+		"DELETE /toggle":                 true,
+		"PUT /carts/toggle/{$cart.id}":   true,
+		"POST /carts/{$cart.id}?toggle=": true,
 	} {
 		s := newShop()
-		posts := 0
-		s.intercept = func(w http.ResponseWriter, r *http.Request) bool {
-			if r.Method == http.MethodPost && r.URL.Path == "/carts/1/"+last {
-				posts++
-				return true
+		wasSent := false
+		s.intercept = func(_ http.ResponseWriter, r *http.Request) bool {
+			isAction := strings.Contains(r.URL.String(), "toggle") || r.Header.Get("Action") != ""
+			if isAction && r.Method == http.MethodGet {
+				t.Errorf("for %s, the guard has sent GET %s with %v", request, r.URL, r.Header)
 			}
-			body, isKnown := replies[r.URL.Path]
-			if isKnown {
-				fmt.Fprint(w, body)
-			}
-			return isKnown
+			wasSent = wasSent || isAction
+			return isAction
 		}
-		if _, shown := s.search(t, "act: {request: POST /carts/1/"+last+", json: '{name: $prefix}'}"); posts > 0 != isSent {
-			t.Errorf("POST /carts/1/%s was sent %d times: %s", last, posts, shown)
+		_, shown := s.search(t, "act: {request: '"+request+"', headers: {Action: toggle}, json: '{why: $prefix}'}")
+		if wasSent != isSent {
+			t.Errorf("%s was sent: %t, want %t: %s", request, wasSent, isSent, shown)
 		}
 	}
+}
+
+// The file's read selects the shop, and has the credentials.
+func TestATargetIsReadAsTheFileReads(t *testing.T) {
+	t.Setenv("KEY", "opensesame")
+	s := newShop()
+	s.intercept = func(w http.ResponseWriter, r *http.Request) bool {
+		isRefused := r.Method == http.MethodGet && (r.FormValue("shop") != "test" || r.Header.Get("Shop-Entry") != "b3BlbnNlc2FtZQ==")
+		if isRefused {
+			w.WriteHeader(http.StatusBadRequest)
+		}
+		return isRefused
+	}
+	_, shown := s.search(t, withItem, "secrets: [KEY]", "act: {request: 'DELETE /carts/{$item.id}'}",
+		"cart: {request: 'GET /carts/{$cart.id}?shop=test', headers: {Shop-Entry: '{$KEY | @base64}'}}")
+	expect(t, shown, "This read shows the target", "?shop=test")
+	if strings.Contains(shown, "b3BlbnNlc2FtZQ") {
+		t.Errorf("the secret is shown: %s", shown)
+	}
+	s.wantOthersUnharmed(t)
 }
 
 func TestAPageOfOtherDataIsRecognized(t *testing.T) {
@@ -235,7 +219,7 @@ func TestAPageOfOtherDataIsRecognized(t *testing.T) {
 		}
 		// The id of the cart names no item, but a page without the prefix cannot show that.
 		_, shown := s.search(t, "setup: ["+makeCart+", {request: 'POST /carts/{$cart.id}/add', as: item, responses: {201: {out: .id}}}]",
-			"act: {request: 'DELETE /items/{$item}'}")
+			"act: {request: 'DELETE /items/{$item}'}", "item: {request: 'GET /items/{$item}'}")
 		if strings.Contains(shown, "This read shows the target") == answersAnyID {
 			t.Errorf("with a page for any id (%t): %s", answersAnyID, shown)
 		}
@@ -246,12 +230,12 @@ func TestRequestsToTestDataAreSent(t *testing.T) {
 	effort.Slow(t)
 	const removeBoth = "cleanup: [{request: 'DELETE /items/{$item.id}'}, {request: 'DELETE /carts/{$cart.id}'}]"
 	for _, lines := range [][]string{
-		{withItem, removeBoth},   // the item lacks the prefix, but is as the setup got it
-		{withItemID, removeBoth}, // the setup has added it to that collection
+		{withItem, readsItem, removeBoth},   // the item lacks the prefix, but is as the setup got it
+		{withItemID, readsItem, removeBoth}, // the setup has added it to that collection
 		{"cleanup: {request: 'DELETE /carts?owner={prefix}'}"},
 		{"cleanup: {request: 'DELETE /carts?id={$cart.id}'}"},
 		{findAndRemove("owner")},
-		{"create: {request: POST /carts/1/items, json: '{name: $prefix}'}"},
+		{"create: {request: POST /carts/1/items, json: '{name: $prefix}'}", "items: {request: GET /carts/1/items}"},
 		{"a-rename: {request: 'PATCH /carts/{$cart.id}', json: '{owner: \"bob\"}'}"},
 		{"act: [{request: 'PATCH /carts/{$cart.id}', json: '{owner: \"bob\"}', responses: {200: {next: .}}}, " +
 			"{request: 'POST /carts/{$cart.id}/act'}]"},

@@ -3,7 +3,6 @@ package httpadapter
 // This file finds the items in a reply, such as carts or issues, without knowing the service.
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -48,27 +47,6 @@ func itemsIn(value any) (items []any) {
 		}
 	}
 	return items
-}
-
-// isCollection reports whether a reply is a list of the items with this name, or wraps one, as {"issues": []} does.
-// An object with texts of its own, such as some settings, may have lists too. So its list must have a telling name.
-func isCollection(value any, name string) bool {
-	object, isObject := value.(map[string]any)
-	if !isObject {
-		_, isList := value.([]any)
-		return isList
-	}
-	hasText := slices.ContainsFunc(slices.Collect(maps.Values(object)), func(field any) bool {
-		_, isText := field.(string)
-		return isText
-	})
-	for key, field := range object {
-		isTelling := slices.Contains([]string{name, "data", "items", "results", "value", "values"}, key)
-		if (isTelling || !hasText) && isCollection(field, name) {
-			return true
-		}
-	}
-	return false
 }
 
 // hasField reports whether some field of an object has this id as its value.

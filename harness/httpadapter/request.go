@@ -182,12 +182,6 @@ func (s *store) withoutSecrets(x *exchange) (*request, func(string) string) {
 		values = append(values, redact.Mask)
 	}
 	shown := x.request
-	if x.inspects != nil {
-		// A read of a target has no template. Its secrets are those of the request whose target it reads.
-		_, hide := s.withoutSecrets(x.inspects)
-		set := redact.NewSet(secrets)
-		return shown, func(text string) string { return set.Hide(hide(text)) }
-	}
 	if len(s.secretValues) > 0 && x.request != nil {
 		shown, _ = x.step.build(context.Background(), values)
 		harmless := shown.words()
@@ -196,6 +190,12 @@ func (s *store) withoutSecrets(x *exchange) (*request, func(string) string) {
 				secrets = append(secrets, word)
 			}
 		}
+	}
+	if x.inspects != nil {
+		// A read of a target has the path of another request, and so perhaps its secrets.
+		_, hide := s.withoutSecrets(x.inspects)
+		set := redact.NewSet(secrets)
+		return shown, func(text string) string { return set.Hide(hide(text)) }
 	}
 	if secrets == nil {
 		return shown, nameIDs

@@ -490,7 +490,7 @@ func (c *client) troubleAt(kind troubleKind, line int, format string, args ...an
 	for _, x := range c.exchanges {
 		text += c.show(x)
 	}
-	if target, isForeign := errors.AsType[*foreignTarget](c.cause); isForeign {
+	if target, isForeign := errors.AsType[*foreignTarget](c.cause); isForeign && target.read != nil {
 		text += "\nThis read shows the target:" + c.show(target.read)
 	}
 	if c.race != nil && c.cause != nil {

@@ -72,6 +72,7 @@ func (f *Flags) Add(cmd *cobra.Command) {
 	fs.StringArrayVar(&f.URLs, "url", nil,
 		"URL of a running store, such as postgres://USER@HOST/DATABASE; repeat it for each endpoint")
 	fs.StringArrayVar(&f.Endpoints, "endpoint", nil, "URL of a server for --url s3://BUCKET/PREFIX; repeatable")
+	fs.BoolVar(&f.Disposable, "disposable", false, target.DisposableHelp)
 	f.nodes = DefaultNodes
 	f.duration = 8 * time.Second
 	f.timeout = time.Second

@@ -38,6 +38,7 @@ func (f *Flags) untrustedFlags() (names []string) {
 		"faults":   len(faultFiles) > 0,
 		"option":   f.IsRunningStore() && overridesWritable,
 	}
+	inUse["disposable"] = f.Disposable
 	inUse["model-command"] = (f.IsRunningStore() || f.Cluster != "") && f.modelCommand != "" || f.modelHasURL()
 	for name, used := range inUse {
 		if used || slices.Contains(f.flagsWithSecrets(), name) {
@@ -76,8 +77,8 @@ func loadEarlierRun(console *cli.Console, cmd *cobra.Command, f *Flags, earlier 
 	}
 	if missing := slices.DeleteFunc(f.untrustedFlags(), typed.given); len(missing) > 0 {
 		return cli.Usagef("for safety, a rerun does not take the URL of a running store, a cluster file, an upgrade, "+
-			"a model program that has a URL or goes with --url or --cluster, a secret, --option writable or fault "+
-			"commands from the run's directory; to repeat this run, give %s again",
+			"a model program that has a URL or goes with --url or --cluster, a secret, --disposable, --option writable "+
+			"or fault commands from the run's directory; to repeat this run, give %s again",
 			phrase.And(prefixed("--", missing)))
 	}
 	return confirmInheritedFlags(console, cmd, typed.givenFlags, typedOut, earlier)
@@ -114,7 +115,11 @@ func ReplayCommand(dir string) (line, shrunk string) {
 func (f *Flags) flagsToRetype() (line string) {
 	for _, flag := range withoutSecrets(f.givenFlags) {
 		name, value, _ := strings.Cut(flag, "=")
-		if slices.Contains(f.untrustedFlags(), name) {
+		switch {
+		case !slices.Contains(f.untrustedFlags(), name):
+		case name == "disposable":
+			line += " --disposable"
+		default:
 			line += " --" + name + " " + report.ShellWord(value)
 		}
 	}

@@ -37,6 +37,9 @@ func Attach(ctx context.Context, console *cli.Console, sel Selection) (*harness.
 		return nil, err
 	}
 	if config.File != nil {
+		if err := sel.requireDisposable(config.File); err != nil {
+			return nil, err
+		}
 		config.Model, config.ModelCommand = console.ChosenModel()
 	}
 	command, err := adapterForScheme(ctx, console, sel, site.Scheme())

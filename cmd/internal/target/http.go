@@ -13,6 +13,21 @@ import (
 	"pinyon/harness/httpadapter"
 )
 
+// DisposableHelp is the help of the flag --disposable.
+const DisposableHelp = "declare that any data in the running service may be lost; the requests of a YAML file need this"
+
+// requireDisposable must pass before the requests of a user's file go to a running service. One wrong id in such a file
+// can destroy other data, and no check sees every such slip. A loopback address is no exception, as it may be a tunnel.
+//
+// The flag only gives consent. Unlike adapter.Config.Disposable, it turns off neither the guards nor the cleanup.
+func (sel Selection) requireDisposable(file *adapter.File) error {
+	if sel.Disposable {
+		return nil
+	}
+	return cli.Usagef("nothing was sent: a mistake in %s, such as a wrong id, could change or delete any data in the "+
+		"running service. Use a test installation, and add --disposable to say that any data there may be lost", file.Path)
+}
+
 // httpFile reads and validates the file that --target names. It returns nil if --target is no YAML file.
 func (sel Selection) httpFile() (*adapter.File, error) {
 	if !sel.targetIsFile() {

@@ -57,6 +57,9 @@ func OpenForRaces(ctx context.Context, console *cli.Console, sel Selection) (*Ra
 	if err != nil {
 		return s, cli.Usagef("%v", err)
 	}
+	if err := sel.requireDisposable(config.File); err != nil {
+		return s, err
+	}
 	if s.Attached, err = harness.Attach(ctx, command, config, site); err != nil {
 		return s, adapterError("", err)
 	}
@@ -69,7 +72,8 @@ func (s *RaceService) start(
 	text := []byte(config.File.Text)
 	s.File, err = harness.ParseClusterFile(config.File.Path, text)
 	if err != nil && !clusterKey.Match(text) {
-		return cli.Usagef("%s does not say how to start the service, so give its address with --url", config.File.Path)
+		return cli.Usagef("%s does not say how to start the service, so give its address with --url, "+
+			"and --disposable if any data there may be lost", config.File.Path)
 	}
 	if err == nil && sel.Server != "" {
 		config.Server, err = resolveServerFlag(sel.Server, catalog.Store{})

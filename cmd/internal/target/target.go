@@ -27,6 +27,7 @@ type Selection struct {
 	Adapter      string   // --target: the command line of a custom adapter
 	Cluster      string   // --cluster: a cluster file, or the name of one that comes with Pinyon
 	URLs         []string // --url: a running store
+	Disposable   bool     // --disposable: any data at URLs may be lost
 	Endpoints    []string // --endpoint: the servers of a running S3 store, whose URL names only the bucket
 	Server       string   // --server: the server program; "": search for it
 	Upgrades     []string // further values of --server: the programs with which upgrades restart a node

@@ -73,8 +73,8 @@ func TestRaceListsItsRequestsAndShowsAWait(t *testing.T) {
 	defer server.Close()
 	s := newShell(t, commandDir)
 	writeIn(t, s.dir, "api.yaml", "http:\n  cleanup: {request: 'DELETE /{prefix}'}\n  pay: {request: 'POST /{prefix}'}\n"+
-		"  touch: {request: 'PUT /all?of={prefix}'}\n  sum: {request: 'GET /{prefix}'}\n")
-	out, err := s.run("pinyon race api.yaml --settle 0 -vv --url " + server.URL)
+		"  touch: {request: 'PUT /all?of={prefix}'}\n  sum: {request: 'GET /{prefix}'}\n  all: {request: GET /all}\n")
+	out, err := s.run("pinyon race api.yaml --settle 0 -vv --disposable --url " + server.URL)
 	if listed := regexp.MustCompile(`(?m)^pinyon: pinyon\w+ c[12] \w+ /.*: \d+$`).FindAllString(out, -1); len(listed) != int(requests.Load()) {
 		t.Errorf("%d of %d requests are listed: %v\n%s", len(listed), requests.Load(), err, out)
 	}

@@ -406,7 +406,7 @@ test("the matrix of a search for races leads to each finding", async t => {
   hide: {request: 'POST /{prefix}/hide'}
   posts: {request: 'GET /{prefix}'}
 `);
-  const run = pinyon("race", "api.yaml", "--url", `http://127.0.0.1:${Number(port)}`, "--settle", "0", "--html", "races.html");
+  const run = pinyon("race", "api.yaml", "--disposable", "--url", `http://127.0.0.1:${Number(port)}`, "--settle", "0", "--html", "races.html");
   assert.equal(run.status, 1, run.stderr);
   for (const [width, colorScheme] of [[1400, "light"], [390, "dark"]]) {
     const page = await tab(t, { viewport: { width, height: 900 }, colorScheme });
@@ -456,7 +456,7 @@ test("a race that a pause has shown is drawn in two lanes", async t => {
   likes: {request: 'GET /{prefix}'}
 `);
   const url = `http://127.0.0.1:${Number(port)}`;
-  const run = pinyon("race", "likes.yaml", "--url", url, "--proxy", proxy, "--settle", "0", "--html", "lanes.html");
+  const run = pinyon("race", "likes.yaml", "--disposable", "--url", url, "--proxy", proxy, "--settle", "0", "--html", "lanes.html");
   assert.equal(run.status, 1, run.stderr);
   assert.match(run.stdout, new RegExp(`rerun .*--proxy ${proxy}`));
   for (const [width, colorScheme] of [[1400, "light"], [390, "dark"]]) {

@@ -231,3 +231,21 @@
   old: 'if read != nil && !read.reply.hasJSON() && '
   new: 'if false && '
   test: TestMistakesBehindFormsAreExplainedWithoutSecrets
+
+- rule: The guard reads only a collection that the file reads.
+  file: race_guard.go
+  old: '(read == collection || strings.HasPrefix(read, collection+"/"+anyID))'
+  new: 'read+collection != ""'
+  test: TestTheGuardPerformsNoAction
+
+- rule: A request whose path ends in a fixed id is held back.
+  file: race_guard.go
+  old: 'if looksLikeID(i.segments[last]) {'
+  new: 'if false {'
+  test: TestTheGuardPerformsNoAction
+
+- rule: A pause ends when Pinyon is killed, although its adapter lives on.
+  file: race.go
+  old: 'op.F == "Play" && r.proxy != nil'
+  new: 'false'
+  test: TestAKilledSearchEndsItsPause

@@ -25,3 +25,10 @@
   new: 'false'
   test: TestScripts/faults
   package: cmd
+
+- rule: A run.yaml cannot declare a service disposable.
+  file: repeat.go
+  old: 'inUse["disposable"] = f.Disposable'
+  new: 'inUse["disposable"] = false'
+  test: TestScripts/disposable
+  package: cmd
