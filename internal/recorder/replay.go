@@ -20,6 +20,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/output"
 	"pinyon/internal/pipeline/errs"
 )
 
@@ -67,6 +68,7 @@ func (id recorderID) hash() uint32 {
 // name while it is being fuzzed, and gets one in the corpus. So "FuzzX/input/sub" also matches what "FuzzX/sub"
 // saved.
 func (id recorderID) isSourceOf(source string) bool {
+	source = output.Unmarked(source) // a counterexample or a converted copy is still of this test
 	names := strings.Split(id.test, "/")
 	return source == id.String() || id.fuzzed() && len(names) > 1 &&
 		source == (recorderID{test: strings.Join(slices.Delete(names, 1, 2), "/"), n: id.n}).String()

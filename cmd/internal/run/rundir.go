@@ -124,7 +124,7 @@ func WriteRunYAML(path string, flags []string) error {
 	if len(flags) == 0 {
 		b.WriteString("  []\n")
 	}
-	if err := output.WriteBytes(path, output.InRun, []byte(b.String())); err != nil {
+	if err := output.WriteBytes(path, output.InRun.Private(), []byte(b.String())); err != nil {
 		return err
 	}
 	noteOwnFlags(path, flags)
