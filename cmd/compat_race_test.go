@@ -38,11 +38,6 @@ func TestCompatRace(t *testing.T) {
 		}
 
 		recorded := dir + "/race.json"
-		if *newBaseline != "" {
-			if err := os.WriteFile(recorded, output, 0o666); err != nil {
-				t.Fatal(err)
-			}
-		}
 		keepsJSON(t, "race", recorded, output)
 		saved, err := os.ReadFile(recorded)
 		if err != nil {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"io/fs"
@@ -30,15 +29,9 @@ import (
 	"pinyon/internal/testkit/effort"
 )
 
-var newBaseline = flag.String("compat.write", "", "write the lists of the baseline in this folder; for .ci/baseline")
-
 // eachBaseline runs a test on the folder of every earlier release that has this
 // file; see testdata/compat/README.md.
 func eachBaseline(t *testing.T, file string, test func(t *testing.T, dir string)) {
-	if *newBaseline != "" {
-		t.Run("new", func(t *testing.T) { test(t, *newBaseline) })
-		return
-	}
 	root := restoreBaselines(t)
 	names, _ := fs.Glob(os.DirFS(root), "*/"+file)
 	if names == nil {
@@ -95,15 +88,9 @@ func TestBaselinesStoreEachFileOnce(t *testing.T) {
 }
 
 // keepsFacts requires that each line of a file is among the facts of today, or
-// follows from one. For a new baseline it writes the file.
+// follows from one.
 func keepsFacts(t *testing.T, path string, now []string, implied ...string) {
 	t.Helper()
-	if *newBaseline != "" {
-		text := strings.Join(slices.Compact(slices.Sorted(slices.Values(now))), "\n") + "\n"
-		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
 	for _, fact := range linesOf(t, path) {
 		if !slices.Contains(now, fact) && !slices.Contains(implied, fact) {
 			t.Errorf("no longer supported: %s", fact)
@@ -174,15 +161,22 @@ func TestCompatProofs(t *testing.T) {
 	})
 }
 
-func TestCompatJSON(t *testing.T) {
+// The JSON of the commands in json.txt keeps its fields.
+func TestCompatJSON(t *testing.T) { commandsKeepJSON(t, "json") }
+
+// So does the JSON that reports on the runs and sweeps of each release.
+func TestCompatReports(t *testing.T) { commandsKeepJSON(t, "reports") }
+
+// commandsKeepJSON runs the commands in NAME.txt, and compares their output with the files in the directory NAME.
+func commandsKeepJSON(t *testing.T, name string) {
 	effort.Slow(t)
-	eachBaseline(t, "json.txt", func(t *testing.T, dir string) {
+	eachBaseline(t, name+".txt", func(t *testing.T, dir string) {
 		t.Chdir(dir)
-		for _, line := range linesOf(t, "json.txt") {
+		for _, line := range linesOf(t, name+".txt") {
 			f := strings.Fields(line)
 			var out bytes.Buffer
 			execute(f[1:], nil, &out, io.Discard)
-			keepsJSON(t, line, "json/"+f[0]+".json", out.Bytes())
+			keepsJSON(t, line, name+"/"+f[0]+".json", out.Bytes())
 		}
 	})
 }
@@ -285,7 +279,8 @@ func TestCompatRun(t *testing.T) {
 		runs, _ := fs.Glob(os.DirFS(dir), "run*/run.yaml")
 		for i := range runs {
 			runs[i] = filepath.Join(dir, filepath.Dir(runs[i]))
-			pinyonIn(t, dir, passes, "check", runs[i])
+			// The runs under a bound on staleness are shorter than that bound, to keep their files small.
+			pinyonIn(t, dir, passes, "check", runs[i], "--require", "complete", "--allow", "bound-too-long")
 		}
 		if _, out := pinyonIn(t, dir, passes, "report", "run"); !regexp.MustCompile(`(?s)pinyon run .*--store kvraft.*\nfault `).MatchString(out) {
 			t.Errorf("the report lacks the command or the faults:\n%s", out)
@@ -358,6 +353,10 @@ func TestCompatAdapter(t *testing.T) {
 	t.Parallel()
 	eachBaseline(t, "adapter", func(t *testing.T, dir string) {
 		t.Parallel()
+		// It is not stored, because Go leaves a directory with a go.mod out of a release.
+		if err := os.WriteFile(dir+"/adapter/go.mod", []byte("module pinyon\ngo 1.26\n"), 0o666); err != nil {
+			t.Fatal(err)
+		}
 		// The folder of the build decides which module "pinyon" is.
 		for name, module := range map[string]string{"released": dir + "/adapter", "rebuilt": ".."} {
 			t.Run(name, func(t *testing.T) {
@@ -371,9 +370,6 @@ func TestCompatAdapter(t *testing.T) {
 				driveAdapter(t, scratch, dir+"/schedule.jsonl")
 				if name == "released" {
 					keepsFacts(t, dir+"/requests.txt", requestFacts(t, scratch+"/requests"))
-				}
-				if !cli.IsFile(dir + "/probe.txt") {
-					return // that release had no probe
 				}
 				probeAdapter(t, scratch, dir)
 				if name == "released" {

@@ -53,7 +53,7 @@ func withoutDeadlines() []strategy {
 		Applies: plan.If((*job).mayFixTimeouts), Run: (*job).byFixingTimeouts,
 		Doc: "pending writes expire, unless the model has keys on demand, or is a plain step function with late reads " +
 			"and no hints: runs this table without their deadlines, and then with late writes taken as completed or " +
-			"as lost (section 32)",
+			"as lost",
 	}}
 }
 
@@ -63,7 +63,7 @@ func withinDeadlines() []strategy {
 		Name: JITEngine, Proves: plan.Both, Guesses: true, Searches: true,
 		Applies: plan.If((*job).mayUseJIT), Run: (*job).byJIT,
 		Doc: "pending writes expire, or the model has keys on demand: goes through the history with the set of " +
-			"possible configurations (sections 32 and 33)",
+			"possible configurations",
 	}}
 }
 
@@ -80,7 +80,7 @@ func beforeOrderStep() []strategy {
 	}, {
 		Name: "hints", Proves: plan.Pass, Engines: autoOrHints, Guesses: true, ChecksOrderItself: true,
 		Applies: plan.If((*job).mayFollowHints), Run: (*job).inHintedOrder,
-		Doc: "hints, and over 50 operations: replays the order that the hints suggest (section 4)",
+		Doc: "hints, and over 50 operations: replays the order that the hints suggest",
 	}, {
 		Name: "near-hints", Proves: plan.Pass, Engines: autoOrHints, Guesses: true, ChecksOrderItself: true,
 		Applies: plan.If((*job).mayRepairHintedOrder), Run: (*job).nearHintedOrder,
@@ -99,7 +99,7 @@ func alongLog() []strategy {
 	return []strategy{{
 		Name: "walk", Proves: plan.Both, Guesses: true, Searches: true,
 		Applies: plan.If((*job).mayWalk), Run: (*job).byWalk,
-		Doc: "over 50 operations, some pending, that hints sort: walks along the log (section 31)",
+		Doc: "over 50 operations, some pending, that hints sort: walks along the log",
 	}, {
 		Name: "search-along-hints", Proves: plan.Pass, Engines: plan.Auto | plan.Hints, Guesses: true, Searches: true,
 		ChecksOrderItself: true, Applies: plan.If((*job).maySearchAlongHints), Run: (*job).searchAlongHints,
@@ -125,7 +125,7 @@ func fastPaths() []strategy {
 		fastPath("priority-queue", paths.PriorityQueue,
 			"a priority queue in which few elements repeat, and different elements have different priorities"),
 		fastPath("log", paths.Log, "a log of unique entries that is never trimmed"),
-		fastPath("ordered-log", paths.OrderedLog, "such a log, under any hard order without a bridge (section 5)"),
+		fastPath("ordered-log", paths.OrderedLog, "such a log, under any hard order without a bridge"),
 		fastPath("register", paths.Register, "a register whose results each identify one write; a string with appends"),
 		fastPath("mutex", paths.Mutex, "a lock with owners, and no refused attempts"),
 		// growingSet marks the path's order as a guess, and spares large sets a slow explanation.
@@ -160,7 +160,7 @@ func solvers() []strategy {
 	}, {
 		Name: "queue-repeats", Proves: plan.Both, Searches: true,
 		Applies: plan.If((*job).isQueueWithRepeats), Run: (*job).byQueueSearch,
-		Doc: "a queue in which elements repeat: matches the enqueues and the dequeues in step (section 19)",
+		Doc: "a queue in which elements repeat: matches the enqueues and the dequeues in step",
 	}, {
 		Name: "queue-copies", Proves: plan.Both,
 		Applies: plan.If((*job).isQueueWithManyCopies), Run: (*job).byQueuePath,
@@ -176,7 +176,7 @@ func searches() []strategy {
 		Name: "late-reads", Proves: plan.Both, Guesses: true, Searches: true,
 		Applies: plan.If((*job).startsWithLateReads), Run: (*job).byLateReads,
 		Doc: "over 50 operations, and writes follow real time but some reads do not: runs `configurations`, or " +
-			"does so under assumed limits if writes are pending; with keys on demand, only the latter (section 33)",
+			"does so under assumed limits if writes are pending; with keys on demand, only the latter",
 	}, {
 		Name: "call-order", Proves: plan.Both, Searches: true,
 		Applies: plan.If((*job).maySearchInCallOrder), Run: (*job).byCallOrder,
@@ -201,11 +201,11 @@ func searches() []strategy {
 			Name: "short-limits", Proves: plan.Both, Guesses: true, Searches: true,
 			Applies: plan.If((*job).mayAssumeLimitsLater), Run: (*job).byShortLimits,
 			Doc: "pending writes, times and no hints: assumes ever longer limits for those writes, and names " +
-				"what fails under them; with keys on demand, runs `search` under the two shortest (section 32)",
+				"what fails under them; with keys on demand, runs `search` under the two shortest",
 		}, {
 			Name: "guided", Proves: plan.Pass, Searches: true,
 			Applies: plan.If((*job).canBeGuided), Run: (*job).byGuidedSearch,
-			Doc: "one object under one interval order: guesses an order from the values that outputs show (section 19)",
+			Doc: "one object under one interval order: guesses an order from the values that outputs show",
 		}, {
 			Name: "window", Proves: plan.Violation, Engines: autoOrSearch, Searches: true,
 			Applies: plan.If((*job).hasWindows), Run: (*job).byWindows,

@@ -27,7 +27,7 @@
 //     process.
 //   - ReadOnly is exact: it holds when the operation, with that input and that
 //     output, leaves every state in which it is possible unchanged
-//     (such operations need no branching: docs/ARCHITECTURE.md, section 6). It is a fact
+//     (such operations need no branching: see package engine). It is a fact
 //     about the operation, never about one state: a write of the value that is
 //     already there is not read-only.
 package models

@@ -14,7 +14,7 @@
 //
 // Hard order is the union of all hard relations. An order of operations obeys it if no operation stands before one
 // that directly precedes it. An optional operation that the order leaves out constrains nothing, so no order leads
-// through it (docs/ARCHITECTURE.md, section 2). Soft order only decides what a search tries first.
+// through it (docs/ARCHITECTURE.md, "Hard order"). Soft order only decides what a search tries first.
 //
 // # How a search uses it
 //

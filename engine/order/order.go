@@ -193,7 +193,7 @@ func (r *Rules) Omit(format string, args ...any) {
 type Oracle struct {
 	Name string
 	// AllKeys: it orders operations of different keys, which makes any level
-	// non-local (docs/ARCHITECTURE.md, section 8). Otherwise only pairs of one key are kept.
+	// non-local (see package consistency/internal/question). Otherwise only pairs of one key are kept.
 	AllKeys bool
 	// ShardHints only describe an oracle with AllKeys: it compares operations that have the same values of these hints.
 	ShardHints []string

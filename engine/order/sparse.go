@@ -5,7 +5,7 @@ import "slices"
 // Sparse puts explicit edges in place of every source that is no clock, such that
 // the closure of all together stays what it was: of each chain of hard order, an
 // operation keeps the edge from the last that precedes it, unless the operation
-// ahead in its own chain has it (docs/ARCHITECTURE.md, section 4). It does not do
+// ahead in its own chain has it (see the package comment). It does not do
 // so where an operation without an answer precedes another: ok is then false.
 func (g *Graph) Sparse() (hard []Source, ok bool) {
 	if g.bridges != nil {

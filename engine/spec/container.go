@@ -38,7 +38,7 @@ type Access struct {
 }
 
 // Container is a model's knowledge about a container that starts empty. The
-// fast paths rest on it (docs/ARCHITECTURE.md, section 16), so it must say no
+// fast paths rest on it (see package engine/solver/paths), so it must say no
 // more than the step does.
 type Container[In, Out any] struct {
 	Discipline Discipline

@@ -23,7 +23,7 @@ type LockUse struct {
 
 // Lock is a model's knowledge about a lock that is free at first, that one
 // owner holds at a time, and that only its holder gives back. The fast paths
-// rest on it (docs/ARCHITECTURE.md, section 16), so it must say no more than
+// rest on it (see package engine/solver/paths), so it must say no more than
 // the step does.
 type Lock[In, Out any] struct {
 	Reentrant bool // its holder may take it again, and gives it back as often

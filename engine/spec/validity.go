@@ -24,7 +24,7 @@ var ErrCannotTell = history.ErrCannotTell
 // versions of its object gives (k >= 1; 1 is RVal). The initial state is a
 // version. States are immutable lists: a child never shares an array that a
 // sibling appends to, which is how the paper's Listing 2 goes wrong
-// (docs/ARCHITECTURE.md, section 10).
+// (see the package comment).
 func KStale(k int) Validity {
 	return Validity{Name: fmt.Sprintf("KStale(%d)", k), OldStates: k > 1, Versions: k, EagerReads: true, Over: func(m Machine, v *history.View) (Machine, error) {
 		if v.Read == nil {

@@ -79,7 +79,7 @@ func proofOf(key string) string {
 //	  orders of a consistent history must fit into one (see join).
 //
 // At a level without a single order there is one part for all, with the evidence
-// of docs/ARCHITECTURE.md, section 15, or with a witness for sequential, which implies the level.
+// of package engine/solver/views, or with a witness for sequential, which implies the level.
 //
 // Refusals outrank what is not checkable. The error is not about the proof: a
 // model that failed or cannot tell reads from writes.

@@ -9,7 +9,7 @@ import (
 
 // splits reports whether the history may be split by key: the level is local,
 // and no hard order between operations of different keys goes beyond real
-// time (docs/ARCHITECTURE.md, section 8).
+// time (see the package comment).
 func (q *Question) splits() bool {
 	if !q.Level.Local || q.hintsContradictKeys() {
 		return false

@@ -75,7 +75,7 @@ func forViewLevels() []strategy {
 	return []strategy{{
 		Name: "views", Proves: plan.Both, Engines: allButBrute, Final: true, Vouches: true,
 		Applies: plan.If(isViewLevel), Run: (*checker).byViews,
-		Doc: "a level without a single order (section 15)",
+		Doc: "a level without a single order",
 	}, {
 		Name: "settled-reads", Proves: plan.Both, Engines: allButBrute, Final: true, Vouches: true,
 		Applies: plan.If((*checker).checksConvergence), Run: (*checker).bySettledReads,
@@ -92,7 +92,7 @@ func forIsolationLevels() []strategy {
 	}, {
 		Name: "transactions", Proves: plan.Both, Vouches: true,
 		Applies: plan.If((*checker).hasOneModel), Run: (*checker).byTransactions,
-		Doc: "an isolation level: looks for a commit order (section 21)",
+		Doc: "an isolation level: looks for a commit order",
 	}, {
 		Name: "serial-order", Proves: plan.Both, Final: true,
 		Applies: plan.If((*checker).onlySerialWillDo), Run: (*checker).bySerialOrder,
@@ -124,11 +124,11 @@ func forSingleOrder() []strategy {
 	}, {
 		Name: "keys", Proves: plan.Both, Engines: allButBrute, Final: true,
 		Applies: plan.If((*checker).decidesKeysApart), Run: (*checker).byKeys,
-		Doc: "the history can be split (section 8): each key is a subhistory",
+		Doc: "the history can be split: each key is a subhistory",
 	}, {
 		Name: "each-key", Proves: plan.Violation, Engines: allButBrute,
 		Applies: plan.If((*checker).checksKeysFirst), Run: (*checker).byEachKey,
-		Doc: "several keys in one order: each key must pass alone (section 9)",
+		Doc: "several keys in one order: each key must pass alone",
 	}, {
 		Name: "interleave", Proves: plan.Pass, Guesses: true,
 		Applies: plan.If((*checker).mayInterleave), Run: (*checker).byInterleaving,

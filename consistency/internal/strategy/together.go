@@ -1,7 +1,7 @@
 package strategy
 
 // This file has the strategies for a history whose keys must share one order, as at the level sequential
-// (docs/ARCHITECTURE.md, section 9). A search over all keys at once is expensive, so it is the last of three
+// (docs/ARCHITECTURE.md, "A whole history"). A search over all keys at once is expensive, so it is the last of three
 // steps:
 //
 //  1. Each key is checked alone (byEachKey). If one key is a violation, so is the whole history.

@@ -14,7 +14,7 @@
 //	git push origin v0.3.0 v0.3.0-src kvstores/adapters/v0.3.0
 //
 // The test installs a release in every way, and is part of .ci/deep, which should pass first.
-// Afterwards run .ci/baseline on the -src tag, so that later versions stay compatible
+// Afterwards run .ci/baseline on the -src tag, so that later versions go on opening its files
 // (testdata/compat/README.md). Versions are v0.x.y or v1.x.y, without a suffix.
 // A release consists of:
 //

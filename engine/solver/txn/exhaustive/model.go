@@ -230,7 +230,7 @@ func (o *object) isDescribedBy(uses *spec.CellUses) bool {
 }
 
 // addOrder records the direct edges of hard order. They are not made transitive, because a pending
-// transaction that never commits constrains nothing (docs/ARCHITECTURE.md, section 2).
+// transaction that never commits constrains nothing (docs/ARCHITECTURE.md, "Hard order").
 func (m *translation) addOrder(p Problem) {
 	for _, source := range p.Hard {
 		for b := range m.txns {
