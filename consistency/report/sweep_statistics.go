@@ -1,6 +1,6 @@
 package report
 
-// This file sums up the faults of a sweep's runs by kind. docs/reference/runs.md defines the measures.
+// This file sums up the faults of a sweep's runs by kind. docs/guides/reading-a-run-report.md defines the measures.
 
 import (
 	"cmp"

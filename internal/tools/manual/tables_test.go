@@ -48,17 +48,13 @@ func TestManualHasAnomalies(t *testing.T) {
 }
 
 func TestManualHasExampleStores(t *testing.T) {
-	table := manual.Header("store", "design", "claim", "oracle")
+	table := manual.Header("store", "design")
 	for _, store := range kvstores.Stores() {
 		design, _, _ := strings.Cut(store.Doc, "\n")
-		claim := manual.Code(store.Claim)
-		if store.ClaimFor != nil {
-			claim += ", unless its options choose another"
-		}
 		if store.Wrong != "" {
-			claim += ", which it breaks by design"
+			design += "; broken on purpose"
 		}
-		table += manual.Row(manual.Code(store.Name), design, claim, manual.Code(store.Oracle))
+		table += manual.Row(manual.Code(store.Name), design)
 	}
 	manual.Generated(t, "example-stores", table)
 }
