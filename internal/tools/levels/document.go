@@ -1,11 +1,10 @@
 package main
 
 // This file writes docs/reference/levels.md: two fixed introductions, each followed by a section for every level with
-// that level's definition and the paper that it comes from.
+// that level's definition.
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"pinyon/consistency"
@@ -19,8 +18,7 @@ const levelsIntro = `# Levels
 A consistency level says which results a store is allowed to return. If you are not sure which one you need, read
 [Choosing a level](../guides/choosing-a-level.md). The [isolation levels](#isolation-levels) for transactions follow
 those for single operations.
-For most levels, ` + "`pinyon levels NAME`" + ` also lists the next stronger and weaker levels,
-with example histories that tell them apart.
+For most levels, ` + "`pinyon levels NAME`" + ` also gives the paper that defines it, and the next stronger and weaker levels.
 
 The definitions use these terms:
 
@@ -64,17 +62,10 @@ var stalenessCompared = strings.ReplaceAll(`
 | a read is compared with | writes, and with '+monotonic-reads' the reads of its client | writes and other reads |
 | hints | used, with an inferred oracle if you name none | used only if you name an oracle |
 
-At 'bounded-staleness' with 't' alone, once a read has returned a version, reads that start more than 't' later must
-see that version or a newer one.
-
 The two also differ if you give both a time and a count. With '--max-staleness', a read must satisfy both bounds.
-'bounded-staleness' is more lenient, because it grants both allowances. For 'k=4,t=200ms', go back 200 ms from the start
-of the read. The read may return any of the four newest versions at that moment, or a later one.
+'bounded-staleness' is more lenient, because it grants both allowances.
 
-With an oracle, the hint of a read chooses the version that it saw, and that must be one of the last 'k'.
-The same holds at 'cosmos-tla2022'. At 'safe', a read that overlaps a write may return anything, so its hints are ignored.
-
-Where a level name is required, as in the header of a history, write '--max-staleness 200ms' as 'max-staleness:200ms'.
+[The guide](../guides/checking-staleness.md) shows how to use '--max-staleness'. Where a level name is required, as in the header of a history, write '--max-staleness 200ms' as 'max-staleness:200ms'.
 `, "'", "`")
 
 // positions ends the page. A ' stands for a backquote.
@@ -82,14 +73,8 @@ var positions = strings.ReplaceAll(`
 # Stronger levels
 
 A weak level allows more orders, so it can take far longer to check than a strong one. Pinyon therefore also tries
-`+"`linearizable`"+` and `+"`ordered-sequential`"+`, if they imply the level that you asked for.
-If one of them holds, the history passes. That is also how a counter, a queue or a custom model can pass the causal
-levels and the session guarantees, which otherwise need to know which write each read saw.
-
-A violation of a stronger level says nothing about yours. But if yours stays unknown, or cannot check the model, Pinyon
-names the stronger level that fails, and the line. That is a bug if your store promises the stronger level. A store
-promises `+"`ordered-sequential`"+` if one primary or log orders all writes, and each client sees its own writes
-and never goes back to an older state.
+'linearizable' and 'ordered-sequential', if they imply the level that you asked for. If one of them holds, the history passes.
+That is also how a counter, a queue or a custom model can pass the causal levels and the session guarantees.
 
 # Positions
 
@@ -100,14 +85,12 @@ the read, state 'reads=at-least'. If it is only an upper bound, state 'reads=at-
 
 | level | what exact positions add |
 |---|---|
-| those with one order of the operations, and those in the next rows | Two reads of one key and position see the same state, whenever a pending write took effect. At a level with one order and under the session guarantees, the key may not change and change back between the two reads either. That is not checked for transactions, or where an object has several keys or logs. With a model whose state can be partly unknown, only changes by pending writes count. A write that follows a read has a higher position than that read. So a pass has a warning if the execution that was found needs a pending write between a read and a later operation at its position, which may be a read of another key, a refused write or an idle one. The same holds for a completed write without a position, if it changed its key and a read with a position saw it. |
-| the session guarantees | A client may not go back across a change of the key that it reads. Under 'writes-follow-reads', its writes come after the positions of its earlier reads. Without that guarantee, a read may still not see a later write of its own client. If the last write before the read is another, but the state still shows that later write, a pass has a warning. Any model whose operations each have one key can be checked, but no transactions, and no [keys on demand](#keys-on-demand). |
-| '--max-staleness' with session guarantees | Likewise, a client may go back in the log, but not across a change of the key that it reads. Keys that transactions join count as one key. Where scans join them, it may not go back at all. |
-| the causal levels | A read has the last write of its key up to its position as its source. If a pending write of the same value could be that source, the verdict may be unknown. Other oracles are refused. |
+| those with one order of the operations, and those in the next rows | Two reads of one key and position see the same state, whenever a pending write took effect. A write that follows a read has a higher position than that read. So a pass has a warning if the execution that was found needs a pending write between a read and a later operation at its position, which may be a read of another key, a refused write or an idle one. The same holds for a completed write without a position, if it changed its key and a read with a position saw it. |
+| the session guarantees | A client may not go back across a change of the key that it reads. Under 'writes-follow-reads', its writes come after the positions of its earlier reads. Without that guarantee, a read may still not see a later write of its own client. If the last write before the read is another, but the state still shows that later write, a pass has a warning. |
+| '--max-staleness' with session guarantees | Likewise, a client may go back in the log, but not across a change of the key that it reads. |
+| the causal levels | A read has the last write of its key up to its position as its source. Other oracles are refused. |
 | 'transactional-prefix', 'snapshot-isolation' and stronger ones | The snapshot of a read-only transaction has exactly the commits up to its position. |
 
-At the session and causal levels, the result of a write must then fit the state at its position too, so two
-compare-and-sets cannot both replace one version.
 If a write that the store may not number can explain why two reads of one position differ, the pass has a warning.
 The proof of a pass with any of these warnings says so, and 'pinyon verify' does not confirm it.
 
@@ -118,23 +101,13 @@ warning at 'cosmos-tla2022', and at the isolation levels without one snapshot, s
 
 # Keys on demand
 
-A model with [keys on demand](model-programs.md#keys-on-demand) has one order of all its operations, because a call may
-touch any keys. But its keys mean what they mean for 'kv'. A read is stale only if it misses a write that changed a key
+With [keys on demand](model-programs.md#keys-on-demand), a read is stale only if it misses a write that changed a key
 which it read. A write changes each key that it sets or deletes, even to the same value. A listing reads every key.
 
-| level | for keys on demand |
-|---|---|
-| '--max-staleness' with a time and any session guarantees, 'regular', 'regular-sequential' | A write must come before a read only if it changes a key that the read has read. Under 'monotonic-reads', a client may go back to an older state, unless a key that both reads have read changed in between. |
-| a bound on the versions of a key: '--max-staleness N', 'k-linearizability', 'cosmos-docs', 'prefix-staleness' with 'k', and 'bounded-staleness' with 'k' above 1 | Refused. Use a bound in time. |
-| 'safe', 'per-key-sequential', 'regular-weak', 'eventual', and the isolation levels below 'serializable' | Refused. |
-| the session guarantees and the causal levels | They pass if a [stronger level](#stronger-levels) holds, and are otherwise refused. The causal levels take no oracle. |
-| all others, and the other classes of [level files](custom-levels.md) | As for any other model. |
+Such a model takes [only some levels](combinations.md). A bound on staleness must be a time, and not a number of versions.
 
-Where a level puts the writes of a key in real time or in the order of their process, it does so for the writes of all
-keys. Likewise, an oracle orders the whole service. So its hints must come from one sequence for all keys, such as a
-revision or a log position, and it should state 'scope: all'. An oracle whose scope is one key still makes a pass
-quicker, but a violation that needs it is an error that asks for the scope. Only the package consistency, if it is
-called directly, takes every oracle at its word for all keys.
+An oracle orders the whole service. So its hints must come from one sequence for all keys, such as a
+revision or a log position, and it should state 'scope: all'.
 `, "'", "`")
 
 // markdown returns the text of docs/reference/levels.md.
@@ -145,13 +118,12 @@ func markdown() (string, error) {
 	}
 	singlePart := levelsIntro
 	isolationPart := isolationIntro
-	cited := map[string]bool{}
 	for _, l := range levels {
 		section := fmt.Sprintf("\n## %s\n\n", l.Name)
 		if l.Params != "" {
 			section += fmt.Sprintf("`%s%s`\n\n", l.Name, l.Params)
 		}
-		section += fmt.Sprintf("%s\n\n*%s*\n", l.Doc, withoutTitles(l.Source, cited))
+		section += l.Doc + "\n"
 		if l.Name == "bounded-staleness" {
 			section += stalenessCompared
 		}
@@ -176,8 +148,6 @@ func listedLevels() ([]consistency.Info, error) {
 		Name:   "max-staleness",
 		Params: ":N | :DURATION | :N,DURATION",
 		Doc:    level.Doc,
-		Source: "See [the guide](../guides/checking-staleness.md), " +
-			"and [how the two levels differ](#how-the-two-staleness-levels-differ)",
 	}
 	var levels []consistency.Info
 	for _, l := range consistency.Levels() {
@@ -187,19 +157,4 @@ func listedLevels() ([]consistency.Info, error) {
 		levels = append(levels, l)
 	}
 	return levels, nil
-}
-
-// quotedTitle matches the title of a paper in a citation such as: Author, "Title", 1990.
-var quotedTitle = regexp.MustCompile(`, "[^"]*"`)
-
-// withoutTitles shortens a citation by the titles that are in cited, and adds its other titles to cited. So the
-// page gives the title of each paper only once.
-func withoutTitles(source string, cited map[string]bool) string {
-	return quotedTitle.ReplaceAllStringFunc(source, func(t string) string {
-		if cited[t] {
-			return ""
-		}
-		cited[t] = true
-		return t
-	})
 }
