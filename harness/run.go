@@ -38,6 +38,9 @@ func Topology(nodes, clients int) faultnet.Topology {
 // no process and no port is left. A crash is no error; ReadRun leads to the verdict.
 // An Attached store is neither started nor stopped; once it has had its load, it is closed.
 func Record(ctx context.Context, c Config) (sum *Summary, err error) {
+	if err := output.CheckRecording(c.Dir); err != nil {
+		return nil, err
+	}
 	r := &run{config: &c, givenMix: c.Mix}
 	defer func() { // also while a panic passes
 		err = errors.Join(err, r.release())

@@ -18,7 +18,7 @@ func HideSecrets(text string) string { return redact.Own(text) }
 
 // Redact is HideSecrets, but first removes the user part and the parameters of each URL in a text, and the path of a
 // URL whose kind of store takes none.
-func Redact(text string) string { return redact.Own(redact.Text(text)) }
+func Redact(text string) string { return redact.Strict(text) }
 
 // shownCommand returns the words of a command as a shell reads them, without secrets. It filters each word too, because
 // the quotes around a word would otherwise be taken for the end of a secret in it.

@@ -182,5 +182,5 @@ func (e *Error) Error() string {
 	if s != "" {
 		s += " "
 	}
-	return s + redact.Own(redact.Text(e.Msg)) // the message may quote the file
+	return s + redact.Strict(e.Msg) // the message may quote the file
 }

@@ -87,7 +87,7 @@ func (r *Recorder) End(e Ended) {
 		if e.Outcome == OK {
 			b = appendField(b, "out", e.Out.Text())
 		}
-		b = appendString(b, "error", redact.Strict(e.Error))
+		b = appendString(b, "error", redact.Recorded(e.Error))
 		return append(appendHints(b, e.Hints), "}\n"...)
 	})
 }

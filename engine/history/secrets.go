@@ -8,16 +8,21 @@ import "pinyon/internal/redact"
 // setError stores the error of operation i.
 func (h *Raw) setError(i int, text string) {
 	if text != "" {
-		text = redact.Strict(text)
+		text = redact.Recorded(text)
 	}
 	h.errors.set(i, h.n, h.room(), text)
 }
 
-// WithoutSecrets returns the note with any passwords hidden. A Detail that had one becomes a plain string.
+// WithoutSecrets returns the note with any passwords hidden.
 func (n Note) WithoutSecrets() Note {
-	n.Name = redact.Strict(n.Name)
-	detail := n.Detail.Label()
-	if hidden := redact.Strict(detail); hidden != detail {
+	n.Name = redact.Recorded(n.Name)
+	detail := n.Detail.Text()
+	hidden := redact.Recorded(detail)
+	if hidden == detail {
+		return n
+	}
+	var err error
+	if n.Detail, err = ParseValue(hidden); err != nil { // the mask has taken a quotation mark with it
 		n.Detail = String(hidden)
 	}
 	return n

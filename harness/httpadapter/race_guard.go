@@ -274,13 +274,20 @@ func (i *inspection) getItem(at int, id string) (*exchange, ownership) {
 	return i.get(&step{target: model.target.withPath(itemPath), query: model.query, headers: model.headers})
 }
 
-// getAll reads the whole path of the request, with the given query.
+// getAll reads the whole path of the request, with the filters in the given query.
 func (i *inspection) getAll(query string) (*exchange, ownership) {
 	model := i.readOf(i.pattern)
 	if model == nil {
 		return nil, unreadable
 	}
-	target := phrase.JoinNonEmpty("?", strings.Join(i.segments, "/")+i.extension, query)
+	// A parameter that is the same in all rounds may name an action, as do=purge does, unless it only lists ids.
+	filters := slices.DeleteFunc(strings.Split(query, "&"), func(parameter string) bool {
+		_, value, _ := strings.Cut(parameter, "=")
+		isConstant := slices.Contains(strings.Split(i.query, "&"), parameter) &&
+			slices.Contains(strings.Split(i.renamedQuery, "&"), parameter)
+		return isConstant && !algo.All(strings.Split(strings.ReplaceAll(value, "%2C", ","), ","), looksLikeID)
+	})
+	target := phrase.JoinNonEmpty("?", strings.Join(i.segments, "/")+i.extension, strings.Join(filters, "&"))
 	return i.get(&step{target: template{literals: []string{target}}, headers: model.headers})
 }
 

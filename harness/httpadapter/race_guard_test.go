@@ -168,6 +168,8 @@ func TestTheGuardPerformsNoAction(t *testing.T) {
 		"DELETE /toggle":                 true,
 		"PUT /carts/toggle/{$cart.id}":   true,
 		"POST /carts/{$cart.id}?toggle=": true,
+
+		"DELETE /carts?do=toggle&name={$prefix}": false,
 	} {
 		s := newShop()
 		wasSent := false

@@ -1,7 +1,6 @@
 package output
 
-// This file lists the kinds of output, and recognizes Pinyon's own files. The test of the commands' output flags writes
-// each kind twice, so it fails if a writer and its pattern drift apart.
+// This file lists the kinds of output, and recognizes Pinyon's own files.
 
 import (
 	"bytes"

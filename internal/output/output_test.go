@@ -170,8 +170,10 @@ func TestLinksAndModes(t *testing.T) {
 }
 
 func TestRunDirKeepsWhatTheUserAdded(t *testing.T) {
-	added := map[string]string{"run[1]/notes.txt": "mine", "run[1]/level.yaml": "mine"}
-	files := map[string]string{"run[1]/schedule.jsonl": ownSchedule, "run[1]/history.jsonl": "old", "run[1]/data-n1/log": "old"}
+	added := map[string]string{"run[1]/notes.txt": "mine", "run[1]/level.yaml": "mine",
+		"run[1]/data-backup-2/log": "mine", "run[1]/node-n1-annotated.log": "mine"}
+	files := map[string]string{"run[1]/schedule.jsonl": ownSchedule, "run[1]/history.jsonl": "old", "run[1]/data-n1/log": "old",
+		"run[1]/node-n1.log": "old"}
 	maps.Copy(files, added)
 	enter(t, files)
 	discard, err := MakeRunDir("run[1]")
@@ -192,6 +194,7 @@ func TestForeignDirIsNoRunDir(t *testing.T) {
 		_, err := MakeRunDir(dir)
 		wantRefusal(t, err, "is not the directory of a run; move it away")
 	}
-	must(t, CheckRunDir("early"))
+	must(t, CheckRunDir("early"), CheckRecording("notes"), CheckRecording("run"))
+	wantRefusal(t, CheckRecording("history"), "is not the directory of a run")
 	wantFiles(t, files)
 }

@@ -8,13 +8,15 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"pinyon/internal/lazyregexp"
 )
 
-// runFiles are patterns for the names of what a run leaves in its directory. Copies of the user's YAML files are
+// runFiles are patterns for the names of what a run leaves in its directory, apart from its nodes' files. Copies of the user's YAML files are
 // missing, because they have the user's own names.
 var runFiles = []string{
 	"history.jsonl", "faults.jsonl", "summary.json", "summary.lost", "timeline.log", "verdict.json", "report.html",
-	"node-*.log", "node-*.log.1", "data-*", ".removed-*", ".pinyon-*.part", "shrunk.jsonl", "shrinking",
+	".removed-*", ".pinyon-*.part", "shrunk.jsonl", "shrinking",
 	"run.yaml", "schedule.jsonl",
 }
 
@@ -45,6 +47,16 @@ func CheckRunDir(dir string) error {
 		errors.New("it exists, and is not the directory of a run; move it away, or choose another directory for the results")}
 }
 
+// CheckRecording is CheckRunDir for a run that only adds its files to dir, which may therefore have any others.
+func CheckRecording(dir string) error {
+	for _, name := range runFiles {
+		if _, err := os.Lstat(filepath.Join(dir, name)); err == nil {
+			return CheckRunDir(dir)
+		}
+	}
+	return nil
+}
+
 // needsSign reports whether an entry makes a directory the user's, unless it has one of signsOfRun. A run that was
 // interrupted before it had a schedule leaves only copies of YAML files, and half of that schedule.
 func needsSign(entry fs.DirEntry) bool {
@@ -61,6 +73,11 @@ func MakeRunDir(dir string) (discard func() error, err error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err
 	}
+	for _, node := range NodesOfRun(dir) {
+		if err := removeAll(dir, []string{"data-" + node, "node-" + node + ".log.1", "node-" + node + ".log"}); err != nil {
+			return nil, err
+		}
+	}
 	// The signs of the run come last in runFiles, so a directory is still recognized after a kill in this loop.
 	for _, pattern := range runFiles {
 		names, _ := fs.Glob(os.DirFS(dir), pattern)
@@ -76,6 +93,20 @@ func MakeRunDir(dir string) (discard func() error, err error) {
 		names, _ := fs.Glob(os.DirFS(dir), "*")
 		return removeAll(dir, slices.DeleteFunc(names, func(name string) bool { return slices.Contains(added, name) }))
 	}, nil
+}
+
+// nodeLog matches the log of a node, which is named like n1, or like proxy-1 if it belongs to a service.
+var nodeLog = lazyregexp.New(`^node-(n\d+|.+-\d+)\.log$`)
+
+// NodesOfRun returns the nodes that have a log in dir. Only their directories data-NODE are a run's.
+func NodesOfRun(dir string) (nodes []string) {
+	logs, _ := fs.Glob(os.DirFS(dir), "node-*.log")
+	for _, log := range logs {
+		if match := nodeLog().FindStringSubmatch(log); match != nil {
+			nodes = append(nodes, match[1])
+		}
+	}
+	return nodes
 }
 
 func removeAll(dir string, names []string) (err error) {

@@ -317,7 +317,7 @@ func (e noEffect) Unwrap() error { return e.error }
 // withoutSecrets is the error of a call as the log keeps it. Drivers often quote their connection string.
 type withoutSecrets struct{ error }
 
-func (e withoutSecrets) Error() string { return redact.Strict(fmt.Sprint(e.error)) }
+func (e withoutSecrets) Error() string { return redact.Recorded(fmt.Sprint(e.error)) }
 func (e withoutSecrets) Unwrap() error { return e.error }
 
 // outcomeOf returns the outcome of a call that returned err. It ignores NoEffect marks inside joined errors, such

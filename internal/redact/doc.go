@@ -11,7 +11,7 @@
 //	quotations   What an adapter, a node or a command says, and Pinyon only repeats. Every match is replaced by "***".
 //	             See Message and Log.
 //	own text     Pinyon's messages and the user's flags. A match that may be a coincidence stays. See Own and Command.
-//	histories    The errors and notes of a history, whoever recorded it. See Strict.
+//	histories    The errors and notes of a history, whoever recorded it. See Recorded.
 //
 // The values on which a verdict rests cannot be masked, since different ones must stay different. The harness gives
 // them stand-ins.

@@ -74,7 +74,7 @@ func mayBeSecret(value string) bool {
 		_, err := os.Stat(value)
 		return err != nil
 	}
-	return !slices.Contains([]string{"0", "1", "true", "false", "on", "off", "none"}, value)
+	return !slices.Contains([]string{"0", "1", "true", "false", "on", "off", "yes", "no", "none"}, value)
 }
 
 // InHeader returns the secret in an HTTP header, or "" if headers of that name hold none. A reply may quote a token
@@ -102,10 +102,5 @@ func InArguments(arguments []string) []string {
 			urls = append(urls, u)
 		}
 	}
-	list := Secrets(urls, nil)
-	line := strings.Join(arguments, " ")
-	for _, m := range findNamed(line) {
-		list = append(list, strings.Trim(line[m.start:m.end], `"'`))
-	}
-	return list
+	return append(Secrets(urls, nil), namedAmong(arguments)...)
 }

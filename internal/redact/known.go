@@ -35,7 +35,7 @@ func Learn(secrets ...string) {
 }
 
 // Message returns a quotation without secrets, and with each URL cut down to its harmless parts.
-func Message(text string) string { return Known().Hide(Text(maskNamed(text))) }
+func Message(text string) string { return maskNamed(Known().Hide(Text(text))) }
 
 // Log returns whole lines of a log without secrets. Unlike Message, it hides only the credentials of a URL: Text drops
 // all up to the next space, which in a log of JSON may be most of an entry.
@@ -59,11 +59,14 @@ func Own(text string) string { return maskCredentials(mask(text, Known().findDis
 
 // Command is Own for a command line. It also hides each value that the command itself names as a secret, however
 // ordinary that value looks.
-func Command(text string) string { return Own(maskNamed(text)) }
+func Command(text string) string { return maskNamed(Own(text)) }
 
-// Strict is Command, but also cuts each URL down to its harmless parts. It suits text that may hold secrets which
-// Pinyon was never given, such as the errors in a history.
-func Strict(text string) string { return Own(Text(maskNamed(text))) }
+// Strict is Command, but also cuts each URL down to its harmless parts.
+func Strict(text string) string { return Command(Text(text)) }
+
+// Recorded is Command for the free text of a history, whose URLs may have a token or a password of any form as their
+// user part. Unlike Strict, it keeps all that is no secret, since the text is stored, and a model may read a note.
+func Recorded(text string) string { return Command(maskUserParts(text)) }
 
 // maxRelayedLine is the number of bytes after which Relay drops the rest of a line.
 const maxRelayedLine = 64 << 10

@@ -10,28 +10,41 @@ import (
 )
 
 const (
-	// secretName matches the whole name of a flag, a variable or a parameter that holds a secret. Only the last word
+	// secretName matches the whole name of a flag, a variable or a field that holds a secret. Only the last word
 	// counts, so that --password-file and --max-tokens do not match.
 	secretName = `(?:[\w.-]*(?:passw(?:or)?d|passphrase|pwd|secret|token|credentials?|(?:api|access|secret)[-_.]?key)` +
-		`|(?:[\w.-]*[-_.]|require|master)?(?:pass|pw|auth))`
-	// namedValue matches one word of a shell.
-	namedValue = `('[^']*'|"[^"]*"|(?:\\.|[^\s"'])+)`
+		`|(?:[\w.-]*[-_.]|require|master|db|pg)?(?:pass|pw|auth))`
+	// namedValue matches one word of a shell, and separateValue one that is not the next flag.
+	namedValue    = `(?:'([^']*)'|"([^"]*)"|((?:\\.|[^\s"'])+))`
+	separateValue = `(?:'([^']*)'|"([^"]*)"|([^\s"'-](?:\\.|[^\s"'])*))`
 )
 
 var (
 	// namedSecret matches a secret with what names it. The one group that takes part in a match is the secret.
 	namedSecret = lazyregexp.New(`(?i)` + strings.Join([]string{
-		`(?:^|[^\w.?&-])` + secretName + `=` + namedValue,     // --password=X, but not in the query of a URL
-		`(?:^|[\s"'=])--?` + secretName + `\s+` + namedValue,  // --password X
-		`(?:^|\s)(?:-u|--user)[ =]['"]?[^\s:]+:` + namedValue, // as curl takes it
-		`\bauthorization: *\w+ ` + namedValue,                 // an HTTP header
-		`:(\S+)@(?:tcp|unix)\(`,                               // an address for Go's MySQL driver
+		`(?:^|[^\w.?&-])` + secretName + `=` + namedValue,       // --password=X, but not in the query of a URL
+		`(?:^|[\s"'=])--?` + secretName + `\s+` + separateValue, // --password X
+		`[":]` + secretName + `(?:\\?":)? *\\?"([^"]*?)\\?"`,    // a field of JSON or EDN
+		`(?:^|[\s{])` + secretName + `:([^\s"'}]+)`,             // a field of a struct, as Go prints it
+		`(?:^|\s)(?:-u|--user)[ =]['"]?[^\s:]+:` + namedValue,   // as curl takes it
+		`\bauthorization: *\w+ ` + namedValue,                   // an HTTP header
+		`:(\S+)@(?:tcp|unix)\(`,                                 // an address for Go's MySQL driver
 	}, "|"))
 	// namedHints has a part of each match of namedSecret, in lower case.
-	namedHints = []string{"pass", "pw", "secret", "token", "credential", "key=", "key ", "auth", "-u", "@tcp(", "@unix("}
-	// fencingToken matches the end of a match such as "token=17", which is the number of a lease.
-	fencingToken = lazyregexp.New(`(?i)token[= ]\d{1,9}\W*$`)
+	namedHints = []string{"pass", "pw", "secret", "token", "credential", "key", "auth", "-u", "@tcp(", "@unix("}
+	// vagueName matches the end of a name that may also stand for a setting or a number, as in auth=scram or token=17.
+	vagueName = lazyregexp.New(`(?i)(?:\bauth|[-_.]auth|token)\W*$`)
+	// namedArgument matches an argument that names a secret. Its groups are the name, and "=" with the secret, if the
+	// next argument is not that.
+	namedArgument = lazyregexp.New(`(?is)^(-*` + secretName + `)(=.*)?$`)
 )
+
+// isNamedSecret reports whether a value that follows a secret's name is one.
+func isNamedSecret(name, value string) bool {
+	isVariable := shellVariable().MatchString("=" + value)
+	return value != "" && value != Mask && !isVariable && mayBeSecret(value) &&
+		(isUnusual(value) || !vagueName().MatchString(name))
+}
 
 // findNamed returns the secrets that a text names as such.
 func findNamed(text string) (matches []match) {
@@ -40,13 +53,9 @@ func findNamed(text string) (matches []match) {
 		return nil // this test is far cheaper than the pattern
 	}
 	for _, at := range namedSecret().FindAllStringSubmatchIndex(text, -1) {
-		groups := slices.DeleteFunc(at[2:], func(offset int) bool { return offset < 0 })
-		m := match{start: groups[0], end: groups[1]}
-		value := strings.Trim(text[m.start:m.end], `"'`)
-		isNextFlag := strings.HasPrefix(value, "--")
-		isVariable := shellVariable().MatchString("=" + value)
-		isHidden := value == "" || value == Mask
-		if !isNextFlag && !isVariable && !isHidden && mayBeSecret(value) && !fencingToken().MatchString(text[at[0]:m.end]) {
+		group := slices.DeleteFunc(at[2:], func(offset int) bool { return offset < 0 })
+		m := match{start: group[0], end: group[1]}
+		if isNamedSecret(text[at[0]:m.start], text[m.start:m.end]) {
 			matches = append(matches, m)
 		}
 	}
@@ -55,3 +64,27 @@ func findNamed(text string) (matches []match) {
 
 // maskNamed replaces the secrets that a text names as such by Mask.
 func maskNamed(text string) string { return mask(text, findNamed(text)) }
+
+// namedAmong lists the secrets that the arguments of a program name as such. Unlike findNamed, it knows where an
+// argument with spaces or quotes ends.
+func namedAmong(arguments []string) (secrets []string) {
+	for i, argument := range arguments {
+		for _, m := range findNamed(argument) { // it may be a script, or a connection string
+			secrets = append(secrets, argument[m.start:m.end])
+		}
+		parts := namedArgument().FindStringSubmatch(argument)
+		if parts == nil {
+			continue
+		}
+		value, isAttached := strings.CutPrefix(parts[2], "=")
+		if !isAttached && argument[0] == '-' && i+1 < len(arguments) && !strings.HasPrefix(arguments[i+1], "-") {
+			value = arguments[i+1]
+		}
+		if isNamedSecret(parts[1], value) {
+			secrets = append(secrets, value)
+		}
+	}
+	// To hide the 2 of "--pass 2" wherever a log has that number would spoil the log, and protect nothing.
+	const shortest = 3
+	return slices.DeleteFunc(slices.Compact(secrets), func(secret string) bool { return len(secret) < shortest })
+}

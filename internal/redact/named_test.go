@@ -7,21 +7,27 @@ import (
 
 func TestSecretsAreFoundByTheirNames(t *testing.T) {
 	for text, want := range map[string]string{
-		"a --password=word --region=north":        "a --password=*** --region=north",
-		"a --db-password word -v":                 "a --db-password *** -v",
-		"a -pass 'two words' b":                   "a -pass *** b",
-		`a --apiKey="two words" --authToken word`: "a --apiKey=*** --authToken ***",
-		`a --secret=two\ words b`:                 "a --secret=*** b",
-		"env PGPASSWORD=word a":                   "env PGPASSWORD=*** a",
-		"sh -c 'a --requirepass word' b":          "sh -c 'a --requirepass ***' b",
-		"a --dsn 'host=db password=word'":         "a --dsn 'host=db password=***'",
-		"a --dsn=password=word":                   "a --dsn=password=***",
-		"Server=db;Pwd=word":                      "Server=db;Pwd=***",
-		"a root:word@tcp(db:3306)/shop":           "a root:***@tcp(db:3306)/shop",
-		"a --dsn=root:word@tcp(db:3306)/shop":     "a --dsn=root:***@tcp(db:3306)/shop",
-		"curl -u ann:word h":                      "curl -u ann:*** h",
-		"curl -H 'Authorization: Bearer word' h":  "curl -H 'Authorization: Bearer ***' h",
-		"a --password 123456":                     "a --password ***",
+		"a --password=word --region=north":             "a --password=*** --region=north",
+		"a --db-password word -v":                      "a --db-password *** -v",
+		"a -pass 'two words' b":                        "a -pass '***' b",
+		`a --apiKey="two words" --authToken t0k3n9`:    `a --apiKey="***" --authToken ***`,
+		`a --secret=two\ words b`:                      "a --secret=*** b",
+		"env PGPASSWORD=word a":                        "env PGPASSWORD=*** a",
+		"sh -c 'a --requirepass word' b":               "sh -c 'a --requirepass ***' b",
+		"a --dsn 'host=db password=word'":              "a --dsn 'host=db password=***'",
+		"a --dsn=password=word":                        "a --dsn=password=***",
+		"Server=db;Pwd=word":                           "Server=db;Pwd=***",
+		"a root:word@tcp(db:3306)/shop":                "a root:***@tcp(db:3306)/shop",
+		"a --dsn=root:word@tcp(db:3306)/shop":          "a --dsn=root:***@tcp(db:3306)/shop",
+		"curl -u ann:word h":                           "curl -u ann:*** h",
+		"curl -H 'Authorization: Bearer word' h":       "curl -H 'Authorization: Bearer ***' h",
+		"a --auth --password=word --no-auth --pw word": "a --auth --password=*** --no-auth --pw ***",
+		"a --password=--word":                          "a --password=***",
+		`{"user":"a","password": "word"}`:              `{"user":"a","password": "***"}`,
+		`{\"password\":\"word\"}`:                      `{\"password\":\"***\"}`,
+		`{:user "a", :password "word"}`:                `{:user "a", :password "***"}`,
+		"{User:a Password:word}":                       "{User:a Password:***}",
+		"a --password 123456":                          "a --password ***",
 	} {
 		if got := Command(text); got != want || Command(got) != got {
 			t.Errorf("%q became %q, and then %q; want %q", text, got, Command(got), want)
@@ -35,6 +41,8 @@ func TestOtherFlagsStayReadable(t *testing.T) {
 		"a --auth --port 7000 --auth=off",
 		`sh -c 'a --password=$PW --token "${TOKEN}"'`,
 		"stale write with token=17",
+		"a --auth basic --option auth=scram --require-auth no",
+		"invalid password: too short",
 	} {
 		if got := Command(text); got != text {
 			t.Errorf("%q became %q", text, got)
@@ -44,8 +52,20 @@ func TestOtherFlagsStayReadable(t *testing.T) {
 
 // A program may print the arguments that it was given.
 func TestNamedArgumentsAreLearned(t *testing.T) {
-	got := InArguments([]string{"a", "--password", "first", "--token=second", "--region", "north"})
-	if want := []string{"first", "second"}; !slices.Equal(got, want) {
+	got := InArguments([]string{"a", "--password", "the first", "--token=s3c'ond", "--region", "north", "--pass", "2"})
+	if want := []string{"the first", "s3c'ond"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestRecordedTextLosesOnlyItsSecrets(t *testing.T) {
+	for text, want := range map[string]string{
+		`{"url":"http://n1:80/kv?k=a@b","code":503}`: `{"url":"http://n1:80/kv?k=a@b","code":503}`,
+		`{"url":"pg://app:a/b@c@db/x","code":503}`:   `{"url":"pg://***@db/x","code":503}`,
+		"https://t0ken@h/x?k=1&token=word failed":    "https://***@h/x?k=1&token=*** failed",
+	} {
+		if got := Recorded(text); got != want {
+			t.Errorf("%s became %s, want %s", text, got, want)
+		}
 	}
 }

@@ -33,7 +33,10 @@ func WithoutSecrets(flag, value string) string {
 func LearnSecrets(cmd *cobra.Command) {
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if secretFilters[f.Name] != nil {
-			redact.Learn(redact.InArguments(Values(f))...)
+			for _, value := range Values(f) {
+				words, _ := SplitCommand(value)
+				redact.Learn(redact.InArguments(append(words, value))...)
+			}
 		}
 	})
 }

@@ -61,7 +61,7 @@ type WrittenRow struct {
 // Line returns the text of line n without secrets, or "" if there is no such line.
 func (f *WrittenFile) Line(n int) string {
 	if at := n - f.FirstLine; at >= 0 && at < len(f.lines) {
-		return redact.Command(strings.TrimSuffix(f.lines[at], "\r"))
+		return redact.Recorded(strings.TrimSuffix(f.lines[at], "\r"))
 	}
 	return ""
 }

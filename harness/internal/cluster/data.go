@@ -6,7 +6,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
+
+	"pinyon/internal/output"
 )
 
 // This file creates and removes the directories in which the nodes keep their data. Some servers, such as
@@ -20,12 +21,9 @@ const dataPrefix = "data-"
 const nobody = 65534
 
 // DropData removes the nodes' data folders from the folder of a finished run.
-func DropData(dir string) error {
-	entries, err := os.ReadDir(dir)
-	for _, e := range entries {
-		if e.IsDir() && strings.HasPrefix(e.Name(), dataPrefix) {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, e.Name())))
-		}
+func DropData(dir string) (err error) {
+	for _, node := range output.NodesOfRun(dir) {
+		err = errors.Join(err, os.RemoveAll(filepath.Join(dir, dataPrefix+node)))
 	}
 	return err
 }

@@ -7,6 +7,6 @@
 
 - rule: A command hides the values that it names as secrets.
   file: known.go
-  old: 'return Own(maskNamed(text))'
+  old: 'return maskNamed(Own(text))'
   new: 'return Own(text)'
   test: TestSecretsAreFoundByTheirNames
