@@ -63,7 +63,8 @@ var stalenessCompared = strings.ReplaceAll(`
 | hints | used, with an inferred oracle if you name none | used only if you name an oracle |
 
 The two also differ if you give both a time and a count. With '--max-staleness', a read must satisfy both bounds.
-'bounded-staleness' is more lenient, because it grants both allowances.
+'bounded-staleness' is more lenient, because it grants both allowances. For 'k=4,t=200ms', a read may
+return any of the four versions that were newest 200 ms before it started, or a later one.
 
 [The guide](../guides/checking-staleness.md) shows how to use '--max-staleness'. Where a level name is required, as in the header of a history, write '--max-staleness 200ms' as 'max-staleness:200ms'.
 `, "'", "`")
