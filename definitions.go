@@ -102,7 +102,7 @@ func publicDefinitions(d definitions.Set) Definitions {
 func IsFile(name string) bool { return definitions.IsFile(name) }
 
 // RegisterModel makes m available by its name to options, headers and proofs,
-// for the rest of the program. The name must not be taken.
+// for the rest of the program. It takes the place of a built-in model of that name.
 //
 // The model then reads the histories that [Record] saves, and those of other programs:
 //

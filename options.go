@@ -74,7 +74,7 @@ type Options struct {
 	// How to run the check.
 
 	Key       *string       // check only this key, e.g. new("k1")
-	Engine    string        // "auto", "search", "sweep", "wing-gong" or "brute"
+	Engine    string        // "auto", "search", "wing-gong" or "brute"
 	NoSplit   bool          // never check keys separately
 	Anomalies bool          // for transactions, also count all anomalies (Report.Census)
 	Staleness bool          // also measure how far the reads were behind (Report.Staleness)

@@ -127,9 +127,9 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 		"when to check each key separately (auto does so if the level allows it)", "auto", "never")
 	fs.StringVar(&f.key, "key", "", "check only this key")
 	f.engine = cli.AddChoice(fs, "engine", "auto",
-		"checking algorithm (search skips the fast paths, and sweep is its alias; "+
+		"checking algorithm (search skips the fast paths; "+
 			"wing-gong is the baseline search, which knows nothing about the model; brute tries every order)",
-		"auto", "search", "sweep", "wing-gong", "brute")
+		"auto", "search", "wing-gong", "brute")
 	fs.DurationVar(&f.budget, "budget", consistency.DefaultTimeout,
 		"time limit for each file, or for each level with --level all; 0 for no limit")
 	fs.Int64Var(&f.maxStates, "max-states", 0, "explore at most N states per key; 0 for no limit")

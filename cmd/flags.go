@@ -15,8 +15,8 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
-	"pinyon/harness"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 	"pinyon/models"
 )
 
@@ -237,7 +237,7 @@ func refuseSecretURLs(cmd *cobra.Command, arguments []string) error {
 	}
 	for _, argument := range arguments {
 		_, err := os.Stat(argument)
-		hasSecret := harness.Redact(argument) != argument // Redact masks the secrets in URLs
+		hasSecret := redact.Strict(argument) != argument // which masks the secrets in URLs
 		if err != nil && hasSecret && strings.Contains(argument, "://") {
 			return cli.Usagef("%s does not take a URL as an argument; for a store that is running, "+
 				"use --url URL with pinyon run, or pinyon probe URL", cmd.CommandPath())

@@ -16,6 +16,7 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report"
 	"pinyon/harness"
+	"pinyon/internal/phrase"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -50,7 +51,7 @@ func toy(t *testing.T, command string, faults ...fault) (r toyRun) {
 	t.Helper()
 	self, err := os.Executable()
 	must(err)
-	args := append(strings.Fields(command), "--target", report.ShellWord(self)+" toy-adapter")
+	args := append(strings.Fields(command), "--target", phrase.ShellWord(self)+" toy-adapter")
 	for slow := 1; ; slow *= 2 {
 		r = toyRun{T: t, dir: t.TempDir()}
 		if faults == nil {

@@ -41,7 +41,7 @@ var (
 	// methodFlags only choose how to work, and what to write.
 	methodFlags = map[string][]string{
 		"dry-run": nil, // it gives no verdict to compare
-		"engine":  {"search", "sweep", "wing-gong", "brute"}, "split": {"never"}, "workers": {"1", "3"}, "fail-fast": {""}, "debug": {""},
+		"engine":  {"search", "wing-gong", "brute"}, "split": {"never"}, "workers": {"1", "3"}, "fail-fast": {""}, "debug": {""},
 		"budget": {"0", "10m"}, "max-memory": {"8GiB"}, "format": {"native"}, "anomalies": {""}, "explain": {""}, "verbose": {""}, "quiet": {""},
 		"color": {"always"}, "json": {""}, "html": {"OUT"}, "junit": {"OUT"}, "proof": {"OUT"}, "counterexample": {"OUT"}, "staleness": {""},
 	}

@@ -11,9 +11,8 @@ import (
 	"strings"
 
 	"pinyon/cmd/internal/cli"
-	"pinyon/consistency/report"
-	"pinyon/harness"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // Main runs the command with the arguments of the process, and exits. The options add models, levels, oracles
@@ -39,9 +38,9 @@ func invocation() string {
 	// package path for a program that was run from a list of files.
 	info, ok := debug.ReadBuildInfo()
 	if ok && strings.Contains(os.Args[0], "go-build") && info.Path != "command-line-arguments" {
-		return "go run " + report.ShellWord(info.Path)
+		return "go run " + phrase.ShellWord(info.Path)
 	}
-	return report.ShellWord(os.Args[0])
+	return phrase.ShellWord(os.Args[0])
 }
 
 // execute runs one command line, without the program's name, and returns the exit status. It reports a panic as
@@ -55,7 +54,7 @@ func execute(args []string, stdin io.Reader, stdout, stderr io.Writer) (code int
 		if err := console.StopModel(); err != nil && code < cli.ExitUsage {
 			code = console.Exit(err)
 		} else if r != nil {
-			fmt.Fprintf(stderr, "pinyon: internal error: %s\n", phrase.PrintableLines(harness.Redact(fmt.Sprint(r))))
+			fmt.Fprintf(stderr, "pinyon: internal error: %s\n", phrase.PrintableLines(redact.Strict(fmt.Sprint(r))))
 			if os.Getenv("PINYON_TRACE") != "" {
 				stderr.Write(debug.Stack())
 			}

@@ -19,7 +19,6 @@ import (
 	"pinyon/cmd/internal/probe"
 	"pinyon/cmd/internal/run"
 	"pinyon/cmd/internal/target"
-	"pinyon/consistency/report"
 	"pinyon/harness"
 	"pinyon/harness/fsadapter"
 	"pinyon/internal/phrase"
@@ -188,11 +187,7 @@ func (a *app) probe(ctx context.Context, f *probeFlags) (err error) {
 
 // storeToProbe returns an attached store in the form that package probe takes.
 func storeToProbe(store *harness.Attached) probe.Store {
-	described := probe.Store{Claim: store.Claim(), Open: store.Open}
-	for _, e := range store.Endpoints {
-		described.Endpoints = append(described.Endpoints, probe.Endpoint(e))
-	}
-	return described
+	return probe.Store{Claim: store.Claim(), Open: store.Open, Endpoints: slices.Clone(store.Endpoints)}
 }
 
 // noteOmissions adds to a report what the adapter did not test or check. The latter is known only
@@ -231,7 +226,7 @@ func (a *app) printProbe(r *probe.Report, dir string, asJSON bool) error {
 	explainable := func(f probe.Finding) bool { return f.Fails() && f.Counterexample != "" }
 	if i := slices.IndexFunc(r.Findings, explainable); i >= 0 {
 		a.Print("explain  %s check %s\n", cli.ProgramName,
-			report.ShellWord(filepath.Join(dir, r.Findings[i].Counterexample)))
+			phrase.ShellWord(filepath.Join(dir, r.Findings[i].Counterexample)))
 	}
 	a.Print("report   %s\n", filepath.Join(dir, probe.PageFile))
 	return nil

@@ -23,6 +23,7 @@ import (
 	"pinyon/internal/commandline"
 	"pinyon/internal/output"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 	"pinyon/internal/remark"
 )
 
@@ -156,7 +157,7 @@ func (a *app) race(ctx context.Context, f *raceFlags, given commandline.Line) er
 	}
 	for i := range result.Pairs {
 		pair := &result.Pairs[i]
-		pair.Repeat = harness.HideSecrets(repeat.With("only", pair.Name()).With("rounds", rounds).String())
+		pair.Repeat = redact.Own(repeat.With("only", pair.Name()).With("rounds", rounds).String())
 	}
 	if err := errors.Join(err, cli.Unwritten(a.writeRaces(context.WithoutCancel(ctx), f, result))); err != nil {
 		return err

@@ -16,7 +16,6 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/target"
-	"pinyon/consistency/report"
 	"pinyon/faultnet"
 	"pinyon/harness"
 	"pinyon/harness/adapter"
@@ -208,7 +207,7 @@ func (a *app) printClaim(c adapter.Claim, more ...[2]string) {
 			o.Doc = strings.TrimSpace(o.Doc + " (" + strings.Join(o.Values, ", ") + ")")
 		}
 		if varied := slices.Compact(slices.Sorted(slices.Values(o.Vary))); varied != nil {
-			o.Doc += "; --faults swarm tries " + phrase.Join(varied, ", ", report.ShellWord)
+			o.Doc += "; --faults swarm tries " + phrase.Join(varied, ", ", phrase.ShellWord)
 		}
 		rows = append(rows, [2]string{"--option " + o.Name + "=" + o.Default, o.Doc})
 	}

@@ -132,13 +132,13 @@ func TestEveryAnalysisStops(t *testing.T) {
 			continue
 		}
 		h := rounds(t, n, inputs[a.Name])
-		var v *spec.Verdict
+		var v *models.Result
 		run := func(w *tripwire) {
 			r, err := a.Run(h, models.Options{Context: w})
 			if err != nil {
 				t.Fatalf("%s: %v", a.Name, err)
 			}
-			v = r.Verdict(a.Name)
+			v = r
 		}
 		polls := tripped(t, "", 0, run)
 		if v.Kind != spec.Consistent || polls < n {
@@ -146,8 +146,8 @@ func TestEveryAnalysisStops(t *testing.T) {
 		}
 		for _, ranOut := range []string{budget.Time, budget.Cancelled, budget.Memory} {
 			after := tripped(t, ranOut, polls/2, run) - polls/2
-			if p := v.Parts[0]; v.Kind != spec.Unknown || p.Budget != ranOut || !strings.Contains(p.Reason, ranOut) || after > 1 {
-				t.Errorf("%s, %s: %v (%s, %q) after %d more polls", a.Name, ranOut, v.Kind, p.Budget, p.Reason, after)
+			if p := v.Parts[0]; v.Kind != spec.Unknown || v.Budget != ranOut || !strings.Contains(p.Reason, ranOut) || after > 1 {
+				t.Errorf("%s, %s: %v (%s, %q) after %d more polls", a.Name, ranOut, v.Kind, v.Budget, p.Reason, after)
 			}
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"pinyon/engine/brute"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
-	"pinyon/engine/verify"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
@@ -66,7 +66,7 @@ func TestFirstBadReturnIsTheFirst(t *testing.T) {
 	}
 	rng := rand.New(rand.NewPCG(7, 8))
 	engines := map[string]int{}
-	definition, err := verify.Define("linearizable")
+	definition, err := leveldef.Define("linearizable")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -128,7 +128,7 @@ func failsThroughPending(c *histgen.Case, level string, extra func(v *history.Vi
 	if err != nil || !slices.Contains(s.View.Info, true) {
 		return false
 	}
-	d, _ := verify.Define(level) // the comparison has already used this level on this history
+	d, _ := leveldef.Define(level) // the comparison has already used this level on this history
 	direct, _ := d.Order(s.View, extra(s.View))
 	passes, _, _ := brute.Decide(s, level, direct.Close().Has)
 	return !passes
@@ -143,7 +143,7 @@ func bothVerdicts(c *histgen.Case, level string, oracles []order.Oracle, extra f
 	if err != nil {
 		return false, false, nil, err
 	}
-	definition, _ := verify.Define(level) // it has every built-in level
+	definition, _ := leveldef.Define(level) // it has every built-in level
 	if l.PlacesReadsByHints(twin.View, oracles) {
 		definition = leveldef.WithHints(definition)
 	}
@@ -158,7 +158,7 @@ func bothVerdicts(c *histgen.Case, level string, oracles []order.Oracle, extra f
 	if err != nil {
 		return want, false, nil, err
 	}
-	o := consistency.Options{Oracles: oracles, Engine: []string{"auto", "search", "auto", "search", "wing-gong", "sweep"}[rng.IntN(6)],
+	o := consistency.Options{Oracles: oracles, Engine: []string{"auto", "search", "auto", "search", "wing-gong", "search"}[rng.IntN(6)],
 		Timeout: -1, MaxMemory: 1 << 30, Workers: 1, NoSplit: rng.IntN(4) == 0, Debug: rng.IntN(8) == 0}
 	v, err = consistency.CheckSubject(context.Background(), s, l, o)
 	if err != nil {

@@ -7,18 +7,14 @@ import "pinyon/consistency/internal/levels"
 // The results of [Hierarchy] and [DrawChart].
 type (
 	Row       = levels.Row
-	Relation  = levels.Relation
 	Chart     = levels.Chart
 	ChartNode = levels.ChartNode
-	ChartEdge = levels.ChartEdge
 	LevelKind = levels.LevelKind
 )
 
-// The values of a Relation.
+// The relations of a Row.
 const (
-	Stronger  = levels.Stronger
 	Same      = levels.Same
-	BlindOnly = levels.BlindOnly
 	BlindSame = levels.BlindSame
 )
 

@@ -16,7 +16,7 @@ import (
 	"pinyon/engine/brute"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
-	"pinyon/engine/verify"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 	"pinyon/models"
@@ -96,7 +96,7 @@ type decider struct {
 	// relations are the definitions of the levels that are a relation over the
 	// operations, and that allow every legal order which keeps it; nil for the
 	// others. lenient are those that allow more orders.
-	relations []*verify.Definition
+	relations []*leveldef.Definition
 	lenient   []bool
 }
 
@@ -113,7 +113,7 @@ func newDecider(t *testing.T) *decider {
 		versions := family == "cosmos-tla2022" || family == "bounded-staleness" && strings.Contains(params, "k=")
 		d.relations, d.lenient = append(d.relations, nil), append(d.lenient, versions)
 		if versions || family == "bounded-staleness" || slices.Contains(onlyRelations, family) {
-			definition, err := verify.Define(name)
+			definition, err := leveldef.Define(name)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -228,7 +228,7 @@ func (a *asks) note(pairs uint64, v verdict) {
 }
 
 // pairsOf is the relation of a level over a small history.
-func pairsOf(d *verify.Definition, v *history.View) (pairs uint64, ok bool) {
+func pairsOf(d *leveldef.Definition, v *history.View) (pairs uint64, ok bool) {
 	if d == nil || v.N > 8 {
 		return 0, false
 	}

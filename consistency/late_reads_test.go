@@ -23,7 +23,6 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
-	"pinyon/engine/verify"
 	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
@@ -66,9 +65,9 @@ const mixedReads = "mixed reads"
 const mixedPromises = "mixed promises"
 
 // lateLevel returns a level with its definition. bound is that of mixedReads.
-func lateLevel(t *testing.T, name string, bound time.Duration) (consistency.Level, verify.Definition) {
+func lateLevel(t *testing.T, name string, bound time.Duration) (consistency.Level, leveldef.Definition) {
 	if name != mixedReads && name != mixedPromises {
-		definition, err := verify.Define(name)
+		definition, err := leveldef.Define(name)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -87,7 +86,7 @@ func lateLevel(t *testing.T, name string, bound time.Duration) (consistency.Leve
 		}
 		return promises[v.Ops[i]%3]
 	}
-	return consistency.PerOperation(name, of), verify.PerOperation(name, of)
+	return consistency.PerOperation(name, of), leveldef.PerOperation(name, of)
 }
 
 // gaveUp reports whether the JIT search was asked, and could not tell.
@@ -227,7 +226,7 @@ type lateReference struct {
 	model   *standby.Model
 	ops     []history.Op[standby.In, standby.State]
 	view    *history.View
-	hard    *verify.Relation
+	hard    *leveldef.Relation
 	mayMiss int
 }
 

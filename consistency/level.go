@@ -185,11 +185,6 @@ func (l Level) Text() string { return l.builtIn.Text }
 // nil at others.
 func (l Level) Entitled() func(v *history.View, i int32) Entitlement { return l.builtIn.Entitled }
 
-// Misplaced returns "".
-//
-// Deprecated: a check never sets the hints of a stale read against a level that allows it.
-func (l Level) Misplaced(*history.View, *spec.Verdict) string { return "" }
-
 // PlacesReadsByHints reports whether l lets a read see any of the last few versions, and the oracles may tell which one
 // some read of v saw. In the order of a pass, each read then stands at that version, and not at its place in real time.
 func (l Level) PlacesReadsByHints(v *history.View, oracles []order.Oracle) bool {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"pinyon/consistency"
+	"pinyon/consistency/internal/measure"
 	"pinyon/engine/brute"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -263,7 +264,7 @@ func TestLagsEqualDirectComputation(t *testing.T) {
 			case !v.Read[x]:
 				continue
 			case v.Out.At(int(x)) == history.False: // a refused compare-and-set
-				if got.Sight != consistency.Unnamed || l.Replica != nil && l.Replica.Reads[x].Sight == consistency.Measured {
+				if got.Sight != measure.Unnamed || l.Replica != nil && l.Replica.Reads[x].Sight == consistency.Measured {
 					t.Fatalf("%s is measured\n%s", c.s.Where(x), c.text())
 				}
 				continue

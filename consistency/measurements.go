@@ -29,14 +29,8 @@ func Climb(ctx context.Context, s *spec.Subject, o Options) (*Ladder, error) {
 // LevelsToClimb returns the levels of the rungs that [Climb] would return, without checking any.
 func LevelsToClimb(s *spec.Subject) []string { return measure.LevelsToClimb(s) }
 
-// ClimbIsolation is Climb for the isolation levels alone. It fills in Rungs, in the order of txn.Levels with
-// stronger levels first, and Strongest: the levels that hold, and that no other such level implies. known are
-// verdicts that the caller already has.
-func ClimbIsolation(ctx context.Context, s *spec.Subject, o Options, known ...Rung) (*Ladder, error) {
-	return measure.ClimbIsolation(ctx, s, o, known...)
-}
-
-// ClimbIsolationBriefly is ClimbIsolation with an allowance of states that all levels share. Each level gets half
+// ClimbIsolationBriefly is Climb for the isolation levels alone. known are verdicts that the caller already has.
+// All levels share an allowance of states. Each level gets half
 // of what is left, so that a hard one does not take all. Beyond that it gets enough for a check without a search,
 // so that the weakest levels are still decided. o.MaxStates must be positive.
 func ClimbIsolationBriefly(
@@ -81,25 +75,13 @@ type (
 	StaleBucket = measure.StaleBucket
 	StaleSlice  = measure.StaleSlice
 	Age         = measure.Age
-	Sight       = measure.Sight
 )
 
-// The values of a Sight.
-const (
-	NoRead     = measure.NoRead
-	Measured   = measure.Measured
-	Unwritten  = measure.Unwritten
-	Unsettled  = measure.Unsettled
-	Unnamed    = measure.Unnamed
-	Unanswered = measure.Unanswered
-)
-
-// ErrNoSight is returned where the model does not say which write a read saw.
-var ErrNoSight = measure.ErrNoSight
+// Measured is the Sight of an Age that is known.
+const Measured = measure.Measured
 
 // MeasureStaleness counts the ages that [ReadAges] finds. It uses only the options OnlyKey and
-// Oracles. It fails with [ErrNoSight] if the model does not say which write a read saw, and with
-// spec.ErrCannotTell if the model does not say which operations are reads.
+// Oracles. It fails if the model does not say which operations are reads, or which write a read saw.
 func MeasureStaleness(ctx context.Context, s *spec.Subject, o Options) (m *Staleness, err error) {
 	return measure.MeasureStaleness(ctx, s, o)
 }

@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/servicegen"
 )
@@ -66,7 +67,7 @@ func TestClassesOfReadsOnDemandEqualBrute(t *testing.T) {
 	for seed := range uint64(*conflictCases) {
 		c := newConflictCase(t, seed, balancedService)
 		s := c.subject()
-		holds, err := brute.Allows(s, verify.PerOperation(level.Name, classOf), nil)
+		holds, err := brute.Allows(s, leveldef.PerOperation(level.Name, classOf), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

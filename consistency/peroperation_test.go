@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 	"pinyon/models"
@@ -118,7 +119,7 @@ func twinClassed(c *histgen.Case, of func(v *history.View, i int32) consistency.
 	if err != nil {
 		return false, err
 	}
-	ok, _, err := brute.DecideDefinition(twin, verify.PerOperation("classes", of), extra(twin.View))
+	ok, _, err := brute.DecideDefinition(twin, leveldef.PerOperation("classes", of), extra(twin.View))
 	return ok, err
 }
 

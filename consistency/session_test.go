@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
@@ -137,7 +138,7 @@ func (c sessionCase) compare() (sorts []string, err error) {
 	if !passes && extra != nil && allowed(nil, c.names...) {
 		sorts = append(sorts, "only with hints")
 	}
-	if passes && extra != nil && !allowed(verify.NewRelation(c.s.View.N, extra).Close().Has, c.names...) {
+	if passes && extra != nil && !allowed(leveldef.NewRelation(c.s.View.N, extra).Close().Has, c.names...) {
 		sorts = append(sorts, "wrong pending hints")
 	}
 	if !passes && !slices.ContainsFunc(c.names, func(name string) bool { return !allowed(extra, name) }) {

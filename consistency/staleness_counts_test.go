@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"pinyon/consistency"
+	"pinyon/consistency/internal/measure"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -135,7 +136,7 @@ func TestStalenessWithoutTimes(t *testing.T) {
 func TestStalenessNeedsWhatReadsSaw(t *testing.T) {
 	g := histgen.New(1, histgen.Options{Models: []string{"queue"}})
 	_, err := consistency.MeasureStaleness(context.Background(), boundTo(t, history.Pack(g.Next().Raw), "queue"), consistency.Options{})
-	if !errors.Is(err, consistency.ErrNoSight) {
+	if !errors.Is(err, measure.ErrNoSight) {
 		t.Errorf("a queue: %v", err)
 	}
 	s := readRegister(t, staleHistory)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"pinyon/consistency"
+	"pinyon/consistency/internal/measure"
 	"pinyon/engine/brute"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -141,13 +142,13 @@ func (n *staleTally) count(a consistency.Age) {
 		} else {
 			n.fresh++
 		}
-	case consistency.Unwritten:
+	case measure.Unwritten:
 		n.unwritten++
-	case consistency.Unsettled:
+	case measure.Unsettled:
 		n.unsettled++
-	case consistency.Unnamed:
+	case measure.Unnamed:
 		n.unnamed++
-	case consistency.Unanswered:
+	case measure.Unanswered:
 		n.unanswered++
 	}
 }
@@ -211,9 +212,9 @@ func twinAges(s *spec.Subject) []consistency.Age {
 	for x := range int32(v.N) {
 		switch idle := v.Idle != nil && v.Idle[x]; {
 		case idle:
-			ages[x].Sight = consistency.Unanswered
+			ages[x].Sight = measure.Unanswered
 		case v.Read[x] && tokens.Demand(x) < 0:
-			ages[x].Sight = consistency.Unnamed
+			ages[x].Sight = measure.Unnamed
 		case v.Read[x]:
 			ages[x] = twinAge(v, tokens, x, tokens.Held(m.Init(v.Key[x])))
 		}
@@ -252,9 +253,9 @@ func twinAge(v *history.View, tokens spec.Tokens, x, initial int32) consistency.
 	}
 	switch {
 	case nameless && (candidates == nil || age.Versions > 0):
-		return consistency.Age{Sight: consistency.Unsettled}
+		return consistency.Age{Sight: measure.Unsettled}
 	case candidates == nil:
-		return consistency.Age{Sight: consistency.Unwritten}
+		return consistency.Age{Sight: measure.Unwritten}
 	case v.Order == history.ByLine:
 		age.Time = 0
 	}

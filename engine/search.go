@@ -25,7 +25,6 @@ type Problem struct {
 type Result struct {
 	Kind    spec.Kind
 	States  int64
-	Bytes   int64   // memory held by configurations at the end
 	Witness []int32 // Consistent: the order found
 	Budget  string  // Unknown: "states", "time", "memory" or "cancelled"
 	// Deepest is an order as long as any that was found, and DeepestState the object
@@ -550,7 +549,7 @@ func (s *search) finish(kind spec.Kind, ranOut string) Result {
 	s.report()
 	s.budget.Report(0, -s.memo.held()) // it is given back
 	r := s.result
-	r.Kind, r.Budget, r.States, r.Bytes = kind, ranOut, s.memo.seen, s.memo.held()+spec.BytesOf(s.Machine)
+	r.Kind, r.Budget, r.States = kind, ranOut, s.memo.seen
 	if kind == spec.Consistent {
 		r.Witness, r.Deepest, r.DeepestState = s.order(nil), nil, nil
 	}

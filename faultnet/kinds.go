@@ -128,15 +128,15 @@ func (k Kind) CutsPower() bool { return k.in(faultkind.Power) }
 // DamagesFile reports whether a fault of this kind changes a file of a stopped node.
 func (k Kind) DamagesFile() bool { return k.in(faultkind.Damage) }
 
-// SlowsDisk reports whether a fault of this kind delays system calls of a running node.
-func (k Kind) SlowsDisk() bool { return k.in(faultkind.SlowCalls) }
+// slowsDisk reports whether a fault of this kind delays system calls of a running node.
+func (k Kind) slowsDisk() bool { return k.in(faultkind.SlowCalls) }
 
-// FailsDisk reports whether a fault of this kind makes system calls of a running node fail.
-func (k Kind) FailsDisk() bool { return k.in(faultkind.FailedCalls) }
+// failsDisk reports whether a fault of this kind makes system calls of a running node fail.
+func (k Kind) failsDisk() bool { return k.in(faultkind.FailedCalls) }
 
 // MayDisable reports whether a correct node may stop, or refuse to start, after a fault of this kind. Planned
 // schedules confine all such faults to one minority of the nodes.
-func (k Kind) MayDisable() bool { return k.DamagesFile() || k.FailsDisk() }
+func (k Kind) MayDisable() bool { return k.DamagesFile() || k.failsDisk() }
 
 // NeedsDisk reports whether a fault of this kind needs the node's data directory to be a simulated disk.
 func (k Kind) NeedsDisk() bool { return k.definition().Needs == faultkind.SimulatedDisk }

@@ -322,7 +322,7 @@ func (p *planner) disturbCalls(kinds []Kind) {
 	p.fill(steady, func(at, length time.Duration) {
 		turn++
 		step := Step{At: at, For: length, Kind: kinds[turn%len(kinds)]}
-		if step.Kind.FailsDisk() {
+		if step.Kind.failsDisk() {
 			step.Nodes = []string{p.minorityNode()}
 		} else {
 			step.Nodes = []string{p.victim()}

@@ -27,8 +27,6 @@ type Request struct {
 	Store    Store
 	// OmitFromChaos, if set, reports whether a step of the profile chaos is to be left out. That may leave no steps.
 	OmitFromChaos func(Step) bool
-
-	_ struct{}
 }
 
 // SplitFaults returns the names in a list such as "kill,halves" or "kill+halves", each once. It leaves out "none".

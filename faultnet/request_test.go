@@ -150,7 +150,7 @@ func TestSwarmDrawsOnlyWhatTheStoreAllows(t *testing.T) {
 			r.Store.Leaderless = true
 			for _, step := range soundPlan(t, r).Steps {
 				allowed := step.Kind == Action || slices.Contains(kinds, step.Kind)
-				if !allowed || step.NeedsLeader() || step.Trigger.On.OnDisk() && !slices.Contains(kinds, Power) {
+				if !allowed || step.NeedsLeader() || step.Trigger.On.onDisk() && !slices.Contains(kinds, Power) {
 					t.Fatalf("with %v, seed %d has %+v", kinds, seed, step)
 				}
 			}

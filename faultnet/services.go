@@ -16,8 +16,6 @@ type Service struct {
 	// Spared says that no fault hits the service's nodes, or a link between two spared nodes. Its links with other
 	// nodes can still fail, so an isolated node loses this service too.
 	Spared bool
-
-	_ struct{}
 }
 
 // AllNodes returns the nodes of the store, and then those of each service.

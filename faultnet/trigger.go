@@ -50,8 +50,8 @@ type Trigger struct {
 	Within time.Duration
 }
 
-// OnDisk reports whether e is an event of the disk, which only a simulated disk can see.
-func (e Event) OnDisk() bool { return e == OnWrite || e == OnFsync || e == OnRename }
+// onDisk reports whether e is an event of the disk, which only a simulated disk can see.
+func (e Event) onDisk() bool { return e == OnWrite || e == OnFsync || e == OnRename }
 
 // Triggered reports whether the step waits for an event.
 func (s Step) Triggered() bool { return s.Trigger.On != "" }
@@ -66,20 +66,20 @@ func (s Step) Watched(t Topology) []string {
 }
 
 // NeedsDisk reports whether the step's fault or its trigger needs a simulated disk.
-func (s Step) NeedsDisk() bool { return s.Kind.NeedsDisk() || s.Trigger.On.OnDisk() }
+func (s Step) NeedsDisk() bool { return s.Kind.NeedsDisk() || s.Trigger.On.onDisk() }
 
 // check says what is wrong with t.
 func (t Trigger) check() error {
 	switch {
 	case t == Trigger{}:
 		return nil
-	case !t.On.OnDisk() && t.On != OnLog && t.On != OnAction:
+	case !t.On.onDisk() && t.On != OnLog && t.On != OnAction:
 		return fmt.Errorf("on %q; expected write, fsync, rename, log or action", t.On)
 	case t.Within <= 0:
 		return fmt.Errorf("within %v; expected more than 0", t.Within)
 	case t.Count < 0 || t.After < 0:
 		return fmt.Errorf("count %d, after %v; expected neither to be negative", t.Count, t.After)
-	case t.On.OnDisk():
+	case t.On.onDisk():
 		return checkFilePattern("match", t.Match)
 	case t.On == OnLog:
 		if _, err := regexp.Compile(t.Match); err != nil {

@@ -68,9 +68,9 @@ type Attached struct {
 
 // Endpoint is a node of a store that was already running.
 type Endpoint struct {
-	Node    string // n1, n2, ...
-	URL     string // without its user part and query
-	Replica string // if it only copies another node, the level that the store promises of its reads
+	Node    string `json:"node"`              // n1, n2, ...
+	URL     string `json:"url"`               // without its user part and query
+	Replica string `json:"replica,omitempty"` // if it only copies another node, the level that the store promises of its reads
 }
 
 // Attach starts an adapter and has it contact every node of the site. Nothing is written
@@ -217,7 +217,7 @@ func (a *Attached) Connect(ctx context.Context, name, address string) (Client, e
 		return nil, err
 	}
 	node, _ := Routes(ctx)
-	return publicClient{a.tested.Track(targetClient{client}, node, a.isReplica(node))}, nil
+	return a.tested.Track(client, node, a.isReplica(node)), nil
 }
 
 // Untested says which endpoints have served no operation, and which replicas have shown no write. It returns "" if

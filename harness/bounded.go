@@ -21,7 +21,7 @@ type faultLog struct {
 	counts []FaultCount // by kind of fault
 	total  int          // the number of faults
 	// inside counts the operations that succeeded during any fault. It is nil if no fault was applied.
-	inside *Inside
+	inside *nemesis.Inside
 }
 
 // add takes the evidence of one round of faults; a continuous run carries out one such schedule after another. Faults
@@ -33,7 +33,7 @@ func (l *faultLog) add(list []Evidence) {
 	}
 	for _, e := range list {
 		if e.Inside != nil && l.inside == nil {
-			l.inside = &Inside{}
+			l.inside = &nemesis.Inside{}
 		}
 		if e.Inside != nil {
 			l.inside.OK += e.Inside.OK

@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/harnesstest"
 	"pinyon/harness/internal/sockets"
 	"pinyon/internal/testkit/effort"
@@ -109,7 +110,7 @@ func TestBypassStopsTheRun(t *testing.T) {
 				t.Skip("no IPv6:", err)
 			}
 			sum, err := try(t, partitioned(dialers(t, test.side, "n2", test.to, test.hold)))
-			if !errors.Is(err, ErrBypass) || !strings.Contains(err.Error(), "n1") || !strings.Contains(err.Error(), "n2") {
+			if !errors.Is(err, cluster.ErrBypass) || !strings.Contains(err.Error(), "n1") || !strings.Contains(err.Error(), "n2") {
 				t.Fatalf("error %v, want a bypass between n1 and n2", err)
 			}
 			if sum.Evidence[0].Applied {
@@ -132,7 +133,7 @@ func TestBypassByAClient(t *testing.T) {
 		}
 		return scripted(name, address)
 	}
-	if _, err := try(t, c); !errors.Is(err, ErrBypass) || !strings.Contains(err.Error(), "from a client") {
+	if _, err := try(t, c); !errors.Is(err, cluster.ErrBypass) || !strings.Contains(err.Error(), "from a client") {
 		t.Errorf("error %v, want a bypass from a client", err)
 	}
 }

@@ -155,12 +155,10 @@ type Campaign struct {
 	// If Open is nil, cases name fixture stores.
 	Open func(context.Context, Case) (Target, error)
 	Done func(CaseResult)
-	Say  func(format string, args ...any)
 	// Kept is called with the check of each run whose folder stays, possibly concurrently.
 	Kept func(Case, *pinyon.Result)
 	// disarm, for tests, takes the teeth out of every injector.
 	disarm bool
-	_      struct{}
 }
 
 // Run runs the cases that have no result yet, or failed to run before, and returns the results of all, in the
@@ -361,11 +359,6 @@ func (c *Campaign) config(t Target, k Case, dir string) Config {
 	return cfg
 }
 
-// Vain is Config.Vain, of a case.
-func (c *Campaign) Vain(k Case) error {
-	return c.withTarget(context.Background(), k, func(t Target) error { return c.VainOn(t, k) })
-}
-
 // VainOn is Vain without the cost of opening a target for each case.
 func (c *Campaign) VainOn(t Target, k Case) error { return c.config(t, k, "").Vain() }
 
@@ -385,11 +378,11 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	// An interrupted run gets a moment to show a violation. Otherwise it is repeated when the campaign resumes.
 	ctx, release := budget.Grace(ctx)
 	defer release()
-	checker := Checker{Require: c.Require, Allow: c.allowedFor(cfg.Target), Budget: c.Budget, Workers: 1}
-	if len(cfg.Oracles) == 0 { // an empty list must be passed on, since a header cannot forbid guessing an oracle
-		checker.Oracles = cfg.Oracles
+	checker := pinyon.Options{Require: c.Require, Allow: c.allowedFor(cfg.Target), Budget: c.Budget, Workers: 1}
+	if cfg.Oracles != nil && len(cfg.Oracles) == 0 { // a header cannot forbid guessing an oracle
+		checker.Oracles = []string{"none"}
 	}
-	checked, err := pinyon.CheckFile(ctx, sum.History, checker.options())
+	checked, err := pinyon.CheckFile(ctx, sum.History, checker)
 	if err != nil && c.Dir != "" { // the run is kept
 		recheck := commandline.Line{Command: "pinyon check", Args: []string{cfg.Dir}}.With("require", c.Require...)
 		recheck = recheck.With("allow", checker.Allow...)
@@ -556,28 +549,14 @@ func (t Tally) String() string {
 }
 
 // Shrunk is a reduced schedule, and how reliably it causes a violation.
-type Shrunk struct {
-	Schedule faultnet.Schedule
-
-	Violations int // how many of the Runs had a violation
-	// Runs counts fresh runs. The runs that chose the schedule would overstate its reliability.
-	Runs int
-}
-
-func (s Shrunk) String() string {
-	if s.Runs == 0 {
-		return DescribeFaults(s.Schedule) + ", not measured"
-	}
-	return fmt.Sprintf("%s, %d of %s", DescribeFaults(s.Schedule), s.Violations, phrase.Count(s.Runs, "run"))
-}
+type Shrunk = shrink.Result
 
 // Shrink reduces a schedule that caused a violation. violates does one run, and
 // need not be deterministic. Shrink first drops faults, as long as two of three runs
 // still have a violation. It then shortens the run and each fault, which is worth less
 // and so requires three of three. After an error it returns its best result so far.
 func Shrink(s faultnet.Schedule, violates func(faultnet.Schedule) (bool, error)) (Shrunk, error) {
-	result, err := shrink.Schedule(s, violates)
-	return Shrunk(result), err
+	return shrink.Schedule(s, violates)
 }
 
 // DescribeFaults summarizes a schedule, such as "2 kills and 1 partition of 640ms".

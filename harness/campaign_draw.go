@@ -25,8 +25,6 @@ type Draw struct {
 
 	// Faults, if set, replaces the faults of the case. A sweep that an earlier release began goes on with swarm-1.
 	Faults string `json:"faults,omitempty"`
-
-	_ struct{}
 }
 
 // apply sets the load that was drawn.

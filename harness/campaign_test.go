@@ -74,7 +74,7 @@ func TestCampaignKeepsWhatDidNotPass(t *testing.T) {
 		t.Fatalf("results %+v", list)
 	}
 	r := list[0]
-	v, _, err := Checker{}.Check(t.Context(), filepath.Join(r.Bundle, "history.jsonl"))
+	v, err := checkFile(t, filepath.Join(r.Bundle, "history.jsonl"))
 	must(t, err)
 	if v.Kind != spec.Violation || r.FirstOps < 2 || r.FirstOps > r.Ops || r.FirstTime <= 0 {
 		t.Errorf("verdict %s of the bundle, result %+v", v.Kind, r)

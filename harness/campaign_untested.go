@@ -8,7 +8,6 @@ import "strings"
 type Untested struct {
 	WritesInFaults bool `json:"writes_in_faults,omitempty"` // no write succeeded during any fault
 	Failover       bool `json:"failover,omitempty"`         // the faults hit a leader that was never seen to change
-	_              struct{}
 }
 
 func untestedBy(run *Summary) *Untested {

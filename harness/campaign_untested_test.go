@@ -3,6 +3,8 @@ package harness
 import (
 	"encoding/json"
 	"testing"
+
+	"pinyon/harness/internal/nemesis"
 )
 
 func TestStoredCaveatsCountWhateverTheirWords(t *testing.T) {
@@ -17,7 +19,7 @@ func TestStoredCaveatsCountWhateverTheirWords(t *testing.T) {
 			t.Errorf("%s: got %+v, %v", stored, r.LeftUntested(), err)
 		}
 	}
-	onlyReads := &Summary{Evidence: []Evidence{{Inside: &Inside{OK: 1}}}}
+	onlyReads := &Summary{Evidence: []Evidence{{Inside: &nemesis.Inside{OK: 1}}}}
 	if got := *untestedBy(onlyReads); got != (Untested{WritesInFaults: true}) {
 		t.Errorf("only a read succeeded during the fault, but got %+v", got)
 	}

@@ -17,7 +17,7 @@ func TestCampaignVainJudgesTheCase(t *testing.T) {
 		{"kvabd", "pause", nil},
 	} {
 		campaign := &Campaign{Program: nodeProgram(t)}
-		if err := campaign.Vain(Case{Store: c.store, Faults: c.faults}); !errors.Is(err, c.want) {
+		if err := campaign.vain(Case{Store: c.store, Faults: c.faults}); !errors.Is(err, c.want) {
 			t.Errorf("%s under %s: got %v, want %v", c.store, c.faults, err, c.want)
 		}
 	}
@@ -37,11 +37,15 @@ func (c *countsCloses) Close() error {
 func TestCampaignVainOpensAndClosesItsTarget(t *testing.T) {
 	target := &countsCloses{Target: fixtureOf(t, "kvabd", "")}
 	campaign := &Campaign{Open: func(context.Context, Case) (Target, error) { return target, nil }}
-	if err := campaign.Vain(Case{Faults: "isolate-leader"}); !errors.Is(err, ErrVain) || target.closes != 1 {
+	if err := campaign.vain(Case{Faults: "isolate-leader"}); !errors.Is(err, ErrVain) || target.closes != 1 {
 		t.Errorf("got %v, and the target was closed %d times", err, target.closes)
 	}
 	campaign.Open = func(context.Context, Case) (Target, error) { return nil, io.EOF }
-	if err := campaign.Vain(Case{Faults: "pause"}); !errors.Is(err, io.EOF) {
+	if err := campaign.vain(Case{Faults: "pause"}); !errors.Is(err, io.EOF) {
 		t.Errorf("got %v, want the error of Open", err)
 	}
+}
+
+func (c *Campaign) vain(k Case) error {
+	return c.withTarget(context.Background(), k, func(t Target) error { return c.VainOn(t, k) })
 }

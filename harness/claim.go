@@ -85,7 +85,7 @@ func claimOf(sent adapter.Claim, name string) (c Claim, err error) {
 	if chosen.Mix != "" {
 		c.Mix, err = ParseMix(chosen.Mix)
 		if err == nil {
-			err = c.Mix.checkSupportedBy(c)
+			err = c.Mix.CheckSupportedBy(c.forWorkload())
 		}
 		if err != nil {
 			return c, fmt.Errorf("claim: mix: %w", err)

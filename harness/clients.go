@@ -19,19 +19,11 @@ import (
 	"pinyon/harness/internal/nodelog"
 	"pinyon/harness/internal/observer"
 	"pinyon/harness/internal/runclock"
-	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
 )
 
 // DefaultRecoverWithin is the time limit for serving again, unless the user or the store's claim sets another.
 const DefaultRecoverWithin = time.Minute
-
-// Unread are keys without a last read at one node.
-type Unread struct {
-	Node string
-	Keys []string
-	Why  string // of the last attempt
-}
 
 // load is the work of all clients of a run, with those who watch it.
 type load struct {
@@ -83,7 +75,6 @@ func (c *Config) newLoad(
 		Continuous:   c.Endless != nil,
 		Model:        c.Model,
 		Level:        cmp.Or(c.Level, claim.Level),
-		NilRead:      claim.NilRead,
 		Timeout:      c.Timeout,
 		Startup:      claim.Startup,
 		FirstReaders: firstReaders,
@@ -139,16 +130,8 @@ func compileLogErrors(claim Claim) (patterns []*regexp.Regexp, err error) {
 // connectTo returns the function with which clients connect to the nodes of a cluster.
 func connectTo(target Target, cl *deployment) clients.ConnectFunc {
 	return func(ctx context.Context, name string, link faultnet.Link) (clients.Client, error) {
-		client, err := target.Connect(cl.WithRoutes(ctx, link), name, cl.Address(link))
-		return targetClient{client}, err
+		return target.Connect(cl.WithRoutes(ctx, link), name, cl.Address(link))
 	}
-}
-
-// targetClient makes a clients.Client of a Client.
-type targetClient struct{ Client }
-
-func (c targetClient) Do(ctx context.Context, op workload.Operation) workload.Result {
-	return workload.Result(c.Client.Do(ctx, Operation(op)))
 }
 
 // faultsForChecks returns what the checks need to know of the faults.

@@ -11,6 +11,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/checks"
 	"pinyon/harness/internal/clients"
 )
 
@@ -18,7 +19,9 @@ import (
 func TestLastReadsEndWhereNoneCanCome(t *testing.T) {
 	sum := recorded(t, Config{Target: fixtureOf(t, "kvsingle", ""), Duration: 300 * time.Millisecond, Rate: 100, Keys: 2})
 	keys := []string{"k0", "k1"}
-	if want := []Unread{{"n2", keys, "not the server"}, {"n3", keys, "not the server"}}; !reflect.DeepEqual(sum.Unread, want) {
+	if want := []checks.Unread{
+		{Node: "n2", Keys: keys, Why: "not the server"}, {Node: "n3", Keys: keys, Why: "not the server"},
+	}; !reflect.DeepEqual(sum.Unread, want) {
 		t.Errorf("unread %v, want %v", sum.Unread, want)
 	}
 	if sum.Elapsed > 5*time.Second { // the patience of the final reads

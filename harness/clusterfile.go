@@ -44,7 +44,7 @@ func (f *ClusterFile) Level() string { return f.parsed.Claim.Level }
 func (f *ClusterFile) ModelCommand() string { return f.parsed.Claim.ModelCommand }
 
 // AlsoAllows returns the codes that the file's key allow adds to a check with the given Require and Allow (see
-// [Checker]). There are none unless the check must be complete. A [Campaign] adds them by itself.
+// pinyon.Options). There are none unless the check must be complete. A [Campaign] adds them by itself.
 func (f *ClusterFile) AlsoAllows(require, allow []string) []string {
 	if !slices.ContainsFunc(require, remark.RefusesWarnings) {
 		return nil

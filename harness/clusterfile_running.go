@@ -48,9 +48,6 @@ func StartCluster(ctx context.Context, target Target, nodes int, dir string) (*R
 	return &RunningCluster{target: built.target.(*clusterFileTarget), started: time.Now()}, nil
 }
 
-// Site returns the nodes' URLs. Only the adapters that Attach starts can reach them.
-func (r *RunningCluster) Site() Site { return r.target.site }
-
 // Attach is like the function Attach, but starts the adapter inside the cluster's network. The caller must close
 // the result before it closes the cluster. Closing the result removes nothing from the store.
 func (r *RunningCluster) Attach(ctx context.Context, config adapter.Config) (*Attached, error) {

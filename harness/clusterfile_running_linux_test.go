@@ -12,7 +12,7 @@ func TestSiteOfARunningClusterHasTheURLOfEachNode(t *testing.T) {
 	must(t, err)
 	running, err := StartCluster(t.Context(), target, 2, dir)
 	must(t, err)
-	urls, _, _ := running.Site().Public()
+	urls, _, _ := running.target.site.Public()
 	_, err = running.Close()
 	must(t, err)
 	want := []string{"udp://10.0.0.1:" + udpClientPort, "udp://10.0.0.2:" + udpClientPort}

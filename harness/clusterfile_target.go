@@ -88,7 +88,7 @@ func (d *clusterFileTarget) Claim() Claim { return d.claim }
 
 // Command returns the file's start command for a node.
 func (d *clusterFileTarget) Command(node NodeSpec) (Command, error) {
-	return Command(d.Nodes.Command(cluster.NodeSpec(node))), nil
+	return d.Nodes.Command(node), nil
 }
 
 // attachAndCreate makes one attempt to attach the adapter and create the run's table or prefix. On success the
@@ -146,9 +146,9 @@ func (d *clusterFileTarget) applyRevisedClaim(c *Config, givenMix Mix) error {
 	d.claim = d.file.overrideClaim(d.clients.Claim())
 	d.claim.Failover = plannedFailover
 	if givenMix == nil {
-		c.Mix = DefaultMix(d.claim)
+		c.Mix = defaultMix(d.claim)
 	}
-	if err := c.Mix.checkSupportedBy(d.claim); err != nil {
+	if err := c.Mix.CheckSupportedBy(d.claim.forWorkload()); err != nil {
 		return err
 	}
 	// Refuse a continuous run that the revised claim does not allow. This comes first, because the steps below

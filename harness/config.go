@@ -29,7 +29,7 @@ type Config struct {
 	Rate     float64       // operations a second of all clients together; 0: as claimed, or no limit; +Inf: no limit
 	Think    time.Duration // between two operations of a client
 	Timeout  time.Duration // of one operation; 0: as claimed, or 1 s
-	Mix      Mix           // nil: DefaultMix
+	Mix      Mix           // nil: defaultMix
 	Seed     uint64
 	Endless  *Endless // nil: the run ends after Duration
 
@@ -76,7 +76,6 @@ type Config struct {
 	Revised func(Setting)
 
 	disarm bool // for tests: faults are recorded as applied, and do nothing
-	_      struct{}
 }
 
 const defaultDuration = 8 * time.Second
@@ -118,13 +117,13 @@ func (c *Config) defaults() error {
 	if err := c.whyNoClientCanMove(); err != nil && c.clientsMove() {
 		return fmt.Errorf("%w: %w", ErrCannotMove, err)
 	}
-	return c.Mix.checkSupportedBy(claim)
+	return c.Mix.CheckSupportedBy(claim.forWorkload())
 }
 
 // header is the history's.
 func (c *Config) header(t faultnet.Topology, granularity int64) *history.Header {
 	claim := c.Target.Claim()
-	return &history.Header{Model: cmp.Or(c.Model, claim.Model), Level: cmp.Or(c.Level, claim.Level), Oracles: c.oracles(claim), Initial: claim.Initial, NilRead: claim.NilRead,
+	return &history.Header{Model: cmp.Or(c.Model, claim.Model), Level: cmp.Or(c.Level, claim.Level), Oracles: c.oracles(claim), Initial: claim.Initial,
 		ClockError: history.ClockError{All: granularity}, Nodes: t.Dialed(), Seed: history.Int(int64(c.Seed)),
 		PendingExpires: int64(c.expiry()),
 		Sessions:       c.sessionsInHeader(),

@@ -13,7 +13,7 @@ func TestRecordKeepsYAMLFiles(t *testing.T) {
 	t.Parallel()
 	c := Config{Target: fixtureOf(t, "kvraft", ""), Ops: 30, Level: "../testdata/levels/cached-reads.yaml",
 		Oracles: []string{"raft", "../testdata/oracles/raft.yaml"}}
-	v, _, err := Checker{}.Check(t.Context(), recorded(t, c).History)
+	v, err := checkFile(t, recorded(t, c).History)
 	must(t, err)
 	if v.Level != "raft-raft-cached-reads" || c.Oracles[1] == "raft.yaml" {
 		t.Errorf("checked against %s; the caller's oracles are now %v", v.Level, c.Oracles)

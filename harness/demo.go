@@ -26,8 +26,6 @@ type Row struct {
 	Store, Bug string
 	Options    map[string]string
 	Columns    []string // the profiles that it runs under; "none" is healthy
-	Rate       float64  // operations a second; 0: the campaign's
-	Level      string   // "": the claim
 	// Correct: never accused and never unknown, under any column.
 	Correct bool
 	// Clean are columns under which a store that is wrong is never accused.
@@ -165,7 +163,7 @@ func Demo(ctx context.Context, c *Campaign, rows []Row, seeds int) (*Matrix, err
 			}
 			for _, p := range r.Columns {
 				for s := range seeds {
-					cases = append(cases, Case{Store: r.Store, Bug: r.Bug, Options: r.Options, Faults: p, Level: r.Level, Rate: r.Rate, Seed: uint64(round*seeds + s + 1)})
+					cases = append(cases, Case{Store: r.Store, Bug: r.Bug, Options: r.Options, Faults: p, Seed: uint64(round*seeds + s + 1)})
 					of = append(of, i)
 				}
 			}

@@ -11,9 +11,6 @@ import (
 	"pinyon/harness/internal/privatenet"
 )
 
-// ErrBypass: a connection to a node does not lead through a proxy.
-var ErrBypass = cluster.ErrBypass
-
 // deployment is a Target with its nodes.
 type deployment struct {
 	*cluster.Cluster
@@ -103,13 +100,10 @@ func storeOf(t Target) cluster.Store {
 		Unprivileged: claim.Unprivileged,
 		Leaderless:   claim.Leaderless,
 		Direct:       claim.Direct,
-		Command: func(spec cluster.NodeSpec) (cluster.Command, error) {
-			command, err := t.Command(NodeSpec(spec))
-			return cluster.Command(command), err
-		},
-		Ping:      t.Ping,
-		Bootstrap: t.Bootstrap,
-		Leader:    t.Leader,
+		Command:      t.Command,
+		Ping:         t.Ping,
+		Bootstrap:    t.Bootstrap,
+		Leader:       t.Leader,
 	}
 	if viewed, ok := t.(interface {
 		LeaderViews(context.Context, map[string]string) []string

@@ -3,7 +3,7 @@
 // level that the store claims.
 //
 // [Record] takes a [Config] and a [Target], the store under test, through the phases of a run. A Target comes from
-// [Fixture] (an example store), [Program] (an adapter), [ClusterTarget] (a cluster file) or [Attach] (a store that is
+// [Fixture] (an example store), [ProgramWith] (an adapter), [ClusterTarget] (a cluster file) or [Attach] (a store that is
 // already running). A [Campaign] is a sweep of many runs.
 //
 // # Rules that hold everywhere

@@ -40,16 +40,13 @@ import (
 // only the latest part of the history, the faults and the logs. Config.Duration is the length
 // of a round of faults; each round has the schedule of the next seed.
 type Endless struct {
-	KeepGoing      bool          // no violation, crash or unavailability ends the run
-	PendingExpires time.Duration // the default of Config.PendingExpires
-	MaxHistory     int64         // in bytes, compressed; 0: DefaultMaxHistory
-	Budget         time.Duration // the time limit of each check; see pinyon.Options
+	KeepGoing  bool          // no violation, crash or unavailability ends the run
+	MaxHistory int64         // in bytes, compressed; 0: DefaultMaxHistory
+	Budget     time.Duration // the time limit of each check; see pinyon.Options
 
 	// Violation is called, if set, for each violation. certain is false if later lines could still undo it.
 	Violation func(in *report.Input, certain bool)
 	Totals    func(*report.Stream) // called, if set, with the running counts of the check
-
-	_ struct{}
 }
 
 const (
@@ -64,12 +61,7 @@ const (
 )
 
 // Stop says where a run with Online or Endless stopped.
-type Stop struct {
-	Op      int64          // the operation whose return made the history impossible
-	Where   string         // its place in the history
-	Process map[string]int // the frozen processes of the nodes
-	Verdict *spec.Verdict
-}
+type Stop = online.Stop
 
 // errViolationFound ends the load.
 var errViolationFound = errors.New("the online check found a violation")
@@ -115,7 +107,7 @@ func (c *Config) checkEndless() error {
 	// The model keeps all that was added, as a set does; or the workload keeps replacing its keys by fresh ones;
 	// or the mix appends.
 	case modelTraits.Family.Collects() || workload.RetiresKeys(claim.forWorkload()) ||
-		slices.ContainsFunc(c.Mix, func(s Share) bool { return s.Parts > 0 && vocabulary.Name(s.F) == "append" }):
+		slices.ContainsFunc(c.Mix, func(s workload.Share) bool { return s.Parts > 0 && vocabulary.Name(s.F) == "append" }):
 		why = errors.New("this workload keeps adding elements, so memory would grow without bound")
 	}
 	if why != nil {
@@ -216,7 +208,7 @@ func (s *continuousRun) start(
 		s.locked(func() {
 			s.result = r
 			if r.Kind == spec.Violation && ctx.Err() == nil {
-				s.stopped = publicStop(online.StopForViolation(r))
+				s.stopped = online.StopForViolation(r)
 				// With Config.Online, the nodes are frozen for inspection.
 				if s.Online {
 					s.freeze(s.cluster, s.stopped)
@@ -397,7 +389,7 @@ func (s *continuousRun) runFaultRounds(
 ) error {
 	for nextConfig := *s.Config; ; {
 		began := time.Now()
-		list, err := carryOut(ctx, n, plan)
+		list, err := n.CarryOut(ctx, plan)
 		s.locked(func() {
 			s.faults.add(list)
 			s.save()
@@ -461,7 +453,7 @@ func (c *Config) watch(
 	}
 	var frozen *Stop
 	endWatch := online.Watch(ctx, path, c.header(cl.Topology, 0), c.Say, func(found *online.Stop) {
-		frozen = publicStop(found)
+		frozen = found
 		c.freeze(cl, frozen)
 		stop(errViolationFound)
 	})
@@ -477,5 +469,3 @@ func (c *Config) freeze(cl *deployment, at *Stop) {
 		c.Say("online: freezing: %v", err)
 	}
 }
-
-func publicStop(s *online.Stop) *Stop { return &Stop{Op: s.Op, Where: s.Where, Verdict: s.Verdict} }

@@ -44,7 +44,7 @@ func TestEndlessRunGoesOnInRounds(t *testing.T) {
 	if sum.Interrupted > 0 || sum.Faults[0].Applied <= 2*len(first.Steps) || sum.Checked.Verdict.Kind != spec.Consistent || sum.Checked.Stream.OK != sum.OK {
 		t.Errorf("got %+v, with %+v", sum, sum.Checked.Stream)
 	}
-	if v, _, err := (Checker{}).Check(t.Context(), c.Dir); err != nil || int64(v.Counts.OK) != sum.OK {
+	if v, err := checkFile(t, c.Dir); err != nil || int64(v.Counts.OK) != sum.OK {
 		t.Errorf("the folder has %+v (%v), want %d operations", v, err, sum.OK)
 	}
 }
@@ -73,9 +73,9 @@ func TestFaultLogCountsWhatItDrops(t *testing.T) {
 	if l.fill(&sum); sum.Vacuous() == "" {
 		t.Error("a run that ended before its first fault is not vacuous")
 	}
-	l.add([]Evidence{{Kind: faultnet.Kill, Applied: true, Verified: true, Inside: &Inside{1, 1}}})
+	l.add([]Evidence{{Kind: faultnet.Kill, Applied: true, Verified: true, Inside: &nemesis.Inside{1, 1}}})
 	for range 2 * maxEvidence {
-		l.add([]Evidence{{Kind: faultnet.Kill, Applied: true, Inside: &Inside{}}, {Kind: faultnet.Kill, Error: nemesis.TooLate}})
+		l.add([]Evidence{{Kind: faultnet.Kill, Applied: true, Inside: &nemesis.Inside{}}, {Kind: faultnet.Kill, Error: nemesis.TooLate}})
 	}
 	l.fill(&sum)
 	if run := sum.toRun(nil); len(sum.Evidence) != maxEvidence || sum.Faults[0] != (FaultCount{faultnet.Kill, 202, 201, 1}) || run.Vacuous+run.Caveat != "" {

@@ -2,8 +2,6 @@ package harness
 
 import (
 	"context"
-	"encoding/json"
-	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -32,27 +30,13 @@ func holdFault(t *testing.T, c *deployment, step faultnet.Step) (end func() Evid
 	go func() {
 		defer started()
 		// Only a user's command can cause an error.
-		list, _ := carryOut(holding, quietNemesis(c, started), &faultnet.Schedule{Steps: []faultnet.Step{step}})
+		list, _ := quietNemesis(c, started).CarryOut(holding, &faultnet.Schedule{Steps: []faultnet.Step{step}})
 		result <- list[0]
 	}()
 	<-starting.Done()
 	return func() Evidence {
 		release()
 		return <-result
-	}
-}
-
-func TestEvidenceKeepsEveryFieldOfTheNemesis(t *testing.T) {
-	var gathered nemesis.Evidence
-	must(t, json.Unmarshal([]byte(`{"Step":{"At":1},"Kind":"kill","Action":"a","Hits":"h","From":2,"To":3,
-		"Applied":true,"Verified":true,"Probes":[{"At":"n1"}],"Error":"e","Leader":"n1",
-		"LeaderAssumed":true,"Inside":{"OK":4},
-		"Effect":"f","Packets":5,"Fired":{"At":6},"Disk":[{}]}`), &gathered))
-	converted := reflect.ValueOf(evidenceOf(gathered))
-	for _, field := range reflect.VisibleFields(reflect.TypeOf(gathered)) {
-		if value := converted.FieldByName(field.Name); field.IsExported() && (!value.IsValid() || value.IsZero()) {
-			t.Errorf("%s is lost, or this test does not set it", field.Name)
-		}
 	}
 }
 
@@ -72,7 +56,7 @@ func TestFaultsAreCounted(t *testing.T) {
 }
 
 func TestCaveatIfNothingSucceededInsideTheFaults(t *testing.T) {
-	for inside, want := range map[*Inside]string{
+	for inside, want := range map[*nemesis.Inside]string{
 		nil:                "",
 		{}:                 "no operation succeeded during any fault",
 		{OK: 1}:            "no write succeeded during any fault",

@@ -3,7 +3,6 @@ package harness
 // This file settles a run's limit on pending operations, and warns if the run's own faults can exceed it.
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
@@ -16,9 +15,6 @@ func (c *Config) expiry() time.Duration { return c.settleExpiry(&settler{}) }
 // settleExpiry is expiry, and adds the limit to s if there is one.
 func (c *Config) settleExpiry(s *settler) time.Duration {
 	limit := c.PendingExpires
-	if c.Endless != nil {
-		limit = cmp.Or(limit, c.Endless.PendingExpires)
-	}
 	source := FromConfig
 	if limit == 0 {
 		limit = c.Target.Claim().pendingExpires

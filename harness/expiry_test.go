@@ -36,7 +36,7 @@ func TestLimitOfARun(t *testing.T) {
 		{Config{PendingExpires: 11 * time.Second}, 11 * time.Second, 1},
 		{Config{PendingExpires: 12 * time.Second}, 12 * time.Second, 0},
 		{Config{PendingExpires: -1}, 0, 0},
-		{Config{Endless: &Endless{PendingExpires: time.Second}}, time.Second, 1},
+		{Config{Endless: &Endless{}, PendingExpires: time.Second}, time.Second, 1},
 	} {
 		c := test.config
 		c.Timeout = time.Second

@@ -3,25 +3,15 @@ package harness
 // This file gives a run its nemesis (package nemesis), and defines the user's own faults.
 
 import (
-	"context"
-	"time"
-
 	"pinyon/engine/history"
-	"pinyon/faultnet"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/clients"
 	"pinyon/harness/internal/nemesis"
 	"pinyon/internal/algo"
 )
 
-// FaultCommand is a fault that the user's own commands start and stop. Each is a line
-// for sh, or for cmd.exe on Windows.
-type FaultCommand struct {
-	Name        string
-	Start, Stop string
-	Verify      string        // if it succeeds while the fault is in place, the fault has worked; "": none
-	For         time.Duration // how long the fault lasts; 0: a random time, from the seed
-}
+// FaultCommand is a fault that the user's own commands start and stop.
+type FaultCommand = nemesis.Command
 
 // ParseFaults reads a YAML file of faults. Errors are *history.Error, with line and column.
 //
@@ -31,19 +21,15 @@ type FaultCommand struct {
 //	    stop: docker unpause etcd2
 //	    for: 5s        # optional
 //	    verify: ...    # optional
-func ParseFaults(path string, data []byte) (list []FaultCommand, err error) {
-	commands, err := nemesis.ParseCommands(path, data)
-	if err != nil {
-		return nil, err
-	}
-	return algo.Map(commands, func(c nemesis.Command) FaultCommand { return FaultCommand(c) }), nil
+func ParseFaults(path string, data []byte) ([]FaultCommand, error) {
+	return nemesis.ParseCommands(path, data)
 }
 
 // newNemesis returns the nemesis of a run, and connects it with the load, which must not have started. note adds a
 // note to the history.
 func (c *Config) newNemesis(cl *deployment, l *load, note func(history.Note)) *nemesis.Nemesis {
 	n := nemesis.New(cl.Cluster, storeForNemesis(cl.target), nemesis.Settings{
-		Commands:   algo.Map(c.Commands, func(f FaultCommand) nemesis.Command { return nemesis.Command(f) }),
+		Commands:   c.Commands,
 		Upgrades:   c.upgrades(),
 		Clock:      l.Clock,
 		PlannedEnd: c.Duration,
@@ -81,10 +67,4 @@ func storeForNemesis(t Target) nemesis.Store {
 		store.Recover = recoverer.Recover
 	}
 	return store
-}
-
-// carryOut has the nemesis carry out a schedule, and returns the evidence in the order of its steps.
-func carryOut(ctx context.Context, n *nemesis.Nemesis, s *faultnet.Schedule) ([]Evidence, error) {
-	list, err := n.CarryOut(ctx, s)
-	return algo.Map(list, evidenceOf), err
 }

@@ -59,11 +59,11 @@ const buggyRecoverWithin = 5 * time.Second
 func (f *fixture) Claim() Claim { return f.claim }
 
 func (f *fixture) Command(n NodeSpec) (Command, error) {
-	return Command{Path: f.program, Args: f.Args(cluster.NodeSpec(n)), Env: []string{"PINYON_NODE=1"}}, nil
+	return Command{Path: f.program, Args: f.Args(n), Env: []string{"PINYON_NODE=1"}}, nil
 }
 
 func (f *fixture) Connect(ctx context.Context, name, address string) (Client, error) {
-	return publicClient{f.NewClient(name, address, clients.SessionToken(ctx))}, nil
+	return f.NewClient(name, address, clients.SessionToken(ctx)), nil
 }
 
 // moveTo returns a copy whose connections start inside the network.

@@ -40,7 +40,7 @@ func TestOnlyAFullDiskExposesItsBug(t *testing.T) {
 				if !slices.ContainsFunc(sum.Faults, func(f FaultCount) bool { return f.Verified > 0 }) {
 					continue
 				}
-				verdict, _, err := Checker{}.Check(t.Context(), sum.History)
+				verdict, err := checkFile(t, sum.History)
 				must(t, err)
 				if verdict.Kind == c.want {
 					return

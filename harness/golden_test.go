@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/checks"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
 	"pinyon/internal/testkit/effort"
@@ -144,7 +145,7 @@ func TestSavedAndPrintedFindings(t *testing.T) {
 		History: filepath.Join("run", "history.jsonl"),
 		OK:      7,
 		Faults:  []FaultCount{{Kind: faultnet.Kill, Planned: 1, Applied: 1}},
-		Unread:  []Unread{{"n2", []string{"k0"}, "stuck"}, {"n3", []string{"k0", "k1"}, "refused"}},
+		Unread:  []checks.Unread{{"n2", []string{"k0"}, "stuck"}, {"n3", []string{"k0", "k1"}, "refused"}},
 		Crashes: []report.Crash{
 			{Node: "n1", At: 1e9, Status: "exit status 2", Message: "panic: a", Log: "node-n1.log"},
 			{Node: "n3", At: 2e9, Status: "exit status 1", Message: "b", Log: "node-n3.log", Allowed: true},

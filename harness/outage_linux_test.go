@@ -29,7 +29,7 @@ func TestPowerFindsUnsyncedLog(t *testing.T) {
 	needPower(t)
 	verdict := func(bug string, d time.Duration) spec.Kind {
 		sum := recorded(t, Config{Target: fixtureOf(t, "kvraft", bug), Nodes: 1, Faults: "power", Duration: d, Rate: 100, Seed: 5})
-		v, _, err := Checker{}.Check(t.Context(), sum.History)
+		v, err := checkFile(t, sum.History)
 		must(t, err)
 		return v.Kind
 	}

@@ -19,6 +19,7 @@ import (
 
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
+	"pinyon/harness/adapter"
 	"pinyon/harness/internal/cluster"
 	"pinyon/internal/testkit/effort"
 )
@@ -30,7 +31,7 @@ func runUntil(t *testing.T, c Config, what string, isEnough func(*Summary, spec.
 	c.Timeout = 400 * time.Millisecond
 	for c.Duration = time.Second; ; c.Duration *= 2 {
 		sum := recorded(t, c)
-		verdict, _, err := Checker{}.Check(t.Context(), sum.History)
+		verdict, err := checkFile(t, sum.History)
 		must(t, err)
 		if len(sum.Crashes) > 0 {
 			t.Fatalf("crashes: %+v", sum.Crashes)
@@ -130,7 +131,7 @@ func TestAdapterOnAPrivateNetworkGetsItsRecoveryStep(t *testing.T) {
 	effort.Slow(t)
 	needPrivateNetwork(t)
 	recovered := filepath.Join(t.TempDir(), "recovered")
-	target, err := Program(t.Context(), []string{self(t), "udpadapter", recovered})
+	target, err := ProgramWith(t.Context(), []string{self(t), "udpadapter", recovered}, adapter.Config{})
 	must(t, err)
 	defer target.(Closer).Close()
 	mustPass(t, Config{Target: target, Nodes: 2, Faults: "isolate-one", PrivateNetwork: true})

@@ -9,11 +9,9 @@ import (
 
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/adapterproc"
-	"pinyon/harness/internal/clients"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/privatenet"
 	"pinyon/harness/internal/process"
-	"pinyon/harness/internal/workload"
 )
 
 // program is a Target that is another program, an adapter. Package adapterproc runs it. See
@@ -33,12 +31,7 @@ const claimWithin = time.Minute
 // ErrOption means that an adapter's claim does not allow an option it was given.
 var ErrOption = errors.New("invalid option")
 
-// Program starts command (a path and its arguments) and speaks to it.
-func Program(ctx context.Context, command []string) (Target, error) {
-	return ProgramWith(ctx, command, adapter.Config{})
-}
-
-// ProgramWith is Program with options and a server for the adapter.
+// ProgramWith starts an adapter, whose command is a path and its arguments, and speaks to it.
 func ProgramWith(ctx context.Context, command []string, config adapter.Config) (Target, error) {
 	start := adapterproc.SupervisedAt(process.Placement{}, nil)
 	p, err := openProgram(ctx, command, config, start)
@@ -131,7 +124,7 @@ func (p *program) Leader(ctx context.Context, nodes map[string]string) (string, 
 }
 
 func (p *program) Connect(ctx context.Context, name, address string) (Client, error) {
-	client := publicClient{&adapterproc.Client{Process: p.Process, Name: name}}
+	client := &adapterproc.Client{Process: p.Process, Name: name}
 	return client, p.call(ctx, adapter.Request{Call: "connect", Client: name, Address: address}, nil)
 }
 
@@ -143,11 +136,4 @@ func (p *program) moveTo(ctx context.Context, _ *cluster.Cluster, network *priva
 		return nil, errors.Join(errors.New("the adapter did not start on the private network"), err)
 	}
 	return moved, nil
-}
-
-// publicClient makes a Client of one of the harness's own.
-type publicClient struct{ clients.Client }
-
-func (c publicClient) Do(ctx context.Context, op Operation) Result {
-	return Result(c.Client.Do(ctx, workload.Operation(op)))
 }

@@ -15,6 +15,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/adapter"
 	"pinyon/harness/internal/nemesis"
 	"pinyon/internal/testkit/effort"
 	"pinyon/kvstores"
@@ -137,7 +138,7 @@ func startProgram(t *testing.T, mode string) (*program, error) {
 	if runtime.GOOS != "linux" {
 		t.Skip("the laboratory requires Linux")
 	}
-	target, err := Program(t.Context(), []string{self(t), "program", mode})
+	target, err := ProgramWith(t.Context(), []string{self(t), "program", mode}, adapter.Config{})
 	if err != nil {
 		return nil, err
 	}
@@ -156,7 +157,7 @@ func TestProgramRecordsARun(t *testing.T) {
 	if sum.OK < 20 || sum.Unknown > 0 {
 		t.Errorf("%d ok, %d unknown", sum.OK, sum.Unknown)
 	}
-	v, _, err := Checker{}.Check(t.Context(), sum.History)
+	v, err := checkFile(t, sum.History)
 	must(t, err)
 	if v.Kind.String() != "consistent" {
 		t.Errorf("kvsingle through a program: %s", v.Kind)

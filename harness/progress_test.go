@@ -105,7 +105,7 @@ func killed(t *testing.T, store string, nodes int, minorities [][]string, slow t
 			stalls = append(stalls, fmt.Sprintf("while %s were dead: %d reads and %d writes acknowledged by the others", e.Hits, read, write))
 		}
 	}
-	verdict, _, err := Checker{Budget: time.Minute}.Check(t.Context(), sum.History)
+	verdict, err := checkFile(t, sum.History)
 	if err != nil || verdict.Kind != spec.Consistent && (verdict.Kind != spec.Vacuous || stalls == nil) {
 		t.Errorf("%v %v", verdict, err)
 	}

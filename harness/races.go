@@ -26,26 +26,9 @@ var ErrNoSuchPair = race.ErrNoSuchPair
 
 // RaceOptions say how FindRaces searches.
 type RaceOptions struct {
-	// Only names the pairs to try, such as "close+remove". If it is empty, all are tried.
-	Only []string
-	// Rounds is how often the calls of a pair are made at once, unless they interfere or race.
-	Rounds int
-	// Settle is the least time between the calls of a round and its reads.
-	Settle time.Duration
-	// Timeout limits the wait for a reply. The default is the file's, or else ten seconds.
-	Timeout time.Duration
-	// Proxy is a port of a running "pinyon proxy", through which the service reaches its databases, or 0. With it, each
-	// call is also paused between its statements, while the other call is made.
-	Proxy int
-	// Progress, if set, is called with a line for the user before each round, and while a rate limit is awaited.
-	Progress func(text string)
-	// Warn, if set, is called before the first pair with each warning that the search may harm the service, leave data
-	// in it, or be unable to pause a write. The result has those warnings too.
-	Warn func(text string)
+	race.Options
 	// Request, if set, is called with a line for each request that was sent.
 	Request func(text string)
-
-	_ struct{}
 }
 
 // FindRaces makes each pair of a service's writes at once, and compares what they leave with what they leave one after
@@ -60,10 +43,9 @@ func FindRaces(ctx context.Context, service *Attached, o RaceOptions) (*report.R
 		}
 	}
 	a := &raceAdapter{program: service.program, options: o}
-	return race.Find(ctx, a, race.Options{
-		Only: o.Only, Rounds: cmp.Or(o.Rounds, DefaultRaceRounds), Settle: o.Settle, Timeout: o.Timeout,
-		Proxy: o.Proxy, Progress: a.showProgress, Warn: o.Warn,
-	})
+	o.Rounds = cmp.Or(o.Rounds, DefaultRaceRounds)
+	o.Progress = a.showProgress
+	return race.Find(ctx, a, o.Options)
 }
 
 // raceAdapter is the race.Service in an adapter's process.

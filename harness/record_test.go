@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
@@ -51,7 +52,7 @@ func TestRecord(t *testing.T) {
 	}
 	checkFaultFiles(t, sum, h)
 	checkRunFiles(t, filepath.Dir(sum.History))
-	verdict, _, err := Checker{}.Check(t.Context(), sum.History)
+	verdict, err := checkFile(t, sum.History)
 	must(t, err)
 	if verdict.Kind != spec.Consistent {
 		t.Errorf("kvraft: %s", verdict.Kind)
@@ -120,7 +121,7 @@ func TestKillAllFindsWhatWasNotSynced(t *testing.T) {
 		if len(sum.Faults) != 1 || sum.Faults[0].Verified == 0 {
 			t.Fatalf("%q: no fault was seen to work: %+v", bug, sum.Evidence)
 		}
-		verdict, _, err := Checker{}.Check(t.Context(), sum.History)
+		verdict, err := checkFile(t, sum.History)
 		must(t, err)
 		if verdict.Kind != want {
 			t.Errorf("kvraft with bug %q: %s, want %s", bug, verdict.Kind, want)
@@ -257,4 +258,9 @@ func TestNodeThatDoesNotStart(t *testing.T) {
 	if _, err := try(t, Config{Target: target}); err == nil || !strings.Contains(err.Error(), "node n2 exited") || !strings.Contains(err.Error(), "no-such") || !strings.Contains(err.Error(), "node-n2.log") {
 		t.Errorf("error %v, want that n2 ended, why, and the name of its log", err)
 	}
+}
+
+func checkFile(t *testing.T, path string) (*spec.Verdict, error) {
+	r, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{})
+	return r.Report.Verdict, err
 }

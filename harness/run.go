@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/checks"
+	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/nemesis"
 	"pinyon/harness/internal/runclock"
 	"pinyon/harness/internal/timeline"
@@ -177,7 +178,6 @@ func (r *run) prepareLoad(ctx context.Context) (err error) {
 		Granularity: clock.Granularity(),
 		Asked:       c.Duration,
 		clients:     c.Clients,
-		attached:    !r.cluster.Traits().OwnsNodes,
 	}
 	file, err := c.createHistory(r.cluster, r.summary)
 	if err != nil {
@@ -204,7 +204,7 @@ func (r *run) driveLoadAndFaults(ctx context.Context) {
 	working, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	r.bypasses = r.cluster.GuardLinks(r.plan, stop)
-	faults := func() ([]Evidence, error) { return carryOut(working, r.nemesis, r.plan) }
+	faults := func() ([]Evidence, error) { return r.nemesis.CarryOut(working, r.plan) }
 	var awaitOnlineCheck func() *Stop
 	if continuous, ok := r.file.(*continuousRun); ok {
 		continuous.observer = r.load.observer
@@ -247,7 +247,7 @@ func (r *run) driveLoadAndFaults(ctx context.Context) {
 func (r *run) healAndCheck(ctx context.Context) {
 	stopped := r.summary.Stopped
 	end := checks.Ending{Faults: faultsForChecks(r.summary.Evidence)}
-	if stopped == nil && !errors.Is(r.endedBy, ErrBypass) {
+	if stopped == nil && !errors.Is(r.endedBy, cluster.ErrBypass) {
 		r.err = r.cluster.Links().HealAll()
 		end.Healed = r.err == nil
 		// If anything else stopped the load, the run has its verdict, or a fault may still be in place.

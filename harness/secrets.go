@@ -1,6 +1,6 @@
 package harness
 
-// This file gathers the secrets of a run for package redact, which hides them, and lets the command hide them too.
+// This file gathers the secrets of a run for package redact, which hides them.
 
 import (
 	"slices"
@@ -10,15 +10,6 @@ import (
 	"pinyon/internal/phrase"
 	"pinyon/internal/redact"
 )
-
-// HideSecrets replaces by "***" the credentials of each URL in a text, and the secrets that this process knows: those
-// of its environment, and of the stores and cluster files that it has opened. It is meant for messages and flags, so
-// it leaves a secret alone that could just as well be an ordinary word or number. See docs/reference/secrets.md.
-func HideSecrets(text string) string { return redact.Own(text) }
-
-// Redact is HideSecrets, but first removes the user part and the parameters of each URL in a text, and the path of a
-// URL whose kind of store takes none.
-func Redact(text string) string { return redact.Strict(text) }
 
 // shownCommand returns the words of a command as a shell reads them, without secrets. It filters each word too, because
 // the quotes around a word would otherwise be taken for the end of a secret in it.

@@ -34,7 +34,6 @@ type Setting struct {
 	Name   string // that of its flag in "pinyon run"
 	Value  string
 	Source string // one of FromConfig, FromClusterFile, FromWorkload, FromClaim, FromDefault and FromRevision
-	_      struct{}
 }
 
 // Settings lists the settings with which Record would begin. An adapter may revise its claim once it has seen the
@@ -69,7 +68,7 @@ func (c Config) settle() (Config, []Setting) {
 	c.Duration = settleOne(s, "duration", c.Duration, 0, c.FitDuration(defaultDuration))
 	c.Timeout = settleOne(s, "timeout", c.Timeout, claim.Timeout, time.Second)
 	c.Rate = settleOne(s, "rate", c.Rate, claim.Rate, 0)
-	c.Mix = settleOne(s, "mix", c.Mix, claim.Mix, DefaultMix(claim))
+	c.Mix = settleOne(s, "mix", c.Mix, claim.Mix, defaultMix(claim))
 	c.Model = settleOne(s, "model", c.Model, claim.Model, "")
 	c.Level = settleOne(s, "level", c.Level, claim.Level, "")
 	if _, isAnalysis := workload.ModelEntry(c.Model).Analysis(); isAnalysis {

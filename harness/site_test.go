@@ -39,7 +39,7 @@ func TestMisplacedSecretsAreRefusedAndHidden(t *testing.T) {
 					t.Errorf("%s: got the error %v", text, err)
 				}
 			}
-			if got := Redact("cannot open " + text + " today"); strings.Contains(got, "sesame") || !strings.HasSuffix(got, " today") {
+			if got := redact.Strict("cannot open " + text + " today"); strings.Contains(got, "sesame") || !strings.HasSuffix(got, " today") {
 				t.Errorf("%s is shown as %q", text, got)
 			}
 		}
@@ -49,8 +49,8 @@ func TestMisplacedSecretsAreRefusedAndHidden(t *testing.T) {
 func TestOrdinaryURLsAreKept(t *testing.T) {
 	for _, text := range []string{"s3://bucket/date=2026/tmp", "mysql://host/passwords", "redis://a:1,b:2/0"} {
 		sentence := "cannot attach to " + text + "; give --option writable=n1"
-		if _, err := ParseSite([]string{text}, nil); err != nil || Redact(sentence) != sentence {
-			t.Errorf("%s: %v, shown as %q", text, err, Redact(sentence))
+		if _, err := ParseSite([]string{text}, nil); err != nil || redact.Strict(sentence) != sentence {
+			t.Errorf("%s: %v, shown as %q", text, err, redact.Strict(sentence))
 		}
 	}
 	for _, text := range []string{"postgres://u@h/d?options=-c%20search_path%3Ds", "redis://u:a;password=b@h"} {
@@ -69,7 +69,7 @@ func TestAPathThatTheStoreDoesNotTakeIsHidden(t *testing.T) {
 			t.Fatal(err)
 		}
 		public, _, whole := site.Public()
-		for _, got := range []string{redact.DisplayURL(site.urls[0]), public[0], Redact("cannot attach to " + text + ": no")} {
+		for _, got := range []string{redact.DisplayURL(site.urls[0]), public[0], redact.Strict("cannot attach to " + text + ": no")} {
 			if whole || strings.Contains(got, "sesame") || strings.Contains(got, "123456") || !strings.Contains(got, "h:1") {
 				t.Errorf("%s is shown as %q, whole: %v", text, got, whole)
 			}

@@ -34,15 +34,15 @@ type Summary struct {
 	Links       []faultnet.Counter
 	Granularity int64 // of the clock, ns
 	Elapsed     time.Duration
-	Unread      []Unread       // keys without a last read, by node
-	Asked       time.Duration  // how long clients were to work
-	Interrupted time.Duration  // after how long an interrupt ended that; 0: none did
-	Stopped     *Stop          // not nil: a run with Online or Endless was ended by an impossible return
-	Checked     *report.Input  // the verdict on the history of an Endless run; History is then a pattern
-	Unsynced    int64          // bytes that power failures discarded
-	Notices     []string       // problems that do not affect the verdict
-	Crashes     []report.Crash // the nodes that exited by themselves
-	Left        error          // what could not be removed from an Attached store, and how to do it
+	Unread      []checks.Unread // keys without a last read, by node
+	Asked       time.Duration   // how long clients were to work
+	Interrupted time.Duration   // after how long an interrupt ended that; 0: none did
+	Stopped     *Stop           // not nil: a run with Online or Endless was ended by an impossible return
+	Checked     *report.Input   // the verdict on the history of an Endless run; History is then a pattern
+	Unsynced    int64           // bytes that power failures discarded
+	Notices     []string        // problems that do not affect the verdict
+	Crashes     []report.Crash  // the nodes that exited by themselves
+	Left        error           // what could not be removed from an Attached store, and how to do it
 
 	Unavailable []report.Unavailability // what the store did not serve again after the faults
 	Diverged    string                  // how the nodes still disagreed at the end, if that fails the run
@@ -52,20 +52,19 @@ type Summary struct {
 
 	clients       int
 	moves         *clients.Moves // nil unless the clients were meant to move
-	attached      bool
-	loadFailed    bool       // no operation had succeeded when the load ended; the final reads, which wait longer, may have
-	leaderWatched bool       // the observer asked the store who leads
-	untested      string     // of Attached.Untested
-	writeCaveat   string     // names the kinds of write that never succeeded
-	found         report.Run // what the checks found; the exported fields take precedence
-	strict        bool       // Config.StrictFsync
-	unwritten     bool       // no node that lost power had used its data folder
+	loadFailed    bool           // no operation had succeeded when the load ended; the final reads, which wait longer, may have
+	leaderWatched bool           // the observer asked the store who leads
+	untested      string         // of Attached.Untested
+	writeCaveat   string         // names the kinds of write that never succeeded
+	found         report.Run     // what the checks found; the exported fields take precedence
+	strict        bool           // Config.StrictFsync
+	unwritten     bool           // no node that lost power had used its data folder
 
 	moments map[string]int // how many lines of the logs matched each moment of the claim
 
 	// Of an Endless run, whose folder has only its latest part.
-	inside               *Inside // of all faults together
-	violation, undecided string  // see report.Run
+	inside               *nemesis.Inside // of all faults together
+	violation, undecided string          // see report.Run
 }
 
 // Vacuous says why the run tested nothing, or "".
@@ -131,7 +130,7 @@ func (s *Summary) addFindings(found *checks.Findings) {
 	s.Lost = found.Lost
 	s.Replicas = found.Replicas
 	s.Notices = append(s.Notices, found.Notices...)
-	s.Unread = algo.Map(found.Unread, func(u checks.Unread) Unread { return Unread(u) })
+	s.Unread = found.Unread
 }
 
 // findings returns the findings of the checks, with whatever has been added to the exported fields since.
@@ -143,7 +142,7 @@ func (s *Summary) findings() *checks.Findings {
 	found.Lost = s.Lost
 	found.Replicas = s.Replicas
 	found.Notices = s.Notices
-	found.Unread = algo.Map(s.Unread, func(u Unread) checks.Unread { return checks.Unread(u) })
+	found.Unread = s.Unread
 	return found
 }
 
@@ -220,13 +219,6 @@ func (s *Summary) interruption() string {
 	return fmt.Sprintf("interrupted after %.1f s of %g s", s.Interrupted.Seconds(), s.Asked.Seconds())
 }
 
-// unrecordedFault is the Error of a planned fault in an incomplete run.
-const unrecordedFault = "the run is incomplete, and has not recorded whether this fault was applied"
-
-// Unrecorded reports whether e is only a planned fault of an incomplete run. Applied and Verified are then false,
-// although the fault may have been both.
-func (e *Evidence) Unrecorded() bool { return e.Error == unrecordedFault }
-
 // markIncomplete writes the summary that stands until the final one replaces it, so that a killed run cannot pass.
 func (c *Config) markIncomplete() {
 	if c.Endless != nil { // a continuous run has no planned end, and saves its summary as it goes
@@ -302,7 +294,7 @@ func ReadFaults(dir string) (list []Evidence, err error) {
 		return list, err
 	}
 	return algo.Map(rundir.PlannedFaults(dir), func(step faultnet.Step) Evidence {
-		return Evidence{Kind: step.Kind, Hits: nemesis.DescribeHits(step), Error: unrecordedFault}
+		return Evidence{Kind: step.Kind, Hits: nemesis.DescribeHits(step), Error: nemesis.UnrecordedFault}
 	}), nil
 }
 

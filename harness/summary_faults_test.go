@@ -5,15 +5,16 @@ import (
 	"testing"
 
 	"pinyon/faultnet"
+	"pinyon/harness/internal/nemesis"
 )
 
 func TestSummarySaysWhatHappenedDuringFaults(t *testing.T) {
 	s := Summary{
 		Faults: []FaultCount{{Kind: faultnet.Drop, Planned: 3, Applied: 2, Verified: 2}},
 		Evidence: []Evidence{
-			{Kind: faultnet.Drop, Packets: 100, Inside: &Inside{OK: 54, Writes: 1}},
+			{Kind: faultnet.Drop, Packets: 100, Inside: &nemesis.Inside{OK: 54, Writes: 1}},
 			{Kind: faultnet.Drop},
-			{Kind: faultnet.Drop, Packets: 70, Inside: &Inside{OK: 25, Writes: 1}},
+			{Kind: faultnet.Drop, Packets: 70, Inside: &nemesis.Inside{OK: 25, Writes: 1}},
 		},
 	}
 	const want = `faults      drop: 3 planned, 2 applied, 2 verified

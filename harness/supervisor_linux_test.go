@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"pinyon/harness/adapter"
 	"pinyon/harness/internal/process"
 	"pinyon/internal/testkit/effort"
 )
@@ -41,7 +42,7 @@ func launcher(dir string) Command {
 // of input it pauses the node.
 func runHarness(args []string) error {
 	c := launcher(args[0])
-	adapter, err := Program(context.Background(), append([]string{c.Path}, c.Args...))
+	adapter, err := ProgramWith(context.Background(), append([]string{c.Path}, c.Args...), adapter.Config{})
 	if err != nil {
 		return err
 	}

@@ -99,8 +99,6 @@ type FaultSupport struct {
 	Action      bool   `json:"action,omitempty"`      // it is one of the store's actions
 	Unsupported string `json:"unsupported,omitempty"` // why a run cannot use it; "" if it can
 	Swarm       bool   `json:"swarm,omitempty"`       // the profile swarm draws it
-
-	_ struct{}
 }
 
 // FaultSupport lists every profile, and then the actions of c.Target, each with whether a run with this

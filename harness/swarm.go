@@ -150,13 +150,13 @@ func (c *Config) drawNodes() int {
 // drawMix drops some operations of the default mix, and weights the others anew. A custom workload keeps them all.
 func (c *Config) drawMix(favorWrites bool) Mix {
 	claim := c.Target.Claim()
-	usual := DefaultMix(claim)
+	usual := defaultMix(claim)
 	needs := workload.EssentialOps(claim.forWorkload())
-	if algo.All(usual, func(s Share) bool { return slices.Contains(needs, s.F) }) {
+	if algo.All(usual, func(s workload.Share) bool { return slices.Contains(needs, s.F) }) {
 		return usual // its proportions matter: a queue, for one, must not grow without bound
 	}
 	// The two most frequent operations are usually the main read and the main write.
-	frequent := slices.SortedStableFunc(slices.Values(usual), func(a, b Share) int { return b.Parts - a.Parts })
+	frequent := slices.SortedStableFunc(slices.Values(usual), func(a, b workload.Share) int { return b.Parts - a.Parts })
 	frequent = frequent[:min(2, len(frequent))]
 	random := swarmRandom(c.Seed, drawsMix)
 	operations := workload.VocabularyOf(workload.ModelEntry(claim.Model))
@@ -171,7 +171,7 @@ func (c *Config) drawMix(favorWrites bool) Mix {
 		if favorWrites && operations.Role(share.F) >= workload.Writes {
 			factor = 4
 		}
-		mix = append(mix, Share{F: share.F, Parts: min(share.Parts*factor, 1e6)})
+		mix = append(mix, workload.Share{F: share.F, Parts: min(share.Parts*factor, 1e6)})
 	}
 	trial := *c
 	trial.Mix = mix

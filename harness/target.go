@@ -7,6 +7,8 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/clients"
+	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/workload"
 )
 
@@ -71,7 +73,6 @@ type Claim struct {
 	Keys    int           // the number of keys that suits it; 0: any
 	Read    string        // the one that reads a key at the end; "": none does
 	Initial history.Value // Absent: the model's own
-	NilRead string        // "": absent
 	// What is known of the store beforehand, to refuse faults that cannot hit it.
 	Leaderless bool // no node ever leads
 	Apart      bool // the nodes do not speak to each other
@@ -125,61 +126,11 @@ type Claim struct {
 	notInherited []string
 }
 
-// NodeSpec is where one node stands.
-type NodeSpec struct {
-	ID     string
-	Listen string            // the address on which it must listen
-	Dir    string            // where it keeps what survives a kill; it exists
-	Nodes  []string          // all nodes, sorted
-	Peers  map[string]string // where it reaches each of the others
-
-	Ports   map[string]adapter.Port // by name; Listen and Peers repeat the client port
-	Restart bool                    // the node has run before
-
-	// These are documented at [adapter.Node].
-	Rejoin bool
-	Server string
-}
-
-// Command is a process to start.
-type Command struct {
-	Path string
-	Args []string
-	Env  []string // beside the harness' own
-	Dir  string   // the working directory; "": the harness's
-	User uint32   // the user and group ID; 0: the harness's
-
-	// MayFork lets the command exit with status 0 and leave the server running in the background, as a shell or a
-	// daemon does. The node then counts as running until the last of those processes has exited.
-	MayFork bool
-
-	// These are documented at [adapter.Command].
-	Sidecars, Setup []adapter.Process
-	After           []string
-	Files           map[string]string
-}
-
-// Client carries out operations one after the other.
-type Client interface {
-	// Do carries out one operation. ctx has a deadline. It returns Fail only
-	// for what provably had no effect.
-	Do(ctx context.Context, op Operation) Result
-	Close()
-}
-
-// Operation is what a client asks for.
-type Operation struct {
-	F   string
-	Key history.Value
-	In  history.Value // Absent: none
-}
-
-// Result is what it learned.
-type Result struct {
-	Outcome history.Outcome
-	Out     history.Value // Absent: none
-	Error   string
-	Hints   []history.Hint
-	Never   bool // it failed, and this node will never answer otherwise
-	Served  bool // it failed only because the store's answer cannot be checked, which is no sign of an outage
-}
+// The types in the methods of a Target and of its clients.
+type (
+	NodeSpec  = cluster.NodeSpec
+	Command   = cluster.Command
+	Client    = clients.Client
+	Operation = workload.Operation
+	Result    = workload.Result
+)

@@ -10,6 +10,7 @@ import (
 	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/harness/internal/workload"
 	"pinyon/internal/testkit/effort"
 	"pinyon/kvstores"
 )
@@ -31,7 +32,7 @@ func TestTeeth(t *testing.T) {
 			c := Config{Target: target, Keys: 2, Ops: 300, Duration: time.Minute, Timeout: 2 * time.Second, Seed: 3}
 			c.Mix = Mix{{"get", 50}, {"put", 30}}
 			if slices.Contains(target.Claim().Ops, "cas") {
-				c.Mix = append(c.Mix, Share{"cas", 20})
+				c.Mix = append(c.Mix, workload.Share{"cas", 20})
 			}
 			path := recorded(t, c).History
 			text, err := os.ReadFile(path)
@@ -61,7 +62,7 @@ func convict(t *testing.T, what string, h *history.Records, want spec.Kind) {
 		h.Ops[i].Hints = nil
 	}
 	must(t, history.Validate(h))
-	r, err := pinyon.CheckRaw(t.Context(), history.Pack(h), Checker{Oracles: []string{}, Budget: 20 * time.Second, Workers: 1}.options())
+	r, err := pinyon.CheckRaw(t.Context(), history.Pack(h), pinyon.Options{Oracles: []string{"none"}, Budget: 20 * time.Second, Workers: 1})
 	v := r.Report.Verdict
 	if err != nil || v.Kind != want {
 		t.Errorf("%s: %v %v, want %s (%d operations)", what, v, err, want, len(h.Ops))

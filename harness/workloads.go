@@ -7,33 +7,20 @@ import (
 
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/workload"
-	"pinyon/internal/algo"
 )
 
 // Mix says how often each operation is asked for, in parts of their sum.
-type Mix []Share
-
-// Share is one operation's part.
-type Share struct {
-	F     string
-	Parts int
-}
+type Mix = workload.Mix
 
 // ParseMix reads "get=50,put=30,cas=20".
-func ParseMix(text string) (Mix, error) {
-	mix, err := workload.ParseMix(text)
-	return publicMix(mix), err
-}
+func ParseMix(text string) (Mix, error) { return workload.ParseMix(text) }
 
-// String is the text that ParseMix reads.
-func (m Mix) String() string { return m.forWorkload().String() }
-
-// DefaultMix suits the claim's model and operations.
-func DefaultMix(c Claim) Mix {
+// defaultMix suits the claim's model and operations.
+func defaultMix(c Claim) Mix {
 	if c.Mix != nil {
 		return c.Mix
 	}
-	return publicMix(workload.DefaultMix(c.forWorkload()))
+	return workload.DefaultMix(c.forWorkload())
 }
 
 // ErrWorkload means that a store does not offer the workload that was asked for.
@@ -44,11 +31,6 @@ func Workloads() []string { return workload.Names() }
 
 // Offers lists the workloads of a claim, the default first.
 func Offers(a adapter.Claim) []string { return workload.Offers(a) }
-
-// checkSupportedBy says which operation of the mix the store does not answer.
-func (m Mix) checkSupportedBy(c Claim) error {
-	return m.forWorkload().CheckSupportedBy(c.forWorkload())
-}
 
 // testsNothing returns an error if the workload cannot test the run's model, and otherwise nil. The error wraps
 // ErrVain, which says that the run would be vacuous.
@@ -66,7 +48,7 @@ func (c *Config) newWorkload() *workload.Workload {
 
 func (c *Config) workloadSettings() workload.Settings {
 	return workload.Settings{
-		Model: c.Model, Mix: c.Mix.forWorkload(), Keys: c.Keys, Nodes: c.Nodes, Values: c.Values, Seed: c.Seed,
+		Model: c.Model, Mix: c.Mix, Keys: c.Keys, Nodes: c.Nodes, Values: c.Values, Seed: c.Seed,
 	}
 }
 
@@ -83,12 +65,4 @@ func (c Claim) forWorkload() workload.Claim {
 		Generates:  c.generates,
 		Generate:   c.generate,
 	}
-}
-
-func (m Mix) forWorkload() workload.Mix {
-	return algo.Map(m, func(s Share) workload.Share { return workload.Share(s) })
-}
-
-func publicMix(m workload.Mix) Mix {
-	return algo.Map(m, func(s workload.Share) Share { return Share(s) })
 }

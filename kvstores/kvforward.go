@@ -58,7 +58,7 @@ func forwarded(ctx context.Context, c *circle, leader string, r Request) Reply {
 
 // notForwarded is the reply to a request whose way to the leader and back ended in err.
 func notForwarded(err error) Reply {
-	if errors.Is(err, ErrNotSent) {
+	if errors.Is(err, errNotSent) {
 		return failed("the leader cannot be reached")
 	}
 	return unknown("no response to forwarded request: " + reason(err))

@@ -23,9 +23,9 @@ type Peers struct {
 	sent    atomic.Int64
 }
 
-// ErrNotSent is wrapped by errors of Call where the message provably did not
+// errNotSent is wrapped by errors of Call where the message provably did not
 // reach the peer: nothing was connected.
-var ErrNotSent = errors.New("not sent")
+var errNotSent = errors.New("not sent")
 
 // NewPeers returns the peers of node self, which listen at the addresses.
 func NewPeers(self string, address map[string]string) *Peers {
@@ -58,7 +58,7 @@ func (p *Peers) Call(ctx context.Context, to, kind string, in, out any) error {
 func (p *Peers) Send(ctx context.Context, to, kind string, body []byte) ([]byte, error) {
 	address, ok := p.address[to]
 	if !ok {
-		return nil, fmt.Errorf("no address for node %q: %w", to, ErrNotSent)
+		return nil, fmt.Errorf("no address for node %q: %w", to, errNotSent)
 	}
 	p.sent.Add(1)
 	target := url.URL{Scheme: "http", Host: address, Path: "/peer/" + kind, RawQuery: "from=" + url.QueryEscape(p.self)}
@@ -70,7 +70,7 @@ func (p *Peers) Send(ctx context.Context, to, kind string, body []byte) ([]byte,
 	request.GetBody = nil
 	response, err := p.client.Do(request)
 	if errors.Is(err, syscall.ECONNREFUSED) {
-		return nil, fmt.Errorf("node %s: %w: %w", to, ErrNotSent, err)
+		return nil, fmt.Errorf("node %s: %w: %w", to, errNotSent, err)
 	} else if err != nil {
 		return nil, fmt.Errorf("node %s: %w", to, err)
 	}

@@ -40,44 +40,14 @@ type Analysis struct {
 	alias string
 	// fromUnknown says that it can judge a history whose initial state is unknown.
 	fromUnknown bool
-
-	_ struct{}
 }
 
-// Result is what an Analysis says of a history. Its fields are:
-//
-//	Kind     spec.Kind    // the verdict
-//	Reason   string       // why it is unknown or vacuous; "" otherwise
-//	Budget   string       // the limit that was reached, or ""; if one was, there is one part, for all keys
-//	Findings []Finding
-//	Counts   spec.Counts
-//	Parts    []ResultPart // by key, in the order of their first operations
-//	Support  func(ops []int) []int
-//	Output   func(i int) any // the decoded output of operation i, or nil if it has none; the function may be nil
-//
-// Support, which may be nil, adds to the operations of a finding those that explain the rest of their results, such as
-// the sends of what a poll returned.
-//
-// The method Verdict(analysis string) *spec.Verdict returns the result as the verdict of a check, with the findings as
-// notices, worst first.
-type Result = analysis.Result
-
-// Finding is one thing that an Analysis noticed. Its fields are:
-//
-//	Name string // "lost", "duplicated", ...
-//	Key  string // the object
-//	Bad  bool   // it makes the history invalid; otherwise it is only worth knowing
-//	Ops  []int  // the operations involved, as indexes into the history
-//	Text string // in words
-type Finding = analysis.Finding
-
-// ResultPart is what an Analysis says of one key. Its fields are:
-//
-//	Key    string
-//	Kind   spec.Kind // the verdict
-//	Reason string    // why it is unknown or vacuous; "" otherwise
-//	Ops    int       // how many operations were looked at
-type ResultPart = analysis.ResultPart
+// What an Analysis says of a history.
+type (
+	Result     = analysis.Result
+	Finding    = analysis.Finding
+	ResultPart = analysis.ResultPart
+)
 
 // Analyses returns every analysis, sorted by name.
 func Analyses() []Analysis {
@@ -156,7 +126,7 @@ func refuseInitialElements(name string, h *history.Raw, o Options, findings []Fi
 var analyses = sync.OnceValue(Analyses)
 
 // LookupAnalysis returns the analysis with the given name, or an error that
-// wraps ErrUnknown and names the analyses there are.
+// wraps errUnknown and names the analyses there are.
 func LookupAnalysis(name string) (Analysis, error) {
 	var names []string
 	for _, a := range analyses() {
@@ -166,7 +136,7 @@ func LookupAnalysis(name string) (Analysis, error) {
 		}
 		names = append(names, a.Name)
 	}
-	return Analysis{}, fmt.Errorf("%w %q; %s", ErrUnknown, name, decode.ExpectedOneOf(name, names))
+	return Analysis{}, fmt.Errorf("%w %q; %s", errUnknown, name, decode.ExpectedOneOf(name, names))
 }
 
 // Entry returns a as an Entry, so that it can be used wherever a model is expected.
@@ -205,13 +175,4 @@ func (a Analysis) verb(f string) string {
 		}
 	}
 	return ""
-}
-
-// CounterBounds checks every read of a counter against bounds: at least the sum
-// of what was surely added before the read was invoked, and at most the sum of
-// all that may have been added before it returned (for negative additions the
-// other way round). It holds of every linearizable counter, and of many that
-// are not: reads need not agree on an order. Each read is decided in O(log n).
-func CounterBounds(h *history.Raw, o Options) (*Result, error) {
-	return budgeted(analysis.CounterBounds())(h, o)
 }

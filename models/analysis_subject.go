@@ -32,7 +32,7 @@ func (e Entry) bindAmongModels(h *history.Raw, o Options) (*spec.Subject, error)
 	}
 	a, ok := e.Analysis()
 	if !ok {
-		return nil, fmt.Errorf("%w %q", ErrUnknown, e.Name)
+		return nil, fmt.Errorf("%w %q", errUnknown, e.Name)
 	}
 	a.Name = e.Name
 	// a.Text cannot be used here, because the digests in stored proofs of a mix cover the plain text.

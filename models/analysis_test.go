@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/dataset"
+	"pinyon/models/internal/analysis"
 )
 
 // TestRecordedAnalyses judges the recorded histories that other tools' checkers
@@ -66,7 +67,7 @@ func TestRecordedAnalyses(t *testing.T) {
 			continue
 		}
 		if got := badNames(r); r.Kind != c.want || got != c.bad {
-			t.Errorf("%s %s: %v (%s), bad %q; want %v, %q\n%s", c.file, c.analysis, r.Kind, r.Reason, got, c.want, c.bad, strings.Join(r.Verdict(a.Name).Notices, "\n"))
+			t.Errorf("%s %s: %v (%s), bad %q; want %v, %q\n%v", c.file, c.analysis, r.Kind, r.Reason, got, c.want, c.bad, r.Findings)
 		}
 	}
 }
@@ -138,8 +139,7 @@ func TestAnalyses(t *testing.T) {
 				t.Errorf("%s: finding %+v", c.name, f)
 			}
 		}
-		v := r.Verdict(a.Name)
-		if got := strings.Join(names, " "); r.Kind != c.want || v.Kind != c.want || got != c.findings || (r.Reason != "") != (c.want > spec.Violation) {
+		if got := strings.Join(names, " "); r.Kind != c.want || got != c.findings || (r.Reason != "") != (c.want > spec.Violation) {
 			t.Errorf("%s: %v (%s), findings %q; want %v, %q", c.name, r.Kind, r.Reason, got, c.want, c.findings)
 		}
 	}
@@ -183,7 +183,7 @@ func TestCounterBoundsAgainstDefinition(t *testing.T) {
 		if out < low || out > high {
 			want = spec.Violation
 		}
-		r, err := CounterBounds(history.Pack(h), Options{})
+		r, err := budgeted(analysis.CounterBounds())(history.Pack(h), Options{})
 		if err != nil || r.Kind != want {
 			t.Fatalf("%v %v, want %v: %d between %d and %d", r.Kind, err, want, out, low, high)
 		}
@@ -208,7 +208,7 @@ func TestAnalysesSplitByKey(t *testing.T) {
 	if _, err := a.Run(history.Pack(h), Options{}); err == nil || !strings.Contains(err.Error(), "did you mean generate?") {
 		t.Error(err)
 	}
-	if _, err := LookupAnalysis("total-qeue"); !errors.Is(err, ErrUnknown) || !strings.Contains(err.Error(), "did you mean total-queue?") {
+	if _, err := LookupAnalysis("total-qeue"); !errors.Is(err, errUnknown) || !strings.Contains(err.Error(), "did you mean total-queue?") {
 		t.Error(err)
 	}
 }

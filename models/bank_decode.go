@@ -105,11 +105,11 @@ func bankOps() []decode.Operation[BankIn, BankOut] {
 		OpDoc: OpDoc{F: "transfer", Aliases: []string{"move"}},
 		Takes: transferShape, Input: decode.From(transferOf),
 		Returns:    decode.OptionalAnswer().Noting("an ok with no output, or with the input repeated, means true"),
-		Output:     decode.To(func(moved history.Value) BankOut { return Moved(moved == history.True) }),
+		Output:     decode.To(func(moved history.Value) BankOut { return BankOut{Moved: history.Bool(moved == history.True)} }),
 		Completion: decode.CompletionIsSuccess, Asks: decode.WhetherDone,
 	}, {
 		OpDoc: OpDoc{F: "read", Aliases: []string{"get", "balances", "read-all"}},
-		Takes: decode.Nothing, Input: decode.Always(BankRead()),
+		Takes: decode.Nothing, Input: decode.Always(BankIn{F: "read"}),
 		Returns: balancesShape, NilRead: true,
 		Output: decode.To(func(normal history.Value) BankOut { return Balances(balancesOf(normal)...) }),
 	}}

@@ -10,8 +10,7 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// CounterIn is an input of counter; CounterAdd, CounterRead and AddAndGet make
-// one.
+// CounterIn is an input of counter.
 type CounterIn struct {
 	F string
 	N history.Value // an integer
@@ -22,9 +21,6 @@ func CounterAdd(n int64) CounterIn { return CounterIn{"add", history.Int(n)} }
 
 // CounterRead asks for the count.
 func CounterRead() CounterIn { return CounterIn{F: "read"} }
-
-// AddAndGet adds n and returns the sum.
-func AddAndGet(n int64) CounterIn { return CounterIn{"add-and-get", history.Int(n)} }
 
 // Count is the state of a counter: an integer of any size, or what the initial
 // value was where that is none.

@@ -11,31 +11,11 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// DequeIn is an input of deque; PushFront, PushBack, PopFront, PopBack,
-// PeekFront and PeekBack make one.
+// DequeIn is an input of deque.
 type DequeIn struct {
 	F    string
 	Elem history.Value
 }
-
-// PushFront adds v before all others. Null cannot be an element: it is the
-// answer of an empty deque.
-func PushFront(v history.Value) DequeIn { return DequeIn{"push-front", v} }
-
-// PushBack adds v behind all others.
-func PushBack(v history.Value) DequeIn { return DequeIn{"push-back", v} }
-
-// PopFront takes the first element; null when there is none.
-func PopFront() DequeIn { return DequeIn{F: "pop-front"} }
-
-// PopBack takes the last element; null when there is none.
-func PopBack() DequeIn { return DequeIn{F: "pop-back"} }
-
-// PeekFront asks for the first element; null when there is none.
-func PeekFront() DequeIn { return DequeIn{F: "peek-front"} }
-
-// PeekBack asks for the last element; null when there is none.
-func PeekBack() DequeIn { return DequeIn{F: "peek-back"} }
 
 // Line is an immutable list that grows and shrinks at both ends. Lines with the
 // same elements need not be ==, since they may have grown from other positions;

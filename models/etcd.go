@@ -10,8 +10,7 @@ import (
 	"pinyon/internal/traits"
 )
 
-// EtcdIn is a request to etcd; EtcdTxn, and for what needs no comparison
-// EtcdDo, EtcdRangeAt, EtcdLease, EtcdCompact and EtcdDefragment make one.
+// EtcdIn is a request to etcd.
 type EtcdIn struct {
 	F          string
 	Compare    List[EtcdCompare]
@@ -38,48 +37,27 @@ type EtcdCompare struct {
 	Value      history.Value
 }
 
-// EtcdRange asks for the keys from start to below end: for the one key start
-// where end is "", for all from start on where it is "\x00". A limit of 0 is
-// none. For keys without values, or their count alone, set KeysOnly or CountOnly.
-func EtcdRange(start, end string, limit int64) EtcdOp {
-	return EtcdOp{F: "range", Key: history.String(start), End: history.String(end), Limit: limit}
-}
-
 // EtcdPut stores a value under a key, bound to a lease unless that is Absent or 0.
 func EtcdPut(key string, value, lease history.Value) EtcdOp {
 	return EtcdOp{F: "put", Key: history.String(key), Value: value, Lease: unlessZero(lease)}
 }
 
-// EtcdDelete removes a key.
-func EtcdDelete(key string) EtcdOp { return EtcdOp{F: "delete", Key: history.String(key)} }
-
 // EtcdDo is a request that does one thing.
 func EtcdDo(op EtcdOp) EtcdIn { return EtcdIn{F: op.F, Then: ListOf(op)} }
-
-// EtcdRangeAt is a range as of a revision.
-func EtcdRangeAt(op EtcdOp, revision int64) EtcdIn {
-	return EtcdIn{F: op.F, Then: ListOf(op), Revision: revision}
-}
 
 // EtcdTxn does then where every comparison holds, and otherwise does other.
 func EtcdTxn(compare []EtcdCompare, then, other []EtcdOp) EtcdIn {
 	return EtcdIn{F: "txn", Compare: ListOf(compare...), Then: ListOf(then...), Else: ListOf(other...)}
 }
 
-// EtcdLease grants a lease, or revokes it and with it the keys that are bound
+// etcdLease grants a lease, or revokes it and with it the keys that are bound
 // to it.
-func EtcdLease(grant bool, lease history.Value) EtcdIn {
+func etcdLease(grant bool, lease history.Value) EtcdIn {
 	if grant {
 		return EtcdIn{F: "lease-grant", Lease: lease}
 	}
 	return EtcdIn{F: "lease-revoke", Lease: lease}
 }
-
-// EtcdCompact forgets what was before a revision, which must exist.
-func EtcdCompact(revision int64) EtcdIn { return EtcdIn{F: "compact", Revision: revision} }
-
-// EtcdDefragment changes nothing that a client can see.
-func EtcdDefragment() EtcdIn { return EtcdIn{F: "defragment"} }
 
 // EtcdKey is what etcd holds under a key.
 type EtcdKey struct {

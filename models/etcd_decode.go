@@ -229,7 +229,7 @@ func etcdOps() (ops []decode.Operation[EtcdIn, history.Value]) {
 	for _, r := range etcdRequests(revision) {
 		add(r.f, decode.Record(append(r.fields, decode.Ignored("op"))...), func(request history.Value) EtcdIn {
 			if r.f == "range" {
-				return EtcdRangeAt(etcdOp(r.f, request), decode.Int64(request.Get("revision")))
+				return EtcdIn{F: etcdOp(r.f, request).F, Then: ListOf(etcdOp(r.f, request)), Revision: decode.Int64(request.Get("revision"))}
 			}
 			return EtcdDo(etcdOp(r.f, request))
 		})
@@ -240,12 +240,12 @@ func etcdOps() (ops []decode.Operation[EtcdIn, history.Value]) {
 	chosenID := decode.Anything.Where("the ID of the lease; if etcd chose it, record the ID from its answer",
 		func(id history.Value) bool { return !isZeroValue(id) })
 	granted := decode.Record(decode.Required("lease", chosenID))
-	add("lease-grant", granted, func(request history.Value) EtcdIn { return EtcdLease(true, request.Get("lease")) })
-	add("lease-revoke", lease, func(request history.Value) EtcdIn { return EtcdLease(false, request.Get("lease")) })
+	add("lease-grant", granted, func(request history.Value) EtcdIn { return etcdLease(true, request.Get("lease")) })
+	add("lease-revoke", lease, func(request history.Value) EtcdIn { return etcdLease(false, request.Get("lease")) })
 	add("compact", decode.Arguments(revision, decode.Ignored("physical")), func(request history.Value) EtcdIn {
-		return EtcdCompact(decode.Int64(request.Get("revision")))
+		return EtcdIn{F: "compact", Revision: decode.Int64(request.Get("revision"))}
 	})
-	add("defragment", decode.Irrelevant.Unlisted(), func(history.Value) EtcdIn { return EtcdDefragment() })
+	add("defragment", decode.Irrelevant.Unlisted(), func(history.Value) EtcdIn { return EtcdIn{F: "defragment"} })
 	return ops
 }
 

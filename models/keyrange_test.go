@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 func TestRangeSelectsRows(t *testing.T) {
@@ -25,7 +26,7 @@ func TestRangeSelectsRows(t *testing.T) {
 		r, ok := decodeRange(value(t, c.of))
 		rows, _ := appendRows(nil, &r, value(t, store).Literal())
 		var keys []string
-		for _, row := range r.Select(rows) {
+		for _, row := range selectRows(r, rows) {
 			keys = append(keys, row.Key.Label())
 		}
 		if found := strings.Join(keys, " "); !ok || found != c.keys || r.String() != c.text {
@@ -67,7 +68,7 @@ func TestSpanIsWhatAScanLookedAt(t *testing.T) {
 		for _, key := range keys {
 			rows = append(rows, spec.Row{Key: key, Value: []history.Value{history.Null, history.True}[random.IntN(2)]})
 		}
-		rows = r.Select(rows)
+		rows = selectRows(r, rows)
 		from, to := r.Span(keys, rows)
 		want := slices.DeleteFunc(slices.Clone(keys), func(key history.Value) bool {
 			return !r.Contains(key) || r.Limit > 0 && len(rows) == r.Limit && r.Order(key, rows[len(rows)-1].Key) > 0
@@ -76,4 +77,15 @@ func TestSpanIsWhatAScanLookedAt(t *testing.T) {
 			t.Fatalf("scan of %s found %v, and looked at %v; want %v", r.String(), rows, keys[from:to], want)
 		}
 	}
+}
+
+// selectRows returns the rows that the scan finds among all rows of a store, in its order. It overwrites the slice
+// all.
+func selectRows(r spec.Range, all []spec.Row) []spec.Row {
+	rows := slices.DeleteFunc(all, func(row spec.Row) bool { return !r.Matches(row.Key, row.Value) })
+	algo.SortFunc(rows, func(a, b spec.Row) int { return r.Order(a.Key, b.Key) })
+	if r.Limit > 0 && len(rows) > r.Limit {
+		return rows[:r.Limit]
+	}
+	return rows
 }

@@ -10,8 +10,7 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// KVIn is an input of kv: what is done to one key. Put, Get, Append, Delete,
-// CasKey and AddKey make one.
+// KVIn is an input of kv: what is done to one key.
 type KVIn struct {
 	F         string
 	Value, To history.Value
@@ -26,16 +25,9 @@ func Get() KVIn { return KVIn{F: "get"} }
 // Append appends s to the string under the key; an absent key counts as "".
 func Append(s string) KVIn { return KVIn{F: "append", Value: history.String(s)} }
 
-// Delete makes the key absent.
-func Delete() KVIn { return KVIn{F: "delete"} }
-
 // CasKey replaces the value from by to, if from is what the key holds. A from
 // of null means that the key is absent; a to of null deletes it.
 func CasKey(from, to history.Value) KVIn { return KVIn{F: "cas", Value: from, To: to} }
-
-// AddKey adds n to the integer under the key and returns the sum; an absent
-// key counts as 0.
-func AddKey(n int64) KVIn { return KVIn{F: "add", Value: history.Int(n)} }
 
 // KV is one key of a key-value store; the key is a column of the history. The
 // output of get is the value, of cas history.True or history.False, of add the

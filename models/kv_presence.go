@@ -28,7 +28,7 @@ func deleteOp() decode.Operation[KVIn, history.Value] {
 	return decode.Operation[KVIn, history.Value]{
 		OpDoc:   OpDoc{F: "delete", Aliases: []string{"del", "remove"}},
 		Takes:   decode.Nothing,
-		Input:   decode.Always(Delete()),
+		Input:   decode.Always(KVIn{F: "delete"}),
 		Returns: decode.Found,
 		Asks:    decode.WhetherFound,
 		InputIfAnswered: func(_ KVIn, found history.Value) KVIn {

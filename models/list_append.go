@@ -10,20 +10,13 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// ListStep is one step of a list-append transaction: AppendTo or ReadList makes
-// one, SawList one that stands in an output.
+// ListStep is one step of a list-append transaction.
 type ListStep struct {
 	Append bool
 	Key    history.Value
 	Elem   history.Value       // of an append
 	List   List[history.Value] // of a read: what it saw, in an output
 }
-
-// AppendTo appends v to the list under a key.
-func AppendTo(key, v history.Value) ListStep { return ListStep{Append: true, Key: key, Elem: v} }
-
-// ReadList reads the list under a key.
-func ReadList(key history.Value) ListStep { return ListStep{Key: key} }
 
 // SawList is ReadList as it stands in an output: it saw vs.
 func SawList(key history.Value, vs ...history.Value) ListStep {

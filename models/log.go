@@ -10,7 +10,7 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// LogIn is an input of log; LogAppend, LogGet, LogRead and LogTrim make one.
+// LogIn is an input of log.
 type LogIn struct {
 	F     string
 	Elem  history.Value // of append
@@ -26,18 +26,6 @@ type LogOut struct {
 
 // LogAppend adds v at the end; its answer is the index that v got.
 func LogAppend(v history.Value) LogIn { return LogIn{F: "append", Elem: v} }
-
-// LogGet asks for the entry at index: null beyond the end and where the log
-// was trimmed.
-func LogGet(index int64) LogIn { return LogIn{F: "get", Index: index} }
-
-// LogRead asks for the entries from index on to the end; trimmed entries are
-// left out.
-func LogRead(from int64) LogIn { return LogIn{F: "read", Index: from} }
-
-// LogTrim forgets the entries below index that are there; positions do not
-// change.
-func LogTrim(index int64) LogIn { return LogIn{F: "trim", Index: index} }
 
 // LogState is a log: what was not trimmed, and the position of the first.
 type LogState struct {

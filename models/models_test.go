@@ -611,7 +611,7 @@ func TestRegistry(t *testing.T) {
 		}
 	}
 	_, err := Lookup("casregister")
-	if !errors.Is(err, ErrUnknown) || !strings.Contains(err.Error(), "did you mean cas-register?") {
+	if !errors.Is(err, errUnknown) || !strings.Contains(err.Error(), "did you mean cas-register?") {
 		t.Error(err)
 	}
 }

@@ -11,20 +11,11 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// Micro is one step of a transaction: R or W makes one.
+// Micro is one step of a transaction.
 type Micro struct {
 	Write      bool
 	Key, Value history.Value // Value of a read: what it saw, in an output
 }
-
-// R reads a key.
-func R(key history.Value) Micro { return Micro{Key: key} }
-
-// Saw is R as it stands in an output: it saw v.
-func Saw(key, v history.Value) Micro { return Micro{Key: key, Value: v} }
-
-// W writes v to a key.
-func W(key, v history.Value) Micro { return Micro{Write: true, Key: key, Value: v} }
 
 // Txn is the input of multi-register (R and W) and its output (Saw and W).
 func Txn(steps ...Micro) List[Micro] { return ListOf(steps...) }

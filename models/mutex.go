@@ -11,17 +11,8 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// MutexIn is an input of mutex; Acquire, TryAcquire and Release make one.
+// MutexIn is an input of mutex.
 type MutexIn struct{ F string }
-
-// Acquire takes the lock; it is possible only while it is free.
-func Acquire() MutexIn { return MutexIn{"acquire"} }
-
-// TryAcquire takes the lock if it is free, and says whether it did.
-func TryAcquire() MutexIn { return MutexIn{"try-acquire"} }
-
-// Release frees the lock, whoever holds it; it is impossible while it is free.
-func Release() MutexIn { return MutexIn{"release"} }
 
 // Mutex is a lock without an owner, free at first. Its state says whether it is
 // held. The output of try-acquire is history.True or history.False, of the
@@ -96,14 +87,14 @@ func mutexApply(held bool, in MutexIn) (next bool, out history.Value, ok bool) {
 func mutexEntry() Entry {
 	ops := []decode.Operation[MutexIn, history.Value]{{
 		OpDoc: OpDoc{F: "acquire", Aliases: []string{"lock"}},
-		Takes: decode.Nothing, Input: decode.Always(Acquire()), Returns: decode.Done, Asks: decode.WhetherGranted,
+		Takes: decode.Nothing, Input: decode.Always(MutexIn{F: "acquire"}), Returns: decode.Done, Asks: decode.WhetherGranted,
 	}, {
 		OpDoc: OpDoc{F: "try-acquire", Aliases: []string{"try-lock"}},
-		Takes: decode.Nothing, Input: decode.Always(TryAcquire()),
+		Takes: decode.Nothing, Input: decode.Always(MutexIn{F: "try-acquire"}),
 		Returns: decode.Answer.Noting(attemptDoc), Asks: decode.WhetherGranted,
 	}, {
 		OpDoc: OpDoc{F: "release", Aliases: []string{"unlock"}},
-		Takes: decode.Nothing, Input: decode.Always(Release()), Returns: decode.Done,
+		Takes: decode.Nothing, Input: decode.Always(MutexIn{F: "release"}), Returns: decode.Done,
 	}}
 	return entry(Entry{
 		Name:        "mutex",

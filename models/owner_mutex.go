@@ -9,24 +9,12 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// OwnedIn is an input of the locks that know who holds them: AcquireBy,
-// TryAcquireBy and ReleaseBy make one, for rw-mutex also AcquireReadBy and
-// AcquireWriteBy, TryAcquireReadBy and TryAcquireWriteBy. In a recorded history
-// the owner is the client, unless the operation names one.
+// OwnedIn is an input of the locks that know who holds them. In a recorded history the owner is the client, unless
+// the operation names one.
 type OwnedIn struct {
 	F     string
 	Owner history.Value
 }
-
-// AcquireBy takes the lock for owner.
-func AcquireBy(owner history.Value) OwnedIn { return OwnedIn{"acquire", owner} }
-
-// TryAcquireBy takes the lock for owner if it can be had, and says whether it
-// did.
-func TryAcquireBy(owner history.Value) OwnedIn { return OwnedIn{"try-acquire", owner} }
-
-// ReleaseBy gives back what owner holds; it is impossible for anyone else.
-func ReleaseBy(owner history.Value) OwnedIn { return OwnedIn{"release", owner} }
 
 // refusedRelease is the name of a release that answered false, because its owner did not hold the lock. It changes
 // nothing. readAnswers gives such a release this name, so that nothing takes it for the end of a hold.

@@ -10,22 +10,11 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// PriorityIn is an input of priority-queue; PriorityInsert, PriorityPoll and
-// PriorityPeek make one.
+// PriorityIn is an input of priority-queue.
 type PriorityIn struct {
 	F    string
 	Elem history.Value
 }
-
-// PriorityInsert adds v. Null cannot be an element: it is the answer of an
-// empty queue.
-func PriorityInsert(v history.Value) PriorityIn { return PriorityIn{"insert", v} }
-
-// PriorityPoll takes the greatest element; null when there is none.
-func PriorityPoll() PriorityIn { return PriorityIn{F: "poll"} }
-
-// PriorityPeek asks for the greatest element; null when there is none.
-func PriorityPeek() PriorityIn { return PriorityIn{F: "peek"} }
 
 // Pile is how often a container holds an element.
 type Pile struct {

@@ -7,7 +7,7 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// QueueIn is an input of queue; Enqueue, Dequeue and Peek make one.
+// QueueIn is an input of queue.
 type QueueIn struct {
 	F    string
 	Elem history.Value
@@ -19,9 +19,6 @@ func Enqueue(v history.Value) QueueIn { return QueueIn{"enqueue", v} }
 
 // Dequeue takes the first element; null when there is none.
 func Dequeue() QueueIn { return QueueIn{F: "dequeue"} }
-
-// Peek asks for the first element; null when there is none.
-func Peek() QueueIn { return QueueIn{F: "peek"} }
 
 // Queue is first in, first out, and starts with the given elements, first one
 // first.

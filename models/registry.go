@@ -15,8 +15,8 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// ErrUnknown marks a model name that the registry does not hold.
-var ErrUnknown = errors.New("unknown model")
+// errUnknown marks a model name that the registry does not hold.
+var errUnknown = errors.New("unknown model")
 
 // Entry is one model of the registry. Without Bind, it stands for an Analysis.
 type Entry struct {
@@ -54,8 +54,6 @@ type Entry struct {
 	options     []option  // its variants
 	joinsKeys   bool      // a rename makes one object of two keys
 	analysis    *Analysis // that the entry stands for, if any
-
-	_ struct{}
 }
 
 // Spread returns the history that the Subject of Bind refers to. That is h, unless some
@@ -99,8 +97,6 @@ type Options struct {
 	hasKey *func(key string) bool
 
 	checksOneKey bool // set by OnlyFor
-
-	_ struct{}
 }
 
 // decoding returns the options that matter to package decode.
@@ -160,17 +156,17 @@ func All() []Entry {
 func Names() []string { return algo.Map(known, func(k registered) string { return k.name }) }
 
 // Lookup returns the model with the given name, or an error that wraps
-// ErrUnknown and names the models there are.
+// errUnknown and names the models there are.
 func Lookup(name string) (e Entry, err error) {
 	words := strings.Split(name, ":")
 	i := slices.Index(Names(), words[0])
 	if i < 0 {
-		return Entry{}, fmt.Errorf("%w %q; %s", ErrUnknown, name, decode.ExpectedOneOf(words[0], Names()))
+		return Entry{}, fmt.Errorf("%w %q; %s", errUnknown, name, decode.ExpectedOneOf(words[0], Names()))
 	}
 	e = known[i].make()
 	for _, word := range words[1:] {
 		if e, err = e.variant(word); err != nil {
-			return Entry{}, fmt.Errorf("%w %q; %v", ErrUnknown, name, err)
+			return Entry{}, fmt.Errorf("%w %q; %v", errUnknown, name, err)
 		}
 	}
 	return e, nil

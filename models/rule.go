@@ -24,8 +24,6 @@ type Rule struct {
 	Pattern string
 	// for an analysis, an Entry with only its Name will do
 	Model Entry
-
-	_ struct{}
 }
 
 // glob is a compiled pattern, such as "a*|b?".

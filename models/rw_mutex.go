@@ -7,20 +7,6 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// AcquireReadBy takes an rw-mutex for reading; others may read meanwhile.
-func AcquireReadBy(owner history.Value) OwnedIn { return OwnedIn{"acquire-read", owner} }
-
-// AcquireWriteBy takes an rw-mutex for writing; nobody else holds it meanwhile.
-func AcquireWriteBy(owner history.Value) OwnedIn { return OwnedIn{"acquire-write", owner} }
-
-// TryAcquireReadBy is AcquireReadBy where that is possible, and says whether it
-// was.
-func TryAcquireReadBy(owner history.Value) OwnedIn { return OwnedIn{"try-acquire-read", owner} }
-
-// TryAcquireWriteBy is AcquireWriteBy where that is possible, and says whether
-// it was.
-func TryAcquireWriteBy(owner history.Value) OwnedIn { return OwnedIn{"try-acquire-write", owner} }
-
 // RWHold is the state of an rw-mutex: its writer, or its readers with how often
 // each holds it. Without either it is free.
 type RWHold struct {

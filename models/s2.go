@@ -14,8 +14,7 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// S2In is an input of s2: a request to one stream. S2Append, S2Read and
-// S2CheckTail make one.
+// S2In is an input of s2: a request to one stream.
 type S2In struct {
 	F      string
 	Hashes string        // of append: the hashes of the records' bodies, eight bytes each, little-endian
@@ -52,12 +51,6 @@ func S2Append(hashes ...uint64) S2In {
 
 // records is how many records an append adds.
 func (in S2In) records() int64 { return int64(len(in.Hashes) / 8) }
-
-// S2Read reads the stream from its first record to its tail.
-func S2Read() S2In { return S2In{F: "read"} }
-
-// S2CheckTail asks where the stream ends.
-func S2CheckTail() S2In { return S2In{F: "check-tail"} }
 
 // S2 is one stream of S2, as its verification specifies it (the repository
 // s2-streamstore/s2-verification): a sequence of records from position 0. An
@@ -205,8 +198,8 @@ func s2Ops() []decode.Operation[S2In, S2Out] {
 	})
 	return []decode.Operation[S2In, S2Out]{
 		{OpDoc: OpDoc{F: "append"}, Takes: s2AppendShape, Input: s2AppendInput, Returns: tail, Output: output},
-		{OpDoc: OpDoc{F: "read"}, Takes: decode.Nothing, Input: decode.Always(S2Read()), Returns: hashed, Output: output},
-		{OpDoc: OpDoc{F: "check-tail"}, Takes: decode.Nothing, Input: decode.Always(S2CheckTail()), Returns: tail, Output: output},
+		{OpDoc: OpDoc{F: "read"}, Takes: decode.Nothing, Input: decode.Always(S2In{F: "read"}), Returns: hashed, Output: output},
+		{OpDoc: OpDoc{F: "check-tail"}, Takes: decode.Nothing, Input: decode.Always(S2In{F: "check-tail"}), Returns: tail, Output: output},
 	}
 }
 

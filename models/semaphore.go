@@ -11,23 +11,11 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// SemaphoreIn is an input of semaphore; AcquirePermits, TryAcquirePermits and
-// ReleasePermits make one.
+// SemaphoreIn is an input of semaphore.
 type SemaphoreIn struct {
 	F string
 	N int64 // permits, at least 1
 }
-
-// AcquirePermits takes n permits; it is possible only while there are as many.
-func AcquirePermits(n int64) SemaphoreIn { return SemaphoreIn{"acquire", n} }
-
-// TryAcquirePermits takes n permits if there are as many, and says whether it
-// did.
-func TryAcquirePermits(n int64) SemaphoreIn { return SemaphoreIn{"try-acquire", n} }
-
-// ReleasePermits gives n permits back, whoever took them; it is impossible
-// where fewer are taken.
-func ReleasePermits(n int64) SemaphoreIn { return SemaphoreIn{"release", n} }
 
 // Semaphore has a number of permits, which are taken and given back. Its state
 // is how many are there. The output of try-acquire is history.True or

@@ -19,10 +19,10 @@ func unboundedOps() []decode.Operation[SemaphoreIn, history.Value] {
 	permit := decode.Word("permit")
 	return []decode.Operation[SemaphoreIn, history.Value]{{
 		OpDoc: OpDoc{F: "enqueue"},
-		Takes: permit, Input: decode.Always(ReleasePermits(1)), Returns: decode.Done,
+		Takes: permit, Input: decode.Always(SemaphoreIn{F: "release", N: 1}), Returns: decode.Done,
 	}, {
 		OpDoc: OpDoc{F: "dequeue"},
-		Takes: decode.Nothing, Input: decode.Always(TryAcquirePermits(1)),
+		Takes: decode.Nothing, Input: decode.Always(SemaphoreIn{F: "try-acquire", N: 1}),
 		Returns: decode.OneOf(permit.Means(history.True), decode.Null.Means(history.False)),
 	}}
 }

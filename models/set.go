@@ -11,8 +11,7 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// SetIn is an input of set; SetAdd, SetRemove, SetContains and SetRead make
-// one.
+// SetIn is an input of set.
 type SetIn struct {
 	F    string
 	Elem history.Value
@@ -32,9 +31,6 @@ func SetRemove(v history.Value) SetIn { return SetIn{"remove", v} }
 
 // SetContains asks whether v is there.
 func SetContains(v history.Value) SetIn { return SetIn{"contains", v} }
-
-// SetRead asks for all elements.
-func SetRead() SetIn { return SetIn{F: "read"} }
 
 // SetAnswer is the output of add, remove and contains.
 func SetAnswer(yes bool) SetOut { return SetOut{Answer: history.Bool(yes)} }
@@ -205,7 +201,7 @@ func setEntry() Entry {
 		Returns: containsAnswer, Output: answer, Asks: decode.WhetherChanged,
 	}, {
 		OpDoc: OpDoc{F: "read", Aliases: []string{"get", "members", "elements", "smembers"}},
-		Takes: decode.Nothing, Input: decode.Always(SetRead()),
+		Takes: decode.Nothing, Input: decode.Always(SetIn{F: "read"}),
 		Returns: decode.OpaqueSet.Noting("all of them, in any order"), NilRead: true,
 		Output: decode.To(func(all history.Value) SetOut {
 			elems, _ := all.Elems()

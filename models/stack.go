@@ -7,21 +7,11 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// StackIn is an input of stack; Push, Pop and StackPeek make one.
+// StackIn is an input of stack.
 type StackIn struct {
 	F    string
 	Elem history.Value
 }
-
-// Push puts v on top. Null cannot be an element: it is the answer of an empty
-// stack.
-func Push(v history.Value) StackIn { return StackIn{"push", v} }
-
-// Pop takes the top element; null when there is none.
-func Pop() StackIn { return StackIn{F: "pop"} }
-
-// StackPeek asks for the top element; null when there is none.
-func StackPeek() StackIn { return StackIn{F: "peek"} }
 
 // Stack is last in, first out, and starts with the given elements, the top one
 // last.

@@ -264,19 +264,19 @@ func TestForeignInputPanics(t *testing.T) {
 		"queue":             func() { Queue().Apply(Run{}, QueueIn{}) },
 		"null in a queue":   func() { Queue().Apply(Run{}, Enqueue(history.Null)) },
 		"stack":             func() { Stack().Apply(List[history.Value]{}, StackIn{}) },
-		"null on a stack":   func() { Stack().Apply(List[history.Value]{}, Push(history.Null)) },
+		"null on a stack":   func() { Stack().Apply(List[history.Value]{}, StackIn{F: "push", Elem: history.Null}) },
 		"log":               func() { Log().Step(LogState{}, LogIn{}, nil) },
 		"mutex":             func() { Mutex().Apply(false, MutexIn{}) },
 		"owner-mutex":       func() { OwnerMutex().Apply(history.Absent, OwnedIn{Owner: history.Null}) },
-		"no owner":          func() { OwnerMutex().Apply(history.Absent, AcquireBy(history.Absent)) },
+		"no owner":          func() { OwnerMutex().Apply(history.Absent, OwnedIn{F: "acquire", Owner: history.Absent}) },
 		"reentrant-mutex":   func() { ReentrantMutex().Apply(Hold{}, OwnedIn{Owner: history.Null}) },
-		"rw-mutex":          func() { RWMutex().Apply(RWHold{}, AcquireBy(history.Null)) },
+		"rw-mutex":          func() { RWMutex().Apply(RWHold{}, OwnedIn{F: "acquire", Owner: history.Null}) },
 		"fenced-mutex":      func() { FencedMutex(history.Absent).Step(Fence{}, OwnedIn{Owner: history.Null}, nil) },
 		"semaphore":         func() { Semaphore(1).Apply(1, SemaphoreIn{N: 1}) },
-		"no permits":        func() { Semaphore(1).Apply(1, AcquirePermits(0)) },
+		"no permits":        func() { Semaphore(1).Apply(1, SemaphoreIn{F: "acquire", N: 0}) },
 		"priority-queue":    func() { PriorityQueue().Apply(Tree[Pile]{}, PriorityIn{}) },
 		"deque":             func() { Deque().Apply(Line{}, DequeIn{}) },
-		"null in a deque":   func() { Deque().Apply(Line{}, PushBack(history.Null)) },
+		"null in a deque":   func() { Deque().Apply(Line{}, DequeIn{F: "push-back", Elem: history.Null}) },
 		"unordered-queue":   func() { UnorderedQueue().Steps(Tree[Pile]{}, QueueIn{}, nil) },
 		"bank":              func() { Bank(history.Absent).Step(Map{}, BankIn{}, nil) },
 		"versioned-kv":      func() { VersionedKV(history.Absent).Step(Versioned{}, VersionedIn{}, nil) },
@@ -306,37 +306,37 @@ func TestTypedUse(t *testing.T) {
 	check(t, Register(none), typedOp(0, Write(one), none, 0, 1), typedOp(0, Read(), one, 2, 3))
 	check(t, CasRegister(one), typedOp(0, Cas(one, history.Null), history.True, 0, 1), typedOp(0, Read(), history.Null, 2, 3))
 	check(t, KV(none), typedOp(0, Append("a"), none, 0, 1), typedOp(0, CasKey(history.String("a"), one), history.True, 2, 3),
-		typedOp(0, AddKey(2), history.Int(3), 4, 5), typedOp(0, Put(one), none, 6, 7), typedOp(0, Delete(), none, 8, 9), typedOp(0, Get(), history.Null, 10, 11))
-	check(t, Counter(none), typedOp(0, CounterAdd(1), none, 0, 1), typedOp(0, AddAndGet(2), history.Int(3), 2, 3), typedOp(0, CounterRead(), history.Int(3), 4, 5))
-	check(t, Set(one), typedOp(0, SetAdd(one), SetAnswer(false), 0, 1), typedOp(0, SetRead(), SetElements(one), 2, 3),
+		typedOp(0, KVIn{F: "add", Value: history.Int(2)}, history.Int(3), 4, 5), typedOp(0, Put(one), none, 6, 7), typedOp(0, KVIn{F: "delete"}, none, 8, 9), typedOp(0, Get(), history.Null, 10, 11))
+	check(t, Counter(none), typedOp(0, CounterAdd(1), none, 0, 1), typedOp(0, CounterIn{F: "add-and-get", N: history.Int(2)}, history.Int(3), 2, 3), typedOp(0, CounterRead(), history.Int(3), 4, 5))
+	check(t, Set(one), typedOp(0, SetAdd(one), SetAnswer(false), 0, 1), typedOp(0, SetIn{F: "read"}, SetElements(one), 2, 3),
 		typedOp(0, SetRemove(one), SetAnswer(true), 4, 5), typedOp(0, SetContains(one), SetAnswer(false), 6, 7))
-	check(t, Queue(), typedOp(0, Enqueue(one), none, 0, 1), typedOp(0, Peek(), one, 2, 3), typedOp(0, Dequeue(), one, 4, 5))
-	check(t, Stack(), typedOp(0, Push(one), none, 0, 1), typedOp(0, StackPeek(), one, 2, 3), typedOp(0, Pop(), one, 4, 5))
-	check(t, Log(), typedOp(0, LogAppend(one), LogOut{Value: history.Int(0)}, 0, 1), typedOp(0, LogGet(0), LogOut{Value: one}, 2, 3),
-		typedOp(0, LogRead(0), LogOut{List: ListOf(one)}, 4, 5), typedOp(0, LogTrim(1), LogOut{}, 6, 7))
-	check(t, Mutex(), typedOp(0, Acquire(), none, 0, 1), typedOp(0, TryAcquire(), history.False, 2, 3), typedOp(0, Release(), none, 4, 5))
+	check(t, Queue(), typedOp(0, Enqueue(one), none, 0, 1), typedOp(0, QueueIn{F: "peek"}, one, 2, 3), typedOp(0, Dequeue(), one, 4, 5))
+	check(t, Stack(), typedOp(0, StackIn{F: "push", Elem: one}, none, 0, 1), typedOp(0, StackIn{F: "peek"}, one, 2, 3), typedOp(0, StackIn{F: "pop"}, one, 4, 5))
+	check(t, Log(), typedOp(0, LogAppend(one), LogOut{Value: history.Int(0)}, 0, 1), typedOp(0, LogIn{F: "get", Index: 0}, LogOut{Value: one}, 2, 3),
+		typedOp(0, LogIn{F: "read", Index: 0}, LogOut{List: ListOf(one)}, 4, 5), typedOp(0, LogIn{F: "trim", Index: 1}, LogOut{}, 6, 7))
+	check(t, Mutex(), typedOp(0, MutexIn{F: "acquire"}, none, 0, 1), typedOp(0, MutexIn{F: "try-acquire"}, history.False, 2, 3), typedOp(0, MutexIn{F: "release"}, none, 4, 5))
 	me, x := history.Int(7), history.String("x")
-	check(t, OwnerMutex(), typedOp(0, AcquireBy(me), none, 0, 1), typedOp(0, TryAcquireBy(one), history.False, 2, 3), typedOp(0, ReleaseBy(me), none, 4, 5))
-	check(t, ReentrantMutex(), typedOp(0, AcquireBy(me), none, 0, 1), typedOp(0, TryAcquireBy(me), history.True, 2, 3), typedOp(0, ReleaseBy(me), none, 4, 5))
-	check(t, RWMutex(), typedOp(0, AcquireReadBy(me), none, 0, 1), typedOp(0, TryAcquireReadBy(one), history.True, 2, 3), typedOp(0, TryAcquireWriteBy(one), history.False, 4, 5),
-		typedOp(0, ReleaseBy(me), none, 6, 7), typedOp(0, ReleaseBy(one), none, 8, 9), typedOp(0, AcquireWriteBy(me), none, 10, 11))
-	check(t, FencedMutex(none), typedOp(0, AcquireBy(me), one, 0, 1), typedOp(0, TryAcquireBy(me), history.Null, 2, 3), typedOp(0, ReleaseBy(me), none, 4, 5))
-	check(t, Semaphore(2), typedOp(0, AcquirePermits(2), none, 0, 1), typedOp(0, TryAcquirePermits(1), history.False, 2, 3), typedOp(0, ReleasePermits(1), none, 4, 5))
-	check(t, PriorityQueue(one), typedOp(0, PriorityInsert(me), none, 0, 1), typedOp(0, PriorityPeek(), me, 2, 3), typedOp(0, PriorityPoll(), me, 4, 5))
-	check(t, Deque(one), typedOp(0, PushFront(me), none, 0, 1), typedOp(0, PushBack(x), none, 2, 3), typedOp(0, PeekFront(), me, 4, 5), typedOp(0, PeekBack(), x, 6, 7),
-		typedOp(0, PopBack(), x, 8, 9), typedOp(0, PopFront(), me, 10, 11))
-	check(t, UnorderedQueue(one, me), typedOp(0, Dequeue(), me, 0, 1), typedOp(0, Peek(), one, 2, 3))
-	check(t, Bank(none), typedOp(0, Transfer(me, x, one), Moved(true), 0, 1), typedOp(0, BankRead(), Balances(history.Member{Key: me, Value: history.Int(-1)}, history.Member{Key: x, Value: one}), 2, 3))
-	check(t, ListAppend(none), typedOp(0, ListOf(AppendTo(x, one), ReadList(x)), ListOf(AppendTo(x, one), SawList(x, one)), 0, 1))
-	check(t, VersionedKV(none), typedOp(0, PutVersion(x, history.Int(0)), PutDone(one), 0, 1), typedOp(0, PutVersion(x, history.Int(0)), PutRefused(), 2, 3),
-		typedOp(0, GetVersion(), Versioned{Value: x, Version: one}, 4, 5))
-	check(t, VersionedKV(none), typedOp(0, PutVersion(x, one), PutNoKey(), 0, 1))
+	check(t, OwnerMutex(), typedOp(0, OwnedIn{F: "acquire", Owner: me}, none, 0, 1), typedOp(0, OwnedIn{F: "try-acquire", Owner: one}, history.False, 2, 3), typedOp(0, OwnedIn{F: "release", Owner: me}, none, 4, 5))
+	check(t, ReentrantMutex(), typedOp(0, OwnedIn{F: "acquire", Owner: me}, none, 0, 1), typedOp(0, OwnedIn{F: "try-acquire", Owner: me}, history.True, 2, 3), typedOp(0, OwnedIn{F: "release", Owner: me}, none, 4, 5))
+	check(t, RWMutex(), typedOp(0, OwnedIn{F: "acquire-read", Owner: me}, none, 0, 1), typedOp(0, OwnedIn{F: "try-acquire-read", Owner: one}, history.True, 2, 3), typedOp(0, OwnedIn{F: "try-acquire-write", Owner: one}, history.False, 4, 5),
+		typedOp(0, OwnedIn{F: "release", Owner: me}, none, 6, 7), typedOp(0, OwnedIn{F: "release", Owner: one}, none, 8, 9), typedOp(0, OwnedIn{F: "acquire-write", Owner: me}, none, 10, 11))
+	check(t, FencedMutex(none), typedOp(0, OwnedIn{F: "acquire", Owner: me}, one, 0, 1), typedOp(0, OwnedIn{F: "try-acquire", Owner: me}, history.Null, 2, 3), typedOp(0, OwnedIn{F: "release", Owner: me}, none, 4, 5))
+	check(t, Semaphore(2), typedOp(0, SemaphoreIn{F: "acquire", N: 2}, none, 0, 1), typedOp(0, SemaphoreIn{F: "try-acquire", N: 1}, history.False, 2, 3), typedOp(0, SemaphoreIn{F: "release", N: 1}, none, 4, 5))
+	check(t, PriorityQueue(one), typedOp(0, PriorityIn{F: "insert", Elem: me}, none, 0, 1), typedOp(0, PriorityIn{F: "peek"}, me, 2, 3), typedOp(0, PriorityIn{F: "poll"}, me, 4, 5))
+	check(t, Deque(one), typedOp(0, DequeIn{F: "push-front", Elem: me}, none, 0, 1), typedOp(0, DequeIn{F: "push-back", Elem: x}, none, 2, 3), typedOp(0, DequeIn{F: "peek-front"}, me, 4, 5), typedOp(0, DequeIn{F: "peek-back"}, x, 6, 7),
+		typedOp(0, DequeIn{F: "pop-back"}, x, 8, 9), typedOp(0, DequeIn{F: "pop-front"}, me, 10, 11))
+	check(t, UnorderedQueue(one, me), typedOp(0, Dequeue(), me, 0, 1), typedOp(0, QueueIn{F: "peek"}, one, 2, 3))
+	check(t, Bank(none), typedOp(0, Transfer(me, x, one), BankOut{Moved: history.Bool(true)}, 0, 1), typedOp(0, BankIn{F: "read"}, Balances(history.Member{Key: me, Value: history.Int(-1)}, history.Member{Key: x, Value: one}), 2, 3))
+	check(t, ListAppend(none), typedOp(0, ListOf(ListStep{Append: true, Key: x, Elem: one}, ListStep{Key: x}), ListOf(ListStep{Append: true, Key: x, Elem: one}, SawList(x, one)), 0, 1))
+	check(t, VersionedKV(none), typedOp(0, PutVersion(x, history.Int(0)), Versioned{Answer: one}, 0, 1), typedOp(0, PutVersion(x, history.Int(0)), Versioned{Answer: versionError}, 2, 3),
+		typedOp(0, VersionedIn{F: "get"}, Versioned{Value: x, Version: one}, 4, 5))
+	check(t, VersionedKV(none), typedOp(0, PutVersion(x, one), Versioned{Answer: noKey}, 0, 1))
 	created := EtcdCompare{Key: x, Target: "create_revision", Op: "=", Value: history.Int(0)}
 	check(t, Etcd(1), typedOp(0, EtcdTxn([]EtcdCompare{created}, []EtcdOp{EtcdPut("x", one, none)}, nil), value(t, `{"succeeded":true,"revision":2}`), 0, 1),
-		typedOp(0, EtcdRangeAt(EtcdRange("x", "", 0), 2), value(t, `{"count":1,"revision":2}`), 2, 3), typedOp(0, EtcdDo(EtcdDelete("x")), value(t, `{"revision":3}`), 4, 5),
-		typedOp(0, EtcdLease(true, one), value(t, `{"revision":3}`), 6, 7), typedOp(0, EtcdLease(false, one), value(t, `{"revision":3}`), 8, 9),
-		typedOp(0, EtcdCompact(2), value(t, `{}`), 10, 11), typedOp(0, EtcdDefragment(), value(t, `{}`), 12, 13))
-	check(t, MultiRegister(none), typedOp(0, Txn(W(x, one), R(x)), Txn(W(x, one), Saw(x, one)), 0, 1))
+		typedOp(0, EtcdIn{F: EtcdOp{F: "range", Key: history.String("x"), End: history.String(""), Limit: 0}.F, Then: ListOf(EtcdOp{F: "range", Key: history.String("x"), End: history.String(""), Limit: 0}), Revision: 2}, value(t, `{"count":1,"revision":2}`), 2, 3), typedOp(0, EtcdDo(EtcdOp{F: "delete", Key: history.String("x")}), value(t, `{"revision":3}`), 4, 5),
+		typedOp(0, etcdLease(true, one), value(t, `{"revision":3}`), 6, 7), typedOp(0, etcdLease(false, one), value(t, `{"revision":3}`), 8, 9),
+		typedOp(0, EtcdIn{F: "compact", Revision: 2}, value(t, `{}`), 10, 11), typedOp(0, EtcdIn{F: "defragment"}, value(t, `{}`), 12, 13))
+	check(t, MultiRegister(none), typedOp(0, Txn(Micro{Write: true, Key: x, Value: one}, Micro{Key: x}), Txn(Micro{Write: true, Key: x, Value: one}, Micro{Key: x, Value: one}), 0, 1))
 }
 
 func check[S, In, Out any](t *testing.T, m spec.Model[S, In, Out], ops ...history.Op[In, Out]) {

@@ -9,8 +9,7 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// VersionedIn is an input of versioned-kv: what is done to one key. PutVersion
-// and GetVersion make one.
+// VersionedIn is an input of versioned-kv: what is done to one key.
 type VersionedIn struct {
 	F              string
 	Value, Version history.Value // of put; a delete has only a Version, or neither
@@ -24,23 +23,11 @@ type Versioned struct{ Value, Version, Answer history.Value }
 // that it is absent. The key then has the next version.
 func PutVersion(v, version history.Value) VersionedIn { return VersionedIn{"put", v, version} }
 
-// GetVersion asks for the value and its version.
-func GetVersion() VersionedIn { return VersionedIn{F: "get"} }
-
 // The answers of a put that stored nothing.
 var (
 	versionError = history.String("version-error")
 	noKey        = history.String("no-key")
 )
-
-// PutDone is the output of a put that stored; the key then has that version.
-func PutDone(version history.Value) Versioned { return Versioned{Answer: version} }
-
-// PutRefused is the output of a put that found another version.
-func PutRefused() Versioned { return Versioned{Answer: versionError} }
-
-// PutNoKey is the output of a put of a version above 0 that found no key.
-func PutNoKey() Versioned { return Versioned{Answer: noKey} }
 
 // VersionedKV is one key of a store whose puts name the version that they
 // replace. A put that answered "maybe" was carried out and may have found
@@ -216,7 +203,7 @@ func versionedOps(consecutive bool) []decode.Operation[VersionedIn, Versioned] {
 		Asks: decode.WhetherGranted, Completion: decode.CompletionIsInput,
 	}, {
 		OpDoc: OpDoc{F: "get", Aliases: []string{"read"}},
-		Takes: decode.Nothing, Input: decode.Always(GetVersion()),
+		Takes: decode.Nothing, Input: decode.Always(VersionedIn{F: "get"}),
 		Returns: versionedShape.Noting("also {value, version}"), Output: decode.To(versionedOf),
 	}, {
 		OpDoc: OpDoc{F: "delete", Aliases: []string{"del", "remove"}},

@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/internal/algo"
+	"pinyon/oracles/rule"
 )
 
 // order is the Order function of the oracle: it adds the relations and findings of all parts to r.
@@ -23,7 +24,7 @@ func (d *document) order(v *history.View, r *order.Rules) error {
 // addParts is order for a View that has the keys which the store numbers.
 func (d *document) addParts(recorded *history.View, r *order.Rules) error {
 	if recorded.Read == nil && d.asksReads() {
-		return ErrCannotTell
+		return rule.ErrCannotTell
 	}
 	if err := d.checkHints(recorded, r); err != nil {
 		return err

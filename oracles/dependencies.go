@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/oracles/rule"
 )
 
 // The systems whose way of executing a dependency graph an oracle can name.
@@ -33,7 +34,7 @@ func (d *depsNames) order(name string, allKeys bool) func(*history.View, *order.
 		case d.executes == executesLikeEPaxos:
 			r.AddHard(name, epaxosGraph(v, h))
 		case d.executes == executesLikeRevisited && v.Read == nil:
-			return ErrCannotTell
+			return rule.ErrCannotTell
 		case d.executes == executesLikeRevisited:
 			r.AddHard(name, revisitedGraph(v, h, r))
 		case allKeys:

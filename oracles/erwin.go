@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/oracles/rule"
 )
 
 // erwin: a shared log whose tail is ordered late, from what every sequencer saw.
@@ -20,7 +21,7 @@ leader, which never changes the verdict.`
 
 func erwinOrder(v *history.View, r *order.Rules) error {
 	if v.Read == nil {
-		return ErrCannotTell
+		return rule.ErrCannotTell
 	}
 	view, idx := v.Hints["view"].Int, v.Hints["idx"].Int
 	write := func(i int32) bool { return !v.Read[i] }

@@ -15,10 +15,6 @@ import (
 // an operation before itself or a pair both ways by one rule.
 var ErrOwn = errors.New("this is a bug in the oracle, not in the store")
 
-// ErrCannotTell is returned from an oracle's Order, wrapped, where the oracle
-// asks what a read is and the model cannot tell.
-var ErrCannotTell = rule.ErrCannotTell
-
 // Info describes a built-in oracle for people.
 type Info struct {
 	Name  string

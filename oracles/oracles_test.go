@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/oracles/rule"
 )
 
 // revisions builds operations of one key from their revisions; -1: no hint.
@@ -188,13 +189,13 @@ func TestReasonsAndNotices(t *testing.T) {
 func TestCannotTell(t *testing.T) {
 	v := revisions(nil, 40, 41)
 	for _, text := range []string{"order_by: rev\nties: write_before_read", "order_by: {write: rev, read: idx}", "hard: ['a.kind == \"read\" && a.rev < b.rev']"} {
-		if _, err := apply(load(t, text), v); !errors.Is(err, ErrCannotTell) {
+		if _, err := apply(load(t, text), v); !errors.Is(err, rule.ErrCannotTell) {
 			t.Errorf("%s: got %v", text, err)
 		}
 	}
 	asksNothing := []string{"epaxos", "epaxos-pairs", "holipaxos", "redis"}
 	for _, o := range Builtin() {
-		if _, err := apply(o, v); errors.Is(err, ErrCannotTell) == slices.Contains(asksNothing, o.Name) {
+		if _, err := apply(o, v); errors.Is(err, rule.ErrCannotTell) == slices.Contains(asksNothing, o.Name) {
 			t.Errorf("%s: got %v", o.Name, err)
 		}
 	}

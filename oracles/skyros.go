@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/oracles/rule"
 )
 
 // skyros: what is durable on a supermajority is ordered later.
@@ -91,7 +92,7 @@ func leaderReusesPosition(v *history.View) bool {
 // skyrosOrder adds the order of Skyros. comparesLogs says that a DIdx may be compared with a CIdx.
 func skyrosOrder(v *history.View, r *order.Rules, comparesLogs bool) error {
 	if v.Read == nil {
-		return ErrCannotTell
+		return rule.ErrCannotTell
 	}
 	view, done, log := v.Hints["view"].Int, v.Hints["CIdx"].Int, v.Hints["DIdx"]
 	write := func(i int32) bool { return !v.Read[i] }

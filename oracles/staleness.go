@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/oracles/rule"
 )
 
 // staleness says how far a read may lag, in the store's own log: a write knows
@@ -29,7 +30,7 @@ type staleness struct {
 // apply decides it in O(n log n).
 func (s *staleness) apply(v *history.View, in scope, r *order.Rules) error {
 	if v.Read == nil {
-		return ErrCannotTell
+		return rule.ErrCannotTell
 	}
 	if v.Untimed && s.time > 0 {
 		return &history.Error{Msg: "the oracle has a time bound, but some events have no timestamp"}

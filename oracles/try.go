@@ -17,8 +17,6 @@ type Use struct {
 	Rule   string       // its name, as in PlanLine
 	Hinted int          // how many operations have the rule's hints
 	Rules  *order.Rules // its order and its findings
-
-	_ struct{}
 }
 
 // Try applies each rule of o to v by itself. An oracle that is not from Load counts as one rule, and an operation then

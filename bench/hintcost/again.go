@@ -113,7 +113,7 @@ func measureWholeCheck(h *history.Raw, levelName string, oracle order.Oracle) (f
 	v, err := consistency.CheckSubject(ctx, subject, level, consistency.Options{
 		Oracles: oracles, Timeout: maxVerdictTime, Workers: 1, NoAdvice: true,
 	})
-	if err != nil || v.Kind == spec.Unknown || v.Elapsed >= maxVerdictTime || level.Misplaced(subject.View, v) != "" {
+	if err != nil || v.Kind == spec.Unknown || v.Elapsed >= maxVerdictTime {
 		return cost{kind: spec.Unknown}, 0, nil
 	}
 	first = cost{kind: v.Kind, time: usage.CPU() - start}

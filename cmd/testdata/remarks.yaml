@@ -49,9 +49,6 @@ answer-unused:
       {"process":1,"f":"add","in":5,"request":1,"invoke":2,"return":5,"outcome":"ok"}
       {"process":0,"f":"read","out":5,"invoke":8,"return":9,"outcome":"ok"}
 
-assumption-broken:
-  test: internal/pipeline TestOracleIsNotUsedWhereItsOwnTestFindsABreach
-  asserts: remark.AssumptionBroken.Is
 
 bound-too-long:
   check: h.jsonl --max-staleness 1s

@@ -5,6 +5,7 @@ package anomaly
 import (
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/scope"
+	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/internal/taxonomy"
 )
@@ -156,15 +157,11 @@ type Link struct {
 	_ struct{}
 }
 
-// Stale says how stale a read was, at the least.
-type Stale struct {
-	Versions int `json:"versions"` // writes that had certainly replaced its value
-	// Late is how long its value had been replaced when it was called, in
-	// nanoseconds; 0 if times do not show it.
-	Late int64 `json:"late_ns"`
-
-	_ struct{}
-}
+// Stale says how stale a read was, at the least. Its fields, with their names in JSON, are:
+//
+//	Versions  versions  the writes that had certainly replaced its value
+//	Late      late_ns   how long its value had been replaced when it was called; 0 if times do not show it
+type Stale = story.Stale
 
 // Bound is the bound on staleness that a read broke.
 type Bound struct {

@@ -14,29 +14,19 @@ import (
 )
 
 // Cause is a bug that would explain a violation. It was tested: a legal order exists if its Cases happened.
-type Cause struct {
-	// Kind is "same-state" (a race), "lost", "twice", "partly", "rollback", "failed", "late", "stale", "torn" or
-	// "wrong-result".
-	Kind string `json:"kind"`
-	// F is the name of the operation that has the bug. It is "" if the cases have several names, and for a rollback.
-	F string `json:"f,omitempty"`
-	// Cases has the ids of the operations of each fault. The first of them is the faulty call. In a race or a stale or
-	// torn read, the second is the first write that the call did not see. Those of a rollback are the writes that it
-	// undid.
-	Cases [][]int64 `json:"cases"`
-	// Ops has the ids of the operations at fault in all Cases.
-	Ops []int64 `json:"operations"`
-	// Explained counts the results of that order, as Facts.Explained does.
-	Explained int    `json:"explained"`
-	Text      string `json:"text"`
-	// If there are several cases, Example describes one, and Others says where the next ones are.
-	Example string `json:"example,omitempty"`
-	Others  string `json:"others,omitempty"`
-	// Control says what the cases have in common, such as a node, and counts the calls with and without it. It may be "".
-	Control string `json:"control,omitempty"`
-
-	_ struct{}
-}
+// Its fields, with their names in JSON, are:
+//
+//   - Kind (kind) is "same-state" (a race), "lost", "twice", "partly", "rollback", "failed", "late", "stale", "torn" or
+//     "wrong-result". Text (text) describes it.
+//   - F (f) is the name of the operation that has the bug. It is "" if the cases have several names, and for a rollback.
+//   - Cases (cases) has the ids of the operations of each fault. The first of them is the faulty call. In a race or a
+//     stale or torn read, the second is the first write that the call did not see. Those of a rollback are the writes
+//     that it undid. Ops (operations) has the ids of the operations at fault in all cases.
+//   - Explained (explained) counts the results of that order, as Facts.Explained does.
+//   - If there are several cases, Example (example) describes one, and Others (others) says where the next ones are.
+//   - Control (control), unless it is "", says what the cases have in common, such as a node, and counts the calls with
+//     and without it.
+type Cause = story.Cause
 
 // CauseSentences returns what to say about the Causes after the Conclusion. That is one text for each of several
 // causes, or else the sentences about the only one, without any that the Conclusion has already.
@@ -48,13 +38,6 @@ func (a *Anomaly) CauseSentences() []string {
 	return slices.DeleteFunc([]string{only.Text, only.Control, only.Example, only.Others}, func(sentence string) bool {
 		return sentence == "" || sentence == a.Conclusion
 	})
-}
-
-func publicCause(c story.Cause) Cause {
-	return Cause{
-		Kind: c.Kind, F: c.F, Cases: c.Cases, Ops: c.Ops, Explained: c.Explained,
-		Text: c.Text, Example: c.Example, Others: c.Others, Control: c.Control,
-	}
 }
 
 // DoubtModel looks for a mistake in a custom model that would account for a pass or an unknown. It adds what it finds

@@ -193,7 +193,7 @@ func (c *Case) extentOf(name Name, cases []Op) *Extent {
 	}
 	calls := algo.Map(algo.SortedFunc(cases, byEnd), Op.call)
 	if after := faults.AftermathOf(extent.First.call(), calls, faults.Read(c.About)); after.Fault != nil {
-		extent.Fault = new(publicFault(*after.Fault))
+		extent.Fault = after.Fault
 		extent.ActiveFaults = after.ActiveFaults
 		extent.AfterHealing = after.AfterHealing
 		extent.Outlasted = after.Outlasted

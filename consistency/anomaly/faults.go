@@ -12,35 +12,21 @@ import (
 	"pinyon/internal/algo"
 )
 
-// Fault is a fault that a history's notes record.
-type Fault struct {
-	Text string `json:"text"` // "n1 cut off from n2 and n3"
-	// From and To are on the clock of the operations' Invoke and Return. To is
-	// history.Never if the fault did not end.
-	From  int64    `json:"from"`
-	To    int64    `json:"to"`
-	Nodes []string `json:"nodes,omitempty"` // the nodes that it singles out
-
-	takesDown bool // it kills its nodes, or cuts their power
-
-	_ struct{}
-}
-
-// IncludesRestart reports whether the fault took nodes down, and they started again. Such a fault lasts until they are
-// known to be up, so they may have served operations before To.
-func (f Fault) IncludesRestart() bool {
-	return faults.Fault{To: f.To, TakesDown: f.takesDown}.IncludesRestart()
-}
+// Fault is a fault that a history's notes record. Its fields, with their names in JSON, are:
+//
+//	Text      text      such as "n1 cut off from n2 and n3"
+//	From, To  from, to  on the clock of the operations' Invoke and Return; To is history.Never if the fault did not end
+//	Nodes     nodes     the nodes that it singles out
+//
+// Its method IncludesRestart reports whether it took nodes down, and they started again. Such a fault lasts until they
+// are known to be up, so they may have served operations before To.
+type Fault = faults.Fault
 
 // Faults reads the faults from the notes of a history, in the order of their start.
 // A note with a duration is a fault by itself. Any other fault lasts until a later
 // note ends it, as Jepsen's :stop ends its :start. Notes about other things, such as
 // a change of leader, are left out.
-func Faults(h *history.About) []Fault { return algo.Map(faults.Read(h), publicFault) }
-
-func publicFault(f faults.Fault) Fault {
-	return Fault{Text: f.Text, From: f.From, To: f.To, Nodes: f.Nodes, takesDown: f.TakesDown}
-}
+func Faults(h *history.About) []Fault { return faults.Read(h) }
 
 // call returns when and where op ran.
 func (op Op) call() faults.Call {
@@ -57,7 +43,7 @@ func (a *Anomaly) relateToFaults(v *history.View, about *history.About) {
 		calls[i].Name = a.ref(a.Ops[i])
 	}
 	active := faults.During(calls, faults.Read(about))
-	a.Faults = append(a.Faults, algo.Map(active, publicFault)...)
+	a.Faults = append(a.Faults, active...)
 	a.Context = slices.Insert(a.Context, 0, faults.SayOverlap(calls, active))
 	a.Context = append(a.Context, faults.SayLastAction(calls, about.Notes), faults.SayMove(calls, active, v, about))
 	a.Context = slices.DeleteFunc(a.Context, func(sentence string) bool { return sentence == "" })

@@ -29,10 +29,8 @@ func write(s *story.Story) *Anomaly {
 		Context: readable(s.Context), Conclusion: remark.Reword(history.Readable(s.Conclusion)),
 		Needs: e.Indexes(e.Core.Ops), InFlight: e.Indexes(e.Core.InFlight), DoubtsModel: s.DoubtsModel}
 	a.Facts = publicFacts(s.Facts)
-	a.Causes = algo.Map(s.Causes, publicCause)
-	if s.Stale != nil {
-		a.Stale = &Stale{Versions: s.Stale.Versions, Late: s.Stale.Late}
-	}
+	a.Causes = s.Causes
+	a.Stale = s.Stale
 	a.Tried = history.Readable(s.Tried)
 	if s.Bound != nil {
 		a.Title += ": " + s.Detail

@@ -16,8 +16,6 @@ type Clock struct {
 	// Origin is the time from which reports count. It is 0, unless times are negative or as large as dates.
 	Origin int64
 	Timed  bool // if not, the numbers are the positions of events
-
-	_ struct{}
 }
 
 // Clock returns the clock of the history, including its failed operations.

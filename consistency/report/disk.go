@@ -20,8 +20,6 @@ type DiskChange struct {
 	What   string `json:"what"`           // such as "undid the creation"
 	Rule   string `json:"rule"`           // the name of the rule that allows it, such as "unsynced-data"
 	Reason string `json:"reason"`         // that rule as a sentence
-
-	_ struct{}
 }
 
 // Cause names the fault, as in "power at n1 after 0.70 s".

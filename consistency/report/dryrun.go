@@ -39,8 +39,6 @@ type DryRun struct {
 
 	Err     error `json:"-"`
 	ErrCode int   `json:"-"` // the exit status for Err
-
-	_ struct{}
 }
 
 // DryRunTime says how the times of a history were read.
@@ -50,8 +48,6 @@ type DryRunTime struct {
 	IsAssumed bool   `json:"assumed"` // neither the user nor the format gives the unit
 	SpanNS    int64  `json:"span_ns"` // from the first event to the last; 0 without real time
 	Text      string `json:"text"`    // all of this in words
-
-	_ struct{}
 }
 
 // DryRunOracle is an oracle that the check would use.
@@ -59,8 +55,6 @@ type DryRunOracle struct {
 	Name    string   `json:"name"`
 	Hints   []string `json:"hints"`   // those of its hints that the history has
 	Ordered int      `json:"ordered"` // the number of operations on which it finds a hint that it can use
-
-	_ struct{}
 }
 
 // OperationKind is the operations that have the same name, were answered alike, and mean the same to the model.
@@ -83,8 +77,6 @@ type OperationKind struct {
 	Written []WrittenLine `json:"written"`
 	Key     string        `json:"key,omitempty"`
 	Decoded string        `json:"decoded,omitempty"` // the operation as the model writes it; "" if it is left out
-
-	_ struct{}
 }
 
 // WrittenLine is a line of a history file. A Number of 0 means that the operation has no lines of its own. Text is then
@@ -92,8 +84,6 @@ type OperationKind struct {
 type WrittenLine struct {
 	Number int    `json:"line"`
 	Text   string `json:"text"`
-
-	_ struct{}
 }
 
 // Unused is a part of a history that no verdict would depend on.
@@ -102,8 +92,6 @@ type Unused struct {
 	What  string   `json:"what"`
 	Names []string `json:"names,omitempty"`
 	Text  string   `json:"text"`
-
-	_ struct{}
 }
 
 // DryRunJSON writes dry runs as one JSON document.

@@ -18,8 +18,6 @@ type Failure struct {
 	At      int64  // when it happened, in ns since the run started; 0 if that is not known
 	Log     string // the file in the run's directory that tells more, or ""
 	Allowed bool   // the user or the store's claim allows it, so it does not fail the run
-
-	_ struct{}
 }
 
 // Failures lists the findings of a run's checks, the most severe first. A nil Run has none.

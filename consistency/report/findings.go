@@ -26,8 +26,6 @@ type SweepFinding struct {
 	Shortest string `json:"shortest"`         // the name of the run with the fewest faults before its failure
 	Schedule string `json:"schedule"`         // those faults, in words
 	Replay   string `json:"replay,omitempty"` // the command that repeats that run; "" if its directory is gone
-
-	_ struct{}
 }
 
 // A SharedTrait is a fault or a setting that all runs of a finding have.
@@ -37,8 +35,6 @@ type SharedTrait struct {
 	Passes    int    `json:"passes"` // how many of the runs that passed have it too
 	// Significant says that it is so much rarer among the passes that chance is an unlikely reason.
 	Significant bool `json:"significant"`
-
-	_ struct{}
 }
 
 // InCommon describes what the runs of the finding share: the significant faults, the significant settings, and the

@@ -100,7 +100,7 @@ func (role *hintRole) sentences(oracles []order.Oracle) []string {
 	for _, oracle := range oracles {
 		isFromFile := oracle.Text != "" && oracle.Text != oracle.Name // the command would not know its name
 		if len(oracle.Assumptions) > 0 && !isFromFile {
-			commands = append(commands, "pinyon oracles "+ShellWord(oracle.Name))
+			commands = append(commands, "pinyon oracles "+phrase.ShellWord(oracle.Name))
 		}
 	}
 	doubt := "Either the store has a bug, or its hints do not mean what the oracle assumes"

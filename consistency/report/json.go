@@ -29,7 +29,7 @@ type fileReport struct {
 	Model    string        `json:"model,omitempty"`
 	Level    string        `json:"level,omitempty"`
 	Oracles  []string      `json:"oracles"`
-	Rules    *rulesReport  `json:"rules,omitempty"`
+	Rules    *Rules        `json:"rules,omitempty"`
 	Verdict  string        `json:"verdict,omitempty"` // absent: there is an error
 	Error    *errorReport  `json:"error,omitempty"`
 	Summary  string        `json:"summary,omitempty"`
@@ -71,19 +71,6 @@ type errorReport struct {
 	Path    string `json:"path,omitempty"`
 	Line    int    `json:"line,omitempty"`
 	Column  int    `json:"column,omitempty"`
-}
-
-type rulesReport struct {
-	Initial    string `json:"initial"`
-	NilRead    string `json:"nil_read"`
-	FailCas    string `json:"fail_cas"`
-	Ties       string `json:"ties"`
-	ClockError string `json:"clock_error"`
-	Order      string `json:"order"`
-	Numeric    string `json:"numeric"`
-
-	PendingExpires string `json:"pending_expires,omitempty"`
-	Sessions       string `json:"sessions,omitempty"`
 }
 
 type counts struct {
@@ -234,8 +221,7 @@ func reportOf(in *Input) fileReport {
 	}
 	v, c, r := in.Verdict, in.Verdict.Counts, in.Rules
 	f.Model, f.Verdict, f.Summary, f.Split = v.Model, v.Kind.String(), history.Readable(Summary(v)), v.Split
-	f.Rules = &rulesReport{r.Initial, r.NilRead, r.FailCas, r.Ties, r.ClockError, r.Order, r.Numeric, r.PendingExpires,
-		r.Sessions}
+	f.Rules = &r
 	f.Counts = &counts{c.OK + c.Fail + c.Info, c.OK, c.Fail, c.Info, r.Observed, c.Constrained, c.Keys}
 	f.Budget = &limits{in.Budget.Time.String(), in.Budget.States, in.Budget.Memory}
 	f.Stats = &stats{ElapsedNS: v.Elapsed.Nanoseconds(), KeysNS: []int64{}}

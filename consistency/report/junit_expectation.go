@@ -13,8 +13,6 @@ import (
 type Expectation struct {
 	Verdict string // as for --expect
 	Met     bool
-
-	_ struct{}
 }
 
 // isDefault reports whether e expects a pass, as the test cases do by themselves.

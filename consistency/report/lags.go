@@ -36,8 +36,6 @@ type Staleness struct {
 	Guess *func() []order.Oracle
 	// WhyPasses says why the history passes although the tables show stale reads. It may be "".
 	WhyPasses string
-
-	_ struct{}
 }
 
 // StalenessOracles returns the oracles with which to measure staleness: those that the user named, or

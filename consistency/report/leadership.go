@@ -21,8 +21,6 @@ type Leadership struct {
 	Periods []LeaderPeriod `json:"periods"`
 	// Changes counts how often another node took over. It is no change if the leader is lost and then returns.
 	Changes int `json:"changes"`
-
-	_ struct{}
 }
 
 // A LeaderPeriod is a time in which the same nodes led.
@@ -31,8 +29,6 @@ type LeaderPeriod struct {
 	To   int64 `json:"to"`
 	// Nodes is empty if the store named no leader. It has several nodes if each of them said that it led.
 	Nodes []string `json:"nodes"`
-
-	_ struct{}
 }
 
 // Who names the leaders of the period: "n1", "n1 and n2 at once" or "none".

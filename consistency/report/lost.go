@@ -18,8 +18,6 @@ type LostWrites struct {
 	Fails bool `json:"fails,omitempty"`
 	// Unread lists the nodes that may still have the writes, since their final reads failed.
 	Unread []string `json:"unread,omitempty"`
-
-	_ struct{}
 }
 
 func (l *LostWrites) String() string {

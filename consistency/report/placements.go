@@ -16,8 +16,6 @@ type PendingWrites struct {
 	Summary string        // sentences that count the writes
 	Placed  []PlacedWrite // the first of those that the order has
 	More    int           // how many more it has
-
-	_ struct{}
 }
 
 // PlacedWrite is a pending write that takes effect in the order of a pass. Its texts may have any characters.
@@ -25,8 +23,6 @@ type PlacedWrite struct {
 	Write     string // such as "op 7 [put 3]"
 	Position  string // in the store's log, such as "18" or "18 to 20"; "" if the hints do not say
 	Neighbors string // such as "between op 5 [put 2] and op 9 [get -> 3]"
-
-	_ struct{}
 }
 
 // placements returns nil if there is nothing to report.

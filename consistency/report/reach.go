@@ -23,8 +23,6 @@ type EventCount struct {
 	Kind  string `json:"kind"`
 	Name  string `json:"name,omitempty"` // the name of an action, or the pattern of a moment
 	Count int    `json:"count"`
-
-	_ struct{}
 }
 
 // Event words the event, as in "action compact".
@@ -46,8 +44,6 @@ type Reach struct {
 	EventCount
 	Runs    int `json:"runs"`    // in how many runs it happened
 	Watched int `json:"watched"` // how many runs watched for it
-
-	_ struct{}
 }
 
 // Heading returns "reached" or "never".

@@ -22,7 +22,7 @@ func (in *Input) repeat() string {
 	return in.Repeat
 }
 
-// quotedText matches the parts of a command that ShellWord has quoted.
+// quotedText matches the parts of a command that phrase.ShellWord has quoted.
 var quotedText = lazyregexp.New(`\\'|'[^']*'`)
 
 // RepeatOf is the command that repeats the check of one part.
@@ -43,19 +43,16 @@ func (in *Input) RepeatOf(p *spec.Part) string {
 // another value, or keys that a model has joined with "+".
 func keyArgument(label string) string {
 	text, isString := history.ParseLabel(label).Str()
-	if isString && ShellWord(text) == text && !strings.Contains(text, "+") && history.ParseLabel(text).Label() == label {
+	if isString && phrase.ShellWord(text) == text && !strings.Contains(text, "+") && history.ParseLabel(text).Label() == label {
 		return text
 	}
-	return ShellWord(history.Readable(label))
+	return phrase.ShellWord(history.Readable(label))
 }
-
-// ShellWord quotes s for a shell where that is needed.
-func ShellWord(s string) string { return phrase.ShellWord(s) }
 
 // pageCommand is the command that writes the page, named after a part.
 func (in *Input) pageCommand(p *spec.Part) string {
 	file := cmp.Or(p.Key, p.Culprit)
-	if len(file) > 40 || ShellWord(file) != file || strings.ContainsAny(file, "/:.") || file[0] == '-' {
+	if len(file) > 40 || phrase.ShellWord(file) != file || strings.ContainsAny(file, "/:.") || file[0] == '-' {
 		file = "report"
 	}
 	return in.Repeat + " --html " + file + ".html"

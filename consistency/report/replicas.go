@@ -25,16 +25,12 @@ type Replicas struct {
 	Diverged *Divergence    `json:"diverged,omitempty"` // the first that was found
 	Stuck    []StuckReplica `json:"stuck,omitempty"`
 	Nodes    []ReplicaTrack `json:"nodes,omitempty"` // those that answered
-
-	_ struct{}
 }
 
 // A ReplicaTrack lists the positions of one node, earliest first. Of a long run, it has a selection.
 type ReplicaTrack struct {
 	Node    string          `json:"node"`
 	Samples []ReplicaSample `json:"samples"`
-
-	_ struct{}
 }
 
 // A ReplicaSample is the position of a node at one moment.
@@ -42,8 +38,6 @@ type ReplicaSample struct {
 	At       int64  `json:"at"`
 	Position uint64 `json:"position"`
 	AfterGap bool   `json:"after_gap,omitempty"` // the node has failed to answer since the previous sample
-
-	_ struct{}
 }
 
 // A Divergence is a position for which there were different digests.
@@ -52,16 +46,12 @@ type Divergence struct {
 	At       int64  `json:"at"` // when a difference was first seen, perhaps at another position
 	// Digests has at least two elements, the rarest first. A node is in several if its own answer has changed.
 	Digests []ReplicaDigest `json:"digests"`
-
-	_ struct{}
 }
 
 // A ReplicaDigest is a digest with the nodes that gave it.
 type ReplicaDigest struct {
 	Digest string   `json:"digest"`
 	Nodes  []string `json:"nodes"`
-
-	_ struct{}
 }
 
 func (d *Divergence) String() string {
@@ -87,8 +77,6 @@ type StuckReplica struct {
 	Fault      string `json:"fault,omitempty"`
 	Log        string `json:"log,omitempty"`     // the node's log, a file in the run's directory
 	Allowed    bool   `json:"allowed,omitempty"` // unavailability is allowed, so this does not fail the run
-
-	_ struct{}
 }
 
 func (s StuckReplica) String() string {

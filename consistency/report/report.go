@@ -94,26 +94,24 @@ func (in *Input) reworded(texts []string) []string {
 // Rules are the readings in force, whoever named them: a flag, the header, the
 // format or the model.
 type Rules struct {
-	Initial    string // the initial value in words
-	NilRead    string // "unknown" or "absent"
-	FailCas    string // "drop" or "observe"
-	Ties       string // "concurrent" or "precede"
-	ClockError string // "0s" where clocks are exact
-	Order      string // "time" or "file"
-	Numeric    string // "exact" or "equal"
+	Initial    string `json:"initial"`     // the initial value in words
+	NilRead    string `json:"nil_read"`    // "unknown" or "absent"
+	FailCas    string `json:"fail_cas"`    // "drop" or "observe"
+	Ties       string `json:"ties"`        // "concurrent" or "precede"
+	ClockError string `json:"clock_error"` // "0s" where clocks are exact
+	Order      string `json:"order"`       // "time" or "file"
+	Numeric    string `json:"numeric"`     // "exact" or "equal"
 
 	// PendingExpires is the time within which a pending operation takes effect, if it ever does; "": no limit.
-	PendingExpires string
+	PendingExpires string `json:"pending_expires,omitempty"`
 	// Sessions is "client" or "process", or "" if nobody has said whether a timeout ends a session.
-	Sessions string
+	Sessions string `json:"sessions,omitempty"`
 	// Observed counts the refused compare-and-sets that became observations
 	// (FailCas observe).
-	Observed int
+	Observed int `json:"-"`
 	// ClockResolution says that ClockError is the resolution of the one clock that timed all operations, as in a
 	// run of the test harness. Otherwise it is a bound on how far clocks differ.
-	ClockResolution bool
-
-	_ struct{}
+	ClockResolution bool `json:"-"`
 }
 
 // Meanings says in words what the rules mean.
@@ -179,8 +177,6 @@ type Budget struct {
 	Spent  time.Duration // of Time, by the check; explanations get the rest
 
 	ExplanationWork int // see anomaly.Case.MaxWork
-
-	_ struct{}
 }
 
 // Options say how Text writes.
@@ -194,6 +190,4 @@ type Options struct {
 
 	// NoticeColumn is how far to indent the text of notices, to align it with lines that the caller has printed.
 	NoticeColumn int
-
-	_ struct{}
 }

@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
 	"pinyon/models"
 )
 
@@ -180,8 +181,8 @@ func TestShellWord(t *testing.T) {
 		"k3": "k3", "bounded-staleness:k=3,t=1ms": "bounded-staleness:k=3,t=1ms", "": "''", "a b": "'a b'",
 		`"x"`: `'"x"'`, "it's": `'it'\''s'`, "$HOME": "'$HOME'",
 	} {
-		if got := ShellWord(word); got != want {
-			t.Errorf("ShellWord(%q) = %s, want %s", word, got, want)
+		if got := phrase.ShellWord(word); got != want {
+			t.Errorf("phrase.ShellWord(%q) = %s, want %s", word, got, want)
 		}
 	}
 }

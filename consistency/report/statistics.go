@@ -27,8 +27,6 @@ type Statistics struct {
 	// OtherLogErrors counts the lines for which the list had no room.
 	LogErrors      []MessageCount `json:"log_errors,omitempty"`
 	OtherLogErrors int64          `json:"other_log_errors,omitempty"`
-
-	_ struct{}
 }
 
 // FaultImpact says what one fault did to the availability of the store.
@@ -48,8 +46,6 @@ type FaultImpact struct {
 	// Overlapped says that this fault is not the only possible cause: another was in place at the same time, or the
 	// store was already unavailable when it began.
 	Overlapped bool `json:"overlapped,omitempty"`
-
-	_ struct{}
 }
 
 // Availability says who served when, in the time between From and To.
@@ -60,16 +56,12 @@ type Availability struct {
 	WriteOutages []Outage           `json:"write_outages,omitempty"`
 	ReadOutages  []Outage           `json:"read_outages,omitempty"`
 	Nodes        []NodeAvailability `json:"nodes"`
-
-	_ struct{}
 }
 
 // An Outage is a period in which clients asked in vain.
 type Outage struct {
 	From int64 `json:"from"`
 	To   int64 `json:"to"`
-
-	_ struct{}
 }
 
 // NodeAvailability says when one node served its clients.
@@ -78,8 +70,6 @@ type NodeAvailability struct {
 	// States divides the time into equal periods, and has one character for each: NodeServing, NodeDegraded, NodeDown
 	// or NodeIdle.
 	States string `json:"states"`
-
-	_ struct{}
 }
 
 // The characters of NodeAvailability.States.
@@ -102,8 +92,6 @@ type OperationStats struct {
 	P95     int64  `json:"p95"`
 	P99     int64  `json:"p99"`
 	Max     int64  `json:"max"`
-
-	_ struct{}
 }
 
 // MessageCount counts messages that differ only in addresses, IDs and numbers other than statuses and error codes.
@@ -113,8 +101,6 @@ type MessageCount struct {
 	First   int64    `json:"first"` // when the first came
 	Last    int64    `json:"last"`
 	Nodes   []string `json:"nodes"` // where they came from, in the order of their first message
-
-	_ struct{}
 }
 
 // Unavailable returns the longer of the times without writes and without reads.

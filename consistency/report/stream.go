@@ -42,8 +42,6 @@ type Stream struct {
 	Lags map[string]StreamLags `json:"-"`
 	// Recovery is set if the history comes from a continuous run of the test harness.
 	Recovery *StreamRecovery `json:"-"`
-
-	_ struct{}
 }
 
 // StreamRecovery says how a store has recovered from the rounds of faults in a continuous run.
@@ -51,8 +49,6 @@ type StreamRecovery struct {
 	Failures    int64         // the rounds after which it did not serve again in time
 	Unavailable bool          // the latest round was one of those
 	Waited      time.Duration // for the store to serve again, after the latest round
-
-	_ struct{}
 }
 
 // LagBuckets are the upper bounds of StreamLags.Within.
@@ -65,8 +61,6 @@ type StreamLags struct {
 	Reads, Stale int64                  // the measured reads, and those that missed a write
 	Total        time.Duration          // the sum of their lags
 	Within       [len(LagBuckets)]int64 // Within[i] counts the reads that lagged by at most LagBuckets[i]
-
-	_ struct{}
 }
 
 // Clone returns a copy that shares nothing with s.

@@ -31,8 +31,6 @@ type Sweep struct {
 	Reached  []Reach        `json:"reached,omitempty"`  // see ReachOf
 
 	Expectation Expectation `json:"-"` // only JUnit uses it
-
-	_ struct{}
 }
 
 // NotCompleted is the verdict of a run that a sweep planned and has no result for.
@@ -58,8 +56,6 @@ type SweepRun struct {
 	Statistics *Statistics `json:"statistics,omitempty"`
 	// Lost counts the acknowledged writes that the run lost, or is nil. A run can pass despite them.
 	Lost *LostWrites `json:"lost,omitempty"`
-
-	_ struct{}
 }
 
 // SweepAnomaly is an anomaly of one run.
@@ -68,8 +64,6 @@ type SweepAnomaly struct {
 	Title string   `json:"title"` // the name with details, such as how stale the read was
 	Key   string   `json:"key,omitempty"`
 	Text  []string `json:"text"` // the lines of its explanation
-
-	_ struct{}
 }
 
 // Passed reports whether the run's verdict is consistent.
@@ -98,8 +92,6 @@ type SweepGroup struct {
 	Anomaly bool   // Name is that of an anomaly
 	Meaning string // a sentence that explains Name; may be ""
 	Runs    []*SweepRun
-
-	_ struct{}
 }
 
 // verdictMeanings has the Meaning of the groups that are named after a verdict.

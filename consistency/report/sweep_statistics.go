@@ -24,8 +24,6 @@ type KindImpact struct {
 	WritesUnavailable Spread `json:"writes_unavailable"`
 	ReadsUnavailable  Spread `json:"reads_unavailable"`
 	Recovery          Spread `json:"recovery"`
-
-	_ struct{}
 }
 
 // Spread has the median and the maximum of some lengths of time, in nanoseconds.
@@ -36,8 +34,6 @@ type Spread struct {
 	WorstRun string `json:"worst_run,omitempty"` // the name of the run that had it; "" if Worst is 0
 	// AtLeast says that some of the times are lower bounds, so that the true median and maximum may be greater.
 	AtLeast bool `json:"at_least,omitempty"`
-
-	_ struct{}
 }
 
 // Unavailable returns the longest time without writes or without reads.

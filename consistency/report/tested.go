@@ -20,8 +20,6 @@ type OperationCounts struct {
 	Overlapping *int `json:"overlapping"`
 	// CommonestError is the text that most of the failed and pending calls have, or "" if none has one.
 	CommonestError string `json:"commonest_error,omitempty"`
-
-	_ struct{}
 }
 
 // CountTested returns the result of Tested, or nil if there is nothing to report. Input.Context can cut it short.

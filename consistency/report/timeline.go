@@ -17,6 +17,4 @@ type TimelineLine struct {
 	At     int64  // ns since the run started; negative while the store was starting
 	Source string // the name of a node, or one of the constants above
 	Text   string
-
-	_ struct{}
 }

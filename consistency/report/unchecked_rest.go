@@ -18,8 +18,6 @@ type Stop struct {
 	Results   int `json:"results"`
 	// Time is when the impossible operation returned, as in anomaly.Op. The later calls were not checked.
 	Time int64 `json:"time"`
-
-	_ struct{}
 }
 
 // Stop returns nil unless the model has keys on demand, and its violation has left some results unchecked.

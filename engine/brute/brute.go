@@ -44,7 +44,7 @@ var errWork = fmt.Errorf("%w: gave up after %d states", ErrTooLarge, maxWork)
 func Allows(s *spec.Subject, d leveldef.Definition, extra func(a, b int32) bool) (bool, error) {
 	// With conditions no configuration repeats, so ten concurrent reads alone have millions of orders. Most violations
 	// do not need the conditions.
-	if leveldef.Detail(d).HasConditions() {
+	if d.HasConditions() {
 		if ok, _, err := decide(s, leveldef.WithoutConditions(d), extra, maxWork); !ok && err == nil {
 			return false, nil
 		}
@@ -70,7 +70,7 @@ func decide(s *spec.Subject, d leveldef.Definition, extra func(a, b int32) bool,
 	if free := d.Free(s.View); free != nil {
 		o = lenient{o, free}
 	}
-	if leveldef.Detail(d).HasConflicts(s.View) {
+	if d.HasConflicts(s.View) {
 		o = newConflicting(m, s, d)
 	}
 	by := &searcher{object: o, level: d, limit: limit}
@@ -175,7 +175,7 @@ func (s *searcher) spent() bool { return s.limit > 0 && len(s.seen) >= s.limit }
 // place reports whether the operations of placed can be followed by others
 // until every required one is placed. s.order then holds them all.
 func (s *searcher) place(placed uint32) bool {
-	conditions := leveldef.Detail(s.level)
+	conditions := s.level
 	if !conditions.Admits(s.view, s.order) {
 		return false
 	}

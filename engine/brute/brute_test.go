@@ -9,7 +9,7 @@ import (
 	"pinyon/engine/brute"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
-	"pinyon/engine/verify"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
@@ -46,7 +46,7 @@ func (a anything) Steps(state, op int32) []int32 {
 }
 
 // machine is the machine of s at a level.
-func machine(s *spec.Subject, d verify.Definition) spec.Machine {
+func machine(s *spec.Subject, d leveldef.Definition) spec.Machine {
 	m := s.Machine(context.Background(), s.View, false)
 	if free := d.Free(s.View); free != nil {
 		return anything{m, free}
@@ -56,7 +56,7 @@ func machine(s *spec.Subject, d verify.Definition) spec.Machine {
 
 // someOrder tries every permutation of every allowed set, checking each as a
 // whole: the definition, read aloud. It is for six operations at most.
-func someOrder(s *spec.Subject, hard *verify.Relation, d verify.Definition) bool {
+func someOrder(s *spec.Subject, hard *leveldef.Relation, d leveldef.Definition) bool {
 	v := s.View
 	for x := range int32(v.N) {
 		if !v.Info[x] && hard.Has(x, x) {
@@ -83,7 +83,7 @@ func someOrder(s *spec.Subject, hard *verify.Relation, d verify.Definition) bool
 	return try(nil)
 }
 
-func respects(order []int32, hard *verify.Relation) bool {
+func respects(order []int32, hard *leveldef.Relation) bool {
 	for i := range order {
 		for _, before := range order[:i+1] {
 			if hard.Has(order[i], before) {
@@ -161,7 +161,7 @@ func TestDecideIsTheDefinition(t *testing.T) {
 
 func compare(t *testing.T, s *spec.Subject, level string, c *histgen.Case, counts *[2]int) {
 	t.Helper()
-	d, err := verify.Define(level)
+	d, err := leveldef.Define(level)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -236,7 +236,7 @@ func TestDecideFunc(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		d, _ := verify.Define("bounded-staleness:k=2")
+		d, _ := leveldef.Define("bounded-staleness:k=2")
 		want, _, err := brute.Decide(s, "bounded-staleness:k=2", nil)
 		if err != nil {
 			t.Fatal(err)

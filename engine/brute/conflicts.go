@@ -1,7 +1,7 @@
 package brute
 
 // This file has the object of a model with keys on demand, at a level that orders an operation before a read only if
-// the two conflict (leveldef.Detailed.OnConflict).
+// the two conflict (leveldef.Definition.OnConflict).
 
 import (
 	"slices"
@@ -16,7 +16,7 @@ import (
 type conflicting struct {
 	*pasts
 	service *ondemand.Service
-	level   leveldef.Detailed
+	level   leveldef.Definition
 }
 
 // everyKey is the key of the sighting of a listing.
@@ -30,7 +30,7 @@ func miss(read, key int32) int32 { return -sighting(read, key) }
 
 func newConflicting(m spec.Machine, s *spec.Subject, d leveldef.Definition) *conflicting {
 	numbering := &pasts{machine: m, view: s.View, numbers: map[string]int32{}}
-	return &conflicting{pasts: numbering, service: spec.ServiceOf(m), level: leveldef.Detail(d)}
+	return &conflicting{pasts: numbering, service: spec.ServiceOf(m), level: d}
 }
 
 func (c *conflicting) step(state, op int32) (int32, bool) {

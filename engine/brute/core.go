@@ -11,8 +11,8 @@ import (
 	"pinyon/internal/leveldef"
 )
 
-// ErrCore is wrapped by what Core says of operations that refute nothing.
-var ErrCore = errors.New("not a counterexample")
+// errCore is wrapped by what Core says of operations that refute nothing.
+var errCore = errors.New("not a counterexample")
 
 // Core re-checks that the operations ops of s (positions in s.View) alone show
 // that s is a violation at the level with this definition; nil: they do. It
@@ -50,11 +50,11 @@ func Core(s *spec.Subject, d leveldef.Definition, extra func(a, b int32) bool, o
 		}
 		d = leveldef.ForHistory(d, s.View)
 	}
-	if d.Versions > 1 || leveldef.Detail(d).LimitsMisses(s.View) || d.LogVersions != 0 || d.Parts != nil {
-		return fmt.Errorf("%w: level %s lets reads see old versions", ErrCore, d.Name)
+	if d.Versions > 1 || d.LimitsMisses(s.View) || d.LogVersions != 0 || d.Parts != nil {
+		return fmt.Errorf("%w: level %s lets reads see old versions", errCore, d.Name)
 	}
 	if free := d.Free(s.View); free != nil && slices.ContainsFunc(ops, func(x int32) bool { return free[x] }) {
-		return fmt.Errorf("%w: %w: a read among them may return anything", ErrCore, leveldef.ErrUnclear)
+		return fmt.Errorf("%w: %w: a read among them may return anything", errCore, leveldef.ErrUnclear)
 	}
 	whole, within, err := oneKey(s, ops)
 	if err == nil {
@@ -63,7 +63,7 @@ func Core(s *spec.Subject, d leveldef.Definition, extra func(a, b int32) bool, o
 		}
 	}
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrCore, err)
+		return fmt.Errorf("%w: %w", errCore, err)
 	}
 	sub := *s
 	sub.View = s.View.Slice(ops)
@@ -77,7 +77,7 @@ func Core(s *spec.Subject, d leveldef.Definition, extra func(a, b int32) bool, o
 	case err != nil:
 		return err
 	case ok:
-		return fmt.Errorf("%w: an order of these operations is legal", ErrCore)
+		return fmt.Errorf("%w: an order of these operations is legal", errCore)
 	}
 	return nil
 }

@@ -41,13 +41,13 @@ func DecideViews(s *spec.Subject, level string) (consistent bool, err error) {
 	if decide, ok := viewLevels[level]; ok {
 		return decideViews(s, level, decide)
 	}
-	return DecideSession(s, level, nil)
+	return decideSession(s, level, nil)
 }
 
-// DecideSession is DecideViews for session guarantees under one order of the writes:
+// decideSession is DecideViews for session guarantees under one order of the writes:
 // one, several joined by +, or "session" for all. extra is the order of the oracles,
 // or nil.
-func DecideSession(s *spec.Subject, level string, extra func(a, b int32) bool) (consistent bool, err error) {
+func decideSession(s *spec.Subject, level string, extra func(a, b int32) bool) (consistent bool, err error) {
 	return ReadHints{}.DecideSession(s, level, extra)
 }
 
@@ -61,7 +61,7 @@ type ReadHints struct {
 	MayBeIdle func(write int32) bool
 }
 
-// DecideSession is the function DecideSession for oracles that also say this.
+// DecideSession is the function decideSession for oracles that also say this.
 func (h ReadHints) DecideSession(s *spec.Subject, level string, extra func(a, b int32) bool) (bool, error) {
 	chosen := strings.Split(level, "+")
 	if level == "session" {

@@ -8,7 +8,7 @@ import (
 	"pinyon/engine/brute"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
-	"pinyon/engine/verify"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/histgen"
 )
 
@@ -106,7 +106,7 @@ func TestGivingUpIsNoVerdict(t *testing.T) {
 	defer func(old int) { *brute.MaxWork = old }(*brute.MaxWork)
 	*brute.MaxWork = 1
 	s := drawn(t, "Wx1 Rx1 Wx2 Rx2")
-	d, _ := verify.Define("sequential")
+	d, _ := leveldef.Define("sequential")
 	if _, err := brute.Allows(s, d, nil); !errors.Is(err, brute.ErrTooLarge) {
 		t.Errorf("sequential: %v", err)
 	}

@@ -182,8 +182,8 @@ func (c *Clock) Interval(i int) (earliestCall, latestReturn int64) {
 	return c.OfTimes().widen(i, c.invoke[i], c.returned[i])
 }
 
-// Bounds is Interval on the scale of CallTime and ReturnTime.
-func (c *Clock) Bounds(i int) (earliestCall, latestReturn int64) {
+// bounds is Interval on the scale of CallTime and ReturnTime.
+func (c *Clock) bounds(i int) (earliestCall, latestReturn int64) {
 	return c.widen(i, c.CallTime(i), c.ReturnTime(i))
 }
 
@@ -205,7 +205,7 @@ func (c *Clock) widen(i int, call, ret int64) (int64, int64) {
 // Each instant has several ranks. Under TiesPrecede, the returns of operations that took some time come first (0), then
 // the operations that took none (1), and then the other calls (2).
 func (c *Clock) Ranks(i int, early int64) (call, ret int64) {
-	call, ret = c.Bounds(i)
+	call, ret = c.bounds(i)
 	call = firstRank(max(call, math.MinInt64+max(early, 0)) - early)
 	ret = firstRank(ret)
 	switch {

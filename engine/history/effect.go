@@ -49,8 +49,6 @@ type KeyEffect struct {
 	Key string
 	// SpansKeys says that the operation is about several keys, as a scan is.
 	SpansKeys bool
-
-	_ struct{}
 }
 
 // CellEffect names the cells of a transaction, which are its rows or keys. A name may occur several times.
@@ -64,8 +62,6 @@ type CellEffect struct {
 	// them.
 	Other   []Value
 	HasScan bool
-
-	_ struct{}
 }
 
 // Change says how certain it is that an operation changes its object.

@@ -10,8 +10,6 @@ type File struct {
 	Path string
 	// FirstID is the id of the file's first operation. Its operations have the ids below the next file's FirstID.
 	FirstID int64
-
-	_ struct{}
 }
 
 // FileOf returns the path of the file that the operation with this id came from, or "" if the history was not

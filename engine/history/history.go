@@ -150,9 +150,6 @@ type Of[In, Out any] struct {
 	Ops []Op[In, Out]
 }
 
-// ProcessName returns the name of operation i's process.
-func (h *Of[In, Out]) ProcessName(i int) string { return h.nameOf(h.Ops[i].Process) }
-
 // Records is a history of recorded values, to make and to change; Pack makes it
 // a Raw.
 type Records = Of[Value, Value]

@@ -11,8 +11,6 @@ type Lag struct {
 	Time time.Duration
 	// Versions is the number of acknowledged writes that the read misses.
 	Versions int64
-
-	_ struct{}
 }
 
 // Exceeds reports whether l is beyond a bound, in time or in versions.

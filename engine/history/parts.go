@@ -12,8 +12,6 @@ type Parts struct {
 	Whole *Raw
 	// Of has, for each operation of the new history, the index of its original in Whole.
 	Of []int32
-
-	_ struct{}
 }
 
 // Whole returns the history from which the last TakeApart made h, or h itself if it was not made that way.

@@ -118,10 +118,10 @@ func (h *Raw) In(i int) Value { return h.in.At(i) }
 func (h *Raw) Out(i int) Value { return h.out.At(i) }
 
 // InLiteral is In as a Literal, which is much faster for a transaction.
-func (h *Raw) InLiteral(i int) Literal { return h.in.Literal(i) }
+func (h *Raw) InLiteral(i int) Literal { return h.in.literal(i) }
 
 // OutLiteral is Out as a Literal.
-func (h *Raw) OutLiteral(i int) Literal { return h.out.Literal(i) }
+func (h *Raw) OutLiteral(i int) Literal { return h.out.literal(i) }
 
 // SetIn replaces the input of operation i.
 func (h *Raw) SetIn(i int, in Literal) { h.in.setLiteral(i, h.n, h.room(), in) }

@@ -49,9 +49,9 @@ func (c *Values) At(i int) Value {
 	return Absent
 }
 
-// Literal returns the value at position i. For a transaction it is much faster
+// literal returns the value at position i. For a transaction it is much faster
 // than At.
-func (c *Values) Literal(i int) Literal {
+func (c *Values) literal(i int) Literal {
 	if i := c.row(i); i < len(c.kind) && c.kind[i] == aNested {
 		return c.nested[c.num[i]]
 	}

@@ -16,11 +16,6 @@ type Assumption struct {
 	// them, the history passes with a warning, unless that one is OnlyIfStated. There are none once the user has stated
 	// the design.
 	Alternatives []Alternative
-	// Test is for an oracle that cannot describe the other designs, and is optional. It runs before the check, and
-	// returns evidence that the assumption does not hold for the store that produced v, or nil. It must look for a
-	// pattern that the store's design explains better than a bug would, because a violation that needs the affected
-	// hints is then no longer reported.
-	Test func(v *history.View) *Breach
 
 	_ struct{}
 }
@@ -56,22 +51,6 @@ type Alternative struct {
 	// OnlyIfStated says that a check never adopts the design by itself. A violation that the design would explain
 	// stands, with a warning that names the Setting.
 	OnlyIfStated bool
-
-	_ struct{}
-}
-
-// Breach is evidence that an assumption does not hold.
-type Breach struct {
-	// Evidence is a clause with one %s for each of Ops, such as "%s has version 1, although %s had version 7".
-	Evidence string
-	Ops      []int32
-	// Keys says, for each index into the View's KeyName, whether the oracle may order that key wrongly.
-	Keys []bool
-	// Rule is set instead of Keys if only one hard rule of the oracle rests on the assumption. It is the name that the
-	// oracle gave to Rules.AddHard. That rule is then not used on any key.
-	Rule string
-	// Remedy is a sentence that says how to record hints that the oracle can use.
-	Remedy string
 
 	_ struct{}
 }

@@ -28,17 +28,15 @@ const (
 // engineNames has the values of --engine. Name i is that of the engine 1<<i.
 var engineNames = []string{"auto", "search", "wing-gong", "brute"}
 
-// ParseEngine returns the engine for a value of --engine. "" means auto, and "sweep" is another name of search.
+// ParseEngine returns the engine for a value of --engine. "" means auto.
 func ParseEngine(name string) (Engine, error) {
 	switch i := slices.Index(engineNames, name); {
 	case i >= 0:
 		return 1 << i, nil
 	case name == "":
 		return Auto, nil
-	case name == "sweep":
-		return Search, nil
 	}
-	return 0, fmt.Errorf("unknown engine %q; expected auto, search, sweep, wing-gong or brute", name)
+	return 0, fmt.Errorf("unknown engine %q; expected auto, search, wing-gong or brute", name)
 }
 
 // Has reports whether the sets e and other have an engine in common.

@@ -11,6 +11,4 @@ type Analysis struct {
 	// model. An operation whose key has no part, such as a poll of several partitions, gets the worst answer, or a
 	// vacuous one in place of a violation that does not involve its key.
 	PartOf func(op int32) *Part
-
-	_ struct{}
 }

@@ -31,8 +31,6 @@ type Capabilities struct {
 	Appends    Appends    // the text that an operation appends to a register
 	Containers Containers // a queue, stack, priority queue or log
 	Effects    Effects    // a lock, a set or a counter
-
-	_ struct{} // forces keyed literals, so that fields can be added
 }
 
 // CapabilitiesOf returns the capabilities of m. A nil m has none.

@@ -11,7 +11,7 @@ import (
 // an error about operation *cur.
 func (e *erased) failed(cur *int32, err *error) {
 	if r := recover(); r != nil {
-		*err = fmt.Errorf("%w %s: op %d: %v", ErrModel, e.model.name, e.whole.Ops[*cur], r)
+		*err = fmt.Errorf("%w %s: op %d: %v", errModel, e.model.name, e.whole.Ops[*cur], r)
 	}
 }
 

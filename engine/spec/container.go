@@ -49,8 +49,6 @@ type Container[In, Out any] struct {
 	// Compare orders elements by priority; 0 where neither comes out before the
 	// other. For ByPriority only.
 	Compare func(a, b any) int
-
-	_ struct{}
 }
 
 // Accesses are what the operations of a View do to a container, by position,

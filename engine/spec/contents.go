@@ -19,8 +19,6 @@ type Contents struct {
 	// Fresh returns another Machine for the same operations, which holds no states yet. StateValue and StateNumber
 	// carry a state over to it. Fresh is nil unless the model has nothing but a quick, deterministic step.
 	Fresh func() Machine
-
-	_ struct{}
 }
 
 // ContentsOf returns the Contents of m, if m is a model's own Machine or Deterministic of one. Otherwise it

@@ -29,8 +29,6 @@ type Lock[In, Out any] struct {
 	Reentrant bool // its holder may take it again, and gives it back as often
 	Fenced    bool
 	Use       func(in In, out *Out) LockUse
-
-	_ struct{}
 }
 
 // MemberKind is what one operation does to a member of a set, which is there
@@ -65,8 +63,6 @@ type Members[In, Out any] struct {
 	// List is asked about a completed operation of the kind MemberOther, and may be nil. It
 	// returns all members, each once, if the operation sees them and changes nothing; else nil.
 	List func(in In, out *Out) iter.Seq[any]
-
-	_ struct{}
 }
 
 // CountKind is what one operation does to a number.
@@ -92,8 +88,6 @@ type CountUse struct {
 type Count[In, Out any] struct {
 	Initial int64
 	Use     func(in In, out *Out) CountUse
-
-	_ struct{}
 }
 
 // Locks are what the operations of a View do to a lock, by position.

@@ -30,8 +30,6 @@ type ReadPromise struct {
 	Bound history.Lag
 	// MonotonicReads puts the read after the earlier reads of its session, and ReadYourWrites after the earlier writes.
 	MonotonicReads, ReadYourWrites bool
-
-	_ struct{}
 }
 
 // Entitlement returns the entitlement under which a read has this promise, and any other operation is linearizable. It

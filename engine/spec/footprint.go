@@ -18,8 +18,6 @@ type Footprint[S, In, Out any] struct {
 	// operation is illegal until one of these places changes, or any update that touches none of them could just
 	// as well come after the operation.
 	Needs func(s S, in In, out *Out) []Places
-
-	_ struct{} // forces keyed literals, so that fields can be added
 }
 
 // Footprints is a Footprint for a Machine: it takes numbered operations and states.

@@ -17,8 +17,6 @@ type Group struct {
 	Ops []int32
 	// Transactional says that the model's operations are transactions. See Cells.Transactions.
 	Transactional bool
-
-	_ struct{}
 }
 
 // TransactionalFor reports whether all operations of v, a Slice of the View, are

@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
-	"pinyon/internal/algo"
 )
 
 // Range says which rows a scan asks for. The zero Range asks for all.
@@ -29,8 +28,6 @@ type Range struct {
 	// Where picks rows by key and value, and Condition is its text. Nil picks all.
 	Where     func(key, value history.Value) bool
 	Condition string
-
-	_ struct{}
 }
 
 // Row is a key and its value.
@@ -96,17 +93,6 @@ func (r *Range) Span(keys []history.Value, rows []Row) (from, to int) {
 		at++
 	}
 	return from, from + at
-}
-
-// Select returns the rows that the scan finds among all rows of a store, in its order. It overwrites the slice
-// all.
-func (r *Range) Select(all []Row) []Row {
-	rows := slices.DeleteFunc(all, func(row Row) bool { return !r.Matches(row.Key, row.Value) })
-	algo.SortFunc(rows, func(a, b Row) int { return r.Order(a.Key, b.Key) })
-	if r.Limit > 0 && len(rows) > r.Limit {
-		return rows[:r.Limit]
-	}
-	return rows
 }
 
 // String returns the range as text that can follow "scan of": `room1/`, `keys from 2 below 10 (first 3)`, `all

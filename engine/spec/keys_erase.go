@@ -76,7 +76,7 @@ func checkKeyedFields(model any, seal *behavior) error {
 // checkKeyed returns an error if m, which has keys on demand, cannot check the View v of h.
 func checkKeyed(h *history.About, v *history.View, m *untyped) error {
 	if m.keyed.misuse != nil {
-		return fmt.Errorf("%w %s has keys on demand, but %v", ErrModel, m.name, m.keyed.misuse)
+		return fmt.Errorf("%w %s has keys on demand, but %v", errModel, m.name, m.keyed.misuse)
 	}
 	if len(v.KeyName) <= 1 {
 		return nil

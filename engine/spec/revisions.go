@@ -40,8 +40,6 @@ type Case struct {
 	Expires any
 	// Earlier is for a read of a past revision. Its If and Spans say what held then, and If must name that revision.
 	Earlier *Case
-
-	_ struct{}
 }
 
 // Field is what a Cond tests. The numbers of an absent key are all 0.
@@ -65,8 +63,6 @@ type Cond struct {
 	Op    string // "=" (the default), "!=", "<" or ">"
 	N     int64
 	Value any
-
-	_ struct{}
 }
 
 // Span is the condition that exactly Count keys of type string exist from From up to, but not including, To. An
@@ -74,8 +70,6 @@ type Cond struct {
 type Span struct {
 	From, To string
 	Count    int64
-
-	_ struct{}
 }
 
 // Change writes or deletes a key.
@@ -83,8 +77,6 @@ type Change struct {
 	Key, Value any
 	Owner      any // a lease or session that the key expires with; nil: none
 	Delete     bool
-
-	_ struct{}
 }
 
 // Revised is Revisions for one object of a Machine, without the model's types.
@@ -96,8 +88,6 @@ type Revised struct {
 	Keys []Change
 	// Cases is Revisions.Cases for the operation at a position of the Machine's View.
 	Cases func(op int32) []Case
-
-	_ struct{}
 }
 
 // RevisionsOf describes the object whose key has this code (history.View.Key). It returns nil if the model has no

@@ -17,8 +17,6 @@ type RowClaims struct {
 	ExistsAtFirst bool
 	// Steps are in the order of the transactions in the View, and then in the order within each.
 	Steps []RowClaim
-
-	_ struct{}
 }
 
 // RowClaim is a step that found or left a row existing, or missing.
@@ -26,8 +24,6 @@ type RowClaim struct {
 	Op     int32    // the position of the transaction
 	Kind   CellKind // CellRead if the step found the row so, and CellWrite if it left it so
 	Exists bool
-
-	_ struct{}
 }
 
 // WithRowClaims returns a copy of c that has one more cell for each of rows, and the steps on these cells.

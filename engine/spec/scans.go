@@ -25,8 +25,6 @@ type Scan struct {
 	Found []int32
 	// Fault says why no table can give these rows, or is "". See Range.Fault.
 	Fault string
-
-	_ struct{}
 }
 
 // ScanOf returns the Scan of a step of kind CellScan. Such a step has the complement of its index in Scans as its

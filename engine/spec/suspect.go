@@ -9,16 +9,12 @@ import (
 type Suspect struct {
 	Op    int32
 	Limit time.Duration
-
-	_ struct{}
 }
 
 // Configuration is one way in which a history can stand at some moment.
 type Configuration struct {
 	State  string  // of the object, in words
 	Placed []int32 // the operations that are under way or pending, and have already taken effect
-
-	_ struct{}
 }
 
 // Text says in a sentence what fails under the limit. Op must be a position in the View of s.

@@ -11,8 +11,6 @@ type Texts[In any] struct {
 	Held  func(text string) any
 	// Absent, if not nil, is held where there is nothing: Text gives "" for it.
 	Absent any
-
-	_ struct{}
 }
 
 // ValueUse is what one operation demands and writes of recorded values.

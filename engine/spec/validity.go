@@ -10,18 +10,13 @@ import (
 	"pinyon/internal/phrase"
 )
 
-// RVal is the usual validity: each output is what the model's step gives in
-// the state left by the operations placed before it (Burckhardt, "Principles
-// of Eventual Consistency", 2014; the paper's RVal).
-var RVal = Validity{Name: "RVal", EagerReads: true}
-
 // ErrCannotTell is returned where a level or an oracle asks what a read is and
 // the model has no ReadOnly.
 var ErrCannotTell = history.ErrCannotTell
 
 // KStale is the validity of k-bounded staleness: every placed write pushes a
 // version, equal values too, and a read may return what any of the last k
-// versions of its object gives (k >= 1; 1 is RVal). The initial state is a
+// versions of its object gives (k >= 1; 1 is the usual validity). The initial state is a
 // version. States are immutable lists: a child never shares an array that a
 // sibling appends to, which is how the paper's Listing 2 goes wrong
 // (see the package comment).

@@ -151,7 +151,7 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 	if f.IgnoresGaps {
 		notes = append(notes, "the proof does not claim that the log has room for its pending writes")
 	}
-	c := &checker{Detailed: leveldef.Detail(d), file: f, subject: s, extra: extra, at: indexOf(s), notes: notes}
+	c := &checker{Definition: d, file: f, subject: s, extra: extra, at: indexOf(s), notes: notes}
 	if levelOrder != nil {
 		c.extra = func(a, b int32) bool { return a != b && levelOrder(a, b) || extra != nil && extra(a, b) }
 	}
@@ -163,19 +163,19 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 }
 
 // define returns the definition of the file's level.
-func (f *File) define() (Definition, error) {
+func (f *File) define() (leveldef.Definition, error) {
 	if l, ok := f.isolation(); ok {
-		return Define(l.orderLevel)
+		return leveldef.Define(l.orderLevel)
 	}
 	switch {
 	case f.LevelOrder != nil:
 		return leveldef.Unordered(f.Level), nil
 	case f.LevelText == "" && f.Entitled == nil:
-		return Define(f.Level)
+		return leveldef.Define(f.Level)
 	case f.Entitled == nil:
-		return Definition{}, fmt.Errorf("level %s is defined per operation, but File.Entitled is not set", f.Level)
+		return leveldef.Definition{}, fmt.Errorf("level %s is defined per operation, but File.Entitled is not set", f.Level)
 	}
-	return PerOperation(f.Level, f.Entitled), nil
+	return leveldef.PerOperation(f.Level, f.Entitled), nil
 }
 
 // DigestMismatch is the reason for refusing a proof whose Digest is not that of the history.
@@ -216,7 +216,7 @@ func limitText(ns int64) string {
 
 // checker is one run of Check.
 type checker struct {
-	leveldef.Detailed
+	leveldef.Definition
 	file    *File
 	subject *spec.Subject
 	extra   func(a, b int32) bool
@@ -394,10 +394,6 @@ func (c *checker) order(p *FilePart, members []int32) (Result, error) {
 	return Result{}, nil
 }
 
-// ErrUnclear is wrapped by what TryCore says of a core that may well be one, but
-// not by what can be checked.
-var ErrUnclear = leveldef.ErrUnclear
-
 // core checks operations of a part that are impossible by themselves.
 func (c *checker) core(p *FilePart, members []int32) Result {
 	if c.file.TryCore == nil {
@@ -409,16 +405,16 @@ func (c *checker) core(p *FilePart, members []int32) Result {
 	case err != nil:
 	case breaksBound, c.refutesBound(core, members):
 	case (c.Kind() == leveldef.MaxStale || c.Kind() == leveldef.ByOperation) && c.LimitsMisses(c.subject.View):
-		err = ErrUnclear
+		err = leveldef.ErrUnclear
 	default:
 		// Operations outside the counterexample may be what lets an order meet the conditions.
 		err = c.file.TryCore(c.subject, leveldef.WithoutConditions(c.Definition), c.extra, core)
 		if err != nil && hasImpliedBound {
-			err = ErrUnclear
+			err = leveldef.ErrUnclear
 		}
 	}
 	switch {
-	case errors.Is(err, ErrUnclear):
+	case errors.Is(err, leveldef.ErrUnclear):
 		return cannot("%s: %v", proofOf(p.Key), err)
 	case err != nil:
 		return c.refuseUnlessMixed(p, core, err)

@@ -9,24 +9,12 @@ import (
 	"pinyon/internal/leveldef"
 )
 
-// Cycle checks that edges refute s at the level with this full name, joined
-// with extra (nil: none): each holds by the definition directly, they chain
-// into a circle, and every operation on it completed (a pending one may never
-// have happened). Sources and reasons are words and are not checked.
-func Cycle(s *spec.Subject, level string, extra func(a, b int32) bool, edges []spec.Edge) error {
-	d, err := Define(level)
-	if err != nil {
-		return err
-	}
-	return checkCycle(d, s, extra, edges)
-}
-
 // errPendingOrder says that a proof has true edges, but needs the hints of an operation that may never have happened.
 // The verdict may still be right, so such a proof is not checkable, rather than refused.
 var errPendingOrder = errors.New("the order passes through a pending operation, which need not have taken effect")
 
 // checkCycle is Cycle.
-func checkCycle(d Definition, s *spec.Subject, extra func(a, b int32) bool, edges []spec.Edge) error {
+func checkCycle(d leveldef.Definition, s *spec.Subject, extra func(a, b int32) bool, edges []spec.Edge) error {
 	if err := leveldef.Usable(d, s.View); err != nil {
 		return err
 	}

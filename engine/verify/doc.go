@@ -4,7 +4,7 @@
 //
 // # Why its answer can be trusted
 //
-// A level is a predicate on pairs of operations ([Definition]), written down as the documents state it and
+// A level is a predicate on pairs of operations (leveldef.Definition), written down as the documents state it and
 // evaluated pair by pair. Nothing here is shared with the engine's clocks, chains, tie rules or splitting by key.
 // Only the columns of the history and the user's model are common to both.
 //
@@ -40,7 +40,7 @@ package verify
 //   - source: the write whose value a read returned. The read "saw" that write.
 //   - part (FilePart): the verdict and evidence for one key, or for the whole history. Its members are the positions
 //     of its operations, in ascending order.
-//   - checker: one run of File.Check. It embeds the level's definition (leveldef.Detailed), whose method Holds
+//   - checker: one run of File.Check. It embeds the level's definition (leveldef.Definition), whose method Holds
 //     says whether the level puts one operation before another. Its field at maps the ids in the proof to
 //     positions.
 //   - piece: the operations of one part as a View of their own.

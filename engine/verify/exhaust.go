@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/leveldef"
 )
 
 // maxTried is the most operations whose orders are all tried.
@@ -98,7 +99,7 @@ func (f *File) allowsAsSequential(s *spec.Subject) bool {
 	if f.TryOrders == nil || !f.followsFromSequential() {
 		return false
 	}
-	sequential, _ := Define("sequential") // a built-in level
+	sequential, _ := leveldef.Define("sequential") // a built-in level
 	allowed, err := f.TryOrders(s, sequential, nil)
 	return allowed && err == nil
 }

@@ -8,7 +8,6 @@ import (
 
 	"pinyon/engine/brute"
 	"pinyon/engine/spec"
-	"pinyon/engine/verify"
 	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
@@ -23,13 +22,13 @@ func TestDeadlinesOrderLikeReturns(t *testing.T) {
 			return
 		}
 		cases++
-		d, _ := verify.Define(all[cases%len(all)])
+		d, _ := leveldef.Define(all[cases%len(all)])
 		returned := v.WithDeadlines(v.PendingExpires)
 		for _, a := range v.Positions() {
 			for _, b := range v.Positions() {
 				// The order of a pair must not depend on which other operations a slice has.
 				got := a != b && leveldef.ForHistory(d, v).Holds(v.Slice([]int32{a, b}), 0, 1)
-				if v.Info[a] && (got != d.Timely(returned, a, b) || leveldef.Detail(d).Old(v, a, b)) {
+				if v.Info[a] && (got != d.Timely(returned, a, b) || d.Old(v, a, b)) {
 					t.Fatalf("%s, limit %d: %d before %d: %v\n%s", d.Name, v.PendingExpires, a, b, got, c.Text())
 				}
 			}
@@ -42,7 +41,7 @@ func TestDeadlinesOrderLikeReturns(t *testing.T) {
 
 func TestBothFormsOfBoundedStalenessAgree(t *testing.T) {
 	effort.Slow(t)
-	plain, _ := verify.Define("bounded-staleness:k=2")
+	plain, _ := leveldef.Define("bounded-staleness:k=2")
 	each(t, effort.Cases(3000, 30_000), func(c *histgen.Case, s *spec.Subject, _ string) {
 		if s.View.N > 8 { // the hinted form cannot merge orders
 			return

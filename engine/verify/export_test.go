@@ -19,14 +19,26 @@ var AllowsBySweep = allowsBySweep
 var CheckWitness = checkWitness
 
 // RefutesByKeys lets a test try the sweep of single keys alone.
-func RefutesByKeys(d Definition, s *spec.Subject, extra func(a, b int32) bool) bool {
-	c := &checker{Detailed: leveldef.Detail(leveldef.ForHistory(d, s.View)), subject: s, extra: extra}
+func RefutesByKeys(d leveldef.Definition, s *spec.Subject, extra func(a, b int32) bool) bool {
+	c := &checker{Definition: leveldef.ForHistory(d, s.View), subject: s, extra: extra}
 	return c.refutesByKeys(s.View.Positions())
 }
 
 // RefutesWithRepeats is RefutesByKeys for the second attempt alone, which a small history seldom needs.
-func RefutesWithRepeats(d Definition, s *spec.Subject, extra func(a, b int32) bool) bool {
-	c := &checker{Detailed: leveldef.Detail(leveldef.ForHistory(d, s.View)), subject: s, extra: extra}
+func RefutesWithRepeats(d leveldef.Definition, s *spec.Subject, extra func(a, b int32) bool) bool {
+	c := &checker{Definition: leveldef.ForHistory(d, s.View), subject: s, extra: extra}
 	refutes, _ := c.sweepKeys(s.View.Positions(), true /* repeatsPending */)
 	return refutes
+}
+
+// Cycle checks that edges refute s at the level with this full name, joined
+// with extra (nil: none): each holds by the definition directly, they chain
+// into a circle, and every operation on it completed (a pending one may never
+// have happened). Sources and reasons are words and are not checked.
+func Cycle(s *spec.Subject, level string, extra func(a, b int32) bool, edges []spec.Edge) error {
+	d, err := leveldef.Define(level)
+	if err != nil {
+		return err
+	}
+	return checkCycle(d, s, extra, edges)
 }

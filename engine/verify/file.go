@@ -12,6 +12,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/leveldef"
 )
 
 // FileVersion is the version of the proof file's format.
@@ -48,12 +49,12 @@ type File struct {
 	LevelOrderHasGuarantees bool `json:"-"`
 	// TryCore checks a core by trying every order of it (brute.Core); nil: cores
 	// are not checkable.
-	TryCore func(s *spec.Subject, d Definition, extra func(a, b int32) bool, core []int32) error `json:"-"`
+	TryCore func(s *spec.Subject, d leveldef.Definition, extra func(a, b int32) bool, core []int32) error `json:"-"`
 	// TryOrders and TryViews report whether a level allows a small history, by
 	// trying everything (brute.Allows, brute.DecideViews); the second is for levels
 	// without a single order. If nil, a violation found by a search is not checkable.
-	TryOrders func(s *spec.Subject, d Definition, extra func(a, b int32) bool) (bool, error) `json:"-"`
-	TryViews  func(s *spec.Subject, level string) (bool, error)                              `json:"-"`
+	TryOrders func(s *spec.Subject, d leveldef.Definition, extra func(a, b int32) bool) (bool, error) `json:"-"`
+	TryViews  func(s *spec.Subject, level string) (bool, error)                                       `json:"-"`
 	// TrySession is TryViews for session guarantees with oracles (brute.DecideSession).
 	TrySession func(s *spec.Subject, level string, extra func(a, b int32) bool) (bool, error) `json:"-"`
 	// Contradictions lists the operations whose hints contradict each other by what

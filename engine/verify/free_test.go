@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"pinyon/engine/spec"
-	"pinyon/engine/verify"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/histgen"
 )
 
@@ -12,8 +12,8 @@ import (
 // level regular a read and a write of one key that overlap are the pairs of
 // which neither comes before the other.
 func TestFree(t *testing.T) {
-	safe, _ := verify.Define("safe")
-	regular, _ := verify.Define("regular")
+	safe, _ := leveldef.Define("safe")
+	regular, _ := leveldef.Define("regular")
 	counts := map[bool]int{}
 	each(t, 2000, func(c *histgen.Case, s *spec.Subject, _ string) {
 		v := s.View

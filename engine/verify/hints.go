@@ -11,7 +11,7 @@ import (
 )
 
 // withHints returns d as it applies to s with the file's oracles, and notes on what is left unchecked.
-func (f *File) withHints(d Definition, s *spec.Subject) (Definition, []string) {
+func (f *File) withHints(d leveldef.Definition, s *spec.Subject) (leveldef.Definition, []string) {
 	if !f.ReadsByHints && f.FitsHints == nil {
 		return d, nil
 	}

@@ -72,7 +72,7 @@ func (p *piece) sessions(placed []int32) error {
 	if p.Kind() != leveldef.ByOperation {
 		return p.walkSessions(placed, p.PerKey())
 	}
-	isOutside := func(x int32) bool { return isOutsideSession(p.Detailed, p.view, x) }
+	isOutside := func(x int32) bool { return isOutsideSession(p.Definition, p.view, x) }
 	if err := p.walkSessions(slices.DeleteFunc(slices.Clone(placed), isOutside), false /* byKey */); err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ func (p *piece) sessions(placed []int32) error {
 
 // isOutsideSession reports whether d is a level per operation that exempts x from the order of its whole session. The
 // promise of a read may still order x within its key.
-func isOutsideSession(d leveldef.Detailed, v *history.View, x int32) bool {
+func isOutsideSession(d leveldef.Definition, v *history.View, x int32) bool {
 	return d.Kind() == leveldef.ByOperation && (d.Entitled(v, x).Sessionless || d.ForOperation(v, x).PerKey())
 }
 

@@ -40,10 +40,10 @@ func (c *checker) joinAll() Result {
 	for _, order := range c.orders {
 		placed = append(placed, order...)
 	}
-	joined := NewRelation(len(placed), func(a, b int32) bool { return r.Has(placed[a], placed[b]) })
+	joined := leveldef.NewRelation(len(placed), func(a, b int32) bool { return r.Has(placed[a], placed[b]) })
 	for at := 0; len(c.orders) > 0; c.orders = c.orders[1:] {
 		for i := 1; i < len(c.orders[0]); i++ {
-			leveldef.AddPair(joined, int32(at+i-1), int32(at+i))
+			joined.Add(int32(at+i-1), int32(at+i))
 		}
 		at += len(c.orders[0])
 	}
@@ -71,7 +71,7 @@ func (c *checker) joinIntervals() Result {
 	}
 	for _, list := range sessions(v) {
 		list = slices.DeleteFunc(list, func(x int32) bool { // the level takes these out of their sessions
-			return isOutsideSession(c.Detailed, v, x) || c.Kind() == leveldef.StaleByTime && v.Read[x]
+			return isOutsideSession(c.Definition, v, x) || c.Kind() == leveldef.StaleByTime && v.Read[x]
 		})
 		previous := -1 // the index of the last completed operation, since a pending one precedes nothing
 		for i := 1; i < len(list); i++ {

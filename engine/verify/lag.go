@@ -8,7 +8,7 @@ import (
 )
 
 // countsAsMissed reports whether op counts against the read's limit on missed writes, if the read comes before op.
-func countsAsMissed(d leveldef.Detailed, v *history.View, op, read int32) bool {
+func countsAsMissed(d leveldef.Definition, v *history.View, op, read int32) bool {
 	return v.MakesVersion(op) && (d.MissingAll || v.Key[op] == v.Key[read]) && d.Old(v, op, read)
 }
 
@@ -43,7 +43,7 @@ func (l *lag) missed(x int32) (n int) {
 		if l.piece.view.Ret[w] > l.piece.view.Call[x] {
 			break
 		}
-		if !l.placed[w] && countsAsMissed(l.piece.Detailed, l.piece.view, w, x) {
+		if !l.placed[w] && countsAsMissed(l.piece.Definition, l.piece.view, w, x) {
 			n++
 		}
 	}

@@ -31,8 +31,6 @@ type Log struct {
 	Position func(op int32) (position, free int64, ok bool)
 	// NeedsFree reports whether a pending write can take effect only at a free position.
 	NeedsFree func(op int32) bool
-
-	_ struct{}
 }
 
 // maxWalkSteps returns how many steps of the model the walks over a subhistory of n operations may take.

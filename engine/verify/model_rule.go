@@ -5,7 +5,6 @@ package verify
 
 import (
 	"pinyon/engine/spec"
-	"pinyon/internal/leveldef"
 )
 
 // checkModelRule judges the proof f if the history s breaks a rule that its model imposes at the level of f: f is
@@ -34,7 +33,7 @@ func (f *File) brokenRule(s *spec.Subject) (broken *spec.Proof) {
 	if l, isIsolation := f.isolation(); isIsolation && l.rule != latestVersion {
 		return nil
 	}
-	if d, err := f.define(); err != nil || !leveldef.Detail(d).IsLinearizable(s.View) {
+	if d, err := f.define(); err != nil || !d.IsLinearizable(s.View) {
 		return nil
 	}
 	return s.RefuteLinearizable(s.View)

@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
@@ -19,7 +20,7 @@ func TestCycleTurnedRound(t *testing.T) {
 	turned := 0
 	each(t, 3000, func(c *histgen.Case, s *spec.Subject, level string) {
 		extra := c.Extra(s.View)
-		d, _ := verify.Define(level)
+		d, _ := leveldef.Define(level)
 		direct, err := d.Order(s.View, extra)
 		if err != nil {
 			t.Fatal(err)

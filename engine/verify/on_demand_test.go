@@ -9,6 +9,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/servicegen"
 )
@@ -36,7 +37,7 @@ func TestSweepOfKeysRefutesOnlyViolations(t *testing.T) {
 		c := servicegen.Generate(seed, o)
 		c.KnowsReads = c.KnowsReads || level != "linearizable"
 		s, hints := serviceCase(t, c)
-		d, _ := verify.Define(level)
+		d, _ := leveldef.Define(level)
 		isAllowed, _, err := brute.Decide(s, level, hints)
 		isRefuted := verify.RefutesByKeys(d, s, hints)
 		if err != nil || isAllowed && isRefuted {

@@ -24,7 +24,7 @@ func (f *File) guaranteesOfReads(v *history.View) []leveldef.Classes {
 	guarantees := make([]leveldef.Classes, v.N)
 	var all leveldef.Classes
 	for x := range int32(v.N) {
-		if own := leveldef.Detail(d).ForOperation(v, x); v.Read[x] && own.Kind() == leveldef.MaxStale {
+		if own := d.ForOperation(v, x); v.Read[x] && own.Kind() == leveldef.MaxStale {
 			guarantees[x] = own.SessionClasses() &^ leveldef.WriteWrite
 			all |= guarantees[x]
 		}
@@ -61,15 +61,15 @@ func (f *File) hidesSetback(s *spec.Subject) bool {
 }
 
 // withoutGuarantees returns d, which is max-staleness or a level per operation, with only the bounds of its promises.
-func withoutGuarantees(d Definition) Definition {
-	details := leveldef.Detail(d)
+func withoutGuarantees(d leveldef.Definition) leveldef.Definition {
+	details := d
 	if details.Kind() == leveldef.MaxStale {
 		name, _, _ := strings.Cut(d.Name, "+")
-		bound, _ := Define(name) // it is a part of a valid name
+		bound, _ := leveldef.Define(name) // it is a part of a valid name
 		bound.Name = d.Name
 		return bound
 	}
-	return PerOperation(d.Name, func(v *history.View, x int32) spec.Entitlement {
+	return leveldef.PerOperation(d.Name, func(v *history.View, x int32) spec.Entitlement {
 		entitlement := details.Entitled(v, x)
 		if promise, hasPromise := entitlement.Promised(); hasPromise {
 			return spec.ReadPromise{Bound: promise.Bound}.Entitlement()

@@ -59,11 +59,11 @@ func (l weakLevel) readsOwnWrite(t *sights, write, read int32) bool {
 // hintsChecker returns a checker whose level orders nothing, so that only the order from hints counts.
 func (c *weak) hintsChecker() *checker {
 	return &checker{
-		Detailed: leveldef.Detail(leveldef.Unordered(c.level)),
-		file:     c.file,
-		subject:  c.subject,
-		extra:    c.extra,
-		at:       c.at,
+		Definition: leveldef.Unordered(c.level),
+		file:       c.file,
+		subject:    c.subject,
+		extra:      c.extra,
+		at:         c.at,
 	}
 }
 

@@ -45,7 +45,7 @@ func (c *checker) refutesBound(core, members []int32) bool {
 	}
 	unknown := slices.Repeat([]int32{-1}, v.N)
 	s := &staleCounterexample{
-		piece:           &piece{Detailed: c.Detailed, view: v},
+		piece:           &piece{Definition: c.Definition, view: v},
 		valueRead:       unknown,
 		valueWritten:    unknown,
 		initial:         -1,

@@ -36,7 +36,7 @@ func randomPromise(r *rand.Rand) spec.ReadPromise {
 }
 
 // mixedLevel returns a level per operation for v, at which most operations have one of two promises.
-func mixedLevel(r *rand.Rand, v *history.View, promises [2]spec.ReadPromise) verify.Definition {
+func mixedLevel(r *rand.Rand, v *history.View, promises [2]spec.ReadPromise) leveldef.Definition {
 	others := []spec.Entitlement{
 		{}, {Early: 2}, {Untimed: true}, {Sessionless: true}, {Untimed: true, Sessionless: true},
 	}
@@ -47,13 +47,13 @@ func mixedLevel(r *rand.Rand, v *history.View, promises [2]spec.ReadPromise) ver
 			entitled[int(op)] = others[r.IntN(len(others))]
 		}
 	}
-	return verify.PerOperation("mixed", func(v *history.View, x int32) spec.Entitlement {
+	return leveldef.PerOperation("mixed", func(v *history.View, x int32) spec.Entitlement {
 		return entitled[int(v.Ops[x])]
 	})
 }
 
-func definitionOf(t *testing.T, level string) verify.Definition {
-	d, err := verify.Define(level)
+func definitionOf(t *testing.T, level string) leveldef.Definition {
+	d, err := leveldef.Define(level)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,7 +64,7 @@ func definitionOf(t *testing.T, level string) verify.Definition {
 type staleCase struct {
 	run     *replicaRun
 	subject *spec.Subject
-	level   verify.Definition
+	level   leveldef.Definition
 	hints   func(a, b int32) bool // or nil
 }
 
@@ -107,7 +107,7 @@ func TestSweepDecidesStaleReads(t *testing.T) {
 			t.Fatal(err)
 		}
 		got, err := verify.AllowsBySweep(c.level, c.subject, c.hints, c.subject.View.Positions())
-		if err != nil && leveldef.Detail(c.level).HasConditions() {
+		if err != nil && c.level.HasConditions() {
 			continue
 		}
 		if err != nil || got != want {
@@ -122,7 +122,7 @@ func TestSweepDecidesStaleReads(t *testing.T) {
 }
 
 // promisingLevel returns a level whose reads have bounds and session guarantees.
-func promisingLevel(t *testing.T, r *rand.Rand, v *history.View) verify.Definition {
+func promisingLevel(t *testing.T, r *rand.Rand, v *history.View) leveldef.Definition {
 	names := []string{"max-staleness:9ns+read-your-writes", "max-staleness:2+monotonic-reads"}
 	promises := [2]spec.ReadPromise{randomPromise(r), randomPromise(r)}
 	if v.OnDemand { // counts and monotonic reads need fixed keys
@@ -140,7 +140,7 @@ func promisingLevel(t *testing.T, r *rand.Rand, v *history.View) verify.Definiti
 
 // compareWitness requires that an order is a witness at d exactly if the reference implementation allows that very
 // order, both in the way of short histories and in that of long ones. It returns the answer.
-func compareWitness(t *testing.T, d verify.Definition, s *spec.Subject, order []int32) bool {
+func compareWitness(t *testing.T, d leveldef.Definition, s *spec.Subject, order []int32) bool {
 	t.Helper()
 	isGiven := func(_ *history.View, start []int32) bool {
 		return len(start) <= len(order) && slices.Equal(start, order[:len(start)])
@@ -198,7 +198,7 @@ func TestNoFalseCounterexampleToPromisesOfReads(t *testing.T) {
 		}
 		claim := &spec.Verdict{Kind: spec.Violation, Parts: []spec.Part{{Kind: spec.Violation}}}
 		proof := verify.NewFile(s, d.Name, claim)
-		if details := leveldef.Detail(d); details.Kind() == leveldef.ByOperation {
+		if details := d; details.Kind() == leveldef.ByOperation {
 			proof.Entitled = details.Entitled
 		}
 		proof.TryCore = brute.Core

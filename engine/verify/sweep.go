@@ -20,6 +20,7 @@ import (
 	"slices"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/leveldef"
 )
 
 // A sweep pays for its work from a credit, in units of about one comparison. Each operation adds to the credit, up to
@@ -74,7 +75,7 @@ type trail struct {
 type sweep struct {
 	*window
 	machine  spec.Machine
-	free     []bool // see Definition.Free
+	free     []bool // see leveldef.Definition.Free
 	keyIndex []int  // by operation: the index of its key in the pasts of a configuration
 	prunes   bool
 	// prunedWrongly says that the sweep prunes, although a read has changed the state.
@@ -84,7 +85,7 @@ type sweep struct {
 }
 
 // allowsBySweep reports whether the level d and extra allow the operations ops of s. It fails if it cannot tell.
-func allowsBySweep(d Definition, s *spec.Subject, extra func(a, b int32) bool, ops []int32) (ok bool, err error) {
+func allowsBySweep(d leveldef.Definition, s *spec.Subject, extra func(a, b int32) bool, ops []int32) (ok bool, err error) {
 	defer func() { err = caught(recover(), err) }()
 	p := newPiece(d, s, extra, ops)
 	// What a key held after one of the last k writes of all keys is among its own last k versions.
@@ -102,7 +103,7 @@ func allowsBySweep(d Definition, s *spec.Subject, extra func(a, b int32) bool, o
 }
 
 // allows runs the sweep, and tests the order that it finds. The arguments are those of allowsBySweep.
-func (w *sweep) allows(d Definition, extra func(a, b int32) bool) (bool, error) {
+func (w *sweep) allows(d leveldef.Definition, extra func(a, b int32) bool) (bool, error) {
 	possible := w.run()
 	if w.prunedWrongly {
 		w = &sweep{window: newWindow(w.piece)}

@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
@@ -46,7 +47,7 @@ func TestSweepAgreesWithTryingEveryOrder(t *testing.T) {
 	cases := effort.Cases(5000, 100_000)
 	each(t, cases, func(c *histgen.Case, s *spec.Subject, _ string) {
 		level := all[r.IntN(len(all))]
-		d, err := verify.Define(level)
+		d, err := leveldef.Define(level)
 		if err != nil {
 			t.Fatal(err)
 		}

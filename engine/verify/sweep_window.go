@@ -31,7 +31,7 @@ type window struct {
 	// creditFactor multiplies maxSweepCredit and creditPerOperation.
 	creditFactor int
 	// limits is the level that says how many writes a read may miss.
-	limits    leveldef.Detailed
+	limits    leveldef.Definition
 	lookahead int // hintLookahead, or 0 if it is not needed
 
 	byCall        []int32 // the operations in the order of their calls
@@ -67,13 +67,13 @@ func newWindow(p *piece) *window {
 		piece:        p,
 		credit:       maxSweepCredit,
 		creditFactor: 1,
-		limits:       p.Detailed,
+		limits:       p.Definition,
 		rank:         make([]int, v.N),
 		wasOpened:    make([]bool, v.N),
 		waitingFor:   map[int32][][]int32{},
 	}
 	if bound, isImplied := p.ImpliedBound(); isImplied {
-		w.limits = leveldef.Detail(bound)
+		w.limits = bound
 	}
 	if p.extra != nil && !p.IsLinearizable(v) {
 		w.lookahead = hintLookahead

@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
@@ -56,7 +57,7 @@ func each(t *testing.T, n int, f func(c *histgen.Case, s *spec.Subject, level st
 // without this package's replay.
 func isWitness(t *testing.T, s *spec.Subject, level string, extra func(a, b int32) bool, order []int32) bool {
 	t.Helper()
-	d, err := verify.Define(level)
+	d, err := leveldef.Define(level)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,7 +109,7 @@ func isWitness(t *testing.T, s *spec.Subject, level string, extra func(a, b int3
 // isWitnessWithReadsAtTheirVersions is the definition of the second form of witness, which bounded-staleness:k has if
 // there are hints. It asks every pair.
 func isWitnessWithReadsAtTheirVersions(t *testing.T, s *spec.Subject, level string, extra func(a, b int32) bool, order []int32) bool {
-	d, err := verify.Define(level)
+	d, err := leveldef.Define(level)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -237,7 +238,7 @@ func TestCycle(t *testing.T) {
 	accepted, refused := 0, 0
 	each(t, 8000, func(c *histgen.Case, s *spec.Subject, level string) {
 		extra := c.Extra(s.View)
-		d, _ := verify.Define(level)
+		d, _ := leveldef.Define(level)
 		direct, err := d.Order(s.View, extra)
 		if err != nil {
 			t.Fatal(err)
@@ -271,7 +272,7 @@ func TestCycle(t *testing.T) {
 }
 
 // circle returns some circle of the relation, by walking until a repeat.
-func circle(r *verify.Relation) []spec.Edge {
+func circle(r *leveldef.Relation) []spec.Edge {
 	for from := range int32(r.N()) {
 		var path []int32
 		var walk func(x int32) []int32
@@ -303,18 +304,18 @@ func circle(r *verify.Relation) []spec.Edge {
 
 func TestDefine(t *testing.T) {
 	for _, level := range append(levels, "bounded-staleness:k=3,t=100ms") {
-		if d, err := verify.Define(level); err != nil || d.Name != level {
+		if d, err := leveldef.Define(level); err != nil || d.Name != level {
 			t.Errorf("%s: %v", level, err)
 		}
 	}
-	if d, _ := verify.Define("bounded-staleness:k=3,t=100ms"); d.Versions != 3 || d.Bound != 100e6 {
+	if d, _ := leveldef.Define("bounded-staleness:k=3,t=100ms"); d.Versions != 3 || d.Bound != 100e6 {
 		t.Errorf("k=3,t=100ms is %+v", d)
 	}
 	for _, level := range []string{"", "causal", "bounded-staleness", "bounded-staleness:", "bounded-staleness:k=0",
 		"bounded-staleness:3", "bounded-staleness:t=", "bounded-staleness:t=-1s", "bounded-staleness:k=1,", "bounded-staleness:t=1s,k=1",
 		"bounded-staleness:k=1,k=2", "bounded-staleness:k=1,1s", "single-order", "single-order:", "single-order:causal",
 		"single-order:read-your-writes+", "regular:k=1"} {
-		if d, err := verify.Define(level); err == nil {
+		if d, err := leveldef.Define(level); err == nil {
 			t.Errorf("%q is %+v", level, d)
 		}
 	}
@@ -354,7 +355,7 @@ func TestBefore(t *testing.T) {
 		{"no overflow", "bounded-staleness:t=2562047h", history.Header{}, [2]int64{0, late}, [2]int64{late, late}, false},
 		{"reads are free", "real-time-writes", history.Header{}, [2]int64{0, 1}, [2]int64{2, 3}, false},
 	} {
-		d, err := verify.Define(c.level)
+		d, err := leveldef.Define(c.level)
 		if err != nil {
 			t.Fatal(err)
 		}

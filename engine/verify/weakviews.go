@@ -3,6 +3,8 @@ package verify
 import (
 	"fmt"
 	"slices"
+
+	"pinyon/internal/leveldef"
 )
 
 // orders turns the orders of the processes into positions, each process once.
@@ -35,7 +37,7 @@ func (c *weak) pramViews() error {
 		return fmt.Errorf("the orders of the processes are missing")
 	}
 	v := c.subject.View
-	sequential, _ := Define("sequential") // a level without parameters
+	sequential, _ := leveldef.Define("sequential") // a level without parameters
 	for process, name := range v.ProcessName {
 		var part []int32
 		reads := false

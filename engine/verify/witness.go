@@ -34,13 +34,13 @@ import (
 // exactly, in O(n log n); of extra, the adjacent pairs and a fixed sample are
 // checked.
 func Witness(s *spec.Subject, level string, extra func(a, b int32) bool, part, order []int32) error {
-	d, err := Define(level)
+	d, err := leveldef.Define(level)
 	if err != nil {
 		return err
 	}
 	_, err = checkWitness(d, s, extra, part, order)
 	// With hints, a level that lets reads see old versions has a second form of witness.
-	if hinted := leveldef.WithHints(d); err != nil && extra != nil && leveldef.Detail(hinted).HasConditions() {
+	if hinted := leveldef.WithHints(d); err != nil && extra != nil && hinted.HasConditions() {
 		if _, other := checkWitness(hinted, s, extra, part, order); other == nil {
 			return nil
 		}
@@ -49,7 +49,7 @@ func Witness(s *spec.Subject, level string, extra func(a, b int32) bool, part, o
 }
 
 // checkWitness is Witness; sampled reports that extra was only sampled.
-func checkWitness(d Definition, s *spec.Subject, extra func(a, b int32) bool, part, order []int32) (sampled bool, err error) {
+func checkWitness(d leveldef.Definition, s *spec.Subject, extra func(a, b int32) bool, part, order []int32) (sampled bool, err error) {
 	defer func() { err = caught(recover(), err) }()
 	if part == nil {
 		part = s.View.Positions()
@@ -89,7 +89,7 @@ func caught(r any, err error) error {
 
 // piece is the part under check. Its operations are positions in view.
 type piece struct {
-	leveldef.Detailed
+	leveldef.Definition
 	subject *spec.Subject
 	part    []int32 // positions in the Subject's View
 	view    *history.View
@@ -97,9 +97,9 @@ type piece struct {
 }
 
 // newPiece returns the piece with the operations part of s. extra is over positions of s.View, or is nil.
-func newPiece(d Definition, s *spec.Subject, extra func(a, b int32) bool, part []int32) *piece {
+func newPiece(d leveldef.Definition, s *spec.Subject, extra func(a, b int32) bool, part []int32) *piece {
 	d = leveldef.ForHistory(d, s.View)
-	p := &piece{Detailed: leveldef.Detail(d), subject: s, part: part, view: s.View.Slice(part)}
+	p := &piece{Definition: d, subject: s, part: part, view: s.View.Slice(part)}
 	if extra != nil {
 		p.extra = func(a, b int32) bool { return extra(part[a], part[b]) }
 	}

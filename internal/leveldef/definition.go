@@ -233,22 +233,22 @@ func (d *Definition) exactly(l Kind, timed bool) error {
 // Misses reports whether x may not stand where behind says which operations
 // come later or never: it is a read and would miss more than the level allows.
 func (d Definition) Misses(v *history.View, x int32, behind func(w int32) bool) bool {
-	mayMiss, isLimited := Detail(d).MayMiss(v, x)
+	mayMiss, isLimited := d.MayMiss(v, x)
 	if !isLimited {
 		return false
 	}
 	n := 0
 	for w := range int32(v.N) {
-		if v.MakesVersion(w) && behind(w) && (d.MissingAll || v.Key[w] == v.Key[x]) && d.old(v, w, x) {
+		if v.MakesVersion(w) && behind(w) && (d.MissingAll || v.Key[w] == v.Key[x]) && d.Old(v, w, x) {
 			n++
 		}
 	}
 	return n > mayMiss
 }
 
-// old reports whether w returned before x, a read, was invoked; with a bound in
+// Old reports whether w returned before x, a read, was invoked; with a bound in
 // time that relaxes Missing, by more than that.
-func (d Definition) old(v *history.View, w, x int32) bool {
+func (d Definition) Old(v *history.View, w, x int32) bool {
 	if d.Timed && d.level != MaxStale {
 		return !v.Info[w] && d.beforeBound(v, w, x)
 	}
@@ -317,9 +317,9 @@ func (d Definition) AsksReads() bool {
 	return true
 }
 
-// perKey reports whether the level is a condition on each key alone, so that
+// PerKey reports whether the level is a condition on each key alone, so that
 // its relation never leads from one key to another.
-func (d Definition) perKey() bool {
+func (d Definition) PerKey() bool {
 	switch d.level {
 	case perKeySequential, prefixLinearizable, timeline, regular, safe, kLinearizable, MaxStale:
 		return true
@@ -347,13 +347,13 @@ func Usable(d Definition, v *history.View) error {
 // Holds reports whether a must come before b by the level alone: by session or
 // by real time. It is the direct relation, not its closure.
 func (d Definition) Holds(v *history.View, a, b int32) bool {
-	return a != b && (d.inSession(v, a, b) || d.inTime(v, a, b))
+	return a != b && (d.InSession(v, a, b) || d.InTime(v, a, b))
 }
 
 // Timely reports whether a must come before b by the real-time part alone.
-func (d Definition) Timely(v *history.View, a, b int32) bool { return a != b && d.inTime(v, a, b) }
+func (d Definition) Timely(v *history.View, a, b int32) bool { return a != b && d.InTime(v, a, b) }
 
-// inSession is the session part of each level:
+// InSession is the session part of each level:
 //
 //	linearizable, sequential, ordered-sequential, real-time-writes,
 //	regular-sequential, bounded-staleness:k: every pair of a session
@@ -365,9 +365,9 @@ func (d Definition) Timely(v *history.View, a, b int32) bool { return a != b && 
 //	prefix-linearizable, timeline, regular, safe, k-linearizability,
 //	cosmos-tla2018: none
 //	cosmos-tla2022: every pair of a session
-func (d Definition) inSession(v *history.View, a, b int32) bool {
+func (d Definition) InSession(v *history.View, a, b int32) bool {
 	if d.level == ByOperation {
-		d = d.forOperation(v, b)
+		d = d.ForOperation(v, b)
 	}
 	if v.OnDemand && d.level == MaxStale && v.Read[b] { // see OnConflict
 		return false
@@ -380,17 +380,17 @@ func (d Definition) inSessionByKeys(v *history.View, a, b int32) bool {
 	switch {
 	case d.session == 0:
 		return false
-	case d.level == ByOperation && d.forOperation(v, a).level == MaxStale:
+	case d.level == ByOperation && d.ForOperation(v, a).level == MaxStale:
 		return false
 	case d.level == ByOperation && (d.entitled(v, a).Sessionless || d.entitled(v, b).Sessionless):
 		return false
 	case d.session != AllClasses && d.session&ClassOf(v.Read[a], v.Read[b]) == 0:
 		return false
 	}
-	return Session(v, a, b) && (!d.perKey() || v.Key[a] == v.Key[b])
+	return Session(v, a, b) && (!d.PerKey() || v.Key[a] == v.Key[b])
 }
 
-// inTime is the real-time part of each level:
+// InTime is the real-time part of each level:
 //
 //	linearizable, bounded-staleness:k: before(any, any)
 //	ordered-sequential: before(any, write)
@@ -409,9 +409,9 @@ func (d Definition) inSessionByKeys(v *history.View, a, b int32) bool {
 //	sequential, per-key-sequential, prefix-sequential, single-order: none
 //
 // Where only writes come before a read, those are the writes that make a version (View.MakesVersion).
-func (d Definition) inTime(v *history.View, a, b int32) bool {
+func (d Definition) InTime(v *history.View, a, b int32) bool {
 	if d.level == ByOperation {
-		d = d.forOperation(v, b)
+		d = d.ForOperation(v, b)
 	}
 	if (d.readsFloat || d.hasConflicts(v)) && v.Read[b] {
 		return false
@@ -443,15 +443,15 @@ func (d Definition) inTimeByKeys(v *history.View, a, b int32) bool {
 	case timeline, kLinearizable:
 		return v.Key[a] == v.Key[b] && !v.Read[b] && d.before(v, a, b)
 	case MaxStale:
-		return v.Key[a] == v.Key[b] && (!v.Read[b] && d.before(v, a, b) || v.Read[b] && d.overdue(v, a, b))
+		return v.Key[a] == v.Key[b] && (!v.Read[b] && d.before(v, a, b) || v.Read[b] && d.Overdue(v, a, b))
 	case regular, safe:
 		return v.Key[a] == v.Key[b] && (v.MakesVersion(a) || !v.Read[b]) && d.before(v, a, b)
 	}
 	return false
 }
 
-// timeless reports that the level knows no real time.
-func (d Definition) timeless() bool {
+// Timeless reports that the level knows no real time.
+func (d Definition) Timeless() bool {
 	switch d.level {
 	case sequential, perKeySequential, prefixSequential, singleOrder:
 		return true
@@ -595,9 +595,9 @@ func (d *Definition) maxStaleness(text string) error {
 	return nil
 }
 
-// overdue reports whether w returned or expired more than Bound before the read x was invoked. A gap of
+// Overdue reports whether w returned or expired more than Bound before the read x was invoked. A gap of
 // exactly Bound is allowed, however ties fall.
-func (d Definition) overdue(v *history.View, w, x int32) bool {
+func (d Definition) Overdue(v *history.View, w, x int32) bool {
 	if !d.Timed || !v.MakesVersion(w) || !d.before(v, w, x) {
 		return false
 	}

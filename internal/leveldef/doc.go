@@ -6,12 +6,11 @@
 // The proof verifier (engine/verify) and the reference implementation (engine/brute) build their
 // orders from these definitions. They exist to find the engine's bugs, so this package shares no
 // code with engine/order, which computes the same orders quickly. It is separate from the verifier
-// so that a program which reads no proofs does not compile the verifier. Package verify makes
-// Definition and Relation public by aliases.
+// so that a program which reads no proofs does not compile the verifier.
 //
 // Start with definition.go. relation.go turns a definition into a matrix of pairs, free.go finds the
 // reads that the level safe leaves unconstrained, expiry.go gives pending writes their deadlines,
-// and detailed.go has what only the verifier needs.
+// and parts.go has what only the verifier needs.
 package leveldef
 
 // Glossary of terms in free.go and relation.go, whose own comments are brief:

@@ -53,7 +53,7 @@ func WithoutConditions(d Definition) Definition {
 
 // ImpliedBound returns the level max-staleness that the form of WithHints implies: a read of one of the last k versions
 // misses fewer than k acknowledged writes. ok is false if d is not of that form, or also allows a lag in time.
-func (d Detailed) ImpliedBound() (bound Definition, ok bool) {
+func (d Definition) ImpliedBound() (bound Definition, ok bool) {
 	full := d.withoutHints
 	if full == nil || full.Timed {
 		return bound, false
@@ -63,11 +63,11 @@ func (d Detailed) ImpliedBound() (bound Definition, ok bool) {
 }
 
 // HasConditions reports whether Admits can be false.
-func (d Detailed) HasConditions() bool { return d.withoutHints != nil || d.condition != nil }
+func (d Definition) HasConditions() bool { return d.withoutHints != nil || d.condition != nil }
 
 // Admits reports whether an order of some operations of v meets the conditions that pairs cannot express. If it does
 // not, then no longer order that begins with it does.
-func (d Detailed) Admits(v *history.View, order []int32) bool {
+func (d Definition) Admits(v *history.View, order []int32) bool {
 	return (d.condition == nil || d.condition(v, order)) &&
 		(d.withoutHints == nil || d.withoutHints.seesRecent(v, order)) &&
 		(d.withoutHints == nil || v.ClockError.ByNode == nil || d.withoutHints.canDelayReads(v, order))

@@ -30,12 +30,12 @@ func (d Definition) hasConflicts(v *history.View) bool {
 }
 
 // HasConflicts reports whether OnConflict can be true for some operations of v.
-func (d Detailed) HasConflicts(v *history.View) bool {
+func (d Definition) HasConflicts(v *history.View) bool {
 	return v.OnDemand && d.holdsForSome(v, func(d Definition) bool { return d.hasConflicts(v) })
 }
 
 // OnConflict reports whether the earlier operation must come before the read, if the two conflict.
-func (d Detailed) OnConflict(v *history.View, earlier, read int32) bool {
+func (d Definition) OnConflict(v *history.View, earlier, read int32) bool {
 	d = d.ForOperation(v, read)
 	if !d.hasConflicts(v) || !v.Read[read] {
 		return false
@@ -44,7 +44,7 @@ func (d Detailed) OnConflict(v *history.View, earlier, read int32) bool {
 }
 
 // FollowsReadsOnConflict reports whether OnConflict puts the earlier reads of its session before a read.
-func (d Detailed) FollowsReadsOnConflict(v *history.View, read int32) bool {
+func (d Definition) FollowsReadsOnConflict(v *history.View, read int32) bool {
 	d = d.ForOperation(v, read)
 	return d.level == MaxStale && d.session&ReadRead != 0
 }

@@ -9,9 +9,9 @@ import (
 	"pinyon/engine/spec"
 )
 
-// forOperation returns the definition that says what must come before x. That is the level max-staleness for a read
+// ForOperation returns the definition that says what must come before x. That is the level max-staleness for a read
 // with a promise, and otherwise d itself.
-func (d Definition) forOperation(v *history.View, x int32) Definition {
+func (d Definition) ForOperation(v *history.View, x int32) Definition {
 	if d.level != ByOperation || v.Read == nil || !v.Read[x] {
 		return d
 	}
@@ -33,28 +33,23 @@ func (d Definition) forOperation(v *history.View, x int32) Definition {
 	return d
 }
 
-// ForOperation returns the definition that says what must come before x; see forOperation.
-func (d Detailed) ForOperation(v *history.View, x int32) Detailed {
-	return Detail(d.forOperation(v, x))
-}
-
 // holdsForSome reports whether test is true of the definition for some operation of v.
 func (d Definition) holdsForSome(v *history.View, test func(Definition) bool) bool {
 	if d.level != ByOperation {
 		return test(d)
 	}
-	return slices.ContainsFunc(v.Positions(), func(x int32) bool { return test(d.forOperation(v, x)) })
+	return slices.ContainsFunc(v.Positions(), func(x int32) bool { return test(d.ForOperation(v, x)) })
 }
 
 // MayMiss returns how many of the writes that are Old for x may stand after x. isLimited is false if x is no read, or
 // if there is no such limit.
-func (d Detailed) MayMiss(v *history.View, x int32) (writes int, isLimited bool) {
-	limit := d.forOperation(v, x).Missing
+func (d Definition) MayMiss(v *history.View, x int32) (writes int, isLimited bool) {
+	limit := d.ForOperation(v, x).Missing
 	return limit - 1, limit > 0 && v.Read[x]
 }
 
 // LimitsMisses reports whether MayMiss can have a limit for some operation of v.
-func (d Detailed) LimitsMisses(v *history.View) bool {
+func (d Definition) LimitsMisses(v *history.View) bool {
 	return d.holdsForSome(v, func(d Definition) bool { return d.Missing > 0 })
 }
 

@@ -20,7 +20,7 @@ func NewRelation(n int, holds func(a, b int32) bool) *Relation {
 		r.rows[a] = bitset.New(uint(n))
 		for b := range int32(n) {
 			if holds(a, b) {
-				r.add(a, b)
+				r.Add(a, b)
 			}
 		}
 	}
@@ -44,7 +44,8 @@ func (d Definition) Order(v *history.View, extra func(a, b int32) bool) (*Relati
 // N is the number of operations.
 func (r *Relation) N() int { return len(r.rows) }
 
-func (r *Relation) add(a, b int32) { r.rows[a].Set(uint(b)) }
+// Add makes a come before b.
+func (r *Relation) Add(a, b int32) { r.rows[a].Set(uint(b)) }
 
 // Has reports whether the pair a, b is in the relation.
 func (r *Relation) Has(a, b int32) bool {

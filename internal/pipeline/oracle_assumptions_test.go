@@ -4,16 +4,11 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
 	"pinyon"
 	"pinyon/consistency/report"
-	"pinyon/engine/history"
-	"pinyon/engine/order"
-	"pinyon/internal/remark"
-	"pinyon/oracles"
 )
 
 // hintedHistory returns a history of the model kv. Each row is "F KEY VALUE HINTS", where HINTS are the members of a
@@ -99,34 +94,6 @@ func TestBrokenAssumptionsAreNotBlamedOnTheStore(t *testing.T) {
 				t.Errorf("want %v, with a broken assumption: %v; got %s", c.want, c.breached, result)
 			}
 		})
-	}
-}
-
-// An oracle in Go may test an assumption instead of describing the other designs.
-func TestOracleIsNotUsedWhereItsOwnTestFindsABreach(t *testing.T) {
-	rows := []string{`put a 1 "n":2`, `put a 2 "n":1`, `get a 2 "n":1`, `put b 1 "n":1`, `get b 1 "n":1`}
-	for _, c := range []struct {
-		breach order.Breach
-		want   pinyon.Kind
-	}{
-		{order.Breach{Keys: []bool{true, false}}, pinyon.Consistent},
-		{order.Breach{Keys: []bool{false, true}}, pinyon.Violation},
-		{order.Breach{Rule: "sorted"}, pinyon.Consistent},
-		{order.Breach{Rule: "another"}, pinyon.Violation},
-	} {
-		oracle := oracles.OrderBy("own", oracles.Tuple{Writes: []string{"n"}, Reads: []string{"n"}})
-		sort := oracle.Order
-		oracle.Order = func(v *history.View, r *order.Rules) error {
-			err := sort(v, r)
-			r.Hard[0].Name = "sorted"
-			return err
-		}
-		c.breach.Evidence = "the test says so"
-		oracle.Assumptions = []order.Assumption{{Text: "It grows.", Test: func(*history.View) *order.Breach { return &c.breach }}}
-		result := checkHinted(t, pinyon.Options{Definitions: pinyon.Definitions{Oracles: []order.Oracle{oracle}}}, rows...)
-		if result.Kind != c.want || !slices.ContainsFunc(result.Report.Verdict.Warnings, remark.AssumptionBroken.Is) {
-			t.Errorf("%+v: got %s", c, result)
-		}
 	}
 }
 

@@ -54,8 +54,8 @@ func TestIdleSettingsAreReported(t *testing.T) {
 		{jepsen, pinyon.Options{Ties: "precede"}, "--ties"},
 		{jepsen, pinyon.Options{ClockError: clockError, Ties: "precede", Order: "time"}, ""},
 		{register, pinyon.Options{Engine: "brute", NoSplit: true, MaxStates: 100}, ""},
-		{ids(unique), pinyon.Options{Engine: "auto", Workers: 1, FailFast: true}, ""},
-		{ids(unique), pinyon.Options{Engine: "brute"}, "--engine"},
+		{ids(unique), pinyon.Options{Engine: "auto", Workers: 1, FailFast: true, MaxStates: 100}, ""},
+		{ids(unique), pinyon.Options{Sessions: "client"}, "--sessions client"},
 		{ids(unique + `,"level":"sequential"`), pinyon.Options{}, "the header's level"},
 		{ids(`"level":"sequential"`), pinyon.Options{Model: "unique-ids"}, "the header's level"},
 		{ids(`"model":"counter","level":"sequential"`), pinyon.Options{Model: "unique-ids"}, ""},
@@ -86,6 +86,10 @@ func TestWaysInRefuseOtherSettings(t *testing.T) {
 	refuses("Options.Order", err)
 	_, err = pinyon.CheckRaw(t.Context(), &history.Raw{}, pinyon.Options{Model: "unique-ids", Level: "all"})
 	refuses("--level", err)
+	_, err = pinyon.CheckRaw(t.Context(), &history.Raw{}, pinyon.Options{Model: "unique-ids", Engine: "brute"})
+	refuses("--engine", err)
+	_, _, err = pinyon.VerifyFile(t.Context(), "history.jsonl", "proof.json", pinyon.Options{Engine: "brute"})
+	refuses("Options.Engine", err)
 	typed := &history.Of[models.RegisterIn, history.Value]{}
 	_, err = pinyon.Check(t.Context(), typed, models.Register(history.Null), pinyon.Options{Ignore: []string{"read"}})
 	refuses("Options.Ignore", err)

@@ -17,11 +17,11 @@ func TestRecordBuiltInModelWithLists(t *testing.T) {
 		c, key := pinyon.Record(t, models.ListAppend(history.Absent)).Client(), history.Int(0)
 		var list []history.Value
 		for i := range int64(400) {
-			write := models.ListOf(models.AppendTo(key, history.Int(i)))
+			write := models.ListOf(models.ListStep{Append: true, Key: key, Elem: history.Int(i)})
 			if c.Do(write, returns(write)); i != 390 {
 				list = append(list, history.Int(i))
 			}
-			c.Do(models.ListOf(models.ReadList(key)), returns[txn](models.ListOf(models.SawList(key, list...))))
+			c.Do(models.ListOf(models.ListStep{Key: key}), returns[txn](models.ListOf(models.SawList(key, list...))))
 		}
 	}
 	first := failureOf(t, test)

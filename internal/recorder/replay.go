@@ -17,10 +17,10 @@ import (
 	"strings"
 	"sync"
 
-	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 	"pinyon/internal/output"
+	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/errs"
 )
 
@@ -89,21 +89,21 @@ func (id recorderID) command(variable, value string) string {
 	if strings.HasPrefix(id.test, "Benchmark") {
 		run = "-run '^$' -benchtime=1x -bench "
 	}
-	command := "go test -C " + report.ShellWord(packageDir) + " -count=1 " + run +
-		report.ShellWord("^"+strings.Join(names, "$/^")+"$")
+	command := "go test -C " + phrase.ShellWord(packageDir) + " -count=1 " + run +
+		phrase.ShellWord("^"+strings.Join(names, "$/^")+"$")
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, s := range info.Settings {
 			if s.Key == "-tags" {
-				command += " -tags " + report.ShellWord(s.Value)
+				command += " -tags " + phrase.ShellWord(s.Value)
 			} else if s.Key == "-race" {
 				command += " -race"
 			}
 		}
 	}
 	if runtime.GOOS == "windows" { // PowerShell
-		return fmt.Sprintf("$env:%s=%s; %s; $env:%[1]s=''", variable, report.ShellWord(value), command)
+		return fmt.Sprintf("$env:%s=%s; %s; $env:%[1]s=''", variable, phrase.ShellWord(value), command)
 	}
-	return variable + "=" + report.ShellWord(value) + " " + command
+	return variable + "=" + phrase.ShellWord(value) + " " + command
 }
 
 // historyToReplay returns the saved history that this recorder is to check. It returns nil if PINYON_REPLAY is

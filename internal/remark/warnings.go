@@ -151,8 +151,6 @@ var (
 		"The violation would vanish under a setting of the oracle that Pinyon does not adopt unasked.")
 	SetbackInexact = warning("setback-inexact", Violations, LastWindow,
 		"A client went back by hints that were not compared as exact positions, and its key may have been the same there.")
-	AssumptionBroken = warning("assumption-broken", AnyVerdict, AnyWindow,
-		"The history fails a Go oracle's test of its assumption, so some hints were not used.")
 	InferredOracleUntested = warning("inferred-oracle-untested", AnyVerdict, WholeHistory,
 		"An oracle fits the hint names, but was not used where a brief check could not confirm it.")
 	InferredOracleContradicted = warning("inferred-oracle-contradicted", AnyVerdict, WholeHistory,

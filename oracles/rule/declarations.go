@@ -16,8 +16,6 @@ type Declarations struct {
 	// if the pattern is hex or time, and otherwise Position.
 	Notations map[string]string
 	Lists     map[string][]int64
-
-	_ struct{}
 }
 
 // ReadDeclarations is ReadFields for a table that may also have notations, such as {lsn: hex/hex}.
@@ -56,7 +54,7 @@ func adviceOnType(text string) string {
 	return DidYouMean(text, append([]string{"string"}, notation.Words...))
 }
 
-// ReadRule is the function ReadRule with these declarations.
+// ReadRule is ReadCondition for a rule with quantifiers over the declared lists.
 func (d Declarations) ReadRule(f *strictyaml.File, n *strictyaml.Node, what string) (*Rule, error) {
 	notations := map[string]*notation.Notation{}
 	for name, pattern := range d.Notations {

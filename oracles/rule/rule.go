@@ -82,16 +82,10 @@ func Compile(text string, fields Fields) (*Rule, error) {
 	return c.compile()
 }
 
-// CompileRule is Compile for a rule with quantifiers over the given lists.
-func CompileRule(text string, fields Fields, lists map[string][]int64) (*Rule, error) {
-	c := &compiler{text: text, noun: "a condition", instead: instead, fields: fields, lists: lists}
-	return c.compile()
-}
-
 const instead = "; write several rules, or join them with ||"
 
-// UsesKind reports whether the condition asks for the kind of an operation.
-func (r *Rule) UsesKind() bool {
+// usesKind reports whether the condition asks for the kind of an operation.
+func (r *Rule) usesKind() bool {
 	return r.root.any(func(o *operand) bool { return o.typ == kindType })
 }
 
@@ -120,7 +114,7 @@ type Bound struct {
 // arithmetic fails on an operation that no conjunct about it alone rules out. A hint
 // that v does not have at all is missing for every operation.
 func (r *Rule) Bind(v *history.View) (*Bound, error) {
-	if v.Read == nil && r.UsesKind() {
+	if v.Read == nil && r.usesKind() {
 		return nil, ErrCannotTell
 	}
 	r, v = r.readingHints(v)

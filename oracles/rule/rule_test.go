@@ -350,3 +350,9 @@ func FuzzCompile(f *testing.F) {
 		r.Plan()
 	})
 }
+
+// CompileRule is Compile for a rule with quantifiers over the given lists.
+func CompileRule(text string, fields Fields, lists map[string][]int64) (*Rule, error) {
+	c := &compiler{text: text, noun: "a condition", instead: instead, fields: fields, lists: lists}
+	return c.compile()
+}

@@ -67,11 +67,6 @@ func ReadCondition(f *strictyaml.File, n *strictyaml.Node, what string, fields F
 	return read(f, n, what, func(text string) (*Rule, error) { return Compile(text, fields) })
 }
 
-// ReadRule is ReadCondition for a rule with quantifiers over the given lists.
-func ReadRule(f *strictyaml.File, n *strictyaml.Node, what string, fields Fields, lists map[string][]int64) (*Rule, error) {
-	return read(f, n, what, func(text string) (*Rule, error) { return CompileRule(text, fields, lists) })
-}
-
 func read(f *strictyaml.File, n *strictyaml.Node, what string, compile func(text string) (*Rule, error)) (*Rule, error) {
 	text, err := f.Word(n, what)
 	if err != nil {

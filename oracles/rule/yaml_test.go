@@ -17,7 +17,7 @@ func readRuleOf(t *testing.T, text string) (*Rule, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return ReadRule(f, root.Get("rule"), "a rule", testFields, testLists)
+	return Declarations{Fields: testFields, Lists: testLists}.ReadRule(f, root.Get("rule"), "a rule")
 }
 
 func TestReadRuleQuantifiesOverTheGivenLists(t *testing.T) {

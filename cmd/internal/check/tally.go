@@ -19,7 +19,7 @@ type tally struct {
 func (t *tally) add(in *report.Input, passed bool) {
 	t.files++
 	if !passed {
-		t.failed = append(t.failed, phrase.Printable(report.ShellWord(in.Path)))
+		t.failed = append(t.failed, phrase.Printable(phrase.ShellWord(in.Path)))
 	}
 	if in.Err != nil {
 		t.errors++

@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/harness"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // Console is the standard streams of one execution of the program, and its interrupt signal. Tests supply
@@ -30,7 +31,7 @@ type Console struct {
 // their readable form, and escapes control characters.
 func (c *Console) Say(format string, args ...any) {
 	// Readable turns the values of a Jepsen history back from Pinyon's JSON encoding, as {"$kw":"r"} into :r.
-	text := history.Readable(harness.Redact(fmt.Sprintf(format, args...)))
+	text := history.Readable(redact.Strict(fmt.Sprintf(format, args...)))
 	fmt.Fprintln(c.Stderr, "pinyon:", phrase.PrintableLines(text))
 }
 
@@ -38,7 +39,7 @@ func (c *Console) Say(format string, args ...any) {
 // flags, so that a script that reads only the exit status still shows them in its log.
 func (c *Console) Warn(result *report.Input) {
 	for _, line := range result.WarningLines() {
-		fmt.Fprintln(c.Stderr, harness.Redact(line))
+		fmt.Fprintln(c.Stderr, redact.Strict(line))
 	}
 }
 

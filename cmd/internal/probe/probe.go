@@ -29,11 +29,7 @@ type Store struct {
 }
 
 // Endpoint is one address of a store.
-type Endpoint struct {
-	Node    string `json:"node"`              // n1, n2, ...
-	URL     string `json:"url"`               // without secrets
-	Replica string `json:"replica,omitempty"` // the level promised of its reads, if it only copies another
-}
+type Endpoint = harness.Endpoint
 
 // Config says what to probe, and how hard.
 type Config struct {

@@ -16,7 +16,6 @@ import (
 
 	"pinyon/cmd/internal/check"
 	"pinyon/cmd/internal/cli"
-	"pinyon/consistency/report"
 	"pinyon/harness"
 	"pinyon/internal/phrase"
 )
@@ -120,7 +119,7 @@ func (f *Flags) flagsToRetype() (line string) {
 		case name == "disposable":
 			line += " --disposable"
 		default:
-			line += " --" + name + " " + report.ShellWord(value)
+			line += " --" + name + " " + phrase.ShellWord(value)
 		}
 	}
 	if f.urlRedacted || f.modelHasURL() { // the line lacks those parts

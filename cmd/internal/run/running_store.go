@@ -12,6 +12,7 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/harness"
 	"pinyon/internal/phrase"
+	"pinyon/internal/redact"
 )
 
 // validateRunningStore refuses the flags that do not apply to a running store, and sets the number of nodes to
@@ -41,7 +42,7 @@ func (f *Flags) validateRunningStore() error {
 	others := slices.DeleteFunc(f.givenFlags, func(flag string) bool {
 		return strings.HasPrefix(flag, "url=") || strings.HasPrefix(flag, "endpoint=")
 	})
-	others = phrase.Each(others, harness.Redact) // a store option may hold a URL too
+	others = phrase.Each(others, redact.Strict) // a store option may hold a URL too
 	f.givenFlags = slices.Concat(prefixed("url=", urls), prefixed("endpoint=", endpoints), others)
 	return nil
 }

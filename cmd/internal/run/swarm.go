@@ -17,7 +17,6 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/target"
-	"pinyon/consistency/report"
 	"pinyon/faultnet"
 	"pinyon/harness"
 	"pinyon/internal/algo"
@@ -150,7 +149,7 @@ func asTyped(flag string) string {
 	if name == "moving-clients" { // a boolean flag takes no separate word
 		return "--" + strings.TrimSuffix(flag, "=true")
 	}
-	return "--" + name + " " + report.ShellWord(value)
+	return "--" + name + " " + phrase.ShellWord(value)
 }
 
 // drawSettings draws the settings that no flag gives, sets their flags on cmd, and tells the user.

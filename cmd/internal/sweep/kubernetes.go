@@ -19,7 +19,6 @@ import (
 
 	"pinyon"
 	"pinyon/cmd/internal/cli"
-	"pinyon/consistency/report"
 	"pinyon/faultnet"
 	"pinyon/harness"
 	"pinyon/internal/faultkind"
@@ -134,7 +133,7 @@ func printKubernetesJob(ctx context.Context, console *cli.Console, opts *Options
 		return cli.Unwritten(err)
 	}
 	console.Say("when the Job %s has ended, run this where %s is mounted at %s: pinyon merge %s", name, opts.Volume,
-		sweepsMount, report.ShellWord(out))
+		sweepsMount, phrase.ShellWord(out))
 	return nil
 }
 

@@ -384,7 +384,7 @@ func (s sweepSettings) flags() (list []string) {
 			continue
 		}
 		for value := range strings.SplitSeq(fmt.Sprint(x.value), "\n") {
-			flag := "--" + x.flag + " " + report.ShellWord(value)
+			flag := "--" + x.flag + " " + phrase.ShellWord(value)
 			if value == "false" { // a boolean flag takes its value only after an equals sign
 				flag = "--" + x.flag + "=false"
 			}

@@ -19,7 +19,6 @@ import (
 	"time"
 
 	"pinyon/cmd/internal/cli"
-	"pinyon/consistency/report"
 	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 )
@@ -111,8 +110,8 @@ func newSlurmJob(opts *Options) (j *slurmJob, err error) {
 		// refuses a file that has been edited meanwhile.
 		command = append(command, "--"+ClusterSHA256Flag+"="+opts.ClusterSHA256)
 	}
-	j.script = fmt.Sprintf("#!/bin/sh\ncd %s || exit\nexec %s\n", report.ShellWord(workingDir),
-		phrase.Join(command, " ", report.ShellWord))
+	j.script = fmt.Sprintf("#!/bin/sh\ncd %s || exit\nexec %s\n", phrase.ShellWord(workingDir),
+		phrase.Join(command, " ", phrase.ShellWord))
 	return j, errors.Join(errLinks, errProgram, errWorkingDir)
 }
 

@@ -14,7 +14,6 @@ import (
 	"strings"
 
 	"pinyon/cmd/internal/cli"
-	"pinyon/consistency/report"
 	"pinyon/harness"
 	"pinyon/harness/adapter"
 	"pinyon/harness/httpadapter"
@@ -55,7 +54,7 @@ func locateFiles(line, dir string) (string, error) {
 			words[i] = path
 		}
 	}
-	return phrase.Join(words, " ", report.ShellWord), err
+	return phrase.Join(words, " ", phrase.ShellWord), err
 }
 
 // LoadCluster reads the cluster file that --cluster names. Later calls, and Resolve, use that same reading, even if
@@ -113,7 +112,7 @@ func suggestForClusterFlag(name string) string {
 	var meant []string
 	for _, extension := range []string{".yaml", ".yml"} {
 		if cli.IsFile(name + extension) {
-			meant = append(meant, "--cluster "+report.ShellWord("./"+name+extension))
+			meant = append(meant, "--cluster "+phrase.ShellWord("./"+name+extension))
 		}
 	}
 	// AllNames lists the example stores and the real stores.
@@ -138,7 +137,7 @@ func RefuseClusterFile(arguments []string) error {
 			continue
 		}
 		if text, err := os.ReadFile(path); err == nil && clusterKey.Match(text) {
-			return cli.Usagef("%s is a cluster file; use --cluster %s", path, report.ShellWord(path))
+			return cli.Usagef("%s is a cluster file; use --cluster %s", path, phrase.ShellWord(path))
 		}
 	}
 	return nil

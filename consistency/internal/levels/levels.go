@@ -23,7 +23,6 @@ const orderOnly = "without the rule that a replica with a write also has those t
 type family struct {
 	name, params, doc, source, whyLocal string
 	local                               bool
-	example                             string // a full name, for lists
 	build                               func(p params) (Level, error)
 }
 
@@ -84,7 +83,7 @@ var singleFamilies = []family{
 		build:    buildRegular(orderRegular, orderWrites),
 	},
 	{
-		name: "bounded-staleness", params: ":k=K | :t=DURATION | :k=K,t=DURATION", example: "bounded-staleness:k=2",
+		name: "bounded-staleness", params: ":k=K | :t=DURATION | :k=K,t=DURATION",
 		doc: "Like linearizable, but reads may lag by under k versions, or by a time t. These are the " +
 			"definitions from the research literature. To check a promise such as \"reads are at most 200 ms " +
 			"behind\", use --max-staleness instead. With k (k-atomicity), a read may return any of the last k " +
@@ -97,7 +96,7 @@ var singleFamilies = []family{
 		build:    buildStaleness,
 	},
 	{
-		name: "single-order", params: ":GUARANTEE+GUARANTEE...", example: "single-order:read-your-writes+monotonic-reads",
+		name: "single-order", params: ":GUARANTEE+GUARANTEE...",
 		doc: "One order of all operations keeps the chosen session guarantees. Each guarantee keeps some " +
 			"pairs of a process's operations in order: read-your-writes keeps a write before a later read, " +
 			"monotonic-reads a read before a later read, monotonic-writes a write before a later write, and " +
@@ -151,7 +150,7 @@ var singleFamilies = []family{
 		build:    viewLevel(0, views.WeakRegular),
 	},
 	{
-		name: "k-linearizability", params: ":k=K", example: "k-linearizability:k=2",
+		name: "k-linearizability", params: ":k=K",
 		doc: "A read misses fewer than k of the writes to its key that returned before it started. Each key " +
 			"has one order of operations, in which every result matches the model. If an operation returned before " +
 			"a write started, it comes before that write. The order of a process's own operations is ignored. With " +
@@ -162,7 +161,7 @@ var singleFamilies = []family{
 		build:    buildKLinearizability,
 	},
 	{
-		name: "prefix-staleness", params: ":k=K | :t=DURATION | :k=K,t=DURATION", example: "prefix-staleness:t=100ms",
+		name: "prefix-staleness", params: ":k=K | :t=DURATION | :k=K,t=DURATION",
 		doc: "Like ordered-sequential, but with a bound on how far reads may lag. This combines bounded " +
 			"staleness with a consistent prefix. With k, a read misses fewer than k of the writes to its key that " +
 			"returned before it started. With t, a read comes after every write, to any key, that returned more " +
@@ -173,7 +172,7 @@ var singleFamilies = []family{
 		build:    buildPrefixStaleness,
 	},
 	{
-		name: "cosmos-docs", params: ":k=K,t=DURATION", example: "cosmos-docs:k=10,t=100ms",
+		name: "cosmos-docs", params: ":k=K,t=DURATION",
 		doc: "Azure Cosmos DB's bounded staleness, as its documentation describes it. Reads see a " +
 			"consistent prefix, and lag by at most k versions of an item or by the time t, whichever is reached " +
 			"first. Pinyon checks that prefix-staleness holds both with k+1 and with t. It treats the history as " +
@@ -183,7 +182,7 @@ var singleFamilies = []family{
 		build:    buildCosmosDocs,
 	},
 	{
-		name: "cosmos-tla2018", params: ":k=K", example: "cosmos-tla2018:k=10",
+		name: "cosmos-tla2018", params: ":k=K",
 		doc: "Azure Cosmos DB's bounded staleness, based on Microsoft's first TLA+ specification. All " +
 			"writes form one log, and each region has a prefix of it. The prefixes differ by at most k entries, so " +
 			"a read misses at most k of the writes, to any key, that returned before it started. Reads within a " +
@@ -196,7 +195,7 @@ var singleFamilies = []family{
 		build:    buildCosmos2018,
 	},
 	{
-		name: "cosmos-tla2022", params: ":k=K", example: "cosmos-tla2022:k=10",
+		name: "cosmos-tla2022", params: ":k=K",
 		doc: "Azure Cosmos DB's bounded staleness, as specified by Hackett, Rowe and Kuppe. All writes form " +
 			"one log in real-time order, with fewer than k uncommitted entries at its end. A read takes effect " +
 			"between its call and its return. It returns its key's value at the commit index or at any later " +

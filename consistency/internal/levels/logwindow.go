@@ -11,7 +11,7 @@ import (
 
 // logWindow is the validity of cosmos-tla2022: all writes, of every key, make
 // one log, and a read may return what its key held after any of the last k
-// prefixes of it, the whole log included (k >= 1; 1 is RVal). KStale counts
+// prefixes of it, the whole log included (k >= 1; 1 is the usual validity). KStale counts
 // the versions of one key; this counts the entries of the log.
 func logWindow(k int) spec.Validity {
 	return spec.Validity{Name: fmt.Sprintf("LogWindow(%d)", k), OldStates: true, EagerReads: true, Over: func(m spec.Machine, v *history.View) (spec.Machine, error) {

@@ -37,7 +37,7 @@ func (b staleBy) limits(v *history.View) func(read int32) int {
 	return func(read int32) int { return limits[read] }
 }
 
-// validity is RVal, and no read misses more than it may: of the writes that
+// validity is the usual one, and no read misses more than it may: of the writes that
 // returned more than age before the read was invoked, at most so many stand
 // behind it in the order (K-real-time reads in Viotti and Vukolic, 2016).
 // A read that may be placed now may stay there: what follows cannot take back

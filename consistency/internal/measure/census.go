@@ -28,8 +28,6 @@ type Census struct {
 	// say why the list stops, such as which budget ran out.
 	Complete bool
 	Reason   string
-
-	_ struct{}
 }
 
 // AnomalyClass holds the anomalies of one kind.
@@ -38,8 +36,6 @@ type AnomalyClass struct {
 	Code string // "G2-item"; may be empty
 	// Cases has the transactions of each anomaly, as positions in the View.
 	Cases [][]int32
-
-	_ struct{}
 }
 
 // CountAnomalies finds the anomalies of s that an isolation level forbids. The error

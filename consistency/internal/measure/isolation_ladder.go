@@ -22,7 +22,9 @@ var firstAsked = []string{
 	"strong-session-snapshot-isolation", "transactional-prefix",
 }
 
-// ClimbIsolation implements consistency.ClimbIsolation.
+// ClimbIsolation is Climb for the isolation levels alone. It fills in Rungs, in the order of txn.Levels with
+// stronger levels first, and Strongest: the levels that hold, and that no other such level implies. known are
+// verdicts that the caller already has.
 func ClimbIsolation(ctx context.Context, s *spec.Subject, o strategy.Options, known ...Rung) (*Ladder, error) {
 	return climbIsolation(s, o, known, func(level string, o strategy.Options) (Rung, error) {
 		return checkRung(ctx, s, level, o)

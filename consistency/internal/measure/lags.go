@@ -57,8 +57,6 @@ type Lags struct {
 	// LagOptions.Smallest is set. Time is in nanoseconds. With keys on demand, no bound in versions can be checked, so
 	// Versions is nil, and the greatest estimates in versions are not confirmed.
 	Time, Versions *Smallest
-
-	_ struct{}
 }
 
 // LagTable has the lag of each read, and a summary for each node.
@@ -66,8 +64,6 @@ type LagTable struct {
 	Reads []Age    // by position in the subject's View; Age.Sight says whether it was measured
 	Nodes []LagRow // by name; reads without a node are only in Total
 	Total LagRow
-
-	_ struct{}
 }
 
 // LagRow summarizes measured reads. Reads counts all of them, and Stale those that missed a write. The others
@@ -76,8 +72,6 @@ type LagRow struct {
 	Node           string
 	Reads, Stale   int
 	Time, Versions Quantiles
-
-	_ struct{}
 }
 
 // Greatest returns the greatest lag in time, and that in versions.
@@ -97,8 +91,6 @@ type Smallest struct {
 	AtLeast int64 // no smaller bound holds
 	Holds   int64 // a bound that holds; -1: none was found
 	None    bool  // no bound holds, because staleness is not the only fault
-
-	_ struct{}
 }
 
 // LagOptions tune MeasureLags.

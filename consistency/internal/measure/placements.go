@@ -22,8 +22,6 @@ type Placements struct {
 	Placed []Placement
 	// LeftOut counts the pending writes that never take effect.
 	LeftOut int
-
-	_ struct{}
 }
 
 // Placement says where a pending write stands in the order of a pass. Operations are positions in the subject's View.
@@ -35,8 +33,6 @@ type Placement struct {
 	// First and Last are the lowest and the highest position in the store's log that the write can have in this order.
 	// Each is nil if nothing sets such a limit, as when no oracle says that each write has a position of its own.
 	First, Last *int64
-
-	_ struct{}
 }
 
 // PlacePendingWrites returns what became of the pending writes in v, the verdict on s at the level with the oracles.

@@ -34,8 +34,6 @@ type Staleness struct {
 	// parts of the run. From and To are ns, or positions of events in the file
 	// unless Timed.
 	Slices []StaleSlice
-
-	_ struct{}
 }
 
 // StaleCount counts measured reads.

@@ -25,8 +25,6 @@ type Annotation struct {
 	Details    string // shown in the tooltip and in the list
 	// TextColor and BackgroundColor are optional CSS colors, such as "#333" or "red".
 	TextColor, BackgroundColor string
-
-	_ struct{}
 }
 
 // The measures of the timeline, in pixels. annotations.css depends on the heights.

@@ -76,9 +76,6 @@ func (b builder) document(o Options) (doc *document, err error) {
 		Notices: l.Sentences(slices.Concat(warnings, b.in.Notices, b.in.Verdict.Notices, b.in.UndecidedNotes())...)}
 	for i, p := range parts {
 		t := b.article(p, &d.Scenes[i])
-		if o.Vacuous != "" && b.in.Verdict.Kind == spec.Consistent {
-			t.Kind, t.Headline, t.Title, t.Lead = spec.Vacuous, spec.Vacuous.String(), "The run tested nothing", l.Long(capital(o.Vacuous))
-		}
 		if v := b.in.Verdict; v.Kind == spec.Vacuous && v.Unmet != nil {
 			t.Kind, t.Headline, t.Title, t.Lead = v.Kind, v.Kind.String(), "A requirement was not met", doc.Summary
 		}

@@ -28,9 +28,6 @@ type Options struct {
 	Store  string // the store that was tested
 	Facts  []Fact // such as the load
 	Record string // the command that records such a history again
-	// Vacuous says why the run tested nothing, e.g. that no fault took effect. A
-	// consistent history is then not shown as a pass.
-	Vacuous string
 	// Annotations are all drawn, on a timeline of their own, which does not count towards
 	// MaxSize. If the history has no operations, the page shows only them.
 	Annotations []Annotation
@@ -40,8 +37,6 @@ type Options struct {
 	// TimedOut marks, by their index in the history, operations that timed out but were recorded with a made-up
 	// return. They are drawn as pending. It may be nil.
 	TimedOut map[int]bool
-
-	_ struct{}
 }
 
 // Fact is one line under "How it was recorded".

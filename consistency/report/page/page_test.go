@@ -155,7 +155,7 @@ func TestTypedHistory(t *testing.T) {
 	h := &history.Of[models.MutexIn, history.Value]{}
 	h.Notes = []history.Note{{Name: "pause", From: 1, To: 9, Detail: history.String("n1")}}
 	for i, outcome := range []history.Outcome{history.Fail, history.OK, history.OK} {
-		h.Ops = append(h.Ops, history.Op[models.MutexIn, history.Value]{Process: i, In: models.Acquire(), NoOut: outcome == history.OK,
+		h.Ops = append(h.Ops, history.Op[models.MutexIn, history.Value]{Process: i, In: models.MutexIn{F: "acquire"}, NoOut: outcome == history.OK,
 			Invoke: int64(2*i + 1), Return: int64(2*i + 2), Outcome: outcome})
 	}
 	in := must(t)(pipeline.Typed(t.Context(), h, models.Mutex(), pipeline.Options{}))

@@ -51,7 +51,7 @@ func correct(r *rand.Rand, s shape) []op {
 		}
 		in := models.Dequeue()
 		if x := r.Float64(); x < s.peeks {
-			in = models.Peek()
+			in = models.QueueIn{F: "peek"}
 		} else if x < (1+s.peeks)/2 {
 			in = models.Enqueue(history.Int(int64(1 + r.IntN(s.values))))
 		}
@@ -205,7 +205,7 @@ func TestLateCallWaitsForEmptyResult(t *testing.T) {
 	call := func(in models.QueueIn, out history.Value, from, to int64) op {
 		return op{Process: int(from), F: in.F, In: in, Out: out, Invoke: from, Return: to}
 	}
-	for _, late := range []models.QueueIn{models.Dequeue(), models.Peek()} {
+	for _, late := range []models.QueueIn{models.Dequeue(), models.QueueIn{F: "peek"}} {
 		_, task := taskOf(t, []op{
 			call(models.Enqueue(one), history.Absent, 0, 1),
 			call(models.Dequeue(), one, 2, 20),

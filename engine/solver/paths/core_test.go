@@ -7,7 +7,7 @@ import (
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
-	"pinyon/engine/verify"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/witness"
 )
 
@@ -55,7 +55,7 @@ func ask(p *paths.Problem, list []*paths.Path) (a paths.Answer, name string) {
 
 // coreAt re-checks a core at a level by its name.
 func coreAt(s *spec.Subject, level string, ops []int32) error {
-	d, err := verify.Define(level)
+	d, err := leveldef.Define(level)
 	if err != nil {
 		return err
 	}

@@ -227,14 +227,14 @@ func subject(structure string, ops []event, ties history.Ties) *spec.Subject {
 	case "stack":
 		s, err = spec.Erase(typed(ops, ties, func(e *event) (models.StackIn, history.Value, bool) {
 			if e.f == "push" {
-				return models.Push(value(e.value)), history.Absent, true
+				return models.StackIn{F: "push", Elem: value(e.value)}, history.Absent, true
 			}
 			return models.StackIn{F: e.f}, answer(e.out), e.blind
 		}), models.Stack())
 	case "priority-queue":
 		s, err = spec.Erase(typed(ops, ties, func(e *event) (models.PriorityIn, history.Value, bool) {
 			if e.f == "insert" {
-				return models.PriorityInsert(value(e.value)), history.Absent, true
+				return models.PriorityIn{F: "insert", Elem: value(e.value)}, history.Absent, true
 			}
 			return models.PriorityIn{F: e.f}, answer(e.out), e.blind
 		}), models.PriorityQueue())
@@ -254,14 +254,14 @@ func logCall(e *event) (in models.LogIn, out models.LogOut, noOut bool) {
 		return models.LogAppend(value(e.value)), out, !e.told || e.out == nil
 	case "get":
 		out.Value = answer(e.out)
-		return models.LogGet(int64(e.index)), out, false
+		return models.LogIn{F: "get", Index: int64(e.index)}, out, false
 	}
 	var list []history.Value
 	for _, v := range e.out {
 		list = append(list, value(v))
 	}
 	out.List = models.ListOf(list...)
-	return models.LogRead(int64(e.index)), out, e.blind
+	return models.LogIn{F: "read", Index: int64(e.index)}, out, e.blind
 }
 
 func typed[In, Out any](ops []event, ties history.Ties, call func(e *event) (In, Out, bool)) *history.Of[In, Out] {

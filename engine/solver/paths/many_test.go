@@ -14,7 +14,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
-	"pinyon/engine/verify"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
@@ -259,7 +259,7 @@ func manyAgainstTwin(t *testing.T, s *spec.Subject, level string, rules *order.R
 		}
 	}
 	if got.Proof != nil && got.Proof.Kind == spec.ProofCore {
-		d, err := verify.Define(level)
+		d, err := leveldef.Define(level)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -140,7 +140,7 @@ func longCount(n int, spoiled bool) *spec.Subject {
 			return "read", models.CounterRead()
 		}
 		if r.IntN(4) == 0 {
-			return "add-and-get", models.AddAndGet(1)
+			return "add-and-get", models.CounterIn{F: "add-and-get", N: history.Int(1)}
 		}
 		return "add", models.CounterAdd(1)
 	}, func(op *history.Op[models.CounterIn, history.Value]) {

@@ -99,7 +99,7 @@ func setCase(r *rand.Rand, s shape) *spec.Subject {
 		case p < 0.98 || elements > 1:
 			return models.SetContains(x), r.IntN(20) == 0
 		}
-		return models.SetRead(), r.IntN(2) == 0
+		return models.SetIn{F: "read"}, r.IntN(2) == 0
 	}, applied(m))
 }
 
@@ -134,9 +134,9 @@ func counterCase(r *rand.Rand, s shape) *spec.Subject {
 		case p < 0.5-gets:
 			return models.CounterAdd(n), false
 		case p < 0.5:
-			return models.AddAndGet(n), r.IntN(6) == 0
+			return models.CounterIn{F: "add-and-get", N: history.Int(n)}, r.IntN(6) == 0
 		case p < 0.52:
-			return models.AddAndGet(0), false
+			return models.CounterIn{F: "add-and-get", N: history.Int(0)}, false
 		}
 		return models.CounterRead(), r.IntN(15) == 0
 	}, func(c models.Count, in models.CounterIn) (models.Count, history.Value, bool) {

@@ -42,7 +42,7 @@ func TestEffectsStandBack(t *testing.T) {
 		op.NoOut = true
 		return op
 	}
-	read := setOp(2, models.SetRead(), true, 2, 3)
+	read := setOp(2, models.SetIn{F: "read"}, true, 2, 3)
 	read.Out = models.SetElements(one)
 	twoKeys := setOp(2, models.SetAdd(one), true, 2, 3)
 	twoKeys.Key = "k"
@@ -61,7 +61,7 @@ func TestEffectsStandBack(t *testing.T) {
 		{"a failed try-acquire", "mutex: a failed try-acquire does not say who held the lock",
 			lockOf(models.OwnerMutex(), owning(1, "acquire", none, 0, 1), owning(2, "try-acquire", history.False, 2, 3))},
 		{"owners without an order", "mutex: the operations of one owner overlap",
-			lockOf(models.OwnerMutex(), owning(1, "acquire", none, 0, 1), history.Op[models.OwnedIn, history.Value]{Process: 2, F: "release", In: models.ReleaseBy(value(1)), Invoke: 1, Return: 2})},
+			lockOf(models.OwnerMutex(), owning(1, "acquire", none, 0, 1), history.Op[models.OwnedIn, history.Value]{Process: 2, F: "release", In: models.OwnedIn{F: "release", Owner: value(1)}, Invoke: 1, Return: 2})},
 		{"a token that was not recorded", "mutex: the result of a try-acquire was not recorded",
 			lockOf(models.FencedMutex(history.Absent), func() history.Op[models.OwnedIn, history.Value] {
 				op := owning(1, "acquire", none, 0, 1)

@@ -95,8 +95,8 @@ func TestEqualPriorities(t *testing.T) {
 		return history.Op[models.PriorityIn, history.Value]{F: in.F, In: in, Out: out, Invoke: from, Return: from + 1}
 	}
 	s, err := spec.Erase(&history.Of[models.PriorityIn, history.Value]{Ops: []history.Op[models.PriorityIn, history.Value]{
-		call(models.PriorityInsert(value(1)), history.Absent, 0), call(models.PriorityInsert(value(2)), history.Absent, 2),
-		call(models.PriorityPoll(), value(1), 4)}}, m)
+		call(models.PriorityIn{F: "insert", Elem: value(1)}, history.Absent, 0), call(models.PriorityIn{F: "insert", Elem: value(2)}, history.Absent, 2),
+		call(models.PriorityIn{F: "poll"}, value(1), 4)}}, m)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -76,7 +76,7 @@ func TestGrowingSetEqualsReference(t *testing.T) {
 			case p < 0.61:
 				return models.SetRemove(x), false
 			}
-			return models.SetRead(), r.IntN(20) == 0
+			return models.SetIn{F: "read"}, r.IntN(20) == 0
 		}, applied(m))
 	})
 }

@@ -73,7 +73,7 @@ type Run struct {
 	History     string // the file to which Recorder writes
 	Continuous  bool   // the run has no planned end, and keeps only the latest part of its history
 
-	Model, Level, NilRead string // as in the header of the history; "" is the default of each
+	Model, Level string // as in the header of the history; "" is the default of each
 
 	Timeout      time.Duration // of one operation
 	Startup      time.Duration // how long the store may take to start, if it says so

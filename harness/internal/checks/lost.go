@@ -71,7 +71,7 @@ func (c *Checks) readLedger() (book *ledger, whyNot string) {
 		return nil, "because a continuous run discards old operations"
 	case book.retention == traits.Uncountable || !c.Work.FinalReadRepeats() || len(claim.Generates) > 0 ||
 		cmp.Or(c.Model, claim.Model) != claim.Model ||
-		book.retention == traits.KeepsSum && claim.Initial != history.Absent || cmp.Or(c.NilRead, "absent") != "absent":
+		book.retention == traits.KeepsSum && claim.Initial != history.Absent:
 		return nil, "because this workload's final reads do not show what became of each write"
 	}
 	file, err := os.Open(c.History)

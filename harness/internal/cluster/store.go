@@ -48,27 +48,35 @@ type Store struct {
 	Close func() error
 }
 
-// NodeSpec describes a node to the store that makes its command. The fields are those of harness.NodeSpec.
+// NodeSpec is where one node stands.
 type NodeSpec struct {
-	ID      string
-	Listen  string
-	Dir     string
-	Nodes   []string
-	Peers   map[string]string
-	Ports   map[string]adapter.Port
-	Restart bool
-	Rejoin  bool
-	Server  string
+	ID     string
+	Listen string            // the address on which it must listen
+	Dir    string            // where it keeps what survives a kill; it exists
+	Nodes  []string          // all nodes, sorted
+	Peers  map[string]string // where it reaches each of the others
+
+	Ports   map[string]adapter.Port // by name; Listen and Peers repeat the client port
+	Restart bool                    // the node has run before
+
+	// These are documented at [adapter.Node].
+	Rejoin bool
+	Server string
 }
 
-// Command says how a node is set up and started. The fields are those of harness.Command.
+// Command is a process to start.
 type Command struct {
-	Path            string
-	Args            []string
-	Env             []string
-	Dir             string
-	User            uint32
-	MayFork         bool
+	Path string
+	Args []string
+	Env  []string // beside the harness' own
+	Dir  string   // the working directory; "": the harness's
+	User uint32   // the user and group ID; 0: the harness's
+
+	// MayFork lets the command exit with status 0 and leave the server running in the background, as a shell or a
+	// daemon does. The node then counts as running until the last of those processes has exited.
+	MayFork bool
+
+	// These are documented at [adapter.Command].
 	Sidecars, Setup []adapter.Process
 	After           []string
 	Files           map[string]string

@@ -12,7 +12,7 @@ import (
 // This file parses the YAML file in which users define their own faults as shell commands, for the flag --faults.
 // commands.go runs them.
 
-// Command is one of the user's own faults. harness.FaultCommand has the same fields.
+// Command is a fault that the user's own commands start and stop. Each is a line for sh, or for cmd.exe on Windows.
 type Command struct {
 	Name        string
 	Start, Stop string

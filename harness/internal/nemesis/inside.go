@@ -1,9 +1,12 @@
 package nemesis
 
 import (
+	"fmt"
 	"maps"
 	"sync"
 	"time"
+
+	"pinyon/internal/phrase"
 )
 
 // This file counts the operations that succeed while faults are in place. If none did, the store was merely
@@ -13,8 +16,12 @@ import (
 // Inside counts the operations that succeeded inside a fault: they were called after it
 // was in place, and acknowledged before the harness began to take it back.
 type Inside struct {
-	OK     int64
-	Writes int64 // among them
+	OK     int64 `json:"ok"`
+	Writes int64 `json:"writes"` // among them
+}
+
+func (n Inside) String() string {
+	return fmt.Sprintf("%d (%s)", n.OK, phrase.Count(int(n.Writes), "write"))
 }
 
 // faultCounters counts successful operations for each fault that is in place, and for each node. The zero value is

@@ -22,9 +22,9 @@ import (
 
 // Firing is the event on which a triggered fault began.
 type Firing struct {
-	Node  string
-	Event string // the system call, the line of the log, or the action
-	At    int64  // when the harness saw it, in ns since the run started
+	Node  string `json:"node"`
+	Event string `json:"event"` // the system call, the line of the log, or the action
+	At    int64  `json:"at"`    // when the harness saw it, in ns since the run started
 }
 
 // holdWithin is how much longer than the trigger's After a system call may be held. A fault that must first wait for

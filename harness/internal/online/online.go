@@ -28,6 +28,7 @@ type Stop struct {
 	Op      int64  // the ID of the operation
 	Where   string // its place in the history
 	Verdict *spec.Verdict
+	Process map[string]int // the processes of the nodes, once the harness has frozen them
 }
 
 // watcher is the state of Watch.

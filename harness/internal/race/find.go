@@ -14,15 +14,24 @@ import (
 	"pinyon/internal/phrase"
 )
 
-// Options are those of harness.RaceOptions, which describes them.
+// Options say how Find searches.
 type Options struct {
-	Only     []string
-	Rounds   int
-	Settle   time.Duration
-	Timeout  time.Duration
-	Proxy    int
+	// Only names the pairs to try, such as "close+remove". If it is empty, all are tried.
+	Only []string
+	// Rounds is how often the calls of a pair are made at once, unless they interfere or race.
+	Rounds int
+	// Settle is the least time between the calls of a round and its reads.
+	Settle time.Duration
+	// Timeout limits the wait for a reply. The default is the file's, or else ten seconds.
+	Timeout time.Duration
+	// Proxy is a port of a running "pinyon proxy", through which the service reaches its databases, or 0. With it, each
+	// call is also paused between its statements, while the other call is made.
+	Proxy int
+	// Progress, if set, is called with a line for the user before each round, and while a rate limit is awaited.
 	Progress func(text string)
-	Warn     func(text string)
+	// Warn, if set, is called before the first pair with each warning that the search may harm the service, leave data
+	// in it, or be unable to pause a write. The result has those warnings too.
+	Warn func(text string)
 }
 
 // DefaultRounds is the usual Options.Rounds. With more, a call is also paused between two reads.

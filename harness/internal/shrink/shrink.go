@@ -1,12 +1,14 @@
 package shrink
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
 	"pinyon/faultnet"
 	"pinyon/harness/internal/nemesis"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 const (
@@ -21,6 +23,13 @@ type Result struct {
 	Schedule   faultnet.Schedule
 	Violations int // how many of the Runs had a violation
 	Runs       int // fresh runs; those that chose the schedule would overstate its reliability
+}
+
+func (s Result) String() string {
+	if s.Runs == 0 {
+		return Describe(s.Schedule) + ", not measured"
+	}
+	return fmt.Sprintf("%s, %d of %s", Describe(s.Schedule), s.Violations, phrase.Count(s.Runs, "run"))
 }
 
 // Schedule reduces a schedule that caused a violation. violates does one run. After an error it returns its best

@@ -109,7 +109,6 @@ type Kind[T any] interface {
 	Register(name string, def T) error
 	Registered() map[string]T
 	List() []T
-	mayOverrideBuiltIn(name string) bool
 }
 
 type kind[T any] struct {

@@ -8,25 +8,18 @@ import (
 	"fmt"
 	"maps"
 	"regexp"
-	"slices"
 	"strings"
 
 	"pinyon/consistency"
 	"pinyon/engine/order"
 	"pinyon/internal/algo"
 	"pinyon/internal/pipeline/errs"
-	"pinyon/oracles"
 )
 
 // RegisterLevel is Levels.Register for a level that it validates first.
 func RegisterLevel(l consistency.Level) error {
 	if l.Order == nil {
 		return errs.Usagef("level %q has no Order", l.Name)
-	}
-	// Register would miss a built-in level that needs parameters, because its bare name cannot be looked up.
-	isBuiltIn := slices.ContainsFunc(consistency.Levels(), func(i consistency.Info) bool { return i.Name == l.Name })
-	if isBuiltIn && !Levels.mayOverrideBuiltIn(l.Name) {
-		return errs.Usagef("level %q already exists", l.Name)
 	}
 	return Levels.Register(l.Name, l)
 }
@@ -35,10 +28,6 @@ func RegisterLevel(l consistency.Level) error {
 func RegisterOracle(o order.Oracle) error {
 	if o.Order == nil {
 		return errs.Usagef("oracle %q has no Order", o.Name)
-	}
-	// Register would miss a built-in oracle that needs a parameter, because its lookup refuses the bare name.
-	if _, err := oracles.Lookup(o.Name); err == nil {
-		return errs.Usagef("oracle %q already exists", o.Name)
 	}
 	return Oracles.Register(o.Name, knownByName(o))
 }
@@ -75,36 +64,21 @@ func (k *kind[T]) List() (list []T) {
 	return list
 }
 
-// reservedModels are the built-in names of the first release. The list never changes. A program may have
-// registered any other name before Pinyon had a model of that name, and must keep working, so its own model wins.
-var reservedModels = strings.Fields(`bank cas-register counter counter-bounds counter-final deque etcd fenced-mutex
-	kv list-append log long-fork multi-register mutex once-queue owner-mutex priority-queue queue reentrant-mutex
-	register rw-mutex rw-register s2
-	semaphore set set-final set-full stack total-queue unique-ids unordered-queue versioned-kv`)
-
-// mayOverrideBuiltIn reports whether a program may register this name even if it is built in. That is so for the
-// names that were added after the first release: any model that is not reserved, and the levels "session" and "eventual".
-func (k *kind[T]) mayOverrideBuiltIn(name string) bool {
-	isNewLevel := k.flag == "level" && (name == "session" || name == "eventual")
-	return isNewLevel || k.flag == "model" && !slices.Contains(reservedModels, name)
-}
-
-// Register adds def for the rest of the program. The name must not be taken.
+// Register adds def for the rest of the program. It takes the place of a built-in definition of that name, so that
+// a new built-in one breaks no program. No name can be registered twice.
 func (k *kind[T]) Register(name string, def T) error {
 	// A name starts with a letter, and has no character that marks a file, a parameter or a list.
 	if ok, _ := regexp.MatchString(`^\pL[\pL\d_ -]*$`, name); !ok {
 		return errs.Usagef("invalid %s name %q; expected a name such as my-%[1]s", k.flag, name)
 	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
 	// "all" (AllLevels) and "none" have a meaning of their own in --level and --oracle.
-	if _, err := k.lookup(name); (err != nil || k.mayOverrideBuiltIn(name)) && name != AllLevels && name != "none" {
-		k.mu.Lock()
-		defer k.mu.Unlock()
-		if _, taken := k.registered[name]; !taken {
-			k.registered[name] = def
-			return nil
-		}
+	if _, taken := k.registered[name]; taken || name == AllLevels || name == "none" {
+		return errs.Usagef("%s %q already exists", k.flag, name)
 	}
-	return errs.Usagef("%s %q already exists", k.flag, name)
+	k.registered[name] = def
+	return nil
 }
 
 // Named returns a registered or built-in definition.

@@ -10,7 +10,6 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
-	"pinyon/engine/spec"
 )
 
 // OracleScope limits an oracle to the part of a history that agrees with it.
@@ -18,14 +17,9 @@ import (
 type OracleScope struct {
 	WithinKeys bool     // order only operations of the same key, even if the oracle would order all
 	ExceptKeys []string // ignore the hints of these keys
-	// ExceptRules are hard rules that are not used on any key. See RuleName.
+	// ExceptRules are hard rules that are not used on any key, such as "skyros: write-read". Only stored proofs have any.
 	ExceptRules []string
-	// Warnings tell the user which broken assumptions led to these exceptions. A proof does not record them.
-	Warnings []spec.Warning
 }
-
-// RuleName returns the name of an oracle's rule in ExceptRules, such as "skyros: write-read".
-func RuleName(oracle, rule string) string { return oracle + ": " + rule }
 
 // Limit returns the oracle, limited to the scope.
 func (scope OracleScope) Limit(oracle order.Oracle) order.Oracle {
@@ -43,7 +37,7 @@ func (scope OracleScope) Limit(oracle order.Oracle) order.Oracle {
 		oracle.Order = func(v *history.View, rules *order.Rules) error {
 			err := addAllRules(v, rules)
 			rules.Hard = slices.DeleteFunc(rules.Hard, func(rule order.Source) bool {
-				return slices.Contains(scope.ExceptRules, RuleName(oracle.Name, rule.Name))
+				return slices.Contains(scope.ExceptRules, oracle.Name+": "+rule.Name)
 			})
 			return err
 		}

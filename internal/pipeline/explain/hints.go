@@ -26,7 +26,6 @@ import (
 // addWarnings adds what the verdict of the engine assumes about the model and the hints. guess computes the evidence
 // about guessed oracles when it is first called, so it is available even if the check has left r.Guess nil.
 func addWarnings(ctx context.Context, r *decide.Result, o *settings.Options, guess func() *hints.OracleGuess) {
-	r.Warn(r.OracleScope.Warnings...)
 	if r.Guess != nil {
 		r.Warn(r.Guess.Warnings()...)
 		if r.Report.Verdict.Kind == spec.Consistent {

@@ -5,10 +5,10 @@ package interpret
 import (
 	"fmt"
 
-	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/internal/retries"
 	"pinyon/internal/taxonomy"
 )
@@ -59,6 +59,6 @@ func describeTwoRuns(h *history.Raw, i int, pair retries.TwoRuns) *spec.Finding 
 	}
 	text += fmt.Sprintf(". Either the request ran twice, or the store answered the retry with its current state. "+
 		"If yours may do that, pass --answer %s, which stops checking all results of %s",
-		report.ShellWord(h.F(i)+":*=ignored"), h.F(i))
+		phrase.ShellWord(h.F(i)+":*=ignored"), h.F(i))
 	return &spec.Finding{Name: taxonomy.Impossible, Text: history.Readable(text)}
 }

@@ -62,10 +62,8 @@ func Of(r *pipeline.Result) (*verify.File, error) {
 	}
 	// A guessed oracle may have been in force on only a part of the history.
 	scope := r.OracleScope
-	if len(p.Oracles) > 0 && (scope.WithinKeys || len(scope.ExceptKeys) > 0 || len(scope.ExceptRules) > 0) {
-		p.OracleScope = &verify.OracleScope{
-			WithinKeys: scope.WithinKeys, ExceptKeys: scope.ExceptKeys, ExceptRules: scope.ExceptRules,
-		}
+	if len(p.Oracles) > 0 && (scope.WithinKeys || len(scope.ExceptKeys) > 0) {
+		p.OracleScope = &verify.OracleScope{WithinKeys: scope.WithinKeys, ExceptKeys: scope.ExceptKeys}
 	}
 	if _, ok := d.Model.Analysis(); ok || d.Level.IsEventual() {
 		for i, part := range p.Parts { // these have no evidence but their verdicts

@@ -16,6 +16,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/verify"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
@@ -164,7 +165,7 @@ func TestTwelveConcurrentOperationsAreVerified(t *testing.T) {
 		for _, level := range everyLevel(t) {
 			r, _ := pinyon.CheckFile(t.Context(), path, pinyon.Options{Level: level, MaxStates: 1})
 			p := bareClaim(t, r)
-			if d, err := verify.Define(level); err == nil && d.Parts != nil {
+			if d, err := leveldef.Define(level); err == nil && d.Parts != nil {
 				p.Parts[0].Level = d.Parts[0].Name
 			}
 			wantAnswer(t, dir, path, p, verify.Accepted)

@@ -10,9 +10,9 @@ import (
 	"sync"
 	"time"
 
-	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/decide"
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/pipeline/settings"
@@ -54,7 +54,7 @@ func (a answer) recheckFromInitial() func(context.Context, history.Value) (strin
 		if err != nil {
 			return "", false, false
 		}
-		flag = "--init " + report.ShellWord(cmp.Or(history.Readable(initial.Text()), "unknown"))
+		flag = "--init " + phrase.ShellWord(cmp.Or(history.Readable(initial.Text()), "unknown"))
 		return flag, other.Report.Verdict.Kind == spec.Consistent, true
 	}
 }

@@ -51,12 +51,10 @@ func lazyGuess(ctx context.Context, s *spec.Subject, o *settings.Options) func()
 }
 
 // stalenessOracles returns the oracles for measuring staleness: those that were named, or else a
-// guess. At the level max-staleness, they are in force for the verdict too. Either kind is first taken off the keys
-// that break its assumptions.
+// guess. At the level max-staleness, they are in force for the verdict too.
 func stalenessOracles(
 	r *decide.Result, s *spec.Subject, o *settings.Options, guess func() *hints.OracleGuess,
 ) []order.Oracle {
-	exemptBreachedKeys(r, s)
 	d := &r.Definitions
 	_, bounded := d.Level.StalenessBound()
 	// Oracles is nil if none was named, and empty after --oracle none. An explanation may ask for the guess later.

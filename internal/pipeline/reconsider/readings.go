@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	"pinyon/consistency/anomaly"
-	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
@@ -357,7 +356,7 @@ func (other otherReading) question() string {
 
 func flagsOf(choices []guessed.Choice) string {
 	return phrase.Join(choices, " ", func(c guessed.Choice) string {
-		return "--" + string(c.Flag) + " " + report.ShellWord(c.Value)
+		return "--" + string(c.Flag) + " " + phrase.ShellWord(c.Value)
 	})
 }
 

@@ -117,7 +117,7 @@ func (o *Options) Validate() error {
 		{"numeric", o.Numeric, "exact, equal"},
 		{"ties", o.Ties, "concurrent, precede"},
 		{"sessions", o.Sessions, "client, process"},
-		{"engine", o.Engine.Engine, "auto, search, sweep, wing-gong, brute"},
+		{"engine", o.Engine.Engine, "auto, search, wing-gong, brute"},
 	} {
 		if c.value != "" && !slices.Contains(strings.Split(c.allowed, ", "), c.value) {
 			return errs.Usagef("--%s: invalid value %q; expected one of %s", c.flag, c.value, c.allowed)

@@ -119,7 +119,6 @@ var settings = []setting{
 
 	{"Options.Engine", "--engine", aboutSearch, func(g given) bool { return cmp.Or(g.Engine.Engine, "auto") != "auto" }},
 	{"Options.NoSplit", "--split never", aboutSearch, func(g given) bool { return g.Engine.NoSplit }},
-	{"Options.MaxStates", "--max-states", aboutSearch, func(g given) bool { return g.Engine.MaxStates > 0 }},
 
 	{"Options.Following", "an option of --follow", aboutFollowing, func(g given) bool { return g.Following }},
 }
@@ -128,7 +127,7 @@ var settings = []setting{
 var takenByAll = []string{
 	// These limit or watch the work. A check that has no use for one still does all that was asked.
 	"Options.Budget", "Options.MaxMemory", "Options.Workers", "Options.FailFast", "Options.NoAdvice", "Options.Debug",
-	"Options.Progress", "Options.ViolationFound",
+	"Options.MaxStates", "Options.Progress", "Options.ViolationFound",
 	// The rows of the model, the level and the oracles cover this.
 	"Options.Definitions",
 	// A Go model overrides these, as an option does.

@@ -1,7 +1,7 @@
 package settings
 
-// This file says which settings each way in and each kind of check takes. A setting that is not taken is an error. It
-// is only a warning where earlier releases accepted it.
+// This file says which settings each way in and each kind of check takes. A setting that is not taken is an error, or
+// a warning if it is in the header of a history that an analysis checks.
 
 import (
 	"cmp"
@@ -18,8 +18,6 @@ import (
 type Taker struct {
 	Name  string
 	takes topics
-	// tolerates has the topics that it accepts, although they have no effect.
-	tolerates topics
 }
 
 const (
@@ -44,27 +42,22 @@ var (
 			aboutSearch | aboutTimeouts | aboutSessions | aboutFollowing,
 	}
 	// FromProof is the verification of a proof, which decides the level and the oracles, and covers every key.
-	FromProof = Taker{
-		Name:      "a proof",
-		takes:     aboutReading | aboutClaim | aboutSessions,
-		tolerates: aboutMeasurements | aboutRequirements | aboutSearch,
-	}
+	FromProof = Taker{Name: "a proof", takes: aboutReading | aboutClaim | aboutSessions}
 )
 
 // The kinds of check.
 var (
 	ByModel    = Taker{Name: "a model", takes: aboutReading | aboutChecking}
 	ByAnalysis = Taker{
-		Name:      "an analysis, which has its own rules instead of a level, oracles and a search",
-		takes:     aboutReading | aboutNoOracles | aboutKey | aboutRequirements,
-		tolerates: aboutClaim | aboutSearch | aboutSessions,
+		Name:  "an analysis, which has its own rules instead of a level, oracles and a search",
+		takes: aboutReading | aboutNoOracles | aboutKey | aboutRequirements | aboutSessions,
 	}
 )
 
-// firstRefused returns the first setting in use that t neither takes nor tolerates, or nil. h may be nil.
+// firstRefused returns the first setting in use that t does not take, or nil. h may be nil.
 func (t Taker) firstRefused(o *Options, h *history.Header) *setting {
 	for i, s := range settings {
-		if s.topic&(t.takes|t.tolerates) == 0 && s.isSet(given{o, cmp.Or(h, &history.Header{})}) {
+		if s.topic&t.takes == 0 && s.isSet(given{o, cmp.Or(h, &history.Header{})}) {
 			return &settings[i]
 		}
 	}
@@ -109,7 +102,8 @@ func (t Taker) WarnOfIdle(o *Options, h *history.Header, model string, v *histor
 // whyIdle says why s has no effect on the check of v, and what to do about it. It returns "" if s may have one.
 func (t Taker) whyIdle(s setting, model string, v *history.View) string {
 	switch {
-	case s.topic&t.takes == 0:
+	// An analysis takes the setting about sessions only because the proof of a run may have it.
+	case s.topic&t.takes == 0, s.topic == aboutSessions && t == ByAnalysis:
 		return "model " + model + " is " + t.Name + "; remove the setting, or choose another model"
 	case s.topic == aboutTimes:
 		return WhyTimesAreIdle(v)

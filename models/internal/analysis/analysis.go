@@ -10,7 +10,6 @@ import (
 	"pinyon/internal/algo"
 	"pinyon/internal/opname"
 	"pinyon/internal/reading"
-	"pinyon/internal/remark"
 	"pinyon/internal/traits"
 	"pinyon/models/internal/decode"
 )
@@ -93,26 +92,6 @@ type ResultPart struct {
 	Kind   spec.Kind
 	Reason string
 	Ops    int // operations that were looked at
-}
-
-// Verdict returns the result as the verdict of a check. The findings become
-// notices, worst first; a caller that can show operations shows Findings
-// instead.
-func (r *Result) Verdict(analysis string) *spec.Verdict {
-	v := &spec.Verdict{Kind: r.Kind, Model: analysis, Level: "analysis", Counts: r.Counts, Split: len(r.Parts) > 1}
-	for _, p := range r.Parts {
-		v.Parts = append(v.Parts, spec.Part{Key: p.Key, Kind: p.Kind, Ops: p.Ops, Engine: "analysis", Reason: p.Reason, Budget: r.Budget})
-	}
-	var findings []string
-	for _, bad := range []bool{true, false} {
-		for _, f := range r.Findings {
-			if f.Bad == bad {
-				findings = append(findings, f.Name+": "+f.Text)
-			}
-		}
-	}
-	remark.ModelReading.Note(v, findings...)
-	return v
 }
 
 // usualInJepsen prefers an analysis for Jepsen's histories with the operation f.

@@ -87,7 +87,7 @@ func kvIn(r recordedOp) models.KVIn {
 
 func versionedIn(r recordedOp) models.VersionedIn {
 	if r.f == "get" {
-		return models.GetVersion()
+		return models.VersionedIn{F: "get"}
 	}
 	return models.PutVersion(elems(r.in)[0], elems(r.in)[1])
 }
@@ -106,9 +106,9 @@ func etcdIn(r recordedOp) models.EtcdIn {
 	case "put":
 		return models.EtcdDo(put(r.in))
 	case "delete":
-		return models.EtcdDo(models.EtcdDelete(str(r.in.Get("key"))))
+		return models.EtcdDo(models.EtcdOp{F: "delete", Key: history.String(str(r.in.Get("key")))})
 	case "range":
-		return models.EtcdDo(models.EtcdRange(str(r.in.Get("start")), str(r.in.Get("end")), 0))
+		return models.EtcdDo(models.EtcdOp{F: "range", Key: history.String(str(r.in.Get("start"))), End: history.String(str(r.in.Get("end"))), Limit: 0})
 	}
 	c := elems(r.in.Get("compare"))[0]
 	compare := models.EtcdCompare{Key: c.Get("key"), Target: "mod_revision", Op: "=", Value: c.Get("mod_revision")}
@@ -166,7 +166,7 @@ func token(r recordedOp) (value, bool) {
 
 func rwIn(r recordedOp) models.OwnedIn {
 	if r.f == "acquire" {
-		return models.AcquireWriteBy(r.owner)
+		return models.OwnedIn{F: "acquire-write", Owner: r.owner}
 	}
 	return ownedIn(r)
 }
@@ -188,21 +188,21 @@ func answered[T comparable](step func(f string, key, v value) T) func(recordedOp
 
 func micro(f string, key, v value) models.Micro {
 	if f == "w" {
-		return models.W(key, v)
+		return models.Micro{Write: true, Key: key, Value: v}
 	}
-	return models.Saw(key, v)
+	return models.Micro{Key: key, Value: v}
 }
 
 func listStep(f string, key, v value) models.ListStep {
 	if f == "append" {
-		return models.AppendTo(key, v)
+		return models.ListStep{Append: true, Key: key, Elem: v}
 	}
 	return models.SawList(key, elems(v)...)
 }
 
 func bankIn(r recordedOp) models.BankIn {
 	if r.f == "read" {
-		return models.BankRead()
+		return models.BankIn{F: "read"}
 	}
 	return models.Transfer(r.in.Get("from"), r.in.Get("to"), r.in.Get("amount"))
 }
@@ -211,5 +211,5 @@ func bankOut(r recordedOp) (models.BankOut, bool) {
 	if members, ok := r.out.Members(); ok {
 		return models.Balances(members...), true
 	}
-	return models.Moved(r.out == history.True), true
+	return models.BankOut{Moved: history.Bool(r.out == history.True)}, true
 }

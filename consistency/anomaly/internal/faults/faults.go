@@ -12,14 +12,16 @@ import (
 
 // Fault is a fault that a history's notes record. anomaly.Fault documents the fields.
 type Fault struct {
-	Text      string
-	From, To  int64
-	Nodes     []string
-	TakesDown bool // it kills its nodes, or cuts their power
+	Text  string   `json:"text"`
+	From  int64    `json:"from"`
+	To    int64    `json:"to"`
+	Nodes []string `json:"nodes,omitempty"`
+
+	takesDown bool // it kills its nodes, or cuts their power
 }
 
 // IncludesRestart reports whether the fault took its nodes down, and ended when they were up again.
-func (f Fault) IncludesRestart() bool { return f.TakesDown && f.To != history.Never }
+func (f Fault) IncludesRestart() bool { return f.takesDown && f.To != history.Never }
 
 // Read reads the faults from the notes of a history, in the order of their start.
 // A note with a duration is a fault by itself. Any other fault lasts until a later

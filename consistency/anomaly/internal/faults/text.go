@@ -15,7 +15,7 @@ import (
 // fault describes the note as a fault that ends at to.
 func (n *faultNote) fault(to int64) Fault {
 	f := Fault{From: n.From, To: to, Nodes: n.nodes}
-	f.TakesDown = n.kind == killFault || n.text != "" && faultkind.Lookup(n.Name).Class.Restarts()
+	f.takesDown = n.kind == killFault || n.text != "" && faultkind.Lookup(n.Name).Class.Restarts()
 	name := n.Name
 	switch {
 	case n.is("start"):

@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/allowance"
 )
 
 // Case is a checked history, with what the explanations of its violations have in common.
@@ -37,19 +38,37 @@ type Case struct {
 	reads *Measurement       // see MeasureReads
 }
 
-// Recording has the fields of anomaly.Recording that patterns need. They are documented there.
+// Recording is what a history holds beyond its Subject.
 type Recording struct {
-	About    *history.About
-	Revive   func() (*spec.Subject, error)
-	Excerpt  func(ops, inFlight []int32) (*spec.Subject, error)
-	Returned func(i int) int64
-	Failure  func(i int) string
-	Finds    func(key string, ops []int32) bool
-	Involved func(key string) (named, support []int)
-	Restart  func(ctx context.Context, initial history.Value) (flag string, passes, checked bool)
-
+	About *history.About // for the faults and the initial value
+	// Revive returns the same history with its failed operations pending. It is
+	// called at most once, to find a failed write that took effect.
+	Revive func() (*spec.Subject, error)
+	// Excerpt returns the history as if it had only these operations, with those of inFlight
+	// pending. Both are ascending indexes into the history.
+	Excerpt func(ops, inFlight []int32) (*spec.Subject, error)
+	// WithResults returns a history whose operation i is calls[i], but with the result of results[i]. Both are indexes
+	// into the history, and may repeat. DoubtModel needs it to find out whether the model accepts wrong results.
 	WithResults func(calls, results []int32) (*spec.Subject, error)
-	InitialName string // has its default filled in
+	// Returned is when the operation with this index returned, also if it failed.
+	Returned func(i int) int64
+	// Failure is the recorded error of the operation with this index, or "".
+	Failure func(i int) string
+	// Finds stands in for Level where an analysis decided. It reports whether the
+	// operations (indexes into the history) show the first finding of the key,
+	// and nothing that the whole history does not show.
+	Finds func(key string, ops []int32) bool
+	// Involved lists the operations that this finding names, failed ones included,
+	// and others that it needs to stand alone. Both are indexes into the history.
+	Involved func(key string) (named, support []int)
+	// Restart checks the whole history from another initial value, or from an unknown
+	// one if that is Absent, and returns the flag that says so. checked is false if the
+	// model does not take the value.
+	Restart func(ctx context.Context, initial history.Value) (flag string, passes, checked bool)
+	// InitialName is what a conclusion calls the initial value of a key, if the history continues an earlier one.
+	InitialName string
+	// Allowance limits the further checks of the whole history, such as those at weaker levels.
+	Allowance allowance.Allowance
 }
 
 const (

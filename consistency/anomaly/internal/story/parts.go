@@ -1,14 +1,13 @@
 package story
 
-// This file has the optional parts of a Story. Package anomaly turns each into its public type of the same name, and
-// documents the fields there.
+// This file has the optional parts of a Story. Package anomaly documents their fields, at its types of the same names.
 
 import "pinyon/consistency/anomaly/internal/wording"
 
-// Stale says how stale a read was, at the least.
+// Stale is documented at anomaly.Stale.
 type Stale struct {
-	Versions int
-	Late     int64
+	Versions int   `json:"versions"`
+	Late     int64 `json:"late_ns"`
 }
 
 // Bound is the bound on staleness that a read broke.
@@ -35,13 +34,16 @@ type Step struct {
 	Omitted     int
 }
 
-// Cause is a bug that would explain a violation.
+// Cause is documented at anomaly.Cause.
 type Cause struct {
-	Kind, F               string
-	Cases                 [][]int64
-	Ops                   []int64
-	Explained             int
-	Text, Example, Others string
-	Control               string
-	ExplainsAll           bool // of the results on which it was tested
+	Kind        string    `json:"kind"`
+	F           string    `json:"f,omitempty"`
+	Cases       [][]int64 `json:"cases"`
+	Ops         []int64   `json:"operations"`
+	Explained   int       `json:"explained"`
+	Text        string    `json:"text"`
+	Example     string    `json:"example,omitempty"`
+	Others      string    `json:"others,omitempty"`
+	Control     string    `json:"control,omitempty"`
+	ExplainsAll bool      `json:"-"` // of the results on which it was tested
 }

@@ -13,7 +13,7 @@
   package: consistency
 
 - rule: One version is no staleness.
-  file: detailed.go
+  file: parts.go
   old: 'return d.Versions == 1'
   new: 'return false'
   test: TestModelRuleGoesByTheDefinition

@@ -19,13 +19,6 @@
   test: TestStaleMissesHideNoViolation
   package: internal/pipeline
 
-- rule: A named oracle is not used on keys that break its assumptions.
-  file: assumptions.go
-  old: 'exempt[key] = true'
-  new: '_ = key'
-  test: TestOracleIsNotUsedWhereItsOwnTestFindsABreach
-  package: internal/pipeline
-
 - rule: A violation is checked again under the other designs.
   file: designs.go
   old: 'return algo.Map(d.likely, '

@@ -7,7 +7,7 @@
 
 - rule: An option that cannot be honoured is an error.
   file: takers.go
-  old: 'if s.topic&(t.takes|t.tolerates) == 0 &&'
-  new: 'if false && s.topic&(t.takes|t.tolerates) == 0 &&'
+  old: 'if s.topic&t.takes == 0 &&'
+  new: 'if false && s.topic&t.takes == 0 &&'
   test: TestErrorsAreNeverAPass
   package: .
