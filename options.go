@@ -9,6 +9,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/follow"
 )
@@ -144,9 +145,6 @@ func (o Options) internal() pipeline.Options {
 	}
 }
 
-func internalOptions(list []Options) (all []pipeline.Options) {
-	for _, o := range list {
-		all = append(all, o.internal())
-	}
-	return all
+func internalOptions(list []Options) []pipeline.Options {
+	return algo.Map(list, Options.internal)
 }

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/govalue"
 	"pinyon/internal/recorder"
 )
@@ -144,9 +145,6 @@ func Sequential[Object, In, Out any](fresh func() Object, call func(Object, In) 
 // runStress runs the stress test of the object that spec describes. Every Stress function ends here.
 func runStress(t TB, spec recorder.ObjectSpec, options []StressOptions) {
 	t.Helper()
-	var converted []recorder.StressOptions
-	for _, o := range options {
-		converted = append(converted, recorder.StressOptions(o))
-	}
+	converted := algo.Map(options, func(o StressOptions) recorder.StressOptions { return recorder.StressOptions(o) })
 	recorder.Stress(t, spec, converted)
 }

@@ -9,6 +9,7 @@ import (
 	"pinyon"
 	"pinyon/cmd/internal/cli"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/oracles"
 )
@@ -134,9 +135,7 @@ func (a *app) explainPlan(path string) error {
 }
 
 func oracleLines() (rows [][2]string) {
-	for _, o := range pinyon.RegisteredOracles() {
-		rows = append(rows, [2]string{o.Name, ownDoc})
-	}
+	rows = algo.Map(pinyon.RegisteredOracles(), func(o order.Oracle) [2]string { return [2]string{o.Name, ownDoc} })
 	for _, i := range oracles.Infos() {
 		rows = append(rows, [2]string{i.Name, firstSentence(i.Doc)})
 	}

@@ -16,6 +16,7 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/run"
 	"pinyon/cmd/internal/sweep"
+	"pinyon/internal/algo"
 )
 
 // sweepHelp is the description in "pinyon sweep --help".
@@ -157,9 +158,7 @@ func taskArguments(cmd *cobra.Command) []string {
 		flags = append(flags, cmd.Flags().Lookup(name))
 	}
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		if !slices.Contains(flags, f) {
-			flags = append(flags, f)
-		}
+		flags = algo.AppendNew(flags, f)
 	})
 	for _, f := range flags {
 		if !f.Changed || slices.Contains(notForTasks, f.Name) {

@@ -127,9 +127,7 @@ func newHintSorter(r *order.Rules, b budget.Budget) *hintSorter {
 			p.hard = append(p.hard, s.Relation)
 		}
 	}
-	for _, s := range r.Soft {
-		p.soft = append(p.soft, s.Relation)
-	}
+	p.soft = algo.Map(r.Soft, func(s order.Source) order.Relation { return s.Relation })
 	return p
 }
 
@@ -216,10 +214,5 @@ func (p *hintSorter) suggestsBefore(a, b int32) bool {
 
 // anyPrecedes reports whether one of the relations orders a before b.
 func anyPrecedes(relations []order.Relation, a, b int32) bool {
-	for _, r := range relations {
-		if r.Precedes(a, b) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(relations, func(r order.Relation) bool { return r.Precedes(a, b) })
 }

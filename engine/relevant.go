@@ -15,6 +15,7 @@ import (
 	"slices"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // relevance finds the pending updates that are worth trying in a configuration. A slot is an index into the search's
@@ -35,9 +36,7 @@ func newRelevance(p Problem, pending []int32) *relevance {
 		return nil
 	}
 	r := &relevance{Footprints: f, matters: make([]bool, len(pending))}
-	for _, y := range pending {
-		r.touches = append(r.touches, f.Touches(y))
-	}
+	r.touches = algo.Map(pending, func(y int32) []spec.Places { return f.Touches(y) })
 	return r
 }
 

@@ -161,10 +161,6 @@ func (c Claim) checkFaultFields() error {
 // portNames lists each of a node's ports once, the client port first.
 func (c Claim) portNames() []string {
 	names := []string{adapter.ClientPort}
-	for _, name := range c.Ports {
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
+	names = algo.AppendNew(names, c.Ports...)
 	return names
 }

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/traits"
 	"pinyon/models/internal/decode"
 )
@@ -24,12 +25,9 @@ func unsetEnum(field, zeroName string) decode.Field {
 
 // unset returns fields that an operation does not have, or that the model does not support. A client that prints one
 // struct for all operations writes them all the same, with zero values, and only those are accepted.
-func unset(names ...string) (fields []decode.Field) {
+func unset(names ...string) []decode.Field {
 	zero := decode.Anything.Where(unsupportedField, isZeroValue)
-	for _, name := range names {
-		fields = append(fields, decode.Optional(name, zero).Unlisted())
-	}
-	return fields
+	return algo.Map(names, func(name string) decode.Field { return decode.Optional(name, zero).Unlisted() })
 }
 
 // etcdRequest is one kind of operation, which is a request by itself or a step of a transaction.

@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/remark"
 	"pinyon/models/internal/decode"
 	"pinyon/models/internal/yamlmodel"
@@ -86,9 +87,7 @@ func refuseKeyless(h *history.Raw, v *history.View, model *yamlmodel.File) error
 // first part of each pair in a list.
 func namesIn(v history.Value) (names []history.Value) {
 	members, _ := v.Members()
-	for _, m := range members {
-		names = append(names, m.Key)
-	}
+	names = algo.Map(members, func(m history.Member) history.Value { return m.Key })
 	elems, _ := v.Elems()
 	for _, elem := range elems {
 		if elem.Kind() == history.KindArray {

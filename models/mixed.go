@@ -497,16 +497,8 @@ func (m *mixture) subject(name string) *spec.Subject {
 		// names the file of an operation; it is the same for all groups
 		all.File = s.File
 		all.Provisional = cmp.Or(all.Provisional, s.Provisional)
-		for _, warning := range s.Warnings {
-			if !slices.Contains(all.Warnings, warning) {
-				all.Warnings = append(all.Warnings, warning)
-			}
-		}
-		for _, notice := range s.Notices {
-			if !slices.Contains(all.Notices, notice) {
-				all.Notices = append(all.Notices, notice)
-			}
-		}
+		all.Warnings = algo.AppendNew(all.Warnings, s.Warnings...)
+		all.Notices = algo.AppendNew(all.Notices, s.Notices...)
 	}
 	return all
 }

@@ -227,10 +227,7 @@ func timedLockModel(unknown bool) spec.Model[timedLock, timedLockIn, history.Val
 		ReadOnly: func(_ timedLockIn, out *history.Value) bool { return out != nil && *out == history.False },
 		Text:     func(in timedLockIn, out *history.Value) string { return lockText(in.f, out) },
 		Describe: func(s timedLock) string {
-			var words []string
-			for _, h := range s.holds.Slice() {
-				words = append(words, h.String())
-			}
+			words := algo.Map(s.holds.Slice(), timedHold.String)
 			return cmp.Or(strings.Join(words, ", "), decode.Unless(s.early == noEarlyHolders, "unknown"), "free")
 		},
 	}, timedLockStep)

@@ -389,7 +389,7 @@ func (c *rowConflict) proof(h *history.Raw, v *history.View) *spec.Proof {
 // insert overwrites.
 func (c *rowConflict) describeInserts(h *history.Raw) string {
 	key := c.key.Label()
-	inserts := countOfSteps(countRole(c.changes, entersState), "insert")
+	inserts := phrase.Count(countRole(c.changes, entersState), "insert")
 	text := fmt.Sprintf("%s of key %s committed", inserts, key)
 	if c.changes[0].op == initialRow {
 		text = fmt.Sprintf("key %s has a row from the start, and %s of it committed", key, inserts)
@@ -407,7 +407,7 @@ func (c *rowConflict) describeInserts(h *history.Raw) string {
 // describeDeletes words a conflict in which a statement counted a row that had been deleted, with advice in case the
 // store's answers are no counts.
 func (c *rowConflict) describeDeletes(h *history.Raw) string {
-	deletes := countOfSteps(countRole(c.changes, entersState), "delete")
+	deletes := phrase.Count(countRole(c.changes, entersState), "delete")
 	text := fmt.Sprintf("%s of key %s each found its row", deletes, c.key.Label())
 	if countRole(c.changes, needsUndone) > 0 {
 		text = fmt.Sprintf("an update found the row of key %s after %s had removed it", c.key.Label(), deletes)
@@ -423,18 +423,11 @@ func (c *rowConflict) describeDeletes(h *history.Raw) string {
 func (c *rowConflict) describeUndos(verb, effect string) string {
 	subject := "no " + verb
 	if n := countRole(c.changes, undoesState); n > 0 {
-		subject = "only " + countOfSteps(n, verb)
+		subject = "only " + phrase.Count(n, verb)
 	}
 	text := fmt.Sprintf(", but %s can have %s in between", subject, effect)
 	if c.ruledOutBy != "" {
 		text += fmt.Sprintf("; every other %s of that key comes too early or too late %s", verb, c.ruledOutBy)
 	}
 	return text
-}
-
-func countOfSteps(n int, verb string) string {
-	if n == 1 {
-		return "1 " + verb
-	}
-	return fmt.Sprintf("%d %ss", n, verb)
 }

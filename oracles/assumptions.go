@@ -3,7 +3,10 @@ package oracles
 // This file says what each built-in oracle assumes about a store's hints. "pinyon oracles NAME" prints these
 // sentences. design.go adds those for which stores have other designs.
 
-import "pinyon/engine/order"
+import (
+	"pinyon/engine/order"
+	"pinyon/internal/algo"
+)
 
 // atomicRead is false if the hint is fetched by a request of its own, since a write may come in between.
 const atomicRead = "A read gets its position together with its value, from one state of the replica."
@@ -75,9 +78,6 @@ func assumptionsOf(name string) []order.Assumption {
 
 // untestable returns assumptions without Alternatives. In a history, a store that breaks one of these looks like a
 // store with a bug.
-func untestable(texts ...string) (list []order.Assumption) {
-	for _, text := range texts {
-		list = append(list, order.Assumption{Text: text})
-	}
-	return list
+func untestable(texts ...string) []order.Assumption {
+	return algo.Map(texts, func(text string) order.Assumption { return order.Assumption{Text: text} })
 }

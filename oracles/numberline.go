@@ -3,6 +3,7 @@ package oracles
 import (
 	"fmt"
 
+	"pinyon/internal/algo"
 	"pinyon/oracles/rule"
 )
 
@@ -25,11 +26,8 @@ func tupleLine(ties Ties, names ...string) *orderBy {
 // intOrInts is the type of a hint that may be either. Only oracles in Go have it.
 const intOrInts = ^rule.Type(0)
 
-func anyParts(names []string) (parts []part) {
-	for _, name := range names {
-		parts = append(parts, part{name, intOrInts})
-	}
-	return parts
+func anyParts(names []string) []part {
+	return algo.Map(names, func(name string) part { return part{name, intOrInts} })
 }
 
 // either names the hint of writes and that of reads, which may be one.

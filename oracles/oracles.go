@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 	"pinyon/oracles/rule"
 )
 
@@ -65,20 +66,12 @@ func steps(adds ...func(*history.View, *order.Rules) error) func(*history.View, 
 
 // Builtin returns the built-in oracles, sorted by name.
 func Builtin() []order.Oracle {
-	var list []order.Oracle
-	for _, b := range registry() {
-		list = append(list, b.oracle)
-	}
-	return list
+	return algo.Map(registry(), func(b builtin) order.Oracle { return b.oracle })
 }
 
 // Infos describes the built-in oracles, in the order of Builtin.
 func Infos() []Info {
-	var list []Info
-	for _, b := range registry() {
-		list = append(list, b.Info)
-	}
-	return list
+	return algo.Map(registry(), func(b builtin) Info { return b.Info })
 }
 
 // Lookup returns the built-in oracle called name. The name may be followed by settings that state the store's design,

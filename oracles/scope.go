@@ -113,13 +113,7 @@ func (s scope) groups(v *history.View) [][]int32 {
 	}
 	inShard := slices.DeleteFunc(slices.Clone(v.Positions()), func(op int32) bool { return s.shard[op] < 0 })
 	byShard := algo.Group(v.N, inShard, func(op int32) int32 { return s.shard[op] })
-	var groups [][]int32
-	for shard := range byShard.Len() {
-		if ops := byShard.Of(shard); len(ops) > 0 {
-			groups = append(groups, ops)
-		}
-	}
-	return groups
+	return byShard.NonEmpty()
 }
 
 // sameShard says whether a and b are in one shard. Without shards, that is always True.

@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 	"pinyon/oracles/rule"
 )
 
@@ -144,12 +145,7 @@ func supermajority(v *history.View, array *history.Column, must *order.Clock) []
 	}
 	reason := func(a, b int32) string {
 		list, _ := array.List(a)
-		n := 0
-		for _, c := range clocks {
-			if c.Precedes(a, b) {
-				n++
-			}
-		}
+		n := algo.Count(clocks, func(c *order.Clock) bool { return c.Precedes(a, b) })
 		return fmt.Sprintf("lower DIdx at the leader, %s, and at %d of %d replicas", must.Why(a, b), n, len(list))
 	}
 	lengths := lengthsOf(v, array)

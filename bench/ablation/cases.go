@@ -31,7 +31,7 @@ type benchCase struct {
 	// or memory. The test verifies that. The command does not use this field.
 	needs   []string
 	history source
-	model   binding // nil: the built-in model that the history names
+	model   binding // nil: the model that the history names
 	level   string  // "": linearizable
 	oracles []order.Oracle
 	engine  string // a value of the flag --engine; "": auto
@@ -44,7 +44,7 @@ func (c benchCase) subject() (*spec.Subject, error) {
 		return nil, err
 	}
 	if c.model == nil {
-		return builtinModel(h)
+		return own.Bind(h)
 	}
 	return c.model(h)
 }
@@ -181,7 +181,6 @@ var cases = []benchCase{
 	},
 	{
 		name: "custom bank, pending, hints", needs: []string{"subhistory/walk"}, oracles: executionOrder(),
-		model: customModel(own.Bank),
 		history: generated(gen.Shape{
 			Model: "own-bank", Clients: 6, Ops: 1000, Reads: 0.4, Crash: 0.05, Hint: "zxid", Slip: "lost",
 		}),
@@ -212,13 +211,12 @@ var cases = []benchCase{
 	},
 	{
 		name: "custom checksum, timeouts expire", needs: []string{"subhistory/configurations"},
-		model: customModel(own.Checksum),
 		history: generated(gen.Shape{
 			Model: "own-checksum", Clients: 1, Ops: 2000, Reads: 0.6, Crash: 0.3, Slip: "lost",
 		}, timeoutsExpire),
 	},
 	{
-		name: "custom checksum, timeouts", needs: []string{"subhistory/short-limits"}, model: customModel(own.Checksum),
+		name: "custom checksum, timeouts", needs: []string{"subhistory/short-limits"},
 		history: generated(gen.Shape{Model: "own-checksum", Clients: 2, Ops: 600, Reads: 0.5, Crash: 0.1}),
 	},
 
@@ -318,7 +316,7 @@ var cases = []benchCase{
 
 	// Custom models, of which the engine sees only a step function.
 	{
-		name: "custom bank, no reads", needs: []string{"subhistory/call-order"}, model: customModel(own.Bank),
+		name: "custom bank, no reads", needs: []string{"subhistory/call-order"},
 		history: generated(gen.Shape{Model: "own-bank", Clients: 16, Ops: 600}),
 	},
 	{
@@ -330,7 +328,7 @@ var cases = []benchCase{
 		history: recorded("checksum", nearlyInCallOrder()),
 	},
 	{
-		name: "custom appends", needs: []string{"subhistory/guided"}, model: customModel(own.Appends),
+		name: "custom appends", needs: []string{"subhistory/guided"},
 		history: generated(gen.Shape{Model: "own-appends", Clients: 8, Ops: 600, Reads: 0.4}),
 	},
 	{

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"pinyon/bench/gen"
-	"pinyon/bench/own"
 	"pinyon/bench/replicas"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -105,15 +104,6 @@ func inRounds(rounds int, operations ...string) (records []string) {
 // binding decodes a history by a model. The result is what the strategies check.
 type binding func(h *history.Raw) (*spec.Subject, error)
 
-// builtinModel binds a history to the built-in model that its header names.
-func builtinModel(h *history.Raw) (*spec.Subject, error) {
-	model, err := models.Lookup(h.Header.Model)
-	if err != nil {
-		return nil, err
-	}
-	return model.Bind(h, models.Options{})
-}
-
 // transactionsAndRegister binds the operations named txn to one model, and all others to a second model.
 func transactionsAndRegister(h *history.Raw) (*spec.Subject, error) {
 	transactions, err := models.Lookup("rw-register")
@@ -129,20 +119,6 @@ func transactionsAndRegister(h *history.Raw) (*spec.Subject, error) {
 		models.Rule{Pattern: "op:txn", Model: transactions},
 		models.Rule{Pattern: "*", Model: register})
 	return both.Bind(h, models.Options{})
-}
-
-// customModel binds a history to a model of package own, of which the engine sees only the step function.
-func customModel[S comparable](model own.Model[S]) binding {
-	return func(h *history.Raw) (*spec.Subject, error) {
-		typed, err := own.Decode(h)
-		if err != nil {
-			return nil, err
-		}
-		typed.Header.PendingExpires = h.Header.PendingExpires
-		return spec.Erase(typed, spec.Model[S, own.In, own.Out]{
-			Name: h.Header.Model, Init: model.Init, Step: model.Step, ReadOnly: own.ReadOnly,
-		})
-	}
 }
 
 // customRegister binds the history of a register to a model that has only a step function. A write has an

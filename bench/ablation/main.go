@@ -15,6 +15,7 @@ import (
 	"text/tabwriter"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // defaultMaxStates is the limit of states within which all strategies together must decide every case.
@@ -61,7 +62,7 @@ func ablate(cases []benchCase, selected *regexp.Regexp, maxStates int64) ([]stri
 		// listed has all strategies of the tables that were run, and attempted those that applied to the case.
 		for _, strategy := range with.listed {
 			if selected.MatchString(strategy) {
-				strategies = addOnce(strategies, strategy)
+				strategies = algo.AppendNew(strategies, strategy)
 			}
 		}
 		for _, strategy := range with.attempted {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -26,7 +27,7 @@ func TestEveryStrategyIsNeeded(t *testing.T) {
 			continue
 		}
 		for _, strategy := range with.listed {
-			listed = addOnce(listed, strategy)
+			listed = algo.AppendNew(listed, strategy)
 		}
 		for _, strategy := range c.needs {
 			named = append(named, strategy)

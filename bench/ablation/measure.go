@@ -7,13 +7,13 @@ import (
 	"context"
 	"fmt"
 	"runtime"
-	"slices"
 	"time"
 
 	"pinyon/bench/usage"
 	"pinyon/consistency"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // tablePrefix maps the package that owns a table of strategies to the start of their names here. The
@@ -40,22 +40,14 @@ type recorder struct {
 
 // Listed implements plan.Ablation.
 func (r recorder) Listed(table, strategy string) {
-	r.into.listed = addOnce(r.into.listed, tablePrefix[table]+strategy)
+	r.into.listed = algo.AppendNew(r.into.listed, tablePrefix[table]+strategy)
 }
 
 // Enabled implements plan.Ablation.
 func (r recorder) Enabled(table, strategy string) bool {
 	name := tablePrefix[table] + strategy
-	r.into.attempted = addOnce(r.into.attempted, name)
+	r.into.attempted = algo.AppendNew(r.into.attempted, name)
 	return name != r.disabled
-}
-
-// addOnce appends name to names unless it is there already.
-func addOnce(names []string, name string) []string {
-	if slices.Contains(names, name) {
-		return names
-	}
-	return append(names, name)
 }
 
 // measure checks the case without the strategy that is named by disabled, or with all strategies if that

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"pinyon/bench/gen"
-	"pinyon/bench/own"
 	"pinyon/consistency"
 	"pinyon/engine"
 	"pinyon/engine/budget"
@@ -103,9 +102,9 @@ func longCases() []benchCase {
 		{name: "baseline", history: long(repeating), engine: "wing-gong"},
 		{name: "custom register", history: long(repeating), model: customRegister},
 		{name: "logging register", history: long(gen.Shape{Model: "register", Stale: true, Seed: 3}), model: loggingRegister},
-		{name: "custom bank, hints", history: long(bank), model: customModel(own.Bank), oracles: executionOrder()},
-		{name: "custom bank, expiry", history: long(bank, timeoutsExpire), model: customModel(own.Bank)},
-		{name: "custom appends", history: long(gen.Shape{Model: "own-appends"}), model: customModel(own.Appends)},
+		{name: "custom bank, hints", history: long(bank), oracles: executionOrder()},
+		{name: "custom bank, expiry", history: long(bank, timeoutsExpire)},
+		{name: "custom appends", history: long(gen.Shape{Model: "own-appends"})},
 		{name: "versions", history: recorded("versioned-kv", contendedVersions())},
 		{name: "counter, expiry", history: long(counter, timeoutsExpire)},
 	}

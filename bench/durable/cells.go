@@ -1,5 +1,7 @@
 package main
 
+import "pinyon/internal/algo"
+
 // This file lists what is tested: the stores, their settings, and the faults that each should survive.
 
 // store is a cluster file with settings.
@@ -81,13 +83,7 @@ func (c *cell) label() string {
 
 // count returns the number of the cell's runs that had the given outcome.
 func (c *cell) count(o outcome) int {
-	n := 0
-	for _, r := range c.results {
-		if r.outcome == o {
-			n++
-		}
-	}
-	return n
+	return algo.Count(c.results, func(r result) bool { return r.outcome == o })
 }
 
 // controlSeeds is the most seeds that a control needs. One catch would be enough, and more show that it was no fluke.

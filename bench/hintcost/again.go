@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"pinyon/bench/own"
 	"pinyon/bench/usage"
 	"pinyon/consistency"
 	"pinyon/consistency/report"
@@ -34,7 +35,7 @@ func reportCostOfCheckingAgain(all []sample, oracles []order.Oracle, levels stri
 		if err != nil {
 			return err
 		}
-		subject, err := bind(h)
+		subject, err := own.Bind(h)
 		if err != nil {
 			return err
 		}
@@ -105,7 +106,7 @@ func measureWholeCheck(h *history.Raw, levelName string, oracle order.Oracle) (f
 		return first, 0, err
 	}
 	start := usage.CPU()
-	subject, err := bind(h)
+	subject, err := own.Bind(h)
 	if err != nil {
 		return first, 0, err
 	}
@@ -121,10 +122,10 @@ func measureWholeCheck(h *history.Raw, levelName string, oracle order.Oracle) (f
 	o := pipeline.Options{NoAdvice: true, Engine: consistency.Options{Timeout: maxWholeTime, Workers: 1}}
 	o.Definitions.Level = level
 	o.Definitions.Oracles = oracles
-	if custom := customModels[h.Header.Model]; custom != nil {
+	if _, isCustom := own.Named[h.Header.Model]; isCustom {
 		o.Definitions.Model = models.Entry{
 			Name: h.Header.Model,
-			Bind: func(h *history.Raw, _ models.Options) (*spec.Subject, error) { return custom(h) },
+			Bind: func(h *history.Raw, _ models.Options) (*spec.Subject, error) { return own.Bind(h) },
 		}
 	}
 	copied := h.Select(algo.Identity(h.Len())) // the check applies its options in place

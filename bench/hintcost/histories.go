@@ -9,10 +9,7 @@ import (
 	"slices"
 
 	"pinyon/bench/gen"
-	"pinyon/bench/own"
 	"pinyon/engine/history"
-	"pinyon/engine/spec"
-	"pinyon/internal/gomodel"
 	"pinyon/internal/testkit/simulated"
 	"pinyon/models"
 )
@@ -116,42 +113,4 @@ func withPlaces(recorded *simulated.History) (*history.Raw, error) {
 		}
 	}
 	return h, nil
-}
-
-// bind decodes a history by the model that its header names.
-func bind(h *history.Raw) (*spec.Subject, error) {
-	if custom := customModels[h.Header.Model]; custom != nil {
-		return custom(h)
-	}
-	model, err := models.Lookup(h.Header.Model)
-	if err != nil {
-		return nil, err
-	}
-	return model.Bind(h, models.Options{})
-}
-
-// customModels has the models of own.Named.
-var customModels = map[string]func(*history.Raw) (*spec.Subject, error){
-	"own-appends":   customModel(own.Appends),
-	"own-versioned": customModel(own.Versioned),
-	"own-cas":       customModel(own.Cas),
-	"own-bank":      customModel(own.Bank),
-	"own-jobs":      customModel(own.Jobs),
-	"own-scans":     customModel(own.Scans),
-	"own-cache":     customModel(own.Cache),
-	"own-checksum":  customModel(own.Checksum),
-}
-
-func customModel[S any](m own.Model[S]) func(*history.Raw) (*spec.Subject, error) {
-	return func(h *history.Raw) (*spec.Subject, error) {
-		typed, err := own.Decode(h)
-		if err != nil {
-			return nil, err
-		}
-		model := spec.Model[S, own.In, own.Out]{Name: h.Header.Model, Init: m.Init, Steps: m.Steps, ReadOnly: own.ReadOnly}
-		if m.Steps == nil {
-			model.Step = m.Step
-		}
-		return spec.Erase(typed, gomodel.ByContent(model)) // its states may contain slices and maps
-	}
 }

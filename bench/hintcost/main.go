@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"pinyon/bench/own"
 	"pinyon/bench/usage"
 	"pinyon/consistency"
 	"pinyon/engine/order"
@@ -166,7 +167,7 @@ func compare(s sample, oracles []order.Oracle, levelName string) (results []comp
 	if err != nil {
 		return nil, err
 	}
-	subject, err := bind(h)
+	subject, err := own.Bind(h)
 	if err != nil {
 		return nil, err
 	}
@@ -178,7 +179,7 @@ func compare(s sample, oracles []order.Oracle, levelName string) (results []comp
 	executed := positions(h, subject.View)
 	for _, oracle := range oracles {
 		addHints(h, executed, oracle)
-		if subject, err = bind(h); err != nil {
+		if subject, err = own.Bind(h); err != nil {
 			return nil, err
 		}
 		c.oracle = oracle.Name

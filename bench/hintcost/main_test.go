@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pinyon/bench/gen"
+	"pinyon/bench/own"
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -105,12 +106,12 @@ func bindWithHints(t *testing.T, generate func() (*history.Raw, error), oracle o
 	if err != nil {
 		t.Fatal(err)
 	}
-	plain, err := bind(h)
+	plain, err := own.Bind(h)
 	if err != nil {
 		t.Fatal(err)
 	}
 	addHints(h, positions(h, plain.View), oracle)
-	hinted, err := bind(h)
+	hinted, err := own.Bind(h)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
 )
 
 // In is the input of an operation, for every model. Each model says which of the arguments it uses, and for what.
@@ -78,6 +79,7 @@ type Untyped struct {
 	Steps  func(s, in, out any) []any // nil unless the Model has Steps
 	Equal  func(a, b any) bool        // nil: ==
 	Choose func(c Choice) In
+	bind   func(h *history.Raw) (*spec.Subject, error)
 }
 
 // Answer is an output as Porcupine's API gets it. That API has no notion of a pending operation, so the output
@@ -97,7 +99,7 @@ func outputOf(answer any) *Out {
 
 // untyped wraps the functions of m so that they take and return states of type any.
 func (m Model[S]) untyped() Untyped {
-	u := Untyped{Init: func() any { return m.Init() }, Choose: m.Choose}
+	u := Untyped{Init: func() any { return m.Init() }, Choose: m.Choose, bind: m.bind}
 	u.Apply = func(s any, in In) (any, Out) { return m.Apply(s.(S), in) }
 	u.Step = func(s, in, out any) (bool, any) {
 		next, ok := m.Step(s.(S), in.(In), outputOf(out))

@@ -14,7 +14,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime/debug"
-	"slices"
 	"syscall"
 	"time"
 
@@ -67,16 +66,11 @@ func (r row) measure(dir string) ([]figure, error) {
 				spent += time.Since(start)
 				seconds[i] = append(seconds[i], cost.CPU)
 				megabytes[i] = append(megabytes[i], cost.PeakMB-cost.BaseMB)
-				figures[i] = figure{Seconds: median(seconds[i]), MB: math.Round(median(megabytes[i])), Runs: turn + 1}
+				figures[i] = figure{Seconds: usage.Median(seconds[i]), MB: math.Round(usage.Median(megabytes[i])), Runs: turn + 1}
 			}
 		}
 	}
 	return figures, nil
-}
-
-func median(values []float64) float64 {
-	slices.Sort(values)
-	return (values[(len(values)-1)/2] + values[len(values)/2]) / 2
 }
 
 func writeHistory(path string, s *gen.Shape) error {

@@ -5,6 +5,7 @@ package usage
 import (
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"time"
 )
 
@@ -32,4 +33,13 @@ func Measure(check func() (verdict string)) Cost {
 	c.Wall = time.Since(start).Seconds()
 	c.PeakMB = Peak()
 	return c
+}
+
+// Median returns the median of some measurements, or 0 if there are none. It sorts them in place.
+func Median(values []float64) float64 {
+	if len(values) == 0 {
+		return 0
+	}
+	slices.Sort(values)
+	return (values[(len(values)-1)/2] + values[len(values)/2]) / 2
 }

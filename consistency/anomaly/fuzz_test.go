@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
@@ -59,7 +60,7 @@ func TestCoresAgainstBruteForce(t *testing.T) {
 		}
 		e := cores.NewExplorer(c.current(), budget.Budget{}, &spec.Part{Ops: c.Subject.View.N})
 		for range 2 {
-			part := e.Cut(e.Closure(opset.Filter(e.Pool, func(int32) bool { return rng.IntN(3) == 0 })))
+			part := e.Cut(e.Closure(algo.Filter(e.Pool, func(int32) bool { return rng.IntN(3) == 0 })))
 			if closures++; !c.possible(t, part.Ops, part.InFlight) {
 				t.Errorf("%s: the closure %+v of a consistent history is a violation\n%s", c.Level.Name, part, h.Text())
 			}

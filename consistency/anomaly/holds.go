@@ -91,9 +91,7 @@ func (c *Case) brief(ctx context.Context, l consistency.Level) spec.Kind {
 // weaker lists the levels that do not imply this one, stronger ones first.
 func weaker(level string) (names []string) {
 	for _, pair := range consistency.Implications() {
-		if !slices.Contains(names, pair[1]) {
-			names = append(names, pair[1])
-		}
+		names = algo.AppendNew(names, pair[1])
 	}
 	below := map[string]int{}
 	for _, a := range names {

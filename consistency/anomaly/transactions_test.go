@@ -9,10 +9,10 @@ import (
 	"pinyon/bench/gen"
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly/internal/cores"
-	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/testkit/cellgen"
 	"pinyon/internal/testkit/effort"
 	"pinyon/models"
@@ -52,7 +52,7 @@ func TestTransactionCores(t *testing.T) {
 		if e.Txns.Cycle(e.Pool, e.TxnOrder()) != nil {
 			t.Fatalf("history %d is consistent, but has a cycle", n)
 		}
-		seeds := opset.Filter(e.Pool, func(int32) bool { return rng.IntN(3) == 0 })
+		seeds := algo.Filter(e.Pool, func(int32) bool { return rng.IntN(3) == 0 })
 		for _, part := range []cores.Core{e.Cut(e.Closure(seeds)), e.CoreWithSuppliers(seeds)} {
 			if !c.possible(t, part.Ops, part.InFlight) {
 				t.Fatalf("history %d is consistent, but its core %+v is not", n, part)

@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
 	"pinyon/internal/taxonomy"
 )
@@ -54,7 +55,7 @@ func write(s *story.Story) *Anomaly {
 		op.Culprit, row[x] = x == s.Culprit, len(a.Ops)
 		a.Ops = append(a.Ops, op)
 	}
-	if isDrawn := func(x int32) bool { _, ok := row[x]; return ok }; opset.Every(s.Overlap, isDrawn) {
+	if isDrawn := func(x int32) bool { _, ok := row[x]; return ok }; algo.All(s.Overlap, isDrawn) {
 		a.Overlap = algo.Map(s.Overlap, func(x int32) int { return row[x] })
 	}
 	for _, l := range s.Links {
@@ -137,7 +138,7 @@ func omitted(e *cores.Explorer, size, shown int) string {
 		return fmt.Sprintf("Only some of the %d operations are shown. "+
 			"The search for a smaller counterexample found none within its budget.", size)
 	}
-	return fmt.Sprintf("Not shown: %s that these results depend on.", wording.Count(size-shown, "more operation"))
+	return fmt.Sprintf("Not shown: %s that these results depend on.", phrase.Count(size-shown, "more operation"))
 }
 
 // chooseAxis draws by recorded times if they agree with the clock that decides.

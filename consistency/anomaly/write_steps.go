@@ -8,9 +8,9 @@ import (
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/transactions"
-	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
 )
 
 // addSteps gives the transactions of the finished Anomaly a their steps, and their labels: the short names by which
@@ -57,7 +57,7 @@ func (a *Anomaly) listSteps(row int, uses *spec.CellUses, x int32, cells []int32
 	skipped := 0
 	skip := func() {
 		if skipped > 0 {
-			op.Steps = append(op.Steps, "("+wording.Count(skipped, "more step")+")")
+			op.Steps = append(op.Steps, "("+phrase.Count(skipped, "more step")+")")
 			skipped = 0
 		}
 	}

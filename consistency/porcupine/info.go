@@ -21,6 +21,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/govalue"
 	"pinyon/internal/remark"
 )
@@ -58,8 +59,8 @@ func newInfo(m Model, parts []partition, timeout time.Duration) LinearizationInf
 		part.Translate(func(op int32) int32 { return op + int32(opsSoFar) }) // to indexes in the joined history
 		v.Parts = append(v.Parts, part)
 		v.Kind = spec.Worse(v.Kind, part.Kind)
-		notices = appendNew(notices, p.notices)
-		v.Warnings = appendNew(v.Warnings, p.warnings)
+		notices = algo.AppendNew(notices, p.notices...)
+		v.Warnings = algo.AppendNew(v.Warnings, p.warnings...)
 		opsSoFar += len(p.ops)
 	}
 	v.AddNotices(notices...)
@@ -69,16 +70,6 @@ func newInfo(m Model, parts []partition, timeout time.Duration) LinearizationInf
 	v.Counts = spec.Counts{OK: opsSoFar, Constrained: opsSoFar, Keys: len(v.Parts)}
 	v.Split = true // the keys were checked separately
 	return li
-}
-
-// appendNew appends to list the elements of more that it lacks.
-func appendNew[T comparable](list, more []T) []T {
-	for _, element := range more {
-		if !slices.Contains(list, element) {
-			list = append(list, element)
-		}
-	}
-	return list
 }
 
 // longestOrder returns the longest legal order of p's operations that any search has found.

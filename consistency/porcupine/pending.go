@@ -18,6 +18,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // markPending marks as pending the eligible operations of h that look like timeouts. Such an operation
@@ -73,12 +74,7 @@ func completeWitness(ctx context.Context, m *Model, h *engineHistory, witness []
 	// Replay the witness to find the state at its end. If that fails, no operation keeps its mark.
 	replayed := falseIfPanics(func() bool {
 		current = m.Init()
-		for _, x := range witness {
-			if !step(x) {
-				return false
-			}
-		}
-		return true
+		return algo.All(witness, step)
 	})
 	complete = true
 	for x := range int32(len(h.Ops)) {

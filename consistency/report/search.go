@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -232,12 +233,7 @@ func (in *Input) mainReason(e *spec.Explanation, withKey bool) string {
 // refusals says why each candidate cannot come next.
 func (in *Input) refusals(e *spec.Explanation, withKey, all bool) []string {
 	if !all {
-		more := 0
-		for _, r := range e.Refused {
-			if r.Op != e.Op {
-				more++
-			}
-		}
+		more := algo.Count(e.Refused, func(r spec.Refusal) bool { return r.Op != e.Op })
 		if more == 0 {
 			return nil
 		}

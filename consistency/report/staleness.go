@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"pinyon/consistency"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -111,12 +112,7 @@ func (t *text) staleGroups(what string, m *consistency.Staleness, groups []consi
 	if len(groups) < 2 {
 		return
 	}
-	stale := 0
-	for _, g := range groups {
-		if g.Stale > 0 {
-			stale++
-		}
-	}
+	stale := algo.Count(groups, func(g consistency.StaleCount) bool { return g.Stale > 0 })
 	shown := groups[:min(stale, shownStale)]
 	name, share := 0, 0
 	for _, g := range shown {

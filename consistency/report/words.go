@@ -9,12 +9,8 @@ import (
 // number writes n with a comma between thousands.
 func number[T ~int | ~int32 | ~int64](n T) string { return phrase.Number(n) }
 
-// counted writes "1 key" or "8 keys".
 func counted[T ~int | ~int32 | ~int64](n T, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return number(n) + " " + many
+	return phrase.Counted(n, one, many)
 }
 
 // printable makes s readable, and escapes what would act on a terminal: recorded text

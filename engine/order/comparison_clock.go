@@ -95,7 +95,7 @@ func (c *chainCover) countPredecessors() {
 }
 
 // groups returns the completed operations of each group.
-func (c *chainCover) groups() (groups [][]int32) {
+func (c *chainCover) groups() [][]int32 {
 	// This is a disjoint-set forest over the chains.
 	parent := algo.Identity(len(c.chains))
 	root := func(chain int32) int32 {
@@ -112,12 +112,7 @@ func (c *chainCover) groups() (groups [][]int32) {
 	}
 	completed := slices.DeleteFunc(slices.Clone(c.ops), func(op int32) bool { return c.view.Info[op] })
 	byRoot := algo.Group(len(c.chains), completed, func(op int32) int32 { return root(c.chain[op]) })
-	for i := range byRoot.Len() {
-		if ops := byRoot.Of(i); len(ops) > 0 {
-			groups = append(groups, ops)
-		}
-	}
-	return groups
+	return byRoot.NonEmpty()
 }
 
 // renumberIfExact reports whether the clock has just the order of a group. If so, it closes the gaps between the

@@ -67,7 +67,7 @@ func (g *Graph) shorten(cycle []int32) []int32 {
 }
 
 // shortest returns a shortest cycle through start among ops, or nil.
-func (g *Graph) shortest(ops []int32, start int32) (cycle []int32) {
+func (g *Graph) shortest(ops []int32, start int32) []int32 {
 	arcs := func(a int32, visit func(b, label int32)) {
 		for _, b := range ops {
 			if a != b && g.Precedes(a, b) {
@@ -75,10 +75,7 @@ func (g *Graph) shortest(ops []int32, start int32) (cycle []int32) {
 			}
 		}
 	}
-	for _, arc := range algo.ShortestPath(start, start, arcs) {
-		cycle = append(cycle, arc.From)
-	}
-	return cycle
+	return algo.Map(algo.ShortestPath(start, start, arcs), func(arc algo.Arc) int32 { return arc.From })
 }
 
 func (g *Graph) links(cycle []int32) []Link {

@@ -121,18 +121,13 @@ func (c *Clock) coversQueues(d *Clock) (covers, known bool) {
 }
 
 // members lists the operations of each group of the clock.
-func (c *Clock) members() (groups [][]int32) {
+func (c *Clock) members() [][]int32 {
 	if c.Within == nil {
 		return [][]int32{algo.Identity(len(c.Out))}
 	}
 	within, n := dense(c.Within)
 	lists := algo.GroupIndexes(int(n), within)
-	for w := range n {
-		if group := lists.Of(w); len(group) > 0 {
-			groups = append(groups, group)
-		}
-	}
-	return groups
+	return lists.NonEmpty()
 }
 
 // dense returns groups numbered below n, where n is not far above their count;

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // Relation is one source of order. Precedes(a, a) is never asked.
@@ -167,11 +168,8 @@ func (r *Rules) AddFinding(words string, ops ...int32) {
 }
 
 // Contradictions are the operations of the findings.
-func (r *Rules) Contradictions() (list [][]int32) {
-	for _, f := range r.Findings {
-		list = append(list, f.Ops)
-	}
-	return list
+func (r *Rules) Contradictions() [][]int32 {
+	return algo.Map(r.Findings, func(f Finding) []int32 { return f.Ops })
 }
 
 // HasConditions reports whether the oracles require more of an order than that it obeys hard order.

@@ -1,18 +1,17 @@
 package order
 
-import "pinyon/engine/history"
+import (
+	"pinyon/engine/history"
+	"pinyon/internal/algo"
+)
 
 // Slice returns the rules restricted to the operations keep, which become
 // 0..len(keep)-1 in the View v.
 func (r *Rules) Slice(keep []int32, v *history.View) *Rules {
 	sliced := &Rules{View: v, Hard: sliceAll(r.Hard, keep), Soft: sliceAll(r.Soft, keep)}
 	sliced.Findings = r.sliceFindings(keep)
-	for _, n := range r.Numberings {
-		sliced.Numberings = append(sliced.Numberings, n.slice(keep))
-	}
-	for _, log := range r.Logs {
-		sliced.Logs = append(sliced.Logs, log.slice(keep))
-	}
+	sliced.Numberings = algo.Map(r.Numberings, func(n Numbering) Numbering { return n.slice(keep) })
+	sliced.Logs = algo.Map(r.Logs, func(log Log) Log { return log.slice(keep) })
 	return sliced
 }
 

@@ -61,6 +61,38 @@ func Map[T, U any](list []T, f func(T) U) (mapped []U) {
 	return mapped
 }
 
+// Filter returns a new list of the elements for which holds is true, or nil if there are none.
+func Filter[T any](list []T, holds func(T) bool) (kept []T) {
+	for _, x := range list {
+		if holds(x) {
+			kept = append(kept, x)
+		}
+	}
+	return kept
+}
+
+// AppendNew appends each of the elements that the list does not contain yet.
+func AppendNew[T comparable](list []T, elements ...T) []T {
+	for _, x := range elements {
+		if !slices.Contains(list, x) {
+			list = append(list, x)
+		}
+	}
+	return list
+}
+
+// Minus returns a copy of a list, less one equal element for each of the others.
+func Minus[T comparable](list, others []T) []T {
+	counts := map[T]int{}
+	for _, other := range others {
+		counts[other]++
+	}
+	return slices.DeleteFunc(slices.Clone(list), func(x T) bool {
+		counts[x]--
+		return counts[x] >= 0
+	})
+}
+
 // Count returns for how many elements holds is true.
 func Count[T any](list []T, holds func(T) bool) (n int) {
 	for _, x := range list {

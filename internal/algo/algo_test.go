@@ -190,3 +190,16 @@ func TestLists(t *testing.T) {
 		}
 	}
 }
+
+func TestListHelpersKeepTheOrder(t *testing.T) {
+	list := []int32{3, 1, 3, 2}
+	for name, c := range map[string]struct{ got, want []int32 }{
+		"Filter":    {Filter(list, func(x int32) bool { return x > 1 }), []int32{3, 3, 2}},
+		"AppendNew": {AppendNew([]int32{2}, list...), []int32{2, 3, 1}},
+		"Minus":     {Minus(list, []int32{3, 4}), []int32{1, 3, 2}},
+	} {
+		if !slices.Equal(c.got, c.want) {
+			t.Errorf("%s: got %v, want %v", name, c.got, c.want)
+		}
+	}
+}

@@ -20,6 +20,16 @@ func (l *Lists) Of(k int32) []int32 { return l.All[l.From[k]:l.From[k+1]] }
 // Len returns the number of lists.
 func (l *Lists) Len() int32 { return int32(len(l.From) - 1) }
 
+// NonEmpty returns the lists that have an item, in the order of their numbers.
+func (l *Lists) NonEmpty() (lists [][]int32) {
+	for k := range l.Len() {
+		if list := l.Of(k); len(list) > 0 {
+			lists = append(lists, list)
+		}
+	}
+	return lists
+}
+
 // Group makes n lists, and puts each item x on list number list(x), or on none if that is negative. It calls list
 // twice for each item.
 func Group(n int, items []int32, list func(x int32) int32) Lists {

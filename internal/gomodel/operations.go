@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/govalue"
 	"pinyon/internal/phrase"
 )
@@ -106,10 +107,7 @@ func hintValue(column *history.Column, op int32) history.Value {
 		return history.Int(n)
 	}
 	if list, ok := column.List(op); ok {
-		var elements []history.Value
-		for _, n := range list {
-			elements = append(elements, history.Int(n))
-		}
+		elements := algo.Map(list, history.Int)
 		return history.Array(elements...)
 	}
 	if object, ok := column.Object(op); ok {

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // Read stores x in *p. A struct's fields match by name or json tag, in upper or lower case, and may be omitted. An
@@ -126,10 +127,7 @@ func (c *Codec) readExactly(x history.Value, v reflect.Value) {
 func namedField(v reflect.Value, key history.Value) reflect.Value {
 	name, _ := key.Str()
 	fields := infoOf(v.Type()).fields
-	var names []string
-	for _, f := range fields {
-		names = append(names, f.Name)
-	}
+	names := algo.Map(fields, func(f reflect.StructField) string { return f.Name })
 	if i := slices.Index(names, name); i >= 0 {
 		return fieldOf(v, fields[i])
 	}

@@ -97,10 +97,10 @@ func parseNumber(text string, number *big.Rat) bool {
 
 // mergeLists is Merges for a list that is not simply overwritten. It may be a queue, a sorted set or a tuple.
 func mergeLists(base, mine, theirs []string) []Edit {
-	rest := minus(theirs, minus(base, mine))
-	additions := minus(mine, base)
+	rest := algo.Minus(theirs, algo.Minus(base, mine))
+	additions := algo.Minus(mine, base)
 	all := slices.Concat(rest, additions)
-	once := slices.Concat(rest, minus(additions, minus(theirs, base)))
+	once := slices.Concat(rest, algo.Minus(additions, algo.Minus(theirs, base)))
 	merges := []Edit{{Text: listOf(all), Manner: added}, {Text: listOf(once), Manner: addedOnce}}
 	if slices.IsSortedFunc(mine, compareElements) && slices.IsSortedFunc(theirs, compareElements) {
 		merges = append(merges, Edit{Text: listOf(algo.SortedFunc(once, compareElements)), Manner: sorted})
@@ -119,18 +119,6 @@ func compareElements(a, b string) int {
 	return strings.Compare(a, b)
 }
 
-// minus returns the elements that are left if each of others takes away the first that is equal to it.
-func minus(elements, others []string) []string {
-	counts := map[string]int{}
-	for _, other := range others {
-		counts[other]++
-	}
-	return slices.DeleteFunc(slices.Clone(elements), func(element string) bool {
-		counts[element]--
-		return counts[element] >= 0
-	})
-}
-
 // Mixes returns the states that have some parts as they are in a, and the others as they are in b. It leaves out a and b.
 func Mixes(a, b string) []Edit {
 	return slices.DeleteFunc(mixes(a, b), func(e Edit) bool { return e.Text == a || e.Text == b })
@@ -146,7 +134,7 @@ func mixes(a, b string) []Edit {
 		ofA := Items(a)
 		ofB := Items(b)
 		// In a queue that has moved on, all positions differ, and they are not separate parts.
-		isTuple := len(ofA) == len(ofB) && (len(ofA) == 2 || len(minus(ofA, ofB)) != 1)
+		isTuple := len(ofA) == len(ofB) && (len(ofA) == 2 || len(algo.Minus(ofA, ofB)) != 1)
 		if isTuple {
 			return combine(len(ofA), listOf, func(i int) []Edit { return mixes(ofA[i], ofB[i]) })
 		}

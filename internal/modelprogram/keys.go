@@ -14,6 +14,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/jsonstate"
 	"pinyon/internal/ondemand"
 )
@@ -152,10 +153,7 @@ func (a *answer) neededKeys() string {
 	case a.need == nil:
 		return "no keys"
 	}
-	var quoted []string
-	for _, name := range a.need {
-		quoted = append(quoted, history.String(name).Text())
-	}
+	quoted := algo.Map(a.need, func(name string) string { return history.String(name).Text() })
 	return listOf(quoted)
 }
 

@@ -11,6 +11,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"pinyon/internal/algo"
 )
 
 // File is an output that a command intends to write.
@@ -37,10 +39,7 @@ func (r *Refusal) Error() string {
 // Check returns a [Refusal] for the first of files that Write would refuse, that is one of the inputs, or that is
 // also an earlier one of files.
 func Check(inputs []string, files ...File) error {
-	var read []place
-	for _, input := range inputs {
-		read = append(read, locate(input))
-	}
+	read := algo.Map(inputs, locate)
 	flagOf := map[string]string{} // by the resolved path of each output
 	for _, f := range files {
 		if f.Path == "" {

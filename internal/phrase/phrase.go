@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"pinyon/internal/algo"
 )
 
 // Count writes a number with a noun, such as "1 run" or "2 runs". The plural of the noun must be regular.
@@ -35,14 +37,23 @@ func And(names []string) string {
 }
 
 // Each returns the text of each element, or nil for an empty list.
-func Each[T any](list []T, text func(T) string) (texts []string) {
-	for _, x := range list {
-		texts = append(texts, text(x))
-	}
-	return texts
-}
+func Each[T any](list []T, text func(T) string) []string { return algo.Map(list, text) }
 
 // Join writes the text of each element, with sep between them.
 func Join[T any](list []T, sep string, text func(T) string) string {
 	return strings.Join(Each(list, text), sep)
+}
+
+// Counted writes a number as Number does, and then the words for one or for many: "1 key has", "1,200 keys have".
+func Counted[T ~int | ~int32 | ~int64](n T, one, many string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return Number(n) + " " + many
+}
+
+// FirstLine returns a text up to its first line feed.
+func FirstLine(text string) string {
+	line, _, _ := strings.Cut(text, "\n")
+	return line
 }

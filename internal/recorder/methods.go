@@ -10,6 +10,8 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+
+	"pinyon/internal/algo"
 )
 
 // A Method is a method that is looked for by its name.
@@ -23,11 +25,8 @@ type Method struct {
 }
 
 // Methods returns a Method for each name, which is also the name of its field.
-func Methods(names ...string) (methods []Method) {
-	for _, name := range names {
-		methods = append(methods, Method{Name: name, Fields: []string{name}})
-	}
-	return methods
+func Methods(names ...string) []Method {
+	return algo.Map(names, func(name string) Method { return Method{Name: name, Fields: []string{name}} })
 }
 
 // Adapt sets the nil functions of the struct *functions to those methods of object whose signatures are close

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"pinyon/internal/algo"
 )
 
 // script is a scenario together with the arguments of generate that produced its steps.
@@ -167,10 +169,7 @@ func (st *stressTester) legal(s script) bool {
 func (st *stressTester) token(s script) string {
 	var lanes []string
 	for _, lane := range s.lanes {
-		var names []string
-		for _, step := range lane {
-			names = append(names, step.name)
-		}
+		names := algo.Map(lane, func(step namedStep) string { return step.name })
 		lanes = append(lanes, strings.Join(names, "."))
 	}
 	return fmt.Sprintf("%x-%x-%d-%s", st.id.hash(), s.seed, s.scale, strings.Join(lanes, "/"))

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
@@ -63,10 +62,5 @@ func (t tally) warnings(notices []spec.Notice) (lines string) {
 	return lines
 }
 
-// counted writes a number with a noun, in the plural if necessary, and with commas between thousands: "1,200
-// calls".
-func counted(n int, noun string) string {
-	// Count writes the number and then the noun. Only its noun is used.
-	_, noun, _ = strings.Cut(phrase.Count(n, noun), " ")
-	return phrase.Number(n) + " " + noun
-}
+// counted writes a number with a noun whose plural ends in s.
+func counted(n int, noun string) string { return phrase.Counted(n, noun, noun+"s") }

@@ -70,13 +70,8 @@ func (p *progress) overlapsOften() bool {
 }
 
 // neverSucceeded lists the operations that always returned an error.
-func (p *progress) neverSucceeded() (names []string) {
-	for _, name := range algo.SortedKeys(p.everSucceeded) {
-		if !p.everSucceeded[name] {
-			names = append(names, name)
-		}
-	}
-	return names
+func (p *progress) neverSucceeded() []string {
+	return algo.Filter(algo.SortedKeys(p.everSucceeded), func(name string) bool { return !p.everSucceeded[name] })
 }
 
 // blockedByErrors reports whether errors have kept every write, or every call, from being tested.

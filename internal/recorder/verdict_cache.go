@@ -70,12 +70,7 @@ func (m *verdictCache) lookup(ops round) (verdict, bool) {
 	for _, op := range m.byCaller {
 		// For each call, hash how many calls returned before it began, and how many began before it returned.
 		// These two counts determine the real-time order.
-		returned := 0
-		for _, other := range ops {
-			if other.retSeq < op.callSeq {
-				returned++
-			}
-		}
+		returned := algo.Count(ops, func(other loggedOp[*Op, result]) bool { return other.retSeq < op.callSeq })
 		m.orderHash = maphash.Comparable(hashSeed, [3]uint64{m.orderHash, uint64(returned), calledBefore(ops, op.retSeq)})
 	}
 	v, ok := m.byOrder[m.orderHash]
@@ -158,10 +153,7 @@ func (m *verdictCache) add(ops round, v verdict, r *pipeline.Result) {
 		return
 	}
 	for _, part := range r.Report.Verdict.Parts {
-		var order []int
-		for _, x := range part.Witness {
-			order = append(order, slices.Index(m.byCaller, ops[view.Ops[x]]))
-		}
+		order := algo.Map(part.Witness, func(x int32) int { return slices.Index(m.byCaller, ops[view.Ops[x]]) })
 		p.orders = append(p.orders, order)
 		placed += len(order)
 	}

@@ -12,14 +12,12 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // methods returns the name of the StepKind of each step. The site of a call is an index into the result.
-func (s script) methods() (names []string) {
-	for _, step := range slices.Concat(s.lanes...) {
-		names = append(names, step.method)
-	}
-	return names
+func (s script) methods() []string {
+	return algo.Map(slices.Concat(s.lanes...), func(step namedStep) string { return step.method })
 }
 
 // methodOf returns the name of the user's function that made a call.

@@ -87,7 +87,7 @@ func changesOfElements(path string, before, after []item) (changes []string) {
 			return changes
 		}
 	}
-	return removalsAndAdditions(path, minus(before, after), minus(after, before))
+	return removalsAndAdditions(path, algo.Minus(before, after), algo.Minus(after, before))
 }
 
 // orReordered returns the changes of a collection that is known to differ.
@@ -96,18 +96,6 @@ func orReordered(path string, changes []string) []string {
 		return []string{at(path, "reordered")}
 	}
 	return changes
-}
-
-// minus returns the items that are left if each of others takes away one that is equal to it.
-func minus(items, others []item) []item {
-	counts := map[item]int{}
-	for _, other := range others {
-		counts[other]++
-	}
-	return slices.DeleteFunc(slices.Clone(items), func(i item) bool {
-		counts[i]--
-		return counts[i] >= 0
-	})
 }
 
 func removalsAndAdditions(path string, removed, added []item) (changes []string) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 )
 
@@ -90,10 +91,7 @@ func Sorted(state string) string {
 	if !ok {
 		return state
 	}
-	var items []string
-	for _, i := range c.items {
-		items = append(items, i.label+Sorted(i.value))
-	}
+	items := algo.Map(c.items, func(i item) string { return i.label + Sorted(i.value) })
 	slices.Sort(items)
 	return c.open + strings.Join(items, c.separator) + c.close
 }

@@ -7,7 +7,6 @@ import (
 	"unicode/utf8"
 
 	"pinyon/engine/history/suggest"
-	"pinyon/internal/algo"
 )
 
 // Error is a condition that does not compile.
@@ -49,8 +48,5 @@ func DidYouMean(name string, known []string) string {
 	if slices.Contains(known, name) {
 		return "" // known, so something else is wrong with it
 	}
-	if near := suggest.Closest(name, algo.Sorted(known)); near != "" {
-		return " (did you mean " + near + "?)"
-	}
-	return ""
+	return suggest.Aside(name, known)
 }

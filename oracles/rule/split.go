@@ -172,10 +172,7 @@ func (b *Bound) Parts() (p Parts, ok bool) {
 func (s *shape) instance(name string, value *operand, v *history.View) (each []Compare) {
 	var asks [2]func(op int32) Tri
 	for side, conds := range s.eachAsks {
-		var at []*cond
-		for _, c := range conds {
-			at = append(at, c.with(name, value))
-		}
+		at := algo.Map(conds, func(c *cond) *cond { return c.with(name, value) })
 		asks[side] = allOf(at, v)
 	}
 	asked := func(asks func(op int32) Tri, get func(op int32) (int64, bool)) func(op int32) (int64, bool) {

@@ -102,11 +102,7 @@ var typedChecks = map[string]typedCheck{
 // newTypedCheck returns the check of the model m, whose state has the type S, through Pinyon's generic API.
 func newTypedCheck[S any](m own.Model[S]) typedCheck {
 	return func(ctx context.Context, h *history.Of[own.In, own.Out], o pinyon.Options) (*spec.Verdict, error) {
-		model := pinyon.Model[S, own.In, own.Out]{Name: "own", Init: m.Init, Steps: m.Steps, ReadOnly: own.ReadOnly}
-		if m.Steps == nil { // a model has either Steps, which may return several next states, or Step
-			model.Step = m.Step
-		}
-		r, err := pinyon.Check(ctx, h, model, o)
+		r, err := pinyon.Check(ctx, h, m.Typed("own"), o)
 		if err != nil {
 			return nil, err
 		}

@@ -2,7 +2,6 @@ package bench
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,8 +14,10 @@ import (
 	"syscall"
 	"time"
 
+	"pinyon/bench/usage"
 	"pinyon/cmd/internal/cli"
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/output"
 	"pinyon/internal/phrase"
 )
@@ -259,15 +260,7 @@ func impliedVerdict(job *benchJob) string {
 
 // median is the median of a field over measures; 0 of none.
 func median(ms []measure, field func(m *measure) float64) float64 {
-	var all []float64
-	for i := range ms {
-		all = append(all, field(&ms[i]))
-	}
-	slices.SortFunc(all, cmp.Compare)
-	if len(all) == 0 {
-		return 0
-	}
-	return (all[(len(all)-1)/2] + all[len(all)/2]) / 2
+	return usage.Median(algo.Map(ms, func(m measure) float64 { return field(&m) }))
 }
 
 func cpuOf(m *measure) float64 { return m.CPU }

@@ -14,6 +14,7 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/taxonomy"
 )
@@ -96,9 +97,9 @@ func (p *dryRunPrinter) limit(n, most int) int {
 
 func (p *dryRunPrinter) print() {
 	run := p.run
-	size := countOf(run.Operations, "operation", "operations") + " by " + countOf(run.Processes, "process", "processes")
+	size := phrase.Counted(run.Operations, "operation", "operations") + " by " + phrase.Counted(run.Processes, "process", "processes")
 	if run.Keys > 0 {
-		size += " on " + countOf(run.Keys, "key", "keys")
+		size += " on " + phrase.Counted(run.Keys, "key", "keys")
 	}
 	p.PrintLine("%s: %s", run.Path, size)
 	p.PrintList(p.settings())
@@ -116,14 +117,6 @@ func (p *dryRunPrinter) print() {
 		p.PrintList(remarks)
 	}
 	p.Print("\n")
-}
-
-// countOf writes a number with the right form of a noun.
-func countOf(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return phrase.Number(n) + " " + many
 }
 
 // settings returns the rows that say what holds for the whole history.
@@ -153,7 +146,7 @@ func (p *dryRunPrinter) settings() (rows [][2]string) {
 		add("times", run.Time.Text)
 	}
 	for _, oracle := range run.Oracles {
-		text := fmt.Sprintf("%s, which orders %s", oracle.Name, countOf(oracle.Ordered, "operation", "operations"))
+		text := fmt.Sprintf("%s, which orders %s", oracle.Name, phrase.Counted(oracle.Ordered, "operation", "operations"))
 		if len(oracle.Hints) > 0 {
 			text += " by " + phrase.And(oracle.Hints)
 		}
@@ -207,7 +200,7 @@ func (p *dryRunPrinter) printGroup(kinds []report.OperationKind) {
 		}
 		for _, other := range shown[i:] {
 			if sharesExample(other) {
-				p.PrintLine("  %s %s", countOf(other.Count, noun, noun+"s"), other.Answer)
+				p.PrintLine("  %s %s", phrase.Counted(other.Count, noun, noun+"s"), other.Answer)
 			}
 		}
 		p.printExample(kind)
@@ -256,9 +249,7 @@ func (p *dryRunPrinter) printExample(kind report.OperationKind) {
 // remarks returns a row for each of the first notices or warnings.
 func (p *dryRunPrinter) remarks(label string, texts []string) (rows [][2]string) {
 	shown := p.limit(len(texts), maxRemarksShown)
-	for _, text := range texts[:shown] {
-		rows = append(rows, [2]string{label + ":", text})
-	}
+	rows = algo.Map(texts[:shown], func(text string) [2]string { return [2]string{label + ":", text} })
 	if more := len(texts) - shown; more > 0 {
 		rows = append(rows, [2]string{"", fmt.Sprintf("and %d more (-v shows all)", more)})
 	}

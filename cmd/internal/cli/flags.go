@@ -20,6 +20,7 @@ import (
 
 	"pinyon/engine/history/suggest"
 	"pinyon/internal/phrase"
+	"pinyon/internal/pipeline/settings"
 )
 
 // Choice is a flag that takes one of a few words. It implements pflag.Value.
@@ -58,10 +59,7 @@ func (c *Choice) Set(word string) error {
 // DidYouMean returns the end of an error message about an unknown word: "; did you mean X?" if a known word X
 // is spelled alike, and else "; " followed by the advice in otherwise.
 func DidYouMean(word string, known []string, otherwise string) string {
-	if near := suggest.Closest(word, known); near != "" {
-		return fmt.Sprintf("; did you mean %s?", near)
-	}
-	return "; " + otherwise
+	return "; " + settings.DidYouMean(word, known, otherwise)
 }
 
 // AllowHelp is the help of --allow.

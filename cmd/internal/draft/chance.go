@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // maxDecoys is how many decoys are tried at most.
@@ -94,10 +95,7 @@ func decoy(clocks []*order.Clock, swaps []pair) order.Oracle {
 				}
 				rest = append(rest, relaxed)
 			}
-			var backEdges [][2]int32
-			for _, p := range swaps {
-				backEdges = append(backEdges, [2]int32{p.b, p.a})
-			}
+			backEdges := algo.Map(swaps, func(p pair) [2]int32 { return [2]int32{p.b, p.a} })
 			// The relation of just these pairs. nil: no text explains them, since no report is made.
 			edges, err := order.NewEdges(v.N, backEdges, nil)
 			r.AddHard("rest", intersect(rest))

@@ -12,6 +12,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -79,13 +80,8 @@ func completedOps(v *history.View, ops []int32) []int32 {
 func (c *concurrentPairs) sampled() bool { return int64(len(c.pairs)) != c.total }
 
 // countOrdered counts the pairs in c.pairs that one of the sources orders, in either direction.
-func (c *concurrentPairs) countOrdered(sources []order.Source) (n int) {
-	for _, p := range c.pairs {
-		if precedes(sources, p.a, p.b) || precedes(sources, p.b, p.a) {
-			n++
-		}
-	}
-	return n
+func (c *concurrentPairs) countOrdered(sources []order.Source) int {
+	return algo.Count(c.pairs, func(p pair) bool { return precedes(sources, p.a, p.b) || precedes(sources, p.b, p.a) })
 }
 
 // precedes reports whether one of the sources puts a before b.

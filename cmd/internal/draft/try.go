@@ -67,10 +67,5 @@ func describeEffect(r *order.Rules, pairs *concurrentPairs) string {
 	return text
 }
 
-// countNoun writes a number with its noun, as in "1 time" or "1,000 times".
-func countNoun(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return phrase.Number(n) + " " + noun + "s"
-}
+// countNoun writes a number with a noun whose plural ends in s.
+func countNoun(n int, noun string) string { return phrase.Counted(n, noun, noun+"s") }

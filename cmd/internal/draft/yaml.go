@@ -11,6 +11,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/oracles"
 )
@@ -102,11 +103,7 @@ func (c *candidate) hints() (list []*hint) {
 	if c.readsFrom != nil {
 		all = append(all, c.readsFrom.write, c.readsFrom.read)
 	}
-	for _, h := range all {
-		if !slices.Contains(list, h) {
-			list = append(list, h)
-		}
-	}
+	list = algo.AppendNew(list, all...)
 	return list
 }
 

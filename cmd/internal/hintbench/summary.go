@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -130,13 +131,8 @@ func (t Table) Summary() []string {
 }
 
 // finished counts the rows in which the column's check did not reach its time limit.
-func (t Table) finished(c Column) (n int) {
-	for _, r := range t.Rows {
-		if !r.Cells[c].unfinished() {
-			n++
-		}
-	}
-	return n
+func (t Table) finished(c Column) int {
+	return algo.Count(t.Rows, func(r Row) bool { return !r.Cells[c].unfinished() })
 }
 
 // describeVerdicts says whether hints change Pinyon's verdicts. Hints only add order, so a history that is

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"pinyon/cmd/internal/cli"
 	"pinyon/engine/history"
 	"pinyon/internal/phrase"
 )
@@ -240,11 +241,5 @@ func (t Table) checkerHeading(widths []int) string {
 	return line
 }
 
-// wrap breaks text at spaces into lines of at most 100 bytes.
-func wrap(text string) string {
-	const width = 100
-	if at := strings.LastIndex(text[:min(len(text), width+1)], " "); len(text) > width && at > 0 {
-		return text[:at] + "\n" + wrap(text[at+1:])
-	}
-	return text
-}
+// wrap breaks a sentence into lines.
+func wrap(text string) string { return strings.Join(cli.Wrap(text, 100), "\n") }

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/harness"
+	"pinyon/internal/algo"
 )
 
 // This file has constructors for the operations of the model kv, and the race of compare-and-sets that both the S3
@@ -118,11 +119,6 @@ func lostRace(r harness.Result) bool {
 }
 
 // countTrue returns how many of its arguments are true.
-func countTrue(flags ...bool) (n int) {
-	for _, flag := range flags {
-		if flag {
-			n++
-		}
-	}
-	return n
+func countTrue(flags ...bool) int {
+	return algo.Count(flags, func(flag bool) bool { return flag })
 }

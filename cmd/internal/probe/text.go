@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -59,11 +60,8 @@ func (r *Report) describe(e Endpoint) string {
 }
 
 // plainCells returns a row of plain cells with these texts.
-func plainCells(texts []string) (row []Cell) {
-	for _, text := range texts {
-		row = append(row, Cell{Text: text})
-	}
-	return row
+func plainCells(texts []string) []Cell {
+	return algo.Map(texts, func(text string) Cell { return Cell{Text: text} })
 }
 
 // colors has the ANSI color code of each state: green, bold red or yellow.

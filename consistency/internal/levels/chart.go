@@ -148,9 +148,7 @@ func guaranteeRows() (rows []Row) {
 
 // Hierarchy implements consistency.Hierarchy.
 func Hierarchy() (rows []Row) {
-	for _, p := range Implications() {
-		rows = append(rows, Row{p[0], p[1], Stronger})
-	}
+	rows = algo.Map(Implications(), func(p [2]string) Row { return Row{p[0], p[1], Stronger} })
 	rows = append(rows, members...)
 	rows = append(rows, guaranteeRows()...)
 	return append(rows, blindRows...)

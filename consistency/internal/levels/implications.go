@@ -129,11 +129,6 @@ func ImpliesByPromise(stronger, weaker string) bool {
 }
 
 // reach counts the levels that a level implies.
-func reach(name string) (n int) {
-	for _, f := range singleFamilies {
-		if Implies(name, f.name) {
-			n++
-		}
-	}
-	return n
+func reach(name string) int {
+	return algo.Count(singleFamilies, func(f family) bool { return Implies(name, f.name) })
 }

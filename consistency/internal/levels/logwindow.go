@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -120,7 +121,7 @@ type windowSets struct {
 	nd spec.Nondeterministic
 }
 
-func (w *windowSets) Steps(state, op int32) (next []int32) {
+func (w *windowSets) Steps(state, op int32) []int32 {
 	list := w.lists[state]
 	if w.view.Read[op] {
 		for _, v := range w.seen(list, w.length) {
@@ -130,8 +131,5 @@ func (w *windowSets) Steps(state, op int32) (next []int32) {
 		}
 		return nil
 	}
-	for _, n := range w.nd.Steps(list[len(list)-1].state, op) {
-		next = append(next, w.push(state, op, n))
-	}
-	return next
+	return algo.Map(w.nd.Steps(list[len(list)-1].state, op), func(n int32) int32 { return w.push(state, op, n) })
 }

@@ -230,7 +230,7 @@ func (p *byPairs) Restart()          { clear(p.placed) }
 func (p *byPairs) Placed(op int32)   { p.placed[op] = true }
 func (p *byPairs) Unplaced(op int32) { p.placed[op] = false }
 
-func (p *byPairs) missed(read int32) (n int) {
+func (p *byPairs) missed(read int32) int {
 	old, known := p.old[read]
 	for w := int32(0); !known && int(w) < len(p.placed); w++ {
 		if _, precedes := Edge(p.sources, w, read); precedes {
@@ -238,10 +238,5 @@ func (p *byPairs) missed(read int32) (n int) {
 		}
 	}
 	p.old[read] = old
-	for _, w := range old {
-		if !p.placed[w] {
-			n++
-		}
-	}
-	return n
+	return algo.Count(old, func(w int32) bool { return !p.placed[w] })
 }

@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/traits"
 )
 
@@ -161,12 +162,7 @@ func hintedCore(p *spec.Proof, r *order.Rules) {
 	if p == nil || p.Kind != spec.ProofCore || p.Finding != nil {
 		return
 	}
-	var hints []order.Source
-	for _, s := range r.Hard {
-		if s.Hint {
-			hints = append(hints, s)
-		}
-	}
+	hints := algo.Filter(r.Hard, func(s order.Source) bool { return s.Hint })
 	for _, a := range p.Ops {
 		for _, b := range p.Ops {
 			if s, ok := levels.Edge(hints, a, b); ok && a != b {

@@ -23,6 +23,7 @@ import (
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/threshold"
 )
 
@@ -207,12 +208,7 @@ func mergeKeys(b budget.Budget, r *order.Rules, parts []spec.Part, readsCommute 
 		}
 	}
 	// The pending operations that the keys leave out constrain nothing. keep has the positions of all others.
-	var keep []int32
-	for _, x := range r.View.Positions() {
-		if placed[x] {
-			keep = append(keep, x)
-		}
-	}
+	keep := algo.Filter(r.View.Positions(), func(x int32) bool { return placed[x] })
 	pairs := make([][2]int32, 0, 2*len(keep))
 	for _, p := range parts {
 		pairs = edgesAlong(pairs, r.View, p.Witness, readsCommute)

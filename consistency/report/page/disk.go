@@ -3,8 +3,7 @@ package page
 // This file lists what the faults of a run did to each file on the nodes' disks, and the rules that allow it.
 
 import (
-	"slices"
-
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -38,9 +37,7 @@ func (b builder) diskSection() *diskSection {
 		}
 		section.Rows = append(section.Rows, row)
 		rule := Fact{Name: row.Rule, Value: clip(change.Reason, 2*b.limits.Label)}
-		if !slices.Contains(section.Rules, rule) {
-			section.Rules = append(section.Rules, rule)
-		}
+		section.Rules = algo.AppendNew(section.Rules, rule)
 	}
 	return section
 }

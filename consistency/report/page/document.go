@@ -68,10 +68,7 @@ type keyRow struct {
 func (b builder) document(o Options) (doc *document, err error) {
 	l, parts := b.limits, b.shown()
 	d := b.data(parts)
-	var warnings []string
-	for _, w := range b.in.Verdict.Warnings {
-		warnings = append(warnings, w.Text)
-	}
+	warnings := algo.Map(b.in.Verdict.Warnings, func(w spec.Warning) string { return w.Text })
 	doc = &document{Source: b.source(o), Summary: l.Long(capital(report.Summary(b.in.Verdict))), Facts: b.facts(o), Record: l.Long(o.Record),
 		Notices: l.Sentences(slices.Concat(warnings, b.in.Notices, b.in.Verdict.Notices, b.in.UndecidedNotes())...)}
 	for i, p := range parts {
@@ -129,9 +126,7 @@ func (b builder) article(p *spec.Part, s *scene) article {
 	}
 	var faults []string
 	for _, f := range s.Faults {
-		if !slices.Contains(faults, f.Text) {
-			faults = append(faults, f.Text)
-		}
+		faults = algo.AppendNew(faults, f.Text)
 	}
 	t.Core, t.Faults = coreRows(s), l.Long(strings.Join(faults, "; "))
 	return t

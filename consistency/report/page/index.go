@@ -49,12 +49,7 @@ func (x *Index) Add(in *report.Input, file string) {
 func (x *Index) Write(w io.Writer) error {
 	all := slices.Clone(x.entries)
 	algo.SortStableFunc(all, func(a, b entry) int { return cmp.Or(severity[b.Kind]-severity[a.Kind], b.Bad-a.Bad) })
-	failed := 0
-	for _, e := range all {
-		if e.Kind != spec.Consistent.String() {
-			failed++
-		}
-	}
+	failed := algo.Count(all, func(e entry) bool { return e.Kind != spec.Consistent.String() })
 	title := fmt.Sprintf("%s of %s histories did not pass", phrase.Number(failed), phrase.Number(len(all)))
 	if failed == 0 {
 		title = fmt.Sprintf("%s of %[1]s histories passed", phrase.Number(len(all)))

@@ -121,11 +121,7 @@ func violationsFirst(groups []report.RaceGroup) []report.RaceGroup {
 func (doc *racesDocument) addMatrix(r *report.Races, l limits) map[*report.RacePair]*raceCell {
 	var writes []string
 	for _, p := range r.Pairs {
-		for _, name := range p.Operations {
-			if !slices.Contains(writes, name) {
-				writes = append(writes, name)
-			}
-		}
+		writes = algo.AppendNew(writes, p.Operations[:]...)
 	}
 	doc.Writes = phrase.Each(writes, l.Short)
 	for range writes {

@@ -182,13 +182,8 @@ func stuckAt(p *spec.Part) int32 {
 type pool []int32
 
 // among returns those of ops that go into the page.
-func (p pool) among(ops []int32) (chosen []int32) {
-	for _, x := range ops {
-		if p[x] > 0 {
-			chosen = append(chosen, x)
-		}
-	}
-	return chosen
+func (p pool) among(ops []int32) []int32 {
+	return algo.Filter(ops, func(x int32) bool { return p[x] > 0 })
 }
 
 func (p pool) add(size int, ops ...int32) {

@@ -143,14 +143,6 @@ func severityRank(verdict string) int {
 	return severityRank(report.Failed)
 }
 
-// countedRuns writes a number of runs with the words for one or for many.
-func countedRuns(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return phrase.Number(n) + " " + many
-}
-
 // document returns the contents of the whole page.
 func (b sweepBuilder) document() *sweepDocument {
 	l := b.limits
@@ -200,7 +192,7 @@ func (b sweepBuilder) title() string {
 	violations := count[spec.Violation.String()]
 	passed := count[spec.Consistent.String()]
 	completed := len(b.Runs) - count[report.NotCompleted]
-	ofCompleted := func(n int) string { return phrase.Number(n) + " of " + countedRuns(completed, "run", "runs") }
+	ofCompleted := func(n int) string { return phrase.Number(n) + " of " + phrase.Counted(completed, "run", "runs") }
 	switch {
 	case violations > 0:
 		return ofCompleted(violations) + " found a violation"
@@ -324,7 +316,7 @@ func (b sweepBuilder) cell(runs []*report.SweepRun, maxMarks int, ranksSeen map[
 			c.Total = len(runs) // "2 violations of 10" is shorter than "2 violations, 8 passed"
 			break
 		}
-		counts = append(counts, countedRuns(n, style.one, style.many))
+		counts = append(counts, phrase.Counted(n, style.one, style.many))
 	}
 	c.Counts = strings.Join(counts, ", ")
 	c.More = max(0, len(runs)-maxMarks)
@@ -387,9 +379,7 @@ func (b sweepBuilder) group(g report.SweepGroup, maxRuns int) group {
 		out.Name = capital(style.one)
 		out.Class = style.class
 	}
-	for _, r := range head(g.Runs, maxRuns) {
-		out.Runs = append(out.Runs, b.groupRun(r, g.Name))
-	}
+	out.Runs = algo.Map(head(g.Runs, maxRuns), func(r *report.SweepRun) groupRun { return b.groupRun(r, g.Name) })
 	if len(out.Runs) > initiallyShownRuns+1 { // folding a single run would save no room
 		out.Folded = out.Runs[initiallyShownRuns:]
 		out.Runs = out.Runs[:initiallyShownRuns]

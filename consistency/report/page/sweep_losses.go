@@ -6,6 +6,7 @@ package page
 import (
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
 )
 
 // addLosses adds a warning and a list of the runs that passed despite a loss to d, if there are any.
@@ -27,6 +28,6 @@ func (b sweepBuilder) addLosses(d *sweepDocument) {
 	list := b.group(lossy, b.limits.Rows)
 	list.Name = "Lost writes"
 	d.Sections = append(d.Sections, groupSection{Title: "Runs that passed with a warning", Groups: []group{list}})
-	d.Notices = append(d.Notices, countedRuns(len(lossy.Runs), "run", "runs")+
+	d.Notices = append(d.Notices, phrase.Counted(len(lossy.Runs), "run", "runs")+
 		" passed although acknowledged writes were missing afterwards.")
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"pinyon/consistency/report"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -45,7 +46,7 @@ func (b sweepBuilder) findings() (list []finding) {
 	entry := func(name string) groupRun { return groupRun{Name: l.Short(name), Link: b.link(pages[name])} }
 	for _, f := range head(b.Findings, l.Rows/2) {
 		style := verdictStyles[severityRank(f.Verdict)]
-		runs := countedRuns(len(f.Runs), "run", "runs")
+		runs := phrase.Counted(len(f.Runs), "run", "runs")
 		out := finding{
 			Title:    clip(capital(f.Title), 2*l.Label),
 			Class:    style.class,
@@ -61,9 +62,7 @@ func (b sweepBuilder) findings() (list []finding) {
 			}
 		}
 		others := slices.DeleteFunc(slices.Clone(f.Runs), func(name string) bool { return name == f.Shortest })
-		for _, name := range head(others, l.Rows/5) {
-			out.Others = append(out.Others, entry(name))
-		}
+		out.Others = algo.Map(head(others, l.Rows/5), entry)
 		out.More = len(others) - len(out.Others)
 		list = append(list, out)
 	}
@@ -81,7 +80,7 @@ func (b sweepBuilder) impacts() *sweepImpacts {
 	severalStores := slices.ContainsFunc(kinds, func(k report.KindImpact) bool { return k.Store != kinds[0].Store })
 	var rows []impactRow
 	for _, k := range kinds {
-		row := impactRow{Name: l.Short(k.Label), Note: countedRuns(k.Faults, "fault", "faults")}
+		row := impactRow{Name: l.Short(k.Label), Note: phrase.Counted(k.Faults, "fault", "faults")}
 		if severalStores {
 			row.Name = l.Short(k.Label + " on " + k.Store)
 		}

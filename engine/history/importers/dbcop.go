@@ -26,6 +26,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/lazyregexp"
+	"pinyon/internal/phrase"
 )
 
 // dbcopStart matches the start of the list of sessions, up to the first field of the first transaction.
@@ -66,7 +67,7 @@ type dbcopReader struct {
 func readDbcop(src *source, o *Options, rep *Report) (*history.Raw, error) {
 	r := &dbcopReader{jsonRows: jsonRows{src: src, end: len(src.text)}}
 	read := r.readJSON
-	if dbcopTextStart().MatchString(firstLine(afterComments(src.text))) {
+	if dbcopTextStart().MatchString(phrase.FirstLine(afterComments(src.text))) {
 		read = r.readText
 	}
 	if err := read(); err != nil {

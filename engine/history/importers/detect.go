@@ -24,7 +24,7 @@ func detect(src *source) (name, why string, err error) {
 	switch rest := afterComments(text); {
 	case strings.HasPrefix(rest, "{") && strings.HasPrefix(afterSpace(rest, 1), `"pinyon"`):
 		return "native", "a header that starts with \"pinyon\"", nil // its own reader says best what is wrong
-	case dbcopTextStart().MatchString(firstLine(rest)):
+	case dbcopTextStart().MatchString(phrase.FirstLine(rest)):
 		return "dbcop", "a transaction such as [x==1 x:=2]", nil
 	case awditStart().MatchString(rest[:min(len(rest), 256)]):
 		return "plume", "a line r KEY VALUE or w KEY VALUE", nil
@@ -86,7 +86,7 @@ func isJSON(text string) bool {
 
 // afterComments returns the text from its first line that is neither blank nor a comment, without indentation.
 func afterComments(text string) string {
-	for text != "" && history.IsBlankOrComment(firstLine(text)) {
+	for text != "" && history.IsBlankOrComment(phrase.FirstLine(text)) {
 		_, text, _ = strings.Cut(text, "\n")
 	}
 	return strings.TrimLeft(text, " \t")
@@ -284,15 +284,10 @@ func tupleOpens(text string) bool {
 
 // violinLine reports whether the first line is [number] call or [number] return.
 func violinLine(text string) bool {
-	id, rest, _ := strings.Cut(strings.TrimPrefix(firstLine(text), "["), "]")
+	id, rest, _ := strings.Cut(strings.TrimPrefix(phrase.FirstLine(text), "["), "]")
 	_, number := signed(strings.TrimSpace(id))
 	verb, _, _ := strings.Cut(strings.TrimSpace(rest), " ")
 	return text != "" && text[0] == '[' && number && (verb == "call" || verb == "return")
-}
-
-func firstLine(text string) string {
-	line, _, _ := strings.Cut(text, "\n")
-	return line
 }
 
 // detectAfterComment looks behind the comments that open an EDN file.
@@ -327,10 +322,10 @@ func detectHash(text string) (name, why string) {
 			return "violin", "a line [id] call or [id] return"
 		}
 	}
-	if object := logHeader(firstLine(text)); object != "" {
+	if object := logHeader(phrase.FirstLine(text)); object != "" {
 		return "object-log", "a first line # " + object
 	}
-	if strings.HasPrefix(text, "#_") || strings.Contains(firstLine(text), "{") {
+	if strings.HasPrefix(text, "#_") || strings.Contains(phrase.FirstLine(text), "{") {
 		return "jepsen-edn", "a tagged EDN map"
 	}
 	return "", ""

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"pinyon/engine/history"
+	"pinyon/internal/phrase"
 )
 
 // edn is a strict reader of EDN values. It covers what Clojure prints: all of
@@ -83,7 +84,7 @@ func (r *edn) skip(depth int) error {
 		case isSpace(c):
 			r.at++
 		case c == ';':
-			r.at += len(firstLine(r.s[r.at:]))
+			r.at += len(phrase.FirstLine(r.s[r.at:]))
 		case strings.HasPrefix(r.s[r.at:], "#_"):
 			r.at += 2
 			if _, err := r.value(depth + 1); err != nil {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/phrase"
 )
 
 // What WriteEDN cannot say with Jepsen's keys it says with keys of its own:
@@ -203,7 +204,7 @@ func ownHeader(src *source, o *Options, rep *Report) (history.Header, error) {
 	if !ok {
 		return history.Header{}, nil
 	}
-	clock, text, _ := strings.Cut(firstLine(rest), " ")
+	clock, text, _ := strings.Cut(phrase.FirstLine(rest), " ")
 	if clock != "times" && clock != "lines" {
 		return history.Header{}, src.errorOn(1, "expected times or lines after %q, got %q", strings.TrimSpace(headerMark), clock)
 	}

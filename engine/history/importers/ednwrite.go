@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 	"pinyon/internal/opname"
+	"pinyon/internal/reading"
 )
 
 // WriteEDN writes h as Jepsen's history.edn: one map a line, with :index,
@@ -352,7 +353,7 @@ func (e *ednWriter) hints(op *rawOp) {
 			continue
 		}
 		if h.Name == "node" || h.Name == "host" {
-			node = nodeName(plain)
+			node = reading.Spelling(plain)
 		}
 		e.field(e.name(h.Name), ednText(h.Value))
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/internal/reading"
 )
 
 // extras keeps what an event says beyond Jepsen's own fields: the error, the
@@ -36,7 +37,7 @@ func (b *builder) extraHints(op *rawOp, ev *event) {
 		}
 		v := b.rep.keepHint(op, e)
 		if v != history.Absent && (e.Name == "node" || e.Name == "host") {
-			op.Node = nodeName(v)
+			op.Node = reading.Spelling(v)
 		}
 	}
 }
@@ -94,13 +95,6 @@ func resemblesHint(v history.Value) bool {
 		}
 	}
 	return true
-}
-
-func nodeName(v history.Value) string {
-	if s, ok := v.Str(); ok {
-		return s
-	}
-	return v.Text()
 }
 
 func setHint(hints []history.Hint, name string, v history.Value) []history.Hint {

@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
+	"pinyon/internal/phrase"
 )
 
 // This file reads the text format of Plume, PolySI and AWDIT, three checkers of transactions. It has one step per
@@ -215,7 +216,7 @@ func (r *plumeReader) readSteps() error {
 			text = rest
 		} else {
 			return r.src.errorOn(line, "invalid step %q; expected r(key,value,session,transaction) or w(...), with "+
-				"four integers", orNone(strings.TrimSpace(firstLine(text))))
+				"four integers", orNone(strings.TrimSpace(phrase.FirstLine(text))))
 		}
 	}
 	return nil

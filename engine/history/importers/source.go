@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/phrase"
 )
 
 // source is the text of a file, with positions in it.
@@ -166,7 +167,7 @@ func (s *source) room() (n int) {
 // lines calls visit with each line, its number and the offset of its start.
 func (s *source) lines(visit func(text string, line int32, at int) error) error {
 	for at, line := 0, int32(1); at < len(s.text); line++ {
-		text := firstLine(s.text[at:])
+		text := phrase.FirstLine(s.text[at:])
 		if err := s.interrupted(line); err != nil {
 			return err
 		}

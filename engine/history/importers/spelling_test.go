@@ -45,15 +45,15 @@ func (t *teller) kw(s string) history.Value {
 }
 
 var works = map[string][]work{
-	"register": {reading, putting("write"), swapping},
+	"register": {readingAll, putting("write"), swapping},
 	"queue":    {putting("enqueue"), taking("dequeue")},
-	"set":      {putting("add"), reading},
+	"set":      {putting("add"), readingAll},
 	"lock":     {locking("acquire"), locking("release")},
 	"txn":      {transaction},
 	"bank":     {transfer, balances},
 }
 
-func reading(t *teller) (string, history.Value, history.Value, string) { return taking("read")(t) }
+func readingAll(t *teller) (string, history.Value, history.Value, string) { return taking("read")(t) }
 
 func taking(f string) work {
 	return func(t *teller) (string, history.Value, history.Value, string) {

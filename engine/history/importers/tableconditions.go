@@ -6,7 +6,6 @@ package importers
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -71,9 +70,7 @@ func (d *deriver) learnVersion(row *tableRow) error {
 		return nil
 	}
 	at := keyAnd{key.v.Label(), logtext.Unquote(version.text)}
-	if !slices.Contains(d.versions.values[at], value.v) {
-		d.versions.values[at] = append(d.versions.values[at], value.v)
-	}
+	d.versions.values[at] = algo.AppendNew(d.versions.values[at], value.v)
 	return nil
 }
 

@@ -8,7 +8,9 @@ import (
 	"unicode/utf8"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
+	"pinyon/internal/phrase"
 )
 
 // tableRow is a row of a CSV table or one JSON object.
@@ -89,7 +91,7 @@ func (s *source) header(check func(names []string) error) (*csvTable, error) {
 	var worst error
 	most, at := 0, 0
 	for above := 0; above < titleLines && at < len(s.text); above++ {
-		line := firstLine(s.text[at:])
+		line := phrase.FirstLine(s.text[at:])
 		for _, comma := range ",\t;|" {
 			if comma != ',' && !strings.ContainsRune(line, comma) {
 				continue
@@ -108,7 +110,7 @@ func (s *source) header(check func(names []string) error) (*csvTable, error) {
 		at += len(line) + 1
 	}
 	// Spaces come last, because a title has them too.
-	if first := firstLine(s.text); !strings.ContainsAny(first, ",\t;|#") {
+	if first := phrase.FirstLine(s.text); !strings.ContainsAny(first, ",\t;|#") {
 		if t, names, err := s.tableAt(0, ' ', 0); err == nil && check(names) == nil {
 			return t, nil
 		}
@@ -136,13 +138,8 @@ func (s *source) hasColumns(wanted ...string) bool {
 	return t != nil
 }
 
-func countBlank(names []string) (n int) {
-	for _, name := range names {
-		if name == "" {
-			n++
-		}
-	}
-	return n
+func countBlank(names []string) int {
+	return algo.Count(names, func(name string) bool { return name == "" })
 }
 
 // inLine moves an error about the header to the line where it stands.
@@ -312,10 +309,7 @@ func byElement(columns []column, lists []history.Value) history.Value {
 			tuples[i] = append(tuples[i], element)
 		}
 	}
-	var elements []history.Value
-	for _, tuple := range tuples {
-		elements = append(elements, history.Array(tuple...))
-	}
+	elements := algo.Map(tuples, func(tuple []history.Value) history.Value { return history.Array(tuple...) })
 	return history.Array(elements...)
 }
 

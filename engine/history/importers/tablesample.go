@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // Sample is the cells of some rows of a table.
@@ -108,9 +109,7 @@ func (s *Sample) add(names []string, values []history.Value, line int) {
 	cells := map[string]history.Value{}
 	for i, name := range names {
 		cells[name] = values[i]
-		if !slices.Contains(s.Columns, name) {
-			s.Columns = append(s.Columns, name)
-		}
+		s.Columns = algo.AppendNew(s.Columns, name)
 	}
 	s.Rows = append(s.Rows, cells)
 	s.Lines = append(s.Lines, line)

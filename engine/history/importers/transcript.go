@@ -221,10 +221,7 @@ func (f *WrittenFile) noteStatements(r *tableReader, rows *intervals) {
 	}
 	f.Statements = map[int32][]int32{}
 	for _, a := range r.txns.attempts {
-		var lines []int32
-		for _, row := range a.rows {
-			lines = append(lines, rows.h.Origins[row].Line)
-		}
+		lines := algo.Map(a.rows, func(row int) int32 { return rows.h.Origins[row].Line })
 		if len(lines) > 0 {
 			f.Statements[lines[0]] = lines
 		}

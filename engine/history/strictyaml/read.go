@@ -7,7 +7,6 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/suggest"
-	"pinyon/internal/algo"
 )
 
 // At is an error at a node's place.
@@ -35,18 +34,10 @@ func (n *Node) Get(key string) *Node {
 func (f *File) KnownKeys(n *Node, what string, known ...string) error {
 	for _, k := range n.Keys {
 		if !slices.Contains(known, k.Text) {
-			return f.At(k, "%s has no key %s%s; its keys are %s", what, k.Text, didYouMean(k.Text, known), strings.Join(known, ", "))
+			return f.At(k, "%s has no key %s%s; its keys are %s", what, k.Text, suggest.Aside(k.Text, known), strings.Join(known, ", "))
 		}
 	}
 	return nil
-}
-
-// didYouMean names the known word nearest to name, for the end of a message.
-func didYouMean(name string, known []string) string {
-	if near := suggest.Closest(name, algo.Sorted(known)); near != "" {
-		return " (did you mean " + near + "?)"
-	}
-	return ""
 }
 
 // Word returns the text of a scalar that must be a string and not empty. what

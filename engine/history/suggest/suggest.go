@@ -1,6 +1,10 @@
 package suggest
 
-import "strings"
+import (
+	"strings"
+
+	"pinyon/internal/algo"
+)
 
 // Closest returns the member of of that is nearest to word, or "" when none is
 // near enough to be a likely slip. Case does not matter; of two that are
@@ -57,4 +61,12 @@ func distance(a, b string) int {
 		before, last, row = last, row, before
 	}
 	return last[len(t)]
+}
+
+// Aside returns " (did you mean NAME?)" with the closest of the known names, in whatever order they come, or "".
+func Aside(word string, known []string) string {
+	if near := Closest(word, algo.Sorted(known)); near != "" {
+		return " (did you mean " + near + "?)"
+	}
+	return ""
 }

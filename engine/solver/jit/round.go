@@ -5,6 +5,7 @@ package jit
 import (
 	"slices"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/ondemand"
 )
 
@@ -149,9 +150,7 @@ func (r *round) suspend(op int32) {
 // beginAgain makes op begin again before the next event.
 func (r *round) beginAgain(op int32) {
 	r.suspend(op)
-	if !slices.Contains(r.toBegin, op) {
-		r.toBegin = append(r.toBegin, op)
-	}
+	r.toBegin = algo.AppendNew(r.toBegin, op)
 }
 
 // end keeps only the configurations that have placed op, unless it is pending.

@@ -28,6 +28,8 @@ package txn
 import (
 	"cmp"
 	"slices"
+
+	"pinyon/internal/algo"
 )
 
 // EdgeKind says why one transaction comes before another.
@@ -85,11 +87,7 @@ func Txns(edges []*Edge) (txns []int32) {
 		if e.Read != nil {
 			named = append(named, e.Read.Txn)
 		}
-		for _, x := range named {
-			if !slices.Contains(txns, x) {
-				txns = append(txns, x)
-			}
-		}
+		txns = algo.AppendNew(txns, named...)
 	}
 	return txns
 }

@@ -139,11 +139,7 @@ func (c *Checks) awaitConvergence(ctx context.Context, r *recoveryWait, found *F
 		wait.required = true
 		wait.deadline = time.Now().Add(time.Duration(r.deadline - c.Clock.Now()))
 	}
-	for _, id := range c.Nodes {
-		if !c.Cluster.IsDown(id) && c.Cluster.Excused(id) == "" {
-			wait.nodes = append(wait.nodes, id)
-		}
-	}
+	wait.nodes = algo.Filter(c.Nodes, func(id string) bool { return !c.Cluster.IsDown(id) && c.Cluster.Excused(id) == "" })
 	wait.repeatReads(ctx, found)
 }
 

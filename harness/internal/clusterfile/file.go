@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/history/strictyaml"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/faultsupport"
+	"pinyon/internal/algo"
 	"pinyon/internal/remark"
 )
 
@@ -115,9 +116,7 @@ func Parse(path string, data []byte, parseURLs ParseURLs) (*File, error) {
 	}
 	r := &reader{source: source, root: root, parseURLs: parseURLs}
 	file := &File{Dir: dir}
-	for _, key := range root.Keys {
-		file.Keys = append(file.Keys, key.Text)
-	}
+	file.Keys = algo.Map(root.Keys, func(key *strictyaml.Node) string { return key.Text })
 	r.readNodes(file)
 	r.readClaim(file)
 	r.readAllow(file)
@@ -380,10 +379,7 @@ func (g *Group) URLs(nodes []string, placeOf func(node string) string) (urls, en
 		values := map[string]string{"PINYON_NODE": node, "PINYON_IP": placeOf(node), "TMPDIR": placeOf(node)}
 		return os.Expand(template, func(variable string) string { return values[variable] })
 	}
-	var perNode []string
-	for _, node := range nodes {
-		perNode = append(perNode, expand(cmp.Or(g.Endpoint, g.URL), node))
-	}
+	perNode := algo.Map(nodes, func(node string) string { return expand(cmp.Or(g.Endpoint, g.URL), node) })
 	if g.Endpoint == "" {
 		return perNode, nil
 	}

@@ -15,6 +15,7 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/faultsupport"
+	"pinyon/internal/algo"
 )
 
 // readRecovery reads what counts as having recovered from faults, and what holds for clients that fail over.
@@ -121,11 +122,7 @@ func (r *reader) listOf(node *strictyaml.Node, what string) []string {
 		r.rejectAt(node, "%s must be a list, such as [first, second]", what)
 		return nil
 	}
-	var values []string
-	for _, item := range node.Items {
-		values = append(values, r.textOf(item, "an element of "+what))
-	}
-	return values
+	return algo.Map(node.Items, func(item *strictyaml.Node) string { return r.textOf(item, "an element of "+what) })
 }
 
 // plainWord matches a value that a shell can take neither for syntax, nor for several arguments, a flag or a path.

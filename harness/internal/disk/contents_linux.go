@@ -14,8 +14,9 @@ import (
 	"maps"
 	"math"
 	"os"
-	"slices"
 	"syscall"
+
+	"pinyon/internal/algo"
 
 	"golang.org/x/sys/unix"
 )
@@ -217,9 +218,7 @@ func (d *Disk) resize(file *inode, latest *os.File, what string, from, to int64,
 	if err := do(); err != nil {
 		return nil, err
 	}
-	if !slices.Contains(c.resizes, what) {
-		c.resizes = append(c.resizes, what)
-	}
+	c.resizes = algo.AppendNew(c.resizes, what)
 	return d.journaledVersion(c), nil
 }
 

@@ -15,6 +15,7 @@ import (
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/disk"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -70,10 +71,7 @@ func tearingFault(how disk.Tearing) nodeFault {
 		tear := func(d *disk.Disk) ([]disk.Loss, error) { return d.Tear(how, h.step.Random) }
 		lost, err := h.cluster.CutPower(h.node, tear)
 		h.losses = lost
-		var effects []string
-		for _, loss := range lost {
-			effects = append(effects, loss.What+" of "+loss.Path)
-		}
+		effects := algo.Map(lost, func(loss disk.Loss) string { return loss.What + " of " + loss.Path })
 		h.effect = phrase.Printable(phrase.Some(effects))
 		return err
 	}

@@ -11,6 +11,8 @@ import (
 	"net"
 	"os"
 
+	"pinyon/internal/algo"
+
 	"golang.org/x/sys/unix"
 )
 
@@ -76,10 +78,7 @@ func send(connection *net.UnixConn, message any, files ...*os.File) error {
 	}
 	var rights []byte
 	if len(files) > 0 {
-		var descriptors []int
-		for _, file := range files {
-			descriptors = append(descriptors, int(file.Fd()))
-		}
+		descriptors := algo.Map(files, func(file *os.File) int { return int(file.Fd()) })
 		rights = unix.UnixRights(descriptors...)
 	}
 	_, _, err = connection.WriteMsgUnix(text, rights, nil)

@@ -197,7 +197,7 @@ func (t *tester) roundsAffectedAtOneEnd(alone []*observation, together [][]*obse
 func (t *tester) fieldsWithThirdValue(d doubt, alone []*observation) []string {
 	unlikeEarlier := t.doubtfulFields(d.earlier, alone)
 	unlikeLater := t.doubtfulFields(d.later, alone)
-	return filter(t.doubtfulFields(d.earlier, d.later), func(field string) bool {
+	return algo.Filter(t.doubtfulFields(d.earlier, d.later), func(field string) bool {
 		return slices.Contains(unlikeEarlier, field) && slices.Contains(unlikeLater, field)
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
 )
@@ -37,9 +38,9 @@ type oddity struct {
 
 // oddityOf returns the rounds that match, among the timed ones or else at the site that has the most.
 func (s standing) oddityOf(matches func(judgment) bool) oddity {
-	best := oddity{rounds: filter(s.judgments, matches), among: len(s.judgments)}
+	best := oddity{rounds: algo.Filter(s.judgments, matches), among: len(s.judgments)}
 	for _, at := range s.sites {
-		if rounds := filter(at.rounds, matches); len(rounds) > len(best.rounds) {
+		if rounds := algo.Filter(at.rounds, matches); len(rounds) > len(best.rounds) {
 			best = oddity{rounds, at, len(at.rounds)}
 		}
 	}
@@ -82,7 +83,7 @@ func (t *tester) remarkOnOddities(s standing) (warnings []spec.Warning, notices 
 				"conflict can cause that; the service's log should say which"+t.replyLines(s.serverErrors.rounds[0])))
 	}
 	lacksWarning := func(reply *observation) bool { return !isWarning(s.serverErrors) || !isServerError(reply) }
-	if failed := filter(all, func(j judgment) bool { return t.newErrorIn(j, lacksWarning) >= 0 }); len(failed) > 0 {
+	if failed := algo.Filter(all, func(j judgment) bool { return t.newErrorIn(j, lacksWarning) >= 0 }); len(failed) > 0 {
 		client := t.newErrorIn(failed[0], lacksWarning)
 		notices = append(notices, remark.NewErrors.Notices(inRounds(oddity{rounds: failed, among: len(all)})+
 			"a call failed as it did in neither order; "+s.calls[client].Write+" got "+

@@ -38,9 +38,7 @@ type site struct {
 
 // sitesOf returns a site for each gap of a pair.
 func (t *tester) sitesOf(p *pair) (sites []*site) {
-	for _, g := range p.gaps {
-		sites = append(sites, &site{gap: g})
-	}
+	sites = algo.Map(p.gaps, func(g gap) *site { return &site{gap: g} })
 	for _, r := range p.paused {
 		switch at := sites[slices.Index(p.gaps, r.gap)]; {
 		case r.pauseOutcome() == Missed:
@@ -59,12 +57,7 @@ func (r *round) pauseOutcome() PauseOutcome { return r.replies[r.Pause.Client].P
 
 func isRace(j judgment) bool { return j.finding.isRace() }
 
-// filter returns the items that match.
-func filter[T any](items []T, matches func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !matches(item) })
-}
-
-func (at *site) races() []judgment { return filter(at.rounds, isRace) }
+func (at *site) races() []judgment { return algo.Filter(at.rounds, isRace) }
 
 // isIdleWait reports whether a round has tested nothing, because the other call never came to the databases.
 func isIdleWait(j judgment) bool { return j.pauseOutcome() == WaitedElsewhere && !isRace(j) }

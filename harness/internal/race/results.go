@@ -96,7 +96,7 @@ func (t *tester) warnings(unseen []string, untested map[string][]string) (warnin
 
 func (t *tester) resultOf(s standing, unseen []string) report.RacePair {
 	all := slices.Concat(s.judgments, s.pausedJudgments())
-	races := filter(all, isRace)
+	races := algo.Filter(all, isRace)
 	result := report.RacePair{
 		Operations:   [2]string{s.calls[0].Write, s.calls[1].Write},
 		Rounds:       len(all),

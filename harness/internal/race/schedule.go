@@ -60,7 +60,7 @@ type standing struct {
 
 func (t *tester) standingOf(p *pair) standing {
 	s := standing{pair: p, judgments: algo.Map(p.concurrent, t.judge), sites: t.sitesOf(p)}
-	s.races = filter(s.judgments, isRace)
+	s.races = algo.Filter(s.judgments, isRace)
 	s.otherReplies = s.oddityOf(func(j judgment) bool { return j.finding == otherReplies })
 	s.serverErrors = s.oddityOf(func(j judgment) bool { return t.newErrorIn(j, isServerError) >= 0 })
 	for _, order := range t.distinct(bothOrders(p.calls)) {
@@ -190,11 +190,7 @@ func (t *tester) interferes(s standing) bool {
 // missingOrders returns the serial orders that must be played before the rounds of a pair can be judged. Each order is
 // needed once. After a race or an odd reply, it is needed twice, which shows its noise.
 func (t *tester) missingOrders(s standing) (missing [][]Call) {
-	for _, order := range bothOrders(s.calls) {
-		if len(t.serialRounds(order...)) == 0 {
-			missing = append(missing, order)
-		}
-	}
+	missing = algo.Filter(bothOrders(s.calls), func(order []Call) bool { return len(t.serialRounds(order...)) == 0 })
 	for _, order := range t.doubtedOrders(slices.Concat(s.judgments, s.pausedJudgments())) {
 		for range 2 - len(t.serialRounds(order...)) {
 			missing = append(missing, order)

@@ -15,10 +15,7 @@ import (
 
 // trial follows tryCleanup.
 func (t *tester) trial(ctx context.Context) error {
-	var alone [][]Call
-	for _, write := range t.writes() {
-		alone = append(alone, []Call{{Write: write}})
-	}
+	alone := algo.Map(t.writes(), func(write string) []Call { return []Call{{Write: write}} })
 	if t.Proxy != 0 {
 		alone = append(alone, algo.Map(t.api.Reads, readTwice)...)
 	}
@@ -62,10 +59,7 @@ func (t *tester) trial(ctx context.Context) error {
 // playOrders plays a serial round for each order.
 func (t *tester) playOrders(ctx context.Context, orders [][]Call) error {
 	for some := range slices.Chunk(orders, roundsPerBatch) {
-		var batch []*round
-		for _, order := range some {
-			batch = append(batch, &round{Plan: Plan{Calls: order}})
-		}
+		batch := algo.Map(some, func(order []Call) *round { return &round{Plan: Plan{Calls: order}} })
 		if err := t.playBatch(ctx, batch); err != nil {
 			return err
 		}

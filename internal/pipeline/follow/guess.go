@@ -425,11 +425,7 @@ type hintOrder struct {
 func newHintOrder(c *windowCheck, ops []int32, eligible func(int32) bool) *hintOrder {
 	v := c.plainSubject.View
 	h := &hintOrder{view: v, oracle: c.Definitions.Oracles[0], rules: c.hintRules()}
-	for _, x := range ops {
-		if !v.Read[x] && !v.Info[x] && h.isHinted(x) && eligible(x) {
-			h.writes = append(h.writes, x)
-		}
-	}
+	h.writes = algo.Filter(ops, func(x int32) bool { return !v.Read[x] && !v.Info[x] && h.isHinted(x) && eligible(x) })
 	order.SortBy(h.writes, v.Invoke)
 	h.writes = h.writes[:min(len(h.writes), firstWrites)]
 	return h

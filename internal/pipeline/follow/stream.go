@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/internal/algo"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/follow/discard"
@@ -334,7 +335,5 @@ func outOfMemoryError(what string) error {
 
 // assume records something that the verdict rests on, beyond the history. The result shows it as a notice.
 func (s *stream) assume(what string) {
-	if !slices.Contains(s.totals.Assumptions, what) {
-		s.totals.Assumptions = append(s.totals.Assumptions, what)
-	}
+	s.totals.Assumptions = algo.AppendNew(s.totals.Assumptions, what)
 }

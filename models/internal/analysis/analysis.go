@@ -263,12 +263,7 @@ func (t *tally) add(v history.Value, op int) {
 }
 
 // among returns how many of ops have the given outcome.
-func (b *object[In, Out]) among(ops []int, outcome history.Outcome) (n int) {
+func (b *object[In, Out]) among(ops []int, outcome history.Outcome) int {
 	b.when.budget.Check()
-	for _, i := range ops {
-		if b.Ops[i].Outcome == outcome {
-			n++
-		}
-	}
-	return n
+	return algo.Count(ops, func(i int) bool { return b.Ops[i].Outcome == outcome })
 }

@@ -135,12 +135,7 @@ func judgeSetFull(b *object[decode.ElementIn, taken]) {
 		s.unexpected(b, v, s.seen.by[v])
 	}
 	s.failedAdds(b)
-	stable := 0
-	for _, v := range s.added.values {
-		if s.element(b, v) {
-			stable++
-		}
-	}
+	stable := algo.Count(s.added.values, func(v history.Value) bool { return s.element(b, v) })
 	if stable == 0 {
 		b.settle(spec.Unknown, "no element is stable (present in every read from some point on)")
 	}

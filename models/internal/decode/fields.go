@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/opname"
+	"pinyon/internal/reading"
 )
 
 // FieldOf returns the first of the named fields that the object v has and that is not null, or Absent. The names must
@@ -67,9 +68,4 @@ func NameIn(l history.Literal) string {
 func IsBlank(l history.Literal) bool { return l == "" || l == history.NullLiteral }
 
 // BareName is NameIn for a parsed value.
-func BareName(v history.Value) string {
-	if s, ok := v.Str(); ok {
-		return s
-	}
-	return v.Text()
-}
+func BareName(v history.Value) string { return reading.Spelling(v) }

@@ -226,7 +226,7 @@ func common(list []effect) (v history.Value, ok bool) {
 }
 
 // changing returns the effects that may change the state.
-func changing(list []effect) (some []effect) {
+func changing(list []effect) []effect {
 	isIdle := func(e effect) bool { return !e.changes() }
 	// Mostly they come first, as in an operation with an else, and then need no copy.
 	if idle := slices.IndexFunc(list, isIdle); idle < 0 {
@@ -234,12 +234,7 @@ func changing(list []effect) (some []effect) {
 	} else if algo.All(list[idle:], isIdle) {
 		return list[:idle:idle]
 	}
-	for _, e := range list {
-		if e.changes() {
-			some = append(some, e)
-		}
-	}
-	return some
+	return algo.Filter(list, func(e effect) bool { return e.changes() })
 }
 
 // demands is spec.Model.Demands. Without an answer it is what a change needs,

@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/models/internal/decode"
 )
 
@@ -198,10 +199,7 @@ func (o *fileOp) operation() decode.Operation[fileIn, fileOut] {
 	row := decode.Operation[fileIn, fileOut]{OpDoc: o.OpDoc, Input: o.decodeIn, Output: o.decodeOut, NilRead: o.looks()}
 	if o.shape == objectShape {
 		// The file's own rules read the members. The shape is there to report the others.
-		var members []decode.Field
-		for _, name := range o.members[1:] {
-			members = append(members, decode.Required(name, decode.Anything))
-		}
+		members := algo.Map(o.members[1:], func(name string) decode.Field { return decode.Required(name, decode.Anything) })
 		row.Takes = decode.OpenRecord(members...).Whole().Called(o.In)
 	}
 	if o.boolean() {

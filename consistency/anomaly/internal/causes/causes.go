@@ -176,7 +176,7 @@ func (d *diagnosis) cause(f repair.Fit) story.Cause {
 	if d.Keys != nil && f.Explained == 1 {
 		outcome = "That result is explained"
 	} else if d.Keys != nil {
-		outcome = fmt.Sprintf("All %s on the keys involved are explained", wording.Count(f.Explained, "nearby result"))
+		outcome = fmt.Sprintf("All %s on the keys involved are explained", phrase.Count(f.Explained, "nearby result"))
 	} else if len(d.e.Pool) < d.e.Case.Subject.View.N {
 		outcome = "All results of this key are explained"
 	}
@@ -278,13 +278,13 @@ func (d *diagnosis) condition(f repair.Fit, c repair.Case) string {
 			return fmt.Sprintf("%s was stale, and answered from the state before %s", call, d.cite(c.Ignored[0]))
 		}
 		return fmt.Sprintf("%s was stale, and answered from the state of %s earlier, before %s",
-			call, wording.Count(c.Depth, "write"), d.cite(c.Ignored[0]))
+			call, phrase.Count(c.Depth, "write"), d.cite(c.Ignored[0]))
 	case repair.Torn:
 		return fmt.Sprintf("%s saw only a part of the effect of %s, which it overlaps, so that one of the two is not atomic",
 			call, d.cite(c.Ignored[0]))
 	case repair.Rollback:
 		return fmt.Sprintf("the store went back to the state from before %s by the time of %s, undoing %s (%s)",
-			call, d.place(c.Following), wording.Count(len(c.Ignored), "write"), phrase.Some(algo.Map(c.Ignored, d.place)))
+			call, d.place(c.Following), phrase.Count(len(c.Ignored), "write"), phrase.Some(algo.Map(c.Ignored, d.place)))
 	case repair.Partly:
 		if f.Seeing == nil {
 			return fmt.Sprintf("%s was applied only in part (%s, and nothing else)",
@@ -333,7 +333,7 @@ func (d *diagnosis) sayUntested(causes repair.Causes) string {
 	case d.NeedsResults != nil:
 		return fmt.Sprintf("Some causes could not be tested, because the model failed on a call without a result, which is "+
 			"also how it would get a timeout: %s. The verdict does not depend on that.",
-			wording.Clip(wording.FirstLine(fmt.Sprint(d.NeedsResults.Cause)), 3*wording.MaxQuoted))
+			wording.Clip(phrase.FirstLine(fmt.Sprint(d.NeedsResults.Cause)), 3*wording.MaxQuoted))
 	case d.IsProgram && !canEditValues && leader(causes) == nil && (isCollection || d.refusalOverlaps() >= 0):
 		return `To test races in which both calls take effect, add "accepts_edited_states": true to the program's description.`
 	}

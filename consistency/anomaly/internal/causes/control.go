@@ -5,7 +5,6 @@ package causes
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"pinyon/consistency/anomaly/internal/repair"
@@ -93,9 +92,7 @@ func sharedTitle(fits []repair.Fit) string {
 		if operation == repair.AnyName || ownBefore != before || ownAfter != after {
 			return ""
 		}
-		if !slices.Contains(operations, operation) {
-			operations = append(operations, operation)
-		}
+		operations = algo.AppendNew(operations, operation)
 	}
 	return before + strings.Join(operations, " or ") + after
 }

@@ -68,14 +68,14 @@ func SuitsPatterns(e *cores.Explorer) bool {
 	if !IsCustom(e) || e.Elements != nil {
 		return true
 	}
-	updates := opset.Filter(e.Pool, e.IsUpdate)
-	return e.Registers != nil && updates != nil && opset.Every(updates, func(u int32) bool { return e.Registers.Written[u] >= 0 })
+	updates := algo.Filter(e.Pool, e.IsUpdate)
+	return e.Registers != nil && updates != nil && algo.All(updates, func(u int32) bool { return e.Registers.Written[u] >= 0 })
 }
 
 // newDiagnosis returns nil unless the pool is one object, whose operations all see the latest state of one order.
 // start is an order to begin with, in positions of the Subject's View. modelOf makes the model of the pool.
 func newDiagnosis(e *cores.Explorer, start []int32, work int64, modelOf func() model) *diagnosis {
-	isOneObject := opset.Every(e.Pool, func(x int32) bool { return e.View.Key[x] == e.View.Key[e.Pool[0]] })
+	isOneObject := algo.All(e.Pool, func(x int32) bool { return e.View.Key[x] == e.View.Key[e.Pool[0]] })
 	if !e.SeesLatest || e.IsUnexamined || len(e.Pool) == 0 || !isOneObject {
 		return nil
 	}
@@ -257,7 +257,7 @@ func (d *diagnosis) showsViolation() bool {
 func (d *diagnosis) passesUntilCulprit() bool {
 	e := d.e
 	// Under MaxWork, the check might use up all the work, and so discard the explanation.
-	if e.Case.MaxWork > 0 || opset.Every(e.Pool, e.Completed) {
+	if e.Case.MaxWork > 0 || algo.All(e.Pool, e.Completed) {
 		return false
 	}
 	e.RenewWork()
@@ -268,12 +268,12 @@ func (d *diagnosis) passesUntilCulprit() bool {
 func (d *diagnosis) untilCulprit(ops []int32) cores.Core {
 	e := d.e
 	isInTime := func(x int32) bool { return e.Completed(x) && !e.Precedes(d.culprit(), x) }
-	return e.Cut(cores.Core{Ops: e.Pool, Seeds: opset.Union(ops, opset.Filter(e.Pool, isInTime))})
+	return e.Cut(cores.Core{Ops: e.Pool, Seeds: opset.Union(ops, algo.Filter(e.Pool, isInTime))})
 }
 
 // precedesSuspects reports whether x comes before all the operations that the engine has named.
 func precedesSuspects(e *cores.Explorer, x int32) bool {
-	return opset.Every(e.Suspects(), func(suspect int32) bool { return e.Precedes(x, suspect) })
+	return algo.All(e.Suspects(), func(suspect int32) bool { return e.Precedes(x, suspect) })
 }
 
 func (d *diagnosis) story() *story.Story {
@@ -371,7 +371,7 @@ func (d *diagnosis) chooseDrawn(shown []int32, refusals int, blamed []int32) []i
 	}
 	ops = algo.Map(ops[:min(len(ops), cores.MaxOps-1)], func(x int32) int32 { return d.e.Pool[x] })
 	if len(d.e.Pool) <= cores.MaxOps/2 {
-		ops = append(ops, opset.Filter(d.e.Pool, func(x int32) bool { return !d.e.Precedes(d.culprit(), x) })...)
+		ops = append(ops, algo.Filter(d.e.Pool, func(x int32) bool { return !d.e.Precedes(d.culprit(), x) })...)
 	}
 	return algo.SortedFunc(opset.Union(ops), d.e.ByCall)
 }

@@ -37,7 +37,7 @@ func (d *diagnosis) failedWrites() (writes []int32) {
 			break
 		}
 	}
-	between := opset.Filter(algo.Identity(len(d.failed)), func(i int32) bool {
+	between := algo.Filter(algo.Identity(len(d.failed)), func(i int32) bool {
 		isTooOld := lastAnswer >= 0 && failedBefore(e.Case, d.failed[i], e.Scope, lastAnswer)
 		return !isTooOld && d.Failed[i].Call <= e.View.Ret[d.culprit()]
 	})

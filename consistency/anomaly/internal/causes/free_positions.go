@@ -42,7 +42,7 @@ func (d *diagnosis) sayFreePositions() string {
 		}
 		text := fmt.Sprintf("No completed write has %s %s",
 			wording.Clip(hint, wording.MaxQuoted), phrase.And(gaps[max(0, len(gaps)-mostGaps):]))
-		candidates := opset.Filter(e.Pool, func(x int32) bool {
+		candidates := algo.Filter(e.Pool, func(x int32) bool {
 			return e.IsUpdate(x) && e.View.Call[x] <= e.View.Ret[after] && e.View.Ret[x] >= e.View.Call[before]
 		})
 		if len(candidates) == 0 {
@@ -51,14 +51,14 @@ func (d *diagnosis) sayFreePositions() string {
 		// The calls with a position of their own come first, since they should not have needed another. One place
 		// is kept for the latest pending write.
 		pending := slices.DeleteFunc(slices.Clone(candidates), e.Completed)
-		completed := e.Returns(opset.Filter(candidates, e.Completed))
+		completed := e.Returns(algo.Filter(candidates, e.Completed))
 		slices.Reverse(pending)
 		slices.Reverse(completed)
 		candidates = slices.Insert(completed, min(len(completed), mostCalls-1), pending...)
 		calls := algo.Map(candidates[:min(len(candidates), mostCalls)],
 			func(x int32) string { return d.cite(opset.IndexOf(e.Pool, x)) })
 		if len(candidates) > mostCalls {
-			calls = append(calls, wording.Count(len(candidates)-mostCalls, "other call"))
+			calls = append(calls, phrase.Count(len(candidates)-mostCalls, "other call"))
 		}
 		return fmt.Sprintf("%s. At %s %s, %s may have been running.",
 			text, wording.Clip(hint, wording.MaxQuoted), gaps[len(gaps)-1], phrase.And(calls))
@@ -95,7 +95,7 @@ func writesUpTo(e *cores.Explorer, source *order.Source, x int32) (writes []plac
 	}
 	// A write that was refused counts as a read, but may have a position all the same.
 	isNameOfWrite := make([]bool, len(e.View.FName))
-	for _, y := range opset.Filter(e.View.Positions(), e.IsUpdate) {
+	for _, y := range algo.Filter(e.View.Positions(), e.IsUpdate) {
 		isNameOfWrite[e.View.F[y]] = true
 	}
 	for y := range int32(e.View.N) {

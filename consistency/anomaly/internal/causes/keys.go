@@ -78,7 +78,7 @@ func (k *keyStory) tell() *story.Story {
 		legal = legal[:at]
 	}
 	// If reads may be late, the order may have reads from after the failure, which have missed writes that it lacks.
-	legal = opset.Filter(legal, func(x int32) bool { return e.IsUpdate(x) || e.View.Call[x] <= e.View.Ret[e.Stuck] })
+	legal = algo.Filter(legal, func(x int32) bool { return e.IsUpdate(x) || e.View.Call[x] <= e.View.Ret[e.Stuck] })
 	timeline := newTimeline(e, k.model, legal)
 	if e.Case.Budget.Stopped() {
 		return nil
@@ -275,7 +275,7 @@ func (k *keyStory) findCauses() finding {
 func (k *keyStory) searchBefore(end int64) finding {
 	ops, failed := k.part.Calls()
 	v := k.e.View
-	ops = opset.Filter(ops, func(x int32) bool {
+	ops = algo.Filter(ops, func(x int32) bool {
 		return x == k.culprit || v.Call[x] < end && (k.e.IsUpdate(x) || v.Ret[x] < end)
 	})
 	e := k.e.Fork()

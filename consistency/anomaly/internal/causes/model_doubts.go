@@ -44,8 +44,8 @@ func sample(list []int32) (some []int32) {
 func (d *diagnosis) refusesInManyStates(ops []int32) bool {
 	states := algo.Map(d.Steps, func(step repair.Step) int32 { return step.Before })
 	states = sample(opset.Union(states, []int32{d.State()}))
-	return opset.Every(sample(ops), func(x int32) bool {
-		return opset.Every(states, func(state int32) bool { return len(d.Next(state, x)) == 0 && d.Failure == nil })
+	return algo.All(sample(ops), func(x int32) bool {
+		return algo.All(states, func(state int32) bool { return len(d.Next(state, x)) == 0 && d.Failure == nil })
 	})
 }
 
@@ -56,7 +56,7 @@ func nameOf(sc *scope.Scope, x int32) string { return sc.View.FName[sc.View.F[x]
 
 // callsOfKind returns indexes into the pool.
 func (d *diagnosis) callsOfKind(kind callKind) []int32 {
-	return opset.Filter(d.Rules.View.Positions(), func(x int32) bool { return kind(d.e.Scope, d.e.Pool[x]) })
+	return algo.Filter(d.Rules.View.Positions(), func(x int32) bool { return kind(d.e.Scope, d.e.Pool[x]) })
 }
 
 // refusesAll reports whether the model has refused each of ops wherever it was tried.
@@ -74,7 +74,7 @@ func (d *diagnosis) refusesKind(kind callKind) bool {
 func (d *diagnosis) acceptsOnOtherKeys(kind callKind) bool {
 	e := d.e
 	if d.timeline != nil {
-		return d.timeline.AcceptsAny(opset.Filter(e.View.Positions(), func(x int32) bool { return kind(e.Scope, x) }))
+		return d.timeline.AcceptsAny(algo.Filter(e.View.Positions(), func(x int32) bool { return kind(e.Scope, x) }))
 	}
 	whole := &scope.Scope{Subject: e.Case.Subject, View: e.Case.Subject.View}
 	ownKey := e.View.KeyName[e.View.Key[e.Pool[0]]]

@@ -116,7 +116,7 @@ func newResultProbe(s *spec.Subject, v *spec.Verdict) *resultProbe {
 			late = append(late, donors...)
 		}
 		for _, x := range targets {
-			donorsOf[x] = opset.Filter(donors, func(donor int32) bool { return !results.areSame(x, donor) })
+			donorsOf[x] = algo.Filter(donors, func(donor int32) bool { return !results.areSame(x, donor) })
 		}
 	}
 	add := func(call, result int32) int32 {

@@ -12,12 +12,12 @@ import (
 	"slices"
 
 	"pinyon/consistency/anomaly/internal/cores"
-	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/replayed"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
 )
 
@@ -91,16 +91,16 @@ func addsAndTakes(e *cores.Explorer, x int32) (adds, takes []int32) {
 	if hasInputElement(e, x) {
 		element = in(x)
 	}
-	return opset.Filter(all, func(y int32) bool { return in(y) == element }),
-		e.Returns(opset.Filter(all, func(y int32) bool { return !hasInputElement(e, y) && e.Seen(y) == element }))
+	return algo.Filter(all, func(y int32) bool { return in(y) == element }),
+		e.Returns(algo.Filter(all, func(y int32) bool { return !hasInputElement(e, y) && e.Seen(y) == element }))
 }
 
 // takenAlready returns the last earlier take of the element that x found, if that element had already been taken
 // as often as it can have been in the container. Otherwise it returns -1.
 func takenAlready(e *cores.Explorer, x int32) int32 {
 	adds, takes := addsAndTakes(e, x)
-	adds = opset.Filter(adds, func(y int32) bool { return !e.Precedes(x, y) })
-	takes = opset.Filter(takes, func(y int32) bool { return e.ByReturn(y, x) < 0 || y != x && e.Precedes(y, x) })
+	adds = algo.Filter(adds, func(y int32) bool { return !e.Precedes(x, y) })
+	takes = algo.Filter(takes, func(y int32) bool { return e.ByReturn(y, x) < 0 || y != x && e.Precedes(y, x) })
 	// Count the copies of the element in the initial value.
 	initially := 0
 	if e.Case.About != nil {
@@ -137,7 +137,7 @@ func tellEmpty(r *replayed.Replay, missed []int32) *story.Story {
 		return r.Refused(taxonomy.FalseEmpty)
 	}
 	adds, takes := addsAndTakes(e, u)
-	takes = opset.Filter(takes, func(y int32) bool { return e.View.Ret[y] >= e.View.Call[u] })
+	takes = algo.Filter(takes, func(y int32) bool { return e.View.Ret[y] >= e.View.Call[u] })
 	switch {
 	case len(takes) == 0 && (neverTaken(e, u, r.Culprit) || replayed.NeverSeenAgain(e, u, r.Culprit)):
 		return r.Missing(taxonomy.LostElement, missed, u, "found nothing. The element never came out")

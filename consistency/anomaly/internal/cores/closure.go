@@ -7,6 +7,7 @@ import (
 
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // Core is a part of a history.
@@ -55,22 +56,22 @@ func (e *Explorer) withUpdates(ops []int32) []int32 {
 // dropped operation, is one of the result, if whatever may lie beyond that end
 // counts as pending. So does whatever returned after the last seed.
 func (e *Explorer) Cut(c Core) Core {
-	seeds := opset.Filter(c.Seeds, e.Completed)
+	seeds := algo.Filter(c.Seeds, e.Completed)
 	if !e.SeesLatest || len(seeds) == 0 {
 		return c
 	}
 	newest, end := slices.MaxFunc(seeds, e.ByCall), slices.MaxFunc(seeds, e.ByReturn)
-	seeds = opset.Filter(seeds, func(x int32) bool { return !e.Precedes(x, newest) }) // order is transitive
-	later := opset.Filter(c.Ops, func(x int32) bool {
-		return !opset.Has(c.Seeds, x) && opset.Every(seeds, func(s int32) bool { return e.Precedes(s, x) })
+	seeds = algo.Filter(seeds, func(x int32) bool { return !e.Precedes(x, newest) }) // order is transitive
+	later := algo.Filter(c.Ops, func(x int32) bool {
+		return !opset.Has(c.Seeds, x) && algo.All(seeds, func(s int32) bool { return e.Precedes(s, x) })
 	})
 	short := Core{Ops: opset.Without(c.Ops, later), Seeds: c.Seeds}
 	if len(later) > 0 {
 		first := slices.MinFunc(later, e.ByReturn)
-		later = opset.Filter(later, func(x int32) bool { return !e.Precedes(first, x) })
+		later = algo.Filter(later, func(x int32) bool { return !e.Precedes(first, x) })
 	}
-	short.InFlight = opset.Filter(opset.Without(short.Ops, c.Seeds), func(x int32) bool {
-		return e.Completed(x) && (e.ByReturn(x, end) > 0 || !opset.Every(later, func(y int32) bool { return e.Precedes(x, y) }))
+	short.InFlight = algo.Filter(opset.Without(short.Ops, c.Seeds), func(x int32) bool {
+		return e.Completed(x) && (e.ByReturn(x, end) > 0 || !algo.All(later, func(y int32) bool { return e.Precedes(x, y) }))
 	})
 	// Where ties precede, an operation of zero width would gain order by becoming pending.
 	instant := func(x int32) bool { return e.View.Ties == history.TiesPrecede && e.View.Call[x] == e.View.Ret[x] }
@@ -90,7 +91,7 @@ func (e *Explorer) endsSessions(c Core) bool {
 		}
 		open[e.View.Process[x]] = x
 	}
-	return opset.Every(c.Ops, func(y int32) bool {
+	return algo.All(c.Ops, func(y int32) bool {
 		x, ok := open[e.View.Process[y]]
 		return !ok || e.ByCall(y, x) <= 0
 	})

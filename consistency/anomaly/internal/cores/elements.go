@@ -7,6 +7,7 @@ import (
 
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // withElements adds the updates of the elements that the seeds name. It adds the
@@ -21,7 +22,7 @@ func (e *Explorer) withElements(seeds []int32) []int32 {
 	for _, x := range seeds {
 		named[el.Of[x]] = el.Of[x] >= 0
 	}
-	ops := opset.Union(seeds, opset.Filter(all, func(x int32) bool { return named[el.Of[x]] }))
+	ops := opset.Union(seeds, algo.Filter(all, func(x int32) bool { return named[el.Of[x]] }))
 	left := map[[2]int32]int{} // by key and element
 	for _, x := range ops {
 		if id := [2]int32{e.View.Key[x], el.Of[x]}; el.Does(x, spec.AccessAdd) {
@@ -32,7 +33,7 @@ func (e *Explorer) withElements(seeds []int32) []int32 {
 	}
 	for _, n := range left {
 		if n > 0 {
-			return opset.Union(ops, opset.Filter(all, func(x int32) bool { return el.Does(x, spec.AccessUnknown) }))
+			return opset.Union(ops, algo.Filter(all, func(x int32) bool { return el.Does(x, spec.AccessUnknown) }))
 		}
 	}
 	return ops
@@ -41,5 +42,5 @@ func (e *Explorer) withElements(seeds []int32) []int32 {
 // SameElement lists the updates of one kind on the element of x, by call.
 func (e *Explorer) SameElement(x int32, kind spec.AccessKind) []int32 {
 	el := e.Elements
-	return opset.Filter(e.Updates[e.View.Key[x]], func(y int32) bool { return el.Of[y] == el.Of[x] && el.Does(y, kind) })
+	return algo.Filter(e.Updates[e.View.Key[x]], func(y int32) bool { return el.Of[y] == el.Of[x] && el.Does(y, kind) })
 }

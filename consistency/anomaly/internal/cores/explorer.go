@@ -87,7 +87,7 @@ func (e *Explorer) Suspects() []int32 {
 	for _, edge := range e.Proof.Cycle {
 		ops = append(ops, edge.From)
 	}
-	return opset.Filter(opset.Union(ops), func(x int32) bool { return x >= 0 })
+	return algo.Filter(opset.Union(ops), func(x int32) bool { return x >= 0 })
 }
 
 // Certain reports whether x completed, and does not count as pending in the core.
@@ -127,7 +127,7 @@ func (e *Explorer) isOftenOverwritten() bool {
 		return false
 	}
 	const maxUpdatesPerOverwrite = 10
-	updates := opset.Filter(e.Pool, func(x int32) bool { return e.IsUpdate(x) && e.Completed(x) })
+	updates := algo.Filter(e.Pool, func(x int32) bool { return e.IsUpdate(x) && e.Completed(x) })
 	overwrites := func(x int32) bool { return e.Registers.Written[x] >= 0 && e.Registers.Found[x] < 0 }
 	return maxUpdatesPerOverwrite*algo.Count(updates, overwrites) >= len(updates)
 }

@@ -56,7 +56,7 @@ func (e *Explorer) TrimFaithfully(mayOmit func(x int32) bool, trim func(keep []i
 // isCertain is false if the result is -1, but the work ran out, or a test with e.Core was undecided.
 func (e *Explorer) wronglyOmitted(base Core, mayOmit func(x int32) bool) (_ int32, isCertain bool) {
 	passes := func(ops []int32) bool {
-		inFlight := opset.Filter(base.InFlight, func(x int32) bool { return opset.Has(ops, x) })
+		inFlight := algo.Filter(base.InFlight, func(x int32) bool { return opset.Has(ops, x) })
 		return Allowed(e.Check(Core{Ops: ops, InFlight: inFlight}))
 	}
 	omitted := slices.DeleteFunc(opset.Without(base.Ops, e.Core.Ops), mayOmit)

@@ -97,7 +97,7 @@ func (e *Explorer) Reduce() {
 	if !e.Widen(suspects, e.Pool, func(more []int32) bool { return suffice(opset.Union(suspects, more)) }) {
 		return
 	}
-	open := opset.Filter(e.Core.Seeds, func(x int32) bool { return !e.Completed(x) })
+	open := algo.Filter(e.Core.Seeds, func(x int32) bool { return !e.Completed(x) })
 	done := e.Returns(e.Core.Ops)
 	sort.Search(len(done), func(i int) bool { return suffice(opset.Union(open, done[:i+1])) })
 	done = e.Returns(e.Core.Seeds)
@@ -108,7 +108,7 @@ func (e *Explorer) Reduce() {
 		e.lighten(final, suffice)
 	}
 	silent := func(x int32) bool { return scope.TextOf(e.Subject, x, true) == e.Subject.Text(x) }
-	if len(e.Core.InFlight) > 0 && e.Registers != nil && opset.Every(e.Core.InFlight, silent) &&
+	if len(e.Core.InFlight) > 0 && e.Registers != nil && algo.All(e.Core.InFlight, silent) &&
 		len(e.Closure(e.Core.Seeds).Ops) == len(e.Core.Ops) {
 		e.Core.InFlight = nil // the cut neither saves an operation nor hides a result
 	}
@@ -121,7 +121,7 @@ func (e *Explorer) lighten(final []int32, suffice func(seeds []int32) bool) {
 	if len(best.Ops) <= MaxOps/2 || len(best.Ops) > LargeCore {
 		return
 	}
-	seeds, weight := opset.Without(opset.Filter(best.Ops, e.Certain), final), map[int32]int{}
+	seeds, weight := opset.Without(algo.Filter(best.Ops, e.Certain), final), map[int32]int{}
 	for _, x := range seeds {
 		weight[x] = len(e.Closure([]int32{x}).Ops)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"pinyon/consistency/anomaly/internal/opset"
+	"pinyon/internal/algo"
 )
 
 // Writers lists the updates that may leave what x finds, by call.
@@ -26,7 +27,7 @@ func (e *Explorer) Writers(x int32) []int32 {
 		all = r.ByValue[[2]int32{key, r.Found[x]}]
 	}
 	e.chargeScan(len(all))
-	return opset.Filter(all, func(w int32) bool { return w != x && e.Registers.Supplies(w, x) })
+	return algo.Filter(all, func(w int32) bool { return w != x && e.Registers.Supplies(w, x) })
 }
 
 // WithSources adds to ops every update that one of them may have read from, and
@@ -63,7 +64,7 @@ func (e *Explorer) Sources(x int32) []int32 {
 	}
 	ops := e.Writers(x)
 	if e.SeesLatest {
-		earlier := opset.Filter(ops, func(w int32) bool { return !e.Precedes(x, w) })
+		earlier := algo.Filter(ops, func(w int32) bool { return !e.Precedes(x, w) })
 		ops = e.NotBefore(earlier, e.LatestBefore(x, e.IsUpdate))
 		if len(ops) == 0 && e.Completed(x) && (len(earlier) > 0 || e.AcceptsInitial(x)) {
 			ops = e.lastVersion(opset.Last(e.Returns(earlier), 1), x)
@@ -78,8 +79,8 @@ func (e *Explorer) Sources(x int32) []int32 {
 func (e *Explorer) Between(from []int32, x int32) []int32 {
 	all := e.Updates[e.View.Key[x]]
 	e.chargeScan(len(all))
-	return e.Returns(opset.Filter(all, func(u int32) bool {
-		return e.Precedes(u, x) && opset.Every(from, func(w int32) bool { return e.Precedes(w, u) })
+	return e.Returns(algo.Filter(all, func(u int32) bool {
+		return e.Precedes(u, x) && algo.All(from, func(w int32) bool { return e.Precedes(w, u) })
 	}))
 }
 

@@ -9,9 +9,9 @@ package cores
 // string. Other appends may then be applied to a different string, but an append succeeds on any string.
 
 import (
-	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // stringSources lists the updates that may have made the string that x read. An update that was overwritten before
@@ -36,7 +36,7 @@ func (e *Explorer) stringSources(x int32) []int32 {
 		}
 		seen[v] = true
 		all := m.ByPiece[scope.Element{Cell: e.View.Key[x], Value: v}]
-		earlier := opset.Filter(all, func(w int32) bool { return !e.Precedes(x, w) })
+		earlier := algo.Filter(all, func(w int32) bool { return !e.Precedes(x, w) })
 		live := e.NotBefore(earlier, overwriters)
 		if live == nil && (v != history.String("") || text == "") {
 			live = earlier

@@ -14,6 +14,7 @@ import (
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // suppliers lists the transactions whose writes x may have seen: the possible sources of its reads of registers,
@@ -70,7 +71,7 @@ func (e *Explorer) CoreWithSuppliers(seeds []int32) Core {
 	// Add the transactions that may have removed a row which the core has, but which a scan of a seed did not
 	// find.
 	c.Ops = e.withDeleters(seeds, opset.Union(c.Ops, seeds))
-	c.InFlight = opset.Filter(opset.Without(c.Ops, c.Seeds),
+	c.InFlight = algo.Filter(opset.Without(c.Ops, c.Seeds),
 		func(x int32) bool { return len(e.Txns.Reads[x]) > 0 || e.hasScan(x) })
 	return c
 }

@@ -6,11 +6,11 @@ package cores
 
 import (
 	"pinyon/consistency"
-	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/internal/strategy"
 	"pinyon/consistency/internal/subset"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // The work that no check counts by itself.
@@ -172,7 +172,7 @@ func (e *Explorer) ForDetail(spareWork int64) *Explorer {
 	spareWork >>= min(e.Case.DetailsInVain, maxHalvings)
 	// Timeouts multiply the states, and each new step of a program takes a round trip through a pipe.
 	const programShare = 3
-	if e.Subject.Traits.IsProgram() && !opset.Every(e.Pool, e.Completed) {
+	if e.Subject.Traits.IsProgram() && !algo.All(e.Pool, e.Completed) {
 		spareWork /= programShare
 	}
 	fork := e.Fork()

@@ -15,6 +15,7 @@ import (
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
 )
 
@@ -53,7 +54,7 @@ func Sums(e *cores.Explorer) *story.Story {
 		if equalRead >= 0 {
 			ops = e.Returns(opset.Union(ops, []int32{equalRead}))
 		}
-	case opset.Every(ops, e.IsUpdate): // two updates that also return the number
+	case algo.All(ops, e.IsUpdate): // two updates that also return the number
 		name = taxonomy.LostUpdate
 	// Of two reads, the later did not find more, so it is taken for the stale one.
 	case e.Precedes(ops[0], x) && !increased(e, ops[0], x):

@@ -92,7 +92,7 @@ func endsRight(r *replayed.Replay) bool {
 	const enough = 32
 	e := r.Explorer
 	v := e.View
-	later := e.Returns(opset.Filter(e.Pool, func(y int32) bool {
+	later := e.Returns(algo.Filter(e.Pool, func(y int32) bool {
 		return v.Key[y] == v.Key[r.Culprit] && !e.IsUpdate(y) && e.Completed(y) && v.Call[y] > v.Ret[r.Culprit]
 	}))
 	return len(later) > 0 && e.CheckBrieflyAt(e.Case.Level, e.Closure(opset.Last(later, enough))).Kind == spec.Consistent
@@ -103,10 +103,10 @@ func endsRight(r *replayed.Replay) bool {
 func staysMissing(r *replayed.Replay, u int32) bool {
 	const enough = 8
 	e := r.Explorer
-	reads := e.Returns(opset.Filter(e.Pool, func(y int32) bool {
+	reads := e.Returns(algo.Filter(e.Pool, func(y int32) bool {
 		return y != r.Culprit && e.View.Key[y] == e.View.Key[r.Culprit] && !e.IsUpdate(y) && e.Completed(y)
 	}))
-	later := opset.Filter(reads, func(y int32) bool { return !e.Precedes(y, r.Culprit) })
+	later := algo.Filter(reads, func(y int32) bool { return !e.Precedes(y, r.Culprit) })
 	if len(later) == 0 {
 		return true
 	}

@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/reading"
 )
 
 // faultKind groups the faults that one kind of note ends.
@@ -167,7 +168,7 @@ func faultLinks(v history.Value) (links []faultLink) {
 	}
 	members, _ := v.Members()
 	for _, m := range members {
-		if name := plainName(m.Key); m.Value.Kind() == history.KindSet && name != "nodes" || nodePattern.MatchString(name) {
+		if name := reading.Spelling(m.Key); m.Value.Kind() == history.KindSet && name != "nodes" || nodePattern.MatchString(name) {
 			cross(plainNames(m.Value), []string{name})
 		} else {
 			links = append(links, faultLinks(m.Value)...)
@@ -196,25 +197,17 @@ func faultNodes(v history.Value, known []string) (nodes []string) {
 	}
 	members, _ := v.Members()
 	for _, m := range members {
-		switch name := plainName(m.Key); {
+		switch name := reading.Spelling(m.Key); {
 		case slices.Contains([]string{"node", "nodes", "victim", "target", "targets"}, name):
 			if list := plainNames(m.Value); list != nil {
 				return list
 			}
-			return []string{plainName(m.Value)}
+			return []string{reading.Spelling(m.Value)}
 		case isNode(name):
 			nodes = append(nodes, name)
 		}
 	}
 	return append(nodes, slices.DeleteFunc(plainNames(v), func(s string) bool { return !isNode(s) })...)
-}
-
-// plainName writes a string or keyword without its marks.
-func plainName(v history.Value) string {
-	if s, ok := v.Str(); ok {
-		return s
-	}
-	return v.Text()
 }
 
 // plainNames returns the elements of a list of names or numbers; nil for other values.
@@ -224,7 +217,7 @@ func plainNames(v history.Value) (names []string) {
 		if _, ok := e.Str(); !ok && e.Kind() != history.KindInt {
 			return nil
 		}
-		names = append(names, plainName(e))
+		names = append(names, reading.Spelling(e))
 	}
 	return names
 }

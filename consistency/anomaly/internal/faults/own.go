@@ -7,6 +7,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/faultkind"
 	"pinyon/internal/phrase"
+	"pinyon/internal/reading"
 )
 
 // This file reads the notes in which Pinyon's own harness records actions, replacements, upgrades and faults of the
@@ -31,13 +32,13 @@ func readOwnDetail(v history.Value) (d ownDetail, ok bool) {
 	}
 	members, _ := v.Members()
 	for _, m := range members {
-		switch plainName(m.Key) {
+		switch reading.Spelling(m.Key) {
 		case "nodes":
 			d.nodes = plainNames(m.Value)
 		case "action":
-			d.action = plainName(m.Value)
+			d.action = reading.Spelling(m.Value)
 		case "effect":
-			d.effect = plainName(m.Value)
+			d.effect = reading.Spelling(m.Value)
 			ok = true
 		}
 	}

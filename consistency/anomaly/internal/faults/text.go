@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/faultkind"
 	"pinyon/internal/phrase"
+	"pinyon/internal/reading"
 )
 
 // fault describes the note as a fault that ends at to.
@@ -29,8 +30,8 @@ func (n *faultNote) fault(to int64) Fault {
 		f.Text = n.text
 	case len(n.links) > 0:
 		f.Text, f.Nodes = n.linksText()
-	case who == "" && n.Detail.Kind() == history.KindString && plainName(n.Detail) != "":
-		f.Text = name + ": " + plainName(n.Detail)
+	case who == "" && n.Detail.Kind() == history.KindString && reading.Spelling(n.Detail) != "":
+		f.Text = name + ": " + reading.Spelling(n.Detail)
 	case who == "":
 		f.Text = cmp.Or(name, "fault")
 	case n.kind == partitionFault && !n.has("network"):

@@ -373,20 +373,20 @@ func SayWhetherLost(s *story.Story, u int32) {
 	if r.Written[u] < 0 || !e.IsUpdate(u) || !e.SeesLatest || e.View.NoRealTime() {
 		return
 	}
-	later := opset.Filter(e.Pool, func(y int32) bool {
+	later := algo.Filter(e.Pool, func(y int32) bool {
 		return e.View.Key[y] == e.View.Key[x] && y != u && e.View.Ret[y] >= e.View.Call[x]
 	})
 	if slices.ContainsFunc(later, func(y int32) bool { return r.Found[y] == r.Written[u] && e.Completed(y) }) {
 		return
 	}
 	// older are the operations after u that still found the value that x found.
-	older := e.Returns(opset.Filter(later, func(y int32) bool { return r.Found[y] == r.Found[x] && e.Precedes(u, y) }))
+	older := e.Returns(algo.Filter(later, func(y int32) bool { return r.Found[y] == r.Found[x] && e.Precedes(u, y) }))
 	for _, y := range older {
 		if !e.IsUpdate(y) {
 			continue
 		}
 		// If the older value may have been written again between u and y, then y proves nothing.
-		if !opset.Every(e.Writers(y), func(w int32) bool { return e.Precedes(w, u) || e.Precedes(y, w) }) {
+		if !algo.All(e.Writers(y), func(w int32) bool { return e.Precedes(w, u) || e.Precedes(y, w) }) {
 			return
 		}
 		if y != x {
@@ -403,7 +403,7 @@ func SayWhetherLost(s *story.Story, u int32) {
 				"never happened.", s.Ref(u), s.Ref(y)))
 		return
 	}
-	if len(older) >= enough && opset.Every(later, func(y int32) bool { return !e.IsUpdate(y) }) {
+	if len(older) >= enough && algo.All(later, func(y int32) bool { return !e.IsUpdate(y) }) {
 		s.Advice = append(s.Advice,
 			fmt.Sprintf("The write may be lost: no later result shows it, and %d results show the older value.",
 				len(older)))

@@ -24,22 +24,7 @@ func Has(set []int32, x int32) bool { return IndexOf(set, x) >= 0 }
 
 // Without returns those of ops that are not in the set, in the same order.
 func Without(ops, set []int32) []int32 {
-	return Filter(ops, func(x int32) bool { return !Has(set, x) })
-}
-
-// Filter returns those of ops that keep accepts, in the same order, or nil.
-func Filter(ops []int32, keep func(x int32) bool) (kept []int32) {
-	for _, x := range ops {
-		if keep(x) {
-			kept = append(kept, x)
-		}
-	}
-	return kept
-}
-
-// Every reports whether the test holds for all of ops.
-func Every(ops []int32, holds func(x int32) bool) bool {
-	return !slices.ContainsFunc(ops, func(x int32) bool { return !holds(x) })
+	return algo.Filter(ops, func(x int32) bool { return !Has(set, x) })
 }
 
 // Last returns the last n of ops, or all of fewer.

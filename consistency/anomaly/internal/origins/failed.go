@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 	"pinyon/internal/taxonomy"
 	"pinyon/internal/traits"
@@ -100,7 +101,7 @@ func findFailed(e *cores.Explorer, all *spec.Subject, x int32, value history.Val
 		// Then no core passes with it.
 		return failedSupplier(e, all, failed, e.Flaw)
 	case e.Registers != nil && e.Registers.Found[x] >= 0 &&
-		len(opset.Filter(e.Writers(x), func(w int32) bool { return !e.Precedes(x, w) })) == 0:
+		len(algo.Filter(e.Writers(x), func(w int32) bool { return !e.Precedes(x, w) })) == 0:
 		if exact := failedWriters(e, all, failed, x); len(exact) > 0 {
 			return exact[len(exact)-1]
 		}
@@ -127,7 +128,7 @@ func findFailed(e *cores.Explorer, all *spec.Subject, x int32, value history.Val
 // FailedBefore lists the failed updates of x's key that were called before x returned.
 func FailedBefore(e *cores.Explorer, all *spec.Subject, x int32) []int32 {
 	v, at := all.View, e.View.Ops[x]
-	return opset.Filter(v.Positions(), func(f int32) bool {
+	return algo.Filter(v.Positions(), func(f int32) bool {
 		return v.Info[f] && v.Key[f] == v.Key[at] && (v.Call[f] <= v.Ret[at] || e.Txns != nil) &&
 			(v.Idle == nil || !v.Idle[f]) && !opset.Has(e.View.Ops, f)
 	})
@@ -141,7 +142,7 @@ func failedWriters(e *cores.Explorer, all *spec.Subject, failed []int32, x int32
 		return nil
 	}
 	want := t.Want(opset.IndexOf(ops, e.View.Ops[x]))
-	return opset.Filter(failed, func(f int32) bool { return t.Write(opset.IndexOf(ops, f)) == want })
+	return algo.Filter(failed, func(f int32) bool { return t.Write(opset.IndexOf(ops, f)) == want })
 }
 
 // MentionFailed names a failed write that would have brought back the value that
@@ -152,7 +153,7 @@ func MentionFailed(s *story.Story, u int32) {
 		return
 	}
 	all := e.Case.Revived
-	since := opset.Filter(FailedBefore(e, all, s.Culprit), func(f int32) bool { return all.View.Call[f] >= e.View.Call[u] })
+	since := algo.Filter(FailedBefore(e, all, s.Culprit), func(f int32) bool { return all.View.Call[f] >= e.View.Call[u] })
 	for _, f := range slices.Backward(failedWriters(e, all, since, s.Culprit)) {
 		if spec.CapabilitiesOf(all.Likeliest(e.Context, all.View.Slice([]int32{f}))).Tokens.Want(0) < 0 {
 			s.Advice = append(s.Advice, fmt.Sprintf("%s (op %d) would explain it, but was recorded as failed.",

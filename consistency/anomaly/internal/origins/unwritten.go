@@ -14,6 +14,7 @@ import (
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
 	"pinyon/internal/traits"
 )
@@ -91,14 +92,14 @@ func unsourced(e *cores.Explorer, x int32) (value history.Value, later []int32, 
 			return value, nil, false
 		}
 		writers := e.Writers(x)
-		if !opset.Every(writers, after) {
+		if !algo.All(writers, after) {
 			return value, nil, false
 		}
-		later = opset.Filter(writers, func(w int32) bool { return shownToSupply(e, w, x) })
+		later = algo.Filter(writers, func(w int32) bool { return shownToSupply(e, w, x) })
 		return e.Seen(x), later, len(later) > 0 || len(writers) == 0
 	case el.Does(x, spec.AccessTake) || el.Does(x, spec.AccessPeek):
 		later = e.SameElement(x, spec.AccessAdd)
-		return e.Seen(x), later, opset.Every(later, after)
+		return e.Seen(x), later, algo.All(later, after)
 	}
 	seen := ElementsSeen(e, x)
 	if len(seen) == 0 {
@@ -111,7 +112,7 @@ func unsourced(e *cores.Explorer, x int32) (value history.Value, later []int32, 
 		}
 	}
 	for _, v := range seen {
-		if opset.Every(writers[v], after) {
+		if algo.All(writers[v], after) {
 			return v, writers[v], true
 		}
 	}
@@ -136,7 +137,7 @@ func seenAtFirst(e *cores.Explorer, x int32) bool {
 		return false
 	}
 	r := e.Registers
-	seers := e.Returns(opset.Filter(e.Pool, func(y int32) bool { return e.View.Key[y] == e.View.Key[x] && r.Found[y] >= 0 }))
+	seers := e.Returns(algo.Filter(e.Pool, func(y int32) bool { return e.View.Key[y] == e.View.Key[x] && r.Found[y] >= 0 }))
 	return len(seers) > 0 && seers[0] != x && r.Found[seers[0]] == r.Found[x] && len(e.LatestBefore(seers[0], e.IsUpdate)) == 0
 }
 
@@ -174,7 +175,7 @@ func Advise(s *story.Story, value history.Value) {
 	if value == history.Absent {
 		return
 	}
-	earlier := opset.Filter(e.Updates[e.View.Key[x]], func(w int32) bool { return w != x && !e.Precedes(x, w) })
+	earlier := algo.Filter(e.Updates[e.View.Key[x]], func(w int32) bool { return w != x && !e.Precedes(x, w) })
 	near := nearMiss(value)
 	for _, w := range slices.Backward(opset.Last(earlier, reach)) {
 		for _, v := range written(e, w) {
@@ -186,7 +187,7 @@ func Advise(s *story.Story, value history.Value) {
 		}
 	}
 	s.Doubt = taxonomy.Advice{Kind: taxonomy.MissingWrite, Text: "Is a write missing from the recording?"}
-	first := opset.Every(earlier, func(w int32) bool { return e.View.Ret[w] >= e.View.Call[x] })
+	first := algo.All(earlier, func(w int32) bool { return e.View.Ret[w] >= e.View.Call[x] })
 	if a := e.Case.About; e.Subject.Transactional && first && a != nil && a.Header.Initial == history.Absent &&
 		!a.Header.InitialUnknown && e.Case.MayCopy() && !accountedFor(e.Case, value) {
 		s.Doubt.Text = "Is a write missing from the recording, or did the store start with data (--init)?"

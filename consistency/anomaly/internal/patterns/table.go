@@ -11,7 +11,6 @@ import (
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/counters"
 	"pinyon/consistency/anomaly/internal/losses"
-	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/origins"
 	"pinyon/consistency/anomaly/internal/proofs"
 	"pinyon/consistency/anomaly/internal/registers"
@@ -20,6 +19,7 @@ import (
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/transactions"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
 	"pinyon/internal/traits"
 )
@@ -188,7 +188,7 @@ func hasNoFamily(e *cores.Explorer) bool { return e.Family == traits.Other }
 // whatever its family.
 func writesKnownValues(e *cores.Explorer) bool {
 	isKnown := func(x int32) bool { return !e.IsUpdate(x) || e.Registers.Written[x] >= 0 }
-	return e.Registers != nil && opset.Every(e.Core.Ops, isKnown)
+	return e.Registers != nil && algo.All(e.Core.Ops, isKnown)
 }
 
 func isLock(e *cores.Explorer) bool {

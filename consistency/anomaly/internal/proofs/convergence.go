@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/solver/converge"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/taxonomy"
 )
 
@@ -55,7 +56,7 @@ func Convergence(e *cores.Explorer) *story.Story {
 			s.Links = append(s.Links, story.ValueLink(inScope(h.Source), inScope(h.Read)))
 		}
 	}
-	for _, w := range opset.Filter(s.Ops, func(x int32) bool { return !e.Completed(x) }) {
+	for _, w := range algo.Filter(s.Ops, func(x int32) bool { return !e.Completed(x) }) {
 		s.Context = append(s.Context, s.Ref(w)+" is pending, but a result had shown it before these reads began.")
 	}
 	concludeConvergence(s, v)
@@ -134,7 +135,7 @@ func concludeConvergence(s *story.Story, v *converge.Violation) {
 		s.Conclusion = fmt.Sprintf("%s, so %s is wrong.", closed, s.Ref(s.Culprit))
 		if v.OpenAdds > 0 {
 			s.Conclusion = fmt.Sprintf("%s, and %s cannot explain %s.",
-				closed, wording.Count(v.OpenAdds, "other add"), s.Ref(s.Culprit))
+				closed, phrase.Count(v.OpenAdds, "other add"), s.Ref(s.Culprit))
 		}
 	case v.Missed >= 0:
 		missed := e.Pool[v.Missed]
@@ -153,7 +154,7 @@ func concludeConvergence(s *story.Story, v *converge.Violation) {
 
 // quietBefore returns the time from the last acknowledged write to the first read of the holders, as Scope.Gap does.
 func quietBefore(e *cores.Explorer, v *converge.Violation) string {
-	writes := opset.Filter(e.Pool, func(x int32) bool { return e.Completed(x) && !e.View.Read[x] })
+	writes := algo.Filter(e.Pool, func(x int32) bool { return e.Completed(x) && !e.View.Read[x] })
 	if len(writes) == 0 {
 		return ""
 	}

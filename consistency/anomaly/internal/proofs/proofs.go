@@ -14,6 +14,7 @@ import (
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/taxonomy"
 )
 
@@ -66,7 +67,7 @@ func Finding(e *cores.Explorer) *story.Story {
 		e.Charge(cores.CheckWork + 60*cores.OpWork*int64(len(c.Ops))) // its results are long lists
 		return c, e.Case.Finds(e.Key, opset.Union(e.Indexes(c.Ops), failed))
 	})
-	s := story.TellWords(e, taxonomy.OfFinding(f.Name), e.Shown(seeds), wording.FirstLine(wording.Clip(f.Text, maxFinding))+".")
+	s := story.TellWords(e, taxonomy.OfFinding(f.Name), e.Shown(seeds), phrase.FirstLine(wording.Clip(f.Text, maxFinding))+".")
 	if f.Name == taxonomy.AbortedRead && failed != nil && e.Case.WithFailed() != nil {
 		origins.ShowFailed(s, failed[0])
 	}

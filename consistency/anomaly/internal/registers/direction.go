@@ -17,6 +17,7 @@ import (
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
 )
 
@@ -31,8 +32,8 @@ func (g *versions) sawOlder(e *cores.Explorer, x, y int32) bool {
 		return false
 	}
 	realTime := order.RealTime(e.View, order.Span{})[0]
-	return opset.Every(g.from[x], func(older int32) bool {
-		return opset.Every(g.from[y], func(newer int32) bool {
+	return algo.All(g.from[x], func(older int32) bool {
+		return algo.All(g.from[y], func(newer int32) bool {
 			return g.Path(older, newer) != nil || realTime.Precedes(older, newer) && g.Path(newer, older) == nil
 		})
 	})

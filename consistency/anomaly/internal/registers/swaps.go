@@ -11,6 +11,7 @@ import (
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
 )
 
@@ -22,7 +23,7 @@ func OutdatedSwap(r *replayed.Replay) *story.Story {
 	if !e.SeesLatest || values.Found[r.Culprit] < 0 || e.AcceptsInitial(r.Culprit) {
 		return nil
 	}
-	writers := opset.Filter(e.Writers(r.Culprit), func(w int32) bool { return !e.Precedes(r.Culprit, w) })
+	writers := algo.Filter(e.Writers(r.Culprit), func(w int32) bool { return !e.Precedes(r.Culprit, w) })
 	if len(writers) != 1 {
 		return nil
 	}
@@ -31,13 +32,13 @@ func OutdatedSwap(r *replayed.Replay) *story.Story {
 		return nil
 	}
 	// Since swap must run before the culprit, a write after either of them cannot supply the expected value.
-	suppliers := opset.Filter(e.Writers(swap), func(w int32) bool { return !e.Precedes(swap, w) && !e.Precedes(r.Culprit, w) })
-	overwrites := opset.Filter(e.Between(suppliers, swap), e.Certain)
+	suppliers := algo.Filter(e.Writers(swap), func(w int32) bool { return !e.Precedes(swap, w) && !e.Precedes(r.Culprit, w) })
+	overwrites := algo.Filter(e.Between(suppliers, swap), e.Certain)
 	if len(suppliers) == 0 || len(overwrites) == 0 {
 		return nil
 	}
 	u := overwrites[0]
-	if inCore := opset.Filter(overwrites, func(y int32) bool { return opset.Has(e.Core.Ops, y) }); len(inCore) > 0 {
+	if inCore := algo.Filter(overwrites, func(y int32) bool { return opset.Has(e.Core.Ops, y) }); len(inCore) > 0 {
 		u = inCore[0]
 	} else if !e.AcceptClosure(opset.Union(e.Core.Seeds, opset.Last(suppliers, 1), []int32{u, swap, r.Culprit})) {
 		return nil
@@ -58,14 +59,14 @@ func Unreachable(r *replayed.Replay) *story.Story {
 	e := r.Explorer
 	from := e.Sources(r.Culprit)
 	if len(from) == 0 || e.Registers.Found[r.Culprit] < 0 ||
-		!opset.Every(from, func(w int32) bool { return !e.Completed(w) && !e.Blind(w) }) {
+		!algo.All(from, func(w int32) bool { return !e.Completed(w) && !e.Blind(w) }) {
 		return nil
 	}
 	// The reader will look for the value among the completed writes first.
-	earlier := opset.Last(e.Returns(opset.Filter(e.Writers(r.Culprit), func(w int32) bool {
+	earlier := opset.Last(e.Returns(algo.Filter(e.Writers(r.Culprit), func(w int32) bool {
 		return e.Precedes(w, r.Culprit) && e.Registers.Written[w] == e.Registers.Found[r.Culprit]
 	})), 1)
-	overwrites := opset.Last(opset.Filter(e.Between(earlier, r.Culprit), e.Blind), 1)
+	overwrites := opset.Last(algo.Filter(e.Between(earlier, r.Culprit), e.Blind), 1)
 	if len(earlier) > 0 && len(overwrites) > 0 &&
 		e.AcceptClosure(opset.Union(e.Core.Seeds, earlier, overwrites, []int32{r.Culprit})) {
 		s := r.NewStory(taxonomy.Impossible, nil, opset.Union(opset.Last(from, 1), earlier, overwrites)...)

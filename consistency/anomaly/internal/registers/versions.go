@@ -36,7 +36,7 @@ func newVersions(e *cores.Explorer) *versions {
 	near := opset.Last(ops, cores.MaxExamined)
 	for _, x := range opset.Last(e.Core.Seeds, cores.MaxOps) { // what they read may lie far back
 		near = opset.Union(near, []int32{x},
-			opset.Filter(opset.Last(e.Sources(x), 2), func(w int32) bool { return opset.Has(e.Core.Ops, w) }))
+			algo.Filter(opset.Last(e.Sources(x), 2), func(w int32) bool { return opset.Has(e.Core.Ops, w) }))
 	}
 	g := &versions{ops: algo.SortedFunc(near, e.ByCall), from: map[int32][]int32{}}
 	g.Graph = story.HardGraph(e, g.ops)
@@ -44,7 +44,7 @@ func newVersions(e *cores.Explorer) *versions {
 		if e.Blind(x) {
 			continue
 		}
-		g.from[x] = opset.Filter(ops, func(w int32) bool {
+		g.from[x] = algo.Filter(ops, func(w int32) bool {
 			return w != x && e.IsUpdate(w) && e.View.Key[w] == e.View.Key[x] && e.Registers.Supplies(w, x) && !e.Precedes(x, w)
 		})
 		if w := g.from[x]; len(w) == 1 && !e.AcceptsInitial(x) && e.Certain(x) {
@@ -60,7 +60,7 @@ func SameVersion(e *cores.Explorer) *story.Story {
 	if g == nil || !e.HasOneOrder {
 		return nil
 	}
-	swaps := e.Returns(opset.Filter(g.ops, func(x int32) bool {
+	swaps := e.Returns(algo.Filter(g.ops, func(x int32) bool {
 		return e.Certain(x) && e.IsUpdate(x) && r.Found[x] >= 0 && r.Written[x] >= 0 && r.Written[x] != r.Found[x]
 	}))
 	for i, x := range swaps {
@@ -202,7 +202,7 @@ func tellOverwritten(e *cores.Explorer, g *versions, before, after []story.Link)
 	staleness.NameOldRead(s, after)
 	origins.MentionFailed(s, u)
 	losses.SayWhetherLost(s, u) // before the conclusion, which must tell its operations from one that this adds
-	writers := opset.Filter(e.Writers(x), func(w int32) bool { return !e.Precedes(x, w) })
+	writers := algo.Filter(e.Writers(x), func(w int32) bool { return !e.Precedes(x, w) })
 	until := ""
 	if len(e.Writers(x)) > len(writers) {
 		until = " in between"
@@ -213,13 +213,13 @@ func tellOverwritten(e *cores.Explorer, g *versions, before, after []story.Link)
 	case !e.IsUpdate(u) || len(after) > 1 || origins.SwappedForItself(e, x, e.Seen(x)):
 		s.Conclusion = s.Clause(final) + ", yet " + s.RefAgain(x, final.From) + " saw the older value."
 	case e.Registers.Written[u] >= 0 &&
-		opset.Every(writers, func(w int32) bool { return e.Precedes(w, u) || slices.Contains(g.from[x], w) }):
+		algo.All(writers, func(w int32) bool { return e.Precedes(w, u) || slices.Contains(g.from[x], w) }):
 		s.Conclusion = fmt.Sprintf("%s, and nobody wrote %s again%s.", s.Clause(final), value, until)
 	default:
 		s.Conclusion = s.Clause(final) + ", yet " + s.RefAgain(x, final.From) + " did not see " + s.Ref(u) + "."
 	}
 	if s.Name == taxonomy.StaleRead {
-		missed := opset.Filter(e.Between(opset.Union(g.from[x], opset.Last(e.Returns(writers), 1)), x), e.IsWrite)
+		missed := algo.Filter(e.Between(opset.Union(g.from[x], opset.Last(e.Returns(writers), 1)), x), e.IsWrite)
 		staleness.Measure(s, u, missed)
 		undrawn := len(opset.Without(opset.Union(missed), opset.Union(s.Ops)))
 		if s.Stale.Versions > len(opset.Union(missed, []int32{u})) {
@@ -246,7 +246,7 @@ func Disagreement(e *cores.Explorer) *story.Story {
 	if g == nil {
 		return nil
 	}
-	readers := e.Returns(opset.Filter(g.ops, func(x int32) bool {
+	readers := e.Returns(algo.Filter(g.ops, func(x int32) bool {
 		return e.Certain(x) && len(g.from[x]) == 1 && !e.AcceptsInitial(x)
 	}))
 	for i, x := range slices.Backward(readers) {
@@ -283,7 +283,7 @@ func Cycle(e *cores.Explorer) *story.Story {
 		for _, u := range g.ops {
 			if e.SeesLatest && u != x && e.Certain(x) && !e.Blind(x) && e.Certain(u) && e.IsUpdate(u) &&
 				e.View.Key[u] == e.View.Key[x] && !g.mayShow(e.Registers, x, u) &&
-				opset.Every(g.from[x], func(w int32) bool { return w != u && g.Path(w, u) != nil }) {
+				algo.All(g.from[x], func(w int32) bool { return w != u && g.Path(w, u) != nil }) {
 				missed = append(missed, story.Link{From: x, To: u, Source: scope.Value, Short: "missed it", Missed: true,
 					Why: wording.FromName + " did not see " + wording.ToName + ", so it must come first"})
 			}

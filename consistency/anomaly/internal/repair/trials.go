@@ -57,9 +57,7 @@ func (d *Diagnosis) hypotheses() (list []Hypothesis) {
 		}
 		name := d.nameOf(x)
 		add := func(names *[]string) {
-			if !slices.Contains(*names, name) {
-				*names = append(*names, name)
-			}
+			*names = algo.AppendNew(*names, name)
 		}
 		add(&all)
 		if d.IsWrite(x) {

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
 	"pinyon/internal/traits"
 )
@@ -17,13 +17,13 @@ import (
 func (r *Replay) Lock() *story.Story {
 	e, missed := r.Explorer, r.Since()
 	acquires := func(y int32) bool { return e.IsUpdate(y) && e.Subject.Verb(y) != "release" }
-	holders := opset.Filter(missed, acquires)
+	holders := algo.Filter(missed, acquires)
 	switch {
 	case e.IsUpdate(r.Culprit) && !acquires(r.Culprit):
 		s := r.NewStory(taxonomy.NotHolder, missed)
 		r.SayRefusal(s)
 		return s
-	case !acquires(r.Culprit) || 2*len(holders) <= len(opset.Filter(missed, e.IsUpdate)):
+	case !acquires(r.Culprit) || 2*len(holders) <= len(algo.Filter(missed, e.IsUpdate)):
 		s := r.NewStory(taxonomy.Impossible, missed)
 		r.SayRefusal(s)
 		return s
@@ -41,7 +41,7 @@ func (r *Replay) Lock() *story.Story {
 		s.Conclusion = fmt.Sprintf("%s and %s both got the lock, and there are too few releases to separate all the holders.",
 			s.Ref(u), s.Ref(r.Culprit))
 	}
-	if e.Family == traits.Semaphore && len(opset.Filter(s.Ops, acquires)) > 2 {
+	if e.Family == traits.Semaphore && len(algo.Filter(s.Ops, acquires)) > 2 {
 		if s.Name = taxonomy.TooManyHolders; e.Completed(u) {
 			r.SayRefusal(s)
 		}

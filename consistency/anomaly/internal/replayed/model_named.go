@@ -15,6 +15,7 @@ import (
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // NamedAtSearchStop is a shortcut for such models. It takes the operation at which the engine's search got stuck
@@ -27,7 +28,7 @@ func NamedAtSearchStop(e *cores.Explorer) *story.Story {
 	}
 	const checks = 25 // the story then trims the core, which takes more than the two
 	e.AllowChecks(checks)
-	e.Core = e.Cut(e.Closure(opset.Filter(e.Pool, func(y int32) bool { return e.ByReturn(y, x) <= 0 })))
+	e.Core = e.Cut(e.Closure(algo.Filter(e.Pool, func(y int32) bool { return e.ByReturn(y, x) <= 0 })))
 	if r := New(e, x); r != nil && e.Violates(e.Core) {
 		return r.Named()
 	}
@@ -59,8 +60,8 @@ func (r *Replay) Named() *story.Story {
 		e.Shrink(opset.Without(base.Ops, keep), func(more []int32) bool {
 			c := cores.Core{Ops: opset.Union(keep, more), Seeds: []int32{r.Culprit}, IsTrimmed: true}
 			in := func(y int32) bool { return opset.Has(c.Ops, y) }
-			c.InFlight = opset.Filter(base.InFlight, in)
-			same := r.whyAfter(opset.Filter(linearization, in)) == why && e.Violates(c) &&
+			c.InFlight = algo.Filter(base.InFlight, in)
+			same := r.whyAfter(algo.Filter(linearization, in)) == why && e.Violates(c) &&
 				cores.Allowed(e.Check(cores.Core{Ops: opset.Without(c.Ops, c.Seeds), InFlight: c.InFlight}))
 			if same {
 				e.Core = c
@@ -68,7 +69,7 @@ func (r *Replay) Named() *story.Story {
 			return same
 		})
 	})
-	linearization = opset.Filter(linearization, func(y int32) bool { return opset.Has(e.Core.Ops, y) })
+	linearization = algo.Filter(linearization, func(y int32) bool { return opset.Has(e.Core.Ops, y) })
 	name, reason, _ := strings.Cut(why, ": ") // the form that Model.NamesAnomalies promises
 	if reason == "" {                         // the budget ran out
 		return story.Unnamed(e)
@@ -88,7 +89,7 @@ func ownAcquire(e *cores.Explorer, x int32) []int32 {
 	if e.Is(x, "acquire") {
 		return nil
 	}
-	acquires := opset.Filter(e.Core.Ops, func(y int32) bool {
+	acquires := algo.Filter(e.Core.Ops, func(y int32) bool {
 		return e.Is(y, "acquire") && e.IsUpdate(y) && e.View.Process[y] == e.View.Process[x] && e.ByCall(y, x) < 0
 	})
 	return opset.Last(e.Returns(acquires), 1)
@@ -103,9 +104,9 @@ func unmatchedRelease(e *cores.Explorer, x int32) []int32 {
 	if len(e.Core.Ops) >= cores.MaxOps || slices.ContainsFunc(e.Core.Ops, releases) {
 		return nil
 	}
-	return opset.Last(opset.Filter(e.Pool, func(y int32) bool {
+	return opset.Last(algo.Filter(e.Pool, func(y int32) bool {
 		return e.Completed(y) && releases(y) && !e.Precedes(x, y) &&
-			!opset.Every(e.Core.Ops, func(u int32) bool { return u == x || e.Precedes(y, u) })
+			!algo.All(e.Core.Ops, func(u int32) bool { return u == x || e.Precedes(y, u) })
 	}), 1)
 }
 

@@ -55,7 +55,7 @@ func refuse(s *story.Story, linearization []int32, why string) {
 	x := s.Culprit
 	when := " in the initial state"
 	where := "first"
-	for _, u := range opset.Last(opset.Filter(linearization, e.ChangesState), 1) {
+	for _, u := range opset.Last(algo.Filter(linearization, e.ChangesState), 1) {
 		if !slices.Contains(s.Ops, u) {
 			s.Ops = opset.Union(opset.Last(s.Ops, cores.MaxOps-2), []int32{u, x})
 			algo.Sort32Func(s.Ops, e.ByCall)
@@ -90,13 +90,13 @@ func (r *Replay) sayWhy(s *story.Story) {
 // onlyOrder reports whether hard order leaves no choice: the updates in linearization must run in that order and
 // before x, and every other update of the core on the same key must run after x.
 func onlyOrder(e *cores.Explorer, linearization []int32, x int32) bool {
-	linearization = append(opset.Filter(linearization, e.ChangesState), x)
+	linearization = append(algo.Filter(linearization, e.ChangesState), x)
 	for i, y := range linearization[:len(linearization)-1] {
 		if !e.Certain(y) || !e.Precedes(y, linearization[i+1]) {
 			return false
 		}
 	}
-	return opset.Every(opset.Without(e.Core.Ops, opset.Union(linearization)),
+	return algo.All(opset.Without(e.Core.Ops, opset.Union(linearization)),
 		func(y int32) bool { return !e.ChangesState(y) || e.Precedes(x, y) || e.View.Key[y] != e.View.Key[x] })
 }
 
@@ -106,7 +106,7 @@ func onlyOrder(e *cores.Explorer, linearization []int32, x int32) bool {
 func (r *Replay) countingOnly() string {
 	e := r.Explorer
 	switch {
-	case opset.Every(e.Updates[e.View.Key[r.Culprit]],
+	case algo.All(e.Updates[e.View.Key[r.Culprit]],
 		func(u int32) bool { return opset.Has(r.ops, u) || e.Precedes(r.Culprit, u) }):
 		return ""
 	case len(r.ops) <= cores.MaxOps:

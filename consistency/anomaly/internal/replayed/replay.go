@@ -11,6 +11,7 @@ import (
 	"pinyon/consistency/anomaly/internal/staleness"
 	"pinyon/consistency/internal/subset"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // Replay is a linearization of the core up to its culprit. It needs nothing of a
@@ -52,7 +53,7 @@ func New(e *cores.Explorer, x int32) *Replay {
 // coreUpTo returns the core without the operations that must follow x.
 func coreUpTo(e *cores.Explorer, x int32) cores.Core {
 	c := e.Core
-	c.Ops = opset.Filter(c.Ops, func(y int32) bool { return !e.Precedes(x, y) })
+	c.Ops = algo.Filter(c.Ops, func(y int32) bool { return !e.Precedes(x, y) })
 	return c
 }
 
@@ -130,7 +131,7 @@ func (r *Replay) Since() []int32 {
 // Miscounted returns an update that explains the culprit if it is applied not
 // once but this many times, or -1.
 func (r *Replay) Miscounted(times int) int32 {
-	for _, u := range slices.Backward(r.lastSeen(opset.Filter(r.Order, r.Explorer.IsUpdate), times, cores.LargeCore)) {
+	for _, u := range slices.Backward(r.lastSeen(algo.Filter(r.Order, r.Explorer.IsUpdate), times, cores.LargeCore)) {
 		i := slices.Index(r.Order, u)
 		if r.Fits(r.States[i], append(slices.Repeat([]int32{u}, times), r.Order[i+1:]...)...) {
 			return u
@@ -147,7 +148,7 @@ func (r *Replay) lastSeen(updates []int32, times, limit int) []int32 {
 		for _, v := range scope.Atoms(e.Seen(r.Culprit)) {
 			seen[v]++
 		}
-		updates = opset.Filter(updates, func(u int32) bool { return seen[added(e, u)] == times })
+		updates = algo.Filter(updates, func(u int32) bool { return seen[added(e, u)] == times })
 	}
 	return opset.Last(updates, limit)
 }
@@ -169,7 +170,7 @@ func (r *Replay) trim(missed []int32, firstSuffices bool) {
 func (r *Replay) trimKeeping(keep, missed []int32, firstSuffices bool) {
 	e, base := r.Explorer, r.Explorer.Core
 	first, missed := missed[0], opset.Union(missed)
-	loose := opset.Filter(slices.Concat(opset.Without(base.Ops, opset.Union(r.Order)), r.Order), func(y int32) bool {
+	loose := algo.Filter(slices.Concat(opset.Without(base.Ops, opset.Union(r.Order)), r.Order), func(y int32) bool {
 		return !opset.Has(base.Seeds, y) && y != r.Culprit && y != first &&
 			(e.Precedes(y, first) || firstSuffices && opset.Has(missed, y) || !e.Certain(y) && len(base.Ops) > cores.MaxOps)
 	})
@@ -177,7 +178,7 @@ func (r *Replay) trimKeeping(keep, missed []int32, firstSuffices bool) {
 	kept := opset.Without(base.Ops, opset.Union(loose))
 	enough := func(more []int32) bool {
 		c := cores.Core{Ops: opset.Union(kept, more), Seeds: base.Seeds, IsTrimmed: true}
-		c.InFlight = opset.Filter(base.InFlight, func(y int32) bool { return opset.Has(c.Ops, y) })
+		c.InFlight = algo.Filter(base.InFlight, func(y int32) bool { return opset.Has(c.Ops, y) })
 		repaired := func(drop []int32) bool {
 			return cores.Allowed(e.Check(cores.Core{Ops: opset.Without(c.Ops, drop), InFlight: c.InFlight}))
 		}

@@ -16,6 +16,8 @@ import (
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/taxonomy"
 	"pinyon/internal/traits"
 )
@@ -35,9 +37,9 @@ func (r *Replay) NewStory(name string, missed []int32, key ...int32) *story.Stor
 	if s.Reason = history.Readable(r.why()); len(s.Reason) <= 2*wording.MaxQuoted { // else it quotes a value
 		s.About = s.Reason
 	}
-	if open := opset.Filter(opset.Without(before.Ops, e.Core.Ops), func(y int32) bool { return !e.Completed(y) }); len(open) > 0 {
+	if open := algo.Filter(opset.Without(before.Ops, e.Core.Ops), func(y int32) bool { return !e.Completed(y) }); len(open) > 0 {
 		s.Context = append(s.Context, fmt.Sprintf("The %s not shown here cannot explain this without contradicting "+
-			"the rest of the history.", wording.Count(len(open), "pending operation")))
+			"the rest of the history.", phrase.Count(len(open), "pending operation")))
 	}
 	return s
 }
@@ -81,8 +83,8 @@ func (r *Replay) Missing(name string, missed []int32, u int32, verdict string) *
 // OldState fits a result that was right earlier.
 func (r *Replay) OldState() *story.Story {
 	e, missed := r.Explorer, r.Since()
-	before := opset.Filter(missed, func(y int32) bool { return e.Certain(y) && e.Precedes(y, r.Culprit) })
-	newer := opset.Filter(before, e.IsWrite)
+	before := algo.Filter(missed, func(y int32) bool { return e.Certain(y) && e.Precedes(y, r.Culprit) })
+	newer := algo.Filter(before, e.IsWrite)
 	switch {
 	case len(missed) == 0:
 		return nil
@@ -104,7 +106,7 @@ func (r *Replay) OldState() *story.Story {
 		s.Name = taxonomy.LostElement
 	default:
 		staleness.Measure(s, u, newer)
-		drawn := opset.Filter(s.Ops, func(w int32) bool { return w == u || slices.Contains(newer, w) })
+		drawn := algo.Filter(s.Ops, func(w int32) bool { return w == u || slices.Contains(newer, w) })
 		staleness.SayUndrawn(s, s.Stale.Versions-len(drawn), wording.InWrites)
 	}
 	return s
@@ -124,7 +126,7 @@ func NeverSeenAgain(e *cores.Explorer, u, x int32) bool {
 		return false
 	}
 	element := added(e, u)
-	return opset.Every(e.Pool, func(y int32) bool {
+	return algo.All(e.Pool, func(y int32) bool {
 		if y == u || e.ByReturn(y, x) < 0 || e.View.Key[y] != e.View.Key[x] {
 			return true
 		}
@@ -150,7 +152,7 @@ func (r *Replay) MissedUpdate() int32 {
 	}
 	isHopeless := r.Explorer.UntilHopeless()
 	// The replay has one order only, and the culprit may have seen other concurrent updates.
-	for _, u := range slices.Backward(r.lastSeen(opset.Filter(r.Order, r.MustShow), 0, cores.MaxExamined)) {
+	for _, u := range slices.Backward(r.lastSeen(algo.Filter(r.Order, r.MustShow), 0, cores.MaxExamined)) {
 		if !isHopeless() && r.PassesWithout(u) {
 			return u
 		}

@@ -10,6 +10,7 @@ import (
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // Registers is what operations find in, and leave in, objects like registers.
@@ -93,7 +94,7 @@ func (sc *Scope) AcceptsInitial(x int32) bool {
 
 // NotBefore keeps those of ops that precede none of the walls.
 func (sc *Scope) NotBefore(ops, walls []int32) []int32 {
-	return opset.Filter(ops, func(w int32) bool { return opset.Every(walls, func(u int32) bool { return !sc.Precedes(w, u) }) })
+	return algo.Filter(ops, func(w int32) bool { return algo.All(walls, func(u int32) bool { return !sc.Precedes(w, u) }) })
 }
 
 // LatestBefore lists a few of the last completed updates that precede x and fit.

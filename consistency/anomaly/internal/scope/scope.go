@@ -7,7 +7,6 @@ import (
 	"context"
 
 	"pinyon/consistency"
-	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -152,7 +151,7 @@ func (sc *Scope) ByReturn(a, b int32) int {
 
 // Returns lists the completed ones of ops in the order of their returns.
 func (sc *Scope) Returns(ops []int32) []int32 {
-	ops = opset.Filter(ops, sc.Completed)
+	ops = algo.Filter(ops, sc.Completed)
 	algo.Sort32Func(ops, sc.ByReturn)
 	return ops
 }

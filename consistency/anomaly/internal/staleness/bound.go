@@ -186,7 +186,7 @@ func RetellAsBeyondBound(s *story.Story) *story.Story {
 	if !exact && !isWindow || s.Name != taxonomy.Impossible && s.Name != taxonomy.OrderCycle {
 		return s
 	}
-	for _, x := range opset.Last(opset.Filter(e.Core.Seeds, func(x int32) bool { return e.View.Read[x] }), cores.MaxOps) {
+	for _, x := range opset.Last(algo.Filter(e.Core.Seeds, func(x int32) bool { return e.View.Read[x] }), cores.MaxOps) {
 		if stale := staleByOrder(e, x, *bound); stale != nil {
 			return stale
 		}
@@ -236,7 +236,7 @@ func StaleCycle(e *cores.Explorer, cycle []story.Link) *story.Story {
 func staleByOrder(e *cores.Explorer, x int32, bound history.Lag) *story.Story {
 	// The first relation of real time is the one that applies to all pairs of operations.
 	realTime := order.RealTime(e.View, order.Span{})[0]
-	missed := e.Returns(opset.Filter(e.Updates[e.View.Key[x]],
+	missed := e.Returns(algo.Filter(e.Updates[e.View.Key[x]],
 		func(w int32) bool { return !e.View.IsRewrite(w) && realTime.Precedes(w, x) && e.Precedes(x, w) }))
 	clock := e.View.Clock()
 	if len(missed) == 0 || clock.ByNode() {
@@ -304,13 +304,13 @@ func tellMissed(e *cores.Explorer, x int32, source, missed []int32, lag history.
 	// hinted says that hints, and not the value read, show that x missed the write.
 	hinted := why != nil && why.Hint
 	if len(source) == 0 && e.Registers != nil && e.Registers.Found[x] >= 0 {
-		source = opset.Last(e.Returns(opset.Filter(e.Writers(x), func(w int32) bool {
+		source = opset.Last(e.Returns(algo.Filter(e.Writers(x), func(w int32) bool {
 			return (hinted || opset.Has(e.Core.Ops, w)) && e.Precedes(w, boundWrite) && !e.Precedes(x, w) &&
 				!slices.Contains(missed, w)
 		})), 1)
 	}
 	if hinted && (len(e.Core.Ops) > cores.MaxOps ||
-		len(source) > 0 && e.Registers != nil && opset.Every(slices.Concat(source, missed), e.Blind)) {
+		len(source) > 0 && e.Registers != nil && algo.All(slices.Concat(source, missed), e.Blind)) {
 		e.Core.Ops = opset.Union(e.Core.Seeds, source) // the violation does not depend on any value
 	}
 	e.Core.Ops = opset.Union(e.Core.Ops, source)

@@ -29,7 +29,7 @@ func BrokenGuarantee(e *cores.Explorer) *story.Story {
 		return nil
 	}
 	suspect := slices.MaxFunc(e.Suspects(), e.ByReturn)
-	ofKey := opset.Filter(e.Pool, func(x int32) bool { return e.View.Key[x] == e.View.Key[suspect] })
+	ofKey := algo.Filter(e.Pool, func(x int32) bool { return e.View.Key[x] == e.View.Key[suspect] })
 	reads := upToFirstFailure(e, e.Returns(completedReads(e, ofKey)), suspect)
 	if len(reads) == 0 {
 		return nil
@@ -135,7 +135,7 @@ type setback struct {
 
 // setbacksOf returns a function that compares a read with an operation of seen.unseen.
 func (o *lateOrder) setbacksOf(seen sighting) func(earlier int32) setback {
-	missedOn := o.byKeyOfRead(seen, opset.Filter(seen.unseen, o.e.IsUpdate))
+	missedOn := o.byKeyOfRead(seen, algo.Filter(seen.unseen, o.e.IsUpdate))
 	return func(earlier int32) setback {
 		for _, key := range o.keysOf(earlier) {
 			missed := missedOn[key]
@@ -156,11 +156,11 @@ func tellSetback(o *lateOrder, read int32, violation []int32) *story.Story {
 	setbackOf := o.setbacksOf(seen)
 	sessions := *e.Scope
 	sessions.Hard = guaranteesOf(e)
-	overtaken := opset.Filter(seen.unseen, func(x int32) bool {
+	overtaken := algo.Filter(seen.unseen, func(x int32) bool {
 		isPromised := slices.ContainsFunc(sessions.Hard, func(s order.Source) bool { return s.Precedes(x, read) })
 		return isPromised && len(setbackOf(x).missed) > 0
 	})
-	if ownWrites := opset.Filter(overtaken, e.IsUpdate); len(ownWrites) > 0 { // these need no second result as evidence
+	if ownWrites := algo.Filter(overtaken, e.IsUpdate); len(ownWrites) > 0 { // these need no second result as evidence
 		overtaken = ownWrites
 	}
 	if len(overtaken) == 0 {

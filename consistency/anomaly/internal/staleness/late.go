@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/taxonomy"
 )
@@ -128,7 +129,7 @@ func suspectedRead(e *cores.Explorer) int32 {
 	if !canMeasure(e) || len(e.Findings) > 0 {
 		return -1
 	}
-	reads := completedReads(e, opset.Filter(e.Suspects(), func(x int32) bool { return opset.Has(e.Pool, x) }))
+	reads := completedReads(e, algo.Filter(e.Suspects(), func(x int32) bool { return opset.Has(e.Pool, x) }))
 	if len(reads) == 0 && e.Stuck >= 0 {
 		reads = awaitedReads(e)
 	}
@@ -137,7 +138,7 @@ func suspectedRead(e *cores.Explorer) int32 {
 	}
 	read := slices.MaxFunc(reads, e.ByReturn)
 	allShare := func(column []int32) bool {
-		return opset.Every(e.Pool, func(x int32) bool { return column[x] == column[read] })
+		return algo.All(e.Pool, func(x int32) bool { return column[x] == column[read] })
 	}
 	// If nothing hints at replicas, a stale result is just one of the hypotheses of package causes.
 	mayHaveReplicas := !allShare(e.View.Node) || len(e.Hints.Hard) > 0 || !e.Case.ForbidsStaleReads()
@@ -150,7 +151,7 @@ func suspectedRead(e *cores.Explorer) int32 {
 // awaitedReads lists the reads that precede the operation at which the engine got stuck, and that it could not place.
 func awaitedReads(e *cores.Explorer) []int32 {
 	placed := opset.Union(e.Part.Explain.Prefix)
-	return opset.Filter(completedReads(e, e.Pool), func(x int32) bool {
+	return algo.Filter(completedReads(e, e.Pool), func(x int32) bool {
 		return e.Precedes(x, e.Stuck) && !opset.Has(placed, int32(e.Case.PositionOf(e.HistoryIndexOf(x))))
 	})
 }
@@ -249,7 +250,7 @@ func ifTooLate(o *lateOrder, read int32) *lateRead {
 	late := &lateRead{e: e, sighting: o.sightingOf(read), overtaken: -1}
 	late.leastLag = sync.OnceValues(func() (history.Lag, bool) { return leastLag(e, late.sighting, workForLag(e)) })
 	// The lag would count a cache's miss as a version, so a read that passes over one is left to other patterns.
-	if len(late.missed) == 0 || !opset.Every(late.missed, e.IsWrite) {
+	if len(late.missed) == 0 || !algo.All(late.missed, e.IsWrite) {
 		return nil
 	}
 	if late.isForbidden(late.lag) {
@@ -295,7 +296,7 @@ func isNeeded(o *lateOrder, level consistency.Level, write, read int32) bool {
 	// A node that takes writes may lose one that was seen, as in a failover. So an earlier read counts only if both reads
 	// were at replicas.
 	isNoEvidence := func(x int32) bool { return !o.isBefore(read, x) && !(atReplica(x) && atReplica(read)) }
-	omitted := opset.Union([]int32{write}, opset.Filter(completedReads(e, o.ops[o.place[write]:]), isNoEvidence))
+	omitted := opset.Union([]int32{write}, algo.Filter(completedReads(e, o.ops[o.place[write]:]), isNoEvidence))
 	return e.CheckAt(level, cores.Core{Ops: opset.Without(e.Pool, omitted)}).Kind == spec.Violation
 }
 

@@ -176,7 +176,7 @@ func (o *lateOrder) sightingOf(read int32) sighting {
 		refused = o.states[at]
 	}
 	s := sighting{read: read, unseen: o.ops[at:]}
-	s.missed = opset.Filter(s.unseen, func(w int32) bool { return e.View.MakesVersion(w) && o.isBefore(w, read) })
+	s.missed = algo.Filter(s.unseen, func(w int32) bool { return e.View.MakesVersion(w) && o.isBefore(w, read) })
 	if e.Subject.OnDemand {
 		s.key, s.missed = o.stalestKey(s)
 	}
@@ -257,7 +257,7 @@ func (o *lateOrder) stalest() (read int32, bound time.Duration) {
 }
 
 func completedReads(e *cores.Explorer, ops []int32) []int32 {
-	return opset.Filter(ops, func(x int32) bool { return e.View.Read[x] && e.Completed(x) })
+	return algo.Filter(ops, func(x int32) bool { return e.View.Read[x] && e.Completed(x) })
 }
 
 // withWrites returns the set of some reads of one key, and of all updates of that key.

@@ -16,6 +16,8 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/solver/txn"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/taxonomy"
 )
 
@@ -41,7 +43,7 @@ func Measure(s *story.Story, u int32, newer []int32) {
 		s.Stale.Late = e.View.Invoke[x] - e.View.Return[first]
 	}
 	isComplete := countAllMissed(s)
-	s.Detail = wording.Count(s.Stale.Versions, "version") + " behind"
+	s.Detail = phrase.Count(s.Stale.Versions, "version") + " behind"
 	shownGap := e.Gap(u, x)
 	isLonger := shownGap == "" || s.Stale.Late > e.View.Invoke[x]-e.View.Return[u]
 	if late := wording.Duration(s.Stale.Late); s.Stale.Late > 0 && isLonger && late+" " != shownGap {
@@ -84,7 +86,7 @@ func countAllMissed(s *story.Story) bool {
 // that x read, on any key. That includes the rows that a scan did not find.
 func missedTransactions(e *cores.Explorer, x int32) (missed []int32) {
 	realTime := order.RealTime(e.View, order.Span{})[0]
-	earlier := opset.Filter(e.Pool, func(w int32) bool { return realTime.Precedes(w, x) })
+	earlier := algo.Filter(e.Pool, func(w int32) bool { return realTime.Precedes(w, x) })
 	for _, read := range slices.Concat(e.Txns.Reads[x], e.Txns.MissesOf(x, earlier)) {
 		cell := &e.Txns.Cells[read.Cell]
 		source, isKnown := read.Source()
@@ -132,10 +134,10 @@ func missedInString(e *cores.Explorer, x int32) []int32 {
 		return nil
 	}
 	later := e.Between([]int32{slices.MinFunc(seen, e.ByReturn)}, x)
-	missed := opset.Without(opset.Union(opset.Filter(later, e.IsWrite)), opset.Union(mayBeSeen))
+	missed := opset.Without(opset.Union(algo.Filter(later, e.IsWrite)), opset.Union(mayBeSeen))
 	for _, w := range missed {
 		followsMissed := func(u int32) bool { return e.Precedes(w, u) }
-		if slices.ContainsFunc(sources, func(updates []int32) bool { return opset.Every(updates, followsMissed) }) {
+		if slices.ContainsFunc(sources, func(updates []int32) bool { return algo.All(updates, followsMissed) }) {
 			return nil
 		}
 	}

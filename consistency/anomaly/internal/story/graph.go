@@ -29,11 +29,8 @@ func HardGraph(e *cores.Explorer, ops []int32) Graph {
 }
 
 // Path returns a shortest path of at least one link from a to b, or nil.
-func (g Graph) Path(a, b int32) (path []Link) {
-	for _, arc := range algo.ShortestPath(a, b, g.arcs) {
-		path = append(path, g[arc.From][arc.Label])
-	}
-	return path
+func (g Graph) Path(a, b int32) []Link {
+	return algo.Map(algo.ShortestPath(a, b, g.arcs), func(arc algo.Arc) Link { return g[arc.From][arc.Label] })
 }
 
 func (g Graph) arcs(x int32, visit func(y, label int32)) {

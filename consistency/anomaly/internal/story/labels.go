@@ -16,9 +16,9 @@ import (
 	"strconv"
 
 	"pinyon/consistency/anomaly/internal/cores"
-	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/internal/algo"
 )
 
 // Label returns the label of the transaction x, which must be in s.Ops. A transaction keeps its label when the
@@ -88,7 +88,7 @@ func (s *Story) TxnRef(x int32) string {
 	if e.Subject.Transactional && slices.Contains(s.Ops, x) {
 		return s.Label(x)
 	}
-	if opset.Every(s.Ops, func(y int32) bool { return y == x || e.View.Process[y] != e.View.Process[x] }) ||
+	if algo.All(s.Ops, func(y int32) bool { return y == x || e.View.Process[y] != e.View.Process[x] }) ||
 		!slices.Contains(s.Ops, x) {
 		return e.Client(x)
 	}

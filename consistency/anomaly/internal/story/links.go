@@ -8,6 +8,7 @@ import (
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/scope"
 	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/internal/algo"
 )
 
 // Link is an arrow of the drawing: the operation From must come before To.
@@ -82,7 +83,7 @@ func (s *Story) LinkInOrder() {
 	before := func(a, b int32) bool { return !opset.Has(s.Explorer.Core.InFlight, a) && s.Explorer.Precedes(a, b) }
 	for _, a := range s.Ops {
 		for _, b := range s.Ops {
-			if before(a, b) && opset.Every(s.Ops, func(m int32) bool { return !before(a, m) || !before(m, b) }) {
+			if before(a, b) && algo.All(s.Ops, func(m int32) bool { return !before(a, m) || !before(m, b) }) {
 				s.Links = append(s.Links, HardLink(s.Explorer.Scope, a, b))
 			}
 		}

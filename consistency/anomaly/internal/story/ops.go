@@ -14,6 +14,7 @@ import (
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 )
 
@@ -86,14 +87,14 @@ func (s *Story) Ref(x int32) string {
 	if len(e.Core.Ops) <= cores.MaxOps/2 { // it will be drawn whole
 		others = opset.Union(others, e.Core.Ops)
 	}
-	alike := opset.Filter(others, func(y int32) bool { return y != x && v.Key[y] == v.Key[x] && text(y) == name })
+	alike := algo.Filter(others, func(y int32) bool { return y != x && v.Key[y] == v.Key[x] && text(y) == name })
 	if slices.ContainsFunc(s.Ops, func(y int32) bool { return v.Key[y] != v.Key[x] }) {
 		name += " on " + wording.Clip(v.KeyName[v.Key[x]], wording.MaxQuoted)
 	}
 	switch {
 	case len(alike) == 0:
 		return name
-	case opset.Every(alike, func(y int32) bool { return v.Process[y] != v.Process[x] }):
+	case algo.All(alike, func(y int32) bool { return v.Process[y] != v.Process[x] }):
 		return name + " by " + e.Client(x)
 	}
 	ops := []Op{Describe(e.Subject, x)}

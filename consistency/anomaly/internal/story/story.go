@@ -3,11 +3,11 @@ package story
 // This file has the Story, and the ways to begin one.
 
 import (
-	"slices"
-
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/wording"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/taxonomy"
 )
 
@@ -47,11 +47,7 @@ type Story struct {
 // New begins a story about ops, which may repeat.
 func New(e *cores.Explorer, name string, culprit int32, ops ...int32) *Story {
 	s := &Story{Explorer: e, Name: name, Culprit: culprit, labels: map[int32]string{}}
-	for _, x := range ops {
-		if !slices.Contains(s.Ops, x) {
-			s.Ops = append(s.Ops, x)
-		}
-	}
+	s.Ops = algo.AppendNew(s.Ops, ops...)
 	return s
 }
 
@@ -61,7 +57,7 @@ func Unnamed(e *cores.Explorer) *Story {
 	s.LinkInOrder()
 	s.Conclusion = "No order that the level allows gives these results."
 	if e.Core.IsWhole && e.Proof.Words != "" {
-		s.Conclusion = wording.Sentence(wording.FirstLine(e.Proof.Words))
+		s.Conclusion = wording.Sentence(phrase.FirstLine(e.Proof.Words))
 	}
 	return s
 }

@@ -70,8 +70,8 @@ func supportCandidates(e *cores.Explorer, culprit int32) []int32 {
 	// x is the culprit's position in the whole history's view.
 	x := opset.IndexOf(whole.View.Ops, e.View.Ops[culprit])
 	byCall := algo.SortedFunc(whole.View.Positions(), whole.ByCall)
-	onKey := opset.Filter(byCall, func(y int32) bool { return whole.View.Key[y] == whole.View.Key[x] })
-	before := opset.Filter(byCall, func(y int32) bool { return whole.View.Call[y] <= whole.View.Ret[x] })
+	onKey := algo.Filter(byCall, func(y int32) bool { return whole.View.Key[y] == whole.View.Key[x] })
+	before := algo.Filter(byCall, func(y int32) bool { return whole.View.Call[y] <= whole.View.Ret[x] })
 	after := byCall[len(before):]
 	slices.Reverse(before)
 	first := func(ops []int32) []int32 { return ops[:min(len(ops), cores.MaxExamined)] }

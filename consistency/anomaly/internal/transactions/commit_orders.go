@@ -186,10 +186,7 @@ func refOrLabel(s *story.Story, x int32) string {
 
 // fromKeys names the keys that transactions read, as in " from key x".
 func fromKeys(e *cores.Explorer, keys []exhaustive.Key) string {
-	var names []string
-	for _, k := range keys {
-		names = append(names, wording.Clip(k.Key.Label(), wording.MaxQuoted))
-	}
+	names := algo.Map(keys, func(k exhaustive.Key) string { return wording.Clip(k.Key.Label(), wording.MaxQuoted) })
 	switch len(names) {
 	case 0:
 		return ""

@@ -22,6 +22,7 @@ import (
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 	"pinyon/internal/taxonomy"
 )
 
@@ -76,7 +77,7 @@ func SimplestOnCounters(s *story.Story) *story.Story {
 		if h == nil {
 			continue
 		}
-		readers := opset.Last(opset.Filter(h.readers, func(x int32) bool { return opset.Has(suspects, x) }), cores.LargeCore)
+		readers := opset.Last(algo.Filter(h.readers, func(x int32) bool { return opset.Has(suspects, x) }), cores.LargeCore)
 		for _, pattern := range []func(x int32) *story.Story{h.sameStart, h.missedAdditions, h.wentBackward} {
 			for _, x := range readers {
 				if e.Case.Budget.Stopped() {
@@ -242,7 +243,7 @@ func (h *counterHistory) tellMissed(x int32, missed, must, may []int32) *story.S
 	s.Context = append(s.Context, h.sayFound(s, x), sum+".")
 	lacks := sayWrite(s, first, h.cell)
 	if len(missed) > 1 {
-		lacks += " and " + wording.Count(len(missed)-1, "later addition")
+		lacks += " and " + phrase.Count(len(missed)-1, "later addition")
 	}
 	s.Conclusion = fmt.Sprintf("%s missed an earlier addition: its result is the sum without %s.", s.TxnRef(x), lacks)
 	return s
@@ -254,7 +255,7 @@ func (h *counterHistory) wentBackward(x int32) *story.Story {
 	if !h.grows {
 		return nil
 	}
-	earlier := opset.Filter(h.readers, func(y int32) bool { return h.read[y].Result > h.valueFound(x) && h.precedes(y, x) })
+	earlier := algo.Filter(h.readers, func(y int32) bool { return h.read[y].Result > h.valueFound(x) && h.precedes(y, x) })
 	if len(earlier) == 0 {
 		return nil
 	}

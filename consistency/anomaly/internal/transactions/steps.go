@@ -11,10 +11,10 @@ import (
 	"pinyon/consistency/anomaly/internal/cores"
 	"pinyon/consistency/anomaly/internal/opset"
 	"pinyon/consistency/anomaly/internal/story"
-	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 const (
@@ -114,7 +114,7 @@ func (s recordedStep) Text(uses *spec.CellUses, rows int, cells []int32) string 
 		case len(s[1:]):
 			return text
 		case 0:
-			return strings.TrimSuffix(text, "{}") + wording.Count(len(s[1:]), "row")
+			return strings.TrimSuffix(text, "{}") + phrase.Count(len(s[1:]), "row")
 		default:
 			return strings.TrimSuffix(text, "}") + ", ..}"
 		}

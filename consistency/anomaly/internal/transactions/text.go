@@ -26,6 +26,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
 )
 
@@ -259,9 +260,7 @@ func sayNarrowed(s *story.Story, edge *txn.Edge) {
 			why = fmt.Sprintf("At several times %s would not have found %s, but %s leaves only one of them.",
 				s.TxnRef(edge.Read.Txn), rowName(s.Explorer, edge.Cell), by)
 		}
-		if !slices.Contains(s.Context, why) {
-			s.Context = append(s.Context, why)
-		}
+		s.Context = algo.AppendNew(s.Context, why)
 	}
 }
 

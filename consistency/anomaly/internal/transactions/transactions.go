@@ -13,6 +13,7 @@ import (
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/engine/order"
 	"pinyon/engine/solver/txn"
+	"pinyon/internal/algo"
 	"pinyon/internal/taxonomy"
 )
 
@@ -118,10 +119,7 @@ func neighbors(e *cores.Explorer, seeds []int32) []int32 {
 	for _, x := range seeds {
 		// MissesOf lists the rows that the initial state or a seed has, but that a scan of x did not return.
 		for _, r := range slices.Concat(e.Txns.Reads[x], e.Txns.MissesOf(x, seeds)) {
-			var writers []int32
-			for _, w := range e.Txns.Cells[r.Cell].Writes {
-				writers = append(writers, w.Txn)
-			}
+			writers := algo.Map(e.Txns.Cells[r.Cell].Writes, func(w *txn.Access) int32 { return w.Txn })
 			// Source succeeds if values alone determine the source. For a miss, one of the possible sources will
 			// do.
 			if source, ok := r.Source(); ok && source != txn.Initial {
@@ -129,8 +127,8 @@ func neighbors(e *cores.Explorer, seeds []int32) []int32 {
 			} else if r.Scan != nil {
 				more = append(more, opset.Last(e.SourcesOf(r), 1)...)
 			}
-			more = append(more, opset.Last(opset.Filter(writers, func(w int32) bool { return readsSame(e, w, r) }), 2)...)
-			earlier = append(earlier, opset.Last(opset.Filter(writers, func(w int32) bool { return e.Precedes(w, x) }), 3)...)
+			more = append(more, opset.Last(algo.Filter(writers, func(w int32) bool { return readsSame(e, w, r) }), 2)...)
+			earlier = append(earlier, opset.Last(algo.Filter(writers, func(w int32) bool { return e.Precedes(w, x) }), 3)...)
 		}
 	}
 	return opset.Union(seeds, opset.Last(append(earlier, more...), cores.MaxExamined))

@@ -3,7 +3,6 @@ package wording
 // This file writes durations, counts, clients and values for a sentence.
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
 	"unicode"
@@ -53,20 +52,6 @@ func Quote(text string) string {
 		return "'" + text + "'"
 	}
 	return `"` + text + `"`
-}
-
-// Count writes a number with a noun, which is given in the singular: "2 rows".
-func Count(n int, one string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %ss", n, one)
-}
-
-// FirstLine returns s up to its first line break.
-func FirstLine(s string) string {
-	first, _, _ := strings.Cut(s, "\n")
-	return first
 }
 
 // Sentence gives a clause of ours a capital and a full stop.

@@ -130,19 +130,14 @@ func (r *register) startState() int32 {
 }
 
 // unplacedUpdates lists the pending updates that are not in r.linearized.
-func (r *register) unplacedUpdates() (ops []int32) {
+func (r *register) unplacedUpdates() []int32 {
 	placed := map[int32]bool{}
 	for _, x := range r.updates {
 		if r.view.Info[x] {
 			placed[x] = true
 		}
 	}
-	for _, x := range r.Ops {
-		if r.view.Info[x] && !placed[x] {
-			ops = append(ops, x)
-		}
-	}
-	return ops
+	return algo.Filter(r.Ops, func(x int32) bool { return r.view.Info[x] && !placed[x] })
 }
 
 // withoutNeedlessPending returns Key.Linearization without the pending operations on whose effect nothing depends.

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 )
 
@@ -192,15 +193,12 @@ func (r *row) has(column string) bool {
 }
 
 // values returns the text of a cell without quotes, or the texts of its elements if it is a list.
-func (r *row) values(column string) (list []string) {
+func (r *row) values(column string) []string {
 	elements, isList := r.cells[column].Elems()
 	if !isList && r.has(column) {
 		elements = []history.Value{r.cells[column]}
 	}
-	for _, v := range elements {
-		list = append(list, logtext.Printed(textOf(v)))
-	}
-	return list
+	return algo.Map(elements, func(v history.Value) string { return logtext.Printed(textOf(v)) })
 }
 
 // value is the text of a cell without quotes.
@@ -271,17 +269,12 @@ func all[T any](list []T, fits func(T) bool) bool {
 }
 
 // overlap counts the texts of a that b also has.
-func overlap(a, b []string) (count int) {
+func overlap(a, b []string) int {
 	inB := map[string]bool{}
 	for _, text := range b {
 		inB[text] = true
 	}
-	for _, text := range a {
-		if inB[text] {
-			count++
-		}
-	}
-	return count
+	return algo.Count(a, func(text string) bool { return inB[text] })
 }
 
 func isNumber(text string) bool {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 )
 
@@ -42,10 +43,7 @@ func (t *table) findKeys() error {
 		model.set("key", t.keyOf(model, operations)...)
 	}
 	for _, op := range where(operations, func(op *operation) bool { return op.column("key") == "" }) {
-		var key []string
-		for _, column := range model.columns["key"] {
-			key = append(key, t.counterpart(op, model, column))
-		}
+		key := algo.Map(model.columns["key"], func(column string) string { return t.counterpart(op, model, column) })
 		switch at := slices.Index(key, ""); {
 		case at < 0:
 			op.set("key", key...)

@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 )
 
@@ -56,9 +57,7 @@ func splitSteps(sample *importers.Sample, column, verb string) *importers.Sample
 			for _, field := range fields {
 				name := column + "." + field.Name
 				one[name] = field.Value
-				if !slices.Contains(split.Columns, name) {
-					split.Columns = append(split.Columns, name)
-				}
+				split.Columns = algo.AppendNew(split.Columns, name)
 			}
 			split.Rows = append(split.Rows, one)
 			split.Lines = append(split.Lines, sample.Lines[i])
