@@ -13,6 +13,7 @@ require (
 	golang.org/x/net v0.64.0 // the HTTP client only: the parser of HTML
 	golang.org/x/sys v0.50.0
 	golang.org/x/term v0.48.0
+	golang.org/x/text v0.44.0 // histories in UTF-16
 	google.golang.org/protobuf v1.36.11 // fixture stores only: the bytes of raft's messages and log entries
 	gopkg.in/yaml.v3 v3.0.1 // oracles; nodes with positions, for errors
 )

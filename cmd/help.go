@@ -46,9 +46,10 @@ not change the status of an error, a crash or a store that did not recover.`
 
 func formatsText() string {
 	var b strings.Builder
-	b.WriteString("The format is detected from the content; --format overrides it. Files may be UTF-8 or\n" +
-		"UTF-16, and compressed with gzip, bzip2 or zip; \"-\" is standard input. For a Pinyon\n" +
-		"run, a Jepsen or Maelstrom store or an etcd robustness report, pass the directory.\n")
+	b.WriteString("The format is detected from the content; --format overrides it. Files may be UTF-8, or\n" +
+		"UTF-16 with a byte order mark, and compressed with gzip, bzip2 or zip; \"-\" is\n" +
+		"standard input. For a Pinyon run, a Jepsen or Maelstrom store or an etcd robustness\n" +
+		"report, pass the directory.\n")
 	b.WriteString("A zip archive must hold one file, or one named like a history (history.edn).\n\n")
 	for _, f := range importers.Formats() {
 		fmt.Fprintf(&b, "  %-16s %s\n", f.Name, f.Doc)

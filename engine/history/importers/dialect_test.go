@@ -184,9 +184,9 @@ var dialects = []dialect{
 var savings = []func(string) string{
 	func(s string) string { return s },
 	func(s string) string { return strings.TrimSuffix(s, "\n") },
-	func(s string) string { return mark + strings.ReplaceAll(s, "\n", "\r\n") },
+	func(s string) string { return "\uFEFF" + strings.ReplaceAll(s, "\n", "\r\n") },
 	func(s string) string {
-		b, _ := binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune(mark+s)))
+		b, _ := binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune("\uFEFF"+s)))
 		return string(b)
 	},
 	func(s string) string {

@@ -206,7 +206,7 @@ var refusals = []struct {
 	{"an operation that is none", "[{:type :info} 5]", "-:1:16: expected an operation (a map), got '5'", Options{}},
 	{"a tab and an event type, but no operation", "0\t:invoke\t:read\tnil\n:ok\t:read\n", "-:2: an operation needs the columns process, type, f and value", Options{}},
 	{"a process that is no name", "x\t:invoke\t:read\tnil\n", `-:1: "x" is not a process: expected a number or a keyword before :invoke`, Options{}},
-	{"Jepsen's binary", "JEPSEN\x00\x00", "-: a binary Jepsen test file (test.jepsen); convert it with `lein run serve` or jepsen.store/load, or pass the history.edn next to it", Options{}},
+	{"Jepsen's binary", "JEPSEN\x00\x00", "-: not text: a binary file, or an encoding other than UTF-8; unpack it, or export the history as JSON Lines, EDN or CSV in UTF-8", Options{}},
 	{"damaged gzip", "\x1f\x8bnothing", "-: damaged gzip file: it is truncated or still being written", Options{}},
 	{"two objects", "# @object atomic-queue\n# @object atomic-stack", `-:2: unknown or duplicate object "atomic-stack"; expected atomic-queue or atomic-stack`, Options{}},
 	{"a format that is not known", "", `unknown format "edn"; the formats are ` + formatNames(), Options{Format: "edn"}},

@@ -113,7 +113,8 @@ func etcdPlace(dir string, parts []string) place {
 func emptyFolder(dir string) string {
 	for _, name := range [...]string{"test.jepsen", "test.fressian"} {
 		if has(dir, name) {
-			return "a Jepsen store with nothing but the binary " + name + binaryWay
+			return "a Jepsen store with nothing but the binary " + name +
+				"; convert it with `lein run serve` or jepsen.store/load, or pass the history.edn next to it"
 		}
 	}
 	return "no history in this directory: no history.jsonl (a Pinyon run), " + strings.Join(storeFiles[:], ", ") +

@@ -12,7 +12,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"pinyon/engine/history"
 	"pinyon/internal/phrase"
@@ -26,8 +25,7 @@ const DefaultUnpacked = 1 << 30
 const maxLayers = 3
 
 // unpackAll unpacks gzip, bzip2 and a zip archive with one history, by their
-// magic numbers. member is the file of the archive that was read. What is no
-// text after that is refused by its name.
+// magic numbers. member is the file of the archive that was read.
 func unpackAll(file, data string, o *Options) (text, member string, err error) {
 	for range maxLayers {
 		switch {
@@ -42,13 +40,13 @@ func unpackAll(file, data string, o *Options) (text, member string, err error) {
 				data, err = unpack(file, "zip", 0, o, func() (io.Reader, error) { return f.Open() })
 			}
 		default:
-			return data, member, refuseBinary(file, data)
+			return data, member, nil
 		}
 		if err != nil {
 			return "", "", err
 		}
 	}
-	return data, member, refuseBinary(file, data)
+	return data, member, nil
 }
 
 // gzipSize is the size that a gzip file claims to hold, or 0 if that is implausible.
@@ -132,67 +130,4 @@ func historyOfZip(file, data string) (*zip.File, error) {
 		return nil, fail("a password-protected zip archive; unpack it and pass the history file")
 	}
 	return found[0], nil
-}
-
-// binaryWay is how to get a history out of Jepsen's binary files.
-const binaryWay = "; convert it with `lein run serve` or jepsen.store/load, or pass the history.edn next to it"
-
-// exportWay is how to get one out of a file of columns.
-const exportWay = "; export its rows as CSV or JSON Lines first"
-
-// binaries are files that people have and no reader here takes, by the text at
-// an offset.
-var binaries = []struct {
-	at        int
-	magic, is string
-}{
-	{0, "JEPSEN", "a binary Jepsen test file (test.jepsen)" + binaryWay},
-	{0, "(\xb5/\xfd", "a binary file, compressed with zstd; unpack it (zstd -d) and pass the unpacked file"},
-	{0, "\xfd7zXZ\x00", "a binary file, compressed with xz; unpack it (xz -d) and pass the unpacked file"},
-	{0, "\x04\x22\x4d\x18", "a binary file, compressed with lz4; unpack it (lz4 -d) and pass the unpacked file"},
-	{0, "7z\xbc\xaf", "a binary file: a 7z archive; unpack it and pass the history file"},
-	{0, "Rar!", "a binary file: a rar archive; unpack it and pass the history file"},
-	{257, "ustar", "a binary file: a tar archive; unpack it (tar -xf) and pass the history file or its directory"},
-	{0, "\xd0\xcf\x11\xe0", "a binary file: an old office document, such as an Excel workbook; save the sheet as CSV (UTF-8) first"},
-	{0, "SQLite format 3\x00", "a binary file: an SQLite database" + exportWay},
-	{8, "DUCK", "a binary file: a DuckDB database" + exportWay},
-	{0, "PAR1", "a binary file: a Parquet file" + exportWay},
-	{0, "ARROW1", "a binary file: an Arrow file" + exportWay},
-	{0, "ORC", "a binary file: an ORC file" + exportWay},
-	{0, "Obj\x01", "a binary file: an Avro file" + exportWay},
-	{0, "\x89HDF", "a binary file: an HDF5 file" + exportWay},
-}
-
-// refuseBinary names a file that is no text, and the way to convert it.
-func refuseBinary(file, data string) error {
-	fail := func(msg string) error { return &history.Error{Path: file, Msg: msg} }
-	if strings.HasSuffix(file, ".fressian") {
-		return fail("a binary Jepsen test file (test.fressian)" + binaryWay)
-	}
-	head := data[:min(len(data), 512)]
-	if start := strings.ToLower(strings.TrimSpace(head)); strings.HasPrefix(start, "<!doctype html") || strings.HasPrefix(start, "<html") {
-		return fail("a web page, not a history; download the raw file")
-	}
-	if wideText(head) != nil || isText(head) {
-		return nil
-	}
-	for _, b := range binaries {
-		if len(head) >= b.at && strings.HasPrefix(head[b.at:], b.magic) {
-			return fail(b.is)
-		}
-	}
-	if strings.IndexByte(head, 0) >= 0 {
-		return fail("a binary file; formats tried: " + formatNames())
-	}
-	return nil
-}
-
-// isText reports whether the beginning of a file may be that of a text in UTF-8.
-func isText(head string) bool {
-	for cut := 0; cut < utf8.UTFMax && cut <= len(head); cut++ {
-		if utf8.ValidString(head[:len(head)-cut]) { // the last character may be cut in two
-			return strings.IndexByte(head, 0) < 0 && !strings.HasPrefix(head, "JEPSEN")
-		}
-	}
-	return false
 }

@@ -13,6 +13,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"unicode/utf8"
 )
 
 // windowSize is how much of a large file is in memory at a time. The whole text
@@ -52,10 +53,9 @@ func (p *place) openWindow(o *Options) *source {
 	src := newSource(p.path, "", o)
 	src.window = &window{file: file, size: info.Size(), buf: make([]byte, size), margin: size / 16}
 	src.text, err = src.window.read()
-	head := src.text
-	// mark is the byte order mark. refuseBinary returns an error for a file that is not text.
-	isPlainUTF8 := err == nil && !blank(head) && isText(head) && !strings.HasPrefix(head, mark)
-	if isPlainUTF8 && refuseBinary(p.path, head) == nil {
+	// Offsets in the file are offsets in the text only if decoding changes nothing.
+	decoded, _ := decodeText(p.path, src.text)
+	if err == nil && !blank(decoded) && decoded == src.text && utf8.ValidString(decoded) {
 		// tell detects the format. The three besides native are written in EDN.
 		name, _, err := p.tell(src, o)
 		if err == nil && (name == "native" || name == "jepsen-edn" || name == "knossos" || name == "porcupine-kv") {

@@ -417,6 +417,12 @@
   test: TestUpdatesWithAnExpectedVersion
   package: internal/pipeline
 
+- rule: UTF-16 with a broken character is refused, since decoding could make two values equal.
+  file: encoding.go
+  old: 'text != data && strings.ContainsRune(text, utf8.RuneError)'
+  new: 'text != data && strings.ContainsRune(text, utf8.MaxRune)'
+  test: TestWhatIsNoTextIsRefused
+
 - rule: What a gzip file unpacks to has a ceiling.
   file: unpack.go
   old: 'case size > most:'
