@@ -7,7 +7,6 @@ package cmd
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -109,7 +108,7 @@ func (a *app) tryOracle(ctx context.Context, path string, o pinyon.Options) erro
 	if result.CheckedOracles == nil {
 		return cli.Usagef("%s: the model is an analysis, which takes no oracle; choose another with --model", path)
 	}
-	for _, notice := range slices.Concat(result.Notices, result.Verdict.Notices) {
+	for _, notice := range result.NoticeTexts() {
 		a.Say("%s", notice)
 	}
 	a.Warn(result)

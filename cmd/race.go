@@ -123,14 +123,14 @@ func (f *raceFlags) validate() error {
 		return cli.Usagef("--proxy needs --url, since a service that Pinyon starts cannot reach the proxy from its private network")
 	case f.Settle < 0 || f.Timeout < 0:
 		return cli.Usagef("--settle and --timeout must not be negative")
-	case slices.ContainsFunc(f.require, func(text string) bool { return !remark.RefusesWarnings(text) }):
+	case slices.ContainsFunc(f.require, func(text string) bool { return !remark.IsComplete(text) }):
 		return cli.Usagef("--require: the only condition for a search for races is complete")
 	}
 	if err := cli.CheckOutputs([]string{f.Cluster}, output.File{Flag: "--html", Path: f.html, Kind: output.HTML},
 		output.File{Flag: "--junit", Path: f.junit, Kind: output.JUnit}); err != nil {
 		return err
 	}
-	if err := remark.ValidateAllowed(f.allow, f.require); err != nil {
+	if err := remark.ValidateAllowed(f.allow); err != nil {
 		return cli.Usagef("%v", err)
 	}
 	return nil
@@ -146,9 +146,8 @@ func (a *app) race(ctx context.Context, f *raceFlags, given commandline.Line) er
 		return err
 	}
 	result.Path = f.Cluster
-	if unmet := remark.WhyIncomplete(result.Warnings, f.allow); unmet != "" && f.require != nil {
-		result.Unmet = []string{unmet}
-	}
+	// The search asks no questions, and its Verdict reads what Settle adds to the remarks.
+	_, _ = remark.PolicyOf(f.require, f.allow).Settle(result.Verdict(), &result.Remarks)
 	repeat := cli.Repeat(given, "race", f.Cluster).Without("only", "url", "rounds")
 	rounds := fmt.Sprint(max(f.Rounds, repeatedRaceRounds))
 	if site, notGiven := harness.ParseSite(f.URLs, nil); notGiven == nil {
@@ -179,7 +178,7 @@ func (a *app) findRaces(ctx context.Context, f *raceFlags) (result *report.Races
 		return nil, err
 	}
 	if service.File != nil {
-		f.allow = append(f.allow, service.File.AlsoAllows(f.require, f.allow)...)
+		f.allow = append(f.allow, service.File.AlsoAllows(f.allow)...)
 	}
 	progress := a.NewProgress("")
 	defer progress.Clear()

@@ -111,7 +111,7 @@ func wantRemarkFromCheck(t *testing.T, kind remark.Kind, row remarkRow) {
 		t.Fatalf("want the JSON of one history, got:\n%s%s", stdout, stderr)
 	}
 	codes := output.Files[0].Notices
-	if kind.IsWarning {
+	if kind.IsWarning() {
 		codes = output.Files[0].Warnings
 	}
 	if !slices.Contains(codes, kind.Code) {

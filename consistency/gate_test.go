@@ -182,9 +182,9 @@ func TestConditionThatWasGivenUpIsReported(t *testing.T) {
 	for _, c := range []gateCase{gateCases["numbering"], gateCases["gaps"]} {
 		terms := c.terms(t)
 		v := throughGate(t, terms, question.Answer{Outcome: inOrderOfLines(terms.Subject), GaveUp: true})
-		isAboutClause := func(w spec.Warning) bool { return w.Unchecked == c.kind }
-		if v.Kind != spec.Consistent || !v.LeavesUnchecked(c.kind) || !slices.ContainsFunc(v.Warnings, isAboutClause) {
-			t.Errorf("%s: got %v with the clauses %v and the warnings %v", c.kind, v.Kind, v.Clauses, v.Warnings)
+		isAboutClause := func(w spec.Remark) bool { return w.Clause == c.kind }
+		if v.Kind != spec.Consistent || !v.LeavesUnchecked(c.kind) || !slices.ContainsFunc(v.Warnings(), isAboutClause) {
+			t.Errorf("%s: got %v with the clauses %v and the warnings %v", c.kind, v.Kind, v.Clauses, v.Warnings())
 		}
 	}
 }
@@ -228,8 +228,8 @@ func TestSplitKeysShareTheirLog(t *testing.T) {
 		}
 		terms := c.terms(t)
 		v := verdictAt(t, terms.Subject, c.level, consistency.Options{Oracles: terms.Oracles})
-		if v.Kind != want || v.Warnings != nil {
-			t.Errorf("up to index %d: got %v with the warnings %v, want %v", lastIndex, v.Kind, v.Warnings, want)
+		if v.Kind != want || v.Warnings() != nil {
+			t.Errorf("up to index %d: got %v with the warnings %v, want %v", lastIndex, v.Kind, v.Warnings(), want)
 		}
 	}
 }

@@ -146,7 +146,7 @@ func TestKeysOnDemandMeanSeparateKeys(t *testing.T) {
 				continue
 			}
 			// Hints without exact positions blame a client of separate keys that goes back where its key is unchanged.
-			if err == nil && got.Kind == spec.Consistent && slices.ContainsFunc(want.Warnings, remark.SetbackInexact.Is) {
+			if err == nil && got.Kind == spec.Consistent && slices.ContainsFunc(want.Warnings(), remark.SetbackInexact.Is) {
 				continue
 			}
 			if err == nil && store.hints && store.lies && got.Kind == spec.Violation && want.Kind != spec.Violation {

@@ -106,8 +106,8 @@ func TestPromisesFollowThePositionsOfEachKey(t *testing.T) {
 		}
 		// Without exact positions any setback fails, and a warning says if the key may have been the same.
 		c.oracles[0], _ = oracles.Lookup("applied-index:reads=ordered")
-		if v := c.verdictAt(must(name)); (v.Kind == spec.Violation) != inLog || inLog && !inKey && len(v.Warnings) == 0 {
-			t.Fatalf("%s without exact positions: got %v with %v\n%s", name, v.Kind, v.Warnings, c.text())
+		if v := c.verdictAt(must(name)); (v.Kind == spec.Violation) != inLog || inLog && !inKey && len(v.Warnings()) == 0 {
+			t.Fatalf("%s without exact positions: got %v with %v\n%s", name, v.Kind, v.Warnings(), c.text())
 		}
 		counts[fmt.Sprint(inLog, inKey)]++
 	}
@@ -153,7 +153,7 @@ func TestASetbackOverAWriteGetsNoWarning(t *testing.T) {
 	oracle, _ := oracles.Lookup("applied-index:reads=ordered")
 	options := consistency.Options{Oracles: []order.Oracle{oracle}}
 	v, err := consistency.CheckSubject(t.Context(), s, must("max-staleness:1s+monotonic-reads"), options)
-	if err != nil || v.Kind != spec.Violation || len(v.Warnings) > 0 {
+	if err != nil || v.Kind != spec.Violation || len(v.Warnings()) > 0 {
 		t.Errorf("got %+v, %v", v, err)
 	}
 }

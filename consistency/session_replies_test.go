@@ -46,11 +46,11 @@ func replyNotice(t *testing.T, s *spec.Subject, levelName string) (spec.Kind, st
 	if err != nil {
 		t.Fatal(err)
 	}
-	i := slices.IndexFunc(v.Notices, func(notice string) bool { return strings.Contains(notice, "causal-convergence") })
+	i := slices.IndexFunc(v.Notices().Texts(), func(notice string) bool { return strings.Contains(notice, "causal-convergence") })
 	if i < 0 {
 		return v.Kind, ""
 	}
-	return v.Kind, v.Notices[i]
+	return v.Kind, v.Notices().Texts()[i]
 }
 
 func TestNoticeOfMissedPost(t *testing.T) {

@@ -144,9 +144,9 @@ func (c sessionCase) compare() (sorts []string, err error) {
 	if !passes && !slices.ContainsFunc(c.names, func(name string) bool { return !allowed(extra, name) }) {
 		sorts = append(sorts, "only together")
 	}
-	warns := slices.ContainsFunc(v.Notices, func(n string) bool { return strings.Contains(n, "own writes are swapped") })
+	warns := slices.ContainsFunc(v.Notices().Texts(), func(n string) bool { return strings.Contains(n, "own writes are swapped") })
 	if needs := v.Kind == spec.Consistent && !allowed(extra, append(c.names, "monotonic-writes")...); warns != needs {
-		return nil, fmt.Errorf("needs swapped writes: %v, but the notices are %q", needs, v.Notices)
+		return nil, fmt.Errorf("needs swapped writes: %v, but the notices are %q", needs, v.Notices().Texts())
 	} else if needs {
 		sorts = append(sorts, "swapped")
 	}

@@ -121,7 +121,7 @@ func TestUnsuitableModelIsUnknownIfTheBudgetRunsOut(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	notices := strings.Join(v.Notices, "")
+	notices := strings.Join(v.Notices().Texts(), "")
 	if v.Kind != spec.Unknown || v.Parts[0].Budget != "states" || !strings.Contains(notices, views.ErrModel.Error()) {
 		t.Errorf("the verdict is %+v, with the notices %q", v.Parts[0], notices)
 	}
@@ -138,8 +138,8 @@ func TestUnknownVerdictNamesTheStrongerLevelThatFails(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if v.Kind != spec.Unknown || !strings.Contains(strings.Join(v.Notices, ""), "ordered-sequential, which fails at ") {
-		t.Errorf("the verdict is %v, with the notices %q", v.Kind, v.Notices)
+	if v.Kind != spec.Unknown || !strings.Contains(strings.Join(v.Notices().Texts(), ""), "ordered-sequential, which fails at ") {
+		t.Errorf("the verdict is %v, with the notices %q", v.Kind, v.Notices().Texts())
 	}
 }
 
@@ -238,7 +238,7 @@ func TestAPassWithAReservationWaitsForAStrongerLevel(t *testing.T) {
 	s := repeated(t, "cas-register", "write # -", "cas [-1,-2] false", "read - #")
 	endTurnsFirst(t, strategy.Strategies, "keys", "whole") // which causal does not use
 	v, err := consistency.CheckSubject(t.Context(), s, must("causal"), consistency.Options{})
-	if err != nil || v.Kind != spec.Consistent || len(v.Warnings) > 0 {
+	if err != nil || v.Kind != spec.Consistent || len(v.Warnings()) > 0 {
 		t.Errorf("%+v, error %v", v, err)
 	}
 }

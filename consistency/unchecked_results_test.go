@@ -93,8 +93,8 @@ func TestRefusalsAtLevelsWithoutASingleOrder(t *testing.T) {
 				t.Fatalf("seed %d, %s: got %v, but the reference says %v (%v)", seed, level, v.Kind, allowed, err)
 			}
 			checksRefusals := level == "pram" || isStronger && level != "regular-weak"
-			if warned := len(v.Warnings) > 0; warned != (v.Kind == spec.Consistent && !checksRefusals) {
-				t.Fatalf("seed %d, %s: %v with the warnings %v", seed, level, v.Kind, v.Warnings)
+			if warned := len(v.Warnings()) > 0; warned != (v.Kind == spec.Consistent && !checksRefusals) {
+				t.Fatalf("seed %d, %s: %v with the warnings %v", seed, level, v.Kind, v.Warnings())
 			}
 			hasRead := false
 			for _, op := range h.Ops {
@@ -104,13 +104,13 @@ func TestRefusalsAtLevelsWithoutASingleOrder(t *testing.T) {
 				t.Fatalf("seed %d, %s: nothing was checked, but the pass is not vacuous", seed, level)
 			}
 			// The verifier accepts a violation, but does not vouch for refusals that nobody has checked.
-			if err := evidence(s, level, v, nil); v.Kind == spec.Violation && err != nil || v.Warnings != nil && err == nil {
+			if err := evidence(s, level, v, nil); v.Kind == spec.Violation && err != nil || v.Warnings() != nil && err == nil {
 				t.Fatalf("seed %d, %s: the verifier says %v of the verdict %v", seed, level, err, v.Kind)
 			}
 			if isStronger && checksRefusals && evidence(s, level, v, nil) != nil {
 				t.Fatalf("seed %d, %s: the verifier does not accept the pass", seed, level)
 			}
-			seen[fmt.Sprint(v.Kind, len(v.Warnings))]++
+			seen[fmt.Sprint(v.Kind, len(v.Warnings()))]++
 		}
 	}
 	if len(seen) < 4 {

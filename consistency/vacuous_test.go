@@ -100,20 +100,20 @@ func TestUnusableHints(t *testing.T) {
 			spec.Consistent: check(putB+version(value), putA+version("1"), getA+version("1")),
 			spec.Violation:  check(putB+version(value), getA+version("1")),
 		} {
-			if v.Kind != kind || len(v.Warnings) != 1 || !strings.HasPrefix(v.Warnings[0].Text, want) {
-				t.Errorf("got %v with the warnings %v, want %v with %q", v.Kind, v.Warnings, kind, want)
+			if v.Kind != kind || len(v.Warnings()) != 1 || !strings.HasPrefix(v.Warnings()[0].Text, want) {
+				t.Errorf("got %v with the warnings %v, want %v with %q", v.Kind, v.Warnings(), kind, want)
 			}
 		}
 	}
 	// Decimals are positions only if all have the same number of digits after the point.
 	mixed := check(putB+version("1.5"), putA+version("1"), getA+version("1"))
-	if len(mixed.Warnings) != 1 || !strings.Contains(mixed.Warnings[0].Text, "version=1.5, which is a decimal") {
-		t.Errorf("got the warnings %v", mixed.Warnings)
+	if len(mixed.Warnings()) != 1 || !strings.Contains(mixed.Warnings()[0].Text, "version=1.5, which is a decimal") {
+		t.Errorf("got the warnings %v", mixed.Warnings())
 	}
 	for _, harmless := range []string{version("null"), `,"hints":{"latency":1.5}`} {
 		v := check(putB+harmless, putA+version("1"), getA+version("1"))
-		if v.Kind != spec.Consistent || len(v.Warnings) > 0 {
-			t.Errorf("%s: got %v with the warnings %v, want a plain pass", harmless, v.Kind, v.Warnings)
+		if v.Kind != spec.Consistent || len(v.Warnings()) > 0 {
+			t.Errorf("%s: got %v with the warnings %v, want a plain pass", harmless, v.Kind, v.Warnings())
 		}
 	}
 }

@@ -61,10 +61,10 @@ func TestValidityUsesHintsAsBoundedStalenessDoes(t *testing.T) {
 		got := c.verdictAt(level)
 		want := c.verdictAt(must(fmt.Sprint("bounded-staleness:k=", k)))
 		// A read that the validity accepts in every state that was tried may be free to return anything.
-		if want.Kind == spec.Violation && slices.ContainsFunc(got.Warnings, remark.ReadHintsUnchecked.Is) {
+		if want.Kind == spec.Violation && slices.ContainsFunc(got.Warnings(), remark.ReadHintsUnchecked.Is) {
 			leftOpen++
-		} else if got.Kind != want.Kind || len(got.Warnings) != len(want.Warnings) {
-			t.Fatalf("k=%d: got %v with %v, want %v with %v\n%s", k, got.Kind, got.Warnings, want.Kind, want.Warnings, c.text())
+		} else if got.Kind != want.Kind || len(got.Warnings()) != len(want.Warnings()) {
+			t.Fatalf("k=%d: got %v with %v, want %v with %v\n%s", k, got.Kind, got.Warnings(), want.Kind, want.Warnings(), c.text())
 		}
 		passes += toInt(got.Kind == spec.Consistent)
 		c.oracles = nil
@@ -101,7 +101,7 @@ func TestHintsOfReadsThatAValidityMayAllow(t *testing.T) {
 		oracle, _ := oracles.Lookup("applied-index")
 		options := consistency.Options{Oracles: []order.Oracle{oracle}}
 		v, err := consistency.CheckSubject(t.Context(), registerFromShorthand(t, c.ops), c.level, options)
-		if err != nil || v.Kind != c.want || slices.ContainsFunc(v.Warnings, remark.ReadHintsUnchecked.Is) != c.hasReservation {
+		if err != nil || v.Kind != c.want || slices.ContainsFunc(v.Warnings(), remark.ReadHintsUnchecked.Is) != c.hasReservation {
 			t.Errorf("%s: got %+v, %v", c.name, v, err)
 		}
 	}
@@ -138,8 +138,8 @@ func TestFailingFastSkipsAReadThatTheValidityFrees(t *testing.T) {
 	if err != nil || v.Kind != spec.Violation || v.Parts[0].Kind == spec.Violation {
 		t.Fatalf("got %+v, %v", v, err)
 	}
-	if !strings.Contains(strings.Join(v.Notices, " "), "in a sample of states") {
-		t.Errorf("the notices do not say what the verdict rests on: %q", v.Notices)
+	if !strings.Contains(strings.Join(v.Notices().Texts(), " "), "in a sample of states") {
+		t.Errorf("the notices do not say what the verdict rests on: %q", v.Notices().Texts())
 	}
 }
 

@@ -443,15 +443,15 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 // allowedFor returns the codes of the warnings that a run of t may have.
 func (c *Campaign) allowedFor(t Target) []string {
 	if cluster, ok := t.(*clusterFileTarget); ok {
-		return slices.Concat(c.Allow, cluster.file.AlsoAllows(c.Require, c.Allow))
+		return slices.Concat(c.Allow, cluster.file.AlsoAllows(c.Allow))
 	}
 	return c.Allow
 }
 
 // reasonOf is why a verdict is undecided, of the first key that is.
 func reasonOf(v *spec.Verdict) string {
-	if v.Kind == spec.Vacuous && v.Unmet != nil {
-		return v.Unmet[0]
+	if v.Kind == spec.Vacuous && remark.Unmet(v.Remarks) != nil {
+		return remark.Unmet(v.Remarks)[0]
 	}
 	for _, k := range v.Parts {
 		if k.Reason != "" && k.Kind == v.Kind { // another key's is not the run's

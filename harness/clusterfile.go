@@ -43,12 +43,9 @@ func (f *ClusterFile) Level() string { return f.parsed.Claim.Level }
 // [StartModelProgram], and name that model in its [Config]. The HTTP client gets both from adapter.Config.
 func (f *ClusterFile) ModelCommand() string { return f.parsed.Claim.ModelCommand }
 
-// AlsoAllows returns the codes that the file's key allow adds to a check with the given Require and Allow (see
-// pinyon.Options). There are none unless the check must be complete. A [Campaign] adds them by itself.
-func (f *ClusterFile) AlsoAllows(require, allow []string) []string {
-	if !slices.ContainsFunc(require, remark.RefusesWarnings) {
-		return nil
-	}
+// AlsoAllows returns the codes that the file's key allow adds to those that a check allows already. A [Campaign] adds
+// them by itself.
+func (f *ClusterFile) AlsoAllows(allow []string) []string {
 	isGiven := func(code string) bool { return slices.Contains(remark.SplitCodes(allow), code) }
 	return slices.DeleteFunc(slices.Clone(f.parsed.Allow), isGiven)
 }

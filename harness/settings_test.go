@@ -96,7 +96,7 @@ func TestEveryKeyOfAClusterFileHasAnEffect(t *testing.T) {
 		config := f.parsed.AdapterConfig(adapter.Config{})
 		p := f.parsed
 		nodes := []any{p.Setup, p.Start, p.Ready, p.Bootstrap, p.OneByOne, p.Env, p.URL, p.Endpoint, p.Services,
-			p.Through, f.ModelCommand(), f.AlsoAllows([]string{"complete"}, nil)}
+			p.Through, f.ModelCommand(), f.AlsoAllows(nil)}
 		return fmt.Sprintf("%#v %#v %#v", claim, config, nodes), nil
 	}
 	// These keys are accepted only beside others.

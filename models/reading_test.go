@@ -86,7 +86,7 @@ func outcome(model string, h *history.Raw, engine string) string {
 	if err != nil {
 		return err.Error()
 	}
-	return fmt.Sprint(v.Kind, v.Notices)
+	return fmt.Sprint(v.Kind, v.Notices().Texts())
 }
 
 // expect checks rows of model, script and outcome, also after converting each

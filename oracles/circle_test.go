@@ -93,8 +93,8 @@ func TestSeveralOraclesTogether(t *testing.T) {
 	}
 	v = check(by("one", "up", ""), by("two", "down", "strength: soft\n"))
 	const want = "soft order contradicts hard order for 1 of the 1 pairs that it orders; hard order wins (first: op 1 before op 0 (two: down -1 < 0), and the reverse (one: up 0 < 1))"
-	if v.Kind != spec.Consistent || !slices.Contains(v.Notices, want) {
-		t.Errorf("soft against hard: %v %q", v.Kind, v.Notices)
+	if v.Kind != spec.Consistent || !slices.Contains(v.Notices().Texts(), want) {
+		t.Errorf("soft against hard: %v %q", v.Kind, v.Notices().Texts())
 	}
 	if v = check(by("one", "up", "scope: all\n")); v.Split {
 		t.Error("a history was split by key under an oracle that orders all keys")

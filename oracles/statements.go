@@ -127,6 +127,7 @@ func (d *document) statementsOfDesign() (list []order.Statement) {
 		}
 		value := cmp.Or(stated, assumed+" (assumed)")
 		s := order.Statement{Name: setting, Text: setting + "=" + value, About: about}
+		s.IsOptional = setting == positions && !d.design.positionsAreStated
 		if !d.inGo {
 			s.Text = strings.ReplaceAll(setting, "-", "_") + ": " + value
 		}

@@ -307,8 +307,7 @@ func (p *partition) checkWithEngine(ctx context.Context, m *Model, h *engineHist
 	}
 	p.result = verdict.Parts[0] // h has one key
 	if p.oracles != nil {
-		p.notices = verdict.CodedNotices()
-		p.warnings = verdict.Warnings
+		p.remarks = verdict.Remarks
 	}
 	return nil
 }

@@ -74,13 +74,13 @@ func (m *Model) noteLimit(v *spec.Verdict, parts []partition) {
 	case !m.limits(parts...):
 		const brief = "Model.PendingExpires had no effect"
 		const text = brief + ", because no operation has the Return math.MaxInt64 that marks a timeout"
-		v.Warnings = append(v.Warnings, remark.SettingUnused.Warning(brief, text))
+		v.AddRemarks(remark.SettingUnused.Warning(brief, text))
 	case v.Kind == spec.Violation:
 		// This replaces the engine's warning, which names a flag of the command.
-		v.Warnings = slices.DeleteFunc(v.Warnings, remark.RestsOnExpiry.Is)
+		v.DropRemarks(remark.RestsOnExpiry.Is)
 		const brief = "the violation may rest on Model.PendingExpires"
 		text := fmt.Sprintf("%s, which assumes that a timeout takes effect within %d of its call, or never. "+
 			"Times are shown as if their unit were a nanosecond", brief, m.PendingExpires)
-		v.Warnings = append(v.Warnings, remark.RestsOnExpiry.Warning(brief, text))
+		v.AddRemarks(remark.RestsOnExpiry.Warning(brief, text))
 	}
 }

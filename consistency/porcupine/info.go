@@ -43,7 +43,6 @@ func newInfo(m Model, parts []partition, timeout time.Duration) LinearizationInf
 	li := LinearizationInfo{model: m, parts: parts, timeout: max(0, timeout), orders: make([][][]int, len(parts))}
 	v := &li.verdict
 	opsSoFar := 0
-	var notices []spec.Notice
 	for i, p := range parts {
 		if len(p.ops) == 0 {
 			continue
@@ -59,11 +58,9 @@ func newInfo(m Model, parts []partition, timeout time.Duration) LinearizationInf
 		part.Translate(func(op int32) int32 { return op + int32(opsSoFar) }) // to indexes in the joined history
 		v.Parts = append(v.Parts, part)
 		v.Kind = spec.Worse(v.Kind, part.Kind)
-		notices = algo.AppendNew(notices, p.notices...)
-		v.Warnings = algo.AppendNew(v.Warnings, p.warnings...)
+		v.Remarks = algo.AppendNew(v.Remarks, p.remarks...)
 		opsSoFar += len(p.ops)
 	}
-	v.AddNotices(notices...)
 	warnIfUnordered(v, parts)
 	m.noteLimit(v, parts)
 	// In Porcupine, every operation has completed (OK) and has an output that is checked (Constrained).

@@ -108,7 +108,7 @@ func warnIfUnordered(v *spec.Verdict, parts []partition) {
 	}
 	const brief = "Model.Order puts no operation before another"
 	text := brief + ", so the check has not tested it. Make sure that Metadata has the type that Order expects"
-	v.Warnings = append(v.Warnings, remark.OracleUnused.Warning(brief, text))
+	v.AddRemarks(remark.OracleUnused.Warning(brief, text))
 }
 
 // withEarlyTimeouts returns witness with the pending operations of h that it lacks, each as early as real time allows.

@@ -4,6 +4,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // clauseReport is a spec.Clause in JSON.
@@ -17,7 +18,7 @@ type clauseReport struct {
 
 // clauseReportsOf says what was checked of a history that passes, apart from --require. Otherwise it returns nil.
 func clauseReportsOf(v *spec.Verdict) (reports []clauseReport) {
-	if v.Kind != spec.Consistent && (v.Kind != spec.Vacuous || v.Unmet == nil) {
+	if v.Kind != spec.Consistent && (v.Kind != spec.Vacuous || remark.Unmet(v.Remarks) == nil) {
 		return nil
 	}
 	for _, c := range v.Clauses {

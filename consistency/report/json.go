@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/remark"
 )
 
 // Version is the version of the JSON document.
@@ -225,7 +226,7 @@ func reportOf(in *Input) fileReport {
 	f.Counts = &counts{c.OK + c.Fail + c.Info, c.OK, c.Fail, c.Info, r.Observed, c.Constrained, c.Keys}
 	f.Budget = &limits{in.Budget.Time.String(), in.Budget.States, in.Budget.Memory}
 	f.Stats = &stats{ElapsedNS: v.Elapsed.Nanoseconds(), KeysNS: []int64{}}
-	f.Repeat, f.Unmet, f.Stream = in.repeat(), v.Unmet, in.Stream
+	f.Repeat, f.Unmet, f.Stream = in.repeat(), remark.Unmet(v.Remarks), in.Stream
 	f.Ladder, f.Census, f.Lags = ladderOf(in.Ladder), censusReportOf(in), lagsReportOf(in.Staleness)
 	f.addRemarks(in)
 	f.Suspects = suspectReportsOf(in)

@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // Races is what "pinyon race" has found. Its texts may have any characters, but no secrets.
@@ -20,11 +21,10 @@ type Races struct {
 	Path  string // of the file that describes the API
 	Pairs []RacePair
 	// Noise has the fields of the reads that were left out, because they differ between rounds with the same calls.
-	Noise    []string
-	Notices  []spec.Notice
-	Warnings []spec.Warning // a text may go on with the lines of a request and its reply
-	// Unmet are the requirements that were not met. They make a pass vacuous.
-	Unmet []string
+	Noise []string
+	// Remarks have not been applied to the verdicts of the Pairs. The text of a warning may go on with the lines of a
+	// request and its reply.
+	spec.Remarks
 	// Stopped says why the search ended early, or is "".
 	Stopped string
 	// Crashes are those of the nodes that Pinyon has started.
@@ -105,7 +105,7 @@ func (r *Races) Verdict() spec.Kind {
 	if slices.ContainsFunc(r.Crashes, func(c Crash) bool { return !c.Allowed }) {
 		return spec.Violation
 	}
-	if verdict == spec.Consistent && r.Unmet != nil {
+	if verdict == spec.Consistent && remark.Unmet(r.Remarks) != nil {
 		return spec.Vacuous
 	}
 	return verdict
@@ -132,10 +132,10 @@ func (r *Races) Summary() string {
 	clauses = append(clauses, phrase.Each(r.Crashes, Crash.String)...)
 	text := strings.Join(clauses, ", ")
 	switch verdict := r.Verdict(); {
-	case verdict == spec.Vacuous && r.Unmet != nil:
-		text = strings.Join(r.Unmet, "; ")
-	case verdict == spec.Consistent && r.Warnings != nil:
-		text += ", but " + phrase.Join(r.Warnings, ", and ", func(w spec.Warning) string { return w.Brief })
+	case verdict == spec.Vacuous && remark.Unmet(r.Remarks) != nil:
+		text = strings.Join(remark.Unmet(r.Remarks), "; ")
+	case verdict == spec.Consistent && r.Warnings() != nil:
+		text += ", but " + phrase.Join(r.Warnings(), ", and ", func(w spec.Remark) string { return w.Brief })
 	}
 	var sum RacePair
 	for _, p := range r.Pairs {
@@ -173,12 +173,12 @@ func (r *Races) WriteJSON(w io.Writer) error {
 		WarningCodes []string `json:"warning_codes,omitempty"`
 	}{
 		Version: Version, Path: r.Path, Verdict: r.Verdict().String(), Summary: r.Summary(),
-		Stopped: r.Stopped, Unmet: r.Unmet, Crashes: r.Crashes, Noise: orEmpty(r.Noise),
+		Stopped: r.Stopped, Unmet: remark.Unmet(r.Remarks), Crashes: r.Crashes, Noise: orEmpty(r.Noise),
 		Pairs:        algo.Map(r.Pairs, func(p RacePair) pair { return pair{RacePair: p, Verdict: p.Verdict.String()} }),
-		Notices:      orEmpty(phrase.Each(r.Notices, func(n spec.Notice) string { return n.Text })),
-		NoticeCodes:  phrase.Each(r.Notices, func(n spec.Notice) string { return n.Code }),
-		Warnings:     phrase.Each(r.Warnings, func(w spec.Warning) string { return w.Text }),
-		WarningCodes: phrase.Each(r.Warnings, func(w spec.Warning) string { return w.Code }),
+		Notices:      orEmpty(phrase.Each(r.Notices(), func(n spec.Remark) string { return n.Text })),
+		NoticeCodes:  phrase.Each(r.Notices(), func(n spec.Remark) string { return n.Code }),
+		Warnings:     phrase.Each(r.Warnings(), func(w spec.Remark) string { return w.Text }),
+		WarningCodes: phrase.Each(r.Warnings(), func(w spec.Remark) string { return w.Code }),
 	})
 }
 

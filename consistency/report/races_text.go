@@ -41,7 +41,7 @@ func (r *Races) WriteText(w io.Writer, o Options) error {
 			t.line("%s", p.Headline())
 		}
 	}
-	for _, n := range r.Notices {
+	for _, n := range r.Notices() {
 		t.wrapped("notice  ", n.Text)
 	}
 	if r.Stopped != "" {
@@ -53,7 +53,7 @@ func (r *Races) WriteText(w io.Writer, o Options) error {
 
 // WarningLines is like Input.WarningLines. A warning may be followed by the lines of a request and its reply.
 func (r *Races) WarningLines() (lines []string) {
-	for _, w := range r.Warnings {
+	for _, w := range r.Warnings() {
 		own := strings.Split(w.Text, "\n")
 		own[0] = fmt.Sprintf("warning: %s: %s [%s]", r.Path, own[0], w.Code)
 		lines = append(lines, phrase.Each(own, printable)...)

@@ -11,29 +11,11 @@ import (
 	"pinyon/internal/remark"
 )
 
-// CodedNotices returns in.Notices with their codes.
-func (in *Input) CodedNotices() []spec.Notice {
-	return in.NoticeCodes.Current(in.Notices, in.addedNotices)
-}
-
-// AddNotices adds to in.Notices and in.NoticeCodes.
-func (in *Input) AddNotices(notices ...spec.Notice) {
-	in.addedNotices = append(in.CodedNotices(), notices...)
-	in.Notices = in.NoticeCodes.Append(in.Notices, notices...)
-}
-
-// DropNotices removes those of in.Notices for which drop is true.
-func (in *Input) DropNotices(drop func(spec.Notice) bool) {
-	kept := slices.DeleteFunc(in.CodedNotices(), drop)
-	in.Notices = nil
-	in.AddNotices(kept...)
-}
-
 // notices returns all notices as they are shown.
-func (in *Input) notices() (shown []spec.Notice) {
-	all := in.CodedNotices()
+func (in *Input) notices() (shown []spec.Remark) {
+	all := in.Notices()
 	if v := in.Verdict; v != nil {
-		all = slices.Concat(all, v.CodedNotices(),
+		all = slices.Concat(all, v.Notices().Without(isInSummary(v)),
 			remark.LevelIncomplete.Notices(in.ladderReservations()...), remark.LateWrite.Notices(in.suspectNotices()...))
 		if advice := in.undecidedAdvice(); advice != "" {
 			all = append(all, remark.UndecidedAdvice.Notices(advice)...)
@@ -41,10 +23,20 @@ func (in *Input) notices() (shown []spec.Notice) {
 	}
 	for _, n := range all {
 		for _, text := range in.reworded([]string{history.Readable(n.Text)}) {
-			shown = append(shown, spec.Notice{Code: remark.KindOf(n.Code).Code, Text: text})
+			shown = append(shown, spec.Remark{Code: remark.KindOf(n.Code).Code, Weight: spec.Notice, Text: text})
 		}
 	}
 	return shown
+}
+
+// isInSummary returns a test for the notices that the line with the verdict v already has.
+func isInSummary(v *spec.Verdict) func(spec.Remark) bool {
+	return func(n spec.Remark) bool { return v.Kind == spec.Vacuous && remark.RequirementUnmet.Is(n) }
+}
+
+// NoticeTexts returns the texts of the notices of in and of its verdict, which must not be nil.
+func (in *Input) NoticeTexts() []string {
+	return append(in.Notices(), in.Verdict.Notices().Without(isInSummary(in.Verdict))...).Texts()
 }
 
 // addRemarks sets the notices and the warnings of the JSON.
@@ -53,8 +45,8 @@ func (f *fileReport) addRemarks(in *Input) {
 		f.Notices = append(f.Notices, n.Text)
 		f.NoticeCodes = append(f.NoticeCodes, n.Code)
 	}
-	f.Warnings = algo.Map(in.Verdict.Warnings, func(w spec.Warning) string { return history.Readable(w.Text) })
-	f.WarningCodes = algo.Map(in.Verdict.Warnings, func(w spec.Warning) string { return remark.KindOf(w.Code).Code })
+	f.Warnings = algo.Map(in.Verdict.Warnings(), func(w spec.Remark) string { return history.Readable(w.Text) })
+	f.WarningCodes = algo.Map(in.Verdict.Warnings(), func(w spec.Remark) string { return remark.KindOf(w.Code).Code })
 }
 
 // WarningLines returns a line that begins with "warning:" for each assumption on which the verdict rests. The line ends
@@ -67,8 +59,8 @@ func (in *Input) WarningLines() (lines []string) {
 	if in.Path != "" {
 		prefix += in.Path + ": "
 	}
-	for _, w := range in.Verdict.Warnings {
-		lines = append(lines, printable(prefix+history.Readable(w.Text)+" ["+remark.KindOf(w.Code).Code+"]"))
+	for _, w := range in.Verdict.Warnings() {
+		lines = append(lines, printable(prefix+history.Readable(remark.WithCode(w))))
 	}
 	return lines
 }

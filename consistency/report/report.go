@@ -25,9 +25,7 @@ type Input struct {
 	Rules        Rules
 	Budget       Budget
 	Import       []string            // what the importer said
-	Notices      []string            // what a reader must know, beside the verdict's own
-	NoticeCodes  spec.NoticeCodes    // of the Notices
-	Dispute      string              // the one of Notices that says that the recording test found otherwise, or ""
+	spec.Remarks                     // the notices that were made before the verdict, or apart from it
 	Ladder       *consistency.Ladder // every level's verdict, where asked for
 	Census       *consistency.Census // all anomalies of transactions, where asked for
 	Staleness    Staleness           // how far the reads were behind, where measured
@@ -79,8 +77,7 @@ type Input struct {
 	Err     error
 	ErrCode int // the exit status for Err, for the JSON document
 
-	explained    *explanations
-	addedNotices []spec.Notice // see CodedNotices
+	explained *explanations
 }
 
 // reworded returns what in.Reword makes of texts.

@@ -131,8 +131,6 @@ func (r *Run) Verdict(v *spec.Verdict) (verdict, why string) {
 		return spec.Unknown.String(), r.Unknown
 	case r.Vacuous != "" && k == spec.Consistent:
 		return spec.Vacuous.String(), r.Vacuous
-	case v.NoWrites != "" && k == spec.Consistent: // writes were tried, but none was acknowledged or seen
-		return spec.Vacuous.String(), v.NoWrites
 	}
 	return k.String(), ""
 }

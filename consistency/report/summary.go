@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/formatrules"
 	"pinyon/internal/remark"
 )
@@ -20,12 +21,7 @@ func Summary(v *spec.Verdict) string {
 // caveats returns the clauses that qualify a pass, from ", but" on, or "". ofRun is what the run
 // that recorded the history has to add, or "".
 func caveats(v *spec.Verdict, ofRun string) string {
-	clauses := []string{v.NoWrites}
-	for _, w := range v.Warnings {
-		if v.NoWrites == "" || !remark.NothingChanged.Is(w) { // that warning repeats NoWrites
-			clauses = append(clauses, w.Brief)
-		}
-	}
+	clauses := algo.Map(v.Warnings(), func(w spec.Remark) string { return w.Brief })
 	clauses = append(clauses, ofRun)
 	clauses = slices.DeleteFunc(clauses, func(clause string) bool { return clause == "" })
 	if v.Kind != spec.Consistent || len(clauses) == 0 {
@@ -67,8 +63,8 @@ func summary(v *spec.Verdict) string {
 		return s + ": " + reason
 	case v.Kind == spec.Unknown:
 		return fmt.Sprintf("%s: %s of %s undecided; %s", s, number(of[spec.Unknown]), counted(n, "key", "keys"), reason)
-	case v.Kind == spec.Vacuous && v.Unmet != nil:
-		return s + ": " + strings.Join(v.Unmet, "; ")
+	case v.Kind == spec.Vacuous && remark.Unmet(v.Remarks) != nil:
+		return s + ": " + strings.Join(remark.Unmet(v.Remarks), "; ")
 	case v.Kind == spec.Vacuous && partly:
 		return s + ": " + reason
 	case v.Kind == spec.Vacuous:

@@ -20,7 +20,7 @@ type Statement struct {
 	About Aspects
 	// WriteHints and ReadHints are the hints without which it says nothing about a write, and about a read.
 	WriteHints, ReadHints []string
-	// IsOptional says that a user need not record those hints. A pass without them then has no warning.
+	// IsOptional says that the user has not asked for the statement. A pass stands even if it cannot be applied.
 	IsOptional bool
 
 	_ struct{}

@@ -20,6 +20,11 @@ const (
 	ClauseAnalysis  ClauseKind = "analysis"  // an analysis, such as set-full
 )
 
+// IsOfOracle reports whether only an oracle can require a clause of this kind.
+func (k ClauseKind) IsOfOracle() bool {
+	return slices.Contains([]ClauseKind{ClauseHints, ClauseReads, ClauseNumbering, ClauseGaps, ClausePositions}, k)
+}
+
 // Clause is one requirement of a check, with how it was established.
 type Clause struct {
 	Kind ClauseKind
@@ -28,7 +33,7 @@ type Clause struct {
 	Keys int
 	// Decider names the algorithm whose answer was taken, if the pass has no evidence for all of the clause.
 	Decider string
-	// Unchecked says what part of the clause was not checked, or is "". A pass then has a Warning.
+	// Unchecked says what part of the clause was not checked, or is "". The verdict then has a Remark that says why.
 	Unchecked string
 
 	_ struct{}
@@ -50,3 +55,6 @@ type Statement struct {
 
 	_ struct{}
 }
+
+// IgnoresGaps reports whether a pending write of some witness may have no free position in the log.
+func (v *Verdict) IgnoresGaps() bool { return v.LeavesUnchecked(ClauseGaps) }

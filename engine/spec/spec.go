@@ -266,7 +266,7 @@ type Subject struct {
 	// Notices say how the model read the history, where that is not obvious.
 	Notices []string
 	// Warnings say what the model had to assume about the history. They qualify a pass.
-	Warnings []Warning
+	Warnings []Remark
 	// Guesses lists the other ways to read the history that may change a verdict. It may be nil. Its type is not
 	// public, and may change.
 	Guesses reading.Guesser

@@ -54,31 +54,18 @@ type Verdict struct {
 	Parts   []Part   // by key in key order, or one Part for the whole
 	Split   bool     // parts are keys
 	Counts  Counts
-	Notices []string // what a reader must know: hints missing, soft conflicts
-	Unmet   []string // requirements that the run did not meet; they make a pass Vacuous, whatever its Parts
 	Elapsed time.Duration
-	// NoticeCodes are the codes of the Notices.
-	NoticeCodes NoticeCodes
-	// addedNotices has each notice together with its code; see CodedNotices.
-	addedNotices []Notice
-	// NoWrites says of a pass that writes were tried, and none was acknowledged or
-	// seen; otherwise it is "". Package pipeline sets it. A run or a recorder treats
-	// it as an unmet requirement.
-	NoWrites string
+	// Remarks are the warnings and notices. A pass that one of them has made Vacuous keeps its Parts.
+	Remarks
 	// LateWrite is set for a pass that needs a pending write to take effect unusually late. It is what fails otherwise.
 	LateWrite *Suspect
 	// Clauses say what was checked of the Parts that pass. They are nil if the verdict is a violation.
 	Clauses []Clause
 	// Statements list all that the oracles of the check say.
 	Statements []Statement
-	// Warnings are the assumptions on which the verdict rests. Package pipeline adds most of them.
-	Warnings []Warning
 	// ReadsByHints says that each read stands at the version that it saw in the witnesses, although the level, such as
 	// bounded-staleness:k, places reads in real time unless there are hints.
 	ReadsByHints bool
-	// IgnoresGaps says that a pending write of some witness may have no free position in the log, because a brief
-	// search could not tell whether a better order exists. A pass then has a warning.
-	IgnoresGaps bool
 	// ExactPositions says that the check had the clause ClausePositions.
 	ExactPositions bool
 	// Work is what the check has cost, in units of about a tenth of a microsecond. It is counted, and never measured, so

@@ -226,7 +226,7 @@ func NewFile(s *spec.Subject, level string, v *spec.Verdict) *File {
 	f.ExactPositions = v.ExactPositions
 	f.IgnoresPositions = v.LeavesUnchecked(spec.ClausePositions)
 	f.IgnoresNumbering = v.LeavesUnchecked(spec.ClauseNumbering)
-	f.IgnoresGaps = v.IgnoresGaps && v.Kind != spec.Violation
+	f.IgnoresGaps = v.IgnoresGaps() && v.Kind != spec.Violation
 	for i := range v.Parts {
 		p := &v.Parts[i]
 		part := FilePart{Key: p.Key, Verdict: p.Kind.String(), Reason: p.Reason}

@@ -126,7 +126,7 @@ func TestRacesBehindForms(t *testing.T) {
 		}
 		if isRacy {
 			expect(t, shown, "tag+tag: violation", `reply to B ["#error"]`, `"That tag has been added already"`, `2 items: td="new"`)
-		} else if result.Verdict() != spec.Consistent || result.Warnings != nil {
+		} else if result.Verdict() != spec.Consistent || result.Warnings() != nil {
 			t.Error(shown)
 		}
 		if s.logins != 1 || s.logouts != 1 || len(s.boards) != 1 || !slices.Equal(s.passwordPaths, []string{"/login"}) {

@@ -197,7 +197,7 @@ func TestARoundThatMeetsARateLimitIsPlayedAgain(t *testing.T) {
 		return false
 	}
 	result, shown := s.search(t)
-	if result == nil || result.Pairs[0].Rounds != 16 || result.Notices != nil || len(s.carts) != cartsOfOthers {
+	if result == nil || result.Pairs[0].Rounds != 16 || result.Notices().Texts() != nil || len(s.carts) != cartsOfOthers {
 		t.Error(shown)
 	}
 }

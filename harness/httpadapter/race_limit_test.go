@@ -120,7 +120,7 @@ func TestLimitsOfAServiceCauseNoAlarm(t *testing.T) {
 			s := newShop()
 			c.prepare(s)
 			result, shown := searchRaces(t.Context(), shopFile(c.lines...), c.options, serve(t, s)...)
-			if result == nil || result.Verdict() != spec.Consistent || result.Warnings != nil || len(s.carts) != cartsOfOthers ||
+			if result == nil || result.Verdict() != spec.Consistent || result.Warnings() != nil || len(s.carts) != cartsOfOthers ||
 				strings.Contains(shown, "smaller-batches") != (c.notice != "") || !strings.Contains(shown, c.notice) {
 				t.Errorf("%d carts are left: %s", len(s.carts), shown)
 			}

@@ -159,7 +159,7 @@ func TestPausesInARealRedis(t *testing.T) {
 			[]string{"like+likes: violation", "A does harm", "after  B's GET likes:?", "before B's SET cache:?"}},
 	} {
 		result, shown := searchRaces(t.Context(), fileOfLikes, race.Options{Proxy: int(redis)}, serve(t, c.service)...)
-		if result == nil || result.Verdict() != c.want || result.Warnings != nil || strings.Contains(shown, password) ||
+		if result == nil || result.Verdict() != c.want || result.Warnings() != nil || strings.Contains(shown, password) ||
 			strings.Contains(shown, session) {
 			t.Errorf("want %v, got %s", c.want, shown)
 		}

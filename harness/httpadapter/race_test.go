@@ -210,7 +210,7 @@ func TestAServiceThatReusesIDs(t *testing.T) {
 	for _, text := range []string{text, withTwoPosts} {
 		result, shown := searchRaces(t.Context(), text, race.Options{Only: []string{"like+remove"}}, urls...)
 		if !strings.Contains(shown, "like+remove: violation") || !strings.Contains(shown, "(failed, 404)") ||
-			len(result.Warnings) != 1 || result.Warnings[0].Code != "ids-reused" {
+			len(result.Warnings()) != 1 || result.Warnings()[0].Code != "ids-reused" {
 			t.Error(shown)
 		}
 		b.wantUntouched(t)
@@ -327,7 +327,7 @@ func TestAReadThatTheCleanupNeedsIsNotPutOff(t *testing.T) {
 			}
 		}))
 		text := strings.Replace(blogFile, "{request: 'POST /remove/{$made.id}'}", cleanup, 1)
-		if result, shown := searchRaces(t.Context(), text, race.Options{}, urls...); result == nil || result.Warnings != nil {
+		if result, shown := searchRaces(t.Context(), text, race.Options{}, urls...); result == nil || result.Warnings() != nil {
 			t.Error(shown)
 		}
 		b.wantUntouched(t)
@@ -373,7 +373,7 @@ func TestEachRemovalGetsASecondTry(t *testing.T) {
 		"{request: GET /oldest, as: found}", "{request: POST /post, body: $prefix, as: second}",
 		"{request: 'POST /remove/{$made.id}'}", "[{request: 'POST /remove/{$made.id}'}, {request: 'POST /remove/{$second.id}'}]",
 	).Replace(blogFile)
-	if result, shown := searchRaces(t.Context(), text, race.Options{}, urls...); result == nil || result.Warnings != nil {
+	if result, shown := searchRaces(t.Context(), text, race.Options{}, urls...); result == nil || result.Warnings() != nil {
 		t.Error(shown)
 	}
 	b.wantUntouched(t)

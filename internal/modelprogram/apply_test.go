@@ -86,7 +86,7 @@ func TestMisspelledReadGetsANotice(t *testing.T) {
 	for name, want := range map[string]bool{"get": false, "gte": true} {
 		f := fake{description: strings.Replace(applying, "get", name, 1), step: counterReply}
 		r, err := f.check(t, line, pipeline.Options{})
-		if err != nil || strings.Contains(fmt.Sprint(r.Report.Verdict.Notices), `If you meant "get"`) != want {
+		if err != nil || strings.Contains(fmt.Sprint(r.Report.Verdict.Notices().Texts()), `If you meant "get"`) != want {
 			t.Errorf("%s: got %v, %v", name, r, err)
 		}
 	}

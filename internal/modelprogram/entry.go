@@ -199,7 +199,7 @@ func (p *Program) settleKeys(h *history.Raw, v *history.View) (notices []string,
 
 // warnOfMissingResults warns of completed operations that should have a result and have none: reads, and those of
 // which others with the same name have one. The program cannot tell them from pending ones, and accepts any result.
-func (p *Program) warnOfMissingResults(h *history.Raw, v *history.View, calls []call) []spec.Warning {
+func (p *Program) warnOfMissingResults(h *history.Raw, v *history.View, calls []call) []spec.Remark {
 	hasResults := map[string]bool{}
 	lacksResults := map[string]bool{}
 	for x, c := range calls {
@@ -218,7 +218,7 @@ func (p *Program) warnOfMissingResults(h *history.Raw, v *history.View, calls []
 	if len(names) == 0 {
 		return nil
 	}
-	return []spec.Warning{remark.ResultsMissing.Warning(
+	return []spec.Remark{remark.ResultsMissing.Warning(
 		"some results were not recorded",
 		"some calls of "+phrase.Printable(strings.Join(names, ", "))+" completed without a recorded "+
 			`result, so any result was accepted. If a call returned nothing, record "out": null`)}
@@ -238,7 +238,7 @@ func (p *Program) noteMisspelledReads(v *history.View) (notices []string) {
 }
 
 // warnOfDroppedNulls warns if --nil-read unknown has removed results of operations that are not known to be reads.
-func (p *Program) warnOfDroppedNulls(h *history.Raw, v *history.View, calls []call) []spec.Warning {
+func (p *Program) warnOfDroppedNulls(h *history.Raw, v *history.View, calls []call) []spec.Remark {
 	if p.reads != nil {
 		return nil
 	}
@@ -252,7 +252,7 @@ func (p *Program) warnOfDroppedNulls(h *history.Raw, v *history.View, calls []ca
 		return nil
 	}
 	names := phrase.Printable(strings.Join(algo.SortedKeys(dropped), ", "))
-	return []spec.Warning{remark.NullResults.Warning(
+	return []spec.Remark{remark.NullResults.Warning(
 		"results of null were not checked",
 		"under --nil-read unknown, any result was accepted for the calls of "+names+" that returned null, "+
 			"because model "+p.Name()+` does not say which operations are reads. Add "reads" to the program's `+

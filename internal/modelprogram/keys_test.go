@@ -313,7 +313,7 @@ func TestSlowSharedKeysRecommendKeysOnDemand(t *testing.T) {
 			o.Engine.Engine = "search"
 		}
 		r, err := f.check(t, lines, o)
-		if err != nil || slices.ContainsFunc(r.Report.Verdict.CodedNotices(), remark.SharedKeysSlow.IsNotice) != c.want {
+		if err != nil || slices.ContainsFunc(r.Report.Verdict.Notices(), remark.SharedKeysSlow.Is) != c.want {
 			t.Errorf("%+v: got %v, %v", c, r.Kind, err)
 		}
 	}

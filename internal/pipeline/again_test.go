@@ -56,7 +56,7 @@ func TestALongHistoryGetsItsOtherUnits(t *testing.T) {
 		t.Fatal(err)
 	}
 	r, err := pinyon.CheckFile(t.Context(), path, o)
-	if err != nil || !needsAnotherDesign(r) || len(r.Report.Verdict.Warnings) != 1 {
+	if err != nil || !needsAnotherDesign(r) || len(r.Report.Verdict.Warnings()) != 1 {
 		t.Errorf("want a pass under another design, and no doubt about the unit; got %v, error %v", r, err)
 	}
 }

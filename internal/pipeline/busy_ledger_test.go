@@ -226,7 +226,7 @@ func TestAGuessedOracleDoesNotCostTheVerdict(t *testing.T) {
 	for _, hints := range []float64{1, 0.5} {
 		load := ledgerLoad{calls: 900, clients: 8, accounts: 100, hints: hints}
 		result := load.check(t, pinyon.Options{MaxStaleness: "2us"})
-		isUntested := slices.ContainsFunc(result.Report.Verdict.Warnings, remark.InferredOracleUntested.Is)
+		isUntested := slices.ContainsFunc(result.Report.Verdict.Warnings(), remark.InferredOracleUntested.Is)
 		if result.Kind != pinyon.Consistent || isUntested != (hints < 1) || isUntested == (result.Report.Oracles != nil) {
 			t.Errorf("with a share of %v of the hints: %s", hints, result)
 		}

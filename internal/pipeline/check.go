@@ -119,7 +119,7 @@ func Failed(path string, err error) (*Result, error) {
 
 // check is the frame of every check. It validates o and loads the definitions that o names. Then it calls fill,
 // which must set Report.Verdict or return an error, and applies the last tests to a pass: how much it has
-// tested, and Options.Require.
+// tested, Options.Require, and its warnings.
 func check(ctx context.Context, path string, o *Options, fill func(*Result) error) (r *Result, err error) {
 	r = &Result{Kind: spec.Unknown, Details: Details{
 		Ignore:  o.Ignore,
@@ -137,10 +137,7 @@ func check(ctx context.Context, path string, o *Options, fill func(*Result) erro
 		err = errs.Guarded(func() error { return fill(r) })
 	}
 	if err = r.Definitions.Settle(err); err != nil {
-		r.Report.Subject = nil
-		r.Report.Verdict = nil
-		r.Report.Err = errs.Classify(err)
-		return r, r.Report.Err
+		return r, fail(r, err)
 	}
 	recommendKeysOnDemand(&r.Report) // before Assess, whose steps a time limit ends
 	if h := r.Report.Raw; h != nil {
@@ -149,9 +146,12 @@ func check(ctx context.Context, path string, o *Options, fill func(*Result) erro
 		r.About = &h.Whole().About
 	}
 	coverage.Assess(ctx, &r.Report, r.Calls, o)
-	require.Apply(o.Require, o.Allow, r.Report.Verdict, r.Calls, r.About)
+	require.Apply(o.Require, r.Report.Verdict, r.Calls, r.About)
 	r.Kind = r.Report.Verdict.Kind
-	return r, nil
+	if o.IsPart {
+		return r, nil
+	}
+	return r, Settle(r, o.Policy())
 }
 
 // Explain returns the text that pinyon check prints for a result: its warnings, the verdict and the explanation.

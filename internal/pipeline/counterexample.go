@@ -17,6 +17,7 @@ import (
 	"pinyon/internal/output"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/internal/inflight"
+	"pinyon/internal/remark"
 	"pinyon/internal/traits"
 )
 
@@ -79,6 +80,7 @@ func candidates(v *history.View, a *anomaly.Anomaly) [][]int32 {
 func reproduces(ctx context.Context, in *report.Input, d definitions.Set, text []byte) bool {
 	check := func(failFast bool) (*Result, error) {
 		return File(traits.WithOptionalSteps(ctx), "-", Options{Parse: importers.Options{Stdin: bytes.NewReader(text)}, Definitions: d,
+			Allow:  remark.AllWarnings(),
 			Engine: consistency.Options{Timeout: in.Budget.Time, FailFast: failFast}})
 	}
 	again, err := check(true)

@@ -42,7 +42,7 @@
 // To try another unit of time, a table is read again. A window of --follow tries other readings only after a violation,
 // which stays provisional if one of them passes.
 //
-// If a verdict still rests on an assumption, such as a format's default, it carries a spec.Warning, which is printed
+// If a verdict still rests on an assumption, such as a format's default, it carries a spec.Remark, which is printed
 // even with --quiet. So does a pass for which decoding or --answer discarded part of a result (interpret/losses.go, and
 // guesses_unchecked.go in package decode).
 //

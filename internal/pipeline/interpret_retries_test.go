@@ -219,7 +219,7 @@ func TestRetriesWarnOfResultsThatAWildcardDiscards(t *testing.T) {
 func TestRetriesAreNotBlamedForALaterStaleRead(t *testing.T) {
 	path, o := attemptsFile(t, "a,r,put,1,,1,2,ok a,r,put,1,,3,4,ok a,,put,2,,5,6,ok b,,get,,1,9,10,ok", pipeline.Options{})
 	r, err := pipeline.File(t.Context(), path, o)
-	if got := strings.Join(r.Report.Notices, "\n"); err != nil || r.Kind != spec.Violation || strings.Contains(got, "twice") {
+	if got := strings.Join(r.Report.Notices().Texts(), "\n"); err != nil || r.Kind != spec.Violation || strings.Contains(got, "twice") {
 		t.Errorf("%v\n%s", err, got)
 	}
 }
@@ -231,7 +231,7 @@ func TestRetriesAreAppliedTwiceOnlyIfOnceFails(t *testing.T) {
 	} {
 		path, o := attemptsFile(t, rows, pipeline.Options{})
 		r, err := pipeline.File(t.Context(), path, o)
-		notices := strings.Join(r.Report.Notices, "\n")
+		notices := strings.Join(r.Report.Notices().Texts(), "\n")
 		if err != nil || strings.Contains(notices, "twice") != isTwice ||
 			strings.Contains(notices, "=duplicate") == isTwice {
 			t.Errorf("%s: %v\n%s", rows, err, notices)
@@ -248,7 +248,7 @@ func TestRetriesAreNotBlamedForSessionOrder(t *testing.T) {
 	} {
 		path, o := attemptsFile(t, rows, pipeline.Options{Level: "sequential"})
 		r, err := pipeline.File(t.Context(), path, o)
-		notices := strings.Join(r.Report.Notices, "\n")
+		notices := strings.Join(r.Report.Notices().Texts(), "\n")
 		if err != nil || r.Kind != spec.Violation || strings.Contains(notices, "twice") {
 			t.Errorf("%s: %v, %v\n%s", rows, r.Kind, err, notices)
 		}

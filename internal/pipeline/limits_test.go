@@ -107,9 +107,9 @@ func wantIndependenceOfWording(t *testing.T, o pinyon.Options, text string) {
 		remark.Reword = reword
 		result := checkText(t, o, text)
 		v := result.Report.Verdict
-		notices := slices.Concat(result.Report.CodedNotices(), v.CodedNotices())
-		codes = fmt.Sprint(v.Kind, algo.Map(v.Warnings, func(w spec.Warning) string { return w.Code }),
-			algo.Map(notices, func(n spec.Notice) string { return n.Code }))
+		notices := slices.Concat(result.Report.Notices(), v.Notices())
+		codes = fmt.Sprint(v.Kind, algo.Map(v.Warnings(), func(w spec.Remark) string { return w.Code }),
+			algo.Map(notices, func(n spec.Remark) string { return n.Code }))
 		v.Elapsed = 0
 		return codes, result.String()
 	}
@@ -126,14 +126,14 @@ func wantIndependenceOfWording(t *testing.T, o pinyon.Options, text string) {
 
 func TestNoticesWithOneTextKeepTheirCodes(t *testing.T) {
 	for _, list := range []interface {
-		AddNotices(...spec.Notice)
-		DropNotices(func(spec.Notice) bool)
-		CodedNotices() []spec.Notice
+		AddRemarks(...spec.Remark)
+		DropRemarks(func(spec.Remark) bool)
+		Notices() spec.Remarks
 	}{&spec.Verdict{}, &report.Input{}} {
 		remark.Ordering.Note(list, "the same")
 		remark.HintsUsed.Note(list, "the same")
-		list.DropNotices(remark.HintsUsed.IsNotice)
-		if got := list.CodedNotices(); !slices.Equal(got, remark.Ordering.Notices("the same")) {
+		list.DropRemarks(remark.HintsUsed.Is)
+		if got := list.Notices(); !slices.Equal(got, remark.Ordering.Notices("the same")) {
 			t.Errorf("%T has the notices %v", list, got)
 		}
 	}

@@ -16,7 +16,7 @@ func TestNoticesNameOneLevel(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	notices := strings.Join(r.Report.Notices, "\n")
+	notices := strings.Join(r.Report.Notices().Texts(), "\n")
 	if !strings.Contains(notices, "the level is sequential") || strings.Contains(notices, "was assumed") {
 		t.Error(notices)
 	}

@@ -56,7 +56,7 @@ func TestRequestCountersFailNoLinearizableHistory(t *testing.T) {
 					asked++
 				case err != nil || result.Kind != pinyon.Consistent:
 					t.Fatalf("hint %s: %s\n%s", hint, result, text)
-				case len(result.Report.Verdict.Warnings) > 0:
+				case len(result.Report.Verdict.Warnings()) > 0:
 					warned++
 				}
 			}

@@ -261,7 +261,7 @@ func TestHintedVerdictsEqualTheReference(t *testing.T) {
 		verdicts[got.Kind]++
 		// A pass that has left positions unchecked must be neither accepted nor refused; see ignores_positions in the manual.
 		wantAnswer := verify.Accepted
-		if slices.ContainsFunc(got.Report.Verdict.Warnings, remark.PositionsUnchecked.Is) {
+		if slices.ContainsFunc(got.Report.Verdict.Warnings(), remark.PositionsUnchecked.Is) {
 			wantAnswer = verify.NotCheckable
 			unchecked++
 		}

@@ -79,7 +79,7 @@ func TestCoarseTimesThatHideLittleNeedNoWarning(t *testing.T) {
 	} {
 		path, o := accessLog.write(t, c)
 		r, err := pinyon.CheckFile(t.Context(), path, o)
-		if err != nil || r.Kind != spec.Consistent || len(r.Report.Verdict.Warnings) > 0 {
+		if err != nil || r.Kind != spec.Consistent || len(r.Report.Verdict.Warnings()) > 0 {
 			t.Errorf("%s: got %v, %v", c.name, r, err)
 		}
 	}
@@ -216,7 +216,7 @@ func TestSimulatedLogsWithCoarseTimes(t *testing.T) {
 			switch {
 			case err == nil && r.Kind == spec.Violation && c.lag > 0:
 				caught++
-			case err != nil, r.Kind != spec.Consistent, !strings.Contains(fmt.Sprint(r.Report.Verdict.Warnings), coarseWarning):
+			case err != nil, r.Kind != spec.Consistent, !strings.Contains(fmt.Sprint(r.Report.Verdict.Warnings()), coarseWarning):
 				t.Fatalf("lag %v, seed %d: got %v, %v with %s for\n%s", c.lag, seed, r, err, mapping, text)
 			}
 		}

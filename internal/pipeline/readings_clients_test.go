@@ -327,7 +327,7 @@ func TestResultsOfUpdatesThatClientsMeanOtherwise(t *testing.T) {
 			followOffers(t, text, err)
 		case r.Kind == spec.Violation:
 			got = "violation"
-		case len(r.Report.Verdict.Warnings) > 0:
+		case len(r.Report.Verdict.Warnings()) > 0:
 			got = "warning"
 		}
 		if got != c.want && !(strings.Contains(c.want, "=") && strings.Contains(got, c.want)) {
@@ -355,7 +355,7 @@ func (c client) checkLaw(t *testing.T, calls []plainCall, overlap int, isCorrect
 		followOffers(t, text, err)
 	case !isFaulty && r.Kind == spec.Violation:
 		t.Fatalf("a correct store was blamed: %v\n%s", r, text)
-	case isFaulty && r.Kind == spec.Consistent && len(r.Report.Verdict.Warnings) == 0:
+	case isFaulty && r.Kind == spec.Consistent && len(r.Report.Verdict.Warnings()) == 0:
 		t.Fatalf("a fault passed without a warning:\n%s", text)
 	}
 	if isFaulty {

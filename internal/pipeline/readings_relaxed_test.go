@@ -34,8 +34,8 @@ func TestGapsAreSuggestedOnlyIfTheyExplainEverything(t *testing.T) {
 		if err != nil || r.Kind != spec.Violation {
 			t.Fatalf("%s: want a violation, got %v, %v", c.name, r, err)
 		}
-		if got := strings.Contains(fmt.Sprint(r.Report.Notices), "--model versioned-kv:gaps"); got != c.suggested {
-			t.Errorf("%s: suggested is %v, want %v:\n%v", c.name, got, c.suggested, r.Report.Notices)
+		if got := strings.Contains(fmt.Sprint(r.Report.Notices().Texts()), "--model versioned-kv:gaps"); got != c.suggested {
+			t.Errorf("%s: suggested is %v, want %v:\n%v", c.name, got, c.suggested, r.Report.Notices().Texts())
 		}
 	}
 }

@@ -25,7 +25,7 @@ func TestRemarksOfOwnCodeAreCustom(t *testing.T) {
 	d.Model.Bind = func(h *history.Raw, o models.Options) (*spec.Subject, error) {
 		s, err := bind(h, o)
 		if err == nil {
-			s.Warnings = append(s.Warnings, spec.Warning{Brief: "keys may expire", Text: "expiry was not checked"})
+			s.Warnings = append(s.Warnings, spec.Remark{Brief: "keys may expire", Text: "expiry was not checked"})
 		}
 		return s, err
 	}
@@ -47,7 +47,7 @@ func TestRowCountsAreLeftOutOfACheckForTheVerdictAlone(t *testing.T) {
 	}
 	for _, isMute := range []bool{false, true} {
 		v, err := consistency.CheckSubject(t.Context(), full.Report.Subject, d.Level, consistency.Options{Mute: isMute})
-		if err != nil || v.Kind != spec.Consistent || slices.ContainsFunc(v.Warnings, remark.RowCountsUnchecked.Is) != isMute {
+		if err != nil || v.Kind != spec.Consistent || slices.ContainsFunc(v.Warnings(), remark.RowCountsUnchecked.Is) != isMute {
 			t.Errorf("with Mute %v, got %+v, %v", isMute, v, err)
 		}
 	}

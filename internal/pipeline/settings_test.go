@@ -65,7 +65,7 @@ func TestIdleSettingsAreReported(t *testing.T) {
 	} {
 		r := checkTimed(t, c.text, c.options)
 		idle := ""
-		for _, w := range r.Report.Verdict.Warnings {
+		for _, w := range r.Report.Verdict.Warnings() {
 			setting, _, _ := strings.Cut(w.Brief, " had no effect")
 			idle += setting
 		}

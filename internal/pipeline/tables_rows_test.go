@@ -57,7 +57,7 @@ func TestPlainDeleteOfAMissingRowGetsAWarning(t *testing.T) {
 		t.Errorf("two deletes: %v", r)
 	}
 	r = checkSerial(t, "rw-register", "read-committed", deleted, `[["w","x",1]]`, deleted)
-	if r.Kind != pinyon.Consistent || len(r.Report.Verdict.Warnings) > 0 {
+	if r.Kind != pinyon.Consistent || len(r.Report.Verdict.Warnings()) > 0 {
 		t.Errorf("with a write in between: %v", r)
 	}
 }

@@ -64,7 +64,7 @@ func (k tableKind) check(t *testing.T, cases []tableCase) {
 			report := fmt.Sprint(err)
 			if err == nil {
 				got = r.Kind.String()
-				report = fmt.Sprint(r.String(), r.Report.Verdict.Warnings)
+				report = fmt.Sprint(r.String(), r.Report.Verdict.Warnings())
 			}
 			if got != c.want || !strings.Contains(report, c.says) {
 				t.Errorf("got %s, want %s with %q:\n%s", got, c.want, c.says, report)

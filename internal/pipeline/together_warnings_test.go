@@ -21,7 +21,7 @@ func TestMergedTablesKeepTheirWarnings(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		warnings := r.Report.Verdict.Warnings
+		warnings := r.Report.Verdict.Warnings()
 		if r.Kind.String() != c.verdict || len(warnings) != 1 ||
 			!strings.Contains(warnings[0].Text, c.warning) || !strings.HasPrefix(warnings[0].Text, doubtful) {
 			t.Errorf("got %v with the warnings %v; want %s with %q", r.Kind, warnings, c.verdict, c.warning)

@@ -123,7 +123,7 @@ func TestUncheckedGapsElsewhereDoNotRuleOutADesign(t *testing.T) {
 		l.find(2, element)
 	}
 	result := l.check(t, "set", 0)
-	if result.Kind != pinyon.Consistent || !result.Report.Verdict.IgnoresGaps || !strings.Contains(result.String(), "only if") {
+	if result.Kind != pinyon.Consistent || !result.Report.Verdict.IgnoresGaps() || !strings.Contains(result.String(), "only if") {
 		t.Errorf("got %s", result)
 	}
 }

@@ -40,7 +40,7 @@ func checkWatches(ctx context.Context, r *Result, path string, input *interpret.
 		remark.OtherCheck.Note(&r.Report, "operations: "+report.Summary(operations))
 	case watches.Kind == spec.Consistent:
 		remark.OtherCheck.Note(&r.Report, summary)
-		r.Warn(watches.Report.Verdict.Warnings...)
+		r.Warn(watches.Report.Verdict.Warnings()...)
 	default:
 		r.Warn(remark.WatchesUnchecked.Warning(unchecked, summary))
 	}
@@ -60,5 +60,7 @@ func forWatches(o *Options) Options {
 		ClockError:  o.ClockError,
 		Engine:      consistency.Options{Timeout: o.Engine.Timeout, MaxMemory: o.Engine.MaxMemory},
 		NoAdvice:    o.NoAdvice,
+		Allow:       o.Allow,
+		IsPart:      true,
 	}
 }

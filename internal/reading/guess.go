@@ -36,11 +36,10 @@ type Basis uint8
 const (
 	// Inferred is a guess from the data. There is no verdict.
 	Inferred Basis = iota
-	// Default is a documented rule. The verdict stands, with a warning.
+	// Default is a documented rule. There is no verdict either, unless the user allows the warning.
 	Default
-	// Costly is a Default whose alternative is not worth a check. The verdict stands, with a warning that it may depend
-	// on the guess.
-	Costly
+	// Defined is a reading that the format or the name of the operation prescribes. The verdict stands, with a warning.
+	Defined
 	// Advice is for a reading that the user has chosen. The verdict stands, and the Text of the other is a notice.
 	Advice
 )

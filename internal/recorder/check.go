@@ -194,12 +194,6 @@ func (l *opLog[In, Out]) finish(o pipeline.Options) (result *pipeline.Result) {
 	if err != nil {
 		return noVerdict(err)
 	}
-	// NoWrites says that no write took effect. For a test, such a pass has shown nothing.
-	if v := result.Report.Verdict; result.Kind == spec.Consistent && v.NoWrites != "" {
-		result.Kind = spec.Vacuous
-		v.Kind = spec.Vacuous
-		v.Unmet = []string{v.NoWrites} // the reasons why the pass is vacuous
-	}
 	result.Report.Rules.Order = "" // the report would say that the order comes from a file, but there is none
 	return result
 }
@@ -234,7 +228,7 @@ func (r *Test) report() {
 	switch {
 	case r.resultTaken.Load() && result.Report.Err == nil: // the test has judged the verdict itself
 	case result.Kind == spec.Consistent && r.tested.calls > 0:
-		r.t.Logf("%s\n%v%s", explain(result), r.tested, r.tested.warnings(result.Report.Verdict.CodedNotices()))
+		r.t.Logf("%s\n%v%s", explain(result), r.tested, r.tested.warnings(result.Report.Verdict.Notices()))
 	case result.Kind == spec.Consistent, result.Kind == spec.Vacuous && r.mayBeVacuous():
 		r.t.Logf("%s", explain(result))
 	default:

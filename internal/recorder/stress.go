@@ -167,6 +167,7 @@ func (st *stressTester) configure(options []StressOptions) (err error) {
 	}
 	st.checkOptions = pipeline.Options{
 		IsRound: true,
+		IsPart:  true,
 		Level:   cmp.Or(o.Level, st.objectSpec.Level),
 		Engine:  consistency.Options{Workers: 1, MaxStates: roundStates, Timeout: o.Timeout},
 	}

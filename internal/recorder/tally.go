@@ -50,12 +50,12 @@ func (t tally) String() string {
 
 // warnings returns a line, after a newline, for each reason not to trust a pass, unless a notice of the check has
 // given that reason. The check has none for a short history, or for the rounds of a stress test.
-func (t tally) warnings(notices []spec.Notice) (lines string) {
-	if t.overlapped == 0 && !slices.ContainsFunc(notices, remark.NoOverlap.IsNotice) {
+func (t tally) warnings(notices []spec.Remark) (lines string) {
+	if t.overlapped == 0 && !slices.ContainsFunc(notices, remark.NoOverlap.Is) {
 		lines += "\nwarning: no two calls overlapped, so this test could not have found a race; pinyon.Stress, " +
 			"StressMap and the like make calls overlap"
 	}
-	if 2*t.errors > t.calls && !slices.ContainsFunc(notices, remark.MostlyErrors.IsNotice) {
+	if 2*t.errors > t.calls && !slices.ContainsFunc(notices, remark.MostlyErrors.Is) {
 		lines += fmt.Sprintf("\nwarning: most calls returned an error, so little was checked; the first was: %v",
 			t.firstError)
 	}

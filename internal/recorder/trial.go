@@ -18,6 +18,7 @@ import (
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/remark"
 )
 
 // progress counts rounds and their calls. The embedded tally counts the calls: all of them (calls), those that
@@ -247,7 +248,7 @@ func (t *trial) checkNewRound(log *opLog[*Op, result], ops round) (verdict, *fai
 			t.progress.whyUndecided, _, _ = strings.Cut(part.Reason, ";")
 		}
 	}
-	kept := verdict{kind: r.Kind, noWrites: v.NoWrites != ""}
+	kept := verdict{kind: r.Kind, noWrites: remark.NoWrites.In(v.Remarks)}
 	if refusal != nil {
 		kept.kind = spec.Violation
 	}

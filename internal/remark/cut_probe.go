@@ -10,7 +10,7 @@ import (
 )
 
 // WarningOfCutProbe returns the warning for a pass whose model was still being probed when ctx ended.
-func WarningOfCutProbe(ctx context.Context) spec.Warning {
+func WarningOfCutProbe(ctx context.Context) spec.Remark {
 	ranOut := "cancelled" // the names are those of package budget, which is in a higher layer
 	brief := "the model was not probed, because the check was interrupted"
 	advice := "Run the check to its end"

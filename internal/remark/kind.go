@@ -11,11 +11,11 @@ import (
 
 // Kind is a kind of warning or notice.
 type Kind struct {
-	Code      string
-	IsWarning bool
-	Verdicts  Verdicts
-	Merge     Merge
-	Meaning   string // a sentence for the manual
+	Code     string
+	Weight   spec.Weight
+	Verdicts Verdicts
+	Merge    Merge
+	Meaning  string // a sentence for the manual
 
 	// oracle and about become the data of a warning.
 	oracle, about string
@@ -61,10 +61,17 @@ const (
 
 var kinds []Kind
 
-func declare(k Kind) Kind {
-	kinds = append(kinds, k)
-	return k
+// declarer returns a function that adds a kind of this weight to the table.
+func declarer(weight spec.Weight) func(code string, verdicts Verdicts, merge Merge, meaning string) Kind {
+	return func(code string, verdicts Verdicts, merge Merge, meaning string) Kind {
+		k := Kind{Code: code, Weight: weight, Verdicts: verdicts, Merge: merge, Meaning: meaning}
+		kinds = append(kinds, k)
+		return k
+	}
 }
+
+// IsWarning reports whether k is no kind of notice.
+func (k Kind) IsWarning() bool { return k.Weight != spec.Notice }
 
 // Kinds returns all kinds, sorted by code.
 func Kinds() []Kind {
@@ -89,23 +96,37 @@ func (k Kind) OfOracle(name string) Kind {
 	return k
 }
 
-// About returns k for the warnings about one thing; see spec.Warning.About.
+// About returns k for the warnings about one thing; see spec.Remark.About.
 func (k Kind) About(thing string) Kind {
 	k.about = thing
 	return k
 }
 
 // Warning returns a warning of this kind.
-func (k Kind) Warning(brief, text string) spec.Warning {
-	return spec.Warning{Code: k.Code, Oracle: k.oracle, About: k.about, Brief: Reword(brief), Text: Reword(text)}
+func (k Kind) Warning(brief, text string) spec.Remark {
+	return spec.Remark{
+		Code: k.Code, Weight: k.Weight, Oracle: k.oracle, About: k.about, Brief: Reword(brief), Text: Reword(text),
+	}
 }
 
-// Is reports whether w is of this kind.
-func (k Kind) Is(w spec.Warning) bool { return w.Code == k.Code }
+// Is reports whether r is of this kind. A kind that is about one thing matches only the remarks about that.
+func (k Kind) Is(r spec.Remark) bool {
+	return r.Code == k.Code && (k.about == "" || r.About == k.about)
+}
+
+// In reports whether one of the remarks is of this kind.
+func (k Kind) In(remarks spec.Remarks) bool { return slices.ContainsFunc(remarks, k.Is) }
+
+// Excused returns k for a case in which all that was asked has been decided after all. The warning then leaves the
+// verdict alone, unless the user requires a complete check.
+func (k Kind) Excused() Kind {
+	k.Weight = spec.Caution
+	return k
+}
 
 // SameAs returns a function that reports whether a warning says what w does, apart from its counts and examples.
-func SameAs(w spec.Warning) func(spec.Warning) bool {
-	return func(other spec.Warning) bool {
+func SameAs(w spec.Remark) func(spec.Remark) bool {
+	return func(other spec.Remark) bool {
 		if w.Code == "" { // a warning from a user's code has only its words
 			return other.Brief == w.Brief
 		}
@@ -114,19 +135,16 @@ func SameAs(w spec.Warning) func(spec.Warning) bool {
 }
 
 // Notices returns a notice of this kind for each text that is not empty.
-func (k Kind) Notices(texts ...string) (notices []spec.Notice) {
+func (k Kind) Notices(texts ...string) (notices []spec.Remark) {
 	for _, text := range texts {
 		if text != "" {
-			notices = append(notices, spec.Notice{Code: k.Code, Text: Reword(text)})
+			notices = append(notices, spec.Remark{Code: k.Code, Weight: spec.Notice, About: k.about, Text: Reword(text)})
 		}
 	}
 	return notices
 }
 
 // Note adds notices of this kind to a verdict or a report.
-func (k Kind) Note(to interface{ AddNotices(...spec.Notice) }, texts ...string) {
-	to.AddNotices(k.Notices(texts...)...)
+func (k Kind) Note(to interface{ AddRemarks(...spec.Remark) }, texts ...string) {
+	to.AddRemarks(k.Notices(texts...)...)
 }
-
-// IsNotice reports whether n is of this kind.
-func (k Kind) IsNotice(n spec.Notice) bool { return n.Code == k.Code }

@@ -2,9 +2,9 @@ package remark
 
 // This file is the table of the kinds of notices.
 
-func notice(code string, verdicts Verdicts, merge Merge, meaning string) Kind {
-	return declare(Kind{Code: code, Verdicts: verdicts, Merge: merge, Meaning: meaning})
-}
+import "pinyon/engine/spec"
+
+var notice = declarer(spec.Notice)
 
 // The notices about the recording and the question.
 var (
@@ -77,7 +77,7 @@ var (
 	UndecidedAdvice = notice("undecided-advice", Passes, LastWindow,
 		"What may decide an unknown verdict.")
 	RequirementUnmet = notice("requirement-unmet", AnyVerdict, NoWindow,
-		"A condition of `--require` does not hold.")
+		"A condition of `--require` does not hold, or a warning was not allowed.")
 	OtherCheck = notice("other-check", AnyVerdict, FirstWindow,
 		"The result of a related check: of etcd's watches, of convergence, or by the test's own checker.")
 	FollowAssumption = notice("follow-assumption", AnyVerdict, WholeHistory,
@@ -99,3 +99,6 @@ var (
 	FieldsIgnored = notice("fields-ignored", Passes, NoWindow,
 		"In `pinyon race`, some fields were ignored as noise, although they look like neither ids nor times.")
 )
+
+// Dispute says that the checker of the test that recorded the history has reached another verdict.
+var Dispute = OtherCheck.About("the test's own checker")

@@ -1,23 +1,30 @@
 package remark
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/testkit/manual"
 )
 
 func TestManualHasAllCodes(t *testing.T) {
 	verdicts := map[Verdicts]string{AnyVerdict: "any", Passes: "pass", Violations: "violation"}
+	statuses := map[spec.Weight]string{spec.Unchecked: "3", spec.Question: "65", spec.Ambiguity: "65, also after a violation",
+		spec.Caution: "unchanged"}
 	table := func(ofWarnings bool) string {
 		text := "| code | verdict | meaning |\n|---|---|---|\n"
+		if ofWarnings {
+			text = "| code | status | meaning |\n|---|---|---|\n"
+		}
 		for _, k := range Kinds() {
-			if k.IsWarning == ofWarnings {
-				text += fmt.Sprintf("| `%s` | %s | %s |\n", k.Code, verdicts[k.Verdicts], k.Meaning)
+			if k.IsWarning() == ofWarnings {
+				text += fmt.Sprintf("| `%s` | %s | %s |\n", k.Code, cmp.Or(statuses[k.Weight], verdicts[k.Verdicts]), k.Meaning)
 			}
 		}
 		return text
@@ -42,9 +49,9 @@ func TestCodesStay(t *testing.T) {
 func TestFollowCanMergeEachKind(t *testing.T) {
 	for _, k := range Kinds() {
 		supported := []Merge{FirstWindow, LastWindow, WholeHistory, NoWindow}
-		if k.IsWarning && k.Verdicts == Violations {
+		if k.IsWarning() && k.Verdicts == Violations {
 			supported = []Merge{LastWindow}
-		} else if k.IsWarning {
+		} else if k.IsWarning() {
 			supported = []Merge{AnyWindow, AtLeast, EveryWindow, WholeHistory}
 		}
 		if !slices.Contains(supported, k.Merge) {

@@ -3,19 +3,17 @@ package remark
 // This file reads what a user has written about warnings: the requirement that refuses them, and their codes.
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"unicode"
 
 	"pinyon/engine/history/suggest"
-	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
 
-// RefusesWarnings reports whether a value of --require is "complete".
-func RefusesWarnings(requirement string) bool {
+// IsComplete reports whether a value of --require is "complete".
+func IsComplete(requirement string) bool {
 	return strings.EqualFold(strings.TrimSpace(requirement), "complete")
 }
 
@@ -28,39 +26,23 @@ func SplitCodes(lists []string) (codes []string) {
 	return slices.Compact(codes)
 }
 
-// ValidateAllowed returns an error if a code of --allow is unknown, or if none of the requirements would refuse a warning.
-func ValidateAllowed(allowed, requirements []string) error {
+// ValidateAllowed returns an error if a code of --allow is unknown.
+func ValidateAllowed(allowed []string) error {
 	for _, code := range SplitCodes(allowed) {
 		if err := ValidateCode(code); err != nil {
 			return fmt.Errorf("--allow: %w", err)
 		}
 	}
-	if len(allowed) > 0 && !slices.ContainsFunc(requirements, RefusesWarnings) {
-		return errors.New("--allow has no effect by itself, because a pass may have any warning; add --require complete")
-	}
 	return nil
 }
 
-// WhyIncomplete says why a pass with these warnings does not meet --require complete, or returns "" if it does.
-func WhyIncomplete(warnings []spec.Warning, allowed []string) string {
-	var briefs, codes []string
-	for _, w := range warnings {
-		if code := KindOf(w.Code).Code; !slices.Contains(SplitCodes(allowed), code) {
-			briefs = append(briefs, w.Brief)
-			codes = append(codes, code)
-		}
-	}
-	if briefs == nil {
-		return ""
-	}
-	return fmt.Sprintf("required a complete check, but %s; do as the warning says, or if you accept the risk, add --allow %s",
-		strings.Join(briefs, ", and "), strings.Join(SplitCodes(codes), ","))
-}
+// retiredCodes are those of warnings that no check gives. Stored runs and cluster files may still allow them.
+var retiredCodes = []string{"hints-ignored", "keys-checked-apart"}
 
 // ValidateCode returns an error unless code is that of a warning.
 func ValidateCode(code string) error {
 	switch kind := KindOf(code); {
-	case kind.Code == code && kind.IsWarning:
+	case kind.Code == code && kind.IsWarning(), slices.Contains(retiredCodes, code):
 		return nil
 	case kind.Code == code:
 		return fmt.Errorf("%s is the code of a notice, which never makes a check incomplete; remove it", code)
@@ -82,7 +64,7 @@ func nearestCodes(unknown string) (nearest []string) {
 		similarity[kind.Code] = algo.Count(words, func(word string) bool {
 			return slices.Contains(known, word) || suggest.Closest(word, known) != ""
 		})
-		if kind.IsWarning && similarity[kind.Code] > 0 {
+		if kind.IsWarning() && similarity[kind.Code] > 0 {
 			nearest = append(nearest, kind.Code)
 		}
 	}

@@ -2,185 +2,190 @@ package remark
 
 // This file is the table of the kinds of warnings.
 
-func warning(code string, verdicts Verdicts, merge Merge, meaning string) Kind {
-	return declare(Kind{Code: code, IsWarning: true, Verdicts: verdicts, Merge: merge, Meaning: meaning})
-}
+import "pinyon/engine/spec"
+
+// Each of these declares a kind with the weight of that name.
+var (
+	unchecked = declarer(spec.Unchecked)
+	question  = declarer(spec.Question)
+	ambiguity = declarer(spec.Ambiguity)
+	caution   = declarer(spec.Caution)
+)
 
 // The warnings about how a recording was read.
 var (
-	ColumnGuessed = warning("column-guessed", AnyVerdict, AnyWindow,
+	ColumnGuessed = ambiguity("column-guessed", AnyVerdict, AnyWindow,
 		"A guess about the columns of a table may have decided the verdict.")
-	DefaultReading = warning("default-reading", AnyVerdict, AnyWindow,
+	DefaultReading = ambiguity("default-reading", AnyVerdict, AnyWindow,
 		"The verdict changes if the recording is read in another way than the documented default.")
-	DefaultUnit = warning("default-unit", AnyVerdict, AnyWindow,
+	DefaultUnit = ambiguity("default-unit", AnyVerdict, AnyWindow,
 		"The verdict changes if the times of a table are not nanoseconds.")
-	ReadingUntried = warning("reading-untried", AnyVerdict, AnyWindow,
+	ReadingUntried = unchecked("reading-untried", AnyVerdict, AnyWindow,
 		"Another reading of the recording was not checked, and might change the verdict.")
-	UnitUntried = warning("unit-untried", AnyVerdict, AnyWindow,
+	UnitUntried = ambiguity("unit-untried", AnyVerdict, AnyWindow,
 		"Another unit of the times was not checked, and might change the verdict.")
-	CoarseTimes = warning("coarse-times", Passes, AnyWindow,
+	CoarseTimes = unchecked("coarse-times", Passes, AnyWindow,
 		"The times of a table are too coarse to show the order of nearby calls.")
-	ResultMisread = warning("result-misread", Violations, LastWindow,
+	ResultMisread = caution("result-misread", Violations, LastWindow,
 		"Every reading gives a violation, but the explanation may be about a misread result.")
-	ResultsDiscarded = warning("results-discarded", Passes, AnyWindow,
+	ResultsDiscarded = unchecked("results-discarded", Passes, AnyWindow,
 		"The model or `--answer` dropped a part of some results, such as a length or a version.")
-	ResultsMissing = warning("results-missing", Passes, AnyWindow,
+	ResultsMissing = question("results-missing", Passes, AnyWindow,
 		"Calls completed without a recorded result, so a model program accepted any.")
-	NullResults = warning("null-results", Passes, AnyWindow,
+	NullResults = unchecked("null-results", Passes, AnyWindow,
 		"A model program accepted any result in place of null, because it does not name its reads.")
-	UnfinishedReads = warning("unfinished-reads", Passes, AtLeast,
+	UnfinishedReads = unchecked("unfinished-reads", Passes, AtLeast,
 		"The reads of transactions without a recorded end were ignored.")
-	AnswerUnused = warning("answer-unused", AnyVerdict, AnyWindow,
+	AnswerUnused = question("answer-unused", AnyVerdict, AnyWindow,
 		"A statement of `--answer` had no effect.")
-	SettingUnused = warning("setting-unused", AnyVerdict, AnyWindow,
+	SettingUnused = question("setting-unused", AnyVerdict, AnyWindow,
 		"A flag, an option or a field of the header had no effect.")
-	KeylessOperations = warning("keyless-operations", Passes, AnyWindow,
+	KeylessOperations = question("keyless-operations", Passes, AnyWindow,
 		"Some operations have no key, and were checked as an object of their own.")
-	RestsOnIgnored = warning("rests-on-ignored", Violations, LastWindow,
+	RestsOnIgnored = caution("rests-on-ignored", Violations, LastWindow,
 		"`--ignore` left out an operation that no model knows, and the violation assumes that it changed nothing.")
-	WatchesUnchecked = warning("watches-unchecked", AnyVerdict, AnyWindow,
+	WatchesUnchecked = unchecked("watches-unchecked", AnyVerdict, AnyWindow,
 		"An etcd report has watches, which were not checked.")
 )
 
 // The warnings about retries and timeouts.
 var (
-	SharedRequestID = warning("shared-request-id", AnyVerdict, AnyWindow,
+	SharedRequestID = ambiguity("shared-request-id", AnyVerdict, AnyWindow,
 		"Several clients use one request id, which could be each client's own count.")
-	RetryOutsideSession = warning("retry-outside-session", Passes, AnyWindow,
+	RetryOutsideSession = unchecked("retry-outside-session", Passes, AnyWindow,
 		"A retried request lacks the order of the session that got its answer.")
-	RetryNeverExpires = warning("retry-never-expires", Passes, AnyWindow,
+	RetryNeverExpires = unchecked("retry-never-expires", Passes, AnyWindow,
 		"`--pending-expires` was not applied to a request with several pending attempts.")
-	RetryHintsDiffer = warning("retry-hints-differ", Passes, AnyWindow,
+	RetryHintsDiffer = unchecked("retry-hints-differ", Passes, AnyWindow,
 		"The answers to one request have different hints, which were not used.")
-	SessionsSplit = warning("sessions-split", Passes, AnyWindow,
+	SessionsSplit = question("sessions-split", Passes, AnyWindow,
 		"Pinyon ended a session at a timeout, and with `--sessions client` the history fails or was undecided.")
-	ExpiryUnchecked = warning("expiry-unchecked", Passes, AnyWindow,
+	ExpiryUnchecked = unchecked("expiry-unchecked", Passes, AnyWindow,
 		"`--pending-expires` was not applied to all pending writes.")
-	RestsOnExpiry = warning("rests-on-expiry", Violations, LastWindow,
+	RestsOnExpiry = caution("rests-on-expiry", Violations, LastWindow,
 		"The history may be possible if a write took effect later than `--pending-expires` allows.")
 )
 
 // The warnings about a pass that has tested little.
 var (
-	BoundTooLong = warning("bound-too-long", Passes, EveryWindow,
+	BoundTooLong = unchecked("bound-too-long", Passes, EveryWindow,
 		"The bound on staleness is longer than the whole history, perhaps because the times have another unit.")
-	ClockErrorTooLong = warning("clock-error-too-long", Passes, EveryWindow,
+	ClockErrorTooLong = unchecked("clock-error-too-long", Passes, EveryWindow,
 		"The clock error is longer than the whole history, perhaps because the times have another unit.")
-	BoundWithoutReads = warning("bound-without-reads", Passes, EveryWindow,
+	BoundWithoutReads = unchecked("bound-without-reads", Passes, EveryWindow,
 		"No read completed under the bound on staleness.")
-	NothingChanged = warning("nothing-changed", Passes, EveryWindow,
+	NothingChanged = unchecked("nothing-changed", Passes, EveryWindow,
 		"No call changed anything, so all results are those of the initial state.")
-	ModelAcceptsAnything = warning("model-accepts-anything", Passes, AnyWindow,
+	ModelAcceptsAnything = unchecked("model-accepts-anything", Passes, AnyWindow,
 		"The results of an operation vary, and a custom model seems to accept any of them.")
 	// The About of this warning is the limit that ran out, as in spec.Part.Budget.
-	ModelNotProbed = warning("model-not-probed", Passes, AnyWindow,
+	ModelNotProbed = caution("model-not-probed", Passes, AnyWindow,
 		"The time budget or an interrupt ended the tests that give `model-accepts-anything` and `nothing-changed`.")
 )
 
 // The warnings about models and levels.
 var (
-	TotalFromReads = warning("total-from-reads", Passes, AnyWindow,
+	TotalFromReads = caution("total-from-reads", Passes, AnyWindow,
 		"A bank's total was taken from its reads, because no initial balances were given.")
-	ZeroRevisions = warning("zero-revisions", Passes, AnyWindow,
+	ZeroRevisions = question("zero-revisions", Passes, AnyWindow,
 		"Revisions or versions of 0 in an etcd history were taken as not recorded.")
-	MissesUnchecked = warning("misses-unchecked", Passes, AnyWindow,
+	MissesUnchecked = unchecked("misses-unchecked", Passes, AnyWindow,
 		"A cache's misses were ignored, because they may have come from a late replica.")
-	RefusalsUnchecked = warning("refusals-unchecked", Passes, AnyWindow,
+	RefusalsUnchecked = unchecked("refusals-unchecked", Passes, AnyWindow,
 		"The level cannot check results that name no value, such as refusals.")
-	CountsApproximate = warning("counts-approximate", Passes, AnyWindow,
+	CountsApproximate = unchecked("counts-approximate", Passes, AnyWindow,
 		"Some early reads of a counter were only checked against the least and the greatest sum.")
-	SessionsUntested = warning("sessions-untested", Passes, EveryWindow,
+	SessionsUntested = unchecked("sessions-untested", Passes, EveryWindow,
 		"No process has two operations, so the order within sessions was not tested.")
-	ClassUnused = warning("class-unused", AnyVerdict, EveryWindow,
+	ClassUnused = question("class-unused", AnyVerdict, EveryWindow,
 		"A class of a level file matches no operation, and the verdict might change if it did.")
-	AnalysisIncomplete = warning("analysis-incomplete", Passes, AnyWindow,
+	AnalysisIncomplete = unchecked("analysis-incomplete", Passes, AnyWindow,
 		"An analysis, such as `set-full`, could apply only some of its tests.")
-	DeletedRowFound = warning("deleted-row-found", Passes, AnyWindow,
+	DeletedRowFound = unchecked("deleted-row-found", Passes, AnyWindow,
 		"A delete found a row that had been deleted, which a weak level may allow.")
-	RowOrderUnchecked = warning("row-order-unchecked", Passes, AnyWindow,
+	RowOrderUnchecked = question("row-order-unchecked", Passes, AnyWindow,
 		"A table without times passes only if its rows are out of order.")
-	RowCountsContradict = warning("row-counts-contradict", Passes, AnyWindow,
+	RowCountsContradict = unchecked("row-counts-contradict", Passes, AnyWindow,
 		"No order explains which rows the inserts, updates and deletes found.")
-	RowCountsUnchecked = warning("row-counts-unchecked", Passes, AnyWindow,
+	RowCountsUnchecked = unchecked("row-counts-unchecked", Passes, AnyWindow,
 		"It was not fully checked which rows the inserts, updates and deletes found.")
-	FracturedReadAllowed = warning("fractured-read-allowed", Passes, AnyWindow,
+	FracturedReadAllowed = caution("fractured-read-allowed", Passes, AnyWindow,
 		"The history has a fractured read that the level's definition allows.")
-	LostUpdateAllowed = warning("lost-update-allowed", Passes, AnyWindow,
+	LostUpdateAllowed = caution("lost-update-allowed", Passes, AnyWindow,
 		"The level allows lost updates, and so allows behavior that the model is meant to forbid.")
-	ClauseUnchecked = warning("clause-unchecked", Passes, AnyWindow,
+	ClauseUnchecked = unchecked("clause-unchecked", Passes, AnyWindow,
 		"The evidence for the pass could not be tested against one of the check's `clauses`.")
 )
 
 // The warnings about hints and oracles.
 var (
-	HintMissing = warning("hint-missing", Passes, AnyWindow,
+	HintMissing = question("hint-missing", Passes, AnyWindow,
 		"No operation has a hint that the oracle needs, but some have one that may have been meant.")
-	HintUnreadable = warning("hint-unreadable", AnyVerdict, AnyWindow,
+	HintUnreadable = question("hint-unreadable", AnyVerdict, AnyWindow,
 		"An oracle cannot read some values of a hint.")
-	HintsSparse = warning("hints-sparse", Passes, AnyWindow,
+	HintsSparse = unchecked("hints-sparse", Passes, AnyWindow,
 		"Most calls of some operation lack the hints that its other calls have.")
-	HintsStartLate = warning("hints-start-late", Passes, WholeHistory,
+	HintsStartLate = unchecked("hints-start-late", Passes, WholeHistory,
 		"Only a part of a followed history has hints, and reads in the rest match several writes.")
-	HintsIgnored = warning("hints-ignored", Passes, AnyWindow,
-		"A level that bounds staleness was checked without hints that `--max-staleness` would use.")
-	AmbiguousReads = warning("ambiguous-reads", Passes, AtLeast,
+	AmbiguousReads = unchecked("ambiguous-reads", Passes, AtLeast,
 		"The history has hints, but some reads have no usable one, and match several writes.")
-	OracleUnused = warning("oracle-unused", Passes, AnyWindow,
+	OracleUnused = question("oracle-unused", Passes, AnyWindow,
 		"The level has no use for an oracle, or `Model.Order` ordered nothing.")
-	OracleIncomplete = warning("oracle-incomplete", Passes, AnyWindow,
+	OracleIncomplete = unchecked("oracle-incomplete", Passes, AnyWindow,
 		"A part of an oracle cannot be applied to this model, level or history.")
-	OperationsUnordered = warning("operations-unordered", Passes, AnyWindow,
+	OperationsUnordered = unchecked("operations-unordered", Passes, AnyWindow,
 		"An oracle orders no read, or no write, because they lack its hints.")
-	RuleNeverApplies = warning("rule-never-applies", Passes, EveryWindow,
+	RuleNeverApplies = unchecked("rule-never-applies", Passes, EveryWindow,
 		"A rule or a setting of an oracle applies to no operations.")
-	ReadHintsUnchecked = warning("read-hints-unchecked", Passes, AnyWindow,
+	ReadHintsUnchecked = unchecked("read-hints-unchecked", Passes, AnyWindow,
 		"Some reads were not checked against their hints.")
-	PositionsUnchecked = warning("positions-unchecked", Passes, AnyWindow,
+	PositionsUnchecked = unchecked("positions-unchecked", Passes, AnyWindow,
 		"Some reads were not checked against the state at their exact position in the log.")
-	KeysCheckedApart = warning("keys-checked-apart", Passes, AnyWindow,
-		"A bound on staleness was checked key by key, but several oracles or rules order different keys. `--split never` checks them together.")
-	NumberingUnchecked = warning("numbering-unchecked", Passes, AnyWindow,
+	NumberingUnchecked = unchecked("numbering-unchecked", Passes, AnyWindow,
 		"It was not fully checked that each write which changed something got a new number.")
-	GapsUnchecked = warning("gaps-unchecked", Passes, AnyWindow,
+	GapsUnchecked = unchecked("gaps-unchecked", Passes, AnyWindow,
 		"It was not decided whether the log has a free position for each pending write.")
-	GapsUnusable = warning("gaps-unusable", Passes, AnyWindow,
+	GapsUnusable = unchecked("gaps-unusable", Passes, AnyWindow,
 		"The gaps in the log prove nothing for this history, and were not used.")
-	OtherDesign = warning("other-design", AnyVerdict, AnyWindow,
+	OtherDesign = question("other-design", AnyVerdict, AnyWindow,
 		"Some keys pass only if the store numbers its writes in another way than the oracle assumes.")
-	RestsOnAssumption = warning("rests-on-assumption", Violations, LastWindow,
+	RestsOnAssumption = caution("rests-on-assumption", Violations, LastWindow,
 		"The violation would vanish under a setting of the oracle that Pinyon does not adopt unasked.")
-	SetbackInexact = warning("setback-inexact", Violations, LastWindow,
+	SetbackInexact = ambiguity("setback-inexact", Violations, LastWindow,
 		"A client went back by hints that were not compared as exact positions, and its key may have been the same there.")
-	InferredOracleUntested = warning("inferred-oracle-untested", AnyVerdict, WholeHistory,
+	InferredOracleUntested = caution("inferred-oracle-untested", AnyVerdict, WholeHistory,
 		"An oracle fits the hint names, but was not used where a brief check could not confirm it.")
-	InferredOracleContradicted = warning("inferred-oracle-contradicted", AnyVerdict, WholeHistory,
+	InferredOracleContradicted = question("inferred-oracle-contradicted", AnyVerdict, WholeHistory,
 		"An oracle fits the hint names, but the history contradicts it. If the oracle is right, the store has a bug.")
 )
 
 // The warnings of pinyon race.
 var (
-	EffectUnseen = warning("effect-unseen", AnyVerdict, AnyWindow,
+	EffectUnseen = unchecked("effect-unseen", AnyVerdict, AnyWindow,
 		"In `pinyon race`, no read shows an effect of a write, or only noise does.")
-	ReadUnchecked = warning("read-unchecked", AnyVerdict, AnyWindow,
+	ReadUnchecked = unchecked("read-unchecked", AnyVerdict, AnyWindow,
 		"In `pinyon race`, the whole reply to a read is noise, or the read began to fail after the trial.")
-	PairUntested = warning("pair-untested", AnyVerdict, AnyWindow,
+	PairUntested = unchecked("pair-untested", AnyVerdict, AnyWindow,
 		"In `pinyon race`, the calls of a pair never overlapped, always failed, or kept meeting a rate limit.")
-	DataLeft = warning("data-left", AnyVerdict, AnyWindow,
+	DataLeft = caution("data-left", AnyVerdict, AnyWindow,
 		"In `pinyon race`, a read still shows test data after the cleanup, the cleanup failed, or the reply to a setup was lost.")
-	ProxyUnused = warning("proxy-unused", AnyVerdict, AnyWindow,
+	ProxyUnused = unchecked("proxy-unused", AnyVerdict, AnyWindow,
 		"In `pinyon race --proxy`, a write makes no statement through the proxy, or none that changes data.")
-	PausesMissed = warning("pauses-missed", AnyVerdict, AnyWindow,
+	PausesMissed = unchecked("pauses-missed", AnyVerdict, AnyWindow,
 		"In `pinyon race --proxy`, a call never came to the statements at which it was to be paused.")
-	IDsReused = warning("ids-reused", AnyVerdict, AnyWindow,
+	IDsReused = caution("ids-reused", AnyVerdict, AnyWindow,
 		"In `pinyon race`, the service gives the id of a deleted row to a new one, so a call could hit somebody else's data.")
-	RepliesDiffer = warning("replies-differ", AnyVerdict, AnyWindow,
+	RepliesDiffer = unchecked("replies-differ", AnyVerdict, AnyWindow,
 		"In `pinyon race`, the reads showed nothing wrong, but again and again the replies to two calls were those of no serial order.")
-	ServerErrors = warning("server-errors", AnyVerdict, AnyWindow,
+	ServerErrors = unchecked("server-errors", AnyVerdict, AnyWindow,
 		"In `pinyon race`, the reads showed nothing wrong, but again and again a call got a 5xx only when it overlapped another.")
 )
 
 // The kind of a warning or a notice that has no code.
 var (
-	Custom = warning("custom", AnyVerdict, AnyWindow,
+	Custom = unchecked("custom", AnyVerdict, AnyWindow,
 		"Your own Go code added the warning. A notice from your code has this code too.")
 )
+
+// NoWrites says that writes were tried, and that none was acknowledged or seen.
+var NoWrites = NothingChanged.About("writes")

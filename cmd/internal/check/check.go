@@ -23,6 +23,7 @@ import (
 	"pinyon/internal/commandline"
 	"pinyon/internal/output"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // Options say how to check histories, and where the results go. Most fields hold the flag of the same name.
@@ -186,12 +187,13 @@ func PrintText(console *cli.Console, opts *Options, result *report.Input, severa
 		}
 		return cli.Unwritten(err)
 	}
-	// Dispute is the notice that the test which recorded the history reached another verdict. It is too
-	// important to appear only in the count of notices.
-	if result.Dispute != "" && !opts.Quiet {
-		console.Say("%s: %s", result.Path, result.Dispute)
+	// That the test which recorded the history reached another verdict is too important to be only counted.
+	for _, notice := range result.Remarks {
+		if remark.Dispute.Is(notice) && !opts.Quiet {
+			console.Say("%s: %s", result.Path, notice.Text)
+		}
 	}
-	if n := len(result.Notices) + len(result.Verdict.Notices); n > 0 && !opts.Quiet {
+	if n := len(result.NoticeTexts()); n > 0 && !opts.Quiet {
 		console.Say("%s: %s (-v shows more)", result.Path, phrase.Count(n, "notice"))
 	}
 	if opts.ExitCode(result) != cli.ExitConsistent {

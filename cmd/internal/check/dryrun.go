@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 	"pinyon/internal/taxonomy"
 )
 
@@ -70,7 +71,7 @@ func DryRun(ctx context.Context, console *cli.Console, opts *Options, files []st
 // suggestDryRun points to --dry-run if a result is typical of a misread history: a value that nobody wrote, or a check
 // that tested nothing. The native format leaves little to misread, so its users are not told.
 func suggestDryRun(console *cli.Console, result *report.Input) {
-	isTypical := result.Verdict.Kind == spec.Vacuous && result.Verdict.Unmet == nil
+	isTypical := result.Verdict.Kind == spec.Vacuous && remark.Unmet(result.Verdict.Remarks) == nil
 	if result.Verdict.Kind == spec.Violation {
 		explained := result.Anomaly(result.FirstViolation())
 		isTypical = explained != nil && explained.Name == taxonomy.NeverWritten

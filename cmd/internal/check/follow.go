@@ -105,7 +105,7 @@ type printedViolations struct {
 // before it.
 func (p *ViolationPrinter) Print(found *report.Input, certain bool) {
 	result := *found
-	result.Notices = nil // the final report has them
+	result.Remarks = nil // the final report has them
 	style := p.style
 	printed := &p.certain
 	out := p.out

@@ -63,7 +63,7 @@ func Suggest(ctx context.Context, path string, o pinyon.Options) (Suggestion, er
 	if err != nil {
 		return Suggestion{}, err
 	}
-	notices := r.Report.Notices
+	notices := r.Report.Notices().Texts()
 	level := r.Report.CheckedLevel
 	if bounded {
 		notices = append(notices,

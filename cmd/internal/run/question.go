@@ -35,7 +35,7 @@ func (f *Flags) adoptClusterAllow(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	return setFlags(cmd, prefixed("allow=", file.AlsoAllows(f.require, f.allow)))
+	return setFlags(cmd, prefixed("allow=", file.AlsoAllows(f.allow)))
 }
 
 // CheckCommand returns the command that checks the history of a run, at path, with the run's options o.

@@ -226,8 +226,8 @@ func checkAndReport(console *cli.Console, f *Flags, config *harness.Config, summ
 		return cli.ExitFailure, err
 	}
 	summary.Print(console.Stdout)
-	alreadyPrinted := func(notice spec.Notice) bool { return slices.Contains(summary.Notices, notice.Text) }
-	result.DropNotices(alreadyPrinted)
+	alreadyPrinted := func(notice spec.Remark) bool { return slices.Contains(summary.Notices, notice.Text) }
+	result.DropRemarks(alreadyPrinted)
 	if s := summary.Stopped; s != nil { // the harness ended the run at a violation
 		console.PrintLine("stopped     at %s, whose result violates the level", s.Where)
 	}

@@ -50,7 +50,7 @@ func CompleteAdvice(result *report.Input, recheck string) {
 		result.Err = reading.ErrorForRun(recheck, result.Err)
 		return
 	}
-	texts := slices.Concat(result.Notices, result.Verdict.Notices, result.WarningLines())
+	texts := slices.Concat(result.NoticeTexts(), result.WarningLines())
 	for i := range result.Verdict.Parts {
 		texts = append(texts, result.Verdict.Parts[i].Advice)
 	}
@@ -99,8 +99,7 @@ func NoteVerdict(console *cli.Console, result *report.Input) {
 		return // a history can be checked without the rest of its folder
 	}
 	historyVerdict := savedHistoryVerdict(dir, result.Verdict.Kind)
-	// NoWrites is set if writes were tried but none is known to have succeeded. That makes a passing run vacuous.
-	verdict, why := run.Verdict(&spec.Verdict{Kind: historyVerdict, NoWrites: result.Verdict.NoWrites})
+	verdict, why := run.Verdict(&spec.Verdict{Kind: historyVerdict})
 	if verdict == result.Verdict.Kind.String() {
 		return
 	}

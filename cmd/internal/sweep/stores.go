@@ -100,7 +100,7 @@ func (opts *Options) selectStore(console *cli.Console) (selection target.Selecti
 				"restore it to resume the sweep, or choose another --out", opts.Cluster)
 		}
 		opts.ClusterSHA256 = file.SHA256
-		opts.clusterAllows = file.AlsoAllows(opts.Require, opts.Allow)
+		opts.clusterAllows = file.AlsoAllows(opts.Allow)
 	}
 	// With Kubernetes, the program has to exist in the image and not on this machine.
 	if opts.On != "kubernetes" {

@@ -99,7 +99,7 @@ func (q *Question) settleExpiry(p *spec.Part, ops []int32) {
 func (q *Question) warnIfRestsOnLimit(v *spec.Verdict) {
 	mayRestOnLimit := func(p spec.Part) bool { return p.Kind == spec.Violation && !p.NeedsNoExpiry }
 	if q.hasDeadlines() && slices.ContainsFunc(v.Parts, mayRestOnLimit) {
-		v.Warnings = append(v.Warnings, remark.RestsOnExpiry.Warning(
+		v.AddRemarks(remark.RestsOnExpiry.Warning(
 			"the violation may rest on --pending-expires",
 			fmt.Sprintf("the violation may rest on --pending-expires %v. The history may be possible if a "+
 				"timed-out write took effect more than %[1]v after its call", q.limit())))

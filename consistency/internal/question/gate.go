@@ -24,7 +24,7 @@ type Answer struct {
 	// Reservations are what a strategy that vouches for a clause has left unchecked.
 	Reservations []Reservation
 	// Warnings are further remarks on a pass.
-	Warnings []spec.Warning
+	Warnings []spec.Remark
 }
 
 // Reservation says that a clause, or a part of one, was not checked.
@@ -40,13 +40,13 @@ type Reservation struct {
 }
 
 // warning words r. All reservations have this one form.
-func (r Reservation) warning() spec.Warning {
+func (r Reservation) warning() spec.Remark {
 	text := r.What + ", because " + r.Why + ". The check is incomplete, and may have missed a violation"
 	if r.Advice != "" {
 		text += ". " + r.Advice
 	}
 	w := r.Warning.Warning(r.What, text)
-	w.Unchecked = r.Kind
+	w.Clause = r.Kind
 	return w
 }
 
@@ -264,20 +264,16 @@ func (g *gate) conclude(v *spec.Verdict) {
 				g.reservations = append(g.reservations, c.omits(g.Question)...)
 			}
 		}
-		if v.Split {
-			g.reservations = append(g.reservations, g.orderAcrossKeys()...)
-		}
 		g.reservations = slices.Concat(shown, g.reservations, g.unappliedStatements())
 		v.Clauses = g.describeClauses(v)
-		v.Warnings = g.answer.Warnings
-		v.IgnoresGaps = v.LeavesUnchecked(spec.ClauseGaps)
+		v.AddRemarks(g.answer.Warnings...)
 	}
 	v.Statements = g.describeStatements(v.Kind)
 	if v.Kind == spec.Consistent {
 		shown = g.reservations
 	}
 	for _, r := range shown {
-		v.Warnings = append(v.Warnings, r.warning())
+		v.AddRemarks(r.warning())
 	}
 	g.warnIfRestsOnLimit(v)
 	g.warnOfInexactSetback(v)

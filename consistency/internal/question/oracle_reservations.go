@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -31,6 +30,10 @@ func (q *Question) unusedHints() (list []Reservation) {
 			warning := remark.OracleIncomplete.About(omission.statement)
 			if omission.statement == order.GapsStatement {
 				warning = remark.GapsUnusable
+				isStated := func(s order.Statement) bool { return s.Name == order.GapsStatement && !s.IsOptional }
+				if !slices.ContainsFunc(u.Statements, isStated) {
+					warning = warning.Excused()
+				}
 			}
 			r := u.reservation(warning, "oracle %s was not applied in full", omission.why)
 			r.Statement = omission.statement
@@ -183,43 +186,4 @@ func whyUnusable(value history.Value) string {
 		}
 	}
 	return "is " + describe(value)
-}
-
-// orderAcrossKeys returns a reservation for a verdict by key, if several oracles or rules order different keys. One of
-// them may put an operation before a call on another key, and the next put that call before a second operation of the
-// first key. Only max-staleness splits such a history.
-func (q *Question) orderAcrossKeys() []Reservation {
-	if !q.Level.IsMaxStaleness || len(q.Subject.View.KeyName) < 2 {
-		return nil
-	}
-	var names []string
-	for _, oracle := range q.Oracles {
-		if oracle.AllKeys {
-			names = append(names, oracle.Name)
-		}
-	}
-	what := "the oracles "
-	if len(names) < 2 {
-		if !slices.ContainsFunc(q.oracleUses, oracleUse.rulesMayChainAcrossKeys) {
-			return nil
-		}
-		what = "the rules of oracle "
-	}
-	return []Reservation{{
-		Warning: remark.KeysCheckedApart,
-		Kind:    spec.ClauseHints,
-		What:    what + phrase.And(names) + " were not combined across keys",
-		Why:     "a bound on staleness is checked for each key by itself",
-		Advice:  "To look for one order of all keys, add --split never",
-	}}
-}
-
-// rulesMayChainAcrossKeys reports whether the rules that an oracle file lists under "hard" may order two operations only
-// by way of another key. A single clock cannot, because it is transitive.
-func (u oracleUse) rulesMayChainAcrossKeys() bool {
-	isRule := func(s order.Statement) bool { return strings.HasPrefix(s.Name, "hard") }
-	if !u.AllKeys || len(u.hard) == 0 || !slices.ContainsFunc(u.Statements, isRule) {
-		return false
-	}
-	return len(u.hard) > 1 || HintClock(u.hard[0]) == nil
 }

@@ -123,7 +123,7 @@ func (q *Question) warnOfInexactSetback(v *spec.Verdict) {
 	}
 	const brief = "the key may not have changed where the client went back"
 	text := "the oracle puts a read before an earlier call of its client, but " + brief + ". " + advice
-	v.Warnings = append(v.Warnings, remark.SetbackInexact.Warning(brief, text))
+	v.AddRemarks(remark.SetbackInexact.Warning(brief, text))
 }
 
 // isSetbackWithoutChange reports whether a cycle has an edge of a promised guarantee, and neither has nor spans a write

@@ -2,9 +2,11 @@ package question
 
 import (
 	"slices"
+	"strings"
 
 	"pinyon/consistency/internal/levels"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 )
 
 // splits reports whether the history may be split by key: the level is local,
@@ -14,8 +16,8 @@ func (q *Question) splits() bool {
 	if !q.Level.Local || q.hintsContradictKeys() {
 		return false
 	}
-	if q.Level.IsMaxStaleness { // a promise about each key, whatever hints say across keys
-		return true
+	if q.Level.IsMaxStaleness { // a promise about each key, to which one clock across the keys adds nothing
+		return !q.hintsChainAcrossKeys()
 	}
 	for _, s := range q.Rules.Hard {
 		if s.CrossKey {
@@ -106,4 +108,22 @@ func (q *Question) hintsContradictKeys() bool {
 	return slices.ContainsFunc(q.Rules.Findings, func(f order.Finding) bool {
 		return slices.ContainsFunc(f.Ops, func(x int32) bool { return q.View.Key[x] != q.View.Key[f.Ops[0]] })
 	})
+}
+
+// hintsChainAcrossKeys reports whether several oracles or rules order different keys. One of them may put an operation
+// before a call on another key, and the next put that call before a second operation of the first key.
+func (q *Question) hintsChainAcrossKeys() bool {
+	ordersAllKeys := func(o order.Oracle) bool { return o.AllKeys }
+	return len(q.Subject.View.KeyName) > 1 &&
+		(algo.Count(q.Oracles, ordersAllKeys) > 1 || slices.ContainsFunc(q.oracleUses, oracleUse.rulesMayChainAcrossKeys))
+}
+
+// rulesMayChainAcrossKeys reports whether the rules that an oracle file lists under "hard" may order two operations only
+// by way of another key. A single clock cannot, because it is transitive.
+func (u oracleUse) rulesMayChainAcrossKeys() bool {
+	isRule := func(s order.Statement) bool { return strings.HasPrefix(s.Name, "hard") }
+	if !u.AllKeys || len(u.hard) == 0 || !slices.ContainsFunc(u.Statements, isRule) {
+		return false
+	}
+	return len(u.hard) > 1 || HintClock(u.hard[0]) == nil
 }

@@ -21,6 +21,6 @@ func (q *Question) reportUnusedClasses(v *spec.Verdict) {
 			remark.Ordering.Note(v, text)
 			continue
 		}
-		v.Warnings = append(v.Warnings, remark.ClassUnused.About(class.Name).Warning(brief, text))
+		v.AddRemarks(remark.ClassUnused.About(class.Name).Warning(brief, text))
 	}
 }

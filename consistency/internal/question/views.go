@@ -62,7 +62,7 @@ const UncheckedBrief = "refusals and other results that name no value were not c
 
 // LeavesResultsUnchecked implements consistency.LeavesResultsUnchecked.
 func LeavesResultsUnchecked(v *spec.Verdict) bool {
-	return slices.ContainsFunc(v.Warnings, remark.RefusalsUnchecked.Is)
+	return slices.ContainsFunc(v.Warnings(), remark.RefusalsUnchecked.Is)
 }
 
 // aboutUncheckedResults returns the reservation for some UncheckedResults.

@@ -48,7 +48,7 @@ type checker struct {
 	gaveUpOnPositions    bool // keepPositionsTogether has left an order that a longer search might replace
 
 	// These go to the gate; see question.Answer.
-	warnings     []spec.Warning
+	warnings     []spec.Remark
 	reservations []question.Reservation
 	gaveUp       bool
 
@@ -145,8 +145,8 @@ func (c *checker) verdict() (*spec.Verdict, error) {
 // longer search for the conditions might remove.
 func (c *checker) conditionsNeedPatience(v *spec.Verdict) bool {
 	searched := []spec.ClauseKind{spec.ClauseGaps, spec.ClauseNumbering, spec.ClauseRules}
-	return slices.ContainsFunc(v.Warnings, func(w spec.Warning) bool {
-		mayGain := slices.Contains(searched, w.Unchecked) || c.gaveUp && w.Unchecked != ""
+	return slices.ContainsFunc(v.Warnings(), func(w spec.Remark) bool {
+		mayGain := slices.Contains(searched, w.Clause) || c.gaveUp && w.Clause != ""
 		return mayGain && c.opts.IsExhaustiveFor(w.Code)
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // document is the part of a page that reads without scripts: what page.html prints.
@@ -68,12 +69,12 @@ type keyRow struct {
 func (b builder) document(o Options) (doc *document, err error) {
 	l, parts := b.limits, b.shown()
 	d := b.data(parts)
-	warnings := algo.Map(b.in.Verdict.Warnings, func(w spec.Warning) string { return w.Text })
+	warnings := b.in.Verdict.Warnings().Texts()
 	doc = &document{Source: b.source(o), Summary: l.Long(capital(report.Summary(b.in.Verdict))), Facts: b.facts(o), Record: l.Long(o.Record),
-		Notices: l.Sentences(slices.Concat(warnings, b.in.Notices, b.in.Verdict.Notices, b.in.UndecidedNotes())...)}
+		Notices: l.Sentences(slices.Concat(warnings, b.in.NoticeTexts(), b.in.UndecidedNotes())...)}
 	for i, p := range parts {
 		t := b.article(p, &d.Scenes[i])
-		if v := b.in.Verdict; v.Kind == spec.Vacuous && v.Unmet != nil {
+		if v := b.in.Verdict; v.Kind == spec.Vacuous && remark.Unmet(v.Remarks) != nil {
 			t.Kind, t.Headline, t.Title, t.Lead = v.Kind, v.Kind.String(), "A requirement was not met", doc.Summary
 		}
 		doc.Articles = append(doc.Articles, b.applyRunVerdict(t, doc))

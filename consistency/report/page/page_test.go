@@ -16,6 +16,7 @@ import (
 	"pinyon/consistency/report/page"
 	"pinyon/engine/history"
 	"pinyon/internal/pipeline"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
@@ -198,7 +199,8 @@ func TestSizeIsBounded(t *testing.T) {
 		h.Notes = append(h.Notes, history.Note{Name: noise(), From: i, To: i + 5000})
 	}
 	in := must(t)(pipeline.Raw(t.Context(), history.Pack(h), pipeline.Options{Model: "kv"}))
-	in.Path, in.Repeat, in.Notices = swelling, swelling, slices.Repeat([]string{swelling}, 200)
+	in.Path, in.Repeat = swelling, swelling
+	remark.Run.Note(in, slices.Repeat([]string{swelling}, 200)...)
 	if n := len(written(t, in, page.Options{Store: swelling, Record: swelling, Facts: slices.Repeat([]page.Fact{{swelling, swelling}}, 200)})); n > page.MaxSize {
 		t.Errorf("the page has %d bytes", n)
 	}

@@ -88,11 +88,11 @@ func WriteRaces(w io.Writer, r *report.Races) error {
 		if r.Stopped != "" {
 			remarks = append(remarks, "The search stopped early: "+r.Stopped)
 		}
-		for _, w := range r.Warnings {
-			alone := report.Races{Path: r.Path, Warnings: []spec.Warning{w}}
+		for _, w := range r.Warnings() {
+			alone := report.Races{Path: r.Path, Remarks: spec.Remarks{w}}
 			remarks = append(remarks, strings.Join(alone.WarningLines(), "\n"))
 		}
-		remarks = append(remarks, phrase.Each(r.Notices, func(n spec.Notice) string { return n.Text })...)
+		remarks = append(remarks, phrase.Each(r.Notices(), func(n spec.Remark) string { return n.Text })...)
 		for _, text := range head(remarks, l.Rows) {
 			lines := l.Sentences(strings.Split(text, "\n")...)
 			doc.Remarks = append(doc.Remarks, raceRemark{Text: lines[0], Details: lines[1:]})

@@ -19,8 +19,8 @@ func TestRacesShowViolationsFirstAndEachWarningInOnePiece(t *testing.T) {
 	}
 	var text strings.Builder
 	err := WriteRaces(&text, &report.Races{
-		Pairs:    []report.RacePair{pair("rare", spec.Unknown), pair("plain", spec.Violation)},
-		Warnings: []spec.Warning{{Code: "effect-unseen", Text: "no effect\n  request: POST /\n  reply: <b>"}},
+		Pairs:   []report.RacePair{pair("rare", spec.Unknown), pair("plain", spec.Violation)},
+		Remarks: []spec.Remark{{Code: "effect-unseen", Text: "no effect\n  request: POST /\n  reply: <b>"}},
 	})
 	inOrder := regexp.MustCompile(`(?s)<h2>Wrong data in plain.*<h2>Wrong data in rare.*no effect \[effect-unseen\]<code>[^<]*POST /[^<]*&lt;b&gt;`)
 	if err != nil || !inOrder.MatchString(text.String()) {

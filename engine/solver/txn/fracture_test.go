@@ -52,7 +52,7 @@ func isFractured(txns []isolation.Txn, laterOnly bool) bool {
 // fractureWarnings counts the warnings of v, apart from the one about session order. These histories have none, since
 // each transaction has a process of its own.
 func fractureWarnings(v *spec.Verdict) (count int) {
-	for _, w := range v.Warnings {
+	for _, w := range v.Warnings() {
 		if w.Brief != "the order within sessions was not tested" {
 			count++
 		}
@@ -69,7 +69,7 @@ func TestEveryFracturedPassGetsAWarning(t *testing.T) {
 			v := decide(t, s, level, consistency.Options{})
 			want := v.Kind == spec.Consistent && isFractured(txns, level == "monotonic-atomic-view")
 			if (fractureWarnings(v) > 0) != want {
-				t.Fatalf("seed %d, %s: %v with the warnings %v\n%s", seed, level, v.Kind, v.Warnings, isolation.EDN(txns))
+				t.Fatalf("seed %d, %s: %v with the warnings %v\n%s", seed, level, v.Kind, v.Warnings(), isolation.EDN(txns))
 			}
 			if want && isolation.Allows(txns, "consistent-view") {
 				t.Fatalf("seed %d: the level that the warning names allows\n%s", seed, isolation.EDN(txns))
@@ -116,7 +116,7 @@ func TestEveryFracturedSumGetsAWarning(t *testing.T) {
 			v := decide(t, s, level, consistency.Options{})
 			want := v.Kind == spec.Consistent && isFractured(txns, level == "monotonic-atomic-view")
 			if (fractureWarnings(v) > 0) != want {
-				t.Fatalf("seed %d, %s: %v, warnings %v\n%s", seed, level, v.Kind, v.Warnings, isolation.EDN(txns))
+				t.Fatalf("seed %d, %s: %v, warnings %v\n%s", seed, level, v.Kind, v.Warnings(), isolation.EDN(txns))
 			}
 			if want && decide(t, s, "consistent-view", consistency.Options{}).Kind != spec.Violation {
 				t.Fatalf("seed %d: the level that the warning names allows\n%s", seed, isolation.EDN(txns))

@@ -126,11 +126,11 @@ func TestRowClaimsAgreeWithSerialOrders(t *testing.T) {
 			continue
 		}
 		v := decide(t, s, "serializable", consistency.Options{})
-		isClean := v.Kind != spec.Violation && len(v.Warnings) == 0
+		isClean := v.Kind != spec.Violation && len(v.Warnings()) == 0
 		if v.Kind != spec.Vacuous && isClean != start.hasSerialOrder(txns) {
-			t.Fatalf("seed %d: %v with the warnings %v\n%v", seed, v.Kind, v.Warnings, txns)
+			t.Fatalf("seed %d: %v with the warnings %v\n%v", seed, v.Kind, v.Warnings(), txns)
 		}
-		warned += len(v.Warnings)
+		warned += len(v.Warnings())
 	}
 	if warned < 5 {
 		t.Errorf("only %d passes got a warning", warned)
@@ -146,8 +146,8 @@ func TestRowClaimsOfACorrectStoreGetNoWarning(t *testing.T) {
 		for _, level := range []string{
 			"strict-serializable", "serializable", "snapshot-isolation", "read-atomic", "read-committed",
 		} {
-			if v := decide(t, s, level, consistency.Options{}); v.Kind != spec.Consistent || len(v.Warnings) > 0 {
-				t.Errorf("seed %d, %s: %v with the warnings %v", seed, level, v.Kind, v.Warnings)
+			if v := decide(t, s, level, consistency.Options{}); v.Kind != spec.Consistent || len(v.Warnings()) > 0 {
+				t.Errorf("seed %d, %s: %v with the warnings %v", seed, level, v.Kind, v.Warnings())
 			}
 		}
 	}
@@ -160,7 +160,7 @@ func TestRowClaimsOfAnUnlistedRowThatIsReplaced(t *testing.T) {
 		{{verb: "r", value: 7}},
 	}
 	s := bindStatements(t, rand.New(rand.NewPCG(0, 7)), sqlTable{}, txns)
-	if v := decide(t, s, "serializable", consistency.Options{}); v.Kind != spec.Consistent || len(v.Warnings) > 0 {
-		t.Errorf("%v with the warnings %v", v.Kind, v.Warnings)
+	if v := decide(t, s, "serializable", consistency.Options{}); v.Kind != spec.Consistent || len(v.Warnings()) > 0 {
+		t.Errorf("%v with the warnings %v", v.Kind, v.Warnings())
 	}
 }

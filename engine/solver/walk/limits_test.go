@@ -17,9 +17,9 @@ func TestALimitOnStatesCanOnlyMakeTheVerdictUnknown(t *testing.T) {
 		full := c.check(t, consistency.Options{Mute: true})
 		for _, states := range []int64{1, 4, 16} {
 			got := c.check(t, consistency.Options{Mute: true, MaxStates: states})
-			if got.Kind != spec.Unknown && (got.Kind != full.Kind || len(got.Warnings) > len(full.Warnings)) {
+			if got.Kind != spec.Unknown && (got.Kind != full.Kind || len(got.Warnings()) > len(full.Warnings())) {
 				t.Fatalf("%d states turn %v into %v, with the warnings %v\n%v",
-					states, full.Kind, got.Kind, got.Warnings, c)
+					states, full.Kind, got.Kind, got.Warnings(), c)
 			}
 		}
 	}

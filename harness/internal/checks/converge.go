@@ -333,8 +333,8 @@ func ExplainDivergence(ctx context.Context, in *report.Input) {
 	explained := result.Report
 	explained.Run = in.Run
 	explained.Context = in.Context
-	explained.Notices = nil
-	explained.AddNotices(in.CodedNotices()...)
+	explained.Remarks = nil
+	explained.AddRemarks(in.Notices()...)
 	remark.OtherCheck.Note(&explained, fmt.Sprintf(
 		"at the level %s the history is %s; it was also checked at %s, because the nodes must converge",
 		in.Level, in.Verdict.Kind, eventualLevel))

@@ -233,7 +233,7 @@ func (t *tester) sortedLeftovers() (all []*leftover) {
 }
 
 // warningsOfHarm returns the warnings that concern the user's service, whatever the verdict.
-func (t *tester) warningsOfHarm() (warnings []spec.Warning) {
+func (t *tester) warningsOfHarm() (warnings []spec.Remark) {
 	byHand := "To remove it by hand, delete everything whose name begins with " + t.api.Prefix
 	// A pair leaves whatever one of its writes leaves, which need not be said again.
 	var causes []*leftover

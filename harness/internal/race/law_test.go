@@ -200,10 +200,10 @@ func TestPlantedRacesAreFoundAndNoCorrectPairIsBlamed(t *testing.T) {
 		if err != nil || len(s.data) > 0 {
 			t.Fatalf("seed %d: %v, with %d rounds left: %+v", seed, err, len(s.data), result)
 		}
-		if slices.ContainsFunc(result.Notices, func(n spec.Notice) bool { return n.Code == "smaller-batches" }) {
+		if slices.ContainsFunc(result.Notices(), func(n spec.Remark) bool { return n.Code == "smaller-batches" }) {
 			shrunk++
 		}
-		for _, w := range result.Warnings {
+		for _, w := range result.Warnings() {
 			failsLate := func(name string) bool { return s.handlers[name].protection == "fail late" }
 			pair, _, _ := strings.Cut(w.Text, ":")
 			if w.Code != "server-errors" || !slices.ContainsFunc(strings.Split(pair, "+"), failsLate) {
@@ -347,8 +347,8 @@ func TestVerdictsBetweenPassAndViolation(t *testing.T) {
 			t.Fatalf("%s: got %+v, %v; want %v", name, result, err, c.want)
 		}
 		if c.want == spec.Vacuous {
-			if len(result.Warnings) != 1 || result.Warnings[0].Code != "pair-untested" {
-				t.Errorf("%s: the warnings are %v", name, result.Warnings)
+			if len(result.Warnings()) != 1 || result.Warnings()[0].Code != "pair-untested" {
+				t.Errorf("%s: the warnings are %v", name, result.Warnings())
 			}
 		} else if field := result.Pairs[0].Example.Fields[0]; field.Place != `.items[name="first"].count` || field.Values[0] != "99" {
 			t.Errorf("%s: the example shows %+v", name, field)
@@ -375,8 +375,8 @@ func TestRepliesAreComparedWithTheNearestOrderOfOneWrite(t *testing.T) {
 	s := numbering{generate(1, "lock")}
 	s.handlers["w0"] = handler{target: 0, guard: 1, limit: 1, protection: "lock"}
 	result, err := Find(t.Context(), s, Options{Rounds: 8, Only: []string{"w0+w0"}})
-	if err != nil || len(result.Warnings) != 1 || strings.Contains(result.Warnings[0].Text, ".number") ||
-		!strings.HasSuffix(result.Warnings[0].Text, "the reply to B has .count = 2, but 1 in the order B, then A") {
+	if err != nil || len(result.Warnings()) != 1 || strings.Contains(result.Warnings()[0].Text, ".number") ||
+		!strings.HasSuffix(result.Warnings()[0].Text, "the reply to B has .count = 2, but 1 in the order B, then A") {
 		t.Errorf("got %+v, %v", result, err)
 	}
 }
@@ -472,7 +472,7 @@ func TestAServiceThatStopsWorkingDoesNotPass(t *testing.T) {
 		// A rate limit makes the search wait, which takes no time in a bubble.
 		synctest.Test(t, func(t *testing.T) { result, err = Find(t.Context(), s, Options{Rounds: 8}) })
 		if err != nil || result.Verdict() == spec.Consistent || !strings.HasPrefix(result.Pairs[0].Headline(), want) ||
-			result.Warnings == nil && result.Stopped == "" {
+			result.Warnings() == nil && result.Stopped == "" {
 			t.Errorf("want %q, got %+v, %v", want, result, err)
 		}
 	}

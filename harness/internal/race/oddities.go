@@ -53,7 +53,7 @@ func (s standing) lackingForOddity(o oddity) int {
 }
 
 // remarkOnOddities returns the warnings and the notices for a pair.
-func (t *tester) remarkOnOddities(s standing) (warnings []spec.Warning, notices []spec.Notice) {
+func (t *tester) remarkOnOddities(s standing) (warnings []spec.Remark, notices []spec.Remark) {
 	all := slices.Concat(s.judgments, s.pausedJudgments())
 	inRounds := func(odd oddity) string {
 		where := ""

@@ -273,14 +273,14 @@ func TestAPassSaysWhatWasForced(t *testing.T) {
 		t.Errorf("after %d rounds with a pause: %s", s.pauses, result.Summary())
 	}
 	// The pauses have tested nothing, so the pair gets all its timed rounds.
-	if result.Pairs[0].Rounds != s.pauses+2*DefaultRounds || len(result.Notices) != 1 || result.Notices[0].Code != "waits-outside" {
+	if result.Pairs[0].Rounds != s.pauses+2*DefaultRounds || len(result.Notices().Texts()) != 1 || result.Notices()[0].Code != "waits-outside" {
 		t.Errorf("with a mutex: %+v", result)
 	}
 	locked := checkThenWrite()
 	locked["add"] = slices.Concat([]instruction{{verb: "LOCK"}}, locked["add"], []instruction{{verb: "COMMIT"}})
 	result = newProgrammed(1, locked).find(t, DefaultRounds)
 	want = "(7 concurrent rounds; 3 pauses, at 3 of which the other call had to wait for a lock)"
-	if result.Verdict() != spec.Consistent || !strings.Contains(result.Summary(), want) || result.Notices != nil {
+	if result.Verdict() != spec.Consistent || !strings.Contains(result.Summary(), want) || result.Notices().Texts() != nil {
 		t.Errorf("with a lock: %s", result.Summary())
 	}
 }
@@ -315,8 +315,8 @@ func TestARaceInASessionHasAWindow(t *testing.T) {
 			t.Errorf("%s has the window %+v", p.Name(), p.Window)
 		}
 	}
-	if len(result.Pairs) != 2 || result.Warnings != nil {
-		t.Errorf("got %s, with %v", result.Summary(), result.Warnings)
+	if len(result.Pairs) != 2 || result.Warnings() != nil {
+		t.Errorf("got %s, with %v", result.Summary(), result.Warnings())
 	}
 }
 
@@ -350,7 +350,7 @@ func TestAProxyThatTestsNothingGivesAWarning(t *testing.T) {
 		s := newProgrammed(1, checkThenWrite())
 		c.prepare(s)
 		result := s.find(t, DefaultRounds)
-		if w := result.Warnings; len(w) != 1 || w[0].Code != c.code || w[0].Brief != c.says || result.Verdict() != spec.Consistent {
+		if w := result.Warnings(); len(w) != 1 || w[0].Code != c.code || w[0].Brief != c.says || result.Verdict() != spec.Consistent {
 			t.Errorf("want %q, got %v: %s", c.says, w, result.Summary())
 		}
 	}

@@ -30,12 +30,12 @@ func (t *tester) results(stopped error) *report.Races {
 			untested[result.Reason] = append(untested[result.Reason], p.name())
 		}
 		warnings, notices := t.remarkOnOddities(s)
-		r.Warnings = append(r.Warnings, warnings...)
-		r.Notices = append(r.Notices, notices...)
+		r.AddRemarks(warnings...)
+		r.AddRemarks(notices...)
 	}
-	r.Notices = append(r.Notices, noticesOfWaits(r.Pairs)...)
+	r.AddRemarks(noticesOfWaits(r.Pairs)...)
 	if t.whySmaller != "" {
-		r.Notices = append(r.Notices, remark.SmallerBatches.Notices(fmt.Sprintf("%s when many rounds had their data at once, as "+
+		r.AddRemarks(remark.SmallerBatches.Notices(fmt.Sprintf("%s when many rounds had their data at once, as "+
 			"with a quota, a queue or the first page of a list, so the search went on with %d at a time", t.whySmaller, t.batchSize))...)
 	}
 	var ignoredData []string
@@ -51,17 +51,17 @@ func (t *tester) results(stopped error) *report.Races {
 		}
 	}
 	r.Noise = slices.Compact(algo.Sorted(r.Noise))
-	r.Warnings = slices.Concat(r.Warnings, t.warnings(unseen, untested), t.warningsOfProxy(), t.warningsOfHarm())
+	r.AddRemarks(slices.Concat(t.warnings(unseen, untested), t.warningsOfProxy(), t.warningsOfHarm())...)
 	if ignoredData != nil && r.Verdict() == spec.Consistent {
-		r.Notices = append(r.Notices, remark.FieldsIgnored.Notices("these fields look like neither ids nor times, but differ "+
-			"even between serial rounds, so a race in them would go unseen: "+
+		r.AddRemarks(remark.FieldsIgnored.Notices("these fields look like neither ids nor times, but differ " +
+			"even between serial rounds, so a race in them would go unseen: " +
 			strings.Join(slices.Compact(algo.Sorted(ignoredData)), ", "))...)
 	}
 	return r
 }
 
 // warnings takes the names of the writes that show no effect, and of the pairs that were not tested, by the reason.
-func (t *tester) warnings(unseen []string, untested map[string][]string) (warnings []spec.Warning) {
+func (t *tester) warnings(unseen []string, untested map[string][]string) (warnings []spec.Remark) {
 	warn := func(kind remark.Kind, brief, rest string) {
 		warnings = append(warnings, kind.Warning(brief, brief+rest))
 	}

@@ -54,7 +54,7 @@ func (t *tester) window(s standing, confirmed *site) *report.RaceWindow {
 }
 
 // noticesOfWaits returns a notice if some pairs pass although the other call could not reach the databases.
-func noticesOfWaits(pairs []report.RacePair) []spec.Notice {
+func noticesOfWaits(pairs []report.RacePair) []spec.Remark {
 	var names []string
 	for _, p := range pairs {
 		if p.Verdict == spec.Consistent && p.PausesOutside > 0 {
@@ -69,7 +69,7 @@ func noticesOfWaits(pairs []report.RacePair) []spec.Notice {
 }
 
 // warningsOfProxy returns a warning for each write that the proxy could not pause.
-func (t *tester) warningsOfProxy() (warnings []spec.Warning) {
+func (t *tester) warningsOfProxy() (warnings []spec.Remark) {
 	for _, write := range algo.SortedKeys(t.traces) {
 		var outcomes []PauseOutcome
 		for _, p := range t.pairs {

@@ -227,7 +227,7 @@ func answerOfVerdict(v *spec.Verdict, err error) answer {
 		return answer{verdict: refused, sentence: err.Error()}
 	}
 	a := answer{verdict: v.Kind.String()}
-	for _, warning := range v.Warnings {
+	for _, warning := range v.Warnings() {
 		a.warnings = append(a.warnings, warning.Text)
 	}
 	return a

@@ -102,7 +102,7 @@ func (c *Check) Define(ctx context.Context) error {
 	if c.Definitions, err = o.Resolve(&input.Raw.About); err != nil {
 		return err
 	}
-	c.Report.AddNotices(inferred...)
+	c.Report.AddRemarks(inferred...)
 	remark.HintRenamed.Note(&c.Report, input.AdoptHints(c.Definitions.Oracles)...)
 	remark.RefusalsDropped.Note(&c.Report, input.DropRefusals(c.Definitions.Level, o)...)
 	c.Inferred = input.Raw.Header.Model != named
@@ -149,7 +149,7 @@ func (c *Check) SettleLevel(h *history.Header) {
 			name = "strong-session-serializable"
 		}
 		d.Level, _ = consistency.LookupLevel(name)
-		rep.DropNotices(remark.DefaultLevel.IsNotice)
+		rep.DropRemarks(remark.DefaultLevel.Is)
 		remark.InferredSetting.Note(rep, "the history has no real-time order, so the level is "+name+
 			" instead of the default, linearizable; use --level to choose another")
 	}
@@ -171,6 +171,9 @@ func (c *Check) RunEngine(ctx context.Context) error {
 		return err
 	}
 	opts.Timeout = c.Options.TimeLeft()
+	if c.Guess != nil && !c.Options.Policy().IsComplete { // what an inferred oracle leaves unchecked is no reason to wait
+		opts.Exhaustive = false
+	}
 	if rep.Verdict, err = consistency.CheckSubject(ctx, c.Subject, d.Level, opts); err != nil {
 		return errs.Located(rep.Path, err)
 	}

@@ -56,9 +56,7 @@ type Details struct {
 }
 
 // Warn adds warnings to the verdict.
-func (r *Result) Warn(warnings ...spec.Warning) {
-	r.Report.Verdict.Warnings = append(r.Report.Verdict.Warnings, warnings...)
-}
+func (r *Result) Warn(warnings ...spec.Remark) { r.Report.Verdict.AddRemarks(warnings...) }
 
 // KnownStart binds the history of r again, from the model's own initial state in place of an unknown one.
 func (r *Result) KnownStart() (*spec.Subject, error) {

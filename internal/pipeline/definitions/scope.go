@@ -7,7 +7,9 @@ package definitions
 
 import (
 	"slices"
+	"strings"
 
+	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 )
@@ -63,4 +65,11 @@ func (scope OracleScope) Limit(oracle order.Oracle) order.Oracle {
 		return nil
 	}
 	return oracle
+}
+
+// BoundsStaleness reports whether a built-in level limits how stale a read may be. Only hints can tell that where values
+// repeat, so a check at such a level infers an oracle if none is named.
+func BoundsStaleness(level consistency.Level) bool {
+	family, _, _ := strings.Cut(level.Name, ":")
+	return strings.HasSuffix(family, "-staleness") && level.Text() == ""
 }

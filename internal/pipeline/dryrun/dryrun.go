@@ -47,7 +47,7 @@ func Describe(ctx context.Context, out *report.DryRun, input *interpret.Input, o
 	if err == nil && d.out.Level != "" {
 		err = d.describeOracles()
 	}
-	var idle []spec.Warning
+	var idle []spec.Remark
 	if d.Subject != nil {
 		d.Report.Format = d.out.Format
 		idle = explain.WarnOfIdleSettings(&d.Result, d.Options, &d.Input.Claim, d.Subject.View)
@@ -262,7 +262,7 @@ func (d *dryRun) listUnusedHints() {
 		return
 	}
 	why := "no oracle reads them"
-	if _, bounded := set.Level.StalenessBound(); bounded && set.Oracles == nil {
+	if definitions.BoundsStaleness(set.Level) && set.Oracles == nil {
 		why = "unless the check can infer an oracle from them"
 	}
 	d.addUnused("hints", unused, "%s (%s)", interpret.SomeNames(unused), why)
@@ -309,11 +309,11 @@ func (d *dryRun) relevantRules() report.Rules {
 
 // listRemarks reports the assumptions, notices and warnings of reading. A check warns only of what its verdict may rest
 // on. There is no verdict here, so whatever could decide either verdict is a warning.
-func (d *dryRun) listRemarks(warnings []spec.Warning) {
+func (d *dryRun) listRemarks(warnings []spec.Remark) {
 	r := &d.Result
 	imported := d.Input.Imported
-	r.Report.DropNotices(remark.DefaultLevel.IsNotice) // LevelIsAssumed says that
-	notices := append(remark.FileReading.Notices(imported.Warnings...), r.Report.CodedNotices()...)
+	r.Report.DropRemarks(remark.DefaultLevel.Is) // LevelIsAssumed says that
+	notices := append(remark.FileReading.Notices(imported.Warnings...), r.Report.Notices()...)
 	warnings = append(warnings, algo.Map(slices.Concat(imported.MayAccuse, imported.MayHide), explain.WarningOfColumn)...)
 	if d.Subject != nil {
 		d.out.Assumptions = append(d.out.Assumptions, phrase.Each(d.relevantRules().Meanings(), history.Readable)...)

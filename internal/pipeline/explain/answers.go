@@ -95,7 +95,7 @@ func ReportUnknownOperations(r *decide.Result, input *interpret.Input, o *settin
 		return fmt.Errorf("%w\n  %s", err, phrase.Join(unknown, "\n  ", phrase.Printable))
 	}
 	for _, text := range unknown {
-		r.Warn(remark.AnswerUnused.Warning("a statement of --answer had no effect", text))
+		r.Warn(remark.AnswerUnused.Excused().Warning("a statement of --answer had no effect", text))
 	}
 	return nil
 }

@@ -16,7 +16,9 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/lag"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/pipeline/decide"
+	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/hints"
 	"pinyon/internal/pipeline/settings"
 	"pinyon/internal/remark"
@@ -27,6 +29,7 @@ import (
 // about guessed oracles when it is first called, so it is available even if the check has left r.Guess nil.
 func addWarnings(ctx context.Context, r *decide.Result, o *settings.Options, guess func() *hints.OracleGuess) {
 	if r.Guess != nil {
+		excuseInferredOracle(r.Report.Verdict)
 		r.Warn(r.Guess.Warnings()...)
 		if r.Report.Verdict.Kind == spec.Consistent {
 			dropNoticeOfNoHints(r)
@@ -37,12 +40,23 @@ func addWarnings(ctx context.Context, r *decide.Result, o *settings.Options, gue
 		warnOfMissingHints(r)
 	}
 	if !o.Engine.Mute { // a muted check is only asked for its verdict
-		warned := len(r.Report.Verdict.Warnings)
+		warned := len(r.Report.Verdict.Warnings())
 		warnOfUnusedHints(ctx, r, guess)
-		if len(r.Report.Verdict.Warnings) == warned { // such a warning says more than the notice
+		if len(r.Report.Verdict.Warnings()) == warned { // such a warning says more than the notice
 			noteHintsWithoutOracle(r)
 		}
 	}
+}
+
+// excuseInferredOracle keeps what was left unchecked of an inferred oracle from deciding the verdict v. Nobody has asked
+// for that oracle, and reads that still match several writes get a warning of their own.
+func excuseInferredOracle(v *spec.Verdict) {
+	v.Remarks = algo.Map(v.Remarks, func(r spec.Remark) spec.Remark {
+		if r.Weight == spec.Unchecked && r.Clause.IsOfOracle() {
+			r.Weight = spec.Caution
+		}
+		return r
+	})
 }
 
 // warnOfUnusedHints warns if a bound on staleness holds only as far as values and times can tell,
@@ -51,26 +65,18 @@ func warnOfUnusedHints(ctx context.Context, r *decide.Result, guess func() *hint
 	rep := &r.Report
 	names := hints.Names(rep.Subject.View.Hints)
 	declined := r.Definitions.Oracles != nil && len(r.Definitions.Oracles) == 0 // by --oracle none
-	if rep.Verdict.Kind != spec.Consistent || declined || !boundsStaleness(rep.Level) && !hasBoundedClass(r) {
+	if rep.Verdict.Kind != spec.Consistent || declined || !definitions.BoundsStaleness(r.Definitions.Level) && !hasBoundedClass(r) {
 		return
 	}
 	if names == "" {
 		if HasAmbiguousReads(ctx, r) {
-			rep.Verdict.DropNotices(remark.NoHintsUsed.IsNotice)
+			rep.Verdict.DropRemarks(remark.NoHintsUsed.Is)
 			NoteRepeatedValues(rep)
 		}
 		return
 	}
-	// exact is false for a level that bounds staleness, but is not --max-staleness itself, and so guesses no
-	// oracle.
-	if bound, exact := rep.CheckedLevel.StalenessBound(); !exact && len(rep.CheckedOracles) == 0 {
-		if c := guess().Used(); c != nil {
-			r.Warn(ignoredHintsWarning(rep.Level, bound, c.Oracle))
-			return
-		}
-	}
-	// A warning about a dropped guess or a misspelled hint has said why hints were not used, and what to do.
-	if r.Guess != nil && len(r.Guess.Warnings()) > 0 || len(MissingHints(r)) > 0 {
+	// A warning about a contradicted guess or a misspelled hint has said why hints were not used, and what to do.
+	if r.Guess != nil && remark.InferredOracleContradicted.In(r.Guess.Warnings()) || len(MissingHints(r)) > 0 {
 		return
 	}
 	n := countAmbiguousReads(ctx, rep.Subject, rep.CheckedOracles)
@@ -103,16 +109,10 @@ func NoteRepeatedValues(rep *report.Input) {
 // guess already says why. Otherwise the user would read the same news twice.
 func dropNoticeOfNoHints(r *decide.Result) {
 	rep := &r.Report
-	notices := rep.CodedNotices()
-	if len(r.Guess.Warnings()) > 0 || slices.ContainsFunc(notices, remark.InferredOracle.IsNotice) {
-		rep.Verdict.DropNotices(remark.NoHintsUsed.IsNotice)
+	notices := rep.Notices()
+	if len(r.Guess.Warnings()) > 0 || slices.ContainsFunc(notices, remark.InferredOracle.Is) {
+		rep.Verdict.DropRemarks(remark.NoHintsUsed.Is)
 	}
-}
-
-// boundsStaleness reports whether a level is one of those that limit how stale a read may be.
-func boundsStaleness(level string) bool {
-	family, _, _ := strings.Cut(level, ":")
-	return strings.HasSuffix(family, "-staleness")
 }
 
 // hasBoundedClass reports whether a level per operation holds some read to max-staleness.
@@ -123,23 +123,6 @@ func hasBoundedClass(r *decide.Result) bool {
 		_, hasPromise := level.PromiseOf(v, x)
 		return hasPromise
 	})
-}
-
-// ignoredHintsWarning is for a level that was checked without the hints that the oracle can read.
-// bound is the nearest bound of --max-staleness, or nil.
-func ignoredHintsWarning(level string, bound *history.Lag, oracle string) spec.Warning {
-	flag := "--max-staleness"
-	if bound != nil && bound.Time >= 0 {
-		flag += " " + strings.Replace(bound.Time.String(), "µ", "u", 1)
-	} else if bound != nil {
-		flag += fmt.Sprintf(" %d", bound.Versions)
-	} else if !boundsStaleness(level) { // the flag cannot replace a level file
-		flag = "--oracle"
-	}
-	return remark.HintsIgnored.Warning(
-		"the hints were not used",
-		fmt.Sprintf("level %s was checked without the hints, so it may have missed stale reads. "+
-			"%s would use them (oracle %s); to check without hints, pass --oracle none", level, flag, oracle))
 }
 
 // HasAmbiguousReads reports whether several writes may have left the value of some completed read. It ignores hints.
@@ -215,17 +198,17 @@ func warnOfMissingHints(r *decide.Result) {
 	// The check may have left a notice about similar names, and a warning that the oracle orders no read or no write.
 	// They would now say the same again, without naming the hint that was meant.
 	v := r.Report.Verdict
-	v.Warnings = slices.DeleteFunc(v.Warnings, func(w spec.Warning) bool {
-		isOfSameOracle := func(missing spec.Warning) bool { return missing.Oracle == w.Oracle }
+	v.DropRemarks(func(w spec.Remark) bool {
+		isOfSameOracle := func(missing spec.Remark) bool { return missing.Oracle == w.Oracle }
 		return remark.OperationsUnordered.Is(w) && slices.ContainsFunc(warnings, isOfSameOracle)
 	})
 	r.Warn(warnings...)
-	v.DropNotices(remark.HintMisspelled.IsNotice)
+	v.DropRemarks(remark.HintMisspelled.Is)
 }
 
 // MissingHints returns a warning for each hint of an oracle that no operation has, provided that the history has some
 // unused hint that may have been meant.
-func MissingHints(r *decide.Result) (warnings []spec.Warning) {
+func MissingHints(r *decide.Result) (warnings []spec.Remark) {
 	if len(r.Report.CheckedOracles) == 0 || r.Guess != nil { // an inferred oracle was chosen by the names of its hints
 		return nil
 	}

@@ -39,16 +39,12 @@ func Input(r *decide.Result, input *interpret.Input, o *settings.Options) {
 func noteOriginalChecker(r *decide.Result, imported *importers.Report, o *settings.Options) {
 	switch kind := r.Report.Verdict.Kind; {
 	case kind == spec.Violation && imported.Disputes(false):
-		r.Report.Dispute = "the test's own checker disagrees, " +
-			"perhaps because it checks a weaker property: " + imported.Results
+		remark.Dispute.Note(&r.Report, "the test's own checker disagrees, "+
+			"perhaps because it checks a weaker property: "+imported.Results)
 	case kind == spec.Consistent && imported.Disputes(true) && o.Key == nil:
-		r.Report.Dispute = "the test's own checker disagrees, " +
-			"perhaps because it checks a property that Pinyon did not: " +
-			imported.Results
-	default:
-		return
+		remark.Dispute.Note(&r.Report, "the test's own checker disagrees, "+
+			"perhaps because it checks a property that Pinyon did not: "+imported.Results)
 	}
-	remark.OtherCheck.Note(&r.Report, r.Report.Dispute)
 }
 
 // warnOfImport turns those notices of the import on which this verdict may rest into warnings, which are shown
@@ -67,7 +63,7 @@ func warnOfImport(r *decide.Result, imported *importers.Report) {
 }
 
 // WarningOfColumn returns the warning for one of the importer's guesses.
-func WarningOfColumn(text string) spec.Warning {
+func WarningOfColumn(text string) spec.Remark {
 	// Brief is for the verdict line, which mentions warnings only after a pass.
 	return remark.ColumnGuessed.Warning("the way the table was read can hide a violation", text)
 }
@@ -89,7 +85,7 @@ func warnOfCoarseTimes(r *decide.Result, imported *importers.Report) {
 // dropNoticesOfReading takes back some of the importer's notices, which the user gets in another form.
 func dropNoticesOfReading(r *decide.Result, texts []string) {
 	dropped := remark.FileReading.Notices(texts...)
-	r.Report.DropNotices(func(n spec.Notice) bool { return slices.Contains(dropped, n) })
+	r.Report.DropRemarks(func(n spec.Remark) bool { return slices.Contains(dropped, n) })
 }
 
 // noteUncheckedReads tells the user if a pass ignored results that a log of SQL statements records. Isolation

@@ -50,7 +50,7 @@ func warnOfRetries(r *decide.Result, input *interpret.Input) {
 }
 
 // RetryWarnings returns a warning for each of the doubts that bears on the verdict of r.
-func RetryWarnings(r *decide.Result, doubts retries.Doubts) (warnings []spec.Warning) {
+func RetryWarnings(r *decide.Result, doubts retries.Doubts) (warnings []spec.Remark) {
 	if doubts.SeveralClients != "" {
 		warnings = append(warnings, remark.SharedRequestID.Warning(
 			"different clients share a request id",

@@ -20,7 +20,7 @@ func ReportSettings(r *decide.Result, o *settings.Options, h *history.Header) {
 // settings out of the rules that r reports as assumptions.
 func WarnOfIdleSettings(
 	r *decide.Result, o *settings.Options, h *history.Header, v *history.View,
-) (warnings []spec.Warning) {
+) (warnings []spec.Remark) {
 	warnings = r.KindOfCheck().WarnOfIdle(o, h, r.Definitions.Model.Name, v)
 	if settings.WhyTimesAreIdle(v) != "" {
 		r.Report.Rules.ClockError = interpret.ClockErrorText(history.ClockError{})

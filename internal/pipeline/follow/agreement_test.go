@@ -103,7 +103,7 @@ func checkFinished(t *testing.T, o pipeline.Options, texts ...string) *pipeline.
 }
 
 func dropsOracle(r *pipeline.Result) bool {
-	return slices.ContainsFunc(r.Report.Verdict.Warnings, func(w spec.Warning) bool {
+	return slices.ContainsFunc(r.Report.Verdict.Warnings(), func(w spec.Remark) bool {
 		return strings.Contains(w.Brief, "the inferred oracle")
 	})
 }

@@ -7,7 +7,6 @@ package follow
 import (
 	"context"
 	"encoding/json"
-	"slices"
 	"strings"
 	"time"
 
@@ -16,7 +15,6 @@ import (
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/follow/discard"
 	"pinyon/internal/pipeline/internal/merge"
-	"pinyon/internal/pipeline/internal/require"
 )
 
 const (
@@ -71,6 +69,7 @@ type follower struct {
 // violation that later lines cannot undo, at the end of a pipe, or when ctx is done. It implements pinyon.Follow.
 func File(ctx context.Context, path string, o pipeline.Options, how Options) (*pipeline.Result, error) {
 	o.Following = false // package pipeline would refuse the options, as they are meant for this package
+	o.IsPart = true     // later lines may remove a warning
 	f := &follower{Options: how, userOptions: o, noticesGiven: map[string]bool{}}
 	title := o.Title(path)
 	if how.PendingExpires < 0 {
@@ -87,6 +86,12 @@ func File(ctx context.Context, path string, o pipeline.Options, how Options) (*p
 	if err != nil {
 		return pipeline.Failed(title, err)
 	}
+	settle := func(r *pipeline.Result, err error) (*pipeline.Result, error) {
+		if err != nil {
+			return r, err
+		}
+		return r, pipeline.Settle(r, o.Policy())
+	}
 	// whyWhole says why nothing can be discarded. s is nil if the history cannot even be checked in windows.
 	s, whyWhole := newStream(ctx, f, title, tails, headers)
 	switch {
@@ -100,15 +105,10 @@ func File(ctx context.Context, path string, o pipeline.Options, how Options) (*p
 		return pipeline.Failed(title, errs.Usagef(format, whyWhole))
 	case len(tails) == 1:
 		whole := &wholeFile{follower: f, tail: tails[0], whyWhole: whyWhole.Error(), text: []byte(headers[0])}
-		return whole.run(ctx)
+		return settle(whole.run(ctx))
 	}
 	// Only a stream can merge several files, so it also takes those of which it can discard nothing.
-	r, err := s.run(ctx)
-	if err == nil && slices.ContainsFunc(o.Require, require.IsComplete) {
-		require.Complete(r.Report.Verdict, o.Allow)
-		r.Kind = r.Report.Verdict.Kind
-	}
-	return r, err
+	return settle(s.run(ctx))
 }
 
 // WhyWhole says why a history with this header line would have to be kept whole in memory. It returns nil if old

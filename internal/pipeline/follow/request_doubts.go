@@ -149,8 +149,8 @@ func (k knownRequests) doubts() (first retries.Doubts) {
 }
 
 // withRetryWarnings corrects the warnings of the windows by the doubts about the whole history.
-func (s *stream) withRetryWarnings(c *windowCheck, ofWindows []spec.Warning) []spec.Warning {
-	warnings := slices.DeleteFunc(slices.Clone(ofWindows), func(w spec.Warning) bool {
+func (s *stream) withRetryWarnings(c *windowCheck, ofWindows []spec.Remark) []spec.Remark {
+	warnings := slices.DeleteFunc(slices.Clone(ofWindows), func(w spec.Remark) bool {
 		return remark.SharedRequestID.Is(w) || remark.RetryHintsDiffer.Is(w) || remark.RetryNeverExpires.Is(w)
 	})
 	for _, w := range explain.RetryWarnings(c.Result, s.requests.doubts()) {
@@ -162,7 +162,7 @@ func (s *stream) withRetryWarnings(c *windowCheck, ofWindows []spec.Warning) []s
 }
 
 // lateRetryNotices returns a notice if c shows a violation, and a retry on one of its keys was left out.
-func (s *stream) lateRetryNotices(c *windowCheck) []spec.Notice {
+func (s *stream) lateRetryNotices(c *windowCheck) []spec.Remark {
 	if c.Kind != spec.Violation {
 		return nil
 	}

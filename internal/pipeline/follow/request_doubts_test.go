@@ -15,7 +15,7 @@ import (
 
 // retryCodes returns the codes of the warnings about retries.
 func retryCodes(r *pipeline.Result) (codes []string) {
-	for _, w := range r.Report.Verdict.Warnings {
+	for _, w := range r.Report.Verdict.Warnings() {
 		if strings.HasPrefix(w.Code, "retry-") || remark.SharedRequestID.Is(w) {
 			codes = append(codes, w.Code)
 		}
@@ -137,8 +137,8 @@ func TestViolationMentionsALateRetry(t *testing.T) {
 		l.add(put, "", 2)
 		l.add(`"f":"get","key":%q`, `"out":777`, key)
 		r := followPipes(t, tinyWindows, pipeline.Options{}, Options{Punctual: true}, l.String())
-		hasNotice := slices.ContainsFunc(r.Report.CodedNotices(), remark.RetriesExplain.IsNotice)
-		hasWarning := slices.ContainsFunc(r.Report.Verdict.Warnings, remark.SharedRequestID.Is)
+		hasNotice := slices.ContainsFunc(r.Report.Notices(), remark.RetriesExplain.Is)
+		hasWarning := slices.ContainsFunc(r.Report.Verdict.Warnings(), remark.SharedRequestID.Is)
 		if r.Kind != spec.Violation || hasNotice != wantNotice || !hasWarning {
 			t.Errorf("key %s: %s", key, pipeline.Explain(&r.Report))
 		}

@@ -23,7 +23,6 @@ import (
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/follow/discard"
-	"pinyon/internal/pipeline/internal/require"
 	"pinyon/internal/pipeline/settings"
 	"pinyon/internal/reading"
 	"pinyon/models"
@@ -138,10 +137,6 @@ func newStream(ctx context.Context, f *follower, title string, tails []*tail, he
 	s.windowOptions.Parse = importers.Options{Async: how.Async}
 	// Together lists further files to merge, which the stream reads itself.
 	s.windowOptions.Together = nil
-	// Whether the check is complete is known only at the end.
-	s.windowOptions.SearchAsRequired()
-	s.windowOptions.Require = slices.DeleteFunc(slices.Clone(f.userOptions.Require), require.IsComplete)
-	s.windowOptions.Allow = nil
 	s.windowOptions.Engine.FailFast = false // every key needs its verdict
 	s.windowOptions.Engine.MaxMemory = cmp.Or(f.userOptions.Engine.MaxMemory, consistency.DefaultMemory())
 

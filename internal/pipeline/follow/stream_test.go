@@ -18,6 +18,7 @@ import (
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/follow/discard"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/soak"
 )
@@ -196,7 +197,7 @@ func TestLateViolationIsExplained(t *testing.T) {
 
 func TestPendingWriteTakesEffectLate(t *testing.T) {
 	text := script(`"model":"register"`, 4000, except(map[int]string{1: "write -1?", 3001: "read = -1"}, inTurn("write N", "read = N")))
-	if r := follow(t, pipeline.Options{}, Options{}, text); r.Kind != spec.Consistent || r.Report.Notices != nil {
+	if r := follow(t, pipeline.Options{}, Options{}, text); r.Kind != spec.Consistent || r.Report.Notices().Texts() != nil {
 		t.Error(r.text)
 	}
 	r := follow(t, pipeline.Options{}, Options{PendingExpires: 1000}, text)
@@ -289,7 +290,7 @@ func TestErrorsNameTheLinesOfTheFile(t *testing.T) {
 
 func TestNothingButFailedWritesIsNoted(t *testing.T) {
 	r := follow(t, pipeline.Options{}, Options{}, script(`"model":"register"`, 1000, inTurn("write N?", "read = null")))
-	if r.Kind != spec.Consistent || r.Report.Verdict.NoWrites == "" {
+	if r.Kind != spec.Consistent || !remark.NoWrites.In(r.Report.Verdict.Remarks) {
 		t.Error(r.text)
 	}
 	if r := follow(t, pipeline.Options{}, Options{}, script(`"model":"register"`, 2000, inTurn("write N"))); r.Kind != spec.Vacuous {

@@ -40,16 +40,16 @@ func (s *stream) publishTotals() {
 }
 
 // noteWriteEffects records whether writes were tried in the check c, and whether any took effect. A store that refuses
-// every write passes trivially, which spec.Verdict.NoWrites points out. For a stream, that must hold of all windows.
+// every write passes trivially, which remark.NoWrites points out. For a stream, that must hold of all windows.
 func (s *stream) noteWriteEffects(c *windowCheck) {
 	if s.writeTookEffect || c.Kind != spec.Consistent {
 		return
 	}
-	if c.Report.Verdict.NoWrites != "" {
+	if remark.NoWrites.In(c.Report.Verdict.Remarks) {
 		s.writesWereTried = true
 		return
 	}
-	// NoWrites is also empty if the window has no writes at all. A pending write counts as a write that has been
+	// That warning is also missing if the window has no writes at all. A pending write counts as a write that has been
 	// seen, if an earlier window had only unseen ones.
 	v := c.Report.Subject.View
 	s.writeTookEffect = v.Read == nil || slices.ContainsFunc(v.Positions(), func(x int32) bool {
@@ -165,12 +165,9 @@ func (s *stream) resultForWhole(c *windowCheck) *pipeline.Result {
 	// What the check said of its own operations would be misleading about all of them. addRemarks replaces its
 	// notices and warnings with those of all windows.
 	s.addRemarks(c)
-	verdict.NoWrites = ""
 	if c.Kind == spec.Consistent && !s.writeTookEffect && s.writesWereTried {
-		verdict.NoWrites = "no write was acknowledged or seen"
-	}
-	if at := slices.IndexFunc(verdict.Warnings, remark.NothingChanged.Is); at >= 0 {
-		verdict.Warnings[at] = coverage.WarningOfNoChange(verdict)
+		verdict.DropRemarks(remark.NothingChanged.Is)
+		verdict.AddRemarks(coverage.WarningOfNoWrites("no write was acknowledged or seen"))
 	}
 	c.Report.Tested = nil
 	return s.withAssumptions(c.Result)
@@ -187,7 +184,7 @@ func (s *stream) setCounts(r *pipeline.Result) {
 
 // withAssumptions adds a notice to r for each assumption of the stream, and returns r.
 func (s *stream) withAssumptions(r *pipeline.Result) *pipeline.Result {
-	r.Report.DropNotices(remark.FollowAssumption.IsNotice) // from an earlier call
+	r.Report.DropRemarks(remark.FollowAssumption.Is) // from an earlier call
 	for _, what := range s.totals.Assumptions {
 		// Only a pass assumes that no violation needs order between operations of different windows.
 		if what == orderWithinWindows && r.Kind == spec.Violation {

@@ -16,8 +16,8 @@ import (
 
 // remarks are what earlier windows have said.
 type remarks struct {
-	warnings []spec.Warning // one of each kind, except those about a guessed oracle
-	notices  []spec.Notice  // of the first window that was cut
+	warnings []spec.Remark // one of each kind, except those about a guessed oracle
+	notices  []spec.Remark // of the first window that was cut
 
 	firstCall *int64 // see pipeline.Options.FirstCall
 	// sawHints is set if some window had hints.
@@ -34,23 +34,23 @@ func (r *remarks) gapsAreUnusable() bool {
 
 // ownWarnings returns the warnings of c without those about a guessed oracle, which the evidence of the whole stream
 // gives again (guess.go).
-func (c *windowCheck) ownWarnings() []spec.Warning {
-	return slices.DeleteFunc(slices.Clone(c.Report.Verdict.Warnings), func(w spec.Warning) bool {
+func (c *windowCheck) ownWarnings() []spec.Remark {
+	return slices.DeleteFunc(slices.Clone(c.Report.Verdict.Warnings()), func(w spec.Remark) bool {
 		return c.Guess != nil && slices.ContainsFunc(c.Guess.Warnings(), remark.SameAs(w))
 	})
 }
 
 // noticesMergedBy returns the notices of c whose kinds are merged in this way.
-func (c *windowCheck) noticesMergedBy(merge remark.Merge) []spec.Notice {
+func (c *windowCheck) noticesMergedBy(merge remark.Merge) []spec.Remark {
 	in := &c.Report
-	all := slices.Concat(in.CodedNotices(), in.Verdict.CodedNotices())
-	return slices.DeleteFunc(all, func(n spec.Notice) bool { return remark.KindOf(n.Code).Merge != merge })
+	all := slices.Concat(in.Notices(), in.Verdict.Notices())
+	return slices.DeleteFunc(all, func(n spec.Remark) bool { return remark.KindOf(n.Code).Merge != merge })
 }
 
 // keepWarnings merges the warnings of c with those of earlier windows.
 func (s *stream) keepWarnings(c *windowCheck) {
 	current := c.ownWarnings()
-	kept := slices.DeleteFunc(s.remarks.warnings, func(old spec.Warning) bool {
+	kept := slices.DeleteFunc(s.remarks.warnings, func(old spec.Remark) bool {
 		return remark.KindOf(old.Code).Merge == remark.EveryWindow && !slices.ContainsFunc(current, remark.SameAs(old))
 	})
 	for _, w := range current {
@@ -100,7 +100,7 @@ func (s *stream) addRemarks(c *windowCheck) {
 	warnings := s.remarks.warnings
 	if c.Kind == spec.Violation { // its own window says best what it rests on
 		own := c.ownWarnings()
-		isRepeated := func(w spec.Warning) bool { return slices.ContainsFunc(own, remark.SameAs(w)) }
+		isRepeated := func(w spec.Remark) bool { return slices.ContainsFunc(own, remark.SameAs(w)) }
 		warnings = slices.Concat(own, slices.DeleteFunc(slices.Clone(warnings), isRepeated))
 	}
 	warnings = s.withRetryWarnings(c, warnings)
@@ -109,13 +109,9 @@ func (s *stream) addRemarks(c *windowCheck) {
 		notices = append(notices, remark.InferredOracle.Notices(s.guess.evidence.Notice(c.plainSubject.View.Hints))...)
 		warnings = slices.Concat(s.guess.evidence.Warnings(), warnings)
 	}
-	in.Notices = nil
-	in.Verdict.Notices = nil
-	in.AddNotices(notices...)
-	in.DropNotices(func(n spec.Notice) bool { return !remark.KindOf(n.Code).Verdicts.Include(c.Kind) })
-	in.Verdict.Warnings = slices.DeleteFunc(slices.Clone(warnings), func(w spec.Warning) bool {
-		return !remark.KindOf(w.Code).Verdicts.Include(c.Kind)
-	})
+	isIrrelevant := func(r spec.Remark) bool { return !remark.KindOf(r.Code).Verdicts.Include(c.Kind) }
+	in.Remarks = spec.Remarks(notices).Without(isIrrelevant)
+	in.Verdict.Remarks = spec.Remarks(warnings).Without(isIrrelevant)
 	if c.Kind == spec.Violation {
 		return
 	}
@@ -127,7 +123,7 @@ func (s *stream) addRemarks(c *windowCheck) {
 	case !s.remarks.sawHints:
 		explain.NoteRepeatedValues(in)
 	default:
-		in.Verdict.Warnings = append(in.Verdict.Warnings, remark.HintsStartLate.Warning(
+		in.Verdict.AddRemarks(remark.HintsStartLate.Warning(
 			"only a part of the history has hints",
 			"only a part of the history has hints, and some reads in the rest match several writes. "+
 				"Pinyon assumed the newest write, so it may have missed stale reads. "+

@@ -36,7 +36,7 @@ func TestRepeatedValuesOfAnyWindowGetANotice(t *testing.T) {
 		repeats := map[int]string{at: "write 0", at + 1: "write -1", at + 2: "write 0", at + 3: "read = 0"}
 		text := script(`"model":"register"`, ops, except(repeats, inTurn("write N", "read = N")))
 		r := follow(t, pipeline.Options{MaxStaleness: "1"}, Options{}, text)
-		got := slices.ContainsFunc(r.Report.CodedNotices(), remark.RepeatedValues.IsNotice)
+		got := slices.ContainsFunc(r.Report.Notices(), remark.RepeatedValues.Is)
 		if got != want || r.Kind != spec.Consistent || !r.Report.Stream.Partial {
 			t.Errorf("with repeats at %d, got %s", at, r.text)
 		}
@@ -51,7 +51,7 @@ func TestHintsThatStartLateGetAWarning(t *testing.T) {
 	for hints, want := range map[string]bool{"": false, `"hints":{"version":1000},`: true} {
 		hinted := strings.Replace(text, lastCompletion, lastCompletion+hints, 1)
 		r := follow(t, pipeline.Options{MaxStaleness: "1"}, Options{}, hinted)
-		if r.Kind != spec.Consistent || slices.ContainsFunc(r.Report.Verdict.Warnings, remark.HintsStartLate.Is) != want {
+		if r.Kind != spec.Consistent || slices.ContainsFunc(r.Report.Verdict.Warnings(), remark.HintsStartLate.Is) != want {
 			t.Errorf("with %q in the last line, got %s", hints, r.text)
 		}
 	}
@@ -61,7 +61,7 @@ func TestDiscardingUnderAnExpiryGetsANotice(t *testing.T) {
 	text := script(`"model":"register"`, 2000, inTurn("write N", "read = N"))
 	for expiry, want := range map[time.Duration]bool{0: false, time.Microsecond: true} {
 		r := follow(t, pipeline.Options{}, Options{PendingExpires: expiry}, text)
-		if r.Kind != spec.Consistent || slices.ContainsFunc(r.Report.CodedNotices(), remark.FollowAssumption.IsNotice) != want {
+		if r.Kind != spec.Consistent || slices.ContainsFunc(r.Report.Notices(), remark.FollowAssumption.Is) != want {
 			t.Errorf("with the expiry %v, got %s", expiry, r.text)
 		}
 	}

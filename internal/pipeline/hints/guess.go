@@ -44,7 +44,7 @@ type Candidate struct {
 	// Settings describe the store's design, if the history breaks assumptions of the oracle. Breaches are the warnings
 	// that say so.
 	Settings []string
-	Breaches []spec.Warning
+	Breaches []spec.Remark
 
 	// Objection names the first operation that contradicts the oracle, such as "line 7".
 	Objection string

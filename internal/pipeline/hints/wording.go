@@ -92,7 +92,7 @@ func Quoted(names []string) string {
 // Warnings has a warning for each candidate that was dropped, on some keys or on all. A candidate's Objection is
 // the place of the first operation that contradicts it, such as "line 7". Contradicting and Untested are sets of
 // keys, and Undecided says that the check of the candidate ran out of states or time on some key.
-func (g *OracleGuess) Warnings() (warnings []spec.Warning) {
+func (g *OracleGuess) Warnings() (warnings []spec.Remark) {
 	for _, c := range g.Candidates {
 		warnings = append(warnings, c.Breaches...)
 		warn := func(kind remark.Kind, why, where, advice string) {

@@ -241,7 +241,7 @@ func (input *Input) ignore(patterns []string) {
 
 // InferHeader completes the header with the model, level and initial value that neither it nor the options name.
 // It returns the notices that tell the user, and the other models that fit.
-func (input *Input) InferHeader(o *settings.Options) (notices []spec.Notice, rivals []string, err error) {
+func (input *Input) InferHeader(o *settings.Options) (notices []spec.Remark, rivals []string, err error) {
 	// NeedsModel rules out inferring an analysis, to which those options do not apply.
 	return infer.Complete(input.Raw, input.Imported.Path, infer.Given{
 		Set:        o.Definitions,

@@ -196,7 +196,7 @@ func (s attemptStore) allows(events []event, precedes func(a, b int) bool) bool 
 
 func isCompletePass(result *pinyon.Result) bool {
 	v := result.Report.Verdict
-	return v.Kind == spec.Consistent && !slices.ContainsFunc(v.Warnings, func(w spec.Warning) bool { return w.Unchecked != "" })
+	return v.Kind == spec.Consistent && !slices.ContainsFunc(v.Warnings(), func(w spec.Remark) bool { return w.Clause != "" })
 }
 
 func TestNoCompletePassWithAWriteWithinOnePosition(t *testing.T) {
@@ -225,7 +225,7 @@ func TestNoCompletePassWithAWriteWithinOnePosition(t *testing.T) {
 		if answer := q.verify(t, result, unchanged); isCompletePass(result) || answer.Answer == verify.Accepted {
 			failures++
 			t.Errorf("seed %d, %v: the pass has the warnings %v, and its proof is %v\n%s",
-				seed, q, result.Report.Verdict.Warnings, answer.Answer, s.text(events))
+				seed, q, result.Report.Verdict.Warnings(), answer.Answer, s.text(events))
 		}
 	}
 	t.Logf("of %d impossible histories, %d pass with a reservation", impossible, reserved)
@@ -275,7 +275,7 @@ func TestIdleTransactionThatSawAPendingWrite(t *testing.T) {
 			isDisclaimed := strings.Contains(answer.Reason, "could not tell whether the operations at one position")
 			if isCompletePass(result) != isPossible || (answer.Answer == verify.Accepted) != isPossible || isDisclaimed == isPossible {
 				t.Errorf("%s, last at %d: the warnings are %v, and the proof is %v",
-					level, lastPosition, result.Report.Verdict.Warnings, answer)
+					level, lastPosition, result.Report.Verdict.Warnings(), answer)
 			}
 		}
 	}
@@ -291,7 +291,7 @@ func TestNoProofHidesAPendingWriteBeforeAnAttempt(t *testing.T) {
 `
 	q := newRequest(t, t.TempDir(), text, "kv", "linearizable", "postgres")
 	result := q.check(t, 0)
-	warnings := result.Report.Verdict.Warnings
+	warnings := result.Report.Verdict.Warnings()
 	if len(warnings) != 1 || !strings.Contains(warnings[0].Text, "the operations at lsn 3 were not held to one state") {
 		t.Errorf("the warnings are %v", warnings)
 	}
@@ -313,7 +313,7 @@ func TestAnotherWriteDoesNotHideTheOwnFutureInASet(t *testing.T) {
 	for lastPosition, isPossible := range map[int]bool{3: false, 4: true} {
 		q := newRequest(t, t.TempDir(), fmt.Sprintf(text, lastPosition), "set", "monotonic-reads", timestamps.oracle)
 		result := q.check(t, 0)
-		warnings := fmt.Sprint(result.Report.Verdict.Warnings)
+		warnings := fmt.Sprint(result.Report.Verdict.Warnings())
 		if isCompletePass(result) != isPossible || strings.Contains(warnings, "a later write of its own process") == isPossible {
 			t.Errorf("last read at %d: the warnings are %s", lastPosition, warnings)
 		}
@@ -332,7 +332,7 @@ func TestUnrelatedPendingTransactionGetsNoReservation(t *testing.T) {
 	for _, level := range append([]string{"linearizable"}, isolationLevels...) {
 		q := newRequest(t, t.TempDir(), text, transactions, level, "commit-order:idle-writes=same")
 		if result := q.check(t, 0); !isCompletePass(result) {
-			t.Errorf("%s: the warnings are %v", level, result.Report.Verdict.Warnings)
+			t.Errorf("%s: the warnings are %v", level, result.Report.Verdict.Warnings())
 		}
 	}
 }

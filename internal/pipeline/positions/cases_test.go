@@ -137,7 +137,7 @@ func TestAWriteThatMayHaveNoPositionGetsAWarning(t *testing.T) {
 	ops := []operation{put(0, x, 1, 1), put(1, x, 0, noHint), get(2, x, 1, 1), get(2, x, 0, 1)}
 	v := newRequest(t, t.TempDir(), byKey.text(ops, "kv"), "kv", "session", byKey.oracle).check(t, 0).Report.Verdict
 	if v.Kind != spec.Consistent || !v.LeavesUnchecked(spec.ClausePositions) {
-		t.Errorf("got %v, with the warnings %v", v.Kind, v.Warnings)
+		t.Errorf("got %v, with the warnings %v", v.Kind, v.Warnings())
 	}
 }
 
@@ -169,7 +169,7 @@ func TestASettingDoesNotHideAWrongRefusal(t *testing.T) {
 		}
 		v := newRequest(t, t.TempDir(), text, "kv", c.level, "applied-index"+c.setting).check(t, 0).Report.Verdict
 		warnings := ""
-		for _, w := range v.Warnings {
+		for _, w := range v.Warnings() {
 			warnings += w.Text
 		}
 		if v.Kind != c.want || (warnings == "") != (c.warning == "") || !strings.Contains(warnings, c.warning) {

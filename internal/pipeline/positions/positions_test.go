@@ -201,7 +201,7 @@ func TestCorrectStoresPass(t *testing.T) {
 		q := newRequest(t, dir, w.text(w.run(r), model), model, level, w.oracle)
 		result := q.check(t, 100_000)
 		if v := result.Report.Verdict; v.Kind != spec.Consistent || v.LeavesUnchecked(spec.ClausePositions) {
-			t.Errorf("seed %d, %s at %s, %+v: got %v, %v", seed, model, level, w, v.Kind, v.Warnings)
+			t.Errorf("seed %d, %s at %s, %+v: got %v, %v", seed, model, level, w, v.Kind, v.Warnings())
 		} else if answer := q.verify(t, result, unchanged); answer.Answer != verify.Accepted {
 			t.Errorf("seed %d, %s at %s, %+v: the proof is %v: %s", seed, model, level, w, answer.Answer, answer.Reason)
 		}

@@ -50,7 +50,7 @@ func TestProofsOfBoundsWithGuarantees(t *testing.T) {
 		verdict := result.Report.Verdict.Kind
 		// A pass that has left positions unchecked must be neither accepted nor refused; see ignores_positions in the manual.
 		wantAnswer := verify.Accepted
-		if slices.ContainsFunc(result.Report.Verdict.Warnings, remark.PositionsUnchecked.Is) {
+		if slices.ContainsFunc(result.Report.Verdict.Warnings(), remark.PositionsUnchecked.Is) {
 			wantAnswer = verify.NotCheckable
 			unchecked++
 		}

@@ -108,7 +108,7 @@ func TestFlickerInLongHistory(t *testing.T) {
 		for want, ops := range map[spec.Kind][]operation{spec.Consistent: correct, spec.Violation: faulty} {
 			q := newRequest(t, dir, w.text(ops, model), model, level, w.oracle)
 			if v := q.check(t, 1_000_000).Report.Verdict; v.Kind != want || v.LeavesUnchecked(spec.ClausePositions) {
-				t.Errorf("seed %d, %s at %s: got %v, want %v; %v", seed, model, level, v.Kind, want, v.Warnings)
+				t.Errorf("seed %d, %s at %s: got %v, want %v; %v", seed, model, level, v.Kind, want, v.Warnings())
 			}
 		}
 	}
@@ -195,7 +195,7 @@ func TestWatchingValidityGetsAReservation(t *testing.T) {
 	ops := []operation{put(1, x, 1, 5), put(2, x, 2, noHint), get(1, x, 1, 6), get(0, x, 9, 6)}
 	q := newRequest(t, t.TempDir(), timestamps.text(ops, "kv"), "kv", watchingLevel, timestamps.oracle)
 	if v := q.check(t, 0).Report.Verdict; v.Kind != spec.Consistent || !v.LeavesUnchecked(spec.ClausePositions) {
-		t.Errorf("got %v, %v", v.Kind, v.Warnings)
+		t.Errorf("got %v, %v", v.Kind, v.Warnings())
 	}
 }
 
@@ -261,7 +261,7 @@ func TestSpansUnderValidityThatExcusesReads(t *testing.T) {
 		for want, ops := range map[spec.Kind][]operation{spec.Consistent: correct, spec.Violation: faulty} {
 			q := newRequest(t, dir, w.text(ops, model), model, excusingLevel, w.oracle)
 			if v := q.check(t, 0).Report.Verdict; v.Kind != want {
-				t.Errorf("seed %d: got %v, want %v; %v", seed, v.Kind, want, v.Warnings)
+				t.Errorf("seed %d: got %v, want %v; %v", seed, v.Kind, want, v.Warnings())
 			}
 		}
 	}

@@ -46,8 +46,8 @@ func TestTimeoutsCostFewStates(t *testing.T) {
 			files := writeCase(t, t.TempDir(), loggen.Generate(rand.New(rand.NewPCG(1, 2)), shape))
 			files.options.MaxStates = statesPerOp * ops
 			verdict := files.check(t).Report.Verdict
-			if verdict.Kind != spec.Consistent || verdict.IgnoresGaps {
-				t.Errorf("got %v, with the warnings %v", verdict.Kind, verdict.Warnings)
+			if verdict.Kind != spec.Consistent || verdict.IgnoresGaps() {
+				t.Errorf("got %v, with the warnings %v", verdict.Kind, verdict.Warnings())
 			}
 		})
 	}
@@ -126,9 +126,9 @@ func TestUndecidedGapsLeaveAPassWithAWarning(t *testing.T) {
 	files.options = pinyon.Options{Engine: "search", MaxStates: 1_000_000} // without the walk, Pinyon gives up at once
 	result := files.check(t)
 	verdict := result.Report.Verdict
-	isAboutGaps := func(w spec.Warning) bool { return w.Brief == "the gaps in the log were not checked" }
-	if verdict.Kind != spec.Consistent || !slices.ContainsFunc(verdict.Warnings, isAboutGaps) {
-		t.Fatalf("got %v, with the warnings %v", verdict.Kind, verdict.Warnings)
+	isAboutGaps := func(w spec.Remark) bool { return w.Brief == "the gaps in the log were not checked" }
+	if verdict.Kind != spec.Consistent || !slices.ContainsFunc(verdict.Warnings(), isAboutGaps) {
+		t.Fatalf("got %v, with the warnings %v", verdict.Kind, verdict.Warnings())
 	}
 	proof := proofOf(t, result)
 	if got := files.verify(t, proof); got.Answer != verify.Accepted || len(got.Notes) == 0 {

@@ -14,6 +14,7 @@ import (
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
+	"pinyon/internal/remark"
 	"pinyon/models"
 )
 
@@ -29,10 +30,10 @@ func Of(r *pipeline.Result) (*verify.File, error) {
 		return nil, errs.Usagef("a proof covers every key; it cannot be made with --key or --fail-fast")
 	}
 	v := *report.Verdict
-	// A pass that missed a requirement of --require, which Unmet then lists, was made vacuous. A proof is not
+	// A pass that missed a requirement, or has a warning, was made vacuous. A proof is not
 	// about requirements, so restore the verdict from those of the keys. Of a vacuous verdict and a pass, Worse
 	// returns the pass.
-	for i := 0; v.Unmet != nil && i < len(v.Parts); i++ {
+	for i := 0; remark.Unmet(v.Remarks) != nil && i < len(v.Parts); i++ {
 		v.Kind = spec.Worse(v.Kind, v.Parts[i].Kind)
 	}
 	p := verify.NewFile(report.Subject, report.Level, &v)

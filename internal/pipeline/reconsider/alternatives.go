@@ -42,8 +42,8 @@ type trial struct {
 // amendment is what a trial does to the answer. The zero value does nothing.
 type amendment struct {
 	adopt    *answer // replaces the answer
-	warnings []spec.Warning
-	notices  []spec.Notice
+	warnings []spec.Remark
+	notices  []spec.Remark
 	err      error // there is no verdict
 	// isFinal says that the other changes of the alternative no longer matter, and isUndecided that this one has no
 	// verdict after all.
@@ -160,7 +160,7 @@ func (row alternative) try(ctx context.Context, first answer) (answer, error) {
 		case t.isMoot != nil && t.isMoot():
 		case outcome.isUndecided && t.effort == allowance.Decisive && !dependsOnMachine(t.other.Report.Verdict):
 			t.effort = allowance.Whole
-			t.isExhaustive = t.other.Report.Verdict.IgnoresGaps
+			t.isExhaustive = t.other.Report.Verdict.IgnoresGaps()
 			queue = append(queue, t.change)
 		default:
 			unsettled = append(unsettled, t)
@@ -202,10 +202,10 @@ func (a answer) amended(m amendment) answer {
 		a = *m.adopt
 	}
 	a.Report.Verdict = new(*a.Report.Verdict)
-	a.Report.Verdict.Warnings = append(slices.Clip(a.Report.Verdict.Warnings), m.warnings...)
-	a.Report.AddNotices(m.notices...)
+	a.Report.Verdict.AddRemarks(m.warnings...)
+	a.Report.AddRemarks(m.notices...)
 	return a
 }
 
 // warning returns the amendment that only adds w.
-func warning(w spec.Warning) amendment { return amendment{warnings: []spec.Warning{w}} }
+func warning(w spec.Remark) amendment { return amendment{warnings: []spec.Remark{w}} }

@@ -133,12 +133,12 @@ func restingOnGapsOf(v, other *spec.Verdict) *spec.Verdict {
 }
 
 // warnOfExcuse returns a warning if some key passes only under the design of t.
-func warnOfExcuse(t trial) []spec.Warning {
+func warnOfExcuse(t trial) []spec.Remark {
 	excused := excusedParts(t.first.Report.Verdict, t.other.Report.Verdict)
 	if len(excused) == 0 {
 		return nil
 	}
-	return []spec.Warning{excusedByDesign(t.first.designs().oracles, t.design, describeFailures(t.first.Subject, excused))}
+	return []spec.Remark{excusedByDesign(t.first.designs().oracles, t.design, describeFailures(t.first.Subject, excused))}
 }
 
 // withoutIdleRewrites returns s as if every transaction that writes a value changed something.
@@ -238,7 +238,7 @@ func withDepartures(oracles []order.Oracle, design []departure) (weaker []order.
 }
 
 // excusedByDesign returns the warning for a history that passes only with this design.
-func excusedByDesign(oracles []order.Oracle, design []departure, where string) spec.Warning {
+func excusedByDesign(oracles []order.Oracle, design []departure, where string) spec.Remark {
 	assumed := phrase.Join(design, " ", func(d departure) string { return d.assumption.Text })
 	settings := phrase.Join(design, ",", func(d departure) string { return d.Setting })
 	return remark.OtherDesign.OfOracle(oracles[design[0].oracle].Name).About(settings).Warning(

@@ -60,7 +60,7 @@ func nameSettings(ctx context.Context, t trial) amendment {
 	if consistency.LeavesResultsUnchecked(t.other.Report.Verdict) { // such a design may only hide the wrong result
 		excused = withoutUncheckedSuspects(ctx, a.Subject, excused)
 	}
-	hasNamedOne := slices.ContainsFunc(a.Report.Verdict.Warnings, remark.RestsOnAssumption.Is)
+	hasNamedOne := slices.ContainsFunc(a.Report.Verdict.Warnings(), remark.RestsOnAssumption.Is)
 	if len(excused) == 0 || len(design) > 1 && hasNamedOne {
 		return amendment{}
 	}

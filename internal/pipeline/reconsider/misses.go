@@ -66,7 +66,7 @@ func withoutStaleMisses(ctx context.Context, a answer) []change {
 func ignoreMisses(_ context.Context, t trial) amendment {
 	outcome := amendment{adopt: &t.other}
 	if t.other.Report.Verdict.Kind == spec.Consistent {
-		outcome.warnings = []spec.Warning{missesUnchecked}
+		outcome.warnings = []spec.Remark{missesUnchecked}
 	}
 	return outcome
 }

@@ -20,7 +20,7 @@ import (
 	"pinyon/internal/traits"
 )
 
-// ChooseOracles is the decide.OracleChooser of every check. At the level max-staleness, a guessed oracle joins the
+// ChooseOracles is the decide.OracleChooser of every check. Under a bound on staleness, a guessed oracle joins the
 // Definitions.
 func ChooseOracles(ctx context.Context, c *decide.Check) (runEngine func(context.Context) error) {
 	c.GuessOracle = lazyGuess(ctx, c.Subject, c.Options)
@@ -31,9 +31,7 @@ func ChooseOracles(ctx context.Context, c *decide.Check) (runEngine func(context
 	}
 	choose()
 	isGuessInForce := c.Guess.Used() != nil && len(c.Definitions.Oracles) > 0
-	// Under --require complete, a pass may not have the warning that comes with a dropped guess. That requirement is read
-	// from the engine's options, because the windows of a growing history have no requirements of their own.
-	mustKeepGuess := c.Options.Engine.IsExhaustiveFor(remark.InferredOracleUntested.Code)
+	mustKeepGuess := c.Options.Refuses(remark.InferredOracleUntested) // that warning comes with a dropped guess
 	// A second check that has a limit on its work only gives advice.
 	if !isGuessInForce || mustKeepGuess || traits.HasOptionalSteps(ctx) {
 		return c.RunEngine
@@ -51,12 +49,12 @@ func lazyGuess(ctx context.Context, s *spec.Subject, o *settings.Options) func()
 }
 
 // stalenessOracles returns the oracles for measuring staleness: those that were named, or else a
-// guess. At the level max-staleness, they are in force for the verdict too.
+// guess. Under a bound on staleness, they are in force for the verdict too.
 func stalenessOracles(
 	r *decide.Result, s *spec.Subject, o *settings.Options, guess func() *hints.OracleGuess,
 ) []order.Oracle {
 	d := &r.Definitions
-	_, bounded := d.Level.StalenessBound()
+	bounded := definitions.BoundsStaleness(d.Level)
 	// Oracles is nil if none was named, and empty after --oracle none. An explanation may ask for the guess later.
 	if d.Oracles == nil {
 		r.Report.Staleness.Guess = new(func() []order.Oracle { return guess().Oracles() })
@@ -73,9 +71,13 @@ func stalenessOracles(
 		remark.InferredOracle.Note(&r.Report, r.Guess.Notice(s.View.Hints))
 	}
 	if bounded && hinted != nil {
-		d.Oracles = hinted
 		// A proof must record on which keys the oracle was in force.
 		r.OracleScope = r.Guess.Used().Scope()
+		// Order across keys would make the other levels bound the lag of a whole replica, which nobody has asked for.
+		if _, isPerKey := d.Level.StalenessBound(); !isPerKey {
+			r.OracleScope.WithinKeys = true
+		}
+		d.Oracles = []order.Oracle{definitions.OracleScope{WithinKeys: r.OracleScope.WithinKeys}.Limit(hinted[0])}
 	}
 	return hinted
 }
@@ -116,10 +118,10 @@ func dropGuess(_ context.Context, t trial) amendment {
 			"If the store promises that order, pass --oracle %[2]s; if the hints mean something else, pass --oracle none",
 			rep.Path, c.Oracle, c.Doubt())}
 	}
-	rep.DropNotices(remark.InferredOracle.IsNotice)
+	rep.DropRemarks(remark.InferredOracle.Is)
 	if doubted && plain.Options.Staleness { // the measurements still use the guess
 		remark.InferredOracle.Note(rep, c.MeasuringNotice())
-		rep.Verdict.DropNotices(remark.NoHintsUsed.IsNotice)
+		rep.Verdict.DropRemarks(remark.NoHintsUsed.Is)
 	}
 	plain.Definitions.Oracles = nil // the user has not declined them
 	return amendment{adopt: &plain}

@@ -115,7 +115,7 @@ func testCandidate(ctx context.Context, s *spec.Subject, oracle order.Oracle, o 
 	hinted := test.Report.Verdict
 	noteLimit(c, hinted)
 	c.Settings = test.MeasuringOracles[0].Settings
-	c.Breaches = slices.DeleteFunc(hinted.Warnings, func(w spec.Warning) bool { return !remark.OtherDesign.Is(w) })
+	c.Breaches = slices.DeleteFunc(hinted.Warnings(), func(w spec.Remark) bool { return !remark.OtherDesign.Is(w) })
 	withHintedRead := hints.KeysWithHintedRead(s.View, oracle, placed)
 	failed := map[string]*spec.Part{}
 	for key, part := range partsByKey(s.View, hinted) {

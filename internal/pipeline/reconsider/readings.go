@@ -46,12 +46,9 @@ type otherReading struct {
 // change returns the change that checks the history under this reading.
 func (other otherReading) change(first answer) change {
 	c := change{reading: other, effort: allowance.Fair}
-	// A documented default leads only to a warning, but --require complete refuses a pass that has one.
 	differs, untried := other.warningKinds()
-	refusesWarning := first.Report.Verdict.Kind == spec.Consistent &&
-		(first.Options.Refuses(differs) || first.Options.Refuses(untried))
-	if other.basis == guessed.Inferred || other.basis == guessed.Default && refusesWarning {
-		c.effort = allowance.Decisive
+	if other.basis == guessed.Inferred || first.Options.Refuses(differs) || first.Options.Refuses(untried) {
+		c.effort = allowance.Decisive // the other verdict would change the exit status
 	}
 	c.condition = conditionOf(other.choices(false))
 	c.advice = fmt.Sprintf("say which reading is right. If %s, pass %s. If %s, pass %s",
@@ -62,8 +59,11 @@ func (other otherReading) change(first answer) change {
 
 // warningKinds returns the warnings that this reading gives another verdict, and that it was not decided.
 func (other otherReading) warningKinds() (differs, untried remark.Kind) {
-	if other.isUnit {
+	switch {
+	case other.isUnit:
 		return remark.DefaultUnit, remark.UnitUntried
+	case other.basis == guessed.Defined:
+		return remark.DefaultReading.Excused(), remark.ReadingUntried.Excused()
 	}
 	return remark.DefaultReading, remark.ReadingUntried
 }
@@ -88,7 +88,7 @@ func (a answer) changesOfBasis(bases ...guessed.Basis) (changes []change) {
 }
 
 func otherReadings(_ context.Context, a answer) []change {
-	return a.changesOfBasis(guessed.Inferred, guessed.Default)
+	return a.changesOfBasis(guessed.Inferred, guessed.Default, guessed.Defined)
 }
 
 func advisedReadings(_ context.Context, a answer) []change { return a.changesOfBasis(guessed.Advice) }
@@ -139,12 +139,9 @@ func (a answer) warnOfGuesses() {
 	if !isLastWord(&a.Result, a.Options) {
 		return
 	}
-	isAboutReading := func(w spec.Warning) bool { return remark.DefaultReading.Is(w) || remark.ReadingUntried.Is(w) }
-	if a.Ambiguity == nil && !slices.ContainsFunc(verdict.Warnings, isAboutReading) {
+	isAboutReading := func(w spec.Remark) bool { return remark.DefaultReading.Is(w) || remark.ReadingUntried.Is(w) }
+	if a.Ambiguity == nil && !slices.ContainsFunc(verdict.Warnings(), isAboutReading) {
 		warnOfMisreadResults(&a.Result, a.guesses)
-	}
-	for _, c := range a.changesOfBasis(guessed.Costly) {
-		a.Warn(c.reading.untriedWarning("would take longer than the check itself"))
 	}
 	unchecked := slices.Clone(a.Input.AnswerRemarks.Unchecked)
 	for _, g := range a.guesses {
@@ -393,7 +390,7 @@ func (t trial) reportDisagreement() amendment {
 }
 
 // untriedWarning is for a reading that was not decided. why completes the clause "because they ...".
-func (other otherReading) untriedWarning(why string) spec.Warning {
+func (other otherReading) untriedWarning(why string) spec.Remark {
 	flags := flagsOf(other.choices(false))
 	_, kind := other.warningKinds()
 	return kind.About(flags).Warning(

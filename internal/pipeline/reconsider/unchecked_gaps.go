@@ -17,7 +17,7 @@ import (
 // vanish without the gaps, and nothing shows that the change explains it.
 func (t trial) onlySkipsGaps(ctx context.Context) bool {
 	mayRestOnGaps := func(p *spec.Part) bool { return p.MayRestOnGaps }
-	if !t.other.Report.Verdict.IgnoresGaps || !slices.ContainsFunc(violatedParts(t.first.Report.Verdict), mayRestOnGaps) {
+	if !t.other.Report.Verdict.IgnoresGaps() || !slices.ContainsFunc(violatedParts(t.first.Report.Verdict), mayRestOnGaps) {
 		return false
 	}
 	lenient := change{oracles: algo.Map(t.first.Report.CheckedOracles, withoutGaps), effort: t.effort, purpose: t.purpose}
@@ -40,7 +40,7 @@ func (t trial) explainsBeginning(ctx context.Context) bool {
 		return false
 	}
 	changed, _ := t.other.checkAgain(ctx, shorter)
-	return changed.Report.Verdict.Kind == spec.Consistent && !changed.Report.Verdict.IgnoresGaps
+	return changed.Report.Verdict.Kind == spec.Consistent && !changed.Report.Verdict.IgnoresGaps()
 }
 
 // beginningOf returns s as it stood at a time when ops, and all that overlap them, had got their answers. A write that

@@ -9,6 +9,7 @@ import (
 
 	"pinyon/internal/allowance"
 	"pinyon/internal/pipeline/decide"
+	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/pipeline/settings"
 	guessed "pinyon/internal/reading"
@@ -80,7 +81,7 @@ func (a answer) adoptAlternatives(ctx context.Context) (answer, error) {
 	started := a.Options.Started.Add(a.DecodingTime) // when the engine began
 	isUsersQuestion := a.allowance == nil
 	a, err := a.withDesigns(ctx).tryAlternatives(ctx, true /* mayBeAdopted */)
-	if _, bounded := a.Definitions.Level.StalenessBound(); bounded && a.Guess != nil && a.Guess.RanOut != "" {
+	if definitions.BoundsStaleness(a.Definitions.Level) && a.Guess != nil && a.Guess.RanOut != "" {
 		const advice = "name an oracle with --oracle, or pass --oracle none"
 		a = a.withhold("the hints are used in another way", advice, a.Guess.RanOut)
 	}

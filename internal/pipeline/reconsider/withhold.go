@@ -31,8 +31,8 @@ func (a answer) withhold(condition, advice, ranOut string) answer {
 	}
 	v := new(*first)
 	v.Kind = spec.Unknown
-	v.Warnings = slices.DeleteFunc(slices.Clone(v.Warnings), func(w spec.Warning) bool {
-		return !remark.KindOf(w.Code).Verdicts.Include(spec.Unknown)
+	v.DropRemarks(func(r spec.Remark) bool {
+		return r.Weight != spec.Notice && !remark.KindOf(r.Code).Verdicts.Include(spec.Unknown)
 	})
 	v.Parts = algo.Map(v.Parts, func(p spec.Part) spec.Part {
 		if p.Kind != first.Kind || p.Skipped {

@@ -36,7 +36,7 @@ type Options struct {
 	MaxStaleness string // a bound such as "2s" or "3", in place of Level
 	Oracles      []string
 	Require      []string        // conditions for a pass, such as "ok(put) > 100"
-	Allow        require.Allowed // the warnings that the condition "complete" accepts
+	Allow        []string        // the codes of the warnings that a verdict may have
 	Definitions  definitions.Set // definitions that are already loaded; they win over the names
 
 	// How to read the file. Together lists more files of the same run, to be merged with it.
@@ -83,6 +83,8 @@ type Options struct {
 	FirstCall *int64
 	// IsRound says that the history is one of the many rounds of a stress test, which itself says how much it has tested.
 	IsRound bool
+	// IsPart says that the caller settles the verdict, since only it knows which warnings hold for the whole history.
+	IsPart bool
 
 	KeepsRequests  bool      // the history is to be written, and may later be merged with other attempts
 	SeeksViolation bool      // a check follows, which refuses a disputed result unless it finds one
@@ -91,19 +93,17 @@ type Options struct {
 	Started        time.Time // when the history had been read
 }
 
-// Refuses reports whether a warning of this kind makes a pass vacuous.
-func (o *Options) Refuses(kind remark.Kind) bool {
-	return slices.ContainsFunc(o.Require, require.IsComplete) && !o.Allow.Has(kind)
-}
+// Policy returns what the user has said about warnings.
+func (o *Options) Policy() remark.Policy { return remark.PolicyOf(o.Require, o.Allow) }
 
-// SearchAsRequired lets a search use the whole budget, if the requirements would refuse the warning that it leaves when
-// it gives up.
+// Refuses reports whether a warning of this kind keeps a history from passing.
+func (o *Options) Refuses(kind remark.Kind) bool { return o.Policy().Refuses(kind) }
+
+// SearchAsRequired lets a search use the whole budget, if the warning that it leaves when it gives up would be refused.
 func (o *Options) SearchAsRequired() {
-	if slices.ContainsFunc(o.Require, require.IsComplete) {
-		allowed := o.Allow // a stream clears o.Allow afterwards
-		o.Engine.Exhaustive = true
-		o.Engine.ExhaustiveFor = func(code string) bool { return !allowed.Has(remark.KindOf(code)) }
-	}
+	policy := o.Policy()
+	o.Engine.Exhaustive = true
+	o.Engine.ExhaustiveFor = func(code string) bool { return policy.Refuses(remark.KindOf(code)) }
 }
 
 // Validate checks everything but the names of definitions.
@@ -132,8 +132,8 @@ func (o *Options) Validate() error {
 			return err
 		}
 	}
-	if err := o.Allow.Validate(o.Require); err != nil {
-		return err
+	if err := remark.ValidateAllowed(o.Allow); err != nil {
+		return errs.Usagef("%v", err)
 	}
 	if _, err := guessed.ParseAnswers(o.Answers); err != nil {
 		return errs.Usagef("--answer: %v", err)

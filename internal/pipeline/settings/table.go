@@ -13,8 +13,8 @@ import (
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/definitions"
-	"pinyon/internal/pipeline/internal/require"
 	guessed "pinyon/internal/reading"
+	"pinyon/internal/remark"
 )
 
 // topics is a set of topics. The settings of one topic are always taken together.
@@ -112,8 +112,8 @@ var settings = []setting{
 	{"Options.Staleness", "--staleness", aboutMeasurements, func(g given) bool { return g.Staleness }},
 	{"Options.Anomalies", "--anomalies", aboutMeasurements, func(g given) bool { return g.Anomalies }},
 	{"Options.Require", "--require", aboutRequirements,
-		func(g given) bool { return !algo.All(g.Require, require.IsComplete) }}, // every check can be complete
-	{"Options.Allow", "--allow", aboutRequirements, func(given) bool { return false }}, // it only qualifies "complete"
+		func(g given) bool { return !algo.All(g.Require, remark.IsComplete) }}, // every check can be complete
+	{"Options.Allow", "--allow", aboutRequirements, func(given) bool { return false }}, // every check can have warnings
 	{"Options.Key", "--key", aboutKey, func(g given) bool { return g.Key != nil }},
 	{"Options.Ignore", "--ignore", aboutIgnoring, func(g given) bool { return len(g.Ignore) > 0 }},
 

@@ -82,7 +82,7 @@ func (t Taker) RefusedFlag(o *Options) string {
 }
 
 // WarnOfIdle returns a warning for each setting, of o or of the header h, that has no effect on a check of the kind t.
-func (t Taker) WarnOfIdle(o *Options, h *history.Header, model string, v *history.View) (warnings []spec.Warning) {
+func (t Taker) WarnOfIdle(o *Options, h *history.Header, model string, v *history.View) (warnings []spec.Remark) {
 	for _, s := range settings {
 		if !s.isSet(given{o, h}) {
 			continue
@@ -93,7 +93,13 @@ func (t Taker) WarnOfIdle(o *Options, h *history.Header, model string, v *histor
 			if strings.HasSuffix(s.field, ".ClockError") && v.Order == history.ByLine && !v.Untimed {
 				brief += " on the order of events"
 			}
-			warnings = append(warnings, remark.SettingUnused.About(s.shown).Warning(brief, brief+", because "+why))
+			kind := remark.SettingUnused.About(s.shown)
+			// A header is written for every check of its history. A setting about the search asks for no result, and
+			// one about times is idle only if something else gives the order of the events.
+			if strings.HasPrefix(s.field, "Header.") || s.topic == aboutSearch || s.topic == aboutTimes {
+				kind = kind.Excused()
+			}
+			warnings = append(warnings, kind.Warning(brief, brief+", because "+why))
 		}
 	}
 	return warnings

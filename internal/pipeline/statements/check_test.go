@@ -107,8 +107,8 @@ func (q question) checkWithin(t *testing.T, states int64) outcome {
 	}
 	// Any warning makes the requirement "complete" refuse a pass.
 	pass := completePass
-	for _, warning := range result.Report.Verdict.Warnings {
-		if warning.Unchecked != "" {
+	for _, warning := range result.Report.Verdict.Warnings() {
+		if warning.Clause != "" {
 			return partialPass
 		}
 		pass = assumingPass

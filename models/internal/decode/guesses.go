@@ -42,7 +42,7 @@ func (b *Binder) Guesses(violated bool) (guesses []reading.Guess) {
 			add(b.guessDropped(t))
 		}
 		addAboutAnswers(g)
-		addAboutAnswers(b.guessInverted(t, stated, violated))
+		addAboutAnswers(b.guessInverted(t, violated))
 		addAboutAnswers(b.guessConstantSuccess(t, violated))
 	}
 	if violated {
@@ -129,7 +129,7 @@ func (b *Binder) tallyResults(stated reading.Answers, violated bool) (tallies []
 			continue
 		}
 		// A pass can rest on results that were taken for successes without being understood.
-		mayHide := b.mayIgnoreResults(o) || b.mayBeDeclined(o) && h.Len() <= fewOperations
+		mayHide := b.mayIgnoreResults(o)
 		isRead := o.returnsStoredValue() || o.returnsMembers() || o.testsPresence()
 		isCount := o.completion == CompletionMayEcho || b.hasOtherCount(o)
 		mayBlame := b.mayBeDeclined(o) || b.releases(o) || isCount || isRead

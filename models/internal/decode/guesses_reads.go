@@ -56,8 +56,8 @@ func (b *Binder) guessesAboutReads(t *tally) []reading.Guess {
 	}
 	// Jepsen's format says that the value of a read is what it read, so another form is a bug in the test's client.
 	if b.isJepsen() {
-		value.Basis = reading.Default
-		nothing.Basis = reading.Default
+		value.Basis = reading.Defined
+		nothing.Basis = reading.Defined
 	}
 	return []reading.Guess{nothing, failure, value}
 }

@@ -299,12 +299,8 @@ func (t *tally) statementsFor(c convention, returnsData bool) string {
 	return c.named + "=" + refused + ",*=" + reading.OK
 }
 
-// fewCalls is how many results of 0 and 1 may fit a history by chance if they are taken the wrong way round. They are
-// counted only in a history of at most fewOperations.
-const (
-	fewCalls      = 4
-	fewOperations = 64
-)
+// fewCalls is how many results may fit a history by chance if they are taken the wrong way round.
+const fewCalls = 4
 
 // mayHideFault reports whether a pass may rest on not following the convention c. That is so if c refuses a result that
 // decoding took for a success without knowing it, and nothing shows that such a call took effect.
@@ -313,16 +309,7 @@ func (b *Binder) mayHideFault(t *tally, c convention, chosen map[history.Value]s
 	isKnownSuccess := func(v history.Value) bool {
 		return becomesRefusal(v) && history.ResultOf(v) == history.ResultSucceeded
 	}
-	// Exit statuses are the counts 0 and 1 the wrong way round. Where no later call can confirm a success, both may fit
-	// by chance, but only a few calls.
-	areExitStatuses := c.namesGrant && c.named == "0" && t.all(IsZeroOrOne)
-	if !b.dropsResults(t.o) || !t.has(becomesRefusal) {
-		wasCounted := b.dropsResults(t.o) || b.recorded.Len() <= fewOperations
-		// A command that has only ever exited with 0 does not show that it tells a missing key from a deleted one.
-		saysNothing := t.o.asks == WhetherFound && t.all(between(0, 0))
-		return areExitStatuses && wasCounted && !saysNothing && t.calls() <= fewCalls
-	}
-	if t.has(isKnownSuccess) && !areExitStatuses {
+	if !b.dropsResults(t.o) || !t.has(becomesRefusal) || t.has(isKnownSuccess) {
 		return false
 	}
 	// Beside the status of a success, that of an error is no id, even if its call took effect. Nor does it

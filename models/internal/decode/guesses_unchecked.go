@@ -49,11 +49,7 @@ func (b *Binder) guessDropped(t *tally) reading.Guess {
 func (b *Binder) guessEchoedElement(t *tally) reading.Guess {
 	a := b.alternative(t, t.echo, "null="+reading.Value+",*="+reading.Value, "only repeats the input",
 		"null="+reading.Refused+",*="+reading.OK, "says that the call changed something, and null that it did not")
-	g := reading.Guess{Basis: reading.Default, Alternatives: []reading.Alternative{a}}
-	if b.recorded.Len() > manyOperations {
-		g.Basis = reading.Costly
-	}
-	return g
+	return reading.Guess{Basis: reading.Default, Alternatives: []reading.Alternative{a}}
 }
 
 // sumOf returns the operation that is like o but returns the new value, or nil.

@@ -14,18 +14,14 @@ import (
 	"pinyon/internal/reading"
 )
 
-// manyOperations is the length above which a pass is not checked again only to save a warning.
-const manyOperations = 10_000
-
 // guessConstantSuccess is for an update that always returned the same success, and never said that it changed
-// nothing. The count 1, and a set's true, are taken for a change, which may blame a correct store. Any other success is
-// taken for an acknowledgement, which may hide a fault.
+// nothing. The count 1, and a set's true, are taken for a change, which may blame a correct store. A delete's true is
+// taken for an acknowledgement, which may hide a fault. A word such as OK is never more than that.
 func (b *Binder) guessConstantSuccess(t *tally, violated bool) (g reading.Guess) {
 	if t.o.asks != WhetherChanged && t.o.asks != WhetherFound || !b.mayBeDeclined(t.o) {
 		return g
 	}
 	const saysChanged, isStatus = "says that the call changed something", "is only a status"
-	isSuccessWord := func(v history.Value) bool { return history.WordOf(v) == history.WordSuccess }
 	r := result{value: history.True, first: t.firstSuccess}
 	changed := "true=" + reading.Value
 	switch {
@@ -33,9 +29,6 @@ func (b *Binder) guessConstantSuccess(t *tally, violated bool) (g reading.Guess)
 	case violated && t.all(between(1, 1)) && t.booleans == 0:
 		r = t.results[0]
 		changed = nameOf(r.value) + "=" + reading.Value
-	case !violated && len(t.results) == 1 && t.all(isSuccessWord) && !b.isJepsen():
-		r = t.results[0]
-		changed = nameOf(r.value) + "=1"
 	default:
 		return g
 	}
@@ -46,10 +39,6 @@ func (b *Binder) guessConstantSuccess(t *tally, violated bool) (g reading.Guess)
 	if !violated {
 		g.Basis = reading.Default
 		a.Chosen, a.Other = a.Other, a.Chosen
-		// An update that must have changed something takes much longer to check than one that may have.
-		if b.recorded.Len() > manyOperations {
-			g.Basis = reading.Costly
-		}
 	}
 	g.Alternatives = []reading.Alternative{a}
 	return g
@@ -58,9 +47,7 @@ func (b *Binder) guessConstantSuccess(t *tally, violated bool) (g reading.Guess)
 // guessInverted is for an update that may return the state which it found, or an error flag, instead of its
 // success. A test-and-set returns false if the lock was free, and some maps and sets say whether the key was present.
 // Any other update is suspected only if its results are unlikely to fit the wrong way round by chance.
-//
-// stated has all of the user's statements about answers.
-func (b *Binder) guessInverted(t *tally, stated reading.Answers, violated bool) (g reading.Guess) {
+func (b *Binder) guessInverted(t *tally, violated bool) (g reading.Guess) {
 	isAcquire := b.IsRelease != nil && !b.IsRelease(t.o.F)
 	isTestAndSet := isAcquire && strings.HasSuffix(t.o.F, "acquire") // and not one mode of a read-write lock
 	takesWhatIsFree := isTestAndSet || t.o.F == "put-if-absent" || t.o.asks == WhetherChanged
@@ -81,11 +68,8 @@ func (b *Binder) guessInverted(t *tally, stated reading.Answers, violated bool) 
 	case violated && neverReleases:
 	// The true and false of a table may be what its mapping has stated.
 	case violated && takesWhatIsFree && h.Format != "table":
-	// A pass is in doubt if nobody got the lock, or if the clients behave as if false had given it to them.
-	case !violated && isAcquire && (!t.hasSuccess || b.someLockWasReleased(returned(history.False))):
-		g.Basis = reading.Default
-	// A few answers may also fit by chance, and the user has had to explain those of another operation.
-	case !violated && t.booleans <= fewCalls && stated.For(history.False) != nil:
+	// A pass is in doubt only if the clients behave as if false had given them the lock.
+	case !violated && isAcquire && b.someLockWasReleased(returned(history.False)):
 		g.Basis = reading.Default
 	default:
 		return g
@@ -212,7 +196,7 @@ func (b *Binder) guessOtherCount(t *tally) reading.Guess {
 	a.Other.Value = reading.Renaming(t.f, otherCount[t.o.F])
 	g := reading.Guess{Alternatives: []reading.Alternative{a}}
 	if t.o.completion != CompletionMayEcho || strings.HasSuffix(opname.Fold(t.f), "get") {
-		g.Basis = reading.Default
+		g.Basis = reading.Defined
 	}
 	return g
 }

@@ -117,11 +117,7 @@ func (x *trial) agree(h *simulated.History, level string) {
 	}
 	got := open(x, h, level)
 	for door, v := range got {
-		kind := want.Kind
-		if door == "Record" && want.Report.Verdict.NoWrites != "" {
-			kind = spec.Vacuous
-		}
-		if v.Kind != kind {
+		if v.Kind != want.Kind {
 			x.fail(h, "level %q: CheckRaw: %v\nbut %s: %+v", level, want, door, v)
 		}
 		if a, b := deciders(v), deciders(got["consistency.Check"]); !slices.Equal(a, b) {

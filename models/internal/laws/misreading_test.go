@@ -67,8 +67,8 @@ func (x *trial) outcomeOf(r recording) outcome {
 	if err != nil {
 		return outcome{err: err}
 	}
-	messages := slices.Concat(result.Report.Notices, result.Report.Verdict.Notices)
-	for _, w := range result.Report.Verdict.Warnings {
+	messages := slices.Concat(result.Report.Notices().Texts(), result.Report.Verdict.Notices().Texts())
+	for _, w := range result.Report.Verdict.Warnings() {
 		messages = append(messages, w.Text)
 	}
 	return outcome{kind: result.Kind, messages: messages}

@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/gomodel"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
@@ -31,7 +32,7 @@ func (x *trial) told(text string, e models.Entry, following bool) string {
 		return err.Error()
 	}
 	x.count[r.Kind.String()]++
-	all := fmt.Sprintln(r.Report.Rules, r.Report.Verdict.NoWrites, r.Report.Verdict.Notices, report.Summary(r.Report.Verdict))
+	all := fmt.Sprintln(r.Report.Rules, remark.NoWrites.In(r.Report.Verdict.Remarks), r.Report.Verdict.Notices().Texts(), report.Summary(r.Report.Verdict))
 	if r.Kind != pinyon.Violation {
 		return all
 	}

@@ -211,9 +211,9 @@ func DoubtModel(ctx context.Context, c *scope.Case, v *spec.Verdict) {
 	if v.Kind == spec.Consistent {
 		// This probe makes a limited number of calls. It has no limit on its work, since it would then miss mistakes in
 		// models with large states.
-		probe := func() { v.Warnings = append(v.Warnings, warnOfUncheckedResults(ctx, c, v)...) }
+		probe := func() { v.AddRemarks(warnOfUncheckedResults(ctx, c, v)...) }
 		if spec.Interrupted(func() { spec.Speculate(probe) }) {
-			v.Warnings = append(v.Warnings, remark.WarningOfCutProbe(ctx))
+			v.AddRemarks(remark.WarningOfCutProbe(ctx))
 		}
 		return
 	}

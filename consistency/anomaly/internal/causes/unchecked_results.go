@@ -50,7 +50,7 @@ type resultUse struct {
 
 // warnOfUncheckedResults warns of each operation whose results vary, although the model accepts any of them.
 // It panics with spec.ErrInterrupted if ctx ends first.
-func warnOfUncheckedResults(ctx context.Context, c *scope.Case, v *spec.Verdict) (warnings []spec.Warning) {
+func warnOfUncheckedResults(ctx context.Context, c *scope.Case, v *spec.Verdict) (warnings []spec.Remark) {
 	s := c.Subject
 	if c.WithResults == nil || s.View.N < 2 || c.Finds != nil || s.Transactional {
 		return nil

@@ -114,7 +114,7 @@ func TestWeakPassIsExplained(t *testing.T) {
 			return (len(texts) == 0) == (want == "") && strings.Contains(strings.Join(texts, "\n"), want)
 		}
 		verdict := r.Report.Verdict
-		if r.Kind != spec.Consistent || !says(r.Report.WarningLines(), c.warning) || !says(verdict.Notices, c.notice) {
+		if r.Kind != spec.Consistent || !says(r.Report.WarningLines(), c.warning) || !says(verdict.Notices().Texts(), c.notice) {
 			t.Errorf("%s at %s, %q: want a pass with the warning %q and the notice %q, got\n%v",
 				c.model, c.level, c.lines, c.warning, c.notice, r)
 		}

@@ -18,7 +18,7 @@ import (
 	"pinyon/internal/traits"
 )
 
-// noteNoWrites sets p.Verdict.NoWrites, a sentence for the user, if the history passed, writes were tried, and
+// noteNoWrites warns if the history passed, writes were tried, and
 // none was acknowledged or seen. In case of doubt, a write counts as acknowledged or seen. isCut says that
 // p.ctx has left the question open.
 func (p pass) noteNoWrites() (isCut bool) {
@@ -43,9 +43,9 @@ func (p pass) noteNoWrites() (isCut bool) {
 		}
 		switch n := p.newEffects(all).countPendingWrites(); {
 		case n == 1:
-			p.Verdict.NoWrites = "the only write was neither acknowledged nor seen"
+			p.Verdict.AddRemarks(WarningOfNoWrites("the only write was neither acknowledged nor seen"))
 		case n > 1:
-			p.Verdict.NoWrites = fmt.Sprintf("none of the %d writes was acknowledged or seen", n)
+			p.Verdict.AddRemarks(WarningOfNoWrites(fmt.Sprintf("none of the %d writes was acknowledged or seen", n)))
 		}
 		return nil
 	})

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/internal/remark"
+
 	"pinyon"
 )
 
@@ -67,7 +69,7 @@ func TestNoWritesIsNotSaidInDoubt(t *testing.T) {
 		"the start is unknown":  checkInTurn(t, pinyon.Options{Model: "kv", InitUnknown: true}, `info "f":"put","key":"k","in":1`, "ok "+get+`,"out":1`),
 		"another model's write": checkInTurn(t, pinyon.Options{Model: "s=set-final, *=kv"}, `ok "f":"add","key":"s","in":1`, `fail "f":"put","key":"k","in":1`, "ok "+get+`,"out":null`),
 	} {
-		if r.Kind != pinyon.Consistent || r.Report.Verdict.NoWrites != "" {
+		if r.Kind == pinyon.Violation || remark.NoWrites.In(r.Report.Verdict.Remarks) {
 			t.Errorf("%s: %v", name, r)
 		}
 	}

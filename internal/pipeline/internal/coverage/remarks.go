@@ -3,11 +3,13 @@ package coverage
 // This file derives the warnings and notices about a pass that has tested little.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"time"
 
+	"pinyon/consistency"
 	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
@@ -63,11 +65,11 @@ func Assess(ctx context.Context, in *report.Input, calls Calls, o *settings.Opti
 	}
 	remark.MostlyErrors.Note(v, p.noteErrors()...)
 	if v.Kind == spec.Consistent {
-		v.Warnings = slices.Concat(v.Warnings, p.warnOfBounds(), p.warnOfClockError())
+		v.AddRemarks(slices.Concat(p.warnOfBounds(), p.warnOfClockError())...)
 		isCut = p.remarkOnChanges() || isCut
 	}
-	if isCut && !slices.ContainsFunc(v.Warnings, remark.ModelNotProbed.Is) {
-		v.Warnings = append(v.Warnings, remark.WarningOfCutProbe(ctx))
+	if isCut && !slices.ContainsFunc(v.Warnings(), remark.ModelNotProbed.Is) {
+		v.AddRemarks(remark.WarningOfCutProbe(ctx))
 	}
 	in.Budget.Spent = max(in.Budget.Spent, v.Elapsed) + time.Since(start)
 	in.TestedWithin = p.tableOnDemand(in.TimeToExplain())
@@ -80,25 +82,29 @@ func Assess(ctx context.Context, in *report.Input, calls Calls, o *settings.Opti
 // exit status depends on it.
 func (p pass) remarkOnChanges() (isCut bool) {
 	v := p.Verdict
-	mayHaveChange := false
-	if v.NoWrites == "" {
-		mayHaveChange, isCut = p.mayHaveChange()
+	if remark.NoWrites.In(v.Remarks) {
+		return false
 	}
+	mayHaveChange, isCut := p.mayHaveChange()
 	if mayHaveChange {
 		remark.NoOverlap.Note(v, p.noteNoOverlap())
-	} else {
-		v.Warnings = append(v.Warnings, WarningOfNoChange(v))
+		return isCut
 	}
+	kind := remark.NothingChanged
+	view := p.Subject.View
+	isAcknowledgedWrite := func(x int32) bool { return !view.Info[x] && !view.Read[x] }
+	if view.Read != nil && slices.ContainsFunc(view.Positions(), isAcknowledgedWrite) { // such as a delete of an absent key
+		kind = kind.Excused()
+	}
+	v.AddRemarks(warningOfNoChange(kind, "no call changed anything"))
 	return isCut
 }
 
-// WarningOfNoChange returns the warning for the pass v of a history in which no call changed anything.
-func WarningOfNoChange(v *spec.Verdict) spec.Warning {
-	brief := v.NoWrites
-	if brief == "" {
-		brief = "no call changed anything"
-	}
-	return remark.NothingChanged.Warning(brief, brief+", so the results were only compared with the initial state. "+
+// WarningOfNoWrites returns the warning that writes were tried in vain. brief says so.
+func WarningOfNoWrites(brief string) spec.Remark { return warningOfNoChange(remark.NoWrites, brief) }
+
+func warningOfNoChange(kind remark.Kind, brief string) spec.Remark {
+	return kind.Warning(brief, brief+", so the results were only compared with the initial state. "+
 		"Check that the history has the writes, and that the store accepts them")
 }
 
@@ -152,7 +158,7 @@ func (p pass) noteNoOverlap() string {
 }
 
 // warnOfBounds warns of a bound on staleness that no read could have exceeded.
-func (p pass) warnOfBounds() []spec.Warning {
+func (p pass) warnOfBounds() []spec.Remark {
 	v := p.Subject.View
 	isWrite := func(x int32) bool { return !v.Read[x] && !v.Idle[x] }
 	longest, isBounded, hasRead := p.longestBound()
@@ -161,20 +167,34 @@ func (p pass) warnOfBounds() []spec.Warning {
 		return nil
 	case !hasRead:
 		const brief = "no read completed under the bound on staleness"
-		return []spec.Warning{remark.BoundWithoutReads.Warning(brief, brief+", so the bound was not tested. "+
+		return []spec.Remark{remark.BoundWithoutReads.Warning(brief, brief+", so the bound was not tested. "+
 			"Check that the reads succeed, and that the model knows them as reads")}
 	case longest.Time > 0 && !v.Untimed && longest.Time >= p.duration():
-		return warnOfLongBound(anomaly.Duration(int64(longest.Time)), p.adviceOnShortHistory())
+		return p.warnOfLongBound(anomaly.Duration(int64(longest.Time)), p.adviceOnShortHistory())
 	case longest.Versions > 0 && p.options.FirstCall == nil && longest.Versions >= int64(algo.Count(v.Positions(), isWrite)):
-		return warnOfLongBound(phrase.Count(int(longest.Versions), "write"), "Record a longer history")
+		return p.warnOfLongBound(phrase.Count(int(longest.Versions), "write"), "Record a longer history")
 	}
 	return nil
 }
 
-func warnOfLongBound(bound, advice string) []spec.Warning {
+func (p pass) warnOfLongBound(bound, advice string) []spec.Remark {
+	kind := remark.BoundTooLong
+	if p.hasNoStaleRead() { // then any bound holds, in any unit
+		kind = kind.Excused()
+	}
 	const brief = "the whole history fits within the bound"
-	return []spec.Warning{remark.BoundTooLong.Warning(brief,
+	return []spec.Remark{kind.Warning(brief,
 		fmt.Sprintf("%s of %s, so no read could have exceeded it. %s", brief, bound, advice))}
+}
+
+// hasNoStaleRead reports whether a brief check shows that no read has missed an acknowledged write.
+func (p pass) hasNoStaleRead() bool {
+	level, _ := consistency.LookupLevel("max-staleness:0")
+	const statesPerOperation = 1000
+	v, err := consistency.CheckSubject(p.ctx, cmp.Or(p.UnhintedSubject, p.Subject), level, consistency.Options{
+		Oracles: p.CheckedOracles, MaxStates: statesPerOperation * int64(p.Subject.View.N), Mute: true, FailFast: true,
+	})
+	return err == nil && v.Kind == spec.Consistent
 }
 
 // longestBound returns the greatest bounds that the level sets, in time and in versions. A field is not positive if there
@@ -210,7 +230,7 @@ func (p pass) longestBound() (longest history.Lag, isBounded, hasRead bool) {
 }
 
 // warnOfClockError warns if the level needs real time, and the clock error leaves none.
-func (p pass) warnOfClockError() []spec.Warning {
+func (p pass) warnOfClockError() []spec.Remark {
 	v := p.Subject.View
 	skew := time.Duration(v.Clock().MaxSkew())
 	if skew == 0 || skew < p.duration() || p.CheckedLevel.Order == nil {
@@ -221,7 +241,7 @@ func (p pass) warnOfClockError() []spec.Warning {
 	if algo.All(rules.Hard, func(s order.Source) bool { return s.Name != order.RealTimeName }) {
 		return nil
 	}
-	return []spec.Warning{remark.ClockErrorTooLong.Warning(
+	return []spec.Remark{remark.ClockErrorTooLong.Warning(
 		"the whole history is shorter than the clock error",
 		fmt.Sprintf("the whole history is shorter than the clock error of %s, so calls that different clocks have timed "+
 			"were allowed in any order. %s", anomaly.Duration(int64(skew)), p.adviceOnShortHistory()))}

@@ -18,11 +18,11 @@ import (
 // codesOf returns the codes of the warnings, and of this package's notices.
 func codesOf(r *pinyon.Result) string {
 	var codes []string
-	for _, w := range r.Report.Verdict.Warnings {
+	for _, w := range r.Report.Verdict.Warnings() {
 		codes = append(codes, strings.TrimSpace(w.Code+" "+w.About))
 	}
-	for _, n := range r.Report.Verdict.CodedNotices() {
-		if remark.MostlyErrors.IsNotice(n) || remark.NoOverlap.IsNotice(n) {
+	for _, n := range r.Report.Verdict.Notices() {
+		if remark.MostlyErrors.Is(n) || remark.NoOverlap.Is(n) {
 			codes = append(codes, n.Code)
 		}
 	}

@@ -39,7 +39,7 @@ type Given struct {
 // Complete fills the header of h, which was read from path, with what neither it nor
 // the options say: the model, from the operations, and what a Jepsen store records
 // of its test. It returns the notices that tell the user, and the models that fit too but promise something else.
-func Complete(h *history.Raw, path string, o Given) (notices []spec.Notice, rivals []string, err error) {
+func Complete(h *history.Raw, path string, o Given) (notices []spec.Remark, rivals []string, err error) {
 	note := func(kind remark.Kind, text string) { notices = append(notices, kind.Notices(text)...) }
 	model := o.Model
 	inferred := !o.HasModel()

@@ -79,31 +79,24 @@ type Calls interface {
 
 // Validate returns an error if text is not a requirement.
 func Validate(text string) error {
-	if IsComplete(text) {
+	if remark.IsComplete(text) {
 		return nil
 	}
 	_, err := parseRequirement(text)
 	return err
 }
 
-// Apply makes a pass vacuous if the history does not meet one of the requirements, which must be valid. It lists
-// those in v.Unmet. The verdicts of single keys stay as they are. about has the notes of the history.
-func Apply(requirements []string, allowed Allowed, v *spec.Verdict, calls Calls, about *history.About) {
+// Apply adds a remark to v for each of the requirements, which must be valid, that the history does not meet. about has
+// the notes of the history.
+func Apply(requirements []string, v *spec.Verdict, calls Calls, about *history.About) {
 	for _, text := range requirements {
-		if IsComplete(text) {
-			Complete(v, allowed)
+		if remark.IsComplete(text) { // it counts no operations
 			continue
 		}
 		req, _ := parseRequirement(text)
 		if why := req.whyUnmet(calls, anomaly.Faults(about)); why != "" {
-			v.Unmet = append(v.Unmet, fmt.Sprintf("required %s, but %s", req.text, why))
+			remark.RequirementUnmet.Note(v, fmt.Sprintf("required %s, but %s", req.text, why))
 		}
-	}
-	switch {
-	case v.Kind == spec.Violation || v.Kind == spec.Unknown:
-		remark.RequirementUnmet.Note(v, v.Unmet...)
-	case v.Unmet != nil:
-		v.Kind = spec.Vacuous
 	}
 }
 
