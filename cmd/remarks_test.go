@@ -16,7 +16,9 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/cmd/internal/cli"
 	"pinyon/engine/history/strictyaml"
+	"pinyon/engine/spec"
 	"pinyon/internal/remark"
 )
 
@@ -29,6 +31,7 @@ type remarkRow struct {
 	test    string
 	script  string
 	asserts string
+	status  string
 }
 
 func TestEachRemarkAppears(t *testing.T) {
@@ -60,6 +63,43 @@ func TestEachRemarkAppears(t *testing.T) {
 	}
 }
 
+// Each warning gives the status that its row has, and none once it is allowed. A row without a check is tried on a
+// verdict that has only this warning.
+func TestEachWarningGivesItsStatus(t *testing.T) {
+	rows := readRemarkRows(t)
+	others := func(code string) string {
+		return strings.Join(slices.DeleteFunc(remark.AllWarnings(), func(other string) bool { return other == code }), ",")
+	}
+	for _, code := range remark.AllWarnings() {
+		t.Run(code, func(t *testing.T) {
+			row := rows[code]
+			status, allowed := settledStatus(code, nil), settledStatus(code, []string{code})
+			if row.check != "" {
+				args := append(enterCheck(t, row), "--allow", others(code))
+				status, _, _ = call(args...)
+				allowed, _, _ = call(append(args, "--allow", code)...)
+			}
+			if strconv.Itoa(status) != row.status || allowed > cli.ExitUnknown {
+				t.Errorf("the status is %d, and %d with --allow; want %s", status, allowed, row.status)
+			}
+		})
+	}
+}
+
+// settledStatus returns the exit status of a verdict that has only the warning with this code.
+func settledStatus(code string, allow []string) int {
+	kind := remark.KindOf(code)
+	found := spec.Consistent
+	if kind.Verdicts == remark.Violations {
+		found = spec.Violation
+	}
+	verdict, question := remark.PolicyOf(nil, allow).Settle(found, &spec.Remarks{kind.Warning("brief", "text")})
+	if question != nil {
+		return cli.ExitMalformed
+	}
+	return map[spec.Kind]int{spec.Violation: cli.ExitViolation, spec.Unknown: cli.ExitUnknown, spec.Vacuous: cli.ExitVacuous}[verdict]
+}
+
 // readRemarkRows returns the rows by their codes.
 func readRemarkRows(t *testing.T) map[string]remarkRow {
 	text, err := os.ReadFile(remarkTable)
@@ -73,20 +113,21 @@ func readRemarkRows(t *testing.T) map[string]remarkRow {
 	}
 	rows := map[string]remarkRow{}
 	for i, node := range table.Items {
-		if err := file.KnownKeys(node, "a row", "check", "files", "test", "script", "asserts"); err != nil {
+		if err := file.KnownKeys(node, "a row", "check", "files", "test", "script", "asserts", "status"); err != nil {
 			t.Fatal(err)
 		}
 		field := func(key string) *strictyaml.Node { return cmp.Or(node.Get(key), new(strictyaml.Node)) }
 		rows[table.Keys[i].Text] = remarkRow{
 			check: field("check").Text, files: field("files"),
 			test: field("test").Text, script: field("script").Text, asserts: field("asserts").Text,
+			status: field("status").Text,
 		}
 	}
 	return rows
 }
 
-// wantRemarkFromCheck runs the check of a row in a new directory, and looks for the code in its JSON.
-func wantRemarkFromCheck(t *testing.T, kind remark.Kind, row remarkRow) {
+// enterCheck writes the files of a row into a new working directory, and returns the command line of its check.
+func enterCheck(t *testing.T, row remarkRow) []string {
 	inputs, err := filepath.Abs("../testdata/inputs")
 	if err != nil {
 		t.Fatal(err)
@@ -105,7 +146,12 @@ func wantRemarkFromCheck(t *testing.T, kind remark.Kind, row remarkRow) {
 	for _, arg := range strings.Fields(row.check) {
 		args = append(args, strings.ReplaceAll(arg, "$INPUTS", inputs))
 	}
-	_, stdout, stderr := call(args...)
+	return args
+}
+
+// wantRemarkFromCheck runs the check of a row, and looks for the code in its JSON.
+func wantRemarkFromCheck(t *testing.T, kind remark.Kind, row remarkRow) {
+	_, stdout, stderr := call(append(enterCheck(t, row), "--allow", strings.Join(remark.AllWarnings(), ","))...)
 	var output stableOutput
 	if err := json.Unmarshal([]byte(stdout), &output); err != nil || len(output.Files) != 1 {
 		t.Fatalf("want the JSON of one history, got:\n%s%s", stdout, stderr)

@@ -11,6 +11,8 @@
 #   script:   or else the name of a script in testdata/script
 #   asserts:  text in that function, or in a line "stdout" or "stderr" of that script. The default is the code in double
 #             quotes.
+#
+# The row of a warning also has the exit status that it gives, which TestEachWarningGivesItsStatus compares.
 
 aborted-reads:
   check: h.csv --model rw-register --level serializable --map process=session,f=op,key=key,in=value,out=value
@@ -28,9 +30,11 @@ aborted-reads:
       3,commit,,
 
 ambiguous-reads:
+  status: 3
   check: $INPUTS/guess-unused-hints-a.jsonl --max-staleness 200ms
 
 analysis-incomplete:
+  status: 3
   check: h.jsonl --model s=set-final --model k=kv --level per-key-sequential
   files:
     h.jsonl: |
@@ -41,6 +45,7 @@ analysis-incomplete:
       {"process":0,"f":"get","key":"k","out":1,"invoke":0,"return":0,"outcome":"ok"}
 
 answer-unused:
+  status: 65
   check: counted.jsonl --answer pop:1=ok
   files:
     counted.jsonl: |
@@ -51,6 +56,7 @@ answer-unused:
 
 
 bound-too-long:
+  status: 3
   check: h.jsonl --max-staleness 1s
   files:
     h.jsonl: |
@@ -59,6 +65,7 @@ bound-too-long:
       {"process":1,"f":"get","key":"k","out":1,"invoke":20,"return":25,"outcome":"ok"}
 
 bound-without-reads:
+  status: 3
   check: h.jsonl --max-staleness 5ns
   files:
     h.jsonl: |
@@ -67,6 +74,7 @@ bound-without-reads:
       {"process":1,"f":"cas","key":"k","in":[1,2],"out":true,"invoke":20,"return":25,"outcome":"ok"}
 
 class-unused:
+  status: 65
   check: back.jsonl --level misnamed.yaml
   files:
     back.jsonl: |
@@ -83,6 +91,7 @@ class-unused:
         - {when: a.node == "replica", level: max-staleness:200ms}
 
 clause-unchecked:
+  status: 3
   check: h.jsonl --oracle seq.yaml --level snapshot-isolation
   files:
     h.jsonl: |
@@ -112,6 +121,7 @@ client-sessions-fail:
       {"process":2,"node":"far","f":"read","out":1,"invoke":40000000,"return":41000000,"outcome":"ok","client":"a"}
 
 clock-error-too-long:
+  status: 3
   check: late.jsonl --clock-error 5ms
   files:
     late.jsonl: |
@@ -120,6 +130,7 @@ clock-error-too-long:
       {"process":1,"f":"read","invoke":4000000,"return":5000000,"outcome":"ok","out":null}
 
 coarse-times:
+  status: 3
   check: h.csv --model kv --map process=client,f=op,key=key,in.put=value,out.get=value,invoke=start,return=end,unit=s
   files:
     h.csv: |
@@ -129,9 +140,11 @@ coarse-times:
       2,get,k,1,1,2
 
 column-guessed:
+  status: 65
   check: $INPUTS/misread-decimal-text-a.csv --model kv --map process=client,f=op,key=key,in=value,out=value,invoke=start,return=end
 
 counts-approximate:
+  status: 3
   check: h.jsonl --level eventual
   files:
     h.jsonl: |
@@ -160,18 +173,22 @@ counts-approximate:
       {"process":1,"f":"read","out":10460353200,"invoke":400,"return":410,"outcome":"ok","hints":{"final":1}}
 
 custom:
+  status: 3
   test: internal/pipeline TestRemarksOfOwnCodeAreCustom
 
 data-left:
+  status: 0
   test: harness/httpadapter TestEachRemarkOfARaceAppears
 
 default-level:
   check: $INPUTS/no-model-a.edn
 
 default-reading:
+  status: 65
   check: $INPUTS/row-read-for-a-value.edn --model cas-register
 
 default-unit:
+  status: 65
   check: h.csv --model kv --max-staleness 100ms --map process=client,f=op,key=key,in.put=value,out.get=value,invoke=start,return=end
   files:
     h.csv: |
@@ -181,6 +198,7 @@ default-unit:
       2,get,k,1,500,510
 
 deleted-row-found:
+  status: 3
   check: h.jsonl --level read-committed
   files:
     h.jsonl: |
@@ -189,9 +207,11 @@ deleted-row-found:
       {"process":1,"f":"txn","in":[["delete","x",true],["r","y",null]],"out":[["delete","x",true],["r","y",null]],"invoke":20,"return":25,"outcome":"ok"}
 
 effect-unseen:
+  status: 3
   test: harness/httpadapter TestEachRemarkOfARaceAppears
 
 expiry-unchecked:
+  status: 3
   check: lease.jsonl --pending-expires 1s
   files:
     lease.jsonl: |
@@ -211,6 +231,7 @@ follow-assumption:
   asserts: remark.FollowAssumption.IsNotice
 
 fractured-read-allowed:
+  status: 0
   check: h.jsonl --level read-atomic
   files:
     h.jsonl: |
@@ -220,10 +241,12 @@ fractured-read-allowed:
       {"process":2,"f":"txn","in":[["r","y",[]],["r","x",[1,2]]],"out":[["r","y",[]],["r","x",[1,2]]],"invoke":30,"return":35,"outcome":"ok"}
 
 gaps-unchecked:
+  status: 3
   script: causal-gaps-unchecked
   asserts: gaps-unchecked
 
 gaps-unusable:
+  status: 3
   check: h.jsonl --oracle applied-index
   files:
     h.jsonl: |
@@ -234,6 +257,7 @@ gaps-unusable:
       {"process":1,"f":"get","key":"k","out":1,"invoke":40,"return":45,"outcome":"ok","hints":{"applied":1}}
 
 hint-missing:
+  status: 65
   check: tally.jsonl --oracle typo.yaml
   files:
     tally.jsonl: |
@@ -261,19 +285,11 @@ hint-renamed:
   check: $INPUTS/hint-spelling-a.edn --model list-append --level serializable --oracle commit-order
 
 hint-unreadable:
+  status: 65
   check: $INPUTS/oracle-undefined-a.jsonl --oracle $INPUTS/oracle-undefined-a.yaml
 
-hints-ignored:
-  check: two-candidates.jsonl --level bounded-staleness:t=200ms
-  files:
-    two-candidates.jsonl: |
-      {"pinyon":"history","version":1,"model":"kv"}
-      {"process":0,"f":"put","key":"k","in":1,"invoke":0,"return":1000000,"outcome":"ok","hints":{"sequence":11,"version":1}}
-      {"process":0,"f":"put","key":"k","in":2,"invoke":2000000,"return":3000000,"outcome":"ok","hints":{"sequence":12,"version":2}}
-      {"process":0,"f":"put","key":"k","in":1,"invoke":4000000,"return":5000000,"outcome":"ok","hints":{"sequence":13,"version":3}}
-      {"process":1,"f":"get","key":"k","out":1,"invoke":900000000,"return":901000000,"outcome":"ok","hints":{"version":1}}
-
 hints-sparse:
+  status: 3
   check: h.jsonl --oracle key-version
   files:
     h.jsonl: |
@@ -293,6 +309,7 @@ hints-sparse:
       {"process":1,"f":"get","key":"k","out":1,"invoke":130,"return":135,"outcome":"ok"}
 
 hints-start-late:
+  status: 3
   test: internal/pipeline/follow TestHintsThatStartLateGetAWarning
   asserts: remark.HintsStartLate.Is
 
@@ -300,15 +317,18 @@ hints-used:
   check: $INPUTS/gap-filled-by-another-key.jsonl --oracle applied-index --max-staleness 1s
 
 ids-reused:
+  status: 0
   test: harness/httpadapter TestEachRemarkOfARaceAppears
 
 inferred-oracle:
   check: $INPUTS/guess-oracle-a.jsonl --max-staleness 200ms
 
 inferred-oracle-contradicted:
+  status: 65
   check: $INPUTS/guess-dropped-a.jsonl --max-staleness 200ms
 
 inferred-oracle-untested:
+  status: 0
   test: internal/pipeline TestAGuessedOracleDoesNotCostTheVerdict
   asserts: remark.InferredOracleUntested.Is
 
@@ -316,6 +336,7 @@ inferred-setting:
   check: $INPUTS/counter-final-a/g-counter/20250101T120000.000Z
 
 keyless-operations:
+  status: 65
   check: h.jsonl
   files:
     h.jsonl: |
@@ -323,19 +344,6 @@ keyless-operations:
       {"process":0,"f":"put","key":"k","in":1,"invoke":10,"return":15,"outcome":"ok"}
       {"process":1,"f":"get","key":"k","out":1,"invoke":20,"return":25,"outcome":"ok"}
       {"process":0,"f":"put","in":2,"invoke":30,"return":35,"outcome":"ok"}
-
-keys-checked-apart:
-  check: h.jsonl --max-staleness 25ns --oracle two-rules.yaml
-  files:
-    h.jsonl: |
-      {"pinyon":"history","version":1,"model":"kv"}
-      {"process":0,"f":"put","key":"x","in":1,"invoke":0,"return":9,"outcome":"ok","hints":{"first":1,"second":1}}
-      {"process":0,"f":"put","key":"x","in":2,"invoke":10,"return":19,"outcome":"ok"}
-      {"process":1,"f":"get","key":"x","out":2,"invoke":20,"return":29,"outcome":"ok","hints":{"first":5}}
-      {"process":2,"f":"get","key":"y","out":null,"invoke":20,"return":29,"outcome":"ok","hints":{"first":7,"second":7}}
-      {"process":3,"f":"get","key":"x","out":1,"invoke":20,"return":29,"outcome":"ok","hints":{"second":9}}
-    two-rules.yaml: |
-      {oracle: both, version: 1, fields: {first: int, second: int}, scope: all, hard: [a.first < b.first, a.second < b.second]}
 
 lagging-replica:
   check: elsewhere.jsonl --max-staleness 20ms
@@ -380,6 +388,7 @@ level-meaning:
       {"process":1,"f":"txn","in":[["r","x",1]],"out":[["r","x",1]],"invoke":20,"return":25,"outcome":"ok"}
 
 lost-update-allowed:
+  status: 0
   check: h.jsonl --level read-committed
   files:
     h.jsonl: |
@@ -388,6 +397,7 @@ lost-update-allowed:
       {"process":1,"f":"acquire","invoke":20,"return":25,"outcome":"ok"}
 
 misses-unchecked:
+  status: 3
   check: lagging.jsonl --level session
   files:
     lagging.jsonl: |
@@ -399,10 +409,12 @@ misses-unchecked:
       {"process":1,"f":"get","key":"user","out":1,"invoke":50,"return":55,"outcome":"ok"}
 
 model-accepts-anything:
+  status: 3
   test: internal/pipeline/internal/coverage TestEachOperationWithUncheckedResultsIsNamed
   asserts: model-accepts-anything
 
 model-not-probed:
+  status: 0
   test: internal/pipeline/internal/coverage TestTheProbeForUncheckedResultsSaysThatItWasCut
   asserts: model-not-probed cancelled
 
@@ -440,13 +452,16 @@ no-usable-hints:
       {"process":1,"f":"get","key":"l","out":1,"invoke":40,"return":45,"outcome":"ok"}
 
 nothing-changed:
+  status: 3
   check: $INPUTS/delete-of-an-absent-key.jsonl
 
 null-results:
+  status: 3
   test: internal/modelprogram TestDroppedNullIsPointedOut
   asserts: calls of take that returned null
 
 numbering-unchecked:
+  status: 3
   check: h.jsonl --oracle key-version:idle-writes=same
   files:
     h.jsonl: |
@@ -459,6 +474,7 @@ odd-replies:
   test: harness/httpadapter TestEachRemarkOfARaceAppears
 
 operations-unordered:
+  status: 3
   check: two.jsonl --oracle seq.yaml --oracle applied-index
   files:
     two.jsonl: |
@@ -473,6 +489,7 @@ operations-unordered:
       order_by: seq
 
 oracle-incomplete:
+  status: 3
   check: overlap.jsonl --level safe --oracle applied-index
   files:
     overlap.jsonl: |
@@ -486,6 +503,7 @@ oracle-scope-unclear:
   asserts: found without oracle version
 
 oracle-unused:
+  status: 65
   check: h.jsonl --oracle key-version --level eventual:t=1ns
   files:
     h.jsonl: |
@@ -500,6 +518,7 @@ other-check:
   check: $INPUTS/other-verdict-a/broadcast/20250101T120000.000Z --model set-full
 
 other-design:
+  status: 65
   check: h.jsonl --oracle applied-index --model a=register --model b=kv --init 2
   files:
     h.jsonl: |
@@ -510,12 +529,15 @@ other-design:
       {"process": 0, "f": "get", "key": "b", "invoke": 7, "outcome": "ok", "out": 3, "return": 8, "hints": {"applied": 5}}
 
 pair-untested:
+  status: 3
   test: harness/httpadapter TestEachRemarkOfARaceAppears
 
 pauses-missed:
+  status: 3
   test: harness/internal/race TestAProxyThatTestsNothingGivesAWarning
 
 positions-unchecked:
+  status: 3
   check: h.jsonl --level session --oracle key-version:idle-writes=new,deletes=continue
   files:
     h.jsonl: |
@@ -526,9 +548,11 @@ positions-unchecked:
       {"process":2,"f":"get","key":"k","out":null,"invoke":40,"return":45,"outcome":"ok","hints":{"version":1}}
 
 proxy-unused:
+  status: 3
   test: harness/internal/race TestAProxyThatTestsNothingGivesAWarning
 
 read-hints-unchecked:
+  status: 3
   check: h.jsonl --level session --oracle seq.yaml
   files:
     h.jsonl: |
@@ -546,9 +570,11 @@ read-hints-unchecked:
       reads: ordered
 
 read-unchecked:
+  status: 3
   test: harness/httpadapter TestEachRemarkOfARaceAppears
 
 reading-untried:
+  status: 3
   test: internal/pipeline TestWarningIfAReadingWasNotTried
   asserts: delete:true=value was not tried
 
@@ -561,6 +587,7 @@ refusals-dropped:
       {"process":1,"f":"read","invoke":30,"return":40,"outcome":"ok","out":1}
 
 refusals-unchecked:
+  status: 3
   check: answered-cas.jsonl --level regular-weak
   files:
     answered-cas.jsonl: |
@@ -579,6 +606,7 @@ repeated-values:
       {"process":1,"f":"read","out":1,"invoke":7,"return":8,"outcome":"ok"}
 
 replies-differ:
+  status: 3
   test: harness/httpadapter TestEachRemarkOfARaceAppears
 
 requirement-unmet:
@@ -590,9 +618,11 @@ requirement-unmet:
       {"process":1,"f":"get","key":"k","out":2,"invoke":20,"return":25,"outcome":"ok"}
 
 rests-on-assumption:
+  status: 1
   check: $INPUTS/gap-filled-by-another-key.jsonl --oracle applied-index --max-staleness 1s
 
 rests-on-expiry:
+  status: 1
   check: late.jsonl --pending-expires 10ms
   files:
     late.jsonl: |
@@ -602,6 +632,7 @@ rests-on-expiry:
       {"process":1,"f":"read","invoke":2002000000,"return":2003000000,"outcome":"ok","out":1}
 
 rests-on-ignored:
+  status: 1
   check: h.jsonl --model kv --ignore delete,incr,ping
   files:
     h.jsonl: |
@@ -617,6 +648,7 @@ rests-on-ignored:
       {"process":2,"f":"get","key":"c","out":2,"invoke":4,"return":5,"outcome":"ok"}
 
 result-misread:
+  status: 1
   check: h.jsonl
   files:
     h.jsonl: |
@@ -627,9 +659,11 @@ result-misread:
       {"process":0,"f":"dequeue","out":5,"invoke":40,"return":45,"outcome":"ok"}
 
 results-discarded:
+  status: 3
   check: $INPUTS/count-equals-element-zero.jsonl
 
 results-missing:
+  status: 65
   check: h.jsonl --model-command registerprogram
   files:
     h.jsonl: |
@@ -648,6 +682,7 @@ retries-explain:
       {"process":3,"f":"read","out":20,"invoke":20,"return":25,"outcome":"ok"}
 
 retry-hints-differ:
+  status: 3
   check: nodes.jsonl --clock-error 0 --oracle key-version
   files:
     nodes.jsonl: |
@@ -658,6 +693,7 @@ retry-hints-differ:
       {"process":0,"f":"write","in":2,"invoke":7,"return":8,"outcome":"ok","node":"n2","hints":{"version":3}}
 
 retry-never-expires:
+  status: 3
   check: h.csv --pending-expires 5ms --model kv --map process=client,request=id,f=op,in.put=value,out.get=value,invoke=start,return=end,outcome=status,unit=ms
   files:
     h.csv: |
@@ -668,6 +704,7 @@ retry-never-expires:
       b,,get,1,32,33,ok
 
 retry-outside-session:
+  status: 3
   check: h.csv --level sequential --model kv --map process=client,request=id,f=op,in.put=value,out.get=value,invoke=start,return=end,outcome=status,unit=ms
   files:
     h.csv: |
@@ -688,6 +725,7 @@ retry-results-differ:
       {"process":"a","f":"add-and-get","key":"y","in":1,"out":2,"request":"s","invoke":6,"return":7,"outcome":"ok"}
 
 row-counts-contradict:
+  status: 3
   check: h.jsonl --level read-committed
   files:
     h.jsonl: |
@@ -695,10 +733,12 @@ row-counts-contradict:
       {"process":0,"f":"txn","in":[["r","x",null],["update-existing","x",1]],"out":[["r","x",null],["update-existing","x",1]],"invoke":10,"return":15,"outcome":"ok"}
 
 row-counts-unchecked:
+  status: 3
   test: internal/pipeline TestRowCountsAreLeftOutOfACheckForTheVerdictAlone
   asserts: remark.RowCountsUnchecked.Is
 
 row-order-unchecked:
+  status: 65
   check: h.csv --model rw-register --level serializable --map process=session,f=op,key=key,in=value,out=value
   files:
     h.csv: |
@@ -709,6 +749,7 @@ row-order-unchecked:
       3,select,y,null
 
 rule-never-applies:
+  status: 3
   check: h.jsonl --oracle never.yaml
   files:
     h.jsonl: |
@@ -728,9 +769,11 @@ run:
   asserts: notice +a run does not take --numeric
 
 server-errors:
+  status: 3
   test: harness/httpadapter TestEachRemarkOfARaceAppears
 
 sessions-split:
+  status: 65
   check: h.csv --model kv --level session --map process=client,f=op,key=key,in.put=value,out.get=value,invoke=start,return=end,outcome=status
   files:
     h.csv: |
@@ -742,6 +785,7 @@ sessions-split:
       bob,get,k,1,ok,90,100
 
 sessions-untested:
+  status: 3
   check: plume.txt
   files:
     plume.txt: |
@@ -751,6 +795,7 @@ sessions-untested:
       r(1,1,2,2)
 
 setback-inexact:
+  status: 65
   check: scans.jsonl --level max-staleness:1s+monotonic-reads --oracle seq.yaml
   files:
     scans.jsonl: |
@@ -769,6 +814,7 @@ setback-inexact:
       scope: all
 
 setting-unused:
+  status: 65
   check: no-clients.jsonl --level sequential --sessions client
   files:
     no-clients.jsonl: |
@@ -782,6 +828,7 @@ shared-keys-slow:
   asserts: remark.SharedKeysSlow.IsNotice
 
 shared-request-id:
+  status: 65
   check: counted.jsonl
   files:
     counted.jsonl: |
@@ -801,6 +848,7 @@ stronger-level-fails:
   check: $INPUTS/own-writes-a.jsonl --level read-your-writes
 
 total-from-reads:
+  status: 0
   check: $INPUTS/transfer-went-elsewhere.edn --model bank
 
 undecided-advice:
@@ -819,6 +867,7 @@ undecided-advice:
       {"process":8,"f":"cas","in":[1,2],"out":true,"invoke":20,"return":90,"outcome":"ok"}
 
 unfinished-reads:
+  status: 3
   check: unfinished.csv --model rw-register --level snapshot-isolation --map process=session,f=op,key=key,in=value,out=value
   files:
     unfinished.csv: |
@@ -833,6 +882,7 @@ unfinished-reads:
       2,select,x,2
 
 unit-untried:
+  status: 65
   check: h.csv --model kv --max-staleness 100ms --max-states 1 --engine wing-gong --map process=client,f=op,key=key,in.put=value,out.get=value,invoke=start,return=end
   files:
     h.csv: |
@@ -847,6 +897,7 @@ waits-outside:
   test: harness/internal/race TestAPassSaysWhatWasForced
 
 watches-unchecked:
+  status: 3
   check: report
   files:
     report/client-1/operations.json: |
@@ -856,6 +907,7 @@ watches-unchecked:
       {"Request":{"Key":"a","Revision":3},"Responses":[{"IsProgressNotify":true,"Revision":3,"Time":50}]}
 
 zero-revisions:
+  status: 65
   check: h.jsonl
   files:
     h.jsonl: |

@@ -55,7 +55,7 @@ func TestALongHistoryGetsItsOtherUnits(t *testing.T) {
 	if err := os.WriteFile(path, []byte(strings.Join(rows, "\n")+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	r, err := pinyon.CheckFile(t.Context(), path, o)
+	r, err := checkFileAllowing(t.Context(), path, o)
 	if err != nil || !needsAnotherDesign(r) || len(r.Report.Verdict.Warnings()) != 1 {
 		t.Errorf("want a pass under another design, and no doubt about the unit; got %v, error %v", r, err)
 	}

@@ -79,7 +79,7 @@ func TestEachMistakeInAModelIsNamedAndNoOther(t *testing.T) {
 	} {
 		h := rosterHistory()
 		h.Ops[c.wrongRead].Out += 100 * c.wrongRead
-		r, err := pinyon.Check(t.Context(), h, roster(c.mistake), pinyon.Options{MaxStates: c.maxStates})
+		r, err := checkAllowing(t.Context(), h, roster(c.mistake), pinyon.Options{MaxStates: c.maxStates})
 		if err != nil || r.Kind != c.want {
 			t.Fatal(c, r, err)
 		}
@@ -120,7 +120,7 @@ func TestIDsThatTheStoreChoosesAreNoMistake(t *testing.T) {
 		h.Ops[0].Out = "76f70fc3"
 		h.Ops[1].Outcome = history.Info
 		h.Ops[1].Return = history.Never
-		r, err := pinyon.Check(t.Context(), h, sessions, pinyon.Options{})
+		r, err := checkAllowing(t.Context(), h, sessions, pinyon.Options{})
 		if err != nil || r.Kind != pinyon.Violation || strings.Contains(r.String(), "model may be wrong") != isDoubted ||
 			r.Report.Anomaly(r.Report.FirstViolation()).DoubtsModel != isDoubted {
 			t.Error(used, r, err)
@@ -149,7 +149,7 @@ func TestOneOverlapDoesNotMakeLostWritesARace(t *testing.T) {
 			return sum + c.ID, c.Op == "join" || out == nil || *out == sum
 		},
 	}
-	r, err := pinyon.Check(t.Context(), h, sumOfIDs, pinyon.Options{})
+	r, err := checkAllowing(t.Context(), h, sumOfIDs, pinyon.Options{})
 	if err != nil || strings.Contains(r.String(), "linearizable: race") || !strings.Contains(r.String(), "never applied") {
 		t.Error(r, err)
 	}

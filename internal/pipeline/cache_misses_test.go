@@ -81,7 +81,7 @@ func optionsAt(model, level string) pinyon.Options {
 // checkAndVerify checks a file, and requires that the proof of its verdict is not refused.
 func checkAndVerify(t *testing.T, path string, o pinyon.Options) (*pinyon.Result, error) {
 	t.Helper()
-	result, err := pinyon.CheckFile(t.Context(), path, o)
+	result, err := checkFileAllowing(t.Context(), path, o)
 	if err != nil || result.Kind != pinyon.Consistent && result.Kind != pinyon.Violation {
 		return result, err
 	}
@@ -122,7 +122,7 @@ func TestCacheAllowsAllThatKVDoes(t *testing.T) {
 		model := []string{"cache", "cache", "x=cache, *=kv"}[seed%3]
 		var passed []string
 		for _, level := range levels {
-			asKV, err := pinyon.CheckFile(t.Context(), store, optionsAt("kv", level))
+			asKV, err := checkFileAllowing(t.Context(), store, optionsAt("kv", level))
 			if err != nil || asKV.Kind != pinyon.Consistent {
 				continue
 			}
@@ -133,7 +133,7 @@ func TestCacheAllowsAllThatKVDoes(t *testing.T) {
 				t.Errorf("seed %d, %s at %s: %q\n%v", seed, model, level, steps, result)
 			}
 		}
-		all, err := pinyon.CheckFile(t.Context(), cache, pinyon.Options{Model: model, Level: "all"})
+		all, err := checkFileAllowing(t.Context(), cache, pinyon.Options{Model: model, Level: "all"})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -59,7 +59,7 @@ func TestEtcdRangesAtPastRevisions(t *testing.T) {
 		text := etcdHistory("", simulatePastRanges(random, isFaulty)...)
 		for _, o := range []pinyon.Options{{}, {Engine: "search"}, {Level: "ordered-sequential"}} {
 			o.Stdin = strings.NewReader(text)
-			if result, err := pinyon.CheckFile(t.Context(), "-", o); err != nil || result.Kind != want {
+			if result, err := checkFileAllowing(t.Context(), "-", o); err != nil || result.Kind != want {
 				t.Fatalf("want %v, got %v, %v for\n%s", want, result, err, text)
 			}
 		}

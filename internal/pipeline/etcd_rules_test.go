@@ -32,7 +32,7 @@ func etcdHistory(header string, requests ...string) string {
 // checkEtcd checks an etcdHistory. The result is the verdict, with "+warning" if it has one, or else the error.
 func checkEtcd(t *testing.T, header string, requests ...string) string {
 	text := etcdHistory(header, requests...)
-	r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text)})
+	r, err := checkFileAllowing(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text)})
 	switch {
 	case err != nil:
 		return err.Error()
@@ -71,7 +71,7 @@ func TestEtcdCompactionsThatOverlap(t *testing.T) {
 		text := etcdHistory("", `put {"key":"k","value":"1"} {}`, `put {"key":"k","value":"2"} {}`,
 			`compact 3 {}`, `compact `+c.second+` {}`)
 		text = strings.Replace(text, `"invoke":30`, `"invoke":22`, 1)
-		r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text)})
+		r, err := checkFileAllowing(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text)})
 		if err != nil || !strings.Contains(r.String(), c.says) || strings.Contains(r.String(), "lost update") {
 			t.Errorf("compactions at 3 and %s: got %v, error %v; want %s", c.second, r, err, c.says)
 		}
@@ -82,7 +82,7 @@ func TestEtcdCompactionsOfSeparateStores(t *testing.T) {
 	text := etcdHistory("", `compact 1 {"revision":1}`, `compact 1 {"revision":1}`)
 	text = strings.Replace(text, `"process":0`, `"key":"a","process":0`, 1)
 	text = strings.Replace(text, `"process":1`, `"key":"b","process":1`, 1)
-	r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text)})
+	r, err := checkFileAllowing(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text)})
 	if err != nil || r.Kind == pinyon.Violation {
 		t.Errorf("got %v, error %v", r, err)
 	}
@@ -118,7 +118,7 @@ func TestEtcdCompactionsAreNoWrites(t *testing.T) {
 		text := etcdHistory("", strings.Split(compacted+c.last, "; ")...)
 		text = strings.Replace(text, `"process":1,`, `"process":0,`, 1) // sequential needs some session to test
 		c.options.Stdin = strings.NewReader(answeredRevision.ReplaceAllString(text, `$1,"hints":{$1,"return"`))
-		r, err := pinyon.CheckFile(t.Context(), "-", c.options)
+		r, err := checkFileAllowing(t.Context(), "-", c.options)
 		if err != nil || r.Kind != pinyon.Consistent || strings.Contains(r.String(), "warning") {
 			t.Errorf("%s, level %q, oracles %v: got %v, error %v", c.last, c.options.Level, c.options.Oracles, r, err)
 		}

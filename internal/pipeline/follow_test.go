@@ -57,7 +57,7 @@ func TestFollow(t *testing.T) {
 				}()
 				ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 				defer cancel()
-				r, _ := pinyon.Follow(ctx, path, c.o, nil)
+				r, _ := pinyon.Follow(ctx, path, allowing(c.o), nil)
 				if early := ctx.Err() == nil; r.Kind != c.want || early != c.early {
 					t.Errorf("%s, %s: early %v: %v", c.name, path, early, r)
 				}

@@ -33,7 +33,7 @@ func hintedHistory(rows ...string) string {
 func checkHinted(t *testing.T, o pinyon.Options, rows ...string) *pinyon.Result {
 	t.Helper()
 	o.Stdin = strings.NewReader(hintedHistory(rows...))
-	result, err := pinyon.CheckFile(t.Context(), "-", o)
+	result, err := checkFileAllowing(t.Context(), "-", o)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -67,7 +67,7 @@ func checkBreaches(t *testing.T, oracle string, cases []breachCase) {
 			o := withOracle(oracle)
 			o.ClockError = &c.clockError
 			o.Stdin = strings.NewReader(timedHistory(c.rows...))
-			result, err := pinyon.CheckFile(t.Context(), "-", o)
+			result, err := checkFileAllowing(t.Context(), "-", o)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -301,7 +301,7 @@ func TestReadOfTheDefaultShowsADelete(t *testing.T) {
 	text := timedHistory(`10-11 put a 1 "version":1`, "20-21 delete a - -", `30-31 get a 0 "version":0`)
 	o := withOracle("key-version")
 	o.Stdin = strings.NewReader(strings.Replace(text, `"model":"kv"`, `"model":"kv","initial":0`, 1))
-	result, err := pinyon.CheckFile(t.Context(), "-", o)
+	result, err := checkFileAllowing(t.Context(), "-", o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -494,7 +494,7 @@ func TestReadComesBeforeTheWriteAfterTheOneThatItNames(t *testing.T) {
 		for saw, want := range map[int]pinyon.Kind{1: pinyon.Violation, 3: pinyon.Consistent} {
 			text := timedHistory(plus(writes, fmt.Sprintf(`7-8 get a 1 "saw":%d`, saw))...)
 			path := writeTemp(t, "h.jsonl", text)
-			result, err := pinyon.CheckFile(t.Context(), path, oracle)
+			result, err := checkFileAllowing(t.Context(), path, oracle)
 			if err != nil || result.Kind != want {
 				t.Fatalf("with %q, a read of write %d: %v, %v", keys, saw, result, err)
 			}

@@ -43,7 +43,7 @@ func callHistory(rows string) string {
 func wantVerdict(t *testing.T, o pinyon.Options, want, rows string) {
 	t.Helper()
 	o.Stdin = strings.NewReader(callHistory(rows))
-	result, err := pinyon.CheckFile(t.Context(), "-", o)
+	result, err := checkFileAllowing(t.Context(), "-", o)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -174,7 +174,7 @@ func TestAWriteWithoutAHintHasOnlyOneNumber(t *testing.T) {
 // of its reads fails, and plain backtracking does not find the choice that is to blame.
 func TestHintsOfReadsDoNotStallTheSearchForTheirSources(t *testing.T) {
 	o := pinyon.Options{Level: "read-your-writes", MaxStates: 5000}
-	result, err := pinyon.CheckFile(t.Context(), "testdata/restarting-versions.jsonl", o)
+	result, err := checkFileAllowing(t.Context(), "testdata/restarting-versions.jsonl", o)
 	if err != nil {
 		t.Fatal(err)
 	}

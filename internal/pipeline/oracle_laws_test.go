@@ -24,7 +24,7 @@ func checkText(t *testing.T, o pinyon.Options, text string) *pinyon.Result {
 	t.Helper()
 	o.Stdin = strings.NewReader(text)
 	o.Workers = 1
-	result, err := pinyon.CheckFile(t.Context(), "-", o)
+	result, err := checkFileAllowing(t.Context(), "-", o)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
@@ -249,7 +249,7 @@ func TestHintedVerdictsEqualTheReference(t *testing.T) {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		got, err := pinyon.CheckFile(t.Context(), path, o)
+		got, err := checkFileAllowing(t.Context(), path, o)
 		if err != nil {
 			t.Fatalf("%v\n%s", err, text)
 		}

@@ -115,7 +115,7 @@ func TestOrderThroughOtherKeysHoldsOnEachKey(t *testing.T) {
 	if err := pinyon.RegisterOracle(*oracle); err != nil {
 		t.Fatal(err)
 	}
-	pass, err := pinyon.CheckFile(t.Context(), path, o)
+	pass, err := checkFileAllowing(t.Context(), path, o)
 	if err != nil || pass.Kind != pinyon.Consistent {
 		t.Fatal(pass, err)
 	}
@@ -157,7 +157,7 @@ func TestOracleThatNeedsReadOnlyIsReported(t *testing.T) {
 		return hasLowerSeq(a, b) || a.Hints == b.Hints && !a.ReadOnly && b.ReadOnly
 	}
 	for warning, before := range map[string]func(a, b seqOperation) bool{"": hasLowerSeq, "ReadOnly": withTies} {
-		result, err := pinyon.Check(t.Context(), h, counter, withSeqOracle(false, before))
+		result, err := checkAllowing(t.Context(), h, counter, withSeqOracle(false, before))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -233,7 +233,7 @@ func TestModelWithoutEffectsRestartsOnlyAtTheLowestNumber(t *testing.T) {
 		}
 		h.Ops[2].F = "delete"
 		h.Ops[2].In = 0
-		result, err := pinyon.Check(t.Context(), h, store, withOracle("key-version"))
+		result, err := checkAllowing(t.Context(), h, store, withOracle("key-version"))
 		if err != nil || result.Kind != want {
 			t.Errorf("version %d: %v, %v", last, result, err)
 		}

@@ -82,7 +82,7 @@ func TestAWriteThatKeepsItsValueOccupiesItsNumber(t *testing.T) {
 		if err := os.WriteFile(path, []byte(callHistory(rows)), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		r, err := pinyon.CheckFile(t.Context(), path, o)
+		r, err := checkFileAllowing(t.Context(), path, o)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,7 +17,7 @@ func TestSessionGuaranteesOfALogWithoutReads(t *testing.T) {
 `
 	for _, level := range []string{"session", "read-your-writes", "monotonic-reads", "monotonic-writes"} {
 		for offset, want := range map[int]pinyon.Kind{2: pinyon.Violation, 3: pinyon.Consistent} {
-			r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{
+			r, err := checkFileAllowing(t.Context(), "-", pinyon.Options{
 				Stdin:   strings.NewReader(fmt.Sprintf(appends, offset)),
 				Level:   level,
 				Oracles: []string{"applied-index:reads=exact"},

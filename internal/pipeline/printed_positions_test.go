@@ -21,7 +21,7 @@ func checkPositions(t *testing.T, oracle, hint string, positions ...string) (kin
 	if err != nil {
 		t.Fatal(err)
 	}
-	result, err := pinyon.CheckRaw(t.Context(), h, pinyon.Options{Oracles: []string{oracle}})
+	result, err := checkRawAllowing(t.Context(), h, pinyon.Options{Oracles: []string{oracle}})
 	if err != nil {
 		t.Fatal(err)
 	}

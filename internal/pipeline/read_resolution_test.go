@@ -78,7 +78,7 @@ func TestCoarseTimesThatHideLittleNeedNoWarning(t *testing.T) {
 		{name: "no real time", rows: "1,1,4,put,k,a; 1,2,4,get,k,a", options: atLevel("sequential")},
 	} {
 		path, o := accessLog.write(t, c)
-		r, err := pinyon.CheckFile(t.Context(), path, o)
+		r, err := checkFileAllowing(t.Context(), path, o)
 		if err != nil || r.Kind != spec.Consistent || len(r.Report.Verdict.Warnings()) > 0 {
 			t.Errorf("%s: got %v, %v", c.name, r, err)
 		}
@@ -90,7 +90,7 @@ func TestCoarseTimesOfMergedFiles(t *testing.T) {
 	other, _ := accessLog.write(t, tableCase{rows: "2,1,2,get,k,a"})
 	o.Together = []string{other}
 	o.ClockError = new(time.Millisecond)
-	r, err := pinyon.CheckFile(t.Context(), path, o)
+	r, err := checkFileAllowing(t.Context(), path, o)
 	if err != nil || r.Kind != spec.Consistent || !strings.Contains(r.String(), coarseWarning) {
 		t.Errorf("got %v, %v", r, err)
 	}
@@ -212,7 +212,7 @@ func TestSimulatedLogsWithCoarseTimes(t *testing.T) {
 			o := initially("0")
 			o.Model = "register"
 			o.Map = mapping
-			r, err := pinyon.CheckFile(t.Context(), tableFile(t, text), o)
+			r, err := checkFileAllowing(t.Context(), tableFile(t, text), o)
 			switch {
 			case err == nil && r.Kind == spec.Violation && c.lag > 0:
 				caught++

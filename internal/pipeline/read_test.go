@@ -58,7 +58,7 @@ func TestHintSpellings(t *testing.T) {
 			if !c.read {
 				want = pinyon.Vacuous
 			}
-			if r, _ := pinyon.CheckFile(t.Context(), path, o); r.Kind != want {
+			if r, _ := checkFileAllowing(t.Context(), path, o); r.Kind != want {
 				t.Errorf("%s: want %v, got\n%v", c.hint, want, r)
 			} else if c.read {
 				staysTheSame(t, r, path, o, pinyon.Options{Oracles: o.Oracles})
@@ -76,7 +76,7 @@ func TestHintByItsPath(t *testing.T) {
 {"process":1,"f":"write","in":6,"invoke":2,"return":5,"outcome":"ok","hints":{"hlc_wall":%[1]d,"hlc":{"wall":%[2]d}}}
 {"process":2,"f":"read","out":6,"invoke":6,"return":7,"outcome":"ok"}
 `, times[0], times[1]))
-		if r, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{Oracles: []string{oracle}}); err != nil || r.Kind != want {
+		if r, err := checkFileAllowing(t.Context(), path, pinyon.Options{Oracles: []string{oracle}}); err != nil || r.Kind != want {
 			t.Errorf("want %v, got %v\n%v", want, err, r)
 		}
 	}
@@ -150,7 +150,7 @@ func TestAsyncClients(t *testing.T) {
 	random, seen := rand.New(rand.NewPCG(1, 2)), map[pinyon.Kind]int{}
 	for n := range 40 {
 		calls := asyncRun(random, n%2 == 1)
-		want, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Model: "register", Stdin: strings.NewReader(asyncFile(header, calls, native, nil))})
+		want, err := checkFileAllowing(t.Context(), "-", pinyon.Options{Model: "register", Stdin: strings.NewReader(asyncFile(header, calls, native, nil))})
 		if seen[want.Kind]++; err != nil {
 			t.Fatal(err)
 		}
@@ -169,11 +169,11 @@ func TestAsyncClients(t *testing.T) {
 			if strings.HasPrefix(c.text, "{:") {
 				o.Keyed = "yes"
 			}
-			if _, err := pinyon.CheckFile(t.Context(), "-", o); err != nil && !strings.Contains(err.Error(), "--async") {
+			if _, err := checkFileAllowing(t.Context(), "-", o); err != nil && !strings.Contains(err.Error(), "--async") {
 				t.Fatalf("the refusal does not name the flag: %v", err)
 			}
 			o.Async, o.Stdin = true, strings.NewReader(c.text)
-			r, err := pinyon.CheckFile(t.Context(), "-", o)
+			r, err := checkFileAllowing(t.Context(), "-", o)
 			if err != nil || r.Kind != want.Kind && (c.exact || r.Kind == pinyon.Violation || !strings.Contains(r.String(), "may hide a violation")) {
 				t.Fatalf("want %v, got\n%v\n%s", want.Kind, r, c.text)
 			}
@@ -191,7 +191,7 @@ func TestAsyncClients(t *testing.T) {
 func TestAsyncReadsOutOfOrder(t *testing.T) {
 	const text = `[0 :invoke :write 1] [0 :ok :write 1] [7 :invoke :read nil] [0 :invoke :write 2] [0 :ok :write 2]
 		[7 :invoke :read nil] [7 :ok :read 2] [7 :ok :read 1]`
-	if r, _ := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Async: true, Stdin: strings.NewReader(text)}); r.Kind != pinyon.Consistent {
+	if r, _ := checkFileAllowing(t.Context(), "-", pinyon.Options{Async: true, Stdin: strings.NewReader(text)}); r.Kind != pinyon.Consistent {
 		t.Error(r)
 	}
 }
@@ -221,7 +221,7 @@ func TestAsyncKeepsTheClient(t *testing.T) {
 {"event":{"Finish":{"CheckTailSuccess":{"tail":0}}},"client_id":1,"op_id":1}`, "consistent"},
 	} {
 		c.o.Async, c.o.Stdin = true, strings.NewReader(c.text)
-		if r, _ := pinyon.CheckFile(t.Context(), "-", c.o); !strings.Contains(r.String(), c.says) {
+		if r, _ := checkFileAllowing(t.Context(), "-", c.o); !strings.Contains(r.String(), c.says) {
 			t.Errorf("%s\nwant %q, got\n%v", c.text, c.says, r)
 		}
 	}

@@ -243,7 +243,7 @@ func checkNative(t *testing.T, text string, o pinyon.Options) (*pinyon.Result, e
 	if err != nil {
 		t.Fatal(err)
 	}
-	return pinyon.CheckRaw(t.Context(), h, o)
+	return checkRawAllowing(t.Context(), h, o)
 }
 
 var offeredAnswer = regexp.MustCompile(`there is (a|no) violation: --answer '?([^'\n]+)`)

@@ -33,7 +33,7 @@ func sequence(header, script string) string {
 // reportOf returns what the command would print for a file with this text.
 func reportOf(t *testing.T, text string, o pinyon.Options) string {
 	t.Helper()
-	r, _ := pinyon.CheckFile(t.Context(), savedAs(t, "h.jsonl", text), o)
+	r, _ := checkFileAllowing(t.Context(), savedAs(t, "h.jsonl", text), o)
 	return r.String()
 }
 
@@ -117,12 +117,12 @@ func TestStatedAnswersAreInHeadersAndProofs(t *testing.T) {
 	const script = "try-lock - 0; try-lock - 16; unlock - 0"
 	const answers = "*:0=ok,*=refused"
 	bare := savedAs(t, "bare.jsonl", sequence(`"model":"mutex"`, script))
-	if _, err := pinyon.CheckFile(t.Context(), bare, pinyon.Options{}); !errors.Is(err, pinyon.ErrMalformed) {
+	if _, err := checkFileAllowing(t.Context(), bare, pinyon.Options{}); !errors.Is(err, pinyon.ErrMalformed) {
 		t.Errorf("without answers: want no verdict, got %v", err)
 	}
 	stated := savedAs(t, "stated.jsonl", sequence(`"model":"mutex","answers":"`+answers+`"`, script))
 	for path, o := range map[string]pinyon.Options{bare: {Answers: answers}, stated: {}} {
-		r, err := pinyon.CheckFile(t.Context(), path, o)
+		r, err := checkFileAllowing(t.Context(), path, o)
 		if err != nil || r.Kind != spec.Consistent {
 			t.Fatalf("%s: %v", path, r)
 		}

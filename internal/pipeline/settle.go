@@ -17,7 +17,7 @@ func Settle(r *Result, policy remark.Policy) error {
 	v := r.Report.Verdict
 	settled, question := policy.Settle(v.Kind, &v.Remarks)
 	if question != nil {
-		return fail(r, errs.Malformedf("%s: no verdict: %w", r.Report.Path, question))
+		return fail(r, errs.Malformedf("%s: %w", r.Report.Path, question))
 	}
 	if settled == spec.Unknown && v.Kind == spec.Consistent {
 		withholdPass(v)

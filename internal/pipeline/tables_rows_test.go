@@ -43,7 +43,7 @@ func checkSerial(t *testing.T, model, level string, transactions ...string) *pin
 		text += `{"process":` + at + `,"f":"txn","in":` + steps + `,"out":` + steps + `,"invoke":` + at + `0,"return":` +
 			at + `5,"outcome":"ok"}` + "\n"
 	}
-	r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Model: model, Level: level, Stdin: strings.NewReader(text)})
+	r, err := checkFileAllowing(t.Context(), "-", pinyon.Options{Model: model, Level: level, Stdin: strings.NewReader(text)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -59,7 +59,7 @@ func (k tableKind) check(t *testing.T, cases []tableCase) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			path, o := k.write(t, c)
-			r, err := pinyon.CheckFile(t.Context(), path, o)
+			r, err := checkFileAllowing(t.Context(), path, o)
 			got := "refused"
 			report := fmt.Sprint(err)
 			if err == nil {
@@ -211,7 +211,7 @@ func TestDuplicateInsertSurvivesConversion(t *testing.T) {
 	for verb, want := range map[string]pinyon.Kind{"create": pinyon.Violation, "insert": pinyon.Consistent} {
 		text := strings.ReplaceAll(native.String(), "create", verb)
 		for _, model := range []string{"rw-register", "other=kv, *=rw-register"} {
-			r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Model: model, Level: "serializable", Stdin: strings.NewReader(text)})
+			r, err := checkFileAllowing(t.Context(), "-", pinyon.Options{Model: model, Level: "serializable", Stdin: strings.NewReader(text)})
 			if err != nil || r.Kind != want {
 				t.Errorf("%s under %s: got %v, error %v; want %v", verb, model, r, err, want)
 			}
@@ -222,7 +222,7 @@ func TestDuplicateInsertSurvivesConversion(t *testing.T) {
 func TestDuplicateInsertIsVerified(t *testing.T) {
 	for _, level := range []string{"read-committed", "strong-session-serializable", "causal"} {
 		path, o := sqlLog.write(t, tableCase{rows: "1,insert,x,1; 2,insert,x,2; 2,select,x,,2", options: atLevel(level)})
-		r, err := pinyon.CheckFile(t.Context(), path, o)
+		r, err := checkFileAllowing(t.Context(), path, o)
 		if err != nil {
 			t.Fatal(err)
 		}

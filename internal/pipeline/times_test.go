@@ -21,7 +21,7 @@ func TestWallClockInGo(t *testing.T) {
 			{F: "write", In: models.Write(history.Int(1)), Invoke: now, Return: now + 1000},
 			{F: "read", In: models.Read(), Out: history.Int(read), Invoke: now + 960, Return: now + 2000},
 		}}
-		r, err := pinyon.Check(t.Context(), h, models.Register(history.Int(0)), pinyon.Options{ClockError: new(50 * time.Nanosecond)})
+		r, err := checkAllowing(t.Context(), h, models.Register(history.Int(0)), pinyon.Options{ClockError: new(50 * time.Nanosecond)})
 		if err != nil || (r.Kind == pinyon.Violation) != (read == 0) {
 			t.Errorf("read of %d: %v, %v", read, r, err)
 		}
@@ -38,7 +38,7 @@ func TestRulesSeeRecordedTimes(t *testing.T) {
 	const text = `{"pinyon":"history","version":1,"model":"register"}
 {"process":0,"f":"write","in":1,"invoke":1770000000000000010,"return":1770000000000000050,"outcome":"ok","hints":{"ts":1770000000000000030}}
 {"process":1,"f":"read","out":1,"invoke":1770000000000000020,"return":1770000000000000040,"outcome":"ok"}`
-	r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text), Oracles: []string{oracle}})
+	r, err := checkFileAllowing(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text), Oracles: []string{oracle}})
 	if err != nil || r.Kind != pinyon.Consistent {
 		t.Errorf("%v, %v", r, err)
 	}

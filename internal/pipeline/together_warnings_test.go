@@ -17,7 +17,7 @@ func TestMergedTablesKeepTheirWarnings(t *testing.T) {
 		doubtful, options := callLog.write(t, tableCase{rows: overwritten, options: pinyon.Options{Numeric: c.numeric}})
 		plain, _ := callLog.write(t, tableCase{rows: "2,0,1,put,other,a"})
 		options.Together = []string{doubtful}
-		r, err := pinyon.CheckFile(t.Context(), plain, options)
+		r, err := checkFileAllowing(t.Context(), plain, options)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -90,7 +90,7 @@ func TestUncheckedGapsExcuseNoViolation(t *testing.T) {
 	ctx := budget.WithMeter(t.Context(), &budget.Meter{Limit: 30_000_000, StepWork: 1})
 	o := pinyon.Options{Model: "set", Oracles: []string{"applied-index"}, Workers: 1}
 	o.Stdin = strings.NewReader(`{"pinyon":"history","version":1}` + "\n" + l.lines.String())
-	result, err := pinyon.CheckFile(ctx, "-", o)
+	result, err := checkFileAllowing(ctx, "-", o)
 	if err != nil {
 		t.Fatal(err)
 	}

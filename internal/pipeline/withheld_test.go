@@ -83,7 +83,7 @@ func TestAnomaliesOfASuspectedViolation(t *testing.T) {
 		}
 	}
 	o.Stdin = strings.NewReader(timedHistory(restartedVersions...))
-	if _, err := pinyon.CheckFile(t.Context(), "-", o); !errors.Is(err, pinyon.ErrOptions) {
+	if _, err := checkFileAllowing(t.Context(), "-", o); !errors.Is(err, pinyon.ErrOptions) {
 		t.Errorf("a model without transactions gives the error %v", err)
 	}
 }

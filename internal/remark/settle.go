@@ -3,7 +3,6 @@ package remark
 // This file decides what the remarks of a check do to its verdict. Every way of checking ends here.
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -55,7 +54,8 @@ func (p Policy) Settle(found spec.Kind, remarks *spec.Remarks) (spec.Kind, error
 	})
 	switch {
 	case questions != nil:
-		return spec.Unknown, errors.New(phrase.Join(questions, "\n  ", WithCode))
+		return spec.Unknown, fmt.Errorf("%s\n  To accept what Pinyon assumed, add --allow %s",
+			phrase.Join(questions, "\n  ", WithCode), codesOf(questions))
 	case found != spec.Consistent:
 		return found, nil
 	}
@@ -79,9 +79,13 @@ func (p Policy) whyRefused(warnings spec.Remarks) string {
 		lead = "required a complete check"
 	}
 	briefs := phrase.Join(warnings, ", and ", func(w spec.Remark) string { return w.Brief })
-	codes := SplitCodes(algo.Map(warnings, func(w spec.Remark) string { return KindOf(w.Code).Code }))
 	return fmt.Sprintf("%s, but %s; do as the warning says, or if you accept the risk, add --allow %s",
-		lead, briefs, strings.Join(codes, ","))
+		lead, briefs, codesOf(warnings))
+}
+
+// codesOf returns the value of --allow that accepts the warnings.
+func codesOf(warnings spec.Remarks) string {
+	return strings.Join(SplitCodes(algo.Map(warnings, func(w spec.Remark) string { return KindOf(w.Code).Code })), ",")
 }
 
 // Unmet returns the reasons why a verdict with these remarks cannot be a pass, although each of its keys may be one.

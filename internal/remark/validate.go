@@ -37,7 +37,7 @@ func ValidateAllowed(allowed []string) error {
 }
 
 // retiredCodes are those of warnings that no check gives. Stored runs and cluster files may still allow them.
-var retiredCodes = []string{"hints-ignored", "keys-checked-apart"}
+var retiredCodes = []string{"assumption-broken", "hints-ignored", "keys-checked-apart"}
 
 // ValidateCode returns an error unless code is that of a warning.
 func ValidateCode(code string) error {

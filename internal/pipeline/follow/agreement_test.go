@@ -98,6 +98,7 @@ func checkFinished(t *testing.T, o pipeline.Options, texts ...string) *pipeline.
 			t.Fatal(err)
 		}
 	}
+	o.IsPart = true                         // as for a stream, which File settles only at its end
 	r, _ := pipeline.Raw(t.Context(), h, o) // the error is in the report
 	return r
 }

@@ -69,7 +69,6 @@ type follower struct {
 // violation that later lines cannot undo, at the end of a pipe, or when ctx is done. It implements pinyon.Follow.
 func File(ctx context.Context, path string, o pipeline.Options, how Options) (*pipeline.Result, error) {
 	o.Following = false // package pipeline would refuse the options, as they are meant for this package
-	o.IsPart = true     // later lines may remove a warning
 	f := &follower{Options: how, userOptions: o, noticesGiven: map[string]bool{}}
 	title := o.Title(path)
 	if how.PendingExpires < 0 {

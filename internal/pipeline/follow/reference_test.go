@@ -58,6 +58,7 @@ func offline(t *testing.T, lines []string, o pipeline.Options) spec.Kind {
 	if err != nil {
 		t.Fatal(err)
 	}
+	o.IsPart = true // as for a stream, which File settles only at its end
 	r, err := pipeline.Raw(context.Background(), h, o)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, strings.Join(lines, ""))
@@ -197,7 +198,7 @@ func TestEveryModelThatForgets(t *testing.T) {
 				}
 				s := eager(t, lines[0], Options{}, 8)
 				got := followAll(t, s, lines)
-				want, _ := pipeline.File(t.Context(), "-", pipeline.Options{Parse: importers.Options{Stdin: strings.NewReader(text)}})
+				want, _ := pipeline.File(t.Context(), "-", pipeline.Options{IsPart: true, Parse: importers.Options{Stdin: strings.NewReader(text)}})
 				if got.Kind != want.Kind && got.Kind != spec.Unknown && want.Report.Err == nil {
 					t.Fatalf("seed %d: %s\nwant %v\n%s", seed, pipeline.Explain(&got.Report), want.Kind, text)
 				}

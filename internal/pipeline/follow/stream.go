@@ -137,6 +137,7 @@ func newStream(ctx context.Context, f *follower, title string, tails []*tail, he
 	s.windowOptions.Parse = importers.Options{Async: how.Async}
 	// Together lists further files to merge, which the stream reads itself.
 	s.windowOptions.Together = nil
+	s.windowOptions.IsPart = true           // later lines may remove a warning
 	s.windowOptions.Engine.FailFast = false // every key needs its verdict
 	s.windowOptions.Engine.MaxMemory = cmp.Or(f.userOptions.Engine.MaxMemory, consistency.DefaultMemory())
 

@@ -130,6 +130,7 @@ func (f *wholeFile) finish(ctx context.Context) (*pipeline.Result, error) {
 func (f *follower) checkText(ctx context.Context, path string, text []byte) *pipeline.Result {
 	o := f.userOptions
 	o.Unfinished = !f.isComplete
+	o.IsPart = true // later lines may remove a warning
 	o.Parse.Content = bytes.NewReader(text)
 	r, _ := pipeline.File(ctx, path, o) // the error is in the report
 	return r

@@ -79,7 +79,7 @@ func TestRemarksOnAPassThatTestedLittle(t *testing.T) {
 		c.options.Model = "kv"
 		c.options.Require = []string{"complete"}
 		r := checkInTurn(t, c.options, c.ops...)
-		isRefused := c.want != "" && remark.KindOf(c.want).IsWarning
+		isRefused := c.want != "" && remark.KindOf(c.want).IsWarning()
 		if codesOf(r) != c.want || (r.Kind == pinyon.Vacuous) != isRefused {
 			t.Errorf("%.200s: got %q, want %q\n%v", fmt.Sprint(c.ops), codesOf(r), c.want, r)
 		}

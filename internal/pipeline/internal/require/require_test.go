@@ -28,7 +28,7 @@ func TestRequire(t *testing.T) {
 		pinyon.Unknown:    {"", "ok >", "ok()", "ok(put,)", "ok > 101%", "ok > -1", "put > 1"},
 	} {
 		for _, text := range list {
-			r, err := pinyon.Check(t.Context(), h, m, pinyon.Options{Require: []string{text}})
+			r, err := pinyon.Check(t.Context(), h, m, pinyon.Options{Require: []string{text}, Allow: []string{"nothing-changed"}})
 			if r.Kind != want || errors.Is(err, pinyon.ErrOptions) != (want == pinyon.Unknown) {
 				t.Errorf("%q: got %v, want %v", text, r, want)
 			}
