@@ -54,7 +54,6 @@ answer-unused:
       {"process":1,"f":"add","in":5,"request":1,"invoke":2,"return":5,"outcome":"ok"}
       {"process":0,"f":"read","out":5,"invoke":8,"return":9,"outcome":"ok"}
 
-
 bound-too-long:
   status: 3
   check: h.jsonl --max-staleness 1s
@@ -62,7 +61,7 @@ bound-too-long:
     h.jsonl: |
       {"pinyon":"history","version":1,"model":"kv"}
       {"process":0,"f":"put","key":"k","in":1,"invoke":10,"return":15,"outcome":"ok"}
-      {"process":1,"f":"get","key":"k","out":1,"invoke":20,"return":25,"outcome":"ok"}
+      {"process":1,"f":"get","key":"k","out":null,"invoke":20,"return":25,"outcome":"ok"}
 
 bound-without-reads:
   status: 3

@@ -63,7 +63,7 @@ func DidYouMean(word string, known []string, otherwise string) string {
 }
 
 // AllowHelp is the help of --allow.
-const AllowHelp = "let --require complete accept the warning with this code, such as gaps-unchecked; repeatable"
+const AllowHelp = "accept a verdict that has the warning with this code, such as gaps-unchecked; repeatable"
 
 // RequireHelp is the help of --require.
 const RequireHelp = "report a pass as vacuous unless this condition holds, " +
