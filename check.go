@@ -81,7 +81,7 @@ func VerifyFile(ctx context.Context, path, proofPath string, o Options) (verify.
 // itself.
 var (
 	ErrOptions    = errs.ErrOptions    // the options are invalid; status 64
-	ErrMalformed  = errs.ErrMalformed  // an input is malformed; status 65
+	ErrMalformed  = errs.ErrMalformed  // an input is malformed, or leaves the verdict open; status 65
 	ErrUnreadable = errs.ErrUnreadable // an input cannot be read; status 66
 )
 
@@ -90,16 +90,17 @@ type Kind = spec.Kind
 
 // The verdicts.
 const (
-	Consistent = spec.Consistent // the level allows the history
-	Violation  = spec.Violation  // it does not
+	Consistent = spec.Consistent // all that was asked was checked, and the level allows the history
+	Violation  = spec.Violation  // the level does not allow it
 	Unknown    = spec.Unknown    // undecided, e.g. because a budget ran out
-	Vacuous    = spec.Vacuous    // no result in the history could have been wrong, so nothing was tested
+	Vacuous    = spec.Vacuous    // no violation was found, but some or all of the question was not tested
 )
 
 // Result is the outcome of a check.
 type Result struct {
+	// Kind is Consistent only if Options.Allow has each warning that leaves something unchecked.
 	Kind Kind
-	// Report has the full verdict and the history as it was checked. Pass it to
+	// Report has the full verdict with its warnings, and the history as it was checked. Pass it to
 	// package report for other output formats.
 	Report report.Input
 	// Definitions are the model, level and oracles that were used.

@@ -30,10 +30,12 @@ type Options struct {
 	// Definitions gives any of the three as Go values, which override the names.
 	Definitions Definitions
 	// Require lists what must have happened for a pass, such as "ok(put) > 100" or
-	// "ok during faults". A history that falls short is Vacuous.
+	// "ok during faults". A history that falls short is Vacuous. "complete" also refuses the warnings
+	// that otherwise leave a pass alone.
 	Require []string
-	// Allow has the codes of warnings that a pass may have although Require has "complete", such as "gaps-unchecked".
-	// docs/reference/warnings.md lists them.
+	// Allow has the codes of the warnings to accept, such as "gaps-unchecked". Any other warning that a part of the
+	// question was not checked makes a pass Vacuous. One that the verdict depends on something that only the user knows
+	// gives an error, of the class ErrMalformed. docs/reference/warnings.md lists the codes.
 	Allow []string
 
 	// How to parse a file.

@@ -65,6 +65,7 @@ func TestCheckHonoursHeaderAndOptions(t *testing.T) {
 	} {
 		h := staleRead(c.header)
 		h.Path = filepath.Join(dir, "h")
+		c.options.Allow = []string{"sessions-untested", "clock-error-too-long"} // the history has only two operations
 		r, _ := pinyon.Check(t.Context(), h, models.Register(history.Int(0)), c.options)
 		if r.Kind != c.want || !strings.Contains(r.String(), h.Path) {
 			t.Errorf("%s: want %v, got\n%v", name, c.want, r)
@@ -112,6 +113,8 @@ func TestOneVerdictInEveryForm(t *testing.T) {
 	g := histgen.New(1, histgen.Options{})
 	levels := []string{"", "sequential", "bounded-staleness:k=2"}
 	kinds := map[pinyon.Kind]int{}
+	// Only a custom model is probed, and only in a file does a failed call count for the length of the history.
+	allowed := []string{"model-accepts-anything", "clock-error-too-long"}
 	for i := range 1500 {
 		c := writable(g)
 		c.Raw.Header.Level = levels[i%len(levels)]
@@ -124,7 +127,7 @@ func TestOneVerdictInEveryForm(t *testing.T) {
 		m.Refusable = func(in histgen.Call, out *history.Value) bool {
 			return in.F == "acquire" || in.F == "release" || out != nil && *out != history.Absent && (in.F != "txn" || strings.Contains(in.In.Text(), `"r"`))
 		}
-		want, err := pinyon.Check(t.Context(), typed, m, pinyon.Options{})
+		want, err := pinyon.Check(t.Context(), typed, m, pinyon.Options{Allow: allowed})
 		raw, _, unread := pinyon.ReadFile(t.Context(), "-", pinyon.Options{Stdin: bytes.NewReader(c.Text())})
 		if err := errors.Join(err, unread); err != nil {
 			t.Fatalf("%v\n%s", err, c.Text())
@@ -134,7 +137,7 @@ func TestOneVerdictInEveryForm(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, text := range [][]byte{c.Text(), edn.Bytes()} {
-			got, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: bytes.NewReader(text)})
+			got, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: bytes.NewReader(text), Allow: allowed})
 			if got.Kind != want.Kind && !(suggestsStream(err) && want.Kind == pinyon.Violation) {
 				t.Fatalf("in Go:\n%v\nfrom the file:\n%v\n%s", want, got, text)
 			}
@@ -436,9 +439,7 @@ func TestOracleFunctionInARecorder(t *testing.T) {
 	for _, value := range []int{2, 1} {
 		_, _ = client.Do(call{write: true, value: value}, func() (int, error) { return 0, nil })
 	}
-	if result := recorder.Result(); result.Kind != pinyon.Violation {
-		t.Error(result)
-	}
+	recorder.ExpectViolation()
 }
 
 func TestOracleFunctionInARecorderOfABuiltInModel(t *testing.T) {
@@ -454,9 +455,7 @@ func TestOracleFunctionInARecorderOfABuiltInModel(t *testing.T) {
 		_ = client.Put("k", 1, func() error { return nil })
 		client.Hint("seq", seq)
 	}
-	if result := recorder.Result(); result.Kind != pinyon.Violation {
-		t.Error(result)
-	}
+	recorder.ExpectViolation()
 }
 
 func TestValidityFunctionEqualsBoundedStaleness(t *testing.T) {
@@ -471,7 +470,8 @@ func TestValidityFunctionEqualsBoundedStaleness(t *testing.T) {
 		store.unhinted = 1
 		h, _ := store.run(r)
 		got := verdictOf(t, h, pinyon.Options{Definitions: pinyon.Definitions{Level: anyOfTheLast(k)}})
-		if want := verdictOf(t, h, pinyon.Options{Level: fmt.Sprint("bounded-staleness:k=", k)}); got != want {
+		builtIn := pinyon.Options{Level: fmt.Sprint("bounded-staleness:k=", k), Allow: []string{"bound-too-long"}}
+		if want := verdictOf(t, h, builtIn); got != want {
 			t.Fatalf("case %d, k=%d: got %v, but the built-in level gives %v", i, k, got, want)
 		}
 		counts[got]++
@@ -512,7 +512,7 @@ func TestValidityFunctionUsesHints(t *testing.T) {
 		options.Definitions.Level = anyOfTheLast(1)
 		options.Definitions.Level.Validity = validity
 		result, err := pinyon.Check(t.Context(), h, register, options)
-		if err != nil || result.Kind != pinyon.Consistent || !strings.Contains(result.String(), "not checked against their hints") {
+		if err != nil || result.Kind != pinyon.Vacuous || !strings.Contains(result.String(), "not checked against their hints") {
 			t.Errorf("%s: got %v, %v", validity.Name, result, err)
 		}
 	}

@@ -49,9 +49,9 @@ func Record[S, In, Out any](t TB, m Model[S, In, Out], o ...Options) *Recorder[C
 //
 // # What fails the test
 //
-// A violation fails the test, and so does a check that is undecided. Except in a fuzz target, so does
-// a history in which no result could have been wrong, or in which writes were tried and none was
-// acknowledged or seen.
+// A violation fails the test, unless it calls [Recorder.ExpectViolation]. So does a check that is undecided, or
+// that leaves a part of the history or of the options unchecked; see [Options.Allow]. Except in a fuzz target, so does
+// a history in which no result could have been wrong, or in which no call changed anything.
 //
 // Misuse fails the test without a verdict: overlapping calls of one client, a call that panics or
 // never returns, a call after the test has ended, or a result of the wrong type where the
@@ -79,10 +79,13 @@ func (r *Recorder[C]) Client() C { return r.newClient(recorder.CallerSite()) }
 // called. It appears in explanations and does not affect the verdict.
 func (r *Recorder[C]) Fault(name string) (end func()) { return r.test.Fault(name) }
 
-// Result ends the recording and checks it now, for a test that expects a
-// violation. The verdict is then the caller's to judge: only an error, such as
-// misuse of the recorder, still fails the test.
+// Result ends the recording and checks it now, for a test that wants to look at the details. The
+// verdict still passes or fails the test when that ends.
 func (r *Recorder[C]) Result() *Result { return publicResult(r.test.Result()) }
+
+// ExpectViolation is for a test of an object that is known to be faulty. The test then passes if the
+// history is a violation, and fails otherwise. Call it at any time before the test ends.
+func (r *Recorder[C]) ExpectViolation() { r.test.ExpectViolation() }
 
 // A Client is one sequential caller of an object whose model takes In and
 // returns Out. Copies of a Client are the same client.

@@ -19,8 +19,8 @@ type StressOptions struct {
 	Level string
 	// Duration is how long to look for a failure: by default a second, or 10 ms for each
 	// input in a fuzz target. With go test -short it is divided by five. When the command that a
-	// failure printed is run, the failing scenario gets five times as long. The test's deadline ends
-	// the search in any case.
+	// failure printed is run, the failing scenario gets five times as long. The test fails if its
+	// deadline comes first.
 	//
 	// A busy machine seldom runs two goroutines at once. On such a machine the test goes on
 	// until calls have overlapped in thousands of rounds, for up to 30 times Duration. That
@@ -37,17 +37,19 @@ type StressOptions struct {
 	// except in a fuzz target. The environment variable PINYON_SEED overrides it.
 	Seed uint64
 	// Timeout detects a hang: the test fails if no call returns for this long. It is also how long
-	// beyond Duration the test waits for any calls to overlap. The default is 10 seconds.
+	// beyond Duration the test waits for calls to overlap. The default is 10 seconds.
 	Timeout time.Duration
 
 	// MinRounds is the fewest rounds with overlapping calls that a pass needs. The test goes on until it
 	// has them. It fails if it still lacks them after both Timeout and the extra time that a busy
-	// machine gets. With go test -short the minimum is divided by five. By default there is no minimum,
-	// so that a busy machine cannot fail a correct object.
+	// machine gets. With go test -short the minimum is divided by five. Without a minimum, calls must
+	// overlap in a tenth of the rounds, or in 2000.
 	MinRounds int
 	// AllowUnchecked names methods, separated by commas, that the test may leave unchecked in whole or
 	// in part. Otherwise it fails if [MapOf] or [MutexOf] cannot use a method, or if errors keep a whole
 	// kind of result, such as "not found", from ever being checked. The failure gives the names.
+	//
+	// The list may also have the codes of warnings, as [Options.Allow] does, such as "races-untested".
 	AllowUnchecked string
 }
 
@@ -73,9 +75,8 @@ type StressOptions struct {
 //
 // The test also fails if no result could have been wrong, or if errors hid a whole kind of
 // result, such as "not found".
-// If the machine is too busy for calls to overlap, or if they seldom overlap because GOMAXPROCS is 1,
-// the test is skipped; [StressOptions.MinRounds] makes that a failure. With go test -v,
-// a pass says how much it tested.
+// So it does if the level leaves some results unchecked, if there is only one processor, or if the machine is too
+// busy for calls to overlap; see [StressOptions.AllowUnchecked]. With go test -v, a pass says how much it tested.
 //
 // input must draw all its randomness from r. With a generator of pgregory.net/rapid, use
 // gen.Example(r.Int()). At most one StressOptions may be given.

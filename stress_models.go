@@ -119,7 +119,7 @@ var mapMethods = append(
 	recorder.Methods("Store", "Delete", "LoadOrStore", "LoadAndDelete", "Swap", "CompareAndSwap",
 		"CompareAndDelete", "SetIfAbsent", "Range", "Clear", "Len"),
 	recorder.Method{Name: "LoadAndStore", Fields: []string{"Swap"}},
-	// These two are optional: a signature that does not fit causes only a warning.
+	// These two are optional: a signature that does not fit causes only a notice.
 	// Most libraries have a Compute of their own design, and a map without Close is tested just as well.
 	recorder.Method{Name: "Compute", Fields: []string{"Compute"}, Optional: true},
 	recorder.Method{Name: "Close", Fields: []string{"Close"}, Optional: true},
@@ -133,7 +133,7 @@ var mapMethods = append(
 // Compute may have any results. These are ignored, so the call must do its job whatever it returns.
 //
 // A method with any other signature fails the test, unless you set its function yourself or name it in
-// [StressOptions.AllowUnchecked]. For Compute and Close there is only a warning. To leave out a
+// [StressOptions.AllowUnchecked]. For Compute and Close there is only a notice. To leave out a
 // method that fits, such as a Len that lags behind, set its function to nil.
 func MapOf[K, V any](m interface{ Load(K) (V, bool) }) Map[K, V] {
 	// Exact signatures are called directly, because reflection would often take longer than the call.

@@ -17,6 +17,7 @@ import (
 	"pinyon/cmd/internal/draft"
 	"pinyon/consistency"
 	"pinyon/consistency/report"
+	"pinyon/internal/remark"
 )
 
 // draftFlags are the flags of "pinyon oracles" for --suggest and --try.
@@ -100,6 +101,7 @@ func (a *app) suggestOracle(ctx context.Context, path string, o pinyon.Options) 
 // tryOracle checks the history at path with the oracle in o, and prints a table of what each of the oracle's
 // rules orders, followed by the verdict.
 func (a *app) tryOracle(ctx context.Context, path string, o pinyon.Options) error {
+	o.Allow = remark.AllWarnings() // the table helps most with an oracle that has some
 	result := &check.WithProgress(ctx, a.Console, pinyon.CheckFile, path, o).Report
 	if result.Err != nil {
 		return result.Err

@@ -120,6 +120,7 @@ func measureWholeCheck(h *history.Raw, levelName string, oracle order.Oracle) (f
 	first = cost{kind: v.Kind, time: usage.CPU() - start}
 
 	o := pipeline.Options{NoAdvice: true, Engine: consistency.Options{Timeout: maxWholeTime, Workers: 1}}
+	o.IsPart = true // only the time matters, so a warning must not become an error
 	o.Definitions.Level = level
 	o.Definitions.Oracles = oracles
 	if _, isCustom := own.Named[h.Header.Model]; isCustom {

@@ -13,6 +13,7 @@ import (
 
 	"pinyon"
 	"pinyon/engine/history"
+	"pinyon/internal/remark"
 )
 
 type operation = history.Op[history.Value, history.Value]
@@ -66,7 +67,7 @@ func read(path string) []operation {
 func countVerdicts(dirs []string, limit time.Duration) {
 	verdicts := map[pinyon.Kind]int{}
 	for _, dir := range dirs {
-		options := pinyon.Options{PendingExpires: limit, NoAdvice: true}
+		options := pinyon.Options{PendingExpires: limit, NoAdvice: true, Allow: remark.AllWarnings()}
 		result, err := pinyon.CheckFile(context.Background(), filepath.Join(dir, "history.jsonl"), options)
 		if err != nil {
 			log.Fatal(err)

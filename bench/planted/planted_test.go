@@ -52,9 +52,6 @@ func (r *run) Errorf(format string, args ...any) { r.failure += fmt.Sprintf(form
 func (r *run) Logf(string, ...any)               {}
 func (r *run) Cleanup(f func())                  { r.cleanups = append(r.cleanups, f) }
 
-// Skip is asked for on one processor, where all that was run has passed.
-func (r *run) Skip(...any) {}
-
 func failureOf(t *testing.T, s stress, buggy bool, o pinyon.StressOptions) string {
 	r := &run{T: t}
 	s(r, buggy, o)
@@ -120,6 +117,7 @@ func TestTwinsPass(t *testing.T) {
 	if !measuring() {
 		runs, o = 1, pinyon.StressOptions{Duration: 30 * time.Millisecond, Timeout: time.Minute}
 	}
+	o.AllowUnchecked = "races-untested" // the question is only whether a correct object is blamed
 	for _, p := range planted {
 		t.Run(p.name, func(t *testing.T) {
 			for range runs {

@@ -550,6 +550,10 @@ proxy-unused:
   status: 3
   test: harness/internal/race TestAProxyThatTestsNothingGivesAWarning
 
+races-untested:
+  test: internal/recorder TestOneProcessorIsNoPass
+  asserts: races-untested
+
 read-hints-unchecked:
   status: 3
   check: h.jsonl --level session --oracle seq.yaml

@@ -20,6 +20,8 @@ var ownTerms = []struct {
 		"set Model.Like and Model.Items $1"},
 	{lazyregexp.New(`check with --pending-expires (\S+)`),
 		"set Model.PendingExpires to $1, taking the unit of the history's times for a nanosecond"},
+	{lazyregexp.New(`--pending-expires\b`), "Model.PendingExpires"},
+	{lazyregexp.New(`--allow\b`), "Model.Allow"},
 	{lazyregexp.New(`use --oracle none`), "check without Model.Order"},
 	{lazyregexp.New(`With --oracle none`), "Without Model.Order"},
 	{lazyregexp.New(` \(--explain says why\)`), ""},

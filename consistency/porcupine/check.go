@@ -26,6 +26,7 @@ import (
 	"pinyon/engine"
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 var linearizable, _ = consistency.LookupLevel("linearizable") // a built-in name, so there is no error
@@ -80,6 +81,7 @@ func checkPartitions(m Model, parts []partition, timeout time.Duration, verbose 
 	}
 	switch {
 	case worst == spec.Consistent:
+		m.confirmPass(parts)
 		return Ok
 	case worst == spec.Violation:
 		return Illegal
@@ -115,6 +117,9 @@ func startConcurrently(n int, do func(i int)) {
 func validateModel(m Model) {
 	if m.Init == nil || m.Step == nil && m.StepContext == nil {
 		panicf("the model needs Init, and Step or StepContext")
+	}
+	if err := remark.ValidateAllowed(m.Allow); err != nil {
+		panicf("%s", inOwnTerms(err.Error()))
 	}
 	if m.PendingExpires < 0 {
 		panicf("PendingExpires is %d; it must be positive, or 0 for no limit", m.PendingExpires)
@@ -306,7 +311,7 @@ func (p *partition) checkWithEngine(ctx context.Context, m *Model, h *engineHist
 		return err
 	}
 	p.result = verdict.Parts[0] // h has one key
-	if p.oracles != nil {
+	if m.asksMoreThanPorcupine() {
 		p.remarks = verdict.Remarks
 	}
 	return nil

@@ -33,6 +33,7 @@
 //   - A model may have an Order, which passes on what the store said about the order of operations. For events, it
 //     gets operations whose Call and Return are indexes into the partition's events.
 //   - A model may have PendingExpires, which limits how late an operation that timed out can take effect.
+//   - A check that could not apply Order or PendingExpires panics in place of a pass; see [Model.Allow].
 package porcupine
 
 // For maintainers: a check goes through partitions.go, which validates and splits the history, and check.go, which

@@ -67,20 +67,36 @@ func expires(h *engineHistory, x int32) bool {
 	return h.Header.PendingExpires > 0 && h.Ops[x].Outcome == history.Info && h.Ops[x].Error == ""
 }
 
-// noteLimit says in v what m.PendingExpires has meant for the check of parts.
-func (m *Model) noteLimit(v *spec.Verdict, parts []partition) {
+// hasUnmarkedTimeout reports whether some operation of p returns after all calls, and would have expired before the last
+// of them. If it timed out, the limit was meant for it.
+func (m *Model) hasUnmarkedTimeout(p partition) bool {
+	lastCall := int64(math.MinInt64)
+	for _, op := range p.ops {
+		lastCall = max(lastCall, op.Call)
+	}
+	return slices.ContainsFunc(p.ops, func(op Operation) bool {
+		return op.Return > lastCall && uint64(lastCall-op.Call) > uint64(m.PendingExpires)
+	})
+}
+
+// noteLimit says what m.PendingExpires has meant for the check of parts.
+func (m *Model) noteLimit(to *spec.Remarks, verdict spec.Kind, parts []partition) {
 	switch {
 	case m.PendingExpires == 0:
 	case !m.limits(parts...):
 		const brief = "Model.PendingExpires had no effect"
 		const text = brief + ", because no operation has the Return math.MaxInt64 that marks a timeout"
-		v.AddRemarks(remark.SettingUnused.Warning(brief, text))
-	case v.Kind == spec.Violation:
+		kind := remark.SettingUnused
+		if !slices.ContainsFunc(parts, m.hasUnmarkedTimeout) {
+			kind = kind.Excused()
+		}
+		to.AddRemarks(kind.Warning(brief, text))
+	case verdict == spec.Violation:
 		// This replaces the engine's warning, which names a flag of the command.
-		v.DropRemarks(remark.RestsOnExpiry.Is)
+		to.DropRemarks(remark.RestsOnExpiry.Is)
 		const brief = "the violation may rest on Model.PendingExpires"
 		text := fmt.Sprintf("%s, which assumes that a timeout takes effect within %d of its call, or never. "+
 			"Times are shown as if their unit were a nanosecond", brief, m.PendingExpires)
-		v.AddRemarks(remark.RestsOnExpiry.Warning(brief, text))
+		to.AddRemarks(remark.RestsOnExpiry.Warning(brief, text))
 	}
 }

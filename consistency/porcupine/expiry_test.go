@@ -44,7 +44,7 @@ func TestLimitIsExplained(t *testing.T) {
 		{99, math.MaxInt64, porcupine.Illegal, "may rest on Model.PendingExpires"},
 		{100, math.MaxInt64, porcupine.Ok, ""},
 		{math.MaxInt64, math.MaxInt64, porcupine.Ok, ""},
-		{99, 1000, porcupine.Ok, "PendingExpires had no effect"},
+		{110, 1000, porcupine.Ok, "PendingExpires had no effect"},
 	} {
 		model := expiringRegister(test.limit)
 		got, info := porcupine.CheckOperationsVerbose(model, lateWrite(test.returns), 0)
@@ -53,6 +53,14 @@ func TestLimitIsExplained(t *testing.T) {
 		if got != test.want || !strings.Contains(info.String(), test.text) || err != nil {
 			t.Errorf("%+v: got %s, %v", test, got, err)
 		}
+	}
+}
+
+// The write looks like a timeout, and the limit would forbid its late effect.
+func TestLimitThatMissesTheTimeoutsIsNoPass(t *testing.T) {
+	text := panicText(func() { porcupine.CheckOperations(expiringRegister(99), lateWrite(1000)) })
+	if !strings.Contains(text, "no verdict: Model.PendingExpires had no effect") {
+		t.Error(text)
 	}
 }
 
@@ -79,10 +87,12 @@ func passesByDefinition(ops []porcupine.Operation, limit int64) bool {
 func TestLimitAgainstItsDefinition(t *testing.T) {
 	const limit = 3
 	plain := expiringRegister(limit)
+	plain.Allow = []string{"setting-unused", "oracle-unused"} // the slow writes and the Order below are meant so
 	ordered := plain
 	ordered.Order = func(_, _ porcupine.Operation) porcupine.Ordering { return porcupine.Unordered }
 	sets := porcupine.NondeterministicModel{
 		PendingExpires: limit,
+		Allow:          plain.Allow,
 		Init:           func() []any { return []any{0} },
 		Step: func(state, in, out any) []any {
 			if ok, next := plain.Step(state, in, out); ok {

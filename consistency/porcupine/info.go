@@ -21,7 +21,6 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
 	"pinyon/internal/govalue"
 	"pinyon/internal/remark"
 )
@@ -58,11 +57,9 @@ func newInfo(m Model, parts []partition, timeout time.Duration) LinearizationInf
 		part.Translate(func(op int32) int32 { return op + int32(opsSoFar) }) // to indexes in the joined history
 		v.Parts = append(v.Parts, part)
 		v.Kind = spec.Worse(v.Kind, part.Kind)
-		v.Remarks = algo.AppendNew(v.Remarks, p.remarks...)
 		opsSoFar += len(p.ops)
 	}
-	warnIfUnordered(v, parts)
-	m.noteLimit(v, parts)
+	v.Remarks = m.remarksOn(v.Kind, parts)
 	// In Porcupine, every operation has completed (OK) and has an output that is checked (Constrained).
 	v.Counts = spec.Counts{OK: opsSoFar, Constrained: opsSoFar, Keys: len(v.Parts)}
 	v.Split = true // the keys were checked separately

@@ -42,8 +42,8 @@ type Model struct {
 	// Order is called with a pair in both orders, perhaps from several goroutines. If the two answers are not opposite,
 	// or it panics, the check panics. Its hard order is assumed to be transitive, so that few pairs need comparing.
 	// That is tested on a sample, and all pairs are compared if the test fails. If thousands of operations have no hard
-	// order with those around them, not all pairs of these are compared. An answer that is missed in either way can
-	// hide a contradiction with Order, but Ok always means linearizable.
+	// order with those around them, not all pairs of these are compared, which is a warning. So is an Order that
+	// puts no operation before another; see Allow.
 	Order func(a, b Operation) Ordering
 
 	// PendingExpires is not in Porcupine, and is optional. If positive, it assumes that an operation that timed out
@@ -53,6 +53,10 @@ type Model struct {
 	// An operation has timed out if its Return is math.MaxInt64, and in no other case. If it never takes effect, it is
 	// left out of the linearization. Events have no times, so a check of events panics if this is set.
 	PendingExpires int64
+
+	// Allow is not in Porcupine. A check panics in place of a pass if it could not apply Order or PendingExpires in
+	// full, unless Allow has the code with which that warning ends, such as "oracle-unused".
+	Allow []string
 
 	// Like and Items are not in Porcupine. Like claims that the object is a "queue", "stack", "log" or
 	// "counter", which Pinyon can check in polynomial time. Items says which item an operation added

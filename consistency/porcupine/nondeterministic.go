@@ -32,6 +32,7 @@ type NondeterministicModel struct {
 
 	Order          func(a, b Operation) Ordering // not in Porcupine; see [Model.Order]
 	PendingExpires int64                         // not in Porcupine; see [Model.PendingExpires]
+	Allow          []string                      // not in Porcupine; see [Model.Allow]
 
 	_ struct{} // forces keyed literals, so that fields can be added
 }
@@ -52,6 +53,7 @@ func (nm *NondeterministicModel) ToModel() Model {
 		Equal:                     p.equal,
 		Order:                     p.Order,
 		PendingExpires:            p.PendingExpires,
+		Allow:                     p.Allow,
 		DescribeOperation:         p.DescribeOperation,
 		DescribeState:             p.DescribeState,
 		DescribeOperationMetadata: p.DescribeOperationMetadata,

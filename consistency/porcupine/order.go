@@ -100,15 +100,15 @@ func (p *partition) decideWithOrder(ctx context.Context, m *Model, verbose bool)
 }
 
 // warnIfUnordered adds a warning to a pass if Model.Order had pairs to compare, and ordered none in any partition.
-func warnIfUnordered(v *spec.Verdict, parts []partition) {
+func warnIfUnordered(to *spec.Remarks, parts []partition) {
 	hadPairs := slices.ContainsFunc(parts, func(p partition) bool { return p.oracles != nil && len(p.ops) > 1 })
 	isOrdered := slices.ContainsFunc(parts, func(p partition) bool { return p.isOrdered })
-	if v.Kind != spec.Consistent || !hadPairs || isOrdered {
+	if !hadPairs || isOrdered {
 		return
 	}
 	const brief = "Model.Order puts no operation before another"
 	text := brief + ", so the check has not tested it. Make sure that Metadata has the type that Order expects"
-	v.AddRemarks(remark.OracleUnused.Warning(brief, text))
+	to.AddRemarks(remark.OracleUnused.Warning(brief, text))
 }
 
 // withEarlyTimeouts returns witness with the pending operations of h that it lacks, each as early as real time allows.

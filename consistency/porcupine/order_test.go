@@ -123,7 +123,10 @@ func TestOrderAgainstEveryOrder(t *testing.T) {
 			return nil
 		},
 		Order: byNumber,
+		Allow: []string{"oracle-unused"}, // a short history may have no two numbers that differ
 	}
+	mixer := mixer
+	mixer.Allow = nondeterministic.Allow
 	r := rand.New(rand.NewPCG(1, 2))
 	counts := map[bool]int{}
 	cases := effort.Cases(600, 20_000)
@@ -229,7 +232,21 @@ func TestFaultyOrderGivesNoVerdict(t *testing.T) {
 	}
 }
 
-func TestOrderThatOrdersNothingIsReported(t *testing.T) {
+func panicText(f func()) (text string) {
+	defer func() { text = fmt.Sprint(recover()) }()
+	f()
+	return
+}
+
+func TestAllowTakesOnlyCodes(t *testing.T) {
+	m := mixer
+	m.Allow = []string{"oracle-unusd"}
+	if text := panicText(func() { porcupine.CheckOperations(m, nil) }); !strings.Contains(text, "Model.Allow: no warning has the code") {
+		t.Error(text)
+	}
+}
+
+func TestOrderThatOrdersNothingIsNoPass(t *testing.T) {
 	m := mixer
 	m.Partition = func(ops []porcupine.Operation) [][]porcupine.Operation {
 		return slices.Collect(slices.Chunk(ops, 2))
@@ -239,6 +256,19 @@ func TestOrderThatOrdersNothingIsReported(t *testing.T) {
 		for i, number := range numbers {
 			ops = append(ops, porcupine.Operation{ClientId: i, Input: 0, Output: 0, Return: 1, Metadata: number})
 		}
+		m.Allow = nil
+		for form, check := range []func(){
+			func() { porcupine.CheckOperations(m, ops) },
+			func() { porcupine.CheckOperationsTimeout(m, ops, time.Minute) },
+			func() { porcupine.CheckOperationsVerbose(m, ops, time.Minute) },
+			func() { porcupine.CheckEvents(m, asEvents(ops)) },
+		} {
+			text := panicText(check)
+			if strings.Contains(text, "no operation before another") != warns || strings.Contains(text, "Model.Allow") != warns {
+				t.Errorf("form %d, with Metadata of the type %T: the panic is %s", form, numbers[0], text)
+			}
+		}
+		m.Allow = []string{"oracle-unused"}
 		result, info := porcupine.CheckOperationsVerbose(m, ops, 0)
 		if result != porcupine.Ok || strings.Contains(info.String(), "warning") != warns {
 			t.Errorf("with Metadata of the type %T: %s", numbers[0], info)

@@ -28,7 +28,7 @@ type partition struct {
 	isOrdered bool
 
 	result spec.Part
-	// notices and warnings are those of the engine's verdict. They are kept only if there are oracles.
+	// remarks are those of the engine's verdict. They are kept only if the model asks more than Porcupine's can.
 	remarks spec.Remarks
 	// longest is the longest legal order that the call-order search found, as indexes into ops. The engine calls it
 	// Deepest. It is only meaningful if there is no legal order of all operations.

@@ -60,7 +60,7 @@ func TestResultsAreComparedAsValues(t *testing.T) {
 		{`9007199254740993`, `9007199254740992`, spec.Violation},
 	} {
 		f := fake{description: applying, step: replies(`{"state":0,"out":` + c.returned + "}\n")}
-		r, err := f.check(t, strings.Replace(oneGet, `"out":0`, `"out":`+c.recorded, 1), pipeline.Options{})
+		r, err := f.check(t, strings.Replace(oneGet, `"out":0`, `"out":`+c.recorded, 1), pipeline.Options{Allow: []string{"nothing-changed"}})
 		if err != nil || r.Kind != c.want {
 			t.Errorf("recorded %s, returned %s: got %v, %v", c.recorded, c.returned, r, err)
 		}

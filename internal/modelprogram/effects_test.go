@@ -38,7 +38,7 @@ func TestAProgramSaysWhatOperationsDo(t *testing.T) {
 		restarts      = "key-version:deletes=restart"
 	)
 	for _, c := range []struct{ fields, oracle, calls, want string }{
-		{``, "zookeeper", namesOldWrite, "consistent+warning"},
+		{``, "zookeeper", namesOldWrite, "vacuous+warning"},
 		{`,"reads_whole":[]`, "zookeeper", namesOldWrite, "consistent"},
 		{`,"reads_whole":["get"]`, "zookeeper", namesOldWrite, "violation"},
 		{``, "zookeeper", lowBid, "consistent"},

@@ -282,12 +282,9 @@ func TestReadMayRewriteItsState(t *testing.T) {
 
 func TestMissingResultIsPointedOut(t *testing.T) {
 	f := fake{description: plain, step: replies(`{"next":[1]}` + "\n")}
-	r, err := f.check(t, oneGet+`{"process":0,"f":"get","invoke":2,"return":3,"outcome":"ok"}`+"\n", pipeline.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if lines := strings.Join(r.Report.WarningLines(), "\n"); !strings.Contains(lines, "get completed without") {
-		t.Errorf("got the warnings %q", lines)
+	_, err := f.check(t, oneGet+`{"process":0,"f":"get","invoke":2,"return":3,"outcome":"ok"}`+"\n", pipeline.Options{})
+	if err == nil || !strings.Contains(err.Error(), "get completed without") {
+		t.Errorf("got the error %v", err)
 	}
 }
 

@@ -45,7 +45,9 @@ func TestOnlyInitialKeyMayStartWithADollar(t *testing.T) {
 		}
 		return `{"need":["$a"]}` + "\n"
 	}}
-	if r, err := f.check(t, oneGet, startingFrom(`{"$a":{"$b":1}}`)); err != nil || r.Kind != spec.Consistent {
+	o := startingFrom(`{"$a":{"$b":1}}`)
+	o.Allow = []string{"nothing-changed"}
+	if r, err := f.check(t, oneGet, o); err != nil || r.Kind != spec.Consistent {
 		t.Errorf("got %v, %v", r, err)
 	}
 }

@@ -20,6 +20,9 @@ func TestRecorderTakesALimit(t *testing.T) {
 			time.Sleep(time.Minute)
 			_ = client.Put("k", 2, func() error { return nil })
 			_, _, _ = client.Get("k", func() (int, bool, error) { return 1, true, nil })
+			if want == pinyon.Violation {
+				recorder.ExpectViolation()
+			}
 			if r := recorder.Result(); r.Kind != want {
 				t.Errorf("limit %v: %s", limit, r)
 			}

@@ -21,6 +21,7 @@ import (
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/propose"
+	"pinyon/internal/remark"
 )
 
 // convertAdvice leads to the way in that is always open.
@@ -230,6 +231,7 @@ func AdoptOptions(draft *propose.Draft, o Options) Options {
 	o.TriesUnits = false
 	// Only the verdict is needed, and the same on every machine.
 	o.Engine = consistency.Options{MaxStates: maxStatesToCompare, MaxMemory: o.Engine.MaxMemory}
+	o.Allow = remark.AllWarnings()
 	o.NoAdvice = true
 	o.Anomalies = false
 	o.Staleness = false

@@ -21,6 +21,7 @@ import (
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/settings"
+	"pinyon/internal/remark"
 )
 
 // TB is the part of testing.TB that this package needs. Package pinyon has the same interface.
@@ -49,6 +50,8 @@ type Test struct {
 	t     TB
 	id    recorderID
 	clock eventClock
+	// policy says which warnings the check allows.
+	policy remark.Policy
 	// result ends the recording and checks it. It does so only once, and then returns the same result.
 	result func() *pipeline.Result
 	// tested counts the calls of the checked history, their errors and their overlaps. It is empty if a saved
@@ -59,8 +62,8 @@ type Test struct {
 
 	// closed says that no more operations may be recorded.
 	closed atomic.Bool
-	// resultTaken says that the test has called Result, and judges the verdict itself.
-	resultTaken atomic.Bool
+	// expectsViolation says that the test has called ExpectViolation.
+	expectsViolation atomic.Bool
 
 	mu sync.Mutex
 	// notes are the faults that the test has announced; see Fault.
@@ -85,17 +88,21 @@ func start[In, Out any](t TB, m recordedModel[In, Out], options []pipeline.Optio
 	}
 	o, err := recorderOptions(options)
 	r.misuse = err
+	if r.id.fuzzed() {
+		o.Allow = slices.Concat(o.Allow, codesOfShortHistories())
+	}
+	r.policy = o.Policy()
 	r.result = sync.OnceValue(func() *pipeline.Result { return l.finish(o) })
 	warnBeforeTimeout(t, l.unfinished)
 	t.Cleanup(r.report)
 	return l
 }
 
-// Result ends the recording and checks it. The verdict is then the caller's to judge.
-func (r *Test) Result() *pipeline.Result {
-	r.resultTaken.Store(true)
-	return r.result()
-}
+// Result ends the recording and checks it.
+func (r *Test) Result() *pipeline.Result { return r.result() }
+
+// ExpectViolation makes a violation the only verdict with which the test passes.
+func (r *Test) ExpectViolation() { r.expectsViolation.Store(true) }
 
 // recorderOptions validates the optional argument of a recorder, and rejects the options that only make sense for
 // history files. It loads any YAML files that the options name at once, since the test may change directory.
@@ -225,11 +232,14 @@ func (r *Test) report() {
 		r.t.Errorf("no verdict: %s", withGoOptions(err.Error(), recorderOptionNames))
 		return
 	}
+	wanted, lead := spec.Consistent, ""
+	if r.expectsViolation.Load() {
+		wanted, lead = spec.Violation, "the test expects a violation, but none was found\n"
+	}
 	switch {
-	case r.resultTaken.Load() && result.Report.Err == nil: // the test has judged the verdict itself
-	case result.Kind == spec.Consistent && r.tested.calls > 0:
-		r.t.Logf("%s\n%v%s", explain(result), r.tested, r.tested.warnings(result.Report.Verdict.Notices()))
-	case result.Kind == spec.Consistent, result.Kind == spec.Vacuous && r.mayBeVacuous():
+	case result.Kind == wanted && wanted == spec.Consistent && r.tested.calls > 0:
+		r.t.Logf("%s\n%v%s", explain(result), r.tested, noticeLines(r.tested.notices(result.Report.Verdict.Remarks)))
+	case result.Kind == wanted, result.Kind == spec.Vacuous && r.mayBeVacuous(result.Report.Verdict.Warnings()):
 		r.t.Logf("%s", explain(result))
 	default:
 		var text string
@@ -237,7 +247,7 @@ func (r *Test) report() {
 		// command that checks the history again.
 		dir := artifactDir(r.t)
 		outsideBubble(func() { text = explain(result) + r.save(dir, result, "recheck", r.id.replayCommand) })
-		r.t.Errorf("%s", text)
+		r.t.Errorf("%s%s", lead, text)
 	}
 }
 
@@ -246,11 +256,12 @@ func explain(result *pipeline.Result) string {
 	return withGoOptions(pipeline.Explain(&result.Report), recorderOptionNames)
 }
 
-// mayBeVacuous reports whether a vacuous pass is acceptable: the test was skipped or has already failed, or a
-// fuzzer chose its operations.
-func (r *Test) mayBeVacuous() bool {
+// mayBeVacuous reports whether a vacuous verdict with these warnings is acceptable: the test was skipped or has already
+// failed, or a fuzzer chose too few operations.
+func (r *Test) mayBeVacuous(warnings spec.Remarks) bool {
 	t, ok := r.t.(interface{ Skipped() bool })
-	return ok && t.Skipped() || r.t.Failed() || r.id.fuzzed()
+	withWarnings, _ := r.policy.Settle(spec.Consistent, &warnings)
+	return ok && t.Skipped() || r.t.Failed() || r.id.fuzzed() && withWarnings == spec.Consistent
 }
 
 // warnBeforeTimeout prints the calls that a test is stuck in, just before go test kills it. That must go to

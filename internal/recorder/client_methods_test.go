@@ -23,7 +23,7 @@ func TestCacheClientDeleteRemovesItsKey(t *testing.T) {
 		c.Set("other", 2, succeeds)
 		c.Delete(deleted, succeeds)
 		c.Get("read", finds(1))
-		wantKind(t, h.Result(), want)
+		wantVerdict(t, h, want)
 	}
 }
 
@@ -36,7 +36,7 @@ func TestRWMutexClientLockExcludesReadersUntilUnlock(t *testing.T) {
 			writer.Unlock(succeeds)
 		}
 		reader.TryRLock(returns(true))
-		wantKind(t, h.Result(), want)
+		wantVerdict(t, h, want)
 	}
 }
 
@@ -49,7 +49,7 @@ func TestRWMutexClientUnlockEndsAReadLock(t *testing.T) {
 			reader.Unlock(succeeds)
 		}
 		writer.TryLock(returns(true))
-		wantKind(t, h.Result(), want)
+		wantVerdict(t, h, want)
 	}
 }
 
@@ -60,7 +60,7 @@ func TestSemaphoreClientReleasesPermitsWhoeverTookThem(t *testing.T) {
 		taker.Acquire(3, succeeds)
 		giver.Release(released, succeeds)
 		taker.TryAcquire(2, returns(true))
-		wantKind(t, h.Result(), want)
+		wantVerdict(t, h, want)
 	}
 }
 
@@ -74,7 +74,7 @@ func TestLeaseClientAcquiresOnlyAFreeLease(t *testing.T) {
 		}
 		owner.Release(succeeds)
 		rival.Acquire(returns(true))
-		wantKind(t, h.Result(), want)
+		wantVerdict(t, h, want)
 	}
 }
 
@@ -89,7 +89,7 @@ func TestStoreClientPutReplacesTheValue(t *testing.T) {
 		c.Put("a", 2, succeeds)
 		c.Put("b", 3, succeeds)
 		c.Get("a", finds(read))
-		wantKind(t, h.Result(), want)
+		wantVerdict(t, h, want)
 	}
 }
 
@@ -117,7 +117,7 @@ func TestTxnClientGetSeesTheTransactionsOwnWrites(t *testing.T) {
 			tx.Delete("a", succeeds)
 			tx.Get("a", finds(c.reads[2]))
 			tx.Commit(succeeds)
-			wantKind(t, h.Result(), c.want)
+			wantVerdict(t, h, c.want)
 		})
 	}
 }
@@ -144,7 +144,7 @@ func TestClientHintBelongsToTheCurrentOrLatestOperation(t *testing.T) {
 			inner.Hint("seq", innerSeq)
 			return 11, nil
 		})
-		wantKind(t, h.Result(), want)
+		wantVerdict(t, h, want)
 	}
 }
 
@@ -159,7 +159,7 @@ func TestHintOfAStoreClient(t *testing.T) {
 			inner.Hint("seq", innerSeq)
 			return nil
 		})
-		wantKind(t, h.Result(), want)
+		wantVerdict(t, h, want)
 	}
 }
 
@@ -176,9 +176,8 @@ func TestFaultIsInTheExplanationButLeavesTheVerdict(t *testing.T) {
 		end := h.Fault("partition n1")
 		c.Do(0, returns(read))
 		end()
-		r := h.Result()
-		wantKind(t, r, want)
-		if want == pinyon.Violation && !strings.Contains(r.String(), "partition n1") {
+		wantVerdict(t, h, want)
+		if r := h.Result(); want == pinyon.Violation && !strings.Contains(r.String(), "partition n1") {
 			t.Errorf("the explanation does not name the fault:\n%v", r)
 		}
 	}

@@ -14,7 +14,12 @@ package recorder
 // if there are none. spinLimit (200 us) is enough to wake a thread on an idle processor, and usualGatherTime (4 ms)
 // is how long a burst normally waits for two processors.
 
-import "time"
+import (
+	"slices"
+	"time"
+
+	"pinyon/engine/spec"
+)
 
 const (
 	// wantedPerSecond is how many parallel rounds a test should have for each second of its duration. A race that is
@@ -74,8 +79,7 @@ func (st *stressTester) shouldStop(watch stopwatch) bool {
 		return false
 	case st.needsMoreScripts():
 	case st.lacksParallelRounds(1) && time.Since(watch.start) < overtime*o.Duration:
-	case p.rounds > 0 && (processors() == 1 || testFlag("fuzzworker") || p.overlapsOften()),
-		p.overlapping > 0 && elapsed >= 2*o.Duration:
+	case p.rounds > 0 && (processors() == 1 || testFlag("fuzzworker") || p.overlapsOften()):
 		return true
 	}
 	return time.Since(watch.start) >= o.Duration+o.Timeout
@@ -86,7 +90,8 @@ func (st *stressTester) shouldStop(watch stopwatch) bool {
 func (st *stressTester) needsMoreScripts() bool {
 	p := &st.total
 	if p.scripts < fewScripts {
-		return p.passed == 0 || p.blockedByErrors() || st.hiddenResults(1) != ""
+		return p.passed == 0 || p.blockedByErrors() || p.isMostlyUndecided() || st.hiddenResults(1) != "" ||
+			slices.ContainsFunc(st.warnings.ofAll, func(w spec.Remark) bool { return w.Weight != spec.Caution })
 	}
 	// Errors in minErrorScripts (20) scripts rule out chance. A method that few scripts call takes longer to get
 	// there, so a suspicion that is not confirmed yet may go on to 1000 scripts.

@@ -71,9 +71,7 @@ func (st *stressTester) report(f *failure, shrink bool) (string, error) {
 	if err := st.checkRepeatable(e); err != nil {
 		return "", err
 	}
-	for _, warning := range st.warnings {
-		facts = "\nwarning: " + warning + facts
-	}
+	facts = noticeLines(st.notices) + facts
 	tested := st.headline(e) + "\n" + e.evidence()
 	var text string
 	switch f.kind {

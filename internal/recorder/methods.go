@@ -20,7 +20,7 @@ type Method struct {
 	// Fields names the functions, in a struct such as pinyon.Map, that can test the method.
 	// The first is the usual one.
 	Fields []string
-	// Optional says that a method of this name with an unusable signature causes a warning instead of an error.
+	// Optional says that a method of this name with an unusable signature causes a notice instead of an error.
 	Optional bool
 }
 
@@ -171,7 +171,7 @@ func UnusableMethods(object, found, used any, methods []Method) (unusableMethods
 }
 
 // rejectUnusableMethods returns an error that lists the unusable methods. It ignores those that
-// StressOptions.AllowUnchecked names, and only adds a warning for optional ones. optOutAdvice is the sentence that
+// StressOptions.AllowUnchecked names, and only adds a notice for optional ones. optOutAdvice is the sentence that
 // says how to set that option.
 func (st *stressTester) rejectUnusableMethods(unusableMethods []UnusableMethod) error {
 	var problems string
@@ -180,7 +180,7 @@ func (st *stressTester) rejectUnusableMethods(unusableMethods []UnusableMethod) 
 		switch {
 		case st.mayBeUnchecked(m.Name):
 		case m.Optional:
-			st.warnings = append(st.warnings, m.Problem+". "+st.optOutAdvice([]string{m.Name}))
+			st.notices = append(st.notices, m.Problem+". "+st.optOutAdvice([]string{m.Name}))
 		default:
 			problems += m.Problem + "\n"
 			names = append(names, m.Name)

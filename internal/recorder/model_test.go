@@ -47,7 +47,7 @@ func TestSealedModelKeepsItsCells(t *testing.T) {
 		asked = false
 		r := pinyon.Record(t, m)
 		r.Client().Do(1, returns(struct{}{}))
-		wantKind(t, r.Result(), pinyon.Consistent)
+		wantVerdict(t, r, pinyon.Consistent)
 		return asked
 	}
 	if !check() {

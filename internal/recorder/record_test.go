@@ -80,10 +80,59 @@ func wantKind(t *testing.T, r *pinyon.Result, want pinyon.Kind) {
 	}
 }
 
+// wantVerdict lets the recording h pass its test with the verdict want, and with no other.
+func wantVerdict[C any](t *testing.T, h *pinyon.Recorder[C], want pinyon.Kind) {
+	t.Helper()
+	if want == pinyon.Violation {
+		h.ExpectViolation()
+	}
+	wantKind(t, h.Result(), want)
+}
+
+func TestOnlyExpectViolationLetsAViolationPass(t *testing.T) {
+	for _, c := range []struct {
+		call    func() (int, error)
+		expects bool
+		want    string
+	}{
+		{returns(1), false, `^$`},
+		{returns(2), false, `is not linearizable`},
+		{returns(2), true, `^$`},
+		{returns(1), true, `^the test expects a violation, but none was found`},
+		{failsWith(io.EOF), true, `^the test expects a violation(?s:.*)vacuous`},
+	} {
+		wantText(t, failureOf(t, func(t pinyon.TB) {
+			h := pinyon.Record(t, adder)
+			h.Client().Do(1, c.call)
+			t.Logf("%v", h.Result())
+			if c.expects {
+				h.ExpectViolation()
+			}
+		}), c.want)
+	}
+}
+
+// fuzzTarget is a test with the name of a fuzz target.
+type fuzzTarget struct{ pinyon.TB }
+
+func (fuzzTarget) Name() string { return "FuzzStore" }
+
+func TestAFuzzTargetMayBeShortButNotUnchecked(t *testing.T) {
+	wantText(t, failureOf(t, func(t pinyon.TB) {
+		pinyon.RecordKV[string, int](fuzzTarget{t}).Client().Get("k", finds(absent))
+	}), `^$`)
+	wantText(t, failureOf(t, func(t pinyon.TB) {
+		c := pinyon.RecordKV[string, int](fuzzTarget{t}, pinyon.Options{Level: "causal"}).Client()
+		c.Put("k", 1, succeeds)
+		c.CompareAndSwap("k", 1, 2, returns(false))
+		c.Get("k", finds(1))
+	}), `add "refusals-unchecked" to Options.Allow`)
+}
+
 func TestRecorderAllowsAWarning(t *testing.T) {
 	for code, want := range map[string]string{
 		"oracle-unused": "^$",
-		"custom":        "Options.Allow oracle-unused",
+		"custom":        `add "oracle-unused" to Options.Allow`,
 		"oracle-unusd":  "Options.Allow: .*nearest: oracle-unused",
 	} {
 		t.Run(code, func(t *testing.T) {
@@ -140,15 +189,17 @@ func TestRecordErrors(t *testing.T) {
 		}
 		c.Do(0, returns(0))
 		c.Do(0, returns(5)) // it took effect after the client's next call
-		wantKind(t, h.Result(), want)
+		wantVerdict(t, h, want)
 	}
 	if pinyon.Failed(nil) != nil {
 		t.Error("Failed(nil) is an error")
 	}
 }
 
+type appendRecorder = pinyon.Recorder[pinyon.Client[any, []int]]
+
 // overlapping records n concurrent appends, from one buffer, and then a read.
-func overlapping(h *pinyon.Recorder[pinyon.Client[any, []int]], n int, read ...int) *pinyon.Result {
+func overlapping(h *appendRecorder, n int, read ...int) *appendRecorder {
 	buffer := []int{0}
 	var next func() ([]int, error)
 	next = func() ([]int, error) {
@@ -160,12 +211,12 @@ func overlapping(h *pinyon.Recorder[pinyon.Client[any, []int]], n int, read ...i
 	next()
 	h.Client().Do(nil, returns(read))
 	clear(read)
-	return h.Result()
+	return h
 }
 
 func TestRecordSlicesAndMaps(t *testing.T) {
-	wantKind(t, overlapping(pinyon.Record(t, appender), 4, 2, 4, 1, 3), pinyon.Consistent)
-	wantKind(t, overlapping(pinyon.Record(t, appender), 4, 2, 4, 1, 1), pinyon.Violation)
+	wantVerdict(t, overlapping(pinyon.Record(t, appender), 4, 2, 4, 1, 3), pinyon.Consistent)
+	wantVerdict(t, overlapping(pinyon.Record(t, appender), 4, 2, 4, 1, 1), pinyon.Violation)
 }
 
 func TestRecordInBubble(t *testing.T) {
@@ -173,19 +224,19 @@ func TestRecordInBubble(t *testing.T) {
 		h := pinyon.Record(t, adder)
 		h.Client().Do(1, returns(1))
 		h.Client().Do(0, returns(0))
-		wantKind(t, h.Result(), pinyon.Violation)
+		wantVerdict(t, h, pinyon.Violation)
 
-		r := overlapping(pinyon.Record(t, appender, pinyon.Options{Budget: time.Millisecond, MaxStates: 1e6}), 30)
+		r := overlapping(pinyon.Record(&innerTest{TB: t}, appender, pinyon.Options{Budget: time.Millisecond, MaxStates: 1e6}), 30).Result()
 		if r.Report.Verdict.Parts[0].Budget != "time" {
 			t.Errorf("the time budget did not run out: %v", r)
 		}
 
 		for lag, want := range map[time.Duration]pinyon.Kind{time.Second: pinyon.Consistent, time.Second + 1: pinyon.Violation} {
-			h := pinyon.RecordRegister(t, 0, pinyon.Options{Level: "bounded-staleness:t=1s"})
+			h := pinyon.RecordRegister(t, 0, pinyon.Options{Level: "bounded-staleness:t=1s", Allow: []string{"bound-too-long"}})
 			h.Client().Write(1, succeeds)
 			time.Sleep(lag)
 			h.Client().Read(returns(0))
-			wantKind(t, h.Result(), want)
+			wantVerdict(t, h, want)
 		}
 	})
 }
@@ -258,6 +309,8 @@ var readyMade = map[string]func(t pinyon.TB, x int){
 			c.Write(slot, func() error { c.Hint("epoch", 1); c.Hint("slot", int64(slot)); return nil })
 		}
 		c.Read(returns(3 - x))
+		c.Hint("epoch", 1)
+		c.Hint("applied", 2)
 	},
 }
 
@@ -390,7 +443,7 @@ func TestRecordWithoutAWriteIsVacuous(t *testing.T) {
 				c.Do(0, returns(0))
 			},
 		} {
-			if text := failureOf(t, test); !strings.Contains(text, "vacuous: the only write was neither acknowledged nor seen") {
+			if text := failureOf(t, test); !strings.Contains(text, "vacuous: no violation was found, but the only write was neither acknowledged nor seen") {
 				t.Errorf("%s, %v: %q", name, err, text)
 			}
 		}

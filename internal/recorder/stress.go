@@ -2,28 +2,26 @@ package recorder
 
 // This file is the main loop of the stress tester. Stress reads the options and finds out which methods the object
 // offers. explore then generates scripts, and runs and checks a burst of each, until one fails or the time is up.
-// A failure is shrunk and reported (failure.go). Otherwise conclude decides whether enough was tested to pass.
+// A failure is shrunk and reported (failure.go). Otherwise conclude.go decides whether enough was tested.
 
 import (
 	"cmp"
 	"errors"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"runtime"
 	"slices"
 	"strconv"
 	"time"
 
 	"pinyon/consistency"
-	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline"
 )
 
 // StressOptions has the same fields as pinyon.StressOptions, which describes them in full. Goroutines, Calls (for
 // each goroutine) and Keys are upper limits for a scenario. Timeout is how long a call may take, and MinRounds how
-// many rounds must overlap. AllowUnchecked lists the methods that need not be checked in full.
+// many rounds must overlap. AllowUnchecked lists the methods that need not be checked in full, and the codes of the
+// warnings that a pass may have.
 type StressOptions struct {
 	Level      string
 	Duration   time.Duration
@@ -78,8 +76,9 @@ type stressTester struct {
 
 	// givenScript is the script from scenarioVariable. Its lanes are nil if there is none.
 	givenScript script
-	// warnings are shown whether the test passes or fails.
-	warnings []string
+	// notices are shown whether the test passes or fails.
+	notices  []string
+	warnings roundWarnings
 	total    progress
 	// waited is the time that bursts have spent waiting to get two processors at once.
 	waited time.Duration
@@ -166,10 +165,9 @@ func (st *stressTester) configure(options []StressOptions) (err error) {
 		o.Seed = 1 + rand.Uint64N(1e9)
 	}
 	st.checkOptions = pipeline.Options{
-		IsRound: true,
-		IsPart:  true,
-		Level:   cmp.Or(o.Level, st.objectSpec.Level),
-		Engine:  consistency.Options{Workers: 1, MaxStates: roundStates, Timeout: o.Timeout},
+		IsPart: true,
+		Level:  cmp.Or(o.Level, st.objectSpec.Level),
+		Engine: consistency.Options{Workers: 1, MaxStates: roundStates, Timeout: o.Timeout},
 	}
 	st.checkOptions.Definitions, err = st.checkOptions.Resolve(nil)
 	return err
@@ -233,7 +231,7 @@ func (st *stressTester) searchAndReport() (err error) {
 		if st.givenScript, err = st.parseToken(token); err != nil {
 			return err
 		} else if st.givenScript.lanes == nil {
-			st.warnings = append(st.warnings, scenarioVariable+" is for another test, so this test runs as usual")
+			st.notices = append(st.notices, scenarioVariable+" is for another test, so this test runs as usual")
 		}
 	}
 	search := st.explore
@@ -294,7 +292,10 @@ func (st *stressTester) explore() *failure {
 			// A seed that is a multiple of sizeClasses gives a script of the largest size. serial puts all its
 			// steps on one goroutine.
 			if s := st.generate(serialSeeds.Uint64()/sizeClasses*sizeClasses, firstScale).serial(); st.legal(s) {
-				if f := st.newTrial(s, &st.total).runAndCheckBurst(); f != nil {
+				t := st.newTrial(s, &st.total)
+				// One long round is enough for that. A sequential implementation compares every result anyway.
+				t.probesModel = serials == 0 && st.objectSpec.reference == nil && !testFlag("fuzzworker")
+				if f := t.runAndCheckBurst(); f != nil {
 					return f
 				}
 			}
@@ -339,109 +340,4 @@ func (st *stressTester) wantsShortScripts(watch stopwatch) bool {
 // givenSerial reports whether the user has given a script without concurrent steps, so that nothing can overlap.
 func (st *stressTester) givenSerial() bool {
 	return st.givenScript.lanes != nil && st.givenScript.concurrentSteps() == 0
-}
-
-// conclude ends a test in which no round failed. It passes the test only if something was tested. It fails the
-// test if the object or the options are the reason why not, and skips it if the machine is.
-//
-// blockedByErrors says that errors have kept every write, or every call, from being tested. hiddenResults
-// describes the kinds of result, such as "not found", in whose place a method returned errors in too many scripts
-// for chance, and suspectedResults those for which too few scripts ran to tell. Both are "" if there are none.
-// belowMinimum refers to StressOptions.MinRounds, and overlapsOften says that a race has had a fair chance.
-func (st *stressTester) conclude() {
-	st.t.Helper()
-	p := &st.total
-	ofKinds := ""
-	if st.objectSpec.custom == nil {
-		ofKinds = " of " + phrase.And(phrase.Each(st.kinds, func(k StepKind) string { return k.Name }))
-	}
-	summary := fmt.Sprintf("%s%s, with seed %d\n%v, in %s",
-		counted(p.rounds, "round"), ofKinds, st.options.Seed, p.tally, counted(p.overlapping, "round"))
-	why := "the object needs a call that reads what was written"
-	if slices.ContainsFunc(st.kinds, func(k StepKind) bool { return k.HasResult }) {
-		why = cmp.Or(st.objectSpec.WhyVacuous, "every call with a result was refused or found nothing")
-	}
-	if warning := st.suspectedResults(); warning != "" && st.hiddenResults(minErrorScripts) == "" && !p.blockedByErrors() {
-		st.warnings = append(st.warnings, warning)
-	}
-	for _, warning := range st.warnings {
-		summary += "\nwarning: " + warning
-	}
-	switch {
-	case testFlag("fuzzworker"): // one input need not test anything
-	case p.rounds == 0:
-		st.t.Errorf("vacuous: every scenario could have blocked forever; " +
-			"does the object offer the calls that unblock the others?")
-	case p.passed == 0 && p.undecided > 0:
-		st.t.Errorf("unknown: no round could be decided (%s); lower StressOptions.Calls or Goroutines\n%s",
-			p.whyUndecided, summary)
-	case st.givenSerial():
-		st.pass(summary)
-	case p.blockedByErrors():
-		st.t.Errorf("vacuous: every %s returned an error, such as: %v\n%s",
-			phrase.And(p.neverSucceeded()), p.firstError, summary)
-	case st.givenScript.lanes == nil && st.hiddenResults(minErrorScripts) != "":
-		st.t.Errorf("vacuous in part: %s\n%s", st.hiddenResults(minErrorScripts), summary)
-	case p.passed == 0 && st.givenScript.lanes == nil: // a given script may test only for a panic or a hang
-		st.t.Errorf("vacuous: no call had a result that could have been wrong; %s\n%s", why, summary)
-	case !p.twoGoroutinesCalled:
-		st.t.Errorf("vacuous: only one goroutine made calls, so none can overlap on any machine\n%s", summary)
-	case st.belowMinimum():
-		st.t.Errorf("too little was tested: calls overlapped in %s within %v, and StressOptions.MinRounds asks for %s; "+
-			"raise StressOptions.Duration, or use a machine with two idle processors\n%s", counted(p.overlapping, "round"),
-			time.Since(st.began).Round(time.Millisecond), phrase.Number(st.options.MinRounds), summary)
-	case processors() == 1 && !p.overlapsOften():
-		st.skip(fmt.Sprintf("there is only one processor (GOMAXPROCS is %d, and the machine offers %d), "+
-			"so calls hardly overlap", runtime.GOMAXPROCS(0), runtime.NumCPU()), summary)
-	case p.overlapping == 0 && st.pastDeadline():
-		st.skip("no two calls had overlapped by the test's deadline (go test -timeout)", summary)
-	case p.overlapping == 0: // the object is never the cause of this
-		st.skip("no two calls overlapped, as the machine may be too busy to run two goroutines at once", summary)
-	default:
-		st.pass(summary + p.tally.warnings(nil))
-	}
-}
-
-// skip skips the test, or only logs why if the test cannot be skipped.
-func (st *stressTester) skip(why, summary string) {
-	st.t.Helper()
-	why += "; races were not tested (set StressOptions.MinRounds to make this a failure)"
-	st.printWarnings(append(st.warnings, why))
-	if t, ok := st.t.(interface{ Skip(...any) }); ok {
-		t.Skip(why + "\n" + summary)
-	} else {
-		st.t.Logf("%s\n%s", why, summary)
-	}
-}
-
-// pass logs a pass, with warnings if the test was weaker than intended.
-func (st *stressTester) pass(summary string) {
-	st.t.Helper()
-	p := &st.total
-	warnings := st.warnings
-	warn := func(warning string) {
-		warnings = append(warnings, warning)
-		summary += "\nwarning: " + warning
-	}
-	if st.givenScript.lanes != nil {
-		warn("only the one scenario in " + scenarioVariable + " ran; unset the variable to run the whole test")
-	}
-	// lacksParallelRounds says that bursts had to wait for processors, and got less than this share of the
-	// parallel rounds that the duration should give.
-	if !st.givenSerial() && (st.lacksParallelRounds(0.2) || !p.overlapsOften()) {
-		warn(fmt.Sprintf("calls raced on two processors in only %s, so a bug may have been missed; "+
-			"the machine may be busy (see StressOptions.MinRounds)", counted(p.parallel, "round")))
-	}
-	st.t.Logf("%s: %s%s", p.level, summary, p.moreWarnings())
-	st.printWarnings(warnings)
-}
-
-// printWarnings writes warnings to standard error if go test runs without -v, since the log of a test that passes
-// or is skipped is not shown then.
-func (st *stressTester) printWarnings(warnings []string) {
-	if v := flag.Lookup("test.v"); v != nil && v.Value.String() == "false" {
-		for _, warning := range warnings {
-			fmt.Fprintf(os.Stderr, "pinyon: %s: warning: %s\n", st.id.test, warning)
-		}
-	}
 }

@@ -28,6 +28,12 @@ var (
 	patient = pinyon.StressOptions{Duration: time.Minute, Timeout: time.Minute} // ends at the first failure
 )
 
+// onOneProcessor lets a test pass without a second processor.
+func onOneProcessor(o pinyon.StressOptions, alsoUnchecked ...string) pinyon.StressOptions {
+	o.AllowUnchecked = strings.Join(append(alsoUnchecked, "races-untested"), ", ")
+	return o
+}
+
 func wantText(t *testing.T, text string, patterns ...string) {
 	t.Helper()
 	for _, p := range patterns {
@@ -78,11 +84,11 @@ func TestStressShrinksAndRepeats(t *testing.T) {
 	hash, _, _ := strings.Cut(giveScenario(t, text), "-")
 	again := failureOf(t, func(t pinyon.TB) { pinyon.StressCounter(t, yielding(true), patient) })
 	wantText(t, again, regexp.QuoteMeta(text[strings.Index(text, "in a scenario"):strings.LastIndex(text, "Load() =")]))
-	got := outcomeOf(t, func(t pinyon.TB) { pinyon.StressCounter(t, yielding(false), brief) })
+	got := outcomeOf(t, func(t pinyon.TB) { pinyon.StressCounter(t, yielding(false), onOneProcessor(brief)) })
 	wantText(t, got.errors+got.logs, `^linearizable(?s:.*)only the one scenario`)
 	t.Run("another", func(t *testing.T) {
 		// On one processor, a test stops when its time is up. That may be after one scenario, in which no call yields.
-		got := outcomeOf(t, func(t pinyon.TB) { pinyon.StressCounter(t, yielding(false), varied()) })
+		got := outcomeOf(t, func(t pinyon.TB) { pinyon.StressCounter(t, yielding(false), onOneProcessor(varied())) })
 		wantText(t, got.errors+got.logs, `^linearizable(?s:.*)is for another test`)
 	})
 	for _, token := range []string{"x", hash + "-1-3-999//", hash + "-1-0-0/", hash + "-1-3-/"} {
@@ -294,11 +300,6 @@ func TestStressRefuses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { wantText(t, failureOf(t, counter(idle)), `cannot run in a synctest bubble`) })
 }
 
-// skippable notes that it was skipped.
-type skippable struct{ pinyon.TB }
-
-func (t skippable) Skip(args ...any) { t.Logf("skipped: %s", args[0]) }
-
 func TestStressWithoutOverlap(t *testing.T) {
 	effort.Slow(t)
 	// The goroutines take turns, as they do on a machine that never runs two at once.
@@ -314,15 +315,31 @@ func TestStressWithoutOverlap(t *testing.T) {
 		}}}
 	}}
 	test := func(t pinyon.TB) {
-		recorder.Stress(skippable{t}, face, []recorder.StressOptions{{Duration: time.Millisecond, Timeout: time.Second}})
+		recorder.Stress(t, face, []recorder.StressOptions{{Duration: time.Millisecond, Timeout: time.Second, AllowUnchecked: "nothing-changed"}})
 	}
 	if min(runtime.NumCPU(), runtime.GOMAXPROCS(0)) > 1 {
-		got := outcomeOf(t, test)
-		wantText(t, got.errors+got.logs, `^skipped: no two calls overlapped`)
+		wantText(t, failureOf(t, test), `^vacuous: .*races were not tested`, `calls hardly overlapped.*\[races-untested\]`)
 	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	got := outcomeOf(t, test)
-	wantText(t, got.errors+got.logs, `^skipped: there is only one processor`)
+	wantText(t, failureOf(t, test), `^vacuous: .*add "races-untested" to StressOptions.AllowUnchecked`, `only one processor`)
+}
+
+// These calls overlap where they yield, but a race anywhere else could not show.
+func TestOneProcessorIsNoPass(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.StressCounter(t, yielding(false), brief) }), `only one processor`)
+	got := outcomeOf(t, func(t pinyon.TB) { pinyon.StressCounter(t, yielding(false), onOneProcessor(brief)) })
+	wantText(t, got.errors+got.logs, `^linearizable(?s:.*)\nwarning: .*\[races-untested\]`)
+}
+
+func TestADeadlineThatCutsTheTestShortIsNoPass(t *testing.T) {
+	if min(runtime.NumCPU(), runtime.GOMAXPROCS(0)) == 1 {
+		t.Skip("one processor is reason enough")
+	}
+	effort.Slow(t)
+	wantText(t, failureOf(t, func(t pinyon.TB) {
+		pinyon.StressCounter(deadlined{t, time.Now().Add(3 * time.Second)}, yielding(false), patient)
+	}), `^vacuous: (?s:.*)the test's deadline came first`)
 }
 
 func TestRecordPassSaysWhatItTested(t *testing.T) {
@@ -332,7 +349,7 @@ func TestRecordPassSaysWhatItTested(t *testing.T) {
 		c.Do(1, failsWith(pinyon.Failed(io.EOF)))
 		c.Do(1, failsWith(io.ErrClosedPipe))
 	})
-	wantText(t, got.errors+got.logs, `3 calls: 2 returned an error, 0 overlapped another\nwarning: no two calls overlapped.*\nwarning: most calls .*: EOF\n$`)
+	wantText(t, got.errors+got.logs, `3 calls: 2 returned an error, 0 overlapped another\nnotice: no two calls overlapped.*\nnotice: most calls .*: EOF\n$`)
 	got = outcomeOf(t, func(t pinyon.TB) {
 		h := pinyon.Record(t, adder)
 		h.Client().Do(1, func() (int, error) {
@@ -373,9 +390,9 @@ func TestModelSeesTimes(t *testing.T) {
 			h.Client().Do(timedCall{op: "get"}, returns(true))
 			boxed.Client().Do(&timedCall{op: "get"}, returns(true))
 			late.Client().Do(timedCall{op: "get"}, returns(true))
-			wantKind(t, h.Result(), want)
-			wantKind(t, boxed.Result(), want)
-			wantKind(t, late.Result(), pinyon.Consistent)
+			wantVerdict(t, h, want)
+			wantVerdict(t, boxed, want)
+			wantVerdict(t, late, pinyon.Consistent)
 			if text := h.Result().String(); set.Return != 0 || strings.Contains(text, "Return:") {
 				t.Errorf("the input became %v, in:\n%s", set, text)
 			}

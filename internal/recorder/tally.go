@@ -2,12 +2,11 @@ package recorder
 
 // This file counts the calls of a test, for the message of a pass. A pass means little if no calls overlapped, or
 // if most returned an error, whose results cannot be checked. Both the recorder and the stress tester log these
-// counts, with a warning in such cases.
+// counts, with a notice in such cases.
 
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
@@ -48,18 +47,23 @@ func (t tally) String() string {
 		counted(t.calls, "call"), phrase.Number(t.errors), phrase.Number(t.overlapped))
 }
 
-// warnings returns a line, after a newline, for each reason not to trust a pass, unless a notice of the check has
-// given that reason. The check has none for a short history, or for the rounds of a stress test.
-func (t tally) warnings(notices []spec.Remark) (lines string) {
-	if t.overlapped == 0 && !slices.ContainsFunc(notices, remark.NoOverlap.Is) {
-		lines += "\nwarning: no two calls overlapped, so this test could not have found a race; pinyon.Stress, " +
-			"StressMap and the like make calls overlap"
+// notices returns a notice for each reason why a pass shows little, unless one of the given remarks has that reason. A
+// check gives none for a short history, or for the rounds of a stress test.
+func (t tally) notices(given spec.Remarks) (notices []string) {
+	if t.overlapped == 0 && !remark.NoOverlap.In(given) {
+		notices = append(notices, "no two calls overlapped, so this test could not have found a race; pinyon.Stress, "+
+			"StressMap and the like make calls overlap")
 	}
-	if 2*t.errors > t.calls && !slices.ContainsFunc(notices, remark.MostlyErrors.Is) {
-		lines += fmt.Sprintf("\nwarning: most calls returned an error, so little was checked; the first was: %v",
-			t.firstError)
+	if 2*t.errors > t.calls && !remark.MostlyErrors.In(given) {
+		notices = append(notices,
+			fmt.Sprintf("most calls returned an error, so little was checked; the first was: %v", t.firstError))
 	}
-	return lines
+	return notices
+}
+
+// noticeLines returns a line, after a newline, for each notice.
+func noticeLines(notices []string) string {
+	return phrase.Join(notices, "", func(text string) string { return "\nnotice: " + text })
 }
 
 // counted writes a number with a noun whose plural ends in s.

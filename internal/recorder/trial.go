@@ -15,7 +15,6 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
-	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/remark"
@@ -81,16 +80,9 @@ func (p *progress) blockedByErrors() bool {
 		p.errors > 0 && p.errors+p.aborted == p.calls
 }
 
-// moreWarnings returns warnings for a pass, each after a newline, beyond those of tally.warnings.
-func (p *progress) moreWarnings() (lines string) {
-	if names := p.neverSucceeded(); names != nil {
-		lines += fmt.Sprintf("\nwarning: every %s returned an error", phrase.And(names))
-	}
-	if p.undecided > 0 {
-		lines += fmt.Sprintf("\nwarning: %s could not be decided (%s)", counted(p.undecided, "round"), p.whyUndecided)
-	}
-	return lines
-}
+// isMostlyUndecided reports whether the checker gave up on more rounds than it decided among those that could show a
+// race. A few undecided rounds are normal: that is how explore finds the largest size of a script.
+func (p *progress) isMostlyUndecided() bool { return 2*p.undecided > p.overlapping }
 
 // burstChecks is the most checks for one burst. Its remaining rounds are then ignored, since the time is better
 // spent on another script.
@@ -103,6 +95,8 @@ type trial struct {
 	script   script
 	progress *progress
 	cache    verdictCache
+	// probesModel asks the check to test whether a custom model looks at the results.
+	probesModel bool
 
 	// checks counts the checks for the latest burst.
 	checks int
@@ -242,6 +236,9 @@ func (t *trial) checkNewRound(log *opLog[*Op, result], ops round) (verdict, *fai
 	}
 	v := r.Report.Verdict
 	t.progress.level = v.Level
+	if r.Kind == spec.Consistent && t.isOfSearch() {
+		t.tester.warnings.add(v.Warnings(), t.probesModel)
+	}
 	for _, part := range v.Parts {
 		if part.Kind == spec.Unknown {
 			// Only the first clause of the reason is kept.
@@ -275,9 +272,14 @@ func (t *trial) checkRound(log *opLog[*Op, result], ops round, adjust func(*hist
 	if adjust != nil {
 		adjust(h)
 	}
-	r, err := t.tester.model.check(h, t.tester.checkOptions)
+	o := t.tester.checkOptions
+	o.IsRound = !t.probesModel && !(t.isOfSearch() && t.tester.warnings.needsAssessment())
+	r, err := t.tester.model.check(h, o)
 	return h, r, err
 }
+
+// isOfSearch reports whether t looks for a first failure, and does not shrink or examine one.
+func (t *trial) isOfSearch() bool { return t.progress == &t.tester.total }
 
 // violation is the failure of a round whose history h has the result r.
 func (t *trial) violation(ops round, h *history.Of[*Op, result], r *pipeline.Result) *failure {

@@ -22,8 +22,8 @@ import (
 )
 
 // minErrorScripts is the number of scripts in which a method must return an error before the errors, and not
-// chance, are taken as the cause of a missing kind of result. Counting rounds would not do, since the rounds of
-// one script are much alike.
+// chance, are taken as the cause of a missing kind of result, and the search for that result ends. Counting rounds
+// would not do, since the rounds of one script are much alike.
 const minErrorScripts = 20
 
 // methodResults is what one method has returned, in the rounds that were checked.
@@ -206,19 +206,11 @@ func (st *stressTester) hiddenResults(least int) string {
 	if names == nil {
 		return ""
 	}
-	return problems + st.optOutAdvice(names)
-}
-
-// suspectedResults returns a warning if errors may have hidden a kind of result, but the object was so
-// slow that too few scripts ran to rule out chance. Otherwise it returns "".
-func (st *stressTester) suspectedResults() string {
-	suspected := st.hiddenResults(1)
-	// fewScripts is the number of scripts below which a kind of result may be missing by chance.
-	if suspected == "" || st.givenScript.lanes != nil || st.total.scripts >= fewScripts {
-		return ""
+	if st.total.scripts < fewScripts {
+		problems += fmt.Sprintf("Only %s ran, so this may be chance; raise StressOptions.Duration to find out.\n",
+			counted(st.total.scripts, "scenario"))
 	}
-	return fmt.Sprintf("only %s ran, so this may be chance; raise StressOptions.Duration to find out: %s",
-		counted(st.total.scripts, "scenario"), suspected)
+	return problems + st.optOutAdvice(names)
 }
 
 // splitAtCommas returns the items of a list. An operation of a custom model may have spaces in its name,

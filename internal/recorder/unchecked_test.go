@@ -25,7 +25,9 @@ func TestOccasionalErrorsDoNotHideAnEmptySlice(t *testing.T) {
 		}
 		return []int{}, nil
 	}
-	wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.Stress(t, model, newLockedMap, list, digit, brief) }), `^$`)
+	wantText(t, failureOf(t, func(t pinyon.TB) {
+		pinyon.Stress(t, model, newLockedMap, list, digit, onOneProcessor(brief, "nothing-changed"))
+	}), `^$`)
 }
 
 func TestAllowUncheckedTakesTheNameThatTheFailureGives(t *testing.T) {
@@ -43,7 +45,7 @@ func TestAllowUncheckedTakesTheNameThatTheFailureGives(t *testing.T) {
 	o := varied()
 	test := func(t pinyon.TB) { pinyon.Stress(t, model, newLockedMap, do, input, o) }
 	wantText(t, failureOf(t, test), `AllowUnchecked to "get all, sorted"`)
-	o.AllowUnchecked = "get all, sorted"
+	o = onOneProcessor(o, "get all, sorted", "nothing-changed")
 	wantText(t, failureOf(t, test), `^$`)
 }
 
@@ -62,9 +64,9 @@ func TestOneGoroutineFailsOnAnyMachine(t *testing.T) {
 			return []recorder.StepKind{{Name: "Load", Implemented: true, HasResult: true, Generate: onlyFirst}}
 		},
 	}
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // where a test without overlap is otherwise skipped
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // which would be another reason to fail
 	wantText(t, failureOf(t, func(t pinyon.TB) {
-		recorder.Stress(skippable{t}, face, []recorder.StressOptions{{Duration: time.Millisecond}})
+		recorder.Stress(t, face, []recorder.StressOptions{{Duration: time.Millisecond}})
 	}), `^vacuous: only one goroutine made calls`)
 }
 
@@ -87,7 +89,7 @@ func TestErrorsDoNotChangeTheInitialStateOfAModel(t *testing.T) {
 		m.values[0] += n
 		return m.values[0], nil
 	}
-	wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.Stress(t, model, newLockedMap, add, digit, brief) }), `^$`)
+	wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.Stress(t, model, newLockedMap, add, digit, onOneProcessor(brief)) }), `^$`)
 	if initial[0] != 0 {
 		t.Errorf("the initial state has become %v", initial)
 	}

@@ -94,7 +94,7 @@ func (m unusualMap) Range(visit func(int, int)) {
 func TestMapOfAdaptsACorrectMap(t *testing.T) {
 	got := stressMapOf(t, func() loader { return unusualMap{newLockedMap()} }, brief)
 	wantText(t, got.errors, `^$`)
-	wantText(t, got.logs, `of Load, Store, Delete, Range, Clear and Len,`, `warning: the method Compute`)
+	wantText(t, got.logs, `of Load, Store, Delete, Range, Clear and Len,`, `notice: the method Compute`)
 }
 
 func TestMapOfRefusesAMethodThatDoesNotFit(t *testing.T) {
@@ -196,11 +196,10 @@ func TestErrorsThatHideAKindOfResult(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // which is quicker, and these objects have no races
 	wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.StressStore(t, lossyStore, varied()) }),
 		`^vacuous in part: Get never had an empty result, .*"key not found".* return a nil error`, `AllowUnchecked to "Get"`)
-	allowing := brief
-	allowing.AllowUnchecked = "Get"
+	allowing := onOneProcessor(brief, "Get")
 	wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.StressStore(t, lossyStore, allowing) }), `^$`)
 
-	small := varied()
+	small := onOneProcessor(varied())
 	small.Goroutines = 2
 	small.Calls = 2
 	failingGet := func(fails func(found bool) bool) func(*pinyon.Txn[string, int]) {
@@ -254,12 +253,71 @@ func TestErrorsThatHideAResultOfACustomModel(t *testing.T) {
 			}
 			return 0, whenAbsent
 		}
-		wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.Stress(t, register, newLockedMap, do, input, varied()) }), want)
+		wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.Stress(t, register, newLockedMap, do, input, onOneProcessor(varied())) }), want)
+	}
+}
+
+// refusingMap is a correct map, except that with refusesAll no swap succeeds.
+func refusingMap(refusesAll bool) func() pinyon.Map[int, int] {
+	return func() pinyon.Map[int, int] {
+		m := newLockedMap()
+		return pinyon.Map[int, int]{Load: m.Load, Store: m.Store, CompareAndSwap: func(key, old, value int) bool {
+			defer m.hold()()
+			current, ok := m.values[key]
+			if !ok || current != old || refusesAll {
+				return false
+			}
+			m.values[key] = value
+			return true
+		}}
+	}
+}
+
+// forgetfulMap is a map that keeps nothing.
+func forgetfulMap() pinyon.Map[int, int] {
+	return pinyon.Map[int, int]{Load: newLockedMap().Load, Store: func(int, int) {}}
+}
+
+func TestWarningsThatHoldForTheWholeTest(t *testing.T) {
+	effort.Slow(t)
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // which is quicker, and these objects have no races
+	atLevel := func(level string, fresh func() pinyon.Map[int, int]) func(pinyon.TB, pinyon.StressOptions) {
+		return func(t pinyon.TB, o pinyon.StressOptions) {
+			o.Level = level
+			pinyon.StressMap(t, fresh, o)
+		}
+	}
+	for name, c := range map[string]struct {
+		test func(pinyon.TB, pinyon.StressOptions)
+		code string
+	}{
+		"wrong refusals":     {atLevel("causal", refusingMap(true)), "refusals-unchecked"},
+		"right refusals":     {atLevel("causal", refusingMap(false)), ""},
+		"stale for ever":     {atLevel("max-staleness:1h", forgetfulMap), "bound-too-long"},
+		"never stale":        {atLevel("max-staleness:1h", refusingMap(false)), ""},
+		"some short rounds":  {atLevel("sequential", refusingMap(false)), ""},
+		"nothing but a read": {atLevel("", func() pinyon.Map[int, int] { return pinyon.Map[int, int]{Load: newLockedMap().Load} }), "nothing-changed"},
+		"a model that ignores results": {func(t pinyon.TB, o pinyon.StressOptions) {
+			careless := pinyon.Model[int, int, int]{Step: func(sum, n int, _ *int) (int, bool) { return sum + n, true }}
+			pinyon.Stress(t, careless, func() *account { return &account{limit: 1e9} }, (*account).add, digit, o)
+		}, "model-accepts-anything"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := varied()
+			o.Duration = time.Second
+			o.Timeout = 2 * time.Second
+			o.Seed = 1
+			if c.code != "" {
+				wantText(t, failureOf(t, func(t pinyon.TB) { c.test(t, onOneProcessor(o)) }),
+					`^vacuous: .*add "`+c.code+`" to StressOptions.AllowUnchecked`)
+			}
+			wantText(t, failureOf(t, func(t pinyon.TB) { c.test(t, onOneProcessor(o, c.code)) }), `^$`)
+		})
 	}
 }
 
 func TestMinRounds(t *testing.T) {
-	o := brief
+	o := onOneProcessor(brief)
 	o.MinRounds = 1000
 	if testing.Short() {
 		o.MinRounds *= 5 // the driver takes a fifth

@@ -118,19 +118,24 @@ var recorderOptionNames = map[string]string{
 	"model": "Options.Model", "nil-read": "Options.NilRead", "numeric": "Options.Numeric",
 	"allow":  "Options.Allow",
 	"oracle": "Options.Oracles", "require": "Options.Require", "staleness": "Options.Staleness",
-	"workers": "Options.Workers", "sessions": "Options.Sessions",
+	"workers": "Options.Workers", "sessions": "Options.Sessions", "pending-expires": "Options.PendingExpires",
+	"clock-error": "Options.ClockError", "ties": "Options.Ties",
 }
 
 // stressOptionNames is like recorderOptionNames, for pinyon.StressOptions.
-var stressOptionNames = map[string]string{"level": "StressOptions.Level"}
+var stressOptionNames = map[string]string{"level": "StressOptions.Level", "allow": "StressOptions.AllowUnchecked"}
 
 // flagOrQuoted matches a flag, such as --level. It also matches quoted text as a whole, so that no flag is found
 // inside the user's values.
 var flagOrQuoted = regexp.MustCompile(`"(?:[^"\\\n]|\\.)*"|\B--(?:init unknown|[a-z][a-z-]*)`)
 
+// adviceToAllow matches the advice to accept some warnings.
+var adviceToAllow = regexp.MustCompile(`add --allow ([a-z,-]*[a-z])`)
+
 // withGoOptions replaces the flags in a text of the checker by the options in names. A flag without
 // an option can still be used on the saved history, so it is written with its command.
 func withGoOptions(text string, names map[string]string) string {
+	text = adviceToAllow.ReplaceAllString(text, `add "$1" to --allow`)
 	return flagOrQuoted.ReplaceAllStringFunc(text, func(match string) string {
 		flag, isFlag := strings.CutPrefix(match, "--")
 		switch {

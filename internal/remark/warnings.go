@@ -78,6 +78,8 @@ var (
 		"No call changed anything, so all results are those of the initial state.")
 	ModelAcceptsAnything = unchecked("model-accepts-anything", Passes, AnyWindow,
 		"The results of an operation vary, and a custom model seems to accept any of them.")
+	RacesUntested = unchecked("races-untested", Passes, AnyWindow,
+		"A stress test in Go had only one processor, its calls hardly overlapped, or the test's deadline cut it short.")
 	// The About of this warning is the limit that ran out, as in spec.Part.Budget.
 	ModelNotProbed = caution("model-not-probed", Passes, AnyWindow,
 		"The time budget or an interrupt ended the tests that give `model-accepts-anything` and `nothing-changed`.")

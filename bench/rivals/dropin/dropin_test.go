@@ -113,6 +113,7 @@ func TestSameExportedNames(t *testing.T) {
 		"LinearizationInfo.String", "Model[Like]", "Model[Items]",
 		"Model[Order]", "NondeterministicModel[Order]", "Ordering",
 		"Model[PendingExpires]", "NondeterministicModel[PendingExpires]",
+		"Model[Allow]", "NondeterministicModel[Allow]",
 		"[HardBefore]", "[HardAfter]", "[SoftBefore]", "[SoftAfter]", "[Unordered]",
 	}
 	for _, name := range additions {

@@ -21,6 +21,7 @@ import (
 
 	"pinyon"
 	"pinyon/bench/usage"
+	"pinyon/internal/remark"
 )
 
 var (
@@ -71,7 +72,7 @@ func measure(dir string, check func(dir string) (string, error)) (verdict string
 func byPinyon(dir string) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), *timeout)
 	defer cancel()
-	r, err := pinyon.CheckFile(ctx, dir, pinyon.Options{})
+	r, err := pinyon.CheckFile(ctx, dir, pinyon.Options{Allow: remark.AllWarnings()})
 	if err != nil {
 		return "", err
 	}

@@ -19,6 +19,7 @@ import (
 	"pinyon/consistency/porcupine"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // ownCases returns the cases of the suite, two for each shape. Stale plants a stale read.
@@ -102,6 +103,7 @@ var typedChecks = map[string]typedCheck{
 // newTypedCheck returns the check of the model m, whose state has the type S, through Pinyon's generic API.
 func newTypedCheck[S any](m own.Model[S]) typedCheck {
 	return func(ctx context.Context, h *history.Of[own.In, own.Out], o pinyon.Options) (*spec.Verdict, error) {
+		o.Allow = remark.AllWarnings() // like the other checkers, it is asked only whether there is a violation
 		r, err := pinyon.Check(ctx, h, m.Typed("own"), o)
 		if err != nil {
 			return nil, err

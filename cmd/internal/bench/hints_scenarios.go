@@ -28,6 +28,7 @@ import (
 	"pinyon/harness"
 	"pinyon/internal/commandline"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 	"pinyon/kvstores"
 	"pinyon/models"
 )
@@ -251,6 +252,7 @@ func (r *runner) userScenario(ctx context.Context, path string) (s hintScenario,
 	o.Level = r.flags.Level
 	o.Oracles = r.flags.Oracles
 	o.Budget = r.flags.Budget
+	o.Allow = remark.AllWarnings() // an incomplete check can still be timed
 	files := append([]string{path}, o.Together...)
 	pipe := commandline.PipeInto(files...)
 	result, err := pinyon.CheckFile(ctx, path, o)

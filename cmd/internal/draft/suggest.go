@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 	"pinyon/oracles"
 )
 
@@ -47,6 +48,7 @@ func Suggest(ctx context.Context, path string, o pinyon.Options) (Suggestion, er
 	// cut short: an unknown verdict does no harm.
 	o.Oracles = []string{"none"} // not even those that the history's header names
 	o.MaxStates = spareStates
+	o.Allow = remark.AllWarnings() // only a violation matters
 	// With --max-staleness, a bound on how old a read's value may be, the user wants to find reads that are too
 	// stale. The right hint is the very one that exposes them, so the bound must not rule it out. The level
 	// timeline allows any staleness.
@@ -88,7 +90,7 @@ func Suggest(ctx context.Context, path string, o pinyon.Options) (Suggestion, er
 		// Make each member of an object a hint of its own. The check that follows serves only to decode the
 		// history again with those hints, so it may explore a single state.
 		history.AdoptHints(r.Report.Raw, slices.Sorted(maps.Keys(parentHint)))
-		r, err = pinyon.CheckRaw(ctx, r.Report.Raw, pinyon.Options{Definitions: r.Definitions, MaxStates: 1})
+		r, err = pinyon.CheckRaw(ctx, r.Report.Raw, pinyon.Options{Definitions: r.Definitions, MaxStates: 1, Allow: o.Allow})
 		if err != nil {
 			return Suggestion{}, err
 		}

@@ -10,6 +10,12 @@
   new: 'return err'
   test: TestPanicThatPorcupineNeverMeets
 
+- rule: "Drop-in: a check that has not applied Order does not pass."
+  file: check.go
+  old: 'm.confirmPass(parts)'
+  new: ''
+  test: TestOrderThatOrdersNothingIsNoPass
+
 - rule: A guessed timeout does not expire.
   file: expiry.go
   old: 'op.Error = history.StillInFlight'

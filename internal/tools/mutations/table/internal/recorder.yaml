@@ -10,6 +10,30 @@
   new: 'case false:'
   test: TestRecordReadyMade
 
+- rule: "Recorder: a fuzz target fails for a warning that a longer history would not remove."
+  file: check.go
+  old: ' && withWarnings == spec.Consistent'
+  new: ' && (withWarnings == spec.Consistent || true)'
+  test: TestAFuzzTargetMayBeShortButNotUnchecked
+
+- rule: "Driver: if only one goroutine makes calls, the test says so, and does not blame the machine."
+  file: conclude.go
+  old: 'case !p.twoGoroutinesCalled:'
+  new: 'case false:'
+  test: TestOneGoroutineFailsOnAnyMachine
+
+- rule: "Driver: a test on one processor does not pass."
+  file: conclude.go
+  old: 'case processors() == 1:'
+  new: 'case false:'
+  test: TestOneProcessorIsNoPass
+
+- rule: "Driver: what one round has left unchecked keeps the test from passing."
+  file: conclude.go
+  old: 'r.ofAny.AddRemarks(w)'
+  new: ''
+  test: TestWarningsThatHoldForTheWholeTest
+
 - rule: "Driver: a custom model's Apply gets a copy of the state, and so cannot change the initial one."
   file: custom_spec.go
   old: 'govalue.Clone(state)'
@@ -69,12 +93,6 @@
   old: 'case m.Optional:'
   new: 'case true:'
   test: TestMapOfRefusesAMethodThatDoesNotFit
-
-- rule: "Driver: if only one goroutine makes calls, the test fails, and is not skipped for a lack of processors."
-  file: stress.go
-  old: 'case !p.twoGoroutinesCalled:'
-  new: 'case false:'
-  test: TestOneGoroutineFailsOnAnyMachine
 
 - rule: "Driver: a test without overlap does not pass."
   file: trial.go
