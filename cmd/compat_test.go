@@ -114,6 +114,9 @@ func TestCompatFlags(t *testing.T) {
 	for _, kind := range remark.Kinds() {
 		now = append(now, "code "+kind.Code)
 	}
+	for _, code := range remark.RetiredCodes {
+		now = append(now, "code "+code)
+	}
 	eachBaseline(t, "flags.txt", func(t *testing.T, dir string) { keepsFacts(t, dir+"/flags.txt", now) })
 }
 

@@ -69,7 +69,7 @@ func TestModelFiles(t *testing.T) {
 	expect(cli.ExitConsistent, "check", at("good.jsonl"), "--proof", at("proof.json"))
 	expect(cli.ExitMalformed, "check", at("kinds.jsonl"))
 	expect(cli.ExitMalformed, "check", at("sub/above.jsonl"))
-	expect(cli.ExitConsistent, "check", at("sub/above.jsonl"), "--model", at("step.yaml"))
+	expect(cli.ExitConsistent, "check", at("sub/above.jsonl"), "--model", at("step.yaml"), "--allow", "nothing-changed")
 	if err := os.Remove(at("step.yaml")); err != nil {
 		t.Fatal(err)
 	}

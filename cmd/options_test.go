@@ -78,7 +78,7 @@ func TestUntimedFiles(t *testing.T) {
 	for flags, want := range map[string]int{
 		"--level bounded-staleness:t=1s":     cli.ExitMalformed,
 		"--level bounded-staleness:k=2,t=1s": cli.ExitMalformed,
-		"--level bounded-staleness:k=2":      cli.ExitConsistent,
+		"--level bounded-staleness:k=2":      cli.ExitVacuous, // no read can be two writes behind
 		"--level linearizable":               cli.ExitViolation,
 		"--level causal --engine brute":      cli.ExitUsage,
 	} {

@@ -31,7 +31,8 @@ type remarkRow struct {
 	test    string
 	script  string
 	asserts string
-	status  string
+	// status and unchanged are exit statuses.
+	status, unchanged string
 }
 
 func TestEachRemarkAppears(t *testing.T) {
@@ -63,8 +64,8 @@ func TestEachRemarkAppears(t *testing.T) {
 	}
 }
 
-// Each warning gives the status that its row has, and none once it is allowed. A row without a check is tried on a
-// verdict that has only this warning.
+// Each warning gives the status that its row has, and none once it is allowed. That is tried on a verdict with only
+// this warning, and on the row's check if it has one.
 func TestEachWarningGivesItsStatus(t *testing.T) {
 	rows := readRemarkRows(t)
 	others := func(code string) string {
@@ -74,13 +75,18 @@ func TestEachWarningGivesItsStatus(t *testing.T) {
 		t.Run(code, func(t *testing.T) {
 			row := rows[code]
 			status, allowed := settledStatus(code, nil), settledStatus(code, []string{code})
-			if row.check != "" {
-				args := append(enterCheck(t, row), "--allow", others(code))
-				status, _, _ = call(args...)
-				allowed, _, _ = call(append(args, "--allow", code)...)
-			}
-			if strconv.Itoa(status) != row.status || allowed > cli.ExitUnknown {
+			if strconv.Itoa(status) != row.status || allowed > cli.ExitViolation {
 				t.Errorf("the status is %d, and %d with --allow; want %s", status, allowed, row.status)
+			}
+			if row.check == "" {
+				return
+			}
+			args := append(enterCheck(t, row), "--allow", others(code))
+			status, _, _ = call(args...)
+			allowed, _, _ = call(append(args, "--allow", code)...)
+			isDecisive := row.unchanged == "" && status > cli.ExitViolation
+			if want := cmp.Or(row.unchanged, row.status); strconv.Itoa(status) != want || (allowed != status) != isDecisive {
+				t.Errorf("the check exits with %d, and with %d under --allow; want %s", status, allowed, want)
 			}
 		})
 	}
@@ -113,14 +119,14 @@ func readRemarkRows(t *testing.T) map[string]remarkRow {
 	}
 	rows := map[string]remarkRow{}
 	for i, node := range table.Items {
-		if err := file.KnownKeys(node, "a row", "check", "files", "test", "script", "asserts", "status"); err != nil {
+		if err := file.KnownKeys(node, "a row", "check", "files", "test", "script", "asserts", "status", "unchanged"); err != nil {
 			t.Fatal(err)
 		}
 		field := func(key string) *strictyaml.Node { return cmp.Or(node.Get(key), new(strictyaml.Node)) }
 		rows[table.Keys[i].Text] = remarkRow{
 			check: field("check").Text, files: field("files"),
 			test: field("test").Text, script: field("script").Text, asserts: field("asserts").Text,
-			status: field("status").Text,
+			status: field("status").Text, unchanged: field("unchanged").Text,
 		}
 	}
 	return rows

@@ -13,6 +13,7 @@
 #             quotes.
 #
 # The row of a warning also has the exit status that it gives, which TestEachWarningGivesItsStatus compares.
+# If its check is a case in which the warning changes nothing, "unchanged" is the status of that check.
 
 aborted-reads:
   check: h.csv --model rw-register --level serializable --map process=session,f=op,key=key,in=value,out=value
@@ -46,6 +47,7 @@ analysis-incomplete:
 
 answer-unused:
   status: 65
+  unchanged: 0
   check: counted.jsonl --answer pop:1=ok
   files:
     counted.jsonl: |
@@ -74,6 +76,7 @@ bound-without-reads:
 
 class-unused:
   status: 65
+  unchanged: 1
   check: back.jsonl --level misnamed.yaml
   files:
     back.jsonl: |
@@ -184,6 +187,7 @@ default-level:
 
 default-reading:
   status: 65
+  unchanged: 1
   check: $INPUTS/row-read-for-a-value.edn --model cas-register
 
 default-unit:
@@ -227,7 +231,7 @@ file-reading:
 
 follow-assumption:
   test: internal/pipeline/follow TestDiscardingUnderAnExpiryGetsANotice
-  asserts: remark.FollowAssumption.IsNotice
+  asserts: remark.FollowAssumption.Is
 
 fractured-read-allowed:
   status: 0
@@ -246,6 +250,7 @@ gaps-unchecked:
 
 gaps-unusable:
   status: 3
+  unchanged: 0
   check: h.jsonl --oracle applied-index
   files:
     h.jsonl: |
@@ -285,6 +290,7 @@ hint-renamed:
 
 hint-unreadable:
   status: 65
+  unchanged: 3
   check: $INPUTS/oracle-undefined-a.jsonl --oracle $INPUTS/oracle-undefined-a.yaml
 
 hints-sparse:
@@ -324,6 +330,7 @@ inferred-oracle:
 
 inferred-oracle-contradicted:
   status: 65
+  unchanged: 1
   check: $INPUTS/guess-dropped-a.jsonl --max-staleness 200ms
 
 inferred-oracle-untested:
@@ -452,6 +459,7 @@ no-usable-hints:
 
 nothing-changed:
   status: 3
+  unchanged: 0
   check: $INPUTS/delete-of-an-absent-key.jsonl
 
 null-results:
@@ -578,8 +586,20 @@ read-unchecked:
 
 reading-untried:
   status: 3
-  test: internal/pipeline TestWarningIfAReadingWasNotTried
-  asserts: delete:true=value was not tried
+  unchanged: 1
+  check: many.jsonl
+  files:
+    many.jsonl: |
+      {"pinyon":"history","version":1,"model":"set"}
+      {"process":0,"f":"add","in":0,"out":true,"invoke":0,"return":5,"outcome":"ok"}
+      {"process":0,"f":"insert","in":1,"out":true,"invoke":10,"return":15,"outcome":"ok"}
+      {"process":0,"f":"put","in":2,"out":true,"invoke":20,"return":25,"outcome":"ok"}
+      {"process":0,"f":"sadd","in":3,"out":true,"invoke":30,"return":35,"outcome":"ok"}
+      {"process":0,"f":"remove","in":0,"out":true,"invoke":40,"return":45,"outcome":"ok"}
+      {"process":0,"f":"delete","in":1,"out":true,"invoke":50,"return":55,"outcome":"ok"}
+      {"process":0,"f":"del","in":2,"out":true,"invoke":60,"return":65,"outcome":"ok"}
+      {"process":0,"f":"erase","in":3,"out":true,"invoke":70,"return":75,"outcome":"ok"}
+      {"process":0,"f":"contains","in":9,"out":true,"invoke":80,"return":85,"outcome":"ok"}
 
 refusals-dropped:
   check: answered-cas.jsonl --level regular-weak --fail-cas drop
@@ -828,7 +848,7 @@ setting-unused:
 
 shared-keys-slow:
   test: internal/modelprogram TestSlowSharedKeysRecommendKeysOnDemand
-  asserts: remark.SharedKeysSlow.IsNotice
+  asserts: remark.SharedKeysSlow.Is
 
 shared-request-id:
   status: 65
@@ -886,6 +906,7 @@ unfinished-reads:
 
 unit-untried:
   status: 65
+  unchanged: 2
   check: h.csv --model kv --max-staleness 100ms --max-states 1 --engine wing-gong --map process=client,f=op,key=key,in.put=value,out.get=value,invoke=start,return=end
   files:
     h.csv: |
@@ -901,6 +922,7 @@ waits-outside:
 
 watches-unchecked:
   status: 3
+  unchanged: 1
   check: report
   files:
     report/client-1/operations.json: |

@@ -9,6 +9,7 @@ import (
 	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/pipeline"
 	"pinyon/internal/remark"
 )
 
@@ -32,4 +33,11 @@ func checkAllowing[S, In, Out any](
 	ctx context.Context, h *history.Of[In, Out], m spec.Model[S, In, Out], o pinyon.Options,
 ) (*pinyon.Result, error) {
 	return pinyon.Check(ctx, h, m, allowing(o))
+}
+
+func fileAllowing(ctx context.Context, path string, o pipeline.Options) (*pipeline.Result, error) {
+	if o.Require == nil {
+		o.Allow = remark.AllWarnings()
+	}
+	return pipeline.File(ctx, path, o)
 }

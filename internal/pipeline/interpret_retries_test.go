@@ -208,7 +208,7 @@ func TestRetriesWarnOfResultsThatAWildcardDiscards(t *testing.T) {
 		"a,r,incr,1,1,1,2,ok a,s,incr,1,2,3,4,ok": false,
 	} {
 		path, o := attemptsFile(t, rows, pipeline.Options{Answers: "incr:*=duplicate"})
-		r, err := pipeline.File(t.Context(), path, o)
+		r, err := fileAllowing(t.Context(), path, o)
 		if got := pipeline.Explain(&r.Report); err != nil || strings.Contains(got, "not fully checked") != isDiscarded {
 			t.Errorf("%s: %s", rows, got)
 		}
@@ -218,7 +218,7 @@ func TestRetriesWarnOfResultsThatAWildcardDiscards(t *testing.T) {
 // The retry had returned before the other put, so no second run can explain the stale read.
 func TestRetriesAreNotBlamedForALaterStaleRead(t *testing.T) {
 	path, o := attemptsFile(t, "a,r,put,1,,1,2,ok a,r,put,1,,3,4,ok a,,put,2,,5,6,ok b,,get,,1,9,10,ok", pipeline.Options{})
-	r, err := pipeline.File(t.Context(), path, o)
+	r, err := fileAllowing(t.Context(), path, o)
 	if got := strings.Join(r.Report.Notices().Texts(), "\n"); err != nil || r.Kind != spec.Violation || strings.Contains(got, "twice") {
 		t.Errorf("%v\n%s", err, got)
 	}
@@ -230,7 +230,7 @@ func TestRetriesAreAppliedTwiceOnlyIfOnceFails(t *testing.T) {
 		"a,r,incr,5,,1,,info a,r,incr,5,10,3,4,ok b,,get,,10,5,6,ok":                      true,
 	} {
 		path, o := attemptsFile(t, rows, pipeline.Options{})
-		r, err := pipeline.File(t.Context(), path, o)
+		r, err := fileAllowing(t.Context(), path, o)
 		notices := strings.Join(r.Report.Notices().Texts(), "\n")
 		if err != nil || strings.Contains(notices, "twice") != isTwice ||
 			strings.Contains(notices, "=duplicate") == isTwice {
@@ -247,7 +247,7 @@ func TestRetriesAreNotBlamedForSessionOrder(t *testing.T) {
 		timedOut + "a,r,put,2,,4,,info b,,get,,2,6,7,ok b,,get,,1,8,9,ok",
 	} {
 		path, o := attemptsFile(t, rows, pipeline.Options{Level: "sequential"})
-		r, err := pipeline.File(t.Context(), path, o)
+		r, err := fileAllowing(t.Context(), path, o)
 		notices := strings.Join(r.Report.Notices().Texts(), "\n")
 		if err != nil || r.Kind != spec.Violation || strings.Contains(notices, "twice") {
 			t.Errorf("%s: %v, %v\n%s", rows, r.Kind, err, notices)
@@ -257,7 +257,7 @@ func TestRetriesAreNotBlamedForSessionOrder(t *testing.T) {
 
 func wantAnswer(t *testing.T, path string, o pipeline.Options, want string) {
 	t.Helper()
-	r, err := pipeline.File(t.Context(), path, o)
+	r, err := fileAllowing(t.Context(), path, o)
 	got := fmt.Sprint(err)
 	if err == nil {
 		got = pipeline.Explain(&r.Report)
@@ -317,7 +317,7 @@ func TestRetriesAgainstAStoreThatDeduplicates(t *testing.T) {
 		}
 		o := pipeline.Options{NoAdvice: true, ExactAnswers: true}
 		o.Parse.Stdin = strings.NewReader(text)
-		r, err := pipeline.File(t.Context(), "-", o)
+		r, err := fileAllowing(t.Context(), "-", o)
 		if err != nil || (r.Kind == spec.Violation) == storeCanExplain(attempts, 0, 0) {
 			t.Fatalf("got %v, %v for\n%s", r.Kind, err, text)
 		}

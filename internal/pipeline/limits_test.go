@@ -30,6 +30,9 @@ func TestFewerStatesGiveTheSameVerdictOrUnknown(t *testing.T) {
 		o := withOracle(store.oracle)
 		o.Level = []string{"linearizable", "linearizable", "sequential", "session"}[random.IntN(4)]
 		o.Require = [][]string{nil, nil, {"complete"}}[random.IntN(3)]
+		if o.Require != nil { // some of the stores have another design than their oracle assumes
+			o.Allow = []string{"other-design"}
+		}
 		o.MaxStates = 100_000
 		want := checkText(t, o, text).Kind
 		for o.MaxStates = 1; o.MaxStates < 1000; o.MaxStates *= 3 {

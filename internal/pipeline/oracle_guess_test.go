@@ -49,7 +49,7 @@ func TestRequestCountersFailNoLinearizableHistory(t *testing.T) {
 		for _, keys := range []int{1, 2, 3, 5, 8, 20, 50} {
 			for range 10 {
 				text := historyWithCounters(random, hint, keys)
-				result, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text), MaxStaleness: "1ms"})
+				result, err := checkFileAllowing(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text), MaxStaleness: "1ms"})
 				checks++
 				switch {
 				case errors.Is(err, pinyon.ErrOptions):

@@ -131,7 +131,7 @@ func checkProposals(t *testing.T, cases []proposalCase) {
 			for cell, want := range map[string]spec.Kind{c.good: spec.Consistent, c.bad: spec.Violation} {
 				path := tableFile(t, strings.Replace(c.log, "@", cell, 1))
 				o, message := proposedOptions(t, path)
-				if r, err := pipeline.File(t.Context(), path, o); err != nil || r.Kind != want {
+				if r, err := fileAllowing(t.Context(), path, o); err != nil || r.Kind != want {
 					t.Errorf("with %s: got %v, %v; want %v after\n%s", cell, r.Kind, err, want, message)
 				}
 			}
@@ -213,7 +213,7 @@ func TestAnUnmappedConditionEarnsAWarning(t *testing.T) {
 		path := tableFile(t, "s,e,p,op,k,v,if_none_match\n1,2,a,put,k,x,"+cell+"\n3,4,a,get,k,x,\n")
 		o := pipeline.Options{Model: "kv"}
 		o.Parse.Map = "invoke=s,return=e,process=p,f=op,key=k,in=v,out=v"
-		r, err := pipeline.File(t.Context(), path, o)
+		r, err := fileAllowing(t.Context(), path, o)
 		text := pipeline.Explain(&r.Report)
 		if err != nil || strings.Contains(text, "if_none_match may hold a condition") != want {
 			t.Errorf("with the cell %q: %v\n%s", cell, err, text)
@@ -231,7 +231,7 @@ func TestAssignmentsForAllOperations(t *testing.T) {
 		o := pipeline.Options{Model: "kv"}
 		o.Parse.Map = "invoke=s,return=e,process=p,f=op,key=k,in.put=v,out.get=v,if-absent=none,outcome=status," +
 			"ok=200|412,missing=Gone"
-		if r, err := pipeline.File(t.Context(), path, o); err != nil || r.Kind != want {
+		if r, err := fileAllowing(t.Context(), path, o); err != nil || r.Kind != want {
 			t.Errorf("after %s: got %v, %v; want %v", last, r.Kind, err, want)
 		}
 	}
@@ -252,7 +252,7 @@ func TestIncrementsWithOneColumn(t *testing.T) {
 		path := tableFile(t, "s,e,p,op,k,v\n1,2,a,incr,k,1\n3,4,a,incr,k,2\n"+read)
 		o := pipeline.Options{Model: "kv"}
 		o.Parse.Map = "invoke=s,return=e,process=p,f=op,key=k,in=v,out=v"
-		r, err := pipeline.File(t.Context(), path, o)
+		r, err := fileAllowing(t.Context(), path, o)
 		if isRefused := err != nil && strings.Contains(err.Error(), "amount or the new count"); isRefused == isClear ||
 			isClear && (err != nil || r.Kind == spec.Violation) {
 			t.Errorf("with %q: got %v, %v", read, r.Kind, err)
@@ -271,7 +271,7 @@ func TestAFieldCanBeRenamedOrDropped(t *testing.T) {
 	} {
 		o := pipeline.Options{Model: "etcd"}
 		o.Parse.Map = mapping
-		if _, err := pipeline.File(t.Context(), path, o); (err == nil) != (want == "") || err != nil &&
+		if _, err := fileAllowing(t.Context(), path, o); (err == nil) != (want == "") || err != nil &&
 			!strings.Contains(err.Error(), want) {
 			t.Errorf("with %s: got %v; want %q", mapping, err, want)
 		}
@@ -294,7 +294,7 @@ func TestAProposalKeepsTheUsersRules(t *testing.T) {
 	path := tableFile(t, "start,end,client,op,key,value\n1,2,a,put,k,x\n3,4,b,get,k,x\n")
 	o := pipeline.Options{NilRead: "unknown", Numeric: "equal"}
 	const want = " --nil-read unknown --numeric equal "
-	if _, err := pipeline.File(t.Context(), path, o); err == nil || !strings.Contains(err.Error(), want) {
+	if _, err := fileAllowing(t.Context(), path, o); err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v; want %q", err, want)
 	}
 	if trial := pipeline.AdoptOptions(&propose.Draft{}, o); trial.NilRead != o.NilRead || trial.Numeric != o.Numeric {
@@ -306,7 +306,7 @@ func TestAProposalNamesTheTypeOfResponses(t *testing.T) {
 	path := tableFile(t, "time,dir,id,client,op,key,value\n1,send,1,a,put,k,x\n2,recv,1,a,put,k,\n"+
 		"3,send,2,a,get,k,\n4,recv,2,a,get,k,x\n")
 	o, message := proposedOptions(t, path)
-	if r, err := pipeline.File(t.Context(), path, o); err != nil || r.Kind != spec.Consistent {
+	if r, err := fileAllowing(t.Context(), path, o); err != nil || r.Kind != spec.Consistent {
 		t.Errorf("got %v, %v after\n%s", r.Kind, err, message)
 	}
 }
@@ -348,7 +348,7 @@ func TestMappedTablesAreNotMisread(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			o := pipeline.Options{Model: "kv"}
 			o.Parse.Map = c.mapping
-			r, err := pipeline.File(t.Context(), tableFile(t, c.log), o)
+			r, err := fileAllowing(t.Context(), tableFile(t, c.log), o)
 			if err != nil || c.refusal != "" {
 				if err == nil || c.refusal == "" || !strings.Contains(err.Error(), c.refusal) {
 					t.Fatalf("got the error %v; want %q", err, c.refusal)

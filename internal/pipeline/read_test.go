@@ -61,7 +61,7 @@ func TestHintSpellings(t *testing.T) {
 			if r, _ := checkFileAllowing(t.Context(), path, o); r.Kind != want {
 				t.Errorf("%s: want %v, got\n%v", c.hint, want, r)
 			} else if c.read {
-				staysTheSame(t, r, path, o, pinyon.Options{Oracles: o.Oracles})
+				staysTheSame(t, r, path, allowing(o), allowing(pinyon.Options{Oracles: o.Oracles}))
 			}
 		}
 	}

@@ -76,7 +76,7 @@ func TestAnswersThatMayBeInverted(t *testing.T) {
 		{"counter", "add 5 null; decrement-and-get - 5", "", saysViolation},
 		{"kv", "put 1 -; put-if-absent 2 true; get - 1", "", "put-if-absent:false=ok,true=refused"},
 		{"kv", "put 1 -; put-if-absent 2 true; get - 2", "", saysViolation},
-		{"set", `remove "a" false; add "a" false`, "add:false=ok,true=refused", "but not with --answer remove:false=ok"},
+		{"set", `remove "a" false; add "a" false`, "add:false=ok,true=refused", saysPlainPass},
 		{"mutex", "try-lock - true; try-lock - true", "", saysViolation},
 		{"mutex", "try-lock - 16; try-lock - 0", "try-lock:0=ok,16=refused", saysViolation},
 		{"cas-register", "write 1 -; cas [1,2] false", "", saysViolation},
@@ -181,9 +181,11 @@ func TestWarningIfAReadingWasNotTried(t *testing.T) {
 	if !strings.Contains(got, "unknown: a violation is suspected") || !strings.Contains(got, "pass --init 0") {
 		t.Errorf("want an unknown verdict that names the reading, got %s", got)
 	}
+	// However long the history is, a reading that could change the exit status is tried.
 	deletes := strings.Repeat("put 1 -; delete - true; ", 5001) + "get - null"
 	checkReports(t, []reportCase{
-		{"kv", deletes, "", "but --answer delete:true=value was not tried"},
+		{"kv", deletes, "", saysPlainPass},
+		{"kv", deletes + "; delete - true", "", "but not with --answer delete:true=value"},
 		{"kv", deletes, "delete:true=ignored", saysPlainPass},
 	})
 }

@@ -127,7 +127,8 @@ func wantFromEveryChecker(t *testing.T, o pinyon.Options, path string, want piny
 		t.Fatal(err)
 	}
 	o.Stdin = strings.NewReader(string(text))
-	synctest.Test(t, func(t *testing.T) { // which spares Follow its pauses
+	o.Allow = []string{"operations-unordered"} // in some histories, no read has a hint
+	synctest.Test(t, func(t *testing.T) {      // which spares Follow its pauses
 		if r, err := pinyon.Follow(t.Context(), "-", o, nil); err != nil || r.Kind != want {
 			t.Errorf("%s, followed: want %v, got %v, %v", o.Level, want, r, err)
 		}

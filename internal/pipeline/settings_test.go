@@ -63,7 +63,7 @@ func TestIdleSettingsAreReported(t *testing.T) {
 		{ids(unique + `,"oracle":"key-version"`), pinyon.Options{}, "the header's oracle"},
 		{ids(unique + `,"oracle":"key-version"`), pinyon.Options{Oracles: []string{"none"}}, ""},
 	} {
-		r := checkTimed(t, c.text, c.options)
+		r := checkTimed(t, c.text, allowing(c.options))
 		idle := ""
 		for _, w := range r.Report.Verdict.Warnings() {
 			setting, _, _ := strings.Cut(w.Brief, " had no effect")

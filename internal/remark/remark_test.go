@@ -40,7 +40,7 @@ func TestCodesStay(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := slices.Compact(strings.Fields(string(text)))
-	if got := algo.Sorted(append(algo.Map(Kinds(), func(k Kind) string { return k.Code }), retiredCodes...)); !slices.Equal(got, want) {
+	if got := algo.Sorted(append(algo.Map(Kinds(), func(k Kind) string { return k.Code }), RetiredCodes...)); !slices.Equal(got, want) {
 		t.Errorf("the codes are %v, but testdata/codes.txt has %v", got, want)
 	}
 }

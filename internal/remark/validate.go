@@ -36,13 +36,13 @@ func ValidateAllowed(allowed []string) error {
 	return nil
 }
 
-// retiredCodes are those of warnings that no check gives. Stored runs and cluster files may still allow them.
-var retiredCodes = []string{"assumption-broken", "hints-ignored", "keys-checked-apart"}
+// RetiredCodes are those of warnings that no check gives. Stored runs and cluster files may still allow them.
+var RetiredCodes = []string{"assumption-broken", "hints-ignored", "keys-checked-apart"}
 
 // ValidateCode returns an error unless code is that of a warning.
 func ValidateCode(code string) error {
 	switch kind := KindOf(code); {
-	case kind.Code == code && kind.IsWarning(), slices.Contains(retiredCodes, code):
+	case kind.Code == code && kind.IsWarning(), slices.Contains(RetiredCodes, code):
 		return nil
 	case kind.Code == code:
 		return fmt.Errorf("%s is the code of a notice, which never makes a check incomplete; remove it", code)

@@ -309,7 +309,9 @@ func (b *Binder) mayHideFault(t *tally, c convention, chosen map[history.Value]s
 	isKnownSuccess := func(v history.Value) bool {
 		return becomesRefusal(v) && history.ResultOf(v) == history.ResultSucceeded
 	}
-	if !b.dropsResults(t.o) || !t.has(becomesRefusal) || t.has(isKnownSuccess) {
+	// A lock may be a command, whose exit statuses are the counts 0 and 1 the wrong way round.
+	areExitStatuses := c.namesGrant && c.named == "0" && t.all(IsZeroOrOne)
+	if !b.dropsResults(t.o) || !t.has(becomesRefusal) || t.has(isKnownSuccess) && !areExitStatuses {
 		return false
 	}
 	// Beside the status of a success, that of an error is no id, even if its call took effect. Nor does it

@@ -15,8 +15,8 @@ import (
 )
 
 // guessConstantSuccess is for an update that always returned the same success, and never said that it changed
-// nothing. The count 1, and a set's true, are taken for a change, which may blame a correct store. A delete's true is
-// taken for an acknowledgement, which may hide a fault. A word such as OK is never more than that.
+// nothing. The count 1, and a set's true, are taken for a change, which may blame a correct store. A delete's true, and
+// a word such as "created", are taken for an acknowledgement, which may hide a fault.
 func (b *Binder) guessConstantSuccess(t *tally, violated bool) (g reading.Guess) {
 	if t.o.asks != WhetherChanged && t.o.asks != WhetherFound || !b.mayBeDeclined(t.o) {
 		return g
@@ -29,6 +29,9 @@ func (b *Binder) guessConstantSuccess(t *tally, violated bool) (g reading.Guess)
 	case violated && t.all(between(1, 1)) && t.booleans == 0:
 		r = t.results[0]
 		changed = nameOf(r.value) + "=" + reading.Value
+	case !violated && len(t.results) == 1 && t.all(namesAChange) && !b.isJepsen():
+		r = t.results[0]
+		changed = nameOf(r.value) + "=1"
 	default:
 		return g
 	}
@@ -42,6 +45,11 @@ func (b *Binder) guessConstantSuccess(t *tally, violated bool) (g reading.Guess)
 	}
 	g.Alternatives = []reading.Alternative{a}
 	return g
+}
+
+// namesAChange reports whether v is a word that says what a call did, unlike OK, with which any call may end.
+func namesAChange(v history.Value) bool {
+	return slices.Contains([]string{"201", "created", "deleted"}, opname.Fold(reading.Spelling(v)))
 }
 
 // guessInverted is for an update that may return the state which it found, or an error flag, instead of its

@@ -55,7 +55,11 @@ func TestCheckSaysThatNoWriteTookEffect(t *testing.T) {
 			{[]string{"fail " + c.write, acknowledged, "ok " + c.something}, ""},
 		} {
 			r := checkInTurn(t, pinyon.Options{Model: c.model}, h.ops...)
-			if text := r.String(); r.Kind != pinyon.Consistent || !strings.Contains(text, h.says) || strings.Contains(text, ", but") != (h.says != "") {
+			want := pinyon.Consistent
+			if h.says != "" {
+				want = pinyon.Vacuous
+			}
+			if text := r.String(); r.Kind != want || !strings.Contains(text, h.says) || strings.Contains(text, ", but") != (h.says != "") {
 				t.Errorf("%s, %v: %s", c.model, h.ops, text)
 			}
 		}

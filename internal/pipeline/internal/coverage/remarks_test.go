@@ -68,7 +68,7 @@ func TestRemarksOnAPassThatTestedLittle(t *testing.T) {
 		{ops: []string{`ok "f":"put","key":"k","in":null`, miss}, want: "nothing-changed"},
 		{ops: []string{miss, miss}, want: "nothing-changed"},
 		{ops: []string{`ok "f":"delete","key":"k"`, miss}, want: "nothing-changed"},
-		{ops: []string{`info "f":"put","key":"k","in":1`, miss}, want: "nothing-changed"},
+		{ops: []string{`info "f":"put","key":"k","in":1`, miss}, want: "nothing-changed writes"},
 		{ops: []string{`info "f":"put","key":"k","in":1`, get}},
 		{ops: andThen(5, timeout, put, get, get, get, get), want: "mostly-errors"},
 		{ops: andThen(5, timeout, put, get, get, get, get, get)},
@@ -79,7 +79,7 @@ func TestRemarksOnAPassThatTestedLittle(t *testing.T) {
 		c.options.Model = "kv"
 		c.options.Require = []string{"complete"}
 		r := checkInTurn(t, c.options, c.ops...)
-		isRefused := c.want != "" && remark.KindOf(c.want).IsWarning()
+		isRefused := c.want != "" && remark.KindOf(strings.Fields(c.want)[0]).IsWarning()
 		if codesOf(r) != c.want || (r.Kind == pinyon.Vacuous) != isRefused {
 			t.Errorf("%.200s: got %q, want %q\n%v", fmt.Sprint(c.ops), codesOf(r), c.want, r)
 		}
@@ -168,7 +168,7 @@ func TestAModelThatBelievesEachRefusal(t *testing.T) {
 		})
 		model.ReadOnly = func(f string, out *int) bool { return f == "sold" || out != nil && *out == 0 }
 		r, err := pinyon.Check(t.Context(), h, model, pinyon.Options{})
-		if err != nil || r.Kind != pinyon.Consistent || codesOf(r) != want {
+		if err != nil || (r.Kind == pinyon.Consistent) != (want == "") || codesOf(r) != want {
 			t.Errorf("%s: %v, %v", mistake, r, err)
 		}
 	}
