@@ -116,6 +116,23 @@ func check(t *testing.T, lines []line, with ...order.Oracle) *pinyon.Result {
 	return r
 }
 
+// Suggest has no --allow, and needs only to know that the history is no violation.
+func TestAQuestionAboutTheHistoryLeavesTheSuggestion(t *testing.T) {
+	var rows strings.Builder
+	rows.WriteString(`{"pinyon":"history","version":1,"model":"kv"}` + "\n")
+	for i, key := range []string{`"key":"x",`, `"key":"x",`, ``} {
+		fmt.Fprintf(&rows, `{"process":0,"f":"put",%s"in":1,"invoke":%d,"return":%d,"outcome":"ok"}`+"\n", key, 4*i, 4*i+1)
+		fmt.Fprintf(&rows, `{"process":0,"f":"get",%s"out":1,"invoke":%d,"return":%d,"outcome":"ok"}`+"\n", key, 4*i+2, 4*i+3)
+	}
+	if _, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(rows.String())}); err == nil {
+		t.Fatal("the check asks no question")
+	}
+	s, err := Suggest(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(rows.String())})
+	if err != nil || !strings.Contains(s.Why, "few or no operations have a hint") {
+		t.Errorf("got %+v, %v", s, err)
+	}
+}
+
 func byKind(s state, write, read hints) hints {
 	return map[bool]hints{true: write, false: read}[s.write]
 }
