@@ -10,6 +10,7 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/run"
 	"pinyon/consistency"
+	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
 )
 
@@ -92,7 +93,7 @@ Before you trust the verdict on a new kind of log, run the same command with
 			if f.dryRun {
 				return check.DryRun(cmd.Context(), a.Console, &f.Options, files)
 			}
-			f.NoteRun = run.NoteVerdict
+			f.CheckPath = run.CheckPath
 			f.AboutRun = func(path string) page.Options { return run.About(path) }
 			return check.Files(cmd.Context(), a.Console, &f.Options, files)
 		},
@@ -196,7 +197,7 @@ func (f *checkFlags) parse(console *cli.Console, cmd *cobra.Command) error {
 		return err
 	}
 	o.Definitions, err = o.Resolve(nil) // once for all files
-	f.Options.Expect = f.expect.Value
+	f.Options.Expect = report.Outcome(f.expect.Value)
 	f.Options.Color = f.color.Value
 	return err
 }

@@ -140,7 +140,7 @@ func (f *demoFlags) campaign(a *app) (*harness.Campaign, error) {
 		Rate: f.rate, Timeout: 500 * time.Millisecond, Strongest: true,
 		Done: func(r harness.CaseResult) {
 			done++
-			a.Say("run %d: %s: %s", done, r.Name(), strings.TrimSpace(r.Verdict+" "+r.Why))
+			a.Say("run %d: %s: %s", done, r.Name(), strings.TrimSpace(string(r.Verdict)+" "+r.Why))
 		}}, nil
 }
 

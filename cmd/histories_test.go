@@ -19,6 +19,7 @@ import (
 
 	"pinyon"
 	"pinyon/cmd/internal/cli"
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/internal/testkit/dataset"
@@ -96,7 +97,7 @@ func sameInGo(t *testing.T, dir string, command outcome) {
 	o.Oracles = strings.Fields(oracle)
 	o.Init, _ = history.ParseValue(initial) // Absent if there is none
 	r, err := pinyon.CheckFile(t.Context(), filepath.Join(dir, command.file), o)
-	if got := cmp.Or(cli.CodeOf(err), cli.VerdictCode(r.Kind)); got != command.got {
+	if got := cmp.Or(cli.CodeOf(err), report.OutcomeOf(r.Kind).Status("")); got != command.got {
 		t.Errorf("%s %s: the command exits with %d, but CheckFile says\n%v", command.file, command.flags, command.got, r)
 	}
 }

@@ -36,8 +36,13 @@ func TestToyLostWrites(t *testing.T) {
 			toy(t, "run --ops 30 --durable --recover-within 1ms --shrink"+flags+"forgets").
 				want(cli.ExitViolation, "the store lost", "^shrunk to ")
 		},
-		"are a warning otherwise": func(t *testing.T) {
-			r := toy(t, "run --ops 30"+flags+"forgets")
+		"fail a store that claims nothing": func(t *testing.T) {
+			r := toy(t, "run --ops 30 --recover-within 1s"+flags+"forgets")
+			r.want(cli.ExitViolation, r.forgottenWrites(), "say so with --durable=false")
+			r.pinyon("check", "runs/latest").want(cli.ExitViolation, r.forgottenWrites())
+		},
+		"are a warning if the user allows them": func(t *testing.T) {
+			r := toy(t, "run --ops 30 --durable=false"+flags+"forgets")
 			line := "consistent: .*; warning: " + r.forgottenWrites()
 			r.want(0, line, "^notice +lost writes were not counted in keys that have a value")
 			r.pinyon("report", "runs/latest").want(0, line)
@@ -47,7 +52,7 @@ func TestToyLostWrites(t *testing.T) {
 		},
 		"are shown and kept by a sweep": func(t *testing.T) {
 			const line = `^warning .* the store lost at least \d+ acknowledged writes? in 1 key  sweep/`
-			r := toy(t, "sweep --seeds 1 --duration 1s"+flags+"forgets").want(0, line)
+			r := toy(t, "sweep --seeds 1 --duration 1s --durable=false"+flags+"forgets").want(0, line)
 			r.pinyon("merge", "sweep").want(0, line)
 			kept := strings.Fields(r.out[strings.LastIndex(r.out, "  sweep/"):])[0]
 			r.pinyon("report", kept).want(0, "warning: the store lost")

@@ -119,7 +119,7 @@ func (r toyRun) file(name string) toyRun {
 func (r toyRun) everywhere(code int, verdict, why, junit string) toyRun {
 	r.Helper()
 	line, field := verdict+": .*"+why, `^      "verdict": "`+verdict+`"`
-	if verdict == report.Failed {
+	if verdict == string(report.Failed) {
 		field = `(?s)"error": \{\s+"code": 70`
 	}
 	headline := `<span class="verdict (violation|vacuous)">` + verdict + `<`

@@ -16,6 +16,7 @@ import (
 	"pinyon/cmd/internal/check"
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency"
+	"pinyon/consistency/report"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/simulated"
 )
@@ -140,7 +141,7 @@ func (x flagTrial) compare(r *rand.Rand, dir string) bool {
 	}
 	want, plain := x.status(args...)
 	if len(args) == 2 {
-		if lib, err := pinyon.CheckFile(x.Context(), x.path, pinyon.Options{}); err == nil != (want < cli.ExitUsage) || err == nil && cli.VerdictCode(lib.Kind) != want {
+		if lib, err := pinyon.CheckFile(x.Context(), x.path, pinyon.Options{}); err == nil != (want < cli.ExitUsage) || err == nil && report.OutcomeOf(lib.Kind).Status("") != want {
 			x.Fatalf("seed %d: CheckFile: %v\nbut %s\n%s", x.seed, lib, plain, x.history)
 		}
 	}

@@ -90,7 +90,7 @@ func (a *app) suggestOracle(ctx context.Context, path string, o pinyon.Options) 
 	// Kind is Consistent if an oracle was found, and else the verdict that stands for the reason in Why.
 	if suggestion.Kind != pinyon.Consistent {
 		return &cli.Status{
-			Code: cli.VerdictCode(suggestion.Kind),
+			Code: report.OutcomeOf(suggestion.Kind).Status(""),
 			Err:  fmt.Errorf("%s: nothing to suggest: %s", path, suggestion.Why),
 		}
 	}

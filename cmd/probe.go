@@ -173,7 +173,7 @@ func (a *app) probe(ctx context.Context, f *probeFlags) (err error) {
 	err = errors.Join(err, store.Err()) // a failure of the adapter
 	cleanupErr := store.Close()         // now, because the report says what could not be removed
 	if err == nil {
-		noteOmissions(result, store)
+		result.IsPartial = noteOmissions(result, store)
 		if cleanupErr != nil {
 			result.Left = cleanupErr.Error() // what is left in the store, and how to remove it
 		}
@@ -191,27 +191,19 @@ func storeToProbe(store *harness.Attached) probe.Store {
 }
 
 // noteOmissions adds to a report what the adapter did not test or check. The latter is known only
-// once the store has been closed.
-func noteOmissions(r *probe.Report, store *harness.Attached) {
+// once the store has been closed. It reports whether there is any such thing.
+func noteOmissions(r *probe.Report, store *harness.Attached) bool {
 	if untested := store.Untested(); untested != "" {
 		r.Notes = append(r.Notes, "Not every endpoint was tested: "+untested+".")
 	}
 	if caveat := store.Caveat(); caveat != "" {
 		r.Notes = append(r.Notes, "Not everything was checked: "+caveat+".")
 	}
+	return store.Untested() != "" || store.Caveat() != ""
 }
 
 // probeStatus returns an error that carries the exit status of a finished probe, or nil if the probe passed.
-func probeStatus(r *probe.Report) error {
-	// A crash of a node that Pinyon started, and an unmet --require, give the same status as a broken guarantee.
-	if r.Crashed() || r.Unmet() {
-		return &cli.Status{Code: cli.ExitViolation}
-	}
-	if code := cli.VerdictCode(r.Verdict()); code != cli.ExitConsistent {
-		return &cli.Status{Code: code}
-	}
-	return nil
-}
+func probeStatus(r *probe.Report) error { return cli.Ending(r.Outcome().Status("")) }
 
 // printProbe prints the report of a probe whose files are in dir. The text form ends with a command that
 // explains the first failed guarantee that has a counterexample, and with the path of the HTML report.

@@ -161,7 +161,7 @@ func (a *app) race(ctx context.Context, f *raceFlags, given commandline.Line) er
 	if err := errors.Join(err, cli.Unwritten(a.writeRaces(context.WithoutCancel(ctx), f, result))); err != nil {
 		return err
 	}
-	return &cli.Status{Code: cli.VerdictCode(result.Verdict())}
+	return &cli.Status{Code: report.OutcomeOf(result.Verdict()).Status("")}
 }
 
 // findRaces opens the service, searches it and closes it. If only the closing fails, it returns the result too.

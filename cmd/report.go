@@ -49,9 +49,10 @@ faults, and links to the report of each run. Any of those reports that are
 missing are written too.`,
 		Args: args(cobra.MinimumNArgs(1), "at least one directory of a run or sweep"),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			if err := f.parseForRuns(a.Console, cmd); err != nil {
+			if err := f.parse(a.Console, cmd); err != nil {
 				return err
 			}
+			f.Options.Checker = f.options
 			for _, other := range ofCheck {
 				if cmd.Flags().Changed(other) {
 					return cli.Usagef("--%s is a flag of pinyon check; use --as text, json, junit or html", other)
@@ -76,17 +77,6 @@ missing are written too.`,
 	}
 	a.completeFlags(cmd)
 	return cmd
-}
-
-// parseForRuns sets the options for checking runs again. Unlike in pinyon check, --allow may stand alone, since a run
-// may have its own --require complete. So that flag is only validated when a run is checked.
-func (f *reportFlags) parseForRuns(console *cli.Console, cmd *cobra.Command) error {
-	allow := f.allow
-	f.allow = nil
-	err := f.parse(console, cmd)
-	f.Options.Checker = f.options
-	f.Options.Checker.Allow = allow
-	return err
 }
 
 // onlySweeps refuses other folders beside those of sweeps, and flags that ask for another check.
@@ -125,7 +115,7 @@ func (a *app) report(ctx context.Context, f *reportFlags, dirs []string) error {
 	var ins []report.Input
 	code := cli.ExitConsistent
 	for i, dir := range dirs {
-		in := run.Recheck(ctx, a.Console, f.Options, dir)
+		in := run.Recheck(ctx, a.Console, &f.Options, dir)
 		in.Expectation = f.Expectation(f.ExitCode(&in))
 		ins = append(ins, in)
 		code = cli.Worse(code, f.ExitCode(&in))
@@ -198,7 +188,7 @@ func (a *app) tellRun(dir string, facts *report.Run, gap bool) error {
 		a.PrintLine("replicas %s", facts.Replicas.Summary())
 	}
 	for _, failure := range facts.NodeFailures() {
-		label := failure.Label()
+		label := string(failure.Verdict)
 		if failure.Allowed {
 			label = "notice"
 		}

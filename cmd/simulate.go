@@ -16,6 +16,7 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency"
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/harness/simulate"
 	"pinyon/internal/output"
@@ -161,5 +162,5 @@ func (a *app) simulate(name string, f *simulateFlags) error {
 			return err
 		}
 	}
-	return &cli.Status{Code: cli.VerdictCode(result.Kind)}
+	return &cli.Status{Code: report.OutcomeOf(result.Kind).Status("")}
 }

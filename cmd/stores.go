@@ -169,6 +169,7 @@ func (a *app) describeTarget(ctx context.Context, program string) error {
 		PrimaryOnly:      c.PrimaryOnly,
 		Converges:        c.Converges,
 		Durable:          c.Durable,
+		LosesWrites:      c.LosesWrites,
 		MovingClients:    c.MovingClients,
 		Sessions:         c.Sessions,
 		Actions:          c.Actions,
@@ -232,7 +233,9 @@ func faultRows(c adapter.Claim) (rows [][2]string) {
 	if c.Converges {
 		recovery = append(recovery, "all nodes must converge")
 	}
-	if c.Durable {
+	if c.LosesWrites {
+		recovery = append(recovery, "acknowledged writes may be lost")
+	} else if c.Durable {
 		recovery = append(recovery, "no acknowledged write may be lost")
 	}
 	add := func(label string, items []string) {

@@ -16,6 +16,7 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/run"
 	"pinyon/cmd/internal/sweep"
+	"pinyon/consistency/report"
 	"pinyon/internal/algo"
 )
 
@@ -34,10 +35,9 @@ apart from those that you set with flags. Failed runs are grouped into findings.
 Each finding comes with a command that replays its shortest run. See
 docs/guides/searching-for-bugs.md.
 
-To resume an interrupted sweep, repeat the command with the same --out. The
-settings must match those in OUT/settings.json, and any cluster file, server or
-adapter must be unchanged. Runs that could not be carried out, as on a full
-disk, are tried again.
+The same command resumes a sweep that was interrupted, or whose runs could not
+all be carried out. Its settings, cluster file, server and adapter must be
+unchanged. A finished sweep is moved to OUT/earlier-N, and runs again.
 
 With --on slurm, the sweep is split into shards that run as a job array. The
 compute nodes must be able to reach OUT and this program. A shard that is lost
@@ -70,7 +70,7 @@ func (a *app) sweepCommand() *cobra.Command {
 			}
 			f.On = on.Value
 			f.Network = network.Value
-			f.Expect = expect.Value
+			f.Expect = report.Outcome(expect.Value)
 			if f.On != "" { // a scheduler will run the shards
 				f.TaskArgs = taskArguments(cmd)
 			}
@@ -192,7 +192,7 @@ func (a *app) mergeCommand() *cobra.Command {
   pinyon report sweeps/1 sweeps/2 --as html > sweep.html   # the same as an HTML report`,
 		Args: args(cobra.MinimumNArgs(1), "at least one sweep directory"),
 		RunE: func(_ *cobra.Command, dirs []string) error {
-			return sweep.Merge(a.Console, dirs, expect.Value)
+			return sweep.Merge(a.Console, dirs, report.Outcome(expect.Value))
 		},
 	}
 	expect = addExpectFlag(cmd)

@@ -20,6 +20,7 @@ import (
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/phrase"
 	"pinyon/internal/redact"
+	"pinyon/internal/remark"
 )
 
 // This file lets the harness use a store that is already running, for "pinyon run --url" and "pinyon probe". Attach
@@ -61,9 +62,9 @@ type Attached struct {
 
 	tested clients.Endpoints
 
-	closing sync.Mutex // guards the fields below
-	closed  bool
-	caveat  string // what the adapter could not check; set by Close
+	closing        sync.Mutex // guards the fields below
+	closed         bool
+	caveat, notice string // from the adapter, once it is closed
 }
 
 // Endpoint is a node of a store that was already running.
@@ -162,7 +163,7 @@ func (a *Attached) attach(ctx context.Context, site Site) error {
 	// The reply has the fields of a claim, and of an Attachment: what the run will write, how to remove that by
 	// hand, and which nodes are replicas.
 	var reply struct {
-		adapter.Claim
+		claimReply
 		adapter.Attachment
 	}
 	ctx, cancel := context.WithTimeout(ctx, attachWithin)
@@ -179,7 +180,7 @@ func (a *Attached) attach(ctx context.Context, site Site) error {
 		a.Endpoints[i].Replica = reply.Replicas[e.Node]
 	}
 	if reply.Name != "" { // the claim, revised for the store that the adapter found
-		if err := a.program.setClaim(reply.Claim); err != nil {
+		if err := a.program.setClaim(reply.claim()); err != nil {
 			return err
 		}
 	}
@@ -248,9 +249,10 @@ func (a *Attached) Close() error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
-	var reply struct{ Caveat string }
+	var reply struct{ Caveat, Notice string }
 	err := a.program.call(ctx, adapter.Request{Call: "detach"}, &reply)
 	a.caveat = phrase.OneLine(reply.Caveat)
+	a.notice = phrase.OneLine(reply.Notice)
 	if a.disposable {
 		return a.program.Close() // only the caveat was wanted
 	}
@@ -309,11 +311,11 @@ func (a *Attached) finish(c *Config, sum *Summary) {
 	}
 	// Left is the error about data that was left behind. Untested names the endpoints that showed nothing.
 	sum.Left = a.Close()
-	sum.untested = phrase.JoinNonEmpty(", and ", a.Untested(), a.Caveat())
-	if caveat := a.Caveat(); caveat != "" {
-		// sum.untested is shown only with the verdict "consistent". The caveat may also explain why a run is
-		// vacuous, so it becomes a notice too, which is shown with any verdict.
-		sum.Notices = append(sum.Notices, caveat)
+	// The user has chosen the endpoints of a running store, whereas a cluster may have nodes that only stand by.
+	remark.NodeUntested.ExcusedIf(a.disposable).Warn(&sum.warnings, a.Untested(), "")
+	remark.Caveat.Warn(&sum.warnings, a.Caveat(), "")
+	if a.notice != "" {
+		sum.Notices = append(sum.Notices, a.notice)
 	}
 }
 

@@ -4,6 +4,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"pinyon/consistency/report"
+	"pinyon/engine/spec"
 )
 
 func TestAnAdaptersCaveatIsShownWithAnyVerdict(t *testing.T) {
@@ -12,8 +15,26 @@ func TestAnAdaptersCaveatIsShownWithAnyVerdict(t *testing.T) {
 	attached := &Attached{Target: adapter, program: adapter, closed: true, caveat: caveat}
 	var summary Summary
 	attached.finish(&Config{}, &summary)
-	if notices := summary.toRun(nil).Notices; !slices.Contains(notices, caveat) {
-		t.Errorf("the notices are %q", notices)
+	for history, want := range map[spec.Kind]report.Outcome{spec.Consistent: report.Vacuous, spec.Violation: report.Violation} {
+		in := report.Input{Verdict: &spec.Verdict{Kind: history}, Run: summary.toRun(nil)}
+		got, _ := in.Outcome()
+		if lines := in.WarningLines(); got != want || !slices.Equal(lines, []string{"warning: " + caveat + " [caveat]"}) {
+			t.Errorf("the verdict is %s, and the warnings are %q", got, lines)
+		}
+	}
+}
+
+func TestOnlyAClusterMayHaveANodeThatServesNothing(t *testing.T) {
+	for disposable, want := range map[bool]report.Outcome{false: report.Vacuous, true: report.Consistent} {
+		adapter := &program{}
+		attached := &Attached{Target: adapter, program: adapter, closed: true, disposable: disposable,
+			Endpoints: []Endpoint{{Node: "n2"}}}
+		var summary Summary
+		attached.finish(&Config{}, &summary)
+		run := summary.toRun(nil)
+		if got, _ := run.Verdict(&spec.Verdict{Kind: spec.Consistent}); got != want || run.Remarks[0].Code != "node-untested" {
+			t.Errorf("disposable %v: the verdict is %s, with %v", disposable, got, run.Remarks)
+		}
 	}
 }
 

@@ -76,19 +76,19 @@ func (c Case) Name() string {
 // CaseResult is what came of it.
 type CaseResult struct {
 	Case
-	Verdict   string       `json:"verdict"` // of report.Run.Verdict
-	Against   string       `json:"against"` // the level, with its oracles
-	Why       string       `json:"why,omitempty"`
-	Ops       int64        `json:"ops"`
-	Answered  int64        `json:"answered"`
-	Unknown   int64        `json:"unanswered"`
-	Cuts      int          `json:"cuts,omitempty"`      // cuts that left somebody a majority
-	Served    int          `json:"served,omitempty"`    // operations that such nodes answered during a cut
-	Effects   []FaultCount `json:"effects,omitempty"`   // the faults, by kind
-	Strongest []string     `json:"strongest,omitempty"` // of a violation: levels that still hold
-	FirstOps  int64        `json:"first_ops,omitempty"` // of a violation: operations until the first impossible return
-	FirstTime float64      `json:"first_seconds,omitempty"`
-	Bundle    string       `json:"bundle,omitempty"` // where the run is kept
+	Verdict   report.Outcome `json:"verdict"` // of report.Run.Verdict
+	Against   string         `json:"against"` // the level, with its oracles
+	Why       string         `json:"why,omitempty"`
+	Ops       int64          `json:"ops"`
+	Answered  int64          `json:"answered"`
+	Unknown   int64          `json:"unanswered"`
+	Cuts      int            `json:"cuts,omitempty"`      // cuts that left somebody a majority
+	Served    int            `json:"served,omitempty"`    // operations that such nodes answered during a cut
+	Effects   []FaultCount   `json:"effects,omitempty"`   // the faults, by kind
+	Strongest []string       `json:"strongest,omitempty"` // of a violation: levels that still hold
+	FirstOps  int64          `json:"first_ops,omitempty"` // of a violation: operations until the first impossible return
+	FirstTime float64        `json:"first_seconds,omitempty"`
+	Bundle    string         `json:"bundle,omitempty"` // where the run is kept
 
 	Crashes []report.Crash `json:"crashes,omitempty"`
 	Caveat  string         `json:"caveat,omitempty"` // of a pass: see report.Run
@@ -103,7 +103,7 @@ type CaseResult struct {
 	Events []report.EventCount `json:"events,omitempty"`
 
 	Statistics *report.Statistics `json:"statistics,omitempty"` // the impact of the faults, and errors in the logs
-	Lost       *report.LostWrites `json:"lost,omitempty"`       // a run can pass despite these, with a warning
+	Lost       *report.LostWrites `json:"lost,omitempty"`       // a run passes despite these only if that is allowed
 	Replicas   *report.Replicas   `json:"replicas,omitempty"`   // without the positions over time
 }
 
@@ -113,7 +113,7 @@ func (r CaseResult) Findings() *report.Run {
 }
 
 // Passed reports whether the run found nothing.
-func (r CaseResult) Passed() bool { return r.Verdict == spec.Consistent.String() }
+func (r CaseResult) Passed() bool { return r.Verdict == report.Consistent }
 
 // Campaign runs many cases, several at a time.
 type Campaign struct {
@@ -194,7 +194,7 @@ func (c *Campaign) Run(ctx context.Context, cases []Case) ([]CaseResult, error) 
 		Skip:      func(i int) bool { return c.Skip != nil && c.Skip(cases[i]) },
 		Run:       func(i int) CaseResult { return c.one(ctx, cases[i]) },
 		Save: func(i int, r CaseResult) (err error) {
-			if ctx.Err() != nil && r.Verdict != spec.Violation.String() && r.Verdict != report.Crashed {
+			if ctx.Err() != nil && r.Verdict != report.Violation && r.Verdict != report.Crashed {
 				return nil // the run was interrupted, and is repeated when the campaign resumes
 			}
 			results[i] = &r
@@ -275,7 +275,7 @@ func Symptom(checked *report.Input) (symptom string, at int64) { return sweep.Sy
 
 // one runs and checks one case.
 func (c *Campaign) one(ctx context.Context, k Case) (r CaseResult) {
-	r = CaseResult{Case: k, Verdict: "error"}
+	r = CaseResult{Case: k, Verdict: report.Failed}
 	dir, discard, err := c.folder(k)
 	if err != nil {
 		r.Why = err.Error()
@@ -289,7 +289,8 @@ func (c *Campaign) one(ctx context.Context, k Case) (r CaseResult) {
 		err = c.withTarget(ctx, k, func(t Target) error { return c.record(ctx, k, c.config(t, k, dir), &r) })
 	}
 	if err != nil {
-		r.Verdict, r.Why = "error", err.Error()
+		r.Verdict = report.Failed
+		r.Why = err.Error()
 	}
 	if !c.keeps(r) {
 		_ = discard()
@@ -408,12 +409,14 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	r.Served, r.Cuts = sweep.Served(checked.Report.Raw, dialed, faults)
 	r.Against = cfg.against(checked.Report.Raw.Header.Level, v.Level, checked.Report.Raw.Header.Oracles)
 	run := sum.toRun(nil)
+	run.Require = checker.Require
+	run.Allow = checker.Allow
 	if r.Verdict, r.Why = run.Verdict(v); r.Why == "" {
 		r.Why = reasonOf(v)
 	}
-	if checked.Report.Run = run; r.Passed() && run.Caveat != "" {
-		r.Caveat = run.Caveat
-		r.Untested = untestedBy(sum)
+	if checked.Report.Run = run; r.Passed() && run.Caveat() != "" {
+		r.Caveat = run.Caveat()
+		r.Untested = untestedBy(run)
 	}
 	checked.Report.Context = ctx
 	ExplainDivergence(ctx, &checked.Report)
@@ -422,7 +425,7 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	r.Events = sum.activity(cfg.Target.Claim()).Events()
 	r.Applied = sweep.FaultsBefore(faults, failedAt)
 	if c.Kept != nil && c.keeps(*r) {
-		remark.Run.Note(&checked.Report, run.Notices...)
+		checked.Report.AddRemarks(run.Notices()...)
 		c.Kept(k, checked)
 	}
 	if v.Kind != spec.Violation {
@@ -496,13 +499,13 @@ func TallyOf(list []CaseResult) (t Tally) {
 	for _, r := range list {
 		t.Runs++
 		switch r.Verdict {
-		case spec.Consistent.String():
+		case report.Consistent:
 			t.Passed++
-		case spec.Violation.String():
+		case report.Violation:
 			t.Violations++
-		case spec.Unknown.String():
+		case report.Unknown:
 			t.Unknown++
-		case spec.Vacuous.String():
+		case report.Vacuous:
 			t.Vacuous++
 		case report.Crashed:
 			t.Crashed++

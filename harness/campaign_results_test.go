@@ -72,7 +72,7 @@ func TestRunWithoutItsSummaryIsNoPass(t *testing.T) {
 	}
 	must(t, os.Remove(obstacle))
 	must(t, sum.save(dir, nil))
-	if run, err := ReadRun(dir); err != nil || run.Error != "" || !slices.Equal(run.Notices, sum.Notices) {
+	if run, err := ReadRun(dir); err != nil || run.Error != "" || !slices.Equal(run.Notices().Texts(), sum.Notices) {
 		t.Errorf("with a summary: run %+v, error %v; want the notice alone", run, err)
 	}
 }

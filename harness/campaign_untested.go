@@ -2,7 +2,12 @@ package harness
 
 // This file has the caveats of a pass that a campaign counts.
 
-import "strings"
+import (
+	"strings"
+
+	"pinyon/consistency/report"
+	"pinyon/internal/remark"
+)
 
 // Untested says what the faults of a run that passed did not test.
 type Untested struct {
@@ -10,9 +15,11 @@ type Untested struct {
 	Failover       bool `json:"failover,omitempty"`         // the faults hit a leader that was never seen to change
 }
 
-func untestedBy(run *Summary) *Untested {
-	noWrites, noFailover := run.faultCaveats()
-	return &Untested{WritesInFaults: noWrites != "", Failover: noFailover != ""}
+func untestedBy(run *report.Run) *Untested {
+	return &Untested{
+		WritesInFaults: remark.FaultsWithoutWrites.In(run.Remarks),
+		Failover:       remark.FailoverUntested.In(run.Remarks),
+	}
 }
 
 // LeftUntested returns r.Untested, or its equivalent for a result that an earlier release has stored.

@@ -20,7 +20,8 @@ func TestStoredCaveatsCountWhateverTheirWords(t *testing.T) {
 		}
 	}
 	onlyReads := &Summary{Evidence: []Evidence{{Inside: &nemesis.Inside{OK: 1}}}}
-	if got := *untestedBy(onlyReads); got != (Untested{WritesInFaults: true}) {
+	run := onlyReads.toRun(nil)
+	if got := *untestedBy(run); got != (Untested{WritesInFaults: true}) || run.Remarks[0].Code != "faults-without-writes" {
 		t.Errorf("only a read succeeded during the fault, but got %+v", got)
 	}
 }

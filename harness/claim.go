@@ -19,6 +19,20 @@ import (
 // This file converts the claim that an adapter sends, in the JSON form of package adapter, into the harness's own
 // Claim, and rejects one that makes no sense.
 
+// claimReply is a claim as it is sent, where "durable": false differs from a claim that does not mention durability.
+type claimReply struct {
+	adapter.Claim
+	Durable *bool `json:"durable"`
+}
+
+func (r claimReply) claim() adapter.Claim {
+	if r.Durable != nil {
+		r.Claim.Durable = *r.Durable
+		r.Claim.LosesWrites = !*r.Durable
+	}
+	return r.Claim
+}
+
 // claimOf validates an adapter's claim, and converts it for the named workload, or for the adapter's default
 // workload if the name is "". The model, the level and the operations come from that workload.
 func claimOf(sent adapter.Claim, name string) (c Claim, err error) {
@@ -59,6 +73,7 @@ func claimOf(sent adapter.Claim, name string) (c Claim, err error) {
 		PrimaryOnly:      sent.PrimaryOnly,
 		Converges:        sent.Converges,
 		Durable:          sent.Durable,
+		LosesWrites:      sent.LosesWrites,
 		MovingClients:    sent.MovingClients,
 		Sessions:         sent.Sessions,
 		LogErrors:        sent.LogErrors,

@@ -67,3 +67,15 @@ func TestRevisedClaimReachesTheSettings(t *testing.T) {
 		t.Errorf("the revisions are %q, want %q; the promises are %+v", got, want, config.promises())
 	}
 }
+
+func TestOnlyAClaimThatDeniesDurabilityMayLoseWrites(t *testing.T) {
+	for sent, want := range map[string]bool{`{}`: false, `{"durable":true}`: false, `{"durable":false}`: true} {
+		reply := claimReply{Claim: adapter.Claim{Name: "s", Model: "kv", Ops: []string{"get", "put"}}}
+		must(t, json.Unmarshal([]byte(sent), &reply))
+		claim, err := claimOf(reply.claim(), "")
+		must(t, err)
+		if got := (&Config{Target: &program{claim: claim}}).promises(); got.MayLoseWrites != want {
+			t.Errorf("%s: the promises are %+v", sent, got)
+		}
+	}
+}

@@ -123,6 +123,7 @@ func (f *ClusterFile) overridePromises(c *Claim) {
 	}
 	if f.parsed.Claim.Durable != nil {
 		c.Durable = *f.parsed.Claim.Durable
+		c.LosesWrites = !c.Durable
 	}
 	c.LogErrors = f.parsed.Claim.LogErrors
 	c.Actions = f.parsed.Claim.Actions

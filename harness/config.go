@@ -56,8 +56,8 @@ type Config struct {
 	AllowUnavailable bool          // a store that does not recover in time does not fail the run
 	Converge         bool          // nodes that still disagree after RecoverWithin fail the run, whatever the store claims
 
-	// Durable says whether an acknowledged write that no node has after recovery fails the run. If it does not, the
-	// loss is a warning. With nil, the store's claim decides.
+	// Durable says whether an acknowledged write that no node has after recovery fails the run. With nil it does,
+	// unless the store's claim allows the loss.
 	Durable *bool
 
 	Model   string   // a name or a YAML file, which is copied into Dir; "": the claimed one

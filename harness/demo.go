@@ -12,7 +12,6 @@ import (
 
 	"pinyon/consistency"
 	"pinyon/consistency/report"
-	"pinyon/engine/spec"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/nemesis"
@@ -197,12 +196,12 @@ func (m *Matrix) add(row int, r CaseResult) {
 		c.Mute++
 	}
 	switch r.Verdict {
-	case spec.Consistent.String():
-	case spec.Violation.String():
+	case report.Consistent:
+	case report.Violation:
 		c.Caught++
-	case spec.Unknown.String():
+	case report.Unknown:
 		c.Unknown++
-	case spec.Vacuous.String():
+	case report.Vacuous:
 		c.Vacuous++
 	case report.Crashed:
 		c.Crashed++
@@ -215,7 +214,7 @@ func (m *Matrix) add(row int, r CaseResult) {
 	default:
 		c.Errors++
 	}
-	if r.Verdict != spec.Violation.String() {
+	if r.Verdict != report.Violation {
 		c.Why = cmp.Or(c.Why, r.Why)
 	}
 	m.Against[row] = cmp.Or(r.Against, m.Against[row])

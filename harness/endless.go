@@ -43,6 +43,7 @@ type Endless struct {
 	KeepGoing  bool          // no violation, crash or unavailability ends the run
 	MaxHistory int64         // in bytes, compressed; 0: DefaultMaxHistory
 	Budget     time.Duration // the time limit of each check; see pinyon.Options
+	Allow      []string      // see pinyon.Options
 
 	// Violation is called, if set, for each violation. certain is false if later lines could still undo it.
 	Violation func(in *report.Input, certain bool)
@@ -249,7 +250,7 @@ func (s *continuousRun) locked(do func()) {
 // returns the result.
 func (s *continuousRun) check(ctx context.Context, header *history.Header) (r *pipeline.Result) {
 	endless := s.Endless
-	options := pipeline.Options{}
+	options := pipeline.Options{Allow: endless.Allow}
 	if slices.Equal(s.Oracles, []string{"none"}) { // the header cannot say that hints are unwanted
 		options.Oracles = s.Oracles
 	}
@@ -329,7 +330,7 @@ func (s *continuousRun) save() {
 	// The summary gets the evidence and the counts of the faults. It is saved with nil for the run's error.
 	s.faults.fill(sum)
 	sum.Statistics = s.observer.Statistics(faultsForStatistics(sum.Evidence))
-	sum.writeCaveat = s.observer.WriteCaveat()
+	sum.warnings = s.observer.WriteWarnings()
 	if err := errors.Join(writeFaults(filepath.Join(s.Dir, "faults.jsonl"), sum.Evidence),
 		sum.save(s.Dir, nil)); err != nil {
 		s.Say("%v", err) // the end of the run tries again

@@ -78,7 +78,7 @@ func TestFaultLogCountsWhatItDrops(t *testing.T) {
 		l.add([]Evidence{{Kind: faultnet.Kill, Applied: true, Inside: &nemesis.Inside{}}, {Kind: faultnet.Kill, Error: nemesis.TooLate}})
 	}
 	l.fill(&sum)
-	if run := sum.toRun(nil); len(sum.Evidence) != maxEvidence || sum.Faults[0] != (FaultCount{faultnet.Kill, 202, 201, 1}) || run.Vacuous+run.Caveat != "" {
+	if run := sum.toRun(nil); len(sum.Evidence) != maxEvidence || sum.Faults[0] != (FaultCount{faultnet.Kill, 202, 201, 1}) || run.Vacuous+run.Caveat() != "" {
 		t.Errorf("%d faults are kept, of %+v; the run is %+v", len(sum.Evidence), sum.Faults, run)
 	}
 }

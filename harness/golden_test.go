@@ -17,11 +17,13 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/checks"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -160,8 +162,8 @@ func TestSavedAndPrintedFindings(t *testing.T) {
 		Notices:    []string{"something is odd"},
 		Statistics: &report.Statistics{},
 
-		untested:  "one thing was not tested",
-		found:     report.Run{Caveat: "a node was silent, and a key was overwritten"},
+		warnings:  spec.Remarks{remark.Caveat.Warning("one thing was not tested", "try again")},
+		found:     report.Run{Remarks: spec.Remarks{remark.NodeUntested.Excused().Warning("a node was silent", "wake it")}},
 		violation: "found earlier",
 		undecided: "interrupted",
 	}
@@ -192,6 +194,7 @@ func checkRunFiles(t *testing.T, dir string) {
 	// On a slow machine, a run may have these too.
 	delete(summary, "notices")
 	delete(summary, "caveat")
+	delete(summary, "warnings")
 	if keys := strings.Join(algo.SortedKeys(summary), " "); keys != "replicas statistics" {
 		t.Errorf("summary.json has the keys %s, want only replicas and statistics", keys)
 	}

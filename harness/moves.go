@@ -13,6 +13,7 @@ import (
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/clients"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/remark"
 )
 
 // ErrCannotMove means that Config.MovingClients does not suit the store, or the numbers of nodes and clients.
@@ -24,8 +25,7 @@ func (c *Config) clientsMove() bool { return c.settleMoves(&settler{}) }
 // settleMoves is clientsMove, and adds the setting to s.
 func (c *Config) settleMoves(s *settler) bool {
 	// Swarm is there to find a bug without being told how.
-	isSwarm := IsSwarm(c.Faults) || c.Schedule != nil && IsSwarm(c.Schedule.Profile)
-	byDefault := c.Target.Claim().bugNeedsMoves && !isSwarm
+	byDefault := c.Target.Claim().bugNeedsMoves && !c.isSwarm()
 	return *settleOne(s, "moving-clients", c.MovingClients, nil, &byDefault)
 }
 
@@ -70,12 +70,17 @@ func (c *Config) moves() *clients.Moves {
 	return &clients.Moves{Seed: c.Seed, KeepSessions: c.Target.Claim().MovingClients == adapter.OneSession}
 }
 
-// moveCaveat returns the caveat of a run whose clients were meant to move but never did, or "".
-func (s *Summary) moveCaveat() string {
-	if s.moves == nil || s.moves.Count() > 0 {
-		return ""
+// warnAboutMoves says if the clients of a run were meant to move but never did.
+func (c *Config) warnAboutMoves(sum *Summary) {
+	if sum.moves != nil && sum.moves.Count() == 0 {
+		// In a run of swarm, the moves were drawn and not asked for.
+		remark.MovesUntested.ExcusedIf(c.isSwarm()).Warn(&sum.warnings, "no moving client was served by a second node",
+			"a client moves about once a second, so raise --duration")
 	}
-	return "no moving client was served by a second node"
+}
+
+func (c *Config) isSwarm() bool {
+	return IsSwarm(c.Faults) || c.Schedule != nil && IsSwarm(c.Schedule.Profile)
 }
 
 // moveNotices says how the run has treated the sessions of moving clients, where a user might expect otherwise.

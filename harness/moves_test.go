@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"pinyon"
+	"pinyon/engine/spec"
 	"pinyon/harness/adapter"
 	"pinyon/internal/testkit/effort"
 )
@@ -74,8 +75,9 @@ func TestARunWithoutAMoveHasACaveat(t *testing.T) {
 		c := Config{Target: fixtureOf(t, "kvzab", ""), MovingClients: new(true), Faults: "none", Ops: ops, Rate: 200}
 		c.Duration = 3 * time.Second
 		sum := recorded(t, c)
-		if caveat := sum.toRun(nil).Caveat; strings.Contains(caveat, "no moving client") != (ops == 1) {
-			t.Errorf("Ops %d: after %d moves, the caveat is %q", ops, sum.moves.Count(), caveat)
+		_, why := sum.toRun(nil).Verdict(&spec.Verdict{Kind: spec.Consistent})
+		if strings.Contains(why, "--allow moves-untested") != (ops == 1) {
+			t.Errorf("Ops %d: after %d moves, the run is vacuous because %q", ops, sum.moves.Count(), why)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"pinyon/consistency/report"
+	"pinyon/engine/spec"
 	"pinyon/faultnet"
 	"pinyon/internal/testkit/effort"
 )
@@ -83,8 +84,9 @@ func TestASavedRunSaysThatNoFailoverWasTested(t *testing.T) {
 		if run.Statistics.Leadership == nil {
 			continue
 		}
-		if !strings.Contains(run.Caveat, "no failover was tested") {
-			t.Errorf("the caveat is %q, and the leaders were %+v", run.Caveat, run.Statistics.Leadership)
+		run.Require = []string{"complete"}
+		if _, why := run.Verdict(&spec.Verdict{Kind: spec.Consistent}); !strings.Contains(why, "failover-untested") {
+			t.Errorf("the caveat is %q, and the leaders were %+v", run.Caveat(), run.Statistics.Leadership)
 		}
 		return
 	}
@@ -99,7 +101,7 @@ func TestStandInsGetNoCaveatAboutFailover(t *testing.T) {
 			Statistics:    &report.Statistics{},
 			leaderWatched: watched,
 		}
-		if caveat := sum.toRun(nil).Caveat; strings.Contains(caveat, report.NoFailover) != watched {
+		if caveat := sum.toRun(nil).Caveat(); strings.Contains(caveat, report.NoFailover) != watched {
 			t.Errorf("with leaderWatched %v, the caveat is %q", watched, caveat)
 		}
 	}

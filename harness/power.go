@@ -8,7 +8,7 @@ import (
 	"slices"
 	"text/tabwriter"
 
-	"pinyon/engine/spec"
+	"pinyon/consistency/report"
 )
 
 // The settings under which the power of a campaign is measured.
@@ -73,7 +73,7 @@ func (s *Strength) measure(runs []CaseResult) {
 	var seconds []float64
 	for _, r := range runs {
 		s.Runs++
-		if r.Verdict == spec.Violation.String() {
+		if r.Verdict == report.Violation {
 			s.Caught++
 			ops, seconds = append(ops, r.FirstOps), append(seconds, r.FirstTime)
 		}

@@ -53,8 +53,9 @@ func openProgram(
 	p := &program{Process: started, command: command, config: config}
 	ctx, cancel := context.WithTimeout(ctx, claimWithin)
 	defer cancel()
-	var claim adapter.Claim
-	err = p.call(ctx, adapter.Request{Call: "claim", Config: config}, &claim)
+	var reply claimReply
+	err = p.call(ctx, adapter.Request{Call: "claim", Config: config}, &reply)
+	claim := reply.claim()
 	if _, bad := claim.Resolve(config.Options); bad != nil && claim.Name != "" {
 		return nil, errors.Join(fmt.Errorf("%w: %w", ErrOption, bad), p.Close())
 	}

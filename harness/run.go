@@ -283,7 +283,9 @@ func (r *run) summarize() {
 	r.err = errors.Join(r.err, r.faultErr, bypassed, r.recorder.Err(), r.file.Sync())
 	// In a continuous run, Sync has only now filled in the evidence.
 	sum.Statistics = r.load.observer.Statistics(faultsForStatistics(sum.Evidence))
-	sum.writeCaveat = r.load.observer.WriteCaveat()
+	sum.warnings.AddRemarks(r.load.observer.WriteWarnings()...)
+	c.warnAboutMoves(sum)
+	c.warnAboutOmittedFaults(r.plan, sum)
 	r.err = errors.Join(r.err, writeFaults(filepath.Join(c.Dir, "faults.jsonl"), sum.Evidence))
 	if target, ok := c.Target.(finisher); ok {
 		target.finish(c, sum)

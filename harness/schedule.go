@@ -13,6 +13,7 @@ import (
 	"pinyon/harness/internal/faultsupport"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // FitDuration lengthens a default duration, so that it holds the whole of c.Schedule, or
@@ -176,13 +177,19 @@ func (c *Config) shortfalls(plan *faultnet.Schedule) []string {
 	if c.StrictFsync && !slices.ContainsFunc(plan.Steps, cutsPower) && !c.mayNeedDisks(plan.Topology) {
 		list = append(list, "--strict-fsync had no effect, because the run has no power failure; add --faults power")
 	}
-	if c.Endless == nil {
-		for _, name := range c.faultsWithoutTurn(plan) {
-			list = append(list, fmt.Sprintf(
-				"the run is too short to include the fault %s; use a longer --duration", name))
-		}
-	}
 	return list
+}
+
+// warnAboutOmittedFaults says which of the faults that were asked for are not in the plan.
+func (c *Config) warnAboutOmittedFaults(plan *faultnet.Schedule, sum *Summary) {
+	if c.Endless != nil {
+		return
+	}
+	// A schedule, such as a shrunk one, is itself what was asked for.
+	omitted := remark.FaultOmitted.ExcusedIf(c.Schedule != nil || c.isSwarm())
+	for _, name := range c.faultsWithoutTurn(plan) {
+		omitted.Warn(&sum.warnings, "the run is too short to include the fault "+name, "use a longer --duration")
+	}
 }
 
 // faultsWithoutTurn returns the names of the faults that were asked for, but are not in the plan.

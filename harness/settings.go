@@ -5,6 +5,7 @@ package harness
 // merged already, and remembers which of them supplied each value.
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"reflect"
@@ -86,15 +87,16 @@ func (c *Config) promises() checks.Promises { return c.settlePromises(&settler{}
 func (c *Config) settlePromises(s *settler) checks.Promises {
 	claim := c.Target.Claim()
 	var claimedDurable *bool
-	if claim.Durable {
-		claimedDurable = new(true)
+	if claim.Durable || claim.LosesWrites {
+		claimedDurable = new(!claim.LosesWrites)
 	}
 	return checks.Promises{
 		RecoverWithin:    settleOne(s, "recover-within", c.RecoverWithin, claim.RecoverWithin, DefaultRecoverWithin),
 		AllowCrashes:     settleOne(s, "allow-crashes", c.AllowCrashes, claim.AllowCrashes, false),
 		AllowUnavailable: settleOne(s, "allow-unavailable", c.AllowUnavailable, claim.AllowUnavailable, false),
 		Converge:         settleOne(s, "converge", c.Converge, claim.Converges, false),
-		Durable:          *settleOne(s, "durable", c.Durable, claimedDurable, new(false)),
+		MayLoseWrites:    !*settleOne(s, "durable", c.Durable, claimedDurable, new(true)),
+		Durable:          *cmp.Or(c.Durable, claimedDurable, new(false)),
 
 		ConvergeIsDemanded: c.Converge,
 		DurableIsDemanded:  c.Durable != nil && *c.Durable,

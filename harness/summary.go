@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"pinyon/consistency/report"
+	"pinyon/engine/spec"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/checks"
 	"pinyon/harness/internal/clients"
@@ -21,6 +22,7 @@ import (
 	"pinyon/harness/internal/timeline"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // Summary is what a run was.
@@ -54,8 +56,7 @@ type Summary struct {
 	moves         *clients.Moves // nil unless the clients were meant to move
 	loadFailed    bool           // no operation had succeeded when the load ended; the final reads, which wait longer, may have
 	leaderWatched bool           // the observer asked the store who leads
-	untested      string         // of Attached.Untested
-	writeCaveat   string         // names the kinds of write that never succeeded
+	warnings      spec.Remarks   // what the load, the faults and the adapter have left untested
 	found         report.Run     // what the checks found; the exported fields take precedence
 	strict        bool           // Config.StrictFsync
 	unwritten     bool           // no node that lost power had used its data folder
@@ -124,12 +125,13 @@ func (s *Summary) Print(w io.Writer) {
 // addFindings adds what the checks besides the history have found.
 func (s *Summary) addFindings(found *checks.Findings) {
 	s.found = found.Run
+	s.found.Remarks = found.Warnings()
 	s.Crashes = found.Crashes
 	s.Unavailable = found.Unavailable
 	s.Diverged = found.Diverged
 	s.Lost = found.Lost
 	s.Replicas = found.Replicas
-	s.Notices = append(s.Notices, found.Notices...)
+	s.Notices = append(s.Notices, found.Notices().Texts()...)
 	s.Unread = found.Unread
 }
 
@@ -141,7 +143,7 @@ func (s *Summary) findings() *checks.Findings {
 	found.Diverged = s.Diverged
 	found.Lost = s.Lost
 	found.Replicas = s.Replicas
-	found.Notices = s.Notices
+	remark.Run.Note(found, s.Notices...)
 	found.Unread = s.Unread
 	return found
 }
@@ -227,30 +229,28 @@ func (c *Config) markIncomplete() {
 	_ = (&Summary{undecided: rundir.Incomplete}).save(c.Dir, nil) // the final summary reports a disk that is full
 }
 
-// faultCaveats returns the caveats that no write succeeded inside the faults, and that they caused no failover. Each is
-// "" if it does not apply.
-func (s *Summary) faultCaveats() (noWrites, noFailover string) {
+// warnAboutFaults adds to run that no write succeeded inside the faults, or that they caused no failover.
+func (s *Summary) warnAboutFaults(run *report.Run) {
 	faults := s.Evidence
 	// A continuous run keeps the evidence of only its latest faults, but has the total of all.
 	if s.inside != nil {
 		faults = []Evidence{{Inside: s.inside}}
 	}
+	const advice = "if the store should have failed over, make the faults last longer with --duration"
+	remark.FaultsWithoutWrites.Warn(run, faultCaveat(faults), advice)
 	if s.leaderWatched { // otherwise the faults may have hit mere stand-ins for a leader
-		noFailover = observer.FailoverCaveat(s.Statistics, leadersHit(s.Evidence))
+		remark.FailoverUntested.Warn(run, observer.FailoverCaveat(s.Statistics, leadersHit(s.Evidence)), advice)
 	}
-	return faultCaveat(faults), noFailover
 }
 
 // toRun returns what the run's verdict depends on, besides its history. failure is the error of Record, or nil.
 func (s *Summary) toRun(failure error) *report.Run {
-	// untested says what an attached store left untested. violation and undecided come from the check during a
-	// continuous run, whose directory may have lost that part of the history. Unknown turns a pass into no
-	// verdict.
+	// violation and undecided come from the check during a continuous run, whose directory may have lost that part of
+	// the history. Unknown turns a pass into no verdict.
 	run := &s.findings().Run
 	run.Vacuous = s.Vacuous()
-	noWrites, noFailover := s.faultCaveats()
-	run.Caveat = phrase.JoinNonEmpty(", and ", noWrites, noFailover, s.untested, run.Caveat, s.writeCaveat,
-		s.moveCaveat())
+	run.AddRemarks(s.warnings...)
+	s.warnAboutFaults(run)
 	run.Violation = s.violation
 	run.Unknown = cmp.Or(s.undecided, run.Unknown)
 	for _, e := range s.Evidence {

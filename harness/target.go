@@ -95,6 +95,7 @@ type Claim struct {
 	PrimaryOnly      bool
 	Converges        bool
 	Durable          bool
+	LosesWrites      bool
 	MovingClients    string
 	Sessions         string
 	LogErrors        []string

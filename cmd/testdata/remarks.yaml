@@ -74,6 +74,10 @@ bound-without-reads:
       {"process":0,"f":"put","key":"k","in":1,"invoke":10,"return":15,"outcome":"ok"}
       {"process":1,"f":"cas","key":"k","in":[1,2],"out":true,"invoke":20,"return":25,"outcome":"ok"}
 
+caveat:
+  test: harness TestAnAdaptersCaveatIsShownWithAnyVerdict
+  asserts: "[caveat]"
+
 class-unused:
   status: 65
   unchanged: 1
@@ -144,6 +148,10 @@ coarse-times:
 column-guessed:
   status: 65
   check: $INPUTS/misread-decimal-text-a.csv --model kv --map process=client,f=op,key=key,in=value,out=value,invoke=start,return=end
+
+convergence-unchecked:
+  test: harness/internal/checks TestADemandThatTheWorkloadCannotTestIsNoPass
+  asserts: --allow convergence-unchecked
 
 counts-approximate:
   status: 3
@@ -222,6 +230,17 @@ expiry-unchecked:
       {"process":0,"f":"acquire","invoke":0,"return":1000,"outcome":"ok","out":true}
       {"process":1,"f":"acquire","in":{"owner":"b"},"invoke":1000000000,"outcome":"info"}
       {"process":2,"f":"write","in":{"owner":"b"},"invoke":5500000000,"return":5501000000,"outcome":"ok","out":true}
+
+failover-untested:
+  script: run-warnings
+  asserts: failover-untested
+
+fault-omitted:
+  script: run-warnings
+  asserts: too short to include the fault
+
+faults-without-writes:
+  test: harness TestStoredCaveatsCountWhateverTheirWords
 
 fields-ignored:
   test: harness/httpadapter TestEachRemarkOfARaceAppears
@@ -393,6 +412,10 @@ level-meaning:
       {"process":0,"f":"txn","in":[["w","x",1]],"out":[["w","x",1]],"invoke":10,"return":15,"outcome":"ok"}
       {"process":1,"f":"txn","in":[["r","x",1]],"out":[["r","x",1]],"invoke":20,"return":25,"outcome":"ok"}
 
+losses-uncounted:
+  test: harness/internal/checks TestADemandThatTheWorkloadCannotTestIsNoPass
+  asserts: --allow losses-uncounted
+
 lost-update-allowed:
   status: 0
   check: h.jsonl --level read-committed
@@ -430,6 +453,10 @@ model-reading:
 mostly-errors:
   check: $INPUTS/nine-lost-puts-two-took-effect.jsonl
 
+moves-untested:
+  test: harness TestARunWithoutAMoveHasACaveat
+  asserts: --allow moves-untested
+
 new-errors:
   test: harness/httpadapter TestEachRemarkOfARaceAppears
 
@@ -456,6 +483,9 @@ no-usable-hints:
       {"process":1,"f":"get","key":"k","out":1,"invoke":20,"return":25,"outcome":"ok"}
       {"process":0,"f":"put","key":"l","in":1,"invoke":30,"return":35,"outcome":"ok"}
       {"process":1,"f":"get","key":"l","out":1,"invoke":40,"return":45,"outcome":"ok"}
+
+node-untested:
+  test: harness TestOnlyAClusterMayHaveANodeThatServesNothing
 
 nothing-changed:
   status: 3
@@ -627,6 +657,10 @@ repeated-values:
       {"process":0,"f":"write","in":2,"invoke":3,"return":4,"outcome":"ok"}
       {"process":0,"f":"write","in":1,"invoke":5,"return":6,"outcome":"ok"}
       {"process":1,"f":"read","out":1,"invoke":7,"return":8,"outcome":"ok"}
+
+replicas-uncompared:
+  test: harness/internal/checks TestVerdictsOnReplicas
+  asserts: --allow replicas-uncompared
 
 replies-differ:
   status: 3
@@ -930,6 +964,12 @@ watches-unchecked:
       {"ClientId":1,"Input":{"Type":"txn","Txn":{"OperationsOnSuccess":[{"Type":"delete-operation","Delete":{"Key":"a"}}]}},"Call":30,"Output":{"Txn":{"Results":[{"Deleted":1}]},"Revision":2},"Return":40}
     report/client-3/watch.json: |
       {"Request":{"Key":"a","Revision":3},"Responses":[{"IsProgressNotify":true,"Revision":3,"Time":50}]}
+
+write-untested:
+  test: harness/internal/observer TestAWriteThatKeepsFailingIsNoPass
+
+writes-missing:
+  test: harness/internal/checks TestSilentNodeMayHaveTheMissingWrites
 
 zero-revisions:
   status: 65

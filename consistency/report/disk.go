@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
 )
 
@@ -47,8 +46,7 @@ func (in *Input) diskLines() []string {
 	if in.Run == nil || len(in.Run.Disk) == 0 {
 		return nil
 	}
-	verdict, _ := in.Run.Verdict(in.Verdict)
-	if !slices.Contains([]string{spec.Violation.String(), Crashed, Unavailable}, verdict) {
+	if !in.verdict().blamesStore() {
 		return nil
 	}
 	lines := []string{"", "What the faults did to the files:"}

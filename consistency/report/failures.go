@@ -6,18 +6,16 @@ package report
 import (
 	"cmp"
 	"slices"
-
-	"pinyon/engine/spec"
 )
 
 // A Failure is one finding of a run's checks, such as a crash or lost writes.
 type Failure struct {
-	Verdict string // the verdict that it gives the run: "violation", Crashed or Unavailable
-	Text    string // what happened
-	Symptom string // what it can have in common with the failures of other runs, once its numbers are removed
-	At      int64  // when it happened, in ns since the run started; 0 if that is not known
-	Log     string // the file in the run's directory that tells more, or ""
-	Allowed bool   // the user or the store's claim allows it, so it does not fail the run
+	Verdict Outcome // the verdict that it gives the run: Violation, Crashed or Unavailable
+	Text    string  // what happened
+	Symptom string  // what it can have in common with the failures of other runs, once its numbers are removed
+	At      int64   // when it happened, in ns since the run started; 0 if that is not known
+	Log     string  // the file in the run's directory that tells more, or ""
+	Allowed bool    // the user or the store's claim allows it, so it does not fail the run
 }
 
 // Failures lists the findings of a run's checks, the most severe first. A nil Run has none.
@@ -25,17 +23,16 @@ func (r *Run) Failures() (list []Failure) {
 	if r == nil {
 		return nil
 	}
-	violation := spec.Violation.String()
 	if r.Violation != "" {
-		list = append(list, Failure{Verdict: violation, Text: r.Violation, Symptom: r.Violation})
+		list = append(list, Failure{Verdict: Violation, Text: r.Violation, Symptom: r.Violation})
 	}
 	if r.Lost != nil {
 		list = append(list, Failure{
-			Verdict: violation, Text: r.Lost.String(), Symptom: "acknowledged writes are lost", Allowed: !r.Lost.Fails,
+			Verdict: Violation, Text: r.Lost.String(), Symptom: "acknowledged writes are lost", Allowed: !r.Lost.Fails,
 		})
 	}
 	if r.Diverged != "" {
-		list = append(list, Failure{Verdict: violation, Text: r.Diverged, Symptom: r.Diverged})
+		list = append(list, Failure{Verdict: Violation, Text: r.Diverged, Symptom: r.Diverged})
 	}
 	list = append(list, r.Replicas.divergenceFailures()...)
 	for _, c := range r.Crashes {
@@ -59,15 +56,7 @@ func (r *Run) Failures() (list []Failure) {
 // NodeFailures lists those Failures that are no violation, such as crashes. Reports show them beside the faults,
 // whereas a violation is told with the verdict.
 func (r *Run) NodeFailures() []Failure {
-	return slices.DeleteFunc(r.Failures(), func(f Failure) bool { return f.Verdict == spec.Violation.String() })
-}
-
-// Label returns the word with which a report introduces the failure.
-func (f Failure) Label() string {
-	if f.Verdict == Crashed {
-		return "crash"
-	}
-	return f.Verdict
+	return slices.DeleteFunc(r.Failures(), func(f Failure) bool { return f.Verdict == Violation })
 }
 
 // WorstFailure returns the first of Failures that is not allowed, or nil if there is none.

@@ -12,7 +12,7 @@ import (
 // the faults before their failures do not set any of them apart. Each failed run is in one finding.
 type SweepFinding struct {
 	Title   string   `json:"title"`   // the symptom: an anomaly, the message of a crash, or what was not served
-	Verdict string   `json:"verdict"` // violation, Crashed or Unavailable
+	Verdict Outcome  `json:"verdict"` // violation, Crashed or Unavailable
 	Store   string   `json:"store"`
 	Runs    []string `json:"runs"` // their names
 

@@ -4,27 +4,25 @@ package report
 
 import (
 	"cmp"
-
-	"pinyon/engine/spec"
 )
 
 // An Expectation is the verdict that a test should have, such as a violation for a store with a planted bug.
 // The zero value expects a pass. For any other verdict, a JUnit report passes exactly if Met is set.
 type Expectation struct {
-	Verdict string // as for --expect
+	Verdict Outcome // as for --expect
 	Met     bool
 }
 
 // isDefault reports whether e expects a pass, as the test cases do by themselves.
 func (e Expectation) isDefault() bool {
-	return e.Verdict == "" || e.Verdict == spec.Consistent.String()
+	return e.Verdict == "" || e.Verdict == Consistent
 }
 
 // junitCase returns the test case that says whether e was met. actual is the verdict that was reached.
 func (e Expectation) junitCase(class, actual string) junitCase {
-	c := junitCase{Class: class, Name: "expect " + e.Verdict}
+	c := junitCase{Class: class, Name: "expect " + string(e.Verdict)}
 	if !e.Met {
-		c.Failure = &junitReason{Message: "expected " + e.Verdict + "; got " + actual}
+		c.Failure = &junitReason{Message: "expected " + string(e.Verdict) + "; got " + actual}
 	}
 	return c
 }
@@ -38,7 +36,7 @@ func addExpectation(in *Input, s *junitSuite) {
 		s.passAll()
 	}
 	verdict, _ := in.Outcome()
-	s.add(in.Expectation.junitCase(in.Path, verdict))
+	s.add(in.Expectation.junitCase(in.Path, string(verdict)))
 }
 
 // withExpectation makes the suites of a sweep pass or fail as s.Expectation says, which is about all runs together.

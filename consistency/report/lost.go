@@ -13,8 +13,8 @@ import (
 type LostWrites struct {
 	Writes int `json:"writes"`
 	Keys   int `json:"keys"` // how many keys those writes belong to
-	// Fails says that the loss is a violation: durability was promised, and no node that could have the writes was
-	// left unread. Otherwise the loss is a warning.
+	// Fails says that the loss is a violation: nobody has said that the store may lose writes, and no node that could
+	// have them was left unread.
 	Fails bool `json:"fails,omitempty"`
 	// Unread lists the nodes that may still have the writes, since their final reads failed.
 	Unread []string `json:"unread,omitempty"`

@@ -29,6 +29,15 @@ func (in *Input) notices() (shown []spec.Remark) {
 	return shown
 }
 
+// AllWarnings returns those of the history, and those of the run that matter to its verdict. in.Verdict must be set.
+func (in *Input) AllWarnings() spec.Remarks {
+	if in.Run == nil {
+		return in.Verdict.Warnings()
+	}
+	isMoot := func(w spec.Remark) bool { return !remark.KindOf(w.Code).Verdicts.Include(in.verdict().Kind()) }
+	return slices.Concat(in.Verdict.Warnings(), in.Run.Warnings().Without(isMoot))
+}
+
 // isInSummary returns a test for the notices that the line with the verdict v already has.
 func isInSummary(v *spec.Verdict) func(spec.Remark) bool {
 	return func(n spec.Remark) bool { return v.Kind == spec.Vacuous && remark.RequirementUnmet.Is(n) }
@@ -45,8 +54,8 @@ func (f *fileReport) addRemarks(in *Input) {
 		f.Notices = append(f.Notices, n.Text)
 		f.NoticeCodes = append(f.NoticeCodes, n.Code)
 	}
-	f.Warnings = algo.Map(in.Verdict.Warnings(), func(w spec.Remark) string { return history.Readable(w.Text) })
-	f.WarningCodes = algo.Map(in.Verdict.Warnings(), func(w spec.Remark) string { return remark.KindOf(w.Code).Code })
+	f.Warnings = algo.Map(in.AllWarnings(), func(w spec.Remark) string { return history.Readable(w.Text) })
+	f.WarningCodes = algo.Map(in.AllWarnings(), func(w spec.Remark) string { return remark.KindOf(w.Code).Code })
 }
 
 // WarningLines returns a line that begins with "warning:" for each assumption on which the verdict rests. The line ends
@@ -59,7 +68,7 @@ func (in *Input) WarningLines() (lines []string) {
 	if in.Path != "" {
 		prefix += in.Path + ": "
 	}
-	for _, w := range in.Verdict.Warnings() {
+	for _, w := range in.AllWarnings() {
 		lines = append(lines, printable(prefix+history.Readable(remark.WithCode(w))))
 	}
 	return lines

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"time"
 
-	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -119,7 +118,7 @@ func (r *Replicas) divergenceFailures() []Failure {
 		return nil
 	}
 	d := r.Diverged
-	return []Failure{{Verdict: spec.Violation.String(), Text: d.String(), Symptom: SymptomDiverged, At: d.At}}
+	return []Failure{{Verdict: Violation, Text: d.String(), Symptom: SymptomDiverged, At: d.At}}
 }
 
 func (r *Replicas) stuckFailures() (list []Failure) {

@@ -7,9 +7,11 @@ package report
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
 // Run is what the test harness knows about a run, beyond its history. Empty strings mean "does not apply".
@@ -18,7 +20,6 @@ type Run struct {
 	Crashes []Crash `json:"crashes,omitempty"`
 	Unknown string  `json:"unknown,omitempty"` // why a pass would be inconclusive, as after an interrupt
 	Vacuous string  `json:"vacuous,omitempty"` // why the run tested nothing
-	Caveat  string  `json:"caveat,omitempty"`  // a limitation to mention with a pass
 	// Unavailable lists what the store still did not serve when its time to recover from the faults was over.
 	Unavailable []Unavailability `json:"unavailable,omitempty"`
 	// Diverged says how the nodes still disagreed at the end, although they had to converge. That is a violation,
@@ -33,8 +34,10 @@ type Run struct {
 	// Violation describes a violation that a continuous run found earlier. Such a run deletes old parts of
 	// its history, so the rest may no longer show it.
 	Violation string `json:"violation,omitempty"`
-	// Notices are problems of the run that do not affect its verdict.
-	Notices []string `json:"notices,omitempty"`
+	// Remarks say what the run has left untested, and what else its reader should know.
+	spec.Remarks `json:"-"`
+	// Require and Allow are those of the check of the history. They decide which warnings of the run a pass may have.
+	Require, Allow []string `json:"-"`
 	// Statistics describe how the store behaved. Runs of earlier releases have none.
 	Statistics *Statistics `json:"statistics,omitempty"`
 
@@ -106,20 +109,13 @@ func faultsRemark(faultsThen, nearest string) string {
 	return ""
 }
 
-// The verdicts that only a run can have.
-const (
-	Crashed     = "crash"       // a node exited by itself
-	Unavailable = "unavailable" // the store did not recover from the faults in time
-	Failed      = "error"       // the harness or the adapter failed
-)
-
 // Verdict returns the verdict of a run whose history has the verdict v: the first that applies of Failed,
 // violation, Crashed, Unavailable, unknown, vacuous and consistent. If that differs from v.Kind, why gives the
 // reason; otherwise why is "". A nil Run has the verdict of its history.
-func (r *Run) Verdict(v *spec.Verdict) (verdict, why string) {
+func (r *Run) Verdict(v *spec.Verdict) (verdict Outcome, why string) {
 	k := v.Kind
 	if r == nil {
-		return k.String(), ""
+		return OutcomeOf(k), ""
 	}
 	failure := r.WorstFailure()
 	switch {
@@ -128,23 +124,25 @@ func (r *Run) Verdict(v *spec.Verdict) (verdict, why string) {
 	case failure != nil && k != spec.Violation:
 		return failure.Verdict, failure.Text
 	case r.Unknown != "" && (k == spec.Consistent || k == spec.Vacuous):
-		return spec.Unknown.String(), r.Unknown
+		return Unknown, r.Unknown
 	case r.Vacuous != "" && k == spec.Consistent:
-		return spec.Vacuous.String(), r.Vacuous
+		return Vacuous, r.Vacuous
 	}
-	return k.String(), ""
+	remarks := r.Remarks
+	settled, _ := remark.PolicyOf(r.Require, r.Allow).Settle(k, &remarks) // no warning of a run is a question
+	return OutcomeOf(settled), strings.Join(remark.Unmet(remarks), "; ")
 }
 
 // Outcome returns the verdict to report, which is the run's if in.Run is set, and a line that summarizes
 // it. in.Verdict must not be nil.
-func (in *Input) Outcome() (verdict, line string) {
+func (in *Input) Outcome() (verdict Outcome, line string) {
 	verdict, line = in.outcomeWithoutLosses()
 	if in.Run == nil || in.Run.Lost == nil {
 		return verdict, line
 	}
 	lost := in.Run.Lost
-	switch _, why := in.Run.Verdict(in.Verdict); {
-	case why == lost.String(): // the line has the count already
+	switch {
+	case strings.Contains(line, lost.String()): // the line has the count already
 	case lost.Fails:
 		line += "; " + lost.String()
 	default:
@@ -154,7 +152,7 @@ func (in *Input) Outcome() (verdict, line string) {
 }
 
 // outcomeWithoutLosses is Outcome, but mentions lost writes only if they decide the verdict.
-func (in *Input) outcomeWithoutLosses() (verdict, line string) {
+func (in *Input) outcomeWithoutLosses() (verdict Outcome, line string) {
 	v := in.Verdict
 	verdict, why := in.Run.Verdict(v)
 	switch {
@@ -162,20 +160,20 @@ func (in *Input) outcomeWithoutLosses() (verdict, line string) {
 		return verdict, fmt.Sprintf("%s: %s; the history alone has a violation", verdict, why)
 	case why != "":
 		return verdict, fmt.Sprintf("%s: %s; the history alone is %s", verdict, why, v.Kind)
-	case v.Kind != spec.Consistent || in.Run == nil || in.Run.Caveat == "":
+	case v.Kind != spec.Consistent || in.Run == nil:
 		return verdict, Summary(v)
 	}
 	// This is the line that Summary writes, with the run's caveat added to the clauses after its ", but".
-	return verdict, summary(v) + caveats(v, in.Run.Caveat)
+	return verdict, summary(v) + caveats(v, in.Run.Caveat())
 }
 
 // runOverridesVerdict reports whether the run's verdict is not that of its history.
 func (in *Input) runOverridesVerdict() bool {
-	return in.Run != nil && in.Verdict != nil && in.verdict() != in.Verdict.Kind.String()
+	return in.Run != nil && in.Verdict != nil && in.verdict() != OutcomeOf(in.Verdict.Kind)
 }
 
 // verdict returns the first result of Outcome.
-func (in *Input) verdict() string {
+func (in *Input) verdict() Outcome {
 	verdict, _ := in.Run.Verdict(in.Verdict)
 	return verdict
 }
@@ -183,9 +181,5 @@ func (in *Input) verdict() string {
 // coloredOutcome returns the summary of Outcome for a terminal, in the color of its verdict if color is set.
 func (in *Input) coloredOutcome(color bool) string {
 	verdict, summary := in.Outcome()
-	kind, err := spec.ParseKind(verdict)
-	if err != nil { // Crashed, Unavailable and Failed get the color of a violation
-		kind = spec.Violation
-	}
-	return paint(printable(summary), kind, color)
+	return paint(printable(summary), verdict.Kind(), color)
 }

@@ -5,10 +5,7 @@ package report
 // that counts.
 
 import (
-	"slices"
-
 	"pinyon/engine/history"
-	"pinyon/engine/spec"
 )
 
 // runReport holds the fields that a run adds to its history's fileReport.
@@ -31,7 +28,7 @@ func addRun(in *Input, f *fileReport) {
 		return
 	}
 	f.Crashes = in.Run.Crashes
-	f.Caveat = in.Run.Caveat
+	f.Caveat = in.Run.Caveat()
 	f.Unavailable = in.Run.Unavailable
 	f.Diverged = in.Run.Diverged
 	f.Lost = in.Run.Lost
@@ -42,12 +39,11 @@ func addRun(in *Input, f *fileReport) {
 		f.HistoryVerdict = f.Verdict
 	}
 	verdict, summary := in.Outcome()
-	f.Verdict = verdict
+	f.Verdict = string(verdict)
 	f.Summary = history.Readable(summary) // writes the values of a Jepsen history in its own notation
 	if verdict == Failed {                // JSON reports an error in a field of its own, and then has no verdict
 		f.Verdict = ""
-		// ErrCode is the exit status that the error gives.
-		f.Error = &errorReport{Code: in.ErrCode, Message: in.Run.Error}
+		f.Error = &errorReport{Code: in.Status(""), Message: in.Run.Error}
 	}
 }
 
@@ -60,8 +56,7 @@ func addRunCase(in *Input, s *junitSuite) {
 	}
 	// Class is JUnit's name for the group of a case, here the history's file.
 	c := junitCase{Class: in.Path, Name: "run"}
-	failures := []string{spec.Violation.String(), Crashed, Unavailable}
-	if verdict, summary := in.Outcome(); slices.Contains(failures, verdict) {
+	if verdict, summary := in.Outcome(); verdict.blamesStore() {
 		c.Failure = &junitReason{Message: summary}
 	} else {
 		c.Error = &junitReason{Message: summary}

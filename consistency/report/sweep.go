@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/taxonomy"
@@ -21,7 +20,7 @@ import (
 // Sweep holds the results of one sweep of the test harness, or of several that are reported together.
 type Sweep struct {
 	Folders  []string   `json:"folders"`  // the directories of the sweeps
-	Verdict  string     `json:"verdict"`  // of all runs together; a value of SweepRun.Verdict other than NotCompleted
+	Verdict  Outcome    `json:"verdict"`  // of all runs together; a value of SweepRun.Verdict other than NotCompleted
 	Summary  string     `json:"summary"`  // a sentence that counts the runs by verdict
 	Settings []string   `json:"settings"` // that all runs share, as flags: "--duration 4s"
 	Notices  []string   `json:"notices"`  // what a reader must know, e.g. that one machine's share of the runs is missing
@@ -33,9 +32,6 @@ type Sweep struct {
 	Expectation Expectation `json:"-"` // only JUnit uses it
 }
 
-// NotCompleted is the verdict of a run that a sweep planned and has no result for.
-const NotCompleted = "not completed"
-
 // SweepRun is one run of a sweep.
 type SweepRun struct {
 	Name      string         `json:"name"`
@@ -44,7 +40,7 @@ type SweepRun struct {
 	Claim     string         `json:"claim,omitempty"`   // the level and oracles that it was checked against, in words
 	Faults    string         `json:"faults"`            // the name of the fault profile, or "none"
 	Seed      uint64         `json:"seed"`
-	Verdict   string         `json:"verdict"`       // a result of Run.Verdict, or NotCompleted
+	Verdict   Outcome        `json:"verdict"`       // a result of Run.Verdict, or NotCompleted
 	Why       string         `json:"why,omitempty"` // the reason for a verdict other than a pass
 	Ops       int64          `json:"operations"`
 	Anomalies []SweepAnomaly `json:"anomalies,omitempty"` // the first of each kind; nil if there is none
@@ -67,7 +63,7 @@ type SweepAnomaly struct {
 }
 
 // Passed reports whether the run's verdict is consistent.
-func (r *SweepRun) Passed() bool { return r.Verdict == spec.Consistent.String() }
+func (r *SweepRun) Passed() bool { return r.Verdict == Consistent }
 
 // Subject names the store that was tested, with its variant.
 func (r *SweepRun) Subject() string {
@@ -95,14 +91,14 @@ type SweepGroup struct {
 }
 
 // verdictMeanings has the Meaning of the groups that are named after a verdict.
-var verdictMeanings = map[string]string{
-	spec.Violation.String(): "The sweep recorded a violation, but the run's directory no longer shows what it was.",
-	spec.Unknown.String():   "The check reached no verdict, which does not count as a pass.",
-	spec.Vacuous.String():   "The run tested nothing, which does not count as a pass.",
-	Crashed:                 "A node exited by itself.",
-	Unavailable:             "The store did not serve clients again in time after the faults had healed.",
-	Failed:                  "The test harness or the adapter failed.",
-	NotCompleted:            "The sweep was interrupted, or is still running. The same command resumes it.",
+var verdictMeanings = map[Outcome]string{
+	Violation:    "The sweep recorded a violation, but the run's directory no longer shows what it was.",
+	Unknown:      "The check reached no verdict, which does not count as a pass.",
+	Vacuous:      "The run tested nothing, which does not count as a pass.",
+	Crashed:      "A node exited by itself.",
+	Unavailable:  "The store did not serve clients again in time after the faults had healed.",
+	Failed:       "The test harness or the adapter failed.",
+	NotCompleted: "The sweep was interrupted, or is still running. The same command resumes it.",
 }
 
 // Groups groups the runs that did not pass. The groups of anomalies come first, the largest first. A run
@@ -111,7 +107,7 @@ func (s *Sweep) Groups() (groups []SweepGroup) {
 	indexByName := map[string]int{}
 	add := func(r *SweepRun, name string, isAnomaly bool) {
 		if _, ok := indexByName[name]; !ok {
-			g := SweepGroup{Name: name, Anomaly: isAnomaly, Meaning: verdictMeanings[name]}
+			g := SweepGroup{Name: name, Anomaly: isAnomaly, Meaning: verdictMeanings[Outcome(name)]}
 			// taxonomy.Table describes every kind of anomaly.
 			if i := slices.IndexFunc(taxonomy.Table, func(k taxonomy.Kind) bool { return k.Name == name }); i >= 0 {
 				g.Meaning = taxonomy.Table[i].Meaning
@@ -130,7 +126,7 @@ func (s *Sweep) Groups() (groups []SweepGroup) {
 	anomalyGroups := len(groups)
 	for i := range s.Runs {
 		if r := &s.Runs[i]; !r.Passed() && r.Anomalies == nil {
-			add(r, r.Verdict, false)
+			add(r, string(r.Verdict), false)
 		}
 	}
 	algo.SortStableFunc(groups[:anomalyGroups], func(a, b SweepGroup) int { return len(b.Runs) - len(a.Runs) })
@@ -192,7 +188,7 @@ func (s *Sweep) JSON(w io.Writer) error {
 	d.Runs = append([]SweepRun{}, s.Runs...)
 	d.Impacts = s.Impacts()
 	for i := range s.Runs {
-		d.Counts[s.Runs[i].Verdict]++
+		d.Counts[string(s.Runs[i].Verdict)]++
 	}
 	for _, g := range s.Groups() {
 		if !g.Anomaly {
@@ -221,10 +217,10 @@ func (s *Sweep) JUnit(w io.Writer) error {
 		suites[indexByCell[r.Cell()]].add(r.junitCase())
 	}
 	allPassed := !slices.ContainsFunc(s.Runs, func(r SweepRun) bool { return !r.Passed() })
-	if allPassed && s.Verdict != spec.Consistent.String() {
+	if allPassed && s.Verdict != Consistent {
 		// The sweep did not pass although all listed runs did, as when some are missing. A case of its own
 		// keeps the report from looking like a pass.
-		reason := &junitReason{Message: s.Verdict + ": " + s.Summary, Text: strings.Join(s.Notices, "\n")}
+		reason := &junitReason{Message: string(s.Verdict) + ": " + s.Summary, Text: strings.Join(s.Notices, "\n")}
 		whole := junitSuite{Name: "sweep"}
 		whole.add(junitCase{Class: "sweep", Name: "runs", Error: reason})
 		suites = append(suites, whole)
@@ -250,8 +246,8 @@ func (r *SweepRun) junitCase() junitCase {
 		lines = append(lines, "saved in  "+r.Folder)
 	}
 	cause := cmp.Or(strings.Join(titles, "; "), r.Why) // may be ""
-	reason := &junitReason{Message: strings.TrimSuffix(r.Verdict+": "+cause, ": "), Text: strings.Join(lines, "\n")}
-	if r.Verdict == spec.Violation.String() || r.Verdict == Crashed || r.Verdict == Unavailable {
+	reason := &junitReason{Message: strings.TrimSuffix(string(r.Verdict)+": "+cause, ": "), Text: strings.Join(lines, "\n")}
+	if r.Verdict.blamesStore() {
 		c.Failure = reason
 	} else {
 		c.Error = reason

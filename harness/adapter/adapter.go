@@ -84,6 +84,9 @@ type Claim struct {
 	PrimaryOnly      bool  `json:"primary_only,omitempty"`      // only a primary serves reads, so other nodes need not
 	Converges        bool  `json:"converges,omitempty"`         // once writes stop, all nodes come to return the same
 	Durable          bool  `json:"durable,omitempty"`           // no acknowledged write is ever lost
+	// LosesWrites says that the store may lose acknowledged writes, which otherwise fails a run. It overrides Durable,
+	// and is sent as "durable": false.
+	LosesWrites bool `json:"-"`
 	// LogErrors are regular expressions for lines of a node's log that report a serious error, in addition to the
 	// usual words for panics, fatal errors and failed assertions.
 	LogErrors []string `json:"log_errors,omitempty"`

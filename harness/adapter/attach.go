@@ -40,6 +40,8 @@ type Attachment struct {
 	// Caveat, if set, is called at the end, after any Remove. It returns a clause that says what the run
 	// could not check and why, or "". Pinyon shows it with the verdict.
 	Caveat func() string `json:"-"`
+	// Notice is like Caveat, for a remark that leaves the verdict alone.
+	Notice func() string `json:"-"`
 }
 
 // ErrPermanent matches the errors that Permanent returns.
@@ -90,14 +92,16 @@ func (s *server) create(ctx context.Context) error {
 	return s.attached.Create(ctx)
 }
 
-// caveat returns the attachment's caveat, or "".
-func (s *server) caveat() string {
+// addRemarks puts the attachment's caveat and notice into r.
+func (s *server) addRemarks(r *reply) {
 	s.attaching.Lock()
 	defer s.attaching.Unlock()
-	if s.attached == nil || s.attached.Caveat == nil {
-		return ""
+	if s.attached != nil && s.attached.Caveat != nil {
+		r.Caveat = s.attached.Caveat()
 	}
-	return s.attached.Caveat()
+	if s.attached != nil && s.attached.Notice != nil {
+		r.Notice = s.attached.Notice()
+	}
 }
 
 // detach closes all clients and removes what create made, in up to three attempts. It does nothing if create was not

@@ -71,10 +71,13 @@ type reply struct {
 	Result
 	Leader string `json:"leader,omitempty"`
 	Caveat string `json:"caveat,omitempty"` // for "detach": what the run could not check
+	Notice string `json:"notice,omitempty"` // for "detach"
 	Effect string `json:"effect,omitempty"` // for "act"
 	State  string `json:"state,omitempty"`
 	// Files repeats the field of that name of Claim or Command. encoding/json omits both of those, since they clash.
 	Files any `json:"files,omitempty"`
+	// Durable stands for the fields Durable and LosesWrites of Claim.
+	Durable *bool `json:"durable,omitempty"`
 }
 
 // Main serves s on standard input and output. Log to standard error only.
@@ -171,6 +174,9 @@ func (s *server) serve(ctx context.Context, request *Request) {
 	} else if r.Command != nil && len(r.Command.Files) > 0 {
 		r.Files = r.Command.Files
 	}
+	if r.Claim != nil && (r.Claim.Durable || r.LosesWrites) {
+		r.Durable = new(!r.LosesWrites)
+	}
 	var message any = &r
 	if request.Call == "do" { // by far the most frequent call, and much faster to encode without the other fields
 		message = struct {
@@ -217,7 +223,7 @@ func (s *server) dispatch(ctx context.Context, request *Request, r *reply) (err 
 		err = s.create(ctx)
 	case "detach":
 		err = s.detach(ctx)
-		r.Caveat = s.caveat()
+		s.addRemarks(r)
 	case "bootstrap":
 		if s.Bootstrap != nil {
 			err = s.Bootstrap(ctx, s.cluster(request))

@@ -28,6 +28,7 @@ import (
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 const (
@@ -433,7 +434,7 @@ func (t *trial) check(ctx context.Context, operations []performed, oracles []str
 	}
 	// The check is tiny. If it were cut off, it would not find a violation, and so let a mistake through.
 	return pinyon.CheckFile(context.WithoutCancel(ctx), "-", pinyon.Options{
-		Model: t.workload.Model, Oracles: oracles, Stdin: &text, NoAdvice: true, Workers: 1,
+		Model: t.workload.Model, Oracles: oracles, Stdin: &text, NoAdvice: true, Workers: 1, Allow: remark.AllWarnings(),
 		Answers: "*:*=value", // the adapter protocol defines what results mean
 	})
 }

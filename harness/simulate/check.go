@@ -14,6 +14,7 @@ import (
 	"pinyon"
 	"pinyon/consistency"
 	"pinyon/engine/history"
+	"pinyon/internal/remark"
 )
 
 // checker checks the histories of one protocol.
@@ -98,7 +99,9 @@ func (c *checker) checkAtLevel(ctx context.Context, level int, events []Event) (
 	}
 	// One worker is enough, since the explorations check several histories at once. A Budget of -1 means no time
 	// limit, so that verdicts do not depend on the speed of the machine.
-	r, err = pinyon.CheckRaw(ctx, h, pinyon.Options{Definitions: c.levels[level].Definitions, Workers: 1, Budget: -1})
+	o := pinyon.Options{Definitions: c.levels[level].Definitions, Workers: 1, Budget: -1}
+	o.Allow = remark.AllWarnings() // a history of a few steps tests little, and only all of them together are the test
+	r, err = pinyon.CheckRaw(ctx, h, o)
 	return r, cmp.Or(ctx.Err(), err)
 }
 

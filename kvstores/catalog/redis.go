@@ -20,6 +20,7 @@ func redisLike(name, title string, install ...string) Store {
 			Name: name, Model: "kv", Level: "linearizable", Oracles: []string{"redis"},
 			Ops: []string{"get", "put", "cas", "append", "delete"}, Read: "get", StartMS: 60_000,
 			Converges:     true,
+			LosesWrites:   true, // replication is asynchronous
 			MovingClients: adapter.SessionPerNode,
 			Workloads: []adapter.Workload{{Name: "counter"}, {Name: "set"}, {Name: "queue"}, {Name: "lock"},
 				{Name: "lease"}, {Name: "stream"}},

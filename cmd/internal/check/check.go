@@ -32,8 +32,8 @@ type Options struct {
 	Follow      bool           // check the history while it grows
 	FollowFlags                // --keep-going and --metrics
 
-	Expect string // the verdict that exits with 0; "" means consistent
-	Color  string // "auto", "always" or "never"
+	Expect report.Outcome // the verdict that exits with 0; "" means consistent
+	Color  string         // "auto", "always" or "never"
 
 	JSON, Explain, Verbose, Quiet bool
 
@@ -41,10 +41,10 @@ type Options struct {
 	HTML, Proof, JUnit, Counterexample string
 
 	// These two hooks serve a history that belongs to a run. They come from package run, which imports this package.
-	// NoteRun is called for every history, and adds a notice if the run had another verdict than the history alone.
-	// AboutRun is called only with HTML, and returns the facts about the run for the HTML report.
-	NoteRun  func(*cli.Console, *report.Input)
-	AboutRun func(path string) page.Options
+	// CheckPath is File, except that it adds what is known of the run. AboutRun is called only with HTML, and returns
+	// the facts about the run for the HTML report.
+	CheckPath func(ctx context.Context, console *cli.Console, opts *Options, path string) report.Input
+	AboutRun  func(path string) page.Options
 
 	printer *ViolationPrinter // set by File with Follow, unless Quiet; else nil
 }
@@ -70,10 +70,9 @@ func Files(ctx context.Context, console *cli.Console, opts *Options, files []str
 	opts.Checker.NoAdvice = opts.showsOnlyVerdicts()
 	var results []report.Input
 	code := cli.ExitConsistent
-	tally := &tally{}
+	tally := &tally{of: map[report.Outcome]int{}}
 	for i, path := range files {
-		result := File(ctx, console, opts, path)
-		opts.NoteRun(console, &result)
+		result := opts.CheckPath(ctx, console, opts, path)
 		fileCode := opts.ExitCode(&result)
 		result.Expectation = opts.Expectation(fileCode)
 		results = append(results, result)
@@ -115,10 +114,7 @@ func Files(ctx context.Context, console *cli.Console, opts *Options, files []str
 	} else if len(files) > 1 && !opts.Quiet {
 		console.Print("%s\n", tally)
 	}
-	if code != cli.ExitConsistent {
-		return &cli.Status{Code: code}
-	}
-	return nil
+	return cli.Ending(code)
 }
 
 // CheckOutputs refuses bad paths for the outputs of checking histories, before any time is spent on checking. pages
@@ -163,7 +159,7 @@ func writeJUnit(opts *Options, results []report.Input, unchecked []string) error
 }
 
 // ExitCode returns the exit status of one result, given the verdict that opts expects.
-func (opts *Options) ExitCode(result *report.Input) int { return ExitCode(result, opts.Expect) }
+func (opts *Options) ExitCode(result *report.Input) int { return result.Status(opts.Expect) }
 
 // Expectation tells a JUnit report what --expect asks for, and whether a result with this exit status meets it.
 func (opts *Options) Expectation(code int) report.Expectation {
@@ -229,7 +225,7 @@ func File(ctx context.Context, console *cli.Console, opts *Options, path string)
 		result.Context = cli.FinishingContext(ctx)
 	}
 	// An expected violation may not be printed at all, and a single line does not need the whole explanation.
-	if cmp.Or(opts.Expect, "consistent") == "consistent" && !opts.showsOnlyVerdicts() {
+	if cmp.Or(opts.Expect, report.Consistent) == report.Consistent && !opts.showsOnlyVerdicts() {
 		VerdictFirst(console, result)
 	}
 	if result.Err == nil && opts.Proof != "" {
@@ -333,26 +329,6 @@ func WithProgress(
 	files := append([]string{path}, o.Together...)
 	r.Report.Repeat = cli.Repeat(given, "check", files...).Without(FollowFlagNames...).String()
 	return r
-}
-
-// ExitCode returns the exit status of a result. If the result includes the facts of a run (result.Run), the
-// run's verdict counts instead of the history's. expect is the value of --expect. A run that failed, in
-// which a node crashed, or whose store did not recover, never meets an expectation.
-func ExitCode(result *report.Input, expect string) int {
-	if result.Err != nil {
-		return cli.CodeOf(result.Err)
-	}
-	verdict, _ := result.Run.Verdict(result.Verdict) // for a nil Run, this is the history's verdict
-	switch verdict {
-	case report.Failed:
-		return cli.ExitFailure
-	case report.Crashed, report.Unavailable:
-		return cli.ExitViolation
-	}
-	kind, _ := spec.ParseKind(verdict)
-	expected, _ := spec.ParseKind(cmp.Or(expect, "consistent"))
-	// This is 0 if the two are equal, 1 for an unexpected pass, and else the status of kind.
-	return cli.ExpectedCode(kind, expected)
 }
 
 // RefuseProbe returns a usage error if dir is the directory of a probe, which users may mistake for that of a

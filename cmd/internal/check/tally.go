@@ -5,15 +5,14 @@ import (
 	"strings"
 
 	"pinyon/consistency/report"
-	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
 )
 
 // tally counts the verdicts of several files.
 type tally struct {
-	files, errors int
-	of            [spec.Vacuous + 1]int
-	failed        []string // the files that did not pass
+	files  int
+	of     map[report.Outcome]int
+	failed []string // the files that did not pass
 }
 
 func (t *tally) add(in *report.Input, passed bool) {
@@ -22,10 +21,11 @@ func (t *tally) add(in *report.Input, passed bool) {
 		t.failed = append(t.failed, phrase.Printable(phrase.ShellWord(in.Path)))
 	}
 	if in.Err != nil {
-		t.errors++
+		t.of[report.Failed]++
 		return
 	}
-	t.of[in.Verdict.Kind]++
+	verdict, _ := in.Run.Verdict(in.Verdict)
+	t.of[verdict]++
 }
 
 // String is the summary of several files. It ends with those that failed.
@@ -40,11 +40,13 @@ func (t *tally) String() string {
 			words = append(words, fmt.Sprintf("%d %s", n, many))
 		}
 	}
-	add(t.of[spec.Violation], "violation", "violations")
-	add(t.of[spec.Unknown], "unknown", "unknown")
-	add(t.of[spec.Vacuous], "vacuous", "vacuous")
-	add(t.of[spec.Consistent], "consistent", "consistent")
-	add(t.errors, "without a verdict", "without a verdict")
+	add(t.of[report.Violation], "violation", "violations")
+	add(t.of[report.Crashed], "crash", "crashes")
+	add(t.of[report.Unavailable], "unavailable", "unavailable")
+	add(t.of[report.Unknown], "unknown", "unknown")
+	add(t.of[report.Vacuous], "vacuous", "vacuous")
+	add(t.of[report.Consistent], "consistent", "consistent")
+	add(t.of[report.Failed], "without a verdict", "without a verdict")
 	text := fmt.Sprintf("%d files: %s", t.files, strings.Join(words, ", "))
 	if t.failed != nil {
 		text += "\nfailed: " + strings.Join(t.failed, " ")

@@ -8,7 +8,6 @@ import (
 
 	"pinyon"
 	"pinyon/engine/history"
-	"pinyon/engine/spec"
 )
 
 // The exit statuses. Those from 64 on are sysexits.h's.
@@ -96,21 +95,12 @@ func (c *Console) Exit(err error) int {
 	return CodeOf(err)
 }
 
-// VerdictCode is the exit status of a verdict.
-func VerdictCode(k spec.Kind) int {
-	return [...]int{spec.Consistent: ExitConsistent, spec.Violation: ExitViolation, spec.Unknown: ExitUnknown, spec.Vacuous: ExitVacuous}[k]
-}
-
-// ExpectedCode is the exit status of a verdict where another, or the same, was
-// expected: 0 when met, 1 when the opposite was decided, else the verdict's own.
-func ExpectedCode(got, expected spec.Kind) int {
-	switch {
-	case got == expected:
-		return ExitConsistent
-	case got == spec.Consistent:
-		return ExitViolation
+// Ending returns the error with which a command ends whose exit status is code. It is nil for 0.
+func Ending(code int) error {
+	if code == ExitConsistent {
+		return nil
 	}
-	return VerdictCode(got)
+	return &Status{Code: code}
 }
 
 // outranks lists the statuses by weight: what several files exit with is the

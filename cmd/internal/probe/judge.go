@@ -13,7 +13,9 @@ import (
 	"pinyon"
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report/page"
+	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // This file turns recorded histories into findings. It runs the checker on history files, and for a violation it
@@ -62,11 +64,13 @@ func (p *probe) judge(name, level string, paths ...string) Finding {
 			f.Detail = fmt.Sprintf("the check reached no verdict within %v", checkTimeLimit)
 		case pinyon.Vacuous:
 			f.State = Untested
-			f.Detail = "no result could have been wrong"
+			f.Detail = cmp.Or(phrase.Join(r.Report.Verdict.Warnings(), ", and ", briefOf), "no result could have been wrong")
 		}
 	}
 	return f
 }
+
+func briefOf(warning spec.Remark) string { return warning.Brief }
 
 // recordViolation marks f as broken by the violation r, and writes the counterexample and the HTML report. It
 // returns false if an interrupt or an error kept it from writing and rechecking the counterexample.
@@ -87,7 +91,7 @@ func (p *probe) recordViolation(f *Finding, r *pinyon.Result) bool {
 	}
 	// The explanation is what a user would see on checking the counterexample, without the notices and the file name
 	// at its start.
-	rechecked := p.check(path, pinyon.Options{Budget: checkTimeLimit})
+	rechecked := p.check(path, pinyon.Options{Budget: checkTimeLimit, Allow: remark.AllWarnings()})
 	if rechecked == nil {
 		return false
 	}

@@ -110,6 +110,8 @@ type Report struct {
 	Started     string     `json:"started"`
 	Seed        uint64     `json:"seed"`
 	Interrupted bool       `json:"interrupted"`
+	// IsPartial says that an endpoint was not tested, or that the adapter could not check something. Notes say which.
+	IsPartial bool `json:"-"`
 	// Left is set if the cleanup failed. It says what is left in the store, and how to remove it.
 	Left string `json:"left,omitempty"`
 	// Requests counts all requests that the probe sent, recorded or not, by how they ended.
@@ -135,7 +137,7 @@ func (r *Report) count(matches func(Finding) bool) int {
 
 // Verdict returns the verdict of the findings; see also Crashed and Unmet. It is a violation if a claimed or required
 // guarantee is broken. Otherwise it is unknown after an interrupt. It is vacuous if a required guarantee did not hold,
-// a claimed one is untested, or none held. Else it is consistent.
+// a claimed one is untested, none held, or the probe IsPartial. Else it is consistent.
 func (r *Report) Verdict() pinyon.Kind {
 	switch {
 	case r.count(func(f Finding) bool { return f.Fails() && f.State == Broken }) > 0:
@@ -143,7 +145,7 @@ func (r *Report) Verdict() pinyon.Kind {
 	case r.Interrupted:
 		return pinyon.Unknown
 	case r.count(func(f Finding) bool { return f.Fails() || f.Claimed && f.State == Untested }) > 0,
-		r.count(func(f Finding) bool { return f.State == Held }) == 0:
+		r.count(func(f Finding) bool { return f.State == Held }) == 0, r.IsPartial:
 		return pinyon.Vacuous
 	}
 	return pinyon.Consistent
@@ -189,6 +191,8 @@ func (r *Report) Summary() string {
 		lead = r.unmetRequirements()
 	case verdict == pinyon.Unknown:
 		lead = "the probe was interrupted"
+	case r.IsPartial:
+		lead = "a part of the store could not be tested"
 	case verdict == pinyon.Vacuous && hasClaims:
 		lead = "not every claimed guarantee could be tested"
 	case verdict == pinyon.Vacuous:
@@ -236,18 +240,21 @@ func (r *Report) Save(dir string) error {
 		writeFile(filepath.Join(dir, JSONFile), r.WriteJSON))
 }
 
+// Outcome returns the verdict of the whole probe.
+func (r *Report) Outcome() report.Outcome {
+	switch {
+	case r.Left != "":
+		return report.Failed
+	case r.Crashed():
+		return report.Crashed
+	case r.Unmet():
+		return "unmet"
+	}
+	return report.OutcomeOf(r.Verdict())
+}
+
 // WriteJSON writes the report as one document.
 func (r *Report) WriteJSON(w io.Writer) error {
-	verdict := r.Verdict().String()
-	if r.Unmet() {
-		verdict = "unmet"
-	}
-	if r.Crashed() {
-		verdict = report.Crashed
-	}
-	if r.Left != "" {
-		verdict = report.Failed // the verdict of any run that ends in an error
-	}
 	e := json.NewEncoder(w)
 	e.SetIndent("", "  ")
 	return e.Encode(struct {
@@ -255,7 +262,7 @@ func (r *Report) WriteJSON(w io.Writer) error {
 		Version int    `json:"version"`
 		Verdict string `json:"verdict"`
 		*Report
-	}{Pinyon: "probe", Version: 1, Verdict: verdict, Report: r})
+	}{Pinyon: "probe", Version: 1, Verdict: string(r.Outcome()), Report: r})
 }
 
 // writeFile lets write fill a report. Only the owner may read it, since a crash quotes a node's log.

@@ -38,8 +38,6 @@ func (f *Flags) configureContinuous(config *harness.Config) error {
 		return cli.Usagef("a schedule has a fixed length, so --schedule cannot be used with --duration 0; use --faults")
 	case f.require != nil:
 		return cli.Usagef("--require needs the whole history, so it cannot be used with --duration 0")
-	case f.allow != nil:
-		return cli.Usagef("--allow needs --require complete, which cannot be used with --duration 0")
 	case f.staleness: // the flag that measures how stale the reads were
 		return cli.Usagef("--staleness needs the whole history, so it cannot be used with --duration 0; " +
 			"--metrics measures staleness as the run goes")
@@ -53,6 +51,7 @@ func (f *Flags) configureContinuous(config *harness.Config) error {
 	config.Endless = &harness.Endless{
 		KeepGoing:  f.KeepGoing,
 		MaxHistory: size,
+		Allow:      f.allow,
 		Budget:     cli.TimeLimit(f.budget),
 	}
 	return nil

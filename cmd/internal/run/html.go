@@ -46,7 +46,7 @@ func About(dir string, flags ...string) (o page.Options) {
 			o.Facts = append(o.Facts, page.Fact{Name: "durability", Value: run.Lost.String()})
 		}
 		for _, failure := range run.NodeFailures() {
-			o.Facts = append(o.Facts, page.Fact{Name: failure.Label(), Value: failure.Text})
+			o.Facts = append(o.Facts, page.Fact{Name: string(failure.Verdict), Value: failure.Text})
 		}
 	}
 	return o

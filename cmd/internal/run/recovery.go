@@ -32,7 +32,7 @@ func AddRecoveryFlags(fs *pflag.FlagSet, f *RecoveryFlags) {
 	fs.BoolVar(&f.Converge, "converge", false,
 		"fail a run whose nodes still disagree after --recover-within, even if the store does not claim to converge")
 	durable := fs.VarPF(optionalBool{&f.Durable}, "durable", "",
-		"fail a run that loses acknowledged writes; with --durable=false, only warn (default: as the store claims)")
+		"fail a run that loses acknowledged writes, whatever the store claims; with --durable=false, let it pass")
 	durable.NoOptDefVal = "true"
 	cli.AddPendingExpires(fs, &f.PendingExpires, "the cluster file")
 }

@@ -18,8 +18,8 @@ import (
 
 // outcome is what became of one run.
 type outcome struct {
-	verdict string // "" if the run reached none
-	symptom string // see harness.Symptom
+	verdict report.Outcome // "" if the run reached none
+	symptom string         // see harness.Symptom
 	dir     string
 	faults  []harness.FaultCount
 }

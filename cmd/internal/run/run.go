@@ -113,7 +113,7 @@ func recordOnce(
 			Shrink(ctx, console, config.Dir, f.givenFlags, open, f.outcome.symptom)
 		case f.shrink && f.violated:
 			Shrink(ctx, console, config.Dir, f.givenFlags, open, "")
-		case f.shrink && (f.outcome.verdict == spec.Violation.String() || f.outcome.symptom == report.SymptomStuck):
+		case f.shrink && (f.outcome.verdict == report.Violation || f.outcome.symptom == report.SymptomStuck):
 			// The history passed, but writes were lost, or a replica is wrong or stuck.
 			Shrink(ctx, console, config.Dir, f.givenFlags, open, f.outcome.symptom)
 		case f.shrink && f.outcome.symptom != "":
@@ -174,10 +174,7 @@ func recordOnce(
 		// summary.Left says what could not be removed from a running store. The user must act on it, so it comes last.
 		return &cli.Status{Code: cli.ExitFailure, Err: errors.Join(reportErr, summary.Left)}
 	}
-	if code != cli.ExitConsistent {
-		return &cli.Status{Code: code}
-	}
-	return nil
+	return cli.Ending(code)
 }
 
 // holdForInspection is called when a run with --online, which is checked while it goes, has found a violation and
@@ -216,7 +213,7 @@ func checkHistory(console *cli.Console, f *Flags, config *harness.Config, summar
 // written.
 func checkAndReport(console *cli.Console, f *Flags, config *harness.Config, summary *harness.Summary) (int, error) {
 	result := checkHistory(console, f, config, summary)
-	addRunFacts(cli.AfterLoadContext(console.Context), &result, config.Dir)
+	addRunFacts(cli.AfterLoadContext(console.Context), &result, config.Dir, f.checkOptions())
 	CompleteAdvice(&result, CheckCommand(console, config.Dir, f.checkOptions()))
 	if result.Err != nil {
 		result.ErrCode = cli.ExitFailure
@@ -247,7 +244,7 @@ func checkAndReport(console *cli.Console, f *Flags, config *harness.Config, summ
 		f.outcome.symptom, _ = harness.Symptom(&result)
 	}
 	allowedFailure := len(result.Run.Failures()) > 0
-	if check.ExitCode(&result, "") == cli.ExitConsistent && !f.keepData && !allowedFailure {
+	if result.Status("") == cli.ExitConsistent && !f.keepData && !allowedFailure {
 		if err := harness.DropData(config.Dir); err != nil {
 			console.Say("%v", err)
 		}
@@ -258,7 +255,7 @@ func checkAndReport(console *cli.Console, f *Flags, config *harness.Config, summ
 	if style.HasPage {
 		console.PrintLine("report      %s", page)
 	}
-	code := check.ExitCode(&result, f.expect.Value)
+	code := result.Status(report.Outcome(f.expect.Value))
 	check.AnnotateGitHub(console, []report.Input{result}, func(*report.Input) int { return code })
 	return code, nil
 }

@@ -18,10 +18,11 @@ import (
 	"pinyon"
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/target"
-	"pinyon/engine/spec"
+	"pinyon/consistency/report"
 	"pinyon/faultnet"
 	"pinyon/harness"
 	"pinyon/internal/output"
+	"pinyon/internal/remark"
 )
 
 // shrunkFile is the name of the shrunk schedule in a run's directory.
@@ -78,12 +79,12 @@ func shrinkRun(
 		runs++
 		if err == nil {
 			console.Say("shrink run %d: %s in %v: %s", runs, harness.DescribeFaults(s), config.Duration,
-				strings.TrimSpace(got.verdict+" "+got.symptom))
+				strings.TrimSpace(string(got.verdict)+" "+got.symptom))
 		}
 		if symptom != "" {
 			return got.symptom == symptom, err
 		}
-		return got.verdict == spec.Violation.String(), err
+		return got.verdict == report.Violation, err
 	})
 	path := filepath.Join(dir, shrunkFile)
 	write := func(w io.Writer) error { return faultnet.Encode(w, result.Schedule) }
@@ -120,13 +121,14 @@ func (f *Flags) trialRun(
 	}()
 	summary, err := harness.Record(ctx, config)
 	if errors.Is(err, harness.ErrVain) { // none of the remaining faults can affect the store
-		return outcome{verdict: spec.Vacuous.String()}, nil
+		return outcome{verdict: report.Vacuous}, nil
 	}
 	if err != nil {
 		return got, err
 	}
 	options := f.checkOptions()
-	options.Staleness = false // a measurement that no verdict needs
+	options.Staleness = false            // a measurement that no verdict needs
+	options.Allow = remark.AllWarnings() // only a failure counts
 	checked, err := pinyon.CheckFile(ctx, summary.History, options)
 	if err != nil {
 		return got, err

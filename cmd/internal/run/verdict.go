@@ -14,12 +14,13 @@ import (
 	"path/filepath"
 	"slices"
 
+	"pinyon"
+
 	"github.com/spf13/cobra"
 
 	"pinyon/cmd/internal/check"
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report"
-	"pinyon/engine/spec"
 	"pinyon/harness"
 	"pinyon/internal/commandline"
 	"pinyon/internal/output"
@@ -30,17 +31,19 @@ import (
 // VerdictFile is the name of the verdict's file in a run's directory.
 const VerdictFile = "verdict.json"
 
-// addRunFacts adds the crashes, faults and notices of the run in dir to the result of checking its history. The
-// result then stands for the whole run.
-func addRunFacts(ctx context.Context, result *report.Input, dir string) {
+// addRunFacts adds the crashes, faults and remarks of the run in dir to the result of checking its history with the
+// options o. The result then stands for the whole run.
+func addRunFacts(ctx context.Context, result *report.Input, dir string, o pinyon.Options) {
 	if result.Err == nil {
 		result.Run, result.Err = harness.ReadRun(dir)
+		result.ErrCode = cli.CodeOf(result.Err)
 	}
 	if result.Run != nil {
+		result.Run.Require = o.Require
+		result.Run.Allow = o.Allow
 		harness.ExplainDivergence(ctx, result)
-		remark.Run.Note(result, result.Run.Notices...)
+		result.AddRemarks(result.Run.Notices()...)
 	}
-	result.ErrCode = check.ExitCode(result, "")
 }
 
 // CompleteAdvice says how to follow advice that names a flag which runs lack. It adds to the error of result, or else
@@ -86,50 +89,31 @@ func runDirOf(path string) string {
 	return path
 }
 
-// NoteVerdict adds a notice to the result of "pinyon check" if the history belongs to a run with another
-// verdict. Otherwise a user could take a consistent history for a run that passed.
-func NoteVerdict(console *cli.Console, result *report.Input) {
-	dir := runDirOf(result.Path)
-	// Every finished run has a faults.jsonl.
-	if dir == "" || result.Err != nil || !cli.IsFile(filepath.Join(dir, "faults.jsonl")) {
-		return
+// CheckPath is what "pinyon check" does with one path. The directory of a run gets the verdict of that run. Its history
+// file is checked like any other, but with a notice if the run had another verdict.
+func CheckPath(ctx context.Context, console *cli.Console, o *check.Options, path string) report.Input {
+	// A run writes its schedule at the start, and its faults at the end.
+	if cli.IsFile(filepath.Join(path, "schedule.jsonl")) || cli.IsFile(filepath.Join(path, "faults.jsonl")) {
+		return Recheck(ctx, console, o, path)
 	}
-	run, err := harness.ReadRun(dir)
-	if err != nil {
-		return // a history can be checked without the rest of its folder
-	}
-	historyVerdict := savedHistoryVerdict(dir, result.Verdict.Kind)
-	verdict, why := run.Verdict(&spec.Verdict{Kind: historyVerdict})
-	if verdict == result.Verdict.Kind.String() {
-		return
-	}
-	if why != "" {
-		verdict += ": " + why
-	}
-	remark.Run.Note(result, fmt.Sprintf(
-		"this checks only the history; the verdict of the whole run (see %s) is %s",
-		console.WithModel(cli.Command("report", dir)), verdict))
-}
-
-// savedHistoryVerdict returns the verdict that the run in dir gave its history, under the run's own level and
-// --require conditions, which may differ from those of the present check. It returns fallback if the run saved
-// none.
-func savedHistoryVerdict(dir string, fallback spec.Kind) spec.Kind {
+	result := check.File(ctx, console, o, path)
+	dir := runDirOf(path)
 	var saved SavedVerdict
-	if cli.ReadJSON(filepath.Join(dir, VerdictFile), &saved) == nil && len(saved.Files) == 1 {
-		if kind, err := spec.ParseKind(cmp.Or(saved.Files[0].History, saved.Files[0].Verdict)); err == nil {
-			return kind
-		}
+	if dir == "" || result.Err != nil || cli.ReadJSON(filepath.Join(dir, VerdictFile), &saved) != nil {
+		return result
 	}
-	return fallback
+	if len(saved.Files) == 1 && !saved.HasVerdict(report.OutcomeOf(result.Verdict.Kind)) {
+		remark.Run.Note(&result, fmt.Sprintf("this checks only the history; the verdict of the whole run (see %s) is %s",
+			console.WithModel(cli.Command("report", dir)), cmp.Or(saved.Files[0].Verdict, report.Failed)))
+	}
+	return result
 }
 
 // SavedVerdict is the part of a verdict.json that Pinyon reads back.
 type SavedVerdict struct {
 	Files []struct { // one element for each history, so a run has one
-		Verdict string     `json:"verdict"`         // of the run
-		History string     `json:"history_verdict"` // of the history alone; "": the same as Verdict
-		Keys    []struct { // the results for the store's keys
+		Verdict report.Outcome `json:"verdict"` // of the run; "" after an error
+		Keys    []struct {     // the results for the store's keys
 			Anomaly *report.SweepAnomaly `json:"anomaly"` // the kind of violation, such as a stale read; or nil
 			Text    []string             `json:"text"`    // the lines of the explanation
 		} `json:"keys"`
@@ -137,7 +121,7 @@ type SavedVerdict struct {
 }
 
 // HasVerdict reports whether the document describes exactly one run, and that run has the given verdict.
-func (v *SavedVerdict) HasVerdict(verdict string) bool {
+func (v *SavedVerdict) HasVerdict(verdict report.Outcome) bool {
 	return len(v.Files) == 1 && v.Files[0].Verdict == verdict
 }
 
@@ -157,7 +141,8 @@ func (v *SavedVerdict) Anomalies() (list []report.SweepAnomaly) {
 
 // Recheck checks the history of the run in dir again, and returns the result for the whole run. It applies the
 // run's own --require, --budget and --oracle none, unless o sets others. The run's --allow goes with its --require.
-func Recheck(ctx context.Context, console *cli.Console, o check.Options, dir string) report.Input {
+func Recheck(ctx context.Context, console *cli.Console, asked *check.Options, dir string) report.Input {
+	o := *asked
 	f := &Flags{}
 	cmd := &cobra.Command{} // never executed; it only parses the recorded flags into f
 	f.Add(cmd)
@@ -174,6 +159,6 @@ func Recheck(ctx context.Context, console *cli.Console, o check.Options, dir str
 		o.Checker.Budget = cli.TimeLimit(f.budget)
 	}
 	result := check.File(commandline.NewContext(ctx, withOptions(given, o.Checker)), console, &o, dir)
-	addRunFacts(ctx, &result, dir)
+	addRunFacts(ctx, &result, dir, o.Checker)
 	return result
 }

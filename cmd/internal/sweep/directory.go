@@ -19,7 +19,6 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report"
-	"pinyon/engine/spec"
 	"pinyon/harness"
 	"pinyon/internal/phrase"
 )
@@ -147,8 +146,9 @@ func (s *recordedSweeps) expectedRuns() int {
 }
 
 // runVerdicts are the verdicts that a run can have.
-var runVerdicts = []string{spec.Consistent.String(), spec.Violation.String(), spec.Unknown.String(),
-	spec.Vacuous.String(), report.Crashed, report.Unavailable, report.Failed}
+var runVerdicts = []report.Outcome{
+	report.Consistent, report.Violation, report.Unknown, report.Vacuous, report.Crashed, report.Unavailable, report.Failed,
+}
 
 // read adds the results in one directory to s, and returns the runs that were planned there.
 func (s *recordedSweeps) read(dir string) ([]harness.Case, error) {
@@ -175,7 +175,7 @@ func (s *recordedSweeps) read(dir string) ([]harness.Case, error) {
 	for i, r := range results {
 		if r.Store == "" || !slices.Contains(runVerdicts, r.Verdict) {
 			return nil, cli.Malformedf("%s: result %d is invalid: it needs a store, and a verdict that is one of %s",
-				path, i+1, strings.Join(runVerdicts, ", "))
+				path, i+1, phrase.Join(runVerdicts, ", ", func(v report.Outcome) string { return string(v) }))
 		}
 		if other, duplicate := s.dirOfRun[r.Name()]; duplicate {
 			return nil, cli.Malformedf("%s: duplicate run %s, also in %s", dir, r.Name(), other)

@@ -18,7 +18,6 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/run"
 	"pinyon/consistency/report"
-	"pinyon/engine/spec"
 	"pinyon/harness"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
@@ -33,7 +32,7 @@ const splitBelow = 0.005
 const significantBelow = 0.01
 
 // failureRanks lists the verdicts of failed runs, the most severe first.
-var failureRanks = []string{spec.Violation.String(), report.Crashed, report.Unavailable}
+var failureRanks = []report.Outcome{report.Violation, report.Crashed, report.Unavailable}
 
 // sample is a run as the grouping sees it.
 type sample struct {
@@ -64,7 +63,8 @@ func findingsOf(results []harness.CaseResult) (findings []report.SweepFinding) {
 	type subject struct{ store, bug string }
 	type failure struct {
 		subject
-		verdict, symptom string
+		verdict report.Outcome
+		symptom string
 	}
 	passed := map[subject][]*harness.CaseResult{}
 	failed := map[failure][]sample{}
@@ -261,8 +261,8 @@ func describeApplied(applied []string) string {
 func printFindings(console *cli.Console, findings []report.SweepFinding) {
 	for i, f := range findings {
 		title := f.Title
-		if f.Verdict != spec.Violation.String() {
-			title = f.Verdict + ": " + title
+		if f.Verdict != report.Violation {
+			title = string(f.Verdict) + ": " + title
 		}
 		console.Print("\n")
 		console.PrintLine("%-10s %s, in %s of %s", fmt.Sprint("finding ", i+1), title,

@@ -13,6 +13,7 @@ import (
 	"pinyon"
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/run"
+	"pinyon/consistency/report"
 	"pinyon/faultnet"
 	"pinyon/harness"
 	"pinyon/internal/phrase"
@@ -62,12 +63,12 @@ type Options struct {
 	clusterAllows []string // the warnings that the cluster file adds to Allow
 
 	// The sweep as a whole.
-	TimeLimit time.Duration // after which no run begins; 0: none
-	Parallel  int           // how many runs at a time
-	Out       string        // the directory of the sweep
-	KeepData  bool          // also keep the directories of runs that pass
-	Expect    string        // the verdict that exits with 0; "" means consistent
-	Placement               // the flags about shards and schedulers
+	TimeLimit time.Duration  // after which no run begins; 0: none
+	Parallel  int            // how many runs at a time
+	Out       string         // the directory of the sweep
+	KeepData  bool           // also keep the directories of runs that pass
+	Expect    report.Outcome // the verdict that exits with 0; "" means consistent
+	Placement                // the flags about shards and schedulers
 
 	// Whether the user set these flags. A default may be replaced by what a store or the machine needs.
 	RateGiven, BudgetGiven, DurationGiven, ParallelGiven bool

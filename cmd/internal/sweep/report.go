@@ -25,7 +25,6 @@ import (
 	"pinyon/consistency"
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
-	"pinyon/engine/spec"
 	"pinyon/harness"
 	"pinyon/internal/commandline"
 	"pinyon/internal/output"
@@ -108,23 +107,8 @@ func dirOfOutput(w io.Writer) string {
 func explainSweeps(
 	ctx context.Context, console *cli.Console, recheck check.Options, recorded *recordedSweeps, writePages bool,
 ) *report.Sweep {
-	tally := harness.TallyOf(recorded.results)
 	sweepReport := &report.Sweep{Folders: recorded.dirs, Summary: summaryOf(recorded.results), Notices: recorded.notices}
-	// The verdict of the sweep is the one that its exit status stands for. Status 1 has three of them.
-	verdictOfStatus := map[int]string{
-		cli.ExitConsistent: spec.Consistent.String(),
-		cli.ExitViolation:  spec.Violation.String(),
-		cli.ExitUnknown:    spec.Unknown.String(),
-		cli.ExitVacuous:    spec.Vacuous.String(),
-		cli.ExitFailure:    report.Failed,
-	}
-	sweepReport.Verdict = verdictOfStatus[recorded.exitCode("")] // "": as without --expect
-	if sweepReport.Verdict == spec.Violation.String() && tally.Violations == 0 {
-		sweepReport.Verdict = report.Crashed
-		if tally.Crashed == 0 {
-			sweepReport.Verdict = report.Unavailable
-		}
-	}
+	sweepReport.Verdict = recorded.verdict()
 	sweepReport.Findings = findingsOf(recorded.results)
 	if n := recorded.expectedRuns() - len(recorded.results); n > 0 {
 		sweepReport.Summary += "; " + phrase.Count(n, "more run") + " not completed"
@@ -232,12 +216,12 @@ func explainRun(
 	if cli.ReadJSON(filepath.Join(row.Folder, run.VerdictFile), &saved) == nil && saved.HasVerdict(row.Verdict) {
 		row.Anomalies = saved.Anomalies()
 	}
-	needsAnomalies := row.Anomalies == nil && row.Verdict == spec.Violation.String()
+	needsAnomalies := row.Anomalies == nil && row.Verdict == report.Violation
 	needsPage := writePages && row.Page == ""
 	if !needsAnomalies && !needsPage {
 		return nil
 	}
-	result := run.Recheck(ctx, console, recheck, row.Folder)
+	result := run.Recheck(ctx, console, &recheck, row.Folder)
 	if ctx.Err() != nil {
 		return errors.New("interrupted before it was checked again")
 	}

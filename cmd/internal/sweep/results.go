@@ -5,7 +5,6 @@ package sweep
 // directories.
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,7 +12,6 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report"
-	"pinyon/engine/spec"
 	"pinyon/harness"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
@@ -21,7 +19,7 @@ import (
 
 // Merge prints the results in the directories dirs as those of one sweep. expect is the verdict that exits with
 // 0 ("" means consistent). The error carries the exit status.
-func Merge(console *cli.Console, dirs []string, expect string) error {
+func Merge(console *cli.Console, dirs []string, expect report.Outcome) error {
 	recorded, err := readRecordedSweeps(dirs)
 	if err != nil {
 		return err
@@ -30,7 +28,7 @@ func Merge(console *cli.Console, dirs []string, expect string) error {
 }
 
 // printMerged is printResults, preceded by the notices that came from reading the directories.
-func printMerged(console *cli.Console, recorded *recordedSweeps, expect string) error {
+func printMerged(console *cli.Console, recorded *recordedSweeps, expect report.Outcome) error {
 	for _, n := range recorded.notices {
 		console.Say("%s", n)
 	}
@@ -39,9 +37,9 @@ func printMerged(console *cli.Console, recorded *recordedSweeps, expect string) 
 
 // printResults prints a line for each run that did not pass, the findings, how many runs and shards are missing, and
 // the count of each verdict. The error carries the exit status.
-func printResults(console *cli.Console, recorded *recordedSweeps, expect string) error {
+func printResults(console *cli.Console, recorded *recordedSweeps, expect report.Outcome) error {
 	for _, r := range recorded.results {
-		if r.Lost != nil && r.Why != r.Lost.String() { // otherwise the run's own line has the count
+		if r.Lost != nil && !strings.Contains(r.Why, r.Lost.String()) { // otherwise the run's own line has the count
 			console.PrintLine("%-10s %s  %s  %s", "warning", r.Name(), r.Lost, r.Bundle)
 		}
 		if r.Passed() {
@@ -67,10 +65,7 @@ func printResults(console *cli.Console, recorded *recordedSweeps, expect string)
 		console.Print("%s not found\n", cli.CountWithVerb(recorded.absentShards, "shard"))
 	}
 	console.Print("%s\n", summaryOf(recorded.results))
-	if code := recorded.exitCode(expect); code != cli.ExitConsistent {
-		return &cli.Status{Code: code}
-	}
-	return nil
+	return cli.Ending(recorded.exitCode(expect))
 }
 
 // summaryOf counts the verdicts, and the passes that tested no failover, for which a harness.Tally has no field.
@@ -86,15 +81,15 @@ func summaryOf(results []harness.CaseResult) string {
 // sayResult prints a progress message for the n-th of total results: the verdict, with its reason, or with the
 // caveat of a pass. total is 0 if it is not known, and so is remaining, the time that the sweep still needs.
 func sayResult(console *cli.Console, n, total int, r harness.CaseResult, remaining time.Duration) {
-	words := r.Verdict
+	words := string(r.Verdict)
 	if r.Why != "" {
 		words += " (" + reasonInOneLine(r) + ")"
 	}
-	if r.Drawn != nil && r.Verdict == spec.Violation.String() { // a long sweep of swarm finds many different ones
-		words = r.Verdict + " (" + r.Symptom + ")"
+	if r.Drawn != nil && r.Verdict == report.Violation { // a long sweep of swarm finds many different ones
+		words = string(r.Verdict) + " (" + r.Symptom + ")"
 	}
 	if r.Caveat != "" {
-		words = r.Verdict + ", but " + r.Caveat
+		words = string(r.Verdict) + ", but " + r.Caveat
 	}
 	if remaining > 0 {
 		words += fmt.Sprintf("; about %v left", remaining)
@@ -114,35 +109,37 @@ func reasonInOneLine(r harness.CaseResult) string {
 	return strings.Join(strings.Fields(reason), " ")
 }
 
-// exitCodeOf returns the exit status of a sweep, given the counts of its verdicts, and whether every run has a
-// result. The sweep is a violation if any run is, else unknown if any run is unknown or missing, else vacuous
-// if any run is or there is none, and else consistent. That verdict is compared with expect.
-func exitCodeOf(tally harness.Tally, complete bool, expect string) int {
-	kind := spec.Consistent
-	switch {
-	case tally.Violations > 0:
-		kind = spec.Violation
-	case tally.Unknown > 0 || !complete:
-		kind = spec.Unknown
-	case tally.Vacuous > 0 || tally.Runs == 0:
-		kind = spec.Vacuous
-	}
-	expected, _ := spec.ParseKind(cmp.Or(expect, "consistent"))
-	// Errors counts the failed runs. Such a run never meets an expectation.
-	// Only an unexpected violation is more important to report.
-	if tally.Errors > 0 && (kind != spec.Violation || expected == spec.Violation) {
-		return cli.ExitFailure
-	}
-	// A crash or a store that does not recover counts as a violation, but does not meet --expect violation.
-	if tally.Crashed+tally.Unavailable > 0 && kind != spec.Violation {
-		return cli.ExitViolation
-	}
-	// This is 0 if the two are equal, 1 for an unexpected pass, and else the status of kind.
-	return cli.ExpectedCode(kind, expected)
+// has reports whether some run has this verdict.
+func (s *recordedSweeps) has(verdict report.Outcome) bool {
+	return slices.ContainsFunc(s.results, func(r harness.CaseResult) bool { return r.Verdict == verdict })
 }
 
-// exitCode returns the exit status of the recorded sweeps, taken as one.
-func (s *recordedSweeps) exitCode(expect string) int {
-	complete := len(s.results) == s.expectedRuns() && s.absentShards == 0
-	return exitCodeOf(harness.TallyOf(s.results), complete, expect)
+// isComplete reports whether every run of every shard has a result.
+func (s *recordedSweeps) isComplete() bool {
+	return len(s.results) == s.expectedRuns() && s.absentShards == 0
+}
+
+// verdict returns that of the recorded sweeps, taken as one.
+func (s *recordedSweeps) verdict() report.Outcome {
+	for _, worst := range []report.Outcome{report.Violation, report.Failed, report.Crashed, report.Unavailable} {
+		if s.has(worst) {
+			return worst
+		}
+	}
+	switch {
+	case s.has(report.Unknown) || !s.isComplete():
+		return report.Unknown
+	case s.has(report.Vacuous) || len(s.results) == 0:
+		return report.Vacuous
+	}
+	return report.Consistent
+}
+
+// exitCode returns the exit status of the recorded sweeps. An expected violation does not excuse a run that could not be
+// carried out.
+func (s *recordedSweeps) exitCode(expect report.Outcome) int {
+	if expect == report.Violation && s.has(report.Failed) {
+		return report.Failed.Status(expect)
+	}
+	return s.verdict().Status(expect)
 }

@@ -17,7 +17,6 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/run"
 	"pinyon/consistency/report"
-	"pinyon/engine/spec"
 	"pinyon/harness"
 )
 
@@ -129,7 +128,7 @@ func shrinkFirstViolations(
 	violated := map[string]bool{}   // by the name of the run
 	required := map[string]string{} // likewise: the symptom that a rerun must have, if not any violation will do
 	for _, r := range results {
-		violated[r.Name()] = r.Verdict == spec.Violation.String()
+		violated[r.Name()] = r.Verdict == report.Violation
 		if r.Symptom == report.SymptomStuck || r.Symptom == report.SymptomDiverged {
 			violated[r.Name()] = true
 			required[r.Name()] = r.Symptom

@@ -103,7 +103,7 @@ type keptData map[[3]string]int
 
 // limit counts a run, and removes its nodes' data if enough others have kept theirs. Its logs and its history stay.
 func (k keptData) limit(console *cli.Console, r harness.CaseResult) {
-	outcome := [3]string{r.Store, r.Verdict, r.Symptom}
+	outcome := [3]string{r.Store, string(r.Verdict), r.Symptom}
 	k[outcome]++
 	if k[outcome] <= runsWithData {
 		return

@@ -22,7 +22,7 @@ import (
 )
 
 // Run carries out the sweep, or this process's shard of it. Options.Place, which determines that shard and its
-// directory, must have been called. Runs that already have a result in opts.Out are not repeated. The error
+// directory, must have been called. An unfinished sweep in opts.Out is resumed. The error
 // carries the exit status.
 func Run(ctx context.Context, console *cli.Console, opts *Options) error {
 	if err := opts.validateLoad(); err != nil {
@@ -72,6 +72,9 @@ func sweepHere(
 		return err
 	}
 	defer unlock()
+	if err := startOverIfFinished(console, opts.Out, cases); err != nil {
+		return err
+	}
 	// recordPlan prepares the directory, and counts the cases that an earlier command has finished.
 	finished, err := recordPlan(console, opts, id, cases)
 	if err != nil {
@@ -127,7 +130,7 @@ func sweepHere(
 	}
 	// A scheduler knows only the exit status of a task. Kubernetes takes that of a violation to mean that the shard is
 	// finished, and would not replace the pod. The violation stays in the results, where "pinyon merge" finds it.
-	if opts.Shard == "auto" && ctx.Err() != nil {
+	if opts.Shard == "auto" && ctx.Err() != nil && !recorded.isComplete() {
 		return &cli.Status{Code: cli.ExitUnknown}
 	}
 	return status

@@ -69,7 +69,7 @@ type keyRow struct {
 func (b builder) document(o Options) (doc *document, err error) {
 	l, parts := b.limits, b.shown()
 	d := b.data(parts)
-	warnings := b.in.Verdict.Warnings().Texts()
+	warnings := b.in.AllWarnings().Texts()
 	doc = &document{Source: b.source(o), Summary: l.Long(capital(report.Summary(b.in.Verdict))), Facts: b.facts(o), Record: l.Long(o.Record),
 		Notices: l.Sentences(slices.Concat(warnings, b.in.NoticeTexts(), b.in.UndecidedNotes())...)}
 	for i, p := range parts {

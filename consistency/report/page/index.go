@@ -31,8 +31,10 @@ func (x *Index) Add(in *report.Input, file string) {
 		e.Link = (&url.URL{Path: "./" + file}).EscapedPath()
 	}
 	if v := in.Verdict; v != nil {
-		e.Kind, e.Text, e.Ops = v.Kind.String(), report.Summary(v), v.Counts.OK+v.Counts.Fail+v.Counts.Info
-		e.Text = strings.TrimPrefix(e.Text, e.Kind+": ")
+		verdict, summary := in.Outcome()
+		e.Kind = verdict.Kind().String()
+		e.Text = strings.TrimPrefix(summary, e.Kind+": ")
+		e.Ops = v.Counts.OK + v.Counts.Fail + v.Counts.Info
 		for i := range v.Parts {
 			if v.Parts[i].Kind == spec.Violation {
 				e.Bad++

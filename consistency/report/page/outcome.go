@@ -23,25 +23,22 @@ func (b builder) applyRunVerdict(a article, doc *document) article {
 	a.Lead = doc.Summary
 	switch verdict {
 	case report.Crashed:
-		a.Kind = spec.Violation
 		a.Title = "A node exited by itself"
 	case report.Unavailable:
-		a.Kind = spec.Violation
 		a.Title = "The store did not recover"
 	case report.Failed: // the harness itself, or its adapter for the store
-		a.Kind = spec.Violation
 		a.Title = "The run failed"
-	case spec.Unknown.String():
-		a.Kind = spec.Unknown
+	case report.Unknown:
 		a.Title = "The run was interrupted"
-	case spec.Vacuous.String():
-		a.Kind = spec.Vacuous
-		a.Title = "The run tested nothing"
-	case spec.Violation.String():
+	case report.Vacuous:
+		a.Title = "The run left something untested"
+		if b.in.Run.Vacuous != "" {
+			a.Title = "The run tested nothing"
+		}
+	case report.Violation:
 		if b.in.Verdict.Kind == spec.Violation {
 			return a
 		}
-		a.Kind = spec.Violation
 		a.Title = "The nodes did not converge"
 		// A continuous run found the violation in a part of its history that it has since deleted.
 		if b.in.Run.Violation != "" {
@@ -55,6 +52,7 @@ func (b builder) applyRunVerdict(a article, doc *document) article {
 			a.Title = capital(worst.Symptom)
 		}
 	}
-	a.Headline = verdict
+	a.Kind = verdict.Kind()
+	a.Headline = string(verdict)
 	return a
 }

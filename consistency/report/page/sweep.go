@@ -21,7 +21,6 @@ import (
 	"strings"
 
 	"pinyon/consistency/report"
-	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -117,26 +116,26 @@ type sweepBuilder struct {
 
 // A verdictStyle says how the page shows a verdict of runs.
 type verdictStyle struct {
-	verdict   string
+	verdict   report.Outcome
 	class     string // in the style sheet
 	one, many string // the words after the count of one run, and of several
 }
 
 // verdictStyles has every verdict that a run can have, worst first.
 var verdictStyles = []verdictStyle{
-	{verdict: spec.Violation.String(), class: "violation", one: "violation", many: "violations"},
+	{verdict: report.Violation, class: "violation", one: "violation", many: "violations"},
 	{verdict: report.Crashed, class: "error", one: "crash", many: "crashes"},
 	{verdict: report.Unavailable, class: "error unavailable", one: "unavailable", many: "unavailable"},
 	{verdict: report.Failed, class: "error", one: "failed to run", many: "failed to run"},
-	{verdict: spec.Unknown.String(), class: "unknown", one: "unknown", many: "unknown"},
-	{verdict: spec.Vacuous.String(), class: "vacuous", one: "vacuous", many: "vacuous"},
+	{verdict: report.Unknown, class: "unknown", one: "unknown", many: "unknown"},
+	{verdict: report.Vacuous, class: "vacuous", one: "vacuous", many: "vacuous"},
 	{verdict: report.NotCompleted, class: "missing", one: "not completed", many: "not completed"},
-	{verdict: spec.Consistent.String(), class: "consistent", one: "passed", many: "passed"},
+	{verdict: report.Consistent, class: "consistent", one: "passed", many: "passed"},
 }
 
 // severityRank returns the index of a verdict in verdictStyles, so 0 is the worst. A verdict that is not listed
 // there counts as a run that failed.
-func severityRank(verdict string) int {
+func severityRank(verdict report.Outcome) int {
 	if i := slices.IndexFunc(verdictStyles, func(s verdictStyle) bool { return s.verdict == verdict }); i >= 0 {
 		return i
 	}
@@ -149,7 +148,7 @@ func (b sweepBuilder) document() *sweepDocument {
 	folders := strings.Join(b.Folders, ", ")
 	d := &sweepDocument{
 		Title:    b.title(),
-		Verdict:  l.Short(b.Verdict),
+		Verdict:  l.Short(string(b.Verdict)),
 		Class:    verdictStyles[severityRank(b.Verdict)].class,
 		Source:   l.Short(folders),
 		Lead:     l.Long(b.Summary + "."),
@@ -185,12 +184,12 @@ func (b sweepBuilder) document() *sweepDocument {
 
 // title returns the heading of the page, such as "3 of 40 runs found a violation".
 func (b sweepBuilder) title() string {
-	count := map[string]int{} // of runs, by verdict
+	count := map[report.Outcome]int{} // of runs, by verdict
 	for i := range b.Runs {
 		count[b.Runs[i].Verdict]++
 	}
-	violations := count[spec.Violation.String()]
-	passed := count[spec.Consistent.String()]
+	violations := count[report.Violation]
+	passed := count[report.Consistent]
 	completed := len(b.Runs) - count[report.NotCompleted]
 	ofCompleted := func(n int) string { return phrase.Number(n) + " of " + phrase.Counted(completed, "run", "runs") }
 	switch {
@@ -200,7 +199,7 @@ func (b sweepBuilder) title() string {
 		return "No run was completed"
 	case passed < completed:
 		return ofCompleted(completed-passed) + " did not pass"
-	case b.Verdict != spec.Consistent.String():
+	case b.Verdict != report.Consistent:
 		return "Incomplete: " + ofCompleted(passed) + " passed so far"
 	}
 	return ofCompleted(passed) + " passed"
@@ -312,7 +311,7 @@ func (b sweepBuilder) cell(runs []*report.SweepRun, maxMarks int, ranksSeen map[
 		style := verdictStyles[rank]
 		c.Class = cmp.Or(c.Class, style.class) // the first is the worst
 		ranksSeen[rank] = true
-		if style.verdict == spec.Consistent.String() && counts != nil {
+		if style.verdict == report.Consistent && counts != nil {
 			c.Total = len(runs) // "2 violations of 10" is shorter than "2 violations, 8 passed"
 			break
 		}
@@ -375,7 +374,7 @@ func (b sweepBuilder) group(g report.SweepGroup, maxRuns int) group {
 		More:    max(0, len(g.Runs)-maxRuns),
 	}
 	if !g.Anomaly { // its name is a verdict
-		style := verdictStyles[severityRank(g.Name)]
+		style := verdictStyles[severityRank(report.Outcome(g.Name))]
 		out.Name = capital(style.one)
 		out.Class = style.class
 	}

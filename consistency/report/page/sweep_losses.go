@@ -13,8 +13,8 @@ import (
 func (b sweepBuilder) addLosses(d *sweepDocument) {
 	lossy := report.SweepGroup{
 		Name: spec.Unknown.String(), // for the color of a warning
-		Meaning: "After recovery, no node showed some acknowledged writes. That fails a run only if durability is " +
-			"promised, as with --durable, and every node could be read.",
+		Meaning: "After recovery, no node showed some acknowledged writes. These runs passed " +
+			"because the store's claim or a flag allows that.",
 	}
 	for _, r := range b.Runs {
 		if r.Passed() && r.Lost != nil {

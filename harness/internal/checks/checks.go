@@ -48,6 +48,9 @@ type Promises struct {
 	RecoverWithin                  time.Duration
 	AllowCrashes, AllowUnavailable bool
 	Converge, Durable              bool
+	// MayLoseWrites says that the claim or the user denies durability. If nobody has said either, a loss fails the
+	// run, but Pinyon need not prove that there was none.
+	MayLoseWrites bool
 	// These say that the user demands the promise, whatever the store claims.
 	ConvergeIsDemanded, DurableIsDemanded bool
 

@@ -123,16 +123,15 @@ func (c *Checks) awaitConvergence(ctx context.Context, r *recoveryWait, found *F
 	switch {
 	case !c.Work.FinalReadRepeats():
 		if promised.ConvergeIsDemanded {
-			found.Notices = append(found.Notices, "convergence was not checked: this workload has no final read "+
-				"that can be compared between nodes")
+			remark.ConvergenceUnchecked.Warn(found, "convergence was not checked",
+				"this workload has no final read that can be compared between nodes")
 		}
 		return
 	case level == "linearizable" && !asked:
 		return // at that level a difference is a violation already
 	case r == nil && !wait.isRunLevel:
 		if asked {
-			found.Notices = append(found.Notices, "convergence was not checked, since the run was cut short or the "+
-				"store was down")
+			remark.ConvergenceUnchecked.Warn(found, "convergence was not checked", "the run was cut short or the store was down")
 		}
 		return
 	case r != nil && (asked || promised.Converge):
@@ -210,12 +209,12 @@ func (c *convergence) settle(ctx context.Context, held *heldLines, complete, isL
 	case violated && c.required:
 		found.Diverged = c.describe(differing)
 	case violated && c.isRunLevel:
-		found.Notices = append(found.Notices, c.describe(differing)+"; the run was cut short or the store was down")
+		remark.Run.Note(found, c.describe(differing)+"; the run was cut short or the store was down")
 	case violated:
-		found.Notices = append(found.Notices, c.describe(differing)+"; use --converge to wait longer, "+
+		remark.Run.Note(found, c.describe(differing)+"; use --converge to wait longer, "+
 			"and to fail the run if they still disagree")
 	default:
-		found.Notices = append(found.Notices, c.describe(differing)+"; this does not prove that they diverged, "+
+		remark.Run.Note(found, c.describe(differing)+"; this does not prove that they diverged, "+
 			"because some operations timed out")
 	}
 	return true
@@ -317,7 +316,7 @@ func (c *convergence) violatedWithout(ctx context.Context) bool {
 
 // eventualOptions are those of a check at the level eventual.
 func eventualOptions() pinyon.Options {
-	return pinyon.Options{Level: eventualLevel, Oracles: []string{"none"}, Workers: 1}
+	return pinyon.Options{Level: eventualLevel, Oracles: []string{"none"}, Workers: 1, Allow: remark.AllWarnings()}
 }
 
 // ExplainDivergence replaces the result of a run whose nodes did not converge by that of the level eventual, whose

@@ -3,6 +3,8 @@ package checks
 import (
 	"context"
 	"time"
+
+	"pinyon/internal/remark"
 )
 
 // crashCheck finds the nodes that exited by themselves. The cluster keeps the record of their processes, and knows
@@ -18,5 +20,5 @@ func (c crashCheck) conclude(_ context.Context, found *Findings) {
 		crashes[i].Allowed = crashes[i].Allowed || c.Promises.AllowCrashes
 	}
 	found.Crashes = crashes
-	found.Notices = append(notices, found.Notices...)
+	found.Remarks = append(remark.Run.Notices(notices...), found.Remarks...)
 }

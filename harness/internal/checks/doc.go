@@ -3,8 +3,8 @@
 //
 //   - Recovery: after the faults, some node must acknowledge a write, and each node that should be running must serve
 //     a read.
-//   - Lost writes: acknowledged writes that no node has after recovery are counted. They fail the run if durability is
-//     promised.
+//   - Lost writes: acknowledged writes that no node has after recovery are counted. They fail the run, unless the
+//     claim or the user allows that.
 //   - Convergence: final reads that differ between nodes are repeated. If convergence is promised, a difference that
 //     remains fails the run.
 //   - Replicas: if the nodes tell their state, none may have other data at the same position, or stay behind without

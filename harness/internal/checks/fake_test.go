@@ -158,8 +158,8 @@ func (e *ending) check(t *testing.T) (verdict, text string) {
 	ExplainDivergence(t.Context(), &result.Report)
 	var out bytes.Buffer
 	must(t, report.Text(&out, &result.Report, report.Options{}))
-	verdict, _ = result.Report.Outcome()
-	return verdict, out.String()
+	outcome, _ := result.Report.Outcome()
+	return string(outcome), out.String()
 }
 
 // printed returns the findings as a user sees them.

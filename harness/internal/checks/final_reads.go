@@ -104,13 +104,17 @@ func (c *Checks) mustReturnEveryKey(id string) bool {
 	if !c.Promises.Durable || c.Promises.AllowUnavailable || !c.Work.FinalReadRepeats() {
 		return false
 	}
-	isOut := func(node string) bool { return c.Cluster.IsDown(node) || c.Cluster.Excused(node) != "" }
-	if slices.ContainsFunc(c.Cluster.StartedNodes(), isOut) || damagedBeyondClaim(c.faults, nil) {
+	if slices.ContainsFunc(c.Cluster.StartedNodes(), c.isOut) || damagedBeyondClaim(c.faults, nil) {
 		return false
 	}
 	reads := c.services.total(readService, id)
 	isOwnDuty := func(d duty) bool { return !d.ofStore && d.nodes[0] == id }
 	return reads.servedReturn > 0 && !reads.never && slices.ContainsFunc(c.recovering.duties(), isOwnDuty)
+}
+
+// isOut reports whether a node is down, or need not serve.
+func (c *Checks) isOut(node string) bool {
+	return c.Cluster.IsDown(node) || c.Cluster.Excused(node) != ""
 }
 
 // unreadableData says why failed final reads keep the run from passing, or returns "" if they do not.

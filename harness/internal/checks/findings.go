@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"pinyon/consistency/report"
-	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
 )
 
@@ -32,10 +31,10 @@ func (f *Findings) Print(dir string, line func(format string, args ...any)) {
 		}
 	}
 	for _, failure := range f.Failures() {
-		if failure.Verdict == spec.Violation.String() {
+		if failure.Verdict == report.Violation {
 			continue // the line with the run's verdict tells of it
 		}
-		label := failure.Verdict
+		label := string(failure.Verdict)
 		if failure.Allowed {
 			label = "notice"
 		}
@@ -45,7 +44,7 @@ func (f *Findings) Print(dir string, line func(format string, args ...any)) {
 			line("%-12s%s; see %s", label, failure.Text, filepath.Join(dir, failure.Log))
 		}
 	}
-	for _, n := range f.Notices {
+	for _, n := range f.Notices().Texts() {
 		line("notice      %s", n)
 	}
 }

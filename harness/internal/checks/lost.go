@@ -3,8 +3,8 @@ package checks
 // This file counts the acknowledged writes that no node has after recovery. Most levels let a read be old, so a
 // history that loses commits can keep its level. Durability is therefore checked here, by the final reads alone.
 //
-// A missing write may only be slow to show, so its key is read again: until the time to recover is over if durability
-// is promised, and otherwise for a moment.
+// A missing write may only be slow to show, so its key is read again: until the time to recover is over, or only
+// for a moment if the store may lose writes.
 
 import (
 	"cmp"
@@ -24,6 +24,7 @@ import (
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 	"pinyon/internal/traits"
 )
 
@@ -50,11 +51,21 @@ func (c *Checks) readsAreFresh() bool {
 	return c.runLevel() == "linearizable" || c.runLevel() == "strict-serializable"
 }
 
-// noteUnchecked says what was not checked for lost writes, unless the run's level would notice them anyway.
-func (c *Checks) noteUnchecked(found *Findings, why string) {
-	if !c.readsAreFresh() {
-		found.Notices = append(found.Notices, "lost writes were not counted "+why)
+// noteUnchecked says what was not checked for lost writes, unless the run's level would notice them anyway. If
+// isRequired, the run cannot pass without that count.
+func (c *Checks) noteUnchecked(found *Findings, isRequired bool, why string) {
+	switch text := "lost writes were not counted " + why; {
+	case c.readsAreFresh():
+	case isRequired && !c.mayLoseWrites():
+		remark.LossesUncounted.Warn(found, text, "")
+	default:
+		remark.Run.Note(found, text)
 	}
+}
+
+// mayLoseWrites reports whether the user or the claim lets the store lose acknowledged writes under the run's faults.
+func (c *Checks) mayLoseWrites() bool {
+	return c.Promises.MayLoseWrites || !c.Promises.DurableIsDemanded && damagedBeyondClaim(c.faults, c.Promises.Survives)
 }
 
 // readLedger enters the history so far into a new ledger. If losses cannot be counted, it returns nil and the reason.
@@ -96,7 +107,8 @@ func (c *lossCheck) await(ctx context.Context, found *Findings) {
 	}
 	book, whyNot := c.readLedger()
 	if book == nil {
-		c.noteUnchecked(found, whyNot)
+		// A claim is about all of a store's workloads, of which some cannot show a loss.
+		c.noteUnchecked(found, c.Promises.DurableIsDemanded, whyNot)
 		return
 	}
 	c.ledger = book
@@ -222,7 +234,7 @@ func (c *lossCheck) awaitMissing(ctx context.Context, found *Findings) {
 	c.silent = nil // a node that fell silent in an earlier wait may answer in this one
 	nodes := slices.DeleteFunc(slices.Clone(c.Nodes), c.Cluster.IsDown)
 	wait := convergenceGrace
-	if c.Promises.Durable && c.unreadNodes(found) == nil {
+	if !c.Promises.MayLoseWrites && c.unreadNodes(found) == nil {
 		wait = max(wait, time.Duration(c.recovering.deadline-c.Clock.Now()))
 	}
 	announce := sync.OnceFunc(func() {
@@ -276,23 +288,33 @@ func (c *lossCheck) conclude(ctx context.Context, found *Findings) {
 		lost.Writes += len(writes)
 	}
 	if c.skipped > 0 {
-		c.noteUnchecked(found, "in "+phrase.Count(c.skipped, "key")+", whose final reads failed or were inconclusive")
+		c.noteUnchecked(found, c.Promises.Durable, "in "+phrase.Count(c.skipped, "key")+", whose final reads failed or were inconclusive")
 	}
 	if c.ledger.retention == traits.KeepsLatest && !c.ledger.realTime {
-		c.noteUnchecked(found, "in keys that have a value, since at the level "+c.runLevel()+
+		c.noteUnchecked(found, false, "in keys that have a value, since at the level "+c.runLevel()+
 			" any write may overwrite another")
 	}
-	if lost.Writes > 0 {
-		lost.Unread = c.unreadNodes(found)
-		lost.Fails = c.Promises.Durable && lost.Unread == nil
-		if lost.Fails && !c.Promises.DurableIsDemanded && damagedBeyondClaim(c.faults, c.Promises.Survives) {
-			lost.Fails = false
-			found.Notices = append(found.Notices, "the lost writes do not fail the run, because a fault damaged files "+
-				"and the store does not claim to survive that; use --durable to fail it")
+	if lost.Writes == 0 {
+		return
+	}
+	found.Lost = lost
+	lost.Unread = c.unreadNodes(found)
+	switch {
+	case c.Promises.MayLoseWrites:
+	case c.mayLoseWrites():
+		remark.Run.Note(found, "the lost writes do not fail the run, because a fault damaged files "+
+			"and the store does not claim to survive that")
+	case lost.Unread != nil:
+		remark.WritesMissing.Warn(found, lost.String(), mayLoseAdvice)
+	default:
+		lost.Fails = true
+		if !c.Promises.Durable {
+			remark.Run.Note(found, mayLoseAdvice)
 		}
-		found.Lost = lost
 	}
 }
+
+const mayLoseAdvice = "if the store may lose acknowledged writes, say so with --durable=false, or in its claim"
 
 // damagedBeyondClaim reports whether a fault damaged a node's files in a way that the store does not claim to survive.
 // A promise of durability assumes that the disk keeps what was synced.

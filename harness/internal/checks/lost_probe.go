@@ -7,13 +7,13 @@ package checks
 // acknowledged writes all nodes show. If there is none, the run waits, overwrites a key all the same, and says so.
 
 import (
-	"fmt"
 	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 	"pinyon/internal/traits"
 )
 
@@ -49,7 +49,7 @@ func (r *recoveryWait) protectRegisters() *overwriteGuard {
 	}
 	// The write still needs its share of the time to recover.
 	wait := (r.deadline - r.began) / 2
-	if !r.Promises.Durable {
+	if r.Promises.MayLoseWrites {
 		wait = min(wait, int64(convergenceGrace))
 	}
 	return &overwriteGuard{Checks: r.Checks, ledger: book, until: r.began + wait, overwritten: map[history.Value]bool{}}
@@ -89,21 +89,19 @@ func (g *overwriteGuard) permits(key history.Value, states []history.Value) bool
 }
 
 // conclude adds to found what the writes may have hidden. That is no proof of a loss, because some stores apply
-// earlier writes only once a new one is committed. But a run that must be durable cannot pass with such a doubt.
+// earlier writes only once a new one is committed. But a store that may not lose writes cannot pass with such a doubt.
 func (g *overwriteGuard) conclude(found *Findings) {
 	if g == nil {
 		return
 	}
 	if g.unread > 0 {
-		g.noteUnchecked(found, "in "+phrase.Count(g.unread, "key")+
+		g.noteUnchecked(found, g.Promises.Durable, "in "+phrase.Count(g.unread, "key")+
 			" that no node could read before Pinyon wrote there to test recovery")
 	}
 	if g.hidden == 0 {
 		return
 	}
-	found.Caveat = fmt.Sprintf("%s may be lost: no node showed the latest value before Pinyon overwrote it to test "+
-		"recovery", phrase.Count(g.hidden, "acknowledged write"))
-	if g.Promises.Durable {
-		found.Unknown = found.Caveat
-	}
+	remark.WritesMissing.ExcusedIf(g.mayLoseWrites()).Warn(found,
+		phrase.Count(g.hidden, "acknowledged write")+" may be lost",
+		"no node showed the latest value before Pinyon overwrote it to test recovery")
 }

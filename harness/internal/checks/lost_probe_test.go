@@ -18,6 +18,7 @@ func weakRegisters(t *testing.T, durable bool, answer answerer) *ending {
 	t.Helper()
 	s := setup{Level: "monotonic-reads", Mix: workload.Mix{{F: "put", Parts: 1}}}
 	s.Promises = Promises{RecoverWithin: 100 * time.Millisecond, Durable: durable, DurableIsDemanded: durable}
+	s.MayLoseWrites = !durable
 	return afterLoad(t, s, answer)
 }
 
@@ -49,7 +50,7 @@ func TestRecoveryWriteOverTheOnlyRegister(t *testing.T) {
 		lost    string
 		durable bool
 		verdict string
-	}{{"k0", true, "unknown"}, {"k0", false, "consistent"}, {"", true, "consistent"}} {
+	}{{"k0", true, "vacuous"}, {"k0", false, "consistent"}, {"", true, "consistent"}} {
 		e := weakRegisters(t, test.durable, forgetting(test.lost))
 		e.Work.Keys = 1
 		e.finish(t.Context())
@@ -91,7 +92,7 @@ func TestRecoveryTransactionWritesFreshKeys(t *testing.T) {
 	}
 }
 
-// A node that stops answering may have caught up since its last answer, so the store cannot be blamed.
+// A node that stops answering may have caught up since its last answer, so the store can neither be blamed nor pass.
 func TestSilentNodeMayHaveTheMissingWrites(t *testing.T) {
 	effort.Slow(t)
 	t.Parallel()
@@ -106,7 +107,8 @@ func TestSilentNodeMayHaveTheMissingWrites(t *testing.T) {
 		})
 	e.finish(t.Context())
 	verdict, text := e.check(t)
-	if verdict != "consistent" || !strings.Contains(text, "in 1 key may be lost (n2 could not be read)") {
+	if verdict != "vacuous" || !strings.Contains(text, "in 1 key may be lost (n2 could not be read)") ||
+		e.found.Warnings()[0].Code != "writes-missing" {
 		t.Errorf("the verdict is %s:\n%s", verdict, text)
 	}
 }

@@ -3,7 +3,9 @@ package checks
 import (
 	"context"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"pinyon/engine/history"
 	"pinyon/harness/internal/workload"
@@ -47,6 +49,35 @@ func TestNodeThatIsDownBehindAProxyMayHaveALostWrite(t *testing.T) {
 		e.finish(t.Context())
 		if lost := e.found.Lost; lost == nil || lost.Fails != (down == nil) || !slices.Equal(lost.Unread, down) {
 			t.Errorf("with %v down, the lost writes are %#v", down, lost)
+		}
+	}
+}
+
+func TestWhoMayLoseWrites(t *testing.T) {
+	for want, promises := range map[string]Promises{"violation": {}, "consistent": {MayLoseWrites: true}} {
+		promises.RecoverWithin = time.Millisecond
+		e := afterLoad(t, setup{Level: "monotonic-reads", Mix: workload.Mix{{F: "put", Parts: 1}}, Promises: promises},
+			forgetting("k0"))
+		e.finish(t.Context())
+		if verdict, text := e.check(t); verdict != want || !strings.Contains(text, "the store lost") {
+			t.Errorf("with %+v, the verdict is %s:\n%s", promises, verdict, text)
+		}
+	}
+}
+
+func TestADemandThatTheWorkloadCannotTestIsNoPass(t *testing.T) {
+	for want, promises := range map[string]Promises{
+		"--allow losses-uncounted":      {Durable: true, DurableIsDemanded: true},
+		"--allow convergence-unchecked": {Converge: true, ConvergeIsDemanded: true},
+		"consistent: ":                  {Durable: true, Converge: true},
+	} {
+		store := &register{values: map[string]history.Value{}}
+		e := afterLoad(t, setup{Level: "sequential", Promises: promises},
+			func(_ context.Context, _ string, op workload.Operation, _ bool) workload.Result { return store.do(op) })
+		e.Work.Claim.Read = "" // there is no final read
+		e.finish(t.Context())
+		if _, text := e.check(t); !strings.Contains(text, want) {
+			t.Errorf("the report lacks %q:\n%s", want, text)
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/harness/internal/async"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 const (
@@ -193,14 +194,19 @@ func (r *replicaCheck) describeStuck(wait *catchUp, faults []Fault) (list []repo
 func (r *replicaCheck) conclude(_ context.Context, found *Findings) {
 	r.stopSampling()
 	found.Replicas = r.Replicas()
-	found.Caveat = phrase.JoinNonEmpty(", and ", found.Caveat, r.caveat(found.Replicas))
+	// A node that never gave a state, although others did, may hold no replica.
+	needsNoState := func(node string) bool {
+		return r.isOut(node) || found.Replicas != nil && len(r.states.trackOf(node).samples) == 0
+	}
+	isExcused := r.finalWait == nil || slices.ContainsFunc(r.Topology.Nodes, needsNoState)
+	remark.ReplicasUncompared.ExcusedIf(isExcused).Warn(found, r.caveat(found.Replicas), "")
 	if r.finalWait == nil {
 		return
 	}
 	for _, node := range r.finalWait.nodesThatAre(slowReplica) {
 		notice := fmt.Sprintf("node %s was still catching up after %v, at position %d of %d",
 			node, r.Promises.RecoverWithin, r.finalWait.nodes[node].position, r.finalWait.goal)
-		found.Notices = append(found.Notices, notice)
+		remark.Run.Note(found, notice)
 	}
 }
 

@@ -115,13 +115,13 @@ func TestVerdictsOnReplicas(t *testing.T) {
 		"damaged": {"9 a", "9 b", func(e *ending) { e.excuses["n2"] = "damage" }, "consistent", "agreed"},
 		"down": {"9", "4", func(e *ending) { e.Cluster = outage{down: []string{"n2"}, crashed: true, mayCrash: true} },
 			"consistent", "4 on n2"},
-		"no digest":  {"9 a", "9 ", nil, "consistent", "the final data of n2 was not compared, for lack of a digest"},
+		"no digest":  {"9 a", "9 ", nil, "vacuous", "the final data of n2 was not compared, for lack of a digest"},
 		"binary":     {"9 \xf1\xfe", "9 \xf2\xfe", nil, "violation", hashOf("\xf2\xfe") + " on n2"},
-		"lost bytes": {"9 \uFFFD", "9 \uFFFD", nil, "consistent", "the digest has lost bytes"},
-		"no answer":  {"", "", nil, "consistent", "replicas were not compared"},
+		"lost bytes": {"9 \uFFFD", "9 \uFFFD", nil, "vacuous", "the digest has lost bytes"},
+		"no answer":  {"", "", nil, "vacuous", "--allow replicas-uncompared"},
 		"one silent": {"9", "", nil, "consistent", "the final state of n2 was not compared (n2: refused)"},
-		"no number":  {"nine", "-9", nil, "consistent", `the answer was "nine"; expected a position`},
-		"null":       {"9 null", "9 a b", nil, "consistent", "replicas were not compared"},
+		"no number":  {"nine", "-9", nil, "vacuous", `the answer was "nine"; expected a position`},
+		"null":       {"9 null", "9 a b", nil, "vacuous", "replicas were not compared"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

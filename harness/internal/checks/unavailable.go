@@ -25,6 +25,7 @@ import (
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 const (
@@ -52,7 +53,7 @@ func (c recoveryCheck) await(ctx context.Context, found *Findings) {
 	}
 	found.Unavailable = r.unavailable(c.faults)
 	found.Unknown = cmp.Or(r.whyWritesWereDeclined(), found.Unknown)
-	found.Caveat = phrase.JoinNonEmpty(", and ", r.caveat(), found.Caveat)
+	remark.NodeUntested.Excused().Warn(found, r.caveat(), "") // a node that never served need not recover
 	if ctx.Err() != nil && (len(found.Unread) > 0 || r.hasOpenDuty()) {
 		found.Unknown = "interrupted before the store had recovered"
 	}

@@ -107,7 +107,7 @@ func TestWhatMustRecover(t *testing.T) {
 			if want == "" && test.missed == "" {
 				want = spec.Consistent.String()
 			} else if want == "" {
-				want = report.Unavailable
+				want = string(report.Unavailable)
 			}
 			if verdict, text := e.check(t); e.missed() != test.missed || verdict != want {
 				t.Errorf("missed %q, want %q and the verdict %s:\n%s", e.missed(), test.missed, want, text)
@@ -231,8 +231,8 @@ func TestFailedReadIsNoDivergence(t *testing.T) {
 			return workload.Result{Outcome: history.Fail, Error: "too slow"}
 		})
 	e.finish(t.Context())
-	if e.found.Diverged != "" || !strings.Contains(strings.Join(e.found.Notices, " "), "does not prove that they diverged") {
-		t.Errorf("diverged: %q; notices: %q", e.found.Diverged, e.found.Notices)
+	if e.found.Diverged != "" || !strings.Contains(strings.Join(e.found.Notices().Texts(), " "), "does not prove that they diverged") {
+		t.Errorf("diverged: %q; notices: %q", e.found.Diverged, e.found.Notices().Texts())
 	}
 }
 
@@ -464,8 +464,8 @@ func TestConvergence(t *testing.T) {
 			e := afterLoad(t, s, laggingSet(test.staleReads))
 			e.finish(t.Context())
 			verdict, text := e.check(t)
-			if verdict != test.verdict.String() || (len(e.found.Notices) > 0) != test.notice {
-				t.Errorf("want %s; notices: %q\n%s", test.verdict, e.found.Notices, text)
+			if verdict != test.verdict.String() || (len(e.found.Notices().Texts()) > 0) != test.notice {
+				t.Errorf("want %s; notices: %q\n%s", test.verdict, e.found.Notices().Texts(), text)
 			}
 			if strings.Contains(text, "the history alone") {
 				t.Errorf("the divergence is not explained:\n%s", text)

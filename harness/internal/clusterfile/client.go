@@ -71,6 +71,7 @@ func ParseClient(path string, data []byte) (*Client, error) {
 		PrimaryOnly: isSet(given.PrimaryOnly),
 		Converges:   isSet(given.Converges),
 		Durable:     isSet(given.Durable),
+		LosesWrites: given.Durable != nil && !*given.Durable,
 
 		AllowUnavailable: given.AllowUnavailable,
 		MovingClients:    given.MovingClients,

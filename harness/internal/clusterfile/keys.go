@@ -74,7 +74,7 @@ var fileKeys = yamlkey.List{
 	},
 	{
 		Name: "allow",
-		Doc: "A list of [warning codes](warnings.md) that `--require complete` accepts, in addition to " +
+		Doc: "A list of [warning codes](warnings.md) that a pass may have, in addition to " +
 			"those of `--allow`.",
 	},
 	{Name: "keys", Doc: "The number of keys, as with `--keys`.", Default: "the adapter's"},
@@ -103,9 +103,8 @@ var fileKeys = yamlkey.List{
 	},
 	{
 		Name: "durable",
-		Doc: "`true` fails the run if an acknowledged write is missing from all nodes after recovery, with " +
-			"[some exceptions](runs.md#lost-writes). " +
-			"`false` makes that a warning, unless the loss [breaks the level](runs.md#lost-writes).",
+		Doc: "`false` lets the store [lose acknowledged writes](runs.md#lost-writes), unless that breaks the level. " +
+			"`true` also requires that every key can be read after recovery.",
 		Default: "the adapter's",
 	},
 	{

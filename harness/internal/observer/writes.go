@@ -8,8 +8,10 @@ import (
 	"strings"
 	"sync"
 
+	"pinyon/engine/spec"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // writeTally counts the writes of the load by kind. It is safe for concurrent use, and its zero value is empty.
@@ -38,20 +40,23 @@ func (t *writeTally) add(kinds []workload.WriteKind, tookEffect bool) {
 	}
 }
 
-// WriteCaveat names the kinds of write that the load has attempted and that never succeeded, or returns "".
-func (o *Observer) WriteCaveat() string {
+// enoughAttempts is how often a write must fail before that cannot be put down to chance.
+const enoughAttempts = 20
+
+// WriteWarnings names the kinds of write that the load has attempted and that never succeeded.
+func (o *Observer) WriteWarnings() (warnings spec.Remarks) {
 	if o == nil {
-		return ""
+		return nil
 	}
 	o.writes.mutex.Lock()
 	defer o.writes.mutex.Unlock()
-	var clauses []string
 	for kind, count := range o.writes.counts {
 		if !count.tookEffect {
 			clause := fmt.Sprintf("no %s of the load (%s) succeeded", kind.F, phrase.Count(count.attempts, "attempt"))
-			clauses = append(clauses, phrase.JoinNonEmpty(" in ", clause, kind.Goal))
+			remark.WriteUntested.ExcusedIf(count.attempts < enoughAttempts).Warn(&warnings,
+				phrase.JoinNonEmpty(" in ", clause, kind.Goal), "the history has the results and errors of these calls")
 		}
 	}
-	slices.Sort(clauses)
-	return strings.Join(clauses, ", and ")
+	slices.SortFunc(warnings, func(a, b spec.Remark) int { return strings.Compare(a.Brief, b.Brief) })
+	return warnings
 }

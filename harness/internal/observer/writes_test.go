@@ -4,7 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
 	"pinyon/harness/internal/clients"
 	"pinyon/harness/internal/runstats"
 	"pinyon/harness/internal/workload"
@@ -47,8 +49,19 @@ func TestWriteCaveat(t *testing.T) {
 			}
 			o.Add(a)
 		}
-		if got := o.WriteCaveat(); got != c[2] {
+		if got := (&report.Run{Remarks: o.WriteWarnings()}).Caveat(); got != c[2] {
 			t.Errorf("%s:\ngot  %q\nwant %q", c[1], got, c[2])
+		}
+	}
+}
+
+func TestAWriteThatKeepsFailingIsNoPass(t *testing.T) {
+	o := &Observer{}
+	for attempts := 1; attempts <= enoughAttempts; attempts++ {
+		o.writes.add([]workload.WriteKind{{F: "cas"}}, false)
+		warning := o.WriteWarnings()[0]
+		if warning.Code != "write-untested" || (warning.Weight == spec.Unchecked) != (attempts == enoughAttempts) {
+			t.Errorf("after %d attempts, the warning is %+v", attempts, warning)
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"pinyon/internal/algo"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/follow"
+	"pinyon/internal/remark"
 )
 
 const (
@@ -84,7 +85,7 @@ func (c *watcher) follow(ctx context.Context, path string) (found *Stop) {
 			cancel()
 		}
 	}
-	var o pipeline.Options
+	o := pipeline.Options{Allow: remark.AllWarnings()} // only a violation counts
 	o.Engine.Timeout, o.Engine.Workers = onlineBudget, 1
 	r, err := follow.File(following, path, o, follow.Options{Punctual: true, Violation: note, Notice: func(text string) {
 		if following.Err() == nil {
@@ -166,7 +167,7 @@ func shortest(ctx context.Context, path string) (h *history.Raw, op int, v *spec
 		if err != nil {
 			return nil, nil, err
 		}
-		o := pipeline.Options{Unfinished: true}
+		o := pipeline.Options{Unfinished: true, IsPart: true}
 		o.Engine.Timeout = onlineBudget
 		o.Engine.Workers = 1
 		r, err := pipeline.Raw(ctx, h, o)

@@ -12,8 +12,8 @@ import (
 
 func TestReadSummaryOfADirectoryWithoutOne(t *testing.T) {
 	for _, c := range []struct {
-		files []string // all are empty
-		want  string   // the verdict, if the history is consistent
+		files []string       // all are empty
+		want  report.Outcome // the verdict, if the history is consistent
 	}{
 		{[]string{"schedule.jsonl", "faults.jsonl"}, "consistent"},
 		{[]string{"schedule.jsonl"}, "unknown"},

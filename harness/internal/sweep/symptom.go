@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"pinyon/consistency/report"
-	"pinyon/engine/spec"
 	"pinyon/faultnet"
 	"pinyon/internal/algo"
 )
@@ -21,7 +20,7 @@ import (
 // at is the time by which the failure had happened, or 0 if that is not known.
 func Symptom(checked *report.Input) (symptom string, at int64) {
 	verdict, _ := checked.Run.Verdict(checked.Verdict)
-	if verdict == spec.Violation.String() {
+	if verdict == report.Violation {
 		if anomaly := checked.Anomaly(checked.FirstViolation()); anomaly != nil {
 			at, _ = checked.Onset()
 			return string(anomaly.Name), at
@@ -32,8 +31,8 @@ func Symptom(checked *report.Input) (symptom string, at int64) {
 		message := strings.ReplaceAll(failure.Symptom, filepath.Base(filepath.Dir(checked.Path))+"/", "RUN/")
 		return withoutNumbers(message), failure.At
 	}
-	if verdict == spec.Violation.String() {
-		return verdict, 0
+	if verdict == report.Violation {
+		return string(verdict), 0
 	}
 	return "", 0
 }

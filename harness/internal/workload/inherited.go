@@ -11,6 +11,7 @@ import (
 	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/harness/adapter"
+	"pinyon/internal/remark"
 )
 
 // CannotInherit reports whether the checker would refuse the level, or the oracles, of the workload that was chosen
@@ -58,6 +59,7 @@ func (c *Claim) sampleHistory() []byte {
 // canCheck reports whether a history gets a verdict, of whatever kind, with a level and oracles.
 func canCheck(sample []byte, level string, oracles []string) bool {
 	options := pinyon.Options{Level: level, Oracles: oracles, Stdin: bytes.NewReader(sample), NoAdvice: true, Workers: 1}
+	options.Allow = remark.AllWarnings()
 	result, err := pinyon.CheckFile(context.Background(), "-", options)
 	if err == nil && !result.Definitions.Level.HasSingleOrder() {
 		// The sample may have passed only because a stronger level holds, which the run's history need not do. This

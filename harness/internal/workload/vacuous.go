@@ -14,6 +14,7 @@ import (
 	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/remark"
 )
 
 // WhyVacuous says why a workload cannot test the model of the settings, or returns "" if it can.
@@ -69,7 +70,8 @@ func (c Settings) whyUndecodable(claim Claim, model string, used []string) (why 
 			h.Ops[0].Key = op.Key.Label()
 		}
 		h.Header.Initial = claim.Initial
-		_, err := pinyon.CheckRaw(context.Background(), history.Pack(h), pinyon.Options{Model: model, Workers: 1})
+		options := pinyon.Options{Model: model, Workers: 1, Allow: remark.AllWarnings()}
+		_, err := pinyon.CheckRaw(context.Background(), history.Pack(h), options)
 		if bad, ok := errors.AsType[*history.Error](err); ok {
 			return fmt.Sprintf("Pinyon cannot generate the operation %q for the model %s (%s); "+
 				"choose other operations with --mix or --workload, or have the adapter generate it", op.F, model,

@@ -78,7 +78,7 @@ func (s *store) configure(c adapter.Config, claim *adapter.Claim) error {
 	s.disposable = c.Disposable
 	// An endpoint of a store that was already running may be a load balancer, which answers for no single member.
 	claim.HasState = !c.Attach || c.Disposable
-	// Server flags may turn syncing off, so with any of them the user must ask for --durable.
+	// Server flags may turn syncing off, so with any of them nothing is claimed.
 	claim.Durable = len(s.flags) == 0
 	if c.Options["reads"] == "serializable" {
 		s.readOptions = []etcd.OpOption{etcd.WithSerializable()}

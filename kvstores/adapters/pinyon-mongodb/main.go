@@ -59,8 +59,9 @@ func (s *store) configure(c adapter.Config, claim *adapter.Claim) error {
 		claim.Mix = "get=90,put=10"
 		claim.Keys = 2
 	}
-	// Server flags may turn syncing off, so with any of them the user must ask for --durable.
-	claim.Durable = c.Options["write-concern"] != "1" && c.Options["flags"] == ""
+	// Server flags may turn syncing off, so with any of them nothing is claimed.
+	claim.Durable = c.Options["flags"] == ""
+	claim.LosesWrites = c.Options["write-concern"] == "1"
 	return nil
 }
 

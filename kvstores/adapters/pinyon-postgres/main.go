@@ -75,8 +75,9 @@ func (s *store) configure(c adapter.Config, claim *adapter.Claim) error {
 		os.Setenv("PGPASSFILE", os.DevNull) // or the driver would send a password from the user's ~/.pgpass
 	}
 	s.ReadReplicas = c.Options["reads"] == "standby"
-	// Server flags may turn syncing off, so with any of them the user must ask for --durable.
-	claim.Durable = c.Options["commit"] != "off" && c.Options["flags"] == ""
+	// Server flags may turn syncing off, so with any of them nothing is claimed.
+	claim.Durable = c.Options["flags"] == ""
+	claim.LosesWrites = c.Options["commit"] == "off"
 	if w := claim.Offered(c.Options["workload"]); w != nil {
 		claim.Model = w.Name
 		claim.Oracles = nil

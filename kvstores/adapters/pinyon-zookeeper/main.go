@@ -47,7 +47,7 @@ func main() {
 // configure takes the user's options. Unless the store is already running, it also finds the server's jar file and
 // its libraries.
 func (s *store) configure(c adapter.Config, claim *adapter.Claim) error {
-	claim.Durable = c.Options["sync"] != "never"
+	claim.LosesWrites = c.Options["sync"] == "never"
 	s.options = c.Options
 	s.disposable = c.Disposable
 	if c.Attach {

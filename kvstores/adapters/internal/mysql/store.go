@@ -68,7 +68,7 @@ func Main(entry catalog.Store) {
 		Claim: entry.Claim,
 		Configure: func(c adapter.Config, claim *adapter.Claim) error {
 			s.config = c
-			// Server flags may turn syncing off, so with any of them the user must ask for --durable.
+			// Server flags may turn syncing off, so with any of them nothing is claimed.
 			claim.Durable = c.Options["flags"] == ""
 			return s.Configure(c, claim)
 		},

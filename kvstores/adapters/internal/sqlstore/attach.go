@@ -68,7 +68,7 @@ func (s *Store) Attach(
 		a.Removal = "on the primary only, " + a.Removal
 	}
 	if s.primaries != nil && cmp.Or(claim.Level, "linearizable") == "linearizable" {
-		a.Caveat = s.promotionCaveat
+		a.Notice = s.promotionNotice
 	}
 	primary := site.Addr(s.Writable[0])
 	tableMayExist := false

@@ -236,9 +236,9 @@ func (s *Store) whyNotFollow(node string, server Server) error {
 	return s.primaries.whyNotPromote(node)
 }
 
-// promotionCaveat says which replicas have become the primary, or "". The level that lets the clients of a replica
+// promotionNotice says which replicas have become the primary, or "". The level that lets the clients of a replica
 // read stale values is fixed before the run, so it still applies to them afterwards.
-func (s *Store) promotionCaveat() string {
+func (s *Store) promotionNotice() string {
 	promoted := slices.DeleteFunc(slices.Clone(s.primaries.candidates), func(node string) bool {
 		return slices.Contains(s.Writable, node) || !s.primaries.hasLed(node)
 	})

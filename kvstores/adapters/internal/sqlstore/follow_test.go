@@ -20,7 +20,7 @@ type replicated struct {
 	*testing.T
 	store  *Store
 	nodes  map[string]*fake
-	caveat func() string
+	notice func() string
 	silent string // a node that does not answer attempts to connect
 }
 
@@ -40,7 +40,7 @@ func withReplicas(t *testing.T, prepare, test func(*replicated)) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.caveat = attachment.Caveat
+		r.notice = attachment.Notice
 		test(r)
 	})
 }
@@ -178,16 +178,16 @@ func TestClientsOfAUsersStoreIgnoreADetachedReplicaWhileThePrimaryIsHealthy(t *t
 	})
 }
 
-func TestThePromotionOfAReplicaIsACaveat(t *testing.T) {
+func TestThePromotionOfAReplicaIsANotice(t *testing.T) {
 	withReplicas(t, nil, func(r *replicated) {
-		if caveat := r.caveat(); caveat != "" {
-			r.Errorf("before the failover, the caveat is %q", caveat)
+		if notice := r.notice(); notice != "" {
+			r.Errorf("before the failover, the notice is %q", notice)
 		}
 		r.setRole("n1", endpoint.Role{Replica: true})
 		r.setRole("n2", endpoint.Role{})
 		r.expect(r.client("n3"), "put", "ok [n2]")
-		if caveat := r.caveat(); !strings.HasPrefix(caveat, "n2 became the primary") {
-			r.Errorf("after the failover, the caveat is %q", caveat)
+		if notice := r.notice(); !strings.HasPrefix(notice, "n2 became the primary") {
+			r.Errorf("after the failover, the notice is %q", notice)
 		}
 	})
 }

@@ -21,8 +21,8 @@
 
 - rule: A store that does not recover fails its sweep.
   file: results.go
-  old: 'tally.Crashed+tally.Unavailable > 0'
-  new: 'tally.Crashed > 0'
+  old: 'report.Crashed, report.Unavailable} {'
+  new: 'report.Crashed} {'
   test: TestScripts/findings
   package: cmd
 
@@ -38,6 +38,13 @@
   old: 'out := path.Join(parent, name)'
   new: 'out := parent'
   test: TestScripts/sweep-kubernetes
+  package: cmd
+
+- rule: A finished sweep runs again.
+  file: start_over.go
+  old: 'err != nil || len(earlier.results) == 0'
+  new: 'err != nil || true'
+  test: TestScripts/sweep-again
   package: cmd
 
 - rule: A rebuilt server does not get the results of the old one.

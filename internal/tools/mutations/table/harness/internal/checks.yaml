@@ -71,10 +71,10 @@
   test: TestToyLostWrites
   package: cmd
 
-- rule: Lost writes fail a run only if durability is promised.
+- rule: Lost writes fail a run unless the claim or the user allows them.
   file: lost.go
-  old: 'lost.Fails = c.Promises.Durable &&'
-  new: 'lost.Fails ='
+  old: 'lost.Fails = true'
+  new: 'lost.Fails = c.Promises.Durable'
   test: TestToyLostWrites
   package: cmd
 
@@ -122,8 +122,8 @@
 
 - rule: A durable run that overwrote a missing value cannot pass.
   file: lost_probe.go
-  old: 'found.Unknown = found.Caveat'
-  new: '_ = found.Caveat'
+  old: 'ExcusedIf(g.mayLoseWrites())'
+  new: 'Excused()'
   test: TestRecoveryWriteOverTheOnlyRegister
 
 - rule: A transaction that tests recovery writes fresh keys.
