@@ -56,14 +56,14 @@ func TestRevisedClaimReachesTheSettings(t *testing.T) {
 	must(t, err)
 	revised := (&fakeTarget{}).Claim()
 	revised.Level = "timeline"
-	revised.Durable = true
+	revised.LosesWrites = true
 	target := &clusterFileTarget{file: file, claim: file.overrideClaim((&fakeTarget{}).Claim()),
 		clients: &Attached{Target: &fakeTarget{claim: revised}, program: &program{claim: revised}}}
 	var got []string
 	config := Config{Target: target, Dir: t.TempDir(), Revised: func(s Setting) { got = append(got, s.Name+" "+s.Value) }}
 	must(t, config.defaults())
 	must(t, target.applyRevisedClaim(&config, nil))
-	if want := []string{"level timeline", "durable true"}; !slices.Equal(got, want) || !config.promises().Durable {
+	if want := []string{"level timeline", "durable false"}; !slices.Equal(got, want) || !config.promises().MayLoseWrites {
 		t.Errorf("the revisions are %q, want %q; the promises are %+v", got, want, config.promises())
 	}
 }

@@ -140,8 +140,10 @@ func TestDefaultDurationGivesEachFaultATurn(t *testing.T) {
 	for _, wantAll := range []bool{false, true} {
 		plan, err := c.schedule(Topology(3, 6))
 		must(t, err)
-		if notices := c.shortfalls(plan); (len(notices) == 0) != wantAll {
-			t.Errorf("in %v: %q", c.Duration, notices)
+		var sum Summary
+		c.warnAboutOmittedFaults(plan, &sum)
+		if (len(sum.warnings) == 0) != wantAll {
+			t.Errorf("in %v: %q", c.Duration, sum.warnings.Texts())
 		}
 		c.Duration = c.FitDuration(c.Duration)
 	}

@@ -18,7 +18,7 @@ var (
 	NodeUntested = unchecked("node-untested", Passes, AnyWindow,
 		"In a run, an endpoint served nothing, or a replica never showed a write. A node that Pinyon started may do so.")
 	WriteUntested = unchecked("write-untested", Passes, AnyWindow,
-		"In a run, one kind of write never succeeded. With fewer than 20 attempts, the run still passes.")
+		"In a run, one kind of write never succeeded. If that may be chance, the run still passes.")
 	MovesUntested = unchecked("moves-untested", Passes, AnyWindow,
 		"With `--moving-clients`, no client was served by a second node.")
 	ReplicasUncompared = unchecked("replicas-uncompared", Passes, AnyWindow,

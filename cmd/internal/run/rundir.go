@@ -157,8 +157,7 @@ func SetFromYAML(cmd *cobra.Command, path string, text []byte) error {
 		given["model"] = true
 		given["model-command"] = true
 	}
-	// The earlier run's --allow goes with its --require. A further --allow adds to it, as a refused pass advises.
-	given["allow"] = given["require"]
+	given["allow"] = false // a further --allow adds to the earlier run's, as a refused pass advises
 	list := root.Get("flags")
 	if list == nil || list.Form != strictyaml.List {
 		return file.Errorf(1, 1, `missing key "flags"; expected a list of "NAME=VALUE"`)

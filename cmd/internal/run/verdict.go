@@ -140,7 +140,7 @@ func (v *SavedVerdict) Anomalies() (list []report.SweepAnomaly) {
 }
 
 // Recheck checks the history of the run in dir again, and returns the result for the whole run. It applies the
-// run's own --require, --budget and --oracle none, unless o sets others. The run's --allow goes with its --require.
+// run's own --require, --budget and --oracle none, unless o sets others. It adds the run's --allow.
 func Recheck(ctx context.Context, console *cli.Console, asked *check.Options, dir string) report.Input {
 	o := *asked
 	f := &Flags{}
@@ -149,8 +149,8 @@ func Recheck(ctx context.Context, console *cli.Console, asked *check.Options, di
 	_ = again(cmd, dir) // reads run.yaml, which the runs of early releases may lack
 	if o.Checker.Require == nil {
 		o.Checker.Require = f.require
-		o.Checker.Allow = slices.Concat(f.allow, o.Checker.Allow)
 	}
+	o.Checker.Allow = slices.Concat(f.allow, o.Checker.Allow)
 	if o.Checker.Oracles == nil {
 		o.Checker.Oracles = f.checkOptions().Oracles
 	}

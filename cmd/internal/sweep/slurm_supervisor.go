@@ -118,7 +118,7 @@ func (sv *slurmSupervisor) prepare(ctx context.Context, opts *Options, all, runn
 				sv.out, sv.job.name)
 		}
 		sv.Say("following the job %s, which already exists", sv.job.name)
-	} else if err := startOverIfFinished(sv.Console, sv.out, runnable); err != nil {
+	} else if err := startOverIfFinished(sv.Console, sv.out, shard{}, runnable); err != nil {
 		return err
 	}
 	planned := map[string]bool{}

@@ -16,14 +16,20 @@ import (
 )
 
 // startOverIfFinished moves the sweep in dir to a subdirectory, unless it is unfinished and one of the cases is still
-// to be done. Nothing is deleted, because a failed run may be the only evidence of a rare bug.
-func startOverIfFinished(console *cli.Console, dir string, cases []harness.Case) error {
+// to be done. own is the shard of this command. Nothing is deleted, because a failed run may be the only evidence of
+// a rare bug.
+func startOverIfFinished(console *cli.Console, dir string, own shard, cases []harness.Case) error {
 	if err := checkOutputs(dir); err != nil {
 		return err
 	}
 	earlier, err := readRecordedSweeps([]string{dir})
 	if err != nil || len(earlier.results) == 0 {
 		return nil // recordPlan reports what is wrong with the files
+	}
+	for _, numbers := range earlier.shards {
+		if slices.Contains(numbers, own.number) { // the other shards are finished by commands of their own
+			earlier.absentShards = 0
+		}
 	}
 	isFinished := earlier.isComplete() && !earlier.has(report.Failed)
 	if !isFinished && len(unfinished(earlier.results, cases)) > 0 {

@@ -72,7 +72,7 @@ func sweepHere(
 		return err
 	}
 	defer unlock()
-	if err := startOverIfFinished(console, opts.Out, cases); err != nil {
+	if err := startOverIfFinished(console, opts.Out, opts.ownShard, cases); err != nil {
 		return err
 	}
 	// recordPlan prepares the directory, and counts the cases that an earlier command has finished.

@@ -16,12 +16,16 @@ import (
 
 // writeTally counts the writes of the load by kind. It is safe for concurrent use, and its zero value is empty.
 type writeTally struct {
-	mutex  sync.Mutex
-	counts map[workload.WriteKind]writeCount
+	mutex   sync.Mutex
+	counts  map[workload.WriteKind]writeCount
+	effects int // the writes of any kind that took effect
 }
 
 type writeCount struct {
-	attempts   int
+	attempts int
+	// chances counts only the attempts before which another write had taken effect, since an outage makes all fail.
+	chances    int
+	effects    int  // that of the writeTally at the latest attempt
 	tookEffect bool // at least once
 }
 
@@ -35,13 +39,22 @@ func (t *writeTally) add(kinds []workload.WriteKind, tookEffect bool) {
 		t.counts = map[workload.WriteKind]writeCount{}
 	}
 	for _, kind := range kinds {
-		before := t.counts[kind]
-		t.counts[kind] = writeCount{attempts: before.attempts + 1, tookEffect: before.tookEffect || tookEffect}
+		count := t.counts[kind]
+		count.attempts++
+		if count.effects < t.effects {
+			count.chances++
+		}
+		count.effects = t.effects
+		count.tookEffect = count.tookEffect || tookEffect
+		t.counts[kind] = count
+	}
+	if tookEffect {
+		t.effects++
 	}
 }
 
-// enoughAttempts is how often a write must fail before that cannot be put down to chance.
-const enoughAttempts = 20
+// enoughChances is how often a write must fail before that cannot be put down to chance.
+const enoughChances = 30
 
 // WriteWarnings names the kinds of write that the load has attempted and that never succeeded.
 func (o *Observer) WriteWarnings() (warnings spec.Remarks) {
@@ -53,7 +66,7 @@ func (o *Observer) WriteWarnings() (warnings spec.Remarks) {
 	for kind, count := range o.writes.counts {
 		if !count.tookEffect {
 			clause := fmt.Sprintf("no %s of the load (%s) succeeded", kind.F, phrase.Count(count.attempts, "attempt"))
-			remark.WriteUntested.ExcusedIf(count.attempts < enoughAttempts).Warn(&warnings,
+			remark.WriteUntested.ExcusedIf(count.chances < enoughChances).Warn(&warnings,
 				phrase.JoinNonEmpty(" in ", clause, kind.Goal), "the history has the results and errors of these calls")
 		}
 	}

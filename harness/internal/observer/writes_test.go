@@ -57,11 +57,13 @@ func TestWriteCaveat(t *testing.T) {
 
 func TestAWriteThatKeepsFailingIsNoPass(t *testing.T) {
 	o := &Observer{}
-	for attempts := 1; attempts <= enoughAttempts; attempts++ {
+	for chances := 1; chances <= enoughChances; chances++ {
+		o.writes.add([]workload.WriteKind{{F: "put"}}, true)
 		o.writes.add([]workload.WriteKind{{F: "cas"}}, false)
+		o.writes.add([]workload.WriteKind{{F: "cas"}}, false) // the store may have been down
 		warning := o.WriteWarnings()[0]
-		if warning.Code != "write-untested" || (warning.Weight == spec.Unchecked) != (attempts == enoughAttempts) {
-			t.Errorf("after %d attempts, the warning is %+v", attempts, warning)
+		if warning.Code != "write-untested" || (warning.Weight == spec.Unchecked) != (chances == enoughChances) {
+			t.Errorf("after %d chances, the warning is %+v", chances, warning)
 		}
 	}
 }
