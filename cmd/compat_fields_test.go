@@ -27,7 +27,7 @@ var jsonDocuments = map[string][2]string{
 	"settings": {"cmd/internal/sweep", "sweepSettings"},
 	"planned":  {"cmd/internal/sweep", "sweepPlan"},
 	"sweep":    {"consistency/report", "sweepDocument"}, // of report --as json
-	"summary":  {"consistency/report", "Run"},           // a run's summary.json
+	"summary":  {"consistency/report", "storedRun"},     // a run's summary.json
 	"cut":      {"internal/pipeline/segments", "Cut"},   // the first line of a continuous run's history-head.gz
 	"probe":    {"cmd/internal/probe", "Report"},
 	"pair":     {"consistency/report", "RacePair"}, // of race --json

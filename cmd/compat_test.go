@@ -282,8 +282,9 @@ func TestCompatRun(t *testing.T) {
 		runs, _ := fs.Glob(os.DirFS(dir), "run*/run.yaml")
 		for i := range runs {
 			runs[i] = filepath.Join(dir, filepath.Dir(runs[i]))
-			// The runs under a bound on staleness are shorter than that bound, to keep their files small.
-			pinyonIn(t, dir, passes, "check", runs[i], "--require", "complete", "--allow", "bound-too-long")
+			// The runs under a bound on staleness are shorter than that bound, to keep their files small. For the same
+			// reason, many have a caveat.
+			pinyonIn(t, dir, passes, "check", runs[i], "--require", "complete", "--allow", "bound-too-long,caveat")
 		}
 		if _, out := pinyonIn(t, dir, passes, "report", "run"); !regexp.MustCompile(`(?s)pinyon run .*--store kvraft.*\nfault `).MatchString(out) {
 			t.Errorf("the report lacks the command or the faults:\n%s", out)
@@ -345,7 +346,17 @@ func TestCompatSweep(t *testing.T) {
 		lines := linesOf(t, dir+"/runs.txt")
 		line := lines[slices.IndexFunc(lines, func(l string) bool { return strings.HasPrefix(l, "sweep ") })]
 		pinyonIn(t, scratch, passes, strings.Fields(line)[1:]...)
-		sameFiles(t, dir+"/sweep/results.jsonl", scratch+"/sweep/results.jsonl") // nothing ran again
+		sameFiles(t, dir+"/sweep/results.jsonl", scratch+"/sweep/earlier-1/results.jsonl") // a finished sweep runs again
+
+		// An unfinished one is resumed.
+		old := scratch + "/sweep/earlier-1"
+		must(os.WriteFile(old+"/results.jsonl", []byte(results[0]+"\n"), 0o600))
+		if _, err := os.Stat(old + "/planned.json"); err == nil { // without a plan, nothing shows that runs are missing
+			pinyonIn(t, scratch, passes, append(strings.Fields(line)[1:], "--out", old)...)
+			if resumed := linesOf(t, old+"/results.jsonl"); len(resumed) != len(results) || resumed[0] != results[0] {
+				t.Errorf("the resumed sweep has the results %q", resumed)
+			}
+		}
 	})
 }
 

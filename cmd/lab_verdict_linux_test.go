@@ -115,7 +115,7 @@ func (r toyRun) file(name string) toyRun {
 }
 
 // everywhere checks that all outputs of a run that did not pass give this verdict, and
-// that check points to it.
+// that a check of its history alone points to it.
 func (r toyRun) everywhere(code int, verdict, why, junit string) toyRun {
 	r.Helper()
 	line, field := verdict+": .*"+why, `^      "verdict": "`+verdict+`"`
@@ -130,7 +130,8 @@ func (r toyRun) everywhere(code int, verdict, why, junit string) toyRun {
 	r.pinyon("report", "runs/latest", "--as", "json").want(code, field)
 	r.pinyon("report", "runs/latest", "--as", "junit").want(code, `<`+junit+` message="`+line)
 	r.pinyon("report", "runs/latest", "--as", "html").want(code, headline)
-	r.pinyon("check", "runs/latest").want(0, `^notice .*the verdict of the whole run .* is `+line, `^runs/latest: consistent`)
+	r.pinyon("check", "runs/latest").want(code, `^runs/latest: `+line)
+	r.pinyon("check", "runs/latest/history.jsonl").want(0, `^notice .*the verdict of the whole run .* is `+verdict, `: consistent`)
 	return r
 }
 
@@ -202,7 +203,8 @@ func TestToyVerdicts(t *testing.T) {
 			r.pinyon("report", "runs/latest").want(cli.ExitUnknown, "the run is incomplete")
 		},
 		"no writes": func(t *testing.T) {
-			toy(t, "run --ops 20 --option is=read-only").everywhere(cli.ExitVacuous, "vacuous", "writes was acknowledged or seen", "error")
+			toy(t, "run --ops 20 --option is=read-only").want(cli.ExitVacuous, "vacuous: .*writes was acknowledged or seen").
+				pinyon("report", "runs/latest", "--as", "junit").want(cli.ExitVacuous, `<error message="vacuous`)
 		},
 		"failed": func(t *testing.T) {
 			toy(t, "run --ops 20 --option is=bad-adapter").everywhere(cli.ExitFailure, "error", "expected one JSON object", "error")
@@ -210,7 +212,8 @@ func TestToyVerdicts(t *testing.T) {
 		"required": func(t *testing.T) {
 			r := toy(t, "run --ops 20 --require ok>1000").want(cli.ExitVacuous)
 			r.pinyon("report", "runs/latest").want(cli.ExitVacuous)
-			r.pinyon("check", "runs/latest").want(0, "the verdict of the whole run .* is vacuous")
+			r.pinyon("check", "runs/latest").want(cli.ExitVacuous)
+			r.pinyon("check", "runs/latest/history.jsonl").want(0, "the verdict of the whole run .* is vacuous")
 		},
 		"a warning allowed": func(t *testing.T) {
 			r := toy(t, "run --ops 20 --online --level eventual --oracle etcd --require complete --allow custom")
@@ -225,8 +228,12 @@ func TestToyVerdicts(t *testing.T) {
 			sweep := strings.Fields("sweep --store kvabd --seeds 1 --duration 300ms --keep-data --level eventual " +
 				"--oracle etcd --require complete")
 			r.pinyon(append(sweep, "--allow=oracle-unused,custom")...).want(0)
-			r.pinyon(append(sweep, "--allow=custom", "--allow=oracle-unused")...).want(0, "already done")
+			plan := filepath.Join(r.dir, "sweep", "planned.json") // as after an interrupt
+			must(os.WriteFile(plan, []byte(`{"cases":[{"store":"kvabd","faults":"none","seed":2}]}`), 0o644))
+			sweep = append(sweep, "--seeds=1-2")
 			r.pinyon(sweep...).want(cli.ExitUsage, "made with --allow custom,oracle-unused")
+			r.pinyon(append(sweep, "--allow=custom", "--allow=oracle-unused")...).want(0, "already done")
+			r.pinyon(sweep...).want(cli.ExitVacuous, "add --allow oracle-unused")
 		},
 		"consistent": func(t *testing.T) {
 			toy(t, "run --ops 20").want(0, "!::error|, but").pinyon("check", "runs/latest").want(0, "!own verdict")

@@ -383,7 +383,9 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	if cfg.Oracles != nil && len(cfg.Oracles) == 0 { // a header cannot forbid guessing an oracle
 		checker.Oracles = []string{"none"}
 	}
-	checked, err := pinyon.CheckFile(ctx, sum.History, checker)
+	options := checker
+	options.Allow = remark.AndQuestions(checker.Allow)
+	checked, err := pinyon.CheckFile(ctx, sum.History, options)
 	if err != nil && c.Dir != "" { // the run is kept
 		recheck := commandline.Line{Command: "pinyon check", Args: []string{cfg.Dir}}.With("require", c.Require...)
 		recheck = recheck.With("allow", checker.Allow...)

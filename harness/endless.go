@@ -25,6 +25,7 @@ import (
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/follow"
 	"pinyon/internal/pipeline/segments"
+	"pinyon/internal/remark"
 	"pinyon/internal/traits"
 )
 
@@ -250,7 +251,7 @@ func (s *continuousRun) locked(do func()) {
 // returns the result.
 func (s *continuousRun) check(ctx context.Context, header *history.Header) (r *pipeline.Result) {
 	endless := s.Endless
-	options := pipeline.Options{Allow: endless.Allow}
+	options := pipeline.Options{Allow: remark.AndQuestions(endless.Allow)}
 	if slices.Equal(s.Oracles, []string{"none"}) { // the header cannot say that hints are unwanted
 		options.Oracles = s.Oracles
 	}

@@ -128,8 +128,19 @@ func (r *Run) Verdict(v *spec.Verdict) (verdict Outcome, why string) {
 	case r.Vacuous != "" && k == spec.Consistent:
 		return Vacuous, r.Vacuous
 	}
+	// A run never asks. What the check of its history would have asked counts as not checked.
+	policy := remark.PolicyOf(r.Require, r.Allow)
 	remarks := r.Remarks
-	settled, _ := remark.PolicyOf(r.Require, r.Allow).Settle(k, &remarks) // no warning of a run is a question
+	for _, w := range v.Remarks {
+		if remark.IsQuestion(w) {
+			w.Weight = spec.Unchecked
+			remarks.AddRemarks(w)
+		}
+	}
+	if _, question := policy.Settle(k, new(v.Remarks)); question != nil && k == spec.Violation && failure == nil {
+		return Unknown, "the violation depends on what a warning says"
+	}
+	settled, _ := policy.Settle(k, &remarks)
 	return OutcomeOf(settled), strings.Join(remark.Unmet(remarks), "; ")
 }
 

@@ -3,6 +3,8 @@ package remark
 // This file is the table of the warnings about what a run has left untested.
 
 import (
+	"slices"
+
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
 )
@@ -46,4 +48,19 @@ func (k Kind) ExcusedIf(condition bool) Kind {
 		return k.Excused()
 	}
 	return k
+}
+
+// IsQuestion reports whether r asks the user for something that only they know.
+func IsQuestion(r spec.Remark) bool { return r.Weight == spec.Question || r.Weight == spec.Ambiguity }
+
+// AndQuestions returns allow with the codes of all questions. The history of a run is checked with these, because an
+// error would hide what else the run has found. report.Run.Verdict then refuses those that the user has not allowed.
+func AndQuestions(allow []string) []string {
+	codes := slices.Clone(allow)
+	for _, k := range kinds {
+		if IsQuestion(k.Warning("", "")) {
+			codes = append(codes, k.Code)
+		}
+	}
+	return codes
 }

@@ -23,6 +23,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/harness"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // Main carries out the run that the parsed command line describes: cmd, with its flags bound to f. args is empty,
@@ -200,10 +201,11 @@ func checkHistory(console *cli.Console, f *Flags, config *harness.Config, summar
 		return continuousResult(console, f, config.Dir, summary)
 	}
 	o := f.checkOptions()
+	o.Allow = remark.AndQuestions(o.Allow)
 	ctx := cli.AfterLoadContext(console.Context) // a Ctrl-C that has ended the load does not cancel the check
 	result := check.WithProgress(ctx, console, pinyon.CheckFile, summary.History, o).Report
 	result.Context = ctx // after an interrupt, the check and its explanations share one deadline
-	result.Repeat = CheckCommand(console, summary.History, o)
+	result.Repeat = CheckCommand(console, summary.History, f.checkOptions())
 	check.VerdictFirst(console, &result)
 	return result
 }

@@ -158,7 +158,9 @@ func Recheck(ctx context.Context, console *cli.Console, asked *check.Options, di
 	if cmd.Flags().Changed("budget") && !given.Has("budget") {
 		o.Checker.Budget = cli.TimeLimit(f.budget)
 	}
-	result := check.File(commandline.NewContext(ctx, withOptions(given, o.Checker)), console, &o, dir)
-	addRunFacts(ctx, &result, dir, o.Checker)
+	ofRun := o.Checker
+	o.Checker.Allow = remark.AndQuestions(ofRun.Allow)
+	result := check.File(commandline.NewContext(ctx, withOptions(given, ofRun)), console, &o, dir)
+	addRunFacts(ctx, &result, dir, ofRun)
 	return result
 }
