@@ -402,11 +402,7 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 		return err
 	}
 	v, subject := checked.Report.Verdict, checked.Report.Subject
-	faults := algo.Map(sum.Evidence, func(e Evidence) sweep.Fault {
-		return sweep.Fault{
-			Step: e.Step, Label: e.Label(), Applied: e.Applied, Verified: e.Verified, From: e.From, To: e.To,
-		}
-	})
+	faults := algo.Map(sum.Evidence, faultForSweep)
 	dialed := checked.Report.Raw.Header.Nodes
 	r.Served, r.Cuts = sweep.Served(checked.Report.Raw, dialed, faults)
 	r.Against = cfg.against(checked.Report.Raw.Header.Level, v.Level, checked.Report.Raw.Header.Oracles)
@@ -443,6 +439,10 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 		return nil // the violation stands without these details
 	}
 	return err
+}
+
+func faultForSweep(e Evidence) sweep.Fault {
+	return sweep.Fault{Step: e.Step, Label: e.Label(), Applied: e.Applied, Verified: e.Verified, From: e.From, To: e.To}
 }
 
 // allowedFor returns the codes of the warnings that a run of t may have.
