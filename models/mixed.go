@@ -586,13 +586,13 @@ func (m *mixture) refutation(ruleOf func(*spec.Subject) refuter) refuter {
 }
 
 // rowClaims implements spec.Subject.RowClaims, by asking each group about its operations in v.
-func (m *mixture) rowClaims(v *history.View) (rows []spec.RowClaims) {
+func (m *mixture) rowClaims(v *history.View, reading spec.RowReading) (rows []spec.RowClaims) {
 	for _, group := range m.byModel(v) {
 		s, own := m.soleGroup(v.Slice(group.Ops))
 		if s.RowClaims == nil {
 			continue
 		}
-		for _, row := range s.RowClaims(own) {
+		for _, row := range s.RowClaims(own, reading) {
 			for i := range row.Steps {
 				row.Steps[i].Op = group.Ops[row.Steps[i].Op]
 			}

@@ -16,7 +16,7 @@ package models
 //
 // The rule assumes nothing about rows that the initial state does not list, since logs often begin with a full table.
 // It runs while the history is bound, and leaves its result in the Subject's Refute, which the engine asks before it
-// checks anything else. transactions_rows_claims.go prepares a stricter check, which can add a warning to a pass.
+// checks anything else. transactions_rows_claims.go prepares a stricter check, which depends on the level.
 
 import (
 	"cmp"
@@ -85,14 +85,19 @@ func bindTable(e Entry, h *history.Raw, o Options) (*spec.Subject, error) {
 	return s, err
 }
 
-// addRowRule sets s.Refute if the history h breaks the rule. It adds a warning instead if h would break the rule under
-// a stricter reading.
+// deleteAnswers says what it means if a plain delete answers true.
+type deleteAnswers uint8
+
+const (
+	deletesAcknowledge deleteAnswers = iota // nothing depends on it
+	deletesMayCount                         // none answers false, but one found a deleted row if true means found
+	deletesCount                            // some answer false, so true means found
+)
+
+// addRowRule sets s.Refute if the history h breaks the rule, and otherwise s.RowClaims.
 func addRowRule(s *spec.Subject, h *history.Raw, initial initials) {
-	hasClaims, hasDeleteAnswers := findRowSteps(h)
+	hasClaims, hasTrue, hasFalse := findRowSteps(h)
 	clock := decode.NewClock(h)
-	if hasClaims {
-		s.RowClaims = func(v *history.View) []spec.RowClaims { return rowClaimsOf(h, v, initial) }
-	}
 	byTimeOrSession := func(row *rowHistory, state rowState) *rowConflict {
 		return cmp.Or(row.conflictByTime(state, clock), row.conflictBySession(state, h))
 	}
@@ -106,15 +111,22 @@ func addRowRule(s *spec.Subject, h *history.Raw, initial initials) {
 			warnOfRowOrder(s, h, rows)
 		}
 	}
-	if !hasDeleteAnswers {
-		return
+	claimer := rowClaimer{h: h, initial: initial}
+	if hasTrue {
+		if found := firstConflict(rowHistories(h, clock, initial, true), byTimeOrSession); found != nil {
+			claimer.deletes = deletesMayCount
+			s.Warnings = append(s.Warnings, remark.DeletedRowFound.Warning(
+				"a delete found a row that was gone",
+				fmt.Sprintf(`a delete of key %s answered true, although the row had been deleted. A weak level may give `+
+					`that answer from an old snapshot. If this store counts rows in its latest state, as SQL databases do, `+
+					`record such steps as "delete-existing"`, phrase.Printable(found.key.Label()))))
+		}
 	}
-	if found := firstConflict(rowHistories(h, clock, initial, true), byTimeOrSession); found != nil {
-		s.Warnings = append(s.Warnings, remark.DeletedRowFound.Warning(
-			"a delete found a row that was gone",
-			fmt.Sprintf(`a delete of key %s answered true, although the row had been deleted. That answer is not `+
-				`checked, since a weak level may give it from an old snapshot. If this store counts rows in its latest `+
-				`state, as SQL databases do, record such steps as "delete-existing"`, phrase.Printable(found.key.Label()))))
+	if hasTrue && hasFalse {
+		claimer.deletes = deletesCount
+	}
+	if hasClaims || claimer.deletes != deletesAcknowledge {
+		s.RowClaims = claimer.claimsFor(s.View)
 	}
 }
 
@@ -137,8 +149,9 @@ func warnOfRowOrder(s *spec.Subject, h *history.Raw, rows []*rowHistory) {
 }
 
 // findRowSteps is a cheap test before parsing. hasClaims is true if h has a step that says whether it found its
-// row, and hasDeleteAnswers if some delete answered true. Either may also be true for other histories.
-func findRowSteps(h *history.Raw) (hasClaims, hasDeleteAnswers bool) {
+// row, and hasTrue if some delete answered true. Either may also be true for other histories. hasFalse says that some
+// delete answered false.
+func findRowSteps(h *history.Raw) (hasClaims, hasTrue, hasFalse bool) {
 	for i := range h.Len() {
 		in := string(h.InLiteral(i))
 		// Plain reads and writes of numbers have no letter t, and most large histories have nothing else.
@@ -146,10 +159,17 @@ func findRowSteps(h *history.Raw) (hasClaims, hasDeleteAnswers bool) {
 			continue
 		}
 		hasClaims = hasClaims || strings.Contains(in, `create"`) || strings.Contains(in, `-existing"`)
-		hasDeleteAnswers = hasDeleteAnswers ||
-			strings.Contains(in, `delete"`) && strings.Contains(string(h.OutLiteral(i)), ",true]")
+		if !strings.Contains(in, `delete"`) {
+			continue
+		}
+		hasTrue = hasTrue || strings.Contains(string(h.OutLiteral(i)), ",true]")
+		steps, answered := recordedSteps(h, i)
+		for steps.Enter(); answered && !hasFalse && steps.More(); {
+			step, _ := tableFormat.nextStep(&steps) // the model has validated it
+			hasFalse = step.answer == "false"
+		}
 	}
-	return hasClaims, hasDeleteAnswers
+	return hasClaims, hasTrue, hasFalse
 }
 
 // firstConflict applies a search to both states of each row, and returns the first conflict that it finds, or nil.
@@ -173,10 +193,6 @@ func firstConflict(rows []*rowHistory, search func(*rowHistory, rowState) *rowCo
 // rowHistories collects the updates of each key. trustsDeletes says that a plain delete which answered true counts as
 // a delete-existing.
 func rowHistories(h *history.Raw, clock decode.Clock, initial initials, trustsDeletes bool) (rows []*rowHistory) {
-	type rowID struct {
-		object string
-		key    history.Literal
-	}
 	byID := map[rowID]*rowHistory{}
 	byCall := func(a, b int32) int { return clock.ByCall(int(a), int(b)) }
 	for _, op := range algo.SortedFunc(algo.Identity(h.Len()), byCall) {

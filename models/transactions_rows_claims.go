@@ -5,13 +5,15 @@ package models
 // false. With these steps added, the check of an isolation level finds what the counting in transactions_rows.go
 // misses, such as an update that counts a row which a concurrent transaction deleted.
 //
-// That check gives only a warning, because the description rests on two assumptions. A read of null is taken to have
-// found no row, although a row may hold NULL. And a row that the initial state does not list is taken to exist at
-// first only if some step found it before any could have inserted it.
+// A history may leave open whether a row exists: at the start, if the initial state does not list it, or after a write
+// of NULL. Such a row gets two registers. One is true while it may exist, and serves the steps that found it. The other
+// is false while it may be missing, and serves those that did not. So the claims hold in every correct store, unless
+// the caller asks for the likeliest reading (spec.RowReading.Guesses).
 
 import (
 	"math"
 	"slices"
+	"sync"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -19,140 +21,212 @@ import (
 	"pinyon/models/internal/decode"
 )
 
+// rowID tells the rows of all objects apart.
+type rowID struct {
+	object string
+	key    history.Literal
+}
+
+// rowStep is a step of the transaction at position x. A read of null has readsNull set, and no other meaning.
+type rowStep struct {
+	x         int32
+	readsNull bool
+	found     rowState
+	// leftAtMost is the state that the step leaves if the row exists wherever it may, and leftAtLeast if it exists only
+	// where it must. Each is rowUnknown if the step leaves the row as it is.
+	leftAtMost, leftAtLeast rowState
+	// mayNotWrite says that the step may have removed the row, but cannot count as a write.
+	mayNotWrite bool
+}
+
 // claimedRow collects what the transactions say about one row.
 type claimedRow struct {
-	spec.RowClaims
-	// nullReads are the indexes in Steps of the reads that come from a read of null, and not from a count of rows.
-	nullReads []int
-	// firstFound is the earliest end of a transaction whose first update found the row. firstInsert is the earliest
-	// start of any other transaction that may have inserted it.
-	firstFound, firstInsert int64
+	id    rowID
+	steps []rowStep
+	// finders are the transactions whose first update found the row. inserters are the others that may have inserted it.
+	finders, inserters earliest
+	updaters           int
 	// lastUpdater is the transaction of the latest update, or -1.
 	lastUpdater int32
 	// lastUpdaterFound says that the first update of that transaction found the row.
 	lastUpdaterFound bool
-	// getsNull says that a write stores null, which may or may not remove the row.
-	getsNull bool
-	// hasUncountedUpdate says that an update may or may not have inserted the row.
-	hasUncountedUpdate bool
 }
 
-// rowClaimsOf implements spec.Subject.RowClaims for v, a part of the history h. It leaves out the rows about which no
-// order could contradict the steps.
-func rowClaimsOf(h *history.Raw, v *history.View, initial initials) (claims []spec.RowClaims) {
-	type rowID struct {
-		object string
-		key    history.Literal
+// earliest has the earliest start and the earliest end of some transactions.
+type earliest struct{ start, end int64 }
+
+func (e *earliest) include(other earliest) {
+	e.start = min(e.start, other.start)
+	e.end = min(e.end, other.end)
+}
+
+// rowClaimer makes the claims about the rows of one history.
+type rowClaimer struct {
+	h       *history.Raw
+	initial initials
+	deletes deleteAnswers
+}
+
+// claimsFor returns spec.Subject.RowClaims for the subject with the View whole.
+func (c rowClaimer) claimsFor(whole *history.View) func(*history.View, spec.RowReading) []spec.RowClaims {
+	updaters := sync.OnceValue(func() map[rowID]int {
+		counts := map[rowID]int{}
+		for _, row := range c.rows(whole, spec.RowReading{}) {
+			counts[row.id] = row.updaters
+		}
+		return counts
+	})
+	return func(v *history.View, reading spec.RowReading) (claims []spec.RowClaims) {
+		reading.Guesses = reading.Guesses && v.N == whole.N
+		for _, row := range c.rows(v, reading) {
+			// Leaving out an insert would turn a correct history into a violation.
+			if v.N == whole.N || row.updaters == updaters()[row.id] {
+				claims = append(claims, row.registers(c.initial, reading.Guesses, !v.NoRealTime())...)
+			}
+		}
+		return slices.DeleteFunc(claims, cannotBeContradicted)
 	}
+}
+
+// rows collects the steps of v, a part of the history.
+func (c rowClaimer) rows(v *history.View, reading spec.RowReading) (rows []*claimedRow) {
+	never := earliest{math.MaxInt64, math.MaxInt64}
 	byID := map[rowID]*claimedRow{}
-	var rows []*claimedRow
-	clock := decode.NewClock(h)
+	clock := decode.NewClock(c.h)
+	trustsDeletes := c.deletes == deletesCount || c.deletes == deletesMayCount && reading.Guesses
 	for x := range int32(v.N) {
 		op := int(v.Ops[x])
-		start := clock.CallTime(op) - clock.MaxSkew()
-		end := clock.ReturnTime(op)
+		ran := earliest{clock.CallTime(op) - clock.MaxSkew(), clock.ReturnTime(op)}
 		if v.NoRealTime() { // the order of the file is the best guess
-			start = int64(x)
-			end = int64(x)
+			ran = earliest{int64(x), int64(x)}
 		}
-		steps, answered := recordedSteps(h, op)
+		if v.Info[x] {
+			ran.end = never.end
+		}
+		steps, answered := recordedSteps(c.h, op)
 		for steps.Enter(); steps.More(); {
 			step, _ := tableFormat.nextStep(&steps) // the model has validated it
 			readsNull := answered && (step.answer == "false" || !step.update && step.value == history.NullLiteral)
 			if !step.update && !readsNull || step.verb == verbScan {
 				continue
 			}
-			id := rowID{object: h.Key(op), key: step.key}
+			id := rowID{object: c.h.Key(op), key: step.key}
 			row := byID[id]
 			if row == nil {
-				row = &claimedRow{firstFound: math.MaxInt64, firstInsert: math.MaxInt64, lastUpdater: -1}
-				row.Key = step.key.Value()
+				row = &claimedRow{id: id, finders: never, inserters: never, lastUpdater: -1}
 				byID[id] = row
 				rows = append(rows, row)
 			}
 			if readsNull {
-				row.nullReads = append(row.nullReads, len(row.Steps))
-				row.add(x, spec.CellRead, false)
-			} else {
-				row.addUpdate(x, step, !v.Info[x], start, end)
+				row.steps = append(row.steps, rowStep{x: x, readsNull: true})
+				continue
 			}
+			if trustsDeletes && answered && step.answer == "true" {
+				step.verb = verbDeleteExisting
+			}
+			row.addUpdate(rowStepOf(step, x, !v.Info[x], reading), ran)
 		}
 	}
-	for _, row := range rows {
-		row.settleStart(initial)
-		if !row.getsNull && row.canBeContradicted() {
-			claims = append(claims, row.RowClaims)
-		}
-	}
-	return claims
+	return rows
 }
 
-func (row *claimedRow) add(x int32, kind spec.CellKind, exists bool) {
-	row.Steps = append(row.Steps, spec.RowClaim{Op: x, Kind: kind, Exists: exists})
-}
-
-// addUpdate adds a step that changes the row. Its transaction is x, which ran from start to end.
-func (row *claimedRow) addUpdate(x int32, step textStep, committed bool, start, end int64) {
-	found := rowUnknown
-	switch step.verb {
-	case verbCreate:
-		found = rowAbsent
-	case verbUpdateExisting, verbDeleteExisting:
-		found = rowPresent
-	}
+// rowStepOf describes an update of the transaction x.
+func rowStepOf(step textStep, x int32, committed bool, reading spec.RowReading) rowStep {
+	s := rowStep{x: x, found: rowUpdateOf(step, 0, committed).found, leftAtMost: rowPresent, leftAtLeast: rowPresent}
 	deletes := step.verb == verbDelete || step.verb == verbDeleteExisting
-	row.getsNull = row.getsNull || step.value == history.NullLiteral
-	row.hasUncountedUpdate = row.hasUncountedUpdate || step.verb == verbUpdate
-	if committed && found != rowUnknown {
-		row.add(x, spec.CellRead, found == rowPresent)
+	switch {
+	// It may have found no row in its snapshot, and then does not conflict with a concurrent insert.
+	case deletes && !committed && !reading.IsSerial && !reading.Guesses:
+		s.leftAtMost = rowUnknown
+		s.leftAtLeast = rowUnknown
+		s.mayNotWrite = true
+	case deletes:
+		s.leftAtMost = rowAbsent
+		s.leftAtLeast = rowAbsent
+	case step.value == history.NullLiteral: // to the model that is no row, but an SQL row may hold NULL
+		s.leftAtLeast = rowAbsent
+	case step.verb == verbUpdate: // in most stores it does nothing to a missing row, but in some it inserts one
+		s.leftAtLeast = rowUnknown
 	}
-	if step.verb != verbUpdateExisting {
-		row.add(x, spec.CellWrite, !deletes)
-	}
+	return s
+}
+
+// addUpdate adds a step that changes the row, and whose transaction ran at the given time.
+func (row *claimedRow) addUpdate(s rowStep, ran earliest) {
+	row.steps = append(row.steps, s)
 	// Only a transaction's first update can find the initial state.
-	if x != row.lastUpdater {
-		row.lastUpdater = x
-		row.lastUpdaterFound = found == rowPresent && committed
+	if s.x != row.lastUpdater {
+		row.updaters++
+		row.lastUpdater = s.x
+		row.lastUpdaterFound = s.found == rowPresent
 	}
 	switch {
 	// Even if this transaction deletes the row and inserts it again, it was not the first to insert it.
 	case row.lastUpdaterFound:
-		row.firstFound = min(row.firstFound, end)
-	case found != rowPresent && !deletes:
-		row.firstInsert = min(row.firstInsert, start)
+		row.finders.include(ran)
+	case s.found == rowPresent, s.leftAtMost != rowPresent:
+	case s.leftAtLeast == rowUnknown: // no later step is sure to find what this one left
+		row.inserters.start = min(row.inserters.start, ran.start)
+	default:
+		row.inserters.include(ran)
 	}
 }
 
-// settleStart decides whether the row exists at first, and removes the reads that say nothing new or may be wrong.
-func (row *claimedRow) settleStart(initial initials) {
+// registers returns the row as one register, or as two if its existence is ever in doubt.
+func (row *claimedRow) registers(initial initials, guesses, hasRealTime bool) []spec.RowClaims {
+	key := row.id.key.Value()
 	// One initial value for all keys says what they read as, but not which rows exist.
-	isListed := initial.all == history.Absent && initial.initialValue(row.Key) != history.Null
-	isAssumed := !isListed && row.firstFound < row.firstInsert
-	row.ExistsAtFirst = isListed || isAssumed
-	var kept []spec.RowClaim
-	for i, s := range row.Steps {
-		_, isNullRead := slices.BinarySearch(row.nullReads, i)
-		switch {
-		// The model checks a read of null. But it takes an unlisted row to be missing at first.
-		case isNullRead && !isAssumed:
-		// The update counts as an insert here. If it found no row and did nothing, a later create is right.
-		case s.Kind == spec.CellRead && !s.Exists && row.hasUncountedUpdate:
-		default:
-			kept = append(kept, s)
+	isListed := initial.all == history.Absent && initial.initialValue(key) != history.Null
+	// An unlisted row may be from before the log, but no statement finds that version once the row has been written.
+	mayBeFound := !hasRealTime || row.finders.start <= row.inserters.end
+	atMost := spec.RowClaims{Key: key, ExistsAtFirst: isListed || mayBeFound}
+	atLeast := spec.RowClaims{Key: key, ExistsAtFirst: isListed}
+	isAssumed := guesses && !isListed && row.finders.end < row.inserters.start
+	if guesses {
+		atMost.ExistsAtFirst = isListed || isAssumed
+		atLeast.ExistsAtFirst = atMost.ExistsAtFirst
+	}
+	isCertain := atMost.ExistsAtFirst == atLeast.ExistsAtFirst &&
+		algo.All(row.steps, func(s rowStep) bool { return s.leftAtMost == s.leftAtLeast && !s.mayNotWrite })
+	ifFound, ifMissed := &atMost, &atLeast
+	if isCertain {
+		ifMissed = ifFound
+	}
+	add := func(to *spec.RowClaims, x int32, kind spec.CellKind, state rowState) {
+		if state != rowUnknown {
+			to.Steps = append(to.Steps, spec.RowClaim{Op: x, Kind: kind, Exists: state == rowPresent})
 		}
 	}
-	row.Steps = kept
+	for _, s := range row.steps {
+		switch {
+		case s.found == rowPresent:
+			add(ifFound, s.x, spec.CellRead, rowPresent)
+		// The model checks a read of null. But it takes an unlisted row to be missing at first.
+		case s.found == rowAbsent, s.readsNull && isAssumed:
+			add(ifMissed, s.x, spec.CellRead, rowAbsent)
+		}
+		if s.leftAtMost != s.found {
+			add(ifFound, s.x, spec.CellWrite, s.leftAtMost)
+		}
+		if !isCertain {
+			add(ifMissed, s.x, spec.CellWrite, s.leftAtLeast)
+		}
+	}
+	if slices.ContainsFunc(row.steps, func(s rowStep) bool { return s.mayNotWrite }) {
+		return []spec.RowClaims{atMost}
+	}
+	return []spec.RowClaims{atMost, atLeast}
 }
 
-// canBeContradicted reports whether some read might not find what it says, in some order of the transactions. That is
-// not so if all steps agree with the initial state, or if a single statement is the only one to change it.
-func (row *claimedRow) canBeContradicted() bool {
+// cannotBeContradicted reports whether each read finds what it says, in any order of the transactions. That is so if
+// all steps agree with the initial state, or if a single statement is the only one to change it.
+func cannotBeContradicted(row spec.RowClaims) bool {
 	reads := algo.Count(row.Steps, func(s spec.RowClaim) bool { return s.Kind == spec.CellRead })
 	differing := algo.Count(row.Steps, func(s spec.RowClaim) bool { return s.Exists != row.ExistsAtFirst })
 	if reads == 0 || differing == 0 {
-		return false
+		return true
 	}
 	first := row.Steps[0]
 	isOneStatement := len(row.Steps) == 2 && reads == 1 && first.Kind == spec.CellRead && first.Op == row.Steps[1].Op
-	return !isOneStatement || first.Exists != row.ExistsAtFirst
+	return isOneStatement && first.Exists == row.ExistsAtFirst
 }

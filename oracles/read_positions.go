@@ -65,7 +65,8 @@ func (n *numberedView) exactPositions(p *places, c *order.Clock) *order.Position
 		// An attempt to write may report where it ended, and not what it saw.
 		return !effect.Refused && !rewrites(effect) && !(u.mayPrecede(u.deletes, log, op) && mayBeAbsent)
 	}
-	return &order.Positions{IsExact: isExact, Describe: p.describe}
+	isNumbered := func(op int32) bool { return unnumbered().isNumbered[op] }
+	return &order.Positions{IsExact: isExact, IsNumbered: isNumbered, Describe: p.describe}
 }
 
 // logOf returns the same number for the operations whose positions can be compared.
@@ -87,6 +88,8 @@ type unnumberedWrites struct {
 	anywhere, deletes map[int32]int32
 	at                map[logAndPosition]bool
 	realTime          func() *order.Clock
+	// isNumbered marks the other writes that are pending or have no position.
+	isNumbered map[int32]bool
 }
 
 // add makes op the write of a log in first, unless another was called before it.
@@ -106,6 +109,7 @@ func (u *unnumberedWrites) mayPrecede(first map[int32]int32, log, read int32) bo
 func (n *numberedView) findUnnumberedWrites(p *places, c *order.Clock) *unnumberedWrites {
 	u := &unnumberedWrites{
 		anywhere: map[int32]int32{}, deletes: map[int32]int32{}, at: map[logAndPosition]bool{}, realTime: n.realTime,
+		isNumbered: map[int32]bool{},
 	}
 	isNeverNumbered := n.neverNumbered(c.In)
 	for op := range int32(n.N) {
@@ -120,6 +124,8 @@ func (n *numberedView) findUnnumberedWrites(p *places, c *order.Clock) *unnumber
 			u.add(u.deletes, log, op)
 		case !p.about(op) || isNeverNumbered[n.F[op]] || n.countsAsIdle(op) || n.needsNoPosition(op):
 			u.add(u.anywhere, log, op)
+		default:
+			u.isNumbered[op] = true
 		}
 	}
 	return u

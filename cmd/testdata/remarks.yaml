@@ -209,7 +209,7 @@ default-unit:
       2,get,k,1,500,510
 
 deleted-row-found:
-  status: 3
+  status: 0
   check: h.jsonl --level read-committed
   files:
     h.jsonl: |
@@ -782,7 +782,7 @@ retry-results-differ:
       {"process":"a","f":"add-and-get","key":"y","in":1,"out":2,"request":"s","invoke":6,"return":7,"outcome":"ok"}
 
 row-counts-contradict:
-  status: 3
+  status: 65
   check: h.jsonl --level read-committed
   files:
     h.jsonl: |
@@ -791,7 +791,7 @@ row-counts-contradict:
 
 row-counts-unchecked:
   status: 3
-  test: internal/pipeline TestRowCountsAreLeftOutOfACheckForTheVerdictAlone
+  test: internal/pipeline TestRowCountsThatCannotBeDecidedAreUnchecked
   asserts: remark.RowCountsUnchecked.Is
 
 row-order-unchecked:

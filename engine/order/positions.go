@@ -12,6 +12,9 @@ type Positions struct {
 	// IsExact selects the completed reads of which that is true. It is asked about any operation with a position. It is
 	// false of a read if the state may have changed there without a new position.
 	IsExact func(op int32) bool
+	// IsNumbered selects the writes that get a new position whenever they change something. It is asked about those that
+	// are pending or have no position. If it is nil, that is known of none.
+	IsNumbered func(op int32) bool
 	// Describe returns the hints of an operation for people, such as "index 5".
 	Describe func(op int32) string
 
@@ -53,13 +56,23 @@ func (s *Source) IsExactRead(op int32) bool {
 	return s.HasPosition(op) && s.Positions.IsExact(op)
 }
 
+// LogOfUnplacedWrite returns the group of a write, or -1 if that is unknown. isNumbered says that the write is pending
+// or has no position, but got a new one in that group if it changed something.
+func (s *Source) LogOfUnplacedWrite(op int32) (group int32, isNumbered bool) {
+	if within := s.Relation.(*Clock).Within; within != nil {
+		group = within[op]
+	}
+	return group, group >= 0 && s.Positions.IsNumbered != nil && s.Positions.IsNumbered(op)
+}
+
 // slice returns the Positions of the operations keep. p may be nil.
 func (p *Positions) slice(keep []int32) *Positions {
 	if p == nil {
 		return nil
 	}
 	return &Positions{
-		IsExact:  func(op int32) bool { return p.IsExact(keep[op]) },
-		Describe: func(op int32) string { return p.Describe(keep[op]) },
+		IsExact:    func(op int32) bool { return p.IsExact(keep[op]) },
+		IsNumbered: func(op int32) bool { return p.IsNumbered != nil && p.IsNumbered(keep[op]) },
+		Describe:   func(op int32) string { return p.Describe(keep[op]) },
 	}
 }

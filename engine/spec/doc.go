@@ -80,4 +80,4 @@ package spec
 // A model may also have a rule that holds at every level (spec.Subject.Refute), such as that an SQL insert creates its
 // row. It is applied before the strategies. RefuteLinearizable is for a rule that holds only at the levels that equal
 // linearizability, such as that etcd's compactions advance. After a pass at an isolation level above read-uncommitted,
-// a second check adds a register for the existence of each row (spec.RowClaims), and warns if the history then fails.
+// a second check adds a register for the existence of each row (spec.RowClaims), and must pass too.

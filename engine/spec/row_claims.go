@@ -10,6 +10,17 @@ import (
 	"pinyon/engine/history"
 )
 
+// RowReading says what the claims about rows may take for granted. With the zero value, they hold in any correct store.
+type RowReading struct {
+	// IsSerial says that each transaction finds the latest state of its rows.
+	IsSerial bool
+	// Guesses asks for the likeliest answer wherever the history leaves one open: that no row holds NULL, that an
+	// unlisted row exists at first only if it was found before any insert, and that a delete's true means found.
+	Guesses bool
+
+	_ struct{}
+}
+
 // RowClaims is the existence of one row, as a register of its own.
 type RowClaims struct {
 	Key history.Value

@@ -255,7 +255,7 @@ type Subject struct {
 	RefuteLinearizable func(v *history.View) *Proof
 	// RowClaims returns what the transactions of v, the View or a Slice of it, say about whether their rows existed.
 	// The Machine does not check that. RowClaims may be nil.
-	RowClaims func(v *history.View) []RowClaims
+	RowClaims func(v *history.View, reading RowReading) []RowClaims
 	// OnDemand says that the model asks for keys as its steps need them. The View then has the whole service as one
 	// object, and ServiceOf gives the keys.
 	OnDemand bool

@@ -38,6 +38,9 @@ type Result struct {
 	OnlyAnalyses bool
 	// DigestDiffers says that the proof was refused because it was made for other operations.
 	DigestDiffers bool
+	// Unshown names what the history requires of a pass beyond its evidence, which is right otherwise. It is "" unless
+	// that alone makes the proof not checkable.
+	Unshown string
 }
 
 func refuse(format string, args ...any) Result {
@@ -114,7 +117,13 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 			sequential.Level = "sequential"
 			return sequential.checkEvidence(s, extra)
 		}
-		return f.checkWeak(s, l, extra)
+		r, err := f.checkWeak(s, l, extra)
+		// This evidence has no order that could show where such a write stands among the reads of different keys.
+		if p := f.byPositions; err == nil && r.Answer == Accepted && f.Verdict != spec.Violation.String() &&
+			p != nil && len(s.View.KeyName) > 1 && p.hasUnplacedWrite() {
+			r = unshown(unshownPositions)
+		}
+		return r, err
 	}
 	d, err := f.define()
 	if err != nil {
@@ -159,7 +168,10 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 		f.byPositions.hardOrder = func(a, b int32) bool { return c.Holds(s.View, a, b) || c.extra != nil && c.extra(a, b) }
 	}
 	r, err := c.parts()
-	return f.unlessInDoubt(r), err
+	if r = f.unlessInDoubt(r); err == nil && r.Answer == Accepted && f.Verdict != spec.Violation.String() {
+		r = c.unlessUnshown(r)
+	}
+	return r, err
 }
 
 // define returns the definition of the file's level.
@@ -338,20 +350,33 @@ func (c *checker) part(p *FilePart, kind spec.Kind, members []int32) (Result, er
 	if failsAnalysis(c.subject, members) {
 		return Result{}, nil
 	}
-	if r, done := c.transactions(p, kind, members); done {
-		return r, nil
+	withRows, hasClaims := c.refuteRows(p, members)
+	if hasClaims && withRows.Answer == Accepted {
+		return withRows, nil
+	}
+	r := c.refuteSteps(p, members)
+	if hasClaims && r.Answer == Refused && len(p.Cycle)+len(p.Core)+len(p.Hints) == 0 {
+		return withRows, nil // the steps alone may well be allowed
+	}
+	return r, nil
+}
+
+// refuteSteps checks the evidence of a violation against the model's steps.
+func (c *checker) refuteSteps(p *FilePart, members []int32) Result {
+	if r, done := c.transactions(p, spec.Violation, members); done {
+		return r
 	}
 	if c.Parts == nil {
-		return c.violation(p, members), nil
+		return c.violation(p, members)
 	}
 	for _, d := range c.Parts {
 		if d.Name == p.Level {
 			one := *c
 			one.Definition = d
-			return one.violation(p, members), nil
+			return one.violation(p, members)
 		}
 	}
-	return refuse("%s does not say which of the levels of %s it breaks", proofOf(p.Key), c.Name), nil
+	return refuse("%s does not say which of the levels of %s it breaks", proofOf(p.Key), c.Name)
 }
 
 // ordersOf checks the witnesses of a level that is several, one for each.

@@ -1,7 +1,9 @@
 package verify
 
 import (
+	"context"
 	"fmt"
+	"slices"
 
 	"pinyon/engine/spec"
 	"pinyon/internal/leveldef"
@@ -74,6 +76,9 @@ func (c *checker) violation(p *FilePart, members []int32) Result {
 // exhaustWeak is exhaust for a level without a single order; r is what the
 // file's own evidence gave.
 func (f *File) exhaustWeak(s *spec.Subject, extra func(a, b int32) bool, r Result) Result {
+	if r.Answer == NotCheckable && f.Verdict == spec.Violation.String() && hasResultWithoutState(s) {
+		return Result{}
+	}
 	if r.Answer != NotCheckable || f.TryViews == nil || f.byPositions != nil ||
 		extra != nil && f.TrySession == nil || f.Verdict != spec.Violation.String() {
 		return r
@@ -102,4 +107,28 @@ func (f *File) allowsAsSequential(s *spec.Subject) bool {
 	sequential, _ := leveldef.Define("sequential") // a built-in level
 	allowed, err := f.TryOrders(s, sequential, nil)
 	return allowed && err == nil
+}
+
+// hasResultWithoutState reports whether a completed operation is illegal in every state that the operations of its key
+// can reach, in any order and with any repeats. It skips the keys that have many states.
+func hasResultWithoutState(s *spec.Subject) bool {
+	const maxStates = 64
+	machine := spec.Deterministic(s.Machine(context.Background(), s.View, false))
+	for key, ops := range s.View.Keys() {
+		states := []int32{machine.Init(int32(key))}
+		fits := map[int32]bool{}
+		for i := 0; i < len(states) && len(states) <= maxStates; i++ {
+			for _, x := range ops {
+				next, isLegal := machine.Step(states[i], x)
+				fits[x] = fits[x] || isLegal
+				if isLegal && len(states) <= maxStates && !slices.Contains(states, next) {
+					states = append(states, next)
+				}
+			}
+		}
+		if len(states) <= maxStates && slices.ContainsFunc(ops, func(x int32) bool { return !fits[x] && !s.View.Info[x] }) {
+			return true
+		}
+	}
+	return false
 }

@@ -4,6 +4,7 @@ package verify
 // The pairs of the oracles put the read between those writes and the later ones. Here is the rest:
 //
 //   - Two reads of one key at one position see the same state.
+//   - A change that follows a read has a higher position, so nothing at the read's position follows it (unshown.go).
 //   - The session guarantees ask for one order of all operations. A read sees the state that an earlier operation of
 //     its session left or saw, or a later one. It does not see a write that its own process makes later.
 //   - The snapshot of a read-only transaction holds all commits that the hints put before it (positions_sources.go).
@@ -27,6 +28,9 @@ type Positions interface {
 	OccupiesPosition(op int32) bool
 	// IsExactRead reports whether an operation returned the state after exactly the writes up to its position.
 	IsExactRead(op int32) bool
+	// LogOfUnplacedWrite returns the group of a write. isNumbered says that it is pending or has no position, but got a
+	// new one there if it changed something.
+	LogOfUnplacedWrite(op int32) (group int32, isNumbered bool)
 }
 
 // positioned is a history with exact positions, at a level with these session guarantees.

@@ -16,8 +16,6 @@ const (
 	doubtOfSeveralLogs = "a key has positions in several logs, and may have changed between two reads of one position"
 	doubtOfObstacle    = "a key changes between two operations that must have seen one state of it, " +
 		"and another operation may keep them apart"
-	doubtOfAttempt = "a pending write takes effect between a read and a later write that reports the position " +
-		"of that read"
 	doubtOfDisclaimer = "the check could not tell whether the operations at one position saw the same writes"
 )
 
@@ -37,35 +35,6 @@ func (f *File) unlessInDoubt(r Result) Result {
 		return cannot(doubtOfDisclaimer)
 	}
 	return r
-}
-
-// hasLateAttempt reports whether a pending write changes the key between an exact read and a later attempt to write at
-// the same position. The read lacks that write, so the attempt cannot have seen it. But the order of a pass need not
-// have each read in its true place.
-func (r *replay) hasLateAttempt(key int32, of Positions) bool {
-	v := r.view
-	type logPosition struct {
-		log      int32
-		position int64
-	}
-	changesBefore := map[logPosition]int{} // the pending changes before the position's first exact read
-	changes := 0
-	for i, op := range r.ops[key] {
-		log, position, isPlaced := of.PositionOf(op)
-		before, wasRead := changesBefore[logPosition{log, position}]
-		switch {
-		case v.Info[op]:
-			if i > 0 && r.changes[key][i] > r.changes[key][i-1] {
-				changes++
-			}
-		case !isPlaced || of.OccupiesPosition(op) || !wasRead && !of.IsExactRead(op):
-		case !wasRead:
-			changesBefore[logPosition{log, position}] = changes
-		case before < changes && r.isAttempt(op) && !r.hasSeveralKeys(op):
-			return true
-		}
-	}
-	return false
 }
 
 // isAttempt reports whether op tried to write, whatever came of that.

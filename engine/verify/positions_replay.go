@@ -21,7 +21,8 @@ type replay struct {
 	// a position. changes counts all that changed the state. pendingWrites counts those that are pending, whatever they
 	// changed.
 	states, epochs, changes, pendingWrites map[int32][]int32
-	index                                  map[int32]int // by operation, into those lists
+	index                                  map[int32]int  // by operation, into those lists
+	isChange                               map[int32]bool // by operation
 	// sameAs is a union-find forest of the operations that must have seen one state. A root leads to itself.
 	sameAs map[int32]int32
 	// seenBy has, for an operation of sameAs, reads without a position that stand before it, although they must see it.
@@ -39,6 +40,7 @@ func (p *positioned) newReplay(machine spec.Machine) *replay {
 		changes:       map[int32][]int32{},
 		pendingWrites: map[int32][]int32{},
 		index:         map[int32]int{},
+		isChange:      map[int32]bool{},
 		sameAs:        map[int32]int32{},
 		seenBy:        map[int32][]int32{},
 	}
@@ -78,11 +80,8 @@ func (p *positioned) admits(machine spec.Machine, order []int32, isStrict, compa
 	if r.someSessionGoesBack(isStrict) {
 		return false
 	}
-	for key := range r.ops {
-		hasLateAttempt := func(of Positions) bool { return r.hasLateAttempt(key, of) }
-		if !isStrict && slices.ContainsFunc(p.positions, hasLateAttempt) {
-			p.doubt = doubtOfAttempt
-		}
+	if isStrict && comparesReads && !p.mayExcuse && r.splitsPosition(func(_, _ []int32) bool { return true }) {
+		return false
 	}
 	fails := func(key int32) bool { return !r.groupsMeet(key) }
 	return len(r.sameAs) == 0 || !slices.ContainsFunc(slices.Sorted(maps.Keys(r.ops)), fails)
@@ -161,8 +160,11 @@ func (r *replay) step(x int32) {
 	if next, isLegal := r.machine.Step(state, x); isLegal {
 		if !r.view.Read[x] && !spec.MayLeaveUnchanged(r.machine, state, x, next) {
 			changes++
+			r.isChange[x] = true
 		}
 		state = next
+	} else if !r.view.Read[x] { // in a commit order, it may have read an older snapshot
+		r.isChange[x] = true
 	}
 	r.indexInOrder[x] = len(r.order)
 	r.order = append(r.order, x)

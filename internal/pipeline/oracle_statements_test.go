@@ -134,14 +134,14 @@ func TestAMissedWriteIsFoundThroughOtherOperations(t *testing.T) {
 func TestAPositionHoldsTheSameWritesForAllKeys(t *testing.T) {
 	const rows = `0 put m 1 - "commit_ts":4; 0 get l - null "commit_ts":5; 1 put k 1 ? -; 0 get k - 1 "commit_ts":`
 	o := modelAndOracle("kv", "commit-order")
-	wantVerdict(t, o, "consistent: not held to one state", rows+"5")
+	wantVerdict(t, o, "violation", rows+"5")
 	wantVerdict(t, o, "consistent", rows+"6")
 	// Here only session order puts a read before the pending write, and that read is not the first at its position.
 	o.Level = "sequential"
-	wantVerdict(t, o, "consistent: not held to one state", `0 put m 1 - "commit_ts":4; 2 get m - 1 "commit_ts":5; `+
+	wantVerdict(t, o, "violation", `0 put m 1 - "commit_ts":4; 2 get m - 1 "commit_ts":5; `+
 		`1 get l - null "commit_ts":5; 1 put k 1 ? -; 0 get k - 1 "commit_ts":5`)
 	// Here the order leads through a read without a hint.
-	wantVerdict(t, o, "consistent: not held to one state", `0 put m 1 - "commit_ts":4; 1 get l - null "commit_ts":5; `+
+	wantVerdict(t, o, "violation", `0 put m 1 - "commit_ts":4; 1 get l - null "commit_ts":5; `+
 		`1 put k 1 ? -; 3 get k - 1 -; 3 put j 1 ? -; 0 get j - 1 "commit_ts":5`)
 	o.Level = "causal-convergence"
 	wantVerdict(t, o, "consistent: not held to one state", `0 put m 1 - "commit_ts":4; 1 get l - null "commit_ts":5; `+
@@ -151,9 +151,9 @@ func TestAPositionHoldsTheSameWritesForAllKeys(t *testing.T) {
 func TestACompletedWriteWithoutAHintSplitsNoPosition(t *testing.T) {
 	const first = `0 put m 1 - "commit_ts":4; 0 get l - null "commit_ts":5; `
 	o := modelAndOracle("kv", "commit-order")
-	wantVerdict(t, o, "consistent: not held to one state", first+`1 put k 1 - -; 0 get k - 1 "commit_ts":5`)
+	wantVerdict(t, o, "violation", first+`1 put k 1 - -; 0 get k - 1 "commit_ts":5`)
 	wantVerdict(t, o, "consistent", first+`1 put k 1 - -; 0 get k - 1 "commit_ts":6`)
-	wantVerdict(t, o, "consistent: not held to one state", first+`1 delete m - - -; 0 get m - null "commit_ts":5`)
+	wantVerdict(t, o, "violation", first+`1 delete m - - -; 0 get m - null "commit_ts":5`)
 	wantVerdict(t, o, "consistent", first+`1 delete k - - -; 0 get k - null "commit_ts":5`) // it changed nothing
 }
 
@@ -163,7 +163,7 @@ func TestAWriteSplitsNoPositionOfAnotherShard(t *testing.T) {
 	const rows = `0 put a 1 - "seq":4,"shard":1; 0 get a - 1 "seq":5,"shard":1; 1 put b 1 ? -; ` +
 		`0 get b - 1 "seq":5,"shard":N; 0 get a - 1 "seq":5,"shard":1`
 	wantVerdict(t, o, "consistent", strings.Replace(rows, "N", "2", 1))
-	wantVerdict(t, o, "consistent: not held to one state", strings.Replace(rows, "N", "1", 1))
+	wantVerdict(t, o, "violation", strings.Replace(rows, "N", "1", 1))
 }
 
 func TestAnExplanationShowsAWriteThatKeptItsValue(t *testing.T) {

@@ -39,16 +39,14 @@ func TestRemarksOfOwnCodeAreCustom(t *testing.T) {
 	}
 }
 
-func TestRowCountsAreLeftOutOfACheckForTheVerdictAlone(t *testing.T) {
-	full := checkSerial(t, "rw-register", "read-committed", `[["create","x",1]]`, `[["r","x",1],["update-existing","x",2]]`)
-	d, err := pinyon.Options{Level: "read-committed"}.Resolve(nil)
-	if err != nil {
-		t.Fatal(err)
+func TestRowCountsThatCannotBeDecidedAreUnchecked(t *testing.T) {
+	full := checkSerial(t, "rw-register", "serializable", `[["create","x",1]]`, `[["r","x",1],["update-existing","x",2]]`)
+	s := *full.Report.Subject
+	s.RowClaims = func(*history.View, spec.RowReading) []spec.RowClaims { // the checker takes no cell that is used in two ways
+		return []spec.RowClaims{{Steps: []spec.RowClaim{{Op: 0, Kind: spec.CellWrite}, {Op: 1, Kind: spec.CellAppend}}}}
 	}
-	for _, isMute := range []bool{false, true} {
-		v, err := consistency.CheckSubject(t.Context(), full.Report.Subject, d.Level, consistency.Options{Mute: isMute})
-		if err != nil || v.Kind != spec.Consistent || slices.ContainsFunc(v.Warnings(), remark.RowCountsUnchecked.Is) != isMute {
-			t.Errorf("with Mute %v, got %+v, %v", isMute, v, err)
-		}
+	v, err := consistency.CheckSubject(t.Context(), &s, full.Report.CheckedLevel, consistency.Options{})
+	if err != nil || v.Kind != spec.Consistent || !slices.ContainsFunc(v.Warnings(), remark.RowCountsUnchecked.Is) {
+		t.Errorf("got %+v, %v", v, err)
 	}
 }

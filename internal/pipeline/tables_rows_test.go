@@ -1,6 +1,7 @@
 package pipeline_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -37,17 +38,21 @@ func TestRowCountsAreChecked(t *testing.T) {
 // too.
 func checkSerial(t *testing.T, model, level string, transactions ...string) *pinyon.Result {
 	t.Helper()
+	r, err := trySerial(t, model, level, transactions...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+func trySerial(t *testing.T, model, level string, transactions ...string) (*pinyon.Result, error) {
 	text := `{"pinyon":"history","version":1}` + "\n"
 	for i, steps := range transactions {
 		at := string(rune('1' + i))
 		text += `{"process":` + at + `,"f":"txn","in":` + steps + `,"out":` + steps + `,"invoke":` + at + `0,"return":` +
 			at + `5,"outcome":"ok"}` + "\n"
 	}
-	r, err := checkFileAllowing(t.Context(), "-", pinyon.Options{Model: model, Level: level, Stdin: strings.NewReader(text)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return r
+	return pinyon.CheckFile(t.Context(), "-", pinyon.Options{Model: model, Level: level, Stdin: strings.NewReader(text)})
 }
 
 func TestPlainDeleteOfAMissingRowGetsAWarning(t *testing.T) {
@@ -89,30 +94,44 @@ func TestRowCountsAreComparedWithReadsAndCommits(t *testing.T) {
 		missingThenUpdated = `[["r","x",null],["update-existing","x",1]]`
 		updated            = `[["update-existing","x",2]]`
 		read               = `[["r","y",null]]`
+		written            = `[["w","x",5]]`
+		deleted            = `[["delete","x",true]]`
+		notDeleted         = `[["delete","y",false]]`
+		passes             = "consistent"
+		asks               = "[row-counts-contradict]"
+		fails              = "wrong row count"
 	)
 	for _, c := range []struct {
 		name, level  string
 		transactions []string
-		warns        bool
+		want         string
 	}{
-		{"an update of no row", "strict-serializable", []string{missingThenUpdated}, true},
-		{"nobody inserts the row", "read-committed", []string{missingThenUpdated}, true},
-		{"an insert after the select", "read-committed", []string{`[["create","x",5]]`, missingThenUpdated}, false},
-		{"an insert after the snapshot", "snapshot-isolation", []string{`[["create","x",5]]`, missingThenUpdated}, true},
-		{"an update after an old snapshot", "read-atomic", []string{`[["create","x",5]]`, missingThenUpdated}, false},
-		{"a row from before the log", "strict-serializable", []string{updated, read}, false},
+		{"an update of no row", "strict-serializable", []string{missingThenUpdated}, asks},
+		{"nobody inserts the row", "read-committed", []string{missingThenUpdated}, asks},
+		{"an insert after the select", "read-committed", []string{`[["create","x",5]]`, missingThenUpdated}, passes},
+		{"an insert after the snapshot", "snapshot-isolation", []string{`[["create","x",5]]`, missingThenUpdated}, fails},
+		{"an update after an old snapshot", "read-atomic", []string{`[["create","x",5]]`, missingThenUpdated}, passes},
+		{"a row from before the log", "strict-serializable", []string{updated, read}, passes},
 		{"such a row, replaced", "strict-serializable",
-			[]string{`[["delete-existing","x",null],["create","x",1]]`, updated, read}, false},
+			[]string{`[["delete-existing","x",null],["create","x",1]]`, updated, read}, passes},
 		{"a row that holds null", "strict-serializable",
-			[]string{`[["update-existing","x",null]]`, missingThenUpdated}, false},
+			[]string{`[["w","x",null]]`, missingThenUpdated}, passes},
 		{"a delete of no row", "strict-serializable",
-			[]string{`[["r","x",null]]`, `[["delete-existing","x",null]]`}, true},
+			[]string{`[["r","x",null]]`, `[["delete-existing","x",null]]`}, asks},
 		{"an update that may have found no row", "strict-serializable",
-			[]string{`[["update","x",1]]`, `[["create","x",2]]`, read}, false},
+			[]string{`[["update","x",1]]`, `[["create","x",2]]`, read}, passes},
+		{"a row that comes back", "strict-serializable", []string{written, `[["delete","x",null]]`, updated, read}, fails},
+		{"deleted twice", "snapshot-isolation", []string{written, notDeleted, deleted, deleted}, fails},
+		{"deleted again in an old snapshot", "read-committed", []string{written, notDeleted, deleted, deleted}, passes},
+		{"deletes that always answer true", "strict-serializable", []string{written, deleted, deleted, read}, asks},
 	} {
-		r := checkSerial(t, "rw-register", c.level, c.transactions...)
-		if warns := strings.Contains(r.String(), "say they found"); r.Kind != pinyon.Consistent || warns != c.warns {
-			t.Errorf("%s: %v", c.name, r)
+		r, err := trySerial(t, "rw-register", c.level, c.transactions...)
+		got := fmt.Sprint(err)
+		if err == nil {
+			got = r.String()
+		}
+		if isPass := err == nil && r.Kind == pinyon.Consistent; isPass != (c.want == passes) || !strings.Contains(got, c.want) {
+			t.Errorf("%s: want %s, got %s", c.name, c.want, got)
 		}
 	}
 }

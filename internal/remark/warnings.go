@@ -103,12 +103,12 @@ var (
 		"A class of a level file matches no operation, and the verdict might change if it did.")
 	AnalysisIncomplete = unchecked("analysis-incomplete", Passes, AnyWindow,
 		"An analysis, such as `set-full`, could apply only some of its tests.")
-	DeletedRowFound = unchecked("deleted-row-found", Passes, AnyWindow,
-		"A delete found a row that had been deleted, which a weak level may allow.")
+	DeletedRowFound = caution("deleted-row-found", Passes, AnyWindow,
+		"A delete found a row that had been deleted, which the level allows.")
 	RowOrderUnchecked = question("row-order-unchecked", Passes, AnyWindow,
 		"A table without times passes only if its rows are out of order.")
-	RowCountsContradict = unchecked("row-counts-contradict", Passes, AnyWindow,
-		"No order explains which rows the inserts, updates and deletes found.")
+	RowCountsContradict = question("row-counts-contradict", Passes, AnyWindow,
+		"Only an unlisted first row, a NULL or a delete that always answers true explains which rows were found.")
 	RowCountsUnchecked = unchecked("row-counts-unchecked", Passes, AnyWindow,
 		"It was not fully checked which rows the inserts, updates and deletes found.")
 	FracturedReadAllowed = caution("fractured-read-allowed", Passes, AnyWindow,

@@ -38,6 +38,7 @@ const (
 	HintsConflict    = "hints contradict each other"
 	HintsAgainstTime = "hints contradict real time"
 	HintsAgainstOwn  = "hints contradict session order"
+	WrongRowCount    = "wrong row count"
 	Impossible       = "impossible result"
 )
 
@@ -117,6 +118,8 @@ var Table = []Kind{
 		Meaning: "An SQL insert created a row that had been written, and no delete can have removed it in between."},
 	{Name: "deleted row found", Breaks: AnyLevel, By: Values,
 		Meaning: "An SQL update or delete counted a row that had been deleted, and no write can have made it again."},
+	{Name: WrongRowCount, Breaks: "linearizable", By: Values,
+		Meaning: "No commit order explains which rows the SQL inserts, updates and deletes found."},
 	{Name: Impossible, Breaks: "linearizable", By: Default,
 		Meaning: "None of the above; the explanation says why the model rejects the result."},
 

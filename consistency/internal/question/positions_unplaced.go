@@ -24,7 +24,7 @@ import (
 
 // testUnplacedWrites leaves an order open if it needs an unplaced write between a read and a later operation at its
 // position. The position cannot lack the write for the one and hold it for the other. But another order may use another
-// write, so this is no violation.
+// write, so only a search can show a violation (PositionsMonitors).
 func (s *Subhistory) testUnplacedWrites(b budget.Budget, ops []int32) error {
 	r := s.Rules()
 	for i := range r.Hard {

@@ -197,13 +197,13 @@ func (c *checker) answer() (a question.Answer, err error) {
 	} else if a.Outcome, err = c.runWithConditions(); err != nil {
 		return a, err
 	}
+	c.meetRowClaims(&a.Outcome)
 	c.keepPositionsTogether(&a.Outcome)
 	if a.Keys == nil {
 		a.Key = c.opts.OnlyKey
 		a.Ops = c.view.N
 		a.Elapsed = time.Since(c.started)
 	}
-	c.warnOfRowCounts(&a.Outcome)
 	// The isolation checker does not work by key, but its verdict on a single object is reported like any other key's.
 	if a.Keys == nil && c.checksIsolation() && c.split && !c.opts.NoSplit && len(c.view.KeyName) == 1 {
 		a.Keys = []spec.Part{a.Part}

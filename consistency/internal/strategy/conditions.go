@@ -170,6 +170,12 @@ func (c *checker) meetConditionsIn(o *plan.Outcome, p *spec.Part, t task) (err e
 		p.Witness = result.Witness
 		return err
 	}
+	replacePass(p, result)
+	return err
+}
+
+// replacePass puts the result of a search for the conditions in place of the pass p.
+func replacePass(p *spec.Part, result spec.Part) {
 	attempt := spec.Attempt{Decider: ConditionsEngine, Kind: result.Kind, States: result.States}
 	result.Plan = append(p.Plan, attempt)
 	result.Key = p.Key
@@ -177,7 +183,6 @@ func (c *checker) meetConditionsIn(o *plan.Outcome, p *spec.Part, t task) (err e
 	result.States += p.States
 	result.Elapsed = p.Elapsed
 	*p = result
-	return err
 }
 
 // decideWithConditions decides t, which has the given rules. witness is an order that obeys everything but the

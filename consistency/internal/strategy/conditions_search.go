@@ -24,6 +24,13 @@ func statesForAttempt(n int) int64 { return 10_000 + 20*int64(n) }
 // searchWithConditions decides the subhistory t, which has the rules r and the monitors start. Operations in the result
 // are positions in r.View.
 func (c *checker) searchWithConditions(b budget.Budget, t task, r *order.Rules, start question.Monitors) (spec.Part, error) {
+	return c.searchMonitored(b, t, r, start, true /* mayBeEager */)
+}
+
+// searchMonitored is searchWithConditions. Unless mayBeEager is set, it also tries to place a read later than it fits.
+func (c *checker) searchMonitored(
+	b budget.Budget, t task, r *order.Rules, start question.Monitors, mayBeEager bool,
+) (spec.Part, error) {
 	v := r.View
 	job, err := c.engineTask(b, r)
 	if err != nil {
@@ -31,7 +38,7 @@ func (c *checker) searchWithConditions(b budget.Budget, t task, r *order.Rules, 
 	}
 	oneObject := *v
 	oneObject.Key = make([]int32, v.N)
-	problem := engine.Problem{View: &oneObject, Soft: ascendingNumbers(r), Eager: job.Eager}
+	problem := engine.Problem{View: &oneObject, Soft: ascendingNumbers(r), Eager: job.Eager && mayBeEager}
 	if problem.Graph = order.NewGraph(v.N, r.Hard, v.Info, v.Call, b.Stopped); problem.Graph == nil {
 		b.Check()
 	}

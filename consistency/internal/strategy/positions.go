@@ -171,26 +171,30 @@ func (c *checker) withSharedSnapshots(o plan.Outcome) plan.Outcome {
 }
 
 // keepPositionsTogether looks for other orders for the pass o, if its own would get a reservation for a write within one
-// position. The search is brief, unless the caller does not accept that reservation.
+// position, and makes o a violation if every order has such a write. The search is brief, unless the caller does
+// not accept that reservation.
 func (c *checker) keepPositionsTogether(o *plan.Outcome) {
-	if o.Kind != spec.Consistent || !c.oneOrder() || question.KeepingPositionsTogether(c.rules) == nil {
+	if o.Kind != spec.Consistent || !c.question.NeedsLegalOrder() || question.KeepingPositionsTogether(c.rules) == nil {
 		return
 	}
 	if o.Keys == nil {
+		first := o.Witness
 		c.keepPositionsTogetherIn(&o.Part, task{keep: c.all()})
+		o.Commits = o.Commits && slices.Equal(o.Witness, first) // any other order is legal in the model
 		return
 	}
 	for i, t := range c.tasks() {
 		c.keepPositionsTogetherIn(&o.Keys[i], t)
 	}
+	o.Kind = question.WorstVerdict(o.Keys)
 }
 
 // keepPositionsTogetherIn is keepPositionsTogether for the part p, which is the verdict of t.
 func (c *checker) keepPositionsTogetherIn(p *spec.Part, t task) {
 	isPending := func(op int32) bool { return c.view.Info[op] }
 	isLong := len(t.keep) > maxOpsToSearchGaps
-	maySearch := len(t.keep) == c.view.N && (!isLong || c.opts.IsExhaustiveFor(remark.PositionsUnchecked.Code))
-	if !maySearch && !slices.ContainsFunc(p.Witness, isPending) {
+	maySearch := !isLong || c.opts.IsExhaustiveFor(remark.PositionsUnchecked.Code)
+	if p.Kind != spec.Consistent || !maySearch && !slices.ContainsFunc(p.Witness, isPending) {
 		return // there is nothing to move, so there is no need to test the order
 	}
 	b := c.budget.Renew()
@@ -226,10 +230,22 @@ func (c *checker) keepPositionsTogetherIn(p *spec.Part, t task) {
 		if isLong && !c.insistsOnPositions {
 			return
 		}
-		found, err := c.searchWithConditions(b, t, rules, append(conditions, question.KeepingPositionsTogether(rules)...))
+		together := slices.Concat(conditions, question.KeepingPositionsTogether(rules))
+		found, err := c.searchWithConditions(b, t, rules, together)
+		if exact := c.question.PositionsMonitors(b.Context(), rules); err == nil && found.Kind == spec.Violation {
+			found.Kind = spec.Vacuous // that search has asked too much, so it proves nothing
+			if exact != nil {
+				found, err = c.searchMonitored(b, t, rules, slices.Concat(conditions, exact), false /* mayBeEager */)
+			}
+		}
 		c.gaveUpOnPositions = gaveUpBefore || found.Kind == spec.Unknown
-		if err == nil && found.Kind == spec.Consistent {
+		switch {
+		case err != nil:
+		case found.Kind == spec.Consistent:
 			accept(found.Witness)
+		case found.Kind == spec.Violation:
+			found.Translate(func(x int32) int32 { return t.keep[x] })
+			replacePass(p, found)
 		}
 	}
 	b.Run(func() { spec.Speculate(search) }) // the pass stands, even if the model panics here

@@ -11,6 +11,8 @@ import (
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
+	"pinyon/internal/taxonomy"
 )
 
 func (c *checker) viewsProblem() views.Problem {
@@ -44,6 +46,15 @@ func (c *checker) byViews() (o plan.Outcome, err error) {
 			c.level.Name, err, adviseBound(*c.level.Guarantees))
 	case err != nil:
 		return o, fmt.Errorf("level %s: %w", c.level.Name, err)
+	}
+	if o.Kind == spec.Consistent && c.question.UncheckedResults(c.budget) != nil {
+		if x := views.UnexplainedResult(p); x >= 0 {
+			text := fmt.Sprintf(`"%s" fits neither the initial value nor any value that was written to its key`,
+				phrase.Printable(c.subject.ShownText(c.whole[x])))
+			finding := &spec.Finding{Name: taxonomy.Impossible, Text: text}
+			proof := &spec.Proof{Kind: spec.ProofExhausted, Ops: []int32{x}, Finding: finding}
+			return plan.Outcome{Part: spec.Part{Kind: spec.Violation, Engine: o.Engine, Proof: proof}}, nil
+		}
 	}
 	return o, nil
 }

@@ -1,6 +1,6 @@
 package txn_test
 
-// This file compares the warning about row counts (spec.RowClaims) with trying every serial order.
+// This file compares the check of row counts (spec.RowClaims) with trying every serial order.
 
 import (
 	"fmt"
@@ -12,6 +12,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/verify"
 	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
@@ -116,7 +117,7 @@ func bindStatements(t *testing.T, rng *rand.Rand, start sqlTable, txns [][]state
 }
 
 func TestRowClaimsAgreeWithSerialOrders(t *testing.T) {
-	warned := 0
+	warned, blamed := 0, 0
 	for seed := range uint64(effort.Cases(2000, 20_000)) {
 		rng := rand.New(rand.NewPCG(seed, 5))
 		start := startingTables[seed%2]
@@ -131,9 +132,16 @@ func TestRowClaimsAgreeWithSerialOrders(t *testing.T) {
 			t.Fatalf("seed %d: %v with the warnings %v\n%v", seed, v.Kind, v.Warnings(), txns)
 		}
 		warned += len(v.Warnings())
+		if v.Kind != spec.Violation || v.Parts[0].Proof.Finding == nil {
+			continue
+		}
+		blamed++
+		if r, err := verify.NewFile(s, "serializable", v).Check(s, nil); err != nil || r.Answer != verify.Accepted {
+			t.Fatalf("seed %d: the proof is %v, %v\n%v", seed, r, err, txns)
+		}
 	}
-	if warned < 5 {
-		t.Errorf("only %d passes got a warning", warned)
+	if blamed < 5 || warned > blamed {
+		t.Errorf("the row counts gave %d violations, and %d warnings", blamed, warned)
 	}
 }
 
@@ -148,6 +156,23 @@ func TestRowClaimsOfACorrectStoreGetNoWarning(t *testing.T) {
 		} {
 			if v := decide(t, s, level, consistency.Options{}); v.Kind != spec.Consistent || len(v.Warnings()) > 0 {
 				t.Errorf("seed %d, %s: %v with the warnings %v", seed, level, v.Kind, v.Warnings())
+			}
+		}
+	}
+}
+
+// The log begins with a full table that --init does not list, and its statements read none of those values.
+func TestRowClaimsDoNotBlameUnlistedRows(t *testing.T) {
+	for seed := range uint64(effort.Cases(300, 5000)) {
+		rng := rand.New(rand.NewPCG(seed, 8))
+		txns := randomStatements(rng, fullTable, 3+rng.IntN(8), 2, 0)
+		for i := range txns {
+			txns[i] = slices.DeleteFunc(txns[i], func(s statement) bool { return s.verb == "r" && s.value == 1 })
+		}
+		s := bindStatements(t, rng, sqlTable{}, slices.DeleteFunc(txns, func(txn []statement) bool { return len(txn) == 0 }))
+		for _, level := range []string{"strict-serializable", "snapshot-isolation", "read-committed"} {
+			if v := decide(t, s, level, consistency.Options{}); v.Kind == spec.Violation {
+				t.Fatalf("seed %d, %s: %v", seed, level, txns)
 			}
 		}
 	}

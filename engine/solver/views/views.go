@@ -61,6 +61,43 @@ func UncheckedResults(p Problem) (ops []int32) {
 	return ops
 }
 
+// UnexplainedResult returns one of the UncheckedResults that fits no state which the writes of its key can make, or -1.
+// No level allows that.
+func UnexplainedResult(p Problem) int32 {
+	const enoughStates = 8 // a result that names no value fits nearly every state
+	ops := UncheckedResults(p)
+	if ops == nil {
+		return -1
+	}
+	m, _ := p.Machine(p.View) // it has just worked
+	byKey := p.View.Keys()
+	statesOf := map[int32][]int32{}
+	for _, x := range ops {
+		key := p.View.Key[x]
+		states := statesOf[key]
+		if states == nil {
+			states = []int32{m.Init(key)}
+			for i := 0; i < len(states) && len(states) < enoughStates; i++ {
+				for _, write := range byKey[key] {
+					next, isLegal := m.Step(states[i], write)
+					if isLegal && len(states) < enoughStates && !slices.Contains(states, next) {
+						states = append(states, next)
+					}
+				}
+			}
+			statesOf[key] = states
+		}
+		fits := func(state int32) bool {
+			_, isLegal := m.Step(state, x)
+			return isLegal
+		}
+		if !p.View.Info[x] && len(states) < enoughStates && !slices.ContainsFunc(states, fits) {
+			return x
+		}
+	}
+	return -1
+}
+
 // answered reports whether any operation has an answer.
 func answered(v *history.View) bool { return slices.Contains(v.Info, false) }
 

@@ -199,7 +199,7 @@ func isCompletePass(result *pinyon.Result) bool {
 	return v.Kind == spec.Consistent && !slices.ContainsFunc(v.Warnings(), func(w spec.Remark) bool { return w.Clause != "" })
 }
 
-func TestNoCompletePassWithAWriteWithinOnePosition(t *testing.T) {
+func TestAWriteWithinOnePositionIsAViolation(t *testing.T) {
 	effort.Slow(t)
 	dir := t.TempDir()
 	cases := max(*caseCount, effort.Cases(1500, 20_000))
@@ -212,25 +212,31 @@ func TestNoCompletePassWithAWriteWithinOnePosition(t *testing.T) {
 		precedes := func(a, b int) bool {
 			return a < b && (level == "linearizable" || level == "sequential" && events[a].process == events[b].process)
 		}
+		q := newRequest(t, dir, s.text(events), s.model, level, s.oracle)
+		result := q.check(t, 0)
+		isViolation := result.Report.Verdict.Kind == spec.Violation
 		if s.allows(events, precedes) {
+			// The reference has the whole definition only of these levels, and does not know the second oracle.
+			if isViolation && (level == "linearizable" || level == "sequential") && !s.addsIndex {
+				failures++
+				t.Errorf("seed %d, %v: a possible history is blamed\n%s", seed, q, s.text(events))
+			}
 			continue
 		}
 		impossible++
-		q := newRequest(t, dir, s.text(events), s.model, level, s.oracle)
-		result := q.check(t, 0)
-		if result.Report.Verdict.Kind == spec.Violation {
-			continue
+		answer := q.verify(t, result, unchanged)
+		if !isViolation {
+			reserved++
 		}
-		reserved++
-		if answer := q.verify(t, result, unchanged); isCompletePass(result) || answer.Answer == verify.Accepted {
+		if isCompletePass(result) || (answer.Answer == verify.Accepted) != isViolation {
 			failures++
-			t.Errorf("seed %d, %v: the pass has the warnings %v, and its proof is %v\n%s",
-				seed, q, result.Report.Verdict.Warnings(), answer.Answer, s.text(events))
+			t.Errorf("seed %d, %v: got %v with the warnings %v, and its proof is %v\n%s",
+				seed, q, result.Kind, result.Report.Verdict.Warnings(), answer, s.text(events))
 		}
 	}
 	t.Logf("of %d impossible histories, %d pass with a reservation", impossible, reserved)
-	if reserved == 0 || impossible-reserved < cases/100 {
-		t.Error("the histories miss one of the two outcomes")
+	if impossible < cases/100 || reserved > impossible/50 {
+		t.Error("too few violations were found")
 	}
 }
 
@@ -272,10 +278,18 @@ func TestIdleTransactionThatSawAPendingWrite(t *testing.T) {
 			q := newRequest(t, t.TempDir(), fmt.Sprintf(text, lastPosition), transactions, level, "commit-order:idle-writes=same")
 			result := q.check(t, 0)
 			answer := q.verify(t, result, unchanged)
-			isDisclaimed := strings.Contains(answer.Reason, "could not tell whether the operations at one position")
-			if isCompletePass(result) != isPossible || (answer.Answer == verify.Accepted) != isPossible || isDisclaimed == isPossible {
+			isViolation := !isPossible && level == "serializable"
+			if isCompletePass(result) != isPossible || (result.Kind == spec.Violation) != isViolation ||
+				(answer.Answer == verify.Accepted) != (isPossible || isViolation) {
 				t.Errorf("%s, last at %d: the warnings are %v, and the proof is %v",
 					level, lastPosition, result.Report.Verdict.Warnings(), answer)
+			}
+			answer = q.verify(t, result, func(f *verify.File) {
+				claimsPass([]int{0, 1, 2, 3})(f)
+				f.IgnoresPositions = false
+			})
+			if (answer.Answer == verify.Accepted) != isPossible {
+				t.Errorf("%s, last at %d: a pass that disclaims nothing is %v", level, lastPosition, answer)
 			}
 		}
 	}
@@ -291,14 +305,27 @@ func TestNoProofHidesAPendingWriteBeforeAnAttempt(t *testing.T) {
 `
 	q := newRequest(t, t.TempDir(), text, "kv", "linearizable", "postgres")
 	result := q.check(t, 0)
-	warnings := result.Report.Verdict.Warnings()
-	if len(warnings) != 1 || !strings.Contains(warnings[0].Text, "the operations at lsn 3 were not held to one state") {
-		t.Errorf("the warnings are %v", warnings)
+	if result.Kind != spec.Violation || !strings.Contains(result.String(), "although it reports lsn 3") {
+		t.Errorf("got %v", result)
 	}
-	answer := q.verify(t, result, func(f *verify.File) { f.IgnoresPositions = false })
-	if answer.Answer != verify.NotCheckable || !strings.Contains(answer.Reason, "a pending write takes effect between") {
+	if answer := q.verify(t, result, unchanged); answer.Answer != verify.Accepted {
 		t.Errorf("the proof is %v", answer)
 	}
+	if answer := q.verify(t, result, claimsPass([]int{0, 1, 2, 3})); answer.Answer != verify.Refused {
+		t.Errorf("the forged pass is %v", answer)
+	}
+}
+
+// This store need not number a delete, so the refusal may have seen one at the position of the read.
+func TestAnUnnumberedWriteMayComeBeforeAnAttempt(t *testing.T) {
+	const text = `{"pinyon":"history","version":1}
+{"process":0,"f":"put","key":"k","in":1,"invoke":0,"return":10,"outcome":"ok","hints":{"version":3}}
+{"process":1,"f":"get","key":"k","out":1,"invoke":20,"return":25,"outcome":"ok","hints":{"version":3}}
+{"process":1,"f":"delete","key":"k","invoke":30,"outcome":"info"}
+{"process":2,"f":"cas","key":"k","in":[1,5],"out":false,"invoke":40,"return":50,"outcome":"ok","hints":{"version":3}}
+`
+	q := newRequest(t, t.TempDir(), text, "kv", "linearizable", "key-version:idle-writes=same,deletes=continue")
+	q.wantVerdict(t, spec.Consistent)
 }
 
 // Whichever addition comes last, the set has the element that the first read's own client adds later.
@@ -316,6 +343,10 @@ func TestAnotherWriteDoesNotHideTheOwnFutureInASet(t *testing.T) {
 		warnings := fmt.Sprint(result.Report.Verdict.Warnings())
 		if isCompletePass(result) != isPossible || strings.Contains(warnings, "a later write of its own process") == isPossible {
 			t.Errorf("last read at %d: the warnings are %s", lastPosition, warnings)
+		}
+		answer := q.verify(t, result, func(f *verify.File) { f.IgnoresPositions = false })
+		if (answer.Answer == verify.Accepted) != isPossible {
+			t.Errorf("last read at %d: a pass that disclaims nothing is %v", lastPosition, answer)
 		}
 	}
 }

@@ -90,8 +90,7 @@ func TestNoProofChangesAKeyBackWithinOnePosition(t *testing.T) {
 		result := q.wantVerdict(t, spec.Violation)
 		order := []int{0, 1, 2, 3, 4, 5}
 		q.forgePass(t, result, order, "nothing")
-		// An honest proof may leave exact positions out, or leave its pending writes to the gaps. Such a pass stands, but
-		// must say what it does not claim.
+		// An honest proof may leave exact positions out, or leave its pending writes to the gaps. That excuses nothing.
 		for _, disclaim := range []func(*verify.File){
 			func(f *verify.File) { f.ExactPositions = false },
 			func(f *verify.File) { f.IgnoresGaps = true },
@@ -100,8 +99,8 @@ func TestNoProofChangesAKeyBackWithinOnePosition(t *testing.T) {
 				claimsPass(order)(f)
 				disclaim(f)
 			})
-			if answer.Answer == verify.Accepted && !strings.Contains(strings.Join(answer.Notes, "\n"), "reads of one position") {
-				t.Errorf("%v: the pass is accepted with the notes %q", q, answer.Notes)
+			if answer.Answer != verify.Refused {
+				t.Errorf("%v: the pass is %v", q, answer)
 			}
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -76,9 +77,10 @@ func newRequest(t testing.TB, dir, text, model, level, oracle string) request {
 	return request{path, model, level, oracle}
 }
 
+// check allows every warning, since the laws say which of them a pass may have.
 func (q request) check(t testing.TB, maxStates int64) *pinyon.Result {
 	t.Helper()
-	options := pinyon.Options{Model: q.model, Level: q.level, MaxStates: maxStates}
+	options := pinyon.Options{Model: q.model, Level: q.level, MaxStates: maxStates, Allow: remark.AllWarnings()}
 	options.Oracles = strings.Split(q.oracle, "\n")
 	if q.model == "set" { // a short history may not show what false means
 		options.Answers = "add:true=value,false=value,remove:true=value,false=value"

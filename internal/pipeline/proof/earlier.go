@@ -21,6 +21,7 @@ import (
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/interpret"
 	"pinyon/internal/pipeline/reconsider"
+	"pinyon/internal/remark"
 	"pinyon/internal/traits"
 	"pinyon/models"
 )
@@ -140,9 +141,6 @@ func (v *verifier) checkWithEarlierHints(
 	}
 	r.Notes = append(r.Notes, "the proof is from a release that ignored "+strings.Join(ignored, " and "))
 	v.Raw = today
-	if v.options.Definitions.Oracles, err = v.oracles(); err != nil {
-		return r, err
-	}
 	if v.usesEarlierHints {
 		return v.repeatCheck(ctx, r, "those keys")
 	}
@@ -159,6 +157,11 @@ func (v *verifier) repeatCheck(ctx context.Context, r verify.Result, ignored str
 		*level, err = definitions.Levels.Named(v.proof.Level)
 	}
 	again := pipeline.Result{Details: pipeline.Details{Ignore: v.proof.Ignore, Async: v.proof.Async}}
+	v.hasCheckedAgain = true
+	v.options.SearchAsRequired()
+	if err == nil { // the verification may have adapted the oracles to the proof
+		v.options.Definitions.Oracles, err = v.oracles()
+	}
 	if err == nil {
 		err = reconsider.ForProof(ctx, &again, v.Input, &v.options)
 	}
@@ -166,6 +169,11 @@ func (v *verifier) repeatCheck(ctx context.Context, r verify.Result, ignored str
 		return r, err
 	}
 	claimsViolation := v.proof.Verdict == spec.Violation.String()
+	// The proof names the design of the store, so a pass under another one does not confirm it.
+	leavesOpen := func(w spec.Remark) bool {
+		return w.Clause != "" && w.Weight != spec.Caution || remark.OtherDesign.Is(w)
+	}
+	open := slices.IndexFunc(again.Report.Verdict.Remarks, leavesOpen)
 	switch kind := again.Report.Verdict.Kind; {
 	case kind == spec.Unknown:
 		r.Answer = verify.NotCheckable
@@ -176,6 +184,9 @@ func (v *verifier) repeatCheck(ctx context.Context, r verify.Result, ignored str
 	case kind != spec.Violation && claimsViolation:
 		r.Answer = verify.Refused
 		r.Reason = fmt.Sprintf("with %s the history is no violation", ignored)
+	case !claimsViolation && open >= 0:
+		r.Answer = verify.NotCheckable
+		r.Reason = "with " + ignored + " no violation is found, but " + again.Report.Verdict.Remarks[open].Brief
 	case claimsViolation:
 		r.Notes = append(r.Notes, "checking the history again with "+ignored+" found a violation too")
 	default:

@@ -124,6 +124,7 @@ func TestGapsThatTheUsersLimitLeavesUndecidedAreUnknown(t *testing.T) {
 func TestUndecidedGapsLeaveAPassWithAWarning(t *testing.T) {
 	files := narrowGap(t, 6)
 	files.options = pinyon.Options{Engine: "search", MaxStates: 1_000_000} // without the walk, Pinyon gives up at once
+	files.options.Allow = []string{"gaps-unchecked"}
 	result := files.check(t)
 	verdict := result.Report.Verdict
 	isAboutGaps := func(w spec.Remark) bool { return w.Brief == "the gaps in the log were not checked" }
@@ -131,8 +132,8 @@ func TestUndecidedGapsLeaveAPassWithAWarning(t *testing.T) {
 		t.Fatalf("got %v, with the warnings %v", verdict.Kind, verdict.Warnings())
 	}
 	proof := proofOf(t, result)
-	if got := files.verify(t, proof); got.Answer != verify.Accepted || len(got.Notes) == 0 {
-		t.Errorf("the proof got %+v; want it accepted with a note", got)
+	if got := files.verify(t, proof); got.Answer != verify.Refused {
+		t.Errorf("a proof that disclaims the gaps got %+v", got)
 	}
 	proof.IgnoresGaps = false
 	if got := files.verify(t, proof); got.Answer != verify.Refused {

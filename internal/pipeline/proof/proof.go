@@ -6,6 +6,7 @@ package proof
 import (
 	"encoding/json"
 	"errors"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -30,10 +31,11 @@ func Of(r *pipeline.Result) (*verify.File, error) {
 		return nil, errs.Usagef("a proof covers every key; it cannot be made with --key or --fail-fast")
 	}
 	v := *report.Verdict
-	// A pass that missed a requirement, or has a warning, was made vacuous. A proof is not
-	// about requirements, so restore the verdict from those of the keys. Of a vacuous verdict and a pass, Worse
-	// returns the pass.
-	for i := 0; remark.Unmet(v.Remarks) != nil && i < len(v.Parts); i++ {
+	// A proof is not about requirements, so if only those have made a pass vacuous, restore the verdict from those of the
+	// keys. Of a vacuous verdict and a pass, Worse returns the pass.
+	isUnchecked := func(w spec.Remark) bool { return w.Weight == spec.Unchecked }
+	missesOnlyRequirements := remark.Unmet(v.Remarks) != nil && !slices.ContainsFunc(v.Remarks, isUnchecked)
+	for i := 0; missesOnlyRequirements && i < len(v.Parts); i++ {
 		v.Kind = spec.Worse(v.Kind, v.Parts[i].Kind)
 	}
 	p := verify.NewFile(report.Subject, report.Level, &v)

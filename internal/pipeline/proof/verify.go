@@ -79,6 +79,7 @@ type verifier struct {
 	// ignoresHintsOfRefusals leaves refused writes unordered by the oracles, and usesEarlierHints changes what the other
 	// hints mean; see checkWithEarlierHints.
 	ignoresHintsOfRefusals, usesEarlierHints bool
+	hasCheckedAgain                          bool // see repeatCheck
 }
 
 // load reads the proof and the history. As in a check, the budget begins afterwards.
@@ -110,8 +111,50 @@ func (v *verifier) load(ctx context.Context, path string) (err error) {
 	return nil
 }
 
-// verify checks the proof against the history, as it is read today or as the release that wrote the proof read it.
+// verify checks the proof against the history. Whatever a pass says that it has skipped, its evidence must show all
+// that the history requires. Where it does not, only another check can tell whether better evidence exists.
 func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, err error) {
+	p := v.proof
+	isPass := func(part verify.FilePart) bool { return part.Verdict == spec.Consistent.String() }
+	if p.Verdict == spec.Vacuous.String() && slices.ContainsFunc(p.Parts, isPass) {
+		const reason = "the check left a part of what was asked unchecked, so this is no proof of a pass"
+		return verify.Result{Answer: verify.NotCheckable, Reason: reason}, nil
+	}
+	r, err = v.verifyAsClaimed(ctx, path)
+	if err == nil && r.Answer == verify.Accepted && p.Verdict == spec.Consistent.String() && !v.hasCheckedAgain &&
+		v.skipsHints() && !v.showsAllHints(ctx, path) {
+		r.Unshown = "all that the hints say"
+	}
+	if err != nil || r.Unshown == "" {
+		return r, err
+	}
+	notes := []string{"not an independent check: the evidence does not account for " + r.Unshown}
+	return v.repeatCheck(ctx, verify.Result{Notes: notes, Analyses: r.Analyses}, r.Unshown)
+}
+
+// skipsHints reports whether the proof disclaims some rule of its oracles.
+func (v *verifier) skipsHints() bool {
+	p := v.proof
+	return len(p.Oracles) > 0 && (p.IgnoresGaps || p.IgnoresNumbering || !p.ExactHints || !p.FollowsReadHints ||
+		!p.ExactPositions && len(p.Positions) > 0)
+}
+
+// showsAllHints reports whether the proof is also accepted if it disclaims nothing.
+func (v *verifier) showsAllHints(ctx context.Context, path string) bool {
+	strict := *v
+	strict.proof = new(*v.proof)
+	strict.proof.IgnoresGaps = false
+	strict.proof.IgnoresNumbering = false
+	strict.proof.ExactHints = true
+	strict.proof.ExactPositions = true
+	strict.proof.FollowsReadHints = true
+	r, err := strict.check(ctx, path)
+	return err == nil && r.Answer == verify.Accepted
+}
+
+// verifyAsClaimed checks the proof against the history, as it is read today or as the release that wrote the proof read
+// it.
+func (v *verifier) verifyAsClaimed(ctx context.Context, path string) (r verify.Result, err error) {
 	r, err = v.check(ctx, path)
 	if err == nil && r.DigestDiffers && v.DisputedResult != nil {
 		// The proof may be about a request that ran twice. Only a check can tell, and then puts both runs into v.Input.

@@ -14,6 +14,7 @@ import (
 	"pinyon"
 	"pinyon/consistency"
 	"pinyon/engine/order"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -89,7 +90,8 @@ func (q question) check(t *testing.T) outcome { return q.checkWithin(t, usualSta
 
 func (q question) checkWithin(t *testing.T, states int64) outcome {
 	options := pinyon.Options{Model: q.form.model, Level: q.level, Oracles: []string{"none"}, NoAdvice: true,
-		Workers: 1, MaxStates: states, Stdin: strings.NewReader(text(q.ops, q.form, q.row.hints))}
+		Allow: remark.AllWarnings(), Workers: 1, MaxStates: states,
+		Stdin: strings.NewReader(text(q.ops, q.form, q.row.hints))}
 	if q.row.name != "" {
 		options.Oracles = nil
 		options.Definitions.Oracles = []order.Oracle{q.row.oracle}
@@ -105,7 +107,7 @@ func (q question) checkWithin(t *testing.T, states int64) outcome {
 	case result.Kind != pinyon.Consistent:
 		return undecided
 	}
-	// Any warning makes the requirement "complete" refuse a pass.
+	// The options allow every warning, so that the laws can tell which kind a pass has.
 	pass := completePass
 	for _, warning := range result.Report.Verdict.Warnings() {
 		if warning.Clause != "" {

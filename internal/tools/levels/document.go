@@ -86,19 +86,19 @@ the read, state 'reads=at-least'. If it is only an upper bound, state 'reads=at-
 
 | level | what exact positions add |
 |---|---|
-| those with one order of the operations, and those in the next rows | Two reads of one key and position see the same state, whenever a pending write took effect. A write that follows a read has a higher position than that read. So a pass has a warning if the execution that was found needs a pending write between a read and a later operation at its position, which may be a read of another key, a refused write or an idle one. The same holds for a completed write without a position, if it changed its key and a read with a position saw it. |
-| the session guarantees | A client may not go back across a change of the key that it reads. Under 'writes-follow-reads', its writes come after the positions of its earlier reads. Without that guarantee, a read may still not see a later write of its own client. If the last write before the read is another, but the state still shows that later write, a pass has a warning. |
+| those with one order of the operations, and those in the next rows | Two reads of one key and position see the same state, whenever a pending write took effect. A write that follows a read has a higher position than that read. So it is a violation if every order needs a write without a known position between a read and a later operation at its position, which may be a read of another key, a refused write or an idle one. At the causal levels and below 'serializable', only the execution that was found is tested, and the verdict is vacuous if that needs one. |
+| the session guarantees | A client may not go back across a change of the key that it reads. Under 'writes-follow-reads', its writes come after the positions of its earlier reads. Without that guarantee, a read may still not see a later write of its own client. If the last write before the read is another, but the state still shows that later write, the verdict is vacuous. |
 | '--max-staleness' with session guarantees | Likewise, a client may go back in the log, but not across a change of the key that it reads. |
 | the causal levels | A read has the last write of its key up to its position as its source. Other oracles are refused. |
 | 'transactional-prefix', 'snapshot-isolation' and stronger ones | The snapshot of a read-only transaction has exactly the commits up to its position. |
 
-If a write that the store may not number can explain why two reads of one position differ, the pass has a warning.
-The proof of a pass with any of these warnings says so, and 'pinyon verify' does not confirm it.
+If a write that the store may not number can explain why two reads of one position differ, the verdict is vacuous.
+'pinyon verify' confirms no pass in any of these cases.
 
 Other hints of reads count too. A read that they put before a write did not see it. With 'reads=at-least', a read saw the
 writes that they put before it, at the session guarantees and in a snapshot. 'reads=ordered' does not state that, so a
-read that misses such a write only gives the pass a warning there. Whatever the oracle states, such a read gives only a
-warning at 'cosmos-tla2022', and at the isolation levels without one snapshot, such as 'read-committed'.
+read that misses such a write only makes the verdict vacuous there. Whatever the oracle states, that is also all that it
+does at 'cosmos-tla2022', and at the isolation levels without one snapshot, such as 'read-committed'.
 
 # Keys on demand
 

@@ -467,8 +467,8 @@
 
 - rule: "Tables: a select of null contradicts a row from before the log."
   file: transactions_rows_claims.go
-  old: 'isNullRead && !isAssumed'
-  new: 'isNullRead'
+  old: 's.readsNull && isAssumed'
+  new: 'false'
   test: TestRowCountsAreComparedWithReadsAndCommits
   package: internal/pipeline
 
@@ -481,8 +481,8 @@
 
 - rule: An update that counted a row found one.
   file: transactions_rows_claims.go
-  old: 'case verbUpdateExisting, verbDeleteExisting:'
-  new: 'case verbDeleteExisting:'
+  old: 'add(ifFound, s.x, spec.CellRead, rowPresent)'
+  new: 'add(ifFound, s.x, spec.CellRead, rowUnknown)'
   test: TestRowClaimsAgreeWithSerialOrders
   package: engine/solver/txn
 

@@ -778,11 +778,18 @@
   package: internal/pipeline/positions
 
 - rule: A pass is not accepted if an attempt to write saw a pending write that a read at its position lacks.
-  file: positions_doubts.go
-  old: 'case before < changes && '
-  new: 'case false && before < changes && '
+  file: unshown.go
+  old: 'return slices.Contains(afterWrite, last)'
+  new: 'return false'
   test: TestNoProofHidesAPendingWriteBeforeAnAttempt
   package: internal/pipeline/positions
+
+- rule: A pass is not accepted unless it explains which rows were found.
+  file: unshown.go
+  old: 'case !c.showsRows(orders):'
+  new: 'case false:'
+  test: TestAProofMustExplainWhichRowsWereFound
+  package: internal/pipeline/proof
 
 - rule: A pass that leaves the positions unchecked is not accepted.
   file: positions_doubts.go

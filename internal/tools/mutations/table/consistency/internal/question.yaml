@@ -406,7 +406,7 @@
   file: positions_compare.go
   old: ' || isKnown && other != free {'
   new: ' || isKnown && other != free && false {'
-  test: TestNoCompletePassWithAWriteWithinOnePosition
+  test: TestAWriteWithinOnePositionIsAViolation
   package: internal/pipeline/positions
 
 - rule: A pending write that changes no value still breaks a span.
@@ -416,7 +416,14 @@
   test: TestNoPendingWriteHidesTheOwnFuture
   package: internal/pipeline/positions
 
-- rule: A pass has a reservation if an attempt to write saw a pending write that a read at its position lacks.
+- rule: A write that the store may not number ends no position.
+  file: positions_together.go
+  old: '; !isNumbered {'
+  new: '; !isNumbered && false {'
+  test: TestAnUnnumberedWriteMayComeBeforeAnAttempt
+  package: internal/pipeline/positions
+
+- rule: It is a violation if an attempt to write saw a pending write that a read at its position lacks.
   file: positions_unplaced.go
   old: '(comparesReads || !isRead) {'
   new: 'comparesReads && isRead {'

@@ -1,0 +1,58 @@
+package verify
+
+// This file checks a proof against what SQL statements say about the existence of rows (spec.RowClaims).
+
+import (
+	"context"
+
+	"pinyon/engine/spec"
+)
+
+// executionsWithRows returns a function that makes an execution with a cell for each claim about a row. It returns nil
+// if the level takes no such claims, or the history makes none. order is the commit order of a pass.
+func (c *checker) executionsWithRows(kind spec.Kind, order []int32) func() *execution {
+	s := c.subject
+	l, isIsolation := c.file.isolation()
+	if !isIsolation || l.rule == anyWrite || s.RowClaims == nil {
+		return nil
+	}
+	rows := s.RowClaims(s.View, spec.RowReading{IsSerial: l.rule == latestVersion || l.rule == latestRows})
+	if len(rows) == 0 {
+		return nil
+	}
+	// Where updates may be lost, a statement need not find the version that its transaction reads.
+	if l.rule == monotonicView || l.rule == atomicView || l.rule == causalView || l.rule == prefixView {
+		l.rule = anyVersion
+	}
+	uses := s.Transactions(context.Background(), s.View, order).WithRowClaims(rows)
+	return func() *execution { return c.newExecution(uses, l.rule, kind) }
+}
+
+// refuteRows checks a violation with the claims about rows. hasClaims is false if there are none.
+func (c *checker) refuteRows(p *FilePart, members []int32) (r Result, hasClaims bool) {
+	start := c.executionsWithRows(spec.Violation, nil)
+	if start == nil {
+		return r, false
+	}
+	if listed, err := c.at.among(p.Transactions, members); err == nil && len(listed) > 0 {
+		if e := start(); !touchCounters(e.uses, listed) {
+			return e.refuteEveryOrder(p.Key, listed), true
+		}
+	}
+	return c.refuteSmallHistory(p.Key, members, start), true
+}
+
+// showsRows reports whether each of the commit orders explains which rows its transactions found.
+func (c *checker) showsRows(orders [][]int32) bool {
+	var whole []int32
+	if len(orders) == 1 {
+		whole = orders[0]
+	}
+	start := c.executionsWithRows(spec.Consistent, whole)
+	for i := 0; start != nil && i < len(orders); i++ {
+		if start().checkCommitOrder("", orders[i]).Answer != Accepted {
+			return false
+		}
+	}
+	return true
+}
