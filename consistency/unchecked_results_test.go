@@ -53,6 +53,21 @@ func randomRefusals(rng *rand.Rand) *history.Records {
 	return h
 }
 
+// findsUnwrittenKey reports whether a result of randomRefusals says that a key exists, although it has no put.
+func findsUnwrittenKey(h *history.Records) bool {
+	hasPut := map[string]bool{}
+	for _, op := range h.Ops {
+		hasPut[op.Key] = hasPut[op.Key] || op.F == "put"
+	}
+	for _, op := range h.Ops {
+		operands, _ := op.In.Elems()
+		if !hasPut[op.Key] && op.F != "get" && (op.F != "cas" || operands[0] == history.Null) {
+			return true
+		}
+	}
+	return false
+}
+
 func TestRefusalsAtLevelsWithoutASingleOrder(t *testing.T) {
 	effort.Slow(t)
 	entry, _ := models.Lookup("kv")
@@ -84,6 +99,7 @@ func TestRefusalsAtLevelsWithoutASingleOrder(t *testing.T) {
 				}
 				continue
 			}
+			allowed = allowed && !findsUnwrittenKey(h) // the reference leaves such results out
 			v := check(level)
 			isImplied := isStronger
 			if level == "regular-weak" {

@@ -120,7 +120,7 @@ func (f *File) checkEvidence(s *spec.Subject, extra func(a, b int32) bool) (Resu
 		r, err := f.checkWeak(s, l, extra)
 		// This evidence has no order that could show where such a write stands among the reads of different keys.
 		if p := f.byPositions; err == nil && r.Answer == Accepted && f.Verdict != spec.Violation.String() &&
-			p != nil && len(s.View.KeyName) > 1 && p.hasUnplacedWrite() {
+			p != nil && p.hasUnplacedWrite() && p.readsKeysAtOnePosition() {
 			r = unshown(unshownPositions)
 		}
 		return r, err

@@ -112,7 +112,7 @@ func (f *File) allowsAsSequential(s *spec.Subject) bool {
 // hasResultWithoutState reports whether a completed operation is illegal in every state that the operations of its key
 // can reach, in any order and with any repeats. It skips the keys that have many states.
 func hasResultWithoutState(s *spec.Subject) bool {
-	const maxStates = 64
+	const maxStates = 16
 	machine := spec.Deterministic(s.Machine(context.Background(), s.View, false))
 	for key, ops := range s.View.Keys() {
 		states := []int32{machine.Init(int32(key))}

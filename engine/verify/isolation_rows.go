@@ -4,6 +4,7 @@ package verify
 
 import (
 	"context"
+	"slices"
 
 	"pinyon/engine/spec"
 )
@@ -42,17 +43,25 @@ func (c *checker) refuteRows(p *FilePart, members []int32) (r Result, hasClaims 
 	return c.refuteSmallHistory(p.Key, members, start), true
 }
 
-// showsRows reports whether each of the commit orders explains which rows its transactions found.
-func (c *checker) showsRows(orders [][]int32) bool {
+// checkRows accepts a pass if each of its commit orders explains which rows the transactions found. The evidence need
+// not, so a small history is decided again.
+func (c *checker) checkRows(orders [][]int32) Result {
 	var whole []int32
 	if len(orders) == 1 {
 		whole = orders[0]
 	}
 	start := c.executionsWithRows(spec.Consistent, whole)
-	for i := 0; start != nil && i < len(orders); i++ {
-		if start().checkCommitOrder("", orders[i]).Answer != Accepted {
-			return false
+	fails := func(order []int32) bool { return start().checkCommitOrder("", order).Answer != Accepted }
+	if start == nil || !slices.ContainsFunc(orders, fails) {
+		return Result{}
+	}
+	if s := c.subject; s.View.N <= maxTried && s.Transactional {
+		switch start().refuteEveryOrder("", s.View.Positions()).Answer {
+		case Accepted:
+			return refuse("no commit order explains %s", unshownRows)
+		case Refused:
+			return Result{}
 		}
 	}
-	return true
+	return unshown(unshownRows)
 }

@@ -30,11 +30,10 @@ func (c *checker) unlessUnshown(r Result) Result {
 		order, _ := c.at.positions(part.Order) // it has been checked
 		orders = append(orders, order)
 	}
-	p := c.file.byPositions
-	switch {
-	case !c.showsRows(orders):
-		return unshown(unshownRows)
-	case p != nil && p.hasUnplacedWrite() && slices.ContainsFunc(orders, p.mayNeedLaterWrite):
+	if rows := c.checkRows(orders); rows.Answer != Accepted {
+		return rows
+	}
+	if p := c.file.byPositions; p != nil && p.hasUnplacedWrite() && slices.ContainsFunc(orders, p.mayNeedLaterWrite) {
 		return unshown(unshownPositions)
 	}
 	return r
@@ -46,6 +45,23 @@ func (p *positioned) hasUnplacedWrite() bool {
 		return slices.ContainsFunc(p.view.Positions(), func(x int32) bool {
 			_, isUnplaced := of.LogOfUnplacedWrite(x)
 			return isUnplaced && !p.view.Read[x]
+		})
+	})
+}
+
+// readsKeysAtOnePosition reports whether exact reads of different keys have the same position.
+func (p *positioned) readsKeysAtOnePosition() bool {
+	return slices.ContainsFunc(p.positions, func(of Positions) bool {
+		keyAt := map[[2]int64]int32{} // by log and position
+		return slices.ContainsFunc(p.view.Positions(), func(x int32) bool {
+			if !of.IsExactRead(x) {
+				return false
+			}
+			log, position, _ := of.PositionOf(x)
+			at := [2]int64{int64(log), position}
+			other, isKnown := keyAt[at]
+			keyAt[at] = p.view.Key[x]
+			return isKnown && other != p.view.Key[x]
 		})
 	})
 }

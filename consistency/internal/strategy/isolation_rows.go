@@ -93,7 +93,8 @@ func (c *checker) decideWithRowClaims(o *plan.Outcome, rows []spec.RowClaims) (p
 			p.Strength = txn.ReadCommitted
 		}
 		part = p.Decide(true) // true: a violation lists its transactions
-		if part.Kind != spec.Consistent || !o.Commits || o.Keys != nil || c.question.HasConditions() {
+		isAtLevel := p.Strength == c.level.Isolation.Strength
+		if part.Kind != spec.Consistent || !isAtLevel || !o.Commits || o.Keys != nil || c.question.HasConditions() {
 			return
 		}
 		other := *o
@@ -117,9 +118,9 @@ func (c *checker) describeRowClaims(rows []spec.RowClaims, ops []int32) *spec.Fi
 			if s.Exists {
 				found = "a row"
 			}
-			claims = append(claims, fmt.Sprintf(`"%s" of process %s found %s under key %s`,
-				phrase.Printable(c.subject.ShownText(c.whole[s.Op])), phrase.Printable(fmt.Sprint(c.view.ProcessName[c.view.Process[s.Op]])),
-				found, phrase.Printable(row.Key.Label())))
+			claim := fmt.Sprintf(`"%s" of process %s found %s under key %s`,
+				c.subject.ShownText(c.whole[s.Op]), c.view.ProcessName[c.view.Process[s.Op]], found, row.Key.Label())
+			claims = append(claims, phrase.Printable(claim))
 		}
 	}
 	text := "no order that the level allows explains both what these transactions read, and which rows their " +

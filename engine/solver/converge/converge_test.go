@@ -35,7 +35,7 @@ func check(t *testing.T, text string, o pinyon.Options) (*pinyon.Result, error) 
 
 func mustCheck(t *testing.T, text string) *pinyon.Result {
 	t.Helper()
-	r, err := check(t, text, pinyon.Options{})
+	r, err := check(t, text, pinyon.Options{Allow: []string{"nothing-changed"}}) // a random history may have no update
 	if err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}

@@ -63,7 +63,9 @@ func TestCases(t *testing.T) {
 		{"a dirty read of two additions", "txn-counter", "read-uncommitted", "[[:add :x 5]] > :fail; [[:add :x 1]] > :fail; [[:r :x 6]]", "^consistent"},
 		{"a value that was written again later", "rw-register", "", "[[:r :x nil] [:w :x 1]]; [[:r :x nil] [:w :x 2]]; [[:w :x nil]]", `^violation.*stale read \(G-single-realtime\)`},
 	} {
-		r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Model: c.model, Level: c.level, Stdin: strings.NewReader(edn(c.calls))})
+		o := pinyon.Options{Model: c.model, Level: c.level, Stdin: strings.NewReader(edn(c.calls))}
+		o.Allow = []string{"nothing-changed", "sessions-untested"} // the cases are that short
+		r, err := pinyon.CheckFile(t.Context(), "-", o)
 		got := fmt.Sprint(err)
 		if err == nil {
 			got = fmt.Sprint(r.Kind, ": ", r)

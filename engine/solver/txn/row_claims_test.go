@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
@@ -94,9 +95,17 @@ var startingTables = [2]sqlTable{fullTable, {}}
 // bindStatements records each transaction as overlapping a few of its neighbors. start is one of startingTables.
 func bindStatements(t *testing.T, rng *rand.Rand, start sqlTable, txns [][]statement) *spec.Subject {
 	h := &history.Records{}
+	answersDeletes := rng.IntN(2) == 0 // with true and false, instead of the verb delete-existing
 	for x, statements := range txns {
 		var steps []string
+		if answersDeletes {
+			steps = append(steps, `["delete",9,false]`)
+		}
 		for _, s := range statements {
+			if answersDeletes && s.verb == "delete-existing" {
+				steps = append(steps, fmt.Sprintf(`["delete",%d,true]`, s.key))
+				continue
+			}
 			steps = append(steps, strings.Replace(fmt.Sprintf("[%q,%d,%d]", s.verb, s.key, s.value), ",0]", ",null]", 1))
 		}
 		list := history.ParseLabel("[" + strings.Join(steps, ",") + "]")
@@ -127,11 +136,12 @@ func TestRowClaimsAgreeWithSerialOrders(t *testing.T) {
 			continue
 		}
 		v := decide(t, s, "serializable", consistency.Options{})
-		isClean := v.Kind != spec.Violation && len(v.Warnings()) == 0
+		warnings := v.Warnings().Without(remark.DeletedRowFound.Is) // that one goes by real time
+		isClean := v.Kind != spec.Violation && len(warnings) == 0
 		if v.Kind != spec.Vacuous && isClean != start.hasSerialOrder(txns) {
 			t.Fatalf("seed %d: %v with the warnings %v\n%v", seed, v.Kind, v.Warnings(), txns)
 		}
-		warned += len(v.Warnings())
+		warned += len(warnings)
 		if v.Kind != spec.Violation || v.Parts[0].Proof.Finding == nil {
 			continue
 		}

@@ -211,7 +211,9 @@ func TestScanCases(t *testing.T) {
 		{"a misspelled bound", "", "", scan("{:form 1}", "[]"), `unknown field "form".*--map field.form=from`},
 		{"one value for all keys", "", "0", all + "[]]]", "which keys exist"},
 	} {
-		r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Model: "rw-register", Level: c.level, Init: initialOf(t, c.init), Stdin: strings.NewReader(edn(c.calls))})
+		o := pinyon.Options{Model: "rw-register", Level: c.level, Init: initialOf(t, c.init), Stdin: strings.NewReader(edn(c.calls))}
+		o.Allow = []string{"nothing-changed"} // a case may only scan the initial rows
+		r, err := pinyon.CheckFile(t.Context(), "-", o)
 		got := fmt.Sprint(err)
 		if err == nil {
 			got = fmt.Sprint(r.Kind, ": ", r)

@@ -71,5 +71,6 @@ func (scope OracleScope) Limit(oracle order.Oracle) order.Oracle {
 // repeat, so a check at such a level infers an oracle if none is named.
 func BoundsStaleness(level consistency.Level) bool {
 	family, _, _ := strings.Cut(level.Name, ":")
-	return strings.HasSuffix(family, "-staleness") && level.Text() == ""
+	_, isBound := level.StalenessBound() // also true of a copy under another name
+	return isBound || strings.HasSuffix(family, "-staleness") && level.Text() == ""
 }

@@ -216,8 +216,13 @@ func TestAWriteWithinOnePositionIsAViolation(t *testing.T) {
 		result := q.check(t, 0)
 		isViolation := result.Report.Verdict.Kind == spec.Violation
 		if s.allows(events, precedes) {
-			// The reference has the whole definition only of these levels, and does not know the second oracle.
-			if isViolation && (level == "linearizable" || level == "sequential") && !s.addsIndex {
+			// The reference knows neither the other levels nor gaps, and lets an attempt precede the write of its position.
+			isExact := (level == "linearizable" || level == "sequential") && !s.addsIndex && s.writeHint != "version"
+			keepsTies := func(a, b int) bool {
+				isTie := events[a].position == events[b].position && s.logOf(events[a].key) == s.logOf(events[b].key)
+				return precedes(a, b) || a < b && isTie && !events[b].isPending
+			}
+			if isViolation && isExact && s.allows(events, keepsTies) {
 				failures++
 				t.Errorf("seed %d, %v: a possible history is blamed\n%s", seed, q, s.text(events))
 			}

@@ -172,7 +172,8 @@ func TestCopyOfABoundInfersAnOracle(t *testing.T) {
 	text := strings.Replace(timestamps.text(ops, "kv"), "commit_ts", "index", 2)
 	text = strings.ReplaceAll(text, "commit_ts", "applied")
 	q := newRequest(t, t.TempDir(), text, "kv", excusingBound, "")
-	result, err := pinyon.CheckFile(t.Context(), q.path, pinyon.Options{Model: q.model, Level: q.level})
+	options := pinyon.Options{Model: q.model, Level: q.level, Allow: []string{"bound-too-long"}}
+	result, err := pinyon.CheckFile(t.Context(), q.path, options)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -295,14 +295,14 @@ func TestMostCorrectStoresNeedFewStatesWithTwoOracles(t *testing.T) {
 	}
 }
 
-// One search of all keys together would leave many correct histories of this kind undecided.
-func TestTwoOraclesLeaveABoundSplitByKey(t *testing.T) {
+// Two oracles may order a key by way of another, so the keys are checked together.
+func TestTwoOraclesJoinTheKeysOfABound(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 13))
 	w := workload{store: timestamps, ops: 1500, clients: 5, keys: 20, values: 5, lag: 6, timeouts: 0.03, lostHints: 0.1}
 	h := mix(r, w.run(r), inSeq, inAlt, inBoth)
 	q := newRequest(t, t.TempDir(), h.text("kv"), "kv", "max-staleness:30", twoOracles(t))
-	if v := q.check(t, 5000).Report.Verdict; v.Kind != spec.Consistent || !v.Split {
-		t.Errorf("got %v, and split is %v; want a pass of each key", v.Kind, v.Split)
+	if v := q.check(t, 300_000).Report.Verdict; v.Kind != spec.Consistent || v.Split {
+		t.Errorf("got %v, and split is %v; want one pass of all keys", v.Kind, v.Split)
 	}
 }
 
@@ -317,13 +317,12 @@ func TestTwoOraclesOrderAKeyByWayOfAnother(t *testing.T) {
 	if err := os.WriteFile(levelFile, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	// The bound asks for an order of each key, and the level file for one order of all keys.
-	for level, want := range map[string]spec.Kind{bound: spec.Consistent, levelFile: spec.Violation} {
+	for _, level := range []string{bound, levelFile} {
 		q := newRequest(t, dir, h.text("kv"), "kv", level, twoOracles(t))
 		result := q.check(t, 0)
 		answer := q.verify(t, result, unchanged)
-		if got := result.Report.Verdict.Kind; got != want || answer.Answer != verify.Accepted {
-			t.Errorf("%s: got %v, want %v; the proof is %v", level, got, want, answer)
+		if got := result.Report.Verdict.Kind; got != spec.Violation || answer.Answer != verify.Accepted {
+			t.Errorf("%s: got %v; the proof is %v", level, got, answer)
 		}
 	}
 }

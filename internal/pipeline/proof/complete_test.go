@@ -3,6 +3,7 @@ package proof_test
 // This file tests that the history decides what a proof must show.
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -39,8 +40,30 @@ func TestAProofMustExplainWhichRowsWereFound(t *testing.T) {
 		proof.Verdict = spec.Consistent.String()
 		proof.Parts = []verify.FilePart{{Verdict: proof.Verdict, Order: []int64{0, 1, 2, 3}}}
 		got := files.verify(t, proof)
-		isCheckedAgain := strings.Contains(strings.Join(got.Notes, " "), "not an independent check")
-		if (got.Answer == verify.Accepted) != (want == spec.Consistent) || !isCheckedAgain {
+		if (got.Answer == verify.Accepted) != (want == spec.Consistent) || got.Notes != nil {
+			t.Errorf("%s: an order that ignores the row counts is %+v", level, got)
+		}
+	}
+}
+
+// The verifier does not try every order of a long history.
+func TestEvidenceThatIgnoresRowCountsNeedsAnotherCheck(t *testing.T) {
+	text := updateBesideDelete
+	order := []int64{0, 1, 2, 3}
+	for id := int64(4); id < 20; id++ {
+		text += fmt.Sprintf(`{"process":3,"f":"txn","in":[["w","y",%d]],"invoke":%[1]d00,"return":%[1]d10,"outcome":"ok"}`+"\n", id)
+		order = append(order, id)
+	}
+	for level, want := range map[string]verify.Answer{"strict-serializable": verify.Refused, "serializable": verify.Accepted} {
+		files := filesAt(t, level, text)
+		proof := proofOf(t, files.check(t))
+		if got := files.verify(t, proof); got.Answer != verify.Accepted || got.Notes != nil {
+			t.Errorf("%s: the honest proof is %+v", level, got)
+		}
+		proof.Verdict = spec.Consistent.String()
+		proof.Parts = []verify.FilePart{{Verdict: proof.Verdict, Order: order}}
+		got := files.verify(t, proof)
+		if got.Answer != want || !strings.Contains(strings.Join(got.Notes, " "), "not an independent check") {
 			t.Errorf("%s: an order that ignores the row counts is %+v", level, got)
 		}
 	}
@@ -52,6 +75,7 @@ func refusalAfter(value string) string {
 {"process":0,"f":"write","in":` + value + `,"invoke":0,"return":10,"outcome":"ok"}
 {"process":0,"f":"write","in":1,"invoke":11,"return":12,"outcome":"ok"}
 {"process":0,"f":"cas","in":[1,5],"out":false,"invoke":20,"return":30,"outcome":"ok"}
+{"process":0,"f":"read","out":1,"invoke":40,"return":50,"outcome":"ok"}
 `
 }
 

@@ -170,9 +170,8 @@ func (v *verifier) repeatCheck(ctx context.Context, r verify.Result, ignored str
 	}
 	claimsViolation := v.proof.Verdict == spec.Violation.String()
 	// The proof names the design of the store, so a pass under another one does not confirm it.
-	leavesOpen := func(w spec.Remark) bool {
-		return w.Clause != "" && w.Weight != spec.Caution || remark.OtherDesign.Is(w)
-	}
+	conditions := []spec.ClauseKind{spec.ClausePositions, spec.ClauseGaps, spec.ClauseNumbering, spec.ClauseRules}
+	leavesOpen := func(w spec.Remark) bool { return slices.Contains(conditions, w.Clause) || remark.OtherDesign.Is(w) }
 	open := slices.IndexFunc(again.Report.Verdict.Remarks, leavesOpen)
 	switch kind := again.Report.Verdict.Kind; {
 	case kind == spec.Unknown:

@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/loggen"
 	"pinyon/models"
@@ -28,6 +29,7 @@ func writeCase(t *testing.T, dir string, c *loggen.Case) *logFiles {
 	f.options = pinyon.Options{
 		Level: c.Level.Name, Oracles: []string{writeFile(t, dir, "log.yaml", c.Oracle())},
 		InitUnknown: c.UnknownInitial, NoAdvice: true, Workers: 1, MaxStates: 1_000_000,
+		Allow: remark.AllWarnings(), // the laws are about the verdict that was found, and its proof
 	}
 	switch {
 	case c.Object == loggen.Coin:

@@ -22,7 +22,8 @@ func TestProofsOfHistoriesWithRefusals(t *testing.T) {
 		other := writeFile(t, dir, "other.jsonl", fmt.Sprintf(text, 3-read))
 		for _, level := range []string{"session", "causal", "regular-weak"} {
 			for _, failCas := range []string{"", "drop"} {
-				r, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{Level: level, FailCas: failCas})
+				options := pinyon.Options{Level: level, FailCas: failCas, Allow: []string{"refusals-unchecked"}}
+				r, err := pinyon.CheckFile(t.Context(), path, options)
 				if err != nil || r.Kind != want {
 					t.Fatalf("level %s, FailCas %q: got %v, error %v; want %v", level, failCas, r, err, want)
 				}

@@ -15,7 +15,8 @@ func TestProofRecordsTheDesignOfTheStore(t *testing.T) {
 `
 	dir := t.TempDir()
 	path := writeFile(t, dir, "h.jsonl", ahead)
-	result, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{Oracles: []string{"skyros"}})
+	options := pinyon.Options{Oracles: []string{"skyros"}, Allow: []string{"other-design"}}
+	result, err := pinyon.CheckFile(t.Context(), path, options)
 	if err != nil || result.Kind != pinyon.Consistent {
 		t.Fatal(result, err)
 	}

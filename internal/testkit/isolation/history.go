@@ -62,8 +62,6 @@ type Step struct {
 	Verb  Verb
 	Scan  *Scan // if not nil, Read is set, and Key is unused
 
-	reportsOutcome bool // the output of this delete says whether it found a row
-
 	// The search replaces a scan by a read of each key in its range (scans.go), and then sets these fields.
 	omittedBy     *Scan // the scan did not return this key, so its value is absent or does not match
 	continuesStep bool  // this read and the previous one are parts of one step, so neither is earlier
@@ -132,8 +130,8 @@ func (s Step) edn(completed bool) string {
 	switch {
 	case s.Scan != nil:
 		return s.Scan.edn(completed)
-	case s.Verb == Delete && completed && (s.Read || s.reportsOutcome):
-		value = strconv.FormatBool(!s.Read) // whether it found a row
+	case s.Verb == Delete && completed && s.Read:
+		value = "false" // true would be a claim about the row, which Allows does not check
 	case s.Read && !completed: // the result is unknown
 	case s.Read && s.Kind == List:
 		value = fmt.Sprint(s.Elems)

@@ -83,7 +83,7 @@ type generator struct {
 	// Only for WithScans:
 	repeatValues   bool // different writes may write the same value
 	scanConditions bool // scans may have a condition
-	deletesReport  bool // a delete reports whether it found a row
+	deletesReport  bool // a delete reports if it found no row
 }
 
 // oneIn returns true with the probability 1/n.
@@ -266,7 +266,6 @@ func (g *generator) fillReads(n int) {
 			fillScan(read.Scan, func(key int) int { return g.registerValue(key, find(key)) })
 		case read.Verb == Delete && g.deletesReport:
 			read.Read = g.registerValue(read.Key, find(read.Key)) == Nil // a delete that finds no row only reads
-			read.reportsOutcome = true
 		case !read.Read: // an update has no result
 		case g.kind == Register:
 			read.Value = g.registerValue(read.Key, find(read.Key))

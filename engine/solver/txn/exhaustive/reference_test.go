@@ -46,6 +46,7 @@ func (h sample) check(t *testing.T, level string) *pinyon.Result {
 	t.Helper()
 	o := h.options
 	o.Level = level
+	o.Allow = []string{"sessions-untested"} // each process of a short history may have one call
 	if o.Model == "cas-register" {
 		// A short history may leave open what the result false means, and then have no verdict.
 		o.Answers = "cas:false=value"

@@ -786,8 +786,8 @@
 
 - rule: A pass is not accepted unless it explains which rows were found.
   file: unshown.go
-  old: 'case !c.showsRows(orders):'
-  new: 'case false:'
+  old: 'rows.Answer != Accepted {'
+  new: 'false {'
   test: TestAProofMustExplainWhichRowsWereFound
   package: internal/pipeline/proof
 
