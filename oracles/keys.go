@@ -40,7 +40,7 @@ var documentKeys = yamlkey.List{
 	{
 		Name: "only",
 		Doc: "The operations to which `order_by` applies, such as `[append, put]`. A name that was never recorded " +
-			"gets a warning if it resembles one that was.",
+			"keeps the history from passing if it resembles one that was.",
 	},
 	{
 		Name: "unique",

@@ -153,7 +153,7 @@ func TestACompletedWriteWithoutAHintSplitsNoPosition(t *testing.T) {
 	o := modelAndOracle("kv", "commit-order")
 	wantVerdict(t, o, "violation", first+`1 put k 1 - -; 0 get k - 1 "commit_ts":5`)
 	wantVerdict(t, o, "consistent", first+`1 put k 1 - -; 0 get k - 1 "commit_ts":6`)
-	wantVerdict(t, o, "violation", first+`1 delete m - - -; 0 get m - null "commit_ts":5`)
+	wantVerdict(t, o, "consistent: not held to one state", first+`1 delete m - - -; 0 get m - null "commit_ts":5`)
 	wantVerdict(t, o, "consistent", first+`1 delete k - - -; 0 get k - null "commit_ts":5`) // it changed nothing
 }
 
@@ -163,7 +163,7 @@ func TestAWriteSplitsNoPositionOfAnotherShard(t *testing.T) {
 	const rows = `0 put a 1 - "seq":4,"shard":1; 0 get a - 1 "seq":5,"shard":1; 1 put b 1 ? -; ` +
 		`0 get b - 1 "seq":5,"shard":N; 0 get a - 1 "seq":5,"shard":1`
 	wantVerdict(t, o, "consistent", strings.Replace(rows, "N", "2", 1))
-	wantVerdict(t, o, "violation", strings.Replace(rows, "N", "1", 1))
+	wantVerdict(t, o, "consistent: not held to one state", strings.Replace(rows, "N", "1", 1))
 }
 
 func TestAnExplanationShowsAWriteThatKeptItsValue(t *testing.T) {

@@ -105,7 +105,7 @@ func TestProofsAboutCoarseTimes(t *testing.T) {
 		{}, {skew: new(5 * time.Millisecond)},
 		{skew: new(5 * time.Millisecond), isEarlier: true}, {skew: new(time.Second), isEarlier: true},
 	} {
-		o := pipeline.Options{Model: "kv", ClockError: c.skew}
+		o := pipeline.Options{Model: "kv", ClockError: c.skew, Allow: []string{"coarse-times", "clock-error-too-long"}}
 		o.Parse.Map = accessLog.mapping
 		o.Parse.ExactTimes = c.isEarlier
 		r, err := pipeline.File(t.Context(), path, o)

@@ -52,7 +52,9 @@ func trySerial(t *testing.T, model, level string, transactions ...string) (*piny
 		text += `{"process":` + at + `,"f":"txn","in":` + steps + `,"out":` + steps + `,"invoke":` + at + `0,"return":` +
 			at + `5,"outcome":"ok"}` + "\n"
 	}
-	return pinyon.CheckFile(t.Context(), "-", pinyon.Options{Model: model, Level: level, Stdin: strings.NewReader(text)})
+	o := pinyon.Options{Model: model, Level: level, Stdin: strings.NewReader(text)}
+	o.Allow = []string{"sessions-untested"} // each transaction has a process of its own
+	return pinyon.CheckFile(t.Context(), "-", o)
 }
 
 func TestPlainDeleteOfAMissingRowGetsAWarning(t *testing.T) {

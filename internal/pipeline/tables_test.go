@@ -188,10 +188,12 @@ func TestRowsAreCreatedOnce(t *testing.T) {
 		{name: "no times", rows: deletedLater, want: "consistent", says: "--order file"},
 		{name: "order of the rows", rows: deletedLater, options: pinyon.Options{Order: "file"}, want: "violation"},
 	})
+	skewed := pinyon.Options{ClockError: new(7 * time.Nanosecond)}
 	const late = "1,0,1,insert,x,1; 2,2,3,insert,x,2; 3,10,11,delete,x; 3,12,13,select,x"
 	timedSQLLog.check(t, []tableCase{
 		{name: "late delete", rows: late, options: atLevel("read-committed"), want: "violation", says: "in real time"},
-		{name: "late within the clock error", rows: late, options: pinyon.Options{ClockError: new(7 * time.Nanosecond)}, want: "consistent"},
+		{name: "late within the clock error", rows: late + ",,2", options: skewed, want: "consistent"},
+		{name: "the second row is gone too", rows: late, options: skewed, want: "violation", says: "wrong row count"},
 		{name: "early delete", rows: "3,0,1,delete,x; 1,2,3,insert,x,1; 2,4,5,insert,x,2", want: "violation"},
 		{name: "overlapping delete", rows: "1,0,1,insert,x,1; 2,2,4,insert,x,2; 3,4,5,delete,x; 3,6,7,select,x,,2", want: "consistent"},
 	})
