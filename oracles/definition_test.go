@@ -376,20 +376,31 @@ func (l logDefinition) numbersWrites(d *reader) bool {
 	return len(completed) == 0 || slices.ContainsFunc(completed, func(op int32) bool { return l.position(d, op) != nil })
 }
 
-// isExact reports whether the reads of one key at one position see the same state: no write of it lies between them.
+// isExact reports whether the reads at one position see the same state: no write of their key lies between them, and
+// no change of another key in their log that is pending, or that the later read has seen.
 func (l logDefinition) isExact(d *reader, sequence []int32) bool {
-	for i, first := range sequence {
-		position := l.position(d, first)
-		if !d.Read[first] || position == nil || d.mayBeInBatch(l.write, l.read, first) {
-			continue
+	changes := map[int32]bool{}
+	values := map[int32]history.Value{} // by key
+	for _, op := range sequence {
+		if !d.Read[op] {
+			changes[op] = values[d.Key[op]] != d.In.At(int(op))
+			values[d.Key[op]] = d.In.At(int(op))
 		}
-		hasChanged := false
-		for _, op := range sequence[i+1:] {
-			switch {
-			case d.Key[op] != d.Key[first]:
-			case !d.Read[op]:
-				hasChanged = true
-			case hasChanged && slices.Equal(l.position(d, op), position) && !d.mayBeInBatch(l.write, l.read, op):
+	}
+	isExactRead := func(op int32) bool {
+		return d.Read[op] && l.position(d, op) != nil && !d.mayBeInBatch(l.write, l.read, op)
+	}
+	for i, first := range sequence {
+		for j := i + 1; j < len(sequence) && isExactRead(first); j++ {
+			last := sequence[j]
+			splits := func(write int32) bool {
+				if d.Key[write] == d.Key[first] && d.Key[write] == d.Key[last] {
+					return !d.Read[write]
+				}
+				return l.allKeys && changes[write] && (d.Info[write] || d.Key[write] == d.Key[last])
+			}
+			if isExactRead(last) && slices.Equal(l.position(d, last), l.position(d, first)) &&
+				slices.ContainsFunc(sequence[i+1:j], splits) {
 				return false
 			}
 		}

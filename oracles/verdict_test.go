@@ -200,7 +200,7 @@ func TestVerdictsEqualTheDefinitions(t *testing.T) {
 // write took effect, and whether writes may share a position.
 func TestPositionsEqualTheDefinitions(t *testing.T) {
 	effort.Slow(t)
-	runs := 2 * *verdictRuns
+	runs := 4 * *verdictRuns
 	for name, log := range logs {
 		for _, level := range levelsOf(name) {
 			t.Run(name+"/"+level, func(t *testing.T) {

@@ -96,22 +96,23 @@ func TestPositionsAcrossKeysAgreeWithAllOrders(t *testing.T) {
 	effort.Slow(t)
 	o := modelAndOracle("kv", "commit-order")
 	o.Level = "sequential"
-	warned, complete := 0, 0
+	violations, complete := 0, 0
 	for seed := range uint64(effort.Cases(600, 3000)) {
 		calls := randomPositionedCalls(rand.New(rand.NewPCG(seed, 87)))
 		rows := positionedRows(calls)
 		result := checkText(t, o, callHistory(rows))
 		isComplete := result.Kind == pinyon.Consistent && len(result.Report.WarningLines()) == 0
-		if isPossible := hasExactOrder(calls, map[int]int{}, 0, 0); isPossible != isComplete {
+		if isPossible := hasExactOrder(calls, map[int]int{}, 0, 0); isPossible != isComplete ||
+			isPossible == (result.Kind == pinyon.Violation) {
 			t.Fatalf("seed %d: the history is possible: %v, but got %s\n%s", seed, isPossible, result, rows)
 		}
 		if isComplete {
 			complete++
-		} else if result.Kind == pinyon.Consistent {
-			warned++
+		} else {
+			violations++
 		}
 	}
-	if t.Logf("%d complete passes, and %d with a warning", complete, warned); complete < 100 || warned < 10 {
+	if t.Logf("%d complete passes, and %d violations", complete, violations); complete < 100 || violations < 10 {
 		t.Error("too few of one kind")
 	}
 }
