@@ -34,8 +34,8 @@ func ParseKind(s string) (Kind, error) {
 	return 0, fmt.Errorf("invalid verdict %q; expected consistent, violation, unknown or vacuous", s)
 }
 
-// Worse combines the verdicts of parts (docs/ARCHITECTURE.md, section 12): any violation is a
-// violation; else any unknown is unknown; else any consistent is consistent;
+// Worse combines the verdicts of parts: any violation is a violation;
+// else any unknown is unknown; else any consistent is consistent;
 // else vacuous.
 func Worse(a, b Kind) Kind {
 	rank := [...]int{Consistent: 1, Violation: 3, Unknown: 2, Vacuous: 0}

@@ -9,10 +9,3 @@
   old: 'v.Kind == spec.Violation || v.Kind == spec.Unknown'
   new: 'v.Kind == spec.Unknown'
   test: TestRequire
-
-- rule: "Require: a pass is not complete if its model was not probed."
-  file: complete.go
-  old: 'cut >= 0 && '
-  new: 'cut >= 0 && false && '
-  test: TestAnInterruptedProbeStopsAndMakesNoPassComplete
-  package: internal/pipeline/internal/coverage
