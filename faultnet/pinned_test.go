@@ -126,8 +126,8 @@ func TestWhatEachKindIsAndTakes(t *testing.T) {
 		fmt.Fprintf(&got, "%s:", kind)
 		classes := []bool{kind.OnLinks(), kind.OnPackets(), kind.OnNodes(), kind.StopsNode(), kind.CutsPower(),
 			kind.DamagesFile(), kind.slowsDisk(), kind.failsDisk(), kind.MayDisable(), kind.NeedsDisk()}
-		for i, name := range strings.Fields("OnLinks OnPackets OnNodes StopsNode CutsPower DamagesFile slowsDisk " +
-			"failsDisk MayDisable NeedsDisk") {
+		for i, name := range strings.Fields("OnLinks OnPackets OnNodes StopsNode CutsPower DamagesFile SlowsDisk " +
+			"FailsDisk MayDisable NeedsDisk") {
 			if classes[i] {
 				got.WriteString(" " + name)
 			}

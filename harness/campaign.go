@@ -360,7 +360,7 @@ func (c *Campaign) config(t Target, k Case, dir string) Config {
 	return cfg
 }
 
-// VainOn is Vain without the cost of opening a target for each case.
+// VainOn is [Config.Vain] for one case, on a target that is already open.
 func (c *Campaign) VainOn(t Target, k Case) error { return c.config(t, k, "").Vain() }
 
 func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult) error {

@@ -29,7 +29,7 @@ type Config struct {
 	Rate     float64       // operations a second of all clients together; 0: as claimed, or no limit; +Inf: no limit
 	Think    time.Duration // between two operations of a client
 	Timeout  time.Duration // of one operation; 0: as claimed, or 1 s
-	Mix      Mix           // nil: defaultMix
+	Mix      Mix           // nil: the default mix
 	Seed     uint64
 	Endless  *Endless // nil: the run ends after Duration
 

@@ -125,8 +125,7 @@ func refuseInitialElements(name string, h *history.Raw, o Options, findings []Fi
 // analyses are made once for LookupAnalysis, which every check calls several times.
 var analyses = sync.OnceValue(Analyses)
 
-// LookupAnalysis returns the analysis with the given name, or an error that
-// wraps errUnknown and names the analyses there are.
+// LookupAnalysis returns the analysis with the given name, or an error that names the analyses there are.
 func LookupAnalysis(name string) (Analysis, error) {
 	var names []string
 	for _, a := range analyses() {

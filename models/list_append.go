@@ -18,7 +18,7 @@ type ListStep struct {
 	List   List[history.Value] // of a read: what it saw, in an output
 }
 
-// SawList is ReadList as it stands in an output: it saw vs.
+// SawList is the read of a list as it stands in an output: it saw vs.
 func SawList(key history.Value, vs ...history.Value) ListStep {
 	return ListStep{Key: key, List: ListOf(vs...)}
 }
@@ -27,7 +27,7 @@ func SawList(key history.Value, vs ...history.Value) ListStep {
 // of one, in order, are a single atomic step, so that linearizable means
 // strictly serializable. A read sees what the same transaction appended before
 // it. initial is an object or map of arrays by key; other lists are empty. An
-// array is the start of all lists. The input is List(AppendTo, ReadList), the output the same with SawList.
+// array is the start of all lists. The input is a list of appends and reads, and the output the same with SawList.
 func ListAppend(initial history.Value) spec.Model[Tree[List[history.Value]], List[ListStep], List[ListStep]] {
 	l := lists{initialsOf(initial)}
 	return spec.Model[Tree[List[history.Value]], List[ListStep], List[ListStep]]{

@@ -17,7 +17,7 @@ type Micro struct {
 	Key, Value history.Value // Value of a read: what it saw, in an output
 }
 
-// Txn is the input of multi-register (R and W) and its output (Saw and W).
+// Txn is the input or the output of multi-register.
 func Txn(steps ...Micro) List[Micro] { return ListOf(steps...) }
 
 // MultiRegister is a set of registers, read and written by transactions: all

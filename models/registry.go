@@ -155,8 +155,7 @@ func All() []Entry {
 // Names returns the names of All, without building the models.
 func Names() []string { return algo.Map(known, func(k registered) string { return k.name }) }
 
-// Lookup returns the model with the given name, or an error that wraps
-// errUnknown and names the models there are.
+// Lookup returns the model with the given name, or an error that names the models there are.
 func Lookup(name string) (e Entry, err error) {
 	words := strings.Split(name, ":")
 	i := slices.Index(Names(), words[0])

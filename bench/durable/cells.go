@@ -1,8 +1,8 @@
 package main
 
-import "pinyon/internal/algo"
-
 // This file lists what is tested: the stores, their settings, and the faults that each should survive.
+
+import "pinyon/internal/algo"
 
 // store is a cluster file with settings.
 type store struct {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"pinyon"
+	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/internal/pipeline/settings"
 	"pinyon/models"
@@ -96,4 +97,12 @@ func TestWaysInRefuseOtherSettings(t *testing.T) {
 	typed.Header.InitialUnknown = true
 	_, err = pinyon.Check(t.Context(), typed, models.Register(history.Null), pinyon.Options{})
 	refuses("Header.InitialUnknown", err)
+}
+
+func TestABuiltInLevelCannotBeReplaced(t *testing.T) {
+	level, _ := consistency.LookupLevel("sequential")
+	level.Name = "linearizable"
+	if err := pinyon.RegisterLevel(level); err == nil || !strings.Contains(err.Error(), "already exists") {
+		t.Errorf("got %v", err)
+	}
 }

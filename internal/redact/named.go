@@ -24,7 +24,8 @@ var (
 	namedSecret = lazyregexp.New(`(?i)` + strings.Join([]string{
 		`(?:^|[^\w.?&-])` + secretName + `=` + namedValue,       // --password=X, but not in the query of a URL
 		`(?:^|[\s"'=])--?` + secretName + `\s+` + separateValue, // --password X
-		`[":]` + secretName + `(?:\\?":)? *\\?"([^"]*?)\\?"`,    // a field of JSON or EDN
+		`"` + secretName + `\\?" *: *\\?"([^"]*?)\\?"`,          // a field of JSON
+		`:` + secretName + ` +\\?"([^"]*?)\\?"`,                 // a field of EDN
 		`(?:^|[\s{])` + secretName + `:([^\s"'}]+)`,             // a field of a struct, as Go prints it
 		`(?:^|\s)(?:-u|--user)[ =]['"]?[^\s:]+:` + namedValue,   // as curl takes it
 		`\bauthorization: *\w+ ` + namedValue,                   // an HTTP header

@@ -26,6 +26,7 @@ func TestSecretsAreFoundByTheirNames(t *testing.T) {
 		`{"user":"a","password": "word"}`:              `{"user":"a","password": "***"}`,
 		`{\"password\":\"word\"}`:                      `{\"password\":\"***\"}`,
 		`{:user "a", :password "word"}`:                `{:user "a", :password "***"}`,
+		`{"mode":"secret","password":"word"}`:          `{"mode":"secret","password":"***"}`,
 		"{User:a Password:word}":                       "{User:a Password:***}",
 		"a --password 123456":                          "a --password ***",
 	} {
@@ -43,6 +44,8 @@ func TestOtherFlagsStayReadable(t *testing.T) {
 		"stale write with token=17",
 		"a --auth basic --option auth=scram --require-auth no",
 		"invalid password: too short",
+		`{"check":"pass","node":"n1"}`,
+		`unknown field "secret"; did you mean "set"?`,
 	} {
 		if got := Command(text); got != text {
 			t.Errorf("%q became %q", text, got)
@@ -62,6 +65,7 @@ func TestRecordedTextLosesOnlyItsSecrets(t *testing.T) {
 	for text, want := range map[string]string{
 		`{"url":"http://n1:80/kv?k=a@b","code":503}`: `{"url":"http://n1:80/kv?k=a@b","code":503}`,
 		`{"url":"pg://app:a/b@c@db/x","code":503}`:   `{"url":"pg://***@db/x","code":503}`,
+		"pg://ann@srv:word@db/shop":                  "pg://***@db/shop",
 		"https://t0ken@h/x?k=1&token=word failed":    "https://***@h/x?k=1&token=*** failed",
 	} {
 		if got := Recorded(text); got != want {

@@ -149,7 +149,7 @@ func maskCredentials(text string) string {
 
 // userPart matches the user part of a URL, with the end of its scheme. A password may have a slash, unless only digits
 // precede that, as with a port.
-var userPart = lazyregexp.New(`://[^\s"/?@:]*(?::\d*(?:[^\d/\s"][^\s"]*)?)?@`)
+var userPart = lazyregexp.New(`://[^\s"/?:]*(?::\d*(?:[^\d/\s"][^\s"]*)?)?@`)
 
 // maskUserParts replaces the user part of each URL in a text by Mask.
 func maskUserParts(text string) string {

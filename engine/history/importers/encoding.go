@@ -2,7 +2,6 @@ package importers
 
 import (
 	"strings"
-	"unicode/utf8"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
@@ -20,11 +19,19 @@ func decodeText(file, data string) (string, error) {
 	case strings.Contains(text[:min(len(text), 512)], "\x00"): // further on, a reader names the line
 		return "", &history.Error{Path: file, Msg: "not text: a binary file, or an encoding other than UTF-8; " +
 			"unpack it, or export the history as JSON Lines, EDN or CSV in UTF-8"}
-	case err != nil, text != data && strings.ContainsRune(text, utf8.RuneError):
+	case err != nil, text != data && strings.Count(text, "\uFFFD") > recordedReplacements(data):
 		// The decoder puts one and the same character for all that it cannot read, which could make two values equal.
 		return "", &history.Error{Path: file, Msg: "UTF-16 text with a broken character; the file is damaged, truncated or still being written"}
 	case !strings.Contains(text, "\n"):
 		return strings.ReplaceAll(text, "\r", "\n"), nil // as old spreadsheets on a Mac end lines
 	}
 	return text, nil
+}
+
+// recordedReplacements counts the character U+FFFD in UTF-16, which the recording program may have written itself.
+func recordedReplacements(data string) int {
+	if strings.HasPrefix(data, "\xff\xfe") { // little endian
+		return strings.Count(data, "\xfd\xff")
+	}
+	return strings.Count(data, "\xff\xfd")
 }

@@ -87,3 +87,11 @@ func TestWhatIsNoTextIsRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestUTF16MayHaveAReplacementCharacterOfItsOwn(t *testing.T) {
+	for _, data := range []string{"\xff\xfea\x00\xfd\xff\n\x00", "\xfe\xff\x00a\xff\xfd\x00\n"} {
+		if text, err := decodeText("h", data); text != "a\uFFFD\n" || err != nil {
+			t.Errorf("%q became %q, %v", data, text, err)
+		}
+	}
+}

@@ -64,7 +64,7 @@ func (k *kind[T]) List() (list []T) {
 	return list
 }
 
-// Register adds def for the rest of the program. It takes the place of a built-in definition of that name, so that
+// Register adds def for the rest of the program. It takes the place of a built-in model or oracle of that name, so that
 // a new built-in one breaks no program. No name can be registered twice.
 func (k *kind[T]) Register(name string, def T) error {
 	// A name starts with a letter, and has no character that marks a file, a parameter or a list.
@@ -74,7 +74,10 @@ func (k *kind[T]) Register(name string, def T) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	// "all" (AllLevels) and "none" have a meaning of their own in --level and --oracle.
-	if _, taken := k.registered[name]; taken || name == AllLevels || name == "none" {
+	// A level cannot be replaced, because much code knows the built-in ones by their names.
+	_, notBuiltIn := k.lookup(name)
+	isBuiltInLevel := k.flag == "level" && notBuiltIn == nil
+	if _, taken := k.registered[name]; taken || isBuiltInLevel || name == AllLevels || name == "none" {
 		return errs.Usagef("%s %q already exists", k.flag, name)
 	}
 	k.registered[name] = def

@@ -419,8 +419,8 @@
 
 - rule: UTF-16 with a broken character is refused, since decoding could make two values equal.
   file: encoding.go
-  old: 'text != data && strings.ContainsRune(text, utf8.RuneError)'
-  new: 'text != data && strings.ContainsRune(text, utf8.MaxRune)'
+  old: '> recordedReplacements(data)'
+  new: '> len(data)'
   test: TestWhatIsNoTextIsRefused
 
 - rule: What a gzip file unpacks to has a ceiling.
