@@ -154,6 +154,7 @@ func TestNodeMayConnectToItself(t *testing.T) {
 	for _, hold := range []string{"1h", "2ms"} {
 		c := partitioned(dialers(t, "", "n1", "127.0.0.1:PORT", hold))
 		c.Ops = 4
+		c.Durable = new(false) // these nodes keep nothing
 		if sum := recorded(t, c); len(sum.Notices) > 0 {
 			t.Errorf("notices %q", sum.Notices)
 		}

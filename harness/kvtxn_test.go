@@ -31,7 +31,8 @@ func TestTransactionBugs(t *testing.T) {
 			}
 			for seed := range uint64(20) { // a short run may not show it
 				path := recorded(t, Config{Target: fixtureOf(t, "kvtxn", c.bug), Ops: 500, Duration: 8 * time.Second, Seed: seed + 1}).History
-				if r, _ := pinyon.CheckFile(t.Context(), path, pinyon.Options{Level: c.keeps}); r.Kind != pinyon.Consistent {
+				keeps := pinyon.Options{Level: c.keeps, Allow: []string{"read-hints-unchecked"}} // below snapshot isolation
+				if r, _ := pinyon.CheckFile(t.Context(), path, keeps); r.Kind != pinyon.Consistent {
 					t.Fatal(r)
 				}
 				r, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{Level: c.breaks, Oracles: []string{"none"}, Anomalies: true})

@@ -100,7 +100,8 @@ func (s *raftState) revise(r Request, held bool, reply *Reply) {
 		s.Revision++
 		s.Revisions[r.Key] = s.Revision
 	}
-	if _, there := s.Data[r.Key]; !there {
+	// The value of a counter is a sum, and not that of one write which mod_revision could name.
+	if _, there := s.Data[r.Key]; !there || r.F == "add" {
 		delete(s.Revisions, r.Key)
 	}
 	reply.Hints = map[string]any{"revision": s.Revision}

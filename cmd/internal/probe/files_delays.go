@@ -162,7 +162,7 @@ func (d *delayTest) delays() (delays []Delay) {
 	if trial.completed == 0 {
 		return nil
 	}
-	r := trial.check(trial.path, pinyon.Options{Level: anyLag, Staleness: true, Budget: checkTimeLimit})
+	r := trial.measure(trial.path, pinyon.Options{Level: anyLag, Staleness: true, Budget: checkTimeLimit})
 	if r == nil || r.Report.Staleness.Lags == nil {
 		return nil
 	}

@@ -39,6 +39,12 @@ func (p *probe) check(path string, options pinyon.Options) *pinyon.Result {
 	return r
 }
 
+// measure is check for a caller that wants only violations or lags, and decides no guarantee by a pass.
+func (p *probe) measure(path string, options pinyon.Options) *pinyon.Result {
+	options.Allow = remark.AllWarnings()
+	return p.check(path, options)
+}
+
 // checksStopped reports whether the time that an interrupt leaves for checks has passed.
 func (p *probe) checksStopped() bool { return p.checkContext.Err() != nil }
 
@@ -48,7 +54,8 @@ func (p *probe) judge(name, level string, paths ...string) Finding {
 	f := Finding{Name: name, State: Held}
 	for _, path := range paths {
 		f.Histories = append(f.Histories, filepath.Base(path))
-		r := p.check(path, pinyon.Options{Level: level, Budget: checkTimeLimit})
+		// The only bound that a probe uses is anyLag, which is meant to be too long.
+		r := p.check(path, pinyon.Options{Level: level, Budget: checkTimeLimit, Allow: []string{remark.BoundTooLong.Code}})
 		if r == nil { // after an error there is no report, so only an interrupt can show this finding
 			return Finding{Name: name, State: Untested, Detail: "interrupted", Histories: f.Histories}
 		}
@@ -91,7 +98,7 @@ func (p *probe) recordViolation(f *Finding, r *pinyon.Result) bool {
 	}
 	// The explanation is what a user would see on checking the counterexample, without the notices and the file name
 	// at its start.
-	rechecked := p.check(path, pinyon.Options{Budget: checkTimeLimit, Allow: remark.AllWarnings()})
+	rechecked := p.measure(path, pinyon.Options{Budget: checkTimeLimit})
 	if rechecked == nil {
 		return false
 	}

@@ -163,7 +163,7 @@ func (p *probe) compareAndSets(ctx context.Context, endpoints []Endpoint) Findin
 // measureStaleness checks the history at path at every level. It adds to the report the strongest levels that held,
 // and a table of how stale the reads at each endpoint were.
 func (p *probe) measureStaleness(path string) {
-	r := p.check(path, pinyon.Options{Level: "all", Staleness: true, Budget: checkTimeLimit / 4})
+	r := p.measure(path, pinyon.Options{Level: "all", Staleness: true, Budget: checkTimeLimit / 4})
 	if r == nil {
 		return
 	}

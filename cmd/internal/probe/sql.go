@@ -196,7 +196,7 @@ func (s *isolationTest) trial(name, model string) *trial {
 func (s *isolationTest) verdict(path, level string) pinyon.Kind {
 	kind, ok := s.verdicts[[2]string{path, level}]
 	if !ok {
-		r := s.check(path, pinyon.Options{Level: level, Budget: checkTimeLimit})
+		r := s.measure(path, pinyon.Options{Level: level, Budget: checkTimeLimit})
 		if r == nil {
 			s.whyUntested = "interrupted"
 			return pinyon.Unknown

@@ -143,7 +143,7 @@ func (s *isolationTest) shownByLoad(c anomalyColumn, cell Cell) string {
 	for _, path := range s.loadPaths {
 		if cell.File == "" && s.verdict(path, c.level) == pinyon.Violation {
 			// The violation may be of another kind, so list all kinds of anomaly in the history (its census).
-			r := s.check(path, pinyon.Options{Level: c.level, Anomalies: true, Budget: checkTimeLimit})
+			r := s.measure(path, pinyon.Options{Level: c.level, Anomalies: true, Budget: checkTimeLimit})
 			if r != nil && slices.ContainsFunc(r.Report.Census.Classes, matches) {
 				return path
 			}
