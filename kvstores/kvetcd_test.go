@@ -25,7 +25,7 @@ func TestRevisionsAreEtcds(t *testing.T) {
 		{"cas", "x", "[1,2]", "map[revision:3]"},
 		{"delete", "z", "", "map[revision:3]"}, // nothing was there
 		{"add", "y", "4", "map[revision:4]"},
-		{"get", "y", "", "map[mod_revision:4 revision:4]"},
+		{"get", "y", "", "map[revision:4]"}, // no one write stored a sum
 		{"delete", "y", "", "map[revision:5]"},
 		{"get", "y", "", "map[revision:5]"},
 	} {

@@ -43,3 +43,11 @@ func TestOnlyABrokenGuaranteeIsCalledAViolation(t *testing.T) {
 		}
 	}
 }
+
+func TestAProbeThatLeftAnEndpointUntestedIsVacuous(t *testing.T) {
+	r := &Report{Store: "s", Findings: []Finding{{Name: "linearizable", State: Held, Claimed: true}}, IsPartial: true}
+	const want = "s: a part of the store could not be tested (1 held)"
+	if status := r.Outcome().Status(""); status != 3 || r.Summary() != want {
+		t.Errorf("the status is %d, and the summary %q", status, r.Summary())
+	}
+}
