@@ -18,3 +18,10 @@
   new: 'false'
   test: TestEachWarningGivesItsStatus
   package: cmd
+
+- rule: An unmet requirement does not replace a violation.
+  file: settle.go
+  old: 'case found != spec.Consistent:'
+  new: 'case found == spec.Unknown:'
+  test: TestRequire
+  package: internal/pipeline/internal/require

@@ -395,11 +395,11 @@
   test: TestFollowersOfAnExcusedReadMustAgree
   package: internal/pipeline/positions
 
-- rule: A bound that is checked by key has a reservation if several oracles order different keys.
-  file: oracle_reservations.go
-  old: 'len(names) < 2 {'
-  new: 'len(names) < 3 {'
-  test: TestScripts/keys-checked-apart
+- rule: A bound is checked for all keys together if several oracles order different keys.
+  file: split.go
+  old: 'ordersAllKeys) > 1'
+  new: 'ordersAllKeys) > 2'
+  test: TestScripts/keys-checked-together
   package: cmd
 
 - rule: The gaps of another oracle's log do not keep a pending write from coming between two reads at one position.

@@ -91,7 +91,7 @@
 
 - rule: A check that must be complete keeps its guessed oracle.
   file: oracle_choice.go
-  old: 'Engine.IsExhaustiveFor(remark.InferredOracleUntested.Code)'
-  new: 'Engine.IsExhaustiveFor(remark.InferredOracleUntested.Code) && false'
+  old: 'Refuses(remark.InferredOracleUntested)'
+  new: 'Refuses(remark.InferredOracleUntested) && false'
   test: TestACompleteCheckKeepsItsGuessedOracle
   package: internal/pipeline

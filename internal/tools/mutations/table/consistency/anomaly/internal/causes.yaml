@@ -1,6 +1,6 @@
 - rule: A pass is incomplete if the probe for unchecked results was cut short.
   file: model_doubts.go
-  old: 'v.Warnings = append(v.Warnings, remark.WarningOfCutProbe(ctx))'
+  old: 'v.AddRemarks(remark.WarningOfCutProbe(ctx))'
   new: '_ = ctx'
   test: TestTheProbeForUncheckedResultsSaysThatItWasCut
   package: internal/pipeline/internal/coverage

@@ -6,8 +6,8 @@
 
 - rule: A pass under a bound or a clock error that tests nothing is incomplete.
   file: remarks.go
-  old: 'slices.Concat(v.Warnings, p.warnOfBounds(), p.warnOfClockError())'
-  new: 'slices.Concat(v.Warnings)'
+  old: 'slices.Concat(p.warnOfBounds(), p.warnOfClockError())...'
+  new: ''
   test: TestRemarksOnAPassThatTestedLittle
 
 - rule: A pass in which no call changed anything is incomplete.
