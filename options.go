@@ -41,7 +41,7 @@ type Options struct {
 	// How to parse a file.
 
 	Format string    // see importers.Formats; default: detected
-	Map    string    // the columns of a table, see importers.ParseMapping
+	Map    string    // the columns of a table, see importers.Mapping
 	Keyed  string    // whether values are [key value]: "auto", "yes", "no", or "field" for Jepsen's field key
 	Order  string    // what orders events: "file" or "time"
 	Strict bool      // reject a process that continues after a pending operation

@@ -21,6 +21,7 @@ import (
 	"cmp"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/recorder"
 )
 
@@ -201,11 +202,7 @@ func attachRunFuncs[K, V any](g *recorder.Generator, microOps ...recorder.Genera
 				return history.Absent, tx.Append(key, value)
 			case "list":
 				list, err := tx.List(key)
-				numbers := make([]history.Value, len(list))
-				for i, v := range list {
-					numbers[i] = recorder.ToNumber(v)
-				}
-				return history.Array(numbers...), err
+				return history.Array(algo.Map(list, recorder.ToNumber)...), err
 			default: // "scan"
 				rows := recorder.Rows{Limit: m.Limit}
 				yield := func(k K, v V) bool { return rows.Add(recorder.ToNumber(k), recorder.ToNumber(v)) }

@@ -13,6 +13,7 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/harness"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -68,12 +69,9 @@ These signs in the table mark runs with other outcomes:
 }
 
 func (a *app) demo(ctx context.Context, f *demoFlags) error {
-	var rows []harness.Row
-	for _, r := range harness.Rows(f.quick) {
-		if len(f.only) == 0 || slices.Contains(f.only, r.Store) {
-			rows = append(rows, r)
-		}
-	}
+	rows := algo.Filter(harness.Rows(f.quick), func(r harness.Row) bool {
+		return len(f.only) == 0 || slices.Contains(f.only, r.Store)
+	})
 	if len(rows) == 0 {
 		return cli.Usagef("--store: unknown store %q; pinyon stores lists them", strings.Join(f.only, ","))
 	}

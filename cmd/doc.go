@@ -25,8 +25,7 @@ package cmd
 //	bench      pinyon bench; hintbench presents its hints suite
 //	draft      pinyon oracles --suggest and --try
 //
-// Glossary of names in root.go, completion.go and store.go, whose own comments are brief:
+// Glossary of names in root.go and completion.go, whose own comments are brief:
 //
 //	args         wraps a test of the number of arguments, and says what was expected
 //	completeOne  provides shell completion for an argument, and app.completeFlags for flags
-//	fixture      an example store, which is built into Pinyon

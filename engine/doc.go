@@ -114,19 +114,14 @@ package engine
 //   - Result.Deepest is the longest legal order that a search found. Result.Hopeless is a read that no write explains,
 //     or -1.
 //
-// The same files use these words:
+// The same files use these words, besides those of docs/internals/terms-in-the-code.md:
 //
-//	part, row, decider      subhistory, strategy, strategy
-//	line, circle, core      linearization, cycle, counterexample
-//	required, answered      completed
-//	optional, lost          pending
 //	bridge                  a pending operation that precedes another one, because of hints or a deadline
 //	drop                    to place a successor of a bridge, after which the bridge can no longer be placed
 //	trail, frame, child     the operations placed so far; a configuration on the stack; a choice of the next operation
 //	commit                  to place reads by rule 3
 //	lane                    pending operations that step alike, for rule 4
 //	demand, find, want      the value that an operation needs to be legal (demand, find), or to have an effect (want)
-//	leave                   to write a value
 //	cell (in pins.go)       a pair of a key and a value
 //	pins                    for each cell, how many unplaced operations need it and how many write it, for rule 5
 //	strand                  to overwrite a value that is still needed and cannot come back

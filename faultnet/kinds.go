@@ -128,9 +128,6 @@ func (k Kind) CutsPower() bool { return k.in(faultkind.Power) }
 // DamagesFile reports whether a fault of this kind changes a file of a stopped node.
 func (k Kind) DamagesFile() bool { return k.in(faultkind.Damage) }
 
-// slowsDisk reports whether a fault of this kind delays system calls of a running node.
-func (k Kind) slowsDisk() bool { return k.in(faultkind.SlowCalls) }
-
 // failsDisk reports whether a fault of this kind makes system calls of a running node fail.
 func (k Kind) failsDisk() bool { return k.in(faultkind.FailedCalls) }
 

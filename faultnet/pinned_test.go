@@ -125,7 +125,7 @@ func TestWhatEachKindIsAndTakes(t *testing.T) {
 	for _, kind := range append(slices.Clone(pinnedKinds), Command, Pass) {
 		fmt.Fprintf(&got, "%s:", kind)
 		classes := []bool{kind.OnLinks(), kind.OnPackets(), kind.OnNodes(), kind.StopsNode(), kind.CutsPower(),
-			kind.DamagesFile(), kind.slowsDisk(), kind.failsDisk(), kind.MayDisable(), kind.NeedsDisk()}
+			kind.DamagesFile(), kind.in(faultkind.SlowCalls), kind.failsDisk(), kind.MayDisable(), kind.NeedsDisk()}
 		for i, name := range strings.Fields("OnLinks OnPackets OnNodes StopsNode CutsPower DamagesFile SlowsDisk " +
 			"FailsDisk MayDisable NeedsDisk") {
 			if classes[i] {

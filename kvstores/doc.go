@@ -27,14 +27,12 @@ package kvstores
 //
 //	okay, failed, unknown   make a Reply: done, certainly without effect, or of unknown outcome
 //	marshal    encodes a value as JSON
-//	hint       an extra field of a reply, such as a timestamp; an oracle turns hints into order
 //	journal    an append-only file of JSON records, which a node replays after a restart
 //	           (journal.go); wal.go is its counterpart for Raft
 //	circle     a node among its peers, with its background goroutines (circle.go)
 //	book       a key-value state together with its journal (kvsingle.go)
 //	patience   how long a node works on one request
 //	carried    a token from one reply that the client sends with its next request
-//	workload   a kind of load that the harness generates, such as "bank" or "scans"
 //
 // A Store names its Model (the specification of the object), the level that it claims (Claim, or ClaimFor if its
 // Options change that), its Ops, and how many Keys a run uses by default. A Bug's Faults are the fault profiles under

@@ -188,10 +188,7 @@ func (s *set) change(m *maker, i int32, op *call, happens bool) {
 
 func (s *set) look(m *maker, op *call) {
 	if m.Full > 0 && m.rng.Float64() < m.Full {
-		var all []history.Value
-		for _, v := range slices.Sorted(maps.Keys(s.in)) {
-			all = append(all, history.Int(v))
-		}
+		all := algo.Map(slices.Sorted(maps.Keys(s.in)), history.Int)
 		op.F, op.Out = "read", history.Array(all...)
 		return
 	}

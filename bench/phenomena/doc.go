@@ -8,7 +8,3 @@
 //
 // Its arguments are history files.
 package main
-
-// Glossary of terms in main.go, whose own comments are brief:
-//
-//	hint  what a store reports about the order of an operation; an oracle turns hints into order

@@ -7,16 +7,15 @@
 //
 // # Terms
 //
-//   - A history is the recorded operations of all clients. It is checked against a model, which says
-//     what each operation does, at a level, such as linearizable. An analysis is a model that needs no
-//     level. The subject (spec.Subject) is the history with its model; its View has the operations as
+// These add to docs/reference/glossary.md:
+//
+//   - The subject (spec.Subject) is the history with its model; its View has the operations as
 //     columns, and an int32 "position" is an index into them.
 //   - A spec.Verdict has a spec.Part for each key, or one for the whole history if the keys were not
 //     checked separately. The Kind of each is Consistent, Violation, Unknown (undecided), or Vacuous
 //     (no result could have been wrong, so nothing was tested).
-//   - A hint is a number that the store returned with an operation, such as a revision. An oracle
-//     derives from hints in which order operations took effect. An Input has the names of its Level and
-//     Oracles, and their definitions in CheckedLevel and CheckedOracles.
+//   - An Input has the names of its Level and Oracles, and their definitions in CheckedLevel and
+//     CheckedOracles.
 //   - An anomaly.Anomaly is the explanation of one violation: a name such as "stale read", the few
 //     operations that show it (its "core", Ops), and sentences: some Context, a Conclusion, and Advice.
 //     anomaly.Places says where operations are in the history's file, as in "line 7". A census counts
@@ -26,11 +25,8 @@
 //     levels that hold and that no other such level implies.
 //   - A read's lag is how far it was behind the acknowledged writes: in versions, the number of writes
 //     that it missed, and in time, how long before its call the first of them had returned.
-//   - A [Run] is one execution of a store by the test harness (also called the laboratory), which
-//     injects faults and records a history. An adapter connects the harness to the store. Besides the
-//     verdicts of a history, a run can be [Crashed] (a node exited by itself) or [Failed] (the harness
-//     or the adapter did). A continuous run has no set end. A [Sweep] is many runs, over stores, fault
-//     profiles and seeds.
+//   - Besides the verdicts of a history, a [Run] can be [Crashed] (a node exited by itself) or [Failed]
+//     (the harness or the adapter did). A continuous run has no set end.
 //   - A [Stream] is a history that is checked while it grows, with old operations discarded.
 package report
 

@@ -265,8 +265,7 @@ func engines(v *spec.Verdict) string {
 }
 
 func errorOf(err error) *errorReport {
-	var e *history.Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*history.Error](err); ok {
 		return &errorReport{Message: err.Error(), Path: e.Path, Line: e.Line, Column: e.Col}
 	}
 	return &errorReport{Message: fmt.Sprint(err)}
@@ -317,8 +316,7 @@ func stepReports(in *Input, steps []spec.Step) (reports []stepReport) {
 		if x < 0 {
 			return nil
 		}
-		n := in.Subject.ID(x)
-		return &n
+		return new(in.Subject.ID(x))
 	}
 	for _, s := range steps {
 		reports = append(reports, stepReport{in.Subject.ID(s.From), in.Subject.ID(s.To), string(s.Why), id(s.Read), id(s.After)})
@@ -348,8 +346,7 @@ func optionalOperation(in *Input, i int32) *operation {
 	if i < 0 {
 		return nil
 	}
-	o := operationOf(in, i)
-	return &o
+	return new(operationOf(in, i))
 }
 
 func operationOf(in *Input, i int32) operation {

@@ -29,8 +29,6 @@ type Races struct {
 	Stopped string
 	// Crashes are those of the nodes that Pinyon has started.
 	Crashes []Crash
-
-	_ struct{}
 }
 
 // RacePair is the verdict on two writes, which are called A and B.
@@ -52,8 +50,6 @@ type RacePair struct {
 	Window        *RaceWindow  `json:"window,omitempty"` // of a race that a pause has confirmed
 	Example       *RaceExample `json:"example,omitempty"`
 	Repeat        string       `json:"repeat,omitempty"` // the command that tries only this pair
-
-	_ struct{}
 }
 
 // RaceExample is a round that fits no serial order, beside a round of each of those.
@@ -66,8 +62,6 @@ type RaceExample struct {
 	Orders []string    `json:"orders"`
 	Calls  [2]RaceCall `json:"calls"`
 	Fields []RaceField `json:"fields,omitempty"`
-
-	_ struct{}
 }
 
 // RaceCall is one of the calls of a RaceExample.
@@ -77,8 +71,6 @@ type RaceCall struct {
 	Outcomes []string `json:"outcomes"`        // one for each of the Orders
 	// Fields are some in which its reply differs from a serial one with the same status. Their Read is "".
 	Fields []RaceField `json:"fields,omitempty"`
-
-	_ struct{}
 }
 
 // RaceField is a field of a read that differs between the rounds of a RaceExample.
@@ -89,8 +81,6 @@ type RaceField struct {
 	Place  string   `json:"place"`         // the path with a name for each item, such as [title="v1"].count
 	Values []string `json:"values"`        // one for each of the Orders
 	Out    string   `json:"out,omitempty"` // an expression for the read that leaves the field out
-
-	_ struct{}
 }
 
 // Name returns the name of the pair, such as "close+remove".
@@ -213,8 +203,6 @@ func (r *Races) WriteJUnit(w io.Writer) error {
 type RaceGroup struct {
 	Title string
 	Pairs []*RacePair
-
-	_ struct{}
 }
 
 // Groups returns the pairs that have an example. One that damages several fields goes with the field that most share.

@@ -25,8 +25,6 @@ type RaceWindow struct {
 	AfterIndex  int `json:"after_index"`
 	BeforeIndex int `json:"before_index"`
 	PauseIndex  int `json:"pause_index"`
-
-	_ struct{}
 }
 
 // RaceStatement is a statement of SQL or a command of Redis.
@@ -34,8 +32,6 @@ type RaceStatement struct {
 	Text string `json:"text"`
 	// Conflicts says that it names a table or a key which the other call changes, or the reverse, or commits such a change.
 	Conflicts bool `json:"conflicts"`
-
-	_ struct{}
 }
 
 // Lines says in words where the window lies.

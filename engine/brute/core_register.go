@@ -3,6 +3,8 @@ package brute
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -109,9 +111,7 @@ func (s *texts) unroll(found map[held]bool) {
 			todo = append(todo, h)
 		}
 	}
-	for h := range found {
-		todo = append(todo, h)
-	}
+	todo = slices.AppendSeq(todo, maps.Keys(found))
 	for ; len(todo) > 0 && len(s.appends) > 0; todo = todo[1:] {
 		text, _ := s.ap.Text(todo[0].value)
 		for _, x := range s.appends {

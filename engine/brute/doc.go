@@ -22,11 +22,7 @@ package brute
 
 // Glossary of words in brute.go and the other files, whose own comments are brief:
 //
-//   - A line is a linearization, and a twin is a reference implementation.
-//   - An answer is an output. An operation without one is pending, and so optional.
-//   - A core is a counterexample: a few operations that are a violation by themselves.
-//   - An operation finds the value that it reads, and leaves the value that it writes. It looks if it reads, as a
-//     read or a compare-and-set (cas) does, and it saw the write that it read from.
+//   - An operation looks if it reads, as a read or a compare-and-set (cas) does.
 //   - A validity says which sequences are legal. The plain one is the model's own, and that of bounded staleness
 //     lets a read return one of the last few states.
 //   - The parameter extra is the order that oracles derive from hints, which is added to that of the level.

@@ -84,10 +84,7 @@ func (c nativeClock) events() []event {
 // returned before another was called exactly when its return stands in an
 // earlier run, so clocks with equal blocks order all pairs alike.
 func (c nativeClock) blocks() []int32 {
-	runs := make([]int32, 2*c.h.n)
-	for i := range runs {
-		runs[i] = -1
-	}
+	runs := slices.Repeat([]int32{-1}, 2*int(c.h.n))
 	run, isDone := int32(0), false
 	for _, e := range c.events() {
 		if e.isDone != isDone {

@@ -35,8 +35,6 @@ type Clause struct {
 	Decider string
 	// Unchecked says what part of the clause was not checked, or is "". The verdict then has a Remark that says why.
 	Unchecked string
-
-	_ struct{}
 }
 
 // LeavesUnchecked reports whether some clause of this kind was not checked in full.
@@ -52,8 +50,6 @@ type Statement struct {
 	Clauses []ClauseKind
 	// Unchecked says what part of it was not checked, or is "". It is always "" if the verdict is a violation.
 	Unchecked string
-
-	_ struct{}
 }
 
 // IgnoresGaps reports whether a pending write of some witness may have no free position in the log.

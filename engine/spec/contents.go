@@ -3,7 +3,10 @@ package spec
 // This file gives access to the Go values behind a Machine's numbers. The guided search (engine/solver/guided) inspects
 // them by reflection, to guess an order for a custom model that describes nothing but its steps.
 
-import "pinyon/internal/traits"
+import (
+	"pinyon/internal/algo"
+	"pinyon/internal/traits"
+)
 
 // Contents are the Go values behind the numbers of a Machine. Each is valid until the
 // Machine is next used, and must not be modified.
@@ -72,11 +75,7 @@ func (s *sets) contents() *Contents {
 		return nil
 	}
 	contents := &Contents{Operation: base.Operation, State: func(set int32) any {
-		var states []any
-		for _, state := range s.lists[set] {
-			states = append(states, deref(base.State(state)))
-		}
-		return states
+		return algo.Map(s.lists[set], func(state int32) any { return deref(base.State(state)) })
 	}}
 	if Opaque(s) {
 		contents.After = func(set, op int32) any {

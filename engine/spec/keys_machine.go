@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/internal/algo"
 	"pinyon/internal/govalue"
 	"pinyon/internal/ondemand"
 )
@@ -212,10 +213,7 @@ func (k *keyedMachine) stepInProgram(s *ondemand.Service) {
 	s.ReadsMoreThan = program.ReadsMoreThan
 	s.Why = func(values ondemand.Values, op int32) string { return program.FinalReply(values, op).Why }
 	program.Announce = func(questions []ondemand.Question) {
-		var steps []RemoteStep
-		for _, q := range questions {
-			steps = append(steps, stepOf(q))
-		}
+		steps := algo.Map(questions, stepOf)
 		remote.Prefetch(k.ctx, steps)
 		k.stateMeter.announced = max(0, len(steps)-1) // the first pays for the round trip
 	}

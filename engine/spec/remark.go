@@ -2,7 +2,11 @@ package spec
 
 // This file has the remarks that go with a verdict: its warnings and its notices.
 
-import "slices"
+import (
+	"slices"
+
+	"pinyon/internal/algo"
+)
 
 // Remark is something that the reader of a verdict must be told. It is a notice if its Weight is Notice, and
 // otherwise a warning.
@@ -52,11 +56,8 @@ func (r Remarks) Notices() Remarks { return r.Without(func(one Remark) bool { re
 func isNotice(r Remark) bool { return r.Weight == Notice }
 
 // Texts returns the Text of each remark.
-func (r Remarks) Texts() (texts []string) {
-	for _, one := range r {
-		texts = append(texts, one.Text)
-	}
-	return texts
+func (r Remarks) Texts() []string {
+	return algo.Map(r, func(one Remark) string { return one.Text })
 }
 
 // Without returns the remarks for which drop is false.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // ReadJudge reports whether the read op is legal, given the model's own values of some states, the newest last.
@@ -54,11 +55,7 @@ func (j *judgedReads) Step(state, op int32) (int32, bool) {
 	if !j.versions.view.Read[op] {
 		return j.versions.Step(state, op)
 	}
-	list := j.versions.lists[state]
-	states := make([]any, len(list))
-	for i, number := range list {
-		states[i] = StateValue(j.versions.base, number)
-	}
+	states := algo.Map(j.versions.lists[state], func(number int32) any { return StateValue(j.versions.base, number) })
 	return state, j.judge(states, op)
 }
 

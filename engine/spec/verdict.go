@@ -85,8 +85,6 @@ type Attempt struct {
 	Budget  string // unknown: what ran out, or "cancelled" if another decider ended the check
 	Reason  string // unknown: why it could not tell, or does not apply; may be ""
 	Filter  bool   // the decider looks only for violations
-
-	_ struct{}
 }
 
 // Counts are operations of the whole history.
@@ -243,8 +241,6 @@ type Finding struct {
 	Others int    // further findings in the same part
 	// Lag is that of the first operation of the proof, if it is a read beyond a bound.
 	Lag *history.Lag
-
-	_ struct{}
 }
 
 // Translate puts other positions in place of all operations of p, as that of a

@@ -4,6 +4,7 @@ package jsonstate
 // Within it, the text "" stands for a member that an object lacks.
 
 import (
+	"cmp"
 	"math/big"
 	"slices"
 	"strings"
@@ -71,9 +72,7 @@ func elementsOf(text string) []string {
 
 // mergeNumbers is Merges for a number that is not simply overwritten. It returns nil for other values.
 func mergeNumbers(base, mine, theirs string) []Edit {
-	if base == "" {
-		base = "0"
-	}
+	base = cmp.Or(base, "0")
 	// The sum must be exact, or a merged balance would differ from the recorded one in its last digit.
 	var before, myNumber, theirNumber big.Rat
 	if !parseNumber(base, &before) || !parseNumber(mine, &myNumber) || !parseNumber(theirs, &theirNumber) {

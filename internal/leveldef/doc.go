@@ -13,7 +13,4 @@
 // and parts.go has what only the verifier needs.
 package leveldef
 
-// Glossary of terms in free.go and relation.go, whose own comments are brief:
-//
-// A session is the operations of one process. An operation without an answer is a pending one.
-// "extra" is the order that oracles add to that of the level.
+// In free.go and relation.go, "extra" is the order that oracles add to that of the level.

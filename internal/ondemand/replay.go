@@ -173,9 +173,7 @@ func (r *replayer) stepInEachRow(d *doubt, at int, op int32) (next []row, lackin
 	}
 	for _, o := range outcomes {
 		for _, c := range o.changes {
-			if !slices.Contains(d.keys, c.Key) {
-				d.keys = append(d.keys, c.Key)
-			}
+			d.keys = algo.AppendNew(d.keys, c.Key)
 		}
 	}
 	for _, o := range outcomes {

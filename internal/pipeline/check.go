@@ -63,13 +63,7 @@ func runStages(ctx context.Context, r *Result, path string, input *interpret.Inp
 	defer func() { err = explain.ReportUnknownOperations(r, input, o, err) }()
 	o.Started = time.Now()
 	c := &decide.Check{Result: *r, Path: path, Input: input, Options: o}
-	err = decide.Verdict(ctx, c, reconsider.ChooseOracles)
-	if err == nil {
-		err = reconsider.Verdict(ctx, c)
-	}
-	if err == nil {
-		err = explain.Measure(ctx, c)
-	}
+	err = runSharedStages(ctx, c)
 	*r = c.Result
 	if path != "" {
 		// The beginning of an endless run may have been dropped, which changes the result or the error.
@@ -86,6 +80,17 @@ func runStages(ctx context.Context, r *Result, path string, input *interpret.Inp
 	}
 	explain.Input(r, input, o)
 	return nil
+}
+
+// runSharedStages runs the stages that recorded and typed histories have in common.
+func runSharedStages(ctx context.Context, c *decide.Check) error {
+	if err := decide.Verdict(ctx, c, reconsider.ChooseOracles); err != nil {
+		return err
+	}
+	if err := reconsider.Verdict(ctx, c); err != nil {
+		return err
+	}
+	return explain.Measure(ctx, c)
 }
 
 // Raw checks a history in memory, to which it applies the options in place.

@@ -20,7 +20,6 @@ import (
 	"pinyon/internal/pipeline/explain"
 	"pinyon/internal/pipeline/internal/inflight"
 	"pinyon/internal/pipeline/interpret"
-	"pinyon/internal/pipeline/reconsider"
 	"pinyon/internal/pipeline/settings"
 	"pinyon/internal/redact"
 )
@@ -65,7 +64,11 @@ func Typed[S, In, Out any](
 			return err
 		}
 		r.Report.Recording = typedRecording(&copied, view, m)
-		if err := runTypedStages(ctx, r, s, &copied.Header, &o); err != nil {
+		c := &decide.Check{Result: *r, Options: &o, Subject: s}
+		c.SettleLevel(&copied.Header)
+		err = runSharedStages(ctx, c)
+		*r = c.Result
+		if err != nil {
 			return err
 		}
 		explain.ReportSettings(r, &o, &h.Header)
@@ -75,21 +78,6 @@ func Typed[S, In, Out any](
 		r.About = &h.About
 		return nil
 	})
-}
-
-// runTypedStages is runStages for a history that needs no decoding.
-func runTypedStages(ctx context.Context, r *Result, s *spec.Subject, h *history.Header, o *Options) error {
-	c := &decide.Check{Result: *r, Options: o, Subject: s}
-	c.SettleLevel(h)
-	err := decide.Verdict(ctx, c, reconsider.ChooseOracles)
-	if err == nil {
-		err = reconsider.Verdict(ctx, c)
-	}
-	if err == nil {
-		err = explain.Measure(ctx, c)
-	}
-	*r = c.Result
-	return err
 }
 
 // typedRecording returns what an explanation needs beyond the Subject: the notes, the return times, and a function

@@ -7,6 +7,7 @@ package rule
 // integer hint has a value beyond 64 bits, the comparisons that need nothing but its order use keys too.
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -144,9 +145,7 @@ func (o *operand) asPosition() *operand {
 	if o.konst {
 		text := strconv.FormatInt(o.num, 10)
 		p.str, _ = notation.Int.Key(text)
-		if p.name == "" {
-			p.name = text
-		}
+		p.name = cmp.Or(p.name, text)
 	}
 	return &p
 }

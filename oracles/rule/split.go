@@ -266,10 +266,7 @@ func ranked[T comparable](l, r func(op int32) (T, bool), n int, order func(a, b 
 
 // allOf is the conjunction of conditions that are about one operation.
 func allOf(conds []*cond, v *history.View) func(op int32) Tri {
-	var bound []func(a, b int32) Tri
-	for _, c := range conds {
-		bound = append(bound, c.bind(v))
-	}
+	bound := algo.Map(conds, func(c *cond) func(a, b int32) Tri { return c.bind(v) })
 	return func(op int32) Tri {
 		t := True
 		for _, c := range bound {

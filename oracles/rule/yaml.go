@@ -76,8 +76,7 @@ func read(f *strictyaml.File, n *strictyaml.Node, what string, compile func(text
 		return nil, f.At(n, `" #" starts a comment, so the rule ends there: %s; quote the rule, or move the comment to its own line`, text)
 	}
 	r, err := compile(text)
-	var bad *Error
-	if errors.As(err, &bad) {
+	if bad, ok := errors.AsType[*Error](err); ok {
 		line, col := f.Position(n, bad.Offset)
 		return nil, f.Errorf(line, col, "%s\n%s", bad.Msg, bad.Caret())
 	}

@@ -51,7 +51,7 @@ func FuzzTable(f *testing.F) {
 	f.Add("process=p,in=v,out=v", lines("p,v", "1,[[:w 1 5] [:r 2 nil]]", "1,[]"))
 	f.Add("unit=s", "{:type :info}")
 	f.Fuzz(func(t *testing.T, mapping, text string) {
-		if _, err := ParseMapping(mapping); mapping != "" && err != nil {
+		if _, err := (Options{Map: mapping}).Mapping(); err != nil {
 			return
 		}
 		detour(t, text, Options{Map: mapping})

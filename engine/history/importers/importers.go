@@ -58,7 +58,6 @@ type Options struct {
 	additions *Mapping // a Map without columns
 	batch     int32    // for tests; 0: batchSize
 	window    int      // for tests; 0: windowSize
-	_         struct{}
 }
 
 // Defaults are the rules that a format implies. A flag or a header field
@@ -69,14 +68,12 @@ type Defaults struct {
 	NilRead string        // "unknown" or "absent"
 	FailCas string        // "drop" or "observe"
 	Initial history.Value // Absent: the model's own
-	_       struct{}
 }
 
 // FormatInfo describes a format.
 type FormatInfo struct {
 	Name, Doc string
 	Defaults  Defaults
-	_         struct{}
 }
 
 // format is a FormatInfo with its reader.

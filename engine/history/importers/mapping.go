@@ -140,7 +140,6 @@ type Mapping struct {
 	ownWords        map[ownStatus]string // the name, such as refused, under which each is listed
 	statusStarts    []ownStatus          // those of ownWords that end in *
 	ownOperations   map[string]bool      // the operations of ownWords, and whether a row has each
-	_               struct{}
 }
 
 // column is the name of a column, or a path into one.
@@ -185,10 +184,7 @@ type incomplete string
 func (e incomplete) Error() string      { return string(e) }
 func (incomplete) Is(target error) bool { return target == ErrIncomplete }
 
-// ParseMapping reads a mapping.
-func ParseMapping(text string) (*Mapping, error) { return parseMapping(text, "" /* order */) }
-
-// Mapping reads o.Map, which may be empty. Unlike ParseMapping, it knows that rows need no times if Order is "file".
+// Mapping reads o.Map, which may be empty. Rows need no times if Order is "file".
 // With an error that matches ErrIncomplete, it also returns the mapping.
 func (o Options) Mapping() (*Mapping, error) {
 	if o.Map == "" {

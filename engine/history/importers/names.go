@@ -19,7 +19,6 @@ type Vocabulary interface {
 type Operation struct {
 	Name                string // the model's own name for it
 	HasInput, HasOutput bool
-	_                   struct{}
 }
 
 // resolved is what a recorded name means.

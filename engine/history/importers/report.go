@@ -40,7 +40,6 @@ type Report struct {
 	BareTime          BareTime        // about a table whose times have no unit
 	Resolution        int64           // in ns, of a table's timestamps if they are too coarse for its latencies; also in Header.ClockError
 	CoarseTimes       string          // the one of Warnings that says that the times cannot order nearby calls, or ""
-	_                 struct{}
 }
 
 // BareTime is the first time in a table that is a plain number without a unit, and was read as nanoseconds. It is zero
@@ -52,7 +51,6 @@ type BareTime struct {
 	// IsBesideUnits says that the calls or the latencies do have a unit. The unit then decides which operations
 	// overlap.
 	IsBesideUnits bool
-	_             struct{}
 }
 
 // OriginWarning starts the one of Report.Warnings that gives Header.TimeOrigin.

@@ -24,7 +24,6 @@ type Sample struct {
 	Total int
 	// Unnamed has the cells of the first row if the table has no header. The sample then has no rows.
 	Unnamed []string
-	_       struct{}
 }
 
 // ReadSample reads a CSV table or JSON Lines. Of the options, it uses only those that say where the text is,

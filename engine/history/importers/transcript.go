@@ -55,7 +55,6 @@ type WrittenFile struct {
 type WrittenRow struct {
 	Name, Status string
 	Result       history.Value
-	_            struct{}
 }
 
 // Line returns the text of line n without secrets, or "" if there is no such line.

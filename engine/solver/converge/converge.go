@@ -219,10 +219,7 @@ func (k *key) holderOf(x int32) [2]int32 {
 // holders describes the reads in chosen, and then the last of the reads in others at each further node. results has
 // what every read returned, in a form that == compares.
 func (k *key) holders(chosen, others []int32, results map[int32]int64) (list []Holder) {
-	var all []int32
-	for x := range results {
-		all = append(all, x)
-	}
+	all := slices.Collect(maps.Keys(results))
 	k.sortByCall(all)
 	reads := slices.Clone(chosen)
 	k.sortByCall(others)

@@ -270,7 +270,7 @@ func (a *writeOrder) withReads(b budget.Budget) (o Order, late []int32) {
 	// slot is, by operation, the index in versions of the version that it writes or reads.
 	// latest[i] is the latest begin among the first i writes.
 	slot := make([]int32, a.key.view.N)
-	latest := filled[int64](len(versions), math.MinInt64)
+	latest := slices.Repeat([]int64{math.MinInt64}, len(versions))
 	for i, w := range a.placed {
 		slot[w] = int32(i + 1)
 		latest[i+1] = max(latest[i], a.key.begin[w])

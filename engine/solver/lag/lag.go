@@ -111,7 +111,7 @@ func New(v *history.View, m spec.Machine, known bool) *Key {
 		begin:   clock.In,
 		end:     clock.Out,
 		initial: -1,
-		source:  filled[int32](v.N, unknownSource),
+		source:  slices.Repeat([]int32{unknownSource}, v.N),
 	}
 	for x := range int32(v.N) {
 		switch {
@@ -129,7 +129,7 @@ func New(v *history.View, m spec.Machine, known bool) *Key {
 		capabilities = spec.CapabilitiesOf(m)
 	}
 	if capabilities.Tokens == nil {
-		k.valueRead = filled[int32](v.N, -1)
+		k.valueRead = slices.Repeat([]int32{-1}, v.N)
 		k.valueWritten = k.valueRead
 		return k
 	}
@@ -143,15 +143,6 @@ func New(v *history.View, m spec.Machine, known bool) *Key {
 	// Pending updates are candidates too.
 	k.measureByValues(true)
 	return k
-}
-
-// filled returns a list of n copies of x.
-func filled[T any](n int, x T) []T {
-	list := make([]T, n)
-	for i := range list {
-		list[i] = x
-	}
-	return list
 }
 
 func (k *Key) isUpdate(x int32) bool { return k.Reads[x].Sight == NoRead }
@@ -220,7 +211,7 @@ func (k *Key) indexUpdates(withPending bool) *updateIndex {
 // ends follows them all. Without withPending, pending updates are no candidates.
 func (k *Key) measureByValues(withPending bool) {
 	u := k.indexUpdates(withPending)
-	k.freshest = filled[int32](k.view.N, initialSource)
+	k.freshest = slices.Repeat([]int32{initialSource}, k.view.N)
 	for x, value := range k.valueRead {
 		if value < 0 || k.Reads[x].Sight == Unanswered {
 			continue

@@ -63,11 +63,11 @@ func (k *Key) findSources(b budget.Budget, sourceOf []int32) *sources {
 		tookEffect:     make([]bool, n),
 		first:          -1,
 		certain:        k.hint == nil && slices.Equal(sourceOf, k.source),
-		next:           filled[int32](n, -1),
-		afterInSession: filled[int32](n, -1),
-		afterInHints:   filled[int32](n, -1),
+		next:           slices.Repeat([]int32{-1}, n),
+		afterInSession: slices.Repeat([]int32{-1}, n),
+		afterInHints:   slices.Repeat([]int32{-1}, n),
 		firstToEnd:     make([]int32, n),
-		lastReader:     filled[int32](n, -1),
+		lastReader:     slices.Repeat([]int32{-1}, n),
 	}
 	for x := range int32(n) {
 		s.firstToEnd[x] = x

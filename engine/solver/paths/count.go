@@ -152,12 +152,7 @@ func (c *count) value(x int32, adds int) (v int, ok bool) {
 
 // gather reads the operations.
 func (c *count) gather(ops []int32) *clash {
-	total := 0
-	for _, x := range ops {
-		if c.changes(x) {
-			total++
-		}
-	}
+	total := algo.Count(ops, c.changes)
 	c.pinned, c.reads = filled(total+1, -1), make([][]int32, total+1)
 	c.adds, c.idle, c.highest = nil, nil, 0
 	for _, x := range ops {

@@ -39,15 +39,11 @@ package paths
 //   - convicts(ops, selfContained, words) makes the Answer for a violation, and refutes(ops) makes one for operations
 //     that are self-contained. cannotTell(reason) makes the Answer without a verdict.
 //
-// The same files use these words:
+// The same files use these words, besides those of docs/internals/terms-in-the-code.md:
 //
-//	line, circle, core       linearization, cycle, counterexample
-//	required, answered       completed
-//	optional, lost           pending
 //	slot                     an instant of the interval order
 //	convict, refute, refuse  to report a violation
 //	closed, whole            of a counterexample: self-contained
-//	find, demand; leave      to need a value in a register; to write a value
 //	live                     of an operation on a register: the path must give it a place
 //	aside, put back          results that only exclude a value are left out, and inserted once the order is found
 //	block, chain             a write with its reads; blocks that are linked by compare-and-set

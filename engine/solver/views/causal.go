@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // Strength picks one of the causal levels.
@@ -188,13 +189,8 @@ func (r *reader) causalOrder() ([]int32, *spec.Proof) {
 }
 
 // writesOf leaves of an order the writes that happened.
-func (r *reader) writesOf(line []int32) (writes []int32) {
-	for _, x := range line {
-		if int(x) < r.v.N && r.write[x] >= 0 && r.saw[x] != absent {
-			writes = append(writes, x)
-		}
-	}
-	return writes
+func (r *reader) writesOf(line []int32) []int32 {
+	return algo.Filter(line, func(x int32) bool { return int(x) < r.v.N && r.write[x] >= 0 && r.saw[x] != absent })
 }
 
 // memory decides the per-process part of causal memory.

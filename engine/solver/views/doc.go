@@ -42,7 +42,6 @@ package views
 // Glossary of names in readsfrom.go, causal.go, guarantees.go, weak.go, impossible.go, trace.go and
 // gathered.go, whose own comments are brief:
 //
-//   - answered, unanswered: completed, pending.
 //   - cell: a number for a pair of a key and a value.
 //   - demand: the cell that an operation read, or an operation that reads one. A compare-and-set
 //     has a demand and a write.

@@ -210,10 +210,7 @@ func (t *trace) round(name spec.Pattern, words string, circle []int32) *spec.Pro
 			break
 		}
 	}
-	var ops []int32
-	for _, s := range t.merged(circle) {
-		ops = append(ops, s.From)
-	}
+	ops := algo.Map(t.merged(circle), func(s spec.Step) int32 { return s.From })
 	return t.proof(name, words+": each must come before the next, and the last before the first", ops, circle)
 }
 

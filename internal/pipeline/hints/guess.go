@@ -3,6 +3,7 @@ package hints
 // This file has the evidence for and against each oracle that may be guessed.
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -158,9 +159,7 @@ func (c *Candidate) add(other *Candidate) {
 			}
 		}
 	}
-	if c.Objection == "" {
-		c.Objection = other.Objection
-	}
+	c.Objection = cmp.Or(c.Objection, other.Objection)
 	for _, setting := range other.Settings {
 		if !slices.Contains(c.Settings, setting) {
 			c.Settings = append(slices.Clip(c.Settings), setting)

@@ -20,6 +20,4 @@
 // those objects into a model that a checker can use.
 package histgen
 
-// Glossary of terms in the files of this package, whose own comments are brief: An answer is an output, and an
-// operation without an answer is pending. A circle is a cycle. A lane is the operations of one client. The width of an
-// operation is its duration.
+// A lane is the operations of one client. The width of an operation is its duration.

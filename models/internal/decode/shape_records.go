@@ -10,6 +10,7 @@ package decode
 //   - A record that is declared Open gets only the notice for those too, unless the field may report an error.
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -218,10 +219,7 @@ func mayReportError(m history.Member) bool {
 
 // unknownField returns the mismatch of a record with a field that is none of the known ones.
 func unknownField(name string, known []string) *mismatch {
-	meant := suggest.Closest(name, known)
-	if meant == "" {
-		meant = "NAME"
-	}
+	meant := cmp.Or(suggest.Closest(name, known), "NAME")
 	field := "field." + strings.NewReplacer(`\`, `\\`, ",", `\,`, "=", `\=`).Replace(name) + "="
 	return &mismatch{problem: fmt.Sprintf("has the unknown field %q. If that is another name for one of %s, add "+
 		"--map %s; only if it cannot change what the operation did or returned, drop it with --map %s",

@@ -358,8 +358,7 @@ func (l *modelLoader) expression(n *strictyaml.Node, o *fileOp, compile func(str
 		}
 	}
 	x, err := compile(n.Text)
-	var bad *rule.Error
-	if errors.As(err, &bad) {
+	if bad, ok := errors.AsType[*rule.Error](err); ok {
 		hint := ""
 		if n.Quoting == strictyaml.Plain && n.Comment {
 			hint = `; " #" starts a comment, and the expression ends there`
