@@ -41,6 +41,7 @@ func folderStore() {
 		a.Create = func(context.Context) error {
 			return errors.Join(os.Mkdir(folder, 0o755), refusal(u, "create"), os.WriteFile("pinyon.pid", []byte(strconv.Itoa(os.Getppid())), 0o644))
 		}
+		a.Caveat = func() string { return u.Query().Get("caveat") }
 		a.Remove = func(context.Context) error {
 			if err := refusal(u, "remove"); err != nil {
 				return err

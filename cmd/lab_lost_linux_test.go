@@ -48,7 +48,7 @@ func TestToyLostWrites(t *testing.T) {
 			r.pinyon("report", "runs/latest").want(0, line)
 		},
 		"are not writes that show late": func(t *testing.T) {
-			toy(t, "run --ops 30 --keys 1 --durable"+flags+"lags").want(0, "!store lost|may be lost")
+			toy(t, "run --ops 30 --keys 1 --durable --allow losses-uncounted"+flags+"lags").want(0, "!store lost|may be lost")
 		},
 		"are shown and kept by a sweep": func(t *testing.T) {
 			const line = `^warning .* the store lost at least \d+ acknowledged writes? in 1 key  sweep/`

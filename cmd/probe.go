@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pinyon"
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/probe"
 	"pinyon/cmd/internal/run"
@@ -22,6 +23,7 @@ import (
 	"pinyon/harness"
 	"pinyon/harness/fsadapter"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // probeFlags are the flags of "pinyon probe".
@@ -29,6 +31,7 @@ type probeFlags struct {
 	target.Selection              // the store; its URLs are the arguments
 	config           probe.Config // the flags that go to package probe, once validate has completed them
 	out              string       // the directory in which the probe's own directory is created
+	allow            []string     // the codes of --allow
 	json             bool
 }
 
@@ -94,6 +97,7 @@ tested. See docs/guides/probing-a-running-store.md.`,
 	fs.StringArrayVar(&c.Require, "require", nil,
 		"fail unless these guarantees hold, even if the store does not claim them; "+
 			"separate the names with commas, but give a level with parameters its own --require")
+	fs.StringArrayVar(&f.allow, "allow", nil, "accept a probe whose notes have this code: node-untested or caveat; repeatable")
 	fs.StringArrayVar(&f.StoreOptions, "option", nil, "set an option of the store; repeatable")
 	fs.StringVar(&f.Adapter, "target", "",
 		"test any other key-value store through this adapter program, which may have arguments")
@@ -117,6 +121,9 @@ func (f *probeFlags) validate(scheme string) error {
 	c := &f.config
 	if c.Duration < 0 || c.Timeout <= 0 || !(c.Rate >= 1) { // the negation also catches NaN
 		return cli.Usagef("--duration must not be negative, --timeout must be positive, and --rate at least 1")
+	}
+	if err := remark.ValidateAllowed(f.allow); err != nil {
+		return cli.Usagef("%v", err)
 	}
 	var names []string
 	for _, list := range c.Require {
@@ -173,7 +180,7 @@ func (a *app) probe(ctx context.Context, f *probeFlags) (err error) {
 	err = errors.Join(err, store.Err()) // a failure of the adapter
 	cleanupErr := store.Close()         // now, because the report says what could not be removed
 	if err == nil {
-		result.IsPartial = noteOmissions(result, store)
+		noteOmissions(result, store, f.allow)
 		if cleanupErr != nil {
 			result.Left = cleanupErr.Error() // what is left in the store, and how to remove it
 		}
@@ -190,16 +197,15 @@ func storeToProbe(store *harness.Attached) probe.Store {
 	return probe.Store{Claim: store.Claim(), Open: store.Open, Endpoints: slices.Clone(store.Endpoints)}
 }
 
-// noteOmissions adds to a report what the adapter did not test or check. The latter is known only
-// once the store has been closed. It reports whether there is any such thing.
-func noteOmissions(r *probe.Report, store *harness.Attached) bool {
-	if untested := store.Untested(); untested != "" {
-		r.Notes = append(r.Notes, "Not every endpoint was tested: "+untested+".")
+// noteOmissions adds to a report what the adapter of a closed store did not test or check. As in a run, that keeps the
+// probe from passing, unless it is excused or allow has its code.
+func noteOmissions(r *probe.Report, store *harness.Attached, allow []string) {
+	warnings := store.Warnings()
+	kind, _ := remark.PolicyOf(nil, allow).Settle(pinyon.Consistent, new(warnings)) // none of them is a question
+	r.IsPartial = kind != pinyon.Consistent
+	for _, w := range warnings {
+		r.Notes = append(r.Notes, "Not everything was checked: "+remark.WithCode(w)+".")
 	}
-	if caveat := store.Caveat(); caveat != "" {
-		r.Notes = append(r.Notes, "Not everything was checked: "+caveat+".")
-	}
-	return store.Untested() != "" || store.Caveat() != ""
 }
 
 // probeStatus returns an error that carries the exit status of a finished probe, or nil if the probe passed.

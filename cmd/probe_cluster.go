@@ -48,7 +48,7 @@ func (a *app) probeCluster(ctx context.Context, f *probeFlags) error {
 		return &cli.Status{Code: cli.ExitFailure, Err: err}
 	}
 	a.Say("starting %s in %s", file.Name(), config.Dir)
-	result, err := a.startAndProbe(ctx, file, store, config)
+	result, err := a.startAndProbe(ctx, file, store, config, f.allow)
 	if err != nil {
 		return cli.Failure(ctx, err)
 	}
@@ -85,7 +85,7 @@ func (f *probeFlags) validateCluster(file *target.Cluster) error {
 // startAndProbe starts the nodes, probes them and stops them. The report lists the nodes that exited by themselves.
 // If there is no report, the error does, since a crash is the likely cause.
 func (a *app) startAndProbe(
-	ctx context.Context, file *target.Cluster, store harness.Target, config probe.Config,
+	ctx context.Context, file *target.Cluster, store harness.Target, config probe.Config, allow []string,
 ) (result *probe.Report, err error) {
 	cluster, err := harness.StartCluster(ctx, store, 0, config.Dir) // 0: the file decides the number of nodes
 	if err != nil {
@@ -120,14 +120,15 @@ func (a *app) startAndProbe(
 	defer endAdapterAfterInterrupt(ctx, attached)()
 	result, err = probe.Run(ctx, config)
 	result.Store = file.Name()
-	noteOmissions(result, attached) // says which endpoints were not tested
+	if ctx.Err() == nil { // after an interrupt, the adapter may have been ended on purpose
+		err = errors.Join(err, attached.Err()) // a failure of the adapter
+	}
+	err = errors.Join(err, attached.Close()) // now, because the adapter then says what it could not check
+	noteOmissions(result, attached, append(file.AlsoAllows(allow), allow...))
 	if file.Level() != "" && !probe.UsesClaimedLevel(config.Scheme) {
 		result.Notes = append(result.Notes, "The level in the cluster file applies to runs, and not to this probe.")
 	}
-	if ctx.Err() != nil {
-		return result, err // the adapter may have been ended on purpose
-	}
-	return result, errors.Join(err, attached.Err()) // the latter is a failure of the adapter
+	return result, err
 }
 
 // operationsEndWithin is how long the operations that are under way may still take after an interrupt.

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"pinyon/engine/spec"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/adapterproc"
 	"pinyon/harness/internal/clients"
@@ -270,6 +271,14 @@ func (a *Attached) Caveat() string {
 	return a.caveat
 }
 
+// Warnings returns [Attached.Untested] and [Attached.Caveat] as warnings. They are known after Close.
+func (a *Attached) Warnings() (warnings spec.Remarks) {
+	// The user has chosen the endpoints of a running store, whereas a cluster may have nodes that only stand by.
+	remark.NodeUntested.ExcusedIf(a.disposable).Warn(&warnings, a.Untested(), "")
+	remark.Caveat.Warn(&warnings, a.Caveat(), "")
+	return warnings
+}
+
 // reviseSettings adapts a run's level to the replicas among the endpoints.
 func (a *Attached) reviseSettings(c *Config) error {
 	planned := c.Settings()
@@ -311,9 +320,7 @@ func (a *Attached) finish(c *Config, sum *Summary) {
 	}
 	// Left is the error about data that was left behind. Untested names the endpoints that showed nothing.
 	sum.Left = a.Close()
-	// The user has chosen the endpoints of a running store, whereas a cluster may have nodes that only stand by.
-	remark.NodeUntested.ExcusedIf(a.disposable).Warn(&sum.warnings, a.Untested(), "")
-	remark.Caveat.Warn(&sum.warnings, a.Caveat(), "")
+	sum.warnings.AddRemarks(a.Warnings()...)
 	if a.notice != "" {
 		sum.Notices = append(sum.Notices, a.notice)
 	}

@@ -40,7 +40,7 @@ func TestConfigRefuses(t *testing.T) {
 		{Config{Keys: 10001}, "10001 keys"},
 		{Config{Rate: -1}, "cannot be negative"},
 		{Config{Timeout: -1}, "must be positive"},
-		{Config{Mix: Mix{{"pop", 1}}}, `does not support "pop"`},
+		{Config{Mix: Mix{{F: "pop", Parts: 1}}}, `does not support "pop"`},
 	} {
 		test.c.Target = target
 		if err := test.c.defaults(); err == nil || !strings.Contains(err.Error(), test.want) {

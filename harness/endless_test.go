@@ -73,7 +73,7 @@ func TestFaultLogCountsWhatItDrops(t *testing.T) {
 	if l.fill(&sum); sum.Vacuous() == "" {
 		t.Error("a run that ended before its first fault is not vacuous")
 	}
-	l.add([]Evidence{{Kind: faultnet.Kill, Applied: true, Verified: true, Inside: &nemesis.Inside{1, 1}}})
+	l.add([]Evidence{{Kind: faultnet.Kill, Applied: true, Verified: true, Inside: &nemesis.Inside{OK: 1, Writes: 1}}})
 	for range 2 * maxEvidence {
 		l.add([]Evidence{{Kind: faultnet.Kill, Applied: true, Inside: &nemesis.Inside{}}, {Kind: faultnet.Kill, Error: nemesis.TooLate}})
 	}

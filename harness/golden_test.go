@@ -147,7 +147,7 @@ func TestSavedAndPrintedFindings(t *testing.T) {
 		History: filepath.Join("run", "history.jsonl"),
 		OK:      7,
 		Faults:  []FaultCount{{Kind: faultnet.Kill, Planned: 1, Applied: 1}},
-		Unread:  []checks.Unread{{"n2", []string{"k0"}, "stuck"}, {"n3", []string{"k0", "k1"}, "refused"}},
+		Unread:  []checks.Unread{{Node: "n2", Keys: []string{"k0"}, Why: "stuck"}, {Node: "n3", Keys: []string{"k0", "k1"}, Why: "refused"}},
 		Crashes: []report.Crash{
 			{Node: "n1", At: 1e9, Status: "exit status 2", Message: "panic: a", Log: "node-n1.log"},
 			{Node: "n3", At: 2e9, Status: "exit status 1", Message: "b", Log: "node-n3.log", Allowed: true},

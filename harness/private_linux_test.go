@@ -79,7 +79,7 @@ func TestStaleUDPStoreFailsUnderAPartition(t *testing.T) {
 	needPrivateNetwork(t)
 	target, err := udpCluster(t.Context(), t.TempDir(), commandKey("start", `"$PINYON_SERVER" udpstore stale`))
 	must(t, err)
-	c := Config{Target: target, Faults: "halves", Keys: 1, Mix: Mix{{"get", 80}, {"put", 20}}, Online: true}
+	c := Config{Target: target, Faults: "halves", Keys: 1, Mix: Mix{{F: "get", Parts: 80}, {F: "put", Parts: 20}}, Online: true}
 	runUntil(t, c, "a violation", func(sum *Summary, verdict spec.Kind) bool {
 		return verdict == spec.Violation && sum.affectedPackets(faultnet.Drop) > 0
 	})

@@ -110,7 +110,7 @@ func TestClientsConnectThroughAService(t *testing.T) {
 		target, err := udpCluster(t.Context(), t.TempDir(), "nodes: 1\n"+commandKey("start", serveCorrectly)+
 			udpProxy(t, mode))
 		must(t, err)
-		c := Config{Target: target, Clients: 4, Keys: 1, Mix: Mix{{"get", 80}, {"put", 20}}}
+		c := Config{Target: target, Clients: 4, Keys: 1, Mix: Mix{{F: "get", Parts: 80}, {F: "put", Parts: 20}}}
 		c.Schedule, err = c.PlannedSchedule()
 		must(t, err)
 		step.At = 200 * time.Millisecond

@@ -30,9 +30,9 @@ func TestTeeth(t *testing.T) {
 			t.Parallel()
 			target := fixtureOf(t, s.Name, "")
 			c := Config{Target: target, Keys: 2, Ops: 300, Duration: time.Minute, Timeout: 2 * time.Second, Seed: 3}
-			c.Mix = Mix{{"get", 50}, {"put", 30}}
+			c.Mix = Mix{{F: "get", Parts: 50}, {F: "put", Parts: 30}}
 			if slices.Contains(target.Claim().Ops, "cas") {
-				c.Mix = append(c.Mix, workload.Share{"cas", 20})
+				c.Mix = append(c.Mix, workload.Share{F: "cas", Parts: 20})
 			}
 			path := recorded(t, c).History
 			text, err := os.ReadFile(path)

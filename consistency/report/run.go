@@ -132,8 +132,10 @@ func (r *Run) Verdict(v *spec.Verdict) (verdict Outcome, why string) {
 	policy := remark.PolicyOf(r.Require, r.Allow)
 	remarks := r.Remarks
 	for _, w := range v.Remarks {
-		if remark.IsQuestion(w) {
+		if remark.IsQuestion(w.Weight) {
 			w.Weight = spec.Unchecked
+		}
+		if remark.IsQuestion(remark.KindOf(w.Code).Weight) { // that check allowed the code, even where it is excused
 			remarks.AddRemarks(w)
 		}
 	}

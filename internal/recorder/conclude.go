@@ -45,6 +45,9 @@ func (r *roundWarnings) add(warnings spec.Remarks, isLong bool) {
 			r.ofAny.AddRemarks(w)
 		}
 	}
+	if at := slices.IndexFunc(warnings, remark.BoundWithoutReads.Is); at >= 0 && r.rounds == 0 {
+		r.ofAll = spec.Remarks{warnings[at]} // until a round counts
+	}
 	if remark.NoWrites.In(warnings) || remark.BoundWithoutReads.In(warnings) {
 		return // such a round lacks the other warnings only because it has tested even less
 	}

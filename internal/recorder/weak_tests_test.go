@@ -297,6 +297,14 @@ func TestWarningsThatHoldForTheWholeTest(t *testing.T) {
 		"never stale":        {atLevel("max-staleness:1h", refusingMap(false)), ""},
 		"some short rounds":  {atLevel("sequential", refusingMap(false)), ""},
 		"nothing but a read": {atLevel("", func() pinyon.Map[int, int] { return pinyon.Map[int, int]{Load: newLockedMap().Load} }), "nothing-changed"},
+		"a bound without reads": {func(t pinyon.TB, o pinyon.StressOptions) {
+			o.Level = "max-staleness:10ms"
+			sums := pinyon.Model[int, int, int]{Step: func(sum, n int, out *int) (int, bool) {
+				return sum + n, out == nil || *out == sum+n
+			}}
+			sums.ReadOnly = func(int, *int) bool { return false }
+			pinyon.Stress(t, sums, func() *account { return &account{limit: 1e9} }, (*account).add, digit, o)
+		}, "bound-without-reads"},
 		"a model that ignores results": {func(t pinyon.TB, o pinyon.StressOptions) {
 			careless := pinyon.Model[int, int, int]{Step: func(sum, n int, _ *int) (int, bool) { return sum + n, true }}
 			pinyon.Stress(t, careless, func() *account { return &account{limit: 1e9} }, (*account).add, digit, o)

@@ -50,15 +50,15 @@ func (k Kind) ExcusedIf(condition bool) Kind {
 	return k
 }
 
-// IsQuestion reports whether r asks the user for something that only they know.
-func IsQuestion(r spec.Remark) bool { return r.Weight == spec.Question || r.Weight == spec.Ambiguity }
+// IsQuestion reports whether a remark of this weight asks the user for something that only they know.
+func IsQuestion(w spec.Weight) bool { return w == spec.Question || w == spec.Ambiguity }
 
 // AndQuestions returns allow with the codes of all questions. The history of a run is checked with these, because an
 // error would hide what else the run has found. report.Run.Verdict then refuses those that the user has not allowed.
 func AndQuestions(allow []string) []string {
 	codes := slices.Clone(allow)
 	for _, k := range kinds {
-		if IsQuestion(k.Warning("", "")) {
+		if IsQuestion(k.Weight) {
 			codes = append(codes, k.Code)
 		}
 	}

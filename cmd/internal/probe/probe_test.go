@@ -67,7 +67,7 @@ func (m *memory) probe(ctx context.Context, t *testing.T, replica string, requir
 	m.values = map[history.Value][]history.Value{}
 	c := Config{Scheme: "memory", Dir: t.TempDir(), Require: require, Rate: 1e6, Timeout: time.Minute}
 	c.Claim = harness.Claim{Name: "<b>memory", Model: "kv", Level: "linearizable", Ops: []string{"get", "put", "cas"}}
-	c.Endpoints = []Endpoint{{"n1", "memory://1", ""}, {"n2", "memory://2", replica}}
+	c.Endpoints = []Endpoint{{Node: "n1", URL: "memory://1"}, {Node: "n2", URL: "memory://2", Replica: replica}}
 	c.Open = func(_ context.Context, node string) (harness.Client, error) { return memoryClient{m, node}, nil }
 	r, err := Run(ctx, c)
 	if err != nil {

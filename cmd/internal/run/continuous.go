@@ -41,6 +41,8 @@ func (f *Flags) configureContinuous(config *harness.Config) error {
 	case f.staleness: // the flag that measures how stale the reads were
 		return cli.Usagef("--staleness needs the whole history, so it cannot be used with --duration 0; " +
 			"--metrics measures staleness as the run goes")
+	case config.Converge && config.Ops == 0:
+		return cli.Usagef("--converge needs a run that ends by itself, so with --duration 0 it needs --ops")
 	case f.online && f.KeepGoing:
 		return cli.Usagef("--online freezes the nodes at the first violation, so it cannot be used with --keep-going")
 	}

@@ -43,6 +43,8 @@ const (
 	minRounds = 3
 	// maxShownElements is the length of the longest list that a message spells out.
 	maxShownElements = 8
+
+	noProofOfDivergence = "this does not prove that they diverged, because some operations timed out"
 )
 
 // heldLines keeps the lines of operations back from the history.
@@ -130,7 +132,8 @@ func (c *Checks) awaitConvergence(ctx context.Context, r *recoveryWait, found *F
 	case level == "linearizable" && !asked:
 		return // at that level a difference is a violation already
 	case r == nil && !wait.isRunLevel:
-		if asked {
+		// A claim does not cover a store that faults have damaged too much, or the end of a continuous run.
+		if asked || promised.Converge && found.Unavailable != nil {
 			remark.ConvergenceUnchecked.Warn(found, "convergence was not checked", "the run was cut short or the store was down")
 		}
 		return
@@ -181,9 +184,11 @@ func (c *convergence) settle(ctx context.Context, held *heldLines, complete, isL
 	differing := c.differingKeys()
 	agree := len(differing) == 0
 	violated := !agree
+	// A difference that proves nothing may still go away, so a store that must converge gets all its time.
+	mustWait := c.required && !agree
 	final := false
 	// The judge may excuse a difference, or find that the nodes agree on too little.
-	if (c.isRunLevel || c.required && !agree) && (complete || isLast) && ctx.Err() == nil {
+	if (c.isRunLevel || mustWait) && (complete || isLast) && ctx.Err() == nil {
 		if kind, ok := c.judge(ctx, held); ok {
 			violated = kind == spec.Violation
 			// If even the earlier reads break the run's level, no wait will help.
@@ -191,7 +196,7 @@ func (c *convergence) settle(ctx context.Context, held *heldLines, complete, isL
 				held.writeTo(c.Recorder, false)
 				return true
 			}
-			final = !violated || isLast && c.required
+			final = !violated && !mustWait || isLast && c.required
 		} else {
 			final = c.isRunLevel && agree
 			// A node whose read has failed is compared by an old result, which it may no longer hold.
@@ -199,23 +204,25 @@ func (c *convergence) settle(ctx context.Context, held *heldLines, complete, isL
 		}
 	}
 	held.writeTo(c.Recorder, final)
-	if !isLast && (violated || c.isRunLevel && !final) {
+	isOpen := violated || mustWait || c.isRunLevel && !final
+	if !isLast && isOpen {
 		return false
 	}
 	switch {
-	case ctx.Err() != nil && c.required && (violated || c.isRunLevel && !final):
+	case ctx.Err() != nil && c.required && isOpen:
 		found.Unknown = "interrupted before the nodes agreed"
 	case agree: // if they agree on too little, the check at the run's level says so
 	case violated && c.required:
 		found.Diverged = c.describe(differing)
 	case violated && c.isRunLevel:
-		remark.Run.Note(found, c.describe(differing)+"; the run was cut short or the store was down")
+		remark.ConvergenceUnchecked.Warn(found, c.describe(differing), "the run was cut short or the store was down")
 	case violated:
 		remark.Run.Note(found, c.describe(differing)+"; use --converge to wait longer, "+
 			"and to fail the run if they still disagree")
+	case c.required:
+		remark.ConvergenceUnchecked.Warn(found, c.describe(differing), noProofOfDivergence)
 	default:
-		remark.Run.Note(found, c.describe(differing)+"; this does not prove that they diverged, "+
-			"because some operations timed out")
+		remark.Run.Note(found, c.describe(differing)+"; "+noProofOfDivergence)
 	}
 	return true
 }

@@ -102,7 +102,7 @@ func (c *Checks) readLedger() (book *ledger, whyNot string) {
 
 // await compares the history so far with the final reads, and waits for the writes that are missing.
 func (c *lossCheck) await(ctx context.Context, found *Findings) {
-	if c.recovering == nil {
+	if c.recovering == nil && !c.Continuous {
 		return // the store has had no time to recover
 	}
 	book, whyNot := c.readLedger()
@@ -291,7 +291,7 @@ func (c *lossCheck) conclude(ctx context.Context, found *Findings) {
 		c.noteUnchecked(found, c.Promises.Durable, "in "+phrase.Count(c.skipped, "key")+", whose final reads failed or were inconclusive")
 	}
 	if c.ledger.retention == traits.KeepsLatest && !c.ledger.realTime {
-		c.noteUnchecked(found, false, "in keys that have a value, since at the level "+c.runLevel()+
+		c.noteUnchecked(found, c.Promises.DurableIsDemanded, "in keys that have a value, since at the level "+c.runLevel()+
 			" any write may overwrite another")
 	}
 	if lost.Writes == 0 {

@@ -17,7 +17,7 @@ import (
 func weakRegisters(t *testing.T, durable bool, answer answerer) *ending {
 	t.Helper()
 	s := setup{Level: "monotonic-reads", Mix: workload.Mix{{F: "put", Parts: 1}}}
-	s.Promises = Promises{RecoverWithin: 100 * time.Millisecond, Durable: durable, DurableIsDemanded: durable}
+	s.Promises = Promises{RecoverWithin: 100 * time.Millisecond, Durable: durable}
 	s.MayLoseWrites = !durable
 	return afterLoad(t, s, answer)
 }

@@ -81,3 +81,23 @@ func TestADemandThatTheWorkloadCannotTestIsNoPass(t *testing.T) {
 		}
 	}
 }
+
+// The store is correct, but neither a register that has a value nor a continuous run can show that.
+func TestDemandedDurabilityThatWasNotCountedIsNoPass(t *testing.T) {
+	for _, isContinuous := range []bool{false, true} {
+		for _, isDemanded := range []bool{false, true} {
+			e := weakRegisters(t, true, forgetting(""))
+			e.Promises.DurableIsDemanded = isDemanded
+			e.Continuous = isContinuous
+			ctx, interrupt := context.WithCancel(t.Context())
+			if isContinuous {
+				interrupt()
+			}
+			e.finish(ctx)
+			interrupt()
+			if _, text := e.check(t); strings.Contains(text, "--allow losses-uncounted") != isDemanded {
+				t.Errorf("continuous: %v, demanded: %v\n%s", isContinuous, isDemanded, text)
+			}
+		}
+	}
+}

@@ -7,6 +7,7 @@ package checks
 // check waits for the nodes to catch up, which replicas_catchup.go judges.
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -198,8 +199,9 @@ func (r *replicaCheck) conclude(_ context.Context, found *Findings) {
 	needsNoState := func(node string) bool {
 		return r.isOut(node) || found.Replicas != nil && len(r.states.trackOf(node).samples) == 0
 	}
-	isExcused := r.finalWait == nil || slices.ContainsFunc(r.Topology.Nodes, needsNoState)
-	remark.ReplicasUncompared.ExcusedIf(isExcused).Warn(found, r.caveat(found.Replicas), "")
+	ofSound := r.caveat(found.Replicas, slices.DeleteFunc(slices.Clone(r.Topology.Nodes), needsNoState))
+	remark.ReplicasUncompared.ExcusedIf(r.finalWait == nil || ofSound == "").
+		Warn(found, cmp.Or(ofSound, r.caveat(found.Replicas, r.Topology.Nodes)), "")
 	if r.finalWait == nil {
 		return
 	}
@@ -210,8 +212,8 @@ func (r *replicaCheck) conclude(_ context.Context, found *Findings) {
 	}
 }
 
-// caveat says what could not be compared, or returns "".
-func (r *replicaCheck) caveat(result *report.Replicas) string {
+// caveat says what could not be compared of these nodes, or returns "".
+func (r *replicaCheck) caveat(result *report.Replicas, nodes []string) string {
 	why := func(node string) string {
 		failure := r.states.trackOf(node).failure
 		if failure == nil {
@@ -219,11 +221,11 @@ func (r *replicaCheck) caveat(result *report.Replicas) string {
 		}
 		return fmt.Sprintf("(%s: %s)", node, phrase.OneLine(failure.Error()))
 	}
-	if result == nil {
-		return "the replicas were not compared, since no node ever gave its state " + why(r.Topology.Nodes[0])
+	if result == nil && len(nodes) > 0 {
+		return "the replicas were not compared, since no node ever gave its state " + why(nodes[0])
 	}
 	var silent []string
-	for _, node := range r.Topology.Nodes {
+	for _, node := range nodes {
 		fellSilent := r.finalWait != nil && slices.Contains(r.finalWait.nodesThatAre(silentReplica), node)
 		if fellSilent || len(r.states.trackOf(node).samples) == 0 {
 			silent = append(silent, node)
@@ -233,13 +235,13 @@ func (r *replicaCheck) caveat(result *report.Replicas) string {
 		return "the final state of " + phrase.And(silent) + " was not compared " + why(silent[0])
 	}
 	// The digests of a node that is excused are ignored on purpose.
-	withoutDigest := slices.DeleteFunc(slices.Clone(r.Topology.Nodes), func(node string) bool {
+	withoutDigest := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
 		return r.states.trackOf(node).hasDigest || r.Cluster.Excused(node) != ""
 	})
 	if len(withoutDigest) > 0 && r.states.hasDigests() {
 		return "the final data of " + phrase.And(withoutDigest) + " was not compared, for lack of a digest"
 	}
-	if result.Compared == 0 && len(result.Nodes) > 1 && r.states.hasDigests() {
+	if len(nodes) > 1 && result.Compared == 0 && len(result.Nodes) > 1 && r.states.hasDigests() {
 		return "the replicas' digests were not compared, since no two nodes were seen at the same position"
 	}
 	return ""

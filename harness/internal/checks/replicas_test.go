@@ -115,7 +115,12 @@ func TestVerdictsOnReplicas(t *testing.T) {
 		"damaged": {"9 a", "9 b", func(e *ending) { e.excuses["n2"] = "damage" }, "consistent", "agreed"},
 		"down": {"9", "4", func(e *ending) { e.Cluster = outage{down: []string{"n2"}, crashed: true, mayCrash: true} },
 			"consistent", "4 on n2"},
-		"no digest":  {"9 a", "9 ", nil, "vacuous", "the final data of n2 was not compared, for lack of a digest"},
+		"no digest": {"9 a", "9 ", nil, "vacuous", "the final data of n2 was not compared, for lack of a digest"},
+		"no digest, and another node is out": {"9 a", "9 ", func(e *ending) { e.excuses["n3"] = "damage" },
+			"vacuous", "the final data of n2 was not compared"},
+		"no answer, and one node is out": {"", "", func(e *ending) { e.excuses["n3"] = "damage" },
+			"vacuous", "--allow replicas-uncompared"},
+
 		"binary":     {"9 \xf1\xfe", "9 \xf2\xfe", nil, "violation", hashOf("\xf2\xfe") + " on n2"},
 		"lost bytes": {"9 \uFFFD", "9 \uFFFD", nil, "vacuous", "the digest has lost bytes"},
 		"no answer":  {"", "", nil, "vacuous", "--allow replicas-uncompared"},

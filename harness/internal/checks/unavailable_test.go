@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -231,8 +232,47 @@ func TestFailedReadIsNoDivergence(t *testing.T) {
 			return workload.Result{Outcome: history.Fail, Error: "too slow"}
 		})
 	e.finish(t.Context())
-	if e.found.Diverged != "" || !strings.Contains(strings.Join(e.found.Notices().Texts(), " "), "does not prove that they diverged") {
-		t.Errorf("diverged: %q; notices: %q", e.found.Diverged, e.found.Notices().Texts())
+	if e.found.Diverged != "" || !remark.ConvergenceUnchecked.In(e.found.Remarks) ||
+		!strings.Contains(strings.Join(e.found.Warnings().Texts(), " "), "does not prove that they diverged") {
+		t.Errorf("diverged: %q; remarks: %q", e.found.Diverged, e.found.Texts())
+	}
+}
+
+// n3 is behind and fails one read, but agrees in the end.
+func TestFailedReadDoesNotEndTheWaitForConvergence(t *testing.T) {
+	s := setup{Level: "sequential", Mix: workload.Mix{{F: "append", Parts: 1}}, Promises: Promises{Converge: true}}
+	var reads atomic.Int64
+	e := afterLoad(t, s,
+		func(_ context.Context, node string, op workload.Operation, faulty bool) workload.Result {
+			switch {
+			case op.F != "get":
+				return workload.Result{}
+			case !faulty || node != "n3" || reads.Add(1) > 5:
+				return workload.Result{Out: history.String("new")}
+			case reads.Load() <= 3:
+				return workload.Result{Out: history.String("old")}
+			}
+			return workload.Result{Outcome: history.Fail, Error: "too slow"}
+		})
+	e.finish(t.Context())
+	if e.found.Diverged != "" || strings.Contains(strings.Join(e.found.Texts(), " "), "disagreed") {
+		t.Errorf("diverged: %q; remarks: %q", e.found.Diverged, e.found.Texts())
+	}
+}
+
+func TestClaimOfConvergenceIsUncheckedWhileANodeIsUnavailable(t *testing.T) {
+	store := &register{values: map[string]history.Value{}}
+	promises := Promises{Converge: true, AllowUnavailable: true, RecoverWithin: time.Millisecond}
+	e := afterLoad(t, setup{Level: "sequential", Promises: promises},
+		func(_ context.Context, node string, op workload.Operation, faulty bool) workload.Result {
+			if faulty && node == "n2" {
+				return workload.Result{Outcome: history.Fail, Error: "stuck"}
+			}
+			return store.do(op)
+		})
+	e.finish(t.Context())
+	if verdict, text := e.check(t); verdict != "vacuous" || !strings.Contains(text, "--allow convergence-unchecked") {
+		t.Errorf("the verdict is %s:\n%s", verdict, text)
 	}
 }
 

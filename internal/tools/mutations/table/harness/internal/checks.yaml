@@ -18,7 +18,7 @@
 
 - rule: Only the last round of reads is final.
   file: converge.go
-  old: 'final = !violated || isLast && c.required'
+  old: 'final = !violated && !mustWait || isLast && c.required'
   new: 'final = true'
   test: TestConvergence
 
