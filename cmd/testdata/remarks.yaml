@@ -75,6 +75,7 @@ bound-without-reads:
       {"process":1,"f":"cas","key":"k","in":[1,2],"out":true,"invoke":20,"return":25,"outcome":"ok"}
 
 caveat:
+  status: 3
   test: harness TestAnAdaptersCaveatIsShownWithAnyVerdict
   asserts: "[caveat]"
 
@@ -150,6 +151,7 @@ column-guessed:
   check: $INPUTS/misread-decimal-text-a.csv --model kv --map process=client,f=op,key=key,in=value,out=value,invoke=start,return=end
 
 convergence-unchecked:
+  status: 3
   test: harness/internal/checks TestADemandThatTheWorkloadCannotTestIsNoPass
   asserts: --allow convergence-unchecked
 
@@ -232,14 +234,17 @@ expiry-unchecked:
       {"process":2,"f":"write","in":{"owner":"b"},"invoke":5500000000,"return":5501000000,"outcome":"ok","out":true}
 
 failover-untested:
+  status: 0
   script: run-warnings
   asserts: failover-untested
 
 fault-omitted:
+  status: 3
   script: run-warnings
   asserts: too short to include the fault
 
 faults-without-writes:
+  status: 0
   test: harness TestStoredCaveatsCountWhateverTheirWords
 
 fields-ignored:
@@ -413,6 +418,7 @@ level-meaning:
       {"process":1,"f":"txn","in":[["r","x",1]],"out":[["r","x",1]],"invoke":20,"return":25,"outcome":"ok"}
 
 losses-uncounted:
+  status: 3
   test: harness/internal/checks TestADemandThatTheWorkloadCannotTestIsNoPass
   asserts: --allow losses-uncounted
 
@@ -454,6 +460,7 @@ mostly-errors:
   check: $INPUTS/nine-lost-puts-two-took-effect.jsonl
 
 moves-untested:
+  status: 3
   test: harness TestARunWithoutAMoveHasACaveat
   asserts: --allow moves-untested
 
@@ -485,6 +492,7 @@ no-usable-hints:
       {"process":1,"f":"get","key":"l","out":1,"invoke":40,"return":45,"outcome":"ok"}
 
 node-untested:
+  status: 3
   test: harness TestOnlyAClusterMayHaveANodeThatServesNothing
 
 nothing-changed:
@@ -589,6 +597,7 @@ proxy-unused:
   test: harness/internal/race TestAProxyThatTestsNothingGivesAWarning
 
 races-untested:
+  status: 3
   test: internal/recorder TestOneProcessorIsNoPass
   asserts: races-untested
 
@@ -659,6 +668,7 @@ repeated-values:
       {"process":1,"f":"read","out":1,"invoke":7,"return":8,"outcome":"ok"}
 
 replicas-uncompared:
+  status: 3
   test: harness/internal/checks TestVerdictsOnReplicas
   asserts: --allow replicas-uncompared
 
@@ -897,6 +907,15 @@ shared-request-id:
 smaller-batches:
   test: harness/httpadapter TestLimitsOfAServiceCauseNoAlarm
 
+staleness-unmeasured:
+  status: 3
+  check: h.jsonl --level sequential --staleness
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"kv"}
+      {"process":0,"f":"put","key":"k","in":1,"invoke":0,"return":0,"outcome":"ok"}
+      {"process":0,"f":"get","key":"k","out":1,"invoke":0,"return":0,"outcome":"ok"}
+
 states-multiply:
   test: internal/pipeline TestEachMistakeInAModelIsNamedAndNoOther
   asserts: differ only in the order of a list
@@ -966,9 +985,11 @@ watches-unchecked:
       {"Request":{"Key":"a","Revision":3},"Responses":[{"IsProgressNotify":true,"Revision":3,"Time":50}]}
 
 write-untested:
+  status: 3
   test: harness/internal/observer TestAWriteThatKeepsFailingIsNoPass
 
 writes-missing:
+  status: 3
   test: harness/internal/checks TestSilentNodeMayHaveTheMissingWrites
 
 zero-revisions:

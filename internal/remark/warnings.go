@@ -74,6 +74,8 @@ var (
 		"The clock error is longer than the whole history, perhaps because the times have another unit.")
 	BoundWithoutReads = unchecked("bound-without-reads", Passes, EveryWindow,
 		"No read completed under the bound on staleness.")
+	StalenessUnmeasured = unchecked("staleness-unmeasured", Passes, AnyWindow,
+		"`--staleness` could not measure, as without times, or when the budget ran out.")
 	NothingChanged = unchecked("nothing-changed", Passes, EveryWindow,
 		"No call changed anything, so all results are those of the initial state.")
 	ModelAcceptsAnything = unchecked("model-accepts-anything", Passes, AnyWindow,

@@ -28,8 +28,12 @@ import (
 // addWarnings adds what the verdict of the engine assumes about the model and the hints. guess computes the evidence
 // about guessed oracles when it is first called, so it is available even if the check has left r.Guess nil.
 func addWarnings(ctx context.Context, r *decide.Result, o *settings.Options, guess func() *hints.OracleGuess) {
+	if o.Definitions.Oracles == nil { // a header names its oracles for all levels, including those that have no use for one
+		excuse(r.Report.Verdict, remark.OracleUnused.Is)
+	}
 	if r.Guess != nil {
-		excuseInferredOracle(r.Report.Verdict)
+		// Nobody has asked for an inferred oracle, and reads that still match several writes get a warning of their own.
+		excuse(r.Report.Verdict, func(w spec.Remark) bool { return w.Weight == spec.Unchecked && w.Clause.IsOfOracle() })
 		r.Warn(r.Guess.Warnings()...)
 		if r.Report.Verdict.Kind == spec.Consistent {
 			dropNoticeOfNoHints(r)
@@ -48,11 +52,10 @@ func addWarnings(ctx context.Context, r *decide.Result, o *settings.Options, gue
 	}
 }
 
-// excuseInferredOracle keeps what was left unchecked of an inferred oracle from deciding the verdict v. Nobody has asked
-// for that oracle, and reads that still match several writes get a warning of their own.
-func excuseInferredOracle(v *spec.Verdict) {
+// excuse keeps some warnings of v from deciding its verdict.
+func excuse(v *spec.Verdict, isExcused func(spec.Remark) bool) {
 	v.Remarks = algo.Map(v.Remarks, func(r spec.Remark) spec.Remark {
-		if r.Weight == spec.Unchecked && r.Clause.IsOfOracle() {
+		if isExcused(r) {
 			r.Weight = spec.Caution
 		}
 		return r

@@ -20,6 +20,7 @@ import (
 	"pinyon/internal/pipeline/hints"
 	"pinyon/internal/pipeline/reconsider"
 	"pinyon/internal/pipeline/settings"
+	"pinyon/internal/remark"
 )
 
 // Measure adds the warnings about hints to a verdict, and does the extra work that the options ask for: all levels, the
@@ -81,6 +82,10 @@ func Measure(ctx context.Context, c *decide.Check) error {
 	if err == nil && o.Anomalies {
 		// Make sure that the census lists the kind of the anomaly that the report explains.
 		addExplainedToCensus(ctx, rep)
+	}
+	if why := rep.Staleness.Why; o.Staleness && why != "" && rep.Verdict.Kind == spec.Consistent {
+		const brief = "the staleness was not measured"
+		c.Warn(remark.StalenessUnmeasured.Warning(brief, brief+": "+why))
 	}
 	return errs.Located(rep.Path, err)
 }
