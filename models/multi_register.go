@@ -56,12 +56,14 @@ type initials struct {
 	initial []history.Member
 	byKey   map[history.Value]history.Value // the same
 	all     history.Value                   // in place of initial; Absent if there is none
+	isEmpty bool                            // given as {}
 }
 
 // initialsOf takes an object or map by key, or one value for all keys.
 func initialsOf(v history.Value) initials {
 	if members, byKey := v.Members(); byKey || decode.IsNil(v) {
 		i := initials{initial: members, byKey: make(map[history.Value]history.Value, len(members))}
+		i.isEmpty = byKey && len(members) == 0
 		for _, m := range members {
 			i.byKey[m.Key] = m.Value
 		}
@@ -72,11 +74,21 @@ func initialsOf(v history.Value) initials {
 
 // initialValue is initialUnder in constant time.
 func (i initials) initialValue(key history.Value) history.Value {
+	return cmp.Or(i.all, i.listedValue(key), history.Null)
+}
+
+// saysMissing reports whether the key is stated to have no row. A list of other keys may be incomplete.
+func (i initials) saysMissing(key history.Value) bool {
+	return i.isEmpty || i.listedValue(key) == history.Null
+}
+
+// listedValue returns Absent for a key that is not listed.
+func (i initials) listedValue(key history.Value) history.Value {
 	v, ok := i.byKey[key]
 	if !ok && len(i.byKey) > 0 && (key.Kind() == history.KindKeyword || decode.IsInt(key)) {
 		v = i.byKey[history.String(decode.BareName(key))]
 	}
-	return cmp.Or(i.all, v, history.Null)
+	return v
 }
 
 func (t txns) get(s Map, key history.Value) history.Value {

@@ -89,8 +89,8 @@ func bindTable(e Entry, h *history.Raw, o Options) (*spec.Subject, error) {
 type deleteAnswers uint8
 
 const (
-	deletesAcknowledge deleteAnswers = iota // nothing depends on it
-	deletesMayCount                         // none answers false, but one found a deleted row if true means found
+	deletesAcknowledge deleteAnswers = iota // none answers true
+	deletesMayCount                         // none answers false, so true may be a mere acknowledgement
 	deletesCount                            // some answer false, so true means found
 )
 
@@ -113,8 +113,8 @@ func addRowRule(s *spec.Subject, h *history.Raw, initial initials) {
 	}
 	claimer := rowClaimer{h: h, initial: initial}
 	if hasTrue {
+		claimer.deletes = deletesMayCount
 		if found := firstConflict(rowHistories(h, clock, initial, true), byTimeOrSession); found != nil {
-			claimer.deletes = deletesMayCount
 			s.Warnings = append(s.Warnings, remark.DeletedRowFound.Warning(
 				"a delete found a row that was gone",
 				fmt.Sprintf(`a delete of key %s answered true, although the row had been deleted. A weak level may give `+

@@ -81,7 +81,7 @@ func (c rowClaimer) claimsFor(whole *history.View) func(*history.View, spec.RowR
 		for _, row := range c.rows(v, reading) {
 			// Leaving out an insert would turn a correct history into a violation.
 			if v.N == whole.N || row.updaters == updaters()[row.id] {
-				claims = append(claims, row.registers(c.initial, reading.Guesses, !v.NoRealTime())...)
+				claims = append(claims, row.registers(c.initial, reading.Guesses, reading.BindsRealTime && !v.NoRealTime())...)
 			}
 		}
 		return slices.DeleteFunc(claims, cannotBeContradicted)
@@ -136,7 +136,7 @@ func rowStepOf(step textStep, x int32, committed bool, reading spec.RowReading) 
 	deletes := step.verb == verbDelete || step.verb == verbDeleteExisting
 	switch {
 	// It may have found no row in its snapshot, and then does not conflict with a concurrent insert.
-	case deletes && !committed && !reading.IsSerial && !reading.Guesses:
+	case (step.verb == verbDelete || deletes && !committed) && !reading.IsSerial && !reading.Guesses:
 		s.leftAtMost = rowUnknown
 		s.leftAtLeast = rowUnknown
 		s.mayNotWrite = true
@@ -173,15 +173,16 @@ func (row *claimedRow) addUpdate(s rowStep, ran earliest) {
 }
 
 // registers returns the row as one register, or as two if its existence is ever in doubt.
-func (row *claimedRow) registers(initial initials, guesses, hasRealTime bool) []spec.RowClaims {
+func (row *claimedRow) registers(initial initials, guesses, bindsRealTime bool) []spec.RowClaims {
 	key := row.id.key.Value()
 	// One initial value for all keys says what they read as, but not which rows exist.
 	isListed := initial.all == history.Absent && initial.initialValue(key) != history.Null
-	// An unlisted row may be from before the log, but no statement finds that version once the row has been written.
-	mayBeFound := !hasRealTime || row.finders.start <= row.inserters.end
+	isOpen := !isListed && !initial.saysMissing(key)
+	// Such a row may be from before the log, but no statement finds that version once the row has been written.
+	mayBeFound := isOpen && (!bindsRealTime || row.finders.start <= row.inserters.end)
 	atMost := spec.RowClaims{Key: key, ExistsAtFirst: isListed || mayBeFound}
 	atLeast := spec.RowClaims{Key: key, ExistsAtFirst: isListed}
-	isAssumed := guesses && !isListed && row.finders.end < row.inserters.start
+	isAssumed := guesses && isOpen && row.finders.end < row.inserters.start
 	if guesses {
 		atMost.ExistsAtFirst = isListed || isAssumed
 		atLeast.ExistsAtFirst = atMost.ExistsAtFirst

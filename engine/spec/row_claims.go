@@ -14,6 +14,8 @@ import (
 type RowReading struct {
 	// IsSerial says that each transaction finds the latest state of its rows.
 	IsSerial bool
+	// BindsRealTime says that a transaction comes after all that returned before its call.
+	BindsRealTime bool
 	// Guesses asks for the likeliest answer wherever the history leaves one open: that no row holds NULL, that an
 	// unlisted row exists at first only if it was found before any insert, and that a delete's true means found.
 	Guesses bool

@@ -30,8 +30,10 @@ func (c *checker) unlessUnshown(r Result) Result {
 		order, _ := c.at.positions(part.Order) // it has been checked
 		orders = append(orders, order)
 	}
-	if rows := c.checkRows(orders); rows.Answer != Accepted {
-		return rows
+	for _, guesses := range []bool{false, true} {
+		if rows := c.checkRows(orders, guesses); rows.Answer != Accepted {
+			return rows
+		}
 	}
 	if p := c.file.byPositions; p != nil && p.hasUnplacedWrite() && slices.ContainsFunc(orders, p.mayNeedLaterWrite) {
 		return unshown(unshownPositions)
@@ -66,6 +68,10 @@ func (p *positioned) readsKeysAtOnePosition() bool {
 	})
 }
 
+// maxRejoinPairs limits the pairs of operations that cannotRejoin compares for one order. Without it, the work would be
+// cubic in the number of reads at one position.
+const maxRejoinPairs = 1 << 24
+
 // mayNeedLaterWrite reports whether an order, which need not have each read in its true place, may let an operation
 // depend on a write that it cannot have seen.
 func (p *positioned) mayNeedLaterWrite(order []int32) bool {
@@ -75,7 +81,12 @@ func (p *positioned) mayNeedLaterWrite(order []int32) bool {
 			r.step(x)
 		}
 	})
-	return len(r.order) < len(order) || r.splitsPosition(r.cannotRejoin) || p.isWeak && r.followsOwnFuture()
+	pairs := 0
+	mayStaySplit := func(span, writes []int32) bool {
+		pairs += len(span) * len(span)
+		return pairs > maxRejoinPairs || r.cannotRejoin(span, writes)
+	}
+	return len(r.order) < len(order) || r.splitsPosition(mayStaySplit) || p.isWeak && r.followsOwnFuture()
 }
 
 // splitsPosition reports whether an unplaced write changes its key between an exact read and a later operation at the

@@ -123,8 +123,13 @@ func TestRowCountsAreComparedWithReadsAndCommits(t *testing.T) {
 		{"an update that may have found no row", "strict-serializable",
 			[]string{`[["update","x",1]]`, `[["create","x",2]]`, read}, passes},
 		{"a row that comes back", "strict-serializable", []string{written, `[["delete","x",null]]`, updated, read}, fails},
-		{"deleted twice", "snapshot-isolation", []string{written, notDeleted, deleted, deleted}, fails},
+		{"deleted twice", "strong-snapshot-isolation", []string{written, notDeleted, deleted, deleted}, fails},
+		{"deleted before and after the write", "snapshot-isolation", []string{written, notDeleted, deleted, deleted}, asks},
 		{"deleted again in an old snapshot", "read-committed", []string{written, notDeleted, deleted, deleted}, passes},
+		{"true after a delete that cannot tell", "strict-serializable",
+			[]string{written, `[["delete","x",null]]`, deleted, read}, asks},
+		{"a row from before the log, found late", "serializable",
+			[]string{`[["w","y",1],["w","x",1]]`, `[["r","y",null],["update-existing","x",2]]`, `[["r","x",1]]`}, asks},
 		{"deletes that always answer true", "strict-serializable", []string{written, deleted, deleted, read}, asks},
 	} {
 		r, err := trySerial(t, "rw-register", c.level, c.transactions...)
@@ -134,6 +139,24 @@ func TestRowCountsAreComparedWithReadsAndCommits(t *testing.T) {
 		}
 		if isPass := err == nil && r.Kind == pinyon.Consistent; isPass != (c.want == passes) || !strings.Contains(got, c.want) {
 			t.Errorf("%s: want %s, got %s", c.name, c.want, got)
+		}
+	}
+}
+
+func TestInitSaysThatARowIsMissing(t *testing.T) {
+	const steps = `[["r","x",null],["update-existing","x",1]]`
+	for initial, want := range map[string]string{
+		`{}`: "wrong row count", `{"x":null}`: "wrong row count", `{"y":0}`: "'{}' for an empty table",
+	} {
+		text := `{"pinyon":"history","version":1,"model":"rw-register","initial":` + initial + "}\n" +
+			`{"process":0,"f":"txn","in":` + steps + `,"out":` + steps + `,"invoke":0,"return":1,"outcome":"ok"}`
+		r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Level: "serializable", Stdin: strings.NewReader(text)})
+		got := fmt.Sprint(err)
+		if err == nil {
+			got = r.String()
+		}
+		if !strings.Contains(got, want) {
+			t.Errorf("%s: want %s, got %s", initial, want, got)
 		}
 	}
 }

@@ -33,7 +33,7 @@ func (c *checker) meetRowClaims(o *plan.Outcome) {
 		iso.Strength == txn.ReadUncommitted || c.level.Validity.Over != nil {
 		return
 	}
-	reading := spec.RowReading{IsSerial: iso.Strength >= txn.Repeatable, Guesses: true}
+	reading := spec.RowReading{IsSerial: iso.Strength >= txn.Repeatable, BindsRealTime: iso.Binding == txn.RealTime, Guesses: true}
 	likeliest := c.decideWithRowClaims(o, c.subject.RowClaims(c.view, reading))
 	if likeliest.Kind == spec.Consistent {
 		return
@@ -54,8 +54,9 @@ func (c *checker) meetRowClaims(o *plan.Outcome) {
 			"the rows that its statements say they found contradict that",
 			fmt.Sprintf("at level %s, no order explains which rows the inserts, updates and deletes found; see %s. "+
 				"That is a violation, unless a row existed at the start, a read of null found a row that holds NULL, or "+
-				"a delete answers true for a missing row too. List the first rows with --init, record NULL as another "+
-				`value, and record a delete as "delete-existing" if it found its row, or with null if it cannot tell`,
+				"a delete missed its row without answering false. List the first rows with --init (null for a missing "+
+				"row, or '{}' for an empty table), record NULL as another value, and record a delete as "+
+				`"delete-existing" if it found its row, with false if it did not, or with null if it cannot tell`,
 				c.level.Name, strings.Join(suspects, ", "))))
 	default:
 		c.reservations = append(c.reservations, question.Reservation{

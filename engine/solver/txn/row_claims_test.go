@@ -4,6 +4,7 @@ package txn_test
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -197,5 +198,107 @@ func TestRowClaimsOfAnUnlistedRowThatIsReplaced(t *testing.T) {
 	s := bindStatements(t, rand.New(rand.NewPCG(0, 7)), sqlTable{}, txns)
 	if v := decide(t, s, "serializable", consistency.Options{}); v.Kind != spec.Consistent || len(v.Warnings()) > 0 {
 		t.Errorf("%v with the warnings %v", v.Kind, v.Warnings())
+	}
+}
+
+// openTransaction is a transaction of runWithRowLocks that has not committed yet.
+type openTransaction struct {
+	began    int64
+	snapshot sqlTable
+	written  map[int]int // by key; these rows are locked
+	steps    []string
+}
+
+// runWithRowLocks interleaves the statements of three clients on two rows as PostgreSQL does, and returns the committed
+// transactions. A delete records one of the answers, by whether it found its row.
+func runWithRowLocks(rng *rand.Rand, table sqlTable, hasSnapshots bool, answers map[bool]string) *history.Records {
+	h := &history.Records{}
+	var open [3]*openTransaction
+	var changed [2]int64 // when each row's latest change committed
+	for now := int64(2); len(h.Ops) < 7; now++ {
+		client, key := rng.IntN(len(open)), rng.IntN(len(changed))
+		if open[client] == nil {
+			open[client] = &openTransaction{began: now, snapshot: table, written: map[int]int{}}
+		}
+		x := open[client]
+		if !hasSnapshots {
+			x.snapshot = table
+		}
+		seen, holdsLock := x.written[key]
+		if !holdsLock {
+			seen = x.snapshot[key]
+		}
+		isLocked := func(other *openTransaction) bool {
+			return other != nil && other != x && slices.Contains(slices.Collect(maps.Keys(other.written)), key)
+		}
+		record := func(verb string, value any) {
+			x.steps = append(x.steps, strings.Replace(fmt.Sprintf("[%q,%d,%v]", verb, key, value), ",0]", ",null]", 1))
+		}
+		switch kind := rng.IntN(5); {
+		case kind == 0 && x.steps != nil:
+			for row, value := range x.written {
+				table[row] = value
+				changed[row] = now
+			}
+			list := history.ParseLabel("[" + strings.Join(x.steps, ",") + "]")
+			h.Ops = append(h.Ops, history.Op[history.Value, history.Value]{
+				Process: len(h.Ops), F: "txn", In: list, Out: list, Invoke: x.began, Return: now,
+			})
+			open[client] = nil
+		case kind <= 1:
+			if seen != fullTable[key] { // the history does not list the first rows
+				record("r", seen)
+			}
+		case kind == 2 && seen == 0:
+			record("delete", answers[false])
+		case slices.ContainsFunc(open[:], isLocked), hasSnapshots && changed[key] > x.began:
+			open[client] = nil // it is rolled back
+		case kind == 2:
+			record("delete", answers[true])
+			x.written[key] = 0
+		default:
+			record(map[bool]string{true: "create", false: "update-existing"}[seen == 0], now)
+			x.written[key] = int(now)
+		}
+	}
+	return h
+}
+
+func TestRowClaimsDoNotBlameAWeakStore(t *testing.T) {
+	entry, _ := models.Lookup("rw-register")
+	answers := []map[bool]string{{true: "null", false: "null"}, {true: "true", false: "false"}, {true: "true", false: "null"}}
+	for seed := range uint64(effort.Cases(3000, 30_000)) {
+		rng := rand.New(rand.NewPCG(seed, 9))
+		level := []string{"read-committed", "snapshot-isolation", "strong-snapshot-isolation"}[seed%3]
+		answer := answers[rng.IntN(len(answers))]
+		h := runWithRowLocks(rng, startingTables[rng.IntN(2)], level != "read-committed", answer)
+		isReordered := level == "snapshot-isolation" // that level ignores real time
+		for i := range h.Ops {
+			if op := &h.Ops[i]; isReordered {
+				op.Invoke = 1 + rng.Int64N(100)
+				op.Return = op.Invoke + 1
+			}
+		}
+		s, err := entry.Bind(history.Pack(h), models.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if isReordered && s.Refute != nil { // counting uses real time at any level
+			continue
+		}
+		// To the model, a delete without an answer writes null even if it missed its row. The claims are not to blame for that.
+		withoutClaims := *s
+		withoutClaims.RowClaims = nil
+		withoutClaims.Refute = nil
+		if answer[false] == "null" && decide(t, &withoutClaims, level, consistency.Options{}).Kind == spec.Violation {
+			continue
+		}
+		if v := decide(t, s, level, consistency.Options{}); v.Kind == spec.Violation {
+			var lines []string
+			for _, op := range h.Ops {
+				lines = append(lines, fmt.Sprint(op.Invoke, op.Return, " ", op.Out.Text()))
+			}
+			t.Fatalf("seed %d, %s:\n%s", seed, level, strings.Join(lines, "\n"))
+		}
 	}
 }

@@ -101,3 +101,62 @@ func TestAVacuousCheckProvesNoPass(t *testing.T) {
 		t.Errorf("got %v, whose proof is %+v", result.Kind, got)
 	}
 }
+
+func TestAllowedRowCountsProveNoPass(t *testing.T) {
+	for _, transactions := range [][]string{
+		{`[["r","x",null],["update-existing","x",1]]`, `[["r","x",1]]`},
+		{`[["w","x",1]]`, `[["delete","x",true]]`, `[["delete","x",true]]`, `[["r","x",null]]`},
+	} {
+		text := `{"pinyon":"history","version":1,"model":"rw-register"}` + "\n"
+		for i, steps := range transactions {
+			text += fmt.Sprintf(`{"process":0,"f":"txn","in":%s,"out":%[1]s,"invoke":%d0,"return":%[2]d5,"outcome":"ok"}`+"\n", steps, i+1)
+		}
+		files := filesAt(t, "strict-serializable", text)
+		files.options.Allow = []string{"row-counts-contradict"}
+		got := wantAnswer(t, files.dir, files.path, proofOf(t, files.check(t)), verify.NotCheckable)
+		if !strings.Contains(got.Reason, "contradict") {
+			t.Errorf("%v: the proof is %+v", transactions, got)
+		}
+	}
+}
+
+func TestAPassCannotChooseTheScopeOfItsOracle(t *testing.T) {
+	// Only the pending put explains the refusal, but the position has not moved.
+	const text = `{"pinyon":"history","version":1,"model":"kv"}
+{"process":0,"f":"put","key":"k","in":1,"invoke":0,"return":10,"outcome":"ok","hints":{"lsn":3}}
+{"process":1,"f":"get","key":"k","out":1,"invoke":20,"return":25,"outcome":"ok","hints":{"lsn":3}}
+{"process":1,"f":"put","key":"k","in":2,"invoke":30,"outcome":"info"}
+{"process":2,"f":"cas","key":"k","in":[1,5],"out":false,"invoke":40,"return":50,"outcome":"ok","hints":{"lsn":3}}
+`
+	files := filesAt(t, "linearizable", text)
+	files.options.Oracles = []string{"postgres"}
+	proof := proofOf(t, files.check(t))
+	proof.Verdict = spec.Consistent.String()
+	proof.Parts = []verify.FilePart{{Key: proof.Parts[0].Key, Verdict: proof.Verdict, Order: []int64{0, 1, 2, 3}}}
+	for _, scope := range []verify.OracleScope{
+		{ExceptKeys: []string{"k"}}, {WithinKeys: true}, {ExceptRules: []string{"postgres: write-read"}},
+	} {
+		proof.OracleScope = &scope
+		wantAnswer(t, files.dir, files.path, proof, verify.Refused)
+	}
+}
+
+func TestManyReadsAtOnePositionNeedAnotherCheck(t *testing.T) {
+	text := `{"pinyon":"history","version":1,"model":"kv","oracle":"commit-order"}
+{"process":0,"f":"put","key":"k","in":1,"invoke":0,"return":10,"outcome":"ok","hints":{"commit_ts":1}}
+{"process":1,"f":"put","key":"k","in":2,"invoke":15,"outcome":"info"}
+`
+	const get = `{"process":%d,"f":"get","key":%q,"out":%s,"invoke":20,"return":100,"outcome":"ok","hints":{"commit_ts":2}}` + "\n"
+	order := []int64{0, 2, 1} // the pending put stands between the reads
+	for id := int64(2); id < 500; id++ {
+		text += fmt.Sprintf(get, id, fmt.Sprint("a", id), "null")
+		order = append(order, id+1)
+	}
+	files := filesAt(t, "linearizable", text+fmt.Sprintf(get, 0, "k", "2"))
+	proof := proofOf(t, files.check(t))
+	proof.Parts[0].Order = order
+	got := wantAnswer(t, files.dir, files.path, proof, verify.Accepted)
+	if !strings.Contains(strings.Join(got.Notes, " "), "does not account for exact positions") {
+		t.Errorf("the proof is %+v", got)
+	}
+}

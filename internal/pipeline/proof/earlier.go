@@ -156,22 +156,25 @@ func (v *verifier) repeatCheck(ctx context.Context, r verify.Result, ignored str
 	} else {
 		*level, err = definitions.Levels.Named(v.proof.Level)
 	}
-	again := pipeline.Result{Details: pipeline.Details{Ignore: v.proof.Ignore, Async: v.proof.Async}}
+	if err != nil {
+		return r, err
+	}
 	v.hasCheckedAgain = true
 	v.options.SearchAsRequired()
-	if err == nil { // the verification may have adapted the oracles to the proof
-		v.options.Definitions.Oracles, err = v.oracles()
-	}
-	if err == nil {
-		err = reconsider.ForProof(ctx, &again, v.Input, &v.options)
-	}
+	again, err := v.checkWithOracles(ctx)
 	if err != nil {
 		return r, err
 	}
 	claimsViolation := v.proof.Verdict == spec.Violation.String()
-	// The proof names the design of the store, so a pass under another one does not confirm it.
+	// The proof names the design of the store, so a pass under another one does not confirm it. Stored proofs may
+	// have a scope in place of the design.
 	conditions := []spec.ClauseKind{spec.ClausePositions, spec.ClauseGaps, spec.ClauseNumbering, spec.ClauseRules}
-	leavesOpen := func(w spec.Remark) bool { return slices.Contains(conditions, w.Clause) || remark.OtherDesign.Is(w) }
+	leavesOpen := func(w spec.Remark) bool {
+		if remark.OtherDesign.Is(w) {
+			return v.proof.OracleScope == nil
+		}
+		return slices.Contains(conditions, w.Clause) || remark.RowCountsContradict.Is(w)
+	}
 	open := slices.IndexFunc(again.Report.Verdict.Remarks, leavesOpen)
 	switch kind := again.Report.Verdict.Kind; {
 	case kind == spec.Unknown:
@@ -192,6 +195,31 @@ func (v *verifier) repeatCheck(ctx context.Context, r verify.Result, ignored str
 		r.Notes = append(r.Notes, "checking the history again with "+ignored+" found no violation")
 	}
 	return r, nil
+}
+
+// checkWithOracles checks the history with the proof's oracles. A pass does not get to choose their scope: they apply
+// in full, unless a check infers the same oracle, and with it a scope.
+func (v *verifier) checkWithOracles(ctx context.Context) (again pipeline.Result, err error) {
+	p := v.proof
+	checkWith := func(oracles []order.Oracle) error {
+		again = pipeline.Result{Details: pipeline.Details{Ignore: p.Ignore, Async: p.Async}}
+		v.options.Definitions.Oracles = oracles
+		return reconsider.ForProof(ctx, &again, v.Input, &v.options)
+	}
+	scope := p.OracleScope
+	if scope != nil && p.Verdict != spec.Violation.String() {
+		scope = nil
+		isNamed := func(o order.Oracle, t verify.OracleText) bool { return o.Name == t.Name && t.Text == "" }
+		if definitions.BoundsStaleness(v.options.Definitions.Level) && checkWith(nil) == nil &&
+			slices.EqualFunc(again.Definitions.Oracles, p.Oracles, isNamed) {
+			return again, nil
+		}
+	}
+	oracles, err := v.oracles(scope) // the verification may have adapted those of the options to the proof
+	if err == nil {
+		err = checkWith(oracles)
+	}
+	return again, err
 }
 
 // changingOps returns all names of the operations of the model e whose answers were read differently.

@@ -136,13 +136,14 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 func (v *verifier) skipsHints() bool {
 	p := v.proof
 	return len(p.Oracles) > 0 && (p.IgnoresGaps || p.IgnoresNumbering || !p.ExactHints || !p.FollowsReadHints ||
-		!p.ExactPositions && len(p.Positions) > 0)
+		!p.ExactPositions && len(p.Positions) > 0 || p.OracleScope != nil)
 }
 
 // showsAllHints reports whether the proof is also accepted if it disclaims nothing.
 func (v *verifier) showsAllHints(ctx context.Context, path string) bool {
 	strict := *v
 	strict.proof = new(*v.proof)
+	strict.proof.OracleScope = nil
 	strict.proof.IgnoresGaps = false
 	strict.proof.IgnoresNumbering = false
 	strict.proof.ExactHints = true
@@ -175,7 +176,7 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 	if _, ok := d.Model.Analysis(); ok || v.adoptEventual() {
 		return v.reanalyse(ctx)
 	}
-	if d.Oracles, err = v.oracles(); err != nil {
+	if d.Oracles, err = v.oracles(v.proof.OracleScope); err != nil {
 		return r, err
 	}
 	v.AdoptHints(d.Oracles) // as in the check, rename hints that are spelled differently than the oracles expect
@@ -330,8 +331,8 @@ func (v *verifier) adoptOptions() (err error) {
 	return nil
 }
 
-// oracles loads the oracles that the proof names.
-func (v *verifier) oracles() (list []order.Oracle, err error) {
+// oracles loads the oracles that the proof names, and limits them to the scope, which may be nil.
+func (v *verifier) oracles(scope *verify.OracleScope) (list []order.Oracle, err error) {
 	for _, t := range v.proof.Oracles {
 		o, err := definitions.StoredOracle(v.proofPath, t.Name, t.Text)
 		if err != nil {
@@ -345,7 +346,7 @@ func (v *verifier) oracles() (list []order.Oracle, err error) {
 				return nil, errs.Malformedf("%s: oracle %s: %w", v.proofPath, t.Name, err)
 			}
 		}
-		if scope := v.proof.OracleScope; scope != nil {
+		if scope != nil {
 			o = definitions.OracleScope{
 				WithinKeys: scope.WithinKeys, ExceptKeys: scope.ExceptKeys, ExceptRules: scope.ExceptRules,
 			}.Limit(o)
