@@ -9,6 +9,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/remark"
 )
 
@@ -38,7 +39,7 @@ func (q *Question) isLoneAnalysis() bool { return q.Level.Name == "" }
 
 func analysisNames(q *Question) (names []string) {
 	for _, a := range q.Subject.Analyses {
-		names = appendNew(names, a.Name)
+		names = algo.AppendNew(names, a.Name)
 	}
 	if names == nil { // a user's own Subject may have only the function Doubt
 		return nameIf(q.Subject.Doubt != nil, q.Subject.Model)

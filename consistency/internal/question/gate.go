@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/remark"
 )
 
@@ -230,21 +231,14 @@ func (g *gate) record(t *trial) {
 				g.reservations = append(g.reservations, open.Reservation)
 			}
 		case r.err == errNeedsDecider:
-			g.vouchedFor = appendNew(g.vouchedFor, r.clause.kind)
+			g.vouchedFor = algo.AppendNew(g.vouchedFor, r.clause.kind)
 		case r.err == errCannotTest:
-			g.reservations = appendNew(g.reservations, r.clause.reservation(r.err.Error()))
+			g.reservations = algo.AppendNew(g.reservations, r.clause.reservation(r.err.Error()))
 		default:
 			const why = "an order fits everything else, but a brief search could not tell whether one fits that too"
-			g.reservations = appendNew(g.reservations, r.clause.reservation(why))
+			g.reservations = algo.AppendNew(g.reservations, r.clause.reservation(why))
 		}
 	}
-}
-
-func appendNew[T comparable](list []T, item T) []T {
-	if slices.Contains(list, item) {
-		return list
-	}
-	return append(list, item)
 }
 
 // conclude sets the Kind of v from its parts, and says what was checked.
@@ -296,7 +290,7 @@ func (g *gate) describeClauses(v *spec.Verdict) (described []spec.Clause) {
 			var unchecked []string
 			for _, r := range g.reservations {
 				if r.Kind == c.kind && (r.Name == "" || r.Name == name) {
-					unchecked = appendNew(unchecked, r.What)
+					unchecked = algo.AppendNew(unchecked, r.What)
 				}
 			}
 			one.Unchecked = strings.Join(unchecked, "; ")

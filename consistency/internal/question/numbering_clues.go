@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/remark"
 )
 
@@ -56,7 +57,7 @@ func (g *gate) reservePresumedIdleness(b budget.Budget, p *spec.Part, ops []int3
 			return !slices.ContainsFunc(witness, func(op int32) bool { return !Monitors{m}.Admit(op) })
 		}
 		if n.MayBeIdle != nil && !fits(true) && fits(false) {
-			g.reservations = appendNew(g.reservations, Reservation{
+			g.reservations = algo.AppendNew(g.reservations, Reservation{
 				Warning: remark.NumberingUnchecked,
 				Kind:    spec.ClauseNumbering,
 				What:    "a write without a new number was assumed to change nothing",

@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
 )
@@ -100,7 +101,7 @@ func (g *gate) uncheckedPartOf(oracle string, s order.Statement) string {
 		concernsAspect := slices.Contains(clausesTesting(s), r.Kind) || r.Kind == spec.ClauseHints && s.About != 0
 		concernsStatement := r.Statement == "" && concernsAspect || r.Statement != "" && r.Statement == s.Name
 		if concernsStatement && (r.Name == "" || r.Name == oracle) {
-			unchecked = appendNew(unchecked, r.What)
+			unchecked = algo.AppendNew(unchecked, r.What)
 		}
 	}
 	return strings.Join(unchecked, "; ")
@@ -110,7 +111,7 @@ func (g *gate) uncheckedPartOf(oracle string, s order.Statement) string {
 func (q *Question) oraclesOf(test func(*order.Source) bool) (names []string) {
 	for i := range q.Rules.Hard {
 		if source := &q.Rules.Hard[i]; source.Hint && !source.RepeatsRealTime() && test(source) {
-			names = appendNew(names, oracleOf(source))
+			names = algo.AppendNew(names, oracleOf(source))
 		}
 	}
 	return names
