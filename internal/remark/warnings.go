@@ -77,7 +77,7 @@ var (
 	StalenessUnmeasured = unchecked("staleness-unmeasured", Passes, AnyWindow,
 		"`--staleness` could not measure, as without times, or when the budget ran out.")
 	NothingChanged = unchecked("nothing-changed", Passes, EveryWindow,
-		"No call changed anything, so all results are those of the initial state.")
+		"No call changed a key that was read, so all results are those of the initial state.")
 	ModelAcceptsAnything = unchecked("model-accepts-anything", Passes, AnyWindow,
 		"The results of an operation vary, and a custom model seems to accept any of them.")
 	RacesUntested = unchecked("races-untested", Passes, AnyWindow,

@@ -234,7 +234,8 @@ func MissingHints(r *decide.Result) (warnings []spec.Remark) {
 			warnings = append(warnings, remark.HintMissing.OfOracle(oracle.Name).About(name).Warning(
 				fmt.Sprintf("no operation has the hint %q", name),
 				fmt.Sprintf("oracle %s needs the hint %q, but no operation has it (%s), "+
-					"so the check may have missed a violation", oracle.Name, name, instead)))
+					"so the check may have missed a violation. Give the hint one name in the history and in the oracle",
+					oracle.Name, name, instead)))
 		}
 	}
 	return warnings

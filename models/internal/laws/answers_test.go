@@ -38,7 +38,8 @@ func TestEveryResultCanBeStated(t *testing.T) {
 			return
 		}
 		coded, answers := withCodes(h)
-		got, err := checkText(coded.String(), pinyon.Options{Answers: answers})
+		// The answers cover all results, including those that the model does not check.
+		got, err := checkText(coded.String(), pinyon.Options{Answers: answers, Allow: []string{"answer-unused"}})
 		if err != nil || got.Kind != want.Kind {
 			x.fail(coded, "with --answer %s: want %v, got %v", answers, want.Kind, got)
 		}

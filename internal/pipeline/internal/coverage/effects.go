@@ -77,16 +77,27 @@ func (p pass) newEffects(s *spec.Subject) *effects {
 	return e
 }
 
-// mayHaveChange reports false if the results fit an object that has never left its initial state. isCut says that
-// p.ctx has left the question open.
-func (p pass) mayHaveChange() (mayHave, isCut bool) {
+// unreadKeys returns the keys on which no result could have been wrong.
+func (p pass) unreadKeys() map[string]bool {
+	unread := map[string]bool{}
+	for _, part := range p.Verdict.Parts {
+		if part.Kind == spec.Vacuous && !part.Partly {
+			unread[part.Key] = true
+		}
+	}
+	return unread
+}
+
+// mayHaveChange reports false if the results fit an object that has never left its initial state. A change of one of the
+// unread keys does not count. isCut says that p.ctx has left the question open.
+func (p pass) mayHaveChange(unread map[string]bool) (mayHave, isCut bool) {
 	e := p.newEffects(p.Subject)
 	v := e.View
 	isCustom := e.Traits.Family == traits.Other
 	err := errs.Guarded(func() error {
 		// Most passes end with a write that the model has declared, before any step.
 		mayHave = slices.ContainsFunc(v.Positions(), func(x int32) bool {
-			if v.Info[x] || e.isRead(x) {
+			if v.Info[x] || e.isRead(x) || unread[v.KeyName[v.Key[x]]] {
 				return false
 			}
 			if _, _, analysed := e.classifyByName(x); analysed || !isCustom && e.declaresChange(x) {
@@ -95,7 +106,7 @@ func (p pass) mayHaveChange() (mayHave, isCut bool) {
 			legal, changes := e.stepFromStart(x)
 			return !legal || changes
 		})
-		mayHave = mayHave || e.countPendingWrites() > 0 && e.anyResultShowsWrite()
+		mayHave = mayHave || (len(unread) > 0 || e.countPendingWrites() > 0) && e.anyResultShowsWrite()
 		return nil
 	})
 	return mayHave || err != nil, errors.Is(err, spec.ErrInterrupted)

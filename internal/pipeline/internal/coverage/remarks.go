@@ -85,7 +85,8 @@ func (p pass) remarkOnChanges() (isCut bool) {
 	if remark.NoWrites.In(v.Remarks) {
 		return false
 	}
-	mayHaveChange, isCut := p.mayHaveChange()
+	unread := p.unreadKeys()
+	mayHaveChange, isCut := p.mayHaveChange(unread)
 	if mayHaveChange {
 		remark.NoOverlap.Note(v, p.noteNoOverlap())
 		return isCut
@@ -93,10 +94,13 @@ func (p pass) remarkOnChanges() (isCut bool) {
 	kind := remark.NothingChanged
 	view := p.Subject.View
 	isAcknowledgedWrite := func(x int32) bool { return !view.Info[x] && !view.Read[x] }
-	if view.Read != nil && slices.ContainsFunc(view.Positions(), isAcknowledgedWrite) { // such as a delete of an absent key
+	brief := "no call changed anything"
+	if len(unread) > 0 {
+		brief = "no call changed a key that was read"
+	} else if view.Read != nil && slices.ContainsFunc(view.Positions(), isAcknowledgedWrite) { // such as a delete of an absent key
 		kind = kind.Excused()
 	}
-	v.AddRemarks(warningOfNoChange(kind, "no call changed anything"))
+	v.AddRemarks(warningOfNoChange(kind, brief))
 	return isCut
 }
 
