@@ -87,9 +87,7 @@ func Encode(w io.Writer, s Schedule) error {
 	out.SetEscapeHTML(false) // a link's text holds >
 	header := headerLine{Pinyon: magic, Version: s.Version, Profile: s.Profile, Seed: s.Seed, Duration: span(s.Duration), Nodes: s.Topology.Nodes}
 	header.Clients = mapped(s.Topology.Clients, func(c Client) clientLine { return clientLine(c) })
-	header.Services = mapped(s.Topology.Services, func(s Service) serviceLine {
-		return serviceLine{Name: s.Name, Nodes: s.Nodes, Spared: s.Spared}
-	})
+	header.Services = mapped(s.Topology.Services, func(s Service) serviceLine { return serviceLine(s) })
 	err := out.Encode(header)
 	for _, step := range s.Steps {
 		t := step.Trigger

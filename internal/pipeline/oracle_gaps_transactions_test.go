@@ -9,9 +9,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"pinyon"
 	"pinyon/engine/verify"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -95,8 +97,8 @@ func TestGapsBindTransactionsUnderEveryEngine(t *testing.T) {
 	}
 }
 
-// Without real time, the gaps of a long history can be too hard to decide. That must cost a warning, not the verdict,
-// and the verifier must accept the proof either way.
+// Without real time, the gaps of a long history can be too hard to decide. Whoever accepts that gets a pass, but the
+// verifier cannot confirm it.
 func TestLongHistoryOfTransactionsKeepsItsPass(t *testing.T) {
 	effort.Slow(t)
 	path := filepath.Join(t.TempDir(), "history.jsonl")
@@ -110,7 +112,11 @@ func TestLongHistoryOfTransactionsKeepsItsPass(t *testing.T) {
 		if err != nil || r.Kind != pinyon.Consistent {
 			t.Fatalf("%s: %v, error %v", level, r, err)
 		}
-		if answer := verifyProofOf(t, r, path); answer.Answer != verify.Accepted {
+		want, limits := verify.Accepted, pinyon.Options{}
+		if remark.GapsUnchecked.In(r.Report.Verdict.Remarks) {
+			want, limits = verify.NotCheckable, pinyon.Options{Budget: 2 * time.Second}
+		}
+		if answer := verifyProofWith(t, r, path, limits); answer.Answer != want {
 			t.Errorf("%s: the verifier says %v", level, answer)
 		}
 	}

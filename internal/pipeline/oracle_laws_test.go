@@ -302,6 +302,12 @@ func TestTheReferenceDecidesAWindowWithHints(t *testing.T) {
 // verifyProofOf saves the proof of a result, and verifies it against the history at path.
 func verifyProofOf(t *testing.T, result *pinyon.Result, path string) verify.Result {
 	t.Helper()
+	return verifyProofWith(t, result, path, pinyon.Options{})
+}
+
+// verifyProofWith is verifyProofOf with options for the verifier.
+func verifyProofWith(t *testing.T, result *pinyon.Result, path string, o pinyon.Options) verify.Result {
+	t.Helper()
 	var text strings.Builder
 	proof, err := result.Proof()
 	if err == nil {
@@ -313,7 +319,7 @@ func verifyProofOf(t *testing.T, result *pinyon.Result, path string) verify.Resu
 	if err != nil {
 		t.Fatal(err)
 	}
-	answer, _, err := pinyon.VerifyFile(t.Context(), path, path+".proof", pinyon.Options{})
+	answer, _, err := pinyon.VerifyFile(t.Context(), path, path+".proof", o)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, &text)
 	}

@@ -118,7 +118,8 @@ func TestMapOfRefusesAMethodThatDoesNotFit(t *testing.T) {
 		functions.Store = nil // leaving out a method that fits needs no option
 		return functions
 	}
-	wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.StressMap(t, wrapped, brief) }), `^$`)
+	allowing.AllowUnchecked = "nothing-changed" // as is to be expected without Store
+	wantText(t, failureOf(t, func(t pinyon.TB) { pinyon.StressMap(t, wrapped, allowing) }), `^$`)
 }
 
 type tryWithContext struct{ sync.Mutex }

@@ -268,6 +268,7 @@ func (d *draw) dropInModel() porcupine.Model {
 		},
 	}
 	m.PendingExpires = int64(d.limit())
+	m.Allow = []string{"oracle-unused"} // the hints of a short history may order nothing
 	s := d.scheme()
 	if s.before != nil {
 		m.Order = func(first, second porcupine.Operation) porcupine.Ordering {

@@ -199,14 +199,6 @@ func (t *tally) isStated(v history.Value) bool {
 	return t.stated.For(v) != nil || slices.ContainsFunc(t.stated, settlesAll)
 }
 
-// calls returns how many calls returned one of the results.
-func (t *tally) calls() (n int) {
-	for _, r := range t.results {
-		n += r.calls
-	}
-	return n
-}
-
 // all reports whether the operation has results, and every one passes a test.
 func (t *tally) all(test func(history.Value) bool) bool {
 	return len(t.results) > 0 && !t.hasMore && !slices.ContainsFunc(t.results, func(r result) bool { return !test(r.value) })

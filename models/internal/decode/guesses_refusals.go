@@ -144,13 +144,14 @@ func (b *Binder) mayBeDeclined(o *Decoder) bool {
 }
 
 // chosenMeaning returns how the result r was read: as reading.Refused, as reading.OK after it was rewritten, or as
-// reading.Value. isData says that the model checks it as a number.
+// reading.Value. isData says that the model checks it as a number, or field by field.
 func (b *Binder) chosenMeaning(r result) (meaning string, isData bool) {
 	h := b.History
 	recorded := Recorded{In: h.In(r.first), Out: h.Out(r.first), MayRepeatInput: b.mayRepeatInput}
-	normal, _ := b.decoderNamed(h.F(r.first)).returns.readAny(recorded)
+	o := b.decoderNamed(h.F(r.first))
+	normal, _ := o.returns.readAny(recorded)
 	switch {
-	case IsInt(normal):
+	case IsInt(normal), o.asks == WhetherFound && reading.IsCompound(normal):
 		return reading.Value, true
 	case Declines(normal) || normal == history.Null:
 		return reading.Refused, false

@@ -73,7 +73,8 @@ var orderClaims = []*claim{
 		}) == 0
 	}),
 	says(`The history passes with --init '?WORD'?\. `, func(r *reading, m meanings) bool {
-		o := pinyon.Options{Level: r.level, InitUnknown: m.word[0] == "unknown"}
+		// From that start the writes may change nothing, which the sentence need not foresee.
+		o := pinyon.Options{Level: r.level, InitUnknown: m.word[0] == "unknown", Allow: []string{"nothing-changed"}}
 		o.Init, _ = history.ParseValue(m.word[0])
 		again, err := checkText(cmp.Or(r.text, r.h.String()), o)
 		return err == nil && again.Kind == pinyon.Consistent

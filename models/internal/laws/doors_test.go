@@ -124,6 +124,17 @@ func (x *trial) agree(h *simulated.History, level string) {
 	}
 	got := open(x, h, level)
 	for door, v := range got {
+		want := want
+		if door == "consistency.Check" && want.Kind == pinyon.Vacuous {
+			// It only decides the level, and leaves it to its caller to weigh what a pass has not tested.
+			o := pinyon.Options{Level: level}
+			for _, w := range want.Report.Verdict.Warnings() {
+				o.Allow = append(o.Allow, w.Code)
+			}
+			if want, err = checkText(h.String(), o); err != nil {
+				x.fail(h, "level %q: %v", level, err)
+			}
+		}
 		if v.Kind != want.Kind {
 			x.fail(h, "level %q: CheckRaw: %v\nbut %s: %+v", level, want, door, v)
 		}

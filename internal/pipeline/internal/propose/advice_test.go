@@ -146,7 +146,9 @@ func TestTrueAnswersLeadToTheRightVerdict(t *testing.T) {
 			}
 			message = e.ask(t, answers)
 		}
-		r, err := pipeline.File(t.Context(), e.path, optionsOf(flagsIn(command.FindString(message))))
+		o := optionsOf(flagsIn(command.FindString(message)))
+		o.Allow = []string{"coarse-times", "nothing-changed"} // these are about the log, and not its mapping
+		r, err := pipeline.File(t.Context(), e.path, o)
 		if err != nil || r.Kind != e.want {
 			t.Errorf("got %v, %v; want %v after\n%s", r.Kind, err, e.want, message)
 		}
@@ -179,7 +181,13 @@ func (e example) tryAnswers(t *testing.T, answers, earlier []string) {
 }
 
 // runProposal requires a verdict from proposed flags. If the check asks what a result means, each answer must give one.
+// The answers so far may be untrue, so the check may also notice that they leave a key or a condition unmapped.
 func (e example) runProposal(t *testing.T, flags []string) {
+	optionsOf := func(flags []string) pipeline.Options {
+		o := optionsOf(flags)
+		o.Allow = []string{"keyless-operations", "column-guessed"}
+		return o
+	}
 	_, err := pipeline.File(t.Context(), e.path, optionsOf(flags))
 	if err == nil {
 		return
