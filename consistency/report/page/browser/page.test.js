@@ -462,15 +462,15 @@ test("a race that a pause has shown is drawn in two lanes", async t => {
   for (const [width, colorScheme] of [[1400, "light"], [390, "dark"]]) {
     const page = await tab(t, { viewport: { width, height: 900 }, colorScheme });
     await load(page, "lanes.html");
-    assert.match(await text(page, ".window"), /B does harm.*\n +after +A's GET <b>likes.*\n +before A's SET <b>likes/);
-    const rows = await page.$$eval(".lanes tbody tr", list => list.map(row => [...row.cells].map(cell => cell.innerText.trim().split(" <")[0])));
+    assert.match(await text(page, ".window"), /B does harm.*\n +after +A's GET likes:\?.*\n +before A's SET likes:\?/);
+    const rows = await page.$$eval(".lanes tbody tr", list => list.map(row => [...row.cells].map(cell => cell.innerText.trim().split(" likes")[0])));
     assert.deepEqual(rows, [
       ["2 other statements", ""], ["GET", ""], ["paused here", ""],
       ["", "2 other statements"], ["", "GET"], ["", "SET"], ["goes on", ""], ["SET", ""],
     ]);
     await page.locator(".lanes summary").first().click();
     assert.deepEqual(await page.locator(".lanes li:visible").allInnerTexts(), ["GET settings", "GET theme"]);
-    assert.equal(await page.locator("script, main b").count(), 0, "the markup in a key stays text");
+    assert.equal(await page.locator("script, main b").count(), 0, "a key brings no markup into the page");
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
     assert.deepEqual(await cutOff(page), []);
   }

@@ -17,7 +17,7 @@ async function redis(command) {
 }
 
 const server = http.createServer(async (request, response) => {
-  const key = "<b>likes</b>" + request.url;
+  const key = "likes:<b>" + request.url;
   await redis("GET settings");
   await redis("GET theme");
   const likes = Number(await redis("GET " + key)) || 0;
