@@ -35,6 +35,7 @@ func TestPointsLieOnTheBars(t *testing.T) {
 	r, marked := rand.New(rand.NewPCG(1, 2)), 0
 	for seed := range 200 {
 		options := pipeline.Options{Model: "kv", Engine: consistency.Options{NoSplit: seed%3 == 0, Workers: 1}}
+		options.Allow = []string{"nothing-changed"} // only a pass has points
 		in := must(t)(pipeline.Raw(t.Context(), linearizable(r, int64(seed%2)*1.7e18), options))
 		ops, at := page.DataOf(in).Ops, map[int64]int{}
 		for i, o := range ops {
