@@ -46,7 +46,7 @@ func TestLeaseProgramAgreesWithTheBuiltInModel(t *testing.T) {
 
 	path := filepath.Join(t.TempDir(), "history.jsonl")
 	check := func(model string) *pinyon.Result {
-		result, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{Model: model})
+		result, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{Model: model, Allow: []string{"results-missing"}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -47,7 +47,7 @@ func TestRaceInTheExampleShop(t *testing.T) {
 	// Without the total and the coupon, no read shows what redeem does.
 	blind := strings.NewReplacer("cart: {", "cart: {responses: {200: {out: .items}}, ", "/shop.py", "/docs/examples/races/shop.py")
 	writeIn(t, s.dir, "blind.yaml", blind.Replace(readFile(t, "docs/examples/races/shop.yaml")))
-	for flags, want := range map[string]int{"": 0, "--require complete": 3, "--require complete --allow effect-unseen": 0} {
+	for flags, want := range map[string]int{"": 3, "--allow effect-unseen": 0, "--require complete --allow effect-unseen": 0} {
 		out, err := s.run("pinyon race blind.yaml --only add+redeem --settle 0 --json " + flags)
 		if err != nil || s.status != want {
 			t.Errorf("with %q: status %d, want %d: %v\n%s", flags, s.status, want, err, out)

@@ -94,6 +94,7 @@ func TestReadModesAndBoundsOfTheGuide(t *testing.T) {
 {"process":0,"node":"primary","f":"post","in":1,"invoke":0,"return":1000000,"outcome":"ok"}
 {"process":0,"f":"newest","out":[],"invoke":101000000,"return":102000000,"outcome":"ok",`
 	const modes, bounds = "--level modes.yaml", "--oracle max-age.yaml --max-staleness 1s"
+	const short = " --allow bound-too-long,rule-never-applies" // the history has only two calls
 	for _, c := range []struct {
 		read, flags string
 		status      int
@@ -106,6 +107,6 @@ func TestReadModesAndBoundsOfTheGuide(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, "history.jsonl"), []byte(start+c.read+"}\n"), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		runIn(t, dir, "pinyon check history.jsonl --model-command 'python3 feed.py' "+c.flags, c.status)
+		runIn(t, dir, "pinyon check history.jsonl --model-command 'python3 feed.py' "+c.flags+short, c.status)
 	}
 }

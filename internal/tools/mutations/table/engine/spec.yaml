@@ -202,7 +202,7 @@
 - rule: The function of a validity judges each read.
   file: validity_function.go
   old: 'return state, j.judge(states, op)'
-  new: 'return state, true'
+  new: 'return state, j.judge(states, op) || true'
   test: TestValidityFunctionEqualsBoundedStaleness
   package: .
 
