@@ -29,9 +29,15 @@ func decodeText(file, data string) (string, error) {
 }
 
 // recordedReplacements counts the character U+FFFD in UTF-16, which the recording program may have written itself.
-func recordedReplacements(data string) int {
+func recordedReplacements(data string) (count int) {
+	replacement := "\xff\xfd"
 	if strings.HasPrefix(data, "\xff\xfe") { // little endian
-		return strings.Count(data, "\xfd\xff")
+		replacement = "\xfd\xff"
 	}
-	return strings.Count(data, "\xff\xfd")
+	for i := 0; i < len(data); i += 2 {
+		if strings.HasPrefix(data[i:], replacement) {
+			count++
+		}
+	}
+	return count
 }
