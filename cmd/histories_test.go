@@ -151,7 +151,7 @@ func known(flags string) bool {
 }
 
 // checkRecorded runs the command on one row. A row that expects 0 of a history in
-// which no operation has an answer is vacuous, which is never a pass.
+// which no operation has an answer, or none can have changed anything, is vacuous, which is never a pass.
 func checkRecorded(dir string, r row) outcome {
 	path := filepath.Join(dir, r.file)
 	budget := *rowBudget
@@ -181,8 +181,10 @@ func checkRecorded(dir string, r row) outcome {
 		}
 	}
 	if r.want == 0 {
-		if raw, _, err := importers.Load(path, importers.Options{}); err == nil && !slices.ContainsFunc(raw.Records().Ops, testsSomething) {
-			o.want = cli.ExitVacuous
+		if raw, _, err := importers.Load(path, importers.Options{}); err == nil {
+			if ops := raw.Records().Ops; !slices.ContainsFunc(ops, testsSomething) || !slices.ContainsFunc(ops, mayChangeSomething) {
+				o.want = cli.ExitVacuous
+			}
 		}
 	}
 	return o
@@ -192,6 +194,10 @@ func checkRecorded(dir string, r row) outcome {
 // A history without one is vacuous, though its source calls it valid.
 func testsSomething(op history.Op[history.Value, history.Value]) bool {
 	return op.Outcome == history.OK && (op.Out != history.Absent || op.F != "write" && op.F != "add")
+}
+
+func mayChangeSomething(op history.Op[history.Value, history.Value]) bool {
+	return op.Outcome != history.Fail && op.F != "read"
 }
 
 // judge prints the table and fails on a wrong row, or on more than 3 % of

@@ -18,7 +18,8 @@ var readings = []struct {
 	want        int
 }{
 	{"issues/k8-float-vs-int.edn", "--model cas-register --init 42", cli.ExitViolation},
-	{"issues/k8-float-vs-int.edn", "--model cas-register --init 42 --numeric equal", cli.ExitConsistent},
+	{"issues/k8-float-vs-int.edn", "--model cas-register --init 42 --numeric equal", cli.ExitVacuous}, // a single read
+	{"issues/k8-float-vs-int.edn", "--model cas-register --init 42 --numeric equal --allow nothing-changed", cli.ExitConsistent},
 	{"issues/mutex-foreign-release.edn", "--model mutex", cli.ExitConsistent},
 	{"issues/mutex-foreign-release.edn", "--model owner-mutex", cli.ExitViolation},
 	{"issues/nil-ok-read.edn", "--model cas-register --init null --nil-read unknown", cli.ExitVacuous},
@@ -30,10 +31,12 @@ var readings = []struct {
 	{"issues/tie-timestamps.edn", "--model cas-register --init 0 --order time --ties concurrent", cli.ExitConsistent},
 	{"issues/tie-timestamps.edn", "--model cas-register --init 0 --order time --ties precede", cli.ExitViolation},
 	{"issues/drain-crashed.edn", "--model total-queue", cli.ExitUnknown},
-	{"jepsen-checker-tests/counter-ignore-failed.edn", "--model counter-bounds", cli.ExitConsistent},
+	{"jepsen-checker-tests/counter-ignore-failed.edn", "--model counter-bounds", cli.ExitVacuous},
+	{"jepsen-checker-tests/counter-ignore-failed.edn", "--model counter-bounds --allow nothing-changed", cli.ExitConsistent},
 	{"jepsen-checker-tests/counter-incomplete.edn", "--model counter-bounds", cli.ExitConsistent},
 	{"jepsen-checker-tests/counter-initial-invalid.edn", "--model counter-bounds", cli.ExitViolation},
-	{"jepsen-checker-tests/counter-initial-read.edn", "--model counter-bounds", cli.ExitConsistent},
+	{"jepsen-checker-tests/counter-initial-read.edn", "--model counter-bounds", cli.ExitVacuous},
+	{"jepsen-checker-tests/counter-initial-read.edn", "--model counter-bounds --allow nothing-changed", cli.ExitConsistent},
 	{"jepsen-checker-tests/counter-interleaved.edn", "--model counter-bounds", cli.ExitViolation},
 	{"jepsen-checker-tests/counter-rolling.edn", "--model counter-bounds", cli.ExitViolation},
 	{"jepsen-checker-tests/queue-concurrent.edn", "--model total-queue", cli.ExitConsistent},
