@@ -4,7 +4,7 @@ package history
 // Drivers often quote their connection string in an error.
 
 import (
-	"pinyon/internal/lazyregexp"
+	"pinyon/internal/algo"
 	"pinyon/internal/redact"
 )
 
@@ -19,31 +19,37 @@ func (h *Raw) setError(i int, text string) {
 // WithoutSecrets returns the note with any passwords hidden.
 func (n Note) WithoutSecrets() Note {
 	n.Name = redact.Recorded(n.Name)
-	detail := n.Detail.Text()
-	// The second pass finds the passwords that only the name of their field gives away.
-	hidden := redact.Recorded(quotedString().ReplaceAllStringFunc(detail, withoutSecretsInside))
-	if hidden == detail {
-		return n
-	}
-	var err error
-	if n.Detail, err = ParseValue(hidden); err != nil { // the mask has taken a quotation mark with it
-		n.Detail = String(hidden)
-	}
+	n.Detail = withoutSecrets("", n.Detail)
 	return n
 }
 
-var quotedString = lazyregexp.New(`"(?:[^"\\]|\\.)*"`)
-
-// withoutSecretsInside filters the content of a quoted string, since quotation marks and escapes keep the filter from
-// recognizing a password.
-func withoutSecretsInside(quoted string) string {
-	v, err := ParseValue(quoted)
-	if err != nil {
-		return quoted
+// withoutSecrets hides the passwords in each string of v. field is the name of the member that holds v, or "".
+func withoutSecrets(field string, v Value) Value {
+	if v.Kind() == KindString {
+		text, _ := v.Str()
+		return String(redact.Field(field, text))
 	}
-	text, _ := v.Str()
-	if hidden := redact.Recorded(text); hidden != text {
-		return String(hidden).Text()
+	if members, ok := v.Members(); ok {
+		for i, m := range members {
+			name, _ := m.Key.Str()
+			members[i] = Member{withoutSecrets("", m.Key), withoutSecrets(name, m.Value)}
+		}
+		if object, err := Object(members...); err == nil {
+			return object
+		}
+		// Two keys differed only in their passwords.
+		return Array(algo.Map(members, func(m Member) Value { return Array(m.Key, m.Value) })...)
 	}
-	return quoted
+	elems, _ := v.Elems()
+	hidden := algo.Map(elems, func(e Value) Value { return withoutSecrets(field, e) })
+	switch v.Kind() {
+	case KindArray:
+		return Array(hidden...)
+	case KindSet:
+		return Set(hidden...)
+	case KindTag:
+		name, _ := elems[0].Str()
+		return Tag(name, hidden[1])
+	}
+	return v
 }

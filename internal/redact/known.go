@@ -64,9 +64,17 @@ func Command(text string) string { return maskNamed(Own(text)) }
 // Strict is Command, but also cuts each URL down to its harmless parts.
 func Strict(text string) string { return Command(Text(text)) }
 
-// Recorded is Command for the free text of a history, whose URLs may have a token or a password of any form as their
-// user part. Unlike Strict, it keeps all that is no secret, since the text is stored, and a model may read a note.
-func Recorded(text string) string { return Command(maskUserParts(text)) }
+// Recorded is Command for the free text of a history, whose URLs may have a secret of any form in their user part or
+// their parameters. Unlike Strict, it keeps the text around those, since the text is stored, and a model may read a note.
+func Recorded(text string) string { return Command(maskParameters(maskUserParts(text))) }
+
+// Field is Recorded for the value of a field, whose name may mark all of it as a secret.
+func Field(name, value string) string {
+	if namedArgument().MatchString(name) && isNamedSecret(name, value) {
+		return Mask
+	}
+	return Recorded(value)
+}
 
 // maxRelayedLine is the number of bytes after which Relay drops the rest of a line.
 const maxRelayedLine = 64 << 10

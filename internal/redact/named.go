@@ -17,19 +17,22 @@ const (
 	// namedValue matches one word of a shell, and separateValue one that is not the next flag.
 	namedValue    = `(?:'([^']*)'|"([^"]*)"|((?:\\.|[^\s"'])+))`
 	separateValue = `(?:'([^']*)'|"([^"]*)"|([^\s"'-](?:\\.|[^\s"'])*))`
+	// fieldValue matches a string of JSON or EDN, which may itself be inside such a string.
+	fieldValue = `(?:"((?:\\.|[^"\\])*)"|\\"((?:\\\\\\"|[^"])*?)\\")`
 )
 
 var (
 	// namedSecret matches a secret with what names it. The one group that takes part in a match is the secret.
 	namedSecret = lazyregexp.New(`(?i)` + strings.Join([]string{
-		`(?:^|[^\w.?&-])` + secretName + `=` + namedValue,       // --password=X, but not in the query of a URL
-		`(?:^|[\s"'=])--?` + secretName + `\s+` + separateValue, // --password X
-		`"` + secretName + `\\?" *: *\\?"([^"]*?)\\?"`,          // a field of JSON
-		`:` + secretName + ` +\\?"([^"]*?)\\?"`,                 // a field of EDN
-		`(?:^|[\s{])` + secretName + `:([^\s"'}]+)`,             // a field of a struct, as Go prints it
-		`(?:^|\s)(?:-u|--user)[ =]['"]?[^\s:]+:` + namedValue,   // as curl takes it
-		`\bauthorization: *\w+ ` + namedValue,                   // an HTTP header
-		`:(\S+)@(?:tcp|unix)\(`,                                 // an address for Go's MySQL driver
+		`(?:^|[^\w.?&-])` + secretName + `=` + namedValue,            // --password=X, but not in the query of a URL
+		`(?:^|[\s"'=])--?` + secretName + `\s+` + separateValue,      // --password X
+		`(?:^|[\s"'=])--` + secretName + `\s+(-[^\s"'-][^\s"']{2,})`, // --password -XYZ, which is too long for a flag
+		`"` + secretName + `\\?" *: *` + fieldValue,                  // a field of JSON
+		`:` + secretName + ` +` + fieldValue,                         // a field of EDN
+		`(?:^|[\s{])` + secretName + `:([^\s"'}]+)`,                  // a field of a struct, as Go prints it
+		`(?:^|\s)(?:-u|--user)[ =]['"]?[^\s:]+:` + namedValue,        // as curl takes it
+		`\bauthorization: *\w+ ` + namedValue,                        // an HTTP header
+		`:(\S+)@(?:tcp|unix)\(`,                                      // an address for Go's MySQL driver
 	}, "|"))
 	// namedHints has a part of each match of namedSecret, in lower case.
 	namedHints = []string{"pass", "pw", "secret", "token", "credential", "key", "auth", "-u", "@tcp(", "@unix("}

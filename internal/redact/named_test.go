@@ -28,6 +28,9 @@ func TestSecretsAreFoundByTheirNames(t *testing.T) {
 		`{:user "a", :password "word"}`:                `{:user "a", :password "***"}`,
 		`{"mode":"secret","password":"word"}`:          `{"mode":"secret","password":"***"}`,
 		"{User:a Password:word}":                       "{User:a Password:***}",
+		"a --password -word":                           "a --password ***",
+		`{"password":"ab\"word","a":1}`:                `{"password":"***","a":1}`,
+		`{\"password\":\"ab\\\"word\",\"a\":1}`:        `{\"password\":\"***\",\"a\":1}`,
 		"a --password 123456":                          "a --password ***",
 	} {
 		if got := Command(text); got != want || Command(got) != got {
@@ -40,6 +43,7 @@ func TestOtherFlagsStayReadable(t *testing.T) {
 	for _, text := range []string{
 		"a --password-file pw.txt --max-tokens 500 --bypass=cache --passes 3 --key users",
 		"a --auth --port 7000 --auth=off",
+		"psql --password -h db",
 		`sh -c 'a --password=$PW --token "${TOKEN}"'`,
 		"stale write with token=17",
 		"a --auth basic --option auth=scram --require-auth no",
@@ -63,10 +67,14 @@ func TestNamedArgumentsAreLearned(t *testing.T) {
 
 func TestRecordedTextLosesOnlyItsSecrets(t *testing.T) {
 	for text, want := range map[string]string{
-		`{"url":"http://n1:80/kv?k=a@b","code":503}`: `{"url":"http://n1:80/kv?k=a@b","code":503}`,
-		`{"url":"pg://app:a/b@c@db/x","code":503}`:   `{"url":"pg://***@db/x","code":503}`,
-		"pg://ann@srv:word@db/shop":                  "pg://***@db/shop",
-		"https://t0ken@h/x?k=1&token=word failed":    "https://***@h/x?k=1&token=*** failed",
+		`{"url":"http://n1:80/kv?user=a@b","code":503}`: `{"url":"http://n1:80/kv?user=a@b","code":503}`,
+		"pg://app:12/word@db/x":                         "pg://***@db/x",
+		"pg://app:/word@db":                             "pg://***@db",
+		"pg://app:a@b?c@db":                             "pg://***@db",
+		"https://h/x?sig=word&key=12345678901&n=12&sslmode=require: refused": "https://h/x?sig=***&key=***&n=12&sslmode=require: refused",
+		`{"url":"pg://app:a/b@c@db/x","code":503}`:                           `{"url":"pg://***@db/x","code":503}`,
+		"pg://ann@srv:word@db/shop":                                          "pg://***@db/shop",
+		"https://t0ken@h/x?k=1&token=word failed":                            "https://***@h/x?k=1&token=*** failed",
 	} {
 		if got := Recorded(text); got != want {
 			t.Errorf("%s became %s, want %s", text, got, want)

@@ -147,9 +147,29 @@ func maskCredentials(text string) string {
 	})
 }
 
-// userPart matches the user part of a URL, with the end of its scheme. A password may have a slash, unless only digits
-// precede that, as with a port.
-var userPart = lazyregexp.New(`://[^\s"/?:]*(?::\d*(?:[^\d/\s"][^\s"]*)?)?@`)
+var (
+	// userPart matches the user part of a URL, with the end of its scheme. A password may have any character. But
+	// after what may be a port, a question mark is taken to begin the query.
+	userPart = lazyregexp.New(`://[^\s"/?:]*(?::\d*[^\d/\s"][^\s"]*|:[^\s"?]*)?@`)
+	// parameter matches a parameter in a URL, unless its value is a number of up to nine digits.
+	parameter = lazyregexp.New(`[?&][\w.-]+=(?:\d{10}|\d*[^\d&])[^&]*`)
+)
+
+// maskParameters replaces the value of each parameter of a URL by Mask, unless it is public or a small number.
+func maskParameters(text string) string {
+	if !strings.Contains(text, "?") { // far cheaper than the patterns
+		return text
+	}
+	return quotedURL().ReplaceAllStringFunc(text, func(url string) string {
+		return parameter().ReplaceAllStringFunc(url, func(p string) string {
+			name, _, _ := strings.Cut(p, "=")
+			if slices.Contains(PublicParameters, name[1:]) {
+				return p
+			}
+			return name + "=" + Mask
+		})
+	})
+}
 
 // maskUserParts replaces the user part of each URL in a text by Mask.
 func maskUserParts(text string) string {
