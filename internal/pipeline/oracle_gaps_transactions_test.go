@@ -3,17 +3,17 @@ package pipeline_test
 // This file tests that the gaps in a log also bind transactions, which have strategies of their own.
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"pinyon"
 	"pinyon/engine/verify"
-	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -97,27 +97,44 @@ func TestGapsBindTransactionsUnderEveryEngine(t *testing.T) {
 	}
 }
 
-// Without real time, the gaps of a long history can be too hard to decide. Whoever accepts that gets a pass, but the
-// verifier cannot confirm it.
+// Without real time, any pending write could fill any gap. The gaps of a long history must be decided all the same, and
+// the verifier must accept the proof, even if it is from a release that left them unchecked.
 func TestLongHistoryOfTransactionsKeepsItsPass(t *testing.T) {
 	effort.Slow(t)
-	path := filepath.Join(t.TempDir(), "history.jsonl")
+	dir := t.TempDir()
+	path := filepath.Join(dir, "history.jsonl")
 	text := loggedTransactions(rand.New(rand.NewPCG(1, 1)), 600, 4, false)
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for _, level := range []string{"serializable", "strict-serializable"} {
-		o := pinyon.Options{Level: level, Oracles: []string{"applied-index"}, Allow: []string{"gaps-unchecked"}}
-		r, err := pinyon.CheckFile(t.Context(), path, o)
-		if err != nil || r.Kind != pinyon.Consistent {
+	for _, level := range []string{"read-committed", "snapshot-isolation", "serializable", "strict-serializable"} {
+		r, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{Level: level, Oracles: []string{"applied-index"}})
+		if err != nil || r.Kind != pinyon.Consistent || r.Report.Verdict.Warnings() != nil {
 			t.Fatalf("%s: %v, error %v", level, r, err)
 		}
-		want, limits := verify.Accepted, pinyon.Options{}
-		if remark.GapsUnchecked.In(r.Report.Verdict.Remarks) {
-			want, limits = verify.NotCheckable, pinyon.Options{Budget: 2 * time.Second}
-		}
-		if answer := verifyProofWith(t, r, path, limits); answer.Answer != want {
+		if answer := verifyProofOf(t, r, path); answer.Answer != verify.Accepted {
 			t.Errorf("%s: the verifier says %v", level, answer)
 		}
+	}
+	// With shared positions, the check finds an order without regard to the gaps.
+	o := pinyon.Options{Level: "serializable", Oracles: []string{"applied-index:positions=shared"}}
+	r, err := pinyon.CheckFile(t.Context(), path, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	earlier, err := r.Proof()
+	if err != nil {
+		t.Fatal(err)
+	}
+	earlier.Oracles[0].Settings = ""
+	earlier.IgnoresGaps = true
+	var saved bytes.Buffer
+	proofPath := filepath.Join(dir, "earlier.json")
+	if err := errors.Join(verify.WriteFile(&saved, earlier), os.WriteFile(proofPath, saved.Bytes(), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	answer, _, err := pinyon.VerifyFile(t.Context(), path, proofPath, pinyon.Options{})
+	if err != nil || answer.Answer != verify.Accepted || !strings.Contains(fmt.Sprint(answer.Notes), "again") {
+		t.Errorf("of a proof that ignores the gaps, the verifier says %v, error %v", answer, err)
 	}
 }

@@ -302,12 +302,6 @@ func TestTheReferenceDecidesAWindowWithHints(t *testing.T) {
 // verifyProofOf saves the proof of a result, and verifies it against the history at path.
 func verifyProofOf(t *testing.T, result *pinyon.Result, path string) verify.Result {
 	t.Helper()
-	return verifyProofWith(t, result, path, pinyon.Options{})
-}
-
-// verifyProofWith is verifyProofOf with options for the verifier.
-func verifyProofWith(t *testing.T, result *pinyon.Result, path string, o pinyon.Options) verify.Result {
-	t.Helper()
 	var text strings.Builder
 	proof, err := result.Proof()
 	if err == nil {
@@ -319,7 +313,7 @@ func verifyProofWith(t *testing.T, result *pinyon.Result, path string, o pinyon.
 	if err != nil {
 		t.Fatal(err)
 	}
-	answer, _, err := pinyon.VerifyFile(t.Context(), path, path+".proof", o)
+	answer, _, err := pinyon.VerifyFile(t.Context(), path, path+".proof", pinyon.Options{})
 	if err != nil {
 		t.Fatalf("%v\n%s", err, &text)
 	}

@@ -46,7 +46,9 @@ func (c *checker) withWritesInRealTime() *checker {
 	switch {
 	case c.oneOrder() && slices.ContainsFunc(c.rules.Numberings, func(n order.Numbering) bool { return n.Restarts }):
 		isUnplaced = func(x int32) bool { return !v.Read[x] }
-	case c.level.IsInOneOrder() && (v.N > threshold.FollowHints || c.isVariant) && slices.Contains(v.Info, true):
+	case c.level.IsInOneOrder() && (v.N > threshold.FollowHints || c.isVariant) && slices.Contains(v.Info, true),
+		// The weaker isolation levels get here through preferSerialOrder.
+		c.checksIsolation() && c.question.NeedsLegalOrder() && hasGaps(c.rules) && slices.Contains(v.Info, true):
 		isUnplaced = func(x int32) bool { return v.Info[x] }
 	default:
 		return nil
