@@ -11,11 +11,13 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/converge"
 	"pinyon/engine/spec"
+	"pinyon/internal/remark"
 )
 
-// Check decides whether h was possible under m at level. An error means that there is no
-// verdict: the history is malformed, the model or the level is unusable, a user's function
-// panicked, or an oracle failed.
+// Check decides whether h was possible under m at level. A pass that has left something unchecked is vacuous, unless
+// o.Allow has the code of its warning. An error means that there is no verdict: the history is malformed, the model or
+// the level is unusable, a user's function panicked, an oracle failed, or the verdict depends on something that only
+// the caller knows.
 func Check[S, In, Out any](ctx context.Context, h *history.Of[In, Out], m spec.Model[S, In, Out], level Level, o Options) (*spec.Verdict, error) {
 	if h == nil {
 		return nil, errors.New("the history is nil")
@@ -28,11 +30,27 @@ func Check[S, In, Out any](ctx context.Context, h *history.Of[In, Out], m spec.M
 	if err != nil {
 		return nil, err
 	}
-	return CheckSubject(ctx, s, level, o)
+	if err := remark.ValidateAllowed(o.Allow); err != nil {
+		return nil, err
+	}
+	policy := remark.PolicyOf(nil, o.Allow)
+	if !o.Exhaustive {
+		o.Exhaustive = true
+		o.ExhaustiveFor = policy.RefusesCode
+	}
+	v, err := CheckSubject(ctx, s, level, o)
+	if err != nil {
+		return nil, err
+	}
+	if v.Kind, err = policy.Settle(v.Kind, &v.Remarks); err != nil {
+		return nil, err
+	}
+	return v, nil
 }
 
-// CheckSubject is [Check] for a history that its model has already decoded, as the Bind of a
-// models.Entry does.
+// CheckSubject is the search behind [Check], for a history that its model has already decoded, as the Bind of a
+// models.Entry does. It is one stage of Pinyon's own checks, which add their remarks and then weigh them all. So its
+// verdict is not final.
 func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) (v *spec.Verdict, err error) {
 	return strategy.CheckSubject(ctx, s, level.internal(), o)
 }

@@ -37,6 +37,9 @@ func AllWarnings() (codes []string) {
 // Refuses reports whether a warning of this kind keeps a history from passing.
 func (p Policy) Refuses(k Kind) bool { return p.refuses(spec.Remark{Code: k.Code, Weight: k.Weight}) }
 
+// RefusesCode is Refuses for the kind with this code.
+func (p Policy) RefusesCode(code string) bool { return p.Refuses(KindOf(code)) }
+
 func (p Policy) refuses(r spec.Remark) bool {
 	isHarmless := r.Weight == spec.Notice || r.Weight == spec.Caution && !p.IsComplete
 	return !isHarmless && !slices.Contains(p.allowed, KindOf(r.Code).Code)

@@ -29,6 +29,8 @@ type Options struct {
 	Debug      bool // check that steps leave their argument alone
 	Mute       bool // verdicts and proofs alone, no explanations, which can take longer than the verdict
 	NoAdvice   bool // after a pass, skip the further checks that can only add a notice about a stricter level
+	// Allow is only for Check. It has the codes of the warnings with which a history may pass.
+	Allow []string
 	// Exhaustive lets a search use the whole budget where it would otherwise give up, and leave the pass with a
 	// warning that something was not checked. If the budget runs out, the verdict is unknown.
 	Exhaustive bool

@@ -38,7 +38,7 @@ var settings = []setting{
 	{flag: "oracle", option: "Oracles", engineOption: "Oracles"},
 	{flag: "max-staleness", option: "MaxStaleness"},
 	{flag: "require", option: "Require"},
-	{flag: "allow", option: "Allow", whyNoFlag: "it only chooses which warnings keep a history from passing"},
+	{flag: "allow", option: "Allow", engineOption: "Allow", whyNoFlag: "it only chooses which warnings keep a history from passing"},
 	{flag: "format", option: "Format"},
 	{flag: "map", option: "Map"},
 	{flag: "keyed", option: "Keyed"},

@@ -103,7 +103,7 @@ func (o *Options) Refuses(kind remark.Kind) bool { return o.Policy().Refuses(kin
 func (o *Options) SearchAsRequired() {
 	policy := o.Policy()
 	o.Engine.Exhaustive = true
-	o.Engine.ExhaustiveFor = func(code string) bool { return policy.Refuses(remark.KindOf(code)) }
+	o.Engine.ExhaustiveFor = policy.RefusesCode
 }
 
 // Validate checks everything but the names of definitions.

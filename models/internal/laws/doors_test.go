@@ -126,11 +126,8 @@ func (x *trial) agree(h *simulated.History, level string) {
 	for door, v := range got {
 		want := want
 		if door == "consistency.Check" && want.Kind == pinyon.Vacuous {
-			// It only decides the level, and leaves it to its caller to weigh what a pass has not tested.
-			o := pinyon.Options{Level: level}
-			for _, w := range want.Report.Verdict.Warnings() {
-				o.Allow = append(o.Allow, w.Code)
-			}
+			// It checks all that was asked, but does not measure whether the history was a good test.
+			o := pinyon.Options{Level: level, Allow: []string{"nothing-changed,bound-too-long,bound-without-reads"}}
 			if want, err = checkText(h.String(), o); err != nil {
 				x.fail(h, "level %q: %v", level, err)
 			}
