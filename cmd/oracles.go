@@ -51,8 +51,8 @@ documentation. If there is nothing to suggest, the exit status is 3, or 1 if the
 history has a violation even without hints.
 
 --try counts, for each rule of an oracle, the operations that have the hints it
-needs, and the concurrent pairs that it orders. It then prints the verdict, but
-exits with 0 whatever the verdict is.
+needs, and the concurrent pairs that it orders. It then prints the verdict, and
+exits with the status that pinyon check would.
 
 --explain-plan shows how each rule is evaluated. A rule that has to compare
 every pair of operations scales to thousands of operations. Other rules scale to

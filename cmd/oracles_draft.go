@@ -27,6 +27,7 @@ type draftFlags struct {
 	suggest, try string // the path of the history; exactly one of the two must be set
 	level        string
 	maxStaleness []string
+	allow        []string
 	budget       time.Duration
 }
 
@@ -37,6 +38,7 @@ func (f *draftFlags) add(cmd *cobra.Command) {
 	fs.StringVar(&f.level, "level", "",
 		"consistency level of the history: a name or a YAML file (default: as for check)")
 	fs.StringArrayVar(&f.maxStaleness, "max-staleness", nil, cli.MaxStalenessHelp)
+	fs.StringArrayVar(&f.allow, "allow", nil, cli.AllowHelp)
 	fs.DurationVar(&f.budget, "budget", consistency.DefaultTimeout, "time limit; 0 for no limit")
 	f.readFlags.add(cmd)
 }
@@ -52,6 +54,7 @@ func (a *app) draft(cmd *cobra.Command, f *draftFlags, names []string) (err erro
 		return err
 	}
 	o.Level = f.level
+	o.Allow = f.allow
 	// TimeLimit keeps the flag's meaning of 0, which is no limit.
 	o.Budget = cli.TimeLimit(f.budget)
 	if f.try != "" && len(names) > 0 {
@@ -101,7 +104,8 @@ func (a *app) suggestOracle(ctx context.Context, path string, o pinyon.Options) 
 // tryOracle checks the history at path with the oracle in o, and prints a table of what each of the oracle's
 // rules orders, followed by the verdict.
 func (a *app) tryOracle(ctx context.Context, path string, o pinyon.Options) error {
-	o.Allow = remark.AllWarnings() // the table helps most with an oracle that has some
+	policy := remark.PolicyOf(nil, o.Allow)
+	o.Allow = remark.AndQuestions(o.Allow) // they come after the table, which helps to answer them
 	result := &check.WithProgress(ctx, a.Console, pinyon.CheckFile, path, o).Report
 	if result.Err != nil {
 		return result.Err
@@ -118,7 +122,15 @@ func (a *app) tryOracle(ctx context.Context, path string, o pinyon.Options) erro
 	if err != nil {
 		return err
 	}
+	if _, err = fmt.Fprint(a.Stdout, table); err != nil {
+		return cli.Unwritten(err)
+	}
+	if _, question := policy.Settle(result.Verdict.Kind, new(result.Verdict.Remarks)); question != nil {
+		return cli.Malformedf("%s: %v", path, question)
+	}
 	// report.Line is the verdict in one line. With "auto", it is colored only on a terminal.
-	_, err = fmt.Fprintln(a.Stdout, table+report.Line(result, cli.TextOptions("auto", a.Stdout)))
-	return cli.Unwritten(err)
+	if _, err = fmt.Fprintln(a.Stdout, report.Line(result, cli.TextOptions("auto", a.Stdout))); err != nil {
+		return cli.Unwritten(err)
+	}
+	return cli.Ending(result.Status(""))
 }
