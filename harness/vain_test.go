@@ -88,3 +88,14 @@ func TestEveryCommandOfAFaultIsCheckedForEmptyVariables(t *testing.T) {
 		}
 	}
 }
+
+func TestOracleThatTheLevelIgnoresIsRefused(t *testing.T) {
+	c := Config{Target: fixtureOf(t, "kvraft", ""), Faults: "none", Level: "eventual", Dir: t.TempDir()}
+	if err := c.Vain(); err != nil {
+		t.Errorf("with the oracle of the claim: %v", err)
+	}
+	c.Oracles = []string{"raft"}
+	if err := c.Vain(); !errors.Is(err, ErrVain) || !strings.Contains(err.Error(), "--oracle would not be checked") {
+		t.Errorf("with an oracle that was asked for: %v", err)
+	}
+}

@@ -3,8 +3,10 @@ package harness
 // This file has the public names for choosing a workload and a mix. Package internal/workload makes the operations.
 
 import (
+	"cmp"
 	"fmt"
 
+	"pinyon/consistency"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/workload"
 )
@@ -32,9 +34,14 @@ func Workloads() []string { return workload.Names() }
 // Offers lists the workloads of a claim, the default first.
 func Offers(a adapter.Claim) []string { return workload.Offers(a) }
 
-// testsNothing returns an error if the workload cannot test the run's model, and otherwise nil. The error wraps
+// testsNothing returns an error if the workload cannot test the run's model, or the level its oracles, and otherwise nil. The error wraps
 // ErrVain, which says that the run would be vacuous.
 func (c *Config) testsNothing() error {
+	name := cmp.Or(c.Level, c.Target.Claim().Level)
+	if level, err := consistency.LookupLevel(name); err == nil && consistency.SettlingOf(level) != nil && len(c.Oracles) > 0 {
+		return fmt.Errorf("%w: level %s does not depend on the order of operations, so --oracle would not be checked; "+
+			"leave it out, or choose another level", ErrVain, name)
+	}
 	if why := workload.WhyVacuous(c.Target.Claim().forWorkload(), c.workloadSettings()); why != "" {
 		return fmt.Errorf("%w: %s", ErrVain, why)
 	}
