@@ -38,6 +38,14 @@ type Staleness struct {
 	WhyPasses string
 }
 
+// WhyUnmeasured says why there is neither a read's lag nor a bound, or returns "".
+func (m Staleness) WhyUnmeasured() string {
+	if m.Lags != nil && m.Key.Total.Reads == 0 && (m.Unmeasured == 0 || m.Versions == nil && m.Time == nil) {
+		return "the history has no read whose lag can be told"
+	}
+	return m.Why
+}
+
 // StalenessOracles returns the oracles with which to measure staleness: those that the user named, or
 // else a guess. All reports use the same ones, so that their figures agree.
 func (in *Input) StalenessOracles() []order.Oracle {

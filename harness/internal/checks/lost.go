@@ -292,7 +292,7 @@ func (c *lossCheck) conclude(ctx context.Context, found *Findings) {
 	}
 	if c.ledger.retention == traits.KeepsLatest && !c.ledger.realTime {
 		c.noteUnchecked(found, c.Promises.DurableIsDemanded, "in keys that have a value, since at the level "+c.runLevel()+
-			" any write may overwrite another")
+			" any write may overwrite another; the workload set would show them")
 	}
 	if lost.Writes == 0 {
 		return

@@ -105,7 +105,8 @@ func warnOfUnusedHints(ctx context.Context, r *decide.Result, guess func() *hint
 func NoteRepeatedValues(rep *report.Input) {
 	remark.RepeatedValues.Note(rep, "some reads match several writes, and no hints say which one they saw. "+
 		"Pinyon assumed the newest write, so it may have missed stale reads. Write unique values, or record "+
-		"positions in the store's log as the hints index (on writes) and applied (on reads)")
+		"positions in the store's log as the hints index (on writes) and applied (on reads). "+
+		"If a table has them, name their columns in --map, as in hint.index=COLUMN")
 }
 
 // dropNoticeOfNoHints removes the check's own notice that it used no hints, if the notice or a warning about the

@@ -83,7 +83,7 @@ func Measure(ctx context.Context, c *decide.Check) error {
 		// Make sure that the census lists the kind of the anomaly that the report explains.
 		addExplainedToCensus(ctx, rep)
 	}
-	if why := rep.Staleness.Why; o.Staleness && why != "" && rep.Verdict.Kind == spec.Consistent {
+	if why := rep.Staleness.WhyUnmeasured(); o.Staleness && why != "" && rep.Verdict.Kind == spec.Consistent {
 		const brief = "the staleness was not measured"
 		c.Warn(remark.StalenessUnmeasured.Warning(brief, brief+": "+why))
 	}

@@ -20,7 +20,10 @@ type accesses struct {
 }
 
 // keyAccesses has the operations that changed a key, and those that only read it.
-type keyAccesses struct{ writers, readers []int32 }
+type keyAccesses struct {
+	writers, readers []int32
+	isRead           bool // some result depends on the key, perhaps that of a writer
+}
 
 // add lists operation x, unless it is the last one that was listed.
 func (k *keyAccesses) add(x int32, isWriter bool) {
@@ -41,6 +44,7 @@ func (a *accesses) add(x int32, changed, read []int32, isScan bool) {
 	}
 	for _, key := range read {
 		a.of(key).add(x, false)
+		a.of(key).isRead = true
 	}
 	if isScan {
 		a.scans.add(x, len(changed) > 0)
@@ -111,6 +115,8 @@ func (p pass) declaredAccesses(count int) *accesses {
 		isScan := effect.OnKey != nil && effect.OnKey.SpansKeys
 		if e.isRead(x) {
 			a.add(x, nil, key, isScan)
+		} else if p.Subject.Tests(x) {
+			a.add(x, key, key, isScan)
 		} else {
 			a.add(x, key, nil, isScan)
 		}

@@ -77,39 +77,66 @@ func (p pass) newEffects(s *spec.Subject) *effects {
 	return e
 }
 
-// unreadKeys returns the keys on which no result could have been wrong.
-func (p pass) unreadKeys() map[string]bool {
-	unread := map[string]bool{}
-	for _, part := range p.Verdict.Parts {
-		if part.Kind == spec.Vacuous && !part.Partly {
-			unread[part.Key] = true
+// acknowledgedWrites returns the writes among the first count operations that have completed. They are divided by whether
+// a result or a hint among those operations could have shown their effect.
+func (p pass) acknowledgedWrites(e *effects, count int) (read, unread []int32) {
+	isRead := make([]bool, count)
+	var a *accesses
+	// Hints and row counts test the writes themselves.
+	if len(p.CheckedOracles) == 0 && e.RowClaims == nil && !e.OnDemand {
+		a = p.declaredAccesses(count)
+		for _, key := range a.byKey {
+			for _, x := range key.writers {
+				isRead[x] = isRead[x] || key.isRead
+			}
 		}
 	}
-	return unread
+	allAreRead := a == nil || len(a.scans.readers)+len(a.scans.writers) > 0
+	for x := range int32(count) {
+		switch {
+		case e.View.Info[x] || e.isRead(x):
+		case allAreRead || isRead[x]:
+			read = append(read, x)
+		default:
+			unread = append(unread, x)
+		}
+	}
+	return read, unread
 }
 
-// mayHaveChange reports false if the results fit an object that has never left its initial state. A change of one of the
-// unread keys does not count. isCut says that p.ctx has left the question open.
-func (p pass) mayHaveChange(unread map[string]bool) (mayHave, isCut bool) {
+// changes is what the writes of a history have done.
+type changes struct {
+	mayShow      bool    // the results do not all fit an object that has never left its initial state
+	read, unread []int32 // see acknowledgedWrites; they may be incomplete if mayShow is set
+	isCut        bool    // pass.ctx has left the question open
+}
+
+// findChanges looks for a change that a result may show.
+func (p pass) findChanges() (c changes) {
 	e := p.newEffects(p.Subject)
-	v := e.View
 	isCustom := e.Traits.Family == traits.Other
+	isChange := func(x int32) bool {
+		if _, _, analysed := e.classifyByName(x); analysed || !isCustom && e.declaresChange(x) {
+			return true
+		}
+		legal, changes := e.stepFromStart(x)
+		return !legal || changes
+	}
 	err := errs.Guarded(func() error {
-		// Most passes end with a write that the model has declared, before any step.
-		mayHave = slices.ContainsFunc(v.Positions(), func(x int32) bool {
-			if v.Info[x] || e.isRead(x) || unread[v.KeyName[v.Key[x]]] {
-				return false
+		// Most passes end among the first calls, with a write that the model has declared.
+		for limit := firstCalls; !c.mayShow; limit *= 8 {
+			c.read, c.unread = p.acknowledgedWrites(e, min(limit, e.View.N))
+			c.mayShow = slices.ContainsFunc(c.read, isChange)
+			if limit >= e.View.N {
+				break
 			}
-			if _, _, analysed := e.classifyByName(x); analysed || !isCustom && e.declaresChange(x) {
-				return true
-			}
-			legal, changes := e.stepFromStart(x)
-			return !legal || changes
-		})
-		mayHave = mayHave || (len(unread) > 0 || e.countPendingWrites() > 0) && e.anyResultShowsWrite()
+		}
+		c.mayShow = c.mayShow || (len(c.unread) > 0 || e.countPendingWrites() > 0) && e.anyResultShowsWrite()
 		return nil
 	})
-	return mayHave || err != nil, errors.Is(err, spec.ErrInterrupted)
+	c.mayShow = c.mayShow || err != nil
+	c.isCut = errors.Is(err, spec.ErrInterrupted)
+	return c
 }
 
 // declaresChange reports whether the model's description of the write x shows that it changes the initial state.

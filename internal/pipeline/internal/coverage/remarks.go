@@ -85,23 +85,19 @@ func (p pass) remarkOnChanges() (isCut bool) {
 	if remark.NoWrites.In(v.Remarks) {
 		return false
 	}
-	unread := p.unreadKeys()
-	mayHaveChange, isCut := p.mayHaveChange(unread)
-	if mayHaveChange {
+	c := p.findChanges()
+	if c.mayShow {
 		remark.NoOverlap.Note(v, p.noteNoOverlap())
-		return isCut
+		return c.isCut
 	}
-	kind := remark.NothingChanged
-	view := p.Subject.View
-	isAcknowledgedWrite := func(x int32) bool { return !view.Info[x] && !view.Read[x] }
 	brief := "no call changed anything"
-	if len(unread) > 0 {
+	if len(c.unread) > 0 {
 		brief = "no call changed a key that was read"
-	} else if view.Read != nil && slices.ContainsFunc(view.Positions(), isAcknowledgedWrite) { // such as a delete of an absent key
-		kind = kind.Excused()
 	}
+	// A write may rightly change nothing, as a delete of an absent key does.
+	kind := remark.NothingChanged.ExcusedIf(p.Subject.View.Read != nil && len(c.read) > 0)
 	v.AddRemarks(warningOfNoChange(kind, brief))
-	return isCut
+	return false
 }
 
 // WarningOfNoWrites returns the warning that writes were tried in vain. brief says so.
