@@ -39,7 +39,8 @@ func (p *probe) check(path string, options pinyon.Options) *pinyon.Result {
 	return r
 }
 
-// measure is check for a caller that wants only violations or lags, and decides no guarantee by a pass.
+// measure is check for a caller that wants only violations or lags. Such a pass may describe the store, but
+// no guarantee holds by it, so it cannot affect the exit status.
 func (p *probe) measure(path string, options pinyon.Options) *pinyon.Result {
 	options.Allow = remark.AllWarnings()
 	return p.check(path, options)

@@ -54,7 +54,15 @@ func TestNodeThatIsDownBehindAProxyMayHaveALostWrite(t *testing.T) {
 }
 
 func TestWhoMayLoseWrites(t *testing.T) {
-	for want, promises := range map[string]Promises{"violation": {}, "consistent": {MayLoseWrites: true}} {
+	for _, c := range []struct {
+		want     string
+		promises Promises
+	}{
+		{"violation", Promises{}},
+		{"violation", Promises{Durable: true, DurableIsDemanded: true}},
+		{"consistent", Promises{MayLoseWrites: true}},
+	} {
+		want, promises := c.want, c.promises
 		promises.RecoverWithin = time.Millisecond
 		e := afterLoad(t, setup{Level: "monotonic-reads", Mix: workload.Mix{{F: "put", Parts: 1}}, Promises: promises},
 			forgetting("k0"))

@@ -244,7 +244,14 @@ func (q *request) askDropIn() answer {
 			ClientId: o.process, Input: &o, Output: o.actions[0].result, Call: int64(o.call), Return: int64(o.ret),
 		})
 	}
-	switch porcupine.CheckOperationsTimeout(q.dropInModel(), ops, time.Minute) {
+	m := q.dropInModel()
+	precedesAny := func(a porcupine.Operation) bool {
+		return slices.ContainsFunc(ops, func(b porcupine.Operation) bool { return a != b && m.Order(a, b) == porcupine.HardBefore })
+	}
+	if m.Order != nil && !slices.ContainsFunc(ops, precedesAny) { // the hints of a short history may order nothing
+		m.Allow = []string{"oracle-unused"}
+	}
+	switch porcupine.CheckOperationsTimeout(m, ops, time.Minute) {
 	case porcupine.Ok:
 		return answer{verdict: consistent}
 	case porcupine.Illegal:
@@ -268,7 +275,6 @@ func (d *draw) dropInModel() porcupine.Model {
 		},
 	}
 	m.PendingExpires = int64(d.limit())
-	m.Allow = []string{"oracle-unused"} // the hints of a short history may order nothing
 	s := d.scheme()
 	if s.before != nil {
 		m.Order = func(first, second porcupine.Operation) porcupine.Ordering {

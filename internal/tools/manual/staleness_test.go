@@ -94,14 +94,14 @@ func TestReadModesAndBoundsOfTheGuide(t *testing.T) {
 {"process":0,"node":"primary","f":"post","in":1,"invoke":0,"return":1000000,"outcome":"ok"}
 {"process":0,"f":"newest","out":[],"invoke":101000000,"return":102000000,"outcome":"ok",`
 	const modes, bounds = "--level modes.yaml", "--oracle max-age.yaml --max-staleness 1s"
-	const short = " --allow bound-too-long,rule-never-applies" // the history has only two calls
+	const short = " --allow bound-too-long" // the history has only two calls
 	for _, c := range []struct {
 		read, flags string
 		status      int
 	}{
 		{`"node":"replica-1"`, modes, 0},
 		{`"node":"primary"`, modes, 1},
-		{`"hints":{"max_age":150000000}`, bounds, 0},
+		{`"hints":{"max_age":150000000}`, bounds + " --allow rule-never-applies", 0}, // the post is too young to be due
 		{`"hints":{"max_age":50000000}`, bounds, 1},
 	} {
 		if err := os.WriteFile(filepath.Join(dir, "history.jsonl"), []byte(start+c.read+"}\n"), 0o644); err != nil {

@@ -147,7 +147,10 @@ func TestTrueAnswersLeadToTheRightVerdict(t *testing.T) {
 			message = e.ask(t, answers)
 		}
 		o := optionsOf(flagsIn(command.FindString(message)))
-		o.Allow = []string{"coarse-times", "nothing-changed"} // these are about the log, and not its mapping
+		o.Allow = []string{"coarse-times"} // this is about the log, and not its mapping
+		if log, _ := os.ReadFile(e.path); strings.Contains(string(log), "put,a,") && strings.Contains(string(log), "get,b,") {
+			o.Allow = append(o.Allow, "nothing-changed") // the logs about absent keys read another key than they write
+		}
 		r, err := pipeline.File(t.Context(), e.path, o)
 		if err != nil || r.Kind != e.want {
 			t.Errorf("got %v, %v; want %v after\n%s", r.Kind, err, e.want, message)
