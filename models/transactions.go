@@ -28,6 +28,8 @@ type txnFormat struct {
 	updateVerbs  []string      // the names of the update, the usual one first
 	// hasTableSteps says that there are also the steps on rows, such as scan, insert and delete.
 	hasTableSteps bool
+	// deletesCount says that some delete of the history answers false, so that true is no mere acknowledgement.
+	deletesCount bool
 }
 
 // The formats of the built-in models.
@@ -61,7 +63,7 @@ type textStep struct {
 	// verb is one of the verbs for rows, or "" for a plain read or update in any of its spellings.
 	verb   string
 	update bool // it changes its key; false for a read or a scan
-	// answer is the result of a delete: "true" if it found a row, "false" if it found none, and otherwise "".
+	// answer is "true" if a delete found a row, "false" if a delete or a read found none, and otherwise "".
 	answer history.Literal
 	// value is what an update writes or a read returned. A read in an input may lack it, and a delete has none. For a
 	// scan, key is the range and value has the rows.
@@ -119,6 +121,9 @@ func (d *txnFormat) nextStep(c *history.Cursor) (s textStep, ok bool) {
 	s.key = c.Literal()
 	s.value = c.Literal()
 	switch {
+	case verb == decode.VerbReadMissing:
+		s.answer = "false"
+		ok = s.value == "" || s.value == history.NullLiteral
 	case !s.update:
 	case slices.Contains(d.updateVerbs, verb):
 		ok = s.value != "" && (d.update != spec.CellAdd || decode.IsInt(s.value.Value()))
@@ -280,8 +285,8 @@ func (d *txnFormat) verbatim(h *history.Raw, i int) (in, out history.Literal, kn
 	if !ok && d.reorders(in, out) {
 		return out, out, true, true // the steps ran in the order of the output
 	}
-	// An output that only repeats a list of updates says nothing.
-	return in, out, reads || in != out, ok
+	// An output that only repeats a list of updates says nothing. But a delete's true means less there than in an input.
+	return in, out, reads || in != out || literalContains(out, `"delete"`) && literalContains(out, ",true]"), ok
 }
 
 // parse appends the steps of a valid transaction to steps. filled says that txn is an output, whose reads have results.
@@ -304,6 +309,7 @@ func (d *txnFormat) parseStepByStep(steps []spec.CellStep, txn history.Literal, 
 		s := &steps[len(steps)-1]
 		s.Kind = d.read
 		s.Form = spec.PlainForm // Form keeps whether a write was recorded as an insert or a delete
+		s.MayMiss = verb == verbUpdate
 		s.Value = history.Absent
 		s.List = s.List[:0]
 		s.Rows = s.Rows[:0]
@@ -320,8 +326,11 @@ func (d *txnFormat) parseStepByStep(steps []spec.CellStep, txn history.Literal, 
 		case verb == verbDelete || verb == verbDeleteExisting: // a write of null or, if it found no row, a read of null
 			s.Form = spec.DeleteForm
 			s.Value = history.Null
-			if foundNoRow := c.Literal() == "false" && filled; !foundNoRow {
+			answer := c.Literal()
+			if foundNoRow := answer == "false" && filled; !foundNoRow {
 				s.Kind = d.update
+				foundRow := verb == verbDeleteExisting || answer == "true" && (!filled || d.deletesCount)
+				s.MayMiss = !foundRow
 			}
 		case verb == verbInsert || verb == verbCreate:
 			s.Kind = d.update

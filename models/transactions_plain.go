@@ -95,6 +95,7 @@ func appendPlainSteps(steps []spec.CellStep, txn history.Literal, filled bool) (
 		s := &steps[len(steps)-1]
 		s.Kind = spec.CellWrite
 		s.Form = spec.PlainForm
+		s.MayMiss = false
 		s.Key = history.Int(key)
 		s.Value = history.Int(value)
 		s.List = s.List[:0]

@@ -166,7 +166,7 @@ func findRowSteps(h *history.Raw) (hasClaims, hasTrue, hasFalse bool) {
 		steps, answered := recordedSteps(h, i)
 		for steps.Enter(); answered && !hasFalse && steps.More(); {
 			step, _ := tableFormat.nextStep(&steps) // the model has validated it
-			hasFalse = step.answer == "false"
+			hasFalse = step.update && step.answer == "false"
 		}
 	}
 	return hasClaims, hasTrue, hasFalse

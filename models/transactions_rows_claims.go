@@ -50,6 +50,8 @@ type claimedRow struct {
 	lastUpdater int32
 	// lastUpdaterFound says that the first update of that transaction found the row.
 	lastUpdaterFound bool
+	// wasMissing says that some step certainly found no row, and mayBeDeleted that some step may have removed it.
+	wasMissing, mayBeDeleted bool
 }
 
 // earliest has the earliest start and the earliest end of some transactions.
@@ -118,12 +120,16 @@ func (c rowClaimer) rows(v *history.View, reading spec.RowReading) (rows []*clai
 				rows = append(rows, row)
 			}
 			if readsNull {
+				row.wasMissing = row.wasMissing || step.answer == "false"
 				row.steps = append(row.steps, rowStep{x: x, readsNull: true})
 				continue
 			}
 			if trustsDeletes && answered && step.answer == "true" {
 				step.verb = verbDeleteExisting
 			}
+			update := rowUpdateOf(step, op, !v.Info[x])
+			row.wasMissing = row.wasMissing || update.found == rowAbsent
+			row.mayBeDeleted = row.mayBeDeleted || update.mayDelete
 			row.addUpdate(rowStepOf(step, x, !v.Info[x], reading), ran)
 		}
 	}
@@ -177,7 +183,8 @@ func (row *claimedRow) registers(initial initials, guesses, bindsRealTime bool) 
 	key := row.id.key.Value()
 	// One initial value for all keys says what they read as, but not which rows exist.
 	isListed := initial.all == history.Absent && initial.initialValue(key) != history.Null
-	isOpen := !isListed && !initial.saysMissing(key)
+	// A row that was found missing, and that nothing can have removed, was missing from the start.
+	isOpen := !isListed && !initial.saysMissing(key) && (!row.wasMissing || row.mayBeDeleted)
 	// Such a row may be from before the log, but no statement finds that version once the row has been written.
 	mayBeFound := isOpen && (!bindsRealTime || row.finders.start <= row.inserters.end)
 	atMost := spec.RowClaims{Key: key, ExistsAtFirst: isListed || mayBeFound}

@@ -29,7 +29,7 @@ func (d *txnFormat) stepKinds(filled bool) []decode.StepKind {
 		rows = decode.Required("rows", scannedRows)
 	}
 	kinds := []decode.StepKind{
-		{Verbs: []string{"r", "read"}, Key: key, Value: result},
+		{Verbs: []string{"r", "read", decode.VerbReadMissing}, Key: key, Value: result},
 		{Verbs: d.updateVerbs, Key: key, Value: value},
 	}
 	if !d.hasTableSteps {

@@ -41,8 +41,10 @@ func tableModel(
 	h *history.Raw, initial history.Value,
 ) (m spec.Model[Map, history.Literal, history.Literal], err error) {
 	t := &table{txns: txns{initials: initialsOf(initial)}}
+	format := *tableFormat
+	_, _, format.deletesCount = findRowSteps(h)
 	// asRecorded adapts the typed model to JSON text, and toMicro converts one step to that model's type.
-	m = asRecorded(tableFormat, MultiRegister(initial), toMicro)
+	m = asRecorded(&format, MultiRegister(initial), toMicro)
 	names := sync.OnceValue(func() tableNames { return namesOf(h) })
 	if t.all != history.Absent && jsonContains(h, `"scan"`) && names().scans {
 		return m, errors.New("scans need to know which keys exist at first; give an object of values by key")
@@ -69,15 +71,6 @@ func tableModel(
 		algo.SortFunc(keys, spec.KeyOrder)
 		return slices.Compact(keys)
 	})
-	plainSteps := m.Cells.Steps
-	m.Cells.Steps = func(list []spec.CellStep, in history.Literal, out *history.Literal) ([]spec.CellStep, bool) {
-		before := len(list)
-		list, ok := plainSteps(list, in, out)
-		if out == nil {
-			markCertainDeletes(list[before:], in)
-		}
-		return list, ok
-	}
 	m.Text = tableText
 	m.Step = func(s Map, in history.Literal, out *history.Literal) (Map, bool) {
 		next, wrong, _ := t.run(s, in, out)
@@ -95,29 +88,6 @@ func tableModel(
 		return plainWhy(s, in, out)
 	}
 	return m.Sealed(), nil
-}
-
-// markCertainDeletes changes the steps of a transaction that has no output. A step with the DeleteForm may have found
-// no row, and the engine tries both possibilities. But ["delete", key, true] in the input is known to have found one,
-// so it becomes a plain write.
-func markCertainDeletes(steps []spec.CellStep, in history.Literal) {
-	if !literalContains(in, ",true]") {
-		return
-	}
-	c := in.Cursor()
-	for c.Enter(); c.More(); c.More() { // the second More leaves the step
-		// moves into the step, and past its verb
-		verb, _ := enterStep(&c)
-		key := c.Value()
-		if c.Literal() != "true" || verb != "delete" {
-			continue
-		}
-		for i := range steps {
-			if steps[i].Form == spec.DeleteForm && steps[i].Key == key {
-				steps[i].Form = spec.PlainForm
-			}
-		}
-	}
 }
 
 // jsonContains reports whether the JSON of some input or output in h contains text. It is a cheap test before parsing.

@@ -799,6 +799,15 @@ row-counts-contradict:
       {"pinyon":"history","version":1,"model":"rw-register"}
       {"process":0,"f":"txn","in":[["r","x",null],["update-existing","x",1]],"out":[["r","x",null],["update-existing","x",1]],"invoke":10,"return":15,"outcome":"ok"}
 
+row-counts-missing:
+  status: 65
+  check: h.jsonl --level read-committed
+  files:
+    h.jsonl: |
+      {"pinyon":"history","version":1,"model":"rw-register"}
+      {"process":0,"f":"txn","in":[["w","x",1]],"invoke":10,"return":15,"outcome":"ok"}
+      {"process":1,"f":"txn","in":[["delete","x",null],["r","x",null]],"out":[["delete","x",null],["r","x",1]],"invoke":5,"return":20,"outcome":"ok"}
+
 row-counts-unchecked:
   status: 3
   test: internal/pipeline TestRowCountsThatCannotBeDecidedAreUnchecked

@@ -101,7 +101,7 @@ const maxPendingDeletes = 12
 func (e *execution) possibleSteps(x int32) [][]spec.CellUse {
 	all := [][]spec.CellUse{e.uses.Steps[x]}
 	for i, s := range e.uses.Steps[x] {
-		if !e.uses.Pending[x] || s.Form != spec.DeleteForm || e.rule < monotonicView || e.rule == latestVersion {
+		if !e.uses.Pending[x] || s.Form != spec.DeleteForm || !s.MayMiss || e.rule < monotonicView || e.rule == latestVersion {
 			continue
 		}
 		if len(all) == 1<<maxPendingDeletes {

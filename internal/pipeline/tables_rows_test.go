@@ -21,6 +21,10 @@ func TestRowCountsAreChecked(t *testing.T) {
 		{name: "pending insert in between", rows: gone + "; 3,insert,x,2,,timeout; 1,delete,x,,DELETE 1" + read, want: "consistent"},
 		{name: "rolled back insert", rows: gone + "; 1,begin; 1,insert,x,2; 1,rollback; 1,delete,x,,1", want: "violation"},
 		{name: "rows from before the log", rows: "1,select,x; 1,update,x,2,UPDATE 1; 1,delete,z,,DELETE 1", want: "consistent"},
+		{name: "counted no row, then one", rows: "1,select,x,,SELECT 0; 1,update,x,2,UPDATE 1", want: "violation", says: "wrong row count"},
+		{name: "updated no row, then one", rows: "1,update,x,1,UPDATE 0; 1,update,x,2,UPDATE 1", want: "violation", says: "wrong row count"},
+		{name: "no row after a delete", rows: "1,update,x,2,UPDATE 1; 1,delete,x,,DELETE 1; 1,select,x,,SELECT 0", want: "consistent"},
+		{name: "no row before an insert", rows: "1,select,x,,SELECT 0; 2,insert,x,1; 1,update,x,2,UPDATE 1", want: "consistent"},
 		{name: "row that holds null", rows: "1,update,x,null,UPDATE 1; 1,update,x,2,UPDATE 1; 1,delete,x,,1" + read, want: "consistent"},
 		{name: "insert after an upsert", rows: "1,upsert,x,1; 1,insert,x,2", want: "violation", says: "was written, and then"},
 		{name: "insert after an update", rows: "1,update,x,1,UPDATE 1; 1,insert,x,2", want: "violation", says: "duplicate insert"},
@@ -109,6 +113,10 @@ func TestRowCountsAreComparedWithReadsAndCommits(t *testing.T) {
 		want         string
 	}{
 		{"an update of no row", "strict-serializable", []string{missingThenUpdated}, asks},
+		{"a select of no row", "read-committed", []string{`[["read-missing","x",null],["update-existing","x",1]]`}, fails},
+		{"a delete of no row, then an update", "read-committed", []string{`[["delete","x",false]]`, updated}, fails},
+		{"a row that is deleted later", "serializable",
+			[]string{`[["read-missing","x",null]]`, `[["delete-existing","x",null]]`}, passes},
 		{"nobody inserts the row", "read-committed", []string{missingThenUpdated}, asks},
 		{"an insert after the select", "read-committed", []string{`[["create","x",5]]`, missingThenUpdated}, passes},
 		{"an insert after the snapshot", "snapshot-isolation", []string{`[["create","x",5]]`, missingThenUpdated}, fails},
@@ -158,5 +166,76 @@ func TestInitSaysThatARowIsMissing(t *testing.T) {
 		if !strings.Contains(got, want) {
 			t.Errorf("%s: want %s, got %s", initial, want, got)
 		}
+	}
+}
+
+func TestStatementsThatMayHaveMissedTheirRows(t *testing.T) {
+	const (
+		written = `[["w","x",1]]`
+		filled  = `[["r","x",null],["update","x",1]]`
+		asks    = "[row-counts-missing]"
+		fails   = "violat"
+	)
+	for _, c := range []struct {
+		name, level  string
+		transactions []string
+		want         string
+	}{
+		{"a delete before the insert", "read-committed", []string{written, `[["delete","x",null],["r","x",1]]`}, asks},
+		{"an acknowledged one", "read-committed", []string{written, `[["delete","x",true],["r","x",1]]`}, asks},
+		{"true beside false", "read-committed", []string{written, `[["delete","y",false],["delete","x",true],["r","x",1]]`}, fails},
+		{"a delete that found its row", "read-committed", []string{written, `[["delete-existing","x",null],["r","x",1]]`}, fails},
+		{"a write of null", "read-committed", []string{written, `[["w","x",null],["r","x",1]]`}, fails},
+		{"a row that appears in a snapshot", "snapshot-isolation", []string{written, `[["delete","x",null],["r","x",1]]`}, fails},
+		{"a delete of its own row", "read-committed", []string{`[["w","x",1],["delete","x",null],["r","x",1]]`}, fails},
+		{"another fault beside it", "read-committed", []string{written, `[["delete","x",null],["r","x",1]]`, `[["r","x",7]]`},
+			"read x = 7"},
+		{"a lost delete", "strong-snapshot-isolation", []string{written, `[["delete","x",null]]`, `[["r","x",1]]`}, fails},
+		{"an update of no row", "strong-snapshot-isolation", []string{`[["update","x",1]]`, `[["r","x",null]]`}, asks},
+		{"two updates of null", "snapshot-isolation", []string{filled, `[["r","x",null],["update","x",2]]`}, fails},
+		{"null before and after an update", "serializable", []string{`[["r","x",null],["update","x",1],["r","x",null]]`}, asks},
+		{"updates of null beside an insert", "snapshot-isolation",
+			[]string{filled, `[["r","x",null],["update","x",2]]`, `[["create","y",1]]`}, asks},
+		{"a lost update of a row", "strong-snapshot-isolation", []string{written, `[["update","x",2]]`, `[["r","x",1]]`}, fails},
+		{"an update of a deleted row", "strong-snapshot-isolation",
+			[]string{written, `[["delete-existing","x",null],["update","x",2]]`, `[["r","x",null]]`}, asks},
+	} {
+		r, err := trySerial(t, "rw-register", c.level, c.transactions...)
+		got := fmt.Sprint(err)
+		if err == nil {
+			got = r.String()
+		}
+		if isViolation := err == nil && r.Kind == pinyon.Violation; isViolation == (c.want == asks) || !strings.Contains(got, c.want) {
+			t.Errorf("%s: want %s, got %s", c.name, c.want, got)
+		}
+	}
+}
+
+func TestNoLevelIsBlamedForADeleteThatMayHaveMissedItsRow(t *testing.T) {
+	r := checkSerial(t, "rw-register", "all", `[["w","x",1]]`, `[["delete","x",null],["r","x",1]]`)
+	for _, rung := range r.Report.Ladder.Rungs {
+		isOpen := rung.Kind == pinyon.Unknown && strings.Contains(rung.Reason, "only if each delete and update found its row")
+		if rung.Level == "read-committed" && !isOpen || rung.Level == "serializable" && rung.Kind != pinyon.Violation {
+			t.Errorf("got %+v", rung)
+		}
+	}
+}
+
+func TestWrongRowCountsAreCounted(t *testing.T) {
+	text := `{"pinyon":"history","version":1,"model":"rw-register"}` + "\n"
+	for i, steps := range []string{
+		`[["read-missing","x",null],["update-existing","x",1]]`,
+		`[["read-missing","y",null],["update-existing","y",1]]`,
+		`[["r","z",7]]`,
+	} {
+		text += fmt.Sprintf(`{"process":0,"f":"txn","in":%s,"out":%[1]s,"invoke":%d0,"return":%[2]d5,"outcome":"ok"}`+"\n", steps, i+1)
+	}
+	r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Level: "serializable", Anomalies: true, Stdin: strings.NewReader(text)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	census := r.Report.Census
+	if !census.Complete || len(census.Classes) != 2 || fmt.Sprint(census.Classes[0]) != "{wrong row count  [[0] [1]]}" {
+		t.Errorf("got %+v", census)
 	}
 }

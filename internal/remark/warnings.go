@@ -111,6 +111,8 @@ var (
 		"A table without times passes only if its rows are out of order.")
 	RowCountsContradict = question("row-counts-contradict", Passes, AnyWindow,
 		"Only an unlisted first row, a NULL or a delete that always answers true explains which rows were found.")
+	RowCountsMissing = ambiguity("row-counts-missing", Violations, LastWindow,
+		"The violation may be none if a delete or an update without a count of rows found no row.")
 	RowCountsUnchecked = unchecked("row-counts-unchecked", Passes, AnyWindow,
 		"It was not fully checked which rows the inserts, updates and deletes found.")
 	FracturedReadAllowed = caution("fractured-read-allowed", Passes, AnyWindow,

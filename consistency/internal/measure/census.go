@@ -74,6 +74,19 @@ func CountAnomalies(ctx context.Context, s *spec.Subject, level levels.Level, o 
 			classes = append(classes, k)
 		}
 	}
+	// The reads that are left fit the level, so whatever fails now is due to the rows that the statements found.
+	if rows := q.RowClaims(false /* guesses */); len(rows) > 0 && found.Complete {
+		p.Uses = found.Rest
+		found = p.WithRowClaims(rows).Anomalies()
+		wrongCounts := AnomalyClass{Name: taxonomy.WrongRowCount}
+		for _, k := range classify(q, found.Independent) {
+			wrongCounts.Cases = append(wrongCounts.Cases, k.Cases...)
+		}
+		if wrongCounts.Cases != nil {
+			algo.SortFunc(wrongCounts.Cases, slices.Compare)
+			classes = append(classes, wrongCounts)
+		}
+	}
 	// A model may have a rule of its own for every level, such as that no SQL row is inserted twice.
 	if broken := q.BrokenRule(); broken != nil {
 		proof := broken.Proof

@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
+	"pinyon/internal/remark"
 )
 
 // Ladder is what every level says of one history.
@@ -165,6 +166,10 @@ func checkRung(ctx context.Context, s *spec.Subject, name string, o strategy.Opt
 	// Such a pass does not show that the level holds, and other rungs would be derived from it.
 	if question.LeavesResultsUnchecked(v) {
 		r.Reason = "no violation was found, but " + question.UncheckedBrief
+		return r, nil
+	}
+	if remark.RowCountsMissing.In(v.Remarks) { // nor does such a violation show that it fails
+		r.Reason = "it fails only if each delete and update found its row"
 		return r, nil
 	}
 	if v.Kind == spec.Consistent {

@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/solver/txn/exhaustive"
+	"pinyon/engine/spec"
 	"pinyon/internal/witness"
 )
 
@@ -54,6 +55,18 @@ func (q *Question) IsolationProblem(b budget.Budget, serial []int32) (p txn.Prob
 	}
 	p.Rules = cmp.Or(q.sparseRules, q.Rules)
 	return p, nil
+}
+
+// RowClaims returns what the statements say about the existence of rows, as far as the level must explain it. guesses
+// is as in spec.RowReading.
+func (q *Question) RowClaims(guesses bool) []spec.RowClaims {
+	iso := q.Level.Isolation
+	if q.Subject.RowClaims == nil || iso == nil || iso.Strength == txn.ReadUncommitted || q.Level.Validity.Over != nil {
+		return nil
+	}
+	return q.Subject.RowClaims(q.View, spec.RowReading{
+		IsSerial: iso.Strength >= txn.Repeatable, BindsRealTime: iso.Binding == txn.RealTime, Guesses: guesses,
+	})
 }
 
 // testCommits tests that each read fits the commit order.

@@ -24,8 +24,8 @@ type Answer struct {
 	GaveUp bool
 	// Reservations are what a strategy that vouches for a clause has left unchecked.
 	Reservations []Reservation
-	// Warnings are further remarks on a pass.
-	Warnings []spec.Remark
+	// Warnings are further remarks on a pass, and Doubts those on a violation.
+	Warnings, Doubts []spec.Remark
 }
 
 // Reservation says that a clause, or a part of one, was not checked.
@@ -261,6 +261,8 @@ func (g *gate) conclude(v *spec.Verdict) {
 		g.reservations = slices.Concat(shown, g.reservations, g.unappliedStatements())
 		v.Clauses = g.describeClauses(v)
 		v.AddRemarks(g.answer.Warnings...)
+	} else {
+		v.AddRemarks(g.answer.Doubts...)
 	}
 	v.Statements = g.describeStatements(v.Kind)
 	if v.Kind == spec.Consistent {

@@ -192,12 +192,17 @@ func (c *checker) brieflyAsking(q *question.Question) *checker {
 
 // answer decides the question, and returns what the gate needs.
 func (c *checker) answer() (a question.Answer, err error) {
-	if broken := c.question.BrokenRule(); broken != nil { // no order can help then
+	broken := c.question.BrokenRule()
+	if broken != nil { // no order can help then
 		a.Part = *broken
 	} else if a.Outcome, err = c.runWithConditions(); err != nil {
 		return a, err
 	}
-	c.meetRowClaims(&a.Outcome)
+	if a.Kind == spec.Violation && broken == nil {
+		a.Doubts = c.doubtsOfViolation(&a.Outcome, nil)
+	} else if rows := c.meetRowClaims(&a.Outcome); rows != nil {
+		a.Doubts = c.doubtsOfViolation(&a.Outcome, rows)
+	}
 	c.keepPositionsTogether(&a.Outcome)
 	if a.Keys == nil {
 		a.Key = c.opts.OnlyKey

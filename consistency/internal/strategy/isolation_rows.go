@@ -1,18 +1,16 @@
 package strategy
 
-// This file checks a history of transactions a second time after it has passed, with what its statements say about the
-// existence of rows (spec.RowClaims).
+// This file checks a history of transactions a second time. A pass is checked with what its statements say about the
+// existence of rows (spec.RowClaims), and a violation with what they leave unsaid.
 
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"pinyon/consistency/internal/question"
+	"pinyon/engine/history"
 	"pinyon/engine/plan"
-	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
 	"pinyon/internal/taxonomy"
@@ -26,20 +24,16 @@ const rowCheckStates, rowCheckStatesEach = 20_000, 100
 const maxRowSuspects = 4
 
 // meetRowClaims replaces the pass o by a violation, unless the level also allows what the statements say they found.
-// If only the likeliest reading of those fails, the user must say what is true.
-func (c *checker) meetRowClaims(o *plan.Outcome) {
-	iso := c.level.Isolation
-	if o.Kind != spec.Consistent || c.subject.RowClaims == nil || iso == nil ||
-		iso.Strength == txn.ReadUncommitted || c.level.Validity.Over != nil {
-		return
+// It then returns those claims. If only their likeliest reading fails, the user must say what is true.
+func (c *checker) meetRowClaims(o *plan.Outcome) (broken []spec.RowClaims) {
+	if o.Kind != spec.Consistent {
+		return nil
 	}
-	reading := spec.RowReading{IsSerial: iso.Strength >= txn.Repeatable, BindsRealTime: iso.Binding == txn.RealTime, Guesses: true}
-	likeliest := c.decideWithRowClaims(o, c.subject.RowClaims(c.view, reading))
+	likeliest := c.decideWithRowClaims(o, c.question.RowClaims(true /* guesses */))
 	if likeliest.Kind == spec.Consistent {
-		return
+		return nil
 	}
-	reading.Guesses = false
-	rows := c.subject.RowClaims(c.view, reading)
+	rows := c.question.RowClaims(false /* guesses */)
 	switch certain := c.decideWithRowClaims(o, rows); {
 	case certain.Kind == spec.Violation:
 		certain.Engine = "transactions"
@@ -47,9 +41,8 @@ func (c *checker) meetRowClaims(o *plan.Outcome) {
 		certain.Proof.Dependencies = false // those are between registers that the user has never seen
 		certain.Proof.Finding = c.describeRowClaims(rows, certain.Proof.Ops)
 		*o = plan.Outcome{Part: certain}
+		return rows
 	case certain.Kind == spec.Consistent && likeliest.Kind == spec.Violation:
-		suspects := algo.Map(likeliest.Proof.Ops[:min(len(likeliest.Proof.Ops), maxRowSuspects)],
-			func(x int32) string { return c.subject.Where(c.whole[x]) })
 		c.warnings = append(c.warnings, remark.RowCountsContradict.Warning(
 			"the rows that its statements say they found contradict that",
 			fmt.Sprintf("at level %s, no order explains which rows the inserts, updates and deletes found; see %s. "+
@@ -57,7 +50,7 @@ func (c *checker) meetRowClaims(o *plan.Outcome) {
 				"a delete missed its row without answering false. List the first rows with --init (null for a missing "+
 				"row, or '{}' for an empty table), record NULL as another value, and record a delete as "+
 				`"delete-existing" if it found its row, with false if it did not, or with null if it cannot tell`,
-				c.level.Name, strings.Join(suspects, ", "))))
+				c.level.Name, c.whereIs(likeliest.Proof))))
 	default:
 		c.reservations = append(c.reservations, question.Reservation{
 			Warning: remark.RowCountsUnchecked,
@@ -68,6 +61,72 @@ func (c *checker) meetRowClaims(o *plan.Outcome) {
 			Advice: "A shorter history, or fewer deletes of each key, makes that search easier",
 		})
 	}
+	return nil
+}
+
+// doubtsOfViolation returns a question for the user, unless the violation o stands whether or not the deletes and updates
+// without a count found their rows. rows are the claims that it needs. If the budget ends first, o becomes unknown.
+func (c *checker) doubtsOfViolation(o *plan.Outcome, rows []spec.RowClaims) (doubts []spec.Remark) {
+	if c.level.Isolation == nil || c.level.Validity.Over != nil || c.rules.Findings != nil ||
+		!c.subject.Transactional && c.subject.Groups == nil {
+		return nil
+	}
+	var strict spec.Part
+	ranOut := c.budget.Run(func() {
+		p, err := c.question.IsolationProblem(c.budget, nil)
+		if err != nil || updatesFillNulls(p.Uses) {
+			return
+		}
+		p = p.WithRowClaims(rows)
+		lenient := p
+		lenient.TriesMisses = true
+		lenient.Budget = c.budget.Share(c.statesForRows(o))
+		if lenient.HasOpenSteps() && lenient.Decide(false).Kind != spec.Violation {
+			strict = p.Decide(true) // it passes if the violation needs more, such as the gaps of a log
+		}
+	})
+	if strict.Kind == spec.Unknown && strict.Reason == "" {
+		ranOut = c.budget.Why(strict.States)
+	}
+	switch {
+	case ranOut != "":
+		*o = plan.Outcome{Part: spec.Part{Kind: spec.Unknown, Engine: "transactions", Budget: ranOut}}
+	case strict.Kind == spec.Violation:
+		doubts = append(doubts, remark.RowCountsMissing.Warning(
+			"only if each delete and update found its row",
+			fmt.Sprintf("the history breaks level %s if each delete and update wrote its row; see %s. But some do not say "+
+				"whether they found one, and an SQL statement that finds none writes nothing. Log the count of rows, or "+
+				`record each as "delete-existing" or "update-existing" if it found its row, as "read-missing" if it did `+
+				`not, or as "w" if this store always writes`, c.level.Name, c.whereIs(strict.Proof))))
+	}
+	return doubts
+}
+
+// updatesFillNulls reports whether a history only reads and updates, has reads of null, and follows each of them with an
+// update of that key. No client would do so if its updates could not give such a key a value.
+func updatesFillNulls(uses *spec.CellUses) (fills bool) {
+	for _, steps := range uses.Steps {
+		for i, s := range steps {
+			isNull := s.Kind == spec.CellRead && s.Value == history.Null
+			isUpdate := func(later spec.CellUse) bool { return later.Cell == s.Cell && later.MayMiss }
+			if s.Form != spec.PlainForm || s.Kind == spec.CellScan || isNull && !slices.ContainsFunc(steps[i:], isUpdate) {
+				return false
+			}
+			fills = fills || isNull
+		}
+	}
+	return fills
+}
+
+// whereIs says where the first few transactions of a proof are recorded.
+func (c *checker) whereIs(proof *spec.Proof) string {
+	return phrase.Join(proof.Ops[:min(len(proof.Ops), maxRowSuspects)], ", ",
+		func(x int32) string { return c.subject.Where(c.whole[x]) })
+}
+
+// statesForRows returns the limit of a second check, after the one that has led to o.
+func (c *checker) statesForRows(o *plan.Outcome) int64 {
+	return withoutVerdict(*o).States + rowCheckStates + rowCheckStatesEach*int64(c.view.N)
 }
 
 // decideWithRowClaims decides the history together with the claims about its rows. If it finds a commit order that can
@@ -76,23 +135,14 @@ func (c *checker) decideWithRowClaims(o *plan.Outcome, rows []spec.RowClaims) (p
 	if len(rows) == 0 {
 		return spec.Part{Kind: spec.Consistent}
 	}
-	states := o.States + rowCheckStates + rowCheckStatesEach*int64(c.view.N)
-	for _, key := range o.Keys {
-		states += key.States
-	}
 	part.Kind = spec.Unknown
 	c.budget.Run(func() {
 		p, err := c.question.IsolationProblem(c.budget, nil)
 		if err != nil {
 			return
 		}
-		p.Uses = p.Uses.WithRowClaims(rows)
-		p.Budget = c.untilGivingUp(c.budget, states)
-		// A statement finds the latest state of its row. Only at a level without lost updates is that also the state
-		// that its transaction reads.
-		if !p.Strength.KeepsUpdates() {
-			p.Strength = txn.ReadCommitted
-		}
+		p = p.WithRowClaims(rows)
+		p.Budget = c.untilGivingUp(c.budget, c.statesForRows(o))
 		part = p.Decide(true) // true: a violation lists its transactions
 		isAtLevel := p.Strength == c.level.Isolation.Strength
 		if part.Kind != spec.Consistent || !isAtLevel || !o.Commits || o.Keys != nil || c.question.HasConditions() {

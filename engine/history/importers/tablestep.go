@@ -2,7 +2,7 @@ package importers
 
 // This file turns one statement of a log into the steps of a transaction, as the transactional models take them.
 // For example, a select of x that returned 5 becomes ["r", x, 5], and an update of x that changed no row becomes
-// ["r", x, null], because it found the row missing. tabletxn.go calls stepsOfStatement for each row, and
+// ["read-missing", x, null]. tabletxn.go calls stepsOfStatement for each row, and
 // tablegrammar.go interprets results. There, valueRead and rowsRead return what the select of a key or a range
 // found. effectOf says what a writing statement did: it changed its row (effectChanged), changed none (effectNoRow),
 // was refused by a condition (effectRefused), or has no result to tell, and then counts as a write.
@@ -28,6 +28,9 @@ type rowStep struct {
 func readStep(key, found history.Value) rowStep {
 	return rowStep{verb: "r", key: key, input: history.Null, output: found}
 }
+
+// missingRowStep is the read of a statement that counted no row. An empty result may also be a row that holds NULL.
+func missingRowStep(key history.Value) rowStep { return writeStep("read-missing", key, history.Null) }
 
 func writeStep(verb string, key, value history.Value) rowStep {
 	return rowStep{verb: verb, key: key, input: value, output: value}
@@ -83,6 +86,9 @@ func (r *tableReader) stepOfSelect(s loggedStatement) (rowStep, error) {
 		return rowStep{}, r.fail(s.at, "key", "this read has no key")
 	}
 	found, err := r.valueRead(s.result, s.at)
+	if _, isCount := parseCommandTag(s.result); isCount {
+		return missingRowStep(s.key), err
+	}
 	return readStep(s.key, found), err
 }
 
@@ -101,7 +107,7 @@ func (r *tableReader) stepsOfWrite(s loggedStatement) ([]rowStep, error) {
 		return nil, err
 	case effect == effectNoRow && s.f == "update":
 		r.noteMissingRow(s)
-		return []rowStep{readStep(s.key, history.Null)}, nil
+		return []rowStep{missingRowStep(s.key)}, nil
 	case effect == effectNoRow, effect == effectRefused:
 		return nil, nil
 	case s.value == history.Absent:
@@ -169,7 +175,7 @@ func (r *tableReader) countedRow(s loggedStatement) bool {
 	}
 	_, isTag := parseCommandTag(result)
 	isCount := s.result == history.Int(1) && !(r.echoes && s.result == s.value)
-	return s.transaction == history.OK && (isTag || isCount)
+	return s.transaction != history.Fail && (isTag || isCount)
 }
 
 // effectOfDelete is effectOf for a delete. If inputs and outputs share a column, that column may hold either the

@@ -35,6 +35,8 @@ type Census struct {
 	// Overlapping are further anomalies, which may share those reads. The level may allow some of
 	// them.
 	Overlapping []*Anomaly
+	// Rest has the steps that are left without those reads. It is set if the list is Complete.
+	Rest *spec.CellUses
 }
 
 // Unless the budget has a limit on states, a check may take peeledStates, plus peeledStatesEach for
@@ -54,6 +56,7 @@ func (p Problem) Anomalies() (c Census) {
 
 // collect fills in c for p.
 func (c *Census) collect(p Problem) {
+	c.Rest = p.Uses
 	// Additions to a counter give no edges, and so no cycles. AsRegisters (counters.go) rewrites them as reads and
 	// writes of the total, which do.
 	if p.Uses.Numbers {
@@ -76,6 +79,7 @@ func (c *Census) collect(p Problem) {
 		return
 	}
 	limited := p.withCopiedSteps()
+	c.Rest = limited.Uses
 	if p.Budget.States <= 0 {
 		limited.Budget.States = peeledStates + peeledStatesEach*int64(len(p.Uses.Steps))
 	}

@@ -11,6 +11,9 @@ package txn
 // So such a delete counts as a write, until a violation rests on it. Only then is the history
 // checked again with the delete as a read. That can be exponential in the deletes that violations
 // rest on, but costs nothing otherwise.
+//
+// A completed delete or an update may lack its count of rows too. In some stores it is a write all the
+// same, so it gets this benefit of the doubt only with Problem.TriesMisses.
 
 import (
 	"slices"
@@ -19,28 +22,38 @@ import (
 	"pinyon/engine/spec"
 )
 
-// deletion stands for the deletes of one cell by one pending transaction.
-type deletion struct{ txn, cell int32 }
+// deletion is a step that may have found no row: a delete or, with TriesMisses, an update.
+type deletion struct{ txn, step int32 }
 
-// openDeletions lists the deletions of txns whose result may matter, except for those in known. The
-// result does not matter if the deletion is all that its transaction does, or if the transaction
-// also writes that cell. Nor does it matter at the strengths where a read may miss any write, or
-// none.
-func (p Problem) openDeletions(txns []int32, known []deletion) (list []deletion) {
-	if p.Strength < MonotonicView || p.Strength > Snapshot {
-		return nil
+// isOpen reports whether it may matter if the step d found its row.
+func (p Problem) isOpen(d deletion) bool {
+	steps := p.Uses.Steps[d.txn]
+	s := &steps[d.step]
+	// The Form of a step says which kind of statement it came from.
+	isDelete := s.Form == spec.DeleteForm
+	switch {
+	// If reads see the latest version, a delete that found no row may as well write null.
+	case !s.MayMiss, isDelete && p.Strength > Snapshot:
+		return false
+	case p.TriesMisses && (!isDelete || !p.Uses.Pending[d.txn]):
+		return true
+	case !isDelete || !p.Uses.Pending[d.txn] || p.Strength < MonotonicView: // there a read may miss any write
+		return false
 	}
+	// Nor does it matter if that is all that its transaction does, or if the transaction also writes that cell.
+	elsewhere := func(other spec.CellUse) bool { return other.Cell != s.Cell }
+	writesCell := func(other spec.CellUse) bool {
+		return other.Cell == s.Cell && other.Form != spec.DeleteForm && !other.MayMiss
+	}
+	return slices.ContainsFunc(steps, elsewhere) && !slices.ContainsFunc(steps, writesCell)
+}
+
+// openDeletions lists the open deletions of txns on a cell, or on everyCell, except for those in known.
+func (p Problem) openDeletions(txns []int32, cell int32, known []deletion) (list []deletion) {
 	for _, x := range txns {
-		steps := p.Uses.Steps[x]
-		for i := 0; p.Uses.Pending[x] && i < len(steps); i++ {
-			d := deletion{txn: x, cell: steps[i].Cell}
-			elsewhere := func(s spec.CellUse) bool { return s.Cell != d.cell }
-			// The Form of a step says which kind of statement it came from.
-			otherUse := func(s spec.CellUse) bool {
-				return s.Cell == d.cell && (s.Form != spec.DeleteForm || !s.Kind.Updates())
-			}
-			if !slices.ContainsFunc(steps, otherUse) && slices.ContainsFunc(steps, elsewhere) &&
-				!slices.Contains(list, d) && !slices.Contains(known, d) {
+		for i, s := range p.Uses.Steps[x] {
+			d := deletion{txn: x, step: int32(i)}
+			if p.isOpen(d) && (cell == everyCell || cell == s.Cell) && !slices.Contains(known, d) {
 				list = append(list, d)
 			}
 		}
@@ -48,34 +61,61 @@ func (p Problem) openDeletions(txns []int32, known []deletion) (list []deletion)
 	return list
 }
 
+// hidesNullFrom reports whether d overwrites a null of its own transaction, which one of txns may have read if d found
+// no row. Otherwise a deletion that finds no row only takes a version away from the others.
+func (p Problem) hidesNullFrom(txns []int32, d deletion) bool {
+	steps := p.Uses.Steps[d.txn]
+	isNull := func(s spec.CellUse) bool { return s.Cell == steps[d.step].Cell && s.Value == history.Null }
+	writesNull := func(s spec.CellUse) bool { return isNull(s) && s.Kind.Updates() }
+	mayNeedNull := func(s spec.CellUse) bool { return isNull(s) && !s.Kind.Updates() || s.Kind == spec.CellScan }
+	return steps[d.step].Value != history.Null && slices.ContainsFunc(steps[:d.step], writesNull) &&
+		slices.ContainsFunc(txns, func(x int32) bool { return slices.ContainsFunc(p.Uses.Steps[x], mayNeedNull) })
+}
+
+// HasOpenSteps reports whether the verdict may depend on a step that found no row.
+func (p Problem) HasOpenSteps() bool {
+	return p.openDeletions(p.Rules.View.Positions(), everyCell, nil) != nil
+}
+
 // findingNoRow returns a copy of p in which d found no row, and so is a read of null.
 func (p Problem) findingNoRow(d deletion) Problem {
 	p = p.withCopiedSteps()
 	steps := slices.Clone(p.Uses.Steps[d.txn])
-	for i := range steps {
-		if steps[i].Cell == d.cell {
-			steps[i].Kind = spec.CellRead
-			steps[i].Value = history.Null
-		}
-	}
+	steps[d.step].Kind = spec.CellRead
+	steps[d.step].Value = history.Null
+	steps[d.step].MayMiss = false
 	p.Uses.Steps[d.txn] = steps
 	return p
 }
 
-// decideWithDeletes decides h, the History of p, under every result that the pending deletes may
+// decideWithDeletes decides h, the History of p, under every result that the open deletions may
 // have had. The deletions in wrote are already assumed to have written. If a violation rests on
 // some other deletions, then either one of them found no row, or the violation stands.
 func (p Problem) decideWithDeletes(h *History, b *workMeter, wrote ...deletion) outcome {
-	// This is the check itself, with every remaining pending delete as a write.
+	// This is the check itself, with every remaining deletion as a write.
 	o := p.decideWithTrials(h, b)
-	if o.kind != spec.Violation || h.Flaws != nil || p.openDeletions(p.Rules.View.Positions(), nil) == nil {
+	if o.kind != spec.Violation || !p.HasOpenSteps() {
 		return o
 	}
 	suspects := o.suspects
-	countOpen := func(txns []int32) int { return len(p.openDeletions(txns, wrote)) }
+	countOpen := func(txns []int32) int { return len(p.openDeletions(txns, everyCell, wrote)) }
 	// The violation with the fewest open deletions has the fewest cases.
-	txns := slices.MinFunc(suspects(maxCompared), func(a, b []int32) int { return countOpen(a) - countOpen(b) })
-	deletions := p.openDeletions(txns, wrote)
+	var txns []int32
+	cell := int32(everyCell)
+	if h.Flaws == nil {
+		txns = slices.MinFunc(suspects(maxCompared), func(a, b []int32) int { return countOpen(a) - countOpen(b) })
+	} else {
+		behind := func(f Flaw) int { return len(p.openDeletions([]int32{f.Txn, f.Other}, f.Cell, wrote)) }
+		flaw := slices.MinFunc(h.Flaws, func(a, b Flaw) int { return behind(a) - behind(b) })
+		txns = sortedTxns([]int32{flaw.Txn, flaw.Other})
+		cell = flaw.Cell
+	}
+	deletions := p.openDeletions(txns, cell, wrote)
+	for _, d := range p.openDeletions(p.Rules.View.Positions(), cell, slices.Concat(wrote, deletions)) {
+		if p.hidesNullFrom(txns, d) {
+			deletions = append(deletions, d)
+		}
+	}
 	// In case i, deletion i found no row, and those before it wrote.
 	for i, d := range deletions {
 		q := p.findingNoRow(d)
@@ -95,6 +135,9 @@ func (p Problem) decideWithDeletes(h *History, b *workMeter, wrote ...deletion) 
 			return found
 		}
 	}
+	if h.Flaws != nil {
+		return o
+	}
 	// Every case is a violation, but the others may rest on other transactions than txns.
 	o.byCases = deletions != nil
 	// A violation that rests on no open deletion is the better explanation.
@@ -113,7 +156,7 @@ func (p Problem) decideWithDeletes(h *History, b *workMeter, wrote ...deletion) 
 // row. It returns p with these as reads, and reports whether there are any. Confirm needs that, as
 // a commit order does not say it.
 func (p Problem) withEmptyDeletes() (q Problem, ok bool) {
-	if p.openDeletions(p.Rules.View.Positions(), nil) == nil {
+	if !p.HasOpenSteps() {
 		return p, false
 	}
 	if _, o, _ := p.search(); o.withEmptyDeletes != nil {
@@ -121,4 +164,18 @@ func (p Problem) withEmptyDeletes() (q Problem, ok bool) {
 		ok = true
 	}
 	return p, ok
+}
+
+// WithRowClaims returns p with a cell for the existence of each of rows.
+func (p Problem) WithRowClaims(rows []spec.RowClaims) Problem {
+	if len(rows) == 0 {
+		return p
+	}
+	p.Uses = p.Uses.WithRowClaims(rows)
+	// A statement finds the latest state of its row. Only at a level without lost updates is that also the state
+	// that its transaction reads.
+	if !p.Strength.KeepsUpdates() {
+		p.Strength = ReadCommitted
+	}
+	return p
 }

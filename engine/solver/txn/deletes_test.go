@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/remark"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/isolation"
 )
@@ -73,5 +74,49 @@ func TestDeleteBesideAnInsert(t *testing.T) {
 		if r.Kind != want || (r.Report.Census.Classes != nil) != (want == spec.Violation) {
 			t.Errorf("%s: %v", level, r)
 		}
+	}
+}
+
+// TestCompletedDeletesAgainstReference requires a question exactly if a violation is none once some of the deletes
+// without an answer have missed their rows.
+func TestCompletedDeletesAgainstReference(t *testing.T) {
+	effort.Slow(t)
+	asked, blamed := 0, 0
+	for seed := range effort.Cases(10_000, 30_000) {
+		txns, initial := isolation.WithScans(uint64(seed), 3+seed%2)
+		l := txn.Levels[seed/2%len(txn.Levels)]
+		// The deletes that found no row keep quiet about it.
+		var deletes []*isolation.Step
+		for _, x := range txns {
+			for i := range x.Steps {
+				if step := &x.Steps[i]; x.Status == isolation.OK && step.Verb == isolation.Delete {
+					step.Read = false
+					deletes = append(deletes, step)
+				}
+			}
+		}
+		if deletes == nil || initial.Allows(txns, l.Name) {
+			continue
+		}
+		text := isolation.EDN(txns)
+		v := decide(t, bindTable(t, txns, initial), l.Name, consistency.Options{})
+		mayPass := false
+		for missed := 1; missed < 1<<len(deletes) && !mayPass; missed++ {
+			for i, step := range deletes {
+				step.Read = missed>>i&1 == 1
+			}
+			mayPass = initial.Allows(txns, l.Name)
+		}
+		if v.Kind != spec.Violation || remark.RowCountsMissing.In(v.Remarks) != mayPass {
+			t.Fatalf("seed %d, %s: %v with %v, but may it pass from %v: %v\n%s", seed, l.Name, v.Kind, v.Remarks, initial, mayPass, text)
+		}
+		if mayPass {
+			asked++
+		} else {
+			blamed++
+		}
+	}
+	if t.Logf("%d questions, and %d violations", asked, blamed); min(asked, blamed) < 5 {
+		t.Error("those are too few")
 	}
 }

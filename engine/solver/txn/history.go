@@ -174,6 +174,14 @@ func newHistory(uses *spec.CellUses, strength Strength, b budget.Budget) *Histor
 			h.findSources(c, uses)
 		}
 	}
+	// The first flaw is the one that is shown, so it should be none that a statement explains by missing its row.
+	isCertain := func(f Flaw) bool {
+		mayMiss := func(s spec.CellUse) bool { return s.MayMiss && s.Cell == f.Cell }
+		return f.Kind != Internal || !slices.ContainsFunc(uses.Steps[f.Txn], mayMiss)
+	}
+	if i := slices.IndexFunc(h.Flaws, isCertain); i > 0 {
+		h.Flaws[0], h.Flaws[i] = h.Flaws[i], h.Flaws[0]
+	}
 	if h.Flaws == nil && slices.Contains(uses.Pending, true) {
 		h.dropUnseenWrites(uses.Pending)
 	}

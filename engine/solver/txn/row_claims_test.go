@@ -210,7 +210,8 @@ type openTransaction struct {
 }
 
 // runWithRowLocks interleaves the statements of three clients on two rows as PostgreSQL does, and returns the committed
-// transactions. A delete records one of the answers, by whether it found its row.
+// transactions. A delete records one of the answers, by whether it found its row. If these do not tell, some updates
+// lack a count too.
 func runWithRowLocks(rng *rand.Rand, table sqlTable, hasSnapshots bool, answers map[bool]string) *history.Records {
 	h := &history.Records{}
 	var open [3]*openTransaction
@@ -251,11 +252,16 @@ func runWithRowLocks(rng *rand.Rand, table sqlTable, hasSnapshots bool, answers 
 			}
 		case kind == 2 && seen == 0:
 			record("delete", answers[false])
+		case kind == 3 && seen == 0 && answers[false] != "false":
+			record("update", now)
 		case slices.ContainsFunc(open[:], isLocked), hasSnapshots && changed[key] > x.began:
 			open[client] = nil // it is rolled back
 		case kind == 2:
 			record("delete", answers[true])
 			x.written[key] = 0
+		case kind == 3 && answers[false] != "false":
+			record("update", now)
+			x.written[key] = int(now)
 		default:
 			record(map[bool]string{true: "create", false: "update-existing"}[seen == 0], now)
 			x.written[key] = int(now)
@@ -266,7 +272,11 @@ func runWithRowLocks(rng *rand.Rand, table sqlTable, hasSnapshots bool, answers 
 
 func TestRowClaimsDoNotBlameAWeakStore(t *testing.T) {
 	entry, _ := models.Lookup("rw-register")
-	answers := []map[bool]string{{true: "null", false: "null"}, {true: "true", false: "false"}, {true: "true", false: "null"}}
+	answers := []map[bool]string{
+		{true: "null", false: "null"}, {true: "true", false: "false"}, {true: "true", false: "null"},
+		{true: "true", false: "true"},
+	}
+	asked := 0
 	for seed := range uint64(effort.Cases(3000, 30_000)) {
 		rng := rand.New(rand.NewPCG(seed, 9))
 		level := []string{"read-committed", "snapshot-isolation", "strong-snapshot-isolation"}[seed%3]
@@ -286,19 +296,21 @@ func TestRowClaimsDoNotBlameAWeakStore(t *testing.T) {
 		if isReordered && s.Refute != nil { // counting uses real time at any level
 			continue
 		}
-		// To the model, a delete without an answer writes null even if it missed its row. The claims are not to blame for that.
-		withoutClaims := *s
-		withoutClaims.RowClaims = nil
-		withoutClaims.Refute = nil
-		if answer[false] == "null" && decide(t, &withoutClaims, level, consistency.Options{}).Kind == spec.Violation {
-			continue
+		// Only the user can know whether a statement without a count may have missed its row.
+		v := decide(t, s, level, consistency.Options{})
+		isAsked := remark.RowCountsMissing.In(v.Remarks)
+		if isAsked {
+			asked++
 		}
-		if v := decide(t, s, level, consistency.Options{}); v.Kind == spec.Violation {
+		if v.Kind == spec.Violation && !isAsked || isAsked && answer[false] == "false" {
 			var lines []string
 			for _, op := range h.Ops {
 				lines = append(lines, fmt.Sprint(op.Invoke, op.Return, " ", op.Out.Text()))
 			}
 			t.Fatalf("seed %d, %s:\n%s", seed, level, strings.Join(lines, "\n"))
 		}
+	}
+	if asked == 0 {
+		t.Error("no verdict depended on a statement that missed its row")
 	}
 }

@@ -37,7 +37,9 @@ func initialOf(t testing.TB, text string) history.Value {
 }
 
 func bindTable(t testing.TB, txns []isolation.Txn, initial isolation.State) *spec.Subject {
-	return check(t, isolation.EDN(txns), pinyon.Options{Model: "rw-register", Level: "read-uncommitted", Init: initialOf(t, initial.JSON())}).Report.Subject
+	o := pinyon.Options{Model: "rw-register", Level: "read-uncommitted", Init: initialOf(t, initial.JSON())}
+	o.Allow = []string{"row-counts-missing"} // the deletes of these stores always write
+	return check(t, isolation.EDN(txns), o).Report.Subject
 }
 
 func TestScansAgainstReference(t *testing.T) {

@@ -10,8 +10,11 @@ import (
 	"pinyon/engine/history"
 )
 
+// VerbReadMissing is a read that found no row. A plain read of null may also have found a row that holds NULL.
+const VerbReadMissing = "read-missing"
+
 // IsReadVerb reports whether a step with this verb is a read of one key.
-func IsReadVerb(verb string) bool { return verb == "r" || verb == "read" }
+func IsReadVerb(verb string) bool { return verb == "r" || verb == "read" || verb == VerbReadMissing }
 
 // askedWrite is a step that changes a key, as it was recorded. The value of a delete is null.
 type askedWrite struct{ verb, key, value history.Value }

@@ -142,7 +142,7 @@ func (t *stepTranslator) possibleSteps(i int) [][]spec.CellUse {
 		return all
 	}
 	for k, step := range t.uses.Steps[i] {
-		if step.Form != spec.DeleteForm {
+		if step.Form != spec.DeleteForm || !step.MayMiss {
 			continue
 		}
 		for _, steps := range all {

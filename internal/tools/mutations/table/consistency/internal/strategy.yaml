@@ -43,11 +43,11 @@
   test: TestOneSessionWithTwoModels
   package: engine/solver/txn
 
-- rule: "Tables: where updates may be lost, a statement need not count its snapshot."
+- rule: "Tables: a statement without a count may have missed its row."
   file: isolation_rows.go
-  old: 'if !p.Strength.KeepsUpdates() {'
-  new: 'if false {'
-  test: TestRowCountsAreComparedWithReadsAndCommits
+  old: 'lenient.TriesMisses = true'
+  new: 'lenient.TriesMisses = false'
+  test: TestStatementsThatMayHaveMissedTheirRows
   package: internal/pipeline
 
 - rule: A key over its share of the memory is decided again with all of it.

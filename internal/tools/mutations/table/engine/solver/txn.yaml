@@ -106,6 +106,13 @@
   new: 'for i, d := range deletions[:0] {'
   test: TestDeleteBesideAnInsert
 
+- rule: "Tables: where updates may be lost, a statement need not count its snapshot."
+  file: deletes.go
+  old: 'if !p.Strength.KeepsUpdates() {'
+  new: 'if false {'
+  test: TestRowCountsAreComparedWithReadsAndCommits
+  package: internal/pipeline
+
 - rule: "Cells: The versions of a list are in order."
   file: events.go
   old: 'e.link(made, e.nodeAfterEarlierWriters(w.Txn), byValue)'
