@@ -112,7 +112,8 @@ func (a *app) tryOracle(ctx context.Context, path string, o pinyon.Options) erro
 	}
 	// An analysis is a model that tests the history directly, without searching for an order of its operations.
 	if result.CheckedOracles == nil {
-		return cli.Usagef("%s: the model is an analysis, which takes no oracle; choose another with --model", path)
+		return cli.Usagef("%s: the model is an analysis, or the level is eventual, and neither takes an oracle; "+
+			"choose another with --model or --level", path)
 	}
 	for _, notice := range result.NoticeTexts() {
 		a.Say("%s", notice)

@@ -47,8 +47,9 @@ func (c *checker) meetRowClaims(o *plan.Outcome) (broken []spec.RowClaims) {
 			"the rows that its statements say they found contradict that",
 			fmt.Sprintf("at level %s, no order explains which rows the inserts, updates and deletes found; see %s. "+
 				"That is a violation, unless a row existed at the start, a read of null found a row that holds NULL, or "+
-				"a delete missed its row without answering false. List the first rows with --init (null for a missing "+
-				"row, or '{}' for an empty table), record NULL as another value, and record a delete as "+
+				"a delete missed its row without answering false. List the first rows with --init "+
+				`('{"KEY":null}' for a missing row, or '{}' for an empty table), record NULL as another value, `+
+				"and record a delete as "+
 				`"delete-existing" if it found its row, with false if it did not, or with null if it cannot tell`,
 				c.level.Name, c.whereIs(likeliest.Proof))))
 	default:

@@ -166,16 +166,21 @@ func (v *verifier) repeatCheck(ctx context.Context, r verify.Result, ignored str
 		return r, err
 	}
 	claimsViolation := v.proof.Verdict == spec.Violation.String()
-	// The proof names the design of the store, so a pass under another one does not confirm it. Stored proofs may
-	// have a scope in place of the design.
+	// The proof names the design of the store, so a pass under another one does not confirm it. But an inferred oracle
+	// names none, and stored proofs may have left out a rule in place of naming one.
+	isDesignOpen := again.Guess != nil || v.proof.OracleScope != nil && v.proof.OracleScope.ExceptRules != nil
 	conditions := []spec.ClauseKind{spec.ClausePositions, spec.ClauseGaps, spec.ClauseNumbering, spec.ClauseRules}
 	leavesOpen := func(w spec.Remark) bool {
 		if remark.OtherDesign.Is(w) {
-			return v.proof.OracleScope == nil
+			return !isDesignOpen
 		}
-		return slices.Contains(conditions, w.Clause) || remark.RowCountsContradict.Is(w)
+		return slices.Contains(conditions, w.Clause) || remark.RowCountsContradict.Is(w) || remark.InferredOracleContradicted.Is(w)
 	}
-	open := slices.IndexFunc(again.Report.Verdict.Remarks, leavesOpen)
+	remarks := again.Report.Verdict.Remarks
+	if again.Guess != nil {
+		remarks = slices.Concat(remarks, again.Guess.Warnings())
+	}
+	open := slices.IndexFunc(remarks, leavesOpen)
 	switch kind := again.Report.Verdict.Kind; {
 	case kind == spec.Unknown:
 		r.Answer = verify.NotCheckable
@@ -188,7 +193,7 @@ func (v *verifier) repeatCheck(ctx context.Context, r verify.Result, ignored str
 		r.Reason = fmt.Sprintf("with %s the history is no violation", ignored)
 	case !claimsViolation && open >= 0:
 		r.Answer = verify.NotCheckable
-		r.Reason = "with " + ignored + " no violation is found, but " + again.Report.Verdict.Remarks[open].Brief
+		r.Reason = "checking the history again with " + ignored + " leaves a doubt: " + remarks[open].Brief
 	case claimsViolation:
 		r.Notes = append(r.Notes, "checking the history again with "+ignored+" found a violation too")
 	default:
