@@ -71,7 +71,7 @@ func TestRecordedTextLosesOnlyItsSecrets(t *testing.T) {
 		"pg://app:12/word@db/x":                         "pg://***@db/x",
 		"pg://app:/word@db":                             "pg://***@db",
 		"pg://app:a@b?c@db":                             "pg://***@db",
-		"https://h/x?sig=word&key=12345678901&n=12&sslmode=require: refused": "https://h/x?sig=***&key=***&n=12&sslmode=require: refused",
+		"https://h/x?sig=hunter2&key=12345678901&n=1234567&node=n1&sslmode=require: refused": "https://h/x?sig=***&key=***&n=1234567&node=n1&sslmode=require: refused",
 		`{"url":"pg://app:a/b@c@db/x","code":503}`:                           `{"url":"pg://***@db/x","code":503}`,
 		"pg://ann@srv:word@db/shop":                                          "pg://***@db/shop",
 		"https://t0ken@h/x?k=1&token=word failed":                            "https://***@h/x?k=1&token=*** failed",

@@ -155,15 +155,16 @@ var (
 	parameter = lazyregexp.New(`[?&][\w.-]+=(?:\d{10}|\d*[^\d&])[^&]*`)
 )
 
-// maskParameters replaces the value of each parameter of a URL by Mask, unless it is public or a small number.
+// maskParameters replaces the value of each parameter of a URL by Mask, unless it is public, a small number, or
+// too short for a key.
 func maskParameters(text string) string {
 	if !strings.Contains(text, "?") { // far cheaper than the patterns
 		return text
 	}
 	return quotedURL().ReplaceAllStringFunc(text, func(url string) string {
 		return parameter().ReplaceAllStringFunc(url, func(p string) string {
-			name, _, _ := strings.Cut(p, "=")
-			if slices.Contains(PublicParameters, name[1:]) {
+			name, value, _ := strings.Cut(p, "=")
+			if slices.Contains(PublicParameters, name[1:]) || len(value) < minDistinctiveLength {
 				return p
 			}
 			return name + "=" + Mask
