@@ -6,6 +6,7 @@ package cmd
 // "pinyon run" would use for that store.
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -56,9 +57,7 @@ func (a *app) scheduleCommand() *cobra.Command {
 				a.PrintList(rows)
 				return nil
 			}
-			if clients == 0 {
-				clients = 2 * nodes
-			}
+			clients = cmp.Or(clients, 2*nodes)
 			if nodes < 1 || clients < nodes {
 				return cli.Usagef("%d clients for %d nodes: every node needs at least one", clients, nodes)
 			}

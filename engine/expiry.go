@@ -309,10 +309,7 @@ func lateWrites(expiry []order.Source, ops []int32) (late []int32) {
 		clock := s.Relation.(*order.Clock)
 		lastCalls := map[int32]int64{} // by group
 		for _, x := range ops {
-			group := int32(0)
-			if clock.Within != nil {
-				group = clock.Within[x]
-			}
+			group := clock.GroupOf(x)
 			lastCall, known := lastCalls[group]
 			if known && group >= 0 && clock.Out[x] < lastCall && lateness[x] == 0 {
 				late = append(late, x)

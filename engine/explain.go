@@ -5,6 +5,7 @@ import (
 
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // Explain says in operations how far a search that found no order got: the
@@ -106,10 +107,7 @@ func (x *explainer) forced(op int32) (edges []spec.Edge) {
 // demanders adds the operations that refusals name as in need of a value, with
 // the reason why they could not come before it is overwritten.
 func (x *explainer) demanders(refused []spec.Refusal) []spec.Refusal {
-	listed := map[int32]bool{}
-	for _, r := range refused {
-		listed[r.Op] = true
-	}
+	listed := algo.SetOf(refused, func(r spec.Refusal) int32 { return r.Op })
 	for _, r := range refused {
 		if r.Demander != nil && !listed[*r.Demander] {
 			listed[*r.Demander] = true

@@ -11,26 +11,15 @@ import (
 
 // headerLine is the first line of a schedule file.
 type headerLine struct {
-	Pinyon   string       `json:"pinyon"`
-	Version  int          `json:"version"`
-	Profile  string       `json:"profile"`
-	Seed     uint64       `json:"seed"`
-	Duration span         `json:"duration"`
-	Nodes    []string     `json:"nodes"`
-	Clients  []clientLine `json:"clients,omitempty"`
+	Pinyon   string   `json:"pinyon"`
+	Version  int      `json:"version"`
+	Profile  string   `json:"profile"`
+	Seed     uint64   `json:"seed"`
+	Duration span     `json:"duration"`
+	Nodes    []string `json:"nodes"`
+	Clients  []Client `json:"clients,omitempty"`
 
-	Services []serviceLine `json:"services,omitempty"`
-}
-
-type serviceLine struct {
-	Name   string   `json:"name"`
-	Nodes  []string `json:"nodes"`
-	Spared bool     `json:"spared,omitempty"`
-}
-
-type clientLine struct {
-	Name string `json:"name"`
-	Node string `json:"node"`
+	Services []Service `json:"services,omitempty"`
 }
 
 // stepLine is each other line.
@@ -86,8 +75,8 @@ func Encode(w io.Writer, s Schedule) error {
 	out := json.NewEncoder(b)
 	out.SetEscapeHTML(false) // a link's text holds >
 	header := headerLine{Pinyon: magic, Version: s.Version, Profile: s.Profile, Seed: s.Seed, Duration: span(s.Duration), Nodes: s.Topology.Nodes}
-	header.Clients = mapped(s.Topology.Clients, func(c Client) clientLine { return clientLine(c) })
-	header.Services = mapped(s.Topology.Services, func(s Service) serviceLine { return serviceLine(s) })
+	header.Clients = s.Topology.Clients
+	header.Services = s.Topology.Services
 	err := out.Encode(header)
 	for _, step := range s.Steps {
 		t := step.Trigger

@@ -27,7 +27,10 @@ type Topology struct {
 }
 
 // Client is a client and the node that it dials.
-type Client struct{ Name, Node string }
+type Client struct {
+	Name string `json:"name"`
+	Node string `json:"node"`
+}
 
 // Peers returns the links between nodes, in the order of AllNodes. There are none between spared nodes.
 func (t Topology) Peers() []Link {

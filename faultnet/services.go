@@ -11,11 +11,11 @@ import (
 
 // Service is a further group of nodes beside the store's own, such as a coordinator or a proxy.
 type Service struct {
-	Name  string
-	Nodes []string
+	Name  string   `json:"name"`
+	Nodes []string `json:"nodes"`
 	// Spared says that no fault hits the service's nodes, or a link between two spared nodes. Its links with other
 	// nodes can still fail, so an isolated node loses this service too.
-	Spared bool
+	Spared bool `json:"spared,omitempty"`
 }
 
 // AllNodes returns the nodes of the store, and then those of each service.

@@ -258,10 +258,7 @@ func ReadResults(path string) ([]CaseResult, error) { return sweep.Read[CaseResu
 // DropFailedRuns removes from the results in dir those of the cases that failed to run, as on a full disk, and
 // returns their number. Such a run says nothing about the store, so a campaign that is resumed repeats it.
 func DropFailedRuns(dir string, cases []Case) (dropped int, err error) {
-	planned := map[string]bool{}
-	for _, plannedCase := range cases {
-		planned[plannedCase.Name()] = true
-	}
+	planned := algo.SetOf(cases, Case.Name)
 	// The verdict Failed means that the harness or the adapter failed. A result's Name is that of its case.
 	return sweep.Drop(dir, func(r CaseResult) bool { return r.Verdict == report.Failed && planned[r.Name()] })
 }

@@ -101,10 +101,7 @@ func refuseInitialElements(name string, h *history.Raw, o Options, findings []Fi
 	if len(initial) == 0 {
 		return nil
 	}
-	isInitial := map[history.Value]bool{}
-	for _, element := range initial {
-		isInitial[element] = true
-	}
+	isInitial := algo.Set(initial)
 	returnsInitial := func(op int) bool {
 		out := h.Out(op)
 		elements, _ := out.Elems()

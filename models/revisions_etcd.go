@@ -20,6 +20,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // etcdRevisions returns the description. It applies only to a store that starts without keys and leases; for any
@@ -125,9 +126,7 @@ func isWellFormedEtcd(in EtcdIn) bool {
 func etcdTxnCases(in EtcdIn, result etcdResult) (cases []spec.Case) {
 	var results []etcdResult
 	list, _ := result.get("results").Elems()
-	for _, v := range list {
-		results = append(results, newEtcdResult(v))
-	}
+	results = algo.Map(list, newEtcdResult)
 	succeeded := result.get("succeeded")
 	var all []spec.Cond
 	for _, c := range in.Compare.Slice() {

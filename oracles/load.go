@@ -1,6 +1,7 @@
 package oracles
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -237,9 +238,7 @@ func (l *loader) rule(n *strictyaml.Node) (*pairRule, error) {
 	for _, k := range n.Keys {
 		if k.Text != "name" && k.Text != "when" {
 			hint := rule.DidYouMean(k.Text, []string{"name", "when"})
-			if hint == "" {
-				hint = `; if it is a condition, quote it (YAML reads an unquoted ": " as a key and value)`
-			}
+			hint = cmp.Or(hint, `; if it is a condition, quote it (YAML reads an unquoted ": " as a key and value)`)
 			return nil, l.At(k, "a rule must be a string or {name, when}, got key %s%s", k.Text, hint)
 		}
 	}

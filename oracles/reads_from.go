@@ -400,10 +400,7 @@ func (w *namedWrites) addOrderOfNamedWrites() {
 		}
 		c.Within = numbered(w.View, func(op int32) (int64, bool) { return int64(w.Key[op]), true },
 			func(op int32) (int64, bool) {
-				if amongWrites.Within == nil {
-					return 0, true
-				}
-				group := amongWrites.Within[standsFor[op]]
+				group := amongWrites.GroupOf(standsFor[op])
 				return int64(group), group >= 0
 			})
 		w.rules.AddHard(readsFromRule, c)

@@ -65,21 +65,15 @@ func (s *staleness) latest(v *history.View, c *order.Clock, last []int32) {
 		best   []int32 // of the writes so far, the one of the greatest entry
 	}
 	entry := func(i int32) int64 { n, _ := v.Hints[s.write].Int(i); return n }
-	within := func(i int32) int32 {
-		if c.Within == nil {
-			return 0
-		}
-		return c.Within[i]
-	}
 	rows := map[int32]*row{}
 	for i := range int32(v.N) {
-		if _, ok := v.Hints[s.write].Int(i); !ok || !v.MakesVersion(i) || v.Info[i] || within(i) < 0 {
+		if _, ok := v.Hints[s.write].Int(i); !ok || !v.MakesVersion(i) || v.Info[i] || c.GroupOf(i) < 0 {
 			continue
 		}
-		if rows[within(i)] == nil {
-			rows[within(i)] = &row{}
+		if rows[c.GroupOf(i)] == nil {
+			rows[c.GroupOf(i)] = &row{}
 		}
-		at := rows[within(i)]
+		at := rows[c.GroupOf(i)]
 		at.writes = append(at.writes, i)
 	}
 	for _, at := range rows {
@@ -92,7 +86,7 @@ func (s *staleness) latest(v *history.View, c *order.Clock, last []int32) {
 		}
 	}
 	for i := range int32(v.N) {
-		at := rows[within(i)]
+		at := rows[c.GroupOf(i)]
 		if !v.Read[i] || v.Info[i] || at == nil {
 			continue
 		}

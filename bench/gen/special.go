@@ -85,10 +85,7 @@ func (m *maker) burst() error {
 		at = 50_000
 	}
 	if isLog {
-		var all []history.Value
-		for _, i := range m.rng.Perm(k) {
-			all = append(all, history.Int(int64(i)+1))
-		}
+		all := algo.Map(m.rng.Perm(k), func(i int) history.Value { return history.Int(int64(i) + 1) })
 		m.h.Ops = append(m.h.Ops, call{Process: k, F: "read", In: history.Int(0), Out: history.Array(all...), Invoke: at, Return: at + 10})
 		return nil
 	}

@@ -108,10 +108,7 @@ func (c *Case) StaleExtent(ctx context.Context, a *Anomaly) *Extent {
 	extent := c.extentOf(StaleRead, stale)
 	extent.Complete = complete
 	extent.LaterReads = new(0)
-	served := map[string]bool{}
-	for _, op := range stale {
-		served[op.Node] = true
-	}
+	served := algo.SetOf(stale, func(op Op) string { return op.Node })
 	for x := range int32(v.N) {
 		isMeasured := reads.Ages[x].Sight == consistency.Measured // a refused compare-and-set, for one, is not
 		if isMeasured && v.Invoke[x] > extent.Last.End() && served[v.NodeName[v.Node[x]]] {

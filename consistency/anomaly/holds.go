@@ -95,11 +95,7 @@ func weaker(level string) (names []string) {
 	}
 	below := map[string]int{}
 	for _, a := range names {
-		for _, b := range names {
-			if consistency.Implies(a, b) {
-				below[a]++
-			}
-		}
+		below[a] += algo.Count(names, func(b string) bool { return consistency.Implies(a, b) })
 	}
 	algo.SortStableFunc(names, func(a, b string) int { return below[b] - below[a] })
 	return slices.DeleteFunc(names, func(name string) bool { return consistency.Implies(name, level) })

@@ -1,5 +1,7 @@
 package report
 
+import "pinyon/internal/algo"
+
 // This file writes the result of --anomalies for the JSON document: a census, which counts all anomalies of
 // transactions by kind.
 
@@ -27,9 +29,7 @@ func censusReportOf(in *Input) *censusReport {
 	for _, class := range in.Census.Classes {
 		ids := make([][]int64, len(class.Cases))
 		for i, transactions := range class.Cases {
-			for _, position := range transactions {
-				ids[i] = append(ids[i], in.Subject.ID(position))
-			}
+			ids[i] = append(ids[i], algo.Map(transactions, in.Subject.ID)...)
 		}
 		r.Classes = append(r.Classes, classReport{Name: class.Name, Code: class.Code, Count: len(ids), Cases: ids})
 	}

@@ -7,39 +7,12 @@ import (
 	"pinyon/internal/remark"
 )
 
-// clauseReport is a spec.Clause in JSON.
-type clauseReport struct {
-	Kind      string `json:"kind"`
-	Name      string `json:"name"`
-	Keys      int    `json:"keys,omitempty"`
-	Decider   string `json:"decider,omitempty"`
-	Unchecked string `json:"unchecked,omitempty"`
-}
-
-// clauseReportsOf says what was checked of a history that passes, apart from --require. Otherwise it returns nil.
-func clauseReportsOf(v *spec.Verdict) (reports []clauseReport) {
+// clausesOfPass says what was checked of a history that passes, apart from --require. Otherwise it returns nil.
+func clausesOfPass(v *spec.Verdict) []spec.Clause {
 	if v.Kind != spec.Consistent && (v.Kind != spec.Vacuous || remark.Unmet(v.Remarks) == nil) {
 		return nil
 	}
-	for _, c := range v.Clauses {
-		reports = append(reports, clauseReport{string(c.Kind), c.Name, c.Keys, c.Decider, c.Unchecked})
-	}
-	return reports
-}
-
-// statementReport is a spec.Statement in JSON.
-type statementReport struct {
-	Oracle    string            `json:"oracle"`
-	Text      string            `json:"text"`
-	Clauses   []spec.ClauseKind `json:"clauses,omitempty"`
-	Unchecked string            `json:"unchecked,omitempty"`
-}
-
-func statementReportsOf(v *spec.Verdict) (reports []statementReport) {
-	for _, s := range v.Statements {
-		reports = append(reports, statementReport{s.Oracle, s.Text, s.Clauses, s.Unchecked})
-	}
-	return reports
+	return v.Clauses
 }
 
 // statements lists what each oracle says. After a pass, it also says which of that was checked.

@@ -55,8 +55,8 @@ type fileReport struct {
 	NoticeCodes  []string `json:"notice_codes,omitempty"`  // one for each of Notices
 	WarningCodes []string `json:"warning_codes,omitempty"` // one for each of Warnings
 
-	Clauses       []clauseReport    `json:"clauses,omitempty"`           // of a pass
-	Statements    []statementReport `json:"statements,omitempty"`        // of the oracles
+	Clauses       []spec.Clause     `json:"clauses,omitempty"`           // of a pass
+	Statements    []spec.Statement  `json:"statements,omitempty"`        // of the oracles
 	Suspects      []suspectReport   `json:"suspects,omitempty"`          // of an unknown verdict or a pass
 	Suspected     *anomaly.Anomaly  `json:"suspected_anomaly,omitempty"` // of an unknown verdict
 	Extent        *anomaly.Extent   `json:"extent,omitempty"`            // of the leading violation
@@ -231,8 +231,8 @@ func reportOf(in *Input) fileReport {
 	f.addRemarks(in)
 	f.Suspects = suspectReportsOf(in)
 	f.Suspected = in.suspectedAnomaly()
-	f.Clauses = clauseReportsOf(v)
-	f.Statements = statementReportsOf(v)
+	f.Clauses = clausesOfPass(v)
+	f.Statements = v.Statements
 	f.Tested = in.CountTested()
 	f.PendingWrites = placementsReportOf(in)
 	f.Engine, f.Holds = engines(v), in.StillHolds()
@@ -312,14 +312,8 @@ func edgeReports(in *Input, edges []spec.Edge) []edgeReport {
 }
 
 func stepReports(in *Input, steps []spec.Step) (reports []stepReport) {
-	id := func(x int32) *int64 {
-		if x < 0 {
-			return nil
-		}
-		return new(in.Subject.ID(x))
-	}
 	for _, s := range steps {
-		reports = append(reports, stepReport{in.Subject.ID(s.From), in.Subject.ID(s.To), string(s.Why), id(s.Read), id(s.After)})
+		reports = append(reports, stepReport{in.Subject.ID(s.From), in.Subject.ID(s.To), string(s.Why), optionalID(in, s.Read), optionalID(in, s.After)})
 	}
 	return reports
 }
@@ -329,9 +323,7 @@ func explanationReportOf(in *Input, e *spec.Explanation) *explanationReport {
 		Operation: optionalOperation(in, e.Op), Previous: optionalOperation(in, e.Before), AtReturn: e.AtReturn, State: history.Readable(e.State),
 		Prefix: []int64{}, Forced: edgeReports(in, e.Forced), Refused: []refusalReport{},
 	}
-	for _, i := range e.Prefix {
-		r.Prefix = append(r.Prefix, in.Subject.ID(i))
-	}
+	r.Prefix = append(r.Prefix, algo.Map(e.Prefix, in.Subject.ID)...)
 	for _, no := range e.Refused {
 		one := refusalReport{Operation: operationOf(in, no.Op), After: optionalOperation(in, no.After), Why: history.Readable(no.Why)}
 		if no.Demander != nil {
@@ -340,6 +332,13 @@ func explanationReportOf(in *Input, e *spec.Explanation) *explanationReport {
 		r.Refused = append(r.Refused, one)
 	}
 	return r
+}
+
+func optionalID(in *Input, i int32) *int64 {
+	if i < 0 {
+		return nil
+	}
+	return new(in.Subject.ID(i))
 }
 
 func optionalOperation(in *Input, i int32) *operation {

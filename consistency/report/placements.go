@@ -125,18 +125,12 @@ func placementsReportOf(in *Input) *placementsReport {
 	if all == nil {
 		return nil
 	}
-	id := func(op int32) *int64 {
-		if op < 0 {
-			return nil
-		}
-		return new(in.Subject.ID(op))
-	}
 	r := &placementsReport{Placed: []placementReport{}, LeftOut: all.LeftOut}
 	for _, p := range all.Placed {
 		r.Placed = append(r.Placed, placementReport{
 			Operation:     operationOf(in, p.Op),
-			After:         id(p.After),
-			Before:        id(p.Before),
+			After:         optionalID(in, p.After),
+			Before:        optionalID(in, p.Before),
 			FirstPosition: p.First,
 			LastPosition:  p.Last,
 		})

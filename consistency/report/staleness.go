@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -138,10 +139,7 @@ func (t *text) staleGroups(what string, m *consistency.Staleness, groups []consi
 }
 
 func groupName(c consistency.StaleCount) string {
-	if c.Name == "" {
-		return "(no key)"
-	}
-	return c.Name
+	return cmp.Or(c.Name, "(no key)")
 }
 
 // staleSlices lists the stale reads of each part of the run.

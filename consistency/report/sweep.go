@@ -194,10 +194,7 @@ func (s *Sweep) JSON(w io.Writer) error {
 		if !g.Anomaly {
 			break // the groups of anomalies come first
 		}
-		names := make([]string, len(g.Runs))
-		for i, r := range g.Runs {
-			names[i] = r.Name
-		}
+		names := algo.Map(g.Runs, func(r *SweepRun) string { return r.Name })
 		d.Anomalies = append(d.Anomalies, groupReport{Name: g.Name, Runs: names})
 	}
 	return writeJSON(w, d)

@@ -445,3 +445,14 @@ func (v Value) FoldNumbers() Value {
 	}
 	return v
 }
+
+// Named is Get for a key that may be a string or an EDN keyword.
+func (v Value) Named(name string) Value {
+	ms, _ := v.Members()
+	for _, m := range ms {
+		if s, ok := m.Key.Str(); ok && s == name {
+			return m.Value
+		}
+	}
+	return Absent
+}

@@ -98,13 +98,7 @@ func (c *chainCover) countPredecessors() {
 func (c *chainCover) groups() [][]int32 {
 	// This is a disjoint-set forest over the chains.
 	parent := algo.Identity(len(c.chains))
-	root := func(chain int32) int32 {
-		for parent[chain] != chain {
-			parent[chain] = parent[parent[chain]]
-			chain = parent[chain]
-		}
-		return chain
-	}
+	root := func(chain int32) int32 { return algo.Root(parent, chain) }
 	for _, pair := range c.linked {
 		if !c.isPending(pair[0]) && !c.isPending(pair[1]) {
 			parent[root(pair[0])] = root(pair[1])

@@ -161,12 +161,7 @@ func (d *Dependencies) numberGroups() (group []int32, groups int) {
 	}
 	numbers := map[int32]int32{}
 	for i, within := range d.h.Within {
-		number, seen := numbers[within]
-		if !seen {
-			number = int32(len(numbers))
-			numbers[within] = number
-		}
-		group[i] = number
+		group[i], _ = algo.Number(numbers, within)
 	}
 	return group, len(numbers)
 }

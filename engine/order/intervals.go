@@ -142,13 +142,9 @@ func dense(within []int32) (numbers []int32, n int32) {
 	numbers = make([]int32, len(within))
 	known := map[int32]int32{}
 	for i, w := range within {
-		k, ok := known[w]
-		if !ok && w >= 0 {
-			k = int32(len(known))
-			known[w] = k
-		}
-		if numbers[i] = k; w < 0 {
-			numbers[i] = -1
+		numbers[i] = -1
+		if w >= 0 {
+			numbers[i], _ = algo.Number(known, w)
 		}
 	}
 	return numbers, int32(len(known))

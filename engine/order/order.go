@@ -40,6 +40,14 @@ func (c *Clock) Precedes(a, b int32) bool {
 	return c.Out[a] < c.In[b]
 }
 
+// GroupOf returns the group of op in Within, or 0 if the clock has no groups. It is negative if op is in no group.
+func (c *Clock) GroupOf(op int32) int32 {
+	if c.Within == nil {
+		return 0
+	}
+	return c.Within[op]
+}
+
 // DenseGroups returns Within, renumbered if necessary so that its groups are below a limit that is not far above the
 // number of operations. The result must not be changed.
 func (c *Clock) DenseGroups() (within []int32, limit int) {
@@ -328,13 +336,8 @@ func product(a, b []int32) []int32 {
 	numbers := map[[2]int32]int32{}
 	out := make([]int32, len(a))
 	for i := range a {
-		p := [2]int32{a[i], b[i]}
-		n, ok := numbers[p]
-		if !ok {
-			n = int32(len(numbers))
-			numbers[p] = n
-		}
-		if out[i] = n; a[i] < 0 || b[i] < 0 {
+		out[i], _ = algo.Number(numbers, [2]int32{a[i], b[i]})
+		if a[i] < 0 || b[i] < 0 {
 			out[i] = -1
 		}
 	}

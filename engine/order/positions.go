@@ -33,9 +33,7 @@ func (s *Source) PositionOf(op int32) (group int32, position int64, ok bool) {
 	if s.Positions == nil || !isClock || c.In[op] == InNever || c.Out[op] == OutNever && c.In[op]&1 == 0 {
 		return 0, 0, false
 	}
-	if c.Within != nil {
-		group = c.Within[op]
-	}
+	group = c.GroupOf(op)
 	return group, c.In[op] >> 1, group >= 0
 }
 

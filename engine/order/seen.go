@@ -72,17 +72,11 @@ func (c *Clock) latestBefore(v *history.View, candidates, targets []int32, visit
 		// that operation.
 		highestIn []int64
 	}
-	groupOf := func(op int32) int32 {
-		if c.Within == nil {
-			return 0
-		}
-		return c.Within[op]
-	}
 	sorted := slices.Clone(candidates)
 	SortBy(sorted, c.Out)
 	groups := map[int32]group{}
 	for _, op := range sorted {
-		g := groups[groupOf(op)]
+		g := groups[c.GroupOf(op)]
 		highest := int64(InNever)
 		if len(g.ops) > 0 {
 			highest = g.highestIn[len(g.ops)-1]
@@ -90,10 +84,10 @@ func (c *Clock) latestBefore(v *history.View, candidates, targets []int32, visit
 		if !v.Info[op] && c.In[op] <= c.Out[op] { // an operation must not hide itself
 			highest = max(highest, c.In[op])
 		}
-		groups[groupOf(op)] = group{append(g.ops, op), append(g.highestIn, highest)}
+		groups[c.GroupOf(op)] = group{append(g.ops, op), append(g.highestIn, highest)}
 	}
 	for _, b := range targets {
-		g := groups[groupOf(b)]
+		g := groups[c.GroupOf(b)]
 		end := sort.Search(len(g.ops), func(i int) bool { return !c.Precedes(g.ops[i], b) })
 		for i := end - 1; i >= max(0, end-maxLatest) && c.Out[g.ops[i]] >= g.highestIn[end-1]; i-- {
 			if g.ops[i] != b {

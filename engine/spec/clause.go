@@ -27,14 +27,14 @@ func (k ClauseKind) IsOfOracle() bool {
 
 // Clause is one requirement of a check, with how it was established.
 type Clause struct {
-	Kind ClauseKind
-	Name string // of the level, model, oracle or analysis that requires it
+	Kind ClauseKind `json:"kind"`
+	Name string     `json:"name"` // of the level, model, oracle or analysis that requires it
 	// Keys counts the keys that it covers, if an analysis checks some keys and the level others. Otherwise it is 0.
-	Keys int
+	Keys int `json:"keys,omitempty"`
 	// Decider names the algorithm whose answer was taken, if the pass has no evidence for all of the clause.
-	Decider string
+	Decider string `json:"decider,omitempty"`
 	// Unchecked says what part of the clause was not checked, or is "". The verdict then has a Remark that says why.
-	Unchecked string
+	Unchecked string `json:"unchecked,omitempty"`
 }
 
 // LeavesUnchecked reports whether some clause of this kind was not checked in full.
@@ -44,12 +44,12 @@ func (v *Verdict) LeavesUnchecked(kind ClauseKind) bool {
 
 // Statement is one thing that an oracle says about the store, with what the check made of it.
 type Statement struct {
-	Oracle string
-	Text   string // in the user's terms, such as "reads: exact"
+	Oracle string `json:"oracle"`
+	Text   string `json:"text"` // in the user's terms, such as "reads: exact"
 	// Clauses are the kinds of clause that test it. There are none if it forbids nothing, like a soft rule.
-	Clauses []ClauseKind
+	Clauses []ClauseKind `json:"clauses,omitempty"`
 	// Unchecked says what part of it was not checked, or is "". It is always "" if the verdict is a violation.
-	Unchecked string
+	Unchecked string `json:"unchecked,omitempty"`
 }
 
 // IgnoresGaps reports whether a pending write of some witness may have no free position in the log.

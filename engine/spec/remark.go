@@ -62,12 +62,7 @@ func (r Remarks) Texts() []string {
 
 // Without returns the remarks for which drop is false.
 func (r Remarks) Without(drop func(Remark) bool) (kept Remarks) {
-	for _, one := range r {
-		if !drop(one) {
-			kept = append(kept, one)
-		}
-	}
-	return kept
+	return algo.Filter(r, func(one Remark) bool { return !drop(one) })
 }
 
 // AddRemarks appends to the list.

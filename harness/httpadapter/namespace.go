@@ -5,6 +5,7 @@ package httpadapter
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -159,9 +160,7 @@ func (s *store) remove(ctx context.Context) error {
 			if removed = err == nil; removed {
 				break
 			}
-			if first == nil {
-				first = err
-			}
+			first = cmp.Or(first, err)
 		}
 		if !removed {
 			return first

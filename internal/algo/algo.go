@@ -71,6 +71,28 @@ func Filter[T any](list []T, holds func(T) bool) (kept []T) {
 	return kept
 }
 
+// Set returns a map in which the elements of the list are true.
+func Set[T comparable](list []T) map[T]bool { return SetOf(list, func(x T) T { return x }) }
+
+// SetOf returns a map in which the key of each element is true.
+func SetOf[T any, K comparable](list []T, key func(T) K) map[K]bool {
+	set := map[K]bool{}
+	for _, x := range list {
+		set[key(x)] = true
+	}
+	return set
+}
+
+// Number numbers keys from 0, in the order in which they first come. numbers holds those that have come so far.
+func Number[K comparable](numbers map[K]int32, key K) (n int32, isNew bool) {
+	n, isKnown := numbers[key]
+	if !isKnown {
+		n = int32(len(numbers))
+		numbers[key] = n
+	}
+	return n, !isKnown
+}
+
 // AppendNew appends each of the elements that the list does not contain yet.
 func AppendNew[T comparable](list []T, elements ...T) []T {
 	for _, x := range elements {
@@ -111,6 +133,15 @@ func All[T any](list []T, holds func(T) bool) bool {
 		}
 	}
 	return true
+}
+
+// Root returns the root of x in a disjoint-set forest, in which a root is its own parent. It halves the path on the way.
+func Root(parent []int32, x int32) int32 {
+	for parent[x] != x {
+		parent[x] = parent[parent[x]]
+		x = parent[x]
+	}
+	return x
 }
 
 // AppendDoubling is append for a list that grows fast. append would grow a long list by only a quarter, and so copy it

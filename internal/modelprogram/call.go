@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // call is the input of the model. It has only what the program is told, so operations with equal calls are
@@ -117,9 +118,7 @@ func plainValue(v history.Value) any {
 	}
 	var parts []any
 	elements, _ := v.Elems()
-	for _, element := range elements {
-		parts = append(parts, plainValue(element))
-	}
+	parts = algo.Map(elements, plainValue)
 	members, _ := v.Members()
 	for _, member := range members {
 		parts = append(parts, plainValue(member.Key), plainValue(member.Value))

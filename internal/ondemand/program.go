@@ -180,10 +180,7 @@ func (p *Program) Prefetch(requests []Request, tryAsking func(ask func()) bool) 
 func (p *Program) remember(at place, reply Reply) {
 	known := &treeReply{needsAll: reply.NeedsAll, step: Step{Read: at.read, Next: algo.Map(reply.Next, p.parseChanges)}}
 	if reply.Need != nil {
-		isRead := map[int32]bool{}
-		for _, key := range at.read {
-			isRead[key] = true
-		}
+		isRead := algo.Set(at.read)
 		for _, name := range reply.Need {
 			if key := p.Table.Key(name); !isRead[key] {
 				isRead[key] = true

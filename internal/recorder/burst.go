@@ -11,6 +11,7 @@ package recorder
 // or panics becomes a failure and does not take the test down.
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"runtime/debug"
@@ -267,9 +268,7 @@ func (b *burst) stop(f *failure) {
 	b.turnsTaken.add(releasedCount) // a step that has crashed never ends its turn
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.crash == nil {
-		b.crash = f
-	}
+	b.crash = cmp.Or(b.crash, f)
 }
 
 func (b *burst) crashed() bool {

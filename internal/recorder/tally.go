@@ -5,6 +5,7 @@ package recorder
 // counts, with a notice in such cases.
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -34,9 +35,7 @@ func addToTally[In, Out any](t *tally, ops []loggedOp[In, Out]) {
 			t.aborted++
 		} else if op.err != nil {
 			t.errors++
-			if t.firstError == nil {
-				t.firstError = op.err
-			}
+			t.firstError = cmp.Or(t.firstError, op.err)
 		}
 	}
 	t.calls += len(ops)

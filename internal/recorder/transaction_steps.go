@@ -15,6 +15,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // A GeneratedMicroOp is a step of a transaction that the stress tester has generated.
@@ -79,12 +80,9 @@ func (g *Generator) MicroOps(verbs []string) []GeneratedMicroOp {
 // transfer does. A read that sees only part of another transaction needs two such transactions, which independent
 // random steps seldom make. It returns nil if verbs has neither a read nor a write of one key.
 func (g *Generator) acrossKeys(verbs []string) (steps []GeneratedMicroOp) {
-	var used []string
-	for _, verb := range []string{"r", "list", "w", "append"} {
-		if slices.Contains(verbs, verb) {
-			used = append(used, verb)
-		}
-	}
+	used := algo.Filter([]string{"r", "list", "w", "append"}, func(verb string) bool {
+		return slices.Contains(verbs, verb)
+	})
 	if n := g.IntN(3); len(used) == 2 && n < 2 {
 		used = used[n : n+1]
 	}

@@ -41,9 +41,7 @@ func callText(method string, op *Op) string {
 	if !several && op.In != history.Absent {
 		inputs = []history.Value{op.In}
 	}
-	for _, input := range inputs {
-		arguments = append(arguments, input.Label())
-	}
+	arguments = append(arguments, algo.Map(inputs, history.Value.Label)...)
 	return method + "(" + strings.Join(arguments, ", ") + ")"
 }
 

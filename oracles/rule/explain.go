@@ -3,6 +3,7 @@ package rule
 import (
 	"fmt"
 	"go/token"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -87,10 +88,8 @@ func (b *Bound) values(c *comparison, want bool, x, y int32, parts *[]string) {
 	if !want && c.l.typ == Object { // they may be concurrent
 		part = fmt.Sprintf("not %s %s %s", b.text(c.l, x, y), c.op, b.text(c.r, x, y))
 	}
-	for _, p := range *parts {
-		if p == part {
-			return
-		}
+	if slices.Contains(*parts, part) {
+		return
 	}
 	*parts = append(*parts, part)
 }

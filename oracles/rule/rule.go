@@ -92,10 +92,8 @@ func (r *Rule) usesKind() bool {
 // OnlyA reports whether the condition mentions no operation but a, so that it
 // says something about one operation.
 func (r *Rule) OnlyA() bool {
-	for _, q := range r.quants {
-		if q.over != nil && q.over.b {
-			return false
-		}
+	if slices.ContainsFunc(r.quants, func(q quantifier) bool { return q.over != nil && q.over.b }) {
+		return false
 	}
 	return r.root.sides()&sideB == 0
 }

@@ -5,8 +5,6 @@ import (
 	"flag"
 	"log"
 	"os"
-	"slices"
-	"strings"
 	"time"
 
 	rival "github.com/anishathalye/porcupine"
@@ -16,7 +14,6 @@ import (
 )
 
 var (
-	name     = flag.String("model", "locks", "locks, seats, accounts or files")
 	outages  = flag.Int("outages", 8, "how often a call of every client times out")
 	useRival = flag.Bool("porcupine", false, "time Porcupine instead of the drop-in")
 	expires  = flag.Bool("expires", false, "tell the drop-in that no write takes effect after its timeout")
@@ -26,33 +23,29 @@ var (
 
 func main() {
 	flag.Parse()
-	i := slices.IndexFunc(models, func(m model) bool { return strings.HasPrefix(m.name, *name) })
-	if i < 0 {
-		log.Fatalf("unknown model %q", *name)
-	}
 	measure := timeDropIn
 	if *useRival {
 		measure = timeRival
 	}
-	cost := measure(models[i], simulate(models[i], *outages, *seed))
+	cost := measure(simulate(*outages, *seed))
 	if err := json.NewEncoder(os.Stdout).Encode(cost); err != nil {
 		log.Fatal(err)
 	}
 }
 
-func timeRival(m model, ops []porcupine.Operation) usage.Cost {
+func timeRival(ops []porcupine.Operation) usage.Cost {
 	var history []rival.Operation
 	for _, op := range ops {
 		history = append(history, rival.Operation{Input: op.Input, Output: op.Output, Call: op.Call, Return: op.Return})
 	}
-	model := rival.Model{Init: m.start, Step: m.step}
+	model := rival.Model{Init: start, Step: step}
 	return usage.Measure(func() string {
 		return usage.PorcupineVerdicts[string(rival.CheckOperationsTimeout(model, history, *timeout))]
 	})
 }
 
-func timeDropIn(m model, ops []porcupine.Operation) usage.Cost {
-	model := porcupine.Model{Init: m.start, Step: m.step}
+func timeDropIn(ops []porcupine.Operation) usage.Cost {
+	model := porcupine.Model{Init: start, Step: step}
 	if *expires {
 		model.PendingExpires = clientTimeout
 	}

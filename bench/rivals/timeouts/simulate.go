@@ -26,7 +26,7 @@ type arrival struct {
 
 // simulate returns the history of a fault test. In each outage, one call of every client times out, and half of these
 // take effect before the client gives up.
-func simulate(m model, outages int, seed uint64) []porcupine.Operation {
+func simulate(outages int, seed uint64) []porcupine.Operation {
 	const outageEvery = 210 // operations
 	r := rand.New(rand.NewPCG(seed, 0))
 	ops := make([]porcupine.Operation, operations)
@@ -51,20 +51,20 @@ func simulate(m model, outages int, seed uint64) []porcupine.Operation {
 		nextCall[client] = ops[i].Return + 1
 	}
 	slices.SortStableFunc(arrivals, func(a, b arrival) int { return cmp.Compare(a.time, b.time) })
-	serve(m, ops, arrivals)
+	serve(ops, arrivals)
 	return ops
 }
 
 // serve sets the outputs of ops. Nine tenths of the way through, the store forgets its latest changes.
-func serve(m model, ops []porcupine.Operation, arrivals []arrival) {
-	states := []state{m.initial}
+func serve(ops []porcupine.Operation, arrivals []arrival) {
+	states := []state{{}}
 	for _, a := range arrivals {
 		if a.op == operations*9/10 {
 			states = states[:len(states)-lostChanges]
 		}
 		op := &ops[a.op]
 		current := states[len(states)-1]
-		next, result := m.apply(current, op.Input.(request))
+		next, result := locks(current, op.Input.(request))
 		if next != current {
 			states = append(states, next)
 		}

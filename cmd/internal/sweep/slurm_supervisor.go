@@ -18,6 +18,7 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/harness"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -121,10 +122,7 @@ func (sv *slurmSupervisor) prepare(ctx context.Context, opts *Options, all, runn
 	} else if err := startOverIfFinished(sv.Console, sv.out, shard{}, runnable); err != nil {
 		return err
 	}
-	planned := map[string]bool{}
-	for _, c := range runnable {
-		planned[c.Name()] = true
-	}
+	planned := algo.SetOf(runnable, harness.Case.Name)
 	task.Shard = "auto"
 	// The tasks of the job array are numbered 1, 2, ..., like the shards.
 	task.slurmArray = &taskArray{First: 1, Step: 1, Count: opts.Shards}

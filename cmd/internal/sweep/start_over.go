@@ -13,6 +13,7 @@ import (
 	"pinyon/cmd/internal/run"
 	"pinyon/consistency/report"
 	"pinyon/harness"
+	"pinyon/internal/algo"
 )
 
 // startOverIfFinished moves the sweep in dir to a subdirectory, unless it is unfinished and one of the cases is still
@@ -35,10 +36,7 @@ func startOverIfFinished(console *cli.Console, dir string, own shard, cases []ha
 	if !isFinished && len(unfinished(earlier.results, cases)) > 0 {
 		return nil
 	}
-	var names []string
-	for _, r := range earlier.all() {
-		names = append(names, r.Name())
-	}
+	names := algo.Map(earlier.all(), harness.CaseResult.Name)
 	for _, s := range shardsIn(dir) {
 		names = append(names, s.dir(""))
 	}

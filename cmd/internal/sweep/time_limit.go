@@ -14,6 +14,7 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/harness"
+	"pinyon/internal/algo"
 	"pinyon/internal/output"
 )
 
@@ -73,10 +74,7 @@ func runnableInTime(
 	if err != nil {
 		return nil, err
 	}
-	testsSomething := map[[2]string]bool{}
-	for _, c := range runnable {
-		testsSomething[cellOf(c)] = true
-	}
+	testsSomething := algo.SetOf(runnable, cellOf)
 	campaign.Skip = func(c harness.Case) bool {
 		if isOnlySwarm(c) { // it draws only what suits the store
 			return false
@@ -103,10 +101,7 @@ func dropUnreached(
 	if err := cli.ReadJSON(path, &plan); err != nil {
 		return nil, err
 	}
-	hasResult := map[string]bool{}
-	for _, r := range results {
-		hasResult[r.Name()] = true
-	}
+	hasResult := algo.SetOf(results, harness.CaseResult.Name)
 	var kept []harness.Case
 	for _, c := range plan.Cases {
 		if hasResult[c.Name()] {

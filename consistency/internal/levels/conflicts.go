@@ -110,10 +110,7 @@ func dueTimes(v *history.View, clocks []order.Source) func(op int32) []ondemand.
 		times = times[:0]
 		for i, source := range clocks {
 			clock := source.Relation.(*order.Clock)
-			var group int32
-			if clock.Within != nil {
-				group = clock.Within[op]
-			}
+			group := clock.GroupOf(op)
 			at := clock.Out[op]
 			if v.Read[op] {
 				at = clock.In[op]

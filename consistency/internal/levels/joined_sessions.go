@@ -37,10 +37,7 @@ func (l Level) OrdersAcrossProcesses(recorded, joined *history.View) bool {
 func addsEdge(session *order.Clock, others []order.Source, recorded, joined *history.View) bool {
 	latest := map[int32]int32{} // by group of the clock: the last operation so far that precedes the later ones
 	for _, x := range SortedBySession(joined, session) {
-		var group int32
-		if session.Within != nil {
-			group = session.Within[x]
-		}
+		group := session.GroupOf(x)
 		before, hasBefore := latest[group]
 		if hasBefore && recorded.Process[before] != recorded.Process[x] && session.Precedes(before, x) {
 			if _, isImplied := Edge(others, before, x); !isImplied {

@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -325,11 +326,9 @@ type Info struct {
 
 // Levels describes all built-in levels.
 func Levels() []Info {
-	infos := make([]Info, len(families))
-	for i, f := range families {
-		infos[i] = Info{f.name, f.params, f.doc, f.source, f.whyLocal, f.local}
-	}
-	return infos
+	return algo.Map(families, func(f family) Info {
+		return Info{f.name, f.params, f.doc, f.source, f.whyLocal, f.local}
+	})
 }
 
 // LookupLevel implements consistency.LookupLevel.

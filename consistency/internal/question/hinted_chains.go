@@ -64,18 +64,11 @@ func closedClocks(v *history.View, sources []order.Source) (closed []*order.Cloc
 	return closed
 }
 
-func groupIn(c *order.Clock, x int32) int32 {
-	if c.Within == nil {
-		return 0
-	}
-	return c.Within[x]
-}
-
 // clocksOfGroups returns a new clock without groups for each group of c.
 func clocksOfGroups(c *order.Clock) (clocks []*order.Clock) {
 	byGroup := map[int32]*order.Clock{}
 	for x := range int32(len(c.In)) {
-		group := groupIn(c, x)
+		group := c.GroupOf(x)
 		if group < 0 {
 			continue
 		}
@@ -107,7 +100,7 @@ func raiseToAncestors(values []int64, links []*order.Clock) {
 	unreached := map[linkAndGroup][]int32{} // by ascending In
 	for _, link := range links {
 		for _, x := range sortedBy(link.In) {
-			at := linkAndGroup{link, groupIn(link, x)}
+			at := linkAndGroup{link, link.GroupOf(x)}
 			unreached[at] = append(unreached[at], x)
 		}
 	}
@@ -115,7 +108,7 @@ func raiseToAncestors(values []int64, links []*order.Clock) {
 		x := stack[len(stack)-1]
 		stack = stack[:len(stack)-1]
 		for _, link := range links {
-			at := linkAndGroup{link, groupIn(link, x)}
+			at := linkAndGroup{link, link.GroupOf(x)}
 			ops := unreached[at]
 			first := sort.Search(len(ops), func(i int) bool { return link.Precedes(x, ops[i]) })
 			for _, later := range ops[first:] {

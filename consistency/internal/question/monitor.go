@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // A Monitor follows an order, one operation at a time, and refuses an operation that would break its condition.
@@ -91,10 +92,7 @@ func (q *Question) mustFollow(c *clause) bool {
 
 // NumberingMonitors returns a monitor for each Numbering of r.
 func NumberingMonitors(r *order.Rules, s *spec.Subject, newMachine func() spec.Machine) (all Monitors) {
-	for _, n := range r.Numberings {
-		all = append(all, newNumberingMonitor(n, r, s, newMachine()))
-	}
-	return all
+	return algo.Map(r.Numberings, func(n order.Numbering) Monitor { return newNumberingMonitor(n, r, s, newMachine()) })
 }
 
 // gapMonitors returns a monitor for each log of r in which a write needs a position of its own.

@@ -39,9 +39,7 @@ func (q *Question) unusedHints() (list []Reservation) {
 			r.Statement = omission.statement
 			list = append(list, r)
 		}
-		for _, gap := range u.gaps {
-			list = append(list, u.aboutGap(gap))
-		}
+		list = append(list, algo.Map(u.gaps, u.aboutGap)...)
 		list = append(list, u.aboutLostHints(q.Whole)...)
 		for _, unused := range u.unused {
 			r := u.reservation(remark.RuleNeverApplies.About(unused.Rule), "oracle %s"+order.NeverApplies, unused.Why)

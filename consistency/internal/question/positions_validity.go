@@ -11,6 +11,7 @@ import (
 	"pinyon/consistency/internal/levels"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // canAskValidity reports whether it is known which reads the level's validity would excuse in another place than their
@@ -72,10 +73,8 @@ func (p *pairNumbers) of(first, second int32) int32 {
 	if p.numbers == nil {
 		p.numbers = map[[2]int32]int32{}
 	}
-	number, isKnown := p.numbers[pair]
-	if !isKnown {
-		number = int32(len(p.pairs))
-		p.numbers[pair] = number
+	number, isNew := algo.Number(p.numbers, pair)
+	if isNew {
 		p.pairs = append(p.pairs, pair)
 	}
 	return number

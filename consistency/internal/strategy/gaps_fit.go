@@ -85,11 +85,7 @@ func (c *checker) handOutPositions(b budget.Budget, r *order.Rules, witness []in
 	log := walk.LogOf(r)
 	var occupying []int32
 	occupies := question.OccupationTest(c.subject, r, log, c.question.PlainMachines(b.Context(), v))
-	for _, op := range witness {
-		if occupies(op) {
-			occupying = append(occupying, op)
-		}
-	}
+	occupying = algo.Filter(witness, occupies)
 	return walk.Fit(r, log, witness, occupying)
 }
 

@@ -99,9 +99,7 @@ func drawAnnotations(annotations []Annotation) (template.HTML, error) {
 		return "", nil
 	}
 	var t timeline
-	for _, a := range annotations {
-		t.Boxes = append(t.Boxes, newAnnotationBox(a))
-	}
+	t.Boxes = append(t.Boxes, algo.Map(annotations, newAnnotationBox)...)
 	algo.SortStableFunc(t.Boxes, func(a, b annotationBox) int {
 		return cmp.Or(cmp.Compare(a.Start, b.Start), cmp.Compare(a.End, b.End))
 	})

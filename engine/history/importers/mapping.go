@@ -255,9 +255,7 @@ func (m *Mapping) assign(name, value string) error {
 	case name == "pending":
 		m.pending = append(m.pending, phrase.Each(logtext.SplitEscaped(value, '|'), logtext.Unescape)...)
 	case name == "in" || name == "out" || name == "key":
-		for _, c := range logtext.SplitEscaped(value, '+') {
-			m.columns[name] = append(m.columns[name], newColumn(c))
-		}
+		m.columns[name] = append(m.columns[name], algo.Map(logtext.SplitEscaped(value, '+'), newColumn)...)
 	case isHint && hint != "" || slices.Contains(mappingColumns, name):
 		if isHint {
 			m.hints = append(m.hints, hint)

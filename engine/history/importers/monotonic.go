@@ -14,6 +14,7 @@ package importers
 
 import (
 	"math"
+	"slices"
 
 	"pinyon/engine/history"
 )
@@ -79,10 +80,8 @@ func showsMonotonic(ev *event) bool {
 	if ev.kind == evOK && ev.f == "inc" {
 		return len(rows) == 1 && rows[0].Value.Kind() == history.KindInt
 	}
-	for _, row := range rows {
-		if row.Value != history.Null {
-			return false
-		}
+	if slices.ContainsFunc(rows, func(row history.Member) bool { return row.Value != history.Null }) {
+		return false
 	}
 	return ev.kind == evInvoke && ev.f == "read"
 }

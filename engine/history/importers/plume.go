@@ -114,10 +114,7 @@ func (r *plumeReader) takeLoadsAsInitial(rep *Report) {
 		return
 	}
 	h := r.h
-	writesZero := map[int]bool{}
-	for _, i := range r.zeroWriters {
-		writesZero[i] = true
-	}
+	writesZero := algo.Set(r.zeroWriters)
 	var firstLoad, firstOther int32
 	pastLoads := make([]bool, len(h.Processes))
 	for i := range h.Len() {

@@ -33,7 +33,7 @@ func readResults(path string) string {
 	if err != nil {
 		return "results.edn cannot be read: " + err.Error()
 	}
-	valid := member(v, "valid?")
+	valid := v.Named("valid?")
 	if valid == history.Absent {
 		return "results.edn has no :valid?"
 	}
@@ -68,7 +68,7 @@ func deepResults(v history.Value, at string, parts *[]string) {
 		if at != "" {
 			name = at + " " + name
 		}
-		if valid := member(m.Value, "valid?"); valid != history.Absent && valid != history.True {
+		if valid := m.Value.Named("valid?"); valid != history.Absent && valid != history.True {
 			*parts = append(*parts, name+" "+validText(valid))
 		}
 		deepResults(m.Value, name, parts)
@@ -80,16 +80,4 @@ func validText(v history.Value) string {
 		return "nil"
 	}
 	return v.Label()
-}
-
-// member returns the member of an object or map whose key is the keyword or
-// the string name, or Absent.
-func member(v history.Value, name string) history.Value {
-	members, _ := v.Members()
-	for _, m := range members {
-		if m.Key == history.Keyword(name) || m.Key == history.String(name) {
-			return m.Value
-		}
-	}
-	return history.Absent
 }

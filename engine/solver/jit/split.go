@@ -82,8 +82,8 @@ func (r *round) groupColumns() {
 	}
 	r.groups = r.groups[:0]
 	for column := range int32(len(w.columns)) {
-		leader := r.leaderOf(column)
-		isListed := func(g group) bool { return r.leaderOf(g.columns[0]) == leader }
+		leader := algo.Root(r.leaders, column)
+		isListed := func(g group) bool { return algo.Root(r.leaders, g.columns[0]) == leader }
 		if !r.varies[column] || slices.ContainsFunc(r.groups, isListed) {
 			continue
 		}
@@ -91,7 +91,7 @@ func (r *round) groupColumns() {
 		g := &r.groups[len(r.groups)-1]
 		g.columns = g.columns[:0]
 		for member := range int32(len(w.columns)) {
-			if r.leaderOf(member) == leader {
+			if algo.Root(r.leaders, member) == leader {
 				g.columns = append(g.columns, member)
 			}
 		}
@@ -112,22 +112,14 @@ func (r *round) isActive(column int32) bool {
 func (r *round) uniteWithTouched(column int32, touched *variableSet) {
 	for _, v := range touched.list {
 		if other := r.variables[v].inWork - 1; other >= 0 && (r.varies[other] || r.isActive(other)) {
-			r.leaders[r.leaderOf(other)] = r.leaderOf(column)
+			r.leaders[algo.Root(r.leaders, other)] = algo.Root(r.leaders, column)
 		}
 	}
 	for other := int32(0); touched.hasAllKeys && int(other) < len(r.varies); other++ {
 		if r.varies[other] && r.isKey(r.work.columns[other]) {
-			r.leaders[r.leaderOf(other)] = r.leaderOf(column)
+			r.leaders[algo.Root(r.leaders, other)] = algo.Root(r.leaders, column)
 		}
 	}
-}
-
-func (r *round) leaderOf(column int32) int32 {
-	for r.leaders[column] != column {
-		r.leaders[column] = r.leaders[r.leaders[column]]
-		column = r.leaders[column]
-	}
-	return column
 }
 
 // numberRows sets the ids and the firsts of g.

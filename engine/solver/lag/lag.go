@@ -323,12 +323,7 @@ func (k *Key) measureByClock(c *order.Clock) {
 
 // groupOf returns the group of x on a clock, or -1 if x is in none, and so is not ordered by the
 // clock.
-func groupOf(c *order.Clock, x int32) int32 {
-	if c.Within == nil {
-		return 0
-	}
-	return max(c.Within[x], -1)
-}
+func groupOf(c *order.Clock, x int32) int32 { return max(c.GroupOf(x), -1) }
 
 // writeIndex holds completed writes in the order of their places on one clock. It answers
 // readQuery.

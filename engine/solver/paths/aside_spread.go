@@ -158,7 +158,7 @@ func newSpread(a *aside, line []int32, h *hardOrder) *spreading {
 func (s *spreading) span(c *order.Clock) []*spanned {
 	at := make([][]int, groupsOf(c)) // places in the line
 	for p, y := range s.line {
-		if g := groupOf(c, y); g >= 0 {
+		if g := c.GroupOf(y); g >= 0 {
 			at[g] = append(at[g], p)
 		}
 	}
@@ -168,7 +168,7 @@ func (s *spreading) span(c *order.Clock) []*spanned {
 		list[g].bounds(c, at[g])
 	}
 	for _, x := range s.a.ops {
-		if g := groupOf(c, x); g >= 0 {
+		if g := c.GroupOf(x); g >= 0 {
 			list[g].back = append(list[g].back, c.Out[x])
 		}
 	}
@@ -183,7 +183,7 @@ func (s *spreading) span(c *order.Clock) []*spanned {
 // precedes x.
 func (s *spreading) from(x int32) (gap int) {
 	for i, c := range s.h.clocks {
-		if g := groupOf(c, x); g >= 0 {
+		if g := c.GroupOf(x); g >= 0 {
 			b := s.clocks[i][g]
 			gap = max(gap, b.from(c.In[x]), b.behind(c.In[x]))
 		}
@@ -198,7 +198,7 @@ func (s *spreading) from(x int32) (gap int) {
 func (s *spreading) to(x int32) int {
 	gap := len(s.line)
 	for i, c := range s.h.clocks {
-		if g := groupOf(c, x); g >= 0 {
+		if g := c.GroupOf(x); g >= 0 {
 			gap = min(gap, s.clocks[i][g].to(c.Out[x]))
 		}
 	}
@@ -215,7 +215,7 @@ func (s *spreading) to(x int32) int {
 // put notes that x was put into a gap.
 func (s *spreading) put(x int32, gap int) {
 	for i, c := range s.h.clocks {
-		if g := groupOf(c, x); g >= 0 {
+		if g := c.GroupOf(x); g >= 0 {
 			s.clocks[i][g].put(c.Out[x], gap)
 		}
 	}

@@ -179,7 +179,7 @@ func (g *byGroup) forget() { g.now++ }
 
 // get is the operation kept for x's group; -1: none.
 func (g *byGroup) get(x int32) int32 {
-	k := groupOf(g.clock, x)
+	k := g.clock.GroupOf(x)
 	if k < 0 || g.round[k] != g.now {
 		return -1
 	}
@@ -187,7 +187,7 @@ func (g *byGroup) get(x int32) int32 {
 }
 
 func (g *byGroup) set(x, op int32) {
-	if k := groupOf(g.clock, x); k >= 0 {
+	if k := g.clock.GroupOf(x); k >= 0 {
 		g.op[k], g.round[k] = op, g.now
 	}
 }

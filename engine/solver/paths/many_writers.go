@@ -86,7 +86,7 @@ func (w *keyWriters) overwritten(y, x int32) bool {
 		over := w.over(i, x)
 		switch {
 		case over < 0 || over == y:
-		case y == fromStart || groupOf(c, y) == groupOf(c, x) && c.Out[y] < c.In[over]:
+		case y == fromStart || c.GroupOf(y) == c.GroupOf(x) && c.Out[y] < c.In[over]:
 			return true
 		}
 	}
@@ -97,10 +97,10 @@ func (w *keyWriters) overwritten(y, x int32) bool {
 // on a clock; -1: none does.
 func (w *keyWriters) over(clock int, x int32) int32 {
 	c := w.hard.clocks[clock]
-	if groupOf(c, x) < 0 {
+	if c.GroupOf(x) < 0 {
 		return -1
 	}
-	p := w.past[clock][pairKey(w.v.Key[x], groupOf(c, x))]
+	p := w.past[clock][pairKey(w.v.Key[x], c.GroupOf(x))]
 	if p == nil {
 		return -1
 	}
@@ -121,10 +121,10 @@ func (w *keyWriters) sortPast() {
 		w.past[i] = map[uint64]*pastWrites{}
 		order.SortBy(ops, c.Out)
 		for _, x := range ops {
-			if w.write[x] < 0 || w.v.Info[x] || groupOf(c, x) < 0 || c.Out[x] == order.OutNever {
+			if w.write[x] < 0 || w.v.Info[x] || c.GroupOf(x) < 0 || c.Out[x] == order.OutNever {
 				continue
 			}
-			at := pairKey(w.v.Key[x], groupOf(c, x))
+			at := pairKey(w.v.Key[x], c.GroupOf(x))
 			p := w.past[i][at]
 			if p == nil {
 				p = &pastWrites{}
@@ -137,14 +137,6 @@ func (w *keyWriters) sortPast() {
 			p.ops, p.latest = append(p.ops, x), append(p.latest, latest)
 		}
 	}
-}
-
-// groupOf is the group of an operation on a clock; negative: it stands alone.
-func groupOf(c *order.Clock, x int32) int32 {
-	if c.Within == nil {
-		return 0
-	}
-	return c.Within[x]
 }
 
 // groupsOf is the number of groups of a clock, at least 1.

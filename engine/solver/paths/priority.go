@@ -56,18 +56,9 @@ type prioritized struct {
 	after, before []int32
 }
 
-// find follows links to the end, halving the way.
-func find(links []int32, x int32) int32 {
-	for links[x] != x {
-		links[x] = links[links[x]]
-		x = links[x]
-	}
-	return x
-}
-
 // cover takes the slots between lo and hi, both left free.
 func (p *prioritized) cover(lo, hi int32) {
-	for x := find(p.after, min(lo+1, p.end)); x < hi; x = find(p.after, x) {
+	for x := algo.Root(p.after, min(lo+1, p.end)); x < hi; x = algo.Root(p.after, x) {
 		p.after[x], p.before[x] = x+1, x-1
 	}
 }
@@ -75,10 +66,10 @@ func (p *prioritized) cover(lo, hi int32) {
 // place finds a free slot from first to last: the first at or after pivot, or
 // else the last before it; -1 where there is none.
 func (p *prioritized) place(first, last, pivot int32) int32 {
-	if at := find(p.after, max(first, pivot)); at <= last {
+	if at := algo.Root(p.after, max(first, pivot)); at <= last {
 		return at
 	}
-	if at := find(p.before, min(last, pivot)); at >= first {
+	if at := algo.Root(p.before, min(last, pivot)); at >= first {
 		return at
 	}
 	return -1

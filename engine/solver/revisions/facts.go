@@ -75,9 +75,7 @@ func (s *storeHistory) applyHardOrder() *spec.Proof {
 		// A clock orders only the operations within one group, such as one client's session.
 		groups := map[int32][]int32{}
 		for x := range int32(len(s.ops)) {
-			if c.Within == nil {
-				groups[0] = append(groups[0], x)
-			} else if group := c.Within[x]; group >= 0 {
+			if group := c.GroupOf(x); group >= 0 {
 				groups[group] = append(groups[group], x)
 			}
 		}

@@ -96,9 +96,7 @@ func (l *numberLine) narrow(c *order.Clock) {
 	// A clock orders only operations of the same group, such as one client's session, and none in a negative group.
 	groups := map[int32][]int32{}
 	for x := range int32(len(l.In)) {
-		if c.Within == nil {
-			groups[0] = append(groups[0], x)
-		} else if group := c.Within[x]; group >= 0 {
+		if group := c.GroupOf(x); group >= 0 {
 			groups[group] = append(groups[group], x)
 		}
 	}

@@ -132,20 +132,14 @@ func traceOfHints(r *reader, sources []order.Source, included []bool) *trace {
 // prefix. A gathered list has a node that follows each prefix, so one step from that node is
 // enough. c refers to an operation by its index in positions. Only the included operations count.
 func (t *trace) addClock(c *order.Clock, positions []int32, included []bool) {
-	group := func(x int32) int32 {
-		if c.Within == nil {
-			return 0
-		}
-		return c.Within[x]
-	}
 	ops := slices.DeleteFunc(algo.Identity(len(positions)), func(x int32) bool {
-		return group(x) < 0 || !included[positions[x]]
+		return c.GroupOf(x) < 0 || !included[positions[x]]
 	})
 	algo.Sort32StableFunc(ops, func(a, b int32) int {
-		return cmp.Or(cmp.Compare(group(a), group(b)), cmp.Compare(c.Out[a], c.Out[b]))
+		return cmp.Or(cmp.Compare(c.GroupOf(a), c.GroupOf(b)), cmp.Compare(c.Out[a], c.Out[b]))
 	})
 	for len(ops) > 0 {
-		end := sort.Search(len(ops), func(i int) bool { return group(ops[i]) > group(ops[0]) })
+		end := sort.Search(len(ops), func(i int) bool { return c.GroupOf(ops[i]) > c.GroupOf(ops[0]) })
 		prefixes := newGathered(t)
 		for _, x := range ops[:end] {
 			// An operation with OutNever precedes nothing.

@@ -88,12 +88,7 @@ func readTokens(p Problem) (*reader, error) {
 		if token < 0 {
 			return -1
 		}
-		k := int64(key)<<32 | int64(token)
-		number, known := cells[k]
-		if !known {
-			number = int32(len(cells))
-			cells[k] = number
-		}
+		number, _ := algo.Number(cells, int64(key)<<32|int64(token))
 		return number
 	}
 	for key := range v.KeyName {

@@ -90,11 +90,7 @@ func (t *trace) causality() {
 // pairs are the steps without their reasons.
 func (t *trace) pairs() [][2]int32 {
 	t.r.budget.Reserve(12 * int64(len(t.steps))) // with what it takes to sort them
-	pairs := make([][2]int32, len(t.steps))
-	for i, s := range t.steps {
-		pairs[i] = [2]int32{s.From, s.To}
-	}
-	return pairs
+	return algo.Map(t.steps, func(s spec.Step) [2]int32 { return [2]int32{s.From, s.To} })
 }
 
 // path returns the steps of a shortest path from a to b among the oldest

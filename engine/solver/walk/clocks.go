@@ -24,8 +24,8 @@ func newBackboneClock(clock *order.Clock, backbone []int32) *backboneClock {
 	if len(backbone) == 0 {
 		return c
 	}
-	c.group = groupOf(clock, backbone[0])
-	if c.group < 0 || slices.ContainsFunc(backbone, func(op int32) bool { return groupOf(clock, op) != c.group }) {
+	c.group = clock.GroupOf(backbone[0])
+	if c.group < 0 || slices.ContainsFunc(backbone, func(op int32) bool { return clock.GroupOf(op) != c.group }) {
 		return c
 	}
 	c.latestOut = make([]int64, len(backbone))
@@ -40,17 +40,9 @@ func newBackboneClock(clock *order.Clock, backbone []int32) *backboneClock {
 	return c
 }
 
-// groupOf returns the group of op on the clock, which is negative if the clock does not order op.
-func groupOf(c *order.Clock, op int32) int32 {
-	if c.Within == nil {
-		return 0
-	}
-	return c.Within[op]
-}
-
 // preceding returns the length of a prefix of the backbone all of which precedes op, or least if that is more.
 func (c *backboneClock) preceding(op int32, least int) int {
-	if groupOf(c.Clock, op) != c.group || least >= len(c.latestOut) || c.latestOut[least] >= c.In[op] {
+	if c.GroupOf(op) != c.group || least >= len(c.latestOut) || c.latestOut[least] >= c.In[op] {
 		return least
 	}
 	c.guess = algo.CountLess(c.latestOut, c.guess, c.In[op])
@@ -59,7 +51,7 @@ func (c *backboneClock) preceding(op int32, least int) int {
 
 // precedesAny reports whether op is known to precede one of the first n operations of the backbone.
 func (c *backboneClock) precedesAny(op, n int32) bool {
-	return n > 0 && c.latestIn != nil && groupOf(c.Clock, op) == c.group && c.Out[op] < c.latestIn[n-1]
+	return n > 0 && c.latestIn != nil && c.GroupOf(op) == c.group && c.Out[op] < c.latestIn[n-1]
 }
 
 // predecessorMaxima finds the greatest value among the predecessors of an operation on one clock. It reads a value only

@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/harness/internal/workload"
+	"pinyon/internal/algo"
 	"pinyon/internal/traits"
 )
 
@@ -120,10 +121,7 @@ func (l *ledger) accountsFor(key *keyLedger, state history.Value) func(ledgerWri
 	switch l.retention {
 	case traits.KeepsElements:
 		elements, isList := state.Elems()
-		present := map[history.Value]bool{}
-		for _, element := range elements {
-			present[element] = true
-		}
+		present := algo.Set(elements)
 		return func(w ledgerWrite) bool {
 			return key.removed[w.value] || present[w.value] || !isList && state != history.Null
 		}

@@ -1,5 +1,7 @@
 package cluster
 
+import "cmp"
+
 // This file keeps track of the nodes from which nothing more can be demanded. A correct store may stop a node whose
 // files are damaged, or that has seen an I/O error, and may refuse to start it again. Such a node is excused: its
 // exits are no crashes, and it need not serve. The other nodes must carry on.
@@ -10,9 +12,7 @@ func (c *Cluster) Excuse(id, why string) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	n := c.nodes[id]
-	if n.excuse == "" {
-		n.excuse = why
-	}
+	n.excuse = cmp.Or(n.excuse, why)
 	n.allowExit()
 }
 

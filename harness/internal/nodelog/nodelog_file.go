@@ -5,6 +5,7 @@ package nodelog
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -59,9 +60,7 @@ func (f *logFile) open(path string) (err error) {
 func (f *logFile) add(text string) {
 	n, err := f.WriteString(text)
 	f.written += int64(n)
-	if f.err == nil {
-		f.err = err
-	}
+	f.err = cmp.Or(f.err, err)
 }
 
 // cutTo drops all but the first size bytes of the file.

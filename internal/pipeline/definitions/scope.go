@@ -12,6 +12,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 )
 
 // OracleScope limits an oracle to the part of a history that agrees with it.
@@ -47,10 +48,7 @@ func (scope OracleScope) Limit(oracle order.Oracle) order.Oracle {
 	if len(scope.ExceptKeys) == 0 {
 		return oracle
 	}
-	excepted := map[string]bool{}
-	for _, key := range scope.ExceptKeys {
-		excepted[key] = true
-	}
+	excepted := algo.Set(scope.ExceptKeys)
 	addOrder := oracle.Order
 	oracle.Order = func(v *history.View, rules *order.Rules) error {
 		limited := *v

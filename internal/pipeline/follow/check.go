@@ -203,9 +203,7 @@ func (s *stream) runCheck(ctx context.Context, w *window, c *windowCheck, quiet 
 	// The guess of an oracle builds on the evidence of earlier windows.
 	o.EarlierGuess = s.guess.evidence
 	o.FirstCall = s.remarks.firstCall
-	if c.onlyKey != nil {
-		o.Key = c.onlyKey
-	}
+	o.Key = cmp.Or(c.onlyKey, o.Key)
 	if c.adjust != nil {
 		c.adjust(&o)
 	}

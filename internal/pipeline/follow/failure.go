@@ -5,6 +5,7 @@ package follow
 // while. Other errors end the check, but must not hide a violation in the lines before them.
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -34,9 +35,7 @@ func isMissingCall(err error) bool {
 func (s *stream) resultForError(ctx context.Context, err error) *pipeline.Result {
 	s.uncheckedLines = 0 // the same lines would only give the same error
 	// linesAtError is the size of the window when the error first appeared.
-	if s.linesAtError == 0 {
-		s.linesAtError = len(s.lines)
-	}
+	s.linesAtError = cmp.Or(s.linesAtError, len(s.lines))
 	if bad, ok := errors.AsType[badLineError](err); ok {
 		s.reportViolationBefore(ctx, bad.at)
 	} else if s.laterLinesMayMend(err) && !s.inputEnded && len(s.lines) < s.linesAtError+s.shortHistory {

@@ -5,6 +5,7 @@ package follow
 // which has the options and the notices that they share.
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"strings"
@@ -162,8 +163,6 @@ func (f *follower) lastLine(ctx context.Context, t *tail, hasLines bool) (last s
 		return last, unfinished
 	}
 	f.notify("ignored the incomplete last line")
-	if unfinished == nil {
-		unfinished = errs.ErrMalformed
-	}
+	unfinished = cmp.Or(unfinished, errs.ErrMalformed)
 	return "", unfinished
 }

@@ -172,10 +172,7 @@ func (s *stream) takeEvidence(c *windowCheck, passedKeys []passedKey) (undispute
 	if !s.isGuessing(c) {
 		return passedKeys, nil
 	}
-	passed := map[string]bool{}
-	for _, p := range passedKeys {
-		passed[p.name] = true
-	}
+	passed := algo.SetOf(passedKeys, func(p passedKey) string { return p.name })
 	evidence := &hints.OracleGuess{}
 	evidence.Add(c.Guess) // a copy
 	disputed := map[*keyState]bool{}

@@ -90,10 +90,7 @@ func (s *stream) prune(
 
 // alsoPassed returns the keys that passed the check c and are among those that passed another check.
 func (s *stream) alsoPassed(c *windowCheck, passedOther []passedKey) []passedKey {
-	inOther := map[*keyState]bool{}
-	for _, k := range passedOther {
-		inOther[k.keyState] = true
-	}
+	inOther := algo.SetOf(passedOther, func(k passedKey) *keyState { return k.keyState })
 	// classifyKeys calls its last argument for each key that passed, which is not needed here.
 	passed, _ := s.classifyKeys(c, func(*keyState, spec.Kind) {})
 	return slices.DeleteFunc(passed, func(k passedKey) bool { return !inOther[k.keyState] })
@@ -307,10 +304,7 @@ func (p *pruner) dropFailed(passed []passedKey) {
 	if p.view.Failed == 0 {
 		return
 	}
-	hasPassed := map[*keyState]bool{}
-	for _, k := range passed {
-		hasPassed[k.keyState] = true
-	}
+	hasPassed := algo.SetOf(passed, func(k passedKey) *keyState { return k.keyState })
 	for inCheck, inWindow := range p.check.joinedOps {
 		k := p.window.key(int(inWindow))
 		if p.check.Report.Raw.Outcome(inCheck) == history.Fail && hasPassed[k] {

@@ -159,10 +159,7 @@ func withoutIdleRewrites(s *spec.Subject) *spec.Subject {
 // failsWherever reports whether a has a violation on each key on which b has one. A check that was not split blames all
 // keys alike.
 func failsWherever(a, b *spec.Verdict) bool {
-	fails := map[string]bool{}
-	for _, part := range violatedParts(a) {
-		fails[part.Key] = true
-	}
+	fails := algo.SetOf(violatedParts(a), func(part *spec.Part) string { return part.Key })
 	isOnlyInB := func(part *spec.Part) bool { return !fails[part.Key] }
 	return !a.Split || !b.Split || !slices.ContainsFunc(violatedParts(b), isOnlyInB)
 }

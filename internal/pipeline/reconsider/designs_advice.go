@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/solver/views"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/allowance"
 	"pinyon/internal/phrase"
 	"pinyon/internal/remark"
@@ -81,10 +82,7 @@ func nameSettings(ctx context.Context, t trial) amendment {
 // refusal. s must have such results.
 func withoutUncheckedSuspects(ctx context.Context, s *spec.Subject, parts []*spec.Part) []*spec.Part {
 	machine := func(v *history.View) (spec.Machine, error) { return s.Machine(ctx, v, false), nil }
-	isUnchecked := map[int32]bool{}
-	for _, op := range views.UncheckedResults(views.Problem{View: s.View, Machine: machine}) {
-		isUnchecked[op] = true
-	}
+	isUnchecked := algo.Set(views.UncheckedResults(views.Problem{View: s.View, Machine: machine}))
 	if len(isUnchecked) == 0 { // the level has asked another form of the model, as for an unknown initial value
 		return nil
 	}

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/pipeline/hints"
 )
 
@@ -97,10 +98,7 @@ func describeFailures(s *spec.Subject, parts []*spec.Part) string {
 	if len(parts) == 0 {
 		return ""
 	}
-	keys := map[string]bool{}
-	for _, part := range parts {
-		keys[part.Key+part.Culprit] = true
-	}
+	keys := algo.SetOf(parts, func(part *spec.Part) string { return part.Key + part.Culprit })
 	where := hints.OnKeys(keys)
 	if ops := suspects(parts[0]); len(ops) > 0 {
 		where += ", at " + s.Where(lastToBeCalled(s.View, ops))

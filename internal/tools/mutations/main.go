@@ -12,6 +12,8 @@ import (
 	"regexp"
 	"strings"
 	"syscall"
+
+	"pinyon/internal/algo"
 )
 
 func main() {
@@ -66,11 +68,9 @@ func chosen(table []mutation, only string) (ms []mutation, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, m := range table {
-		if re.MatchString(m.Name) || re.MatchString(m.File) || re.MatchString(m.Test) {
-			ms = append(ms, m)
-		}
-	}
+	ms = algo.Filter(table, func(m mutation) bool {
+		return re.MatchString(m.Name) || re.MatchString(m.File) || re.MatchString(m.Test)
+	})
 	return ms, nil
 }
 

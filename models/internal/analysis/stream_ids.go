@@ -8,6 +8,7 @@ package analysis
 // second scan collects the ids, and a third has their integers.
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -125,9 +126,7 @@ func (sc *scanner) offsetIn(i int, l history.Literal) (int64, bool) {
 		return n, ok
 	}
 	written := notationOfID(l)
-	if sc.firstID == nil {
-		sc.firstID = written
-	}
+	sc.firstID = cmp.Or(sc.firstID, written)
 	return 0, written != nil
 }
 

@@ -48,10 +48,7 @@ func (b *Binder) addWrapperAlternatives(g *reading.Guess, t *tally, u unstored) 
 	if len(misses) > 0 {
 		offer(misses[0], meaningNothing(misses), "means that there was nothing")
 	}
-	isMiss := map[history.Value]bool{}
-	for _, r := range misses {
-		isMiss[r.value] = true
-	}
+	isMiss := algo.SetOf(misses, func(r result) history.Value { return r.value })
 	return resultsWhere(u.results, func(v history.Value) bool { return !isMiss[v] })
 }
 

@@ -18,6 +18,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/strictyaml"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/models/internal/decode"
 )
 
@@ -154,10 +155,7 @@ func fileMembers(initial history.Value) *spec.Members[fileIn, fileOut] {
 	if !ok || initial.Kind() != history.KindArray {
 		return nil
 	}
-	first := map[history.Value]bool{}
-	for _, v := range elems {
-		first[v] = true
-	}
+	first := algo.Set(elems)
 	return &spec.Members[fileIn, fileOut]{
 		Use:     fileMemberUse,
 		List:    fileMemberList,

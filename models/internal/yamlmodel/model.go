@@ -146,7 +146,7 @@ func (o *fileOp) decodeIn(v history.Value) (in fileIn, want string) {
 		}
 	case objectShape:
 		for i, name := range o.members[1:] {
-			in.parts[i] = memberNamed(v, name)
+			in.parts[i] = v.Named(name)
 			ok = ok && in.parts[i] != history.Absent
 		}
 	}
@@ -160,18 +160,6 @@ func (o *fileOp) decodeIn(v history.Value) (in fileIn, want string) {
 		return in, max(o.needs[0], o.needs[len(o.needs)-1]).value()
 	}
 	return in, o.In
-}
-
-// memberNamed is a member of an object, whose name may be a string or an EDN
-// keyword.
-func memberNamed(v history.Value, name string) history.Value {
-	ms, _ := v.Members()
-	for _, m := range ms {
-		if s, ok := m.Key.Str(); ok && s == name {
-			return m.Value
-		}
-	}
-	return history.Absent
 }
 
 // decodeOut reads a recorded answer.

@@ -6,5 +6,5 @@
 //	go run ./order [-timeout 20s] [-seed 1]
 //
 // The histories come from etcd's deterministic model, so they are linearizable, except where one read is made stale.
-// The command fails if a checker gives the wrong verdict.
+// The command fails if a checker gives the wrong verdict. It has a module of its own, because it imports much of etcd.
 package main

@@ -79,9 +79,7 @@ func positionIn(source *order.Source, x int32) (log int32, position int64, ok bo
 	if source.HasPosition(x) || !isClock {
 		return source.PositionOf(x)
 	}
-	if clock.Within != nil {
-		log = clock.Within[x]
-	}
+	log = clock.GroupOf(x)
 	return log, clock.In[x] / 2, log >= 0 && clock.In[x] != order.InNever
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/consistency/anomaly/internal/wording"
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -61,11 +62,7 @@ func clientsOfProcesses(v *history.View, about *history.About) []string {
 			byName[name] = client.Label()
 		}
 	}
-	clients := make([]string, len(v.ProcessName))
-	for code, name := range v.ProcessName {
-		clients[code] = cmp.Or(byName[name], name)
-	}
-	return clients
+	return algo.Map(v.ProcessName, func(name string) string { return cmp.Or(byName[name], name) })
 }
 
 // previousCalls returns the positions in v of the calls that a client made before the one at the given

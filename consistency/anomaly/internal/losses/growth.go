@@ -18,6 +18,7 @@ import (
 	"pinyon/consistency/anomaly/internal/story"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/internal/traits"
 )
 
@@ -111,10 +112,7 @@ func cellsOf(e *cores.Explorer, s *story.Story) map[int32]bool {
 	if s.Cells == nil || e.Steps == nil {
 		return nil
 	}
-	cells := map[int32]bool{}
-	for _, cell := range s.Cells {
-		cells[cell] = true
-	}
+	cells := algo.Set(s.Cells)
 	if s.Culprit >= 0 {
 		for _, step := range e.Steps[s.Culprit] {
 			cells[step.Cell] = true

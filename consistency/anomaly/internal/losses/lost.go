@@ -213,10 +213,7 @@ func (l *lossFinder) chooseLoss(all []loss, s *story.Story) (chosen *loss, culpr
 	for i := range l.observations {
 		if o := &l.observations[i]; o.op == s.Culprit && chosen == nil {
 			values, _ := o.shows()
-			shown := map[history.Value]bool{}
-			for _, v := range values {
-				shown[v] = true
-			}
+			shown := algo.Set(values)
 			if k := slices.IndexFunc(all, func(w loss) bool {
 				return o.wouldShow(&w.addition) && l.before(w.op, o.op) && !shown[w.Value]
 			}); k >= 0 {

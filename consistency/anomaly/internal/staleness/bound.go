@@ -14,6 +14,7 @@ package staleness
 // search (RetellAsBeyondBound). Throughout, boundWrite is the missed write at which the bound was broken.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -48,9 +49,7 @@ func setLag(s *story.Story, lag, bound history.Lag, boundWrite int32, unit wordi
 	}
 	s.Stale = &story.Stale{Versions: int(lag.Versions), Late: int64(lag.Time)}
 	// If the recorded times show no lag, the title gives no time.
-	if lag.Time == 0 {
-		lag.Time = -1
-	}
+	lag.Time = cmp.Or(lag.Time, -1)
 	b := &story.Bound{
 		Text:  wording.LagText(bound, wording.ExactDuration(bound.Time), unit),
 		After: boundWrite,

@@ -42,12 +42,9 @@ func BriefText(s *story.Story, x int32) string {
 
 // stepsOn returns the steps that touch one of the cells, or nil.
 func stepsOn(s *story.Story, steps []recordedStep, cells []int32) (on []recordedStep) {
-	for _, step := range steps {
-		if slices.ContainsFunc(cells, func(cell int32) bool { return step.touches(s.Explorer.Uses, cell) }) {
-			on = append(on, step)
-		}
-	}
-	return on
+	return algo.Filter(steps, func(step recordedStep) bool {
+		return slices.ContainsFunc(cells, func(cell int32) bool { return step.touches(s.Explorer.Uses, cell) })
+	})
 }
 
 // suppliedWrites returns up to two of the first steps of x that write a cell which another transaction of the

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // States numbers the states of all keys. With one key, the number is that key's state. The zero value serves one key.
@@ -48,10 +49,8 @@ func New(keys []int32, m spec.Machine) *States {
 func (s *States) HasOneKey() bool { return s.height == 0 }
 
 func (s *States) number(pair [2]int32) int32 {
-	n, known := s.numbers[pair]
-	if !known {
-		n = int32(len(s.pairs))
-		s.numbers[pair] = n
+	n, isNew := algo.Number(s.numbers, pair)
+	if isNew {
 		s.pairs = append(s.pairs, pair)
 	}
 	return n

@@ -20,10 +20,7 @@ import (
 // hide the machine's capabilities, by which the engine recognizes a queue, for example, and picks a fast algorithm
 // that assumes the usual initial state. Only those of a register are passed on.
 func Resume(s *spec.Subject, starts map[string][]Start) *spec.Subject {
-	startsByKey := make([][]Start, len(s.View.KeyName))
-	for key, name := range s.View.KeyName {
-		startsByKey[key] = starts[name]
-	}
+	startsByKey := algo.Map(s.View.KeyName, func(name string) []Start { return starts[name] })
 	isResumed := func(list []Start) bool { return list != nil }
 	needsBranches := func(list []Start) bool { return len(list) > 1 || list != nil && list[0].Placed != nil }
 	resumed := *s
@@ -119,10 +116,8 @@ func newMultiStartMachine(resumed *resumedMachine, v *history.View) *multiStartM
 
 // number returns the state number of b, and assigns one if b is new.
 func (m *multiStartMachine) number(b branch) int32 {
-	n, known := m.numbers[b]
-	if !known {
-		n = int32(len(m.branches))
-		m.numbers[b] = n
+	n, isNew := algo.Number(m.numbers, b)
+	if isNew {
 		m.branches = append(m.branches, b)
 	}
 	return n

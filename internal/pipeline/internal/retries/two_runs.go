@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // TwoRuns has the operation ids of two attempts of one request. Both changed the state, and each got the result of its
@@ -103,10 +104,7 @@ func twoRunsIn(h *history.Raw, v *history.View, machine spec.Machine, order []in
 // an increment that returns the sum, and false of one that returns the old value. A model does not say which kind of
 // result it has, so this compares texts, and is false if the state is spelled in another way than the result.
 func showsChange(result history.Value, machine spec.Machine, before, after int32) bool {
-	isNew := map[string]bool{}
-	for _, word := range wordsOf(spec.DescribeState(machine, after)) {
-		isNew[word] = true
-	}
+	isNew := algo.Set(wordsOf(spec.DescribeState(machine, after)))
 	for _, word := range wordsOf(spec.DescribeState(machine, before)) {
 		delete(isNew, word)
 	}

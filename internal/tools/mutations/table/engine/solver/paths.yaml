@@ -448,8 +448,8 @@
 
 - rule: A write is out for a read only where another comes between on one clock.
   file: many_writers.go
-  old: 'groupOf(c, y) == groupOf(c, x) && c.Out[y] < c.In[over]'
-  new: 'groupOf(c, y) == groupOf(c, x)'
+  old: 'c.GroupOf(y) == c.GroupOf(x) && c.Out[y] < c.In[over]'
+  new: 'c.GroupOf(y) == c.GroupOf(x)'
   test: TestManyKeysEqualSearch
 
 - rule: What sees a member comes only where it is so.

@@ -14,7 +14,7 @@
 
 - rule: A key that contradicts a guess is checked without its hints.
   file: scope.go
-  old: 'excepted[key] = true'
-  new: 'excepted[key] = false'
+  old: 'algo.Set(scope.ExceptKeys)'
+  new: 'algo.Set(scope.ExceptKeys[:0])'
   test: TestScripts/guesses
   package: cmd
