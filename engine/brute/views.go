@@ -41,14 +41,7 @@ func DecideViews(s *spec.Subject, level string) (consistent bool, err error) {
 	if decide, ok := viewLevels[level]; ok {
 		return decideViews(s, level, decide)
 	}
-	return decideSession(s, level, nil)
-}
-
-// decideSession is DecideViews for session guarantees under one order of the writes:
-// one, several joined by +, or "session" for all. extra is the order of the oracles,
-// or nil.
-func decideSession(s *spec.Subject, level string, extra func(a, b int32) bool) (consistent bool, err error) {
-	return ReadHints{}.DecideSession(s, level, extra)
+	return ReadHints{}.DecideSession(s, level, nil)
 }
 
 // ReadHints is what the oracles say about reads, beyond their order. Each function may be nil.
@@ -61,7 +54,8 @@ type ReadHints struct {
 	MayBeIdle func(write int32) bool
 }
 
-// DecideSession is the function decideSession for oracles that also say this.
+// DecideSession is DecideViews for session guarantees under one order of the writes: one, several joined by +, or
+// "session" for all. extra is the order of the oracles, or nil.
 func (h ReadHints) DecideSession(s *spec.Subject, level string, extra func(a, b int32) bool) (bool, error) {
 	chosen := strings.Split(level, "+")
 	if level == "session" {

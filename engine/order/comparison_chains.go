@@ -243,12 +243,5 @@ func countWhile(n int, holds func(i int) bool) int {
 		}
 		low += step
 	}
-	for low < high {
-		if middle := (low + high) / 2; holds(middle) {
-			low = middle + 1
-		} else {
-			high = middle
-		}
-	}
-	return low
+	return low + sort.Search(high-low, func(i int) bool { return !holds(low + i) })
 }

@@ -101,7 +101,10 @@ func (t *machine) accesses(k *Container[any, any], access func(call) Access, ini
 		isBatch := what.Kind == AccessTake && what.List != nil && k.Discipline == NoDiscipline
 		switch {
 		case what.Kind == AccessList, isBatch:
-			list := algo.Map(what.List, number)
+			list := make([]int32, len(what.List))
+			for i, v := range what.List {
+				list[i] = number(v)
+			}
 			a.List[op] = list
 		case what.Kind == AccessAdd, what.Kind == AccessTake, what.Kind == AccessPeek:
 			a.Value[op] = number(what.Value)

@@ -39,7 +39,7 @@ func (p *Program) stepOnDemand(ctx context.Context, step spec.RemoteStep) (ondem
 		return ondemand.Reply{Need: a.need, NeedsAll: a.needsAll}, err
 	}
 	next, why := a.outcomesOf(step)
-	return ondemand.Reply{Next: next, Why: why, Result: a.out}, nil
+	return ondemand.Reply{Next: next, Why: why}, nil
 }
 
 // needsKeys reports whether the program has asked for keys, in place of taking the step.

@@ -28,9 +28,8 @@ type Reply struct {
 	NeedsAll bool
 
 	// Next has a JSON object of changes for each way in which the operation can take effect with its recorded result.
-	Next   []string
-	Result history.Value // what the program has computed, or Absent
-	Why    string        // why Next is empty, or ""
+	Next []string
+	Why  string // why Next is empty, or ""
 }
 
 // Program takes steps by asking a program. The values in its Table are JSON texts.

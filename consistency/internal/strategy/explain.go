@@ -11,7 +11,6 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
 	"pinyon/internal/leveldef"
 )
 
@@ -127,7 +126,10 @@ func (k *cutter) stands(core []int32) bool {
 	if err != nil {
 		return false
 	}
-	ops := algo.Map(core, func(x int32) int32 { return k.c.whole[k.task.keep[x]] })
+	ops := make([]int32, len(core))
+	for i, x := range core {
+		ops[i] = k.c.whole[k.task.keep[x]]
+	}
 	return brute.Core(k.c.subject, d, nil, ops) == nil
 }
 

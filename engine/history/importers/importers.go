@@ -62,13 +62,7 @@ type Options struct {
 
 // Defaults are the rules that a format implies. A flag or a header field
 // overrides each of them.
-type Defaults struct {
-	Order   history.OrderBy
-	Ties    history.Ties
-	NilRead string        // "unknown" or "absent"
-	FailCas string        // "drop" or "observe"
-	Initial history.Value // Absent: the model's own
-}
+type Defaults = formatrules.Rules
 
 // FormatInfo describes a format.
 type FormatInfo struct {
@@ -85,9 +79,7 @@ type format struct {
 type reader func(*source, *Options, *Report) (*history.Raw, error)
 
 func describe(name, doc string) FormatInfo {
-	r := formatrules.Of(name)
-	d := Defaults{Order: r.Order, Ties: r.Ties, NilRead: r.NilRead, FailCas: r.FailCas, Initial: r.Initial}
-	return FormatInfo{Name: name, Doc: doc, Defaults: d}
+	return FormatInfo{Name: name, Doc: doc, Defaults: formatrules.Of(name)}
 }
 
 // formats is the registry, in the order in which Formats lists it.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/process"
 	"pinyon/internal/phrase"
 	"pinyon/internal/redact"
@@ -37,10 +38,7 @@ func relayedStderr() (log *os.File, await func(), err error) {
 		relayLog(os.Stderr, reader)
 	}()
 	return log, func() {
-		select {
-		case <-relayed:
-		case <-time.After(exitWithin): // a process that could not be killed still holds the pipe
-		}
+		async.Await(relayed, exitWithin) // a process that could not be killed still holds the pipe
 	}, nil
 }
 

@@ -26,3 +26,11 @@ func Each[T any](list []T, do func(i int, x T)) {
 	}
 	wg.Wait()
 }
+
+// Await waits until done is closed, but at most for limit.
+func Await(done <-chan struct{}, limit time.Duration) {
+	select {
+	case <-done:
+	case <-time.After(limit):
+	}
+}

@@ -1,3 +1,3 @@
-// Package async has the two ways in which all parts of the harness wait: Sleep waits for a time, and Each for a group
-// of goroutines.
+// Package async has the ways in which all parts of the harness wait: Sleep waits for a time, Await for a channel, and
+// Each for a group of goroutines.
 package async

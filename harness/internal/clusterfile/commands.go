@@ -124,10 +124,10 @@ func (d *Nodes) runOnNode(ctx context.Context, id, script string, variables ...s
 		err = errors.New("it did not finish in time")
 	}
 	err = errors.Join(err, running.Kill())
-	printed := nodelog.LinesOf(stdout, 0, -1)
+	printed := nodelog.LinesOf(stdout)
 	output := commandOutput{
 		stdout: algo.Map(printed, redact.Message),
-		stderr: algo.Map(nodelog.LinesOf(stderr, 0, -1), redact.Message),
+		stderr: algo.Map(nodelog.LinesOf(stderr), redact.Message),
 	}
 	if len(printed) > 0 {
 		output.answer = printed[len(printed)-1]

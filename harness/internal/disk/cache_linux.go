@@ -14,6 +14,8 @@ import (
 	"syscall"
 	"time"
 
+	"pinyon/harness/internal/async"
+
 	"github.com/hanwen/go-fuse/v2/fuse"
 )
 
@@ -47,8 +49,5 @@ func (f *fileSystem) dropFailedWrite(h *handle, at int64, length int) {
 		defer close(dropped)
 		_ = f.server.InodeNotify(h.inode.nodeID, at, int64(length)) // it fails only if the file or the mount is gone
 	}()
-	select {
-	case <-dropped:
-	case <-time.After(dropPagesWithin):
-	}
+	async.Await(dropped, dropPagesWithin)
 }

@@ -203,7 +203,7 @@ func (c *deployment) startCommand(cmd *exec.Cmd) (wait func() error, err error) 
 	return func() error {
 		defer discard()
 		err := process.WaitFor(cmd, commandWithin)
-		if lines := nodelog.LinesOf(out, 0, -1); err != nil && len(lines) > 0 {
+		if lines := nodelog.LinesOf(out); err != nil && len(lines) > 0 {
 			return fmt.Errorf("%w: %s", err, phrase.OneLine(redact.Message(lines[len(lines)-1])))
 		}
 		return err

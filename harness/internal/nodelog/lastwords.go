@@ -37,14 +37,14 @@ var (
 	frameLine = lazyregexp.New(`^\s+(at |from )`)
 )
 
-// LinesOf returns the nonblank lines between two offsets of a file, of at most the last MaxTail bytes. to is -1
-// for the end of the file.
-func LinesOf(f *os.File, from, to int64) []string {
-	if info, err := f.Stat(); err == nil && to < 0 {
-		to = info.Size()
+// LinesOf returns the nonblank lines among the last MaxTail bytes of a file.
+func LinesOf(f *os.File) []string {
+	info, err := f.Stat()
+	if err != nil {
+		return nil
 	}
-	from = max(from, to-MaxTail)
-	text := make([]byte, max(0, to-from))
+	from := max(0, info.Size()-MaxTail)
+	text := make([]byte, info.Size()-from)
 	n, _ := f.ReadAt(text, from)
 	return nonblankLines(text[:n])
 }

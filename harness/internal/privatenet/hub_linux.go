@@ -15,6 +15,8 @@ import (
 	"syscall"
 	"time"
 
+	"pinyon/harness/internal/async"
+
 	"golang.org/x/sys/unix"
 )
 
@@ -83,10 +85,7 @@ func waitAtMost(group *sync.WaitGroup, limit time.Duration) {
 		group.Wait()
 		close(done)
 	}()
-	select {
-	case <-done:
-	case <-time.After(limit):
-	}
+	async.Await(done, limit)
 }
 
 // errorReply reports an error to the calling process. Forbidden says that this machine does not allow the

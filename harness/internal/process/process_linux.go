@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/disk"
 )
 
@@ -244,10 +245,7 @@ func (p *Process) Doom() {
 		return
 	}
 	if p.seemsToHaveExited() {
-		select {
-		case <-p.ended:
-		case <-time.After(stopWithin): // only its first thread has ended
-		}
+		async.Await(p.ended, stopWithin) // only its first thread has ended
 	}
 	p.doomed.Store(true)
 }
@@ -287,9 +285,6 @@ func (p *Process) Stop() error {
 	signalAll(members, syscall.SIGCONT)
 	signalAll(members, syscall.SIGTERM)
 	closeAll(p.Stdin)
-	select {
-	case <-p.ended:
-	case <-time.After(time.Second):
-	}
+	async.Await(p.ended, time.Second)
 	return p.Kill()
 }

@@ -178,11 +178,8 @@ var modelOfFormat = map[string]string{
 	"s2":           "s2",
 }
 
-// FormatDefaults returns the reading rules that a file format implies.
+// FormatDefaults returns the reading rules that a file format implies. A history that was built in memory has none.
 func FormatDefaults(name string) importers.Defaults {
-	if name == "" { // built in memory
-		return importers.Defaults{}
-	}
 	for _, f := range importers.Formats() {
 		if f.Name == name {
 			return f.Defaults
