@@ -32,5 +32,3 @@ package report
 
 // For maintainers: start with report.go, which has Input. explain.go makes the explanations on demand, and text.go
 // writes the text. Most other files each add one topic to the text or, if their names end in _json.go, to the JSON.
-//
-// A blank field "_ struct{}" forces keyed literals, so that fields can be added.

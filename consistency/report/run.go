@@ -40,8 +40,6 @@ type Run struct {
 	Require, Allow []string `json:"-"`
 	// Statistics describe how the store behaved. Runs of earlier releases have none.
 	Statistics *Statistics `json:"statistics,omitempty"`
-
-	_ struct{}
 }
 
 // A Crash is the exit of a node that the harness did not stop or kill.
@@ -52,8 +50,6 @@ type Crash struct {
 	Message string `json:"message"`           // from its log: the panic, or else its last output
 	Log     string `json:"log"`               // the node's log, a file in the run's directory
 	Allowed bool   `json:"allowed,omitempty"` // the user allows such a crash, so it does not fail the run
-
-	_ struct{}
 }
 
 func (c Crash) String() string {
@@ -76,8 +72,6 @@ type Unavailability struct {
 	Error      string `json:"error,omitempty"`   // the most frequent error of the attempts
 	Log        string `json:"log,omitempty"`     // the node's log, a file in the run's directory
 	Allowed    bool   `json:"allowed,omitempty"` // the user or the claim allows it, so it does not fail the run
-
-	_ struct{}
 }
 
 func (u Unavailability) String() string {

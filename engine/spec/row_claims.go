@@ -19,8 +19,6 @@ type RowReading struct {
 	// Guesses asks for the likeliest answer wherever the history leaves one open: that no row holds NULL, that an
 	// unlisted row exists at first only if it was found before any insert, and that a delete's true means found.
 	Guesses bool
-
-	_ struct{}
 }
 
 // RowClaims is the existence of one row, as a register of its own.

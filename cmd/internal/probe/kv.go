@@ -176,9 +176,7 @@ func (p *probe) measureStaleness(path string) {
 		}
 		table.Rows = algo.Map(report.LagRows(lags, &lags.Key), plainCells)
 		p.report.Tables = append(p.report.Tables, table)
-		p.report.Staleness = algo.Map(lags.Key.Nodes, func(n consistency.LagRow) Lag {
-			return Lag{Node: n.Node, Reads: n.Reads, Stale: n.Stale, Time: n.Time, Versions: n.Versions}
-		})
+		p.report.Staleness = lags.Key.Nodes
 	}
 	// The ladder is the result of checking at all levels. It has one rung for each level.
 	ladder := r.Report.Ladder

@@ -93,16 +93,6 @@ type Cell struct {
 	File  string `json:"file,omitempty"`  // the HTML report to which the cell links
 }
 
-// Lag says how far the reads at one endpoint were behind the writes: how many reads there were, how many of them
-// were stale, and quantiles of their staleness in nanoseconds and in versions.
-type Lag struct {
-	Node     string                `json:"node"`
-	Reads    int                   `json:"reads"`
-	Stale    int                   `json:"stale"`
-	Time     consistency.Quantiles `json:"time_ns"`
-	Versions consistency.Quantiles `json:"versions"`
-}
-
 // Report is all that a probe found.
 type Report struct {
 	Store       string     `json:"store"`
@@ -120,9 +110,9 @@ type Report struct {
 	Crashes  []report.Crash `json:"crashes,omitempty"`
 	Findings []Finding      `json:"guarantees"`
 	// Strongest lists the strongest levels that held, for a key-value store.
-	Strongest []string `json:"strongest,omitempty"`
-	Staleness []Lag    `json:"staleness,omitempty"`
-	Delays    []Delay  `json:"delays,omitempty"` // for a file system
+	Strongest []string             `json:"strongest,omitempty"`
+	Staleness []consistency.LagRow `json:"staleness,omitempty"`
+	Delays    []Delay              `json:"delays,omitempty"` // for a file system
 	// OneMount says that a file system was tested through a single mount, and so not across its clients.
 	OneMount bool     `json:"one_mount,omitempty"`
 	Tables   []Table  `json:"tables,omitempty"`

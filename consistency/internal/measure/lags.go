@@ -69,9 +69,11 @@ type LagTable struct {
 // LagRow summarizes measured reads. Reads counts all of them, and Stale those that missed a write. The others
 // count with a lag of 0.
 type LagRow struct {
-	Node           string
-	Reads, Stale   int
-	Time, Versions Quantiles
+	Node     string    `json:"node"`
+	Reads    int       `json:"reads"`
+	Stale    int       `json:"stale"`
+	Time     Quantiles `json:"time_ns"`
+	Versions Quantiles `json:"versions"`
 }
 
 // Greatest returns the greatest lag in time, and that in versions.
