@@ -66,7 +66,7 @@ func Strict(text string) string { return Command(Text(text)) }
 
 // Recorded is Command for the free text of a history, whose URLs may have a secret of any form in their user part or
 // their parameters. Unlike Strict, it keeps the text around those, since the text is stored, and a model may read a note.
-func Recorded(text string) string { return Command(maskParameters(maskUserParts(text))) }
+func Recorded(text string) string { return Command(maskKeysInQueries(maskUserParts(text))) }
 
 // Field is Recorded for the value of a field, whose name may mark all of it as a secret.
 func Field(name, value string) string {

@@ -17,8 +17,8 @@ const (
 	// namedValue matches one word of a shell, and separateValue one that is not the next flag.
 	namedValue    = `(?:'([^']*)'|"([^"]*)"|((?:\\.|[^\s"'])+))`
 	separateValue = `(?:'([^']*)'|"([^"]*)"|([^\s"'-](?:\\.|[^\s"'])*))`
-	// fieldValue matches a string of JSON or EDN, which may itself be inside such a string.
-	fieldValue = `(?:"((?:\\.|[^"\\])*)"|\\"((?:\\\\\\"|[^"])*?)\\")`
+	// fieldValue matches a string of JSON or EDN, which may itself be inside such a string, or have no escapes.
+	fieldValue = `(?:"((?:\\.|[^"\\])*)"|\\"((?:\\\\\\.|[^"])*?)\\"|"([^"]*)")`
 )
 
 var (

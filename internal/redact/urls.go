@@ -148,27 +148,22 @@ func maskCredentials(text string) string {
 }
 
 var (
-	// userPart matches the user part of a URL, with the end of its scheme. A password may have any character. But
-	// after what may be a port, a question mark is taken to begin the query.
-	userPart = lazyregexp.New(`://[^\s"/?:]*(?::\d*[^\d/\s"][^\s"]*|:[^\s"?]*)?@`)
-	// parameter matches a parameter in a URL, unless its value is a number of up to nine digits.
-	parameter = lazyregexp.New(`[?&][\w.-]+=(?:\d{10}|\d*[^\d&])[^&]*`)
+	// userPart matches the user part of a URL, with the end of its scheme. A password may have any character. But the
+	// path or the query of a web address often has an @, so there a port ends the search, and only the scheme matches.
+	userPart = lazyregexp.New(`(?i)https?://(?:[^\s"/?:]*(?::\d*(?:[^\d/\s"][^\s"]*)?)?@)?|` +
+		`://[^\s"/?:]*(?::[^\s"]*)?@`)
+	// keyInQuery matches a parameter of a URL that is named like a secret, or whose value is as long as a key. It leaves
+	// out the punctuation that may follow the URL. Each group is a name.
+	keyInQuery = lazyregexp.New(`(?i)([?&#](?:` + secretName + `|sig)=)[^&]*[^&.,:;)]|([?&#][\w.\[\]-]+=)[\w%+/=-]{20,}`)
 )
 
-// maskParameters replaces the value of each parameter of a URL by Mask, unless it is public, a small number, or
-// too short for a key.
-func maskParameters(text string) string {
-	if !strings.Contains(text, "?") { // far cheaper than the patterns
+// maskKeysInQueries replaces the values of the parameters that keyInQuery matches by Mask.
+func maskKeysInQueries(text string) string {
+	if !strings.Contains(text, "://") || !strings.ContainsAny(text, "?#") { // far cheaper than the patterns
 		return text
 	}
 	return quotedURL().ReplaceAllStringFunc(text, func(url string) string {
-		return parameter().ReplaceAllStringFunc(url, func(p string) string {
-			name, value, _ := strings.Cut(p, "=")
-			if slices.Contains(PublicParameters, name[1:]) || len(value) < minDistinctiveLength {
-				return p
-			}
-			return name + "=" + Mask
-		})
+		return keyInQuery().ReplaceAllString(url, "${1}${2}"+Mask)
 	})
 }
 
@@ -177,5 +172,11 @@ func maskUserParts(text string) string {
 	if !strings.Contains(text, "@") { // far cheaper than the pattern
 		return text
 	}
-	return userPart().ReplaceAllLiteralString(text, "://"+Mask+"@")
+	return userPart().ReplaceAllStringFunc(text, func(match string) string {
+		scheme, user, _ := strings.Cut(match, "://")
+		if user == "" {
+			return match
+		}
+		return scheme + "://" + Mask + "@"
+	})
 }

@@ -12,8 +12,8 @@
 
 - rule: A pass in which no call changed anything is incomplete.
   file: remarks.go
-  old: 'if mayHaveChange {'
-  new: 'if mayHaveChange || !remark.NoWrites.In(v.Remarks) {'
+  old: 'if c.mayShow {'
+  new: 'if c.mayShow || !remark.NoWrites.In(v.Remarks) {'
   test: TestRemarksOnAPassThatTestedLittle
 
 - rule: A pass is incomplete if the search for a change was cut short.
